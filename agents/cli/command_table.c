@@ -290,11 +290,14 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "explain",
-		.arguments = "[ID|reads]",
+		.arguments = "[ID|reads|loss]",
 		.help = "a decision, and what became of it; or refused reads",
 		.more = "It tells the last decision of this node, or the one "
 			"on request ID. The first lines say whether the node "
-			"became the primary, why, and what to type now.\n\n"
+			"became the primary, why, and what to type now. "
+			"With loss it tells the newest loss that a person "
+			"signed. As text or a page it does so by itself where "
+			"that happened last.\n\n"
 			"With --proof the whole proof follows, and what became "
 			"of the request: who asked and with which "
 			"authorization, each step with its time, the outcome, "
@@ -572,10 +575,11 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "outcome",
 		.value = "succeeded|denied|failed|rejected|aborted_on_crash|"
-			 "granted|held|disowned|void",
+			 "granted|held|disowned|void|loss",
 		.commands = "history",
 		.help = "only attempts that ended so, or such grants",
-		.more = "The first five are of attempts; rejected is one that "
+		.more = "loss lists the losses that people signed. "
+			"The first five are of attempts; rejected is one that "
 			"was refused at once, as while another one is under "
 			"way. The others are of grants; the holder of a "
 			"disowned one was found to run without its contract.",

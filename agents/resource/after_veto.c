@@ -108,6 +108,8 @@ void agent_veto_keep(struct vouch_context *context, struct agent *agent,
 	agent_steps_take(context, agent->deadline, result->request_id, next,
 			 VOUCH_NEXT_HAND_ON |
 				 (ends ? VOUCH_NEXT_LOOK : VOUCH_NEXT_STAY));
+	if (next[0] == '\0')
+		veto_end_note(context, result->evidence);
 	/* To ask the others takes time, which the refusal must not wait for. */
 	if (ends || !another_comes_up(context, agent) ||
 	    vouch__refusal_read(&agent->config, &refusal, &error) != VOUCH_OK)

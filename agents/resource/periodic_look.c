@@ -7,10 +7,12 @@
 
 #include "agents/resource/veto_look.h"
 #include "standby/follow.h"
+#include "standby/loss_watch.h"
 #include "evidence/collect.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
 #include "records/incarnation.h"
+#include "records/losses.h"
 #include "records/peer_positions.h"
 #include "records/snapshot.h"
 
@@ -129,6 +131,21 @@ void agent_renew_later(struct agent *agent)
 		agent_log(error.text);
 }
 
+/* What a loss would be bounded by, and those that were signed. Evidence is
+ * collected only after a refusal, so that no failover shares the machine with
+ * it. */
+static void losses_look(struct vouch_context *context, struct agent *agent)
+{
+	struct vouch_error error = { 0 };
+	char refused[VOUCH_NAME_SIZE];
+
+	if (vouch__losses_share(context, agent->deadline, &error) != VOUCH_OK)
+		agent_log(error.text);
+	if (!vouch__primary_sight(context, agent->deadline) &&
+	    veto_promote_failed(context, agent, NULL, refused))
+		veto_end_look(context, agent);
+}
+
 enum ocf_exitcode agent_renew(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -139,8 +156,10 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	code = agent_context_open(agent, &context, &error);
 	if (code == VOUCH_OK)
 		code = vouch__follow_fencing(&context, agent->deadline, &error);
-	if (context.cluster)
+	if (context.cluster) {
 		veto_past_forget(&context, agent);
+		losses_look(&context, agent);
+	}
 	vouch__context_close(&context);
 	if (code == VOUCH_OK)
 		return PCMK_OCF_OK;

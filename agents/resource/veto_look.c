@@ -9,6 +9,7 @@
 #include "evidence/evidence_json.h"
 #include "explain/remedy.h"
 #include "records/next_step.h"
+#include "standby/loss_watch.h"
 
 enum { PROBE_MS = 2000 };
 
@@ -215,6 +216,24 @@ static enum vouch_decision look(struct vouch_context *context,
 	struct vouch_error error = { 0 };
 
 	return vouch__check(context, &attempt, agent->deadline, result, &error);
+}
+
+void veto_end_note(struct vouch_context *context, const char *document)
+{
+	struct vouch_evidence *evidence = veto_evidence(document);
+
+	if (evidence)
+		vouch__primary_end_note(context, evidence);
+	free(evidence);
+}
+
+void veto_end_look(struct vouch_context *context, struct agent *agent)
+{
+	struct vouch_attempt_result result = { 0 };
+
+	if (look(context, agent, &result) == VOUCH_VETOED)
+		veto_end_note(context, result.evidence);
+	vouch__attempt_release(&result);
 }
 
 int veto_stands(struct vouch_context *context, struct agent *agent,

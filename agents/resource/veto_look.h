@@ -35,5 +35,9 @@ void veto_failure_forget(struct vouch_context *context, struct agent *agent,
  * Pacemaker would neither monitor, demote nor promote there as long as that is
  * the newest operation, and again once the node was demoted the next time. */
 void veto_past_forget(struct vouch_context *context, struct agent *agent);
+/* Notes since when the last primary writes no more, for the bound of a loss:
+ * from an evidence document, or from a look of its own. */
+void veto_end_note(struct vouch_context *context, const char *document);
+void veto_end_look(struct vouch_context *context, struct agent *agent);
 
 #endif

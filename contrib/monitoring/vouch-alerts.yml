@@ -24,6 +24,13 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: a promotion on {{ $labels.instance }} ended with an error"
           description: "Type on that node: vouch history"
+      - alert: VouchLossSigned
+        expr: time() - max by (cluster) (replication_signed_loss_timestamp_seconds) < 3600
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }}: a person signed a loss, and acknowledged commits may be missing (P6-S1)"
+          description: "This was no failover. Type on any node: vouch explain loss"
       - alert: VouchNoPrimary
         expr: max by (cluster) (replication_current_primary) == 0
         for: 1m

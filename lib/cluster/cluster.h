@@ -226,6 +226,8 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+struct vouch_loss; /* common/loss.h, as the next */
+struct vouch_losses;
 struct vouch_cluster; /* an open connection, the implementation's own */
 
 struct vouch_cluster_ops {
@@ -342,6 +344,16 @@ struct vouch_cluster_ops {
 					     struct vouch_deadline,
 					     enum vouch_word_kind,
 					     const char *node,
+					     struct vouch_error *);
+	/* The losses that people signed; no decision uses them. Recording one
+	 * a second time changes nothing. Both may be NULL. */
+	enum vouch_error_code (*losses_observe)(struct vouch_cluster *,
+						struct vouch_deadline,
+						struct vouch_losses *,
+						struct vouch_error *);
+	enum vouch_error_code (*loss_record)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_loss *,
 					     struct vouch_error *);
 	/* This node's promotion score for the resource; guides requests, and
 	 * proves nothing. remove != 0: delete it. Returns only once the

@@ -24,11 +24,14 @@ struct vouch_loss {
 	/* The case. */
 	char lost[VOUCH_NAME_SIZE]; /* the last primary; "": there is no loss */
 	uint64_t epoch;		    /* that it held */
+	uint64_t next_epoch;	    /* with which the new history begins */
 	char node[VOUCH_NAME_SIZE]; /* whose copy goes on */
 	char incarnation[VOUCH_NAME_SIZE];
 	uint64_t system_id;
 	uint32_t timeline;
-	uint64_t lsn; /* where that copy's log ends */
+	uint64_t lsn;		     /* where that copy's log ends */
+	char ahead[VOUCH_NAME_SIZE]; /* a node that has more; "": none answers
+				      */
 
 	/* The bound. */
 	enum vouch_loss_bound bound;

@@ -220,6 +220,14 @@ struct vouch_promoted {
 	char at[VOUCH_NAME_SIZE];
 };
 
+/* In milliseconds since 1970. */
+struct vouch_server_times {
+	uint64_t now_ms; /* by the server's own clock */
+	/* The newest transaction that it has replayed since its start, by the
+	 * clock of the primary that ended it; 0: none. */
+	uint64_t committed_ms;
+};
+
 enum { VOUCH_DATABASES_MAX = 16 };
 struct vouch_databases {
 	uint32_t count; /* perhaps more than there are names */
@@ -415,6 +423,12 @@ struct vouch_engine {
 					     struct vouch_deadline,
 					     int64_t *at_ms,
 					     struct vouch_error *);
+	/* Of any member's server. NULL: nobody can say. */
+	enum vouch_error_code (*times_observe)(const struct vouch_config *,
+					       const struct vouch_member *,
+					       struct vouch_deadline,
+					       struct vouch_server_times *,
+					       struct vouch_error *);
 	/* The last record of this node's own log that is complete, and so the
 	 * last one that its standby can ever replay of it: found by reading on
 	 * from the record that ends at `replayed`. ABSENT when none ends there. */

@@ -18,7 +18,8 @@ static void element(FILE *out, const char *open, const char *text,
 	vouch__page_element(out, open, text, close);
 }
 
-static void head_write(FILE *out, const struct vouch_story *story)
+static void head_write(FILE *out, int is_supposed, const char *what,
+		       const char *id)
 {
 	(void)fputs("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n"
 		    "<meta charset=\"utf-8\">\n"
@@ -32,11 +33,10 @@ static void head_write(FILE *out, const struct vouch_story *story)
 		    /* Browsers ask for an icon by themselves. */
 		    "<link rel=\"icon\" href=\"data:,\">\n",
 		    out);
-	element(out, story->supposed ? "<title>vouch: only supposed: " :
-				       "<title>vouch: ",
-		vouch__story_text(story->verdict, "decision"), ", ");
-	element(out, "", vouch__story_text(story->verdict, "request"),
-		"</title>\n");
+	element(out, is_supposed ? "<title>vouch: only supposed: " :
+				   "<title>vouch: ",
+		what, ", ");
+	element(out, "", id, "</title>\n");
 	(void)fputs("<style>" VOUCH_PAGE_STYLE "</style>\n</head>\n<body>\n"
 		    "<main>\n",
 		    out);
@@ -370,7 +370,9 @@ enum vouch_error_code vouch__page_render(const struct vouch_story *story,
 		*page = NULL;
 		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
 	}
-	head_write(out, story);
+	head_write(out, story->supposed != NULL,
+		   vouch__story_text(story->verdict, "decision"),
+		   vouch__story_text(story->verdict, "request"));
 	/* For people first; the proof is folded, and whole. */
 	if (story->summary) {
 		vouch__page_summary(out, story->summary);
@@ -399,4 +401,11 @@ enum vouch_error_code vouch__page_render(const struct vouch_story *story,
 		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
 	}
 	return VOUCH_OK;
+}
+
+void vouch__page_of_loss(FILE *out, const char *id, struct json_object *summary)
+{
+	head_write(out, 0, "signed loss", id);
+	vouch__page_summary(out, summary);
+	(void)fputs("</main>\n</body>\n</html>\n", out);
 }

@@ -8,8 +8,8 @@
 #include "common/json.h"
 
 static const char *const ends[VOUCH_END_COUNT] = {
-	"unknown", "succeeded", "denied",
-	"failed",  "rejected",	"aborted_on_crash"
+	"unknown",  "succeeded",	"denied", "failed",
+	"rejected", "aborted_on_crash", "loss"
 };
 
 const char *vouch__end_name(enum vouch_happening_end end)
@@ -21,7 +21,8 @@ static enum vouch_happening_end end_parse(const char *name)
 {
 	enum vouch_happening_end end;
 
-	for (end = VOUCH_END_SUCCEEDED; end < VOUCH_END_COUNT; end++) {
+	/* A loss is known from its own record alone. */
+	for (end = VOUCH_END_SUCCEEDED; end < VOUCH_END_LOSS; end++) {
 		if (strcmp(ends[end], name) == 0)
 			return end;
 	}
@@ -207,6 +208,10 @@ vouch__happening_write(const struct vouch_happening *happening)
 	code = put_flag(json, "switchover", happening->is_switchover, code);
 	if (code == VOUCH_OK)
 		code = vouch__happening_put_more(json, happening);
+	if (code == VOUCH_OK && happening->loss)
+		code = vouch__json_put(
+			json, "loss",
+			vouch__shape_json(&vouch__loss_shape, happening->loss));
 	if (code == VOUCH_OK)
 		return json;
 	json_object_put(json);
@@ -214,6 +219,11 @@ vouch__happening_write(const struct vouch_happening *happening)
 }
 
 /* --- several sources ------------------------------------------------------ */
+
+int vouch__happening_is_beginning(const struct vouch_happening *happening)
+{
+	return strncmp(happening->request, "anew-", 5) == 0;
+}
 
 int vouch__happening_is_same(const struct vouch_happening *a,
 			     const struct vouch_happening *b)

@@ -20,6 +20,7 @@
 
 #include "common/clock.h"
 #include "common/error.h"
+#include "common/loss.h"
 #include "kernel/facts.h"
 
 enum { VOUCH_CAUSE_SIZE = 192, VOUCH_PAUSE_UNKNOWN = -1 };
@@ -31,6 +32,7 @@ enum vouch_happening_end {
 	VOUCH_END_FAILED,
 	VOUCH_END_REJECTED,
 	VOUCH_END_CUT_OFF, /* "aborted_on_crash" */
+	VOUCH_END_LOSS,	   /* no attempt: a person signed it (losses.h) */
 	VOUCH_END_COUNT,
 };
 /* "succeeded" and so on, as an outcome's record has it; never NULL. */
@@ -55,6 +57,7 @@ struct vouch_happening {
 	enum vouch_answer is_whole; /* YES: nothing acknowledged is missing */
 	int is_disowned;	    /* its server ran without its contract */
 	uint32_t rule;		    /* that refused it */
+	const struct vouch_loss *loss; /* of VOUCH_END_LOSS */
 };
 
 void vouch__happening_begin(struct vouch_happening *happening);
@@ -70,6 +73,8 @@ vouch__happening_put_more(struct json_object *json,
 struct json_object *
 vouch__happening_write(const struct vouch_happening *happening);
 
+/* Is it the grant with which `vouch begin-anew` began a new history? */
+int vouch__happening_is_beginning(const struct vouch_happening *happening);
 /* Are the two one? */
 int vouch__happening_is_same(const struct vouch_happening *a,
 			     const struct vouch_happening *b);
@@ -89,6 +94,10 @@ void vouch__happenings_add(struct vouch_happenings *list,
  * epochs, which no clock changes, and between two of them by the nodes' clocks.
  */
 void vouch__happenings_settle(struct vouch_happenings *list);
+/* Puts each signed loss into a settled list, in the place of the two grants
+ * that carried it out. The list points into `losses` afterwards. */
+void vouch__happenings_add_losses(struct vouch_happenings *list,
+				  const struct vouch_losses *losses);
 void vouch__happenings_release(struct vouch_happenings *list);
 
 #endif

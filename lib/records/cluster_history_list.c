@@ -119,3 +119,49 @@ void vouch__happenings_settle(struct vouch_happenings *list)
 	places_find(list);
 	qsort(list->items, list->count, sizeof(*list->items), in_order);
 }
+
+/* --- signed losses -------------------------------------------------------- */
+
+/* The new beginning and the promotion after it would read like a failover that
+ * lost nothing. */
+static void grants_remove(struct vouch_happenings *list,
+			  const struct vouch_loss *loss)
+{
+	uint32_t i, kept = 0;
+
+	for (i = 0; i < list->count; i++) {
+		const struct vouch_happening *one = &list->items[i];
+		uint64_t epoch = loss->next_epoch +
+				 (vouch__happening_is_beginning(one) ? 0 : 1);
+
+		if (one->end != VOUCH_END_SUCCEEDED || one->epoch != epoch ||
+		    strcmp(one->node, loss->node) != 0)
+			list->items[kept++] = *one;
+	}
+	list->count = kept;
+}
+
+void vouch__happenings_add_losses(struct vouch_happenings *list,
+				  const struct vouch_losses *losses)
+{
+	struct vouch_happening one;
+
+	for (uint32_t i = 0; i < losses->count; i++) {
+		const struct vouch_loss *loss = &losses->items[i];
+
+		grants_remove(list, loss);
+		vouch__happening_begin(&one);
+		one.end = VOUCH_END_LOSS;
+		one.loss = loss;
+		one.epoch = loss->next_epoch;
+		one.after = loss->epoch;
+		memcpy(one.node, loss->node, VOUCH_NAME_SIZE);
+		memcpy(one.last_primary, loss->lost, VOUCH_NAME_SIZE);
+		memcpy(one.asked_by, loss->signed_by, VOUCH_NAME_SIZE);
+		memcpy(one.request, loss->id, VOUCH_NAME_SIZE);
+		memcpy(one.at, loss->signed_at, sizeof(one.at) - 1);
+		vouch__happenings_add(list, &one);
+	}
+	if (list->count > 0)
+		qsort(list->items, list->count, sizeof(*list->items), in_order);
+}

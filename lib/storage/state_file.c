@@ -17,7 +17,11 @@
 #include "storage/state_directory.h"
 #include "storage/syscalls.h"
 
-enum { FILE_MAX = 64 * 1024 };
+/* The list of the losses only grows. */
+static size_t size_max(enum vouch_state_file file)
+{
+	return (size_t)(file == VOUCH_FILE_LOSSES ? 1024 : 64) * 1024;
+}
 
 static enum vouch_error_code corrupt(const struct vouch_config *config,
 				     const char *name, const char *why,
@@ -91,15 +95,17 @@ static enum vouch_error_code decode(const struct vouch_config *config,
 }
 
 static enum vouch_error_code read_whole(const struct vouch_config *config,
-					const char *name, int fd, char *text,
-					size_t *length, struct vouch_error *error)
+					enum vouch_state_file file, int fd,
+					char *text, size_t *length,
+					struct vouch_error *error)
 {
+	const char *name = vouch__state_files[file].name;
 	struct stat status;
 
 	if (vouch__syscalls->fstat(fd, &status) != 0)
 		return vouch__state_failed(config, name, "cannot be looked at",
 					   error);
-	if (status.st_size > FILE_MAX)
+	if (status.st_size > (off_t)size_max(file))
 		return corrupt(config, name, "it is too long", error);
 	*length = (size_t)status.st_size;
 	if (vouch__syscalls_read(fd, text, *length, 0) != 0)
@@ -124,11 +130,11 @@ enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
 				      error);
 	if (code != VOUCH_OK)
 		return code;
-	text = malloc(FILE_MAX);
+	text = malloc(size_max(file));
 	if (!text)
 		code = vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
 	if (code == VOUCH_OK)
-		code = read_whole(config, name, fd, text, &length, error);
+		code = read_whole(config, file, fd, text, &length, error);
 	if (code == VOUCH_OK)
 		code = decode(config, name, text, length, content, error);
 	free(text);
@@ -199,7 +205,7 @@ enum vouch_error_code vouch__state_write_at(const struct vouch_config *config,
 	code = vouch__line_encode(name, content, &text, &length, error);
 	if (code != VOUCH_OK)
 		return code;
-	if (length > FILE_MAX)
+	if (length > size_max(file))
 		code = vouch__error_set(error, VOUCH_E_LIMIT,
 					"%s/%s: %zu bytes are too long for it",
 					config->state_dir, name, length);

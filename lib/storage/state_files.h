@@ -71,6 +71,13 @@
 	X(LOST, "lost", 1, "the agent when the primary goes", "a promotion",   \
 	  "when the loss of the primary was noticed",                          \
 	  "never; the next loss replaces it")                                  \
+	X(SIGHTINGS, "sightings", 1, "the agent once a minute",                \
+	  "vouch status and vouch begin-anew",                                 \
+	  "how far the primary was and when, to bound a loss", "never")        \
+	X(LOSSES, "losses", 1, "vouch begin-anew or the agent",                \
+	  "vouch history, explain and metrics",                                \
+	  "each loss that a person signed: who, when, the bound, why",         \
+	  "never")                                                             \
 	X(COMPARED, "compared", 1, "the agent when the primary is fenced",     \
 	  "the agent before the promotion",                                    \
 	  "the standbys were compared already", "before the promotion")        \

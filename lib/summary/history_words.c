@@ -10,6 +10,7 @@
 #include "common/json.h"
 #include "evidence/evidence_json.h"
 #include "kernel/decide.h"
+#include "summary/loss_words.h"
 #include "summary/refused.h"
 
 /* --- why ------------------------------------------------------------------ */
@@ -179,11 +180,14 @@ void vouch__happening_title(const struct vouch_happening *happening,
 		[VOUCH_END_FAILED] = "the promotion of @ failed",
 		[VOUCH_END_REJECTED] = "@ was not promoted",
 		[VOUCH_END_CUT_OFF] = "the promotion of @ was cut off",
+		[VOUCH_END_LOSS] = "@ went on with a signed loss",
 	};
 	const char *form = forms[happening->end];
 
 	if (is_adoption(happening))
 		form = "@ was adopted as the primary";
+	else if (vouch__happening_is_beginning(happening))
+		form = "@ began a new history";
 	else if (happening->end == VOUCH_END_SUCCEEDED &&
 		 strcmp(happening->node, happening->last_primary) == 0)
 		form = "@ became the primary again";
@@ -241,6 +245,11 @@ void vouch__happening_details(const struct vouch_happening *happening,
 			      char details[VOUCH_DETAILS_SIZE])
 {
 	details[0] = '\0';
+	if (happening->loss) {
+		vouch__loss_details(happening->loss, details,
+				    VOUCH_DETAILS_SIZE);
+		return;
+	}
 	if (happening->asked_by[0] != '\0')
 		part_add(details, "%sasked by %s",
 			 happening->is_switchover ? "switchover, " : "",
@@ -253,7 +262,7 @@ void vouch__happening_details(const struct vouch_happening *happening,
 		part_add(details, "%s", happening->cause);
 	if (happening->end == VOUCH_END_SUCCEEDED)
 		pause_add(details, happening->pause_ms);
-	if (happening->is_disowned)
+	if (happening->is_disowned && !vouch__happening_is_beginning(happening))
 		part_add(details, "its commits may be on no standby");
 	else if (happening->is_whole == VOUCH_YES && !is_by_order(happening))
 		part_add(details, "nothing lost");

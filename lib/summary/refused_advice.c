@@ -5,8 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "explain/loss_bound.h"
 #include "kernel/parts.h"
 #include "kernel/rules.h"
+#include "summary/loss_words.h"
 #include "summary/refused_part.h"
 #include "summary/refused_reasons.h"
 
@@ -181,7 +183,8 @@ static void last_gone(struct vouch_refused *refused)
 				   "off, type on %s:",
 				   never, asked);
 		vouch__refused_off(refused, other->changes[0].node);
-	} else if (refused->lead->rule >= VOUCH_RULE_ORDER) {
+	} else if (refused->lead->rule >= VOUCH_RULE_ORDER &&
+		   !vouch__managed(refused->evidence)) {
 		vouch__summary_say(refused->summary, "no remedy without it",
 				   "If %s is gone for good, commits may be "
 				   "lost: see 'Gone for good' in the manual.",
@@ -200,9 +203,6 @@ static void last_alone(struct vouch_refused *refused)
 		"As soon as %s is back, it becomes the primary again "
 		"by itself.",
 		last);
-	vouch__summary_say(refused->summary, from,
-			   "If it is gone for good, commits may be lost: see "
-			   "'Gone for good' in the manual.");
 	vouch__summary_say(
 		refused->summary, from,
 		"Switch %s on, if it is off. If it runs, type there:", last);
@@ -273,6 +273,58 @@ static void reason_mend(struct vouch_refused *refused)
 	vouch__summary_type(refused->summary, asked, "vouch check --proof");
 }
 
+/* --- going on with a loss --- */
+
+/* The node may decide, its standby runs, nobody writes or is being fenced, and
+ * commits may be missing. */
+static int lacks_commits(const struct vouch_verdict *verdict)
+{
+	int lacks = 0;
+
+	for (int i = 0; i < verdict->finding_count; i++) {
+		const struct vouch_finding *finding = &verdict->findings[i];
+
+		if (finding->outcome != VOUCH_UNPROVEN ||
+		    finding->rule == VOUCH_RULE_AUTHORIZED)
+			continue;
+		if (finding->rule < VOUCH_RULE_EXCLUSION ||
+		    finding->reason == VOUCH_R_FENCING_PENDING ||
+		    finding->reason == VOUCH_R_READY_ABSENT)
+			return 0;
+		lacks |= finding->rule >= VOUCH_RULE_COVERAGE &&
+			 finding->rule <= VOUCH_RULE_UNSEEN;
+	}
+	return lacks;
+}
+
+static int needs_a_return(const struct vouch_remedy *set)
+{
+	for (uint32_t i = 0; i < set->count; i++) {
+		if (set->changes[i].kind == VOUCH_CHANGE_ANSWER)
+			return 1;
+	}
+	return 0;
+}
+
+/* Only where each way without a loss needs a node that may never come back. */
+static void loss_offer(struct vouch_refused *refused)
+{
+	struct vouch_loss_offer *offer = &refused->summary->offer;
+
+	if (!vouch__managed(refused->evidence) ||
+	    refused->last == VOUCH_NO_NODE || !refused->remedies ||
+	    !lacks_commits(refused->verdict))
+		return;
+	for (uint32_t i = 0; i < refused->remedies->count; i++) {
+		if (!needs_a_return(&refused->remedies->sets[i]))
+			return;
+	}
+	offer->has_other_way =
+		vouch__refused_without(refused, refused->last) != NULL;
+	if (vouch__loss_case(refused->evidence, refused->verdict, &offer->loss))
+		vouch__loss_offer_tell(offer);
+}
+
 void vouch__refused_advise(struct vouch_refused *refused)
 {
 	const struct vouch_remedy *set = refused->easiest;
@@ -295,4 +347,5 @@ void vouch__refused_advise(struct vouch_refused *refused)
 		vouch__refused_steps(refused, set);
 	else
 		reason_mend(refused);
+	loss_offer(refused);
 }

@@ -83,6 +83,16 @@ void vouch__summary_write(const struct vouch_summary *summary, int bold,
 		line_write(out, "    ", summary->command.text, "\n");
 	for (i = 0; i < summary->also_count; i++)
 		line_write(out, "Also: ", summary->also[i].text, "\n");
+	vouch__loss_offer_write(&summary->offer, out);
+}
+
+void vouch__loss_offer_write(const struct vouch_loss_offer *offer, FILE *out)
+{
+	for (uint32_t i = 0; i < offer->count; i++)
+		line_write(out, i == 0 ? "\n" : "", offer->sentences[i].text,
+			   "\n");
+	if (offer->count > 0)
+		line_write(out, "    ", offer->command.text, "\n");
 }
 
 static enum vouch_error_code
@@ -108,6 +118,23 @@ sentences_put(struct json_object *json, const char *key,
 	return code;
 }
 
+static enum vouch_error_code offer_put(struct json_object *summary,
+				       const struct vouch_loss_offer *offer)
+{
+	struct json_object *json =
+		vouch__shape_json(&vouch__loss_shape, &offer->loss);
+	enum vouch_error_code code = vouch__json_put(summary, "loss", json);
+
+	if (code == VOUCH_OK)
+		code = sentences_put(json, "sentences", offer->sentences,
+				     offer->count);
+	if (code == VOUCH_OK)
+		code = vouch__json_put_text(json, "type", offer->command.text);
+	if (code == VOUCH_OK)
+		code = vouch__json_put_text(json, "on", offer->command.node);
+	return code;
+}
+
 struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 {
 	struct json_object *json = json_object_new_object();
@@ -125,6 +152,8 @@ struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 	if (code == VOUCH_OK)
 		code = sentences_put(json, "also", summary->also,
 				     summary->also_count);
+	if (code == VOUCH_OK && summary->offer.count > 0)
+		code = offer_put(json, &summary->offer);
 	if (code == VOUCH_OK)
 		return json;
 	json_object_put(json);

@@ -11,6 +11,7 @@
 #include <json-c/json.h>
 #include <stdio.h>
 
+#include "common/loss.h"
 #include "kernel/facts.h"
 
 enum {
@@ -32,6 +33,16 @@ struct vouch_command {
 	char node[VOUCH_NAME_SIZE];    /* where; "": on any node */
 };
 
+/* The way on where the last primary never comes back (loss_words.h). */
+struct vouch_loss_offer {
+	struct vouch_loss loss;
+	int is_measured;   /* somebody looked for its bound */
+	int has_other_way; /* another node's return would lose nothing */
+	uint32_t count;	   /* 0: nothing is offered */
+	struct vouch_sentence sentences[VOUCH_SUMMARY_SENTENCES];
+	struct vouch_command command;
+};
+
 struct vouch_summary {
 	char situation[48]; /* "refused-asynchronous": stable, for programs */
 	uint32_t count;
@@ -40,6 +51,7 @@ struct vouch_summary {
 	/* What is wrong besides, and is mended afterwards. */
 	uint32_t also_count;
 	struct vouch_sentence also[VOUCH_SUMMARY_ALSO];
+	struct vouch_loss_offer offer;
 };
 
 /* Each adds what printf() makes of the format; what has no room any more is
@@ -59,7 +71,10 @@ void vouch__summary_type(struct vouch_summary *summary, const char *node,
  * besides. `bold` is for a terminal: the first line stands out. */
 void vouch__summary_write(const struct vouch_summary *summary, int bold,
 			  FILE *out);
-/* {"situation", "sentences": [{"text", "from"}], "type", "on", "also": [...]};
+/* The last part of that, after an empty line; nothing without an offer. */
+void vouch__loss_offer_write(const struct vouch_loss_offer *offer, FILE *out);
+/* {"situation", "sentences": [{"text", "from"}], "type", "on", "also": [...],
+ * "loss": {"sentences", "type", "on", and the fields of common/loss.h}};
  * the caller's. NULL when out of memory. */
 struct json_object *vouch__summary_json(const struct vouch_summary *summary);
 

@@ -36,7 +36,7 @@ static enum vouch_decision attempt(struct cli *cli)
 	/* What happened stays so; an answer that nobody got was not given. */
 	if (result.verdict &&
 	    !decision_tell(cli, result.verdict, result.evidence,
-			   cli->dry_run ? NULL : now) &&
+			   cli->dry_run ? NULL : now, NULL) &&
 	    cli->dry_run && decision == VOUCH_PERMITTED)
 		decision = VOUCH_UNDECIDED;
 	if (decision == VOUCH_PERMITTED && !cli->dry_run && !cli->json)

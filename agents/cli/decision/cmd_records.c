@@ -11,6 +11,7 @@
 #include "agents/cli/history/filter.h"
 #include "agents/cli/history/every_node.h"
 #include "agents/cli/decision/records.h"
+#include "agents/cli/loss/explain.h"
 #include "common/privilege.h"
 
 /* Reading needs the database user's identity, no more. */
@@ -101,7 +102,8 @@ static int reads_explain(const struct cli *cli)
 }
 
 static enum vouch_decision
-decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id)
+decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
+		 const struct vouch_loss_offer *offer)
 {
 	struct json_object *record = NULL;
 	enum vouch_decision decision = decision_find(cli, journal, id, &record);
@@ -110,14 +112,15 @@ decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id)
 		return decision;
 	if (!decision_tell(cli, history_field(record, "verdict"),
 			   history_field(record, "evidence"),
-			   history_field(record, "time")))
+			   history_field(record, "time"), offer))
 		decision = VOUCH_UNDECIDED;
 	json_object_put(record);
 	return decision;
 }
 
 static enum vouch_decision
-explain(struct cli *cli, struct vouch_journal *journal, const char *id)
+explain(struct cli *cli, struct vouch_journal *journal, const char *id,
+	const struct vouch_loss_offer *offer)
 {
 	if (id && strcmp(id, "reads") == 0) {
 		if (reads_explain(cli))
@@ -136,39 +139,61 @@ explain(struct cli *cli, struct vouch_journal *journal, const char *id)
 	if ((cli->format == CLI_TEXT || (id && cli->format == CLI_JSON)) &&
 	    recovery_explain(cli, journal, id))
 		return VOUCH_PERMITTED;
-	return decision_explain(cli, journal, id);
+	return decision_explain(cli, journal, id, offer);
 }
 
-/* The newest thing goes first, also where another node decided it (P6-O2). */
+static enum vouch_decision journal_explain(struct cli *cli, const char *id,
+					   const struct vouch_loss_offer *offer)
+{
+	struct vouch_journal *journal = NULL;
+	enum vouch_decision decision = record_journal_open(cli, &journal);
+
+	if (decision != VOUCH_PERMITTED)
+		return decision;
+	decision = explain(cli, journal, id, offer);
+	vouch__journal_close(journal);
+	return decision;
+}
+
+/* The newest thing goes first, also where another node decided it (P6-O2). A
+ * program gets this node's last decision, whatever came after it. */
 static enum vouch_decision last_explain(struct cli *cli)
 {
-	enum vouch_decision decision = cli_configure(cli);
+	const struct vouch_loss_offer *offer = NULL;
+	struct vouch_happening last;
 
-	if (decision == VOUCH_PERMITTED && cli->format == CLI_TEXT &&
-	    history_last_write(cli))
+	if (cli->format != CLI_TEXT && cli->format != CLI_HTML)
+		return journal_explain(cli, NULL, NULL);
+	history_last_find(cli, &last);
+	if (last.loss)
+		return loss_explain(cli, last.loss);
+	if (last.end == VOUCH_END_DENIED &&
+	    strcmp(cli->config.manager, "none") != 0)
+		offer = loss_offer_now(cli);
+	if (cli->format == CLI_TEXT && history_last_write(cli, &last)) {
+		if (offer)
+			vouch__loss_offer_write(offer, stdout);
 		(void)putchar('\n');
-	return decision;
+	}
+	return journal_explain(cli, NULL, offer);
 }
 
 enum vouch_decision cmd_explain(struct cli *cli, int argc, char **argv)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_decision decision = VOUCH_PERMITTED;
+	enum vouch_decision decision;
 
 	if (argc > 1) {
 		(void)fprintf(stderr, "vouch: explain takes one request id, or "
-				      "'reads'\n");
+				      "'reads' or 'loss'\n");
 		return VOUCH_USAGE;
 	}
-	if (argc == 0)
-		decision = last_explain(cli);
-	if (decision == VOUCH_PERMITTED)
-		decision = record_journal_open(cli, &journal);
+	decision = cli_configure(cli);
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	decision = explain(cli, journal, argc == 1 ? argv[0] : NULL);
-	vouch__journal_close(journal);
-	return decision;
+	if (argc == 0)
+		return last_explain(cli);
+	return strcmp(argv[0], "loss") == 0 ? loss_explain_newest(cli) :
+					      journal_explain(cli, argv[0], NULL);
 }
 
 static enum vouch_decision compare(struct cli *cli, const char *evidence,

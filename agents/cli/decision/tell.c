@@ -158,7 +158,8 @@ static enum vouch_error_code story_of(const struct cli *cli,
 }
 
 int decision_tell(const struct cli *cli, const char *verdict,
-		  const char *evidence, const char *time_utc)
+		  const char *evidence, const char *time_utc,
+		  const struct vouch_loss_offer *offer)
 {
 	struct vouch_error error = { 0 };
 	struct vouch_summary summary;
@@ -173,6 +174,9 @@ int decision_tell(const struct cli *cli, const char *verdict,
 			attempt_add(cli, story);
 		when_text(time_utc, when);
 		vouch__decision_tell(story, time_utc != NULL, when, &summary);
+		if (offer && offer->count > 0 &&
+		    offer->loss.epoch == summary.offer.loss.epoch)
+			summary.offer = *offer;
 		story->summary = vouch__summary_json(&summary);
 		if (cli->format == CLI_TEXT)
 			code = text_write(cli, verdict, story, &summary,

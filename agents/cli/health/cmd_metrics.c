@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agents/cli/look/look.h"
@@ -108,6 +109,26 @@ static void lag_write(FILE *out, const struct look *look, const char *name,
 	}
 }
 
+static void losses_write(FILE *out, const struct cli *cli,
+			 const struct look *look)
+{
+	const struct vouch_loss *last = &look->last_loss;
+	struct tm at = { 0 };
+
+	one(out, cli, "signed_loss_total", "counter",
+	    "Losses of acknowledged commits that a person signed, on any node.",
+	    look->loss_count);
+	one(out, cli, "signed_loss_timestamp_seconds", "gauge",
+	    "When the newest loss was signed.",
+	    strptime(last->signed_at, "%Y-%m-%dT%H:%M:%SZ", &at) ? timegm(&at)
+								 : -1);
+	one(out, cli, "signed_loss_bound_seconds", "gauge",
+	    "Commits of at most so long may be missing since the newest loss.",
+	    last->bound == VOUCH_BOUND_PROVEN
+		    ? (int64_t)((last->at_most_ms + 999) / 1000)
+		    : -1);
+}
+
 static void metrics_write(FILE *out, const struct cli *cli,
 			  const struct look *look)
 {
@@ -131,6 +152,7 @@ static void metrics_write(FILE *out, const struct cli *cli,
 	one(out, cli, "promotion_rejected_total", "counter",
 	    "Requests on this node that were rejected at once.",
 	    (int64_t)tally->rejected);
+	losses_write(out, cli, look);
 	primary_write(out, cli, &holding);
 	lag_write(out, look, "lag_bytes",
 		  "How much of the primary's log a standby has not replayed yet.",

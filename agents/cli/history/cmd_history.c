@@ -297,8 +297,11 @@ static enum vouch_decision told_show(struct cli *cli, struct listing *listing,
 static enum vouch_decision history_show(struct cli *cli,
 					struct listing *listing)
 {
-	const int is_long = cli->is_long ||
-			    history_outcome_is_grant(listing->filter.outcome);
+	const char *outcome = listing->filter.outcome;
+	/* The journal has no losses. */
+	const int is_long = history_outcome_is_grant(outcome) ||
+			    (cli->is_long &&
+			     (!outcome || strcmp(outcome, "loss") != 0));
 	struct vouch_happenings events = { 0 };
 	struct vouch_error error = { 0 };
 	enum vouch_decision decision;

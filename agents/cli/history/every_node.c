@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "records/context.h"
+#include "records/losses.h"
 #include "records/shared_history.h"
 
 enum {
@@ -128,6 +129,18 @@ static void shown_gather(struct vouch_context *context,
 	}
 }
 
+static enum vouch_error_code losses_gather(struct vouch_context *context,
+					   struct vouch_happenings *list,
+					   struct vouch_error *error)
+{
+	static struct vouch_losses losses;
+	enum vouch_error_code code = vouch__losses_read(
+		context, vouch__deadline_in(CLUSTER_MS), &losses, error);
+
+	vouch__happenings_add_losses(list, &losses);
+	return code;
+}
+
 static int is_wanted(const void *context, const struct vouch_happening *one)
 {
 	const struct history_filter *filter = context;
@@ -183,6 +196,8 @@ enum vouch_error_code history_gather(struct cli *cli,
 		log_gather(&context, list);
 		shown_gather(&context, list);
 		vouch__happenings_settle(list);
+		if (losses_gather(&context, list, error) != VOUCH_OK)
+			code = error->code;
 		filter_apply(filter, list);
 	}
 	vouch__context_close(&context);

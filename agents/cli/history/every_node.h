@@ -22,8 +22,10 @@ void history_lines_write(const struct vouch_happenings *list,
 void history_events_add(const struct vouch_happenings *list,
 			struct json_object *all);
 
-/* What happened last, in one sentence, and where `vouch explain` tells all of
+/* What happened last; VOUCH_END_UNKNOWN: nothing is on record. */
+void history_last_find(struct cli *cli, struct vouch_happening *last);
+/* That in one sentence, and where `vouch explain` tells all of
  * it, unless that is here. 0: nothing is on record, or it was decided here. */
-int history_last_write(struct cli *cli);
+int history_last_write(const struct cli *cli, struct vouch_happening *last);
 
 #endif

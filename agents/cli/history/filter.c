@@ -54,7 +54,7 @@ enum vouch_error_code history_outcome_check(const char *typed,
 {
 	static const char *const known[] = {
 		"succeeded", "denied", "failed", "aborted_on_crash", "rejected",
-		"granted",   "held",   "void",	 "disowned"
+		"granted",   "held",   "void",	 "disowned",	     "loss"
 	};
 	size_t i;
 
@@ -66,7 +66,7 @@ enum vouch_error_code history_outcome_check(const char *typed,
 				"--outcome takes succeeded, denied, failed, "
 				"rejected or aborted_on_crash of an attempt; "
 				"granted, held, "
-				"disowned or void of a grant; not '%s'",
+				"disowned or void of a grant; or loss; not '%s'",
 				typed);
 }
 

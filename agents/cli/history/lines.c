@@ -149,25 +149,28 @@ void history_events_add(const struct vouch_happenings *list,
 	}
 }
 
-int history_last_write(struct cli *cli)
+void history_last_find(struct cli *cli, struct vouch_happening *last)
 {
 	const struct history_filter newest = { .limit = 1 };
-	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 	struct vouch_happenings list = { 0 };
 	struct vouch_error ignored = { 0 };
-	int written;
 
-	if (history_gather(cli, &newest, &list, &ignored) != VOUCH_OK)
-		list.count = 0;
-	written = list.count > 0 &&
-		  strcmp(list.items[0].node, cli->config.node) != 0;
-	if (written) {
-		vouch__happening_title(&list.items[0], title);
-		vouch__happening_details(&list.items[0], details);
-		history_lines_write(&list, NULL);
-		(void)printf("On %s, 'vouch explain' tells why.\n",
-			     cli_harmless(list.items[0].node));
-	}
+	vouch__happening_begin(last);
+	if (history_gather(cli, &newest, &list, &ignored) == VOUCH_OK &&
+	    list.count > 0)
+		*last = list.items[0];
 	vouch__happenings_release(&list);
-	return written;
+}
+
+int history_last_write(const struct cli *cli, struct vouch_happening *last)
+{
+	const struct vouch_happenings list = { .count = 1, .items = last };
+
+	if (last->end == VOUCH_END_UNKNOWN ||
+	    strcmp(last->node, cli->config.node) == 0)
+		return 0;
+	history_lines_write(&list, NULL);
+	(void)printf("On %s, 'vouch explain' tells why.\n",
+		     cli_harmless(last->node));
+	return 1;
 }

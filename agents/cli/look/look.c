@@ -6,6 +6,7 @@
 
 #include "authority/contract.h"
 #include "authority/waiting.h"
+#include "records/losses.h"
 #include "standby/divergence.h"
 #include "standby/follow.h"
 #include "standby/long_replay.h"
@@ -209,6 +210,21 @@ static void cluster_look(struct vouch_context *context,
 		look_at_fitness(context, deadline, look);
 }
 
+static void losses_look(struct vouch_context *context,
+			struct vouch_deadline deadline, struct look *look)
+{
+	static struct vouch_losses losses;
+	struct vouch_error ignored = { 0 };
+
+	look->loss_count = -1;
+	if (vouch__losses_read(context, deadline, &losses, &ignored) !=
+	    VOUCH_OK)
+		return;
+	look->loss_count = losses.count;
+	if (losses.count > 0)
+		look->last_loss = losses.items[losses.count - 1];
+}
+
 /* No cluster manager is asked: what is scraped so often must cost little. The
  * journal alone may be behind, so the members are asked as well. */
 static enum vouch_error_code attempts_look(struct vouch_context *context,
@@ -221,6 +237,7 @@ static enum vouch_error_code attempts_look(struct vouch_context *context,
 
 	if (code != VOUCH_OK)
 		return code;
+	losses_look(context, deadline, look);
 	look_on_record(context, deadline, look);
 	if (look->records_error.code != VOUCH_OK)
 		*error = look->records_error;

@@ -89,6 +89,8 @@ struct look {
 	uint64_t words_epoch; /* the newest, which a word is held against */
 	struct lost_records records;
 	struct vouch_attempt_counts attempts;
+	int64_t loss_count;	     /* signed ones; -1: not known */
+	struct vouch_loss last_loss; /* zeros: none */
 
 	/* What this node would decide, and the first lines. */
 	int is_evidence_known; /* it was collected, and is good in form */

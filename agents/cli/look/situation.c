@@ -9,7 +9,9 @@
 #include "agents/cli/diverged_members.h"
 #include "kernel/decide.h"
 #include "standby/long_replay.h"
+#include "standby/loss_watch.h"
 #include "storage/state_file.h"
+#include "summary/loss_words.h"
 #include "summary/situation.h"
 
 /* A standby that was started without a primary finds that out at its first
@@ -217,6 +219,19 @@ static void followers_ask(struct vouch_context *context,
 	vouch__questions_end(context->engine);
 }
 
+static void loss_measure(struct vouch_context *context, struct look *look)
+{
+	const struct vouch_candidate *candidate = &look->scene.candidate;
+	struct vouch_loss_offer *offer = &look->summary.offer;
+
+	if (offer->count == 0)
+		return;
+	vouch__loss_measure(context, candidate->evidence, candidate->verdict,
+			    &offer->loss);
+	offer->is_measured = 1;
+	vouch__loss_offer_tell(offer);
+}
+
 void look_at_situation(struct vouch_context *context,
 		       struct vouch_deadline deadline, struct look *look)
 {
@@ -246,6 +261,7 @@ void look_at_situation(struct vouch_context *context,
 				      &look->answer, &look->remedies);
 	}
 	vouch__situation_tell(scene, &look->summary);
+	loss_measure(context, look);
 	if (!look->is_evidence_known)
 		vouch__summary_also(&look->summary, "error", "%.300s",
 				    look->evidence_error.text);

@@ -11,7 +11,7 @@
 
 /* What would be lost if this node's copy went on? Collects evidence, and
  * changes nothing. loss->lost is "" where nothing is to be signed: this node
- * was the last primary itself, or is proven to have every acknowledged commit.
+ * is proven to have every acknowledged commit.
  * Without a running server here the loss has no bound. */
 VOUCH_MUST_CHECK enum vouch_error_code loss_find(const struct cli *cli,
 						 struct vouch_context *context,

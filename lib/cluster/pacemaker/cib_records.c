@@ -134,7 +134,8 @@ static int is_of_another(const char *rest)
 {
 	size_t length = strlen(rest);
 
-	if (ends_with(rest, "seal") || strstr(rest, "-word-"))
+	if (ends_with(rest, "seal") || strstr(rest, "-word-") ||
+	    strstr(rest, "loss-"))
 		return 1;
 	while (length > 0 && rest[length - 1] >= '0' && rest[length - 1] <= '9')
 		length--;

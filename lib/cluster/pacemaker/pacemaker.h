@@ -86,6 +86,12 @@ enum vouch_error_code
 vouch__pacemaker_word_remove(struct vouch_cluster *, struct vouch_deadline,
 			     enum vouch_word_kind, const char *node,
 			     struct vouch_error *);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pacemaker_losses(struct vouch_cluster *, struct vouch_deadline,
+			struct vouch_losses *, struct vouch_error *);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pacemaker_loss_record(struct vouch_cluster *, struct vouch_deadline,
+			     const struct vouch_loss *, struct vouch_error *);
 enum vouch_error_code vouch__pacemaker_notes_tell(struct vouch_cluster *,
 						  struct vouch_deadline,
 						  const char *text,

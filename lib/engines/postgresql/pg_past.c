@@ -163,3 +163,34 @@ enum vouch_error_code vouch__pg_log_written(const struct vouch_config *config,
 		*at_ms = committed;
 	return VOUCH_OK;
 }
+
+#define MS(time) "floor(extract(epoch FROM " time ") * 1000)::bigint"
+
+enum vouch_error_code vouch__pg_times_observe(const struct vouch_config *config,
+					      const struct vouch_member *member,
+					      struct vouch_deadline deadline,
+					      struct vouch_server_times *times,
+					      struct vouch_error *error)
+{
+	static const char question[] =
+		"SELECT " MS("clock_timestamp()") ", coalesce(" MS(
+			"pg_last_xact_replay_timestamp()") ", 0)";
+	PGconn *connection;
+	PGresult *result;
+	enum vouch_error_code code = vouch__pg_ask_member(
+		config, member, deadline, &connection, error);
+
+	if (code != VOUCH_OK)
+		return code;
+	code = vouch__pg_query(connection, question, NULL, 0, deadline, &result,
+			       NULL, error);
+	if (code == VOUCH_OK &&
+	    (!vouch__pg_value_u64(result, 0, 0, &times->now_ms) ||
+	     !vouch__pg_value_u64(result, 0, 1, &times->committed_ms)))
+		code = vouch__error_set(error, VOUCH_E_MALFORMED,
+					"the clock of %s makes no sense",
+					member->name);
+	PQclear(result);
+	vouch__pg_asked(member, connection);
+	return code;
+}

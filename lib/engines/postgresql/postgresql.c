@@ -33,6 +33,7 @@ static const struct vouch_engine engine = {
 	.records_observe = vouch__pg_records_observe,
 	.promotions_observe = vouch__pg_promotions_observe,
 	.log_written = vouch__pg_log_written,
+	.times_observe = vouch__pg_times_observe,
 	.tail_observe = vouch__pg_tail_observe,
 	.record_observe = vouch__pg_record_observe,
 	.breaks_off = vouch__pg_breaks_off,

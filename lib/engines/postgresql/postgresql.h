@@ -83,6 +83,11 @@ enum vouch_error_code vouch__pg_promotions_observe(const struct vouch_config *,
 						   struct vouch_promoted *,
 						   uint32_t *count,
 						   struct vouch_error *);
+enum vouch_error_code vouch__pg_times_observe(const struct vouch_config *,
+					      const struct vouch_member *,
+					      struct vouch_deadline,
+					      struct vouch_server_times *,
+					      struct vouch_error *);
 enum vouch_error_code vouch__pg_log_written(const struct vouch_config *,
 					    uint32_t timeline, uint64_t lsn,
 					    struct vouch_deadline,

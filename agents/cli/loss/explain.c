@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "agents/cli/loss/explain.h"
+
+#include "agents/cli/history/every_node.h"
+#include "agents/cli/look/look.h"
+#include "common/json.h"
+#include "explain/page.h"
+#include "summary/loss_words.h"
+
+enum vouch_decision loss_explain(const struct cli *cli,
+				 const struct vouch_loss *loss)
+{
+	struct json_object *json = vouch__shape_json(&vouch__loss_shape, loss);
+	struct vouch_error error = { 0 };
+	struct vouch_summary summary;
+	struct json_object *words;
+
+	vouch__loss_signed_tell(loss, &summary);
+	words = vouch__summary_json(&summary);
+	if (vouch__json_put(json, "summary", words) != VOUCH_OK)
+		(void)vouch__error_set(&error, VOUCH_E_MEMORY, "out of memory");
+	else if (cli->format == CLI_HTML)
+		vouch__page_of_loss(stdout, loss->id, words);
+	else if (cli->format == CLI_JSON)
+		(void)puts(json_object_to_json_string_ext(
+			json, JSON_C_TO_STRING_PLAIN));
+	else
+		vouch__summary_write(&summary, cli_is_terminal(), stdout);
+	json_object_put(json);
+	return error.code == VOUCH_OK ? VOUCH_PERMITTED : cli_fail(cli, &error);
+}
+
+enum vouch_decision loss_explain_newest(struct cli *cli)
+{
+	const struct history_filter filter = { .limit = 1, .outcome = "loss" };
+	struct vouch_happenings list = { 0 };
+	struct vouch_error error = { 0 };
+	enum vouch_decision decision;
+	enum vouch_error_code code =
+		cli->format == CLI_XML
+			? vouch__error_set(
+				  &error, VOUCH_E_ARGUMENT,
+				  "a loss is told as text, json or html")
+			: history_gather(cli, &filter, &list, &error);
+
+	if (code == VOUCH_OK && list.count == 0)
+		(void)vouch__error_set(&error, VOUCH_E_NOT_FOUND,
+				       "no signed loss is on record");
+	decision = list.count > 0 ? loss_explain(cli, list.items[0].loss)
+				  : cli_fail(cli, &error);
+	vouch__happenings_release(&list);
+	return decision;
+}
+
+const struct vouch_loss_offer *loss_offer_now(struct cli *cli)
+{
+	static struct look look;
+	struct vouch_error ignored = { 0 };
+
+	(void)!look_take(cli, LOOK_CONTRACT | LOOK_SITUATION, &look, &ignored);
+	return &look.summary.offer;
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "agents/cli/loss/sign.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/random.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include "common/clock.h"
+#include "evidence/collect.h"
+#include "kernel/decide.h"
+#include "standby/loss_watch.h"
+#include "summary/loss_words.h"
+
+enum { LINE_SIZE = 4096 }; /* the longest line that a terminal gives */
+
+enum vouch_error_code loss_find(const struct cli *cli,
+				struct vouch_context *context,
+				struct vouch_loss *loss,
+				struct vouch_error *error)
+{
+	static struct vouch_evidence evidence;
+	static struct vouch_verdict verdict;
+	const struct vouch_request request = { .id = "loss",
+					       .origin = VOUCH_ORIGIN_OPERATOR,
+					       .reason = "what would be lost",
+					       .authorized = VOUCH_NO };
+	struct vouch_assertion_text said[VOUCH_ASSERTIONS_MAX];
+	enum vouch_error_code code;
+
+	memset(loss, 0, sizeof(*loss));
+	for (uint32_t i = 0; i < cli->assert_down_count; i++)
+		said[i] = (struct vouch_assertion_text){
+			cli_node(cli, cli->assert_down[i]),
+			cli->config.operator_name, request.reason
+		};
+	code = vouch__collect_whole(
+		context, &request, said, cli->assert_down_count,
+		vouch__deadline_in(cli->timeout_ms), &evidence, error);
+	if (code != VOUCH_OK)
+		return code;
+	vouch__decide(&evidence, &verdict);
+	if (verdict.findings[0].outcome != VOUCH_HOLDS)
+		return vouch__error_set(
+			error, VOUCH_E_MALFORMED,
+			"what vouch read of the cluster "
+			"contradicts itself. Type: vouch check");
+	if (vouch__loss_case(&evidence, &verdict, loss))
+		vouch__loss_measure(context, &evidence, &verdict, loss);
+	return VOUCH_OK;
+}
+
+void loss_show(const struct vouch_loss *loss, FILE *out)
+{
+	struct vouch_summary words = { .count = 0 };
+
+	vouch__summary_say(&words, "",
+			   "The data on %s may lack commits that %s "
+			   "acknowledged. If you go "
+			   "on, they are lost.",
+			   loss->node, loss->lost);
+	vouch__loss_bound_tell(loss, &words);
+	if (loss->ahead[0] != '\0')
+		vouch__summary_say(&words, "",
+				   "%s has more than %s. To lose less, type "
+				   "this command there instead.",
+				   loss->ahead, loss->node);
+	vouch__summary_write(&words, 0, out);
+	(void)fputs(
+		"You give up P6-S1, no acknowledged commit is lost, for this "
+		"one case.\nYour name, the bound and your reason stay on "
+		"record for ever.\n",
+		out);
+}
+
+/* Reads the terminal itself: stdin's buffer may hold what was typed ahead. */
+static void line_ask(const char *question, char line[LINE_SIZE])
+{
+	ssize_t length = 0;
+
+	if (tcflush(STDIN_FILENO, TCIFLUSH) == 0) {
+		(void)fputs(question, stderr);
+		length = read(STDIN_FILENO, line, LINE_SIZE);
+	}
+	line[length > 0 && line[length - 1] == '\n' ? length - 1 : 0] = '\0';
+}
+
+static enum vouch_error_code person_ask(const struct cli *cli,
+					struct vouch_loss *loss,
+					struct vouch_error *error)
+{
+	char line[LINE_SIZE];
+	const char *reason = cli->reason ? cli->reason : line;
+
+	if (!isatty(STDIN_FILENO))
+		return vouch__error_set(
+			error, VOUCH_E_ARGUMENT,
+			"a person has to sign this loss on a terminal, and "
+			"--yes does not stand for that. Type the command on a "
+			"terminal, or through ssh -t");
+	if (!cli->reason)
+		line_ask("Why do you go on? ", line);
+	if (!vouch__word_reason_is_valid(reason))
+		return vouch__error_set(
+			error, VOUCH_E_ARGUMENT,
+			"a loss needs a reason, one line of at most %d bytes. "
+			"Type the command again",
+			VOUCH_TEXT_SIZE - 1);
+	memcpy(loss->reason, reason, strlen(reason) + 1);
+	line_ask("To sign, type the name of the lost node: ", line);
+	if (strcmp(line, loss->lost) != 0)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"you did not type '%s', so the loss is not signed",
+			loss->lost);
+	return VOUCH_OK;
+}
+
+enum vouch_error_code loss_sign(const struct cli *cli,
+				struct vouch_context *context,
+				struct vouch_loss *loss,
+				struct vouch_error *error)
+{
+	enum vouch_error_code code;
+	struct vouch_loss now;
+	uint64_t drawn;
+
+	(void)fflush(stdout);
+	loss_show(loss, stderr);
+	code = person_ask(cli, loss, error);
+	if (code == VOUCH_OK)
+		code = loss_find(cli, context, &now, error);
+	if (code != VOUCH_OK)
+		return code;
+	if (!vouch__loss_is_same_case(loss, &now) || now.bound != loss->bound ||
+	    strcmp(now.ahead, loss->ahead) != 0)
+		return vouch__error_set(
+			error, VOUCH_E_CONFLICT,
+			"the cluster changed while you were asked, so your "
+			"signature does not count. Type: vouch status");
+	if (getrandom(&drawn, sizeof(drawn), 0) != (ssize_t)sizeof(drawn))
+		return vouch__error_set(error, VOUCH_E_IO,
+					"the system gives no random number");
+	(void)snprintf(loss->id, sizeof(loss->id), "%016" PRIx64, drawn);
+	memcpy(loss->signed_by, cli->config.operator_name, VOUCH_NAME_SIZE);
+	loss->uid = cli->config.operator_uid;
+	vouch__clock_utc(loss->signed_at);
+	return VOUCH_OK;
+}

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A person at a node's terminal, who reads a refusal and signs a loss; and what was really lost."""
+import json
+import os
+import select
+import subprocess
+import time
+from typing import Any, Callable, Optional
+
+from labtest import PATIENCE_S, Failed
+import vouchlab.lab
+import vouchlab.nodes
+import vouchlab.verify
+import vouchlab.workload
+from vouchlab.system import CLEAN_ENV
+
+
+def sign(it: Any, node: str, command: str, name: str, reason: str = "its disk is gone", ahead: str = "",
+         meanwhile: Optional[Callable[[], object]] = None) -> "subprocess.CompletedProcess[str]":
+    """Types the command, and answers each question when it is asked. `ahead` is typed before any is, and `meanwhile` happens
+    before the name is typed. stdout is all that the terminal showed."""
+    answers = {b"Why do you go on? ": reason, b"the name of the lost node: ": name}
+    keyboard, terminal = os.openpty()
+    os.write(keyboard, ahead.encode())
+    line = vouchlab.nodes.enter(vouchlab.lab.Lab(it.name), node, ["sh", "-c", command])
+    shown = b""
+    with subprocess.Popen(line, stdin=terminal, stdout=terminal, stderr=terminal, env=CLEAN_ENV) as child:
+        end = time.monotonic() + PATIENCE_S
+        while child.poll() is None or select.select([keyboard], [], [], 0.1)[0]:
+            if time.monotonic() > end:
+                child.kill()
+                raise Failed("%s does not end: %r" % (command, shown))
+            if select.select([keyboard], [], [], 0.2)[0]:
+                shown += os.read(keyboard, 4096)
+            for question in [one for one in answers if one in shown]:
+                if meanwhile and b"name" in question:
+                    meanwhile()
+                os.write(keyboard, answers.pop(question).encode() + b"\n")
+    os.close(keyboard)
+    os.close(terminal)
+    return subprocess.CompletedProcess(command, child.returncode, shown.decode().replace("\r", ""), "")
+
+
+def offer_of(it: Any, node: str) -> dict[str, Any]:
+    """What `vouch status` says there of going on with a loss, once the lost node is known to be off."""
+    found: dict[str, Any] = {}
+
+    def is_offered() -> bool:
+        found.clear()
+        found.update(json.loads(it.on(node, "vouch", "--output-as=json", "status").stdout)["summary"]["loss"])
+        return bool(found["bound"] != "may-still-write")
+
+    it.wait_for("%s tells of the loss" % node, is_offered)
+    return found
+
+
+def await_clocks(it: Any, nodes: list[str], primary: str) -> None:
+    """A node compares the clocks at its first monitor, and then once a minute."""
+    for node in nodes:
+        it.wait_for("%s has seen the clock of %s" % (node, primary), lambda at=node: it.on(
+            at, "grep", "-q", '"%s":{"asked":[1-9]' % primary, "/var/lib/vouch/pgsql/sightings"))
+
+
+def missing_on(it: Any, node: str) -> list[tuple[float, float]]:
+    """The commits of the latest workload that were acknowledged and are not there: when each was sent and when its answer was
+    read, in milliseconds since 1970."""
+    inside = vouchlab.lab.Lab(it.name)
+    rows = vouchlab.verify.present(inside, node)
+    origin = time.time() - time.monotonic()
+    missing = []
+    for path in vouchlab.workload.latest_files(inside):
+        with open(path, encoding="utf-8") as file:
+            for words in map(str.split, file):
+                if words[0] == "A" and (int(words[1]), int(words[2])) not in rows:
+                    missing.append(((float(words[3]) + origin) * 1000, (float(words[4]) + origin) * 1000))
+    return sorted(missing)
+
+
+def outside(loss: dict[str, Any], missing: list[tuple[float, float]]) -> list[tuple[float, float]]:
+    """The missing commits that contradict what was stated."""
+    since = loss.get("complete_until_ms", 0)
+    until = since + loss.get("at_most_ms", float("inf"))
+    return [(sent, answered) for sent, answered in missing if answered < since or sent > until]
