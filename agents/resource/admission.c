@@ -14,37 +14,29 @@
 
 enum { SETTLE_MS = 3000, PAUSE_MS = 200 };
 
-/* What the state file keeps beside a member's session: no member has such a name. */
-static const char *life_key(const char *member, char key[VOUCH_NAME_SIZE + 8])
-{
-	(void)snprintf(key, VOUCH_NAME_SIZE + 8, "%s/life", member);
-	return key;
-}
-
-static const char *text_of(struct json_object *json, const char *key)
-{
-	struct json_object *value;
-
-	return json_object_object_get_ex(json, key, &value) &&
-			       json_object_is_type(value, json_type_string) ?
-		       json_object_get_string(value) :
-		       "";
-}
+/* The state file has one for each member: {"n2": session, "n2/life": life}. */
+struct verified {
+	const char *session, *life;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(verified, session, "", TEXT),
+	VOUCH_FIELD_MAY(verified, life, "/life", TEXT, VOUCH_MAY_FAIL),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(verified, fields);
 
 /* The same session as before, and the log still has its row: users may have put an
  * older one there. A former release did not note which life it was. */
 static int is_verified(struct json_object *known, const struct vouch_stream *stream)
 {
-	char key[VOUCH_NAME_SIZE + 8];
-	const char *life = text_of(known, life_key(stream->name, key));
+	struct verified was;
 
-	return strcmp(text_of(known, stream->name), stream->session) == 0 &&
+	return vouch__shape_get_of(stream->name, &shape, known, &was, NULL) == VOUCH_OK &&
+	       strcmp(was.session, stream->session) == 0 &&
 	       stream->admitted[0] != '\0' &&
-	       (life[0] == '\0' || strcmp(life, stream->admitted) == 0);
+	       (was.life[0] == '\0' || strcmp(was.life, stream->admitted) == 0);
 }
 
-/* Admissions are looked for only where a walsender session is new: the verified
- * ones are kept in a small state file, {"name": "session", "name/life": ...}. */
+/* Admissions are looked for only where a walsender session is new. */
 uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 {
 	struct json_object *known = NULL, *now = json_object_new_object();
@@ -66,7 +58,7 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 	}
 	for (i = 0; known && i < local->stream_count; i++) {
 		const struct vouch_stream *stream = &local->streams[i];
-		char incarnation[VOUCH_NAME_SIZE], key[VOUCH_NAME_SIZE + 8];
+		char incarnation[VOUCH_NAME_SIZE];
 
 		if (stream->streaming != VOUCH_YES ||
 		    !vouch__config_member(&agent->config, stream->name))
@@ -85,12 +77,9 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 			changed = 1;
 		}
 		admitted++;
-		(void)json_object_object_add(
-			now, stream->name,
-			json_object_new_string(stream->session));
-		(void)json_object_object_add(
-			now, life_key(stream->name, key),
-			json_object_new_string(incarnation));
+		(void)!vouch__shape_put_of(
+			stream->name, &shape,
+			&(struct verified){ stream->session, incarnation }, now);
 	}
 	if (changed &&
 	    vouch__state_write(&agent->config, VOUCH_FILE_ADMITTED, now, &error) !=

@@ -12,10 +12,10 @@
 
 #include "agents/resource/veto_look.h"
 #include "authority/promotion.h"
-#include "common/json.h"
 #include "explain/what_if.h"
 #include "kernel/decide.h"
 #include "kernel/scratch.h"
+#include "records/attempt_record.h"
 #include "records/next_step.h"
 #include "standby/follow.h"
 
@@ -95,21 +95,20 @@ static void any_other(const struct agent *agent, char name[VOUCH_NAME_SIZE])
 
 struct earlier {
 	const char *request_id; /* that failed now */
-	char outcome[VOUCH_NAME_SIZE];
+	int has_failed;
 };
 
 static int earlier_visit(void *context, uint64_t sequence,
-			 struct json_object *record)
+			 struct json_object *json)
 {
+	const struct vouch_attempt_record record = vouch__attempt_record_read(json);
 	struct earlier *earlier = context;
-	char id[VOUCH_NAME_SIZE];
 
 	(void)sequence;
-	return vouch__json_get_text(record, "request", id, sizeof(id), NULL) ==
-		       VOUCH_OK &&
-	       strcmp(id, earlier->request_id) != 0 &&
-	       vouch__json_get_text(record, "outcome", earlier->outcome,
-				    sizeof(earlier->outcome), NULL) == VOUCH_OK;
+	if (strcmp(record.request, earlier->request_id) == 0)
+		return 0;
+	earlier->has_failed = strcmp(record.outcome, "failed") == 0;
+	return record.outcome[0] != '\0';
 }
 
 /* What ends a server twice in a row, such as a full disk, would end it for ever: then an
@@ -117,13 +116,13 @@ static int earlier_visit(void *context, uint64_t sequence,
 static int failed_before(struct vouch_context *context, const char *request_id)
 {
 	static const char *const types[] = { VOUCH_RECORD_OUTCOME, NULL };
-	struct earlier earlier = { request_id, "" };
+	struct earlier earlier = { request_id, 0 };
 	struct vouch_error error = { 0 };
 
 	return vouch__journal_visit_types(context->journal, types, 1,
 					  earlier_visit, &earlier,
 					  &error) != VOUCH_OK ||
-	       strcmp(earlier.outcome, "failed") == 0;
+	       earlier.has_failed;
 }
 
 /* A server that gives up takes a moment for it. */

@@ -6,6 +6,7 @@
 #include "common/clock.h"
 #include "common/json.h"
 #include "kernel/scratch.h"
+#include "records/attempt_record.h"
 #include "records/cluster_records.h"
 #include "records/last_grant.h"
 #include "records/cluster_history.h"
@@ -143,13 +144,13 @@ void vouch__pause_finish(struct vouch_context *context,
 	struct vouch_happening own;
 	struct json_object *record = NULL;
 	struct vouch_error error = { 0 };
-	uint64_t writes_ms;
+	uint64_t writes_ms = 0;
 
 	if (vouch__journal_find_standing(context->journal, VOUCH_RECORD_OUTCOME,
 					 NULL, NULL, &record,
-					 &error) == VOUCH_OK &&
-	    vouch__json_get_u64(record, VOUCH_WRITES_KEY, INT64_MAX, &writes_ms,
-				NULL) == VOUCH_OK &&
+					 &error) == VOUCH_OK)
+		writes_ms = vouch__attempt_record_read(record).took_writes_ms;
+	if (writes_ms != 0 &&
 	    vouch__happening_read(record, context->config->node, &own) &&
 	    own.epoch != 0 && own.pause_ms >= 0 && context->config->k > 0 &&
 	    acknowledged_await(context, deadline)) {

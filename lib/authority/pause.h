@@ -32,8 +32,6 @@ enum vouch_log_end {
 	VOUCH_LOG_OF_THIS_NODE,	  /* nobody acknowledged anything since */
 	VOUCH_LOG_SEALED,	  /* it was stopped then, in order */
 };
-/* In an outcome: when the server took writes, in milliseconds since 1970. */
-#define VOUCH_WRITES_KEY "took_writes_ms"
 /* Where commits wait for standbys it goes on until enough of them follow this
  * new primary: waits for them, and journals how long it was in all. */
 void vouch__pause_finish(struct vouch_context *context,

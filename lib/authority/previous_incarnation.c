@@ -4,23 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "common/json.h"
-
-/* The incarnation of the record is the one that goes on; beside it is why. */
-static enum vouch_error_code removal_record(struct vouch_context *context,
-					    const char *incarnation,
-					    const char *why,
-					    struct vouch_error *error)
-{
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code;
-
-	code = vouch__json_put_text(json, "incarnation", incarnation);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "why", why);
-	return vouch__journal_keep(context->journal, VOUCH_RECORD_INCARNATION, json, code,
-				   error);
-}
+#include "records/incarnation.h"
 
 enum vouch_error_code
 vouch__previous_incarnation_remove(struct vouch_context *context,
@@ -44,7 +28,7 @@ vouch__previous_incarnation_remove(struct vouch_context *context,
 		       "%s, this is %s: it is removed, and nothing is said of "
 		       "what that one did",
 		       marker->epoch, marker->incarnation, incarnation);
-	code = removal_record(context, incarnation, why, error);
+	code = vouch__incarnation_journal(context->journal, incarnation, why, error);
 	if (code == VOUCH_OK)
 		code = vouch__marker_remove(context->config, error);
 	if (code == VOUCH_OK && context->progress)

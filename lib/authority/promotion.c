@@ -246,8 +246,7 @@ static enum vouch_decision denied(struct vouch_promotion *run)
 	vouch__promotion_why(run, why, sizeof(why));
 	vouch__promotion_emit(run, "validation_failed", why);
 	if (vouch__promotion_step(run, VOUCH_STATE_DENIED) != VOUCH_OK ||
-	    vouch__promotion_record(run, VOUCH_RECORD_OUTCOME, "outcome",
-				    "denied", "why", why) != VOUCH_OK ||
+	    vouch__promotion_outcome(run, "denied", why) != VOUCH_OK ||
 	    vouch__promotion_step(run, VOUCH_STATE_STEADY) != VOUCH_OK)
 		return VOUCH_UNDECIDED;
 	return VOUCH_VETOED;
@@ -293,8 +292,7 @@ static void failure_tell(struct vouch_promotion *run, const char *outcome)
 		(void)snprintf(run->invariant, sizeof(run->invariant), "P6-F1");
 	vouch__promotion_emit(run, event, kept->text);
 	run->error = &ignored;
-	if (vouch__promotion_record(run, VOUCH_RECORD_OUTCOME, "outcome",
-				    outcome, "why", kept->text) == VOUCH_OK)
+	if (vouch__promotion_outcome(run, outcome, kept->text) == VOUCH_OK)
 		failure_leave(run);
 	run->error = kept;
 }
@@ -349,8 +347,7 @@ static enum vouch_decision permitted(struct vouch_promotion *run)
 	if (vouch__promotion_authority_move(run, &grant) != VOUCH_OK)
 		return failed(run, "the promotion was not finished");
 	if (vouch__promotion_step(run, VOUCH_STATE_SUCCEEDED) != VOUCH_OK ||
-	    vouch__promotion_record(run, VOUCH_RECORD_OUTCOME, "outcome",
-				    "succeeded", "why", "") != VOUCH_OK ||
+	    vouch__promotion_outcome(run, "succeeded", "") != VOUCH_OK ||
 	    vouch__promotion_step(run, VOUCH_STATE_STEADY) != VOUCH_OK)
 		return failed(run, "promoted, but its end could not be journalled");
 	vouch__words_clear(run->context, run->deadline);
@@ -361,12 +358,14 @@ static enum vouch_decision permitted(struct vouch_promotion *run)
 static enum vouch_decision attempt_run(struct vouch_promotion *run,
 				       const struct vouch_attempt *attempt)
 {
+	const struct vouch_attempt_record request = {
+		.candidate = run->config->node,
+		.reason = attempt->reason,
+	};
 	enum vouch_decision decision;
 
 	if (vouch__recover_attempt(run->context, run->error) != VOUCH_OK ||
-	    vouch__promotion_record(run, VOUCH_RECORD_REQUEST, "candidate",
-				    run->config->node, "reason",
-				    attempt->reason) != VOUCH_OK ||
+	    vouch__promotion_record(run, VOUCH_RECORD_REQUEST, request) != VOUCH_OK ||
 	    vouch__promotion_step(run, VOUCH_STATE_REQUESTED) != VOUCH_OK)
 		return rejected(run, attempt);
 	holder_recall(run);
@@ -385,9 +384,11 @@ static enum vouch_decision attempt_run(struct vouch_promotion *run,
 				  run->error) != VOUCH_OK)
 		return failed(run, "the fence devices could not be journalled");
 	/* Durable before anything follows from it. */
-	if (vouch__promotion_record(run, VOUCH_RECORD_DECISION, "evidence",
-				    run->result->evidence, "verdict",
-				    run->result->verdict) != VOUCH_OK)
+	if (vouch__promotion_record(run, VOUCH_RECORD_DECISION,
+				    (struct vouch_attempt_record){
+					    .evidence = run->result->evidence,
+					    .verdict = run->result->verdict,
+				    }) != VOUCH_OK)
 		return failed(run, "the decision could not be journalled");
 	/* A permit for another cluster than there is now approves nothing. */
 	if (decision == VOUCH_PERMITTED && run->result->is_old)

@@ -18,23 +18,6 @@ void vouch__promotion_progress(struct vouch_promotion *run, const char *text)
 		run->context->progress(text);
 }
 
-/* What an attempt came to, once authority has moved: of its outcome. */
-static enum vouch_error_code result_put(const struct vouch_promotion *run,
-					struct json_object *json)
-{
-	enum vouch_error_code code = VOUCH_OK;
-
-	if (run->result->epoch == 0)
-		return VOUCH_OK;
-	code = vouch__json_put_u64(json, "epoch", run->result->epoch);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "timeline",
-					   run->result->timeline);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "start_lsn", run->start_lsn);
-	return code;
-}
-
 static enum vouch_log_end log_end(const struct vouch_promotion *run,
 				  const struct vouch_happening *told)
 {
@@ -50,7 +33,6 @@ static enum vouch_error_code told_put(const struct vouch_promotion *run,
 				      const char *why, struct json_object *json)
 {
 	struct vouch_happening told;
-	enum vouch_error_code code;
 
 	vouch__happening_begin(&told);
 	(void)snprintf(told.node, sizeof(told.node), "%s", run->config->node);
@@ -66,50 +48,56 @@ static enum vouch_error_code told_put(const struct vouch_promotion *run,
 	if (run->writes_ms != 0)
 		told.pause_ms = vouch__pause_length(
 			&run->pause, log_end(run, &told), run->writes_ms);
-	code = vouch__happening_put_more(json, &told);
-	if (code == VOUCH_OK && run->writes_ms != 0)
-		code = vouch__json_put_u64(json, VOUCH_WRITES_KEY,
-					   (uint64_t)run->writes_ms);
-	return code;
+	return vouch__happening_put_more(json, &told);
 }
 
 enum vouch_error_code
 vouch__promotion_record(struct vouch_promotion *run, const char *type,
-			const char *key_a, const char *text_a,
-			const char *key_b, const char *text_b)
+			struct vouch_attempt_record record)
 {
 	struct json_object *json = json_object_new_object();
 	enum vouch_error_code code;
 
-	code = vouch__json_put_text(json, "request", run->result->request_id);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, key_a, text_a);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, key_b, text_b);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "elapsed_ms",
-					   vouch__clock_steady_ms() -
-						   run->began_ms);
-	if (code == VOUCH_OK && run->rule != 0)
-		code = vouch__json_put_u64(json, "rule", run->rule);
-	if (code == VOUCH_OK && run->ended_in)
-		code = vouch__json_put_text(json, "ended_by", "error");
-	if (code == VOUCH_OK && strcmp(type, VOUCH_RECORD_OUTCOME) == 0)
-		code = result_put(run, json);
-	if (code == VOUCH_OK && strcmp(type, VOUCH_RECORD_OUTCOME) == 0)
-		code = told_put(run, text_b, json);
-	if (code == VOUCH_OK && strcmp(type, VOUCH_RECORD_OUTCOME) == 0)
-		code = vouch__record_operator(run->config, json);
-	if (code == VOUCH_OK && run->aside)
-		code = vouch__json_put(json, VOUCH_RECORD_ASIDE,
-				       json_object_new_boolean(1));
+	record.request = run->result->request_id;
+	record.elapsed_ms = (struct vouch_number){ 1, vouch__clock_steady_ms() -
+							      run->began_ms };
+	record.rule = run->rule;
+	record.ended_by = run->ended_in ? "error" : NULL;
+	record.aside = run->aside;
+	code = vouch__shape_put(&vouch__attempt_record_shape, &record, json);
+	if (code == VOUCH_OK && record.outcome)
+		code = told_put(run, record.why, json);
 	return vouch__journal_keep(run->context->journal, type, json, code,
 				   run->error);
+}
+
+enum vouch_error_code vouch__promotion_outcome(struct vouch_promotion *run,
+					       const char *outcome,
+					       const char *why)
+{
+	const int has_moved = run->result->epoch != 0;
+	const int was_typed = run->config->operator_name[0] != '\0';
+	const struct vouch_attempt_record record = {
+		.outcome = outcome,
+		.why = why,
+		.epoch = run->result->epoch,
+		.timeline = { has_moved, run->result->timeline },
+		.start_lsn = { has_moved, run->start_lsn },
+		.took_writes_ms = (uint64_t)run->writes_ms,
+		.operator_name = was_typed ? run->config->operator_name : NULL,
+		.uid = { was_typed, run->config->operator_uid },
+	};
+
+	return vouch__promotion_record(run, VOUCH_RECORD_OUTCOME, record);
 }
 
 enum vouch_error_code vouch__promotion_step(struct vouch_promotion *run,
 					    enum vouch_state to)
 {
+	const struct vouch_attempt_record step = {
+		.from = vouch__state_name(run->state),
+		.to = vouch__state_name(to),
+	};
 	enum vouch_error_code code;
 
 	if (!vouch__transition_is_legal(run->state, to))
@@ -119,9 +107,7 @@ enum vouch_error_code vouch__promotion_step(struct vouch_promotion *run,
 			vouch__state_name(run->state), vouch__state_name(to),
 			vouch__step_text(
 				vouch__transition_check(run->state, to)));
-	code = vouch__promotion_record(run, VOUCH_RECORD_TRANSITION, "from",
-				       vouch__state_name(run->state), "to",
-				       vouch__state_name(to));
+	code = vouch__promotion_record(run, VOUCH_RECORD_TRANSITION, step);
 	qb_log(LOG_DEBUG, "%s: %s to %s after %" PRIu64 " ms: %s",
 	       run->result->request_id, vouch__state_name(run->state),
 	       vouch__state_name(to), vouch__clock_steady_ms() - run->began_ms,

@@ -7,6 +7,7 @@
 
 #include "authority/pause.h"
 #include "authority/promotion.h"
+#include "records/attempt_record.h"
 #include "authority/recheck.h"
 #include "kernel/transitions.h"
 
@@ -36,11 +37,15 @@ struct vouch_promotion {
 
 void vouch__promotion_progress(struct vouch_promotion *run, const char *text);
 
-/* Journals {"request": id} plus two texts, and once it is refused the rule. */
+/* Journals the record, with the request's id, its time so far, and the rule
+ * that refused it. */
 enum vouch_error_code
 vouch__promotion_record(struct vouch_promotion *run, const char *type,
-			const char *key_a, const char *text_a,
-			const char *key_b, const char *text_b);
+			struct vouch_attempt_record record);
+/* Journals how the attempt ended. */
+enum vouch_error_code vouch__promotion_outcome(struct vouch_promotion *run,
+					       const char *outcome,
+					       const char *why);
 
 /* A step of the state machine, journalled before it is taken. */
 enum vouch_error_code vouch__promotion_step(struct vouch_promotion *run,

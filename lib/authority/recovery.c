@@ -15,6 +15,7 @@
 #include "authority/seal.h"
 #include "common/json.h"
 #include "kernel/transitions.h"
+#include "records/attempt_record.h"
 #include "records/cluster_records.h"
 #include "log/event.h"
 #include "records/last_grant.h"
@@ -23,52 +24,30 @@
 #include "records/snapshot.h"
 #include "records/testimony.h"
 
-/* The operator who asked, and not the one whose command recovers. */
-static enum vouch_error_code asker_copy(struct json_object *from,
-					struct json_object *to)
-{
-	static const char *const keys[] = { "operator", "uid" };
-	struct json_object *value;
-	enum vouch_error_code code = VOUCH_OK;
-	size_t i;
-
-	for (i = 0; code == VOUCH_OK && i < 2; i++) {
-		if (json_object_object_get_ex(from, keys[i], &value))
-			code = vouch__json_put(to, keys[i],
-					       json_object_get(value));
-	}
-	return code;
-}
-
 static enum vouch_error_code ending_record(struct vouch_context *context,
 					   const struct vouch_ending *ending,
 					   const char *why,
 					   struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code;
+	const struct vouch_attempt_record asked =
+		vouch__attempt_record_read(ending->request);
+	const struct vouch_attempt_record record = {
+		.request = ending->id,
+		.outcome = ending->epoch ? "succeeded" : "aborted_on_crash",
+		.why = why,
+		.epoch = ending->epoch,
+		.timeline = { ending->timeline != 0, ending->timeline },
+		.start_lsn = { ending->timeline != 0, ending->start_lsn },
+		/* The operator who asked, not the one whose command recovers. */
+		.operator_name = asked.operator_name[0] ? asked.operator_name : NULL,
+		.uid = asked.uid,
+		.recovery = ending->account,
+	};
 
-	code = vouch__json_put_text(json, "request", ending->id);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "outcome",
-					    ending->epoch ? "succeeded" :
-							    "aborted_on_crash");
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "why", why);
-	if (code == VOUCH_OK)
-		code = asker_copy(ending->request, json);
-	if (code == VOUCH_OK && ending->epoch)
-		code = vouch__json_put_u64(json, "epoch", ending->epoch);
-	if (code == VOUCH_OK && ending->timeline)
-		code = vouch__json_put_u64(json, "timeline", ending->timeline);
-	if (code == VOUCH_OK && ending->timeline)
-		code = vouch__json_put_u64(json, "start_lsn",
-					   ending->start_lsn);
-	if (code == VOUCH_OK)
-		code = vouch__json_put(json, "recovery",
-				       json_object_get(ending->account));
-	return vouch__journal_keep(context->journal, VOUCH_RECORD_OUTCOME, json, code,
-				   error);
+	if (!ending->account)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	return vouch__journal_store(context->journal, VOUCH_RECORD_OUTCOME,
+				    &vouch__attempt_record_shape, &record, error);
 }
 
 enum vouch_error_code vouch__recover_state(struct vouch_context *context,
@@ -76,57 +55,37 @@ enum vouch_error_code vouch__recover_state(struct vouch_context *context,
 					   const char *state,
 					   struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code;
+	const struct vouch_attempt_record record = {
+		.request = request_id,
+		.recovered_from = state,
+		.to = vouch__state_name(VOUCH_STATE_STEADY),
+	};
 
-	code = vouch__json_put_text(json, "request", request_id);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "recovered_from", state);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(
-			json, "to", vouch__state_name(VOUCH_STATE_STEADY));
-	return vouch__journal_keep(context->journal, VOUCH_RECORD_TRANSITION, json, code,
-				   error);
-}
-
-/* Of the newest transition; an outcome has none. */
-static void state_read(struct vouch_ending *ending, struct json_object *record)
-{
-	char to[VOUCH_NAME_SIZE];
-
-	if (vouch__json_get_text(record, "to", to, sizeof(to), NULL) !=
-	    VOUCH_OK)
-		return;
-	ending->is_steady =
-		strcmp(to, vouch__state_name(VOUCH_STATE_STEADY)) == 0;
-	if (!ending->is_steady)
-		memcpy(ending->state, to, sizeof(to));
-	else if (vouch__json_get_text(record, "recovered_from", ending->state,
-				      sizeof(ending->state),
-				      NULL) != VOUCH_OK &&
-		 vouch__json_get_text(record, "from", ending->state,
-				      sizeof(ending->state), NULL) != VOUCH_OK)
-		ending->state[0] = '\0';
+	return vouch__journal_store(context->journal, VOUCH_RECORD_TRANSITION,
+				    &vouch__attempt_record_shape, &record, error);
 }
 
 /* The newest state and outcome of the request; "" where none is on record. */
 static int ending_visit(void *context, uint64_t sequence,
-			struct json_object *record)
+			struct json_object *json)
 {
+	const struct vouch_attempt_record record = vouch__attempt_record_read(json);
+	const char *left =
+		record.recovered_from[0] ? record.recovered_from : record.from;
 	struct vouch_ending *ending = context;
-	char id[VOUCH_NAME_SIZE];
 
 	(void)sequence;
-	if (vouch__json_get_text(record, "request", id, sizeof(id), NULL) !=
-		    VOUCH_OK ||
-	    strcmp(id, ending->id) != 0)
+	if (strcmp(record.request, ending->id) != 0)
 		return 0;
-	if (ending->state[0] == '\0')
-		state_read(ending, record);
-	if (ending->outcome[0] == '\0' &&
-	    vouch__json_get_text(record, "outcome", ending->outcome,
-				 sizeof(ending->outcome), NULL) != VOUCH_OK)
-		ending->outcome[0] = '\0';
+	if (ending->state[0] == '\0' && record.to[0] != '\0') {
+		ending->is_steady =
+			strcmp(record.to, vouch__state_name(VOUCH_STATE_STEADY)) == 0;
+		(void)snprintf(ending->state, sizeof(ending->state), "%s",
+			       ending->is_steady ? left : record.to);
+	}
+	if (ending->outcome[0] == '\0')
+		(void)snprintf(ending->outcome, sizeof(ending->outcome), "%s",
+			       record.outcome);
 	return ending->state[0] != '\0' && ending->outcome[0] != '\0';
 }
 

@@ -8,6 +8,8 @@
 #include "common/json.h"
 #include "kernel/facts.h"
 
+enum { KEY_SIZE = 2 * VOUCH_NAME_SIZE };
+
 /* --- writing ------------------------------------------------------------- */
 
 int vouch__field_is_zero(const struct vouch_field *field, const void *record)
@@ -22,6 +24,13 @@ int vouch__field_is_zero(const struct vouch_field *field, const void *record)
 	case VOUCH_FIELD_ID:
 	case VOUCH_FIELD_LSN:
 		return *(const uint64_t *)at == 0;
+	case VOUCH_FIELD_NUMBER:
+		return !((const struct vouch_number *)at)->is_known;
+	case VOUCH_FIELD_TEXT:
+		return !*(const char *const *)at;
+	case VOUCH_FIELD_JSON:
+	case VOUCH_FIELD_TEXTS:
+		return !*(struct json_object *const *)at;
 	default:
 		return *(const uint32_t *)at == 0;
 	}
@@ -79,28 +88,47 @@ struct json_object *vouch__field_value(const struct vouch_field *field,
 		return json_object_new_int(*(const int *)at);
 	case VOUCH_FIELD_NAMES:
 		return names_value(field, record);
+	case VOUCH_FIELD_BOOL:
+		return json_object_new_boolean(*(const int *)at != 0);
+	case VOUCH_FIELD_NUMBER:
+		return json_object_new_uint64(
+			((const struct vouch_number *)at)->value);
+	case VOUCH_FIELD_TEXT:
+		return json_object_new_string(*(const char *const *)at);
+	case VOUCH_FIELD_JSON:
+	case VOUCH_FIELD_TEXTS:
+		return json_object_get(*(struct json_object *const *)at);
 	default:
 		return NULL;
 	}
 }
 
-enum vouch_error_code vouch__shape_put(const struct vouch_shape *shape,
-				       const void *record,
-				       struct json_object *json)
+enum vouch_error_code vouch__shape_put_of(const char *member,
+					  const struct vouch_shape *shape,
+					  const void *record,
+					  struct json_object *json)
 {
 	enum vouch_error_code code = json ? VOUCH_OK : VOUCH_E_MEMORY;
 	uint32_t i;
 
 	for (i = 0; code == VOUCH_OK && i < shape->count; i++) {
 		const struct vouch_field *field = &shape->fields[i];
+		char key[KEY_SIZE];
 
+		(void)snprintf(key, sizeof(key), "%s%s", member, field->name);
 		if ((field->may & VOUCH_MAY_LACK) == 0 ||
 		    !vouch__field_is_zero(field, record))
 			code = vouch__json_put(
-				json, field->name,
-				vouch__field_value(field, record));
+				json, key, vouch__field_value(field, record));
 	}
 	return code;
+}
+
+enum vouch_error_code vouch__shape_put(const struct vouch_shape *shape,
+				       const void *record,
+				       struct json_object *json)
+{
+	return vouch__shape_put_of("", shape, record, json);
 }
 
 struct json_object *vouch__shape_json(const struct vouch_shape *shape,
@@ -163,6 +191,39 @@ static enum vouch_error_code names_get(const struct vouch_field *field,
 	return VOUCH_OK;
 }
 
+static int are_texts(struct json_object *list)
+{
+	int are = json_object_is_type(list, json_type_array);
+
+	for (size_t i = 0; are && i < json_object_array_length(list); i++)
+		are = json_object_is_type(json_object_array_get_idx(list, i),
+					  json_type_string);
+	return are;
+}
+
+/* Takes a value as it stands in the JSON. Returns 0 when it has another type.
+ */
+static int value_take(enum vouch_field_type type, struct json_object *value,
+		      void *at)
+{
+	int fits = 0;
+
+	if (type == VOUCH_FIELD_BOOL) {
+		fits = json_object_is_type(value, json_type_boolean);
+		*(int *)at = fits && json_object_get_boolean(value);
+	} else if (type == VOUCH_FIELD_TEXT) {
+		fits = json_object_is_type(value, json_type_string) &&
+		       strlen(json_object_get_string(value)) ==
+			       (size_t)json_object_get_string_len(value);
+		*(const char **)at = fits ? json_object_get_string(value) : "";
+	} else if (type == VOUCH_FIELD_JSON || type == VOUCH_FIELD_TEXTS) {
+		fits = type == VOUCH_FIELD_JSON ? value != NULL
+						: are_texts(value);
+		*(struct json_object **)at = fits ? value : NULL;
+	}
+	return fits;
+}
+
 static enum vouch_error_code field_get(const struct vouch_field *field,
 				       struct json_object *json, void *record,
 				       struct vouch_error *error)
@@ -190,31 +251,57 @@ static enum vouch_error_code field_get(const struct vouch_field *field,
 					   VOUCH_NODES_MAX, at, error);
 	case VOUCH_FIELD_NAMES:
 		return names_get(field, json, record, error);
+	case VOUCH_FIELD_NUMBER: {
+		struct vouch_number *number = at;
+		enum vouch_error_code code = vouch__json_get_u64(
+			json, field->name, UINT64_MAX, &number->value, error);
+
+		number->is_known = code == VOUCH_OK;
+		return code;
+	}
 	default:
-		return senseless(field, error);
+		return value_take(field->type,
+				  json_object_object_get(json, field->name), at)
+			       ? VOUCH_OK
+			       : senseless(field, error);
 	}
 }
 
-enum vouch_error_code vouch__shape_get(const struct vouch_shape *shape,
-				       struct json_object *json, void *record,
-				       struct vouch_error *error)
+enum vouch_error_code vouch__shape_get_of(const char *member,
+					  const struct vouch_shape *shape,
+					  struct json_object *json,
+					  void *record,
+					  struct vouch_error *error)
 {
 	enum vouch_error_code code = VOUCH_OK;
 	uint32_t i;
 
 	memset(record, 0, shape->size);
 	for (i = 0; code == VOUCH_OK && i < shape->count; i++) {
-		const struct vouch_field *field = &shape->fields[i];
+		struct vouch_field field = shape->fields[i];
+		char key[KEY_SIZE];
 
-		if (field->may & VOUCH_MAY_FAIL)
-			(void)!field_get(field, json, record, NULL);
-		else if ((field->may & VOUCH_MAY_LACK) == 0 ||
-			 json_object_object_get_ex(json, field->name, NULL))
-			code = field_get(field, json, record, error);
+		if (member[0] != '\0') {
+			(void)snprintf(key, sizeof(key), "%s%s", member,
+				       field.name);
+			field.name = key;
+		}
+		if (field.may & VOUCH_MAY_FAIL)
+			(void)!field_get(&field, json, record, NULL);
+		else if ((field.may & VOUCH_MAY_LACK) == 0 ||
+			 json_object_object_get_ex(json, field.name, NULL))
+			code = field_get(&field, json, record, error);
 	}
 	if (code != VOUCH_OK)
 		memset(record, 0, shape->size);
 	return code;
+}
+
+enum vouch_error_code vouch__shape_get(const struct vouch_shape *shape,
+				       struct json_object *json, void *record,
+				       struct vouch_error *error)
+{
+	return vouch__shape_get_of("", shape, json, record, error);
 }
 
 /* --- as text ------------------------------------------------------------- */

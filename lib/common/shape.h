@@ -25,16 +25,28 @@ enum vouch_field_type {
 	VOUCH_FIELD_NAME, /* string, `size` bytes with its end */
 	VOUCH_FIELD_ENUM, /* word of `names` */
 	/* Of records alone. */
-	VOUCH_FIELD_WIDE,  /* u64 as a JSON number, 0 .. 2^64 - 2 */
-	VOUCH_FIELD_FLAG,  /* int, as 0 or 1 */
-	VOUCH_FIELD_COUNT, /* int, as 0 .. VOUCH_NODES_MAX */
-	VOUCH_FIELD_NAMES, /* names of VOUCH_NAME_SIZE */
+	VOUCH_FIELD_WIDE,   /* u64 as a JSON number, 0 .. 2^64 - 2 */
+	VOUCH_FIELD_FLAG,   /* int, as 0 or 1 */
+	VOUCH_FIELD_COUNT,  /* int, as 0 .. VOUCH_NODES_MAX */
+	VOUCH_FIELD_NAMES,  /* names of VOUCH_NAME_SIZE */
+	VOUCH_FIELD_BOOL,   /* int, as true or false */
+	VOUCH_FIELD_NUMBER, /* struct vouch_number */
+	/* These point into the JSON that was read, and go with it. */
+	VOUCH_FIELD_TEXT,  /* const char *; "" where it fails */
+	VOUCH_FIELD_JSON,  /* struct json_object *, which its owner describes */
+	VOUCH_FIELD_TEXTS, /* struct json_object *, an array of strings */
 	/* Of evidence alone. */
 	VOUCH_FIELD_NODE,   /* u8 index, as the node's name */
 	VOUCH_FIELD_OBJECT, /* struct of `shape` */
 	VOUCH_FIELD_ARRAY,  /* structs of `shape`, `size` bytes each */
 	VOUCH_FIELD_NODES,  /* u8 indices, as names */
 	VOUCH_FIELD_U32S,   /* u32 numbers */
+};
+
+/* For a number whose 0 says something else than its absence. */
+struct vouch_number {
+	int is_known;
+	uint64_t value;
 };
 
 /* What a record's field may do. */
@@ -106,6 +118,16 @@ struct json_object *vouch__shape_json(const struct vouch_shape *shape,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__shape_get(const struct vouch_shape *shape, struct json_object *json,
 		 void *record, struct vouch_error *error);
+
+/* Writes and reads one member's record in an object that has those of all
+ * members. Each key is the member's name, followed by the field's. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__shape_put_of(const char *member, const struct vouch_shape *shape,
+		    const void *record, struct json_object *json);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__shape_get_of(const char *member, const struct vouch_shape *shape,
+		    struct json_object *json, void *record,
+		    struct vouch_error *error);
 
 /* The record as text; VOUCH_E_LIMIT where that takes more than `size` bytes. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/attempt_counts.h"
 
+#include <stdio.h>
 #include <string.h>
 
-#include "common/json.h"
 #include "kernel/transitions.h"
+#include "records/attempt_record.h"
 
 struct reading {
 	struct vouch_attempt_counts *tally;
@@ -20,30 +21,18 @@ static int is(const char *text, const char *other)
 	return strcmp(text, other) == 0;
 }
 
-/* "" where there is none. */
-static const char *text_of(struct json_object *record, const char *key,
-			   char text[VOUCH_NAME_SIZE])
+/* The records come newest first, so the first request that is seen stays. */
+static void newest_keep(char kept[VOUCH_NAME_SIZE], const char *request)
 {
-	if (vouch__json_get_text(record, key, text, VOUCH_NAME_SIZE, NULL) !=
-	    VOUCH_OK)
-		text[0] = '\0';
-	return text;
+	if (kept[0] == '\0')
+		(void)snprintf(kept, VOUCH_NAME_SIZE, "%s", request);
 }
 
-static void request_count(struct reading *reading, struct json_object *record)
+/* The rule is 0 where an older record does not name it. */
+static void denial_count(struct vouch_attempt_counts *tally, uint32_t rule)
 {
-	reading->tally->requests++;
-	if (reading->request[0] == '\0')
-		(void)text_of(record, "request", reading->request);
-}
+	uint32_t i;
 
-static void denial_count(struct vouch_attempt_counts *tally, struct json_object *record)
-{
-	uint32_t rule = 0, i;
-
-	/* An older record does not name it. */
-	if (vouch__json_get_u32(record, "rule", &rule, NULL) != VOUCH_OK)
-		rule = 0;
 	for (i = 0; i < tally->rule_count; i++)
 		if (tally->by_rule[i].rule == rule)
 			break;
@@ -58,22 +47,21 @@ static void denial_count(struct vouch_attempt_counts *tally, struct json_object 
 	tally->by_rule[i].count++;
 }
 
-static void outcome_count(struct reading *reading, struct json_object *record)
+static void outcome_count(struct reading *reading,
+			  const struct vouch_attempt_record *record)
 {
 	struct vouch_attempt_counts *tally = reading->tally;
-	char outcome[VOUCH_NAME_SIZE];
+	const char *outcome = record->outcome;
 
-	(void)text_of(record, "outcome", outcome);
 	/* It has no record of type "request", and ends no attempt. */
 	if (is(outcome, "rejected")) {
 		tally->requests++;
 		tally->rejected++;
 		return;
 	}
-	if (reading->ended[0] == '\0')
-		(void)text_of(record, "request", reading->ended);
+	newest_keep(reading->ended, record->request);
 	if (is(outcome, "denied"))
-		denial_count(tally, record);
+		denial_count(tally, record->rule);
 	else if (is(outcome, "succeeded"))
 		tally->succeeded++;
 	else if (is(outcome, "aborted_on_crash"))
@@ -83,41 +71,42 @@ static void outcome_count(struct reading *reading, struct json_object *record)
 }
 
 static int attempt_visit(void *context, uint64_t sequence,
-			 struct json_object *record)
+			 struct json_object *json)
 {
-	char type[VOUCH_NAME_SIZE];
+	const struct vouch_attempt_record record = vouch__attempt_record_read(json);
+	struct reading *reading = context;
 
 	(void)sequence;
-	if (is(text_of(record, "type", type), VOUCH_RECORD_REQUEST))
-		request_count(context, record);
-	else
-		outcome_count(context, record);
+	if (record.outcome[0] != '\0') {
+		outcome_count(reading, &record);
+		return 0;
+	}
+	reading->tally->requests++;
+	newest_keep(reading->request, record.request);
 	return 0;
 }
 
 /* Newest first: the end of a span comes before its beginning. */
 static int transition_visit(void *context, uint64_t sequence,
-			    struct json_object *record)
+			    struct json_object *json)
 {
+	const struct vouch_attempt_record record = vouch__attempt_record_read(json);
 	struct reading *reading = context;
 	struct vouch_attempt_counts *tally = reading->tally;
-	char request[VOUCH_NAME_SIZE], to[VOUCH_NAME_SIZE];
-	uint64_t at;
+	const char *request = record.request, *to = record.to;
+	const uint64_t at = record.elapsed_ms.value;
 
 	(void)sequence;
-	if (vouch__json_get_u64(record, "elapsed_ms", INT64_MAX, &at, NULL) !=
-	    VOUCH_OK)
+	if (!record.elapsed_ms.is_known || at > INT64_MAX)
 		return 0;
-	(void)text_of(record, "request", request);
-	(void)text_of(record, "to", to);
 	if ((is(to, vouch__state_name(VOUCH_STATE_APPROVED)) ||
 	     is(to, vouch__state_name(VOUCH_STATE_DENIED))) &&
 	    reading->validated[0] == '\0') {
-		memcpy(reading->validated, request, sizeof(request));
+		newest_keep(reading->validated, request);
 		reading->validated_ms = at;
 	} else if (is(to, vouch__state_name(VOUCH_STATE_SUCCEEDED)) &&
 		   reading->moved[0] == '\0') {
-		memcpy(reading->moved, request, sizeof(request));
+		newest_keep(reading->moved, request);
 		reading->moved_ms = at;
 	} else if (is(to, vouch__state_name(VOUCH_STATE_VALIDATING)) &&
 		   is(request, reading->validated) &&

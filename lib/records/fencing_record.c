@@ -9,25 +9,21 @@
 #include "common/shape.h"
 #include "records/cluster_records.h"
 
-/* Lists of texts follow. */
 static const struct vouch_field fields[] = {
 	VOUCH_FIELD_MAY(vouch_snapshot, epoch, "epoch", U64, VOUCH_MAY_FAIL),
 	VOUCH_FIELD(vouch_snapshot, holder, "holder", NAME),
 	VOUCH_FIELD_WORD(vouch_snapshot, watchdog, "watchdog", answer),
+	VOUCH_FIELD(vouch_snapshot, ids, "ids", TEXTS),
+	VOUCH_FIELD(vouch_snapshot, before, "before", TEXTS),
+	VOUCH_FIELD_MAY(vouch_snapshot, agents, "agents", TEXTS,
+			VOUCH_MAY_LACK),
+	/* An earlier release wrote neither of these. */
+	VOUCH_FIELD_MAY(vouch_snapshot, fencer, "fencer", NAME,
+			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
+	VOUCH_FIELD_MAY(vouch_snapshot, times, "times", TEXTS,
+			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_snapshot, fields);
-
-static int are_texts(struct json_object *array)
-{
-	size_t i;
-
-	for (i = 0; i < json_object_array_length(array); i++) {
-		if (!json_object_is_type(json_object_array_get_idx(array, i),
-					 json_type_string))
-			return 0;
-	}
-	return 1;
-}
 
 static size_t count_of(const struct json_object *texts)
 {
@@ -69,25 +65,13 @@ static int are_same_texts(const struct json_object *a,
 /* NULL without memory. */
 static struct json_object *snapshot_write(const struct vouch_snapshot *snapshot)
 {
-	struct json_object *json = vouch__shape_json(&shape, snapshot);
-	enum vouch_error_code code =
-		vouch__json_put(json, "ids", json_object_get(snapshot->ids));
+	struct vouch_snapshot written = *snapshot;
 
-	if (code == VOUCH_OK)
-		code = vouch__json_put(json, "before",
-				       json_object_get(snapshot->before));
-	if (code == VOUCH_OK && count_of(snapshot->agents) > 0)
-		code = vouch__json_put(json, "agents",
-				       json_object_get(snapshot->agents));
-	if (code == VOUCH_OK && snapshot->fencer[0] != '\0')
-		code = vouch__json_put_text(json, "fencer", snapshot->fencer);
-	if (code == VOUCH_OK && snapshot->fencer[0] != '\0')
-		code = vouch__json_put(json, "times",
-				       json_object_get(snapshot->times));
-	if (code == VOUCH_OK)
-		return json;
-	json_object_put(json);
-	return NULL;
+	if (count_of(written.agents) == 0)
+		written.agents = NULL;
+	if (written.fencer[0] == '\0')
+		written.times = NULL;
+	return vouch__shape_json(&shape, &written);
 }
 
 static enum vouch_error_code
@@ -348,27 +332,6 @@ vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
 	return code;
 }
 
-static struct json_object *texts_of(struct json_object *record, const char *key)
-{
-	struct json_object *texts;
-
-	if (!json_object_object_get_ex(record, key, &texts) ||
-	    !json_object_is_type(texts, json_type_array) || !are_texts(texts))
-		return NULL;
-	return json_object_get(texts);
-}
-
-/* An earlier release wrote neither; times that do not fit the ids are none. */
-static void fencer_read(struct json_object *record,
-			struct vouch_snapshot *snapshot)
-{
-	snapshot->times = texts_of(record, "times");
-	if (vouch__json_get_text(record, "fencer", snapshot->fencer,
-				 VOUCH_NAME_SIZE, NULL) != VOUCH_OK ||
-	    count_of(snapshot->times) != count_of(snapshot->ids))
-		snapshot->fencer[0] = '\0';
-}
-
 enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					      struct vouch_snapshot *snapshot,
 					      struct vouch_error *error)
@@ -388,15 +351,16 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 	 */
 	if (vouch__format_check(record, "the snapshot", NULL) == VOUCH_OK &&
 	    vouch__shape_get(&shape, record, snapshot, NULL) == VOUCH_OK) {
-		snapshot->ids = texts_of(record, "ids");
-		snapshot->before = texts_of(record, "before");
-		snapshot->agents = texts_of(record, "agents");
+		/* The lists outlive the record. */
+		(void)json_object_get(snapshot->ids);
+		(void)json_object_get(snapshot->before);
+		(void)json_object_get(snapshot->agents);
+		(void)json_object_get(snapshot->times);
 	}
-	if (snapshot->holder[0] != '\0' && snapshot->ids && snapshot->before &&
-	    (snapshot->agents ||
-	     !json_object_object_get_ex(record, "agents", NULL)))
-		fencer_read(record, snapshot);
-	else
+	/* Times that do not fit the ids are none. */
+	if (count_of(snapshot->times) != count_of(snapshot->ids))
+		snapshot->fencer[0] = '\0';
+	if (snapshot->holder[0] == '\0')
 		vouch__snapshot_release(snapshot);
 	json_object_put(record);
 	return VOUCH_OK;

@@ -144,26 +144,35 @@ static enum vouch_error_code end_of_life(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code vouch__incarnation_journal(struct vouch_journal *journal,
+						 const char *incarnation,
+						 const char *why,
+						 struct vouch_error *error)
+{
+	const struct renewal {
+		const char *incarnation, *why;
+	} renewal = { incarnation, why };
+	static const struct vouch_field fields[] = {
+		VOUCH_FIELD(renewal, incarnation, "incarnation", TEXT),
+		VOUCH_FIELD(renewal, why, "why", TEXT),
+	};
+	static const struct vouch_shape shape = VOUCH_SHAPE(renewal, fields);
+
+	return vouch__journal_store(journal, VOUCH_RECORD_INCARNATION, &shape,
+				    &renewal, error);
+}
+
 static enum vouch_error_code life_journal(const struct vouch_config *config,
 					  const struct life *life, const char *why,
 					  struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
 	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code;
+	enum vouch_error_code code = vouch__journal_open(config, 1, &journal, error);
 
-	code = vouch__json_put_text(json, "incarnation", life->incarnation);
 	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "why", why);
-	if (code != VOUCH_OK)
-		code = vouch__error_set(error, code, "out of memory");
-	else
-		code = vouch__journal_open(config, 1, &journal, error);
-	if (code == VOUCH_OK)
-		code = vouch__journal_append(journal, VOUCH_RECORD_INCARNATION,
-					     json, NULL, error);
+		code = vouch__incarnation_journal(journal, life->incarnation, why,
+						  error);
 	vouch__journal_close(journal);
-	json_object_put(json);
 	return code;
 }
 

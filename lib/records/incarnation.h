@@ -11,6 +11,7 @@
 
 #include "common/config.h"
 #include "engines/engine.h"
+#include "storage/journal.h"
 
 struct vouch_mark {
 	uint32_t timeline;
@@ -25,6 +26,10 @@ vouch__incarnation_settle(const struct vouch_config *config,
 			  const struct vouch_directory *directory,
 			  char incarnation[VOUCH_NAME_SIZE], char *why,
 			  struct vouch_error *error);
+/* Journals which incarnation goes on, and why. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__incarnation_journal(struct vouch_journal *journal, const char *incarnation,
+			   const char *why, struct vouch_error *error);
 /* Ends it: the next start begins another one. For whoever is about to change
  * what is in the directory. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -15,7 +15,16 @@ static void say(struct vouch_context *context, const char *text)
 		context->progress(text);
 }
 
-/* {"n2": true, "n3": false}: an object of our own, whatever is there. */
+/* The file has one for each member: {"n2": true, "n3": false}. */
+struct naming {
+	int is_plain;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(naming, is_plain, "", BOOL),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(naming, fields);
+
+/* An object of our own, whatever is there. */
 static struct json_object *known_read(const struct vouch_config *config)
 {
 	struct json_object *known = NULL;
@@ -30,11 +39,11 @@ static struct json_object *known_read(const struct vouch_config *config)
 
 static enum vouch_answer known_of(struct json_object *known, const char *name)
 {
-	struct json_object *plain;
+	struct naming naming;
 
-	if (!json_object_object_get_ex(known, name, &plain))
+	if (vouch__shape_get_of(name, &shape, known, &naming, NULL) != VOUCH_OK)
 		return VOUCH_UNKNOWN;
-	return json_object_get_boolean(plain) ? VOUCH_YES : VOUCH_NO;
+	return naming.is_plain ? VOUCH_YES : VOUCH_NO;
 }
 
 /* *changed: there is something to be kept. */
@@ -52,8 +61,8 @@ static enum vouch_answer ask(struct vouch_context *context,
 	if (draws == VOUCH_UNKNOWN)
 		return VOUCH_UNKNOWN;
 	*changed |= known_of(known, member->name) != plain;
-	(void)json_object_object_add(known, member->name,
-				     json_object_new_boolean(plain == VOUCH_YES));
+	(void)!vouch__shape_put_of(member->name, &shape,
+				   &(struct naming){ plain == VOUCH_YES }, known);
 	return plain;
 }
 

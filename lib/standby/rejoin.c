@@ -236,34 +236,35 @@ enum vouch_error_code vouch__rejoin_check(const struct vouch_rejoin_facts *facts
 	return VOUCH_OK;
 }
 
+struct begun {
+	const char *how;
+	struct json_object *places; /* the engine's */
+};
+static const struct vouch_field begun_fields[] = {
+	VOUCH_FIELD_MAY(begun, how, "how", TEXT, VOUCH_MAY_FAIL),
+	VOUCH_FIELD_MAY(begun, places, "places", JSON, VOUCH_MAY_LACK),
+};
+static const struct vouch_shape begun_shape = VOUCH_SHAPE(begun, begun_fields);
+
 enum vouch_error_code vouch__rejoin_begin(const struct vouch_config *config,
 					  const char *how,
 					  struct json_object *places,
 					  struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code = vouch__json_put_text(json, "how", how);
-
-	if (code == VOUCH_OK && places)
-		code = vouch__json_put(json, "places",
-				       json_object_get(places));
-	if (code == VOUCH_OK)
-		code = vouch__state_write(config, VOUCH_FILE_REJOIN, json, error);
-	else
-		code = vouch__error_set(error, code, "out of memory");
-	json_object_put(json);
-	return code;
+	return vouch__state_store(config, VOUCH_FILE_REJOIN, &begun_shape,
+				  &(struct begun){ how, places }, error);
 }
 
 struct json_object *vouch__rejoin_places(const struct vouch_config *config)
 {
 	struct json_object *json = NULL, *places = NULL;
 	struct vouch_error ignored = { 0 };
+	struct begun begun;
 
 	if (vouch__state_read(config, VOUCH_FILE_REJOIN, &json, &ignored) ==
 		    VOUCH_OK &&
-	    json_object_object_get_ex(json, "places", &places))
-		(void)json_object_get(places);
+	    vouch__shape_get(&begun_shape, json, &begun, NULL) == VOUCH_OK)
+		places = json_object_get(begun.places);
 	json_object_put(json);
 	return places;
 }

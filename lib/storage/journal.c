@@ -323,8 +323,8 @@ void vouch__journal_close(struct vouch_journal *journal)
 
 /* --- appending -------------------------------------------------------------- */
 
-enum vouch_error_code vouch__record_operator(const struct vouch_config *config,
-					     struct json_object *record)
+static enum vouch_error_code operator_put(const struct vouch_config *config,
+					  struct json_object *record)
 {
 	enum vouch_error_code code;
 
@@ -379,7 +379,7 @@ static struct json_object *record_make(const struct vouch_config *config,
 		}
 	}
 	if (code == VOUCH_OK && is_asked_for(type, record))
-		code = vouch__record_operator(config, record);
+		code = operator_put(config, record);
 	if (code == VOUCH_OK)
 		return record;
 	json_object_put(record);
@@ -650,4 +650,16 @@ enum vouch_error_code vouch__journal_keep(struct vouch_journal *journal,
 
 	json_object_put(json);
 	return code;
+}
+
+enum vouch_error_code vouch__journal_store(struct vouch_journal *journal,
+					   const char *type,
+					   const struct vouch_shape *shape,
+					   const void *record,
+					   struct vouch_error *error)
+{
+	struct json_object *json = vouch__shape_json(shape, record);
+
+	return vouch__journal_keep(journal, type, json,
+				   json ? VOUCH_OK : VOUCH_E_MEMORY, error);
 }

@@ -26,6 +26,7 @@
 
 #include <json-c/json.h>
 #include "common/config.h"
+#include "common/shape.h"
 
 /* "type" of a record; its other fields are described beside its writer. */
 #define VOUCH_RECORD_REQUEST "request"	   /* an attempt began */
@@ -57,13 +58,6 @@ struct vouch_journal_limits {
 };
 extern struct vouch_journal_limits vouch__journal_limits;
 
-/* "operator" and "uid" of the one who typed the command; nothing in an agent.
- * Requests, adoptions, rejoins and steps of a contract's change get them when
- * they are appended. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__record_operator(const struct vouch_config *config,
-		       struct json_object *record);
-
 struct vouch_journal;
 
 /* Opens STATE_DIR/journal (created 0600 in a 0700 directory, both owned by the
@@ -75,7 +69,9 @@ vouch__journal_open(const struct vouch_config *config, int writable,
 void vouch__journal_close(struct vouch_journal *journal);
 
 /* Appends one record ("type" and "time" are put in; `fields` stays the
- * caller's) and returns only once it is durable. sequence may be NULL. */
+ * caller's) and returns only once it is durable. sequence may be NULL.
+ * Requests, adoptions, rejoins and steps of a contract's change also get the
+ * "operator" and "uid" of whoever typed the command. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_append(struct vouch_journal *journal, const char *type,
 		      struct json_object *fields, uint64_t *sequence,
@@ -86,6 +82,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_keep(struct vouch_journal *journal, const char *type,
 		    struct json_object *json, enum vouch_error_code made,
 		    struct vouch_error *error);
+/* Appends a record by its table. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__journal_store(struct vouch_journal *journal, const char *type,
+		     const struct vouch_shape *shape, const void *record,
+		     struct vouch_error *error);
 
 /* Calls `visit` for each record, newest first, until it returns non-zero.
  * `record` is the visitor's only during the call. type NULL: all types. */

@@ -26,31 +26,31 @@ void contract_tell(const struct contract_setting *it, const char *text)
 		cli_progress(text);
 }
 
+struct step_record {
+	const char *step, *contract;
+	uint64_t epoch;
+	const char *why;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(step_record, step, "step", TEXT),
+	VOUCH_FIELD(step_record, contract, "contract", TEXT),
+	VOUCH_FIELD(step_record, epoch, "epoch", WIDE),
+	VOUCH_FIELD(step_record, why, "why", TEXT),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
+
 /* On record, for whoever asks later who changed it; decisions read the log. */
 static enum vouch_error_code journal_put(struct contract_setting *it,
 					 const char *step,
 					 const struct vouch_terms *terms)
 {
-	struct json_object *json = json_object_new_object();
 	char text[VOUCH_TERMS_TEXT_SIZE];
-	enum vouch_error_code code;
+	const struct step_record record = { step, text, it->look.contract.epoch,
+					    it->cli->reason };
 
 	vouch__terms_text(terms, text);
-	code = vouch__json_put_text(json, "step", step);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "contract", text);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "epoch", it->look.contract.epoch);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "why", it->cli->reason);
-	if (code == VOUCH_OK)
-		code = vouch__journal_append(it->context.journal,
-					     VOUCH_RECORD_CONTRACT, json, NULL,
-					     &it->error);
-	else
-		code = vouch__error_set(&it->error, code, "out of memory");
-	json_object_put(json);
-	return code;
+	return vouch__journal_store(it->context.journal, VOUCH_RECORD_CONTRACT,
+				    &shape, &record, &it->error);
 }
 
 static enum vouch_error_code announce(struct contract_setting *it)
