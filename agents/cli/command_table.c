@@ -6,10 +6,17 @@
 
 #define TEXT(member) .take = take_text, .field = offsetof(struct cli, member)
 #define FLAG(member) .take = take_flag, .field = offsetof(struct cli, member)
+/* vouch-promote shares this table, and is built without the commands. */
+#ifdef CLI_HAS_COMMANDS
+#define RUN(function) function
+#else
+#define RUN(function) NULL
+#endif
 
 const struct cli_command cli_commands[] = {
 	{
 		.name = "check",
+		.run = RUN(cmd_check),
 		.help = "would this node be promoted now?",
 		.more = "It collects the evidence and decides, as a promotion "
 			"does, and changes nothing. With --proof it shows the "
@@ -21,6 +28,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "promote",
+		.run = RUN(cmd_promote),
 		.help = "promote this node's database, if that is proven "
 			"safe",
 		.more = "Where Pacemaker runs the database, Pacemaker is "
@@ -32,6 +40,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "switchover",
+		.run = RUN(cmd_switchover),
 		.arguments = "NODE",
 		.help = "make the standby NODE the primary, while both run",
 		.more = "As root, on any node where Pacemaker runs. The "
@@ -55,6 +64,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "restart",
+		.run = RUN(cmd_restart),
 		.arguments = "[NODE...]",
 		.help = "start the servers again, one by one, the primary last",
 		.more = "As root, on any node where Pacemaker runs: for "
@@ -78,6 +88,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "authorize",
+		.run = RUN(cmd_authorize),
 		.arguments = "NODE",
 		.help = "NODE may be promoted, once (authorization=operator)",
 		.more = "NODE may be promoted once, if that is proven "
@@ -92,6 +103,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "assert-down",
+		.run = RUN(cmd_assert_down),
 		.arguments = "NODE",
 		.help = "you know that NODE is off, and it cannot be "
 			"fenced (P6-A1a)",
@@ -107,6 +119,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "adopt",
+		.run = RUN(cmd_adopt),
 		.help = "have vouch know this database; on the running "
 			"primary",
 		.more = "It looks whether this is the only primary, and "
@@ -121,6 +134,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "contract",
+		.run = RUN(cmd_contract),
 		.arguments = "show | set --k=N",
 		.help = "for how many standbys a commit waits; or change "
 			"that",
@@ -152,6 +166,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "member",
+		.run = RUN(cmd_member),
 		.arguments =
 			"add NODE=ADDRESS | remove NODE | move NODE=ADDRESS",
 		.help = "another node joins, leaves, or has a new address",
@@ -169,6 +184,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "start",
+		.run = RUN(cmd_start),
 		.help = "without a cluster manager: start this node's server",
 		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
 			"manager=none; the command does what the resource "
@@ -181,6 +197,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "stop",
+		.run = RUN(cmd_stop),
 		.help = "without a cluster manager: stop it",
 		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
@@ -189,6 +206,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "demote",
+		.run = RUN(cmd_demote),
 		.help = "without a cluster manager: make the primary a standby",
 		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
@@ -197,6 +215,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "monitor",
+		.run = RUN(cmd_monitor),
 		.help = "without a cluster manager: look at it; for a timer",
 		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'. A timer runs "
@@ -208,6 +227,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "rejoin",
+		.run = RUN(cmd_rejoin),
 		.help = "bring this node back after its log went another way",
 		.more = "On the node to bring back. It says which commits "
 			"only this node has, and how much log. They are "
@@ -233,6 +253,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "status",
+		.run = RUN(cmd_status),
 		.help = "which node holds authority, and each standby's "
 			"verdict",
 		.more = "It tells which node holds authority and since which "
@@ -273,6 +294,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "doctor",
+		.run = RUN(cmd_doctor),
 		.help = "what would make a proof fail here, and how to mend it",
 		.more = "It looks at the live cluster, as root, and names what "
 			"would make a proof fail or a veto loop: quorum and "
@@ -290,6 +312,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "explain",
+		.run = RUN(cmd_explain),
 		.arguments = "[ID|reads]",
 		.help = "a decision, and what became of it; or refused reads",
 		.more = "It tells the last decision of this node, or the one "
@@ -313,6 +336,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "history",
+		.run = RUN(cmd_history),
 		.arguments = "[NUMBER]",
 		.help = "who became the primary, who was refused, and why",
 		.more = "Every node tells the same, in local time: also one "
@@ -324,6 +348,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "health",
+		.run = RUN(cmd_health),
 		.arguments = "[primary|replica]",
 		.help = "for load balancers: is this node the primary, a "
 			"replica?",
@@ -347,6 +372,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "metrics",
+		.run = RUN(cmd_metrics),
 		.help = "for Prometheus: attempts, and which node is the "
 			"primary",
 		.more = "It tells how the attempts on this node ended and how "
@@ -361,6 +387,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "replay",
+		.run = RUN(cmd_replay),
 		.arguments = "ID|FILE",
 		.help = "decide again and compare the two decisions",
 		.more = "It decides again from the journalled evidence. Only "
@@ -376,6 +403,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "what-if",
+		.run = RUN(cmd_what_if),
 		.arguments = "[ID|FILE] CHANGE...",
 		.help = "the verdict if facts were others; never a permit",
 		.more = "It takes the evidence of a request, of a file, or as "
@@ -395,6 +423,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "files",
+		.run = RUN(cmd_files),
 		.help = "what this node remembers, and where",
 		.more = "It lists the files of the state directory, each with "
 			"the time when it was written last and what it is for. "
@@ -407,6 +436,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "decide",
+		.run = RUN(cmd_decide),
 		.arguments = "FILE",
 		.help = "decide from an evidence document; - is standard input",
 		.more = "vouch-evidence(5) describes the document.",
@@ -417,6 +447,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "rules",
+		.run = RUN(cmd_rules),
 		.help = "the rules, in the order in which they apply",
 		.more = "vouch-proof(7) explains them.",
 		.example = "vouch rules",

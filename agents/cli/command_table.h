@@ -15,6 +15,7 @@
 
 struct cli_command {
 	const char *name;
+	enum vouch_decision (*run)(struct cli *cli, int argc, char **argv);
 	const char *arguments; /* NULL: it takes none */
 	const char *help;      /* one line */
 	const char *more;      /* for its own --help; an empty line parts it */
