@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/json.h"
+#include "common/shape.h"
 
 static const char *const ends[VOUCH_END_COUNT] = {
 	"unknown", "succeeded", "denied",
@@ -17,16 +17,45 @@ const char *vouch__end_name(enum vouch_happening_end end)
 	return ends[end < VOUCH_END_COUNT ? end : VOUCH_END_UNKNOWN];
 }
 
-static enum vouch_happening_end end_parse(const char *name)
-{
-	enum vouch_happening_end end;
+static const struct vouch_names vouch__names_end = { VOUCH_END_COUNT, ends };
 
-	for (end = VOUCH_END_SUCCEEDED; end < VOUCH_END_COUNT; end++) {
-		if (strcmp(ends[end], name) == 0)
-			return end;
-	}
-	return VOUCH_END_UNKNOWN;
-}
+/* A happening as it is stored. Texts for people may be of any length there. */
+struct stored {
+	struct vouch_happening is;
+	const char *cause, *why;
+	char time[VOUCH_CLOCK_SIZE];
+	struct vouch_number pause_ms;
+	int is_whole;
+};
+#define ROW(member, key, kind)                                                 \
+	VOUCH_FIELD_MAY(stored, member, key, kind,                             \
+			VOUCH_MAY_LACK | VOUCH_MAY_FAIL)
+/* What is added to an outcome's record, which has the other rows anyway. */
+#define MORE_ROWS                                                              \
+	ROW(is.after, "after", U64),                                           \
+		ROW(is.last_primary, "last_primary", NAME),                    \
+		ROW(cause, "cause", TEXT),                                     \
+		ROW(is.cause_from, "cause_from", NAME),                        \
+		ROW(pause_ms, "without_writes_ms", NUMBER),                    \
+		ROW(is_whole, "nothing_missing", BOOL)
+static const struct vouch_field more_fields[] = { MORE_ROWS };
+static const struct vouch_field fields[] = {
+	ROW(is.at, "at", NAME),
+	ROW(is.is_heard, "heard", BOOL),
+	ROW(is.node, "node", NAME),
+	VOUCH_FIELD_WORD(stored, is.end, "outcome", end),
+	ROW(is.request, "request", NAME),
+	ROW(is.epoch, "epoch", U64),
+	ROW(is.rule, "rule", U32),
+	ROW(is.asked_by, "operator", NAME),
+	ROW(is.is_switchover, "switchover", BOOL),
+	MORE_ROWS,
+	/* These two are only read, from an outcome's record. */
+	ROW(time, "time", NAME),
+	ROW(why, "why", TEXT),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(stored, fields);
+static const struct vouch_shape more_shape = VOUCH_SHAPE(stored, more_fields);
 
 void vouch__happening_begin(struct vouch_happening *happening)
 {
@@ -35,44 +64,6 @@ void vouch__happening_begin(struct vouch_happening *happening)
 }
 
 /* --- reading -------------------------------------------------------------- */
-
-/* Empty where it is missing; a text that is too long is cut between two
- * characters. */
-static void text_read(struct json_object *json, const char *key, char *text,
-		      size_t size)
-{
-	struct json_object *value;
-	const char *found = "";
-	size_t length;
-
-	if (json_object_object_get_ex(json, key, &value) &&
-	    json_object_is_type(value, json_type_string))
-		found = json_object_get_string(value);
-	length = strnlen(found, size - 1);
-	while (found[length] != '\0' && length > 0 &&
-	       ((unsigned char)found[length] & 0xc0) == 0x80)
-		length--;
-	memcpy(text, found, length);
-	text[length] = '\0';
-}
-
-static uint64_t number_read(struct json_object *json, const char *key)
-{
-	uint64_t number;
-
-	return vouch__json_get_u64(json, key, INT64_MAX, &number, NULL) ==
-			       VOUCH_OK
-		       ? number
-		       : 0;
-}
-
-static int flag_read(struct json_object *json, const char *key)
-{
-	struct json_object *value;
-
-	return json_object_object_get_ex(json, key, &value) &&
-	       json_object_get_boolean(value);
-}
 
 /* "2031-01-31T23:59:59Z", which is compared as it stands. */
 static int is_time(const char *text)
@@ -88,58 +79,46 @@ static int is_time(const char *text)
 	return text[i] == '\0';
 }
 
-/* An earlier release recorded the rule's words alone: "rule 540 coverage
- * (P6-S1):
- * ...". */
-static void cause_recall(struct json_object *json,
-			 struct vouch_happening *happening)
+/* An earlier release recorded no cause, only the rule's words: "rule 540
+ * coverage (P6-S1): ...". A text that is too long is cut between two
+ * characters. */
+static void cause_take(const struct stored *stored,
+		       char cause[VOUCH_CAUSE_SIZE])
 {
-	char why[2 * VOUCH_TEXT_SIZE];
-	const char *words;
+	const char *text = stored->cause, *words = strstr(stored->why, "): ");
+	size_t length;
 
-	if (happening->end == VOUCH_END_SUCCEEDED ||
-	    happening->cause[0] != '\0')
-		return;
-	text_read(json, "why", why, sizeof(why));
-	words = strncmp(why, "rule ", 5) == 0 ? strstr(why, "): ") : NULL;
-	(void)snprintf(happening->cause, sizeof(happening->cause), "%.*s",
-		       (int)sizeof(happening->cause) - 1,
-		       words ? words + 3 : why);
+	if (text[0] == '\0' && stored->is.end != VOUCH_END_SUCCEEDED)
+		text = words && strncmp(stored->why, "rule ", 5) == 0
+			       ? words + 3
+			       : stored->why;
+	length = strnlen(text, VOUCH_CAUSE_SIZE - 1);
+	while (length > 0 && ((unsigned char)text[length] & 0xc0) == 0x80)
+		length--;
+	(void)snprintf(cause, VOUCH_CAUSE_SIZE, "%.*s", (int)length, text);
 }
 
 int vouch__happening_read(struct json_object *json, const char *node,
 			  struct vouch_happening *happening)
 {
-	char end[VOUCH_NAME_SIZE];
+	struct stored stored;
 
 	vouch__happening_begin(happening);
-	text_read(json, "outcome", end, sizeof(end));
-	happening->end = end_parse(end);
-	text_read(json, "node", happening->node, VOUCH_NAME_SIZE);
+	if (vouch__shape_get(&shape, json, &stored, NULL) != VOUCH_OK)
+		return 0;
+	*happening = stored.is;
 	if (happening->node[0] == '\0')
 		(void)snprintf(happening->node, VOUCH_NAME_SIZE, "%s", node);
-	text_read(json, "at", happening->at, sizeof(happening->at));
 	if (happening->at[0] == '\0')
-		text_read(json, "time", happening->at, sizeof(happening->at));
+		memcpy(happening->at, stored.time, sizeof(stored.time));
 	if (!is_time(happening->at))
 		happening->at[0] = '\0';
-	happening->is_heard = flag_read(json, "heard");
-	text_read(json, "request", happening->request, VOUCH_NAME_SIZE);
-	happening->epoch = number_read(json, "epoch");
-	happening->after = number_read(json, "after");
-	text_read(json, "last_primary", happening->last_primary,
-		  VOUCH_NAME_SIZE);
-	text_read(json, "cause", happening->cause, sizeof(happening->cause));
-	text_read(json, "cause_from", happening->cause_from, VOUCH_NAME_SIZE);
-	text_read(json, "operator", happening->asked_by, VOUCH_NAME_SIZE);
-	happening->is_switchover = flag_read(json, "switchover");
-	if (json_object_object_get_ex(json, "without_writes_ms", NULL))
-		happening->pause_ms =
-			(int64_t)number_read(json, "without_writes_ms");
-	if (flag_read(json, "nothing_missing"))
-		happening->is_whole = VOUCH_YES;
-	happening->rule = (uint32_t)number_read(json, "rule");
-	cause_recall(json, happening);
+	happening->pause_ms =
+		stored.pause_ms.is_known && stored.pause_ms.value <= INT64_MAX
+			? (int64_t)stored.pause_ms.value
+			: VOUCH_PAUSE_UNKNOWN;
+	happening->is_whole = stored.is_whole ? VOUCH_YES : VOUCH_UNKNOWN;
+	cause_take(&stored, happening->cause);
 	return happening->end != VOUCH_END_UNKNOWN &&
 	       happening->node[0] != '\0' &&
 	       (happening->end != VOUCH_END_SUCCEEDED || happening->epoch != 0);
@@ -147,70 +126,32 @@ int vouch__happening_read(struct json_object *json, const char *node,
 
 /* --- writing -------------------------------------------------------------- */
 
-static enum vouch_error_code put_text(struct json_object *json, const char *key,
-				      const char *text,
-				      enum vouch_error_code code)
+static struct stored stored_of(const struct vouch_happening *happening)
 {
-	return code == VOUCH_OK && text[0] != '\0'
-		       ? vouch__json_put_text(json, key, text)
-		       : code;
-}
-
-static enum vouch_error_code put_number(struct json_object *json,
-					const char *key, uint64_t number,
-					enum vouch_error_code code)
-{
-	return code == VOUCH_OK && number != 0
-		       ? vouch__json_put_u64(json, key, number)
-		       : code;
-}
-
-static enum vouch_error_code put_flag(struct json_object *json, const char *key,
-				      int flag, enum vouch_error_code code)
-{
-	return code == VOUCH_OK && flag
-		       ? vouch__json_put(json, key, json_object_new_boolean(1))
-		       : code;
+	return (struct stored){
+		.is = *happening,
+		.cause = happening->cause[0] ? happening->cause : NULL,
+		.pause_ms = { happening->pause_ms >= 0,
+			      (uint64_t)happening->pause_ms },
+		.is_whole = happening->is_whole == VOUCH_YES,
+	};
 }
 
 enum vouch_error_code
 vouch__happening_put_more(struct json_object *json,
 			  const struct vouch_happening *happening)
 {
-	enum vouch_error_code code = VOUCH_OK;
+	const struct stored stored = stored_of(happening);
 
-	code = put_number(json, "after", happening->after, code);
-	code = put_text(json, "last_primary", happening->last_primary, code);
-	code = put_text(json, "cause", happening->cause, code);
-	code = put_text(json, "cause_from", happening->cause_from, code);
-	if (code == VOUCH_OK && happening->pause_ms >= 0)
-		code = vouch__json_put_u64(json, "without_writes_ms",
-					   (uint64_t)happening->pause_ms);
-	return put_flag(json, "nothing_missing",
-			happening->is_whole == VOUCH_YES, code);
+	return vouch__shape_put(&more_shape, &stored, json);
 }
 
 struct json_object *
 vouch__happening_write(const struct vouch_happening *happening)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code = json ? VOUCH_OK : VOUCH_E_MEMORY;
+	const struct stored stored = stored_of(happening);
 
-	code = put_text(json, "at", happening->at, code);
-	code = put_flag(json, "heard", happening->is_heard, code);
-	code = put_text(json, "node", happening->node, code);
-	code = put_text(json, "outcome", vouch__end_name(happening->end), code);
-	code = put_text(json, "request", happening->request, code);
-	code = put_number(json, "epoch", happening->epoch, code);
-	code = put_number(json, "rule", happening->rule, code);
-	code = put_text(json, "operator", happening->asked_by, code);
-	code = put_flag(json, "switchover", happening->is_switchover, code);
-	if (code == VOUCH_OK)
-		code = vouch__happening_put_more(json, happening);
-	if (code == VOUCH_OK)
-		return json;
-	json_object_put(json);
-	return NULL;
+	return vouch__shape_json(&shape, &stored);
 }
 
 /* --- several sources ------------------------------------------------------ */
