@@ -29,7 +29,7 @@ static const struct vouch_field fields[] = {
 	OPTIONAL(clock, "clock", NAME),
 	OPTIONAL(at_most_ms, "at_most_ms", U64),
 	OPTIONAL(further_bytes, "further_bytes", WIDE),
-	OPTIONAL(is_sealed, "sealed", FLAG),
+	OPTIONAL(is_sealed, "sealed", BOOL),
 	OPTIONAL(id, "id", NAME),
 	OPTIONAL(signed_by, "signed_by", NAME),
 	OPTIONAL(uid, "uid", U64),

@@ -145,6 +145,11 @@ void history_events_add(const struct vouch_happenings *list,
 					       json_object_get(value));
 		}
 		json_object_put(fields);
+		if (list->items[i].loss)
+			(void)!vouch__json_put(
+				event, "loss",
+				vouch__shape_json(&vouch__loss_shape,
+						  list->items[i].loss));
 		(void)json_object_array_add(all, event);
 	}
 }
