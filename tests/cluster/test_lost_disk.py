@@ -1,0 +1,45 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The disk of a k=0 cluster's primary is gone, and its machine stays in the cluster. From the refusal to writing again by what the
+refusal prints, and nothing else (P6-S1, P6-O2)."""
+import os
+import re
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from labtest import lab, main  # noqa: E402
+from signing import missing_on, outside  # noqa: E402
+from test_signed_loss import BOUND, REASON, commits_strand, goes_on, is_counted, losses  # noqa: E402
+from vouchlab.lab import PGDATA  # noqa: E402
+
+
+def record_check(report, it, node):
+    last = it.on(node, "vouch", "history").stdout.splitlines()[-1]
+    report.check("history on %s ends with the loss: the bound, who, why" % node,
+                 re.search(r"went on with a signed loss .*at most \d+ .*signed by \w+: " + re.escape(REASON), last), last)
+    page = it.on(node, "vouch", "--output-as=html", "explain").stdout
+    report.check("the page on %s shows a loss" % node, "went on with a loss" in page and "&lt;b&gt;disk" in page, page[-900:])
+
+
+def disk(report):
+    with lab("sd", "--sync-k", "0") as it:
+        commits_strand(it)
+        it.on("n1", "sh", "-c", "cd %s && kill -KILL $(head -n 1 postmaster.pid) && find . -mindepth 1 -delete" % PGDATA)
+        it.run("workload", "stop")
+        it.run("heal")
+        it.wait_for("a standby is refused", lambda: it.attempts(["n2", "n3"]) >= 1)
+        for node in ("n2", "n3"):
+            for command in ("status", "explain"):
+                report.check("%s on %s states the bound" % (command, node), it.becomes(
+                    lambda at=node, word=command: BOUND.search(it.on(at, "vouch", word, check=False).stdout)))
+        node = goes_on(report, it, "n1")
+        missing, (loss,) = missing_on(it, node), losses(it, node)
+        report.check("the bound holds for the %d lost commits" % len(missing), missing and not outside(loss, missing), loss)
+        report.check("the metrics count it", is_counted(it, node, 1))
+        for other in ("n1", "n2", "n3"):
+            record_check(report, it, other)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"disk": disk}))
