@@ -275,8 +275,8 @@ static void reason_mend(struct vouch_refused *refused)
 
 /* --- going on with a loss --- */
 
-/* The node may decide, its standby runs, nobody writes or is being fenced, and
- * commits may be missing. */
+/* The node may decide, its standby runs, nobody writes or is being fenced, the
+ * copies have one history, and commits may be missing. */
 static int lacks_commits(const struct vouch_verdict *verdict)
 {
 	int lacks = 0;
@@ -288,6 +288,9 @@ static int lacks_commits(const struct vouch_verdict *verdict)
 		    finding->rule == VOUCH_RULE_AUTHORIZED)
 			continue;
 		if (finding->rule < VOUCH_RULE_EXCLUSION ||
+		    (finding->rule >= VOUCH_RULE_SYSTEM &&
+		     finding->rule < VOUCH_RULE_ORDER) ||
+		    finding->reason == VOUCH_R_AHEAD_EPOCH ||
 		    finding->reason == VOUCH_R_FENCING_PENDING ||
 		    finding->reason == VOUCH_R_READY_ABSENT)
 			return 0;

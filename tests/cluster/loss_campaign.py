@@ -54,7 +54,8 @@ def primary_lose(it: Any, dice: random.Random, primary: str, standbys: list[str]
         it.run("workload", "stop")
         time.sleep(dice.uniform(0, 3))
     it.run(*(["power", "off", primary] if end == "power" else ["isolate", primary, "--only", "corosync"]))
-    it.run("wait", "off", "--node", primary, "--timeout", "300")
+    if end != "power":
+        it.run("wait", "off", "--node", primary, "--timeout", "300")
     it.run("workload", "stop")
     it.run("heal")
     if kind == "delayed":
@@ -70,9 +71,10 @@ def one_run(it: Any, seed: int, number: int, signs: bool) -> dict[str, Any]:
     await_clocks(it, standbys, primary)
     how = primary_lose(it, random.Random("%d %d" % (seed, number)), primary, standbys)
     stated = [offer_of(it, node) for node in standbys]
-    best = stated[-1]["on"]
+    best = stated[-1]["node"]
     if signs:
-        done = sign(it, best, stated[-1]["type"], primary, "run %d" % number)
+        it.run("wait", "idle", "--timeout", "300")
+        done = sign(it, best, "vouch begin-anew", primary, "run %d" % number)
         if done.returncode != 0:
             raise labtest.Failed(done.stdout)
         stated.append(json.loads(it.on(best, "vouch", "--output-as=json", "explain", "loss").stdout))
@@ -84,6 +86,9 @@ def one_run(it: Any, seed: int, number: int, signs: bool) -> dict[str, Any]:
     it.run("power", "on", primary)
     if signs:
         it.wait_for("%s is back" % primary, lambda: it.streaming(best) == 2 or rejoins(it, primary))
+    else:
+        it.wait_for("%s is back" % primary, lambda: it.sql(primary, "select 1") == "1")
+        it.on(best, "crm_resource", "--cleanup", "--resource", "pgsql")
     return result
 
 

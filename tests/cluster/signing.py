@@ -47,7 +47,7 @@ def offer_of(it: Any, node: str) -> dict[str, Any]:
 
     def is_offered() -> bool:
         found.clear()
-        found.update(json.loads(it.on(node, "vouch", "--output-as=json", "status").stdout)["summary"]["loss"])
+        found.update(json.loads(it.on(node, "vouch", "--output-as=json", "status").stdout)["loss"])
         return bool(found["bound"] != "may-still-write")
 
     it.wait_for("%s tells of the loss" % node, is_offered)

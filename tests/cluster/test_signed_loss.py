@@ -70,14 +70,14 @@ def nothing_else_signs(report, it):
 
 def record_permits_nothing(report, it, node):
     """A record of this very case stands in the cluster, as after a command that was cut off."""
-    loss = {**offer_of(it, node), "sentences": None, "id": "abc", "signed_by": "root", "signed_at": "2001-01-01T00:00:00Z", "reason": "x"}
+    loss = {**offer_of(it, node), "id": "abc", "signed_by": "root", "signed_at": "2001-01-01T00:00:00Z", "reason": "x"}
     name = "vouch-pgsql-loss-abc"
     it.on(node, "crm_attribute", "--type", "crm_config", "--set-name", name, "--id", name + "-record", "--name", name,
           "--update", json.dumps(loss))
-    code, verdict = it.asked(loss["on"])
+    code, verdict = it.asked(loss["node"])
     report.check("a signed loss on record gives no permit (P6-S1)",
                  len(losses(it, node)) == 2 and code == 1 and verdict["invariant"] == "P6-S1", verdict["why"])
-    done = it.on(loss["on"], "vouch", "--yes", "--reason=x", "begin-anew", check=False)
+    done = it.on(loss["node"], "vouch", "--yes", "--reason=x", "begin-anew", check=False)
     report.check("no record stands for a signature", done.returncode != 0 and "terminal" in done.stderr, done.stderr)
 
 

@@ -100,6 +100,7 @@ struct look {
 	struct vouch_resource_state resource;
 	struct vouch_scene scene;
 	struct vouch_summary summary;
+	struct vouch_loss_offer offer; /* also while the summary says to wait */
 	/* The candidate's, and working space. */
 	struct vouch_evidence asked, spare;
 	struct vouch_verdict answer;

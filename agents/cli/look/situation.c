@@ -12,6 +12,7 @@
 #include "standby/loss_watch.h"
 #include "storage/state_file.h"
 #include "summary/loss_words.h"
+#include "summary/refused.h"
 #include "summary/situation.h"
 
 /* A standby that was started without a primary finds that out at its first
@@ -222,14 +223,22 @@ static void followers_ask(struct vouch_context *context,
 static void loss_measure(struct vouch_context *context, struct look *look)
 {
 	const struct vouch_candidate *candidate = &look->scene.candidate;
-	struct vouch_loss_offer *offer = &look->summary.offer;
+	struct vouch_loss_offer *offer = &look->offer;
+	struct vouch_summary refusal = { .count = 0 };
 
+	if (!look->is_evidence_known || !candidate->verdict)
+		return;
+	vouch__refused_tell(candidate->evidence, candidate->verdict,
+			    candidate->remedies, &refusal);
+	*offer = refusal.offer;
 	if (offer->count == 0)
 		return;
 	vouch__loss_measure(context, candidate->evidence, candidate->verdict,
 			    &offer->loss);
 	offer->is_measured = 1;
 	vouch__loss_offer_tell(offer);
+	if (look->summary.offer.count > 0)
+		look->summary.offer = *offer;
 }
 
 void look_at_situation(struct vouch_context *context,

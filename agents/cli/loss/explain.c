@@ -58,5 +58,5 @@ const struct vouch_loss_offer *loss_offer_now(struct cli *cli)
 	struct vouch_error ignored = { 0 };
 
 	(void)!look_take(cli, LOOK_CONTRACT | LOOK_SITUATION, &look, &ignored);
-	return &look.summary.offer;
+	return &look.offer;
 }

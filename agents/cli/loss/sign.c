@@ -91,7 +91,7 @@ static enum vouch_error_code person_ask(const struct cli *cli,
 					struct vouch_error *error)
 {
 	char line[LINE_SIZE];
-	const char *reason = cli->reason ? cli->reason : line;
+	const char *reason = cli->reason[0] != '\0' ? cli->reason : line;
 
 	if (!isatty(STDIN_FILENO))
 		return vouch__error_set(
@@ -99,7 +99,7 @@ static enum vouch_error_code person_ask(const struct cli *cli,
 			"a person has to sign this loss on a terminal, and "
 			"--yes does not stand for that. Type the command on a "
 			"terminal, or through ssh -t");
-	if (!cli->reason)
+	if (reason == line)
 		line_ask("Why do you go on? ", line);
 	if (!vouch__word_reason_is_valid(reason))
 		return vouch__error_set(

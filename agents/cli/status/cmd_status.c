@@ -49,6 +49,10 @@ static enum vouch_decision status_once(struct cli *cli)
 				     vouch__summary_json(&look.summary));
 	(void)json_object_object_add(json, "looked_at",
 				     json_object_new_string(look.when));
+	if (look.offer.count > 0)
+		(void)json_object_object_add(
+			json, "loss",
+			vouch__shape_json(&vouch__loss_shape, &look.offer.loss));
 	status_details_show(&look, json);
 	(void)printf("%s\n", json_object_to_json_string_ext(
 				     json, JSON_C_TO_STRING_PLAIN));
