@@ -159,7 +159,7 @@ static enum vouch_decision journal_explain(struct cli *cli, const char *id,
  * program gets this node's last decision, whatever came after it. */
 static enum vouch_decision last_explain(struct cli *cli)
 {
-	const struct vouch_loss_offer *offer = NULL;
+	struct vouch_loss_offer offer = { .count = 0 };
 	struct vouch_happening last;
 
 	if (cli->format != CLI_TEXT && cli->format != CLI_HTML)
@@ -169,13 +169,13 @@ static enum vouch_decision last_explain(struct cli *cli)
 		return loss_explain(cli, last.loss);
 	if (last.end == VOUCH_END_DENIED &&
 	    strcmp(cli->config.manager, "none") != 0)
-		offer = loss_offer_now(cli);
+		offer = *loss_offer_now(cli);
 	if (cli->format == CLI_TEXT && history_last_write(cli, &last)) {
-		if (offer)
-			vouch__loss_offer_write(offer, stdout);
+		vouch__loss_offer_write(&offer, stdout);
+		offer.count = 0; /* once is enough */
 		(void)putchar('\n');
 	}
-	return journal_explain(cli, NULL, offer);
+	return journal_explain(cli, NULL, &offer);
 }
 
 enum vouch_decision cmd_explain(struct cli *cli, int argc, char **argv)

@@ -174,8 +174,7 @@ int decision_tell(const struct cli *cli, const char *verdict,
 			attempt_add(cli, story);
 		when_text(time_utc, when);
 		vouch__decision_tell(story, time_utc != NULL, when, &summary);
-		if (offer && offer->count > 0 &&
-		    offer->loss.epoch == summary.offer.loss.epoch)
+		if (offer && offer->loss.epoch == summary.offer.loss.epoch)
 			summary.offer = *offer;
 		story->summary = vouch__summary_json(&summary);
 		if (cli->format == CLI_TEXT)
