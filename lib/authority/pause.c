@@ -41,8 +41,8 @@ static uint64_t epoch_find(struct vouch_context *context)
 		       : 0;
 }
 
-/* When the loss of that epoch's holder was noticed; 0: it was not. */
-static int64_t notice_read(const struct vouch_config *config, uint64_t epoch)
+int64_t vouch__pause_noticed_ms(const struct vouch_config *config,
+				uint64_t epoch)
 {
 	struct notice notice;
 
@@ -59,7 +59,7 @@ void vouch__pause_notice(struct vouch_context *context)
 
 	/* Each new plan of the cluster tells of the same loss again. */
 	if (notice.epoch == 0 ||
-	    notice_read(context->config, notice.epoch) != 0)
+	    vouch__pause_noticed_ms(context->config, notice.epoch) != 0)
 		return;
 	if (vouch__state_store(context->config, VOUCH_FILE_LOST, &shape,
 			       &notice, &error) != VOUCH_OK &&
@@ -75,7 +75,7 @@ void vouch__pause_look(struct vouch_context *context, uint64_t epoch,
 	const struct vouch_engine *engine = context->engine;
 	struct vouch_error ignored = { 0 };
 
-	pause->noticed_ms = notice_read(context->config, epoch);
+	pause->noticed_ms = vouch__pause_noticed_ms(context->config, epoch);
 	pause->written_ms = 0;
 	if (engine->log_written &&
 	    engine->log_written(context->config, own->timeline,

@@ -156,7 +156,8 @@ def fencing_fails(s):
     s.typed("n2")
     s.it.wait_for("another node is the primary", lambda: s.it.promoted() in ("n2", "n3"))
     s.it.run("heal", "n1")
-    s.it.run("power", "on", "n1")
+    # A fencing that still waited for the power controller may switch it off once more.
+    s.it.wait_for("n1 is back", lambda: s.it.run("power", "on", "n1", check=False) and s.it.runs("n1"))
     # It wrote what nobody confirmed before it found out that it was alone.
     names = {s.it.promoted(): "n2", "n1": "n1"}
     names.update({node: "n3" for node in NODES if node not in names})

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "agents/cli/diverged_members.h"
+#include "authority/pause.h"
 #include "kernel/decide.h"
 #include "standby/long_replay.h"
 #include "storage/state_file.h"
@@ -140,6 +141,15 @@ static void server_tell(struct look *look)
 	    left >= local->start_generation / 1000000 + FIRST_MONITOR_S) {
 		time_text(left, scene->gone_since);
 		scene->gone_s = scene->now_s > left ? scene->now_s - left : 1;
+	} else if (local->state == VOUCH_RUN_STANDBY &&
+		   local->receiving != VOUCH_YES) {
+		/* Pacemaker may tell of the loss before a monitor has seen the
+		 * primary. */
+		uint64_t told_ms = (uint64_t)vouch__pause_noticed_ms(
+			look->config, look->witness.journal_epoch);
+
+		if (told_ms >= local->start_generation / 1000)
+			time_text(told_ms / 1000, scene->gone_since);
 	}
 	if (local->waiting == 0)
 		return;
