@@ -210,7 +210,9 @@ const struct cli_command cli_commands[] = {
 		.name = "rejoin",
 		.help = "bring this node back after its log went another way",
 		.more = "On the node to bring back. It says which commits "
-			"only this node has, and how much log. They are "
+			"only this node has: tables, rows and times. It "
+			"keeps that, the rows and the log in a folder, or "
+			"else changes nothing. Then the commits are "
 			"discarded: pg_rewind takes the directory back, "
 			"or pg_basebackup copies it anew. It is refused "
 			"where a server runs that serves clients, and "
@@ -529,6 +531,15 @@ const struct cli_option cli_table[] = {
 		.help = "first copy the old directory to DIR, which must not "
 			"exist",
 		TEXT(keep),
+	},
+	{
+		.name = "report",
+		.value = "DIR",
+		.commands = "rejoin",
+		.help = "keep what only this node has below DIR",
+		.more = "The default is the state directory. The database's "
+			"user must be able to write there.",
+		TEXT(report),
 	},
 	{
 		.name = "yes",

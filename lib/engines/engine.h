@@ -637,6 +637,8 @@ struct vouch_engine {
 					    uint64_t lsn,
 					    struct vouch_fork_count *,
 					    struct vouch_error *);
+	/* The tables, rows and times behind that point (branch.h). */
+	const struct vouch_branch_ops *branch;
 	/* Can this directory be rewound to that member, from whose log its own
 	 * parts there? NO says why. */
 	enum vouch_answer (*rewind_possible)(const struct vouch_config *,

@@ -94,6 +94,9 @@
 	X(ADMITTED, "admitted", 1, "the primary's monitor",                    \
 	  "the primary's monitor", "which standbys' confirmations count",      \
 	  "never")                                                             \
+	X(LEAVE, "leave", 1, "vouch leave", "vouch leave",                     \
+	  "this node was the primary when vouch leave began",                  \
+	  "with all other files, when that is complete")                       \
 	X(MENDED, "records-written-again", 1, "the primary's monitor",         \
 	  "the primary's monitor",                                             \
 	  "when the schema vouch in the database was mended", "never")         \
@@ -126,6 +129,9 @@
 	  "the events, a line of JSON each", "after a year, by logrotate")     \
 	X(BLACKBOX, "blackbox.*", 0, "a program that failed", "qb-blackbox",   \
 	  "what the program did last", "never; the next failure replaces it")  \
+	X(DISCARDED, "discarded-*", 0, "vouch rejoin", "people",               \
+	  "what only this node had: a report, the rows and the log",           \
+	  "when you remove it")                                                \
 	X(NEW, ".*.new", 0, "every program", "nobody",                         \
 	  "what a program was writing when it was ended",                      \
 	  "when it is written again")                                          \

@@ -69,6 +69,8 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	}
 	rejoin_count_read(it);
 	code = rejoin_method_choose(it);
+	if (code == VOUCH_OK)
+		code = rejoin_branch_read(it);
 	if (code != VOUCH_OK)
 		return code;
 	if (it->cli->dry_run) {
@@ -77,6 +79,8 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	}
 	rejoin_plan_tell(it);
 	code = discard_agree(it);
+	if (code == VOUCH_OK)
+		code = rejoin_report_keep(it);
 	if (code == VOUCH_OK)
 		code = rejoin_carry_out(it);
 	if (code != VOUCH_OK)
@@ -136,6 +140,8 @@ enum vouch_decision cmd_rejoin(struct cli *cli, int argc, char **argv)
 	if (code == VOUCH_OK)
 		code = server_return(&it, rejoin(&it));
 	json_object_put(it.places);
+	if (it.branch.log)
+		it.context.engine->branch->release(&it.branch);
 	vouch__lock_release(lock);
 	vouch__context_close(&it.context);
 	if (code == VOUCH_OK)

@@ -7,6 +7,7 @@
 #define VOUCH_AGENTS_CLI_REJOIN_RUN_H
 
 #include "agents/cli/answer.h"
+#include "engines/branch.h"
 #include "standby/rejoin.h"
 
 enum { REJOIN_LOOK_MS = 30000 };
@@ -21,7 +22,9 @@ struct rejoin_run {
 	struct vouch_rejoin_facts facts;
 	struct vouch_rejoin_plan plan;
 	struct vouch_fork_count count;
-	int rewind; /* else: copy */
+	struct vouch_branch branch;
+	char report[VOUCH_PATH_SIZE]; /* the folder, once it is kept */
+	int rewind;		      /* else: copy */
 	/* Where the directory lies besides itself, for a copy; NULL: not asked.
 	 */
 	struct json_object *places;
@@ -46,6 +49,26 @@ VOUCH_MUST_CHECK enum vouch_error_code rejoin_facts_read(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_method_choose(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_carry_out(struct rejoin_run *it);
+
+/* report.c */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_branch_read(struct rejoin_run *it);
+/* Is there anything to keep? */
+int rejoin_has_report(const struct rejoin_run *it);
+/* The directory in which the report's folder is made. */
+const char *rejoin_report_place(const struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_report_keep(struct rejoin_run *it);
+
+/* tables.c */
+void rejoin_commits_write(const struct rejoin_run *it, FILE *out);
+void rejoin_table_name_write(const struct vouch_branch_table *table, FILE *out);
+/* The users' tables or the internal ones; returns how many there are. */
+size_t rejoin_tables_write(const struct vouch_branch *branch, int internal,
+			   size_t most, FILE *out);
+/* What follows the plan's first lines, and the same in JSON. */
+void rejoin_branch_write(const struct rejoin_run *it, FILE *out);
+void rejoin_branch_put(const struct rejoin_run *it, struct json_object *json);
 
 /* show.c */
 /* Counts what would be discarded. */

@@ -61,6 +61,7 @@ static void json_show(const struct rejoin_run *it, const char *result,
 			json, "discarded_commits",
 			json_object_new_int64((int64_t)it->count.commits));
 	}
+	rejoin_branch_put(it, json);
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(summary));
 	(void)printf("%s\n", json_object_to_json_string_ext(
@@ -147,6 +148,7 @@ void rejoin_plan_tell(const struct rejoin_run *it)
 	answer_begin(&summary);
 	plan_say(it, &summary);
 	vouch__summary_write(&summary, 0, stderr);
+	rejoin_branch_write(it, stderr);
 }
 
 void rejoin_dry_run_show(const struct rejoin_run *it)
@@ -157,6 +159,8 @@ void rejoin_dry_run_show(const struct rejoin_run *it)
 	plan_say(it, &summary);
 	vouch__summary_say(&summary, "", "Nothing was changed (--dry-run).");
 	answer_show(it, "dry run", &summary);
+	if (!it->cli->json)
+		rejoin_branch_write(it, stdout);
 }
 
 /* --- the answer ---------------------------------------------------------- */
@@ -180,6 +184,22 @@ void rejoin_not_needed_show(const struct rejoin_run *it)
 			   primary, node);
 	vouch__summary_type(&summary, node, "vouch rejoin --method=copy");
 	answer_show(it, "not needed", &summary);
+}
+
+static void kept_show(const struct rejoin_run *it)
+{
+	size_t lacking = 0;
+
+	if (it->report[0] == '\0')
+		return;
+	(void)printf("\nWhat only %s had is told in %s/report.txt\n",
+		     it->cli->config.node, cli_harmless(it->report));
+	for (size_t i = 0; i < it->branch.table_count; i++)
+		lacking += it->branch.tables[i].not_kept[0] != '\0';
+	if (lacking > 0)
+		(void)printf("The rows of %zu table%s are only in the log "
+			     "beside it; the report says why.\n",
+			     lacking, lacking == 1 ? "" : "s");
 }
 
 void rejoin_done_show(const struct rejoin_run *it)
@@ -213,4 +233,6 @@ void rejoin_done_show(const struct rejoin_run *it)
 				    config->name, node);
 	}
 	answer_show(it, "done", &summary);
+	if (!it->cli->json)
+		kept_show(it);
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_branch.h"
 #include "engines/postgresql/pg_cluster_name.h"
 #include "engines/postgresql/pg_failover_slots.h"
 #include "engines/postgresql/pg_kept.h"
@@ -66,6 +67,7 @@ static const struct vouch_engine engine = {
 	.draws_names = vouch__pg_draws_names,
 	.vacant = vouch__pg_vacant,
 	.fork_count = vouch__pg_fork_count,
+	.branch = &vouch__pg_branch,
 	.rewind_possible = vouch__pg_rewind_possible,
 	.rewind = vouch__pg_rewind,
 	.copy_possible = vouch__pg_copy_possible,

@@ -1,0 +1,366 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* The rows that the commits behind a fork changed: counted for each table, and
+ * listed in a file beside the log that has them. */
+#include "engines/postgresql/pg_branch.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "engines/postgresql/pg_places.h"
+#include "engines/postgresql/pg_rejoin.h"
+#include "engines/postgresql/pg_tool.h"
+
+enum {
+	NEW_PAGE = 0x80,
+	/* INSERT ... ON CONFLICT inserts on trial. A later record confirms the
+	 * row, or takes it back. */
+	INSERT_ON_TRIAL = 0x04,
+	DELETE_OF_TRIAL = 0x08,
+	PATH_ROOM = VOUCH_PATH_SIZE + 64,
+};
+
+/* A row's ctid. Item 0: there is none. */
+struct place {
+	uint32_t block, item;
+};
+
+struct walk {
+	struct vouch_branch *branch;
+	FILE *list; /* NULL: the rows are counted */
+	/* Of the record at hand. */
+	const struct vouch_pg_block *block;
+	const struct vouch_pg_commit *commit;
+	char time[VOUCH_COMMIT_TIME_SIZE];
+	int lacks_memory;
+};
+
+static struct vouch_branch_table *table_of(struct vouch_branch *branch,
+					   const struct vouch_pg_block *block)
+{
+	struct vouch_branch_table *tables = branch->tables;
+
+	for (size_t i = branch->table_count; i-- > 0;)
+		if (tables[i].file_id == block->file &&
+		    tables[i].database_id == block->database &&
+		    tables[i].space_id == block->space)
+			return &tables[i];
+	tables = vouch__pg_list_grow(tables, branch->table_count,
+				     sizeof(*tables));
+	if (!tables)
+		return NULL;
+	branch->tables = tables;
+	tables[branch->table_count] = (struct vouch_branch_table){
+		.space_id = block->space,
+		.database_id = block->database,
+		.file_id = block->file,
+		.first_block = UINT32_MAX,
+	};
+	return &tables[branch->table_count++];
+}
+
+static void name_write(FILE *out, const char *name)
+{
+	(void)fputs(",\"", out);
+	for (; *name != '\0'; name++) {
+		if (*name == '"')
+			(void)fputc('"', out);
+		(void)fputc(*name, out);
+	}
+	(void)fputc('"', out);
+}
+
+static void place_write(FILE *out, struct place place)
+{
+	(void)fputc(',', out);
+	if (place.item != 0)
+		(void)fprintf(out, "\"(%u,%u)\"", place.block, place.item);
+}
+
+static void change_note(struct walk *it, enum vouch_row_change change,
+			struct place before, struct place after)
+{
+	static const char *const words[] = { "insert", "update", "delete" };
+	struct vouch_branch_table *table = table_of(it->branch, it->block);
+
+	if (!table) {
+		it->lacks_memory = 1;
+	} else if (!it->list) {
+		table->rows[change]++;
+		vouch__pg_times_widen(&table->times, it->time);
+		if (after.item != 0 && after.block < table->first_block)
+			table->first_block = after.block;
+		if (after.item != 0 && after.block > table->last_block)
+			table->last_block = after.block;
+	} else if (!table->is_internal) {
+		(void)fprintf(it->list, "%s,%u,%s", it->time,
+			      it->commit->top_xid, words[change]);
+		name_write(it->list, table->database);
+		name_write(it->list, table->schema);
+		name_write(it->list, table->name);
+		place_write(it->list, before);
+		place_write(it->list, after);
+		(void)fputc('\n', it->list);
+	}
+}
+
+static const struct place nowhere;
+
+/* The record's main data has the item's number at that offset. */
+static struct place place_at(const struct vouch_pg_decoded *decoded, int block,
+			     size_t offset)
+{
+	return (struct place){ decoded->blocks[block].number,
+			       vouch__pg_number_at(decoded->main, offset, 2) };
+}
+
+static void one_row_read(struct walk *it, int operation,
+			 const struct vouch_pg_decoded *decoded)
+{
+	if (operation == VOUCH_PG_HEAP_CONFIRM ||
+	    (operation == VOUCH_PG_HEAP_INSERT &&
+	     !(vouch__pg_number_at(decoded->main, 2, 1) & INSERT_ON_TRIAL)))
+		change_note(it, VOUCH_ROW_INSERTED, nowhere,
+			    place_at(decoded, 0, 0));
+	if (operation == VOUCH_PG_HEAP_DELETE &&
+	    !(vouch__pg_number_at(decoded->main, 7, 1) & DELETE_OF_TRIAL))
+		change_note(it, VOUCH_ROW_DELETED, place_at(decoded, 0, 4),
+			    nowhere);
+	/* The old row's page is named only where it is another one. */
+	if (operation == VOUCH_PG_HEAP_UPDATE ||
+	    operation == VOUCH_PG_HEAP_HOT_UPDATE)
+		change_note(it, VOUCH_ROW_UPDATED,
+			    place_at(decoded, decoded->blocks[1].has_rows, 4),
+			    place_at(decoded, 0, 12));
+}
+
+/* COPY fills a page with one record. */
+static void many_rows_read(struct walk *it, int is_new_page,
+			   const struct vouch_pg_decoded *decoded)
+{
+	const uint32_t count = vouch__pg_number_at(decoded->main, 2, 2);
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct place place = place_at(decoded, 0, 4 + 2 * (size_t)i);
+
+		if (is_new_page)
+			place.item = i + 1;
+		change_note(it, VOUCH_ROW_INSERTED, nowhere, place);
+	}
+}
+
+static enum vouch_error_code
+record_visit(void *data, const struct vouch_pg_record *record,
+	     const struct vouch_pg_decoded *decoded, struct vouch_error *error)
+{
+	struct walk *it = data;
+	const int operation = record->info & VOUCH_PG_OPERATION;
+	const struct vouch_pg_commit *commit =
+		vouch__pg_commit_find(it->branch->log, decoded->xid);
+
+	if (!commit || !decoded->blocks[0].has_rows)
+		return VOUCH_OK;
+	if (commit != it->commit)
+		vouch__pg_commit_time(commit->at_us, it->time);
+	it->commit = commit;
+	it->block = &decoded->blocks[0];
+	if (record->manager == VOUCH_PG_RMGR_HEAP)
+		one_row_read(it, operation, decoded);
+	if (record->manager == VOUCH_PG_RMGR_HEAP2 &&
+	    operation == VOUCH_PG_HEAP2_MULTI_INSERT)
+		many_rows_read(it, record->info & NEW_PAGE, decoded);
+	return it->lacks_memory ? vouch__error_set(error, VOUCH_E_MEMORY,
+						   "out of memory")
+				: VOUCH_OK;
+}
+
+static enum vouch_error_code changes_walk(struct vouch_branch *branch,
+					  FILE *list, struct vouch_error *error)
+{
+	struct walk it = { .branch = branch, .list = list };
+	struct vouch_branch_log *log = branch->log;
+
+	return vouch__pg_decode_each(&log->wal, log->first, log->last.end,
+				     record_visit, &it, error);
+}
+
+static int table_compare(const void *one, const void *other)
+{
+	const struct vouch_branch_table *a = one, *b = other;
+	int order = strcmp(a->database, b->database);
+
+	if (order == 0)
+		order = strcmp(a->schema, b->schema);
+	if (order == 0)
+		order = strcmp(a->name, b->name);
+	return order != 0 ? order : strcmp(a->times.first, b->times.first);
+}
+
+static enum vouch_error_code
+branch_read(const struct vouch_config *config,
+	    const struct vouch_directory *directory, uint64_t fork_lsn,
+	    struct vouch_branch *branch, struct vouch_error *error)
+{
+	struct vouch_branch_log *log = calloc(1, sizeof(*log));
+	struct vouch_pg_history history;
+	enum vouch_error_code code;
+
+	*branch = (struct vouch_branch){ .log = log };
+	if (!log)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	log->wal.fd = log->wal.directory = -1;
+	code = vouch__pg_control_read(config, &log->control, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_history_read(config, directory->timeline,
+					      &history, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_wal_open(config, &log->control, &history,
+					  &log->wal, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_wal_before(&log->wal, directory->log_end,
+					    &log->last, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_branch_commits(branch, fork_lsn, error);
+	if (code == VOUCH_OK)
+		code = changes_walk(branch, NULL, error);
+	if (code != VOUCH_OK || branch->table_count == 0)
+		return code;
+	vouch__pg_branch_names(config, branch);
+	qsort(branch->tables, branch->table_count, sizeof(*branch->tables),
+	      table_compare);
+	return VOUCH_OK;
+}
+
+/* --- keeping it ---------------------------------------------------------- */
+
+static enum vouch_error_code changes_keep(struct vouch_branch *branch,
+					  const char *folder,
+					  struct vouch_error *error)
+{
+	char path[PATH_ROOM];
+	FILE *list;
+
+	(void)snprintf(path, sizeof(path), "%s/changes.csv", folder);
+	list = fopen(path, "wxe");
+	if (list) {
+		enum vouch_error_code code;
+		int failed;
+
+		(void)fputs("committed,transaction,change,database,schema,"
+			    "table,old_ctid,ctid\n",
+			    list);
+		code = changes_walk(branch, list, error);
+		failed = ferror(list);
+		if (fclose(list) == 0 && !failed)
+			return code;
+	}
+	return vouch__error_set(error, VOUCH_E_IO, "changes.csv: %s",
+				strerror(errno));
+}
+
+/* Under each timeline of this log that has a file for it. */
+static enum vouch_error_code segment_keep(const struct vouch_config *config,
+					  const struct vouch_pg_wal *wal,
+					  uint64_t segment, const char *folder,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	const uint64_t per_id = UINT64_C(0x100000000) / wal->segment_size;
+	const struct vouch_pg_history *history = &wal->history;
+	char name[32], path[PATH_ROOM];
+	const char *const argv[] = {
+		"/bin/cp", "--reflink=auto", "--sparse=always",
+		path,	   folder,	     NULL
+	};
+	enum vouch_error_code code = VOUCH_OK;
+
+	for (uint32_t i = 0; i <= history->count && code == VOUCH_OK; i++) {
+		(void)snprintf(name, sizeof(name), "%08X%08X%08X",
+			       i < history->count
+				       ? history->ancestors[i].timeline
+				       : history->timeline,
+			       (uint32_t)(segment / per_id),
+			       (uint32_t)(segment % per_id));
+		(void)snprintf(path, sizeof(path), "%s/pg_wal/%s",
+			       config->pgdata, name);
+		if (access(path, F_OK) == 0 || errno != ENOENT)
+			code = vouch__pg_tool_run(config, argv, deadline, NULL,
+						  error);
+	}
+	return code;
+}
+
+/* `folder` has no links in its path. */
+static int lies_in(const char *folder, const char *place)
+{
+	char real[PATH_MAX];
+
+	return realpath(place, real) &&
+	       strncmp(folder, real, strlen(real)) == 0 &&
+	       folder[strlen(real)] == '/';
+}
+
+static enum vouch_error_code folder_check(const struct vouch_config *config,
+					  const char *folder,
+					  struct vouch_error *error)
+{
+	static struct vouch_pg_places places;
+	enum vouch_error_code code;
+	int is_within;
+
+	memset(&places, 0, sizeof(places));
+	code = vouch__pg_places_read(config, &places, error);
+	is_within =
+		lies_in(folder, config->pgdata) || lies_in(folder, places.log);
+	for (uint32_t i = 0; i < places.count; i++)
+		is_within |= lies_in(folder, places.spaces[i].here);
+	return is_within
+		       ? vouch__error_set(
+				 error, VOUCH_E_ARGUMENT,
+				 "that directory is replaced with the database")
+		       : code;
+}
+
+static enum vouch_error_code branch_keep(const struct vouch_config *config,
+					 struct vouch_branch *branch,
+					 const char *folder,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
+{
+	const struct vouch_branch_log *log = branch->log;
+	const uint32_t size = log->wal.segment_size;
+	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
+
+	if (code == VOUCH_OK)
+		code = folder_check(config, folder, error);
+	for (uint64_t at = log->first / size;
+	     code == VOUCH_OK && at * size < log->last.end; at++)
+		code = segment_keep(config, &log->wal, at, folder, deadline,
+				    error);
+	/* Before the list: the server knows names that the files did not tell.
+	 */
+	if (code == VOUCH_OK)
+		code = vouch__pg_branch_rows(config, branch, folder, deadline,
+					     error);
+	return code == VOUCH_OK ? changes_keep(branch, folder, error) : code;
+}
+
+static void branch_release(struct vouch_branch *branch)
+{
+	if (branch->log) {
+		vouch__pg_wal_close(&branch->log->wal);
+		free(branch->log->commits);
+	}
+	free(branch->log);
+	free(branch->tables);
+	memset(branch, 0, sizeof(*branch));
+}
+
+const struct vouch_branch_ops vouch__pg_branch = {
+	.read = branch_read,
+	.keep = branch_keep,
+	.release = branch_release,
+};

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_private.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "common/program.h"
+#include "engines/postgresql/pg_files.h"
+#include "engines/postgresql/pg_rejoin.h"
+#include "engines/postgresql/pg_required.h"
+
+/* These come after what is pinned for each start, and so count instead. */
+static const char *const apart[][2] = {
+	{ "listen_addresses", "" },
+	{ "ssl", "off" },
+	{ "primary_conninfo", "" },
+	{ "primary_slot_name", "" },
+	{ "restore_command", "" },
+	{ "archive_cleanup_command", "" },
+	{ "archive_mode", "off" },
+	{ "recovery_min_apply_delay", "0" },
+	{ "logging_collector", "off" },
+	{ "log_destination", "stderr" },
+	/* It removes no log: pg_rewind may need it. */
+	{ "wal_keep_size", "2000000" },
+};
+
+enum {
+	APART = sizeof(apart) / sizeof(apart[0]),
+	ARGUMENTS_MAX = VOUCH_PG_SETTINGS_MAX + APART + 10,
+	ARGUMENT_SIZE = 2 * VOUCH_PATH_SIZE,
+	PAUSE_MS = 100,
+};
+
+struct arguments {
+	size_t count;
+	const char *list[ARGUMENTS_MAX];
+	char texts[ARGUMENTS_MAX][ARGUMENT_SIZE];
+};
+
+static char *argument_next(struct arguments *arguments)
+{
+	char *text = arguments->texts[arguments->count];
+
+	arguments->list[arguments->count++] = text;
+	return text;
+}
+
+static void setting_add(struct arguments *arguments, const char *name,
+			const char *value)
+{
+	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE, "--%s=%s", name,
+		       value);
+}
+
+static void arguments_make(const struct vouch_config *config,
+			   const struct vouch_pg_settings *settings,
+			   uint32_t timeline, struct arguments *arguments)
+{
+	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE, "%s/postgres",
+		       config->bindir);
+	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE, "-D%s",
+		       config->pgdata);
+	setting_add(arguments, "data_directory", config->pgdata);
+	if (config->config_file[0] != '\0')
+		setting_add(arguments, "config_file", config->config_file);
+	for (size_t i = 0; i < settings->count; i++)
+		setting_add(arguments, settings->list[i].name,
+			    settings->list[i].value);
+	for (size_t i = 0; i < APART; i++)
+		setting_add(arguments, apart[i][0], apart[i][1]);
+	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE,
+		       "--recovery_target_timeline=%u", timeline);
+}
+
+static enum vouch_error_code spawn(struct vouch_pg_private *server,
+				   uint32_t timeline, int log,
+				   struct vouch_deadline deadline,
+				   struct vouch_error *error)
+{
+	static struct arguments arguments;
+	const struct vouch_config *config = &server->config;
+	const struct vouch_program program = {
+		.argv = arguments.list,
+		.owner = config,
+		.output = log,
+		.errors = log,
+		.has_session = 1,
+		.dies_by = SIGINT,
+	};
+	struct vouch_pg_settings settings;
+	enum vouch_error_code code =
+		vouch__pg_settings_make(config, NULL, &settings, error);
+	pid_t child;
+	int failure;
+
+	memset(&arguments, 0, sizeof(arguments));
+	if (code == VOUCH_OK) {
+		(void)vouch__pg_settings_raise(config, deadline, &settings);
+		arguments_make(config, &settings, timeline, &arguments);
+	}
+	vouch__pg_settings_release(&settings);
+	if (code != VOUCH_OK)
+		return code;
+	failure = vouch__program_start(&program, &child);
+	if (failure != 0)
+		return vouch__error_set(error, VOUCH_E_ENGINE, "%s: %s",
+					arguments.list[0], strerror(failure));
+	server->postmaster = child;
+	return VOUCH_OK;
+}
+
+/* VOUCH_E_BUSY: not yet. */
+static enum vouch_error_code replay_check(const struct vouch_config *config,
+					  uint64_t lsn,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	char sql[96], state[VOUCH_PG_STATE_SIZE];
+	PGconn *connection;
+	PGresult *result = NULL;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, state, error);
+
+	if (code != VOUCH_OK)
+		return state[0] == '\0' || strcmp(state, "57P03") == 0
+			       ? VOUCH_E_BUSY
+			       : code;
+	(void)snprintf(sql, sizeof(sql),
+		       "SELECT pg_last_wal_replay_lsn() > '%X/%X'",
+		       (uint32_t)(lsn >> 32), (uint32_t)lsn);
+	code = vouch__pg_query(connection, sql, NULL, 0, deadline, &result,
+			       NULL, error);
+	if (code != VOUCH_OK ||
+	    vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
+		code = VOUCH_E_BUSY;
+	PQclear(result);
+	PQfinish(connection);
+	return code;
+}
+
+static enum vouch_error_code replay_await(struct vouch_pg_private *server,
+					  uint64_t lsn,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000 * 1000 };
+
+	while (vouch__deadline_left_ms(deadline) > 0) {
+		enum vouch_error_code code;
+
+		(void)nanosleep(&pause, NULL);
+		if (waitpid(server->postmaster, NULL, WNOHANG) != 0) {
+			server->postmaster = 0;
+			return vouch__error_set(error, VOUCH_E_ENGINE,
+						"PostgreSQL does not start");
+		}
+		code = replay_check(&server->config, lsn, deadline, error);
+		if (code != VOUCH_E_BUSY)
+			return code;
+	}
+	return vouch__error_set(error, VOUCH_E_TIMEOUT,
+				"PostgreSQL did not replay its log in time");
+}
+
+enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
+					      uint32_t timeline, uint64_t lsn,
+					      int log,
+					      struct vouch_deadline deadline,
+					      struct vouch_pg_private *server,
+					      struct vouch_error *error)
+{
+	char *folder = server->config.socket_dir;
+	enum vouch_error_code code;
+
+	server->config = *config;
+	server->postmaster = 0;
+	/* The path of a socket has to be short. */
+	(void)snprintf(folder, VOUCH_PATH_SIZE, "/tmp/vouch-XXXXXX");
+	if (!mkdtemp(folder)) {
+		folder[0] = '\0';
+		return vouch__error_set(error, VOUCH_E_IO, "/tmp: %s",
+					strerror(errno));
+	}
+	code = vouch__pg_file_ensure(config, "standby.signal", error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_vacancy_check(config, error);
+	/* Nothing runs, so the number in it can only be another process's. */
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_remove(config, "postmaster.pid", error);
+	if (code == VOUCH_OK)
+		code = spawn(server, timeline, log, deadline, error);
+	return code == VOUCH_OK ? replay_await(server, lsn, deadline, error)
+				: code;
+}
+
+void vouch__pg_private_stop(struct vouch_pg_private *server,
+			    struct vouch_deadline deadline)
+{
+	if (server->postmaster > 0) {
+		(void)kill(server->postmaster, SIGINT);
+		(void)vouch__program_end(server->postmaster, deadline);
+	}
+	server->postmaster = 0;
+	(void)rmdir(server->config.socket_dir);
+}
