@@ -580,6 +580,44 @@ static int is_pacemakers(const char *name)
 	       strncmp(name, "OCF_CHECK_LEVEL=", 16) == 0;
 }
 
+static int is_there(const char *path)
+{
+	struct stat status;
+
+	return lstat(path, &status) == 0 ||
+	       (errno != ENOENT && errno != ENOTDIR);
+}
+
+/* "before" or "after"; NULL: the text has no blank at either end. */
+static const char *blank_side(const char *text)
+{
+	char *copy = strdup(text);
+	const char *trimmed = copy ? vouch__saved_trim(copy) : NULL;
+	const char *side = NULL;
+
+	if (trimmed && strcmp(trimmed, text) != 0)
+		side = trimmed == copy ? "after" : "before";
+	free(copy);
+	return side;
+}
+
+/* Pacemaker keeps the blanks around a value, and its tools hardly show them. A list
+ * may have them, and so may a path where there is such a file. */
+static enum vouch_error_code value_set(struct vouch_config *config,
+				       const struct key *key, const char *value,
+				       struct vouch_error *error)
+{
+	const char *side = blank_side(value);
+
+	if (!side || key->type == VALUE_MEMBERS || key->type == VALUE_AGENTS ||
+	    (key->type == VALUE_PATH && value[0] == '/' && is_there(value)))
+		return key_set(config, key, value, error);
+	return vouch__error_set(error, VOUCH_E_CONFIG,
+				"parameter '%s': there is a blank %s its value; "
+				"set it again without",
+				key->name, side);
+}
+
 /* "key=value", as it stands in the environment after the prefix. */
 static enum vouch_error_code variable_set(struct vouch_config *config,
 					  const char *variable, uint32_t *seen,
@@ -596,6 +634,11 @@ static enum vouch_error_code variable_set(struct vouch_config *config,
 	(void)snprintf(name, sizeof(name), "%.*s", (int)(value - variable),
 		       variable);
 	key = key_find(name);
+	if (!key && blank_side(name))
+		return vouch__error_set(error, VOUCH_E_CONFIG,
+					"parameter '%.40s': there is a blank %s its "
+					"name; delete it, and set it again without",
+					name, blank_side(name));
 	/* The name is the resource's own. */
 	if (!key || key == &keys[0])
 		return vouch__error_set(error, VOUCH_E_CONFIG,
@@ -604,7 +647,7 @@ static enum vouch_error_code variable_set(struct vouch_config *config,
 		return bad(error, key->name, "is given twice");
 	*seen |= 1u << (key - keys);
 	return value[1] == '\0' ? VOUCH_OK :
-				  key_set(config, key, value + 1, error);
+				  value_set(config, key, value + 1, error);
 }
 
 enum vouch_error_code vouch__config_from_environment(struct vouch_config *config,
@@ -652,14 +695,6 @@ static enum vouch_error_code key_unknown(unsigned int number, const char *name,
 	return vouch__error_set(error, VOUCH_E_CONFIG,
 				"line %u: there is no parameter '%.40s'", number,
 				name);
-}
-
-static int is_there(const char *path)
-{
-	struct stat status;
-
-	return lstat(path, &status) == 0 ||
-	       (errno != ENOENT && errno != ENOTDIR);
 }
 
 /* A path may have any letters, so what looks like a comment or like a rest of other

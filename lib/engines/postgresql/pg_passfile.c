@@ -133,6 +133,33 @@ static enum vouch_error_code line_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* libpq takes a byte order mark for a part of the first line's host. */
+static enum vouch_error_code mark_check(const struct vouch_config *config,
+					struct vouch_error *error)
+{
+	FILE *file = fopen(config->passfile, "re");
+	char first[3] = "";
+
+	if (file) {
+		(void)!fread(first, 1, sizeof(first), file);
+		(void)fclose(file);
+	}
+	if (memcmp(first, "\xef\xbb\xbf", 3) == 0)
+		return vouch__error_set(
+			error, VOUCH_E_CONFIG,
+			"parameter 'passfile': a byte order mark hides its "
+			"first line; type: sed -i '1s/^\\xef\\xbb\\xbf//' '%s'",
+			config->passfile);
+	if (memcmp(first, "\xff\xfe", 2) == 0 ||
+	    memcmp(first, "\xfe\xff", 2) == 0)
+		return vouch__error_set(
+			error, VOUCH_E_CONFIG,
+			"parameter 'passfile': %s has the byte order mark of "
+			"UTF-16; save it as UTF-8 without one",
+			config->passfile);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code member_check(const struct vouch_config *config,
 					  const struct vouch_member *member,
 					  struct vouch_error *error)
@@ -149,6 +176,9 @@ static enum vouch_error_code member_check(const struct vouch_config *config,
 		code = line_check(config, member, &followed, error);
 	/* One of the two may need none. */
 	if (code != VOUCH_OK || asked.line != 0 || followed.line != 0)
+		return code;
+	code = mark_check(config, error);
+	if (code != VOUCH_OK)
 		return code;
 	vouch__pg_passline(config, member, wanted);
 	return vouch__error_set(
