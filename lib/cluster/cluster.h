@@ -409,6 +409,8 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  const char *node,
 						  struct vouch_error *);
+	/* Takes the database out of the configuration (removal.h). */
+	const struct vouch_removal_ops *removal;
 	/* Gives the resource another value of a parameter, on all nodes. */
 	enum vouch_error_code (*parameter_set)(struct vouch_cluster *,
 					       struct vouch_deadline,

@@ -11,6 +11,7 @@
 #include "cluster/pacemaker/cib_link.h"
 #include "cluster/pacemaker/cib_names.h"
 #include "cluster/pacemaker/cib_read.h"
+#include "cluster/pacemaker/cib_removal.h"
 #include "cluster/pacemaker/cib_xml.h"
 #include "cluster/pacemaker/look.h"
 #include "cluster/pacemaker/stay.h"
@@ -217,6 +218,7 @@ static const struct vouch_cluster_ops ops = {
 	.restart_forget = vouch__pacemaker_restart_forget,
 	.primary_want = vouch__pacemaker_primary_want,
 	.primary_simulate = vouch__pacemaker_primary_simulate,
+	.removal = &vouch__pacemaker_removal,
 	.parameter_set = vouch__pacemaker_parameter_set,
 	.node_bar = vouch__pacemaker_node_bar,
 	.name_observe = vouch__pacemaker_name,
