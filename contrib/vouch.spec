@@ -13,6 +13,7 @@ BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0)
 BuildRequires: pkgconfig(pacemaker-cib) pkgconfig(pacemaker-fencing)
 # The tests' evidence.
 BuildRequires: python3
+Requires(postun): findutils
 Recommends: pacemaker >= 2.1
 Recommends: pacemaker-cli
 
@@ -50,6 +51,18 @@ find %{buildroot} -name '*.la' -delete
 # The compiled tests. The others need programs that a build has no other use for.
 %check
 make check %{?_smp_mflags} TESTS='$(unit_tests)'
+
+# $1 is 0 at a removal, and 1 at an upgrade. vouch-server@ is not stopped: a removal stops no database.
+%preun
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+	systemctl stop vouch-health.socket 'vouch-metrics@*.timer' 'vouch-monitor@*.timer' || :
+fi
+
+%postun
+if [ "$1" = 0 ] && [ -d /etc/systemd/system ]; then
+	find /etc/systemd/system -lname '*/lib/systemd/system/vouch-*' -delete
+	[ ! -d /run/systemd/system ] || systemctl daemon-reload || :
+fi
 
 %files
 %license LICENSE COPYING.GPL-2

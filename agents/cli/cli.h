@@ -19,6 +19,7 @@ struct cli {
 	const char *manager;	 /* --cluster; NULL: as configured */
 	char configured_manager[VOUCH_NAME_SIZE]; /* by the file */
 	const char *node;	 /* --node; NULL: this host */
+	int has_bare_node;	 /* --node without a name, for vouch leave */
 	const char *reason;	 /* --reason */
 	/* --assert-down, as often as it was given */
 	const char *assert_down[VOUCH_ASSERTIONS_MAX];
@@ -72,6 +73,8 @@ enum vouch_decision cli_usage(const struct cli *cli, const char *what,
 /* Finds and reads the configuration: --config, or the one file in /etc/vouch,
  * or what the agent left in the state directory. */
 enum vouch_decision cli_configure(struct cli *cli);
+/* Is there any such file? */
+int cli_is_configured(const struct cli *cli);
 /* The member that the typed name means, in capitals or with a domain; else what was
  * typed. */
 const char *cli_node(const struct cli *cli, const char *typed);
@@ -114,6 +117,7 @@ enum vouch_decision cmd_rules(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_status(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_contract(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_rejoin(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_leave(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_what_if(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_authorize(struct cli *cli, int argc, char **argv);

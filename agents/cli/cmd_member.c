@@ -65,7 +65,8 @@ static enum vouch_error_code cluster_open(struct change *it)
 		       ? cluster_is_silent(&it->cli->config, &it->error)
 		       : vouch__error_set(&it->error, VOUCH_E_CLUSTER,
 					  "Pacemaker does not run %s here. Its "
-					  "members stand in /etc/vouch on each "
+					  "members stand in " VOUCH_SYSCONFDIR
+					  " on each "
 					  "node: change them there",
 					  it->cli->config.name);
 }

@@ -31,7 +31,7 @@ static enum vouch_decision managed_refuse(const struct cli *cli,
 	(void)fprintf(stderr,
 		      "vouch: Pacemaker runs the servers of %s, so '%s' is its "
 		      "task; see contrib/doc/everyday.md. Without a cluster "
-		      "manager /etc/vouch/%s.conf has the line manager=none\n",
+		      "manager " VOUCH_SYSCONFDIR "/%s.conf has the line manager=none\n",
 		      cli->config.name, action, cli->config.name);
 	return VOUCH_USAGE;
 }

@@ -170,7 +170,8 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "start",
 		.help = "without a cluster manager: start this node's server",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; the command does what the resource "
 			"agent does for Pacemaker. A server always starts as a "
 			"standby; 'vouch promote' makes it the primary. The "
@@ -182,7 +183,8 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "stop",
 		.help = "without a cluster manager: stop it",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch stop",
 		.yes = "it is stopped",
@@ -190,7 +192,8 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "demote",
 		.help = "without a cluster manager: make the primary a standby",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch demote",
 		.yes = "it is a standby",
@@ -198,7 +201,8 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "monitor",
 		.help = "without a cluster manager: look at it; for a timer",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'. A timer runs "
 			"it again and again: it leads a standby to a new "
 			"primary and admits it there.",
@@ -694,7 +698,8 @@ const struct cli_option cli_table[] = {
 		.name = "config",
 		.value = "FILE",
 		.commands = "every",
-		.help = "configuration; default: the one file in /etc/vouch",
+		.help = "configuration; default: the one file "
+			"in " VOUCH_SYSCONFDIR,
 		TEXT(config_path),
 	},
 	{

@@ -44,25 +44,63 @@ enum vouch_decision cli_usage(const struct cli *cli, const char *what,
 	return VOUCH_USAGE;
 }
 
+/* Earlier releases read this directory, whatever --sysconfdir said. A file that is
+ * only there is still found. */
+#define FORMER_SYSCONFDIR "/etc/vouch"
+
+static int configs_list(glob_t *found)
+{
+	int result = glob(VOUCH_SYSCONFDIR "/*.conf", 0, NULL, found);
+
+	return result == GLOB_NOMATCH ?
+		       glob(FORMER_SYSCONFDIR "/*.conf", 0, NULL, found) :
+		       result;
+}
+
+/* The units name their file in the configured directory. */
+static void former_take(char *path)
+{
+	const size_t length = strlen(VOUCH_SYSCONFDIR "/");
+	char former[PATH_MAX];
+
+	if (strncmp(path, VOUCH_SYSCONFDIR "/", length) == 0 &&
+	    access(path, F_OK) != 0 &&
+	    snprintf(former, sizeof(former), FORMER_SYSCONFDIR "/%s",
+		     path + length) < (int)sizeof(former) &&
+	    access(former, F_OK) == 0)
+		memcpy(path, former, sizeof(former));
+}
+
+int cli_is_configured(const struct cli *cli)
+{
+	glob_t found;
+	int result;
+
+	if (cli->config_path)
+		return access(cli->config_path, F_OK) == 0 || errno != ENOENT;
+	result = configs_list(&found);
+	globfree(&found);
+	return result != GLOB_NOMATCH;
+}
+
 /* The one configuration there is; two are a question for the caller. */
 static int config_find(const struct cli *cli, char *path)
 {
 	glob_t found;
 	int ok = 0;
 
-	if (glob("/etc/vouch/*.conf", 0, NULL, &found) == 0 &&
-	    found.gl_pathc == 1) {
+	if (configs_list(&found) == 0 && found.gl_pathc == 1) {
 		(void)snprintf(path, PATH_MAX, "%s", found.gl_pathv[0]);
 		ok = 1;
 	} else if (found.gl_pathc > 1) {
 		(void)fprintf(stderr,
-			      "%s: there are several files in /etc/vouch; say "
+			      "%s: there are several files in " VOUCH_SYSCONFDIR "; say "
 			      "which with --config=FILE\n",
 			      cli->program);
 	} else {
 		(void)fprintf(stderr,
-			      "%s: no configuration in /etc/vouch; write "
-			      "/etc/vouch/NAME.conf (see vouch.conf(5)) or give "
+			      "%s: no configuration in " VOUCH_SYSCONFDIR "; write "
+			      VOUCH_SYSCONFDIR "/NAME.conf (see vouch.conf(5)) or give "
 			      "--config=FILE\n",
 			      cli->program);
 	}
@@ -180,6 +218,7 @@ enum vouch_decision cli_configure(struct cli *cli)
 		   (int)sizeof(path)) {
 		return cli_usage(cli, "--config is too long", "");
 	}
+	former_take(path);
 	if (config_read(cli, path, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	operator_note(&cli->config);
