@@ -18,8 +18,9 @@
 #include <string.h>
 #include <unistd.h>
 #include "common/bindir.h"
-#include "engines/engine.h"
+#include "engines/branch.h"
 #include "engines/postgresql/pg_control.h"
+#include "engines/postgresql/pg_lsn.h"
 
 static const char *const answers[] = { "unknown", "yes", "no" };
 static struct vouch_config config;
@@ -468,12 +469,47 @@ static int try_prepare(char **arguments)
 					 &error);
 }
 
+/* What lies behind a position; with a folder, it is kept there. */
+static int try_branch(char **arguments)
+{
+	static struct vouch_directory directory;
+	struct vouch_branch branch = { 0 };
+	uint64_t fork;
+	enum vouch_error_code code =
+		engine->directory_observe(&config, &directory, &error);
+
+	if (!vouch__pg_lsn_parse(arguments[0], &fork))
+		return VOUCH_E_ARGUMENT;
+	if (code == VOUCH_OK)
+		code = engine->branch->read(&config, &directory, fork, &branch,
+					    &error);
+	if (code == VOUCH_OK && arguments[1] != NULL)
+		code = engine->branch->keep(&config, &branch, arguments[1],
+					    vouch__deadline_in(80000), &error);
+	printf("commits=%llu whole=%d first=%s last=%s\n",
+	       (unsigned long long)branch.commits, branch.is_whole,
+	       branch.times.first, branch.times.last);
+	for (size_t i = 0; i < branch.table_count; i++) {
+		const struct vouch_branch_table *table = &branch.tables[i];
+
+		if (!table->is_internal)
+			printf("%s|%s.%s|%llu %llu %llu|%s|%s\n", table->database,
+			       table->schema, table->name,
+			       (unsigned long long)table->rows[0],
+			       (unsigned long long)table->rows[1],
+			       (unsigned long long)table->rows[2],
+			       table->rows_file, table->not_kept);
+	}
+	engine->branch->release(&branch);
+	return (int)code;
+}
+
 static const struct {
 	const char *name;
 	int arguments;
 	int (*call)(char **arguments);
 } commands[] = {
-	{ "fitness", 0, try_fitness },
+	{ "fitness", 0, try_fitness },	 { "branch", 1, try_branch },
 	{ "local", 0, try_local },	 { "probe", 1, try_probe },
 	{ "records", 0, try_records },	 { "directory", 0, try_directory },
 	{ "tail", 2, try_tail },	 { "start", 1, try_start },
