@@ -16,6 +16,7 @@
 
 AM_CPPFLAGS = -D_GNU_SOURCE= -I$(top_srcdir)/lib -I$(top_srcdir) \
 	$(JSON_CFLAGS) $(PQ_CFLAGS) $(QB_CFLAGS) \
+	-DVOUCH_BINDIR='"$(bindir)"' \
 	-DVOUCH_PKGLIBDIR='"$(pkglibdir)"' \
 	-DVOUCH_PKGLIBEXECDIR='"$(pkglibexecdir)"' \
 	-DVOUCH_SYSCONFDIR='"$(sysconfdir)/vouch"' \

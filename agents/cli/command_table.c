@@ -207,6 +207,27 @@ const struct cli_command cli_commands[] = {
 		.no = "it is stopped",
 	},
 	{
+		.name = "begin-anew",
+		.help = "go on with this node's data: a backup, or the last "
+			"copy",
+		.more = "As root, on the node whose data is to go on. That is "
+			"a standby that was refused because it may lack "
+			"commits, or a directory that you put in place while "
+			"the resource was disabled. The command says what is "
+			"lost, and wants the last primary's name typed; --yes "
+			"does not stand for that. It is refused while another "
+			"node may write (P6-A1), and where a promotion would "
+			"lose nothing.\n\nIt stops the database everywhere, "
+			"records the new history, and has Pacemaker promote "
+			"this node. After a backup the other nodes discard "
+			"their data, and copy it. A node that is away keeps "
+			"its data, closed, until you type 'vouch rejoin' "
+			"there. After an interruption type the command again.",
+		.example = "vouch begin-anew --reason=\"the disk of n1 is gone\"",
+		.yes = "this node is the primary",
+		.no = "refused",
+	},
+	{
 		.name = "rejoin",
 		.help = "bring this node back after its log went another way",
 		.more = "On the node to bring back. It says which commits "
@@ -451,7 +472,8 @@ const struct cli_option cli_table[] = {
 		.name = "reason",
 		.value = "TEXT",
 		.commands = "check promote switchover restart authorize "
-			    "assert-down contract member vouch-promote",
+			    "assert-down contract member begin-anew "
+			    "vouch-promote",
 		.help = "why you ask; goes on record",
 		.take = take_reason,
 	},
@@ -475,6 +497,18 @@ const struct cli_option cli_table[] = {
 		.name = "dry-run",
 		.commands = "rejoin",
 		.help = "only say what would be discarded",
+		FLAG(dry_run),
+	},
+	{
+		.name = "yes",
+		.commands = "begin-anew",
+		.help = "ask nothing, unless commits are given up",
+		FLAG(yes),
+	},
+	{
+		.name = "dry-run",
+		.commands = "begin-anew",
+		.help = "only check, and say what would be done",
 		FLAG(dry_run),
 	},
 	{
@@ -661,7 +695,7 @@ const struct cli_option cli_table[] = {
 		.name = "output-as",
 		.value = "text",
 		.commands = "adopt authorize assert-down member metrics "
-			    "restart",
+			    "restart begin-anew",
 		.help = "how the answer is written; there is no other way",
 		.take = take_output_as,
 	},
@@ -727,7 +761,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "timeout",
 		.value = "SECONDS",
-		.commands = "rejoin start",
+		.commands = "rejoin start begin-anew",
 		.help = "time for all of it; default: as long as a copy or a "
 			"recovery may take",
 		.take = take_timeout,

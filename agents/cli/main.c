@@ -24,6 +24,7 @@ static const struct command commands[] = {
 	{ "monitor", cmd_monitor }, { "member", cmd_member },
 	{ "what-if", cmd_what_if }, { "restart", cmd_restart },
 	{ "authorize", cmd_authorize },
+	{ "begin-anew", cmd_begin_anew },
 	{ "assert-down", cmd_assert_down },
 	{ "files", cmd_files },
 };

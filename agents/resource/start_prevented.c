@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/resource/agent.h"
+#include "agents/resource/old_history.h"
 #include "standby/follow.h"
 #include "standby/rejoin.h"
 #include "common/clock.h"
@@ -160,6 +160,28 @@ int agent_down_begin(struct agent *agent, struct vouch_context *context,
 	down.again_ms = now + (pause > AGAIN_MAX_MS ? AGAIN_MAX_MS : pause);
 	(void)snprintf(down.why, sizeof(down.why), "%.255s", error->text);
 	return keep(agent, context, &down);
+}
+
+int agent_down_for_history(struct agent *agent, struct vouch_context *context,
+			   enum ocf_exitcode *code)
+{
+	static struct vouch_down down;
+	const uint64_t began = vouch__clock_steady_ms();
+	struct vouch_error error = { 0 };
+
+	memset(&down, 0, sizeof(down));
+	if (!may_wait(agent, context) ||
+	    !agent_history_objects(agent, context, &down))
+		return 0;
+	down.again_ms =
+		began + (vouch__clock_steady_ms() - began) * AGAIN_TIMES;
+	/* Where its log ended is of the old history, and counts no more. */
+	if (!agent_is_down(agent) &&
+	    vouch__stopped_end(context, agent->deadline, &error) != VOUCH_OK)
+		agent_log(error.text);
+	*code = keep(agent, context, &down) ? PCMK_OCF_OK
+					    : PCMK_OCF_UNKNOWN_ERROR;
+	return 1;
 }
 
 /* The clock begins anew with the machine. */

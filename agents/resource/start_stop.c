@@ -6,6 +6,7 @@
 
 #include "agents/resource/agent.h"
 #include "agents/resource/handover.h"
+#include "agents/resource/old_history.h"
 #include "standby/long_replay.h"
 #include "standby/common_log.h"
 #include "authority/contract.h"
@@ -201,7 +202,10 @@ enum vouch_error_code agent_start_again(struct vouch_context *context,
 	struct vouch_clean_end end;
 	enum vouch_error_code code = agent->engine->stop(
 		&agent->config, agent->deadline, &end, error);
+	enum ocf_exitcode held;
 
+	if (code == VOUCH_OK && agent_down_for_history(agent, context, &held))
+		return VOUCH_OK;
 	return code == VOUCH_OK ? start_server(context, agent, error) : code;
 }
 
@@ -285,9 +289,14 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	struct vouch_context context = { .progress = progress };
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
+	enum ocf_exitcode held;
 	int managed;
 
 	code = agent_context_open(agent, &context, &error);
+	if (code == VOUCH_OK && agent_down_for_history(agent, &context, &held)) {
+		vouch__context_close(&context);
+		return held;
+	}
 	/* First: what it says next is about a server that runs. */
 	if (code == VOUCH_OK)
 		code = vouch__stopped_end(&context, agent->deadline, &error);

@@ -226,6 +226,8 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+enum { VOUCH_NAMED_SIZE = 8192 };
+
 struct vouch_cluster; /* an open connection, the implementation's own */
 
 struct vouch_cluster_ops {
@@ -409,6 +411,25 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  const char *node,
 						  struct vouch_error *);
+	/* A record of this database by its name (records/named_record.h). An
+	 * empty text: there is none. NULL removes it. */
+	enum vouch_error_code (*named_observe)(struct vouch_cluster *,
+					       struct vouch_deadline,
+					       const char *name,
+					       char text[VOUCH_NAMED_SIZE],
+					       struct vouch_error *);
+	enum vouch_error_code (*named_set)(struct vouch_cluster *,
+					   struct vouch_deadline,
+					   const char *name, const char *text,
+					   struct vouch_error *);
+	/* Disables or enables the resource. Returns once it was asked. */
+	enum vouch_error_code (*run_set)(struct vouch_cluster *,
+					 struct vouch_deadline, int runs,
+					 struct vouch_error *);
+	/* Cleans up the resource's failures on all nodes. */
+	enum vouch_error_code (*failures_forget)(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 struct vouch_error *);
 	/* Gives the resource another value of a parameter, on all nodes. */
 	enum vouch_error_code (*parameter_set)(struct vouch_cluster *,
 					       struct vouch_deadline,

@@ -18,6 +18,7 @@
 #include "kernel/facts.h"
 
 struct json_object;
+struct vouch_upgrade_ops;
 
 enum { VOUCH_REMARKS_SIZE = 1024, VOUCH_SEAL_TEXT_SIZE = 512 };
 
@@ -626,6 +627,26 @@ struct vouch_engine {
 					 const struct vouch_member *,
 					 struct vouch_deadline,
 					 struct vouch_error *);
+
+	/* A new beginning: no server runs on the directory, before and after.
+	 * No client reaches the one that runs in between (P6-A1). ---------- */
+
+	/* Recovers a backup as its tool configured it. Any other directory is
+	 * left as it is. */
+	enum vouch_error_code (*backup_recover)(const struct vouch_config *,
+						struct vouch_deadline,
+						vouch_tell *,
+						struct vouch_error *);
+	/* Replays the whole log, begins a timeline above `old_timeline`, and
+	 * writes the epoch's row there. It may be repeated. */
+	enum vouch_error_code (*history_begin)(const struct vouch_config *,
+					       uint32_t old_timeline,
+					       struct vouch_epoch *,
+					       struct vouch_deadline,
+					       struct vouch_clean_end *,
+					       struct vouch_error *);
+	/* To another major version (engines/upgrade.h). */
+	const struct vouch_upgrade_ops *upgrade;
 
 	/* Rejoin: no server runs on the directory. ----------------------- */
 

@@ -259,6 +259,24 @@ vouch__incarnation_settle(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+enum vouch_answer
+vouch__incarnation_goes_on(const struct vouch_config *config,
+			   const struct vouch_directory *directory)
+{
+	char machine[VOUCH_NAME_SIZE], why[VOUCH_TEXT_SIZE];
+	struct vouch_error ignored = { 0 };
+	struct life life;
+	enum vouch_error_code code = life_read(config, &life, &ignored);
+
+	if (code == VOUCH_E_NOT_FOUND)
+		return VOUCH_NO;
+	if (code != VOUCH_OK || machine_read(machine, &ignored) != VOUCH_OK ||
+	    end_of_life(config, &life, machine, directory, why, &ignored) !=
+		    VOUCH_OK)
+		return VOUCH_UNKNOWN;
+	return why[0] == '\0' ? VOUCH_YES : VOUCH_NO;
+}
+
 enum vouch_error_code vouch__incarnation_end(const struct vouch_config *config,
 					     struct vouch_error *error)
 {

@@ -25,6 +25,10 @@ vouch__incarnation_settle(const struct vouch_config *config,
 			  const struct vouch_directory *directory,
 			  char incarnation[VOUCH_NAME_SIZE], char *why,
 			  struct vouch_error *error);
+/* Would this directory go on in the incarnation on record? Changes nothing. */
+enum vouch_answer
+vouch__incarnation_goes_on(const struct vouch_config *config,
+			   const struct vouch_directory *directory);
 /* Ends it: the next start begins another one. For whoever is about to change
  * what is in the directory. */
 VOUCH_MUST_CHECK enum vouch_error_code

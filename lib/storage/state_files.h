@@ -89,6 +89,11 @@
 	X(REJOIN_AWAY, "rejoin-away", 1, "vouch rejoin", "vouch rejoin",       \
 	  "Pacemaker keeps the server of this node down for a rejoin",         \
 	  "when Pacemaker may start the server again")                         \
+	X(ANEW, "anew", 1, "vouch begin-anew",                                 \
+	  "every start and vouch begin-anew",                                  \
+	  "how far a new beginning has come", "when it is complete")           \
+	X(ANEW_JOINED, "anew-joined", 1, "a start", "every start",             \
+	  "this node has the data of the last new beginning", "never")         \
 	X(MEMBERS, "members", 1, "the agent", "the agent and every command",   \
 	  "the members as Pacemaker has them, and former ones", "never")       \
 	X(ADMITTED, "admitted", 1, "the primary's monitor",                    \

@@ -7,8 +7,10 @@
 
 #include "agents/cli/rejoin/away.h"
 #include "standby/common_log.h"
+#include "records/incarnation.h"
 #include "records/last_grant.h"
 #include "records/marker.h"
+#include "records/new_history.h"
 
 /* To compare the logs, vouch reads up to a whole segment from the primary, and
  * the line may be slow. */
@@ -45,6 +47,21 @@ int rejoin_is_to_copy(const struct rejoin_run *it)
 	return it->cli->method && strcmp(it->cli->method, "copy") == 0;
 }
 
+/* This node's own directory, while a person began anew with another database.
+ * Nothing of it can be compared with that one, so it is replaced as a whole. */
+static int is_of_former_database(struct rejoin_run *it)
+{
+	static struct vouch_new_history history;
+	struct vouch_error ignored = { 0 };
+
+	return vouch__new_history_read(&it->context, &history, &ignored) ==
+		       VOUCH_OK &&
+	       history.epoch != 0 &&
+	       history.system_id != it->directory.system_id &&
+	       vouch__incarnation_goes_on(&it->cli->config, &it->directory) ==
+		       VOUCH_YES;
+}
+
 static void directory_look(struct rejoin_run *it)
 {
 	struct vouch_error error = { 0 };
@@ -56,6 +73,8 @@ static void directory_look(struct rejoin_run *it)
 		code == VOUCH_OK && it->directory.log_end != 0 ? VOUCH_PRESENT
 		: code == VOUCH_E_NOT_FOUND		       ? VOUCH_ABSENT
 					    : VOUCH_MALFORMED;
+	if (code == VOUCH_OK && is_of_former_database(it))
+		it->facts.directory_condition = VOUCH_STALE;
 	if (code != VOUCH_OK && rejoin_teller(it))
 		rejoin_tell(error.text);
 }

@@ -112,6 +112,22 @@ enum vouch_error_code
 vouch__pacemaker_clone_find(const struct vouch_cluster *, struct vouch_deadline,
 			    char id[VOUCH_RESOURCE_ID_SIZE],
 			    struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const char *name,
+					     char text[VOUCH_NAMED_SIZE],
+					     struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_named_set(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 const char *name,
+						 const char *text,
+						 struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_run_set(struct vouch_cluster *,
+					       struct vouch_deadline, int runs,
+					       struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_failures_forget(struct vouch_cluster *,
+						       struct vouch_deadline,
+						       struct vouch_error *);
 enum vouch_error_code vouch__pacemaker_parameter_set(struct vouch_cluster *,
 						     struct vouch_deadline,
 						     const char *name,

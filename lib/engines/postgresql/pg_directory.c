@@ -14,7 +14,8 @@
 #include "engines/postgresql/pg_wal.h"
 #include "engines/postgresql/postgresql.h"
 
-enum { CANDIDATES_MAX = 64 };
+/* A new beginning leaves a file for each timeline of the old history. */
+enum { CANDIDATES_MAX = 4096 };
 
 /*
  * The identity: inode and birth of things that a server creates once and never

@@ -211,6 +211,15 @@ enum vouch_answer vouch__pg_draws_names(const struct vouch_config *,
 					const struct vouch_member *,
 					struct vouch_deadline,
 					struct vouch_error *);
+enum vouch_error_code vouch__pg_backup_recover(const struct vouch_config *,
+					       struct vouch_deadline,
+					       vouch_tell *,
+					       struct vouch_error *);
+enum vouch_error_code
+vouch__pg_history_begin(const struct vouch_config *, uint32_t old_timeline,
+			struct vouch_epoch *, struct vouch_deadline,
+			struct vouch_clean_end *, struct vouch_error *);
+extern const struct vouch_upgrade_ops vouch__pg_upgrade_ops;
 enum vouch_answer vouch__pg_vacant(const struct vouch_config *,
 				   struct vouch_error *);
 enum vouch_error_code vouch__pg_fork_count(const struct vouch_config *,

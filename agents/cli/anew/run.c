@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What vouch begin-anew and vouch upgrade-postgresql do first and last. */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/random.h>
+
+#include "agents/cli/anew/anew.h"
+#include "agents/cli/members_look.h"
+#include "authority/contract.h"
+#include "storage/lock.h"
+
+enum { ASK_MS = 60000, LOCK_MS = 5000, WORK_MS = 7 * 24 * 3600 * 1000 };
+
+struct vouch_deadline anew_soon(void)
+{
+	return vouch__deadline_in(ASK_MS);
+}
+
+void anew_tell(const struct anew *it, const char *text)
+{
+	if (!it->cli->quiet)
+		(void)fprintf(stderr, "vouch: %s\n", text);
+}
+
+/* A monitor has it for a moment now and then. */
+enum vouch_error_code anew_lock(struct anew *it)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(LOCK_MS);
+	enum vouch_error_code code = VOUCH_OK;
+
+	while (it->lock < 0 &&
+	       (code = vouch__lock_take(it->config, "begin-anew", &it->lock,
+					&it->error)) == VOUCH_E_BUSY &&
+	       vouch__deadline_left_ms(patience) > 0)
+		members_pause();
+	return code;
+}
+
+/* A process that asks the cluster may have inherited the descriptor. */
+void anew_unlock(struct anew *it)
+{
+	if (it->lock >= 0)
+		(void)flock(it->lock, LOCK_UN);
+	vouch__lock_release(it->lock);
+	it->lock = -1;
+}
+
+enum vouch_error_code anew_again(struct anew *it, const char *command)
+{
+	const struct vouch_error why = it->error;
+
+	return vouch__error_set(&it->error, why.code,
+				"%.350s. To go on, type on %s: %s", why.text,
+				it->config->node, command);
+}
+
+enum vouch_error_code anew_id_make(struct anew *it, char id[VOUCH_NAME_SIZE])
+{
+	uint64_t number;
+
+	if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
+		return vouch__error_set(&it->error, VOUCH_E_IO,
+					"no random bytes for a request id");
+	(void)snprintf(id, VOUCH_NAME_SIZE, "anew-%016" PRIx64, number);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code cluster_check(struct anew *it)
+{
+	static struct vouch_setup setup;
+	struct vouch_context *context = &it->context;
+	enum vouch_error_code code;
+
+	if (!context->cluster_ops)
+		return vouch__error_set(&it->error, VOUCH_E_STATE,
+					"this command needs Pacemaker, which "
+					"tells the other nodes "
+					"(P6-A1). The page begin-anew.md of "
+					"the manual has the steps without it");
+	if (!context->cluster)
+		return cluster_is_silent(it->config, &it->error);
+	code = cluster_is_acting(context, anew_soon(), &it->error);
+	if (code == VOUCH_OK)
+		code = context->cluster_ops->setup_observe(
+			context->cluster, anew_soon(), &setup, &it->error);
+	if (code == VOUCH_OK &&
+	    strcmp(setup.agent, "ocf:vouch:postgresql") != 0)
+		return vouch__error_set(&it->error, VOUCH_E_STATE,
+					"Pacemaker does not run %s by the "
+					"agent ocf:vouch:postgresql. "
+					"The page begin-anew.md of the manual "
+					"has the steps without it",
+					it->config->name);
+	return code;
+}
+
+/* One such command at a time, until its process ends. The lock of promotions
+ * would keep the agent from its work while a person thinks. */
+static enum vouch_error_code alone_check(struct anew *it)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(LOCK_MS);
+	int fd = open(it->cli->config_used, O_RDONLY | O_CLOEXEC);
+
+	while (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0) {
+		if (vouch__deadline_left_ms(patience) == 0)
+			return vouch__error_set(
+				&it->error, VOUCH_E_BUSY,
+				"a new beginning or an upgrade is under way on "
+				"this node (P6-A2). Wait until it ends");
+		members_pause();
+	}
+	return VOUCH_OK;
+}
+
+enum vouch_decision anew_command(struct cli *cli, struct anew *it,
+				 enum vouch_error_code (*work)(struct anew *))
+{
+	enum vouch_decision decision = cli_configure(cli);
+	enum vouch_error_code code;
+
+	if (decision != VOUCH_PERMITTED)
+		return decision;
+	it->cli = cli;
+	it->config = &cli->config;
+	it->lock = -1;
+	it->work = vouch__deadline_in(cli->timeout_given ? cli->timeout_ms
+							 : WORK_MS);
+	answer_unchanged(cli, "%s", "");
+	code = alone_check(it);
+	if (code == VOUCH_OK)
+		code = vouch__context_open(&it->context, it->config, 1,
+					   anew_soon(), &it->error);
+	if (code == VOUCH_OK)
+		code = cluster_check(it);
+	if (code == VOUCH_OK)
+		code = vouch__contract_load(it->config, &it->error);
+	if (code == VOUCH_OK)
+		code = vouch__anew_progress_read(it->config, &it->progress,
+						 &it->error);
+	if (code == VOUCH_OK)
+		code = work(it);
+	anew_unlock(it);
+	vouch__context_close(&it->context);
+	if (code == VOUCH_OK)
+		return VOUCH_PERMITTED;
+	decision = cli_fail(cli, &it->error);
+	if (cli->has_changed)
+		return VOUCH_UNDECIDED;
+	return code == VOUCH_E_STATE || code == VOUCH_E_BUSY ||
+			       code == VOUCH_E_CONFLICT
+		       ? VOUCH_VETOED
+		       : decision;
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What a new beginning says before and afterwards. */
+#include <string.h>
+
+#include "agents/cli/anew/anew.h"
+
+/* The other members that were there, or those that were not: "n2, n3". */
+static int others_list(const struct anew *it, int were_there,
+		       char text[VOUCH_TEXT_SIZE])
+{
+	text[0] = '\0';
+	for (uint32_t i = 0; i < it->config->member_count; i++) {
+		const char *name = it->config->members[i].name;
+		size_t used = strlen(text);
+
+		if (strcmp(name, it->config->node) != 0 &&
+		    vouch__new_history_orders_copy(&it->progress.history, name,
+						   0) == were_there)
+			(void)snprintf(text + used, VOUCH_TEXT_SIZE - used,
+				       "%s%s", used ? ", " : "", name);
+	}
+	return text[0] != '\0';
+}
+
+void anew_plan_show(const struct anew *it, FILE *out)
+{
+	char names[VOUCH_TEXT_SIZE];
+
+	(void)fprintf(out,
+		      "%s is to begin anew with the data of %s.\n"
+		      "  - Pacemaker stops the database on all nodes, and then "
+		      "promotes %s.\n",
+		      it->config->name, it->config->node, it->config->node);
+	if (others_list(it, 1, names))
+		(void)fprintf(
+			out,
+			it->progress.history.discards
+				? "  - The data on %s is DISCARDED, and copied "
+				  "from %s.\n"
+				: "  - Nothing is discarded on %s. A node that "
+				  "has no more than %s follows it.\n",
+			names, it->config->node);
+	if (others_list(it, 0, names))
+		(void)fprintf(out,
+			      "  - The data on %s stays closed, until you type "
+			      "'vouch rejoin' there.\n",
+			      names);
+}
+
+void anew_done_say(struct anew *it, struct vouch_summary *summary)
+{
+	char names[VOUCH_TEXT_SIZE];
+
+	if (others_list(it, 1, names) && it->progress.history.discards)
+		vouch__summary_say(summary, "",
+				   "The database is now copied to %s. 'vouch "
+				   "status' says when that is done.",
+				   names);
+	if (it->config->k > 0)
+		vouch__summary_say(summary, "",
+				   "Commits wait until %d of the other nodes "
+				   "can confirm them.",
+				   it->config->k);
+	if (others_list(it, 0, names))
+		vouch__summary_say(summary, "",
+				   "Not in the cluster: %s. When a node is "
+				   "back, type 'vouch rejoin' there.",
+				   names);
+}

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A directory of the old history gets no server: nobody reads what was given up
+ * (P6-S3), and it neither counts for a promotion nor objects to one. It stays
+ * as it is until `vouch rejoin`. That it is never promoted does not depend on
+ * this file: the kernel refuses it by rule 565 (P6-S1).
+ */
+#include "agents/resource/old_history.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/mounts.h"
+#include "common/program.h"
+#include "records/new_history.h"
+#include "standby/common_log.h"
+#include "standby/rejoin.h"
+#include "storage/state_file.h"
+
+enum { ASK_MS = 3000 };
+
+struct joined {
+	uint64_t epoch;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(joined, epoch, "epoch", U64),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(joined, fields);
+
+static int has_joined(const struct agent *agent, uint64_t epoch)
+{
+	struct vouch_error ignored = { 0 };
+	struct joined joined;
+
+	return vouch__state_load(&agent->config, VOUCH_FILE_ANEW_JOINED, &shape,
+				 &joined, &ignored) == VOUCH_OK &&
+	       joined.epoch == epoch;
+}
+
+/* The order to copy is used up with this. */
+static void joined_note(const struct agent *agent, uint64_t epoch)
+{
+	const struct joined joined = { epoch };
+	struct vouch_error error = { 0 };
+
+	if (vouch__state_store(&agent->config, VOUCH_FILE_ANEW_JOINED, &shape,
+			       &joined, &error) != VOUCH_OK)
+		agent_log(error.text);
+}
+
+/* Was the command cut off here, after its claim? Before the claim a start ends
+ * the attempt, and its signature with it. */
+static int is_unfinished(struct agent *agent, struct vouch_context *context,
+			 struct vouch_down *down)
+{
+	static struct vouch_anew_progress progress;
+	struct vouch_error error = { 0 };
+	enum vouch_anew_claim claim;
+
+	if (vouch__anew_progress_read(&agent->config, &progress, &error) !=
+	    VOUCH_OK) {
+		(void)snprintf(down->why, sizeof(down->why), "%.255s",
+			       error.text);
+		return 1;
+	}
+	if (progress.step == VOUCH_ANEW_NONE)
+		return 0;
+	claim = vouch__anew_claim_look(context, &progress, agent->deadline,
+				       &error);
+	if (claim == VOUCH_CLAIM_NOT_MADE || claim == VOUCH_CLAIM_OVER) {
+		if (vouch__state_forget(&agent->config, VOUCH_FILE_ANEW,
+					&error) != VOUCH_OK)
+			agent_log(error.text);
+		return 0;
+	}
+	(void)snprintf(down->why, sizeof(down->why),
+		       "a new beginning is not complete");
+	(void)snprintf(down->mend, sizeof(down->mend), "%s", progress.command);
+	return progress.step != VOUCH_ANEW_RECORDED;
+}
+
+/* The command makes its own checks, and goes on when this action has ended. */
+static void copy_begin(const struct agent *agent)
+{
+	char file[VOUCH_PATH_SIZE];
+	const char *const argv[] = { VOUCH_BINDIR "/vouch",
+				     "rejoin",
+				     "--yes",
+				     "--quiet",
+				     "--method=copy",
+				     "--node",
+				     agent->config.node,
+				     "--config",
+				     file,
+				     NULL };
+	const struct vouch_program program = { .argv = argv,
+					       .as_root = 1,
+					       .has_session = 1 };
+	pid_t child;
+
+	(void)snprintf(file, sizeof(file), "%s/%s.started", VOUCH_STATEDIR,
+		       agent->config.name);
+	if (access(file, F_OK) != 0)
+		(void)snprintf(file, sizeof(file), "%s/%s.conf",
+			       VOUCH_SYSCONFDIR, agent->config.name);
+	agent_log(vouch__program_start(&program, &child) == 0
+			  ? "the database was begun anew: 'vouch rejoin' "
+			    "copies it"
+			  : "'vouch rejoin' cannot be started");
+}
+
+static int primary_answers(struct agent *agent,
+			   const struct vouch_new_history *history)
+{
+	static struct vouch_probe probes[VOUCH_NODES_MAX];
+	const uint32_t count = agent->config.member_count;
+	uint32_t at;
+
+	agent_others_ask(agent, vouch__deadline_within(agent->deadline, ASK_MS),
+			 probes);
+	return vouch__primaries_find(probes, count, count, &at) == 1 &&
+	       probes[at].system_id == history->system_id &&
+	       probes[at].epoch > history->epoch;
+}
+
+static void reason_put(const struct vouch_new_history *history, int copies,
+		       struct vouch_down *down)
+{
+	(void)snprintf(down->why, sizeof(down->why),
+		       copies ? "it is about to copy what %s began anew with"
+			      : "its data is from before %s began anew",
+		       history->holder);
+	(void)snprintf(down->mend, sizeof(down->mend), "vouch rejoin%s",
+		       copies ? " --method=copy" : "");
+}
+
+/* directory NULL: this node has no database. */
+static int old_one_settle(struct agent *agent, struct vouch_context *context,
+			  const struct vouch_new_history *history,
+			  const struct vouch_directory *directory,
+			  struct vouch_down *down)
+{
+	const int copies = vouch__new_history_orders_copy(
+		history, agent->config.node, directory != NULL);
+	char primary[VOUCH_NAME_SIZE] = "";
+
+	if (!directory && !copies)
+		return 0; /* the start says what is missing */
+	reason_put(history, copies, down);
+	if (!primary_answers(agent, history))
+		return 1;
+	if (directory)
+		vouch__primary_choose(context, directory, agent->deadline,
+				      primary);
+	if (primary[0] != '\0') {
+		joined_note(agent, history->epoch);
+		return 0;
+	}
+	/* A monitor begins it: the start has noted its parameters by then. */
+	if (copies && agent_is_down(agent))
+		copy_begin(agent);
+	return 1;
+}
+
+int agent_history_objects(struct agent *agent, struct vouch_context *context,
+			  struct vouch_down *down)
+{
+	static struct vouch_new_history history;
+	static struct vouch_directory directory;
+	const struct vouch_config *config = &agent->config;
+	char where[VOUCH_PATH_SIZE];
+	struct vouch_error error = { 0 };
+
+	if (is_unfinished(agent, context, down))
+		return 1;
+	if (vouch__new_history_read(context, &history, &error) != VOUCH_OK)
+		agent_log(error.text);
+	if (history.epoch == 0 || has_joined(agent, history.epoch) ||
+	    vouch__rejoin_was_cut_off(config) != VOUCH_NO)
+		return 0;
+	if (agent->engine->version_check(config, &error) == VOUCH_E_NOT_FOUND)
+		return !vouch__mount_missing(config->pgdata, "/etc/fstab",
+					     "/proc/self/mounts", where) &&
+		       old_one_settle(agent, context, &history, NULL, down);
+	if (agent->engine->directory_observe(config, &directory, &error) !=
+	    VOUCH_OK)
+		return 0; /* the start fails over the same */
+	if (!vouch__new_history_leaves(&history, &directory)) {
+		joined_note(agent, history.epoch);
+		return 0;
+	}
+	return !vouch__new_history_continues(&history, &directory) &&
+	       old_one_settle(agent, context, &history, &directory, down);
+}

@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * Opens a directory for a new beginning. The server has no network meanwhile,
+ * and its socket is in the state directory: no client writes to it (P6-A1). It
+ * ends with the command.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "common/program.h"
+#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_end_reason.h"
+#include "engines/postgresql/pg_files.h"
+#include "engines/postgresql/pg_log.h"
+#include "engines/postgresql/pg_rejoin.h"
+#include "engines/postgresql/pg_status.h"
+#include "engines/postgresql/postgresql.h"
+
+enum {
+	PAUSE_MS = 50,
+	STOP_MS = 600000,
+	WORDS_MAX = 40,
+	ROOM = VOUCH_PATH_SIZE + 64
+};
+
+static const char *const always[] = {
+	"--listen_addresses=",
+	"--synchronous_standby_names=",
+	"--hot_standby=off",
+	"--fsync=on",
+	"--restart_after_crash=off",
+	"--recovery_min_apply_delay=0",
+	"--recovery_target_action=promote",
+	/* A subscription would confirm to its publisher what no standby has. */
+	"--max_logical_replication_workers=0",
+	NULL,
+};
+
+static int server_spawn(const struct vouch_config *config,
+			const char *const *settings, int log, pid_t *child)
+{
+	char own[6][ROOM];
+	const char *argv[WORDS_MAX] = { own[0], "-D",	config->pgdata, own[1],
+					own[2], own[3], own[4] };
+	const struct vouch_program program = { .argv = argv,
+					       .owner = config,
+					       .output = log,
+					       .errors = log,
+					       .has_session = 1,
+					       .dies_by = SIGINT };
+	size_t count = 7;
+
+	(void)snprintf(own[0], ROOM, "%s/postgres", config->bindir);
+	(void)snprintf(own[1], ROOM, "--data_directory=%s", config->pgdata);
+	(void)snprintf(own[2], ROOM, "--unix_socket_directories=\"%s\"",
+		       config->state_dir);
+	(void)snprintf(own[3], ROOM, "--port=%u",
+		       vouch__config_member(config, config->node)->port);
+	/* Its checkpoints leave the log that a standby needs to follow. */
+	(void)snprintf(own[4], ROOM, "--wal_keep_size=%d",
+		       config->slot_keep_mb);
+	(void)snprintf(own[5], ROOM, "--config_file=%s", config->config_file);
+	if (config->config_file[0] != '\0')
+		argv[count++] = own[5];
+	for (size_t i = 0; always[i]; i++)
+		argv[count++] = always[i];
+	for (size_t i = 0; settings[i]; i++)
+		argv[count++] = settings[i];
+	return vouch__program_start(&program, child);
+}
+
+/* Returns when the server has left recovery. */
+static enum vouch_error_code server_open(const struct vouch_config *config,
+					 const char *const *settings,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
+{
+	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000 * 1000 };
+	int log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error),
+	    failure;
+	enum vouch_error_code code;
+	char line[420];
+	pid_t child = -1;
+	off_t from;
+
+	if (log < 0)
+		return VOUCH_E_IO;
+	from = lseek(log, 0, SEEK_END);
+	code = vouch__pg_file_remove(config, "postmaster.pid", error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_remove(config, "standby.signal", error);
+	if (code == VOUCH_OK &&
+	    (failure = server_spawn(config, settings, log, &child)) != 0)
+		code = vouch__error_set(error, VOUCH_E_ENGINE,
+					"cannot execute %s/postgres: %s",
+					config->bindir, strerror(failure));
+	while (code == VOUCH_OK &&
+	       vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY) {
+		if (waitpid(child, NULL, WNOHANG) != 0) {
+			vouch__pg_end_reason(config, log, from, line,
+					     sizeof(line));
+			code = vouch__error_set(error, VOUCH_E_ENGINE,
+						"PostgreSQL does not start: %s",
+						line);
+		} else if (vouch__deadline_left_ms(deadline) == 0) {
+			code = vouch__error_set(
+				error, VOUCH_E_TIMEOUT,
+				"PostgreSQL has not replayed its log in time");
+		}
+		(void)nanosleep(&pause, NULL);
+	}
+	(void)close(log);
+	return code;
+}
+
+/* Whatever came of it, the next start is that of a standby (P6-A3). */
+static enum vouch_error_code server_close(const struct vouch_config *config,
+					  enum vouch_error_code code,
+					  struct vouch_clean_end *end,
+					  struct vouch_error *error)
+{
+	struct vouch_error later = { 0 };
+	enum vouch_error_code closed = vouch__pg_stop(
+		config, vouch__deadline_in(STOP_MS), end, &later);
+
+	if (closed == VOUCH_OK)
+		closed =
+			vouch__pg_file_ensure(config, "standby.signal", &later);
+	if (code != VOUCH_OK || closed == VOUCH_OK)
+		return code;
+	*error = later;
+	return later.code;
+}
+
+static int has_file(const struct vouch_config *config, const char *name)
+{
+	struct vouch_error ignored;
+	size_t length;
+	char byte;
+
+	return vouch__pg_file_read(config, name, &byte, 1, &length, &ignored) !=
+	       VOUCH_E_NOT_FOUND;
+}
+
+enum vouch_error_code
+vouch__pg_backup_recover(const struct vouch_config *config,
+			 struct vouch_deadline deadline, vouch_tell *tell,
+			 struct vouch_error *error)
+{
+	static const char *const as_configured[] = { NULL };
+	struct vouch_clean_end end;
+	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
+
+	if (code != VOUCH_OK || !has_file(config, "recovery.signal"))
+		return code;
+	if (tell)
+		tell("PostgreSQL recovers the backup, as its recovery settings "
+		     "say");
+	/* The agent's file came with the backup, and would undo the target. */
+	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
+	if (code == VOUCH_OK)
+		code = server_open(config, as_configured, deadline, error);
+	return server_close(config, code, &end, error);
+}
+
+#define RESERVED                                                               \
+	"# This number may belong to the history before 'vouch begin-anew'.\n"
+
+/* PostgreSQL takes the first number that has no history file. The files stay: a
+ * standby asks for each number between its timeline and the primary's. */
+static enum vouch_error_code numbers_reserve(const struct vouch_config *log,
+					     uint32_t own, uint32_t last,
+					     struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	char name[32];
+
+	for (; code == VOUCH_OK && last > own; last--) {
+		(void)snprintf(name, sizeof(name), "%08X.history", last);
+		if (!has_file(log, name))
+			code = vouch__pg_file_replace(log, name, RESERVED,
+						      error);
+	}
+	return code;
+}
+
+/* A standby would take the last of them for the newest timeline. */
+static void numbers_release(const struct vouch_config *log, uint32_t own,
+			    uint32_t last)
+{
+	char name[32], text[sizeof(RESERVED)];
+	struct vouch_error ignored;
+	size_t length;
+
+	while (own++ < last) {
+		(void)snprintf(name, sizeof(name), "%08X.history", own);
+		if (vouch__pg_file_read(log, name, text, sizeof(text), &length,
+					&ignored) == VOUCH_OK &&
+		    length == strlen(RESERVED) &&
+		    memcmp(text, RESERVED, length) == 0)
+			(void)!vouch__pg_file_remove(log, name, &ignored);
+	}
+}
+
+/* Replays all that the directory has, and nothing from an archive: that would
+ * be the old history. A run that was cut off may have begun the timeline
+ * already. */
+static enum vouch_error_code timeline_begin(const struct vouch_config *config,
+					    uint32_t own, uint32_t old_timeline,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	static struct vouch_config log;
+	char target[48];
+	const char *const settings[] = {
+		"--restore_command=false",
+		"--recovery_end_command=",
+		"--archive_cleanup_command=",
+		"--recovery_target=",
+		"--recovery_target_lsn=",
+		"--recovery_target_name=",
+		"--recovery_target_time=",
+		"--recovery_target_xid=",
+		target,
+		NULL,
+	};
+	struct vouch_error ignored;
+	enum vouch_error_code code;
+
+	log = *config;
+	if (snprintf(log.pgdata, sizeof(log.pgdata), "%s/pg_wal/.",
+		     config->pgdata) >= (int)sizeof(log.pgdata))
+		return vouch__error_set(error, VOUCH_E_CONFIG,
+					"the parameter 'pgdata' is too long");
+	(void)snprintf(target, sizeof(target), "--recovery_target_timeline=%u",
+		       own);
+	code = numbers_reserve(&log, own, old_timeline, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_ensure(config, "recovery.signal", error);
+	if (code == VOUCH_OK)
+		code = server_open(config, settings, deadline, error);
+	if (code == VOUCH_OK)
+		return code;
+	numbers_release(&log, own, old_timeline);
+	(void)!vouch__pg_file_remove(config, "recovery.signal", &ignored);
+	return code;
+}
+
+/* The rows of earlier epochs stay. Those that a run wrote which was cut off are
+ * of another timeline, and go. */
+static enum vouch_error_code row_write(const struct vouch_config *config,
+				       const struct vouch_epoch *epoch,
+				       struct vouch_deadline deadline,
+				       struct vouch_error *error)
+{
+	static const char sql[] = "WITH gone AS (DELETE FROM vouch.epoch WHERE "
+				  "request_id = $1 RETURNING epoch)"
+				  " DELETE FROM vouch.contract WHERE epoch IN "
+				  "(SELECT epoch FROM gone)";
+	static struct vouch_config hidden;
+	const char *const values[] = { epoch->request_id };
+	struct vouch_error ignored;
+	PGconn *connection;
+	enum vouch_error_code code;
+
+	hidden = *config;
+	memcpy(hidden.socket_dir, config->state_dir, sizeof(hidden.socket_dir));
+	code = vouch__pg_epoch_write(&hidden, epoch, VOUCH_EPOCH_PROMOTED,
+				     deadline, error);
+	if (code != VOUCH_E_CONFLICT)
+		return code;
+	code = vouch__pg_connect_local(&hidden, deadline, &connection, NULL,
+				       error);
+	if (code != VOUCH_OK)
+		return code;
+	(void)!vouch__pg_execute(connection, sql, values, 1, deadline,
+				 &ignored);
+	PQfinish(connection);
+	code = vouch__pg_epoch_write(&hidden, epoch, VOUCH_EPOCH_PROMOTED,
+				     deadline, error);
+	/* A backup of another cluster may have higher epochs: they are put
+	 * aside. */
+	return code == VOUCH_E_CONFLICT
+		       ? vouch__pg_epoch_write(&hidden, epoch,
+					       VOUCH_EPOCH_AGAIN, deadline,
+					       error)
+		       : code;
+}
+
+enum vouch_error_code vouch__pg_history_begin(const struct vouch_config *config,
+					      uint32_t old_timeline,
+					      struct vouch_epoch *epoch,
+					      struct vouch_deadline deadline,
+					      struct vouch_clean_end *end,
+					      struct vouch_error *error)
+{
+	static struct vouch_directory directory;
+	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
+
+	if (code == VOUCH_OK)
+		code = vouch__pg_directory_observe(config, &directory, error);
+	if (code != VOUCH_OK)
+		return code;
+	code = timeline_begin(config, directory.timeline, old_timeline,
+			      deadline, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_ensure(config, "standby.signal", error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_directory_observe(config, &directory, error);
+	if (code == VOUCH_OK && (directory.timeline <= old_timeline ||
+				 directory.history_count == 0))
+		code = vouch__error_set(
+			error, VOUCH_E_ENGINE,
+			"PostgreSQL began no timeline above %u (P6-S2)",
+			old_timeline);
+	if (code == VOUCH_OK) {
+		epoch->timeline = directory.timeline;
+		epoch->start_lsn =
+			directory.history[directory.history_count - 1].end_lsn;
+		code = row_write(config, epoch, deadline, error);
+	}
+	code = server_close(config, code, end, error);
+	if (code == VOUCH_OK && end->clean != VOUCH_YES)
+		code = vouch__error_set(error, VOUCH_E_ENGINE,
+					"PostgreSQL did not shut down cleanly");
+	return code;
+}
