@@ -227,7 +227,7 @@ const struct cli_command cli_commands[] = {
 	},
 	{
 		.name = "begin-anew",
-		.run = cmd_begin_anew,
+		.run = RUN(cmd_begin_anew),
 		.help = "go on with this node's data: a backup, or the last "
 			"copy",
 		.more = "As root, on the node whose data is to go on. That is "
@@ -245,6 +245,25 @@ const struct cli_command cli_commands[] = {
 			"there. After an interruption type the command again.",
 		.example = "vouch begin-anew --reason=\"the disk of n1 is gone\"",
 		.yes = "this node is the primary",
+		.no = "refused",
+	},
+	{
+		.name = "upgrade-postgresql",
+		.run = RUN(cmd_upgrade_postgresql),
+		.arguments = "VERSION | back | accept",
+		.help = "go to another major version of PostgreSQL",
+		.more = "As root, on the primary. It checks first, while the "
+			"database runs: the programs, the extensions and the "
+			"room on every node, and pg_upgrade --check. Then it "
+			"says what it will do, and asks. It stops the database "
+			"everywhere, runs pg_upgrade, and begins anew with the "
+			"result. The other nodes copy that.\n\nEvery node keeps "
+			"the old directory. 'back' returns to it, and gives up "
+			"what was written since; you sign that loss. 'accept' "
+			"removes the directory that is not in use. After an "
+			"interruption type the command again.",
+		.example = "vouch upgrade-postgresql 17",
+		.yes = "done",
 		.no = "refused",
 	},
 	{
@@ -505,7 +524,7 @@ const struct cli_option cli_table[] = {
 		.value = "TEXT",
 		.commands = "check promote switchover restart authorize "
 			    "assert-down contract member begin-anew "
-			    "vouch-promote",
+			    "upgrade-postgresql vouch-promote",
 		.help = "why you ask; goes on record",
 		.take = take_reason,
 	},
@@ -533,13 +552,13 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "yes",
-		.commands = "begin-anew",
+		.commands = "begin-anew upgrade-postgresql",
 		.help = "ask nothing, unless commits are given up",
 		FLAG(yes),
 	},
 	{
 		.name = "dry-run",
-		.commands = "begin-anew",
+		.commands = "begin-anew upgrade-postgresql",
 		.help = "only check, and say what would be done",
 		FLAG(dry_run),
 	},
@@ -727,7 +746,7 @@ const struct cli_option cli_table[] = {
 		.name = "output-as",
 		.value = "text",
 		.commands = "adopt authorize assert-down member metrics "
-			    "restart begin-anew",
+			    "restart begin-anew upgrade-postgresql",
 		.help = "how the answer is written; there is no other way",
 		.take = take_output_as,
 	},
@@ -793,7 +812,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "timeout",
 		.value = "SECONDS",
-		.commands = "rejoin start begin-anew",
+		.commands = "rejoin start begin-anew upgrade-postgresql",
 		.help = "time for all of it; default: as long as a copy or a "
 			"recovery may take",
 		.take = take_timeout,

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agents/resource/upgrade_part.h"
 #include "common/mounts.h"
 #include "common/program.h"
 #include "records/new_history.h"
@@ -179,6 +180,12 @@ int agent_history_objects(struct agent *agent, struct vouch_context *context,
 	if (history.epoch == 0 || has_joined(agent, history.epoch) ||
 	    vouch__rejoin_was_cut_off(config) != VOUCH_NO)
 		return 0;
+	if (agent_upgrade_follow(agent, context, history.system_id, &error) !=
+	    VOUCH_OK) {
+		(void)snprintf(down->why, sizeof(down->why), "%.255s",
+			       error.text);
+		return 1;
+	}
 	if (agent->engine->version_check(config, &error) == VOUCH_E_NOT_FOUND)
 		return !vouch__mount_missing(config->pgdata, "/etc/fstab",
 					     "/proc/self/mounts", where) &&

@@ -5,6 +5,7 @@
  * whether a timer may have done it, is no proof later (P6-A1). */
 #include <string.h>
 
+#include "agents/resource/upgrade_part.h"
 #include "agents/resource/veto_look.h"
 #include "standby/follow.h"
 #include "evidence/collect.h"
@@ -141,6 +142,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 		code = vouch__follow_fencing(&context, agent->deadline, &error);
 	if (context.cluster)
 		veto_past_forget(&context, agent);
+	agent_upgrade_answer(agent, &context);
 	vouch__context_close(&context);
 	if (code == VOUCH_OK)
 		return PCMK_OCF_OK;

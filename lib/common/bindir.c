@@ -80,7 +80,8 @@ static void layout_put(const char *root, size_t layout, long major, char *bindir
 		       major, layouts[layout].after);
 }
 
-static void of_major(const char *root, long major, char *bindir, size_t size)
+void vouch__bindir_of_major(const char *root, long major, char *bindir,
+			    size_t size)
 {
 	for (size_t i = 0; i < LAYOUTS; i++) {
 		layout_put(root, i, major, bindir, size);
@@ -141,7 +142,7 @@ void vouch__bindir_find(const char *root, const char *pgdata, char *bindir,
 	(void)snprintf(path, sizeof(path), "%s/PG_VERSION", pgdata);
 	major = number_read(path, "");
 	if (major > 0)
-		of_major(root, major, bindir, size);
+		vouch__bindir_of_major(root, major, bindir, size);
 	else
 		newest(root, bindir, size);
 }

@@ -13,5 +13,8 @@
  */
 void vouch__bindir_find(const char *root, const char *pgdata, char *bindir,
 			size_t size);
+/* Those of one major version; where it is not installed, Debian's place. */
+void vouch__bindir_of_major(const char *root, long major, char *bindir,
+			    size_t size);
 
 #endif

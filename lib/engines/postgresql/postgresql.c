@@ -66,6 +66,7 @@ static const struct vouch_engine engine = {
 	.draws_names = vouch__pg_draws_names,
 	.backup_recover = vouch__pg_backup_recover,
 	.history_begin = vouch__pg_history_begin,
+	.upgrade = &vouch__pg_upgrade_ops,
 	.vacant = vouch__pg_vacant,
 	.fork_count = vouch__pg_fork_count,
 	.rewind_possible = vouch__pg_rewind_possible,

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The version that runs stays, and each node removes the other one's data. */
+#include "agents/cli/consent.h"
+#include "agents/cli/upgrade/upgrading.h"
+
+static enum vouch_error_code agree(struct upgrading *it)
+{
+	enum vouch_error_code code = anew_look(it->anew);
+
+	if (code == VOUCH_OK)
+		code = upgrade_members_check(
+			it, vouch__upgrade_used(&it->record)->system_id);
+	if (code != VOUCH_OK || it->record.is_accepted)
+		return code;
+	if (consent_needs_words(it->anew->cli))
+		(void)fprintf(stderr,
+			      "The data in %s is removed on every node. There "
+			      "is no way back to it.\n",
+			      vouch__upgrade_kept(&it->record)->pgdata);
+	return consent_get(it->anew->cli, it->error);
+}
+
+enum vouch_error_code upgrade_accept(struct upgrading *it)
+{
+	const char *kept = vouch__upgrade_kept(&it->record)->pgdata;
+	struct anew *anew = it->anew;
+	enum vouch_error_code code;
+
+	if (it->record.phase == VOUCH_UPGRADE_NONE) {
+		(void)printf("Nothing was changed: no upgrade waits to be "
+			     "accepted.\n");
+		return VOUCH_OK;
+	}
+	if (it->record.phase < VOUCH_UPGRADE_NEW)
+		return vouch__error_set(it->error, VOUCH_E_STATE,
+					"the upgrade is not complete. To go on "
+					"with it, type on %s: " UPGRADE " %u",
+					it->record.node,
+					it->record.needs.to_major);
+	code = agree(it);
+	if (code != VOUCH_OK)
+		return code;
+	answer_changed(anew->cli, "%.200s is not removed on every node yet.",
+		       kept);
+	it->record.is_accepted = 1;
+	code = upgrade_ask(it);
+	if (code == VOUCH_OK)
+		code = vouch__upgrade_kept_remove(&anew->context, &it->record,
+						  anew->work, it->error);
+	if (code == VOUCH_OK)
+		code = upgrade_answers_await(it);
+	if (code == VOUCH_OK)
+		code = upgrade_records_remove(it);
+	if (code != VOUCH_OK)
+		return anew_again(anew, it->command);
+	(void)printf("%s stays as it runs. The data in %s is removed on every "
+		     "node.\n",
+		     anew->config->name, kept);
+	return VOUCH_OK;
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Back to the old version. What the new one acknowledged is given up (P6-S1),
+ * so a person signs it. The new directories stay until `accept`. */
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/cli/consent.h"
+#include "agents/cli/upgrade/upgrading.h"
+#include "records/incarnation.h"
+
+static enum vouch_error_code old_one_check(struct upgrading *it)
+{
+	struct anew *anew = it->anew;
+
+	if (it->record.phase == VOUCH_UPGRADE_NONE || it->record.is_accepted)
+		return vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"no upgrade keeps an old version to go back to");
+	if (anew->context.engine->directory_observe(
+		    &it->job.from, &anew->directory, it->error) != VOUCH_OK ||
+	    anew->directory.system_id != it->record.from.system_id)
+		return vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"%s does not have the old database any more",
+			it->record.from.pgdata);
+	if (access(it->record.from.bindir, X_OK) != 0)
+		return vouch__error_set(it->error, VOUCH_E_STATE,
+					"%s is gone. Install PostgreSQL %u "
+					"again, on every node",
+					it->record.from.bindir,
+					it->record.needs.from_major);
+	/* Another node's old directory will do where that one is lost. */
+	for (uint32_t i = 0; i < anew->config->member_count; i++)
+		if (i != anew->evidence.request.candidate &&
+		    anew->evidence.nodes[i].online == VOUCH_YES &&
+		    strcmp(anew->evidence.nodes[i].name, it->record.node) == 0)
+			return vouch__error_set(
+				it->error, VOUCH_E_STATE,
+				"%s was the old version's last primary "
+				"(P6-S1). Type on %s: %s",
+				it->record.node, it->record.node, it->command);
+	return VOUCH_OK;
+}
+
+/* The new version never ran, and the old history goes on. */
+static enum vouch_error_code call_off(struct upgrading *it)
+{
+	const int was_stopped =
+		it->is_disabled && it->record.phase == VOUCH_UPGRADE_CONVERTING;
+	enum vouch_error_code code = VOUCH_OK;
+
+	answer_changed(it->anew->cli, "The upgrade is not called off yet.");
+	if (was_stopped)
+		code = anew_stop_everywhere(it->anew);
+	if (code == VOUCH_OK && was_stopped)
+		code = anew_start_everywhere(it->anew);
+	return code == VOUCH_OK ? upgrade_abandon(it) : code;
+}
+
+/* Only a stopped database has an end that a person can sign for. */
+static enum vouch_error_code stop_and_sign(struct upgrading *it)
+{
+	struct anew *anew = it->anew;
+	struct vouch_error why;
+	enum vouch_error_code code;
+
+	if (!isatty(STDIN_FILENO))
+		return vouch__error_set(
+			it->error, VOUCH_E_ARGUMENT,
+			"going back gives up all commits since the upgrade "
+			"(P6-S1). Type it on a terminal");
+	(void)fprintf(stderr,
+		      "Going back to PostgreSQL %u gives up all commits since "
+		      "the upgrade.\n"
+		      "Pacemaker stops the database first. Then you sign that "
+		      "loss.\n",
+		      it->record.needs.from_major);
+	code = consent_get(anew->cli, it->error);
+	if (code != VOUCH_OK)
+		return code;
+	answer_changed(anew->cli, "%s has not gone back, and is stopped.",
+		       anew->config->name);
+	vouch__place_put(&it->record.to, anew->config);
+	code = anew_stop_everywhere(anew);
+	vouch__place_put(&it->record.from, anew->config);
+	if (code == VOUCH_OK)
+		code = anew_look(anew);
+	if (code == VOUCH_OK)
+		code = anew_exclusion_check(anew);
+	if (code == VOUCH_OK)
+		code = anew_plan(anew, it->command, 1);
+	if (code == VOUCH_OK)
+		code = anew_agree(anew);
+	why = *it->error;
+	if (code != VOUCH_OK && !it->is_disabled &&
+	    anew_start_everywhere(anew) == VOUCH_OK)
+		answer_changed(
+			anew->cli,
+			"%s has not gone back, and Pacemaker starts it again.",
+			anew->config->name);
+	*it->error = why;
+	return code;
+}
+
+static void done_tell(struct upgrading *it)
+{
+	struct vouch_summary summary;
+
+	answer_begin(&summary);
+	vouch__summary_say(&summary, "", "%s is back on PostgreSQL %u.",
+			   it->anew->config->name, it->record.needs.from_major);
+	if (it->record.phase == VOUCH_UPGRADE_BACK) {
+		vouch__summary_say(
+			&summary, "",
+			"%.200s still has what was written since the upgrade. "
+			"To remove it on all nodes, type:",
+			it->record.to.pgdata);
+		vouch__summary_type(&summary, "", UPGRADE " accept");
+	}
+	answer_done_write(&summary);
+}
+
+enum vouch_error_code upgrade_back(struct upgrading *it)
+{
+	struct anew *anew = it->anew;
+	int is_claimed = 0;
+	enum vouch_error_code code = anew_look(anew);
+
+	if (code == VOUCH_OK)
+		code = old_one_check(it);
+	if (code == VOUCH_OK)
+		code = upgrade_is_claimed(it, &is_claimed);
+	if (code != VOUCH_OK)
+		return code;
+	if (is_claimed) {
+		code = upgrade_switch(it, VOUCH_UPGRADE_BACK);
+	} else if (it->record.phase < VOUCH_UPGRADE_NEW &&
+		   vouch__incarnation_goes_on(&it->job.from,
+					      &anew->directory) == VOUCH_YES) {
+		code = call_off(it);
+	} else if (it->record.phase != VOUCH_UPGRADE_BACK) {
+		code = stop_and_sign(it);
+		if (code == VOUCH_OK)
+			code = upgrade_switch(it, VOUCH_UPGRADE_BACK);
+	}
+	if (code == VOUCH_OK)
+		done_tell(it);
+	return code;
+}

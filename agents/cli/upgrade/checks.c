@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* All that can be known before an upgrade, while the database serves its
+ * clients. */
+#include <string.h>
+
+#include "agents/cli/consent.h"
+#include "agents/cli/upgrade/upgrading.h"
+
+/* The primary alone is sure to have every commit (P6-S1). */
+static enum vouch_error_code primary_check(struct upgrading *it)
+{
+	const struct vouch_evidence *evidence = &it->anew->evidence;
+
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_node *node = &evidence->nodes[i];
+
+		if (node->probe.in_recovery != VOUCH_NO ||
+		    node->probe.incarnation[0] == '\0')
+			continue;
+		if (i != evidence->request.candidate)
+			return vouch__error_set(it->error, VOUCH_E_STATE,
+						"an upgrade is made on the "
+						"primary. Type on %s: %s",
+						node->name, it->command);
+		it->record.epoch = node->probe.epoch;
+		it->record.from.system_id = node->probe.system_id;
+		return upgrade_members_check(it, node->probe.system_id);
+	}
+	return vouch__error_set(it->error, VOUCH_E_STATE,
+				"an upgrade is made on the primary, and there "
+				"is none. To see why, type: vouch status");
+}
+
+static void place_take(const struct vouch_config *config,
+		       struct vouch_version_place *place)
+{
+	memcpy(place->pgdata, config->pgdata, VOUCH_PATH_SIZE);
+	memcpy(place->bindir, config->bindir, VOUCH_PATH_SIZE);
+	memcpy(place->config_file, config->config_file, VOUCH_PATH_SIZE);
+}
+
+static enum vouch_error_code plan(struct upgrading *it)
+{
+	const struct vouch_config *config = it->anew->config;
+	char usual[VOUCH_PATH_SIZE];
+	enum vouch_error_code code;
+
+	/* Elsewhere no agent remembers its last start, and none takes an empty
+	 * directory. */
+	(void)snprintf(usual, sizeof(usual), "%s/%s", VOUCH_STATEDIR,
+		       config->name);
+	if (strcmp(config->state_dir, usual) != 0)
+		return vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"this database has a state_dir of its own. The page "
+			"begin-anew.md of the "
+			"manual says how to upgrade it by hand");
+	it->job.from = it->job.to = *config;
+	it->job.needs = (struct vouch_upgrade_needs){ .to_major = it->major };
+	code = it->ops->plan(&it->job, it->error);
+	place_take(&it->job.from, &it->record.from);
+	place_take(&it->job.to, &it->record.to);
+	it->record.needs = it->job.needs;
+	it->record.phase = VOUCH_UPGRADE_CHECKING;
+	return code;
+}
+
+static void plan_show(const struct upgrading *it, FILE *out)
+{
+	const struct vouch_upgrade *record = &it->record;
+
+	(void)fprintf(
+		out,
+		"%s can go from PostgreSQL %u to %u: all checks passed, on "
+		"every node.\n"
+		"  - Pacemaker stops the database on all nodes.\n"
+		"  - pg_upgrade copies %llu MB to %s, and %s is the primary "
+		"again.\n"
+		"  - The other nodes copy that.%s\n"
+		"  - %s stays on every node until you accept the upgrade.\n",
+		it->anew->config->name, record->needs.from_major,
+		record->needs.to_major,
+		(unsigned long long)record->needs.size_mb, record->to.pgdata,
+		record->node,
+		it->anew->config->k > 0 ? " Commits wait for them meanwhile."
+					: "",
+		record->from.pgdata);
+}
+
+enum vouch_error_code upgrade_check(struct upgrading *it)
+{
+	const struct cli *cli = it->anew->cli;
+	enum vouch_error_code code = anew_look(it->anew);
+	struct vouch_error why;
+
+	memset(&it->record, 0, sizeof(it->record));
+	if (code == VOUCH_OK)
+		code = primary_check(it);
+	if (code == VOUCH_OK)
+		code = anew_exclusion_check(it->anew);
+	if (code == VOUCH_OK)
+		code = plan(it);
+	if (code == VOUCH_OK)
+		code = it->ops->node_check(&it->job, it->error);
+	if (code != VOUCH_OK)
+		return code;
+	code = upgrade_ask(it);
+	if (code == VOUCH_OK)
+		code = it->ops->rehearse(&it->job, it->error);
+	if (code == VOUCH_OK)
+		code = upgrade_answers_await(it);
+	if (code == VOUCH_OK && (cli->dry_run || consent_needs_words(cli)))
+		plan_show(it, cli->dry_run ? stdout : stderr);
+	if (code == VOUCH_OK && cli->dry_run)
+		return upgrade_records_remove(it);
+	if (code == VOUCH_OK)
+		code = consent_get(cli, it->error);
+	if (code == VOUCH_OK)
+		return code;
+	why = *it->error;
+	(void)!upgrade_records_remove(it);
+	*it->error = why;
+	return code;
+}

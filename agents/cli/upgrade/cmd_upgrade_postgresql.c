@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* vouch upgrade-postgresql VERSION | back | accept */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/cli/upgrade/upgrading.h"
+
+static struct upgrading it;
+static enum vouch_error_code (*typed)(struct upgrading *);
+
+static enum vouch_error_code upgrade(struct anew *anew)
+{
+	enum vouch_error_code code =
+		vouch__upgrade_read(&anew->context, &it.record, &anew->error);
+
+	it.anew = anew;
+	it.error = &anew->error;
+	it.ops = anew->context.engine->upgrade;
+	it.job.tell = anew->cli->quiet ? NULL : cli_progress;
+	vouch__upgrade_job(&it.record, anew->config, anew->work, &it.job);
+	if (code == VOUCH_OK)
+		code = anew_is_disabled(anew, &it.is_disabled);
+	return code == VOUCH_OK ? typed(&it) : code;
+}
+
+enum vouch_decision cmd_upgrade_postgresql(struct cli *cli, int argc,
+					   char **argv)
+{
+	static struct anew anew;
+	const char *word = argc == 1 ? argv[0] : "";
+
+	if (strcmp(word, "back") == 0)
+		typed = upgrade_back;
+	else if (strcmp(word, "accept") == 0)
+		typed = upgrade_accept;
+	else if (strlen(word) == 2 && strspn(word, "0123456789") == 2)
+		typed = upgrade_forward;
+	if (!typed) {
+		(void)fprintf(stderr, "vouch: upgrade-postgresql takes a major "
+				      "version, 'back' or 'accept'. "
+				      "For example: " UPGRADE " 17\n");
+		return VOUCH_USAGE;
+	}
+	if (cli->dry_run && typed != upgrade_forward) {
+		(void)fprintf(
+			stderr,
+			"vouch: --dry-run goes with a version. Type: " UPGRADE
+			" %s\n",
+			word);
+		return VOUCH_USAGE;
+	}
+	it.major = (uint32_t)strtoul(word, NULL, 10);
+	(void)snprintf(it.command, sizeof(it.command), UPGRADE " %s", word);
+	return anew_command(cli, &anew, upgrade);
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * vouch upgrade-postgresql: pg_upgrade on the primary's node, and a new
+ * beginning with what it made (anew/anew.h). Going back is a new beginning with
+ * the old directory.
+ *
+ *   checks.c   before anything is stopped
+ *   forward.c  to the new version
+ *   back.c     to the old one
+ *   accept.c   removes the directories that were kept
+ *   nodes.c    the other nodes' answers, and Pacemaker's parameters
+ */
+#ifndef VOUCH_AGENTS_CLI_UPGRADE_UPGRADING_H
+#define VOUCH_AGENTS_CLI_UPGRADE_UPGRADING_H
+
+#include "agents/cli/anew/anew.h"
+#include "records/major_upgrade.h"
+
+#define UPGRADE "vouch upgrade-postgresql"
+
+struct upgrading {
+	struct anew *anew;
+	struct vouch_error *error;
+	const struct vouch_upgrade_ops *ops;
+	uint32_t major;		       /* as typed */
+	char command[VOUCH_NAME_SIZE]; /* as typed */
+	int is_disabled;
+	struct vouch_upgrade record;
+	struct vouch_upgrade_job job;
+};
+
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_check(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_forward(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_back(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_accept(struct upgrading *it);
+
+/* Was this very command cut off after its claim? */
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_is_claimed(struct upgrading *it,
+							  int *is_claimed);
+/* Ends an upgrade whose new database never ran, and removes that. */
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_abandon(struct upgrading *it);
+
+/* Does every member's server answer, with that database? */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_members_check(struct upgrading *it, uint64_t system_id);
+/* Writes the record as a new question to the other nodes; and waits for their
+ * answers. */
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_ask(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_answers_await(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_records_remove(struct upgrading *it);
+/* Begins anew with the directory of that phase, and has Pacemaker run it. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_switch(struct upgrading *it, enum vouch_upgrade_phase phase);
+
+#endif

@@ -1,0 +1,378 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What an upgrade needs, and whether this node has it. Nothing is changed here.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include "common/bindir.h"
+#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_major.h"
+#include "engines/postgresql/pg_places.h"
+#include "engines/postgresql/pg_tool.h"
+#include "engines/postgresql/pg_upgrade.h"
+
+enum { ROOM = 2 * VOUCH_PATH_SIZE, SPARE_MB = 256 };
+
+#define BY_HAND                                                                \
+	"The page begin-anew.md of the manual says how to upgrade it by hand"
+
+int vouch__pg_upgrade_has(const char *directory, const char *name)
+{
+	char path[ROOM];
+
+	return snprintf(path, sizeof(path), "%s/%s", directory, name) <
+		       (int)sizeof(path) &&
+	       access(path, F_OK) == 0;
+}
+
+int vouch__pg_upgrade_path(const char *path, uint32_t from, uint32_t to,
+			   char made[VOUCH_PATH_SIZE])
+{
+	char number[16];
+	const int digits = snprintf(number, sizeof(number), "%u", from);
+	int length = (int)strlen(path);
+
+	while (length > 1 && path[length - 1] == '/')
+		length--;
+	for (int at = length - digits; at > 0; at--)
+		if (strchr("/-", path[at - 1]) &&
+		    strncmp(path + at, number, (size_t)digits) == 0 &&
+		    (at + digits == length || path[at + digits] == '/'))
+			return snprintf(made, VOUCH_PATH_SIZE, "%.*s%u%.*s", at,
+					path, to, length - at - digits,
+					path + at + digits) < VOUCH_PATH_SIZE;
+	return snprintf(made, VOUCH_PATH_SIZE, "%.*s-%u", length, path, to) <
+	       VOUCH_PATH_SIZE;
+}
+
+static void parent_take(char *path)
+{
+	char *last = strrchr(path, '/');
+
+	if (last)
+		last[last == path] = '\0';
+}
+
+int vouch__pg_upgrade_settings(const struct vouch_config *config,
+			       char path[VOUCH_PATH_SIZE])
+{
+	memcpy(path, config->config_file, VOUCH_PATH_SIZE);
+	parent_take(path);
+	return path[0] != '\0' && strcmp(path, config->pgdata) != 0;
+}
+
+/* pg_upgrade hands its options to a shell. */
+static int is_plain(const char *path)
+{
+	return strlen(path) < VOUCH_PATH_SIZE / 2 &&
+	       path[strspn(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRS"
+				 "TUVWXYZ0123456789/._-")] == '\0';
+}
+
+static enum vouch_error_code paths_make(struct vouch_upgrade_job *job,
+					struct vouch_error *error)
+{
+	const struct vouch_config *from = &job->from;
+	const uint32_t old = job->needs.from_major, new = job->needs.to_major;
+	char settings[VOUCH_PATH_SIZE], made[VOUCH_PATH_SIZE];
+
+	if (!is_plain(from->pgdata) || !is_plain(from->config_file) ||
+	    !vouch__pg_upgrade_path(from->pgdata, old, new, job->to.pgdata))
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"the paths of this database have other signs than "
+			"letters, digits and /._-. " BY_HAND);
+	(void)vouch__pg_upgrade_settings(from, settings);
+	if (settings[0] != '\0' &&
+	    vouch__pg_upgrade_path(settings, old, new, made))
+		(void)snprintf(job->to.config_file, VOUCH_PATH_SIZE,
+			       "%.600s%.400s", made,
+			       strrchr(from->config_file, '/'));
+	if (!vouch__pg_upgrade_path(from->bindir, old, new, job->to.bindir) ||
+	    !vouch__pg_upgrade_has(job->to.bindir, "postgres"))
+		vouch__bindir_of_major("", new, job->to.bindir,
+				       VOUCH_PATH_SIZE);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code ask(const struct vouch_upgrade_job *job,
+				 const char *database, const char *sql,
+				 PGresult **result, struct vouch_error *error)
+{
+	static struct vouch_config there;
+	PGconn *connection;
+	enum vouch_error_code code;
+
+	there = job->from;
+	(void)snprintf(there.database, sizeof(there.database), "%s", database);
+	*result = NULL;
+	code = vouch__pg_connect_local(&there, job->deadline, &connection, NULL,
+				       error);
+	if (code != VOUCH_OK)
+		return code;
+	code = vouch__pg_query(connection, sql, NULL, 0, job->deadline, result,
+			       NULL, error);
+	PQfinish(connection);
+	return code;
+}
+
+static enum vouch_error_code extensions_add(struct vouch_upgrade_job *job,
+					    const char *database,
+					    struct vouch_error *error)
+{
+	char *list = job->needs.extensions, word[VOUCH_NAME_SIZE + 2];
+	PGresult *result;
+	enum vouch_error_code code = ask(
+		job, database, "SELECT extname FROM pg_catalog.pg_extension",
+		&result, error);
+
+	for (int i = 0; code == VOUCH_OK && i < PQntuples(result); i++) {
+		const size_t used = strlen(list),
+			     room = sizeof(job->needs.extensions) - used;
+
+		(void)snprintf(word, sizeof(word), " %s ",
+			       PQgetvalue(result, i, 0));
+		if (!strstr(list, word) &&
+		    (size_t)snprintf(list + used, room, "%s", word) >= room)
+			code = vouch__error_set(error, VOUCH_E_STATE,
+						"this database has too many "
+						"extensions. " BY_HAND);
+	}
+	PQclear(result);
+	return code;
+}
+
+static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
+				       struct vouch_error *error)
+{
+	static const char sql[] =
+		"SELECT pg_get_userbyid(10), pg_encoding_to_char(encoding), "
+		"datcollate, datctype,"
+		" current_setting('shared_preload_libraries'), "
+		"current_setting('data_checksums') = 'on',"
+		" pg_size_bytes(current_setting('wal_segment_size')) / 1048576,"
+		" (SELECT sum(pg_database_size(oid))::bigint / 1048576 FROM "
+		"pg_database)"
+		" FROM pg_database WHERE datname = 'template0'";
+	struct vouch_upgrade_needs *needs = &job->needs;
+	PGresult *result;
+	enum vouch_error_code code =
+		ask(job, job->from.database, sql, &result, error);
+
+	if (code != VOUCH_OK)
+		return code;
+	needs->checksums = vouch__pg_value_answer(result, 0, 5) == VOUCH_YES;
+	if (!vouch__pg_value_text(result, 0, 0, needs->superuser,
+				  VOUCH_NAME_SIZE) ||
+	    !vouch__pg_value_text(result, 0, 1, needs->encoding,
+				  VOUCH_NAME_SIZE) ||
+	    !vouch__pg_value_text(result, 0, 2, needs->collate,
+				  VOUCH_NAME_SIZE) ||
+	    !vouch__pg_value_text(result, 0, 3, needs->ctype,
+				  VOUCH_NAME_SIZE) ||
+	    !vouch__pg_value_text(result, 0, 4, needs->libraries,
+				  VOUCH_LIST_SIZE) ||
+	    !vouch__pg_value_u32(result, 0, 6, &needs->segment_mb) ||
+	    !vouch__pg_value_u64(result, 0, 7, &needs->size_mb))
+		code = vouch__error_set(
+			error, VOUCH_E_MALFORMED,
+			"the server does not say how its database was made");
+	PQclear(result);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_upgrade_plan(struct vouch_upgrade_job *job,
+					     struct vouch_error *error)
+{
+	const struct vouch_pg_major *major;
+	const uint32_t wanted = job->needs.to_major;
+	PGresult *names = NULL;
+	enum vouch_error_code code =
+		vouch__pg_major_read(&job->from, &major, error);
+
+	if (code != VOUCH_OK)
+		return code;
+	job->needs.from_major = (uint32_t)major->number;
+	if (wanted <= job->needs.from_major)
+		return vouch__error_set(
+			error, VOUCH_E_ARGUMENT,
+			"%s runs on PostgreSQL %d. Name a later version",
+			job->from.name, major->number);
+	if (!vouch__pg_major_find((int)wanted))
+		return vouch__error_set(
+			error, VOUCH_E_ARGUMENT,
+			"this vouch cannot read the log of PostgreSQL %u "
+			"(P6-S1). Install one that knows it",
+			wanted);
+	code = paths_make(job, error);
+	if (code == VOUCH_OK)
+		code = needs_ask(job, error);
+	if (code == VOUCH_OK)
+		code = ask(job, job->from.database,
+			   "SELECT datname FROM pg_database WHERE datallowconn",
+			   &names, error);
+	for (int i = 0; code == VOUCH_OK && i < PQntuples(names); i++)
+		code = extensions_add(job, PQgetvalue(names, i, 0), error);
+	PQclear(names);
+	return code;
+}
+
+static enum vouch_error_code programs_check(const struct vouch_upgrade_job *job,
+					    struct vouch_error *error)
+{
+	static const char *const programs[] = { "postgres", "initdb",
+						"pg_upgrade", "pg_basebackup",
+						"pg_config" };
+
+	for (size_t i = 0; i < sizeof(programs) / sizeof(programs[0]); i++)
+		if (!vouch__pg_upgrade_has(job->to.bindir, programs[i]))
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"%s has no %s/%s. Install PostgreSQL %u there",
+				job->to.node, job->to.bindir, programs[i],
+				job->needs.to_major);
+	return VOUCH_OK;
+}
+
+static char told[VOUCH_PATH_SIZE];
+
+static void told_keep(const char *line)
+{
+	(void)snprintf(told, sizeof(told), "%s", line);
+}
+
+struct kind {
+	const char *name, *option, *before, *after;
+};
+
+/* A library that is named by its path is the administrator's own matter. */
+static enum vouch_error_code files_check(const struct vouch_upgrade_job *job,
+					 const struct kind *kind,
+					 const char *list,
+					 struct vouch_error *error)
+{
+	char program[ROOM], names[ROOM], file[ROOM], *rest = names, *name;
+	const char *const argv[] = { program, kind->option, NULL };
+	enum vouch_error_code code;
+
+	(void)snprintf(program, sizeof(program), "%s/pg_config",
+		       job->to.bindir);
+	(void)snprintf(names, sizeof(names), "%s", list);
+	code = vouch__pg_tool_run(&job->to, argv, job->deadline, told_keep,
+				  error);
+	while (code == VOUCH_OK && (name = strsep(&rest, " ,\"")) != NULL) {
+		(void)snprintf(file, sizeof(file), "%s%s%s", kind->before, name,
+			       strstr(name, kind->after) ? "" : kind->after);
+		if (name[0] != '\0' && !strchr(name, '/') &&
+		    !vouch__pg_upgrade_has(told, file))
+			code = vouch__error_set(
+				error, VOUCH_E_STATE,
+				"%s lacks the %s %s for PostgreSQL %u. Install "
+				"it there",
+				job->to.node, kind->name, name,
+				job->needs.to_major);
+	}
+	return code;
+}
+
+static int is_free(const char *path)
+{
+	DIR *directory = opendir(path);
+	int entries = 0;
+
+	if (!directory)
+		return errno == ENOENT;
+	while (readdir(directory))
+		entries++;
+	(void)closedir(directory);
+	return entries <= 2;
+}
+
+/* *free_mb: on the disk where it will be. */
+static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
+					 const char *path, uint64_t *free_mb,
+					 struct vouch_error *error)
+{
+	char above[VOUCH_PATH_SIZE], parent[VOUCH_PATH_SIZE];
+	struct stat own, outer;
+	struct statvfs disk;
+
+	if (!is_free(path))
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"%s on %s is not empty. Move it away. If Debian's "
+			"package made it and nobody uses it, "
+			"type on %s: pg_dropcluster --stop %u %s",
+			path, job->to.node, job->to.node, job->needs.to_major,
+			strrchr(path, '/') + 1);
+	(void)snprintf(parent, sizeof(parent), "%s", path);
+	parent_take(parent);
+	memcpy(above, parent, sizeof(above));
+	while (stat(above, &outer) != 0 && strlen(above) > 1)
+		parent_take(above);
+	if (eaccess(above, W_OK | X_OK) != 0 || statvfs(above, &disk) != 0)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"%s may not make %s on %s. Let that user write to %s",
+			job->to.system_user, path, job->to.node, parent);
+	if (lstat(path, &own) == 0 &&
+	    (own.st_dev != outer.st_dev || !S_ISDIR(own.st_mode)))
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"%s on %s is a link or a mount point. "
+					"Put its disk at %s",
+					path, job->to.node, parent);
+	*free_mb = (uint64_t)disk.f_bavail * disk.f_frsize >> 20;
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
+			     struct vouch_error *error)
+{
+	static const struct kind extension = { "extension", "--sharedir",
+					       "extension/", ".control" };
+	static const struct kind library = { "library", "--pkglibdir", "",
+					     ".so" };
+	static struct vouch_pg_places places;
+	const uint64_t needed_mb =
+		job->needs.size_mb + job->needs.size_mb / 10 + SPARE_MB;
+	char settings[VOUCH_PATH_SIZE];
+	uint64_t free_mb = 0;
+	enum vouch_error_code code = programs_check(job, error);
+
+	memset(&places, 0, sizeof(places));
+	if (code == VOUCH_OK)
+		code = vouch__pg_places_read(&job->from, &places, error);
+	/* A copy empties those places, so that the old database would not be
+	 * kept. */
+	if (code == VOUCH_OK && (places.count > 0 || places.log[0] != '\0'))
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the database on %s has tablespaces, "
+					"or its log in another place. " BY_HAND,
+					job->to.node);
+	if (code == VOUCH_OK)
+		code = files_check(job, &extension, job->needs.extensions,
+				   error);
+	if (code == VOUCH_OK)
+		code = files_check(job, &library, job->needs.libraries, error);
+	if (code == VOUCH_OK &&
+	    vouch__pg_upgrade_settings(&job->to, settings) &&
+	    !vouch__pg_upgrade_has(settings, VOUCH_PG_UPGRADE_MARK))
+		code = place_check(job, settings, &free_mb, error);
+	if (code == VOUCH_OK)
+		code = place_check(job, job->to.pgdata, &free_mb, error);
+	if (code == VOUCH_OK && free_mb < needed_mb)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"%s has %" PRIu64
+					" MB of room for %s, and needs %" PRIu64
+					" MB. Make room there",
+					job->to.node, free_mb, job->to.pgdata,
+					needed_mb);
+	return code;
+}
