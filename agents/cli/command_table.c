@@ -230,6 +230,47 @@ const struct cli_command cli_commands[] = {
 		.no = "it is stopped",
 	},
 	{
+		.name = "begin-anew",
+		.run = RUN(cmd_begin_anew),
+		.help = "go on with this node's data: a backup, or the last "
+			"copy",
+		.more = "As root, on the node whose data is to go on. That is "
+			"a standby that was refused because it may lack "
+			"commits, or a directory that you put in place while "
+			"the resource was disabled. The command says what is "
+			"lost, and wants the last primary's name typed; --yes "
+			"does not stand for that. It is refused while another "
+			"node may write (P6-A1), and where a promotion would "
+			"lose nothing.\n\nIt stops the database everywhere, "
+			"records the new history, and has Pacemaker promote "
+			"this node. After a backup the other nodes discard "
+			"their data, and copy it. A node that is away keeps "
+			"its data, closed, until you type 'vouch rejoin' "
+			"there. After an interruption type the command again.",
+		.example = "vouch begin-anew --reason=\"the disk of n1 is gone\"",
+		.yes = "this node is the primary",
+		.no = "refused",
+	},
+	{
+		.name = "upgrade-postgresql",
+		.run = RUN(cmd_upgrade_postgresql),
+		.arguments = "VERSION | back | accept",
+		.help = "go to another major version of PostgreSQL",
+		.more = "As root, on the primary. It checks first, while the "
+			"database runs: the programs, the extensions and the "
+			"room on every node, and pg_upgrade --check. Then it "
+			"says what it will do, and asks. It stops the database "
+			"everywhere, runs pg_upgrade, and begins anew with the "
+			"result. The other nodes copy that.\n\nEvery node keeps "
+			"the old directory. 'back' returns to it, and gives up "
+			"what was written since; you sign that loss. 'accept' "
+			"removes the directory that is not in use. After an "
+			"interruption type the command again.",
+		.example = "vouch upgrade-postgresql 17",
+		.yes = "done",
+		.no = "refused",
+	},
+	{
 		.name = "rejoin",
 		.run = RUN(cmd_rejoin),
 		.help = "bring this node back after its log went another way",
@@ -319,11 +360,14 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "explain",
 		.run = RUN(cmd_explain),
-		.arguments = "[ID|reads]",
+		.arguments = "[ID|reads|loss]",
 		.help = "a decision, and what became of it; or refused reads",
 		.more = "It tells the last decision of this node, or the one "
 			"on request ID. The first lines say whether the node "
-			"became the primary, why, and what to type now.\n\n"
+			"became the primary, why, and what to type now. "
+			"With loss it tells the newest loss that a person "
+			"signed. As text or a page it does so by itself where "
+			"that happened last.\n\n"
 			"With --proof the whole proof follows, and what became "
 			"of the request: who asked and with which "
 			"authorization, each step with its time, the outcome, "
@@ -488,7 +532,8 @@ const struct cli_option cli_table[] = {
 		.name = "reason",
 		.value = "TEXT",
 		.commands = "check promote switchover restart authorize "
-			    "assert-down contract member vouch-promote",
+			    "assert-down contract member begin-anew "
+			    "upgrade-postgresql vouch-promote",
 		.help = "why you ask; goes on record",
 		.take = take_reason,
 	},
@@ -512,6 +557,18 @@ const struct cli_option cli_table[] = {
 		.name = "dry-run",
 		.commands = "rejoin",
 		.help = "only say what would be discarded",
+		FLAG(dry_run),
+	},
+	{
+		.name = "yes",
+		.commands = "begin-anew upgrade-postgresql",
+		.help = "ask nothing, unless commits are given up",
+		FLAG(yes),
+	},
+	{
+		.name = "dry-run",
+		.commands = "begin-anew upgrade-postgresql",
+		.help = "only check, and say what would be done",
 		FLAG(dry_run),
 	},
 	{
@@ -618,10 +675,11 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "outcome",
 		.value = "succeeded|denied|failed|rejected|aborted_on_crash|"
-			 "granted|held|disowned|void",
+			 "granted|held|disowned|void|loss",
 		.commands = "history",
 		.help = "only attempts that ended so, or such grants",
-		.more = "The first five are of attempts; rejected is one that "
+		.more = "loss lists the losses that people signed. "
+			"The first five are of attempts; rejected is one that "
 			"was refused at once, as while another one is under "
 			"way. The others are of grants; the holder of a "
 			"disowned one was found to run without its contract.",
@@ -707,7 +765,7 @@ const struct cli_option cli_table[] = {
 		.name = "output-as",
 		.value = "text",
 		.commands = "adopt authorize assert-down member metrics "
-			    "restart",
+			    "restart begin-anew upgrade-postgresql",
 		.help = "how the answer is written; there is no other way",
 		.take = take_output_as,
 	},
@@ -774,7 +832,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "timeout",
 		.value = "SECONDS",
-		.commands = "rejoin start",
+		.commands = "rejoin start begin-anew upgrade-postgresql",
 		.help = "time for all of it; default: as long as a copy or a "
 			"recovery may take",
 		.take = take_timeout,

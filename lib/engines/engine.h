@@ -18,6 +18,7 @@
 #include "kernel/facts.h"
 
 struct json_object;
+struct vouch_upgrade_ops;
 
 enum { VOUCH_REMARKS_SIZE = 1024, VOUCH_SEAL_TEXT_SIZE = 512 };
 
@@ -220,6 +221,14 @@ struct vouch_promoted {
 	char at[VOUCH_NAME_SIZE];
 };
 
+/* In milliseconds since 1970. */
+struct vouch_server_times {
+	uint64_t now_ms; /* by the server's own clock */
+	/* The newest transaction that it has replayed since its start, by the
+	 * clock of the primary that ended it; 0: none. */
+	uint64_t committed_ms;
+};
+
 enum { VOUCH_DATABASES_MAX = 16 };
 struct vouch_databases {
 	uint32_t count; /* perhaps more than there are names */
@@ -415,6 +424,12 @@ struct vouch_engine {
 					     struct vouch_deadline,
 					     int64_t *at_ms,
 					     struct vouch_error *);
+	/* Of any member's server. NULL: nobody can say. */
+	enum vouch_error_code (*times_observe)(const struct vouch_config *,
+					       const struct vouch_member *,
+					       struct vouch_deadline,
+					       struct vouch_server_times *,
+					       struct vouch_error *);
 	/* The last record of this node's own log that is complete, and so the
 	 * last one that its standby can ever replay of it: found by reading on
 	 * from the record that ends at `replayed`. ABSENT when none ends there. */
@@ -626,6 +641,26 @@ struct vouch_engine {
 					 const struct vouch_member *,
 					 struct vouch_deadline,
 					 struct vouch_error *);
+
+	/* A new beginning: no server runs on the directory, before and after.
+	 * No client reaches the one that runs in between (P6-A1). ---------- */
+
+	/* Recovers a backup as its tool configured it. Any other directory is
+	 * left as it is. */
+	enum vouch_error_code (*backup_recover)(const struct vouch_config *,
+						struct vouch_deadline,
+						vouch_tell *,
+						struct vouch_error *);
+	/* Replays the whole log, begins a timeline above `old_timeline`, and
+	 * writes the epoch's row there. It may be repeated. */
+	enum vouch_error_code (*history_begin)(const struct vouch_config *,
+					       uint32_t old_timeline,
+					       struct vouch_epoch *,
+					       struct vouch_deadline,
+					       struct vouch_clean_end *,
+					       struct vouch_error *);
+	/* To another major version (engines/upgrade.h). */
+	const struct vouch_upgrade_ops *upgrade;
 
 	/* Rejoin: no server runs on the directory. ----------------------- */
 

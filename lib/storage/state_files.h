@@ -71,6 +71,13 @@
 	X(LOST, "lost", 1, "the agent when the primary goes", "a promotion",   \
 	  "when the loss of the primary was noticed",                          \
 	  "never; the next loss replaces it")                                  \
+	X(SIGHTINGS, "sightings", 1, "the agent once a minute",                \
+	  "vouch status and vouch begin-anew",                                 \
+	  "how far the primary was and when, to bound a loss", "never")        \
+	X(LOSSES, "losses", 1, "vouch begin-anew or the agent",                \
+	  "vouch history, explain and metrics",                                \
+	  "each loss that a person signed: who, when, the bound, why",         \
+	  "never")                                                             \
 	X(COMPARED, "compared", 1, "the agent when the primary is fenced",     \
 	  "the agent before the promotion",                                    \
 	  "the standbys were compared already", "before the promotion")        \
@@ -89,6 +96,11 @@
 	X(REJOIN_AWAY, "rejoin-away", 1, "vouch rejoin", "vouch rejoin",       \
 	  "Pacemaker keeps the server of this node down for a rejoin",         \
 	  "when Pacemaker may start the server again")                         \
+	X(ANEW, "anew", 1, "vouch begin-anew",                                 \
+	  "every start and vouch begin-anew",                                  \
+	  "how far a new beginning has come", "when it is complete")           \
+	X(ANEW_JOINED, "anew-joined", 1, "a start", "every start",             \
+	  "this node has the data of the last new beginning", "never")         \
 	X(MEMBERS, "members", 1, "the agent", "the agent and every command",   \
 	  "the members as Pacemaker has them, and former ones", "never")       \
 	X(ADMITTED, "admitted", 1, "the primary's monitor",                    \
