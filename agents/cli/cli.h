@@ -35,6 +35,12 @@ struct cli {
 	const char *k;		 /* --k; NULL: not given, as the next two */
 	const char *method;	 /* --method */
 	const char *members;	 /* --members */
+	const char *name;	 /* --name */
+	const char *pgdata;	 /* --pgdata */
+	const char *password_file;
+	const char *word_file;
+	int without_fencing;
+	int invite;
 	const char *keep;	 /* --keep */
 	const char *textfile;	 /* --textfile */
 	const char *watch;	 /* --watch[=SECONDS]; "" without a number */
@@ -94,6 +100,8 @@ enum vouch_decision cli_attempt(struct cli *cli, enum vouch_origin origin,
 				struct vouch_attempt_result *result);
 /* After a promotion without a cluster manager: what makes the standbys follow. */
 void cli_standbys_tell(const struct cli *cli);
+/* vouch adopt as a part of another command, which has configured `cli`. */
+enum vouch_error_code adopt_within(struct cli *cli, struct vouch_error *error);
 void cli_progress(const char *text);
 /* Who types this, as far as the system knows; ask before the privileges are
  * dropped. */
@@ -103,6 +111,8 @@ uint64_t cli_operator_uid(void);
 /* vouch's commands; arguments after the command's name. */
 enum vouch_decision cmd_metrics(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_files(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_setup(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_join(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_check(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_promote(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_decide(struct cli *cli, int argc, char **argv);

@@ -365,12 +365,43 @@ static void done_tell(const struct adoption *adoption)
 		     FIRST_EPOCH, adoption->local.timeline, text);
 }
 
+static enum vouch_error_code adoption_run(struct adoption *adoption,
+					  struct cli *cli)
+{
+	enum vouch_error_code code;
+	int lock;
+
+	adoption->cli = cli;
+	adoption->context.progress = cli->quiet ? NULL : cli_progress;
+	adoption->deadline = vouch__deadline_in(cli->timeout_ms);
+	answer_unchanged(cli, "%s", "");
+	code = vouch__context_open(&adoption->context, &cli->config, 1,
+				   adoption->deadline, &adoption->error);
+	if (code == VOUCH_OK)
+		code = vouch__lock_take(&cli->config, "adoption", &lock,
+					&adoption->error);
+	if (code == VOUCH_OK) {
+		code = adopt(adoption);
+		vouch__lock_release(lock);
+	}
+	vouch__context_close(&adoption->context);
+	return code;
+}
+
+enum vouch_error_code adopt_within(struct cli *cli, struct vouch_error *error)
+{
+	static struct adoption adoption;
+	enum vouch_error_code code = adoption_run(&adoption, cli);
+
+	*error = adoption.error;
+	return code;
+}
+
 enum vouch_decision cmd_adopt(struct cli *cli, int argc, char **argv)
 {
 	static struct adoption adoption;
 	enum vouch_decision decision;
 	enum vouch_error_code code;
-	int lock;
 
 	(void)argv;
 	if (argc != 0) {
@@ -381,20 +412,7 @@ enum vouch_decision cmd_adopt(struct cli *cli, int argc, char **argv)
 	decision = cli_configure(cli);
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	adoption.cli = cli;
-	adoption.context.progress = cli->quiet ? NULL : cli_progress;
-	adoption.deadline = vouch__deadline_in(cli->timeout_ms);
-	answer_unchanged(cli, "%s", "");
-	code = vouch__context_open(&adoption.context, &cli->config, 1,
-				   adoption.deadline, &adoption.error);
-	if (code == VOUCH_OK)
-		code = vouch__lock_take(&cli->config, "adoption", &lock,
-					&adoption.error);
-	if (code == VOUCH_OK) {
-		code = adopt(&adoption);
-		vouch__lock_release(lock);
-	}
-	vouch__context_close(&adoption.context);
+	code = adoption_run(&adoption, cli);
 	if (code != VOUCH_OK) {
 		(void)cli_fail(cli, &adoption.error);
 		return VOUCH_UNDECIDED;

@@ -118,6 +118,53 @@ const struct cli_command cli_commands[] = {
 		.yes = "on record, or taken back",
 	},
 	{
+		.name = "setup",
+		.run = RUN(cmd_setup),
+		.arguments = "[PARAMETER=VALUE...]",
+		.help = "make a cluster of this node's database, or of a new "
+			"one",
+		.more = "As root, on the node that has the database, while "
+			"Corosync and Pacemaker run on all nodes. It finds the "
+			"nodes, the server and the fence devices, lists what "
+			"it will do, and asks once. In the end it prints the "
+			"word that 'vouch join' asks for on the other nodes. "
+			"The word lasts an hour.\n\nIt also takes over a "
+			"primary with its standbys, and a resource of PAF or "
+			"of heartbeat's pgsql agent. A PARAMETER is one of "
+			"vouch.conf(5).\n\nA second call changes nothing, and "
+			"one that was cut off goes on. In JSON, 'changed' says "
+			"whether anything was done, 'steps' what, 'word' has "
+			"the word, and 'waiting_for' the nodes that have not "
+			"joined.",
+		.example = "vouch setup",
+		.yes = "set up",
+		.no = "refused, and nothing was changed",
+	},
+	{
+		.name = "join",
+		.run = RUN(cmd_join),
+		.arguments = "NODE",
+		.help = "make this node a standby of NODE, after 'vouch setup' "
+			"there",
+		.more = "As root. It asks for the word that 'vouch setup' "
+			"printed, gets the parameters and the password from "
+			"NODE, lists what it will do, and asks once. A standby "
+			"of NODE stays as it is. Any other data directory is "
+			"kept beside the new copy, as *.before-vouch. A server "
+			"with other data is never stopped.\n\nPacemaker gets "
+			"the database when as many standbys have joined as a "
+			"commit waits for; under another agent, when all have. "
+			"It starts each server again once, and for some "
+			"seconds no client can write. From then on the command "
+			"ends when this node counts.\n\nA second call changes "
+			"nothing, and one that was cut off goes on. In JSON, "
+			"'changed' says whether anything was done, and "
+			"'counts' whether this node counts.",
+		.example = "vouch join n1",
+		.yes = "this node has joined",
+		.no = "refused, and nothing was changed",
+	},
+	{
 		.name = "adopt",
 		.run = RUN(cmd_adopt),
 		.help = "have vouch know this database; on the running "
@@ -517,7 +564,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "k",
 		.value = "N",
-		.commands = "contract member",
+		.commands = "contract member setup",
 		.help = "for how many standbys each commit waits",
 		.more = "With 0 commits wait for no standby, and no other node "
 			"can take over from a lost primary; the command asks "
@@ -531,6 +578,65 @@ const struct cli_option cli_table[] = {
 		.commands = "contract",
 		.help = "for which members a commit may wait; default: all",
 		TEXT(members),
+	},
+	{
+		.name = "members",
+		.value = "LIST",
+		.commands = "setup",
+		.help = "NODE=ADDRESS of each, with blanks between; default: "
+			"Corosync's",
+		TEXT(members),
+	},
+	{
+		.name = "name",
+		.value = "NAME",
+		.commands = "setup join",
+		.help = "the resource; default: the one there is, or pgsql",
+		TEXT(name),
+	},
+	{
+		.name = "pgdata",
+		.value = "DIR",
+		.commands = "setup",
+		.help = "the data directory; default: the one that is found",
+		TEXT(pgdata),
+	},
+	{
+		.name = "password-file",
+		.value = "FILE",
+		.commands = "setup",
+		.help = "has the members' password; default: a random one",
+		.more = "One line, with any characters; - is standard input.",
+		TEXT(password_file),
+	},
+	{
+		.name = "word-file",
+		.value = "FILE",
+		.commands = "join",
+		.help = "has the word; - is standard input; default: ask",
+		TEXT(word_file),
+	},
+	{
+		.name = "without-fencing",
+		.commands = "setup",
+		.help = "go on although a node has no fence device",
+		.more = "Without any fencing the standbys follow, but "
+			"Pacemaker does not get the database, and no standby "
+			"takes over (P6-A1).",
+		FLAG(without_fencing),
+	},
+	{
+		.name = "invite",
+		.commands = "setup",
+		.help = "print a word although all have joined, for a new "
+			"machine",
+		FLAG(invite),
+	},
+	{
+		.name = "dry-run",
+		.commands = "setup join",
+		.help = "only list what would be done",
+		FLAG(dry_run),
 	},
 	{
 		.name = "method",
@@ -563,7 +669,8 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "yes",
-		.commands = "contract member rejoin restart switchover",
+		.commands =
+			"contract member rejoin restart switchover setup join",
 		.help = "ask nothing",
 		FLAG(yes),
 	},
@@ -746,6 +853,14 @@ const struct cli_option cli_table[] = {
 		.value = "SECONDS",
 		.commands = "contract switchover",
 		.help = "time for all of it (default 120)",
+		.take = take_timeout,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
+		.commands = "setup join",
+		.help = "time for each wait; default: some minutes, and days "
+			"for a copy",
 		.take = take_timeout,
 	},
 	{

@@ -226,6 +226,8 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+struct vouch_site; /* cluster/site.h */
+struct vouch_site_change;
 struct vouch_cluster; /* an open connection, the implementation's own */
 
 struct vouch_cluster_ops {
@@ -372,6 +374,15 @@ struct vouch_cluster_ops {
 					       struct vouch_deadline,
 					       struct vouch_setup *,
 					       struct vouch_error *);
+	/* For vouch setup and vouch join. */
+	enum vouch_error_code (*site_observe)(struct vouch_cluster *,
+					      struct vouch_deadline,
+					      struct vouch_site *,
+					      struct vouch_error *);
+	enum vouch_error_code (*site_change)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_site_change *,
+					     struct vouch_error *);
 	/* NULL: this cluster manager shows nothing of the kind. */
 	enum vouch_error_code (*resource_observe)(struct vouch_cluster *,
 						  struct vouch_deadline,

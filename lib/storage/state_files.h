@@ -120,6 +120,10 @@
 	  "never; it is shortened by itself")                                  \
 	X(LOCK, "lock", 0, "a promotion", "a second promotion",                \
 	  "one promotion at a time: the id of the last one", "never")          \
+	X(INVITATION, "invitation", 0, "vouch setup",                          \
+	  "the server, for vouch join",                                        \
+	  "what a joining node gets, encrypted with the word",                 \
+	  "never; the next word replaces it")                                  \
 	X(ASKED, "asked", 0, "the monitor", "the monitor",                     \
 	  "when the cluster's fencings were looked at", "never")               \
 	X(EVENTS, "events.jsonl*", 0, "every program", "whoever watches",      \

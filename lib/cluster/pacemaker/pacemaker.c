@@ -13,6 +13,7 @@
 #include "cluster/pacemaker/cib_read.h"
 #include "cluster/pacemaker/cib_xml.h"
 #include "cluster/pacemaker/look.h"
+#include "cluster/pacemaker/pacemaker_site.h"
 #include "cluster/pacemaker/stay.h"
 #include "cluster/pacemaker/worker.h"
 #include "common/error.h"
@@ -211,6 +212,8 @@ static const struct vouch_cluster_ops ops = {
 	.managed_observe = managed_observe,
 	.recovery_observe = recovery_observe,
 	.setup_observe = setup_observe,
+	.site_observe = vouch__pacemaker_site,
+	.site_change = vouch__pacemaker_site_change,
 	.resource_observe = resource_observe,
 	.restart = vouch__pacemaker_restart,
 	.refusal_forget = vouch__pacemaker_refusal_forget,

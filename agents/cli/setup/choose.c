@@ -1,0 +1,328 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The parameters of vouch setup: first what was typed, then what its file has,
+ * then what is found on this node and in the cluster. */
+#include <netdb.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/cli/setup/setup.h"
+#include "common/bindir.h"
+#include "common/privilege.h"
+
+#define bad(it, ...)                                                           \
+	vouch__error_set(&(it)->error, VOUCH_E_ARGUMENT, __VA_ARGS__)
+
+static const char *value_of(const struct setup_run *it, const char *key,
+			    const char *otherwise)
+{
+	const char *value = vouch__parameter_get(&it->parameters, key);
+
+	return value ? value : otherwise;
+}
+
+/* The adoption records the contract, and the resource has all the rest. */
+static enum vouch_error_code typed_put(struct setup_run *it, const char *key,
+				       const char *value)
+{
+	if (!value || strcmp(value_of(it, key, ""), value) == 0)
+		return VOUCH_OK;
+	if (strcmp(key, "name") == 0)
+		return bad(it, "give the name as --name=NAME");
+	if (it->is_begun || (it->epoch != 0 && (strcmp(key, "k") == 0 ||
+						strcmp(key, "members") == 0)))
+		return setup_refuse(it,
+				    "%s was set up with another value of '%s', "
+				    "as %s shows. Leave it out here. 'vouch "
+				    "contract set', 'vouch member' and 'pcs "
+				    "resource update' change a running cluster",
+				    it->name, key, it->path);
+	return vouch__parameter_put(&it->parameters, key, value, &it->error);
+}
+
+static enum vouch_error_code found_put(struct setup_run *it, const char *key,
+				       const char *value)
+{
+	return value[0] == '\0' || value_of(it, key, NULL)
+		       ? VOUCH_OK
+		       : vouch__parameter_put(&it->parameters, key, value,
+					      &it->error);
+}
+
+static enum vouch_error_code typed_take(struct setup_run *it, int argc,
+					char **argv)
+{
+	enum vouch_error_code code = typed_put(it, "pgdata", it->cli->pgdata);
+
+	if (code == VOUCH_OK)
+		code = typed_put(it, "members", it->cli->members);
+	if (code == VOUCH_OK)
+		code = typed_put(it, "k", it->cli->k);
+	for (int i = 0; code == VOUCH_OK && i < argc; i++) {
+		const char *value = strchr(argv[i], '=');
+		char key[VOUCH_NAME_SIZE];
+
+		(void)snprintf(key, sizeof(key), "%.*s", (int)(value - argv[i]),
+			       argv[i]);
+		code = typed_put(it, key, value + 1);
+	}
+	return code;
+}
+
+/* As much of a configuration as it takes to look for servers. */
+static enum vouch_error_code user_become(struct setup_run *it)
+{
+	struct vouch_config *user = it->config;
+	const char *name = value_of(it, "system_user", "postgres");
+	const struct passwd *entry = getpwnam(name);
+
+	if (!entry)
+		return bad(it,
+			   "there is no user %s. Install PostgreSQL, or add "
+			   "system_user=NAME",
+			   name);
+	user->uid = entry->pw_uid;
+	user->gid = entry->pw_gid;
+	(void)snprintf(user->system_user, VOUCH_NAME_SIZE, "%s", name);
+	(void)snprintf(user->pgdata, VOUCH_PATH_SIZE, "%s",
+		       value_of(it, "pgdata",
+				it->database ? it->database->pgdata : ""));
+	(void)snprintf(user->bindir, VOUCH_PATH_SIZE, "%s",
+		       value_of(it, "bindir", ""));
+	(void)snprintf(user->config_file, VOUCH_PATH_SIZE, "%s",
+		       value_of(it, "config_file", ""));
+	return vouch__privilege_lower(user, &it->error);
+}
+
+static enum vouch_error_code server_choose(struct setup_run *it,
+					   struct vouch_pg_server *server)
+{
+	static struct vouch_pg_servers servers;
+	struct vouch_config *user = it->config;
+	const struct vouch_pg_server *list = servers.list;
+	const int is_named = user->pgdata[0] != '\0';
+
+	vouch__pg_servers_find(user, &servers);
+	if (!is_named && servers.count > 1 && list[0].runs == list[1].runs)
+		return bad(it,
+			   "this node has several databases, such as %s and "
+			   "%s. For the first, type: vouch setup --pgdata=%s",
+			   list[0].pgdata, list[1].pgdata, list[0].pgdata);
+	for (uint32_t i = 0; i < servers.count; i++) {
+		*server = list[i];
+		if (!is_named ||
+		    vouch__path_is_same(user->pgdata, server->pgdata))
+			return VOUCH_OK;
+	}
+	/* A mistyped path must not make an empty database beside the real one.
+	 */
+	if (servers.count > 0 && list[0].runs)
+		return bad(it,
+			   "%s has no database, and a server runs in %s. For "
+			   "that one, type: vouch setup --pgdata=%s",
+			   user->pgdata, list[0].pgdata, list[0].pgdata);
+	if (user->bindir[0] == '\0')
+		vouch__bindir_find("", "", user->bindir, sizeof(user->bindir));
+	vouch__pg_server_propose(user, server);
+	if (is_named && strcmp(user->pgdata, server->pgdata) != 0) {
+		memcpy(server->pgdata, user->pgdata, sizeof(server->pgdata));
+		server->config_file[0] = '\0';
+	}
+	return VOUCH_OK;
+}
+
+/* An address, since no deadline bounds the lookup of a name. Debian gives a
+ * machine's own name the address 127.0.1.1, where nobody else finds it. */
+static int address_find(const char *host, char address[VOUCH_HOST_SIZE])
+{
+	struct addrinfo *found;
+	int is_good = 0;
+
+	if (getaddrinfo(host, NULL, NULL, &found) != 0)
+		return 0;
+	for (const struct addrinfo *at = found; at && !is_good;
+	     at = at->ai_next)
+		is_good = getnameinfo(at->ai_addr, at->ai_addrlen, address,
+				      VOUCH_HOST_SIZE, NULL, 0,
+				      NI_NUMERICHOST) == 0 &&
+			  strncmp(address, "127.", 4) != 0 &&
+			  strcmp(address, "::1") != 0;
+	freeaddrinfo(found);
+	return is_good;
+}
+
+static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
+{
+	static char
+		list[VOUCH_NODES_MAX * (sizeof(struct vouch_site_node) + 16)];
+	char address[VOUCH_HOST_SIZE];
+	size_t used = 0;
+
+	for (uint32_t i = 0; i < it->site.node_count; i++) {
+		const struct vouch_site_node *node = &it->site.nodes[i];
+
+		if (!address_find(node->host, address))
+			return bad(it,
+				   "Corosync calls %s '%s', and that leads to "
+				   "no address for other nodes. Add "
+				   "--members=\"%s=ADDRESS ...\"",
+				   node->name, node->host, node->name);
+		used += (size_t)snprintf(list + used, sizeof(list) - used,
+					 strchr(address, ':') ? "%s%s=[%s]"
+							      : "%s%s=%s",
+					 i > 0 ? " " : "", node->name, address);
+		if (port != 5432)
+			used += (size_t)snprintf(
+				list + used, sizeof(list) - used, ":%u", port);
+	}
+	return found_put(it, "members", list);
+}
+
+static int is_local(const char *host)
+{
+	struct addrinfo *found;
+	int fd, is_bound;
+
+	if (getaddrinfo(host, NULL, NULL, &found) != 0)
+		return 0;
+	fd = socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	is_bound = bind(fd, found->ai_addr, found->ai_addrlen) == 0;
+	(void)close(fd);
+	freeaddrinfo(found);
+	return is_bound;
+}
+
+static enum vouch_error_code members_check(struct setup_run *it,
+					   const struct vouch_pg_server *server)
+{
+	const struct vouch_member *self = &it->config->members[it->here];
+	char *lines;
+
+	for (uint32_t i = 0; i < it->config->member_count; i++)
+		if (setup_node_find(it, it->config->members[i].name) ==
+		    it->site.node_count)
+			return bad(
+				it,
+				"parameter 'members': the cluster has no node "
+				"%s. To see its nodes, type: crm_node -l",
+				it->config->members[i].name);
+	if (!is_local(self->host))
+		return bad(it, "parameter 'members': %s is no address of %s",
+			   self->host, self->name);
+	if (server->runs && server->port != self->port)
+		return bad(it,
+			   "parameter 'members': the server of %s has the port "
+			   "%u. Write it as %s=%s:%u",
+			   self->name, server->port, self->name, self->host,
+			   server->port);
+	if (server->runs &&
+	    !vouch__path_is_same(server->bindir, it->config->bindir))
+		return bad(it,
+			   "parameter 'bindir': the server runs with the "
+			   "programs in %s",
+			   server->bindir);
+	lines = vouch__pg_access_lines(it->config, &it->error);
+	if (!lines)
+		return it->error.code;
+	free(lines);
+	return it->context.engine->names_check(it->config, &it->error);
+}
+
+/* What the defaults say is left out, so that a later upgrade finds it anew. */
+static enum vouch_error_code server_put(struct setup_run *it,
+					const struct vouch_pg_server *server)
+{
+	char bindir[VOUCH_PATH_SIZE],
+		passfile[VOUCH_PATH_SIZE] = VOUCH_SYSCONFDIR "/passfile";
+	enum vouch_error_code code = found_put(it, "pgdata", server->pgdata);
+
+	vouch__bindir_find("", server->pgdata, bindir, sizeof(bindir));
+	if (strcmp(it->name, "pgsql") != 0)
+		(void)snprintf(passfile, sizeof(passfile),
+			       VOUCH_SYSCONFDIR "/%s.passfile", it->name);
+	if (code == VOUCH_OK)
+		code = found_put(it, "config_file", server->config_file);
+	if (code == VOUCH_OK && !vouch__path_is_same(bindir, server->bindir))
+		code = found_put(it, "bindir", server->bindir);
+	if (code == VOUCH_OK &&
+	    !vouch__path_is_same("/run/postgresql", server->socket_dir))
+		code = found_put(it, "socket_dir", server->socket_dir);
+	if (code == VOUCH_OK)
+		code = found_put(it, "passfile", passfile);
+	if (code == VOUCH_OK && !value_of(it, "members", NULL))
+		code = members_find(it, server->port);
+	return code;
+}
+
+enum vouch_error_code setup_choose(struct setup_run *it, int argc, char **argv)
+{
+	static struct vouch_pg_server server;
+	enum vouch_error_code code = found_put(it, "name", it->name);
+
+	if (code == VOUCH_OK)
+		code = setup_parameters_load(it);
+	if (code == VOUCH_OK)
+		code = typed_take(it, argc, argv);
+	if (code != VOUCH_OK || it->is_begun)
+		return code;
+	code = user_become(it);
+	if (code == VOUCH_OK)
+		code = server_choose(it, &server);
+	if (code == VOUCH_OK)
+		code = server_put(it, &server);
+	if (code == VOUCH_OK)
+		code = setup_configure(it);
+	return code == VOUCH_OK ? members_check(it, &server) : code;
+}
+
+/* Somebody else's role keeps its password, since standbys may use it. */
+static enum vouch_error_code role_choose(struct setup_run *it)
+{
+	char password[VOUCH_PG_PASSWORD_SIZE],
+		*text = vouch__whole_read(it->config->passfile);
+	const int is_known =
+		vouch__pg_password_of(text, it->config->repl_user, password);
+	const int has_file = text != NULL;
+	enum vouch_error_code code;
+
+	free(text);
+	if (it->seen.role != VOUCH_PG_ROLE_OTHERS || is_known ||
+	    it->password[0] != '\0' ||
+	    (has_file && it->probes[it->here].condition == VOUCH_PRESENT))
+		return VOUCH_OK;
+	if (strcmp(it->config->repl_user, "vouch") != 0)
+		return bad(it,
+			   "the role %s is there already, and vouch does not "
+			   "know its password. Add --password-file=FILE, or "
+			   "name a new role by repl_user=NAME",
+			   it->config->repl_user);
+	code = vouch__parameter_put(&it->parameters, "repl_user",
+				    "vouch_member", &it->error);
+	if (code == VOUCH_OK)
+		code = setup_look(it);
+	return code == VOUCH_OK ? role_choose(it) : code;
+}
+
+/* With what only a running server tells. */
+enum vouch_error_code setup_choice_complete(struct setup_run *it)
+{
+	char inside[VOUCH_PATH_SIZE + 32];
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (it->is_begun || !it->seen.answers)
+		return VOUCH_OK;
+	(void)snprintf(inside, sizeof(inside), "%s/postgresql.conf",
+		       it->config->pgdata);
+	if (!vouch__path_is_same(inside, it->seen.config_file))
+		code = found_put(it, "config_file", it->seen.config_file);
+	if (code == VOUCH_OK &&
+	    !vouch__path_is_same(value_of(it, "config_file", inside),
+				 it->seen.config_file))
+		code = bad(it,
+			   "parameter 'config_file': the server runs with %s",
+			   it->seen.config_file);
+	if (code == VOUCH_OK)
+		code = setup_configure(it);
+	return code == VOUCH_OK ? role_choose(it) : code;
+}

@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* vouch join: where it gets its parameters, and what speaks against it. */
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agents/cli/members_look.h"
+#include "agents/cli/setup/setup.h"
+#include "common/privilege.h"
+#include "storage/state_file.h"
+
+/* What was typed is not repeated: it may be the word. */
+static enum vouch_error_code source_find(struct setup_run *it,
+					 const char *typed,
+					 struct vouch_member *source)
+{
+	const struct vouch_member *listed;
+	uint32_t at;
+
+	if (!it->is_begun || it->epoch == 0)
+		return setup_refuse(it,
+				    "there is no database %s to join yet. On "
+				    "the node that has it, type: vouch setup",
+				    it->name);
+	if (vouch__config_members_set(it->config, it->database->members,
+				      &it->error) != VOUCH_OK)
+		return it->error.code;
+	if (it->config->member_count > 0 &&
+	    !vouch__config_member(it->config,
+				  cli_node(it->cli, setup_self(it))))
+		return setup_refuse(
+			it,
+			"%s is not on the list of members of %s. The page "
+			"everyday.md says how to add a node",
+			setup_self(it), it->name);
+	typed = cli_node(it->cli, typed);
+	listed = vouch__config_member(it->config, typed);
+	at = setup_node_find(it, typed);
+	if (listed) {
+		*source = *listed;
+	} else if (at < it->site.node_count) {
+		memcpy(source->name, it->site.nodes[at].name,
+		       sizeof(source->name));
+		memcpy(source->host, it->site.nodes[at].host,
+		       sizeof(source->host));
+		source->port = it->database->port;
+	} else {
+		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
+					"the cluster has no such node. Type "
+					"here: vouch join %s",
+					it->holder);
+	}
+	if (setup_is_first(it))
+		return setup_refuse(
+			it,
+			"%s is the primary, which the other nodes join. For "
+			"their word, type here: vouch setup",
+			it->holder);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code word_take(void *data, struct vouch_error *error)
+{
+	struct setup_run *it = data;
+	const char *path = it->cli->word_file;
+	char typed[VOUCH_TEXT_SIZE] = "";
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (path || isatty(STDIN_FILENO))
+		code = secret_read(path ? path : "-",
+				   "The word that 'vouch setup' printed: ",
+				   typed, sizeof(typed), error);
+	if (code != VOUCH_OK || join_word_parse(&it->word, typed))
+		return code;
+	return vouch__error_set(
+		error, VOUCH_E_ARGUMENT,
+		"%s. To see the word, type on %s: vouch setup%s",
+		typed[0] ? "the word has four groups of five letters and digits"
+			 : "this node needs the word, on a terminal or by "
+			   "--word-file=FILE",
+		it->holder, it->has_joined ? " --invite" : "");
+}
+
+static enum vouch_error_code invitation_take(struct setup_run *it,
+					     const struct vouch_member *source)
+{
+	char program[PATH_MAX];
+	enum vouch_error_code code;
+
+	if (strcmp(source->name, it->holder) != 0)
+		return setup_refuse(it,
+				    "%s is the primary, and not %s. Type here: "
+				    "vouch join %s",
+				    it->holder, source->name, it->holder);
+	code = geteuid() == 0 ? word_take(it, &it->error)
+			      : vouch__privilege_borrow(it->config, word_take,
+							it, &it->error);
+	if (code == VOUCH_OK)
+		code = setup_invitation_fetch(it, source);
+	if (code != VOUCH_OK)
+		return code;
+	it->system_id =
+		strtoull(setup_invitation_text(it, "system_id"), NULL, 10);
+	(void)snprintf(program, sizeof(program), "%s/postgres",
+		       setup_invitation_text(it, "bindir"));
+	if (access(program, X_OK) != 0)
+		return setup_refuse(
+			it,
+			"%s runs %s, which this node lacks. Install the same "
+			"version of PostgreSQL here",
+			source->name, program);
+	return setup_look(it);
+}
+
+/* A node whose own files lead to the primary needs no word. */
+static enum vouch_error_code parameters_take(struct setup_run *it,
+					     const struct vouch_member *source)
+{
+	char *text = vouch__whole_read(it->path);
+	const int has_own = text && (it->has_joined ||
+				     strncmp(text, SETUP_FIRST_LINE,
+					     strlen(SETUP_FIRST_LINE)) == 0);
+	enum vouch_error_code code;
+
+	free(text);
+	if (!has_own)
+		return invitation_take(it, source);
+	code = setup_parameters_load(it);
+	if (code == VOUCH_OK)
+		code = setup_look(it);
+	if (code == VOUCH_OK && it->primary < it->config->member_count)
+		it->system_id = it->probes[it->primary].system_id;
+	else if (code == VOUCH_OK && it->has_joined)
+		it->system_id = it->seen.system_id;
+	else if (code == VOUCH_OK)
+		code = invitation_take(it, source);
+	return code;
+}
+
+static int is_mount_point(const char *path)
+{
+	struct statx seen;
+
+	return statx(AT_FDCWD, path, 0, 0, &seen) == 0 &&
+	       (seen.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+static enum vouch_error_code port_review(struct setup_run *it)
+{
+	static struct vouch_pg_servers servers;
+
+	vouch__pg_servers_find(it->config, &servers);
+	for (uint32_t i = 0; i < servers.count; i++) {
+		const struct vouch_pg_server *other = &servers.list[i];
+
+		if (other->runs &&
+		    other->port == it->config->members[it->here].port &&
+		    !vouch__path_is_same(other->pgdata, it->config->pgdata))
+			return setup_refuse(
+				it,
+				"the server of %s has the port %u here. All "
+				"members keep the database in %s: stop that "
+				"server, or link its directory there",
+				other->pgdata, other->port, it->config->pgdata);
+	}
+	return VOUCH_OK;
+}
+
+/* The command may have been typed on the wrong node. Not even --yes stops a
+ * server that has somebody's data. */
+static enum vouch_error_code review(struct setup_run *it)
+{
+	const struct vouch_config *config = it->config;
+
+	if (!it->is_begun)
+		return setup_refuse(it, "the resource %s was removed meanwhile",
+				    it->name);
+	if (!it->has_joined)
+		setup_start_await(it);
+	if (it->is_foreign && !it->has_joined &&
+	    (join_needs_copy(it) || !it->seen.is_standby))
+		return setup_refuse(it,
+				    "%s runs no standby of %s here. Bring it "
+				    "back under that agent first. To see what "
+				    "is wrong, type: crm_mon -1",
+				    it->database->agent, it->holder);
+	if (!join_needs_copy(it))
+		return setup_server_review(it);
+	if (it->seen.runs && (!it->seen.answers || it->seen.has_data))
+		return setup_refuse(
+			it,
+			"the server of %s %s, and is no standby of %s. Once it "
+			"is stopped, this command keeps its directory aside. "
+			"If nobody needs it, type here: runuser -u %s -- "
+			"%s/pg_ctl -D %s stop",
+			config->node,
+			it->seen.answers ? "has data" : "does not answer",
+			it->holder, config->system_user, config->bindir,
+			config->pgdata);
+	if (join_must_keep(it) && (is_mount_point(config->pgdata) ||
+				   !vouch__path_is_replaceable(config->pgdata)))
+		return setup_refuse(
+			it,
+			"%s is not empty, and user %s cannot rename it to keep "
+			"it. Move all that is in it elsewhere first",
+			config->pgdata, config->system_user);
+	if (access(config->pgdata, F_OK) != 0 &&
+	    !vouch__path_is_replaceable(config->pgdata))
+		return setup_refuse(it,
+				    "user %s cannot make the data directory. "
+				    "Type here: install -d -m 700 -o %s %s",
+				    config->system_user, config->system_user,
+				    config->pgdata);
+	return VOUCH_OK;
+}
+
+enum vouch_decision cmd_join(struct cli *cli, int argc, char **argv)
+{
+	static struct setup_run it;
+	struct vouch_member source = { .port = 0 };
+	enum vouch_error_code code;
+
+	if (argc != 1)
+		return cli_usage(cli,
+				 "join takes the name of the primary, and asks "
+				 "for the word: vouch join NODE",
+				 "");
+	it.review = review;
+	code = setup_open(&it, cli);
+	if (code == VOUCH_OK)
+		code = source_find(&it, argv[0], &source);
+	if (code == VOUCH_OK)
+		code = parameters_take(&it, &source);
+	if (code == VOUCH_OK)
+		code = review(&it);
+	if (code == VOUCH_OK && !it.seen.runs)
+		code = port_review(&it);
+	if (code == VOUCH_OK)
+		code = setup_plan_run(&it, join_steps);
+	return setup_end(&it, code);
+}

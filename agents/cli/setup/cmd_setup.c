@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* vouch setup, and what speaks against it. */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/cli/setup/setup.h"
+#include "common/privilege.h"
+
+static enum vouch_error_code cluster_review(struct setup_run *it)
+{
+	if (!it->database && it->fencing.condition == VOUCH_PRESENT)
+		return setup_refuse(it,
+				    "Pacemaker has a resource %s already, of "
+				    "%s. Choose another name with --name=NAME",
+				    it->name, it->fencing.agent);
+	if (it->is_foreign && (!it->database->is_promotable ||
+			       strcmp(it->fencing.notify, "true") != 0))
+		return setup_refuse(it,
+				    "the resource %s is no promotable clone "
+				    "with notify=true, so vouch cannot take "
+				    "its place. Remove it first",
+				    it->name);
+	if (it->is_begun && it->epoch == 0)
+		return setup_refuse(it,
+				    "Pacemaker has the resource %s, and vouch "
+				    "does not know its database (P6-A3). On "
+				    "the running primary, type: vouch adopt",
+				    it->name);
+	if (!it->is_begun && it->epoch > 1)
+		return setup_refuse(
+			it,
+			"Pacemaker still has the records of an earlier %s "
+			"(P6-A1). To remove them, type on %s: vouch leave",
+			it->name, it->holder);
+	if (!setup_is_first(it) &&
+	    (!it->has_joined || access(it->path, F_OK) != 0))
+		return setup_refuse(
+			it,
+			"%s was set up on %s, and has one primary (P6-A1). To "
+			"make this node its standby, type here: vouch join %s",
+			it->name, it->holder, it->holder);
+	return VOUCH_OK;
+}
+
+/* Two resources must never run one directory (P6-A1). */
+static enum vouch_error_code owner_review(struct setup_run *it)
+{
+	for (uint32_t i = 0; i < it->site.database_count; i++) {
+		const struct vouch_site_database *other =
+			&it->site.databases[i];
+		const int is_same =
+			vouch__path_is_same(other->pgdata, it->config->pgdata);
+
+		if (other != it->database && is_same)
+			return setup_refuse(
+				it,
+				"the resource %s runs %s. For that database, "
+				"type: vouch setup --name=%s",
+				other->name, other->pgdata, other->name);
+		if (other == it->database && !is_same)
+			return setup_refuse(
+				it,
+				"the resource %s runs %s. Give another "
+				"database a name of its own with --name=NAME",
+				other->name, other->pgdata);
+	}
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code primary_review(struct setup_run *it)
+{
+	const struct vouch_pg_seen *seen = &it->seen;
+	const struct vouch_config *config = it->config;
+
+	if (seen->runs && !seen->answers)
+		return setup_refuse(
+			it, "the server of %s does not answer user %s: %s",
+			config->pgdata, config->system_user,
+			seen->silence.text);
+	if (seen->answers ? seen->is_standby
+			  : seen->starts_in_recovery || it->is_foreign ||
+				    (seen->is_empty && it->epoch != 0))
+		return setup_refuse(it,
+				    "the server of %s is no primary (P6-A3). "
+				    "Type this on the node where it is one",
+				    config->node);
+	if (seen->needs_restart && seen->starts_in_recovery)
+		return setup_refuse(
+			it,
+			"the server would start again as a standby. Remove "
+			"standby.signal or recovery.signal from %s first",
+			config->pgdata);
+	if (!seen->is_empty && seen->system_id == 0)
+		return setup_refuse(it,
+				    "%s is not empty, and has no database that "
+				    "vouch can read: %s",
+				    config->pgdata, seen->silence.text);
+	if (!seen->runs && it->primary < config->member_count &&
+	    it->primary != it->here)
+		return setup_refuse(it,
+				    "%s answers as the primary, so this server "
+				    "stays down (P6-A1)",
+				    config->members[it->primary].name);
+	if (config->authorization == VOUCH_AUTHORIZATION_OPERATOR)
+		return setup_refuse(
+			it, "with authorization=operator the primary would not "
+			    "come back from its first restart. Set that "
+			    "parameter after all nodes have joined");
+	if (it->is_foreign && strcmp(config->database, "postgres") != 0)
+		return setup_refuse(
+			it, "the parameter 'database' cannot be chosen while "
+			    "another agent runs the servers. Leave it out");
+	return setup_server_review(it);
+}
+
+static enum vouch_error_code password_review(struct setup_run *it)
+{
+	char known[VOUCH_PG_PASSWORD_SIZE],
+		*text = vouch__whole_read(it->config->passfile);
+	const int differs =
+		vouch__pg_password_of(text, it->config->repl_user, known) &&
+		strcmp(known, it->password) != 0;
+
+	free(text);
+	if (it->cli->password_file && differs)
+		return setup_refuse(
+			it,
+			"%s has another password for the role %s, and this "
+			"command changes none. Leave --password-file out",
+			it->config->passfile, it->config->repl_user);
+	if (it->seen.join_role == VOUCH_PG_ROLE_OTHERS)
+		return setup_refuse(
+			it, "somebody else made a role " VOUCH_PG_JOIN_ROLE
+			    ", and vouch needs that name. Rename it");
+	if (it->cli->invite && it->is_begun && it->primary != it->here)
+		return setup_refuse(it,
+				    "only the running primary prints a word. "
+				    "Type on %s: vouch setup --invite",
+				    it->holder);
+	/* The lines for pg_hba.conf would lock members out that have none. */
+	if (it->cli->invite && it->config->passfile[0] == '\0')
+		return setup_refuse(
+			it,
+			"the members of %s have no passfile, so no node can "
+			"join by a word. Add it as the page everyday.md says",
+			it->name);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code review(struct setup_run *it)
+{
+	enum vouch_error_code code = cluster_review(it);
+
+	if (code == VOUCH_OK && setup_is_first(it)) {
+		setup_start_await(it);
+		code = owner_review(it);
+		if (code == VOUCH_OK)
+			code = setup_choice_complete(it);
+		if (code == VOUCH_OK)
+			code = primary_review(it);
+	}
+	return code == VOUCH_OK ? password_review(it) : code;
+}
+
+static enum vouch_error_code password_take(struct setup_run *it)
+{
+	enum vouch_error_code code = secret_read(
+		it->cli->password_file, "The members' password: ", it->password,
+		sizeof(it->password), &it->error);
+
+	if (code == VOUCH_OK && it->password[0] == '\0')
+		code = vouch__error_set(
+			&it->error, VOUCH_E_ARGUMENT,
+			"the password is empty. Leave --password-file out, and "
+			"vouch draws one");
+	return code;
+}
+
+enum vouch_decision cmd_setup(struct cli *cli, int argc, char **argv)
+{
+	static struct setup_run it;
+	enum vouch_error_code code;
+
+	for (int i = 0; i < argc; i++)
+		if (!strchr(argv[i], '='))
+			return cli_usage(cli,
+					 "setup takes PARAMETER=VALUE, and no "
+					 "name of a node",
+					 "");
+	it.review = review;
+	code = setup_open(&it, cli);
+	if (code == VOUCH_OK)
+		code = cluster_review(&it);
+	if (code == VOUCH_OK && cli->password_file)
+		code = password_take(&it);
+	if (code == VOUCH_OK)
+		code = setup_choose(&it, argc, argv);
+	if (code == VOUCH_OK)
+		code = setup_look(&it);
+	if (code == VOUCH_OK)
+		code = review(&it);
+	if (code == VOUCH_OK && !it.has_joined)
+		code = setup_fencing_check(&it);
+	if (code == VOUCH_OK)
+		code = setup_plan_run(&it, setup_steps);
+	return setup_end(&it, code);
+}

@@ -1,0 +1,386 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The steps of vouch join. It removes nothing but a copy that it, or vouch
+ * rejoin, left unfinished (P6-S1). */
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "agents/cli/members_look.h"
+#include "agents/cli/setup/setup.h"
+#include "records/incarnation.h"
+#include "standby/rejoin.h"
+#include "storage/lock.h"
+#include "storage/state_file.h"
+
+enum { COPY_MINUTES = 7 * 24 * 60, STALL_MINUTES = 2, NEAR_BYTES = 16 << 20 };
+
+static int is_half_copied(const struct setup_run *it)
+{
+	return (it->seen.system_id == 0 ||
+		it->seen.system_id == it->system_id) &&
+	       !it->seen.runs &&
+	       vouch__state_is_there(it->config, VOUCH_FILE_REJOIN) ==
+		       VOUCH_YES;
+}
+
+/* A directory of this database that is no standby's may have been written to.
+ */
+int join_needs_copy(const struct setup_run *it)
+{
+	if (it->system_id == 0 || strcmp(it->holder, it->config->node) == 0)
+		return 0;
+	if (it->seen.system_id != it->system_id || is_half_copied(it))
+		return 1;
+	return (!it->has_joined || it->invitation) &&
+	       !(it->seen.answers ? it->seen.is_standby
+				  : it->seen.starts_in_recovery);
+}
+
+int join_must_keep(const struct setup_run *it)
+{
+	return join_needs_copy(it) && !it->seen.is_empty && !is_half_copied(it);
+}
+
+/* Another join may be having the primary started again just now. */
+static enum vouch_error_code primary_await(struct setup_run *it)
+{
+	const struct vouch_deadline deadline =
+		setup_patience(it, STALL_MINUTES);
+	enum vouch_error_code code = VOUCH_OK;
+
+	while (code == VOUCH_OK &&
+	       (it->primary == it->config->member_count ||
+		it->probes[it->primary].system_id != it->system_id ||
+		it->probes[it->primary].epoch < it->epoch ||
+		(it->is_managed &&
+		 it->probes[it->primary].incarnation[0] == '\0'))) {
+		if (vouch__deadline_left_ms(deadline) == 0)
+			return setup_refuse(
+				it,
+				"no member answers as the primary. To see why, "
+				"type on %s: vouch status",
+				it->holder);
+		members_pause_long();
+		code = setup_look(it);
+	}
+	return code;
+}
+
+/* Does the work once more if the database was handed over meanwhile. */
+static enum vouch_error_code
+with_primary(struct setup_run *it,
+	     enum vouch_error_code (*work)(struct setup_run *))
+{
+	enum vouch_error_code code = primary_await(it);
+	struct vouch_error first;
+
+	if (code == VOUCH_OK)
+		code = work(it);
+	if (code == VOUCH_OK || it->is_managed)
+		return code;
+	first = it->error;
+	if (setup_look(it) == VOUCH_OK && it->is_managed)
+		return with_primary(it, work);
+	it->error = first;
+	return code;
+}
+
+static int hold_is_due(struct setup_run *it)
+{
+	return it->has_joined && join_needs_copy(it) &&
+	       setup_due(it, "keep Pacemaker away from this node meanwhile");
+}
+
+static enum vouch_error_code hold(struct setup_run *it)
+{
+	return setup_change(it, VOUCH_SITE_HOLD, it->config->node);
+}
+
+static int aside_is_due(struct setup_run *it)
+{
+	char aside[VOUCH_ASIDE_SIZE];
+
+	vouch__path_aside(it->config->pgdata, aside);
+	return join_must_keep(it) &&
+	       setup_due(it, "%skeep the present data directory as %s",
+			 it->seen.runs ? "stop this node's server, which has "
+					 "no tables, and "
+				       : "",
+			 aside);
+}
+
+static enum vouch_error_code aside_move(struct setup_run *it)
+{
+	enum vouch_error_code code =
+		it->seen.runs ? setup_server_stop(it) : VOUCH_OK;
+	char real[PATH_MAX];
+
+	if (code != VOUCH_OK)
+		return code;
+	if (!realpath(it->config->pgdata, real) ||
+	    it->context.engine->vacant(it->config, &it->error) != VOUCH_YES)
+		return setup_refuse(it, "%s is still in use",
+				    it->config->pgdata);
+	vouch__path_aside(real, it->kept);
+	code = vouch__path_move(real, it->kept, &it->error);
+	return code == VOUCH_OK ? vouch__path_make(real, 0700, &it->error)
+				: code;
+}
+
+static struct json_object *files_of(const struct setup_run *it)
+{
+	struct json_object *files =
+		json_object_object_get(it->invitation, "files");
+
+	return json_object_is_type(files, json_type_object) ? files : NULL;
+}
+
+/* Clients that the primary lets in must get in here after a failover. */
+static int files_are_due(struct setup_run *it)
+{
+	struct vouch_name_list names = { 0 };
+	char list[VOUCH_PHRASE_SIZE];
+
+	if (!files_of(it) || !join_needs_copy(it))
+		return 0;
+	json_object_object_foreach(files_of(it), path, text)
+	{
+		if (names.count < VOUCH_NODES_MAX && strchr(path, '/') &&
+		    !vouch__whole_is(path, json_object_get_string(text)))
+			vouch__name_list_add(&names, strrchr(path, '/') + 1);
+	}
+	vouch__name_list_join(&names, "and", list);
+	return names.count > 0 &&
+	       setup_due(it,
+			 "take %s from %s, and keep the present ones as "
+			 "*" VOUCH_BEFORE,
+			 names.count > 5 ? "PostgreSQL's configuration files"
+					 : list,
+			 it->holder);
+}
+
+static enum vouch_error_code files_write(struct setup_run *it)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	char file[VOUCH_PATH_SIZE], included[PATH_MAX];
+
+	/* Debian's postgresql.conf needs it, also when it is empty. */
+	memcpy(file, it->config->config_file, sizeof(file));
+	if (strncmp(file, VOUCH_PG_DEBIAN, strlen(VOUCH_PG_DEBIAN)) == 0) {
+		(void)snprintf(included, sizeof(included), "%s/conf.d",
+			       dirname(file));
+		code = vouch__path_make(included, 0755, &it->error);
+	}
+	json_object_object_foreach(files_of(it), path, text)
+	{
+		const struct vouch_whole_file whole = {
+			.path = path,
+			.text = json_object_get_string(text),
+			.keeps = 1
+		};
+
+		if (code == VOUCH_OK)
+			code = vouch__whole_write(&whole, &it->error);
+	}
+	return code;
+}
+
+static int passfile_is_due(struct setup_run *it)
+{
+	return it->invitation &&
+	       !vouch__whole_is(it->config->passfile,
+				setup_invitation_text(it, "passfile")) &&
+	       setup_due(it, "write the members' password into %s",
+			 it->config->passfile);
+}
+
+static enum vouch_error_code passfile_write(struct setup_run *it)
+{
+	return setup_passfile_write(it, setup_invitation_text(it, "passfile"),
+				    1);
+}
+
+/* The last of what the invitation has: from here on no word is needed. */
+static int parameters_are_due(struct setup_run *it)
+{
+	return it->invitation && setup_parameters_are_due(it);
+}
+
+static int copy_is_due(struct setup_run *it)
+{
+	return join_needs_copy(it) &&
+	       setup_due(it, "copy the database from %s%s", it->holder,
+			 is_half_copied(it)
+				 ? ", in the place of the copy that was cut off"
+				 : "");
+}
+
+/* As vouch rejoin: the directory's life ends first, and no agent starts a
+ * server on it until the copy is whole (P6-S1, P6-F2). */
+static enum vouch_error_code copy_once(struct setup_run *it)
+{
+	const struct vouch_engine *engine = it->context.engine;
+	const struct vouch_member *primary = &it->config->members[it->primary];
+	struct json_object *known, *places = NULL;
+	enum vouch_error_code code;
+
+	if (!it->seen.is_empty && !is_half_copied(it))
+		return setup_refuse(it, "%s is not empty any more",
+				    it->config->pgdata);
+	known = vouch__rejoin_places(it->config);
+	code = vouch__path_make(it->config->pgdata, 0700, &it->error);
+	if (code == VOUCH_OK && chmod(it->config->pgdata, 0700) != 0)
+		code = setup_refuse(it,
+				    "the data directory must belong to %s. "
+				    "Type here: chown %s: %s",
+				    it->config->system_user,
+				    it->config->system_user,
+				    it->config->pgdata);
+	if (code == VOUCH_OK)
+		code = engine->copy_possible(it->config, primary, setup_soon(),
+					     known, &places, &it->error);
+	if (code == VOUCH_OK)
+		code = vouch__rejoin_begin(it->config, "copy: vouch join",
+					   places, &it->error);
+	if (code == VOUCH_OK)
+		code = vouch__incarnation_end(it->config, &it->error);
+	if (code == VOUCH_OK)
+		code = engine->copy(it->config, primary, places,
+				    setup_patience(it, COPY_MINUTES),
+				    it->cli->quiet ? NULL : cli_progress,
+				    &it->error);
+	json_object_put(known);
+	json_object_put(places);
+	return code == VOUCH_OK ? vouch__rejoin_end(it->config, &it->error)
+				: code;
+}
+
+static enum vouch_error_code copy(struct setup_run *it)
+{
+	int lock = -1;
+	enum vouch_error_code code =
+		vouch__lock_take(it->config, "join", &lock, &it->error);
+
+	if (code == VOUCH_OK)
+		code = with_primary(it, copy_once);
+	vouch__lock_release(lock);
+	return code;
+}
+
+/* No agent starts or stops this node's standby yet. */
+static int is_ours_to_run(const struct setup_run *it)
+{
+	return !it->is_foreign && strcmp(it->holder, it->config->node) != 0 &&
+	       (!it->has_joined || it->database->is_held_back);
+}
+
+/* Commits will wait for it, so it has to show first that it runs and follows.
+ */
+static int start_is_due(struct setup_run *it)
+{
+	return (join_needs_copy(it) ||
+		(is_ours_to_run(it) && !it->seen.receives)) &&
+	       setup_due(it, "start this node's server as a standby of %s",
+			 it->holder);
+}
+
+static enum vouch_error_code start_once(struct setup_run *it)
+{
+	enum vouch_error_code code =
+		it->seen.runs ? setup_server_stop(it) : VOUCH_OK;
+
+	if (code != VOUCH_OK)
+		return code;
+	return vouch__pg_plain_start(
+		it->config, &it->config->members[it->primary],
+		setup_patience(it, COPY_MINUTES), &it->error);
+}
+
+static enum vouch_error_code start(struct setup_run *it)
+{
+	it->has_started = 1;
+	return with_primary(it, start_once);
+}
+
+static int restart_is_due(struct setup_run *it)
+{
+	return is_ours_to_run(it) && !join_needs_copy(it) &&
+	       (it->seen.needs_restart || !it->seen.answers) &&
+	       setup_due(it,
+			 "start this standby again, if those settings need it");
+}
+
+/* One that followed by its own settings keeps them: the primary's commits may
+ * wait for it under its present name. */
+static enum vouch_error_code restart(struct setup_run *it)
+{
+	enum vouch_error_code code;
+
+	if (it->has_started || !it->seen.starts_in_recovery)
+		return start(it);
+	code = setup_server_stop(it);
+	return code == VOUCH_OK
+		       ? vouch__pg_plain_start(it->config, NULL,
+					       setup_patience(it, COPY_MINUTES),
+					       &it->error)
+		       : code;
+}
+
+static int catch_up_is_due(struct setup_run *it)
+{
+	return (!it->has_joined || join_needs_copy(it) || is_ours_to_run(it)) &&
+	       setup_due(it, "wait until it has caught up");
+}
+
+/* It may take as long as it makes progress. */
+static enum vouch_error_code catch_up(struct setup_run *it)
+{
+	struct vouch_deadline stalled = setup_patience(it, STALL_MINUTES);
+	const struct vouch_probe *own = &it->probes[it->here];
+	enum vouch_error_code code = setup_access_await(it);
+	uint64_t before = 0;
+
+	while (code == VOUCH_OK && (code = primary_await(it)) == VOUCH_OK) {
+		const uint64_t has = own->received_lsn > own->replayed_lsn
+					     ? own->received_lsn
+					     : own->replayed_lsn;
+
+		if (it->seen.receives && has != 0 &&
+		    has + NEAR_BYTES >= it->probes[it->primary].received_lsn)
+			break;
+		if (has > before)
+			stalled = setup_patience(it, STALL_MINUTES);
+		if (vouch__deadline_left_ms(stalled) == 0)
+			return setup_refuse(
+				it,
+				"its server does not follow %s, and its log "
+				"says why. To have it copied anew, stop it and "
+				"move %s away",
+				it->holder, it->config->pgdata);
+		before = has;
+		members_pause();
+		code = setup_look(it);
+	}
+	return code;
+}
+
+const struct setup_step *const join_steps[] = {
+	SETUP_STEP("hold", hold_is_due, hold),
+	SETUP_STEP("set-aside", aside_is_due, aside_move),
+	SETUP_STEP("configuration", files_are_due, files_write),
+	SETUP_STEP("passfile", passfile_is_due, passfile_write),
+	SETUP_STEP("parameters", parameters_are_due, setup_parameters_write),
+	&setup_step_boot,
+	SETUP_STEP("copy", copy_is_due, copy),
+	SETUP_STEP("start", start_is_due, start),
+	&setup_step_access,
+	&setup_step_settings,
+	SETUP_STEP("restart", restart_is_due, restart),
+	&(const struct setup_step){ "catch-up", catch_up_is_due, catch_up, 1 },
+	&setup_step_admit,
+	&setup_step_hand_over,
+	&setup_step_count,
+	&setup_step_clean_up,
+	NULL,
+};

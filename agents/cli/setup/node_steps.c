@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Steps of both commands that concern this node's files and its server. */
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agents/cli/members_look.h"
+#include "agents/cli/setup/setup.h"
+#include "common/privilege.h"
+#include "common/program.h"
+#include "engines/postgresql/pg_boot.h"
+
+enum { RELOAD_MS = 15000, STOP_MS = 30 * 60000 };
+
+/* --- vouch's files --- */
+
+static enum vouch_error_code file_write(void *file, struct vouch_error *error)
+{
+	return vouch__whole_write(file, error);
+}
+
+/* Could another user than root lead the way to it elsewhere? */
+static int is_roots_place(const char *path)
+{
+	char above[PATH_MAX];
+	struct stat seen;
+
+	(void)snprintf(above, sizeof(above), "%s", path);
+	for (char *end; (end = strrchr(above, '/')) != NULL && end != above;) {
+		*end = '\0';
+		if (stat(above, &seen) == 0 &&
+		    (seen.st_uid != 0 || (seen.st_mode & 022) != 0))
+			return 0;
+	}
+	return 1;
+}
+
+enum vouch_error_code setup_root_write(struct setup_run *it,
+				       struct vouch_whole_file *file)
+{
+	if (!is_roots_place(file->path))
+		return setup_refuse(
+			it,
+			"%s must lie in a directory that only root can change",
+			file->path);
+	return vouch__privilege_borrow(it->config, file_write, file,
+				       &it->error);
+}
+
+enum vouch_error_code setup_passfile_write(struct setup_run *it,
+					   const char *text, int keeps)
+{
+	struct vouch_whole_file file = {
+		.path = it->config->passfile,
+		.text = text,
+		.mode = 0600,
+		.owner = it->config,
+		.keeps = keeps,
+	};
+
+	return is_roots_place(file.path)
+		       ? setup_root_write(it, &file)
+		       : vouch__whole_write(&file, &it->error);
+}
+
+int setup_parameters_are_due(struct setup_run *it)
+{
+	char *text = vouch__parameters_text(&it->parameters, SETUP_FIRST_LINE);
+	const int is_there = vouch__whole_is(it->path, text);
+
+	free(text);
+	return !is_there &&
+	       setup_due(it, "write %s%s", it->path,
+			 access(it->path, F_OK) == 0
+				 ? ", and keep the present one beside it"
+				 : "");
+}
+
+enum vouch_error_code setup_parameters_write(struct setup_run *it)
+{
+	char *text = vouch__parameters_text(&it->parameters, SETUP_FIRST_LINE);
+	struct vouch_whole_file file = {
+		.path = it->path, .text = text, .mode = 0644, .keeps = 1
+	};
+	enum vouch_error_code code = setup_root_write(it, &file);
+
+	free(text);
+	return code;
+}
+
+/* --- PostgreSQL's files --- */
+
+enum vouch_error_code setup_server_review(struct setup_run *it)
+{
+	const struct vouch_pg_seen *seen = &it->seen;
+	const char *const files[] = { seen->hba_file, seen->config_file };
+	char remark[VOUCH_TEXT_SIZE];
+
+	if (!seen->answers || it->has_joined)
+		return VOUCH_OK;
+	if (seen->overruled[0] != '\0')
+		return setup_refuse(
+			it,
+			"the members need another %s, and ALTER SYSTEM has set "
+			"it. To take that back, type here: runuser -u %s -- "
+			"psql -p %u -c 'ALTER SYSTEM RESET %s'",
+			seen->overruled, it->config->system_user,
+			it->config->members[it->here].port, seen->overruled);
+	if (seen->unreadable[0] != '\0')
+		return setup_refuse(it,
+				    "the server would not start again: it "
+				    "cannot read %s. Mend that first",
+				    seen->unreadable);
+	if (it->is_foreign && seen->needs_restart)
+		return setup_refuse(
+			it,
+			"the server of %s cannot serve all members at %s. Set "
+			"listen_addresses, max_wal_senders and "
+			"max_replication_slots for that, and have Pacemaker "
+			"start it again",
+			it->config->node, it->config->members[it->here].host);
+	for (size_t i = 0; i < 2; i++)
+		if (!vouch__path_is_replaceable(files[i]))
+			return setup_refuse(it,
+					    "user %s cannot write in the "
+					    "directory of %s. Allow that, or "
+					    "go by the page set-up-by-hand.md",
+					    it->config->system_user, files[i]);
+	if (it->context.engine->start_check(it->config, setup_soon(), remark,
+					    &it->error) == VOUCH_E_CONFIG)
+		return vouch__error_prefix(&it->error,
+					   "the server would not start again");
+	return VOUCH_OK;
+}
+
+enum vouch_error_code setup_server_stop(struct setup_run *it)
+{
+	struct vouch_clean_end end;
+
+	return it->context.engine->stop(it->config, vouch__deadline_in(STOP_MS),
+					&end, &it->error);
+}
+
+enum vouch_error_code setup_access_await(struct setup_run *it)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(RELOAD_MS);
+	enum vouch_error_code code =
+		vouch__pg_plain_reload(it->config, setup_soon(), &it->error);
+
+	if (code != VOUCH_OK)
+		return code;
+	while ((code = it->context.engine->probe(
+			it->config, &it->config->members[it->here],
+			setup_soon(), &it->probes[it->here], &it->error)) !=
+		       VOUCH_OK &&
+	       vouch__deadline_left_ms(deadline) > 0)
+		members_pause();
+	return code;
+}
+
+/* A copy brings the primary's files along. */
+static int has_own_files(const struct setup_run *it)
+{
+	return !it->has_joined && (setup_is_first(it) || !join_needs_copy(it));
+}
+
+static int access_is_due(struct setup_run *it)
+{
+	struct vouch_error ignored;
+	char *lines;
+	int is_there;
+
+	if (!has_own_files(it) && !it->cli->invite)
+		return 0;
+	lines = vouch__pg_access_lines(it->config, &ignored);
+	is_there = lines && vouch__block_is_there(it->seen.hba_file, lines);
+	free(lines);
+	return !is_there &&
+	       setup_due(it, "let the members in by password, at the top of %s",
+			 it->seen.answers ? it->seen.hba_file : "pg_hba.conf");
+}
+
+static enum vouch_error_code access_write(struct setup_run *it)
+{
+	char *lines = vouch__pg_access_lines(it->config, &it->error);
+	enum vouch_error_code code =
+		lines ? vouch__block_write(it->seen.hba_file, lines, 1,
+					   &it->error)
+		      : it->error.code;
+
+	free(lines);
+	return code;
+}
+
+const struct setup_step setup_step_access = { "pg_hba.conf", access_is_due,
+					      access_write, 0 };
+
+/* Written once: afterwards the lines are the administrator's to change. */
+static int settings_are_due(struct setup_run *it)
+{
+	char lines[sizeof(it->seen.lacking)], list[2 * sizeof(lines)] = "",
+						       *rest = lines;
+
+	if (!has_own_files(it))
+		return 0;
+	if (!it->seen.answers)
+		return setup_due(
+			it, "add to postgresql.conf what it lacks: listen on "
+			    "all addresses, and keep log for the standbys");
+	if (it->seen.lacking[0] == '\0' ||
+	    vouch__block_is_there(it->seen.config_file, NULL))
+		return 0;
+	memcpy(lines, it->seen.lacking, sizeof(lines));
+	for (const char *line;
+	     (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';)
+		(void)snprintf(list + strlen(list), sizeof(list) - strlen(list),
+			       "%s%s", list[0] ? ", " : "", line);
+	return setup_due(it, "add to postgresql.conf: %s", list);
+}
+
+static enum vouch_error_code settings_write(struct setup_run *it)
+{
+	return vouch__block_write(it->seen.config_file, it->seen.lacking, 0,
+				  &it->error);
+}
+
+const struct setup_step setup_step_settings = { "postgresql.conf",
+						settings_are_due,
+						settings_write, 0 };
+
+/* --- only Pacemaker starts the server (P6-A3) --- */
+
+/* Debian's one service starts all its servers, so it stays enabled. */
+static int start_file_is_due(const struct setup_run *it, char path[PATH_MAX])
+{
+	char file[VOUCH_PATH_SIZE];
+
+	memcpy(file, it->config->config_file, sizeof(file));
+	if (strncmp(file, VOUCH_PG_DEBIAN, strlen(VOUCH_PG_DEBIAN)) != 0)
+		return 0;
+	(void)snprintf(path, PATH_MAX, "%s/start.conf", dirname(file));
+	return !vouch__block_is_there(path, NULL);
+}
+
+static int boot_is_due(struct setup_run *it)
+{
+	char path[PATH_MAX], service[VOUCH_NAME_SIZE];
+
+	if (!setup_can_fence(it) || (it->has_joined && !join_needs_copy(it)))
+		return 0;
+	vouch__pg_boot_service("", it->config->pgdata, service);
+	return (start_file_is_due(it, path) || service[0] != '\0') &&
+	       setup_due(it, "no longer start this server at boot: that will "
+			     "be up to Pacemaker");
+}
+
+static int systemctl(const char *verb, const char *service)
+{
+	const char *const argv[] = { "/bin/systemctl", verb, service, NULL };
+	const struct vouch_program program = { .argv = argv, .as_root = 1 };
+	pid_t child;
+
+	return vouch__program_start(&program, &child) == 0 &&
+	       vouch__program_end(child, setup_soon()) == 0;
+}
+
+static enum vouch_error_code boot_end(struct setup_run *it)
+{
+	char path[PATH_MAX], service[VOUCH_NAME_SIZE],
+		line[VOUCH_NAME_SIZE + 1];
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (start_file_is_due(it, path)) {
+		code = vouch__block_write(path, "manual\n", 1, &it->error);
+		(void)systemctl("daemon-reload",
+				NULL); /* or the next boot does */
+	}
+	vouch__pg_boot_service("", it->config->pgdata, service);
+	if (code != VOUCH_OK || service[0] == '\0')
+		return code;
+	/* For vouch leave, which enables it again. */
+	(void)snprintf(path, sizeof(path),
+		       VOUCH_SYSCONFDIR "/%s.service-disabled", it->name);
+	(void)snprintf(line, sizeof(line), "%s\n", service);
+	code = setup_root_write(it, &(struct vouch_whole_file){ .path = path,
+								.text = line,
+								.mode = 0644 });
+	if (code == VOUCH_OK && !systemctl("disable", service))
+		code = setup_refuse(it,
+				    "the service %s is still enabled. Type "
+				    "here: systemctl disable %s",
+				    service, service);
+	return code;
+}
+
+const struct setup_step setup_step_boot = { "boot", boot_is_due, boot_end, 0 };

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * What `vouch setup` and `vouch join` find in a cluster, and what they change
+ * there.
+ *
+ * How far they have come is on record in the cluster. A node is "unjoined"
+ * until its command has prepared it, and the database is "waiting" until enough
+ * nodes have joined. Meanwhile vouch's agent is not called there, not even for
+ * a probe: it would start the primary with a contract that no standby can keep
+ * yet (P6-S1). Another agent that runs the database goes on meanwhile.
+ */
+#ifndef VOUCH_CLUSTER_SITE_H
+#define VOUCH_CLUSTER_SITE_H
+
+#include "common/parameter_list.h"
+
+enum { VOUCH_SITE_DATABASES_MAX = 16 };
+
+/* A resource whose agent runs PostgreSQL. */
+struct vouch_site_database {
+	char name[VOUCH_NAME_SIZE];
+	char agent[VOUCH_TEXT_SIZE]; /* "ocf:heartbeat:pgsqlms" */
+	int is_foreign;		     /* that is none of vouch's */
+	int is_promotable;
+	char pgdata[VOUCH_PATH_SIZE];	/* empty: the resource does not say */
+	char members[VOUCH_VALUE_SIZE]; /* likewise */
+	char database[VOUCH_NAME_SIZE]; /* that has vouch's tables */
+	uint16_t port;			/* of a foreign one */
+	int is_waiting;
+	int is_held_back; /* ... and vouch's agent was not called yet */
+	uint8_t unjoined[VOUCH_NODES_MAX]; /* by the site's nodes */
+};
+
+struct vouch_site {
+	uint32_t self, node_count;
+	struct vouch_site_node {
+		char name[VOUCH_NAME_SIZE];
+		char host[VOUCH_HOST_SIZE]; /* of its first link */
+	} nodes[VOUCH_NODES_MAX];
+	uint32_t database_count;
+	struct vouch_site_database databases[VOUCH_SITE_DATABASES_MAX];
+};
+
+enum vouch_site_verb {
+	/* In one change: the resource where there is none, and the alert. The
+	 * database is waiting then, and all members are unjoined. */
+	VOUCH_SITE_PREPARE,
+	VOUCH_SITE_HOLD,  /* the node is unjoined again */
+	VOUCH_SITE_ADMIT, /* the node has joined */
+	/* The database waits no more, and vouch's agent runs it. */
+	VOUCH_SITE_HAND_OVER,
+	VOUCH_SITE_CLEAN_UP, /* the resource's failures on the node */
+};
+
+struct vouch_site_change {
+	enum vouch_site_verb verb;
+	const char *node;
+	const struct vouch_parameter_list *parameters;
+	const char *former_path; /* a foreign resource is kept there first */
+};
+
+#endif

@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "common/whole_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define BEGIN "# BEGIN vouch setup\n"
+#define END "# END vouch setup\n"
+
+enum { TEXT_MAX = 16 << 20 };
+
+static enum vouch_error_code failed(const char *what, const char *path,
+				    struct vouch_error *error)
+{
+	return vouch__error_set(error, VOUCH_E_IO, "cannot %s %s: %s", what,
+				path, strerror(errno));
+}
+
+char *vouch__whole_read(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	struct stat seen;
+	char *text = NULL;
+
+	if (fd < 0)
+		return NULL;
+	if (fstat(fd, &seen) == 0 && S_ISREG(seen.st_mode) &&
+	    seen.st_size < TEXT_MAX)
+		text = calloc(1, (size_t)seen.st_size + 2);
+	/* A part of the file must never be written back as all of it. */
+	if (text && (read(fd, text, (size_t)seen.st_size + 1) != seen.st_size ||
+		     strlen(text) != (size_t)seen.st_size)) {
+		free(text);
+		text = NULL;
+	}
+	(void)close(fd);
+	errno = EINVAL;
+	return text;
+}
+
+int vouch__whole_is(const char *path, const char *text)
+{
+	char *there = vouch__whole_read(path);
+	int is_same = there && text && strcmp(there, text) == 0;
+
+	free(there);
+	return is_same;
+}
+
+static void parent_of(const char *path, char parent[PATH_MAX])
+{
+	char copy[PATH_MAX];
+
+	(void)snprintf(copy, sizeof(copy), "%s", path);
+	(void)snprintf(parent, PATH_MAX, "%s", dirname(copy));
+}
+
+static void resolve(const char *path, char real[PATH_MAX])
+{
+	if (!realpath(path, real))
+		(void)snprintf(real, PATH_MAX, "%s", path);
+}
+
+int vouch__path_is_replaceable(const char *path)
+{
+	char above[PATH_MAX];
+
+	resolve(path, above);
+	do {
+		parent_of(above, above);
+		if (faccessat(AT_FDCWD, above, W_OK | X_OK, AT_EACCESS) == 0)
+			return 1;
+	} while (errno == ENOENT && strlen(above) > 1);
+	return 0;
+}
+
+enum vouch_error_code vouch__path_make(const char *path, mode_t mode,
+				       struct vouch_error *error)
+{
+	char parent[PATH_MAX];
+	struct stat seen;
+	enum vouch_error_code code;
+
+	if (stat(path, &seen) == 0 || strlen(path) <= 1)
+		return VOUCH_OK;
+	parent_of(path, parent);
+	code = vouch__path_make(parent, 0755, error);
+	if (code == VOUCH_OK && mkdir(path, mode) != 0)
+		code = failed("make", path, error);
+	return code;
+}
+
+void vouch__path_aside(const char *path, char aside[VOUCH_ASIDE_SIZE])
+{
+	char real[PATH_MAX];
+	struct stat seen;
+
+	resolve(path, real);
+	(void)snprintf(aside, VOUCH_ASIDE_SIZE, "%s" VOUCH_BEFORE, real);
+	for (int number = 2; lstat(aside, &seen) == 0; number++)
+		(void)snprintf(aside, VOUCH_ASIDE_SIZE, "%s" VOUCH_BEFORE ".%d",
+			       real, number);
+}
+
+enum vouch_error_code vouch__path_move(const char *from, const char *to,
+				       struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	char parent[PATH_MAX];
+	int fd;
+
+	if (rename(from, to) != 0)
+		return failed("rename", from, error);
+	parent_of(to, parent);
+	fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0 || fsync(fd) != 0)
+		code = failed("sync", parent, error);
+	if (fd >= 0)
+		(void)close(fd);
+	return code;
+}
+
+int vouch__path_is_same(const char *one, const char *other)
+{
+	char real[2][PATH_MAX];
+
+	resolve(one, real[0]);
+	resolve(other, real[1]);
+	return strcmp(real[0], real[1]) == 0;
+}
+
+static enum vouch_error_code new_write(const struct vouch_whole_file *file,
+				       const char *path,
+				       struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	size_t length = strlen(file->text);
+	mode_t mode = file->mode;
+	struct stat seen;
+	int fd;
+
+	if (mode == 0)
+		mode = stat(file->path, &seen) == 0 ? seen.st_mode & 0777
+						    : 0640;
+	(void)unlink(path);
+	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return failed("write", file->path, error);
+	errno = ENOSPC; /* a short write sets none */
+	if (write(fd, file->text, length) != (ssize_t)length ||
+	    fchmod(fd, mode) != 0 ||
+	    (file->owner &&
+	     fchown(fd, file->owner->uid, file->owner->gid) != 0) ||
+	    fsync(fd) != 0) {
+		code = failed("write", file->path, error);
+		(void)unlink(path);
+	}
+	(void)close(fd);
+	return code;
+}
+
+enum vouch_error_code vouch__whole_write(const struct vouch_whole_file *file,
+					 struct vouch_error *error)
+{
+	char real[PATH_MAX], parent[PATH_MAX], new[2 * PATH_MAX + 8],
+		aside[VOUCH_ASIDE_SIZE];
+	enum vouch_error_code code;
+
+	if (!file->text)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	if (file->path[0] != '/')
+		return vouch__error_set(error, VOUCH_E_ARGUMENT,
+					"'%s' is no absolute path", file->path);
+	if (vouch__whole_is(file->path, file->text))
+		return VOUCH_OK;
+	resolve(file->path, real);
+	parent_of(real, parent);
+	(void)snprintf(new, sizeof(new), "%s/.%s.new", parent,
+		       strrchr(real, '/') + 1);
+	vouch__path_aside(real, aside);
+	code = vouch__path_make(parent, 0755, error);
+	if (code == VOUCH_OK)
+		code = new_write(file, new, error);
+	/* Only a file's owner may give it a second name. */
+	if (code == VOUCH_OK && file->keeps && link(real, aside) != 0 &&
+	    errno != ENOENT)
+		code = vouch__path_move(real, aside, error);
+	return code == VOUCH_OK ? vouch__path_move(new, real, error) : code;
+}
+
+int vouch__block_is_there(const char *path, const char *lines)
+{
+	char *text = vouch__whole_read(path);
+	char *begin = text ? strstr(text, BEGIN) : NULL;
+	char *end = begin ? strstr(begin, END) : NULL;
+	int is_there = end != NULL;
+
+	if (end && lines) {
+		*end = '\0';
+		is_there = strcmp(begin + strlen(BEGIN), lines) == 0;
+	}
+	free(text);
+	return is_there;
+}
+
+enum vouch_error_code vouch__block_write(const char *path, const char *lines,
+					 int at_top, struct vouch_error *error)
+{
+	char *text = vouch__whole_read(path), *new = NULL;
+	const char *old = text ? text : "";
+	const char *begin = strstr(old, BEGIN),
+		   *end = begin ? strstr(begin, END) : NULL;
+	enum vouch_error_code code;
+
+	if (!text && errno != ENOENT)
+		return failed("read", path, error);
+	if (begin && !end) {
+		free(text);
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"%s has the line '# BEGIN vouch setup', and no '# END "
+			"vouch setup' after it. Add that, or remove the first",
+			path);
+	}
+	if (end)
+		end += strlen(END);
+	else
+		begin = end = at_top ? old : old + strlen(old);
+	if (asprintf(&new, "%.*s%s" BEGIN "%s" END "%s", (int)(begin - old),
+		     old, begin > old && begin[-1] != '\n' ? "\n" : "", lines,
+		     end) < 0)
+		new = NULL;
+	code = vouch__whole_write(
+		&(struct vouch_whole_file){ .path = path, .text = new }, error);
+	free(new);
+	free(text);
+	return code;
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What `vouch setup` and `vouch join` do with PostgreSQL before an agent runs
+ * it. Call all of it as the database's user. Only the program vouch has it. */
+#ifndef VOUCH_PG_SETUP_H
+#define VOUCH_PG_SETUP_H
+
+#include "engines/engine.h"
+
+struct json_object;
+
+/* The role that a joining node logs in as, for as long as the word lasts. */
+#define VOUCH_PG_JOIN_ROLE "vouch_join"
+/* The comment on the roles that vouch made. It changes no others. */
+#define VOUCH_PG_ROLE_MARK "made by vouch setup"
+#define VOUCH_PG_DEBIAN "/etc/postgresql/"
+
+/* --- pg_setup_find.c: the servers of this machine --- */
+
+enum { VOUCH_PG_SERVERS_MAX = 32 };
+
+struct vouch_pg_server {
+	char pgdata[VOUCH_PATH_SIZE], bindir[VOUCH_PATH_SIZE];
+	char config_file[VOUCH_PATH_SIZE]; /* empty: in pgdata */
+	char socket_dir[VOUCH_PATH_SIZE];  /* empty: not known */
+	uint16_t port;
+	int runs;
+};
+
+struct vouch_pg_servers {
+	uint32_t count;
+	struct vouch_pg_server list[VOUCH_PG_SERVERS_MAX];
+};
+
+/* Those that run as user->uid, then the stopped ones in the places of Debian
+ * and the RPMs, and in user->pgdata. */
+void vouch__pg_servers_find(const struct vouch_config *user,
+			    struct vouch_pg_servers *servers);
+/* Where this system's packages would put a new one, of user->bindir. */
+void vouch__pg_server_propose(const struct vouch_config *user,
+			      struct vouch_pg_server *server);
+
+/* --- pg_setup_look.c: the configured one --- */
+
+enum vouch_pg_role {
+	VOUCH_PG_ROLE_NONE = 0,
+	VOUCH_PG_ROLE_OURS,
+	VOUCH_PG_ROLE_OTHERS
+};
+
+struct vouch_pg_seen {
+	int is_empty;	    /* the directory is, or is missing */
+	uint64_t system_id; /* 0: it has no database that can be read */
+	int starts_in_recovery;
+	int runs, answers;
+	int is_changing;	    /* it starts or stops */
+	struct vouch_error silence; /* why one that runs does not answer */
+	/* Of one that answers: */
+	int is_standby, receives;
+	int has_data; /* a database or a table that initdb did not make */
+	enum vouch_pg_role role, join_role;
+	char hba_file[VOUCH_PATH_SIZE], config_file[VOUCH_PATH_SIZE];
+	char lacking[VOUCH_PATH_SIZE];	  /* lines for postgresql.conf */
+	char overruled[VOUCH_NAME_SIZE];  /* one of them, by ALTER SYSTEM */
+	int needs_restart;		  /* before a member can follow it */
+	char unreadable[VOUCH_PATH_SIZE]; /* a line that would prevent a start
+					   */
+	char given[VOUCH_TEXT_SIZE];	  /* settings of its command line */
+	char slot[VOUCH_NAME_SIZE];	  /* its own on the primary */
+};
+
+void vouch__pg_setup_look(const struct vouch_config *config,
+			  struct vouch_deadline deadline,
+			  struct vouch_pg_seen *seen);
+/* {path: text} of the configuration files that a copy of the data directory
+ * does not bring along. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_outer_files(const struct vouch_config *config,
+		      struct vouch_deadline deadline, struct json_object *files,
+		      struct vouch_error *error);
+
+/* --- pg_setup_server.c --- */
+
+/* Makes an empty database. The tool goes on when the caller is killed, and
+ * holds `lock` until it is done. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_create(const struct vouch_config *config, int lock,
+		 struct vouch_error *error);
+/* Starts the server as its files say, with nothing pinned. primary not NULL: as
+ * a standby of that member. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_plain_start(
+	const struct vouch_config *config, const struct vouch_member *primary,
+	struct vouch_deadline deadline, struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_plain_reload(const struct vouch_config *config,
+		       struct vouch_deadline deadline,
+		       struct vouch_error *error);
+
+/* --- pg_setup_roles.c: no password reaches the server, only its hash --- */
+
+enum { VOUCH_PG_PASSWORD_SIZE = 1000 };
+
+/* The lines for pg_hba.conf; free() them. NULL: the error says why. */
+char *vouch__pg_access_lines(const struct vouch_config *config,
+			     struct vouch_error *error);
+/* A passfile's text: `before`, and a line for the role; free() it. */
+char *vouch__pg_password_add(const char *before, const char *role,
+			     const char *password);
+/* The password of such a line. 0: the text has none. */
+int vouch__pg_password_of(const char *text, const char *role,
+			  char password[VOUCH_PG_PASSWORD_SIZE]);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_role_make(const struct vouch_config *config, const char *password,
+		    struct vouch_deadline deadline, struct vouch_error *error);
+
+/* Whoever has the password may read that file through the server until then. */
+struct vouch_pg_offer {
+	const char *password, *path;
+	uint64_t until_s;
+};
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_offer(const struct vouch_config *config,
+		const struct vouch_pg_offer *offer,
+		struct vouch_deadline deadline, struct vouch_error *error);
+/* Reads it; free() *text. VOUCH_E_PERMISSION: the password was refused. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
+		      const char *password, struct vouch_deadline deadline,
+		      char **text, struct vouch_error *error);
+
+#endif

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* Finds the servers of this machine. */
+#include <glob.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/bindir.h"
+#include "common/short_file.h"
+#include "common/whole_file.h"
+#include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_tool.h"
+
+enum { ASK_MS = 20000, PATH_ROOM = VOUCH_PATH_SIZE + 64, DEFAULT_PORT = 5432 };
+/* The lines of postmaster.pid. */
+enum { PID_LINE = 0, DATA_LINE = 1, PORT_LINE = 3, SOCKET_LINE = 4, LINES = 5 };
+
+static void path_set(char to[VOUCH_PATH_SIZE], const char *from)
+{
+	(void)snprintf(to, VOUCH_PATH_SIZE, "%.1023s", from);
+}
+
+static void server_add(struct vouch_pg_servers *servers,
+		       const struct vouch_pg_server *server)
+{
+	for (uint32_t i = 0; i < servers->count; i++)
+		if (vouch__path_is_same(servers->list[i].pgdata,
+					server->pgdata))
+			return;
+	if (servers->count < VOUCH_PG_SERVERS_MAX)
+		servers->list[servers->count++] = *server;
+}
+
+/* `process` is /proc/PID. A postmaster works in its data directory, whose pid
+ * file names it. */
+static int running_read(const struct vouch_config *user, const char *process,
+			struct vouch_pg_server *server)
+{
+	char path[PATH_ROOM], text[4 * VOUCH_PATH_SIZE],
+		program[VOUCH_PATH_SIZE] = "";
+	char *rest = text, *lines[LINES];
+	struct stat seen;
+
+	(void)snprintf(path, sizeof(path), "%s/cwd/postmaster.pid", process);
+	if (stat(process, &seen) != 0 || seen.st_uid != user->uid ||
+	    vouch__short_read(path, text, sizeof(text)) == 0)
+		return 0;
+	for (int i = 0; i < LINES; i++)
+		lines[i] = strsep(&rest, "\n");
+	(void)snprintf(path, sizeof(path), "%s/exe", process);
+	if (!lines[SOCKET_LINE] ||
+	    strcmp(lines[PID_LINE], strrchr(process, '/') + 1) != 0 ||
+	    readlink(path, program, sizeof(program) - 1) <= 0)
+		return 0;
+	path_set(server->pgdata, lines[DATA_LINE]);
+	path_set(server->socket_dir, lines[SOCKET_LINE]);
+	path_set(server->bindir, dirname(program));
+	server->port = (uint16_t)strtoul(lines[PORT_LINE], NULL, 10);
+	server->runs = 1;
+	return 1;
+}
+
+static char answer[VOUCH_PATH_SIZE];
+
+static void answer_keep(const char *line)
+{
+	path_set(answer, line);
+}
+
+/* PostgreSQL reads its own configuration. Empty: it cannot. */
+static const char *setting_ask(const struct vouch_config *user,
+			       const struct vouch_pg_server *server,
+			       const char *name)
+{
+	char program[PATH_ROOM], place[PATH_ROOM];
+	const char *const argv[] = { program, "-C", name, place, NULL };
+	struct vouch_error ignored;
+
+	(void)snprintf(program, sizeof(program), "%s/postgres", server->bindir);
+	if (server->config_file[0] != '\0')
+		(void)snprintf(place, sizeof(place), "--config-file=%s",
+			       server->config_file);
+	else
+		(void)snprintf(place, sizeof(place), "-D%s", server->pgdata);
+	answer[0] = '\0';
+	return vouch__pg_tool_run(user, argv, vouch__deadline_in(ASK_MS),
+				  answer_keep, &ignored) == VOUCH_OK
+		       ? answer
+		       : "";
+}
+
+static int stopped_read(const struct vouch_config *user,
+			struct vouch_pg_server *server)
+{
+	char path[PATH_ROOM];
+
+	(void)snprintf(path, sizeof(path), "%s/PG_VERSION", server->pgdata);
+	if (access(path, F_OK) != 0)
+		return 0;
+	if (server->bindir[0] == '\0')
+		vouch__bindir_find("", server->pgdata, server->bindir,
+				   sizeof(server->bindir));
+	server->port =
+		(uint16_t)strtoul(setting_ask(user, server, "port"), NULL, 10);
+	if (server->port == 0)
+		server->port = DEFAULT_PORT;
+	path_set(server->socket_dir,
+		 setting_ask(user, server, "unix_socket_directories"));
+	server->socket_dir[strcspn(server->socket_dir, ",")] = '\0';
+	return 1;
+}
+
+static int debian_read(const struct vouch_config *user, const char *file,
+		       struct vouch_pg_server *server)
+{
+	path_set(server->config_file, file);
+	(void)snprintf(server->bindir, sizeof(server->bindir),
+		       "/usr/lib/postgresql/%d/bin",
+		       atoi(file + strlen(VOUCH_PG_DEBIAN)));
+	path_set(server->pgdata, setting_ask(user, server, "data_directory"));
+	/* One whose configuration has a mistake is a database all the same. */
+	if (server->pgdata[0] == '\0') {
+		(void)snprintf(server->pgdata, sizeof(server->pgdata),
+			       "/var/lib/postgresql/%s",
+			       file + strlen(VOUCH_PG_DEBIAN));
+		*strrchr(server->pgdata, '/') = '\0';
+	}
+	return stopped_read(user, server);
+}
+
+static int rpm_read(const struct vouch_config *user, const char *directory,
+		    struct vouch_pg_server *server)
+{
+	path_set(server->pgdata, directory);
+	return stopped_read(user, server);
+}
+
+static const struct {
+	const char *pattern;
+	int (*read)(const struct vouch_config *, const char *,
+		    struct vouch_pg_server *);
+} places[] = {
+	{ "/proc/[0-9]*", running_read },
+	{ VOUCH_PG_DEBIAN "*/*/postgresql.conf", debian_read },
+	{ "/var/lib/pgsql/data", rpm_read },   /* the distribution's */
+	{ "/var/lib/pgsql/*/data", rpm_read }, /* the PGDG's */
+};
+
+void vouch__pg_servers_find(const struct vouch_config *user,
+			    struct vouch_pg_servers *servers)
+{
+	struct vouch_pg_server named = { .port = 0 };
+
+	servers->count = 0;
+	for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+		glob_t found;
+
+		if (glob(places[i].pattern, 0, NULL, &found) != 0)
+			continue;
+		for (size_t at = 0; at < found.gl_pathc; at++) {
+			struct vouch_pg_server server = { .port = 0 };
+
+			if (places[i].read(user, found.gl_pathv[at], &server))
+				server_add(servers, &server);
+		}
+		globfree(&found);
+	}
+	path_set(named.pgdata, user->pgdata);
+	path_set(named.bindir, user->bindir);
+	path_set(named.config_file, user->config_file);
+	if (stopped_read(user, &named))
+		server_add(servers, &named);
+}
+
+void vouch__pg_server_propose(const struct vouch_config *user,
+			      struct vouch_pg_server *server)
+{
+	int major;
+
+	memset(server, 0, sizeof(*server));
+	server->port = DEFAULT_PORT;
+	path_set(server->bindir, user->bindir);
+	if (sscanf(user->bindir, "/usr/lib/postgresql/%3d/", &major) == 1) {
+		(void)snprintf(server->pgdata, sizeof(server->pgdata),
+			       "/var/lib/postgresql/%d/main", major);
+		(void)snprintf(server->config_file, sizeof(server->config_file),
+			       VOUCH_PG_DEBIAN "%d/main/postgresql.conf",
+			       major);
+	} else if (sscanf(user->bindir, "/usr/pgsql-%3d/", &major) == 1) {
+		(void)snprintf(server->pgdata, sizeof(server->pgdata),
+			       "/var/lib/pgsql/%d/data", major);
+	} else {
+		path_set(server->pgdata, "/var/lib/pgsql/data");
+	}
+}

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What the configured directory and its server are, and what they lack. */
+#include <dirent.h>
+#include <errno.h>
+#include <json-c/json.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/whole_file.h"
+#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_control.h"
+#include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_status.h"
+
+/* clang-format off */
+#define ROLE(name) \
+	"(SELECT shobj_description(oid, 'pg_authid') IS NOT DISTINCT FROM '" \
+	VOUCH_PG_ROLE_MARK "' FROM pg_roles WHERE rolname = " name ")"
+
+/* $1: the role, $2: the number of members, $3: slot_keep in MB. A setting that
+ * is only advisable is left alone where somebody has chosen a value. */
+static const char question[] =
+	"WITH lacking AS (SELECT name, value, is_urgent FROM (VALUES"
+	" ('listen_addresses', '*', false),"
+	" ('wal_level', 'replica', true),"
+	" ('max_wal_senders', (2 * $2::int + 10)::text, true),"
+	" ('max_replication_slots', ($2::int + 10)::text, true),"
+	" ('wal_keep_size', '1GB', false),"
+	" ('max_slot_wal_keep_size', $3 || 'MB', false),"
+	" ('wal_log_hints', 'on', false)) w(name, value, is_urgent)"
+	" JOIN pg_settings USING (name) WHERE CASE name"
+	" WHEN 'listen_addresses' THEN source = 'command line'"
+	"  OR setting !~ '(^|[ ,])([*]|0[.]0[.]0[.]0)'"
+	" WHEN 'wal_level' THEN setting = 'minimal'"
+	" WHEN 'max_wal_senders' THEN setting::int < 2 * ($2::int - 1)"
+	" WHEN 'max_replication_slots' THEN setting::int < $2::int"
+	" WHEN 'wal_log_hints' THEN source = 'default'"
+	"  AND current_setting('data_checksums') = 'off'"
+	" ELSE source = 'default' END)"
+	"SELECT current_setting('data_directory'), pg_is_in_recovery(),"
+	" EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'),"
+	" EXISTS (SELECT FROM pg_database WHERE oid >= 16384)"
+	"  OR EXISTS (SELECT FROM pg_class WHERE oid >= 16384), "
+	ROLE("$1") ", " ROLE("'" VOUCH_PG_JOIN_ROLE "'") ","
+	" current_setting('hba_file'), current_setting('config_file'),"
+	" (SELECT string_agg(format(E'%s = %L\\n', name, value), '' ORDER BY name)"
+	"  FROM lacking),"
+	" (SELECT min(name) FROM lacking JOIN pg_file_settings USING (name)"
+	"  WHERE sourcefile LIKE '%/postgresql.auto.conf'"
+	"  AND setting = current_setting(name) AND setting <> value),"
+	" EXISTS (SELECT FROM lacking WHERE is_urgent),"
+	" (SELECT min(left(place, 900)) FROM ("
+	"  SELECT format('line %s of %s', line_number, current_setting('hba_file'))"
+	"  FROM pg_hba_file_rules WHERE error IS NOT NULL) e(place)),"
+	" (SELECT left(string_agg(name, ', '), 250) FROM pg_settings"
+	"  WHERE source = 'command line' AND name NOT IN ('port', 'hot_standby',"
+	"  'listen_addresses', 'unix_socket_directories', 'primary_conninfo',"
+	"  'primary_slot_name')),"
+	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_')";
+
+static const char files_question[] =
+	"SELECT path FROM (SELECT sourcefile FROM pg_file_settings UNION"
+	" SELECT setting FROM pg_settings"
+	" WHERE name IN ('config_file', 'hba_file', 'ident_file')) f(path)"
+	" WHERE NOT starts_with(path, current_setting('data_directory') || '/')"
+	" ORDER BY 1";
+/* clang-format on */
+
+enum {
+	DIRECTORY,
+	STANDBY,
+	RECEIVES,
+	HAS_DATA,
+	MEMBER_ROLE,
+	JOIN_ROLE,
+	HBA_FILE,
+	CONFIG_FILE,
+	LACKING,
+	OVERRULED,
+	URGENT,
+	UNREADABLE,
+	GIVEN,
+	SLOT
+};
+
+/* One that cannot be read is not empty. */
+static int is_empty(const char *path)
+{
+	DIR *directory = opendir(path);
+	int entries = 0;
+
+	if (!directory)
+		return errno == ENOENT;
+	errno = 0;
+	for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
+		entries += strcmp(entry->d_name, ".") != 0 &&
+			   strcmp(entry->d_name, "..") != 0;
+	entries += errno != 0;
+	(void)closedir(directory);
+	return entries == 0;
+}
+
+static int has_file(const struct vouch_config *config, const char *name)
+{
+	char path[VOUCH_PATH_SIZE + VOUCH_NAME_SIZE];
+
+	(void)snprintf(path, sizeof(path), "%s/%s", config->pgdata, name);
+	return access(path, F_OK) == 0;
+}
+
+static int listens_to_members(const struct vouch_config *config)
+{
+	const struct vouch_member *self =
+		vouch__config_member(config, config->node);
+	char port[8];
+	const char *const keys[] = {
+		"host",	      "port", "user", "dbname", "connect_timeout",
+		"gssencmode", NULL
+	};
+	const char *const values[] = {
+		self->host, port, config->repl_user, config->database, "30",
+		"disable",  NULL
+	};
+
+	(void)snprintf(port, sizeof(port), "%u", self->port);
+	return PQpingParams(keys, values, 0) != PQPING_NO_RESPONSE;
+}
+
+static enum vouch_pg_role role_of(const PGresult *result, int column)
+{
+	if (PQgetisnull(result, 0, column))
+		return VOUCH_PG_ROLE_NONE;
+	return vouch__pg_value_answer(result, 0, column) == VOUCH_YES
+		       ? VOUCH_PG_ROLE_OURS
+		       : VOUCH_PG_ROLE_OTHERS;
+}
+
+#define FLAG(column) (vouch__pg_value_answer(result, 0, column) == VOUCH_YES)
+#define TEXT(column, to)                                                       \
+	(void)vouch__pg_value_text(result, 0, column, to, sizeof(to))
+
+static void answer_take(const struct vouch_config *config,
+			const PGresult *result, struct vouch_pg_seen *seen)
+{
+	if (!vouch__path_is_same(PQgetvalue(result, 0, DIRECTORY),
+				 config->pgdata)) {
+		(void)vouch__error_set(&seen->silence, VOUCH_E_STATE,
+				       "the server of %s has its port",
+				       PQgetvalue(result, 0, DIRECTORY));
+		return;
+	}
+	seen->answers = 1;
+	seen->is_standby = FLAG(STANDBY);
+	seen->receives = FLAG(RECEIVES);
+	seen->has_data = FLAG(HAS_DATA);
+	seen->role = role_of(result, MEMBER_ROLE);
+	seen->join_role = role_of(result, JOIN_ROLE);
+	seen->needs_restart = FLAG(URGENT) || !listens_to_members(config);
+	TEXT(HBA_FILE, seen->hba_file);
+	TEXT(CONFIG_FILE, seen->config_file);
+	TEXT(LACKING, seen->lacking);
+	TEXT(OVERRULED, seen->overruled);
+	TEXT(UNREADABLE, seen->unreadable);
+	TEXT(GIVEN, seen->given);
+	TEXT(SLOT, seen->slot);
+}
+
+void vouch__pg_setup_look(const struct vouch_config *config,
+			  struct vouch_deadline deadline,
+			  struct vouch_pg_seen *seen)
+{
+	char count[16], keep[16];
+	const char *const values[] = { config->repl_user, count, keep };
+	struct vouch_pg_control control;
+	PGconn *connection;
+	PGresult *result;
+
+	memset(seen, 0, sizeof(*seen));
+	seen->is_empty = is_empty(config->pgdata);
+	if (seen->is_empty)
+		return;
+	if (vouch__pg_control_read(config, &control, &seen->silence) ==
+	    VOUCH_OK)
+		seen->system_id = control.system_id;
+	seen->starts_in_recovery = has_file(config, "standby.signal") ||
+				   has_file(config, "recovery.signal");
+	seen->runs = vouch__engine_postgresql()->runs(config) != VOUCH_NO;
+	seen->is_changing =
+		seen->runs &&
+		vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY &&
+		vouch__pg_status_read(config) != VOUCH_PG_STATUS_STANDBY;
+	if (!seen->runs ||
+	    vouch__pg_connect_local(config, deadline, &connection, NULL,
+				    &seen->silence) != VOUCH_OK)
+		return;
+	(void)snprintf(count, sizeof(count), "%u", config->member_count);
+	(void)snprintf(keep, sizeof(keep), "%d", config->slot_keep_mb);
+	if (vouch__pg_query(connection, question, values, 3, deadline, &result,
+			    NULL, &seen->silence) == VOUCH_OK)
+		answer_take(config, result, seen);
+	PQclear(result);
+	PQfinish(connection);
+}
+
+enum vouch_error_code vouch__pg_outer_files(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    struct json_object *files,
+					    struct vouch_error *error)
+{
+	PGconn *connection;
+	PGresult *result = NULL;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	if (code == VOUCH_OK)
+		code = vouch__pg_query(connection, files_question, NULL, 0,
+				       deadline, &result, NULL, error);
+	for (int i = 0; code == VOUCH_OK && i < PQntuples(result); i++) {
+		const char *path = PQgetvalue(result, i, 0);
+		char *text = vouch__whole_read(path);
+
+		if (text)
+			(void)json_object_object_add(
+				files, path, json_object_new_string(text));
+		else if (errno != ENOENT)
+			code = vouch__error_set(error, VOUCH_E_IO,
+						"cannot read %s: %s", path,
+						strerror(errno));
+		free(text);
+	}
+	PQclear(result);
+	PQfinish(connection);
+	return code;
+}

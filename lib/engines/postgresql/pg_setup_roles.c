@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* The two roles, their lines in pg_hba.conf, and their passwords (P6-O2). */
+
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_setup.h"
+
+static int member_lines(const struct vouch_config *config, const char *host,
+			FILE *out)
+{
+	const struct addrinfo wanted = { .ai_socktype = SOCK_STREAM };
+	const char *kind =
+		strcmp(config->sslmode, "require") == 0 ||
+				strncmp(config->sslmode, "verify", 6) == 0
+			? "hostssl"
+			: "host";
+	struct addrinfo *found;
+
+	if (getaddrinfo(host, NULL, &wanted, &found) != 0)
+		return 0;
+	for (const struct addrinfo *at = found; at; at = at->ai_next) {
+		char address[NI_MAXHOST];
+
+		if (getnameinfo(at->ai_addr, at->ai_addrlen, address,
+				sizeof(address), NULL, 0, NI_NUMERICHOST) == 0)
+			(void)fprintf(out,
+				      "%s \"%s\",template1,replication "
+				      "\"%s\"," VOUCH_PG_JOIN_ROLE
+				      " %s/%d scram-sha-256\n",
+				      kind, config->database, config->repl_user,
+				      address,
+				      at->ai_family == AF_INET6 ? 128 : 32);
+	}
+	freeaddrinfo(found);
+	return 1;
+}
+
+char *vouch__pg_access_lines(const struct vouch_config *config,
+			     struct vouch_error *error)
+{
+	char *text = NULL;
+	size_t size;
+	uint32_t at = 0;
+	FILE *out = open_memstream(&text, &size);
+
+	while (out && at < config->member_count &&
+	       member_lines(config, config->members[at].host, out))
+		at++;
+	if (!out || fclose(out) != 0)
+		(void)vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	else if (at < config->member_count)
+		(void)vouch__error_set(
+			error, VOUCH_E_CONFIG,
+			"parameter 'members': no address is known for %s",
+			config->members[at].host);
+	else
+		return text;
+	free(text);
+	return NULL;
+}
+
+char *vouch__pg_password_add(const char *before, const char *role,
+			     const char *password)
+{
+	const size_t length = strlen(before);
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (!out)
+		return NULL;
+	(void)fprintf(out, "%s%s*:*:*:%s:", before,
+		      length > 0 && before[length - 1] != '\n' ? "\n" : "",
+		      role);
+	for (; *password != '\0'; password++)
+		(void)fprintf(out, "%s%c", strchr(":\\", *password) ? "\\" : "",
+			      *password);
+	(void)fputc('\n', out);
+	return fclose(out) == 0 ? text : NULL;
+}
+
+int vouch__pg_password_of(const char *text, const char *role,
+			  char password[VOUCH_PG_PASSWORD_SIZE])
+{
+	char begin[VOUCH_NAME_SIZE + 8];
+	size_t length = (size_t)snprintf(begin, sizeof(begin),
+					 "*:*:*:%s:", role),
+	       used = 0;
+
+	while (text && strncmp(text, begin, length) != 0) {
+		text = strchr(text, '\n');
+		text = text ? text + 1 : NULL;
+	}
+	if (!text)
+		return 0;
+	for (text += length;
+	     !strchr(":\r\n", *text) && used + 1 < VOUCH_PG_PASSWORD_SIZE;
+	     text++) {
+		if (*text == '\\' && !strchr("\r\n", text[1]))
+			text++;
+		password[used++] = *text;
+	}
+	password[used] = '\0';
+	return used > 0;
+}
+
+/* clang-format off */
+/* Not even the hash is to stand in the server's log or statistics. */
+static const char unlogged[] =
+	"SET log_statement = none; SET log_min_error_statement = panic;"
+	"SET log_min_messages = panic; SET log_min_duration_statement = -1;"
+	"SET log_min_duration_sample = -1; SET log_transaction_sample_rate = 0;"
+	"SET track_activities = off; SET pg_stat_statements.track = none;"
+	"SET synchronous_commit = local; SET lock_timeout = 0";
+
+/* One transaction: the name three times, the hash, and more. */
+#define ROLE_SQL \
+	"DO $$BEGIN CREATE ROLE \"%s\";" \
+	" COMMENT ON ROLE \"%s\" IS '" VOUCH_PG_ROLE_MARK "';" \
+	" EXCEPTION WHEN duplicate_object THEN END$$;" \
+	"ALTER ROLE \"%s\" LOGIN PASSWORD '%s' %s"
+
+/* A database that was adopted by hand has vouch's tables already. */
+#define MEMBER_SQL \
+	"REPLICATION; GRANT CONNECT ON DATABASE \"%s\" TO \"%s\";" \
+	"DO $$BEGIN GRANT USAGE ON SCHEMA vouch TO \"%s\";" \
+	" GRANT SELECT ON ALL TABLES IN SCHEMA vouch TO \"%s\";" \
+	" EXCEPTION WHEN invalid_schema_name THEN END$$"
+
+/* The file stays out of the log that standbys and backups keep. */
+#define OFFER_SQL \
+	"VALID UNTIL '%s';" \
+	"CREATE OR REPLACE FUNCTION vouch.invitation() RETURNS text" \
+	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog" \
+	" RETURN CASE WHEN clock_timestamp() < '%s' THEN pg_read_file(%s) END;" \
+	"REVOKE ALL ON FUNCTION vouch.invitation() FROM PUBLIC;" \
+	"GRANT EXECUTE ON FUNCTION vouch.invitation() TO " VOUCH_PG_JOIN_ROLE ";" \
+	"GRANT USAGE ON SCHEMA vouch TO " VOUCH_PG_JOIN_ROLE ";" \
+	"GRANT CONNECT ON DATABASE \"%s\" TO " VOUCH_PG_JOIN_ROLE
+/* clang-format on */
+
+/* The configuration has no name that needs more than its quotes. */
+static enum vouch_error_code role_write(PGconn *connection, const char *role,
+					const char *password, const char *more,
+					struct vouch_deadline deadline,
+					struct vouch_error *error)
+{
+	char *hash = PQencryptPasswordConn(connection, password, role,
+					   "scram-sha-256"),
+	     *sql;
+	enum vouch_error_code code;
+
+	if (!hash ||
+	    asprintf(&sql, ROLE_SQL, role, role, role, hash, more) < 0) {
+		PQfreemem(hash);
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	}
+	code = vouch__pg_execute(connection, unlogged, NULL, 0, deadline,
+				 error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_execute(connection, sql, NULL, 0, deadline,
+					 error);
+	PQfreemem(hash);
+	free(sql);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_role_make(const struct vouch_config *config,
+					  const char *password,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	char more[sizeof(MEMBER_SQL) + 4 * VOUCH_NAME_SIZE];
+	PGconn *connection;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	(void)snprintf(more, sizeof(more), MEMBER_SQL, config->database,
+		       config->repl_user, config->repl_user, config->repl_user);
+	if (code == VOUCH_OK)
+		code = role_write(connection, config->repl_user, password, more,
+				  deadline, error);
+	PQfinish(connection);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_offer(const struct vouch_config *config,
+				      const struct vouch_pg_offer *offer,
+				      struct vouch_deadline deadline,
+				      struct vouch_error *error)
+{
+	const time_t end = (time_t)offer->until_s;
+	char until[32], *path, *more;
+	struct tm parts;
+	PGconn *connection;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	if (code != VOUCH_OK)
+		return code;
+	(void)strftime(until, sizeof(until), "%F %T+00",
+		       gmtime_r(&end, &parts));
+	path = PQescapeLiteral(connection, offer->path, strlen(offer->path));
+	if (path && asprintf(&more, OFFER_SQL, until, until, path,
+			     config->database) >= 0) {
+		code = role_write(connection, VOUCH_PG_JOIN_ROLE,
+				  offer->password, more, deadline, error);
+		free(more);
+	} else {
+		code = vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	}
+	PQfreemem(path);
+	PQfinish(connection);
+	return code;
+}
+
+enum vouch_error_code
+vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
+		      const char *password, struct vouch_deadline deadline,
+		      char **text, struct vouch_error *error)
+{
+	char port[8];
+	const char *const keys[] = { "host",	   "port",   "user",
+				     "password",   "dbname", "connect_timeout",
+				     "gssencmode", NULL };
+	const char *const values[] = { member->host,	   port,
+				       VOUCH_PG_JOIN_ROLE, password,
+				       database,	   "20",
+				       "disable",	   NULL };
+	PGconn *connection;
+	PGresult *result = NULL;
+	enum vouch_error_code code;
+
+	*text = NULL;
+	(void)snprintf(port, sizeof(port), "%u", member->port);
+	connection = PQconnectdbParams(keys, values, 0);
+	if (PQstatus(connection) == CONNECTION_OK) {
+		code = vouch__pg_query(connection, "SELECT vouch.invitation()",
+				       NULL, 0, deadline, &result, NULL, error);
+	} else {
+		const char *said = PQerrorMessage(connection);
+
+		code = vouch__error_set(error,
+					PQconnectionUsedPassword(connection)
+						? VOUCH_E_PERMISSION
+						: VOUCH_E_ENGINE,
+					"%.*s", (int)strcspn(said, "\n"), said);
+	}
+	if (code == VOUCH_OK && PQntuples(result) == 1 &&
+	    PQnfields(result) == 1)
+		*text = strdup(PQgetvalue(result, 0, 0));
+	if (code == VOUCH_OK && !*text)
+		code = vouch__error_set(error, VOUCH_E_MALFORMED,
+					"its answer cannot be read");
+	PQclear(result);
+	PQfinish(connection);
+	return code;
+}
