@@ -90,4 +90,4 @@ def at_terminal(it: Lab, node: str, command: str, word: str = "") -> typing.Tupl
 
 
 def survives(it: Lab, node: str = "n1") -> bool:
-    return "survives, as things are now: the loss of" in it.on(node, "vouch", "status", check=False).stdout
+    return "survives, as things are now: the loss of" in it.on(node, "vouch", "status", "--proof", check=False).stdout
