@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+argument_specs:
+  main:
+    short_description: Set vouch up on the nodes of a Pacemaker cluster, or take it away
+    options:
+      vouch_state:
+        choices: [present, absent]
+      vouch_parameters:
+        type: dict
+      vouch_setup_options:
+        type: list
+        elements: str

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The password and the word go through standard input, in tasks that log nothing. With
+# pipelining they are in no temporary file either. vouch's errors have no secret, so a
+# task of its own shows them.
+- name: Run vouch setup
+  ansible.builtin.command:
+    argv: >-
+      {{ ['vouch', 'setup', '--name=' ~ vouch_name] + vouch_scripted + vouch_setup_options
+         + (vouch_parameters.items() | map('join', '=') | list)
+         + (['--password-file=-'] if vouch_password else [])
+         + (['--invite'] if vouch_file.stat.exists and vouch_newcomers else []) }}
+    stdin: "{{ vouch_password }}"
+  vars:
+    ansible_pipelining: true
+    vouch_newcomers: >-
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('vouch_stays')
+         | rejectattr('vouch_file.stat.exists') | list | length > 0 }}
+  when: inventory_hostname == vouch_primary
+  register: vouch_setup
+  changed_when: vouch_setup.rc == 0 and (vouch_setup.stdout | from_json).changed
+  failed_when: false
+  check_mode: false
+  no_log: true
+
+- name: Say why vouch setup failed
+  ansible.builtin.fail:
+    msg: "{{ hostvars[vouch_primary].vouch_setup.stderr | default('vouch did not run on ' ~ vouch_primary, true) }}"
+  when: hostvars[vouch_primary].vouch_setup.rc | default(1) != 0
+
+- name: Run vouch join
+  ansible.builtin.command:
+    argv: >-
+      {{ ['vouch', 'join', hostvars[vouch_primary].vouch_node.stdout, '--name=' ~ vouch_name, '--word-file=-']
+         + vouch_scripted }}
+    stdin: "{{ (hostvars[vouch_primary].vouch_setup.stdout | from_json).word | default('', true) }}"
+  vars:
+    ansible_pipelining: true
+  when: inventory_hostname != vouch_primary and (vouch_file.stat.exists or not ansible_check_mode)
+  register: vouch_join
+  changed_when: vouch_join.rc == 0 and (vouch_join.stdout | from_json).changed
+  failed_when: false
+  check_mode: false
+  no_log: true
+
+- name: Say why vouch join failed
+  ansible.builtin.fail:
+    msg: "{{ vouch_join.stderr | default('vouch did not run', true) }}"
+  when: vouch_join is not skipped and vouch_join.rc | default(1) != 0
+
+- name: Say that this node would join
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} would copy the database of {{ vouch_primary }}."
+  when: inventory_hostname != vouch_primary and vouch_join is skipped
+  changed_when: true

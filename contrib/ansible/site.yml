@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+- name: Have vouch run the database
+  hosts: database
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  roles:
+    - vouch
