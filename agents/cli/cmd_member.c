@@ -97,24 +97,6 @@ static const struct vouch_member *listed(const struct vouch_config *config,
 	return member && member < config->members + count ? member : NULL;
 }
 
-static int is_stopped(const struct vouch_cluster_node *node)
-{
-	const struct vouch_operations *newest = &node->operations;
-
-	if (node->name[0] == '\0')
-		return 1;
-	if (node->online == VOUCH_NO)
-		return node->unclean == VOUCH_NO;
-	if (newest->in_flight == VOUCH_YES)
-		return 0;
-	return newest->condition == VOUCH_ABSENT ||
-	       newest->last == VOUCH_OP_BLANK ||
-	       (newest->last == VOUCH_OP_STOP &&
-		newest->last_result == VOUCH_RESULT_OK) ||
-	       (newest->last == VOUCH_OP_MONITOR &&
-		newest->last_result == VOUCH_RESULT_NOT_RUNNING);
-}
-
 /* --- the list ------------------------------------------------------------ */
 
 static void list_add(char list[LIST_SIZE], const struct vouch_member *member)
@@ -420,7 +402,7 @@ static enum vouch_error_code stop_await(struct change *it)
 						 1, &it->error);
 	if (code == VOUCH_OK)
 		tell(it, "waiting until its server is stopped");
-	while (code == VOUCH_OK && !is_stopped(&node)) {
+	while (code == VOUCH_OK && !member_is_stopped(&node)) {
 		if (vouch__deadline_left_ms(it->deadline) == 0)
 			return vouch__error_set(
 				&it->error, VOUCH_E_TIMEOUT,

@@ -180,6 +180,23 @@ const struct cli_command cli_commands[] = {
 		.yes = "recorded",
 	},
 	{
+		.name = "leave",
+		.run = RUN(cmd_leave),
+		.help = "take vouch away, and leave an ordinary server",
+		.more = "As root, first on the running primary and then on "
+			"each other node. The command lists what it will do, "
+			"and asks. Pacemaker stops the database and loses its "
+			"resource, alert and records. The primary's server is "
+			"started as an ordinary one. The other servers stay "
+			"stopped standbys, so that no second one takes writes "
+			"(P6-A1). No data of yours is removed.\n\nAfter an "
+			"interruption type the command again. A second call "
+			"changes nothing.",
+		.example = "vouch leave --dry-run",
+		.yes = "vouch has left this node, or with --dry-run: told",
+		.no = "refused",
+	},
+	{
 		.name = "contract",
 		.run = RUN(cmd_contract),
 		.arguments = "show | set --k=N",
@@ -294,7 +311,8 @@ const struct cli_command cli_commands[] = {
 			"their data, and copy it. A node that is away keeps "
 			"its data, closed, until you type 'vouch rejoin' "
 			"there. After an interruption type the command again.",
-		.example = "vouch begin-anew --reason=\"the disk of n1 is gone\"",
+		.example =
+			"vouch begin-anew --reason=\"the disk of n1 is gone\"",
 		.yes = "this node is the primary",
 		.no = "refused",
 	},
@@ -308,7 +326,8 @@ const struct cli_command cli_commands[] = {
 			"room on every node, and pg_upgrade --check. Then it "
 			"says what it will do, and asks. It stops the database "
 			"everywhere, runs pg_upgrade, and begins anew with the "
-			"result. The other nodes copy that.\n\nEvery node keeps "
+			"result. The other nodes copy that.\n\nEvery node "
+			"keeps "
 			"the old directory. 'back' returns to it, and gives up "
 			"what was written since; you sign that loss. 'accept' "
 			"removes the directory that is not in use. After an "
@@ -697,7 +716,7 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "dry-run",
-		.commands = "setup join",
+		.commands = "setup join leave",
 		.help = "only list what would be done",
 		FLAG(dry_run),
 	},
@@ -741,8 +760,8 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "yes",
-		.commands =
-			"contract member rejoin restart switchover setup join",
+		.commands = "contract member rejoin restart switchover setup "
+			    "join leave",
 		.help = "ask nothing",
 		FLAG(yes),
 	},
@@ -920,6 +939,9 @@ const struct cli_option cli_table[] = {
 		.value = "NODE",
 		.commands = "every",
 		.help = "this node's name; default: the host's",
+		.more = "With 'vouch leave' it needs no name, and says that "
+			"only this node leaves. Type 'vouch member remove' on "
+			"the primary first.",
 		TEXT(node),
 	},
 	{
@@ -935,6 +957,13 @@ const struct cli_option cli_table[] = {
 		.commands = "setup join",
 		.help = "time for each wait; default: some minutes, and days "
 			"for a copy",
+		.take = take_timeout,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
+		.commands = "leave",
+		.help = "time for each step (default 600)",
 		.take = take_timeout,
 	},
 	{

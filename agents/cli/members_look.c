@@ -118,6 +118,24 @@ enum vouch_error_code member_node(struct vouch_context *context,
 	return code;
 }
 
+int member_is_stopped(const struct vouch_cluster_node *node)
+{
+	const struct vouch_operations *newest = &node->operations;
+
+	if (node->name[0] == '\0')
+		return 1;
+	if (node->online == VOUCH_NO)
+		return node->unclean == VOUCH_NO;
+	if (newest->in_flight == VOUCH_YES)
+		return 0;
+	return newest->condition == VOUCH_ABSENT ||
+	       newest->last == VOUCH_OP_BLANK ||
+	       (newest->last == VOUCH_OP_STOP &&
+		newest->last_result == VOUCH_RESULT_OK) ||
+	       (newest->last == VOUCH_OP_MONITOR &&
+		newest->last_result == VOUCH_RESULT_NOT_RUNNING);
+}
+
 enum vouch_error_code member_unknown(const struct vouch_config *config,
 				     const char *typed,
 				     struct vouch_error *error)

@@ -30,6 +30,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 member_node(struct vouch_context *context, struct vouch_deadline deadline,
 	    const char *name, struct vouch_cluster_node *found,
 	    struct vouch_error *error);
+/* Does Pacemaker run no server there? */
+int member_is_stopped(const struct vouch_cluster_node *node);
 /* Why that node was not promoted, as its agent told Pacemaker: "only n1 has
  * every acknowledged commit. Start n1"; empty where Pacemaker shows no refusal.
  */

@@ -93,6 +93,20 @@ static void help_tell(const struct cli *cli, int argc, char **argv,
 		cli_help(stdout);
 }
 
+/* 'vouch leave --node' has no name behind it. No node's name begins with a
+ * hyphen, so an option that getopt took for one is given back. */
+static int bare_node_take(struct cli *cli, int read, char **argv)
+{
+	const int node = FIRST_VALUE + first_row("node");
+
+	if (read == node && optarg == argv[optind - 1] && optarg[0] == '-')
+		optind--;
+	else if (read != ':' || optopt != node)
+		return 0;
+	cli->has_bare_node = 1;
+	return 1;
+}
+
 enum vouch_decision cli_options(struct cli *cli, int argc, char **argv,
 				int *first, int *done)
 {
@@ -110,6 +124,8 @@ enum vouch_decision cli_options(struct cli *cli, int argc, char **argv,
 				   readable.options, NULL)) != -1) {
 		const struct cli_option *option;
 
+		if (bare_node_take(cli, read, argv))
+			continue;
 		if (read == '?' || read == ':')
 			return refuse(cli, read, argv[optind - 1]);
 		option = &cli_table[row_of(read)];
@@ -177,6 +193,10 @@ int cli_options_fit(const struct cli *cli, const char *command)
 {
 	int row;
 
+	if (cli->has_bare_node && strcmp(command, "leave") != 0) {
+		(void)cli_usage(cli, "'--node' needs a value", "");
+		return 0;
+	}
 	for (row = 0; cli_table[row].name; row++) {
 		const char *name = cli_table[row].name;
 

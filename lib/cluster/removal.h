@@ -8,8 +8,11 @@
 
 /* What the configuration has of the database. */
 struct vouch_removal {
-	int has_resource;
-	int is_foreign; /* another agent runs it, or it shares a group */
+	int has_resource; /* of vouch's */
+	int is_waiting;	  /* ... which has run no server yet (vouch setup) */
+	int is_entangled; /* ... which is the guard, or shares a group */
+	int is_foreign;	  /* another agent runs the database; its resource stays
+			   */
 	int has_alert;
 	int has_records;
 	/* Resources that run where the primary does, with ", " between them. */

@@ -243,3 +243,27 @@ enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 	free(text);
 	return code;
 }
+
+enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
+					  struct vouch_error *error)
+{
+	char *text = vouch__whole_read(path);
+	char *begin = text ? strstr(text, BEGIN) : NULL;
+	char *end = begin ? strstr(begin, END) : NULL;
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (!text && errno != ENOENT)
+		return failed("read", path, error);
+	if (end) {
+		const char *rest = keeps_lines ? begin + strlen(BEGIN) : end;
+
+		memmove(end, end + strlen(END), strlen(end + strlen(END)) + 1);
+		memmove(begin, rest, strlen(rest) + 1);
+		code = vouch__whole_write(
+			&(struct vouch_whole_file){ .path = path,
+						    .text = text },
+			error);
+	}
+	free(text);
+	return code;
+}

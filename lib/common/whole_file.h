@@ -46,5 +46,10 @@ int vouch__block_is_there(const char *path, const char *lines);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__block_write(const char *path, const char *lines, int at_top,
 		   struct vouch_error *error);
+/* Takes the block out, or only its two comments. Success where there is none.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__block_remove(const char *path, int keeps_lines,
+		    struct vouch_error *error);
 
 #endif

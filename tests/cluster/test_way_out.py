@@ -10,7 +10,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import PG_BIN, TOP, lab, main  # noqa: E402
 
-PAGE = os.path.join(TOP, "contrib", "doc", "set-up.md")
+PAGE = os.path.join(TOP, "contrib", "doc", "leave.md")
 PGDATA = "/var/lib/postgresql/vouch"
 COPY = "/var/lib/postgresql/restored"
 VERSION = PG_BIN.split("/")[-3]
@@ -72,7 +72,7 @@ def backup(report, it):
     it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=120)
     report.check("way out: the flag of a standby comes along with a backup",
                  it.on("n1", "test", "-e", COPY + "/standby.signal", check=False).returncode == 0)
-    it.on("n1", "sh", "-ec", "cd %s\n%s" % (COPY, commands("Take vouch away again", 1)))
+    it.on("n1", "sh", "-ec", "cd %s\n%s" % (COPY, commands("A backup without vouch", 0)))
     server = ("runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", COPY, "-w")
     it.on("n1", *server, "-o", "-p 5499 -c listen_addresses=", "-l", COPY + "/log", "start")
     written = it.on("n1", "runuser", "-u", "postgres", "--", "psql", "-XAtqp", "5499", "-d", "postgres", "-c",
@@ -84,8 +84,10 @@ def backup(report, it):
 def way_out(report):
     with lab("wo") as it:
         backup(report, it)
+        it.on("n1", "cibadmin", "--modify", "--xml-text", '<configuration><alerts><alert id="told" path="/usr/libexec/vouch/'
+              'vouch-alert"><recipient id="to" value="pgsql"/></alert></alerts></configuration>')
         it.sql("n1", "insert into acked values (51, 1)")
-        done = it.on("n1", "bash", "-c", SHELL + commands("Take vouch away again", 0), check=False, timeout=300)
+        done = it.on("n1", "bash", "-c", SHELL + commands("By hand", 0), check=False, timeout=300)
         report.check("way out: each of the page's commands succeeds", done.returncode == 0, done.stdout + done.stderr)
         report.check("way out: the server is an ordinary primary, and nothing of vouch is left in it",
                      it.sql("n1", LEFT) == "0|0|0||on|f", it.sql("n1", LEFT))
@@ -95,7 +97,7 @@ def way_out(report):
         report.check("way out: so it is after an ordinary restart", it.sql("n1", LEFT) == "0|0|0||on|f", it.sql("n1", LEFT))
         text = it.on("n1", "cibadmin", "--query").stdout
         report.check("way out: the cluster's configuration has nothing of it either",
-                     "vouch-pgsql-" not in text and 'provider="vouch"' not in text, text)
+                     "vouch-pgsql-" not in text and "vouch-alert" not in text and 'provider="vouch"' not in text, text)
 
 
 if __name__ == "__main__":

@@ -30,13 +30,23 @@ static const char *behind(const char *text, const char *beginning)
 
 /* --- the resource -------------------------------------------------------- */
 
+static int is_vouchs(const xmlNode *cib, const xmlNode *resource)
+{
+	const char *provider =
+		resource ? vouch__resource_attribute(cib, resource, "provider")
+			 : NULL;
+
+	return provider && strcmp(provider, "vouch") == 0;
+}
+
 /* Is that the id of the resource, or of its clone? */
 static int is_resource(const xmlNode *cib, const char *id, const char *name)
 {
 	const xmlNode *resource = vouch__resource_find(cib, name);
 
-	return resource && (strcmp(id, name) == 0 ||
-			    has(vouch__resource_whole(resource), "id", id));
+	return is_vouchs(cib, resource) &&
+	       (strcmp(id, name) == 0 ||
+		has(vouch__resource_whole(resource), "id", id));
 }
 
 /* Has it such children, and do all of them go? */
@@ -70,13 +80,31 @@ static int is_alert(const xmlNode *element)
 	       strcmp(file, "/vouch-alert") == 0;
 }
 
-/* Of the id "vouch-NAME-seal" that is "seal". NULL: it is no record of NAME. */
-static const char *record_kind(const xmlNode *element, const char *name)
+/* Of such an element's id "vouch-NAME-seal" that is "seal". Else NULL. */
+static const char *id_rest(const xmlNode *element, const char *tag,
+			   const char *name)
 {
-	if (!vouch__xml_is(element, "cluster_property_set"))
+	if (!vouch__xml_is(element, tag))
 		return NULL;
 	return behind(behind(behind(text_of(element, "id"), "vouch-"), name),
 		      "-");
+}
+
+static const char *record_kind(const xmlNode *element, const char *name)
+{
+	return id_rest(element, "cluster_property_set", name);
+}
+
+/* Of a constraint that vouch setup made: "waiting", or "unjoined-n3". Else
+ * NULL. */
+static const char *setup_constraint(const xmlNode *element, const char *name)
+{
+	const char *kind = id_rest(element, "rsc_location", name);
+
+	return behind(kind, "unjoined-") ||
+			       (kind && strcmp(kind, "waiting") == 0)
+		       ? kind
+		       : NULL;
 }
 
 int vouch__cib_goes_with_resource(const xmlNode *cib, const xmlNode *element,
@@ -88,6 +116,8 @@ int vouch__cib_goes_with_resource(const xmlNode *cib, const xmlNode *element,
 
 	if (kind)
 		return strcmp(kind, "seal") == 0;
+	if (setup_constraint(element, name))
+		return 1;
 	if (vouch__xml_is(element, "recipient"))
 		return is_alert(element->parent) && has(element, "value", name);
 	if (is_alert(element))
@@ -173,11 +203,7 @@ static int is_last_database(const xmlNode *cib, const xmlNode *generation,
 	const xmlNode *at = NULL;
 
 	while ((at = vouch__resource_next(cib, at)) != NULL) {
-		const char *provider =
-			vouch__resource_attribute(cib, at, "provider");
-
-		if (provider && strcmp(provider, "vouch") == 0 &&
-		    !has(at, "id", name))
+		if (is_vouchs(cib, at) && !has(at, "id", name))
 			return 0;
 	}
 	for (at = vouch__xml_first(generation->parent, NULL); at;
@@ -244,8 +270,6 @@ char *vouch__cib_chosen(const xmlNode *cib, const char *name,
 static void resource_read(const xmlNode *cib, const xmlNode *resource,
 			  struct vouch_removal *removal)
 {
-	const char *provider =
-		vouch__resource_attribute(cib, resource, "provider");
 	const char *type = vouch__resource_attribute(cib, resource, "type");
 	const char *members = NULL;
 	const xmlNode *place = NULL;
@@ -255,10 +279,8 @@ static void resource_read(const xmlNode *cib, const xmlNode *resource,
 		members = vouch__setting_text(cib, place, "instance_attributes",
 					      "members");
 	removal->has_resource = 1;
-	removal->is_foreign = !provider || !type ||
-			      strcmp(provider, "vouch") != 0 ||
-			      strcmp(type, "postgresql") != 0 ||
-			      vouch__xml_is(resource->parent, "group");
+	removal->is_entangled = !type || strcmp(type, "postgresql") != 0 ||
+				vouch__xml_is(resource->parent, "group");
 	if (members && strlen(members) < sizeof(removal->members))
 		memcpy(removal->members, members, strlen(members) + 1);
 }
@@ -270,13 +292,17 @@ void vouch__cib_removal_read(const xmlNode *cib, const char *name,
 	const xmlNode *resource = vouch__resource_find(cib, name), *at = NULL;
 
 	memset(removal, 0, sizeof(*removal));
-	if (resource)
+	if (is_vouchs(cib, resource))
 		resource_read(cib, resource, removal);
+	removal->is_foreign = resource && !removal->has_resource;
 	while ((at = vouch__xml_walk(configuration, at)) != NULL) {
 		const char *companion = vouch__cib_companion(cib, at, name);
 		const size_t used = strlen(removal->companions);
 
 		removal->has_records |= is_own_record(at, name);
+		if (behind(setup_constraint(at, name), "waiting"))
+			removal->is_waiting =
+				has(at, "resource-discovery", "never");
 		if (is_alert(at) || vouch__xml_is(at, "recipient"))
 			removal->has_alert |=
 				vouch__cib_goes_with_resource(cib, at, name);

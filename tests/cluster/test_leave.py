@@ -1,0 +1,117 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`vouch leave` on a cluster that was set up by hand. It is killed at each of its steps and typed again. One ordinary primary
+is left, with every acknowledged commit (P6-S1), and no other server ever takes writes (P6-A1)."""
+import json
+import os
+import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fresh import NODES, at_terminal, inside  # noqa: E402
+from labtest import PG_BIN, Failed, lab, main  # noqa: E402
+from manual import command  # noqa: E402
+from test_way_out import PGDATA  # noqa: E402
+
+LEFT = """
+select (select count(*) from pg_replication_slots) + (select count(*) from pg_namespace where nspname = 'vouch') +
+       (select count(*) from pg_db_role_setting), current_setting('synchronous_standby_names'),
+       current_setting('cluster_name') like 'vouch%', current_setting('restart_after_crash'), pg_is_in_recovery()"""
+BESIDE = """<configuration>
+<resources><primitive id="address" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+<constraints>
+<rsc_colocation id="with" rsc="address" with-rsc="pgsql-clone" with-rsc-role="Promoted" score="INFINITY"/>
+<rsc_location id="rather" rsc="address" node="n2" score="1"/>
+<rsc_order id="after" kind="Optional"><resource_set id="one"><resource_ref id="pgsql-clone"/></resource_set>
+<resource_set id="two"><resource_ref id="address"/></resource_set></rsc_order>
+</constraints>
+<alerts><alert id="told" path="/usr/libexec/vouch/vouch-alert"><recipient id="to" value="pgsql"/></alert></alerts>
+</configuration>"""
+
+
+def leave(it, node, *words):
+    return it.on(node, "vouch", "leave", *words, check=False, timeout=900)
+
+
+def configuration(it, node="n1"):
+    return it.on(node, "cibadmin", "--query", "--scope=configuration").stdout
+
+
+def refused(report, it, what, node, words, says, code=1):
+    before = configuration(it, node)
+    done = leave(it, node, *words.split())
+    report.check("leave: refused %s" % what, done.returncode == code and done.stderr.count("Nothing was changed") == 1 and
+                 says in done.stderr and configuration(it, node) == before, done.stdout + done.stderr)
+
+
+def killed_at(it, node, step):
+    """Its progress goes into a pipe, and it is killed when the step is named there."""
+    script = 'echo $$ >&2; exec vouch leave --yes'
+    with subprocess.Popen(inside(it, node, "bash", "-c", """
+            sh -c "$1" 2>&1 | { read -r pid; while read -r line; do echo "$line"
+                case $line in "vouch: step "*": $2") kill -9 "$pid"; exit 0 ;; esac; done; exit 1; }""", "cut", script, step),
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as program:
+        said = program.communicate(timeout=900)[0]
+    if program.returncode != 0:
+        raise Failed("it did not get to the step %s: %s" % (step, said[-900:]))
+
+
+def is_left(report, it, primary, name="leave", nodes=NODES):
+    report.check(name + ": the server is an ordinary primary, with nothing of vouch in it", it.sql(primary, LEFT) == "0||f|on|f",
+                 it.sql(primary, LEFT))
+    text = configuration(it, primary).replace("vouch-lab", "")
+    report.check(name + ": Pacemaker has no resource, record or alert of it, and still fences",
+                 "vouch" not in text and "pgsql" not in text and "fence_ipmilan" in text, [l for l in text.splitlines() if "vouch" in l])
+    files = [it.on(node, "sh", "-c", "find /var/lib/vouch/* /var/lib/vouch-alerts/* /etc/vouch/*.conf; "
+                                     "find /var/lib/postgresql -name 'vouch.*'", check=False).stdout for node in nodes]
+    report.check(name + ": no node has a file of it", not any(files), files)
+
+
+def refusals(report, it):
+    refused(report, it, "without a terminal or --yes", "n1", "", "--yes", 2)
+    refused(report, it, "on a standby (P6-A1)", "n2", "--yes", "type on n1")
+    refused(report, it, "behind Pacemaker's back (P6-A1)", "n2", "--yes --cluster=none", "without --cluster", 2)
+    refused(report, it, "for the primary alone", "n1", "--node --yes", "vouch switchover n2")
+    refused(report, it, "for the primary by its name", "n1", "--yes --node n1", "cannot leave alone")
+    refused(report, it, "for another node", "n1", "--yes --node=n3", "type on n3")
+    refused(report, it, "for a node that commits wait for (P6-S1)", "n3", "--yes --node", "vouch member remove n3")
+    it.sql("n1", "alter system set port = 5499")
+    refused(report, it, "where the server would move to another port", "n1", "--yes", "port = '5432'")
+    it.sql("n1", "alter system reset port")
+
+
+def whole(report):
+    typed = command("leave.md", "From all nodes", "vouch leave")
+    with lab("le") as it:
+        it.on("n1", "cibadmin", "--modify", "--xml-text", BESIDE)
+        it.on("n1", "systemctl", "enable", "vouch-metrics@pgsql.timer")
+        it.sql("n1", "alter system set synchronous_standby_names = 'from_before'")
+        refusals(report, it)
+        it.run("workload", "start", "--rate", "5")
+        steps = json.loads(leave(it, "n1", "--dry-run", "--output-as=json").stdout)["steps"]
+        report.check("leave: --dry-run lists all steps, and stops nothing", len(steps) == 9 and it.streaming("n1") == 2, steps)
+        for step in steps:
+            killed_at(it, "n1", step)
+            if step == "start":
+                refused(report, it, "on a standby while the primary is on its way (P6-A1)", "n2", "--yes", "type on n1")
+        for node in NODES:
+            shown, lines = at_terminal(it, node, typed)
+            report.check("leave: it ends on %s, with one question at most" % node, lines[1:] in ([], ["yes"]), shown)
+        is_left(report, it, "n1")
+        again = [json.loads(leave(it, node, "--output-as=json").stdout)["changed"] for node in NODES]
+        report.check("leave: a second call changes nothing", again == [False] * 3, again)
+        report.check("leave: its timer is disabled", not it.on("n1", "find", "/etc/systemd", "-name", "vouch-*").stdout)
+        report.check("leave: the address stays with the database",
+                     it.becomes(lambda: it.on("n1", "crm_resource", "-Q", "--locate", "-r", "address").stdout.split() == ["n1"]))
+        for node, action in (("n1", "restart"), ("n2", "start")):
+            it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w", "-l", "/dev/null", action, timeout=300)
+        report.check("leave: started by hand, only n1 takes writes (P6-A1)",
+                     [it.sql(node, "select pg_is_in_recovery()") for node in ("n1", "n2")] == ["f", "t"])
+        it.run("workload", "stop")
+        done = it.run("verify", check=False)
+        report.check("leave: nothing acknowledged is lost, and there were never two primaries", done.returncode == 0, done.stdout + done.stderr)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"whole": whole}))

@@ -1,0 +1,97 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`vouch leave` for one node, after the primary changed, with a node that is off, and without Pacemaker. A former primary
+never takes writes again (P6-A1)."""
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fresh import at_terminal  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
+from manual import commands  # noqa: E402
+from test_leave import PGDATA, is_left, killed_at, leave, refused  # noqa: E402
+from test_rejoin import everybody_counts  # noqa: E402
+
+
+def role_set(it, role):
+    it.on("n1", "crm_resource", "--resource", "pgsql-clone", "--meta", "--set-parameter", "target-role", "--parameter-value", role)
+    it.on("n1", "crm_resource", "--wait", timeout=300)
+
+
+def is_stopped_standby(it, node):
+    return it.on(node, "sh", "-c", "test -e %s/standby.signal && ! pgrep -x postgres" % PGDATA, check=False).returncode == 0
+
+
+def leaves(report, it, node):
+    done = leave(it, node, "--yes")
+    report.check("leave: it leaves %s" % node, done.returncode == 0, done.stderr)
+
+
+def former_primary(report):
+    """n1 begins to leave, its administrator thinks better of it, and n1 is lost. It comes back when all is over."""
+    with lab("lf") as it:
+        role_set(it, "Stopped")
+        refused(report, it, "while the database is stopped", "n1", "--yes", "does not run as the primary")
+        role_set(it, "Started")
+        everybody_counts(it)
+        old = it.promoted()
+        killed_at(it, old, "stop")
+        role_set(it, "Started")
+        everybody_counts(it)
+        old = it.promoted()
+        it.run("power", "off", old)
+        it.run("wait", "promoted", "--not", old, "--timeout", "120")
+        new = it.promoted()
+        it.on(new, "crm_resource", "--wait", timeout=300)
+        for node in (new, *({"n1", "n2", "n3"} - {old, new})):
+            leaves(report, it, node)
+        it.sql(new, "alter role vouch nologin")  # so the former primary cannot see the new one
+        it.run("power", "on", old)
+        it.run("wait", "online", "--node", old)
+        leaves(report, it, old)
+        report.check("leave: the former primary stays a stopped standby (P6-A1)", is_stopped_standby(it, old))
+        is_left(report, it, new)
+
+
+def one_node(report):
+    remove, alone = commands("leave.md", "From one node")
+    with lab("lo") as it:
+        everybody_counts(it)
+        at_terminal(it, "n1", remove)
+        shown, typed = at_terminal(it, "n3", alone)
+        report.check("leave: n3 leaves after a list and one question", typed[1:] == ["yes"] and "It will:" in shown and
+                     is_stopped_standby(it, "n3") and not it.on("n3", "ls", "/var/lib/vouch", "/etc/vouch").stdout.count("pgsql"), shown)
+        report.check("leave: a second call on n3 changes nothing", "Nothing was changed" in at_terminal(it, "n3", alone)[0])
+        report.check("leave: the others go on", it.becomes(lambda: it.streaming("n1") == 1) and
+                     it.sql("n1", "insert into acked values (50, 1) returning seq") == "1")
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        it.on("n1", "install", "-D", "/dev/null", "/var/lib/vouch/pgsql/discarded-1/report.txt")
+        shown = at_terminal(it, "n1", "vouch leave")[0]
+        print("".join("# " + line for line in shown.splitlines(True)), flush=True)
+        report.check("leave: discarded rows stay, and it says so", "discarded rows" in shown and
+                     it.on("n1", "ls", "/var/lib/vouch/pgsql/discarded-1").stdout == "report.txt\n", shown)
+
+
+def without_pacemaker(report):
+    with lab("lp", "--manual-replication", "--nodes", "2", "--sync-k", "0") as it:
+        for node in ("n1", "n2"):
+            it.on(node, "sh", "-c", "echo manager=none >>/etc/vouch/pgsql.conf")
+        it.on("n1", "vouch", "adopt")
+        for node in ("n1", "n2"):
+            it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w", "stop")
+            it.on(node, "vouch", "start")
+        it.on("n1", "vouch", "promote")
+        refused(report, it, "on a standby without Pacemaker (P6-A1)", "n2", "--yes", "type on n1")
+        it.on("n2", "vouch", "stop")
+        refused(report, it, "while a member is silent (P6-A1)", "n1", "--yes --node=n1", "n2 does not answer")
+        it.on("n2", "vouch", "start")
+        killed_at(it, "n1", "service")
+        for node in ("n1", "n2"):
+            leaves(report, it, node)
+        report.check("leave: without Pacemaker the standby is stopped", is_stopped_standby(it, "n2"))
+        is_left(report, it, "n1", nodes=("n1", "n2"))
+
+
+if __name__ == "__main__":
+    sys.exit(main({"former-primary": former_primary, "one-node": one_node, "without-pacemaker": without_pacemaker}))
