@@ -19,6 +19,7 @@ struct cli {
 	const char *manager;	 /* --cluster; NULL: as configured */
 	char configured_manager[VOUCH_NAME_SIZE]; /* by the file */
 	const char *node;	 /* --node; NULL: this host */
+	int has_bare_node;	 /* --node without a name, for vouch leave */
 	const char *reason;	 /* --reason */
 	/* --assert-down, as often as it was given */
 	const char *assert_down[VOUCH_ASSERTIONS_MAX];
@@ -35,7 +36,14 @@ struct cli {
 	const char *k;		 /* --k; NULL: not given, as the next two */
 	const char *method;	 /* --method */
 	const char *members;	 /* --members */
+	const char *name;	 /* --name */
+	const char *pgdata;	 /* --pgdata */
+	const char *password_file;
+	const char *word_file;
+	int without_fencing;
+	int invite;
 	const char *keep;	 /* --keep */
+	const char *report;	 /* --report */
 	const char *textfile;	 /* --textfile */
 	const char *watch;	 /* --watch[=SECONDS]; "" without a number */
 	const char *since;	 /* of a history, as typed; NULL: not given */
@@ -71,6 +79,8 @@ enum vouch_decision cli_usage(const struct cli *cli, const char *what,
 /* Finds and reads the configuration: --config, or the one file in /etc/vouch,
  * or what the agent left in the state directory. */
 enum vouch_decision cli_configure(struct cli *cli);
+/* Is there any such file? */
+int cli_is_configured(const struct cli *cli);
 /* The member that the typed name means, in capitals or with a domain; else what was
  * typed. */
 const char *cli_node(const struct cli *cli, const char *typed);
@@ -94,6 +104,8 @@ enum vouch_decision cli_attempt(struct cli *cli, enum vouch_origin origin,
 				struct vouch_attempt_result *result);
 /* After a promotion without a cluster manager: what makes the standbys follow. */
 void cli_standbys_tell(const struct cli *cli);
+/* vouch adopt as a part of another command, which has configured `cli`. */
+enum vouch_error_code adopt_within(struct cli *cli, struct vouch_error *error);
 void cli_progress(const char *text);
 /* Who types this, as far as the system knows; ask before the privileges are
  * dropped. */
@@ -103,6 +115,8 @@ uint64_t cli_operator_uid(void);
 /* vouch's commands; arguments after the command's name. */
 enum vouch_decision cmd_metrics(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_files(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_setup(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_join(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_check(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_promote(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_decide(struct cli *cli, int argc, char **argv);
@@ -113,6 +127,10 @@ enum vouch_decision cmd_rules(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_status(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_contract(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_rejoin(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_leave(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_begin_anew(struct cli *cli, int argc, char **argv);
+enum vouch_decision cmd_upgrade_postgresql(struct cli *cli, int argc,
+					   char **argv);
 enum vouch_decision cmd_what_if(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv);
 enum vouch_decision cmd_authorize(struct cli *cli, int argc, char **argv);

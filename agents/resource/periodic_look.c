@@ -5,6 +5,7 @@
  * whether a timer may have done it, is no proof later (P6-A1). */
 #include <string.h>
 
+#include "agents/resource/upgrade_part.h"
 #include "agents/resource/veto_look.h"
 #include "standby/follow.h"
 #include "standby/loss_watch.h"
@@ -159,6 +160,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	if (context.cluster) {
 		veto_past_forget(&context, agent);
 		losses_look(&context, agent);
+		agent_upgrade_answer(agent, &context);
 	}
 	vouch__context_close(&context);
 	if (code == VOUCH_OK)

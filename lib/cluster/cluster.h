@@ -226,8 +226,12 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+enum { VOUCH_NAMED_SIZE = 8192 };
+
 struct vouch_loss; /* common/loss.h, as the next */
 struct vouch_losses;
+struct vouch_site; /* cluster/site.h */
+struct vouch_site_change;
 struct vouch_cluster; /* an open connection, the implementation's own */
 
 struct vouch_cluster_ops {
@@ -384,6 +388,15 @@ struct vouch_cluster_ops {
 					       struct vouch_deadline,
 					       struct vouch_setup *,
 					       struct vouch_error *);
+	/* For vouch setup and vouch join. */
+	enum vouch_error_code (*site_observe)(struct vouch_cluster *,
+					      struct vouch_deadline,
+					      struct vouch_site *,
+					      struct vouch_error *);
+	enum vouch_error_code (*site_change)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_site_change *,
+					     struct vouch_error *);
 	/* NULL: this cluster manager shows nothing of the kind. */
 	enum vouch_error_code (*resource_observe)(struct vouch_cluster *,
 						  struct vouch_deadline,
@@ -421,6 +434,27 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  const char *node,
 						  struct vouch_error *);
+	/* Takes the database out of the configuration (removal.h). */
+	const struct vouch_removal_ops *removal;
+	/* A record of this database by its name (records/named_record.h). An
+	 * empty text: there is none. NULL removes it. */
+	enum vouch_error_code (*named_observe)(struct vouch_cluster *,
+					       struct vouch_deadline,
+					       const char *name,
+					       char text[VOUCH_NAMED_SIZE],
+					       struct vouch_error *);
+	enum vouch_error_code (*named_set)(struct vouch_cluster *,
+					   struct vouch_deadline,
+					   const char *name, const char *text,
+					   struct vouch_error *);
+	/* Disables or enables the resource. Returns once it was asked. */
+	enum vouch_error_code (*run_set)(struct vouch_cluster *,
+					 struct vouch_deadline, int runs,
+					 struct vouch_error *);
+	/* Cleans up the resource's failures on all nodes. */
+	enum vouch_error_code (*failures_forget)(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 struct vouch_error *);
 	/* Gives the resource another value of a parameter, on all nodes. */
 	enum vouch_error_code (*parameter_set)(struct vouch_cluster *,
 					       struct vouch_deadline,

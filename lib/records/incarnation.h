@@ -26,6 +26,10 @@ vouch__incarnation_settle(const struct vouch_config *config,
 			  const struct vouch_directory *directory,
 			  char incarnation[VOUCH_NAME_SIZE], char *why,
 			  struct vouch_error *error);
+/* Would this directory go on in the incarnation on record? Changes nothing. */
+enum vouch_answer
+vouch__incarnation_goes_on(const struct vouch_config *config,
+			   const struct vouch_directory *directory);
 /* Journals which incarnation goes on, and why. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__incarnation_journal(struct vouch_journal *journal, const char *incarnation,
