@@ -1,53 +1,96 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A3: an operator goes back to a backup, by the commands of the manual as they stand there. The older copy is the
-database again on all nodes, under a history of its own, and the next failover is proven."""
+"""P6-A3, P6-S2, P6-F2: an operator goes back to a backup, by the commands of the manual as they stand there. The older copy is
+the database again on all nodes, on a timeline of its own, and the next failover is proven. The command is killed at each of
+its steps, and typed again."""
 import os
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import PG_BIN, TOP, lab, main  # noqa: E402
-from test_members import counted  # noqa: E402
-from test_way_out import PGDATA, SHELL, commands  # noqa: E402
+import anew  # noqa: E402
+import manual  # noqa: E402
+from anew import NODES, PGDATA, await_counted, refused, succeeded  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
+from signing import sign  # noqa: E402
 
-PAGE = os.path.join(TOP, "contrib", "doc", "everyday.md")
-COPY = "/var/lib/postgresql/restored"
-# The lab's server has its configuration in the data directory, as the agent knows it.
-PLAIN = 'systemctl() { runuser -u postgres -- %spg_ctl -D %s -w -l /dev/null "$1"; }\n' % (PG_BIN, PGDATA)
-STOP, START, FORGET, ADOPT, COPY_ANEW, GIVE_BACK = range(6)
+COPY, ARCHIVE = "/var/lib/postgresql/backup", "/var/lib/postgresql/archive"
+STOP, BEGIN = manual.commands("begin-anew.md", "Go back to a backup")
+TIMELINE = "select timeline from vouch.epoch order by epoch desc limit 1"
 
 
-def typed(report, it, node, block, what):
-    """With the lab's address of n1, and the program where Debian's own one would look for it."""
-    text = SHELL + PLAIN + commands("Go back to a backup", block, PAGE)
-    text = text.replace("10.0.0.1", "10.86.0.11").replace(" pg_basebackup", " %spg_basebackup" % PG_BIN)
-    done = it.on(node, "bash", "-c", text, check=False, timeout=300)
-    report.check("restore: %s, on %s" % (what, node), done.returncode == 0, done.stdout + done.stderr)
+def back_up(it):
+    it.sql("n1", "create table dear as select 1 as it")
+    it.on("n1", "install", "-d", "-o", "postgres", "-m", "700", COPY)
+    it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=300)
+
+
+def put_back(it, point=None):
+    it.on("n1", "sh", "-ec", "find {0} -mindepth 1 -delete; cp -a {1}/. {0}".format(PGDATA, COPY))
+    if point:
+        it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-ec", 'cd "$0"; touch recovery.signal; echo "$1" >>postgresql.auto.conf',
+              PGDATA, "restore_command = 'cp %s/%%f %%p'\nrecovery_target_name = '%s'" % (ARCHIVE, point))
+
+
+def all_have(it, total, nodes=NODES):
+    return it.becomes(lambda: all(it.sql(node, "select sum(it) from dear") == total for node in nodes))
 
 
 def restore(report):
-    with lab("re") as it:
-        it.sql("n1", "create table dear as select 1 as it")
-        it.on("n1", "install", "-d", "-o", "postgres", "-m", "700", COPY)
-        it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=120)
-        it.sql("n1", "drop table dear")
-        typed(report, it, "n1", STOP, "the database is stopped everywhere")
-        it.on("n1", "sh", "-ec", "find %s -mindepth 1 -delete; cp -a %s/. %s" % (PGDATA, COPY, PGDATA))
-        typed(report, it, "n1", START, "the restored copy is an ordinary server")
-        for node in ("n1", "n2", "n3"):
-            typed(report, it, node, FORGET, "the old history is taken away")
-        typed(report, it, "n1", ADOPT, "the new authority is recorded")
-        for node in ("n2", "n3"):
-            typed(report, it, node, COPY_ANEW, "the restored database is copied")
-        typed(report, it, "n1", GIVE_BACK, "Pacemaker has it again")
-        it.wait_for("both standbys count", lambda: it.promoted() == "n1" and counted(it) == ["n2", "n3"], 120)
-        report.check("restore: what was dropped is there, on every node",
-                     all(it.sql(node, "select it from dear") == "1" for node in ("n1", "n2", "n3")))
+    """To a point in time. The old history went on for another timeline, and n3 is away."""
+    with lab("anewr") as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+        for statement in ("insert into dear values (2)", "select pg_create_restore_point('good')", "drop table dear",
+                          "select pg_switch_wal()"):
+            it.sql("n1", statement)
+        it.on("n1", "cp", "-a", PGDATA + "/pg_wal", ARCHIVE)
+        it.on("n1", "vouch", "--yes", "switchover", "n2", timeout=300)
+        await_counted(it, "n2", ["n1", "n3"])
+        old = it.sql("n2", TIMELINE)
+        it.run("power", "off", "n3")
+        succeeded(report, "restore: the database is stopped everywhere", manual.typed(it, "n1", STOP))
+        put_back(it, "mistyped")
+        refused(report, "restore: not on another node", sign(it, "n2", BEGIN, "n2"), "the one that it had before")
+        refused(report, "restore: --yes is no signature", it.on("n1", *anew.COMMAND.split(), "--yes", check=False), "terminal", 2)
+        done = sign(it, "n1", BEGIN, "n2")
+        report.check("restore: a backup that cannot be recovered gives nothing up",
+                     done.returncode == 3 and "no data was given up" in done.stdout, done.stdout)
+        put_back(it, "good")
+        succeeded(report, "restore: n1 begins anew", sign(it, "n1", BEGIN, "n2"))
+        await_counted(it, "n1", ["n2"])
+        report.check("restore: n1 and n2 have what there was at that point", all_have(it, "3", ["n1", "n2"]))
+        report.check("restore: on a timeline above the old ones",
+                     it.sql("n1", "select timeline > %s from vouch.epoch where request_id like 'anew-%%'" % old) == "t")
+        said = it.on("n1", "vouch", "history").stdout
+        report.check("restore: the history keeps the switchover, and has the loss", "n2 became the primary" in said and "loss" in said, said)
+        it.run("power", "on", "n3")
+        it.wait_for("n3 says why it is down", lambda: "from before n1 began anew" in it.on("n1", "crm_mon", "-1").stdout)
+        report.check("restore: the node that was away stays down", not anew.has_server(it, "n3"))
+        succeeded(report, "restore: a person rejoins it", it.on("n3", "vouch", "-q", "--yes", "rejoin", check=False, timeout=300))
+        await_counted(it, "n1", ["n2", "n3"])
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
         report.check("restore: the next failover is proven", it.verdict(it.promoted())["decision"] == "permit")
 
 
+def kills(report):
+    with lab("anewk") as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+        for step, where in anew.STEPS.items():
+            it.sql("n1", "insert into dear values (2)")
+            anew.disable(it)
+            put_back(it)
+            anew.killed(it, "n1", anew.COMMAND, "n1", where)
+            writer = it.promoted()
+            done = sign(it, "n1", anew.COMMAND, "n1")
+            if not report.check("kills: %s: nobody writes, and typed again all have the backup" % step,
+                                writer is None and done.returncode == 0 and all_have(it, "1"), done.stdout):
+                return
+        said = it.on("n2", "vouch", "history", "--limit=100").stdout
+        report.check("kills: each loss is on record once", said.count("went on with a signed loss") == len(anew.STEPS), said)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"restore": restore}))
+    sys.exit(main({"restore": restore, "kills": kills}))

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A3, P6-S1: another major version of PostgreSQL by pg_upgrade, by the commands of the manual as they stand there. The
-cluster begins anew with the upgraded database on all nodes, with all that was acknowledged before, and the next failover is
-proven. The nodes have Debian's own programs of both versions."""
+"""P6-A3, P6-S1, P6-F2: another major version of PostgreSQL, by the commands of the manual as they stand there. All that was
+acknowledged is there afterwards, and the next failover is proven. A check that fails changes nothing, a command that is killed
+is typed again, and one word goes back. The nodes have Debian's own programs of both versions."""
 import json
 import os
 import shutil
@@ -11,27 +11,17 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import anew  # noqa: E402
 import labtest  # noqa: E402
+import manual  # noqa: E402
+from anew import NODES, PGDATA, await_counted, refused, succeeded  # noqa: E402
 from labtest import TOP, lab, main  # noqa: E402
-from test_members import counted  # noqa: E402
-from test_way_out import PGDATA, SHELL, VERSION, block_of  # noqa: E402
+from signing import sign  # noqa: E402
 
-PAGE = os.path.join(TOP, "contrib", "doc", "everyday.md")
-NEW = "17"
-NODES = ("n1", "n2", "n3")
-STOP, START = range(2)
-UPGRADE, PATHS, PACEMAKER, FORGET, ADOPT, COPY_ANEW, GIVE_BACK = range(7)
-
-# What systemd does with the service of that name: Debian's tool does it for each database that starts by itself.
-SYSTEMD = """
-unset PG_CLUSTER_CONF_ROOT
-systemctl() {
-    pg_lsclusters -h | while read -r version name rest; do
-        grep -qx auto "/etc/postgresql/$version/$name/start.conf" || continue
-        pg_ctlcluster --skip-systemctl-redirect "$version" "$name" "$1" || [ $? -eq 2 ]
-    done
-}
-"""
+OLD, NEW = labtest.PG_BIN.split("/")[-3], "17"
+DROP, UPGRADE = (block.strip() for block in manual.commands("begin-anew.md", "Upgrade to another major version"))
+ACCEPT, BACK = (block.strip() for block in manual.commands("begin-anew.md", "Accept it, or go back"))
+MAIN = "/var/lib/postgresql/%s/main"
 
 
 def stage():
@@ -48,69 +38,73 @@ def stage():
     return made
 
 
-def typed(report, it, node, text, what):
-    done = it.on(node, "bash", "-c", SHELL + SYSTEMD + text, check=False, timeout=500)
-    report.check("major: %s, on %s" % (what, node), done.returncode == 0, done.stdout + done.stderr)
+def typed(it, node, command):
+    """An agent looks once a minute. Here its minute is over sooner."""
+    for other in NODES:
+        it.on(other, "sh", "-c", "(for n in 1 2 3; do sleep 4; rm -f /var/lib/vouch/pgsql/asked; done) >/dev/null 2>&1 &")
+    return it.on(node, *command.split(), "--yes", "--quiet", check=False, timeout=900)
 
 
-def back(block):
-    """A step of going back to a backup."""
-    return block_of("Go back to a backup", block, PAGE).replace("/var/lib/postgresql/15/main", PGDATA)
+def all_run(it, version):
+    await_counted(it, "n1", ["n2", "n3"])
+    return all(it.sql(node, "show server_version").startswith(version + ".") for node in NODES)
 
 
-def anew(block):
-    """A step of the upgrade, with the lab's address of n1."""
-    text = block_of("To another major version", block, PAGE).replace("10.0.0.1", "10.86.0.11")
-    return text.replace(" pg_basebackup", " /usr/lib/postgresql/%s/bin/pg_basebackup" % NEW)
+def having(it, directory):
+    return [node for node in NODES if it.on(node, "test", "-e", directory + "/PG_VERSION", check=False).returncode == 0]
 
 
 def as_on_debian(it):
     """The lab's server has its configuration in its data directory, and was never known to Debian's tools. From here on all
-    is as the manual's set-up has it, also what the package of the new version made."""
+    is as the manual's set-up has it. n1 has what the package of the new version made."""
+    file = "/etc/postgresql/%s/main/postgresql.conf" % OLD
+    anew.disable(it)
     for node in NODES:
-        it.on(node, "sh", "-ec", "rm -rf /etc/postgresql/*; pg_createcluster %s main; sed -i 's,^pgdata=.*,"
-              "pgdata=/var/lib/postgresql/%s/main\\nconfig_file=/etc/postgresql/%s/main/postgresql.conf,' /etc/vouch/pgsql.conf"
-              % (NEW, VERSION, VERSION), timeout=120)
-    it.on("n1", "pg_createcluster", VERSION, "main", "-d", PGDATA, "-p", "5432")
-    # The package's own server, which is off, has the next port.
-    it.on("n1", "sed", "-i", "s/^port = .*/port = 5433/", "/etc/postgresql/%s/main/postgresql.conf" % NEW)
+        it.on(node, "sh", "-ec", "rm -rf /etc/postgresql/* {main}; cp -a {lab} {main}; pg_createcluster {old} main -d {main} -p 5432; "
+              "sed -i 's,^pgdata=.*,pgdata={main}\\nconfig_file={file},' /etc/vouch/pgsql.conf"
+              .format(main=MAIN % OLD, lab=PGDATA, old=OLD, file=file), timeout=300)
+    it.on("n1", "pg_createcluster", NEW, "main", timeout=300)
+    for name, value in (("pgdata", MAIN % OLD), ("config_file", file)):
+        it.on("n1", "crm_resource", "-r", "pgsql", "-p", name, "-v", value)
+    it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+    it.run("wait", "promoted", "--timeout", "90")
+    it.wait_for("n1 is the primary", lambda: it.on("n1", "vouch", "--yes", "switchover", "n1", timeout=300))
+    await_counted(it, "n1", ["n2", "n3"])
 
 
-def configuration_copy(it):
-    packed = it.on("n1", "sh", "-c", "tar -C /etc/postgresql -cz %s/main | base64" % NEW).stdout
-    for node in ("n2", "n3"):
-        it.put(node, "/run/configuration", packed.encode())
-        it.on(node, "sh", "-ec", "base64 -d /run/configuration | tar -C /etc/postgresql -xz")
-
-
-def upgrade(report, it):
-    typed(report, it, "n1", back(STOP), "the database is stopped everywhere")
-    as_on_debian(it)
-    typed(report, it, "n1", back(START), "the old server is an ordinary one")
-    typed(report, it, "n1", anew(UPGRADE), "it is upgraded")
-    configuration_copy(it)
-    for node in NODES:
-        typed(report, it, node, anew(PATHS), "the tools know the new paths")
-    typed(report, it, "n1", anew(PACEMAKER), "Pacemaker knows them")
-    for node in NODES:
-        typed(report, it, node, anew(FORGET), "the old history is taken away")
-    typed(report, it, "n1", anew(ADOPT), "the new authority is recorded")
-    for node in ("n2", "n3"):
-        typed(report, it, node, anew(COPY_ANEW), "the upgraded database is copied")
-    typed(report, it, "n1", anew(GIVE_BACK), "Pacemaker has it again")
+def checks(report, it):
+    since = it.sql("n1", "select pg_postmaster_start_time()")
+    refused(report, "major: not on a standby", typed(it, "n2", UPGRADE), "on n1")
+    refused(report, "major: not to the same version", typed(it, "n1", UPGRADE.replace(NEW, OLD)), "a later version", 2)
+    refused(report, "major: not over another database", typed(it, "n1", UPGRADE), DROP)
+    it.on("n1", *DROP.split())
+    it.sql("n1", "create extension hstore; create table odd (it regproc)")
+    refused(report, "major: not where pg_upgrade objects", typed(it, "n1", UPGRADE), "pg_upgrade --check failed")
+    it.sql("n1", "drop table odd")
+    for place, words in (("/usr/lib/postgresql/%s/bin", "Install PostgreSQL"), ("/usr/share/postgresql/%s/extension", "lacks the extension"),
+                         ("/var/lib/postgresql/%s", "MB of room")):
+        it.on("n3", "sh", "-ec", 'mkdir -p "$0"; mount -t tmpfs -o size=8m none "$0"', place % NEW)
+        refused(report, "major: n3 is not ready: " + words, typed(it, "n1", UPGRADE), words)
+        it.on("n3", "umount", place % NEW)
+    it.on("n3", "rmdir", "/var/lib/postgresql/" + NEW)
+    report.check("major: no check has stopped the primary", it.sql("n1", "select pg_postmaster_start_time()") == since)
 
 
 def major(report):
-    with lab("mj", stage=stage()) as it:
-        it.wait_for("both standbys count", lambda: len(counted(it)) == 2, 120)
-        it.run("workload", "start")
-        upgrade(report, it)
-        it.wait_for("both standbys count", lambda: it.promoted() == "n1" and counted(it) == ["n2", "n3"], 120)
-        seen = [it.sql(node, "show server_version").split(".")[0] for node in NODES]
-        report.check("major: every server is of the new version", seen == [NEW] * 3, seen)
+    with lab("anewm", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        as_on_debian(it)
+        checks(report, it)
+        it.run("workload", "start", "--rate", "3")
+        succeeded(report, "major: it is upgraded", typed(it, "n1", UPGRADE))
+        report.check("major: every server is of the new version", all_run(it, NEW))
+        report.check("major: every node keeps the old directory", having(it, MAIN % OLD) == list(NODES))
         seen = json.loads(it.run("workload", "status", "--json").stdout)
         print("# to another major version: the longest pause between two acknowledged writes was %.1f s" %
               seen["longest_gap_s"], flush=True)
+        succeeded(report, "major: it is accepted", typed(it, "n2", ACCEPT))
+        report.check("major: no node keeps the old directory", not having(it, MAIN % OLD))
+        refused(report, "major: no way back afterwards", typed(it, "n1", BACK), "to go back to")
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
         report.check("major: the next failover is proven", it.verdict(it.promoted())["decision"] == "permit")
@@ -119,5 +113,37 @@ def major(report):
         report.check("major: nothing acknowledged is lost, before and after", done.returncode == 0, done.stdout + done.stderr)
 
 
+def killed_after(it, command, words):
+    """As soon as it has said that."""
+    done = it.on("n1", "sh", "-c", ': >/run/said; %s --yes >>/run/said 2>&1 & while kill -0 $! && ! grep -q "$0" /run/said; do sleep 0.1; done; '
+                 "kill -9 $!; wait $!; [ $? = 137 ] || { cat /run/said; false; }" % command, words, timeout=900)
+    return done.returncode == 0
+
+
+def there_and_back(report):
+    """Each run is killed one step later than the one before it."""
+    with lab("anewb", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        it.sql("n1", "create table dear as select 1 as it")
+        for words in ("Checking cluster versions", "stops the old version", "Restoring global objects"):
+            report.check("back: the upgrade is killed at '%s'" % words, killed_after(it, UPGRADE, words))
+        for where in anew.STEPS.values():
+            anew.killed(it, "n1", UPGRADE + " --yes", "", where)
+        succeeded(report, "back: killed at each step, it ends well", typed(it, "n1", UPGRADE))
+        report.check("back: every server is of the new version", all_run(it, NEW))
+        it.sql("n1", "insert into dear values (2)")
+        succeeded(report, "back: typed once more it is done already", typed(it, "n1", UPGRADE))
+        refused(report, "back: not without a person", typed(it, "n1", BACK), "terminal", 2)
+        for where in anew.STEPS.values():
+            anew.killed(it, "n1", BACK + " --yes --reason=test", "n1", where)
+        succeeded(report, "back: killed at each step, it goes back", sign(it, "n1", BACK + " --yes --reason=test", "n1"))
+        report.check("back: every server is of the old version, with its data",
+                     all_run(it, OLD) and it.sql("n3", "select sum(it) from dear") == "1")
+        report.check("back: the new directories are kept", having(it, PGDATA + "-" + NEW) == list(NODES))
+        killed_after(it, ACCEPT, "waiting for the other nodes")
+        succeeded(report, "back: killed and typed again, it is accepted", typed(it, "n1", ACCEPT))
+        report.check("back: only the old directories are left", not having(it, PGDATA + "-" + NEW) and all_run(it, OLD))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"major": major}))
+    sys.exit(main({"major": major, "there_and_back": there_and_back}))

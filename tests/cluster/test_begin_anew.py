@@ -1,0 +1,70 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""P6-A1, P6-A3, P6-S1: commits wait for no standby, and the primary is lost. A person begins anew with a standby's data. That
+works on the right node only, and the lost node returns with its data closed and whole."""
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import COMMAND, has_server, refused, succeeded  # noqa: E402
+from labtest import lab, main  # noqa: E402
+from signing import sign  # noqa: E402
+
+CONTENT = "cd /var/lib/postgresql/vouch && find base global pg_wal -type f | sort | xargs cksum | cksum"
+
+
+def cut_off(it, node):
+    """The standby gets no more of the log of n1."""
+    it.on("n1", "nft", "add table ip anew; add chain ip anew out { type filter hook output priority 0; }; "
+          "add rule ip anew out ip daddr 10.86.0.1%s tcp sport 5432 drop" % node[1])
+
+
+def await_refusal(it, node="n2"):
+    it.wait_for("the promotion is refused", lambda: "not promoted" in it.on(node, "crm_mon", "-1").stdout and
+                it.asked(node)[1]["rule"] == 540)
+
+
+def lose_primary(it):
+    """n3 has no row, n2 has the first one, and n1 takes the second one along."""
+    it.wait_for("both standbys follow", it.all_stream)
+    cut_off(it, "n3")
+    it.sql("n1", "create table dear as select 1 as it")
+    it.wait_for("n2 has the row", lambda: it.sql("n2", "select it from dear") == "1")
+    cut_off(it, "n2")
+    it.sql("n1", "insert into dear values (2)")
+    it.run("power", "off", "n1")
+    await_refusal(it)
+
+
+def lost_node_returns(report, it):
+    it.run("power", "on", "n1")
+    it.wait_for("n1 says what to type", lambda: "from before n2 began anew" in it.on("n2", "crm_mon", "-1").stdout)
+    before = it.on("n1", "sh", "-c", CONTENT).stdout
+    said = it.on("n3", "vouch", "status").stdout
+    report.check("anew: the lost node runs no server, and the status says what to type",
+                 not has_server(it, "n1") and "vouch rejoin" in said, said)
+    succeeded(report, "anew: it blocks no promotion", it.on("n2", "vouch", "-q", "--yes", "switchover", "n3", check=False, timeout=300))
+    report.check("anew: its data is as it was", it.on("n1", "sh", "-c", CONTENT).stdout == before)
+    succeeded(report, "anew: a person rejoins it", it.on("n1", "vouch", "-q", "--yes", "rejoin", check=False, timeout=300))
+    report.check("anew: it has the new history", it.becomes(lambda: it.sql("n1", "select sum(it) from dear") == "5"))
+
+
+def last_copy(report):
+    with lab("anew", "--sync-k", "0") as it:
+        refused(report, "anew: not beside a primary", sign(it, "n2", COMMAND, "n1"), "n1 is the primary")
+        refused(report, "anew: not on the primary", sign(it, "n1", COMMAND, "n1"), "n1 is the primary")
+        lose_primary(it)
+        refused(report, "anew: not on the standby that has less", sign(it, "n3", COMMAND, "n1"), "n2 has more")
+        refused(report, "anew: --yes is no signature", it.on("n2", *COMMAND.split(), "--yes", check=False), "terminal", 2)
+        refused(report, "anew: nor is another name", sign(it, "n2", COMMAND + " --yes", "n3"), "not signed")
+        succeeded(report, "anew: n2 begins anew", sign(it, "n2", COMMAND, "n1"))
+        it.sql("n2", "insert into dear values (4)")
+        report.check("anew: n3 follows by itself", it.becomes(lambda: it.sql("n3", "select sum(it) from dear") == "5"))
+        said = it.on("n3", "vouch", "history").stdout
+        report.check("anew: the history keeps what was before", "n1 " in said and "was not promoted" in said and "loss" in said, said)
+        lost_node_returns(report, it)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"last_copy": last_copy}))
