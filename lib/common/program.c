@@ -36,7 +36,10 @@ static int identity_take(const struct vouch_program *program)
 {
 	if (program->owner) {
 		(void)umask(077);
-		return vouch__privilege_drop(program->owner, NULL) == VOUCH_OK;
+		/* That user may not enter the caller's directory, as /root,
+		 * and find(1) fails over that. */
+		return chdir("/") == 0 &&
+		       vouch__privilege_drop(program->owner, NULL) == VOUCH_OK;
 	}
 	return !program->as_root || vouch__privilege_raise(NULL) == VOUCH_OK;
 }
