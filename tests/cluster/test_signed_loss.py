@@ -12,7 +12,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import Failed, lab, main  # noqa: E402
 from signing import await_clocks, missing_on, offer_of, sign  # noqa: E402
 
-REASON = 'the <b>disk</b> & its "mirror" are gone, says Zo\u00eb'
+REASON = 'the <b>disk</b> & its "mirror" are gone \U0001f525, so is the caf\u00e9'
 BOUND = re.compile(r"n\d has everything up to \d\d:\d\d:\d\d\.\d\.\n(.*further.*\n)?Commits of at most \d+ \w+ may be missing\.")
 
 

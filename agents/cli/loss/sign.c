@@ -10,6 +10,7 @@
 #include "common/clock.h"
 #include "evidence/collect.h"
 #include "kernel/decide.h"
+#include "records/losses.h"
 #include "standby/loss_watch.h"
 #include "summary/loss_words.h"
 
@@ -122,10 +123,16 @@ enum vouch_error_code loss_sign(const struct cli *cli,
 				struct vouch_loss *loss,
 				struct vouch_error *error)
 {
+	static struct vouch_losses earlier;
 	enum vouch_error_code code;
 	struct vouch_loss now;
 	uint64_t drawn;
 
+	/* A damaged record is told now, while all servers still run. */
+	code = vouch__losses_read(context, vouch__deadline_in(cli->timeout_ms),
+				  &earlier, error);
+	if (code != VOUCH_OK)
+		return code;
 	(void)fflush(stdout);
 	loss_show(loss, stderr);
 	code = person_ask(cli, loss, error);
