@@ -121,9 +121,22 @@ void vouch__loss_offer_tell(struct vouch_loss_offer *offer)
 		offer->has_other_way ? " and nothing else helps" : "", best);
 	if (has_bound)
 		vouch__loss_bound_tell(loss, &words);
-	vouch__summary_say(&words, from, "To %s that loss, type on %s:",
-			   has_bound ? "accept" : "see and accept", best);
-	vouch__summary_type(&words, best, "vouch begin-anew");
+	if (offer->first.text[0] != '\0') {
+		vouch__summary_say(
+			&words, "rule 360",
+			offer->is_by_hand
+				? "First switch %s off by hand. Once it is "
+				  "off, type this on %s, and then vouch status:"
+				: "First have %s fenced. Type this on %s, and "
+				  "then vouch status:",
+			loss->lost, offer->first.node);
+		words.command = offer->first;
+	} else {
+		vouch__summary_say(&words, from, "To %s that loss, type on %s:",
+				   has_bound ? "accept" : "see and accept",
+				   best);
+		vouch__summary_type(&words, best, "vouch begin-anew");
+	}
 	offer->count = words.count;
 	memcpy(offer->sentences, words.sentences, sizeof(offer->sentences));
 	offer->command = words.command;

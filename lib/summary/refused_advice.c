@@ -309,6 +309,40 @@ static int needs_a_return(const struct vouch_remedy *set)
 	return 0;
 }
 
+static int last_may_write(const struct vouch_refused *refused)
+{
+	for (int i = 0; i < refused->verdict->finding_count; i++) {
+		const struct vouch_finding *finding =
+			&refused->verdict->findings[i];
+
+		if (finding->rule == VOUCH_RULE_EXCLUSION &&
+		    finding->outcome == VOUCH_UNPROVEN &&
+		    finding->node == refused->last)
+			return 1;
+	}
+	return 0;
+}
+
+/* A signature is no exclusion (P6-A1). Nobody may say that a node is off while
+ * it is there. */
+static void exclusion_first(struct vouch_refused refused,
+			    struct vouch_loss_offer *offer)
+{
+	const struct vouch_node *last = &refused.evidence->nodes[refused.last];
+	struct vouch_summary step = { .count = 0 };
+
+	refused.summary = &step;
+	offer->is_by_hand = last->online == VOUCH_NO &&
+			    last->probe.condition == VOUCH_ABSENT &&
+			    !vouch__is_present(refused.evidence, refused.last);
+	if (offer->is_by_hand)
+		vouch__refused_off(&refused, refused.last);
+	else
+		vouch__summary_type(&step, vouch__refused_asked(&refused),
+				    "stonith_admin --fence %s", last->name);
+	offer->first = step.command;
+}
+
 /* Only where each way without a loss needs a node that may never come back. */
 static void loss_offer(struct vouch_refused *refused)
 {
@@ -324,6 +358,8 @@ static void loss_offer(struct vouch_refused *refused)
 	}
 	offer->has_other_way =
 		vouch__refused_without(refused, refused->last) != NULL;
+	if (last_may_write(refused))
+		exclusion_first(*refused, offer);
 	if (vouch__loss_case(refused->evidence, refused->verdict, &offer->loss))
 		vouch__loss_offer_tell(offer);
 }

@@ -38,7 +38,11 @@ struct vouch_loss_offer {
 	struct vouch_loss loss;
 	int is_measured;   /* somebody looked for its bound */
 	int has_other_way; /* another node's return would lose nothing */
-	uint32_t count;	   /* 0: nothing is offered */
+	/* What has to be typed before, since the last primary may still write
+	 * (P6-A1); and whether a person has to switch it off for that. */
+	struct vouch_command first;
+	int is_by_hand;
+	uint32_t count; /* 0: nothing is offered */
 	struct vouch_sentence sentences[VOUCH_SUMMARY_SENTENCES];
 	struct vouch_command command;
 };

@@ -25,12 +25,11 @@ def commits_strand(it):
     it.wait_for("n2 lacks commits", lambda: len(missing_on(it, "n2")) > 20)
 
 
-def printed(it, node):
+def printed(it, node, words="To accept that loss"):
     """Where to type what, as a person reads it."""
-    offer_of(it, node)
     found = []
     it.wait_for("it is printed", lambda: found.extend(re.findall(
-        r"To accept that loss, type on (\w+):\n +(.+)", it.on(node, "vouch", "status").stdout)) or found)
+        words + r".* on (n\d).*:\n +(.+)", it.on(node, "vouch", "status").stdout)) or found)
     return found[0]
 
 
@@ -83,6 +82,7 @@ def record_permits_nothing(report, it, node):
 
 def comes_back(report, it, primary):
     lost = len(missing_on(it, primary))
+    it.run("heal")
     it.run("power", "on", "n1")
     it.wait_for("n1 is told to rejoin", lambda: "vouch rejoin" in it.on("n1", "vouch", "status").stdout)
     report.check("the data of n1 is closed", it.on("n1", "pg_isready", check=False).returncode != 0 and it.promoted() == primary)
@@ -107,9 +107,9 @@ def machine(report):
         done = sign(it, "n2", "vouch begin-anew", "n1")
         report.check("nothing is signed while n1 may write (P6-A1)", done.returncode != 0 and not losses(it, "n2") and
                      it.sql("n2", "select pg_is_in_recovery()") == "t", done.stdout)
-        it.run("fencing", "works", "n1")
-        it.on("n2", "stonith_admin", "--fence", "n1", timeout=300)
-        it.run("heal")
+        node, command = printed(it, "n3", "First switch n1 off by hand")
+        it.run("power", "off", "n1")
+        it.on(node, "sh", "-c", command.replace("TEXT", "burnt"), timeout=300)
         it.wait_for("a standby is refused", lambda: it.attempts(["n2", "n3"]) >= 1)
         nothing_else_signs(report, it)
         primary = goes_on(report, it, "n1")
