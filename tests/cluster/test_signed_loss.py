@@ -127,5 +127,18 @@ def machine(report):
         report.check("there were never two primaries (P6-A1)", verified["two_writable"] == [], verified)
 
 
+def overtaken(report):
+    """The lost node comes back while the person is asked."""
+    with lab("so", "--sync-k", "0") as it:
+        def comes_up():
+            it.run("power", "on", "n1")
+            it.wait_for("n1 is the primary again", lambda: it.promoted() == "n1")
+
+        it.run("power", "off", "n1")
+        done = sign(it, *printed(it, "n3"), "n1", meanwhile=comes_up)
+        report.check("a signature counts for no other case than the one that was shown", done.returncode != 0 and
+                     "does not count" in done.stdout and it.promoted() == "n1" and not losses(it, "n2"), done.stdout)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"machine": machine}))
+    sys.exit(main({"machine": machine, "overtaken": overtaken}))
