@@ -28,6 +28,10 @@ static const char *silent_state(const struct vouch_scene *scene, uint8_t node)
 		return "in standby mode";
 	if (scene->evidence->nodes[node].online == VOUCH_NO)
 		return "not in the cluster";
+	if (scene->refusals[node] == VOUCH_REFUSAL_ENTRY)
+		return "runs, refuses vouch's login";
+	if (scene->refusals[node] == VOUCH_REFUSAL_STARTING)
+		return "starts";
 	return vouch__scene_state(scene, node)->stopped_s ? "stopped"
 							  : "does not answer";
 }

@@ -54,8 +54,9 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	  vouch__when_cut_off,
 	  { "This machine, @h, does not reach @o, and sees no primary.",
 	    ANOTHER_MAY,
-	    "Ask @o. If all of them are off, start them, and again if "
-	    "Pacemaker switches one off." },
+	    "Switch on those that are off. Pacemaker may switch one off once "
+	    "more: switch it on again. "
+	    "If one of them runs, ask there:" },
 	  "vouch status",
 	  '1',
 	  "rule 220 NOT_QUORATE",
@@ -71,7 +72,7 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	{ "shut-out",
 	  vouch__when_shut_out,
 	  { "vouch cannot tell whether @1 is the primary: the database there "
-	    "lets it in no more.",
+	    "refuses vouch's login.",
 	    "It says: @q",
 	    "Mend that before anything else. To see how, type on @1:" },
 	  "vouch doctor",
@@ -403,7 +404,7 @@ const struct vouch_situation_row vouch__trouble_rows[] = {
 	  "vouch doctor",
 	  '1',
 	  "what-if: the primary is fenced",
-	  "@1 could not take over: @q" },
+	  "@1 could not take over if @p were lost now: @q" },
 };
 
 const size_t vouch__trouble_count =

@@ -23,6 +23,10 @@ def host_name(report, it):
 
 def password(report, it):
     it.sql("n1", r"ALTER ROLE vouch PASSWORD 'a:b\c:\'")
+    it.wait_for("vouch status sends to vouch doctor", lambda: "    vouch doctor\n" in it.on("n1", "vouch", "status").stdout)
+    said = it.on("n1", "vouch", "doctor", check=False).stdout
+    report.check("spellings: vouch doctor names the file with the old password, and does not ask for itself",
+                 PASSFILE in said and "    vouch doctor\n" not in said, said)
     for node in NODES:
         it.put(node, PASSFILE, rb"*:*:*:vouch:a\:b\\c\:\\" + b"\n", "600")
     it.run("workload", "start", "--rate", "5")

@@ -3,6 +3,7 @@
 
 #include <json-c/json.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "common/safe_text.h"
 
@@ -72,13 +73,35 @@ static void trouble_write(const struct doctor_finding *finding)
 	}
 }
 
+/* Whoever was sent to this command is not sent to it once more. The last
+ * sentence leads to the command, and goes with it. */
+static void summary_write(const struct cli *cli, struct vouch_summary summary)
+{
+	struct vouch_command *command = &summary.command;
+
+	if (summary.count > 0 && strcmp(command->text, "vouch doctor") == 0 &&
+	    strcmp(command->node, cli->config.node) == 0) {
+		char *last = summary.sentences[summary.count - 1].text;
+		char *lead = strstr(last, "To see ");
+
+		if (lead) {
+			(void)snprintf(lead,
+				       VOUCH_SENTENCE_SIZE -
+					       (size_t)(lead - last),
+				       "See below.");
+			command->text[0] = '\0';
+		}
+	}
+	vouch__summary_write(&summary, cli_is_terminal(), stdout);
+}
+
 static void show_text(const struct cli *cli,
 		      const struct vouch_summary *summary,
 		      const struct doctor_findings *findings, uint32_t trouble)
 {
 	uint32_t i;
 
-	vouch__summary_write(summary, cli_is_terminal(), stdout);
+	summary_write(cli, *summary);
 	if (trouble == 0)
 		(void)printf(
 			"\nNothing else needs you: %u things were looked at.\n",

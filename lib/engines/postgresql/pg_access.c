@@ -237,10 +237,13 @@ static void password_explain(const struct vouch_config *config,
 		 (misread = vouch__pg_passfile_misread(config, member)) != NULL)
 		add(error, "%s has another password for it: %s", config->passfile,
 		    misread);
+	else if (missing)
+		add(error, "%s has no password for it; add the line %sPASSWORD",
+		    config->passfile, line);
 	else
-		add(error, "%s %s for it; the line to mend: %sPASSWORD",
-		    config->passfile,
-		    missing ? "has no password" : "has another password", line);
+		add(error, "%s has another password for it; mend the first line "
+			   "that matches %sPASSWORD",
+		    config->passfile, line);
 }
 
 /* Which line of pg_hba.conf would let this node in. */
