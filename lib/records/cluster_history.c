@@ -8,8 +8,8 @@
 #include "common/shape.h"
 
 static const char *const ends[VOUCH_END_COUNT] = {
-	"unknown", "succeeded", "denied",
-	"failed",  "rejected",	"aborted_on_crash"
+	"unknown",  "succeeded",	"denied", "failed",
+	"rejected", "aborted_on_crash", "loss"
 };
 
 const char *vouch__end_name(enum vouch_happening_end end)
@@ -119,8 +119,9 @@ int vouch__happening_read(struct json_object *json, const char *node,
 			: VOUCH_PAUSE_UNKNOWN;
 	happening->is_whole = stored.is_whole ? VOUCH_YES : VOUCH_UNKNOWN;
 	cause_take(&stored, happening->cause);
+	/* A loss is known from its own record alone. */
 	return happening->end != VOUCH_END_UNKNOWN &&
-	       happening->node[0] != '\0' &&
+	       happening->end != VOUCH_END_LOSS && happening->node[0] != '\0' &&
 	       (happening->end != VOUCH_END_SUCCEEDED || happening->epoch != 0);
 }
 
@@ -155,6 +156,11 @@ vouch__happening_write(const struct vouch_happening *happening)
 }
 
 /* --- several sources ------------------------------------------------------ */
+
+int vouch__happening_is_beginning(const struct vouch_happening *happening)
+{
+	return strncmp(happening->request, "anew-", 5) == 0;
+}
 
 int vouch__happening_is_same(const struct vouch_happening *a,
 			     const struct vouch_happening *b)
