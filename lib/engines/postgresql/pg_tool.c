@@ -89,6 +89,40 @@ static int tool_begin(const struct vouch_config *config, const char *const *argv
 	return failure;
 }
 
+/* When the caller is killed, the kernel ends the tool, but not what the tool started:
+ * pg_basebackup's second process would keep the slot for ever. So a process waits
+ * for the end of a pipe that only the caller has open, and ends the tool's group. */
+static pid_t group_watch(pid_t tool, int *alive)
+{
+	int ends[2];
+	pid_t watcher;
+	char none;
+
+	*alive = -1;
+	if (pipe2(ends, O_CLOEXEC) != 0)
+		return -1;
+	watcher = fork();
+	if (watcher == 0) {
+		close(ends[1]);
+		(void)setsid();
+		vouch__signals_reset();
+		if (read(ends[0], &none, 1) == 0)
+			(void)kill(-tool, SIGTERM);
+		_exit(0);
+	}
+	close(ends[0]);
+	*alive = ends[1];
+	return watcher;
+}
+
+static void group_leave(pid_t watcher, int alive)
+{
+	if (watcher > 0 && kill(watcher, SIGKILL) == 0)
+		(void)vouch__program_await(watcher);
+	if (alive >= 0)
+		close(alive);
+}
+
 /* --- its words ------------------------------------------------------------------ */
 
 struct words {
@@ -152,8 +186,8 @@ enum vouch_error_code vouch__pg_tool_run(const struct vouch_config *config,
 {
 	struct words words = { .length = 0, .tell = tell };
 	struct sigaction before[STOPS];
-	int ends[2], failure, in_time, status;
-	pid_t child;
+	int ends[2], failure, in_time, status, alive;
+	pid_t child, watcher;
 
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
@@ -168,7 +202,9 @@ enum vouch_error_code vouch__pg_tool_run(const struct vouch_config *config,
 					"user: %s",
 					argv[0], strerror(failure));
 	}
+	watcher = group_watch(child, &alive);
 	in_time = words_read(ends[0], deadline, &words);
+	group_leave(watcher, alive);
 	close(ends[0]);
 	status = in_time ? vouch__program_await(child) :
 			   vouch__program_end(child, deadline);
