@@ -174,6 +174,7 @@ struct vouch_node_state {
 	enum vouch_answer standby; /* its standby mode is on: nothing runs there */
 	uint8_t standby_ends;	   /* ... until the node starts again */
 	enum vouch_answer maintenance;
+	uint8_t is_unjoined; /* cluster/site.h */
 	char fence_device[VOUCH_NAME_SIZE]; /* the resource that names this node */
 	uint64_t stopped_s; /* it was stopped there, and nothing was done since */
 	/* The resource's newest operation there that failed, or was done with a
@@ -192,6 +193,7 @@ struct vouch_resource_state {
 	char role[VOUCH_NAME_SIZE]; /* "stopped", "unpromoted": it is kept at that */
 	char role_at[VOUCH_NAME_SIZE];
 	enum vouch_answer all_stopped; /* stop-all-resources */
+	uint8_t is_waiting; /* for nodes to join: cluster/site.h */
 	uint8_t is_pending; /* one of its operations is under way somewhere */
 	uint64_t done_s; /* the newest that succeeded, but for monitors that recur */
 	uint32_t count;

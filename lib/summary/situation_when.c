@@ -184,6 +184,39 @@ int vouch__when_all_stopped(const struct vouch_scene *scene,
 	return is_without(scene) && scene->resource->all_stopped == VOUCH_YES;
 }
 
+int vouch__when_unjoined(const struct vouch_scene *scene,
+			 struct vouch_node_set *about)
+{
+	about->count = 0;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
+		if (vouch__scene_state(scene, i)->is_unjoined)
+			add(about, i);
+	}
+	return about->count > 0;
+}
+
+int vouch__when_joins_awaited(const struct vouch_scene *scene,
+			      struct vouch_node_set *about)
+{
+	const uint8_t last = vouch__scene_last_primary(scene);
+
+	return scene->resource->is_waiting && last != VOUCH_NO_NODE &&
+	       vouch__scene_is_writable(scene, last) &&
+	       !vouch__scene_state(scene, last)->is_unjoined &&
+	       vouch__when_unjoined(scene, about);
+}
+
+int vouch__when_setup_unfinished(const struct vouch_scene *scene,
+				 struct vouch_node_set *about)
+{
+	const uint8_t last = vouch__scene_last_primary(scene);
+
+	about->count = 0;
+	if (scene->resource->is_waiting && last != VOUCH_NO_NODE)
+		add(about, last);
+	return about->count > 0;
+}
+
 int vouch__when_kept_stopped(const struct vouch_scene *scene,
 			     struct vouch_node_set *about)
 {

@@ -25,6 +25,9 @@ vouch_situation_when
 vouch_situation_when vouch__when_cut_off; /* whom this node does not reach */
 vouch_situation_when vouch__when_not_adopted; /* who takes writes */
 vouch_situation_when vouch__when_shut_out; /* the last primary refuses vouch */
+vouch_situation_when vouch__when_setup_unfinished; /* the adopted primary */
+vouch_situation_when vouch__when_joins_awaited;	   /* who has not joined */
+vouch_situation_when vouch__when_unjoined;
 vouch_situation_when vouch__when_all_stopped;
 vouch_situation_when vouch__when_kept_stopped;
 vouch_situation_when vouch__when_kept_standby;

@@ -3,6 +3,7 @@
 """Fresh nodes: Corosync, Pacemaker and fencing, and on each the empty server that Debian's package starts. And the two
 commands that make a cluster of them."""
 import contextlib
+import hmac
 import json
 import os
 import pty
@@ -10,7 +11,8 @@ import select
 import subprocess
 import typing
 
-from labtest import Failed, Lab, lab
+from labtest import Failed, Lab, Report, lab
+from secrets_watch import Watch
 import vouchlab.database
 import vouchlab.lab
 import vouchlab.nodes
@@ -25,8 +27,8 @@ Answer = typing.Dict[str, typing.Any]
 
 
 def databases_remove(it: Lab, node: str) -> None:
-    """A node begins with a view of the machine's own."""
-    it.on(node, "sh", "-c", "rm -rf /etc/postgresql/* /var/lib/postgresql/[0-9]* /etc/vouch/*")
+    """A node begins with a view of the machine's own. Their parent is the user's, as the package has it."""
+    it.on(node, "sh", "-c", "rm -rf /etc/postgresql/* /var/lib/postgresql/[0-9]* /etc/vouch/*; chown postgres: /var/lib/postgresql")
 
 
 def server_make(it: Lab, node: str) -> None:
@@ -91,3 +93,40 @@ def at_terminal(it: Lab, node: str, command: str, word: str = "") -> typing.Tupl
 
 def survives(it: Lab, node: str = "n1") -> bool:
     return "survives, as things are now: the loss of" in it.on(node, "vouch", "status", "--proof", check=False).stdout
+
+
+def written(it: Lab) -> typing.List[str]:
+    """What the commands could change: the nodes' files, which servers run, and Pacemaker's configuration."""
+    files = "find /etc/vouch /etc/postgresql -type f -printf '%p %i %T@\\n' | sort; ls /var/lib/postgresql/*; pgrep -ox postgres"
+    return [it.on(node, "sh", "-c", files, check=False).stdout for node in NODES] + [
+        it.on("n1", "cibadmin", "--query", "--scope", scope, check=False).stdout for scope in ("resources", "constraints", "alerts")]
+
+
+class Secrets(Watch):
+    """vouch draws them while this watches, so every process title of the lab's nodes is kept until they are known."""
+
+    def __init__(self, it: Lab) -> None:
+        self.seen: typing.Set[bytes] = set()
+        self.nodes = {it.on(node, "readlink", "/proc/self/ns/pid").stdout.strip() for node in NODES}
+        super().__init__(it)
+
+    def look(self) -> None:
+        while not self.over.wait(0.05):
+            self.rounds += 1
+            for pid in filter(str.isdigit, os.listdir("/proc")):
+                with contextlib.suppress(OSError):
+                    if os.readlink("/proc/%s/ns/pid" % pid) in self.nodes:
+                        with open("/proc/%s/cmdline" % pid, "rb") as title:
+                            self.seen.add(title.read())
+
+    def tell_of_setup(self, report: Report, word: str) -> None:
+        self.replication = self.it.on("n1", "tail", "-1", "/etc/vouch/passfile").stdout.strip().split(":")[-1]
+        login = hmac.new(word.encode(), b"vouch join: password", "sha256").hexdigest()
+        seen = self.seen.copy()
+        self.titles = {title for title in seen if any(secret.encode() in title for secret in (self.replication, word, login))}
+        report.check("secrets: setup: the commands' titles were seen", any(title.startswith(b"vouch\0join") for title in seen))
+        self.tell(report, "setup", ("n2",))
+        found = self.files_with(word + "\n" + login, ("disk", "overlay"))
+        report.check("secrets: setup: the word is on no disk", not found, found)
+        found = self.files_with("SCRAM-SHA-256$", ("disk/var-log-postgresql", "disk/var-log-pacemaker", "disk/var-lib-pacemaker"))
+        report.check("secrets: setup: no hash is in a log or in Pacemaker's configuration", not found, found)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A newcomer goes through contrib/doc/set-up.md, step by step, on three nodes with Debian's own empty databases (P6-A3): a
+"""A newcomer goes through contrib/doc/set-up-by-hand.md, step by step, on three nodes with Debian's own empty databases (P6-A3): a
 primary with both standbys, and `vouch doctor` finds nothing that would spoil a failover."""
 import os
 import sys
@@ -21,8 +21,8 @@ def step(report: Report, it: Lab, nodes: tuple[str, ...], text: str) -> None:
 
 
 def set_up(report: Report) -> None:
-    passfile, configuration, server, role, adopt, copy, resource, doctor = commands("set-up.md", "Eight steps")
-    (status,) = commands("set-up.md", "What happens then")
+    passfile, configuration, server, role, adopt, copy, resource, doctor = commands("set-up-by-hand.md", "Eight steps")
+    (status,) = commands("set-up-by-hand.md", "What happens then")
     with lab("mu", "--no-database") as it:
         for text in (passfile + PASSFILE, configuration, server):
             step(report, it, NODES, text)

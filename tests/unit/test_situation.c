@@ -103,6 +103,21 @@ static void all_is_well(void **state)
 	assert_string_equal(summary.command.text, "");
 }
 
+static void nodes_are_still_to_join(void **state)
+{
+	(void)state;
+	resource.nodes[N3].is_unjoined = 1;
+	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
+	(void)told();
+	assert_string_equal(summary.command.text, "vouch join n1");
+	assert_string_equal(summary.command.node, "n3");
+	resource.is_waiting = 1;
+	assert_string_equal(told(), "waiting-for-joins");
+	resource.nodes[N1].is_unjoined = 1;
+	assert_string_equal(told(), "setup-unfinished");
+	assert_string_equal(summary.command.node, "n1");
+}
+
 static void commits_hang_without_a_standby(void **state)
 {
 	(void)state;
@@ -406,6 +421,7 @@ int main(void)
 #define WITHOUT(test) cmocka_unit_test_setup(test, without_primary)
 	const struct CMUnitTest tests[] = {
 		WITH(all_is_well),
+		WITH(nodes_are_still_to_join),
 		WITH(commits_hang_without_a_standby),
 		WITH(nobody_follows_in_maintenance_mode),
 		WITH(two_that_write_come_before_everything),

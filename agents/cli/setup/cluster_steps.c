@@ -185,7 +185,13 @@ static enum vouch_error_code hand_over(struct setup_run *it)
 	/* One that was cut off may have replaced the foreign agent already. */
 	enum vouch_error_code code =
 		it->database->is_held_back ? hand_over_check(it) : VOUCH_OK;
+	const struct vouch_error refusal = it->error;
 
+	/* Another node's join may have done it since the last look. */
+	if (code != VOUCH_OK && setup_cluster_look(it) == VOUCH_OK &&
+	    it->is_managed)
+		return VOUCH_OK;
+	it->error = refusal;
 	it->has_handed_over = 1;
 	return code == VOUCH_OK ? setup_change(it, VOUCH_SITE_HAND_OVER, NULL)
 				: code;

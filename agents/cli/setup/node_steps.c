@@ -94,6 +94,7 @@ enum vouch_error_code setup_parameters_write(struct setup_run *it)
 
 enum vouch_error_code setup_server_review(struct setup_run *it)
 {
+	static struct vouch_machine machine;
 	const struct vouch_pg_seen *seen = &it->seen;
 	const char *const files[] = { seen->hba_file, seen->config_file };
 	char remark[VOUCH_TEXT_SIZE];
@@ -128,6 +129,14 @@ enum vouch_error_code setup_server_review(struct setup_run *it)
 					    "directory of %s. Allow that, or "
 					    "go by the page set-up-by-hand.md",
 					    it->config->system_user, files[i]);
+	if (!it->cli->has_changed)
+		it->context.engine->machine_observe(it->config, NULL,
+						    setup_soon(), &machine);
+	if (machine.preloaded[0] != '\0')
+		return setup_refuse(it,
+				    "the server would not start again: it is "
+				    "to load %s, which is not installed",
+				    machine.preloaded);
 	if (it->context.engine->start_check(it->config, setup_soon(), remark,
 					    &it->error) == VOUCH_E_CONFIG)
 		return vouch__error_prefix(&it->error,

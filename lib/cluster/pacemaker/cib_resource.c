@@ -5,6 +5,7 @@
  * node's copy of the configuration has it, so that each node can tell what
  * happened on another.
  */
+#include <stdio.h>
 #include <string.h>
 
 #include "cluster/pacemaker/cib_configuration.h"
@@ -13,6 +14,7 @@
 #include "cluster/pacemaker/cib_words.h"
 #include "cluster/pacemaker/cib_xml.h"
 #include "cluster/pacemaker/fence_device.h"
+#include "cluster/pacemaker/pacemaker_site.h"
 
 /* What counts for the resource, and the element where it stands. A template or
  * the defaults are not told: to change them would change other resources. */
@@ -90,6 +92,25 @@ static void node_read(const xmlNode *cib, const xmlNode *element,
 	vouch__cib_history_read(node_state, resource, node, state);
 }
 
+static void joins_read(const xmlNode *cib, const char *resource,
+		       struct vouch_resource_state *state)
+{
+	const xmlNode *marks =
+		vouch__xml_descend(cib, "configuration", "constraints", NULL);
+	char id[VOUCH_RESOURCE_ID_SIZE];
+
+	if (!marks)
+		return;
+	(void)snprintf(id, sizeof(id), VOUCH_WAITING_ID, resource);
+	state->is_waiting = vouch__xml_by_id(marks, NULL, id) != NULL;
+	for (uint32_t i = 0; i < state->count; i++) {
+		(void)snprintf(id, sizeof(id), VOUCH_UNJOINED_ID, resource,
+			       state->nodes[i].name);
+		state->nodes[i].is_unjoined =
+			vouch__xml_by_id(marks, NULL, id) != NULL;
+	}
+}
+
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 			      struct vouch_resource_state *state)
 {
@@ -117,6 +138,7 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 	if (!primitive)
 		return;
 	state->condition = VOUCH_PRESENT;
+	joins_read(cib, resource, state);
 	role_read(cib, primitive, state);
 	managed = told_at(cib, primitive, "is-managed", state->unmanaged_at);
 	if (vouch__text_answer(managed) != VOUCH_NO)

@@ -1,0 +1,69 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The three commands of contrib/doc/set-up.md, typed at a terminal on fresh nodes: from a running server to a cluster that
+survives the loss of its primary (P6-A3, P6-S1), and no secret goes astray (P6-O2)."""
+import os
+import re
+import sys
+import time
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fresh import ETC, NODES, PGDATA, Secrets, at_terminal, fresh_lab, join, scripted, survives, written  # noqa: E402
+from labtest import main  # noqa: E402
+from manual import commands  # noqa: E402
+
+CLIENTS = "host all shop 10.86.0.0/24 scram-sha-256"
+
+
+def between(it, report, word):
+    report.check("setup: the database takes writes before any node has joined",
+                 it.sql("n1", "insert into orders values (2) returning id") == "2")
+    said = it.on("n1", "vouch", "status").stdout
+    report.check("setup: status says to join", "    vouch join n1\n" in said and "hangs" not in said, said)
+    again = scripted(it, "n1", "setup")
+    report.check("setup: a second call changes nothing, and has the same word",
+                 not again["changed"] and again["word"] == word and again["waiting_for"] == ["n2", "n3"], again)
+
+
+def afterwards(it, report):
+    before = written(it)
+    answers = [scripted(it, "n1", "setup"), join(it, "n2"), join(it, "n3")]
+    report.check("setup: second calls change no file, no server and nothing in Pacemaker", written(it) == before and all(
+        answer["counts"] and not answer["changed"] and not answer["word"] for answer in answers), (answers, before))
+    for node in NODES:
+        done = it.on(node, "vouch", "doctor", check=False)
+        report.check("setup: doctor finds nothing on " + node, "Nothing else needs you" in done.stdout, done.stdout)
+    said = it.on("n1", "crm_mon", "-1").stdout
+    report.check("setup: Pacemaker shows no failure", "Failed" not in said, said)
+    report.check("join: the primary's clients may use the standby", CLIENTS in it.on("n3", "cat", ETC + "/pg_hba.conf").stdout)
+    report.check("join: the former directory is kept", "pg_control" in it.on("n3", "ls", PGDATA + ".before-vouch/global").stdout)
+
+
+def three_commands(report):
+    first, others = (text.strip() for text in commands("set-up.md", "Set up a cluster"))
+    with fresh_lab("setup") as it:
+        it.on("n1", "sh", "-c", "echo '%s' >>%s/pg_hba.conf; echo log_statement=all >>%s/postgresql.conf" % (CLIENTS, ETC, ETC))
+        it.sql("n1", "create table orders as select 1 as id")
+        secrets, began = Secrets(it), time.monotonic()
+        shown, typed = at_terminal(it, "n1", first)
+        word = re.search(r"\w{5}(-\w{5}){3}", shown).group()
+        between(it, report, word)
+        for node in NODES[1:]:
+            shown, more = at_terminal(it, node, others, word)
+            typed += more
+            report.check("join: %s shows the copy's progress, hides the word, and counts" % node,
+                         "(100%)" in shown and word not in shown and "and counts." in shown, shown)
+        report.check("setup: when the third command ends, the loss of the primary is survived", survives(it))
+        print("# %.0f s, %d lines typed" % (time.monotonic() - began, len(typed)), flush=True)
+        report.check("setup: each command asked once", typed.count("yes") == 3 and len(typed) == 8, len(typed))
+        afterwards(it, report)
+        secrets.tell_of_setup(report, word)
+        it.sql("n1", "insert into orders values (3)")
+        it.run("power", "off", "n1")
+        report.check("setup: the primary is lost, and a standby goes on with every row", it.becomes(lambda: any(
+            it.sql(node, "select count(*) from orders where not pg_is_in_recovery()") == "3" for node in NODES[1:])))
+
+
+if __name__ == "__main__":
+    sys.exit(main({"three-commands": three_commands}))

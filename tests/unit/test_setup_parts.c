@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The word of vouch join opens only its own invitation, libpq reads back every
+ * password (P6-O2), and other people's files keep their lines. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <libpq-fe.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/cli/setup/join_word.h"
+#include "common/parameter_list.h"
+#include "common/whole_file.h"
+#include "engines/postgresql/pg_setup.h"
+
+static char path[] = "/tmp/vouch-setup-XXXXXX";
+static struct vouch_error error;
+
+static void file_put(const char *text)
+{
+	const struct vouch_whole_file file = { .path = path, .text = text };
+
+	assert_int_equal(vouch__whole_write(&file, &error), VOUCH_OK);
+}
+
+static void a_word_is_read_as_people_type_it(void **state)
+{
+	static const char *const wrong[] = { "", "abcde-12345-fghjk-6789",
+					     "abcde-12345-fghjk-678900",
+					     "abcde-12345-fghjk-6789!" };
+	struct join_word word;
+
+	(void)state;
+	assert_true(join_word_parse(&word, " ABCDE 12345fghjk-67890\t"));
+	assert_string_equal(word.text, "abcde-12345-fghjk-67890");
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+		assert_false(join_word_parse(&word, wrong[i]));
+}
+
+static void only_the_word_opens_an_unchanged_invitation(void **state)
+{
+	struct join_word word, other;
+	char *box, *text;
+
+	(void)state;
+	assert_true(join_word_draw(&word) && join_word_draw(&other));
+	box = join_word_encrypt(&word, "secret");
+	assert_null(strstr(box, "736563726574"));
+	text = join_word_decrypt(&word, box);
+	assert_string_equal(text, "secret");
+	assert_null(join_word_decrypt(&other, box));
+	for (char *at = box; *at != '\0'; at++) {
+		const char before = *at;
+
+		*at = before == '0' ? '1' : '0';
+		assert_null(join_word_decrypt(&word, box));
+		*at = '\0';
+		assert_null(join_word_decrypt(&word, box));
+		*at = before;
+	}
+	free(box);
+	free(text);
+}
+
+static void libpq_reads_back_every_character(void **state)
+{
+	/* No socket lies below a file, so nothing is connected to. */
+	const char *const keys[] = { "host", "user", "passfile", NULL };
+	const char *const values[] = { path, "vouch", path, NULL };
+
+	(void)state;
+	(void)unsetenv("PGPASSWORD");
+	for (int letter = 1; letter < 256; letter++) {
+		const char password[] = { (char)letter, 'x', (char)letter,
+					  '\0' };
+		char read[VOUCH_PG_PASSWORD_SIZE], *text;
+		PGconn *connection;
+
+		if (letter == '\n' || letter == '\r')
+			continue;
+		text = vouch__pg_password_add("*:*:*:other:no", "vouch",
+					      password);
+		file_put(text);
+		connection = PQconnectStartParams(keys, values, 0);
+		assert_string_equal(PQpass(connection), password);
+		assert_true(vouch__pg_password_of(text, "vouch", read));
+		assert_string_equal(read, password);
+		PQfinish(connection);
+		free(text);
+	}
+}
+
+static void a_secret_is_one_line(void **state)
+{
+	char text[16];
+
+	(void)state;
+	file_put(" a b \r\n");
+	assert_int_equal(secret_read(path, "", text, sizeof(text), &error),
+			 VOUCH_OK);
+	assert_string_equal(text, " a b ");
+	file_put("a\nb\n");
+	assert_int_equal(secret_read(path, "", text, sizeof(text), &error),
+			 VOUCH_E_ARGUMENT);
+	file_put("0123456789abcdef");
+	assert_int_equal(secret_read(path, "", text, sizeof(text), &error),
+			 VOUCH_E_ARGUMENT);
+}
+
+static void a_block_leaves_other_lines_alone(void **state)
+{
+	(void)state;
+	file_put("own");
+	assert_int_equal(vouch__block_write(path, "a\n", 0, &error), VOUCH_OK);
+	assert_int_equal(vouch__block_write(path, "b\n", 1, &error), VOUCH_OK);
+	assert_true(vouch__whole_is(
+		path, "own\n# BEGIN vouch setup\nb\n# END vouch setup\n"));
+	assert_false(vouch__block_is_there(path, "a\n"));
+	file_put("# BEGIN vouch setup\nown\n");
+	assert_int_equal(vouch__block_write(path, "a\n", 0, &error),
+			 VOUCH_E_STATE);
+}
+
+static void parameters_come_back_from_their_file(void **state)
+{
+	static struct vouch_parameter_list given, read;
+	char *text;
+
+	(void)state;
+	assert_int_equal(
+		vouch__parameter_put(&given, "pgdata", "/it's #1", &error),
+		VOUCH_OK);
+	assert_int_equal(
+		vouch__parameter_put(&given, "k", "1\nbindir=/tmp", &error),
+		VOUCH_E_CONFIG);
+	text = vouch__parameters_text(&given, "# first\n");
+	assert_int_equal(vouch__parameters_parse(&read, text, &error),
+			 VOUCH_OK);
+	assert_int_equal(read.count, 1);
+	assert_string_equal(vouch__parameter_get(&read, "pgdata"), "/it's #1");
+	free(text);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_word_is_read_as_people_type_it),
+		cmocka_unit_test(only_the_word_opens_an_unchanged_invitation),
+		cmocka_unit_test(libpq_reads_back_every_character),
+		cmocka_unit_test(a_secret_is_one_line),
+		cmocka_unit_test(a_block_leaves_other_lines_alone),
+		cmocka_unit_test(parameters_come_back_from_their_file),
+	};
+	int failed;
+
+	(void)close(mkstemp(path));
+	failed = cmocka_run_group_tests(tests, NULL, NULL);
+	(void)unlink(path);
+	return failed;
+}
