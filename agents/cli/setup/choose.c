@@ -30,6 +30,12 @@ static enum vouch_error_code typed_put(struct setup_run *it, const char *key,
 		return VOUCH_OK;
 	if (strcmp(key, "name") == 0)
 		return bad(it, "give the name as --name=NAME");
+	if (it->is_begun && !it->is_managed)
+		return setup_refuse(
+			it,
+			"%s was set up with another value of '%s', as %s "
+			"shows. To begin again, type on %s: vouch leave",
+			it->name, key, it->path, it->holder);
 	if (it->is_begun || (it->epoch != 0 && (strcmp(key, "k") == 0 ||
 						strcmp(key, "members") == 0)))
 		return setup_refuse(it,
@@ -283,13 +289,14 @@ static enum vouch_error_code role_choose(struct setup_run *it)
 		*text = vouch__whole_read(it->config->passfile);
 	const int is_known =
 		vouch__pg_password_of(text, it->config->repl_user, password);
-	const int has_file = text != NULL;
+	const int gets_in =
+		text && it->probes[it->here].condition == VOUCH_PRESENT;
 	enum vouch_error_code code;
 
 	free(text);
-	if (it->seen.role != VOUCH_PG_ROLE_OTHERS || is_known ||
-	    it->password[0] != '\0' ||
-	    (has_file && it->probes[it->here].condition == VOUCH_PRESENT))
+	if (it->seen.role != VOUCH_PG_ROLE_OTHERS ||
+	    (it->seen.has_scram &&
+	     (is_known || it->password[0] != '\0' || gets_in)))
 		return VOUCH_OK;
 	if (strcmp(it->config->repl_user, "vouch") != 0)
 		return bad(it,

@@ -257,10 +257,14 @@ static enum vouch_error_code count_await(struct setup_run *it)
 		setup_patience(it, COUNT_MINUTES);
 	struct vouch_deadline turn = vouch__deadline_in(OVERLOOKED_MS);
 	const char *doubt, *node = it->config->node;
-	int is_restarted = 0;
+	int is_restarted = 0, is_told = 0;
 
 	while ((doubt = doubt_find(it, &look)) != NULL &&
 	       vouch__deadline_left_ms(deadline) > 0) {
+		if (!is_told++ && !it->cli->quiet && !it->cli->has_changed)
+			(void)fprintf(stderr,
+				      "vouch: waiting until %s counts: %s\n",
+				      node, doubt);
 		if (!is_overlooked(&look))
 			turn = vouch__deadline_in(OVERLOOKED_MS);
 		else if (!is_restarted && vouch__deadline_left_ms(turn) == 0)

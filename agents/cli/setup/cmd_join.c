@@ -6,10 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agents/cli/members_look.h"
 #include "agents/cli/setup/setup.h"
 #include "common/privilege.h"
-#include "storage/state_file.h"
 
 /* What was typed is not repeated: it may be the word. */
 static enum vouch_error_code source_find(struct setup_run *it,
@@ -201,11 +199,11 @@ static enum vouch_error_code review(struct setup_run *it)
 			config->pgdata);
 	if (join_must_keep(it) && (is_mount_point(config->pgdata) ||
 				   !vouch__path_is_replaceable(config->pgdata)))
-		return setup_refuse(
-			it,
-			"%s is not empty, and user %s cannot rename it to keep "
-			"it. Move all that is in it elsewhere first",
-			config->pgdata, config->system_user);
+		return setup_refuse(it,
+				    "%s is not empty, and user %s cannot "
+				    "rename it to keep it. Stop its server, "
+				    "and move all that is in it elsewhere",
+				    config->pgdata, config->system_user);
 	if (access(config->pgdata, F_OK) != 0 &&
 	    !vouch__path_is_replaceable(config->pgdata))
 		return setup_refuse(it,

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "agents/cli/setup/setup.h"
-#include "common/privilege.h"
 
 static enum vouch_error_code cluster_review(struct setup_run *it)
 {
@@ -30,9 +29,17 @@ static enum vouch_error_code cluster_review(struct setup_run *it)
 	if (!it->is_begun && it->epoch > 1)
 		return setup_refuse(
 			it,
-			"Pacemaker still has the records of an earlier %s "
-			"(P6-A1). To remove them, type on %s: vouch leave",
+			"Pacemaker still has the records of an earlier %s, "
+			"whose last primary was %s (P6-A1). The page leave.md "
+			"says how to remove them",
 			it->name, it->holder);
+	if (it->is_begun && strcmp(it->holder, setup_self(it)) == 0 &&
+	    access(it->path, F_OK) != 0)
+		return setup_refuse(
+			it,
+			"%s is set up already, and %s is missing. Copy it from "
+			"another member, or name yours with --config=FILE",
+			it->name, it->path);
 	if (!setup_is_first(it) &&
 	    (!it->has_joined || access(it->path, F_OK) != 0))
 		return setup_refuse(
@@ -139,12 +146,13 @@ static enum vouch_error_code password_review(struct setup_run *it)
 				    "Type on %s: vouch setup --invite",
 				    it->holder);
 	/* The lines for pg_hba.conf would lock members out that have none. */
-	if (it->cli->invite && it->config->passfile[0] == '\0')
-		return setup_refuse(
-			it,
-			"the members of %s have no passfile, so no node can "
-			"join by a word. Add it as the page everyday.md says",
-			it->name);
+	if (it->cli->invite && it->is_begun &&
+	    (it->config->passfile[0] == '\0' || !it->seen.has_scram))
+		return setup_refuse(it,
+				    "the members of %s use no passfile with a "
+				    "SCRAM password, so no node can join by a "
+				    "word. Add it as the page everyday.md says",
+				    it->name);
 	return VOUCH_OK;
 }
 

@@ -181,6 +181,9 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 	enum vouch_error_code code =
 		fetch(it, from, it->database->database, &text);
 
+	if (code == VOUCH_E_ENGINE && !it->cli->quiet)
+		(void)fprintf(stderr, "vouch: waiting for %s: %s\n", from->name,
+			      it->error.text);
 	/* Another join may be having the primary started again. */
 	for (struct vouch_deadline until = setup_patience(it, 1);
 	     code == VOUCH_E_ENGINE && vouch__deadline_left_ms(until) > 0;) {

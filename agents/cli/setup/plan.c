@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The list, the one question, and the steps in their order. */
-#include <signal.h>
 #include <stdarg.h>
 #include <unistd.h>
 

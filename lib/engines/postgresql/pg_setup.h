@@ -58,6 +58,7 @@ struct vouch_pg_seen {
 	int is_standby, receives;
 	int has_data; /* a database or a table that initdb did not make */
 	enum vouch_pg_role role, join_role;
+	int has_scram; /* the first has a password of that kind */
 	char hba_file[VOUCH_PATH_SIZE], config_file[VOUCH_PATH_SIZE];
 	char lacking[VOUCH_PATH_SIZE];	  /* lines for postgresql.conf */
 	char overruled[VOUCH_NAME_SIZE];  /* one of them, by ALTER SYSTEM */

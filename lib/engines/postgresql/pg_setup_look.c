@@ -58,7 +58,9 @@ static const char question[] =
 	"  WHERE source = 'command line' AND name NOT IN ('port', 'hot_standby',"
 	"  'listen_addresses', 'unix_socket_directories', 'primary_conninfo',"
 	"  'primary_slot_name')),"
-	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_')";
+	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_'),"
+	" EXISTS (SELECT FROM pg_authid WHERE rolname = $1"
+	"  AND starts_with(rolpassword, 'SCRAM'))";
 
 static const char files_question[] =
 	"SELECT path FROM (SELECT sourcefile FROM pg_file_settings UNION"
@@ -82,7 +84,8 @@ enum {
 	URGENT,
 	UNREADABLE,
 	GIVEN,
-	SLOT
+	SLOT,
+	HAS_SCRAM
 };
 
 /* One that cannot be read is not empty. */
@@ -156,6 +159,7 @@ static void answer_take(const struct vouch_config *config,
 	seen->receives = FLAG(RECEIVES);
 	seen->has_data = FLAG(HAS_DATA);
 	seen->role = role_of(result, MEMBER_ROLE);
+	seen->has_scram = FLAG(HAS_SCRAM);
 	seen->join_role = role_of(result, JOIN_ROLE);
 	seen->needs_restart = FLAG(URGENT) || !listens_to_members(config);
 	TEXT(HBA_FILE, seen->hba_file);
