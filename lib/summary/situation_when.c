@@ -503,7 +503,8 @@ static void ready(const struct vouch_scene *scene, struct vouch_node_set *about)
 
 	about->count = 0;
 	if (vouch__when_maintenance(scene, &ignored) ||
-	    vouch__when_unmanaged(scene, &ignored))
+	    vouch__when_unmanaged(scene, &ignored) ||
+	    vouch__when_no_resource(scene, &ignored))
 		return;
 	for (i = 0; i < scene->evidence->node_count; i++) {
 		if (is_standby_ready(scene, i))
@@ -581,6 +582,16 @@ int vouch__when_unmanaged(const struct vouch_scene *scene,
 {
 	about->count = 0;
 	return scene->resource->unmanaged_at[0] != '\0';
+}
+
+/* Pacemaker has answered, since it named its nodes. */
+int vouch__when_no_resource(const struct vouch_scene *scene,
+			    struct vouch_node_set *about)
+{
+	about->count = 0;
+	return primary_of(scene) != VOUCH_NO_NODE &&
+	       scene->resource->count > 0 &&
+	       scene->resource->condition == VOUCH_ABSENT;
 }
 
 int vouch__when_fencing_off(const struct vouch_scene *scene,
@@ -808,7 +819,8 @@ int vouch__when_unready(const struct vouch_scene *scene,
 {
 	uint8_t i;
 
-	if (vouch__when_unconfirmed(scene, about))
+	if (vouch__when_unconfirmed(scene, about) ||
+	    vouch__when_no_resource(scene, about))
 		return 0;
 	for (i = 0; i < scene->evidence->node_count && about->count == 0; i++) {
 		if (scene->successors[i].ready == VOUCH_NO && !scene->parted[i])

@@ -62,6 +62,7 @@ vouch_situation_when vouch__when_primary;
 /* What is wrong, most urgent first. */
 vouch_situation_when vouch__when_maintenance;
 vouch_situation_when vouch__when_unmanaged;
+vouch_situation_when vouch__when_no_resource;
 vouch_situation_when vouch__when_fencing_off;
 vouch_situation_when vouch__when_unconfirmed; /* commits wait for no standby */
 vouch_situation_when vouch__when_standby_mode;

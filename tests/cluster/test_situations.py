@@ -82,7 +82,7 @@ class Situations:
         print("# on %s: %s" % (place, command), flush=True)
         if command == "systemctl start pacemaker":  # the lab's nodes have no systemd
             command = START
-        for asks in ("vouch rejoin", "vouch contract"):  # nobody answers here
+        for asks in ("vouch rejoin", "vouch contract", "vouch setup"):  # nobody answers here
             command = command.replace(asks, asks.replace("vouch", "vouch --yes"))
         done = self.it.on(place, "sh", "-c", command, check=False, timeout=150)
         self.report.check("situations: on %s '%s' is accepted" % (place, summary["type"]), done.returncode == 0,
@@ -263,7 +263,8 @@ def adoption(report, rewrite):
         s = Situations(it, report, rewrite)
         s.is_told("vouch does not know the database yet", NODES, "not-adopted")
         s.typed("n3")
-        s.is_told("the database was adopted, and its resource is not configured yet", NODES, "followed")
+        s.is_told("the database was adopted, and its resource is not configured yet", NODES, "no-successor")
+        s.typed("n2")
         if rewrite:
             write(s.seen)
 

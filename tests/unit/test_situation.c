@@ -118,6 +118,19 @@ static void nodes_are_still_to_join(void **state)
 	assert_string_equal(summary.command.node, "n1");
 }
 
+static void nobody_follows_without_a_resource(void **state)
+{
+	(void)state;
+	resource.condition = VOUCH_ABSENT;
+	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary.command.text, "vouch setup");
+	assert_string_equal(summary.command.node, "n1");
+	/* A Pacemaker that did not answer may well have one (P6-F1). */
+	resource.count = 0;
+	(void)told();
+	assert_string_not_equal(summary.command.text, "vouch setup");
+}
+
 static void commits_hang_without_a_standby(void **state)
 {
 	(void)state;
@@ -421,6 +434,7 @@ int main(void)
 #define WITHOUT(test) cmocka_unit_test_setup(test, without_primary)
 	const struct CMUnitTest tests[] = {
 		WITH(all_is_well),
+		WITH(nobody_follows_without_a_resource),
 		WITH(nodes_are_still_to_join),
 		WITH(commits_hang_without_a_standby),
 		WITH(nobody_follows_in_maintenance_mode),

@@ -206,8 +206,8 @@ static void resource_mend(struct doctor_examination *it,
 			    it->facts->setup.agent);
 	else
 		doctor_mend(finding,
-			    "pcs resource create %s %s ...; see the README, "
-			    "'Set up a cluster'",
+			    "vouch setup, on the primary; or by hand: pcs "
+			    "resource create %s %s ...",
 			    name, agent);
 }
 
