@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agents/resource/upgrade_part.h"
+#include "common/clock.h"
 #include "common/mounts.h"
 #include "common/program.h"
 #include "records/new_history.h"
@@ -128,10 +129,11 @@ static int primary_answers(struct agent *agent,
 static void reason_put(const struct vouch_new_history *history, int copies,
 		       struct vouch_down *down)
 {
-	(void)snprintf(down->why, sizeof(down->why),
-		       copies ? "it is about to copy what %s began anew with"
-			      : "its data is from before %s began anew",
-		       history->holder);
+	(void)snprintf(
+		down->why, sizeof(down->why),
+		copies ? "%s began anew, and the copy here is not done yet"
+		       : "its data is from before %s began anew",
+		history->holder);
 	(void)snprintf(down->mend, sizeof(down->mend), "vouch rejoin%s",
 		       copies ? " --method=copy" : "");
 }
@@ -149,8 +151,11 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	if (!directory && !copies)
 		return 0; /* the start says what is missing */
 	reason_put(history, copies, down);
-	if (!primary_answers(agent, history))
+	if (!primary_answers(agent, history)) {
+		/* Commits may wait for that copy: each monitor looks. */
+		down->again_ms = copies ? vouch__clock_steady_ms() : 0;
 		return 1;
+	}
 	if (directory)
 		vouch__primary_choose(context, directory, agent->deadline,
 				      primary);

@@ -173,8 +173,9 @@ int agent_down_for_history(struct agent *agent, struct vouch_context *context,
 	if (!may_wait(agent, context) ||
 	    !agent_history_objects(agent, context, &down))
 		return 0;
-	down.again_ms =
-		began + (vouch__clock_steady_ms() - began) * AGAIN_TIMES;
+	if (down.again_ms == 0)
+		down.again_ms = began + (vouch__clock_steady_ms() - began) *
+						AGAIN_TIMES;
 	/* Where its log ended is of the old history, and counts no more. */
 	if (!agent_is_down(agent) &&
 	    vouch__stopped_end(context, agent->deadline, &error) != VOUCH_OK)

@@ -54,7 +54,10 @@ static const struct vouch_shape answer_shape =
 /* The paths become arguments, and lines of a file that root reads. */
 static int is_path(const char *path)
 {
-	return path[0] == '/' && vouch__text_is_plain(path);
+	for (const char *at = path; *at != '\0'; at++)
+		if ((unsigned char)*at < ' ' || *at == '"')
+			return 0;
+	return path[0] == '/';
 }
 
 static int is_place(const struct vouch_version_place *place)

@@ -11,6 +11,7 @@
 #include "kernel/scratch.h"
 #include "records/cluster_records.h"
 #include "records/last_grant.h"
+#include "storage/state_file.h"
 
 /* A server that is just changing its timeline says so, and does not for long. Who
  * does not answer at all is not waited for: this node is told, or looks, later. */
@@ -403,6 +404,9 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 					"%.64s is no member", holder);
 	/* Another agent's server, which is led otherwise (a guard's). */
 	if (context->engine->follows(config, holder) == VOUCH_UNKNOWN)
+		return VOUCH_OK;
+	/* A server that its agent keeps down is compared when it starts. */
+	if (vouch__state_is_there(config, VOUCH_FILE_DOWN) == VOUCH_YES)
 		return VOUCH_OK;
 	/* A server that refuses reads answers its agent neither; a start
 	 * compares anew. */

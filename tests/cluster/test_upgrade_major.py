@@ -54,6 +54,12 @@ def having(it, directory):
     return [node for node in NODES if it.on(node, "test", "-e", directory + "/PG_VERSION", check=False).returncode == 0]
 
 
+def home_give(it):
+    """As the packages have it."""
+    for node in NODES:
+        it.on(node, "chown", "postgres:", "/var/lib/postgresql")
+
+
 def as_on_debian(it):
     """The lab's server has its configuration in its data directory, and was never known to Debian's tools. From here on all
     is as the manual's set-up has it. n1 has what the package of the new version made."""
@@ -93,6 +99,7 @@ def checks(report, it):
 def major(report):
     with lab("anewm", stage=stage()) as it:
         await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
         as_on_debian(it)
         checks(report, it)
         it.run("workload", "start", "--rate", "3")
@@ -124,6 +131,7 @@ def there_and_back(report):
     """Each run is killed one step later than the one before it."""
     with lab("anewb", stage=stage()) as it:
         await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
         it.sql("n1", "create table dear as select 1 as it")
         for words in ("Checking cluster versions", "stops the old version", "Restoring global objects"):
             report.check("back: the upgrade is killed at '%s'" % words, killed_after(it, UPGRADE, words))
@@ -145,5 +153,27 @@ def there_and_back(report):
         report.check("back: only the old directories are left", not having(it, PGDATA + "-" + NEW) and all_run(it, OLD))
 
 
+def by_hand(report):
+    """The steps of "Upgrade by hand", with a tablespace."""
+    space, programs = "/var/lib/postgresql/space", "/usr/lib/postgresql/%s/bin" % NEW
+    with lab("anewh", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        for node in NODES:
+            it.on(node, "install", "-d", "-o", "postgres", "-m", "700", space)
+        it.sql("n1", "create tablespace space location '%s'" % space)
+        it.sql("n1", "create table dear tablespace space as select 1 as it")
+        refused(report, "by hand: the command takes no tablespace", typed(it, "n1", UPGRADE), "by hand")
+        anew.disable(it)
+        it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-ec", 'cd /tmp; rm $0/standby.signal $0/vouch.conf; '
+              '$1/initdb -k -N --locale=C.UTF-8 new; $1/pg_upgrade -N -b $2 -d $0 -D new; cp $0/*.conf new; '
+              'find $0 -mindepth 1 -delete; cp -a new/. $0', PGDATA, programs, labtest.PG_BIN, timeout=900)
+        it.on("n1", "crm_resource", "-r", "pgsql", "-p", "bindir", "-v", programs)
+        for node in NODES:
+            it.on(node, "sed", "-i", "-e", "1i bindir=" + programs, "-e", "/^bindir=/d", "/etc/vouch/pgsql.conf")
+            it.on(node, "sh", "-c", "rm -r %s/PG_%s_*" % (space, OLD))
+        succeeded(report, "by hand: n1 begins anew", sign(it, "n1", anew.COMMAND, "n1"))
+        report.check("by hand: the others copy it", all_run(it, NEW) and it.sql("n3", "select it from dear") == "1")
+
+
 if __name__ == "__main__":
-    sys.exit(main({"major": major, "there_and_back": there_and_back}))
+    sys.exit(main({"major": major, "there_and_back": there_and_back, "by_hand": by_hand}))

@@ -319,7 +319,7 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 	if (eaccess(above, W_OK | X_OK) != 0 || statvfs(above, &disk) != 0)
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
-			"%s may not make %s on %s. Let that user write to %s",
+			"the user %s may not make %s on %s. Let that user write to %s",
 			job->to.system_user, path, job->to.node, parent);
 	if (lstat(path, &own) == 0 &&
 	    (own.st_dev != outer.st_dev || !S_ISDIR(own.st_mode)))

@@ -1,0 +1,89 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""P6-A1, P6-S1, P6-F2: a new beginning where something is in its way. No signature stands for exclusion, and the old history
+does not come back."""
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import anew  # noqa: E402
+import releases  # noqa: E402
+from anew import COMMAND, PGDATA, await_counted, refused, succeeded  # noqa: E402
+from labtest import lab, main  # noqa: E402
+from signing import sign  # noqa: E402
+from test_begin_anew import await_refusal  # noqa: E402
+from test_restore import back_up, put_back  # noqa: E402
+
+
+def exclusion(report):
+    """n1 is cut off and cannot be fenced. Later it is off, and each run is killed one step after the one before it."""
+    with lab("anewx", "--sync-k", "0") as it:
+        it.wait_for("both standbys follow", it.all_stream)
+        it.run("fencing", "fails", "n1")
+        it.run("isolate", "n1")
+        it.wait_for("n1 is unclean", lambda: "UNCLEAN" in it.on("n2", "crm_mon", "-1").stdout)
+        refused(report, "exclusion: not while n1 may write", sign(it, "n2", COMMAND, "n1"), "no other node can write")
+        refused(report, "exclusion: not without quorum", sign(it, "n1", COMMAND, "n1"), "quorum")
+        it.run("power", "off", "n1")
+        it.on("n2", "stonith_admin", "--confirm", "n1")
+        await_refusal(it)
+        for step, where in anew.STEPS.items():
+            anew.killed(it, "n2", COMMAND, "n1", where)
+            report.check("exclusion: killed %s, nobody writes" % step, it.promoted() is None)
+            if step == "after its row":
+                it.on("n2", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+                it.wait_for("n2 stays down, and says what to type", lambda: "Type: vouch begin-anew" in it.on("n3", "crm_mon", "-1").stdout)
+            if step in ("before its claim", "after its row"):
+                print("".join("# %s\n" % line for line in it.on("n2", "vouch", "status").stdout.splitlines()), end="")
+        succeeded(report, "exclusion: typed again, it ends well", it.on("n2", "vouch", "begin-anew", check=False, timeout=600))
+        report.check("exclusion: n3 follows", it.becomes(lambda: it.streaming("n2") == 1))
+
+
+def two_nodes(report):
+    """A person authorizes each promotion. n1 loses its disk, and later it is the only node."""
+    with lab("anewt", "--nodes", "2", "--sync-k", "0") as it:
+        it.wait_for("the standby follows", lambda: it.all_stream(1))
+        it.on("n1", "crm_resource", "-r", "pgsql", "-p", "authorization", "-v", "operator")
+        for node in ("n1", "n2"):
+            it.on(node, "sh", "-c", "echo authorization=operator >>/etc/vouch/pgsql.conf")
+        it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-p", "target-role", "-v", "Unpromoted")
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        refused(report, "two: not where a promotion loses nothing", sign(it, "n2", COMMAND, "n1"), "without any loss")
+        it.on("n1", "vouch", "authorize", "n1", "--reason=test")
+        it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+        it.wait_for("the standby follows", lambda: it.all_stream(1))
+        it.on("n1", "sh", "-c", "kill -9 $(head -1 {0}/postmaster.pid); find {0} -mindepth 1 -delete".format(PGDATA))
+        it.wait_for("n2 is refused", lambda: "not promoted" in it.on("n2", "crm_mon", "-1").stdout)
+        refused(report, "two: not on the node without data", sign(it, "n1", COMMAND, "n1"), "whose data is to go on")
+        succeeded(report, "two: n2 begins anew", sign(it, "n2", COMMAND, "n1"))
+        report.check("two: n1 copies it by itself", it.becomes(lambda: it.streaming("n2") == 1))
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        it.run("power", "off", "n2")
+        it.wait_for("n1 is refused", lambda: "not promoted" in it.on("n1", "crm_mon", "-1").stdout)
+        succeeded(report, "two: n1 begins anew alone", sign(it, "n1", COMMAND, "n2"))
+
+
+def former_release(report):
+    """n2 and n3 know nothing of a new beginning. Together they have all of the old history, and n1 is lost."""
+    former = releases.stage(releases.LAST)
+    with lab("anewf") as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+        it.sql("n1", "insert into dear values (2)")
+        anew.disable(it)
+        for node in ("n2", "n3"):
+            it.run("stage", node, former)
+        put_back(it)
+        succeeded(report, "former: n1 begins anew", sign(it, "n1", COMMAND, "n1"))
+        report.check("former: the old data is closed", it.becomes(lambda: all(
+            "refuses reads" in it.on(node, "vouch", "health", check=False).stdout for node in ("n2", "n3"))))
+        it.run("power", "off", "n1")
+        it.wait_for("both answer again", lambda: all(it.sql(node, "select sum(it) from dear") == "3" for node in ("n2", "n3")))
+        verdicts = [it.asked(node)[1] for node in ("n2", "n3")]
+        report.check("former: neither is promoted", it.promoted() is None and all(
+            any(one["rule"] == 565 and one["outcome"] == "unproven" for one in verdict["findings"]) for verdict in verdicts), verdicts)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"exclusion": exclusion, "two_nodes": two_nodes, "former_release": former_release}))
