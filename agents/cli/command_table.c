@@ -118,6 +118,53 @@ const struct cli_command cli_commands[] = {
 		.yes = "on record, or taken back",
 	},
 	{
+		.name = "setup",
+		.run = RUN(cmd_setup),
+		.arguments = "[PARAMETER=VALUE...]",
+		.help = "make a cluster of this node's database, or of a new "
+			"one",
+		.more = "As root, on the node that has the database, while "
+			"Corosync and Pacemaker run on all nodes. It finds the "
+			"nodes, the server and the fence devices, lists what "
+			"it will do, and asks once. In the end it prints the "
+			"word that 'vouch join' asks for on the other nodes. "
+			"The word lasts an hour.\n\nIt also takes over a "
+			"primary with its standbys, and a resource of PAF or "
+			"of heartbeat's pgsql agent. A PARAMETER is one of "
+			"vouch.conf(5).\n\nA second call changes nothing, and "
+			"one that was cut off goes on. In JSON, 'changed' says "
+			"whether anything was done, 'steps' what, 'word' has "
+			"the word, and 'waiting_for' the nodes that have not "
+			"joined.",
+		.example = "vouch setup",
+		.yes = "set up",
+		.no = "refused, and nothing was changed",
+	},
+	{
+		.name = "join",
+		.run = RUN(cmd_join),
+		.arguments = "NODE",
+		.help = "make this node a standby of NODE, after 'vouch setup' "
+			"there",
+		.more = "As root. It asks for the word that 'vouch setup' "
+			"printed, gets the parameters and the password from "
+			"NODE, lists what it will do, and asks once. A standby "
+			"of NODE stays as it is. Any other data directory is "
+			"kept beside the new copy, as *.before-vouch. A server "
+			"with other data is never stopped.\n\nPacemaker gets "
+			"the database when as many standbys have joined as a "
+			"commit waits for; under another agent, when all have. "
+			"It starts each server again once, and for some "
+			"seconds no client can write. From then on the command "
+			"ends when this node counts.\n\nA second call changes "
+			"nothing, and one that was cut off goes on. In JSON, "
+			"'changed' says whether anything was done, and "
+			"'counts' whether this node counts.",
+		.example = "vouch join n1",
+		.yes = "this node has joined",
+		.no = "refused, and nothing was changed",
+	},
+	{
 		.name = "adopt",
 		.run = RUN(cmd_adopt),
 		.help = "have vouch know this database; on the running "
@@ -131,6 +178,23 @@ const struct cli_command cli_commands[] = {
 			"first, then one standby after the other.",
 		.example = "vouch adopt",
 		.yes = "recorded",
+	},
+	{
+		.name = "leave",
+		.run = RUN(cmd_leave),
+		.help = "take vouch away, and leave an ordinary server",
+		.more = "As root, first on the running primary and then on "
+			"each other node. The command lists what it will do, "
+			"and asks. Pacemaker stops the database and loses its "
+			"resource, alert and records. The primary's server is "
+			"started as an ordinary one. The other servers stay "
+			"stopped standbys, so that no second one takes writes "
+			"(P6-A1). No data of yours is removed.\n\nAfter an "
+			"interruption type the command again. A second call "
+			"changes nothing.",
+		.example = "vouch leave --dry-run",
+		.yes = "vouch has left this node, or with --dry-run: told",
+		.no = "refused",
 	},
 	{
 		.name = "contract",
@@ -186,7 +250,8 @@ const struct cli_command cli_commands[] = {
 		.name = "start",
 		.run = RUN(cmd_start),
 		.help = "without a cluster manager: start this node's server",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; the command does what the resource "
 			"agent does for Pacemaker. A server always starts as a "
 			"standby; 'vouch promote' makes it the primary. The "
@@ -199,7 +264,8 @@ const struct cli_command cli_commands[] = {
 		.name = "stop",
 		.run = RUN(cmd_stop),
 		.help = "without a cluster manager: stop it",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch stop",
 		.yes = "it is stopped",
@@ -208,7 +274,8 @@ const struct cli_command cli_commands[] = {
 		.name = "demote",
 		.run = RUN(cmd_demote),
 		.help = "without a cluster manager: make the primary a standby",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch demote",
 		.yes = "it is a standby",
@@ -217,7 +284,8 @@ const struct cli_command cli_commands[] = {
 		.name = "monitor",
 		.run = RUN(cmd_monitor),
 		.help = "without a cluster manager: look at it; for a timer",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'. A timer runs "
 			"it again and again: it leads a standby to a new "
 			"primary and admits it there.",
@@ -243,7 +311,8 @@ const struct cli_command cli_commands[] = {
 			"their data, and copy it. A node that is away keeps "
 			"its data, closed, until you type 'vouch rejoin' "
 			"there. After an interruption type the command again.",
-		.example = "vouch begin-anew --reason=\"the disk of n1 is gone\"",
+		.example =
+			"vouch begin-anew --reason=\"the disk of n1 is gone\"",
 		.yes = "this node is the primary",
 		.no = "refused",
 	},
@@ -257,7 +326,8 @@ const struct cli_command cli_commands[] = {
 			"room on every node, and pg_upgrade --check. Then it "
 			"says what it will do, and asks. It stops the database "
 			"everywhere, runs pg_upgrade, and begins anew with the "
-			"result. The other nodes copy that.\n\nEvery node keeps "
+			"result. The other nodes copy that.\n\nEvery node "
+			"keeps "
 			"the old directory. 'back' returns to it, and gives up "
 			"what was written since; you sign that loss. 'accept' "
 			"removes the directory that is not in use. After an "
@@ -271,7 +341,9 @@ const struct cli_command cli_commands[] = {
 		.run = RUN(cmd_rejoin),
 		.help = "bring this node back after its log went another way",
 		.more = "On the node to bring back. It says which commits "
-			"only this node has, and how much log. They are "
+			"only this node has: tables, rows and times. It "
+			"keeps that, the rows and the log in a folder, or "
+			"else changes nothing. Then the commits are "
 			"discarded: pg_rewind takes the directory back, "
 			"or pg_basebackup copies it anew. It is refused "
 			"where a server runs that serves clients, and "
@@ -574,7 +646,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "k",
 		.value = "N",
-		.commands = "contract member",
+		.commands = "contract member setup",
 		.help = "for how many standbys each commit waits",
 		.more = "With 0 commits wait for no standby, and no other node "
 			"can take over from a lost primary; the command asks "
@@ -588,6 +660,65 @@ const struct cli_option cli_table[] = {
 		.commands = "contract",
 		.help = "for which members a commit may wait; default: all",
 		TEXT(members),
+	},
+	{
+		.name = "members",
+		.value = "LIST",
+		.commands = "setup",
+		.help = "NODE=ADDRESS of each, with blanks between; default: "
+			"Corosync's",
+		TEXT(members),
+	},
+	{
+		.name = "name",
+		.value = "NAME",
+		.commands = "setup join",
+		.help = "the resource; default: the one there is, or pgsql",
+		TEXT(name),
+	},
+	{
+		.name = "pgdata",
+		.value = "DIR",
+		.commands = "setup",
+		.help = "the data directory; default: the one that is found",
+		TEXT(pgdata),
+	},
+	{
+		.name = "password-file",
+		.value = "FILE",
+		.commands = "setup",
+		.help = "has the members' password; default: a random one",
+		.more = "One line, with any characters; - is standard input.",
+		TEXT(password_file),
+	},
+	{
+		.name = "word-file",
+		.value = "FILE",
+		.commands = "join",
+		.help = "has the word; - is standard input; default: ask",
+		TEXT(word_file),
+	},
+	{
+		.name = "without-fencing",
+		.commands = "setup",
+		.help = "go on although a node has no fence device",
+		.more = "Without any fencing the standbys follow, but "
+			"Pacemaker does not get the database, and no standby "
+			"takes over (P6-A1).",
+		FLAG(without_fencing),
+	},
+	{
+		.name = "invite",
+		.commands = "setup",
+		.help = "print a word although all have joined, for a new "
+			"machine",
+		FLAG(invite),
+	},
+	{
+		.name = "dry-run",
+		.commands = "setup join leave",
+		.help = "only list what would be done",
+		FLAG(dry_run),
 	},
 	{
 		.name = "method",
@@ -619,8 +750,18 @@ const struct cli_option cli_table[] = {
 		TEXT(keep),
 	},
 	{
+		.name = "report",
+		.value = "DIR",
+		.commands = "rejoin",
+		.help = "keep what only this node has below DIR",
+		.more = "The default is the state directory. The database's "
+			"user must be able to write there.",
+		TEXT(report),
+	},
+	{
 		.name = "yes",
-		.commands = "contract member rejoin restart switchover",
+		.commands = "contract member rejoin restart switchover setup "
+			    "join leave",
 		.help = "ask nothing",
 		FLAG(yes),
 	},
@@ -772,7 +913,8 @@ const struct cli_option cli_table[] = {
 		.name = "config",
 		.value = "FILE",
 		.commands = "every",
-		.help = "configuration; default: the one file in /etc/vouch",
+		.help = "configuration; default: the one file "
+			"in " VOUCH_SYSCONFDIR,
 		TEXT(config_path),
 	},
 	{
@@ -797,6 +939,9 @@ const struct cli_option cli_table[] = {
 		.value = "NODE",
 		.commands = "every",
 		.help = "this node's name; default: the host's",
+		.more = "With 'vouch leave' it needs no name, and says that "
+			"only this node leaves. Type 'vouch member remove' on "
+			"the primary first.",
 		TEXT(node),
 	},
 	{
@@ -804,6 +949,21 @@ const struct cli_option cli_table[] = {
 		.value = "SECONDS",
 		.commands = "contract switchover",
 		.help = "time for all of it (default 120)",
+		.take = take_timeout,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
+		.commands = "setup join",
+		.help = "time for each wait; default: some minutes, and days "
+			"for a copy",
+		.take = take_timeout,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
+		.commands = "leave",
+		.help = "time for each step (default 600)",
 		.take = take_timeout,
 	},
 	{

@@ -174,6 +174,7 @@ struct vouch_node_state {
 	enum vouch_answer standby; /* its standby mode is on: nothing runs there */
 	uint8_t standby_ends;	   /* ... until the node starts again */
 	enum vouch_answer maintenance;
+	uint8_t is_unjoined; /* cluster/site.h */
 	char fence_device[VOUCH_NAME_SIZE]; /* the resource that names this node */
 	uint64_t stopped_s; /* it was stopped there, and nothing was done since */
 	/* The resource's newest operation there that failed, or was done with a
@@ -192,6 +193,7 @@ struct vouch_resource_state {
 	char role[VOUCH_NAME_SIZE]; /* "stopped", "unpromoted": it is kept at that */
 	char role_at[VOUCH_NAME_SIZE];
 	enum vouch_answer all_stopped; /* stop-all-resources */
+	uint8_t is_waiting; /* for nodes to join: cluster/site.h */
 	uint8_t is_pending; /* one of its operations is under way somewhere */
 	uint64_t done_s; /* the newest that succeeded, but for monitors that recur */
 	uint32_t count;
@@ -230,6 +232,8 @@ enum { VOUCH_NAMED_SIZE = 8192 };
 
 struct vouch_loss; /* common/loss.h, as the next */
 struct vouch_losses;
+struct vouch_site; /* cluster/site.h */
+struct vouch_site_change;
 struct vouch_cluster; /* an open connection, the implementation's own */
 
 struct vouch_cluster_ops {
@@ -386,6 +390,15 @@ struct vouch_cluster_ops {
 					       struct vouch_deadline,
 					       struct vouch_setup *,
 					       struct vouch_error *);
+	/* For vouch setup and vouch join. */
+	enum vouch_error_code (*site_observe)(struct vouch_cluster *,
+					      struct vouch_deadline,
+					      struct vouch_site *,
+					      struct vouch_error *);
+	enum vouch_error_code (*site_change)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_site_change *,
+					     struct vouch_error *);
 	/* NULL: this cluster manager shows nothing of the kind. */
 	enum vouch_error_code (*resource_observe)(struct vouch_cluster *,
 						  struct vouch_deadline,
@@ -423,6 +436,8 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  const char *node,
 						  struct vouch_error *);
+	/* Takes the database out of the configuration (removal.h). */
+	const struct vouch_removal_ops *removal;
 	/* A record of this database by its name (records/named_record.h). An
 	 * empty text: there is none. NULL removes it. */
 	enum vouch_error_code (*named_observe)(struct vouch_cluster *,

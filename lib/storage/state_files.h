@@ -106,6 +106,9 @@
 	X(ADMITTED, "admitted", 1, "the primary's monitor",                    \
 	  "the primary's monitor", "which standbys' confirmations count",      \
 	  "never")                                                             \
+	X(LEAVE, "leave", 1, "vouch leave", "vouch leave",                     \
+	  "this node was the primary when vouch leave began",                  \
+	  "with all other files, when that is complete")                       \
 	X(MENDED, "records-written-again", 1, "the primary's monitor",         \
 	  "the primary's monitor",                                             \
 	  "when the schema vouch in the database was mended", "never")         \
@@ -132,12 +135,19 @@
 	  "never; it is shortened by itself")                                  \
 	X(LOCK, "lock", 0, "a promotion", "a second promotion",                \
 	  "one promotion at a time: the id of the last one", "never")          \
+	X(INVITATION, "invitation", 0, "vouch setup",                          \
+	  "the server, for vouch join",                                        \
+	  "what a joining node gets, encrypted with the word",                 \
+	  "never; the next word replaces it")                                  \
 	X(ASKED, "asked", 0, "the monitor", "the monitor",                     \
 	  "when the cluster's fencings were looked at", "never")               \
 	X(EVENTS, "events.jsonl*", 0, "every program", "whoever watches",      \
 	  "the events, a line of JSON each", "after a year, by logrotate")     \
 	X(BLACKBOX, "blackbox.*", 0, "a program that failed", "qb-blackbox",   \
 	  "what the program did last", "never; the next failure replaces it")  \
+	X(DISCARDED, "discarded-*", 0, "vouch rejoin", "people",               \
+	  "what only this node had: a report, the rows and the log",           \
+	  "when you remove it")                                                \
 	X(NEW, ".*.new", 0, "every program", "nobody",                         \
 	  "what a program was writing when it was ended",                      \
 	  "when it is written again")                                          \

@@ -7,11 +7,13 @@
 #include <time.h>
 
 #include "agents/cli/diverged_members.h"
+#include "authority/pause.h"
 #include "kernel/decide.h"
 #include "standby/long_replay.h"
 #include "standby/loss_watch.h"
 #include "storage/state_file.h"
 #include "summary/loss_words.h"
+#include "summary/refused.h"
 #include "summary/situation.h"
 
 /* A standby that was started without a primary finds that out at its first
@@ -142,6 +144,15 @@ static void server_tell(struct look *look)
 	    left >= local->start_generation / 1000000 + FIRST_MONITOR_S) {
 		time_text(left, scene->gone_since);
 		scene->gone_s = scene->now_s > left ? scene->now_s - left : 1;
+	} else if (local->state == VOUCH_RUN_STANDBY &&
+		   local->receiving != VOUCH_YES) {
+		/* Pacemaker may tell of the loss before a monitor has seen the
+		 * primary. */
+		uint64_t told_ms = (uint64_t)vouch__pause_noticed_ms(
+			look->config, look->witness.journal_epoch);
+
+		if (told_ms >= local->start_generation / 1000)
+			time_text(told_ms / 1000, scene->gone_since);
 	}
 	if (local->waiting == 0)
 		return;
@@ -222,14 +233,22 @@ static void followers_ask(struct vouch_context *context,
 static void loss_measure(struct vouch_context *context, struct look *look)
 {
 	const struct vouch_candidate *candidate = &look->scene.candidate;
-	struct vouch_loss_offer *offer = &look->summary.offer;
+	struct vouch_loss_offer *offer = &look->offer;
+	struct vouch_summary refusal = { .count = 0 };
 
+	if (!look->is_evidence_known || !candidate->verdict)
+		return;
+	vouch__refused_tell(candidate->evidence, candidate->verdict,
+			    candidate->remedies, &refusal);
+	*offer = refusal.offer;
 	if (offer->count == 0)
 		return;
 	vouch__loss_measure(context, candidate->evidence, candidate->verdict,
 			    &offer->loss);
 	offer->is_measured = 1;
 	vouch__loss_offer_tell(offer);
+	if (look->summary.offer.count > 0)
+		look->summary.offer = *offer;
 }
 
 void look_at_situation(struct vouch_context *context,

@@ -11,8 +11,10 @@
 #include "cluster/pacemaker/cib_link.h"
 #include "cluster/pacemaker/cib_names.h"
 #include "cluster/pacemaker/cib_read.h"
+#include "cluster/pacemaker/cib_removal.h"
 #include "cluster/pacemaker/cib_xml.h"
 #include "cluster/pacemaker/look.h"
+#include "cluster/pacemaker/pacemaker_site.h"
 #include "cluster/pacemaker/stay.h"
 #include "cluster/pacemaker/worker.h"
 #include "common/error.h"
@@ -213,12 +215,15 @@ static const struct vouch_cluster_ops ops = {
 	.managed_observe = managed_observe,
 	.recovery_observe = recovery_observe,
 	.setup_observe = setup_observe,
+	.site_observe = vouch__pacemaker_site,
+	.site_change = vouch__pacemaker_site_change,
 	.resource_observe = resource_observe,
 	.restart = vouch__pacemaker_restart,
 	.refusal_forget = vouch__pacemaker_refusal_forget,
 	.restart_forget = vouch__pacemaker_restart_forget,
 	.primary_want = vouch__pacemaker_primary_want,
 	.primary_simulate = vouch__pacemaker_primary_simulate,
+	.removal = &vouch__pacemaker_removal,
 	.named_observe = vouch__pacemaker_named,
 	.named_set = vouch__pacemaker_named_set,
 	.run_set = vouch__pacemaker_run_set,
