@@ -7,8 +7,11 @@
  */
 #include "agents/resource/old_history.h"
 
+#include <ftw.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "agents/resource/upgrade_part.h"
@@ -82,8 +85,43 @@ static int is_unfinished(struct agent *agent, struct vouch_context *context,
 	return progress.step != VOUCH_ANEW_RECORDED;
 }
 
+static uint64_t counted_bytes;
+
+static int file_count(const char *path, const struct stat *status, int kind)
+{
+	(void)path;
+	if (kind == FTW_F)
+		counted_bytes += (uint64_t)status->st_size;
+	return 0;
+}
+
+/* The backup may have been the wrong one, and then only such a directory has
+ * what came later. The option that keeps it beside itself; NULL: there is no
+ * room. */
+static const char *keep_option(const struct vouch_config *config,
+			       uint64_t epoch)
+{
+	static char option[3 * VOUCH_PATH_SIZE];
+	char above[VOUCH_PATH_SIZE], own[VOUCH_PATH_SIZE];
+	const char *parent = dirname(strcpy(above, config->pgdata));
+	struct statvfs disk;
+
+	counted_bytes = 0;
+	if (ftw(config->pgdata, file_count, 16) != 0 ||
+	    eaccess(parent, W_OK) != 0 || statvfs(parent, &disk) != 0 ||
+	    (uint64_t)disk.f_bavail * disk.f_frsize <
+		    counted_bytes + counted_bytes / 4) {
+		agent_log("there is no room to keep the old data directory");
+		return NULL;
+	}
+	(void)snprintf(option, sizeof(option), "--keep=%s/%s.before-anew-%llu",
+		       parent, basename(strcpy(own, config->pgdata)),
+		       (unsigned long long)epoch);
+	return option;
+}
+
 /* The command makes its own checks, and goes on when this action has ended. */
-static void copy_begin(const struct agent *agent)
+static void copy_begin(const struct agent *agent, const char *keep)
 {
 	char file[VOUCH_PATH_SIZE];
 	const char *const argv[] = { VOUCH_BINDIR "/vouch",
@@ -95,6 +133,7 @@ static void copy_begin(const struct agent *agent)
 				     agent->config.node,
 				     "--config",
 				     file,
+				     keep,
 				     NULL };
 	const struct vouch_program program = { .argv = argv,
 					       .as_root = 1,
@@ -165,7 +204,9 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	}
 	/* A monitor begins it: the start has noted its parameters by then. */
 	if (copies && agent_is_down(agent))
-		copy_begin(agent);
+		copy_begin(agent, directory ? keep_option(&agent->config,
+							  history->epoch)
+					    : NULL);
 	return 1;
 }
 

@@ -48,6 +48,7 @@ def restore(report):
         it.on("n1", "vouch", "--yes", "switchover", "n2", timeout=300)
         await_counted(it, "n2", ["n1", "n3"])
         old = it.sql("n2", TIMELINE)
+        it.on("n2", "chown", "postgres:", "/var/lib/postgresql")
         it.run("power", "off", "n3")
         succeeded(report, "restore: the database is stopped everywhere", manual.typed(it, "n1", STOP))
         put_back(it, "mistyped")
@@ -60,6 +61,8 @@ def restore(report):
         succeeded(report, "restore: n1 begins anew", sign(it, "n1", BEGIN, "n2"))
         await_counted(it, "n1", ["n2"])
         report.check("restore: n1 and n2 have what there was at that point", all_have(it, "3", ["n1", "n2"]))
+        report.check("restore: n2 has kept its old directory",
+                     it.on("n2", "sh", "-c", "ls %s.before-anew-*/global/pg_control" % PGDATA, check=False).returncode == 0)
         report.check("restore: on a timeline above the old ones",
                      it.sql("n1", "select timeline > %s from vouch.epoch where request_id like 'anew-%%'" % old) == "t")
         said = it.on("n1", "vouch", "history").stdout

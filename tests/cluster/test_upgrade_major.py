@@ -22,6 +22,7 @@ OLD, NEW = labtest.PG_BIN.split("/")[-3], "17"
 DROP, UPGRADE = (block.strip() for block in manual.commands("begin-anew.md", "Upgrade to another major version"))
 ACCEPT, BACK = (block.strip() for block in manual.commands("begin-anew.md", "Accept it, or go back"))
 MAIN = "/var/lib/postgresql/%s/main"
+LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their log there
 
 
 def stage():
@@ -69,6 +70,8 @@ def as_on_debian(it):
         it.on(node, "sh", "-ec", "rm -rf /etc/postgresql/* {main}; cp -a {lab} {main}; pg_createcluster {old} main -d {main} -p 5432; "
               "sed -i 's,^pgdata=.*,pgdata={main}\\nconfig_file={file},' /etc/vouch/pgsql.conf"
               .format(main=MAIN % OLD, lab=PGDATA, old=OLD, file=file), timeout=300)
+    for node in ("n1", "n2"):
+        it.on(node, "sh", "-ec", 'mv "$0" "$1"; ln -s "$1" "$0"', MAIN % OLD + "/pg_wal", LOG)
     it.on("n1", "pg_createcluster", NEW, "main", timeout=300)
     for name, value in (("pgdata", MAIN % OLD), ("config_file", file)):
         it.on("n1", "crm_resource", "-r", "pgsql", "-p", name, "-v", value)
@@ -106,11 +109,13 @@ def major(report):
         succeeded(report, "major: it is upgraded", typed(it, "n1", UPGRADE))
         report.check("major: every server is of the new version", all_run(it, NEW))
         report.check("major: every node keeps the old directory", having(it, MAIN % OLD) == list(NODES))
+        seen = [it.on(node, "readlink", MAIN % NEW + "/pg_wal", check=False).stdout.strip() for node in NODES]
+        report.check("major: the new log lies beside the old one", seen == [LOG + "-" + NEW] * 2 + [""], seen)
         seen = json.loads(it.run("workload", "status", "--json").stdout)
         print("# to another major version: the longest pause between two acknowledged writes was %.1f s" %
               seen["longest_gap_s"], flush=True)
         succeeded(report, "major: it is accepted", typed(it, "n2", ACCEPT))
-        report.check("major: no node keeps the old directory", not having(it, MAIN % OLD))
+        report.check("major: no node keeps the old directory", not having(it, MAIN % OLD) and not it.on("n2", "ls", LOG).stdout)
         refused(report, "major: no way back afterwards", typed(it, "n1", BACK), "to go back to")
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
@@ -153,6 +158,21 @@ def there_and_back(report):
         report.check("back: only the old directories are left", not having(it, PGDATA + "-" + NEW) and all_run(it, OLD))
 
 
+def called_off(report):
+    """A view that pg_upgrade --check passes, and that the new version cannot have."""
+    with lab("anewc", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
+        it.sql("n1", "create view odd as select checkpoints_timed from pg_stat_bgwriter")
+        done = typed(it, "n1", UPGRADE)
+        report.check("off: pg_upgrade fails, and the old version runs again",
+                     done.returncode == 3 and "was not upgraded" in done.stderr and all_run(it, OLD), done.stderr)
+        killed_after(it, UPGRADE, "Creating dump of global objects")
+        succeeded(report, "off: an upgrade that was killed is called off", typed(it, "n1", BACK))
+        report.check("off: the old version runs, and nothing of the new one is left",
+                     all_run(it, OLD) and NEW not in it.on("n1", "ls", "/var/lib/postgresql").stdout)
+
+
 def by_hand(report):
     """The steps of "Upgrade by hand", with a tablespace."""
     space, programs = "/var/lib/postgresql/space", "/usr/lib/postgresql/%s/bin" % NEW
@@ -176,4 +196,4 @@ def by_hand(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"major": major, "there_and_back": there_and_back, "by_hand": by_hand}))
+    sys.exit(main({"major": major, "there_and_back": there_and_back, "called_off": called_off, "by_hand": by_hand}))

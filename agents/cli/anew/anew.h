@@ -78,6 +78,8 @@ VOUCH_MUST_CHECK enum vouch_error_code anew_is_disabled(struct anew *it,
 							int *is_disabled);
 VOUCH_MUST_CHECK enum vouch_error_code anew_stop_everywhere(struct anew *it);
 VOUCH_MUST_CHECK enum vouch_error_code anew_start_everywhere(struct anew *it);
+/* Is this node the primary of the new history? And waits for that. */
+VOUCH_MUST_CHECK enum vouch_error_code anew_primary_check(struct anew *it);
 VOUCH_MUST_CHECK enum vouch_error_code anew_primary_await(struct anew *it);
 
 /* --- show.c --- */

@@ -117,7 +117,8 @@ static int is_to_go_on(struct anew *it, int is_disabled)
 	if (it->progress.step == VOUCH_ANEW_NONE ||
 	    (it->progress.step == VOUCH_ANEW_AGREED && !is_disabled))
 		return 0;
-	if (it->progress.step == VOUCH_ANEW_RECORDED && is_disabled &&
+	if (it->progress.step == VOUCH_ANEW_RECORDED &&
+	    anew_primary_check(it) != VOUCH_OK &&
 	    vouch__anew_claim_look(&it->context, &it->progress, anew_soon(),
 				   &ignored) == VOUCH_CLAIM_OVER)
 		return 0;

@@ -103,7 +103,7 @@ enum vouch_error_code anew_start_everywhere(struct anew *it)
 						anew_soon(), 1, &it->error);
 }
 
-static enum vouch_error_code primary_check(struct anew *it)
+enum vouch_error_code anew_primary_check(struct anew *it)
 {
 	static struct vouch_probe probe;
 	const struct vouch_config *config = it->config;
@@ -112,6 +112,7 @@ static enum vouch_error_code primary_check(struct anew *it)
 		    config, vouch__config_member(config, config->node),
 		    vouch__deadline_in(config->probe_timeout_ms), &probe,
 		    &it->error) == VOUCH_OK &&
+	    member_is_writable(&probe) &&
 	    probe.epoch > it->progress.history.epoch)
 		return VOUCH_OK;
 	return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
@@ -122,5 +123,5 @@ static enum vouch_error_code primary_check(struct anew *it)
 
 enum vouch_error_code anew_primary_await(struct anew *it)
 {
-	return await(it, primary_check);
+	return await(it, anew_primary_check);
 }

@@ -40,6 +40,12 @@ void anew_plan_show(const struct anew *it, FILE *out)
 				: "  - Nothing is discarded on %s. A node that "
 				  "has no more than %s follows it.\n",
 			names, it->config->node);
+	if (names[0] != '\0' && it->progress.history.discards)
+		(void)fprintf(out,
+			      "    A node that has the room first keeps it in "
+			      "%s.before-anew-%llu.\n",
+			      it->config->pgdata,
+			      (unsigned long long)it->progress.history.epoch);
 	if (others_list(it, 0, names))
 		(void)fprintf(out,
 			      "  - The data on %s stays closed, until you type "

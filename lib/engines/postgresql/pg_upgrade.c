@@ -45,12 +45,13 @@ static const struct vouch_config *draft_of(const struct vouch_upgrade_job *job)
 	char settings[VOUCH_PATH_SIZE];
 
 	draft = job->to;
-	(void)snprintf(draft.pgdata, VOUCH_PATH_SIZE, "%.600s.vouch-upgrade",
-		       job->to.pgdata);
+	(void)snprintf(draft.pgdata, VOUCH_PATH_SIZE,
+		       "%.600s" VOUCH_PG_UPGRADE_DRAFT, job->to.pgdata);
 	if (!vouch__pg_upgrade_settings(&job->to, settings) &&
 	    settings[0] != '\0')
 		(void)snprintf(draft.config_file, VOUCH_PATH_SIZE,
-			       "%.600s.vouch-upgrade%.400s", job->to.pgdata,
+			       "%.600s" VOUCH_PG_UPGRADE_DRAFT "%.400s",
+			       job->to.pgdata,
 			       strrchr(job->to.config_file, '/'));
 	return &draft;
 }
@@ -110,19 +111,43 @@ static enum vouch_error_code settings_make(const struct vouch_upgrade_job *job,
 				: code;
 }
 
+/* A copy puts the log where the link in the directory leads. */
 static enum vouch_error_code place_make(const struct vouch_upgrade_job *job,
 					struct vouch_error *error)
 {
+	char log[VOUCH_PATH_SIZE] = "", link[ROOM];
 	enum vouch_error_code code;
 
 	if (vouch__pg_upgrade_has(job->to.pgdata, "PG_VERSION"))
 		return VOUCH_OK;
+	(void)snprintf(link, sizeof(link), "%s/pg_wal", job->to.pgdata);
 	code = settings_make(job, error);
-	return code == VOUCH_OK ? run(job,
-				      WORDS("/usr/bin/install", "-d", "-m",
-					    "700", job->to.pgdata),
-				      error)
-				: code;
+	if (code == VOUCH_OK)
+		code = vouch__pg_upgrade_log(job, log, error);
+	if (code == VOUCH_OK)
+		code = run(job,
+			   WORDS("/usr/bin/install", "-d", "-m", "700",
+				 job->to.pgdata, log[0] ? log : NULL),
+			   error);
+	if (code == VOUCH_OK && log[0] != '\0')
+		code = run(job, WORDS("/bin/ln", "-sfT", log, link), error);
+	return code;
+}
+
+/* It may lie on another disk. */
+static enum vouch_error_code log_empty(const struct vouch_config *config,
+				       struct vouch_deadline deadline,
+				       struct vouch_error *error)
+{
+	char log[ROOM];
+
+	(void)snprintf(log, sizeof(log), "%s/pg_wal", config->pgdata);
+	if (access(log, F_OK) != 0)
+		return VOUCH_OK;
+	return vouch__pg_tool_run(config,
+				  WORDS("/usr/bin/find", "-H", log, "-xdev",
+					"-mindepth", "1", "-delete"),
+				  deadline, NULL, error);
 }
 
 /* A pg_upgrade that was killed leaves its server running. */
@@ -136,6 +161,8 @@ static enum vouch_error_code draft_remove(const struct vouch_upgrade_job *job,
 	if (access(draft->pgdata, F_OK) != 0)
 		return VOUCH_OK;
 	code = vouch__pg_stop(draft, vouch__deadline_in(STOP_MS), &end, error);
+	if (code == VOUCH_OK)
+		code = log_empty(draft, job->deadline, error);
 	return code == VOUCH_OK ? run(job,
 				      WORDS("/bin/rm", "-rf",
 					    "--one-file-system", draft->pgdata),
@@ -143,31 +170,47 @@ static enum vouch_error_code draft_remove(const struct vouch_upgrade_job *job,
 				: code;
 }
 
-static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
+static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
+					const char *draft,
 					struct vouch_error *error)
 {
 	const struct vouch_upgrade_needs *needs = &job->needs;
-	const char *draft = draft_of(job)->pgdata;
-	const char *plain =
-		needs->to_major >= 18 ? "--no-data-checksums" : NULL;
-	char program[ROOM], segment[16];
-	enum vouch_error_code code = draft_remove(job, error);
+	const char *more[4] = { NULL }, **next = more;
+	char program[ROOM], segment[16], log[VOUCH_PATH_SIZE];
+	enum vouch_error_code code = vouch__pg_upgrade_log(job, log, error);
 
+	if (code != VOUCH_OK)
+		return code;
 	(void)snprintf(program, sizeof(program), "%s/initdb", job->to.bindir);
 	(void)snprintf(segment, sizeof(segment), "%u", needs->segment_mb);
+	if (needs->checksums || needs->to_major >= 18)
+		*next++ = needs->checksums ? "--data-checksums"
+					   : "--no-data-checksums";
+	if (log[0] != '\0') {
+		*next++ = "--waldir";
+		*next = log;
+	}
+	return run(job,
+		   WORDS(program, "-D", draft, "--no-sync", "--auth-local=peer",
+			 "--auth-host=reject", "-U", needs->superuser, "-E",
+			 needs->encoding, "--lc-collate", needs->collate,
+			 "--lc-ctype", needs->ctype, "--wal-segsize", segment,
+			 more[0], more[1], more[2]),
+		   error);
+}
+
+static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
+					struct vouch_error *error)
+{
+	const char *draft = draft_of(job)->pgdata;
+	enum vouch_error_code code = draft_remove(job, error);
+
 	if (code == VOUCH_OK)
 		code = run(job,
 			   WORDS("/usr/bin/install", "-d", "-m", "700", draft),
 			   error);
 	if (code == VOUCH_OK)
-		code = run(job,
-			   WORDS(program, "-D", draft, "--no-sync",
-				 "--auth-local=peer", "--auth-host=reject",
-				 "-U", needs->superuser, "-E", needs->encoding,
-				 "--lc-collate", needs->collate, "--lc-ctype",
-				 needs->ctype, "--wal-segsize", segment,
-				 needs->checksums ? "--data-checksums" : plain),
-			   error);
+		code = initdb_run(job, draft, error);
 	/* Settings, certificates and keys that lie in the data directory. */
 	if (code == VOUCH_OK)
 		code = run(job,
@@ -332,6 +375,8 @@ static enum vouch_error_code database_remove(const struct vouch_config *config,
 					"(P6-S1). Move it away",
 					config->pgdata, config->node);
 	code = vouch__pg_vacancy_check(config, error);
+	if (code == VOUCH_OK)
+		code = log_empty(config, deadline, error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_tool_run(
 			config,

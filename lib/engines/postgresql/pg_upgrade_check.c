@@ -303,6 +303,10 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 	struct stat own, outer;
 	struct statvfs disk;
 
+	if (!is_free(path) && strncmp(path, "/etc/postgresql/", 16) != 0)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"%s on %s is not empty. Move it away",
+					path, job->to.node);
 	if (!is_free(path))
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
@@ -317,10 +321,11 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 	while (stat(above, &outer) != 0 && strlen(above) > 1)
 		parent_take(above);
 	if (eaccess(above, W_OK | X_OK) != 0 || statvfs(above, &disk) != 0)
-		return vouch__error_set(
-			error, VOUCH_E_STATE,
-			"the user %s may not make %s on %s. Let that user write to %s",
-			job->to.system_user, path, job->to.node, parent);
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the user %s may not make %s on %s. "
+					"Let that user write to %s",
+					job->to.system_user, path, job->to.node,
+					parent);
 	if (lstat(path, &own) == 0 &&
 	    (own.st_dev != outer.st_dev || !S_ISDIR(own.st_mode)))
 		return vouch__error_set(error, VOUCH_E_STATE,
@@ -331,6 +336,56 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code vouch__pg_upgrade_log(const struct vouch_upgrade_job *job,
+					    char path[VOUCH_PATH_SIZE],
+					    struct vouch_error *error)
+{
+	static struct vouch_pg_places places;
+	enum vouch_error_code code;
+
+	path[0] = '\0';
+	memset(&places, 0, sizeof(places));
+	code = vouch__pg_places_read(&job->from, &places, error);
+	if (code != VOUCH_OK)
+		return code;
+	/* A copy empties them, so that the old database would not be kept. */
+	if (places.count > 0)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"the database on %s has tablespaces. " BY_HAND,
+			job->to.node);
+	if (places.log[0] != '\0' &&
+	    !vouch__pg_upgrade_path(places.log, job->needs.from_major,
+				    job->needs.to_major, path))
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"the path of the log on %s is too long. " BY_HAND,
+			job->to.node);
+	return VOUCH_OK;
+}
+
+/* What an attempt that failed has left there goes with its draft. */
+static enum vouch_error_code log_check(const struct vouch_upgrade_job *job,
+				       struct vouch_error *error)
+{
+	char log[VOUCH_PATH_SIZE], draft[ROOM];
+	uint64_t free_mb = 0;
+	enum vouch_error_code code = vouch__pg_upgrade_log(job, log, error);
+
+	(void)snprintf(draft, sizeof(draft), "%s" VOUCH_PG_UPGRADE_DRAFT,
+		       job->to.pgdata);
+	if (code != VOUCH_OK || log[0] == '\0' ||
+	    vouch__pg_upgrade_has(draft, "pg_wal"))
+		return code;
+	code = place_check(job, log, &free_mb, error);
+	if (code == VOUCH_OK && free_mb < SPARE_MB)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"%s has no room for the log in %s. Make room there",
+			job->to.node, log);
+	return code;
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 			     struct vouch_error *error)
@@ -339,23 +394,14 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 					       "extension/", ".control" };
 	static const struct kind library = { "library", "--pkglibdir", "",
 					     ".so" };
-	static struct vouch_pg_places places;
 	const uint64_t needed_mb =
 		job->needs.size_mb + job->needs.size_mb / 10 + SPARE_MB;
 	char settings[VOUCH_PATH_SIZE];
 	uint64_t free_mb = 0;
 	enum vouch_error_code code = programs_check(job, error);
 
-	memset(&places, 0, sizeof(places));
 	if (code == VOUCH_OK)
-		code = vouch__pg_places_read(&job->from, &places, error);
-	/* A copy empties those places, so that the old database would not be
-	 * kept. */
-	if (code == VOUCH_OK && (places.count > 0 || places.log[0] != '\0'))
-		return vouch__error_set(error, VOUCH_E_STATE,
-					"the database on %s has tablespaces, "
-					"or its log in another place. " BY_HAND,
-					job->to.node);
+		code = log_check(job, error);
 	if (code == VOUCH_OK)
 		code = files_check(job, &extension, job->needs.extensions,
 				   error);
