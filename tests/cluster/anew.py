@@ -19,7 +19,7 @@ STEPS = {
     "before its first note": "rename anew",
     "before the stop": "rename anew\nfork",
     "before the note of its claim": '"step":2',
-    "before its claim": '"step":2\nfork',
+    "before its claim": '"step":2\nsend',
     "after its claim": '"outcome":"open"',
     "in its row's transaction": "INSERT INTO vouch.contract",
     "after its row": "sql COMMIT\nrename mark",
