@@ -50,6 +50,8 @@ struct vouch_scene {
 	/* "3000 MB of the log are left on this machine, about 2 minutes."; "":
 	 * its server replays none, or says nothing of it. */
 	char replay_left[VOUCH_NAMES_SIZE];
+	/* The command of a new beginning that has not ended on this node. */
+	char unfinished[VOUCH_NAME_SIZE];
 	uint8_t waits; /* a commit of this node's server waits longer than it
 			  may */
 	char waiting_since[VOUCH_SINCE_SIZE]; /* "02:10"; "": not known */

@@ -121,6 +121,9 @@ static void value_text(const struct filling *filling, char letter,
 	case 'U':
 		name = scene->resource->unmanaged_at;
 		break;
+	case 'a':
+		name = scene->unfinished;
+		break;
 	case 'x':
 		name = scene->replay_left;
 		break;

@@ -15,6 +15,7 @@
  * many standbys each commit waits for, @c how many nodes the row is about, @q
  * why @1 does not answer or is not ready, and @m what mends that.
  * @x is how much of its log this node's server has to replay yet.
+ * @a is the command that completes a new beginning.
  * @r is the resource, @R and @U are what has its role and says that it is not
  * managed.
  */

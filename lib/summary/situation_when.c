@@ -217,6 +217,13 @@ int vouch__when_setup_unfinished(const struct vouch_scene *scene,
 	return about->count > 0;
 }
 
+int vouch__when_beginning_anew(const struct vouch_scene *scene,
+			       struct vouch_node_set *about)
+{
+	return scene->unfinished[0] != '\0' &&
+	       vouch__when_kept_stopped(scene, about);
+}
+
 int vouch__when_kept_stopped(const struct vouch_scene *scene,
 			     struct vouch_node_set *about)
 {

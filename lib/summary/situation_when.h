@@ -29,6 +29,7 @@ vouch_situation_when vouch__when_setup_unfinished; /* the adopted primary */
 vouch_situation_when vouch__when_joins_awaited;	   /* who has not joined */
 vouch_situation_when vouch__when_unjoined;
 vouch_situation_when vouch__when_all_stopped;
+vouch_situation_when vouch__when_beginning_anew;
 vouch_situation_when vouch__when_kept_stopped;
 vouch_situation_when vouch__when_kept_standby;
 vouch_situation_when

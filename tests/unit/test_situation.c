@@ -298,6 +298,9 @@ static void what_an_administrator_stopped_is_started_by_him(void **state)
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource pgsql-clone --meta "
 			    "--delete-parameter target-role");
+	(void)snprintf(scene.unfinished, VOUCH_NAME_SIZE, "vouch begin-anew");
+	assert_string_equal(told(), "beginning-anew");
+	assert_string_equal(summary.command.text, "vouch begin-anew");
 	(void)snprintf(resource.role, VOUCH_NAME_SIZE, "unpromoted");
 	assert_string_equal(told(), "kept-standby");
 	resource.role[0] = '\0';

@@ -9,6 +9,7 @@
 #include "agents/cli/diverged_members.h"
 #include "authority/pause.h"
 #include "kernel/decide.h"
+#include "records/new_history.h"
 #include "standby/long_replay.h"
 #include "standby/loss_watch.h"
 #include "storage/state_file.h"
@@ -104,6 +105,19 @@ static void resource_read(struct vouch_context *context,
 			stopped = look->resource.nodes[i].stopped_s;
 	}
 	time_text(stopped, look->scene.stopped_since);
+}
+
+static void unfinished_tell(struct look *look)
+{
+	static struct vouch_anew_progress progress;
+	struct vouch_error ignored = { 0 };
+
+	if (vouch__anew_progress_read(look->config, &progress, &ignored) ==
+		    VOUCH_OK &&
+	    (progress.step == VOUCH_ANEW_AGREED ||
+	     progress.step == VOUCH_ANEW_CLAIMING))
+		memcpy(look->scene.unfinished, progress.command,
+		       VOUCH_NAME_SIZE);
 }
 
 static void replay_tell(struct vouch_context *context, struct look *look)
@@ -266,6 +280,7 @@ void look_at_situation(struct vouch_context *context,
 	scene->now_s = (uint64_t)time(NULL);
 	resource_read(context, deadline, look);
 	server_tell(look);
+	unfinished_tell(look);
 	replay_tell(context, look);
 	members_tell(context, deadline, look);
 	vouch__scene_writable(scene, &writable);
