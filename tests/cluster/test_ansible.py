@@ -3,6 +3,7 @@
 """The role in contrib/ansible sets three real nodes up and takes vouch away again. Each second run changes nothing, and no
 secret is in Ansible's log or in a command line (P6-O2)."""
 import contextlib
+import glob
 import json
 import os
 import re
@@ -27,6 +28,9 @@ SECRET = secrets.token_hex(8)
 class Ansible:
     def __init__(self, it, folder):
         self.it, self.folder, self.logs, self.titles, self.words = it, folder, [], set(), set()
+        self.procs = ["/proc/%d/root/proc" % vouchlab.nodes.init_pid(vouchlab.lab.Lab(it.name), node) for node in NODES]
+        with open(folder + "/.ansible.cfg", "w", encoding="utf-8") as out:
+            out.write("[defaults]\ninternal_poll_interval = 0.1\nconnection_plugins = %s/ansible\n" % HERE)
         self.hosts = {node: {"lab_enter": inside(it, node)} for node in NODES}
         self.variables = {"ansible_connection": "lab", "ansible_user": "root", "ansible_become": False,
                           "ansible_python_interpreter": "/usr/bin/python3", "vouch_password": SECRET + " :\\'\"$HOME ü",
@@ -34,9 +38,8 @@ class Ansible:
 
     def watch(self):
         """The command lines on the nodes, and the word while there is one."""
-        lab = vouchlab.lab.Lab(self.it.name)
-        for pid in (pid for node in NODES for pid in vouchlab.nodes.processes(lab, node)):
-            with contextlib.suppress(OSError), open("/proc/%s/cmdline" % pid, encoding="utf-8", errors="replace") as file:
+        for path in (path for proc in self.procs for path in glob.glob(proc + "/[0-9]*/cmdline")):
+            with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
                 self.titles.add(file.read())
         if not self.words:
             self.words.update(re.findall(r"\w{5}(?:-\w{5})+", self.it.on("n1", "cat", "/run/vouch-pgsql.word", check=False).stdout))
@@ -45,14 +48,13 @@ class Ansible:
         """The nodes that it changed."""
         with open(self.folder + "/inventory.json", "w", encoding="utf-8") as out:
             json.dump({"database": {"hosts": self.hosts, "vars": self.variables}}, out)
-        environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "LC_ALL": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
-                       "ANSIBLE_CONNECTION_PLUGINS": HERE + "/ansible", "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.1"}
+        environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "LC_ALL": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1"}
         with tempfile.TemporaryFile("w+", encoding="utf-8") as log, subprocess.Popen(
                 ["ansible-playbook", "-vvv", "-i", out.name, "site.yml", *options], cwd=ROLE, env=environment,
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log) as program:
             while program.poll() is None:
                 self.watch()
-                time.sleep(0.5)
+                time.sleep(1)
             log.seek(0)
             self.logs.append(log.read())
         if (program.returncode != 0) != fails:

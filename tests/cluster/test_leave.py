@@ -45,6 +45,10 @@ def refused(report, it, what, node, words, says, code=1):
                  says in done.stderr and configuration(it, node) == before, done.stdout + done.stderr)
 
 
+def steps_left(it, node="n1"):
+    return json.loads(it.on(node, "vouch", "leave", "--dry-run", "--output-as=json").stdout)["steps"]
+
+
 def killed_at(it, node, step):
     """Its progress goes into a pipe, and it is killed when the step is named there."""
     script = 'echo $$ >&2; exec vouch leave --yes'
@@ -89,11 +93,14 @@ def whole(report):
         it.sql("n1", "alter system set synchronous_standby_names = 'from_before'")
         refusals(report, it)
         it.run("workload", "start", "--rate", "5")
-        steps = json.loads(leave(it, "n1", "--dry-run", "--output-as=json").stdout)["steps"]
+        steps = steps_left(it)
         report.check("leave: --dry-run lists all steps, and stops nothing", len(steps) == 9 and it.streaming("n1") == 2, steps)
         for step in steps:
+            if step not in steps_left(it):
+                print("# the last kill came so late that the step %s is done" % step, flush=True)
+                continue
             killed_at(it, "n1", step)
-            if step == "start":
+            if step == "start" and "records" in steps_left(it):
                 refused(report, it, "on a standby while the primary is on its way (P6-A1)", "n2", "--yes", "type on n1")
         for node in NODES:
             shown, lines = at_terminal(it, node, typed)

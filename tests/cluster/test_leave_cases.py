@@ -1,13 +1,14 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`vouch leave` for one node, after the primary changed, with a node that is off, and without Pacemaker. A former primary
-never takes writes again (P6-A1)."""
+"""`vouch leave` for one node, after the primary changed, with a node that is off, without Pacemaker, and before
+any node has joined. A former primary never takes writes again (P6-A1)."""
+import json
 import os
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import at_terminal  # noqa: E402
+from fresh import ETC, at_terminal, fresh_lab, join, scripted  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from manual import commands  # noqa: E402
 from test_leave import PGDATA, is_left, killed_at, leave, refused  # noqa: E402
@@ -93,5 +94,35 @@ def without_pacemaker(report):
         is_left(report, it, "n1", nodes=("n1", "n2"))
 
 
+def loss_record(it):
+    """As vouch begin-anew records a signed one."""
+    loss = {"lost": "n2", "epoch": 1, "next_epoch": 2, "node": "n1", "bound": "proven", "at_most_ms": 3000, "id": "0123456789abcdef",
+            "signed_by": "root", "signed_at": "2031-01-31T23:59:59Z", "reason": "its disk is gone"}
+    name = "vouch-pgsql-loss-" + loss["id"]
+    it.on("n1", "crm_attribute", "--set-name", name, "--name", name, "--update", json.dumps(loss))
+
+
+def before_a_join(report):
+    with fresh_lab("lw", "--nodes", "2") as it:
+        files = ("cat", ETC + "/pg_hba.conf", ETC + "/start.conf")
+        before = it.on("n1", *files).stdout
+        scripted(it, "n1", "setup")
+        started = it.sql("n1", "select pg_postmaster_start_time()")
+        leaves(report, it, "n1")
+        is_left(report, it, "n1", nodes=("n1",))
+        report.check("leave: before a join the server is not stopped, and its files are as they were",
+                     it.sql("n1", "select pg_postmaster_start_time()") == started and it.on("n1", *files).stdout == before)
+        word = scripted(it, "n1", "setup")["word"]
+        report.check("leave: vouch can be set up again afterwards", join(it, "n2", word)["managed"] and
+                     it.becomes(lambda: it.streaming("n1") == 1))
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        loss_record(it)
+        done = leave(it, "n1", "--yes")
+        text = it.on("n1", "cat", "/var/lib/vouch/pgsql/losses.txt", check=False).stdout
+        report.check("leave: a signed loss stays in a text file, and it says where",
+                     "losses.txt" in done.stdout and "its disk is gone" in text, done.stdout + done.stderr + text)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"former-primary": former_primary, "one-node": one_node, "without-pacemaker": without_pacemaker}))
+    sys.exit(main({"former-primary": former_primary, "one-node": one_node, "without-pacemaker": without_pacemaker,
+                   "before-a-join": before_a_join}))
