@@ -54,8 +54,9 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	  vouch__when_cut_off,
 	  { "This machine, @h, does not reach @o, and sees no primary.",
 	    ANOTHER_MAY,
-	    "Ask @o. If all of them are off, start them, and again if "
-	    "Pacemaker switches one off." },
+	    "Switch on those that are off. Pacemaker may switch one off once "
+	    "more: switch it on again. "
+	    "If one of them runs, ask there:" },
 	  "vouch status",
 	  '1',
 	  "rule 220 NOT_QUORATE",
@@ -71,7 +72,7 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	{ "shut-out",
 	  vouch__when_shut_out,
 	  { "vouch cannot tell whether @1 is the primary: the database there "
-	    "lets it in no more.",
+	    "refuses vouch's login.",
 	    "It says: @q",
 	    "Mend that before anything else. To see how, type on @1:" },
 	  "vouch doctor",
@@ -86,6 +87,24 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	  "vouch doctor",
 	  '1',
 	  "rule 300 WRITABLE",
+	  NULL },
+	{ "waiting-for-joins",
+	  vouch__when_joins_awaited,
+	  { "@l is the primary, and vouch protects it once more nodes have "
+	    "joined.",
+	    "'vouch setup' on @l shows the word for that. On @n, type:" },
+	  "vouch join @l",
+	  '1',
+	  "cluster: constraints",
+	  NULL },
+	{ "setup-unfinished",
+	  vouch__when_setup_unfinished,
+	  { "The set-up is not finished, and vouch lets no standby take over "
+	    "from @l.",
+	    "To go on, or to see what is missing, type on @1:" },
+	  "vouch setup",
+	  '1',
+	  "cluster: constraints",
 	  NULL },
 	{ "all-stopped",
 	  vouch__when_all_stopped,
@@ -339,6 +358,13 @@ const struct vouch_situation_row vouch__trouble_rows[] = {
 	  '1',
 	  "rule 370: offline",
 	  "@n @is not in the cluster." },
+	{ "not-joined",
+	  vouch__when_unjoined,
+	  { "@n @is still to join. On @n, type:" },
+	  "vouch join @l",
+	  '1',
+	  "cluster: constraints",
+	  "@n @is still to join." },
 	{ "diverged",
 	  vouch__when_parted,
 	  { "@n @has commits that were never acknowledged, and @serve no "
@@ -403,7 +429,7 @@ const struct vouch_situation_row vouch__trouble_rows[] = {
 	  "vouch doctor",
 	  '1',
 	  "what-if: the primary is fenced",
-	  "@1 could not take over: @q" },
+	  "@1 could not take over if @p were lost now: @q" },
 };
 
 const size_t vouch__trouble_count =
