@@ -4,14 +4,15 @@
 any node has joined. A former primary never takes writes again (P6-A1)."""
 import json
 import os
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, at_terminal, fresh_lab, join, scripted  # noqa: E402
-from labtest import PG_BIN, lab, main  # noqa: E402
+from labtest import PG_BIN, TOP, lab, main  # noqa: E402
 from manual import commands  # noqa: E402
-from test_leave import PGDATA, is_left, killed_at, leave, refused  # noqa: E402
+from test_leave import PGDATA, configuration, is_left, killed_at, leave, refused  # noqa: E402
 from test_rejoin import everybody_counts  # noqa: E402
 
 
@@ -123,6 +124,19 @@ def before_a_join(report):
                      "losses.txt" in done.stdout and "its disk is gone" in text, done.stdout + done.stderr + text)
 
 
+def under_paf(report):
+    subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-paf"], check=True)
+    with lab("la", "--agent=paf", "--sync-k", "0") as it:
+        it.on("n1", "rm", "/etc/vouch/pgsql.conf")
+        before = configuration(it), it.sql("n1", "select pg_postmaster_start_time()")
+        scripted(it, "n1", "setup")
+        leaves(report, it, "n1")
+        after = configuration(it), it.sql("n1", "select pg_postmaster_start_time()")
+        report.check("leave: a takeover that was begun is taken back, and PAF goes on as before",
+                     set(before[0].splitlines()) ^ set(after[0].splitlines()) <= {"  <alerts/>"} and before[1] == after[1] and
+                     it.streaming("n1") == 2, set(before[0].splitlines()) ^ set(after[0].splitlines()))
+
+
 if __name__ == "__main__":
     sys.exit(main({"former-primary": former_primary, "one-node": one_node, "without-pacemaker": without_pacemaker,
-                   "before-a-join": before_a_join}))
+                   "before-a-join": before_a_join, "under-paf": under_paf}))

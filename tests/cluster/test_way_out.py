@@ -84,8 +84,6 @@ def backup(report, it):
 def way_out(report):
     with lab("wo") as it:
         backup(report, it)
-        it.on("n1", "cibadmin", "--modify", "--xml-text", '<configuration><alerts><alert id="told" path="/usr/libexec/vouch/'
-              'vouch-alert"><recipient id="to" value="pgsql"/></alert></alerts></configuration>')
         it.sql("n1", "insert into acked values (51, 1)")
         done = it.on("n1", "bash", "-c", SHELL + commands("By hand", 0), check=False, timeout=300)
         report.check("way out: each of the page's commands succeeds", done.returncode == 0, done.stdout + done.stderr)
