@@ -9,6 +9,7 @@
 #include <json-c/json.h>
 
 #include "agents/cli/rejoin/away.h"
+#include "storage/state_file.h"
 
 void rejoin_count_read(struct rejoin_run *it)
 {
@@ -225,8 +226,13 @@ void rejoin_done_show(const struct rejoin_run *it)
 	} else {
 		vouch__summary_say(&summary, "", "%s can follow %s again.",
 				   node, primary);
-		vouch__summary_say(&summary, "",
-				   "To let Pacemaker start its server, type:");
+		vouch__summary_say(
+			&summary, "",
+			vouch__state_is_there(config, VOUCH_FILE_DOWN) ==
+					VOUCH_YES
+				? "Its agent starts the server by itself. Only "
+				  "if you banned it from this node, type:"
+				: "To let Pacemaker start its server, type:");
 		vouch__summary_type(&summary, "",
 				    "crm_resource --clear --resource %s-clone "
 				    "--node %s",
