@@ -80,8 +80,6 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	rejoin_plan_tell(it);
 	code = discard_agree(it);
 	if (code == VOUCH_OK)
-		code = rejoin_report_keep(it);
-	if (code == VOUCH_OK)
 		code = rejoin_carry_out(it);
 	if (code != VOUCH_OK)
 		return code;

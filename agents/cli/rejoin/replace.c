@@ -195,6 +195,9 @@ enum vouch_error_code rejoin_carry_out(struct rejoin_run *it)
 						it->work, rejoin_teller(it),
 						&it->error);
 	}
+	/* After that copy: the report has a server replay the log. */
+	if (code == VOUCH_OK)
+		code = rejoin_report_keep(it);
 	if (code == VOUCH_OK)
 		code = past_settle(it);
 	if (code == VOUCH_OK)
