@@ -180,6 +180,23 @@ const struct cli_command cli_commands[] = {
 		.yes = "recorded",
 	},
 	{
+		.name = "leave",
+		.run = RUN(cmd_leave),
+		.help = "take vouch away, and leave an ordinary server",
+		.more = "As root, first on the running primary and then on "
+			"each other node. The command lists what it will do, "
+			"and asks. Pacemaker stops the database and loses its "
+			"resource, alert and records. The primary's server is "
+			"started as an ordinary one. The other servers stay "
+			"stopped standbys, so that no second one takes writes "
+			"(P6-A1). No data of yours is removed.\n\nAfter an "
+			"interruption type the command again. A second call "
+			"changes nothing.",
+		.example = "vouch leave --dry-run",
+		.yes = "vouch has left this node, or with --dry-run: told",
+		.no = "refused",
+	},
+	{
 		.name = "contract",
 		.run = RUN(cmd_contract),
 		.arguments = "show | set --k=N",
@@ -233,7 +250,8 @@ const struct cli_command cli_commands[] = {
 		.name = "start",
 		.run = RUN(cmd_start),
 		.help = "without a cluster manager: start this node's server",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; the command does what the resource "
 			"agent does for Pacemaker. A server always starts as a "
 			"standby; 'vouch promote' makes it the primary. The "
@@ -246,7 +264,8 @@ const struct cli_command cli_commands[] = {
 		.name = "stop",
 		.run = RUN(cmd_stop),
 		.help = "without a cluster manager: stop it",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch stop",
 		.yes = "it is stopped",
@@ -255,7 +274,8 @@ const struct cli_command cli_commands[] = {
 		.name = "demote",
 		.run = RUN(cmd_demote),
 		.help = "without a cluster manager: make the primary a standby",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'.",
 		.example = "vouch demote",
 		.yes = "it is a standby",
@@ -264,7 +284,8 @@ const struct cli_command cli_commands[] = {
 		.name = "monitor",
 		.run = RUN(cmd_monitor),
 		.help = "without a cluster manager: look at it; for a timer",
-		.more = "For nodes whose /etc/vouch/NAME.conf has the line "
+		.more = "For nodes whose " VOUCH_SYSCONFDIR
+			"/NAME.conf has the line "
 			"manager=none; see 'vouch start --help'. A timer runs "
 			"it again and again: it leads a standby to a new "
 			"primary and admits it there.",
@@ -273,11 +294,56 @@ const struct cli_command cli_commands[] = {
 		.no = "it is stopped",
 	},
 	{
+		.name = "begin-anew",
+		.run = RUN(cmd_begin_anew),
+		.help = "go on with this node's data: a backup, or the last "
+			"copy",
+		.more = "As root, on the node whose data is to go on. That is "
+			"a standby that was refused because it may lack "
+			"commits, or a directory that you put in place while "
+			"the resource was disabled. The command says what is "
+			"lost, and wants the last primary's name typed; --yes "
+			"does not stand for that. It is refused while another "
+			"node may write (P6-A1), and where a promotion would "
+			"lose nothing.\n\nIt stops the database everywhere, "
+			"records the new history, and has Pacemaker promote "
+			"this node. After a backup the other nodes discard "
+			"their data, and copy it. A node that is away keeps "
+			"its data, closed, until you type 'vouch rejoin' "
+			"there. After an interruption type the command again.",
+		.example =
+			"vouch begin-anew --reason=\"the disk of n1 is gone\"",
+		.yes = "this node is the primary",
+		.no = "refused",
+	},
+	{
+		.name = "upgrade-postgresql",
+		.run = RUN(cmd_upgrade_postgresql),
+		.arguments = "VERSION | back | accept",
+		.help = "go to another major version of PostgreSQL",
+		.more = "As root, on the primary. It checks first, while the "
+			"database runs: the programs, the extensions and the "
+			"room on every node, and pg_upgrade --check. Then it "
+			"says what it will do, and asks. It stops the database "
+			"everywhere, runs pg_upgrade, and begins anew with the "
+			"result. The other nodes copy that.\n\nEvery node "
+			"keeps "
+			"the old directory. 'back' returns to it, and gives up "
+			"what was written since; you sign that loss. 'accept' "
+			"removes the directory that is not in use. After an "
+			"interruption type the command again.",
+		.example = "vouch upgrade-postgresql 17",
+		.yes = "done",
+		.no = "refused",
+	},
+	{
 		.name = "rejoin",
 		.run = RUN(cmd_rejoin),
 		.help = "bring this node back after its log went another way",
 		.more = "On the node to bring back. It says which commits "
-			"only this node has, and how much log. They are "
+			"only this node has: tables, rows and times. It "
+			"keeps that, the rows and the log in a folder, or "
+			"else changes nothing. Then the commits are "
 			"discarded: pg_rewind takes the directory back, "
 			"or pg_basebackup copies it anew. It is refused "
 			"where a server runs that serves clients, and "
@@ -360,11 +426,14 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "explain",
 		.run = RUN(cmd_explain),
-		.arguments = "[ID|reads]",
+		.arguments = "[ID|reads|loss]",
 		.help = "a decision, and what became of it; or refused reads",
 		.more = "It tells the last decision of this node, or the one "
 			"on request ID. The first lines say whether the node "
-			"became the primary, why, and what to type now.\n\n"
+			"became the primary, why, and what to type now. "
+			"With loss it tells the newest loss that a person "
+			"signed. As text or a page it does so by itself where "
+			"that happened last.\n\n"
 			"With --proof the whole proof follows, and what became "
 			"of the request: who asked and with which "
 			"authorization, each step with its time, the outcome, "
@@ -529,7 +598,8 @@ const struct cli_option cli_table[] = {
 		.name = "reason",
 		.value = "TEXT",
 		.commands = "check promote switchover restart authorize "
-			    "assert-down contract member vouch-promote",
+			    "assert-down contract member begin-anew "
+			    "upgrade-postgresql vouch-promote",
 		.help = "why you ask; goes on record",
 		.take = take_reason,
 	},
@@ -553,6 +623,18 @@ const struct cli_option cli_table[] = {
 		.name = "dry-run",
 		.commands = "rejoin",
 		.help = "only say what would be discarded",
+		FLAG(dry_run),
+	},
+	{
+		.name = "yes",
+		.commands = "begin-anew upgrade-postgresql",
+		.help = "ask nothing, unless commits are given up",
+		FLAG(yes),
+	},
+	{
+		.name = "dry-run",
+		.commands = "begin-anew upgrade-postgresql",
+		.help = "only check, and say what would be done",
 		FLAG(dry_run),
 	},
 	{
@@ -634,7 +716,7 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "dry-run",
-		.commands = "setup join",
+		.commands = "setup join leave",
 		.help = "only list what would be done",
 		FLAG(dry_run),
 	},
@@ -668,9 +750,18 @@ const struct cli_option cli_table[] = {
 		TEXT(keep),
 	},
 	{
+		.name = "report",
+		.value = "DIR",
+		.commands = "rejoin",
+		.help = "keep what only this node has below DIR",
+		.more = "The default is the state directory. The database's "
+			"user must be able to write there.",
+		TEXT(report),
+	},
+	{
 		.name = "yes",
-		.commands =
-			"contract member rejoin restart switchover setup join",
+		.commands = "contract member rejoin restart switchover setup "
+			    "join leave",
 		.help = "ask nothing",
 		FLAG(yes),
 	},
@@ -710,10 +801,11 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "outcome",
 		.value = "succeeded|denied|failed|rejected|aborted_on_crash|"
-			 "granted|held|disowned|void",
+			 "granted|held|disowned|void|loss",
 		.commands = "history",
 		.help = "only attempts that ended so, or such grants",
-		.more = "The first five are of attempts; rejected is one that "
+		.more = "loss lists the losses that people signed. "
+			"The first five are of attempts; rejected is one that "
 			"was refused at once, as while another one is under "
 			"way. The others are of grants; the holder of a "
 			"disowned one was found to run without its contract.",
@@ -799,7 +891,7 @@ const struct cli_option cli_table[] = {
 		.name = "output-as",
 		.value = "text",
 		.commands = "adopt authorize assert-down member metrics "
-			    "restart",
+			    "restart begin-anew upgrade-postgresql",
 		.help = "how the answer is written; there is no other way",
 		.take = take_output_as,
 	},
@@ -821,7 +913,8 @@ const struct cli_option cli_table[] = {
 		.name = "config",
 		.value = "FILE",
 		.commands = "every",
-		.help = "configuration; default: the one file in /etc/vouch",
+		.help = "configuration; default: the one file "
+			"in " VOUCH_SYSCONFDIR,
 		TEXT(config_path),
 	},
 	{
@@ -846,6 +939,9 @@ const struct cli_option cli_table[] = {
 		.value = "NODE",
 		.commands = "every",
 		.help = "this node's name; default: the host's",
+		.more = "With 'vouch leave' it needs no name, and says that "
+			"only this node leaves. Type 'vouch member remove' on "
+			"the primary first.",
 		TEXT(node),
 	},
 	{
@@ -866,6 +962,13 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "timeout",
 		.value = "SECONDS",
+		.commands = "leave",
+		.help = "time for each step (default 600)",
+		.take = take_timeout,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
 		.commands = "restart",
 		.help = "time for each server (default 120)",
 		.take = take_timeout,
@@ -873,7 +976,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "timeout",
 		.value = "SECONDS",
-		.commands = "rejoin start",
+		.commands = "rejoin start begin-anew upgrade-postgresql",
 		.help = "time for all of it; default: as long as a copy or a "
 			"recovery may take",
 		.take = take_timeout,

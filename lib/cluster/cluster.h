@@ -228,6 +228,10 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+enum { VOUCH_NAMED_SIZE = 8192 };
+
+struct vouch_loss; /* common/loss.h, as the next */
+struct vouch_losses;
 struct vouch_site; /* cluster/site.h */
 struct vouch_site_change;
 struct vouch_cluster; /* an open connection, the implementation's own */
@@ -347,6 +351,16 @@ struct vouch_cluster_ops {
 					     enum vouch_word_kind,
 					     const char *node,
 					     struct vouch_error *);
+	/* The losses that people signed; no decision uses them. Recording one
+	 * a second time changes nothing. Both may be NULL. */
+	enum vouch_error_code (*losses_observe)(struct vouch_cluster *,
+						struct vouch_deadline,
+						struct vouch_losses *,
+						struct vouch_error *);
+	enum vouch_error_code (*loss_record)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_loss *,
+					     struct vouch_error *);
 	/* This node's promotion score for the resource; guides requests, and
 	 * proves nothing. remove != 0: delete it. Returns only once the
 	 * cluster's status shows it. */
@@ -422,6 +436,27 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  const char *node,
 						  struct vouch_error *);
+	/* Takes the database out of the configuration (removal.h). */
+	const struct vouch_removal_ops *removal;
+	/* A record of this database by its name (records/named_record.h). An
+	 * empty text: there is none. NULL removes it. */
+	enum vouch_error_code (*named_observe)(struct vouch_cluster *,
+					       struct vouch_deadline,
+					       const char *name,
+					       char text[VOUCH_NAMED_SIZE],
+					       struct vouch_error *);
+	enum vouch_error_code (*named_set)(struct vouch_cluster *,
+					   struct vouch_deadline,
+					   const char *name, const char *text,
+					   struct vouch_error *);
+	/* Disables or enables the resource. Returns once it was asked. */
+	enum vouch_error_code (*run_set)(struct vouch_cluster *,
+					 struct vouch_deadline, int runs,
+					 struct vouch_error *);
+	/* Cleans up the resource's failures on all nodes. */
+	enum vouch_error_code (*failures_forget)(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 struct vouch_error *);
 	/* Gives the resource another value of a parameter, on all nodes. */
 	enum vouch_error_code (*parameter_set)(struct vouch_cluster *,
 					       struct vouch_deadline,

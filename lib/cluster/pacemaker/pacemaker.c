@@ -11,6 +11,7 @@
 #include "cluster/pacemaker/cib_link.h"
 #include "cluster/pacemaker/cib_names.h"
 #include "cluster/pacemaker/cib_read.h"
+#include "cluster/pacemaker/cib_removal.h"
 #include "cluster/pacemaker/cib_xml.h"
 #include "cluster/pacemaker/look.h"
 #include "cluster/pacemaker/pacemaker_site.h"
@@ -206,6 +207,8 @@ static const struct vouch_cluster_ops ops = {
 	.words_observe = vouch__pacemaker_words,
 	.word_record = vouch__pacemaker_word_record,
 	.word_remove = vouch__pacemaker_word_remove,
+	.losses_observe = vouch__pacemaker_losses,
+	.loss_record = vouch__pacemaker_loss_record,
 	.score_set = vouch__pacemaker_score_set,
 	.notes_tell = vouch__pacemaker_notes_tell,
 	.notes_observe = vouch__pacemaker_notes,
@@ -220,6 +223,11 @@ static const struct vouch_cluster_ops ops = {
 	.restart_forget = vouch__pacemaker_restart_forget,
 	.primary_want = vouch__pacemaker_primary_want,
 	.primary_simulate = vouch__pacemaker_primary_simulate,
+	.removal = &vouch__pacemaker_removal,
+	.named_observe = vouch__pacemaker_named,
+	.named_set = vouch__pacemaker_named_set,
+	.run_set = vouch__pacemaker_run_set,
+	.failures_forget = vouch__pacemaker_failures_forget,
 	.parameter_set = vouch__pacemaker_parameter_set,
 	.node_bar = vouch__pacemaker_node_bar,
 	.name_observe = vouch__pacemaker_name,

@@ -86,6 +86,12 @@ enum vouch_error_code
 vouch__pacemaker_word_remove(struct vouch_cluster *, struct vouch_deadline,
 			     enum vouch_word_kind, const char *node,
 			     struct vouch_error *);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pacemaker_losses(struct vouch_cluster *, struct vouch_deadline,
+			struct vouch_losses *, struct vouch_error *);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pacemaker_loss_record(struct vouch_cluster *, struct vouch_deadline,
+			     const struct vouch_loss *, struct vouch_error *);
 enum vouch_error_code vouch__pacemaker_notes_tell(struct vouch_cluster *,
 						  struct vouch_deadline,
 						  const char *text,
@@ -112,6 +118,22 @@ enum vouch_error_code
 vouch__pacemaker_clone_find(const struct vouch_cluster *, struct vouch_deadline,
 			    char id[VOUCH_RESOURCE_ID_SIZE],
 			    struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const char *name,
+					     char text[VOUCH_NAMED_SIZE],
+					     struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_named_set(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 const char *name,
+						 const char *text,
+						 struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_run_set(struct vouch_cluster *,
+					       struct vouch_deadline, int runs,
+					       struct vouch_error *);
+enum vouch_error_code vouch__pacemaker_failures_forget(struct vouch_cluster *,
+						       struct vouch_deadline,
+						       struct vouch_error *);
 enum vouch_error_code vouch__pacemaker_parameter_set(struct vouch_cluster *,
 						     struct vouch_deadline,
 						     const char *name,
