@@ -8,7 +8,7 @@ import re
 import signal
 import subprocess
 import sys
-import time
+import threading
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -27,7 +27,7 @@ def kill(entered):
 
 def run_once(it, node, words, word, kills):
     """Kills it in the first step that has not had all its kills. True: it ended by itself."""
-    said = ""
+    said, timer = "", None
     with subprocess.Popen(inside(it, node, "vouch", "--yes", *words), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, env=CLEAN_ENV) as program:
         program.stdin.write(word)
@@ -36,12 +36,17 @@ def run_once(it, node, words, word, kills):
             said += line
             begins = re.fullmatch(r"vouch: \d+/\d+ (\S+)\n", line)
             step = begins.group(1) if begins else "amid the copy" if " kB (" in line else None
-            if step and kills[step] < (len(DELAYS_S) if begins else 1):
-                time.sleep(DELAYS_S[kills[step]])
-                kills[step] += 1
+            if step and timer:  # the step was over before its kill: the next one gets it
                 kill(program.pid)
-                program.wait()
-                return False
+            elif step and kills[step] < (len(DELAYS_S) if begins else 1):
+                timer = threading.Timer(DELAYS_S[kills[step]], kill, [program.pid])
+                timer.start()
+            if step and timer:
+                kills[step] += 1
+    if timer:
+        timer.cancel()
+    if program.returncode in (-signal.SIGKILL, 128 + signal.SIGKILL):
+        return False
     if program.returncode != 0:
         raise Failed("on %s after the kills %s: %s" % (node, dict(kills), said[-1200:]))
     return True
@@ -51,7 +56,7 @@ def killed(it, report, node, words, word=""):
     planned, kills = scripted(it, node, *words, "--dry-run", secret=word)["steps"], collections.Counter()
     while not run_once(it, node, words, word, kills):
         pass
-    print("# %s: %d kills: %s" % (node, sum(kills.values()), dict(kills)), flush=True)
+    print("# %s: kills were aimed at %s" % (node, dict(kills)), flush=True)
     report.check("cut: on %s vouch %s was killed in each step, and ended well" % (node, words[0]),
                  len(planned) > 5 and all(kills[step] for step in planned), (planned, kills))
 

@@ -29,6 +29,8 @@ def take_over(it, report, name):
     answers = [join(it, node, word) for node in NODES[1:]]
     check("no standby is copied", not any("copy" in answer["steps"] for answer in answers), answers)
     check("the same primary goes on, and its loss would be survived", it.promoted() == "n1" and survives(it), answers)
+    said = it.on("n1", "sh", "-c", "crm_mon -1; cibadmin --query --scope nodes").stdout
+    check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
     check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
@@ -52,6 +54,7 @@ def adopted(report):
 def of_agent(report, name, agent, k):
     with lab("setup" + name[0], "--agent=" + name, "--sync-k", k) as it:
         it.on("n1", "rm", "/etc/vouch/pgsql.conf")
+        it.on("n1", "crm_attribute", "--type", "rsc_defaults", "--name", "migration-threshold", "--update", "1")
         take_over(it, report, name)
         report.check(name + ": the address follows the new primary",
                      it.becomes(lambda: "10.86.0.200" in it.on(it.promoted(), "ip", "address").stdout))

@@ -189,7 +189,7 @@ static enum vouch_error_code hand_over(struct setup_run *it)
 
 	/* Another node's join may have done it since the last look. */
 	if (code != VOUCH_OK && setup_cluster_look(it) == VOUCH_OK &&
-	    it->is_managed)
+	    it->database && !it->database->is_held_back)
 		return VOUCH_OK;
 	it->error = refusal;
 	it->has_handed_over = 1;
@@ -291,9 +291,8 @@ const struct setup_step setup_step_count = { "counts", count_is_due,
 
 static int clean_up_is_due(struct setup_run *it)
 {
-	int is_due = !it->is_foreign &&
-		     (may_hand_over(it) ||
-		      (it->is_managed && it->epoch < FIRST_PROMOTION));
+	int is_due = may_hand_over(it) ||
+		     (it->is_managed && it->epoch < FIRST_PROMOTION);
 
 	if (it->is_managed && it->epoch == FIRST_PROMOTION &&
 	    resource_read(it) == VOUCH_OK)

@@ -14,6 +14,7 @@
 #include "cluster/pacemaker/worker.h"
 #include "common/whole_file.h"
 
+#define PAUSED_ID "vouch-%s-paused"
 #define CIBADMIN "/usr/sbin/cibadmin"
 #define CRM_ATTRIBUTE "/usr/sbin/crm_attribute"
 #define CRM_RESOURCE "/usr/sbin/crm_resource"
@@ -262,12 +263,22 @@ static enum vouch_error_code hold(const struct edit *it,
 	return cib_change("--modify", "constraints", constraints, error);
 }
 
-/* The clone stays, so that constraints and addresses do. */
+/* The clone stays, so that constraints and addresses do. The same change pauses
+ * the resource: Pacemaker would otherwise call the former agent with the new
+ * parameters, and fence a node where that fails to stop. */
 static enum vouch_error_code agent_replace(const struct edit *it,
 					   struct vouch_error *error)
 {
 	xmlNode *primitive = primitive_add(it, NULL);
+	xmlNode *paused =
+		element(primitive, "meta_attributes", PAUSED_ID, it->name);
+	xmlNode *own = element(primitive, "meta_attributes",
+			       "vouch-%s-restarts", it->name);
 
+	set(paused, "score", "INFINITY");
+	pair_add(paused, "maintenance", "true");
+	set(own, "score", "INFINITY");
+	pair_add(own, "migration-threshold", "INFINITY");
 	for (const xmlNode *part = vouch__xml_first(it->resource, NULL); part;
 	     part = vouch__xml_next(part, NULL))
 		if (vouch__xml_is(part, "meta_attributes") ||
@@ -306,14 +317,34 @@ static enum vouch_error_code scores_remove(const struct edit *it,
 	return code;
 }
 
-static enum vouch_error_code hand_over(const struct edit *it,
-				       struct vouch_error *error)
+/* Pacemaker forgets the former agent, and vouch's finds the servers running. */
+static enum vouch_error_code
+resume(const struct edit *it, const xmlNode *paused, struct vouch_error *error)
 {
-	enum vouch_error_code code =
-		it->is_foreign ? agent_replace(it, error) : VOUCH_OK;
+	const char *const argv[] = { CRM_RESOURCE, "--refresh", "--resource",
+				     it->clone, NULL };
+	enum vouch_error_code code = vouch__cluster_tool_run(
+		argv, "Pacemaker did not look at the servers anew", error);
 
 	if (code == VOUCH_OK)
 		code = scores_remove(it, error);
+	return code == VOUCH_OK
+		       ? cib_change("--delete", "resources", paused, error)
+		       : code;
+}
+
+static enum vouch_error_code hand_over(const struct edit *it,
+				       struct vouch_error *error)
+{
+	const xmlNode *paused =
+		element(NULL, "meta_attributes", PAUSED_ID, it->name);
+	enum vouch_error_code code =
+		it->is_foreign ? agent_replace(it, error) : VOUCH_OK;
+
+	if (code == VOUCH_OK &&
+	    (it->is_foreign || vouch__xml_by_id(it->resource, NULL,
+						vouch__xml_text(paused, "id"))))
+		code = resume(it, paused, error);
 	if (code != VOUCH_OK)
 		return code;
 	return cib_change(
