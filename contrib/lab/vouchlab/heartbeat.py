@@ -17,6 +17,8 @@ PACKAGE = "resource-agents"
 
 # The agent learns in its monitors which standby may be promoted. Its examples have these intervals.
 MONITORS = ("3s", "4s")
+# Each starts many programs, which takes long on a busy machine.
+MONITOR_TIMEOUT = "120s"
 # It notes here that a server was the primary, so it has to outlive the node's power.
 NOTES = "/var/lib/postgresql/notes"
 

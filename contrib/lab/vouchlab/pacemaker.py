@@ -104,6 +104,7 @@ def database_resource(lab):
     if peer:
         settings = peer.parameters(lab)
     promoted_every, unpromoted_every = getattr(peer, "MONITORS", ("10s", "11s"))
+    patience = getattr(peer, "MONITOR_TIMEOUT", "20s")
     operations = "".join(
         f'<op id="pgsql-{name}-{interval}" name="{name}" interval="{interval}" timeout="{timeout}"{more}/>'
         for name, interval, timeout, more in (
@@ -113,8 +114,8 @@ def database_resource(lab):
             # the standby goes on serving reads.
             ("promote", "0s", "30s", ' on-fail="block"'),
             ("demote", "0s", "90s", ""),
-            ("monitor", promoted_every, "20s", ' role="Promoted"'),
-            ("monitor", unpromoted_every, "20s", ' role="Unpromoted"'),
+            ("monitor", promoted_every, patience, ' role="Promoted"'),
+            ("monitor", unpromoted_every, patience, ' role="Unpromoted"'),
             ("notify", "0s", "60s", ""),
         ))
     meta = nvpairs("pgsql-clone-meta", {
