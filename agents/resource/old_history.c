@@ -7,11 +7,15 @@
  */
 #include "agents/resource/old_history.h"
 
+#include <ftw.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "agents/resource/upgrade_part.h"
+#include "common/clock.h"
 #include "common/mounts.h"
 #include "common/program.h"
 #include "records/new_history.h"
@@ -81,8 +85,43 @@ static int is_unfinished(struct agent *agent, struct vouch_context *context,
 	return progress.step != VOUCH_ANEW_RECORDED;
 }
 
+static uint64_t counted_bytes;
+
+static int file_count(const char *path, const struct stat *status, int kind)
+{
+	(void)path;
+	if (kind == FTW_F)
+		counted_bytes += (uint64_t)status->st_size;
+	return 0;
+}
+
+/* The backup may have been the wrong one, and then only such a directory has
+ * what came later. The option that keeps it beside itself; NULL: there is no
+ * room. */
+static const char *keep_option(const struct vouch_config *config,
+			       uint64_t epoch)
+{
+	static char option[3 * VOUCH_PATH_SIZE];
+	char above[VOUCH_PATH_SIZE], own[VOUCH_PATH_SIZE];
+	const char *parent = dirname(strcpy(above, config->pgdata));
+	struct statvfs disk;
+
+	counted_bytes = 0;
+	if (ftw(config->pgdata, file_count, 16) != 0 ||
+	    eaccess(parent, W_OK) != 0 || statvfs(parent, &disk) != 0 ||
+	    (uint64_t)disk.f_bavail * disk.f_frsize <
+		    counted_bytes + counted_bytes / 4) {
+		agent_log("there is no room to keep the old data directory");
+		return NULL;
+	}
+	(void)snprintf(option, sizeof(option), "--keep=%s/%s.before-anew-%llu",
+		       parent, basename(strcpy(own, config->pgdata)),
+		       (unsigned long long)epoch);
+	return option;
+}
+
 /* The command makes its own checks, and goes on when this action has ended. */
-static void copy_begin(const struct agent *agent)
+static void copy_begin(const struct agent *agent, const char *keep)
 {
 	char file[VOUCH_PATH_SIZE];
 	const char *const argv[] = { VOUCH_BINDIR "/vouch",
@@ -94,6 +133,7 @@ static void copy_begin(const struct agent *agent)
 				     agent->config.node,
 				     "--config",
 				     file,
+				     keep,
 				     NULL };
 	const struct vouch_program program = { .argv = argv,
 					       .as_root = 1,
@@ -128,10 +168,11 @@ static int primary_answers(struct agent *agent,
 static void reason_put(const struct vouch_new_history *history, int copies,
 		       struct vouch_down *down)
 {
-	(void)snprintf(down->why, sizeof(down->why),
-		       copies ? "it is about to copy what %s began anew with"
-			      : "its data is from before %s began anew",
-		       history->holder);
+	(void)snprintf(
+		down->why, sizeof(down->why),
+		copies ? "%s began anew, and the copy here is not done yet"
+		       : "its data is from before %s began anew",
+		history->holder);
 	(void)snprintf(down->mend, sizeof(down->mend), "vouch rejoin%s",
 		       copies ? " --method=copy" : "");
 }
@@ -149,8 +190,11 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	if (!directory && !copies)
 		return 0; /* the start says what is missing */
 	reason_put(history, copies, down);
-	if (!primary_answers(agent, history))
+	if (!primary_answers(agent, history)) {
+		/* Commits may wait for that copy: each monitor looks. */
+		down->again_ms = copies ? vouch__clock_steady_ms() : 0;
 		return 1;
+	}
 	if (directory)
 		vouch__primary_choose(context, directory, agent->deadline,
 				      primary);
@@ -160,7 +204,9 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	}
 	/* A monitor begins it: the start has noted its parameters by then. */
 	if (copies && agent_is_down(agent))
-		copy_begin(agent);
+		copy_begin(agent, directory ? keep_option(&agent->config,
+							  history->epoch)
+					    : NULL);
 	return 1;
 }
 

@@ -22,6 +22,7 @@ OLD, NEW = labtest.PG_BIN.split("/")[-3], "17"
 DROP, UPGRADE = (block.strip() for block in manual.commands("begin-anew.md", "Upgrade to another major version"))
 ACCEPT, BACK = (block.strip() for block in manual.commands("begin-anew.md", "Accept it, or go back"))
 MAIN = "/var/lib/postgresql/%s/main"
+LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their log there
 
 
 def stage():
@@ -54,6 +55,12 @@ def having(it, directory):
     return [node for node in NODES if it.on(node, "test", "-e", directory + "/PG_VERSION", check=False).returncode == 0]
 
 
+def home_give(it):
+    """As the packages have it."""
+    for node in NODES:
+        it.on(node, "chown", "postgres:", "/var/lib/postgresql")
+
+
 def as_on_debian(it):
     """The lab's server has its configuration in its data directory, and was never known to Debian's tools. From here on all
     is as the manual's set-up has it. n1 has what the package of the new version made."""
@@ -63,6 +70,8 @@ def as_on_debian(it):
         it.on(node, "sh", "-ec", "rm -rf /etc/postgresql/* {main}; cp -a {lab} {main}; pg_createcluster {old} main -d {main} -p 5432; "
               "sed -i 's,^pgdata=.*,pgdata={main}\\nconfig_file={file},' /etc/vouch/pgsql.conf"
               .format(main=MAIN % OLD, lab=PGDATA, old=OLD, file=file), timeout=300)
+    for node in ("n1", "n2"):
+        it.on(node, "sh", "-ec", 'mv "$0" "$1"; ln -s "$1" "$0"', MAIN % OLD + "/pg_wal", LOG)
     it.on("n1", "pg_createcluster", NEW, "main", timeout=300)
     for name, value in (("pgdata", MAIN % OLD), ("config_file", file)):
         it.on("n1", "crm_resource", "-r", "pgsql", "-p", name, "-v", value)
@@ -93,17 +102,20 @@ def checks(report, it):
 def major(report):
     with lab("anewm", stage=stage()) as it:
         await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
         as_on_debian(it)
         checks(report, it)
         it.run("workload", "start", "--rate", "3")
         succeeded(report, "major: it is upgraded", typed(it, "n1", UPGRADE))
         report.check("major: every server is of the new version", all_run(it, NEW))
         report.check("major: every node keeps the old directory", having(it, MAIN % OLD) == list(NODES))
+        seen = [it.on(node, "readlink", MAIN % NEW + "/pg_wal", check=False).stdout.strip() for node in NODES]
+        report.check("major: the new log lies beside the old one", seen == [LOG + "-" + NEW] * 2 + [""], seen)
         seen = json.loads(it.run("workload", "status", "--json").stdout)
         print("# to another major version: the longest pause between two acknowledged writes was %.1f s" %
               seen["longest_gap_s"], flush=True)
         succeeded(report, "major: it is accepted", typed(it, "n2", ACCEPT))
-        report.check("major: no node keeps the old directory", not having(it, MAIN % OLD))
+        report.check("major: no node keeps the old directory", not having(it, MAIN % OLD) and not it.on("n2", "ls", LOG).stdout)
         refused(report, "major: no way back afterwards", typed(it, "n1", BACK), "to go back to")
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
@@ -124,6 +136,7 @@ def there_and_back(report):
     """Each run is killed one step later than the one before it."""
     with lab("anewb", stage=stage()) as it:
         await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
         it.sql("n1", "create table dear as select 1 as it")
         for words in ("Checking cluster versions", "stops the old version", "Restoring global objects"):
             report.check("back: the upgrade is killed at '%s'" % words, killed_after(it, UPGRADE, words))
@@ -145,5 +158,42 @@ def there_and_back(report):
         report.check("back: only the old directories are left", not having(it, PGDATA + "-" + NEW) and all_run(it, OLD))
 
 
+def called_off(report):
+    """A view that pg_upgrade --check passes, and that the new version cannot have."""
+    with lab("anewc", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        home_give(it)
+        it.sql("n1", "create view odd as select checkpoints_timed from pg_stat_bgwriter")
+        done = typed(it, "n1", UPGRADE)
+        report.check("off: pg_upgrade fails, and the old version runs again",
+                     done.returncode == 3 and "was not upgraded" in done.stderr and all_run(it, OLD), done.stderr)
+        killed_after(it, UPGRADE, "Creating dump of global objects")
+        succeeded(report, "off: an upgrade that was killed is called off", typed(it, "n1", BACK))
+        report.check("off: the old version runs, and nothing of the new one is left",
+                     all_run(it, OLD) and NEW not in it.on("n1", "ls", "/var/lib/postgresql").stdout)
+
+
+def by_hand(report):
+    """The steps of "Upgrade by hand", with a tablespace."""
+    space, programs = "/var/lib/postgresql/space", "/usr/lib/postgresql/%s/bin" % NEW
+    with lab("anewh", stage=stage()) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        for node in NODES:
+            it.on(node, "install", "-d", "-o", "postgres", "-m", "700", space)
+        it.sql("n1", "create tablespace space location '%s'" % space)
+        it.sql("n1", "create table dear tablespace space as select 1 as it")
+        refused(report, "by hand: the command takes no tablespace", typed(it, "n1", UPGRADE), "by hand")
+        anew.disable(it)
+        it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-ec", 'cd /tmp; rm $0/standby.signal $0/vouch.conf; '
+              '$1/initdb -k -N --locale=C.UTF-8 new; $1/pg_upgrade -N -b $2 -d $0 -D new; cp $0/*.conf new; '
+              'find $0 -mindepth 1 -delete; cp -a new/. $0', PGDATA, programs, labtest.PG_BIN, timeout=900)
+        it.on("n1", "crm_resource", "-r", "pgsql", "-p", "bindir", "-v", programs)
+        for node in NODES:
+            it.on(node, "sed", "-i", "-e", "1i bindir=" + programs, "-e", "/^bindir=/d", "/etc/vouch/pgsql.conf")
+            it.on(node, "sh", "-c", "rm -r %s/PG_%s_*" % (space, OLD))
+        succeeded(report, "by hand: n1 begins anew", sign(it, "n1", anew.COMMAND, "n1"))
+        report.check("by hand: the others copy it", all_run(it, NEW) and it.sql("n3", "select it from dear") == "1")
+
+
 if __name__ == "__main__":
-    sys.exit(main({"major": major, "there_and_back": there_and_back}))
+    sys.exit(main({"major": major, "there_and_back": there_and_back, "called_off": called_off, "by_hand": by_hand}))
