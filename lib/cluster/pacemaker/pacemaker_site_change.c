@@ -256,11 +256,20 @@ static enum vouch_error_code prepare(const struct edit *it,
 static enum vouch_error_code hold(const struct edit *it,
 				  struct vouch_error *error)
 {
+	const char *const settle[] = { CRM_RESOURCE, "--wait", "--timeout=45s",
+				       NULL };
 	xmlNode *constraints = section(NULL, "constraints");
+	enum vouch_error_code code;
 
 	keep_away(it, unjoined(it, constraints, it->change->node),
 		  it->change->node);
-	return cib_change("--modify", "constraints", constraints, error);
+	code = cib_change("--modify", "constraints", constraints, error);
+	/* A stop that is still to come would end the server that the join
+	 * starts. A cluster that is busy for other reasons is no error. */
+	if (code == VOUCH_OK)
+		(void)!vouch__cluster_tool_run(
+			settle, "Pacemaker is still at work", error);
+	return code;
 }
 
 /* The clone stays, so that constraints and addresses do. The same change pauses
