@@ -99,7 +99,7 @@ def assertion(it, report, holder, others):
     code, verdict = it.asked(candidate)
     report.check("assert-down: without it the dead, unfenced holder is not excluded",
                  code == 1 and verdict["rule"] == 360, verdict["why"])
-    done = word(it, typist, "assert-down", holder, "--reason=I pulled its plug")
+    done = word(it, typist, "assert-down", holder, "--reason=I pulled its plug in Zürich")
     report.check("assert-down: said on %s of %s" % (typist, holder), done.returncode == 0, done.stderr)
     # What the word does not speak of may take a moment: a log that is read to its end, a member that answers.
     def permits():

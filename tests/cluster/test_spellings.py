@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-F1: a refusal needs a cause. A password with `:` and `\\` is none, nor is a host name with capitals and a domain."""
+"""P6-F1: a refusal needs a cause. A password with `:` and `\\` is none, nor is a host name with capitals and a domain,
+nor an operator's reason in another language."""
 import os
 import sys
 
@@ -19,6 +20,14 @@ def host_name(report, it):
         report.check("spellings: vouch %s answers on a machine that calls itself N2.Example.org" % command,
                      done.returncode in (0, 1) and done.stdout, done.stderr)
     it.on("n2", "hostname", "n2")
+
+
+def reason(report, it):
+    for text in ("Störung im Raum 2", 'café "Nord" <1/2> \\u00e9', "停電 🔌", "é" * 127):
+        done = it.on("n1", "vouch", "authorize", "n2", "--reason=" + text, check=False)
+        seen = it.on("n2", "vouch", "status", "--proof").stdout
+        report.check("spellings: another node reads the reason %a" % text[:24], done.returncode == 0 and text in seen, done.stderr + seen)
+    it.on("n1", "vouch", "authorize", "n2", "--revoke")
 
 
 def password(report, it):
@@ -41,6 +50,7 @@ def password(report, it):
 def spellings(report):
     with lab("sp", "--passwords") as it:
         host_name(report, it)
+        reason(report, it)
         password(report, it)
 
 

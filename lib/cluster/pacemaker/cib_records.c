@@ -3,9 +3,11 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cluster/pacemaker/cib_xml.h"
+#include "cluster/pacemaker/record_ascii.h"
 #include "common/error.h"
 
 void vouch__grant_id(const char *name, uint64_t epoch,
@@ -42,11 +44,15 @@ static int value_add(xmlNode *set, const char *id, const char *value)
 {
 	char pair_id[VOUCH_RECORD_ID_SIZE + 8];
 	xmlNode *pair = element_new(set, "nvpair");
+	char *escaped = vouch__record_escape(value);
+	int is_added;
 
 	(void)snprintf(pair_id, sizeof(pair_id), "%s-record", id);
-	return pair && attribute_set(pair, "id", pair_id) &&
-	       attribute_set(pair, "name", id) &&
-	       attribute_set(pair, "value", value);
+	is_added = pair && escaped && attribute_set(pair, "id", pair_id) &&
+		   attribute_set(pair, "name", id) &&
+		   attribute_set(pair, "value", escaped);
+	free(escaped);
+	return is_added;
 }
 
 static int set_fill(xmlNode *set, const char *id, const char *value)
@@ -321,6 +327,7 @@ enum vouch_error_code vouch__cib_word_text(const xmlNode *cib, const char *name,
 	    strnlen(found, VOUCH_WORD_SIZE) >= VOUCH_WORD_SIZE)
 		return VOUCH_E_MALFORMED;
 	memcpy(text, found, strlen(found) + 1);
+	vouch__record_unescape(text);
 	return VOUCH_OK;
 }
 

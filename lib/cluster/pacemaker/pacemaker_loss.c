@@ -79,30 +79,8 @@ enum vouch_error_code vouch__pacemaker_losses(struct vouch_cluster *cluster,
 
 struct record {
 	char id[VOUCH_RECORD_ID_SIZE];
-	char text[3 * VOUCH_LOSS_TEXT_SIZE];
+	char text[VOUCH_LOSS_TEXT_SIZE];
 };
-
-/* Pacemaker 2.1 cuts a value off at a character beyond ASCII near its end. So
- * each one becomes JSON's escape, which is at most three times as long. */
-static void ascii_write(const char *json, char *text)
-{
-	while (*json != '\0') {
-		int length = (int)strnlen(json, 4);
-		int code = xmlGetUTF8Char((const xmlChar *)json, &length);
-
-		json += code < 0 ? 1 : length;
-		if (code > 0xffff) {
-			text += sprintf(text, "\\u%04x",
-					0xd800 + ((code - 0x10000) >> 10));
-			code = 0xdc00 + (code & 0x3ff);
-		}
-		if (code > 0x7f)
-			text += sprintf(text, "\\u%04x", code);
-		else
-			*text++ = (char)(code < 0 ? '?' : code);
-	}
-	*text = '\0';
-}
 
 static enum vouch_error_code record_work(const void *input, void *output,
 					 struct vouch_deadline deadline,
@@ -129,14 +107,13 @@ enum vouch_error_code vouch__pacemaker_loss_record(
 	struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	const struct vouch_loss *loss, struct vouch_error *error)
 {
-	char json[VOUCH_LOSS_TEXT_SIZE];
 	struct record record;
-	enum vouch_error_code code = vouch__shape_write(
-		&vouch__loss_shape, loss, json, sizeof(json), error);
+	enum vouch_error_code code =
+		vouch__shape_write(&vouch__loss_shape, loss, record.text,
+				   sizeof(record.text), error);
 
 	if (code != VOUCH_OK)
 		return code;
-	ascii_write(json, record.text);
 	vouch__pacemaker_look_end(cluster);
 	id_write(cluster->name, loss->id, record.id);
 	return vouch__worker_run(record_work, "recording the signed loss",
