@@ -22,7 +22,7 @@ def sign(it: Any, node: str, command: str, name: str, reason: str = "its disk is
     answers = {b"Why do you go on? ": reason, b"the name of the lost node: ": name}
     keyboard, terminal = os.openpty()
     os.write(keyboard, ahead.encode())
-    line = vouchlab.nodes.enter(vouchlab.lab.Lab(it.name), node, ["sh", "-c", command])
+    line = vouchlab.nodes.enter(vouchlab.lab.Lab(it.name), node, ["sh", "-c", command])  # type: ignore[no-untyped-call]
     shown = b""
     with subprocess.Popen(line, stdin=terminal, stdout=terminal, stderr=terminal, env=CLEAN_ENV) as child:
         end = time.monotonic() + PATIENCE_S
@@ -64,11 +64,11 @@ def await_clocks(it: Any, nodes: list[str], primary: str) -> None:
 def missing_on(it: Any, node: str) -> list[tuple[float, float]]:
     """The commits of the latest workload that were acknowledged and are not there: when each was sent and when its answer was
     read, in milliseconds since 1970."""
-    inside = vouchlab.lab.Lab(it.name)
-    rows = vouchlab.verify.present(inside, node)
+    inside = vouchlab.lab.Lab(it.name)  # type: ignore[no-untyped-call]
+    rows = vouchlab.verify.present(inside, node)  # type: ignore[no-untyped-call]
     origin = time.time() - time.monotonic()
     missing = []
-    for path in vouchlab.workload.latest_files(inside):
+    for path in vouchlab.workload.latest_files(inside):  # type: ignore[no-untyped-call]
         with open(path, encoding="utf-8") as file:
             for words in map(str.split, file):
                 if words[0] == "A" and (int(words[1]), int(words[2])) not in rows:

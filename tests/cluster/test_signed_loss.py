@@ -9,6 +9,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import manual  # noqa: E402
 from labtest import Failed, lab, main  # noqa: E402
 from signing import await_clocks, missing_on, offer_of, sign  # noqa: E402
 
@@ -39,6 +40,7 @@ def losses(it, node):
 
 def goes_on(report, it, lost):
     node, command = printed(it, "n3")
+    report.check("the refusal prints the manual's command", command == manual.command("signed-loss.md", "Sign it", "vouch begin-anew"), command)
     done = sign(it, node, command, lost, REASON)
     if done.returncode != 0:
         raise Failed(done.stdout)
