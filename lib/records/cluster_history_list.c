@@ -141,11 +141,28 @@ static void grants_remove(struct vouch_happenings *list,
 	list->count = kept;
 }
 
+/* A promotion measures its pause from the end of its log. A new beginning wrote
+ * that end, long after the last client could. */
+static void pauses_forget(struct vouch_happenings *list)
+{
+	int has_begun = 0;
+
+	for (uint32_t i = 0; i < list->count; i++) {
+		struct vouch_happening *one = &list->items[i];
+
+		if (has_begun)
+			one->pause_ms = VOUCH_PAUSE_UNKNOWN;
+		if (one->end == VOUCH_END_SUCCEEDED)
+			has_begun = vouch__happening_is_beginning(one);
+	}
+}
+
 void vouch__happenings_add_losses(struct vouch_happenings *list,
 				  const struct vouch_losses *losses)
 {
 	struct vouch_happening one;
 
+	pauses_forget(list);
 	for (uint32_t i = 0; i < losses->count; i++) {
 		const struct vouch_loss *loss = &losses->items[i];
 

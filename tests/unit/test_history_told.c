@@ -79,6 +79,25 @@ static void one_promotion_is_told_once(void **state)
 	vouch__happenings_release(&list);
 }
 
+static void no_pause_is_told_of_a_new_beginning(void **state)
+{
+	static const struct vouch_losses none;
+	struct vouch_happenings list = { 0 };
+
+	(void)state;
+	for (uint64_t epoch = 5; epoch <= 7; epoch++) {
+		struct vouch_happening one = promoted("n1", epoch, "02:10:00");
+
+		strcpy(one.request, epoch == 5 ? "anew-cc7b" : "");
+		one.pause_ms = 1500;
+		vouch__happenings_add(&list, &one);
+	}
+	vouch__happenings_add_losses(&list, &none);
+	assert_true(list.items[1].pause_ms == VOUCH_PAUSE_UNKNOWN);
+	assert_true(list.items[2].pause_ms == 1500);
+	vouch__happenings_release(&list);
+}
+
 /* n3's clock is ten seconds late, and n1 does not say after which promotion it
  * was. */
 static void clocks_do_not_order_promotions(void **state)
@@ -432,6 +451,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_promotion_is_told_once),
+		cmocka_unit_test(no_pause_is_told_of_a_new_beginning),
 		cmocka_unit_test(clocks_do_not_order_promotions),
 		cmocka_unit_test(the_later_end_counts),
 		fixture_test(what_is_heard_is_kept_once),
