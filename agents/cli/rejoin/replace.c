@@ -65,30 +65,28 @@ enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 	return places_find(it);
 }
 
+struct step_record {
+	const char *step, *primary, *how;
+	uint64_t fork_lsn, discarded_bytes;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(step_record, step, "step", TEXT),
+	VOUCH_FIELD(step_record, primary, "primary", TEXT),
+	VOUCH_FIELD(step_record, how, "how", TEXT),
+	VOUCH_FIELD(step_record, fork_lsn, "fork_lsn", WIDE),
+	VOUCH_FIELD(step_record, discarded_bytes, "discarded_bytes", WIDE),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
+
 static enum vouch_error_code journal_put(struct rejoin_run *it,
 					 const char *step)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code = vouch__json_put_text(json, "step", step);
+	const struct step_record record = { step, rejoin_primary(it)->name,
+					    it->how, it->plan.fork_lsn,
+					    it->plan.discarded_bytes };
 
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "primary",
-					    rejoin_primary(it)->name);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "how", it->how);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "fork_lsn", it->plan.fork_lsn);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_u64(json, "discarded_bytes",
-					   it->plan.discarded_bytes);
-	if (code == VOUCH_OK)
-		code = vouch__journal_append(it->context.journal,
-					     VOUCH_RECORD_REJOIN, json, NULL,
-					     &it->error);
-	else
-		code = vouch__error_set(&it->error, code, "out of memory");
-	json_object_put(json);
-	return code;
+	return vouch__journal_store(it->context.journal, VOUCH_RECORD_REJOIN,
+				    &shape, &record, &it->error);
 }
 
 /* The directory tells now what came of its own promotions: afterwards it is
