@@ -27,6 +27,9 @@ def disk(report):
         commits_strand(it)
         it.on("n1", "sh", "-c", "cd %s && kill -KILL $(head -n 1 postmaster.pid) && find . -mindepth 1 -delete" % PGDATA)
         it.run("workload", "stop")
+        # The kernel of n1 would still deliver what the dead server had sent.
+        it.wait_for("the standbys have given their connections up", lambda: all(
+            it.sql(node, "select count(*) from pg_stat_wal_receiver where status = 'streaming'") == "0" for node in ("n2", "n3")))
         it.run("heal")
         it.wait_for("a standby is refused", lambda: it.attempts(["n2", "n3"]) >= 1)
         for node in ("n2", "n3"):
