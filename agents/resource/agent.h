@@ -181,6 +181,9 @@ int agent_down_begin(struct agent *agent, struct vouch_context *context,
 /* Is it left down for that? The monitor looks whether the cause is gone, and starts it. */
 int agent_is_down(const struct agent *agent);
 enum ocf_exitcode agent_down_look(struct agent *agent);
+/* Is it down, while `vouch rejoin` works on its directory? That command runs PostgreSQL
+ * there without a socket, which is no server that fails to answer. */
+int agent_down_is_worked_on(const struct agent *agent);
 
 /* Is it proven that this node's log went another way, so that its server has to
  * refuse reads (P6-S3)? */

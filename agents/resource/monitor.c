@@ -532,7 +532,9 @@ static enum ocf_exitcode server_look(struct agent *agent)
 			    agent->deadline,
 			    vouch__deadline_left_ms(agent->deadline) / 4 * 3),
 		    &local, &error) != VOUCH_OK)
-		return agent_unanswered(agent, &local, &error);
+		return agent_down_is_worked_on(agent)
+			       ? agent_down_look(agent)
+			       : agent_unanswered(agent, &local, &error);
 	switch (local.state) {
 	case VOUCH_RUN_STOPPED:
 	case VOUCH_RUN_CRASHED:

@@ -210,18 +210,29 @@ static enum ocf_exitcode degraded(const struct agent *agent)
 	return PCMK_OCF_DEGRADED;
 }
 
-/* A start would fail over it, and Pacemaker would not ask for another one. */
-static int is_rejoined(const struct agent *agent)
+static enum vouch_error_code lock_try(const struct agent *agent)
 {
 	struct vouch_error ignored = { 0 };
 	int lock;
+	enum vouch_error_code code =
+		vouch__lock_take(&agent->config, "down", &lock, &ignored);
 
-	if (vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO ||
-	    vouch__lock_take(&agent->config, "down", &lock, &ignored) !=
-		    VOUCH_OK)
-		return 1;
-	vouch__lock_release(lock);
-	return 0;
+	if (code == VOUCH_OK)
+		vouch__lock_release(lock);
+	return code;
+}
+
+/* A start would fail over it, and Pacemaker would not ask for another one. */
+static int is_rejoined(const struct agent *agent)
+{
+	return vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO ||
+	       lock_try(agent) != VOUCH_OK;
+}
+
+int agent_down_is_worked_on(const struct agent *agent)
+{
+	return !agent_is_probe() && agent_is_down(agent) &&
+	       lock_try(agent) == VOUCH_E_BUSY;
 }
 
 enum ocf_exitcode agent_down_look(struct agent *agent)

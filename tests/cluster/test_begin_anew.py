@@ -14,6 +14,8 @@ from signing import sign  # noqa: E402
 
 BEGIN = manual.command("begin-anew.md", "Go on with the last copy", "vouch begin-anew")
 CONTENT = "cd /var/lib/postgresql/vouch && find base global pg_wal -type f | sort | xargs cksum | cksum"
+# Holds the PostgreSQL that vouch rejoin runs, for longer than lies between two monitors.
+HOLD = "until held=$(pgrep -u postgres -x postgres); do sleep 0.01; done; kill -STOP $held; sleep 13; kill -CONT $held"
 
 
 def cut_off(it, node):
@@ -48,6 +50,7 @@ def lost_node_returns(report, it):
                  not has_server(it, "n1") and "vouch rejoin" in said, said)
     succeeded(report, "anew: it blocks no promotion", it.on("n2", "vouch", "-q", "--yes", "switchover", "n3", check=False, timeout=300))
     report.check("anew: its data is as it was", it.on("n1", "sh", "-c", CONTENT).stdout == before)
+    it.on("n1", "sh", "-c", "nohup sh -c '%s' >/dev/null 2>&1 &" % HOLD)
     succeeded(report, "anew: a person rejoins it", it.on("n1", "vouch", "-q", "--yes", "rejoin", check=False, timeout=300))
     report.check("anew: it has the new history", it.becomes(lambda: it.sql("n1", "select sum(it) from dear") == "5"))
 
