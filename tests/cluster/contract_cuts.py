@@ -154,11 +154,16 @@ def power_off(it, node):
     it.wait_for("%s is off" % node, lambda: it.run("power", "off", node, check=False).returncode == 0, 60)
 
 
+def newest_attempts(it, nodes):
+    """Not their number: `vouch history` shows a hundred records, and a campaign makes more."""
+    return [d["request"] for n in nodes for d in it.decisions(n)[:1]]
+
+
 def answered(cluster, before):
     it, others = cluster.it, before["others"]
     if it.promoted() in others:
         return True
-    return it.attempts(others) > before["attempts"] and all(
+    return newest_attempts(it, others) != before["attempts"] and all(
         d["outcome"] in ("succeeded", "denied", "failed", "aborted_on_crash", "rejected") for n in others for d in it.decisions(n)[:1])
 
 
@@ -189,7 +194,7 @@ def cut(cluster, report, node, k, step):
     name = "contract %d of %d to %d, cut %s" % (old, len(cluster.nodes), k, step)
     before = {"others": [n for n in cluster.nodes if n != node]}
     running = hold(cluster, node, k, step)
-    before["attempts"] = it.attempts(before["others"])
+    before["attempts"] = newest_attempts(it, before["others"])
     power_off(it, node)
     if running:
         running.communicate(timeout=60)
