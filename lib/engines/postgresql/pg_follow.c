@@ -221,6 +221,20 @@ static enum vouch_answer is_connected_as(const struct vouch_config *config,
 	return heard;
 }
 
+/* A former primary that found its successor at its start was never led there. */
+static void slots_leave(const struct vouch_config *config,
+			struct vouch_deadline deadline)
+{
+	struct vouch_error ignored = { 0 };
+	PGconn *connection;
+
+	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
+				&ignored) != VOUCH_OK)
+		return;
+	vouch__pg_slots_leave(config, connection, deadline);
+	vouch__pg_asked(NULL, connection);
+}
+
 enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 				  const struct vouch_member *member,
 				  struct vouch_deadline deadline,
@@ -241,8 +255,10 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 		return VOUCH_UNKNOWN;
 	heard = is_connected_as(config, member, name, &unnamed, deadline,
 				error);
-	if (heard != VOUCH_NO)
+	if (heard != VOUCH_NO) {
+		slots_leave(config, deadline);
 		vouch__pg_failover_slots_renew(config, member, deadline);
+	}
 	return unnamed ? vouch__pg_hears(config, member, config->node, deadline,
 					 error)
 		       : heard;
