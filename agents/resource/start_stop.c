@@ -64,8 +64,17 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					"finished, so its directory is neither "
 					"the old nor the new one; run 'vouch "
 					"rejoin'");
-	code = agent->engine->directory_observe(&agent->config, &directory,
-						error);
+	code = agent->engine->backup_complete ?
+		       agent->engine->backup_complete(
+			       &agent->config,
+			       vouch__deadline_within(
+				       agent->deadline,
+				       vouch__deadline_left_ms(agent->deadline) / 2),
+			       progress, error) :
+		       VOUCH_OK;
+	if (code == VOUCH_OK)
+		code = agent->engine->directory_observe(&agent->config,
+							&directory, error);
 	/* First which life this is: an earlier one's grants say nothing of it. */
 	if (code == VOUCH_OK)
 		code = vouch__incarnation_settle(&agent->config, &directory,

@@ -576,6 +576,14 @@ struct vouch_engine {
 					   struct vouch_deadline, void **turn,
 					   struct vouch_error *);
 	void (*turn_release)(void *turn);
+	/* Before a start: a backup that was restored without its log gets as much
+	 * of that as tells what it is. Any other directory is left as it is.
+	 * VOUCH_E_NOT_FOUND: nobody has it, and the error says what to do. May be
+	 * NULL. */
+	enum vouch_error_code (*backup_complete)(const struct vouch_config *,
+						 struct vouch_deadline,
+						 vouch_tell *,
+						 struct vouch_error *);
 	/* Start as a standby and wait until it answers queries, or refuses to.
 	 */
 	enum vouch_error_code (*start)(const struct vouch_config *,

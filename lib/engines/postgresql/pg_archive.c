@@ -91,6 +91,28 @@ vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 	return heard;
 }
 
+int vouch__pg_archive_fetch(const struct vouch_config *config,
+			    const char *command, const char *file,
+			    struct vouch_deadline deadline)
+{
+	/* $4 the file's name in the end, which it has only when it is whole. */
+	static const char keeps[] =
+		"cd \"$1\" && rm -f \"$3\" && sh -c \"$2\" >/dev/null 2>&1 &&"
+		"sync \"$3\" && mv \"$3\" \"pg_wal/$4\" && sync pg_wal";
+	static const char path[] = "pg_wal/vouch-fetched";
+	char *filled = command_fill(command, file, path);
+	const char *const argv[] = { "/bin/sh", "-c",		keeps,
+				     "sh",	config->pgdata, filled,
+				     path,	file,		NULL };
+	struct vouch_error ignored = { 0 };
+	const int is_there = filled != NULL &&
+			     vouch__pg_tool_run(config, argv, deadline, NULL,
+						&ignored) == VOUCH_OK;
+
+	free(filled);
+	return is_there;
+}
+
 /* A server keeps what it has fetched, also when it ends over it. One that is on
  * that timeline itself went another way, which is told elsewhere. */
 static int has_copy(const struct vouch_config *config, uint32_t timeline,

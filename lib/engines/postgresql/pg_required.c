@@ -6,9 +6,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/pg_lsn.h"
+#include "common/program.h"
 #include "engines/postgresql/pg_tool.h"
 #include "engines/postgresql/postgresql.h"
 
@@ -24,27 +27,65 @@ static void hear(const char *line)
 		is_heard = 1;
 }
 
+struct question {
+	char program[VOUCH_PATH_SIZE + 16], file[VOUCH_PATH_SIZE + 16];
+	const char *argv[8];
+};
+
+static const char *const *question_make(const struct vouch_config *config,
+					const char *name, struct question *it)
+{
+	/* "-C" first: so the process is known for no server (pg_process.c). */
+	const char *const argv[] = {
+		it->program,	"-C",
+		name,		"-D",
+		config->pgdata, config->config_file[0] != '\0' ? "-c" : NULL,
+		it->file,	NULL
+	};
+
+	(void)snprintf(it->program, sizeof(it->program), "%s/postgres", config->bindir);
+	(void)snprintf(it->file, sizeof(it->file), "config_file=%s",
+		       config->config_file);
+	memcpy(it->argv, argv, sizeof(it->argv));
+	return it->argv;
+}
+
 enum vouch_error_code vouch__pg_configured_ask(const struct vouch_config *config,
 					       const char *name,
 					       struct vouch_deadline deadline,
 					       vouch_tell *tell,
 					       struct vouch_error *error)
 {
-	char program[VOUCH_PATH_SIZE + 16], file[VOUCH_PATH_SIZE + 16];
-	/* "-C" first: so the process is known for no server (pg_process.c). */
-	const char *const argv[] = {
-		program,	"-C",
-		name,		"-D",
-		config->pgdata, config->config_file[0] != '\0' ? "-c" : NULL,
-		file,		NULL
-	};
+	struct question question;
 
-	(void)snprintf(program, sizeof(program), "%s/postgres", config->bindir);
-	(void)snprintf(file, sizeof(file), "config_file=%s",
-		       config->config_file);
-	return vouch__pg_tool_run(config, argv,
+	return vouch__pg_tool_run(config, question_make(config, name, &question),
 				  vouch__deadline_within(deadline, ASK_MS),
 				  tell, error);
+}
+
+int vouch__pg_configured_text(const struct vouch_config *config, const char *name,
+			      struct vouch_deadline deadline, char *text, size_t size)
+{
+	struct question question;
+	const struct vouch_program program = {
+		.argv = question_make(config, name, &question),
+		.owner = config,
+		.output = memfd_create("setting", MFD_CLOEXEC),
+		.dies_by = SIGKILL,
+	};
+	ssize_t got = 0;
+	pid_t child;
+
+	if (program.output < 0)
+		return 0;
+	if (vouch__program_start(&program, &child) == 0 &&
+	    vouch__program_end(child, vouch__deadline_within(deadline, ASK_MS)) == 0)
+		got = pread(program.output, text, size, 0);
+	(void)close(program.output);
+	if (got <= 0 || (size_t)got == size || text[got - 1] != '\n')
+		return 0;
+	text[got - 1] = '\0';
+	return 1;
 }
 
 static enum vouch_error_code question_ask(const struct vouch_config *config,

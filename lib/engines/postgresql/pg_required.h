@@ -21,6 +21,10 @@ vouch__pg_configured_ask(const struct vouch_config *config, const char *name,
 			 struct vouch_deadline deadline, vouch_tell *tell,
 			 struct vouch_error *error);
 
+/* The same for a text, which has to fit as a whole. 0: it was not told. */
+int vouch__pg_configured_text(const struct vouch_config *config, const char *name,
+			      struct vouch_deadline deadline, char *text, size_t size);
+
 enum { VOUCH_PG_SHORTAGES = VOUCH_PG_REQUIRED + 1 };
 
 struct vouch_pg_shortage {

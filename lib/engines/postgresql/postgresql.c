@@ -53,6 +53,7 @@ static const struct vouch_engine engine = {
 	.claim_release = vouch__pg_claim_release,
 	.turn_take = vouch__pg_turn_take,
 	.turn_release = vouch__pg_turn_release,
+	.backup_complete = vouch__pg_backup_complete,
 	.start = vouch__pg_start,
 	.start_prepare = vouch__pg_start_prepare,
 	.stop_prepare = vouch__pg_stop_prepare,

@@ -54,6 +54,15 @@ enum vouch_archive_state vouch__pg_archive_ask(const struct vouch_config *,
 					       const char *command,
 					       const char *file,
 					       struct vouch_deadline);
+/* The same, and keeps it in pg_wal. 0: it is not there. */
+int vouch__pg_archive_fetch(const struct vouch_config *, const char *command,
+			    const char *file, struct vouch_deadline);
+enum vouch_error_code vouch__pg_backup_complete(const struct vouch_config *,
+						struct vouch_deadline,
+						vouch_tell *,
+						struct vouch_error *);
+int vouch__pg_end_watch(const struct vouch_config *);
+enum vouch_answer vouch__pg_has_crashed(const struct vouch_config *);
 int vouch__pg_log_is_stuck(const struct vouch_config *, struct vouch_deadline);
 enum vouch_error_code vouch__pg_replay_observe(const struct vouch_config *,
 					       struct vouch_replay *,
