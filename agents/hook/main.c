@@ -38,6 +38,7 @@ int main(int argc, char **argv)
 
 	vouch__log_open("vouch-promote");
 	vouch__environment_tidy();
+	vouch__environment_bound_lookups();
 	decision = cli_options(&cli, argc, argv, &first, &done);
 	if (decision != VOUCH_PERMITTED || done)
 		return (int)decision;

@@ -180,6 +180,7 @@ int main(int argc, char **argv)
 		return PCMK_OCF_OK;
 	vouch__log_open("vouch-postgresql");
 	vouch__environment_tidy();
+	vouch__environment_bound_lookups();
 	if (strcmp(action, "meta-data") == 0)
 		return (int)agent_metadata();
 	if (strcmp(action, "usage") == 0 || strcmp(action, "--help") == 0) {

@@ -35,3 +35,8 @@ void vouch__environment_fit(const struct vouch_config *config)
 	if (config->passfile[0] != '\0')
 		(void)unsetenv("PGPASSWORD");
 }
+
+void vouch__environment_bound_lookups(void)
+{
+	(void)setenv("RES_OPTIONS", "timeout:1 attempts:2", 0);
+}

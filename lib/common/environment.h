@@ -12,6 +12,11 @@
 /* Removes the PG* variables. Those stay that give a password or a file of TLS
  * where no parameter does. */
 void vouch__environment_tidy(void);
+/* No deadline ends libpq's wait for a name server. One that is silent would
+ * take the time of a whole monitor, and a healthy server would be stopped for
+ * it (P6-F3). A RES_OPTIONS of the administrator's stays. No server inherits
+ * this from its agent. */
+void vouch__environment_bound_lookups(void);
 /* Removes PGPASSWORD where there is a passfile: libpq would take it first. */
 void vouch__environment_fit(const struct vouch_config *config);
 

@@ -44,11 +44,24 @@ static void the_passfile_goes_before_the_shell(void **state)
 	assert_null(getenv("PGPASSWORD"));
 }
 
+static void a_name_server_gets_the_time_that_its_owner_gave_it(void **state)
+{
+	(void)state;
+	assert_int_equal(unsetenv("RES_OPTIONS"), 0);
+	vouch__environment_bound_lookups();
+	assert_string_equal(getenv("RES_OPTIONS"), "timeout:1 attempts:2");
+	assert_int_equal(setenv("RES_OPTIONS", "timeout:4", 1), 0);
+	vouch__environment_bound_lookups();
+	assert_string_equal(getenv("RES_OPTIONS"), "timeout:4");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_secrets_and_their_files_stay),
 		cmocka_unit_test(the_passfile_goes_before_the_shell),
+		cmocka_unit_test(
+			a_name_server_gets_the_time_that_its_owner_gave_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

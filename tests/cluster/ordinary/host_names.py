@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What a machine is called, and how names become addresses."""
 import trial_steps
-from ordinary.on_nodes import everywhere, findings, harmless, parameter_set, put_back, saved, told, undisturbed
+from ordinary.on_nodes import everywhere, findings, harmless, parameter_set, put_back, saved, settled, told, undisturbed
 from trial import Trial
 from weeks_cluster import Cluster
 
@@ -42,7 +42,20 @@ def names_unknown(c: Cluster) -> None:
     node = c.named("standby")
     with undisturbed(c):
         by_name(c)
+        settled(c, node)
         c.shell(node, NO_RESOLVER + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
+
+
+def primary_knows_no_names(c: Cluster) -> None:
+    node = c.named("primary")
+    notes = "stat -c %Y /var/lib/vouch/pgsql/asked"
+    with undisturbed(c):
+        by_name(c)
+        settled(c, node)
+        c.shell(node, NO_RESOLVER + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
+        for _ in range(2):  # a whole minute lies between these
+            before = c.it.on(node, "sh", "-c", notes).stdout
+            c.expect(c.until(lambda: c.it.on(node, "sh", "-c", notes).stdout != before, 150), "the primary's monitor looks no more")
 
 
 def one_new_id(c: Cluster) -> None:
@@ -79,5 +92,9 @@ TRIALS = [
     Trial("own-name-on-loopback", "`members` has names, and `/etc/hosts` gives each machine's own name 127.0.1.1, as Debian does.",
           own_name_on_loopback, by_address),
     Trial("hosts-file-overwritten", "`members` has names; a standby's `/etc/hosts` is overwritten, and its name server is silent.",
-          names_unknown, by_address, warns="server", mend=everywhere(RESOLVER_BACK)),
+          names_unknown, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
+          first="Each question waited for the name server, until `vouch doctor` had no time left and blamed Pacemaker."),
+    Trial("hosts-file-of-primary", "The same befalls the primary, whose monitor asks the other members once a minute.",
+          primary_knows_no_names, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
+          first="The primary was stopped, and there was none for the two minutes that the trial went on."),
 ]
