@@ -221,6 +221,8 @@ struct vouch_node_state {
 	enum vouch_answer maintenance;
 	struct vouch_obstacle obstacle, unfenced;
 	uint8_t is_unjoined; /* cluster/site.h */
+	/* It votes, and the cluster manager does not run there. */
+	uint8_t only_votes;
 	char fence_device[VOUCH_NAME_SIZE]; /* the resource that names this node */
 	uint64_t stopped_s; /* it was stopped there, and nothing was done since */
 	/* The resource's newest operation there that failed, or was done with a

@@ -602,6 +602,19 @@ int vouch__when_refused(const struct vouch_scene *scene,
 	return is_without(scene) && scene->candidate.node != VOUCH_NO_NODE;
 }
 
+/* Pacemaker starts no resource before it has looked for it on each such node.
+ */
+int vouch__when_node_is_awaited(const struct vouch_scene *scene,
+				struct vouch_node_set *about)
+{
+	about->count = 0;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
+		if (vouch__scene_state(scene, i)->only_votes)
+			add(about, i);
+	}
+	return is_without(scene) && about->count > 0;
+}
+
 int vouch__when_silent(const struct vouch_scene *scene,
 		       struct vouch_node_set *about)
 {

@@ -470,6 +470,12 @@ static void no_server_answers(void **state)
 		       sizeof(evidence.nodes[i].probe));
 	assert_string_equal(told(), "silent");
 	assert_true(summary.count > 1);
+	assert_string_not_equal(summary.command.text,
+				"systemctl start pacemaker");
+	resource.nodes[N3].only_votes = 1;
+	assert_string_equal(told(), "silent");
+	assert_string_equal(summary.command.text, "systemctl start pacemaker");
+	assert_string_equal(summary.command.node, "n3");
 }
 
 /* --- all golden cases

@@ -129,6 +129,12 @@ static enum vouch_answer has_controller(const xmlNode *state)
 	return vouch__text_since(text);
 }
 
+int vouch__cib_only_votes(const xmlNode *node_state)
+{
+	return node_state && in_cluster(node_state) == VOUCH_YES &&
+	       has_controller(node_state) == VOUCH_NO;
+}
+
 static enum vouch_answer online_of(const xmlNode *state)
 {
 	const char *join = vouch__xml_text(state, "join");

@@ -30,6 +30,9 @@ void vouch__cib_operations_read(const xmlNode *cib, const xmlNode *node_state,
 int vouch__cib_promotion_failed(const xmlNode *node_state,
 				const char *resource);
 
+/* Does Corosync run there, and Pacemaker not? NULL: no. */
+int vouch__cib_only_votes(const xmlNode *node_state);
+
 /* The newest of them that failed, and what they tell of the whole resource. */
 void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 			     struct vouch_node_state *node,

@@ -90,6 +90,7 @@ static void node_read(const xmlNode *cib, const xmlNode *element,
 					   "maintenance", &ignored);
 	vouch__word_copy(node->fence_device,
 			 vouch__xml_text(device_of(cib, node->name), "id"));
+	node->only_votes = (uint8_t)vouch__cib_only_votes(node_state);
 	vouch__cib_history_read(node_state, resource, node, state);
 }
 

@@ -27,11 +27,10 @@ def pending_at_start(c: Cluster) -> None:
         c.types(other, "sh", "-c", on.commands.START.splitlines()[0])
         on.come_back(c, primary)
         on.come_back(c, standby)
-        on.must(c, c.primary, "two of three nodes have no primary")
-    on.says(c, primary, "is the primary", other)
-    if c.life(other) is not None:
+        on.says(c, primary, "There is no primary", "only Corosync runs on " + other, "systemctl start pacemaker")
         c.types(other, "sh", "-c", on.commands.START.splitlines()[-1])
-    del c.away[other]
+        del c.away[other]
+    on.must(c, c.primary, "there is no primary, though Pacemaker runs on all nodes")
 
 
 def last_man_standing(c: Cluster) -> None:
@@ -63,7 +62,8 @@ TRIALS = [
     Trial("node-pending-at-the-start",
           "The cluster starts, and on one node Corosync gives its vote while Pacemaker is not there yet.",
           pending_at_start, then=(), source="ClusterLabs/pacemaker#3031",
-          now="The other two get a primary, and `vouch status` names the node that is missing."),
+          first="Pacemaker started nothing, and `vouch status` sent the reader to `vouch doctor` on another node.",
+          now="`vouch status` names that node and the command; the database starts when Pacemaker runs there."),
     Trial("last-man-standing", "Corosync lowers the expected votes by itself after a loss, and then the next primary fails.",
           last_man_standing, spoils=True, then=(), source="corosync/corosync#803",
           now="The two nodes that are left have a primary again."),
