@@ -184,8 +184,10 @@ class Lab:
         """Power that goes in the midst of a write may leave records on the former primary that nobody has: it cannot
         follow, and is brought back as the README tells its operator. Says whether it did anything."""
         nodes = vouchlab.lab.Lab(self.name).nodes
-        parted = set().union(*(self.parted(n) for n in nodes)) if self.promoted() else set()
-        forked = [n for n in nodes if n in parted or any(w in self.log_since_start(n) for w in FORKED)]
+        primary = self.promoted()
+        parted = set().union(*(self.parted(n) for n in nodes)) if primary else set()
+        # What the primary said as a standby, before its promotion, is over.
+        forked = [n for n in nodes if n in parted or (n != primary and any(w in self.log_since_start(n) for w in FORKED))]
         for node in forked:
             print("# %s went another way, and is brought back by vouch rejoin" % node, flush=True)
             self.on(node, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", node)
