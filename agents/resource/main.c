@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "agents/resource/agent.h"
+#include "agents/resource/crash_watcher.h"
 #include "agents/resource/parameters_file.h"
 #include "agents/resource/parameters.h"
 #include "agents/resource/started_parameters.h"
@@ -30,6 +31,7 @@ static const struct {
 	{ "follow-soon", agent_follow_soon },
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
+	{ "watch", agent_watch },
 };
 
 /* Taken off the list of members, where nobody would miss its server: the name

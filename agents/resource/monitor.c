@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/resource/crash_watcher.h"
 #include "agents/resource/server_ends.h"
 #include "agents/resource/parameters.h"
 #include "standby/long_replay.h"
@@ -281,6 +282,7 @@ static enum ocf_exitcode monitor_writable(struct agent *agent,
 	} else {
 		agent_note_when_due(agent);
 		agent_renew_later(agent); /* its grant stays on record (P6-A1) */
+		agent_watcher_keep(agent);
 	}
 	return mark_raise(agent, local,
 			  agent_waits_tell(agent, local,

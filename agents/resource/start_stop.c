@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/resource/agent.h"
+#include "agents/resource/crash_watcher.h"
 #include "agents/resource/handover.h"
 #include "agents/resource/old_history.h"
 #include "standby/long_replay.h"
@@ -519,7 +520,7 @@ static enum vouch_error_code stop_server(struct vouch_context *context,
 	agent_pins_look(agent, context);
 	if (marked == VOUCH_OK) /* Its end needs the cluster; the server takes its time. */
 		vouch__context_look_ahead(context, deadline);
-	code = agent->engine->stop(&agent->config, deadline, &end, error);
+	code = agent_server_stop(agent, deadline, &end, error);
 	if (code != VOUCH_OK)
 		return code;
 	agent_archive_tell(&end);
@@ -540,8 +541,8 @@ static enum ocf_exitcode stop_unrecorded(struct agent *agent,
 	struct vouch_error error = { 0 };
 
 	agent_log(why->text);
-	return agent->engine->stop(&agent->config, agent->deadline, &end,
-				   &error) == VOUCH_OK
+	return agent_server_stop(agent, agent->deadline, &end, &error) ==
+			       VOUCH_OK
 		       ? PCMK_OCF_OK
 		       : fail(&error);
 }

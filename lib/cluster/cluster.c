@@ -97,3 +97,13 @@ const struct vouch_cluster_ops *vouch__cluster_find(const char *name,
 			       name);
 	return NULL;
 }
+
+int vouch__operations_show_primary(const struct vouch_operations *operations)
+{
+	if (operations->condition != VOUCH_PRESENT ||
+	    operations->in_flight == VOUCH_YES)
+		return 0;
+	return operations->last_result == VOUCH_RESULT_PROMOTED ||
+	       (operations->last == VOUCH_OP_PROMOTE &&
+		operations->last_result == VOUCH_RESULT_OK);
+}

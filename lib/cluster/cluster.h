@@ -525,6 +525,10 @@ struct vouch_cluster_ops {
 					      struct vouch_error *);
 };
 
+/* Has the cluster manager this instance on record as the primary, and is it not
+ * changing that? Only then may `restart` be asked for a primary. */
+int vouch__operations_show_primary(const struct vouch_operations *operations);
+
 /* Loads on first use; NULL with `error` filled when the name is unknown or its
  * module cannot be loaded. "none" has no operations: NULL, VOUCH_E_STATE. */
 const struct vouch_cluster_ops *vouch__cluster_find(const char *name,

@@ -367,6 +367,11 @@ struct vouch_engine {
 					      struct vouch_error *);
 	/* Does one run, whatever it is? Told without asking it. */
 	enum vouch_answer (*runs)(const struct vouch_config *);
+	/* A descriptor that becomes readable when the server that runs here ends.
+	 * -1: none runs, or this system does not tell. */
+	int (*end_watch)(const struct vouch_config *);
+	/* Of a primary that has ended: did that happen without a shutdown? */
+	enum vouch_answer (*has_crashed)(const struct vouch_config *);
 	/* Was the server that runs here started with what makes the
 	 * configuration's contract do? Told without asking the server, for when
 	 * it does not answer; UNKNOWN: the error says why. */

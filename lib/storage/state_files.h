@@ -135,6 +135,9 @@
 	  "never; it is shortened by itself")                                  \
 	X(LOCK, "lock", 0, "a promotion", "a second promotion",                \
 	  "one promotion at a time: the id of the last one", "never")          \
+	X(WATCHER, "watcher", 0, "the primary's monitor", "the watcher",       \
+	  "a crash of the primary is to be reported to Pacemaker at once",     \
+	  "when the server is demoted or stopped")                             \
 	X(INVITATION, "invitation", 0, "vouch setup",                          \
 	  "the server, for vouch join",                                        \
 	  "what a joining node gets, encrypted with the word",                 \

@@ -36,16 +36,6 @@ operations_read(struct contract_setting *it,
 	return code;
 }
 
-static int is_promoted(const struct vouch_operations *operations)
-{
-	if (operations->condition != VOUCH_PRESENT ||
-	    operations->in_flight == VOUCH_YES)
-		return 0;
-	return operations->last_result == VOUCH_RESULT_PROMOTED ||
-	       (operations->last == VOUCH_OP_PROMOTE &&
-		operations->last_result == VOUCH_RESULT_OK);
-}
-
 /* After a cleanup Pacemaker has no record of the instance until it has looked
  * at it again. A failure that is reported meanwhile gets a number above all
  * that come later, and Pacemaker would recover from it for ever. */
@@ -58,7 +48,8 @@ enum vouch_error_code contract_record_await(struct contract_setting *it)
 	for (;;) {
 		enum vouch_error_code code = operations_read(it, &operations);
 
-		if (code != VOUCH_OK || is_promoted(&operations))
+		if (code != VOUCH_OK ||
+		    vouch__operations_show_primary(&operations))
 			return code;
 		if (vouch__deadline_left_ms(deadline) == 0)
 			return vouch__error_set(&it->error, VOUCH_E_STATE,

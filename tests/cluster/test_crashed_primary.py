@@ -1,0 +1,138 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The watcher beside the primary tells Pacemaker of a crash, and of nothing else (P6-F3). The primary's monitor recurs once
+an hour here, so that only the watcher can have noticed; no clock decides."""
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
+
+NODES = ("n1", "n2", "n3")
+DATA = "/var/lib/postgresql/vouch"
+TOOL = "/usr/sbin/crm_resource"
+MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" %s/>'
+# In the node's own mount namespace: each report of a failure comes right after a refresh.
+REFRESH_FIRST = """#!/bin/sh
+case "$*" in *--fail*) /run/crm_resource --refresh --resource pgsql --node %s >/dev/null 2>&1 ;; esac
+exec /run/crm_resource "$@"
+"""
+
+
+def watchers(it: Lab, node: str) -> list[str]:
+    return it.on(node, "pgrep", "-f", "^postgresql watch$", check=False).stdout.split()
+
+
+def reports(it: Lab) -> int:
+    return sum(int(it.on(node, "grep", "-c", "Failing resource pgsql", "/var/log/pacemaker/pacemaker.log", check=False).stdout)
+               for node in NODES)
+
+
+def monitor_is(it: Lab, attributes: str) -> None:
+    it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR % attributes)
+    it.run("wait", "idle", "--timeout", "60")
+
+
+def watched(it: Lab) -> str:
+    """The primary, once the cluster is whole and at rest."""
+    it.wait_for("both standbys follow", it.all_stream)
+    it.run("wait", "idle", "--timeout", "60")
+    it.wait_for("the primary has a watcher", lambda: watchers(it, it.promoted() or "n1"))
+    return str(it.promoted())
+
+
+def signal_server(it: Lab, node: str, name: str) -> None:
+    it.on(node, "sh", "-c", "kill -%s $(head -1 %s/postmaster.pid)" % (name, DATA))
+
+
+def crash(report: Report, it: Lab, what: str, command: str) -> None:
+    node = watched(it)
+    before = reports(it)
+    it.on(node, "sh", "-c", command)
+    report.check("crash: %s is reported" % what, it.becomes(lambda: reports(it) > before))
+    report.check("crash: after %s the same node is the primary, and there was one report" % what,
+                 watched(it) == node and reports(it) == before + 1, it.run("crm_mon").stdout)
+
+
+def silent(report: Report, it: Lab, what: str, node: str, old: list[str], before: int) -> None:
+    gone = it.becomes(lambda: not set(old) & set(watchers(it, node)))
+    report.check("no crash: the watcher ends with %s, and reports nothing" % what, old and gone and reports(it) == before,
+                 (old, gone, reports(it) - before))
+
+
+def crashes(report: Report) -> None:
+    with lab("cp") as it:
+        it.run("workload", "start")
+        monitor_is(it, 'interval="1h"')
+        node = watched(it)
+        found = {one: len(watchers(it, one)) for one in NODES}
+        report.check("watcher: the primary has one, and no standby", found == {one: int(one == node) for one in NODES}, found)
+        user = it.on(node, "ps", "-o", "euser=", "-p", watchers(it, node)[0]).stdout.strip()
+        report.check("watcher: it waits as the database's user", user == "postgres", user)
+        crash(report, it, "a killed postmaster", "kill -KILL $(head -1 %s/postmaster.pid)" % DATA)
+        crash(report, it, "a killed process of the server", "pkill -KILL -f '^postgres: .*checkpointer'")
+        old, before = watchers(it, node), reports(it)
+        it.on(node, "vouch", "--quiet", "--yes", "switchover", next(one for one in NODES if one != node), timeout=150)
+        silent(report, it, "a switchover", node, old, before)
+        watched(it)
+        it.run("workload", "stop")
+        done = it.run("verify", check=False)
+        report.check("crash: nothing is lost, and never two nodes wrote", done.returncode == 0, done.stdout + done.stderr)
+
+
+def in_maintenance(report: Report, it: Lab) -> None:
+    node = watched(it)
+    old, before = watchers(it, node), reports(it)
+    it.on(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    it.run("wait", "idle", "--timeout", "60")
+    signal_server(it, node, "KILL")
+    silent(report, it, "a crash in maintenance mode", node, old, before)
+    it.on(node, "crm_attribute", "--name", "maintenance-mode", "--delete")
+
+
+def stopped_by_hand(report: Report, it: Lab) -> None:
+    node = watched(it)
+    old, before = watchers(it, node), reports(it)
+    it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", DATA, "stop", "-m", "fast")
+    silent(report, it, "a shutdown by hand", node, old, before)
+
+
+def watcher_killed(report: Report, it: Lab) -> None:
+    node = watched(it)
+    old, since = watchers(it, node), it.sql(node, "select pg_postmaster_start_time()")
+    it.on(node, "kill", "-KILL", *old)
+    report.check("watcher: a monitor replaces one that was killed, and the server goes on",
+                 it.becomes(lambda: watchers(it, node) not in ([], old)) and
+                 it.sql(node, "select pg_postmaster_start_time()") == since)
+
+
+def report_meets_cleanup(report: Report, it: Lab) -> None:
+    monitor_is(it, 'interval="1h"')
+    node = watched(it)
+    it.on(node, "cp", TOOL, "/run/crm_resource")
+    it.put(node, "/run/refresh-first", (REFRESH_FIRST % node).encode(), "755")
+    it.on(node, "mount", "--bind", "/run/refresh-first", TOOL)
+    before = reports(it)
+    signal_server(it, node, "KILL")
+    it.wait_for("the crash is reported", lambda: reports(it) > before)
+    report.check("cleanup: a report that outranks all later operations is taken back",
+                 it.becomes(lambda: 'call-id="999999999"' not in it.on(node, "cibadmin", "--query").stdout) and watched(it))
+    it.on(node, "umount", "--lazy", TOOL)
+
+
+def other_answer(report: Report, it: Lab) -> None:
+    node = watched(it)
+    monitor_is(it, 'interval="10s" on-fail="stop"')
+    report.check("watcher: there is none where a failed monitor is to have another answer than a restart",
+                 it.becomes(lambda: not watchers(it, node)) and it.promoted() == node)
+
+
+def others(report: Report) -> None:
+    with lab("co") as it:
+        for case in (in_maintenance, stopped_by_hand, watcher_killed, report_meets_cleanup, other_answer):
+            case(report, it)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"crashes": crashes, "others": others}))
