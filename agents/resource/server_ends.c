@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agents/resource/parameters.h"
 #include "records/cluster_records.h"
@@ -35,11 +36,13 @@ enum ocf_exitcode agent_goes_on(const struct agent *agent,
 		       : PCMK_OCF_DEGRADED;
 }
 
+/* Pacemaker tells no agent which code it expects, but whose monitor this is. */
 enum ocf_exitcode agent_goes_on_unseen(void)
 {
-	const char *expected = getenv("OCF_RESKEY_CRM_meta_op_target_rc");
+	const char *role = getenv("OCF_RESKEY_CRM_meta_role");
 
-	return expected && strcmp(expected, "8") == 0
+	return role && (strcasecmp(role, "Promoted") == 0 ||
+			strcasecmp(role, "Master") == 0)
 		       ? PCMK_OCF_DEGRADED_PROMOTED
 		       : PCMK_OCF_DEGRADED;
 }

@@ -40,6 +40,7 @@ def away_for_a_while(pattern: str) -> Action:
             with undisturbed(c):
                 everywhere(USR_WRITABLE +
                            "for f in %s; do mv $f $(dirname $f)/away-$(basename $f); echo $f; done > /run/away" % pattern)(c)
+                time.sleep(7)  # an agent waits five seconds for its module, which needs libpq
             everywhere("for f in $(cat /run/away); do mv $(dirname $f)/away-$(basename $f) $f; done")(c)
     return do
 
@@ -93,7 +94,9 @@ TRIALS = [
           first="It was mended before it was tried: the start took that server for its own, and did not ask for a cleanup.",
           now="The start says that another database has the port, and what to type."),
     Trial("libpq-missing-for-a-while", "libpq is gone from all nodes for longer than a monitor's interval, between removal and "
-          "installation.", away_for_a_while("/usr/lib/*/libpq.so.5*")),
+          "installation.", away_for_a_while("/usr/lib/*/libpq.so.5*"),
+          first="The primary's monitor, which could not ask the server, answered as a standby's. Pacemaker started the server again.",
+          now="It goes on."),
     Trial("programs-missing-for-a-while", "PostgreSQL's programs are gone from all nodes for longer than a monitor's interval.",
           away_for_a_while(labtest.PG_BIN.rstrip("/"))),
     Trial("postgresql-replaced", "The programs and libraries of PostgreSQL and libpq are replaced under the running servers.",
