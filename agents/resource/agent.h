@@ -212,6 +212,9 @@ void agent_instead(struct vouch_context *context, struct agent *agent,
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_context_open(struct agent *agent, struct vouch_context *context,
 		   struct vouch_error *error);
+/* A restored backup gets what tells where its log ends; no server runs. */
+VOUCH_MUST_CHECK enum vouch_error_code
+agent_backup_complete(const struct agent *agent, struct vouch_error *error);
 /* Settles what is durable before a server runs on it; no server runs. */
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_start_prepare(struct vouch_context *context, struct agent *agent,

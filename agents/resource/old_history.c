@@ -236,6 +236,12 @@ int agent_history_objects(struct agent *agent, struct vouch_context *context,
 		return !vouch__mount_missing(config->pgdata, "/etc/fstab",
 					     "/proc/self/mounts", where) &&
 		       old_one_settle(agent, context, &history, NULL, down);
+	/* A backup may be of the old history, too (P6-S3). */
+	if (agent_backup_complete(agent, &error) != VOUCH_OK) {
+		(void)snprintf(down->why, sizeof(down->why), "%.255s",
+			       error.text);
+		return 1;
+	}
 	if (agent->engine->directory_observe(config, &directory, &error) !=
 	    VOUCH_OK)
 		return 0; /* the start fails over the same */

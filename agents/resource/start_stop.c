@@ -50,6 +50,19 @@ static void mark_keep(struct agent *agent, const struct vouch_directory *directo
 		agent_log(error.text);
 }
 
+enum vouch_error_code agent_backup_complete(const struct agent *agent,
+					    struct vouch_error *error)
+{
+	const int half = vouch__deadline_left_ms(agent->deadline) / 2;
+
+	if (!agent->engine->backup_complete ||
+	    vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO)
+		return VOUCH_OK;
+	return agent->engine->backup_complete(
+		&agent->config, vouch__deadline_within(agent->deadline, half),
+		progress, error);
+}
+
 static enum vouch_error_code start_settle(struct vouch_context *context,
 					  struct agent *agent,
 					  struct vouch_start *start,
@@ -65,14 +78,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					"finished, so its directory is neither "
 					"the old nor the new one; run 'vouch "
 					"rejoin'");
-	code = agent->engine->backup_complete ?
-		       agent->engine->backup_complete(
-			       &agent->config,
-			       vouch__deadline_within(
-				       agent->deadline,
-				       vouch__deadline_left_ms(agent->deadline) / 2),
-			       progress, error) :
-		       VOUCH_OK;
+	code = agent_backup_complete(agent, error);
 	if (code == VOUCH_OK)
 		code = agent->engine->directory_observe(&agent->config,
 							&directory, error);

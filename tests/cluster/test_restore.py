@@ -36,6 +36,24 @@ def all_have(it, total, nodes=NODES):
     return it.becomes(lambda: all(it.sql(node, "select sum(it) from dear") == total for node in nodes))
 
 
+def old_backup_without_log(report, it):
+    """P6-S3: n3 is down for its old data, and gets a backup of the old history that leaves its log to the archive."""
+    it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-ec",
+          'cd "$1"; mv pg_wal "$2"; mkdir -m 700 pg_wal; echo "$3" >>postgresql.auto.conf; mv "$0" "$0.own"; mv "$1" "$0"',
+          PGDATA, COPY, ARCHIVE, "restore_command = 'cp %s/%%f %%p'" % ARCHIVE)
+
+    def looked():
+        return it.on("n3", "stat", "-c", "%y", "/var/lib/vouch/pgsql/down").stdout
+
+    it.wait_for("its log is fetched", lambda: it.on("n3", "sh", "-c", "ls %s/pg_wal/????????????????????????" % PGDATA))
+    for _ in range(2):
+        before = looked()
+        it.wait_for("its agent has looked again", lambda: looked() != before)
+    report.check("restore: an old backup without its log stays down, too", not anew.has_server(it, "n3") and
+                 "from before n1 began anew" in it.on("n3", "cat", "/var/lib/vouch/pgsql/down").stdout)
+    it.on("n3", "sh", "-ec", 'mv "$0" "$1"; mv "$0.own" "$0"', PGDATA, COPY)
+
+
 def restore(report):
     """To a point in time. The old history went on for another timeline, and n3 is away."""
     with lab("anewr") as it:
@@ -49,6 +67,9 @@ def restore(report):
         await_counted(it, "n2", ["n1", "n3"])
         old = it.sql("n2", TIMELINE)
         it.on("n2", "chown", "postgres:", "/var/lib/postgresql")
+        it.on("n3", "chown", "postgres:", "/var/lib/postgresql")
+        it.on("n3", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=300)
+        it.on("n3", "sync", "--file-system", COPY)
         it.run("power", "off", "n3")
         succeeded(report, "restore: the database is stopped everywhere", manual.typed(it, "n1", STOP))
         put_back(it, "mistyped")
@@ -70,6 +91,7 @@ def restore(report):
         it.run("power", "on", "n3")
         it.wait_for("n3 says why it is down", lambda: "from before n1 began anew" in it.on("n1", "crm_mon", "-1").stdout)
         report.check("restore: the node that was away stays down", not anew.has_server(it, "n3"))
+        old_backup_without_log(report, it)
         succeeded(report, "restore: a person rejoins it", it.on("n3", "vouch", "-q", "--yes", "rejoin", check=False, timeout=300))
         await_counted(it, "n1", ["n2", "n3"])
         it.run("power", "off", "n1")
