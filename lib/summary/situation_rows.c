@@ -310,6 +310,15 @@ const struct vouch_situation_row vouch__situation_rows[] = {
 	  "rule 300 NONE_WRITABLE",
 	  NULL },
 	{ "silent",
+	  vouch__when_resource_is_gone,
+	  { "There is no primary@s: Pacemaker has no resource @r.",
+	    "Create it. To find it in Pacemaker's earlier configurations, "
+	    "type:" },
+	  "grep -l 'id=\"@r\"' /var/lib/pacemaker/cib/cib-*.raw",
+	  0,
+	  "cluster: resources",
+	  NULL },
+	{ "silent",
 	  vouch__when_node_is_awaited,
 	  { "There is no primary@s: Pacemaker starts nothing while only "
 	    "Corosync runs on @n.",

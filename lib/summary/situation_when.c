@@ -602,8 +602,15 @@ int vouch__when_refused(const struct vouch_scene *scene,
 	return is_without(scene) && scene->candidate.node != VOUCH_NO_NODE;
 }
 
-/* Pacemaker starts no resource before it has looked for it on each such node.
- */
+int vouch__when_resource_is_gone(const struct vouch_scene *scene,
+				 struct vouch_node_set *about)
+{
+	about->count = 0;
+	return is_without(scene) && scene->resource->count > 0 &&
+	       scene->resource->condition == VOUCH_ABSENT;
+}
+
+/* Pacemaker starts nothing before it has looked at each such node. */
 int vouch__when_node_is_awaited(const struct vouch_scene *scene,
 				struct vouch_node_set *about)
 {

@@ -476,6 +476,9 @@ static void no_server_answers(void **state)
 	assert_string_equal(told(), "silent");
 	assert_string_equal(summary.command.text, "systemctl start pacemaker");
 	assert_string_equal(summary.command.node, "n3");
+	resource.condition = VOUCH_ABSENT;
+	assert_string_equal(told(), "silent");
+	assert_non_null(strstr(summary.sentences[0].text, "has no resource"));
 }
 
 /* --- all golden cases

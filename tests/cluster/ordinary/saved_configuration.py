@@ -35,6 +35,7 @@ def made_anew(c: Cluster) -> None:
         calm(c)
         does(c, delete("clone", "pgsql-clone"), "crm_resource --refresh")
         says(c, "no resource pgsql")
+        types(c, "sh -c \"grep -l 'id=.pgsql. ' /var/lib/pacemaker/cib/cib-*.raw\"")
         types(c, create("resources", clone))
     serves(c, "with the new resource")
 
@@ -56,6 +57,7 @@ TRIALS = [
           typing_of(option("cluster-delay"))),
     Trial("schema-upgraded", "`cibadmin --upgrade` brings the configuration to the newest schema.",
           harmless("cibadmin --upgrade --force")),
-    Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", made_anew),
+    Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", made_anew,
+          first="`vouch status` said that no server answers, and not that the resource is gone.", now="It says so."),
     Trial("resource-deleted-running", "The resource is deleted by mistake while it runs, and created again.", deleted_running),
 ]
