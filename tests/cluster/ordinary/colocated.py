@@ -2,7 +2,8 @@
 """Resources that go with the primary, and fail."""
 import typing
 
-from ordinary.cluster_tools import (create, delete, does, follow_doctor, located, meta, others, pairs, refused, types, undisturbed)
+from ordinary.cluster_tools import (calm, create, delete, does, follow_doctor, located, meta, others, pairs, refused, types,
+                                    undisturbed)
 from trial import Trial
 from trial_steps import PATIENCE_S
 from weeks_cluster import Cluster
@@ -64,12 +65,13 @@ def group_fails(c: Cluster) -> None:
 def never_starts(c: Cluster) -> None:
     """Pacemaker tries it on one node after the other, and moves the primary each time."""
     add(c, "report", service("report", "/var/lib/no-such-folder"))
+    calm(c)
     c.expect(c.until(lambda: c.primary(), PATIENCE_S), "a resource that cannot start leaves the database without a primary")
 
 
 def correct(c: Cluster) -> None:
-    does(c, "crm_resource --resource report --set-parameter state --parameter-value /run/report.state",
-         "crm_resource --cleanup --resource report")
+    does(c, "crm_resource --resource report --set-parameter state --parameter-value /run/report.state")
+    does(c, "crm_resource --cleanup --resource report")
     follows(c, "report")
 
 
