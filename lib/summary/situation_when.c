@@ -899,15 +899,15 @@ static int is_run_promoted(const struct vouch_operations *operations)
 }
 
 /* The cluster manager runs it as the primary, and clients may reach it. */
-int vouch__when_unreachable(const struct vouch_scene *scene,
-			    struct vouch_node_set *about)
+static int is_unreached(const struct vouch_scene *scene,
+			struct vouch_node_set *about)
 {
 	uint8_t last = vouch__scene_last_primary(scene);
 	const struct vouch_node *node;
 
 	about->count = 0;
 	if (!is_without(scene) || last == VOUCH_NO_NODE ||
-	    last == scene->here || scene->resource->is_pending ||
+	    scene->resource->is_pending ||
 	    scene->refusals[last] != VOUCH_REFUSAL_NONE)
 		return 0;
 	node = &scene->evidence->nodes[last];
@@ -917,6 +917,19 @@ int vouch__when_unreachable(const struct vouch_scene *scene,
 		return 0;
 	add(about, last);
 	return 1;
+}
+
+int vouch__when_unreachable(const struct vouch_scene *scene,
+			    struct vouch_node_set *about)
+{
+	return is_unreached(scene, about) && about->nodes[0] != scene->here;
+}
+
+/* As where this machine cannot look up its own name. */
+int vouch__when_unreachable_here(const struct vouch_scene *scene,
+				 struct vouch_node_set *about)
+{
+	return is_unreached(scene, about) && about->nodes[0] == scene->here;
 }
 
 /* As after a power cut: nobody answers yet, and somebody will. */

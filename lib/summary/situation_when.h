@@ -52,6 +52,7 @@ vouch_situation_when
 vouch_situation_when vouch__when_permitted; /* who would be, and nobody asks */
 vouch_situation_when vouch__when_another_knows; /* who has the log at hand */
 vouch_situation_when vouch__when_refused;
+vouch_situation_when vouch__when_unreachable_here;
 vouch_situation_when vouch__when_resource_is_gone;
 vouch_situation_when vouch__when_node_is_awaited;
 vouch_situation_when vouch__when_silent; /* no server answers */

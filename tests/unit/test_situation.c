@@ -248,6 +248,10 @@ static void a_primary_that_cannot_be_reached_is_not_lost(void **state)
 	assert_string_not_equal(told(), "unreachable-primary");
 	n1->operations.last_result = VOUCH_RESULT_PROMOTED;
 	assert_string_equal(told(), "unreachable-primary");
+	scene.here = N1;
+	assert_string_equal(told(), "unreachable-primary");
+	assert_string_equal(summary.command.text, "vouch doctor");
+	scene.here = N2;
 	n1->operations.last = VOUCH_OP_STOP;
 	assert_string_not_equal(told(), "unreachable-primary");
 }
@@ -470,8 +474,7 @@ static void no_server_answers(void **state)
 		       sizeof(evidence.nodes[i].probe));
 	assert_string_equal(told(), "silent");
 	assert_true(summary.count > 1);
-	assert_string_not_equal(summary.command.text,
-				"systemctl start pacemaker");
+	assert_null(strstr(summary.sentences[0].text, "Corosync"));
 	resource.nodes[N3].only_votes = 1;
 	assert_string_equal(told(), "silent");
 	assert_string_equal(summary.command.text, "systemctl start pacemaker");

@@ -93,8 +93,10 @@ TRIALS = [
           own_name_on_loopback, by_address),
     Trial("hosts-file-overwritten", "`members` has names; a standby's `/etc/hosts` is overwritten, and its name server is silent.",
           names_unknown, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
-          first="Each question waited for the name server, until `vouch doctor` had no time left and blamed Pacemaker."),
+          first="Each question waited for the name server, until `vouch doctor` had no time left and blamed Pacemaker.",
+          now="`vouch doctor` names the servers that it does not reach."),
     Trial("hosts-file-of-primary", "The same befalls the primary, whose monitor asks the other members once a minute.",
           primary_knows_no_names, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
-          first="The primary was stopped, and there was none for the two minutes that the trial went on."),
+          first="The primary was stopped, and there was none for the two minutes that the trial went on.",
+          now="It goes on. `vouch status` there says that it does not answer at its address."),
 ]
