@@ -256,8 +256,8 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 	heard = is_connected_as(config, member, name, &unnamed, deadline,
 				error);
 	if (heard != VOUCH_NO) {
-		slots_leave(config, deadline);
 		vouch__pg_failover_slots_renew(config, member, deadline);
+		slots_leave(config, deadline);
 	}
 	return unnamed ? vouch__pg_hears(config, member, config->node, deadline,
 					 error)
