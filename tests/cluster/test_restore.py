@@ -38,8 +38,8 @@ def all_have(it, total, nodes=NODES):
 
 def old_backup_without_log(report, it):
     """P6-S3: n3 is down for its old data, and gets a backup of the old history that leaves its log to the archive."""
-    it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-ec",
-          'cd "$1"; mv pg_wal "$2"; mkdir -m 700 pg_wal; echo "$3" >>postgresql.auto.conf; mv "$0" "$0.own"; mv "$1" "$0"',
+    it.on("n3", "sh", "-ec", 'cd "$1"; mv pg_wal "$2"; install -d -o postgres -m 700 pg_wal; echo "$3" >>postgresql.auto.conf; '
+          'mount --bind "$1" "$0"',
           PGDATA, COPY, ARCHIVE, "restore_command = 'cp %s/%%f %%p'" % ARCHIVE)
 
     def looked():
@@ -51,7 +51,7 @@ def old_backup_without_log(report, it):
         it.wait_for("its agent has looked again", lambda: looked() != before)
     report.check("restore: an old backup without its log stays down, too", not anew.has_server(it, "n3") and
                  "from before n1 began anew" in it.on("n3", "cat", "/var/lib/vouch/pgsql/down").stdout)
-    it.on("n3", "sh", "-ec", 'mv "$0" "$1"; mv "$0.own" "$0"', PGDATA, COPY)
+    it.on("n3", "umount", "--lazy", PGDATA)
 
 
 def restore(report):
