@@ -22,6 +22,8 @@
 
 enum {
 	LOOK_MS = 5000, /* between two looks at the file */
+	BLIND_LOOK_MS =
+		100, /* ... where nothing else tells of a stop, which waits */
 	REPORT_MS = 3000,
 	LOCK_MS = 2,
 	RECOVERY_MS = 60000,
@@ -114,8 +116,9 @@ static int end_await(const struct agent *agent, int fd)
 {
 	struct pollfd server = { .fd = agent->engine->end_watch(&agent->config),
 				 .events = POLLIN };
+	const int look_ms = server.fd >= 0 ? LOOK_MS : BLIND_LOOK_MS;
 
-	while (has_name(fd) && poll(&server, 1, LOOK_MS) <= 0)
+	while (has_name(fd) && poll(&server, 1, look_ms) <= 0)
 		;
 	file_close(server.fd);
 	return has_name(fd);
