@@ -255,10 +255,10 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 		return VOUCH_UNKNOWN;
 	heard = is_connected_as(config, member, name, &unnamed, deadline,
 				error);
-	if (heard != VOUCH_NO) {
+	if (heard != VOUCH_NO)
 		vouch__pg_failover_slots_renew(config, member, deadline);
+	if (heard == VOUCH_YES || unnamed)
 		slots_leave(config, deadline);
-	}
 	return unnamed ? vouch__pg_hears(config, member, config->node, deadline,
 					 error)
 		       : heard;
