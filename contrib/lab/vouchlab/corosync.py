@@ -7,6 +7,8 @@ import re
 from .network import COROSYNC_PORT
 from .system import in_netns, start_detached, write_identity
 
+# After each message the token goes round 30 times more, as fast as it can. On machines of their own nobody feels that.
+# Here it takes a fifth of the processors from the nodes, and at real-time priority.
 FRUGAL = "    seqno_unchanged_const: 2\n"
 LOGGING = """
 logging {
@@ -40,9 +42,7 @@ def configuration(lab):
     cluster_name: vouch-lab
     transport: {lab.options["transport"]}
     token: 1000
-"""
-    if lab.options["frugal"]:
-        text += FRUGAL
+""" + FRUGAL
     if lab.options["transport"] == "knet":
         # Links count as up after one answer, asked for often: nodes that boot together find each other at once.
         text += """    crypto_cipher: aes256
