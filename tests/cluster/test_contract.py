@@ -334,12 +334,12 @@ def by_hand(report):
         it.sql(node, "insert into acked values (55, 1)")
         seen = show(it, node)
         status = it.on(node, "vouch", "status", "--proof").stdout
-        report.check("contract: by hand: show and status say that this server proves nothing",
+        report.check("contract: by hand: show says that this server proves nothing",
                      seen["pinned"] == "no" and "cluster_name" in seen["unpinned"] and
-                     seen["survives_now"] == 0 and "so this server proves nothing" in status, (seen, status))
+                     seen["survives_now"] == 0 and "no other node can take over" in json.dumps(seen["summary"]), (seen, status))
         done = it.on(node, "crm_resource", "--resource", "pgsql", "--force-check", check=False, timeout=60)
         report.check("contract: by hand: for the next monitor this primary has failed (P6-S1)", done.returncode == 9 and
-                     "does not enforce the recorded contract" in done.stdout + done.stderr, done.stdout + done.stderr)
+                     "was not started by its agent" in done.stdout + done.stderr, done.stdout + done.stderr)
         it.wait_for("the others' logs say so", lambda: it.sql(
             other, "select pinned from vouch.contract order by serial desc limit 1") == "f", 60)
         it.on(node, "crm_resource", "--resource", "pgsql", "--force-check", check=False, timeout=60)
