@@ -11,9 +11,9 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include <qb/qblog.h>
 
 #include "common/document.h"
+#include "common/log_line.h"
 #include "records/alert.h"
 #include "log/system_log.h"
 
@@ -38,7 +38,7 @@ static int complain(const char *what)
 
 	(void)vouch__error_set(&harmless, VOUCH_OK, "%s", what);
 	(void)fprintf(stderr, "vouch-alert: %s\n", harmless.text);
-	qb_log(LOG_WARNING, "%s", harmless.text);
+	vouch__log(LOG_WARNING, "%s", harmless.text);
 	return FAILED;
 }
 

@@ -14,12 +14,12 @@
 
 #include <crm/common/agents.h>
 #include <crm/services.h>
-#include <qb/qblog.h>
 
 #include "agents/resource/agent.h"
 #include "agents/resource/parameters_file.h"
 #include "agents/resource/reason_fit.h"
 #include "authority/members.h"
+#include "common/log_line.h"
 
 enum { DEFAULT_TIMEOUT_MS = 20000, MARGIN_MS = 2000 };
 
@@ -35,7 +35,7 @@ void agent_reason_show(const char *shown, const char *text)
 	(void)vouch__error_set(&harmless, VOUCH_OK, "%s", text);
 	if (getenv(AGENT_FILE) || strcmp(shown, text) != 0)
 		(void)fprintf(stderr, "vouch: %s\n", harmless.text);
-	qb_log(LOG_NOTICE, "%s", harmless.text);
+	vouch__log(LOG_NOTICE, "%s", harmless.text);
 }
 
 void agent_reason(const char *format, ...)
@@ -55,7 +55,7 @@ void agent_log(const char *text)
 	struct vouch_error harmless = { 0 };
 
 	(void)vouch__error_set(&harmless, VOUCH_OK, "%s", text);
-	qb_log(LOG_INFO, "%s", harmless.text);
+	vouch__log(LOG_INFO, "%s", harmless.text);
 }
 
 enum ocf_exitcode agent_code(const struct vouch_error *error)

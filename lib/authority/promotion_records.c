@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What an attempt leaves behind: its records in the journal, and its events. */
 #include <inttypes.h>
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "authority/promotion_run.h"
 #include "common/clock.h"
 #include "common/json.h"
+#include "common/log_line.h"
 #include "log/event.h"
 #include "summary/history_words.h"
 
 void vouch__promotion_progress(struct vouch_promotion *run, const char *text)
 {
-	qb_log(LOG_DEBUG, "%s: %s", run->result->request_id, text);
+	vouch__log(LOG_DEBUG, "%s: %s", run->result->request_id, text);
 	if (run->context->progress)
 		run->context->progress(text);
 }
@@ -108,10 +108,11 @@ enum vouch_error_code vouch__promotion_step(struct vouch_promotion *run,
 			vouch__step_text(
 				vouch__transition_check(run->state, to)));
 	code = vouch__promotion_record(run, VOUCH_RECORD_TRANSITION, step);
-	qb_log(LOG_DEBUG, "%s: %s to %s after %" PRIu64 " ms: %s",
-	       run->result->request_id, vouch__state_name(run->state),
-	       vouch__state_name(to), vouch__clock_steady_ms() - run->began_ms,
-	       code == VOUCH_OK ? "journalled" : run->error->text);
+	vouch__log(LOG_DEBUG, "%s: %s to %s after %" PRIu64 " ms: %s",
+		   run->result->request_id, vouch__state_name(run->state),
+		   vouch__state_name(to),
+		   vouch__clock_steady_ms() - run->began_ms,
+		   code == VOUCH_OK ? "journalled" : run->error->text);
 	if (code == VOUCH_OK)
 		run->state = to;
 	return code;

@@ -42,6 +42,17 @@ static int is_of_this_build(const struct vouch_cluster_module *module)
 	       memcmp(module->sizes, sizes, sizeof(sizes)) == 0 && module->ops;
 }
 
+/* Pacemaker's libraries may count on a GnuTLS that has started itself. The agent
+ * has put that off (engines/engine_load.c); a second start only counts. */
+static void gnutls_start(void *handle)
+{
+	int (*start)(void);
+
+	*(void **)&start = dlsym(handle, "gnutls_global_init");
+	if (start)
+		(void)start();
+}
+
 static enum vouch_error_code load(struct row *row, struct vouch_error *error)
 {
 	const struct vouch_cluster_module *module;
@@ -63,6 +74,7 @@ static enum vouch_error_code load(struct row *row, struct vouch_error *error)
 			"library and module together",
 			row->path);
 	}
+	gnutls_start(handle);
 	row->ops = module->ops; /* the handle stays open with the process */
 	return VOUCH_OK;
 }

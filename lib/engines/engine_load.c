@@ -10,6 +10,7 @@
 #include "config.h"
 
 #include <dlfcn.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -35,16 +36,32 @@ static int is_of_this_build(const struct vouch_engine_module *module)
 	       memcmp(module->sizes, sizes, sizeof(sizes)) == 0;
 }
 
+/* libpq brings GnuTLS along for LDAP, and its start is a fifth of a monitor's
+ * work. Whoever uses it starts it: libldap does, and cluster.c for Pacemaker.
+ */
+static void *open_lightly(const char *path)
+{
+	static const char later[] = "GNUTLS_NO_IMPLICIT_INIT";
+	const int is_ours = !getenv(later) && setenv(later, "1", 0) == 0;
+	void *handle = dlopen(path, RTLD_LAZY | RTLD_LOCAL);
+
+	if (is_ours)
+		(void)unsetenv(later);
+	return handle;
+}
+
 static const struct vouch_engine *load(const char *path)
 {
-	void *handle = dlopen(path, RTLD_LAZY | RTLD_LOCAL);
+	void *handle = open_lightly(path);
 	const struct vouch_engine_module *module;
 
 	if (!handle)
 		return NULL;
 	module = dlsym(handle, VOUCH_ENGINE_MODULE_SYMBOL);
-	if (module && is_of_this_build(module))
+	if (module && is_of_this_build(module)) {
+		module->log_opener_set(vouch__log_opener());
 		return module->engine(); /* the handle stays open */
+	}
 	(void)dlclose(handle);
 	return NULL;
 }

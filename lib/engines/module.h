@@ -7,6 +7,7 @@
 
 #include <stddef.h>
 
+#include "common/log_line.h"
 #include "engines/engine.h"
 
 #define VOUCH_ENGINE_MODULE_SYMBOL "vouch__engine_module"
@@ -16,6 +17,7 @@ struct vouch_engine_module {
 	uint32_t format;
 	size_t sizes[7];
 	const struct vouch_engine *(*engine)(void);
+	void (*log_opener_set)(vouch_log_opener *);
 };
 
 #define VOUCH_ENGINE_MODULE_SIZES                                              \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "evidence/collect_probes.h"
+#include "common/log_line.h"
 
-#include <qb/qblog.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -84,11 +84,12 @@ void vouch__probing_end(struct vouch_probing *probing,
 			reasons[i] = prober->error;
 		/* Silence is told elsewhere; nonsense, and what it was, only
 		 * here. */
-		qb_log(prober->probe->condition == VOUCH_MALFORMED ? LOG_WARNING
-								   : LOG_DEBUG,
-		       "asked %s: %s", prober->member->name,
-		       prober->error.text[0] != '\0' ? prober->error.text
-						     : "answered");
+		vouch__log(prober->probe->condition == VOUCH_MALFORMED
+				   ? LOG_WARNING
+				   : LOG_DEBUG,
+			   "asked %s: %s", prober->member->name,
+			   prober->error.text[0] != '\0' ? prober->error.text
+							 : "answered");
 	}
 	vouch__questions_end(probing->context->engine);
 }

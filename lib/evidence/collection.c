@@ -2,8 +2,8 @@
 /* What the steps of a collection share: how they name a node, add a grant, and
  * say that something is missing. */
 #include "evidence/collection.h"
+#include "common/log_line.h"
 
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 void vouch__collection_say(struct vouch_collection *collection,
 			   const char *text)
 {
-	qb_log(LOG_DEBUG, "collects: %s", text);
+	vouch__log(LOG_DEBUG, "collects: %s", text);
 	if (collection->context->progress)
 		collection->context->progress(text);
 }
@@ -19,7 +19,8 @@ void vouch__collection_say(struct vouch_collection *collection,
 void vouch__collection_missed(const struct vouch_collection *collection,
 			      const char *what)
 {
-	qb_log(LOG_DEBUG, "collects: no %s: %s", what, collection->error->text);
+	vouch__log(LOG_DEBUG, "collects: no %s: %s", what,
+		   collection->error->text);
 }
 
 uint8_t vouch__collection_node(struct vouch_evidence *evidence,

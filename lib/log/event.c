@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <json-c/json.h>
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +13,7 @@
 
 #include "common/clock.h"
 #include "common/document.h"
+#include "common/log_line.h"
 #include "common/safe_text.h"
 #include "log/system_log.h"
 
@@ -61,8 +61,8 @@ static void line_append(const struct vouch_config *config, const char *line)
 
 	/* One write, so that lines of two programs do not mix. */
 	if (fd < 0 || writev(fd, parts, 2) != (ssize_t)(parts[0].iov_len + 1))
-		qb_log(LOG_WARNING, "an event could not be written to %s",
-		       config->state_dir);
+		vouch__log(LOG_WARNING, "an event could not be written to %s",
+			   config->state_dir);
 	if (fd >= 0)
 		(void)close(fd);
 }

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <qb/qblog.h>
 #include <signal.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "common/log_line.h"
 #include "log/journald.h"
 
 enum { FIELDS_MAX = 16, BLACKBOX_BYTES = 128 * 1024 };
@@ -22,6 +24,7 @@ static const struct vouch_log_field *extra;
 static size_t extra_count;
 
 static const char *name = "vouch";
+static int is_open;
 static char blackbox_path[VOUCH_PATH_SIZE + 64];
 
 /* --- where a line goes ------------------------------------------------------- */
@@ -71,21 +74,40 @@ static void line_take(int32_t target, struct qb_log_callsite *site,
 		syslog(LOG_DAEMON | (int)(site->priority & 7U), "%s", text);
 }
 
-void vouch__log_open(const char *program)
+static void libqb_open(void)
 {
 	int32_t target;
 
-	name = program;
-	openlog(program, LOG_PID, LOG_DAEMON);
-	qb_log_init(program, LOG_DAEMON, LOG_INFO);
-	(void)qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
-	target = qb_log_custom_open(line_take, NULL, NULL, NULL);
+	if (is_open || !VOUCH_LIBQB(qb_log_init))
+		return;
+	is_open = 1;
+	openlog(name, LOG_PID, LOG_DAEMON);
+	VOUCH_LIBQB(qb_log_init)(name, LOG_DAEMON, LOG_INFO);
+	(void)VOUCH_LIBQB(qb_log_ctl)(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
+	target = VOUCH_LIBQB(qb_log_custom_open)(line_take, NULL, NULL, NULL);
 	if (target < 0)
 		return;
-	(void)qb_log_filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
+	(void)VOUCH_LIBQB(qb_log_filter_ctl)(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
 				LOG_INFO);
-	(void)qb_log_format_set(target, "%b");
-	(void)qb_log_ctl(target, QB_LOG_CONF_ENABLED, QB_TRUE);
+	(void)VOUCH_LIBQB(qb_log_format_set)(target, "%b");
+	(void)VOUCH_LIBQB(qb_log_ctl)(target, QB_LOG_CONF_ENABLED, QB_TRUE);
+}
+
+/* The first line may be that of a thread which asks a member. */
+static void log_prepare(void)
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+
+	(void)pthread_mutex_lock(&lock);
+	libqb_open();
+	(void)pthread_mutex_unlock(&lock);
+}
+
+void vouch__log_open(const char *program)
+{
+	name = program;
+	is_open = 0;
+	vouch__log_opener_set(log_prepare);
 }
 
 void vouch__log_fields(const char *text, const struct vouch_log_field *fields,
@@ -93,7 +115,7 @@ void vouch__log_fields(const char *text, const struct vouch_log_field *fields,
 {
 	extra = fields;
 	extra_count = count;
-	qb_log(LOG_NOTICE, "%s", text);
+	vouch__log(LOG_NOTICE, "%s", text);
 	extra = NULL;
 	extra_count = 0;
 }
@@ -103,7 +125,7 @@ void vouch__log_fields(const char *text, const struct vouch_log_field *fields,
 static void write_silently(void)
 {
 	(void)unlink(blackbox_path);
-	(void)qb_log_blackbox_write_to_file(blackbox_path);
+	(void)VOUCH_LIBQB(qb_log_blackbox_write_to_file)(blackbox_path);
 	(void)chmod(blackbox_path, 0600); /* libqb makes it executable */
 }
 
@@ -163,13 +185,16 @@ static void names_remove(void)
 
 void vouch__log_blackbox(const struct vouch_config *config)
 {
+	log_prepare();
+	if (!is_open)
+		return;
 	(void)snprintf(blackbox_path, sizeof(blackbox_path), "%s/blackbox.%s",
 		       config->state_dir, name);
-	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, BLACKBOX_BYTES);
-	(void)qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE);
+	(void)VOUCH_LIBQB(qb_log_ctl)(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, BLACKBOX_BYTES);
+	(void)VOUCH_LIBQB(qb_log_ctl)(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE);
 	/* Ours only: what Pacemaker's libraries say of themselves down there may
 	 * hold the configuration, and with it a fencing device's password. */
-	(void)qb_log_filter_ctl(QB_LOG_BLACKBOX, QB_LOG_FILTER_ADD,
+	(void)VOUCH_LIBQB(qb_log_filter_ctl)(QB_LOG_BLACKBOX, QB_LOG_FILTER_ADD,
 				QB_LOG_FILTER_FILE_REGEX,
 				"\\(agents\\|lib/[a-z]*\\)/", LOG_DEBUG);
 	names_remove();

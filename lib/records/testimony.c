@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/testimony.h"
 
-#include <qb/qblog.h>
 #include <string.h>
 
 #include "common/format.h"
 #include "common/json.h"
+#include "common/log_line.h"
 #include "records/cluster_records.h"
 #include "records/last_grant.h"
 #include "records/snapshot.h"
@@ -46,8 +46,8 @@ enum vouch_error_code vouch__testimony_own(struct vouch_context *context,
 	code = vouch__state_load(context->config, VOUCH_FILE_SEEN, &seen_shape,
 				 &seen, error);
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
-		qb_log(LOG_WARNING, "%s",
-		       error ? error->text : "the state file seen");
+		vouch__log(LOG_WARNING, "%s",
+			   error ? error->text : "the state file seen");
 	testimony->generation = seen.generation;
 	testimony->told = 1;
 	return VOUCH_OK;

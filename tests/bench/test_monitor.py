@@ -47,7 +47,8 @@ def environment(it, node):
     members = next(line for line in it.on(node, "cat", "/etc/vouch/pgsql.conf").stdout.splitlines()
                    if line.startswith("members="))
     return ["env", "OCF_RESOURCE_INSTANCE=pgsql", "OCF_RESKEY_pgdata=/var/lib/postgresql/vouch",
-            "OCF_RESKEY_" + members, "OCF_RESKEY_repl_user=vouch", "OCF_RESKEY_CRM_meta_timeout=20000",
+            "OCF_RESKEY_" + members, "OCF_RESKEY_repl_user=vouch", "OCF_RESKEY_k=1",
+            "OCF_RESKEY_CRM_meta_timeout=20000",
             # The repeated one; a probe, which has no interval, may tell the cluster something.
             "OCF_RESKEY_CRM_meta_interval=10000"]
 

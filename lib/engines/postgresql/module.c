@@ -12,4 +12,5 @@ const struct vouch_engine_module vouch__engine_module = {
 	.format = VOUCH_EVIDENCE_FORMAT,
 	.sizes = VOUCH_ENGINE_MODULE_SIZES,
 	.engine = vouch__engine_postgresql,
+	.log_opener_set = vouch__log_opener_set,
 };

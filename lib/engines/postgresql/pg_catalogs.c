@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/pg_catalogs.h"
 
-#include <qb/qblog.h>
-
+#include "common/log_line.h"
 #include "engines/postgresql/pg_kept.h"
 
 /* clang-format off */
@@ -36,17 +35,19 @@ void vouch__pg_catalogs_grant(const struct vouch_config *config,
 		connection, question, role, 1, deadline, &result, NULL, &error);
 
 	if (code == VOUCH_OK && !PQgetisnull(result, 0, 0)) {
-		qb_log(LOG_WARNING,
-		       "P6-S1: the other nodes need rights that were revoked "
-		       "to ask this one: vouch types: %s",
-		       PQgetvalue(result, 0, 0));
+		vouch__log(
+			LOG_WARNING,
+			"P6-S1: the other nodes need rights that were revoked "
+			"to ask this one: vouch types: %s",
+			PQgetvalue(result, 0, 0));
 		code = vouch__pg_execute(connection, PQgetvalue(result, 0, 0),
 					 NULL, 0, deadline, &error);
 	}
 	PQclear(result);
 	if (code != VOUCH_OK)
-		qb_log(LOG_WARNING, "%s may lack rights on the catalogs: %s",
-		       config->repl_user, error.text);
+		vouch__log(LOG_WARNING,
+			   "%s may lack rights on the catalogs: %s",
+			   config->repl_user, error.text);
 }
 
 void vouch__pg_rights_renew(const struct vouch_config *config,

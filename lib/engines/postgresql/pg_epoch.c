@@ -8,12 +8,12 @@
  * drop or lock it. What is not as its holder left it is put aside under another name,
  * which waits for no lock on its tables, and the records begin anew with this epoch.
  */
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include "common/format.h"
+#include "common/log_line.h"
 #include "engines/postgresql/pg_catalogs.h"
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_kept.h"
@@ -138,8 +138,8 @@ static void others_let_in(const struct vouch_config *config, PGconn *connection,
 		code = vouch__pg_execute(connection, "COMMIT", NULL, 0, deadline,
 					 &error);
 	if (code != VOUCH_OK)
-		qb_log(LOG_WARNING, "%s may not read vouch's records: %s",
-		       config->repl_user, error.text);
+		vouch__log(LOG_WARNING, "%s may not read vouch's records: %s",
+			   config->repl_user, error.text);
 }
 
 /* How much of the schema is there: nothing, all of it ours, or else. */
@@ -201,10 +201,10 @@ static enum vouch_error_code schema_put_aside(PGconn *connection,
 	    VOUCH_OK)
 		return vouch__error_prefix(error, "the schema vouch cannot be "
 					   "put aside");
-	qb_log(LOG_WARNING,
-	       "P6-S1: the schema vouch in the database %s is not as vouch left it: "
-	       "it is now %s, which may be dropped, and vouch begins a new one",
-	       PQdb(connection), name);
+	vouch__log(LOG_WARNING,
+		   "P6-S1: the schema vouch in the database %s is not as vouch left it: "
+		   "it is now %s, which may be dropped, and vouch begins a new one",
+		   PQdb(connection), name);
 	return VOUCH_OK;
 }
 
@@ -396,11 +396,11 @@ static enum vouch_error_code database_ensure(const struct vouch_config *config,
 			       is_there ? "ALTER DATABASE %s ALLOW_CONNECTIONS true" :
 					  "CREATE DATABASE %s TEMPLATE template0",
 			       name);
-		qb_log(LOG_WARNING,
-		       "P6-S1: the database %s, where vouch keeps its records, %s: "
-		       "vouch types: %s",
-		       config->database,
-		       is_there ? "lets nobody in" : "is not there", sql);
+		vouch__log(LOG_WARNING,
+			   "P6-S1: the database %s, where vouch keeps its records, %s: "
+			   "vouch types: %s",
+			   config->database,
+			   is_there ? "lets nobody in" : "is not there", sql);
 		code = vouch__pg_execute(connection,
 					 "SET synchronous_commit = local", NULL,
 					 0, deadline, error);
@@ -499,7 +499,7 @@ static enum vouch_error_code write_or_begin_anew(
 			  &is_new, error);
 	if (code != VOUCH_OK && why == VOUCH_EPOCH_PROMOTED && !is_new &&
 	    is_in_the_way(config, connection, epoch, code, deadline)) {
-		qb_log(LOG_WARNING, "%s", error->text);
+		vouch__log(LOG_WARNING, "%s", error->text);
 		code = rows_write(config, connection, epoch, members,
 				  VOUCH_EPOCH_AGAIN, deadline, &is_new, error);
 	}

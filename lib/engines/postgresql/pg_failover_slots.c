@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/pg_failover_slots.h"
 
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "common/log_line.h"
 #include "engines/postgresql/pg_kept.h"
 
 enum {
@@ -119,10 +119,11 @@ static void copies_await(PGconn *own, const char *const *names,
 
 	while (names_ask(own, missing_sql, names, 1, deadline, missing)) {
 		if (vouch__deadline_left_ms(deadline) <= PAUSE_MS) {
-			qb_log(LOG_NOTICE,
-			       "the logical slots %s are not copied from the "
-			       "primary yet: %s",
-			       missing, error.text);
+			vouch__log(
+				LOG_NOTICE,
+				"the logical slots %s are not copied from the "
+				"primary yet: %s",
+				missing, error.text);
 			return;
 		}
 		if (vouch__pg_execute(own, "SELECT pg_sync_replication_slots()",
@@ -159,11 +160,12 @@ static void slots_replace(const struct vouch_config *config, const char *names,
 	if (code == VOUCH_OK)
 		copies_await(own, values, deadline);
 	else
-		qb_log(LOG_NOTICE,
-		       "the logical slots %s are left from when this node was "
-		       "the "
-		       "primary, and keep the new one's from being copied: %s",
-		       names, error.text);
+		vouch__log(
+			LOG_NOTICE,
+			"the logical slots %s are left from when this node was "
+			"the "
+			"primary, and keep the new one's from being copied: %s",
+			names, error.text);
 	PQfinish(own);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/pg_lower.h"
 
-#include <qb/qblog.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/log_line.h"
 #include "engines/postgresql/pg_commands.h"
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_files.h"
@@ -261,8 +261,8 @@ static void words_lower(const struct vouch_config *config, struct words *words,
 		(void)snprintf(settings[i], sizeof(settings[i]), "%s=%u",
 			       list[i].name, list[i].configured);
 		add(words, settings[i]);
-		qb_log(LOG_NOTICE, "%s is lowered from %u to %u", list[i].name,
-		       list[i].required, list[i].configured);
+		vouch__log(LOG_NOTICE, "%s is lowered from %u to %u", list[i].name,
+			   list[i].required, list[i].configured);
 	}
 }
 
@@ -287,7 +287,7 @@ int vouch__pg_lower(const struct vouch_config *config,
 				     vouch__deadline_left_ms(deadline) / 2));
 	(void)!vouch__pg_file_remove(config, "promote", &error);
 	if (!lowered) {
-		qb_log(LOG_NOTICE, "it could not be lowered: %s", error.text);
+		vouch__log(LOG_NOTICE, "it could not be lowered: %s", error.text);
 		words->list[before] = NULL;
 		if (begin(config, words, deadline, &child, &error) == VOUCH_OK)
 			(void)answers_as(config, VOUCH_YES, child, deadline);

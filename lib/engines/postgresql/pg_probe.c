@@ -5,9 +5,9 @@
  * IDENTIFY_SYSTEM: they only grow, so that its position, which is the furthest
  * one on the timeline that it names, must not be below them.
  */
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <string.h>
+#include "common/log_line.h"
 #include "engines/postgresql/pg_cluster_name.h"
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_history.h"
@@ -114,11 +114,11 @@ static void strangers_tell(const struct vouch_member *member,
 
 	if (vouch__pg_value_text(result, 0, STRANGERS, who, sizeof(who)) &&
 	    who[0] != '\0')
-		qb_log(LOG_WARNING,
-		       "P6-A1: on %s, %s has the advisory lock that marks a "
-		       "promotion; it is not taken for one, since only a "
-		       "superuser's session can claim a server",
-		       member->name, who);
+		vouch__log(LOG_WARNING,
+			   "P6-A1: on %s, %s has the advisory lock that marks a "
+			   "promotion; it is not taken for one, since only a "
+			   "superuser's session can claim a server",
+			   member->name, who);
 }
 
 static enum vouch_error_code holders_ask(const struct vouch_member *member,

@@ -2,7 +2,6 @@
 #include "engines/postgresql/pg_required.h"
 
 #include <dirent.h>
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +9,7 @@
 #include <unistd.h>
 #include <sys/stat.h>
 
+#include "common/log_line.h"
 #include "engines/postgresql/pg_lsn.h"
 #include "common/program.h"
 #include "engines/postgresql/pg_tool.h"
@@ -213,12 +213,12 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 		if (!put(settings, &list[i]))
 			continue;
 		raised++;
-		qb_log(LOG_NOTICE,
-		       "%s is %u in the configuration, and this server needs "
-		       "%u: "
-		       "it is started with %u",
-		       list[i].name, list[i].configured, list[i].required,
-		       list[i].required);
+		vouch__log(LOG_NOTICE,
+			   "%s is %u in the configuration, and this server needs "
+			   "%u: "
+			   "it is started with %u",
+			   list[i].name, list[i].configured, list[i].required,
+			   list[i].required);
 	}
 	return raised;
 }

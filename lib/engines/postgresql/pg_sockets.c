@@ -2,7 +2,6 @@
 #include "engines/postgresql/pg_sockets.h"
 
 #include <errno.h>
-#include <qb/qblog.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/log_line.h"
 #include "engines/postgresql/pg_required.h"
 
 enum { ASK_MS = 5000, VALUE_SIZE = 1024, PATH_ROOM = 2 * VOUCH_PATH_SIZE };
@@ -171,13 +171,14 @@ char *vouch__pg_sockets_join(const struct vouch_config *config,
 		if (!obstacle)
 			directory_add(value, sizeof(value), path);
 		else
-			qb_log(LOG_WARNING,
-			       "the server listens without the socket in %s, "
-			       "which "
-			       "unix_socket_directories names: %s; mend that, "
-			       "and "
-			       "start the server again",
-			       path, obstacle);
+			vouch__log(
+				LOG_WARNING,
+				"the server listens without the socket in %s, "
+				"which "
+				"unix_socket_directories names: %s; mend that, "
+				"and "
+				"start the server again",
+				path, obstacle);
 	}
 	return strdup(value);
 }

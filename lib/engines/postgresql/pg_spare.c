@@ -2,11 +2,11 @@
 #include "engines/postgresql/pg_spare.h"
 
 #include <inttypes.h>
-#include <qb/qblog.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/log_line.h"
 #include "engines/postgresql/pg_history.h"
 
 static const char rows_sql[] =
@@ -97,11 +97,12 @@ int vouch__pg_spare_objects(const struct vouch_config *config,
 				   new_timeline));
 	PQclear(result);
 	if (objects)
-		qb_log(LOG_WARNING,
-		       "P6-S1: the schema vouch names epoch %" PRIu64
-		       ", which this log does not have, as a dump of another "
-		       "database or day does: epoch %" PRIu64 " counts",
-		       epoch, spare_epoch);
+		vouch__log(
+			LOG_WARNING,
+			"P6-S1: the schema vouch names epoch %" PRIu64
+			", which this log does not have, as a dump of another "
+			"database or day does: epoch %" PRIu64 " counts",
+			epoch, spare_epoch);
 	return objects;
 }
 
@@ -124,8 +125,9 @@ enum vouch_error_code vouch__pg_spare_write(PGconn *connection,
 	PQclear(result);
 	if (code == VOUCH_OK)
 		return code;
-	qb_log(LOG_WARNING,
-	       "vouch's records are kept in their tables alone: %s", why.text);
+	vouch__log(LOG_WARNING,
+		   "vouch's records are kept in their tables alone: %s",
+		   why.text);
 	return vouch__pg_execute(connection, "ROLLBACK TO SAVEPOINT spare",
 				 NULL, 0, deadline, error);
 }
