@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * Evidence is judged only when nothing changed while it was collected. In a failover
- * much does: the lost primary's machine comes back a moment after it was fenced, another
- * database in the cluster claims its epoch, another node becomes the coordinator. What
+ * much does: the lost primary's machine comes back a moment after it was fenced, somebody
+ * changes the configuration, another node becomes the coordinator. What
  * moved is collected once more, as a whole, while there is time for it; it is the same
  * request, and the last collection is the one that is judged and journalled.
  */

@@ -214,7 +214,11 @@ enum vouch_error_code vouch__cib_raise(struct vouch_cib_link *link, xmlNode *cib
 {
 	int rc = link->cib->cmds->modify(link->cib, NULL, cib, cib_sync_call);
 
-	return rc == pcmk_ok || rc == -pcmk_err_old_data ?
+	if (rc == -pcmk_err_old_data)
+		return vouch__error_set(error, VOUCH_E_BUSY,
+					"others raise the configuration's "
+					"admin_epoch at the same time");
+	return rc == pcmk_ok ?
 		       VOUCH_OK :
 		       failed(error, "raising the configuration's admin_epoch",
 			      rc);

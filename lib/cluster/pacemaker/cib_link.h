@@ -61,8 +61,8 @@ vouch__cib_create(struct vouch_cib_link *link, xmlNode *element,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_modify(struct vouch_cib_link *link, xmlNode *element, int may_create,
 		  struct vouch_error *error);
-/* The whole document's root: its attributes, and what stands below them. Success
- * also when the document is newer already: the caller looks. */
+/* The whole document's root: its attributes, and what stands below them.
+ * VOUCH_E_BUSY: the document is newer already, and nothing was changed. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_raise(struct vouch_cib_link *link, xmlNode *cib,
 		 struct vouch_error *error);

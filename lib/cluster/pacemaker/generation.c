@@ -6,6 +6,8 @@
 #include "cluster/pacemaker/cib_read.h"
 #include "cluster/pacemaker/cib_records.h"
 
+enum { RAISES_MAX = 20 };
+
 static enum vouch_error_code raise(struct vouch_cib_link *link,
 				   const struct vouch_generation *from,
 				   const struct vouch_raise *with,
@@ -41,11 +43,17 @@ vouch__generation_raise(vouch_generation_confirm *is_there, const void *what,
 			const char *dc, struct vouch_error *error)
 {
 	static struct vouch_generation before, after; /* both are read whole */
-	enum vouch_error_code code = is_there(what, link, dc, &before, error);
+	enum vouch_error_code code = VOUCH_E_BUSY;
 
-	if (code == VOUCH_OK)
+	/* Another database's raise that overtakes this one does as well, but
+	 * leaves out what goes with this one. */
+	for (int i = 0; i < RAISES_MAX && code == VOUCH_E_BUSY; i++) {
+		code = is_there(what, link, dc, &before, error);
+		if (code != VOUCH_OK)
+			return code;
 		code = raise(link, &before, with, error);
-	if (code == VOUCH_OK)
+	}
+	if (code == VOUCH_OK || code == VOUCH_E_BUSY)
 		code = is_there(what, link, dc, &after, error);
 	if (code == VOUCH_OK && after.now <= before.now)
 		code = vouch__error_set(error, VOUCH_E_CLUSTER,

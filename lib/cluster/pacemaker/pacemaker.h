@@ -25,6 +25,7 @@ struct vouch_cluster {
 	uint64_t claimed_ms;
 	struct vouch_view viewed; /* the last view */
 	uint64_t viewed_ms;	  /* ... and when it was read; 0: never */
+	uint64_t viewed_digest;	  /* ... and its cib_digest.h; 0: none */
 	uint64_t ahead_ms; /* when it was begun for the next look; 0: it was not */
 };
 

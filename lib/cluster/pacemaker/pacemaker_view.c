@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/pacemaker/cib_digest.h"
 #include "cluster/pacemaker/cib_link.h"
 #include "cluster/pacemaker/cib_read.h"
 #include "cluster/pacemaker/corosync.h"
@@ -62,30 +63,39 @@ enum vouch_error_code vouch__pacemaker_ring(struct vouch_cluster *cluster,
 	return VOUCH_OK;
 }
 
+struct view_slip {
+	struct vouch_view view;
+	uint64_t digest;
+};
+
 static enum vouch_error_code view_read(const xmlNode *cib, const void *about,
-				       void *view, struct vouch_error *error)
+				       void *answer, struct vouch_error *error)
 {
-	(void)about;
-	return vouch__cib_view_read(cib, view, error);
+	const struct vouch_cluster *cluster = about;
+	struct view_slip *slip = answer;
+
+	slip->digest = vouch__cib_digest(cib, cluster->name);
+	return vouch__cib_view_read(cib, &slip->view, error);
 }
 
 static enum vouch_error_code view_work(const void *input, void *output,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
-	struct vouch_view *view = output;
-	enum vouch_error_code code = vouch__corosync_view_read(view, error);
+	struct view_slip *slip = output;
+	enum vouch_error_code code =
+		vouch__corosync_view_read(&slip->view, error);
 
 	if (code == VOUCH_OK)
-		code = vouch__cib_ask_once(view_read, input, view, deadline,
+		code = vouch__cib_ask_once(view_read, input, slip, deadline,
 					   error);
 	if (code == VOUCH_OK)
-		view->condition = VOUCH_PRESENT;
+		slip->view.condition = VOUCH_PRESENT;
 	return code;
 }
 
 const struct vouch_observation vouch__observation_view = {
-	view_work, "reading the cluster's view", sizeof(struct vouch_view)
+	view_work, "reading the cluster's view", sizeof(struct view_slip)
 };
 
 enum vouch_error_code vouch__pacemaker_view(struct vouch_cluster *cluster,
@@ -93,17 +103,23 @@ enum vouch_error_code vouch__pacemaker_view(struct vouch_cluster *cluster,
 					    struct vouch_view *view,
 					    struct vouch_error *error)
 {
-	struct vouch_view seen = { 0 };
+	struct view_slip seen = { 0 };
 	enum vouch_error_code code;
 
 	code = vouch__observe(cluster, &vouch__observation_view, &seen,
 			      deadline, error);
 	if (code != VOUCH_OK)
 		return code;
-	cluster->viewed = seen;
+	/* For this database it is still the version that was seen before. */
+	if (seen.digest == cluster->viewed_digest) {
+		seen.view.cib_admin_epoch = cluster->viewed.cib_admin_epoch;
+		seen.view.cib_epoch = cluster->viewed.cib_epoch;
+	}
+	cluster->viewed = seen.view;
+	cluster->viewed_digest = seen.digest;
 	cluster->viewed_ms = vouch__clock_steady_ms();
-	seen.order = view->order;
-	*view = seen;
+	seen.view.order = view->order;
+	*view = seen.view;
 	return VOUCH_OK;
 }
 
