@@ -77,6 +77,8 @@ struct vouch_local {
 	uint32_t waiting; /* writable only: commits that wait for a standby, and
 			   * for so long that a person would ask why */
 	char waiting_since[VOUCH_NAME_SIZE];
+	/* Writable only: a statement that is as old waits for the log's disk. */
+	int waits_for_log;
 	uint64_t epoch;			   /* newest epoch row; 0 none */
 	uint32_t epoch_timeline;
 	char epoch_holder[VOUCH_NAME_SIZE];
@@ -372,6 +374,16 @@ struct vouch_engine {
 	int (*end_watch)(const struct vouch_config *);
 	/* Of a primary that has ended: did that happen without a shutdown? */
 	enum vouch_answer (*has_crashed)(const struct vouch_config *);
+	/* Does the kernel say that the server here can take no connection now?
+	 * `why` is for people. 0 also where nobody can tell. */
+	int (*is_halted)(const struct vouch_config *, char why[VOUCH_TEXT_SIZE]);
+	/* Where the replay of this node's crashed primary would begin. 0: no
+	 * such one is here. */
+	uint64_t (*replay_begins)(const struct vouch_config *);
+	/* How many bytes that member's primary would replay after a crash now. 0
+	 * also where it does not say. */
+	uint64_t (*replay_due)(const struct vouch_config *,
+			       const struct vouch_member *, struct vouch_deadline);
 	/* Was the server that runs here started with what makes the
 	 * configuration's contract do? Told without asking the server, for when
 	 * it does not answer; UNKNOWN: the error says why. */
@@ -521,6 +533,12 @@ struct vouch_engine {
 	enum vouch_error_code (*directory_observe)(const struct vouch_config *,
 						   struct vouch_directory *,
 						   struct vouch_error *);
+	/* The same, but reads on from the record that ends at `from`, if there is
+	 * one. Damage before that is not seen. */
+	enum vouch_error_code (*directory_glance)(const struct vouch_config *,
+						  uint64_t from,
+						  struct vouch_directory *,
+						  struct vouch_error *);
 
 	/* Does that member's log have the very bytes of this node's log there? Enough
 	 * of its end is compared that no other server can have written it. NO: others.

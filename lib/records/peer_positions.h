@@ -62,6 +62,11 @@ void vouch__peer_positions_tell(struct vouch_context *context,
 void vouch__peer_positions_tell_objections(struct vouch_context *context,
 				  const struct vouch_probe *probes,
 				  struct vouch_deadline deadline);
+/* The same for that one member, whose probe alone is filled. */
+void vouch__peer_positions_tell_objection(struct vouch_context *context,
+					  const struct vouch_probe *probes,
+					  const struct vouch_member *member,
+					  struct vouch_deadline deadline);
 /* Before a server is started that its agent had stopped in order (stopped_standby.h), or could not
  * start (prevented_start.h): the cluster no longer says so. Any error: it may still say so, and the
  * server must not be started. */

@@ -18,6 +18,12 @@ static const struct vouch_shape shape = VOUCH_SHAPE(vouch_down, fields);
 /* Others are told the first two. */
 static const struct vouch_shape told = { 2, fields, sizeof(struct vouch_down) };
 
+int vouch__down_gives_way(const struct vouch_down *down)
+{
+	return down->condition == VOUCH_PRESENT &&
+	       strcmp(down->why, VOUCH_DOWN_GIVES_WAY) == 0;
+}
+
 enum vouch_error_code vouch__down_write(const struct vouch_config *config,
 					const struct vouch_down *down,
 					struct vouch_error *error)

@@ -26,6 +26,16 @@ struct vouch_down {
 		again_ms; /* by the steady clock: when a start is tried again */
 };
 
+/* A standby takes over from a crashed primary that has more to replay. A switch
+ * takes about as long as that much. */
+enum { VOUCH_LONG_REPLAY_MB = 256 };
+
+/* The `why` of a crashed primary that lets a standby go first. Nothing is to be
+ * mended then. Other nodes know it by these words. */
+#define VOUCH_DOWN_GIVES_WAY                                                   \
+	"it has crashed, and lets a standby take over first"
+int vouch__down_gives_way(const struct vouch_down *down);
+
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__down_write(const struct vouch_config *config,
 		  const struct vouch_down *down, struct vouch_error *error);

@@ -158,7 +158,20 @@ static const char *told_last(struct vouch_context *context,
 	return NULL;
 }
 
-static int is_same_testimony(const char *a, const char *b)
+/* Each promotion of any database raises the generation that a node has seen.
+ * That matters only while the configuration may have lost a record. */
+static const char *testimony_part(struct vouch_context *context)
+{
+	static struct vouch_generation generation;
+
+	memset(&generation, 0, sizeof(generation));
+	if (context->cluster_ops->generation_seen)
+		context->cluster_ops->generation_seen(context->cluster, &generation);
+	return generation.now != 0 && generation.doubted == 0 ? "grants" : NULL;
+}
+
+/* `part` NULL: all of it. */
+static int is_same_testimony(const char *a, const char *b, const char *part)
 {
 	struct json_object *of_a = NULL, *of_b = NULL, *in_a = NULL, *in_b = NULL;
 	struct vouch_error error = { 0 };
@@ -168,6 +181,10 @@ static int is_same_testimony(const char *a, const char *b)
 	if (same) {
 		(void)json_object_object_get_ex(of_a, "granted", &in_a);
 		(void)json_object_object_get_ex(of_b, "granted", &in_b);
+		if (part) {
+			(void)json_object_object_get_ex(in_a, part, &in_a);
+			(void)json_object_object_get_ex(in_b, part, &in_b);
+		}
 		same = json_object_equal(in_a, in_b);
 	}
 	json_object_put(of_a);
@@ -175,36 +192,54 @@ static int is_same_testimony(const char *a, const char *b)
 	return same;
 }
 
+/* Does what was told do for `only`, or with NULL for all members? */
 static int does(struct vouch_context *context, const char *told, const char *text,
-		const struct vouch_probe *probes)
+		const struct vouch_probe *probes, const struct vouch_member *only)
 {
 	struct vouch_noted before[VOUCH_NODES_MAX], now[VOUCH_NODES_MAX];
 	struct vouch_error error = { 0 };
 	uint32_t i;
 
-	if (!told || !is_same_testimony(told, text) ||
+	if (!told || !is_same_testimony(told, text, testimony_part(context)) ||
 	    vouch__peer_positions_told(context->config, told, before, &error) != VOUCH_OK ||
 	    vouch__peer_positions_told(context->config, text, now, &error) != VOUCH_OK)
 		return 0;
 	for (i = 0; i < context->config->member_count; i++) {
-		if (vouch__peer_positions_says_more(&now[i], &before[i], &probes[i]))
+		if ((!only || only == &context->config->members[i]) &&
+		    vouch__peer_positions_says_more(&now[i], &before[i], &probes[i]))
 			return 0;
 	}
 	return 1;
 }
 
-void vouch__peer_positions_tell_objections(struct vouch_context *context,
-				  const struct vouch_probe *probes,
-				  struct vouch_deadline deadline)
+static void objections_tell(struct vouch_context *context,
+			    const struct vouch_probe *probes,
+			    const struct vouch_member *only,
+			    struct vouch_deadline deadline)
 {
 	static char text[VOUCH_NOTES_SIZE];
 	static struct own server;
 
 	own_read(context, &server);
 	if (text_make(context, text, &server) &&
-	    !does(context, told_last(context, deadline), text, probes) &&
+	    !does(context, told_last(context, deadline), text, probes, only) &&
 	    !text_tell(context, text, deadline))
 		vouch__peer_positions_tell(context, deadline);
+}
+
+void vouch__peer_positions_tell_objections(struct vouch_context *context,
+					   const struct vouch_probe *probes,
+					   struct vouch_deadline deadline)
+{
+	objections_tell(context, probes, NULL, deadline);
+}
+
+void vouch__peer_positions_tell_objection(struct vouch_context *context,
+					  const struct vouch_probe *probes,
+					  const struct vouch_member *member,
+					  struct vouch_deadline deadline)
+{
+	objections_tell(context, probes, member, deadline);
 }
 
 /* The record goes last: as long as it is there, the others may have been told. */

@@ -28,6 +28,13 @@
 	  "every decision",                                                    \
 	  "who was in the cluster when this node's primary crashed",           \
 	  "never; the next crash replaces it")                                 \
+	X(GAVE_WAY, "gave-way", 1, "a start after a crash", "the next start",  \
+	  "a standby was let go first, since the replay here would be long",   \
+	  "never; the next such crash replaces it")                            \
+	X(STUCK, "stuck", 1, "the primary's monitor",                          \
+	  "the monitor and a stop",                                            \
+	  "since when the disk takes no more of the log",                      \
+	  "with the next start")                                               \
 	X(CONTRACT, "contract", 1, "a start", "the agent and every command",   \
 	  "for how many standbys commits wait, as the server was started",     \
 	  "never")                                                             \
@@ -78,9 +85,9 @@
 	  "vouch history, explain and metrics",                                \
 	  "each loss that a person signed: who, when, the bound, why",         \
 	  "never")                                                             \
-	X(COMPARED, "compared", 1, "the agent when the primary is fenced",     \
+	X(COMPARED, "compared", 1, "the agent after the primary's end",        \
 	  "the agent before the promotion",                                    \
-	  "the standbys were compared already", "before the promotion")        \
+	  "the standbys were compared already", "after the promotion")         \
 	X(PARTED, "parted", 1, "the agent that compares the logs",             \
 	  "every start and monitor",                                           \
 	  "this node's log went another way, and the server refuses reads",    \

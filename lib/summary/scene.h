@@ -58,6 +58,8 @@ struct vouch_scene {
 			  may */
 	char waiting_since[VOUCH_SINCE_SIZE]; /* "02:10"; "": not known */
 	uint8_t log_is_stuck; /* a write to this node's log does not return */
+	/* What the primary would replay after a crash of its server. */
+	uint64_t replay_due_mb;
 	/* By the evidence's nodes: */
 	enum vouch_answer
 		heard[VOUCH_NODES_MAX]; /* the primary sends it the log */

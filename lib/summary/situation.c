@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "records/prevented_start.h"
 #include "summary/obstacle_words.h"
 #include "summary/refused.h"
 #include "summary/situation_rows.h"
@@ -180,6 +181,10 @@ static void value_text(const struct filling *filling, char letter,
 	case 'k':
 		count_text(scene, text);
 		return;
+	case 'y':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%llu",
+			       (unsigned long long)scene->replay_due_mb);
+		return;
 	case 'c':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%u",
 			       filling->about->count);
@@ -296,6 +301,16 @@ static void forecast_tell(struct filling *filling,
 		"what-if: the primary is fenced",
 		NULL
 	};
+	static const struct vouch_situation_row after_crash = {
+		"",
+		NULL,
+		{ "If only its server crashes, @o takes over as well: @p would "
+		  "have @y MB to replay." },
+		NULL,
+		0,
+		"primary: last checkpoint",
+		NULL
+	};
 	static const struct vouch_situation_row by_hand = {
 		"",
 		NULL,
@@ -309,6 +324,9 @@ static void forecast_tell(struct filling *filling,
 	row_tell(filling,
 		 vouch__scene_is_managed(filling->scene) ? &forecast : &by_hand,
 		 summary);
+	if (vouch__scene_is_managed(filling->scene) &&
+	    filling->scene->replay_due_mb > VOUCH_LONG_REPLAY_MB)
+		row_tell(filling, &after_crash, summary);
 }
 
 static int is_complete(const struct vouch_situation_row *row)

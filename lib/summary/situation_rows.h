@@ -15,6 +15,7 @@
  * many standbys each commit waits for, @c how many nodes the row is about, @q
  * why @1 does not answer or is not ready, and @m what mends that.
  * @x is how much of its log this node's server has to replay yet.
+ * @y is how many megabytes the primary would replay after a crash.
  * @b is what an administrator set that is in the way on @1, or else of the
  * whole resource, and @B ends it. @d and @D are the same for the fencing of @1.
  * @a is the command that completes a new beginning.

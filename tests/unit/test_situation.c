@@ -131,6 +131,20 @@ static void nobody_follows_without_a_resource(void **state)
 	assert_string_not_equal(summary.command.text, "vouch setup");
 }
 
+static void a_long_replay_is_foretold(void **state)
+{
+	(void)state;
+	scene.replay_due_mb = 256;
+	assert_string_equal(told(), "well");
+	assert_int_equal(summary.count, 2);
+	scene.replay_due_mb = 900;
+	assert_string_equal(told(), "well");
+	assert_string_equal(
+		summary.sentences[2].text,
+		"If only its server crashes, n2 or n3 takes over as "
+		"well: n1 would have 900 MB to replay.");
+}
+
 static void commits_hang_for_the_disk(void **state)
 {
 	(void)state;
@@ -550,6 +564,7 @@ int main(void)
 		WITHOUT(nobody_waits_for_what_pacemaker_must_not_do),
 		WITH(nobody_follows_without_a_resource),
 		WITH(nodes_are_still_to_join),
+		WITH(a_long_replay_is_foretold),
 		WITH(commits_hang_for_the_disk),
 		WITH(commits_hang_without_a_standby),
 		WITH(nobody_follows_in_maintenance_mode),

@@ -58,7 +58,9 @@ static void silent_examine(struct doctor_examination *it, uint32_t i)
 		"take over%s%s",
 		name, config->repl_user, why[0] ? "; " : "", why);
 
-	if (down->condition == VOUCH_PRESENT)
+	if (vouch__down_gives_way(down))
+		doctor_mend(finding, "wait: the server starts by itself");
+	else if (down->condition == VOUCH_PRESENT)
 		doctor_mend(finding, "%s, on %s",
 			    down->mend[0]
 				    ? down->mend

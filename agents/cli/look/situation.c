@@ -226,7 +226,10 @@ static void members_tell(struct vouch_context *context,
 				     ? down->why
 				     : look->silences[i].text,
 			     scene->silence[i]);
-		scene->awaits_mending[i] = down->condition == VOUCH_PRESENT;
+		scene->awaits_mending[i] = down->condition == VOUCH_PRESENT &&
+					   !vouch__down_gives_way(down);
+		if (vouch__down_gives_way(down))
+			scene->refusals[i] = VOUCH_REFUSAL_STARTING;
 		if (look->probes[i].condition == VOUCH_ABSENT &&
 		    down->condition != VOUCH_PRESENT &&
 		    look->silences[i].code == VOUCH_E_ENGINE)
@@ -246,7 +249,8 @@ static void members_tell(struct vouch_context *context,
 	}
 }
 
-/* Whom the primary sends its log to. */
+/* Whom the primary sends its log to, and how much of it a crash would leave to
+ * be replayed. */
 static void followers_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline, const char *name,
 			  struct vouch_scene *scene)
@@ -265,6 +269,9 @@ static void followers_ask(struct vouch_context *context,
 				vouch__scene_name(scene, i), deadline,
 				&ignored);
 	}
+	scene->replay_due_mb = context->engine->replay_due(context->config,
+							   primary, deadline) >>
+			       20;
 	vouch__questions_end(context->engine);
 }
 

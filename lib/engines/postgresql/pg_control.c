@@ -14,6 +14,7 @@ enum {
 	AT_VERSION = 8,
 	AT_STATE = 16,
 	AT_CHECKPOINT = 32,
+	AT_REDO = 40,
 	AT_CHECKPOINT_TIMELINE = 48,
 	READ_ATTEMPTS = 20,
 };
@@ -85,6 +86,7 @@ enum vouch_error_code vouch__pg_control_decode(const uint8_t *bytes,
 	control->system_id = vouch__pg_u64(bytes + AT_SYSTEM_ID);
 	control->state = vouch__pg_u32(bytes + AT_STATE);
 	control->checkpoint = vouch__pg_u64(bytes + AT_CHECKPOINT);
+	control->redo = vouch__pg_u64(bytes + AT_REDO);
 	control->checkpoint_timeline =
 		vouch__pg_u32(bytes + AT_CHECKPOINT_TIMELINE);
 	control->min_recovery_point =

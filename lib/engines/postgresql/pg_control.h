@@ -33,6 +33,7 @@ struct vouch_pg_control {
 	uint64_t system_id;
 	enum vouch_pg_state state;
 	uint64_t checkpoint; /* where its record starts */
+	uint64_t redo;	     /* where a replay from it begins */
 	uint32_t checkpoint_timeline;
 	uint64_t min_recovery_point; /* the end of a record, or 0 */
 	uint32_t min_recovery_timeline;

@@ -84,14 +84,17 @@ struct end {
  * read, written and applied, so it is skipped where the log has the record that
  * ends there; otherwise the walk begins at the checkpoint and finds out what is
  * left. Never from the point itself: a recycled segment may hold an old record at
- * just that place, which only its back link tells from the next one.
+ * just that place, which only its back link tells from the next one. A glance
+ * skips more: all up to `from`.
  */
 static enum vouch_error_code walk(struct vouch_pg_wal *wal,
 				  const struct vouch_pg_control *control,
-				  struct vouch_pg_record *last,
+				  uint64_t from, struct vouch_pg_record *last,
 				  struct vouch_error *error)
 {
-	const uint64_t reached = control->min_recovery_point;
+	const uint64_t reached = from > control->min_recovery_point
+					 ? from
+					 : control->min_recovery_point;
 	enum vouch_error_code code = VOUCH_E_NOT_FOUND;
 
 	if (reached > control->checkpoint)
@@ -123,7 +126,8 @@ static enum vouch_error_code beginning_check(struct vouch_pg_wal *wal,
 /* The end of the log along one history; lsn 0 when it has no valid record. */
 static enum vouch_error_code end_find(const struct vouch_config *config,
 				      const struct vouch_pg_control *control,
-				      struct end *end, struct vouch_error *error)
+				      uint64_t from, struct end *end,
+				      struct vouch_error *error)
 {
 	struct vouch_pg_wal *wal = malloc(sizeof(*wal));
 	struct vouch_pg_record last;
@@ -137,7 +141,7 @@ static enum vouch_error_code end_find(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = beginning_check(wal, control, error);
 	if (code == VOUCH_OK)
-		code = walk(wal, control, &last, error);
+		code = walk(wal, control, from, &last, error);
 	if (code == VOUCH_OK) {
 		end->lsn = last.end;
 		end->timeline = last.timeline;
@@ -210,7 +214,7 @@ static enum vouch_error_code candidates_list(const struct vouch_config *config,
 /* The furthest end over all histories that fit: by timeline, then position. */
 static enum vouch_error_code log_end_find(const struct vouch_config *config,
 					  const struct vouch_pg_control *control,
-					  struct end *best,
+					  uint64_t from, struct end *best,
 					  struct vouch_error *error)
 {
 	uint32_t list[CANDIDATES_MAX], count;
@@ -233,7 +237,7 @@ static enum vouch_error_code log_end_find(const struct vouch_config *config,
 			break;
 		if (!history_fits(&end.history, control))
 			continue;
-		code = end_find(config, control, &end, error);
+		code = end_find(config, control, from, &end, error);
 		if (code == VOUCH_OK &&
 		    (!found || end.timeline > best->timeline ||
 		     (end.timeline == best->timeline && end.lsn > best->lsn)))
@@ -248,9 +252,9 @@ static enum vouch_error_code log_end_find(const struct vouch_config *config,
 }
 
 enum vouch_error_code
-vouch__pg_directory_observe(const struct vouch_config *config,
-			    struct vouch_directory *directory,
-			    struct vouch_error *error)
+vouch__pg_directory_glance(const struct vouch_config *config, uint64_t from,
+			   struct vouch_directory *directory,
+			   struct vouch_error *error)
 {
 	struct vouch_pg_control control;
 	struct end end;
@@ -262,7 +266,7 @@ vouch__pg_directory_observe(const struct vouch_config *config,
 		code = identity_make(config, directory->identity,
 				     sizeof(directory->identity), error);
 	if (code == VOUCH_OK)
-		code = log_end_find(config, &control, &end, error);
+		code = log_end_find(config, &control, from, &end, error);
 	if (code != VOUCH_OK) {
 		memset(directory, 0, sizeof(*directory));
 		return code;
@@ -275,4 +279,12 @@ vouch__pg_directory_observe(const struct vouch_config *config,
 			directory->history[directory->history_count++] =
 				end.history.ancestors[i];
 	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__pg_directory_observe(const struct vouch_config *config,
+			    struct vouch_directory *directory,
+			    struct vouch_error *error)
+{
+	return vouch__pg_directory_glance(config, 0, directory, error);
 }

@@ -21,12 +21,13 @@
 #include "engines/postgresql/pg_process.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_streams.h"
+#include "engines/postgresql/pg_stuck.h"
 #include "engines/postgresql/postgresql.h"
 
 enum column {
 	IN_RECOVERY, SYSTEM_ID, TIMELINE, POSITION, STARTED, CLUSTER_NAME,
 	NAME_PINNED, UNPINNED, HIDDEN, WEAKENED, ATTEMPTED, RECEIVING, WAITING,
-	WAITING_SINCE, PAUSED, OWN_TABLES, OTHERS_READ, STREAMS,
+	WAITING_SINCE, WAITS_FOR_LOG, PAUSED, OWN_TABLES, OTHERS_READ, STREAMS,
 };
 
 /* A commit that waits for a standby, longer than one that is only slow. */
@@ -113,6 +114,7 @@ static const char question[] =
 	"(SELECT to_char(min(state_change) AT TIME ZONE 'UTC',"
 	" 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"') FROM pg_stat_get_activity(NULL) WHERE " WAITS
 	"), "
+	"EXISTS (SELECT" VOUCH_PG_FROM_LOG_WAITERS "), "
 	"CASE WHEN pg_is_in_recovery()"
 	" THEN pg_get_wal_replay_pause_state() = 'paused' ELSE false END, "
 	"(SELECT count(*) FROM pg_class c, pg_namespace n" OF_OWN_TABLES "), "
@@ -334,6 +336,8 @@ static enum vouch_error_code answer_read(const struct vouch_config *config,
 					"the local server gave an answer that "
 					"makes no sense");
 	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
+	local->waits_for_log =
+		vouch__pg_value_answer(result, 0, WAITS_FOR_LOG) == VOUCH_YES;
 	pins_judge(config, result, local);
 	remarks_read(result, local);
 	local->state = recovery == VOUCH_YES ? VOUCH_RUN_STANDBY

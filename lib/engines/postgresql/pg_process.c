@@ -224,8 +224,7 @@ static enum belongs process_look_again(const struct look *look, long pid)
 	return belongs;
 }
 
-/* The pid that the server itself wrote; 0 when there is none. */
-static pid_t pid_file_read(const struct vouch_config *config)
+pid_t vouch__pg_pid_written(const struct vouch_config *config)
 {
 	char text[32], *end;
 	size_t length;
@@ -266,7 +265,7 @@ static enum vouch_error_code scan(const struct look *look, DIR *proc,
 				  struct vouch_pg_processes *processes,
 				  struct vouch_error *error)
 {
-	pid_t postmaster = pid_file_read(look->config);
+	pid_t postmaster = vouch__pg_pid_written(look->config);
 	const struct dirent *entry;
 
 	for (errno = 0; (entry = readdir(proc)) != NULL; errno = 0) {

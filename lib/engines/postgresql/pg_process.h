@@ -15,6 +15,8 @@ struct vouch_pg_processes {
 	pid_t postmaster; /* alive and of this directory; 0 none */
 };
 
+/* The number that the server itself wrote; 0 when there is none. */
+pid_t vouch__pg_pid_written(const struct vouch_config *config);
 /* Counts them. Fails where something could hide: never "none" by mistake. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_processes_observe(const struct vouch_config *config,

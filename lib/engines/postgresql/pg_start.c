@@ -18,6 +18,7 @@
 #include "engines/postgresql/pg_control.h"
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_log.h"
+#include "engines/postgresql/pg_many_files.h"
 #include "engines/postgresql/pg_process.h"
 #include "engines/postgresql/pg_required.h"
 #include "engines/postgresql/pg_end_reason.h"
@@ -32,7 +33,7 @@ enum {
 	STEP_MS = 5,
 	AWAIT_MS = 1000,
 	LEFTOVERS_MS = 15000,
-	ARGUMENTS_MAX = 2 * VOUCH_PG_SETTINGS_MAX + 10,
+	ARGUMENTS_MAX = 2 * VOUCH_PG_SETTINGS_MAX + 12,
 };
 
 static void pause_briefly(void)
@@ -143,6 +144,10 @@ static void arguments_make(const struct vouch_config *config,
 	if (config->config_file[0] != '\0') {
 		argument_add(arguments, "-c");
 		argument_add(arguments, "config_file=%s", config->config_file);
+	}
+	if (vouch__pg_syncs_file_systems(config)) {
+		argument_add(arguments, "-c");
+		argument_add(arguments, "recovery_init_sync_method=syncfs");
 	}
 	for (size_t i = 0; i < settings->count; i++) {
 		argument_add(arguments, "-c");

@@ -2,24 +2,21 @@
 /*
  * A primary whose disk holds a write to the log answers every query, has all
  * its standbys, and acknowledges nothing. Only its own node can see what its
- * sessions wait for. This is said to people, and ends no server: a disk may be
- * slow for a while (P6-O2).
+ * sessions wait for (P6-O2).
  */
 #include <time.h>
 
 #include "engines/postgresql/pg_kept.h"
+#include "engines/postgresql/pg_stuck.h"
 #include "engines/postgresql/postgresql.h"
 
 enum { LOOKS = 3 };
 
 /* How far the log is on the disk; no row unless an old statement waits for it.
- * PostgreSQL 17 changed the capitals of these names. */
+ */
 static const char question[] =
-	"SELECT pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0')"
-	" FROM pg_stat_get_activity(NULL)"
-	" WHERE lower(wait_event) IN ('walwrite', 'walsync', 'walinitwrite',"
-	" 'walinitsync') AND state_change < clock_timestamp() - interval '10 s'"
-	" LIMIT 1";
+	"SELECT pg_wal_lsn_diff(pg_current_wal_flush_lsn(), "
+	"'0/0')" VOUCH_PG_FROM_LOG_WAITERS " LIMIT 1";
 
 /* 0: nobody waits, or the server does not say. */
 static uint64_t waited_at(PGconn *connection, struct vouch_deadline deadline)

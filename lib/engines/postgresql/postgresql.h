@@ -63,6 +63,11 @@ enum vouch_error_code vouch__pg_backup_complete(const struct vouch_config *,
 						struct vouch_error *);
 int vouch__pg_end_watch(const struct vouch_config *);
 enum vouch_answer vouch__pg_has_crashed(const struct vouch_config *);
+int vouch__pg_is_halted(const struct vouch_config *, char why[VOUCH_TEXT_SIZE]);
+uint64_t vouch__pg_replay_begins(const struct vouch_config *);
+uint64_t vouch__pg_replay_due(const struct vouch_config *,
+			      const struct vouch_member *,
+			      struct vouch_deadline);
 int vouch__pg_log_is_stuck(const struct vouch_config *, struct vouch_deadline);
 enum vouch_error_code vouch__pg_replay_observe(const struct vouch_config *,
 					       struct vouch_replay *,
@@ -126,6 +131,10 @@ enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *,
 					      uint32_t *whole_timeline,
 					      uint64_t *whole_lsn,
 					      struct vouch_error *);
+enum vouch_error_code vouch__pg_directory_glance(const struct vouch_config *,
+						 uint64_t from,
+						 struct vouch_directory *,
+						 struct vouch_error *);
 enum vouch_error_code vouch__pg_directory_observe(const struct vouch_config *,
 						  struct vouch_directory *,
 						  struct vouch_error *);
