@@ -22,6 +22,7 @@ struct agent {
 	/* Where the log of the server ends that was just stopped; 0: not known. */
 	uint32_t ended_timeline;
 	uint64_t ended_lsn;
+	int comes_back; /* a crashed primary that is promoted again at once */
 	int starts_again; /* the server, as a standby, by this very action */
 	int ended_clean; /* with all its log on the disk, as a shutdown leaves
 			    it */
@@ -58,6 +59,10 @@ enum ocf_exitcode agent_promote(struct agent *agent);
 enum ocf_exitcode agent_demote(struct agent *agent);
 /* Does the notification that Pacemaker sends now tell the agent nothing new? */
 int agent_notify_is_idle(void);
+/* Does another program do its work, while Pacemaker goes on? The second is that
+ * program (crash_return.h). */
+int agent_notify_is_left_for_later(void);
+enum ocf_exitcode agent_await_return(struct agent *agent);
 enum ocf_exitcode agent_notify(struct agent *agent);
 enum ocf_exitcode agent_validate(struct agent *agent);
 enum ocf_exitcode agent_reload(struct agent *agent);
@@ -180,6 +185,8 @@ int agent_down_foresee(struct agent *agent, struct vouch_context *context,
 		       int has_crashed);
 int agent_down_begin(struct agent *agent, struct vouch_context *context,
 		     uint64_t began_ms, const struct vouch_error *error);
+/* The same for a crashed primary that lets a standby go first (after_crash.h). */
+int agent_down_give_way(struct agent *agent, struct vouch_context *context);
 /* Is it left down for that? The monitor looks whether the cause is gone, and starts it. */
 int agent_is_down(const struct agent *agent);
 enum ocf_exitcode agent_down_look(struct agent *agent);
@@ -231,6 +238,9 @@ int agent_is_any_planned(const char *operation);
 /* Is this node's primary demoted, and another one promoted after it? Then there is none
  * to follow yet, and its promotion leads all standbys. */
 int agent_is_succeeded(const struct agent *agent);
+/* Has one of so many standbys each commit that k of `listed` ones confirmed? A
+ * guess at what the kernel will find, for choices that prove nothing. */
+int agent_are_enough(uint32_t standbys, int k, uint32_t listed);
 /* "pgsql" of "pgsql:1"; 0: not run by Pacemaker. */
 int agent_resource_name(char *name, size_t size);
 

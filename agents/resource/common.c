@@ -165,6 +165,11 @@ int agent_is_planned_on(const char *node, const char *operation)
 	return 0;
 }
 
+int agent_are_enough(uint32_t standbys, int k, uint32_t listed)
+{
+	return k > 0 && standbys + (uint32_t)k > listed;
+}
+
 enum vouch_error_code agent_context_open(struct agent *agent,
 					 struct vouch_context *context,
 					 struct vouch_error *error)

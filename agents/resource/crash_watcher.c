@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agents/resource/hung_server.h"
 #include "common/privilege.h"
 #include "storage/state_directory.h"
 
@@ -96,8 +97,9 @@ enum vouch_error_code agent_server_stop(const struct agent *agent,
 					struct vouch_error *error)
 {
 	const int fd = file_open(&agent->config, O_RDWR, 1);
-	const enum vouch_error_code code =
-		agent->engine->stop(&agent->config, deadline, end, error);
+	const enum vouch_error_code code = agent->engine->stop(
+		&agent->config, agent_stop_deadline(agent, deadline), end,
+		error);
 
 	deadline = vouch__deadline_within(deadline, REPORT_MS);
 	while (code == VOUCH_OK && fd >= 0 && !is_locked_now(fd) &&

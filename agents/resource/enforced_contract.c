@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/resource/agent.h"
+#include "agents/resource/hung_server.h"
 #include "authority/contract.h"
 #include "authority/contract_change.h"
 #include "authority/disown.h"
@@ -333,8 +333,8 @@ void agent_pins_look(struct agent *agent, struct vouch_context *context)
 	seen = *agent;
 	comparable = vouch__contract_load(&seen.config, &error) == VOUCH_OK;
 	code = seen.engine->local_observe(
-		&seen.config, vouch__deadline_within(seen.deadline, LOOK_MS),
-		&local, &error);
+		&seen.config, agent_look_deadline(&seen, LOOK_MS), &local,
+		&error);
 	if (code == VOUCH_OK && local.state == VOUCH_RUN_WRITABLE)
 		writable_look(&seen, context, &local, comparable);
 	else if (comparable && code != VOUCH_OK)

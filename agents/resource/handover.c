@@ -3,35 +3,43 @@
 
 #include <stdio.h>
 
+#include "agents/resource/hung_server.h"
 #include "standby/follow.h"
 #include "common/privilege.h"
 
-enum { LOOK_MS = 2000, AHEAD_MS = 40000 };
+enum { LOOK_MS = 2000 };
+
+void agent_stop_prepare(const struct agent *agent,
+			const struct vouch_local *local, int ms)
+{
+	struct vouch_error error = { 0 };
+
+	if (!agent->guards && agent->engine->stop_prepare &&
+	    local->state == VOUCH_RUN_WRITABLE &&
+	    local->contract_pinned == VOUCH_YES &&
+	    vouch__holds_authority(&agent->config, local) &&
+	    !agent_is_ended_as_stuck(agent) &&
+	    agent->engine->stop_prepare(
+		    &agent->config, vouch__deadline_within(agent->deadline, ms),
+		    &error) != VOUCH_OK)
+		agent_log(error.text);
+}
 
 void agent_demotion_prepare(struct agent *agent)
 {
 	static struct vouch_local local;
 	struct vouch_error error = { 0 };
-	enum vouch_error_code code;
 
-	if (agent->guards || !agent->engine->stop_prepare ||
-	    !agent_is_planned(agent, "demote"))
+	if (agent->guards || !agent_is_planned(agent, "demote"))
 		return;
-	code = vouch__privilege_drop(&agent->config, &error);
-	if (code == VOUCH_OK)
-		code = agent->engine->local_observe(
-			&agent->config,
-			vouch__deadline_within(agent->deadline, LOOK_MS),
-			&local, &error);
-	if (code == VOUCH_OK && local.state == VOUCH_RUN_WRITABLE &&
-	    local.contract_pinned == VOUCH_YES &&
-	    vouch__holds_authority(&agent->config, &local))
-		code = agent->engine->stop_prepare(
-			&agent->config,
-			vouch__deadline_within(agent->deadline, AHEAD_MS),
-			&error);
-	if (code != VOUCH_OK)
+	if (vouch__privilege_drop(&agent->config, &error) != VOUCH_OK ||
+	    agent->engine->local_observe(&agent->config,
+					 agent_look_deadline(agent, LOOK_MS),
+					 &local, &error) != VOUCH_OK)
 		agent_log(error.text);
+	else
+		agent_stop_prepare(agent, &local,
+				   vouch__deadline_left_ms(agent->deadline));
 }
 
 void agent_archive_tell(const struct vouch_clean_end *end)

@@ -29,6 +29,7 @@ static const struct {
 	{ "pass-on", agent_pass_on },
 	{ "renew", agent_renew },
 	{ "follow-soon", agent_follow_soon },
+	{ "await-return", agent_await_return },
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
@@ -178,7 +179,8 @@ int main(int argc, char **argv)
 	const char *action = argc > 1 ? argv[1] : "";
 	enum ocf_exitcode code;
 
-	if (strcmp(action, "notify") == 0 && agent_notify_is_idle())
+	if (strcmp(action, "notify") == 0 &&
+	    (agent_notify_is_idle() || agent_notify_is_left_for_later()))
 		return PCMK_OCF_OK;
 	vouch__log_open("vouch-postgresql");
 	vouch__environment_tidy();

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "agents/resource/crash_watcher.h"
+#include "agents/resource/hung_server.h"
 #include "agents/resource/server_ends.h"
 #include "agents/resource/parameters.h"
 #include "standby/long_replay.h"
@@ -275,6 +276,8 @@ static enum ocf_exitcode monitor_writable(struct agent *agent,
 	 * leaves out who it is as well as the contract. */
 	if (strcmp(marker.incarnation, local->incarnation) != 0)
 		return authority_of_another(agent, &marker, local);
+	if (!is_unmanaged(agent) && agent_log_stays_stuck(agent, local))
+		return agent_ends(AGENT_END_STUCK);
 	settings_tell(agent, local);
 	(void)agent_admit(agent, local);
 	if (agent_is_probe()) {
@@ -529,6 +532,8 @@ static enum ocf_exitcode server_look(struct agent *agent)
 	struct vouch_error error = { 0 };
 	int comparable;
 
+	if (agent_stays_halted(agent))
+		return agent_ends(AGENT_END_HUNG);
 	vouch__members_settle(&agent->config);
 	/* The server is none the worse for it; what it is compared with is. */
 	comparable = vouch__contract_load(&agent->config, &error) == VOUCH_OK;

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/resource/agent.h"
+#include "agents/resource/crash_return.h"
 #include "agents/resource/handover.h"
 #include "standby/common_log.h"
 #include "standby/early_comparison.h"
@@ -142,12 +142,21 @@ static void before_demotion(struct vouch_context *context, struct agent *agent,
 
 /* Each plan with a demotion in it tells of that first, and any change of the
  * configuration makes another plan. */
-static int is_compared(const struct agent *agent)
+static int is_compared(const struct agent *agent,
+		       const struct vouch_member *candidate)
 {
 	const struct vouch_member *demoted = demoted_find(agent);
 
-	return demoted && !agent->guards &&
-	       vouch__is_compared(&agent->config, demoted);
+	if (agent->guards)
+		return 0;
+	if (demoted)
+		return vouch__is_compared(&agent->config, demoted);
+	/* Another database's promotion may have ended the first plan. The new
+	 * one may have another candidate, which this standby has to expect. */
+	return agent_return_is_prepared(agent, candidate) ||
+	       (vouch__is_compared(&agent->config, NULL) &&
+		(!candidate || vouch__candidate_fencings_are_noted(
+				       &agent->config, candidate)));
 }
 
 /* Nobody's log is ahead of this one, and none can object to it. The seal had
@@ -175,14 +184,21 @@ static void positions_compare(struct vouch_context *context,
 		vouch__score_by_position(context, probes, agent->deadline);
 }
 
+/* The notification before the demotion has mostly done that. */
+static int is_candidate_foreseen(const struct agent *agent,
+				 const struct vouch_member *candidate)
+{
+	return !candidate ||
+	       vouch__candidate_fencings_are_noted(&agent->config, candidate);
+}
+
 static void before_promotion(struct vouch_context *context, struct agent *agent,
 			     const struct vouch_member *candidate)
 {
-	/* The notification before the demotion has mostly done that. */
-	int is_foreseen = !candidate || vouch__candidate_fencings_are_noted(
-						&agent->config, candidate);
-	/* While a lost primary was fenced: the candidate is awaited since. */
-	int is_ready = is_compared(agent);
+	const int is_foreseen = is_candidate_foreseen(agent, candidate);
+	/* While a lost primary was fenced, or a crashed one started: the
+	 * candidate is awaited since. */
+	int is_ready = is_compared(agent, candidate);
 
 	if (!is_ready && is_handed_over(context, agent)) {
 		standby_prepare(context, agent, candidate);
@@ -251,18 +267,57 @@ int agent_notify_is_idle(void)
 	       (!is_now("post", "start") || agent_is_any_planned("promote"));
 }
 
+/* Pacemaker is about to stop the primary, and plans to promote it again. */
+static int is_before_return(void)
+{
+	const char *demoted = getenv("OCF_RESKEY_CRM_meta_notify_demote_uname");
+	const char *next = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
+
+	return is_now("pre", "demote") && agent_is_any_planned("promote") &&
+	       demoted && next && strcmp(demoted, next) == 0;
+}
+
+int agent_notify_is_left_for_later(void)
+{
+	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
+
+	if (!node || !is_before_return() || agent_is_planned_on(node, "demote"))
+		return 0;
+	agent_act_later("await-return");
+	return 1;
+}
+
+enum ocf_exitcode agent_await_return(struct agent *agent)
+{
+	const struct vouch_member *candidate = candidate_find(agent);
+
+	vouch__questions_begin(agent->engine);
+	if (candidate && agent_return_prepare(agent, candidate))
+		(void)agent_follow_soon(agent);
+	vouch__questions_end(agent->engine);
+	return PCMK_OCF_OK;
+}
+
 enum ocf_exitcode agent_notify(struct agent *agent)
 {
+	const struct vouch_member *candidate = candidate_find(agent);
+
 	if (agent_notify_is_idle())
 		return PCMK_OCF_OK;
-	if (is_now("pre", "demote")) {
+	if (is_before_return() && !agent->guards) {
+		agent_loss_notice(agent);
+		agent_demotion_prepare(agent);
+	} else if (is_now("pre", "demote")) {
 		if (agent_is_any_planned("promote"))
 			records_keep(agent);
 		agent_demotion_prepare(agent);
 	} else if (is_now("pre", "promote")) {
-		records_keep(agent);
+		if (!is_candidate_foreseen(agent, candidate) ||
+		    !is_compared(agent, candidate))
+			records_keep(agent);
 	} else {
 		records_keep(agent);
+		vouch__comparison_forget(&agent->config);
 		agent_admit_soon(agent);
 	}
 	return PCMK_OCF_OK;

@@ -31,6 +31,10 @@
 	X(AGENT_END_HUNG, PCMK_OCF_UNKNOWN_ERROR,                              \
 	  "a server that answers neither its agent nor the other members",     \
 	  "an outage without an end")                                          \
+	X(AGENT_END_STUCK, PCMK_OCF_FAILED_PROMOTED,                           \
+	  "a primary whose disk has taken nothing of the log for a minute, "   \
+	  "while a standby could take over",                                   \
+	  "an outage without an end")                                          \
 	X(AGENT_END_BY_HAND, PCMK_OCF_UNKNOWN_ERROR,                           \
 	  "a standby that its agent did not start", "lost commits")            \
 	X(AGENT_END_LEFT, PCMK_OCF_UNKNOWN_ERROR,                              \

@@ -26,6 +26,8 @@
 /* Where the server alone knows what is in its way it is asked, which should not
  * take more than a tenth of the time. */
 enum { AGAIN_MS = 10000, AGAIN_TIMES = 10, AGAIN_MAX_MS = 600000 };
+/* A standby that goes first is promoted by then, or not at all. */
+enum { GIVES_WAY_MS = 20000 };
 
 int agent_is_down(const struct agent *agent)
 {
@@ -162,6 +164,16 @@ int agent_down_begin(struct agent *agent, struct vouch_context *context,
 	return keep(agent, context, &down);
 }
 
+int agent_down_give_way(struct agent *agent, struct vouch_context *context)
+{
+	static struct vouch_down down;
+
+	memset(&down, 0, sizeof(down));
+	(void)strcpy(down.why, VOUCH_DOWN_GIVES_WAY);
+	down.again_ms = vouch__clock_steady_ms() + GIVES_WAY_MS;
+	return may_wait(agent, context) && keep(agent, context, &down);
+}
+
 int agent_down_for_history(struct agent *agent, struct vouch_context *context,
 			   enum ocf_exitcode *code)
 {
@@ -193,9 +205,20 @@ static int is_due(const struct vouch_down *down)
 	return down->again_ms <= now || down->again_ms > now + AGAIN_MAX_MS;
 }
 
+static int has_primary(struct agent *agent)
+{
+	static struct vouch_probe probes[VOUCH_NODES_MAX];
+	const uint32_t count = agent->config.member_count;
+	uint32_t at;
+
+	agent_others_ask(agent, agent->deadline, probes);
+	return vouch__primaries_find(probes, count, count, &at) > 0;
+}
+
 static int lasts(struct agent *agent, struct vouch_down *down)
 {
-	if (down->condition != VOUCH_PRESENT)
+	if (down->condition != VOUCH_PRESENT ||
+	    (vouch__down_gives_way(down) && has_primary(agent)))
 		return 0;
 	if (down->lack.place[0] == '\0')
 		return !is_due(down);

@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/resource/agent.h"
+#include "agents/resource/after_crash.h"
+#include "agents/resource/crash_return.h"
 #include "agents/resource/crash_watcher.h"
 #include "agents/resource/handover.h"
+#include "agents/resource/hung_server.h"
 #include "agents/resource/old_history.h"
 #include "standby/long_replay.h"
 #include "standby/common_log.h"
@@ -20,6 +22,7 @@
 #include "records/crashed_primary.h"
 #include "records/incarnation.h"
 #include "storage/lock.h"
+#include "storage/state_file.h"
 #include "records/marker.h"
 #include "records/peer_positions.h"
 
@@ -80,8 +83,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					"rejoin'");
 	code = agent_backup_complete(agent, error);
 	if (code == VOUCH_OK)
-		code = agent->engine->directory_observe(&agent->config,
-							&directory, error);
+		code = agent_start_observe(agent, context, &directory, error);
 	/* First which life this is: an earlier one's grants say nothing of it. */
 	if (code == VOUCH_OK)
 		code = vouch__incarnation_settle(&agent->config, &directory,
@@ -94,6 +96,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 	if (code == VOUCH_OK && why[0] != '\0') {
 		agent_log("a new incarnation begins");
 		agent_log(why);
+		agent->comes_back = 0;
 	}
 	if (code == VOUCH_OK)
 		agent_passed_look(agent, context, directory.timeline,
@@ -102,7 +105,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 		code = vouch__contract_settle(context, &agent->config,
 					      agent->deadline, why, error);
 	if (code == VOUCH_OK) {
-		if (!agent_is_succeeded(agent))
+		if (!agent_is_succeeded(agent) && !agent->comes_back)
 			vouch__primary_choose(context, &directory,
 					      agent->deadline, start->primary);
 		vouch__plain_names(context, agent->deadline, start->plain);
@@ -144,6 +147,7 @@ static enum vouch_error_code replay_leave(struct agent *agent,
 		return VOUCH_OK;
 	if (local.state != VOUCH_RUN_STARTING)
 		return error->code;
+	agent->comes_back = 0;
 	code = vouch__long_replay_write(&agent->config, error);
 	vouch__long_replay_text(&agent->config, agent->engine, text);
 	agent_reason("%s", text);
@@ -160,6 +164,8 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 
 	memset(&start, 0, sizeof(start));
 	code = vouch__long_replay_remove(&agent->config, error);
+	if (code == VOUCH_OK)
+		code = vouch__state_forget(&agent->config, VOUCH_FILE_STUCK, error);
 	/* A server that runs acknowledges, whatever was told of its stop. */
 	if (code == VOUCH_OK && !agent->guards)
 		code = vouch__stopped_end(context, agent->deadline, error);
@@ -193,6 +199,18 @@ static enum vouch_error_code start_or_wait(struct vouch_context *context,
 			       agent_down_begin(agent, context, began, error) ?
 		       VOUCH_OK :
 		       code;
+}
+
+static enum vouch_error_code start_after_crash(struct vouch_context *context,
+					       struct agent *agent,
+					       struct vouch_error *error)
+{
+	const enum agent_way_back way = agent_way_back_choose(agent, context);
+
+	if (way == AGENT_GIVES_WAY && agent_down_give_way(agent, context))
+		return VOUCH_OK;
+	agent->comes_back = way == AGENT_AT_ONCE;
+	return start_or_wait(context, agent, 1, error);
 }
 
 /* Whoever started it may have let it write, before or now. */
@@ -339,10 +357,10 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	if (code == VOUCH_OK && (local.state == VOUCH_RUN_STOPPED ||
 				 local.state == VOUCH_RUN_CRASHED)) {
 		code = turn_check(&context, agent, &error);
-		if (code == VOUCH_OK)
-			code = start_or_wait(&context, agent,
-					     local.state == VOUCH_RUN_CRASHED,
-					     &error);
+		if (code == VOUCH_OK && local.state == VOUCH_RUN_CRASHED)
+			code = start_after_crash(&context, agent, &error);
+		else if (code == VOUCH_OK)
+			code = start_or_wait(&context, agent, 0, &error);
 	} else if (code == VOUCH_OK && is_foreign_standby(agent, &local)) {
 		agent_log("P6-S1: this standby was not started by its agent: it "
 			  "is started again");
@@ -356,7 +374,9 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 		 agent_down_begin(agent, &context, vouch__clock_steady_ms(),
 				  &error))
 		code = VOUCH_OK;
-	if (code == VOUCH_OK && !agent_is_down(agent))
+	if (code == VOUCH_OK && !agent_is_down(agent) && agent->comes_back)
+		agent_return_offer(agent, &context);
+	else if (code == VOUCH_OK && !agent_is_down(agent))
 		code = vouch__follow(&context, agent->deadline, &error);
 	managed = context.cluster != NULL;
 	vouch__context_close(&context);
@@ -437,8 +457,7 @@ static void end_keep(struct agent *agent)
 	struct vouch_error error = { 0 };
 
 	agent->ended_lsn = 0;
-	if (agent->engine->directory_observe(&agent->config, &directory,
-					     &error) != VOUCH_OK) {
+	if (agent_end_observe(agent, &directory, &error) != VOUCH_OK) {
 		agent_log(error.text);
 	} else if (directory.timeline != 0 && directory.log_end != 0) {
 		mark_keep(agent, &directory);
@@ -569,13 +588,15 @@ enum ocf_exitcode agent_stop(struct agent *agent)
 	if (context.cluster &&
 	    agent->engine->local_observe(
 		    &agent->config,
-		    vouch__deadline_within(agent->deadline, STOP_LOOK_MS), &local,
+		    agent_look_deadline(agent, STOP_LOOK_MS), &local,
 		    &error) != VOUCH_OK)
 		local.state = VOUCH_RUN_UNKNOWN;
 	code = stop_server(&context, agent, agent->deadline, &error);
 	if (code == VOUCH_OK)
 		agent_stopped_tell(agent, &context, &local);
 	seal_await(&context);
+	/* Also where a start follows. For a stopped instance with the best score,
+	 * Pacemaker 2.1.5 starts the healthy ones again to renumber them. */
 	if (code == VOUCH_OK)
 		vouch__score_withdraw(&context, agent->deadline);
 	vouch__context_close(&context);
@@ -608,7 +629,7 @@ static enum ocf_exitcode demote(struct agent *agent)
 	 * leave it as it is. */
 	if (agent->engine->local_observe(
 		    &agent->config,
-		    vouch__deadline_within(agent->deadline, LOOK_MS), &local,
+		    agent_look_deadline(agent, LOOK_MS), &local,
 		    &error) == VOUCH_OK &&
 	    local.state == VOUCH_RUN_STANDBY) {
 		vouch__context_close(&context);
@@ -622,6 +643,8 @@ static enum ocf_exitcode demote(struct agent *agent)
 		/* Which are kept: the start asks nobody for them again. */
 		vouch__plain_names(&context, agent->deadline, plain);
 	}
+	agent_stop_prepare(agent, &local,
+			   vouch__deadline_left_ms(agent->deadline) / 3);
 	agent->starts_again = !is_stopped_next(agent);
 	/* Half of the time for the stop, which escalates towards its end, and
 	 * the rest for the start that follows. */

@@ -29,11 +29,9 @@ int vouch__compare_early(struct vouch_context *context,
 	static struct vouch_probe probes[VOUCH_NODES_MAX];
 	const size_t at = (size_t)(primary - context->config->members);
 	uint8_t wanted[VOUCH_NODES_MAX];
-	struct vouch_error ignored = { 0 };
 
 	/* Of an earlier loss of the same node. */
-	(void)!vouch__state_forget(context->config, VOUCH_FILE_COMPARED,
-				   &ignored);
+	vouch__comparison_forget(context->config);
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
 	vouch__probe_not_lost(context, deadline, wanted);
 	if (wanted[at] != VOUCH_PROBE_NOT)
@@ -47,11 +45,18 @@ int vouch__compare_early(struct vouch_context *context,
 int vouch__is_compared(const struct vouch_config *config,
 		       const struct vouch_member *primary)
 {
-	struct vouch_error ignored = { 0 };
-	int is_so = vouch__state_names(config, VOUCH_FILE_COMPARED, MOMENT_S,
-				       "lost", primary->name);
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		if ((!primary || primary == &config->members[i]) &&
+		    vouch__state_names(config, VOUCH_FILE_COMPARED, MOMENT_S,
+				       "lost", config->members[i].name))
+			return 1;
+	}
+	return 0;
+}
 
-	return vouch__state_forget(config, VOUCH_FILE_COMPARED, &ignored) ==
-		       VOUCH_OK &&
-	       is_so;
+void vouch__comparison_forget(const struct vouch_config *config)
+{
+	struct vouch_error ignored = { 0 };
+
+	(void)!vouch__state_forget(config, VOUCH_FILE_COMPARED, &ignored);
 }

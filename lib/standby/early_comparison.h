@@ -13,8 +13,11 @@
 int vouch__compare_early(struct vouch_context *context,
 			 const struct vouch_member *primary,
 			 struct vouch_deadline deadline);
-/* Was it done for this loss? Says so once. */
+/* Was it done for this loss? NULL: the plan names no lost primary any more,
+ * since Pacemaker has made another one after the fencing. */
 int vouch__is_compared(const struct vouch_config *config,
 		       const struct vouch_member *primary);
+/* After a promotion was asked for, whatever came of it. */
+void vouch__comparison_forget(const struct vouch_config *config);
 
 #endif

@@ -61,6 +61,54 @@ def silent(report: Report, it: Lab, what: str, node: str, old: list[str], before
                  (old, gone, reports(it) - before))
 
 
+def started(it: Lab) -> dict[str, str]:
+    return {node: it.sql(node, "select pg_postmaster_start_time()") for node in NODES}
+
+
+def refusals(it: Lab) -> list[str]:
+    return [one["outcome"] for node in NODES for one in it.decisions(node) if one["outcome"] != "succeeded"]
+
+
+def log_lengthen(it: Lab, node: str) -> None:
+    """Each switch makes the log a file longer. No checkpoint follows by itself."""
+    it.sql(node, "alter system set max_wal_size = '10GB'")
+    it.sql(node, "select pg_reload_conf()")
+    it.sql(node, "checkpoint")
+    it.sql(node, "select pg_logical_emit_message(true, 'a', 'b'), pg_switch_wal() from generate_series(1, 19)")
+    it.sql(node, "insert into acked values (-1, (select count(*) from acked))")
+    it.wait_for("both standbys have the log", lambda: it.sql(
+        node, "select count(*) from pg_stat_replication where replay_lsn = pg_current_wal_flush_lsn()") == "2")
+
+
+def long_replay(report: Report, it: Lab) -> None:
+    node = watched(it)
+    others = [one for one in NODES if one != node]
+    short = it.on(node, "vouch", "status").stdout
+    log_lengthen(it, node)
+    told = it.on(others[0], "vouch", "status").stdout
+    report.check("long replay: the status says in advance that a standby takes over, and only then",
+                 "If only its server crashes, %s or %s takes over" % tuple(others) in told and "crashes" not in short, short + told)
+    for one in others:
+        it.on(node, "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", one)
+    it.run("wait", "idle", "--timeout", "60")
+    before = reports(it)
+    signal_server(it, node, "KILL")
+    it.wait_for("the crash is reported", lambda: reports(it) > before)
+    report.check("long replay: where Pacemaker may promote no standby, the primary does not wait for one",
+                 watched(it) == node and it.on(node, "test", "-e", "/var/lib/vouch/pgsql/gave-way", check=False).returncode == 1)
+    it.on(node, "crm_resource", "--clear", "--resource", "pgsql-clone")
+    log_lengthen(it, watched(it))
+    rows = it.sql(node, "select count(*) from acked")
+    signal_server(it, node, "KILL")
+    it.wait_for("a standby takes over", lambda: it.promoted() in others)
+    new = watched(it)
+    report.check("long replay: a standby takes over by its first attempt, with each commit",
+                 not refusals(it) and it.sql(new, "select count(*) from acked") == rows, refusals(it))
+    monitor_is(it, 'interval="2s"')  # which admits it
+    report.check("long replay: the former primary follows it by itself, and counts again",
+                 it.becomes(lambda: "2 standbys are ready" in it.on(new, "vouch", "status").stdout))
+
+
 def crashes(report: Report) -> None:
     with lab("cp") as it:
         it.run("workload", "start")
@@ -70,8 +118,12 @@ def crashes(report: Report) -> None:
         report.check("watcher: the primary has one, and no standby", found == {one: int(one == node) for one in NODES}, found)
         user = it.on(node, "ps", "-o", "euser=", "-p", watchers(it, node)[0]).stdout.strip()
         report.check("watcher: it waits as the database's user", user == "postgres", user)
+        before_all = started(it)
         crash(report, it, "a killed postmaster", "kill -KILL $(head -1 %s/postmaster.pid)" % DATA)
         crash(report, it, "a killed process of the server", "pkill -KILL -f '^postgres: .*checkpointer'")
+        again = [one for one, since in started(it).items() if since != before_all[one]]
+        report.check("crash: no standby is started again, and no promotion is refused", again == [node] and not refusals(it),
+                     (again, refusals(it)))
         old, before = watchers(it, node), reports(it)
         it.on(node, "vouch", "--quiet", "--yes", "switchover", next(one for one in NODES if one != node), timeout=150)
         silent(report, it, "a switchover", node, old, before)
@@ -79,6 +131,7 @@ def crashes(report: Report) -> None:
         it.run("workload", "stop")
         done = it.run("verify", check=False)
         report.check("crash: nothing is lost, and never two nodes wrote", done.returncode == 0, done.stdout + done.stderr)
+        long_replay(report, it)
 
 
 def in_maintenance(report: Report, it: Lab) -> None:

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "agents/resource/agent.h"
+#include "agents/resource/hung_server.h"
 #include "tests/crash/disk.h"
 #include "tests/crash/operations.h"
 #include "tests/crash/trial_check.h"
@@ -25,6 +25,11 @@ static int asked;
 static char said[4096];
 
 /* --- what enforced_contract.c needs of the agent ----------------------------------------- */
+
+struct vouch_deadline agent_look_deadline(const struct agent *of, int ms)
+{
+	return vouch__deadline_within(of->deadline, ms);
+}
 
 void agent_log(const char *text)
 {

@@ -120,6 +120,12 @@ static void a_lost_primary_is_compared_once(void **state)
 	assert_int_equal(scored, 1);
 	assert_int_equal(score, 990); /* n3 goes first */
 	assert_true(is_compared(*state, 1));
+	/* For each later plan as well, until a promotion was asked for. */
+	assert_true(
+		vouch__is_compared(&((struct fixture *)*state)->config, NULL));
+	vouch__comparison_forget(&((struct fixture *)*state)->config);
+	assert_false(
+		vouch__is_compared(&((struct fixture *)*state)->config, NULL));
 	assert_false(is_compared(*state, 1));
 }
 
@@ -129,7 +135,6 @@ static void of_another_loss_it_says_nothing(void **state)
 	answers = 0;
 	compare(*state);
 	assert_false(is_compared(*state, 2));
-	assert_false(is_compared(*state, 1));
 }
 
 static void one_that_is_there_is_compared_later(void **state)

@@ -2,21 +2,18 @@
 """Disks below a server that hang, fail, vanish or are added."""
 import time
 
+import hangs
 import trial_steps
 from reported import postgres_hands as pg
 from trial import Trial
 from weeks_cluster import Cluster
 
-# With commit_delay a session sleeps while it has the lock for writing the log. Stopped there, it is one whose write never returns.
-WRITER = (pg.labtest.PG_BIN + "psql -Xd 'dbname=postgres application_name=wedged' -c 'set commit_delay = 100000' "
-          "-c 'set commit_siblings = 0' -c 'do $d$ begin loop perform pg_logical_emit_message(true, $t$trial$t$, $t$$t$); commit; "
-          "end loop; end $d$'")
 LOG_DISK = "/var/lib/postgresql/log-disk"
 
 
 def write_hangs(c: Cluster) -> None:
     node = c.named("primary")
-    pg.background(c, node, "wedged", WRITER)
+    pg.background(c, node, "wedged", hangs.WRITER)
     asked = "select pid from pg_stat_activity where application_name = 'wedged' and query like 'do%'"
     c.until(lambda: pg.psql(c, node, asked), pg.PATIENCE_S)
     writer = pg.psql(c, node, asked)
@@ -81,8 +78,7 @@ TRIALS = [
     Trial("log-write-hangs", "A write to the primary's log never returns, so that all commits hang while queries are answered.",
           write_hangs, lambda c: pg.background_end(c, "wedged"), then=(), source="cloudnative-pg/cloudnative-pg#10678",
           first="`vouch status` had the primary well and both standbys ready, and `vouch doctor` found nothing.",
-          now="On the primary `vouch status` says that commits hang for its disk; no standby takes over until a person switches "
-              "it off."),
+          now="On the primary `vouch status` says that commits hang for its disk; after a minute its server is ended."),
     Trial("disk-fails-senders-live",
           "The primary can open no file of its disk any more, while its senders keep the standbys connected.",
           disk_fails, then=(), source="cloudnative-pg/cloudnative-pg#10591",

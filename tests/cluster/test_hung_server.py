@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A primary that hangs is told from one that is only slow (P6-F3). The reason that Pacemaker shows tells which way the monitor
+took; no clock decides."""
+import os
+import sys
+import time
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from labtest import Lab, Report, lab, main  # noqa: E402
+import hangs  # noqa: E402
+
+NODES = ("n1", "n2", "n3")
+STUCK = "/var/lib/vouch/pgsql/stuck"
+MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" interval="2s"/>'
+
+
+def whole(it: Lab) -> tuple[str, str]:
+    """The primary, and since when its server runs."""
+    it.wait_for("both standbys follow", it.all_stream)
+    it.run("wait", "idle", "--timeout", "60")
+    node = str(it.promoted())
+    return node, it.sql(node, "select pg_postmaster_start_time()")
+
+
+def was_said(it: Lab, node: str, words: str) -> bool:
+    return bool(it.on(node, "grep", "-qF", words, "/var/log/pacemaker/pacemaker.log", check=False).returncode == 0)
+
+
+def ends_for(report: Report, it: Lab, what: str, old: tuple[str, str], words: str) -> None:
+    report.check("hung: %s is named" % what, it.becomes(lambda: was_said(it, old[0], words)))
+    report.check("hung: after %s another server writes" % what, it.becomes(lambda: whole(it) != old))
+
+
+def stuck_log(report: Report, it: Lab) -> None:
+    old = whole(it)
+    node = old[0]
+    hangs.log_write_hold(it, node)
+    it.wait_for("the monitor has noted it", lambda: it.on(node, "test", "-e", STUCK, check=False).returncode == 0)
+    time.sleep(5)
+    report.check("slow: a disk that holds the log for some monitors ends no server", not was_said(it, node, "taken nothing") and
+                 it.sql(node, "select pg_postmaster_start_time()") == old[1])
+    it.on(node, "touch", "-d", "2 minutes ago", STUCK)
+    ends_for(report, it, "a disk that holds the log for a minute", old, "disk has taken nothing of the log")
+    report.check("hung: the next start forgets that disk", it.on(node, "test", "-e", STUCK, check=False).returncode == 1)
+
+
+def hung(report: Report) -> None:
+    with lab("hs") as it:
+        it.run("workload", "start")
+        it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR)
+        old = whole(it)
+        it.run("pause", old[0])
+        ends_for(report, it, "a stopped postmaster", old, "a signal has stopped its postmaster")
+        old = whole(it)
+        hangs.descriptors_take(it, old[0])
+        ends_for(report, it, "a postmaster without descriptors", old, "no file descriptor left")
+        stuck_log(report, it)
+        refused = [one for node in NODES for one in it.decisions(node) if one["outcome"] != "succeeded"]
+        report.check("hung: no promotion was refused", not refused, refused)
+        it.run("workload", "stop")
+        done = it.run("verify", check=False)
+        report.check("hung: nothing is lost, and never two nodes wrote", done.returncode == 0, done.stdout + done.stderr)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"hung": hung}))
