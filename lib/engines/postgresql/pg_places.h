@@ -12,7 +12,7 @@
 
 struct json_object;
 
-enum { VOUCH_PG_SPACES_MAX = 64 };
+enum { VOUCH_PG_SPACES_MAX = 256 };
 
 struct vouch_pg_space {
 	char oid[16];
