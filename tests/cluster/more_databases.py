@@ -6,6 +6,8 @@ import threading
 import time
 import typing
 
+import manual
+
 labtest: typing.Any = importlib.import_module("labtest")
 Lab = typing.Any
 
@@ -106,8 +108,7 @@ def add(it: Lab, count: int, system: str = "vouch") -> list[Database]:
     """So many in all, once each has its two standbys."""
     databases = [Database(number) for number in range(count)]
     model = it.on("n1", "cibadmin", "--query", "--xpath", "//clone[@id='pgsql-clone']").stdout
-    # As the manual says. Otherwise Pacemaker has a node do two things at a time for each of its processors.
-    it.on("n1", "crm_attribute", "--name", "node-action-limit", "--update", str(max(4, 2 * count)))
+    it.on("n1", *manual.command("many-databases.md", "Many databases", "crm_attribute").split())
     for database in databases[1:]:
         servers_make(it, database, system)
     if count > 1:
