@@ -6,10 +6,12 @@
  * in the server's log. They lie in a database of the users': whatever was done to them
  * is told as damage, and is no failure of the server.
  */
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "engines/postgresql/pg_arguments.h"
 #include "engines/postgresql/pg_closed.h"
 #include "engines/postgresql/pg_cluster_name.h"
@@ -503,6 +505,19 @@ static int is_broken(const char *refused_with)
 	return 0;
 }
 
+/* A disk that went read-only, or files that are denied, have the code of any
+ * missing right. No checkpoint can end without this file. */
+static int is_denied_its_files(const struct vouch_config *config,
+			       const char *refused_with)
+{
+	char path[VOUCH_PATH_SIZE + 32];
+
+	(void)snprintf(path, sizeof(path), "%s/global/pg_control",
+		       config->pgdata);
+	return strcmp(refused_with, "42501") == 0 &&
+	       faccessat(AT_FDCWD, path, R_OK | W_OK, AT_EACCESS) != 0;
+}
+
 /* It refuses a connection or a question, and so it lives: what it is, its files and its
  * command line say. */
 static void unasked_read(const struct vouch_config *config,
@@ -560,7 +575,8 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 	if (processes.count > 0 && refused_with[0] != '\0' &&
 	    strncmp(refused_with, "57P", 3) != 0) {
 		unasked_read(config, &processes, local);
-		if (!is_broken(refused_with))
+		if (!is_broken(refused_with) &&
+		    !is_denied_its_files(config, refused_with))
 			code = VOUCH_E_BUSY;
 		if (error != NULL)
 			error->code = code;
