@@ -3,6 +3,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -11,6 +13,28 @@
 
 /* A new database has a thousand. The deepest is pg_tblspc/N/PG_15_N/N. */
 enum { MANY = 3000, DEPTH = 4 };
+/* A disk writes that in about the time that a thousand files take. */
+enum { LITTLE_KB = 32 << 10 };
+
+/* Of the whole machine: a file system's sync waits for others' files, too. */
+static int is_little_unwritten(void)
+{
+	FILE *memory = fopen("/proc/meminfo", "re");
+	unsigned long long kb = 0;
+	char line[128];
+	int found = 0;
+
+	while (memory && fgets(line, sizeof(line), memory)) {
+		if (strncmp(line, "Dirty:", strlen("Dirty:")) != 0 &&
+		    strncmp(line, "Writeback:", strlen("Writeback:")) != 0)
+			continue;
+		kb += strtoull(strchr(line, ':') + 1, NULL, 10);
+		found++;
+	}
+	if (memory)
+		(void)fclose(memory);
+	return found == 2 && kb <= LITTLE_KB;
+}
 
 /* Counts on, and stops at MANY. It closes the directory. */
 static void files_count(int directory, int depth, int *count)
@@ -45,6 +69,8 @@ int vouch__pg_syncs_file_systems(const struct vouch_config *config)
 	    control.state == VOUCH_PG_SHUT_DOWN_IN_RECOVERY ||
 	    uname(&kernel) != 0 || strverscmp(kernel.release, "5.8") < 0)
 		return 0;
+	if (is_little_unwritten())
+		return 1;
 	files_count(open(config->pgdata, O_RDONLY | O_DIRECTORY | O_CLOEXEC), 0,
 		    &count);
 	return count >= MANY;
