@@ -3,6 +3,7 @@
 """Random weeks of real clusters under load: operations, faults and trials (trial.py), drawn from a seed. After each the cluster
 has to become whole by itself. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while an
 administrator could prove one (P6-A1, P6-S1, P6-F3), and what `vouch status` says first is true on every node (P6-O2).
+What befalls a standby does not end the primary's server.
 
 Each week has a cluster of its own, and fencing switches off in the odd weeks and reboots in the even ones. Two weeks of four run on
 a posted configuration. What is found is told with the line that does the same steps again.
@@ -49,6 +50,13 @@ def options() -> argparse.Namespace:
     return parser.parse_args()
 
 
+def server(c: Cluster) -> str:
+    """Which run of which server is the primary."""
+    node = c.it.promoted()
+    process = c.it.on(node, "head", "-n", "3", weeks_steps.DATA + "/postmaster.pid", check=False).stdout.split() if node else []
+    return "process %s of %s, started at %s" % (process[0], node, process[-1]) if process else ""
+
+
 class Week:
     def __init__(self, action: str, steps: typing.Sequence[str], name: str, end: float) -> None:
         self.action, self.steps, self.name, self.end = action, steps, name, end
@@ -67,6 +75,7 @@ class Week:
     def step(self, c: Cluster, number: int) -> bool:
         """One step, and what became of it; false when the cluster is good for nothing more."""
         words, c.wrong, c.rejoined = self.steps[number], [], 0
+        spared = server(c) if weeks_schedule.spares_primary(self.steps[:number + 1]) else ""
         typed = time.monotonic()
         try:
             weeks_steps.do(c, words)
@@ -77,6 +86,8 @@ class Week:
         missing = c.settle(SETTLE_S)
         settled, later = weeks_words.look(c)
         c.wrong += untrue + later
+        if spared and server(c) != spared:
+            c.wrong.append("a failover that was not needed: the primary was %s, and is %s" % (spared, server(c) or "missing"))
         row: typing.Dict[str, typing.Any] = {
             "week": self.name, "action": self.action, "number": number, "step": words, "told": told, "told_in_the_end": settled,
             "took": round(took, 1), "settled": round(time.monotonic() - typed, 1), **c.account()}

@@ -96,6 +96,13 @@ def stands(steps: typing.Sequence[str]) -> typing.Optional[int]:
     return begun
 
 
+def spares_primary(steps: typing.Sequence[str]) -> bool:
+    """Does the last of these give no reason to end the primary's server? What stands may: a second lost node ends the quorum."""
+    kind, *words = steps[-1].split()
+    return stands(steps[:-1]) is None and kind in KINDS and (
+        kind in ("weaken", "history", "cleanup") or (KINDS[kind][1][0] == SERVERS and words[0] in STANDBYS))
+
+
 def title(words: str) -> str:
     kind = words.split()[0]
     return KINDS[kind][2] if kind in KINDS else STANDING[kind][4] if kind in STANDING else TITLES[kind]
