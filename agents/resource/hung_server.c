@@ -23,6 +23,14 @@ static int is_halted(const struct agent *agent, char why[VOUCH_TEXT_SIZE])
 	       agent->engine->is_halted(&agent->config, why);
 }
 
+void agent_halt_tell(const struct agent *agent)
+{
+	char why[VOUCH_TEXT_SIZE];
+
+	if (is_halted(agent, why))
+		agent_reason("this server hangs: %s. (P6-F3)", why);
+}
+
 int agent_stays_halted(const struct agent *agent)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(HALTED_MS);
@@ -30,7 +38,7 @@ int agent_stays_halted(const struct agent *agent)
 
 	while (is_halted(agent, why)) {
 		if (vouch__deadline_left_ms(patience) == 0) {
-			agent_reason("this server hangs: %s. (P6-F3)", why);
+			agent_halt_tell(agent);
 			return 1;
 		}
 		if (vouch__deadline_left_ms(agent->deadline) == 0)

@@ -10,6 +10,8 @@
 
 /* The kernel says for some seconds that it can take no connection. */
 int agent_stays_halted(const struct agent *agent);
+/* Names that as the reason, of a server that halted while it was asked. */
+void agent_halt_tell(const struct agent *agent);
 /* This primary's disk has taken nothing of the log for a minute, while commits
  * wait for it, and a standby could take over. */
 int agent_log_stays_stuck(const struct agent *agent,

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agents/resource/hung_server.h"
 #include "agents/resource/parameters.h"
 #include "records/cluster_records.h"
 #include "records/incarnation.h"
@@ -152,6 +153,7 @@ enum ocf_exitcode agent_unanswered(struct agent *agent,
 	agent_reason("%s", why->text);
 	switch (state_of(agent, local, why, &epoch)) {
 	case VOUCH_RUN_STOPPED:
+		agent_halt_tell(agent);
 		return agent_ends(AGENT_END_HUNG);
 	case VOUCH_RUN_WRITABLE:
 		return is_unpromoted(agent, epoch)

@@ -14,6 +14,13 @@ import hangs  # noqa: E402
 NODES = ("n1", "n2", "n3")
 STUCK = "/var/lib/vouch/pgsql/stuck"
 MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" interval="2s"/>'
+# Each ends when a monitor has run beside it for half a second.
+SHORT_STOPS = """server=$(head -1 %s/postmaster.pid)
+for _ in 1 2 3; do
+    kill -STOP $server
+    until pgrep -f '/postgresql monito[r]$'; do sleep 0.05; done
+    sleep 0.5; kill -CONT $server; sleep 1
+done""" % hangs.DATA
 
 
 def whole(it: Lab) -> tuple[str, str]:
@@ -41,7 +48,14 @@ def stuck_log(report: Report, it: Lab) -> None:
     time.sleep(5)
     report.check("slow: a disk that holds the log for some monitors ends no server", not was_said(it, node, "taken nothing") and
                  it.sql(node, "select pg_postmaster_start_time()") == old[1])
+    away = next(one for one in NODES if one != node)
+    it.on(node, "crm_standby", "--node", away, "--update", "on")
+    it.wait_for("that standby is stopped", lambda: not it.runs(away))
     it.on(node, "touch", "-d", "2 minutes ago", STUCK)
+    time.sleep(5)
+    report.check("slow: nor does one that holds it for long, while no standby could be proven", not was_said(it, node, "taken nothing") and
+                 it.sql(node, "select pg_postmaster_start_time()") == old[1])
+    it.on(node, "crm_standby", "--node", away, "--delete")
     ends_for(report, it, "a disk that holds the log for a minute", old, "disk has taken nothing of the log")
     report.check("hung: the next start forgets that disk", it.on(node, "test", "-e", STUCK, check=False).returncode == 1)
 
@@ -51,6 +65,8 @@ def hung(report: Report) -> None:
         it.run("workload", "start")
         it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR)
         old = whole(it)
+        it.on(old[0], "sh", "-c", SHORT_STOPS)
+        report.check("slow: a postmaster that is stopped for a moment, while monitors look, goes on", whole(it) == old)
         it.run("pause", old[0])
         ends_for(report, it, "a stopped postmaster", old, "a signal has stopped its postmaster")
         old = whole(it)
