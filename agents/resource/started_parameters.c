@@ -73,8 +73,12 @@ static int text_write(const char *path, const char *text)
 
 static void keep(const char *name, const char *text)
 {
-	char path[VOUCH_PATH_SIZE];
+	char path[VOUCH_PATH_SIZE], *before = agent_started_text(name);
+	const int is_same = before && strcmp(before, text) == 0;
 
+	free(before);
+	if (is_same) /* as mostly, and clients may be waiting */
+		return;
 	path_make(name, path);
 	(void)mkdir(VOUCH_STATEDIR, 0755);
 	if (!text_write(path, text))
