@@ -16,6 +16,8 @@
 
 /* A return that takes longer gains nothing by this. */
 enum { RETURN_MS = 5000, PAUSE_MS = 30, PREPARED_S = 5 };
+/* To do it all once more would take about as long. */
+enum { PREPARING_MS = 300, LOOK_MS = 4 };
 
 void agent_loss_notice(struct agent *agent)
 {
@@ -55,7 +57,18 @@ int agent_return_is_prepared(const struct agent *agent,
 				  candidate ? candidate->name : config->node);
 }
 
-void agent_return_offer(struct agent *agent, struct vouch_context *context)
+void agent_return_await(const struct agent *agent,
+			const struct vouch_member *candidate)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(PREPARING_MS);
+
+	while (!agent_return_is_prepared(agent, candidate) &&
+	       vouch__deadline_left_ms(deadline) > 0)
+		(void)poll(NULL, 0, LOOK_MS);
+}
+
+void agent_return_offer(struct agent *agent, struct vouch_context *context,
+			int has_score)
 {
 	struct vouch_refusal refusal;
 	struct vouch_error ignored = { 0 };
@@ -63,7 +76,8 @@ void agent_return_offer(struct agent *agent, struct vouch_context *context)
 	if (vouch__refusal_read(&agent->config, &refusal, &ignored) !=
 	    VOUCH_E_NOT_FOUND)
 		vouch__score_offer(context, agent->deadline);
-	else if (vouch__score_resign(context, agent->deadline))
+	else if ((has_score && agent_is_planned(agent, "promote")) ||
+		 vouch__score_resign(context, agent->deadline))
 		(void)prepared_note(agent, agent->config.node);
 }
 
@@ -106,7 +120,9 @@ static int records_prepare(struct agent *agent, struct vouch_context *context,
 	struct vouch_probe *probe = &probes[member - agent->config.members];
 
 	vouch__pause_notice(context);
-	if (!standby_await(agent, member, probe))
+	/* Connects to the cluster while there is time for that. */
+	if (!agent_last_promotion(agent, context) ||
+	    !standby_await(agent, member, probe))
 		return 0;
 	vouch__context_look(context, agent->deadline);
 	if (!is_last_primary(agent, context, member, probe) ||

@@ -18,11 +18,15 @@ void agent_loss_notice(struct agent *agent);
 int agent_return_prepare(struct agent *agent,
 			 const struct vouch_member *member);
 /* On the last primary, once it answers: it offers itself. Its own log is all
- * that it needs, so it compares no positions. */
-void agent_return_offer(struct agent *agent, struct vouch_context *context);
+ * that it needs, so it compares no positions. `has_score`: kept_score.h. */
+void agent_return_offer(struct agent *agent, struct vouch_context *context,
+			int has_score);
 /* Was one of the two done for that candidate a moment ago? NULL is this node.
  */
 int agent_return_is_prepared(const struct agent *agent,
 			     const struct vouch_member *candidate);
+/* Waits a moment for that: a standby may be at it still. */
+void agent_return_await(const struct agent *agent,
+			const struct vouch_member *candidate);
 
 #endif

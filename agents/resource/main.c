@@ -6,6 +6,7 @@
 
 #include "agents/resource/agent.h"
 #include "agents/resource/crash_watcher.h"
+#include "agents/resource/kept_score.h"
 #include "agents/resource/parameters_file.h"
 #include "agents/resource/parameters.h"
 #include "agents/resource/started_parameters.h"
@@ -33,6 +34,7 @@ static const struct {
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
+	{ "unkeep", agent_unkeep },
 };
 
 /* Taken off the list of members, where nobody would miss its server: the name
@@ -182,6 +184,8 @@ int main(int argc, char **argv)
 	if (strcmp(action, "notify") == 0 &&
 	    (agent_notify_is_idle() || agent_notify_is_left_for_later()))
 		return PCMK_OCF_OK;
+	if (strcmp(action, "unkeep") == 0)
+		agent_unkeep_await();
 	vouch__log_open("vouch-postgresql");
 	vouch__environment_tidy();
 	vouch__environment_bound_lookups();

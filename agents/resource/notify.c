@@ -149,6 +149,8 @@ static int is_compared(const struct agent *agent,
 
 	if (agent->guards)
 		return 0;
+	if (demoted && demoted == candidate)
+		return agent_return_is_prepared(agent, candidate);
 	if (demoted)
 		return vouch__is_compared(&agent->config, demoted);
 	/* Another database's promotion may have ended the first plan. The new
@@ -312,6 +314,9 @@ enum ocf_exitcode agent_notify(struct agent *agent)
 			records_keep(agent);
 		agent_demotion_prepare(agent);
 	} else if (is_now("pre", "promote")) {
+		if (candidate && candidate == demoted_find(agent) &&
+		    !agent->guards)
+			agent_return_await(agent, candidate);
 		if (!is_candidate_foreseen(agent, candidate) ||
 		    !is_compared(agent, candidate))
 			records_keep(agent);

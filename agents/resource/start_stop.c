@@ -9,6 +9,7 @@
 #include "agents/resource/crash_watcher.h"
 #include "agents/resource/handover.h"
 #include "agents/resource/hung_server.h"
+#include "agents/resource/kept_score.h"
 #include "agents/resource/old_history.h"
 #include "standby/long_replay.h"
 #include "standby/common_log.h"
@@ -331,10 +332,13 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 	enum ocf_exitcode held;
-	int managed;
+	int managed, has_score;
 
 	code = agent_context_open(agent, &context, &error);
+	has_score = code == VOUCH_OK && agent_kept_score_take(agent);
 	if (code == VOUCH_OK && agent_down_for_history(agent, &context, &held)) {
+		if (has_score)
+			vouch__score_withdraw(&context, agent->deadline);
 		vouch__context_close(&context);
 		return held;
 	}
@@ -374,8 +378,10 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 		 agent_down_begin(agent, &context, vouch__clock_steady_ms(),
 				  &error))
 		code = VOUCH_OK;
+	if (has_score && (agent_is_down(agent) || !agent->comes_back))
+		vouch__score_withdraw(&context, agent->deadline);
 	if (code == VOUCH_OK && !agent_is_down(agent) && agent->comes_back)
-		agent_return_offer(agent, &context);
+		agent_return_offer(agent, &context, has_score);
 	else if (code == VOUCH_OK && !agent_is_down(agent))
 		code = vouch__follow(&context, agent->deadline, &error);
 	managed = context.cluster != NULL;
@@ -579,6 +585,8 @@ enum ocf_exitcode agent_stop(struct agent *agent)
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 
+	if (agent_is_stopped_for_return(agent))
+		return PCMK_OCF_OK;
 	code = agent_context_open(agent, &context, &error);
 	if (code != VOUCH_OK) {
 		vouch__context_close(&context);
@@ -595,8 +603,7 @@ enum ocf_exitcode agent_stop(struct agent *agent)
 	if (code == VOUCH_OK)
 		agent_stopped_tell(agent, &context, &local);
 	seal_await(&context);
-	/* Also where a start follows. For a stopped instance with the best score,
-	 * Pacemaker 2.1.5 starts the healthy ones again to renumber them. */
+	(void)agent_kept_score_take(agent);
 	if (code == VOUCH_OK)
 		vouch__score_withdraw(&context, agent->deadline);
 	vouch__context_close(&context);
@@ -656,6 +663,7 @@ static enum ocf_exitcode demote(struct agent *agent)
 	if (code == VOUCH_OK && is_stopped_next(agent)) {
 		agent_stopped_tell(agent, &context, &local);
 		seal_await(&context);
+		agent_kept_score_note(agent, &context);
 		vouch__context_close(&context);
 		return PCMK_OCF_OK;
 	}

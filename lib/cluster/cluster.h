@@ -16,6 +16,10 @@
 #include "common/word.h"
 #include "kernel/facts.h"
 
+/* More than the primary's promotion score is above any standby's. With it
+ * Pacemaker moves no instance for a score (agents/resource/kept_score.h). */
+enum { VOUCH_STICKINESS = 5000 };
+
 /* A fencing operation's identity, to know it again in a later history of the same
  * node's fencer. The fencer gives none, and its times change when it restarts, so
  * it is a count: "n1 off succeeded node #2". Opaque to the caller. */
@@ -431,6 +435,12 @@ struct vouch_cluster_ops {
 						 struct vouch_deadline,
 						 enum vouch_answer *,
 						 struct vouch_error *);
+	/* How firmly each instance is held on its node; 0 where that is not
+	 * known. */
+	enum vouch_error_code (*stickiness_observe)(struct vouch_cluster *,
+						    struct vouch_deadline,
+						    int *stickiness,
+						    struct vouch_error *);
 	enum vouch_error_code (*recovery_observe)(struct vouch_cluster *,
 						  struct vouch_deadline,
 						  struct vouch_recovery *,

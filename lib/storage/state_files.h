@@ -31,6 +31,10 @@
 	X(GAVE_WAY, "gave-way", 1, "a start after a crash", "the next start",  \
 	  "a standby was let go first, since the replay here would be long",   \
 	  "never; the next such crash replaces it")                            \
+	X(KEPT_SCORE, "kept-score", 1, "the demotion of a crashed primary",    \
+	  "the stop and the start after it",                                   \
+	  "this node still has the primary's promotion score",                 \
+	  "with the next start, or after five seconds")                        \
 	X(STUCK, "stuck", 1, "the primary's monitor",                          \
 	  "the monitor and a stop",                                            \
 	  "since when the disk takes no more of the log",                      \

@@ -7,43 +7,16 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from crashes import (DATA, NODES, gave_way, log_lengthen, monitor_is, refusals, reports, score_changes,  # noqa: E402
+                     signal_server, started, watched, watchers)
 from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
 
-NODES = ("n1", "n2", "n3")
-DATA = "/var/lib/postgresql/vouch"
 TOOL = "/usr/sbin/crm_resource"
-MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" %s/>'
 # In the node's own mount namespace: each report of a failure comes right after a refresh.
 REFRESH_FIRST = """#!/bin/sh
 case "$*" in *--fail*) /run/crm_resource --refresh --resource pgsql --node %s >/dev/null 2>&1 ;; esac
 exec /run/crm_resource "$@"
 """
-
-
-def watchers(it: Lab, node: str) -> list[str]:
-    return it.on(node, "pgrep", "-f", "^postgresql watch$", check=False).stdout.split()
-
-
-def reports(it: Lab) -> int:
-    return sum(int(it.on(node, "grep", "-c", "Failing resource pgsql", "/var/log/pacemaker/pacemaker.log", check=False).stdout)
-               for node in NODES)
-
-
-def monitor_is(it: Lab, attributes: str) -> None:
-    it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR % attributes)
-    it.run("wait", "idle", "--timeout", "60")
-
-
-def watched(it: Lab) -> str:
-    """The primary, once the cluster is whole and at rest."""
-    it.wait_for("both standbys follow", it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
-    it.wait_for("the primary has a watcher", lambda: watchers(it, it.promoted() or "n1"))
-    return str(it.promoted())
-
-
-def signal_server(it: Lab, node: str, name: str) -> None:
-    it.on(node, "sh", "-c", "kill -%s $(head -1 %s/postmaster.pid)" % (name, DATA))
 
 
 def crash(report: Report, it: Lab, what: str, command: str) -> None:
@@ -61,25 +34,6 @@ def silent(report: Report, it: Lab, what: str, node: str, old: list[str], before
                  (old, gone, reports(it) - before))
 
 
-def started(it: Lab) -> dict[str, str]:
-    return {node: it.sql(node, "select pg_postmaster_start_time()") for node in NODES}
-
-
-def refusals(it: Lab) -> list[str]:
-    return [one["outcome"] for node in NODES for one in it.decisions(node) if one["outcome"] != "succeeded"]
-
-
-def log_lengthen(it: Lab, node: str) -> None:
-    """Each switch makes the log a file longer. No checkpoint follows by itself."""
-    it.sql(node, "alter system set max_wal_size = '10GB'")
-    it.sql(node, "select pg_reload_conf()")
-    it.sql(node, "checkpoint")
-    it.sql(node, "select pg_logical_emit_message(true, 'a', 'b'), pg_switch_wal() from generate_series(1, 19)")
-    it.sql(node, "insert into acked values (-1, (select count(*) from acked))")
-    it.wait_for("both standbys have the log", lambda: it.sql(
-        node, "select count(*) from pg_stat_replication where replay_lsn = pg_current_wal_flush_lsn()") == "2")
-
-
 def long_replay(report: Report, it: Lab) -> None:
     node = watched(it)
     others = [one for one in NODES if one != node]
@@ -95,7 +49,7 @@ def long_replay(report: Report, it: Lab) -> None:
     signal_server(it, node, "KILL")
     it.wait_for("the crash is reported", lambda: reports(it) > before)
     report.check("long replay: where Pacemaker may promote no standby, the primary does not wait for one",
-                 watched(it) == node and it.on(node, "test", "-e", "/var/lib/vouch/pgsql/gave-way", check=False).returncode == 1)
+                 watched(it) == node and not gave_way(it, node))
     it.on(node, "crm_resource", "--clear", "--resource", "pgsql-clone")
     log_lengthen(it, watched(it))
     rows = it.sql(node, "select count(*) from acked")
@@ -118,12 +72,13 @@ def crashes(report: Report) -> None:
         report.check("watcher: the primary has one, and no standby", found == {one: int(one == node) for one in NODES}, found)
         user = it.on(node, "ps", "-o", "euser=", "-p", watchers(it, node)[0]).stdout.strip()
         report.check("watcher: it waits as the database's user", user == "postgres", user)
-        before_all = started(it)
+        before_all, scores = started(it), score_changes(it, node)
         crash(report, it, "a killed postmaster", "kill -KILL $(head -1 %s/postmaster.pid)" % DATA)
         crash(report, it, "a killed process of the server", "pkill -KILL -f '^postgres: .*checkpointer'")
         again = [one for one, since in started(it).items() if since != before_all[one]]
         report.check("crash: no standby is started again, and no promotion is refused", again == [node] and not refusals(it),
                      (again, refusals(it)))
+        report.check("crash: the primary's score stays, which would end Pacemaker's plan", score_changes(it, node) == scores)
         old, before = watchers(it, node), reports(it)
         it.on(node, "vouch", "--quiet", "--yes", "switchover", next(one for one in NODES if one != node), timeout=150)
         silent(report, it, "a switchover", node, old, before)

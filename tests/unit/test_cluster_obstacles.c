@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cluster/pacemaker/cib_read.h"
+#include "cluster/pacemaker/cib_sticky.h"
 
 #define PAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
 #define META(pairs) "<meta_attributes>" pairs "</meta_attributes>"
@@ -36,6 +37,7 @@ struct parts {
 
 static struct vouch_resource_state state;
 static struct vouch_setup setup;
+static int stickiness;
 
 static const char *or_nothing(const char *text)
 {
@@ -76,6 +78,8 @@ static void parts_read(struct parts parts)
 	vouch__cib_resource_read(xmlDocGetRootElement(document), "pgsql",
 				 &state);
 	vouch__cib_setup_read(xmlDocGetRootElement(document), "pgsql", &setup);
+	stickiness = vouch__cib_stickiness_read(xmlDocGetRootElement(document),
+						"pgsql");
 	xmlFreeDoc(document);
 }
 
@@ -179,6 +183,30 @@ static void the_defaults_of_operations_count(void **unused)
 	assert_int_equal(setup.configured[VOUCH_SETUP_MONITOR_UNPROMOTED], 0);
 }
 
+#define STICKY(value) PAIR("resource-stickiness", value)
+#define DEFAULTS(text)                                                         \
+	"<rsc_defaults><meta_attributes>" text                                 \
+	"</meta_attributes></rsc_defaults>"
+
+static void a_stickiness_in_doubt_is_none(void **unused)
+{
+	(void)unused;
+	READ(.meta = STICKY("5000"), .more = DEFAULTS(STICKY("1")));
+	assert_int_equal(stickiness, 5000);
+	READ(.more = DEFAULTS(STICKY("INFINITY")));
+	assert_int_equal(stickiness, 1000000);
+	READ(.meta = STICKY("1"), .more = DEFAULTS(STICKY("5000")));
+	assert_int_equal(stickiness, 1);
+	READ(.meta = "");
+	assert_int_equal(stickiness, 0);
+	READ(.meta = STICKY("much"));
+	assert_int_equal(stickiness, 0);
+	READ(.meta = "<rule/>" STICKY("5000"));
+	assert_int_equal(stickiness, 0);
+	READ(.meta = STICKY("5000") STICKY("0"));
+	assert_int_equal(stickiness, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -189,6 +217,7 @@ int main(void)
 		cmocka_unit_test(one_way_to_fence_a_node_is_enough),
 		cmocka_unit_test(a_monitor_that_stands_there_may_not_run),
 		cmocka_unit_test(the_defaults_of_operations_count),
+		cmocka_unit_test(a_stickiness_in_doubt_is_none),
 	};
 
 	return cmocka_run_group_tests_name("test_cluster_obstacles", tests,

@@ -84,3 +84,19 @@ const char *vouch__cib_sticky_primary(const xmlNode *cib, const char *resource,
 	}
 	return NULL;
 }
+
+int vouch__cib_stickiness_read(const xmlNode *cib, const char *resource)
+{
+	const xmlNode *primitive = vouch__resource_find(cib, resource);
+	struct vouch_setting setting;
+	int stickiness;
+
+	if (!primitive)
+		return 0;
+	setting =
+		vouch__resource_setting(cib, primitive, "resource-stickiness");
+	return setting.found == 1 && !setting.conditional &&
+			       vouch__word_score(setting.text, &stickiness)
+		       ? stickiness
+		       : 0;
+}

@@ -13,5 +13,7 @@
  * holds it, there is none, or it is on the node `wanted`. */
 const char *vouch__cib_sticky_primary(const xmlNode *cib, const char *resource,
 				      const char *wanted);
+/* The resource's own stickiness; 0 where none is set, or a rule decides. */
+int vouch__cib_stickiness_read(const xmlNode *cib, const char *resource);
 
 #endif

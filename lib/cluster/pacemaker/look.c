@@ -17,15 +17,11 @@ enum { AHEAD_MS = 1000, CLAIMED_MS = 200 };
 /* The view, or the ring, comes first: what is seen after it belongs to it, or
  * the next view differs. */
 static const struct vouch_observation *const all[] = {
-	&vouch__observation_view,
-	&vouch__observation_nodes,
-	&vouch__observation_fencing,
-	&vouch__observation_grants,
-	&vouch__observation_notes,
-	&vouch__observation_seal,
-	&vouch__observation_words,
-	&vouch__observation_score,
-	NULL,
+	&vouch__observation_view,	&vouch__observation_nodes,
+	&vouch__observation_fencing,	&vouch__observation_grants,
+	&vouch__observation_notes,	&vouch__observation_seal,
+	&vouch__observation_words,	&vouch__observation_score,
+	&vouch__observation_stickiness, NULL,
 };
 static const struct vouch_observation *const changing[] = {
 	&vouch__observation_ring,

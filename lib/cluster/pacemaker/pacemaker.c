@@ -213,6 +213,7 @@ static const struct vouch_cluster_ops ops = {
 	.notes_tell = vouch__pacemaker_notes_tell,
 	.notes_observe = vouch__pacemaker_notes,
 	.managed_observe = managed_observe,
+	.stickiness_observe = vouch__pacemaker_stickiness,
 	.recovery_observe = recovery_observe,
 	.setup_observe = setup_observe,
 	.site_observe = vouch__pacemaker_site,

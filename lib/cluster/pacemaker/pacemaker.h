@@ -156,5 +156,9 @@ enum vouch_error_code vouch__pacemaker_restart_forget(struct vouch_cluster *,
 						      struct vouch_deadline,
 						      const char *node,
 						      struct vouch_error *);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pacemaker_stickiness(struct vouch_cluster *cluster,
+			    struct vouch_deadline deadline, int *stickiness,
+			    struct vouch_error *error);
 
 #endif

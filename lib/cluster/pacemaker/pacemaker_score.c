@@ -4,6 +4,7 @@
 #include "cluster/pacemaker/attribute_wait.h"
 #include "cluster/pacemaker/cib_link.h"
 #include "cluster/pacemaker/cib_read.h"
+#include "cluster/pacemaker/cib_sticky.h"
 #include "cluster/pacemaker/look.h"
 #include "cluster/pacemaker/pacemaker.h"
 #include "cluster/pacemaker/promotion_score.h"
@@ -128,4 +129,36 @@ enum vouch_error_code vouch__pacemaker_score_set(struct vouch_cluster *cluster,
 	vouch__pacemaker_look_end(cluster);
 	return vouch__worker_run(score_work, "setting the promotion score",
 				 &wish, NULL, 0, deadline, error);
+}
+
+static enum vouch_error_code stickiness_read(const xmlNode *cib,
+					     const void *about, void *answer,
+					     struct vouch_error *error)
+{
+	const struct vouch_cluster *cluster = about;
+
+	(void)error;
+	*(int *)answer = vouch__cib_stickiness_read(cib, cluster->name);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code stickiness_work(const void *input, void *output,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	return vouch__cib_ask_once(stickiness_read, input, output, deadline,
+				   error);
+}
+
+const struct vouch_observation vouch__observation_stickiness = {
+	stickiness_work, "reading the resource's stickiness", sizeof(int)
+};
+
+enum vouch_error_code vouch__pacemaker_stickiness(struct vouch_cluster *cluster,
+						  struct vouch_deadline deadline,
+						  int *stickiness,
+						  struct vouch_error *error)
+{
+	return vouch__observe(cluster, &vouch__observation_stickiness,
+			      stickiness, deadline, error);
 }

@@ -149,6 +149,7 @@ static void clone_add(const struct edit *it, xmlNode *resources)
 	pair_add(meta, "promoted-max", "1");
 	pair_add(meta, "notify", "true");
 	pair_add(meta, "interleave", "true");
+	pair_add(meta, "resource-stickiness", "5000"); /* VOUCH_STICKINESS */
 	/* The first restart counts as a failure. A default of the cluster's
 	 * must not keep the primary down for it. */
 	pair_add(meta, "migration-threshold", "INFINITY");

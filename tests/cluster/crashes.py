@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Ways to crash a primary on real nodes, and to see what came of it."""
+import importlib
+import typing
+
+labtest: typing.Any = importlib.import_module("labtest")
+Lab = typing.Any
+
+NODES = ("n1", "n2", "n3")
+DATA = "/var/lib/postgresql/vouch"
+LOG = "/var/log/pacemaker/pacemaker.log"
+MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" %s/>'
+
+
+def watchers(it: Lab, node: str) -> list[str]:
+    return str(it.on(node, "pgrep", "-f", "^postgresql watch$", check=False).stdout).split()
+
+
+def reports(it: Lab) -> int:
+    return sum(int(it.on(node, "grep", "-c", "Failing resource pgsql", LOG, check=False).stdout)
+               for node in NODES)
+
+
+def monitor_is(it: Lab, attributes: str) -> None:
+    it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR % attributes)
+    it.run("wait", "idle", "--timeout", "60")
+
+
+def watched(it: Lab) -> str:
+    """The primary, once the cluster is whole and at rest."""
+    it.wait_for("both standbys follow", it.all_stream)
+    it.run("wait", "idle", "--timeout", "60")
+    it.wait_for("the primary has a watcher", lambda: watchers(it, it.promoted() or "n1"))
+    return str(it.promoted())
+
+
+def signal_server(it: Lab, node: str, name: str) -> None:
+    it.on(node, "sh", "-c", "kill -%s $(head -1 %s/postmaster.pid)" % (name, DATA))
+
+
+def started(it: Lab) -> dict[str, str]:
+    return {node: it.sql(node, "select pg_postmaster_start_time()") for node in NODES}
+
+
+def refusals(it: Lab) -> list[str]:
+    return [one["outcome"] for node in NODES for one in it.decisions(node) if one["outcome"] != "succeeded"]
+
+
+def log_lengthen(it: Lab, node: str) -> None:
+    """Each switch makes the log a file longer. No checkpoint follows by itself."""
+    it.sql(node, "alter system set max_wal_size = '10GB'")
+    it.sql(node, "select pg_reload_conf()")
+    it.sql(node, "checkpoint")
+    it.sql(node, "select pg_logical_emit_message(true, 'a', 'b'), pg_switch_wal() from generate_series(1, 19)")
+    it.sql(node, "insert into acked values (-1, (select count(*) from acked))")
+    it.wait_for("both standbys have the log", lambda: it.sql(
+        node, "select count(*) from pg_stat_replication where replay_lsn = pg_current_wal_flush_lsn()") == "2")
+
+
+def gave_way(it: Lab, node: str) -> bool:
+    return bool(it.on(node, "test", "-e", "/var/lib/vouch/pgsql/gave-way", check=False).returncode == 0)
+
+
+def score_changes(it: Lab, node: str) -> int:
+    return int(it.on(node, "grep", "-cF", "Setting master-pgsql[%s]" % node, LOG).stdout)
