@@ -21,7 +21,8 @@ max_connections = 30
 wal_keep_size = '256MB'
 wal_retrieve_retry_interval = '500ms'
 """
-PAF_SETTINGS = """primary_conninfo = 'host=%s port=%d user=vouch application_name=%s'
+# PAF does not promote a server from which others have received more than it has received itself.
+PAF_SETTINGS = """primary_conninfo = 'host=%s port=%d user=vouch application_name=%s target_session_attrs=read-write'
 synchronous_standby_names = 'ANY 1 (*)'
 """
 ACCESS = "host all all samenet trust\nhost replication all samenet trust\n"
@@ -101,14 +102,14 @@ def resource(it: Lab, database: Database, model: str) -> str:
 
 def is_whole(it: Lab, database: Database, system: str) -> bool:
     counted = "select count(distinct node) - 1 from vouch.admission" if system == "vouch" else "select 2"
-    return ask(it, "n1", database, "select count(*), (%s) from pg_stat_replication where state = 'streaming'" % counted) == "2|2"
+    return ask(it, "n1", database, "select count(*), (%s), pg_is_in_recovery() from pg_stat_replication "
+                                   "where state = 'streaming'" % counted) == "2|2|f"
 
 
 def add(it: Lab, count: int, system: str = "vouch") -> list[Database]:
     """So many in all, once each has its two standbys."""
     databases = [Database(number) for number in range(count)]
     model = it.on("n1", "cibadmin", "--query", "--xpath", "//clone[@id='pgsql-clone']").stdout
-    it.on("n1", *manual.command("many-databases.md", "Many databases", "crm_attribute").split())
     for database in databases[1:]:
         servers_make(it, database, system)
     if count > 1:
@@ -119,6 +120,11 @@ def add(it: Lab, count: int, system: str = "vouch") -> list[Database]:
         ask(it, "n1", database, FILL)
     it.run("wait", "idle", "--timeout", "300")
     return databases
+
+
+def limit_raise(it: Lab) -> None:
+    """As the manual says it for ten."""
+    it.on("n1", *manual.command("many-databases.md", "Many databases", "crm_attribute").split())
 
 
 class Writers:

@@ -46,6 +46,7 @@ def outcomes(it: Lab, database: more_databases.Database) -> list[str]:
 def many(report: Report) -> None:
     count = int(os.environ.get("VOUCH_DATABASES", "3"))
     with lab("md") as it:
+        more_databases.limit_raise(it)
         databases = more_databases.add(it, count)
         logs = [SystemLog(it, node) for node in more_databases.NODES[1:]]
         try:
