@@ -12,6 +12,8 @@
 #include <utime.h>
 #include <cmocka.h>
 #include <libpq-fe.h>
+#include "common/document.h"
+#include "common/json.h"
 #include "common/terms.h"
 #include "engines/postgresql/pg_arguments.h"
 #include "engines/postgresql/pg_boot.h"
@@ -21,6 +23,7 @@
 #include "engines/postgresql/pg_end_reason.h"
 #include "engines/postgresql/pg_same.h"
 #include "engines/postgresql/pg_names.h"
+#include "engines/postgresql/pg_places.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_sockets.h"
@@ -999,6 +1002,42 @@ static void streams_beyond_the_bound_are_left_out(void **state)
 		assert_int_equal(strtoul(local.streams[i].name + 1, NULL, 10), i);
 }
 
+/* A rejoin that is cut off has only this record to find them by. */
+static void all_tablespaces_are_read_from_their_record(void **state)
+{
+	static const uint32_t counts[] = { 0, 64, 65, VOUCH_PG_SPACES_MAX };
+	static struct vouch_pg_places places, read;
+	struct vouch_error error = { 0 };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
+		struct json_object *json, *parsed;
+		const char *text;
+
+		for (; places.count < counts[i]; places.count++) {
+			struct vouch_pg_space *space =
+				&places.spaces[places.count];
+
+			(void)snprintf(space->oid, sizeof(space->oid), "%u",
+				       16384 + places.count);
+			(void)snprintf(space->here, sizeof(space->here),
+				       "/srv/space-%u", places.count);
+			space->is_own = 1;
+		}
+		json = vouch__pg_places_encode(&places);
+		text = json_object_to_json_string(json);
+		assert_int_equal(vouch__document_parse(text, strlen(text),
+						       "the record", &parsed,
+						       &error),
+				 VOUCH_OK);
+		assert_int_equal(vouch__pg_places_decode(parsed, &read, &error),
+				 VOUCH_OK);
+		assert_memory_equal(&read, &places, sizeof(places));
+		json_object_put(parsed);
+		json_object_put(json);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1034,6 +1073,7 @@ int main(void)
 		cmocka_unit_test(a_command_line_that_cannot_be_read_is_unknown),
 		cmocka_unit_test(the_reason_of_a_failed_start_comes_first),
 		cmocka_unit_test(streams_are_read),
+		cmocka_unit_test(all_tablespaces_are_read_from_their_record),
 		cmocka_unit_test(streams_beyond_the_bound_are_left_out),
 	};
 

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/document.h"
 #include "common/json.h"
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_tool.h"
@@ -373,52 +374,79 @@ enum vouch_error_code vouch__pg_places_check(
 
 /* --- on record --------------------------------------------------------- */
 
+/* An object of a record has only so many fields. The tablespaces after those
+ * stand in "spaces_1", "spaces_2" and so on. */
+static const char *part_name(uint32_t first, char name[VOUCH_NAME_SIZE])
+{
+	if (first == 0)
+		return "spaces";
+	(void)snprintf(name, VOUCH_NAME_SIZE, "spaces_%u",
+		       first / VOUCH_DOCUMENT_KEYS);
+	return name;
+}
+
 struct json_object *
 vouch__pg_places_encode(const struct vouch_pg_places *places)
 {
-	struct json_object *json = json_object_new_object();
-	struct json_object *spaces = json_object_new_object();
-	enum vouch_error_code code = vouch__json_put(json, "spaces", spaces);
+	struct json_object *json = json_object_new_object(), *part = NULL;
+	enum vouch_error_code code =
+		vouch__json_put_text(json, "log", places->log);
+	char name[VOUCH_NAME_SIZE];
 
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "log", places->log);
-	for (uint32_t i = 0; code == VOUCH_OK && i < places->count; i++)
-		code = vouch__json_put_text(spaces, places->spaces[i].oid,
-					    places->spaces[i].here);
+	for (uint32_t i = 0; code == VOUCH_OK && i < places->count; i++) {
+		if (i % VOUCH_DOCUMENT_KEYS == 0) {
+			part = json_object_new_object();
+			code = vouch__json_put(json, part_name(i, name), part);
+		}
+		if (code == VOUCH_OK)
+			code = vouch__json_put_text(part, places->spaces[i].oid,
+						    places->spaces[i].here);
+	}
 	if (code == VOUCH_OK)
 		return json;
 	json_object_put(json);
 	return NULL;
 }
 
-enum vouch_error_code vouch__pg_places_decode(struct json_object *json,
-					      struct vouch_pg_places *places,
-					      struct vouch_error *error)
+static enum vouch_error_code part_decode(struct json_object *part,
+					 struct vouch_pg_places *places,
+					 struct vouch_error *error)
 {
-	struct json_object *spaces;
-	enum vouch_error_code code;
-
-	memset(places, 0, sizeof(*places));
-	if (!json)
-		return VOUCH_OK;
-	code = vouch__json_get_text(json, "log", places->log,
-				    sizeof(places->log), error);
-	if (code != VOUCH_OK ||
-	    !json_object_object_get_ex(json, "spaces", &spaces) ||
-	    !json_object_is_type(spaces, json_type_object))
-		return code;
-	json_object_object_foreach(spaces, oid, value)
+	json_object_object_foreach(part, oid, value)
 	{
 		struct vouch_pg_space *space = space_take(places, oid, error);
+		enum vouch_error_code code;
 
 		(void)value;
 		if (!space)
 			return VOUCH_E_LIMIT;
-		code = vouch__json_get_text(spaces, oid, space->here,
+		code = vouch__json_get_text(part, oid, space->here,
 					    sizeof(space->here), error);
 		if (code != VOUCH_OK)
 			return code;
 		space->is_own = 1;
 	}
 	return VOUCH_OK;
+}
+
+enum vouch_error_code vouch__pg_places_decode(struct json_object *json,
+					      struct vouch_pg_places *places,
+					      struct vouch_error *error)
+{
+	struct json_object *part;
+	enum vouch_error_code code;
+	char name[VOUCH_NAME_SIZE];
+
+	memset(places, 0, sizeof(*places));
+	if (!json)
+		return VOUCH_OK;
+	code = vouch__json_get_text(json, "log", places->log,
+				    sizeof(places->log), error);
+	for (uint32_t first = 0;
+	     code == VOUCH_OK &&
+	     json_object_object_get_ex(json, part_name(first, name), &part) &&
+	     json_object_is_type(part, json_type_object);
+	     first += VOUCH_DOCUMENT_KEYS)
+		code = part_decode(part, places, error);
+	return code;
 }
