@@ -6,6 +6,7 @@
  * in the server's log. They lie in a database of the users': whatever was done to them
  * is told as damage, and is no failure of the server.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -515,7 +516,9 @@ static int is_denied_its_files(const struct vouch_config *config,
 	(void)snprintf(path, sizeof(path), "%s/global/pg_control",
 		       config->pgdata);
 	return strcmp(refused_with, "42501") == 0 &&
-	       faccessat(AT_FDCWD, path, R_OK | W_OK, AT_EACCESS) != 0;
+	       faccessat(AT_FDCWD, path, R_OK | W_OK, AT_EACCESS) != 0 &&
+	       (errno == EACCES || errno == EPERM || errno == EROFS ||
+		errno == EIO);
 }
 
 /* It refuses a connection or a question, and so it lives: what it is, its files and its
