@@ -31,6 +31,7 @@ struct cli {
 	int proof;	/* --proof */
 	int quiet;
 	int yes;		 /* --yes: nothing is asked */
+	const char *discard;	 /* --discard */
 	int abort;		 /* --abort */
 	int revoke;		 /* --revoke */
 	const char *k;		 /* --k; NULL: not given, as the next two */

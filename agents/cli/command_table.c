@@ -808,6 +808,18 @@ const struct cli_option cli_table[] = {
 		FLAG(yes),
 	},
 	{
+		.name = "discard",
+		.value = "KIND,...",
+		.commands = "setup join switchover restart contract member "
+			    "rejoin leave site upgrade-postgresql",
+		.help = "confirm the loss of data that the plan lists",
+		.more = "--yes does not confirm such a loss. A command that "
+			"would destroy data changes nothing, and prints the "
+			"kinds to give here, such as unlogged-tables or "
+			"replication-slots.",
+		TEXT(discard),
+	},
+	{
 		.name = "proof",
 		.commands = "status doctor check promote explain",
 		.help = "all that the first lines were made from, too",

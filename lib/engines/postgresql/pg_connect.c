@@ -278,11 +278,11 @@ static const char *own_options(const struct vouch_config *config)
 		       SESSION SUPERUSER;
 }
 
-enum vouch_error_code
-vouch__pg_connect_local(const struct vouch_config *config,
-			struct vouch_deadline deadline, PGconn **connection,
-			char refused_with[VOUCH_PG_STATE_SIZE],
-			struct vouch_error *error)
+/* If `database` is NULL, this connects to the configured database or to its substitute. */
+static enum vouch_error_code
+connect_local(const struct vouch_config *config, const char *database,
+	      struct vouch_deadline deadline, PGconn **connection,
+	      char refused_with[VOUCH_PG_STATE_SIZE], struct vouch_error *error)
 {
 	const struct vouch_member *self =
 		vouch__config_member(config, config->node);
@@ -311,12 +311,12 @@ vouch__pg_connect_local(const struct vouch_config *config,
 	pair_add(&pairs, "target_session_attrs", "any");
 	pair_add(&pairs, "gssencmode", "disable");
 	pair_add(&pairs, "options", own_options(config));
-	pair_add(&pairs, "dbname", config->database);
+	pair_add(&pairs, "dbname", database ? database : config->database);
 	do
 		code = connect_to(&pairs, &patience, connection, &refusal,
 				  error);
 	while (code != VOUCH_OK && is_full(refusal.state) && wait_a_bit(soon));
-	if (code != VOUCH_OK && is_database_away(refusal.state)) {
+	if (code != VOUCH_OK && !database && is_database_away(refusal.state)) {
 		pairs.values[pairs.count - 1] = ANY_DATABASE;
 		code = connect_to(&pairs, &patience, connection, &refusal,
 				  error);
@@ -328,6 +328,24 @@ vouch__pg_connect_local(const struct vouch_config *config,
 	if (refused_with != NULL)
 		memcpy(refused_with, refusal.state, sizeof(refusal.state));
 	return code;
+}
+
+enum vouch_error_code
+vouch__pg_connect_local(const struct vouch_config *config,
+			struct vouch_deadline deadline, PGconn **connection,
+			char refused_with[VOUCH_PG_STATE_SIZE],
+			struct vouch_error *error)
+{
+	return connect_local(config, NULL, deadline, connection, refused_with,
+			     error);
+}
+
+enum vouch_error_code
+vouch__pg_connect_database(const struct vouch_config *config, const char *database,
+			   struct vouch_deadline deadline, PGconn **connection,
+			   struct vouch_error *error)
+{
+	return connect_local(config, database, deadline, connection, NULL, error);
 }
 
 /* A trigger at login that writes lets nobody in on a standby (25006), and any other may

@@ -23,6 +23,11 @@ vouch__pg_connect_local(const struct vouch_config *config,
 			struct vouch_deadline deadline, PGconn **connection,
 			char refused_with[VOUCH_PG_STATE_SIZE],
 			struct vouch_error *error);
+/* The same, to exactly this database. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_connect_database(const struct vouch_config *config, const char *database,
+			   struct vouch_deadline deadline, PGconn **connection,
+			   struct vouch_error *error);
 /* To any member over the network: SQL and replication commands on one
  * connection, simple queries only. */
 VOUCH_MUST_CHECK enum vouch_error_code

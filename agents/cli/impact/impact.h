@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What a command does to the things that the administrator owns. A command
+ * keeps what it finds, or names it in its plan before it changes anything:
+ *
+ *   1. impact_begin() takes the inventory.
+ *   2. The command reads `before`. It refuses what would fail later, and names
+ *      the rest with impact_changes(), impact_destroys() and impact_warns().
+ *   3. impact_show() prints those sentences as a part of the plan.
+ *   4. impact_confirm() asks for the confirmation that --yes does not give.
+ *   5. The command does its work.
+ *   6. impact_verify() takes the inventory again. A difference that the plan
+ *      did not name is an error.
+ */
+#ifndef VOUCH_AGENTS_CLI_IMPACT_IMPACT_H
+#define VOUCH_AGENTS_CLI_IMPACT_IMPACT_H
+
+#include "agents/cli/cli.h"
+#include "engines/postgresql/inventory/inventory.h"
+
+struct json_object;
+struct impact_entry;
+
+/* A structure of zero bytes is an impact without an inventory or entries. */
+struct impact {
+	struct vouch_inventory before;
+	struct impact_entry *entries;
+	size_t count;
+	int is_out_of_memory;
+};
+
+#define IMPACT_FORMAT(at) __attribute__((format(printf, at, at + 1)))
+
+/* Forgets all entries, and takes the inventory of config's server. */
+VOUCH_MUST_CHECK enum vouch_error_code
+impact_begin(struct impact *impact, const struct vouch_config *config,
+	     struct vouch_error *error);
+void impact_free(struct impact *impact);
+
+/*
+ * The plan names a change of one item, or of all items of the kind if `name` is
+ * NULL. The text is one or more whole sentences. Equal texts are printed once,
+ * so that one sentence can name several items.
+ */
+void impact_changes(struct impact *impact, enum vouch_item_kind kind,
+		    const char *name, const char *format, ...) IMPACT_FORMAT(4);
+/* The same for a change that destroys data, and so needs a confirmation. */
+void impact_destroys(struct impact *impact, enum vouch_item_kind kind,
+		     const char *name, const char *format, ...)
+	IMPACT_FORMAT(4);
+/* The plan has a step that names this change already, so nothing is printed. */
+void impact_expects(struct impact *impact, enum vouch_item_kind kind,
+		    const char *name);
+/* The plan has a warning that allows no difference. */
+void impact_warns(struct impact *impact, const char *format, ...)
+	IMPACT_FORMAT(2);
+
+void impact_show(const struct impact *impact, FILE *out);
+/* Returns the array for the field "impact" of a command's JSON. Each element
+ * has "effect" (changes, destroys, warning), "kind", "name" and "text". */
+struct json_object *impact_json(const struct impact *impact);
+
+/*
+ * Succeeds if nothing is destroyed, if --discard lists each kind that is, or if
+ * the person at the terminal types "discard". With --yes nothing is asked, and
+ * the error, VOUCH_E_STATE, names what is destroyed and the option to add.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+impact_confirm(const struct impact *impact, const struct cli *cli,
+	       struct vouch_error *error);
+
+/*
+ * Compares `before` with another inventory. An item that is gone, or has
+ * another value, is a difference unless an entry names it. A new item is a
+ * difference only if it is a setting, since clients may create objects at any
+ * time. Prints each difference, and returns VOUCH_E_CONFLICT if there is one.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+impact_compare(const struct impact *impact, const struct vouch_inventory *after,
+	       struct vouch_error *error);
+/* Takes the inventory of config's server, and compares it likewise. */
+VOUCH_MUST_CHECK enum vouch_error_code
+impact_verify(const struct impact *impact, const struct vouch_config *config,
+	      struct vouch_error *error);
+
+#endif

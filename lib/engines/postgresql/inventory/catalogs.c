@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * The items that stand in system catalogs and views. The queries work on
+ * PostgreSQL 14 and later. A column that only some major versions have is read
+ * through to_jsonb(). No query reads a password or a connection string of a
+ * subscription, and none waits for a lock on a user's relation.
+ */
+#include <string.h>
+#include <strings.h>
+
+#include "engines/postgresql/inventory/collectors.h"
+#include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_spare.h"
+
+struct query {
+	enum vouch_item_kind kind;
+	const char *text;
+};
+
+/* clang-format off */
+#define HERE "current_database() || '/' || "
+#define IS_OURS(role) \
+	"shobj_description(" role ", 'pg_authid') IS NOT DISTINCT FROM '" \
+	VOUCH_PG_ROLE_MARK "'"
+
+static const struct query shared[] = {
+	/* The last three names are derived from the data directory's place. */
+	{ VOUCH_ITEM_SETTING,
+	  "SELECT name, current_setting(name), coalesce(sourcefile, source)"
+	  " FROM pg_settings WHERE setting IS DISTINCT FROM boot_val"
+	  " AND source IN ('configuration file', 'command line',"
+	  "  'environment variable') AND name NOT LIKE 'vouch.%'"
+	  " AND name NOT IN ('max_stack_depth', 'config_file', 'data_directory',"
+	  "  'external_pid_file') ORDER BY 1" },
+	{ VOUCH_ITEM_FILE_SETTING,
+	  "SELECT DISTINCT ON (1) lower(name), setting, sourcefile"
+	  " FROM pg_file_settings WHERE name IS NOT NULL"
+	  " AND sourcefile <> current_setting('data_directory') || '/vouch.conf'"
+	  " ORDER BY 1, seqno DESC" },
+	{ VOUCH_ITEM_ROLE_SETTING,
+	  "SELECT concat_ws('/', coalesce(datname, '*'), coalesce(rolname, '*'),"
+	  "  split_part(entry, '=', 1)), substr(entry, strpos(entry, '=') + 1)"
+	  " FROM pg_db_role_setting CROSS JOIN unnest(setconfig) entry"
+	  " LEFT JOIN pg_database d ON d.oid = setdatabase"
+	  " LEFT JOIN pg_roles r ON r.oid = setrole"
+	  " WHERE split_part(entry, '=', 1) <> '" VOUCH_PG_SPARE_NAME "'"
+	  " AND NOT " IS_OURS("setrole") " ORDER BY 1" },
+	/* The options are left out: they may have an LDAP password. */
+	{ VOUCH_ITEM_AUTH_RULE,
+	  "SELECT DISTINCT concat_ws(' ', type, array_to_string(database, ','),"
+	  "  array_to_string(user_name, ','), address, netmask, auth_method)"
+	  " FROM pg_hba_file_rules WHERE error IS NULL AND NOT user_name <@"
+	  "  (ARRAY(SELECT rolname::text FROM pg_roles WHERE " IS_OURS("oid") ")"
+	  "   || '" VOUCH_PG_JOIN_ROLE "'::text) ORDER BY 1" },
+	{ VOUCH_ITEM_TABLESPACE,
+	  "SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace"
+	  " WHERE oid >= 16384 ORDER BY 1" },
+	{ VOUCH_ITEM_DATABASE,
+	  "SELECT datname, concat_ws(', ', 'owner ' || pg_get_userbyid(datdba),"
+	  "  pg_encoding_to_char(encoding), datcollate, datctype,"
+	  "  CASE WHEN NOT datallowconn THEN 'no connections' END)"
+	  " FROM pg_database WHERE datconnlimit <> -2 ORDER BY 1" },
+	{ VOUCH_ITEM_SLOT,
+	  "SELECT slot_name, concat_ws(' ', slot_type, plugin, database,"
+	  "  CASE WHEN wal_status = 'lost' THEN 'lost' END),"
+	  " CASE WHEN active THEN 'active' ELSE 'inactive' END,"
+	  " greatest(0, CASE WHEN pg_is_in_recovery()"
+	  "  THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END"
+	  "  - restart_lsn)"
+	  " FROM pg_replication_slots WHERE NOT temporary"
+	  " AND NOT (slot_type = 'physical' AND starts_with(slot_name, 'vouch_'))"
+	  " AND slot_name <> 'pg_conflict_detection' ORDER BY 1" },
+	{ VOUCH_ITEM_ORIGIN,
+	  "SELECT roname FROM pg_replication_origin"
+	  " WHERE roname !~ '^pg_[0-9]+(_[0-9]+)?$' ORDER BY 1" },
+	{ VOUCH_ITEM_PREPARED,
+	  "SELECT gid, database FROM pg_prepared_xacts ORDER BY 1" },
+	{ VOUCH_ITEM_REPLICATION_ROLE,
+	  "SELECT rolname FROM pg_roles WHERE rolreplication"
+	  " AND NOT " IS_OURS("oid") " ORDER BY 1" },
+};
+
+/* Members are left out later: the contract takes care of them. */
+static const char synchronous_clients[] =
+	"SELECT DISTINCT application_name FROM pg_stat_replication"
+	" WHERE sync_state <> 'async' ORDER BY 1";
+
+static const struct query of_database[] = {
+	{ VOUCH_ITEM_EXTENSION,
+	  "SELECT " HERE "extname, extversion FROM pg_extension ORDER BY 1" },
+	{ VOUCH_ITEM_PUBLICATION,
+	  "SELECT " HERE "pubname, concat_ws(', ', CASE WHEN puballtables"
+	  "  THEN 'all tables' ELSE (SELECT count(*) FROM pg_publication_rel"
+	  "   WHERE prpubid = p.oid) || ' tables' END,"
+	  "  CASE WHEN pubinsert THEN 'insert' END,"
+	  "  CASE WHEN pubupdate THEN 'update' END,"
+	  "  CASE WHEN pubdelete THEN 'delete' END,"
+	  "  CASE WHEN pubtruncate THEN 'truncate' END)"
+	  " FROM pg_publication p ORDER BY 1" },
+	{ VOUCH_ITEM_SUBSCRIPTION,
+	  "SELECT " HERE "subname, format('%s, %s tables',"
+	  "  CASE WHEN subenabled THEN 'enabled' ELSE 'disabled' END,"
+	  "  (SELECT count(*) FROM pg_subscription_rel WHERE srsubid = s.oid)),"
+	  " subslotname FROM pg_subscription s JOIN pg_database d"
+	  " ON d.oid = subdbid WHERE datname = current_database() ORDER BY 1" },
+	/* pg_relation_size() would wait for a lock; pg_stat_file() takes none. A
+	 * sequence always has a page, and is at its start if it has no value. */
+	{ VOUCH_ITEM_UNLOGGED,
+	  "SELECT " HERE "format('%I.%I', nspname, relname),"
+	  " CASE WHEN pg_is_in_recovery() THEN ''"
+	  "  WHEN relkind = 'S' AND pg_sequence_last_value(c.oid) IS NULL"
+	  "   THEN 'empty' WHEN size > 0 THEN 'has data' ELSE 'empty' END,"
+	  " CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, size"
+	  " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,"
+	  " pg_stat_file(pg_relation_filepath(c.oid), true)"
+	  " WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1" },
+};
+/* clang-format on */
+
+static enum vouch_error_code queries_run(struct vouch_collection *collection,
+					 const struct query *queries,
+					 size_t count)
+{
+	enum vouch_error_code code = VOUCH_OK;
+
+	for (size_t i = 0; code == VOUCH_OK && i < count; i++)
+		code = vouch__list_rows(collection, queries[i].kind,
+					queries[i].text);
+	return code;
+}
+
+/* A member streams under its name, or under its name, a slash and a suffix. */
+static int is_member(const struct vouch_config *config, const char *client)
+{
+	const size_t length = strcspn(client, "/");
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (strlen(config->members[i].name) == length &&
+		    strncasecmp(config->members[i].name, client, length) == 0)
+			return 1;
+	return 0;
+}
+
+static enum vouch_error_code clients_collect(struct vouch_collection *it)
+{
+	PGresult *result = NULL;
+	const enum vouch_error_code code =
+		vouch__pg_query(it->connection, synchronous_clients, NULL, 0,
+				it->deadline, &result, NULL, it->error);
+
+	for (int row = 0; code == VOUCH_OK && row < PQntuples(result); row++)
+		if (!is_member(it->config, PQgetvalue(result, row, 0)))
+			vouch__inventory_add(
+				it->inventory, VOUCH_ITEM_SYNC_CLIENT,
+				PQgetvalue(result, row, 0), NULL, NULL);
+	it->inventory->is_listed[VOUCH_ITEM_SYNC_CLIENT] = code == VOUCH_OK;
+	PQclear(result);
+	return code;
+}
+
+enum vouch_error_code
+vouch__list_shared_catalogs(struct vouch_collection *collection)
+{
+	const char *standby =
+		PQparameterStatus(collection->connection, "in_hot_standby");
+	const enum vouch_error_code code = queries_run(
+		collection, shared, sizeof(shared) / sizeof(shared[0]));
+
+	collection->inventory->is_standby =
+		!standby || strcmp(standby, "off") != 0;
+	return code == VOUCH_OK ? clients_collect(collection) : code;
+}
+
+enum vouch_error_code
+vouch__list_database_catalogs(struct vouch_collection *collection)
+{
+	return queries_run(collection, of_database,
+			   sizeof(of_database) / sizeof(of_database[0]));
+}
