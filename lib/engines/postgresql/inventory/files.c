@@ -1,9 +1,364 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The files that the configuration names, and the data directory's layout. */
+#include <dirent.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
 #include "engines/postgresql/inventory/collectors.h"
+#include "engines/postgresql/inventory/named.h"
+#include "engines/postgresql/pg_setup.h"
+
+enum form { PATH, TREE, PLACE, PLACES, PARENT, LIBRARIES, COMMAND };
+
+/* A relative path is relative to the data directory. A PLACE is a directory for
+ * the server's output, which is listed only once it exists. */
+static const struct path_setting {
+	const char *name;
+	enum form form;
+	const char *needs;    /* the setting that turns the feature on */
+	const char *standard; /* the default */
+} path_settings[] = {
+	{ "ssl_cert_file", PATH, "ssl", "server.crt" },
+	{ "ssl_key_file", PATH, "ssl", "server.key" },
+	{ "ssl_ca_file", PATH, "ssl", NULL },
+	{ "ssl_crl_file", PATH, "ssl", NULL },
+	{ "ssl_crl_dir", TREE, "ssl", NULL },
+	{ "ssl_dh_params_file", PATH, "ssl", NULL },
+	{ "krb_server_keyfile", PATH, NULL, NULL },
+	{ "log_directory", PLACE, "logging_collector", "log" },
+	{ "stats_temp_directory", PLACE, NULL, NULL },
+	{ "unix_socket_directories", PLACES, NULL, NULL },
+	{ "external_pid_file", PARENT, NULL, NULL },
+	{ "shared_preload_libraries", LIBRARIES, NULL, NULL },
+	{ "session_preload_libraries", LIBRARIES, NULL, NULL },
+	{ "local_preload_libraries", LIBRARIES, NULL, NULL },
+	{ "oauth_validator_libraries", LIBRARIES, NULL, NULL },
+	{ "archive_library", LIBRARIES, "archive_mode", NULL },
+	{ "archive_command", COMMAND, "archive_mode", NULL },
+	{ "restore_command", COMMAND, NULL, NULL },
+	{ "archive_cleanup_command", COMMAND, NULL, NULL },
+	{ "recovery_end_command", COMMAND, NULL, NULL },
+	{ "ssl_passphrase_command", COMMAND, "ssl", NULL },
+};
+
+/* vouch itself puts unix_socket_directories on the command line. */
+static const char overrides[] =
+	"SELECT name, setting FROM pg_settings WHERE name IN ('config_file',"
+	" 'hba_file', 'ident_file') OR (source = 'command line'"
+	" AND name <> 'unix_socket_directories')";
+
+int vouch__named_add(struct vouch_named *named, const char *path,
+		     const char *named_by)
+{
+	const char *inner = vouch__path_below(path, named->config->pgdata);
+	char ownership[VOUCH_OWNERSHIP_SIZE];
+
+	if ((inner && strcmp(inner, "vouch.conf") == 0) ||
+	    vouch__inventory_find(named->inventory, VOUCH_ITEM_FILE, path))
+		return 0;
+	vouch__ownership_read(path, ownership);
+	vouch__inventory_add(named->inventory, VOUCH_ITEM_FILE, path, ownership,
+			     named_by);
+	return 1;
+}
+
+static const char *value_of(const struct vouch_named *named, const char *name,
+			    const char *standard)
+{
+	VOUCH_EACH_ITEM (item, &named->settings, VOUCH_ITEM_SETTING)
+		if (strcmp(item->name, name) == 0)
+			standard = item->value;
+	return standard;
+}
+
+/* PostgreSQL takes any unique prefix of off, false and no. */
+static int is_on(const char *value)
+{
+	return !strchr("0fFnN", value[0]) && strncasecmp(value, "of", 2) != 0;
+}
+
+/* Returns false if the file is optional and does not exist. */
+static int path_add(struct vouch_named *named, const char *directory,
+		    const char *name, const char *named_by, int is_optional)
+{
+	char path[PATH_MAX];
+
+	if (!vouch__path_resolve(directory, name, path))
+		named->is_incomplete = 1;
+	else if (is_optional && access(path, F_OK) != 0)
+		return 0;
+	else
+		vouch__named_add(named, path, named_by);
+	return 1;
+}
+
+/* Finds $libdir in the layouts of Debian, the RPMs and a build from source. */
+static int libdir_find(const struct vouch_config *config, char path[PATH_MAX])
+{
+	static const char *const places[] = { "../lib", "../lib/postgresql",
+					      "../lib64/pgsql",
+					      "../lib64/postgresql",
+					      "../lib64" };
+	char probe[PATH_MAX];
+
+	for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++)
+		if (vouch__path_resolve(config->bindir, places[i], path) &&
+		    vouch__path_resolve(path, "plpgsql.so", probe) &&
+		    access(probe, F_OK) == 0)
+			return 1;
+	return 0;
+}
+
+/* Looks for NAME and NAME.so in each directory of the search path. */
+static void library_add(struct vouch_named *named, const char *name,
+			const char *named_by)
+{
+	const char *search = value_of(named, "dynamic_library_path", "$libdir");
+	char libdir[PATH_MAX], *list, *rest, *file;
+
+	if (!libdir_find(named->config, libdir))
+		return;
+	if (strncmp(name, "$libdir/", 8) == 0) {
+		name += 8;
+		search = "$libdir";
+	} else if (strncmp(named_by, "local_", 6) == 0) {
+		search = "$libdir/plugins";
+	} else if (strchr(name, '/')) {
+		search = named->config->pgdata;
+	}
+	rest = list = strdup(search);
+	named->settings.is_out_of_memory |= !list;
+	for (const char *entry; (entry = strsep(&rest, ":")) != NULL;) {
+		const char *inner = vouch__path_below(entry, "$libdir");
+		char directory[PATH_MAX];
+
+		if (!vouch__path_resolve(libdir, inner ? inner : entry,
+					 directory) ||
+		    path_add(named, directory, name, named_by, 1) ||
+		    asprintf(&file, "%s%s", name,
+			     strstr(name, ".so") ? "" : ".so") < 0)
+			break;
+		if (path_add(named, directory, file, named_by, rest != NULL))
+			rest = NULL;
+		free(file);
+	}
+	free(list);
+}
+
+/* Returns the next word without its quotes. *end is the character after it. */
+static char *word_next(char **rest, const char *ends, const char *quotes,
+		       char *end)
+{
+	char *word = *rest + strspn(*rest, " \t"), *to = word, *at, quote = 0;
+
+	for (at = word; *at && (quote || !strchr(ends, *at)); at++) {
+		if (quote ? *at == quote : strchr(quotes, *at) != NULL)
+			quote = quote ? '\0' : *at;
+		else
+			*to++ = *at;
+	}
+	*end = *at;
+	*rest = at + (*at != '\0');
+	while (to > word && to[-1] == ' ')
+		to--;
+	*to = '\0';
+	return word;
+}
+
+static void list_add(struct vouch_named *named, enum form form, char *rest,
+		     const char *named_by)
+{
+	for (char end = ','; end != '\0';) {
+		const char *name = word_next(&rest, ",", "\"", &end);
+
+		if (form == LIBRARIES && name[0] != '\0')
+			library_add(named, name, named_by);
+		else if (name[0] != '\0' && name[0] != '@')
+			path_add(named, named->config->pgdata, name, named_by,
+				 1);
+	}
+}
+
+/* Adds the programs that a shell command names by an absolute path: the first
+ * word of each command, and any later word that is an executable file. */
+static void programs_add(struct vouch_named *named, char *rest,
+			 const char *named_by)
+{
+	int is_first = 1, is_output = 0;
+
+	for (char end = ' '; end != '\0';) {
+		const char *word = word_next(&rest, " \t;&|()<>", "\"'", &end);
+		char inside[PATH_MAX + 2];
+
+		(void)snprintf(inside, sizeof(inside), "%s/.", word);
+		if (word[0] == '/' && !strpbrk(word, "%$*`") && !is_output &&
+		    (is_first || (!access(word, X_OK) && access(inside, F_OK))))
+			path_add(named, "/", word, named_by, 0);
+		if (word[0] != '\0' && !strchr(word, '='))
+			is_first = is_output = 0;
+		is_first |= end != '\0' && strchr(";&|(", end);
+		is_output |= end == '>';
+	}
+}
+
+/* Adds the directory of certificate revocation lists with its files. */
+static void tree_add(struct vouch_named *named, const char *name,
+		     const char *named_by)
+{
+	char path[PATH_MAX];
+	DIR *directory;
+
+	path_add(named, named->config->pgdata, name, named_by, 0);
+	if (!vouch__path_resolve(named->config->pgdata, name, path) ||
+	    (directory = opendir(path)) == NULL)
+		return;
+	for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
+		if (entry->d_type != DT_DIR && entry->d_name[0] != '.')
+			path_add(named, path, entry->d_name, "ssl_crl_file", 1);
+	(void)closedir(directory);
+}
+
+static void setting_follow(struct vouch_named *named,
+			   const struct path_setting *setting)
+{
+	const int is_used =
+		!setting->needs || is_on(value_of(named, setting->needs, "no"));
+	const char *given = value_of(named, setting->name, setting->standard);
+	const char *pgdata = named->config->pgdata;
+	char named_by[VOUCH_NAME_SIZE], *value;
+
+	if (!given || given[0] == '\0')
+		return;
+	if (strncmp(given, "FILE:", 5) == 0) /* a keytab */
+		given += 5;
+	(void)snprintf(named_by, sizeof(named_by), "%s%s", setting->name,
+		       is_used ? "" : VOUCH_NOT_IN_USE);
+	value = strdup(given);
+	if (!value)
+		named->settings.is_out_of_memory = 1;
+	else if (setting->form == TREE && is_used)
+		tree_add(named, value, named_by);
+	else if (setting->form == COMMAND)
+		programs_add(named, value, named_by);
+	else if (setting->form == LIBRARIES || setting->form == PLACES)
+		list_add(named, setting->form, value, named_by);
+	else if (setting->form == PARENT && value[0] == '/')
+		path_add(named, value, "..", named_by, 1);
+	else if (setting->form != PARENT)
+		path_add(named, pgdata, value, named_by,
+			 setting->form == PLACE || !is_used);
+	free(value);
+}
+
+static void rules_follow(struct vouch_named *named, const char *directory,
+			 const char *setting, const char *standard)
+{
+	const char *given = value_of(named, setting, NULL);
+	char path[PATH_MAX];
+
+	if (vouch__path_resolve(given ? named->config->pgdata : directory,
+				given ? given : standard, path))
+		vouch__named_rules_read(named, path, setting);
+	else
+		named->is_incomplete = 1;
+}
+
+/* `running` has the settings of a running server that override its files. */
+static void files_find(struct vouch_named *named,
+		       const struct vouch_inventory *running)
+{
+	static const char *const debian[] = { "environment", "pg_ctl.conf",
+					      "start.conf" };
+	const struct vouch_config *config = named->config;
+	const struct vouch_item *in_use = vouch__inventory_find(
+		running, VOUCH_ITEM_SETTING, "config_file");
+	char file[PATH_MAX], directory[PATH_MAX];
+
+	if (!vouch__path_resolve(config->pgdata,
+				 in_use			  ? in_use->value
+				 : config->config_file[0] ? config->config_file
+							  : "postgresql.conf",
+				 file) ||
+	    !vouch__path_resolve(file, "..", directory)) {
+		named->is_incomplete = 1;
+		return;
+	}
+	vouch__named_settings_read(named, file, "config_file");
+	if (vouch__path_resolve(config->pgdata, "postgresql.auto.conf", file) &&
+	    access(file, F_OK) == 0)
+		vouch__named_settings_read(named, file, "ALTER SYSTEM");
+	VOUCH_EACH_ITEM (item, running, VOUCH_ITEM_SETTING)
+		vouch__inventory_add(&named->settings, VOUCH_ITEM_SETTING,
+				     item->name, item->value, NULL);
+	rules_follow(named, directory, "hba_file", "pg_hba.conf");
+	rules_follow(named, directory, "ident_file", "pg_ident.conf");
+	for (size_t i = 0; i < sizeof(path_settings) / sizeof(*path_settings);
+	     i++)
+		setting_follow(named, &path_settings[i]);
+	for (size_t i = 0; i < sizeof(debian) / sizeof(debian[0]); i++)
+		if (vouch__path_below(directory, VOUCH_PG_DEBIAN))
+			path_add(named, directory, debian[i], "pg_ctlcluster",
+				 1);
+}
+
+static enum vouch_error_code overrides_read(struct vouch_collection *server,
+					    struct vouch_inventory *running)
+{
+	PGresult *result = NULL;
+	const enum vouch_error_code code =
+		vouch__pg_query(server->connection, overrides, NULL, 0,
+				server->deadline, &result, NULL, server->error);
+
+	for (int row = 0; code == VOUCH_OK && row < PQntuples(result); row++)
+		vouch__inventory_add(running, VOUCH_ITEM_SETTING,
+				     PQgetvalue(result, row, 0),
+				     PQgetvalue(result, row, 1), NULL);
+	PQclear(result);
+	return code;
+}
 
 enum vouch_error_code vouch__list_files(struct vouch_collection *collection)
 {
-	(void)collection;
-	return VOUCH_OK;
+	struct vouch_named named = { .config = collection->config,
+				     .inventory = collection->inventory };
+	struct vouch_inventory running = { 0 };
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (collection->connection)
+		code = overrides_read(collection, &running);
+	if (code == VOUCH_OK)
+		files_find(&named, &running);
+	named.inventory->is_out_of_memory |=
+		named.settings.is_out_of_memory | running.is_out_of_memory;
+	vouch__inventory_free(&named.settings);
+	vouch__inventory_free(&running);
+	if (code != VOUCH_OK)
+		return code;
+	if (named.is_incomplete)
+		return vouch__error_set(collection->error, VOUCH_E_LIMIT,
+					"PostgreSQL's configuration names a "
+					"path of more than %d bytes",
+					PATH_MAX - 1);
+	named.inventory->is_listed[VOUCH_ITEM_FILE] = 1;
+	return vouch__layout_list(named.config, named.inventory,
+				  collection->error);
+}
+
+enum vouch_error_code
+vouch__inventory_take_files(const struct vouch_config *config,
+			    struct vouch_inventory *inventory,
+			    struct vouch_error *error)
+{
+	struct vouch_collection collection = { .config = config,
+					       .inventory = inventory,
+					       .error = error };
+	enum vouch_error_code code;
+
+	vouch__inventory_free(inventory);
+	code = vouch__list_files(&collection);
+	if (code == VOUCH_OK && inventory->is_out_of_memory)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	return code;
 }

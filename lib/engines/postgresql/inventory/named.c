@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* Parses postgresql.conf, pg_hba.conf and pg_ident.conf for the files that they
+ * include. A line with a syntax error is skipped: the server reports it. */
+#include "engines/postgresql/inventory/named.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/whole_file.h"
+
+#define BLANKS " \t\r"
+
+/* PostgreSQL's limit. It ends a loop of includes through symbolic links. */
+enum { DEPTH_MAX = 10 };
+
+struct source {
+	struct vouch_named *named;
+	void (*line_read)(const struct source *, char *line);
+	char directory[PATH_MAX];
+	int depth;
+	int is_list; /* an @file, which has no directives */
+};
+
+static void rule_read(const struct source *source, char *line);
+
+/* In pg_hba.conf a backslash at the end of a line continues the line. */
+static void continuations_join(char *text)
+{
+	char *to = text;
+
+	for (const char *at = text; *at != '\0'; at++) {
+		const size_t returns = *at == '\\' ? strspn(at + 1, "\r") : 0;
+
+		if (*at == '\\' && at[1 + returns] == '\n')
+			at += 1 + returns;
+		else
+			*to++ = *at;
+	}
+	*to = '\0';
+}
+
+static void file_read(const struct source *parent, const char *name,
+		      const char *named_by)
+{
+	struct source source = *parent;
+	char path[PATH_MAX], *text, *rest;
+	int is_new;
+
+	if (!vouch__path_resolve(parent->directory, name, path) ||
+	    !vouch__path_resolve(path, "..", source.directory)) {
+		parent->named->is_incomplete = 1;
+		return;
+	}
+	is_new = vouch__named_add(source.named, path, named_by);
+	if (!is_new || ++source.depth > DEPTH_MAX)
+		return;
+	source.is_list = named_by[0] == '@';
+	rest = text = vouch__whole_read(path);
+	if (text && source.line_read == rule_read)
+		continuations_join(text);
+	while (rest)
+		source.line_read(&source, strsep(&rest, "\n"));
+	free(text);
+}
+
+static int is_included(const struct dirent *entry)
+{
+	const size_t length = strlen(entry->d_name);
+
+	return entry->d_name[0] != '.' && entry->d_type != DT_DIR &&
+	       length > 5 && strcmp(entry->d_name + length - 5, ".conf") == 0;
+}
+
+static int name_compare(const struct dirent **one, const struct dirent **other)
+{
+	return strcmp((*one)->d_name, (*other)->d_name);
+}
+
+static void directory_read(const struct source *parent, const char *name)
+{
+	struct source source = *parent;
+	struct dirent **entries = NULL;
+	int count;
+
+	if (!vouch__path_resolve(parent->directory, name, source.directory)) {
+		parent->named->is_incomplete = 1;
+		return;
+	}
+	vouch__named_add(source.named, source.directory, "include_dir");
+	count = scandir(source.directory, &entries, is_included, name_compare);
+	for (int i = 0; i < count; i++) {
+		file_read(&source, entries[i]->d_name, "include");
+		free(entries[i]);
+	}
+	free(entries);
+}
+
+/* Returns false if the word is not one of the three directives. */
+static int directive_follow(const struct source *source, const char *word,
+			    const char *name)
+{
+	if (name[0] == '\0')
+		return 0;
+	if (strcmp(word, "include_dir") == 0)
+		directory_read(source, name);
+	else if (!strcmp(word, "include") || !strcmp(word, "include_if_exists"))
+		file_read(source, name, word);
+	else
+		return 0;
+	return 1;
+}
+
+/* Returns the character of a backslash sequence, and moves to its last byte. */
+static char escape_read(char **at)
+{
+	static const char letters[] = "bfnrt", codes[] = "\b\f\n\r\t";
+	const char *letter = strchr(letters, *++*at);
+	int code = 0, digits = 0;
+
+	if (letter)
+		return codes[letter - letters];
+	while (digits < 3 && (*at)[digits] >= '0' && (*at)[digits] <= '7')
+		code = 8 * code + (*at)[digits++] - '0';
+	if (digits == 0)
+		return **at;
+	*at += digits - 1;
+	return (char)code;
+}
+
+/* Ends the value in place, and removes its quotes. */
+static void value_unquote(char *value)
+{
+	char *to = value;
+
+	if (value[0] != '\'') {
+		value[strcspn(value, BLANKS "#")] = '\0';
+		return;
+	}
+	for (char *at = value + 1; *at != '\0'; at++) {
+		if (*at == '\'' && *++at != '\'')
+			break;
+		if (*at == '\\' && at[1] != '\0')
+			*to++ = escape_read(&at);
+		else
+			*to++ = *at;
+	}
+	*to = '\0';
+}
+
+static void setting_read(const struct source *source, char *line)
+{
+	char *name = line + strspn(line, BLANKS);
+	char *end = name + strcspn(name, BLANKS "='#");
+	char *value = end + strspn(end, BLANKS "=");
+
+	if (end == name)
+		return;
+	value_unquote(value);
+	name = strndup(name, (size_t)(end - name));
+	source->named->settings.is_out_of_memory |= !name;
+	for (char *at = name; at && *at != '\0'; at++)
+		*at = (char)tolower((unsigned char)*at);
+	if (name && !directive_follow(source, name, value))
+		vouch__inventory_add(&source->named->settings,
+				     VOUCH_ITEM_SETTING, name, value, NULL);
+	free(name);
+}
+
+/* Returns the next token without its quotes, or NULL at the end of the line. */
+static char *token_next(char **rest, int *begins_quoted)
+{
+	char *token = *rest + strspn(*rest, BLANKS ","), *to = token, *at;
+	int is_quoted = 0;
+
+	if (*token == '\0' || *token == '#')
+		return NULL;
+	*begins_quoted = *token == '"';
+	for (at = token; *at && (is_quoted || !strchr(BLANKS ",#", *at));
+	     at++) {
+		if (*at != '"')
+			*to++ = *at;
+		else if (is_quoted && at[1] == '"')
+			*to++ = *at++;
+		else
+			is_quoted = !is_quoted;
+	}
+	if (*at == '#')
+		*at = '\0';
+	*rest = at + (*at != '\0');
+	*to = '\0';
+	return token;
+}
+
+static void rule_read(const struct source *source, char *line)
+{
+	const char *words[2] = { NULL, NULL }, *token;
+	int count = 0, is_quoted;
+
+	while ((token = token_next(&line, &is_quoted)) != NULL) {
+		if (token[0] == '@' && token[1] != '\0' && !is_quoted)
+			file_read(source, token + 1, "@file");
+		if (count < 2)
+			words[count] = token;
+		count++;
+	}
+	if (count == 2 && !source->is_list)
+		directive_follow(source, words[0], words[1]);
+}
+
+void vouch__named_settings_read(struct vouch_named *named, const char *path,
+				const char *named_by)
+{
+	const struct source source = { .named = named,
+				       .line_read = setting_read,
+				       .directory = "/" };
+
+	file_read(&source, path, named_by);
+}
+
+void vouch__named_rules_read(struct vouch_named *named, const char *path,
+			     const char *named_by)
+{
+	const struct source source = { .named = named,
+				       .line_read = rule_read,
+				       .directory = "/" };
+
+	file_read(&source, path, named_by);
+}
