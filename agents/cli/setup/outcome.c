@@ -150,6 +150,7 @@ static void json_write(const struct setup_run *it,
 	PUT("word", has_word ? json_object_new_string(it->word.text) : NULL);
 	PUT("word_expires",
 	    has_word ? json_object_new_int64((int64_t)it->word.until_s) : NULL);
+	PUT("impact", impact_json(&it->impact));
 	PUT("summary", vouch__summary_json(summary));
 #undef PUT
 	(void)puts(json_object_to_json_string_ext(

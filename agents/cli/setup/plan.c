@@ -74,6 +74,7 @@ static void list_tell(struct setup_run *it, const struct setup_step *const *due,
 		(void)fprintf(out, "%3zu. %s\n", i + 1, cli_harmless(it->line));
 	}
 	(void)fputc('\n', out);
+	impact_show(&it->impact, out);
 }
 
 static enum vouch_error_code state_prepare(void *config,
@@ -121,12 +122,16 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 		if (it->cli->dry_run)
 			step_note(it, *steps);
 	}
+	if (changes > 0 && setup_impact_begin(it) != VOUCH_OK)
+		return it->error.code;
 	if (changes > 0 && consent_needs_words(it->cli))
 		list_tell(it, due, count);
 	if (it->cli->dry_run || count == 0)
 		return VOUCH_OK;
 	if (changes > 0)
 		code = consent_get(it->cli, &it->error);
+	if (code == VOUCH_OK)
+		code = impact_confirm(&it->impact, it->cli, &it->error);
 	/* PostgreSQL's tools complain of a directory that they may not enter.
 	 */
 	(void)!chdir("/");
@@ -135,5 +140,7 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 					       it->config, &it->error);
 	for (size_t i = 0; code == VOUCH_OK && i < count; i++)
 		code = step_run(it, due[i], i + 1, count);
+	if (code == VOUCH_OK && changes > 0)
+		code = setup_impact_verify(it);
 	return code == VOUCH_OK ? setup_cluster_look(it) : code;
 }

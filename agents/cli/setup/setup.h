@@ -14,6 +14,7 @@
 #define VOUCH_AGENTS_CLI_SETUP_SETUP_H
 
 #include "agents/cli/answer.h"
+#include "agents/cli/impact/impact.h"
 #include "agents/cli/setup/join_word.h"
 #include "cluster/site.h"
 #include "common/whole_file.h"
@@ -49,6 +50,12 @@ struct setup_run {
 	int lock;
 	/* After each look: is anything against going on? */
 	enum vouch_error_code (*review)(struct setup_run *);
+	/* What the command does to the things that the administrator owns. */
+	struct impact impact;
+	/* Called once before the plan is shown, with impact.before taken. It
+	 * names the command's own impact, or refuses. It may call impact_free()
+	 * first, or replace impact.before, if the database is replaced. */
+	enum vouch_error_code (*impact_name)(struct setup_run *);
 
 	/* The cluster, at the last look. */
 	struct vouch_site site;
@@ -119,6 +126,11 @@ int setup_due(struct setup_run *it, const char *format, ...)
 /* Lists what is due, asks once, and does it. NULL ends the steps. */
 enum vouch_error_code setup_plan_run(struct setup_run *it,
 				     const struct setup_step *const *steps);
+/* plan_impact.c */
+/* Takes the inventory, calls impact_name, and adds what concerns the steps that
+ * setup and join share. */
+enum vouch_error_code setup_impact_begin(struct setup_run *it);
+enum vouch_error_code setup_impact_verify(struct setup_run *it);
 /* outcome.c */
 enum vouch_decision setup_end(struct setup_run *it, enum vouch_error_code code);
 
