@@ -817,7 +817,7 @@ const struct cli_option cli_table[] = {
 			"would destroy data changes nothing, and prints the "
 			"kinds to give here, such as unlogged-tables or "
 			"replication-slots.",
-		TEXT(discard),
+		.take = take_discard,
 	},
 	{
 		.name = "proof",

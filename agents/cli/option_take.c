@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/cli/option_take.h"
+#include "engines/postgresql/inventory/inventory.h"
 
 enum { TIMEOUT_MAX = 3600 };
 
@@ -106,5 +107,44 @@ enum vouch_decision take_watch(struct cli *cli, size_t field, const char *value)
 {
 	(void)field;
 	cli->watch = value ? value : "";
+	return VOUCH_PERMITTED;
+}
+
+static int is_item_kind(const char *word, size_t length)
+{
+#define KIND(code, name, noun) name,
+	static const char *const kinds[] = { VOUCH_ITEM_KINDS(KIND) };
+#undef KIND
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (strlen(kinds[i]) == length &&
+		    strncmp(kinds[i], word, length) == 0)
+			return 1;
+	return 0;
+}
+
+enum vouch_decision take_discard(struct cli *cli, size_t field,
+				 const char *value)
+{
+	const char *word = value;
+
+	(void)field;
+	if (cli->discard)
+		return cli_usage(cli,
+				 "give --discard once, with commas between the "
+				 "kinds",
+				 "");
+	do {
+		const size_t length = strcspn(word, ",");
+
+		if (!is_item_kind(word, length))
+			return cli_usage(cli,
+					 "--discard takes the kinds that the "
+					 "command names, such as "
+					 "unlogged-tables, not",
+					 value);
+		word += length;
+	} while (*word++ == ',');
+	cli->discard = value;
 	return VOUCH_PERMITTED;
 }

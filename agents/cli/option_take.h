@@ -10,7 +10,7 @@ typedef enum vouch_decision cli_take(struct cli *cli, size_t field,
 				     const char *value);
 
 cli_take take_flag, take_text, take_cluster, take_reason, take_assert_down,
-	take_output_as, take_timeout, take_watch;
+	take_output_as, take_timeout, take_watch, take_discard;
 
 /* As --output-as spells it. */
 const char *cli_format_name(enum cli_format format);

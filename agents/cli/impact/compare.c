@@ -34,6 +34,24 @@ static int is_from_file(const struct vouch_item *setting)
 	return !setting || setting->detail[0] == '/';
 }
 
+static int is_in_unread_database(const struct vouch_inventory *inventory,
+				 const struct vouch_item *item)
+{
+	if (item->kind != VOUCH_ITEM_EXTENSION &&
+	    item->kind != VOUCH_ITEM_PUBLICATION &&
+	    item->kind != VOUCH_ITEM_SUBSCRIPTION &&
+	    item->kind != VOUCH_ITEM_UNLOGGED)
+		return 0;
+	VOUCH_EACH_ITEM (database, inventory, VOUCH_ITEM_UNREAD) {
+		const size_t length = strlen(database->name);
+
+		if (strncmp(item->name, database->name, length) == 0 &&
+		    item->name[length] == '/')
+			return 1;
+	}
+	return 0;
+}
+
 /*
  * Returns true if the item may have changed through no act of the command.
  * `old` or `now` is NULL where the item does not exist.
@@ -42,6 +60,8 @@ static int is_excused(const struct comparison *it, enum vouch_item_kind kind,
 		      const struct vouch_item *old,
 		      const struct vouch_item *now)
 {
+	if (!now && is_in_unread_database(it->after, old))
+		return 1;
 	switch (kind) {
 	case VOUCH_ITEM_SETTING:
 		/* A start applies the administrator's own pending edits. The
@@ -145,6 +165,11 @@ enum vouch_error_code impact_compare(const struct impact *impact,
 	for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++)
 		if (impact->before.is_listed[kind] && after->is_listed[kind])
 			kind_compare(&it, kind);
+	VOUCH_EACH_ITEM (database, after, VOUCH_ITEM_UNREAD) {
+		(void)fputs("vouch: warning: cannot check database ", stderr);
+		vouch__text_write(stderr, database->name);
+		(void)fprintf(stderr, ": %s\n", database->detail);
+	}
 	if (it.count == 0)
 		return VOUCH_OK;
 	return vouch__error_set(

@@ -30,9 +30,18 @@ enum vouch_error_code impact_begin(struct impact *impact,
 				   const struct vouch_config *config,
 				   struct vouch_error *error)
 {
+	enum vouch_error_code code;
+
 	impact_free(impact);
-	return vouch__inventory_take(config, vouch__deadline_in(INVENTORY_MS),
+	code = vouch__inventory_take(config, vouch__deadline_in(INVENTORY_MS),
 				     &impact->before, error);
+	VOUCH_EACH_ITEM (item, &impact->before, VOUCH_ITEM_UNREAD)
+		impact_warns(impact,
+			     "vouch cannot read database %s, so this plan may "
+			     "lack its unlogged tables, subscriptions and "
+			     "functions: %s",
+			     item->name, item->detail);
+	return code;
 }
 
 enum vouch_error_code impact_verify(const struct impact *impact,

@@ -31,7 +31,8 @@ struct impact {
 
 #define IMPACT_FORMAT(at) __attribute__((format(printf, at, at + 1)))
 
-/* Forgets all entries, and takes the inventory of config's server. */
+/* Forgets all entries, and takes the inventory of config's server. Adds a
+ * warning for each database that cannot be read. */
 VOUCH_MUST_CHECK enum vouch_error_code
 impact_begin(struct impact *impact, const struct vouch_config *config,
 	     struct vouch_error *error);

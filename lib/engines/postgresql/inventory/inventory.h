@@ -43,6 +43,9 @@
 	X(TABLESPACE, "tablespaces", "tablespace") \
 	/* name; owner, encoding and locale */ \
 	X(DATABASE, "databases", "database") \
+	/* name of a database whose own items are missing or incomplete; ""; \
+	 * the error */ \
+	X(UNREAD, "unread-databases", "unread database") \
 	/* DB/name; version */ \
 	X(EXTENSION, "extensions", "extension") \
 	/* name; "physical" or "logical PLUGIN DB", then " lost" if it was \
@@ -121,7 +124,9 @@ void vouch__inventory_free(struct vouch_inventory *inventory);
 /*
  * Takes the inventory of this node's server, and replaces the contents of
  * `inventory`. Of a stopped server only the kinds that need no connection are
- * listed. A running server that does not answer is an error.
+ * listed. A running server that does not answer is an error. A single database
+ * that is locked, or that pg_hba.conf closes, is only an item of the kind
+ * UNREAD.
  */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__inventory_take(
 	const struct vouch_config *config, struct vouch_deadline deadline,

@@ -7,6 +7,7 @@
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/postgresql.h"
 
+enum { DATABASE_MS = 20000 };
 enum { NAME, VALUE, DETAIL, BYTES };
 
 static const char *column(const PGresult *result, int row, int number)
@@ -43,36 +44,40 @@ enum vouch_error_code vouch__list_rows(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code database_collect(struct vouch_collection *server,
-					      const char *name)
+static void database_collect(struct vouch_collection *server, const char *name)
 {
 	struct vouch_collection database = *server;
-	enum vouch_error_code code = vouch__pg_connect_database(
-		server->config, name, server->deadline, &database.connection,
-		server->error);
+	struct vouch_error error = { 0 };
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return vouch__error_prefix(
-			server->error, "cannot connect to database %s", name);
-	code = vouch__list_database_catalogs(&database);
+	database.error = &error;
+	database.deadline =
+		vouch__deadline_within(server->deadline, DATABASE_MS);
+	code = vouch__pg_connect_database(server->config, name,
+					  database.deadline,
+					  &database.connection, &error);
+	if (code == VOUCH_OK)
+		code = vouch__list_database_catalogs(&database);
 	if (code == VOUCH_OK)
 		code = vouch__list_writers(&database);
+	if (code != VOUCH_OK)
+		vouch__inventory_add(server->inventory, VOUCH_ITEM_UNREAD, name,
+				     NULL, error.text);
 	PQfinish(database.connection);
-	return code;
 }
 
 /* A connection limit of -2 marks a database whose DROP was interrupted. */
 static enum vouch_error_code databases_collect(struct vouch_collection *server)
 {
 	PGresult *result = NULL;
-	enum vouch_error_code code = vouch__pg_query(
+	const enum vouch_error_code code = vouch__pg_query(
 		server->connection,
 		"SELECT datname FROM pg_database WHERE datallowconn"
 		" AND datconnlimit <> -2 ORDER BY 1",
 		NULL, 0, server->deadline, &result, NULL, server->error);
 
 	for (int row = 0; code == VOUCH_OK && row < PQntuples(result); row++)
-		code = database_collect(server, PQgetvalue(result, row, 0));
+		database_collect(server, PQgetvalue(result, row, 0));
 	PQclear(result);
 	return code;
 }
