@@ -21,6 +21,9 @@ static int is_named(const struct impact *impact, const struct vouch_item *item)
 	for (size_t i = 0; i < impact->count; i++) {
 		const struct impact_entry *entry = &impact->entries[i];
 
+		if (impact->is_promise && entry->text &&
+		    kind != VOUCH_ITEM_SETTING)
+			continue;
 		if (entry->effect != IMPACT_WARNING &&
 		    (entry->kind == kind || entry->kind == item->kind) &&
 		    (!entry->name || strcmp(entry->name, item->name) == 0))
@@ -68,7 +71,10 @@ static int is_excused(const struct comparison *it, enum vouch_item_kind kind,
 		 * contents of the files are compared as file settings. */
 		return is_from_file(old) && is_from_file(now);
 	case VOUCH_ITEM_FILE_SETTING:
-		return 0;
+		/* A promise covers some of the files; others add and override.
+		 */
+		return it->impact->is_promise &&
+		       (!old || (now && strcmp(old->detail, now->detail) != 0));
 	case VOUCH_ITEM_UNLOGGED:
 		/* A standby cannot know the contents, and clients may fill an
 		 * empty table. */

@@ -27,6 +27,9 @@ struct impact {
 	struct impact_entry *entries;
 	size_t count;
 	int is_out_of_memory;
+	/* The command replaces the database, and has put in `before` what it
+	 * promises. Then a sentence of the plan excuses only a setting. */
+	int is_promise;
 };
 
 #define IMPACT_FORMAT(at) __attribute__((format(printf, at, at + 1)))
