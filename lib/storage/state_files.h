@@ -104,6 +104,9 @@
 	X(REJOIN, "rejoin", 1, "vouch rejoin", "every start and vouch rejoin", \
 	  "a rejoin is not complete, and no server may start",                 \
 	  "when the rejoin is complete")                                       \
+	X(JOINING, "joining", 1, "vouch join", "vouch join",                   \
+	  "this node's join has yet to check whether the join token ends",     \
+	  "when the join is complete")                                         \
 	X(REJOIN_AWAY, "rejoin-away", 1, "vouch rejoin", "vouch rejoin",       \
 	  "Pacemaker keeps the server of this node down for a rejoin",         \
 	  "when Pacemaker may start the server again")                         \
@@ -164,8 +167,20 @@
 	  "when the server is demoted or stopped")                             \
 	X(INVITATION, "invitation", 0, "vouch setup",                          \
 	  "the server, for vouch join",                                        \
-	  "what a joining node gets, encrypted with the word",                 \
-	  "never; the next word replaces it")                                  \
+	  "what the join token yields, encrypted with it",                     \
+	  "when the last node has joined")                                     \
+	X(INVITATION_FILES, "invitation-files", 0, "vouch setup",              \
+	  "the server, for vouch join",                                        \
+	  "PostgreSQL's configuration files, encrypted with the join token",   \
+	  "when the last node has joined")                                     \
+	X(LAYOUT, "layout", 0, "vouch join and rejoin",                        \
+	  "vouch join and rejoin",                                             \
+	  "the links and file modes to restore in a new data directory",       \
+	  "never; the next one replaces it")                                   \
+	X(OWN_FILES, "own-files", 0, "vouch join and rejoin",                  \
+	  "vouch join and rejoin",                                             \
+	  "this node's own files, while its data directory is replaced",       \
+	  "when the data directory is complete")                               \
 	X(SITE_NOTICE, "site-notice", 0, "vouch site",                         \
 	  "the server, for the nodes of both sites",                           \
 	  "which site has the database, and its seal; signed",                 \
