@@ -122,18 +122,24 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 	return setup_look(it);
 }
 
-/* A node whose own files lead to the primary needs no word. */
-static enum vouch_error_code parameters_take(struct setup_run *it,
-					     const struct vouch_member *source)
+int join_has_parameters(const struct setup_run *it)
 {
 	char *text = vouch__whole_read(it->path);
 	const int has_own = text && (it->has_joined ||
 				     strncmp(text, SETUP_FIRST_LINE,
 					     strlen(SETUP_FIRST_LINE)) == 0);
-	enum vouch_error_code code;
 
 	free(text);
-	if (!has_own)
+	return has_own;
+}
+
+/* A node whose own files lead to the primary needs no word. */
+static enum vouch_error_code parameters_take(struct setup_run *it,
+					     const struct vouch_member *source)
+{
+	enum vouch_error_code code;
+
+	if (!join_has_parameters(it))
 		return join_invitation_take(it, source);
 	code = setup_parameters_load(it);
 	if (code == VOUCH_OK)
@@ -247,6 +253,8 @@ enum vouch_decision cmd_join(struct cli *cli, int argc, char **argv)
 		code = join_review(&it);
 	if (code == VOUCH_OK && !it.seen.runs)
 		code = join_port_review(&it);
+	if (code == VOUCH_OK)
+		code = join_plan_make(&it, &source);
 	if (code == VOUCH_OK)
 		code = setup_plan_run(&it, join_steps);
 	return setup_end(&it, code);

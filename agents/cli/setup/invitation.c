@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What a joining node gets from the primary: the parameters, the passfile, and
- * PostgreSQL's files outside the data directory. It lies encrypted in the state
- * directory, and the server hands it to whoever has the word (join_word.h). */
+/*
+ * What a joining node gets from the primary, in two parts. Each lies in the
+ * state directory, encrypted with the join token (join_word.h).
+ *
+ * The token yields the invitation: vouch's parameters, the password of the
+ * members' role, and the names of what the node needs. The texts of the
+ * configuration files may have other secrets. Only the members' role can fetch
+ * them, which can take a base backup anyway.
+ */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +17,7 @@
 #include "agents/cli/setup/setup.h"
 #include "common/privilege.h"
 #include "common/short_file.h"
+#include "engines/postgresql/pg_passfile.h"
 #include "storage/state_files.h"
 
 /* Only root may know the word: with it one could make an invitation. */
@@ -18,10 +25,11 @@
 
 enum { LASTS_S = 3600, STILL_USEFUL_S = 300 };
 
-static void invitation_path(const struct setup_run *it, char path[PATH_MAX])
+static void state_path(const struct setup_run *it, enum vouch_state_file file,
+		       char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s/%s", it->config->state_dir,
-		       vouch__state_files[VOUCH_FILE_INVITATION].name);
+		       vouch__state_files[file].name);
 }
 
 static void text_add(struct json_object *json, const char *key,
@@ -31,20 +39,44 @@ static void text_add(struct json_object *json, const char *key,
 				     json_object_new_string(text ? text : ""));
 }
 
-/* As things are now; free() it. NULL: the error says why. */
-static char *invitation_make(struct setup_run *it)
+static enum vouch_error_code password_add(struct setup_run *it,
+					  struct json_object *json)
 {
-	struct json_object *json = json_object_new_object(),
-			   *files = json_object_new_object();
+	char *passfile = vouch__whole_read(it->config->passfile);
+	char *password, *line;
+
+	if (!passfile)
+		return vouch__error_set(&it->error, VOUCH_E_IO,
+					"cannot read %s", it->config->passfile);
+	password = vouch__pg_passfile_password(it->config, passfile);
+	line = password ? vouch__pg_password_add("", it->config->repl_user,
+						 password)
+			: NULL;
+	text_add(json, "passfile", line);
+	free(passfile);
+	free(password);
+	free(line);
+	return VOUCH_OK;
+}
+
+/* Fills the two parts as things are now. */
+static enum vouch_error_code invitation_make(struct setup_run *it,
+					     struct json_object *json,
+					     struct json_object *files)
+{
 	char *parameters = vouch__parameters_text(&it->parameters, "");
-	char *passfile = vouch__whole_read(it->config->passfile), *text = NULL,
-	     id[24];
+	char id[24], bindir[2 * VOUCH_PATH_SIZE];
 	struct vouch_sites sites = it->sites; /* those that are being added */
 
 	(void)snprintf(id, sizeof(id), "%" PRIu64, it->seen.system_id);
 	text_add(json, "parameters", parameters);
-	text_add(json, "passfile", passfile);
-	text_add(json, "bindir", it->config->bindir);
+	free(parameters);
+	text_add(json, "programs", it->config->bindir);
+	/* The earlier release would join without the configuration files. It
+	 * refuses with "n1 runs BINDIR/postgres, which this node lacks". */
+	(void)snprintf(bindir, sizeof(bindir),
+		       "a newer release of vouch with %s", it->config->bindir);
+	text_add(json, "bindir", bindir);
 	text_add(json, "system_id", id);
 	if (sites.other[0] != '\0' ||
 	    vouch__sites_read(it->config, &sites, &it->error) == VOUCH_OK) {
@@ -52,16 +84,9 @@ static char *invitation_make(struct setup_run *it)
 		text_add(json, "other_site", sites.other);
 		text_add(json, "other_members", sites.members);
 	}
-	(void)json_object_object_add(json, "files", files);
-	(void)vouch__error_set(&it->error, VOUCH_E_IO, "cannot read %s",
-			       it->config->passfile);
-	if (passfile && vouch__pg_outer_files(it->config, setup_soon(), files,
-					      &it->error) == VOUCH_OK)
-		text = strdup(json_object_to_json_string(json));
-	json_object_put(json);
-	free(parameters);
-	free(passfile);
-	return text;
+	return password_add(it, json) == VOUCH_OK
+		       ? join_needs_list(it, json, files)
+		       : it->error.code;
 }
 
 static enum vouch_error_code word_read(void *data, struct vouch_error *error)
@@ -99,22 +124,45 @@ static enum vouch_error_code fetch(struct setup_run *it,
 	return *text ? VOUCH_OK : VOUCH_E_PERMISSION;
 }
 
-/* Does the word from before still work, and give what is true now? */
+/* Sizes change all the time, and need no new token. */
+static int part_is(const char *text, struct json_object *now)
+{
+	struct json_object *offered = text ? json_tokener_parse(text) : NULL;
+	int is_same = json_object_is_type(offered, json_type_object);
+
+	if (is_same) {
+		json_object_object_del(offered, "sizes");
+		json_object_object_del(now, "sizes");
+		is_same = json_object_equal(offered, now);
+	}
+	json_object_put(offered);
+	return is_same;
+}
+
+/* Does the token from before still work, and give what is true now? */
 static int word_is_good(struct setup_run *it)
 {
-	char *offered = NULL, *now = NULL;
-	int is_good;
+	struct json_object *json = json_object_new_object(),
+			   *files = json_object_new_object();
+	char path[PATH_MAX], *offered = NULL, *encrypted, *texts = NULL;
+	int is_good = vouch__privilege_borrow(it->config, word_read, it,
+					      &it->error) == VOUCH_OK &&
+		      fetch(it, &it->config->members[it->here],
+			    it->config->database, &offered) == VOUCH_OK &&
+		      invitation_make(it, json, files) == VOUCH_OK;
 
-	if (vouch__privilege_borrow(it->config, word_read, it, &it->error) ==
-		    VOUCH_OK &&
-	    fetch(it, &it->config->members[it->here], it->config->database,
-		  &offered) == VOUCH_OK)
-		now = invitation_make(it);
-	is_good = now && strcmp(now, offered) == 0;
+	state_path(it, VOUCH_FILE_INVITATION_FILES, path);
+	encrypted = is_good ? vouch__whole_read(path) : NULL;
+	if (encrypted)
+		texts = join_word_decrypt(&it->word, encrypted);
+	is_good = part_is(offered, json) && part_is(texts, files);
 	if (!is_good)
 		memset(&it->word, 0, sizeof(it->word));
+	json_object_put(json);
+	json_object_put(files);
 	free(offered);
-	free(now);
+	free(encrypted);
+	free(texts);
 	return is_good;
 }
 
@@ -126,34 +174,50 @@ static int invite_is_due(struct setup_run *it)
 	return (unjoined.count > 0 || it->cli->invite) &&
 	       (setup_is_first(it) || it->primary == it->here) &&
 	       !word_is_good(it) &&
-	       setup_due(it, "print a word by which the other nodes can join "
-			     "for an hour, as the role " VOUCH_PG_JOIN_ROLE);
+	       setup_due(it,
+			 "print a join token for the role " VOUCH_PG_JOIN_ROLE
+			 ". It is valid until the last node has joined, and "
+			 "for one hour at most");
+}
+
+static enum vouch_error_code part_write(struct setup_run *it, const char *path,
+					struct json_object *part)
+{
+	const char *text = json_object_to_json_string(part);
+	char *encrypted = text ? join_word_encrypt(&it->word, text) : NULL;
+	const enum vouch_error_code code = vouch__whole_write(
+		&(struct vouch_whole_file){
+			.path = path, .text = encrypted, .mode = 0600 },
+		&it->error);
+
+	free(encrypted);
+	return code;
 }
 
 static enum vouch_error_code invite(struct setup_run *it)
 {
-	char path[PATH_MAX], password[JOIN_PASSWORD_SIZE],
+	char path[PATH_MAX], files_path[PATH_MAX], password[JOIN_PASSWORD_SIZE],
 		line[VOUCH_NAME_SIZE];
-	char *text = invitation_make(it), *encrypted = NULL;
-	enum vouch_error_code code;
+	struct json_object *json = json_object_new_object(),
+			   *files = json_object_new_object();
+	enum vouch_error_code code = invitation_make(it, json, files);
 
-	if (!text)
-		return it->error.code;
 	it->word.until_s = (uint64_t)time(NULL) + LASTS_S;
-	if (join_word_draw(&it->word) &&
-	    join_word_password(&it->word, password))
-		encrypted = join_word_encrypt(&it->word, text);
-	invitation_path(it, path);
-	code = vouch__whole_write(&(struct vouch_whole_file){ .path = path,
-							      .text = encrypted,
-							      .mode = 0600 },
-				  &it->error);
-	free(text);
-	free(encrypted);
+	if (code == VOUCH_OK && (!join_word_draw(&it->word) ||
+				 !join_word_password(&it->word, password)))
+		code = setup_refuse(it, "cannot generate a join token");
+	state_path(it, VOUCH_FILE_INVITATION, path);
+	state_path(it, VOUCH_FILE_INVITATION_FILES, files_path);
+	if (code == VOUCH_OK)
+		code = part_write(it, files_path, files);
+	if (code == VOUCH_OK)
+		code = part_write(it, path, json);
+	json_object_put(json);
+	json_object_put(files);
 	if (code == VOUCH_OK)
 		code = vouch__pg_offer(
 			it->config,
-			&(struct vouch_pg_offer){ password, path,
+			&(struct vouch_pg_offer){ password, path, files_path,
 						  it->word.until_s },
 			setup_soon(), &it->error);
 	if (code == VOUCH_OK)
@@ -200,11 +264,12 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 		code = fetch(it, from, database, &text);
 	}
 	if (code == VOUCH_E_PERMISSION)
-		return setup_refuse(
-			it,
-			"%s does not take this word: it is mistyped, or has "
-			"expired. For one that works, type on %s: %s",
-			from->name, it->holder, again);
+		return setup_refuse(it,
+				    "%s does not accept this join token: it is "
+				    "mistyped, has "
+				    "expired, or ended when the last node "
+				    "joined. For a new token, run on %s: %s",
+				    from->name, it->holder, again);
 	memcpy(why, it->error.text, sizeof(why));
 	if (code != VOUCH_OK)
 		return vouch__error_set(
@@ -214,6 +279,9 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 			from->name, why, it->holder, again);
 	it->invitation = json_tokener_parse(text);
 	free(text);
+	if (setup_invitation_text(it, "programs")[0] != '\0')
+		text_add(it->invitation, "bindir",
+			 setup_invitation_text(it, "programs"));
 	text = strdup(setup_invitation_text(it, "parameters"));
 	it->parameters.count = 0;
 	code = vouch__parameters_parse(&it->parameters, text, &it->error);

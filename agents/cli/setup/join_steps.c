@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The steps of vouch join. It removes nothing but a copy that it, or vouch
  * rejoin, left unfinished (P6-S1). */
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "agents/cli/members_look.h"
 #include "agents/cli/setup/setup.h"
+#include "engines/postgresql/pg_passfile.h"
 #include "records/incarnation.h"
 #include "standby/rejoin.h"
 #include "storage/lock.h"
@@ -15,7 +15,7 @@
 
 enum { COPY_MINUTES = 7 * 24 * 60, STALL_MINUTES = 2, NEAR_BYTES = 16 << 20 };
 
-static int is_half_copied(const struct setup_run *it)
+int join_is_half_copied(const struct setup_run *it)
 {
 	return (it->seen.system_id == 0 ||
 		it->seen.system_id == it->system_id) &&
@@ -30,7 +30,7 @@ int join_needs_copy(const struct setup_run *it)
 {
 	if (it->system_id == 0 || strcmp(it->holder, it->config->node) == 0)
 		return 0;
-	if (it->seen.system_id != it->system_id || is_half_copied(it))
+	if (it->seen.system_id != it->system_id || join_is_half_copied(it))
 		return 1;
 	return (!it->has_joined || it->invitation) &&
 	       !(it->seen.answers ? it->seen.is_standby
@@ -39,7 +39,8 @@ int join_needs_copy(const struct setup_run *it)
 
 int join_must_keep(const struct setup_run *it)
 {
-	return join_needs_copy(it) && !it->seen.is_empty && !is_half_copied(it);
+	return join_needs_copy(it) && !it->seen.is_empty &&
+	       !join_is_half_copied(it);
 }
 
 /* Another join may be having the primary started again just now. */
@@ -123,82 +124,53 @@ static enum vouch_error_code aside_move(struct setup_run *it)
 		return setup_refuse(it, "%s is still in use",
 				    it->config->pgdata);
 	vouch__path_aside(real, it->kept);
-	code = vouch__path_move(real, it->kept, &it->error);
+	code = join_wal_keep(it);
+	if (code == VOUCH_OK)
+		code = vouch__path_move(real, it->kept, &it->error);
 	return code == VOUCH_OK ? vouch__path_make(real, 0700, &it->error)
 				: code;
 }
 
-static struct json_object *files_of(const struct setup_run *it)
+/* Returns this node's passfile with the invitation's password; free() it.
+ * Returns NULL if the passfile needs no change. Other lines stay. */
+static char *passfile_merge(const struct setup_run *it)
 {
-	struct json_object *files =
-		json_object_object_get(it->invitation, "files");
+	const struct vouch_config *config = it->config;
+	char *own = vouch__whole_read(config->passfile), *text = NULL;
+	char *had = vouch__pg_passfile_password(config, own);
+	char *password = join_password(it), *line = NULL;
+	struct vouch_error ignored;
 
-	return json_object_is_type(files, json_type_object) ? files : NULL;
-}
-
-/* Clients that the primary lets in must get in here after a failover. */
-static int files_are_due(struct setup_run *it)
-{
-	struct vouch_name_list names = { 0 };
-	char list[VOUCH_PHRASE_SIZE];
-
-	if (!files_of(it) || !join_needs_copy(it))
-		return 0;
-	json_object_object_foreach(files_of(it), path, text)
-	{
-		if (names.count < VOUCH_NODES_MAX && strchr(path, '/') &&
-		    !vouch__whole_is(path, json_object_get_string(text)))
-			vouch__name_list_add(&names, strrchr(path, '/') + 1);
-	}
-	vouch__name_list_join(&names, "and", list);
-	return names.count > 0 &&
-	       setup_due(it,
-			 "take %s from %s, and keep the present ones as "
-			 "*" VOUCH_BEFORE,
-			 names.count > 5 ? "PostgreSQL's configuration files"
-					 : list,
-			 it->holder);
-}
-
-static enum vouch_error_code files_write(struct setup_run *it)
-{
-	enum vouch_error_code code = VOUCH_OK;
-	char file[VOUCH_PATH_SIZE], included[PATH_MAX];
-
-	/* Debian's postgresql.conf needs it, also when it is empty. */
-	memcpy(file, it->config->config_file, sizeof(file));
-	if (strncmp(file, VOUCH_PG_DEBIAN, strlen(VOUCH_PG_DEBIAN)) == 0) {
-		(void)snprintf(included, sizeof(included), "%s/conf.d",
-			       dirname(file));
-		code = vouch__path_make(included, 0755, &it->error);
-	}
-	json_object_object_foreach(files_of(it), path, text)
-	{
-		const struct vouch_whole_file whole = {
-			.path = path,
-			.text = json_object_get_string(text),
-			.keeps = 1
-		};
-
-		if (code == VOUCH_OK)
-			code = vouch__whole_write(&whole, &it->error);
-	}
-	return code;
+	if (password &&
+	    (!had || strcmp(had, password) != 0 ||
+	     vouch__pg_passfile_check(config, &ignored) != VOUCH_OK))
+		line = vouch__pg_password_add("", config->repl_user, password);
+	if (line && asprintf(&text, "%s%s", line, own ? own : "") < 0)
+		text = NULL;
+	free(own);
+	free(had);
+	free(password);
+	free(line);
+	return text;
 }
 
 static int passfile_is_due(struct setup_run *it)
 {
-	return it->invitation &&
-	       !vouch__whole_is(it->config->passfile,
-				setup_invitation_text(it, "passfile")) &&
-	       setup_due(it, "write the members' password into %s",
-			 it->config->passfile);
+	char *text = passfile_merge(it);
+	const int is_due = text != NULL;
+
+	free(text);
+	return is_due && setup_due(it, "write the password of role %s into %s",
+				   it->config->repl_user, it->config->passfile);
 }
 
 static enum vouch_error_code passfile_write(struct setup_run *it)
 {
-	return setup_passfile_write(it, setup_invitation_text(it, "passfile"),
-				    1);
+	char *text = passfile_merge(it);
+	const enum vouch_error_code code = setup_passfile_write(it, text, 1);
+
+	free(text);
+	return code;
 }
 
 /* The last of what the invitation has: from here on no word is needed. */
@@ -211,7 +183,7 @@ static int copy_is_due(struct setup_run *it)
 {
 	return join_needs_copy(it) &&
 	       setup_due(it, "copy the database from %s%s", it->holder,
-			 is_half_copied(it)
+			 join_is_half_copied(it)
 				 ? ", in the place of the copy that was cut off"
 				 : "");
 }
@@ -227,10 +199,11 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	struct json_object *known, *places = NULL;
 	enum vouch_error_code code;
 
-	if (!it->seen.is_empty && !is_half_copied(it))
+	if (!it->seen.is_empty && !join_is_half_copied(it))
 		return setup_refuse(it, "%s is not empty any more",
 				    it->config->pgdata);
-	known = vouch__rejoin_places(it->config);
+	known = join_is_half_copied(it) ? vouch__rejoin_places(it->config)
+					: join_places(it);
 	code = vouch__path_make(it->config->pgdata, 0700, &it->error);
 	if (code == VOUCH_OK && chmod(it->config->pgdata, 0700) != 0)
 		code = setup_refuse(it,
@@ -254,8 +227,11 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 				    &it->error);
 	json_object_put(known);
 	json_object_put(places);
-	return code == VOUCH_OK ? vouch__rejoin_end(it->config, &it->error)
-				: code;
+	if (code == VOUCH_OK)
+		code = layout_restore(it->config, &it->error);
+	if (code == VOUCH_OK)
+		code = vouch__rejoin_end(it->config, &it->error);
+	return code == VOUCH_OK ? layout_finish(it->config, &it->error) : code;
 }
 
 static enum vouch_error_code copy(struct setup_run *it)
@@ -368,11 +344,90 @@ static enum vouch_error_code catch_up(struct setup_run *it)
 	return code;
 }
 
+static int token_is_in_use(struct setup_run *it)
+{
+	return !it->has_joined || join_needs_copy(it) || parameters_are_due(it);
+}
+
+static int record_is_due(struct setup_run *it)
+{
+	return token_is_in_use(it) &&
+	       setup_due(it, "record this join%s, so that it can be resumed",
+			 join_needs_copy(it)
+				 ? " and the data directory's layout"
+				 : "");
+}
+
+static enum vouch_error_code record(struct setup_run *it)
+{
+	const enum vouch_error_code code = vouch__state_note_since(
+		it->config, VOUCH_FILE_JOINING, &it->error);
+
+	return code == VOUCH_OK && it->join.is_layout_new
+		       ? layout_save(it->config, &it->join.layout, &it->error)
+		       : code;
+}
+
+static int token_end_is_due(struct setup_run *it)
+{
+	return (token_is_in_use(it) ||
+		vouch__state_is_there(it->config, VOUCH_FILE_JOINING) !=
+			VOUCH_NO) &&
+	       setup_due(
+		       it,
+		       "end the join token, if no other node has yet to join");
+}
+
+/* Without fencing Pacemaker is told of no node, so the servers are asked. */
+static int is_awaited(const struct setup_run *it, uint32_t member)
+{
+	const char *name = it->config->members[member].name;
+
+	return member != it->here && strcmp(name, it->holder) != 0 &&
+	       !setup_has_joined(it, name) &&
+	       (setup_can_fence(it) ||
+		it->probes[member].condition != VOUCH_PRESENT ||
+		it->probes[member].system_id != it->seen.system_id);
+}
+
+static enum vouch_error_code token_end_once(struct setup_run *it)
+{
+	if (vouch__pg_offer_end(it->config,
+				it->source.port
+					? &it->source
+					: &it->config->members[it->primary],
+				setup_soon(), &it->error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(
+		&it->error, "cannot end the join token on %s", it->holder);
+}
+
+static enum vouch_error_code token_end(struct setup_run *it)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	uint32_t member = 0;
+
+	while (member < it->config->member_count && !is_awaited(it, member))
+		member++;
+	if (member == it->config->member_count)
+		code = it->source.port ? token_end_once(it)
+				       : with_primary(it, token_end_once);
+	if (code == VOUCH_OK)
+		code = layout_finish(it->config, &it->error);
+	return code == VOUCH_OK
+		       ? vouch__state_forget(it->config, VOUCH_FILE_JOINING,
+					     &it->error)
+		       : code;
+}
+
+/* These two change nothing of the administrator's, and need no consent. */
+const struct setup_step join_step_record = { "record", record_is_due, record,
+					     1 };
+const struct setup_step join_step_token = { "token", token_end_is_due,
+					    token_end, 1 };
 const struct setup_step join_step_hold = { "hold", hold_is_due, hold, 0 };
 const struct setup_step join_step_aside = { "set-aside", aside_is_due,
 					    aside_move, 0 };
-const struct setup_step join_step_files = { "configuration", files_are_due,
-					    files_write, 0 };
 const struct setup_step join_step_passfile = { "passfile", passfile_is_due,
 					       passfile_write, 0 };
 const struct setup_step join_step_parameters = { "parameters",
@@ -381,6 +436,7 @@ const struct setup_step join_step_parameters = { "parameters",
 const struct setup_step join_step_copy = { "copy", copy_is_due, copy, 0 };
 
 const struct setup_step *const join_steps[] = {
+	&join_step_record,
 	&join_step_hold,
 	&join_step_aside,
 	&join_step_files,
@@ -397,5 +453,6 @@ const struct setup_step *const join_steps[] = {
 	&setup_step_hand_over,
 	&setup_step_count,
 	&setup_step_clean_up,
+	&join_step_token,
 	NULL,
 };

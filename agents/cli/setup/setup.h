@@ -15,6 +15,7 @@
 
 #include "agents/cli/answer.h"
 #include "agents/cli/impact/impact.h"
+#include "agents/cli/setup/join.h"
 #include "agents/cli/setup/join_word.h"
 #include "cluster/site.h"
 #include "common/whole_file.h"
@@ -76,6 +77,7 @@ struct setup_run {
 	char password[VOUCH_PG_PASSWORD_SIZE]; /* of --password-file */
 	struct join_word word;
 	struct json_object *invitation; /* that join got for it */
+	struct join_plan join;
 
 	/* vouch site add, and a join at the second site. */
 	struct vouch_sites sites;
@@ -169,7 +171,7 @@ int join_needs_copy(const struct setup_run *it);
 int join_must_keep(const struct setup_run *it);
 extern const struct setup_step *const setup_steps[], *const join_steps[];
 /* Those that bring the database to this node. */
-extern const struct setup_step join_step_hold, join_step_aside, join_step_files,
+extern const struct setup_step join_step_hold, join_step_aside,
 	join_step_passfile, join_step_parameters, join_step_copy;
 
 /* cmd_join.c */

@@ -9,6 +9,7 @@
 #include "agents/cli/members_look.h"
 #include "agents/cli/setup/setup.h"
 #include "agents/cli/site/site.h"
+#include "standby/rejoin.h"
 
 enum { FOLLOW_MINUTES = 10, LOOK_MS = 500 };
 
@@ -171,6 +172,7 @@ static enum vouch_error_code following_await(struct setup_run *it)
 }
 
 static const struct setup_step *const steps[] = {
+	&join_step_record,
 	&join_step_hold,
 	&join_step_aside,
 	&join_step_files,
@@ -183,8 +185,30 @@ static const struct setup_step *const steps[] = {
 	SETUP_STEP("ready", start_is_due, start),
 	&(const struct setup_step){ "follows", following_is_due,
 				    following_await, 1 },
+	&join_step_token,
 	NULL,
 };
+
+/* The token ends with the last join. A node that has joined, and has its
+ * database, can still run the command again. */
+static enum vouch_error_code parameters_take(struct setup_run *it)
+{
+	const enum vouch_error_code code =
+		join_invitation_take(it, &it->source);
+	const struct vouch_error refusal = it->error;
+
+	if (code == VOUCH_OK || it->invitation || !it->has_joined ||
+	    !join_has_parameters(it))
+		return code;
+	if (setup_parameters_load(it) == VOUCH_OK &&
+	    setup_look(it) == VOUCH_OK &&
+	    vouch__sites_read(it->config, &it->sites, &it->error) == VOUCH_OK &&
+	    it->seen.system_id != 0 && it->seen.starts_in_recovery &&
+	    vouch__rejoin_was_cut_off(it->config) == VOUCH_NO)
+		return VOUCH_OK;
+	it->error = refusal;
+	return code;
+}
 
 enum vouch_error_code site_join(struct setup_run *it, const char *typed)
 {
@@ -207,12 +231,14 @@ enum vouch_error_code site_join(struct setup_run *it, const char *typed)
 	it->review = review;
 	code = review(it);
 	if (code == VOUCH_OK)
-		code = join_invitation_take(it, &it->source);
+		code = parameters_take(it);
 	if (code == VOUCH_OK)
 		code = review(it);
 	if (code == VOUCH_OK && !it->seen.runs)
 		code = join_port_review(it);
 	if (code == VOUCH_OK && !it->has_joined)
 		code = setup_fencing_check(it);
+	if (code == VOUCH_OK)
+		code = join_plan_make(it, &it->source);
 	return code == VOUCH_OK ? setup_plan_run(it, steps) : code;
 }

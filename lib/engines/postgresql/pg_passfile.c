@@ -44,6 +44,40 @@ static const char *password_find(const char *line,
 	return line;
 }
 
+static char *password_unescape(const char *at)
+{
+	char *password = strdup(at), *to = password;
+
+	for (; password && !strchr(":\r\n", *at); at++) {
+		if (*at == '\\' && !strchr("\r\n", at[1]))
+			at++;
+		*to++ = *at;
+	}
+	if (password)
+		*to = '\0';
+	return password;
+}
+
+char *vouch__pg_passfile_password(const struct vouch_config *config,
+				  const char *text)
+{
+	for (uint32_t i = 0; i < 2 * config->member_count; i++) {
+		const char *database = i % 2 ? REPLICATION : config->database;
+
+		for (const char *line = text; line; line = strchr(line, '\n')) {
+			const char *found;
+
+			line += strspn(line, "\n");
+			found = password_find(line, config,
+					      &config->members[i / 2],
+					      database);
+			if (found)
+				return password_unescape(found);
+		}
+	}
+	return NULL;
+}
+
 /* A line that fits, and its password. */
 struct found {
 	unsigned int line; /* 0: there is none */

@@ -21,6 +21,10 @@ void vouch__pg_passline(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_passfile_check(const struct vouch_config *config,
 			 struct vouch_error *error);
+/* The password that libpq would take from this text of a passfile for the
+ * members' role; free() it. Returns NULL if there is none. */
+char *vouch__pg_passfile_password(const struct vouch_config *config,
+				  const char *text);
 /* That server refused the password: what libpq may have misread in it. NULL:
  * nothing. */
 const char *vouch__pg_passfile_misread(const struct vouch_config *config,

@@ -72,12 +72,6 @@ struct vouch_pg_seen {
 void vouch__pg_setup_look(const struct vouch_config *config,
 			  struct vouch_deadline deadline,
 			  struct vouch_pg_seen *seen);
-/* {path: text} of the configuration files that a copy of the data directory
- * does not bring along. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_outer_files(const struct vouch_config *config,
-		      struct vouch_deadline deadline, struct json_object *files,
-		      struct vouch_error *error);
 
 /* --- pg_setup_server.c --- */
 
@@ -113,16 +107,34 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_role_make(const struct vouch_config *config, const char *password,
 		    struct vouch_deadline deadline, struct vouch_error *error);
 
-/* Whoever has the password may read that file through the server until then. */
+/* Until then the server gives the first file to whoever has the password, and
+ * the second file to the members' role. */
 struct vouch_pg_offer {
-	const char *password, *path;
+	const char *password, *path, *files_path;
 	uint64_t until_s;
 };
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_offer(const struct vouch_config *config,
 		const struct vouch_pg_offer *offer,
 		struct vouch_deadline deadline, struct vouch_error *error);
-/* Reads it; free() *text. VOUCH_E_PERMISSION: the password was refused. */
+/* Ends the offer from another node. Succeeds if there is none. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_offer_end(const struct vouch_config *config,
+		    const struct vouch_member *primary,
+		    struct vouch_deadline deadline, struct vouch_error *error);
+/* Runs a query for one text as the members' role, before this node has a
+ * passfile; free() *text. */
+struct vouch_pg_question {
+	const struct vouch_member *member;
+	const char *password, *sql;
+};
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_member_ask(const struct vouch_config *config,
+		     const struct vouch_pg_question *question,
+		     struct vouch_deadline deadline, char **text,
+		     struct vouch_error *error);
+/* Reads the first file; free() *text. VOUCH_E_PERMISSION: the password was
+ * refused. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
 		      const char *password, struct vouch_deadline deadline,

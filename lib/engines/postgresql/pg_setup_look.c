@@ -2,7 +2,6 @@
 /* What the configured directory and its server are, and what they lack. */
 #include <dirent.h>
 #include <errno.h>
-#include <json-c/json.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,13 +60,6 @@ static const char question[] =
 	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_'),"
 	" EXISTS (SELECT FROM pg_authid WHERE rolname = $1"
 	"  AND starts_with(rolpassword, 'SCRAM'))";
-
-static const char files_question[] =
-	"SELECT path FROM (SELECT sourcefile FROM pg_file_settings UNION"
-	" SELECT setting FROM pg_settings"
-	" WHERE name IN ('config_file', 'hba_file', 'ident_file')) f(path)"
-	" WHERE NOT starts_with(path, current_setting('data_directory') || '/')"
-	" ORDER BY 1";
 /* clang-format on */
 
 enum {
@@ -206,35 +198,4 @@ void vouch__pg_setup_look(const struct vouch_config *config,
 		answer_take(config, result, seen);
 	PQclear(result);
 	PQfinish(connection);
-}
-
-enum vouch_error_code vouch__pg_outer_files(const struct vouch_config *config,
-					    struct vouch_deadline deadline,
-					    struct json_object *files,
-					    struct vouch_error *error)
-{
-	PGconn *connection;
-	PGresult *result = NULL;
-	enum vouch_error_code code = vouch__pg_connect_local(
-		config, deadline, &connection, NULL, error);
-
-	if (code == VOUCH_OK)
-		code = vouch__pg_query(connection, files_question, NULL, 0,
-				       deadline, &result, NULL, error);
-	for (int i = 0; code == VOUCH_OK && i < PQntuples(result); i++) {
-		const char *path = PQgetvalue(result, i, 0);
-		char *text = vouch__whole_read(path);
-
-		if (text)
-			(void)json_object_object_add(
-				files, path, json_object_new_string(text));
-		else if (errno != ENOENT)
-			code = vouch__error_set(error, VOUCH_E_IO,
-						"cannot read %s: %s", path,
-						strerror(errno));
-		free(text);
-	}
-	PQclear(result);
-	PQfinish(connection);
-	return code;
 }

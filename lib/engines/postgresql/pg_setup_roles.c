@@ -9,6 +9,7 @@
 
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_tls.h"
 
 static int member_lines(const struct vouch_config *config, const char *host,
 			FILE *out)
@@ -132,16 +133,44 @@ static const char unlogged[] =
 	" GRANT SELECT ON ALL TABLES IN SCHEMA vouch TO \"%s\";" \
 	" EXCEPTION WHEN invalid_schema_name THEN END$$"
 
-/* The file stays out of the log that standbys and backups keep. */
+/*
+ * The files stay out of the WAL that standbys and backups keep. The functions
+ * have no argument, so their callers can read or remove no other file.
+ * 1: the end, 2 and 3: the files, 4: the body of invitation_end(),
+ * 5: the database, 6: the members' role.
+ */
+#define DEFINER " SECURITY DEFINER SET search_path = pg_catalog, pg_temp"
 #define OFFER_SQL \
-	"VALID UNTIL '%s';" \
+	"VALID UNTIL '%1$s';" \
 	"CREATE OR REPLACE FUNCTION vouch.invitation() RETURNS text" \
-	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog" \
-	" RETURN CASE WHEN clock_timestamp() < '%s' THEN pg_read_file(%s) END;" \
-	"REVOKE ALL ON FUNCTION vouch.invitation() FROM PUBLIC;" \
+	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
+	" THEN pg_read_file(%2$s) END;" \
+	"CREATE OR REPLACE FUNCTION vouch.invitation_files() RETURNS text" \
+	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
+	" THEN pg_read_file(%3$s) END;" \
+	"CREATE OR REPLACE FUNCTION vouch.invitation_end() RETURNS void" \
+	" LANGUAGE plpgsql" DEFINER " AS %4$s;" \
+	"REVOKE ALL ON FUNCTION vouch.invitation(), vouch.invitation_files()," \
+	" vouch.invitation_end() FROM PUBLIC;" \
 	"GRANT EXECUTE ON FUNCTION vouch.invitation() TO " VOUCH_PG_JOIN_ROLE ";" \
+	"GRANT EXECUTE ON FUNCTION vouch.invitation_files()," \
+	" vouch.invitation_end() TO \"%6$s\";" \
 	"GRANT USAGE ON SCHEMA vouch TO " VOUCH_PG_JOIN_ROLE ";" \
-	"GRANT CONNECT ON DATABASE \"%s\" TO " VOUCH_PG_JOIN_ROLE
+	"GRANT CONNECT ON DATABASE \"%5$s\" TO " VOUCH_PG_JOIN_ROLE
+
+/* SQL removes a file only through a program. The lock makes a second caller
+ * wait, where it would fail with "tuple concurrently updated". */
+#define END_SQL \
+	"BEGIN PERFORM FROM pg_authid WHERE rolname = '" VOUCH_PG_JOIN_ROLE "'" \
+	"  FOR UPDATE;" \
+	" IF FOUND THEN" \
+	"  ALTER ROLE " VOUCH_PG_JOIN_ROLE " NOLOGIN PASSWORD NULL; END IF;" \
+	" DROP FUNCTION IF EXISTS vouch.invitation(), vouch.invitation_files()," \
+	"  vouch.invitation_end();" \
+	" EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %%L'," \
+	"  (SELECT '/bin/rm -f' || string_agg(' ''' ||" \
+	"   replace(path, '''', '''\"''\"''') || '''', '')" \
+	"   FROM (VALUES (%s), (%s)) f(path))); END"
 /* clang-format on */
 
 /* The configuration has no name that needs more than its quotes. */
@@ -189,59 +218,89 @@ enum vouch_error_code vouch__pg_role_make(const struct vouch_config *config,
 	return code;
 }
 
+/* Returns the rest of the statements for role_write(), or NULL. */
+static char *offer_sql(const struct vouch_config *config,
+		       const struct vouch_pg_offer *offer, PGconn *connection)
+{
+	const time_t end = (time_t)offer->until_s;
+	char *path =
+		PQescapeLiteral(connection, offer->path, strlen(offer->path));
+	char *files = PQescapeLiteral(connection, offer->files_path,
+				      strlen(offer->files_path));
+	char until[32], *body = NULL, *quoted = NULL, *sql = NULL;
+	struct tm parts;
+
+	(void)strftime(until, sizeof(until), "%F %T+00",
+		       gmtime_r(&end, &parts));
+	if (path && files && asprintf(&body, END_SQL, path, files) >= 0) {
+		quoted = PQescapeLiteral(connection, body, strlen(body));
+		free(body);
+	}
+	if (quoted && asprintf(&sql, OFFER_SQL, until, path, files, quoted,
+			       config->database, config->repl_user) < 0)
+		sql = NULL;
+	PQfreemem(path);
+	PQfreemem(files);
+	PQfreemem(quoted);
+	return sql;
+}
+
 enum vouch_error_code vouch__pg_offer(const struct vouch_config *config,
 				      const struct vouch_pg_offer *offer,
 				      struct vouch_deadline deadline,
 				      struct vouch_error *error)
 {
-	const time_t end = (time_t)offer->until_s;
-	char until[32], *path, *more;
-	struct tm parts;
 	PGconn *connection;
+	char *more;
 	enum vouch_error_code code = vouch__pg_connect_local(
 		config, deadline, &connection, NULL, error);
 
 	if (code != VOUCH_OK)
 		return code;
-	(void)strftime(until, sizeof(until), "%F %T+00",
-		       gmtime_r(&end, &parts));
-	path = PQescapeLiteral(connection, offer->path, strlen(offer->path));
-	if (path && asprintf(&more, OFFER_SQL, until, until, path,
-			     config->database) >= 0) {
-		code = role_write(connection, VOUCH_PG_JOIN_ROLE,
-				  offer->password, more, deadline, error);
-		free(more);
-	} else {
-		code = vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
-	}
-	PQfreemem(path);
+	more = offer_sql(config, offer, connection);
+	code = more ? role_write(connection, VOUCH_PG_JOIN_ROLE,
+				 offer->password, more, deadline, error)
+		    : vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	free(more);
 	PQfinish(connection);
 	return code;
 }
 
-enum vouch_error_code
-vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
-		      const char *password, struct vouch_deadline deadline,
-		      char **text, struct vouch_error *error)
+enum vouch_error_code vouch__pg_offer_end(const struct vouch_config *config,
+					  const struct vouch_member *primary,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
 {
-	char port[8];
-	const char *const keys[] = { "host",	   "port",   "user",
-				     "password",   "dbname", "connect_timeout",
-				     "gssencmode", NULL };
-	const char *const values[] = { member->host,	   port,
-				       VOUCH_PG_JOIN_ROLE, password,
-				       database,	   "20",
-				       "disable",	   NULL };
-	PGconn *connection;
+	char state[VOUCH_PG_STATE_SIZE] = "";
+	PGconn *connection = NULL;
+	PGresult *result = NULL;
+	enum vouch_error_code code = vouch__pg_connect_member(
+		config, primary, deadline, &connection, error);
+
+	if (code == VOUCH_OK)
+		code = vouch__pg_query(connection,
+				       "SET TRANSACTION READ WRITE; SELECT "
+				       "vouch.invitation_end()",
+				       NULL, 0, deadline, &result, state,
+				       error);
+	PQclear(result);
+	PQfinish(connection);
+	return strcmp(state, "42883") == 0 ? VOUCH_OK /* no such function */
+					   : code;
+}
+
+/* Runs a query that returns one text, and closes the connection. */
+static enum vouch_error_code text_fetch(PGconn *connection, const char *sql,
+					struct vouch_deadline deadline,
+					char **text, struct vouch_error *error)
+{
 	PGresult *result = NULL;
 	enum vouch_error_code code;
 
 	*text = NULL;
-	(void)snprintf(port, sizeof(port), "%u", member->port);
-	connection = PQconnectdbParams(keys, values, 0);
 	if (PQstatus(connection) == CONNECTION_OK) {
-		code = vouch__pg_query(connection, "SELECT vouch.invitation()",
-				       NULL, 0, deadline, &result, NULL, error);
+		code = vouch__pg_query(connection, sql, NULL, 0, deadline,
+				       &result, NULL, error);
 	} else {
 		const char *said = PQerrorMessage(connection);
 
@@ -260,4 +319,54 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
 	PQclear(result);
 	PQfinish(connection);
 	return code;
+}
+
+enum vouch_error_code
+vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
+		      const char *password, struct vouch_deadline deadline,
+		      char **text, struct vouch_error *error)
+{
+	char port[8];
+	const char *const keys[] = { "host",	   "port",   "user",
+				     "password",   "dbname", "connect_timeout",
+				     "gssencmode", NULL };
+	const char *const values[] = { member->host,	   port,
+				       VOUCH_PG_JOIN_ROLE, password,
+				       database,	   "20",
+				       "disable",	   NULL };
+
+	(void)snprintf(port, sizeof(port), "%u", member->port);
+	return text_fetch(PQconnectdbParams(keys, values, 0),
+			  "SELECT vouch.invitation()", deadline, text, error);
+}
+
+enum vouch_error_code
+vouch__pg_member_ask(const struct vouch_config *config,
+		     const struct vouch_pg_question *question,
+		     struct vouch_deadline deadline, char **text,
+		     struct vouch_error *error)
+{
+	enum { FIXED = 8, ALL = FIXED + VOUCH_PG_TLS_PAIRS + 1 };
+	char port[8];
+	const char *keys[ALL] = { "host",	"port",	  "user",
+				  "password",	"dbname", "connect_timeout",
+				  "gssencmode", "options" };
+	const char *values[ALL] = { question->member->host,
+				    port,
+				    config->repl_user,
+				    question->password,
+				    config->database,
+				    "20",
+				    "disable",
+				    "-c search_path=pg_catalog" };
+	struct vouch_pg_tls tls;
+
+	(void)snprintf(port, sizeof(port), "%u", question->member->port);
+	vouch__pg_tls_own(config, &tls);
+	for (int i = 0; i < tls.count; i++) {
+		keys[FIXED + i] = tls.keys[i];
+		values[FIXED + i] = tls.values[i];
+	}
+	return text_fetch(PQconnectdbParams(keys, values, 0), question->sql,
+			  deadline, text, error);
 }

@@ -1,0 +1,311 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Saves a node's own files before its data directory is replaced, and puts them
+ * back. The copy of the layout's Nth item has the name N. */
+#include <errno.h>
+#include <fcntl.h>
+#include <json-c/json.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agents/cli/layout/layout.h"
+#include "common/whole_file.h"
+#include "engines/postgresql/pg_places.h"
+#include "engines/postgresql/pg_tool.h"
+#include "storage/state_files.h"
+
+enum { WORK_MS = 24 * 3600 * 1000, STATE_PATH_SIZE = VOUCH_PATH_SIZE + 96 };
+
+struct paths {
+	char place[PATH_MAX];	    /* in the data directory */
+	char copy[STATE_PATH_SIZE]; /* in the state directory */
+};
+
+typedef enum vouch_error_code item_work(const struct vouch_config *,
+					const struct vouch_item *,
+					const struct paths *,
+					struct vouch_error *);
+
+enum vouch_error_code layout_program_run(const struct vouch_config *config,
+					 const char *const *argv,
+					 struct vouch_error *error)
+{
+	return vouch__pg_tool_run(config, argv, vouch__deadline_in(WORK_MS),
+				  NULL, error);
+}
+
+static void state_path(const struct vouch_config *config,
+		       enum vouch_state_file file, char path[STATE_PATH_SIZE])
+{
+	(void)snprintf(path, STATE_PATH_SIZE, "%s/%s", config->state_dir,
+		       vouch__state_files[file].name);
+}
+
+static enum vouch_error_code items_work(const struct vouch_config *config,
+					const struct vouch_inventory *layout,
+					item_work *work,
+					struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	struct paths paths;
+
+	for (size_t i = 0; code == VOUCH_OK && i < layout->count; i++) {
+		const struct vouch_item *item = &layout->items[i];
+
+		if (!vouch__path_resolve(config->pgdata, item->name,
+					 paths.place) ||
+		    !vouch__path_below(paths.place, config->pgdata))
+			continue;
+		(void)snprintf(paths.copy, sizeof(paths.copy), "%s/%s/%zu",
+			       config->state_dir,
+			       vouch__state_files[VOUCH_FILE_OWN_FILES].name,
+			       i);
+		code = work(config, item, &paths, error);
+	}
+	return code;
+}
+
+static int is_saved(const struct vouch_item *item)
+{
+	return item->kind == VOUCH_ITEM_FILE &&
+	       strcmp(item->detail, LAYOUT_OWNERSHIP) != 0;
+}
+
+static enum vouch_error_code item_save(const struct vouch_config *config,
+				       const struct vouch_item *item,
+				       const struct paths *paths,
+				       struct vouch_error *error)
+{
+	if (!is_saved(item) ||
+	    layout_run(config, error, "/bin/cp", "-aHT", "--reflink=auto",
+		       paths->place, paths->copy) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(error,
+				   "cannot save %s. Move it out of the data "
+				   "directory, and run the command again",
+				   paths->place);
+}
+
+enum vouch_error_code layout_record(const struct vouch_config *config,
+				    const struct vouch_inventory *layout,
+				    struct vouch_error *error)
+{
+	struct json_object *list = json_object_new_array();
+	char path[STATE_PATH_SIZE];
+	struct vouch_whole_file file = { .path = path, .mode = 0600 };
+	enum vouch_error_code code;
+
+	for (size_t i = 0; list && i < layout->count; i++)
+		item_encode(list, &layout->items[i]);
+	state_path(config, VOUCH_FILE_LAYOUT, path);
+	if (list && !layout->is_out_of_memory)
+		file.text = json_object_to_json_string(list);
+	code = vouch__whole_write(&file, error);
+	json_object_put(list);
+	return code;
+}
+
+void layout_read(const struct vouch_config *config,
+		 struct vouch_inventory *layout)
+{
+	char path[STATE_PATH_SIZE], *text;
+	struct json_object *list;
+
+	state_path(config, VOUCH_FILE_LAYOUT, path);
+	text = vouch__whole_read(path);
+	list = text ? json_tokener_parse(text) : NULL;
+	items_decode(list, layout);
+	json_object_put(list);
+	free(text);
+}
+
+int layout_is_pending(const struct vouch_config *config)
+{
+	char path[STATE_PATH_SIZE];
+
+	state_path(config, VOUCH_FILE_OWN_FILES, path);
+	return access(path, F_OK) == 0;
+}
+
+enum vouch_error_code layout_finish(const struct vouch_config *config,
+				    struct vouch_error *error)
+{
+	char path[STATE_PATH_SIZE];
+
+	state_path(config, VOUCH_FILE_OWN_FILES, path);
+	return layout_run(config, error, "/bin/rm", "-rf", path);
+}
+
+enum vouch_error_code layout_save(const struct vouch_config *config,
+				  const struct vouch_inventory *layout,
+				  struct vouch_error *error)
+{
+	enum vouch_error_code code = layout_finish(config, error);
+	char path[STATE_PATH_SIZE];
+	struct vouch_error ignored;
+
+	state_path(config, VOUCH_FILE_OWN_FILES, path);
+	if (code == VOUCH_OK)
+		code = layout_record(config, layout, error);
+	if (code == VOUCH_OK)
+		code = vouch__path_make(path, 0700, error);
+	if (code == VOUCH_OK)
+		code = items_work(config, layout, item_save, error);
+	if (code == VOUCH_OK)
+		code = layout_run(config, error, "/bin/sync", "-f", path);
+	/* The copies may have filled the disk. */
+	if (code != VOUCH_OK && layout_finish(config, &ignored) != VOUCH_OK)
+		return vouch__error_prefix(error, "%s is left over", path);
+	return code;
+}
+
+static enum vouch_error_code pending_work(const struct vouch_config *config,
+					  item_work *work,
+					  struct vouch_error *error)
+{
+	struct vouch_inventory layout = { 0 };
+	enum vouch_error_code code;
+
+	if (layout_is_pending(config))
+		layout_read(config, &layout);
+	code = layout.is_out_of_memory
+		       ? vouch__error_set(error, VOUCH_E_MEMORY,
+					  "out of memory")
+		       : items_work(config, &layout, work, error);
+	vouch__inventory_free(&layout);
+	return code;
+}
+
+static enum vouch_error_code item_detach(const struct vouch_config *config,
+					 const struct vouch_item *item,
+					 const struct paths *paths,
+					 struct vouch_error *error)
+{
+	const int is_link = item->kind == VOUCH_ITEM_LINK;
+	struct stat seen;
+	const int is_file =
+		stat(paths->place, &seen) == 0 && S_ISREG(seen.st_mode);
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (layout_is_data(item->name) || (!is_link && !is_file) ||
+	    (!is_link && !faccessat(AT_FDCWD, paths->place, W_OK, AT_EACCESS)))
+		return VOUCH_OK;
+	if (is_link && is_file)
+		code = layout_run(config, error, "/bin/cp", "-LT", paths->place,
+				  paths->copy);
+	if (code == VOUCH_OK)
+		code = layout_run(config, error, "/bin/rm", paths->place);
+	if (code == VOUCH_OK && is_file && access(paths->copy, F_OK) == 0)
+		code = layout_run(config, error, "/usr/bin/install", "-Tm600",
+				  paths->copy, paths->place);
+	return code;
+}
+
+enum vouch_error_code layout_detach(const struct vouch_config *config,
+				    struct vouch_error *error)
+{
+	return pending_work(config, item_detach, error);
+}
+
+/* A base backup has the permissions of the primary's data directory. */
+static enum vouch_error_code group_admit(const struct vouch_config *config,
+					 struct vouch_error *error)
+{
+	struct vouch_pg_places *places = calloc(1, sizeof(*places));
+	enum vouch_error_code code =
+		places ? vouch__pg_places_read(config, places, error)
+		       : vouch__error_set(error, VOUCH_E_MEMORY,
+					  "out of memory");
+
+	for (uint32_t i = 0; code == VOUCH_OK && i < places->count + 2; i++) {
+		const char *path = i < places->count	? places->spaces[i].here
+				   : i == places->count ? places->log
+							: config->pgdata;
+
+		if (path[0] != '\0')
+			code = layout_run(config, error, "/bin/chmod", "-R",
+					  "g+rX", path);
+	}
+	free(places);
+	return code;
+}
+
+static enum vouch_error_code mode_restore(const struct vouch_config *config,
+					  const struct vouch_item *item,
+					  const struct paths *paths,
+					  struct vouch_error *error)
+{
+	char control[VOUCH_PATH_SIZE + 32];
+	enum vouch_error_code code;
+	struct stat seen;
+
+	if (item->kind != VOUCH_ITEM_DIRECTORY)
+		return VOUCH_OK;
+	(void)snprintf(control, sizeof(control), "%s/PG_VERSION",
+		       config->pgdata);
+	code = ownership_set(config, paths->place, item->value, error);
+	if (code == VOUCH_OK && (ownership_mode(item->value) & S_IRGRP) &&
+	    stat(control, &seen) == 0 && !(seen.st_mode & S_IRGRP))
+		code = group_admit(config, error);
+	return code;
+}
+
+/* pg_wal is never removed unless it is a link, whose spelling is restored. */
+static enum vouch_error_code item_restore(const struct vouch_config *config,
+					  const struct vouch_item *item,
+					  const struct paths *paths,
+					  struct vouch_error *error)
+{
+	const int is_link = item->kind == VOUCH_ITEM_LINK;
+	enum vouch_error_code code = VOUCH_OK;
+	char parent[PATH_MAX];
+	struct stat seen;
+	const int exists = lstat(paths->place, &seen) == 0;
+
+	if (layout_is_data(item->name) &&
+	    !(is_link && exists && S_ISLNK(seen.st_mode)))
+		return VOUCH_OK;
+	if (!is_link && !is_saved(item))
+		return VOUCH_OK;
+	if (!is_link && (access(paths->copy, F_OK) != 0 ||
+			 (exists && strcmp(item->detail, LAYOUT_EXTRA) == 0)))
+		return VOUCH_OK;
+	if (vouch__path_resolve(paths->place, "..", parent))
+		code = vouch__path_make(parent, 0700, error);
+	if (code == VOUCH_OK && exists)
+		code = layout_run(config, error, "/bin/rm", "-rf",
+				  paths->place);
+	if (code != VOUCH_OK)
+		return code;
+	return is_link ? layout_run(config, error, "/bin/ln", "-sT", "--",
+				    item->value, paths->place)
+		       : layout_run(config, error, "/bin/cp", "-aT",
+				    "--reflink=auto", paths->copy,
+				    paths->place);
+}
+
+static enum vouch_error_code owner_restore(const struct vouch_config *config,
+					   const struct vouch_item *item,
+					   const struct paths *paths,
+					   struct vouch_error *error)
+{
+	return item->kind == VOUCH_ITEM_FILE
+		       ? ownership_set(config, paths->place, item->value, error)
+		       : VOUCH_OK;
+}
+
+enum vouch_error_code layout_restore(const struct vouch_config *config,
+				     struct vouch_error *error)
+{
+	enum vouch_error_code code = pending_work(config, mode_restore, error);
+
+	if (code == VOUCH_OK)
+		code = pending_work(config, item_restore, error);
+	if (code == VOUCH_OK)
+		code = pending_work(config, owner_restore, error);
+	return code == VOUCH_OK ? layout_run(config, error, "/bin/sync", "-f",
+					     config->pgdata)
+				: code;
+}
