@@ -71,6 +71,8 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	code = rejoin_method_choose(it);
 	if (code == VOUCH_OK)
 		code = rejoin_branch_read(it);
+	if (code == VOUCH_OK)
+		code = rejoin_impact_name(it);
 	if (code != VOUCH_OK)
 		return code;
 	if (it->cli->dry_run) {
@@ -80,7 +82,11 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	rejoin_plan_tell(it);
 	code = discard_agree(it);
 	if (code == VOUCH_OK)
+		code = impact_confirm(&it->impact, it->cli, &it->error);
+	if (code == VOUCH_OK)
 		code = rejoin_carry_out(it);
+	if (code == VOUCH_OK)
+		code = rejoin_impact_verify(it);
 	if (code != VOUCH_OK)
 		return code;
 	rejoin_done_show(it);
@@ -138,6 +144,8 @@ enum vouch_decision cmd_rejoin(struct cli *cli, int argc, char **argv)
 	if (code == VOUCH_OK)
 		code = server_return(&it, rejoin(&it));
 	json_object_put(it.places);
+	impact_free(&it.impact);
+	vouch__inventory_free(&it.layout);
 	if (it.branch.log)
 		it.context.engine->branch->release(&it.branch);
 	vouch__lock_release(lock);

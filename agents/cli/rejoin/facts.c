@@ -200,6 +200,19 @@ static enum vouch_error_code other_site_add(struct rejoin_run *it)
 	return VOUCH_OK;
 }
 
+/* A standby that serves readers is not stopped for a loss that nobody has
+ * confirmed. */
+static enum vouch_error_code loss_check(struct rejoin_run *it)
+{
+	enum vouch_error_code code = rejoin_impact_name(it);
+
+	if (code == VOUCH_OK)
+		code = impact_confirm(&it->impact, it->cli, &it->error);
+	if (code != VOUCH_OK && !it->cli->quiet)
+		impact_show(&it->impact, stderr);
+	return code;
+}
+
 enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 {
 	uint8_t wanted[VOUCH_NODES_MAX];
@@ -219,6 +232,9 @@ enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
 	vouch__probe_all(&it->context, wanted, it->deadline, it->probes);
 	code = vouch__rejoin_check(&it->facts, &it->plan, &it->error);
+	if (code == VOUCH_OK && it->runs && it->cli->yes &&
+	    it->plan.kind == VOUCH_REJOIN_NOT_NEEDED && rejoin_is_to_copy(it))
+		code = loss_check(it);
 	if (code == VOUCH_OK && it->runs)
 		code = server_stop(it);
 	return code == VOUCH_OK ? logs_compare(it) : code;

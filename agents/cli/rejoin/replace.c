@@ -157,9 +157,11 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		rejoin_tell(
 			"pg_rewind takes the directory back to where the logs "
 			"part");
-	code = it->context.engine->rewind(&it->cli->config, rejoin_primary(it),
-					  it->work, rejoin_teller(it),
-					  &it->error);
+	code = layout_detach(&it->cli->config, &it->error);
+	if (code == VOUCH_OK)
+		code = it->context.engine->rewind(
+			&it->cli->config, rejoin_primary(it), it->work,
+			rejoin_teller(it), &it->error);
 	if (code == VOUCH_OK || code == VOUCH_E_TIMEOUT || it->cli->method)
 		return code;
 	/* A directory that was rewound in part is of no more use, and a copy
@@ -196,6 +198,8 @@ enum vouch_error_code rejoin_carry_out(struct rejoin_run *it)
 	/* After that copy: the report has a server replay the log. */
 	if (code == VOUCH_OK)
 		code = rejoin_report_keep(it);
+	if (code == VOUCH_OK && it->facts.cut_off == VOUCH_NO)
+		code = layout_save(&it->cli->config, &it->layout, &it->error);
 	if (code == VOUCH_OK)
 		code = past_settle(it);
 	if (code == VOUCH_OK)
@@ -204,6 +208,8 @@ enum vouch_error_code rejoin_carry_out(struct rejoin_run *it)
 		return code;
 	code = replace(it);
 	if (code == VOUCH_OK)
+		code = layout_restore(&it->cli->config, &it->error);
+	if (code == VOUCH_OK)
 		code = journal_put(it, "end");
 	if (code == VOUCH_OK)
 		code = vouch__rejoin_end(&it->cli->config, &it->error);
@@ -211,5 +217,5 @@ enum vouch_error_code rejoin_carry_out(struct rejoin_run *it)
 		return half_done(it, code);
 	answer_changed(it->cli, "%s can follow %s again.", it->cli->config.node,
 		       rejoin_primary(it)->name);
-	return code;
+	return layout_finish(&it->cli->config, &it->error);
 }

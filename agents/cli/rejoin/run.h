@@ -7,6 +7,8 @@
 #define VOUCH_AGENTS_CLI_REJOIN_RUN_H
 
 #include "agents/cli/answer.h"
+#include "agents/cli/impact/impact.h"
+#include "agents/cli/layout/layout.h"
 #include "engines/branch.h"
 #include "standby/rejoin.h"
 
@@ -28,6 +30,8 @@ struct rejoin_run {
 	/* Where the directory lies besides itself, for a copy; NULL: not asked.
 	 */
 	struct json_object *places;
+	struct impact impact;
+	struct vouch_inventory layout; /* what is kept of the directory */
 	char how[VOUCH_TEXT_SIZE];
 	struct vouch_error error;
 	int runs;   /* a server that Pacemaker stops for it */
@@ -44,6 +48,14 @@ int rejoin_is_to_copy(const struct rejoin_run *it);
 /* facts.c. It also makes the plan, and stops the server once nothing is
  * against the rejoin. */
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_facts_read(struct rejoin_run *it);
+
+/* own.c and slots.c */
+/* Chooses the layout, and names what the rejoin changes or destroys. */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_impact_name(struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code rejoin_slots_name(struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_impact_verify(struct rejoin_run *it);
 
 /* replace.c */
 VOUCH_MUST_CHECK enum vouch_error_code

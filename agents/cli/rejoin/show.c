@@ -63,6 +63,7 @@ static void json_show(const struct rejoin_run *it, const char *result,
 			json_object_new_int64((int64_t)it->count.commits));
 	}
 	rejoin_branch_put(it, json);
+	(void)json_object_object_add(json, "impact", impact_json(&it->impact));
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(summary));
 	(void)printf("%s\n", json_object_to_json_string_ext(
@@ -150,6 +151,7 @@ void rejoin_plan_tell(const struct rejoin_run *it)
 	plan_say(it, &summary);
 	vouch__summary_write(&summary, 0, stderr);
 	rejoin_branch_write(it, stderr);
+	impact_show(&it->impact, stderr);
 }
 
 void rejoin_dry_run_show(const struct rejoin_run *it)
@@ -160,8 +162,10 @@ void rejoin_dry_run_show(const struct rejoin_run *it)
 	plan_say(it, &summary);
 	vouch__summary_say(&summary, "", "Nothing was changed (--dry-run).");
 	answer_show(it, "dry run", &summary);
-	if (!it->cli->json)
-		rejoin_branch_write(it, stdout);
+	if (it->cli->json)
+		return;
+	rejoin_branch_write(it, stdout);
+	impact_show(&it->impact, stdout);
 }
 
 /* --- the answer ---------------------------------------------------------- */

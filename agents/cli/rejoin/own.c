@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What vouch rejoin keeps of the node's own data directory, and what it names
+ * in its plan. The server is stopped, so everything is read from files. */
+#include <dirent.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agents/cli/rejoin/run.h"
+
+/* Returns true if the configuration names that entry, or a file below it. */
+static int is_named(const struct rejoin_run *it, const char *path)
+{
+	VOUCH_EACH_ITEM (file, &it->impact.before, VOUCH_ITEM_FILE)
+		if (vouch__path_below(file->name, path))
+			return 1;
+	return 0;
+}
+
+/* An unknown entry whose name begins with pg_ may be an extension's data, which
+ * must match the primary's. */
+static void entry_take(struct rejoin_run *it, const char *name)
+{
+	char path[PATH_MAX], ownership[VOUCH_OWNERSHIP_SIZE];
+
+	if (!vouch__path_resolve(it->cli->config.pgdata, name, path) ||
+	    layout_is_data(name) ||
+	    vouch__inventory_find(&it->layout, VOUCH_ITEM_LINK, name))
+		return;
+	vouch__ownership_read(path, ownership);
+	if (is_named(it, path))
+		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
+				     ownership, LAYOUT_OWN);
+	else if (faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) == 0 &&
+		 (strncmp(name, "pg_", 3) != 0 || strchr(name, '.') ||
+		  strcmp(name, "pg_log") == 0))
+		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
+				     ownership, LAYOUT_EXTRA);
+	else
+		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
+			       "%s is replaced with that of %s, or removed.",
+			       path, rejoin_primary(it)->name);
+}
+
+static void links_take(struct rejoin_run *it)
+{
+	VOUCH_EACH_ITEM (link, &it->impact.before, VOUCH_ITEM_LINK) {
+		/* The engine keeps the tablespaces that the primary still has.
+		 */
+		if (vouch__path_below(link->name, "pg_tblspc"))
+			impact_expects(&it->impact, link->kind, link->name);
+		else if (!layout_is_data(link->name) ||
+			 !strcmp(link->name, "pg_wal"))
+			vouch__inventory_add(&it->layout, link->kind,
+					     link->name, link->value, NULL);
+		else
+			impact_changes(
+				&it->impact, link->kind, link->name,
+				"%s may no longer be a symbolic link to %s.",
+				link->name, link->value);
+	}
+}
+
+/* A saved directory loses the owners of its files, unless they are listed. */
+static void files_take(struct rejoin_run *it)
+{
+	VOUCH_EACH_ITEM (file, &it->impact.before, VOUCH_ITEM_FILE) {
+		const char *inner =
+			vouch__path_below(file->name, it->cli->config.pgdata);
+
+		if (inner && strcmp(file->value, VOUCH_MISSING) == 0)
+			impact_expects(&it->impact, file->kind, file->name);
+		else if (inner && strchr(inner, '/'))
+			vouch__inventory_add(&it->layout, file->kind, inner,
+					     file->value, LAYOUT_OWNERSHIP);
+	}
+}
+
+static void layout_choose(struct rejoin_run *it)
+{
+	DIR *directory = opendir(it->cli->config.pgdata);
+	const struct dirent *entry;
+
+	VOUCH_EACH_ITEM (mode, &it->impact.before, VOUCH_ITEM_DIRECTORY)
+		vouch__inventory_add(&it->layout, mode->kind, mode->name,
+				     mode->value, NULL);
+	links_take(it);
+	while (directory && (entry = readdir(directory)) != NULL)
+		if (strcmp(entry->d_name, ".") && strcmp(entry->d_name, ".."))
+			entry_take(it, entry->d_name);
+	if (directory)
+		(void)closedir(directory);
+	files_take(it);
+}
+
+/* An unlogged table has an empty init fork; an index's is not empty. */
+static int has_rows(char *init)
+{
+	struct stat seen;
+
+	if (stat(init, &seen) != 0 || seen.st_size != 0)
+		return 0;
+	init[strlen(init) - strlen("_init")] = '\0';
+	return stat(init, &seen) == 0 && seen.st_size > 0;
+}
+
+static void unlogged_name(struct rejoin_run *it)
+{
+	char pattern[2 * VOUCH_PATH_SIZE + 64], *end = pattern;
+	glob_t found = { 0 };
+	size_t count = 0;
+
+	for (const char *at = it->cli->config.pgdata; *at != '\0'; at++) {
+		if (strchr("*?[]{},\\", *at))
+			*end++ = '\\';
+		*end++ = *at;
+	}
+	strcpy(end, "/{base,pg_tblspc/*/*}/*/*_init");
+	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) == 0)
+		for (size_t i = 0; i < found.gl_pathc; i++)
+			count += (size_t)has_rows(found.gl_pathv[i]);
+	globfree(&found);
+	if (count > 0)
+		impact_changes(
+			&it->impact, VOUCH_ITEM_UNLOGGED, NULL,
+			"The rows that this node has in %zu unlogged "
+			"table%s are removed. They were never replicated, "
+			"and %s has its own.",
+			count, count == 1 ? "" : "s", rejoin_primary(it)->name);
+}
+
+enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
+{
+	enum vouch_error_code code;
+
+	impact_free(&it->impact);
+	vouch__inventory_free(&it->layout);
+	/* The interrupted run has saved the layout, and named the losses. */
+	if (it->facts.cut_off != VOUCH_NO)
+		return VOUCH_OK;
+	code = vouch__inventory_take_files(&it->cli->config, &it->impact.before,
+					   &it->error);
+	if (code != VOUCH_OK)
+		return code;
+	layout_choose(it);
+	unlogged_name(it);
+	return rejoin_slots_name(it);
+}
+
+enum vouch_error_code rejoin_impact_verify(struct rejoin_run *it)
+{
+	struct vouch_inventory after = { 0 };
+	enum vouch_error_code code = vouch__inventory_take_files(
+		&it->cli->config, &after, &it->error);
+
+	if (code == VOUCH_OK)
+		code = impact_compare(&it->impact, &after, &it->error);
+	vouch__inventory_free(&after);
+	return code;
+}
