@@ -33,6 +33,7 @@ struct vouch_branch_table {
 	/* After `keep`: the file with the new rows, or why there is none. */
 	char rows_file[VOUCH_NAME_SIZE];
 	uint64_t rows_kept;
+	int has_all_rows; /* the file has the unchanged rows too, and no ctid */
 	char not_kept[VOUCH_TEXT_SIZE];
 	/* For the engine: where the table is, and its new rows. */
 	uint32_t space_id, database_id, file_id;

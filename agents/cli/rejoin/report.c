@@ -52,6 +52,10 @@ enum vouch_error_code rejoin_branch_read(struct rejoin_run *it)
 
 static void files_write(const struct vouch_branch *branch, FILE *out)
 {
+	static const char all_rows[] =
+		" (the whole table: selecting the changed rows would have run "
+		"a user's function as superuser)";
+
 	(void)fputs("\nThe rows that were inserted or updated, as they were in "
 		    "the end:\n",
 		    out);
@@ -63,8 +67,9 @@ static void files_write(const struct vouch_branch *branch, FILE *out)
 		(void)fputs("  ", out);
 		rejoin_table_name_write(table, out);
 		if (table->rows_file[0] != '\0')
-			(void)fprintf(out, ": %" PRIu64 " in %s\n",
-				      table->rows_kept, table->rows_file);
+			(void)fprintf(out, ": %" PRIu64 " in %s%s\n",
+				      table->rows_kept, table->rows_file,
+				      table->has_all_rows ? all_rows : "");
 		else
 			(void)fprintf(out, ": only in the log: %s\n",
 				      table->not_kept);

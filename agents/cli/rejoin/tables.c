@@ -150,6 +150,9 @@ static struct json_object *table_json(const struct vouch_branch_table *table)
 	text_put(json, "first_commit", table->times.first);
 	text_put(json, "last_commit", table->times.last);
 	text_put(json, "rows_file", table->rows_file);
+	if (table->has_all_rows)
+		(void)json_object_object_add(json, "rows_file_has_whole_table",
+					     json_object_new_boolean(1));
 	text_put(json, "rows_not_kept", table->not_kept);
 	return json;
 }

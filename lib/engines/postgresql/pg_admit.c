@@ -13,6 +13,7 @@
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_names.h"
 #include "engines/postgresql/pg_spare.h"
+#include "engines/postgresql/pg_trust.h"
 #include "engines/postgresql/postgresql.h"
 
 enum { WAIT_MS = 5000, PAUSE_MS = 50 };
@@ -274,7 +275,9 @@ enum vouch_error_code vouch__pg_admit(const struct vouch_config *config,
 				       &admission.connection, NULL, error);
 	if (code != VOUCH_OK)
 		return code;
-	code = admit(&admission, incarnation, error);
+	code = vouch__pg_tables_check(admission.connection, admission.deadline, error);
+	if (code == VOUCH_OK)
+		code = admit(&admission, incarnation, error);
 	PQfinish(admission.connection);
 	if (code != VOUCH_OK)
 		incarnation[0] = '\0';

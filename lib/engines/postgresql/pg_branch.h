@@ -4,6 +4,7 @@
 #define VOUCH_PG_BRANCH_H
 
 #include "engines/branch.h"
+#include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_decode.h"
 
 /* A transaction that committed behind the fork, or one of its subtransactions.
@@ -38,6 +39,20 @@ void vouch__pg_times_widen(struct vouch_commit_times *times, const char *time);
 /* pg_branch_names.c: names the tables, as far as the catalogs can be read. */
 void vouch__pg_branch_names(const struct vouch_config *config,
 			    struct vouch_branch *branch);
+
+/* pg_branch_table.c: writes the rows of one table to `path`, and fills in the
+ * table's names. Nothing is written for a table that turns out to be internal.
+ */
+struct vouch_pg_rows {
+	const struct vouch_config *server; /* a private one */
+	struct vouch_branch_table *table;
+	const char *xids; /* "{731,732}" */
+	const char *path;
+	struct vouch_deadline deadline;
+	char sqlstate[VOUCH_PG_STATE_SIZE]; /* of a COPY that failed */
+};
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_branch_table(struct vouch_pg_rows *job, struct vouch_error *error);
 
 /* pg_branch_rows.c: writes a file of rows for each table. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -3,6 +3,7 @@
 
 #include "common/log_line.h"
 #include "engines/postgresql/pg_kept.h"
+#include "engines/postgresql/pg_trust.h"
 
 /* clang-format off */
 /* The statements that grant what is lacking, or null. They wait for no standby,
@@ -14,7 +15,7 @@ static const char question[] =
 	"SELECT 'SELECT ON ' || t FROM unnest('{pg_class,pg_namespace,"
 	"pg_database,pg_db_role_setting,pg_roles,pg_locks,pg_stat_activity,"
 	"pg_replication_slots,pg_settings,pg_tablespace,pg_collation,"
-	"pg_index,pg_partitioned_table}'::text[]) t"
+	"pg_index,pg_partitioned_table,pg_proc}'::text[]) t"
 	" WHERE NOT has_table_privilege(r.oid, t, 'SELECT')"
 	" UNION ALL SELECT 'EXECUTE ON FUNCTION ' || f"
 	" FROM unnest('{pg_show_all_settings(),pg_lock_status(),"
@@ -40,8 +41,8 @@ void vouch__pg_catalogs_grant(const struct vouch_config *config,
 			"P6-S1: the other nodes need rights that were revoked "
 			"to ask this one: vouch types: %s",
 			PQgetvalue(result, 0, 0));
-		code = vouch__pg_execute(connection, PQgetvalue(result, 0, 0),
-					 NULL, 0, deadline, &error);
+		code = vouch__pg_ddl(connection, PQgetvalue(result, 0, 0),
+				     deadline, NULL, &error);
 	}
 	PQclear(result);
 	if (code != VOUCH_OK)

@@ -39,6 +39,7 @@
 /* A member's session writes nothing. What a login's trigger writes there waits for no
  * standby. */
 #define MEMBER " -c synchronous_commit=local"
+#define NO_TRIGGERS " -c event_triggers=off"
 
 enum { PAIRS_MAX = 24, LONG_PASSWORD = 6 };
 
@@ -266,21 +267,26 @@ static int wait_a_bit(struct vouch_deadline until)
 	return nanosleep(&pause, NULL) == 0 && vouch__deadline_left_ms(until) > 0;
 }
 
-/* As the directory tells; of one that cannot be read the server is none of these. */
-static const char *own_options(const struct vouch_config *config)
+/* Returns true if the data directory is of a major version with login triggers. */
+static int has_login_triggers(const struct vouch_config *config)
 {
 	const struct vouch_pg_major *major;
 	struct vouch_error ignored;
 
 	return vouch__pg_major_read(config, &major, &ignored) == VOUCH_OK &&
-			       major->number >= 17 ?
-		       SESSION SUPERUSER SUPERUSER_17 :
-		       SESSION SUPERUSER;
+	       major->number >= 17;
 }
 
-/* If `database` is NULL, this connects to the configured database or to its substitute. */
+static const char *own_options(const struct vouch_config *config)
+{
+	return has_login_triggers(config) ? SESSION SUPERUSER SUPERUSER_17 :
+					    SESSION SUPERUSER;
+}
+
+/* If `database` is NULL, this connects to the configured database or to its substitute.
+ * If `role` is NULL, it connects as the superuser. */
 static enum vouch_error_code
-connect_local(const struct vouch_config *config, const char *database,
+connect_local(const struct vouch_config *config, const char *database, const char *role,
 	      struct vouch_deadline deadline, PGconn **connection,
 	      char refused_with[VOUCH_PG_STATE_SIZE], struct vouch_error *error)
 {
@@ -305,12 +311,12 @@ connect_local(const struct vouch_config *config, const char *database,
 	pair_add(&pairs, "host", config->socket_dir[0] != '\0'
 				 ? config->socket_dir : "/var/run/postgresql");
 	pair_add(&pairs, "port", port);
-	pair_add(&pairs, "user", config->system_user);
+	pair_add(&pairs, "user", role ? role : config->system_user);
 	pair_add(&pairs, "requirepeer", config->system_user);
 	pair_add(&pairs, "application_name", "vouch");
 	pair_add(&pairs, "target_session_attrs", "any");
 	pair_add(&pairs, "gssencmode", "disable");
-	pair_add(&pairs, "options", own_options(config));
+	pair_add(&pairs, "options", role ? SESSION : own_options(config));
 	pair_add(&pairs, "dbname", database ? database : config->database);
 	do
 		code = connect_to(&pairs, &patience, connection, &refusal,
@@ -336,7 +342,7 @@ vouch__pg_connect_local(const struct vouch_config *config,
 			char refused_with[VOUCH_PG_STATE_SIZE],
 			struct vouch_error *error)
 {
-	return connect_local(config, NULL, deadline, connection, refused_with,
+	return connect_local(config, NULL, NULL, deadline, connection, refused_with,
 			     error);
 }
 
@@ -345,7 +351,15 @@ vouch__pg_connect_database(const struct vouch_config *config, const char *databa
 			   struct vouch_deadline deadline, PGconn **connection,
 			   struct vouch_error *error)
 {
-	return connect_local(config, database, deadline, connection, NULL, error);
+	return connect_local(config, database, NULL, deadline, connection, NULL, error);
+}
+
+enum vouch_error_code
+vouch__pg_connect_role(const struct vouch_config *config, const char *database,
+		       const char *role, struct vouch_deadline deadline,
+		       PGconn **connection, struct vouch_error *error)
+{
+	return connect_local(config, database, role, deadline, connection, NULL, error);
 }
 
 /* A trigger at login that writes lets nobody in on a standby (25006), and any other may
@@ -361,17 +375,17 @@ static int is_of_trigger(const char *state)
 	return state[0] != '\0';
 }
 
-/* The replication role may do without them since pg_epoch.c let it; where it may not,
- * or where there are none, the first refusal is the one to tell of. */
+/* Repeats a refused connection with these options. If that fails too, the first refusal
+ * is the one to report. */
 static enum vouch_error_code
-connect_without_triggers(struct pairs *pairs,
-			 const struct vouch_pg_patience *patience,
-			 PGconn **connection, enum vouch_error_code before)
+connect_again(struct pairs *pairs, const char *options,
+	      const struct vouch_pg_patience *patience, PGconn **connection,
+	      enum vouch_error_code before)
 {
 	struct vouch_pg_refusal refusal;
 	struct vouch_error ignored;
 
-	pairs->values[pairs->count - 1] = SESSION MEMBER " -c event_triggers=off";
+	pairs->values[pairs->count - 1] = options;
 	return connect_to(pairs, patience, connection, &refusal, &ignored) ==
 			       VOUCH_OK ?
 		       VOUCH_OK :
@@ -388,6 +402,10 @@ member_connect_as(const char *replication, const struct vouch_config *config,
 		  const struct vouch_pg_patience *patience, PGconn **connection,
 		  struct vouch_pg_refusal *refusal, struct vouch_error *error)
 {
+	/* Login triggers are skipped. pg_epoch.c grants the privilege for that; before
+	 * the grant, and during a major upgrade, the other options are tried too. */
+	const char *const options[] = { SESSION MEMBER, SESSION MEMBER NO_TRIGGERS };
+	const int skips = has_login_triggers(config);
 	struct pairs pairs = { .count = 0 };
 	struct vouch_pg_tls tls;
 	char port[8];
@@ -407,15 +425,15 @@ member_connect_as(const char *replication, const struct vouch_config *config,
 	vouch__pg_tls_own(config, &tls);
 	for (int i = 0; i < tls.count; i++)
 		pair_add(&pairs, tls.keys[i], tls.values[i]);
-	pair_add(&pairs, "options", SESSION MEMBER);
+	pair_add(&pairs, "options", options[skips]);
 	code = connect_to(&pairs, patience, connection, refusal, error);
 	if (code != VOUCH_OK && is_database_away(refusal->state)) {
 		pairs.values[DATABASE_PAIR] = ANY_DATABASE;
 		code = connect_to(&pairs, patience, connection, refusal, error);
 	}
 	return code != VOUCH_OK && is_of_trigger(refusal->state) ?
-		       connect_without_triggers(&pairs, patience, connection,
-						code) :
+		       connect_again(&pairs, options[!skips], patience, connection,
+				     code) :
 		       code;
 }
 
@@ -675,7 +693,8 @@ enum vouch_error_code vouch__pg_copy_begin(PGconn *connection, const char *comma
 	if (code != VOUCH_OK)
 		return code;
 	result = PQgetResult(connection);
-	if (PQresultStatus(result) != PGRES_COPY_BOTH) {
+	if (PQresultStatus(result) != PGRES_COPY_BOTH &&
+	    PQresultStatus(result) != PGRES_COPY_OUT) {
 		code = result_check(result, sqlstate, error);
 		/* What ended well at once streams nothing either. */
 		if (code == VOUCH_OK)

@@ -28,6 +28,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_connect_database(const struct vouch_config *config, const char *database,
 			   struct vouch_deadline deadline, PGconn **connection,
 			   struct vouch_error *error);
+/* The same as an ordinary role, which only a private server lets in. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_connect_role(const struct vouch_config *config, const char *database,
+		       const char *role, struct vouch_deadline deadline,
+		       PGconn **connection, struct vouch_error *error);
 /* To any member over the network: SQL and replication commands on one
  * connection, simple queries only. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -14,6 +14,7 @@
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_spare.h"
+#include "engines/postgresql/pg_trust.h"
 #include "engines/postgresql/postgresql.h"
 
 /* The condition is looked at with the lock held, so that no epoch begins
@@ -55,7 +56,8 @@ static enum vouch_error_code row_touch(PGconn *connection, const char *how,
 {
 	const size_t count = sizeof(steps) / sizeof(steps[0]);
 	PGresult *result = NULL;
-	enum vouch_error_code code = VOUCH_OK;
+	enum vouch_error_code code =
+		vouch__pg_tables_check(connection, deadline, error);
 
 	for (size_t i = 0; i < count && code == VOUCH_OK; i++)
 		code = vouch__pg_execute(connection, steps[i] ? steps[i] : how,

@@ -19,6 +19,7 @@
 #include "engines/postgresql/pg_kept.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_spare.h"
+#include "engines/postgresql/pg_trust.h"
 #include "engines/postgresql/postgresql.h"
 
 /* Each is one statement; these stand in every transaction. */
@@ -29,27 +30,27 @@ static const char *const begin[] = {
 };
 
 /* Owned by the bootstrap superuser, whatever superuser is connected. */
-static const char *const schema[] = {
+static const char schema[] =
 	"SELECT set_config('role', (SELECT rolname::text FROM pg_roles"
-	" WHERE oid = 10), true)",
-	"CREATE SCHEMA vouch",
-	"REVOKE ALL ON SCHEMA vouch FROM PUBLIC",
+	" WHERE oid = 10), true);"
+	"CREATE SCHEMA vouch;"
+	"REVOKE ALL ON SCHEMA vouch FROM PUBLIC;"
 	"CREATE TABLE vouch.epoch (epoch bigint PRIMARY KEY CHECK (epoch > 0),"
 	" holder text NOT NULL, incarnation text NOT NULL,"
 	" timeline bigint NOT NULL, start_lsn pg_lsn NOT NULL,"
 	" request_id text NOT NULL,"
-	" at timestamptz NOT NULL DEFAULT clock_timestamp())",
+	" at timestamptz NOT NULL DEFAULT clock_timestamp());"
 	"CREATE TABLE vouch.contract (serial bigint GENERATED ALWAYS AS IDENTITY"
 	" PRIMARY KEY, epoch bigint NOT NULL, phase text NOT NULL"
 	" CHECK (phase IN ('announced', 'in-force')), pinned boolean,"
 	" method text NOT NULL CHECK (method IN ('ANY', 'FIRST')),"
-	" k int NOT NULL CHECK (k >= 0), members text[] NOT NULL)",
+	" k int NOT NULL CHECK (k >= 0), members text[] NOT NULL);"
 	"CREATE TABLE vouch.admission (serial bigint GENERATED ALWAYS AS IDENTITY"
 	" PRIMARY KEY, node text NOT NULL, incarnation text NOT NULL,"
 	" epoch bigint NOT NULL, barrier pg_lsn NOT NULL,"
-	" at timestamptz NOT NULL DEFAULT clock_timestamp())",
-	"REVOKE ALL ON vouch.epoch, vouch.contract, vouch.admission FROM PUBLIC",
-};
+	" at timestamptz NOT NULL DEFAULT clock_timestamp());"
+	"REVOKE ALL ON vouch.epoch, vouch.contract, vouch.admission FROM PUBLIC;"
+	"RESET ROLE";
 
 static enum vouch_error_code list_run(PGconn *connection,
 				      const char *const *list, size_t count,
@@ -91,15 +92,13 @@ static enum vouch_error_code grants_run(const struct vouch_config *config,
 			       "vouch.admission TO %s", role);
 	}
 	for (size_t i = 0; i < 3 && code == VOUCH_OK; i++)
-		code = vouch__pg_execute(connection, sql[i], NULL, 0, deadline,
-					 error);
+		code = vouch__pg_ddl(connection, sql[i], deadline, NULL, error);
 	PQfreemem(role);
 	PQfreemem(database);
 	return code;
 }
 
-/* A probe of a server whose triggers at login let nobody in does without them
- * (pg_connect.c). */
+/* The replication role skips login triggers (pg_connect.c). */
 static enum vouch_error_code triggers_pass(const struct vouch_config *config,
 					   PGconn *connection,
 					   struct vouch_deadline deadline,
@@ -197,8 +196,7 @@ static enum vouch_error_code schema_put_aside(PGconn *connection,
 	(void)snprintf(name + length, sizeof(name) - length, "_%03d",
 		       (int)(now.tv_nsec / 1000000));
 	(void)snprintf(sql, sizeof(sql), "ALTER SCHEMA vouch RENAME TO %s", name);
-	if (vouch__pg_execute(connection, sql, NULL, 0, deadline, error) !=
-	    VOUCH_OK)
+	if (vouch__pg_ddl(connection, sql, deadline, NULL, error) != VOUCH_OK)
 		return vouch__error_prefix(error, "the schema vouch cannot be "
 					   "put aside");
 	vouch__log(LOG_WARNING,
@@ -206,20 +204,6 @@ static enum vouch_error_code schema_put_aside(PGconn *connection,
 		   "it is now %s, which may be dropped, and vouch begins a new one",
 		   PQdb(connection), name);
 	return VOUCH_OK;
-}
-
-static enum vouch_error_code schema_create(PGconn *connection,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
-{
-	enum vouch_error_code code =
-		list_run(connection, schema, sizeof(schema) / sizeof(schema[0]),
-			 deadline, error);
-
-	if (code == VOUCH_OK)
-		code = vouch__pg_execute(connection, "RESET ROLE", NULL, 0,
-					 deadline, error);
-	return code;
 }
 
 /* *is_new: the tables are empty, and nobody may read them yet. */
@@ -241,7 +225,7 @@ static enum vouch_error_code schema_ensure(PGconn *connection,
 					"did not make; rename or drop it");
 	if (is != SCHEMA_NONE)
 		code = schema_put_aside(connection, deadline, error);
-	return code == VOUCH_OK ? schema_create(connection, deadline, error) :
+	return code == VOUCH_OK ? vouch__pg_ddl(connection, schema, deadline, NULL, error) :
 				  code;
 }
 
@@ -445,7 +429,8 @@ static int stands_whole(PGconn *connection, const struct vouch_epoch *epoch,
 	(void)snprintf(number, sizeof(number), "%llu",
 		       (unsigned long long)epoch->epoch);
 	(void)snprintf(timeline, sizeof(timeline), "%u", epoch->timeline);
-	if (vouch__pg_query(
+	if (vouch__pg_tables_check(connection, deadline, &ignored) != VOUCH_OK ||
+	    vouch__pg_query(
 		    connection,
 		    "SELECT (SELECT epoch = $1::bigint AND holder = $2"
 		    "  AND incarnation = $3 AND timeline = $4::bigint"
@@ -453,10 +438,7 @@ static int stands_whole(PGconn *connection, const struct vouch_epoch *epoch,
 		    " AND EXISTS (SELECT FROM vouch.contract"
 		    "  WHERE epoch = $1::bigint AND phase = 'in-force')"
 		    " AND (SELECT incarnation = $3 FROM vouch.admission"
-		    "  WHERE node = $2 ORDER BY serial DESC LIMIT 1)"
-		    " AND (SELECT count(*) FROM pg_class c, pg_namespace n"
-		    "  WHERE " VOUCH_PG_IS_OWN_TABLE
-		    "  AND c.relname IN ('epoch', 'contract', 'admission')) = 3",
+		    "  WHERE node = $2 ORDER BY serial DESC LIMIT 1)",
 		    values, 4, deadline, &result, NULL, &ignored) != VOUCH_OK)
 		return 0;
 	stands = vouch__pg_value_answer(result, 0, 0) == VOUCH_YES;

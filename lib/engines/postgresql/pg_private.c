@@ -2,12 +2,14 @@
 #include "engines/postgresql/pg_private.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "common/folder.h"
 #include "common/program.h"
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_rejoin.h"
@@ -31,10 +33,15 @@ static const char *const apart[][2] = {
 
 enum {
 	APART = sizeof(apart) / sizeof(apart[0]),
-	ARGUMENTS_MAX = VOUCH_PG_SETTINGS_MAX + APART + 10,
+	ARGUMENTS_MAX = VOUCH_PG_SETTINGS_MAX + APART + 12,
 	ARGUMENT_SIZE = 2 * VOUCH_PATH_SIZE,
 	PAUSE_MS = 100,
 };
+
+/* Any role may log in without a password. The only socket is in a directory
+ * that only the database's operating system user can enter. */
+#define HBA_FILE "%s/pg_hba.conf"
+static const char hba_rule[] = "local all all trust\n";
 
 struct arguments {
 	size_t count;
@@ -73,6 +80,9 @@ static void arguments_make(const struct vouch_config *config,
 			    settings->list[i].value);
 	for (size_t i = 0; i < APART; i++)
 		setting_add(arguments, apart[i][0], apart[i][1]);
+	setting_add(arguments, "unix_socket_directories", config->socket_dir);
+	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE,
+		       "--hba_file=" HBA_FILE, config->socket_dir);
 	(void)snprintf(argument_next(arguments), ARGUMENT_SIZE,
 		       "--recovery_target_timeline=%u", timeline);
 }
@@ -167,6 +177,24 @@ static enum vouch_error_code replay_await(struct vouch_pg_private *server,
 				"PostgreSQL did not replay its log in time");
 }
 
+static enum vouch_error_code hba_write(const char *folder,
+				       struct vouch_error *error)
+{
+	char path[ARGUMENT_SIZE];
+	FILE *out;
+
+	(void)snprintf(path, sizeof(path), HBA_FILE, folder);
+	out = fopen(path, "wxe");
+	if (out) {
+		const int is_written = fputs(hba_rule, out) >= 0;
+
+		if (fclose(out) == 0 && is_written)
+			return VOUCH_OK;
+	}
+	return vouch__error_set(error, VOUCH_E_IO, "%s: %s", path,
+				strerror(errno));
+}
+
 enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
 					      uint32_t timeline, uint64_t lsn,
 					      int log,
@@ -186,7 +214,9 @@ enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_IO, "/tmp: %s",
 					strerror(errno));
 	}
-	code = vouch__pg_file_ensure(config, "standby.signal", error);
+	code = hba_write(folder, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_ensure(config, "standby.signal", error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_vacancy_check(config, error);
 	/* Nothing runs, so the number in it can only be another process's. */
@@ -206,5 +236,6 @@ void vouch__pg_private_stop(struct vouch_pg_private *server,
 		(void)vouch__program_end(server->postmaster, deadline);
 	}
 	server->postmaster = 0;
-	(void)rmdir(server->config.socket_dir);
+	if (server->config.socket_dir[0] != '\0')
+		(void)vouch__folder_remove(server->config.socket_dir);
 }

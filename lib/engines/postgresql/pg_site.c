@@ -8,6 +8,7 @@
 #include "engines/postgresql/pg_kept.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_slots.h"
+#include "engines/postgresql/pg_trust.h"
 
 /* clang-format off */
 #define SLOT "'" VOUCH_PG_SLOT_PREFIX "_site'"
@@ -24,7 +25,8 @@ static const char state_question[] =
 /* The statements that are due, or null. They wait for no standby. */
 static const char open_question[] =
 	"SELECT format('SET LOCAL synchronous_commit = local;"
-	" CREATE OR REPLACE FUNCTION vouch.site_notice() RETURNS text"
+	" DROP ROUTINE IF EXISTS vouch.site_notice();"
+	" CREATE FUNCTION vouch.site_notice() RETURNS text"
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog"
 	" RETURN pg_read_file(%L, 0, 16000, true);"
 	" REVOKE ALL ON FUNCTION vouch.site_notice() FROM PUBLIC;"
@@ -34,7 +36,11 @@ static const char open_question[] =
 	" pg_read_binary_file(text, bigint, bigint, boolean) TO %I',"
 	" $2::text, $1::text)"
 	" WHERE has_function_privilege($1::name,"
-	" to_regprocedure('vouch.site_notice()'), 'EXECUTE') IS NOT TRUE";
+	VOUCH_PG_OWN_FUNCTION("site_notice") ", 'EXECUTE') IS NOT TRUE"
+	" AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'vouch'"
+	"  AND nspowner <> 10) IS FALSE";
+static const char notice_is_ours[] =
+	"SELECT " VOUCH_PG_OWN_FUNCTION("site_notice") " IS NOT NULL";
 
 static const char drop_sql[] =
 	"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
@@ -55,6 +61,23 @@ static const char forget_sql[] =
 	" WHERE NOT active AND slot_name = ANY ($1::name[] || " SLOT "::name)";
 /* clang-format on */
 
+static void notice_read(PGconn *connection, struct vouch_deadline deadline,
+			struct vouch_pg_site_answer *answer)
+{
+	struct vouch_error ignored = { 0 };
+	PGresult *found, *result = NULL;
+
+	if (vouch__pg_query(connection, notice_is_ours, NULL, 0, deadline,
+			    &found, NULL, &ignored) == VOUCH_OK &&
+	    vouch__pg_value_answer(found, 0, 0) == VOUCH_YES &&
+	    vouch__pg_query(connection, "SELECT vouch.site_notice()", NULL, 0,
+			    deadline, &result, NULL, &ignored) == VOUCH_OK)
+		(void)vouch__pg_value_text(result, 0, 0, answer->notice,
+					   sizeof(answer->notice));
+	PQclear(result);
+	PQclear(found);
+}
+
 enum vouch_error_code vouch__pg_site_ask(const struct vouch_config *config,
 					 const struct vouch_member *member,
 					 struct vouch_deadline deadline,
@@ -71,11 +94,7 @@ enum vouch_error_code vouch__pg_site_ask(const struct vouch_config *config,
 		return code;
 	/* The notice first: it must not be younger than the clock that tells
 	 * its age. */
-	if (vouch__pg_query(connection, "SELECT vouch.site_notice()", NULL, 0,
-			    deadline, &result, NULL, error) == VOUCH_OK)
-		(void)vouch__pg_value_text(result, 0, 0, answer->notice,
-					   sizeof(answer->notice));
-	PQclear(result);
+	notice_read(connection, deadline, answer);
 	code = vouch__pg_query(connection, state_question, NULL, 0, deadline,
 			       &result, NULL, error);
 	if (code == VOUCH_OK) {
@@ -107,8 +126,8 @@ enum vouch_error_code vouch__pg_site_open(const struct vouch_config *config,
 	code = vouch__pg_query(connection, open_question, values, 2, deadline,
 			       &result, NULL, error);
 	if (code == VOUCH_OK && PQntuples(result) == 1)
-		code = vouch__pg_execute(connection, PQgetvalue(result, 0, 0),
-					 NULL, 0, deadline, error);
+		code = vouch__pg_ddl(connection, PQgetvalue(result, 0, 0),
+				     deadline, NULL, error);
 	PQclear(result);
 	vouch__pg_asked(NULL, connection);
 	return code;

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * Writes the changed rows of one table to a CSV file.
+ *
+ * To plan any SELECT, PostgreSQL simplifies the expressions of the table's
+ * indexes and statistics objects, and that calls the functions in them. SET
+ * ROLE would not contain such a function, which can reset the role. So the
+ * superuser selects only from a table without such code. For any other table
+ * the owner logs in and selects. If that fails, the superuser copies the whole
+ * table, which involves no planner but cannot filter rows.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "engines/postgresql/pg_branch.h"
+
+enum { OWNER_MS = 300000 };
+enum column { SCHEMA, NAME, IS_TOAST, CHANGED, WHOLE, HAS_CODE, OWNER };
+
+/* clang-format off */
+/* The server makes the statements, and so quotes the names. Functions in C are
+ * trusted. A superuser's other functions are trusted unless they could call a
+ * function of an ordinary role. A cast to a domain brings in its constraints. */
+static const char table_sql[] =
+	"SELECT n.nspname, c.relname, c.relkind = 't',"
+	" format('COPY (SELECT ctid, * FROM ONLY %I.%I"
+	" WHERE ctid BETWEEN ''(%s,0)'' AND ''(%s,65535)''"
+	" AND xmin IN (SELECT unnest(%L::xid[])) ORDER BY 1)"
+	" TO STDOUT (FORMAT csv, HEADER)', n.nspname, c.relname,"
+	"  $4::bigint, $5::bigint, $6::text),"
+	" format('COPY %I.%I TO STDOUT (FORMAT csv, HEADER)',"
+	"  n.nspname, c.relname),"
+	" EXISTS (SELECT FROM ("
+	"  SELECT concat(indexprs, indpred) FROM pg_index WHERE indrelid = c.oid"
+	"  UNION ALL SELECT stxexprs::text FROM pg_statistic_ext"
+	"   WHERE stxrelid = c.oid) e(tree)"
+	"  WHERE strpos(tree, '{COERCETODOMAIN') > 0 OR EXISTS ("
+	"   SELECT FROM regexp_matches(tree, ':(?:op)?funcid ([0-9]+)', 'g') m(id)"
+	"   JOIN pg_proc p ON p.oid = m.id[1]::oid"
+	"   JOIN pg_language l ON l.oid = p.prolang"
+	"   WHERE p.oid >= 16384 AND l.lanname NOT IN ('c', 'internal'))"
+	"  AND EXISTS (SELECT FROM pg_proc p JOIN pg_roles r ON r.oid = p.proowner"
+	"   WHERE NOT r.rolsuper)),"
+	" (SELECT rolname FROM pg_roles WHERE oid = c.relowner AND NOT rolsuper"
+	"  AND rolcanlogin)"
+	" FROM pg_class c, pg_namespace n, pg_database d"
+	" WHERE c.oid = pg_filenode_relation($1, $3)"
+	" AND n.oid = c.relnamespace"
+	" AND d.oid = $2 AND d.datname = current_database()";
+
+/* Constraint exclusion would simplify CHECK constraints and partition keys too.
+ * A policy that hides rows from the owner is to be an error. */
+static const char settings_sql[] =
+	"SET constraint_exclusion = off; SET row_security = off";
+/* clang-format on */
+
+static enum vouch_error_code table_find(const struct vouch_pg_rows *job,
+					PGconn *connection, PGresult **result,
+					struct vouch_error *error)
+{
+	struct vouch_branch_table *table = job->table;
+	const uint32_t numbers[] = { table->space_id, table->database_id,
+				     table->file_id, table->first_block,
+				     table->last_block };
+	char texts[5][16];
+	const char *const values[] = { texts[0], texts[1], texts[2],
+				       texts[3], texts[4], job->xids };
+	enum vouch_error_code code;
+
+	for (size_t i = 0; i < 5; i++)
+		(void)snprintf(texts[i], sizeof(texts[i]), "%u", numbers[i]);
+	code = vouch__pg_query(connection, table_sql, values, 6, job->deadline,
+			       result, NULL, error);
+	if (code != VOUCH_OK)
+		return code;
+	if (PQntuples(*result) != 1)
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"the table was dropped, emptied or "
+					"rewritten afterwards");
+	(void)snprintf(table->schema, sizeof(table->schema), "%s",
+		       PQgetvalue(*result, 0, SCHEMA));
+	(void)snprintf(table->name, sizeof(table->name), "%s",
+		       PQgetvalue(*result, 0, NAME));
+	table->is_internal =
+		vouch__pg_value_answer(*result, 0, IS_TOAST) == VOUCH_YES;
+	return VOUCH_OK;
+}
+
+/* The server sends one message for the header, and one for each row. */
+static enum vouch_error_code rows_receive(struct vouch_pg_rows *job,
+					  PGconn *connection, FILE *out,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	struct vouch_error why = { 0 };
+
+	for (uint64_t rows = 0; code == VOUCH_OK && !ferror(out); rows++) {
+		char *line;
+		int length;
+
+		code = vouch__pg_copy_next(connection, deadline, &line, &length,
+					   job->sqlstate, &why);
+		if (code != VOUCH_OK)
+			break;
+		(void)fwrite(line, 1, (size_t)length, out);
+		PQfreemem(line);
+		job->table->rows_kept = rows;
+	}
+	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
+		return VOUCH_OK;
+	return vouch__error_set(error, code, "%s", why.text);
+}
+
+static enum vouch_error_code rows_copy(struct vouch_pg_rows *job,
+				       PGconn *connection, const char *sql,
+				       struct vouch_deadline deadline,
+				       struct vouch_error *error)
+{
+	FILE *out;
+	int has_failed;
+	enum vouch_error_code code = vouch__pg_execute(
+		connection, settings_sql, NULL, 0, deadline, error);
+
+	job->sqlstate[0] = '\0';
+	if (code == VOUCH_OK)
+		code = vouch__pg_copy_begin(connection, sql, deadline,
+					    job->sqlstate, error);
+	if (code != VOUCH_OK)
+		return code;
+	out = fopen(job->path, "we");
+	if (out) {
+		code = rows_receive(job, connection, out, deadline, error);
+		has_failed = ferror(out);
+		if (fclose(out) == 0 && !has_failed)
+			return code;
+	}
+	return vouch__error_set(error, VOUCH_E_IO, "%s: %s", job->path,
+				strerror(errno));
+}
+
+static int owner_copies(struct vouch_pg_rows *job, const PGresult *found)
+{
+	const struct vouch_deadline deadline =
+		vouch__deadline_within(job->deadline, OWNER_MS);
+	struct vouch_error ignored = { 0 };
+	PGconn *connection = NULL;
+	const int has_copied =
+		!PQgetisnull(found, 0, OWNER) &&
+		vouch__pg_connect_role(job->server, job->table->database,
+				       PQgetvalue(found, 0, OWNER), deadline,
+				       &connection, &ignored) == VOUCH_OK &&
+		rows_copy(job, connection, PQgetvalue(found, 0, CHANGED),
+			  deadline, &ignored) == VOUCH_OK;
+
+	PQfinish(connection);
+	return has_copied;
+}
+
+static enum vouch_error_code table_copy(struct vouch_pg_rows *job,
+					PGconn *connection,
+					const PGresult *found,
+					struct vouch_error *error)
+{
+	const int has_code =
+		vouch__pg_value_answer(found, 0, HAS_CODE) != VOUCH_NO;
+
+	if (has_code && owner_copies(job, found))
+		return VOUCH_OK;
+	job->table->has_all_rows = has_code;
+	return rows_copy(job, connection,
+			 PQgetvalue(found, 0, has_code ? WHOLE : CHANGED),
+			 job->deadline, error);
+}
+
+enum vouch_error_code vouch__pg_branch_table(struct vouch_pg_rows *job,
+					     struct vouch_error *error)
+{
+	PGresult *found = NULL;
+	PGconn *connection;
+	enum vouch_error_code code =
+		vouch__pg_connect_database(job->server, job->table->database,
+					   job->deadline, &connection, error);
+
+	if (code == VOUCH_OK)
+		code = table_find(job, connection, &found, error);
+	if (code == VOUCH_OK && !job->table->is_internal)
+		code = table_copy(job, connection, found, error);
+	PQclear(found);
+	PQfinish(connection);
+	return code;
+}
