@@ -17,6 +17,7 @@
 #include "engines/postgresql/pg_log.h"
 #include "engines/postgresql/pg_rejoin.h"
 #include "engines/postgresql/pg_status.h"
+#include "engines/postgresql/pg_trust.h"
 #include "engines/postgresql/postgresql.h"
 
 enum {
@@ -276,8 +277,9 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 				       error);
 	if (code != VOUCH_OK)
 		return code;
-	(void)!vouch__pg_execute(connection, sql, values, 1, deadline,
-				 &ignored);
+	if (vouch__pg_tables_check(connection, deadline, &ignored) == VOUCH_OK)
+		(void)!vouch__pg_execute(connection, sql, values, 1, deadline,
+					 &ignored);
 	PQfinish(connection);
 	code = vouch__pg_epoch_write(&hidden, epoch, VOUCH_EPOCH_PROMOTED,
 				     deadline, error);

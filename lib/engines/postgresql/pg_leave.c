@@ -13,6 +13,7 @@
 #include "engines/postgresql/pg_setup.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_spare.h"
+#include "engines/postgresql/pg_trust.h"
 
 enum { PATH_ROOM = VOUCH_PATH_SIZE + 32 };
 
@@ -192,12 +193,9 @@ static enum vouch_error_code roles_drop(PGconn *connection,
 					struct vouch_error *error)
 {
 	char state[VOUCH_PG_STATE_SIZE] = "";
-	PGresult *result = NULL;
 	enum vouch_error_code code =
-		vouch__pg_query(connection, roles_sql, NULL, 0, deadline,
-				&result, state, error);
+		vouch__pg_ddl(connection, roles_sql, deadline, state, error);
 
-	PQclear(result);
 	/* Somebody gave it rights in another database. */
 	if (strcmp(state, "2BP01") != 0)
 		return code;
@@ -220,8 +218,8 @@ vouch__pg_leave_database(const struct vouch_config *config, int is_alone,
 	for (size_t i = 0;
 	     i < sizeof(statements) / sizeof(statements[0]) && code == VOUCH_OK;
 	     i++)
-		code = vouch__pg_execute(connection, statements[i], NULL, 0,
-					 deadline, error);
+		code = vouch__pg_ddl(connection, statements[i], deadline, NULL,
+				     error);
 	if (code == VOUCH_OK)
 		code = roles_drop(connection, deadline, tell, error);
 	PQfinish(connection);

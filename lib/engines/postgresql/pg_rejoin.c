@@ -12,6 +12,7 @@
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_control.h"
 #include "engines/postgresql/pg_files.h"
+#include "engines/postgresql/pg_major.h"
 #include "engines/postgresql/pg_process.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_tls.h"
@@ -151,7 +152,9 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       vouch_tell *tell,
 				       struct vouch_error *error)
 {
-	char program[PATH_ROOM], source[VOUCH_PG_SOURCE_ROOM];
+	static const char no_triggers[] = " options='-c event_triggers=off'";
+	const struct vouch_pg_major *major;
+	char program[PATH_ROOM], source[VOUCH_PG_SOURCE_ROOM + sizeof(no_triggers)];
 	const char *argv[] = { program, "--progress", "--no-ensure-shutdown", "-D",
 			 config->pgdata, "--source-server", source,
 			 NULL };
@@ -167,6 +170,10 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 		code = recover_alone(config, deadline, error);
 	(void)snprintf(program, sizeof(program), "%s/pg_rewind", config->bindir);
 	vouch__pg_source_make(config, member, source);
+	/* A login trigger would run as the role that may read every file. */
+	if (vouch__pg_major_read(config, &major, &ignored) == VOUCH_OK &&
+	    major->number >= 17)
+		strcat(source, no_triggers);
 	if (code == VOUCH_OK)
 		code = vouch__pg_tool_run(config, argv, deadline, tell, error);
 	/* However it ended: nobody's start may be a primary's (P6-A3). */

@@ -9,6 +9,7 @@
 
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_trust.h"
 
 static int member_lines(const struct vouch_config *config, const char *host,
 			FILE *out)
@@ -135,7 +136,8 @@ static const char unlogged[] =
 /* The file stays out of the log that standbys and backups keep. */
 #define OFFER_SQL \
 	"VALID UNTIL '%s';" \
-	"CREATE OR REPLACE FUNCTION vouch.invitation() RETURNS text" \
+	"DROP ROUTINE IF EXISTS vouch.invitation();" \
+	"CREATE FUNCTION vouch.invitation() RETURNS text" \
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog" \
 	" RETURN CASE WHEN clock_timestamp() < '%s' THEN pg_read_file(%s) END;" \
 	"REVOKE ALL ON FUNCTION vouch.invitation() FROM PUBLIC;" \
@@ -163,8 +165,7 @@ static enum vouch_error_code role_write(PGconn *connection, const char *role,
 	code = vouch__pg_execute(connection, unlogged, NULL, 0, deadline,
 				 error);
 	if (code == VOUCH_OK)
-		code = vouch__pg_execute(connection, sql, NULL, 0, deadline,
-					 error);
+		code = vouch__pg_ddl(connection, sql, deadline, NULL, error);
 	PQfreemem(hash);
 	free(sql);
 	return code;
