@@ -10,6 +10,7 @@
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_setup.h"
 #include "engines/postgresql/pg_tls.h"
+#include "engines/postgresql/pg_trust.h"
 
 static int member_lines(const struct vouch_config *config, const char *host,
 			FILE *out)
@@ -142,13 +143,15 @@ static const char unlogged[] =
 #define DEFINER " SECURITY DEFINER SET search_path = pg_catalog, pg_temp"
 #define OFFER_SQL \
 	"VALID UNTIL '%1$s';" \
-	"CREATE OR REPLACE FUNCTION vouch.invitation() RETURNS text" \
+	"DROP ROUTINE IF EXISTS vouch.invitation(), vouch.invitation_files()," \
+	" vouch.invitation_end();" \
+	"CREATE FUNCTION vouch.invitation() RETURNS text" \
 	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
 	" THEN pg_read_file(%2$s) END;" \
-	"CREATE OR REPLACE FUNCTION vouch.invitation_files() RETURNS text" \
+	"CREATE FUNCTION vouch.invitation_files() RETURNS text" \
 	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
 	" THEN pg_read_file(%3$s) END;" \
-	"CREATE OR REPLACE FUNCTION vouch.invitation_end() RETURNS void" \
+	"CREATE FUNCTION vouch.invitation_end() RETURNS void" \
 	" LANGUAGE plpgsql" DEFINER " AS %4$s;" \
 	"REVOKE ALL ON FUNCTION vouch.invitation(), vouch.invitation_files()," \
 	" vouch.invitation_end() FROM PUBLIC;" \
@@ -192,8 +195,7 @@ static enum vouch_error_code role_write(PGconn *connection, const char *role,
 	code = vouch__pg_execute(connection, unlogged, NULL, 0, deadline,
 				 error);
 	if (code == VOUCH_OK)
-		code = vouch__pg_execute(connection, sql, NULL, 0, deadline,
-					 error);
+		code = vouch__pg_ddl(connection, sql, deadline, NULL, error);
 	PQfreemem(hash);
 	free(sql);
 	return code;
