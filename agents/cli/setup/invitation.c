@@ -17,6 +17,7 @@
 #include "agents/cli/setup/setup.h"
 #include "common/privilege.h"
 #include "common/short_file.h"
+#include "engines/postgresql/pg_major.h"
 #include "engines/postgresql/pg_passfile.h"
 #include "storage/state_files.h"
 
@@ -65,6 +66,7 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 					     struct json_object *files)
 {
 	char *parameters = vouch__parameters_text(&it->parameters, "");
+	const struct vouch_pg_major *major;
 	char id[24], bindir[2 * VOUCH_PATH_SIZE];
 	struct vouch_sites sites = it->sites; /* those that are being added */
 
@@ -78,6 +80,10 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 		       "a newer release of vouch with %s", it->config->bindir);
 	text_add(json, "bindir", bindir);
 	text_add(json, "system_id", id);
+	if (vouch__pg_major_read(it->config, &major, &it->error) != VOUCH_OK)
+		return it->error.code;
+	(void)snprintf(id, sizeof(id), "%d", major->number);
+	text_add(json, "major", id);
 	if (sites.other[0] != '\0' ||
 	    vouch__sites_read(it->config, &sites, &it->error) == VOUCH_OK) {
 		text_add(json, "site", sites.own);

@@ -11,6 +11,8 @@
 #include "engines/postgresql/pg_passfile.h"
 #include "engines/postgresql/pg_slots.h"
 
+enum { LOGIN_TRIGGERS_SINCE = 17 };
+
 /* clang-format off */
 /*
  * Returns the settings that are too low, each with the value that is needed. A
@@ -56,15 +58,24 @@ static enum vouch_error_code primary_ask(struct setup_run *it, const char *sql,
 {
 	const struct vouch_deadline until = setup_patience(it, 1);
 	char *password = join_password(it);
-	const struct vouch_pg_question question = { it->join.source, password,
-						    sql };
+	struct vouch_pg_question question = {
+		it->join.source, password, sql,
+		atoi(setup_invitation_text(it, "major")) >= LOGIN_TRIGGERS_SINCE
+	};
 	enum vouch_error_code code;
 
-	while ((code = vouch__pg_member_ask(it->config, &question, setup_soon(),
-					    text, &it->error)) ==
-		       VOUCH_E_ENGINE &&
-	       vouch__deadline_left_ms(until) > 0)
-		(void)sleep(1);
+	for (;;) {
+		code = vouch__pg_member_ask(it->config, &question, setup_soon(),
+					    text, &it->error);
+		/* The role may lack the privilege to skip the triggers. */
+		if (code == VOUCH_E_PERMISSION && question.has_login_triggers)
+			question.has_login_triggers = 0;
+		else if (code != VOUCH_E_ENGINE ||
+			 vouch__deadline_left_ms(until) == 0)
+			break;
+		else
+			(void)sleep(1);
+	}
 	free(password);
 	return code == VOUCH_OK
 		       ? code

@@ -127,6 +127,7 @@ vouch__pg_offer_end(const struct vouch_config *config,
 struct vouch_pg_question {
 	const struct vouch_member *member;
 	const char *password, *sql;
+	int has_login_triggers; /* the server can have some; they are skipped */
 };
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_member_ask(const struct vouch_config *config,

@@ -162,14 +162,22 @@ static const char unlogged[] =
 	"GRANT CONNECT ON DATABASE \"%5$s\" TO " VOUCH_PG_JOIN_ROLE
 
 /* SQL removes a file only through a program. The lock makes a second caller
- * wait, where it would fail with "tuple concurrently updated". */
+ * wait, where it would fail with "tuple concurrently updated". No event trigger
+ * fires, and no other session sees one disabled. */
 #define END_SQL \
-	"BEGIN PERFORM FROM pg_authid WHERE rolname = '" VOUCH_PG_JOIN_ROLE "'" \
-	"  FOR UPDATE;" \
+	"DECLARE enable text; one record; BEGIN SET LOCAL lock_timeout = 0;" \
+	" PERFORM FROM pg_authid WHERE rolname = '" VOUCH_PG_JOIN_ROLE "' FOR UPDATE;" \
 	" IF FOUND THEN" \
 	"  ALTER ROLE " VOUCH_PG_JOIN_ROLE " NOLOGIN PASSWORD NULL; END IF;" \
+	" FOR one IN SELECT evtname, evtenabled FROM pg_event_trigger" \
+	"  WHERE evtenabled <> 'D' AND evtevent <> 'login' LOOP" \
+	"  EXECUTE format('ALTER EVENT TRIGGER %%I DISABLE', one.evtname);" \
+	"  enable := format('%%sALTER EVENT TRIGGER %%I ENABLE %%s;', enable," \
+	"   one.evtname, CASE one.evtenabled WHEN 'A' THEN 'ALWAYS'" \
+	"   WHEN 'R' THEN 'REPLICA' END); END LOOP;" \
 	" DROP FUNCTION IF EXISTS vouch.invitation(), vouch.invitation_files()," \
 	"  vouch.invitation_end();" \
+	" IF enable IS NOT NULL THEN EXECUTE enable; END IF;" \
 	" EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %%L'," \
 	"  (SELECT '/bin/rm -f' || string_agg(' ''' ||" \
 	"   replace(path, '''', '''\"''\"''') || '''', '')" \
@@ -291,6 +299,8 @@ enum vouch_error_code vouch__pg_offer_end(const struct vouch_config *config,
 					   : code;
 }
 
+#define SESSION "-c search_path=pg_catalog -c statement_timeout=0 -c role=none"
+
 /* Runs a query that returns one text, and closes the connection. */
 static enum vouch_error_code text_fetch(PGconn *connection, const char *sql,
 					struct vouch_deadline deadline,
@@ -360,7 +370,9 @@ vouch__pg_member_ask(const struct vouch_config *config,
 				    config->database,
 				    "20",
 				    "disable",
-				    "-c search_path=pg_catalog" };
+				    question->has_login_triggers ? SESSION
+					    " -c event_triggers=off"
+								 : SESSION };
 	struct vouch_pg_tls tls;
 
 	(void)snprintf(port, sizeof(port), "%u", question->member->port);
