@@ -9,7 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
+
+#include "common/privilege.h"
+#include "common/program.h"
 
 #define BEGIN "# BEGIN vouch setup\n"
 #define END "# END vouch setup\n"
@@ -136,6 +140,29 @@ int vouch__path_is_same(const char *one, const char *other)
 	return strcmp(real[0], real[1]) == 0;
 }
 
+/* Gives the new file the owner, group and ACL of the one that it replaces, as
+ * far as the caller may. A command that root runs may always. */
+static void owner_keep(int fd, const char *path)
+{
+	static const char acl_name[] = "system.posix_acl_access";
+	char acl[4096];
+	const ssize_t length = getxattr(path, acl_name, acl, sizeof(acl));
+	struct vouch_error ignored;
+	struct stat old;
+	pid_t child;
+
+	if (length > 0)
+		(void)fsetxattr(fd, acl_name, acl, (size_t)length, 0);
+	if (stat(path, &old) != 0 || fchown(fd, old.st_uid, old.st_gid) == 0)
+		return;
+	child = fork();
+	if (child == 0)
+		_exit(vouch__privilege_raise(&ignored) != VOUCH_OK ||
+		      fchown(fd, old.st_uid, old.st_gid) != 0);
+	if (child > 0)
+		(void)vouch__program_await(child);
+}
+
 static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 				       const char *path,
 				       struct vouch_error *error)
@@ -162,6 +189,8 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 		code = failed("write", file->path, error);
 		(void)unlink(path);
 	}
+	if (code == VOUCH_OK && file->mode == 0 && !file->owner)
+		owner_keep(fd, file->path);
 	(void)close(fd);
 	return code;
 }
