@@ -313,6 +313,7 @@ static enum vouch_error_code size_parse(struct vouch_config *config,
 	if (!number_parse(digits, 1, MOST_MB / factor, &number))
 		return bad(error, "slot_keep", "must be 1MB to 1048576GB");
 	config->slot_keep_mb = (int)(number * factor);
+	config->has_slot_keep = 1;
 	return VOUCH_OK;
 }
 

@@ -68,6 +68,7 @@ struct vouch_config {
 	char state_dir[VOUCH_PATH_SIZE]; /* /var/lib/vouch/NAME, 0700 */
 	int probe_timeout_ms;		 /* per node, default 3000 */
 	int slot_keep_mb; /* log that a replication slot may hold, default 4096 */
+	int has_slot_keep; /* the parameter was given, and overrides postgresql.conf */
 	/* The operator who typed the command, for the records (P6-O1); no
 	 * parameters, and empty in an agent, which the cluster manager runs. */
 	char operator_name[VOUCH_NAME_SIZE];

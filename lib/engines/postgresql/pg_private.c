@@ -11,6 +11,7 @@
 #include "common/program.h"
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_rejoin.h"
+#include "engines/postgresql/pg_own_settings.h"
 #include "engines/postgresql/pg_required.h"
 
 /* These come after what is pinned for each start, and so count instead. */
@@ -100,6 +101,7 @@ static enum vouch_error_code spawn(struct vouch_pg_private *server,
 
 	memset(&arguments, 0, sizeof(arguments));
 	if (code == VOUCH_OK) {
+		vouch__pg_settings_keep_own(config, &settings);
 		(void)vouch__pg_settings_raise(config, deadline, &settings);
 		arguments_make(config, &settings, timeline, &arguments);
 	}

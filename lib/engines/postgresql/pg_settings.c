@@ -6,6 +6,7 @@
 #include "engines/postgresql/pg_cluster_name.h"
 #include "engines/postgresql/pg_major.h"
 #include "engines/postgresql/pg_names.h"
+#include "engines/postgresql/pg_own_settings.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_sockets.h"
@@ -477,7 +478,8 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = fixed_add(config, settings, error);
 	/* Slots that others made keep the log on whatever this node becomes,
-	 * for readers that may never come back: never without a bound. */
+	 * for readers that may never come back. So there is a limit, unless the
+	 * administrator has chosen otherwise (pg_own_settings.h). */
 	snprintf(slot_keep, sizeof(slot_keep), "%d", config->slot_keep_mb);
 	/* Another bound is for the next start, and no reason to refuse this server. */
 	add(settings, "max_slot_wal_keep_size", strdup(slot_keep))->any_value =
@@ -487,6 +489,8 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 	add(settings, "port", strdup(port))->only_start = 1;
 	if (config->socket_dir[0] != '\0')
 		sockets_add(config, incarnation != NULL, settings);
+	if (incarnation != NULL)
+		vouch__pg_settings_keep_own(config, settings);
 	for (size_t i = 0; i < settings->count; i++)
 		if (settings->list[i].value == NULL)
 			return vouch__error_set(error, VOUCH_E_MEMORY,
@@ -554,7 +558,7 @@ char *vouch__pg_settings_file(const struct vouch_pg_settings *settings)
 
 	if (out == NULL)
 		return NULL;
-	fputs("# Written by vouch before each start; changes here are lost.\n"
+	fputs(VOUCH_PG_SETTINGS_HEAD " changes here are lost.\n"
 	      "# These values stand on the server's command line. For a start\n"
 	      "# outside the cluster manager, the last line of postgresql.conf\n"
 	      "# may be: include_if_exists = 'vouch.conf'\n"

@@ -20,6 +20,7 @@ struct vouch_pg_setting {
 	int any_value; /* compare only where it comes from */
 	/* Says where files are, or which life this is: not for the include file. */
 	int only_start;
+	int is_own; /* the value is the administrator's (pg_own_settings.h) */
 };
 
 struct vouch_pg_settings {
@@ -35,6 +36,7 @@ vouch__pg_settings_make(const struct vouch_config *config,
 			struct vouch_pg_settings *settings,
 			struct vouch_error *error);
 void vouch__pg_settings_release(struct vouch_pg_settings *settings);
+#define VOUCH_PG_SETTINGS_HEAD "# Written by vouch before each start;"
 /* The text of the include file; free() it. NULL when out of memory. */
 VOUCH_MUST_CHECK char *
 vouch__pg_settings_file(const struct vouch_pg_settings *settings);
