@@ -8,11 +8,13 @@
 #include <string.h>
 
 #include "agents/cli/answer.h"
+#include "agents/cli/setup/overrides.h"
 #include "agents/cli/site/only_holder.h"
 #include "authority/contract_change.h"
 #include "standby/follow.h"
 #include "common/privilege.h"
 #include "common/terms.h"
+#include "engines/postgresql/inventory/managers.h"
 #include "records/cluster_records.h"
 #include "records/incarnation.h"
 #include "storage/lock.h"
@@ -304,11 +306,35 @@ static enum vouch_error_code cluster_record(struct adoption *adoption)
 	return claim(adoption);
 }
 
+/* Adoption changes no setting, but the next start does. So this only informs,
+ * and an inventory that fails does not prevent the adoption. */
+static void overrides_tell(const struct vouch_config *config)
+{
+	struct impact impact = { 0 };
+	struct vouch_error error = { 0 };
+
+	if (impact_begin(&impact, config, &error) == VOUCH_OK &&
+	    overrides_name(&impact, config, "", &error) == VOUCH_OK) {
+		leftovers_name(&impact, config);
+		impact_show(&impact, stderr);
+	} else {
+		(void)fprintf(stderr,
+			      "vouch: cannot list the settings that the next "
+			      "start changes: %s\n",
+			      cli_harmless(error.text));
+	}
+	impact_free(&impact);
+}
+
 static enum vouch_error_code adopt(struct adoption *adoption)
 {
 	const struct vouch_config *config = &adoption->cli->config;
 	enum vouch_error_code code = verify(adoption);
 
+	if (code == VOUCH_OK)
+		code = vouch__managers_check(config, &adoption->error);
+	if (code == VOUCH_OK && !adoption->cli->quiet)
+		overrides_tell(config);
 	if (code == VOUCH_OK)
 		code = adoption->context.engine->directory_observe(
 			config, &adoption->directory, &adoption->error);

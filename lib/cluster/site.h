@@ -39,6 +39,11 @@ struct vouch_site {
 	} nodes[VOUCH_NODES_MAX];
 	uint32_t database_count;
 	struct vouch_site_database databases[VOUCH_SITE_DATABASES_MAX];
+	/* Resources that run a system service called postgresql*. */
+	uint32_t service_count;
+	struct vouch_site_service {
+		char name[VOUCH_NAME_SIZE], service[VOUCH_NAME_SIZE];
+	} services[VOUCH_SITE_DATABASES_MAX];
 };
 
 enum vouch_site_verb {

@@ -30,6 +30,8 @@ enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv)
 		doctor_refusal_examine(&look, &error, &findings);
 	else
 		return cli_fail(cli, &error);
+	if (!is_refused)
+		doctor_machine_examine(&look, &findings);
 	/* Programs find the error where each command has it. */
 	if (cli->json && is_refused)
 		(void)cli_fail(cli, &error);

@@ -29,5 +29,8 @@ void doctor_refusal_examine(const struct look *facts, const struct vouch_error *
 			    struct doctor_findings *findings);
 void doctor_examine(const struct look *facts,
 		    struct doctor_findings *findings);
+/* Adds the checks that read this machine themselves (managers.c). */
+void doctor_machine_examine(const struct look *facts,
+			    struct doctor_findings *findings);
 
 #endif

@@ -80,6 +80,17 @@ static enum vouch_error_code primary_review(struct setup_run *it)
 	const struct vouch_pg_seen *seen = &it->seen;
 	const struct vouch_config *config = it->config;
 
+	if (!strncmp(seen->refused_with, "28", 2) ||
+	    !strcmp(seen->refused_with, "42501"))
+		return setup_refuse(
+			it,
+			"vouch must connect through the socket as a superuser "
+			"named %s, without a password. If that role is "
+			"missing, run as a superuser: CREATE ROLE \"%s\" "
+			"SUPERUSER LOGIN. pg_hba.conf needs the line 'local "
+			"all %s peer'. The server says: %s",
+			config->system_user, config->system_user,
+			config->system_user, seen->silence.text);
 	if (seen->runs && !seen->answers)
 		return setup_refuse(
 			it, "the server of %s does not answer user %s: %s",
@@ -171,6 +182,21 @@ static enum vouch_error_code review(struct setup_run *it)
 	return code == VOUCH_OK ? password_review(it) : code;
 }
 
+static enum vouch_error_code impact_name(struct setup_run *it)
+{
+	if (!it->seen.runs && !it->seen.is_empty && setup_is_first(it))
+		impact_warns(&it->impact,
+			     "The server is stopped. vouch lists what changes "
+			     "for its settings and slots after it has started "
+			     "the server.");
+	VOUCH_EACH_ITEM (writer, &it->impact.before, VOUCH_ITEM_ASYNC_WRITER)
+		impact_warns(&it->impact,
+			     "A failover can lose the commits of %s, which do "
+			     "not wait for a standby. To fix that, run: %s",
+			     writer->name, writer->detail);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code password_take(struct setup_run *it)
 {
 	enum vouch_error_code code = secret_read(
@@ -197,6 +223,7 @@ enum vouch_decision cmd_setup(struct cli *cli, int argc, char **argv)
 					 "name of a node",
 					 "");
 	it.review = review;
+	it.impact_name = impact_name;
 	code = setup_open(&it, cli);
 	if (code == VOUCH_OK)
 		code = cluster_review(&it);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/cli/setup/setup.h"
+#include "engines/postgresql/pg_setup_needs.h"
 #include "records/marker.h"
 
 enum { PASSWORD_LETTERS = 40, START_MINUTES = 24 * 60 };
@@ -41,6 +42,27 @@ static enum vouch_error_code start(struct setup_run *it)
 	return vouch__pg_plain_start(it->config, NULL,
 				     setup_patience(it, START_MINUTES),
 				     &it->error);
+}
+
+static enum vouch_error_code first_start(struct setup_run *it)
+{
+	const enum vouch_error_code code = start(it);
+
+	return code == VOUCH_OK ? setup_plan_complete(it) : code;
+}
+
+static int records_database_is_due(struct setup_run *it)
+{
+	return !it->is_begun &&
+	       (it->seen.lacks_database || !it->seen.answers) &&
+	       setup_due(it, "create the database %s for vouch's records%s",
+			 it->config->database,
+			 it->seen.answers ? "" : ", if it is missing");
+}
+
+static enum vouch_error_code records_database_make(struct setup_run *it)
+{
+	return vouch__pg_database_make(it->config, setup_soon(), &it->error);
 }
 
 static int parameters_are_due(struct setup_run *it)
@@ -196,12 +218,14 @@ static enum vouch_error_code resource_make(struct setup_run *it)
 
 const struct setup_step *const setup_steps[] = {
 	SETUP_STEP("database", create_is_due, create),
-	SETUP_STEP("start", start_is_due, start),
+	SETUP_STEP("start", start_is_due, first_start),
 	SETUP_STEP("parameters", parameters_are_due, setup_parameters_write),
 	SETUP_STEP("passfile", passfile_is_due, passfile_write),
 	&setup_step_access,
 	&setup_step_settings,
 	SETUP_STEP("restart", restart_is_due, restart),
+	SETUP_STEP("records-database", records_database_is_due,
+		   records_database_make),
 	SETUP_STEP("role", role_is_due, role_make),
 	SETUP_STEP("adoption", adopt_is_due, adopt),
 	SETUP_STEP("resource", resource_is_due, resource_make),

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Steps of both commands that concern this node's files and its server. */
+#include <fcntl.h>
 #include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
@@ -93,6 +94,16 @@ enum vouch_error_code setup_parameters_write(struct setup_run *it)
 
 /* --- PostgreSQL's files --- */
 
+static int is_fixed(const char *path)
+{
+	struct statx seen;
+
+	return statx(AT_FDCWD, path, 0, 0, &seen) == 0 &&
+	       (seen.stx_attributes &
+		(STATX_ATTR_MOUNT_ROOT | STATX_ATTR_IMMUTABLE |
+		 STATX_ATTR_APPEND)) != 0;
+}
+
 enum vouch_error_code setup_server_review(struct setup_run *it)
 {
 	static struct vouch_machine machine;
@@ -124,12 +135,14 @@ enum vouch_error_code setup_server_review(struct setup_run *it)
 			"start it again",
 			it->config->node, it->config->members[it->here].host);
 	for (size_t i = 0; i < 2; i++)
-		if (!vouch__path_is_replaceable(files[i]))
-			return setup_refuse(it,
-					    "user %s cannot write in the "
-					    "directory of %s. Allow that, or "
-					    "go by the page set-up-by-hand.md",
-					    it->config->system_user, files[i]);
+		if (!vouch__path_is_replaceable(files[i]) || is_fixed(files[i]))
+			return setup_refuse(
+				it,
+				"user %s cannot replace %s: its directory is "
+				"read-only, or the file is immutable or a "
+				"mount point. Allow that, or "
+				"go by the page set-up-by-hand.md",
+				it->config->system_user, files[i]);
 	if (!it->cli->has_changed)
 		it->context.engine->machine_observe(it->config, NULL,
 						    setup_soon(), &machine);
@@ -208,7 +221,7 @@ const struct setup_step setup_step_access = { "pg_hba.conf", access_is_due,
 					      access_write, 0 };
 
 /* Written once: afterwards the lines are the administrator's to change. */
-static int settings_are_due(struct setup_run *it)
+int setup_settings_are_due(struct setup_run *it)
 {
 	char lines[sizeof(it->seen.lacking)], list[2 * sizeof(lines)] = "",
 						       *rest = lines;
@@ -219,7 +232,7 @@ static int settings_are_due(struct setup_run *it)
 		return setup_due(
 			it, "add to postgresql.conf what it lacks: listen on "
 			    "all addresses, and keep log for the standbys");
-	if (it->seen.lacking[0] == '\0' ||
+	if ((it->seen.lacking[0] == '\0' && it->seen.carried[0] == '\0') ||
 	    vouch__block_is_there(it->seen.config_file, NULL))
 		return 0;
 	memcpy(lines, it->seen.lacking, sizeof(lines));
@@ -227,17 +240,25 @@ static int settings_are_due(struct setup_run *it)
 	     (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';)
 		(void)snprintf(list + strlen(list), sizeof(list) - strlen(list),
 			       "%s%s", list[0] ? ", " : "", line);
-	return setup_due(it, "add to postgresql.conf: %s", list);
+	if (it->seen.given[0] == '\0')
+		return setup_due(it, "add to postgresql.conf: %s", list);
+	return setup_due(it,
+			 "add to postgresql.conf: %s%sthese settings of the "
+			 "server's command line: %s",
+			 list, list[0] ? ", and " : "", it->seen.given);
 }
 
 static enum vouch_error_code settings_write(struct setup_run *it)
 {
-	return vouch__block_write(it->seen.config_file, it->seen.lacking, 0,
-				  &it->error);
+	char lines[sizeof(it->seen.carried) + sizeof(it->seen.lacking)];
+
+	(void)snprintf(lines, sizeof(lines), "%s%s", it->seen.carried,
+		       it->seen.lacking);
+	return vouch__block_write(it->seen.config_file, lines, 0, &it->error);
 }
 
 const struct setup_step setup_step_settings = { "postgresql.conf",
-						settings_are_due,
+						setup_settings_are_due,
 						settings_write, 0 };
 
 /* --- only Pacemaker starts the server (P6-A3) --- */

@@ -47,13 +47,6 @@ static void found_tell(const struct setup_run *it, FILE *out)
 		      it->view.fencing_enabled == VOUCH_YES ? "on" : "off",
 		      it->fencing.fence_devices,
 		      it->fencing.fence_devices == 1 ? "" : "s");
-	if (it->seen.given[0] != '\0' && !it->is_managed)
-		(void)fprintf(
-			out,
-			"Warning: these settings stand on the server's command "
-			"line, and end with its next start: %s.\n"
-			"Write those that you need into postgresql.conf.\n",
-			cli_harmless(it->seen.given));
 	if (it->seen.slot[0] != '\0')
 		(void)fprintf(
 			out,
@@ -143,4 +136,19 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 	if (code == VOUCH_OK && changes > 0)
 		code = setup_impact_verify(it);
 	return code == VOUCH_OK ? setup_cluster_look(it) : code;
+}
+
+enum vouch_error_code setup_plan_complete(struct setup_run *it)
+{
+	enum vouch_error_code code = setup_look(it);
+
+	if (code == VOUCH_OK)
+		code = it->review(it);
+	if (code == VOUCH_OK)
+		code = setup_impact_begin(it);
+	if (code != VOUCH_OK)
+		return code;
+	if (consent_needs_words(it->cli))
+		impact_show(&it->impact, stderr);
+	return impact_confirm(&it->impact, it->cli, &it->error);
 }

@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The impact of the steps that vouch setup and vouch join share, and the
  * comparison after the last step. */
+#include <string.h>
+
 #include "agents/cli/members_look.h"
+#include "agents/cli/setup/overrides.h"
 #include "agents/cli/setup/setup.h"
+#include "engines/postgresql/inventory/managers.h"
+#include "engines/postgresql/pg_control.h"
 #include "engines/postgresql/pg_settings.h"
 
-static enum vouch_error_code pins_name(struct setup_run *it)
+/* Any join may hand over while this command runs. overrides_name() names the
+ * values. The agent also raises the limits that a standby needs. */
+static enum vouch_error_code pins_expect(struct setup_run *it)
 {
 	struct vouch_pg_settings pins;
 	const enum vouch_error_code code =
@@ -15,22 +22,63 @@ static enum vouch_error_code pins_name(struct setup_run *it)
 		impact_expects(&it->impact, VOUCH_ITEM_SETTING,
 			       pins.list[i].name);
 	vouch__pg_settings_release(&pins);
+	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++)
+		impact_expects(&it->impact, VOUCH_ITEM_SETTING,
+			       vouch__pg_required[i]);
+	impact_expects(&it->impact, VOUCH_ITEM_SETTING,
+		       "max_replication_slots");
 	return code;
 }
 
-/* The step that writes postgresql.conf lists those that it needs. */
-static void appended_name(struct setup_run *it)
+/* Each line begins with the name of a setting. */
+static void lines_expect(struct setup_run *it, const char *lines)
 {
-	static const char *const names[] = {
-		"listen_addresses", "wal_level",       "wal_log_hints",
-		"wal_keep_size",    "max_wal_senders", "max_replication_slots",
-	};
+	char name[VOUCH_TEXT_SIZE];
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		impact_expects(&it->impact, VOUCH_ITEM_SETTING, names[i]);
+	for (; sscanf(lines, "%255s", name) == 1;
+	     lines = strchr(lines, '\n') + 1)
+		impact_expects(&it->impact, VOUCH_ITEM_SETTING, name);
 }
 
-enum vouch_error_code setup_impact_begin(struct setup_run *it)
+/* This node keeps its database, and vouch's agent has not started it yet. */
+static enum vouch_error_code server_name(struct setup_run *it)
+{
+	const int appends = setup_settings_are_due(it);
+	const enum vouch_error_code code = setup_findings_name(it);
+
+	if (code != VOUCH_OK)
+		return code;
+	if (!appends && it->seen.given[0] != '\0')
+		impact_changes(&it->impact, VOUCH_ITEM_SETTING, NULL,
+			       "The next start loses these settings of the "
+			       "server's command line: %s. Add those that you "
+			       "need to postgresql.conf.",
+			       it->seen.given);
+	leftovers_name(&it->impact, it->config);
+	return overrides_name(&it->impact, it->config,
+			      appends ? it->seen.lacking : "", &it->error);
+}
+
+/* A joining node cannot read the primary's settings before it has changed
+ * something, so vouch setup has listed their values. */
+static void primary_name(struct setup_run *it)
+{
+	impact_warns(
+		&it->impact,
+		"The handover to Pacemaker also restarts the primary %s, with "
+		"the settings that 'vouch setup' listed there. From then on, "
+		"synchronous_standby_names has only members, and commits wait "
+		"for no other client. vouch also sets cluster_name, "
+		"restart_after_crash and the settings for recovery.",
+		it->holder);
+	if (it->config->has_slot_keep)
+		impact_warns(&it->impact,
+			     "On %s, slot_keep invalidates every replication "
+			     "slot that is more than %d MB behind.",
+			     it->holder, it->config->slot_keep_mb);
+}
+
+static enum vouch_error_code inventory_name(struct setup_run *it)
 {
 	enum vouch_error_code code = VOUCH_OK;
 
@@ -42,10 +90,29 @@ enum vouch_error_code setup_impact_begin(struct setup_run *it)
 		code = it->impact_name(it);
 	else if (join_needs_copy(it))
 		impact_free(&it->impact);
+	if (code == VOUCH_OK && it->seen.answers && !join_needs_copy(it) &&
+	    !(it->is_managed && it->has_joined))
+		code = server_name(it);
+	return code;
+}
+
+enum vouch_error_code setup_impact_begin(struct setup_run *it)
+{
+	enum vouch_error_code code =
+		vouch__managers_check(it->config, &it->error);
+
+	if (code == VOUCH_OK)
+		code = setup_resources_check(it);
+	if (code == VOUCH_OK)
+		code = inventory_name(it);
 	if (code != VOUCH_OK)
 		return code;
-	appended_name(it);
-	return pins_name(it);
+	if (!setup_is_first(it) && !it->source.port &&
+	    setup_step_hand_over.is_due(it))
+		primary_name(it);
+	lines_expect(it, it->seen.lacking);
+	lines_expect(it, it->seen.carried);
+	return pins_expect(it);
 }
 
 /* Pacemaker may be restarting the server for another node's join. */

@@ -126,11 +126,17 @@ int setup_due(struct setup_run *it, const char *format, ...)
 /* Lists what is due, asks once, and does it. NULL ends the steps. */
 enum vouch_error_code setup_plan_run(struct setup_run *it,
 				     const struct setup_step *const *steps);
+/* For a server that was stopped when the plan was made, and runs now. */
+enum vouch_error_code setup_plan_complete(struct setup_run *it);
 /* plan_impact.c */
 /* Takes the inventory, calls impact_name, and adds what concerns the steps that
  * setup and join share. */
 enum vouch_error_code setup_impact_begin(struct setup_run *it);
 enum vouch_error_code setup_impact_verify(struct setup_run *it);
+/* findings.c: refuses or names what this node's running server has. */
+enum vouch_error_code setup_findings_name(struct setup_run *it);
+/* resources_check.c */
+enum vouch_error_code setup_resources_check(struct setup_run *it);
 /* outcome.c */
 enum vouch_decision setup_end(struct setup_run *it, enum vouch_error_code code);
 
@@ -141,6 +147,7 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 				       struct vouch_whole_file *file);
 enum vouch_error_code setup_passfile_write(struct setup_run *it,
 					   const char *text, int keeps);
+int setup_settings_are_due(struct setup_run *it);
 int setup_parameters_are_due(struct setup_run *it);
 enum vouch_error_code setup_parameters_write(struct setup_run *it);
 enum vouch_error_code setup_server_review(struct setup_run *it);

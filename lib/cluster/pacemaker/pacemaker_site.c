@@ -147,6 +147,26 @@ static int database_read(const xmlNode *cib, const xmlNode *resource,
 				database->name);
 }
 
+static void service_read(const xmlNode *cib, const xmlNode *resource,
+			 struct vouch_site *site)
+{
+	const char *type = vouch__resource_attribute(cib, resource, "type");
+	struct vouch_site_service *it = &site->services[site->service_count];
+	char *suffix;
+
+	if (site->service_count == VOUCH_SITE_DATABASES_MAX || !type ||
+	    vouch__resource_attribute(cib, resource, "provider") ||
+	    strncmp(type, "postgresql", strlen("postgresql")) != 0 ||
+	    snprintf(it->service, sizeof(it->service), "%s", type) >=
+		    (int)sizeof(it->service) ||
+	    !vouch__text_name(vouch__xml_text(resource, "id"), it->name))
+		return;
+	suffix = strstr(it->service, ".service");
+	if (suffix)
+		*suffix = '\0';
+	site->service_count++;
+}
+
 static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 				       void *answer, struct vouch_error *error)
 {
@@ -158,6 +178,7 @@ static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 	(void)about;
 	while (code == VOUCH_OK &&
 	       (resource = vouch__resource_next(cib, resource)) != NULL) {
+		service_read(cib, resource, site);
 		if (!database_read(cib, resource, &database))
 			continue;
 		if (site->database_count == VOUCH_SITE_DATABASES_MAX)

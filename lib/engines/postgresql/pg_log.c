@@ -97,3 +97,15 @@ int vouch__pg_log_open(const char *system, const struct vouch_config *config,
 
 	return fd >= 0 ? fd : own_open(config, error);
 }
+
+void vouch__pg_log_path(const struct vouch_config *config, char *path,
+			size_t size)
+{
+	char name[VOUCH_PATH_SIZE];
+
+	name_make(config, name);
+	if (eaccess(VOUCH_PG_SYSTEM_LOGS, W_OK | X_OK) == 0)
+		(void)snprintf(path, size, VOUCH_PG_SYSTEM_LOGS "/%s", name);
+	else
+		(void)snprintf(path, size, "%s/" VOUCH_PG_LOG, config->pgdata);
+}

@@ -20,5 +20,8 @@ enum { VOUCH_PG_LOG_KEEP_BYTES = 8 * 1024 * 1024 };
  * exec. -1: neither. */
 int vouch__pg_log_open(const char *system, const struct vouch_config *config,
 		       struct vouch_error *error);
+/* Where the server log of the next start will be. This creates nothing. */
+void vouch__pg_log_path(const struct vouch_config *config, char *path,
+			size_t size);
 
 #endif

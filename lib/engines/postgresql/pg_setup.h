@@ -54,6 +54,7 @@ struct vouch_pg_seen {
 	int runs, answers;
 	int is_changing;	    /* it starts or stops */
 	struct vouch_error silence; /* why one that runs does not answer */
+	char refused_with[6];	    /* the SQLSTATE, if it refused */
 	/* Of one that answers: */
 	int is_standby, receives;
 	int has_data; /* a database or a table that initdb did not make */
@@ -65,8 +66,10 @@ struct vouch_pg_seen {
 	int needs_restart;		  /* before a member can follow it */
 	char unreadable[VOUCH_PATH_SIZE]; /* a line that would prevent a start
 					   */
-	char given[VOUCH_TEXT_SIZE];	  /* settings of its command line */
-	char slot[VOUCH_NAME_SIZE];	  /* its own on the primary */
+	/* Settings that only its command line has: the names, and the lines. */
+	char given[VOUCH_PATH_SIZE], carried[8 * VOUCH_PATH_SIZE];
+	int lacks_database;	    /* for vouch's records */
+	char slot[VOUCH_NAME_SIZE]; /* its own on the primary */
 };
 
 void vouch__pg_setup_look(const struct vouch_config *config,

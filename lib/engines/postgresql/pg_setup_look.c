@@ -11,7 +11,7 @@
 #include "common/whole_file.h"
 #include "engines/postgresql/pg_connect.h"
 #include "engines/postgresql/pg_control.h"
-#include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_setup_needs.h"
 #include "engines/postgresql/pg_status.h"
 
 /* clang-format off */
@@ -19,48 +19,21 @@
 	"(SELECT shobj_description(oid, 'pg_authid') IS NOT DISTINCT FROM '" \
 	VOUCH_PG_ROLE_MARK "' FROM pg_roles WHERE rolname = " name ")"
 
-/* $1: the role, $2: the number of members, $3: slot_keep in MB. A setting that
- * is only advisable is left alone where somebody has chosen a value. */
+/* $1: the members' role; $2: the database of vouch's records. */
 static const char question[] =
-	"WITH lacking AS (SELECT name, value, is_urgent FROM (VALUES"
-	" ('listen_addresses', '*', false),"
-	" ('wal_level', 'replica', true),"
-	" ('max_wal_senders', (2 * $2::int + 10)::text, true),"
-	" ('max_replication_slots', ($2::int + 10)::text, true),"
-	" ('wal_keep_size', '1GB', false),"
-	" ('max_slot_wal_keep_size', $3 || 'MB', false),"
-	" ('wal_log_hints', 'on', false)) w(name, value, is_urgent)"
-	" JOIN pg_settings USING (name) WHERE CASE name"
-	" WHEN 'listen_addresses' THEN source = 'command line'"
-	"  OR setting !~ '(^|[ ,])([*]|0[.]0[.]0[.]0)'"
-	" WHEN 'wal_level' THEN setting = 'minimal'"
-	" WHEN 'max_wal_senders' THEN setting::int < 2 * ($2::int - 1)"
-	" WHEN 'max_replication_slots' THEN setting::int < $2::int"
-	" WHEN 'wal_log_hints' THEN source = 'default'"
-	"  AND current_setting('data_checksums') = 'off'"
-	" ELSE source = 'default' END)"
 	"SELECT current_setting('data_directory'), pg_is_in_recovery(),"
 	" EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'),"
 	" EXISTS (SELECT FROM pg_database WHERE oid >= 16384)"
 	"  OR EXISTS (SELECT FROM pg_class WHERE oid >= 16384), "
 	ROLE("$1") ", " ROLE("'" VOUCH_PG_JOIN_ROLE "'") ","
 	" current_setting('hba_file'), current_setting('config_file'),"
-	" (SELECT string_agg(format(E'%s = %L\\n', name, value), '' ORDER BY name)"
-	"  FROM lacking),"
-	" (SELECT min(name) FROM lacking JOIN pg_file_settings USING (name)"
-	"  WHERE sourcefile LIKE '%/postgresql.auto.conf'"
-	"  AND setting = current_setting(name) AND setting <> value),"
-	" EXISTS (SELECT FROM lacking WHERE is_urgent),"
 	" (SELECT min(left(place, 900)) FROM ("
 	"  SELECT format('line %s of %s', line_number, current_setting('hba_file'))"
 	"  FROM pg_hba_file_rules WHERE error IS NOT NULL) e(place)),"
-	" (SELECT left(string_agg(name, ', '), 250) FROM pg_settings"
-	"  WHERE source = 'command line' AND name NOT IN ('port', 'hot_standby',"
-	"  'listen_addresses', 'unix_socket_directories', 'primary_conninfo',"
-	"  'primary_slot_name')),"
 	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_'),"
 	" EXISTS (SELECT FROM pg_authid WHERE rolname = $1"
-	"  AND starts_with(rolpassword, 'SCRAM'))";
+	"  AND starts_with(rolpassword, 'SCRAM')),"
+	" EXISTS (SELECT FROM pg_database WHERE datname = $2)";
 
 static const char files_question[] =
 	"SELECT path FROM (SELECT sourcefile FROM pg_file_settings UNION"
@@ -79,13 +52,10 @@ enum {
 	JOIN_ROLE,
 	HBA_FILE,
 	CONFIG_FILE,
-	LACKING,
-	OVERRULED,
-	URGENT,
 	UNREADABLE,
-	GIVEN,
 	SLOT,
-	HAS_SCRAM
+	HAS_SCRAM,
+	HAS_DATABASE
 };
 
 /* One that cannot be read is not empty. */
@@ -161,13 +131,11 @@ static void answer_take(const struct vouch_config *config,
 	seen->role = role_of(result, MEMBER_ROLE);
 	seen->has_scram = FLAG(HAS_SCRAM);
 	seen->join_role = role_of(result, JOIN_ROLE);
-	seen->needs_restart = FLAG(URGENT) || !listens_to_members(config);
+	seen->lacks_database = !FLAG(HAS_DATABASE);
+	seen->needs_restart |= !listens_to_members(config);
 	TEXT(HBA_FILE, seen->hba_file);
 	TEXT(CONFIG_FILE, seen->config_file);
-	TEXT(LACKING, seen->lacking);
-	TEXT(OVERRULED, seen->overruled);
 	TEXT(UNREADABLE, seen->unreadable);
-	TEXT(GIVEN, seen->given);
 	TEXT(SLOT, seen->slot);
 }
 
@@ -175,11 +143,10 @@ void vouch__pg_setup_look(const struct vouch_config *config,
 			  struct vouch_deadline deadline,
 			  struct vouch_pg_seen *seen)
 {
-	char count[16], keep[16];
-	const char *const values[] = { config->repl_user, count, keep };
+	const char *const values[] = { config->repl_user, config->database };
 	struct vouch_pg_control control;
 	PGconn *connection;
-	PGresult *result;
+	PGresult *result = NULL;
 
 	memset(seen, 0, sizeof(*seen));
 	seen->is_empty = is_empty(config->pgdata);
@@ -196,12 +163,13 @@ void vouch__pg_setup_look(const struct vouch_config *config,
 		vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY &&
 		vouch__pg_status_read(config) != VOUCH_PG_STATUS_STANDBY;
 	if (!seen->runs ||
-	    vouch__pg_connect_local(config, deadline, &connection, NULL,
+	    vouch__pg_connect_local(config, deadline, &connection,
+				    seen->refused_with,
 				    &seen->silence) != VOUCH_OK)
 		return;
-	(void)snprintf(count, sizeof(count), "%u", config->member_count);
-	(void)snprintf(keep, sizeof(keep), "%d", config->slot_keep_mb);
-	if (vouch__pg_query(connection, question, values, 3, deadline, &result,
+	if (vouch__pg_needs_look(config, connection, deadline, seen) ==
+		    VOUCH_OK &&
+	    vouch__pg_query(connection, question, values, 2, deadline, &result,
 			    NULL, &seen->silence) == VOUCH_OK)
 		answer_take(config, result, seen);
 	PQclear(result);

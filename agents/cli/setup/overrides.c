@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Names the settings that vouch's agent overrides when it starts the server. */
+#include "agents/cli/setup/overrides.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "engines/postgresql/pg_own_settings.h"
+
+#define WHEN "Under vouch, "
+#define SYNC_NAMES "synchronous_standby_names"
+#define BLANKS " \t\r\n"
+
+/* `standard` is PostgreSQL's default, where vouch's value differs and matters.
+ * `shown` replaces a value that would tell the reader nothing. */
+static const struct pin {
+	const char *name, *standard, *shown, *more;
+} pins[] = {
+	{ SYNC_NAMES, "", NULL, "" },
+	{ "cluster_name", "", "an identifier of the database and the node",
+	  "" },
+	{ "restart_after_crash", "on", NULL,
+	  " Pacemaker restarts a server that has crashed." },
+	{ "wal_receiver_timeout", "1min", "'5s'",
+	  " A value in postgresql.conf is kept." },
+	{ "wal_retrieve_retry_interval", "5s", "'2s'", "" },
+	{ VOUCH_PG_SLOT_LIMIT, "-1", NULL,
+	  " A slot that falls further behind is invalidated." },
+};
+
+static const char *value_now(const struct impact *impact, const char *name)
+{
+	const struct vouch_item *item = vouch__inventory_find(
+		&impact->before, VOUCH_ITEM_SETTING, name);
+
+	return item ? item->value : NULL;
+}
+
+static void pin_name(struct impact *impact, const struct vouch_config *config,
+		     const struct vouch_pg_setting *setting)
+{
+	const char *name = setting->name, *old = value_now(impact, name);
+	const int mb = config->slot_keep_mb;
+	struct pin pin = { .more = "" };
+	char limit[16];
+	const char *new = setting->value;
+
+	for (size_t i = 0; i < sizeof(pins) / sizeof(pins[0]); i++)
+		if (strcmp(pins[i].name, name) == 0)
+			pin = pins[i];
+	(void)snprintf(limit, sizeof(limit), "%d%s", mb % 1024 ? mb : mb / 1024,
+		       mb % 1024 ? "MB" : "GB");
+	if (strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0)
+		new = limit;
+	old = old ? old : pin.standard;
+	if (!old || (!pin.shown && strcmp(old, new) == 0))
+		return;
+	if (strncmp(name, "primary_", strlen("primary_")) == 0)
+		impact_changes(impact, VOUCH_ITEM_SETTING, name,
+			       WHEN
+			       "your %s is not used. A standby follows the "
+			       "current primary, through a slot of vouch.",
+			       name);
+	else
+		impact_changes(impact, VOUCH_ITEM_SETTING, name,
+			       WHEN "%s changes from '%s' to %s%s%s.%s", name,
+			       old, pin.shown ? "" : "'",
+			       pin.shown ? pin.shown : new,
+			       pin.shown ? "" : "'", pin.more);
+}
+
+static void client_name(struct impact *impact,
+			const struct vouch_config *config, const char *client)
+{
+	const size_t length = strcspn(client, "/");
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (strlen(config->members[i].name) == length &&
+		    !strncasecmp(config->members[i].name, client, length))
+			return;
+	impact_changes(
+		impact, VOUCH_ITEM_SYNC_CLIENT, client,
+		WHEN
+		"commits no longer wait for %s, because only members can "
+		"be in " SYNC_NAMES ". It can go on streaming "
+		"asynchronously, so it may lack the last commits. If it is "
+		"a standby, make its node a member. Otherwise give it a "
+		"slot on every member, and all members' addresses with "
+		"target_session_attrs=primary.",
+		client);
+}
+
+/* The syntax is "[FIRST|ANY] N (name, ...)" or "name, ...". */
+static void listed_clients_name(struct impact *impact,
+				const struct vouch_config *config,
+				const char *list)
+{
+	const char *at = list + strcspn(list, "(\"");
+	char name[VOUCH_TEXT_SIZE];
+
+	at = *at == '(' ? at + 1 : list;
+	while (*(at += strspn(at, BLANKS ",)")) != '\0') {
+		const int is_quoted = *at == '"';
+		size_t used = 0;
+
+		for (at += is_quoted; *at != '\0'; at++) {
+			if (is_quoted ? *at == '"' && *++at != '"'
+				      : strchr(BLANKS ",)", *at) != NULL)
+				break;
+			if (used + 1 < sizeof(name))
+				name[used++] = *at;
+		}
+		name[used] = '\0';
+		if (strcmp(name, "*") != 0)
+			client_name(impact, config, name);
+	}
+}
+
+static void slots_name(struct impact *impact, const struct vouch_config *config)
+{
+	VOUCH_EACH_ITEM (slot, &impact->before, VOUCH_ITEM_SLOT)
+		if (slot->bytes > (uint64_t)config->slot_keep_mb << 20)
+			impact_destroys(
+				impact, VOUCH_ITEM_SLOT, slot->name,
+				"The replication slot %s retains %" PRIu64
+				" MB of WAL, and slot_keep=%dMB invalidates "
+				"it. "
+				"To keep the slot, leave slot_keep out or "
+				"raise "
+				"it.",
+				slot->name, slot->bytes >> 20,
+				config->slot_keep_mb);
+}
+
+enum vouch_error_code overrides_name(struct impact *impact,
+				     const struct vouch_config *config,
+				     const char *appended,
+				     struct vouch_error *error)
+{
+	const char *list = value_now(impact, SYNC_NAMES);
+	struct vouch_pg_settings settings;
+	const enum vouch_error_code code =
+		vouch__pg_settings_make(config, NULL, &settings, error);
+
+	vouch__pg_settings_keep_own(config, &settings);
+	for (size_t i = 0; code == VOUCH_OK && i < settings.count; i++) {
+		const struct vouch_pg_setting *setting = &settings.list[i];
+
+		/* The port and the socket directories stay as they are. */
+		if (setting->is_own || strstr(appended, setting->name) ||
+		    strcmp(setting->name, "unix_socket_directories") == 0 ||
+		    strcmp(setting->name, "port") == 0)
+			continue;
+		pin_name(impact, config, setting);
+	}
+	vouch__pg_settings_release(&settings);
+	listed_clients_name(impact, config, list ? list : "");
+	VOUCH_EACH_ITEM (client, &impact->before, VOUCH_ITEM_SYNC_CLIENT)
+		client_name(impact, config, client->name);
+	if (config->has_slot_keep)
+		slots_name(impact, config);
+	return code;
+}

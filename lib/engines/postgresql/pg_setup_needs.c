@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_setup_needs.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/statvfs.h>
+
+#include "engines/postgresql/pg_settings.h"
+#include "engines/postgresql/pg_slots.h"
+
+enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 7 };
+
+/* clang-format off */
+/*
+ * $1: the number of members; $2: the names and hosts of the other members;
+ * $3: the members' slots; $4: the limit for slots in MB; $5: true if slot_keep
+ * gave that limit; $6: wal_keep_size; $7: the database of vouch's records.
+ */
+#define WITH \
+	"WITH p AS (SELECT $1::int AS members, $2::text[] AS peers," \
+	"  $3::text[] AS own_slots, $4::bigint AS limit_mb, $5::bool AS is_fixed," \
+	"  $6::text AS wal_keep, $7::name AS database)," \
+	/* Physical standbys that are members, or will be. */ \
+	" peer AS (SELECT pid FROM pg_stat_replication, p" \
+	"  WHERE (host(client_addr) = ANY (peers)" \
+	"   OR split_part(application_name, '/', 1) = ANY (peers))" \
+	"  AND replay_lsn IS NOT NULL AND pid NOT IN (SELECT active_pid" \
+	"   FROM pg_replication_slots WHERE active AND slot_type = 'logical'))," \
+	/* Slots that are not vouch's. A former one served a member under \
+	 * another tool, and nothing will advance it. */ \
+	" slot AS (SELECT s.*, greatest(0, CASE WHEN pg_is_in_recovery()" \
+	"   THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END" \
+	"   - restart_lsn) AS bytes, slot_type = 'physical' AND CASE WHEN active" \
+	"   THEN active_pid IN (TABLE peer) ELSE slot_name ~" \
+	"    '^(repmgr_slot|pgautofailover_standby|stolon)_' OR slot_name::text IN" \
+	"    (SELECT translate(lower(unnest(peers)), '-.', '__')) END AS is_former" \
+	"  FROM pg_replication_slots s, p WHERE NOT temporary" \
+	"  AND NOT (slot_type = 'physical' AND slot_name::text = ANY (own_slots)))," \
+	" need AS (SELECT (SELECT count(*) FROM slot) + members AS slots," \
+	"  (SELECT count(*) FROM pg_stat_replication WHERE pid NOT IN (TABLE peer)" \
+	"   AND application_name !~ '^vouch' AND state <> 'backup')" \
+	"  + (SELECT count(*) FROM slot WHERE NOT active AND NOT is_former" \
+	"   AND (slot_type = 'physical' OR NOT pg_is_in_recovery()))" \
+	"  + 2 * (members - 1) AS senders FROM p)," \
+	/* A setting that is only advisable keeps a value that somebody chose. */ \
+	" lacking AS (SELECT name, value, is_urgent, source FROM p, need, LATERAL" \
+	"  (VALUES ('listen_addresses', '*', false)," \
+	"  ('wal_level', 'replica', true)," \
+	"  ('max_wal_senders', (senders + 12)::text, true)," \
+	"  ('max_replication_slots', (slots + 10)::text, true)," \
+	"  ('wal_keep_size', wal_keep, false)," \
+	"  ('max_slot_wal_keep_size', CASE WHEN NOT is_fixed AND EXISTS (SELECT" \
+	"    FROM slot WHERE NOT is_former OR bytes > limit_mb * 1048576 / 4)" \
+	"   THEN '-1' ELSE limit_mb || 'MB' END, false)," \
+	"  ('wal_log_hints', 'on', false)) w(name, value, is_urgent)" \
+	"  JOIN pg_settings USING (name) WHERE CASE name" \
+	"  WHEN 'listen_addresses' THEN source = 'command line'" \
+	"   OR setting !~ '(^|[ ,])([*]|0[.]0[.]0[.]0)'" \
+	"  WHEN 'wal_level' THEN setting = 'minimal'" \
+	"  WHEN 'max_wal_senders' THEN setting::int < senders" \
+	"  WHEN 'max_replication_slots' THEN setting::int < slots" \
+	"  WHEN 'wal_log_hints' THEN source = 'default'" \
+	"   AND current_setting('data_checksums') = 'off'" \
+	"  ELSE source = 'default' END)," \
+	" file AS (SELECT DISTINCT ON (1) lower(name) AS name, setting," \
+	"  sourcefile LIKE '%/postgresql.auto.conf' AS is_auto" \
+	"  FROM pg_file_settings ORDER BY 1, seqno DESC)," \
+	/* pg_settings lacks the arguments that this session overrides, and \
+	 * postmaster.opts has short options such as -N without a name. */ \
+	" argument AS (SELECT translate(lower(m[1]), '-', '_') AS name," \
+	"   m[2] AS value, n FROM regexp_split_to_table(pg_read_file(" \
+	"   'postmaster.opts', 0, 1000000, true), '\" \"|\"\\n$| \"(?=-)')" \
+	"   WITH ORDINALITY a(word, n)," \
+	"   regexp_match(word, '^(?:-c *|--)?([[:alpha:]_][-[:alnum:]_.]*)=(.*)$') m" \
+	"   WHERE m IS NOT NULL" \
+	"  UNION ALL SELECT lower(name), current_setting(name), 0 FROM pg_settings" \
+	"   WHERE source = 'command line')," \
+	/* Those that the next start would lose. None of a start by vouch's \
+	 * agent is the administrator's. */ \
+	" given AS (SELECT * FROM (SELECT DISTINCT ON (name) name, value" \
+	"   FROM argument ORDER BY name, n DESC) a LEFT JOIN file USING (name)" \
+	"  WHERE setting IS DISTINCT FROM value AND name NOT IN ('port'," \
+	"   'hot_standby', 'listen_addresses', 'primary_conninfo'," \
+	"   'primary_slot_name', 'config_file', 'data_directory')" \
+	"  AND NOT EXISTS (SELECT FROM argument WHERE name = 'primary_conninfo'" \
+	"   AND starts_with(value, 'service=''vouch''')))," \
+	" carried AS (SELECT * FROM given WHERE is_auto IS NOT TRUE)"
+
+static const char needs_question[] = WITH
+	"SELECT (SELECT string_agg(format(E'%s = %L\\n', name, value), ''"
+	"  ORDER BY name) FROM lacking),"
+	" (SELECT string_agg(format(E'%s = ''%s''\\n', name, replace(replace(replace("
+	"  value, '\\', '\\\\'), '''', ''''''), E'\\n', '\\n')), '' ORDER BY name)"
+	"  FROM carried),"
+	" (SELECT string_agg(name, ', ' ORDER BY name) FROM carried),"
+	" (SELECT min(name) FROM lacking JOIN file USING (name) WHERE is_auto"
+	"  AND setting = current_setting(name) AND setting <> value),"
+	" EXISTS (SELECT FROM lacking WHERE is_urgent)";
+
+/* Obstacles come first. */
+static const char findings_question[] = WITH
+	"SELECT 'closed-database', datname::text, '' FROM pg_database, p"
+	"  WHERE datname = database AND NOT datallowconn"
+	" UNION ALL SELECT 'schema', database, '' FROM pg_namespace n, p"
+	"  WHERE nspname = 'vouch' AND database = current_database()"
+	"  AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid"
+	"   AND relname = 'admission')"
+	" UNION ALL SELECT 'slot-name', slot_name, '' FROM pg_replication_slots, p"
+	"  WHERE slot_name::text = ANY (own_slots) AND (slot_type = 'logical'"
+	"  OR active_pid IN (SELECT pid FROM pg_stat_replication"
+	"   WHERE host(client_addr) = ANY (peers) IS NOT TRUE AND state = 'streaming'"
+	"   AND pid NOT IN (TABLE peer) AND application_name !~ '^(vouch|pg_baseb)'"
+	"   AND replay_lsn IS NULL))"
+	" UNION ALL SELECT 'connections', current_setting('max_connections'), ''"
+	"  WHERE NOT pg_is_in_recovery() AND (SELECT count(*) FROM pg_stat_activity"
+	"   WHERE backend_type = 'client backend' AND application_name <> 'vouch')"
+	"  >= (SELECT sum(setting::int * CASE name WHEN 'max_connections' THEN 1"
+	"   ELSE -1 END) FROM pg_settings WHERE name IN ('max_connections',"
+	"   'superuser_reserved_connections', 'reserved_connections'))"
+	" UNION ALL SELECT 'next-start', name, wanted FROM (VALUES"
+	"  ('max_prepared_transactions', '0', (SELECT count(*)::text"
+	"   FROM pg_prepared_xacts)),"
+	"  ('wal_level', 'replica', (SELECT min('logical'::text) FROM slot"
+	"   WHERE slot_type = 'logical' AND current_setting('wal_level') = 'logical')),"
+	"  ('max_replication_slots', '10', (SELECT count(*)::text FROM slot)))"
+	"  v(name, boot, wanted) LEFT JOIN file f USING (name)"
+	"  LEFT JOIN carried c USING (name), coalesce(c.value, f.setting, boot) next"
+	"  WHERE name NOT IN (SELECT name FROM lacking) AND CASE WHEN name = 'wal_level'"
+	"  THEN lower(next) <> wanted WHEN next ~ '^[0-9]{1,9}$'"
+	"  THEN next::int < wanted::int END"
+	" UNION ALL SELECT 'replaced', name, current_setting(name) FROM lacking"
+	"  WHERE source <> 'default' AND current_setting(name) <> value"
+	" UNION ALL SELECT 'overruled', name, '' FROM given WHERE is_auto"
+	" UNION ALL SELECT 'former-slot', slot_name, pg_size_pretty(bytes) FROM slot"
+	"  WHERE is_former"
+	" UNION ALL SELECT 'logical-slot', slot_name, CASE WHEN to_jsonb(s) ? 'failover'"
+	"  THEN 'copyable' ELSE '' END FROM slot s WHERE slot_type = 'logical'"
+	"  AND NOT pg_is_in_recovery() AND (to_jsonb(s)->>'failover' = 'true'"
+	"  AND current_setting('sync_replication_slots', true) = 'on'"
+	"  AND current_setting('hot_standby_feedback') = 'on') IS NOT TRUE"
+	" UNION ALL SELECT 'stderr', '', '' WHERE current_setting('log_destination')"
+	"  ~* 'stderr' AND current_setting('logging_collector') = 'off'";
+/* clang-format on */
+
+enum { LACKING, CARRIED, GIVEN, OVERRULED, URGENT };
+
+uint64_t vouch__pg_wal_room_mb(const struct vouch_config *config)
+{
+	char path[PATH_MAX];
+	struct statvfs disk;
+
+	(void)snprintf(path, sizeof(path), "%s/pg_wal", config->pgdata);
+	return statvfs(path, &disk) == 0 && disk.f_blocks > 0
+		       ? (uint64_t)disk.f_bavail * disk.f_frsize >> 20
+		       : UINT64_MAX;
+}
+
+/* WAL that vouch has the server keep must not fill a small disk. */
+static int fitting_mb(int wanted_mb, uint64_t room_mb)
+{
+	while ((uint64_t)wanted_mb > room_mb && wanted_mb > KEEP_MIN_MB)
+		wanted_mb /= 2;
+	return wanted_mb;
+}
+
+static char *peers_make(const struct vouch_config *config)
+{
+	const char *texts[2 * VOUCH_NODES_MAX];
+	size_t count = 0;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		if (strcmp(config->members[i].name, config->node) == 0)
+			continue;
+		texts[count++] = config->members[i].name;
+		texts[count++] = config->members[i].host;
+	}
+	return vouch__pg_array(texts, count);
+}
+
+static char *slots_make(const struct vouch_config *config)
+{
+	char names[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	const char *texts[VOUCH_NODES_MAX + 1] = { VOUCH_PG_TURN_SLOT };
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		vouch__pg_slot_name(config, config->members[i].name, names[i]);
+		texts[i + 1] = names[i];
+	}
+	return vouch__pg_array(texts, config->member_count + 1);
+}
+
+static enum vouch_error_code ask(const struct vouch_config *config,
+				 PGconn *connection, const char *question,
+				 struct vouch_deadline deadline,
+				 PGresult **result, struct vouch_error *error)
+{
+	const uint64_t room_mb = vouch__pg_wal_room_mb(config);
+	const int keep_mb = fitting_mb(WAL_KEEP_MB, room_mb / 4);
+	char count[16], limit[16], keep[16] = "1GB";
+	char *peers = peers_make(config), *slots = slots_make(config);
+	const char *const values[PARAMETERS] = {
+		count,
+		peers,
+		slots,
+		limit,
+		config->has_slot_keep ? "t" : "f",
+		keep,
+		config->database
+	};
+	enum vouch_error_code code;
+
+	(void)snprintf(count, sizeof(count), "%u", config->member_count);
+	(void)snprintf(limit, sizeof(limit), "%d",
+		       config->has_slot_keep
+			       ? config->slot_keep_mb
+			       : fitting_mb(config->slot_keep_mb, room_mb / 2));
+	if (keep_mb < WAL_KEEP_MB)
+		(void)snprintf(keep, sizeof(keep), "%dMB", keep_mb);
+	*result = NULL;
+	code = peers && slots ? vouch__pg_query(connection, question, values,
+						PARAMETERS, deadline, result,
+						NULL, error)
+			      : vouch__error_set(error, VOUCH_E_MEMORY,
+						 "out of memory");
+	free(peers);
+	free(slots);
+	return code;
+}
+
+#define TEXT(column, to) vouch__pg_value_text(result, 0, column, to, sizeof(to))
+
+enum vouch_error_code vouch__pg_needs_look(const struct vouch_config *config,
+					   PGconn *connection,
+					   struct vouch_deadline deadline,
+					   struct vouch_pg_seen *seen)
+{
+	PGresult *result;
+	enum vouch_error_code code = ask(config, connection, needs_question,
+					 deadline, &result, &seen->silence);
+
+	if (code != VOUCH_OK)
+		return code;
+	seen->needs_restart =
+		vouch__pg_value_answer(result, 0, URGENT) == VOUCH_YES;
+	if (!TEXT(LACKING, seen->lacking) || !TEXT(CARRIED, seen->carried) ||
+	    !TEXT(GIVEN, seen->given) || !TEXT(OVERRULED, seen->overruled))
+		code = vouch__error_set(
+			&seen->silence, VOUCH_E_CONFIG,
+			"its command line has too many settings. Move them "
+			"into postgresql.conf");
+	PQclear(result);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      vouch_pg_found *found, void *data,
+					      struct vouch_error *error)
+{
+	PGconn *connection;
+	PGresult *result = NULL;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	if (code == VOUCH_OK)
+		code = ask(config, connection, findings_question, deadline,
+			   &result, error);
+	for (int i = 0; code == VOUCH_OK && i < PQntuples(result); i++)
+		code = found(data, PQgetvalue(result, i, 0),
+			     PQgetvalue(result, i, 1),
+			     PQgetvalue(result, i, 2));
+	PQclear(result);
+	PQfinish(connection);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_database_make(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	char sql[VOUCH_NAME_SIZE + 64];
+	PGconn *connection;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	/* The configuration has no name that needs more than its quotes. */
+	(void)snprintf(sql, sizeof(sql),
+		       "CREATE DATABASE \"%s\" TEMPLATE template0",
+		       config->database);
+	if (code == VOUCH_OK)
+		code = vouch__pg_execute(connection,
+					 "SET synchronous_commit = local", NULL,
+					 0, deadline, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_execute(connection, sql, NULL, 0, deadline,
+					 error);
+	PQfinish(connection);
+	return code;
+}

@@ -1,0 +1,187 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""vouch setup and vouch join on a server that is in use. They keep the administrator's settings, slots and files, name what they
+change, and refuse another failover manager and whatever would fail later."""
+import contextlib
+import json
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fresh import ETC, MAJOR, PGDATA, fed, fresh_lab  # noqa: E402
+from labtest import PG_BIN, main  # noqa: E402
+
+OTHER = "/var/lib/postgresql/other"
+# The name in the refusal, the command line, and the configuration. DATA and PORT stand for the managed server's.
+MANAGERS = (
+    ("Patroni", "python3 /tmp/patroni /tmp/manager.conf", "# data_dir: %s\r\npostgresql:\r\n  data_dir: DATA/ # here\r\n" % PGDATA),
+    ("repmgrd", "/tmp/repmgrd --config-file=/tmp/manager.conf", "node_id=1\ndata_directory='DATA'"),
+    ("pg_auto_failover", "/tmp/pg_autoctl run --pgdata DATA", ""),
+    ("EDB Failover Manager", "/tmp/java -cp e.jar com.enterprisedb.efm.main.ServiceCommand start /tmp/manager.conf", "db.data.dir=DATA\n"),
+    ("Pgpool-II", "/tmp/pgpool -n -f /tmp/manager.conf", "failover_command = '/f %d'\nbackend_hostname1 = 'n1'\nbackend_port1 = PORT\n"))
+SETTINGS = """wal_level = logical
+max_slot_wal_keep_size = 200GB
+max_replication_slots = 3
+max_wal_senders = 3
+synchronous_commit = 'remote_apply' # readers use the standby
+WAL_RECEIVER_TIMEOUT 2min
+recovery_end_command = '/bin/true'
+"""
+
+
+def shell(it, text, node="n1"):
+    return it.on(node, "sh", "-ec", "cd /; " + text, timeout=300).stdout.strip()
+
+
+def local(it, *statements):
+    """No commit waits for the synchronous clients."""
+    return it.on("n1", "runuser", "-u", "postgres", "--", "env", "PGOPTIONS=-csynchronous_commit=local", PG_BIN + "psql", "-XAtqd",
+                 "template1", *("-c" + statement for statement in statements)).stdout.strip()
+
+
+def plan(it, *words):
+    done = fed(it, "n1", "setup", "--dry-run", *words)
+    return done.returncode, done.stdout + done.stderr
+
+
+def refused(it, report, what, *wanted):
+    code, said = plan(it)
+    report.check("refused first: " + what, code == 1 and all(word in said for word in wanted), said)
+
+
+@contextlib.contextmanager
+def stand_in(it, command):
+    """A process that only has the command line. It waits for input on a pipe."""
+    python = "import os, sys; r, w = os.pipe(); os.dup2(r, 0); os.set_inheritable(w, True); os.execv('/tmp/idle', sys.argv[1:])"
+    pid = shell(it, 'setsid python3 -c "%s" %s >/dev/null 2>&1 </dev/null & echo $!' % (python, command))
+    try:
+        it.wait_for("the stand-in runs", lambda: shell(it, "readlink /proc/%s/exe" % pid) == "/tmp/idle")
+        yield
+    finally:
+        shell(it, "kill " + pid)
+
+
+def managers(it, report):
+    shell(it, "echo 'int pause(void); int main(void) { return pause(); }' | cc -xc -o /tmp/idle -")
+    for name, command, configuration in MANAGERS:
+        for data, port in ((PGDATA, "5432"), (OTHER, "5433")):
+            it.put("n1", "/tmp/manager.conf", configuration.replace("DATA", data).replace("PORT", port).encode())
+            with stand_in(it, command.replace("DATA", data)):
+                if data == PGDATA:
+                    refused(it, report, name, name, "split brain")
+                else:
+                    code, said = plan(it)
+                    report.check("%s of another server is accepted" % name, code == 0, said)
+    shell(it, "cibadmin -C -o resources -X '<primitive id=\"old\" class=\"lsb\" type=\"postgresql\"><meta_attributes id=\"m\">"
+          "<nvpair id=\"v\" name=\"is-managed\" value=\"false\"/></meta_attributes></primitive>'")
+    refused(it, report, "another Pacemaker resource", "resource old")
+    shell(it, "crm_resource --delete -r old -t primitive")
+
+
+def obstacles(it, report):
+    it.sql("n1", "create schema vouch")
+    refused(it, report, "a schema with vouch's name", "schema vouch", "database=NAME")
+    it.sql("n1", "drop schema vouch")
+    it.sql("n1", "select pg_create_logical_replication_slot('vouch_n2', 'test_decoding')")
+    refused(it, report, "a slot with a member's name", "vouch_n2")
+    it.sql("n1", "select pg_drop_replication_slot('vouch_n2')")
+    it.sql("n1", "alter system set wal_level = replica")
+    refused(it, report, "a pending setting that a slot forbids", "wal_level = logical")
+    it.sql("n1", "alter system reset wal_level")
+    shell(it, "sed -i '1i local all postgres reject' %s/pg_hba.conf; pkill -HUP -F %s/postmaster.pid" % (ETC, PGDATA))
+    refused(it, report, "no superuser postgres", "CREATE ROLE")
+    shell(it, "sed -i 1d %s/pg_hba.conf; pkill -HUP -F %s/postmaster.pid" % (ETC, PGDATA))
+
+
+def server_prepare(it):
+    it.put("n1", ETC + "/conf.d/own.conf", SETTINGS.replace("\n", "\r\n").encode())
+    shell(it, "echo \"WALG_SECRET = 'hidden'\" >>%s/environment; pg_ctlcluster %s main restart -o '-c max_prepared_transactions=5' "
+          "-o '--work-mem=9MB' -o '-N 77'" % (ETC, MAJOR))
+    local(it, "select pg_create_logical_replication_slot('debezium', 'test_decoding')",
+          "select pg_create_physical_replication_slot(name, true) from unnest('{barman,n2}'::name[]) name",
+          "do $$ begin for i in 1..4 loop perform pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(); end loop; end $$")
+
+
+def clients_prepare(it):
+    """The commits of this server block: one of its two synchronous clients is away."""
+    local(it, "drop database postgres", "create role batch", "alter role batch set synchronous_commit = off",
+          "begin; create table pending(); prepare transaction 'in doubt'",
+          "alter system set synchronous_standby_names = 'FIRST 2 (barman_receive_wal, \"far, away\", N2)'", "select pg_reload_conf()")
+    shell(it, "install -d -o postgres /var/lib/barman; setsid runuser -u postgres -- %spg_receivewal -D /var/lib/barman -S barman "
+          "--synchronous -d application_name=barman_receive_wal >/dev/null 2>&1 </dev/null &" % PG_BIN)
+    shell(it, "touch %s/patroni.dynamic.json; chown postgres %s/patroni.dynamic.json; chown root:postgres %s/pg_hba.conf"
+          % (PGDATA, PGDATA, ETC))
+
+
+def named(it, report):
+    said = plan(it)[1]
+    print("".join("# %s\n" % line for line in said.splitlines()), end="")
+    for wanted in ("wait for barman_receive_wal", "wait for far, away", "cluster_name changes from '%s/main'" % MAJOR, "WALG_SECRET",
+                   "slot debezium will not survive", "pg_drop_replication_slot('n2')", "postgresql.base.conf", "recovery_end_command",
+                   "batch", "replaces max_replication_slots = '3'", "create the database postgres"):
+        report.check("the plan has: " + wanted, wanted in said)
+    report.check("the plan has no secret, member or kept setting", not any(
+        word in said for word in ("hidden", "wait for N2", "max_slot_wal_keep_size", "wal_receiver_timeout")))
+    said = plan(it, "slot_keep=32MB")[1]
+    if report.check("the plan says that a small slot_keep destroys a slot", "debezium" in said.partition("destroys data")[2], said):
+        done = fed(it, "n1", "setup", "--yes", "slot_keep=32MB")
+        report.check("--yes does not confirm that", done.returncode == 1 and "--discard=replication-slots" in done.stderr and
+                     shell(it, "ls /etc/vouch") == "", done.stderr)
+
+
+def kept(it, report):
+    for name, value in (("max_slot_wal_keep_size", "200GB"), ("synchronous_commit", "remote_apply"), ("wal_receiver_timeout", "2min"),
+                        ("max_prepared_transactions", "5"), ("work_mem", "9MB"), ("max_connections", "77")):
+        found = [it.sql(node, "show " + name) for node in ("n1", "n2")]
+        report.check("%s is still %s" % (name, value), found == [value, value], found)
+    report.check("the prepared transaction is there", it.sql("n1", "select gid from pg_prepared_xacts") == "in doubt")
+    report.check("the logical slot can be read", local(it, "select count(*) > 0 from pg_logical_slot_peek_changes('debezium', null, 3)") == "t")
+    report.check("pg_hba.conf has its owner and mode", shell(it, "stat -c '%U:%G %a' " + ETC + "/pg_hba.conf") == "root:postgres 640")
+    it.sql("n2", "alter system set max_slot_wal_keep_size = -1")
+    it.put("n2", "/tmp/manager.conf", MANAGERS[0][2].replace("DATA/", PGDATA).encode())
+    shell(it, "echo 'import time; time.sleep(600)' >/tmp/patroni; setsid %s >/dev/null 2>&1 </dev/null &" % MANAGERS[0][1], "n2")
+    said = it.on("n2", "vouch", "doctor", check=False).stdout
+    report.check("doctor names a manager, and a limit that waits for a restart", "Patroni" in said and "vouch restart" in said, said)
+    it.on("n2", "vouch", "restart", "--yes", "n2", timeout=300)
+    report.check("the raised limit is in force after a restart", it.sql("n2", "show max_slot_wal_keep_size") == "-1")
+
+
+def in_use(report):
+    with fresh_lab("setupe", "--frugal", "--nodes", "2") as it:
+        server_prepare(it)
+        managers(it, report)
+        local(it, "select pg_drop_replication_slot('n2')")
+        obstacles(it, report)
+        local(it, "select pg_create_physical_replication_slot('n2', true)")
+        clients_prepare(it)
+        named(it, report)
+        done = fed(it, "n1", "setup", "--yes", "--output-as=json")
+        if not report.check("setup ends although commits block", done.returncode == 0, done.stderr[-1500:]):
+            return
+        answer = json.loads(done.stdout)
+        report.check("its JSON has the impact", any(entry["name"] == "barman_receive_wal" for entry in answer.get("impact", ())))
+        done = fed(it, "n2", "join", "n1", "--yes", "--word-file=-", secret=answer["word"])
+        report.check("join names what happens to the primary", done.returncode == 0 and "restarts the primary n1" in done.stderr,
+                     done.stderr[-1800:])
+        kept(it, report)
+
+
+def stopped(report):
+    """The default limit is none, and a slot relies on that. The plan cannot see the slot of a stopped server."""
+    with fresh_lab("setups", "--frugal", "--nodes", "2") as it:
+        local(it, "select pg_create_physical_replication_slot('barman', true)",
+              "do $$ begin for i in 1..4 loop perform pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(); end loop; end $$")
+        shell(it, "pg_ctlcluster %s main stop" % MAJOR)
+        done = fed(it, "n1", "setup", "--yes", "slot_keep=32MB")
+        if not report.check("the loss of a stopped server's slot needs a confirmation", done.returncode != 0 and
+                            "--discard=replication-slots" in done.stderr, done.stderr):
+            return
+        done = fed(it, "n1", "setup", "--yes", "--output-as=json")
+        report.check("setup warns that WAL is kept without a limit", done.returncode == 0 and "stays unlimited" in done.stdout, done.stderr)
+        done = fed(it, "n2", "join", "n1", "--yes", "--word-file=-", secret=json.loads(done.stdout)["word"])
+        report.check("the limit is still none", done.returncode == 0 and it.sql("n1", "show max_slot_wal_keep_size") == "-1", done.stderr)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"in-use": in_use, "stopped": stopped}))
