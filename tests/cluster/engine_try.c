@@ -21,6 +21,7 @@
 #include "engines/branch.h"
 #include "engines/postgresql/pg_control.h"
 #include "engines/postgresql/pg_lsn.h"
+#include "engines/postgresql/pg_unlogged.h"
 
 static const char *const answers[] = { "unknown", "yes", "no" };
 static struct vouch_config config;
@@ -289,6 +290,12 @@ static int try_stop(char **arguments)
 	return (int)code;
 }
 
+static int try_unlogged(char **arguments)
+{
+	(void)arguments;
+	return (int)vouch__pg_unlogged_put_back(&config, &error);
+}
+
 static int try_promote(char **arguments)
 {
 	uint32_t timeline;
@@ -521,6 +528,7 @@ static const struct {
 	{ "delay", 1, try_delay },	 { "lacks", 1, try_lacks },
 	{ "rewind", 1, try_rewind },	 { "copy", 1, try_copy },
 	{ "heard", 1, try_heard },	 { "missing", 2, try_missing },
+	{ "unlogged", 0, try_unlogged },
 };
 
 static int config_make(char **argv)

@@ -25,6 +25,7 @@
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_streams.h"
 #include "engines/postgresql/pg_stuck.h"
+#include "engines/postgresql/pg_unlogged.h"
 #include "engines/postgresql/postgresql.h"
 
 enum column {
@@ -616,7 +617,9 @@ enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
 				    error);
 	PQclear(result);
 	vouch__pg_asked(NULL, connection);
-	if (code != VOUCH_OK)
+	if (code == VOUCH_OK)
+		vouch__pg_unlogged_expire(config, local->timeline, local->position);
+	else
 		memset(local, 0, sizeof(*local));
 	return code != VOUCH_OK && refused_with[0] != '\0' ?
 		       silence_read(config, refused_with, local, code, error) :

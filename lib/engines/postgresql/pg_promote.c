@@ -14,6 +14,7 @@
 #include "engines/postgresql/pg_end_reason.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_spawn.h"
+#include "engines/postgresql/pg_unlogged.h"
 #include "engines/postgresql/postgresql.h"
 
 enum { PAUSE_MS = 5 };
@@ -232,6 +233,9 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 	if (code != VOUCH_OK)
 		return code;
 	vouch__pg_slots_expect(config, connection, deadline);
+	vouch__pg_unlogged_prepare(
+		config, vouch__deadline_within(
+				deadline, vouch__deadline_left_ms(deadline) / 2));
 	if (vouch__pg_lower_is_due(config, connection, deadline) ||
 	    vouch__pg_waits_for_archive(config, deadline)) {
 		PQfinish(connection);

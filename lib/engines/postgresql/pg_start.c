@@ -27,6 +27,7 @@
 #include "engines/postgresql/pg_sockets.h"
 #include "engines/postgresql/pg_spawn.h"
 #include "engines/postgresql/pg_status.h"
+#include "engines/postgresql/pg_unlogged.h"
 #include "engines/postgresql/postgresql.h"
 
 enum {
@@ -34,7 +35,7 @@ enum {
 	STEP_MS = 5,
 	AWAIT_MS = 1000,
 	LEFTOVERS_MS = 15000,
-	ARGUMENTS_MAX = 2 * VOUCH_PG_SETTINGS_MAX + 12,
+	ARGUMENTS_MAX = 2 * VOUCH_PG_SETTINGS_MAX + 14,
 };
 
 static void pause_briefly(void)
@@ -157,6 +158,25 @@ static void arguments_make(const struct vouch_config *config,
 	}
 }
 
+/* This setting is no part of the proof, so the monitor does not compare it. */
+static void unlogged_keep(const struct vouch_config *config,
+			  struct vouch_deadline deadline,
+			  struct arguments *arguments)
+{
+	char *command;
+
+	if (!vouch__pg_unlogged_hold(config))
+		return;
+	command = vouch__pg_unlogged_command(config, deadline);
+	if (command == NULL) {
+		arguments->failed = 1;
+		return;
+	}
+	argument_add(arguments, "-c");
+	argument_add(arguments, "recovery_end_command=%s", command);
+	free(command);
+}
+
 static void arguments_release(struct arguments *arguments)
 {
 	for (size_t i = 0; i < arguments->count; i++)
@@ -165,13 +185,14 @@ static void arguments_release(struct arguments *arguments)
 
 static enum vouch_error_code server_spawn(const struct vouch_config *config,
 					  const struct vouch_pg_settings *settings,
-					  int log, pid_t *child,
-					  struct vouch_error *error)
+					  int log, struct vouch_deadline deadline,
+					  pid_t *child, struct vouch_error *error)
 {
 	struct arguments arguments;
 	enum vouch_error_code code;
 
 	arguments_make(config, settings, &arguments);
+	unlogged_keep(config, deadline, &arguments);
 	code = arguments.failed
 		? vouch__error_set(error, VOUCH_E_MEMORY, "out of memory")
 		: vouch__pg_spawn(config, arguments.list, log, child, error);
@@ -357,7 +378,7 @@ server_try(const struct vouch_config *config,
 	if (log < 0)
 		return VOUCH_E_IO;
 	log_from = lseek(log, 0, SEEK_END);
-	code = server_spawn(config, settings, log, &child, error);
+	code = server_spawn(config, settings, log, deadline, &child, error);
 	if (code == VOUCH_OK)
 		code = refuses_reads ? closed_wait(config, child, log, log_from,
 						   deadline, error)

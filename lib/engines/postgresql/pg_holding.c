@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_holding.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "engines/postgresql/pg_gist.h"
+#include "engines/postgresql/pg_major.h"
+#include "engines/postgresql/pg_unlogged.h"
+
+#define DIRECTORY (O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+
+struct walk {
+	int (*visit)(struct walk *, int database);
+	struct vouch_deadline deadline;
+	size_t count;
+};
+
+/* Visits the directories that a path of patterns matches, and closes
+ * `directory`. A tablespace whose link leads nowhere is an error. */
+static int descend(struct walk *walk, int directory, const char *const *path)
+{
+	DIR *list = directory >= 0 ? fdopendir(directory) : NULL;
+	const struct dirent *entry;
+	int failure = 0;
+
+	if (!list) {
+		failure = errno;
+		if (directory >= 0)
+			(void)close(directory);
+		return failure == ENOTDIR ? 0 : failure;
+	}
+	if (!*path)
+		failure = walk->visit(walk, directory);
+	while (*path && failure == 0) {
+		errno = 0;
+		entry = readdir(list);
+		if (!entry) {
+			failure = errno;
+			break;
+		}
+		if (fnmatch(*path, entry->d_name, 0) == 0)
+			failure = descend(
+				walk,
+				openat(directory, entry->d_name, DIRECTORY),
+				path + 1);
+	}
+	(void)closedir(list);
+	return failure;
+}
+
+static int databases_visit(const struct vouch_config *config, struct walk *walk)
+{
+	char version[24];
+	const char *const base[] = { "base", "[0-9]*", NULL };
+	const char *const spaces[] = { "pg_tblspc", "[0-9]*", version, "[0-9]*",
+				       NULL };
+	const struct vouch_pg_major *major;
+	struct vouch_error ignored = { 0 };
+	int failure;
+
+	if (vouch__pg_major_read(config, &major, &ignored) != VOUCH_OK)
+		return EINVAL;
+	(void)snprintf(version, sizeof(version), "PG_%d_*", major->number);
+	failure = descend(walk, open(config->pgdata, DIRECTORY), base);
+	return failure ? failure
+		       : descend(walk, open(config->pgdata, DIRECTORY), spaces);
+}
+
+/* Links `name` and its further segments. PostgreSQL leaves no gaps. */
+static int fork_link(int database, int holding, const char *name, size_t *count)
+{
+	char segment[64];
+
+	for (unsigned int number = 0;; number++) {
+		(void)snprintf(segment, sizeof(segment),
+			       number ? "%s.%u" : "%s", name, number);
+		if (linkat(database, segment, holding, segment, 0) != 0)
+			return errno == ENOENT ? 0 : errno;
+		++*count;
+	}
+}
+
+static int is_init_fork(const struct dirent *entry)
+{
+	const size_t digits = strspn(entry->d_name, "0123456789");
+
+	return digits > 0 && digits <= 20 &&
+	       strcmp(entry->d_name + digits, "_init") == 0;
+}
+
+static int relation_link(int database, int holding, const char *init,
+			 size_t *count)
+{
+	static const char *const forks[] = { "", "_fsm", "_vm" };
+	char name[32];
+	int failure = 0;
+
+	for (size_t i = 0; i < sizeof(forks) / sizeof(forks[0]) && !failure;
+	     i++) {
+		(void)snprintf(name, sizeof(name), "%.*s%s",
+			       (int)strcspn(init, "_"), init, forks[i]);
+		failure = fork_link(database, holding, name, count);
+	}
+	return failure;
+}
+
+static void names_free(struct dirent **names, int count)
+{
+	for (int i = 0; i < count; i++)
+		free(names[i]);
+	free(names);
+}
+
+static int database_fill(struct walk *walk, int database)
+{
+	struct dirent **names = NULL;
+	const int count = scandirat(database, ".", &names, is_init_fork, NULL);
+	int holding = -1, failure = count < 0 ? errno : 0;
+
+	if (count > 0 &&
+	    (mkdirat(database, VOUCH_PG_HOLDING, 0700) != 0 ||
+	     (holding = openat(database, VOUCH_PG_HOLDING, DIRECTORY)) < 0))
+		failure = errno;
+	for (int i = 0; i < count && !failure; i++)
+		failure = relation_link(database, holding, names[i]->d_name,
+					&walk->count);
+	if (holding >= 0) {
+		if (!failure && (fsync(holding) != 0 || fsync(database) != 0))
+			failure = errno;
+		(void)close(holding);
+	}
+	names_free(names, count);
+	return failure;
+}
+
+static int is_file(const struct dirent *entry)
+{
+	return entry->d_name[0] != '.';
+}
+
+typedef int file_work(struct walk *, int database, int holding,
+		      const char *name);
+
+static int held_files_visit(struct walk *walk, int database, file_work *work)
+{
+	const int holding =
+		openat(database, VOUCH_PG_HOLDING, DIRECTORY | O_NOFOLLOW);
+	struct dirent **names = NULL;
+	int count, failure;
+
+	if (holding < 0)
+		return errno;
+	count = scandirat(holding, ".", &names, is_file, NULL);
+	failure = count < 0 ? errno : 0;
+	for (int i = 0; i < count && !failure; i++)
+		failure = work(walk, database, holding, names[i]->d_name);
+	names_free(names, count);
+	(void)close(holding);
+	return failure;
+}
+
+static int file_link_back(struct walk *walk, int database, int holding,
+			  const char *name)
+{
+	(void)walk;
+	if (unlinkat(database, name, 0) != 0 && errno != ENOENT)
+		return errno;
+	return linkat(holding, name, database, name, 0) == 0 ? 0 : errno;
+}
+
+static int has_holding(int database)
+{
+	return faccessat(database, VOUCH_PG_HOLDING, F_OK, AT_EACCESS) == 0 ||
+	       errno != ENOENT;
+}
+
+static int database_link_back(struct walk *walk, int database)
+{
+	int failure;
+
+	if (!has_holding(database))
+		return 0;
+	failure = held_files_visit(walk, database, file_link_back);
+	return failure || fsync(database) == 0 ? failure : errno;
+}
+
+static int file_renumber(struct walk *walk, int database, int holding,
+			 const char *name)
+{
+	(void)database;
+	return strpbrk(name, "._")
+		       ? 0
+		       : vouch__pg_gist_renumber(holding, name, walk->deadline);
+}
+
+static int database_renumber(struct walk *walk, int database)
+{
+	return has_holding(database)
+		       ? held_files_visit(walk, database, file_renumber)
+		       : 0;
+}
+
+static int file_remove(struct walk *walk, int database, int holding,
+		       const char *name)
+{
+	(void)database;
+	if (vouch__deadline_left_ms(walk->deadline) == 0)
+		return ETIMEDOUT;
+	return unlinkat(holding, name, 0) == 0 ? 0 : errno;
+}
+
+static int database_remove(struct walk *walk, int database)
+{
+	int failure;
+
+	if (!has_holding(database))
+		return 0;
+	failure = held_files_visit(walk, database, file_remove);
+	if (!failure &&
+	    (unlinkat(database, VOUCH_PG_HOLDING, AT_REMOVEDIR) != 0 ||
+	     fsync(database) != 0))
+		failure = errno;
+	return failure;
+}
+
+int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count)
+{
+	struct walk walk = { .visit = database_fill };
+	const int failure = databases_visit(config, &walk);
+
+	*count = walk.count;
+	return failure;
+}
+
+int vouch__pg_holding_link_back(const struct vouch_config *config)
+{
+	struct walk walk = { .visit = database_link_back };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_holding_renumber(const struct vouch_config *config,
+			       struct vouch_deadline deadline)
+{
+	struct walk walk = { .visit = database_renumber, .deadline = deadline };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_holding_remove(const struct vouch_config *config,
+			     struct vouch_deadline deadline)
+{
+	struct walk walk = { .visit = database_remove, .deadline = deadline };
+
+	return databases_visit(config, &walk);
+}

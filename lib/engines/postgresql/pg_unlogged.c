@@ -1,0 +1,404 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * base/pgsql_tmp.vouch exists as long as any holding directory may exist. It
+ * has the script for recovery_end_command, and a copy of pg_control. That copy
+ * is written last and removed first: held files count only while it is there.
+ */
+#include "engines/postgresql/pg_unlogged.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/folder.h"
+#include "common/log_line.h"
+#include "engines/postgresql/pg_files.h"
+#include "engines/postgresql/pg_holding.h"
+#include "engines/postgresql/pg_required.h"
+#include "engines/postgresql/pg_wal.h"
+#include "engines/postgresql/postgresql.h"
+
+#define HOME "base/" VOUCH_PG_HOLDING
+#define SAVED HOME "/pg_control"
+#define EXPIRED HOME "/expired"
+#define BUSY HOME "/busy"
+#define PREPARED HOME "/prepared"
+#define SCRIPT HOME "/restore"
+#define CONTROL "global/pg_control"
+
+enum {
+	AT_STATE = 16, /* the time of the last update follows it */
+	AT_CHECKPOINT = 32,
+	MIN_RECOVERY_SIZE = 12, /* an LSN and a timeline */
+	CHECKPOINT_MAX = 1024,	/* more than the size of a checkpoint record */
+	EXPIRE_MS = 1000,
+	REMOVE_MS = 3600000,
+	PATH_ROOM = VOUCH_PATH_SIZE + 64,
+};
+
+struct control_file {
+	uint8_t bytes[VOUCH_PG_CONTROL_SIZE];
+	struct vouch_pg_control fields;
+};
+
+/*
+ * The script is written with the files, so that it does not depend on which
+ * release of vouch is installed at the promotion. An exit status above 125
+ * terminates the server, and its next start resets all unlogged relations.
+ *
+ * Copying pg_control ends the validity of the held files at a promotion. After
+ * recovery.signal, pg_control says "shut down" at this point and the next start
+ * would reset nothing; the copy then lets put_back() finish the moves.
+ */
+static const char script[] =
+	"# Written by vouch. Restores the unlogged relations of a clean "
+	"shutdown.\n"
+	"export LC_ALL=C PATH=/usr/bin:/bin\n"
+	"for history in pg_wal/*.history; do :; done\n"
+	"test -f " PREPARED " &&\n"
+	"\ttail -n 1 \"$history\" | grep -q '^%u\t%X/0*%X\t' ||\n"
+	"\t{ mv -f " SAVED " " EXPIRED "; exit 0; }\n"
+	"cp " CONTROL " " SAVED " && sync " SAVED " || exit 126\n"
+	"for held in base/[0-9]*/" VOUCH_PG_HOLDING
+	" pg_tblspc/*/PG_%d_*/[0-9]*/" VOUCH_PG_HOLDING "; do\n"
+	"\ttest -d \"$held\" || continue\n"
+	"\tfind \"$held\" -type f -exec mv -f -t \"${held%%/*}\" {} + &&\n"
+	"\t\trmdir \"$held\" && sync \"${held%%/*}\" || exit 126\n"
+	"done\n"
+	"echo 'vouch: restored the unlogged relations of the clean shutdown' "
+	">&2\n"
+	"rm -r " HOME "\n"
+	"exit 0\n";
+
+static const char *path_of(const struct vouch_config *config, const char *name,
+			   char path[PATH_ROOM])
+{
+	(void)snprintf(path, PATH_ROOM, "%s/%s", config->pgdata, name);
+	return path;
+}
+
+static int exists(const struct vouch_config *config, const char *name)
+{
+	char path[PATH_ROOM];
+
+	return access(path_of(config, name, path), F_OK) == 0;
+}
+
+static int control_read(const struct vouch_config *config, const char *name,
+			struct control_file *file)
+{
+	const struct vouch_pg_major *major;
+	struct vouch_error ignored = { 0 };
+	size_t length;
+
+	return vouch__pg_file_read(config, name, file->bytes,
+				   sizeof(file->bytes), &length,
+				   &ignored) == VOUCH_OK &&
+	       length == sizeof(file->bytes) &&
+	       vouch__pg_major_read(config, &major, &ignored) == VOUCH_OK &&
+	       vouch__pg_control_decode(file->bytes, length, major,
+					&file->fields, &ignored) == VOUCH_OK;
+}
+
+/* Writes in place. PostgreSQL relies on a write within one sector being atomic,
+ * and updates pg_control in the same way. */
+static int bytes_write(const struct vouch_config *config, const char *name,
+		       const void *bytes, size_t length)
+{
+	char path[PATH_ROOM];
+	const int fd = open(path_of(config, name, path),
+			    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	int failure;
+
+	if (fd < 0)
+		return errno;
+	errno = ENOSPC; /* a short write sets none */
+	failure = write(fd, bytes, length) == (ssize_t)length && fsync(fd) == 0
+			  ? 0
+			  : errno;
+	(void)close(fd);
+	return failure;
+}
+
+/* Returns the LSN behind the checkpoint record, or 0. */
+static uint64_t checkpoint_end(const struct vouch_config *config,
+			       const struct vouch_pg_control *control)
+{
+	struct vouch_pg_wal *wal = malloc(sizeof(*wal));
+	struct vouch_error ignored = { 0 };
+	struct vouch_pg_history history;
+	struct vouch_pg_record record;
+	uint64_t end = 0;
+
+	if (wal && vouch__pg_history_read(config, control->checkpoint_timeline,
+					  &history, &ignored) == VOUCH_OK) {
+		if (vouch__pg_wal_open(config, control, &history, wal,
+				       &ignored) == VOUCH_OK &&
+		    vouch__pg_wal_record(wal, control->checkpoint, 0, &record,
+					 &ignored) == VOUCH_OK)
+			end = record.end;
+		vouch__pg_wal_close(wal);
+	}
+	free(wal);
+	return end;
+}
+
+static int is_same_between(const struct control_file *one,
+			   const struct control_file *other, size_t from,
+			   size_t to)
+{
+	return memcmp(one->bytes + from, other->bytes + from, to - from) == 0;
+}
+
+/* A standby without new WAL changes only the state, the time and the minimum
+ * recovery point. pg_rewind, pg_resetwal and pg_checksums change more. */
+static int is_unchanged(const struct vouch_config *config,
+			const struct control_file *saved)
+{
+	const struct vouch_pg_major *major = saved->fields.major;
+	const uint64_t end = checkpoint_end(config, &saved->fields);
+	struct vouch_error ignored = { 0 };
+	struct vouch_directory directory;
+	struct control_file now;
+
+	return saved->fields.state == VOUCH_PG_SHUT_DOWN && end != 0 &&
+	       control_read(config, CONTROL, &now) &&
+	       now.fields.state != VOUCH_PG_IN_PRODUCTION &&
+	       now.fields.state != VOUCH_PG_SHUTTING_DOWN &&
+	       now.fields.min_recovery_point <= end &&
+	       is_same_between(saved, &now, 0, AT_STATE) &&
+	       is_same_between(saved, &now, AT_CHECKPOINT,
+			       major->min_recovery_at) &&
+	       is_same_between(saved, &now,
+			       major->min_recovery_at + MIN_RECOVERY_SIZE,
+			       major->checksum_at) &&
+	       vouch__pg_directory_observe(config, &directory, &ignored) ==
+		       VOUCH_OK &&
+	       directory.timeline == saved->fields.checkpoint_timeline &&
+	       directory.log_end == end;
+}
+
+static int all_remove(const struct vouch_config *config, int patience_ms)
+{
+	char saved[PATH_ROOM], expired[PATH_ROOM], home[PATH_ROOM];
+	int failure;
+
+	if (rename(path_of(config, SAVED, saved),
+		   path_of(config, EXPIRED, expired)) != 0 &&
+	    (errno != ENOENT ||
+	     (rename(path_of(config, BUSY, saved), expired) != 0 &&
+	      errno != ENOENT)))
+		return errno;
+	failure = vouch__folder_sync(path_of(config, HOME, home));
+	if (failure == 0)
+		failure = vouch__pg_holding_remove(
+			config, vouch__deadline_in(patience_ms));
+	return failure ? failure : vouch__folder_remove(home);
+}
+
+/* pg_control comes last: until it says "shut down", a start resets all unlogged
+ * relations. */
+static int put_back(const struct vouch_config *config)
+{
+	struct control_file saved;
+	int failure;
+
+	if (!control_read(config, SAVED, &saved) ||
+	    !is_unchanged(config, &saved))
+		return 0;
+	failure = vouch__pg_holding_link_back(config);
+	return failure ? failure
+		       : bytes_write(config, CONTROL, saved.bytes,
+				     sizeof(saved.bytes));
+}
+
+enum vouch_error_code
+vouch__pg_unlogged_put_back(const struct vouch_config *config,
+			    struct vouch_error *error)
+{
+	int failure;
+
+	if (!exists(config, HOME))
+		return VOUCH_OK;
+	if (vouch__engine_postgresql()->runs(config) != VOUCH_NO)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"cannot restore the unlogged relations "
+					"in %s while its server runs",
+					config->pgdata);
+	failure = put_back(config);
+	if (failure == 0)
+		failure = all_remove(config, REMOVE_MS);
+	return failure == 0
+		       ? VOUCH_OK
+		       : vouch__error_set(error, VOUCH_E_IO,
+					  "cannot restore the unlogged "
+					  "relations in %s: %s",
+					  config->pgdata, strerror(failure));
+}
+
+static int record_write(const struct vouch_config *config,
+			const struct control_file *control)
+{
+	const uint64_t end = checkpoint_end(config, &control->fields);
+	char text[sizeof(script) + 64], home[PATH_ROOM];
+	int failure;
+
+	if (end == 0)
+		return ENODATA;
+	(void)snprintf(text, sizeof(text), script,
+		       control->fields.checkpoint_timeline,
+		       (unsigned int)(end >> 32), (unsigned int)end,
+		       control->fields.major->number);
+	failure = bytes_write(config, SCRIPT, text, strlen(text));
+	if (failure == 0)
+		failure = bytes_write(config, SAVED, control->bytes,
+				      sizeof(control->bytes));
+	return failure ? failure
+		       : vouch__folder_sync(path_of(config, HOME, home));
+}
+
+/* Of a server that was shut down cleanly as a primary. */
+static int hold(const struct vouch_config *config,
+		const struct control_file *control, size_t *count)
+{
+	char home[PATH_ROOM];
+	int failure = 0;
+
+	if (exists(config, HOME) && (failure = put_back(config)) == 0)
+		failure = all_remove(config, REMOVE_MS);
+	if (failure == 0 && mkdir(path_of(config, HOME, home), 0700) != 0)
+		failure = errno;
+	if (failure == 0)
+		failure = vouch__pg_holding_fill(config, count);
+	if (failure != 0)
+		return failure;
+	return *count > 0 ? record_write(config, control)
+			  : vouch__folder_remove(home);
+}
+
+static void give_up(const struct vouch_config *config, int failure)
+{
+	vouch__log(LOG_WARNING,
+		   "cannot keep the unlogged relations in %s, so PostgreSQL "
+		   "empties them: %s",
+		   config->pgdata, strerror(failure));
+	(void)all_remove(config, EXPIRE_MS);
+}
+
+int vouch__pg_unlogged_hold(const struct vouch_config *config)
+{
+	struct control_file control;
+	size_t count = 0;
+	int failure;
+
+	if (control_read(config, CONTROL, &control) &&
+	    control.fields.state == VOUCH_PG_SHUT_DOWN) {
+		failure = hold(config, &control, &count);
+		if (failure != 0)
+			give_up(config, failure);
+		return failure == 0 && count > 0;
+	}
+	if (!exists(config, HOME))
+		return 0;
+	if (control_read(config, SAVED, &control) &&
+	    is_unchanged(config, &control))
+		return 1;
+	/* Freeing large files must not delay a crash recovery. */
+	(void)all_remove(config, EXPIRE_MS);
+	return 0;
+}
+
+/* While pages are rewritten the copy of pg_control has another name, so that an
+ * interruption leaves the relations reset. */
+void vouch__pg_unlogged_prepare(const struct vouch_config *config,
+				struct vouch_deadline deadline)
+{
+	char saved[PATH_ROOM], busy[PATH_ROOM], home[PATH_ROOM];
+	int failure;
+
+	if (!exists(config, SAVED) || exists(config, PREPARED))
+		return;
+	failure = rename(path_of(config, SAVED, saved),
+			 path_of(config, BUSY, busy)) == 0
+			  ? 0
+			  : errno;
+	if (failure == 0)
+		failure = vouch__folder_sync(path_of(config, HOME, home));
+	if (failure == 0)
+		failure = vouch__pg_holding_renumber(config, deadline);
+	if (failure == 0)
+		failure = bytes_write(config, PREPARED, "", 0);
+	if (failure == 0 && rename(busy, saved) != 0)
+		failure = errno;
+	if (failure != 0)
+		give_up(config, failure);
+}
+
+void vouch__pg_unlogged_expire(const struct vouch_config *config,
+			       uint32_t timeline, uint64_t position)
+{
+	struct control_file saved;
+
+	if (!exists(config, HOME))
+		return;
+	if (exists(config, EXPIRED) ||
+	    (control_read(config, SAVED, &saved) &&
+	     saved.fields.state == VOUCH_PG_SHUT_DOWN &&
+	     (timeline > saved.fields.checkpoint_timeline ||
+	      position > saved.fields.checkpoint + CHECKPOINT_MAX)))
+		(void)all_remove(config, EXPIRE_MS);
+}
+
+/* Quotes for the shell, and for PostgreSQL's placeholders. */
+static void quoted_put(FILE *out, const char *text)
+{
+	(void)fputc('\'', out);
+	for (; *text; text++) {
+		if (*text == '\'')
+			(void)fputs("'\\'", out);
+		if (*text == '%')
+			(void)fputc('%', out);
+		(void)fputc(*text, out);
+	}
+	(void)fputc('\'', out);
+}
+
+/* The administrator's command may contain a password, so it stays off the
+ * postmaster's command line. sed replaces its placeholders %% and %r. */
+static void configured_put(const struct vouch_config *config, FILE *out)
+{
+	(void)fputs("; eval \"$(", out);
+	quoted_put(out, config->bindir);
+	(void)fputs("/postgres -C recovery_end_command -D .", out);
+	if (config->config_file[0] != '\0') {
+		(void)fputs(" --config_file=", out);
+		quoted_put(out, config->config_file);
+	}
+	(void)fputs(" | sed -z 's/%%%%/\\x01/g;s/%%r/%r/g;s/\\x01/%%/g')\"",
+		    out);
+}
+
+char *vouch__pg_unlogged_command(const struct vouch_config *config,
+				 struct vouch_deadline deadline)
+{
+	char *text = NULL, empty[2];
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (!out)
+		return NULL;
+	(void)fputs("test ! -f " SAVED " || /bin/sh " SCRIPT " || exit 126",
+		    out);
+	/* Only an empty value fits into that buffer. */
+	if (!vouch__pg_configured_text(config, "recovery_end_command", deadline,
+				       empty, sizeof(empty)))
+		configured_put(config, out);
+	if (fclose(out) == 0)
+		return text;
+	free(text);
+	return NULL;
+}
