@@ -13,6 +13,7 @@
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_places.h"
 #include "engines/postgresql/pg_rejoin.h"
+#include "engines/postgresql/pg_shared_tablespace.h"
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_tool.h"
 #include "engines/postgresql/postgresql.h"
@@ -53,7 +54,8 @@ static enum vouch_error_code places_empty(const struct vouch_config *config,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	const char *argv[VOUCH_PG_SPACES_MAX + 10] = { "/usr/bin/find", "-H" };
+	const char *argv[VOUCH_PG_SPACES_MAX + 24] = { "/usr/bin/find", "-H" };
+	char own[32];
 	struct stat seen;
 	size_t count = 2;
 
@@ -66,6 +68,16 @@ static enum vouch_error_code places_empty(const struct vouch_config *config,
 	argv[count++] = "-mindepth";
 	argv[count++] = "1";
 	argv[count++] = "-xdev";
+	/* Another major version's part of a tablespace stays. */
+	(void)snprintf(own, sizeof(own), "*/PG_%d_*", places->major);
+	argv[count++] = "(";
+	argv[count++] = "-path";
+	argv[count++] = own;
+	argv[count++] = "-o";
+	argv[count++] = "!";
+	argv[count++] = "-path";
+	argv[count++] = "*/PG_[0-9][0-9]_[0-9]*";
+	argv[count++] = ")";
 	argv[count++] = "-delete";
 	return vouch__pg_tool_run(config, argv, deadline, NULL, error);
 }
@@ -152,8 +164,13 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = places_empty(config, &places, deadline, error);
 	if (code == VOUCH_OK)
+		code = vouch__pg_tablespaces_stage(&places, error);
+	if (code == VOUCH_OK)
 		code = directory_fetch(config, member, &places, deadline, tell,
 				       error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_tablespaces_unstage(config, &places, deadline,
+						     error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "standby.signal", error);
 	return code;

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -12,6 +13,7 @@
 #include "common/document.h"
 #include "common/json.h"
 #include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_shared_tablespace.h"
 #include "engines/postgresql/pg_tool.h"
 
 #define PATH_ROOM (VOUCH_PATH_SIZE + 64)
@@ -129,6 +131,7 @@ static int space_visit(void *context, int directory, const char *name,
 	space = space_take(it->places, name, error);
 	if (!space || !link_read(directory, it->path, name, space->here, error))
 		return 0;
+	(void)vouch__pg_staging_strip(space->here);
 	space->is_own = 1;
 	return 1;
 }
@@ -279,6 +282,10 @@ static int content_visit(void *context, int directory, const char *name,
 	struct content *it = context;
 
 	(void)directory;
+	if (it->own[0] != '\0' &&
+	    (fnmatch("PG_[0-9][0-9]_[0-9]*", name, 0) == 0 ||
+	     strcmp(name, VOUCH_PG_STAGING) == 0))
+		return 1;
 	if (it->is_log ? is_of_log(name)
 		       : it->own[0] != '\0' &&
 				 strncmp(name, it->own, strlen(it->own)) == 0)
