@@ -22,6 +22,11 @@ struct vouch_upgrade_needs {
 	char ctype[VOUCH_NAME_SIZE];
 	uint32_t segment_mb;
 	int checksums;
+	uint32_t timeline; /* the highest one in use or in the WAL archive */
+	/* " NAME=LSN" for each logical slot: what its consumer had confirmed
+	 * before the stop. " NAME=discard" if the loss of changes is confirmed.
+	 */
+	char slots[3 * VOUCH_PATH_SIZE];
 };
 
 struct vouch_upgrade_job {
@@ -41,7 +46,8 @@ struct vouch_upgrade_ops {
 	 * nothing. */
 	enum vouch_error_code (*node_check)(const struct vouch_upgrade_job *,
 					    struct vouch_error *);
-	/* Makes the empty directory and the configuration that a copy needs. */
+	/* Makes the empty directory and the configuration that a base backup
+	 * needs. After the base backup it adds this node's own files. */
 	enum vouch_error_code (*place_make)(const struct vouch_upgrade_job *,
 					    struct vouch_error *);
 	/* Tries all that can be tried while the old server runs. */
@@ -57,10 +63,13 @@ struct vouch_upgrade_ops {
 	/* Takes away what `rehearse` and `convert` made. */
 	enum vouch_error_code (*tidy)(const struct vouch_upgrade_job *,
 				      struct vouch_error *);
-	/* Empties the directory, only if it is that database's and no server
-	 * runs on it (P6-S1). Success also where no database is there. */
+	/* Removes the cluster, only if it has that identifier and no server
+	 * runs on it (P6-S1). Success also where no cluster is there. Other
+	 * files stay, unless the directory `original`, which may be NULL, has
+	 * a file of the same name. */
 	enum vouch_error_code (*remove)(const struct vouch_config *,
 					uint64_t system_id,
+					const char *original,
 					struct vouch_deadline,
 					struct vouch_error *);
 };

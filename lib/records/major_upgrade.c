@@ -40,6 +40,10 @@ static const struct vouch_field fields[] = {
 	FIELD(needs.ctype, "ctype", NAME),
 	FIELD(needs.segment_mb, "segment_mb", U32),
 	FIELD(needs.checksums, "checksums", FLAG),
+	VOUCH_FIELD_MAY(vouch_upgrade, needs.timeline, "timeline", U32,
+			VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(vouch_upgrade, needs.slots, "slots", NAME,
+			VOUCH_MAY_LACK),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_upgrade, fields);
 
@@ -162,8 +166,10 @@ enum vouch_error_code vouch__upgrade_kept_remove(
 					vouch__upgrade_used(upgrade)->pgdata,
 					there.node);
 	vouch__place_put(kept, &there);
-	return context->engine->upgrade->remove(&there, kept->system_id,
-						deadline, error);
+	return context->engine->upgrade->remove(
+		&there, kept->system_id,
+		kept == &upgrade->to ? upgrade->from.pgdata : NULL, deadline,
+		error);
 }
 
 /* --- a file of parameters --- */

@@ -13,10 +13,17 @@ static enum vouch_error_code agree(struct upgrading *it)
 	if (code != VOUCH_OK || it->record.is_accepted)
 		return code;
 	if (consent_needs_words(it->anew->cli))
-		(void)fprintf(stderr,
-			      "The data in %s is removed on every node. There "
-			      "is no way back to it.\n",
-			      vouch__upgrade_kept(&it->record)->pgdata);
+		(void)fprintf(
+			stderr,
+			"The cluster in %s is removed on every node, with "
+			"its WAL and its part of each tablespace. There "
+			"is no way back to it.\n%s\n",
+			vouch__upgrade_kept(&it->record)->pgdata,
+			it->record.phase == VOUCH_UPGRADE_BACK
+				? "The upgrade's copies of your files in "
+				  "that directory are removed too."
+				: "Your own files and the server logs in "
+				  "that directory stay.");
 	return consent_get(it->anew->cli, it->error);
 }
 

@@ -57,6 +57,78 @@ static enum vouch_error_code call_off(struct upgrading *it)
 	return code == VOUCH_OK ? upgrade_abandon(it) : code;
 }
 
+static void newer_name(struct impact *impact, const struct vouch_inventory *now,
+		       enum vouch_item_kind kind)
+{
+	VOUCH_EACH_ITEM (item, now, kind)
+		if (impact->before.is_listed[kind] &&
+		    !vouch__inventory_find(&impact->before, kind, item->name))
+			impact_changes(impact, kind, item->name,
+				       "The %s %s is newer than the upgrade, "
+				       "and is lost.",
+				       vouch__item_kind_noun(kind), item->name);
+}
+
+/* The signature confirms these losses: each is a commit since the upgrade. */
+static void losses_name(struct upgrading *it)
+{
+	static const enum vouch_item_kind kinds[] = {
+		VOUCH_ITEM_DATABASE,	 VOUCH_ITEM_TABLESPACE,
+		VOUCH_ITEM_EXTENSION,	 VOUCH_ITEM_SLOT,
+		VOUCH_ITEM_PUBLICATION,	 VOUCH_ITEM_SUBSCRIPTION,
+		VOUCH_ITEM_ORIGIN,	 VOUCH_ITEM_PREPARED,
+		VOUCH_ITEM_ROLE_SETTING, VOUCH_ITEM_REPLICATION_ROLE,
+	};
+	struct impact *impact = &it->impact;
+	struct vouch_inventory now = { 0 };
+	const struct vouch_inventory *old =
+		upgrade_inventory_load(it) ? &impact->before : &now;
+	struct vouch_error why;
+
+	/* A new version that is broken must not block the way back. */
+	if (vouch__inventory_take(&it->job.to, anew_soon(), &now, &why) !=
+	    VOUCH_OK)
+		impact_warns(impact, "The new cluster cannot be listed: %s.",
+			     why.text);
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		newer_name(impact, &now, kinds[i]);
+	VOUCH_EACH_ITEM (item, old, VOUCH_ITEM_SUBSCRIPTION)
+		impact_changes(impact, VOUCH_ITEM_SUBSCRIPTION, item->name,
+			       "Subscription %s loses the rows that it has "
+			       "received since the upgrade. Its publisher has "
+			       "moved on, and does not send them again: copy "
+			       "its tables again.",
+			       item->name);
+	VOUCH_EACH_ITEM (item, old, VOUCH_ITEM_SLOT)
+		impact_warns(impact,
+			     "The consumer of replication slot %s may have "
+			     "read changes that are given up, and may skip new "
+			     "ones. Synchronize it again.",
+			     item->name);
+	impact_warns(impact,
+		     "The old version uses its own configuration, without the "
+		     "changes since the upgrade.");
+	vouch__inventory_free(&now);
+}
+
+/* The administrator may have edited the old configuration meanwhile. */
+static enum vouch_error_code verify(struct upgrading *it)
+{
+	uint8_t *is_listed = it->impact.before.is_listed;
+	enum vouch_error_code code;
+
+	if (!upgrade_inventory_load(it))
+		return VOUCH_OK;
+	answer_changed(it->anew->cli, "%s is back on PostgreSQL %u.",
+		       it->anew->config->name, it->record.needs.from_major);
+	is_listed[VOUCH_ITEM_SETTING] = is_listed[VOUCH_ITEM_FILE_SETTING] = 0;
+	is_listed[VOUCH_ITEM_FILE] = is_listed[VOUCH_ITEM_AUTH_RULE] = 0;
+	code = upgrade_inventory_forget(it);
+	return code == VOUCH_OK
+		       ? impact_verify(&it->impact, &it->job.from, it->error)
+		       : code;
+}
+
 /* Only a stopped database has an end that a person can sign for. */
 static enum vouch_error_code stop_and_sign(struct upgrading *it)
 {
@@ -75,6 +147,8 @@ static enum vouch_error_code stop_and_sign(struct upgrading *it)
 		      "Pacemaker stops the database first. Then you sign that "
 		      "loss.\n",
 		      it->record.needs.from_major);
+	losses_name(it);
+	impact_show(&it->impact, stderr);
 	code = consent_get(anew->cli, it->error);
 	if (code != VOUCH_OK)
 		return code;
@@ -143,6 +217,8 @@ enum vouch_error_code upgrade_back(struct upgrading *it)
 		if (code == VOUCH_OK)
 			code = upgrade_switch(it, VOUCH_UPGRADE_BACK);
 	}
+	if (code == VOUCH_OK)
+		code = verify(it);
 	if (code == VOUCH_OK)
 		done_tell(it);
 	return code;

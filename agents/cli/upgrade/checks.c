@@ -5,6 +5,7 @@
 
 #include "agents/cli/consent.h"
 #include "agents/cli/upgrade/upgrading.h"
+#include "engines/postgresql/pg_upgrade_carry.h"
 
 /* The primary alone is sure to have every commit (P6-S1). */
 static enum vouch_error_code primary_check(struct upgrading *it)
@@ -58,11 +59,51 @@ static enum vouch_error_code plan(struct upgrading *it)
 	it->job.from = it->job.to = *config;
 	it->job.needs = (struct vouch_upgrade_needs){ .to_major = it->major };
 	code = it->ops->plan(&it->job, it->error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_carry_check(config, it->job.deadline,
+					     it->error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_archived_timeline(config, it->job.deadline,
+						   &it->job.needs.timeline,
+						   it->error);
 	place_take(&it->job.from, &it->record.from);
 	place_take(&it->job.to, &it->record.to);
 	it->record.needs = it->job.needs;
 	it->record.phase = VOUCH_UPGRADE_CHECKING;
 	return code;
+}
+
+static enum vouch_error_code impact_find(struct upgrading *it)
+{
+	enum vouch_error_code code =
+		impact_begin(&it->impact, &it->job.from, it->error);
+
+	if (code == VOUCH_OK)
+		code = upgrade_changes_check(it);
+	if (code == VOUCH_OK)
+		code = upgrade_standby_slots_name(it);
+	if (code == VOUCH_OK)
+		code = upgrade_slots_survey(it, 0);
+	upgrade_changes_name(it, &it->impact);
+	return code;
+}
+
+/* The confirmation may have taken long, and clients went on meanwhile. */
+static enum vouch_error_code agree(struct upgrading *it)
+{
+	enum vouch_error_code code =
+		impact_confirm(&it->impact, it->anew->cli, it->error);
+
+	if (code == VOUCH_OK)
+		code = consent_get(it->anew->cli, it->error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_carry_check(&it->job.from, it->job.deadline,
+					     it->error);
+	if (code == VOUCH_OK)
+		code = impact_begin(&it->impact, &it->job.from, it->error);
+	if (code == VOUCH_OK)
+		code = upgrade_slots_survey(it, 1);
+	return code == VOUCH_OK ? upgrade_inventory_save(it) : code;
 }
 
 static void plan_show(const struct upgrading *it, FILE *out)
@@ -76,7 +117,10 @@ static void plan_show(const struct upgrading *it, FILE *out)
 		"  - Pacemaker stops the database on all nodes.\n"
 		"  - pg_upgrade copies %llu MB to %s, and %s is the primary "
 		"again.\n"
-		"  - The other nodes copy that.%s\n"
+		"  - Settings and other files are copied. The copies have the "
+		"new paths and version number.\n"
+		"  - amcheck checks the new catalogs before clients connect.\n"
+		"  - The other nodes take a base backup.%s\n"
 		"  - %s stays on every node until you accept the upgrade.\n",
 		it->anew->config->name, record->needs.from_major,
 		record->needs.to_major,
@@ -85,6 +129,7 @@ static void plan_show(const struct upgrading *it, FILE *out)
 		it->anew->config->k > 0 ? " Commits wait for them meanwhile."
 					: "",
 		record->from.pgdata);
+	impact_show(&it->impact, out);
 }
 
 enum vouch_error_code upgrade_check(struct upgrading *it)
@@ -109,12 +154,14 @@ enum vouch_error_code upgrade_check(struct upgrading *it)
 		code = it->ops->rehearse(&it->job, it->error);
 	if (code == VOUCH_OK)
 		code = upgrade_answers_await(it);
+	if (code == VOUCH_OK)
+		code = impact_find(it);
 	if (code == VOUCH_OK && (cli->dry_run || consent_needs_words(cli)))
 		plan_show(it, cli->dry_run ? stdout : stderr);
 	if (code == VOUCH_OK && cli->dry_run)
 		return upgrade_records_remove(it);
 	if (code == VOUCH_OK)
-		code = consent_get(cli, it->error);
+		code = agree(it);
 	if (code == VOUCH_OK)
 		return code;
 	why = *it->error;

@@ -20,8 +20,8 @@ static enum vouch_error_code converted_remove(struct upgrading *it)
 	if (code != VOUCH_OK || system_id == 0 ||
 	    history.system_id == system_id)
 		return code;
-	return it->ops->remove(&it->job.to, system_id, it->anew->work,
-			       it->error);
+	return it->ops->remove(&it->job.to, system_id, it->job.from.pgdata,
+			       it->anew->work, it->error);
 }
 
 enum vouch_error_code upgrade_abandon(struct upgrading *it)
@@ -30,6 +30,8 @@ enum vouch_error_code upgrade_abandon(struct upgrading *it)
 
 	if (code == VOUCH_OK)
 		code = it->ops->tidy(&it->job, it->error);
+	if (code == VOUCH_OK)
+		code = upgrade_inventory_forget(it);
 	return code == VOUCH_OK ? upgrade_records_remove(it) : code;
 }
 
@@ -78,8 +80,7 @@ static enum vouch_error_code convert(struct upgrading *it)
 	if (code == VOUCH_OK)
 		code = converted_remove(it);
 	if (code == VOUCH_OK)
-		code = it->ops->convert(&it->job, &it->record.to.system_id,
-					it->error);
+		code = upgrade_convert(it);
 	if (code == VOUCH_OK)
 		code = engine->directory_observe(&it->job.from,
 						 &anew->directory, it->error);
@@ -98,6 +99,7 @@ static enum vouch_error_code fall_back(struct upgrading *it)
 	if (anew_stop_everywhere(it->anew) == VOUCH_OK &&
 	    anew_start_everywhere(it->anew) == VOUCH_OK &&
 	    converted_remove(it) == VOUCH_OK &&
+	    upgrade_inventory_forget(it) == VOUCH_OK &&
 	    upgrade_records_remove(it) == VOUCH_OK)
 		answer_changed(it->anew->cli,
 			       "%s was not upgraded, and Pacemaker starts "
@@ -129,6 +131,9 @@ static enum vouch_error_code stop_and_convert(struct upgrading *it)
 	 * claim. */
 	if (code == VOUCH_OK)
 		code = anew_plan(anew, it->command, 1);
+	/* restore_command would lead the servers to an archived timeline. */
+	if (anew->progress.old_timeline < it->record.needs.timeline)
+		anew->progress.old_timeline = it->record.needs.timeline;
 	if (code == VOUCH_OK && !is_converted(it))
 		code = convert(it);
 	return code == VOUCH_OK ? code : fall_back(it);
@@ -154,6 +159,16 @@ static void done_tell(struct upgrading *it, int was_done)
 		it->record.needs.from_major);
 	vouch__summary_type(&summary, "", UPGRADE " accept");
 	answer_done_write(&summary);
+}
+
+/* An earlier release may have begun the upgrade, and saved no inventory. */
+static enum vouch_error_code verify(struct upgrading *it)
+{
+	answer_changed(it->anew->cli, "%s runs on PostgreSQL %u.",
+		       it->anew->config->name, it->major);
+	return upgrade_inventory_load(it)
+		       ? upgrade_compare(it, &it->impact, &it->job.to)
+		       : VOUCH_OK;
 }
 
 static enum vouch_error_code other_one(struct upgrading *it)
@@ -202,6 +217,8 @@ enum vouch_error_code upgrade_forward(struct upgrading *it)
 		code = stop_and_convert(it);
 	if (code == VOUCH_OK)
 		code = upgrade_switch(it, VOUCH_UPGRADE_NEW);
+	if (code == VOUCH_OK)
+		code = verify(it);
 	if (code == VOUCH_OK)
 		done_tell(it, 0);
 	return code;

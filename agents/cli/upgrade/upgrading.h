@@ -6,6 +6,10 @@
  *
  *   checks.c   before anything is stopped
  *   forward.c  to the new version
+ *   convert.c  pg_upgrade, what it leaves out, and the check of its result
+ *   changes.c  what the plan names, and the comparison afterwards
+ *   slots.c    replication slots
+ *   saved_inventory.c  the inventory from before the upgrade
  *   back.c     to the old one
  *   accept.c   removes the directories that were kept
  *   nodes.c    the other nodes' answers, and Pacemaker's parameters
@@ -14,6 +18,7 @@
 #define VOUCH_AGENTS_CLI_UPGRADE_UPGRADING_H
 
 #include "agents/cli/anew/anew.h"
+#include "agents/cli/impact/impact.h"
 #include "records/major_upgrade.h"
 
 #define UPGRADE "vouch upgrade-postgresql"
@@ -27,6 +32,7 @@ struct upgrading {
 	int is_disabled;
 	struct vouch_upgrade record;
 	struct vouch_upgrade_job job;
+	struct impact impact;
 };
 
 VOUCH_MUST_CHECK enum vouch_error_code upgrade_check(struct upgrading *it);
@@ -53,5 +59,47 @@ upgrade_records_remove(struct upgrading *it);
 /* Begins anew with the directory of that phase, and has Pacemaker run it. */
 VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_switch(struct upgrading *it, enum vouch_upgrade_phase phase);
+
+/* --- convert.c --- */
+
+/* Leaves the checked new cluster beside its place. */
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_convert(struct upgrading *it);
+
+/* --- changes.c --- */
+
+/* Names the differences that the new cluster will have. */
+void upgrade_changes_name(const struct upgrading *it, struct impact *impact);
+/* Refuses what pg_upgrade would fail on, and adds the plan's warnings. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_changes_check(struct upgrading *it);
+/* Compares the running new cluster with the inventory of `impact`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_compare(struct upgrading *it, struct impact *impact,
+		const struct vouch_config *new);
+
+/* --- slots.c --- */
+
+/* Records how far the consumer of each logical slot has read, and names the
+ * slots that would lose changes. With `is_agreed` such a slot is an error,
+ * unless the plan named it. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_slots_survey(struct upgrading *it, int is_agreed);
+/* After the stop: fails if a slot would lose changes without a confirmation. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_slots_check(struct upgrading *it, const struct vouch_config *stopped,
+		    const struct vouch_inventory *old);
+/* Names the physical and the invalidated slots. */
+void upgrade_slots_name(struct impact *impact);
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_standby_slots_name(struct upgrading *it);
+
+/* --- saved_inventory.c --- */
+
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_inventory_save(struct upgrading *it);
+/* Replaces it->impact. Returns false if this node has no saved inventory. */
+int upgrade_inventory_load(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_inventory_forget(struct upgrading *it);
 
 #endif

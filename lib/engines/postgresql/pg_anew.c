@@ -15,9 +15,11 @@
 #include "engines/postgresql/pg_end_reason.h"
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_log.h"
+#include "engines/postgresql/pg_major.h"
 #include "engines/postgresql/pg_rejoin.h"
 #include "engines/postgresql/pg_status.h"
 #include "engines/postgresql/pg_trust.h"
+#include "engines/postgresql/pg_upgrade.h"
 #include "engines/postgresql/postgresql.h"
 
 enum {
@@ -37,8 +39,23 @@ static const char *const always[] = {
 	"--recovery_target_action=promote",
 	/* A subscription would confirm to its publisher what no standby has. */
 	"--max_logical_replication_workers=0",
+	/* The workers of preloaded libraries, such as pg_cron, write too. */
+	"--max_worker_processes=0",
+	"--autovacuum=off",
+	/* This history may be abandoned. Its WAL waits until a primary archives
+	 * it; archive_mode=off would let checkpoints remove it. */
+	"--archive_command=",
 	NULL,
 };
+
+static int has_archive_library(const struct vouch_config *config)
+{
+	const struct vouch_pg_major *major;
+	struct vouch_error ignored;
+
+	return vouch__pg_major_read(config, &major, &ignored) == VOUCH_OK &&
+	       major->number >= 15;
+}
 
 static int server_spawn(const struct vouch_config *config,
 			const char *const *settings, int log, pid_t *child)
@@ -66,6 +83,8 @@ static int server_spawn(const struct vouch_config *config,
 	(void)snprintf(own[5], ROOM, "--config_file=%s", config->config_file);
 	if (config->config_file[0] != '\0')
 		argv[count++] = own[5];
+	if (has_archive_library(config))
+		argv[count++] = "--archive_library=";
 	for (size_t i = 0; always[i]; i++)
 		argv[count++] = always[i];
 	for (size_t i = 0; settings[i]; i++)
@@ -134,6 +153,31 @@ static enum vouch_error_code server_close(const struct vouch_config *config,
 		return code;
 	*error = later;
 	return later.code;
+}
+
+enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
+					     const char *const *settings,
+					     struct vouch_deadline deadline,
+					     vouch_pg_isolated_work *work,
+					     void *data,
+					     struct vouch_error *error)
+{
+	struct vouch_config isolated = *config;
+	struct vouch_clean_end end;
+	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
+
+	if (code != VOUCH_OK)
+		return code;
+	memcpy(isolated.socket_dir, config->state_dir,
+	       sizeof(isolated.socket_dir));
+	code = server_open(&isolated, settings, deadline, error);
+	if (code == VOUCH_OK)
+		code = work(&isolated, data, error);
+	code = server_close(&isolated, code, &end, error);
+	if (code == VOUCH_OK && end.clean != VOUCH_YES)
+		code = vouch__error_set(error, VOUCH_E_ENGINE,
+					"PostgreSQL did not shut down cleanly");
+	return code;
 }
 
 static int has_file(const struct vouch_config *config, const char *name)

@@ -6,8 +6,10 @@
  */
 #include "engines/postgresql/pg_upgrade.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "engines/postgresql/pg_control.h"
@@ -18,19 +20,10 @@
 
 enum { ROOM = 4 * VOUCH_PATH_SIZE, STOP_MS = 60000 };
 
-#define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
-
-/* Settings that a major version does not know any more. */
-static const struct {
-	uint32_t since;
-	const char *names;
-} gone[] = {
-	{ 15, "stats_temp_directory" },
-	{ 16,
-	  "promote_trigger_file|vacuum_defer_cleanup_age|force_parallel_mode" },
-	{ 17,
-	  "old_snapshot_threshold|db_user_namespace|trace_recovery_messages" },
-};
+/* $1 the old pg_tblspc, $2 the new data directory. */
+#define LINKS_COPY                                                             \
+	"mkdir -p \"$2/pg_tblspc\"; find \"$1\" -maxdepth 1 -type l -exec "    \
+	"cp -Pf -t \"$2/pg_tblspc\" {} +"
 
 static enum vouch_error_code run(const struct vouch_upgrade_job *job,
 				 const char *const *argv,
@@ -39,7 +32,8 @@ static enum vouch_error_code run(const struct vouch_upgrade_job *job,
 	return vouch__pg_tool_run(&job->to, argv, job->deadline, NULL, error);
 }
 
-static const struct vouch_config *draft_of(const struct vouch_upgrade_job *job)
+const struct vouch_config *
+vouch__pg_upgrade_draft(const struct vouch_upgrade_job *job)
 {
 	static struct vouch_config draft;
 	char settings[VOUCH_PATH_SIZE];
@@ -56,37 +50,9 @@ static const struct vouch_config *draft_of(const struct vouch_upgrade_job *job)
 	return &draft;
 }
 
-/* The copied files name the new version's places. */
-static enum vouch_error_code settings_adapt(const struct vouch_upgrade_job *job,
-					    const char *directory,
-					    struct vouch_error *error)
-{
-	char script[3 * ROOM], from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE];
-	size_t used = (size_t)snprintf(
-		script, ROOM,
-		"s,%s([/']),%s\\1,g\n/^\\s*(external_pid_file|cluster_name)/"
-		"s,\\b%u\\b,%u,\n",
-		job->from.pgdata, job->to.pgdata, job->needs.from_major,
-		job->needs.to_major);
-
-	if (vouch__pg_upgrade_settings(&job->from, from) &&
-	    vouch__pg_upgrade_settings(&job->to, to))
-		used += (size_t)snprintf(script + used, ROOM,
-					 "s,%s([/']),%s\\1,g\n", from, to);
-	for (size_t i = 0; i < sizeof(gone) / sizeof(gone[0]); i++)
-		if (job->needs.to_major >= gone[i].since)
-			used += (size_t)snprintf(script + used, VOUCH_TEXT_SIZE,
-						 "s,^\\s*(%s)\\b,#&,\n",
-						 gone[i].names);
-	return run(job,
-		   WORDS("/usr/bin/find", directory, "-type", "f", "-name",
-			 "*.conf", "-exec", "/bin/sed", "-E", "-i", script,
-			 "{}", "+"),
-		   error);
-}
-
 /* Where the configuration has a directory of its own, as on Debian. */
 static enum vouch_error_code settings_make(const struct vouch_upgrade_job *job,
+					   const char *pgdata,
 					   struct vouch_error *error)
 {
 	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE], mark[ROOM];
@@ -101,17 +67,71 @@ static enum vouch_error_code settings_make(const struct vouch_upgrade_job *job,
 		WORDS("/usr/bin/install", "-D", "-m", "644", "/dev/null", mark),
 		error);
 	if (code == VOUCH_OK)
-		code = run(
-			job,
-			WORDS("/bin/cp", "-RLTf", "--preserve=mode", from, to),
-			error);
+		code = vouch__pg_upgrade_files_copy(job, from, to, pgdata,
+						    error);
 	if (code == VOUCH_OK)
-		code = settings_adapt(job, to, error);
+		code = run(job, WORDS("/bin/chmod", "--reference", from, to),
+			   error);
 	return code == VOUCH_OK ? run(job, WORDS("/bin/sync", "-f", to), error)
 				: code;
 }
 
-/* A copy puts the log where the link in the directory leads. */
+/* Creates a new data directory, and its WAL directory unless `log` is empty. */
+static enum vouch_error_code
+directories_make(const struct vouch_upgrade_job *job, const char *pgdata,
+		 const char *log, struct vouch_error *error)
+{
+	return run(job,
+		   WORDS("/usr/bin/install", "-d", "-m", "700", pgdata,
+			 log[0] ? log : NULL),
+		   error);
+}
+
+static enum vouch_error_code access_copy(const struct vouch_upgrade_job *job,
+					 const char *pgdata,
+					 struct vouch_error *error)
+{
+	char from[ROOM], to[ROOM];
+	enum vouch_error_code code = vouch__pg_upgrade_access_copy(
+		job, job->from.pgdata, pgdata, error);
+
+	(void)snprintf(from, sizeof(from), "%s/pg_wal", job->from.pgdata);
+	(void)snprintf(to, sizeof(to), "%s/pg_wal", pgdata);
+	if (code == VOUCH_OK && access(to, F_OK) == 0)
+		code = vouch__pg_upgrade_access_copy(job, from, to, error);
+	return code;
+}
+
+/* The base backup has the primary's settings and certificates, and no links.
+ * This node's own replace them, once. */
+static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
+					   struct vouch_error *error)
+{
+	struct vouch_pg_control control;
+	char mark[VOUCH_NAME_SIZE];
+	enum vouch_error_code code =
+		vouch__pg_control_read(&job->to, &control, error);
+
+	if (code != VOUCH_OK)
+		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+	(void)snprintf(mark, sizeof(mark), VOUCH_PG_UPGRADE_CARRIED "%" PRIu64,
+		       control.system_id);
+	if (vouch__pg_upgrade_has(job->from.pgdata, mark) ||
+	    !vouch__pg_upgrade_has(job->from.pgdata, "PG_VERSION"))
+		return VOUCH_OK;
+	code = vouch__pg_upgrade_files_copy(job, job->from.pgdata,
+					    job->to.pgdata, job->to.pgdata,
+					    error);
+	if (code == VOUCH_OK)
+		code = access_copy(job, job->to.pgdata, error);
+	if (code == VOUCH_OK)
+		code = run(job, WORDS("/bin/sync", "-f", job->to.pgdata),
+			   error);
+	return code == VOUCH_OK ? vouch__pg_file_ensure(&job->from, mark, error)
+				: code;
+}
+
+/* A base backup puts the WAL where the link in the directory leads. */
 static enum vouch_error_code place_make(const struct vouch_upgrade_job *job,
 					struct vouch_error *error)
 {
@@ -119,42 +139,30 @@ static enum vouch_error_code place_make(const struct vouch_upgrade_job *job,
 	enum vouch_error_code code;
 
 	if (vouch__pg_upgrade_has(job->to.pgdata, "PG_VERSION"))
-		return VOUCH_OK;
+		return own_files_add(job, error);
 	(void)snprintf(link, sizeof(link), "%s/pg_wal", job->to.pgdata);
-	code = settings_make(job, error);
+	code = settings_make(job, job->to.pgdata, error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_upgrade_log(job, log, error);
 	if (code == VOUCH_OK)
-		code = run(job,
-			   WORDS("/usr/bin/install", "-d", "-m", "700",
-				 job->to.pgdata, log[0] ? log : NULL),
-			   error);
+		code = directories_make(job, job->to.pgdata, log, error);
 	if (code == VOUCH_OK && log[0] != '\0')
 		code = run(job, WORDS("/bin/ln", "-sfT", log, link), error);
+	/* It also puts each tablespace where this node's link leads. */
+	(void)snprintf(link, sizeof(link), "%s/pg_tblspc", job->from.pgdata);
+	if (code == VOUCH_OK && access(link, F_OK) == 0)
+		code = run(job,
+			   WORDS("/bin/sh", "-ec", LINKS_COPY, "sh", link,
+				 job->to.pgdata),
+			   error);
 	return code;
-}
-
-/* It may lie on another disk. */
-static enum vouch_error_code log_empty(const struct vouch_config *config,
-				       struct vouch_deadline deadline,
-				       struct vouch_error *error)
-{
-	char log[ROOM];
-
-	(void)snprintf(log, sizeof(log), "%s/pg_wal", config->pgdata);
-	if (access(log, F_OK) != 0)
-		return VOUCH_OK;
-	return vouch__pg_tool_run(config,
-				  WORDS("/usr/bin/find", "-H", log, "-xdev",
-					"-mindepth", "1", "-delete"),
-				  deadline, NULL, error);
 }
 
 /* A pg_upgrade that was killed leaves its server running. */
 static enum vouch_error_code draft_remove(const struct vouch_upgrade_job *job,
 					  struct vouch_error *error)
 {
-	const struct vouch_config *draft = draft_of(job);
+	const struct vouch_config *draft = vouch__pg_upgrade_draft(job);
 	struct vouch_clean_end end;
 	enum vouch_error_code code;
 
@@ -162,7 +170,8 @@ static enum vouch_error_code draft_remove(const struct vouch_upgrade_job *job,
 		return VOUCH_OK;
 	code = vouch__pg_stop(draft, vouch__deadline_in(STOP_MS), &end, error);
 	if (code == VOUCH_OK)
-		code = log_empty(draft, job->deadline, error);
+		code = vouch__pg_upgrade_cluster_remove(
+			draft, job->needs.to_major, NULL, job->deadline, error);
 	return code == VOUCH_OK ? run(job,
 				      WORDS("/bin/rm", "-rf",
 					    "--one-file-system", draft->pgdata),
@@ -175,7 +184,8 @@ static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
 					struct vouch_error *error)
 {
 	const struct vouch_upgrade_needs *needs = &job->needs;
-	const char *more[4] = { NULL }, **next = more;
+	const char *more[5] = { NULL }, **next = more;
+	struct stat old;
 	char program[ROOM], segment[16], log[VOUCH_PATH_SIZE];
 	enum vouch_error_code code = vouch__pg_upgrade_log(job, log, error);
 
@@ -186,6 +196,8 @@ static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
 	if (needs->checksums || needs->to_major >= 18)
 		*next++ = needs->checksums ? "--data-checksums"
 					   : "--no-data-checksums";
+	if (stat(job->from.pgdata, &old) == 0 && (old.st_mode & S_IRWXG))
+		*next++ = "--allow-group-access";
 	if (log[0] != '\0') {
 		*next++ = "--waldir";
 		*next = log;
@@ -195,63 +207,73 @@ static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
 			 "--auth-host=reject", "-U", needs->superuser, "-E",
 			 needs->encoding, "--lc-collate", needs->collate,
 			 "--lc-ctype", needs->ctype, "--wal-segsize", segment,
-			 more[0], more[1], more[2]),
+			 more[0], more[1], more[2], more[3]),
 		   error);
 }
 
 static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
 					struct vouch_error *error)
 {
-	const char *draft = draft_of(job)->pgdata;
+	const char *draft = vouch__pg_upgrade_draft(job)->pgdata;
 	enum vouch_error_code code = draft_remove(job, error);
 
 	if (code == VOUCH_OK)
-		code = run(job,
-			   WORDS("/usr/bin/install", "-d", "-m", "700", draft),
-			   error);
+		code = directories_make(job, draft, "", error);
 	if (code == VOUCH_OK)
 		code = initdb_run(job, draft, error);
-	/* Settings, certificates and keys that lie in the data directory. */
+	if (code == VOUCH_OK)
+		code = access_copy(job, draft, error);
+	/* The old cluster's configuration files take the place of initdb's. */
 	if (code == VOUCH_OK)
 		code = run(job,
-			   WORDS("/usr/bin/find", "-H", job->from.pgdata,
-				 "-mindepth", "1", "-maxdepth", "1",
-				 "-regextype", "posix-extended", "-regex",
-				 ".*[.](conf|d|crt|crl|key|pem)", "!", "-name",
-				 "vouch.conf", "-exec", "/bin/cp", "-RPf",
-				 "--preserve=mode", "-t", draft, "{}", "+"),
+			   WORDS("/usr/bin/env", "-C", draft, "/bin/rm",
+				 "postgresql.conf", "pg_hba.conf",
+				 "pg_ident.conf"),
 			   error);
 	if (code == VOUCH_OK)
-		code = settings_adapt(job, draft, error);
-	return code == VOUCH_OK ? settings_make(job, error) : code;
+		code = vouch__pg_upgrade_files_copy(job, job->from.pgdata,
+						    draft, draft, error);
+	return code == VOUCH_OK ? settings_make(job, draft, error) : code;
 }
 
-static void options_make(const struct vouch_config *config, char text[ROOM])
+/*
+ * pg_upgrade keeps out clients and autovacuum, but not background workers or
+ * login triggers. A transaction that commits in the old cluster after its
+ * counters were read corrupts the new one. The old cluster keeps its WAL for
+ * the archive, the standbys and the slots, since it may have to run again.
+ */
+static void options_make(const struct vouch_config *config, uint32_t major,
+			 int is_old, char text[ROOM])
 {
-	(void)snprintf(text, ROOM,
-		       "-c data_directory=%s -c synchronous_standby_names= -c "
-		       "archive_mode=off "
-		       "-c logging_collector=off%s%s",
-		       config->pgdata,
-		       config->config_file[0] ? " -c config_file=" : "",
-		       config->config_file);
+	(void)snprintf(
+		text, ROOM,
+		"-c data_directory=%s -c synchronous_standby_names= "
+		"-c logging_collector=off -c max_worker_processes=0 "
+		"-c max_logical_replication_workers=0 "
+		"-c max_slot_wal_keep_size=-1 -c wal_keep_size=%d "
+		"-c archive_command=%s%s%s%s%s",
+		config->pgdata, is_old ? config->slot_keep_mb : 0,
+		is_old ? "" : " -c archive_mode=off",
+		major >= 15 ? " -c archive_library=" : "",
+		major >= 17 ? " -c event_triggers=off" : "",
+		config->config_file[0] ? " -c config_file=" : "",
+		config->config_file);
 }
 
 static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 					 int only_checks,
 					 struct vouch_error *error)
 {
-	const struct vouch_config *draft = draft_of(job);
+	const struct vouch_config *draft = vouch__pg_upgrade_draft(job);
 	char program[ROOM], old[ROOM], new[ROOM], port[16];
-	struct vouch_error ignored;
 	enum vouch_error_code code;
 
 	(void)snprintf(program, sizeof(program), "%s/pg_upgrade",
 		       job->to.bindir);
 	(void)snprintf(port, sizeof(port), "%u",
 		       vouch__config_member(&job->from, job->from.node)->port);
-	options_make(&job->from, old);
-	options_make(draft, new);
+	options_make(&job->from, job->needs.from_major, 1, old);
+	options_make(draft, job->needs.to_major, 0, new);
 	code = vouch__pg_tool_run(
 		draft,
 		WORDS("/usr/bin/env", "-C", draft->pgdata, program, "-b",
@@ -264,7 +286,10 @@ static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 		return code;
 	/* Its reports stay until the next attempt, and the data does not. */
 	(void)snprintf(old, sizeof(old), "%s/base", draft->pgdata);
-	(void)!run(job, WORDS("/bin/rm", "-rf", old), &ignored);
+	if (run(job, WORDS("/bin/rm", "-rf", old), error) != VOUCH_OK ||
+	    vouch__pg_upgrade_tablespaces_remove(job, draft->pgdata, error) !=
+		    VOUCH_OK)
+		return vouch__error_prefix(error, "pg_upgrade failed");
 	return vouch__error_set(error, only_checks ? VOUCH_E_STATE : code,
 				"pg_upgrade%s failed. Its reports are in "
 				"%s/pg_upgrade_output.d",
@@ -312,7 +337,7 @@ static enum vouch_error_code convert(const struct vouch_upgrade_job *job,
 				     uint64_t *system_id,
 				     struct vouch_error *error)
 {
-	const struct vouch_config *draft = draft_of(job);
+	const struct vouch_config *draft = vouch__pg_upgrade_draft(job);
 	struct vouch_pg_control control = { .system_id = 0 };
 	struct vouch_error ignored;
 	enum vouch_error_code code = vouch__pg_vacancy_check(&job->from, error);
@@ -342,24 +367,44 @@ static enum vouch_error_code convert(const struct vouch_upgrade_job *job,
 	return code;
 }
 
+/* No base backup needs the WAL that pg_upgrade wrote on timeline 1, and the
+ * archive may have files of these names from an earlier cluster. */
+#define NOT_ARCHIVED                                                           \
+	"cd \"$1/pg_wal\"; for f in 00000001????????????????; do "             \
+	"install -m \"$(stat -c %a \"$f\")\" /dev/null "                       \
+	"\"archive_status/$f.done\"; done"
+
 static enum vouch_error_code install(const struct vouch_upgrade_job *job,
 				     struct vouch_error *error)
 {
-	enum vouch_error_code code = run(
-		job,
-		WORDS("/bin/mv", "-T", draft_of(job)->pgdata, job->to.pgdata),
-		error);
+	const char *draft = vouch__pg_upgrade_draft(job)->pgdata;
+	char settings[VOUCH_PATH_SIZE];
+	enum vouch_error_code code =
+		vouch__pg_upgrade_draft_rename(job, draft, error);
 
+	if (code == VOUCH_OK)
+		code = run(job,
+			   WORDS("/bin/sh", "-ec", NOT_ARCHIVED, "sh", draft),
+			   error);
+	if (code == VOUCH_OK)
+		code = run(job,
+			   WORDS("/bin/sync", "-f", draft,
+				 vouch__pg_upgrade_settings(&job->to, settings)
+					 ? settings
+					 : NULL),
+			   error);
+	if (code == VOUCH_OK)
+		code = run(job, WORDS("/bin/mv", "-T", draft, job->to.pgdata),
+			   error);
 	return code == VOUCH_OK
 		       ? run(job, WORDS("/bin/sync", "-f", job->to.pgdata),
 			     error)
 		       : code;
 }
 
-/* What says whose it is goes last, so that a removal that was cut off goes on.
- */
 static enum vouch_error_code database_remove(const struct vouch_config *config,
 					     uint64_t system_id,
+					     const char *original,
 					     struct vouch_deadline deadline,
 					     struct vouch_error *error)
 {
@@ -376,20 +421,9 @@ static enum vouch_error_code database_remove(const struct vouch_config *config,
 					config->pgdata, config->node);
 	code = vouch__pg_vacancy_check(config, error);
 	if (code == VOUCH_OK)
-		code = log_empty(config, deadline, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_tool_run(
-			config,
-			WORDS("/usr/bin/find", "-H", config->pgdata, "-xdev",
-			      "!", "-type", "d", "!", "-name", "PG_VERSION",
-			      "!", "-name", "pg_control", "-delete"),
-			deadline, NULL, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_tool_run(config,
-					  WORDS("/usr/bin/find", "-H",
-						config->pgdata, "-xdev",
-						"-mindepth", "1", "-delete"),
-					  deadline, NULL, error);
+		code = vouch__pg_upgrade_cluster_remove(
+			config, (uint32_t)control.major->number, original,
+			deadline, error);
 	return code;
 }
 

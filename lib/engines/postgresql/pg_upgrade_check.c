@@ -3,8 +3,10 @@
  */
 #include <dirent.h>
 #include <errno.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -154,7 +156,9 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 	static const char sql[] =
 		"SELECT pg_get_userbyid(10), pg_encoding_to_char(encoding), "
 		"datcollate, datctype,"
-		" current_setting('shared_preload_libraries'), "
+		" concat_ws(',', current_setting('shared_preload_libraries'),"
+		" (SELECT string_agg(DISTINCT plugin, ',') FROM "
+		"pg_replication_slots)), "
 		"current_setting('data_checksums') = 'on',"
 		" pg_size_bytes(current_setting('wal_segment_size')) / 1048576,"
 		" (SELECT sum(pg_database_size(oid))::bigint / 1048576 FROM "
@@ -281,6 +285,43 @@ static enum vouch_error_code files_check(const struct vouch_upgrade_job *job,
 	return code;
 }
 
+int vouch__pg_upgrade_extension(const struct vouch_upgrade_job *job,
+				const char *name, char version[VOUCH_NAME_SIZE])
+{
+	static const char script[] =
+		"sed -En \"s/^\\s*default_version[ \t=]+'?([^' \t\r#]+).*/\\1/p\" "
+		"\"$(\"$1/pg_config\" --sharedir)/extension/$2.control\"";
+	struct vouch_error ignored;
+
+	told[0] = '\0';
+	return vouch__pg_tool_run(&job->to,
+				  WORDS("/bin/sh", "-c", script, "sh",
+					job->to.bindir, name),
+				  job->deadline, told_keep,
+				  &ignored) == VOUCH_OK &&
+	       told[0] != '\0' &&
+	       snprintf(version, VOUCH_NAME_SIZE, "%s", told) < VOUCH_NAME_SIZE;
+}
+
+static enum vouch_error_code amcheck_check(const struct vouch_upgrade_job *job,
+					   struct vouch_error *error)
+{
+	static const struct kind library = { "library", "--pkglibdir", "",
+					     ".so" };
+	const enum vouch_error_code code =
+		files_check(job, &library, "amcheck", error);
+
+	if (code != VOUCH_E_STATE)
+		return code;
+	return vouch__error_set(
+		error, code,
+		"%s lacks amcheck for PostgreSQL %u, which checks the new "
+		"cluster. Install the package postgresql%u-contrib there, or "
+		"postgresql-%u on Debian",
+		job->to.node, job->needs.to_major, job->needs.to_major,
+		job->needs.to_major);
+}
+
 static int is_free(const char *path)
 {
 	DIR *directory = opendir(path);
@@ -348,12 +389,6 @@ enum vouch_error_code vouch__pg_upgrade_log(const struct vouch_upgrade_job *job,
 	code = vouch__pg_places_read(&job->from, &places, error);
 	if (code != VOUCH_OK)
 		return code;
-	/* A copy empties them, so that the old database would not be kept. */
-	if (places.count > 0)
-		return vouch__error_set(
-			error, VOUCH_E_STATE,
-			"the database on %s has tablespaces. " BY_HAND,
-			job->to.node);
 	if (places.log[0] != '\0' &&
 	    !vouch__pg_upgrade_path(places.log, job->needs.from_major,
 				    job->needs.to_major, path))
@@ -386,6 +421,105 @@ static enum vouch_error_code log_check(const struct vouch_upgrade_job *job,
 	return code;
 }
 
+/* Adds the tablespace's size to *used_mb if it is on a disk of its own. */
+static enum vouch_error_code
+tablespace_check(const struct vouch_upgrade_job *job, const char *path,
+		 uint64_t *used_mb, struct vouch_error *error)
+{
+	static const char script[] = "du -scm \"$1\"/PG_\"$2\"_*";
+	const size_t length = strlen(job->from.pgdata);
+	char major[16];
+	struct statvfs disk;
+	struct stat own, data;
+	uint64_t size_mb;
+
+	if (strncmp(path, job->from.pgdata, length) == 0 && path[length] == '/')
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the tablespace %s on %s is inside the "
+					"data directory. " BY_HAND,
+					path, job->to.node);
+	(void)snprintf(major, sizeof(major), "%u", job->needs.from_major);
+	if (vouch__pg_tool_run(
+		    &job->to, WORDS("/bin/sh", "-c", script, "sh", path, major),
+		    job->deadline, told_keep, error) == VOUCH_E_TIMEOUT)
+		return error->code;
+	/* du fails if a file is removed meanwhile, but prints the total. */
+	size_mb = strtoull(told, NULL, 10);
+	/* On the data directory's disk the sizes add up. */
+	if (stat(path, &own) == 0 && stat(job->from.pgdata, &data) == 0 &&
+	    own.st_dev != data.st_dev)
+		*used_mb += size_mb;
+	if (statvfs(path, &disk) != 0 ||
+	    (uint64_t)disk.f_bavail * disk.f_frsize >> 20 <
+		    size_mb + size_mb / 10)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"%s needs %" PRIu64
+					" MB of free space in the tablespace "
+					"%s. Make room there",
+					job->to.node, size_mb + size_mb / 10,
+					path);
+	return VOUCH_OK;
+}
+
+/* The new version gets a directory of its own in each tablespace. Those of an
+ * interrupted attempt are removed with its draft. */
+static enum vouch_error_code
+tablespaces_check(const struct vouch_upgrade_job *job, uint64_t *used_mb,
+		  struct vouch_error *error)
+{
+	struct vouch_pg_places *places = calloc(1, sizeof(*places));
+	const int has_draft = vouch__pg_upgrade_has(
+		vouch__pg_upgrade_draft(job)->pgdata, "pg_tblspc");
+	char pattern[ROOM];
+	glob_t found = { 0 };
+	enum vouch_error_code code;
+
+	if (!places)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
+	code = vouch__pg_places_read(&job->from, places, error);
+	for (uint32_t i = 0; code == VOUCH_OK && i < places->count; i++)
+		code = tablespace_check(job, places->spaces[i].here, used_mb,
+					error);
+	(void)snprintf(pattern, sizeof(pattern), "%s/pg_tblspc/*/PG_%u_*",
+		       job->from.pgdata, job->needs.to_major);
+	if (code == VOUCH_OK && !has_draft &&
+	    glob(pattern, 0, NULL, &found) == 0)
+		code = vouch__error_set(error, VOUCH_E_STATE,
+					"%s on %s belongs to another cluster. "
+					"Move it away",
+					found.gl_pathv[0], job->to.node);
+	globfree(&found);
+	free(places);
+	return code;
+}
+
+/* A standby copies these files only after the old version has stopped. */
+static enum vouch_error_code readable_check(const struct vouch_upgrade_job *job,
+					    struct vouch_error *error)
+{
+	char settings[VOUCH_PATH_SIZE];
+	const int is_apart = vouch__pg_upgrade_settings(&job->from, settings);
+	enum vouch_error_code code;
+
+	told[0] = '\0';
+	code = vouch__pg_tool_run(
+		&job->to,
+		WORDS("/usr/bin/find", "-H", job->from.pgdata,
+		      is_apart ? settings : job->from.pgdata, "-maxdepth", "3",
+		      "-ignore_readdir_race", "(", "-name", "lost+found", "-o",
+		      "-name", "base", "-o", "-name", "pg_wal", ")", "-prune",
+		      "-o", "!", "-type", "l", "!", "-user", job->to.system_user, "!",
+		      "-readable", "-print", "-quit"),
+		job->deadline, told_keep, error);
+	if (code == VOUCH_E_TIMEOUT || told[0] != '/')
+		return code == VOUCH_E_TIMEOUT ? code : VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_STATE,
+				"the user %s cannot read %s on %s, and so "
+				"cannot copy it for the new version. Make it "
+				"readable, or move it away",
+				job->to.system_user, told, job->to.node);
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 			     struct vouch_error *error)
@@ -394,10 +528,9 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 					       "extension/", ".control" };
 	static const struct kind library = { "library", "--pkglibdir", "",
 					     ".so" };
-	const uint64_t needed_mb =
-		job->needs.size_mb + job->needs.size_mb / 10 + SPARE_MB;
+	uint64_t needed_mb = job->needs.size_mb + job->needs.size_mb / 10;
 	char settings[VOUCH_PATH_SIZE];
-	uint64_t free_mb = 0;
+	uint64_t free_mb = 0, elsewhere_mb = 0;
 	enum vouch_error_code code = programs_check(job, error);
 
 	if (code == VOUCH_OK)
@@ -407,6 +540,14 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 				   error);
 	if (code == VOUCH_OK)
 		code = files_check(job, &library, job->needs.libraries, error);
+	if (code == VOUCH_OK)
+		code = amcheck_check(job, error);
+	if (code == VOUCH_OK)
+		code = readable_check(job, error);
+	if (code == VOUCH_OK)
+		code = tablespaces_check(job, &elsewhere_mb, error);
+	needed_mb = SPARE_MB +
+		    (needed_mb > elsewhere_mb ? needed_mb - elsewhere_mb : 0);
 	if (code == VOUCH_OK &&
 	    vouch__pg_upgrade_settings(&job->to, settings) &&
 	    !vouch__pg_upgrade_has(settings, VOUCH_PG_UPGRADE_MARK))

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Names what an upgrade changes, and compares the new cluster with the old. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/cli/upgrade/upgrading.h"
+#include "engines/postgresql/pg_upgrade.h"
+
+static int ends_with(const char *text, const char *end)
+{
+	const size_t length = strlen(text), size = strlen(end);
+
+	return length >= size && strcmp(text + length - size, end) == 0;
+}
+
+static int is_below(const char *path, const char *directory)
+{
+	const size_t length = strlen(directory);
+
+	return strncmp(path, directory, length) == 0 && path[length] == '/';
+}
+
+static void settings_name(const struct upgrading *it, struct impact *impact)
+{
+	const uint32_t major = it->job.needs.to_major;
+
+	VOUCH_EACH_ITEM (item, &impact->before, VOUCH_ITEM_FILE_SETTING) {
+		const int has_number =
+			strcmp(item->name, "cluster_name") == 0 ||
+			strcmp(item->name, "external_pid_file") == 0;
+
+		if (vouch__pg_upgrade_lacks(major, item->name))
+			impact_changes(impact, VOUCH_ITEM_SETTING, item->name,
+				       "PostgreSQL %u has no setting %s. It "
+				       "becomes a comment in the copy of %s.",
+				       major, item->name, item->detail);
+		else if (has_number)
+			impact_expects(impact, VOUCH_ITEM_SETTING, item->name);
+	}
+}
+
+static void files_name(const struct upgrading *it, struct impact *impact)
+{
+	const char *user = it->job.from.system_user;
+	char settings[VOUCH_PATH_SIZE];
+	const int is_apart =
+		vouch__pg_upgrade_settings(&it->job.from, settings);
+
+	VOUCH_EACH_ITEM (item, &impact->before, VOUCH_ITEM_FILE) {
+		const int is_copied =
+			is_below(item->name, it->job.from.pgdata) ||
+			(is_apart && is_below(item->name, settings));
+		char *real = realpath(item->name, NULL);
+		const int is_link = real && strcmp(real, item->name) != 0;
+
+		free(real);
+		/* The new version loads its own libraries. */
+		if (strstr(item->detail, "_librar") ||
+		    vouch__pg_upgrade_lacks(it->job.needs.to_major,
+					    item->detail))
+			impact_expects(impact, VOUCH_ITEM_FILE, item->name);
+		else if (is_copied && is_link && ends_with(item->name, ".conf"))
+			impact_changes(impact, VOUCH_ITEM_FILE, item->name,
+				       "%s is reached through a link. The new "
+				       "version gets a copy instead if its "
+				       "settings must be adapted.",
+				       item->name);
+		else if (is_copied && !is_link && strchr(item->value, ':') &&
+			 strncmp(item->value, user, strlen(user)) != 0)
+			impact_changes(impact, VOUCH_ITEM_FILE, item->name,
+				       "The copy of %s belongs to the user %s.",
+				       item->name, user);
+	}
+}
+
+static void link_name(const struct upgrading *it, struct impact *impact,
+		      const struct vouch_item *link)
+{
+	char log[VOUCH_PATH_SIZE];
+	struct vouch_error ignored;
+
+	if (strncmp(link->name, "pg_tblspc/", 10) == 0)
+		return;
+	if (strcmp(link->name, "pg_wal") == 0 &&
+	    vouch__pg_upgrade_log(&it->job, log, &ignored) == VOUCH_OK)
+		impact_changes(impact, VOUCH_ITEM_LINK, link->name,
+			       "The new version's pg_wal is a link to %s.",
+			       log);
+	else if (vouch__pg_upgrade_is_own(link->name))
+		impact_changes(impact, VOUCH_ITEM_LINK, link->name,
+			       "%s is a link to %s. The new version keeps "
+			       "those files in its data directory.",
+			       link->name, link->value);
+	/* The first leads to the same file; files_name() names the others. */
+	else if (strncmp(link->value, "../", 3) == 0 ||
+		 ends_with(link->name, ".conf") || ends_with(link->name, ".d"))
+		impact_expects(impact, VOUCH_ITEM_LINK, link->name);
+}
+
+void upgrade_changes_name(const struct upgrading *it, struct impact *impact)
+{
+	settings_name(it, impact);
+	files_name(it, impact);
+	upgrade_slots_name(impact);
+	VOUCH_EACH_ITEM (link, &impact->before, VOUCH_ITEM_LINK)
+		link_name(it, impact, link);
+	VOUCH_EACH_ITEM (mount, &impact->before, VOUCH_ITEM_MOUNT)
+		impact_changes(impact, VOUCH_ITEM_MOUNT, mount->name,
+			       "%s is a mount point in the data directory. The "
+			       "new version keeps those files on the disk of "
+			       "its data directory.",
+			       mount->name);
+}
+
+static void extensions_warn(struct upgrading *it)
+{
+	char version[VOUCH_NAME_SIZE];
+
+	VOUCH_EACH_ITEM (item, &it->impact.before, VOUCH_ITEM_EXTENSION) {
+		const char *name = strrchr(item->name, '/') + 1;
+
+		if (vouch__pg_upgrade_extension(&it->job, name, version) &&
+		    strcmp(version, item->value) != 0)
+			impact_warns(&it->impact,
+				     "Extension %s stays at version %s. To get "
+				     "version %s, run afterwards in database "
+				     "%.*s: ALTER EXTENSION \"%s\" UPDATE",
+				     name, item->value, version,
+				     (int)(name - 1 - item->name), item->name,
+				     name);
+	}
+}
+
+enum vouch_error_code upgrade_changes_check(struct upgrading *it)
+{
+	const struct vouch_inventory *before = &it->impact.before;
+
+	VOUCH_EACH_ITEM (item, before, VOUCH_ITEM_ROLE_SETTING) {
+		const char *name = strrchr(item->name, '/') + 1;
+
+		if (vouch__pg_upgrade_lacks(it->job.needs.to_major, name))
+			return vouch__error_set(
+				it->error, VOUCH_E_STATE,
+				"PostgreSQL %u has no setting %s, which is set "
+				"for the database/role %.*s. Remove it with "
+				"ALTER ROLE or ALTER DATABASE ... RESET %s",
+				it->job.needs.to_major, name,
+				(int)(name - 1 - item->name), item->name, name);
+	}
+	extensions_warn(it);
+	if (vouch__inventory_find(before, VOUCH_ITEM_SETTING, "archive_mode"))
+		impact_warns(&it->impact,
+			     "The new cluster has a new system identifier, and "
+			     "archives its WAL with the same command on a new "
+			     "timeline. WAL piles up in pg_wal until the "
+			     "archive accepts it, for example after "
+			     "'pgbackrest stanza-upgrade'.");
+	return VOUCH_OK;
+}
+
+/* Returns false if memory ran out. */
+static int text_replace(char **text, const char *from, const char *to)
+{
+	for (size_t done = 0;;) {
+		const char *at = strstr(*text + done, from);
+		char *changed;
+
+		if (!at)
+			return 1;
+		if (asprintf(&changed, "%.*s%s%s", (int)(at - *text), *text, to,
+			     at + strlen(from)) < 0)
+			return 0;
+		done = (size_t)(at - *text) + strlen(to);
+		free(*text);
+		*text = changed;
+	}
+}
+
+static void paths_replace(struct vouch_inventory *inventory, const char *from,
+			  const char *to)
+{
+	for (size_t i = 0; i < inventory->count; i++)
+		if (!text_replace(&inventory->items[i].name, from, to) ||
+		    !text_replace(&inventory->items[i].value, from, to))
+			inventory->is_out_of_memory = 1;
+}
+
+/* The plan names the new directories, so their paths count as the old ones. */
+static void paths_unify(const struct upgrading *it, const char *pgdata,
+			struct vouch_inventory *inventory)
+{
+	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE];
+
+	paths_replace(inventory, pgdata, it->job.from.pgdata);
+	if (vouch__pg_upgrade_settings(&it->job.from, from) &&
+	    vouch__pg_upgrade_settings(&it->job.to, to))
+		paths_replace(inventory, to, from);
+}
+
+enum vouch_error_code upgrade_compare(struct upgrading *it,
+				      struct impact *impact,
+				      const struct vouch_config *new)
+{
+	struct vouch_inventory after = { 0 };
+	enum vouch_error_code code =
+		vouch__inventory_take(new, it->job.deadline, &after, it->error);
+
+	paths_unify(it, new->pgdata, &impact->before);
+	paths_unify(it, new->pgdata, &after);
+	upgrade_changes_name(it, impact);
+	/* vouch chooses these, and draws some of them at each start. */
+	VOUCH_EACH_ITEM (item, &impact->before, VOUCH_ITEM_SETTING)
+		if (strcmp(item->detail, "command line") == 0)
+			impact_expects(impact, VOUCH_ITEM_SETTING, item->name);
+	VOUCH_EACH_ITEM (item, &after, VOUCH_ITEM_SETTING)
+		if (strcmp(item->detail, "command line") == 0)
+			impact_expects(impact, VOUCH_ITEM_SETTING, item->name);
+	if (code == VOUCH_OK)
+		code = impact_compare(impact, &after, it->error);
+	vouch__inventory_free(&after);
+	return code;
+}

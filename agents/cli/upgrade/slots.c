@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Replication slots are created again in the new cluster, which cannot decode
+ * the old WAL. So a logical slot loses the changes that its consumer has not
+ * confirmed when the old version stops.
+ *
+ * Before PostgreSQL 17 a shutdown does not save a slot's confirmed position.
+ * The upgrade's record has the position from just before the stop instead. From
+ * 17 on pg_upgrade migrates the slots, and accepts no unconfirmed change.
+ */
+#include <string.h>
+
+#include "agents/cli/members_look.h"
+#include "agents/cli/upgrade/upgrading.h"
+#include "engines/postgresql/pg_upgrade_carry.h"
+
+/* Consumers usually report their position every 10 seconds. */
+enum { CATCH_UP_MS = 25000, MIGRATES_SINCE = 17 };
+
+#define DISCARD "discard"
+#define CATCH_UP                                                               \
+	"Stop the applications that write, and let the consumer catch up"
+
+static int is_logical(const struct vouch_item *slot)
+{
+	return strncmp(slot->value, "logical ", 8) == 0;
+}
+
+static int is_lost(const struct vouch_item *slot)
+{
+	const char *last = strrchr(slot->value, ' ');
+
+	return last && strcmp(last, " lost") == 0;
+}
+
+/* Returns false if the list says nothing about the slot. */
+static int note_find(const char *list, const char *slot,
+		     char note[VOUCH_NAME_SIZE])
+{
+	char key[2 * VOUCH_NAME_SIZE];
+	const int length = snprintf(key, sizeof(key), " %s=", slot);
+	const char *at = strstr(list, key);
+
+	note[0] = '\0';
+	return at && sscanf(at + length, "%63s", note) == 1;
+}
+
+static enum vouch_error_code refuse(struct upgrading *it, const char *slot)
+{
+	const struct vouch_error why = *it->error;
+
+	if (it->job.needs.from_major >= MIGRATES_SINCE)
+		return vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"%.300s. " CATCH_UP
+			", or run: SELECT pg_drop_replication_slot('%s')",
+			why.text, slot);
+	return vouch__error_set(it->error, VOUCH_E_STATE,
+				"%.300s. " CATCH_UP
+				". To lose those changes, add the option "
+				"--discard=replication-slots",
+				why.text);
+}
+
+static enum vouch_error_code consumer_await(struct upgrading *it,
+					    const struct vouch_item *slot,
+					    struct vouch_deadline patience,
+					    char confirmed[VOUCH_NAME_SIZE])
+{
+	const int is_active = strcmp(slot->detail, "active") == 0;
+	enum vouch_error_code code;
+
+	/* A shutdown waits for a connected consumer, and saves its position. */
+	if (is_active && it->job.needs.from_major >= MIGRATES_SINCE)
+		return VOUCH_OK;
+	while ((code = vouch__pg_slot_is_consumed(
+			&it->job.from, slot->name, NULL, anew_soon(), confirmed,
+			it->error)) == VOUCH_E_CONFLICT &&
+	       is_active && vouch__deadline_left_ms(patience) > 0)
+		members_pause_long();
+	return code;
+}
+
+/* `note` has the result of the first survey, and receives the new one. */
+static enum vouch_error_code logical_survey(struct upgrading *it,
+					    const struct vouch_item *slot,
+					    struct vouch_deadline patience,
+					    int is_agreed,
+					    char note[VOUCH_NAME_SIZE])
+{
+	const char *discard = it->anew->cli->discard;
+	const int may_lose = it->job.needs.from_major < MIGRATES_SINCE;
+
+	if (strcmp(note, DISCARD) == 0)
+		return VOUCH_OK;
+	if (may_lose && discard &&
+	    strstr(discard, vouch__item_kind_word(VOUCH_ITEM_SLOT))) {
+		impact_destroys(&it->impact, VOUCH_ITEM_SLOT, slot->name,
+				"Replication slot %s is created again. Changes "
+				"that its consumer has not confirmed at the "
+				"stop are never sent.",
+				slot->name);
+	} else if (consumer_await(it, slot, patience, note) == VOUCH_OK) {
+		if (!is_agreed)
+			impact_warns(&it->impact,
+				     "Replication slot %s is kept. If its "
+				     "consumer has not confirmed every change "
+				     "at the stop, the old version starts "
+				     "again. Stop the applications that write "
+				     "to avoid that.",
+				     slot->name);
+		return VOUCH_OK;
+	} else if (is_agreed || !may_lose) {
+		return refuse(it, slot->name);
+	} else {
+		impact_destroys(&it->impact, VOUCH_ITEM_SLOT, slot->name,
+				"Unconfirmed changes are never sent after the "
+				"upgrade: %s. " CATCH_UP " first.",
+				it->error->text);
+	}
+	memcpy(note, DISCARD, sizeof(DISCARD));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code upgrade_slots_survey(struct upgrading *it, int is_agreed)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(CATCH_UP_MS);
+	char list[sizeof(it->job.needs.slots)] = "", note[VOUCH_NAME_SIZE];
+	size_t used = 0;
+
+	VOUCH_EACH_ITEM (slot, &it->impact.before, VOUCH_ITEM_SLOT) {
+		if (!is_logical(slot) ||
+		    (is_lost(slot) &&
+		     it->job.needs.from_major < MIGRATES_SINCE))
+			continue;
+		if (is_lost(slot))
+			return vouch__error_set(
+				it->error, VOUCH_E_STATE,
+				"pg_upgrade refuses the invalidated "
+				"replication slot %s. Run: SELECT "
+				"pg_drop_replication_slot('%s')",
+				slot->name, slot->name);
+		(void)note_find(it->job.needs.slots, slot->name, note);
+		if (logical_survey(it, slot, patience, is_agreed, note) !=
+		    VOUCH_OK)
+			return it->error->code;
+		if (note[0] != '\0')
+			used += (size_t)snprintf(list + used,
+						 sizeof(list) - used, " %s=%s",
+						 slot->name, note);
+		if (used >= sizeof(list))
+			return vouch__error_set(
+				it->error, VOUCH_E_STATE,
+				"there are too many logical replication slots "
+				"for an upgrade. Drop those that are unused");
+	}
+	memcpy(it->job.needs.slots, list, sizeof(list));
+	memcpy(it->record.needs.slots, list, sizeof(list));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code upgrade_slots_check(struct upgrading *it,
+					  const struct vouch_config *stopped,
+					  const struct vouch_inventory *old)
+{
+	char note[VOUCH_NAME_SIZE], confirmed[VOUCH_NAME_SIZE];
+
+	VOUCH_EACH_ITEM (slot, old, VOUCH_ITEM_SLOT) {
+		const int is_noted =
+			note_find(it->job.needs.slots, slot->name, note);
+
+		if (is_logical(slot) && !is_lost(slot) &&
+		    strcmp(note, DISCARD) != 0 &&
+		    vouch__pg_slot_is_consumed(
+			    stopped, slot->name, is_noted ? note : NULL,
+			    it->job.deadline, confirmed, it->error) != VOUCH_OK)
+			return refuse(it, slot->name);
+	}
+	return VOUCH_OK;
+}
+
+void upgrade_slots_name(struct impact *impact)
+{
+	VOUCH_EACH_ITEM (slot, &impact->before, VOUCH_ITEM_SLOT)
+		if (is_lost(slot))
+			impact_changes(impact, VOUCH_ITEM_SLOT, slot->name,
+				       "Replication slot %s is invalidated, "
+				       "and is not created again.",
+				       slot->name);
+		else if (!is_logical(slot))
+			impact_warns(impact,
+				     "The physical replication slot %s is "
+				     "created again. Its client cannot use the "
+				     "old WAL or base backup with the new "
+				     "version.",
+				     slot->name);
+}
+
+static void standby_slots_name(struct upgrading *it, const char *node,
+			       const PGresult *slots)
+{
+	char name[3 * VOUCH_NAME_SIZE];
+
+	for (int row = 0; row < PQntuples(slots); row++) {
+		const char *slot = PQgetvalue(slots, row, 0);
+
+		(void)snprintf(name, sizeof(name), "%s/%s", node, slot);
+		if (vouch__pg_value_answer(slots, row, 1) == VOUCH_YES)
+			impact_destroys(&it->impact, VOUCH_ITEM_SLOT, name,
+					"The logical replication slot %s on "
+					"the standby %s is lost.",
+					slot, node);
+		else
+			impact_changes(&it->impact, VOUCH_ITEM_SLOT, name,
+				       "The physical replication slot %s on "
+				       "the standby %s is not created again.",
+				       slot, node);
+	}
+}
+
+/* A base backup has no slots. A standby synchronizes failover slots again. */
+enum vouch_error_code upgrade_standby_slots_name(struct upgrading *it)
+{
+	static const char sql[] =
+		"SELECT slot_name, slot_type = 'logical'"
+		" FROM pg_replication_slots s WHERE NOT temporary"
+		" AND slot_name !~ '^vouch([0-9]*_|turn$)'"
+		" AND to_jsonb(s) ->> 'synced' IS DISTINCT FROM 'true'";
+	const struct vouch_config *config = &it->job.from;
+	enum vouch_error_code code = VOUCH_OK;
+
+	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
+	     i++) {
+		const struct vouch_member *member = &config->members[i];
+		PGconn *connection = NULL;
+		PGresult *slots = NULL;
+
+		if (strcmp(member->name, config->node) == 0)
+			continue;
+		code = vouch__pg_connect_member(config, member, anew_soon(),
+						&connection, it->error);
+		if (code == VOUCH_OK)
+			code = vouch__pg_query(connection, sql, NULL, 0,
+					       anew_soon(), &slots, NULL,
+					       it->error);
+		if (code == VOUCH_OK)
+			standby_slots_name(it, member->name, slots);
+		PQclear(slots);
+		PQfinish(connection);
+	}
+	return code;
+}

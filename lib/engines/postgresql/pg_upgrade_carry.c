@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_upgrade_carry.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "engines/postgresql/postgresql.h"
+
+enum { ARCHIVE_MS = 10000, ARCHIVE_GAP = 4 };
+
+/* clang-format off */
+#define SUBSCRIPTIONS_HERE \
+	" pg_subscription s JOIN pg_database d" \
+	" ON d.oid = subdbid AND datname = current_database()"
+/* For format(), with the subscription's name. Its OID changes. */
+#define NEW_SUBSCRIPTION \
+	" FROM pg_subscription s WHERE subname = %L AND subdbid = (SELECT oid" \
+	" FROM pg_database WHERE datname = current_database())"
+
+/* Each row is a reason to refuse the upgrade. */
+static const char obstacles[] =
+	"SELECT format('the prepared transaction %L in database %I cannot be"
+	" upgraded. Let its transaction manager finish it, or run in that"
+	" database: COMMIT PREPARED %1$L or ROLLBACK PREPARED %1$L', gid, database)"
+	" FROM pg_prepared_xacts WHERE database = current_database()"
+	" UNION ALL SELECT format('subscription %I in database %I is still in"
+	" the initial synchronization of table %s. Wait until srsubstate is"
+	" ''r'' in pg_subscription_rel, and run the command again',"
+	" subname, datname, srrelid::regclass)"
+	" FROM" SUBSCRIPTIONS_HERE " JOIN pg_subscription_rel ON srsubid = s.oid"
+	" WHERE srsubstate <> 'r' AND (subenabled OR srsubstate <> 'i') LIMIT 1";
+
+/*
+ * pg_upgrade keeps the OIDs of tables. From PostgreSQL 17 on it restores some
+ * of this itself, so each statement may find its work done. The catalogs are
+ * written directly: older versions have no function for that, and DDL would
+ * fire the users' event triggers.
+ */
+static const char of_database[] =
+	"SELECT datname, format('INSERT INTO pg_subscription_rel"
+	" (srsubid, srrelid, srsubstate, srsublsn) SELECT s.oid, %s, %L, %L"
+	NEW_SUBSCRIPTION " AND NOT EXISTS (SELECT FROM pg_subscription_rel"
+	" WHERE srsubid = s.oid AND srrelid = %1$s)',"
+	" srrelid, srsubstate, srsublsn, subname)"
+	" FROM" SUBSCRIPTIONS_HERE " JOIN pg_subscription_rel ON srsubid = s.oid"
+
+	" UNION ALL SELECT datname, format('SELECT pg_replication_origin_advance("
+	"(SELECT ''pg_'' || s.oid" NEW_SUBSCRIPTION "), %L)', subname, remote_lsn)"
+	" FROM" SUBSCRIPTIONS_HERE " JOIN pg_replication_origin_status"
+	" ON external_id = 'pg_' || s.oid WHERE remote_lsn > '0/0'"
+
+	" UNION ALL SELECT datname, format('UPDATE pg_subscription"
+	" SET subenabled = true WHERE oid = (SELECT s.oid" NEW_SUBSCRIPTION ")',"
+	" subname) FROM" SUBSCRIPTIONS_HERE " WHERE subenabled";
+
+#define UNLESS_SLOT \
+	" WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %1$L)"
+
+/* A new slot in place of an invalidated one would hide the gap from its
+ * consumer. The agents create the members' slots. */
+static const char of_cluster[] =
+	"SELECT current_database(), format('SELECT pg_replication_origin_create(%L)"
+	" WHERE pg_replication_origin_oid(%1$L) IS NULL', roname)"
+	" || CASE WHEN remote_lsn > '0/0' THEN format("
+	"'; SELECT pg_replication_origin_advance(%L, %L)', roname, remote_lsn)"
+	" ELSE '' END FROM pg_replication_origin"
+	" LEFT JOIN pg_replication_origin_status ON local_id = roident"
+	" WHERE roname !~ '^pg_[0-9]+(_[0-9]+)?$'"
+
+	" UNION ALL SELECT coalesce(database, current_database()),"
+	" CASE slot_type WHEN 'logical' THEN format("
+	"'SELECT pg_create_logical_replication_slot(%L, %L, false, %L)"
+	UNLESS_SLOT "', slot_name, plugin, two_phase) ELSE format("
+	"'SELECT pg_create_physical_replication_slot(%L, %L)"
+	UNLESS_SLOT "', slot_name, restart_lsn IS NOT NULL) END"
+	" FROM pg_replication_slots WHERE NOT temporary"
+	" AND wal_status IS DISTINCT FROM 'lost'"
+	" AND NOT (slot_type = 'physical' AND slot_name ~ '^vouch([0-9]*_|turn$)')"
+	" AND slot_name <> 'pg_conflict_detection'";
+
+/*
+ * The functions are temporary and the transaction is rolled back, so it does
+ * not matter whether a database has the extension, or in which version. The
+ * catalogs and their indexes use built-in functions only.
+ */
+static const char amcheck[] =
+	"BEGIN; UPDATE pg_event_trigger SET evtenabled = 'D';"
+	" CREATE FUNCTION pg_temp.heap(regclass, boolean, boolean, text, bigint,"
+	"  bigint, OUT blkno bigint, OUT offnum integer, OUT attnum integer,"
+	"  OUT msg text) RETURNS SETOF record"
+	"  AS '$libdir/amcheck', 'verify_heapam' LANGUAGE C;"
+	" CREATE FUNCTION pg_temp.btree(regclass, boolean) RETURNS void"
+	"  AS '$libdir/amcheck', 'bt_index_check' LANGUAGE C STRICT";
+static const char heaps[] =
+	"SELECT format('%s, block %s: %s', c.oid::regclass, blkno, msg)"
+	" FROM (SELECT oid FROM pg_class WHERE oid < 16384"
+	"  AND relkind IN ('r', 't') OFFSET 0) c,"
+	" pg_temp.heap(c.oid, true, true, 'none', NULL, NULL) LIMIT 1";
+static const char indexes[] =
+	"SELECT count(pg_temp.btree(c.oid, true)) FROM pg_class c"
+	" JOIN pg_am a ON a.oid = relam"
+	" WHERE c.oid < 16384 AND relkind = 'i' AND amname = 'btree'";
+/* clang-format on */
+
+struct visit {
+	struct vouch_deadline deadline;
+	struct vouch_error *error;
+	struct vouch_pg_carry *carry;
+};
+
+typedef enum vouch_error_code visitor(PGconn *, const struct visit *);
+
+static enum vouch_error_code ask(PGconn *connection, const char *sql,
+				 const struct visit *it, PGresult **result)
+{
+	return vouch__pg_query(connection, sql, NULL, 0, it->deadline, result,
+			       NULL, it->error);
+}
+
+/* Calls `each` for every database, and then `last`, which may be NULL. */
+static enum vouch_error_code databases_visit(const struct vouch_config *config,
+					     visitor *each, visitor *last,
+					     const struct visit *it)
+{
+	PGconn *server = NULL, *database;
+	PGresult *names = NULL;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, it->deadline, &server, NULL, it->error);
+
+	if (code == VOUCH_OK)
+		code = ask(server,
+			   "SELECT datname FROM pg_database WHERE datallowconn"
+			   " AND datconnlimit <> -2 ORDER BY 1",
+			   it, &names);
+	for (int i = 0; code == VOUCH_OK && i < PQntuples(names); i++) {
+		code = vouch__pg_connect_database(
+			config, PQgetvalue(names, i, 0), it->deadline,
+			&database, it->error);
+		if (code == VOUCH_OK)
+			code = each(database, it);
+		PQfinish(database);
+	}
+	if (code == VOUCH_OK && last)
+		code = last(server, it);
+	PQclear(names);
+	PQfinish(server);
+	return code;
+}
+
+/* Fails with the text of the first row, if the query returns one. */
+static enum vouch_error_code none_expect(PGconn *connection, const char *sql,
+					 const struct visit *it)
+{
+	PGresult *result = NULL;
+	enum vouch_error_code code = ask(connection, sql, it, &result);
+
+	if (code == VOUCH_OK && PQntuples(result) > 0)
+		code = vouch__error_set(it->error, VOUCH_E_STATE, "%s",
+					PQgetvalue(result, 0, 0));
+	PQclear(result);
+	return code;
+}
+
+static enum vouch_error_code obstacles_find(PGconn *connection,
+					    const struct visit *it)
+{
+	return none_expect(connection, obstacles, it);
+}
+
+enum vouch_error_code vouch__pg_carry_check(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, NULL };
+
+	return databases_visit(config, obstacles_find, NULL, &it);
+}
+
+static enum vouch_error_code part_add(PGconn *connection, const char *sql,
+				      const struct visit *it)
+{
+	struct vouch_pg_carry *carry = it->carry;
+	PGresult **parts = reallocarray(carry->parts, carry->count + 1,
+					sizeof(PGresult *));
+
+	if (!parts)
+		return vouch__error_set(it->error, VOUCH_E_MEMORY,
+					"out of memory");
+	carry->parts = parts;
+	parts[carry->count] = NULL;
+	return ask(connection, sql, it, &parts[carry->count++]);
+}
+
+static enum vouch_error_code database_read(PGconn *connection,
+					   const struct visit *it)
+{
+	return part_add(connection, of_database, it);
+}
+
+static enum vouch_error_code cluster_read(PGconn *connection,
+					  const struct visit *it)
+{
+	return part_add(connection, of_cluster, it);
+}
+
+enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
+					   struct vouch_deadline deadline,
+					   struct vouch_pg_carry *carry,
+					   struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, carry };
+
+	return databases_visit(config, database_read, cluster_read, &it);
+}
+
+static enum vouch_error_code part_write(const struct vouch_config *config,
+					const PGresult *part,
+					const struct visit *it)
+{
+	enum vouch_error_code code = VOUCH_OK;
+	PGconn *connection = NULL;
+
+	for (int row = 0; code == VOUCH_OK && row < PQntuples(part); row++) {
+		const char *database = PQgetvalue(part, row, 0);
+
+		if (!connection || strcmp(PQdb(connection), database) != 0) {
+			PQfinish(connection);
+			code = vouch__pg_connect_database(
+				config, database, it->deadline, &connection,
+				it->error);
+		}
+		if (code == VOUCH_OK)
+			code = vouch__pg_execute(connection,
+						 PQgetvalue(part, row, 1), NULL,
+						 0, it->deadline, it->error);
+	}
+	PQfinish(connection);
+	return code;
+}
+
+enum vouch_error_code vouch__pg_carry_write(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    const struct vouch_pg_carry *carry,
+					    struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, NULL };
+
+	for (size_t i = 0; i < carry->count; i++)
+		if (part_write(config, carry->parts[i], &it) != VOUCH_OK)
+			return vouch__error_prefix(
+				error, "cannot restore subscriptions and "
+				       "slots in the new cluster");
+	return VOUCH_OK;
+}
+
+void vouch__pg_carry_free(struct vouch_pg_carry *carry)
+{
+	for (size_t i = 0; i < carry->count; i++)
+		PQclear(carry->parts[i]);
+	free(carry->parts);
+	memset(carry, 0, sizeof(*carry));
+}
+
+/* Closing the connection rolls the transaction back. */
+static enum vouch_error_code database_amcheck(PGconn *connection,
+					      const struct visit *it)
+{
+	enum vouch_error_code code = vouch__pg_execute(
+		connection, amcheck, NULL, 0, it->deadline, it->error);
+
+	if (code == VOUCH_OK)
+		code = none_expect(connection, heaps, it);
+	if (code == VOUCH_OK)
+		code = vouch__pg_execute(connection, indexes, NULL, 0,
+					 it->deadline, it->error);
+	if (code == VOUCH_OK)
+		return code;
+	return vouch__error_prefix(
+		it->error, "database %s of the new cluster fails amcheck",
+		PQdb(connection));
+}
+
+enum vouch_error_code
+vouch__pg_catalogs_amcheck(const struct vouch_config *config,
+			   struct vouch_deadline deadline,
+			   struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, NULL };
+
+	return databases_visit(config, database_amcheck, NULL, &it);
+}
+
+/* An archive may have gaps between its timelines. */
+enum vouch_error_code
+vouch__pg_archived_timeline(const struct vouch_config *config,
+			    struct vouch_deadline deadline, uint32_t *timeline,
+			    struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, NULL };
+	PGresult *result = NULL;
+	PGconn *connection;
+	char file[32];
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	if (code == VOUCH_OK)
+		code = ask(connection,
+			   "SELECT ('x' || left(pg_walfile_name("
+			   "pg_current_wal_lsn()), 8))::bit(32)::bigint,"
+			   " current_setting('restore_command')",
+			   &it, &result);
+	PQfinish(connection);
+	if (code != VOUCH_OK)
+		return code;
+	*timeline = (uint32_t)strtoul(PQgetvalue(result, 0, 0), NULL, 10);
+	/* A command that reports every file as found must not loop for ever. */
+	for (uint32_t next = *timeline + 1, last = next + 100;
+	     PQgetlength(result, 0, 1) > 0 && next < last &&
+	     next <= *timeline + ARCHIVE_GAP;
+	     next++) {
+		(void)snprintf(file, sizeof(file), "%08X.history", next);
+		if (vouch__pg_archive_ask(config, PQgetvalue(result, 0, 1),
+					  file,
+					  vouch__deadline_in(ARCHIVE_MS)) ==
+		    VOUCH_ARCHIVE_STRAY)
+			*timeline = next;
+	}
+	PQclear(result);
+	return VOUCH_OK;
+}

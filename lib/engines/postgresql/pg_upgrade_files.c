@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * Tells a cluster's own files from the administrator's. An upgrade copies the
+ * administrator's files to the new directory, and removes only the cluster's.
+ * The scripts run as the database's user, and get every path as an argument.
+ */
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "engines/postgresql/pg_tool.h"
+#include "engines/postgresql/pg_upgrade.h"
+
+enum { ROOM = 8 * VOUCH_PATH_SIZE };
+
+/* Settings that a major version no longer has. */
+static const struct {
+	uint32_t since;
+	const char *name;
+} removed[] = {
+	{ 15, "stats_temp_directory" },	    { 16, "promote_trigger_file" },
+	{ 16, "vacuum_defer_cleanup_age" }, { 16, "force_parallel_mode" },
+	{ 17, "old_snapshot_threshold" },   { 17, "db_user_namespace" },
+	{ 17, "trace_recovery_messages" },
+};
+
+/* clang-format off */
+/* What PostgreSQL and vouch create in a data directory, as a shell pattern. */
+#define OWN \
+	"base|global|pg_commit_ts|pg_dynshmem|pg_logical|pg_multixact|" \
+	"pg_notify|pg_replslot|pg_serial|pg_snapshots|pg_stat|pg_stat_tmp|" \
+	"pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact|PG_VERSION|" \
+	"pg_upgrade_output.d|postmaster.pid|postmaster.opts|standby.signal|" \
+	"recovery.signal|backup_label*|backup_manifest|tablespace_map*|" \
+	"current_logfiles|autoprewarm.blocks|vouch.conf|vouch.service|" \
+	"pgsql_tmp*|" \
+	VOUCH_PG_UPGRADE_INVENTORY "|" VOUCH_PG_UPGRADE_CARRIED "*"
+#define EACH_ENTRY \
+	"for f in * .[!.]* ..?*; do [ -e \"$f\" ] || [ -L \"$f\" ] || continue\n"
+
+/*
+ * $1 the old directory, $2 the new one, $3 the sed script that adapts settings.
+ * Server logs stay behind. A link stays a link, unless it leads to settings
+ * that must be adapted, which the old version still reads. PostgreSQL refuses
+ * a key that its own user owns and the group may read.
+ */
+static const char copy_script[] =
+	"cd \"$1\"\n"
+	EACH_ENTRY
+	" case $f in " OWN "|lost+found|" VOUCH_PG_UPGRADE_MARK ") continue;;\n"
+	" log|pg_log) if [ -d \"$f\" ] && [ ! -L \"$f\" ]; then\n"
+	"  mkdir -p \"$2/$f\"; chmod --reference=\"$f\" \"$2/$f\"; continue; fi\n"
+	" esac\n"
+	" rm -rf --one-file-system \"$2/$f\"; cp -aT \"./$f\" \"$2/$f\"\n"
+	" find \"./$f\" -type f ! -uid \"$(id -u)\" ! -perm -o+r -print0 |\n"
+	"  (cd \"$2\"; xargs -0r chmod g-rwx)\n"
+	" find \"./$f\" -type l -print0 | xargs -0r sh -ec '\n"
+	"  settings() { find -L \"$l\" -type f -name \"*.conf\" -exec \"$@\" {} +; }\n"
+	"  new=$1 script=$2; shift 2\n"
+	"  for l; do [ -e \"$l\" ] || continue\n"
+	"   if case $l in *.conf|*.d) true;; *) false;; esac &&\n"
+	"    [ \"$(settings cat)\" != \"$(settings sed -E \"$script\")\" ]\n"
+	"   then rm \"$new/$l\"; cp -RLT --preserve=mode \"$l\" \"$new/$l\"\n"
+	"   else case $(readlink \"$l\") in ../*)\n"
+	"    [ \"$l\" -ef \"$new/$l\" ] ||\n"
+	"     ln -sfT \"$(readlink -f \"$l\")\" \"$new/$l\";; esac\n"
+	"   fi\n"
+	"  done' sh \"$2\" \"$3\"\n"
+	"done\n";
+
+/* $1 the old directory, $2 the new one. */
+static const char access_script[] =
+	"[ \"$(stat -Lc %g \"$1\")\" = \"$(stat -Lc %g \"$2\")\" ] ||\n"
+	" chgrp -RH --reference=\"$1\" \"$2\"\n"
+	"[ ! -g \"$1\" ] || find -H \"$2\" -type d -exec chmod g+s {} +\n"
+	"chmod --reference=\"$1\" \"$2\"\n";
+
+/* $1 the data directory, $2 its major version. */
+#define TABLESPACES_REMOVE \
+	"cd \"$1\"; rm -rf --one-file-system pg_tblspc/*/PG_\"$2\"_*\n"
+
+/*
+ * $3 is empty, or the directory that the administrator's files were copied
+ * from. The files that identify the cluster go last, so that an interrupted
+ * removal can be repeated.
+ */
+static const char remove_script[] =
+	TABLESPACES_REMOVE
+	"[ ! -d pg_wal ] || find -H pg_wal -mindepth 1 -maxdepth 1"
+	" -regextype posix-extended -regex 'pg_wal/([0-9A-F]{24}.*|"
+	"[0-9A-F]{8}[.]history|archive_status|summaries|xlogtemp.*|RECOVERY.*|"
+	"vouch-.*)' -exec rm -rf --one-file-system {} +\n"
+	EACH_ENTRY
+	" case $f in global|PG_VERSION|lost+found) continue;;\n"
+	" " OWN "|postgresql.auto.conf) ;;\n"
+	" *) [ -n \"$3\" ] && { [ -e \"$3/$f\" ] || [ -L \"$3/$f\" ]; } ||"
+	" continue\n"
+	" esac\n"
+	" rm -rf --one-file-system \"./$f\"\n"
+	"done\n"
+	"[ ! -d global ] || find global -mindepth 1 ! -name pg_control -delete\n"
+	"rm -rf PG_VERSION global\n";
+/* clang-format on */
+
+int vouch__pg_upgrade_lacks(uint32_t major, const char *setting)
+{
+	for (size_t i = 0; i < sizeof(removed) / sizeof(removed[0]); i++)
+		if (major >= removed[i].since &&
+		    strcasecmp(setting, removed[i].name) == 0)
+			return 1;
+	return 0;
+}
+
+int vouch__pg_upgrade_is_own(const char *path)
+{
+	return fnmatch("@(" OWN ")", path, FNM_EXTMATCH | FNM_LEADING_DIR) == 0;
+}
+
+static enum vouch_error_code script_run(const struct vouch_config *config,
+					const char *script,
+					const char *const arguments[3],
+					struct vouch_deadline deadline,
+					struct vouch_error *error)
+{
+	return vouch__pg_tool_run(config,
+				  WORDS("/bin/sh", "-ec", script, "sh",
+					arguments[0], arguments[1],
+					arguments[2]),
+				  deadline, NULL, error);
+}
+
+/* The paths have no character that sed takes for syntax, except the dot. A
+ * path that only ends like `from`, or is on another host, stays. */
+static size_t replacement_put(char *script, const char *from, const char *to)
+{
+	return (size_t)snprintf(
+		script, 3 * VOUCH_PATH_SIZE,
+		"s,(^|[^[:alnum:]._/:-])%s($|[^[:alnum:]._-]),\\1%s\\2,g\n",
+		from, to);
+}
+
+static void sed_script_make(const struct vouch_upgrade_job *job,
+			    const char *pgdata, char script[ROOM])
+{
+	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE];
+	size_t used = replacement_put(script, job->from.pgdata, pgdata);
+
+	if (vouch__pg_upgrade_settings(&job->from, from) &&
+	    vouch__pg_upgrade_settings(&job->to, to))
+		used += replacement_put(script + used, from, to);
+	used += (size_t)snprintf(
+		script + used, ROOM - used,
+		"/^\\s*(external_pid_file|cluster_name)/s,\\b%u\\b,%u,\n",
+		job->needs.from_major, job->needs.to_major);
+	for (size_t i = 0; i < sizeof(removed) / sizeof(removed[0]); i++)
+		if (job->needs.to_major >= removed[i].since)
+			used += (size_t)snprintf(script + used, ROOM - used,
+						 "s,^\\s*%s\\b,#&,I\n",
+						 removed[i].name);
+}
+
+static enum vouch_error_code settings_edit(const struct vouch_upgrade_job *job,
+					   const char *directory,
+					   const char *script,
+					   struct vouch_error *error)
+{
+	return vouch__pg_tool_run(&job->to,
+				  WORDS("/usr/bin/find", "-H", directory,
+					"-type", "f", "-name", "*.conf",
+					"-exec", "/bin/sed", "-E", "-i", script,
+					"{}", "+"),
+				  job->deadline, NULL, error);
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_files_copy(const struct vouch_upgrade_job *job,
+			     const char *from, const char *to,
+			     const char *pgdata, struct vouch_error *error)
+{
+	char script[ROOM];
+	enum vouch_error_code code;
+
+	sed_script_make(job, pgdata, script);
+	code = script_run(&job->to, copy_script, WORDS(from, to, script),
+			  job->deadline, error);
+	if (code == VOUCH_OK)
+		code = settings_edit(job, to, script, error);
+	return code == VOUCH_OK ? code
+				: vouch__error_prefix(
+					  error, "cannot copy the files of %s",
+					  from);
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_draft_rename(const struct vouch_upgrade_job *job,
+			       const char *draft, struct vouch_error *error)
+{
+	char script[ROOM], settings[VOUCH_PATH_SIZE];
+	enum vouch_error_code code;
+
+	(void)replacement_put(script, draft, job->to.pgdata);
+	code = settings_edit(job, draft, script, error);
+	if (code == VOUCH_OK && vouch__pg_upgrade_settings(&job->to, settings))
+		code = settings_edit(job, settings, script, error);
+	return code;
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_access_copy(const struct vouch_upgrade_job *job,
+			      const char *from, const char *to,
+			      struct vouch_error *error)
+{
+	if (script_run(&job->to, access_script, WORDS(from, to, ""),
+		       job->deadline, error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(
+		error, "cannot give %s the group and mode of %s", to, from);
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_tablespaces_remove(const struct vouch_upgrade_job *job,
+				     const char *pgdata,
+				     struct vouch_error *error)
+{
+	char major[16];
+
+	(void)snprintf(major, sizeof(major), "%u", job->needs.to_major);
+	return script_run(&job->to, TABLESPACES_REMOVE,
+			  WORDS(pgdata, major, ""), job->deadline, error);
+}
+
+enum vouch_error_code vouch__pg_upgrade_cluster_remove(
+	const struct vouch_config *config, uint32_t major, const char *original,
+	struct vouch_deadline deadline, struct vouch_error *error)
+{
+	char number[16];
+
+	(void)snprintf(number, sizeof(number), "%u", major);
+	return script_run(
+		config, remove_script,
+		WORDS(config->pgdata, number, original ? original : ""),
+		deadline, error);
+}
