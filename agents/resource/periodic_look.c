@@ -20,8 +20,9 @@
 #include "records/peer_positions.h"
 #include "records/sites.h"
 #include "records/snapshot.h"
+#include "records/writers.h"
 
-enum { RENEW_MS = 15000, OWN_MS = 2000 };
+enum { RENEW_MS = 15000, OWN_MS = 2000, WRITERS_MS = 500 };
 
 void agent_others_ask(struct agent *agent, struct vouch_deadline deadline,
 		      struct vouch_probe probes[VOUCH_NODES_MAX])
@@ -171,6 +172,16 @@ void agent_score_keep(struct vouch_context *context, struct agent *agent)
 		agent_log(error.text);
 }
 
+/* The explanation of a later failover names these. */
+static void writers_record(const struct agent *agent)
+{
+	struct vouch_writers writers = { 0 };
+
+	vouch__writers_check(&agent->config, agent->engine, WRITERS_MS,
+			     VOUCH_WRITERS_STORE_ALWAYS, &writers);
+	vouch__writers_release(&writers);
+}
+
 enum ocf_exitcode agent_renew(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -190,8 +201,10 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 			agent_site_tend(agent);
 	}
 	vouch__context_close(&context);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK) {
+		writers_record(agent);
 		return PCMK_OCF_OK;
+	}
 	agent_log(error.text);
 	return PCMK_OCF_UNKNOWN_ERROR;
 }

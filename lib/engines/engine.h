@@ -18,6 +18,8 @@
 #include "kernel/facts.h"
 
 struct json_object;
+
+struct json_object;
 struct vouch_upgrade_ops;
 
 enum { VOUCH_REMARKS_SIZE = 1024, VOUCH_SEAL_TEXT_SIZE = 512 };
@@ -558,6 +560,13 @@ struct vouch_engine {
 	/* On the primary: gives the members' role again what it needs to ask a server,
 	 * where users took that from all roles. What fails is logged. May be NULL. */
 	void (*rights_renew)(const struct vouch_config *, struct vouch_deadline);
+
+	/* Adds to a JSON object each writer of this node's server whose commits do not
+	 * wait for a standby: its name, with the statement that fixes it. After an error
+	 * the object has what was found. VOUCH_E_STATE: no server answers. May be NULL. */
+	enum vouch_error_code (*writers_observe)(const struct vouch_config *,
+						 struct vouch_deadline,
+						 struct json_object *, struct vouch_error *);
 
 	/* By which rules does that member's machine sort text? (P6-S3) */
 	enum vouch_error_code (*text_order_observe)(const struct vouch_config *,

@@ -66,6 +66,9 @@
 	  "how far the other members' logs were", "never")                     \
 	X(TEXT_ORDER, "text-order", 1, "the monitor", "every decision",        \
 	  "by which rules the members' systems sort text", "never")            \
+	X(WRITERS, "writers", 1, "the monitor, and commands that name them",   \
+	  "vouch status, doctor, explain and history",                         \
+	  "which writers did not wait for a standby, and when", "never")       \
 	X(STOPPED, "stopped", 1, "the stop of a standby",                      \
 	  "other nodes' decisions",                                            \
 	  "where the log ended when the standby was stopped",                  \

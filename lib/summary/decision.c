@@ -8,6 +8,7 @@
 #include "evidence/evidence_json.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
+#include "summary/writer_words.h"
 
 /* The same decision, made again: room for it, and for the search. */
 struct again {
@@ -105,8 +106,7 @@ static void permit_tell(const struct vouch_evidence *evidence,
 			way_tell(evidence, &verdict->findings[i], told,
 				 summary);
 	}
-	vouch__summary_say(summary, "rule 540 COVERED",
-			   "No acknowledged commit is missing.");
+	vouch__summary_say(summary, "rule 540 COVERED", VOUCH_NONE_MISSING);
 }
 
 /* --- the first sentence

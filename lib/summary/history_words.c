@@ -12,6 +12,7 @@
 #include "kernel/decide.h"
 #include "summary/loss_words.h"
 #include "summary/refused.h"
+#include "summary/writer_words.h"
 
 /* --- why ------------------------------------------------------------------ */
 
@@ -241,7 +242,30 @@ static int is_by_order(const struct vouch_happening *happening)
 		strstr(happening->cause_from, " SEAL"));
 }
 
+int vouch__happening_may_lose(const struct vouch_happening *happening)
+{
+	return happening->is_whole == VOUCH_YES && !is_by_order(happening) &&
+	       !strstr(happening->cause_from, " SEAL_REACHED");
+}
+
+static void whole_add(const struct vouch_happening *happening,
+		      const struct vouch_writers *writers,
+		      char details[VOUCH_DETAILS_SIZE])
+{
+	const int counts = writers && vouch__happening_may_lose(happening);
+	char names[VOUCH_DETAILS_SIZE / 2];
+
+	if (counts && vouch__writers_phrase(writers, happening->at, names,
+					    sizeof(names)) > 0)
+		part_add(details, "commits of %s may be lost", names);
+	else if (counts && !vouch__writers_are_complete(writers, happening->at))
+		part_add(details, "no synchronous commit lost");
+	else
+		part_add(details, "nothing lost");
+}
+
 void vouch__happening_details(const struct vouch_happening *happening,
+			      const struct vouch_writers *writers,
 			      char details[VOUCH_DETAILS_SIZE])
 {
 	details[0] = '\0';
@@ -265,7 +289,7 @@ void vouch__happening_details(const struct vouch_happening *happening,
 	if (happening->is_disowned && !vouch__happening_is_beginning(happening))
 		part_add(details, "its commits may be on no standby");
 	else if (happening->is_whole == VOUCH_YES && !is_by_order(happening))
-		part_add(details, "nothing lost");
+		whole_add(happening, writers, details);
 	if (happening->is_heard && happening->cause[0] == '\0' &&
 	    happening->asked_by[0] == '\0')
 		part_add(details, "this node heard of it then");

@@ -9,6 +9,7 @@
 #define VOUCH_SUMMARY_HISTORY_WORDS_H
 
 #include "records/cluster_history.h"
+#include "records/writers.h"
 
 enum { VOUCH_TITLE_SIZE = 128, VOUCH_DETAILS_SIZE = 512 };
 
@@ -23,10 +24,15 @@ void vouch__happening_refused(const char *evidence,
 /* "n2 became the primary" */
 void vouch__happening_title(const struct vouch_happening *happening,
 			    char title[VOUCH_TITLE_SIZE]);
+/* Returns true for a proven failover that can have lost asynchronous commits.
+ * After a clean shutdown the new primary has all WAL. */
+int vouch__happening_may_lose(const struct vouch_happening *happening);
 /* "n1 was switched off by its fence device; 6.3 s without writes; nothing lost"
  */
-void vouch__happening_details(const struct vouch_happening *happening,
-			      char details[VOUCH_DETAILS_SIZE]);
+void vouch__happening_details(
+	const struct vouch_happening *happening,
+	const struct vouch_writers *writers, /* may be NULL */
+	char details[VOUCH_DETAILS_SIZE]);
 /* Of a record of what Pacemaker told (records/alert.h): "n1 was lost". */
 void vouch__alert_words(struct json_object *alert, char title[VOUCH_TITLE_SIZE],
 			char details[VOUCH_DETAILS_SIZE]);

@@ -7,6 +7,7 @@
 #include "summary/obstacle_words.h"
 #include "summary/refused.h"
 #include "summary/situation_rows.h"
+#include "summary/writer_words.h"
 
 /* --- filling in
  * --------------------------------------------------------------------- */
@@ -294,8 +295,7 @@ static void forecast_tell(struct filling *filling,
 	static const struct vouch_situation_row forecast = {
 		"",
 		NULL,
-		{ "If @p is lost, @o takes over, and nothing acknowledged is "
-		  "missing." },
+		{ "If @p is lost, @o takes over, " VOUCH_NONE_WILL_MISS },
 		NULL,
 		0,
 		"what-if: the primary is fenced",

@@ -41,7 +41,7 @@ static void says(const struct vouch_happening *one, const char *title,
 
 	vouch__happening_title(one, text);
 	assert_string_equal(text, title);
-	vouch__happening_details(one, text);
+	vouch__happening_details(one, NULL, text);
 	assert_string_equal(text, details);
 }
 

@@ -133,17 +133,15 @@ static void losses_say(struct saying *it)
 				   "until it is back.",
 				   primary);
 	} else if (it->losses > 1) {
-		vouch__summary_say(
-			it->summary, "survives_now",
-			"Any %d nodes may be lost now, %s among them, "
-			"and nothing acknowledged is missing.",
-			it->losses, primary);
+		vouch__summary_say(it->summary, "survives_now",
+				   "Any %d nodes may be lost now, %s among "
+				   "them, " VOUCH_NONE_WILL_MISS,
+				   it->losses, primary);
 	} else if (it->losses == 1) {
-		vouch__summary_say(
-			it->summary, "survives_now",
-			"If %s is lost now, another node takes over, "
-			"and nothing acknowledged is missing.",
-			primary);
+		vouch__summary_say(it->summary, "survives_now",
+				   "If %s is lost now, another node takes "
+				   "over, " VOUCH_NONE_WILL_MISS,
+				   primary);
 	} else if (it->look->fences == VOUCH_UNKNOWN) {
 		vouch__summary_say(
 			it->summary, "fencing",
@@ -187,6 +185,7 @@ void contract_answer(const struct look *look, int losses,
 	commits_say(&it);
 	if (look->view.quorate != VOUCH_NO)
 		losses_say(&it);
+	(void)vouch__writers_qualify(&look->writers, NULL, summary);
 	if (!look->contract.is_announced)
 		return;
 	vouch__terms_phrase(&look->contract.announced, phrase);

@@ -213,6 +213,7 @@ static void text_show(const struct look *look)
 	if (look->contract.epoch == 0)
 		return;
 	contract_members_show(look);
+	vouch__writers_write(&look->writers, NULL, stdout);
 	(void)puts("");
 	contract_summary_show(look);
 }
@@ -316,6 +317,7 @@ static void json_show(const struct look *look)
 	contract_answer(look, summarize(look).now, &summary);
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(&summary));
+	vouch__writers_put(&look->writers, NULL, json);
 	(void)printf("%s\n", json_object_to_json_string_ext(
 				     json, JSON_C_TO_STRING_PLAIN));
 	json_object_put(json);
@@ -326,7 +328,7 @@ enum vouch_decision contract_show(struct cli *cli)
 	static struct look look;
 	struct vouch_error error = { 0 };
 
-	if (look_take(cli, LOOK_CONTRACT, &look, &error) == VOUCH_OK)
+	if (look_take(cli, LOOK_CONTRACT | LOOK_WRITERS, &look, &error) == VOUCH_OK)
 		error = look.unread;
 	if (error.code != VOUCH_OK) {
 		(void)cli_fail(cli, &error);

@@ -11,7 +11,9 @@
 #include "agents/cli/decision/show.h"
 #include "common/json.h"
 #include "summary/decision.h"
+#include "summary/history_words.h"
 #include "summary/table.h"
+#include "summary/writer_words.h"
 #include "records/sites.h"
 
 enum { WHEN_SIZE = 48 };
@@ -113,10 +115,12 @@ static enum vouch_error_code proof_write(const char *verdict,
 static enum vouch_error_code
 text_write(const struct cli *cli, const char *verdict,
 	   const struct vouch_story *story, const struct vouch_summary *summary,
-	   const char *time_utc, struct vouch_error *error)
+	   const struct vouch_writers *writers, const char *time_utc,
+	   struct vouch_error *error)
 {
 	vouch__summary_write(summary, cli_is_terminal(), stdout);
 	members_write(story);
+	vouch__writers_write(writers, time_utc, stdout);
 	if (cli->proof)
 		return proof_write(verdict, story, time_utc, error);
 	(void)printf("\nThe whole proof: vouch %s --proof%s%s\n",
@@ -162,11 +166,30 @@ static enum vouch_error_code story_of(const struct cli *cli,
 	return code;
 }
 
+/* Leaves `writers` empty unless they limit what the summary promises. */
+static void writers_add(const struct cli *cli, const char *verdict,
+			const char *time_utc, struct vouch_summary *summary,
+			struct vouch_writers *writers)
+{
+	struct vouch_happening happening;
+
+	vouch__happening_begin(&happening);
+	vouch__happening_permitted(verdict, &happening);
+	if (!vouch__happening_may_lose(&happening))
+		return;
+	vouch__writers_check(
+		&cli->config, vouch__engine_find(cli->config.engine),
+		VOUCH_WRITERS_BRIEF_MS, VOUCH_WRITERS_STORE_CHANGES, writers);
+	if (!vouch__writers_qualify(writers, time_utc, summary))
+		vouch__writers_release(writers);
+}
+
 int decision_tell(const struct cli *cli, const char *verdict,
 		  const char *evidence, const char *time_utc,
 		  const struct vouch_loss_offer *offer)
 {
 	struct vouch_error error = { 0 };
+	struct vouch_writers writers = { 0 };
 	struct vouch_summary summary;
 	struct vouch_story *story;
 	char when[WHEN_SIZE];
@@ -181,15 +204,18 @@ int decision_tell(const struct cli *cli, const char *verdict,
 		vouch__decision_tell(story, time_utc != NULL, when, &summary);
 		if (offer && offer->loss.epoch == summary.offer.loss.epoch)
 			summary.offer = *offer;
+		writers_add(cli, verdict, time_utc, &summary, &writers);
 		story->summary = vouch__summary_json(&summary);
+		vouch__writers_also(&writers, time_utc, story->summary);
 		if (cli->format == CLI_TEXT)
 			code = text_write(cli, verdict, story, &summary,
-					  time_utc, &error);
+					  &writers, time_utc, &error);
 		else if (cli->format == CLI_JSON)
 			code = json_write(story, &error);
 		else
 			code = decision_story_write(cli, story, &error);
 		vouch__story_free(story);
+		vouch__writers_release(&writers);
 	}
 	if (code != VOUCH_OK)
 		(void)fprintf(stderr, "%s: %s\n", cli->program, error.text);

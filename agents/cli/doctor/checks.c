@@ -28,4 +28,5 @@ void doctor_examine(const struct look *facts, struct doctor_findings *findings)
 	doctor_next_start_examine(&it);
 	doctor_rights_examine(&it);
 	doctor_fitness_examine(&it);
+	doctor_writers_examine(&it);
 }

@@ -22,7 +22,8 @@ enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv)
 	decision = cli_configure(cli);
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	is_refused = look_take(cli, LOOK_CONTRACT | LOOK_SITUATION | LOOK_FITNESS,
+	is_refused = look_take(cli, LOOK_CONTRACT | LOOK_SITUATION | LOOK_FITNESS |
+				    LOOK_WRITERS,
 			       &look, &error) != VOUCH_OK;
 	if (!is_refused)
 		doctor_examine(&look, &findings);

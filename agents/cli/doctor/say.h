@@ -40,6 +40,7 @@ void doctor_log_examine(struct doctor_examination *it);
 void doctor_database_examine(struct doctor_examination *it);
 void doctor_rights_examine(struct doctor_examination *it);
 void doctor_fitness_examine(struct doctor_examination *it);
+void doctor_writers_examine(struct doctor_examination *it);
 void doctor_sites_examine(struct doctor_examination *it);
 void doctor_role_examine(struct doctor_examination *it);
 void doctor_next_start_examine(struct doctor_examination *it);

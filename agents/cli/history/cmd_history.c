@@ -237,7 +237,7 @@ static enum vouch_decision records_show(struct cli *cli,
 	code = listing_fill(listing, journal, &error);
 	vouch__journal_close(journal);
 	if (listing->all) {
-		history_events_add(events, listing->all);
+		history_events_add(cli, events, listing->all);
 		json_print(listing->all);
 	} else if (code == VOUCH_OK && listing->count == 0) {
 		nothing_tell(&listing->filter);
@@ -289,7 +289,7 @@ static enum vouch_decision told_show(struct cli *cli, struct listing *listing,
 	    (!listing->all || json_object_array_length(listing->all) == 0))
 		nothing_tell(&listing->filter);
 	else
-		history_lines_write(events, listing->all);
+		history_lines_write(cli, events, listing->all);
 	json_object_put(listing->all);
 	return code == VOUCH_OK ? VOUCH_PERMITTED : cli_fail(cli, &error);
 }

@@ -16,10 +16,12 @@ history_gather(struct cli *cli, const struct history_filter *filter,
 	       struct vouch_happenings *list, struct vouch_error *error);
 /* "01:35:37  n2 became the primary   n1 was ...", in local time. `alerts`:
  * records, the newest first, or NULL. */
-void history_lines_write(const struct vouch_happenings *list,
+void history_lines_write(const struct cli *cli,
+			 const struct vouch_happenings *list,
 			 struct json_object *alerts);
 /* Each as an element of type "event". */
-void history_events_add(const struct vouch_happenings *list,
+void history_events_add(const struct cli *cli,
+			const struct vouch_happenings *list,
 			struct json_object *all);
 
 /* What happened last; VOUCH_END_UNKNOWN: nothing is on record. */

@@ -7,6 +7,7 @@
 #include "common/json.h"
 #include "common/safe_text.h"
 #include "summary/history_words.h"
+#include "summary/writer_words.h"
 
 enum { TIME_SIZE = 32, DAY_LENGTH = 11 };
 
@@ -94,14 +95,31 @@ static void lines_begin(struct lines *lines,
 	}
 }
 
-void history_lines_write(const struct vouch_happenings *list,
+/* The server is asked only if the list has a failover. */
+static void writers_check(const struct cli *cli,
+			  const struct vouch_happenings *list,
+			  struct vouch_writers *writers)
+{
+	for (uint32_t i = 0; i < list->count && !writers->found; i++)
+		if (vouch__happening_may_lose(&list->items[i]))
+			vouch__writers_check(
+				&cli->config,
+				vouch__engine_find(cli->config.engine),
+				VOUCH_WRITERS_BRIEF_MS,
+				VOUCH_WRITERS_STORE_CHANGES, writers);
+}
+
+void history_lines_write(const struct cli *cli,
+			 const struct vouch_happenings *list,
 			 struct json_object *alerts)
 {
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 	size_t left = alerts ? json_object_array_length(alerts) : 0;
+	struct vouch_writers writers = { 0 };
 	struct lines lines;
 	uint32_t i;
 
+	writers_check(cli, list, &writers);
 	lines_begin(&lines, list, alerts);
 	for (i = 0; i < list->count; i++) {
 		const struct vouch_happening *one = &list->items[i];
@@ -115,27 +133,47 @@ void history_lines_write(const struct vouch_happenings *list,
 			alert_write(&lines, alert);
 		}
 		vouch__happening_title(one, title);
-		vouch__happening_details(one, details);
+		vouch__happening_details(one, &writers, details);
 		line_write(&lines, one->at, title, details);
 	}
 	for (; left > 0; left--)
 		alert_write(&lines,
 			    json_object_array_get_idx(alerts, left - 1));
+	vouch__writers_release(&writers);
 }
 
-void history_events_add(const struct vouch_happenings *list,
+/* "nothing_missing" is not claimed for a failover with asynchronous writers. */
+static void writers_put(const struct vouch_writers *writers,
+			const struct vouch_happening *happening,
+			struct json_object *event)
+{
+	char names[VOUCH_DETAILS_SIZE];
+
+	if (!vouch__happening_may_lose(happening))
+		return;
+	vouch__writers_put(writers, happening->at, event);
+	if (vouch__writers_phrase(writers, happening->at, names,
+				  sizeof(names)) > 0)
+		(void)json_object_object_add(event, "nothing_missing",
+					     json_object_new_boolean(0));
+}
+
+void history_events_add(const struct cli *cli,
+			const struct vouch_happenings *list,
 			struct json_object *all)
 {
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
+	struct vouch_writers writers = { 0 };
 	uint32_t i;
 
+	writers_check(cli, list, &writers);
 	for (i = 0; i < list->count; i++) {
 		struct json_object *event = json_object_new_object();
 		struct json_object *fields =
 			vouch__happening_write(&list->items[i]);
 
 		vouch__happening_title(&list->items[i], title);
-		vouch__happening_details(&list->items[i], details);
+		vouch__happening_details(&list->items[i], &writers, details);
 		(void)!vouch__json_put_text(event, "type", "event");
 		(void)!vouch__json_put_text(event, "text", title);
 		(void)!vouch__json_put_text(event, "details", details);
@@ -145,6 +183,7 @@ void history_events_add(const struct vouch_happenings *list,
 					       json_object_get(value));
 		}
 		json_object_put(fields);
+		writers_put(&writers, &list->items[i], event);
 		if (list->items[i].loss)
 			(void)!vouch__json_put(
 				event, "loss",
@@ -152,6 +191,7 @@ void history_events_add(const struct vouch_happenings *list,
 						  list->items[i].loss));
 		(void)json_object_array_add(all, event);
 	}
+	vouch__writers_release(&writers);
 }
 
 void history_last_find(struct cli *cli, struct vouch_happening *last)
@@ -174,7 +214,7 @@ int history_last_write(const struct cli *cli, struct vouch_happening *last)
 	if (last->end == VOUCH_END_UNKNOWN ||
 	    strcmp(last->node, cli->config.node) == 0)
 		return 0;
-	history_lines_write(&list, NULL);
+	history_lines_write(cli, &list, NULL);
 	(void)printf("On %s, 'vouch explain' tells why.\n",
 		     cli_harmless(last->node));
 	return 1;

@@ -216,6 +216,22 @@ struct vouch_lag look_lag(const struct look *look, uint32_t member)
 	return lag;
 }
 
+/* Each database needs a connection, so only the doctor waits for them all. */
+static void writers_look(struct vouch_context *context,
+			 struct vouch_deadline deadline, unsigned int wanted,
+			 struct look *look)
+{
+	const int left_ms = vouch__deadline_left_ms(deadline);
+
+	vouch__writers_check(look->config, context->engine,
+			     wanted & LOOK_FITNESS &&
+					     left_ms > VOUCH_WRITERS_BRIEF_MS
+				     ? left_ms
+				     : VOUCH_WRITERS_BRIEF_MS,
+			     VOUCH_WRITERS_STORE_CHANGES, &look->writers);
+	(void)vouch__writers_qualify(&look->writers, NULL, &look->summary);
+}
+
 /* The database's log is read last: its rows stand behind what is on record. */
 static void cluster_look(struct vouch_context *context,
 			 struct vouch_config *config,
@@ -248,6 +264,8 @@ static void cluster_look(struct vouch_context *context,
 		look_at_situation(context, deadline, look);
 	if (wanted & LOOK_FITNESS)
 		look_at_fitness(context, deadline, look);
+	if (wanted & LOOK_WRITERS)
+		writers_look(context, deadline, wanted, look);
 }
 
 static void losses_look(struct vouch_context *context,

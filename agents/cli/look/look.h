@@ -19,6 +19,7 @@
 #include "records/prevented_start.h"
 #include "summary/lag.h"
 #include "summary/scene.h"
+#include "summary/writer_words.h"
 
 /* What a view needs besides this node's server. */
 enum look_wish {
@@ -27,6 +28,7 @@ enum look_wish {
 	LOOK_CONTRACT = 4,  /* the cluster's records, the log and the members */
 	LOOK_SITUATION = 8, /* the same as evidence, and the first lines */
 	LOOK_FITNESS = 16,  /* what the doctor examines */
+	LOOK_WRITERS = 32,  /* writers that do not wait for a standby */
 };
 
 enum { LOOK_DAYS = 14 }; /* an access that ends so soon is told */
@@ -97,6 +99,8 @@ struct look {
 	struct vouch_attempt_counts attempts;
 	int64_t loss_count;	     /* signed ones; -1: not known */
 	struct vouch_loss last_loss; /* zeros: none */
+
+	struct vouch_writers writers;
 
 	/* What this node would decide, and the first lines. */
 	int is_evidence_known; /* it was collected, and is good in form */

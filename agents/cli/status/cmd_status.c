@@ -29,6 +29,7 @@ static void text_show(const struct look *look)
 		site_table(look->sites, look->scene.parted, &table);
 		vouch__table_write(&table, on_terminal, stdout);
 	}
+	vouch__writers_write(&look->writers, NULL, stdout);
 }
 
 static enum vouch_decision status_once(struct cli *cli)
@@ -40,8 +41,8 @@ static enum vouch_decision status_once(struct cli *cli)
 
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	if (look_take(cli, LOOK_CONTRACT | LOOK_SITUATION, &look, &error) !=
-	    VOUCH_OK)
+	if (look_take(cli, LOOK_CONTRACT | LOOK_SITUATION | LOOK_WRITERS, &look,
+		      &error) != VOUCH_OK)
 		return error.code == VOUCH_E_PERMISSION && getuid() == 0 ?
 			       status_refusal_show(cli, &error) :
 			       cli_fail(cli, &error);
@@ -67,6 +68,7 @@ static enum vouch_decision status_once(struct cli *cli)
 			vouch__shape_json(&vouch__loss_shape, &look.offer.loss));
 	if (look.sites)
 		(void)json_object_object_add(json, "site", site_json(look.sites));
+	vouch__writers_put(&look.writers, NULL, json);
 	status_details_show(&look, json);
 	(void)printf("%s\n", json_object_to_json_string_ext(
 				     json, JSON_C_TO_STRING_PLAIN));

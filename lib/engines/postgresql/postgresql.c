@@ -7,6 +7,7 @@
 #include "engines/postgresql/pg_major.h"
 #include "engines/postgresql/pg_relay.h"
 #include "engines/postgresql/pg_slots.h"
+#include "engines/postgresql/pg_writers.h"
 #include "engines/postgresql/postgresql.h"
 
 static const struct vouch_engine engine = {
@@ -52,6 +53,7 @@ static const struct vouch_engine engine = {
 	.directory_glance = vouch__pg_directory_glance,
 	.same_log = vouch__pg_same_log,
 	.rights_renew = vouch__pg_rights_renew,
+	.writers_observe = vouch__pg_writers_observe,
 	.text_order_observe = vouch__pg_text_order_observe,
 	.text_order_users = vouch__pg_text_order_users,
 	.machine_observe = vouch__pg_machine_observe,

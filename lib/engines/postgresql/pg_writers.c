@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/pg_writers.h"
+
+#include "common/json.h"
+
+/* clang-format off */
+#define IS_WEAK(value) \
+	"lower(" value ") NOT IN ('on', 'remote_apply', 'true', 'yes', '1')"
+/* For an element of setconfig or proconfig. */
+#define SETS_WEAK \
+	"lower(split_part(entry, '=', 1)) = 'synchronous_commit'" \
+	" AND " IS_WEAK("split_part(entry, '=', 2)")
+/* A line break in a name must not end the SQL comment that has the name. */
+#define ONE_LINE(text) "regexp_replace(" text ", '[[:cntrl:]]', '?', 'g')"
+#define IN_DATABASE(name) "' in database ' || " ONE_LINE("quote_ident(" name ")")
+
+const char vouch__pg_shared_writers[] =
+	"SELECT CASE WHEN setrole <> 0"
+	"  THEN 'role ' || quote_ident(rolname)"
+	"   || coalesce(" IN_DATABASE("datname") ", '')"
+	"  ELSE coalesce('database ' || quote_ident(datname), 'every role') END,"
+	" '', 'ALTER ' || CASE WHEN setrole <> 0"
+	"  THEN 'ROLE ' || quote_ident(rolname)"
+	"   || coalesce(' IN DATABASE ' || quote_ident(datname), '')"
+	"  ELSE coalesce('DATABASE ' || quote_ident(datname), 'ROLE ALL') END"
+	"  || ' RESET synchronous_commit;'"
+	" FROM pg_db_role_setting CROSS JOIN unnest(setconfig) entry"
+	" LEFT JOIN pg_database d ON d.oid = setdatabase"
+	" LEFT JOIN pg_roles r ON r.oid = setrole WHERE " SETS_WEAK
+	" UNION ALL SELECT"
+	" 'subscription ' || quote_ident(subname) || " IN_DATABASE("datname") ","
+	" '', format('ALTER SUBSCRIPTION %I SET (synchronous_commit = on); --',"
+	"  subname) || " IN_DATABASE("datname")
+	" FROM pg_subscription JOIN pg_database d ON d.oid = subdbid"
+	" WHERE " IS_WEAK("subsynccommit") " ORDER BY 1";
+
+/* Matches SET and set_config() with a literal value, also within a string. */
+#define BODY_SETS_WEAK \
+	"strpos(lower(prosrc), 'synchronous_commit') > 0 AND prosrc ~*" \
+	" $$(\\mset\\s+((local|session)\\s+)?\"?synchronous_commit\"?\\s*(=|to)" \
+	"|\\mset_config\\s*\\(\\s*'+synchronous_commit'+\\s*,)" \
+	"\\s*['\"]*(off|local|remote_write|false|no|0)\\M$$"
+
+/* No statement fixes a body, so that detail is only a comment. A function in a
+ * temporary schema is a session's own choice, and ends with the session. */
+const char vouch__pg_database_writers[] =
+	"SELECT CASE prokind WHEN 'p' THEN 'procedure ' ELSE 'function ' END"
+	"  || signature || place, '',"
+	" concat_ws(' ', CASE WHEN by_clause THEN"
+	"  format('ALTER ROUTINE %s RESET synchronous_commit;', signature) END,"
+	"  '--' || CASE WHEN by_body THEN ' Remove the change of"
+	" synchronous_commit from the body of ' || " ONE_LINE("signature")
+	"  ELSE '' END || place)"
+	" FROM (SELECT prokind, oid::regprocedure::text AS signature,"
+	"  " IN_DATABASE("current_database()") " AS place,"
+	"  EXISTS (SELECT FROM unnest(proconfig) entry WHERE " SETS_WEAK ")"
+	"  AS by_clause, " BODY_SETS_WEAK " AS by_body FROM pg_proc"
+	"  WHERE oid >= 16384 AND NOT pg_is_other_temp_schema(pronamespace)) p"
+	" WHERE by_clause OR by_body ORDER BY 1";
+/* clang-format on */
+
+/* A connection limit of -2 marks a database whose DROP was interrupted. */
+static const char other_databases[] =
+	"SELECT datname FROM pg_database WHERE datallowconn"
+	" AND datconnlimit <> -2 AND datname <> current_database() ORDER BY 1";
+
+enum { NAME, VALUE, FIX };
+
+static enum vouch_error_code rows_add(PGconn *connection, const char *sql,
+				      struct vouch_deadline deadline,
+				      struct json_object *fixes,
+				      struct vouch_error *error)
+{
+	PGresult *result;
+	enum vouch_error_code code = vouch__pg_query(
+		connection, sql, NULL, 0, deadline, &result, NULL, error);
+
+	for (int row = 0; code == VOUCH_OK && row < PQntuples(result); row++)
+		if (vouch__json_put_text(fixes, PQgetvalue(result, row, NAME),
+					 PQgetvalue(result, row, FIX)) !=
+		    VOUCH_OK)
+			code = vouch__error_set(error, VOUCH_E_MEMORY,
+						"out of memory");
+	PQclear(result);
+	return code;
+}
+
+/* A database that fails does not hide the writers of the remaining ones. */
+static enum vouch_error_code databases_add(const struct vouch_config *config,
+					   const PGresult *names,
+					   struct vouch_deadline deadline,
+					   struct json_object *fixes,
+					   struct vouch_error *error)
+{
+	enum vouch_error_code code = VOUCH_OK;
+
+	for (int row = 0; row < PQntuples(names); row++) {
+		const char *name = PQgetvalue(names, row, 0);
+		struct vouch_error why = { 0 };
+		PGconn *connection;
+
+		if (vouch__pg_connect_database(config, name, deadline,
+					       &connection, &why) != VOUCH_OK ||
+		    rows_add(connection, vouch__pg_database_writers, deadline,
+			     fixes, &why) != VOUCH_OK)
+			code = vouch__error_set(error, why.code,
+						"database %s: %s", name,
+						why.text);
+		PQfinish(connection);
+		if (why.code == VOUCH_E_TIMEOUT)
+			return vouch__error_set(
+				error, VOUCH_E_TIMEOUT,
+				"no time was left for the functions of %d "
+				"databases",
+				PQntuples(names) - row);
+	}
+	return code;
+}
+
+enum vouch_error_code
+vouch__pg_writers_observe(const struct vouch_config *config,
+			  struct vouch_deadline deadline,
+			  struct json_object *fixes, struct vouch_error *error)
+{
+	PGresult *names = NULL;
+	PGconn *connection;
+	enum vouch_error_code code = vouch__pg_connect_local(
+		config, deadline, &connection, NULL, error);
+
+	if (code == VOUCH_OK)
+		code = rows_add(connection, vouch__pg_shared_writers, deadline,
+				fixes, error);
+	if (code != VOUCH_OK) {
+		PQfinish(connection);
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"PostgreSQL on %s does not answer",
+					config->node);
+	}
+	code = rows_add(connection, vouch__pg_database_writers, deadline, fixes,
+			error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_query(connection, other_databases, NULL, 0,
+				       deadline, &names, NULL, error);
+	PQfinish(connection);
+	if (code == VOUCH_OK)
+		code = databases_add(config, names, deadline, fixes, error);
+	PQclear(names);
+	return code;
+}
