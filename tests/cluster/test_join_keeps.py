@@ -19,6 +19,8 @@ JOIN = ("join", "n1", "--word-file=-", "--yes")
 WAL = "/var/lib/waldisk/"
 KEYS = "/etc/ssl/db keys"
 SECRETS = ("other-password", "ldap-secret", "conninfo-secret", "PRIVATE KEY")
+# A node's /usr is read-only.
+LOCALE = "cp -a /usr/lib/locale /var/lib/; mount --bind /var/lib/locale /usr/lib/locale; cp -aL /usr/lib/locale/C.utf8 /usr/lib/locale/de_XY.utf8"
 CERTIFICATE = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=%s -keyout server.key -out server.crt 2>/dev/null;"
 
 
@@ -37,21 +39,22 @@ def server_make(it, node, *options):
 def primary_make(it):
     server_make(it, "n1", "--waldir=%sone" % WAL, "--allow-group-access")
     shell(it, "n1", """
-        install -d -o postgres '{keys}' /srv/space /srv/logs; cd '{keys}'; {certificate}
+        install -d -o postgres '{keys}' /var/lib/space /var/lib/logs; cd '{keys}'; {certificate}
         chown root:postgres server.key; chmod 640 server.key; cp server.crt {etc}/ca.crt
-        printf '#!/bin/sh\\n' >/usr/local/bin/archive; chmod 755 /usr/local/bin/archive
+        printf '#!/bin/sh\\n' >/etc/archive.sh; chmod 755 /etc/archive.sh
         cd {etc}; mkdir empty.d; echo '# nothing yet' >tuning.conf; echo 'alice, @more' >admins; echo bob >more
+        echo 'host postgres postgres 10.86.0.0/24 trust' >>pg_hba.conf # for the lab, which asks who is the primary
         echo 'hostssl all @admins 10.86.0.0/24 ldap ldapserver=localhost ldapbasedn=x ldapbindpasswd=ldap-secret' >>pg_hba.conf
         printf '%s\\n' "include 'tuning.conf'" "include_dir 'empty.d'" "ssl_ca_file = '{etc}/ca.crt'" "ssl = on" \\
             "ssl_cert_file = '{keys}/server.crt'" "ssl_key_file = '{keys}/server.key'" "logging_collector = on" "work_mem = 7MB" \\
-            "archive_mode = on" "archive_command = '/usr/local/bin/archive %p'" "max_replication_slots = 4" >>postgresql.conf
+            "archive_mode = on" "archive_command = '/etc/archive.sh %p'" "max_replication_slots = 4" >>postgresql.conf
         echo "my.source = 'password=conninfo-secret'" >conf.d/secret.conf
         chown -R postgres: .; chmod 600 conf.d/secret.conf; chmod 750 empty.d {data}; chown root:postgres admins; chmod 640 admins
-        ln -s /srv/logs {data}/log; localedef -i de_DE -f UTF-8 de_XY.UTF-8; pg_ctlcluster {major} main start
+        ln -s /var/lib/logs {data}/log; {locale}; pg_ctlcluster {major} main start
         install -d /etc/vouch; echo 'elsewhere:5432:*:reports:other-password' >/etc/vouch/passfile
         chown postgres /etc/vouch/passfile; chmod 600 /etc/vouch/passfile
-        """.format(keys=KEYS, etc=ETC, data=PGDATA, major=MAJOR, certificate=CERTIFICATE % "n1"))
-    it.sql("n1", "create tablespace space location '/srv/space'")
+        """.format(keys=KEYS, etc=ETC, data=PGDATA, major=MAJOR, certificate=CERTIFICATE % "n1", locale=LOCALE))
+    it.sql("n1", "create tablespace space location '/var/lib/space'")
     it.sql("n1", "create database german template template0 locale 'de_XY.UTF-8'")
     it.sql("n1", "create table fired (tag text); create function note() returns event_trigger language plpgsql as "
            "'begin insert into public.fired values (tg_tag); end'")
@@ -90,25 +93,25 @@ def pasted(it, node, command):
 
 
 def refusal(it, report, word):
-    control = "/usr/share/postgresql/%s/extension/citext.control" % MAJOR
-    shell(it, "n2", "mv %s /root/; install -d -o postgres /srv/space %s/extra; mount -t tmpfs -o size=1m,uid=postgres none /srv/space;"
-          "touch /srv/space/left; mount -t tmpfs none %s/extra" % (control, PGDATA, PGDATA))
+    extensions = "/usr/share/postgresql/%s/extension" % MAJOR
+    shell(it, "n2", "mount -t tmpfs none %s; install -d -o postgres /var/lib/space %s/extra; mount -t tmpfs -o size=1m,uid=postgres none /var/lib/space;"
+          "touch /var/lib/space/left; mount -t tmpfs none %s/extra" % (extensions, PGDATA, PGDATA))
     it.sql("n1", "select pg_create_physical_replication_slot('taken' || g) from generate_series(1, 4) g")
     before = state_of(it, "n2")
     done = fed(it, "n2", *JOIN, secret=word)
     report.check("join: it refuses before it stops, moves or copies anything", done.returncode == 1 and state_of(it, "n2") == before, done.stderr)
-    for name in (KEYS + "/server.key", KEYS + "/server.crt", "/usr/local/bin/archive", "/srv/logs", "citext", "de_XY.UTF-8",
+    for name in (KEYS + "/server.key", KEYS + "/server.crt", "/etc/archive.sh", "/var/lib/logs", "citext", "de_XY.UTF-8",
                  "tablespace space, is not empty", "MB free", "extra is a mount point", "max_replication_slots = 5"):
         report.check("join: the refusal names " + name, name in done.stderr, done.stderr[-300:])
     print("".join("# " + line for line in done.stderr.splitlines(True)), flush=True)
-    shell(it, "n2", "mv /root/citext.control %s; umount /srv/space; umount %s*/extra" % (control, PGDATA))
+    shell(it, "n2", "umount %s; umount /var/lib/space; umount %s*/extra" % (extensions, PGDATA))
     it.sql("n1", "select pg_drop_replication_slot('taken' || g) from generate_series(1, 4) g")
     return next((line.strip() for line in done.stderr.splitlines() if " ssh " in line), None)
 
 
 def by_hand(it, node):
     """What an administrator copies if no command was printed, so that the later checks can run."""
-    pasted(it, node, "true | ssh root@n1 tar -cPf - '%s' /usr/local/bin/archive /srv/logs %s | tar -xpPf -" % (KEYS, ETC))
+    pasted(it, node, "true | ssh root@n1 tar -cPf - '%s' /etc/archive.sh /var/lib/logs %s | tar -xpPf -" % (KEYS, ETC))
 
 
 def modes(it, node):
@@ -119,7 +122,7 @@ def joined(it, report, word):
     command = refusal(it, report, word)
     report.check("join: the refusal has a command that copies the files", command)
     for node in ("n2", "n3"):
-        shell(it, node, "localedef -i de_DE -f UTF-8 de_XY.UTF-8; install -d -o postgres /srv/space")
+        shell(it, node, LOCALE + "; install -d -o postgres /var/lib/space")
         pasted(it, node, command) if command else by_hand(it, node)
     shell(it, "n2", "cd '%s'; %s chown postgres server.key; chmod 600 server.key;"
           "echo 'mine:5432:*:me:own-password' >/etc/vouch/passfile" % (KEYS, CERTIFICATE % "n2"))
@@ -131,7 +134,7 @@ def joined(it, report, word):
     report.check("join: the node's own key is kept", shell(it, "n2", "cat '%s/server.key'" % KEYS) == key)
     report.check("join: the node's own WAL disk is kept", seen(it, "n2", "readlink %s/pg_wal" % PGDATA) == WAL + "two")
     report.check("join: the old data directory has its WAL", wal.split()[0] in seen(it, "n2", "ls %s.before-vouch/pg_wal/" % PGDATA))
-    report.check("join: the primary's link is there", seen(it, "n2", "readlink %s/log" % PGDATA) == "/srv/logs")
+    report.check("join: the primary's link is there", seen(it, "n2", "readlink %s/log" % PGDATA) == "/var/lib/logs")
     passfile = shell(it, "n2", "cat /etc/vouch/passfile")
     report.check("join: the passfile keeps its lines, and gets no other password", "own-password" in passfile and "other-password" not in passfile)
     report.check("token: it lasts while a node has yet to join", as_token(it, word, "select 1").returncode == 0)
