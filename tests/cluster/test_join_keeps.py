@@ -221,7 +221,7 @@ def rewound(it, report):
     it.sql("n1", "select pg_create_physical_replication_slot('late', true)")
     shell(it, "n1", "sync")
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "120")
+    it.wait_for("a standby is promoted", it.promoted)
     it.run("heal")
     it.sql(it.promoted(), "checkpoint")
     it.run("power", "on", "n1")
