@@ -118,7 +118,7 @@ Runs PostgreSQL with streaming replication as a promotable clone. A server is al
 <content type="string" default="3s"/>
 </parameter>
 <parameter name="slot_keep" required="0">
-<longdesc lang="en">How much of the log a replication slot may hold back, on whatever this node is; one that falls further behind is invalidated. That holds for the members' own slots and for those that others made, such as logical subscribers'. There is always a bound, so that no slot fills a disk.</longdesc>
+<longdesc lang="en">How much of the log a replication slot may hold back, on whatever this node is; one that falls further behind is invalidated. That holds for the members' own slots and for those that others made, such as logical subscribers'. If this parameter is not set, max_slot_wal_keep_size in PostgreSQL's configuration applies. Without both the limit is 4GB, unless the server already has slots of other clients and no limit.</longdesc>
 <shortdesc lang="en">log kept for a slot</shortdesc>
 <content type="string" default="4GB"/>
 </parameter>

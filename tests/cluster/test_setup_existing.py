@@ -73,8 +73,8 @@ def managers(it, report):
                 else:
                     code, said = plan(it)
                     report.check("%s of another server is accepted" % name, code == 0, said)
-    shell(it, "cibadmin -C -o resources -X '<primitive id=\"old\" class=\"lsb\" type=\"postgresql\"><meta_attributes id=\"m\">"
-          "<nvpair id=\"v\" name=\"is-managed\" value=\"false\"/></meta_attributes></primitive>'")
+    # The nodes have no such init script, so Pacemaker cannot stop the server.
+    it.on("n1", "cibadmin", "-C", "-o", "resources", "-X", '<primitive id="old" class="lsb" type="postgresql@%s-main"/>' % MAJOR)
     refused(it, report, "another Pacemaker resource", "resource old")
     shell(it, "crm_resource --delete -r old -t primitive")
 

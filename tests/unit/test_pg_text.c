@@ -746,6 +746,64 @@ static void settings_file_quotes_for_the_server(void **state)
 	vouch__pg_settings_release(&settings);
 }
 
+static void text_write(const char *path, const char *text)
+{
+	FILE *file = fopen(path, "w");
+
+	assert_non_null(file);
+	assert_true(fputs(text, file) >= 0);
+	assert_int_equal(fclose(file), 0);
+}
+
+static void assert_pinned(const struct vouch_config *config, const char *option)
+{
+	struct vouch_pg_settings settings;
+	char *text;
+
+	assert_int_equal(vouch__pg_settings_make(config, "i7", &settings, NULL),
+			 VOUCH_OK);
+	text = vouch__pg_settings_options(&settings);
+	if (strstr(text, option) == NULL)
+		fail_msg("%s lacks %s", text, option);
+	free(text);
+	vouch__pg_settings_release(&settings);
+}
+
+static void own_values_win_where_no_proof_forbids(void **state)
+{
+	struct vouch_config config = config_three();
+	char root[] = "/tmp/vouch-own-XXXXXX";
+
+	(void)state;
+	assert_non_null(mkdtemp(root));
+	strcpy(config.pgdata, root);
+	assert_int_equal(chdir(root), 0);
+	assert_int_equal(system("mkdir -p 'a b' pg_replslot/vouch_n1"), 0);
+	text_write("PG_VERSION", "15\n");
+	text_write("vouch.conf", VOUCH_PG_SETTINGS_HEAD "\nmax_slot_wal_keep_size=7");
+	text_write("postgresql.conf",
+		   "#max_slot_wal_keep_size = 1GB\nsynchronous_commit = off\n"
+		   "fsync = off\ninclude_dir 'a b'\ninclude = 'vouch.conf'");
+	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
+	assert_pinned(&config, "'synchronous_commit=on'");
+	assert_pinned(&config, "'fsync=on'");
+	assert_int_equal(system("mkdir pg_replslot/cdc"), 0);
+	assert_pinned(&config, "'max_slot_wal_keep_size=-1'");
+	text_write("postmaster.opts", "\"-c\" \"max_slot_wal_keep_size=512\"\n");
+	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
+	text_write("a b/1.conf", "max_slot_wal_keep_size = 1GB\n");
+	text_write("a b/2.conf", " Max_Slot_WAL_Keep_Size '200 GB' # CDC\r\n"
+				 "wal_receiver_timeout=2min\r\n");
+	text_write("a b/3.conf.old", "max_slot_wal_keep_size = 3GB\n");
+	text_write("postgresql.auto.conf", "synchronous_commit = 'remote_apply'\n");
+	assert_pinned(&config, "'max_slot_wal_keep_size=200 GB'");
+	assert_pinned(&config, "'wal_receiver_timeout=2min'");
+	assert_pinned(&config, "'synchronous_commit=remote_apply'");
+	config.has_slot_keep = 1;
+	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
+	assert_int_equal(system("rm -r ./*") | chdir("/") | rmdir(root), 0);
+}
+
 /* What would end the start is left out: a directory that is not there, or where another
  * server has the same socket. */
 static void applications_keep_their_sockets(void **state)
@@ -1063,6 +1121,7 @@ int main(void)
 		cmocka_unit_test(settings_refuse_what_cannot_work),
 		cmocka_unit_test(settings_are_those_of_the_major),
 		cmocka_unit_test(settings_file_quotes_for_the_server),
+		cmocka_unit_test(own_values_win_where_no_proof_forbids),
 		cmocka_unit_test(settings_options_survive_a_shell),
 		cmocka_unit_test(services_start_servers_too),
 		cmocka_unit_test(applications_keep_their_sockets),

@@ -192,7 +192,7 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 	VOUCH_EACH_ITEM (writer, &it->impact.before, VOUCH_ITEM_ASYNC_WRITER)
 		impact_warns(&it->impact,
 			     "A failover can lose the commits of %s, which do "
-			     "not wait for a standby. To fix that, run: %s",
+			     "not wait for a standby. Fix: %s",
 			     writer->name, writer->detail);
 	return VOUCH_OK;
 }

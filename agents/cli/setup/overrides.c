@@ -149,7 +149,11 @@ enum vouch_error_code overrides_name(struct impact *impact,
 		const struct vouch_pg_setting *setting = &settings.list[i];
 
 		/* The port and the socket directories stay as they are. */
-		if (setting->is_own || strstr(appended, setting->name) ||
+		if (setting->is_own ||
+		    (strstr(appended, setting->name) &&
+		     vouch__pg_own_value_wins(
+			     config, setting->name,
+			     value_now(impact, setting->name))) ||
 		    strcmp(setting->name, "unix_socket_directories") == 0 ||
 		    strcmp(setting->name, "port") == 0)
 			continue;

@@ -45,9 +45,13 @@ static enum vouch_error_code server_name(struct setup_run *it)
 {
 	const int appends = setup_settings_are_due(it);
 	const enum vouch_error_code code = setup_findings_name(it);
+	char appended[sizeof(it->seen.lacking) + sizeof(it->seen.carried)] = "";
 
 	if (code != VOUCH_OK)
 		return code;
+	if (appends)
+		(void)snprintf(appended, sizeof(appended), "%s%s",
+			       it->seen.carried, it->seen.lacking);
 	if (!appends && it->seen.given[0] != '\0')
 		impact_changes(&it->impact, VOUCH_ITEM_SETTING, NULL,
 			       "The next start loses these settings of the "
@@ -55,8 +59,7 @@ static enum vouch_error_code server_name(struct setup_run *it)
 			       "need to postgresql.conf.",
 			       it->seen.given);
 	leftovers_name(&it->impact, it->config);
-	return overrides_name(&it->impact, it->config,
-			      appends ? it->seen.lacking : "", &it->error);
+	return overrides_name(&it->impact, it->config, appended, &it->error);
 }
 
 /* A joining node cannot read the primary's settings before it has changed

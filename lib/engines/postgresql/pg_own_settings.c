@@ -152,21 +152,27 @@ static int has_unlimited_slot(const struct vouch_config *config)
 	return has;
 }
 
-static int own_value_wins(const struct vouch_config *config, const char *name,
-			  char value[VOUCH_NAME_SIZE])
+int vouch__pg_own_value_wins(const struct vouch_config *config,
+			     const char *name, const char *value)
 {
 	if (strcmp(name, "synchronous_commit") == 0)
-		return vouch__pg_own_value(config, name, value) &&
-		       strcasecmp(value, "remote_apply") == 0;
+		return !value || strcasecmp(value, "remote_apply") == 0;
+	if (strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0)
+		return !config->has_slot_keep;
 	/* It also applies to the apply workers of subscriptions. */
-	if (strcmp(name, "wal_receiver_timeout") == 0)
-		return vouch__pg_own_value(config, name, value);
-	if (strcmp(name, VOUCH_PG_SLOT_LIMIT) != 0 || config->has_slot_keep)
+	return strcmp(name, "wal_receiver_timeout") == 0;
+}
+
+static int winner_find(const struct vouch_config *config, const char *name,
+		       char value[VOUCH_NAME_SIZE])
+{
+	if (!vouch__pg_own_value_wins(config, name, NULL))
 		return 0;
 	if (vouch__pg_own_value(config, name, value))
-		return 1;
+		return vouch__pg_own_value_wins(config, name, value);
 	strcpy(value, "-1");
-	return has_unlimited_slot(config);
+	return strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0 &&
+	       has_unlimited_slot(config);
 }
 
 void vouch__pg_settings_keep_own(const struct vouch_config *config,
@@ -176,7 +182,7 @@ void vouch__pg_settings_keep_own(const struct vouch_config *config,
 		struct vouch_pg_setting *setting = &settings->list[i];
 		char value[VOUCH_NAME_SIZE], *copy;
 
-		if (!own_value_wins(config, setting->name, value) ||
+		if (!winner_find(config, setting->name, value) ||
 		    (copy = strdup(value)) == NULL)
 			continue;
 		free(setting->value);

@@ -17,6 +17,9 @@
  * vouch.conf. */
 int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 			char value[VOUCH_NAME_SIZE]);
+/* Returns true if this value wins over vouch's. With NULL: if any value can. */
+int vouch__pg_own_value_wins(const struct vouch_config *config,
+			     const char *name, const char *value);
 /* Replaces vouch's values by the administrator's where those win. */
 void vouch__pg_settings_keep_own(const struct vouch_config *config,
 				 struct vouch_pg_settings *settings);
