@@ -116,7 +116,7 @@ def failover(it, first):
 def explained(report, it, when):
     new = it.promoted()
     for node, *words in ((new, "explain"), (new, "--output-as=json", "explain"), (new, "--output-as=html", "explain"),
-                         ("n2", "history"), ("n3", "history"), ("n3", "--output-as=json", "history")):
+                         ("n2", "history", "1"), ("n3", "history", "1"), ("n3", "--output-as=json", "history", "1")):
         text = vouch(it, node, *words)
         report.check("writers: %s, '%s' on %s names the subscription" % (when, " ".join(words), node),
                      SUBSCRIPTION in text and not PROMISE.search(text), text[:1500])
