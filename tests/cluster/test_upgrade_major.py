@@ -25,13 +25,13 @@ MAIN = "/var/lib/postgresql/%s/main"
 LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their log there
 
 
-def stage():
+def stage(name="stage-major"):
     """vouch, and the new version beside the one that the machine has."""
     done = subprocess.run([os.path.join(TOP, "tests", "cluster", "major_whole"), NEW], capture_output=True, text=True,
                           check=False, stdin=subprocess.DEVNULL)
     if done.returncode != 0:
         raise labtest.Failed(done.stderr)
-    made = os.path.join(TOP, "build", "stage-major")
+    made = os.path.join(TOP, "build", name)
     shutil.rmtree(made, ignore_errors=True)
     for source in (done.stdout.strip(), labtest.STAGE):
         subprocess.run(["cp", "--archive", "--link", source + "/.", made + "/"], check=True) if os.path.isdir(made) else \
