@@ -22,7 +22,8 @@ enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv)
 	decision = cli_configure(cli);
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	is_refused = look_take(cli, LOOK_CONTRACT | LOOK_SITUATION | LOOK_FITNESS,
+	is_refused = look_take(cli, LOOK_CONTRACT | LOOK_SITUATION | LOOK_FITNESS |
+				    LOOK_WRITERS,
 			       &look, &error) != VOUCH_OK;
 	if (!is_refused)
 		doctor_examine(&look, &findings);
@@ -30,6 +31,8 @@ enum vouch_decision cmd_doctor(struct cli *cli, int argc, char **argv)
 		doctor_refusal_examine(&look, &error, &findings);
 	else
 		return cli_fail(cli, &error);
+	if (!is_refused)
+		doctor_machine_examine(&look, &findings);
 	/* Programs find the error where each command has it. */
 	if (cli->json && is_refused)
 		(void)cli_fail(cli, &error);

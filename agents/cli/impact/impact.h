@@ -27,11 +27,15 @@ struct impact {
 	struct impact_entry *entries;
 	size_t count;
 	int is_out_of_memory;
+	/* The command replaces the database, and has put in `before` what it
+	 * promises. Then a sentence of the plan excuses only a setting. */
+	int is_promise;
 };
 
 #define IMPACT_FORMAT(at) __attribute__((format(printf, at, at + 1)))
 
-/* Forgets all entries, and takes the inventory of config's server. */
+/* Forgets all entries, and takes the inventory of config's server. Adds a
+ * warning for each database that cannot be read. */
 VOUCH_MUST_CHECK enum vouch_error_code
 impact_begin(struct impact *impact, const struct vouch_config *config,
 	     struct vouch_error *error);

@@ -14,6 +14,8 @@
 #define VOUCH_AGENTS_CLI_SETUP_SETUP_H
 
 #include "agents/cli/answer.h"
+#include "agents/cli/impact/impact.h"
+#include "agents/cli/setup/join.h"
 #include "agents/cli/setup/join_word.h"
 #include "cluster/site.h"
 #include "common/whole_file.h"
@@ -49,6 +51,12 @@ struct setup_run {
 	int lock;
 	/* After each look: is anything against going on? */
 	enum vouch_error_code (*review)(struct setup_run *);
+	/* What the command does to the things that the administrator owns. */
+	struct impact impact;
+	/* Called once before the plan is shown, with impact.before taken. It
+	 * names the command's own impact, or refuses. It may call impact_free()
+	 * first, or replace impact.before, if the database is replaced. */
+	enum vouch_error_code (*impact_name)(struct setup_run *);
 
 	/* The cluster, at the last look. */
 	struct vouch_site site;
@@ -69,6 +77,7 @@ struct setup_run {
 	char password[VOUCH_PG_PASSWORD_SIZE]; /* of --password-file */
 	struct join_word word;
 	struct json_object *invitation; /* that join got for it */
+	struct join_plan join;
 
 	/* vouch site add, and a join at the second site. */
 	struct vouch_sites sites;
@@ -119,6 +128,17 @@ int setup_due(struct setup_run *it, const char *format, ...)
 /* Lists what is due, asks once, and does it. NULL ends the steps. */
 enum vouch_error_code setup_plan_run(struct setup_run *it,
 				     const struct setup_step *const *steps);
+/* For a server that was stopped when the plan was made, and runs now. */
+enum vouch_error_code setup_plan_complete(struct setup_run *it);
+/* plan_impact.c */
+/* Takes the inventory, calls impact_name, and adds what concerns the steps that
+ * setup and join share. */
+enum vouch_error_code setup_impact_begin(struct setup_run *it);
+enum vouch_error_code setup_impact_verify(struct setup_run *it);
+/* findings.c: refuses or names what this node's running server has. */
+enum vouch_error_code setup_findings_name(struct setup_run *it);
+/* resources_check.c */
+enum vouch_error_code setup_resources_check(struct setup_run *it);
 /* outcome.c */
 enum vouch_decision setup_end(struct setup_run *it, enum vouch_error_code code);
 
@@ -129,6 +149,7 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 				       struct vouch_whole_file *file);
 enum vouch_error_code setup_passfile_write(struct setup_run *it,
 					   const char *text, int keeps);
+int setup_settings_are_due(struct setup_run *it);
 int setup_parameters_are_due(struct setup_run *it);
 enum vouch_error_code setup_parameters_write(struct setup_run *it);
 enum vouch_error_code setup_server_review(struct setup_run *it);
@@ -157,7 +178,7 @@ int join_needs_copy(const struct setup_run *it);
 int join_must_keep(const struct setup_run *it);
 extern const struct setup_step *const setup_steps[], *const join_steps[];
 /* Those that bring the database to this node. */
-extern const struct setup_step join_step_hold, join_step_aside, join_step_files,
+extern const struct setup_step join_step_hold, join_step_aside,
 	join_step_passfile, join_step_parameters, join_step_copy;
 
 /* cmd_join.c */
