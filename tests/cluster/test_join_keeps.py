@@ -185,7 +185,7 @@ def own_make(it, node):
 
 def own_of(it, node):
     return seen(it, node, "cd %s; stat -c '%%N %%U:%%G %%a' . server.key notes.txt pg_log; readlink pg_wal log; "
-                "cat server.key notes.txt pg_log/old.log; grep cluster.own postgresql.auto.conf" % PGDATA)
+                "md5sum server.key; cat notes.txt pg_log/old.log; grep cluster.own postgresql.auto.conf" % PGDATA)
 
 
 def follows(it, node):

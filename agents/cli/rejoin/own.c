@@ -20,29 +20,36 @@ static int is_named(const struct rejoin_run *it, const char *path)
 	return 0;
 }
 
-/* An unknown entry whose name begins with pg_ may be an extension's data, which
- * must match the primary's. */
+/* A directory that the configuration does not name may be an extension's data,
+ * which must match the primary's. */
 static void entry_take(struct rejoin_run *it, const char *name)
 {
 	char path[PATH_MAX], ownership[VOUCH_OWNERSHIP_SIZE];
+	struct stat seen;
+	int is_readable;
 
 	if (!vouch__path_resolve(it->cli->config.pgdata, name, path) ||
-	    layout_is_data(name) ||
-	    vouch__inventory_find(&it->layout, VOUCH_ITEM_LINK, name))
+	    layout_is_data(name) || strcmp(name, "pg_stat_tmp") == 0 ||
+	    lstat(path, &seen) != 0 || S_ISLNK(seen.st_mode))
 		return;
 	vouch__ownership_read(path, ownership);
-	if (is_named(it, path))
+	is_readable = faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) == 0;
+	if (is_named(it, path) || (is_readable && !S_ISDIR(seen.st_mode)) ||
+	    strcmp(name, "log") == 0 || strcmp(name, "pg_log") == 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_OWN);
-	else if (faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) == 0 &&
-		 (strncmp(name, "pg_", 3) != 0 || strchr(name, '.') ||
-		  strcmp(name, "pg_log") == 0))
+	} else if (is_readable && strncmp(name, "pg_", 3) != 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_EXTRA);
-	else
+		impact_changes(
+			&it->impact, VOUCH_ITEM_FILE, path,
+			"%s is replaced if %s has a directory of that name.",
+			path, rejoin_primary(it)->name);
+	} else {
 		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
 			       "%s is replaced with that of %s, or removed.",
 			       path, rejoin_primary(it)->name);
+	}
 }
 
 static void links_take(struct rejoin_run *it)
