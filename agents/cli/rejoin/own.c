@@ -103,15 +103,17 @@ static void layout_choose(struct rejoin_run *it)
 	files_take(it);
 }
 
-/* An unlogged table has an empty init fork; an index's is not empty. */
-static int has_rows(char *init)
+/* An unlogged table has an empty init fork; an index's is not empty. A diverged
+ * node may have had rows that its last start has removed already. */
+static int had_rows(const struct rejoin_run *it, char *init)
 {
 	struct stat seen;
 
 	if (stat(init, &seen) != 0 || seen.st_size != 0)
 		return 0;
 	init[strlen(init) - strlen("_init")] = '\0';
-	return stat(init, &seen) == 0 && seen.st_size > 0;
+	return it->plan.kind == VOUCH_REJOIN_FORKED ||
+	       (stat(init, &seen) == 0 && seen.st_size > 0);
 }
 
 static void unlogged_name(struct rejoin_run *it)
@@ -128,15 +130,15 @@ static void unlogged_name(struct rejoin_run *it)
 	strcpy(end, "/{base,pg_tblspc/*/*}/*/*_init");
 	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++)
-			count += (size_t)has_rows(found.gl_pathv[i]);
+			count += (size_t)had_rows(it, found.gl_pathv[i]);
 	globfree(&found);
 	if (count > 0)
-		impact_changes(
-			&it->impact, VOUCH_ITEM_UNLOGGED, NULL,
-			"The rows that this node has in %zu unlogged "
-			"table%s are removed. They were never replicated, "
-			"and %s has its own.",
-			count, count == 1 ? "" : "s", rejoin_primary(it)->name);
+		impact_changes(&it->impact, VOUCH_ITEM_UNLOGGED, NULL,
+			       "Any rows that this node had in %zu unlogged "
+			       "table%s are lost. They were never replicated, "
+			       "and %s has its own.",
+			       count, count == 1 ? "" : "s",
+			       rejoin_primary(it)->name);
 }
 
 enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
