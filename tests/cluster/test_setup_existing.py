@@ -9,7 +9,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, MAJOR, PGDATA, fed, fresh_lab  # noqa: E402
+from fresh import ETC, MAJOR, PGDATA, fed, fresh_lab, set_up  # noqa: E402
 from labtest import PG_BIN, main  # noqa: E402
 
 OTHER = "/var/lib/postgresql/other"
@@ -167,6 +167,20 @@ def in_use(report):
         kept(it, report)
 
 
+def cdc_slot(report):
+    """The slot is further behind than vouch's own limit of 4 GB."""
+    with fresh_lab("setupc", "--frugal", "--nodes", "2") as it:
+        it.put("n1", ETC + "/conf.d/cdc.conf", b"wal_level = logical\nmax_slot_wal_keep_size = 200GB\nwal_init_zero = off\n")
+        shell(it, "pg_ctlcluster %s main restart" % MAJOR)
+        local(it, "select pg_create_logical_replication_slot('debezium', 'test_decoding')", "checkpoint")
+        shell(it, "runuser -u postgres -- psql -c \"do \\$\\$ begin for i in 1..275 loop "
+              "perform pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(); end loop; end \\$\\$\"")
+        set_up(it)
+        found = local(it, "checkpoint", "select wal_status, pg_current_wal_lsn() - restart_lsn > 2^32 from pg_replication_slots "
+                      "where slot_name = 'debezium'")
+        report.check("the slot retains more than 4 GB of WAL", found in ("reserved|t", "extended|t"), found)
+
+
 def stopped(report):
     """The default limit is none, and a slot relies on that. The plan cannot see the slot of a stopped server."""
     with fresh_lab("setups", "--frugal", "--nodes", "2") as it:
@@ -184,4 +198,4 @@ def stopped(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"in-use": in_use, "stopped": stopped}))
+    sys.exit(main({"in-use": in_use, "cdc-slot": cdc_slot, "stopped": stopped}))

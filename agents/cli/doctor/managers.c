@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Checks that read this machine themselves: another program that manages the
  * server, and a limit for slots that waits for a restart. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/cli/doctor/say.h"
@@ -9,11 +10,28 @@
 #include "engines/postgresql/pg_own_settings.h"
 #include "engines/postgresql/pg_process.h"
 
+/* Returns the limit in MB. A number without a unit counts MB. */
+static double limit_mb(const char *text)
+{
+	static const char units[] = "BkMGT";
+	char *unit;
+	double value = strtod(text, &unit);
+	const char *found;
+
+	unit += strspn(unit, " ");
+	found = *unit ? strchr(units, *unit) : NULL;
+	if (!found)
+		return value;
+	value /= 1 << 20;
+	for (; found > units; found--)
+		value *= 1024;
+	return value;
+}
+
 static void limit_examine(struct doctor_examination *it)
 {
 	const struct vouch_config *config = it->facts->config;
-	char own[VOUCH_NAME_SIZE], pinned[VOUCH_NAME_SIZE],
-		in_mb[2 * sizeof(own)];
+	char own[VOUCH_NAME_SIZE], pinned[VOUCH_NAME_SIZE];
 
 	if (config->has_slot_keep ||
 	    !vouch__pg_own_value(config, VOUCH_PG_SLOT_LIMIT, own) ||
@@ -21,15 +39,16 @@ static void limit_examine(struct doctor_examination *it)
 				    VOUCH_PG_SLOT_LIMIT, pinned,
 				    sizeof(pinned)))
 		return;
-	(void)snprintf(in_mb, sizeof(in_mb), "%s%s", pinned,
-		       pinned[strspn(pinned, "0123456789")] ? "" : "MB");
-	if (strcmp(own, pinned) != 0 && strcmp(own, in_mb) != 0)
+	if (limit_mb(own) > limit_mb(pinned) ||
+	    limit_mb(own) < limit_mb(pinned))
 		doctor_mend(
 			doctor_say(it, "slot-limit", "P6-S1", DOCTOR_BAD,
 				   VOUCH_PG_SLOT_LIMIT
 				   " is %s in the configuration of %s, but "
-				   "the server uses %s until it is restarted",
-				   own, config->node, in_mb),
+				   "the server uses %s%s until it is restarted",
+				   own, config->node, pinned,
+				   pinned[strspn(pinned, "0123456789")] ? ""
+									: "MB"),
 			"vouch restart");
 }
 

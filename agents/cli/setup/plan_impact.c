@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The impact of the steps that vouch setup and vouch join share, and the
  * comparison after the last step. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/cli/members_look.h"
@@ -62,18 +63,34 @@ static enum vouch_error_code server_name(struct setup_run *it)
 	return overrides_name(&it->impact, it->config, appended, &it->error);
 }
 
-/* A joining node cannot read the primary's settings before it has changed
- * something, so vouch setup has listed their values. */
+/* vouch setup has listed the primary's settings with their values. */
 static void primary_name(struct setup_run *it)
 {
+	char *password = join_password(it), *names = NULL;
+	const struct vouch_pg_question question = {
+		vouch__config_member(it->config, it->holder), password,
+		"SELECT current_setting('synchronous_standby_names')"
+	};
+	struct vouch_error ignored;
+
 	impact_warns(
 		&it->impact,
 		"The handover to Pacemaker also restarts the primary %s, with "
-		"the settings that 'vouch setup' listed there. From then on, "
-		"synchronous_standby_names has only members, and commits wait "
-		"for no other client. vouch also sets cluster_name, "
-		"restart_after_crash and the settings for recovery.",
+		"the settings that 'vouch setup' listed there: "
+		"synchronous_standby_names, cluster_name, restart_after_crash "
+		"and those for recovery.",
 		it->holder);
+	/* Another join may be restarting the primary just now. */
+	if (question.member && password &&
+	    vouch__pg_member_ask(it->config, &question, setup_soon(), &names,
+				 &ignored) == VOUCH_OK &&
+	    names[0] != '\0')
+		impact_warns(&it->impact,
+			     "%s has synchronous_standby_names = '%s'. After "
+			     "the handover, its commits wait only for members.",
+			     it->holder, names);
+	free(names);
+	free(password);
 	if (it->config->has_slot_keep)
 		impact_warns(&it->impact,
 			     "On %s, slot_keep invalidates every replication "
@@ -91,8 +108,6 @@ static enum vouch_error_code inventory_name(struct setup_run *it)
 		code = impact_begin(&it->impact, it->config, &it->error);
 	if (code == VOUCH_OK && it->impact_name)
 		code = it->impact_name(it);
-	else if (join_needs_copy(it))
-		impact_free(&it->impact);
 	if (code == VOUCH_OK && it->seen.answers && !join_needs_copy(it) &&
 	    !(it->is_managed && it->has_joined))
 		code = server_name(it);
@@ -113,8 +128,10 @@ enum vouch_error_code setup_impact_begin(struct setup_run *it)
 	if (!setup_is_first(it) && !it->source.port &&
 	    setup_step_hand_over.is_due(it))
 		primary_name(it);
-	lines_expect(it, it->seen.lacking);
-	lines_expect(it, it->seen.carried);
+	if (!join_needs_copy(it)) {
+		lines_expect(it, it->seen.lacking);
+		lines_expect(it, it->seen.carried);
+	}
 	return pins_expect(it);
 }
 

@@ -105,7 +105,7 @@ static const char findings_question[] = WITH
 	" UNION ALL SELECT 'schema', database, '' FROM pg_namespace n, p"
 	"  WHERE nspname = 'vouch' AND database = current_database()"
 	"  AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid"
-	"   AND relname = 'admission')"
+	"   AND relname = 'epoch')"
 	" UNION ALL SELECT 'slot-name', slot_name, '' FROM pg_replication_slots, p"
 	"  WHERE slot_name::text = ANY (own_slots) AND (slot_type = 'logical'"
 	"  OR active_pid IN (SELECT pid FROM pg_stat_replication"
