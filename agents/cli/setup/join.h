@@ -49,6 +49,9 @@ void join_problem(struct setup_run *it, const char *format, ...)
 	IMPACT_FORMAT(2);
 /* The password in the invitation; free() it. Returns NULL if there is none. */
 char *join_password(const struct setup_run *it);
+/* Runs a query for one text on the primary; free() *text. */
+enum vouch_error_code join_primary_ask(struct setup_run *it, const char *sql,
+				       char **text);
 
 /* join_machine.c: tablespaces, locales and disk space. */
 void join_machine_review(struct setup_run *it);

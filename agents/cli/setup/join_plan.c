@@ -53,8 +53,8 @@ char *join_password(const struct setup_run *it)
 }
 
 /* Another join may be having the primary restarted. free() *text. */
-static enum vouch_error_code primary_ask(struct setup_run *it, const char *sql,
-					 char **text)
+enum vouch_error_code join_primary_ask(struct setup_run *it, const char *sql,
+				       char **text)
 {
 	const struct vouch_deadline until = setup_patience(it, 1);
 	char *password = join_password(it);
@@ -92,7 +92,7 @@ static enum vouch_error_code capacity_review(struct setup_run *it)
 
 	vouch__pg_slot_name(it->config, it->config->node, slot);
 	(void)snprintf(sql, sizeof(sql), CAPACITY_SQL, slot);
-	if (primary_ask(it, sql, &text) != VOUCH_OK)
+	if (join_primary_ask(it, sql, &text) != VOUCH_OK)
 		return it->error.code;
 	if (text[0] != '\0')
 		join_problem(
@@ -110,8 +110,8 @@ static enum vouch_error_code texts_fetch(struct setup_run *it)
 	struct json_object *json = NULL;
 	char *encrypted, *text;
 
-	if (primary_ask(it, "SELECT vouch.invitation_files()", &encrypted) !=
-	    VOUCH_OK)
+	if (join_primary_ask(it, "SELECT vouch.invitation_files()",
+			     &encrypted) != VOUCH_OK)
 		return it->error.code;
 	text = join_word_decrypt(&it->word, encrypted);
 	if (text)

@@ -66,12 +66,7 @@ static enum vouch_error_code server_name(struct setup_run *it)
 /* vouch setup has listed the primary's settings with their values. */
 static void primary_name(struct setup_run *it)
 {
-	char *password = join_password(it), *names = NULL;
-	const struct vouch_pg_question question = {
-		vouch__config_member(it->config, it->holder), password,
-		"SELECT current_setting('synchronous_standby_names')"
-	};
-	struct vouch_error ignored;
+	char *names = NULL;
 
 	impact_warns(
 		&it->impact,
@@ -80,17 +75,16 @@ static void primary_name(struct setup_run *it)
 		"synchronous_standby_names, cluster_name, restart_after_crash "
 		"and those for recovery.",
 		it->holder);
-	/* Another join may be restarting the primary just now. */
-	if (question.member && password &&
-	    vouch__pg_member_ask(it->config, &question, setup_soon(), &names,
-				 &ignored) == VOUCH_OK &&
+	if (it->invitation &&
+	    join_primary_ask(
+		    it, "SELECT current_setting('synchronous_standby_names')",
+		    &names) == VOUCH_OK &&
 	    names[0] != '\0')
 		impact_warns(&it->impact,
 			     "%s has synchronous_standby_names = '%s'. After "
 			     "the handover, its commits wait only for members.",
 			     it->holder, names);
 	free(names);
-	free(password);
 	if (it->config->has_slot_keep)
 		impact_warns(&it->impact,
 			     "On %s, slot_keep invalidates every replication "
