@@ -3,14 +3,19 @@
 """vouch setup and vouch join on a server that is in use. They keep the administrator's settings, slots and files, name what they
 change, and refuse another failover manager and whatever would fail later."""
 import contextlib
+import glob
 import json
 import os
+import shutil
+import socket
+import subprocess
 import sys
+import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, MAJOR, PGDATA, fed, fresh_lab, set_up  # noqa: E402
-from labtest import PG_BIN, main  # noqa: E402
+from fresh import CLEAN_ENV, ETC, MAJOR, PGDATA, fed, fresh_lab, set_up  # noqa: E402
+from labtest import PG_BIN, STAGE, main  # noqa: E402
 
 OTHER = "/var/lib/postgresql/other"
 # The name in the refusal, the command line, and the configuration. DATA and PORT stand for the managed server's.
@@ -197,5 +202,40 @@ def stopped(report):
         report.check("the limit is still none", done.returncode == 0 and it.sql("n1", "show max_slot_wal_keep_size") == "-1", done.stderr)
 
 
+def supervised(report):
+    """A plain server is enough. A shell with the program's name stands in for the postmaster's parent."""
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as base, socket.socket() as absent:
+        def as_postgres(*command):
+            return ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", *command]
+
+        absent.bind(("127.0.0.1", 0))  # n2's port, where nothing listens
+        os.mkdir(base + "/home")
+        os.chmod(base, 0o755)
+        shutil.chown(base + "/home", "postgres")
+        data = base + "/home/data"
+        subprocess.run(as_postgres(PG_BIN + "initdb", "-N", data), check=True, capture_output=True, cwd="/")
+        subprocess.run(as_postgres(PG_BIN + "postgres", "--single", "-D", data, "postgres"), input=b"create role vouch replication\n",
+                       check=True, capture_output=True, cwd="/")
+        with open(base + "/pgsql.conf", "w", encoding="utf-8") as out:
+            out.write("name=pgsql\nmanager=none\nk=0\nmembers=n1=127.0.0.1 n2=127.0.0.1:{1}\npgdata={0}/data\nsocket_dir={0}\n"
+                      "state_dir={0}/state\n".format(base + "/home", absent.getsockname()[1]))
+        for parent, wanted in (("runsv", "runsv"), ("stolon-keeper", "stolon"), ("pg_autoctl: start/stop postgres", "pg_auto_failover"),
+                               ("bash", None)):
+            start = "%spostgres -D %s -h '' -k %s/home -c cluster_name=shop; true" % (PG_BIN, data, base)
+            with subprocess.Popen(as_postgres("bash", "-c", 'exec -a "$0" bash -c "$1"', parent, start), stderr=subprocess.PIPE,
+                                  text=True, cwd="/", env=CLEAN_ENV) as server:
+                try:
+                    next(line for line in server.stderr if "ready to accept" in line)
+                    done = subprocess.run([glob.glob(STAGE + "/usr/*bin/vouch")[0], "--config=%s/pgsql.conf" % base, "--node=n1", "adopt"],
+                                          capture_output=True, text=True, check=False)
+                finally:
+                    subprocess.run(as_postgres(PG_BIN + "pg_ctl", "stop", "-D", data), check=False, capture_output=True, cwd="/")
+            if wanted:
+                report.check("adopt refuses a child of " + parent, done.returncode != 0 and wanted.lower() + " (process" in
+                             done.stderr.lower(), done.stderr)
+            else:
+                report.check("adopt names what the next start changes", done.returncode == 0 and "from 'shop'" in done.stderr, done.stderr)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"in-use": in_use, "cdc-slot": cdc_slot, "stopped": stopped}))
+    sys.exit(main({"in-use": in_use, "cdc-slot": cdc_slot, "stopped": stopped, "supervised": supervised}))
