@@ -11,6 +11,7 @@
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/pg_setup.h"
 #include "engines/postgresql/pg_spare.h"
+#include "engines/postgresql/pg_unlogged.h"
 
 struct query {
 	enum vouch_item_kind kind;
@@ -30,6 +31,7 @@ static const struct query shared[] = {
 	  " FROM pg_settings WHERE setting IS DISTINCT FROM boot_val"
 	  " AND source IN ('configuration file', 'command line',"
 	  "  'environment variable') AND name NOT LIKE 'vouch.%'"
+	  " AND strpos(setting, '" VOUCH_PG_HOLDING "') = 0"
 	  " AND name NOT IN ('max_stack_depth', 'config_file', 'data_directory',"
 	  "  'external_pid_file') ORDER BY 1" },
 	{ VOUCH_ITEM_FILE_SETTING,

@@ -69,6 +69,9 @@
 	X(SYNC_CLIENT, "synchronous-clients", "synchronous client") \
 	/* what commits without waiting for a standby; ""; the fixing statement */ \
 	X(ASYNC_WRITER, "asynchronous-writers", "asynchronous writer") \
+	/* description of an object that would be dropped with vouch's schema \
+	 * or roles. Only vouch leave lists these. */ \
+	X(DEPENDENT, "dependent-objects", "dependent object") \
 	/* the program's name; ""; how it was found */ \
 	X(MANAGER, "managers", "cluster manager")
 /* clang-format on */
