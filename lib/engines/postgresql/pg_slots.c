@@ -67,6 +67,18 @@ void vouch__pg_slot_name(const struct vouch_config *config, const char *member,
 			       before % 100, strchr(plain, '_'));
 }
 
+int vouch__pg_slot_is_members(const struct vouch_config *config, const char *slot)
+{
+	char name[VOUCH_NAME_SIZE];
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		vouch__pg_slot_name(config, config->members[i].name, name);
+		if (strcmp(name, slot) == 0)
+			return 1;
+	}
+	return 0;
+}
+
 static enum vouch_error_code slot_command(PGconn *connection, const char *format,
 					  const char *slot,
 					  struct vouch_deadline deadline,

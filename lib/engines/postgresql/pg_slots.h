@@ -17,6 +17,8 @@
  * name has no capitals, dots or hyphens. */
 void vouch__pg_slot_name(const struct vouch_config *config, const char *member,
 			 char name[VOUCH_NAME_SIZE]);
+/* Returns true if that is the name of a member's slot. */
+int vouch__pg_slot_is_members(const struct vouch_config *config, const char *slot);
 /* For whose turn it is to be away (pg_turn.c). No member's slot is called so. */
 #define VOUCH_PG_TURN_SLOT "vouchturn"
 /* Makes this node's slot on the server behind the connection, unless it is there; one
