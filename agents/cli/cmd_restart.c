@@ -8,7 +8,8 @@
  * so that writes pause no longer than for a switchover. Only where a standby
  * had to be given more of a setting than is configured, since its log asks for
  * it, the primary is started again in its place: no other server can lower
- * that.
+ * that. The primary also restarts in place if a switchover would leave the rows
+ * of unlogged tables or the administrator's replication slots behind.
  *
  * Each step is one of Pacemaker's own recoveries, and leaves nothing behind in
  * the configuration. Cut off anywhere, the command may be typed again.
@@ -19,6 +20,7 @@
 #include "agents/cli/answer.h"
 #include "agents/cli/authorized.h"
 #include "agents/cli/consent.h"
+#include "agents/cli/impact/running.h"
 #include "agents/cli/members_look.h"
 #include "agents/cli/switchover/switchover.h"
 #include "agents/cli/site/only_holder.h"
@@ -44,6 +46,8 @@ struct restart {
 	uint32_t primary;
 	uint32_t next; /* the primary after it; the same one: in its place */
 	int moves;     /* all is done but the switchover to it */
+	int stays;     /* in place, because a switchover would lose something */
+	struct impact impact;
 	struct vouch_error error;
 };
 
@@ -259,6 +263,14 @@ static void plan_tell(const struct restart *it)
 			"Meanwhile, mostly for 5 to 10 seconds, no client "
 			"can write, and connections to %s end.\n",
 			primary, name_of(it, it->next), primary);
+	else if (it->stays)
+		(void)fprintf(
+			stderr,
+			"%s, the primary, comes last and restarts in "
+			"place: a switchover would lose unlogged rows or "
+			"replication slots.\n"
+			"Until its server is back, no client can write.\n",
+			primary);
 	else if (it->chosen[it->primary])
 		(void)fprintf(
 			stderr,
@@ -268,11 +280,41 @@ static void plan_tell(const struct restart *it)
 			primary);
 }
 
+static int takeover_name(const struct restart *it, struct impact *impact)
+{
+	return it->chosen[it->primary] && it->next != it->primary &&
+	       impact_name_takeover(impact, it->config,
+				    &it->config->members[it->primary],
+				    &it->config->members[it->next]);
+}
+
+/* With authorization=operator the primary may lack the permission for that. */
+static void in_place_prefer(struct restart *it)
+{
+	/* The trial borrows the inventory, and its sentences are not shown. */
+	struct impact trial = { .before = it->impact.before };
+	struct vouch_error ignored = { 0 };
+	const int loses = takeover_name(it, &trial);
+
+	trial.before = (struct vouch_inventory){ 0 };
+	impact_free(&trial);
+	time_begin(it);
+	if (loses &&
+	    authorized_check(&it->context, it->probes, it->deadline,
+			     name_of(it, it->primary), &ignored) == VOUCH_OK) {
+		it->next = it->primary;
+		it->stays = 1;
+	}
+}
+
 static enum vouch_error_code plan_agree(struct restart *it)
 {
+	impact_begin_running(&it->impact, it->config);
+	in_place_prefer(it);
+	(void)takeover_name(it, &it->impact);
 	if (consent_needs_words(it->cli))
 		plan_tell(it);
-	return consent_get(it->cli, &it->error);
+	return impact_agree(&it->impact, it->cli, &it->error);
 }
 
 static void asked_log(const struct restart *it)
@@ -552,6 +594,7 @@ static enum vouch_error_code primary_restart(struct restart *it, int lowers)
 	enum vouch_error_code code;
 	uint64_t epoch = it->probes[it->primary].epoch;
 
+	time_begin(it);
 	if (lowers)
 		tell(it, "a lowered setting has to begin with the primary: ",
 		     it->primary, " stays the primary");
@@ -640,6 +683,10 @@ static enum vouch_decision told(struct restart *it, enum vouch_error_code code)
 			return decision;
 		}
 	}
+	answer_changed(it->cli, "%s", "The restart is done.");
+	if (impact_verify_running(&it->impact, it->config, &it->error) !=
+	    VOUCH_OK)
+		return cli_fail(it->cli, &it->error);
 	done_tell(it);
 	return VOUCH_PERMITTED;
 }
@@ -668,5 +715,7 @@ enum vouch_decision cmd_restart(struct cli *cli, int argc, char **argv)
 	if (code == VOUCH_OK)
 		code = run(&it);
 	vouch__context_close(&it.context);
-	return told(&it, code);
+	decision = told(&it, code);
+	impact_free(&it.impact);
+	return decision;
 }

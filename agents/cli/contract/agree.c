@@ -99,9 +99,15 @@ static void change_tell(const struct contract_setting *it)
 enum vouch_error_code contract_agree(struct contract_setting *it)
 {
 	const char *word = it->facts.wanted.k == 0 ? "asynchronous" : "yes";
+	const int left_ms = vouch__deadline_left_ms(it->deadline);
 
-	if (consent_needs_words(it->cli))
+	/* The restart is in place, so it destroys nothing. */
+	impact_begin_running(&it->impact, &it->cli->config);
+	it->deadline = vouch__deadline_in(left_ms);
+	if (consent_needs_words(it->cli)) {
 		change_tell(it);
+		impact_show(&it->impact, stderr);
+	}
 	if (it->cli->yes)
 		return VOUCH_OK;
 	if (!isatty(STDIN_FILENO))

@@ -203,9 +203,11 @@ static enum vouch_error_code change(struct contract_setting *it)
 		code = journal_put(it, it->facts.abort ? "taken back" : "confirmed",
 				   it->facts.abort ? &it->facts.log.in_force :
 						     &it->facts.wanted);
-	if (code == VOUCH_OK)
-		tidy(it);
-	return code;
+	if (code != VOUCH_OK)
+		return code;
+	tidy(it);
+	answer_changed(it->cli, "%s", "The change of the contract is done.");
+	return impact_verify_running(&it->impact, &it->cli->config, &it->error);
 }
 
 /* Commits wait for nobody: what that means once the primary is lost. */
@@ -286,6 +288,7 @@ enum vouch_decision contract_set_within(struct cli *cli, const char *first)
 	if (code == VOUCH_OK)
 		code = change(&it);
 	vouch__context_close(&it.context);
+	impact_free(&it.impact);
 	return told(&it, code);
 }
 

@@ -8,6 +8,7 @@
 
 #include "agents/cli/answer.h"
 #include "agents/cli/contract/view.h"
+#include "agents/cli/impact/running.h"
 #include "standby/follow.h"
 #include "summary/phrases.h"
 
@@ -24,6 +25,7 @@ struct contract_setting {
 	struct vouch_change_facts facts;
 	struct vouch_recovery recovery;
 	enum vouch_change_step step;
+	struct impact impact;
 	struct vouch_error error;
 };
 

@@ -121,6 +121,7 @@ static void answer_show(const struct leave *it, const struct steps *steps,
 	(void)json_object_object_add(json, "changed",
 				     json_object_new_boolean(steps->count > 0));
 	(void)json_object_object_add(json, "steps", names);
+	(void)json_object_object_add(json, "impact", impact_json(&it->impact));
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(summary));
 	(void)printf("%s\n", json_object_to_json_string_ext(
@@ -209,7 +210,7 @@ static enum vouch_error_code agree(struct leave *it, const struct steps *steps)
 
 	if (consent_needs_words(it->cli))
 		steps_write(it, steps, stderr);
-	code = consent_get(it->cli, &it->error);
+	code = impact_agree(&it->impact, it->cli, &it->error);
 	if (code != VOUCH_OK || it->cli->yes)
 		return code;
 	code = plan(it, &now);
@@ -280,9 +281,12 @@ static enum vouch_error_code leave(struct leave *it, struct steps *steps,
 		code = plan(it, steps);
 	if (code != VOUCH_OK)
 		return code;
+	leave_impact_name(it);
 	if (it->cli->dry_run) {
-		if (!it->cli->json)
+		if (!it->cli->json) {
 			steps_write(it, steps, stdout);
+			impact_show(&it->impact, stdout);
+		}
 		vouch__summary_say(summary, "",
 				   "Nothing was changed (--dry-run).");
 		return VOUCH_OK;
@@ -290,9 +294,11 @@ static enum vouch_error_code leave(struct leave *it, struct steps *steps,
 	code = agree(it, steps);
 	if (code == VOUCH_OK)
 		code = carry_out(it, steps);
-	if (code == VOUCH_OK)
-		done_say(it, summary);
-	return code;
+	if (code != VOUCH_OK)
+		return code;
+	done_say(it, summary);
+	answer_changed(it->cli, "vouch has left %s.", it->config->node);
+	return impact_verify_running(&it->impact, it->config, &it->error);
 }
 
 enum vouch_decision cmd_leave(struct cli *cli, int argc, char **argv)

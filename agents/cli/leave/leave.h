@@ -12,8 +12,10 @@
 #define VOUCH_AGENTS_CLI_LEAVE_LEAVE_H
 
 #include "agents/cli/answer.h"
+#include "agents/cli/impact/running.h"
 #include "cluster/removal.h"
 #include "common/loss.h"
+#include "engines/postgresql/pg_leave.h"
 
 enum { LEAVE_LOOK_MS = 60000 };
 
@@ -33,6 +35,8 @@ struct leave {
 	/* What leave_plan() made of it. */
 	int is_primary; /* this node ends with a server that takes writes */
 	int restarts;	/* ... and has to start it anew for that */
+	struct impact impact;
+	struct vouch_pg_cleaning cleaning;
 };
 
 typedef enum vouch_error_code leave_step(struct leave *it);
@@ -48,6 +52,9 @@ leave_step leave_primary_check;
 leave_step leave_primary_note;
 /* Is there such a note, of this run or of one that was cut off? */
 int leave_has_stopped_standbys(const struct leave *it);
+
+/* impact.c: takes the inventory, and fills in `impact` and `cleaning`. */
+void leave_impact_name(struct leave *it);
 
 /* resource.c */
 leave_step leave_stop_check;

@@ -247,9 +247,10 @@ enum vouch_error_code leave_database_clean(struct leave *it)
 		       it->config->node);
 	if (!it->cluster.is_foreign)
 		code = vouch__pg_leave_standby(it->config, &it->error);
+	it->cleaning.is_alone = leave_has_stopped_standbys(it);
 	return code == VOUCH_OK
-		       ? vouch__pg_leave_database(
-				 it->config, leave_has_stopped_standbys(it),
-				 it->deadline, cli_progress, &it->error)
+		       ? vouch__pg_leave_database(it->config, &it->cleaning,
+						  it->deadline, cli_progress,
+						  &it->error)
 		       : code;
 }

@@ -89,6 +89,7 @@ static void done_write(const struct site_run *it,
 			: NULL);
 	(void)json_object_object_add(
 		json, "changed", json_object_new_boolean(it->cli->has_changed));
+	(void)json_object_object_add(json, "impact", impact_json(&it->impact));
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(done));
 	(void)puts(
@@ -118,6 +119,7 @@ static enum vouch_decision verb_run(struct cli *cli, const struct verb *verb,
 	vouch__context_close(&it.context);
 	if (code == VOUCH_OK && verb)
 		done_write(&it, &done);
+	impact_free(&it.impact);
 	if (code == VOUCH_OK)
 		return VOUCH_PERMITTED;
 	decision = cli_fail(cli, &it.error);

@@ -155,6 +155,19 @@ static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 	return VOUCH_OK;
 }
 
+enum vouch_error_code site_takeover_agree(struct site_run *it, uint32_t primary)
+{
+	const struct vouch_config *both = &it->view.both;
+
+	/* A move that was cut off may have stopped the primary already. */
+	if (primary < both->member_count) {
+		impact_begin_running(&it->impact, it->config);
+		(void)impact_name_takeover(&it->impact, both,
+					   &both->members[primary], NULL);
+	}
+	return impact_agree(&it->impact, it->cli, &it->error);
+}
+
 static enum vouch_error_code plan_agree(struct site_run *it, int at_other)
 {
 	const struct vouch_sites *sites = &it->view.sites;
@@ -170,7 +183,7 @@ static enum vouch_error_code plan_agree(struct site_run *it, int at_other)
 			      "Nothing acknowledged is lost: site %s first "
 			      "gets the rest of the log.\n",
 			      to, it->config->name, from, to, to);
-	return consent_get(it->cli, &it->error);
+	return site_takeover_agree(it, primary_at(&it->view, !at_other));
 }
 
 static enum vouch_error_code line_check(struct site_run *it)

@@ -104,7 +104,7 @@ static enum vouch_error_code leave(struct site_run *it)
 			      "not look now whether it gets that.\n",
 			      it->config->node, sites->own, it->config->name,
 			      sites->other, sites->other);
-	code = consent_get(it->cli, &it->error);
+	code = site_takeover_agree(it, site_own_primary(&it->view));
 	if (code != VOUCH_OK)
 		return code;
 	answer_changed(it->cli, "%s may have no primary now.",

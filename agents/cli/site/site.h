@@ -15,6 +15,7 @@
 #define VOUCH_AGENTS_CLI_SITE_SITE_H
 
 #include "agents/cli/answer.h"
+#include "agents/cli/impact/running.h"
 #include "agents/cli/site/view.h"
 
 /* A person wishes that the site that follows takes over. It holds while this
@@ -34,6 +35,7 @@ struct site_run {
 	int again_ms; /* another round is due so soon; 0: with the next monitor
 		       */
 	int lock;
+	struct impact impact; /* of a move or a seal */
 	struct vouch_error error;
 };
 
@@ -124,6 +126,10 @@ site_lost(struct site_run *it, const char *name, struct vouch_summary *done);
 VOUCH_MUST_CHECK enum vouch_error_code
 site_primary_await(struct site_run *it, int at_other,
 		   struct vouch_summary *done);
+/* Names what stays behind on that primary, a place among both.members, and asks
+ * for the confirmations. */
+VOUCH_MUST_CHECK enum vouch_error_code site_takeover_agree(struct site_run *it,
+							   uint32_t primary);
 /* "there is no site x" */
 enum vouch_error_code site_unknown(struct site_run *it, const char *typed);
 /* For a wait: --timeout, or some minutes. */

@@ -16,6 +16,7 @@
 #include "agents/cli/authorized.h"
 #include "agents/cli/cli.h"
 #include "agents/cli/consent.h"
+#include "agents/cli/impact/running.h"
 #include "agents/cli/members_look.h"
 #include "agents/cli/switchover/switchover.h"
 #include "agents/cli/text_order_check.h"
@@ -47,6 +48,7 @@ struct switchover {
 	int has_consent, refused, changed;
 	int stopped; /* the former primary takes no more writes */
 	int simulated; /* the cluster was asked what it would do */
+	struct impact impact; /* empty if has_consent: that command has its own */
 	struct vouch_error error;
 };
 
@@ -290,11 +292,17 @@ static void plan_tell(const struct switchover *it)
 
 static enum vouch_error_code plan_agree(struct switchover *it)
 {
+	const struct vouch_config *config = &it->cli->config;
+
 	if (it->has_consent)
 		return VOUCH_OK;
+	impact_begin_running(&it->impact, config);
+	(void)impact_name_takeover(&it->impact, config,
+				   &config->members[it->from_at],
+				   &config->members[it->to_at]);
 	if (consent_needs_words(it->cli))
 		plan_tell(it);
-	return consent_get(it->cli, &it->error);
+	return impact_agree(&it->impact, it->cli, &it->error);
 }
 
 /* --- the steps ------------------------------------------------------------------------ */
@@ -515,9 +523,11 @@ static enum vouch_error_code switch_over(struct switchover *it)
 	if (it->refused)
 		primary_restore(it);
 	it->changed = code == VOUCH_OK;
-	if (it->changed)
-		asked_tell(it);
-	return code;
+	if (!it->changed)
+		return code;
+	asked_tell(it);
+	answer_changed(it->cli, "%s is the primary.", it->to);
+	return impact_verify_running(&it->impact, &it->cli->config, &it->error);
 }
 
 static enum vouch_error_code run(struct switchover *it)
@@ -604,6 +614,7 @@ static void answer_json(const struct switchover *it, enum vouch_error_code code,
 	(void)json_object_object_add(
 		json, "error",
 		code == VOUCH_OK ? NULL : json_object_new_string(it->error.text));
+	(void)json_object_object_add(json, "impact", impact_json(&it->impact));
 	(void)json_object_object_add(json, "summary",
 				     vouch__summary_json(summary));
 	(void)printf("%s\n", json_object_to_json_string_ext(
@@ -649,6 +660,7 @@ enum vouch_decision switchover_to(struct cli *cli, const char *node,
 		code = run(&it);
 	decision = answer(&it, code);
 	vouch__context_close(&it.context);
+	impact_free(&it.impact);
 	return decision;
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "common/saved_text.h"
@@ -14,8 +15,10 @@
 #include "engines/postgresql/pg_slots.h"
 #include "engines/postgresql/pg_spare.h"
 #include "engines/postgresql/pg_trust.h"
+#include "engines/postgresql/pg_unlogged.h"
+#include "engines/postgresql/postgresql.h"
 
-enum { PATH_ROOM = VOUCH_PATH_SIZE + 32 };
+enum { PATH_ROOM = VOUCH_PATH_SIZE + 32, STANDBYS_MS = 15000 };
 
 static char configured[VOUCH_PATH_SIZE];
 
@@ -106,6 +109,8 @@ vouch__pg_leave_directory(const struct vouch_config *config,
 	/* A node may never have got its copy. */
 	if (access(config->pgdata, F_OK) != 0)
 		return VOUCH_OK;
+	if (vouch__pg_runs(config) == VOUCH_NO)
+		code = vouch__pg_unlogged_put_back(config, error);
 	for (size_t i = 0;
 	     i < sizeof(names) / sizeof(names[0]) && code == VOUCH_OK; i++)
 		code = vouch__pg_file_remove(config, names[i], error);
@@ -143,10 +148,6 @@ static const char *const statements[] = {
 	"SELECT pg_reload_conf()",
 	"SET synchronous_commit = local",
 	"SET lock_timeout = 0",
-	"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-	" WHERE starts_with(slot_name, '" VOUCH_PG_SLOT_PREFIX "')"
-	" AND slot_type = 'physical' AND NOT active",
-	"DROP SCHEMA IF EXISTS vouch CASCADE",
 	"ALTER DATABASE template1 RESET " VOUCH_PG_SPARE_NAME,
 };
 
@@ -159,32 +160,50 @@ static const char roles_sql[] =
 	" DROP OWNED BY %1$I; DROP ROLE %1$I', one); END LOOP; END$$";
 
 static const char waits_sql[] =
-	"SELECT current_setting('synchronous_standby_names') <> ''"
-	" AND NOT EXISTS (SELECT FROM pg_stat_replication"
-	" WHERE sync_priority > 0)";
+	"SELECT s <> '' AND (SELECT count(*) FROM pg_stat_replication WHERE "
+	"sync_priority > 0) <"
+	" coalesce(substring(lower(s), "
+	"'^\\s*(?:any|first)?\\s*(\\d+)\\s*\\(')::int, 1)"
+	" FROM current_setting('synchronous_standby_names') s";
 
-/* A setting from the time before vouch counts again, and its standbys are
- * stopped: every commit would hang. */
-static enum vouch_error_code waiting_end(PGconn *connection,
+static enum vouch_error_code waiting_ask(PGconn *connection,
+					 struct vouch_deadline deadline,
+					 int *waits, struct vouch_error *error)
+{
+	PGresult *result = NULL;
+	const enum vouch_error_code code = vouch__pg_query(
+		connection, waits_sql, NULL, 0, deadline, &result, NULL, error);
+
+	*waits = code == VOUCH_OK &&
+		 vouch__pg_value_answer(result, 0, 0) == VOUCH_YES;
+	PQclear(result);
+	return code;
+}
+
+/* A setting from the time before vouch applies again. Without its standbys
+ * every commit would block. */
+static enum vouch_error_code waiting_end(PGconn *connection, int patience_ms,
 					 struct vouch_deadline deadline,
 					 vouch_tell *tell,
 					 struct vouch_error *error)
 {
-	PGresult *result = NULL;
-	enum vouch_error_code code = vouch__pg_query(
-		connection, waits_sql, NULL, 0, deadline, &result, NULL, error);
+	const struct timespec pause = { .tv_nsec = 200 * 1000 * 1000 };
+	const struct vouch_deadline patience =
+		vouch__deadline_within(deadline, patience_ms);
+	enum vouch_error_code code;
+	int waits;
 
-	if (code == VOUCH_OK &&
-	    vouch__pg_value_answer(result, 0, 0) == VOUCH_YES) {
-		tell("no standby is connected, so ALTER SYSTEM empties "
-		     "synchronous_standby_names");
-		code = vouch__pg_execute(
-			connection,
-			"ALTER SYSTEM SET synchronous_standby_names = ''", NULL,
-			0, deadline, error);
-	}
-	PQclear(result);
-	return code;
+	while ((code = waiting_ask(connection, deadline, &waits, error)) ==
+		       VOUCH_OK &&
+	       waits && vouch__deadline_left_ms(patience) > 0)
+		(void)nanosleep(&pause, NULL);
+	if (!waits)
+		return code;
+	tell("too few standbys are connected, so ALTER SYSTEM empties "
+	     "synchronous_standby_names");
+	return vouch__pg_execute(
+		connection, "ALTER SYSTEM SET synchronous_standby_names = ''",
+		NULL, 0, deadline, error);
 }
 
 static enum vouch_error_code roles_drop(PGconn *connection,
@@ -204,8 +223,40 @@ static enum vouch_error_code roles_drop(PGconn *connection,
 	return VOUCH_OK;
 }
 
+/* CASCADE must not take an object that the plan did not name. */
+static enum vouch_error_code
+schema_drop(const struct vouch_config *config, PGconn *connection,
+	    const struct vouch_inventory *confirmed,
+	    struct vouch_deadline deadline, vouch_tell *tell,
+	    struct vouch_error *error)
+{
+	struct vouch_inventory found = { 0 };
+	enum vouch_error_code code =
+		vouch__pg_leave_find(config, deadline, &found, error);
+
+	VOUCH_EACH_ITEM (item, &found, VOUCH_ITEM_DEPENDENT)
+		if (code == VOUCH_OK &&
+		    !vouch__inventory_find(confirmed, item->kind, item->name))
+			code = vouch__error_set(error, VOUCH_E_STATE,
+						"%.300s depends on them, and "
+						"the plan did not name it",
+						item->name);
+	vouch__inventory_free(&found);
+	if (code != VOUCH_OK) {
+		(void)vouch__error_prefix(error,
+					  "vouch's schema and roles stay");
+		tell(error->text);
+		return VOUCH_OK;
+	}
+	code = vouch__pg_ddl(connection, "DROP SCHEMA IF EXISTS vouch CASCADE",
+			     deadline, NULL, error);
+	return code == VOUCH_OK ? roles_drop(connection, deadline, tell, error)
+				: code;
+}
+
 enum vouch_error_code
-vouch__pg_leave_database(const struct vouch_config *config, int is_alone,
+vouch__pg_leave_database(const struct vouch_config *config,
+			 const struct vouch_pg_cleaning *cleaning,
 			 struct vouch_deadline deadline, vouch_tell *tell,
 			 struct vouch_error *error)
 {
@@ -213,15 +264,21 @@ vouch__pg_leave_database(const struct vouch_config *config, int is_alone,
 	enum vouch_error_code code = vouch__pg_connect_local(
 		config, deadline, &connection, NULL, error);
 
-	if (code == VOUCH_OK && is_alone)
-		code = waiting_end(connection, deadline, tell, error);
+	if (code == VOUCH_OK && cleaning->is_alone)
+		code = waiting_end(connection,
+				   cleaning->awaits_standbys ? STANDBYS_MS : 0,
+				   deadline, tell, error);
 	for (size_t i = 0;
 	     i < sizeof(statements) / sizeof(statements[0]) && code == VOUCH_OK;
 	     i++)
 		code = vouch__pg_ddl(connection, statements[i], deadline, NULL,
 				     error);
+	for (uint32_t i = 0; i < config->member_count && code == VOUCH_OK; i++)
+		code = vouch__pg_slot_forget(config, config->members[i].name,
+					     deadline, error);
 	if (code == VOUCH_OK)
-		code = roles_drop(connection, deadline, tell, error);
+		code = schema_drop(config, connection, &cleaning->confirmed,
+				   deadline, tell, error);
 	PQfinish(connection);
 	return code;
 }

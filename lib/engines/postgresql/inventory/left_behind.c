@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * A standby has the catalogs of unlogged tables, but not their files. It asks
+ * the primary for the size of each file, with the functions that vouch's role
+ * may call for pg_rewind.
+ */
+#include "engines/postgresql/inventory/left_behind.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/pg_slots.h"
+
+struct listing {
+	const struct vouch_handover *handover;
+	PGconn *primary; /* NULL: it does not answer */
+	struct vouch_inventory *left;
+};
+
+/* clang-format off */
+static const char relations_sql[] =
+	"SELECT current_database() || '/' || format('%I.%I', nspname, relname),"
+	" CASE WHEN relkind = 'r' THEN 'table' WHEN EXISTS (SELECT FROM pg_depend"
+	"  JOIN pg_class t ON t.oid = refobjid WHERE objid = c.oid"
+	"  AND classid = 'pg_class'::regclass AND refclassid = classid"
+	"  AND t.relpersistence = 'u') THEN 'column sequence' ELSE 'sequence' END,"
+	" pg_relation_filepath(c.oid)"
+	" FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
+	" WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1";
+
+/* Only the init fork of a table is empty. */
+static const char databases_sql[] =
+	"WITH places AS (SELECT 'base' AS place UNION ALL"
+	"  SELECT concat_ws('/', 'pg_tblspc', s, v)"
+	"  FROM pg_ls_dir('pg_tblspc', true, false) s,"
+	"   pg_ls_dir('pg_tblspc/' || s, true, false) v WHERE starts_with(v,"
+	"   'PG_' || current_setting('server_version_num')::int / 10000 || '_')),"
+	" inits AS MATERIALIZED (SELECT datname, concat_ws('/', place, oid, f) AS f"
+	"  FROM pg_database, places, pg_ls_dir(place || '/' || oid, true, false) f"
+	"  WHERE f ~ '^[0-9]+_init$')"
+	" SELECT DISTINCT datname FROM inits WHERE (pg_stat_file(f, true)).size = 0"
+	" AND (pg_stat_file(left(f, -5), true)).size > 0 ORDER BY 1";
+
+/* A copy of a failover slot is of use once it is no longer temporary. */
+static const char slots_sql[] =
+	"SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary"
+	" AND wal_status IS DISTINCT FROM 'lost'"
+	" AND slot_name <> 'pg_conflict_detection' ORDER BY 1";
+/* clang-format on */
+
+/* Returns NULL after any failure. */
+static PGresult *ask(const struct listing *it, PGconn *connection,
+		     const char *sql)
+{
+	struct vouch_error ignored = { 0 };
+	PGresult *result = NULL;
+
+	return connection && vouch__pg_query(connection, sql, NULL, 0,
+					     it->handover->deadline, &result,
+					     NULL, &ignored) == VOUCH_OK
+		       ? result
+		       : NULL;
+}
+
+static PGconn *member_connect(const struct listing *it,
+			      const struct vouch_member *member)
+{
+	struct vouch_error ignored = { 0 };
+	PGconn *connection = NULL;
+
+	return member && vouch__pg_connect_member(it->handover->config, member,
+						  it->handover->deadline,
+						  &connection,
+						  &ignored) == VOUCH_OK
+		       ? connection
+		       : NULL;
+}
+
+/* Returns "has data", "empty", or "" if the primary does not say. */
+static const char *file_state(const struct listing *it, const char *path)
+{
+	char sql[256];
+	enum vouch_answer has_data = VOUCH_UNKNOWN;
+	PGresult *result = NULL;
+
+	if (!strpbrk(path, "'\\") &&
+	    snprintf(sql, sizeof(sql),
+		     "SELECT (pg_stat_file('%s', true)).size > 0",
+		     path) < (int)sizeof(sql))
+		result = ask(it, it->primary, sql);
+	if (result)
+		has_data = vouch__pg_value_answer(result, 0, 0);
+	PQclear(result);
+	return has_data == VOUCH_YES  ? "has data"
+	       : has_data == VOUCH_NO ? "empty"
+				      : "";
+}
+
+static int has_unlogged(const struct vouch_inventory *inventory,
+			const char *database)
+{
+	const size_t length = strlen(database);
+
+	VOUCH_EACH_ITEM (item, inventory, VOUCH_ITEM_UNLOGGED)
+		if (strncmp(item->name, database, length) == 0 &&
+		    item->name[length] == '/')
+			return 1;
+	return 0;
+}
+
+/* Returns false if the database cannot be read. */
+static int relations_list(const struct listing *it, const char *database)
+{
+	const struct vouch_handover *handover = it->handover;
+	struct vouch_error ignored = { 0 };
+	PGconn *connection = NULL;
+	PGresult *result = NULL;
+
+	if (vouch__pg_connect_database(handover->config, database,
+				       handover->deadline, &connection,
+				       &ignored) == VOUCH_OK)
+		result = ask(it, connection, relations_sql);
+	PQfinish(connection);
+	for (int row = 0; result && row < PQntuples(result); row++) {
+		const char *name = PQgetvalue(result, row, 0);
+		const char *kind = PQgetvalue(result, row, 1);
+		const struct vouch_item *item = vouch__inventory_find(
+			handover->local, VOUCH_ITEM_UNLOGGED, name);
+		const char *state = item ? item->value : "";
+
+		if (state[0] == '\0' && strcmp(kind, "table") == 0)
+			state = file_state(it, PQgetvalue(result, row, 2));
+		if (strcmp(state, "empty") != 0)
+			vouch__inventory_add(it->left, VOUCH_ITEM_UNLOGGED,
+					     name, state, kind);
+	}
+	PQclear(result);
+	return result != NULL;
+}
+
+static void unlogged_list(const struct listing *it)
+{
+	const struct vouch_inventory *local = it->handover->local;
+	struct vouch_inventory read = { 0 };
+	PGresult *result = NULL;
+	int is_complete = local->is_listed[VOUCH_ITEM_UNLOGGED];
+
+	VOUCH_EACH_ITEM (item, local, VOUCH_ITEM_DATABASE) {
+		if (local->is_listed[VOUCH_ITEM_UNLOGGED] &&
+		    !vouch__inventory_find(local, VOUCH_ITEM_UNREAD,
+					   item->name) &&
+		    (!has_unlogged(local, item->name) ||
+		     relations_list(it, item->name)))
+			vouch__inventory_add(&read, VOUCH_ITEM_DATABASE,
+					     item->name, NULL, NULL);
+		else
+			is_complete = 0;
+	}
+	if (!is_complete)
+		result = ask(it, it->primary, databases_sql);
+	for (int row = 0; result && row < PQntuples(result); row++)
+		if (!vouch__inventory_find(&read, VOUCH_ITEM_DATABASE,
+					   PQgetvalue(result, row, 0)))
+			vouch__inventory_add(it->left, VOUCH_ITEM_DATABASE,
+					     PQgetvalue(result, row, 0), NULL,
+					     NULL);
+	it->left->is_listed[VOUCH_ITEM_UNLOGGED] = is_complete || result;
+	PQclear(result);
+	vouch__inventory_free(&read);
+}
+
+static int has_slot(const PGresult *slots, const char *name)
+{
+	for (int row = 0; slots && row < PQntuples(slots); row++)
+		if (strcmp(PQgetvalue(slots, row, 0), name) == 0)
+			return 1;
+	return 0;
+}
+
+static void slots_list(const struct listing *it)
+{
+	PGconn *target = member_connect(it, it->handover->to);
+	PGresult *here = ask(it, it->primary, slots_sql);
+	PGresult *there = ask(it, target, slots_sql);
+
+	for (int row = 0; here && row < PQntuples(here); row++) {
+		const char *name = PQgetvalue(here, row, 0);
+
+		if (!vouch__pg_slot_is_members(it->handover->config, name) &&
+		    !has_slot(there, name))
+			vouch__inventory_add(it->left, VOUCH_ITEM_SLOT, name,
+					     PQgetvalue(here, row, 1), NULL);
+	}
+	it->left->is_listed[VOUCH_ITEM_SLOT] = here != NULL;
+	PQclear(here);
+	PQclear(there);
+	PQfinish(target);
+}
+
+void vouch__left_behind_list(const struct vouch_handover *handover,
+			     struct vouch_inventory *left)
+{
+	struct listing it = { .handover = handover, .left = left };
+
+	it.primary = member_connect(&it, handover->from);
+	slots_list(&it);
+	unlogged_list(&it);
+	PQfinish(it.primary);
+}
