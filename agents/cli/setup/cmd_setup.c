@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agents/cli/impact/running.h"
 #include "agents/cli/setup/setup.h"
 
 static enum vouch_error_code cluster_review(struct setup_run *it)
@@ -194,6 +195,7 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 			     "A failover can lose the commits of %s, which do "
 			     "not wait for a standby. To fix that, run: %s",
 			     writer->name, writer->detail);
+	impact_warn_of_unlogged(&it->impact);
 	return VOUCH_OK;
 }
 
