@@ -43,8 +43,12 @@ def vouch(it, node, *words):
     return done.returncode, done.stdout + done.stderr
 
 
+def is_primary(it, node):
+    return it.sql(node, "select pg_is_in_recovery()") == "f"
+
+
 def settled(it, primary):
-    it.wait_for(primary + " is the primary, with a standby", lambda: it.promoted() == primary and it.streaming(primary) == 1 and
+    it.wait_for(primary + " is the primary, with a standby", lambda: is_primary(it, primary) and it.streaming(primary) == 1 and
                 "Promoted" in it.on(primary, "crm_mon", "-1").stdout)
     it.on(primary, "crm_resource", "--wait", timeout=300)
 
@@ -65,7 +69,7 @@ def set_up(report, it):
 
 def in_place(report, it):
     code, said = vouch(it, "n2", "restart", "--yes")
-    report.check("restart keeps the primary and its rows", code == 0 and it.promoted() == "n1" and has_rows(it, "n1"), said)
+    report.check("restart keeps the primary and its rows", code == 0 and is_primary(it, "n1") and has_rows(it, "n1"), said)
     settled(it, "n1")
     for role in ("Stopped", "Started"):
         it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-p", "target-role", "-v", role)
@@ -92,7 +96,7 @@ def switchover(report, it):
         code, said = vouch(it, node, "switchover", "n2", "--yes")
         report.check("on %s, switchover names the table and the slots, and needs --discard" % node, code == 1 and
                      all(text in said for text in ("app/public.sessions has data", "slot cdc", "slot barman", "--discard=unlogged-tables"))
-                     and "idle" not in said and "vouch_n2" not in said and it.promoted() == "n1", said)
+                     and "idle" not in said and "vouch_n2" not in said and is_primary(it, "n1"), said)
     with subprocess.Popen(inside(it, "n1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xqd", "app", "-c",
                                  "begin; lock pg_extension; select pg_sleep(600)"), stderr=subprocess.DEVNULL):
         sleeper = "from pg_stat_activity where wait_event = 'PgSleep'"
@@ -104,7 +108,7 @@ def switchover(report, it):
             done = fed(it, "n1", "switchover", "n2", "--yes", "--discard=unlogged-tables", "--output-as=json")
         finally:
             it.sql("n1", "select pg_terminate_backend(pid) " + sleeper)
-    report.check("with --discard it switches over, and its JSON has the impact", done.returncode == 0 and it.promoted() == "n2" and
+    report.check("with --discard it switches over, and its JSON has the impact", done.returncode == 0 and is_primary(it, "n2") and
                  any(entry["effect"] == "destroys" for entry in json.loads(done.stdout)["impact"]), done.stderr)
     settled(it, "n2")
     report.check("the former primary frees the held files", it.becomes(lambda: held(it, "n1") == ""), held(it, "n1"))
@@ -138,13 +142,11 @@ def leave(report, it):
     report.check("leave ends on the standby", code == 0, said)
 
 
-def in_lab(*parts):
-    def run(report):
-        with fresh_lab("unl", "--frugal", "--nodes", "2") as it:
-            for part in (set_up, *parts):
-                part(report, it)
-    return run
+def whole(report):
+    with fresh_lab("unl", "--frugal", "--nodes", "2") as it:
+        for part in (set_up, in_place, switchover, leave):
+            part(report, it)
 
 
 if __name__ == "__main__":
-    sys.exit(main({"restarts": in_lab(in_place, switchover), "leave": in_lab(leave)}))
+    sys.exit(main({"whole": whole}))
