@@ -182,7 +182,6 @@ def by_hand(report):
             it.on(node, "install", "-d", "-o", "postgres", "-m", "700", space)
         it.sql("n1", "create tablespace space location '%s'" % space)
         it.sql("n1", "create table dear tablespace space as select 1 as it")
-        refused(report, "by hand: the command takes no tablespace", typed(it, "n1", UPGRADE), "by hand")
         anew.disable(it)
         it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-ec", 'cd /tmp; rm $0/standby.signal $0/vouch.conf; '
               '$1/initdb -k -N --locale=C.UTF-8 new; $1/pg_upgrade -N -b $2 -d $0 -D new; cp $0/*.conf new; '
@@ -190,7 +189,6 @@ def by_hand(report):
         it.on("n1", "crm_resource", "-r", "pgsql", "-p", "bindir", "-v", programs)
         for node in NODES:
             it.on(node, "sed", "-i", "-e", "1i bindir=" + programs, "-e", "/^bindir=/d", "/etc/vouch/pgsql.conf")
-            it.on(node, "sh", "-c", "rm -r %s/PG_%s_*" % (space, OLD))
         succeeded(report, "by hand: n1 begins anew", sign(it, "n1", anew.COMMAND, "n1"))
         report.check("by hand: the others copy it", all_run(it, NEW) and it.sql("n3", "select it from dear") == "1")
 

@@ -5,6 +5,7 @@
  * ends with the command.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -19,6 +20,7 @@
 #include "engines/postgresql/pg_rejoin.h"
 #include "engines/postgresql/pg_status.h"
 #include "engines/postgresql/pg_trust.h"
+#include "engines/postgresql/pg_unlogged.h"
 #include "engines/postgresql/pg_upgrade.h"
 #include "engines/postgresql/postgresql.h"
 
@@ -166,6 +168,8 @@ enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
 	struct vouch_clean_end end;
 	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
 
+	if (code == VOUCH_OK)
+		code = vouch__pg_unlogged_put_back(config, error);
 	if (code != VOUCH_OK)
 		return code;
 	memcpy(isolated.socket_dir, config->state_dir,
@@ -250,6 +254,24 @@ static void numbers_release(const struct vouch_config *log, uint32_t own,
 	}
 }
 
+/* Returns the setting that keeps the unlogged relations of a clean shutdown over
+ * the recovery. free() it. NULL: out of memory. */
+static char *end_command_make(const struct vouch_config *config,
+			      struct vouch_deadline deadline)
+{
+	char *command, *setting = NULL;
+
+	if (!vouch__pg_unlogged_hold(config))
+		return strdup("--recovery_end_command=");
+	vouch__pg_unlogged_prepare(config, deadline);
+	command = vouch__pg_unlogged_command(config, deadline);
+	if (command &&
+	    asprintf(&setting, "--recovery_end_command=%s", command) < 0)
+		setting = NULL;
+	free(command);
+	return setting;
+}
+
 /* Replays all that the directory has, and nothing from an archive: that would
  * be the old history. A run that was cut off may have begun the timeline
  * already. */
@@ -259,10 +281,10 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	static struct vouch_config log;
-	char target[48];
-	const char *const settings[] = {
+	char target[48], *end_command;
+	const char *settings[] = {
+		NULL, /* recovery_end_command */
 		"--restore_command=false",
-		"--recovery_end_command=",
 		"--archive_cleanup_command=",
 		"--recovery_target=",
 		"--recovery_target_lsn=",
@@ -282,11 +304,15 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 					"the parameter 'pgdata' is too long");
 	(void)snprintf(target, sizeof(target), "--recovery_target_timeline=%u",
 		       own);
+	settings[0] = end_command = end_command_make(config, deadline);
+	if (!end_command)
+		return vouch__error_set(error, VOUCH_E_MEMORY, "out of memory");
 	code = numbers_reserve(&log, own, old_timeline, error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "recovery.signal", error);
 	if (code == VOUCH_OK)
 		code = server_open(config, settings, deadline, error);
+	free(end_command);
 	if (code == VOUCH_OK)
 		return code;
 	numbers_release(&log, own, old_timeline);
