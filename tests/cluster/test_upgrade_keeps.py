@@ -7,7 +7,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from anew import await_counted, refused, succeeded  # noqa: E402
+from anew import refused, succeeded  # noqa: E402
 from fresh import ETC, MAJOR, PGDATA, databases_remove, set_up  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import sign  # noqa: E402
@@ -58,7 +58,8 @@ def said(done):
 
 
 def version(it):
-    await_counted(it, "n1", ["n2"])
+    it.wait_for("n2 is a synchronous standby", lambda: it.sql("n1", "select count(*) from pg_stat_replication "
+                                                              "where sync_state <> 'async' and not pg_is_in_recovery()") == "1")
     return {it.sql(node, "show server_version").split(".")[0] for node in NODES}
 
 
