@@ -129,7 +129,6 @@ static void copy_begin(const struct agent *agent, const char *keep)
 				     "--yes",
 				     "--quiet",
 				     "--method=copy",
-				     /* The new beginning's plan named this. */
 				     "--discard=replication-slots",
 				     "--node",
 				     agent->config.node,
