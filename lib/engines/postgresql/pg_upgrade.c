@@ -102,20 +102,32 @@ static enum vouch_error_code access_copy(const struct vouch_upgrade_job *job,
 	return code;
 }
 
+/* The name of the old directory's mark that `new` has this node's files. */
+static enum vouch_error_code mark_name(const struct vouch_config *new,
+				       char mark[VOUCH_NAME_SIZE],
+				       struct vouch_error *error)
+{
+	struct vouch_pg_control control;
+	const enum vouch_error_code code =
+		vouch__pg_control_read(new, &control, error);
+
+	if (code == VOUCH_OK)
+		(void)snprintf(mark, VOUCH_NAME_SIZE,
+			       VOUCH_PG_UPGRADE_CARRIED "%" PRIu64,
+			       control.system_id);
+	return code;
+}
+
 /* The base backup has the primary's settings and certificates, and no links.
  * This node's own replace them, once. */
 static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
 					   struct vouch_error *error)
 {
-	struct vouch_pg_control control;
 	char mark[VOUCH_NAME_SIZE];
-	enum vouch_error_code code =
-		vouch__pg_control_read(&job->to, &control, error);
+	enum vouch_error_code code = mark_name(&job->to, mark, error);
 
 	if (code != VOUCH_OK)
 		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
-	(void)snprintf(mark, sizeof(mark), VOUCH_PG_UPGRADE_CARRIED "%" PRIu64,
-		       control.system_id);
 	if (vouch__pg_upgrade_has(job->from.pgdata, mark) ||
 	    !vouch__pg_upgrade_has(job->from.pgdata, "PG_VERSION"))
 		return VOUCH_OK;
@@ -378,10 +390,14 @@ static enum vouch_error_code install(const struct vouch_upgrade_job *job,
 				     struct vouch_error *error)
 {
 	const char *draft = vouch__pg_upgrade_draft(job)->pgdata;
-	char settings[VOUCH_PATH_SIZE];
+	char settings[VOUCH_PATH_SIZE], mark[VOUCH_NAME_SIZE];
 	enum vouch_error_code code =
 		vouch__pg_upgrade_draft_rename(job, draft, error);
 
+	if (code == VOUCH_OK)
+		code = mark_name(vouch__pg_upgrade_draft(job), mark, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_file_ensure(&job->from, mark, error);
 	if (code == VOUCH_OK)
 		code = run(job,
 			   WORDS("/bin/sh", "-ec", NOT_ARCHIVED, "sh", draft),
