@@ -254,8 +254,8 @@ static void numbers_release(const struct vouch_config *log, uint32_t own,
 	}
 }
 
-/* Returns the setting that keeps the unlogged relations of a clean shutdown over
- * the recovery. free() it. NULL: out of memory. */
+/* Returns the setting that keeps the unlogged relations of a clean shutdown
+ * over the recovery. free() it. NULL: out of memory. */
 static char *end_command_make(const struct vouch_config *config,
 			      struct vouch_deadline deadline)
 {

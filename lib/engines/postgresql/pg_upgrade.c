@@ -131,9 +131,8 @@ static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
 	if (vouch__pg_upgrade_has(job->from.pgdata, mark) ||
 	    !vouch__pg_upgrade_has(job->from.pgdata, "PG_VERSION"))
 		return VOUCH_OK;
-	code = vouch__pg_upgrade_files_copy(job, job->from.pgdata,
-					    job->to.pgdata, job->to.pgdata,
-					    error);
+	code = vouch__pg_upgrade_files_copy(
+		job, job->from.pgdata, job->to.pgdata, job->to.pgdata, error);
 	if (code == VOUCH_OK)
 		code = access_copy(job, job->to.pgdata, error);
 	if (code == VOUCH_OK)
@@ -257,19 +256,18 @@ static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
 static void options_make(const struct vouch_config *config, uint32_t major,
 			 int is_old, char text[ROOM])
 {
-	(void)snprintf(
-		text, ROOM,
-		"-c data_directory=%s -c synchronous_standby_names= "
-		"-c logging_collector=off -c max_worker_processes=0 "
-		"-c max_logical_replication_workers=0 "
-		"-c max_slot_wal_keep_size=-1 -c wal_keep_size=%d "
-		"-c archive_command=%s%s%s%s%s",
-		config->pgdata, is_old ? config->slot_keep_mb : 0,
-		is_old ? "" : " -c archive_mode=off",
-		major >= 15 ? " -c archive_library=" : "",
-		major >= 17 ? " -c event_triggers=off" : "",
-		config->config_file[0] ? " -c config_file=" : "",
-		config->config_file);
+	(void)snprintf(text, ROOM,
+		       "-c data_directory=%s -c synchronous_standby_names= "
+		       "-c logging_collector=off -c max_worker_processes=0 "
+		       "-c max_logical_replication_workers=0 "
+		       "-c max_slot_wal_keep_size=-1 -c wal_keep_size=%d "
+		       "-c archive_command=%s%s%s%s%s",
+		       config->pgdata, is_old ? config->slot_keep_mb : 0,
+		       is_old ? "" : " -c archive_mode=off",
+		       major >= 15 ? " -c archive_library=" : "",
+		       major >= 17 ? " -c event_triggers=off" : "",
+		       config->config_file[0] ? " -c config_file=" : "",
+		       config->config_file);
 }
 
 static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,

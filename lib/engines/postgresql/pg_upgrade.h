@@ -89,11 +89,9 @@ vouch_pg_isolated_work(const struct vouch_config *isolated, void *data,
 
 /* Starts a stopped cluster so that only `work` can use it, and stops it again.
  * `settings` are further arguments of the server, with NULL at their end. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_isolated_run(const struct vouch_config *config,
-		       const char *const *settings,
-		       struct vouch_deadline deadline,
-		       vouch_pg_isolated_work *work, void *data,
-		       struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_isolated_run(
+	const struct vouch_config *config, const char *const *settings,
+	struct vouch_deadline deadline, vouch_pg_isolated_work *work,
+	void *data, struct vouch_error *error);
 
 #endif

@@ -39,10 +39,11 @@ void vouch__pg_carry_free(struct vouch_pg_carry *carry);
  * confirmed. `confirmed` receives the position that was checked. The slot does
  * not move. VOUCH_E_CONFLICT means that there are unconfirmed changes.
  */
-VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_slot_is_consumed(
-	const struct vouch_config *config, const char *slot, const char *known,
-	struct vouch_deadline deadline, char confirmed[VOUCH_NAME_SIZE],
-	struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_slot_is_consumed(const struct vouch_config *config, const char *slot,
+			   const char *known, struct vouch_deadline deadline,
+			   char confirmed[VOUCH_NAME_SIZE],
+			   struct vouch_error *error);
 
 /* Runs amcheck on the system catalogs of every database, and fails at the
  * first finding. Nothing is left in a database. */

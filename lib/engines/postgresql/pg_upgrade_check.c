@@ -289,7 +289,8 @@ int vouch__pg_upgrade_extension(const struct vouch_upgrade_job *job,
 				const char *name, char version[VOUCH_NAME_SIZE])
 {
 	static const char script[] =
-		"sed -En \"s/^\\s*default_version[ \t=]+'?([^' \t\r#]+).*/\\1/p\" "
+		"sed -En \"s/^\\s*default_version[ \t=]+'?([^' "
+		"\t\r#]+).*/\\1/p\" "
 		"\"$(\"$1/pg_config\" --sharedir)/extension/$2.control\"";
 	struct vouch_error ignored;
 
@@ -508,8 +509,8 @@ static enum vouch_error_code readable_check(const struct vouch_upgrade_job *job,
 		      is_apart ? settings : job->from.pgdata, "-maxdepth", "3",
 		      "-ignore_readdir_race", "(", "-name", "lost+found", "-o",
 		      "-name", "base", "-o", "-name", "pg_wal", ")", "-prune",
-		      "-o", "!", "-type", "l", "!", "-user", job->to.system_user, "!",
-		      "-readable", "-print", "-quit"),
+		      "-o", "!", "-type", "l", "!", "-user",
+		      job->to.system_user, "!", "-readable", "-print", "-quit"),
 		job->deadline, told_keep, error);
 	if (code == VOUCH_E_TIMEOUT || told[0] != '/')
 		return code == VOUCH_E_TIMEOUT ? code : VOUCH_OK;

@@ -185,10 +185,10 @@ vouch__pg_upgrade_files_copy(const struct vouch_upgrade_job *job,
 			  job->deadline, error);
 	if (code == VOUCH_OK)
 		code = settings_edit(job, to, script, error);
-	return code == VOUCH_OK ? code
-				: vouch__error_prefix(
-					  error, "cannot copy the files of %s",
-					  from);
+	return code == VOUCH_OK
+		       ? code
+		       : vouch__error_prefix(
+				 error, "cannot copy the files of %s", from);
 }
 
 enum vouch_error_code

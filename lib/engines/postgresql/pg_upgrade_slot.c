@@ -16,13 +16,14 @@ static const char position[] =
 	" greatest(confirmed_flush_lsn, $2::pg_lsn) >= pg_current_wal_lsn()"
 	" FROM pg_replication_slots WHERE slot_name = $1";
 static const char copy[] =
-	"SELECT pg_replication_slot_advance(slot_name, greatest(lsn, $2::pg_lsn))"
+	"SELECT pg_replication_slot_advance(slot_name, greatest(lsn, "
+	"$2::pg_lsn))"
 	" FROM pg_copy_logical_replication_slot($1,"
 	" 'upgrade_check_' || pg_backend_pid(), true, 'test_decoding')";
-static const char peek[] =
-	"SELECT FROM pg_logical_slot_peek_binary_changes("
-	"'upgrade_check_' || pg_backend_pid(), NULL, 1, 'skip-empty-xacts', '1')"
-	" LIMIT 1";
+static const char peek[] = "SELECT FROM pg_logical_slot_peek_binary_changes("
+			   "'upgrade_check_' || pg_backend_pid(), NULL, 1, "
+			   "'skip-empty-xacts', '1')"
+			   " LIMIT 1";
 /* The end of the session would free the slot only a moment later. */
 static const char drop[] =
 	"SELECT pg_drop_replication_slot('upgrade_check_' || pg_backend_pid())";
@@ -63,10 +64,11 @@ static enum vouch_error_code changes_find(const struct vouch_config *config,
 	return code;
 }
 
-enum vouch_error_code vouch__pg_slot_is_consumed(
-	const struct vouch_config *config, const char *slot, const char *known,
-	struct vouch_deadline deadline, char confirmed[VOUCH_NAME_SIZE],
-	struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_slot_is_consumed(const struct vouch_config *config, const char *slot,
+			   const char *known, struct vouch_deadline deadline,
+			   char confirmed[VOUCH_NAME_SIZE],
+			   struct vouch_error *error)
 {
 	const char *values[] = { slot, known ? known : "0/0" };
 	PGconn *connection;
@@ -78,10 +80,10 @@ enum vouch_error_code vouch__pg_slot_is_consumed(
 		code = vouch__pg_query(connection, position, values, 2,
 				       deadline, &result, NULL, error);
 	PQfinish(connection);
-	if (code == VOUCH_OK && (PQntuples(result) != 1 ||
-				 !vouch__pg_value_text(result, 0, CONFIRMED,
-						       confirmed,
-						       VOUCH_NAME_SIZE)))
+	if (code == VOUCH_OK &&
+	    (PQntuples(result) != 1 ||
+	     !vouch__pg_value_text(result, 0, CONFIRMED, confirmed,
+				   VOUCH_NAME_SIZE)))
 		code = vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"replication slot %s is gone", slot);
 	values[1] = confirmed;
