@@ -129,6 +129,7 @@ static void copy_begin(const struct agent *agent, const char *keep)
 				     "--yes",
 				     "--quiet",
 				     "--method=copy",
+				     "--discard=replication-slots",
 				     "--node",
 				     agent->config.node,
 				     "--config",
