@@ -47,6 +47,7 @@ shop.greeting = 'grüß dich, it''s # no comment'
     "admins": '"ann o\'hara"\n',
     "archive-wal": '#!/bin/sh\nto={shared}/archive/$2\ncmp -s "$1" "$to" || {{ [ ! -e "$to" ] && cp "$1" "$to.$$" && mv "$to.$$" "$to"; }}\n',
 }
+NAMED_FILES = ("tls/db.crt", "tls/db.key", "archive-wal", "admins", "tuning.conf")
 CONFIGURE = """cd {etc}; mkdir tls
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db -addext subjectAltName=DNS:n1,DNS:n2,DNS:n3 \
     -keyout tls/db.key -out tls/db.crt
@@ -200,10 +201,15 @@ class Database:
         self.restock()
         self.subscribe()
 
-    def configuration_copy(self, node: str) -> None:
-        """Copies the files that the configuration names from n1, as an administrator does after a join that has failed."""
-        self.shell("n1", 'tar -C "$1" -cf "$2/etc.tar" tls admins tuning.conf archive-wal', ETC, self.shared)
-        self.shell(node, 'install -d -o postgres "$1"; tar -C "$1" -xpf "$2/etc.tar"', ETC, self.shared)
+    def files_copy(self, node: str, *names: str) -> None:
+        """Copies files of the configuration directory from n1."""
+        self.shell("n1", 'cd "$1"; to=$2; shift 2; tar -cf "$to/etc.tar" "$@"', ETC, self.shared, *names)
+        self.shell(node, 'install -d -o postgres -g postgres "$1" "$1/tls"; tar -C "$1" -xpf "$2/etc.tar"', ETC, self.shared)
+
+    def mount_move(self, node: str) -> None:
+        """Replaces the mount in the data directory by a link to another directory, as the manual advises."""
+        self.shell(node, 'mountpoint -q "$1" || exit 0; umount "$1"; rmdir "$1"; install -d -o postgres -g postgres -m 750 "$2"; '
+                         'runuser -u postgres -- ln -s "$2" "$1"', "%s/%s" % (PGDATA, MOUNT), "/var/lib/statistics")
 
     def subscribe(self) -> None:
         """Creates the subscription, or replaces one that has lost rows."""

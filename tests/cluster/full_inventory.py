@@ -106,11 +106,11 @@ def dump(bindir: str) -> Iterator[Item]:
     text = client(bindir, "pg_dumpall", "--encoding=UTF8", "--no-unlogged-table-data", "--no-sync")
     parts = re.split(r'^-- Database "(.*)" dump$', text, flags=re.M)
     for database, part in zip(["", *parts[1::2]], parts[::2]):
-        head, *objects = re.split(r"^-- (?:Data for )?Name: (.*?); Type: (.*?); Schema: (.*?);.*$", part, flags=re.M)
+        head, *objects = re.split(r"^-- (?:Data for )?Name: (.*?); Type: (.*?); Schema: (.*?); (.*)$", part, flags=re.M)
         for line in statements_of(head):
             yield "dump", "%s/%s" % (database, line), line, "present"
-        for name, sort, schema, body in zip(*(objects[i::4] for i in range(4))):
-            lines = statements_of(body)
+        for name, sort, schema, owner_and_tablespace, body in zip(*(objects[i::5] for i in range(5))):
+            lines = [owner_and_tablespace, *statements_of(body)]
             yield ("dumped data" if sort in ("TABLE DATA", "SEQUENCE SET", "BLOBS") else "dump",
                    "%s/%s/%s %s" % (database, schema, sort, name), name, "\n".join(sorted(lines) if sort == "TABLE DATA" else lines))
 
@@ -118,7 +118,7 @@ def dump(bindir: str) -> Iterator[Item]:
 def statements_of(text: str) -> list[str]:
     """Leaves out comments, and what only prepares the session that restores the dump."""
     return [line for line in text.splitlines()
-            if line and not re.match(r"--|\\(un)?restrict |\\connect |\\encoding |SET (?!default_tablespace)|SELECT pg_catalog.set_config", line)]
+            if line and not re.match(r"--|\\(un)?restrict |\\connect |\\encoding |SET |SELECT pg_catalog.set_config", line)]
 
 
 def lines_of(path: str) -> list[str]:

@@ -5,6 +5,7 @@ its way back, and leave. After each step its dump and its inventory are as befor
 pg_amcheck finds nothing, and its clients still work. A step that loses data must have refused --yes alone."""
 import concurrent.futures
 import contextlib
+import functools
 import json
 import os
 import re
@@ -88,10 +89,10 @@ class Journey:
             self.db.prepare(self.marker)
         self.before = State(self.db, self.powered)
 
-    def vouch(self, node, words, signs=False):
-        """Returns the exit code, and all that the command printed."""
-        if signs:
-            done = sign(self.it, node, "vouch " + " ".join(words), node)
+    def vouch(self, node, words, keys=""):
+        """Returns the exit code, and all that the command printed. The way back needs a terminal, on which `keys` are typed."""
+        if "back" in words:
+            done = sign(self.it, node, "vouch " + " ".join(words), node, ahead=keys)
         else:
             done = fresh.fed(self.it, node, *words, secret=self.token)
         text = done.stderr + done.stdout
@@ -112,39 +113,46 @@ class Journey:
                   for old, new in zip(footprint, self.footprint()) if old != new]
         self.check(what + " changes nothing", found)
 
+    def plan_print(self, node, words):
+        """Runs the command so that it cannot act. Returns its exit code, or 0 if it has got as far as its question."""
+        if "back" in words:
+            code, self.plan = self.vouch(node, words, keys="no\n")
+            return 0 if "to go on" in self.plan else code or 3
+        if words[0] in ("switchover", "restart"):
+            # These have no --dry-run. Without a terminal they print their plan, and stop at the question.
+            code, self.plan = self.vouch(node, words)
+            return 0 if code == 2 or "--discard=" in self.plan else code or 3
+        code, self.plan = self.vouch(node, [*words, "--dry-run"])
+        return code
+
     def plan_read(self, node, words, remedies):
-        """Runs the command so that it cannot act. It may refuse an item that has a remedy; returns those that it refused."""
+        """The command may refuse an item that has a remedy. Returns the refused items, and whether it showed a plan in the end."""
         refused = []
         while True:
             footprint = self.footprint()
-            if words[0] in ("switchover", "restart"):
-                # These have no --dry-run. Without a terminal they print their plan, and stop at the question.
-                code, self.plan = self.vouch(node, words)
-                if code == 2 or "--discard=" in self.plan:
-                    return refused
-            else:
-                code, self.plan = self.vouch(node, [*words, "--dry-run"])
-                if code == 0:
-                    return refused
+            code = self.plan_print(node, words)
+            if code == 0:
+                return refused, True
             named = [name for name in remedies if name not in refused and names(self.plan, name)]
             if code != 1 or not named:
                 self.check("the command shows its plan", "exit %d: %s" % (code, self.plan[-600:]))
-                return refused
-            self.check_untouched("the refusal of " + named[0], footprint)
-            refused.append(named[0])
-            remedies[named[0]]()
+                return refused, False
+            self.check_untouched("the refusal of " + ", ".join(named), footprint)
+            refused += named
+            for name in named:
+                remedies[name]()
             self.before = State(self.db, self.powered)
 
-    def act(self, node, words, signs=False):
+    def act(self, node, words):
         """Runs the command with --yes, and again with the --discard that it asks for. Returns its output if it succeeded."""
         footprint = self.footprint()
-        code, text = self.vouch(node, [*words, "--yes"], signs)
+        code, text = self.vouch(node, [*words, "--yes"])
         option = re.search(r"--discard=[a-z,-]*[a-z]", text)
         if code != 0 and option:
             self.check("--yes alone is refused with exit code 1", code != 1 and code)
             self.check_untouched("--yes alone", footprint)
             self.is_confirmed = True
-            code, text = self.vouch(node, [*words, "--yes", option[0]], signs)
+            code, text = self.vouch(node, [*words, "--yes", option[0]])
         elif "This destroys data" in self.plan:
             self.check("--yes alone is refused", "exit %d" % code)
         return text if self.check("the command succeeds", code != 0 and "exit %d: %s" % (code, text[-800:])) else None
@@ -174,10 +182,16 @@ class Journey:
         if not unnamed:
             self.check(what, "")
 
+    def is_vouchs_setting(self, difference):
+        """Returns true for a setting that the administrator has left at its default, and that setup said vouch would set."""
+        return (difference.kind == "setting" and ("setting", difference.key) not in self.original.service and
+                all(value is None or value.endswith("from command line") for value in (difference.old, difference.new)) and
+                names(self.setup_plan, difference.name))
+
     def end(self, copy=None, also_excused=lambda difference: False, may_lose_feed=False):
         """`copy` is a node that has got its data directory from the primary."""
         def is_excused(difference):
-            return is_named(self.plan, difference) or also_excused(difference)
+            return is_named(self.plan, difference) or also_excused(difference) or self.is_vouchs_setting(difference)
 
         if copy:
             position = self.db.sql("select pg_current_wal_flush_lsn()")
@@ -210,10 +224,6 @@ class Journey:
                 "the subscription receives every row once", db.subscription_problem):
             db.subscribe()
 
-    def unmount(self, *nodes):
-        for node in nodes:
-            self.db.shell(node, '! mountpoint -q "$1" || umount "$1"', "%s/%s" % (fresh.PGDATA, full.MOUNT))
-
     def setup(self):
         self.begin("setup")
         self.original = self.before
@@ -235,8 +245,9 @@ class Journey:
 
         self.begin("join " + node)
         words = ("join", "n1", "--word-file=-")
-        if self.command(node, *words, remedies={full.MOUNT: lambda: self.unmount(node)}) is None:
-            self.db.configuration_copy(node)
+        remedies = {"%s/%s" % (fresh.ETC, name): functools.partial(self.db.files_copy, node, name) for name in full.NAMED_FILES}
+        if self.command(node, *words, remedies={**remedies, full.MOUNT: lambda: self.db.mount_move(node)}) is None:
+            self.db.files_copy(node, *full.NAMED_FILES)
             if self.act(node, words) is None:
                 raise Failed("%s cannot join" % node)
         self.members.append(node)
@@ -280,7 +291,7 @@ class Journey:
         self.it.wait_for("n2 has diverged", lambda: "n2" in self.it.parted(self.db.primary) and
                          "refuses reads" in self.it.on("n2", "vouch", "health", check=False).stdout)
         self.begin("rejoin")
-        self.command("n2", "rejoin", remedies={full.MOUNT: lambda: self.unmount("n2")})
+        self.command("n2", "rejoin", remedies={full.MOUNT: lambda: self.db.mount_move("n2")})
         self.check("the plan names the table whose rows are discarded", not names(self.plan, "fast_log") and self.plan)
         # A diverged server accepts no connections. It still had the settings and slots that it had as the primary.
         self.before.nodes["n2"].update({key: item for key, item in self.before_failover.nodes["n2"].items() if key[0] not in FILE_KINDS})
@@ -324,13 +335,13 @@ class Journey:
             db.sql('alter table cold set tablespace pg_default; drop tablespace "%s"' % full.TABLESPACE)
 
         db, words = self.db, ("upgrade-postgresql", full.NEW_MAJOR)
-        remedies = {full.PREPARED: commit, full.TABLESPACE: tablespace_drop, full.MOUNT: lambda: self.unmount(*NODES)}
+        remedies = {full.PREPARED: commit, full.TABLESPACE: tablespace_drop, full.MOUNT: lambda: [db.mount_move(node) for node in NODES]}
         self.begin("upgrade")
         with self.agents_hurried():
-            refused = self.plan_read(db.primary, words, remedies)
+            refused, has_plan = self.plan_read(db.primary, words, remedies)
             self.check("the prepared transaction is refused by name", full.PREPARED not in refused and self.plan)
-            if full.PREPARED not in refused or "Nothing was changed" in self.plan and db.major == MAJOR and "/17/main" not in self.plan:
-                # The refusal has been reported. Without its possible causes the remaining steps can still be tested.
+            if full.PREPARED not in refused or not has_plan:
+                # That has been reported. Without these two items the remaining steps can still be tested.
                 for name in {full.PREPARED, full.TABLESPACE} - set(refused):
                     remedies[name]()
                 self.before = State(db, NODES)
@@ -354,7 +365,7 @@ class Journey:
         words = ("upgrade-postgresql", "back", "--reason=test")
         with self.agents_hurried():
             self.plan_read(self.db.primary, words, {})
-            self.act(self.db.primary, words, signs=True)
+            self.act(self.db.primary, words)
             self.settle(self.db.primary)
         self.version_check(MAJOR)
         self.before, self.marker = self.before_upgrade
