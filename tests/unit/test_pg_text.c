@@ -780,7 +780,7 @@ static void own_values_win_where_no_proof_forbids(void **state)
 	assert_int_equal(chdir(root), 0);
 	assert_int_equal(system("mkdir -p 'a b' pg_replslot/vouch_n1"), 0);
 	text_write("PG_VERSION", "15\n");
-	text_write("vouch.conf", VOUCH_PG_SETTINGS_HEAD "\nmax_slot_wal_keep_size=7");
+	text_write("vouch.conf", "max_slot_wal_keep_size=7");
 	text_write("postgresql.conf",
 		   "#max_slot_wal_keep_size = 1GB\nsynchronous_commit = off\n"
 		   "fsync = off\ninclude_dir 'a b'\ninclude = 'vouch.conf'");

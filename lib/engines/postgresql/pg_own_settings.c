@@ -3,125 +3,56 @@
 
 #include <ctype.h>
 #include <dirent.h>
-#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "common/whole_file.h"
-
-enum { INCLUDE_DEPTH_MAX = 10 };
-
-#define BLANKS " \t\r"
+#include "engines/postgresql/pg_conf_files.h"
 
 struct search {
 	const char *name;
 	char *value;
 	int is_found;
+	char vouch_file[PATH_MAX];
 };
 
-static void file_search(struct search *search, const char *path, int depth);
-
-/* Returns the value that begins at `text`, unquoted in place. */
-static char *value_unquote(char *text)
+static int is_administrators(void *data, const char *path, const char *named_by)
 {
-	char *to = text;
+	const struct search *search = data;
 
-	if (*text != '\'') {
-		text[strcspn(text, BLANKS "#")] = '\0';
-		return text;
-	}
-	for (const char *from = text + 1; *from != '\0'; from++) {
-		if (*from == '\'' && *++from != '\'')
-			break;
-		if (*from == '\\' && from[1] != '\0')
-			from++;
-		*to++ = *from;
-	}
-	*to = '\0';
-	return text;
+	(void)named_by;
+	return !vouch__path_is_same(path, search->vouch_file);
 }
 
-static int is_conf(const struct dirent *entry)
+static void setting_compare(void *data, const char *name, const char *value)
 {
-	const char *suffix = strrchr(entry->d_name, '.');
+	struct search *search = data;
 
-	return entry->d_name[0] != '.' && suffix && !strcmp(suffix, ".conf");
-}
-
-static int by_bytes(const struct dirent **one, const struct dirent **other)
-{
-	return strcmp((*one)->d_name, (*other)->d_name);
-}
-
-static void directory_search(struct search *search, const char *directory,
-			     int depth)
-{
-	struct dirent **entries = NULL;
-	const int count = scandir(directory, &entries, is_conf, by_bytes);
-	char path[PATH_MAX];
-
-	for (int i = 0; i < count; i++) {
-		if (snprintf(path, sizeof(path), "%s/%s", directory,
-			     entries[i]->d_name) < (int)sizeof(path))
-			file_search(search, path, depth);
-		free(entries[i]);
-	}
-	free(entries);
-}
-
-static void line_search(struct search *search, const char *file, char *line,
-			int depth)
-{
-	char *name = line + strspn(line, BLANKS), path[PATH_MAX];
-	char *end = name + strcspn(name, BLANKS "=#'");
-	const char *value = value_unquote(end + strspn(end, BLANKS "="));
-	const char *slash = strrchr(file, '/');
-
-	if (value == end)
-		return;
-	*end = '\0';
-	if (strcasecmp(name, search->name) == 0)
+	if (strcmp(name, search->name) == 0)
 		search->is_found = snprintf(search->value, VOUCH_NAME_SIZE,
 					    "%s", value) < VOUCH_NAME_SIZE;
-	if (strncasecmp(name, "include", strlen("include")) != 0 ||
-	    snprintf(path, sizeof(path), "%.*s%s",
-		     value[0] == '/' || !slash ? 0 : (int)(slash + 1 - file),
-		     file, value) >= (int)sizeof(path))
-		return;
-	if (strcasecmp(name, "include_dir") == 0)
-		directory_search(search, path, depth + 1);
-	else
-		file_search(search, path, depth + 1);
-}
-
-/* A file with an error keeps the server from starting, whatever this finds. */
-static void file_search(struct search *search, const char *path, int depth)
-{
-	char *text =
-		depth <= INCLUDE_DEPTH_MAX ? vouch__whole_read(path) : NULL;
-	char *rest = text;
-
-	if (text && strncmp(text, VOUCH_PG_SETTINGS_HEAD,
-			    strlen(VOUCH_PG_SETTINGS_HEAD)) != 0)
-		for (char *line; (line = strsep(&rest, "\n")) != NULL;)
-			line_search(search, path, line, depth);
-	free(text);
 }
 
 int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 			char value[VOUCH_NAME_SIZE])
 {
-	struct search search = { name, value, 0 };
+	struct search search = { .name = name, .value = value };
+	struct vouch_conf_reader reader = { is_administrators, setting_compare,
+					    &search, 0 };
+	const char *const files[] = { config->config_file[0]
+					      ? config->config_file
+					      : "postgresql.conf",
+				      "postgresql.auto.conf" };
 	char path[PATH_MAX];
 
-	(void)snprintf(path, sizeof(path), "%s/postgresql.conf",
-		       config->pgdata);
-	file_search(&search,
-		    config->config_file[0] ? config->config_file : path, 0);
-	(void)snprintf(path, sizeof(path), "%s/postgresql.auto.conf",
-		       config->pgdata);
-	file_search(&search, path, 0);
+	if (!vouch__path_resolve(config->pgdata, "vouch.conf",
+				 search.vouch_file))
+		return 0;
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		if (vouch__path_resolve(config->pgdata, files[i], path))
+			vouch__conf_settings_read(&reader, path, "config_file");
 	return search.is_found;
 }
 

@@ -558,7 +558,7 @@ char *vouch__pg_settings_file(const struct vouch_pg_settings *settings)
 
 	if (out == NULL)
 		return NULL;
-	fputs(VOUCH_PG_SETTINGS_HEAD " changes here are lost.\n"
+	fputs("# Written by vouch before each start; changes here are lost.\n"
 	      "# These values stand on the server's command line. For a start\n"
 	      "# outside the cluster manager, the last line of postgresql.conf\n"
 	      "# may be: include_if_exists = 'vouch.conf'\n"

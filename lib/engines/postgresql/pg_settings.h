@@ -36,7 +36,6 @@ vouch__pg_settings_make(const struct vouch_config *config,
 			struct vouch_pg_settings *settings,
 			struct vouch_error *error);
 void vouch__pg_settings_release(struct vouch_pg_settings *settings);
-#define VOUCH_PG_SETTINGS_HEAD "# Written by vouch before each start;"
 /* The text of the include file; free() it. NULL when out of memory. */
 VOUCH_MUST_CHECK char *
 vouch__pg_settings_file(const struct vouch_pg_settings *settings);

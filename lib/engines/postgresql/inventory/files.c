@@ -49,9 +49,25 @@ static const char overrides[] =
 	" 'hba_file', 'ident_file') OR (source = 'command line'"
 	" AND name <> 'unix_socket_directories')";
 
-int vouch__named_add(struct vouch_named *named, const char *path,
-		     const char *named_by)
+struct named {
+	const struct vouch_config *config;
+	struct vouch_inventory *inventory;
+	struct vouch_inventory settings; /* the last item of a name counts */
+	struct vouch_conf_reader reader;
+};
+
+static void setting_add(void *data, const char *name, const char *value)
 {
+	struct named *named = data;
+
+	vouch__inventory_add(&named->settings, VOUCH_ITEM_SETTING, name, value,
+			     NULL);
+}
+
+/* Adds a FILE item once. Returns false if it was there, or is vouch's own. */
+static int file_add(void *data, const char *path, const char *named_by)
+{
+	struct named *named = data;
 	const char *inner = vouch__path_below(path, named->config->pgdata);
 	char ownership[VOUCH_OWNERSHIP_SIZE];
 
@@ -64,7 +80,7 @@ int vouch__named_add(struct vouch_named *named, const char *path,
 	return 1;
 }
 
-static const char *value_of(const struct vouch_named *named, const char *name,
+static const char *value_of(const struct named *named, const char *name,
 			    const char *standard)
 {
 	VOUCH_EACH_ITEM (item, &named->settings, VOUCH_ITEM_SETTING)
@@ -80,17 +96,17 @@ static int is_on(const char *value)
 }
 
 /* Returns false if the file is optional and does not exist. */
-static int path_add(struct vouch_named *named, const char *directory,
+static int path_add(struct named *named, const char *directory,
 		    const char *name, const char *named_by, int is_optional)
 {
 	char path[PATH_MAX];
 
 	if (!vouch__path_resolve(directory, name, path))
-		named->is_incomplete = 1;
+		named->reader.is_incomplete = 1;
 	else if (is_optional && access(path, F_OK) != 0)
 		return 0;
 	else
-		vouch__named_add(named, path, named_by);
+		file_add(named, path, named_by);
 	return 1;
 }
 
@@ -112,7 +128,7 @@ static int libdir_find(const struct vouch_config *config, char path[PATH_MAX])
 }
 
 /* Looks for NAME and NAME.so in each directory of the search path. */
-static void library_add(struct vouch_named *named, const char *name,
+static void library_add(struct named *named, const char *name,
 			const char *named_by)
 {
 	const char *search = value_of(named, "dynamic_library_path", "$libdir");
@@ -167,7 +183,7 @@ static char *word_next(char **rest, const char *ends, const char *quotes,
 	return word;
 }
 
-static void list_add(struct vouch_named *named, enum form form, char *rest,
+static void list_add(struct named *named, enum form form, char *rest,
 		     const char *named_by)
 {
 	for (char end = ','; end != '\0';) {
@@ -183,8 +199,7 @@ static void list_add(struct vouch_named *named, enum form form, char *rest,
 
 /* Adds the programs that a shell command names by an absolute path: the first
  * word of each command, and any later word that is an executable file. */
-static void programs_add(struct vouch_named *named, char *rest,
-			 const char *named_by)
+static void programs_add(struct named *named, char *rest, const char *named_by)
 {
 	int is_first = 1, is_output = 0;
 
@@ -204,7 +219,7 @@ static void programs_add(struct vouch_named *named, char *rest,
 }
 
 /* Adds the directory of certificate revocation lists with its files. */
-static void tree_add(struct vouch_named *named, const char *name,
+static void tree_add(struct named *named, const char *name,
 		     const char *named_by)
 {
 	char path[PATH_MAX];
@@ -220,7 +235,7 @@ static void tree_add(struct vouch_named *named, const char *name,
 	(void)closedir(directory);
 }
 
-static void setting_follow(struct vouch_named *named,
+static void setting_follow(struct named *named,
 			   const struct path_setting *setting)
 {
 	const int is_used =
@@ -252,7 +267,7 @@ static void setting_follow(struct vouch_named *named,
 	free(value);
 }
 
-static void rules_follow(struct vouch_named *named, const char *directory,
+static void rules_follow(struct named *named, const char *directory,
 			 const char *setting, const char *standard)
 {
 	const char *given = value_of(named, setting, NULL);
@@ -260,13 +275,13 @@ static void rules_follow(struct vouch_named *named, const char *directory,
 
 	if (vouch__path_resolve(given ? named->config->pgdata : directory,
 				given ? given : standard, path))
-		vouch__named_rules_read(named, path, setting);
+		vouch__conf_rules_read(&named->reader, path, setting);
 	else
-		named->is_incomplete = 1;
+		named->reader.is_incomplete = 1;
 }
 
 /* `running` has the settings of a running server that override its files. */
-static void files_find(struct vouch_named *named,
+static void files_find(struct named *named,
 		       const struct vouch_inventory *running)
 {
 	static const char *const debian[] = { "environment", "pg_ctl.conf",
@@ -282,13 +297,13 @@ static void files_find(struct vouch_named *named,
 							  : "postgresql.conf",
 				 file) ||
 	    !vouch__path_resolve(file, "..", directory)) {
-		named->is_incomplete = 1;
+		named->reader.is_incomplete = 1;
 		return;
 	}
-	vouch__named_settings_read(named, file, "config_file");
+	vouch__conf_settings_read(&named->reader, file, "config_file");
 	if (vouch__path_resolve(config->pgdata, "postgresql.auto.conf", file) &&
 	    access(file, F_OK) == 0)
-		vouch__named_settings_read(named, file, "ALTER SYSTEM");
+		vouch__conf_settings_read(&named->reader, file, "ALTER SYSTEM");
 	VOUCH_EACH_ITEM (item, running, VOUCH_ITEM_SETTING)
 		vouch__inventory_add(&named->settings, VOUCH_ITEM_SETTING,
 				     item->name, item->value, NULL);
@@ -321,8 +336,9 @@ static enum vouch_error_code overrides_read(struct vouch_collection *server,
 
 enum vouch_error_code vouch__list_files(struct vouch_collection *collection)
 {
-	struct vouch_named named = { .config = collection->config,
-				     .inventory = collection->inventory };
+	struct named named = { .config = collection->config,
+			       .inventory = collection->inventory,
+			       .reader = { file_add, setting_add, &named, 0 } };
 	struct vouch_inventory running = { 0 };
 	enum vouch_error_code code = VOUCH_OK;
 
@@ -336,7 +352,7 @@ enum vouch_error_code vouch__list_files(struct vouch_collection *collection)
 	vouch__inventory_free(&running);
 	if (code != VOUCH_OK)
 		return code;
-	if (named.is_incomplete)
+	if (named.reader.is_incomplete)
 		return vouch__error_set(collection->error, VOUCH_E_LIMIT,
 					"PostgreSQL's configuration names a "
 					"path of more than %d bytes",

@@ -47,25 +47,6 @@ const char *vouch__path_below(const char *path, const char *directory)
 	return path + length + (path[length] == '/');
 }
 
-int vouch__path_resolve(const char *directory, const char *name,
-			char path[PATH_MAX])
-{
-	char whole[PATH_MAX], *rest = whole, *end = path;
-
-	if (snprintf(whole, sizeof(whole), "/%s/%s",
-		     name[0] == '/' ? "" : directory, name) >= PATH_MAX)
-		return 0;
-	for (const char *part; (part = strsep(&rest, "/")) != NULL;) {
-		if (strcmp(part, "..") == 0)
-			while (end > path && *--end != '/')
-				continue;
-		else if (part[0] != '\0' && strcmp(part, ".") != 0)
-			end = stpcpy(stpcpy(end, "/"), part);
-	}
-	strcpy(end, end == path ? "/" : "");
-	return 1;
-}
-
 struct walk {
 	struct vouch_inventory *inventory;
 	char path[PATH_MAX];

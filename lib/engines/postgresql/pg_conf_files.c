@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* Parses postgresql.conf, pg_hba.conf and pg_ident.conf for the files that they
- * include. A line with a syntax error is skipped: the server reports it. */
-#include "engines/postgresql/inventory/named.h"
+#include "engines/postgresql/pg_conf_files.h"
 
 #include <ctype.h>
 #include <dirent.h>
@@ -14,10 +12,10 @@
 #define BLANKS " \t\r"
 
 /* PostgreSQL's limit. It ends a loop of includes through symbolic links. */
-enum { DEPTH_MAX = 10 };
+enum { DEPTH_MAX = 10, SETTING_NAME_SIZE = 256 };
 
 struct source {
-	struct vouch_named *named;
+	struct vouch_conf_reader *reader;
 	void (*line_read)(const struct source *, char *line);
 	char directory[PATH_MAX];
 	int depth;
@@ -25,6 +23,25 @@ struct source {
 };
 
 static void rule_read(const struct source *source, char *line);
+
+int vouch__path_resolve(const char *directory, const char *name,
+			char path[PATH_MAX])
+{
+	char whole[PATH_MAX], *rest = whole, *end = path;
+
+	if (snprintf(whole, sizeof(whole), "/%s/%s",
+		     name[0] == '/' ? "" : directory, name) >= PATH_MAX)
+		return 0;
+	for (const char *part; (part = strsep(&rest, "/")) != NULL;) {
+		if (strcmp(part, "..") == 0)
+			while (end > path && *--end != '/')
+				continue;
+		else if (part[0] != '\0' && strcmp(part, ".") != 0)
+			end = stpcpy(stpcpy(end, "/"), part);
+	}
+	strcpy(end, end == path ? "/" : "");
+	return 1;
+}
 
 /* In pg_hba.conf a backslash at the end of a line continues the line. */
 static void continuations_join(char *text)
@@ -47,15 +64,16 @@ static void file_read(const struct source *parent, const char *name,
 {
 	struct source source = *parent;
 	char path[PATH_MAX], *text, *rest;
-	int is_new;
+	int is_wanted;
 
 	if (!vouch__path_resolve(parent->directory, name, path) ||
 	    !vouch__path_resolve(path, "..", source.directory)) {
-		parent->named->is_incomplete = 1;
+		parent->reader->is_incomplete = 1;
 		return;
 	}
-	is_new = vouch__named_add(source.named, path, named_by);
-	if (!is_new || ++source.depth > DEPTH_MAX)
+	is_wanted =
+		source.reader->file_found(source.reader->data, path, named_by);
+	if (!is_wanted || ++source.depth > DEPTH_MAX)
 		return;
 	source.is_list = named_by[0] == '@';
 	rest = text = vouch__whole_read(path);
@@ -86,10 +104,11 @@ static void directory_read(const struct source *parent, const char *name)
 	int count;
 
 	if (!vouch__path_resolve(parent->directory, name, source.directory)) {
-		parent->named->is_incomplete = 1;
+		parent->reader->is_incomplete = 1;
 		return;
 	}
-	vouch__named_add(source.named, source.directory, "include_dir");
+	source.reader->file_found(source.reader->data, source.directory,
+				  "include_dir");
 	count = scandir(source.directory, &entries, is_included, name_compare);
 	for (int i = 0; i < count; i++) {
 		file_read(&source, entries[i]->d_name, "include");
@@ -152,21 +171,20 @@ static void value_unquote(char *value)
 
 static void setting_read(const struct source *source, char *line)
 {
-	char *name = line + strspn(line, BLANKS);
-	char *end = name + strcspn(name, BLANKS "='#");
-	char *value = end + strspn(end, BLANKS "=");
+	char *start = line + strspn(line, BLANKS), name[SETTING_NAME_SIZE];
+	const size_t length = strcspn(start, BLANKS "='#");
+	char *value = start + length + strspn(start + length, BLANKS "=");
 
-	if (end == name)
+	source->reader->is_incomplete |= length >= sizeof(name);
+	if (length == 0 || length >= sizeof(name))
 		return;
+	for (size_t i = 0; i < length; i++)
+		name[i] = (char)tolower((unsigned char)start[i]);
+	name[length] = '\0';
 	value_unquote(value);
-	name = strndup(name, (size_t)(end - name));
-	source->named->settings.is_out_of_memory |= !name;
-	for (char *at = name; at && *at != '\0'; at++)
-		*at = (char)tolower((unsigned char)*at);
-	if (name && !directive_follow(source, name, value))
-		vouch__inventory_add(&source->named->settings,
-				     VOUCH_ITEM_SETTING, name, value, NULL);
-	free(name);
+	if (!directive_follow(source, name, value))
+		source->reader->setting_found(source->reader->data, name,
+					      value);
 }
 
 /* Returns the next token without its quotes, or NULL at the end of the line. */
@@ -210,20 +228,20 @@ static void rule_read(const struct source *source, char *line)
 		directive_follow(source, words[0], words[1]);
 }
 
-void vouch__named_settings_read(struct vouch_named *named, const char *path,
-				const char *named_by)
+void vouch__conf_settings_read(struct vouch_conf_reader *reader,
+			       const char *path, const char *named_by)
 {
-	const struct source source = { .named = named,
+	const struct source source = { .reader = reader,
 				       .line_read = setting_read,
 				       .directory = "/" };
 
 	file_read(&source, path, named_by);
 }
 
-void vouch__named_rules_read(struct vouch_named *named, const char *path,
-			     const char *named_by)
+void vouch__conf_rules_read(struct vouch_conf_reader *reader, const char *path,
+			    const char *named_by)
 {
-	const struct source source = { .named = named,
+	const struct source source = { .reader = reader,
 				       .line_read = rule_read,
 				       .directory = "/" };
 
