@@ -12,6 +12,7 @@
 #include "engines/postgresql/pg_setup.h"
 #include "engines/postgresql/pg_spare.h"
 #include "engines/postgresql/pg_unlogged.h"
+#include "engines/postgresql/pg_writers.h"
 
 struct query {
 	enum vouch_item_kind kind;
@@ -80,6 +81,7 @@ static const struct query shared[] = {
 	{ VOUCH_ITEM_REPLICATION_ROLE,
 	  "SELECT rolname FROM pg_roles WHERE rolreplication"
 	  " AND NOT " IS_OURS("oid") " ORDER BY 1" },
+	{ VOUCH_ITEM_ASYNC_WRITER, vouch__pg_shared_writers },
 };
 
 /* Members are left out later: the contract takes care of them. */
@@ -116,6 +118,7 @@ static const struct query of_database[] = {
 	  " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,"
 	  " pg_stat_file(pg_relation_filepath(c.oid), true)"
 	  " WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1" },
+	{ VOUCH_ITEM_ASYNC_WRITER, vouch__pg_database_writers },
 };
 /* clang-format on */
 

@@ -27,8 +27,7 @@ vouch__list_rows(struct vouch_collection *collection, enum vouch_item_kind kind,
 vouch_collector vouch__list_files;    /* FILE, DIRECTORY, LINK, MOUNT */
 vouch_collector vouch__list_managers; /* MANAGER */
 vouch_collector vouch__list_shared_catalogs;
-/* These are called with a connection to each database in turn. */
-vouch_collector vouch__list_writers; /* ASYNC_WRITER */
+/* This is called with a connection to each database in turn. */
 vouch_collector vouch__list_database_catalogs;
 
 #endif

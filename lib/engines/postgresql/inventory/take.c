@@ -58,8 +58,6 @@ static void database_collect(struct vouch_collection *server, const char *name)
 					  &database.connection, &error);
 	if (code == VOUCH_OK)
 		code = vouch__list_database_catalogs(&database);
-	if (code == VOUCH_OK)
-		code = vouch__list_writers(&database);
 	if (code != VOUCH_OK)
 		vouch__inventory_add(server->inventory, VOUCH_ITEM_UNREAD, name,
 				     NULL, error.text);
