@@ -27,7 +27,7 @@ static void entry_take(struct rejoin_run *it, const char *name)
 	char path[PATH_MAX], ownership[VOUCH_OWNERSHIP_SIZE];
 
 	if (!vouch__path_resolve(it->cli->config.pgdata, name, path) ||
-	    layout_is_data(name) ||
+	    layout_is_data(name) || strcmp(name, "pg_stat_tmp") == 0 ||
 	    vouch__inventory_find(&it->layout, VOUCH_ITEM_LINK, name))
 		return;
 	vouch__ownership_read(path, ownership);
