@@ -9,6 +9,7 @@
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/named.h"
 #include "engines/postgresql/pg_setup.h"
+#include "engines/postgresql/pg_unlogged.h"
 
 enum form { PATH, TREE, PLACE, PLACES, PARENT, LIBRARIES, COMMAND };
 
@@ -43,11 +44,13 @@ static const struct path_setting {
 	{ "ssl_passphrase_command", COMMAND, "ssl", NULL },
 };
 
-/* vouch itself puts unix_socket_directories on the command line. */
+/* vouch itself puts unix_socket_directories on the command line, and the
+ * recovery_end_command that restores unlogged relations. */
 static const char overrides[] =
 	"SELECT name, setting FROM pg_settings WHERE name IN ('config_file',"
 	" 'hba_file', 'ident_file') OR (source = 'command line'"
-	" AND name <> 'unix_socket_directories')";
+	" AND name <> 'unix_socket_directories'"
+	" AND strpos(setting, '" VOUCH_PG_HOLDING "') = 0)";
 
 int vouch__named_add(struct vouch_named *named, const char *path,
 		     const char *named_by)
