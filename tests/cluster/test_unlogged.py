@@ -92,10 +92,10 @@ def in_place(report, it):
 def switchover(report, it):
     psql(it, "n1", "app", "select pg_create_logical_replication_slot('cdc', 'pgoutput')",
          "select pg_create_physical_replication_slot('barman', true)")
-    for node in ("n1", "n2"):
+    for node, state in (("n1", "has data"), ("n2", "may have data")):
         code, said = vouch(it, node, "switchover", "n2", "--yes")
         report.check("on %s, switchover names the table and the slots, and needs --discard" % node, code == 1 and
-                     all(text in said for text in ("app/public.sessions has data", "slot cdc", "slot barman", "--discard=unlogged-tables"))
+                     all(text in said for text in ("app/public.sessions " + state, "slot cdc", "slot barman", "--discard=unlogged-tables"))
                      and "idle" not in said and "vouch_n2" not in said and is_primary(it, "n1"), said)
     with subprocess.Popen(inside(it, "n1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xqd", "app", "-c",
                                  "begin; lock pg_extension; select pg_sleep(600)"), stderr=subprocess.DEVNULL):
@@ -131,7 +131,8 @@ def leave(report, it):
     report.check("leave names all that is tied to vouch, and needs --discard", code == 1 and all(text in said for text in wanted) and
                  said.count("is dropped with them") == 3, ([text for text in wanted if text not in said], said))
     code, said = vouch(it, "n1", "leave", "--yes", "--discard=dependent-objects")
-    report.check("leave ends, and commits do not block", code == 0 and it.sql("n1", "insert into given values (2) returning 1") == "1", said)
+    report.check("leave ends, and commits do not block", code == 0 and it.sql("n1", "insert into given values (2) returning 1") == "1",
+                 said[-900:])
     report.check("leave keeps the rows", has_rows(it, "n1") and held(it, "n1") == "")
     left = it.sql("n1", "select string_agg(slot_name, ' ' order by slot_name), (select string_agg(gid, ' ') from pg_prepared_xacts), "
                         "to_regnamespace('vouch'), to_regrole('%s') from pg_replication_slots where slot_name ~ 'vouch'" % role)

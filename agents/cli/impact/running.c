@@ -98,9 +98,10 @@ int impact_name_takeover(struct impact *impact,
 		relation_name(impact, item);
 	VOUCH_EACH_ITEM (item, &left, VOUCH_ITEM_DATABASE)
 		impact_destroys(impact, VOUCH_ITEM_UNLOGGED, NULL,
-				"Unlogged tables in database %s have data, and "
+				"Unlogged tables in database %s %s data, and "
 				"will be empty on the new primary.",
-				item->name);
+				item->name,
+				item->value[0] ? "have" : "may have");
 	VOUCH_EACH_ITEM (item, &left, VOUCH_ITEM_SLOT)
 		slot_name(impact, item, from->name,
 			  to ? to->name : "the new primary");

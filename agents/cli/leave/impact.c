@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "engines/postgresql/pg_control.h"
+#include "engines/postgresql/pg_required.h"
 #include "engines/postgresql/pg_settings.h"
 #include "engines/postgresql/pg_slots.h"
 
@@ -17,6 +17,7 @@ enum { FIND_MS = 30000 };
 static int is_silent(const char *name)
 {
 	return strcmp(name, STANDBY_NAMES) == 0 || strcmp(name, "port") == 0 ||
+	       strcmp(name, "unix_socket_directories") == 0 ||
 	       strncmp(name, "primary_", strlen("primary_")) == 0 ||
 	       strncmp(name, "recovery_", strlen("recovery_")) == 0;
 }
@@ -30,7 +31,7 @@ static void pinned_name(struct impact *impact, const char *name,
 		&impact->before, VOUCH_ITEM_FILE_SETTING, name);
 	const char *value = now ? now->value : pinned;
 
-	if (is_silent(name) || (now && now->detail[0] == '/' && file))
+	if (now && now->detail[0] == '/' && file)
 		return;
 	if (file && strcasecmp(file->value, value) != 0)
 		impact_changes(impact, VOUCH_ITEM_SETTING, name,
@@ -42,6 +43,18 @@ static void pinned_name(struct impact *impact, const char *name,
 			       value);
 }
 
+/* Compares in the setting's base unit, so that 4GB equals 4096MB. */
+static int is_configured(const struct leave *it,
+			 const struct vouch_pg_setting *pinned)
+{
+	char value[64];
+
+	return vouch__pg_configured_text(it->config, pinned->name,
+					 vouch__deadline_in(FIND_MS), value,
+					 sizeof(value)) &&
+	       strcmp(value, pinned->value) == 0;
+}
+
 static void settings_name(struct leave *it)
 {
 	struct vouch_pg_settings pinned;
@@ -50,8 +63,10 @@ static void settings_name(struct leave *it)
 	if (vouch__pg_settings_make(it->config, NULL, &pinned, &ignored) ==
 	    VOUCH_OK)
 		for (size_t i = 0; i < pinned.count; i++)
-			pinned_name(&it->impact, pinned.list[i].name,
-				    pinned.list[i].value);
+			if (!is_silent(pinned.list[i].name) &&
+			    !is_configured(it, &pinned.list[i]))
+				pinned_name(&it->impact, pinned.list[i].name,
+					    pinned.list[i].value);
 	vouch__pg_settings_release(&pinned);
 	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++)
 		if (vouch__inventory_find(&it->impact.before,

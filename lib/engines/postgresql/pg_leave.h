@@ -26,10 +26,11 @@ vouch__pg_leave_standby(const struct vouch_config *config,
 /*
  * On the running primary. Adds these items to `found`:
  *
- *   DEPENDENT         an object that is dropped with vouch's schema or roles
- *   REPLICATION_ROLE  an object, role or database that is tied to a role of
- * vouch; "owned", "granted", "member" or "elsewhere"; that role SLOT each slot
- *   SYNC_CLIENT       each WAL receiver, synchronous or not; its slot
+ * - DEPENDENT: an object that is dropped with vouch's schema or roles.
+ * - REPLICATION_ROLE: an object, role or database that is tied to a role of
+ *   vouch; "owned", "granted", "member" or "elsewhere"; that role.
+ * - SLOT: each slot.
+ * - SYNC_CLIENT: each WAL receiver, synchronous or not; its slot.
  */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_leave_find(const struct vouch_config *config,

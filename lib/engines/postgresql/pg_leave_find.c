@@ -68,7 +68,8 @@ static const char slots_sql[] =
 static const char receivers_sql[] =
 	"SELECT application_name, coalesce(slot_name, '') FROM "
 	"pg_stat_replication"
-	" LEFT JOIN pg_replication_slots ON active_pid = pid";
+	" LEFT JOIN pg_replication_slots ON active_pid = pid WHERE state <> "
+	"'startup'";
 
 enum vouch_error_code vouch__pg_leave_find(const struct vouch_config *config,
 					   struct vouch_deadline deadline,

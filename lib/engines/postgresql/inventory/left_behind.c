@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * A standby has the catalogs of unlogged tables, but not their files. It asks
- * the primary for the size of each file, with the functions that vouch's role
- * may call for pg_rewind.
+ * the primary for the size of each table. vouch's role can learn that in the
+ * configured database, and in others only if it has the privileges of
+ * pg_rewind.
  */
 #include "engines/postgresql/inventory/left_behind.h"
 
@@ -25,7 +26,7 @@ static const char relations_sql[] =
 	"  JOIN pg_class t ON t.oid = refobjid WHERE objid = c.oid"
 	"  AND classid = 'pg_class'::regclass AND refclassid = classid"
 	"  AND t.relpersistence = 'u') THEN 'column sequence' ELSE 'sequence' END,"
-	" pg_relation_filepath(c.oid)"
+	" pg_relation_filepath(c.oid), c.oid"
 	" FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
 	" WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1";
 
@@ -39,8 +40,10 @@ static const char databases_sql[] =
 	" inits AS MATERIALIZED (SELECT datname, concat_ws('/', place, oid, f) AS f"
 	"  FROM pg_database, places, pg_ls_dir(place || '/' || oid, true, false) f"
 	"  WHERE f ~ '^[0-9]+_init$')"
-	" SELECT DISTINCT datname FROM inits WHERE (pg_stat_file(f, true)).size = 0"
-	" AND (pg_stat_file(left(f, -5), true)).size > 0 ORDER BY 1";
+	" SELECT DISTINCT datname, CASE WHEN NOT pg_is_in_recovery()"
+	"  THEN 'has data' END FROM inits WHERE (pg_stat_file(f, true)).size = 0"
+	" AND (pg_is_in_recovery() OR (pg_stat_file(left(f, -5), true)).size > 0)"
+	" ORDER BY 1";
 
 /* A copy of a failover slot is of use once it is no longer temporary. */
 static const char slots_sql[] =
@@ -78,16 +81,24 @@ static PGconn *member_connect(const struct listing *it,
 }
 
 /* Returns "has data", "empty", or "" if the primary does not say. */
-static const char *file_state(const struct listing *it, const char *path)
+static const char *table_state(const struct listing *it, const char *database,
+			       const char *path, const char *oid)
 {
 	char sql[256];
 	enum vouch_answer has_data = VOUCH_UNKNOWN;
 	PGresult *result = NULL;
+	const int length =
+		strcmp(database, it->handover->config->database) == 0
+			? snprintf(sql, sizeof(sql),
+				   "SELECT CASE WHEN "
+				   "set_config('lock_timeout', '500', true) <> "
+				   "'' THEN pg_relation_size(%s) > 0 END",
+				   oid)
+			: snprintf(sql, sizeof(sql),
+				   "SELECT (pg_stat_file('%s', true)).size > 0",
+				   path);
 
-	if (!strpbrk(path, "'\\") &&
-	    snprintf(sql, sizeof(sql),
-		     "SELECT (pg_stat_file('%s', true)).size > 0",
-		     path) < (int)sizeof(sql))
+	if (!strpbrk(path, "'\\") && length < (int)sizeof(sql))
 		result = ask(it, it->primary, sql);
 	if (result)
 		has_data = vouch__pg_value_answer(result, 0, 0);
@@ -130,13 +141,30 @@ static int relations_list(const struct listing *it, const char *database)
 		const char *state = item ? item->value : "";
 
 		if (state[0] == '\0' && strcmp(kind, "table") == 0)
-			state = file_state(it, PQgetvalue(result, row, 2));
+			state = table_state(it, database,
+					    PQgetvalue(result, row, 2),
+					    PQgetvalue(result, row, 3));
 		if (strcmp(state, "empty") != 0)
 			vouch__inventory_add(it->left, VOUCH_ITEM_UNLOGGED,
 					     name, state, kind);
 	}
 	PQclear(result);
 	return result != NULL;
+}
+
+/* Any node has the init forks, and the local superuser may list them. */
+static PGresult *databases_ask(const struct listing *it)
+{
+	struct vouch_error ignored = { 0 };
+	PGconn *local = NULL;
+	PGresult *result = NULL;
+
+	if (vouch__pg_connect_local(it->handover->config,
+				    it->handover->deadline, &local, NULL,
+				    &ignored) == VOUCH_OK)
+		result = ask(it, local, databases_sql);
+	PQfinish(local);
+	return result ? result : ask(it, it->primary, databases_sql);
 }
 
 static void unlogged_list(const struct listing *it)
@@ -158,13 +186,13 @@ static void unlogged_list(const struct listing *it)
 			is_complete = 0;
 	}
 	if (!is_complete)
-		result = ask(it, it->primary, databases_sql);
+		result = databases_ask(it);
 	for (int row = 0; result && row < PQntuples(result); row++)
 		if (!vouch__inventory_find(&read, VOUCH_ITEM_DATABASE,
 					   PQgetvalue(result, row, 0)))
 			vouch__inventory_add(it->left, VOUCH_ITEM_DATABASE,
-					     PQgetvalue(result, row, 0), NULL,
-					     NULL);
+					     PQgetvalue(result, row, 0),
+					     PQgetvalue(result, row, 1), NULL);
 	it->left->is_listed[VOUCH_ITEM_UNLOGGED] = is_complete || result;
 	PQclear(result);
 	vouch__inventory_free(&read);

@@ -18,11 +18,10 @@ struct vouch_handover {
  * Adds these items to `left`, and sets is_listed for each kind that is
  * complete:
  *
- *   UNLOGGED  a relation that is not known to be empty; "has data" or "";
- *             "table", "sequence", or "column sequence" if an unlogged table
- * owns it DATABASE  a database that `local` lacks, and whose unlogged tables
- * have data SLOT      a slot of the administrator that `to` lacks; "physical"
- * or "logical"
+ * - UNLOGGED: a relation that is not known to be empty; "has data" or "";
+ *   "table", "sequence", or "column sequence" if an unlogged table owns it.
+ * - DATABASE: one with such tables that `local` lacks; "has data" or "".
+ * - SLOT: an administrator's slot that `to` lacks; "physical" or "logical".
  */
 void vouch__left_behind_list(const struct vouch_handover *handover,
 			     struct vouch_inventory *left);
