@@ -82,9 +82,11 @@ static const char access_script[] =
 /*
  * $3 is empty, or the directory that the administrator's files were copied
  * from. The files that identify the cluster go last, so that an interrupted
- * removal can be repeated.
+ * removal can be repeated. An agent may begin a second removal while the first
+ * one runs, hence the lock.
  */
 static const char remove_script[] =
+	"exec 9<\"$1\"; flock 9\n"
 	TABLESPACES_REMOVE
 	"[ ! -d pg_wal ] || find -H pg_wal -mindepth 1 -maxdepth 1"
 	" -regextype posix-extended -regex 'pg_wal/([0-9A-F]{24}.*|"
