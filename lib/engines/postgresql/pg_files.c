@@ -94,11 +94,23 @@ static int write_fully(int fd, const char *content)
 	return 0;
 }
 
+/* Opens a file for writing. As with PostgreSQL's own files, the group may read it
+ * if it may read the directory: a backup program in that group needs every file. */
+static int file_create(int directory, const char *name, int flags)
+{
+	const int fd = openat(directory, name,
+			      O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC | flags,
+			      0600);
+	struct stat seen;
+
+	if (fd >= 0 && fstat(directory, &seen) == 0 && (seen.st_mode & S_IRGRP))
+		(void)fchmod(fd, 0640);
+	return fd;
+}
+
 static int write_new(int directory, const char *name, const char *content)
 {
-	int saved, fd = openat(directory, name,
-			       O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW |
-				       O_CLOEXEC, 0600);
+	int saved, fd = file_create(directory, name, O_TRUNC);
 
 	if (fd < 0)
 		return -1;
@@ -160,8 +172,7 @@ enum vouch_error_code vouch__pg_file_ensure(const struct vouch_config *config,
 
 	if (code != VOUCH_OK)
 		return code;
-	fd = openat(directory, name,
-		    O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+	fd = file_create(directory, name, 0);
 	if (fd < 0 && !is_of_another_user(directory, name))
 		code = failed(config, "create", name, error);
 	else if ((fd >= 0 && fsync(fd) != 0) || fsync(directory) != 0)
