@@ -118,6 +118,13 @@ static enum vouch_error_code finding_name(void *data, const char *topic,
 			"standby has joined or is gone, run on %s: SELECT "
 			"pg_drop_replication_slot('%s')",
 			name, value, it->config->node, name);
+	else if (IS("physical-slot"))
+		impact_warns(
+			&it->impact,
+			"The physical replication slot %s stays on %s at a "
+			"failover or a switchover. Its client needs a slot of "
+			"that name on the new primary.",
+			name, it->config->node);
 	else if (IS("logical-slot"))
 		logical_slot_name(it, name, value[0] != '\0');
 	else if (IS("stderr"))

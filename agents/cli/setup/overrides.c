@@ -148,6 +148,12 @@ enum vouch_error_code overrides_name(struct impact *impact,
 	for (size_t i = 0; code == VOUCH_OK && i < settings.count; i++) {
 		const struct vouch_pg_setting *setting = &settings.list[i];
 
+		if (setting->is_own && value_now(impact, setting->name))
+			impact_changes(impact, VOUCH_ITEM_SETTING,
+				       setting->name,
+				       WHEN "%s keeps your value, but a later "
+					    "change of it needs a restart.",
+				       setting->name);
 		/* The port and the socket directories stay as they are. */
 		if (setting->is_own ||
 		    (strstr(appended, setting->name) &&
@@ -160,6 +166,12 @@ enum vouch_error_code overrides_name(struct impact *impact,
 		pin_name(impact, config, setting);
 	}
 	vouch__pg_settings_release(&settings);
+	impact_changes(impact, VOUCH_ITEM_SETTING, "primary_conninfo",
+		       WHEN
+		       "the server's command line also sets primary_conninfo, "
+		       "primary_slot_name, recovery_target_action and "
+		       "unix_socket_directories. After a crash or a base "
+		       "backup it may set recovery_init_sync_method.");
 	listed_clients_name(impact, config, list ? list : "");
 	VOUCH_EACH_ITEM (client, &impact->before, VOUCH_ITEM_SYNC_CLIENT)
 		client_name(impact, config, client->name);

@@ -134,6 +134,8 @@ static const char findings_question[] = WITH
 	" UNION ALL SELECT 'overruled', name, '' FROM given WHERE is_auto"
 	" UNION ALL SELECT 'former-slot', slot_name, pg_size_pretty(bytes) FROM slot"
 	"  WHERE is_former"
+	" UNION ALL SELECT 'physical-slot', slot_name, '' FROM slot"
+	"  WHERE slot_type = 'physical' AND is_former IS NOT TRUE"
 	" UNION ALL SELECT 'logical-slot', slot_name, CASE WHEN to_jsonb(s) ? 'failover'"
 	"  THEN 'copyable' ELSE '' END FROM slot s WHERE slot_type = 'logical'"
 	"  AND NOT pg_is_in_recovery() AND (to_jsonb(s)->>'failover' = 'true'"

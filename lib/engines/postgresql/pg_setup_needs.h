@@ -25,6 +25,7 @@ vouch__pg_needs_look(const struct vouch_config *config, PGconn *connection,
  *   replaced         a setting     the value that vouch setup replaces
  *   overruled        a setting     (ALTER SYSTEM hides the carried value)
  *   former-slot      the slot      the WAL that it retains
+ *   physical-slot    the slot      (any other physical slot of a client)
  *   logical-slot     the slot      "copyable" from PostgreSQL 17 on
  *   stderr           (the server log goes to its standard error)
  */
