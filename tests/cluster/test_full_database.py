@@ -201,8 +201,10 @@ class Journey:
             node == copy and self.step.startswith("join"))])
         self.judge(found, is_excused, "the dump and the inventory are as before, except for what the plan named")
         if copy:
-            self.judge({difference: [copy + " against the primary"] for difference in differences(after.service, after.nodes[copy], COPIED_KINDS)},
-                       is_excused, "%s has what the primary has" % copy)
+            # A link that the node had before is its own, and has been compared above.
+            own = {key for kind, key in self.before.nodes[copy] if kind == "link"}
+            self.judge({one: [copy + " against the primary"] for one in differences(after.service, after.nodes[copy], COPIED_KINDS)
+                        if not (one.kind == "link" and one.key in own)}, is_excused, "%s has what the primary has" % copy)
         lost = [difference.key for difference, places in found.items() if "the primary" in places and after.has_lost(difference)]
         self.check("no data is lost without a confirmation of its own", not self.is_confirmed and lost)
         self.probe("pg_amcheck finds nothing", full.on_each([self.db.primary] + [copy] * bool(copy), self.db.corruption))
