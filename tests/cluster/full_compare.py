@@ -74,8 +74,11 @@ def is_named(plan: str, difference: Difference) -> bool:
     if difference.kind in ("file", "directory"):
         return any(names(line, difference.name) or names(line, difference.key) for line in plan.splitlines()
                    if re.search(r"\b(owner|mode|permissions)\b", line)) and difference.new not in (None, "missing")
+    if difference.kind in DISK_KINDS:
+        # A mount on one node and a link on another may have the same name.
+        return any(names(line, difference.name) for line in plan.splitlines() if difference.kind in line)
     return names(plan, difference.name)
 
 
-def warnings_of(plan: str) -> str:
-    return "\n".join(re.findall(r"^Warning:.*(?:\n .*)*", plan, flags=re.M))
+def section_of(plan: str, heading: str) -> str:
+    return "\n".join(re.findall(r"^%s:.*(?:\n .*)*" % heading, plan, flags=re.M))

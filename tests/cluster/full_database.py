@@ -253,7 +253,7 @@ class Database:
     def slot_problem(self, marker: str) -> str:
         rows = self.sql("select count(*) from pg_logical_slot_get_changes(%s, null, null) where strpos(data, %s) > 0"
                         % (literal(LOGICAL_SLOT), literal(literal(marker))))
-        return "" if rows == "1" else "the change that was unread before the step was decoded %s times" % rows
+        return "" if rows == "1" else "the change was decoded %s times" % rows
 
     def subscription_problem(self) -> str:
         last = int(self.output("n3", PG_BIN + "psql", "-XAt", "-h", PUBLISHER, "-p", "5440", "-U", "postgres", "-c",

@@ -20,7 +20,7 @@ import fresh  # noqa: E402
 import full_database as full  # noqa: E402
 from fresh import MAJOR, NODES  # noqa: E402
 from full_compare import (DATA_KINDS, DISK_KINDS, FILE_KINDS, NODE_KINDS, REPLICATED_KINDS, SERVICE_KINDS, differences,  # noqa: E402
-                          is_named, is_vouchs, names, warnings_of)
+                          is_named, is_vouchs, names, section_of)
 from labtest import Failed, lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 from test_upgrade_major import stage  # noqa: E402
@@ -217,7 +217,10 @@ class Journey:
         if ("prepared transaction", full.PREPARED) in after.service:
             self.probe("the prepared transaction commits", lambda: db.prepared_problem(self.marker))
         if ("slot", full.LOGICAL_SLOT) in after.service:
-            self.probe("the logical slot has its unread change", lambda: db.slot_problem(self.marker))
+            if self.is_confirmed and names(section_of(self.plan, "This destroys data"), full.LOGICAL_SLOT):
+                self.probe("the logical slot decodes a new change", lambda: db.slot_problem(db.marker_write()))
+            else:
+                self.probe("the logical slot has its unread change", lambda: db.slot_problem(self.marker))
         if ("slot", full.PHYSICAL_SLOT) in after.service:
             self.probe("pg_receivewal gets WAL", db.receiver_problem)
         for what, probe in db.probes(self.members):
@@ -237,7 +240,7 @@ class Journey:
             raise Failed("vouch setup printed no join token")
         self.token = tokens[-1]
         self.check("the plan warns of the writers that wait for no standby",
-                   [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if not names(warnings_of(self.plan), name)])
+                   [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if not names(section_of(self.plan, "Warning"), name)])
         self.end()
 
     def join(self, node):
@@ -276,7 +279,7 @@ class Journey:
         self.begin("failover")
         self.before_failover = self.before
         # Nobody can be asked before a failover.
-        self.plan, self.is_confirmed = warnings_of(self.setup_plan), True
+        self.plan, self.is_confirmed = section_of(self.setup_plan, "Warning"), True
         self.it.run("stall")
         self.db.sql("select %s(2000); select pg_sleep(1)" % full.ASYNCHRONOUS_FUNCTION)
         self.it.run("power", "off", "n2")
