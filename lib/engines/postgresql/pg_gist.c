@@ -24,7 +24,7 @@ union page {
 _Static_assert(sizeof(union page) == PAGE, "a page has no padding");
 
 /* The data checksum of PostgreSQL's page format: 32 interleaved FNV-1a sums,
- * each with its own initial value. */
+ * each with the initial value that the format defines. */
 static uint16_t checksum_of(union page *page, uint32_t block)
 {
 	uint32_t lanes[LANES] = {
