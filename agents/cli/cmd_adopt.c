@@ -33,6 +33,7 @@ struct adoption {
 	char incarnation[VOUCH_NAME_SIZE];
 	struct vouch_cluster_grant grant;
 	int has_row; /* an adoption that was cut off got as far as the log */
+	int is_planned; /* vouch setup has shown and confirmed the impact */
 	struct vouch_error error;
 };
 
@@ -306,24 +307,29 @@ static enum vouch_error_code cluster_record(struct adoption *adoption)
 	return claim(adoption);
 }
 
-/* Adoption changes no setting, but the next start does. So this only informs,
- * and an inventory that fails does not prevent the adoption. */
-static void overrides_tell(const struct vouch_config *config)
+/* Adoption changes no setting, but the next start does. An inventory that fails
+ * does not prevent the adoption. */
+static enum vouch_error_code overrides_confirm(struct adoption *adoption)
 {
+	const struct cli *cli = adoption->cli;
 	struct impact impact = { 0 };
 	struct vouch_error error = { 0 };
+	enum vouch_error_code code;
 
-	if (impact_begin(&impact, config, &error) == VOUCH_OK &&
-	    overrides_name(&impact, config, "", &error) == VOUCH_OK) {
-		leftovers_name(&impact, config);
+	if (impact_begin(&impact, &cli->config, &error) == VOUCH_OK &&
+	    overrides_name(&impact, &cli->config, "", &error) == VOUCH_OK)
+		leftovers_name(&impact, &cli->config);
+	else
+		impact_warns(&impact,
+			     "vouch cannot list the settings that the next start "
+			     "changes: %s",
+			     error.text);
+	if (!cli->quiet)
 		impact_show(&impact, stderr);
-	} else {
-		(void)fprintf(stderr,
-			      "vouch: cannot list the settings that the next "
-			      "start changes: %s\n",
-			      cli_harmless(error.text));
-	}
+	code = impact_confirm(&impact, cli, &adoption->error);
 	impact_free(&impact);
+	adoption->deadline = vouch__deadline_in(cli->timeout_ms);
+	return code;
 }
 
 static enum vouch_error_code adopt(struct adoption *adoption)
@@ -333,8 +339,8 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 
 	if (code == VOUCH_OK)
 		code = vouch__managers_check(config, &adoption->error);
-	if (code == VOUCH_OK && !adoption->cli->quiet)
-		overrides_tell(config);
+	if (code == VOUCH_OK && !adoption->is_planned)
+		code = overrides_confirm(adoption);
 	if (code == VOUCH_OK)
 		code = adoption->context.engine->directory_observe(
 			config, &adoption->directory, &adoption->error);
@@ -418,8 +424,10 @@ static enum vouch_error_code adoption_run(struct adoption *adoption,
 enum vouch_error_code adopt_within(struct cli *cli, struct vouch_error *error)
 {
 	static struct adoption adoption;
-	enum vouch_error_code code = adoption_run(&adoption, cli);
+	enum vouch_error_code code;
 
+	adoption.is_planned = 1;
+	code = adoption_run(&adoption, cli);
 	*error = adoption.error;
 	return code;
 }

@@ -811,7 +811,7 @@ const struct cli_option cli_table[] = {
 		.name = "discard",
 		.value = "KIND,...",
 		.commands = "setup join switchover restart contract member "
-			    "rejoin leave site upgrade-postgresql",
+			    "rejoin leave site upgrade-postgresql adopt",
 		.help = "confirm the loss of data that the plan lists",
 		.more = "--yes does not confirm such a loss. A command that "
 			"would destroy data changes nothing, and prints the "

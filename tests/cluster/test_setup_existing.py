@@ -214,11 +214,13 @@ def supervised(report):
         shutil.chown(base + "/home", "postgres")
         data = base + "/home/data"
         subprocess.run(as_postgres(PG_BIN + "initdb", "-N", data), check=True, capture_output=True, cwd="/")
-        subprocess.run(as_postgres(PG_BIN + "postgres", "--single", "-D", data, "postgres"), input=b"create role vouch replication\n",
+        prepare = (b"create role vouch replication\nselect pg_create_physical_replication_slot('barman', true)\n"
+                   b"create table filler as select generate_series(1, 100000)\n")
+        subprocess.run(as_postgres(PG_BIN + "postgres", "--single", "-D", data, "postgres"), input=prepare,
                        check=True, capture_output=True, cwd="/")
         with open(base + "/pgsql.conf", "w", encoding="utf-8") as out:
             out.write("name=pgsql\nmanager=none\nk=0\nmembers=n1=127.0.0.1 n2=127.0.0.1:{1}\npgdata={0}/data\nsocket_dir={0}\n"
-                      "state_dir={0}/state\n".format(base + "/home", absent.getsockname()[1]))
+                      "state_dir={0}/state\nslot_keep=1MB\n".format(base + "/home", absent.getsockname()[1]))
         for parent, wanted in (("runsv", "runsv"), ("stolon-keeper", "stolon"), ("pg_autoctl: start/stop postgres", "pg_auto_failover"),
                                ("bash", None)):
             start = "%spostgres -D %s -h '' -k %s/home -c cluster_name=shop; true" % (PG_BIN, data, base)
@@ -226,14 +228,17 @@ def supervised(report):
                                   text=True, cwd="/", env=CLEAN_ENV) as server:
                 try:
                     next(line for line in server.stderr if "ready to accept" in line)
-                    done = subprocess.run([glob.glob(STAGE + "/usr/*bin/vouch")[0], "--config=%s/pgsql.conf" % base, "--node=n1", "adopt"],
-                                          capture_output=True, text=True, check=False)
+                    adopt = [glob.glob(STAGE + "/usr/*bin/vouch")[0], "--config=%s/pgsql.conf" % base, "--node=n1", "adopt"]
+                    refused, done = [subprocess.run(adopt + more, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
+                                     for more in ([], ["--discard=replication-slots"])]
                 finally:
                     subprocess.run(as_postgres(PG_BIN + "pg_ctl", "stop", "-D", data), check=False, capture_output=True, cwd="/")
             if wanted:
                 report.check("adopt refuses a child of " + parent, done.returncode != 0 and wanted.lower() + " (process" in
                              done.stderr.lower(), done.stderr)
             else:
+                report.check("adopt does not let slot_keep invalidate a slot without --discard", refused.returncode != 0 and
+                             "barman" in refused.stderr and "--discard=replication-slots" in refused.stderr, refused.stderr)
                 report.check("adopt names what the next start changes", done.returncode == 0 and "from 'shop'" in done.stderr, done.stderr)
 
 

@@ -264,9 +264,10 @@ enum vouch_error_code impact_confirm(const struct impact *impact,
 			destruction_show(impact, stderr);
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
-			"this command would destroy data, which --yes does not "
-			"confirm. To confirm the loss, add the option "
-			"--discard=%s",
+			"this command would destroy data%s. To confirm the "
+			"loss, "
+			"add the option --discard=%s",
+			cli->yes ? ", which --yes does not confirm" : "",
 			needed);
 	}
 	(void)fputs("Type 'discard' to confirm this loss of data: ", stderr);

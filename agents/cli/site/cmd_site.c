@@ -117,6 +117,10 @@ static enum vouch_decision verb_run(struct cli *cli, const struct verb *verb,
 		code = verb->run(&it, argument, &done);
 	site_unlock(&it);
 	vouch__context_close(&it.context);
+	if (code == VOUCH_OK && it.impact.before.count > 0) {
+		answer_changed(cli, "'vouch site %s' is done.", verb->name);
+		code = impact_verify_running(&it.impact, it.config, &it.error);
+	}
 	if (code == VOUCH_OK && verb)
 		done_write(&it, &done);
 	impact_free(&it.impact);
