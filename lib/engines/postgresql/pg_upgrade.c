@@ -25,6 +25,13 @@ enum { ROOM = 4 * VOUCH_PATH_SIZE, STOP_MS = 60000 };
 	"mkdir -p \"$2/pg_tblspc\"; find \"$1\" -maxdepth 1 -type l -exec "    \
 	"cp -Pf -t \"$2/pg_tblspc\" {} +"
 
+/* $1 the old data directory, $2 the new one. pg_stat_tmp has only temporary
+ * files, so the new version can use the same place once the old one is down. */
+#define STAT_LINK_COPY                                                         \
+	"[ -L \"$1/pg_stat_tmp\" ] && to=$(readlink -e \"$1/pg_stat_tmp\") "   \
+	"|| exit 0; rm -rf --one-file-system \"$2/pg_stat_tmp\"; "             \
+	"ln -sT \"$to\" \"$2/pg_stat_tmp\""
+
 static enum vouch_error_code run(const struct vouch_upgrade_job *job,
 				 const char *const *argv,
 				 struct vouch_error *error)
@@ -133,6 +140,11 @@ static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
 		return VOUCH_OK;
 	code = vouch__pg_upgrade_files_copy(
 		job, job->from.pgdata, job->to.pgdata, job->to.pgdata, error);
+	if (code == VOUCH_OK)
+		code = run(job,
+			   WORDS("/bin/sh", "-ec", STAT_LINK_COPY, "sh",
+				 job->from.pgdata, job->to.pgdata),
+			   error);
 	if (code == VOUCH_OK)
 		code = access_copy(job, job->to.pgdata, error);
 	if (code == VOUCH_OK)
