@@ -20,29 +20,36 @@ static int is_named(const struct rejoin_run *it, const char *path)
 	return 0;
 }
 
-/* An unknown entry whose name begins with pg_ may be an extension's data, which
- * must match the primary's. */
+/* A directory that the configuration does not name may be an extension's data,
+ * which must match the primary's. */
 static void entry_take(struct rejoin_run *it, const char *name)
 {
 	char path[PATH_MAX], ownership[VOUCH_OWNERSHIP_SIZE];
+	struct stat seen;
+	int is_readable;
 
 	if (!vouch__path_resolve(it->cli->config.pgdata, name, path) ||
 	    layout_is_data(name) || strcmp(name, "pg_stat_tmp") == 0 ||
-	    vouch__inventory_find(&it->layout, VOUCH_ITEM_LINK, name))
+	    lstat(path, &seen) != 0 || S_ISLNK(seen.st_mode))
 		return;
 	vouch__ownership_read(path, ownership);
-	if (is_named(it, path))
+	is_readable = faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) == 0;
+	if (is_named(it, path) || (is_readable && !S_ISDIR(seen.st_mode)) ||
+	    strcmp(name, "log") == 0 || strcmp(name, "pg_log") == 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_OWN);
-	else if (faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) == 0 &&
-		 (strncmp(name, "pg_", 3) != 0 || strchr(name, '.') ||
-		  strcmp(name, "pg_log") == 0))
+	} else if (is_readable && strncmp(name, "pg_", 3) != 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_EXTRA);
-	else
+		impact_changes(
+			&it->impact, VOUCH_ITEM_FILE, path,
+			"%s is replaced if %s has a directory of that name.",
+			path, rejoin_primary(it)->name);
+	} else {
 		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
 			       "%s is replaced with that of %s, or removed.",
 			       path, rejoin_primary(it)->name);
+	}
 }
 
 static void links_take(struct rejoin_run *it)
@@ -96,15 +103,17 @@ static void layout_choose(struct rejoin_run *it)
 	files_take(it);
 }
 
-/* An unlogged table has an empty init fork; an index's is not empty. */
-static int has_rows(char *init)
+/* An unlogged table has an empty init fork; an index's is not empty. A diverged
+ * node may have had rows that its last start has removed already. */
+static int had_rows(const struct rejoin_run *it, char *init)
 {
 	struct stat seen;
 
 	if (stat(init, &seen) != 0 || seen.st_size != 0)
 		return 0;
 	init[strlen(init) - strlen("_init")] = '\0';
-	return stat(init, &seen) == 0 && seen.st_size > 0;
+	return it->plan.kind == VOUCH_REJOIN_FORKED ||
+	       (stat(init, &seen) == 0 && seen.st_size > 0);
 }
 
 static void unlogged_name(struct rejoin_run *it)
@@ -121,15 +130,15 @@ static void unlogged_name(struct rejoin_run *it)
 	strcpy(end, "/{base,pg_tblspc/*/*}/*/*_init");
 	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++)
-			count += (size_t)has_rows(found.gl_pathv[i]);
+			count += (size_t)had_rows(it, found.gl_pathv[i]);
 	globfree(&found);
 	if (count > 0)
-		impact_changes(
-			&it->impact, VOUCH_ITEM_UNLOGGED, NULL,
-			"The rows that this node has in %zu unlogged "
-			"table%s are removed. They were never replicated, "
-			"and %s has its own.",
-			count, count == 1 ? "" : "s", rejoin_primary(it)->name);
+		impact_changes(&it->impact, VOUCH_ITEM_UNLOGGED, NULL,
+			       "Any rows that this node had in %zu unlogged "
+			       "table%s are lost. They were never replicated, "
+			       "and %s has its own.",
+			       count, count == 1 ? "" : "s",
+			       rejoin_primary(it)->name);
 }
 
 enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
