@@ -120,7 +120,8 @@ static void equal_inventories_have_no_difference(void **state)
 {
 	(void)state;
 	for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++)
-		item(kind, "same", "value", "value", "");
+		if (kind != VOUCH_ITEM_UNREAD)
+			item(kind, "same", "value", "value", "");
 	assert_int_equal(captured(compare), VOUCH_OK);
 	assert_string_equal(printed, "");
 }
@@ -227,6 +228,17 @@ static void a_kind_that_was_not_listed_is_not_compared(void **state)
 	item(VOUCH_ITEM_SLOT, "cdc", "logical", NULL, "");
 	after.is_listed[VOUCH_ITEM_SLOT] = 0;
 	assert_int_equal(captured(compare), VOUCH_OK);
+}
+
+static void an_unread_database_is_a_warning(void **state)
+{
+	(void)state;
+	item(VOUCH_ITEM_UNREAD, "app", NULL, "", "it is locked");
+	item(VOUCH_ITEM_EXTENSION, "app/hstore", "1.8", NULL, "");
+	assert_int_equal(captured(compare), VOUCH_OK);
+	assert_contains(printed, "cannot check database app: it is locked");
+	item(VOUCH_ITEM_EXTENSION, "app2/hstore", "1.8", NULL, "");
+	assert_int_equal(captured(compare), VOUCH_E_CONFLICT);
 }
 
 static void secrets_are_not_printed(void **state)
@@ -385,6 +397,7 @@ int main(void)
 		TEST(clients_may_create_and_fill_objects),
 		TEST(an_emptied_table_is_found_on_a_primary),
 		TEST(a_kind_that_was_not_listed_is_not_compared),
+		TEST(an_unread_database_is_a_warning),
 		TEST(secrets_are_not_printed),
 		TEST(a_name_cannot_control_the_terminal),
 		TEST(verify_compares_a_new_inventory),
