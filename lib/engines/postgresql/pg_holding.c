@@ -21,6 +21,8 @@ struct walk {
 	int (*visit)(struct walk *, int database);
 	struct vouch_deadline deadline;
 	size_t count;
+	int (*found)(void *data, const char *name);
+	void *data;
 };
 
 /* Visits the directories that a path of patterns matches, and closes
@@ -192,6 +194,21 @@ static int database_link_back(struct walk *walk, int database)
 	return failure || fsync(database) == 0 ? failure : errno;
 }
 
+static int file_report(struct walk *walk, int database, int holding,
+		       const char *name)
+{
+	(void)database;
+	(void)holding;
+	return walk->found(walk->data, name);
+}
+
+static int database_report(struct walk *walk, int database)
+{
+	return has_holding(database)
+		       ? held_files_visit(walk, database, file_report)
+		       : 0;
+}
+
 static int file_renumber(struct walk *walk, int database, int holding,
 			 const char *name)
 {
@@ -243,6 +260,17 @@ int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count)
 int vouch__pg_holding_link_back(const struct vouch_config *config)
 {
 	struct walk walk = { .visit = database_link_back };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_holding_each(const struct vouch_config *config,
+			   int (*found)(void *data, const char *name),
+			   void *data)
+{
+	struct walk walk = { .visit = database_report,
+			     .found = found,
+			     .data = data };
 
 	return databases_visit(config, &walk);
 }

@@ -18,6 +18,7 @@
 #include "common/log_line.h"
 #include "engines/postgresql/pg_files.h"
 #include "engines/postgresql/pg_holding.h"
+#include "engines/postgresql/pg_prewarm.h"
 #include "engines/postgresql/pg_required.h"
 #include "engines/postgresql/pg_wal.h"
 #include "engines/postgresql/postgresql.h"
@@ -274,6 +275,8 @@ static int hold(const struct vouch_config *config,
 		failure = errno;
 	if (failure == 0)
 		failure = vouch__pg_holding_fill(config, count);
+	if (failure == 0 && *count > 0)
+		failure = vouch__pg_prewarm_prune(config);
 	if (failure != 0)
 		return failure;
 	return *count > 0 ? record_write(config, control)
