@@ -83,6 +83,7 @@ enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 7 };
 	"  WHERE setting IS DISTINCT FROM value AND name NOT IN ('port'," \
 	"   'hot_standby', 'listen_addresses', 'primary_conninfo'," \
 	"   'primary_slot_name', 'config_file', 'data_directory')" \
+	"  AND name !~ '^recovery_target'" \
 	"  AND NOT EXISTS (SELECT FROM argument WHERE name = 'primary_conninfo'" \
 	"   AND starts_with(value, 'service=''vouch''')))," \
 	" carried AS (SELECT * FROM given WHERE is_auto IS NOT TRUE)"

@@ -120,7 +120,7 @@ enum vouch_error_code vouch__pg_plain_start(const struct vouch_config *config,
 	char source[VOUCH_PG_SOURCE_ROOM + 32] = "--primary_conninfo=",
 					   slot[VOUCH_NAME_SIZE + 32] =
 						   "--primary_slot_name=";
-	const char *argv[12] = { program,   "-D", config->pgdata,
+	const char *argv[20] = { program,   "-D", config->pgdata,
 				 directory, port, "--hot_standby=on" };
 	enum vouch_error_code code = VOUCH_OK;
 	size_t count = 6;
@@ -140,6 +140,14 @@ enum vouch_error_code vouch__pg_plain_start(const struct vouch_config *config,
 		vouch__pg_slot_name(config, config->node, slot + strlen(slot));
 		argv[count++] = source;
 		argv[count++] = slot;
+		/* A recovery target that a restore left in the configuration
+		 * would pause or promote this standby (P6-A3). */
+		argv[count++] = "--recovery_target=";
+		argv[count++] = "--recovery_target_lsn=";
+		argv[count++] = "--recovery_target_name=";
+		argv[count++] = "--recovery_target_time=";
+		argv[count++] = "--recovery_target_xid=";
+		argv[count++] = "--recovery_target_timeline=latest";
 		code = vouch__pg_file_ensure(config, "standby.signal",
 					     error); /* P6-A3 */
 		if (code == VOUCH_OK)
