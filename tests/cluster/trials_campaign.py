@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Does the trials of a collection on real nodes under load; trial.py says what they are. After each: a look, a switchover, a
 failover. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while one is provable
-(P6-S1, P6-A1, P6-F3), and `vouch doctor` has said beforehand what would go wrong (P6-O2).
+(P6-S1, P6-A1, P6-F3), and `vouch doctor` has said beforehand what would go wrong (P6-O2). Trials that begin with an existing database
+take the steps of existing.py instead.
 
 usage: trials_campaign.py COLLECTION [NAME|SUBJECT...] [--part=I/N] [--results=FILE] [--together=N] [--quick] [--list]"""
 import argparse
@@ -17,6 +18,7 @@ import typing
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 labtest: typing.Any = importlib.import_module("labtest")
+import existing  # noqa: E402
 import trial  # noqa: E402
 import trial_steps  # noqa: E402
 import weeks_table  # noqa: E402
@@ -136,9 +138,23 @@ def in_one_cluster(wish: argparse.Namespace, waiting: typing.List[trial.Trial]) 
                 c.tell("%(collection)s-%(name)s" % rows[0])
                 return len(rows)
             done += 1
-            if not trials[0].shares_cluster or not waiting or waiting[0].lab or done == OF_ONE_CLUSTER:
+            if not trials[0].shares_cluster or not waiting or done == OF_ONE_CLUSTER:
+                return 0
+            if waiting[0].lab or isinstance(waiting[0], existing.Existing):
                 return 0
             trials = group(waiting, wish.together)
+
+
+def on_existing(wish: argparse.Namespace, waiting: typing.List[trial.Trial], server: existing.Server) -> int:
+    """Takes all trials of that server from the list, and returns how many of them failed. They run without the workload."""
+    trials = [one for one in waiting if isinstance(one, existing.Existing) and one.server == server]
+    waiting[:] = [one for one in waiting if one not in trials]
+    begun = time.monotonic()
+    found = existing.attempt(trials)
+    for name, wrong in found.items():
+        tell({"collection": wish.collection, "name": name, "together": len(trials), "found": wrong, "acknowledged": 0, "lost": 0,
+              "two": 0, "without_primary": 0.0, "took": round(time.monotonic() - begun, 1)}, wish.results)
+    return sum(map(bool, found.values()))
 
 
 def main(words: typing.Sequence[str]) -> int:
@@ -152,12 +168,12 @@ def main(words: typing.Sequence[str]) -> int:
         print("\n".join("%-34s %s" % (one.name, one.tells) for one in waiting))
         return 0
     while waiting:
-        name = waiting[0].name
+        one = waiting[0]
         try:
-            failed += in_one_cluster(wish, waiting)
+            failed += on_existing(wish, waiting, one.server) if isinstance(one, existing.Existing) else in_one_cluster(wish, waiting)
         except (labtest.Failed, subprocess.TimeoutExpired) as error:
             failed += 1
-            print("not ok %s %s: its cluster: %s" % (wish.collection, name, str(error).replace("\n", " | ")), flush=True)
+            print("not ok %s %s: its cluster: %s" % (wish.collection, one.name, str(error).replace("\n", " | ")), flush=True)
     return 1 if failed else 0
 
 
