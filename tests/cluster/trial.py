@@ -7,7 +7,7 @@
 
 Each module in such a folder has a list TRIALS. trials_campaign.py does them one by one, and the random weeks draw from them.
 A module whose trials name nothing of the lab's Pacemaker or network says ON_ANY_CLUSTER = True: the weeks do those on posted
-configurations as well."""
+configurations as well. existing.py has the trials that begin before vouch is installed."""
 import dataclasses
 import functools
 import importlib
@@ -44,13 +44,12 @@ class Trial:
     drawn: bool = True  # false where the faults of a random week cannot be judged while it stands
     # For the tables of what was reported and posted:
     source: str = ""  # the tracker and the number
-    first: str = ""  # what vouch did at the first try, where that was wrong
-    now: str = ""  # what it does today
+    now: str = ""  # what vouch does, in sentences that need no other text than tells
     limit: str = ""  # where it refuses on purpose: words of contrib/doc/limits.md that give the reason
 
     @property
     def outcome(self) -> str:
-        return "refused on purpose" if self.limit else "mended" if self.first else "right at the first try"
+        return "refused on purpose" if self.limit else "passes"
 
     @property
     def shares_cluster(self) -> bool:

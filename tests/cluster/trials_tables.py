@@ -12,12 +12,13 @@ import typing
 sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
+import existing  # noqa: E402
 import trial  # noqa: E402
 import weeks_table  # noqa: E402
 
 PAGE = os.path.join(HERE, "TRIALS.md")
 RESULTS = os.path.join(HERE, "trials-results.txt")
-OUTCOMES = ("right at the first try", "mended", "refused on purpose")
+OUTCOMES = ("passes", "refused on purpose")
 TITLES = {"reported": "What others have reported", "posted": "Configurations as people post them", "ordinary": "Ordinary commands"}
 HEAD = """# Trials
 
@@ -26,10 +27,14 @@ what a trial is. `trials_tables.py` writes this page from the trials and from `t
 
 The summaries are model-labelled. They rest on excerpts of each thread, not on all of it. Where an excerpt gave only the symptom, the trial has a
 cause that leads to it. Some sources are pull requests that describe the fault. A posted configuration has the habits of its source, and the
-usual rest. For some trials "at the first try" was read from the code, or seen by a single command, before the trial itself ran.
+usual rest.
+
+The trials that begin with an existing database (`existing.py`) run on two nodes without load, and add nothing to the counts of writes and
+seconds. Several of them share one database.
 
     tests/campaign reported           # or posted, or ordinary
     tests/campaign ordinary NAME      # one trial; the column "test" has the names
+    tests/campaign reported installing cloning rewinding upgrading removing   # those with an existing database
 
 What is refused on purpose has its reason in [Limits](../../contrib/doc/limits.md).
 """
@@ -72,12 +77,12 @@ def outcome(collection: str, one: trial.Trial, results: Results) -> str:
     result = results.get((collection, one.name))
     if result is None:
         return "not run"
-    return one.outcome if result.passed else "fails" if result.together == 1 else "its group failed"
+    return one.outcome if result.passed else "fails" if result.together == 1 or isinstance(one, existing.Existing) else "its group failed"
 
 
 def counts(results: Results) -> typing.List[str]:
-    lines = ["| | trials | %s | fail, or not run | acknowledged writes | lost | times two writable nodes | "
-             "longest time without a primary, while one was provable |" % " | ".join(OUTCOMES), "|---" * 10 + "|"]
+    lines = ["| | trials | pass | refused on purpose | fail, or not run | acknowledged writes | lost | times two writable nodes | "
+             "longest time without a primary, while one was provable |", "|---" * 9 + "|"]
     for collection, title in TITLES.items():
         trials = trial.of(collection)
         outcomes = collections.Counter(outcome(collection, one, results) for one in trials)
@@ -93,14 +98,13 @@ def counts(results: Results) -> typing.List[str]:
 def table(collection: str, results: Results) -> typing.List[str]:
     """Of the ordinary commands only those of which there is something to tell; --list has all."""
     sourced = collection != "ordinary"
-    lines = ["| what happens | %sat the first try | now | outcome | test |" % ("where it was %s | " % collection if sourced else ""),
-             "|---" * (5 + sourced) + "|"]
+    lines = ["| what happens | %swhat vouch does | outcome | test |" % ("where it was %s | " % collection if sourced else ""),
+             "|---" * (4 + sourced) + "|"]
     for one in trial.of(collection):
         became = outcome(collection, one, results)
-        if sourced or became != OUTCOMES[0]:
+        if one.now or became != OUTCOMES[0]:
             # What a trial expects is not what was seen until it has passed.
-            first, now = (one.first or "As now.", one.now) if became in OUTCOMES else (one.first, "")
-            cells = [one.tells, *[one.source] * sourced, first, now, became, "`%s`" % one.name]
+            cells = [one.tells, *[one.source] * sourced, one.now if became in OUTCOMES else "", became, "`%s`" % one.name]
             lines.append("| %s |" % " | ".join(cell.replace("|", "\\|") for cell in cells))
     return lines
 
@@ -112,7 +116,7 @@ def page() -> str:
         lines += ["", "## " + title, ""]
         if collection == "ordinary":
             together = [result.together for (of, _), result in results.items() if of == collection and result.together > 1]
-            lines += ["`tests/campaign ordinary --list` names all of them. Those that are not here were right at the first try.", ""]
+            lines += ["`tests/campaign ordinary --list` names all of them. Those that are not here pass, and need no remark.", ""]
             if together:
                 lines += ["Each had its own look. %d of them shared their switchover and failover with others, up to %d at once "
                           "(`--together`)." % (len(together), max(together)), ""]

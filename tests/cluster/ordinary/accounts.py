@@ -53,12 +53,10 @@ TRIALS = [
           everywhere(put_back(*FILES) + "rmdir /var/lib/homes")),
     Trial("other-passwords-about", "Members need a password; `~postgres/.pgpass`, which all may read, and root's `PGPASSWORD` have "
           "others.", stray_passwords, lab=own_lab("--passwords"), drawn=False,
-          first="It was mended before it was tried: the tools let `PGPASSWORD` go before the passfile.",
-          now="They use the passfile, as the agents do."),
+          now="The tools and the agents use the passfile of vouch, and ignore both."),
     Trial("user-renumbered", "On one node, in standby mode, postgres gets another number, and its files with it.", renumbered,
           number_back),
     Trial("typed-without-root", "postgres and an ordinary user type status and switchover; they are told to be root.",
           typed_by_postgres,
-          first="Status told postgres that the machine is not in the cluster, and to start Pacemaker, which ran.",
-          now="It names the primary, and says that only root can ask Pacemaker."),
+          now="`vouch status` names the primary, and says that only root can query Pacemaker."),
 ]

@@ -62,11 +62,9 @@ def pg_ctlcluster(c: Cluster) -> None:
 
 TRIALS = [
     Trial("standby-signal-removed", "`standby.signal` is deleted under the running servers.", signal_removed,
-          first="The standby ended in its promotion, since PostgreSQL could not remove that file; the switchover failed.",
           now="The agent puts the file back before it promotes."),
     Trial("standby-signal-of-root", "Root makes `standby.signal` anew with `touch`, on every node.", signal_of_root,
-          first="It was mended before it was tried: each start opened that file for writing, which root's file does not permit.",
-          now="A file that is there is enough."),
+          now="The servers start, although they cannot write to that file."),
     Trial("pg-ctl-restart-standby", "`pg_ctl restart` is typed on a standby.", of_standby(pg_ctl("standby", "restart"))),
     Trial("pg-ctl-restart-primary", "`pg_ctl restart` is typed on the primary.", pg_ctl("primary", "restart")),
     Trial("pg-ctl-stop-primary", "`pg_ctl stop` is typed on the primary, and nothing after it.", pg_ctl("primary", "stop")),

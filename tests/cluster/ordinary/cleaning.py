@@ -48,11 +48,9 @@ def socket_directory_back(c: Cluster) -> None:
 TRIALS = [
     Trial("socket-files-cleaned", "A cleaning job deletes the servers' sockets and their lock files, on every node.",
           told("rm /run/postgresql/.s.PGSQL.*", "socket", "vouch restart"), warns="socket", mend=sockets_back,
-          first="It was mended before it was tried: doctor had no check for the socket.",
           now="The servers go on, and doctor says to start them again."),
     Trial("socket-directory-removed", "`/run/postgresql` is removed, on every node.",
           told("rm -r /run/postgresql", "start", "install -d"), warns="start", mend=socket_directory_back,
-          first="Doctor found nothing where the server could not write to that directory.",
           now="The servers go on, and doctor says how to make the directory."),
     Trial("shared-memory-cleaned", "All that the user postgres has in `/dev/shm` is removed, as `RemoveIPC` does at a logout.",
           shared_memory_cleaned),

@@ -69,7 +69,6 @@ TRIALS = [
           typing_of(*map(option, ("placement-strategy", "cluster-recheck-interval", "transition-delay", "batch-limit")))),
     Trial("node-health-red", "A health attribute of the primary's node turns red.", unhealthy,
           typing_of(option("node-health-strategy")),
-          first="Status said that the server does not answer, and doctor advised a look at pg_hba.conf.",
           now="Status and doctor name it, with the command that ends it."),
     Trial("cluster-acls", "Access control is switched on, with a role that may only read.",
           harmless("cibadmin --modify --allow-create --scope configuration --xml-text " + shlex.quote(ACLS),

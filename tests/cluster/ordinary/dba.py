@@ -19,7 +19,6 @@ SCRATCH = "/var/lib/dumps"
 # Within this time each node's monitor has run.
 MONITOR_S = 11.5
 PATIENCE_S = 120.0
-SILENT = "`vouch doctor` found nothing wrong."
 NAMED = "`vouch doctor` names it, and says what to type."
 
 

@@ -32,11 +32,9 @@ def noisy(c: Cluster) -> None:
 TRIALS = [
     Trial("root-has-client-variables", "Root's profile sets `PGSERVICE`, `PGSSLMODE` and more for another database than vouch's.",
           lambda c: tools_agree(c, "env", *OF_A_SERVICE, *OF_A_CLIENT),
-          first="Status and doctor said that no server answers, and switchover that there is no primary.",
           now="The programs of vouch drop such variables before they connect."),
     Trial("pacemaker-has-pg-variables", "Pacemaker is started again on all nodes with `PGSERVICE` and other `PG*` variables.",
           of_pacemaker(" ".join(OF_A_SERVICE + OF_A_CLIENT)), pacemaker_restart,
-          first="It was mended before it was tried: with `PGSERVICE` set, the agent made no connection at all.",
           now="The agent drops such variables before it connects."),
     Trial("pacemaker-hardened", "Pacemaker's service gets the umask 077, 256 open files, no core files, no `HOME`, and a `LANG` "
           "that is not installed.", of_pacemaker("umask 077; ulimit -n 256; ulimit -c 0; unset HOME LC_ALL; LANG=sv_SE.UTF-8"),

@@ -88,10 +88,10 @@ def reports_end(c: Cluster) -> None:
 ON_ANY_CLUSTER = True
 TRIALS = [
     Trial("lock-a-catalog", "A lock on `pg_class` keeps new sessions out of one database for 35 s, as a slow `VACUUM FULL` does.",
-          catalog_locked, first="It stopped all three servers as hung; that was seen with a lock on `pg_authid`.",
-          now="A server that answers in `template1` goes on."),
+          catalog_locked,
+          now="No server is stopped, since each still answers in `template1`."),
     Trial("lock-a-shared-catalog", "A forgotten lock on `pg_authid` keeps each new session out, on all nodes.",
-          shared_catalog_locked, drawn=False, now="It starts the servers again, which ends the lock.",
+          shared_catalog_locked, drawn=False, now="The servers are restarted, which releases the lock.",
           limit="A lock on a catalog that all databases share"),
     Trial("lock-all-tables", "A migration locks the tables of all schemas, vouch's among them, and is left open.",
           held(ALL_TABLES), sessions_end),

@@ -38,7 +38,6 @@ TRIALS = [
           threshold, typing_of(meta("migration-threshold"), meta("failure-timeout")), warns="migration-threshold"),
     Trial("clone-max-lowered", "`clone-max` is set to one less than there are members.", fewer_instances,
           lambda c: does(c, meta("clone-max", str(len(c.nodes)))),
-          first="Status said that a server does not answer, and doctor advised a look at pg_hba.conf.",
           now="Status and doctor name it, with the command that ends it."),
     Trial("notify-off", "`notify=false` is set on the clone, so that no agent hears of a promotion.",
           typing_of(meta("notify", "false")), typing_of(meta("notify", "true")), warns="notify", drawn=False),

@@ -91,12 +91,10 @@ TRIALS = [
     Trial("default-cluster-takes-port", "PostgreSQL is upgraded on a node in standby mode, and the package starts another cluster "
           "on port 5432.", default_cluster, warns="server",
           mend=lambda c: c.shell(c.kept["node"], "cd /; pg_dropcluster --stop %s other; %s" % (MAJOR, CLEANUP)), drawn=False,
-          first="It was mended before it was tried: the start took that server for its own, and did not ask for a cleanup.",
           now="The start says that another database has the port, and what to type."),
     Trial("libpq-missing-for-a-while", "libpq is gone from all nodes for longer than a monitor's interval, between removal and "
           "installation.", away_for_a_while("/usr/lib/*/libpq.so.5*"),
-          first="The primary's monitor, which could not ask the server, answered as a standby's. Pacemaker started the server again.",
-          now="It goes on."),
+          now="The primary keeps running."),
     Trial("programs-missing-for-a-while", "PostgreSQL's programs are gone from all nodes for longer than a monitor's interval.",
           away_for_a_while(labtest.PG_BIN.rstrip("/"))),
     Trial("postgresql-replaced", "The programs and libraries of PostgreSQL and libpq are replaced under the running servers.",

@@ -11,7 +11,6 @@ OTHERS = "pg_database, pg_roles, pg_user, pg_group, pg_auth_members, pg_tablespa
 ACTIVITY = ("pg_settings, pg_stat_activity, pg_stat_replication, pg_stat_wal_receiver, pg_replication_slots, pg_locks, "
             "pg_stat_database")
 STRUCTURE = "pg_class, pg_namespace, pg_attribute, pg_proc, pg_index, pg_collation, pg_tables, pg_views"
-BLIND = "No node could ask another one, and `vouch status` blamed the network."
 
 
 def granted(relation: str) -> Action:
@@ -30,17 +29,17 @@ def granted(relation: str) -> Action:
     return wait
 
 
-def hidden(name: str, tells: str, relations: str, first: str = "") -> Trial:
+def hidden(name: str, tells: str, relations: str) -> Trial:
     return Trial(name, tells, in_turn(typed("revoke select on %s from public" % relations), granted(relations.split(",")[0])),
-                 typed("grant select on %s to public" % relations), first=first,
+                 typed("grant select on %s to public" % relations),
                  now="Within a minute the primary grants the replication role what it needs of them.")
 
 
 ON_ANY_CLUSTER = True
 TRIALS = [
-    hidden("hide-databases-and-roles", "The lists of databases and roles are revoked from PUBLIC.", OTHERS, BLIND),
+    hidden("hide-databases-and-roles", "The lists of databases and roles are revoked from PUBLIC.", OTHERS),
     hidden("hide-settings-and-activity", "The views of settings, sessions, locks and slots are revoked from PUBLIC.", ACTIVITY),
-    hidden("hide-table-definitions", "The catalogs of tables, schemas and functions are revoked from PUBLIC.", STRUCTURE, BLIND),
+    hidden("hide-table-definitions", "The catalogs of tables, schemas and functions are revoked from PUBLIC.", STRUCTURE),
     Trial("revoke-from-public", "PUBLIC loses each right on the databases and on the schema public; the application gets its own.",
           harmless("grant connect on database postgres to lab", "grant usage on schema public to lab",
                    "revoke all on database postgres, template1 from public", "revoke all on schema public from public"),

@@ -86,6 +86,5 @@ TRIALS = [
     force_on_primary("force-stop"),
     force_on_primary("force-demote"),
     Trial("force-promote-standby", "`crm_resource --force-promote` is typed on a standby while the primary runs.", force_promote,
-          first="It was refused, and then kept out of each switchover and failover until another node was promoted.",
-          now="It is refused, and its next monitor offers it again."),
+          now="The promotion is refused. After its next monitor the standby is eligible for promotion again."),
 ]

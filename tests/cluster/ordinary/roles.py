@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Roles: the replication role, the superuser, and settings that roles carry."""
-from ordinary.dba import NAMED, SILENT, calmly, doctor_says, harmless, in_turn, psql, typed, undisturbed
+from ordinary.dba import NAMED, calmly, doctor_says, harmless, in_turn, psql, typed, undisturbed
 from trial import Action, Trial, own_lab
 from weeks_cluster import Cluster
 
@@ -12,9 +12,9 @@ def told(check: str, *phrases: str) -> Action:
     return lambda c: doctor_says(c, c.named("standby"), check, *phrases)
 
 
-def locked_out(name: str, tells: str, wrong: str, right: str, advice: str, first: str = "") -> Trial:
+def locked_out(name: str, tells: str, wrong: str, right: str, advice: str) -> Trial:
     """No agent can let the replication role in again, as that is the administrator's to decide."""
-    return Trial(name, tells, in_turn(typed(wrong), told("role", advice)), warns="role", mend=typed(right), first=first, now=NAMED)
+    return Trial(name, tells, in_turn(typed(wrong), told("role", advice)), warns="role", mend=typed(right), now=NAMED)
 
 
 def superuser_without_login(c: Cluster) -> None:
@@ -38,15 +38,15 @@ def password_written(c: Cluster) -> None:
         c.shell(node, "echo '*:*:*:vouch:of the next quarter' > /etc/vouch/passfile")
 
 
-def of_role(name: str, tells: str, role: str, *settings: str, first: str = "") -> Trial:
+def of_role(name: str, tells: str, role: str, *settings: str) -> Trial:
     return Trial(name, tells, harmless(*("alter role %s set %s" % (role, setting) for setting in settings)),
-                 typed("alter role %s reset all" % role), first=first, now="vouch's sessions set their own values.")
+                 typed("alter role %s reset all" % role), now="vouch's sessions set their own values.")
 
 
 ON_ANY_CLUSTER = True
 TRIALS = [
     locked_out("vouch-nologin", "An audit takes LOGIN from the replication role.", "alter role vouch nologin",
-               "alter role vouch login", 'ALTER ROLE "vouch" LOGIN', "`vouch doctor` blamed pg_hba.conf."),
+               "alter role vouch login", 'ALTER ROLE "vouch" LOGIN'),
     locked_out("vouch-noreplication", "An audit takes REPLICATION from the replication role.", "alter role vouch noreplication",
                "alter role vouch replication", 'ALTER ROLE "vouch" REPLICATION'),
     locked_out("vouch-renamed", "The replication role gets another name.", "alter role vouch rename to replicator",
@@ -62,13 +62,11 @@ TRIALS = [
           harmless(*("alter role all set " + setting for setting in OF_ALL)), typed("alter role all reset all"), drawn=False),
     of_role("settings-of-vouch", "The replication role is made read-only, with tight limits and without a search path.", "vouch",
             "default_transaction_read_only = on", "statement_timeout = 1", "idle_session_timeout = 1", "temp_file_limit = 0",
-            "work_mem = '64kB'", "search_path = ''", "wal_sender_timeout = 100", "bytea_output = escape",
-            first="No node could ask another one, and `vouch status` said that there was no primary."),
+            "work_mem = '64kB'", "search_path = ''", "wal_sender_timeout = 100", "bytea_output = escape"),
     of_role("habits-of-postgres", "The superuser gets a person's habits: German dates, a time zone, LATIN1, quoted names.",
             "postgres", "datestyle = 'German, DMY'", "intervalstyle = iso_8601", "timezone = 'Asia/Kathmandu'",
             "client_encoding = latin1", "quote_all_identifiers = on", "extra_float_digits = -10", "array_nulls = off",
-            "transform_null_equals = on", "standard_conforming_strings = off", "exit_on_error = on",
-            first="Each node was refused its promotion, as if its server lacked settings."),
+            "transform_null_equals = on", "standard_conforming_strings = off", "exit_on_error = on"),
     Trial("application-asynchronous", "The role of a bulk load gets `synchronous_commit = off` in one database.",
           harmless("create role loader login", "alter role loader in database postgres set synchronous_commit = off"),
           typed("drop role loader")),
@@ -79,5 +77,5 @@ TRIALS = [
           typed("do $$begin for n in 1..2000 loop execute format('drop role staff_%s', n); end loop; end$$", "drop role staff")),
     Trial("vouch-password-expires", "A policy lets the password of the replication role end in three days; then it is changed.",
           calmly(in_turn(expires_soon, told("role", "VALID UNTIL"), password_changed, password_written)), warns="role",
-          mend=typed("alter role vouch valid until 'infinity'"), lab=own_lab("--passwords"), first=SILENT, now=NAMED),
+          mend=typed("alter role vouch valid until 'infinity'"), lab=own_lab("--passwords"), now=NAMED),
 ]

@@ -58,6 +58,6 @@ TRIALS = [
     Trial("schema-upgraded", "`cibadmin --upgrade` brings the configuration to the newest schema.",
           harmless("cibadmin --upgrade --force")),
     Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", made_anew,
-          first="`vouch status` said that no server answers, and not that the resource is gone.", now="It says so."),
+          now="While the resource is deleted, `vouch status` says that there is no such resource."),
     Trial("resource-deleted-running", "The resource is deleted by mistake while it runs, and created again.", deleted_running),
 ]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Settings of a server that count at once, by ALTER SYSTEM or in postgresql.conf."""
-from ordinary.dba import NAMED, PGDATA, SILENT, alter_system, calmly, everywhere, psql, reset, standbys, undisturbed
+from ordinary.dba import NAMED, PGDATA, alter_system, calmly, everywhere, psql, reset, standbys, undisturbed
 from trial import Trial
 from weeks_cluster import Cluster
 
@@ -45,9 +45,9 @@ def own_source(c: Cluster) -> None:
 
 TRIALS = [
     Trial("read-only-for-a-while", "`default_transaction_read_only` keeps writers out of all servers; the standbys connect anew.",
-          read_only, first="No standby could connect to the primary again.", now="The standbys connect."),
+          read_only, now="The standbys reconnect to the primary."),
     Trial("read-only-standbys", "The standbys get `default_transaction_read_only`, to be on the safe side.",
-          read_only_standbys, warns="same-settings", mend=reset("default_transaction_read_only"), first=SILENT, now=NAMED),
+          read_only_standbys, warns="same-settings", mend=reset("default_transaction_read_only"), now=NAMED),
     Trial("alter-system-asynchronous", "For speed, `ALTER SYSTEM` turns off the wait for standbys, `fsync` and full pages.",
           calmly(weakened), reset(*PINNED)),
     Trial("alter-system-reset-all", "`ALTER SYSTEM RESET ALL` is typed on each node.", calmly(reset_all)),

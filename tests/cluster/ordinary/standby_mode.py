@@ -108,6 +108,5 @@ TRIALS = [
           kept_down(option("stop-all-resources", "true"), "stop-all-resources")),
     Trial("stopped-by-default", "`target-role=Stopped` is made a default, meant for new resources, and stops the database.",
           kept_down(option("target-role", "Stopped", "rsc_defaults"), "target-role=Stopped"),
-          first="`vouch status` said to wait, and doctor advised a look at pg_hba.conf.",
           now="Status and doctor name it, with the command that ends it."),
 ]

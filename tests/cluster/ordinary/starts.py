@@ -2,15 +2,15 @@
 """Settings that count from the next start on. A mistake in one does no harm for months, and then meets a failover."""
 import typing
 
-from ordinary.dba import NAMED, PGDATA, SILENT, alter_system, calmly, everywhere, in_turn, reset
+from ordinary.dba import NAMED, PGDATA, alter_system, calmly, everywhere, in_turn, reset
 from trial import Trial
 from weeks_cluster import Cluster
 
 CONF = PGDATA + "/postgresql.conf"
 
 
-def mistake(name: str, tells: str, check: str, first: str, **settings: str) -> Trial:
-    return Trial(name, tells, lambda c: alter_system(c, c.members, settings), warns=check, mend=reset(*settings), first=first,
+def mistake(name: str, tells: str, check: str, **settings: str) -> Trial:
+    return Trial(name, tells, lambda c: alter_system(c, c.members, settings), warns=check, mend=reset(*settings),
                  now=NAMED)
 
 
@@ -42,14 +42,14 @@ def on_primary(**settings: str) -> typing.Callable[[Cluster], object]:
 
 
 TRIALS = [
-    mistake("wal-level-minimal", "`wal_level = minimal` is set for a bulk load.", "start", SILENT, wal_level="minimal"),
-    mistake("huge-pages-without-any", "`huge_pages = on` is set on machines that have none.", "start", SILENT, huge_pages="on"),
-    mistake("listen-on-localhost", "A guide to hardening sets `listen_addresses = localhost`.", "start", SILENT,
+    mistake("wal-level-minimal", "`wal_level = minimal` is set for a bulk load.", "start", wal_level="minimal"),
+    mistake("huge-pages-without-any", "`huge_pages = on` is set on machines that have none.", "start", huge_pages="on"),
+    mistake("listen-on-localhost", "A guide to hardening sets `listen_addresses = localhost`.", "start",
             listen_addresses="localhost"),
-    mistake("ssl-without-certificate", "`ssl = on` is set before there is a certificate.", "start", SILENT, ssl="on"),
+    mistake("ssl-without-certificate", "`ssl = on` is set before there is a certificate.", "start", ssl="on"),
     mistake("preload-mistyped", "Two libraries to preload are written in one pair of quotes, which makes one name of them.",
-            "preload", SILENT, shared_preload_libraries="'pg_stat_statements,auto_explain'"),
-    mistake("no-senders", "`max_wal_senders = 0` is copied from a guide to fast restores.", "settings", "", max_wal_senders="0"),
+            "preload", shared_preload_libraries="'pg_stat_statements,auto_explain'"),
+    mistake("no-senders", "`max_wal_senders = 0` is copied from a guide to fast restores.", "settings", max_wal_senders="0"),
     Trial("typo-in-postgresql-conf", "A unit is mistyped in postgresql.conf of each node; the reload only logs that.",
           calmly(typo), warns="start", mend=typo_mend),
     Trial("pinned-settings-changed", "`ALTER SYSTEM` sets another port, `hot_standby = off` and a target of recovery.",

@@ -55,7 +55,6 @@ TRIALS = [
                           element("group", "id=master-group", address("vip-master"), address("vip-rep", "10.86.0.51")),
                           constraints=follows("master-group", stop="score=0"),
                           defaults="resource-stickiness=INFINITY migration-threshold=1")),
-          first="No switchover was possible: the addresses' stickiness outweighed the wish for another primary.",
           now="`vouch switchover` bans the old node for a moment. The group follows, and doctor warns of the threshold."),
     Trial("primary-with-address", "A second colocation goes the other way round: the primary has to be where the address is.",
           at_primary(), undo=at_primary(), warns="placement", mend=advice_types("placement"),
@@ -63,8 +62,7 @@ TRIALS = [
           lab=lab(cib=cib(clone(database()), address("vip"), defaults="resource-stickiness=100", constraints=element(
               "rsc_colocation", "id=db-with rsc=pgsql-clone rsc-role=Master with-rsc=vip score=INFINITY") + element(
               "rsc_colocation", "id=vip-with rsc=vip with-rsc=pgsql-clone with-rsc-role=Master score=INFINITY"))),
-          first="`vouch doctor` and the refused switchover named no cause, and pointed at Pacemaker's scores.",
-          now="Pacemaker cannot move that primary. Both name the constraint, and the command that deletes it."),
+          now="Pacemaker cannot move that primary. Switchover and doctor name the constraint, and the command that deletes it."),
     Trial("ping-rule", "A rule keeps the database from nodes that do not reach their gateway, and the primary loses it.",
           gateway_lost, source="t-matsuo/resource-agents 27",
           lab=lab(cib=cib(clone(database()), clone(PING, "", "ping-clone"), constraints=location(
@@ -77,5 +75,5 @@ TRIALS = [
               location("db-on-" + node, "pgsql-clone", "node=%s score=0 resource-discovery=exclusive" % node) + "".join(
                   location("%s-from-%s" % (other, node), "fence-" + other, "node=%s score=0" % node)
                   for other in NODES if other != node) for node in NODES))),
-          now="It makes no difference."),
+          now="The database runs, and switchover and failover work as usual."),
 ]

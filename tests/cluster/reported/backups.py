@@ -98,8 +98,7 @@ def queue_fetches(c: Cluster) -> None:
 TRIALS = [
     Trial("standby-from-backup", "A standby is restored from a backup, and needs the `restore_command` that the restore wrote.",
           standby_restored, repository_end, then=("switchover",), source="patroni/patroni#3291",
-          first="The server stayed down, since the agent wanted a history file that the backup does not have.",
-          now="The command stays, and the node counts again and can be promoted."),
+          now="The `restore_command` stays, and the node becomes a synchronous standby that can be promoted."),
     Trial("standby-from-older-timeline", "After a failover a standby is restored from a backup of the former primary.",
           restored_from_before_failover, repository_end, then=(), source="pgbackrest/pgbackrest#2474",
           now="It replays the archive across the promotion, follows the primary, and counts again."),

@@ -77,12 +77,10 @@ def page_damaged(c: Cluster) -> None:
 TRIALS = [
     Trial("log-write-hangs", "A write to the primary's log never returns, so that all commits hang while queries are answered.",
           write_hangs, lambda c: pg.background_end(c, "wedged"), then=(), source="cloudnative-pg/cloudnative-pg#10678",
-          first="`vouch status` had the primary well and both standbys ready, and `vouch doctor` found nothing.",
           now="On the primary `vouch status` says that commits hang for its disk; after a minute its server is ended."),
     Trial("disk-fails-senders-live",
           "The primary can open no file of its disk any more, while its senders keep the standbys connected.",
           disk_fails, then=(), source="cloudnative-pg/cloudnative-pg#10591",
-          first="A standby took over, but the node stayed out when its disk was back, and `vouch status` gave no cause.",
           now="The server is ended, a standby takes over, and the node follows it when its disk is back."),
     Trial("primary-data-deleted", "The data directory is deleted under the running primary.",
           data_gone, then=(), source="cloudnative-pg/cloudnative-pg#6091",

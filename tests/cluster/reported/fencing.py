@@ -40,7 +40,6 @@ TRIALS = [
           now="`vouch status` says to wait, and a standby takes over after the fencing."),
     Trial("fencing-by-power-cycle", "The IPMI devices are set to cycle the power, and no longer to switch it off and on.",
           cycle, warns="fence-power", mend=off_again, then=(), source="ClusterLabs/fence-agents#596",
-          first="`vouch doctor` warned, but `vouch status` promised that a standby would take over.",
           now="`vouch status` says at once that no standby could take over, and `vouch doctor` names the method.",
           limit="a fence device that reports success before the machine is off"),
 ]

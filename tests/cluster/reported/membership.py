@@ -62,7 +62,6 @@ TRIALS = [
     Trial("node-pending-at-the-start",
           "The cluster starts, and on one node Corosync gives its vote while Pacemaker is not there yet.",
           pending_at_start, then=(), source="ClusterLabs/pacemaker#3031",
-          first="Pacemaker started nothing, and `vouch status` sent the reader to `vouch doctor` on another node.",
           now="`vouch status` names that node and the command; the database starts when Pacemaker runs there."),
     Trial("last-man-standing", "Corosync lowers the expected votes by itself after a loss, and then the next primary fails.",
           last_man_standing, spoils=True, then=(), source="corosync/corosync#803",

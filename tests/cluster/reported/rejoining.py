@@ -109,7 +109,6 @@ TRIALS = [
     Trial("further-standby-comes-late",
           "The primary is lost while the standby with the longest log is away, and a shorter one is there.",
           further_one_away, then=(), source="EnterpriseDB/repmgr#788",
-          first="The shorter one was refused, but nobody was promoted when the other came back: a cleanup had to be typed.",
           now="The shorter one is refused, status and doctor say how to bring the other back, and that one then takes over."),
     Trial("second-loss-while-catching-up", "The new primary is lost while the former one is back and has not caught up.",
           lost_during_catching_up, then=(), source="hapostgres/pg_auto_failover#1055",

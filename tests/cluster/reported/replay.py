@@ -80,7 +80,6 @@ TRIALS = [
     Trial("switchover-to-slow-replay",
           "A switchover is asked for to a standby that has the log, and is far from having replayed it.",
           replay_behind, then=(), source="cloudnative-pg/cloudnative-pg#5092",
-          first="The primary was stopped, the standby was refused, and there was no primary for 40 seconds.",
           now="The command says that the node has to replay first, and the primary goes on."),
     Trial("restart-while-replay-lags", "The primary is to be started again while the replay of all standbys is held up.",
           readers_hold_replay, readers_gone, then=(), source="cloudnative-pg/cloudnative-pg#11110",
