@@ -181,11 +181,14 @@ def own_make(it, node):
     for setting in ("ssl_cert_file = 'server.crt'", "ssl_key_file = 'server.key'", "log_directory = 'pg_log'", "cluster.own = '%s'" % node):
         shell(it, node, 'echo "%s" >>%s/postgresql.auto.conf' % (setting, PGDATA))
     shell(it, node, "cd %s; install -d -m 750 -o postgres -g postgres pg_log; echo old >pg_log/old.log; chown postgres: pg_log/old.log" % PGDATA)
+    shell(it, node, "cd {0}; mkdir pg_dumps_{1}; echo dump >pg_dumps_{1}/monday.sql; ln -s monday.sql pg_dumps_{1}/latest; "
+          "echo {1} >postmaster.log; chown -hR postgres: pg_dumps_{1} postmaster.log".format(PGDATA, node))
 
 
 def own_of(it, node):
     return seen(it, node, "cd %s; stat -c '%%N %%U:%%G %%a' . server.key notes.txt pg_log; readlink pg_wal log; "
-                "md5sum server.key; cat notes.txt pg_log/old.log; grep cluster.own postgresql.auto.conf" % PGDATA)
+                "md5sum server.key; cat notes.txt pg_log/old.log postmaster.log pg_dumps_%s/latest; "
+                "grep cluster.own postgresql.auto.conf" % (PGDATA, node))
 
 
 def follows(it, node):
@@ -194,6 +197,8 @@ def follows(it, node):
 
 def recloned(it, report):
     own_make(it, "n2")
+    for node in ("n1", "n2"):
+        shell(it, node, "cd %s; mkdir reports; echo %s >reports/today; chown -R postgres: reports" % (PGDATA, node))
     it.sql("n2", "select pg_create_physical_replication_slot('backup', true)")
     before, server = own_of(it, "n2"), seen(it, "n2", "pgrep -ox postgres")
     done = fed(it, "n2", "rejoin", "--method=copy", "--yes")
@@ -202,6 +207,8 @@ def recloned(it, report):
     if done.returncode != 0:
         scripted(it, "n2", "rejoin", "--method=copy", "--discard=replication-slots")
     report.check("rejoin: a re-clone keeps the node's own files, links and modes", own_of(it, "n2") == before, own_of(it, "n2"))
+    reports = seen(it, "n2", "cd %s; cat reports/today reports.before-vouch/today" % PGDATA)
+    report.check("rejoin: a directory that the primary has too is kept aside", reports.split() == ["n1", "n2"], reports)
     report.check("rejoin: the re-cloned node follows", follows(it, "n2"))
 
 
@@ -229,7 +236,7 @@ def rewound(it, report):
     answer = scripted(it, "n1", "rejoin", "--method=rewind")
     named = {entry["kind"]: entry["effect"] for entry in answer.get("impact", [])}
     report.check("rejoin: what the failover made useless is named, and needs no --discard",
-                 named == {"replication-slots": "changes", "unlogged-tables": "changes"}, answer)
+                 named == {"replication-slots": "changes", "unlogged-tables": "changes", "files": "changes"}, answer)
     report.check("rejoin: a rewind keeps the node's own files, links and modes", own_of(it, "n1") == before, own_of(it, "n1"))
     report.check("rejoin: the rewound node follows", follows(it, "n1"))
 

@@ -252,38 +252,64 @@ static enum vouch_error_code mode_restore(const struct vouch_config *config,
 	return code;
 }
 
-/* pg_wal is never removed unless it is a link, whose spelling is restored. */
-static enum vouch_error_code item_restore(const struct vouch_config *config,
+static enum vouch_error_code place_clear(const struct vouch_config *config,
+					 const char *place,
+					 struct vouch_error *error)
+{
+	char parent[PATH_MAX];
+	enum vouch_error_code code = VOUCH_OK;
+
+	if (vouch__path_resolve(place, "..", parent))
+		code = vouch__path_make(parent, 0700, error);
+	return code == VOUCH_OK
+		       ? layout_run(config, error, "/bin/rm", "-rf", place)
+		       : code;
+}
+
+static enum vouch_error_code file_restore(const struct vouch_config *config,
 					  const struct vouch_item *item,
 					  const struct paths *paths,
 					  struct vouch_error *error)
 {
-	const int is_link = item->kind == VOUCH_ITEM_LINK;
-	enum vouch_error_code code = VOUCH_OK;
-	char parent[PATH_MAX];
+	char aside[VOUCH_ASIDE_SIZE];
+	const char *place = paths->place;
+	struct vouch_error difference;
 	struct stat seen;
-	const int exists = lstat(paths->place, &seen) == 0;
 
-	if (layout_is_data(item->name) &&
-	    !(is_link && exists && S_ISLNK(seen.st_mode)))
+	if (!is_saved(item) || layout_is_data(item->name) ||
+	    access(paths->copy, F_OK) != 0)
 		return VOUCH_OK;
-	if (!is_link && !is_saved(item))
+	if (strcmp(item->detail, LAYOUT_EXTRA) == 0 &&
+	    lstat(place, &seen) == 0) {
+		if (layout_run(config, &difference, "/usr/bin/diff", "-rq",
+			       "--no-dereference", paths->copy,
+			       place) == VOUCH_OK)
+			return VOUCH_OK;
+		vouch__path_aside(paths->place, aside);
+		place = aside;
+	} else if (place_clear(config, place, error) != VOUCH_OK) {
+		return error->code;
+	}
+	return layout_run(config, error, "/bin/cp", "-aT", "--reflink=auto",
+			  paths->copy, place);
+}
+
+/* pg_wal is never removed unless it is a link, whose spelling is restored. */
+static enum vouch_error_code link_restore(const struct vouch_config *config,
+					  const struct vouch_item *item,
+					  const struct paths *paths,
+					  struct vouch_error *error)
+{
+	struct stat seen;
+
+	if (item->kind != VOUCH_ITEM_LINK ||
+	    (layout_is_data(item->name) &&
+	     (lstat(paths->place, &seen) != 0 || !S_ISLNK(seen.st_mode))))
 		return VOUCH_OK;
-	if (!is_link && (access(paths->copy, F_OK) != 0 ||
-			 (exists && strcmp(item->detail, LAYOUT_EXTRA) == 0)))
-		return VOUCH_OK;
-	if (vouch__path_resolve(paths->place, "..", parent))
-		code = vouch__path_make(parent, 0700, error);
-	if (code == VOUCH_OK && exists)
-		code = layout_run(config, error, "/bin/rm", "-rf",
-				  paths->place);
-	if (code != VOUCH_OK)
-		return code;
-	return is_link ? layout_run(config, error, "/bin/ln", "-sT", "--",
+	return place_clear(config, paths->place, error) == VOUCH_OK
+		       ? layout_run(config, error, "/bin/ln", "-sT", "--",
 				    item->value, paths->place)
-		       : layout_run(config, error, "/bin/cp", "-aT",
-				    "--reflink=auto", paths->copy,
-				    paths->place);
+		       : error->code;
 }
 
 static enum vouch_error_code owner_restore(const struct vouch_config *config,
@@ -301,8 +327,11 @@ enum vouch_error_code layout_restore(const struct vouch_config *config,
 {
 	enum vouch_error_code code = pending_work(config, mode_restore, error);
 
+	/* A link within a saved directory must not create that directory. */
 	if (code == VOUCH_OK)
-		code = pending_work(config, item_restore, error);
+		code = pending_work(config, file_restore, error);
+	if (code == VOUCH_OK)
+		code = pending_work(config, link_restore, error);
 	if (code == VOUCH_OK)
 		code = pending_work(config, owner_restore, error);
 	return code == VOUCH_OK ? layout_run(config, error, "/bin/sync", "-f",

@@ -19,7 +19,7 @@
 struct json_object;
 
 #define LAYOUT_OWN "own"     /* replaces the primary's file */
-#define LAYOUT_EXTRA "extra" /* unless the primary has such a file */
+#define LAYOUT_EXTRA "extra" /* kept aside if the primary has such a file */
 #define LAYOUT_OWNERSHIP                                                       \
 	"ownership" /* the primary's file gets owner and mode */
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agents/cli/rejoin/run.h"
+#include "common/whole_file.h"
 
 /* Returns true if the configuration names that entry, or a file below it. */
 static int is_named(const struct rejoin_run *it, const char *path)
@@ -38,17 +39,20 @@ static void entry_take(struct rejoin_run *it, const char *name)
 	    strcmp(name, "log") == 0 || strcmp(name, "pg_log") == 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_OWN);
-	} else if (is_readable && strncmp(name, "pg_", 3) != 0) {
+	} else if (is_readable) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_EXTRA);
 		impact_changes(
 			&it->impact, VOUCH_ITEM_FILE, path,
-			"%s is replaced if %s has a directory of that name.",
-			path, rejoin_primary(it)->name);
+			"%s is kept. If %s has a different directory of that "
+			"name, this node's is renamed to %s" VOUCH_BEFORE ".",
+			path, rejoin_primary(it)->name, name);
 	} else {
-		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
-			       "%s is replaced with that of %s, or removed.",
-			       path, rejoin_primary(it)->name);
+		impact_destroys(
+			&it->impact, VOUCH_ITEM_FILE, path,
+			"User %s cannot read %s, so vouch cannot keep it. Make "
+			"it readable, or move it out of the data directory.",
+			it->cli->config.system_user, path);
 	}
 }
 
