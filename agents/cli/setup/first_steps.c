@@ -53,6 +53,9 @@ static enum vouch_error_code first_start(struct setup_run *it)
 
 static int records_database_is_due(struct setup_run *it)
 {
+	/* initdb creates that one. */
+	if (it->seen.is_empty && strcmp(it->config->database, "postgres") == 0)
+		return 0;
 	return !it->is_begun &&
 	       (it->seen.lacks_database || !it->seen.answers) &&
 	       setup_due(it, "create the database %s for vouch's records%s",
