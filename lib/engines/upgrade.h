@@ -66,7 +66,7 @@ struct vouch_upgrade_ops {
 	/* Removes the cluster, only if it has that identifier and no server
 	 * runs on it (P6-S1). Success also where no cluster is there. Other
 	 * files stay, unless the directory `original`, which may be NULL, has
-	 * a file of the same name. */
+	 * the same file, or a configuration file of that name. */
 	enum vouch_error_code (*remove)(const struct vouch_config *,
 					uint64_t system_id,
 					const char *original,

@@ -184,11 +184,16 @@ def replication(report):
         last = it.sql("n1", "select pg_walfile_name(pg_switch_wal() - 1)")
         report.check("replication: the archive takes the new WAL", it.becomes(lambda: it.sql(
             "n1", "select last_archived_wal >= '%s' and failed_count = 0 from pg_stat_archiver" % last) == "t"))
+        shell(it, "n1", "mkdir {0}/exports {1}/exports; echo old | tee {0}/exports/old >{1}/exports/old; echo new >{1}/exports/new"
+              .format(PGDATA, NEW_DATA), "postgres")
         done = sign(it, "n1", BACK + " --yes --reason=test", "n1")
         succeeded(report, "replication: it goes back", done)
         report.check("replication: the way back names the subscription, the slot and the new extension", all(
             words in said(done) for words in ("publisher has moved on", "slot reader", "extension shop/amcheck")), said(done))
         report.check("replication: the old version runs", version(it) == {MAJOR})
+        succeeded(report, "replication: the way back is accepted", run(it, ACCEPT))
+        seen = shell(it, "n1", "cd %s; find . -type f" % NEW_DATA).split()
+        report.check("replication: accept leaves only the file that is no copy", seen == ["./exports/new"], seen)
 
 
 def own_files_make(it, node):
@@ -221,8 +226,11 @@ def files(report):
         it.sql("n1", "alter database shop set force_parallel_mode = off")
         refused(report, "files: a database's setting that is gone is refused", run(it, UPGRADE), "RESET force_parallel_mode")
         it.sql("n1", "alter database shop reset all")
+        psql(it, "n1", "alter role all set temp_buffers = '9MB'; alter database template0 set work_mem = '7MB';"
+             "select set_config('search_path', 'public,other', false); alter database shop set search_path from current")
         done = run(it, UPGRADE + DISCARD)
         succeeded(report, "files: it is upgraded", done)
+        report.check("files: ALTER ROLE ALL is kept", psql(it, "n1", "show temp_buffers") == "9MB")
         report.check("files: the plan names what changes", all(words in said(done) for words in (
             "no setting vacuum_defer_cleanup_age", 'ALTER EXTENSION "pg_stat_statements" UPDATE', "slot debezium",
             "server.key belongs to the user postgres")), said(done))

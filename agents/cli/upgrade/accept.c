@@ -20,8 +20,9 @@ static enum vouch_error_code agree(struct upgrading *it)
 			"is no way back to it.\n%s\n",
 			vouch__upgrade_kept(&it->record)->pgdata,
 			it->record.phase == VOUCH_UPGRADE_BACK
-				? "The upgrade's copies of your files in "
-				  "that directory are removed too."
+				? "Its configuration files and the unchanged "
+				  "copies of your files are removed too. Other "
+				  "files stay."
 				: "Your own files and the server logs in "
 				  "that directory stay.");
 	return consent_get(it->anew->cli, it->error);

@@ -77,7 +77,8 @@ static enum vouch_error_code new_visit(struct conversion *work)
 
 	anew_tell(it->anew, "checking the new cluster");
 	code = vouch__pg_isolated_run(
-		vouch__pg_upgrade_draft(&it->job), WORDS("--archive_mode=off"),
+		vouch__pg_upgrade_draft(&it->job),
+		WORDS("--archive_mode=off", "--logging_collector=off"),
 		it->job.deadline, new_complete, work, it->error);
 	if (code != VOUCH_OK && it->ops->tidy(&it->job, &ignored) != VOUCH_OK)
 		anew_tell(it->anew, ignored.text);

@@ -77,7 +77,20 @@ static const char of_cluster[] =
 	" FROM pg_replication_slots WHERE NOT temporary"
 	" AND wal_status IS DISTINCT FROM 'lost'"
 	" AND NOT (slot_type = 'physical' AND slot_name ~ '^vouch([0-9]*_|turn$)')"
-	" AND slot_name <> 'pg_conflict_detection'";
+	" AND slot_name <> 'pg_conflict_detection'"
+
+	/* pg_dumpall omits the settings of ALTER ROLE ALL and of template0. */
+	" UNION ALL SELECT current_database(), format('INSERT INTO"
+	" pg_db_role_setting SELECT coalesce((SELECT oid FROM pg_database"
+	" WHERE datname = %L), 0), coalesce((SELECT oid FROM pg_roles"
+	" WHERE rolname = %L), 0), %L WHERE NOT EXISTS (SELECT"
+	" FROM pg_db_role_setting s LEFT JOIN pg_database d ON d.oid = setdatabase"
+	" LEFT JOIN pg_roles r ON r.oid = setrole WHERE (datname, rolname)"
+	" IS NOT DISTINCT FROM (%1$L, %2$L))',"
+	" datname, rolname, setconfig) FROM pg_db_role_setting"
+	" LEFT JOIN pg_database d ON d.oid = setdatabase"
+	" LEFT JOIN pg_roles r ON r.oid = setrole"
+	" WHERE (setdatabase, setrole) = (0, 0) OR datname = 'template0'";
 
 /*
  * The functions are temporary and the transaction is rolled back, so it does

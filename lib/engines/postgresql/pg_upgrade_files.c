@@ -81,9 +81,10 @@ static const char access_script[] =
 
 /*
  * $3 is empty, or the directory that the administrator's files were copied
- * from. The files that identify the cluster go last, so that an interrupted
- * removal can be repeated. An agent may begin a second removal while the first
- * one runs, hence the lock.
+ * from. Of those, only settings, links and unchanged files are removed. The
+ * files that identify the cluster go last, so that an interrupted removal can
+ * be repeated. An agent may begin a second removal while the first one runs,
+ * hence the lock.
  */
 static const char remove_script[] =
 	"exec 9<\"$1\"; flock 9\n"
@@ -95,8 +96,15 @@ static const char remove_script[] =
 	EACH_ENTRY
 	" case $f in global|PG_VERSION|lost+found) continue;;\n"
 	" " OWN "|postgresql.auto.conf) ;;\n"
-	" *) [ -n \"$3\" ] && { [ -e \"$3/$f\" ] || [ -L \"$3/$f\" ]; } ||"
-	" continue\n"
+	" *) [ -z \"$3\" ] || find \"./$f\" -xdev -depth -exec sh -ec '\n"
+	"  for p; do o=$0/$p\n"
+	"   if [ -L \"$p\" ]; then [ ! -L \"$o\" ] || rm \"$p\"\n"
+	"   elif [ -d \"$p\" ]; then [ ! -d \"$o\" ] ||\n"
+	"    rmdir --ignore-fail-on-non-empty \"$p\"\n"
+	"   elif [ -f \"$p\" ] && [ -f \"$o\" ] && { [ \"${p%.conf}\" != \"$p\" ] ||\n"
+	"    cmp -s \"$p\" \"$o\"; }; then rm -f \"$p\"\n"
+	"   fi\n"
+	"  done' \"$3\" {} +; continue\n"
 	" esac\n"
 	" rm -rf --one-file-system \"./$f\"\n"
 	"done\n"

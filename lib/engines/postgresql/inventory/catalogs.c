@@ -42,7 +42,11 @@ static const struct query shared[] = {
 	  " ORDER BY 1, seqno DESC" },
 	{ VOUCH_ITEM_ROLE_SETTING,
 	  "SELECT concat_ws('/', coalesce(datname, '*'), coalesce(rolname, '*'),"
-	  "  split_part(entry, '=', 1)), substr(entry, strpos(entry, '=') + 1)"
+	  "  split_part(entry, '=', 1)), translate(substr(entry,"
+	  /* A dump and restore spells a list of names anew. */
+	  "  strpos(entry, '=') + 1), CASE WHEN entry ~"
+	  "  '^(search_path|temp_tablespaces|[a-z]+_preload_libraries)='"
+	  "  THEN ' \"' ELSE '' END, '')"
 	  " FROM pg_db_role_setting CROSS JOIN unnest(setconfig) entry"
 	  " LEFT JOIN pg_database d ON d.oid = setdatabase"
 	  " LEFT JOIN pg_roles r ON r.oid = setrole"
