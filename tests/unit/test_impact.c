@@ -145,6 +145,7 @@ static void a_lost_item_of_each_lasting_kind_is_found(void **state)
 	for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++) {
 		/* These come and go without any act of a command. */
 		const int is_transient = kind == VOUCH_ITEM_PREPARED ||
+					 kind == VOUCH_ITEM_UNLOGGED ||
 					 kind == VOUCH_ITEM_SYNC_CLIENT ||
 					 kind == VOUCH_ITEM_ASYNC_WRITER ||
 					 kind == VOUCH_ITEM_MANAGER;
@@ -210,6 +211,11 @@ static void clients_may_create_and_fill_objects(void **state)
 	(void)state;
 	item(VOUCH_ITEM_DATABASE, "new", NULL, "UTF8", "");
 	item(VOUCH_ITEM_UNLOGGED, "app/public.queue", "empty", "has data", "");
+	item(VOUCH_ITEM_UNLOGGED, "app/public.dropped", "has data", NULL, "");
+	vouch__inventory_add(&impact.before, VOUCH_ITEM_UNLOGGED,
+			     "app/public.truncated", "has data", "16400");
+	vouch__inventory_add(&after, VOUCH_ITEM_UNLOGGED,
+			     "app/public.truncated", "empty", "16500");
 	assert_int_equal(captured(compare), VOUCH_OK);
 }
 

@@ -76,10 +76,12 @@ static int is_excused(const struct comparison *it, enum vouch_item_kind kind,
 		return it->impact->is_promise &&
 		       (!old || (now && strcmp(old->detail, now->detail) != 0));
 	case VOUCH_ITEM_UNLOGGED:
-		/* A standby cannot know the contents, and clients may fill an
-		 * empty table. */
-		return !old || (now && (it->after->is_standby ||
-					strcmp(old->value, "has data") != 0));
+		/* Clients fill, truncate and drop such tables at any time.
+		 * Unlike TRUNCATE, a reset by recovery keeps the file node. A
+		 * standby cannot know the contents. */
+		return !old || !now || it->after->is_standby ||
+		       strcmp(old->value, "has data") != 0 ||
+		       strcmp(old->detail, now->detail) != 0;
 	case VOUCH_ITEM_PREPARED:
 	case VOUCH_ITEM_SYNC_CLIENT:
 	case VOUCH_ITEM_ASYNC_WRITER:

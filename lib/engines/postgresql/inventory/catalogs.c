@@ -118,7 +118,7 @@ static const struct query of_database[] = {
 	  " CASE WHEN pg_is_in_recovery() THEN ''"
 	  "  WHEN relkind = 'S' AND pg_sequence_last_value(c.oid) IS NULL"
 	  "   THEN 'empty' WHEN size > 0 THEN 'has data' ELSE 'empty' END,"
-	  " CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, size"
+	  " relfilenode, size"
 	  " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,"
 	  " pg_stat_file(pg_relation_filepath(c.oid), true)"
 	  " WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1" },

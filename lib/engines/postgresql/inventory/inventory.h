@@ -60,7 +60,7 @@
 	/* GID; database */ \
 	X(PREPARED, "prepared-transactions", "prepared transaction") \
 	/* DB/SCHEMA.NAME; "has data", "empty", or "" on a standby, which cannot \
-	 * know; "table" or "sequence"; bytes: its size */ \
+	 * know; its file node; bytes: its size */ \
 	X(UNLOGGED, "unlogged-tables", "unlogged relation") \
 	/* name */ \
 	X(REPLICATION_ROLE, "replication-roles", "replication role") \
