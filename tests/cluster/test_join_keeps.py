@@ -233,7 +233,15 @@ def rewound(it, report):
     it.sql(it.promoted(), "checkpoint")
     it.run("power", "on", "n1")
     it.wait_for("n1 has diverged", lambda: "refuses reads" in it.on("n1", "vouch", "health", check=False).stdout, 120)
+    shell(it, "n1", "cd %s; install -d -o postgres spool; mount -t tmpfs -o uid=$(id -u postgres) none spool; "
+          "runuser -u postgres -- sh -c 'echo job >spool/job'" % PGDATA)
+    done = fed(it, "n1", "rejoin", "--method=rewind", "--yes")
+    report.check("rejoin: a mount point that the primary lacks is refused first",
+                 done.returncode == 1 and "spool is a mount point" in done.stderr, done.stderr)
+    shell(it, it.promoted(), "install -d -o postgres %s/spool" % PGDATA)
     answer = scripted(it, "n1", "rejoin", "--method=rewind")
+    spooled = seen(it, "n1", "cat %s/spool*/job" % PGDATA)
+    report.check("rejoin: the files of a mounted directory are kept", spooled.split() == ["job"], spooled)
     named = {entry["kind"]: entry["effect"] for entry in answer.get("impact", [])}
     report.check("rejoin: what the failover made useless is named, and needs no --discard",
                  named == {"replication-slots": "changes", "unlogged-tables": "changes", "files": "changes"}, answer)

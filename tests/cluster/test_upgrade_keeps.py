@@ -238,7 +238,9 @@ def files(report):
         report.check("files: the unlogged table has its row", psql(it, "n1", "select it from cache") == "7")
         report.check("files: the slot is there", psql(it, "n1", "select count(*) from pg_logical_slot_peek_changes('debezium', null, null)"
                                                       " where data ~ 'dear'") == "0")
-        succeeded(report, "files: it is accepted", run(it, ACCEPT))
+        shell(it, "n1", "mount -t tmpfs -o uid=$(id -u postgres) none %s/pg_stat_tmp" % PGDATA)
+        succeeded(report, "files: it is accepted, although the old directory has a mount point", run(it, ACCEPT))
+        shell(it, "n1", "umount {0}/pg_stat_tmp; rmdir {0}/pg_stat_tmp".format(PGDATA))
         for node in NODES:
             seen = psql(it, node, "select sum(it), current_setting('work_mem'), current_setting('ssl_cert_file'), "
                         "current_setting('data_checksums'), (select pg_tablespace_location(max(oid)) from pg_tablespace) from dear")

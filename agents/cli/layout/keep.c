@@ -287,7 +287,9 @@ static enum vouch_error_code file_restore(const struct vouch_config *config,
 			return VOUCH_OK;
 		vouch__path_aside(paths->place, aside);
 		place = aside;
-	} else if (place_clear(config, place, error) != VOUCH_OK) {
+	} else if (place_clear(config, place, error) != VOUCH_OK &&
+		   (lstat(place, &seen) != 0 || !S_ISDIR(seen.st_mode))) {
+		/* A mount point cannot be removed, and is filled in place. */
 		return error->code;
 	}
 	return layout_run(config, error, "/bin/cp", "-aT", "--reflink=auto",

@@ -11,6 +11,7 @@
 
 #include "agents/cli/rejoin/run.h"
 #include "common/whole_file.h"
+#include "engines/postgresql/pg_connect.h"
 
 /* Returns true if the configuration names that entry, or a file below it. */
 static int is_named(const struct rejoin_run *it, const char *path)
@@ -145,6 +146,42 @@ static void unlogged_name(struct rejoin_run *it)
 			       rejoin_primary(it)->name);
 }
 
+/* pg_rewind removes a directory that the primary lacks, and fails halfway if
+ * that is a mount point. */
+static enum vouch_error_code mount_check(struct rejoin_run *it,
+					 const char *name)
+{
+	const struct vouch_deadline deadline =
+		vouch__deadline_in(REJOIN_LOOK_MS);
+	const struct vouch_config *config = &it->cli->config;
+	char *quoted = NULL, *sql = NULL;
+	PGconn *connection = NULL;
+	PGresult *result = NULL;
+	enum vouch_error_code code = vouch__pg_connect_member(
+		config, rejoin_primary(it), deadline, &connection, &it->error);
+
+	if (code == VOUCH_OK)
+		quoted = PQescapeLiteral(connection, name, strlen(name));
+	if (quoted && asprintf(&sql, "SELECT (pg_stat_file(%s, true)).isdir",
+			       quoted) >= 0) {
+		code = vouch__pg_query(connection, sql, NULL, 0, deadline,
+				       &result, NULL, &it->error);
+		free(sql);
+	}
+	if (code == VOUCH_OK &&
+	    (!result || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES))
+		code = vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"%s/%s is a mount point, which pg_rewind would have to "
+			"remove. Unmount it, or create a directory of that "
+			"name on %s",
+			config->pgdata, name, rejoin_primary(it)->name);
+	PQclear(result);
+	PQfreemem(quoted);
+	PQfinish(connection);
+	return code;
+}
+
 enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 {
 	enum vouch_error_code code;
@@ -156,6 +193,9 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 		return VOUCH_OK;
 	code = vouch__inventory_take_files(&it->cli->config, &it->impact.before,
 					   &it->error);
+	VOUCH_EACH_ITEM (mount, &it->impact.before, VOUCH_ITEM_MOUNT)
+		if (code == VOUCH_OK && it->rewind)
+			code = mount_check(it, mount->name);
 	if (code != VOUCH_OK)
 		return code;
 	layout_choose(it);
