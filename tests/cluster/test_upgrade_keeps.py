@@ -144,7 +144,7 @@ def fall_backs(report, it):
 
 
 def replication(report):
-    with lab("upr", *OPTIONS, stage=stage()) as it:
+    with lab("upr", *OPTIONS, stage=stage("stage-replication")) as it:
         subscriber_make(it)
         refusals(report, it)
         fall_backs(report, it)
@@ -212,7 +212,7 @@ def own_files_make(it, node):
 
 def files(report):
     space = HOME + "/space"
-    with lab("upf", *OPTIONS, stage=stage()) as it:
+    with lab("upf", *OPTIONS, stage=stage("stage-files")) as it:
         server_make(it, "wal_level = logical\nlogging_collector = on\n", "--waldir=%s/wal --data-checksums" % HOME)
         set_up(it)
         for node in NODES:
