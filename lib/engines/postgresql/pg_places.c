@@ -265,6 +265,8 @@ static int is_of_log(const char *name)
 	return digits == 24 ||
 	       (digits == 8 && strcmp(name + digits, ".history") == 0) ||
 	       strncmp(name, "xlogtemp.", 9) == 0 ||
+	       strcmp(name, "RECOVERYXLOG") == 0 ||
+	       strcmp(name, "RECOVERYHISTORY") == 0 ||
 	       strcmp(name, "archive_status") == 0 ||
 	       strcmp(name, "summaries") == 0;
 }
