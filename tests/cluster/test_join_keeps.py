@@ -238,6 +238,7 @@ def rewound(it, report):
     done = fed(it, "n1", "rejoin", "--method=rewind", "--yes")
     report.check("rejoin: a mount point that the primary lacks is refused first",
                  done.returncode == 1 and "spool is a mount point" in done.stderr, done.stderr)
+    it.on("n1", "crm_resource", "--wait", timeout=300)  # the refused command has had the server restarted
     shell(it, it.promoted(), "install -d -o postgres %s/spool" % PGDATA)
     answer = scripted(it, "n1", "rejoin", "--method=rewind")
     spooled = seen(it, "n1", "cat %s/spool*/job" % PGDATA)

@@ -128,6 +128,7 @@ def under_paf(report):
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-paf"], check=True)
     with lab("la", "--agent=paf", "--sync-k", "0") as it:
         it.on("n1", "rm", "/etc/vouch/pgsql.conf")
+        it.wait_for("PAF has raised the primary's score", lambda: 'name="master-pgsql" value="1001"' in configuration(it))
         before = configuration(it), it.sql("n1", "select pg_postmaster_start_time()")
         scripted(it, "n1", "setup")
         leaves(report, it, "n1")
