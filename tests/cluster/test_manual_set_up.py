@@ -30,7 +30,7 @@ def set_up(report: Report) -> None:
         step(report, it, ("n1",), adopt)
         step(report, it, ("n2", "n3"), copy)
         step(report, it, ("n1",), resource)
-        it.wait_for("both standbys follow n1", lambda: "n1 holds authority" in typed(it, "n1", status).stdout and
+        it.wait_for("both standbys follow n1", lambda: "n1 is the primary, and 2 standbys are ready" in typed(it, "n1", status).stdout and
                     it.streaming("n1") == 2)
         it.on("n1", "crm_resource", "--wait", timeout=120)
         for node in NODES:
@@ -38,7 +38,7 @@ def set_up(report: Report) -> None:
             wrong = [line for line in told.splitlines() if line.startswith("not ok") and "no alert is configured" not in line]
             report.check("set-up: on %s: doctor finds nothing that would spoil a failover" % node, told and not wrong, told)
         told = typed(it, "n1", status).stdout
-        report.check("set-up: the loss of the primary is survived", "survives, as things are now: the loss of the primary" in told, told)
+        report.check("set-up: the loss of the primary is survived", "If n1 is lost, n2 or n3 takes over" in told, told)
 
 
 if __name__ == "__main__":
