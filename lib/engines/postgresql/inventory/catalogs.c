@@ -121,7 +121,7 @@ static const struct query of_database[] = {
 	  " relfilenode, size"
 	  " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,"
 	  " pg_stat_file(pg_relation_filepath(c.oid), true)"
-	  " WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1" },
+	  " WHERE " VOUCH_IS_UNLOGGED " ORDER BY 1" },
 	{ VOUCH_ITEM_ASYNC_WRITER, vouch__pg_database_writers },
 };
 /* clang-format on */

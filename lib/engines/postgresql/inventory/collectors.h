@@ -7,6 +7,12 @@
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/pg_connect.h"
 
+/* A condition on pg_class and pg_namespace. It leaves out vouch's own tables,
+ * which a bulk ALTER TABLE may have made unlogged. */
+#define VOUCH_IS_UNLOGGED                                                      \
+	"relpersistence = 'u' AND relkind IN ('r', 'S') AND NOT (nspname ~ "   \
+	"'^vouch' AND relname ~ '^(epoch|contract|admission)(_serial_seq)?$')"
+
 struct vouch_collection {
 	const struct vouch_config *config;
 	PGconn *connection; /* a superuser's; NULL if the server is stopped */

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "engines/postgresql/pg_connect.h"
+#include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/pg_slots.h"
 
 struct listing {
@@ -28,7 +28,7 @@ static const char relations_sql[] =
 	"  AND t.relpersistence = 'u') THEN 'column sequence' ELSE 'sequence' END,"
 	" pg_relation_filepath(c.oid), c.oid"
 	" FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
-	" WHERE relpersistence = 'u' AND relkind IN ('r', 'S') ORDER BY 1";
+	" WHERE " VOUCH_IS_UNLOGGED " ORDER BY 1";
 
 /* Only the init fork of a table is empty. */
 static const char databases_sql[] =
