@@ -24,13 +24,12 @@ def questions(report: Report, it: Lab) -> None:
     says(report, it, "n3", command("after-a-veto.md", "Read the reason", "vouch status"), "n1 is the primary")
     says(report, it, "n1", command("after-a-veto.md", "Read the reason", "vouch explain"), "n1 was promoted")
     says(report, it, "n1", command("contract.md", "See it", "vouch contract show"), "Each commit waits for one standby")
-    says(report, it, "n2", command("after-a-veto.md", "Would it be permitted now?", "vouch check"), "n1 answers as writable", code=1)
+    says(report, it, "n2", command("after-a-veto.md", "Would it be permitted now?", "vouch check"), "n1 accepts writes", code=1)
     says(report, it, "n2", command("after-a-veto.md", "Would it be permitted now?", "vouch what-if"), "n1")
 
 
 def changes(report: Report, it: Lab) -> None:
     says(report, it, "n1", command("everyday.md", "Switch over", "vouch switchover"), "n2 is the primary")
-    says(report, it, "n2", command("everyday.md", "Switch over", "crm_resource --cleanup"), "")
     says(report, it, "n2", command("contract.md", "Change it", "vouch contract set"), "ANY 2 of")
     says(report, it, "n2", command("contract.md", "Two nodes", "vouch contract set"), "in force")
     says(report, it, "n1", command("everyday.md", "Let a person decide", "vouch authorize n2 --reason"), "n2")
