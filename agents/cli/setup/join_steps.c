@@ -139,13 +139,19 @@ static char *passfile_merge(const struct setup_run *it)
 	char *own = vouch__whole_read(config->passfile), *text = NULL;
 	char *had = vouch__pg_passfile_password(config, own);
 	char *password = join_password(it), *line = NULL;
+	/* vouch leave removes a passfile that begins with that line. */
+	const char *before = own ? own : SETUP_FIRST_LINE;
+	const int head = strstr(before, SETUP_FIRST_LINE) == before
+				 ? (int)strlen(SETUP_FIRST_LINE)
+				 : 0;
 	struct vouch_error ignored;
 
 	if (password &&
 	    (!had || strcmp(had, password) != 0 ||
 	     vouch__pg_passfile_check(config, &ignored) != VOUCH_OK))
 		line = vouch__pg_password_add("", config->repl_user, password);
-	if (line && asprintf(&text, "%s%s", line, own ? own : "") < 0)
+	if (line &&
+	    asprintf(&text, "%.*s%s%s", head, before, line, before + head) < 0)
 		text = NULL;
 	free(own);
 	free(had);
