@@ -122,9 +122,18 @@ def report_meets_cleanup(report: Report, it: Lab) -> None:
     it.put(node, "/run/refresh-first", (REFRESH_FIRST % node).encode(), "755")
     it.on(node, "mount", "--bind", "/run/refresh-first", TOOL)
     before = reports(it)
-    signal_server(it, node, "KILL")
-    it.wait_for("the crash is reported", lambda: reports(it) > before)
-    report.check("cleanup: a report that outranks all later operations is taken back",
+    # The watcher gives its report three seconds, and the refresh may use them up. The refresh alone then finds the crash.
+    for _ in range(5):
+        since = it.sql(node, "select pg_postmaster_start_time()")
+        signal_server(it, node, "KILL")
+        it.wait_for("the server has restarted", lambda since=since: reports(it) > before or
+                    it.sql(node, "select pg_postmaster_start_time()") not in ("", since))
+        if reports(it) > before:
+            break
+        print("# the crash was not reported in time", flush=True)
+        if watched(it) != node:
+            break
+    report.check("cleanup: a report that outranks all later operations is taken back", reports(it) > before and
                  it.becomes(lambda: 'call-id="999999999"' not in it.on(node, "cibadmin", "--query").stdout) and watched(it))
     it.on(node, "umount", "--lazy", TOOL)
 
