@@ -47,6 +47,16 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">When to retry after a veto</shortdesc>
 <content type="string" default="wait"/>
 </parameter>
+<parameter name="without_standby" required="0" reloadable="1">
+<longdesc lang="en">What the primary does when too few standbys are left. With "wait", commits block. With "continue", vouch lowers the contract once it has proven that the missing standbys cannot be promoted. It raises the contract again when they have caught up. Each change restarts the primary. A failover may be vetoed while the contract is lowered.</longdesc>
+<shortdesc lang="en">Continue without the standby</shortdesc>
+<content type="string" default="wait"/>
+</parameter>
+<parameter name="rejoin" required="0" reloadable="1">
+<longdesc lang="en">Who rejoins a diverged node. With "manual", an operator runs 'vouch rejoin'. With "automatic", the node rejoins by itself if vouch proves that the discarded WAL has no acknowledged commit. The report of the discarded rows is kept.</longdesc>
+<shortdesc lang="en">Rejoin a diverged node automatically</shortdesc>
+<content type="string" default="manual"/>
+</parameter>
 <parameter name="cascade" required="0" reloadable="1">
 <longdesc lang="en">Cascading standbys, as NODE:FROM pairs separated by spaces. Example: with "n3:n2 n5:n4", n3 streams from n2, and n5 streams from n4. A cascading standby acknowledges no commits. Its WAL is still used as evidence for a promotion, and it can be promoted. It streams directly from the primary until the primary has registered it as eligible for promotion. It also does so while its upstream standby is not streaming, and while commits would block without it.</longdesc>
 <shortdesc lang="en">Cascading standbys</shortdesc>

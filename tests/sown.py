@@ -283,6 +283,8 @@ OF_SITES = {
     "a second take-over gets a lower epoch": ["--only=has heard", "--bug=second-take-over-lower"],
     "a loss is claimed without the record of its prompt": ["--truth", "--bug=claim-without-its-prompt"],
     "a take-over does not raise admin_epoch": ["--truth", "--bug=take-over-keeps-admin-epoch"],
+    "a pushed CIB revives a confirmation": ["--truth", "--bug=push-revives-confirmation"],
+    "a removed site is not checked": ["--truth", "--bug=removed-site-unchecked"],
 }
 EXPLORED.update({name: [] for name in OF_SITES})
 
@@ -293,6 +295,20 @@ OF_HISTORIES = {
     "one incarnation serves two directories": ["--only=all its data", "--bug=one-incarnation-for-two-directories"],
 }
 EXPLORED.update({name: [] for name in OF_HISTORIES})
+
+# The same with the policies and catching up: name: (nodes, changes).
+OF_POLICIES: dict[str, tuple[int, list[Change]]] = {
+    "a minority lowers the contract": (3, [("policy.c", "2 * online < members", "0")]),
+    "the contract is lowered before the fencing": (2, [
+        ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("),
+        ("policy.c", "node->unclean == VOUCH_NO &&", "")]),
+    "the missing node goes on alone": (2, [("witness.c", " && told->uninterrupted == VOUCH_YES", "")]),
+    "a node rejoins any writable server": (3, [
+        ("policy.c", "!has_newest_grant(evidence, writer)", "0"), ("policy.c", "epoch >= primary->epoch", "0")]),
+    "a manually promoted node rejoins": (3, [("policy.c", "epoch == 0 || ", ""), ("policy.c", "if (!is_granted)", "if (0)")]),
+    "catching up hides a rollback": (3, [("wal_source.c", "is_set_back(evidence))", "0)")]),
+}
+EXPLORED.update({name: changes for name, (_, changes) in OF_POLICIES.items()})
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {

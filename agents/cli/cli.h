@@ -19,6 +19,8 @@ static inline enum cli_status cli_status_of(enum vouch_decision decision)
 
 enum cli_format { CLI_TEXT = 0, CLI_JSON, CLI_XML, CLI_HTML };
 
+enum { CLI_ROWS_MAX = 128 };
+
 struct cli {
 	const char *program;
 	struct vouch_call call;
@@ -40,6 +42,7 @@ struct cli {
 	const char *password_file;
 	const char *word_file; /* --token-file */
 	const char *this_site;
+	const char *address, *reader_address, *print;
 	int without_fencing;
 	int invite;
 	int until_crash;
@@ -57,7 +60,7 @@ struct cli {
 	int is_long;
 	const char *lag;	 /* --lag */
 	int http;		 /* --http */
-	uint64_t given; /* a bit for each option: its first row in cli_table */
+	uint8_t given[CLI_ROWS_MAX]; /* by an option's first row in cli_table */
 };
 
 /* Reads options; the rest stays from *first on. CLI_USAGE with a message
@@ -94,7 +97,7 @@ typedef enum cli_status cli_run(struct cli *cli, int argc, char **argv);
 
 cli_run cmd_accept_loss, cmd_adopt, cmd_assert_down, cmd_authorize,
 	cmd_begin_anew, cmd_bootstrap, cmd_check, cmd_contract, cmd_decide,
-	cmd_demote, cmd_doctor, cmd_explain, cmd_files, cmd_health,
+	cmd_connection_string, cmd_demote, cmd_doctor, cmd_explain, cmd_files, cmd_health,
 	cmd_history, cmd_join, cmd_leave, cmd_member, cmd_metrics, cmd_monitor,
 	cmd_promote, cmd_rejoin, cmd_reload,
 	cmd_replay, cmd_restart, cmd_rules, cmd_setup,

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This file checks the arguments, and prints the results, of the commands that
  * put a database under vouch and that remove vouch again: setup, join, site
- * add, adopt and leave. */
+ * add, connection-string, adopt and leave. */
 #include "agents/cli/cli.h"
 
 #include <sys/stat.h>
 
 #include "authority/begin_history.h"
 #include "commands/commands.h"
+#include "commands/connecting.h"
 #include "commands/setup/setup.h"
 #include "common/config.h"
+#include "common/json.h"
 
 typedef __typeof__(vouch__setup) setup_command;
 
@@ -65,10 +67,12 @@ static enum cli_status setup_call(struct cli *cli, setup_command *command,
 		.password_file = cli->password_file,
 		.token_file = cli->word_file,
 		.this_site = cli->this_site,
+		.addresses = { cli->address, cli->reader_address },
 		.without_fencing = cli->without_fencing,
 		.invite = cli->invite,
 		.secret_read = secret_read,
 	};
+	VOUCH_OWNED_JSON(strings) = NULL;
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 	enum cli_status status;
@@ -85,14 +89,66 @@ static enum cli_status setup_call(struct cli *cli, setup_command *command,
 			"name of this node. Omit --node and --cluster");
 	else
 		code = command(&cli->call, &options, &error);
+	strings = json_object_get(
+		json_object_object_get(cli->call.result, "connection_strings"));
 	status = cli_finish(cli, code, &error);
+	if (strings && !cli->json) {
+		(void)putchar('\n');
+		vouch__connection_strings_write(strings, stdout);
+	}
 	if (code != VOUCH_OK && cli->call.has_changed)
 		return CLI_FAILED;
 	return code == VOUCH_E_BUSY ? CLI_REFUSED : status;
 }
 
+enum cli_status cmd_connection_string(struct cli *cli, int argc, char **argv)
+{
+	struct vouch_error error = { 0 };
+	enum vouch_error_code code;
+	enum cli_status status;
+
+	if (argc > 2)
+		return cli_usage(
+			cli,
+			"connection-string takes at most a database and a user",
+			"");
+	status = cli_configure(cli);
+	if (status != CLI_DONE)
+		return status;
+	code = vouch__connection_string(&cli->call, argc > 0 ? argv[0] : NULL,
+					argc > 1 ? argv[1] : NULL, &error);
+	if (code == VOUCH_OK && !cli->json)
+		vouch__connection_strings_write(cli->call.result, stdout);
+	return cli_finish(cli, code, &error);
+}
+
+static enum cli_status haproxy_print(struct cli *cli, int argc)
+{
+	struct vouch_error error = { 0 };
+	enum cli_status status;
+
+	if (strcmp(cli->print, "haproxy") != 0)
+		return cli_usage(cli, "--print supports only haproxy",
+				 cli->print);
+	if (argc > 0 || cli->json || cli->name || cli->pgdata || cli->members ||
+	    cli->k || cli->password_file || cli->invite || cli->address ||
+	    cli->reader_address)
+		return cli_usage(
+			cli,
+			"--print cannot be combined with other options of "
+			"setup. To choose a database, use --config=FILE",
+			"");
+	status = cli_configure(cli);
+	if (status == CLI_DONE &&
+	    vouch__haproxy_write(&cli->call.config, stdout, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
+	return status;
+}
+
 enum cli_status cmd_setup(struct cli *cli, int argc, char **argv)
 {
+	if (cli->print)
+		return haproxy_print(cli, argc);
 	for (int i = 0; i < argc; i++)
 		if (!strchr(argv[i], '='))
 			return cli_usage(

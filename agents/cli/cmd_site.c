@@ -28,7 +28,8 @@ enum cli_status cmd_site(struct cli *cli, int argc, char **argv)
 		return cli_usage(
 			cli,
 			"site takes: add SITE NODE=ADDRESS ..., move SITE, "
-			"seal FILE, take FILE, lost SITE or remove SITE",
+			"seal FILE, take FILE, lost SITE, remove SITE or "
+			"forget SITE",
 			"");
 	status = cli_configure(cli);
 	if (status != CLI_DONE)

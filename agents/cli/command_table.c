@@ -69,6 +69,25 @@ const struct cli_command cli_commands[] = {
 		.no = "refused; nothing was changed",
 	},
 	{
+		.name = "connection-string",
+		.group = SETUP,
+		.run = cmd_connection_string,
+		.arguments = "[DB [USER]]",
+		.help = "print connection strings for applications",
+		.more = "The command prints strings for writers and for "
+			"readers of the database DB: for libpq, as a URI, and "
+			"for JDBC. They list the nodes of both sites, and have "
+			"the timeouts that detect a dead primary. They contain "
+			"no password.\n\n"
+			"JSON output has the fields writers and readers, and "
+			"address and reader_address for the virtual IPs of "
+			"'vouch setup'. Each has the fields libpq, uri and "
+			"jdbc.",
+		.example = "vouch connection-string shop app",
+		.yes = "the strings were printed",
+		.only_looks = 1,
+	},
+	{
 		.name = "adopt",
 		.group = SETUP,
 		.run = cmd_adopt,
@@ -249,7 +268,8 @@ const struct cli_command cli_commands[] = {
 		.help = "report this node's role to a load balancer",
 		.more = "The command checks whether this node is the primary "
 			"or a replica. A replica is a standby that is "
-			"receiving WAL. A server that refuses read queries is "
+			"receiving WAL, or that waits for a primary. A server "
+			"that refuses read queries is "
 			"not a replica, and the output gives the reason. The "
 			"unit vouch-health.socket answers the same check over "
 			"HTTP.\n\n"
@@ -438,7 +458,7 @@ const struct cli_command cli_commands[] = {
 		.name = "site",
 		.group = PLANNED,
 		.run = cmd_site,
-		.arguments = "add|move|seal|take|lost|remove ...",
+		.arguments = "add|move|seal|take|lost|remove|forget ...",
 		.help = "manage a standby site for disaster recovery",
 		.more = "A standby site is a second Pacemaker cluster that "
 			"replicates from the primary site, and can take over. "
@@ -459,7 +479,9 @@ const struct cli_command cli_commands[] = {
 			"data loss. A primary site that was itself powered off "
 			"resumes service. You must confirm on a terminal; "
 			"--yes is not enough.\n"
-			"- 'remove SITE' removes a site that is stopped.\n\n"
+			"- 'remove SITE' removes a site that is stopped.\n"
+			"- 'forget SITE' confirms that a removed site can no "
+			"longer take over, and ends the warning about it.\n\n"
 			"Each monitor operation runs 'vouch site tend', which "
 			"keeps the two sites in step. You do not need to run "
 			"it.",
@@ -864,6 +886,30 @@ const struct cli_option cli_table[] = {
 		TEXT(pgdata),
 	},
 	{
+		.name = "address",
+		.value = "IP",
+		.commands = "setup",
+		.help = "add a virtual IP that follows the primary",
+		.more = "IP is a free address in the subnet of the nodes. The "
+			"cluster may already be set up.",
+		TEXT(address),
+	},
+	{
+		.name = "reader-address",
+		.value = "IP",
+		.commands = "setup",
+		.help = "add a virtual IP that prefers a standby",
+		TEXT(reader_address),
+	},
+	{
+		.name = "print",
+		.value = "haproxy",
+		.commands = "setup",
+		.help = "only print a configuration of HAProxy for this "
+			"cluster",
+		TEXT(print),
+	},
+	{
 		.name = "password-file",
 		.value = "FILE",
 		.commands = "setup",
@@ -1087,7 +1133,8 @@ const struct cli_option cli_table[] = {
 		.commands = "health",
 		.help = "read an HTTP request from standard input, and respond "
 			"to it",
-		.more = "The path is /, /primary or /replica?lag=10MB. The "
+		.more = "The path is /, /primary or /replica?lag=10MB, or one "
+			"of Patroni's, such as /read-only. The "
 			"response has status 200 or 503. With a listening "
 			"socket from systemd or on standard input, the command "
 			"serves all connections until it is terminated.",
@@ -1257,6 +1304,8 @@ static int has_command(const char *commands, const char *name)
 	}
 	return 0;
 }
+
+_Static_assert(VOUCH_COUNT(cli_table) <= CLI_ROWS_MAX, "struct cli has room");
 
 const struct cli_command *cli_command_find(const char *name)
 {

@@ -17,10 +17,13 @@ static const char *phrase(int status)
 static int response_write(const struct health_request *request, int status,
 			  const char *body)
 {
+	const int is_head = vouch__starts_with(request->head, "HEAD ");
+
 	return dprintf(request->out,
 		       "HTTP/1.1 %d %s\r\nContent-Type: application/json\r\n"
-		       "Content-Length: %zu\r\nConnection: close\r\n\r\n%s\n",
-		       status, phrase(status), strlen(body) + 1, body) > 0;
+		       "Content-Length: %zu\r\nConnection: close\r\n\r\n%s%s",
+		       status, phrase(status), strlen(body) + 1,
+		       is_head ? "" : body, is_head ? "" : "\n") > 0;
 }
 
 /* Always returns false. */
@@ -40,16 +43,18 @@ int health_size_parse(const char *text, int64_t *bytes)
 	static const struct {
 		const char *unit;
 		int shift;
-	} units[] = { { "", 0 }, { "kB", 10 }, { "MB", 20 }, { "GB", 30 } };
+	} units[] = { { "", 0 },    { "B", 0 },	  { "kB", 10 },
+		      { "MB", 20 }, { "GB", 30 }, { "TB", 40 } };
 	char *end;
 	long long value;
 
 	errno = 0;
 	value = strtoll(text, &end, 10);
-	if (errno != 0 || text[0] < '0' || text[0] > '9' || value > INT32_MAX)
+	if (errno != 0 || text[0] < '0' || text[0] > '9')
 		return 0;
 	for (size_t i = 0; i < VOUCH_COUNT(units); i++) {
-		if (strcmp(end, units[i].unit) != 0)
+		if (strcmp(end, units[i].unit) != 0 ||
+		    value > INT64_MAX >> units[i].shift)
 			continue;
 		*bytes = (int64_t)value << units[i].shift;
 		return 1;
@@ -60,7 +65,6 @@ int health_size_parse(const char *text, int64_t *bytes)
 /* Parses a target such as "/replica?lag=10MB". */
 static int target_take(struct vouch_health_query *query, char *target)
 {
-	static const char *const paths[] = { "/", "/primary", "/replica" };
 	char *lag = strchr(target, '?');
 
 	query->lag_max = VOUCH_LAG_ANY;
@@ -70,9 +74,8 @@ static int target_take(struct vouch_health_query *query, char *target)
 		    !health_size_parse(lag + 4, &query->lag_max))
 			return 0;
 	}
-	for (size_t i = 0; i < VOUCH_COUNT(paths); i++)
-		if (strcmp(target, paths[i]) == 0)
-			query->role = paths[i] + 1;
+	if (target[0] == '/')
+		query->role = vouch__health_role(target + 1);
 	return query->role != NULL;
 }
 
@@ -97,12 +100,12 @@ int health_request_read(struct health_request *request)
 		   version) != 3)
 		return refuse(request, 400, invalid);
 	/* HAProxy asks with OPTIONS where nothing else is configured. */
-	if (strcmp(method, "GET") != 0 && strcmp(method, "OPTIONS") != 0)
+	if (!vouch__is_one_of(method, VOUCH_LIST("GET", "HEAD", "OPTIONS")))
 		return refuse(request, 405,
-			      "only GET and OPTIONS are supported");
+			      "only GET, HEAD and OPTIONS are supported");
 	return target_take(&request->query, target) ||
 	       refuse(request, 404,
-		      "valid paths are /, /primary and /replica?lag=10MB");
+		      "valid paths include /, /primary and /replica?lag=10MB");
 }
 
 void health_request_expire(const struct health_request *request)

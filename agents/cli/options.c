@@ -129,7 +129,7 @@ enum cli_status take_discard(struct cli *cli, size_t field, const char *value)
 
 /* --- the command line --- */
 
-enum { OPTIONS_MAX = 64, FIRST_VALUE = 256 };
+enum { OPTIONS_MAX = CLI_ROWS_MAX, FIRST_VALUE = 256 };
 
 /* What getopt wants; an option's value is the number of its first row. */
 struct readable {
@@ -257,7 +257,7 @@ enum cli_status cli_options(struct cli *cli, int argc, char **argv, int *first,
 			(void)printf("%s %s\n", cli->program, vouch_version());
 		if (*done)
 			return CLI_DONE;
-		cli->given |= UINT64_C(1) << row_of(read);
+		cli->given[row_of(read)] = 1;
 		decision = option->take(cli, option->field, optarg);
 	}
 	*first = optind;
@@ -312,8 +312,7 @@ int cli_options_fit(const struct cli *cli, const char *command)
 	for (int row = 0; cli_table[row].name; row++) {
 		const char *name = cli_table[row].name;
 
-		if (!(cli->given & UINT64_C(1) << row) ||
-		    cli_option_find(name, command))
+		if (!cli->given[row] || cli_option_find(name, command))
 			continue;
 		/* An empty reason is none. */
 		if (cli_table[row].take == take_reason &&

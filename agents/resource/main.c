@@ -10,7 +10,10 @@
 #include "records/authority/marker.h"
 #include "resource/agent.h"
 #include "resource/crash.h"
+#include "resource/handover.h"
+#include "resource/hook_events.h"
 #include "resource/parameters.h"
+#include "resource/policy_start.h"
 
 /* A package upgrade may have removed libpq for a moment. */
 enum { LIBPQ_MS = 5000 };
@@ -31,10 +34,14 @@ static const struct {
 	{ "renew", agent_renew },
 	{ "follow-soon", agent_follow_soon },
 	{ "await-return", agent_await_return },
+	{ "await-handover", agent_await_handover },
+	{ "after-stop", agent_after_stop },
+	{ "after-promote", agent_after_promote },
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
 	{ "unkeep", agent_unkeep },
+	{ "policy", agent_policy },
 };
 
 /* Returns true if this node was removed from `members`, and nobody would miss
@@ -96,6 +103,13 @@ action_watched(struct agent *agent, const char *name,
 	return code;
 }
 
+/* Clients wait for these notifications, which often query no server. They load
+ * libpq on its first use. */
+static int may_do_without_libpq(const char *action)
+{
+	return strcmp(action, "notify") == 0 && agent_notify_is("pre", NULL);
+}
+
 static enum ocf_exitcode action_run(const char *action)
 {
 	struct agent agent;
@@ -112,7 +126,8 @@ static enum ocf_exitcode action_run(const char *action)
 			return PCMK_OCF_NOT_CONFIGURED;
 		}
 		agent.engine = vouch__engine_find("postgresql");
-		if (vouch__libpq_await(vouch__deadline_in(LIBPQ_MS), &error) != VOUCH_OK) {
+		if (!may_do_without_libpq(action) &&
+		    vouch__libpq_await(vouch__deadline_in(LIBPQ_MS), &error) != VOUCH_OK) {
 			if (strcmp(action, "validate-all") != 0)
 				return agent_parameters_refuse(1, action,
 							       &error);
@@ -160,6 +175,8 @@ int main(int argc, char **argv)
 	enum ocf_exitcode code;
 
 	agent_caller_set(&caller);
+	if (strcmp(action, "notify") == 0)
+		agent_policy_notice();
 	if (strcmp(action, "notify") == 0 &&
 	    (agent_notify_is_idle() || agent_notify_is_left_for_later()))
 		return PCMK_OCF_OK;

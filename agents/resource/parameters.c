@@ -36,6 +36,8 @@ static const struct at_reload {
 	{ "power_fencing", 0, NULL },
 	{ "cascade", 0, NULL },
 	{ "after_veto", 0, NULL },
+	{ "without_standby", 0, "wait" },
+	{ "rejoin", 0, "manual" },
 	{ "probe_timeout", 0, NULL },
 	{ "database", 1, NULL },
 	{ "repl_user", 1, NULL },

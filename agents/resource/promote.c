@@ -3,6 +3,7 @@
  * document that it returns. */
 #include "resource/agent.h"
 #include "resource/crash.h"
+#include "resource/hook_events.h"
 #include "api/database.h"
 #include "authority/contract.h"
 #include "standby/standby.h"
@@ -97,6 +98,8 @@ static enum ocf_exitcode promote_open(struct agent *agent,
 	}
 	agent_crash_loop_promoted(agent,
 				  code == PCMK_OCF_OK ? result.timeline : 0);
+	if (code == PCMK_OCF_OK)
+		agent_hooks_promoted(agent);
 	if (context->cluster)
 		agent_tell_later(agent);
 	vouch__attempt_release(&result);

@@ -72,8 +72,9 @@ struct vouch_change_facts {
 	 * primary without hearing of it; NULL: each is off, or has the
 	 * cluster's records. */
 	const char *unaware;
-	const char *aware_by;	   /* the command that prevents that */
-	int abort;		   /* take back what was announced */
+	const char *aware_by; /* the command that prevents that */
+	int is_lowered; /* by the policy, which a change takes over from */
+	int abort;	/* take back what was announced */
 	struct vouch_terms wanted; /* unless it is an abort */
 };
 

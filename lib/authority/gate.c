@@ -75,9 +75,9 @@ enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 	return VOUCH_UNDECIDED;
 }
 
-static enum vouch_error_code veto_report(const struct vouch_evidence *evidence,
-					 const struct vouch_verdict *verdict,
-					 struct vouch_error *error)
+enum vouch_error_code vouch__gate_veto(const struct vouch_evidence *evidence,
+				       const struct vouch_verdict *verdict,
+				       struct vouch_error *error)
 {
 	const struct vouch_rule *rule =
 		vouch__rule_find(verdict->deciding_rule);
@@ -109,7 +109,7 @@ enum vouch_error_code vouch__gate_ask(const struct vouch_evidence *evidence,
 		return VOUCH_NO_MEMORY(error);
 	vouch__decide(evidence, verdict);
 	if (verdict->permitted != 1)
-		code = veto_report(evidence, verdict, error);
+		code = vouch__gate_veto(evidence, verdict, error);
 	free(verdict);
 	return code;
 }
@@ -160,7 +160,7 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 	struct vouch_cluster_grant named = *grant;
 
 	if (permit->kind == VOUCH_KIND_UNSTATED ||
-	    permit->epoch != grant->epoch)
+	    permit->kind >= VOUCH_KIND_LOWER || permit->epoch != grant->epoch)
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"the proof does not permit epoch %" PRIu64 " (P6-A3)",
@@ -177,6 +177,7 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 						   deadline, error));
 	/* The CIB first: only there does one of two claimants lose. */
 	if (context->cluster)
+		/* NOLINTNEXTLINE(*NullDereference): a cluster has its ops */
 		VOUCH_TRY(context->cluster_ops->grant_claim(
 			context->cluster, deadline, &named, error));
 	/* A grant that is put back is in the journal already. */

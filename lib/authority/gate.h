@@ -9,6 +9,7 @@
 
 #include "evidence/collect.h"
 #include "kernel/facts/evidence.h"
+#include "kernel/verdict.h"
 #include "records/context.h"
 
 struct vouch_permit {
@@ -39,6 +40,11 @@ vouch__gate_pass(struct vouch_context *context,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__gate_ask(const struct vouch_evidence *evidence,
 		struct vouch_error *error);
+
+/* Words the deciding rule of a veto as that error. */
+enum vouch_error_code vouch__gate_veto(const struct vouch_evidence *evidence,
+				       const struct vouch_verdict *verdict,
+				       struct vouch_error *error);
 
 /* Claims the permit's epoch in the CIB, if there is one, and then journals the
  * grant. A grant of another epoch is an error. */

@@ -7,6 +7,7 @@
 
 #include <sys/random.h>
 
+#include "authority/policy.h"
 #include "authority/promotion_run.h"
 #include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
@@ -481,7 +482,8 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 	int lock;
 
 	run_begin(&run, context, deadline, result, error ? error : &own);
-	if (request_id_make(result->request_id, run.error) != VOUCH_OK)
+	if (request_id_make(vouch__policy_prefix(context, result->request_id),
+			    run.error) != VOUCH_OK)
 		return VOUCH_UNDECIDED;
 	if (vouch__lock_take(context->config, result->request_id, &lock,
 			     run.error) != VOUCH_OK)

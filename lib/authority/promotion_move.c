@@ -109,9 +109,8 @@ static enum vouch_answer settings_are_pinned(struct vouch_promotion *run)
 {
 	struct vouch_local local = { 0 };
 
-	if (run->context->engine->local_observe(run->config, run->deadline,
-						&local,
-						VOUCH_IGNORED) != VOUCH_OK ||
+	if (vouch__local_pins(run->context->engine, run->config, run->deadline,
+			      &local, VOUCH_IGNORED) != VOUCH_OK ||
 	    local.state != VOUCH_RUN_WRITABLE || local.pinned != VOUCH_YES)
 		return VOUCH_NO;
 	return VOUCH_YES;

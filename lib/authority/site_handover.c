@@ -134,14 +134,19 @@ vouch__site_seal_find(struct vouch_context *context,
 
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
+	/* A pushed CIB lacks the seal. Only its own node ever breaks a seal,
+	 * and journals that too. */
+	if (code != VOUCH_OK || seal->epoch < held->epoch)
+		code = vouch__records_seal(context->journal, seal, error);
 	if (code == VOUCH_OK && seal->unbroken == VOUCH_YES &&
 	    seal->epoch == held->epoch &&
 	    strcmp(seal->node, held->holder) == 0 &&
 	    strcmp(seal->incarnation, held->incarnation) == 0)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_NOT_FOUND,
-				"the last primary of this site was not shut "
-				"down cleanly (P6-S1)");
+				"neither the CIB nor this node has a valid "
+				"seal of the last primary, %s (P6-S1)",
+				held->holder);
 }
 
 enum vouch_error_code vouch__site_cede(struct vouch_context *context,

@@ -20,6 +20,19 @@
 
 enum { VOUCH_SITE_DATABASES_MAX = 16 };
 
+/* Each kind of client can have a virtual IP. */
+enum vouch_clients { VOUCH_WRITERS, VOUCH_READERS, VOUCH_CLIENT_KINDS };
+
+/* The option of vouch setup. The resource is NAME-OPTION, and the constraint
+ * vouch-NAME-OPTION-placed ties it to the database. */
+#define VOUCH_ADDRESS_OPTION(kind)                                             \
+	((kind) == VOUCH_WRITERS ? "address" : "reader-address")
+
+struct vouch_site_address {
+	char ip[VOUCH_NAME_SIZE]; /* empty: none */
+	int is_name_taken;	  /* by a resource without that constraint */
+};
+
 /* A resource whose agent runs PostgreSQL. */
 struct vouch_site_database {
 	char name[VOUCH_NAME_SIZE];
@@ -48,17 +61,20 @@ struct vouch_site {
 	struct vouch_site_service {
 		char name[VOUCH_NAME_SIZE], service[VOUCH_NAME_SIZE];
 	} services[VOUCH_SITE_DATABASES_MAX];
+	struct vouch_site_address addresses[VOUCH_CLIENT_KINDS]; /* ours */
 };
 
 enum vouch_site_verb {
 	/* In one change: the resource where there is none, and the alert. The
 	 * database is waiting then, and all members are unjoined. */
 	VOUCH_SITE_PREPARE,
-	VOUCH_SITE_HOLD,  /* the node is unjoined again */
-	VOUCH_SITE_ADMIT, /* the node has joined */
+	VOUCH_SITE_RAISE_LIMIT, /* see struct vouch_action_limit */
+	VOUCH_SITE_HOLD,	/* the node is unjoined again */
+	VOUCH_SITE_ADMIT,	/* the node has joined */
 	/* The database waits no more, and vouch's agent runs it. */
 	VOUCH_SITE_HAND_OVER,
-	VOUCH_SITE_CLEAN_UP, /* the resource's failures on the node */
+	VOUCH_SITE_CLEAN_UP,  /* the resource's failures on the node */
+	VOUCH_SITE_ADDRESSES, /* adds virtual IPs with their constraints */
 };
 
 struct vouch_site_change {
@@ -66,6 +82,7 @@ struct vouch_site_change {
 	const char *node;
 	const struct vouch_parameter_list *parameters;
 	const char *former_path; /* a foreign resource is kept there first */
+	const char *addresses[VOUCH_CLIENT_KINDS]; /* NULL: not that one */
 };
 
 /* --- removal -------------------------------------------------------------- */
@@ -81,6 +98,8 @@ struct vouch_removal {
 	int is_foreign;	  /* another agent runs the database; its resource stays
 			   */
 	int has_alert;
+	int has_action_limit; /* of vouch setup, which no other database needs
+			       */
 	int has_records;
 	/* Resources that run where the primary does, with ", " between them. */
 	char companions[VOUCH_TEXT_SIZE];

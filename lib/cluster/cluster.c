@@ -49,7 +49,8 @@ static enum vouch_error_code load(const struct vouch_cluster_ops **ops,
 	const struct vouch_cluster_module *module;
 	void *handle;
 
-	handle = dlopen(MODULE_PATH, RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+	/* The module itself is linked to bind all of its symbols now. */
+	handle = dlopen(MODULE_PATH, RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
 	if (!handle)
 		return vouch__error_set(
 			error, VOUCH_E_CLUSTER,

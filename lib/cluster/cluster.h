@@ -195,6 +195,12 @@ struct vouch_setup {
 	char watchdog_name[VOUCH_NAME_SIZE];
 	enum vouch_answer startup_fencing; /* of nodes that were never seen */
 	uint8_t alert; /* 1: vouch-alert is told, with this resource as recipient */
+	/* How many actions Pacemaker runs at once on a node. */
+	struct vouch_action_limit {
+		int now;       /* node-action-limit, or this node's default */
+		int needed;    /* for all databases; 0 for a single one */
+		int is_chosen; /* an administrator has set the limit */
+	} action_limit;
 };
 
 /* What an administrator set that is in the way of a failover. For people: no
@@ -383,6 +389,12 @@ struct vouch_cluster_ops {
 					       struct vouch_deadline,
 					       const struct vouch_takeover *,
 					       struct vouch_error *);
+	/* Reads the record VOUCH_NAMED_SITE_REQUEST, so that no pushed CIB can
+	 * revive a prompt that the result lacks. `outdates`: no CIB saved so far
+	 * can revive the present prompt either. */
+	enum vouch_error_code (*site_request_settle)(
+		struct vouch_cluster *, struct vouch_deadline, int outdates,
+		char text[VOUCH_NAMED_SIZE], struct vouch_error *);
 	/* Records how a grant of this node ended: DONE or VOID; or DISOWNED, also
 	 * after DONE, which no end replaces. With DONE, grants older than
 	 * `keep_from` may be removed; of those that are disowned, only what no

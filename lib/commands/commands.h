@@ -38,6 +38,8 @@ vouch__switchover(struct vouch_call *call, const char *node,
 VOUCH_MUST_CHECK enum vouch_error_code
 switchover_within(struct vouch_call *call, const char *node,
 		  struct vouch_error *error);
+/* Names this node's hooks in the plan of a command that stops the primary. */
+void hooks_introduce(const struct vouch_config *config, FILE *plan);
 
 /* vouch restart. Without a name it restarts all members. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -96,6 +98,7 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__member_change(
 /* The texts are those of --method, --keep and --report; NULL if not given. */
 struct vouch_rejoin_options {
 	const char *method, *keep, *report;
+	int is_by_policy; /* the kernel decides, instead of an operator */
 };
 
 struct vouch_rejoin_result {

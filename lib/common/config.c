@@ -26,6 +26,8 @@ enum value_type {
 	VALUE_AGENTS,
 	VALUE_CASCADE,
 	VALUE_AFTER_VETO,
+	VALUE_WITHOUT_STANDBY,
+	VALUE_REJOIN,
 	VALUE_TIME,
 	VALUE_SIZE,
 	VALUE_SSLMODE,
@@ -64,6 +66,8 @@ static const struct key {
 	{ "power_fencing", VALUE_AGENTS, 0, 0 },
 	{ "cascade", VALUE_CASCADE, 0, 0 },
 	{ "after_veto", VALUE_AFTER_VETO, 0, 0 },
+	{ "without_standby", VALUE_WITHOUT_STANDBY, 0, 0 },
+	{ "rejoin", VALUE_REJOIN, 0, 0 },
 	{ "probe_timeout", VALUE_TIME, 0, 0 },
 	{ "slot_keep", VALUE_SIZE, 0, 0 },
 	{ "sslmode", VALUE_SSLMODE, 0, 0 },
@@ -116,6 +120,19 @@ static int number_parse(const char *text, long least, long most, long *value)
 	errno = 0;
 	*value = strtol(text, &end, 10);
 	return errno == 0 && *end == '\0' && *value >= least && *value <= most;
+}
+
+static enum vouch_error_code switch_parse(const struct key *key,
+					  const char *value, const char *off,
+					  const char *on, int *is_on,
+					  struct vouch_error *error)
+{
+	*is_on = strcmp(value, on) == 0;
+	if (*is_on || strcmp(value, off) == 0)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_CONFIG,
+				"parameter '%s': must be %s or %s", key->name,
+				off, on);
 }
 
 /* libpq's own words. */
@@ -382,13 +399,14 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 		return vouch__cascade_parse(value, config->cascade,
 					    sizeof(config->cascade), error);
 	case VALUE_AFTER_VETO:
-		if (strcmp(value, "retry") == 0)
-			config->retry_after_veto = 1;
-		else if (strcmp(value, "wait") == 0)
-			config->retry_after_veto = 0;
-		else
-			return bad(error, key->name, "must be wait or retry");
-		return VOUCH_OK;
+		return switch_parse(key, value, "wait", "retry",
+				    &config->retry_after_veto, error);
+	case VALUE_WITHOUT_STANDBY:
+		return switch_parse(key, value, "wait", "continue",
+				    &config->continues_alone, error);
+	case VALUE_REJOIN:
+		return switch_parse(key, value, "manual", "automatic",
+				    &config->rejoins_itself, error);
 	case VALUE_TIME:
 		return time_parse(config, value, error);
 	case VALUE_SIZE:

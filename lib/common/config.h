@@ -52,6 +52,8 @@ struct vouch_config {
 	char cascade[VOUCH_PATH_SIZE]; /* "n3:n2 n5:n4": who streams from whom
 					*/
 	int retry_after_veto; /* after_veto=retry: asked again by the monitor */
+	int continues_alone;  /* without_standby=continue */
+	int rejoins_itself;   /* rejoin=automatic */
 	char pgdata[VOUCH_PATH_SIZE];
 	char bindir[VOUCH_PATH_SIZE];
 	char socket_dir[VOUCH_PATH_SIZE];

@@ -11,10 +11,13 @@
 #define VOUCH_DIAGNOSIS_CLUSTER_SNAPSHOT_H
 
 #include "authority/contract.h"
+#include "authority/policy.h"
 #include "diagnosis/member_state.h"
 #include "diagnosis/scene.h"
 #include "diagnosis/sites/site_view.h"
 #include "engines/postgresql/checks/checks.h"
+#include "engines/postgresql/checks/drift.h"
+#include "engines/postgresql/health/readers.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/wal/wal.h"
 #include "records/authority/marker.h"
@@ -30,6 +33,7 @@ enum look_wish {
 	LOOK_SITUATION = 8, /* the same as evidence, and the first lines */
 	LOOK_FITNESS = 16,  /* what the doctor examines */
 	LOOK_WRITERS = 32,  /* writers that do not wait for a standby */
+	LOOK_READERS = 64,  /* whether a standby is fit for readers */
 };
 
 enum { LOOK_DAYS = 14 }; /* an access that ends so soon is told */
@@ -65,6 +69,8 @@ struct look {
 	char server[VOUCH_TEXT_SIZE]; /* why it answers nobody, while it runs */
 	char delay[VOUCH_NAME_SIZE];  /* "1h": so late this standby replays */
 	char waiting[VOUCH_TEXT_SIZE]; /* "" when no commit waits too long */
+	struct vouch_receiver receiver;
+	int awaits_primary; /* a standby lacks nothing but a primary */
 
 	/* The members, by the configuration. */
 	struct vouch_probe probes[VOUCH_NODES_MAX];
@@ -102,6 +108,7 @@ struct look {
 	uint64_t words_epoch; /* the newest, which a word is held against */
 	struct lost_records records;
 	struct vouch_attempt_counts attempts;
+	struct vouch_policy_state policy;
 	int64_t loss_count;	     /* signed ones; -1: not known */
 	struct vouch_loss last_loss; /* zeros: none */
 
@@ -161,7 +168,9 @@ struct look {
 	 * databases its order of text would damage, if it were the primary. */
 	struct vouch_machine machine;
 	struct vouch_archive archive;
+	struct vouch_error ignored_hook;
 	struct vouch_server servers[VOUCH_NODES_MAX];
+	struct vouch_drift drift[VOUCH_NODES_MAX];
 	struct vouch_databases sorted_otherwise[VOUCH_NODES_MAX];
 	/* Why the cluster manager would not make that standby the primary;
 	 * VOUCH_OK: it would, or it was not asked. */

@@ -13,17 +13,91 @@
 #include "common/json.h"
 #include "kernel/rules.h"
 
+enum {
+	IS_PRIMARY = 1,
+	IS_STREAMING = 2,
+	IS_WAITING = 4, /* for a primary */
+	IS_SYNC = 8,
+	IS_ASYNC = 16,
+	IS_SITE_LEADER = 32, /* it streams from the other site */
+	IS_RUNNING = 64,
+	IS_CHECKED = 128,
+	IS_READABLE = IS_PRIMARY | IS_STREAMING | IS_WAITING,
+};
+
+/* A role needs one of its traits. All but the first three are Patroni's. */
+static const struct role {
+	const char *name;
+	unsigned int traits;
+} roles[] = {
+	{ "", IS_PRIMARY | IS_STREAMING },
+	{ "primary", IS_PRIMARY },
+	{ "replica", IS_STREAMING | IS_WAITING },
+	{ "master", IS_PRIMARY },
+	{ "read-write", IS_PRIMARY },
+	{ "leader", IS_PRIMARY | IS_SITE_LEADER },
+	{ "standby-leader", IS_SITE_LEADER },
+	{ "standby_leader", IS_SITE_LEADER },
+	{ "read-only", IS_READABLE },
+	{ "readiness", IS_READABLE },
+	{ "sync", IS_SYNC },
+	{ "synchronous", IS_SYNC },
+	{ "quorum", IS_SYNC },
+	{ "read-only-sync", IS_PRIMARY | IS_SYNC },
+	{ "read-only-synchronous", IS_PRIMARY | IS_SYNC },
+	{ "read-only-quorum", IS_PRIMARY | IS_SYNC },
+	{ "async", IS_ASYNC },
+	{ "asynchronous", IS_ASYNC },
+	{ "health", IS_RUNNING },
+	{ "liveness", IS_CHECKED },
+	{ NULL, 0 },
+};
+
+static const struct role *role_find(const char *name)
+{
+	const struct role *role = roles;
+
+	while (role->name && strcmp(role->name, name) != 0)
+		role++;
+	return role;
+}
+
+const char *vouch__health_role(const char *name)
+{
+	return role_find(name)->name;
+}
+
 int vouch__health_meets(const struct vouch_health *health,
 			const struct vouch_health_query *query)
 {
-	if (!health->is_healthy)
-		return 0;
-	if (strcmp(health->role, "standby") != 0)
-		return strcmp(query->role, "replica") != 0;
-	return strcmp(query->role, "primary") != 0 &&
-	       (query->lag_max == VOUCH_LAG_ANY ||
+	return health->traits & role_find(query->role)->traits &&
+	       (health->traits & IS_PRIMARY ||
+		query->lag_max == VOUCH_LAG_ANY ||
 		(health->lag.not_replayed != VOUCH_LAG_UNKNOWN &&
 		 health->lag.not_replayed <= query->lag_max));
+}
+
+static unsigned int traits_of(const struct look *look,
+			      const struct finding_row *row)
+{
+	const struct vouch_receiver *receiver = &look->receiver;
+	unsigned int traits = IS_CHECKED;
+
+	if (look->local.state == VOUCH_RUN_STANDBY ||
+	    look->local.state == VOUCH_RUN_WRITABLE)
+		traits |= IS_RUNNING;
+	if (row->severity == SEVERITY_NOTICE)
+		traits |= strcmp(row->role, "standby") == 0 ? IS_STREAMING
+							    : IS_PRIMARY;
+	if (look->awaits_primary)
+		traits |= IS_WAITING;
+	if (receiver->is_synchronous != VOUCH_UNKNOWN)
+		traits |= receiver->is_synchronous == VOUCH_YES ? IS_SYNC
+								: IS_ASYNC;
+	if (receiver->follows_member == VOUCH_NO &&
+	    vouch__sites_are_known(look->config))
+		traits |= IS_SITE_LEADER;
+	return traits;
 }
 
 void health_judge(const struct look *look,
@@ -36,9 +110,8 @@ void health_judge(const struct look *look,
 	while (!row->role || !finding_is_local(row, look, health->reason))
 		row++;
 	health->role = row->role;
-	health->is_healthy = row->severity == SEVERITY_NOTICE;
-	if (health->is_healthy && strcmp(row->role, "standby") == 0 &&
-	    query->lag_max != VOUCH_LAG_ANY)
+	health->traits = traits_of(look, row);
+	if (health->traits & IS_STREAMING && query->lag_max != VOUCH_LAG_ANY)
 		health->lag = look_lag(look, look->here);
 	health->is_healthy = vouch__health_meets(health, query);
 }
@@ -49,9 +122,10 @@ enum vouch_error_code vouch__health(struct vouch_call *call,
 				    struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct look, look);
-	const enum vouch_error_code code =
-		look_take(call, query->lag_max != VOUCH_LAG_ANY ? LOOK_LAG : 0,
-			  look, error);
+	const enum vouch_error_code code = look_take(
+		call,
+		LOOK_READERS | (query->lag_max != VOUCH_LAG_ANY ? LOOK_LAG : 0),
+		look, error);
 
 	*health = (struct vouch_health){ .lag = { VOUCH_LAG_UNKNOWN,
 						  VOUCH_LAG_UNKNOWN } };
@@ -216,6 +290,19 @@ static void findings_write(FILE *out, const struct look *look)
 	}
 }
 
+static void policies_write(FILE *out, const struct look *look)
+{
+	one(out, look, "policy_lowered_total", "counter",
+	    "Times that the policy lowered the contract on this node.",
+	    (int64_t)look->policy.lowered);
+	one(out, look, "policy_raised_total", "counter",
+	    "Times that the policy raised the contract on this node.",
+	    (int64_t)look->policy.raised);
+	one(out, look, "policy_rejoined_total", "counter",
+	    "Times that the policy rejoined this node.",
+	    (int64_t)look->policy.rejoined);
+}
+
 static void sites_write(FILE *out, const struct look *look,
 			const struct site_view *view)
 {
@@ -259,6 +346,7 @@ void vouch__metrics_write(const struct look *look, FILE *out)
 	    "decision.",
 	    (int64_t)tally->rejected);
 	findings_write(out, look);
+	policies_write(out, look);
 	losses_write(out, look);
 	sites_write(out, look, look->sites);
 	primary_write(out, look, &holding);

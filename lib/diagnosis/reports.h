@@ -97,14 +97,15 @@ vouch__contract_show(struct vouch_call *call, FILE *out, int on_terminal,
 enum { VOUCH_LAG_ANY = -1 };
 
 struct vouch_health_query {
-	const char *role; /* "primary", "replica", or "" for either */
+	const char *role; /* an HTTP path without its slash */
 	int64_t lag_max;  /* in bytes; only a limit queries the other members */
 };
 
 struct vouch_health {
 	char node[VOUCH_NAME_SIZE];
-	const char *role; /* NULL after an error */
-	int is_healthy;	  /* an error is never healthy */
+	const char *role;    /* NULL after an error */
+	int is_healthy;	     /* an error is never healthy */
+	unsigned int traits; /* for vouch__health_meets() */
 	struct vouch_lag lag;
 	/* Why the server refuses reads or is down, if that is known. */
 	char reason[VOUCH_TEXT_SIZE];
@@ -118,7 +119,9 @@ vouch__health(struct vouch_call *call, const struct vouch_health_query *query,
 void health_judge(const struct look *look,
 		  const struct vouch_health_query *query,
 		  struct vouch_health *health);
-/* Applies a stricter query to the result of a check. */
+/* Returns a constant that equals `name`, or NULL if there is no such role. */
+const char *vouch__health_role(const char *name);
+/* Applies another query to the result of a check. */
 int vouch__health_meets(const struct vouch_health *health,
 			const struct vouch_health_query *query);
 struct json_object *vouch__health_json(const struct vouch_health *health);

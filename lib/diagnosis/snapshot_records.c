@@ -255,6 +255,7 @@ void look_on_record(struct vouch_context *context,
 		vouch__earlier_releases_find(look->config, told,
 					     look->scene.runs_earlier_release);
 	vouch__crashes_read(look->config, &look->crashes[look->here]);
+	vouch__policy_state_read(look->config, &look->policy);
 	code = vouch__granted_read(context, deadline, granted, &grants);
 	look->records_error = grants;
 	trouble_keep(code, &look->records_error);

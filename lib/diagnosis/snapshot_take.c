@@ -8,6 +8,7 @@
 #include "authority/primary_report.h"
 #include "call/call.h"
 #include "diagnosis/findings/findings.h"
+#include "common/hooks.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
@@ -223,6 +224,43 @@ static void lag_look(struct vouch_deadline deadline, struct look *look)
 		members_ask(&context, deadline, look->probes);
 }
 
+/* A load balancer may wait only a second for its check. */
+enum { ROLES_MS = 700 };
+
+/* Returns true if a standby does not stream only because there is no primary,
+ * or because the primary is brand new. The last primary may have commits that
+ * were never acknowledged, and a standby that missed an epoch is outdated. */
+static int awaits_primary(struct vouch_deadline deadline, struct look *look)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	const struct vouch_engine plain = { .probe = vouch__pg_probe_role };
+	const struct vouch_local *local = &look->local;
+	struct vouch_context context = { .config = look->config,
+					 .engine = &plain };
+	uint8_t asked[VOUCH_NODES_MAX];
+	struct vouch_divergence parted;
+
+	if (local->epoch == 0 || local->starved[0] != '\0' ||
+	    strcmp(local->epoch_holder, look->config->node) == 0 ||
+	    vouch__divergence_read(look->config, &parted, VOUCH_IGNORED) ==
+		    VOUCH_OK)
+		return 0;
+	if (site_view_begin(look->config, &look->site_view, VOUCH_IGNORED) ==
+	    VOUCH_OK)
+		context.config = &look->site_view.both;
+	memset(asked, VOUCH_PROBE_FULLY, sizeof(asked));
+	asked[look->here] = VOUCH_PROBE_NOT;
+	vouch__probe_all(&context, asked,
+			 vouch__deadline_within(deadline, ROLES_MS), probes);
+	VOUCH_EACH (other, probes, context.config->member_count)
+		if (other->condition == VOUCH_PRESENT &&
+		    other->promoting != VOUCH_YES &&
+		    (other->in_recovery != VOUCH_YES ||
+		     other->epoch > local->epoch))
+			return 0;
+	return 1;
+}
+
 struct vouch_lag look_lag(const struct look *look, uint32_t member)
 {
 	const struct site_view *view = look->sites;
@@ -306,7 +344,10 @@ static void servers_compare(struct vouch_context *context,
 {
 	const struct vouch_config *config = look->config;
 	const struct vouch_engine *engine = context->engine;
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
 
+	(void)vouch__hooks_find(config, hooks);
+	look->ignored_hook = hooks->ignored;
 	vouch__questions_begin(engine);
 	vouch__pg_machine_observe(config,
 				  primary < config->member_count
@@ -326,6 +367,10 @@ static void servers_compare(struct vouch_context *context,
 			config, &look->servers[primary].text_order,
 			&look->servers[i].text_order, deadline,
 			&look->sorted_otherwise[i], VOUCH_IGNORED);
+	vouch__pg_drift_observe(config, look->probes,
+				primary < config->member_count ? primary
+							       : look->here,
+				deadline, look->drift);
 	vouch__questions_end(engine);
 }
 
@@ -518,10 +563,15 @@ enum vouch_error_code look_take(struct vouch_call *call, unsigned int wanted,
 	if (code == VOUCH_OK && !(wanted & LOOK_CONTRACT) &&
 	    wanted & LOOK_ATTEMPTS)
 		sites_look(&context, deadline, look);
+	if (wanted & LOOK_READERS && look->local.receiving == VOUCH_YES)
+		vouch__pg_receiver_observe(config, deadline, &look->receiver);
 	vouch__context_close(&context);
 	/* No local connection stays open while another node is awaited. */
 	if (wanted & LOOK_LAG && look->local.receiving == VOUCH_YES)
 		lag_look(deadline, look);
+	if (wanted & LOOK_READERS && look->local.state == VOUCH_RUN_STANDBY &&
+	    look->local.receiving == VOUCH_NO)
+		look->awaits_primary = awaits_primary(deadline, look);
 	if (code == VOUCH_OK && wanted & LOOK_FITNESS)
 		managers_look(look);
 	if (code == VOUCH_E_PERMISSION && getuid() == 0)

@@ -222,6 +222,12 @@ struct vouch_engine {
 					       struct vouch_local *,
 					       struct vouch_error *);
 
+	/* A cheaper local_observe, for vouch__local_pins(). It may be NULL. */
+	enum vouch_error_code (*pins_observe)(const struct vouch_config *,
+					      struct vouch_deadline,
+					      struct vouch_local *,
+					      struct vouch_error *);
+
 	/* Does one run, whatever it is? Told without asking it. */
 	enum vouch_answer (*runs)(const struct vouch_config *);
 
@@ -392,6 +398,13 @@ struct vouch_engine {
 
 /* Returns the table for "postgresql", and NULL for any other name. */
 const struct vouch_engine *vouch__engine_find(const char *name);
+/* Observes at least the state, the identity, the start and the pinned settings
+ * of the local server. */
+enum vouch_error_code vouch__local_pins(const struct vouch_engine *engine,
+					const struct vouch_config *config,
+					struct vouch_deadline deadline,
+					struct vouch_local *local,
+					struct vouch_error *error);
 void vouch__questions_begin(const struct vouch_engine *engine);
 void vouch__questions_end(const struct vouch_engine *engine);
 /* A new thread shares the kept connections of its creator if it joins the pool

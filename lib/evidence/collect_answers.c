@@ -25,6 +25,11 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 			     uint8_t node)
 {
 	const struct vouch_fencing_history *history = &evidence->fencing;
+	/* The primary of two members restarts to lower the contract. */
+	const int is_left_alone =
+		evidence->node_count == 2 &&
+		history->snapshot == VOUCH_PRESENT &&
+		history->snapshot_holder == evidence->request.candidate;
 
 	if (evidence->nodes[node].online != VOUCH_NO)
 		return VOUCH_PROBE_FULLY;
@@ -37,7 +42,7 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 		     entry->action == VOUCH_FENCE_REBOOT) &&
 		    vouch__fencing_executor(evidence, entry) ==
 			    VOUCH_EXECUTOR_MACHINE &&
-		    entry->in_snapshot != VOUCH_YES)
+		    (entry->in_snapshot != VOUCH_YES || is_left_alone))
 			return VOUCH_PROBE_SHORTLY;
 	}
 	return VOUCH_PROBE_BRIEFLY;

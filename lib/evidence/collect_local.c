@@ -220,9 +220,9 @@ void vouch__collect_offer(struct vouch_collection *collection)
 			offer->contract
 				.members[offer->contract.member_count++] = i;
 	}
-	if (collection->context->engine->local_observe(
-		    config, collection->deadline, &local, collection->error) ==
-		    VOUCH_OK &&
+	if (vouch__local_pins(collection->context->engine, config,
+			      collection->deadline, &local,
+			      collection->error) == VOUCH_OK &&
 	    local.state == VOUCH_RUN_STANDBY) {
 		collection->run = local.start_generation;
 		offer->pinned = local.contract_pinned == VOUCH_YES

@@ -11,10 +11,11 @@ static int cluster_rules(const struct vouch_evidence *evidence,
 	    kind == VOUCH_KIND_SITE_JOIN || kind == VOUCH_KIND_SITE_YIELD)
 		return vouch__form_holds(evidence, verdict);
 	if (kind == VOUCH_KIND_SITE_CEDE || kind == VOUCH_KIND_SITE_TAKE ||
-	    kind == VOUCH_KIND_SITE_LOSS)
+	    kind == VOUCH_KIND_SITE_LOSS || kind == VOUCH_KIND_REJOIN)
 		return vouch__view_holds(evidence, verdict);
 	if (kind == VOUCH_KIND_ACCEPTED_LOSS || kind == VOUCH_KIND_RESTORE ||
-	    kind == VOUCH_KIND_UPGRADE || kind == VOUCH_KIND_UPGRADE_BACK)
+	    kind == VOUCH_KIND_UPGRADE || kind == VOUCH_KIND_UPGRADE_BACK ||
+	    kind == VOUCH_KIND_LOWER || kind == VOUCH_KIND_RAISE)
 		return vouch__exclusion_holds(evidence, verdict);
 	return vouch__promotion_holds(evidence, verdict);
 }
@@ -56,8 +57,8 @@ static struct vouch_judgement repetition(const struct vouch_evidence *evidence)
 }
 
 /* Every part is examined, so that a veto names all that is missing. */
-static int gate_rules(const struct vouch_evidence *evidence,
-		      struct vouch_verdict *verdict)
+static int grant_rules(const struct vouch_evidence *evidence,
+		       struct vouch_verdict *verdict)
 {
 	const int repeats = evidence->claim.kind != VOUCH_KIND_REPETITION ||
 			    vouch__rule_apply(verdict, VOUCH_RULE_REPETITION,
@@ -71,10 +72,23 @@ static int gate_rules(const struct vouch_evidence *evidence,
 	       sites_agree;
 }
 
+static int gate_rules(const struct vouch_evidence *evidence,
+		      struct vouch_verdict *verdict)
+{
+	if (evidence->claim.kind < VOUCH_KIND_LOWER ||
+	    evidence->claim.kind > VOUCH_KIND_REJOIN)
+		return grant_rules(evidence, verdict);
+	return vouch__history_rules(evidence, verdict) &&
+	       vouch__policy_rules(evidence, verdict);
+}
+
+/* The step of a policy stays in the newest epoch. */
 static uint64_t granted_epoch(const struct vouch_evidence *evidence)
 {
 	if (evidence->claim.kind == VOUCH_KIND_REPETITION)
 		return evidence->claim.epoch;
+	if (evidence->claim.kind >= VOUCH_KIND_LOWER)
+		return vouch__newest_epoch(evidence);
 	if (evidence->claim.kind >= VOUCH_KIND_SITE_JOIN)
 		return vouch__site_epoch(evidence);
 	if (evidence->claim.kind == VOUCH_KIND_ADOPTION)

@@ -346,6 +346,8 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 		 agent_down_begin(agent, &context, vouch__clock_steady_ms(),
 				  &error))
 		code = VOUCH_OK;
+	if (code == VOUCH_OK)
+		agent_site_check(agent);
 	if (has_score && (agent_is_down(agent) || !agent->comes_back))
 		vouch__score_withdraw(&context, agent->deadline);
 	if (code == VOUCH_OK && !agent_is_down(agent) && agent->comes_back)
@@ -406,8 +408,8 @@ static int is_to_renew(struct agent *agent, int lags)
 	struct vouch_local local = { 0 };
 	struct vouch_error error = { 0 };
 
-	if (agent->engine->local_observe(&agent->config, agent->deadline,
-					 &local, &error) == VOUCH_OK)
+	if (vouch__local_pins(agent->engine, &agent->config, agent->deadline,
+			      &local, &error) == VOUCH_OK)
 		return local.state == VOUCH_RUN_STANDBY &&
 		       (lags || !agent_life_is_settled(agent, &local));
 	agent_log(error.text);

@@ -6,6 +6,8 @@
  */
 #include "resource/agent.h"
 #include "resource/crash.h"
+#include "resource/handover.h"
+#include "resource/hook_events.h"
 #include "resource/monitor_result.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
@@ -20,18 +22,37 @@
 enum { LOOK_MS = 4000, STOP_LOOK_MS = 1000 };
 enum { PREPARE_LOOK_MS = 2000 };
 
-static void stop_prepare(const struct agent *agent,
-			 const struct vouch_local *local, int ms)
+/* Compares the server's settings with the recorded contract. That is loaded
+ * into a copy, because the next start settles its own contract. */
+static enum vouch_error_code primary_observe(struct agent *agent, int ms,
+					     struct vouch_local *local,
+					     struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_config, recorded);
+
+	*recorded = agent->config;
+	/* Without the record, the configured contract is compared. */
+	(void)!vouch__contract_load(recorded, VOUCH_IGNORED);
+	return agent->engine->local_observe(
+		recorded, agent_look_deadline(agent, ms), local, error);
+}
+
+/* Returns true if the server is a healthy primary, whose stop can wait. */
+static int stop_prepare(const struct agent *agent,
+			const struct vouch_local *local, int ms)
 {
 	struct vouch_error error = { 0 };
 
-	if (!agent->guards && local->state == VOUCH_RUN_WRITABLE &&
-	    local->contract_pinned == VOUCH_YES &&
-	    vouch__holds_authority(&agent->config, local) &&
-	    !agent_is_ended_as_stuck(agent) &&
-	    vouch__pg_stop_prepare(&agent->config, agent_within(agent, ms),
-				   &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (agent->guards || local->state != VOUCH_RUN_WRITABLE ||
+	    local->contract_pinned != VOUCH_YES ||
+	    !vouch__holds_authority(&agent->config, local) ||
+	    agent_is_ended_as_stuck(agent))
+		return 0;
+	if (vouch__pg_stop_prepare(&agent->config, agent_within(agent, ms),
+				   &error) == VOUCH_OK)
+		return 1;
+	agent_log(error.text);
+	return 0;
 }
 
 void agent_demotion_prepare(struct agent *agent)
@@ -42,13 +63,11 @@ void agent_demotion_prepare(struct agent *agent)
 	if (agent->guards || !agent_is_planned(agent, "demote"))
 		return;
 	if (vouch__privilege_drop(&agent->config, &error) != VOUCH_OK ||
-	    agent->engine->local_observe(
-		    &agent->config, agent_look_deadline(agent, PREPARE_LOOK_MS),
-		    &local, &error) != VOUCH_OK)
+	    primary_observe(agent, PREPARE_LOOK_MS, &local, &error) != VOUCH_OK)
 		agent_log(error.text);
 	else
-		stop_prepare(agent, &local,
-			     vouch__deadline_left_ms(agent->deadline));
+		(void)stop_prepare(agent, &local,
+				   vouch__deadline_left_ms(agent->deadline));
 }
 
 static void archive_tell(const struct vouch_clean_end *end)
@@ -401,9 +420,7 @@ static enum ocf_exitcode demote(struct agent *agent)
 		return agent_fail(&error);
 	/* A hung server must be stopped, so an error here does not end the
 	 * demotion. */
-	if (agent->engine->local_observe(&agent->config,
-					 agent_look_deadline(agent, LOOK_MS),
-					 &local, &error) == VOUCH_OK &&
+	if (primary_observe(agent, LOOK_MS, &local, &error) == VOUCH_OK &&
 	    local.state == VOUCH_RUN_STANDBY) {
 		vouch__context_close(&context);
 		return PCMK_OCF_OK;
@@ -417,8 +434,9 @@ static enum ocf_exitcode demote(struct agent *agent)
 		/* The answers are stored, so the start need not query again. */
 		vouch__plain_names(&context, agent->deadline, plain);
 	}
-	stop_prepare(agent, &local,
-		     vouch__deadline_left_ms(agent->deadline) / 3);
+	if (stop_prepare(agent, &local,
+			 vouch__deadline_left_ms(agent->deadline) / 3))
+		agent_hooks_before_stop(agent);
 	agent->starts_again = !is_stopped_next(agent);
 	/* Half of the time for the stop, which escalates towards its end, and
 	 * the rest for the start that follows. */
@@ -440,6 +458,8 @@ static enum ocf_exitcode demote(struct agent *agent)
 	if (code == VOUCH_OK && !agent_is_down(agent) &&
 	    (!is_offered || vouch__is_replaying_long(&agent->config)))
 		vouch__score_offer(&context, agent->deadline);
+	else if (code == VOUCH_OK && !agent_is_down(agent))
+		agent_handover_finish(agent, &context);
 	vouch__context_close(&context);
 	return code == VOUCH_OK ? PCMK_OCF_OK : agent_fail(&error);
 }

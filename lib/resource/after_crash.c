@@ -224,14 +224,15 @@ int agent_return_is_prepared(const struct agent *agent,
 				  candidate ? candidate->name : config->node);
 }
 
-void agent_return_await(const struct agent *agent,
-			const struct vouch_member *candidate)
+int agent_return_await(const struct agent *agent,
+		       const struct vouch_member *candidate)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(PREPARING_MS);
 
-	while (!agent_return_is_prepared(agent, candidate) &&
-	       vouch__wait(deadline, LOOK_MS))
-		;
+	while (!agent_return_is_prepared(agent, candidate))
+		if (!vouch__wait(deadline, LOOK_MS))
+			return 0;
+	return 1;
 }
 
 void agent_return_offer(struct agent *agent, struct vouch_context *context,

@@ -109,6 +109,9 @@ int agent_resource_name(char *name, size_t size);
 int agent_is_planned(const struct agent *agent, const char *operation);
 int agent_is_planned_on(const char *node, const char *operation);
 int agent_is_any_planned(const char *operation);
+/* Returns the first member on which the plan has that operation, or NULL. */
+const struct vouch_member *agent_planned_member(const struct agent *agent,
+						const char *operation);
 /* Returns true if this node is demoted and another one is promoted next. There
  * is no primary to follow yet, and that promotion updates all standbys. */
 int agent_is_succeeded(const struct agent *agent);
@@ -383,6 +386,9 @@ void agent_probed_stopped(struct agent *agent);
  * if it has learnt of one. A new node must know that before Pacemaker can
  * promote it (P6-A1). */
 int agent_site_hear(struct agent *agent, struct vouch_context *context);
+/* After a start: waits while `vouch site tend` checks whether a removed site
+ * has taken over while this node was down (P6-A1). */
+void agent_site_check(const struct agent *agent);
 /* Starts `vouch site tend`. The caller must not have given up root. */
 void agent_site_tend(const struct agent *agent);
 /* Hands the primary role to the other site, if the demotion was for that. It

@@ -78,9 +78,9 @@ void agent_return_offer(struct agent *agent, struct vouch_context *context,
  * this node. */
 int agent_return_is_prepared(const struct agent *agent,
 			     const struct vouch_member *candidate);
-/* Waits briefly for that, because a standby may still be preparing. */
-void agent_return_await(const struct agent *agent,
-			const struct vouch_member *candidate);
+/* The same after a brief wait, because a standby may still be preparing. */
+int agent_return_await(const struct agent *agent,
+		       const struct vouch_member *candidate);
 /* Records that the score is kept, after a demotion has stopped a crashed
  * primary. */
 void agent_kept_score_note(const struct agent *agent,

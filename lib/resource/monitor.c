@@ -10,6 +10,7 @@
 #include "resource/crash.h"
 #include "resource/monitor_result.h"
 #include "resource/parameters.h"
+#include "resource/policy_start.h"
 #include "authority/members.h"
 #include "common/json.h"
 #include "common/privilege.h"
@@ -503,9 +504,8 @@ static int is_still_down(const struct agent *agent)
 	       agent->engine->runs(&agent->config) == VOUCH_NO;
 }
 
-static enum ocf_exitcode server_look(struct agent *agent)
+static enum ocf_exitcode server_look(struct agent *agent, struct vouch_local *local)
 {
-	struct vouch_local local = { 0 };
 	struct vouch_error error = { 0 };
 	int comparable;
 
@@ -519,13 +519,13 @@ static enum ocf_exitcode server_look(struct agent *agent)
 		agent_reason("%s", error.text);
 	/* Some time is left for a second query, if this one times out. */
 	if (agent->engine->local_observe(&agent->config,
-					 agent_share(agent, 3, 4), &local,
+					 agent_share(agent, 3, 4), local,
 					 &error) != VOUCH_OK)
 		return agent_down_is_worked_on(agent) || is_still_down(agent)
 			       ? agent_down_look(agent)
-			       : agent_unanswered(agent, &local, &error);
-	agent_clients_look(agent, &local);
-	switch (local.state) {
+			       : agent_unanswered(agent, local, &error);
+	agent_clients_look(agent, local);
+	switch (local->state) {
 	case VOUCH_RUN_STOPPED:
 	case VOUCH_RUN_CRASHED:
 		if (agent_is_probe()) {
@@ -537,9 +537,9 @@ static enum ocf_exitcode server_look(struct agent *agent)
 		directory_tell(agent);
 		return PCMK_OCF_NOT_RUNNING;
 	case VOUCH_RUN_STANDBY:
-		return monitor_standby(agent, &local);
+		return monitor_standby(agent, local);
 	case VOUCH_RUN_WRITABLE:
-		return monitor_writable(agent, &local, comparable);
+		return monitor_writable(agent, local, comparable);
 	case VOUCH_RUN_STARTING:
 		return monitor_starting(agent);
 	case VOUCH_RUN_CLOSED:
@@ -549,7 +549,7 @@ static enum ocf_exitcode server_look(struct agent *agent)
 		(void)vouch__error_set(&error, VOUCH_E_STATE,
 				       "could not determine whether the server "
 				       "is running");
-		return agent_unanswered(agent, &local, &error);
+		return agent_unanswered(agent, local, &error);
 	}
 }
 
@@ -568,13 +568,15 @@ static enum ocf_exitcode unlowered_tell(const struct agent *agent,
 enum ocf_exitcode agent_monitor(struct agent *agent)
 {
 	struct vouch_error unusable = { 0 }, error = { 0 };
+	struct vouch_local local = { 0 };
 	enum ocf_exitcode found;
 
 	if (vouch__state_prepare(&agent->config, &unusable) == VOUCH_OK)
 		agent_alerts_take(agent);
 	if (root_leave(agent, &error) != VOUCH_OK)
 		return unlowered_tell(agent, &error);
-	found = server_look(agent);
+	found = server_look(agent, &local);
+	agent_policy_look(agent, &local);
 	if (found != PCMK_OCF_NOT_RUNNING && !agent_is_probe())
 		agent_site_tend(agent);
 	if (found != PCMK_OCF_OK && found != PCMK_OCF_RUNNING_PROMOTED)

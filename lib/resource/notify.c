@@ -7,6 +7,7 @@
 #include "resource/crash.h"
 #include "authority/pause.h"
 #include "common/privilege.h"
+#include "engines/postgresql/client/client.h"
 #include "engines/postgresql/replication/replication.h"
 #include "records/authority/fencing_snapshot.h"
 #include "standby/upstream.h"
@@ -14,6 +15,7 @@
 /* This outlasts the 30 s for which an early comparison is valid
  * (lib/standby/before_promotion.c). */
 enum { AWAIT_MS = 40000 };
+enum { SLOTS_MS = 1000 };
 
 /* Returns the first node in that variable, or NULL if it is this node or no
  * member. */
@@ -101,6 +103,17 @@ static void standby_prepare(struct vouch_context *context, struct agent *agent,
 	candidate_await(agent, candidate);
 }
 
+/* Each new slot takes eleven fsyncs. The promotion creates what is missing. */
+static void slots_prepare(const struct agent *agent)
+{
+	const struct vouch_deadline deadline = agent_within(agent, SLOTS_MS);
+	VOUCH_PG_POOLED(connection, &agent->config, NULL);
+
+	if (vouch__pg_ask_local(&agent->config, deadline, &connection, NULL,
+				VOUCH_IGNORED) == VOUCH_OK)
+		vouch__pg_slots_expect(&agent->config, connection, deadline);
+}
+
 /* The candidate can be queried while the primary still writes, or is being
  * fenced. */
 static void before_demotion(struct vouch_context *context, struct agent *agent,
@@ -117,9 +130,14 @@ static void before_demotion(struct vouch_context *context, struct agent *agent,
 	 * promotion is settled before the next one, and the WAL is compared
 	 * after that. */
 	if (demoted && !agent->guards &&
-	    !agent_attempt_is_open(context, agent) &&
-	    vouch__compare_early(context, demoted, agent->deadline))
-		candidate_await(agent, candidate);
+	    !agent_attempt_is_open(context, agent)) {
+		if (!vouch__compare_early(context, demoted, agent->deadline))
+			agent_act_later("await-handover");
+		else if (agent_is_planned(agent, "promote"))
+			slots_prepare(agent);
+		else
+			candidate_await(agent, candidate);
+	}
 	vouch__context_look_end(context);
 }
 
@@ -287,7 +305,8 @@ enum ocf_exitcode agent_notify(struct agent *agent)
 		return PCMK_OCF_OK;
 	if (is_before_return() && !agent->guards) {
 		agent_loss_notice(agent);
-		agent_demotion_prepare(agent);
+		if (agent->engine->runs(&agent->config) != VOUCH_NO)
+			agent_demotion_prepare(agent);
 	} else if (agent_notify_is("pre", "demote")) {
 		if (agent_is_any_planned("promote"))
 			records_keep(agent);
@@ -296,15 +315,16 @@ enum ocf_exitcode agent_notify(struct agent *agent)
 		if (agent_site_declines(agent))
 			return PCMK_OCF_OK;
 		if (candidate && candidate == demoted_find(agent) &&
-		    !agent->guards)
-			agent_return_await(agent, candidate);
+		    !agent->guards && agent_return_await(agent, candidate))
+			return PCMK_OCF_OK;
 		if (!is_candidate_foreseen(agent, candidate) ||
 		    !is_compared(agent, candidate))
 			records_keep(agent);
 	} else {
 		records_keep(agent);
 		vouch__comparison_forget(&agent->config);
-		agent_admit_soon(agent);
+		if (!agent_has_no_marker(agent))
+			agent_admit_soon(agent);
 		agent_site_tend(agent);
 	}
 	return PCMK_OCF_OK;

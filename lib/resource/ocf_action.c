@@ -101,6 +101,17 @@ int agent_is_planned(const struct agent *agent, const char *operation)
 	return agent_is_planned_on(agent->config.node, operation);
 }
 
+const struct vouch_member *agent_planned_member(const struct agent *agent,
+						const char *operation)
+{
+	const struct vouch_config *config = &agent->config;
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (agent_is_planned_on(config->members[i].name, operation))
+			return &config->members[i];
+	return NULL;
+}
+
 int agent_is_planned_on(const char *node, const char *operation)
 {
 	const size_t length = strlen(node);

@@ -2,12 +2,13 @@
 /*
  * This file has the agent's part for a database with two sites
  * (records/sites/sites.h). `vouch site tend` does all other work in the
- * background, so that Pacemaker never waits for the other site.
+ * background, so that Pacemaker does not wait for the other site.
  */
 #include "resource/agent.h"
 #include "resource/parameters.h"
 #include "authority/seal.h"
 #include "authority/site_handover.h"
+#include "common/program.h"
 #include "storage/state_file.h"
 
 int agent_site_hear(struct agent *agent, struct vouch_context *context)
@@ -31,20 +32,41 @@ void agent_site_share(const struct agent *agent, struct vouch_context *context)
 	    vouch__sites_share_branch(context, agent->deadline, &error) !=
 		    VOUCH_OK)
 		agent_log(error.text);
+	agent_site_check(agent);
 }
 
-void agent_site_tend(const struct agent *agent)
+static pid_t tend_start(const struct agent *agent)
 {
 	char file[VOUCH_PATH_SIZE];
 	const char *const argv[] = {
 		VOUCH_BINDIR "/vouch", "site",	   "tend", "--node",
 		agent->config.node,    "--config", file,   NULL
 	};
+	const pid_t child = agent_command_start(agent, argv, file);
 
-	if (agent->guards || !vouch__sites_are_known(&agent->config))
-		return;
-	if (!agent_command_start(agent, argv, file))
+	if (!child)
 		agent_log("could not start 'vouch site tend'");
+	return child;
+}
+
+void agent_site_tend(const struct agent *agent)
+{
+	if (!agent->guards && (vouch__sites_are_known(&agent->config) ||
+			       vouch__site_is_watched(&agent->config, NULL)))
+		(void)tend_start(agent);
+}
+
+void agent_site_check(const struct agent *agent)
+{
+	const int half_ms = vouch__deadline_left_ms(agent->deadline) / 2;
+	pid_t child;
+
+	if (agent->guards || !vouch__site_check_is_due(&agent->config))
+		return;
+	child = tend_start(agent);
+	if (child &&
+	    vouch__program_end(child, vouch__deadline_in(half_ms)) != 0)
+		agent_log("could not check the removed site");
 }
 
 void agent_site_leave(struct agent *agent, struct vouch_context *context)

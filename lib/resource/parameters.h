@@ -53,9 +53,9 @@ agent_started_path(const char *name, char path[VOUCH_PATH_SIZE],
 		   struct vouch_error *error);
 /* Starts a vouch command in the background. First it puts the path of the last
  * start's parameters, or else of the configuration, into `file`, which is one
- * of `argv`. Returns false if nothing was started. */
-int agent_command_start(const struct agent *agent, const char *const argv[],
-			char file[VOUCH_PATH_SIZE]);
+ * of `argv`. Returns the process, or 0 if nothing was started. */
+pid_t agent_command_start(const struct agent *agent, const char *const argv[],
+			  char file[VOUCH_PATH_SIZE]);
 /* Stores the parameters that Pacemaker passes. `amiss` says why others were
  * unusable, or is NULL. */
 void agent_started_note(const struct vouch_config *config, const char *amiss);

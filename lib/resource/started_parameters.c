@@ -316,8 +316,8 @@ enum vouch_error_code agent_config_path(const char *name,
 			    VOUCH_SYSCONFDIR, name);
 }
 
-int agent_command_start(const struct agent *agent, const char *const argv[],
-			char file[VOUCH_PATH_SIZE])
+pid_t agent_command_start(const struct agent *agent, const char *const argv[],
+			  char file[VOUCH_PATH_SIZE])
 {
 	const struct vouch_program program = { .argv = argv,
 					       .as_root = 1,
@@ -329,7 +329,7 @@ int agent_command_start(const struct agent *agent, const char *const argv[],
 	     access(file, F_OK) != 0) &&
 	    agent_config_path(name, file, NULL) != VOUCH_OK)
 		return 0;
-	return vouch__program_start(&program, &child) == 0;
+	return vouch__program_start(&program, &child) == 0 ? child : 0;
 }
 
 /* --- actions without parameters --- */

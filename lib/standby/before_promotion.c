@@ -12,8 +12,8 @@
 /* If the fencing takes longer, the comparison is repeated. */
 enum { MOMENT_S = 30 };
 
-static int done_note(struct vouch_context *context,
-		     const struct vouch_member *primary)
+int vouch__comparison_note(struct vouch_context *context,
+			   const struct vouch_member *primary)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code =
@@ -42,7 +42,7 @@ int vouch__compare_early(struct vouch_context *context,
 	vouch__positions_ask(context, deadline, probes);
 	vouch__score_by_position(context, probes, deadline);
 	return probes[at].condition == VOUCH_ABSENT &&
-	       done_note(context, primary);
+	       vouch__comparison_note(context, primary);
 }
 
 int vouch__is_compared(const struct vouch_config *config,

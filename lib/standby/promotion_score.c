@@ -11,7 +11,7 @@
 #include "standby/standby.h"
 
 enum {
-	SCORE_PRIMARY = 2000,
+	SCORE_PRIMARY = 2000, /* also in a constraint of the readers' address */
 	SCORE_FIRST = VOUCH_SCORE_FIRST,
 	SCORE_STEP = 10,
 	/* The last primary needs no other node's WAL. */

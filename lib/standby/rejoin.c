@@ -276,3 +276,9 @@ enum vouch_answer vouch__rejoin_was_cut_off(const struct vouch_config *config)
 		       ? VOUCH_NO
 		       : VOUCH_YES;
 }
+
+int vouch__rejoin_is_by_policy(const struct vouch_config *config)
+{
+	return vouch__state_names(config, VOUCH_FILE_REJOIN_AWAY, LONG_MAX,
+				  "policy", config->node);
+}

@@ -84,5 +84,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__rejoin_end(const struct vouch_config *config, struct vouch_error *error);
 /* YES, also when the file cannot be read: only its absence says no. */
 enum vouch_answer vouch__rejoin_was_cut_off(const struct vouch_config *config);
+/* Returns true while the policy keeps the server stopped for its rejoin. */
+int vouch__rejoin_is_by_policy(const struct vouch_config *config);
 
 #endif

@@ -156,6 +156,9 @@ int vouch__compare_early(struct vouch_context *context,
  * Pacemaker's new plan no longer names the lost primary. */
 int vouch__is_compared(const struct vouch_config *config,
 		       const struct vouch_member *primary);
+/* Records that no comparison is due after the stop of that primary. */
+int vouch__comparison_note(struct vouch_context *context,
+			   const struct vouch_member *primary);
 /* Forgets the comparison after a promotion was requested, whatever its
  * outcome. */
 void vouch__comparison_forget(const struct vouch_config *config);

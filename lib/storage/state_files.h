@@ -151,6 +151,11 @@
 	X(REJOIN_AWAY, "rejoin-away", 1, "vouch rejoin", "vouch rejoin",       \
 	  "Pacemaker keeps this node's server stopped for a rejoin",           \
 	  "when Pacemaker is allowed to start the server")                     \
+	X(POLICY, "policy", 1, "a policy", "a policy, vouch status, metrics",  \
+	  "how many steps the policies took, and why the last was refused",    \
+	  "never")                                                             \
+	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
+	  "locked while a policy takes a step", "never")                       \
 	X(ANEW, "anew", 1, "vouch accept-loss or bootstrap",                   \
 	  "every start, vouch accept-loss and bootstrap",                      \
 	  "the progress of the switch to a new history",                       \
@@ -163,6 +168,10 @@
 	  "the agent and every command",                                       \
 	  "the names of both sites, and the nodes of the other site",          \
 	  "with vouch site remove")                                            \
+	X(SITE_REMOVED, "site-removed", 1, "vouch site or the agent",          \
+	  "the agent, vouch site and vouch status",                            \
+	  "the other site was removed, and whether it can still take over",    \
+	  "with vouch site add")                                               \
 	X(SITE_SURE, "site-sure", 1, "vouch site", "every decision",           \
 	  "this site was not replaced while it was powered off",               \
 	  "never; it expires when Corosync stops")                             \

@@ -358,6 +358,7 @@ void vouch__happening_title(const struct vouch_happening *happening,
 		[VOUCH_END_REJECTED] = "@ not promoted",
 		[VOUCH_END_CUT_OFF] = "promotion of @ interrupted",
 		[VOUCH_END_LOSS] = "@ promoted with accepted data loss",
+		[VOUCH_END_REJOINED] = "@ rejoined by policy",
 	};
 	const char *form = forms[happening->end];
 
@@ -365,6 +366,12 @@ void vouch__happening_title(const struct vouch_happening *happening,
 		form = "@ adopted as the primary";
 	else if (vouch__happening_is_beginning(happening))
 		form = "@ began a new history";
+	else if (happening->epoch != 0 &&
+		 vouch__starts_with(happening->request, VOUCH_LOWERED))
+		form = "@ promoted, contract lowered by policy";
+	else if (happening->epoch != 0 &&
+		 vouch__starts_with(happening->request, VOUCH_RAISED))
+		form = "@ promoted, contract raised by policy";
 	else if (happening->end == VOUCH_END_SUCCEEDED &&
 		 strcmp(happening->node, happening->last_primary) == 0)
 		form = "@ promoted again";

@@ -302,6 +302,59 @@ ROW(SITE_LOSS_UNNAMED) = { "The state of the other site has changed since the op
 ROW(SITE_BEHIND) = { "@n has more WAL than @c.", "@n has more WAL", SITES },
 #undef SITES
 
+ROW(POLICY_OFF) = {
+	"The policy is not chosen.",
+	"the policy is not chosen", NULL, NULL
+},
+ROW(POLICY_SITES) = {
+	"No policy applies to a database with two sites.",
+	"there are two sites", NULL, NULL
+},
+ROW(POLICY_OPERATOR) = {
+	"Each promotion needs an operator's authorization.",
+	"an operator must authorize it", NULL, NULL
+},
+ROW(POLICY_MINORITY) = {
+	"Fewer than half of the members are online.",
+	"too few members are online", NULL, NULL
+},
+ROW(POLICY_BOOTS_ALONE) = {
+	"A node could have quorum alone after it boots.",
+	"wait_for_all is not set", NULL, NULL
+},
+ROW(POLICY_FENCING) = {
+	"A fenced node may still be running.",
+	"fencing may not cut the power", NULL, NULL
+},
+ROW(POLICY_UNLED) = {
+	"The node that was promoted last is not the only primary.",
+	"the primary is not settled", NULL, NULL
+},
+ROW(POLICY_ASTRAY) = {
+	"@n may be running outside this partition.",
+	"@n may still be running", NULL, NULL
+},
+ROW(POLICY_NO_WITNESS) = {
+	"@n could not be promoted again alone.",
+	"@n needs the other members", NULL, NULL
+},
+ROW(POLICY_FAR) = {
+	"Too few standbys have caught up.",
+	"too few standbys have caught up", NULL, NULL
+},
+ROW(POLICY_UNATTRIBUTED) = {
+	"No single promotion accounts for the diverged WAL of @n.",
+	"@n has WAL of unknown origin", NULL, NULL
+},
+ROW(POLICY_LOSS) = {
+	"A new history began after @n diverged.",
+	"a new history has begun", NULL, NULL
+},
+ROW(POLICY_ASYNCHRONOUS) = {
+	"@n diverged while replication was asynchronous.",
+	"replication was asynchronous", NULL, NULL
+},
+
 /* --- the node that was asked --- */
 ROW(READY_ABSENT) = { "PostgreSQL does not respond on @n.", "PostgreSQL does not respond on @n",
 		      "To let Pacemaker start PostgreSQL, run on @c:", AGAIN },

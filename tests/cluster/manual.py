@@ -45,7 +45,7 @@ systemctl() {
 vouch() {
     case "$1 $2" in
     "contract show") command vouch "$@" ;;
-    switchover* | restart* | contract* | member* | rejoin*) command vouch --yes "$@" ;;
+    setup* | switchover* | restart* | contract* | member* | rejoin*) command vouch --yes "$@" ;;
     *) command vouch "$@" ;;
     esac
 }

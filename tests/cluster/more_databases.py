@@ -123,7 +123,7 @@ def add(it: Lab, count: int, system: str = "vouch") -> list[Database]:
 
 
 def limit_raise(it: Lab) -> None:
-    """As the manual says it for ten."""
+    """Sets the value of vouch setup for six databases, before the new cluster's nodes first report their limits."""
     it.on("n1", *manual.command("many-databases.md", "Many databases", "crm_attribute").split())
 
 

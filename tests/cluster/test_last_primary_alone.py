@@ -8,6 +8,7 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import Lab, Report, lab, main  # noqa: E402
+from policies import Pair  # noqa: E402
 
 DATA = "/var/lib/postgresql/vouch"
 
@@ -34,12 +35,17 @@ def two(report: Report) -> None:
         it.wait_for("the standby streams", lambda: it.all_stream(1))
         primary = it.promoted()
         other = "n2" if primary == "n1" else "n1"
+        pair = Pair(it)
+        pair.choose("without_standby", "continue")
         it.run("power", "off", other)
         it.run("wait", "offline", "--node", other, "--timeout", "60")
-        it.wait_for("the primary's server has given it up",
-                    lambda: it.sql(primary, "select count(*) from pg_stat_replication") == "0")
+        pair.lowered(primary)
+        report.check("the policy lowers the contract", it.becomes(lambda: pair.metric(primary, "contract_lowered") == 1))
+        it.wait_for("the policy has ended", lambda: it.on(primary, "pgrep", "-fx", "postgresql policy", check=False).returncode)
+        pair.idle(primary)
         it.contract_set(primary, "--k=0", "--reason=repair")
         it.wait_for("%s is the primary again" % primary, lambda: it.promoted() == primary)
+        report.check("an operator's contract replaces the policy's", pair.metric(primary, "contract_lowered") == 0)
         goes_on(it, report, "one of two nodes is off", primary)
 
 

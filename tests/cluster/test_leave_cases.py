@@ -124,6 +124,39 @@ def before_a_join(report):
                      "losses.txt" in done.stdout and "its disk is gone" in text, done.stdout + done.stderr + text)
 
 
+def action_limit(report):
+    """The other database never runs. The limit begins as an earlier setup left it, because the default depends on the machine."""
+    def limit(*words):
+        return it.on("n1", "crm_attribute", "--name", "node-action-limit", "--quiet", *words, check=False).stdout.strip()
+
+    def doctor():
+        return it.on("n1", "vouch", "doctor", check=False).stdout
+
+    with fresh_lab("ll", "--nodes", "2") as it:
+        scripted(it, "n1", "setup", "--name=pgsql")
+        report.check("limit: a single database needs none", limit() == "" and "node-action-limit" not in doctor(), limit())
+        limit("--update", "2", "--id", "vouch-node-action-limit-2")
+        it.on("n1", "cibadmin", "--modify", "--scope", "configuration", "--xml-text",
+              '<configuration><resources><primitive id="other1" class="ocf" provider="vouch" type="postgresql"/></resources>'
+              '<constraints><rsc_location id="off1" rsc="other1" resource-discovery="never"><rule id="rule1" score="-INFINITY">'
+              '<expression id="any1" attribute="#uname" operation="defined"/></rule></rsc_location></constraints></configuration>')
+        fix = "crm_attribute --name node-action-limit --update 4"
+        report.check("limit: doctor names a low one", fix in doctor(), doctor())
+        plan = it.on("n1", "vouch", "setup", "--name=pgsql", "--dry-run").stdout
+        report.check("limit: the plan names it", "node-action-limit" in plan and limit() == "2", plan)
+        scripted(it, "n1", "setup", "--name=pgsql")
+        report.check("limit: setup raises its own", limit() == "4" and fix not in doctor(), limit())
+        limit("--update", "3")
+        scripted(it, "n1", "setup", "--name=pgsql")
+        report.check("limit: setup keeps an administrator's", limit() == "3" and fix in doctor(), limit())
+        limit("--delete")
+        limit("--update", "4", "--id", "vouch-node-action-limit-4")
+        it.on("n1", "cibadmin", "--delete-all", "--force", "--xpath", "//*[@id='other1' or @id='off1']")
+        plan = leave(it, "n1", "--dry-run").stdout
+        leaves(report, it, "n1")
+        report.check("limit: it goes with the last database", "node-action-limit" in plan and limit() == "", (plan, limit()))
+
+
 def under_paf(report):
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-paf"], check=True)
     with lab("la", "--agent=paf", "--sync-k", "0") as it:
@@ -140,4 +173,4 @@ def under_paf(report):
 
 if __name__ == "__main__":
     sys.exit(main({"former-primary": former_primary, "one-node": one_node, "without-pacemaker": without_pacemaker,
-                   "before-a-join": before_a_join, "under-paf": under_paf}))
+                   "before-a-join": before_a_join, "action-limit": action_limit, "under-paf": under_paf}))

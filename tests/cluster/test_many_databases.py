@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Several databases have their primaries on one node, which is lost. Each is promoted by one attempt of its own, and none
 collects its evidence twice because another claims an epoch meanwhile (P6-F1). VOUCH_DATABASES says how many; three is enough
-to show it, and `tests/campaign many` has ten."""
+to show it, and `tests/campaign many` has six."""
 import json
 import os
 import socket

@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, NODES, PGDATA, Secrets, at_terminal, fresh_lab, join, scripted, survives, written  # noqa: E402
 from labtest import main  # noqa: E402
-from manual import commands  # noqa: E402
+from manual import VIRTUAL_IP, command, commands  # noqa: E402
 
 CLIENTS = "host all shop 10.86.0.0/24 scram-sha-256"
 
@@ -55,9 +55,13 @@ def three_commands(report):
             typed += more
             report.check("join: %s shows the copy's progress, hides the word, and counts" % node,
                          "(100%)" in shown and word not in shown and "and is eligible for promotion." in shown, shown)
+        strings = it.on("n1", *command("connect-applications.md", "Use a list of hosts", "vouch").split()).stdout
+        report.check("join: it ends with the connection strings", "jdbc:" in strings and shown.endswith(strings), shown)
         report.check("setup: when the third command ends, the loss of the primary is survived", survives(it))
         print("# %.0f s, %d lines typed" % (time.monotonic() - began, len(typed)), flush=True)
         report.check("setup: each command asked once", typed.count("yes") == 3 and len(typed) == 8, len(typed))
+        steps = scripted(it, "n1", "setup", "--address=" + VIRTUAL_IP)["steps"]
+        report.check("setup: the primary gets a virtual IP", steps == ["addresses"] and VIRTUAL_IP in it.on("n1", "ip", "address").stdout, steps)
         afterwards(it, report)
         secrets.tell_of_setup(report, word)
         it.sql("n1", "insert into orders values (3)")

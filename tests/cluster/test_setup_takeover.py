@@ -31,6 +31,8 @@ def take_over(it, report, name):
     check("the same primary goes on, and its loss would be survived", it.promoted() == "n1" and survives(it), answers)
     said = it.on("n1", "sh", "-c", "crm_mon -1; cibadmin --query --scope nodes").stdout
     check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
+    said = fed(it, "n2", "doctor", "--proof").stdout
+    check("doctor finds no drift", "match those on n1" in said and "-drift" not in said and "pending-restart" not in said, said)
     check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1", "--timeout", "90")

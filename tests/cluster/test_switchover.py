@@ -61,6 +61,35 @@ def wishes(it, node):
     return it.on(node, "cibadmin", "--query", "--xpath", "//rsc_location", check=False).stdout.count("cli-")
 
 
+HOOKS = "/etc/vouch/pgsql.hooks/"
+HOOK = b"""#!/bin/sh
+echo "${0##*/} $1 $VOUCH_PRIMARY $(id -run) $(psql -XAtc 'select pg_is_in_recovery()')" >>/run/postgresql/hooked
+exit 1
+"""
+
+
+def hooks_install(it, nodes):
+    for node in nodes:
+        it.on(node, "install", "-d", HOOKS)
+        for name, mode in (("fails", "755"), ("writable", "775"), ("foreign", "755"), ("saved~", "755")):
+            it.put(node, HOOKS + name, HOOK, mode)
+        it.on(node, "chown", "postgres", HOOKS + "foreign")
+
+
+def hooks_check(it, report, old, new):
+    def calls(node):
+        return set(it.on(node, "cat", "/run/postgresql/hooked").stdout.splitlines())
+
+    it.wait_for("the hooks have run", lambda: calls(new) and any("after-stop" in call for call in calls(old)))
+    report.check("hooks: each event runs in its place, never as root, and only from a file that no other user can change",
+                 calls(old) == {"fails before-stop %s postgres f" % new, "fails after-stop %s postgres t" % new} and
+                 calls(new) == {"fails after-promote %s postgres f" % new}, (calls(old), calls(new)))
+    said = it.on(old, "vouch", "doctor", check=False).stdout
+    report.check("hooks: doctor names a hook that is not run", "other than root can change " + HOOKS in " ".join(said.split()), said)
+    for node in (old, new):
+        it.on(node, "rm", "-r", HOOKS)
+
+
 def typed(it, report, node):
     """vouch switchover: one command there and back, what it refuses, and what becomes of a refused promotion."""
     other = next(n for n in ("n2", "n3") if n != node)
@@ -69,6 +98,7 @@ def typed(it, report, node):
     ban = ("crm_resource", "--resource", "pgsql-clone", "--node", third)
     it.on(node, *ban, "--ban", "--promoted")
     it.sql(node, "select pg_create_physical_replication_slot('backup')")
+    hooks_install(it, (node, other))
     done = it.on(node, "vouch", "--yes", "switchover", other, timeout=200, check=False)
     report.check("vouch switchover: what users would miss on the next primary is said before",
                  "replication slot backup does not exist on %s" % other in done.stderr, done.stderr)
@@ -79,6 +109,7 @@ def typed(it, report, node):
     report.check("vouch switchover: it ends when the standby is the primary", done.returncode == 0 and
                  it.promoted() == other, (done, it.promoted()))
     report.check("vouch switchover: its wish is taken back, and an operator's ban is not", wishes(it, node) == 1)
+    hooks_check(it, report, node, other)
     it.on(node, *ban, "--clear")
     done = it.on("n1", *ask, other, check=False)
     report.check("vouch switchover: what is so already is a success", done.returncode == 0 and

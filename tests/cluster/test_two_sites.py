@@ -34,6 +34,11 @@ def following(report: Report, it: Lab) -> None:
     code, text = said(it, "n4", "site", "move", "c")
     report.check("sites: a mistyped site is named", code == 2 and "Site 'c' does not exist" in text, text)
     report.check("sites: health counts the lag from the other site's primary", said(it, "n6", "health", "replica", "--lag=16MB")[0] == 0)
+    text = said(it, "n6", "connection-string")[1]
+    report.check("sites: connection strings list both", "host=%s " % ",".join("10.86.0.1" + n for n in "456123") in text, text)
+    ask = r"printf 'GET /standby-leader HTTP/1.0\r\n\r\n' | vouch health --http"
+    leaders = [node for node in ("n2", "n4", "n5") if it.on(node, "sh", "-c", ask, check=False).returncode == 0]
+    report.check("sites: only the node that streams from the other site is /standby-leader", leaders == ["n4"], leaders)
     metrics = said(it, "n6", "metrics")[1]
     report.check("sites: the metrics know of them", all('replication_site_%s{cluster="pgsql"} %s' % one in metrics for one in (
         ("follows", 1), ("other_nodes", 3), ("other_primary", 1), ("lag_bytes", ""))), metrics)

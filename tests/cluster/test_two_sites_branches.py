@@ -190,21 +190,11 @@ def cib_version(it: Lab, node: str) -> tuple[int, int]:
 def pushed_before_the_claim(report: Report, it: Lab) -> bool:
     """The command stalls after its last check. Without the record of the prompt, a returning site a would promote a node."""
     version = cib_version(it, "n3")
-    with open(stops.library(), "rb") as library:
-        it.put("n3", "/tmp/stop_at.so", library.read())
-    stops.arm(it, "n3", "rename losses")
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        command = pool.submit(signing.sign, it, "n3", "LD_PRELOAD=/tmp/stop_at.so vouch --timeout=15 site lost a", "a")
-        it.wait_for("the command stalls", lambda: command.done() or stops.stopped(it, ["n3"]))
-        stops.disarm(it, "n3")
-        it.on("n3", "cibadmin", "--force", "--replace", "--scope", "configuration", "--xml-file", "/tmp/before.xml")
-        stops.go_on(it, "n3")
-        done = command.result()
+    text = lost_with_stall(it, "rename losses", lambda: cib_push(it, "n3", "before"))
     late = it.on("n3", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="%d" epoch="%d"/>' % version, check=False)
     report.check("pushed: Pacemaker rejects an update for an earlier version of the CIB", late.returncode != 0 and "older" in late.stderr, late)
     return report.check("pushed: a confirmation whose record was removed claims nothing (P6-A1)",
-                        done.returncode != 0 and "has replaced its record" in " ".join(done.stdout.split()) and
-                        "taken-loss" not in it.on("n4", "cibadmin", "--query", "--scope", "crm_config").stdout, done.stdout)
+                        "has replaced its record" in text and "taken-loss" not in properties(it, "n4"), text)
 
 
 def pushed_after_a_loss(report: Report) -> None:
@@ -230,9 +220,10 @@ def pushed_after_a_loss(report: Report) -> None:
         commit(it, A, "at-a", 50)
         sites.has_reached(it, A + B)
         sites.power(it, "off", *A)
-        it.on("n3", "sh", "-c", "cibadmin --query --scope configuration >/tmp/before.xml")
+        cib_save(it, "n3", "before")
         if not pushed_before_the_claim(report, it):
             return
+        it.wait_for("n4 has reported since the push", lambda: said(it, "n3", "site", "lost", "a", "--dry-run")[0] == 0)
         admin_epoch = cib_version(it, "n3")[0]
         it.on("n3", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
               '<rsc_location id="later" rsc="pgsql-clone"><rule id="later-rule" role="Promoted" score="-INFINITY">'
@@ -241,7 +232,7 @@ def pushed_after_a_loss(report: Report) -> None:
         report.check("pushed: the loss is confirmed, and no node is promoted yet",
                      "taken-loss" in cib("crm_config") and "confirming" not in cib("crm_config") and not it.promoted(), done.stdout)
         report.check("pushed: the take-over raises admin_epoch, so that a node detects an older CIB (P6-A1)",
-                     cib_version(it, "n4")[0] > admin_epoch)
+                     cib_version(it, "n4")[0] > admin_epoch + 2)  # The prompt raises it twice.
         # A standby without a primary journals the grants when it starts.
         it.on("n3", "crm_standby", "--node", "n4", "--update", "on")
         it.wait_for("the server on n4 is stopped", lambda: not it.runs("n4"))
@@ -258,6 +249,142 @@ def pushed_after_a_loss(report: Report) -> None:
         if not it.promoted():
             it.on("n3", "crm_resource", "--cleanup", "--resource", "pgsql")
         report.check("pushed: the new primary has the commits of site a (P6-S1)", rows(it, writer(it, B), "at-a") == 50)
+
+
+def cib_save(it: Lab, node: str, name: str) -> None:
+    it.on(node, "sh", "-c", "cibadmin --query --scope configuration >/tmp/%s.xml" % name)
+
+
+def cib_push(it: Lab, node: str, name: str) -> None:
+    it.on(node, "cibadmin", "--force", "--replace", "--scope", "configuration", "--xml-file", "/tmp/%s.xml" % name)
+
+
+def properties(it: Lab, node: str) -> str:
+    return str(it.on(node, "cibadmin", "--query", "--scope", "crm_config").stdout)
+
+
+def lost_with_stall(it: Lab, where: str, meanwhile: typing.Callable[[], None]) -> str:
+    """Runs `vouch site lost` on n3, which stalls at that call. Returns its output."""
+    with open(stops.library(), "rb") as library:
+        it.put("n3", "/tmp/stop_at.so", library.read())
+    stops.arm(it, "n3", where)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        command = pool.submit(signing.sign, it, "n3", "LD_PRELOAD=/tmp/stop_at.so vouch --timeout=15 site lost a", "a")
+        it.wait_for("the command stalls", lambda: command.done() or stops.stopped(it, ["n3"]))
+        if command.done():
+            raise Failed("the command did not stall: " + command.result().stdout)
+        stops.disarm(it, "n3")
+        meanwhile()
+        stops.go_on(it, "n3")
+        return " ".join(command.result().stdout.split())
+
+
+def revived(report: Report) -> None:
+    """A CIB that was saved during `vouch site lost` is pushed after another CIB has ended the confirmation."""
+    def prompt_returns() -> None:
+        cib_save(it, "n3", "during")
+        cib_push(it, "n3", "before")
+        said(it, "n4", "site", "move", "b", "--dry-run")
+        cib_push(it, "n3", "during")
+
+    def grant_is_lost() -> None:
+        cib_save(it, "n3", "during")
+        cib_push(it, "n3", "before")
+        it.on("n3", "sh", "-c", "kill -KILL $(cat %s/here)" % stops.PLACE)
+
+    with four_nodes("revived") as it:
+        sites.power(it, "off", *A)
+        cib_save(it, "n3", "before")
+        text = lost_with_stall(it, "rename losses", prompt_returns)
+        if not report.check("revived: a prompt that a push brings back claims nothing (P6-A1)",
+                            "has replaced its record" in text and "taken-loss" not in properties(it, "n4"), text):
+            return
+        it.wait_for("a new confirmation is possible", lambda: said(it, "n3", "site", "lost", "a", "--dry-run")[0] == 0)
+        # A round on n4 would journal the grant.
+        it.on("n4", "sh", "-c", "flock %ssite-lock sh -c 'touch /tmp/held; while test -e /tmp/held; do sleep 1; done' >/dev/null 2>&1 &"
+              % sites.STATE)
+        it.wait_for("n4 runs no round", lambda: it.on("n4", "test", "-e", "/tmp/held"))
+        lost_with_stall(it, 'rename losses\n"outcome":"disowned"', grant_is_lost)
+        it.on("n4", "rm", "/tmp/held")
+        it.on("n3", "grep", "-q", "taken-loss", "/tmp/during.xml")
+        sites.power(it, "on", *A)
+        primary = commit(it, A, "at-a", 100)
+        cib_push(it, "n3", "during")
+        report.check("revived: a grant that a push brings back permits no promotion (P6-A1)",
+                     all(said(it, node, "check")[0] == 1 for node in B))
+        report.check("revived: the grant and its prompt are removed", it.becomes(lambda: not re.search("taken-loss|confirming", properties(it, "n4"))))
+        report.check("revived: site a keeps the only primary (P6-A1)", not has_yielded(it, "n1") and
+                     [node for node in A + B if it.sql(node, "select pg_is_in_recovery()") == "f"] == [primary])
+
+
+def lost_after_removal(report: Report) -> None:
+    with four_nodes("removed") as it:
+        it.run("cut-line")
+        cib_save(it, "n1", "before")
+        it.on("n1", "vouch", "site", "remove", "b", "--yes", timeout=200)
+        cib_push(it, "n1", "before")
+        report.check("removed: each node warns, although an older CIB was pushed",
+                     it.becomes(lambda: all(sites.says(it, node, "vouch site forget b") for node in A)))
+        sites.power(it, "off", *A)
+        it.run("heal")
+        confirm(it, B, "a")
+        primary = commit(it, B, "at-b", 100)
+        promotions = "grep -c 'selected new timeline' /var/log/postgresql/vouch.log; true"
+        sites.power(it, "on", *A)
+        before = [it.on(node, "sh", "-c", promotions).stdout for node in A]
+        it.wait_for("site a has heard of site b", lambda: it.promoted() in A or has_yielded(it, "n1"))
+        report.check("removed: site a promotes no node after the removed site has taken over (P6-A1)",
+                     it.promoted() == primary and before == [it.on(node, "sh", "-c", promotions).stdout for node in A])
+
+        sites.power(it, "off", *A)
+        report.check("removed: a site that is not removed cannot be forgotten", said(it, primary, "site", "forget", "a", "--yes")[0] == 1)
+        it.on(primary, "vouch", "site", "remove", "a", "--yes", timeout=200)
+        it.wait_for("each node warns", lambda: all(sites.says(it, node, "vouch site forget a") for node in B))
+        sites.power(it, "off", *B)
+        sites.power(it, "on", *B)
+        report.check("removed: a cold start does not wait for the removed site", rows(it, writer(it, B), "at-b") == 100)
+        code, text = said(it, "n4", "site", "forget", "a", "--yes")
+        report.check("removed: vouch site forget ends the warning", code == 0 and it.becomes(
+            lambda: not any(sites.says(it, node, "was removed") for node in B)), text)
+
+
+def after_a_failed_promotion(report: Report, it: Lab) -> None:
+    """Without its notification, n4 cannot decline, so Pacemaker requests the promotion and records the veto."""
+    def has_failed() -> bool:
+        it.on("n4", "crm_attribute", "--lifetime", "reboot", "--node", "n4", "--name", "master-pgsql", "--update", "1000")
+        return 'pgsql_last_failure_0" operation_key="pgsql_promote_0' in it.on("n4", "cibadmin", "--query", "--scope", "status").stdout
+
+    it.put("n4", "/tmp/deaf", b'#!/bin/sh\n[ "$1" = notify ] || exec /tmp/agent "$@"\n', "755")
+    it.on("n4", "sh", "-c", 'cp "$0" /tmp/agent && mount --bind /tmp/deaf "$0"', "/" + stops.AGENT)
+    it.wait_for("Pacemaker has recorded the veto", has_failed)
+    it.on("n4", "umount", "--lazy", "/" + stops.AGENT)
+    started = it.sql("n1", "select pg_postmaster_start_time()")
+    code, text = said(it, "n1", "site", "move", "b", "--yes")
+    report.check("failed: the move is refused, and the primary keeps running", code == 1 and it.promoted() == "n1" and
+                 it.sql("n1", "select pg_postmaster_start_time()") == started, text)
+    advice = re.search(r"On (n\d), run: (crm_resource --cleanup --resource pgsql)", text)
+    if not advice:
+        raise Failed("the refusal names no command: " + text)
+    it.on(advice.group(1), *advice.group(2).split())
+
+
+def hindered_move(report: Report) -> None:
+    with four_nodes("hindered") as it:
+        after_a_failed_promotion(report, it)
+        commit(it, A, "at-a", 100)
+        cib_save(it, "n1", "before")
+        it.on("n1", "vouch", "--yes", "site", "seal", SEAL, timeout=200)
+        it.wait_for("n2 has journalled the hand-over", lambda: it.on("n2", "grep", "-q", "ceded-file", sites.STATE + "journal"))
+        cib_push(it, "n1", "before")
+        it.on("n2", "crm_standby", "--node", "n1", "--update", "on")
+        it.wait_for("the server on n1 is stopped", lambda: not it.runs("n1"))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            move = pool.submit(said, it, "n3", "site", "move", "b", "--yes")
+            report.check("seal: both sites report where the seal is", it.becomes(
+                lambda: all(sites.says(it, node, "Only the last primary of site a") for node in ("n2", "n3"))))
+            it.on("n2", "crm_standby", "--node", "n1", "--delete")
+            code, text = move.result()
+        report.check("seal: the move finishes with the seal in the journal (P6-S1)", code == 0 and rows(it, writer(it, B), "at-a") == 100, text)
 
 
 def beside_voters(report: Report) -> None:
@@ -286,4 +413,5 @@ def beside_voters(report: Report) -> None:
 
 if __name__ == "__main__":
     sys.exit(main({"sealed_before_heard": sealed_before_heard, "each_in_turn": each_in_turn, "meets_a_primary": meets_a_primary,
-                   "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters}))
+                   "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters, "revived": revived,
+                   "lost_after_removal": lost_after_removal, "hindered_move": hindered_move}))

@@ -179,6 +179,7 @@ def both_were_off(report: Report) -> None:
         sites.power(it, "off", *NODES)
         sites.power(it, "on", *SITES["a"])
         report.check("remove: the first site needs nobody's word any more", it.becomes(lambda: it.promoted() in SITES["a"]))
+        manual.typed(it, "n1", manual.command("two-sites.md", "Remove the standby site", "vouch site forget") + " --yes").check_returncode()
 
 
 if __name__ == "__main__":

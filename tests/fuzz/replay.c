@@ -20,7 +20,9 @@
 #include "tests/fuzz/fuzz_mutate.h"
 
 /* Each fuzz_TARGET.c, compiled under a name of its own. */
-#define TARGETS(X) X(decide) X(explain) X(page) X(config) X(marker) X(journal)
+#define TARGETS(X) \
+	X(decide) X(explain) X(page) X(config) X(marker) X(journal) X(wal) \
+	X(control) X(history) X(cib) X(http) X(invitation) X(notice)
 
 #define DECLARE(name) int fuzz_##name(const uint8_t *data, size_t size);
 TARGETS(DECLARE)

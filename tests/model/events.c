@@ -92,6 +92,11 @@ static const struct {
 	[EV_PUSH_CIB] = { "an operator pushes the saved CIB on @n, and raises admin_epoch by @v",
 			  1, 2, 1, 1 },
 	[EV_RAISE] = { "an operator raises admin_epoch on @n by 1 + @v", 1, 4, 1, 1 },
+	/* policies.c draws these. */
+	[EV_POLICY] = { "the policy on @n lowers or raises the contract", 1, 1, 0, 1 },
+	[EV_REJOIN] = { "the policy rejoins @n to @o", 0xff, 1, 0, 1 },
+	[EV_FETCH] = { "@n fetches WAL from another standby, but for the last @v records", 1, 4,
+		       0, 1 },
 };
 
 /* --- membership -------------------------------------------------------------- */
@@ -1155,6 +1160,10 @@ int event_apply(struct world *world, struct event event)
 	case EV_SAVE_CIB: return cib_save(world, n);
 	case EV_PUSH_CIB: return cib_push(world, n, event.value);
 	case EV_RAISE: return cib_raise_by_hand(world, n, (uint8_t)(event.value + 1));
+	case EV_POLICY: return policy_change(world, n);
+	case EV_REJOIN:
+		return policy_may_rejoin(world, n, event.other) && rewind_to(world, n, event.other);
+	case EV_FETCH: return policy_fetch(world, n, event.value);
 	case EV_KINDS:
 	default: return 0;
 	}

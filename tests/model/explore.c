@@ -21,6 +21,7 @@ static void usage(FILE *to)
 		"                  step, and every history of D events after that\n"
 		"  --members       ... and those that leave one node out of the members\n"
 		"  --outages       only random histories in which Pacemaker repairs each fault\n"
+		"  --policies      random histories with both policies, and catching up\n"
 		"  --seed=N        number of the first history (default 0)\n"
 		"  --replay        only that one, with what happens in it\n"
 		"  --nodes=N --k=K --method=any|first --managed=0|1   instead of drawing them\n"
@@ -56,6 +57,12 @@ static void report(double seconds)
 {
 	uint32_t i;
 
+	if (tally.lowered + tally.rejoined + tally.fetched > 0)
+		printf("lowered %llu, raised %llu, rejoined %llu, caught up %llu\n",
+		       (unsigned long long)tally.lowered,
+		       (unsigned long long)tally.raised,
+		       (unsigned long long)tally.rejoined,
+		       (unsigned long long)tally.fetched);
 	printf("%llu decisions: %llu permits, %llu promotions; vetoes by rule:",
 	       (unsigned long long)tally.decisions,
 	       (unsigned long long)tally.permits,
@@ -86,6 +93,7 @@ static int options_read(int argc, char **argv, struct options *options)
 		{ "votes", 1, 0, 'v' },	    { "members", 0, 0, 'M' },
 		{ "all", 0, 0, 'a' },	    { "quiet", 0, 0, 'q' },
 		{ "truth", 0, 0, 't' },	    { "outages", 0, 0, 'o' },
+		{ "policies", 0, 0, 'P' },
 		{ "help", 0, 0, 'h' },	    { 0, 0, 0, 0 }
 	};
 	uint64_t value = 0;
@@ -115,6 +123,7 @@ static int options_read(int argc, char **argv, struct options *options)
 		case 'v': ok = votes_of(optarg, &options->votes); break;
 		case 'a': options->all = 1; break;
 		case 'M': options->members = 1; break;
+		case 'P': options->policies = 1; break;
 		case 'o': options->outages = 1; break;
 		case 't': judge_by_truth_alone = 1; break;
 		case 'q': options->quiet = 1; break;

@@ -12,7 +12,7 @@ enum { WALK = 160 };
 struct options {
 	uint64_t decisions, seed;
 	int nodes, k, method, managed, votes, depth, replay, quiet, all, changes,
-		members, outages;
+		members, outages, policies;
 };
 
 struct history {

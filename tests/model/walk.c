@@ -105,6 +105,8 @@ int walk(const struct options *options, uint64_t number)
 			beginning = BEGINNINGS;
 			event = event_random(&world, &seed, sanity);
 		}
+		if (options->policies && (faults || beginning == BEGINNINGS))
+			event = policy_next(&world, event, &seed);
 
 		if (!event_apply(&world, event))
 			continue;

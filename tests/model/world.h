@@ -433,6 +433,13 @@ int cib_push(struct world *world, uint8_t node, uint8_t raise);
  * `faults`: so many of 100 events are faults although a repair is pending. */
 struct event outage_next(const struct world *world, uint64_t *seed, int faults);
 
+/* policies.c: each event returns 0 if it is not possible, or is vetoed. */
+int policy_change(struct world *world, uint8_t node);
+int policy_may_rejoin(struct world *world, uint8_t node, uint8_t primary);
+int policy_fetch(struct world *world, uint8_t node, uint8_t short_by);
+/* Returns the event that happens instead of `drawn` in a cluster with policies. */
+struct event policy_next(const struct world *world, struct event drawn, uint64_t *seed);
+
 /* beginnings.c: the n-th event of a beginning; 0 after its last. */
 enum { BEGINNINGS = 34 };
 void beginning_prepare(struct world *world, uint32_t beginning); /* gives it what it needs */
@@ -530,6 +537,7 @@ int provable(const struct vouch_evidence *evidence, uint16_t *missing);
 struct tally {
 	uint64_t decisions, permits, promotions, wrong[WRONG_KINDS];
 	uint64_t by_rule[1000];
+	uint64_t lowered, raised, rejoined, fetched;
 };
 extern struct tally tally;
 enum wrong judge(const struct world *world, const struct seen *seen,

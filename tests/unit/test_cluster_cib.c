@@ -932,6 +932,32 @@ static void an_alert_is_ours_by_its_program_and_its_recipient(void **state)
 			 1);
 }
 
+#define LIMIT(value)                                                           \
+	"<cluster_property_set id='s'><nvpair id='vouch-node-action-limit-2' " \
+	"name='node-action-limit' value='" value "'/></cluster_property_set>"
+#define OF_VOUCH(id, type)                                                     \
+	"<primitive id='" id "' class='ocf' provider='vouch' type='" type "'/>"
+#define LIMITED(value, resources)                                              \
+	"<cib><configuration><crm_config>" LIMIT(value) "</crm_config>"        \
+	"<resources>" resources "</resources></configuration></cib>"
+
+static void a_changed_action_limit_is_the_administrators(void **state)
+{
+	struct vouch_setup setup;
+
+	(void)state;
+	setup_of(LIMITED("2", OF_VOUCH("pgsql", "postgresql")
+				      OF_VOUCH("test", "connections")),
+		 &setup);
+	assert_int_equal(setup.action_limit.needed, 0);
+	assert_false(setup.action_limit.is_chosen);
+	setup_of(LIMITED("3", OF_VOUCH("a", "postgresql") OF_VOUCH("b", "guard")),
+		 &setup);
+	assert_int_equal(setup.action_limit.needed, 6);
+	assert_int_equal(setup.action_limit.now, 3);
+	assert_true(setup.action_limit.is_chosen);
+}
+
 static void managed_or_not(void **state)
 {
 	(void)state;
@@ -1106,6 +1132,7 @@ int main(void)
 		cmocka_unit_test(properties_are_spelled_as_the_cluster_does),
 		cmocka_unit_test(
 			an_alert_is_ours_by_its_program_and_its_recipient),
+		cmocka_unit_test(a_changed_action_limit_is_the_administrators),
 		cmocka_unit_test(managed_or_not),
 		cmocka_unit_test(what_failures_lead_to),
 		cmocka_unit_test(score_of_this_node),

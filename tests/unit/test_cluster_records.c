@@ -331,6 +331,35 @@ static void grants_ascend(void **state)
 	xmlFreeDoc(document);
 }
 
+static void a_revived_confirmation_has_no_grant(void **state)
+{
+	struct vouch_cluster_grant grants[4];
+	char text[VOUCH_RECORD_SIZE];
+	struct vouch_error error;
+	uint32_t count = 4;
+	xmlNode *config;
+	xmlDoc *document = empty_cib(&config);
+	xmlNode *cib = xmlDocGetRootElement(document);
+
+	(void)state;
+	assert_int_equal(vouch__grant_decode(GRANT_7, grants, &error), VOUCH_OK);
+	strcpy(grants->request_id, "taken-loss-1-0-0-1");
+	assert_int_equal(vouch__grant_encode(grants, text, &error), VOUCH_OK);
+	grant_add(config, "pgsql", 6);
+	record_add(config, "vouch-pgsql-grant-7", text);
+	record_add(config, "vouch-pgsql-site-move",
+		   "{\"generation\":4,\"after\":6}");
+	record_add(config, "vouch-generation", "5:3:");
+	xmlSetProp(cib, (const xmlChar *)"admin_epoch", (const xmlChar *)"5");
+	assert_int_equal(grants_of(document, "pgsql", grants, &count), VOUCH_OK);
+	assert_int_equal(count, 2);
+	xmlSetProp(cib, (const xmlChar *)"admin_epoch", (const xmlChar *)"6");
+	assert_int_equal(grants_of(document, "pgsql", grants, &count), VOUCH_OK);
+	assert_int_equal(count, 1);
+	assert_int_equal(grants[0].epoch, 6);
+	xmlFreeDoc(document);
+}
+
 static void damaged_grants_are_not_overlooked(void **state)
 {
 	static const struct {
@@ -397,6 +426,7 @@ int main(void)
 		cmocka_unit_test(truncated_at_every_byte),
 		cmocka_unit_test(seal_there_and_back),
 		cmocka_unit_test(grants_ascend),
+		cmocka_unit_test(a_revived_confirmation_has_no_grant),
 		cmocka_unit_test(damaged_grants_are_not_overlooked),
 		cmocka_unit_test(seal_in_a_cib),
 	};

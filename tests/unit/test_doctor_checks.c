@@ -295,6 +295,12 @@ static void each_single_fault_is_named(void **state)
 	assert_int_equal(trouble(), 1);
 	assert_true(says("promote-on-fail", DOCTOR_BAD));
 	(void)facts_well(state);
+	facts.setup.action_limit = (struct vouch_action_limit){ 12, 12, 0 };
+	assert_int_equal(trouble(), 0);
+	facts.setup.action_limit.now = 4;
+	assert_int_equal(trouble(), 1);
+	assert_true(says("node-action-limit", DOCTOR_BAD));
+	(void)facts_well(state);
 	facts.setup.alert = 0;
 	assert_int_equal(trouble(), 1);
 	assert_true(says("alert", DOCTOR_BAD));

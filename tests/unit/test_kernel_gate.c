@@ -33,6 +33,7 @@ static unsigned int permits, vetoes, yields, pauses;
 static uint64_t random_below(uint64_t limit)
 {
 	seed = seed * 6364136223846793005U + 1442695040888963407U;
+	/* NOLINTNEXTLINE(*DivideZero): no caller passes 0 */
 	return (seed >> 33) % limit;
 }
 
@@ -281,6 +282,27 @@ static void a_loss_sees_wal_on_a_later_timeline(void **state)
 	free(evidence);
 }
 
+/* P6-S1: a contract with k = 0 makes rule 700 ask for more, until its epoch has
+ * ended. */
+static void only_a_current_contract_needs_more_witnesses(void **state)
+{
+	struct vouch_evidence *evidence =
+		evidence_of(case_find("history-abandoned-journal"));
+	struct vouch_contract_row *row =
+		&evidence->contracts[evidence->contract_count++];
+
+	(void)state;
+	verdict.finding_count = 0;
+	*row = (struct vouch_contract_row){
+		.epoch =
+			evidence->nodes[evidence->request.candidate].probe.epoch
+	};
+	assert_false(vouch__witness_rules(evidence, &verdict));
+	row->epoch--;
+	assert_true(vouch__witness_rules(evidence, &verdict));
+	free(evidence);
+}
+
 /* P6-S1: a confirmation gives up only the unrelated history that it names. */
 static void a_loss_gives_up_no_unnamed_history(void **state)
 {
@@ -404,6 +426,7 @@ int main(void)
 		cmocka_unit_test(any_evidence_gets_a_sound_verdict),
 		cmocka_unit_test(any_two_sites_get_a_sound_verdict),
 		cmocka_unit_test(a_loss_sees_wal_on_a_later_timeline),
+		cmocka_unit_test(only_a_current_contract_needs_more_witnesses),
 		cmocka_unit_test(a_loss_gives_up_no_unnamed_history),
 		cmocka_unit_test(an_upgrade_compares_one_timeline),
 		cmocka_unit_test(witnesses_follow_the_contract_and_the_ring),

@@ -44,6 +44,7 @@ static enum vouch_error_code grants_observe(struct vouch_cluster *cluster,
 	return cib.grants_code;
 }
 
+/* If the node applies the removal, the older CIB is then pushed. */
 static enum vouch_error_code removal_arrives(struct fixture *it)
 {
 	static const struct vouch_cluster_ops ops = { .named_observe =
@@ -57,6 +58,7 @@ static enum vouch_error_code removal_arrives(struct fixture *it)
 	struct vouch_context context = { .config = &it->config,
 					 .cluster_ops = &ops,
 					 .cluster = (void *)&cib };
+	char older[VOUCH_NAMED_SIZE];
 	enum vouch_error_code code;
 
 	cib.sites[0] = '\0';
@@ -65,9 +67,15 @@ static enum vouch_error_code removal_arrives(struct fixture *it)
 			 VOUCH_OK);
 	assert_int_equal(vouch__sites_write(&context, &paired, &it->error),
 			 VOUCH_OK);
-	strcpy(cib.sites, "{\"format\":1,\"site\":\"a\",\"other\":\"\","
-			  "\"members\":\"\",\"serial\":2}");
+	strcpy(older, cib.sites);
+	strcpy(cib.sites,
+	       "{\"format\":1,\"site\":\"a\",\"other\":\"\","
+	       "\"members\":\"\",\"serial\":2,\"added\":1,\"removed\":\"b\"}");
 	code = vouch__sites_share(&context, &it->error);
+	if (code == VOUCH_OK && !vouch__sites_are_known(&it->config)) {
+		strcpy(cib.sites, older);
+		code = vouch__sites_share(&context, &it->error);
+	}
 	vouch__journal_close(context.journal);
 	return code;
 }
@@ -85,6 +93,8 @@ static void the_primary_site_forgets_the_other_site(void **state)
 	cib.grants_code = VOUCH_OK;
 	assert_int_equal(removal_arrives(it), VOUCH_OK);
 	assert_false(vouch__sites_are_known(&it->config));
+	assert_true(vouch__site_check_is_due(&it->config));
+	assert_non_null(strstr(cib.sites, "\"removed\":\"b\""));
 }
 
 static void a_standby_site_restores_the_record(void **state)

@@ -31,6 +31,7 @@ static struct vouch_verdict verdict, answer;
 static struct vouch_remedies remedies;
 static struct vouch_resource_state resource;
 static struct vouch_scene scene;
+static struct vouch_cluster_grant recorded;
 static struct vouch_summary summary;
 
 static void evidence_read(const char *name)
@@ -52,6 +53,7 @@ static void scene_begin(const char *name)
 
 	evidence_read(name);
 	memset(&scene, 0, sizeof(scene));
+	memset(&recorded, 0, sizeof(recorded));
 	memset(&resource, 0, sizeof(resource));
 	scene.evidence = &evidence;
 	scene.verdict = &verdict;
@@ -89,6 +91,8 @@ static void look_make(void)
 	look.evidence = evidence;
 	look.resource = resource;
 	look.scene = scene;
+	look.grants[0] = recorded;
+	look.recorded_count = recorded.epoch != 0;
 	look.newest_epoch = look.snapshot_epoch = 1;
 	look.setup.condition = VOUCH_PRESENT;
 	(void)strcpy(look.setup.agent, POSTGRESQL_AGENT);
@@ -804,6 +808,11 @@ static int fault_apply(int fault)
 	case 6:
 		evidence.grant_count = 0;
 		evidence.own.adopted = VOUCH_NO;
+		return 1;
+	case 7:
+		recorded.epoch = 1;
+		recorded.outcome = VOUCH_GRANT_DONE;
+		VOUCH_COPY(recorded.request_id, "lowered-1");
 		return 1;
 	default:
 		return 0;

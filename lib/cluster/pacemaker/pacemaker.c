@@ -92,7 +92,7 @@ static enum vouch_error_code managed_observe(struct vouch_cluster *cluster,
 		.read = managed_read
 	};
 
-	return vouch__job_run(cluster, &job, cluster, answer, deadline, error);
+	return vouch__observe(cluster, &job, answer, deadline, error);
 }
 
 static enum vouch_error_code recovery_read(const xmlNode *cib,
@@ -183,6 +183,7 @@ static const struct vouch_cluster_ops ops = {
 	.generation_seen = vouch__pacemaker_generation,
 	.grant_claim = vouch__pacemaker_grant_claim,
 	.grants_create = vouch__pacemaker_grants_create,
+	.site_request_settle = vouch__pacemaker_site_request,
 	.grant_close = vouch__pacemaker_grant_close,
 	.seal_observe = vouch__pacemaker_seal,
 	.seal_record = vouch__pacemaker_seal_record,

@@ -50,6 +50,7 @@ VOUCH_IMPLEMENTS(grants_observe) vouch__pacemaker_grants;
 VOUCH_IMPLEMENTS(generation_seen) vouch__pacemaker_generation;
 VOUCH_IMPLEMENTS(grant_claim) vouch__pacemaker_grant_claim;
 VOUCH_IMPLEMENTS(grants_create) vouch__pacemaker_grants_create;
+VOUCH_IMPLEMENTS(site_request_settle) vouch__pacemaker_site_request;
 VOUCH_IMPLEMENTS(grant_close) vouch__pacemaker_grant_close;
 VOUCH_IMPLEMENTS(seal_observe) vouch__pacemaker_seal;
 VOUCH_IMPLEMENTS(seal_record) vouch__pacemaker_seal_record;

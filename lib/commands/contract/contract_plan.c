@@ -81,7 +81,7 @@ enum vouch_error_code contract_wanted_parse(struct contract_setting *it)
 
 /* --- the facts ------------------------------------------------------------ */
 
-static int receives(const struct look *look, const char *name)
+int contract_receives(const struct look *look, const char *name)
 {
 	for (uint32_t i = 0; i < look->local.stream_count; i++)
 		if (strcmp(look->local.streams[i].name, name) == 0)
@@ -121,7 +121,7 @@ static uint32_t missing_find(struct contract_setting *it)
 		const char *name = config->members[i].name;
 
 		if (!vouch__terms_has(&it->facts.wanted, name) ||
-		    receives(&it->look, name))
+		    contract_receives(&it->look, name))
 			continue;
 		if (probes[i].condition != VOUCH_PRESENT) {
 			missing_add(it, name, reasons[i].text);
@@ -253,6 +253,7 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	facts->holder = it->look.local.epoch_holder;
 	facts->pinned = it->look.local.contract_pinned;
 	facts->unpinned = it->look.local.unpinned;
+	facts->is_lowered = vouch__policy_has_lowered(it->config);
 	facts->log = it->look.contract;
 	facts->streaming = contract_streaming(&it->look, &facts->wanted);
 	facts->keeping = contract_streaming(&it->look, &facts->log.in_force);

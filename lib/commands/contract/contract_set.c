@@ -101,7 +101,7 @@ static const char *state_text(enum vouch_run_state state)
 
 /* Pacemaker would one day recover again from a reported failure that stays.
  * This has its own deadline, since the command's deadline has often passed. */
-static void restart_forget(struct contract_setting *it)
+void contract_restart_forget(struct contract_setting *it)
 {
 	struct vouch_error why = { 0 };
 
@@ -137,7 +137,7 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 			told_already |= 1u << local->state;
 		}
 		if (!is_forgotten && vouch__deadline_left_ms(half) == 0) {
-			restart_forget(it);
+			contract_restart_forget(it);
 			is_forgotten = 1;
 		}
 		(void)vouch__wait(it->deadline, PAUSE_MS);
@@ -213,7 +213,7 @@ static enum vouch_error_code announce(void *state)
 	return vouch__contract_change_write(it->config, &change, &it->error);
 }
 
-static enum vouch_error_code apply(void *state)
+enum vouch_error_code contract_apply(void *state)
 {
 	struct contract_setting *it = state;
 	const char *holder = it->look.local.epoch_holder;
@@ -237,7 +237,7 @@ static enum vouch_error_code apply(void *state)
 	if (code == VOUCH_OK)
 		code = authority_await(it);
 	if (code != VOUCH_OK)
-		restart_forget(it);
+		contract_restart_forget(it);
 	return code;
 }
 
@@ -299,7 +299,7 @@ static enum vouch_error_code finish(void *state)
 	/* The file names an earlier epoch, so it has no effect if it stays. */
 	(void)!vouch__contract_change_remove(it->config, VOUCH_IGNORED);
 	if (it->step != VOUCH_CHANGE_TAKE_BACK) {
-		restart_forget(it);
+		contract_restart_forget(it);
 		if (record_await(it) != VOUCH_OK)
 			vouch__call_progress(it->call, "%s", it->error.text);
 	}
@@ -352,7 +352,7 @@ static const struct vouch_step change_steps[] = {
 	  .label = "announcing the new contract",
 	  .text = "Announce the new contract to the standbys." },
 	{ .name = "apply",
-	  .run = apply,
+	  .run = contract_apply,
 	  .label = "Pacemaker is restarting PostgreSQL",
 	  .text = "Restart the primary with the new contract." },
 	{ .name = "test",

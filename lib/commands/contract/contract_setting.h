@@ -3,6 +3,7 @@
 #ifndef VOUCH_COMMANDS_CONTRACT_CONTRACT_SETTING_H
 #define VOUCH_COMMANDS_CONTRACT_CONTRACT_SETTING_H
 
+#include "authority/policy.h"
 #include "commands/commands.h"
 #include "commands/members.h"
 #include "commands/steps.h"
@@ -34,6 +35,12 @@ VOUCH_MUST_CHECK enum vouch_error_code contract_set_as_step(
 	struct vouch_call *call, const struct vouch_contract_options *options,
 	struct vouch_contract_result *result, struct vouch_error *error);
 
+/* Has Pacemaker restart the primary with the pending change, and waits for its
+ * promotion. */
+VOUCH_MUST_CHECK enum vouch_error_code contract_apply(void *state);
+/* Clears the failure by which that restart was requested. */
+void contract_restart_forget(struct contract_setting *it);
+
 /* --- contract_plan.c ------------------------------------------------------ */
 
 /* Fills facts.wanted from the options. */
@@ -42,6 +49,8 @@ contract_wanted_parse(struct contract_setting *it);
 /* Fills the other facts, and sets `step` to the work that is left. */
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_facts_read(struct contract_setting *it);
+/* Returns true if that member streams from this primary. */
+int contract_receives(const struct look *look, const char *name);
 /* Writes the plan's warnings and its first lines. */
 void contract_introduce(void *state, FILE *plan);
 /* Adds the sentences about the contract that is now in force. */

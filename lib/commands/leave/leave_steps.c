@@ -156,7 +156,10 @@ static int resource_is_due(void *state, char *text)
 	       vouch__step_due(
 		       text,
 		       "remove vouch's resource, constraints and alert from "
-		       "Pacemaker%s%s",
+		       "Pacemaker%s%s%s",
+		       it->cluster.has_action_limit
+			       ? ", and reset node-action-limit"
+			       : "",
 		       it->cluster.companions[0]
 			       ? ", and keep these resources on this node: "
 			       : "",

@@ -44,6 +44,7 @@ static int is_stopped(struct vouch_context *context,
  * it. A state file records the ban, so that the next command lifts it after
  * a kill. */
 static enum vouch_error_code take_away(struct vouch_context *context,
+				       int is_by_policy,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
@@ -56,7 +57,8 @@ static enum vouch_error_code take_away(struct vouch_context *context,
 			"Pacemaker stops PostgreSQL on this node, and starts "
 			"it after the rejoin");
 	/* The file comes first, because nobody would lift a ban without it. */
-	VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_REJOIN_AWAY, "node",
+	VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_REJOIN_AWAY,
+				    is_by_policy ? "policy" : "node",
 				    config->node, error));
 	VOUCH_TRY(context->cluster_ops->node_bar(context->cluster, deadline,
 						 config->node, 1, error));
@@ -201,8 +203,8 @@ static void node_observe(struct rejoin_run *it)
 /* This comes last, so that a refused rejoin stops no server. */
 static enum vouch_error_code server_stop(struct rejoin_run *it)
 {
-	VOUCH_TRY(take_away(&it->context, vouch__deadline_in(STOP_MS),
-			    &it->error));
+	VOUCH_TRY(take_away(&it->context, it->options->is_by_policy,
+			    vouch__deadline_in(STOP_MS), &it->error));
 	it->deadline = vouch__deadline_in(REJOIN_QUERY_MS);
 	marker_observe(it);
 	directory_observe(it);

@@ -3,6 +3,7 @@
 #ifndef VOUCH_COMMANDS_REJOIN_REJOIN_RUN_H
 #define VOUCH_COMMANDS_REJOIN_REJOIN_RUN_H
 
+#include "authority/policy.h"
 #include "commands/commands.h"
 #include "commands/layout.h"
 #include "commands/members.h"
@@ -26,6 +27,7 @@ struct rejoin_run {
 	char clone[VOUCH_NAME_SIZE + 8]; /* the resource's name */
 	struct vouch_rejoin_facts facts;
 	struct vouch_rejoin_plan plan;
+	struct vouch_policy_step permit;
 	struct vouch_fork_count count;
 	struct vouch_diverged branch;
 	char report[VOUCH_PATH_SIZE]; /* the folder, once it is saved */
@@ -68,6 +70,14 @@ rejoin_give_back(struct vouch_context *context, struct vouch_deadline deadline,
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_impact_name(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_impact_verify(void *state);
+
+/* --- rejoin_policy.c ------------------------------------------------------ */
+
+/* Succeeds if the rejoin destroys nothing but unacknowledged WAL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_policy_check(struct rejoin_run *it);
+/* Adds the completed rejoin to the history and the metrics. */
+void rejoin_policy_record(const struct rejoin_run *it);
 
 /* --- rejoin_report.c ------------------------------------------------------ */
 

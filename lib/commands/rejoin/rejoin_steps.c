@@ -221,6 +221,8 @@ static enum vouch_error_code finish(void *state)
 	VOUCH_TRY(journal_put(it, "end"));
 	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));
 	it->is_incomplete = 0;
+	if (it->options->is_by_policy)
+		rejoin_policy_record(it);
 	vouch__call_changed(it->call, "%s can replicate from %s again.",
 			    it->config->node, rejoin_primary(it)->name);
 	return layout_finish(it->config, &it->error);
@@ -287,9 +289,11 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 	enum vouch_error_code code = method_choose(it);
 
 	if (code == VOUCH_OK)
-		code = rejoin_branch_read(it);
-	if (code == VOUCH_OK)
 		code = rejoin_impact_name(it);
+	if (code == VOUCH_OK && it->options->is_by_policy)
+		code = rejoin_policy_check(it);
+	if (code == VOUCH_OK)
+		code = rejoin_branch_read(it);
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&run, &procedure, it);
 	return code != VOUCH_OK && it->is_incomplete

@@ -15,6 +15,7 @@
 #define VOUCH_COMMANDS_SETUP_SETUP_H
 
 #include "call/call.h"
+#include "cluster/administration.h"
 #include "commands/impact.h"
 
 /* An option that was not given is NULL. */
@@ -24,6 +25,7 @@ struct vouch_setup_options {
 	const char *name, *pgdata, *members, *k;
 	const char *password_file, *token_file;
 	const char *this_site;
+	const char *addresses[VOUCH_CLIENT_KINDS];
 	int without_fencing;
 	int invite;
 	/* Reads the one line of a file. For the path "-" it reads what the

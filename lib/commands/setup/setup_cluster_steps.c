@@ -14,8 +14,14 @@ enum vouch_error_code setup_change(struct setup_run *it,
 				   enum vouch_site_verb verb, const char *node)
 {
 	char path[VOUCH_PATH_SIZE];
-	const struct vouch_site_change change = { verb, node, &it->parameters,
-						  path };
+	const struct vouch_site_change change = {
+		verb,
+		node,
+		&it->parameters,
+		path,
+		{ setup_new_address(it, VOUCH_WRITERS),
+		  setup_new_address(it, VOUCH_READERS) },
+	};
 
 	if (VOUCH_BUILD(path, &it->error, VOUCH_SYSCONFDIR "/%s.before.xml",
 			it->name) != VOUCH_OK)
@@ -44,6 +50,27 @@ static const struct vouch_node_state *state_of(const struct setup_run *it,
 		if (strcmp(it->resource.nodes[i].name, node) == 0)
 			return &it->resource.nodes[i];
 	return &unknown;
+}
+
+/* --- all databases can fail over at once (P6-F3) --- */
+
+int setup_limit_is_due(void *state, char *text)
+{
+	const struct setup_run *it = state;
+	const struct vouch_action_limit *limit = &it->fencing.action_limit;
+
+	return !limit->is_chosen && limit->now < limit->needed &&
+	       vouch__step_due(text,
+			       "raise the cluster property node-action-limit "
+			       "from %d to %d, so that all databases can fail "
+			       "over at once. A node may keep the old limit "
+			       "until you restart Pacemaker there",
+			       limit->now, limit->needed);
+}
+
+enum vouch_error_code setup_limit_raise(void *state)
+{
+	return setup_change(state, VOUCH_SITE_RAISE_LIMIT, NULL);
 }
 
 /* --- this node has joined --- */

@@ -288,13 +288,33 @@ static enum vouch_error_code inventory_name(struct setup_run *it)
 	return VOUCH_OK;
 }
 
+/* After a handover, also an interrupted one or another node's, Pacemaker
+ * restarts this node's server at any moment. */
+static enum vouch_error_code inventory_await(struct setup_run *it)
+{
+	const struct vouch_deadline deadline = setup_soon();
+	enum vouch_error_code code;
+
+	while ((code = inventory_name(it)) == VOUCH_E_ENGINE &&
+	       vouch__wait(deadline, VOUCH_SLOW_POLL_MS)) {
+		const struct vouch_error why = it->error;
+
+		VOUCH_TRY(setup_look(it));
+		it->error = why;
+		if (!it->is_begun || it->database->is_held_back)
+			break;
+		impact_free(&it->impact);
+	}
+	return code;
+}
+
 enum vouch_error_code setup_impact_begin(void *state)
 {
 	struct setup_run *it = state;
 
 	VOUCH_TRY(vouch__managers_check(it->config, &it->error));
 	VOUCH_TRY(resources_check(it));
-	VOUCH_TRY(inventory_name(it));
+	VOUCH_TRY(inventory_await(it));
 	if (!setup_is_first(it) && !it->source.port &&
 	    setup_is_due(it, setup_hand_over_is_due))
 		primary_name(it);

@@ -5,6 +5,7 @@
 
 #include <time.h>
 
+#include "commands/connecting.h"
 #include "common/privilege.h"
 #include "storage/state_file.h"
 
@@ -24,6 +25,19 @@ static const char *server_state(const struct vouch_pg_seen *seen)
 	return seen->is_standby ? "running as a standby" : "running";
 }
 
+static void policies_offer(const struct vouch_config *config, FILE *out)
+{
+	(void)fprintf(out, "policies   %s\n           %s\n",
+		      config->continues_alone
+			      ? "commits continue without standbys"
+			      : "commits block without standbys; to continue, "
+				"add without_standby=continue",
+		      config->rejoins_itself
+			      ? "a diverged node rejoins automatically"
+			      : "a diverged node waits for you; to automate "
+				"that, add rejoin=automatic");
+}
+
 static void introduce(void *state, FILE *out)
 {
 	const struct setup_run *it = state;
@@ -40,6 +54,8 @@ static void introduce(void *state, FILE *out)
 							    : "disabled",
 		      it->fencing.fence_devices,
 		      it->fencing.fence_devices == 1 ? "" : "s");
+	if (it->epoch == 0)
+		policies_offer(it->config, out);
 	if (it->seen.slot[0] != '\0')
 		(void)fprintf(
 			out,
@@ -270,6 +286,12 @@ static struct json_object *result_json(const struct setup_run *it,
 	    has_token ? json_object_new_int64((int64_t)it->token.until_s)
 		      : NULL);
 	PUT("impact", impact_json(&it->impact));
+	if (!it->call->dry_run)
+		PUT("connection_strings",
+		    vouch__connection_strings(
+			    it->config,
+			    it->is_managed ? it->site.addresses : NULL, NULL,
+			    NULL));
 	PUT("summary", vouch__summary_json(summary));
 #undef PUT
 	return json;

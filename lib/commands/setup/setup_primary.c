@@ -15,6 +15,7 @@ static enum vouch_error_code cluster_review(struct setup_run *it)
 				    "the agent %s. Choose another name with "
 				    "--name=NAME",
 				    it->name, it->fencing.agent);
+	/* NOLINTNEXTLINE(*NullDereference): is_foreign needs a database */
 	if (it->is_foreign && (!it->database->is_promotable ||
 			       strcmp(it->fencing.notify, "true") != 0))
 		return setup_refuse(it,
@@ -454,12 +455,18 @@ static const struct vouch_step steps[] = {
 	{ .name = "resource",
 	  .is_due = resource_is_due,
 	  .run = setup_resource_make },
+	{ .name = "action-limit",
+	  .is_due = setup_limit_is_due,
+	  .run = setup_limit_raise },
 	SETUP_STEP_BOOT,
 	SETUP_STEP_ADMIT,
 	SETUP_STEP_INVITE,
 	SETUP_STEP_HAND_OVER,
 	SETUP_STEP_ELIGIBILITY,
 	SETUP_STEP_CLEAN_UP,
+	{ .name = "addresses",
+	  .is_due = setup_addresses_are_due,
+	  .run = setup_addresses_add },
 	{ .name = NULL },
 };
 
@@ -482,6 +489,8 @@ enum vouch_error_code vouch__setup(struct vouch_call *call,
 		code = setup_look(it);
 	if (code == VOUCH_OK)
 		code = review(it);
+	if (code == VOUCH_OK)
+		code = setup_addresses_check(it);
 	if (code == VOUCH_OK && !it->has_joined)
 		code = setup_fencing_check(it);
 	if (code == VOUCH_OK)

@@ -166,6 +166,15 @@ void setup_firewall_command(uint16_t port, char command[VOUCH_TEXT_SIZE]);
 setup_due setup_connections_are_due;
 vouch_step_work setup_connections_test;
 
+/* --- setup_addresses.c --- */
+
+enum vouch_error_code setup_addresses_check(struct setup_run *it);
+/* Returns the requested virtual IP if the cluster lacks it, or else NULL. */
+const char *setup_new_address(const struct setup_run *it, int kind);
+
+setup_due setup_addresses_are_due;
+vouch_step_work setup_addresses_add;
+
 /* --- setup_impact.c --- */
 
 /* Takes the inventory, calls impact_name, and adds the impact of the steps that
@@ -201,9 +210,9 @@ enum vouch_error_code setup_change(struct setup_run *it,
 uint32_t setup_joins_lacking(const struct setup_run *it);
 
 setup_due setup_admit_is_due, setup_hand_over_is_due, setup_eligibility_is_due,
-	setup_clean_up_is_due;
+	setup_clean_up_is_due, setup_limit_is_due;
 vouch_step_work setup_resource_make, setup_admit, setup_hand_over,
-	setup_eligibility_await, setup_clean_up;
+	setup_eligibility_await, setup_clean_up, setup_limit_raise;
 
 /* --- join_invitation.c --- */
 

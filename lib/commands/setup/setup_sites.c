@@ -160,6 +160,18 @@ int site_add_is_due(void *state, char *text)
 		it->sites.own, it->sites.other, it->config->repl_user);
 }
 
+static int forget_is_due(void *state, char *text)
+{
+	struct setup_run *it = state;
+	struct vouch_sites known;
+
+	return vouch__site_is_watched(it->config, &known) &&
+	       vouch__step_due(text,
+			       "stop checking the removed site %s. Its former "
+			       "nodes must never run 'vouch site lost'",
+			       known.removed);
+}
+
 static enum vouch_error_code add_record(void *state)
 {
 	struct setup_run *it = state;
@@ -233,6 +245,7 @@ static enum vouch_error_code nodes_await(void *state)
 
 static const struct vouch_step add_steps[] = {
 	SETUP_STEP_CONNECTIONS,
+	{ .name = "forget", .is_due = forget_is_due, .run = add_record },
 	{ .name = "sites", .is_due = site_add_is_due, .run = add_record },
 	{ .name = "nodes",
 	  .text = "wait up to two minutes until each node of this site has "
@@ -446,6 +459,9 @@ static const struct vouch_step site_join_steps[] = {
 	{ .name = "resource",
 	  .is_due = resource_is_due,
 	  .run = setup_resource_make },
+	{ .name = "action-limit",
+	  .is_due = setup_limit_is_due,
+	  .run = setup_limit_raise },
 	{ .name = "ready", .is_due = start_is_due, .run = start },
 	{ .name = "follows",
 	  .text = "wait until this standby is streaming",

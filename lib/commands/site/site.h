@@ -14,7 +14,7 @@
 #include "kernel/site_order.h"
 #include "storage/state_files.h"
 
-/* Returns true for move, seal, take, lost and remove. */
+/* Returns true for move, seal, take, lost, remove and forget. */
 int vouch__site_has_verb(const char *name);
 /* Runs one of these with its argument. Any other name runs the rounds. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__site(struct vouch_call *call,
@@ -33,6 +33,9 @@ struct site_wish {
 	uint64_t epoch, until_s;
 	char confirming[VOUCH_NAME_SIZE]; /* see site_lost.c; "": no node */
 	uint64_t intent;
+	/* The first admin_epoch with the prompt, and the last epoch before it.
+	 */
+	uint64_t generation, after;
 };
 
 struct site_run {
@@ -72,8 +75,10 @@ void site_file_unlock(int *lock);
 VOUCH_MUST_CHECK enum vouch_error_code site_lock(struct site_run *it,
 						 int patience_ms);
 void site_unlock(struct site_run *it);
-/* Opens the cluster anew, and looks at both sites. An error also without
- * quorum. */
+/* Opens the cluster anew, and renews this node's record of the sites. An error
+ * also without quorum. */
+VOUCH_MUST_CHECK enum vouch_error_code site_open(struct site_run *it);
+/* Does that, and looks at both sites. */
 VOUCH_MUST_CHECK enum vouch_error_code site_look(struct site_run *it);
 /* With the lock: stores what the look has heard, and then takes the step that
  * the kernel names. After VOUCH_SITE_YIELD the look is out of date. */
@@ -89,6 +94,9 @@ VOUCH_MUST_CHECK enum vouch_error_code site_tend(struct site_run *it);
 void site_tend_aside(const struct vouch_call *call);
 VOUCH_MUST_CHECK enum vouch_error_code
 site_wish_write(struct site_run *it, const struct site_wish *wish);
+/* Journals the CIB's grants by which this site took over. */
+VOUCH_MUST_CHECK enum vouch_error_code
+site_takeovers_journal(struct site_run *it, uint64_t *newest);
 
 /* The lines for pg_hba.conf, of both sites where there are two; free() them. */
 char *site_access_lines(const struct vouch_config *config,
@@ -127,6 +135,10 @@ VOUCH_MUST_CHECK enum vouch_error_code site_move(struct site_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code site_seal_write(struct site_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code site_seal_take(struct site_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code site_lost(struct site_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code site_remove(struct site_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code site_forget(struct site_run *it);
+/* Queries a removed site, and undoes the removal if that site has a claim. */
+VOUCH_MUST_CHECK enum vouch_error_code site_removed_check(struct site_run *it);
 /* Returns true if this node is asking an operator to confirm a loss. */
 int site_intent_is_own(const struct site_run *it);
 /* Removes the record of such a question, if its command is gone. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* The entry of vouch site, its result, and vouch site remove. */
+/* The entry of vouch site, and its result. */
 #include "commands/site/site.h"
 #include "common/json.h"
 
@@ -12,109 +12,17 @@ enum vouch_error_code site_unknown(struct site_run *it)
 				it->view.sites.other);
 }
 
-static void remove_introduce(void *state, FILE *plan)
-{
-	const struct site_run *it = state;
-
-	(void)fprintf(
-		plan,
-		"Site %s will remove site %s from its records, "
-		"and will no longer retain WAL for it.\n"
-		"vouch cannot prove that the database at site %s is stopped, "
-		"and cannot inform that site. If anyone runs 'vouch site lost' "
-		"there later, there will be two primaries.\n",
-		it->view.sites.own, it->argument, it->argument);
-}
-
-static enum vouch_error_code removal_check(struct site_run *it)
-{
-	const struct vouch_sites *sites = &it->view.sites;
-	const char *name = it->argument;
-
-	if (strcmp(name, sites->own) != 0 && strcmp(name, sites->other) != 0)
-		return site_unknown(it);
-	if (strcmp(name, sites->other) != 0 ||
-	    site_own_primary(&it->view) >= it->view.own_count ||
-	    site_follows(&it->view))
-		return site_refuse(it, "only the standby site can be removed, "
-				       "from the site where the primary is "
-				       "running");
-	if (site_others_answering(&it->view) > 0)
-		return site_refuse(
-			it,
-			"site %s is still running. Stop it first. On one of "
-			"its nodes, run: crm_resource --resource %s --meta "
-			"--set-parameter target-role --parameter-value Stopped",
-			name, it->config->name);
-	return VOUCH_OK;
-}
-
-/* The other site may have returned, or taken over, during the prompt. */
-static enum vouch_error_code record_remove(void *state)
-{
-	struct site_run *it = state;
-	struct vouch_sites sites;
-
-	VOUCH_TRY(site_lock(it, (int)it->call->timeout_ms));
-	VOUCH_TRY(site_look(it));
-	VOUCH_TRY(removal_check(it));
-	sites = it->view.sites;
-	sites.other[0] = sites.members[0] = '\0';
-	return vouch__sites_write(&it->context, &sites, &it->error);
-}
-
-static enum vouch_error_code access_remove(void *state)
-{
-	struct site_run *it = state;
-
-	vouch__call_changed(it->call, "%s", "");
-	site_access_end(it);
-	return VOUCH_OK;
-}
-
-static const struct vouch_procedure remove_procedure = {
-	.steps =
-		(const struct vouch_step[]){
-			{ .name = "record",
-			  .run = record_remove,
-			  .text = "remove the site from the CIB" },
-			{ .name = "access",
-			  .run = access_remove,
-			  .text = "remove its lines in pg_hba.conf, and its "
-				  "replication slots" },
-			{ 0 },
-		},
-	.introduce = remove_introduce,
-};
-
-/* The other site stays without authority, for ever (P6-A1). */
-static enum vouch_error_code site_remove(struct site_run *it)
-{
-	struct vouch_summary *done = &it->call->summary;
-	const char *name = it->argument;
-
-	VOUCH_TRY(removal_check(it));
-	if (vouch__steps_run(&it->steps, &remove_procedure, it) != VOUCH_OK)
-		return it->error.code;
-	if (it->call->dry_run)
-		return VOUCH_OK;
-	vouch__summary_say(done, "", "%s now has only one site.",
-			   it->config->name);
-	vouch__summary_say(done, "",
-			   "Never run 'vouch site lost' at site %s now. This "
-			   "site would not detect it, and there would be two "
-			   "primaries.",
-			   name);
-	return VOUCH_OK;
-}
-
 static const struct verb {
 	const char *name;
 	enum vouch_error_code (*run)(struct site_run *);
 } verbs[] = {
-	{ "move", site_move },	    { "seal", site_seal_write },
-	{ "take", site_seal_take }, { "lost", site_lost },
-	{ "remove", site_remove },  { NULL, NULL },
+	{ "move", site_move },
+	{ "seal", site_seal_write },
+	{ "take", site_seal_take },
+	{ "lost", site_lost },
+	{ "remove", site_remove },
+	{ "forget", site_forget },
+	{ NULL, NULL },
 };
 
 static const struct verb *verb_find(const char *name)
@@ -166,7 +74,10 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 					  .impact = &it->impact,
 					  .error = &it->error };
 	vouch__call_unchanged(call, "%s", "");
-	code = verb ? site_look(it) : site_tend(it);
+	if (verb && verb->run == site_forget)
+		code = site_open(it);
+	else
+		code = verb ? site_look(it) : site_tend(it);
 	if (code == VOUCH_OK && verb)
 		code = verb->run(it);
 	site_unlock(it);

@@ -21,19 +21,46 @@
 
 enum { ASKING_LOCK_MS = 2000 };
 
+/* Raises admin_epoch; pacemaker_arrival.c explains why. */
+static enum vouch_error_code saved_cibs_outdate(struct site_run *it)
+{
+	char text[VOUCH_NAMED_SIZE];
+
+	if (!it->context.cluster)
+		return cluster_is_silent(it->config, &it->error);
+	return it->context.cluster_ops->site_request_settle(
+		it->context.cluster, site_soon(), 1, text, &it->error);
+}
+
+/* A grant must be in a journal before it loses its prompt. */
+static enum vouch_error_code prompt_remove(struct site_run *it)
+{
+	uint64_t newest;
+
+	VOUCH_TRY(saved_cibs_outdate(it));
+	VOUCH_TRY(site_takeovers_journal(it, &newest));
+	return site_wish_write(it, NULL);
+}
+
 static enum vouch_error_code site_intent_begin(struct site_run *it, int *lock)
 {
 	struct site_wish wish = { .epoch = 0 };
-	enum vouch_error_code code = site_file_lock(it, VOUCH_FILE_SITE_ASKING,
-						    ASKING_LOCK_MS, lock);
+	struct vouch_generation generation;
 
+	VOUCH_TRY(site_file_lock(it, VOUCH_FILE_SITE_ASKING, ASKING_LOCK_MS,
+				 lock));
+	VOUCH_TRY(site_takeovers_journal(it, &wish.after));
+	it->context.cluster_ops->generation_seen(it->context.cluster,
+						 &generation);
+	wish.generation = generation.now + 1;
 	if (getrandom(&wish.intent, sizeof(wish.intent), 0) !=
 	    (ssize_t)sizeof(wish.intent))
 		return vouch__error_set(&it->error, VOUCH_E_IO,
 					"could not generate a random number");
 	wish.intent = (wish.intent & VOUCH_SITE_ID_MASK) | 1;
 	memcpy(wish.confirming, it->config->node, VOUCH_NAME_SIZE);
-	return code == VOUCH_OK ? site_wish_write(it, &wish) : code;
+	VOUCH_TRY(site_wish_write(it, &wish));
+	return saved_cibs_outdate(it);
 }
 
 int site_intent_is_own(const struct site_run *it)
@@ -45,7 +72,7 @@ static void site_intent_end(struct site_run *it, int *lock)
 {
 	const struct vouch_error why = it->error;
 
-	if (*lock >= 0 && site_wish_write(it, NULL) != VOUCH_OK)
+	if (*lock >= 0 && prompt_remove(it) != VOUCH_OK)
 		site_log(it->error.text);
 	it->error = why;
 	site_file_unlock(lock);
@@ -74,7 +101,7 @@ void site_intent_keep(struct site_run *it)
 		    VOUCH_OK)
 			site_intent_end(it, &lock);
 	} else if (has_left(it, it->confirming) &&
-		   site_wish_write(it, NULL) != VOUCH_OK) {
+		   prompt_remove(it) != VOUCH_OK) {
 		site_log(it->error.text);
 	}
 }
@@ -185,7 +212,8 @@ static void case_show(void *state, FILE *out)
 		vouch__summary_say(
 			&words, "",
 			"If 'vouch site remove' was run at site %s, that site "
-			"must stay powered off: it would promote a node.",
+			"must stay powered off: it promotes a node unless it "
+			"can reach this site.",
 			other);
 	if (vouch__site_is_disputed(&view->facts))
 		vouch__summary_say(

@@ -9,6 +9,7 @@
 #include "commands/site/site.h"
 #include "common/crc32c.h"
 #include "common/file_system.h"
+#include "common/json.h"
 #include "common/log_line.h"
 #include "common/program.h"
 #include "engines/postgresql/admin/setup.h"
@@ -29,6 +30,8 @@ enum {
 
 static const struct vouch_field wish_fields[] = {
 	VOUCH_FIELD_MAY(site_wish, intent, "intent", U64, VOUCH_MAY_LACK),
+	VOUCH_SITE_FIELD(site_wish, generation, "generation"),
+	VOUCH_SITE_FIELD(site_wish, after, "after"),
 	VOUCH_FIELD(site_wish, epoch, "epoch", U64),
 	VOUCH_FIELD(site_wish, until_s, "until", U64),
 	VOUCH_FIELD_MAY(site_wish, confirming, "confirming", NAME,
@@ -105,6 +108,24 @@ enum vouch_error_code site_wish_write(struct site_run *it,
 		return it->error.code;
 	return vouch__named_store(&it->context, VOUCH_NAMED_SITE_REQUEST,
 				  &wish_shape, wish, &it->error);
+}
+
+static enum vouch_error_code wish_read(struct site_run *it,
+				       struct site_wish *wish)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+	char text[VOUCH_NAMED_SIZE];
+
+	VOUCH_TRY(it->context.cluster_ops->site_request_settle(
+		it->context.cluster, site_soon(), 0, text, &it->error));
+	if (text[0] == '\0' ||
+	    (vouch__json_parse(text, strlen(text), &json, &it->error) ==
+		     VOUCH_OK &&
+	     vouch__shape_get(&wish_shape, json, wish, &it->error) == VOUCH_OK))
+		return VOUCH_OK;
+	return vouch__error_prefix(
+		&it->error,
+		"could not read the CIB record " VOUCH_NAMED_SITE_REQUEST);
 }
 
 /* A list that does not fit is left out, and the other site keeps its own. */
@@ -196,6 +217,8 @@ static enum vouch_error_code sites_share(struct site_run *it)
 	enum vouch_error_code code =
 		vouch__sites_share(&it->context, &it->error);
 
+	if (code == VOUCH_OK)
+		code = site_removed_check(it);
 	if (were_known && !vouch__sites_are_known(it->config))
 		site_access_end(it);
 	return code;
@@ -210,19 +233,22 @@ static void local_observe(struct site_run *it)
 		memset(&it->local, 0, sizeof(it->local));
 }
 
-enum vouch_error_code site_look(struct site_run *it)
+enum vouch_error_code site_open(struct site_run *it)
+{
+	VOUCH_TRY(cluster_open(it));
+	VOUCH_TRY(cluster_is_quorate(&it->context, site_soon(), &it->error));
+	return sites_share(it);
+}
+
+static enum vouch_error_code sites_look(struct site_run *it)
 {
 	struct site_wish wish = { .epoch = 0 };
 
-	VOUCH_TRY(cluster_open(it));
-	VOUCH_TRY(cluster_is_quorate(&it->context, site_soon(), &it->error));
-	VOUCH_TRY(sites_share(it));
 	VOUCH_TRY(site_view_begin(it->config, &it->view, &it->error));
 	/* vouch site lost claims before it removes the record of its prompt. In
 	 * this order, a notice cannot miss both of them (P6-A1). */
 	site_view_ask(&it->view, 0, it->view.both.member_count, site_soon());
-	VOUCH_TRY(vouch__named_load(&it->context, VOUCH_NAMED_SITE_REQUEST,
-				    &wish_shape, &wish, &it->error));
+	VOUCH_TRY(wish_read(it, &wish));
 	VOUCH_TRY(site_view_finish(&it->context, site_soon(), &it->view,
 				   &it->error));
 	it->is_wished = wish.epoch == it->view.standing.last.epoch &&
@@ -239,13 +265,16 @@ enum vouch_error_code site_look(struct site_run *it)
 	return VOUCH_OK;
 }
 
-/* The branch's grants are journalled first. If an older CIB removed their only
- * copy, this site would report an epoch from before its branch, and no
- * confirmation at the other site could name that branch. */
-static enum vouch_error_code branch_keep(struct site_run *it)
+enum vouch_error_code site_look(struct site_run *it)
+{
+	VOUCH_TRY(site_open(it));
+	return sites_look(it);
+}
+
+enum vouch_error_code site_takeovers_journal(struct site_run *it,
+					     uint64_t *newest)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
-	const struct vouch_site_branch *branch = &it->view.facts.own.branch;
 
 	VOUCH_TRY(vouch__granted_read(&it->context, site_soon(), granted,
 				      &it->error));
@@ -254,8 +283,21 @@ static enum vouch_error_code branch_keep(struct site_run *it)
 			VOUCH_TRY(vouch__records_follow(it->context.journal,
 							&granted->grants[i], 1,
 							&it->error));
-	if (vouch__granted_epoch(granted->grants, granted->count,
-				 VOUCH_GRANTED_AT_ALL) < branch->since)
+	*newest = vouch__granted_epoch(granted->grants, granted->count,
+				       VOUCH_GRANTED_AT_ALL);
+	return granted->cluster;
+}
+
+/* The branch's grants are journalled first. If an older CIB removed their only
+ * copy, this site would report an epoch from before its branch, and no
+ * confirmation at the other site could name that branch. */
+static enum vouch_error_code branch_keep(struct site_run *it)
+{
+	const struct vouch_site_branch *branch = &it->view.facts.own.branch;
+	uint64_t newest;
+
+	VOUCH_TRY(site_takeovers_journal(it, &newest));
+	if (newest < branch->since)
 		return VOUCH_OK;
 	return vouch__sites_branch_keep(&it->context, branch, &it->error);
 }
@@ -427,12 +469,13 @@ static void score_keep(struct site_run *it)
 
 static enum vouch_error_code round_run(struct site_run *it)
 {
-	enum vouch_error_code code = site_look(it);
+	enum vouch_error_code code = site_open(it);
 	enum vouch_site_step step;
 
 	it->again_ms = 0;
-	if (code != VOUCH_OK)
+	if (code != VOUCH_OK || vouch__site_is_watched(it->config, NULL))
 		return code;
+	VOUCH_TRY(sites_look(it));
 	/* The grant of a killed command is journalled before its prompt goes.
 	 */
 	if (site_settle(it, &step) != VOUCH_OK)
@@ -456,10 +499,14 @@ static enum vouch_error_code round_run(struct site_run *it)
 enum vouch_error_code site_tend(struct site_run *it)
 {
 	const struct vouch_deadline end = vouch__deadline_in(ROUNDS_MS);
+	const int is_awaited = vouch__site_check_is_due(it->config);
 	enum vouch_error_code code = cluster_open(it);
 
 	if (code == VOUCH_OK)
-		code = site_lock(it, 0);
+		code = site_lock(it, is_awaited ? SOON_MS : 0);
+	/* The agent waits for the check of a removed site, and for no round. */
+	if (code == VOUCH_OK && is_awaited)
+		return site_open(it);
 	if (code != VOUCH_OK)
 		return code == VOUCH_E_BUSY ? VOUCH_OK : code;
 	do {

@@ -9,6 +9,7 @@
 #include "kernel/rules.h"
 #include "records/authority/operator_records.h"
 #include "records/context.h"
+#include "records/peers/testimony.h"
 #include "standby/standby.h"
 #include "standby/upstream.h"
 
@@ -233,6 +234,24 @@ static enum vouch_error_code role_check(struct site_run *it)
 	return VOUCH_OK;
 }
 
+/* With on-fail=block, one failed promotion prevents every other promotion. */
+static enum vouch_error_code failures_check(struct site_run *it)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
+	uint32_t count = VOUCH_NODES_MAX;
+
+	VOUCH_TRY(it->context.cluster_ops->nodes_observe(
+		it->context.cluster, site_soon(), nodes, &count, &it->error));
+	for (uint32_t i = 0; i < count; i++)
+		if (nodes[i].online == VOUCH_YES && nodes[i].promotion_failed)
+			return site_refuse(
+				it,
+				"Pacemaker still shows a failed promotion. On "
+				"%s, run: crm_resource --cleanup --resource %s",
+				nodes[i].name, it->config->name);
+	return VOUCH_OK;
+}
+
 /* Would this node be promoted with a seal, and its commits be acknowledged? */
 static enum vouch_error_code readiness_check(struct site_run *it)
 {
@@ -372,6 +391,10 @@ static enum vouch_error_code promotion_authorize(struct site_run *it)
 
 enum vouch_error_code site_arrive(struct site_run *it)
 {
+	/* Rules 760 and 762 have shown that a pushed CIB hides no later grant.
+	 * A site that never had a primary has no other witness (rule 700). */
+	if (site_follows(&it->view))
+		vouch__testimony_settled(&it->context, it->view.doubted);
 	if (it->config->authorization == VOUCH_AUTHORIZATION_OPERATOR) {
 		VOUCH_TRY(vouch__site_standing(&it->context, site_soon(),
 					       &it->view.standing, &it->error));
@@ -446,17 +469,23 @@ static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 	return VOUCH_OK;
 }
 
-/* The node that streams from the other site answers a wish. */
+/* The node that streams from the other site answers a wish. Every node reports
+ * a failed promotion, after which that node may run no monitor. */
 static int readiness_tell(struct site_run *it, uint32_t speaker)
 {
+	const int is_first =
+		!vouch__config_member(it->config, it->notice.source);
+
 	if (speaker == it->view.both.member_count ||
-	    vouch__config_member(it->config, it->notice.source) ||
 	    (!it->is_wished && !site_is_wished_there(&it->view)))
 		return 0;
-	if (readiness_check(it) != VOUCH_OK) {
+	if (failures_check(it) != VOUCH_OK ||
+	    (is_first && readiness_check(it) != VOUCH_OK)) {
 		VOUCH_PRINT(it->notice.hindrance, "%.255s", it->error.text);
 		return 0;
 	}
+	if (!is_first)
+		return 0;
 	it->notice.ready_for = it->view.answers[speaker].notice.state.epoch;
 	return 1;
 }
@@ -465,6 +494,9 @@ static int seal_tell(struct site_run *it)
 {
 	const enum vouch_error_code code = site_seal_add(it);
 
+	it->notice.lacks_seal =
+		code == VOUCH_E_NOT_FOUND ||
+		!vouch__site_knows_last_primary(&it->view.facts);
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		site_log(it->error.text);
 	return code == VOUCH_OK && site_notice_put(it) == VOUCH_OK;

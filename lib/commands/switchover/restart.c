@@ -248,6 +248,8 @@ static void introduce(void *state, FILE *plan)
 			"standby can take over.\n"
 			"Clients cannot write until the primary is back.\n",
 			primary);
+	if (it->chosen[it->primary])
+		hooks_introduce(it->config, plan);
 }
 
 static int takeover_name(const struct restart *it, struct impact *impact)

@@ -11,6 +11,7 @@
 #include "commands/commands.h"
 #include "commands/members.h"
 #include "commands/steps.h"
+#include "common/hooks.h"
 #include "common/json.h"
 #include "diagnosis/findings/findings.h"
 #include "engines/postgresql/checks/checks.h"
@@ -331,6 +332,20 @@ static enum vouch_error_code prepare(void *state)
 	return VOUCH_OK;
 }
 
+void hooks_introduce(const struct vouch_config *config, FILE *plan)
+{
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
+
+	if (vouch__hooks_find(config, hooks) > 0)
+		(void)fprintf(plan,
+			      "The hooks in %s run before the primary stops, "
+			      "and after the promotion.\n",
+			      hooks->directory);
+	if (hooks->ignored.code != VOUCH_OK)
+		(void)fprintf(plan, "On %s, %s.\n", config->node,
+			      hooks->ignored.text);
+}
+
 static void introduce(void *state, FILE *plan)
 {
 	const struct switchover *it = state;
@@ -347,6 +362,7 @@ static void introduce(void *state, FILE *plan)
 		"If that fails, %s is promoted again.\n",
 		it->to, it->config->name, it->from, it->from, it->to,
 		behind(it), it->from);
+	hooks_introduce(it->config, plan);
 }
 
 /* An earlier veto would keep Pacemaker from promoting the node, and would look
@@ -501,6 +517,17 @@ static void former_ended(struct switchover *it)
 		it->from, it->to);
 }
 
+/* Until the primary stops, no other server is queried: that would take their
+ * time while clients wait. */
+static const struct vouch_probe *former_ask(struct switchover *it)
+{
+	uint8_t wanted[VOUCH_NODES_MAX] = { 0 };
+
+	wanted[it->from_at] = VOUCH_PROBE_BRIEFLY;
+	vouch__probe_all(&it->context, wanted, it->deadline, it->probes);
+	return &it->probes[it->from_at];
+}
+
 static enum vouch_error_code outcome_await(void *state)
 {
 	struct switchover *it = state;
@@ -508,7 +535,8 @@ static enum vouch_error_code outcome_await(void *state)
 	enum vouch_error_code code = VOUCH_OK;
 
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
-		if (has_outcome(it, &code))
+		if ((it->stopped || former_ask(it)->epoch > it->epoch) &&
+		    has_outcome(it, &code))
 			return code;
 		if (!it->stopped &&
 		    !member_is_writable(&it->probes[it->from_at])) {

@@ -31,6 +31,18 @@ int detect_rejected_agent(struct detection *it)
 	return FOUND;
 }
 
+int detect_ignored_hook(struct detection *it)
+{
+	if (it->look->ignored_hook.code == VOUCH_OK)
+		return NOT_FOUND;
+	say(it, "%s", it->look->ignored_hook.text);
+	fix(it,
+	    "On %s, give each hook and its directories the owner root and the "
+	    "mode 755",
+	    it->look->config->node);
+	return FOUND;
+}
+
 static void attribute_examine(struct detection *it, enum vouch_answer has,
 			      const char *lack, const char *verb,
 			      const char *attribute)

@@ -149,6 +149,8 @@ int detect_asynchronous(struct detection *it)
 {
 	const int k = synchronous_standbys(it->look);
 
+	if (is_lowered(it->look))
+		return NOT_FOUND;
 	omit_from_status(it, !is_asynchronous(it->look));
 	say(it,
 	    k > 0 ? "each commit is acknowledged by %d synchronous standby%s"

@@ -332,6 +332,21 @@ int detect_short_timeout(struct detection *it)
 	return !setup->configured[i] || has < seconds;
 }
 
+int detect_low_action_limit(struct detection *it)
+{
+	const struct vouch_action_limit *limit = &it->look->setup.action_limit;
+
+	if (limit->needed == 0)
+		return NOT_FOUND;
+	say(it,
+	    "node-action-limit is %d, and the databases need %d to fail over "
+	    "at once. After a change, restart Pacemaker on one node at a time",
+	    limit->now, limit->needed);
+	fix(it, "crm_attribute --name node-action-limit --update %d",
+	    limit->needed);
+	return limit->now < limit->needed;
+}
+
 /* Without the alert, the order of events is only in the system logs. */
 int detect_no_alert(struct detection *it)
 {

@@ -378,6 +378,28 @@ int detect_site_trouble(struct detection *it)
 	return NOT_FOUND;
 }
 
+int detect_removed_site(struct detection *it)
+{
+	char risk[VOUCH_SENTENCE_SIZE], advice[VOUCH_SENTENCE_SIZE];
+	struct vouch_sites sites;
+
+	if (!vouch__site_is_watched(it->look->config, &sites))
+		return NOT_FOUND;
+	VOUCH_PRINT(risk,
+		    "site %s was removed, but 'vouch site lost' there can "
+		    "still make a second primary.",
+		    sites.removed);
+	VOUCH_PRINT(advice,
+		    "When no node of site %s has vouch any more, run: vouch "
+		    "site forget %s",
+		    sites.removed, sites.removed);
+	remark(it, risk);
+	remark(it, advice);
+	say(it, "%s", risk);
+	fix(it, "%s", advice);
+	return FOUND;
+}
+
 int detect_absent_site_node(struct detection *it)
 {
 	const struct site_view *view = it->look->sites;

@@ -168,5 +168,7 @@ void unreached_nodes(struct detection *it);
 int synchronous_standbys(const struct look *look);
 /* Returns true if a database with standbys has a contract with k = 0. */
 int is_asynchronous(const struct look *look);
+/* Returns true if the policy chose that contract. */
+int is_lowered(const struct look *look);
 
 #endif

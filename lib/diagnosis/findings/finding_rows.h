@@ -151,11 +151,13 @@ ROW(detect_short_timeout, RESOURCE, CHECK("op-demote", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-notify", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-monitor-promoted", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-monitor-unpromoted", "P6-F1"))
+ROW(detect_low_action_limit, RESOURCE, CHECK("node-action-limit", "P6-F3"))
 ROW(detect_no_alert, RESOURCE, CHECK("alert", "P6-O2"))
 
 /* The servers. */
 ROW(detect_rejected_agent, ONCE, CHECK("role", "P6-F1"))
 ROW(detect_unusable_role, ONCE, CHECK("role", "P6-S1"))
+ROW(detect_ignored_hook, ONCE, CHECK("hooks", "P6-F3"))
 ROW(detect_unknown_version, ONCE, CHECK("version", "P6-S1"))
 ROW(detect_unusable_server, EACH_NODE, CHECK("server", "P6-S1"))
 ROW(detect_diverged_and_closed, EACH_NODE, CHECK("diverged", "P6-S3"),
@@ -222,8 +224,22 @@ ROW(detect_asynchronous, ONCE, CHECK("contract", "P6-S1"),
     .command = "vouch contract set --k=1", .on = 'p',
     .also = "replication is asynchronous, so the standbys may lack commits.",
     .from = "rule 520 CONTRACT_ASYNC")
+ROW(detect_lowered_contract, ONCE, CHECK("contract", "P6-S1"),
+    TROUBLE(229, "contract-lowered"),
+    .says = { "The policy has lowered the contract, so a failover may be vetoed.",
+	      "vouch raises the contract when enough standbys have caught up." },
+    .also = "the policy has lowered the contract until enough standbys have "
+	    "caught up.",
+    .from = "rule 815 policy.missing", .metric = "contract_lowered",
+    .help = "1 while the policy has lowered the contract.")
+ROW(detect_unprovable_lowering, RESOURCE, CHECK("policy-without-standby", "P6-S1"))
+ROW(detect_unprovable_rejoin, RESOURCE, CHECK("policy-rejoin", "P6-S1"))
+ROW(detect_refused_policy, ONCE, CHECK("policy-step", "P6-S1"),
+    REMARK, .from = "agent: policy", .metric = "policy_refused",
+    .help = "1 while a policy cannot take a step that is due on this node.")
 ROW(detect_unseen_sites, ONCE, CHECK("sites", "P6-A1"))
 ROW(detect_site_trouble, ONCE, CHECK("sites", "P6-S1"))
+ROW(detect_removed_site, ONCE, CHECK("sites", "P6-A1"), REMARK, .from = "sites")
 ROW(detect_absent_site_node, ONCE, CHECK("site-node", "P6-A1"))
 
 /* The WAL. */
@@ -273,6 +289,12 @@ ROW(detect_lesser_settings, EACH_SUCCESSOR, CHECK("same-settings", "P6-S3"),
     GROUPED, SWITCHOVER)
 ROW(detect_missing_slots, EACH_SUCCESSOR, CHECK("slots", "P6-S1"),
     GROUPED, SWITCHOVER)
+
+/* Configuration drift. */
+ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"))
+ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED)
+ROW(detect_pending_restart, EACH_NODE, CHECK("pending-restart", "P6-S3"),
+    GROUPED)
 
 /* Other writers and other managers. */
 ROW(detect_asynchronous_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))

@@ -225,6 +225,32 @@ static void dispute_tell(const struct site_view *view,
 	vouch__summary_type(summary, node, "vouch site lost %s", lost);
 }
 
+/* Returns true if a pushed CIB has removed the seal, and no node offers it. */
+static int lost_seal_tell(const struct site_view *view,
+			  struct vouch_summary *summary)
+{
+	const struct vouch_site_notice *told = NULL;
+
+	VOUCH_EACH (answer, view->answers, view->both.member_count) {
+		if (answer->notice.seal_epoch != 0)
+			return 0;
+		if (answer->notice.lacks_seal)
+			told = &answer->notice;
+	}
+	if (!told)
+		return 0;
+	say("Only the last primary of site %s can still have the seal. To "
+	    "continue the move, have Pacemaker start PostgreSQL on all nodes "
+	    "of that site.",
+	    told->site);
+	say("If that is impossible or does not help, power off site %s. Then "
+	    "run on %s:",
+	    told->other, told->node);
+	vouch__summary_type(summary, told->node, "vouch site lost %s",
+			    told->other);
+	return 1;
+}
+
 /* Both sites follow: the seal is on its way, or in a file. */
 static void between_tell(const struct site_view *view,
 			 struct vouch_summary *summary)
@@ -236,6 +262,8 @@ static void between_tell(const struct site_view *view,
 	    "site %s has not taken over yet.",
 	    is_ours ? view->sites.own : view->sites.other,
 	    is_ours ? view->sites.other : view->sites.own);
+	if (lost_seal_tell(view, summary))
+		return;
 	for (uint32_t i = 0; i < view->both.member_count && summary->count == 1;
 	     i++)
 		if (view->answers[i].notice.hindrance[0] != '\0')
@@ -335,8 +363,7 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 			continue;
 		vouch__summary_also(summary, FROM,
 				    "'vouch site lost' is unfinished at this "
-				    "site. Do not save the CIB now: pushing it "
-				    "later can make two primaries.");
+				    "site.");
 		break;
 	}
 	if (site_earlier_release(view) < none)

@@ -43,16 +43,20 @@ enum vouch_error_code site_view_begin(const struct vouch_config *config,
 					"%s has no second site. To see how to "
 					"add one, run: vouch site --help",
 					config->name);
-	if (code == VOUCH_OK)
-		code = vouch__sites_both(config, &view->sites, &view->both,
-					 error);
+	return code == VOUCH_OK ? site_view_open(config, view, error) : code;
+}
+
+enum vouch_error_code site_view_open(const struct vouch_config *config,
+				     struct site_view *view,
+				     struct vouch_error *error)
+{
 	view->own_count = config->member_count;
 	view->here = (uint32_t)(vouch__config_member(config, config->node) -
 				config->members);
 	/* Without the file, nothing was seen yet. */
 	(void)!vouch__state_load(config, VOUCH_FILE_SITE_SEEN, &shape,
 				 &view->seen, VOUCH_IGNORED);
-	return code;
+	return vouch__sites_both(config, &view->sites, &view->both, error);
 }
 
 struct asker {

@@ -35,6 +35,10 @@ struct site_view {
 VOUCH_MUST_CHECK enum vouch_error_code
 site_view_begin(const struct vouch_config *config, struct site_view *view,
 		struct vouch_error *error);
+/* Does the same for an empty view with the caller's view->sites. */
+VOUCH_MUST_CHECK enum vouch_error_code
+site_view_open(const struct vouch_config *config, struct site_view *view,
+	       struct vouch_error *error);
 /* Asks the nodes from `first` to before `end`, all at once. */
 void site_view_ask(struct site_view *view, uint32_t first, uint32_t end,
 		   struct vouch_deadline deadline);

@@ -15,6 +15,7 @@ static const struct vouch_engine postgresql = {
 	.questions_begin = vouch__pg_questions_begin,
 	.questions_end = vouch__pg_questions_end,
 	.local_observe = vouch__pg_local_observe,
+	.pins_observe = vouch__pg_pins_observe,
 	.runs = vouch__pg_runs,
 	.listens = vouch__pg_listens,
 	.probe = vouch__pg_probe,
@@ -42,6 +43,17 @@ static const struct vouch_engine postgresql = {
 const struct vouch_engine *vouch__engine_find(const char *name)
 {
 	return name && strcmp(name, postgresql.name) == 0 ? &postgresql : NULL;
+}
+
+enum vouch_error_code vouch__local_pins(const struct vouch_engine *engine,
+					const struct vouch_config *config,
+					struct vouch_deadline deadline,
+					struct vouch_local *local,
+					struct vouch_error *error)
+{
+	return (engine->pins_observe ? engine->pins_observe
+				     : engine->local_observe)(config, deadline,
+							      local, error);
 }
 
 void vouch__questions_begin(const struct vouch_engine *engine)

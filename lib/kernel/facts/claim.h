@@ -21,6 +21,10 @@ enum vouch_claim_kind {
 	VOUCH_KIND_SITE_YIELD = 10,
 	VOUCH_KIND_SITE_TAKE = 11,
 	VOUCH_KIND_SITE_LOSS = 12,
+	/* The steps of a policy (policy.h). They grant no epoch. */
+	VOUCH_KIND_LOWER = 13,
+	VOUCH_KIND_RAISE = 14,
+	VOUCH_KIND_REJOIN = 15,
 };
 
 struct vouch_claim {

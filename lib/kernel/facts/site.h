@@ -10,6 +10,7 @@
 #define VOUCH_KERNEL_FACTS_SITE_H
 
 #include "kernel/facts/facts.h"
+#include "kernel/facts/policy.h"
 
 enum vouch_site_role {
 	VOUCH_SITE_UNKNOWN = 0,
@@ -108,7 +109,8 @@ struct vouch_sites_facts {
 	struct vouch_site_branch confirmed;
 };
 
-/* Rules 760 to 799, as the rows of rules.h. */
+/* Rules 760 to 799, as the rows of rules.h. The later rules are appended here,
+ * because a change of rules.h outdates the proof of every file. */
 #define VOUCH_SITE_RULES(X)                                                    \
 	X(760, SITE_FORM, REQUIRED, "site.form", "P6-F1",                      \
 	  "the records of the two sites can be read")                          \
@@ -134,7 +136,8 @@ struct vouch_sites_facts {
 	  "each node of the lost site is unreachable, or cannot be promoted")  \
 	X(795, SITE_CONFIRMED, REQUIRED, "site.confirmed", "P6-S1",            \
 	  "an operator accepts the loss of the other site's newest known "     \
-	  "history")
+	  "history")                                                           \
+	VOUCH_POLICY_RULES(X)
 
 /* As the rows of verdict.h. */
 #define VOUCH_SITE_REASONS(X)                                                  \
@@ -219,6 +222,7 @@ struct vouch_sites_facts {
 	  "no confirmation matches the last known state of the other site",    \
 	  "to confirm again, run: vouch site lost")                            \
 	X(SITE_BEHIND, "@n has more WAL than this node",                       \
-	  "on @n, run: vouch site lost")
+	  "on @n, run: vouch site lost")                                       \
+	VOUCH_POLICY_REASONS(X)
 
 #endif

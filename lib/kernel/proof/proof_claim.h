@@ -6,6 +6,7 @@
 #include "kernel/contracts/cluster_rules.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/proof/proof_new_branch.h"
+#include "kernel/proof/proof_policy.h"
 #include "kernel/proof/proof_site.h"
 #include "kernel/proof/proof_witness.h"
 
@@ -20,10 +21,12 @@
     OtherHoldersExcluded(e) && OthersQuiet(e);
 
   predicate NeedsExclusion{L}(struct vouch_evidence *e) =
-    VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK;
+    VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK ||
+    VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_RAISE;
 
   predicate NeedsView{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||
+    e->claim.kind == VOUCH_KIND_REJOIN ||
     VOUCH_KIND_SITE_TAKE <= e->claim.kind <= VOUCH_KIND_SITE_LOSS;
 
   // What rules 100 to 600 contribute to this kind of claim.
@@ -44,9 +47,13 @@
       e->grants[g].source == VOUCH_SOURCE_CLUSTER ==>
       e->grants[g].epoch < e->claim.epoch);
 
-  predicate GateRules{L}(struct vouch_evidence *e) =
+  predicate GrantRules{L}(struct vouch_evidence *e) =
     Repeats(e) && Witnessed(e) && OfOneHistory(e) && MayBranch(e) &&
-  SitesAgree(e);
+    SitesAgree(e);
+
+  predicate GateRules{L}(struct vouch_evidence *e) =
+    (ByPolicy(e) ==> OfOneHistory(e) && PolicyStep(e)) &&
+    (!ByPolicy(e) ==> GrantRules(e));
 */
 
 #endif

@@ -10,6 +10,8 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_contract_change, terms.k, "k", COUNT),
 	VOUCH_FIELD_LIST(vouch_contract_change, terms.members, "members",
 			 terms.member_count),
+	VOUCH_FIELD_MAY(vouch_contract_change, is_by_policy, "policy", BOOL,
+			VOUCH_MAY_LACK),
 };
 static const struct vouch_shape shape =
 	VOUCH_SHAPE(vouch_contract_change, fields);
@@ -87,8 +89,10 @@ vouch__contract_change_read(const struct vouch_config *config,
 
 	memset(change, 0, sizeof(*change));
 	code = vouch__contract_file_read(config, VOUCH_FILE_CONTRACT_CHANGE, &change->terms,
-					 &change->epoch, change->incarnation,
-					 error);
+					 NULL, NULL, error);
+	if (code == VOUCH_OK)
+		code = vouch__state_load(config, VOUCH_FILE_CONTRACT_CHANGE,
+					 &shape, change, error);
 	if (code != VOUCH_OK)
 		memset(change, 0, sizeof(*change));
 	return code;
@@ -103,9 +107,9 @@ vouch__contract_change_write(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"a contract change needs an epoch and "
 					"an incarnation");
-	return vouch__contract_file_write(config, VOUCH_FILE_CONTRACT_CHANGE, &change->terms,
-					  change->epoch, change->incarnation,
-					  error);
+	VOUCH_TRY(vouch__terms_check(config, &change->terms, error));
+	return vouch__state_store(config, VOUCH_FILE_CONTRACT_CHANGE, &shape,
+				  change, error);
 }
 
 enum vouch_error_code

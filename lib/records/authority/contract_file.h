@@ -29,6 +29,7 @@ struct vouch_contract_change {
 	uint64_t epoch; /* the one that it is to end */
 	char incarnation[VOUCH_NAME_SIZE];
 	struct vouch_terms terms;
+	int is_by_policy;
 };
 
 /* The wish. VOUCH_E_NOT_FOUND: there is none. */

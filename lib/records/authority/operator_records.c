@@ -364,6 +364,7 @@ static enum vouch_error_code losses_file_add(const struct vouch_config *config,
 
 static int has_cluster(const struct vouch_context *context)
 {
+	/* NOLINTNEXTLINE(*NullDereference): a cluster has its ops */
 	return context->cluster && context->cluster_ops->losses_observe;
 }
 

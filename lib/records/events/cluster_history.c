@@ -9,7 +9,7 @@
 
 static const char *const ends[VOUCH_END_COUNT] = {
 	"unknown",  "succeeded",	"denied", "failed",
-	"rejected", "aborted_on_crash", "loss"
+	"rejected", "aborted_on_crash", "loss",	  "rejoined"
 };
 
 const char *vouch__end_name(enum vouch_happening_end end)

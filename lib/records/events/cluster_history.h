@@ -31,14 +31,19 @@
 
 enum { VOUCH_CAUSE_SIZE = 192, VOUCH_PAUSE_UNKNOWN = -1 };
 
+/* The request of a promotion begins so if a policy chose its contract. */
+#define VOUCH_LOWERED "lowered-"
+#define VOUCH_RAISED "raised-"
+
 enum vouch_happening_end {
 	VOUCH_END_UNKNOWN = 0, /* of a newer release: it is passed over */
 	VOUCH_END_SUCCEEDED,
 	VOUCH_END_DENIED,
 	VOUCH_END_FAILED,
 	VOUCH_END_REJECTED,
-	VOUCH_END_CUT_OFF, /* "aborted_on_crash" */
-	VOUCH_END_LOSS,	   /* no attempt: an operator accepted it */
+	VOUCH_END_CUT_OFF,  /* "aborted_on_crash" */
+	VOUCH_END_LOSS,	    /* no attempt: an operator accepted it */
+	VOUCH_END_REJOINED, /* no attempt: the policy rejoined the node */
 	VOUCH_END_COUNT,
 };
 /* "succeeded" and so on, as an outcome's record has it; never NULL. */

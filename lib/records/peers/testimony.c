@@ -309,6 +309,17 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 	seen_store(context, &seen);
 }
 
+void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted)
+{
+	struct seen seen;
+
+	seen_load(context->config, &seen);
+	if (seen.generation >= doubted)
+		return;
+	seen.generation = doubted;
+	seen_store(context, &seen);
+}
+
 /* --- between nodes -------------------------------------------------------- */
 
 static const struct vouch_field witness_fields[] = {

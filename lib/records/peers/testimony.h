@@ -50,6 +50,8 @@ int vouch__testimony_note(struct vouch_context *context,
 /* Makes this node a witness, after it has claimed and journalled the newest epoch. */
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 			      struct vouch_deadline deadline);
+/* This node is known to lack no grant up to that generation of the CIB. */
+void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted);
 
 /* This node's own. `uninterrupted` is unknown. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -275,6 +275,16 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 		facts->condition = VOUCH_STALE;
 }
 
+int vouch__site_has_claim(const struct vouch_sites_facts *facts)
+{
+	for (uint32_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].confirming == VOUCH_YES &&
+		    facts->sure != VOUCH_YES)
+			return 1;
+	return facts->other.role != VOUCH_SITE_UNKNOWN &&
+	       !vouch__site_supersedes(&facts->own, &facts->other);
+}
+
 #define NEEDED(f, key, kind) VOUCH_FIELD(vouch_site_notice, f, key, kind)
 #define OPTIONAL(f, key, kind)                                                 \
 	VOUCH_FIELD_MAY(vouch_site_notice, f, key, kind, VOUCH_MAY_LACK)
@@ -301,6 +311,7 @@ static const struct vouch_field fields[] = {
 	OPTIONAL(seal_timeline, "seal_timeline", U32),
 	OPTIONAL(seal_lsn, "seal_lsn", WIDE),
 	OPTIONAL(seal_crc, "seal_crc", U32),
+	OPTIONAL(lacks_seal, "lacks_seal", BOOL),
 	OPTIONAL(run, "run", U64),
 	OPTIONAL(reached, "reached", NAME),
 	OPTIONAL(wal_epoch, "wal_epoch", U64),

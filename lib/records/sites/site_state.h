@@ -73,6 +73,7 @@ struct vouch_site_notice {
 	uint64_t seal_epoch;
 	uint32_t seal_timeline, seal_crc;
 	uint64_t seal_lsn;
+	int lacks_seal; /* it is due, but a pushed CIB may have removed it */
 };
 extern const struct vouch_shape vouch__site_notice_shape;
 
@@ -158,6 +159,9 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 			   const struct vouch_site_answer *answers,
 			   uint32_t count, uint32_t here, uint64_t doubted,
 			   uint64_t generation);
+
+/* Has a removed site taken over, or may it be about to? */
+int vouch__site_has_claim(const struct vouch_sites_facts *facts);
 
 /* May this node's notice count as fresh at the other site? Not while an
  * operator is asked here, nor while this node's records are known to be behind

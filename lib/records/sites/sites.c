@@ -17,6 +17,7 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_sites, own, "site", NAME),
 	VOUCH_FIELD(vouch_sites, other, "other", NAME),
 	VOUCH_FIELD(vouch_sites, members, "members", NAME),
+	VOUCH_FIELD_MAY(vouch_sites, removed, "removed", NAME, VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_sites, serial, "serial", U64, VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_sites, added, "added", U64, VOUCH_MAY_LACK),
 	VOUCH_SITE_BRANCH_FIELDS(vouch_sites, branch),
@@ -55,14 +56,45 @@ enum vouch_error_code vouch__sites_read(const struct vouch_config *config,
 				 error);
 }
 
+/* This node's copy, also after a removal. Returns false if there is none. */
+static int copy_read(const struct vouch_config *config,
+		     struct vouch_sites *sites)
+{
+	return vouch__state_load(config,
+				 vouch__sites_are_known(config)
+					 ? VOUCH_FILE_SITES
+					 : VOUCH_FILE_SITE_REMOVED,
+				 &shape, sites, VOUCH_IGNORED) == VOUCH_OK;
+}
+
+int vouch__site_is_watched(const struct vouch_config *config,
+			   struct vouch_sites *sites)
+{
+	struct vouch_sites own;
+
+	if (!sites)
+		sites = &own;
+	return copy_read(config, sites) && sites->removed[0] != '\0';
+}
+
+int vouch__site_check_is_due(const struct vouch_config *config)
+{
+	return vouch__site_is_watched(config, NULL) &&
+	       !vouch__site_is_sure(config);
+}
+
 static enum vouch_error_code copy_write(const struct vouch_config *config,
 					const struct vouch_sites *sites,
 					struct vouch_error *error)
 {
-	return sites->other[0] != '\0'
-		       ? vouch__state_store(config, VOUCH_FILE_SITES, &shape,
-					    sites, error)
-		       : vouch__state_forget(config, VOUCH_FILE_SITES, error);
+	const int is_paired = sites->other[0] != '\0';
+
+	VOUCH_TRY(vouch__state_store(
+		config, is_paired ? VOUCH_FILE_SITES : VOUCH_FILE_SITE_REMOVED,
+		&shape, sites, error));
+	return vouch__state_forget(
+		config, is_paired ? VOUCH_FILE_SITE_REMOVED : VOUCH_FILE_SITES,
+		error);
 }
 
 static enum vouch_error_code both_write(struct vouch_context *context,
@@ -84,7 +116,9 @@ enum vouch_error_code vouch__sites_write(struct vouch_context *context,
 				    error));
 	next.serial =
 		1 + (told.serial > next.serial ? told.serial : next.serial);
-	next.added = told.other[0] != '\0' ? told.added : next.serial;
+	next.added = told.other[0] != '\0' || next.other[0] == '\0'
+			     ? told.added
+			     : next.serial;
 	if (told.branch.since > next.branch.since)
 		next.branch = told.branch;
 	return both_write(context, &next, error);
@@ -109,6 +143,7 @@ vouch__sites_branch_keep(struct vouch_context *context,
  * returned. It could then never take over again, so that record is void. */
 static enum vouch_error_code removal_apply(struct vouch_context *context,
 					   const struct vouch_sites *own,
+					   const struct vouch_sites *told,
 					   struct vouch_error *error)
 {
 	struct vouch_site_standing standing;
@@ -119,8 +154,16 @@ static enum vouch_error_code removal_apply(struct vouch_context *context,
 		return code;
 	return standing.role == VOUCH_SITE_FOLLOWS
 		       ? vouch__sites_write(context, own, error)
-		       : vouch__state_forget(context->config, VOUCH_FILE_SITES,
-					     error);
+		       : copy_write(context->config, told, error);
+}
+
+/* A removal does not apply to a site that was added on another occasion. */
+static int is_later(const struct vouch_sites *own,
+		    const struct vouch_sites *told)
+{
+	return own->serial > told->serial &&
+	       (own->other[0] != '\0' || told->other[0] == '\0' ||
+		(own->added == told->added && told->serial != 0));
 }
 
 /* The higher serial wins, and the later branch. */
@@ -130,8 +173,7 @@ enum vouch_error_code vouch__sites_share(struct vouch_context *context,
 	struct vouch_sites told, own;
 	enum vouch_error_code code = vouch__named_load(
 		context, VOUCH_NAMED_SITES, &shape, &told, error);
-	const int has_own = vouch__sites_read(context->config, &own,
-					      VOUCH_IGNORED) == VOUCH_OK;
+	const int has_own = copy_read(context->config, &own);
 
 	if (code != VOUCH_OK)
 		return code;
@@ -139,10 +181,10 @@ enum vouch_error_code vouch__sites_share(struct vouch_context *context,
 		return told.own[0] != '\0'
 			       ? copy_write(context->config, &told, error)
 			       : VOUCH_OK;
-	if (told.own[0] == '\0' || own.serial > told.serial)
+	if (told.own[0] == '\0' || is_later(&own, &told))
 		return both_write(context, &own, error);
-	if (told.other[0] == '\0')
-		return removal_apply(context, &own, error);
+	if (told.other[0] == '\0' && own.other[0] != '\0')
+		return removal_apply(context, &own, &told, error);
 	if (own.branch.since > told.branch.since) {
 		told.branch = own.branch;
 		return both_write(context, &told, error);
@@ -209,8 +251,7 @@ enum vouch_error_code vouch__site_standing(struct vouch_context *context,
 	memset(standing, 0, sizeof(*standing));
 	if (code != VOUCH_OK || granted->cluster != VOUCH_OK)
 		return code != VOUCH_OK ? code : granted->cluster;
-	if (vouch__sites_read(context->config, &sites, VOUCH_IGNORED) !=
-	    VOUCH_OK)
+	if (!copy_read(context->config, &sites))
 		memset(&sites, 0, sizeof(sites));
 	return vouch__site_standing_of(granted->grants, granted->count,
 				       granted->from_cluster, &sites.branch,

@@ -19,6 +19,9 @@ struct vouch_sites {
 	char other[VOUCH_NAME_SIZE];	       /* "": it was removed */
 	char members[VOUCH_SITE_MEMBERS_SIZE]; /* the other site's, as the
 						  parameter */
+	/* The removed site, until an operator confirms that it is dismantled.
+	 */
+	char removed[VOUCH_NAME_SIZE];
 	/* Counts the changes, so that an older CIB cannot undo one. */
 	uint64_t serial;
 	uint64_t added; /* the serial at which the other site was added */
@@ -33,6 +36,12 @@ int vouch__sites_may_be(const struct vouch_config *config);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__sites_read(const struct vouch_config *config, struct vouch_sites *sites,
 		  struct vouch_error *error);
+/* Was the other site removed, and could it still take over? `sites` may be
+ * NULL. */
+int vouch__site_is_watched(const struct vouch_config *config,
+			   struct vouch_sites *sites);
+/* ... and has this node not queried that site since it was down? */
+int vouch__site_check_is_due(const struct vouch_config *config);
 /* In the cluster, and on this node. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__sites_write(struct vouch_context *context,

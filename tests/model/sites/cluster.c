@@ -74,6 +74,7 @@ void generation_raise(struct site *site, int settles)
 		site->doubted = 0;
 	site->cib.generation = ++site->generation;
 	site->cib.doubted = site->doubted;
+	site->cib.since = site->since;
 }
 
 /* Writes a grant into the CIB, and returns its bit. */
@@ -102,6 +103,8 @@ void server_start(struct world *w, struct node *node)
 	node->run = clock_of(w, node);
 	if (node->listing.state != PAIRED)
 		listing_share(w, node);
+	if (!node->sure)
+		removed_check(w, node);
 	/* A start journals the grants, also where no rounds run any more. */
 	if (node->listing.state != PAIRED && site->primary != NOBODY)
 		journal_follow(site, node, site->cib.grants);
@@ -114,6 +117,7 @@ void primary_seal(struct world *w, struct site *site)
 	wal_append(w, site);
 	site->cib.seal = (struct seal){ wal_epoch(w, site->head), site->primary,
 					site->head };
+	site->nodes[site->primary].seal = site->cib.seal;
 	site->nodes[site->primary].run =
 		clock_of(w, &site->nodes[site->primary]);
 	site->primary = NOBODY;
@@ -143,12 +147,15 @@ int promote(struct world *w, struct node *node)
 		return 0;
 	if (!site->is_earlier && node->listing.state == PAIRED) {
 		listing_share(w, node);
-		if (standing_of(w, node)->state.branch.id != 0 &&
+		if (node->listing.state == PAIRED &&
+		    standing_of(w, node)->state.branch.id != 0 &&
 		    standing_of(w, node)->state.branch.since >
 			    standing_of(w, node)->in_cluster)
 			branch_keep(w, node,
 				    standing_of(w, node)->state.branch);
 	}
+	if (!node->sure)
+		removed_check(w, node);
 	epoch = promotion_ask(w, node);
 	if (!epoch)
 		return 0;

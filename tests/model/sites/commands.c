@@ -48,7 +48,8 @@ static void wipe(struct world *w, struct site *site)
 				       .on = 1 };
 	}
 	site->cib = site->older = (struct cib){ .confirming = NOBODY };
-	site->has_data = site->is_removed = site->doubted = 0;
+	site->has_data = site->is_removed = site->doubted = site->since = 0;
+	site->taken = 0;
 	/* The other site may be on a branch that this site has now forgotten.
 	 */
 	if (site->confirmations > 0)
@@ -178,7 +179,7 @@ static uint64_t loss_ask(struct world *w, struct node *node,
 	return claim(w, node, VOUCH_KIND_SITE_LOSS);
 }
 
-/* Up to the question. The manual forbids the command at a removed site. */
+/* Up to the question. */
 int site_lost(struct world *w, struct node *node)
 {
 	struct site *site = OWN(node);
@@ -186,7 +187,7 @@ int site_lost(struct world *w, struct node *node)
 	struct vouch_site_branch branch;
 	struct view view;
 
-	if (site->is_removed || !command_begin(w, node, &view))
+	if (!command_begin(w, node, &view))
 		return 0;
 	facts = facts_of(w, node, &view);
 	if (facts->own.role == VOUCH_SITE_HOLDS &&
@@ -209,6 +210,10 @@ int site_lost(struct world *w, struct node *node)
 		site->cib.confirming = node->index;
 		site->cib.intent = w->tick;
 		site->cib.wish = 0;
+		takeovers_journal(site, node);
+		site->cib.after = site->lost.epoch;
+		generation_raise(site, 0);
+		site->cib.begun = site->generation;
 	}
 	return 1;
 }
@@ -253,6 +258,7 @@ static void lost_claim(struct world *w, struct node *node, int steps)
 		earlier_take(w, node, &site->lost.view, NULL, steps);
 		return;
 	}
+	site->taken = site->is_removed ? branch.since : 0;
 	arrive(w, node, request, claim_first_epoch(), branch.since, steps);
 	if (steps > 2)
 		branch_keep(w, node, branch);
@@ -264,8 +270,9 @@ static void lost_claim(struct world *w, struct node *node, int steps)
 
 static int is_prompt_on_record(const struct site *site)
 {
-	return site->is_earlier || (site->cib.confirming == site->lost.node &&
-				    site->cib.intent == site->lost.intent);
+	return site->is_earlier ||
+	       (!is_revived(site) && site->cib.confirming == site->lost.node &&
+		site->cib.intent == site->lost.intent);
 }
 
 int site_lost_next(struct world *w, struct site *site, int steps)
@@ -310,7 +317,7 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 	    (is_prompt_on_record(site) || SEEDED(BUG_CLAIM_WITHOUT_PROMPT)))
 		lost_claim(w, node, steps);
 	if (steps == WHOLE && is_quorate(site))
-		site->cib.confirming = NOBODY;
+		prompt_remove(site, node);
 	lost->stage = NO_COMMAND;
 	return 1;
 }

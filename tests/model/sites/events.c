@@ -150,6 +150,7 @@ static int slow_round(struct world *w, struct node *node, int steps)
 		return 0;
 	SHOW("a round on %s asks the servers, and stalls", NAME(node));
 	listing_share(w, node);
+	removed_check(w, node);
 	look(w, node, &w->slow);
 	w->slow_site = node->site;
 	w->slow_node = node->index;
@@ -167,21 +168,13 @@ static int has_contradiction(const struct site *site)
 	return 0;
 }
 
-/* Outside the promise: the saved CIB has an unfinished confirmation, which
- * another pushed CIB has removed, and of which no journal has the grant. */
-static int revives_confirmation(struct site *site)
+/* As vouch__cib_grants_read(), which skips the grants of a revived prompt. */
+static void revived_hide(struct site *site)
 {
-	const struct cib *saved = &site->older;
-	uint64_t unknown = saved->grants & ~site->cib.grants;
-
-	if (saved->confirming == NOBODY)
-		return 0;
-	EACH_NODE (node, site)
-		unknown &= ~node->journal;
-	return unknown || (site->lost.stage >= ANSWERED &&
-			   saved->intent == site->lost.intent &&
-			   (site->cib.intent != saved->intent ||
-			    site->cib.confirming == NOBODY));
+	for (int i = 0; is_revived(site) && i < site->grant_count; i++)
+		if (site->grants[i].epoch > site->cib.after &&
+		    strstr(site->grants[i].request, VOUCH_TAKEN_WITH_LOSS))
+			site->cib.grants &= ~(1ull << i);
 }
 
 /* `saves`: the operator keeps the present CIB, and may push it back later. */
@@ -189,14 +182,16 @@ static int cib_push(struct world *w, struct site *site, int saves)
 {
 	const struct cib present = site->cib;
 
-	if (revives_confirmation(site))
-		return 0;
 	site->cib = site->older;
 	if (saves)
 		site->older = present;
 	site->doubted = site->cib.generation == site->generation
 				? site->cib.doubted
 				: site->generation;
+	site->since = site->cib.generation == site->generation
+			      ? site->cib.since
+			      : site->generation;
+	revived_hide(site);
 	w->was_pushed = 1;
 	w->is_contradicted |= (uint8_t)has_contradiction(site);
 	SHOW("the saved CIB of site %c is pushed%s", 'a' + site->nodes->site,
@@ -363,6 +358,7 @@ static int apply(void *state, struct step step)
 			w->is_unsettled = 0;
 		EACH_NODE (node, site)
 			if (site->primary == NOBODY && is_active(w, node) &&
+			    (node->sure || node->listing.state != REMOVED) &&
 			    promotion_ask(w, node))
 				oracle_permit(w, node);
 	}
@@ -427,6 +423,8 @@ int main(int argc, char **argv)
 		[BUG_EARLIER_RELEASE] = "both-sites-41c62962",
 		[BUG_CLAIM_WITHOUT_PROMPT] = "claim-without-its-prompt",
 		[BUG_TAKE_OVER_NOT_RAISED] = "take-over-keeps-admin-epoch",
+		[BUG_PUSH_REVIVES] = "push-revives-confirmation",
+		[BUG_REMOVED_UNCHECKED] = "removed-site-unchecked",
 		NULL
 	};
 	static const struct model model = { "sites", sizeof(struct world),

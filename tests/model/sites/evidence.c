@@ -144,7 +144,8 @@ struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 	facts->holder = standing->holder;
 	facts->ahead = facts->newer = VOUCH_NO_NODE;
 	facts->sure = answer_of(node->sure);
-	if (node->heard_added == node->listing.added)
+	if (node->listing.state == PAIRED &&
+	    node->heard_added == node->listing.added)
 		facts->other = node->heard;
 	if (view)
 		answers_show(w, node, view, facts);

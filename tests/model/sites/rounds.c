@@ -13,8 +13,7 @@ enum { RECENT_MS = 90000, GRANTS_KEPT = 4 };
 
 static void copy_write(struct node *node, struct listing listing)
 {
-	node->listing =
-		listing.state == PAIRED ? listing : (struct listing){ 0 };
+	node->listing = listing;
 	/* Without a second site, the node offers its score again. */
 	if (listing.state != PAIRED)
 		node->paused = 0;
@@ -27,7 +26,9 @@ void listing_write(struct world *w, struct node *node, struct listing listing)
 	listing.serial =
 		(uint8_t)(1 + (told->serial > listing.serial ? told->serial
 							     : listing.serial));
-	listing.added = told->state == PAIRED ? told->added : listing.serial;
+	listing.added = told->state == PAIRED || listing.state == REMOVED
+				? told->added
+				: listing.serial;
 	if (told->branch.since > listing.branch.since)
 		listing.branch = told->branch;
 	if (OWN(node)->is_earlier)
@@ -41,12 +42,15 @@ void listing_share(struct world *w, struct node *node)
 {
 	struct listing *told = &OWN(node)->cib.listing, *own = &node->listing;
 
-	if (own->state && (!told->state || own->serial > told->serial))
+	if (own->state &&
+	    (!told->state || (own->serial > told->serial &&
+			      (own->state == PAIRED || told->state == REMOVED ||
+			       (own->added == told->added && told->serial)))))
 		*told = *own;
-	else if (own->state && told->state == REMOVED &&
+	else if (own->state == PAIRED && told->state == REMOVED &&
 		 standing_of(w, node)->state.role == VOUCH_SITE_FOLLOWS)
 		listing_write(w, node, *own);
-	else if (told->state == PAIRED &&
+	else if ((told->state == PAIRED || own->state == REMOVED) &&
 		 own->branch.since > told->branch.since)
 		told->branch = own->branch;
 	copy_write(node, *told);
@@ -94,8 +98,72 @@ static void ask(const struct world *w, const struct node *asker,
 				  : notice->at >= node->run;
 }
 
+int is_revived(const struct site *site)
+{
+	return site->cib.confirming != NOBODY &&
+	       site->since >= site->cib.begun && !SEEDED(BUG_PUSH_REVIVES);
+}
+
+/* As vouch__pacemaker_site_request(). */
+static void request_settle(struct site *site, const struct node *node)
+{
+	if (site->is_earlier || node->listing.state != PAIRED)
+		return;
+	if (site->since && site->since == site->generation)
+		generation_raise(site, 0);
+	if (is_revived(site))
+		site->cib.confirming = NOBODY;
+}
+
+/* Does a notice show this node what the other site has confirmed, or is about
+ * to? */
+static int is_informed(struct world *w, const struct node *node,
+		       const struct view *view)
+{
+	const struct site *other = OTHER(node);
+
+	for (int i = 0; i < NODES; i++) {
+		const struct answer *answer = &view->of[!node->site][i];
+
+		if (answer->current &&
+		    (answer->notice.confirming ||
+		     (other->lost.stage == NO_COMMAND &&
+		      answer->notice.state.epoch >= other->taken)))
+			return 1;
+	}
+	return 0;
+}
+
+/* As site_removed_check(). */
+void removed_check(struct world *w, struct node *node)
+{
+	struct listing listing;
+	struct view view;
+
+	if (node->listing.state == REMOVED)
+		listing_share(w, node);
+	listing = node->listing;
+	if (listing.state != REMOVED)
+		return;
+	look(w, node, &view);
+	if (vouch__site_has_claim(facts_of(w, node, &view)) &&
+	    !SEEDED(BUG_REMOVED_UNCHECKED)) {
+		SHOW("    %s undoes the removal", NAME(node));
+		listing.state = PAIRED;
+		listing_write(w, node, listing);
+		return;
+	}
+	/* Outside the promise, and `vouch status` warns. */
+	if (OTHER(node)->is_removed &&
+	    (OTHER(node)->taken || OTHER(node)->lost.stage != NO_COMMAND) &&
+	    !is_informed(w, node, &view))
+		driver_stop();
+	node->sure = 1;
+}
+
 void look(struct world *w, struct node *node, struct view *view)
 {
+	request_settle(OWN(node), node);
 	view->intent = 0;
 	for (int s = 0; s < 2; s++)
 		EACH_NODE (each, &w->sites[s])
@@ -176,7 +244,7 @@ void leave(struct world *w, struct node *node, const struct view *view,
 		follow(w, node, NULL, VOUCH_KIND_SITE_CEDE, request, steps - 1);
 }
 
-static uint64_t takeovers_in_cib(const struct site *site)
+void takeovers_journal(struct site *site, struct node *node)
 {
 	uint64_t set = 0;
 
@@ -184,7 +252,16 @@ static uint64_t takeovers_in_cib(const struct site *site)
 		if (strncmp(site->grants[i].request, VOUCH_TAKEN,
 			    strlen(VOUCH_TAKEN)) == 0)
 			set |= 1ull << i;
-	return set & site->cib.grants;
+	journal_follow(site, node, set & site->cib.grants);
+}
+
+void prompt_remove(struct site *site, struct node *node)
+{
+	if (!site->is_earlier) {
+		generation_raise(site, 0);
+		takeovers_journal(site, node);
+	}
+	site->cib.confirming = NOBODY;
 }
 
 /* Returns true if this node goes on with the same records. */
@@ -204,7 +281,7 @@ int settle(struct world *w, struct node *node, const struct view *view,
 	}
 	if ((facts->own.branch.id != 0 || facts->writable == VOUCH_YES) &&
 	    node->listing.branch.since < facts->own.branch.since) {
-		journal_follow(OWN(node), node, takeovers_in_cib(OWN(node)));
+		takeovers_journal(OWN(node), node);
 		branch_keep(w, node, facts->own.branch);
 	}
 	if (SEEDED(BUG_ORDER_BY_NUMBER) &&
@@ -261,15 +338,18 @@ int seal_add(struct world *w, struct node *node, const struct view *view)
 {
 	const struct vouch_sites_facts *facts = facts_of(w, node, view);
 	struct site *site = OWN(node);
+	const struct seal seal =
+		site->cib.seal.epoch < facts->own.held && !site->is_earlier
+			? node->seal
+			: site->cib.seal;
 
-	if (site->primary != NOBODY ||
-	    site->cib.seal.epoch != facts->own.held ||
-	    site->cib.seal.node != facts->holder ||
+	if (site->primary != NOBODY || seal.epoch != facts->own.held ||
+	    seal.node != facts->holder ||
 	    (!site->is_earlier && (!vouch__site_seal_is_open(facts) ||
 				   !vouch__site_knows_last_primary(facts))))
 		return 0;
 	put_back(w, node, view);
-	node->notice.seal = site->cib.seal;
+	node->notice.seal = seal;
 	return 1;
 }
 
@@ -297,6 +377,8 @@ void arrive(struct world *w, struct node *node, const char *request,
 	if (!site->is_earlier && !SEEDED(BUG_TAKE_OVER_NOT_RAISED))
 		generation_raise(site, 0);
 	node->journal |= steps > 1 ? grants : 0;
+	if (follows && steps == WHOLE && node->generation < site->doubted)
+		node->generation = site->doubted;
 }
 
 int take(struct world *w, struct node *node, const struct view *view,
@@ -473,9 +555,10 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 		  int steps)
 {
 	struct site *site = OWN(node);
-	const uint8_t asking = site->cib.confirming;
-	uint8_t newer;
+	uint8_t asking, newer;
 
+	request_settle(site, node);
+	asking = site->cib.confirming;
 	if (is_primary(w, node))
 		site->doubted = 0;
 	own_restore(site, node);
@@ -494,7 +577,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 	    (asking == node->index ? site->lost.stage == NO_COMMAND ||
 					     site->lost.node != asking
 				   : !site->nodes[asking].on))
-		site->cib.confirming = NOBODY;
+		prompt_remove(site, node);
 	if (steps < WHOLE)
 		return;
 	if (standing_of(w, node)->in_cluster < standing_of(w, node)->last)
@@ -523,6 +606,7 @@ int round_run(struct world *w, struct node *node, int steps)
 	    (w->slow_site == node->site && w->slow_node == node->index))
 		return 0;
 	listing_share(w, node);
+	removed_check(w, node);
 	look(w, node, &view);
 	round_finish(w, node, &view, steps);
 	return 1;

@@ -20,6 +20,8 @@ enum bug {
 	BUG_EARLIER_RELEASE,
 	BUG_CLAIM_WITHOUT_PROMPT,
 	BUG_TAKE_OVER_NOT_RAISED,
+	BUG_PUSH_REVIVES,
+	BUG_REMOVED_UNCHECKED,
 };
 
 /* A WAL record, with what the WAL up to it contains. */
@@ -54,7 +56,9 @@ struct cib {
 	struct listing listing;
 	uint64_t wish;	    /* the epoch at which a move was asked for */
 	uint8_t confirming; /* the node on which an operator is asked */
-	uint64_t intent;
+	uint64_t intent, after;
+	uint8_t begun; /* the first generation with that prompt */
+	uint8_t since;
 	uint8_t generation, doubted; /* the record vouch-generation */
 };
 
@@ -93,6 +97,7 @@ struct node {
 	uint64_t testified; /* the grants that its last monitor published */
 	/* On its disk. */
 	uint64_t journal, wal_epoch;
+	struct seal seal;
 	struct listing listing;
 	struct vouch_site_state heard;
 	uint8_t heard_added, generation;
@@ -122,12 +127,14 @@ struct site {
 	/* Each claim raises the generation. An older CIB may lack those up to
 	 * `doubted`. */
 	uint8_t generation, doubted;
+	uint8_t since;	   /* as `doubted`, but it is never settled */
 	uint8_t cib_epoch; /* counts only the changes of the listing */
 	struct cib cib, older;
 	struct command lost;
 	struct grant grants[GRANTS];
 	/* For the oracle: the commits that this site's WAL may lack. */
 	uint64_t accepted;
+	uint64_t taken; /* the epoch of a confirmation since its removal */
 	uint8_t confirmations;
 };
 
@@ -186,6 +193,10 @@ void listing_write(struct world *w, struct node *node, struct listing listing);
 void listing_share(struct world *w, struct node *node);
 void branch_keep(struct world *w, struct node *node,
 		 struct vouch_site_branch branch);
+void removed_check(struct world *w, struct node *node);
+int is_revived(const struct site *site);
+void takeovers_journal(struct site *site, struct node *node);
+void prompt_remove(struct site *site, struct node *node);
 void look(struct world *w, struct node *node, struct view *view);
 struct notice *notice_put(struct world *w, struct node *node,
 			  const struct view *view);

@@ -209,6 +209,50 @@ static uint8_t alert_find(const xmlNode *cib, const char *resource)
 	return alert != NULL;
 }
 
+int vouch__cib_is_own_limit(const xmlNode *element)
+{
+	return vouch__text_equals(
+		vouch__text_behind(vouch__xml_text(element, "id"),
+				   VOUCH_ACTION_LIMIT_ID),
+		vouch__xml_text(element, "value"));
+}
+
+int vouch__cib_other_databases(const xmlNode *cib, const char *resource)
+{
+	const xmlNode *at = NULL;
+	char agent[VOUCH_TEXT_SIZE];
+	int count = 0;
+
+	while ((at = vouch__resource_next(cib, at)) != NULL) {
+		agent_copy(cib, at, agent, sizeof(agent));
+		count += vouch__list_has("ocf:vouch:postgresql,ocf:vouch:guard",
+					 ",", agent) &&
+			 !vouch__text_equals(vouch__xml_text(at, "id"),
+					     resource);
+	}
+	return count;
+}
+
+/* Each database needs one action. The DC halves the limit for a node with some
+ * load, and for a node that has not reported its load to this DC. */
+static void action_limit_read(const xmlNode *cib, const char *resource,
+			      struct vouch_action_limit *limit)
+{
+	const struct vouch_setting setting =
+		vouch__property(cib, "node-action-limit");
+	const int others = vouch__cib_other_databases(cib, resource);
+	const xmlNode *at = NULL;
+	int own = 0;
+
+	while (setting.found && (at = vouch__xml_walk(setting.place, at)))
+		own += vouch__cib_is_own_limit(at);
+	limit->is_chosen = setting.found > own;
+	limit->needed = others > 0 ? 2 * (others + 1) : 0;
+	if (!setting.text || !vouch__word_score(setting.text, &limit->now) ||
+	    limit->now <= 0)
+		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
+}
+
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 			   struct vouch_setup *setup)
 {
@@ -230,6 +274,7 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 	setup->startup_fencing = vouch__setting_answer(
 		vouch__property(cib, "startup-fencing"), VOUCH_YES);
 	setup->alert = alert_find(cib, resource);
+	action_limit_read(cib, resource, &setup->action_limit);
 	vouch__word_small(setup->no_quorum_policy,
 			  vouch__property(cib, "no-quorum-policy").text);
 	if (!primitive)

@@ -21,6 +21,13 @@ void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 			   struct vouch_setup *setup);
 
+/* vouch setup repeats the value of node-action-limit in the id of its nvpair.
+ * So a value that an administrator changes is no longer taken for vouch's. */
+#define VOUCH_ACTION_LIMIT_ID "vouch-node-action-limit-"
+int vouch__cib_is_own_limit(const xmlNode *element);
+/* Counts the databases of vouch's agents, except the one with that name. */
+int vouch__cib_other_databases(const xmlNode *cib, const char *resource);
+
 /* How it and its nodes are set, and what failed there; ABSENT when it is not
  * configured. */
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,

@@ -184,15 +184,33 @@ static void service_read(const xmlNode *cib, const xmlNode *resource,
 	site->service_count++;
 }
 
+static void address_read(const xmlNode *cib, const char *name, int kind,
+			 struct vouch_site_address *address)
+{
+	const xmlNode *all = vouch__xml_first(cib, "configuration"), *resource;
+	char id[2 * VOUCH_NAME_SIZE], placed[VOUCH_RESOURCE_ID_SIZE];
+
+	if (!VOUCH_FITS(id, "%s-%s", name, VOUCH_ADDRESS_OPTION(kind)) ||
+	    !VOUCH_FITS(placed, "vouch-%s-placed", id))
+		return;
+	resource = vouch__xml_by_id(all, NULL, id);
+	address->is_name_taken =
+		resource && (!vouch__xml_by_id(all, NULL, placed) ||
+			     !VOUCH_FITS(address->ip, "%s",
+					 parameter(cib, resource, "ip", "")));
+}
+
 static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 				       void *answer, struct vouch_error *error)
 {
 	struct vouch_site_database database = { 0 };
+	const struct vouch_cluster *cluster = about;
 	struct vouch_site *site = answer;
 	const xmlNode *resource = NULL;
 	enum vouch_error_code code = nodes_read(cib, site, error);
 
-	(void)about;
+	for (int kind = 0; kind < VOUCH_CLIENT_KINDS; kind++)
+		address_read(cib, cluster->name, kind, &site->addresses[kind]);
 	while (code == VOUCH_OK &&
 	       (resource = vouch__resource_next(cib, resource)) != NULL) {
 		service_read(cib, resource, site);

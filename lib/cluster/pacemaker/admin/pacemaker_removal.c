@@ -93,14 +93,18 @@ static const char *record_kind(const xmlNode *element, const char *name)
 	return id_rest(element, "cluster_property_set", name);
 }
 
-/* Of a constraint that vouch setup made: "waiting", or "unjoined-n3". Else
- * NULL. */
+/* Of a constraint that vouch setup made: "waiting", "unjoined-n3", or one
+ * of the readers' address. Else NULL. */
 static const char *setup_constraint(const xmlNode *element, const char *name)
 {
 	const char *kind = id_rest(element, "rsc_location", name);
 
 	return vouch__text_behind(kind, "unjoined-") ||
-			       (kind && strcmp(kind, "waiting") == 0)
+			       vouch__text_equals(kind, "waiting") ||
+			       vouch__text_equals(kind,
+						  "reader-address-placed") ||
+			       vouch__text_equals(kind,
+						  "reader-address-standby")
 		       ? kind
 		       : NULL;
 }
@@ -116,6 +120,8 @@ int vouch__cib_goes_with_resource(const xmlNode *cib, const xmlNode *element,
 		return strcmp(kind, "seal") == 0;
 	if (setup_constraint(element, name))
 		return 1;
+	if (vouch__cib_is_own_limit(element))
+		return vouch__cib_other_databases(cib, name) == 0;
 	if (vouch__xml_is(element, "recipient"))
 		return is_alert(element->parent) && has(element, "value", name);
 	if (is_alert(element))
@@ -149,12 +155,15 @@ static int is_primary(const xmlNode *cib, const xmlNode *element,
 	       refers(cib, element, id, name);
 }
 
-/* The resource that this element keeps beside the primary, or NULL. */
+/* The resource that this element keeps with the database, or NULL. */
 static const char *cib_companion(const xmlNode *cib, const xmlNode *element,
 				 const char *name)
 {
 	const xmlNode *constraint, *at = NULL;
 
+	if (vouch__text_equals(setup_constraint(element, name),
+			       "reader-address-placed"))
+		return vouch__xml_text(element, "rsc");
 	if (attracts(element) &&
 	    is_primary(cib, element, "with-rsc",
 		       text_of(element, "with-rsc-role"), name))
@@ -295,6 +304,9 @@ void vouch__cib_removal_read(const xmlNode *cib, const char *name,
 		if (vouch__text_behind(setup_constraint(at, name), "waiting"))
 			removal->is_waiting =
 				has(at, "resource-discovery", "never");
+		if (vouch__cib_is_own_limit(at))
+			removal->has_action_limit =
+				vouch__cib_goes_with_resource(cib, at, name);
 		if (is_alert(at) || vouch__xml_is(at, "recipient"))
 			removal->has_alert |=
 				vouch__cib_goes_with_resource(cib, at, name);

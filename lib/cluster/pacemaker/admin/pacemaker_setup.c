@@ -98,14 +98,6 @@ static enum vouch_error_code cib_change(const char *how, const char *scope,
 		argv, "Pacemaker did not accept the change", error);
 }
 
-static int has_old_roles(const xmlNode *cib)
-{
-	const char *schema = vouch__xml_text(cib, "validate-with");
-
-	return schema && vouch__starts_with(schema, "pacemaker-") &&
-	       strverscmp(schema, "pacemaker-3.7") < 0;
-}
-
 static xmlNode *primitive_add(const struct edit *it, xmlNode *parent)
 {
 	const struct vouch_parameter_list *parameters = it->change->parameters;
@@ -130,7 +122,8 @@ static xmlNode *primitive_add(const struct edit *it, xmlNode *parent)
 		set(op, "timeout", row->timeout);
 		set(op, "on-fail", row->on_fail);
 		set(op, "role",
-		    has_old_roles(it->cib) ? row->role_before_3_7 : row->role);
+		    vouch__cib_has_old_roles(it->cib) ? row->role_before_3_7
+						      : row->role);
 	}
 	return primitive;
 }
@@ -152,13 +145,24 @@ static void clone_add(const struct edit *it, xmlNode *resources)
 	pair_add(meta, "migration-threshold", "INFINITY");
 }
 
+/* Gives a location constraint its rule, and returns the rule's expression. */
+static xmlNode *rule_add(xmlNode *location, const char *score,
+			 const char *attribute, const char *operation)
+{
+	const char *id = vouch__xml_text(location, "id");
+	xmlNode *rule = element(location, "rule", "%s-rule", id);
+	xmlNode *expression = element(rule, "expression", "%s-nodes", id);
+
+	set(rule, "score", score);
+	set(expression, "attribute", attribute);
+	set(expression, "operation", operation);
+	return expression;
+}
+
 /* node NULL: everywhere. Under a foreign agent it is a mark without effect. */
 static void keep_away(const struct edit *it, xmlNode *location,
 		      const char *node)
 {
-	const char *id = vouch__xml_text(location, "id");
-	xmlNode *rule, *expression;
-
 	set(location, "rsc", it->clone);
 	if (it->is_foreign) {
 		set(location, "node", node ? node : it->cluster->node);
@@ -171,11 +175,7 @@ static void keep_away(const struct edit *it, xmlNode *location,
 		set(location, "score", "-INFINITY");
 		return;
 	}
-	rule = element(location, "rule", "%s-rule", id);
-	set(rule, "score", "-INFINITY");
-	expression = element(rule, "expression", "%s-everywhere", id);
-	set(expression, "attribute", "#uname");
-	set(expression, "operation", "defined");
+	(void)rule_add(location, "-INFINITY", "#uname", "defined");
 }
 
 static xmlNode *unjoined(const struct edit *it, xmlNode *parent,
@@ -248,6 +248,120 @@ static enum vouch_error_code prepare(const struct edit *it,
 	vouch__cib_setup_read(it->cib, it->name, &setup);
 	if (!setup.alert)
 		alert_add(it, section(all, "alerts"));
+	return cib_change("--modify", "configuration", all, error);
+}
+
+static const char *address_add(const struct edit *it, xmlNode *resources,
+			       int kind)
+{
+	const char *ip = it->change->addresses[kind];
+	xmlNode *primitive = element(resources, "primitive", "%s-%s", it->name,
+				     VOUCH_ADDRESS_OPTION(kind));
+	const char *id = vouch__xml_text(primitive, "id");
+	xmlNode *values = element(primitive, "instance_attributes",
+				  "%s-instance_attributes", id);
+	xmlNode *meta =
+		element(primitive, "meta_attributes", "%s-meta_attributes", id);
+	xmlNode *monitor = element(section(primitive, "operations"), "op",
+				   "%s-monitor-interval-10s", id);
+
+	set(primitive, "class", "ocf");
+	set(primitive, "provider", "heartbeat");
+	set(primitive, "type", "IPaddr2");
+	pair_add(values, "ip", ip);
+	/* Otherwise the node would connect from this address, which the other
+	 * members' pg_hba.conf does not accept. */
+	if (strchr(ip, ':'))
+		pair_add(values, "preferred_lft", "0");
+	/* An address that fails is retried, and never stops the primary. */
+	pair_add(meta, "critical", "false");
+	pair_add(meta, "failure-timeout", "60s");
+	pair_add(meta, "resource-stickiness",
+		 kind == VOUCH_WRITERS ? "0" : "100");
+	set(monitor, "name", "monitor");
+	set(monitor, "interval", "10s");
+	set(monitor, "timeout", "20s");
+	return id;
+}
+
+/* The address stops after the demotion, so that clients see their connections
+ * close. */
+static void writers_place(const struct edit *it, xmlNode *constraints,
+			  const char *id)
+{
+	static const char *const orders[][3] = {
+		{ "promote", "start", "Mandatory" },
+		{ "demote", "stop", "Optional" },
+	};
+	xmlNode *with =
+		element(constraints, "rsc_colocation", "vouch-%s-placed", id);
+
+	set(with, "rsc", id);
+	set(with, "with-rsc", it->clone);
+	set(with, "with-rsc-role",
+	    vouch__cib_has_old_roles(it->cib) ? "Master" : "Promoted");
+	set(with, "score", "INFINITY");
+	for (size_t i = 0; i < VOUCH_COUNT(orders); i++) {
+		xmlNode *order = element(constraints, "rsc_order",
+					 "vouch-%s-%s", id, orders[i][1]);
+
+		set(order, "first", it->clone);
+		set(order, "first-action", orders[i][0]);
+		set(order, "then", id);
+		set(order, "then-action", orders[i][1]);
+		set(order, "kind", orders[i][2]);
+		set(order, "symmetrical", "false");
+	}
+}
+
+static xmlNode *location_add(xmlNode *constraints, const char *id,
+			     const char *purpose)
+{
+	xmlNode *location = element(constraints, "rsc_location", "vouch-%s-%s",
+				    id, purpose);
+
+	set(location, "rsc", id);
+	return location;
+}
+
+/* A colocation would accept a diverged standby, which runs but refuses readers.
+ * Only a server that accepts them has a promotion score. */
+static void readers_place(const struct edit *it, xmlNode *constraints,
+			  const char *id)
+{
+	char score[VOUCH_NAME_SIZE + 8];
+	xmlNode *standby;
+
+	VOUCH_PRINT(score, "master-%s", it->name);
+	(void)rule_add(location_add(constraints, id, "placed"), "-INFINITY",
+		       score, "not_defined");
+	standby = rule_add(location_add(constraints, id, "standby"), "1000",
+			   score, "ne");
+	set(standby, "value", "2000"); /* SCORE_PRIMARY */
+}
+
+static enum vouch_error_code addresses_add(const struct edit *it,
+					   struct vouch_error *error)
+{
+	xmlNode *all = section(NULL, "configuration");
+	xmlNode *resources = section(all, "resources");
+	xmlNode *constraints = section(all, "constraints");
+
+	for (int kind = 0; kind < VOUCH_CLIENT_KINDS; kind++) {
+		const char *id;
+
+		if (!it->change->addresses[kind])
+			continue;
+		id = address_add(it, resources, kind);
+		if (kind == VOUCH_WRITERS)
+			writers_place(it, constraints, id);
+		else
+			readers_place(it, constraints, id);
+		if (vouch__property(it->cib, "symmetric-cluster").answer ==
+		    VOUCH_NO)
+			(void)rule_add(location_add(constraints, id, "allowed"),
+				       "0", "#uname", "defined");
+	}
 	return cib_change("--modify", "configuration", all, error);
 }
 
@@ -354,6 +468,29 @@ static enum vouch_error_code hand_over(const struct edit *it,
 		error);
 }
 
+/* crm_attribute keeps the id of an existing nvpair, so that one goes first. */
+static enum vouch_error_code limit_raise(const struct edit *it,
+					 struct vouch_error *error)
+{
+	static const char failure[] = "could not set node-action-limit";
+	char change[32] = "--delete", id[VOUCH_NAME_SIZE];
+	const char *argv[] = { VOUCH_CRM_ATTRIBUTE, "--name=node-action-limit",
+			       change, NULL, NULL };
+	struct vouch_setup setup;
+	const struct vouch_action_limit *limit = &setup.action_limit;
+
+	vouch__cib_setup_read(it->cib, it->name, &setup);
+	if (limit->is_chosen || limit->now >= limit->needed)
+		return VOUCH_OK;
+	if (vouch__property(it->cib, "node-action-limit").found)
+		VOUCH_TRY(vouch__cluster_tool_run(argv, failure, error));
+	VOUCH_TRY(VOUCH_BUILD(change, error, "--update=%d", limit->needed));
+	VOUCH_TRY(VOUCH_BUILD(id, error, "--id=" VOUCH_ACTION_LIMIT_ID "%d",
+			      limit->needed));
+	argv[3] = id;
+	return vouch__cluster_tool_run(argv, failure, error);
+}
+
 static enum vouch_error_code clean_up(const struct edit *it,
 				      struct vouch_error *error)
 {
@@ -415,6 +552,8 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 	switch (it.change->verb) {
 	case VOUCH_SITE_PREPARE:
 		return prepare(&it, error);
+	case VOUCH_SITE_RAISE_LIMIT:
+		return limit_raise(&it, error);
 	case VOUCH_SITE_HOLD:
 		return hold(&it, error);
 	case VOUCH_SITE_ADMIT:
@@ -422,6 +561,8 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 				  unjoined(&it, NULL, it.change->node), error);
 	case VOUCH_SITE_HAND_OVER:
 		return hand_over(&it, error);
+	case VOUCH_SITE_ADDRESSES:
+		return addresses_add(&it, error);
 	case VOUCH_SITE_CLEAN_UP:
 		return clean_up(&it, error);
 	}

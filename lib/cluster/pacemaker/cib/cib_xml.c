@@ -246,6 +246,14 @@ void vouch__word_boolean(char to[VOUCH_NAME_SIZE], const char *text)
 						  : text);
 }
 
+int vouch__cib_has_old_roles(const xmlNode *cib)
+{
+	const char *schema = vouch__xml_text(cib, "validate-with");
+
+	return schema && vouch__starts_with(schema, "pacemaker-") &&
+	       strverscmp(schema, "pacemaker-3.7") < 0;
+}
+
 int vouch__word_is_promoted(const char *text)
 {
 	return text && (strcasecmp(text, "Promoted") == 0 ||

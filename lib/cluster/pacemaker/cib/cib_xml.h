@@ -70,6 +70,8 @@ void vouch__word_boolean(char to[VOUCH_NAME_SIZE], const char *text);
 /* "1"; a million and more is "INFINITY" */
 void vouch__word_number(char to[VOUCH_NAME_SIZE], const char *text);
 
+/* Returns true if the CIB's schema knows only the roles Master and Slave. */
+int vouch__cib_has_old_roles(const xmlNode *cib);
 /* "Promoted", or "Master" as it was called. */
 int vouch__word_is_promoted(const char *text);
 

@@ -291,6 +291,8 @@ static void voters_read(cmap_handle_t map, struct vouch_view *view)
 	if (equal && view->two_node == VOUCH_NO &&
 	    vouch__corosync_is_one_of_many(view, &few))
 		view->two_node = VOUCH_YES;
+	/* A quorum device is one more voter (rule 805). */
+	view->voters += few.device_votes > 0;
 }
 
 static enum vouch_error_code flags_read(struct vouch_view *view,

@@ -388,7 +388,11 @@ static xmlNode *location_add(xmlNode *constraints, const char *id,
 
 	if (made && xmlNewProp(made, BAD_CAST "id", BAD_CAST id) &&
 	    xmlNewProp(made, BAD_CAST "rsc", BAD_CAST clone) &&
-	    xmlNewProp(made, BAD_CAST "role", BAD_CAST "Promoted") &&
+	    xmlNewProp(made, BAD_CAST "role",
+		       BAD_CAST(vouch__cib_has_old_roles(
+					xmlDocGetRootElement(made->doc))
+					? "Master"
+					: "Promoted")) &&
 	    xmlNewProp(made, BAD_CAST "node", BAD_CAST node) &&
 	    xmlNewProp(made, BAD_CAST "score", BAD_CAST score))
 		return made;

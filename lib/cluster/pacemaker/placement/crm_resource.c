@@ -5,6 +5,7 @@
  * them, so `pcs` and `crm` show them and can undo them.
  */
 #include <crm/common/results.h>
+#include <time.h>
 
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/cib/cib_xml.h"
@@ -18,13 +19,20 @@ struct command {
 	int is_for_clone; /* otherwise it is for the primitive */
 	const char *node; /* may be NULL */
 	const char *options[3];
-	int accepted;			     /* an exit code besides 0 */
+	long promoted_s; /* a constraint on the promoted role lasts so long */
+	int accepted;	 /* an exit code besides 0 */
 	const struct vouch_cluster *cluster; /* set by command_run() */
 };
 
+struct target {
+	char id[VOUCH_RESOURCE_ID_SIZE];
+	int has_old_roles;
+};
+
 static enum vouch_error_code clone_read(const xmlNode *cib, const void *about,
-					void *id, struct vouch_error *error)
+					void *answer, struct vouch_error *error)
 {
+	struct target *target = answer;
 	const struct vouch_cluster *cluster = about;
 	const char *found = vouch__xml_text(
 		vouch__resource_whole(vouch__resource_find(cib, cluster->name)),
@@ -34,8 +42,49 @@ static enum vouch_error_code clone_read(const xmlNode *cib, const void *about,
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"Pacemaker has no resource '%s'",
 					cluster->name);
-	memcpy(id, found, strlen(found) + 1);
+	memcpy(target->id, found, strlen(found) + 1);
+	target->has_old_roles = vouch__cib_has_old_roles(cib);
 	return VOUCH_OK;
+}
+
+/* crm_resource writes the role Promoted, which a schema before 3.7 rejects.
+ * This writes the same constraint with the role Master, in the place of an
+ * earlier one. Neither an XML id nor a member's name needs escaping. */
+static enum vouch_error_code old_constraint_write(const struct command *command,
+						  const char *clone,
+						  struct vouch_error *error)
+{
+	const int bans = strcmp(command->verb, "--ban") == 0;
+	const time_t end = time(NULL) + command->promoted_s;
+	char id[2 * VOUCH_RESOURCE_ID_SIZE], rule[sizeof(id)];
+	char xml[8 * sizeof(id)], until[VOUCH_CLOCK_SIZE];
+	const char *argv[] = {
+		VOUCH_CIBADMIN, "--delete", "--scope=constraints",
+		"--xml-text",	xml,	    NULL
+	};
+	struct tm parts;
+
+	(void)strftime(until, sizeof(until), "%F %TZ", gmtime_r(&end, &parts));
+	VOUCH_TRY(bans ? VOUCH_BUILD(id, error, "cli-ban-%s-on-%s", clone,
+				     command->node)
+		       : VOUCH_BUILD(id, error, "cli-prefer-%s", clone));
+	VOUCH_TRY(bans ? VOUCH_BUILD(rule, error, "%s-rule", id)
+		       : VOUCH_BUILD(rule, error, "cli-prefer-rule-%s", clone));
+	VOUCH_TRY(VOUCH_BUILD(xml, error, "<rsc_location id='%s'/>", id));
+	VOUCH_TRY(vouch__cluster_tool_run_accepting(argv, CRM_EX_NOSUCH,
+						    command->failure, error));
+	VOUCH_TRY(VOUCH_BUILD(
+		xml, error,
+		"<rsc_location id='%s' rsc='%s' role='Master'>"
+		"<rule id='%s' score='%sINFINITY' boolean-op='and'>"
+		"<expression id='%s-expr' attribute='#uname' operation='eq' "
+		"value='%s' type='string'/>"
+		"<date_expression id='%s-lifetime' operation='lt' end='%s'/>"
+		"</rule></rsc_location>",
+		id, clone, rule, bans ? "-" : "", id, command->node, id,
+		until));
+	argv[1] = "--create";
+	return vouch__cluster_tool_run(argv, command->failure, error);
 }
 
 static enum vouch_error_code command_work(const void *input, void *output,
@@ -43,21 +92,29 @@ static enum vouch_error_code command_work(const void *input, void *output,
 					  struct vouch_error *error)
 {
 	const struct command *command = input;
-	char id[VOUCH_RESOURCE_ID_SIZE], resource[VOUCH_RESOURCE_ID_SIZE + 16];
+	struct target target = { 0 };
+	char resource[VOUCH_RESOURCE_ID_SIZE + 16], lifetime[48];
 	char node[VOUCH_NAME_SIZE + 16];
 	const char *argv[8] = { VOUCH_CRM_RESOURCE, command->verb, resource,
 				node };
 
 	(void)output;
-	VOUCH_COPY(id, command->cluster->name);
+	VOUCH_COPY(target.id, command->cluster->name);
 	if (command->is_for_clone)
-		VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster, id,
-					      deadline, error));
-	VOUCH_TRY(VOUCH_BUILD(resource, error, "--resource=%s", id));
+		VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster,
+					      &target, deadline, error));
+	if (command->promoted_s > 0 && target.has_old_roles)
+		return old_constraint_write(command, target.id, error);
+	VOUCH_TRY(VOUCH_BUILD(resource, error, "--resource=%s", target.id));
 	if (command->node)
 		VOUCH_TRY(VOUCH_BUILD(node, error, "--node=%s", command->node));
 	memcpy(&argv[command->node ? 4 : 3], command->options,
 	       sizeof(command->options));
+	if (command->promoted_s > 0) {
+		VOUCH_PRINT(lifetime, "--lifetime=PT%ldS", command->promoted_s);
+		argv[4] = "--promoted";
+		argv[5] = lifetime;
+	}
 	return vouch__cluster_tool_run_accepting(argv, command->accepted,
 						 command->failure, error);
 }
@@ -243,14 +300,13 @@ static enum vouch_error_code prefer(const struct vouch_cluster *cluster,
 				    struct vouch_deadline deadline,
 				    struct vouch_error *error)
 {
-	char lifetime[48];
 	const struct command move = {
 		"requesting a switchover",
 		"could not create the constraint for the new primary",
 		"--move",
 		.is_for_clone = 1,
 		.node = node,
-		.options = { "--promoted", lifetime },
+		.promoted_s = lasts_ms / 1000 + 1,
 	};
 	/* Without a node, this would also remove an operator's bans. */
 	const struct command clear = {
@@ -259,7 +315,6 @@ static enum vouch_error_code prefer(const struct vouch_cluster *cluster,
 		.node = node,
 	};
 
-	VOUCH_PRINT(lifetime, "--lifetime=PT%ldS", lasts_ms / 1000 + 1);
 	return command_run(cluster, lasts_ms == 0 ? clear : move, deadline,
 			   error);
 }
@@ -297,7 +352,7 @@ static enum vouch_error_code yield(struct vouch_cluster *cluster,
 		"--ban",
 		.is_for_clone = 1,
 		.node = held,
-		.options = { "--promoted", "--lifetime=PT45S" },
+		.promoted_s = 45,
 	};
 
 	VOUCH_TRY(

@@ -6,6 +6,7 @@
 #include "cluster/pacemaker/records/cib_records.h"
 
 #include "cluster/pacemaker/cib/cib_xml.h"
+#include "common/json.h"
 
 void vouch__grant_id(const char *name, uint64_t epoch,
 		     char id[VOUCH_RECORD_ID_SIZE])
@@ -205,6 +206,43 @@ static int has_epoch(const struct vouch_cluster_grant *grants, uint32_t count,
 	return 0;
 }
 
+void vouch__cib_revived_read(const xmlNode *cib, const char *name,
+			     struct vouch_revived *revived)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+	struct vouch_generation generation;
+	struct vouch_cluster_grant grant;
+	char id[VOUCH_RECORD_ID_SIZE];
+	uint64_t begun, after;
+	const char *text;
+
+	memset(revived, 0, sizeof(*revived));
+	if (!VOUCH_FITS(id, "vouch-%s-" VOUCH_NAMED_SITE_REQUEST, name) ||
+	    vouch__cib_record_find(cib, id, &text) != 1 || !text ||
+	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK ||
+	    vouch__json_get_u64(json, "generation", INT64_MAX, &begun, NULL) !=
+		    VOUCH_OK ||
+	    vouch__json_get_u64(json, "after", INT64_MAX, &after, NULL) !=
+		    VOUCH_OK)
+		return;
+	vouch__cib_generation_read(cib, name, &generation);
+	if (begun == 0 || generation.since < begun)
+		return;
+	revived->has_prompt = 1;
+	for (const xmlNode *set = first_set(cib);
+	     set && revived->count < VOUCH_COUNT(revived->epochs);
+	     set = vouch__xml_next(set, "cluster_property_set")) {
+		text = vouch__xml_text(vouch__xml_first(set, NULL), "value");
+		if (!text || vouch__grant_decode(text, &grant, VOUCH_IGNORED) !=
+				     VOUCH_OK)
+			continue;
+		vouch__grant_id(name, grant.epoch, id);
+		if (record_text(set, id) && grant.epoch > after &&
+		    vouch__starts_with(grant.request_id, "taken-loss"))
+			revived->epochs[revived->count++] = grant.epoch;
+	}
+}
+
 enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 					     const char *name,
 					     struct vouch_cluster_grant *grants,
@@ -213,9 +251,11 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 {
 	char prefix[VOUCH_RECORD_ID_SIZE];
 	const xmlNode *set = first_set(cib);
+	struct vouch_revived revived;
 	uint32_t found = 0;
 	size_t length;
 
+	vouch__cib_revived_read(cib, name, &revived);
 	if (VOUCH_BUILD(prefix, error, "vouch-%s-" VOUCH_STEM_GRANT, name) !=
 	    VOUCH_OK)
 		return VOUCH_E_LIMIT;
@@ -228,6 +268,9 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 		    is_of_another(id + length))
 			continue;
 		VOUCH_TRY(grant_read(set, id, id + length, &grant, error));
+		if (revived.count > 0 && (grant.epoch == revived.epochs[0] ||
+					  grant.epoch == revived.epochs[1]))
+			continue;
 		if (has_epoch(grants, found, grant.epoch))
 			return damaged(error, id, "its epoch appears twice");
 		if (found >= *count)

@@ -52,7 +52,18 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__seal_decode(const char *text, struct vouch_cluster_seal *seal,
 		   struct vouch_error *error);
 
-/* All grants of the database, ascending by epoch. More than fit is
+/* The prompt of `vouch site lost` in a CIB that was pushed after that command
+ * began, and the command's grants. pacemaker_arrival.c explains why both are
+ * void. */
+struct vouch_revived {
+	int has_prompt;
+	uint32_t count;
+	uint64_t epochs[2];
+};
+void vouch__cib_revived_read(const xmlNode *cib, const char *name,
+			     struct vouch_revived *revived);
+
+/* All other grants of the database, ascending by epoch. More than fit is
  * VOUCH_E_LIMIT: none may be overlooked. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_grants_read(const xmlNode *cib, const char *name,

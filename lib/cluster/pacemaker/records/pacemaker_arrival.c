@@ -10,6 +10,13 @@
  * admin_epoch is raised afterwards, as for every claim. Otherwise a node could
  * not detect that an older CIB has removed the grants, and would report to the
  * other site that this site still follows.
+ *
+ * Once a node has seen a CIB without the prompt of `vouch site lost`, the other
+ * site may promote a node. No saved CIB may then bring the confirmation back.
+ * So admin_epoch, which no push lowers, is raised when a prompt begins, before
+ * it ends, and before a node relies on a pushed CIB. A CIB that was saved with
+ * the prompt is then recognised, and its prompt and grants are void. If the
+ * confirmation had taken effect, a journal has those grants.
  */
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/ipc/daemons.h"
@@ -31,9 +38,12 @@ static enum vouch_error_code prompt_check(const xmlNode *cib,
 					     .cluster = it->cluster,
 					     .key = VOUCH_NAMED_SITE_REQUEST };
 	char text[VOUCH_RECORD_SIZE];
+	struct vouch_revived revived;
 
+	vouch__cib_revived_read(cib, it->cluster->name, &revived);
 	VOUCH_TRY(vouch__record_text_read(cib, &record, text, error));
-	if (text[0] != '\0' && strcmp(text, it->takeover->prompt) == 0)
+	if (!revived.has_prompt && text[0] != '\0' &&
+	    strcmp(text, it->takeover->prompt) == 0)
 		return VOUCH_OK;
 	return vouch__error_set(
 		error, VOUCH_E_CONFLICT,
@@ -149,4 +159,98 @@ enum vouch_error_code vouch__pacemaker_grants_create(
 
 	vouch__pacemaker_look_end(cluster);
 	return vouch__job_run(cluster, &job, &it, NULL, deadline, error);
+}
+
+/* --- the prompt ----------------------------------------------------------- */
+
+struct request {
+	struct vouch_record record;
+	struct vouch_revived revived;
+	int needs_raise;
+	char *text;
+};
+
+static enum vouch_error_code request_read(const xmlNode *cib, const void *about,
+					  void *answer,
+					  struct vouch_error *error)
+{
+	struct request *it = answer;
+	struct vouch_generation generation;
+
+	vouch__cib_generation_read(cib, about, &generation);
+	it->needs_raise |=
+		generation.since != 0 && generation.since == generation.now;
+	vouch__cib_revived_read(cib, about, &it->revived);
+	return vouch__record_text_read(cib, &it->record, it->text, error);
+}
+
+/* The prompt goes last, because it marks the grants as void. */
+static enum vouch_error_code revived_remove(const struct request *it,
+					    struct vouch_cib_link *link,
+					    struct vouch_error *error)
+{
+	char id[VOUCH_RECORD_ID_SIZE];
+
+	for (uint32_t i = 0; i < it->revived.count; i++) {
+		vouch__grant_id(it->record.cluster->name, it->revived.epochs[i],
+				id);
+		VOUCH_TRY(vouch__record_send(link, VOUCH_CIB_REMOVE, id, NULL,
+					     error));
+	}
+	VOUCH_TRY(vouch__record_id(&it->record, id, error));
+	return vouch__record_send(link, VOUCH_CIB_REMOVE, id, NULL, error);
+}
+
+static enum vouch_error_code request_settle(struct request *it,
+					    struct vouch_cib_link *link,
+					    struct vouch_error *error)
+{
+	const struct vouch_raise raise = { .check = NULL };
+
+	for (int i = 0; i < UPDATES_MAX; i++) {
+		VOUCH_TRY(vouch__cib_ask(link, request_read,
+					 it->record.cluster->name, it, error));
+		if (!it->needs_raise && !it->revived.has_prompt)
+			return VOUCH_OK;
+		VOUCH_TRY(it->needs_raise
+				  ? vouch__generation_raise(link, &raise, error)
+				  : revived_remove(it, link, error));
+		it->needs_raise = 0;
+	}
+	return vouch__error_set(error, VOUCH_E_BUSY,
+				"the CIB is being replaced repeatedly");
+}
+
+static enum vouch_error_code settle_work(const void *input, void *output,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
+{
+	struct request it = *(const struct request *)input;
+	struct vouch_cib_link *link;
+	enum vouch_error_code code;
+
+	it.text = output;
+	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
+	code = request_settle(&it, link, error);
+	vouch__cib_disconnect(link);
+	return code;
+}
+
+enum vouch_error_code vouch__pacemaker_site_request(
+	struct vouch_cluster *cluster, struct vouch_deadline deadline,
+	int outdates, char text[VOUCH_NAMED_SIZE], struct vouch_error *error)
+{
+	static const struct vouch_job job = {
+		"reading the request of 'vouch site'", VOUCH_NAMED_SIZE,
+		.work = settle_work
+	};
+	const struct request it = {
+		.record = { .type = &vouch__named_type,
+			    .cluster = cluster,
+			    .key = VOUCH_NAMED_SITE_REQUEST },
+		.needs_raise = outdates
+	};
+
+	vouch__pacemaker_look_end(cluster);
+	return vouch__job_run(cluster, &job, &it, text, deadline, error);
 }

@@ -293,6 +293,7 @@ static void passed_over_remove(const struct claim *claim,
 	VOUCH_LOCAL(struct grants_slip, slip);
 
 	if (claim->grant.follows == 0 ||
+	    claim->grant.follows + 1 == claim->grant.epoch ||
 	    vouch__cib_ask(link, slip_read, claim->cluster, slip,
 			   VOUCH_IGNORED) != VOUCH_OK ||
 	    !epoch_of(slip, claim->grant.epoch))

@@ -3,6 +3,7 @@
  * configuration files, so the function returns only names and errors. */
 #include "common/log_line.h"
 #include "engines/postgresql/admin/reload.h"
+#include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
 
 /* clang-format off */
@@ -43,15 +44,15 @@ static const char offer_sql[] =
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 /* clang-format on */
 
-int vouch__pg_reload_offer(const struct vouch_config *config,
-			   PGconn *connection, struct vouch_deadline deadline)
+int vouch__pg_function_offer(const struct vouch_config *config,
+			     PGconn *connection, const char *sql,
+			     struct vouch_deadline deadline)
 {
 	const char *const role[] = { config->repl_user };
 	struct vouch_error error = { 0 };
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_query(connection, offer_sql, role, 1, deadline,
-				&result, NULL, &error);
+	enum vouch_error_code code = vouch__pg_query(
+		connection, sql, role, 1, deadline, &result, NULL, &error);
 
 	if (code == VOUCH_OK && PQntuples(result) == 0)
 		return 0;
@@ -60,9 +61,17 @@ int vouch__pg_reload_offer(const struct vouch_config *config,
 				     deadline, NULL, &error);
 	if (code != VOUCH_OK)
 		vouch__log(LOG_WARNING,
-			   "could not create function vouch.reload(): %s",
+			   "could not create a function in schema vouch: %s",
 			   error.text);
 	return code == VOUCH_OK;
+}
+
+int vouch__pg_reload_offer(const struct vouch_config *config,
+			   PGconn *connection, struct vouch_deadline deadline)
+{
+	vouch__pg_drift_offer(config, connection, deadline);
+	return vouch__pg_function_offer(config, connection, offer_sql,
+					deadline);
 }
 
 static enum vouch_error_code reload_call(PGconn *connection,

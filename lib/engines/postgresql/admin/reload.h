@@ -12,8 +12,12 @@ struct vouch_reloaded {
 	char errors[2048];  /* in the configuration files, or "" */
 };
 
-/* Creates the function if this is a primary that lacks it. `connection` is a
- * superuser's. Returns true if the function was created. */
+/* `sql` takes the members' role, and returns the DDL if a function is missing.
+ * `connection` is a superuser's. Returns true if the function was created. */
+int vouch__pg_function_offer(const struct vouch_config *config,
+			     PGconn *connection, const char *sql,
+			     struct vouch_deadline deadline);
+/* Does that for vouch.configuration(), and then for vouch.reload(). */
 int vouch__pg_reload_offer(const struct vouch_config *config,
 			   PGconn *connection, struct vouch_deadline deadline);
 

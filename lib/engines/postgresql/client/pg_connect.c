@@ -362,6 +362,10 @@ vouch__pg_connect_ordinary(const struct vouch_config *config,
 	const enum vouch_error_code code = member_connect_as(
 		"false", config, member, &patience, connection, &refusal, error);
 
+	/* A server that rejects the login may be a running primary. */
+	if (code != VOUCH_OK &&
+	    (refusal.password_missing || vouch__starts_with(refusal.state, "28")))
+		return VOUCH_E_PERMISSION;
 	return code != VOUCH_OK && is_full(refusal.state) ? VOUCH_E_BUSY : code;
 }
 

@@ -26,6 +26,10 @@ struct vouch_promoted {
 	char at[VOUCH_NAME_SIZE];
 };
 
+enum vouch_error_code vouch__pg_pins_observe(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_local *local,
+					     struct vouch_error *error);
 enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
 					      struct vouch_deadline deadline,
 					      struct vouch_local *local,

@@ -67,7 +67,7 @@ enum column {
  * CASE keeps functions from being called in the wrong state of the server. The
  * functions behind the views are asked: a view joins what is not needed here, and
  * clients wait for a promotion that asks this. */
-static const char question[] =
+static const char pins_question[] =
 	"SELECT pg_is_in_recovery(), "
 	"(SELECT system_identifier FROM pg_control_system()), "
 	"CASE WHEN pg_is_in_recovery() THEN greatest("
@@ -96,7 +96,10 @@ static const char question[] =
 	"(SELECT string_agg(w.name || '=' || w.value, E'\n')"
 	" FROM unnest($1::text[], $2::text[]) AS w(name, value)"
 	" JOIN pg_show_all_settings() s ON s.name = w.name"
-	" WHERE s.source <> 'command line' AND s.source NOT IN " FROM_SERVER "), "
+	" WHERE s.source <> 'command line' AND s.source NOT IN " FROM_SERVER ")";
+/* These columns follow, from WEAKENED on. They take most of the time. */
+static const char health_columns[] =
+	", "
 	/* Whose own setting goes before the command line. */
 	"(SELECT string_agg(left(concat_ws(' in ', CASE d.setrole WHEN 0"
 	"  THEN 'every role' ELSE 'role ' || pg_get_userbyid(d.setrole) END,"
@@ -157,10 +160,11 @@ static char *setting_values(const struct vouch_pg_settings *settings)
 }
 
 static enum vouch_error_code
-ask(const struct vouch_config *config, PGconn *connection,
+ask(const struct vouch_config *config, PGconn *connection, int with_health,
     struct vouch_deadline deadline, PGresult **result,
     char state[VOUCH_PG_STATE_SIZE], struct vouch_error *error)
 {
+	char question[sizeof(pins_question) + sizeof(health_columns)];
 	struct vouch_pg_settings settings;
 	char *parameters[5] = { NULL, NULL, NULL, NULL, NULL };
 	enum vouch_error_code code =
@@ -168,6 +172,8 @@ ask(const struct vouch_config *config, PGconn *connection,
 
 	*result = NULL;
 	state[0] = '\0';
+	strcpy(stpcpy(question, pins_question),
+	       with_health ? health_columns : "");
 	if (code == VOUCH_OK) {
 		parameters[0] = setting_names(&settings);
 		parameters[1] = setting_values(&settings);
@@ -181,8 +187,8 @@ ask(const struct vouch_config *config, PGconn *connection,
 		else
 			code = vouch__pg_query(connection, question,
 					       (const char *const *)parameters,
-					       5, deadline, result, state,
-					       error);
+					       with_health ? 5 : 2, deadline,
+					       result, state, error);
 	}
 	for (int i = 0; i < 5; i++)
 		free(parameters[i]);
@@ -304,8 +310,23 @@ static void pins_judge(const struct vouch_config *config,
 	hidden_judge(config, PQgetvalue(result, 0, HIDDEN), local);
 }
 
+static int health_read(const PGresult *result, struct vouch_local *local)
+{
+	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
+	local->waits_for_log =
+		vouch__pg_value_answer(result, 0, WAITS_FOR_LOG) == VOUCH_YES;
+	remarks_read(result, local);
+	return vouch__pg_value_u32(result, 0, WAITING, &local->waiting) &&
+	       vouch__pg_value_text(result, 0, WAITING_SINCE,
+				    local->waiting_since,
+				    sizeof(local->waiting_since)) &&
+	       /* A null reads as no text. */
+	       vouch__pg_streams_parse(PQgetvalue(result, 0, STREAMS), local);
+}
+
 static enum vouch_error_code answer_read(const struct vouch_config *config,
 					 const PGresult *result,
+					 int with_health,
 					 struct vouch_local *local,
 					 struct vouch_error *error)
 {
@@ -318,20 +339,11 @@ static enum vouch_error_code answer_read(const struct vouch_config *config,
 	    !vouch__pg_value_u64(result, 0, POSITION, &local->position) ||
 	    !vouch__pg_value_u64(result, 0, STARTED,
 				 &local->start_generation) ||
-	    !vouch__pg_value_u32(result, 0, WAITING, &local->waiting) ||
-	    !vouch__pg_value_text(result, 0, WAITING_SINCE,
-				  local->waiting_since,
-				  sizeof(local->waiting_since)) ||
-	    /* A null reads as no text. */
-	    !vouch__pg_streams_parse(PQgetvalue(result, 0, STREAMS), local))
+	    (with_health && !health_read(result, local)))
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the local server returned an invalid "
 					"result");
-	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
-	local->waits_for_log =
-		vouch__pg_value_answer(result, 0, WAITS_FOR_LOG) == VOUCH_YES;
 	pins_judge(config, result, local);
-	remarks_read(result, local);
 	local->state =
 		recovery == VOUCH_YES ? VOUCH_RUN_STANDBY : VOUCH_RUN_WRITABLE;
 	return VOUCH_OK;
@@ -570,10 +582,11 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 	return ending_look(config, local, error);
 }
 
-enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
-					      struct vouch_deadline deadline,
-					      struct vouch_local *local,
-					      struct vouch_error *error)
+static enum vouch_error_code observe(const struct vouch_config *config,
+				     int with_health,
+				     struct vouch_deadline deadline,
+				     struct vouch_local *local,
+				     struct vouch_error *error)
 {
 	char refused_with[VOUCH_PG_STATE_SIZE];
 	PGconn *connection;
@@ -585,13 +598,14 @@ enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
 				   error);
 	if (code != VOUCH_OK)
 		return silence_read(config, refused_with, local, code, error);
-	code = ask(config, connection, deadline, &result, refused_with, error);
+	code = ask(config, connection, with_health, deadline, &result,
+		   refused_with, error);
 	if (code == VOUCH_OK)
-		code = answer_read(config, result, local, error);
-	if (code == VOUCH_OK &&
+		code = answer_read(config, result, with_health, local, error);
+	if (code == VOUCH_OK && with_health &&
 	    vouch__pg_value_answer(result, 0, PAUSED) == VOUCH_YES)
 		starved_find(config, connection, deadline, local);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK && with_health)
 		code = records_look(config, connection, result, deadline, local,
 				    error);
 	PQclear(result);
@@ -604,6 +618,22 @@ enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
 	return code != VOUCH_OK && refused_with[0] != '\0'
 		       ? silence_read(config, refused_with, local, code, error)
 		       : code;
+}
+
+enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_local *local,
+					      struct vouch_error *error)
+{
+	return observe(config, 1, deadline, local, error);
+}
+
+enum vouch_error_code vouch__pg_pins_observe(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_local *local,
+					     struct vouch_error *error)
+{
+	return observe(config, 0, deadline, local, error);
 }
 
 /* --- The streaming members --- */

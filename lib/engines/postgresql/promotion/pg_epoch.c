@@ -14,6 +14,7 @@
 #include "common/json.h"
 #include "common/log_line.h"
 #include "engines/postgresql/admin/reload.h"
+#include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/promotion/promotion.h"
@@ -614,4 +615,5 @@ void vouch__pg_rights_renew(const struct vouch_config *config,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	vouch__pg_catalogs_grant(config, connection, deadline);
+	vouch__pg_drift_offer(config, connection, deadline);
 }

@@ -495,6 +495,24 @@ vouch__pg_commit_find(const struct vouch_branch_log *log, uint32_t xid)
 			      : NULL;
 }
 
+/* The reader skips forward over a record that was overwritten. A prev-link to
+ * such a record would lead in a circle. */
+static enum vouch_error_code step_back(struct vouch_pg_wal *wal,
+				       struct vouch_pg_record *record,
+				       struct vouch_error *error)
+{
+	const uint64_t from = record->lsn;
+
+	VOUCH_TRY(
+		vouch__pg_wal_record(wal, record->previous, 0, record, error));
+	if (record->lsn < from)
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_MALFORMED,
+		"the WAL record at %X/%X has an incorrect prev-link",
+		VOUCH_LSN(from));
+}
+
 enum vouch_error_code vouch__pg_branch_commits(struct vouch_diverged *branch,
 					       uint64_t fork_lsn,
 					       struct vouch_error *error)
@@ -513,8 +531,7 @@ enum vouch_error_code vouch__pg_branch_commits(struct vouch_diverged *branch,
 			 vouch__pg_record_is_commit(&record))
 			code = commit_read(&it, &record, error);
 		if (code == VOUCH_OK && !branch->is_whole)
-			code = vouch__pg_wal_record(&log->wal, record.previous,
-						    0, &record, error);
+			code = step_back(&log->wal, &record, error);
 	}
 	free(it.decoded.content);
 	if (log->count > 0)

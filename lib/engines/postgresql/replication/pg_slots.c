@@ -104,6 +104,9 @@ static enum vouch_error_code slot_create(PGconn *connection, const char *slot,
 		connection, "CREATE_REPLICATION_SLOT %s PHYSICAL RESERVE_WAL",
 		slot, deadline, state, error);
 
+	/* A candidate may just have created the slot itself. */
+	if (code == VOUCH_E_ENGINE && strcmp(state, "42710") == 0)
+		return VOUCH_OK;
 	if (code == VOUCH_E_ENGINE &&
 	    (strcmp(state, "53400") == 0 || strcmp(state, "55000") == 0))
 		return vouch__error_prefix(

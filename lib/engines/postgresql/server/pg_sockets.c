@@ -183,9 +183,10 @@ char *vouch__pg_sockets_make(const struct vouch_config *config)
 {
 	char told[VOUCH_PATH_SIZE];
 
-	/* Where that cannot be told the server complains of the same at its
-	 * start. */
-	if (vouch__pg_configured_ask(config, "unix_socket_directories",
+	/* Running the program takes a fifth of the server's start. If it fails,
+	 * the server reports the same error. */
+	if (!vouch__pg_own_value(config, "unix_socket_directories", told) &&
+	    vouch__pg_configured_ask(config, "unix_socket_directories",
 				     vouch__deadline_in(ASK_MS), told,
 				     NULL) != VOUCH_OK)
 		told[0] = '\0';

@@ -92,7 +92,7 @@ files_prepare(const struct vouch_config *config,
 /* A new database has a thousand. The deepest is pg_tblspc/N/PG_15_N/N. */
 enum { MANY = 3000, DEPTH = 4 };
 /* A disk writes that in about the time that a thousand files take. */
-enum { LITTLE_KB = 32 << 10 };
+enum { LITTLE_KB = 128 << 10 };
 
 /* Of the whole machine: a file system's sync waits for others' files, too. */
 static int is_little_unwritten(void)

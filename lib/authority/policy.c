@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "authority/policy.h"
+
+#include "authority/gate.h"
+#include "common/log_line.h"
+#include "kernel/decide.h"
+#include "records/authority/cluster_records.h"
+#include "records/authority/contract_file.h"
+#include "records/authority/marker.h"
+#include "records/events/cluster_history.h"
+#include "storage/state_file.h"
+
+enum { COLLECT_MS = 20000 };
+
+/* --- the state file ------------------------------------------------------- */
+
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(vouch_policy_state, continues_alone, "continues", BOOL),
+	VOUCH_FIELD(vouch_policy_state, rejoins_itself, "rejoins", BOOL),
+	VOUCH_FIELD(vouch_policy_state, lowered, "lowered", U64),
+	VOUCH_FIELD(vouch_policy_state, raised, "raised", U64),
+	VOUCH_FIELD(vouch_policy_state, rejoined, "rejoined", U64),
+	VOUCH_FIELD_MAY(vouch_policy_state, refusal, "refusal", NAME,
+			VOUCH_MAY_LACK),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(vouch_policy_state, fields);
+
+void vouch__policy_state_read(const struct vouch_config *config,
+			      struct vouch_policy_state *state)
+{
+	/* After an error the counts begin again. */
+	(void)!vouch__state_load(config, VOUCH_FILE_POLICY, &shape, state,
+				 VOUCH_IGNORED);
+}
+
+static void state_write(const struct vouch_config *config,
+			const struct vouch_policy_state *state)
+{
+	struct vouch_error error = { 0 };
+
+	if (vouch__state_store(config, VOUCH_FILE_POLICY, &shape, state,
+			       &error) != VOUCH_OK)
+		vouch__log(LOG_WARNING, "%s", error.text);
+}
+
+void vouch__policy_choice_note(const struct vouch_config *config)
+{
+	struct vouch_policy_state state;
+
+	vouch__policy_state_read(config, &state);
+	if (state.continues_alone == config->continues_alone &&
+	    state.rejoins_itself == config->rejoins_itself)
+		return;
+	state.continues_alone = config->continues_alone;
+	state.rejoins_itself = config->rejoins_itself;
+	state_write(config, &state);
+}
+
+void vouch__policy_refusal_note(const struct vouch_config *config,
+				const char *text)
+{
+	struct vouch_policy_state state;
+
+	vouch__policy_state_read(config, &state);
+	if (strcmp(state.refusal, text) == 0)
+		return;
+	if (text[0] != '\0')
+		vouch__log(LOG_NOTICE, "the policy cannot act: %s", text);
+	VOUCH_PRINT(state.refusal, "%s", text);
+	state_write(config, &state);
+}
+
+void vouch__policy_step_count(const struct vouch_config *config,
+			      enum vouch_claim_kind kind)
+{
+	struct vouch_policy_state state;
+
+	vouch__policy_state_read(config, &state);
+	state.lowered += kind == VOUCH_KIND_LOWER;
+	state.raised += kind == VOUCH_KIND_RAISE;
+	state.rejoined += kind == VOUCH_KIND_REJOIN;
+	state.refusal[0] = '\0';
+	state_write(config, &state);
+}
+
+/* --- the grants ----------------------------------------------------------- */
+
+static int full_k_of(const char *request_id, int otherwise)
+{
+	int k;
+
+	return sscanf(request_id, VOUCH_LOWERED "%2d-", &k) == 1 ||
+			       sscanf(request_id, VOUCH_RAISED "%2d-", &k) == 1
+		       ? k
+		       : otherwise;
+}
+
+char *vouch__policy_prefix(struct vouch_context *context,
+			   char id[VOUCH_NAME_SIZE])
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	const struct vouch_config *config = context->config;
+	const struct vouch_cluster_grant *last = NULL;
+	struct vouch_contract_change change;
+	uint32_t count = VOUCH_GRANTS_MAX;
+	int is_changed, full;
+
+	if (vouch__records_grants(context->journal, grants, &count,
+				  VOUCH_IGNORED) == VOUCH_OK)
+		last = vouch__granted_last(grants, count,
+					   VOUCH_GRANTED_STANDING);
+	if (!last)
+		return id;
+	is_changed = vouch__contract_change_read(config, &change,
+						 VOUCH_IGNORED) == VOUCH_OK &&
+		     change.epoch == last->epoch && change.terms.k == config->k;
+	full = full_k_of(last->request_id, is_changed ? last->k : 0);
+	/* A standby keeps a lowered contract until it is restarted. */
+	if (is_changed ? !change.is_by_policy : config->k >= full)
+		return id;
+	return id + snprintf(id, VOUCH_NAME_SIZE, "%s%d-",
+			     config->k < full ? VOUCH_LOWERED : VOUCH_RAISED,
+			     full);
+}
+
+int vouch__policy_full_k(const struct vouch_config *config)
+{
+	struct vouch_marker marker;
+
+	return vouch__marker_read(config, &marker, VOUCH_IGNORED) == VOUCH_OK
+		       ? full_k_of(marker.request_id, config->k)
+		       : config->k;
+}
+
+int vouch__policy_is_changing(const struct vouch_config *config)
+{
+	struct vouch_contract_change change;
+
+	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       change.is_by_policy;
+}
+
+/* --- the requests --------------------------------------------------------- */
+
+/* A lowered contract is raised even if the policy was switched off since. */
+static int is_chosen(const struct vouch_config *config,
+		     enum vouch_claim_kind kind)
+{
+	if (kind == VOUCH_KIND_RAISE)
+		return vouch__policy_has_lowered(config);
+	return kind == VOUCH_KIND_LOWER ? config->continues_alone
+					: config->rejoins_itself;
+}
+
+enum vouch_error_code vouch__policy_request(struct vouch_context *context,
+					    struct vouch_policy_step *step,
+					    int is_trial,
+					    struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
+	struct vouch_request request = { .origin = VOUCH_ORIGIN_PACEMAKER };
+	struct vouch_policy_state state;
+	struct vouch_permit permit;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0,
+				       vouch__deadline_in(COLLECT_MS), evidence,
+				       error));
+	step->primary_epoch = vouch__newest_epoch(evidence);
+	VOUCH_TRY(VOUCH_BUILD(step->request, error, "%s-%" PRIu64 "-%.32s",
+			      vouch__name_of(&vouch__names_claim, step->kind),
+			      step->primary_epoch, context->config->node));
+	VOUCH_COPY(evidence->request.id, step->request);
+	evidence->request.authorized =
+		is_chosen(context->config, step->kind) ? VOUCH_YES : VOUCH_NO;
+	evidence->claim = (struct vouch_claim){ step->kind, step->epoch };
+	evidence->offer.contract = step->wanted;
+	evidence->branch.directory.system_id = step->system_id;
+	code = vouch__gate_ask(evidence, error);
+	vouch__policy_state_read(context->config, &state);
+	if (code == VOUCH_OK ? is_trial
+			     : strcmp(state.refusal, error->text) == 0)
+		return code;
+	code = vouch__gate_pass(context, evidence, &permit, error);
+	vouch__log(LOG_NOTICE, "the policy's request %s is %s (P6-S1)",
+		   step->request, code == VOUCH_OK ? "permitted" : "refused");
+	return code;
+}
+
+enum vouch_error_code vouch__policy_check(const struct vouch_evidence *evidence,
+					  enum vouch_claim_kind kind,
+					  struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_evidence, asked);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+
+	*asked = *evidence;
+	asked->claim.kind = kind;
+	asked->request.authorized = VOUCH_YES;
+	return vouch__policy_applies(asked, verdict)
+		       ? VOUCH_OK
+		       : vouch__gate_veto(asked, verdict, error);
+}
+
+enum vouch_error_code
+vouch__policy_restart_check(const struct vouch_recovery *recovery,
+			    struct vouch_error *error)
+{
+	const char *threshold = recovery->migration_threshold;
+	const char *on_fail = recovery->default_on_fail;
+
+	if ((threshold[0] == '\0' || strcmp(threshold, "0") == 0 ||
+	     strstr(threshold, "INFINITY")) &&
+	    (on_fail[0] == '\0' || strcmp(on_fail, "restart") == 0))
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"Pacemaker counts the restart of the primary as a failure, and "
+		"might leave it stopped. Required: no migration-threshold, "
+		"and no on-fail in op_defaults");
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * The commands that a policy runs, in a background action of the resource
+ * agent. Each records why it was refused (authority/policy.h).
+ */
+#ifndef VOUCH_COMMANDS_POLICIES_H
+#define VOUCH_COMMANDS_POLICIES_H
+
+#include "call/call.h"
+
+/* On the primary: lowers or raises the contract, if that is due now or within a
+ * few seconds. */
+void vouch__contract_by_policy(struct vouch_call *call);
+/* Rejoins this diverged node, or completes a rejoin that the policy began. */
+void vouch__rejoin_by_policy(struct vouch_call *call);
+
+#endif

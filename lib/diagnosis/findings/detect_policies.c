@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* The findings about the policies without_standby and rejoin. */
+#include "diagnosis/findings/detection.h"
+#include "records/authority/cluster_records.h"
+#include "records/events/cluster_history.h"
+
+int is_lowered(const struct look *look)
+{
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+
+	return last && vouch__starts_with(last->request_id, VOUCH_LOWERED);
+}
+
+int detect_lowered_contract(struct detection *it)
+{
+	if (!is_lowered(it->look))
+		return NOT_FOUND;
+	say(it,
+	    "the policy has lowered the contract, so a failover may be vetoed");
+	fix(it, "Start the missing standbys. vouch raises the contract when "
+		"they have caught up.");
+	return FOUND;
+}
+
+static int unprovable(struct detection *it, enum vouch_claim_kind kind,
+		      const char *policy)
+{
+	const struct look *look = it->look;
+	struct vouch_error error = { 0 };
+
+	if (!look->is_evidence_known)
+		return NOT_FOUND;
+	if (vouch__policy_check(&look->evidence, kind, &error) == VOUCH_OK &&
+	    (kind == VOUCH_KIND_REJOIN ||
+	     vouch__policy_restart_check(&look->recovery, &error) ==
+		     VOUCH_OK)) {
+		say(it, "the policy %s applies to this cluster", policy);
+		return NOT_FOUND;
+	}
+	say(it, "the policy %s is refused: %s", policy, error.text);
+	fix(it, "Meet that requirement, or remove %s from the resource.",
+	    policy);
+	return FOUND;
+}
+
+int detect_unprovable_lowering(struct detection *it)
+{
+	return it->look->policy.continues_alone &&
+	       unprovable(it, VOUCH_KIND_LOWER, "without_standby=continue");
+}
+
+int detect_unprovable_rejoin(struct detection *it)
+{
+	return it->look->policy.rejoins_itself &&
+	       unprovable(it, VOUCH_KIND_REJOIN, "rejoin=automatic");
+}
+
+int detect_refused_policy(struct detection *it)
+{
+	const char *refusal = it->look->policy.refusal;
+	char text[DOCTOR_TEXT_SIZE];
+
+	if (refusal[0] == '\0')
+		return NOT_FOUND;
+	VOUCH_PRINT(text, "the policy on %s cannot act: %.800s",
+		    it->look->config->node, refusal);
+	say(it, "%s", text);
+	fix(it, "To see how to take the step manually, run: vouch status");
+	remark(it, text);
+	return FOUND;
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "engines/postgresql/client/client.h"
+#include "engines/postgresql/health/readers.h"
+#include "engines/postgresql/server/settings.h"
+
+/* clang-format off */
+static const char receiver_sql[] =
+	"SELECT sender_host, sender_port, conninfo !~ '" VOUCH_PG_RELAYED "' AND"
+	" (SELECT k > 0 AND $1 = ANY (members) FROM vouch.contract"
+	"  WHERE phase = 'in-force' ORDER BY serial DESC LIMIT 1)"
+	" FROM pg_stat_get_wal_receiver() WHERE status = 'streaming'";
+
+/* The first epoch is an adoption. Another standby may replay a new epoch before
+ * this one has connected. */
+static const char role_sql[] =
+	"SELECT pg_is_in_recovery(), epoch,"
+	" epoch > 1 AND abs(extract(epoch FROM now() - at)) < 15 OR EXISTS (SELECT"
+	VOUCH_PG_HOLDERS(VOUCH_PG_CLAIM_OBJECT) " AND " VOUCH_PG_HOLDER_IS_SUPERUSER
+	") FROM vouch.epoch ORDER BY epoch DESC LIMIT 1";
+/* clang-format on */
+
+void vouch__pg_receiver_observe(const struct vouch_config *config,
+				struct vouch_deadline deadline,
+				struct vouch_receiver *receiver)
+{
+	VOUCH_PG_POOLED(connection, config, NULL);
+	VOUCH_PG_RESULT(result);
+	struct vouch_error error = { 0 };
+	uint32_t port;
+
+	if (vouch__pg_ask_local(config, deadline, &connection, NULL, &error) !=
+		    VOUCH_OK ||
+	    vouch__pg_tables_check(connection, deadline, &error) != VOUCH_OK ||
+	    vouch__pg_query(connection, receiver_sql, VOUCH_LIST(config->node),
+			    1, deadline, &result, NULL, &error) != VOUCH_OK ||
+	    !vouch__pg_value_u32(result, 0, 1, &port))
+		return;
+	receiver->is_synchronous = vouch__pg_value_answer(result, 0, 2);
+	receiver->follows_member = VOUCH_NO;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (member->port == port &&
+		    strcmp(member->host, PQgetvalue(result, 0, 0)) == 0)
+			receiver->follows_member = VOUCH_YES;
+}
+
+enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
+					   const struct vouch_member *member,
+					   struct vouch_deadline deadline,
+					   struct vouch_probe *probe,
+					   struct vouch_error *error)
+{
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
+	enum vouch_error_code code = vouch__pg_connect_ordinary(
+		config, member, deadline, &connection, error);
+
+	memset(probe, 0, sizeof(*probe));
+	if (code != VOUCH_OK && code != VOUCH_E_BUSY &&
+	    code != VOUCH_E_PERMISSION)
+		return code;
+	if (code == VOUCH_OK)
+		code = vouch__pg_tables_check(connection, deadline, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_select(connection, role_sql, deadline, &result,
+					error);
+	if (code == VOUCH_E_TIMEOUT)
+		return code;
+	probe->condition = VOUCH_PRESENT;
+	if (code == VOUCH_OK &&
+	    vouch__pg_value_u64(result, 0, 1, &probe->epoch)) {
+		probe->in_recovery = vouch__pg_value_answer(result, 0, 0);
+		probe->promoting = vouch__pg_value_answer(result, 0, 2);
+	}
+	return VOUCH_OK;
+}

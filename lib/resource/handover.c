@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "resource/handover.h"
+
+#include "engines/postgresql/health/health.h"
+#include "records/authority/fencing_snapshot.h"
+
+enum { STOP_MS = 15000, SEAL_MS = 1000, PAUSE_MS = 25 };
+
+static int is_receiving(const struct agent *agent)
+{
+	return vouch__pg_receives(&agent->config, NULL, agent->deadline,
+				  VOUCH_IGNORED) == VOUCH_YES;
+}
+
+/* Returns true once this standby has replayed all WAL of a stopped primary. */
+static int wal_end_await(const struct agent *agent)
+{
+	struct vouch_deadline deadline = agent_within(agent, STOP_MS);
+	struct vouch_probe own;
+
+	/* This opens the connection while clients can still write. */
+	if (!agent_self_probe(agent, SEAL_MS, &own, VOUCH_IGNORED))
+		return 0;
+	while (is_receiving(agent))
+		if (!vouch__wait(deadline, PAUSE_MS))
+			return 0;
+	deadline = vouch__deadline_within(deadline, SEAL_MS);
+	while (vouch__wait(deadline, PAUSE_MS) &&
+	       agent_self_probe(agent, SEAL_MS, &own, VOUCH_IGNORED))
+		if (own.log_exhausted == VOUCH_YES)
+			return 1;
+	return 0;
+}
+
+static int seal_await(const struct agent *agent, struct vouch_context *context)
+{
+	const struct vouch_deadline patience = agent_within(agent, SEAL_MS);
+
+	while (!vouch__is_handed_over(context, agent->deadline))
+		if (!vouch__wait(patience, PAUSE_MS))
+			return 0;
+	return 1;
+}
+
+static int standby_prepare(struct agent *agent, struct vouch_context *context)
+{
+	const struct vouch_config *config = &agent->config;
+	const struct vouch_member *from = agent_planned_member(agent, "demote");
+	const struct vouch_member *to = agent_planned_member(agent, "promote");
+	const int is_candidate = agent_is_planned(agent, "promote");
+	struct vouch_probe probe;
+
+	/* A primary that is down already has crashed, and leaves no seal. */
+	if (!from || !to || !is_receiving(agent) ||
+	    agent_attempt_is_open(context, agent) ||
+	    (!is_candidate &&
+	     agent->engine->probe(config, to, agent->deadline, &probe,
+				  VOUCH_IGNORED) != VOUCH_OK))
+		return 0;
+	/* A newer plan may have another candidate. */
+	return wal_end_await(agent) && seal_await(agent, context) &&
+	       (is_candidate ||
+		vouch__candidate_fencings_are_noted(config, to)) &&
+	       vouch__comparison_note(context, from);
+}
+
+enum ocf_exitcode agent_await_handover(struct agent *agent)
+{
+	struct vouch_context context = { .progress = agent_log };
+	int is_prepared;
+
+	vouch__questions_begin(agent->engine);
+	is_prepared = agent_contract_open(agent, &context, VOUCH_IGNORED) ==
+			      VOUCH_OK &&
+		      standby_prepare(agent, &context);
+	vouch__context_close(&context);
+	if (is_prepared)
+		(void)agent_follow_soon(agent);
+	vouch__questions_end(agent->engine);
+	return PCMK_OCF_OK;
+}
+
+/* No node is ahead of a primary that was shut down cleanly. */
+void agent_handover_finish(struct agent *agent, struct vouch_context *context)
+{
+	if (!agent->guards && agent->ended_clean && agent_is_succeeded(agent) &&
+	    vouch__comparison_note(
+		    context,
+		    vouch__config_member(&agent->config, agent->config.node)))
+		agent_act_later("follow-soon");
+}

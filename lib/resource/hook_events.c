@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file decides when the hooks run. */
+#include "resource/hook_events.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/wait.h>
+
+#include "common/hooks.h"
+#include "common/log_line.h"
+#include "common/privilege.h"
+#include "engines/postgresql/server/process.h"
+#include "evidence/collect.h"
+#include "records/authority/marker.h"
+#include "standby/rejoin.h"
+
+enum {
+	HOOK_MS = VOUCH_HOOK_S * 1000,
+	/* Then after-stop runs without a primary. This outlasts a promotion
+	 * that times out, and the next one. */
+	PRIMARY_MS = 60000,
+	RETRY_MS = 5000,
+	POLL_MS = 500,
+	LOCK_POLL_MS = 50,
+};
+
+static uint32_t hooks_find(const struct agent *agent, struct vouch_hooks *hooks)
+{
+	if (agent->guards || agent_is_embedded())
+		return 0;
+	(void)vouch__hooks_find(&agent->config, hooks);
+	if (hooks->ignored.code != VOUCH_OK)
+		vouch__log(LOG_WARNING, "%s", hooks->ignored.text);
+	return hooks->count;
+}
+
+/* A demotion locks the directory exclusively, so that no other event of this
+ * node undoes its before-stop. After `ms` the caller continues without the
+ * lock. The end of the process releases the lock. */
+static int turn_take(const struct vouch_hooks *hooks, int kind, int ms)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(ms);
+	const int fd = open(hooks->directory, O_RDONLY | O_CLOEXEC);
+
+	while (fd >= 0 && flock(fd, kind | LOCK_NB) != 0 &&
+	       vouch__wait(deadline, LOCK_POLL_MS))
+		;
+	return fd;
+}
+
+/* Commits are blocked then, so a hook would wait in vain for their end. */
+static int is_to_be_lowered(const struct vouch_config *config)
+{
+	struct vouch_contract_change change;
+	struct vouch_terms now;
+
+	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       change.is_by_policy &&
+	       vouch__contract_file_names(config, &now) &&
+	       change.terms.k < now.k;
+}
+
+void agent_hooks_before_stop(struct agent *agent)
+{
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
+	struct vouch_hook_event event = { "before-stop",
+					  .primary = agent_planned_member(
+						  agent, "promote") };
+	const struct vouch_deadline share = agent_share(agent, 1, 3);
+	const struct vouch_deadline patience =
+		vouch__deadline_within(share, HOOK_MS);
+	int turn;
+
+	if (!event.primary || hooks_find(agent, hooks) == 0 ||
+	    is_to_be_lowered(&agent->config))
+		return;
+	/* A crash of the server makes this a failover, which waits for no hook.
+	 */
+	turn = turn_take(hooks, LOCK_EX, 0);
+	while (turn >= 0 && flock(turn, LOCK_EX | LOCK_NB) != 0 &&
+	       agent->engine->runs(&agent->config) == VOUCH_YES &&
+	       vouch__wait(patience, LOCK_POLL_MS))
+		;
+	event.interrupt = vouch__pg_end_watch(&agent->config);
+	if (agent->engine->runs(&agent->config) == VOUCH_YES) {
+		/* This comes first, because the agent may be killed. */
+		agent_act_later("after-stop");
+		event.deadline = vouch__deadline_within(share, HOOK_MS);
+		vouch__hooks_run(&agent->config, hooks, &event);
+	}
+	if (event.interrupt >= 0)
+		(void)close(event.interrupt);
+}
+
+/* Returns the only member that accepts writes, or NULL. */
+static const struct vouch_member *primary_find(const struct agent *agent)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	struct vouch_context context = { .config = &agent->config,
+					 .engine = agent->engine };
+	const uint32_t count = agent->config.member_count;
+	uint8_t wanted[VOUCH_NODES_MAX];
+	uint32_t at;
+
+	memset(wanted, VOUCH_PROBE_BRIEFLY, sizeof(wanted));
+	vouch__probe_all(&context, wanted, vouch__deadline_in(HOOK_MS), probes);
+	return vouch__primaries_find(probes, count, count, &at) == 1
+		       ? &agent->config.members[at]
+		       : NULL;
+}
+
+enum ocf_exitcode agent_after_stop(struct agent *agent)
+{
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
+	struct vouch_hook_event event = { .name = "after-stop" };
+	struct vouch_error error = { 0 };
+	struct vouch_deadline patience;
+
+	if (vouch__privilege_drop(&agent->config, &error) != VOUCH_OK)
+		return agent_fail(&error);
+	(void)vouch__hooks_find(&agent->config, hooks);
+	/* This action has the timeout of the demotion that it waits for. */
+	(void)turn_take(hooks, LOCK_SH,
+			vouch__deadline_left_ms(agent->deadline));
+	patience = vouch__deadline_in(PRIMARY_MS);
+	while (!event.primary && vouch__wait(patience, POLL_MS))
+		event.primary = primary_find(agent);
+	event.deadline = vouch__deadline_in(HOOK_MS);
+	vouch__hooks_run(&agent->config, hooks, &event);
+	return PCMK_OCF_OK;
+}
+
+void agent_hooks_promoted(struct agent *agent)
+{
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
+
+	if (hooks_find(agent, hooks) > 0)
+		agent_act_later("after-promote");
+}
+
+/* Returns the epoch in which this node is the primary, or 0. */
+static uint64_t epoch_held(const struct agent *agent)
+{
+	struct vouch_marker marker;
+
+	return vouch__marker_read(&agent->config, &marker, VOUCH_IGNORED) ==
+			       VOUCH_OK
+		       ? marker.epoch
+		       : 0;
+}
+
+/* Keeps those of the failed hooks that are still installed, and still safe. */
+static uint32_t failed_keep(const struct agent *agent,
+			    struct vouch_hooks *failed)
+{
+	VOUCH_LOCAL(struct vouch_hooks, now);
+	const uint32_t count = failed->count;
+
+	(void)vouch__hooks_find(&agent->config, now);
+	failed->count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		for (uint32_t j = 0; j < now->count; j++)
+			if (strcmp(failed->paths[i], now->paths[j]) == 0)
+				memcpy(failed->paths[failed->count++],
+				       now->paths[j], VOUCH_PATH_SIZE);
+	return failed->count;
+}
+
+/* A hook that fails is repeated while this promotion lasts. For example, a
+ * pooler on the lost node must be repointed when that node returns. */
+enum ocf_exitcode agent_after_promote(struct agent *agent)
+{
+	VOUCH_LOCAL(struct vouch_hooks, hooks);
+	const struct vouch_config *config = &agent->config;
+	struct vouch_hook_event event = { "after-promote",
+					  .primary = vouch__config_member(
+						  config, config->node) };
+	struct vouch_error error = { 0 };
+	uint64_t epoch;
+	int turn_ms = 0; /* only a repetition can meet the next demotion */
+
+	if (vouch__privilege_drop(config, &error) != VOUCH_OK)
+		return agent_fail(&error);
+	epoch = epoch_held(agent);
+	(void)vouch__hooks_find(config, hooks);
+	do {
+		const int turn = turn_take(hooks, LOCK_SH, turn_ms);
+
+		if (epoch == 0 || epoch_held(agent) != epoch)
+			break;
+		event.deadline = vouch__deadline_in(HOOK_MS);
+		vouch__hooks_run(config, hooks, &event);
+		if (turn >= 0)
+			(void)close(turn);
+		if (hooks->count > 0)
+			vouch__pause(RETRY_MS);
+		while (waitpid(-1, NULL, WNOHANG) > 0) /* the killed hooks */
+			;
+		turn_ms = INT_MAX;
+	} while (failed_keep(agent, hooks) > 0);
+	return PCMK_OCF_OK;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * The resource agent runs the hooks, and no command does. So they also run for
+ * a move with Pacemaker's tools, and after `vouch switchover` was killed.
+ */
+#ifndef VOUCH_RESOURCE_HOOK_EVENTS_H
+#define VOUCH_RESOURCE_HOOK_EVENTS_H
+
+#include "resource/agent.h"
+
+/* Runs the event before-stop, if a promotion is planned. Only a healthy primary
+ * may wait for that (P6-F3). */
+void agent_hooks_before_stop(struct agent *agent);
+/* Starts the background action "after-promote", if this node has hooks. */
+void agent_hooks_promoted(struct agent *agent);
+
+/* The background actions that run the events of the same names. */
+enum ocf_exitcode agent_after_stop(struct agent *agent);
+enum ocf_exitcode agent_after_promote(struct agent *agent);
+
+#endif

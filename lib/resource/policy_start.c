@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "resource/policy_start.h"
+
+#include "authority/policy.h"
+#include "standby/rejoin.h"
+
+int agent_is_to_rejoin(const struct agent *agent)
+{
+	return agent->config.rejoins_itself &&
+	       (agent_is_parted(agent) ||
+		vouch__rejoin_is_by_policy(&agent->config));
+}
+
+static int is_change_due(const struct vouch_config *config,
+			 const struct vouch_local *local)
+{
+	struct vouch_terms terms;
+	int streaming = 0;
+
+	if (local->state != VOUCH_RUN_WRITABLE)
+		return 0;
+	vouch__terms_of_config(config, &terms);
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		streaming += stream->streaming == VOUCH_YES &&
+			     vouch__terms_has(&terms, stream->name);
+	return vouch__policy_is_changing(config) ||
+	       (streaming < config->k && config->continues_alone) ||
+	       (streaming > config->k && vouch__policy_has_lowered(config));
+}
+
+void agent_policy_look(const struct agent *agent,
+		       const struct vouch_local *local)
+{
+	if (agent->guards || agent_is_embedded())
+		return;
+	vouch__policy_choice_note(&agent->config);
+	/* A probe that finds the server stopped is followed by its start. */
+	if (is_change_due(&agent->config, local) ||
+	    (agent_is_to_rejoin(agent) &&
+	     (local->state == VOUCH_RUN_CLOSED ||
+	      vouch__rejoin_is_by_policy(&agent->config))))
+		agent_act_later("policy");
+	else
+		vouch__policy_refusal_note(&agent->config, "");
+}
+
+void agent_policy_notice(void)
+{
+	const char *policy = agent_variable("OCF_RESKEY_without_standby");
+
+	if (policy && strcmp(policy, "continue") == 0 &&
+	    (agent_notify_is("post", "promote") ||
+	     (agent_notify_is("post", NULL) &&
+	      !agent_is_any_planned("promote") &&
+	      !agent_is_any_planned("demote"))))
+		agent_act_later("policy");
+}

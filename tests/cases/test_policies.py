@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The cases of rules 800 to 830: the steps of a policy."""
+from typing import Any
+
+from cases import case, contract, fenced, grant, node, probe
+
+
+def step(kind: str) -> Any:
+    """Of two nodes, n2 is the primary of epoch 2. n1 is fenced, has caught up, or has diverged."""
+    d = fenced()
+    now = {"timeline": 2, "epoch": 2, "epoch_timeline": 2, "history": [{"timeline": 1, "end_lsn": "0/4000000"}]}
+    order = d["nodes"][1]["probe"]["order"]
+    first = {"lower": {"online": "no"}, "raise": {"probe": probe(order, inc="i1", **now)}, "rejoin": {}}[kind]
+    d["nodes"] = [node("n1", 1, **first), node("n2", 2, probe=probe(order, inc="i2", in_recovery="no", **now))]
+    for view in d["before"], d["after"]:
+        view.update(members=[2] if kind == "lower" else [1, 2], two_node="yes", wait_for_all="yes", voters=2)
+    d["request"].update(authorized="yes", candidate="n1" if kind == "rejoin" else "n2")
+    d["claim"] = {"kind": kind}
+    d["grants"] = [grant(1, members=("n2",)), grant(2, holder="n2", inc="i2", members=("n1",))]
+    d["admissions"] = [{"serial": 1, "node": "n1", "incarnation": "i1"}]
+    d["fencing"].update(timer="no", power="yes")
+    d["witnesses"] = {"condition": "present", "nodes": [{"journal": "yes"}, {"journal": "yes", "uninterrupted": "yes"}]}
+    del d["contracts"]
+    d["offer"] = {"contract": contract(kind == "raise" and 1, ("n1",))}
+    if kind == "rejoin":
+        d["claim"]["epoch"] = 1
+        d["branch"] = {"directory": {"system_id": "7000000000000000001"}}
+    return d
+
+
+def policy(name: str, expect: str, changes: dict[str, Any]) -> None:
+    def change(d: Any) -> None:
+        for path, value in changes.items():
+            *above, last = path.split(".")
+            at = d
+            for key in above:
+                at = at[int(key)] if key.isdigit() else at.setdefault(key, {})
+            at[last] = value
+
+    case("policy-" + name, expect, lambda: step(name.split("-")[0]))(change)
+
+
+def views(**facts: Any) -> dict[str, Any]:
+    return {"%s.%s" % (view, key): value for view in ("before", "after") for key, value in facts.items()}
+
+
+policy("lower", "permit", {})
+policy("lower-not-chosen", "veto 800", {"request.authorized": "no"})
+policy("lower-with-two-sites", "veto 800", {"site.condition": "present"})
+policy("lower-needs-an-operator", "veto 800", {"request.authorization": "operator"})
+policy("lower-by-one-of-three", "veto 815", {"nodes": step("lower")["nodes"] + [node("n3", 3, online="no")]})
+policy("lower-by-two-of-three", "permit", {**views(members=[2, 3]), "nodes": step("lower")["nodes"] + [node("n3", 3)]})
+policy("lower-without-wait-for-all", "veto 805", views(wait_for_all="no"))
+policy("lower-with-a-quorum-device", "permit", views(wait_for_all="no", voters=3))
+policy("lower-with-an-unknown-fence-agent", "veto 805", {"fencing.power": "no"})
+policy("lower-with-fabric-fencing", "veto 805", {"fencing.timer": "unknown"})
+policy("lower-with-a-watchdog", "veto 805", {"fencing.timer": "yes"})
+policy("lower-with-an-accepted-watchdog", "permit", {"fencing.timer": "yes", "request.watchdog_accepted": "yes"})
+policy("lower-before-the-fencing", "veto 815", {**views(two_node="no"), "nodes.0.unclean": "yes",
+                                                "nodes.0.probe": step("raise")["nodes"][0]["probe"]})
+policy("lower-on-a-standby", "veto 810", {"nodes.1.probe.in_recovery": "yes"})
+policy("lower-beside-a-stopped-server", "permit", {**views(members=[1, 2]), "nodes.0.online": "yes"})
+policy("lower-while-the-fenced-node-responds", "veto 815", {"nodes.0.probe": step("raise")["nodes"][0]["probe"]})
+policy("lower-by-no-witness", "veto 815", {"witnesses.nodes.1.uninterrupted": "no"})
+policy("raise", "permit", {})
+policy("raise-too-early", "veto 820", {"nodes.1.probe.received_lsn": "0/6000008", "nodes.1.probe.replayed_lsn": "0/6000008"})
+policy("raise-nearly-caught-up", "permit", {"nodes.1.probe.received_lsn": "0/6000000"})
+policy("raise-before-the-admission", "veto 820", {"nodes.0.probe.incarnation": "new"})
+policy("rejoin", "permit", {})
+policy("rejoin-of-the-primary", "veto 810", {"request.candidate": "n2"})
+policy("rejoin-to-a-manually-promoted-server", "veto 810", {"nodes.1.probe.epoch_timeline": 1})
+policy("rejoin-to-another-incarnation", "veto 810", {"nodes.1.probe.incarnation": "new"})
+policy("rejoin-after-a-manual-promotion", "veto 830", {"claim": {"kind": "rejoin"}})
+policy("rejoin-after-an-accepted-loss", "veto 830", {"history.present.first_epoch": 2, "history.present.id": 7})
+policy("rejoin-after-asynchronous-commits", "veto 830", {"grants.0.contract": {"method": "any", "members": ["n2"]}})
+policy("rejoin-after-a-disowned-epoch", "veto 830", {"grants.0.outcome": "disowned"})
+policy("rejoin-without-the-grant", "veto 830", {"grants": step("rejoin")["grants"][1:]})
+policy("rejoin-long-after-asynchronous-commits", "permit", {
+    "claim.epoch": 2, "nodes.1.probe.epoch": 3,
+    "grants": [grant(1, k=0, members=("n2",)), grant(2, members=("n2",)), grant(3, holder="n2", inc="i2", members=("n1",))]})
