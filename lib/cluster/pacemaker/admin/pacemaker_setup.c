@@ -353,6 +353,10 @@ static enum vouch_error_code addresses_add(const struct edit *it,
 		if (!it->change->addresses[kind])
 			continue;
 		id = address_add(it, resources, kind);
+		if (!id) {
+			xmlFreeNode(all);
+			return VOUCH_NO_MEMORY(error);
+		}
 		if (kind == VOUCH_WRITERS)
 			writers_place(it, constraints, id);
 		else
