@@ -277,7 +277,7 @@ def attempt(trials: typing.Sequence[Existing]) -> typing.Dict[str, typing.List[s
     """Runs trials of one Server in one lab. Returns what went wrong for each."""
     found: typing.Dict[str, typing.List[str]] = {one.name: [] for one in trials}
     server = trials[0].server
-    stage = importlib.import_module("test_upgrade_major").stage("stage-trials") if server.is_upgraded else None
+    stage = importlib.import_module("major").stage("stage-trials") if server.is_upgraded else None
     with labtest.lab("te", "--no-database", "--frugal", "--nodes", "2", stage=stage) as it:
         pass_through(Database(it, server), trials, found)
     return found

@@ -8,6 +8,7 @@ import json
 import os
 import pty
 import select
+import signal
 import subprocess
 import typing
 
@@ -23,6 +24,7 @@ MAJOR = str((vouchlab.database.installed() or ["none"])[-1])
 PGDATA = "/var/lib/postgresql/%s/main" % MAJOR
 ETC = "/etc/postgresql/%s/main" % MAJOR
 PATIENCE_S = 900
+JOIN = ["join", "n1", "--token-file=-"]
 Answer = typing.Dict[str, typing.Any]
 
 
@@ -130,3 +132,18 @@ class Secrets(Watch):
         report.check("secrets: setup: the word is on no disk", not found, found)
         found = self.files_with("SCRAM-SHA-256$", ("disk/var-log-postgresql", "disk/var-log-pacemaker", "disk/var-lib-pacemaker"))
         report.check("secrets: setup: no hash is in a log or in Pacemaker's configuration", not found, found)
+
+
+def refused(it: Lab, report: Report, node: str, words: list[str], wanted: str, secret: str = "") -> str:
+    before = written(it)
+    done = fed(it, node, *words, "--yes", secret=secret)
+    report.check("refused, and nothing changed: on %s: %s: %s" % (node, " ".join(words), wanted),
+                 done.returncode in (1, 2) and wanted in done.stderr and written(it) == before, done.stdout + done.stderr)
+    return done.stderr.splitlines()[-1]
+
+
+def kill(entered: int) -> None:
+    """The process that entered the node has vouch as its child."""
+    with contextlib.suppress(OSError), open("/proc/%d/task/%d/children" % (entered, entered)) as children:
+        for pid in children.read().split():
+            os.kill(int(pid), signal.SIGKILL)

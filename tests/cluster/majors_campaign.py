@@ -15,8 +15,8 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import TOP, Failed, LabError, Report, lab  # noqa: E402
+from standbys import FUNCTIONS, ban, diverge, everybody_counts, incarnation, stopped  # noqa: E402
 import vouchlab.database  # noqa: E402
-from test_rejoin import FUNCTIONS, ban, diverge, everybody_counts, incarnation, stopped  # noqa: E402
 
 MAJORS = ("14", "15", "16", "17", "18", "19")
 OPERATIONS = ("adoption", "switchover", "contract", "failover", "rejoin by rewind", "rejoin by copy", "nothing lost")

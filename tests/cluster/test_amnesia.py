@@ -12,9 +12,10 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
+from standbys import both_count_on_n1, receiver  # noqa: E402
 
-PGDATA = "/var/lib/postgresql/vouch"
 ASIDE = "/var/lib/postgresql/copies/aside"
 AS_POSTGRES = ["runuser", "-u", "postgres", "--"]
 BIN = PG_BIN
@@ -48,10 +49,6 @@ def reclone(it, node, source):
           "-c", "fast", "--no-sync", timeout=120)
 
 
-def receiver(it, node, number):
-    it.on(node, "pkill", number, "-f", "postgres:.*walreceiver")
-
-
 def nothing(it):
     """Nothing to prepare."""
 
@@ -62,7 +59,7 @@ def copy_before(it):
     it.on("n2", "install", "-d", "-o", "postgres", os.path.dirname(ASIDE))
     it.on("n2", *AS_POSTGRES, "cp", "-a", PGDATA, ASIDE)
     unban(it, "n2", "n1")
-    everybody_counts(it)
+    both_count_on_n1(it)
 
 
 def clone_before(it):
@@ -96,14 +93,9 @@ def mark(it, node):
     return int(re.search(r'"lsn": ?"?(\d+)', it.on(node, "cat", "/var/lib/vouch/pgsql/mark").stdout).group(1))
 
 
-def everybody_counts(it):
-    it.wait_for("both standbys count", lambda: sum(m["counts"] for m in json.loads(it.on(
-        "n1", "vouch", "--output-as=json", "contract", "show").stdout)["members"]) == 2, 60)
-
-
 def forget(report, name, before, act):
     with lab("am") as it:
-        everybody_counts(it)
+        both_count_on_n1(it)
         before(it)
         receiver(it, "n3", "-STOP")
         it.sql("n1", "insert into acked values (7, 7)")
@@ -160,7 +152,7 @@ def set_back(report):
     """A machine restored from a snapshot: data, marks and incarnation are those of then, and agree. What a deeper monitor
     on n3 noted of n2 was not restored with it."""
     with lab("sb") as it:
-        everybody_counts(it)
+        both_count_on_n1(it)
         it.on("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-text",
               "<clone id='pgsql-clone'><primitive id='pgsql'>%s</primitive></clone>" % DEEPER)
         copy_before(it)

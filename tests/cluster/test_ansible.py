@@ -17,7 +17,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, NODES, fresh_lab, inside, survives  # noqa: E402
 from labtest import HERE, TOP, Failed, main  # noqa: E402
-from test_leave import is_left  # noqa: E402
+from leaving import is_left  # noqa: E402
 import vouchlab.lab  # noqa: E402
 import vouchlab.nodes  # noqa: E402
 

@@ -10,8 +10,10 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import lab, main  # noqa: E402
-from test_amnesia import AS_POSTGRES, BIN, PGDATA, everybody_counts, receiver  # noqa: E402
+from anew import PGDATA  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
+from promotions import AS_POSTGRES  # noqa: E402
+from standbys import both_count_on_n1, receiver  # noqa: E402
 
 FOREIGN = "/var/lib/postgresql/copies/foreign"
 ARCHIVE = "/var/lib/postgresql/copies/archive"
@@ -22,12 +24,12 @@ def foreign_branch(it):
     """A copy of the primary that somebody promotes elsewhere, whose log comes into n2's archive."""
     address = next(n["address"] for n in it.state()["nodes"] if n["node"] == "n1")
     it.on("n2", "install", "-d", "-o", "postgres", os.path.dirname(FOREIGN), ARCHIVE)
-    it.on("n2", *AS_POSTGRES, BIN + "pg_basebackup", "-D", FOREIGN, "-d", "host=%s user=vouch" % address, "-X", "stream",
+    it.on("n2", *AS_POSTGRES, PG_BIN + "pg_basebackup", "-D", FOREIGN, "-d", "host=%s user=vouch" % address, "-X", "stream",
           "-c", "fast", "--no-sync", timeout=120)
     it.on("n2", *AS_POSTGRES, "touch", FOREIGN + "/standby.signal")
     for words in (("-o", "-p 5499 -c listen_addresses= -c cluster_name=foreign -c synchronous_standby_names= "
                    "-c primary_conninfo= -c logging_collector=off", "start"), ("promote",), ("-m", "fast", "stop")):
-        it.on("n2", *AS_POSTGRES, BIN + "pg_ctl", "-D", FOREIGN, "-w", "-s", "-l", LOG, *words, timeout=120)
+        it.on("n2", *AS_POSTGRES, PG_BIN + "pg_ctl", "-D", FOREIGN, "-w", "-s", "-l", LOG, *words, timeout=120)
     timeline = int(it.sql("n1", "select timeline_id from pg_control_checkpoint()")) + 1
     it.on("n2", "sh", "-c", "cd %s/pg_wal && cp -a %08X* %s" % (FOREIGN, timeline, ARCHIVE))
     return timeline
@@ -67,7 +69,7 @@ def vetoed(report, it, node, what, *words):
 
 def goes_over(report, it):
     """The foreign timeline, and who n2 was."""
-    everybody_counts(it)
+    both_count_on_n1(it)
     nothing_written_back(it)
     timeline = foreign_branch(it)
     acknowledged_alone(report, it)
@@ -81,7 +83,7 @@ def goes_over(report, it):
 def unseen(report):
     """Its agent started it, and no monitor has looked since: what its log had it tells before anybody is promoted."""
     with lab("au") as it:
-        everybody_counts(it)
+        both_count_on_n1(it)
         for name in ("pgsql-monitor-10s", "pgsql-monitor-11s"):
             it.on("n1", "cibadmin", "--delete", "--xml-text", "<op id='%s'/>" % name)
         it.wait_for("no monitor is left", lambda: 'interval="1' not in it.on("n1", "cibadmin", "--query", "--scope",

@@ -11,7 +11,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import PG_BIN, lab, main  # noqa: E402
-from test_rejoin import everybody_counts, rejoin  # noqa: E402
+from standbys import everybody_counts, rejoin  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 SUBSCRIPTION = "subscription orders in database postgres"

@@ -9,6 +9,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import manual  # noqa: E402
 from anew import STEPS, has_server, killed, refused, replays, succeeded  # noqa: E402
+from data_loss import lose_primary  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -17,29 +18,6 @@ BEGIN = manual.command("data-loss.md", "Promote a standby with data loss", "vouc
 CONTENT = "cd /var/lib/postgresql/vouch && find base global pg_wal -type f | sort | xargs cksum | cksum"
 # Holds the PostgreSQL that vouch rejoin runs, for longer than lies between two monitors.
 HOLD = "until held=$(pgrep -u postgres -x postgres); do sleep 0.01; done; kill -STOP $held; sleep 13; kill -CONT $held"
-
-
-def cut_off(it, node):
-    """The standby gets no more of the log of n1."""
-    it.on("n1", "nft", "add table ip anew; add chain ip anew out { type filter hook output priority 0; }; "
-          "add rule ip anew out ip daddr 10.86.0.1%s tcp sport 5432 drop" % node[1])
-
-
-def await_refusal(it, node="n2"):
-    it.wait_for("the promotion is refused", lambda: "not promoted" in it.on(node, "crm_mon", "-1").stdout and
-                it.asked(node)[1]["rule"] == 540)
-
-
-def lose_primary(it):
-    """n3 has no row, n2 has the first one, and n1 takes the second one along."""
-    it.wait_for("both standbys follow", it.all_stream)
-    cut_off(it, "n3")
-    it.sql("n1", "create table dear as select 1 as it")
-    it.wait_for("n2 has the row", lambda: it.sql("n2", "select it from dear") == "1")
-    cut_off(it, "n2")
-    it.sql("n1", "insert into dear values (2)")
-    it.run("power", "off", "n1")
-    await_refusal(it)
 
 
 def lost_node_returns(report, it):

@@ -10,10 +10,9 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 import releases  # noqa: E402
 from anew import COMMAND, PGDATA, await_counted, refused, succeeded  # noqa: E402
+from data_loss import await_refusal, back_up, lose_primary, put_back  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import sign  # noqa: E402
-from test_begin_anew import await_refusal, lose_primary  # noqa: E402
-from test_restore import back_up, put_back  # noqa: E402
 
 
 def exclusion(report):

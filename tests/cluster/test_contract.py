@@ -8,19 +8,15 @@ import json
 import os
 import subprocess
 import sys
-import xml.etree.ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import NODES  # noqa: E402
 from labtest import LAB, PG_BIN, lab, main  # noqa: E402
+from promotions import AS_POSTGRES, PLAINLY, ask_again, asked, ended, open_rules, primary, show  # noqa: E402
 
-NODES = ("n1", "n2", "n3")
 PHASES = "select string_agg(phase || ' ' || k, ', ' order by serial) from vouch.contract where epoch = " \
          "(select max(epoch) from vouch.epoch)"
-
-
-def show(it, node):
-    return json.loads(it.on(node, "vouch", "--output-as=json", "contract", "show").stdout)
 
 
 def change(it, node, *words, check=True):
@@ -29,19 +25,6 @@ def change(it, node, *words, check=True):
 
 def rows(it, node):
     return int(it.sql(node, "select count(*) from acked"))
-
-
-def primary(it):
-    """The node that is promoted, once it takes writes and both others count."""
-    def ready():
-        node = it.promoted()
-        if node is None:
-            return False
-        seen = show(it, node)
-        return it.all_stream() and seen["holder"] == node and sum(m["counts"] for m in seen["members"]) == 2
-
-    it.wait_for("a primary with two standbys that count", ready, 120)
-    return it.promoted()
 
 
 def writes_go_on(it, node, report, what):
@@ -82,21 +65,6 @@ def complete(it, report, node, k, what):
     in_force(it, report, node, k, what)
     writes_go_on(it, node, report, what)
     nothing_lost(it, node, report, what)
-
-
-def ask_again(it):
-    """As an operator does after a veto, until the last holder is back far enough to be the one that is asked; wherever
-    somebody was refused, and with the reason on record here."""
-    def asked():
-        refused = [n for n in NODES if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
-        if it.promoted() is None and refused:
-            for n in refused:
-                print("# asked again: %s: %s" % (n, it.verdict(n)["why"]), flush=True)
-                it.on(n, "crm_resource", "--cleanup", "--resource", "pgsql", "--node", n, check=False)
-            it.run("wait", "promoted", "--timeout", "15", check=False)
-        return it.promoted() is not None
-
-    it.wait_for("somebody is promoted after a new request", asked, 180)
 
 
 def cut_off(it, report, old, what):
@@ -307,11 +275,6 @@ def weakening(report):
         report.check("contract: after ALTER SYSTEM and reload the failover is proven", permitted, node)
 
 
-# As somebody would who finds the database down: without the agent's command line, ...
-PLAINLY = """
-cd /var/lib/postgresql/vouch && rm -f standby.signal
-%spg_ctl -D . -l /var/log/postgresql/by-hand.log -w start
-""" % PG_BIN
 # ... or with all of it, but for one thing.
 BY_HAND = """
 cd /var/lib/postgresql/vouch && rm -f standby.signal
@@ -319,7 +282,6 @@ sed 's/"synchronous_standby_names=.*"primary_conninfo=/"synchronous_standby_name
     postmaster.opts >/tmp/by-hand
 setsid sh /tmp/by-hand >/var/log/postgresql/by-hand.log 2>&1 </dev/null &
 """
-AS_POSTGRES = ("runuser", "-u", "postgres", "--")
 
 
 def by_hand(report):
@@ -374,28 +336,9 @@ def acknowledged_alone(it, node, others):
     it.sql(node, "insert into acked values (66, 1)")
 
 
-def ended(it, node, epoch):
-    """How the cluster's record says that this epoch's grant ended."""
-    cib = xml.etree.ElementTree.fromstring(it.on(node, "cibadmin", "--query", "--scope", "crm_config").stdout)
-    grants = [json.loads(pair.get("value")) for pair in cib.iter("nvpair") if pair.get("id", "").find("-grant-") > 0]
-    return next((grant["outcome"] for grant in grants if grant["epoch"] == epoch), None)
-
-
-def asked(it, nodes, before):
-    """One of them was asked since, and none is being asked now."""
-    return it.attempts(nodes) > before and all(
-        d["outcome"] in ("succeeded", "denied", "failed", "aborted_on_crash", "rejected") for n in nodes for d in it.decisions(n))
-
-
 def denials(it, nodes):
     """Why those were refused who were asked last."""
     return [it.verdict(n)["why"] for n in nodes if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
-
-
-def open_rules(it, nodes):
-    """For each of those who were refused when they were asked last: the rules that were not proven."""
-    return [[f["rule"] for f in it.verdict(n)["findings"] if f["outcome"] == "unproven"]
-            for n in nodes if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
 
 
 def has_row(it, node):

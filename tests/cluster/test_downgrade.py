@@ -9,10 +9,10 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from labtest import lab, main  # noqa: E402
+from leaving import SHELL  # noqa: E402
 from manual import commands  # noqa: E402
-from test_rejoin import everybody_counts  # noqa: E402
-from test_upgrade import power_cut  # noqa: E402
-from test_way_out import SHELL  # noqa: E402
+from rolling import power_cut  # noqa: E402
+from standbys import everybody_counts  # noqa: E402
 
 
 def downgraded(report):

@@ -19,11 +19,11 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 import full_database as full  # noqa: E402
 from fresh import MAJOR, NODES  # noqa: E402
-from full_compare import (DATA_KINDS, DISK_KINDS, FILE_KINDS, NODE_KINDS, REPLICATED_KINDS, SERVICE_KINDS, differences,  # noqa: E402
-                          is_named, is_vouchs, names, section_of)
+from full_compare import (DATA_KINDS, DISK_KINDS, FILE_KINDS, NODE_KINDS, REPLICATED_KINDS, SERVICE_KINDS,  # noqa: E402
+                          differences, is_named, is_vouchs, names, section_of)
 from labtest import Failed, lab, main  # noqa: E402
+from major import stage  # noqa: E402
 from signing import sign  # noqa: E402
-from test_upgrade_major import stage  # noqa: E402
 
 # The inventory's kinds that a copy of the primary has as well. Slots stay on their node, and so does a mount.
 COPIED_KINDS = (NODE_KINDS - {"slot", "mount", "manager"}) | REPLICATED_KINDS

@@ -5,51 +5,16 @@ planned switchover is permitted and loses nothing; then the schedule on which PA
 alone lost 17 024 acknowledged writes (replication stalled for two seconds, then
 the primary's power cut) is vetoed."""
 import os
-import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import TOP, lab, main  # noqa: E402
+from anew import NODES  # noqa: E402
+from guarded import counting, holds, migration, packages  # noqa: E402
+from labtest import lab, main  # noqa: E402
 
-NODES = ("n1", "n2", "n3")
 RESOURCE = "//primitive[@id='pgsql']"
-# The same resource, with the guard before its agent: the other agent's parameters stay as they are.
-GUARD = ('<primitive id="pgsql" class="ocf" provider="vouch" type="guard">'
-         '<instance_attributes id="pgsql-attributes">'
-         '<nvpair id="pgsql-attributes-agent" name="agent" value="heartbeat:pgsqlms"/>'
-         '</instance_attributes></primitive>')
-
-
-def holds(verdict, rule):
-    return any(f["rule"] == rule and f["outcome"] == "holds" for f in verdict["findings"])
-
-
-def counting(it, node):
-    return int(it.sql(node, "select count(*) from acked"))
-
-
-def under_guard(it):
-    """Every server was started through the guard, one of them is the primary."""
-    return it.promoted() is not None and all(
-        it.sql(n, "show cluster_name").startswith("vouch:pgsql:%s:" % n) for n in NODES)
-
-
-def migration(it, report):
-    done = it.on("n1", "vouch", "adopt")
-    report.check("guard: PAF's running primary is adopted", "n1 is the primary" in done.stdout,
-                 done.stdout + done.stderr)
-    it.on("n1", "cibadmin", "--modify", "--allow-create", "--xml-text", GUARD, "--scope", "resources")
-    it.wait_for("all servers were started through the guard", lambda: under_guard(it), 120)
-    report.check("guard: PAF's cluster runs under the guard", it.promoted() == "n1", it.promoted())
-    shown = it.on("n1", "crm_resource", "--resource", "pgsql", "--query-xml").stdout
-    report.check("guard: PAF's own parameters are untouched", 'name="pgdata"' in shown and 'name="bindir"' in shown, shown)
-    verdict = it.verdict("n1")
-    report.check("guard: its promotion was permitted, as the same holder's",
-                 verdict["decision"] == "permit" and holds(verdict, 530), verdict["why"])
-    rows = counting(it, "n1")
-    it.wait_for("writes go on", lambda: counting(it, it.promoted()) > rows + 50)
 
 
 def switchover(it, report):
@@ -90,11 +55,6 @@ def losing_schedule(it, report, old):
     shown = it.run("crm_mon").stdout
     report.check("guard: crm_mon shows the reason", "not promoted: " in shown and "vouch explain" in shown, shown)
     report.check("guard: nobody was promoted", all(it.sql(n, "select pg_is_in_recovery()") == "t" for n in others), shown)
-
-
-def packages():
-    subprocess.run([os.path.join(TOP, "contrib", "packages-install"), os.path.join(TOP, "contrib", "lab", "packages"),
-                    os.path.join(TOP, "contrib", "lab", "packages-paf")], check=True)
 
 
 def guarded(report):

@@ -8,8 +8,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import NODES  # noqa: E402
+from guarded import counting, migration, packages  # noqa: E402
 from labtest import lab, main  # noqa: E402
-from test_guard import NODES, counting, migration, packages  # noqa: E402
 
 # Holds PAF's promote for ever: before it does anything, or while its pg_ctl promotes the server.
 HOLDER = """

@@ -9,10 +9,11 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import test_upgrade_major as major  # noqa: E402
-import test_witnesses as witnesses  # noqa: E402
+import major  # noqa: E402
+from anew import PGDATA  # noqa: E402
 from fresh import NODES, fed, fresh_lab, join, scripted, set_up  # noqa: E402
 from labtest import PG_BIN, STAGE, Failed, lab, main  # noqa: E402
+from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
 
 READY = re.compile(r"(either|n\d or n\d) can take over")
 STATE = "/var/lib/vouch/pgsql"
@@ -148,12 +149,12 @@ def older_cib_after_leave(report):
         it.sql("n1", "create table t (tag text)")
         all_ready(it)
         for node in ("n2", "n3"):
-            witnesses.pacemaker_stop(it, node)
+            pacemaker_stop(it, node)
         done = it.on("n1", "vouch", "--quiet", "--yes", "leave", check=False, timeout=300)
         report.check("leave: it is refused while two of three members only vote", done.returncode != 0 and
                      "runs Corosync without Pacemaker" in done.stderr, done.stderr)
         for node in ("n2", "n3"):
-            witnesses.pacemaker_start(it, node)
+            pacemaker_start(it, node)
         all_ready(it)
         cib_save(it, "first")
         it.on("n1", "vouch", "--quiet", "--yes", "leave", timeout=300)
@@ -211,7 +212,7 @@ def older_cib_after_upgrade(report):
         all_ready(it)
         done = major.typed(it, "n1", major.ACCEPT)
         report.check("older CIB for good: the upgrade can still be accepted", done.returncode == 0 and
-                     not major.having(it, major.PGDATA), done.stderr)
+                     not major.having(it, PGDATA), done.stderr)
 
 
 if __name__ == "__main__":

@@ -11,9 +11,8 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import CLEAN_ENV, ETC, MAJOR, PGDATA, fed, fresh_lab, inside, join, scripted, vouchlab  # noqa: E402
+from fresh import CLEAN_ENV, ETC, MAJOR, PGDATA, fed, fresh_lab, inside, join, kill, scripted, vouchlab  # noqa: E402
 from labtest import PG_BIN, Failed, main  # noqa: E402
-from test_setup_cut import kill  # noqa: E402
 
 JOIN = ("join", "n1", "--token-file=-", "--yes")
 WAL = "/var/lib/waldisk/"

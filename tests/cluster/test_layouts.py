@@ -9,11 +9,10 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import CLEAN_ENV, MAJOR, NODES, PATIENCE_S, fed, inside, join, scripted, survives  # noqa: E402
+from fresh import CLEAN_ENV, JOIN, MAJOR, NODES, PATIENCE_S, fed, inside, join, refused, scripted, survives  # noqa: E402
 from labtest import TOP, main  # noqa: E402
 from machines import machines  # noqa: E402
-from test_setup_cases import JOIN, refused  # noqa: E402
-from test_upgrade_major import NEW, UPGRADE, typed  # noqa: E402
+from major import NEW, UPGRADE, typed  # noqa: E402
 
 NO_DEBIAN = """systemctl disable --now postgresql
 rm -rf /lib/systemd/system/postgresql* /lib/systemd/system-generators/postgresql* /etc/postgresql /var/log/postgresql /usr/bin/pg_*

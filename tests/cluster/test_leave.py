@@ -4,20 +4,16 @@
 is left, with every acknowledged commit (P6-S1), and no other server ever takes writes (P6-A1)."""
 import json
 import os
-import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import NODES, at_terminal, inside  # noqa: E402
-from labtest import PG_BIN, Failed, lab, main  # noqa: E402
+from anew import PGDATA  # noqa: E402
+from fresh import NODES, at_terminal  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
+from leaving import is_left, killed_at, leave, refused  # noqa: E402
 from manual import command  # noqa: E402
-from test_way_out import PGDATA  # noqa: E402
 
-LEFT = """
-select (select count(*) from pg_replication_slots) + (select count(*) from pg_namespace where nspname = 'vouch') +
-       (select count(*) from pg_db_role_setting), current_setting('synchronous_standby_names'),
-       current_setting('cluster_name') like 'vouch%', current_setting('restart_after_crash'), pg_is_in_recovery()"""
 BESIDE = """<configuration>
 <resources><primitive id="address" class="ocf" provider="pacemaker" type="Dummy"/></resources>
 <constraints>
@@ -30,46 +26,8 @@ BESIDE = """<configuration>
 </configuration>"""
 
 
-def leave(it, node, *words):
-    return it.on(node, "vouch", "leave", *words, check=False, timeout=900)
-
-
-def configuration(it, node="n1"):
-    return it.on(node, "cibadmin", "--query", "--scope=configuration").stdout
-
-
-def refused(report, it, what, node, words, says, code=1):
-    before = configuration(it, node)
-    done = leave(it, node, *words.split())
-    report.check("leave: refused %s" % what, done.returncode == code and done.stderr.count("Nothing was changed") == 1 and
-                 says in done.stderr and configuration(it, node) == before, done.stdout + done.stderr)
-
-
 def steps_left(it, node="n1"):
     return json.loads(it.on(node, "vouch", "leave", "--dry-run", "--output-as=json").stdout)["steps"]
-
-
-def killed_at(it, node, step):
-    """Its progress goes into a pipe, and it is killed when the step is named there."""
-    script = 'echo $$ >&2; exec vouch leave --yes'
-    with subprocess.Popen(inside(it, node, "bash", "-c", """
-            sh -c "$1" 2>&1 | { read -r pid; while read -r line; do echo "$line"
-                case $line in "vouch: step "*": $2") kill -9 "$pid"; exit 0 ;; esac; done; exit 1; }""", "cut", script, step),
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as program:
-        said = program.communicate(timeout=900)[0]
-    if program.returncode != 0:
-        raise Failed("it did not get to the step %s: %s" % (step, said[-900:]))
-
-
-def is_left(report, it, primary, name="leave", nodes=NODES):
-    report.check(name + ": the server is an ordinary primary, with nothing of vouch in it", it.sql(primary, LEFT) == "0||f|on|f",
-                 it.sql(primary, LEFT))
-    text = configuration(it, primary).replace("vouch-lab", "")
-    report.check(name + ": Pacemaker has no resource, record or alert of it, and still fences",
-                 "vouch" not in text and "pgsql" not in text and "fence_ipmilan" in text, [l for l in text.splitlines() if "vouch" in l])
-    files = [it.on(node, "sh", "-c", "find /var/lib/vouch/* /var/lib/vouch-alerts/* /etc/vouch/*.conf; "
-                                     "find /var/lib/postgresql -name 'vouch.*'", check=False).stdout for node in nodes]
-    report.check(name + ": no node has a file of it", not any(files), files)
 
 
 def refusals(report, it):

@@ -9,11 +9,12 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
 from fresh import ETC, at_terminal, fresh_lab, join, scripted  # noqa: E402
 from labtest import PG_BIN, TOP, lab, main  # noqa: E402
+from leaving import configuration, is_left, killed_at, leave, refused  # noqa: E402
 from manual import commands  # noqa: E402
-from test_leave import PGDATA, configuration, is_left, killed_at, leave, refused  # noqa: E402
-from test_rejoin import everybody_counts  # noqa: E402
+from standbys import everybody_counts  # noqa: E402
 
 
 def role_set(it, role):

@@ -8,9 +8,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from data_loss import BOUND, REASON, commits_strand, goes_on, is_counted, losses  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import missing_on, outside  # noqa: E402
-from test_signed_loss import BOUND, REASON, commits_strand, goes_on, is_counted, losses  # noqa: E402
 from vouchlab.lab import PGDATA  # noqa: E402
 
 

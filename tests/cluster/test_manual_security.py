@@ -9,10 +9,10 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from certificates import authority, certificate  # noqa: E402
 from fresh import ETC, NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
 from labtest import TOP, Lab, Report, main  # noqa: E402
 from manual import commands, troubles, typed  # noqa: E402
-from test_tls import authority, certificate  # noqa: E402
 
 TLS = "/etc/vouch/tls/"
 SENDERS = "select pid from pg_stat_replication where state = 'streaming'"

@@ -10,26 +10,9 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import lab, main  # noqa: E402
+from standbys import counted, listed, started, stopped  # noqa: E402
 
 PGDATA = "/var/lib/postgresql/vouch"
-
-
-def listed(it):
-    text = it.on("n1", "crm_resource", "--resource", "pgsql", "--get-parameter", "members").stdout
-    return [word.split("=")[0] for word in text.split()]
-
-
-def counted(it):
-    seen = json.loads(it.on("n1", "vouch", "--output-as=json", "contract", "show").stdout)
-    return sorted(m["name"] for m in seen["members"] if m["counts"])
-
-
-def started(it, node):
-    return it.sql(node, "select pg_postmaster_start_time()")
-
-
-def stopped(it, node):
-    return it.on(node, "pgrep", "-u", "postgres", "-x", "postgres", check=False).returncode == 1
 
 
 def member(it, *words):

@@ -13,7 +13,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import PATIENCE_S, lab, main  # noqa: E402
-from test_members import counted, listed, stopped  # noqa: E402
+from standbys import counted, listed, stopped  # noqa: E402
 
 ADDRESS = {"n1": "10.86.0.11", "n2": "10.86.0.12", "n3": "10.86.0.13"}
 # What the command says when a step begins, in the order of the steps.

@@ -13,7 +13,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import lab, main  # noqa: E402
-from test_members import counted  # noqa: E402
+from standbys import counted  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 

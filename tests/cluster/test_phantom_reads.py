@@ -10,7 +10,7 @@ import threading
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import lab, main  # noqa: E402
-from test_rejoin import ban, diverge, stopped  # noqa: E402
+from standbys import ban, diverge, stopped  # noqa: E402
 
 PHANTOMS = "select count(*) from acked where client = 90"
 

@@ -12,31 +12,13 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import elsewhere  # noqa: E402
+from anew import PGDATA  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from secrets_watch import Watch  # noqa: E402
+from standbys import FUNCTIONS, ban, diverge, incarnation, members, rejoin, stopped  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-PGDATA = "/var/lib/postgresql/vouch"
 KEPT = "/var/lib/postgresql/copies/kept"
-FUNCTIONS = ("pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)", "pg_read_binary_file(text)",
-             "pg_read_binary_file(text, bigint, bigint, boolean)")
-
-
-def members(it, node):
-    seen = json.loads(it.on(node, "vouch", "--output-as=json", "contract", "show").stdout)
-    return {m["name"]: m["counts"] for m in seen["members"]}
-
-
-def everybody_counts(it):
-    it.wait_for("both standbys count", lambda: sum(members(it, it.promoted() or "n1").values()) == 2, 120)
-
-
-def incarnation(it, node, asked_on):
-    return it.sql(asked_on, "select incarnation from vouch.admission where node = '%s' order by serial desc limit 1" % node)
-
-
-def rejoin(it, *words):
-    return it.on("n1", "vouch", *words, "rejoin", check=False, timeout=150)
 
 
 def configured_alone(it):
@@ -62,22 +44,6 @@ def grant_stands(report, it, new, more):
     report.check("rejoin: by copy: n1 came back with more changes of the configuration than the others had", more, seen)
     report.check("rejoin: by copy: the grant of the epoch that began meanwhile stands, on every node (P6-A1)",
                  all(wanted in grants for _, grants in seen.values()), (wanted, seen))
-
-
-def diverge(it, meanwhile=lambda it: None):
-    """n1 has records that no standby has, and loses its power with them."""
-    everybody_counts(it)
-    it.sql("n1", "insert into acked select 7, g from generate_series(1, 100) g")
-    it.run("stall")
-    for number in range(5):
-        it.sql("n1", "set synchronous_commit = local; insert into acked values (90, %d)" % number)
-    # A tail that the new primary's log does not reach soon, in the segment that the branches part in.
-    it.sql("n1", "set synchronous_commit = local; insert into acked select 92, g from generate_series(1, 20000) g")
-    result = meanwhile(it)
-    it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "120", timeout=150)
-    it.run("heal")
-    return it.promoted(), result
 
 
 def refusals(report, it, name, new):
@@ -173,14 +139,6 @@ def acknowledges_nothing(report, it, new):
     report.check("rejoin: by copy: a diverged node acknowledges nothing (P6-S1)", done.returncode == 124,
                  "the commit was acknowledged")
     it.on(other, "pkill", "-CONT", "-f", "postgres:.*walreceiver")
-
-
-def stopped(it, node):
-    return it.on(node, "pgrep", "-u", "postgres", "-x", "postgres", check=False).returncode == 1
-
-
-def ban(it, asked_on):
-    it.on(asked_on, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", "n1")
 
 
 def planned(it):

@@ -9,8 +9,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
-from test_rejoin import FUNCTIONS, PGDATA, everybody_counts, rejoin  # noqa: E402
+from standbys import FUNCTIONS, everybody_counts, rejoin  # noqa: E402
 
 STATE = "/var/lib/vouch/pgsql"
 KILLED = """

@@ -10,9 +10,10 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
 from labtest import TOP, lab, main  # noqa: E402
-from test_members import counted, started  # noqa: E402
-from test_way_out import PGDATA, commands  # noqa: E402
+from leaving import commands  # noqa: E402
+from standbys import counted, started  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 PAGE = os.path.join(TOP, "contrib", "doc", "switchover-and-maintenance.md")

@@ -11,26 +11,13 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 import manual  # noqa: E402
 from anew import NODES, PGDATA, await_counted, refused, replays, succeeded  # noqa: E402
+from data_loss import ARCHIVE, COPY, back_up, put_back  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 
-COPY, ARCHIVE = "/var/lib/postgresql/backup", "/var/lib/postgresql/archive"
 STOP, BEGIN = manual.commands("restore-from-backup.md", "Restore the cluster")
 COMMAND, OTHER, OLD = ("vouch %s --reason=test" % name for name in ("bootstrap", "accept-loss", "begin-anew"))
 TIMELINE = "select timeline from vouch.epoch order by epoch desc limit 1"
-
-
-def back_up(it):
-    it.sql("n1", "create table dear as select 1 as it")
-    it.on("n1", "install", "-d", "-o", "postgres", "-m", "700", COPY)
-    it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=300)
-
-
-def put_back(it, point=None):
-    it.on("n1", "sh", "-ec", "find {0} -mindepth 1 -delete; cp -a {1}/. {0}".format(PGDATA, COPY))
-    if point:
-        it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-ec", 'cd "$0"; touch recovery.signal; echo "$1" >>postgresql.auto.conf',
-              PGDATA, "restore_command = 'cp %s/%%f %%p'\nrecovery_target_name = '%s'" % (ARCHIVE, point))
 
 
 def all_have(it, total, nodes=NODES):

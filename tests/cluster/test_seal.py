@@ -9,8 +9,9 @@ import xml.etree.ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import NODES  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
-from test_contract import (AS_POSTGRES, NODES, PLAINLY, ask_again, asked, ended, open_rules, primary, show)  # noqa: E402
+from promotions import AS_POSTGRES, PLAINLY, ask_again, asked, ended, open_rules, primary, show  # noqa: E402
 
 DIRECTORY = "/var/lib/postgresql/vouch"
 PG_CTL = PG_BIN + "pg_ctl"

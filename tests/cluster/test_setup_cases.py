@@ -7,20 +7,11 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, MAJOR, NODES, PGDATA, fed, fresh_lab, join, scripted, survives, vouchlab, written  # noqa: E402
+from fresh import ETC, JOIN, MAJOR, NODES, PGDATA, fed, fresh_lab, join, refused, scripted, survives, vouchlab  # noqa: E402
 from labtest import PG_BIN, main  # noqa: E402
 
 PASSWORD = " a:b\\c'd\"e #$$ %s * \u00e4\u20ac\t\\"
 MEMBERS = "--members=n1=10.86.0.11 n2=10.86.0.12 n3=10.86.0.13"
-JOIN = ["join", "n1", "--token-file=-"]
-
-
-def refused(it, report, node, words, wanted, secret=""):
-    before = written(it)
-    done = fed(it, node, *words, "--yes", secret=secret)
-    report.check("refused, and nothing changed: on %s: %s: %s" % (node, " ".join(words), wanted),
-                 done.returncode in (1, 2) and wanted in done.stderr and written(it) == before, done.stdout + done.stderr)
-    return done.stderr.splitlines()[-1]
 
 
 def wrong_setups(it, report):

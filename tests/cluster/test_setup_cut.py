@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """vouch setup and vouch join are killed in each of their steps, at its beginning and later in it, and typed again (P6-F2)."""
 import collections
-import contextlib
 import os
 import re
 import signal
@@ -12,19 +11,12 @@ import threading
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import CLEAN_ENV, NODES, PGDATA, fresh_lab, inside, join, scripted, server_make, survives  # noqa: E402
+from fresh import CLEAN_ENV, NODES, PGDATA, fresh_lab, inside, join, kill, scripted, server_make, survives  # noqa: E402
 from labtest import Failed, main  # noqa: E402
 
 DELAYS_S = (0, 0.03, 0.3)
 # The progress line has a label for two steps, and the JSON has their names.
 NAMES = {"join token": "word", "eligibility": "counts"}
-
-
-def kill(entered):
-    """The process that entered the node has vouch as its child."""
-    with contextlib.suppress(OSError), open("/proc/%d/task/%d/children" % (entered, entered)) as children:
-        for pid in children.read().split():
-            os.kill(int(pid), signal.SIGKILL)
 
 
 def run_once(it, node, words, word, kills):

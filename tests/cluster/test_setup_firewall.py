@@ -6,9 +6,8 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import NODES, fed, fresh_lab, join, scripted, survives  # noqa: E402
+from fresh import JOIN, NODES, fed, fresh_lab, join, refused, scripted, survives  # noqa: E402
 from labtest import main  # noqa: E402
-from test_setup_cases import JOIN, refused  # noqa: E402
 
 PROHIBITED = "reject with icmpx admin-prohibited"  # as firewalld does
 

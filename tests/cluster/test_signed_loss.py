@@ -4,55 +4,13 @@
 exclusion (P6-A1), permits no promotion (P6-S1), and stays on record (P6-O2)."""
 import json
 import os
-import re
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import manual  # noqa: E402
-from labtest import Failed, lab, main  # noqa: E402
-from signing import await_clocks, missing_on, offer_of, sign  # noqa: E402
-
-REASON = 'the <b>disk</b> & its "mirror" are gone \U0001f525, so is the caf\u00e9'
-BOUND = re.compile(r"n\d has every commit up to \d\d:\d\d:\d\d\.\d\.\n(.*more WAL.*\n)?At most \d+ \w+ of commits may be missing\.")
-
-
-def commits_strand(it):
-    """n1 acknowledges commits that no standby gets."""
-    await_clocks(it, ["n2", "n3"], "n1")
-    it.run("workload", "start", "--clients", "2", "--rate", "10")
-    it.wait_for("n2 has commits", lambda: it.sql("n2", "select count(*) > 5 from acked") == "t")
-    it.run("stall")
-    it.wait_for("n2 lacks commits", lambda: len(missing_on(it, "n2")) > 20)
-
-
-def printed(it, node, words="To accept the data loss"):
-    """Where to type what, as a person reads it."""
-    found = []
-    it.wait_for("it is printed", lambda: found.extend(re.findall(
-        words + r".* [Oo]n (n\d).*:\n +(.+)", it.on(node, "vouch", "status").stdout)) or found)
-    return found[0]
-
-
-def losses(it, node):
-    return [event["loss"] for event in json.loads(it.on(node, "vouch", "--output-as=json", "history", "--outcome=loss").stdout)]
-
-
-def goes_on(report, it, lost):
-    node, command = printed(it, "n3")
-    report.check("the refusal prints the manual's command",
-                 command == manual.commands("data-loss.md", "Promote a standby with data loss")[0].strip(), command)
-    done = sign(it, node, command, lost, REASON)
-    if done.returncode != 0:
-        raise Failed(done.stdout)
-    report.check("the command repeats the bound and names P6-S1", BOUND.search(done.stdout) and "P6-S1" in done.stdout, done.stdout)
-    report.check("%s writes by what the refusal printed" % node,
-                 it.sql(node, "insert into acked values (0, txid_current()) returning 1") == "1")
-    return node
-
-
-def is_counted(it, node, count):
-    return 'replication_signed_loss_total{cluster="pgsql"} %d\n' % count in it.on(node, "vouch", "metrics").stdout
+from data_loss import commits_strand, goes_on, is_counted, losses, printed  # noqa: E402
+from labtest import lab, main  # noqa: E402
+from signing import missing_on, offer_of, sign  # noqa: E402
 
 
 def refused(report, it, what, done, words):

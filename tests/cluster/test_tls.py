@@ -5,55 +5,20 @@ get it from verified members; replication, probes and a failover go on that way.
 authority signed gets neither the password nor a stream, and vouch says why."""
 import json
 import os
-import subprocess
 import sys
 import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from certificates import TLS, authority, certificate, certificate_put, encrypted, put, reload_server  # noqa: E402
 from labtest import lab, main  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-TLS = "/etc/vouch/tls"
 PGDATA = "/var/lib/postgresql/vouch"
 PARAMETERS = {"sslmode": "verify-full", "sslrootcert": TLS + "/ca.crt"}
 LOG = "/var/log/postgresql/vouch.log"
 # What a server says once it has the password.
 GIVEN = 'connection authenticated: identity="vouch" method=password'
-
-
-def openssl(*words):
-    subprocess.run(["openssl", *words], check=True, capture_output=True, timeout=60)
-
-
-def authority(base, name):
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-subj", "/CN=" + name,
-            "-keyout", "%s/%s.key" % (base, name), "-out", "%s/%s.crt" % (base, name))
-
-
-def certificate(base, by, node, address):
-    """As the manual page has it."""
-    path = "%s/%s-%s" % (base, by, node)
-    openssl("req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=" + node, "-keyout", path + ".key", "-out", path + ".csr")
-    with open(path + ".ext", "w", encoding="ascii") as out:
-        out.write("subjectAltName=IP:%s,DNS:%s\n" % (address, node))
-    openssl("x509", "-req", "-in", path + ".csr", "-CA", "%s/%s.crt" % (base, by), "-CAkey", "%s/%s.key" % (base, by),
-            "-CAcreateserial", "-days", "90", "-extfile", path + ".ext", "-out", path + ".crt")
-
-
-def put(it, node, local, remote, mode="644"):
-    with open(local, "rb") as content:
-        it.put(node, remote, content.read(), mode)
-
-
-def certificate_put(it, base, by, node):
-    put(it, node, "%s/%s-%s.crt" % (base, by, node), TLS + "/node.crt")
-    put(it, node, "%s/%s-%s.key" % (base, by, node), TLS + "/node.key", "600")
-    it.on(node, "chown", "postgres", TLS + "/node.key")
-
-
-def reload_server(it, node):
-    it.sql(node, "select pg_reload_conf()")
 
 
 def addresses(it):
@@ -91,12 +56,6 @@ def tls_only(it, members):
     for node in NODES:
         it.put(node, PGDATA + "/pg_hba.conf", ("\n".join(lines) + "\n").encode(), "644")
         reload_server(it, node)
-
-
-def encrypted(it, node):
-    """Standbys that stream over TLS."""
-    return int(it.sql(node, "select count(*) from pg_stat_replication r join pg_stat_ssl s using (pid) "
-                            "where r.state = 'streaming' and s.ssl"))
 
 
 def answers(it, node):

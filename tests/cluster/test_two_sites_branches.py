@@ -14,11 +14,11 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 from labtest import Failed, Lab, Report, lab, main  # noqa: E402
+from sites import said  # noqa: E402
+from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
 import signing  # noqa: E402
 import sites  # noqa: E402
-from sites import said  # noqa: E402
 import stops  # noqa: E402
-import test_witnesses as witnesses  # noqa: E402
 
 A, B = ("n1", "n2"), ("n3", "n4")
 SEAL = "/tmp/pgsql.seal"
@@ -399,12 +399,12 @@ def beside_voters(report: Report) -> None:
             fresh.scripted(it, node, "join", "n1=10.86.0.11", "--token-file=-", secret=token)
         sites.has_reached(it, ("n1", "n2", "n3", "n4", "n5"))
         for node in ("n2", "n3"):
-            witnesses.pacemaker_stop(it, node)
+            pacemaker_stop(it, node)
         it.run("wait", "idle", "--timeout", "60")
         code, text = said(it, "n1", "site", "move", "b", "--yes")
         report.check("voters: rule 710 vetoes the move (P6-A1)", code != 0 and "rule 710" in text, text)
         report.check("voters: n1 stays the primary", it.sql("n1", "select pg_is_in_recovery()") == "f")
-        witnesses.pacemaker_start(it, "n2")
+        pacemaker_start(it, "n2")
         it.wait_for("n2 streams", lambda: it.streaming("n1") >= 1 and it.on("n2", "pidof", "postgres"))
         it.run("wait", "idle", "--timeout", "60")
         code, text = said(it, "n1", "site", "move", "b", "--yes")

@@ -12,8 +12,8 @@ import fresh  # noqa: E402
 from labtest import Lab, Report, main  # noqa: E402
 import sites  # noqa: E402
 from sites import NODES, SITES, said  # noqa: E402
-import test_tls  # noqa: E402
-from test_tls import TLS  # noqa: E402
+import certificates  # noqa: E402
+from certificates import TLS  # noqa: E402
 import vouchlab.lab  # noqa: E402
 
 SIX = ("--nodes", "6", "--second-site", "3")
@@ -32,16 +32,16 @@ def lab_admit(it: Lab) -> None:
 
 def verified(report: Report) -> None:
     with tempfile.TemporaryDirectory() as base, fresh.fresh_lab("tlssites", *SIX) as it:
-        test_tls.authority(base, "ours")
+        certificates.authority(base, "ours")
         for node in NODES:
-            test_tls.certificate(base, "ours", node, "10.86.0.1" + node[1])
+            certificates.certificate(base, "ours", node, "10.86.0.1" + node[1])
             it.on(node, "mkdir", "-p", TLS)
-            test_tls.put(it, node, base + "/ours.crt", TLS + "/ca.crt")
-            test_tls.certificate_put(it, base, "ours", node)
+            certificates.put(it, node, base + "/ours.crt", TLS + "/ca.crt")
+            certificates.certificate_put(it, base, "ours", node)
         for setting in ("ssl = on", "ssl_cert_file = '%s/node.crt'" % TLS, "ssl_key_file = '%s/node.key'" % TLS):
             it.sql("n1", "alter system set " + setting)
         lab_admit(it)
-        test_tls.reload_server(it, "n1")
+        certificates.reload_server(it, "n1")
         first_site(it, "sslmode=verify-full", "sslrootcert=%s/ca.crt" % TLS)
         sites.add(it)
         sites.whole(it)
@@ -49,7 +49,7 @@ def verified(report: Report) -> None:
         report.check("tls: the database moves", code == 0, text)
         sites.whole(it)
         report.check("tls: each node streams over TLS, and verifies its source (P6-O2)", it.becomes(
-            lambda: sum(test_tls.encrypted(it, node) for node in NODES) == 5 and sum(
+            lambda: sum(certificates.encrypted(it, node) for node in NODES) == 5 and sum(
                 "sslmode=verify-full" in it.on(node, "cat", fresh.PGDATA + "/vouch.service").stdout for node in SITES["a"]) == 3))
 
 

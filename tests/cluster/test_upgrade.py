@@ -2,87 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S1, P6-A1: a cluster of the first release is upgraded node by node, under load, with a failover while nodes of both
 releases run and one after it. Only what users see is looked at: who is promoted, who streams, and that nothing is lost."""
-import json
 import os
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import labtest  # noqa: E402
-import releases  # noqa: E402
-from labtest import STAGE, main  # noqa: E402
-
-NODES = ("n1", "n2", "n3")
-
-
-def standby(it, node, on):
-    """Pacemaker stops the node's server, or starts it again: what an administrator does around an upgrade."""
-    it.on(node, "crm_attribute", "--type", "nodes", "--node", node, "--name", "standby",
-          *(("--update", "on") if on else ("--delete",)))
-
-
-def is_stopped(it, node):
-    return it.on(node, "pgrep", "-u", "postgres", "-x", "postgres", check=False).returncode == 1
-
-
-def all_stream(it, count=2):
-    primary = it.promoted()
-    return primary is not None and it.streaming(primary) == count
-
-
-def upgrade(it, node):
-    standby(it, node, True)
-    it.wait_for("the server of %s is stopped, and another one is the primary" % node,
-                lambda: is_stopped(it, node) and it.promoted() is not None)
-    it.run("stage", node, STAGE)
-    standby(it, node, False)
-    it.wait_for("%s streams or is streamed to" % node, lambda: all_stream(it))
-
-
-def power_cut(report, it, when):
-    """The primary is lost; another one takes over, by proof, and clients go on."""
-    old = it.promoted()
-    it.run("power", "off", old)
-    it.run("wait", "promoted", "--not", old, "--timeout", "60")
-    new = it.promoted()
-    report.check("upgrade: %s, another node is promoted after the loss of the primary" % when,
-                 new not in (None, old), new)
-    return old
-
-
-def back(it, node):
-    it.run("power", "on", node)
-    it.run("wait", "online", "--node", node)
-    it.wait_for("%s runs again" % node, lambda: not is_stopped(it, node))
-    it.wait_for("all stream again", it.all_stream)
-
-
-def upgraded(report, release=releases.FIRST):
-    if not releases.is_here(release):
-        print("skip upgrade: THIS CLONE LACKS COMMIT %s, so that nothing was upgraded: git fetch --unshallow" %
-              release, flush=True)
-        return
-    before = releases.stage(release)
-    with labtest.lab("up", stage=before) as it:
-        it.run("workload", "start", "--rate", "20")
-        upgrade(it, "n3")
-        report.check("upgrade: n3 is of this release, and follows a primary of %s" % release,
-                     it.becomes(lambda: all_stream(it)), it.connections(it.promoted()))
-        known = json.dumps(it.asked("n2")[1])
-        report.check("upgrade: n2, of the earlier release, reads what n3 tells", "cannot be read" not in known, known)
-        lost = power_cut(report, it, "with nodes of both releases")
-        it.run("stage", lost, STAGE)
-        back(it, lost)
-        for node in NODES:
-            if node not in ("n3", lost):
-                upgrade(it, node)
-        report.check("upgrade: all three are of this release, and stream", it.becomes(lambda: all_stream(it)),
-                     it.connections(it.promoted()))
-        lost = power_cut(report, it, "when all are upgraded")
-        it.run("workload", "stop")
-        done = it.run("verify", check=False)
-        report.check("upgrade: nothing acknowledged is lost, and there were never two primaries",
-                     done.returncode == 0, done.stdout + done.stderr)
+from labtest import main  # noqa: E402
+from rolling import upgraded  # noqa: E402
 
 
 if __name__ == "__main__":

@@ -10,8 +10,8 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from anew import NODES, await_counted, refused, replays, succeeded  # noqa: E402
 from labtest import lab, main  # noqa: E402
+from major import BACK, NEW, UPGRADE, home_give, stage, typed  # noqa: E402
 from signing import sign  # noqa: E402
-from test_upgrade_major import BACK, NEW, UPGRADE, home_give, stage, typed  # noqa: E402
 
 COMMAND = BACK + " --yes --reason=test"
 BEFORE_GATE = "41c62962"

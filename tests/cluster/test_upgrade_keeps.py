@@ -11,8 +11,8 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from anew import refused, succeeded  # noqa: E402
 from fresh import ETC, MAJOR, PGDATA, databases_remove, set_up  # noqa: E402
 from labtest import lab, main  # noqa: E402
+from major import ACCEPT, BACK, NEW, UPGRADE, stage  # noqa: E402
 from signing import sign  # noqa: E402
-from test_upgrade_major import ACCEPT, BACK, NEW, UPGRADE, stage  # noqa: E402
 
 NODES = ("n1", "n2")
 OPTIONS = ("--frugal", "--no-database", "--nodes", "2")

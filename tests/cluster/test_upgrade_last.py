@@ -8,7 +8,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from labtest import main  # noqa: E402
-from test_upgrade import upgraded  # noqa: E402
+from rolling import upgraded  # noqa: E402
 
 if __name__ == "__main__":
     sys.exit(main({"upgraded": lambda report: upgraded(report, releases.LAST)}))

@@ -5,60 +5,19 @@ acknowledged is there afterwards, and the next failover is proven. A check that 
 is typed again, and one word goes back. The nodes have Debian's own programs of both versions."""
 import json
 import os
-import shutil
-import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 import labtest  # noqa: E402
-import manual  # noqa: E402
 from anew import NODES, PGDATA, await_counted, refused, succeeded  # noqa: E402
-from labtest import TOP, lab, main  # noqa: E402
+from labtest import lab, main  # noqa: E402
+from major import ACCEPT, BACK, DROP, NEW, OLD, UPGRADE, all_run, having, home_give, stage, typed  # noqa: E402
 from signing import sign  # noqa: E402
 
-OLD, NEW = labtest.PG_BIN.split("/")[-3], "17"
-DROP, UPGRADE = (block.strip() for block in manual.commands("major-upgrade.md", "Run the upgrade"))
-ACCEPT, BACK = (block.strip() for block in manual.commands("major-upgrade.md", "Accept or revert the upgrade"))
 MAIN = "/var/lib/postgresql/%s/main"
 LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their log there
-
-
-def stage(name="stage-major", vouch=labtest.STAGE):
-    """vouch, and the new version beside the one that the machine has."""
-    done = subprocess.run([os.path.join(TOP, "tests", "cluster", "major_whole"), NEW], capture_output=True, text=True,
-                          check=False, stdin=subprocess.DEVNULL)
-    if done.returncode != 0:
-        raise labtest.Failed(done.stderr)
-    made = os.path.join(TOP, "build", name)
-    shutil.rmtree(made, ignore_errors=True)
-    for source in (done.stdout.strip(), vouch):
-        subprocess.run(["cp", "--archive", "--link", source + "/.", made + "/"], check=True) if os.path.isdir(made) else \
-            subprocess.run(["cp", "--archive", "--link", source, made], check=True)
-    return made
-
-
-def typed(it, node, command):
-    """An agent looks once a minute. Here its minute is over sooner."""
-    for other in NODES:
-        it.on(other, "sh", "-c", "(for n in 1 2 3; do sleep 4; rm -f /var/lib/vouch/pgsql/asked; done) >/dev/null 2>&1 &")
-    return it.on(node, *command.split(), "--yes", "--quiet", check=False, timeout=900)
-
-
-def all_run(it, version):
-    await_counted(it, "n1", ["n2", "n3"])
-    return all(it.sql(node, "show server_version").startswith(version + ".") for node in NODES)
-
-
-def having(it, directory):
-    return [node for node in NODES if it.on(node, "test", "-e", directory + "/PG_VERSION", check=False).returncode == 0]
-
-
-def home_give(it):
-    """As the packages have it."""
-    for node in NODES:
-        it.on(node, "chown", "postgres:", "/var/lib/postgresql")
 
 
 def as_on_debian(it):

@@ -14,8 +14,8 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import labtest  # noqa: E402
 from commands_campaign import STOP  # noqa: E402
 from labtest import TOP, lab, main  # noqa: E402
-from test_members import counted, stopped  # noqa: E402
-from test_way_out import SHELL, VERSION, commands  # noqa: E402
+from leaving import SHELL, VERSION, commands  # noqa: E402
+from standbys import counted, stopped  # noqa: E402
 
 PAGE = os.path.join(TOP, "contrib", "doc", "rolling-upgrade.md")
 PACKAGES = ("postgresql-" + VERSION, "postgresql-client-" + VERSION, "libpq5")

@@ -9,7 +9,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from labtest import STAGE, lab, main  # noqa: E402
-from test_upgrade import NODES, back, power_cut, upgrade  # noqa: E402
+from rolling import NODES, back, power_cut, upgrade  # noqa: E402
 
 
 def warns(it, node, of):

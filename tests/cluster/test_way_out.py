@@ -3,49 +3,15 @@
 """P6-A3: without vouch the database is as if vouch had never been there. What the manual says about taking vouch away, and
 about a restored backup, is typed as it stands there; Debian's own tools then run an ordinary primary."""
 import os
-import re
 import sys
-import textwrap
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import PG_BIN, TOP, lab, main  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
+from leaving import SHELL, commands  # noqa: E402
 
-PAGE = os.path.join(TOP, "contrib", "doc", "remove-vouch.md")
-PGDATA = "/var/lib/postgresql/vouch"
 COPY = "/var/lib/postgresql/restored"
-VERSION = PG_BIN.split("/")[-3]
 
-# A lab has neither pcs nor systemd. What they would do is done with what they use themselves: Pacemaker's own tools, and
-# those of Debian's postgresql-common, which keeps its configuration beside the data here.
-SHELL = """
-set -e
-export PG_CLUSTER_CONF_ROOT=/var/lib/postgresql/etc
-debian() { pg_ctlcluster --skip-systemctl-redirect %(version)s main "$1"; }
-pcs() {
-    case "$1 $2" in
-    "resource disable")
-        crm_resource --resource "$3" --meta --set-parameter target-role --parameter-value Stopped
-        crm_resource --wait --timeout=90 ;;
-    "resource enable")
-        crm_resource --resource "$3" --meta --delete-parameter target-role
-        crm_resource --wait --timeout=90 ;;
-    "resource update")
-        id=$3; shift 3
-        for pair; do crm_resource --resource "$id" --set-parameter "${pair%%%%=*}" --parameter-value "${pair#*=}"; done ;;
-    "node standby") crm_standby --node "$3" --update on && crm_resource --wait --timeout=90 ;;
-    "node unstandby") crm_standby --node "$3" --delete && crm_resource --wait --timeout=90 ;;
-    "resource delete") cibadmin --delete --force --xpath "//clone[@id='$3-clone']" ;;
-    *) return 2 ;;
-    esac
-}
-systemctl() {
-    [ "$1" = start ] || return 0
-    mkdir -p "$PG_CLUSTER_CONF_ROOT"
-    pg_createcluster %(version)s main -d %(pgdata)s >/dev/null
-    debian start
-}
-""" % {"version": VERSION, "pgdata": PGDATA}
 
 LEFT = """
 select (select count(*) from pg_settings where source = 'command line' and name not in ('config_file', 'data_directory')),
@@ -53,18 +19,6 @@ select (select count(*) from pg_settings where source = 'command line' and name 
        current_setting('synchronous_standby_names') || current_setting('primary_conninfo') ||
        coalesce(substring(current_setting('cluster_name') from '^vouch.*'), ''),
        current_setting('restart_after_crash'), pg_is_in_recovery()"""
-
-
-def block_of(heading, block, page=PAGE):
-    """The lines of a block of commands under a heading of the page."""
-    with open(page, encoding="utf-8") as file:
-        section = file.read().split("## %s\n" % heading)[1].split("\n## ")[0]
-    return textwrap.dedent(re.findall(r"(?:^    .*\n)+", section, re.MULTILINE)[block])
-
-
-def commands(heading, block, page=PAGE):
-    """The same with the paths of a lab."""
-    return re.sub(r"/var/lib/postgresql/\d+/main", PGDATA, block_of(heading, block, page))
 
 
 def backup(report, it):

@@ -13,6 +13,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import signing  # noqa: E402
 from labtest import PG_BIN, Failed, lab, main  # noqa: E402
+from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
 import vouchlab.lab  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
@@ -47,16 +48,6 @@ def commit(it, node, table, count):
 
 def rows(it, node, table):
     return int(it.sql(node, "select count(*) from %s" % table) if it.sql(node, "select to_regclass('%s')" % table) else 0)
-
-
-def pacemaker_stop(it, node):
-    it.on(node, "sh", "-c", "kill $(pidof pacemakerd)")
-    it.wait_for("Pacemaker has ended on " + node, lambda: it.on(node, "pidof", "pacemakerd", check=False).returncode == 1)
-
-
-def pacemaker_start(it, node):
-    it.on(node, "sh", "-c", "PCMK_logfile=/var/log/pacemaker/pacemaker.log PCMK_logfacility=none setsid pacemakerd -f "
-          "</dev/null >/dev/null 2>&1 &")
 
 
 def standby(it, at, node, on):
