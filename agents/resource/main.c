@@ -103,10 +103,13 @@ action_watched(struct agent *agent, const char *name,
 	return code;
 }
 
-/* Clients wait for these notifications, which often query no server. They load
- * libpq on its first use. */
+/* Clients wait for these actions, which often query no server. They load libpq
+ * on its first use. */
 static int may_do_without_libpq(const char *action)
 {
+	if (strcmp(action, "stop") == 0)
+		return agent_is_any_planned("demote") &&
+		       agent_is_any_planned("start");
 	return strcmp(action, "notify") == 0 && agent_notify_is("pre", NULL);
 }
 

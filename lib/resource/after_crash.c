@@ -182,7 +182,7 @@ enum vouch_error_code agent_start_observe(const struct agent *agent,
 }
 
 /* A restart that takes longer gains nothing from this preparation. */
-enum { RETURN_MS = 5000, PAUSE_MS = 30, PREPARED_S = 5 };
+enum { RETURN_MS = 5000, PAUSE_MS = 15, PREPARED_S = 5 };
 /* Repeating the preparation would take about as long. */
 enum { PREPARING_MS = 300, LOOK_MS = 4 };
 
@@ -287,6 +287,7 @@ static int records_prepare(struct agent *agent, struct vouch_context *context,
 
 	vouch__pause_notice(context);
 	/* This connects to the cluster while there is time for it. */
+	vouch__context_look(context, agent->deadline);
 	if (!last_promotion(agent, context, &last) ||
 	    !standby_await(agent, member, probe))
 		return 0;

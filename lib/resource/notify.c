@@ -133,10 +133,10 @@ static void before_demotion(struct vouch_context *context, struct agent *agent,
 	    !agent_attempt_is_open(context, agent)) {
 		if (!vouch__compare_early(context, demoted, agent->deadline))
 			agent_act_later("await-handover");
-		else if (agent_is_planned(agent, "promote"))
-			slots_prepare(agent);
 		else
 			candidate_await(agent, candidate);
+		if (agent_is_planned(agent, "promote"))
+			slots_prepare(agent);
 	}
 	vouch__context_look_end(context);
 }

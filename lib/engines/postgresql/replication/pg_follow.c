@@ -452,7 +452,7 @@ static enum vouch_error_code follow_as(const struct vouch_config *config,
  * acknowledged (P6-S1).
  */
 
-enum { LOOK_MS = 10, WAKE_MS = 100, WAKES = 3 };
+enum { LOOK_MS = 5, WAKE_MS = 100, WAKES = 3 };
 
 static enum vouch_error_code primary_await(const struct vouch_member *member,
 					   PGconn *candidate,
