@@ -169,6 +169,35 @@ static void stopped_retell(struct agent *agent, struct vouch_context *context,
 		agent_log(error.text);
 }
 
+/* A promotion that began no timeline is void, so the record of the epoch before
+ * it is still needed. */
+static void unsealed_note(struct vouch_context *context,
+			  const struct vouch_marker *marker, uint32_t timeline,
+			  struct vouch_deadline deadline)
+{
+	if (marker->timeline != 0 || timeline != marker->from_timeline)
+		vouch__crashed_primary_note(context, marker, deadline);
+}
+
+/* After a cleanup, a probe may be the first to find that the primary has
+ * crashed. Pacemaker then starts the server without a stop. A later probe
+ * proves nothing, because another node may have been promoted since. */
+static void probed_end_note(struct agent *agent, struct vouch_context *context)
+{
+	struct vouch_directory directory = { 0 };
+	struct vouch_crashed_primary before;
+	struct vouch_marker marker;
+
+	vouch__crashed_primary_read(&agent->config, &before);
+	if (vouch__marker_read(&agent->config, &marker, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    marker.epoch != before.epoch &&
+	    (marker.timeline != 0 ||
+	     agent_end_observe(agent, &directory, VOUCH_IGNORED) == VOUCH_OK))
+		unsealed_note(context, &marker, directory.timeline,
+			      agent->deadline);
+}
+
 void agent_stopped_again(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -184,6 +213,7 @@ void agent_stopped_again(struct agent *agent)
 	if (agent_context_open(agent, &context, &error) != VOUCH_OK) {
 		agent_log(error.text);
 	} else {
+		probed_end_note(agent, &context);
 		if (vouch__follow_grants(&context, agent->deadline, &error) !=
 		    VOUCH_OK)
 			agent_log(error.text);
@@ -343,10 +373,11 @@ static enum vouch_error_code stop_server(struct vouch_context *context,
 	archive_tell(&end);
 	agent->ended_clean = end.clean == VOUCH_YES;
 	end_keep(agent);
-	if (marked == VOUCH_OK && !agent->ended_clean) {
-		vouch__crashed_primary_note(context, &marker, deadline);
+	if (marked == VOUCH_OK && (!agent->ended_clean || marker.timeline == 0))
+		unsealed_note(context, &marker, agent->ended_timeline,
+			      deadline);
+	if (marked == VOUCH_OK && !agent->ended_clean)
 		agent_crash_count(agent);
-	}
 	return authority_end(context, agent, marked, &marker, &unread, &end,
 			     deadline, error);
 }

@@ -4,6 +4,7 @@
 later promotion in the cluster's configuration, it writes again by itself."""
 import os
 import sys
+from typing import Callable
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -17,11 +18,23 @@ def kill(it: Lab, node: str) -> None:
     it.on(node, "sh", "-c", "kill -9 $(head -n 1 %s/postmaster.pid)" % DATA)
 
 
-def goes_on(it: Lab, report: Report, what: str, node: str) -> None:
+def kill_before_probe(it: Lab, node: str) -> None:
+    """Pacemaker starts the server without a stop, as when a crash meets the cleanup after a change of the contract."""
+    pair = Pair(it)
+    pair.idle(node)
+    it.on(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    pair.idle(node)
+    kill(it, node)
+    it.on(node, "crm_resource", "--refresh", "--resource", "pgsql", "--node", node)
+    pair.idle(node)
+    it.on(node, "crm_attribute", "--name", "maintenance-mode", "--delete")
+
+
+def goes_on(it: Lab, report: Report, what: str, node: str, crash: Callable[[Lab, str], None] = kill) -> None:
     """The server is another one, and takes writes."""
     it.sql(node, "create table crashed()")
     before = it.sql(node, "select pg_postmaster_start_time()")
-    kill(it, node)
+    crash(it, node)
     report.check("%s: %s writes again by itself" % (what, node), it.becomes(
         lambda: it.promoted() == node and it.sql(node, "select pg_postmaster_start_time()") != before and
         it.sql(node, "drop table crashed; select 1") == "1"), it.on(node, "vouch", "explain", check=False).stdout)
@@ -47,6 +60,7 @@ def two(report: Report) -> None:
         it.wait_for("%s is the primary again" % primary, lambda: it.promoted() == primary)
         report.check("an operator's contract replaces the policy's", pair.metric(primary, "contract_lowered") == 0)
         goes_on(it, report, "one of two nodes is off", primary)
+        goes_on(it, report, "a probe finds the crash", primary, kill_before_probe)
 
 
 def three(report: Report) -> None:

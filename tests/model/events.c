@@ -580,6 +580,16 @@ static void stopped_again(struct node *of)
 		memset(&of->stopped, 0, sizeof(of->stopped));
 }
 
+static void end_note(const struct world *world, struct node *of)
+{
+	if (of->marker_epoch && !of->rebooted &&
+	    (of->marker_timeline ||
+	     world->records[of->head].timeline != of->marker_from)) {
+		of->ended_epoch = of->marker_epoch;
+		of->ended_ring = of->ring_seq;
+	}
+}
+
 static int stop(struct world *world, uint8_t node, uint8_t at_once)
 {
 	struct node *of = &world->nodes[node];
@@ -598,10 +608,8 @@ static int stop(struct world *world, uint8_t node, uint8_t at_once)
 	}
 	if (of->server != SERVER_DOWN)
 		of->mark = of->head;
-	if (of->marker_epoch && !ends && !of->rebooted) {
-		of->ended_epoch = of->marker_epoch;
-		of->ended_ring = of->ring_seq;
-	}
+	if (!ends)
+		end_note(world, of);
 	if (of->marker_epoch && of->marker_timeline)
 		recovery_settle(world, node);
 	if (ends)
@@ -670,6 +678,9 @@ static int monitor(struct world *world, uint8_t node)
 					 VOUCH_RESULT_PROMOTED :
 					 VOUCH_RESULT_OK);
 	}
+	/* No stop follows a probe. */
+	if (of->server == SERVER_DOWN && of->ended_epoch != of->marker_epoch)
+		end_note(world, of);
 	if (!world->managed)
 		return 1;
 	if (of->server == SERVER_DOWN)
