@@ -10,6 +10,7 @@
  * after a kill.
  */
 #include "authority/members.h"
+#include "authority/policy.h"
 #include "commands/contract/contract_setting.h"
 #include "engines/postgresql/replication/replication.h"
 
@@ -227,7 +228,9 @@ static enum vouch_error_code contract_change(void *state)
 				    terms.members[i]);
 		after++;
 	}
-	VOUCH_PRINT(k, "%d", k_choose(terms.k, before, after));
+	/* The policy's lower k must not become permanent. */
+	VOUCH_PRINT(k, "%d",
+		    k_choose(vouch__policy_full_k(it->config), before, after));
 	options.method = terms.method == VOUCH_METHOD_FIRST ? "first" : "any";
 	return code == VOUCH_OK ? contract_set_as_step(it->call, &options,
 						       it->result, &it->error)
