@@ -5,7 +5,7 @@ import re
 import time
 from typing import Any, Callable, Iterator
 
-from labtest import Failed, lab
+from labtest import PG_BIN, Failed, lab
 
 NODES = ("n1", "n2")
 PATIENCE_S = 120
@@ -28,9 +28,10 @@ class Pair:
             with contextlib.suppress(Failed):
                 if found := test():
                     return found
-            time.sleep(0.4)
+            time.sleep(0.25)
         for node in NODES:
-            print(self.it.on(node, "sh", "-c", "crm_mon -1Af; vouch history", check=False).stdout, flush=True)
+            print(self.it.on(node, "sh", "-c", "crm_mon -1Af; vouch history; grep -E 'notice:|warning:|error:' "
+                             "/var/log/pacemaker/pacemaker.log | tail -n 150", check=False).stdout, flush=True)
         raise Failed("still not so after %d s: %s" % (PATIENCE_S, what))
 
     def choose(self, name: str, value: str) -> None:
@@ -52,7 +53,7 @@ class Pair:
         self.until("%s commits alone" % node, lambda: not self.is_synchronous(node) and self.commits(node))
 
     def commits(self, node: str) -> bool:
-        return bool(self.it.on(node, "timeout", "3", "runuser", "-u", "postgres", "--", "psql", "-Xc",
+        return bool(self.it.on(node, "timeout", "3", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xc",
                                "select pg_logical_emit_message(true, 'test', '')", check=False).returncode == 0)
 
     def is_whole(self) -> bool:
@@ -72,7 +73,7 @@ class Pair:
     def diverge(self, node: str) -> None:
         """Cuts the primary's power while it has a commit that its standby never received."""
         self.it.on(node, "pkill", "-STOP", "-f", "^postgres: .*walsender")
-        self.it.on(node, "timeout", "1", "runuser", "-u", "postgres", "--", "psql", "-Xc",
+        self.it.on(node, "timeout", "1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xc",
                    "insert into blocked values (1)", check=False)
         self.it.run("power", "off", node)
 

@@ -5,6 +5,7 @@ Commits must flow after each step, and the cluster must be whole whenever both n
 power and ends the standby mode: it repairs nothing."""
 import argparse
 import random
+import subprocess
 import sys
 import time
 from typing import Any
@@ -72,6 +73,15 @@ class Soak:
         time.sleep(3 * self.random.random())
         self.it.run("power", "on", primary)
 
+    def rescue(self) -> None:
+        """After a failure, an operator brings back a primary, so that the commits can still be checked."""
+        for node in NODES:
+            self.it.run("power", "on", node, check=False)
+        self.two.until("both nodes are online", lambda: "OFFLINE" not in self.it.on("n1", "crm_mon", "-1").stdout)
+        self.two.idle("n1")
+        self.it.on("n1", "crm_resource", "--cleanup", "--resource", "pgsql")
+        self.two.primary()
+
     def step(self) -> str:
         steps: Any
         steps = ([self.power_on] * 5 + [self.kill_server] * 2 + [self.kill_policy, self.boot_outdated_node_first] if self.off else
@@ -96,12 +106,19 @@ def main() -> int:
     with pair("soak") as two:
         soak = Soak(two, options.seed)
         two.it.run("workload", "start", "--pinned", "--clients", "2", "--rate", "20")
-        for number in range(1, options.steps + 1):
-            began = time.monotonic()
-            print("%s after %.0f s (step %d)" % (soak.step(), time.monotonic() - began, number), flush=True)
-        if soak.off:
-            soak.power_on("")
-        two.whole()
+        try:
+            for number in range(1, options.steps + 1):
+                began = time.monotonic()
+                print("%s after %.0f s (step %d)" % (soak.step(), time.monotonic() - began, number), flush=True)
+            if soak.off:
+                soak.power_on("")
+            two.whole()
+        except (Failed, subprocess.TimeoutExpired) as error:
+            print("not ok: %s" % error, flush=True)
+            two.it.tell()
+            soak.rescue()
+            print("# the check for lost commits has %s" % ("failed" if two.loss() else "passed"))
+            return 1
         loss = two.loss()
         counts = ["%s %d times" % (name, sum(two.metric(node, "policy_%s_total" % name) for node in NODES))
                   for name in ("lowered", "raised", "rejoined")]
