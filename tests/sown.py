@@ -298,10 +298,12 @@ EXPLORED.update({name: [] for name in OF_HISTORIES})
 
 # The same with the policies and catching up: name: (nodes, changes).
 OF_POLICIES: dict[str, tuple[int, list[Change]]] = {
-    "a minority lowers the contract": (3, [("policy.c", "2 * online < members", "0")]),
+    "a minority lowers the contract": (3, [("policy.c", "evidence->node_count > 2", "0")]),
     "the contract is lowered before the fencing": (2, [
         ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("),
-        ("policy.c", "node->unclean == VOUCH_NO &&", "")]),
+        ("policy.c", "node->unclean == VOUCH_NO &&", ""), ("policies.c", "!is_restart_permitted()", "0")]),
+    "a probe does not record a crash": (2, [("events.c", "\t\tend_note(world, of);\n\tif (!world->managed)", ";\n\tif (!world->managed)")]),
+    "the policy stops a primary that is then vetoed": (2, [("policies.c", "!is_restart_permitted()", "0")]),
     "the missing node goes on alone": (2, [("witness.c", " && told->uninterrupted == VOUCH_YES", "")]),
     "a node rejoins any writable server": (3, [
         ("policy.c", "!has_newest_grant(evidence, writer)", "0"), ("policy.c", "epoch >= primary->epoch", "0")]),

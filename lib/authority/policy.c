@@ -3,6 +3,7 @@
 
 #include "authority/gate.h"
 #include "common/log_line.h"
+#include "explain/remedy.h"
 #include "kernel/decide.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/contract_file.h"
@@ -153,6 +154,19 @@ static int is_chosen(const struct vouch_config *config,
 					: config->rejoins_itself;
 }
 
+/* A change of the contract stops a healthy primary. */
+static enum vouch_error_code return_ask(const struct vouch_evidence *evidence,
+					struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_evidence, restarted);
+
+	vouch__restart_suppose(evidence, evidence->offer.contract.k, restarted);
+	if (vouch__gate_ask(restarted, error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(error, "the primary would not be promoted "
+					  "again after its restart");
+}
+
 enum vouch_error_code vouch__policy_request(struct vouch_context *context,
 					    struct vouch_policy_step *step,
 					    int is_trial,
@@ -178,6 +192,8 @@ enum vouch_error_code vouch__policy_request(struct vouch_context *context,
 	evidence->offer.contract = step->wanted;
 	evidence->branch.directory.system_id = step->system_id;
 	code = vouch__gate_ask(evidence, error);
+	if (code == VOUCH_OK && step->kind != VOUCH_KIND_REJOIN)
+		VOUCH_TRY(return_ask(evidence, error));
 	vouch__policy_state_read(context->config, &state);
 	if (code == VOUCH_OK ? is_trial
 			     : strcmp(state.refusal, error->text) == 0)
@@ -201,6 +217,22 @@ enum vouch_error_code vouch__policy_check(const struct vouch_evidence *evidence,
 	return vouch__policy_applies(asked, verdict)
 		       ? VOUCH_OK
 		       : vouch__gate_veto(asked, verdict, error);
+}
+
+enum vouch_error_code
+vouch__policy_releases_check(const struct vouch_config *config,
+			     const uint8_t *is_earlier,
+			     struct vouch_error *error)
+{
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (is_earlier[i])
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"%s has an earlier release of vouch, which "
+				"might promote it without the newest commits "
+				"(P6-S1). Required: upgrade vouch on that node",
+				config->members[i].name);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code

@@ -87,6 +87,11 @@ void vouch__changes_apply(const struct vouch_evidence *evidence,
 			  const struct vouch_change *changes, uint32_t count,
 			  struct vouch_evidence *changed);
 
+/* *changed: the evidence of the candidate's next promotion, after that primary
+ * was shut down cleanly and started as a standby with this k. */
+void vouch__restart_suppose(const struct vouch_evidence *evidence, uint32_t k,
+			    struct vouch_evidence *changed);
+
 /* Can the two not be true together? A node has one fate. */
 int vouch__changes_exclude(const struct vouch_change *a,
 			   const struct vouch_change *b);

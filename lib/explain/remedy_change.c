@@ -718,3 +718,31 @@ void vouch__changes_apply(const struct vouch_evidence *evidence,
 	}
 	orders_renew(changed);
 }
+
+void vouch__restart_suppose(const struct vouch_evidence *evidence, uint32_t k,
+			    struct vouch_evidence *changed)
+{
+	const uint8_t self = evidence->request.candidate;
+	const uint64_t end = vouch__probe_end(&evidence->nodes[self].probe);
+	struct vouch_probe *own = &changed->nodes[self].probe;
+
+	evidence_copy(changed, evidence);
+	changed->claim = (struct vouch_claim){ VOUCH_KIND_PROMOTION, 0 };
+	changed->offer.pinned = VOUCH_YES;
+	changed->offer.contract.k = k;
+	own->in_recovery = own->log_exhausted = VOUCH_YES;
+	own->replay_paused = VOUCH_NO;
+	own->received_lsn = own->replayed_lsn = end + 1;
+	changed->tail = (struct vouch_tail){ .condition = VOUCH_PRESENT,
+					     .timeline = own->timeline,
+					     .record_lsn = end,
+					     .end_lsn = end + 1 };
+	changed->seal = (struct vouch_seal){ .condition = VOUCH_PRESENT,
+					     .node = self,
+					     .epoch = own->epoch,
+					     .timeline = own->timeline,
+					     .record_lsn = end,
+					     .unbroken = VOUCH_YES };
+	memcpy(changed->seal.incarnation, own->incarnation, VOUCH_NAME_SIZE);
+	orders_renew(changed);
+}

@@ -4,9 +4,10 @@
  *
  * A contract takes effect with the grant of an ordinary promotion. A standby
  * that knows the grant must satisfy its contract (rules 540 and 560). A standby
- * that may have missed it needs a majority of witnesses (rule 700). Rules 805
- * and 815 show that each such majority has a member that received the grant,
- * and that no standby misses the grant while its Pacemaker keeps running.
+ * that may have missed it needs a majority of witnesses (rule 700). Only the
+ * primary is sure to have the grant on disk before the first commit. So rule
+ * 805 requires that each majority includes the primary, and rule 815 that no
+ * standby misses the grant while its Pacemaker keeps running.
  */
 #include "kernel/contracts/policy.h"
 
@@ -34,6 +35,9 @@ static struct vouch_judgement paired(const struct vouch_evidence *evidence)
 {
 	const struct vouch_fencing_history *fencing = &evidence->fencing;
 
+	if (evidence->node_count > 2)
+		return vouch__fails(VOUCH_R_POLICY_MINORITY, VOUCH_NO_NODE,
+				    evidence->node_count, 0);
 	if (evidence->after.wait_for_all != VOUCH_YES &&
 	    evidence->after.voters <= 2)
 		return vouch__fails(VOUCH_R_POLICY_BOOTS_ALONE, VOUCH_NO_NODE,
@@ -140,7 +144,6 @@ static struct vouch_judgement missing(const struct vouch_evidence *evidence,
 		return vouch__fails(VOUCH_R_POLICY_NO_WITNESS, writer, 0, 0);
 	/*@
 	  loop invariant 0 <= online <= i <= members;
-	  loop invariant online == Receivers(evidence, i);
 	  loop invariant \forall integer j; 0 <= j < i ==>
 	    CannotMiss(evidence, j);
 	  loop assigns i, online;
@@ -152,9 +155,6 @@ static struct vouch_judgement missing(const struct vouch_evidence *evidence,
 		if (evidence->nodes[i].online == VOUCH_YES)
 			online++;
 	}
-	if (2 * online < members)
-		return vouch__fails(VOUCH_R_POLICY_MINORITY, writer, online,
-				    members);
 	return vouch__holds(online < members ? VOUCH_R_POLICY_GONE
 					     : VOUCH_R_POLICY_TOLD,
 			    writer, online, members);

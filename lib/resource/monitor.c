@@ -263,7 +263,11 @@ static enum ocf_exitcode monitor_writable(struct agent *agent,
 	if (agent_is_probe()) {
 		agent_probed(agent, local);
 	} else {
-		agent_note_when_due(agent);
+		/* The policy's restart would wait while this monitor queries
+		 * the lost standby. */
+		if (!agent->config.continues_alone || agent->config.k == 0 ||
+		    local->stream_count > 0)
+			agent_note_when_due(agent);
 		agent_renew_later(
 			agent); /* its grant stays on record (P6-A1) */
 		agent_watcher_keep(agent);

@@ -315,8 +315,8 @@ ROW(POLICY_OPERATOR) = {
 	"an operator must authorize it", NULL, NULL
 },
 ROW(POLICY_MINORITY) = {
-	"Fewer than half of the members are online.",
-	"too few members are online", NULL, NULL
+	"The policy lowers the contract only for two members.",
+	"there are more than two members", NULL, NULL
 },
 ROW(POLICY_BOOTS_ALONE) = {
 	"A node could have quorum alone after it boots.",

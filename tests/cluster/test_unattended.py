@@ -9,8 +9,10 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import fresh  # noqa: E402
+import releases  # noqa: E402
 from anew import COMMAND, succeeded  # noqa: E402
-from labtest import TOP, Report, lab, main  # noqa: E402
+from labtest import PG_BIN, STAGE, TOP, Report, lab, main  # noqa: E402
 from policies import Pair, other, pair  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -116,24 +118,58 @@ def three(report: Report) -> None:
     with lab("p3", "--frugal", "--sync-k", "2", "--stonith-action", "off") as it:
         cluster = Pair(it)
         cluster.choose("without_standby", "continue")
-        it.run("workload", "start", "--pinned", "--clients", "3")
-
-        def reaches(k: int, when: str) -> None:
-            cluster.until("k is %d" % k, lambda: it.sql(cluster.primary(), "select k from vouch.contract order by serial desc "
-                                                        "limit 1") == str(k) and cluster.commits(cluster.primary()))
-            report.check("commits flow with k = %d %s" % (k, when), True)
-
+        shows(cluster, report, "n1", "doctor", "is refused: the database has 3 members")
         it.run("power", "off", "n3")
-        reaches(1, "without one node")
-        standby = other(cluster.primary())
-        it.on(standby, "crm_standby", "--update", "on")
-        reaches(0, "with the other node in standby mode")
-        it.on(standby, "crm_standby", "--delete")
-        it.run("power", "on", "n3")
-        reaches(2, "when both have returned")
-        loss = cluster.loss()
-        report.check("no acknowledged commit is lost", not loss, loss)
+        shows(cluster, report, cluster.primary(), "status", "cannot act: the database has 3 members")
+        report.check("commits block with three members", not cluster.commits(cluster.primary()))
+
+
+def no_harm(report: Report) -> None:
+    """The policies are chosen in vouch setup. They stop no primary that would not come back."""
+    with fresh.fresh_lab("ph", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
+        two, chosen = Pair(it), ("without_standby=continue", "rejoin=automatic")
+        it.on("n1", "sh", "-c", "pg_ctlcluster {0} main stop && {1}pg_checksums --enable --no-sync {2}; "
+              "pg_ctlcluster {0} main start".format(fresh.MAJOR, PG_BIN, fresh.PGDATA))
+        done = fresh.fed(it, "n1", "setup", "--dry-run")
+        plan = done.stdout + done.stderr
+        report.check("setup offers both policies", all(text in plan for text in (*chosen, "restarts the primary when")), plan)
+        fresh.set_up(it, *chosen)
+        two.whole()
+        it.sql("n1", "create table damaged (i int)")
+        it.on("n1", "sh", "-c", "yes | head -c 8192 >%s/%s" % (fresh.PGDATA, it.sql("n1", "select pg_relation_filepath('damaged')")))
+        it.sql("n1", "set zero_damaged_pages = on; table damaged")
+        started = it.sql("n1", "select pg_postmaster_start_time()")
+        it.put("n1", fresh.ETC + "/conf.d/typo.conf", b"shared_buffers = many\n")
+        it.run("power", "off", "n2")
+        shows(two, report, "n1", "status", "cannot act: the PostgreSQL configuration has an error")
+        it.on("n1", "rm", fresh.ETC + "/conf.d/typo.conf")
+        shows(two, report, "n1", "status", "would not be promoted again")
+        report.check("the primary keeps running", it.sql("n1", "select pg_postmaster_start_time()") == started)
+        it.sql("n1", "select pg_stat_reset()")
+        two.lowered("n1")
+        shows(two, report, "n1", "history", "contract lowered by policy")
+        report.check("the metrics count the step", it.becomes(lambda: two.metric("n1", "policy_lowered_total") == 1))
+
+
+def earlier_release(report: Report) -> None:
+    with lab("pe", "--nodes", "2", "--frugal", "--stonith-action", "off", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
+        two = Pair(it)
+        primary = two.primary()
+        it.run("stage", primary, STAGE)
+        it.run("power", "off", other(primary))
+        two.fenced(other(primary))
+        two.choose("without_standby", "continue")
+        shows(two, report, primary, "status", "cannot act: %s has an earlier release" % other(primary))
+        report.check("commits block beside an earlier release", two.is_synchronous(primary) and not two.commits(primary))
+        it.run("stage", other(primary), STAGE)
+        it.run("power", "on", other(primary))
+        two.whole()
+        two.idle(primary)
+        it.run("power", "off", other(primary))
+        two.lowered(primary)
+        shows(two, report, primary, "history", "contract lowered by policy")
 
 
 if __name__ == "__main__":
-    sys.exit(main({"steps": steps, "quorum-device": quorum_device, "refusals": refusals, "three": three}))
+    sys.exit(main({"steps": steps, "quorum-device": quorum_device, "refusals": refusals, "three": three,
+                   "no-harm": no_harm, "earlier-release": earlier_release}))

@@ -45,20 +45,53 @@ static void wrong_note(const struct world *world, enum wrong wrong)
 	tally.wrong[wrong]++;
 }
 
-/* Returns true if the others could miss the grant and still outvote its holder,
+/* Returns true if the others could lose the grant and still outvote its holder,
  * or if one of them remains a witness in another partition. */
 static int could_be_missed(const struct world *world, uint8_t node)
 {
-	int away = 0;
-
-	for (uint8_t i = 0; i < world->node_count; i++) {
-		if (world_in_group(world, node, i))
-			continue;
-		if (world->nodes[i].witness.uninterrupted)
+	for (uint8_t i = 0; i < world->node_count; i++)
+		if (!world_in_group(world, node, i) &&
+		    world->nodes[i].witness.uninterrupted)
 			return 1;
-		away++;
+	return 2 * (world->node_count - 1) > world->node_count;
+}
+
+/* As lib/authority/policy.c, with the evidence of the last request. */
+static int is_restart_permitted(void)
+{
+	static struct vouch_evidence restarted;
+
+	vouch__restart_suppose(&evidence, streaming.k, &restarted);
+	vouch__decide(&restarted, &verdict);
+	return verdict.permitted == 1;
+}
+
+/* Returns true if the primary is vetoed after the policy's restart, or after a
+ * crash that the probe of the policy's cleanup finds. */
+static int is_stranded(const struct world *world, uint8_t node)
+{
+	static const uint8_t schedule[] = { EV_STOP,   EV_START,   EV_PROMOTE,
+					    EV_CRASH,  EV_MONITOR, EV_START,
+					    EV_PROMOTE };
+	static struct world trial;
+
+	trial = *world;
+	/* The shutdown completes a record that was received in part. */
+	for (uint8_t i = 0; i < trial.node_count; i++)
+		if (connection_streams(&trial, i))
+			trial.nodes[i].torn = 0;
+	for (size_t i = 0; i < sizeof(schedule) && !trial.over; i++) {
+		/* A running node may give rise to a true veto. */
+		if (schedule[i] == EV_CRASH && trial.nodes[node == 0].power)
+			break;
+		if (schedule[i] == EV_PROMOTE &&
+		    !is_permitted(&trial, node, VOUCH_KIND_PROMOTION, 0))
+			return 1;
+		if (!event_apply(&trial,
+				 (struct event){ schedule[i], node, 0, 0 }))
+			break;
 	}
-	return 2 * away > world->node_count;
+	return 0;
 }
 
 /* The restart and the promotion are events of their own, so anything can happen
@@ -81,12 +114,15 @@ int policy_change(struct world *world, uint8_t node)
 	    (world->config & CHOICE_K) != of->setting.k ||
 	    streaming.k == of->setting.k ||
 	    !is_permitted(world, node,
-			  lowers ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE, 0))
+			  lowers ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE, 0) ||
+	    !is_restart_permitted())
 		return 0;
 	if (lowers && could_be_missed(world, node))
 		wrong_note(world, WRONG_PERMIT);
 	world->config =
 		(uint8_t)(world->config - of->setting.k + (int)streaming.k);
+	if (is_stranded(world, node))
+		wrong_note(world, WRONG_VETO);
 	++*(lowers ? &tally.lowered : &tally.raised);
 	return 1;
 }

@@ -8,7 +8,9 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/policies.h"
 #include "engines/postgresql/replication/policy_queries.h"
+#include "engines/postgresql/server/settings.h"
 #include "records/peers/peer_positions.h"
+#include "records/peers/testimony.h"
 #include "storage/state_file.h"
 
 enum {
@@ -25,10 +27,6 @@ enum {
 static enum vouch_error_code change_end(struct contract_setting *it)
 {
 	contract_restart_forget(it);
-	/* Of two members, the primary alone is half of the witnesses. */
-	if (it->config->member_count > 2)
-		members_stopped_inform(&it->context,
-				       vouch__deadline_in(GRACE_MS));
 	if (!vouch__policy_is_changing(it->config))
 		return VOUCH_OK; /* an operator has begun a change since */
 	return vouch__contract_change_remove(it->config, &it->error);
@@ -40,8 +38,6 @@ static enum vouch_error_code operator_check(struct contract_setting *it,
 {
 	struct vouch_contract_change change;
 
-	VOUCH_TRY(
-		look_at_log(&it->context, it->deadline, &it->look, &it->error));
 	it->facts.log = it->look.contract;
 	if (it->facts.log.epoch != epoch || it->facts.log.is_announced ||
 	    (vouch__contract_change_read(it->config, &change, VOUCH_IGNORED) ==
@@ -61,6 +57,8 @@ static enum vouch_error_code change_write(struct contract_setting *it,
 						.terms = it->facts.log.in_force,
 						.is_by_policy = 1 };
 
+	VOUCH_TRY(
+		look_at_log(&it->context, it->deadline, &it->look, &it->error));
 	VOUCH_TRY(operator_check(it, epoch));
 	change.terms.k = (int)k;
 	VOUCH_COPY(change.incarnation, it->look.local.incarnation);
@@ -79,7 +77,20 @@ static enum vouch_error_code restart_check(struct contract_setting *it)
 					it->config->name);
 	VOUCH_TRY(ops->recovery_observe(it->context.cluster, it->deadline,
 					&it->recovery, &it->error));
-	return vouch__policy_restart_check(&it->recovery, &it->error);
+	VOUCH_TRY(vouch__policy_restart_check(&it->recovery, &it->error));
+	return vouch__pg_start_check(it->config, it->deadline, NULL,
+				     &it->error);
+}
+
+static enum vouch_error_code releases_check(struct contract_setting *it)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, told);
+	uint8_t is_earlier[VOUCH_NODES_MAX];
+
+	VOUCH_TRY(it->context.cluster_ops->notes_observe(
+		it->context.cluster, it->deadline, told, &it->error));
+	vouch__earlier_releases_find(it->config, told, is_earlier);
+	return vouch__policy_releases_check(it->config, is_earlier, &it->error);
 }
 
 static enum vouch_error_code step_take(struct contract_setting *it,
@@ -92,7 +103,12 @@ static enum vouch_error_code step_take(struct contract_setting *it,
 	enum vouch_error_code code;
 	int lock;
 
-	VOUCH_TRY(restart_check(it));
+	vouch__context_look(&it->context, it->deadline);
+	code = restart_check(it);
+	if (code == VOUCH_OK && kind == VOUCH_KIND_LOWER)
+		code = releases_check(it);
+	vouch__context_look_end(&it->context);
+	VOUCH_TRY(code);
 	VOUCH_TRY(operator_check(it, it->look.contract.epoch));
 	VOUCH_TRY(vouch__policy_request(&it->context, &step, 0, &it->error));
 	VOUCH_TRY(
@@ -122,6 +138,7 @@ static int is_primary(struct contract_setting *it)
 struct standbys {
 	struct vouch_contract present, streaming;
 	int is_busy; /* Pacemaker is starting or stopping one of them */
+	int is_unfenced;
 };
 
 static void standby_add(struct vouch_contract *contract, uint8_t member,
@@ -150,6 +167,7 @@ static void standbys_count(struct contract_setting *it, struct standbys *found)
 		if (node.online == VOUCH_NO && node.unclean == VOUCH_NO)
 			continue;
 		standby_add(&found->present, i, full_k);
+		found->is_unfenced |= node.unclean == VOUCH_YES;
 		found->is_busy |= node.operations.in_flight == VOUCH_YES;
 		if (node.online == VOUCH_YES &&
 		    contract_receives(&it->look, name))
@@ -172,6 +190,10 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 	if (vouch__policy_is_changing(config))
 		return change_end(it) == VOUCH_OK;
 	standbys_count(it, &standbys);
+	/* The notification after the fencing starts the policy without delay.
+	 */
+	if (standbys.is_unfenced)
+		return 0;
 	if (wanted->k == k)
 		return standbys.present.k > k;
 	if (wanted->k < k && !config->continues_alone)

@@ -27,15 +27,24 @@ static const char *server_state(const struct vouch_pg_seen *seen)
 
 static void policies_offer(const struct vouch_config *config, FILE *out)
 {
-	(void)fprintf(out, "policies   %s\n           %s\n",
-		      config->continues_alone
-			      ? "commits continue without standbys"
-			      : "commits block without standbys; to continue, "
-				"add without_standby=continue",
+	(void)fprintf(out, "policies   %s\n",
 		      config->rejoins_itself
 			      ? "a diverged node rejoins automatically"
 			      : "a diverged node waits for you; to automate "
 				"that, add rejoin=automatic");
+	if (config->member_count == 2)
+		(void)fprintf(
+			out,
+			"           %s\n           (that policy restarts "
+			"the primary when the standby leaves or returns)\n",
+			config->continues_alone
+				? "commits continue without the standby"
+				: "commits block without the standby; to "
+				  "continue, add without_standby=continue");
+	else if (config->continues_alone)
+		(void)fputs("Warning: without_standby=continue has no effect, "
+			    "because it needs exactly two members.\n",
+			    out);
 }
 
 static void introduce(void *state, FILE *out)

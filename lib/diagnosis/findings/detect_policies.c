@@ -33,8 +33,11 @@ static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 		return NOT_FOUND;
 	if (vouch__policy_check(&look->evidence, kind, &error) == VOUCH_OK &&
 	    (kind == VOUCH_KIND_REJOIN ||
-	     vouch__policy_restart_check(&look->recovery, &error) ==
-		     VOUCH_OK)) {
+	     (vouch__policy_releases_check(look->config,
+					   look->scene.runs_earlier_release,
+					   &error) == VOUCH_OK &&
+	      vouch__policy_restart_check(&look->recovery, &error) ==
+		      VOUCH_OK))) {
 		say(it, "the policy %s applies to this cluster", policy);
 		return NOT_FOUND;
 	}

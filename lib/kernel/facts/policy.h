@@ -45,9 +45,9 @@ enum { VOUCH_CAUGHT_UP_BYTES = 16777216 };
 	  "ends in a promotion",                                               \
 	  "set authorization=pacemaker")                                       \
 	X(POLICY_MINORITY,                                                     \
-	  "only @a of @b members are online, so the others could form a "      \
-	  "majority that lacks the new grant",                                 \
-	  "start Pacemaker on more members")                                   \
+	  "the database has @a members, so a majority without the primary "    \
+	  "could lose the new grant in a power failure",                       \
+	  "two members; otherwise use vouch contract set")                     \
 	X(POLICY_PAIRED,                                                       \
 	  "a missing standby cannot continue or start without the primary",    \
 	  "")                                                                  \

@@ -17,8 +17,10 @@
     (e->claim.kind != VOUCH_KIND_REJOIN ==>
       e->request.authorization == VOUCH_AUTHORIZATION_PACEMAKER);
 
+  // The primary alone is half of the members, so MeetsEveryHalf includes it.
   // No node boots into a quorum of its own, and fencing cuts the power.
   predicate Paired{L}(struct vouch_evidence *e) =
+    e->node_count <= 2 &&
     (e->after.wait_for_all == VOUCH_YES || e->after.voters > 2) &&
     e->fencing.power == VOUCH_YES &&
     (e->fencing.timer == VOUCH_NO || (e->fencing.timer == VOUCH_YES &&
@@ -54,13 +56,8 @@
     e->witnesses.nodes[w].journal == VOUCH_YES &&
     e->witnesses.nodes[w].uninterrupted == VOUCH_YES;
 
-  logic integer Receivers{L}(struct vouch_evidence *e, integer n) =
-    n <= 0 ? 0 :
-    Receivers(e, n - 1) + (e->nodes[n - 1].online == VOUCH_YES ? 1 : 0);
-
-  // The members that do not receive the grant are no majority.
   predicate MayLower{L}(struct vouch_evidence *e, integer w) =
-    StaysWitness(e, w) && 2 * Receivers(e, e->node_count) >= e->node_count &&
+    StaysWitness(e, w) &&
     \forall integer j; 0 <= j < e->node_count ==> CannotMiss(e, j);
 
   predicate CaughtUp{L}(struct vouch_evidence *e, integer p) =

@@ -277,9 +277,11 @@ enum vouch_error_code vouch__pg_start_check(const struct vouch_config *config,
 	enum vouch_error_code code = rights_check(config, error);
 	size_t count, used = 0;
 
-	remark[0] = '\0';
 	if (code == VOUCH_OK)
 		code = files_check(config, deadline, error);
+	if (!remark)
+		return code;
+	remark[0] = '\0';
 	count = code == VOUCH_OK
 			? vouch__pg_shortages_find(config, deadline, list)
 			: 0;

@@ -177,7 +177,7 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 /* Checks that this node's server could be restarted with its present files.
  * Call it as the database's user. With VOUCH_E_CONFIG, the error has the
  * fix. `remark` lists the values that a start would use in place of the
- * configured ones. */
+ * configured ones, and may be NULL. */
 enum vouch_error_code vouch__pg_start_check(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    char remark[VOUCH_TEXT_SIZE],
