@@ -149,6 +149,15 @@ def no_harm(report: Report) -> None:
         two.lowered("n1")
         shows(two, report, "n1", "history", "contract lowered by policy")
         report.check("the metrics count the step", it.becomes(lambda: two.metric("n1", "policy_lowered_total") == 1))
+        it.put("n1", fresh.ETC + "/conf.d/typo.conf", b"shared_buffers = many\n")
+        it.run("power", "on", "n2")
+        shows(two, report, "n1", "status", "cannot act: the PostgreSQL configuration has an error")
+        it.replay_halt("n2")
+        it.sql("n1", "drop table damaged")
+        shows(two, report, "n1", "status", "cannot act: WAL replay on n2 lags")
+        it.on("n1", "rm", fresh.ETC + "/conf.d/typo.conf")
+        it.replay_go_on("n2")
+        two.whole()
 
 
 def earlier_release(report: Report) -> None:

@@ -17,6 +17,7 @@ enum {
 	/* A standby whose node is in the cluster may only be restarting. */
 	GRACE_MS = 10000,
 	AFTER_GRACE_MS = 3000, /* then a monitor starts the policy again */
+	REPLAY_MS = 2000,
 	STEP_MS = 120000,
 	PAUSE_MS = 200,
 	RETRY_MS = 1000,
@@ -93,6 +94,29 @@ static enum vouch_error_code releases_check(struct contract_setting *it)
 	return vouch__policy_releases_check(it->config, is_earlier, &it->error);
 }
 
+/* A standby follows the restarted primary only after it has replayed its WAL.
+ * Commits would block until then, and the contract would be lowered again. */
+static enum vouch_error_code replay_await(struct contract_setting *it,
+					  const struct vouch_member *standby)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(REPLAY_MS);
+	struct vouch_probe probe = { 0 };
+	uint64_t received = 0;
+
+	do {
+		VOUCH_TRY(it->context.engine->probe(
+			it->config, standby, vouch__deadline_in(REPLAY_MS),
+			&probe, &it->error));
+		if (received == 0)
+			received = probe.received_lsn;
+		if (probe.replayed_lsn >= received)
+			return VOUCH_OK;
+	} while (vouch__wait(patience, PAUSE_MS));
+	return vouch__error_set(&it->error, VOUCH_E_STATE,
+				"WAL replay on %s lags by more than %d seconds",
+				standby->name, REPLAY_MS / 1000);
+}
+
 static enum vouch_error_code step_take(struct contract_setting *it,
 				       const struct vouch_contract *wanted)
 {
@@ -103,6 +127,9 @@ static enum vouch_error_code step_take(struct contract_setting *it,
 	enum vouch_error_code code;
 	int lock;
 
+	if (kind == VOUCH_KIND_RAISE)
+		VOUCH_TRY(replay_await(
+			it, &it->config->members[wanted->members[0]]));
 	vouch__context_look(&it->context, it->deadline);
 	code = restart_check(it);
 	if (code == VOUCH_OK && kind == VOUCH_KIND_LOWER)
