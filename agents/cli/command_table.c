@@ -749,7 +749,7 @@ const struct cli_command cli_commands[] = {
 		.example = "vouch promote --assert-down=n1 --reason=\"n1 has "
 			   "no power\"",
 		.yes = "this node was promoted, or would be with --dry-run",
-		.no = "vetoed; nothing was changed",
+		.no = "vetoed; this node remains a standby",
 	},
 	{
 		.name = "demote",

@@ -63,7 +63,7 @@ static const char help[] =
 	"Exit codes:\n"
 	"\n"
 	"    0  this node was promoted, or would be with --dry-run\n"
-	"    1  vetoed; nothing was changed\n"
+	"    1  vetoed; this node remains a standby\n"
 	"    2  usage error; nothing was changed\n"
 	"    3  could not decide or could not finish; never "
 	"permits a promotion\n";
