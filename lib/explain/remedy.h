@@ -158,4 +158,8 @@ void vouch__what_if_phrase(const struct vouch_evidence *evidence,
 /* Everything that can be supposed of this evidence, one a line. */
 void vouch__what_if_list(const struct vouch_evidence *evidence, FILE *out);
 
+/* Returns true if `a` is ahead of `b`. Like the kernel, it compares the epoch
+ * first and the WAL position second. */
+int vouch__is_further(const struct vouch_probe *a, const struct vouch_probe *b);
+
 #endif

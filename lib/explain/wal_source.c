@@ -43,7 +43,7 @@ static int is_safe_to_follow(const struct vouch_probe *source,
 		source->epoch > own->epoch);
 }
 
-static int has_more(const struct vouch_probe *a, const struct vouch_probe *b)
+int vouch__is_further(const struct vouch_probe *a, const struct vouch_probe *b)
 {
 	if (a->epoch != b->epoch)
 		return a->epoch > b->epoch;
@@ -68,7 +68,7 @@ uint8_t vouch__wal_source(const struct vouch_evidence *evidence,
 			    &nodes[node].probe,
 			    &nodes[evidence->request.candidate].probe) &&
 		    (best == VOUCH_NO_NODE ||
-		     has_more(&nodes[node].probe, &nodes[best].probe)))
+		     vouch__is_further(&nodes[node].probe, &nodes[best].probe)))
 			best = node;
 	}
 	return best;

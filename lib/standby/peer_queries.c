@@ -44,13 +44,6 @@ struct vouch_cluster_node vouch__peer_state(struct vouch_context *context,
 	return (struct vouch_cluster_node){ 0 };
 }
 
-int vouch__is_further(const struct vouch_probe *a, const struct vouch_probe *b)
-{
-	if (a->epoch != b->epoch)
-		return a->epoch > b->epoch;
-	return vouch__probe_end(a) > vouch__probe_end(b);
-}
-
 /* Pacemaker cannot promote a node that is offline, so nobody has to wait for
  * that node's answer. */
 void vouch__probe_not_lost(struct vouch_context *context,

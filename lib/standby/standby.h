@@ -10,6 +10,7 @@
 
 #include "evidence/collect.h"
 #include "explain/loss_bound.h"
+#include "explain/remedy.h"
 
 static inline void vouch__standby_report(const struct vouch_context *context,
 					 const char *text)
@@ -69,9 +70,6 @@ void vouch__probe_not_lost(struct vouch_context *context,
 void vouch__positions_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline,
 			  struct vouch_probe probes[VOUCH_NODES_MAX]);
-/* Returns true if `a` is ahead of `b`. Like the kernel, it compares the epoch
- * first and the WAL position second. */
-int vouch__is_further(const struct vouch_probe *a, const struct vouch_probe *b);
 /* Before a start: sets plain[i] if member i was seen with the agent of an
  * earlier release. During a rolling upgrade such a standby acknowledges only
  * under its node name, so the primary must list that name. The answers are
