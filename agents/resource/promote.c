@@ -6,6 +6,7 @@
 #include "resource/hook_events.h"
 #include "api/database.h"
 #include "authority/contract.h"
+#include "evidence/collect.h"
 #include "standby/standby.h"
 #include "authority/promotion.h"
 #include "records/authority/marker.h"
@@ -54,10 +55,13 @@ static enum vouch_decision decision_get(const struct agent *agent,
 	struct vouch_database database =
 		vouch__database_of_agent(context, agent->deadline);
 	char *document;
-	const enum vouch_error_code code =
-		vouch_promote(&database, NULL, &document, error);
-	const enum vouch_decision decision = vouch__result_read(document, result);
+	enum vouch_error_code code;
+	enum vouch_decision decision;
 
+	vouch__collect_ahead(context, agent->deadline);
+	code = vouch_promote(&database, NULL, &document, error);
+	vouch__collect_ahead_end(context);
+	decision = vouch__result_read(document, result);
 	vouch_text_free(document);
 	return code == VOUCH_OK ? decision : VOUCH_UNDECIDED;
 }
@@ -71,6 +75,7 @@ static enum ocf_exitcode promote_open(struct agent *agent,
 
 	agent_site_share(agent, context);
 	agent_crash_loop_promote(agent);
+	agent_hooks_expect(agent, context);
 	switch (decision_get(agent, context, &result, &error)) {
 	case VOUCH_PERMITTED:
 		code = PCMK_OCF_OK;
@@ -98,8 +103,6 @@ static enum ocf_exitcode promote_open(struct agent *agent,
 	}
 	agent_crash_loop_promoted(agent,
 				  code == PCMK_OCF_OK ? result.timeline : 0);
-	if (code == PCMK_OCF_OK)
-		agent_hooks_promoted(agent);
 	if (context->cluster)
 		agent_tell_later(agent);
 	vouch__attempt_release(&result);

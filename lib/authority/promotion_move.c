@@ -177,6 +177,8 @@ vouch__promotion_authority_move(struct vouch_promotion *run,
 	pinned = settings_are_pinned(run);
 	VOUCH_TRY(epoch_put(run, grant, timeline, start_lsn, pinned));
 	VOUCH_TRY(marker_put(run, grant->epoch, timeline, start_lsn));
+	if (run->context->on_primary)
+		run->context->on_primary();
 	code = mark_move(run, timeline, start_lsn);
 	/* Nodes that do not receive the row learn the same from the CIB. */
 	grant->outcome =

@@ -182,7 +182,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_tail(collection);
 		vouch__collect_text_order(collection);
 	}
-	vouch__probing_end(lost, NULL);
+	vouch__collect_lost_end(collection, lost);
 	if (code != VOUCH_OK)
 		return code;
 	vouch__collect_view(collection, &evidence->after);

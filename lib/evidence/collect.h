@@ -124,4 +124,10 @@ void vouch__probing_end(struct vouch_probing *probing,
 int vouch__probing_answered(const struct vouch_probing *probing,
 			    uint32_t member);
 
+/* Begins to probe all members shortly before a collection. The collection then
+ * finds open connections, and a fenced member's 75 ms have already begun. */
+void vouch__collect_ahead(struct vouch_context *context,
+			  struct vouch_deadline deadline);
+void vouch__collect_ahead_end(struct vouch_context *context);
+
 #endif

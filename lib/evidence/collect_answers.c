@@ -48,6 +48,32 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 	return VOUCH_PROBE_BRIEFLY;
 }
 
+void vouch__collect_ahead(struct vouch_context *context,
+			  struct vouch_deadline deadline)
+{
+	uint8_t wanted[VOUCH_NODES_MAX];
+
+	memset(wanted, VOUCH_PROBE_SHORTLY, sizeof(wanted));
+	context->ahead = malloc(sizeof(*context->ahead));
+	if (context->ahead)
+		vouch__probing_start(context->ahead, context, wanted, deadline);
+}
+
+void vouch__collect_ahead_end(struct vouch_context *context)
+{
+	if (context->ahead)
+		vouch__probing_end(context->ahead, NULL);
+	free(context->ahead);
+	context->ahead = NULL;
+}
+
+/* Silence counts only if the probe is still waiting during this collection. */
+static int is_probed_ahead(const struct vouch_probing *ahead, uint32_t member)
+{
+	return ahead && ahead->probers[member].started &&
+	       vouch__deadline_left_ms(ahead->probers[member].taken) > 0;
+}
+
 /* Nobody expects an answer of a member that the cluster has lost. It is asked
  * in the background from now on, and only the end of the collection waits for
  * it. */
@@ -60,12 +86,37 @@ void vouch__collect_lost_begin(struct vouch_collection *collection,
 	for (uint32_t i = 0; i < collection->config->member_count; i++) {
 		uint8_t patience = patience_with(evidence, (uint8_t)i);
 
+		if (patience == VOUCH_PROBE_SHORTLY &&
+		    is_probed_ahead(collection->context->ahead, i))
+			continue;
 		if (i != evidence->request.candidate && !collection->surprise &&
 		    patience != VOUCH_PROBE_FULLY)
 			wanted[i] = patience;
 	}
 	vouch__probing_start(lost, collection->context, wanted,
 			     collection->deadline);
+}
+
+/* A lost member's response counts, whichever probe has received it (P6-A1). */
+void vouch__collect_lost_end(struct vouch_collection *collection,
+			     struct vouch_probing *lost)
+{
+	struct vouch_probing *ahead = collection->context->ahead;
+
+	vouch__probing_end(lost, NULL);
+	if (!ahead)
+		return;
+	vouch__probing_end(ahead, NULL);
+	for (uint8_t i = 0; i < collection->config->member_count; i++) {
+		if (collection->evidence->nodes[i].online != VOUCH_NO ||
+		    vouch__probing_answered(lost, i) ||
+		    !vouch__probing_answered(ahead, i))
+			continue;
+		lost->probers[i].started = 1;
+		lost->probes[i] = ahead->probes[i];
+	}
+	free(ahead);
+	collection->context->ahead = NULL;
 }
 
 /* A lost member that answered the first time may be silent now. Its answer

@@ -166,6 +166,8 @@ void vouch__collect_words(struct vouch_collection *collection);
  * for them. */
 void vouch__collect_lost_begin(struct vouch_collection *collection,
 			       struct vouch_probing *lost);
+void vouch__collect_lost_end(struct vouch_collection *collection,
+			     struct vouch_probing *lost);
 /* Asks all others, and collects the offer meanwhile. */
 void vouch__collect_answers(struct vouch_collection *collection);
 /* Afterwards, and without a cluster manager, asks the last holder for its seal.

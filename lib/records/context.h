@@ -31,6 +31,11 @@ struct vouch_context {
 	void (*read_beside)(struct vouch_context *, struct vouch_deadline,
 			    void *beside);
 	void *beside;
+	/* The probes of vouch__collect_ahead(), or NULL. */
+	struct vouch_probing *ahead;
+	/* Is called as soon as a promoted server has its marker. It may be
+	 * NULL. */
+	void (*on_primary)(void);
 	/* Reports progress to a person. It may be NULL. */
 	void (*progress)(const char *text);
 };

@@ -490,7 +490,7 @@ static enum ocf_exitcode demote(struct agent *agent)
 	    (!is_offered || vouch__is_replaying_long(&agent->config)))
 		vouch__score_offer(&context, agent->deadline);
 	else if (code == VOUCH_OK && !agent_is_down(agent))
-		agent_handover_finish(agent, &context);
+		agent_handover_finish(agent, &context, &local);
 	vouch__context_close(&context);
 	return code == VOUCH_OK ? PCMK_OCF_OK : agent_fail(&error);
 }

@@ -80,12 +80,27 @@ enum ocf_exitcode agent_await_handover(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
-/* No node is ahead of a primary that was shut down cleanly. */
-void agent_handover_finish(struct agent *agent, struct vouch_context *context)
+/* Returns true if the next primary's commits will wait for this node. */
+static int is_needed(const struct agent *agent,
+		     const struct vouch_local *before)
+{
+	int streaming = 0;
+
+	VOUCH_EACH (stream, before->streams, before->stream_count)
+		streaming += stream->streaming == VOUCH_YES &&
+			     vouch__config_member(&agent->config, stream->name);
+	return streaming <= agent->config.k;
+}
+
+/* No node is ahead of a primary that was shut down cleanly. Unless it is
+ * needed, it follows after the promotion, and leaves the candidate alone. */
+void agent_handover_finish(struct agent *agent, struct vouch_context *context,
+			   const struct vouch_local *before)
 {
 	if (!agent->guards && agent->ended_clean && agent_is_succeeded(agent) &&
 	    vouch__comparison_note(
 		    context,
-		    vouch__config_member(&agent->config, agent->config.node)))
+		    vouch__config_member(&agent->config, agent->config.node)) &&
+	    is_needed(agent, before))
 		agent_act_later("follow-soon");
 }

@@ -20,7 +20,7 @@ enum {
 	 * that times out, and the next one. */
 	PRIMARY_MS = 60000,
 	RETRY_MS = 5000,
-	POLL_MS = 500,
+	POLL_MS = 1000,
 	LOCK_POLL_MS = 50,
 };
 
@@ -131,12 +131,17 @@ enum ocf_exitcode agent_after_stop(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
-void agent_hooks_promoted(struct agent *agent)
+static void after_promote_start(void)
+{
+	agent_act_later("after-promote");
+}
+
+void agent_hooks_expect(struct agent *agent, struct vouch_context *context)
 {
 	VOUCH_LOCAL(struct vouch_hooks, hooks);
 
 	if (hooks_find(agent, hooks) > 0)
-		agent_act_later("after-promote");
+		context->on_primary = after_promote_start;
 }
 
 /* Returns the epoch in which this node is the primary, or 0. */
