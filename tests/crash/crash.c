@@ -68,6 +68,7 @@ int crash_states(const struct trial_effort *effort)
 		trial_tally_add(&all, &tally);
 	}
 	row("all", &all);
+	(void)printf("%lu states in all\n", all.states);
 	return ok;
 }
 

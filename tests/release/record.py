@@ -19,6 +19,7 @@ class Result(NamedTuple):
     passed: int
     skipped: int
     earlier_failures: int = 0  # with the same sources
+    figures: str = ""  # the lines of the output that the page Figures shows
 
 
 def git(top: str, *arguments: str) -> str:

@@ -3,6 +3,7 @@
 import contextlib
 import datetime
 import os
+import re
 import signal
 import subprocess
 import time
@@ -20,6 +21,7 @@ class Step(NamedTuple):
     limit_s: int = 12 * 3600
     prints_checks: bool = True  # otherwise only its exit code counts
     may_skip: bool = False
+    figures: str = ""  # a regular expression for the parts of the output that the result keeps
 
 
 class Running:
@@ -44,11 +46,14 @@ class Running:
             failures.append("skipped: " + skips[0])
         if self.step.prints_checks and not passed:
             failures.append("no check ran")
+        figures = re.findall(self.step.figures, "\n".join(lines), re.M) if self.step.figures else []
+        if self.step.figures and not figures:
+            failures.append("the output has no figure")
         if record.digest() != record.sources:
             failures.append("the sources changed during the run")
         return Result(self.step.name, record.commit, record.sources, datetime.date.today().isoformat(),
                       round(time.monotonic() - self.began), failures[0].replace(record.top, ".")[:100] if failures else "",
-                      len(passed), len(skips))
+                      len(passed), len(skips), figures="\n".join(figures))
 
 
 def run(record: Record, steps: list[Step], lanes: int) -> None:
