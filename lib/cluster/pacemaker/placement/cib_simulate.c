@@ -523,6 +523,7 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 	VOUCH_LOCAL(struct causes, causes);
 	struct foreseen foreseen;
 	const xmlNode *wish;
+	enum vouch_error_code code;
 
 	wish = clone ? wish_add(cib, vouch__xml_text(clone, "id"), node) : NULL;
 	if (!wish)
@@ -540,7 +541,11 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 		return VOUCH_OK;
 	causes_find(causes, cib, node, wish);
 	causes_narrow(cib, causes, resource, node);
-	return refuse(causes, &foreseen, resource, node, error);
+	code = refuse(causes, &foreseen, resource, node, error);
+	/* The document frees only the elements that are linked to it. */
+	for (int i = 0; i < causes->count; i++)
+		cause_put_back(&causes->list[i]);
+	return code;
 }
 
 /* --- the request ---------------------------------------------------------- */
