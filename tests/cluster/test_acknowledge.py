@@ -131,11 +131,17 @@ def stall_disk(it, node):
           '-p "$(pgrep -f "^postgres: .*walreceiver")" >/tmp/strace.log 2>&1 & echo $! >/tmp/strace.pid)')
 
 
+def candidates(it, primary, *standbys):
+    return [line for line in it.log_since_start(primary, 100000).splitlines() if "is now a candidate" in line and
+            any('standby "%s' % node in line for node in standbys)]
+
+
 def beyond(report, it):
     """Two standbys whose disks stall have written what no other node has when their primary dies. The next one begins its
     timeline before that, and takes writes while its promotion is not finished."""
     primary = ready(it)
     one, two, *rest = others(primary)
+    report.check("beyond: control: a primary logs the standbys that it listens to", it.becomes(lambda: candidates(it, primary, one, two)))
     for node in (one, two):
         it.on(primary, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", node, "--promoted")
         stall_disk(it, node)
@@ -170,8 +176,7 @@ def beyond(report, it):
     having = [n for n in (one, two, last) if has(it, n, 904)]
     report.check("beyond: a new primary acknowledges nothing that no standby has", not early or len(having) >= 2,
                  "it was acknowledged, and only %s have it" % having)
-    heard = [line for line in it.log_since_start(new).splitlines() if "is now a candidate" in line and
-             any('standby "%s' % node in line for node in (one, two))]
+    heard = candidates(it, new, one, two)
     report.check("beyond: it listens to no standby whose log has more than its own", not heard, heard)
     go_on(it, new)
 

@@ -197,7 +197,8 @@ def is_reported(report, it, node):
     public = metrics + it.on(node, "sh", "-c", "printf 'GET /primary HTTP/1.0\\r\\n\\r\\n' | vouch health --http; cibadmin --query; "
                              "cat %s/events.jsonl /var/log/pacemaker/*.log" % STATE).stdout
     report.check("loop: the statement is in no metric, HTTP answer, CIB, event or Pacemaker log",
-                 "HTTP/1" in public and SECRET not in public)
+                 all(part in public for part in ("HTTP/1", "<cib ", "transition_completed", "pacemaker-controld")) and
+                 SECRET not in public)
 
 
 def loop(report):

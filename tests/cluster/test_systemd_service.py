@@ -124,7 +124,8 @@ def cluster(report):
         m.says("vouch reload reports a node that it cannot reach", primary, "vouch reload", last + ": not reloaded", fails=True)
         m.sh(last, "systemctl start pacemaker")
         m.wait_until(primary, HEALTHY)
-        m.says("no secret is logged", primary, "journalctl; cat /var/log/postgresql/*.log /var/log/pacemaker/*.log")
+        m.says("no secret is logged", primary, "journalctl; cat /var/log/postgresql/*.log /var/log/pacemaker/*.log",
+               "systemd[1]", "starting PostgreSQL", "pacemaker-controld")
         for node in sorted(fresh.NODES, key=lambda node: node != primary):
             m.says("leave removes the drop-ins on " + node, node, "vouch leave --yes; find /run/systemd/system", "drop-ins",
                    lacks="vouch-pgsql.conf")
@@ -198,6 +199,7 @@ def crash_alone(m):
 
 def obstacles(m):
     m.says("the server starts although systemd is silent", "n1", SILENT + "vouch start", "standby")
+    m.says("control: the journal has the warning about the scope", "n1", "journalctl -t vouch-postgresql", "systemd scope")
     m.says("the doctor reports that", "n1", "vouch doctor", "outside its systemd scope", fails=True)
     m.sh("n1", "vouch stop; systemctl kill -s STOP dbus; vouch start; systemctl kill -s CONT dbus")
     m.has_settings("with a hung D-Bus", "n1")

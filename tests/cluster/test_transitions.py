@@ -26,7 +26,10 @@ def time_of(it: Lab, node: str, what: str) -> str:
 def planned_anew(it: Lab, before: dict[str, int], candidate: str, since: str = "") -> list[str]:
     """What vouch changed in the cluster's status since then, and before the candidate was asked."""
     asked = next(line for line in lines(it, candidate)[before[candidate]:] if PROMOTE in line)
-    time = asked.split()[2]
+    return aborted_by(it, before, since, asked.split()[2])
+
+
+def aborted_by(it: Lab, before: dict[str, int], since: str = "", time: str = "24") -> list[str]:
     return [found.group(1) for node in before for line in lines(it, node)[before[node]:]
             if (found := OURS.search(line)) and since < line.split()[2] < time]
 
@@ -41,6 +44,18 @@ def led_twice(it: Lab, node: str) -> list[str]:
     log = it.on(node, "cat", "/var/log/postgresql/vouch.log").stdout
     return [line for line in log.rpartition("restarted WAL streaming")[2].splitlines()
             if "terminating walreceiver process due to administrator command" in line]
+
+
+def controls(it: Lab, report: Report, standby: str) -> None:
+    """Causes what the other checks must not find."""
+    for name in ("master-pgsql", "vouch-noted-pgsql"):
+        it.run("wait", "idle", "--timeout", "60")
+        before = marks(it, ["n1", "n2", "n3"])
+        it.on(standby, "attrd_updater", "--name", name, "--update", "2")
+        report.check("transitions: control: a change of %s is found" % name, it.becomes(lambda: name in aborted_by(it, before)))
+    earlier = led_twice(it, standby)
+    it.on(standby, "kill", it.sql(standby, "select pid from pg_stat_wal_receiver"))
+    report.check("transitions: control: a terminated WAL receiver is found", it.becomes(lambda: len(led_twice(it, standby)) > len(earlier)))
 
 
 def plans(report: Report) -> None:
@@ -71,6 +86,8 @@ def plans(report: Report) -> None:
         it.run("workload", "stop")
         done = it.run("verify", check=False)
         report.check("transitions: nothing acknowledged is lost", done.returncode == 0, done.stdout + done.stderr)
+        it.wait_for("both standbys stream", it.all_stream)
+        controls(it, report, "n1")
 
 
 if __name__ == "__main__":
