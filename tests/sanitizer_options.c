@@ -12,3 +12,10 @@ const char *__asan_default_options(void)
 	return "log_path=/tmp/sanitizer:log_exe_name=1:"
 	       "handle_sigill=1:handle_abort=1:detect_leaks=0";
 }
+
+/* Tests keep their simulated disks (tests/crash) until they exit. */
+const char *__lsan_default_suppressions(void);
+const char *__lsan_default_suppressions(void)
+{
+	return "leak:^memory_own";
+}

@@ -36,14 +36,24 @@ def _unpack(commit: str, source: str) -> None:
                 raise Failed("%s: %s" % (source, error)) from error
 
 
-def stage(commit: str) -> str:
+def stage(commit: str, is_optimized: bool = False) -> str:
     """The release, built and installed under build/releases as contrib/stage does it; made once."""
-    source = os.path.join(TOP, "build", "releases", commit)
+    source = os.path.join(TOP, "build", "releases", commit + "-optimized" * is_optimized)
     if not os.path.isdir(source):
         _unpack(commit, source)
     made = os.path.join(source, "build", "stage")
     if not os.path.isdir(made):
-        done = _run(os.path.join(source, "contrib", "stage"), cwd=source)
+        # With -flto in CFLAGS, configure adds no link-time optimization of its own.
+        flags = [] if is_optimized else ["CFLAGS=-O0 -flto -fno-lto"]
+        done = _run("env", *flags, os.path.join(source, "contrib", "stage"), cwd=source)
         if done.returncode != 0:
             raise Failed("release %s does not build: %s" % (commit, done.stderr))
     return made
+
+
+if __name__ == "__main__":  # tests/run builds the release for test_upgrade in idle time
+    if is_here(FIRST):
+        stage(FIRST)
+        print("ok releases: %s builds" % FIRST)
+    else:
+        print("skip releases: this clone lacks commit " + FIRST)

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The three commands of contrib/doc/setup.md, typed at a terminal on fresh nodes: from a running server to a cluster that
 survives the loss of its primary (P6-A3, P6-S1), and no secret goes astray (P6-O2)."""
+import contextlib
 import os
 import re
 import sys
@@ -9,6 +10,7 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import sanitized  # noqa: E402
 from fresh import ETC, NODES, PGDATA, Secrets, at_terminal, fresh_lab, join, scripted, survives, written  # noqa: E402
 from labtest import main  # noqa: E402
 from manual import VIRTUAL_IP, command, commands  # noqa: E402
@@ -41,9 +43,9 @@ def afterwards(it, report):
     report.check("join: the former directory is kept", "pg_control" in it.on("n3", "ls", PGDATA + ".before-vouch/global").stdout)
 
 
-def three_commands(report):
+def three_commands(report, is_sanitized=False):
     first, others = (text.strip() for text in commands("setup.md", "Set up a cluster"))
-    with fresh_lab("setup") as it:
+    with fresh_lab("setup") as it, sanitized.checked(it, report) if is_sanitized else contextlib.nullcontext():
         it.on("n1", "sh", "-c", "echo '%s' >>%s/pg_hba.conf; echo log_statement=all >>%s/postgresql.conf" % (CLIENTS, ETC, ETC))
         it.sql("n1", "create table orders as select 1 as id")
         secrets, began = Secrets(it), time.monotonic()
@@ -71,4 +73,5 @@ def three_commands(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"three-commands": three_commands}))
+    sys.exit(main({"three-commands": three_commands,
+                   **({"sanitized": lambda report: three_commands(report, True)} if sys.argv[1:] else {})}))

@@ -152,6 +152,8 @@ static void without_memory_no_part_of_a_grant_is_written(void **state)
 		if (made < nth)
 			break;
 	}
+	if (!MEMORY_CAN_FAIL)
+		skip();
 	assert_true(failures > 0);
 }
 
@@ -190,6 +192,8 @@ static void without_memory_no_part_of_a_snapshot_is_written(void **state)
 		if (made < nth)
 			break;
 	}
+	if (!MEMORY_CAN_FAIL)
+		skip();
 	assert_true(failures > 0);
 }
 

@@ -192,5 +192,9 @@ int main(void)
 
 	if (!become_plain())
 		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	const int failed = cmocka_run_group_tests(tests, NULL, NULL);
+
+	/* LeakSanitizer needs root again. Other users never gave it up. */
+	(void)!setresuid(0, 0, 0);
+	return failed;
 }

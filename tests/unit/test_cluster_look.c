@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "cluster/pacemaker/ipc/cluster_job.h"
+#include "cluster/pacemaker/ipc/worker.h"
 #include "cluster/pacemaker/pacemaker_ops.h"
 
 /* Where no Pacemaker runs, or none that would answer a stranger. */
@@ -38,6 +39,7 @@ static void what_was_not_read_is_an_error(void **state)
 		VOUCH_OK);
 	vouch__pacemaker_look_end(&cluster);
 	assert_null(cluster.look);
+	vouch__stay_leave(&cluster);
 }
 
 int main(void)
