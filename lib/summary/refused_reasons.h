@@ -315,7 +315,7 @@ ROW(POLICY_OPERATOR) = {
 	"an operator must authorize it", NULL, NULL
 },
 ROW(POLICY_MINORITY) = {
-	"The policy lowers the contract only for two members.",
+	"The policy applies only to two members.",
 	"there are more than two members", NULL, NULL
 },
 ROW(POLICY_BOOTS_ALONE) = {
