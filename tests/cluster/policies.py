@@ -57,8 +57,8 @@ class Pair:
                                "select pg_logical_emit_message(true, 'test', '')", check=False).returncode == 0)
 
     def is_whole(self) -> bool:
-        node = self.it.promoted()
-        return bool(node and self.is_synchronous(node) and self.is_synchronous(other(node)) and self.it.streaming(node) == 1
+        node = NODES[self.it.sql("n1", "select pg_is_in_recovery()") == "t"]
+        return bool(self.is_synchronous(node) and self.is_synchronous(other(node)) and self.it.streaming(node) == 1
                     and "can take over" in self.status(node) and self.commits(node))
 
     def whole(self) -> None:
