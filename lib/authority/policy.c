@@ -142,6 +142,15 @@ int vouch__policy_is_changing(const struct vouch_config *config)
 	       change.is_by_policy;
 }
 
+int vouch__policy_is_lowering(const struct vouch_config *config)
+{
+	struct vouch_contract_change change;
+
+	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       change.is_by_policy && change.terms.k == 0;
+}
+
 /* --- the requests --------------------------------------------------------- */
 
 /* A lowered contract is raised even if the policy was switched off since. */

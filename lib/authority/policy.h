@@ -57,6 +57,7 @@ static inline int vouch__policy_has_lowered(const struct vouch_config *config)
 }
 /* Returns true if the pending change of the contract is the policy's. */
 int vouch__policy_is_changing(const struct vouch_config *config);
+int vouch__policy_is_lowering(const struct vouch_config *config);
 
 /* The state file "policy". No decision uses it. */
 struct vouch_policy_state {

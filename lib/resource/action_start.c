@@ -6,6 +6,7 @@
  */
 #include "resource/agent.h"
 #include "resource/crash.h"
+#include "authority/policy.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
 #include "engines/postgresql/replication/replication.h"
@@ -327,6 +328,9 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	*runs_as_primary = 0;
 	if (code == VOUCH_OK && (local.state == VOUCH_RUN_STOPPED ||
 				 local.state == VOUCH_RUN_CRASHED)) {
+		/* The policy's restart takes the short path of a crash. */
+		agent->comes_back =
+			has_score && vouch__policy_is_lowering(&agent->config);
 		code = turn_check(&context, agent, &error);
 		if (code == VOUCH_OK && local.state == VOUCH_RUN_CRASHED)
 			code = start_after_crash(&context, agent, &error);

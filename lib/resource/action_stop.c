@@ -9,6 +9,7 @@
 #include "resource/handover.h"
 #include "resource/hook_events.h"
 #include "resource/monitor_result.h"
+#include "authority/policy.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
 #include "common/privilege.h"
@@ -422,7 +423,10 @@ enum ocf_exitcode agent_stop(struct agent *agent)
 		stopped_tell(agent, &context, &local);
 	seal_await(&context);
 	(void)agent_kept_score_take(agent);
-	if (code == VOUCH_OK)
+	/* Pacemaker omits the demotion before a primary's first monitor. */
+	if (code == VOUCH_OK && vouch__policy_is_lowering(&agent->config))
+		agent_kept_score_note(agent, &context);
+	if (code == VOUCH_OK && !agent_is_stopped_for_return(agent))
 		vouch__score_withdraw(&context, agent->deadline);
 	vouch__context_close(&context);
 	return code == VOUCH_OK ? PCMK_OCF_OK : agent_fail(&error);
@@ -465,7 +469,10 @@ static enum ocf_exitcode demote(struct agent *agent)
 		/* The answers are stored, so the start need not query again. */
 		vouch__plain_names(&context, agent->deadline, plain);
 	}
-	if (stop_prepare(agent, &local,
+	/* While commits block, another checkpoint gains nothing, and a hook
+	 * would wait in vain for their end. */
+	if (!vouch__policy_is_lowering(&agent->config) &&
+	    stop_prepare(agent, &local,
 			 vouch__deadline_left_ms(agent->deadline) / 3))
 		agent_hooks_before_stop(agent);
 	agent->starts_again = !is_stopped_next(agent);

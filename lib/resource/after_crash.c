@@ -10,6 +10,7 @@
 #include "resource/agent.h"
 #include "resource/crash.h"
 #include "authority/pause.h"
+#include "authority/policy.h"
 #include "common/privilege.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/wal/wal.h"
@@ -344,7 +345,9 @@ void agent_kept_score_note(const struct agent *agent,
 {
 	struct vouch_error error = { 0 };
 
-	if (is_return_planned(agent) && !agent->ended_clean &&
+	if (is_return_planned(agent) &&
+	    (!agent->ended_clean ||
+	     vouch__policy_is_lowering(&agent->config)) &&
 	    agent_has_no_marker(agent) && do_standbys_stay(agent, context) &&
 	    vouch__state_note(&agent->config, VOUCH_FILE_KEPT_SCORE, "node",
 			      agent->config.node, &error) != VOUCH_OK)

@@ -48,19 +48,6 @@ static int turn_take(const struct vouch_hooks *hooks, int kind, int ms)
 	return fd;
 }
 
-/* Commits are blocked then, so a hook would wait in vain for their end. */
-static int is_to_be_lowered(const struct vouch_config *config)
-{
-	struct vouch_contract_change change;
-	struct vouch_terms now;
-
-	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
-	       change.is_by_policy &&
-	       vouch__contract_file_names(config, &now) &&
-	       change.terms.k < now.k;
-}
-
 void agent_hooks_before_stop(struct agent *agent)
 {
 	VOUCH_LOCAL(struct vouch_hooks, hooks);
@@ -72,8 +59,7 @@ void agent_hooks_before_stop(struct agent *agent)
 		vouch__deadline_within(share, HOOK_MS);
 	int turn;
 
-	if (!event.primary || hooks_find(agent, hooks) == 0 ||
-	    is_to_be_lowered(&agent->config))
+	if (!event.primary || hooks_find(agent, hooks) == 0)
 		return;
 	/* A crash of the server makes this a failover, which waits for no hook.
 	 */
