@@ -51,8 +51,10 @@ enum records_state {
 
 struct lost_records {
 	enum records_state state;
-	char text[512];	 /* what is so; "" where nothing is amiss */
-	char mend[1024]; /* what to type */
+	char text[512];		/* what is so; "" where nothing is amiss */
+	char mend[1024];	/* what to type */
+	int may_predate_leave;	/* no member saw the CIB that was replaced */
+	int is_only_in_journal; /* this node has grants, and the CIB has none */
 };
 
 struct look {

@@ -134,6 +134,10 @@ static void lost_records_find(struct vouch_context *context,
 	}
 	context->cluster_ops->generation_seen(context->cluster, generation);
 	witnesses_ask(context, told, &witnesses, &newest);
+	lost->may_predate_leave = granted->from_cluster > 0 &&
+				  witnesses.generation < generation->doubted;
+	lost->is_only_in_journal =
+		granted->from_cluster == 0 && granted->count > 0;
 	if (vouch__grants_are_doubted(context->config, generation,
 				      &witnesses) != VOUCH_NO)
 		doubt_tell(context->config, generation, lost);

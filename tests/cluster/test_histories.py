@@ -159,6 +159,8 @@ def older_cib_after_leave(report):
         cib_save(it, "first")
         it.on("n1", "vouch", "--quiet", "--yes", "leave", timeout=300)
         commit(it, "n1", "ordinary")
+        report.check("after leave: the status warns on a node that has not left", "an old CIB could" in " ".join(status(it, "n2").split()),
+                     status(it, "n2"))
         it.run("power", "off", "n1")
         it.run("wait", "offline", "--node", "n1")
         cib_push(it, "n2", "first")
@@ -166,6 +168,7 @@ def older_cib_after_leave(report):
         it.wait_for("a standby is asked", lambda: primary_of(it) or it.attempts(("n2", "n3")))
         time.sleep(5)
         report.check("after leave: no standby is promoted without the later commits", not primary_of(it), status(it, "n2"))
+        report.check("after leave: the status warns of accepting a loss", "predates" in status(it, "n2"), status(it, "n2"))
         report.check("after leave: the veto says that the CIB was replaced", "replaced" in it.asked("n2")[1].get("why", ""),
                      it.asked("n2")[1].get("why"))
 

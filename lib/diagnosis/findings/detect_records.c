@@ -142,7 +142,27 @@ int detect_lost_grants(struct detection *it)
 		    ? "the CIB has the record of every promotion"
 		    : lost->text);
 	fix(it, "%s", lost->mend);
+	if (lost->may_predate_leave && !it->look->sites)
+		remark(it, "this CIB may be an old one. If it predates 'vouch "
+			   "leave', commits can be lost without mention: push "
+			   "the correct CIB before you accept a loss.");
 	return lost->state != RECORDS_WHOLE;
+}
+
+/* An earlier release's `vouch leave` leaves no trace that would outdate a saved
+ * CIB (P6-S1). */
+int detect_left_over(struct detection *it)
+{
+	const struct look *look = it->look;
+
+	if (look->resource.count == 0 ||
+	    look->resource.condition != VOUCH_ABSENT ||
+	    !look->records.is_only_in_journal)
+		return NOT_FOUND;
+	remark(it, "the CIB no longer has this database, but an old CIB could "
+		   "have this node promoted without the later commits.");
+	remark(it, "If vouch was removed, run on this node: vouch leave");
+	return FOUND;
 }
 
 int detect_asynchronous(struct detection *it)

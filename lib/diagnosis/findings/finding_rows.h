@@ -213,7 +213,9 @@ ROW(detect_not_adopted, RECORDS, CHECK("adopted", "P6-A3"),
     .command = "vouch adopt", .on = '1',
     .from = "rule 130 NOT_ADOPTED")
 ROW(detect_old_fencing_snapshot, RECORDS, CHECK("fencing-snapshot", "P6-A1"))
-ROW(detect_lost_grants, ONCE, CHECK("grants", "P6-A1"))
+ROW(detect_lost_grants, ONCE, CHECK("grants", "P6-A1"), REMARK,
+    .from = "cluster: admin_epoch")
+ROW(detect_left_over, ONCE, REMARK, .from = "cluster: resources")
 ROW(detect_asynchronous, ONCE, CHECK("contract", "P6-S1"),
     TROUBLE(230, "asynchronous"),
     .says = { "Replication is asynchronous, so the standbys may lack commits if"
