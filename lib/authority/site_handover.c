@@ -168,6 +168,8 @@ enum vouch_error_code vouch__site_cede(struct vouch_context *context,
 		code = vouch__site_standing(context, deadline, &it->standing,
 					    error);
 		vouch__site_facts_read(context->config, &it->standing, &own);
+		/* This node has been the primary until now. */
+		own.witnesses.uninterrupted = VOUCH_YES;
 		facts = &own;
 	}
 	if (code == VOUCH_OK && facts->own.role != VOUCH_SITE_FOLLOWS)

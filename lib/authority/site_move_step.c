@@ -17,7 +17,7 @@ int vouch__site_seal_is_open(const struct vouch_sites_facts *facts)
 int vouch__site_knows_last_primary(const struct vouch_sites_facts *facts)
 {
 	return facts->condition == VOUCH_PRESENT &&
-	       facts->newer == VOUCH_NO_NODE;
+	       facts->newer == VOUCH_NO_NODE && vouch__site_remembers(facts);
 }
 
 int vouch__site_seal_is_due(const struct vouch_sites_facts *facts)

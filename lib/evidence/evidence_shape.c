@@ -418,6 +418,14 @@ static const struct vouch_field site_record_fields[] = {
 };
 SHAPE(site_record);
 
+static const struct vouch_field site_witnesses_fields[] = {
+	U32(vouch_site_witnesses, members),
+	U32(vouch_site_witnesses, online),
+	U32(vouch_site_witnesses, count),
+	ENUM(vouch_site_witnesses, uninterrupted, answer),
+};
+SHAPE(site_witnesses);
+
 static const struct vouch_field site_fields[] = {
 	ENUM(vouch_sites_facts, condition, condition),
 	OBJ(vouch_sites_facts, own, state),
@@ -434,6 +442,7 @@ static const struct vouch_field site_fields[] = {
 	OBJ(vouch_sites_facts, sealed, site_record),
 	OBJ(vouch_sites_facts, found, site_record),
 	OBJ(vouch_sites_facts, confirmed, site_branch),
+	OBJ(vouch_sites_facts, witnesses, site_witnesses),
 };
 SHAPE(site);
 

@@ -25,6 +25,17 @@ static struct vouch_judgement up_to_date(const struct vouch_sites_facts *s,
 		       : fails(VOUCH_R_SITE_OUTDATED, s->newer);
 }
 
+/* Rule 763. A claim makes its node a witness, so rule 700 would come too late.
+ * The operator who confirms a loss is told instead. */
+static struct vouch_judgement remembers(const struct vouch_sites_facts *s,
+					uint8_t self)
+{
+	return vouch__site_remembers(s)
+		       ? vouch__holds(VOUCH_R_SITE_REMEMBERS, self, 0, 0)
+		       : vouch__fails(VOUCH_R_SITE_FORGETFUL, self,
+				      s->witnesses.count, s->witnesses.members);
+}
+
 /* Rule 765. It asks no node of the other site, so no failover waits for one. */
 static struct vouch_judgement authority(const struct vouch_sites_facts *s,
 					uint8_t self)
@@ -241,6 +252,12 @@ int vouch__site_rules(const struct vouch_evidence *evidence,
 	     kind == VOUCH_KIND_SITE_LOSS) &&
 	    !vouch__rule_apply(verdict, VOUCH_RULE_SITE_CURRENT,
 			       up_to_date(s, self)))
+		return 0;
+	if ((kind == VOUCH_KIND_SITE_CEDE || kind == VOUCH_KIND_SITE_YIELD ||
+	     kind == VOUCH_KIND_SITE_TAKE) &&
+	    s->witnesses.members != 0 &&
+	    !vouch__rule_apply(verdict, VOUCH_RULE_SITE_WITNESSED,
+			       remembers(s, self)))
 		return 0;
 	return claim_rules(evidence, verdict);
 }

@@ -134,6 +134,16 @@ int vouch__site_is_quiet(const struct vouch_sites_facts *s)
 	return 1;
 }
 
+int vouch__site_remembers(const struct vouch_sites_facts *s)
+{
+	const struct vouch_site_witnesses *known = &s->witnesses;
+
+	return known->members == 0 || known->uninterrupted == VOUCH_YES ||
+	       (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
+	       2 * (uint64_t)known->count > known->members ||
+	       (known->online == known->members && peer_writes(s));
+}
+
 int vouch__site_is_replaced(const struct vouch_sites_facts *s)
 {
 	return s->other.role != VOUCH_SITE_UNKNOWN &&
@@ -178,11 +188,14 @@ enum vouch_site_step vouch__site_step(const struct vouch_sites_facts *s)
 			       ? VOUCH_SITE_TRUST
 			       : VOUCH_SITE_STAY;
 	if (s->own.role == VOUCH_SITE_FOLLOWS)
-		return is_heard_freshly(s) ? VOUCH_SITE_TRUST : VOUCH_SITE_STAY;
+		return is_heard_freshly(s) && vouch__site_remembers(s)
+			       ? VOUCH_SITE_TRUST
+			       : VOUCH_SITE_STAY;
 	if (s->own.role != VOUCH_SITE_HOLDS)
 		return VOUCH_SITE_STAY;
 	if (vouch__site_is_replaced(s))
-		return VOUCH_SITE_YIELD;
+		return vouch__site_remembers(s) ? VOUCH_SITE_YIELD
+						: VOUCH_SITE_STAY;
 	if (peer_writes(s) && vouch__site_is_disputed(s))
 		return VOUCH_SITE_PAUSE;
 	return s->sure_nearby == VOUCH_YES || is_followed(s) ? VOUCH_SITE_TRUST

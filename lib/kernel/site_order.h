@@ -62,6 +62,15 @@ enum { VOUCH_UNSEEN_EPOCHS = 1000 };
       s->peers[p].writable == VOUCH_YES &&
       s->peers[p].role == VOUCH_SITE_HOLDS;
 
+  // As rule 700. Each grant has reached half of the members (rule 710). If
+  // all are online, no node can return with a grant, and the other site's
+  // primary has superseded whatever a reinstalled node has lost.
+  predicate Remembers{L}(struct vouch_sites_facts *s) =
+    s->witnesses.members == 0 || s->witnesses.uninterrupted == VOUCH_YES ||
+    (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
+    2 * s->witnesses.count > s->witnesses.members ||
+    (s->witnesses.online == s->witnesses.members && PeerWrites(s));
+
   // A confirmation of an earlier release names nothing. It is recognised by
   // the primary that it made, while this site was off.
   predicate Replaced{L}(struct vouch_sites_facts *s) =
@@ -138,6 +147,8 @@ int vouch__site_has_form(const struct vouch_sites_facts *s);
 	ensures \result != 0 <==> predicate(s)
 /* clang-format on */
 
+/*@ SITE_QUESTION(s, Remembers); */
+int vouch__site_remembers(const struct vouch_sites_facts *s);
 /*@ SITE_QUESTION(s, Replaced); */
 int vouch__site_is_replaced(const struct vouch_sites_facts *s);
 /*@ SITE_QUESTION(s, Disputed); */
@@ -162,7 +173,7 @@ enum vouch_site_step {
     s->own.role == VOUCH_SITE_HOLDS && Replaced(s);
   ensures \result == VOUCH_SITE_PAUSE ==> PeerWrites(s) && Disputed(s);
   ensures \result == VOUCH_SITE_TRUST ==>
-    (s->own.role == VOUCH_SITE_FOLLOWS && HeardFreshly(s)) ||
+    (s->own.role == VOUCH_SITE_FOLLOWS && HeardFreshly(s) && Remembers(s)) ||
     (s->own.role == VOUCH_SITE_HOLDS && !Replaced(s) &&
      (s->sure_nearby == VOUCH_YES || Followed(s)));
 */

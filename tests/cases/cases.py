@@ -2001,6 +2001,7 @@ SITE_FOLLOWS = {"own": site_state("follows", 1, 0, "joined"), "other": site_stat
 SITE_TAKE = dict(SITE_FOLLOWS, sealer=SITE_SEALED, sealed=SITE_RECORD, found=SITE_RECORD)
 SITE_LOSS = dict(SITE_FOLLOWS, peers=[{"reach": "silent"}], confirmed={"id": "7", "named_epoch": 4})
 SITE_TOOK_OVER = site_state(epoch=1003, held=1003, id="8", since=1002)
+SITE_FORGETS = {"members": 3, "online": 2, "count": 1}
 SITE_RIVALS = {"own": site_state(id="9", since=1), "other": SITE_TOOK_OVER, "sure": "no"}
 
 
@@ -2031,6 +2032,13 @@ site_case("yield", "permit", "site-yield", other=SITE_TOOK_OVER)
 site_case("yield-to-a-higher-number", "veto 780", "site-yield", SITE_RIVALS)
 site_case("take", "permit", "site-take", SITE_TAKE)
 site_case("take-after-an-older-cib", "veto 762", "site-take", SITE_TAKE, newer="n3")
+site_case("take-beside-a-reinstalled-node", "veto 763", "site-take", SITE_TAKE, witnesses=SITE_FORGETS)
+site_case("take-with-half-as-witnesses", "veto 763", "site-take", SITE_TAKE, witnesses={"members": 2, "online": 2, "count": 1})
+site_case("take-after-a-cold-start", "permit", "site-take", SITE_TAKE, witnesses=dict(SITE_FORGETS, count=2))
+site_case("take-with-an-uninterrupted-witness", "permit", "site-take", SITE_TAKE, witnesses=dict(SITE_FORGETS, uninterrupted="yes"))
+site_case("cede-beside-a-reinstalled-node", "veto 763", "site-cede", holder="n1", witnesses=SITE_FORGETS)
+site_case("yield-beside-a-reinstalled-node", "veto 763", "site-yield", other=SITE_TOOK_OVER, witnesses=SITE_FORGETS)
+site_case("yield-as-the-primary", "permit", "site-yield", other=SITE_TOOK_OVER, witnesses=SITE_FORGETS, writable="yes")
 site_case("take-no-seal", "veto 785", "site-take", SITE_TAKE, sealer=site_state())
 site_case("take-twice", "veto 785", "site-take", SITE_TAKE, own=site_state("follows", 7, 6, "sealed"))
 site_case("take-after-it-went-on", "veto 785", "site-take", SITE_TAKE, other=SITE_TOOK_OVER)

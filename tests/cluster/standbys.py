@@ -6,6 +6,7 @@ import subprocess
 from typing import Any, Callable
 
 from labtest import Lab
+import vouchlab.lab
 
 FUNCTIONS = ("pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)", "pg_read_binary_file(text)",
              "pg_read_binary_file(text, bigint, bigint, boolean)")
@@ -68,6 +69,17 @@ def ban(it: Lab, asked_on: str) -> None:
 
 def receiver(it: Lab, node: str, number: str) -> None:
     it.on(node, "pkill", number, "-f", "postgres:.*walreceiver")
+
+
+def disk(it: Lab, node: str, directory: str) -> str:
+    return str(vouchlab.lab.Lab(it.name).node_path(node, "disk", directory))
+
+
+def reinstall(it: Lab, node: str) -> None:
+    """The node is off. Only corosync.conf and /etc/vouch stay."""
+    subprocess.run(["find", *(disk(it, node, d) for d in (
+        "var-lib-pacemaker/cib", "var-lib-corosync", "var-lib-vouch", "var-lib-postgresql-vouch")), "-mindepth", "1", "-delete"],
+        check=True)
 
 
 def pacemaker_stop(it: Lab, node: str) -> None:

@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import pathlib
 import re
 import sys
 import time
@@ -15,7 +16,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 from labtest import Failed, Lab, Report, lab, main  # noqa: E402
 from sites import said  # noqa: E402
-from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
+from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
 import signing  # noqa: E402
 import sites  # noqa: E402
 import stops  # noqa: E402
@@ -71,14 +72,14 @@ def all_run(it: Lab, nodes: tuple[str, ...]) -> None:
 
 
 @contextlib.contextmanager
-def four_nodes(name: str) -> typing.Iterator[Lab]:
-    with lab(name, "--frugal", "--nodes", "4", "--second-site", "2", "--passwords") as it:
+def small_sites(name: str, second: tuple[str, ...] = B) -> typing.Iterator[Lab]:
+    with lab(name, "--frugal", "--nodes", str(len(A + second)), "--second-site", str(len(second)), "--passwords") as it:
         it.sql(writer(it, A), "create table t (tag text)")
         it.on("n2", "sh", "-c", "(cd %s; for i in $(seq 30); do sleep 2; test -e sites || rm -f asked; done) >/dev/null 2>&1 &" % sites.STATE)
-        token = fresh.scripted(it, "n1", "site", "add", "b", "n3=10.86.0.13", "n4=10.86.0.14")["word"]
-        for node in B:
+        token = fresh.scripted(it, "n1", "site", "add", "b", *("%s=10.86.0.1%s" % (node, node[1]) for node in second))["word"]
+        for node in second:
             fresh.scripted(it, node, "join", "n1=10.86.0.11", "--token-file=-", secret=token)
-        sites.has_reached(it, A + B)
+        sites.has_reached(it, A + second)
         yield it
 
 
@@ -105,7 +106,7 @@ def returns_during_removal(report: Report, it: Lab) -> None:
 
 
 def sealed_before_heard(report: Report) -> None:
-    with four_nodes("unheard") as it:
+    with small_sites("unheard") as it:
         sites.power(it, "off", *A)
         confirm(it, B, "a")
         primary = commit(it, B, "at-b", 200)
@@ -129,7 +130,7 @@ def sealed_before_heard(report: Report) -> None:
 
 
 def each_in_turn(report: Report) -> None:
-    with four_nodes("inturn") as it:
+    with small_sites("inturn") as it:
         login_refused(report, it)
         sites.power(it, "off", *A)
         confirm(it, B, "a")
@@ -162,7 +163,7 @@ def each_in_turn(report: Report) -> None:
 
 
 def meets_a_primary(report: Report) -> None:
-    with four_nodes("meets") as it:
+    with small_sites("meets") as it:
         sites.power(it, "off", *A)
         confirm(it, B, "a")
         sites.power(it, "off", *B)
@@ -215,7 +216,7 @@ def pushed_after_a_loss(report: Report) -> None:
         it.run("wait", "idle", "--timeout", "60")
         it.on("n3", "cp", "-p", sites.STATE + "journal", "/tmp/journal")
 
-    with four_nodes("pushed") as it:
+    with small_sites("pushed") as it:
         returns_during_removal(report, it)
         commit(it, A, "at-a", 50)
         sites.has_reached(it, A + B)
@@ -292,7 +293,7 @@ def revived(report: Report) -> None:
         cib_push(it, "n3", "before")
         it.on("n3", "sh", "-c", "kill -KILL $(cat %s/here)" % stops.PLACE)
 
-    with four_nodes("revived") as it:
+    with small_sites("revived") as it:
         sites.power(it, "off", *A)
         cib_save(it, "n3", "before")
         text = lost_with_stall(it, "rename losses", prompt_returns)
@@ -318,7 +319,7 @@ def revived(report: Report) -> None:
 
 
 def lost_after_removal(report: Report) -> None:
-    with four_nodes("removed") as it:
+    with small_sites("removed") as it:
         it.run("cut-line")
         cib_save(it, "n1", "before")
         it.on("n1", "vouch", "site", "remove", "b", "--yes", timeout=200)
@@ -334,7 +335,8 @@ def lost_after_removal(report: Report) -> None:
         before = [it.on(node, "sh", "-c", promotions).stdout for node in A]
         it.wait_for("site a has heard of site b", lambda: it.promoted() in A or has_yielded(it, "n1"))
         report.check("removed: site a promotes no node after the removed site has taken over (P6-A1)",
-                     it.promoted() == primary and before == [it.on(node, "sh", "-c", promotions).stdout for node in A])
+                     it.promoted() == primary and int(it.on(primary, "sh", "-c", promotions).stdout) > 0 and
+                     before == [it.on(node, "sh", "-c", promotions).stdout for node in A])
 
         sites.power(it, "off", *A)
         report.check("removed: a site that is not removed cannot be forgotten", said(it, primary, "site", "forget", "a", "--yes")[0] == 1)
@@ -346,6 +348,93 @@ def lost_after_removal(report: Report) -> None:
         code, text = said(it, "n4", "site", "forget", "a", "--yes")
         report.check("removed: vouch site forget ends the warning", code == 0 and it.becomes(
             lambda: not any(sites.says(it, node, "was removed") for node in B)), text)
+
+
+def both_remove(report: Report) -> None:
+    with small_sites("both") as it:
+        it.run("cut-line")
+        it.on("n1", "vouch", "site", "remove", "b", "--yes", timeout=200)
+        it.wait_for("n2 knows of the removal", lambda: sites.says(it, "n2", "vouch site forget b"))
+        sites.power(it, "off", *A)
+        it.run("heal")
+        confirm(it, B, "a")
+        primary = writer(it, B)
+        it.on(primary, "vouch", "site", "remove", "a", "--yes", timeout=200)
+        it.wait_for("each node warns", lambda: all(sites.says(it, node, "vouch site forget a") for node in B))
+        # Unlike the lines of vouch setup, the lab's own line admits the whole subnet.
+        for node in B:
+            it.on(node, "sed", "-i", "1i host all all 10.86.0.11/32 reject\\nhost all all 10.86.0.12/32 reject", it.sql(node, "show hba_file"))
+            it.sql(node, "select pg_reload_conf()")
+        sites.power(it, "on", *A)
+        it.wait_for("site a has queried site b", lambda: it.promoted() in A or sites.says(it, "n1", "Site b is not powered off"))
+        all_run(it, A)
+        report.check("both: a removed site that rejects the login is not off (P6-A1)",
+                     all(said(it, node, "check")[0] == 1 for node in A) and it.promoted() == primary, said(it, "n1", "status")[1])
+
+
+def beside_reinstalled(report: Report) -> None:
+    """n5 misses the take-over, and then has quorum with a node that has forgotten it. Site a has not heard of it either."""
+    with small_sites("forgot", (*B, "n5")) as it:
+        it.on("n1", "vouch", "--yes", "site", "seal", SEAL, timeout=200)
+        seal = it.on("n1", "cat", SEAL).stdout.encode()
+        end = "select pg_last_wal_replay_lsn()"
+        it.wait_for("site b has the sealed WAL", lambda: len({it.sql(node, end) for node in ("n1", *B, "n5")}) == 1)
+        it.run("cut-line")
+        sites.power(it, "off", "n5")
+        it.put("n3", SEAL, seal)
+        it.wait_for("n3 takes over", lambda: said(it, "n3", "site", "take", SEAL)[0] == 0 or it.promoted())
+        primary = commit(it, B, "at-b", 200)
+        standby = B[1 - B.index(primary)]
+        sites.power(it, "off", *B)
+        reinstall(it, standby)
+        it.run("heal")
+        sites.power(it, "on", standby, "n5")
+        all_run(it, ("n5",))
+        for node in ("n5", "n1", "n5"):
+            said(it, node, "site", "tend")
+        it.put("n5", SEAL, seal)
+        code, text = said(it, "n5", "site", "take", SEAL)
+        if not report.check("reinstalled: rule 763 vetoes the second use of the seal (P6-S1)", code == 1 and "rule 763" in text,
+                            "%s; n5 has %d of 200" % (text, rows(it, "n5", "at-b"))):
+            return
+        text = said(it, "n5", "status")[1]
+        report.check("reinstalled: the status names the remedy", "Start Pacemaker on all nodes of site b" in text, text)
+        sites.power(it, "off", *A)
+        before = cib_version(it, "n5")[0]
+        done = signing.answer(it, "n5", "vouch site lost a", {b"this site's name: ": "no"})
+        report.check("reinstalled: a loss at this site needs its own confirmation, before admin_epoch is raised",
+                     "did not enter 'b'" in done.stdout and cib_version(it, "n5")[0] == before, done.stdout)
+        sites.power(it, "on", primary, *A)
+        report.check("reinstalled: the last primary returns with the take-over and its commits", it.becomes(
+            lambda: not sites.status(it, "n5")["site"]["follows"] and rows(it, primary, "at-b") == 200))
+
+
+def cold_start(report: Report) -> None:
+    """The nodes of a standby site are witnesses. Those that are not can continue with a confirmation."""
+    with small_sites("cold") as it:
+        commit(it, A, "at-a", 100)
+        sites.power(it, "off", *A, *B)
+        sites.power(it, "on", *A, *B)
+        report.check("cold: the primary site continues without an operator", rows(it, writer(it, A), "at-a") == 100)
+        sites.power(it, "off", *A, *B)
+        for node in B:
+            state = pathlib.Path(disk(it, node, "var-lib-vouch"), "pgsql")
+            (state / "seen").unlink()
+            seen = json.loads((state / "site-seen").read_text())
+            del seen["testifies"]
+            (state / "site-seen").write_text(json.dumps(seen) + "\n")
+        sites.power(it, "on", *A, *B)
+        report.check("cold: so it does with the state files of a release without rule 763", rows(it, writer(it, A), "at-a") == 100)
+        sites.has_reached(it, B)
+        sites.power(it, "off", *A)
+        sites.power(it, "off", *B)
+        os.remove(disk(it, "n4", "var-lib-vouch") + "/pgsql/seen")
+        sites.power(it, "on", *B)
+        all_run(it, B)
+        it.wait_for("n3 can take over", lambda: said(it, "n3", "site", "lost", "a", "--dry-run")[0] == 0)
+        done = signing.answer(it, "n3", "vouch site lost a --reason=flood", {b"this site's name: ": "b", b"the name of the lost ": "a"})
+        report.check("cold: an operator can waive rule 763", done.returncode == 0 and "this site's name" in done.stdout and
+                     rows(it, writer(it, B), "at-a") == 100, done.stdout)
 
 
 def after_a_failed_promotion(report: Report, it: Lab) -> None:
@@ -369,7 +458,7 @@ def after_a_failed_promotion(report: Report, it: Lab) -> None:
 
 
 def hindered_move(report: Report) -> None:
-    with four_nodes("hindered") as it:
+    with small_sites("hindered") as it:
         after_a_failed_promotion(report, it)
         commit(it, A, "at-a", 100)
         cib_save(it, "n1", "before")
@@ -414,4 +503,5 @@ def beside_voters(report: Report) -> None:
 if __name__ == "__main__":
     sys.exit(main({"sealed_before_heard": sealed_before_heard, "each_in_turn": each_in_turn, "meets_a_primary": meets_a_primary,
                    "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters, "revived": revived,
-                   "lost_after_removal": lost_after_removal, "hindered_move": hindered_move}))
+                   "lost_after_removal": lost_after_removal, "hindered_move": hindered_move, "both_remove": both_remove,
+                   "beside_reinstalled": beside_reinstalled, "cold_start": cold_start}))

@@ -13,7 +13,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import signing  # noqa: E402
 from labtest import PG_BIN, Failed, lab, main  # noqa: E402
-from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
+from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
 import vouchlab.lab  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
@@ -24,17 +24,6 @@ def power(it, verb, *nodes):
     """All at once, so that none fences another."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(lambda node: it.run("power", verb, node), nodes))
-
-
-def disk(it, node, directory):
-    return vouchlab.lab.Lab(it.name).node_path(node, "disk", directory)
-
-
-def reinstall(it, node):
-    """The node is off. Only corosync.conf and /etc/vouch stay."""
-    subprocess.run(["find", *(disk(it, node, d) for d in (
-        "var-lib-pacemaker/cib", "var-lib-corosync", "var-lib-vouch", "var-lib-postgresql-vouch")), "-mindepth", "1", "-delete"],
-        check=True)
 
 
 def commit(it, node, table, count):

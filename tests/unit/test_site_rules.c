@@ -125,6 +125,42 @@ static void a_primary_of_another_branch_pauses_this_node(void **state)
 	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_TRUST);
 }
 
+static void a_site_without_witnesses_reports_nothing(void **state)
+{
+	const struct vouch_node_witness kept = { .journal = VOUCH_YES };
+	const struct vouch_node_witness later = { .journal = VOUCH_YES,
+						  .uninterrupted = VOUCH_YES,
+						  .epoch = 2 };
+	const struct vouch_node_witness reinstalled = { .journal = VOUCH_NO };
+
+	(void)state;
+	notice_make(holds(3, 0, 0));
+	answer.is_writable = 1;
+	assert_int_equal(step_of(JOINED), VOUCH_SITE_TRUST);
+	facts->witnesses.members = 3;
+	vouch__site_witness_add(&facts->witnesses, &kept, 1);
+	vouch__site_witness_add(&facts->witnesses, &later, 1);
+	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
+	assert_false(vouch__site_may_echo(facts, 0));
+	assert_false(vouch__site_knows_last_primary(facts));
+	vouch__site_witness_add(&facts->witnesses, &reinstalled, 1);
+	assert_true(vouch__site_may_echo(facts, 0));
+	facts->peers[0].writable = VOUCH_NO;
+	assert_false(vouch__site_may_echo(facts, 0));
+}
+
+static void a_removed_site_that_rejects_the_login_is_not_off(void **state)
+{
+	(void)state;
+	answer = (struct vouch_site_answer){ .reach = VOUCH_REACH_SILENT };
+	(void)step_of(holds(2, 0, 0));
+	assert_false(vouch__site_has_claim(facts));
+	facts->peers[0].reach = VOUCH_REACH_REFUSES;
+	assert_true(vouch__site_has_claim(facts));
+	facts->sure = VOUCH_YES;
+	assert_false(vouch__site_has_claim(facts));
+}
+
 static void no_clock_makes_a_notice_fresh(void **state)
 {
 	(void)state;
@@ -297,6 +333,9 @@ int main(void)
 		cmocka_unit_test(following_is_no_proof_that_it_never_led),
 		cmocka_unit_test(numbers_do_not_order_two_branches),
 		cmocka_unit_test(a_primary_of_another_branch_pauses_this_node),
+		cmocka_unit_test(a_site_without_witnesses_reports_nothing),
+		cmocka_unit_test(
+			a_removed_site_that_rejects_the_login_is_not_off),
 		cmocka_unit_test(no_clock_makes_a_notice_fresh),
 		cmocka_unit_test(
 			an_earlier_release_that_took_the_seal_has_its_branch),

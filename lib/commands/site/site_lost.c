@@ -229,6 +229,12 @@ static void case_show(void *state, FILE *out)
 			"If the other site took over while this site was down, "
 			"you will have to choose between the sites when they "
 			"reconnect.");
+	if (!vouch__site_remembers(&view->facts))
+		vouch__summary_say(
+			&words, "",
+			"An offline or reinstalled node of this site may have "
+			"been the primary, and its commits would be lost too. "
+			"If possible, start all nodes of this site first.");
 	vouch__summary_write(&words, 0, out);
 	(void)fprintf(out,
 		      "You confirm that every unreachable machine of site %s "
@@ -289,12 +295,33 @@ static enum vouch_error_code question_end(struct confirmation *asked,
 	return code;
 }
 
+/* The operator waives rule 763. This precedes the record of the prompt, which
+ * would make this CIB prevail over the newer CIB of an offline node. */
+static enum vouch_error_code own_loss_ask(struct site_run *it)
+{
+	char line[VOUCH_TEXT_SIZE];
+
+	if (vouch__site_remembers(&it->view.facts) ||
+	    (it->call->ask_afresh &&
+	     it->call->ask_afresh("To accept the data loss at this site, enter "
+				  "this site's name: ",
+				  line, sizeof(line)) &&
+	     strcmp(line, it->view.sites.own) == 0))
+		return VOUCH_OK;
+	return site_refuse(it,
+			   "you did not enter '%s' on a terminal, so the data "
+			   "loss was not accepted",
+			   it->view.sites.own);
+}
+
 static enum vouch_error_code operator_ask(void *state)
 {
 	struct confirmation *asked = state;
 	struct site_run *it = asked->run;
-	enum vouch_error_code code = site_intent_begin(it, &asked->lock);
+	enum vouch_error_code code;
 
+	VOUCH_TRY(own_loss_ask(it));
+	code = site_intent_begin(it, &asked->lock);
 	asked->branch = it->view.facts.confirmed;
 	if (code == VOUCH_OK)
 		code = loss_person_sign(it->call, "site", it->view.sites.other,

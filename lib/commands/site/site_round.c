@@ -16,6 +16,8 @@
 #include "engines/postgresql/replication/replication.h"
 #include "records/authority/cluster_records.h"
 #include "records/context.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/testimony.h"
 #include "records/sites/site_state.h"
 #include "standby/standby.h"
 #include "standby/upstream.h"
@@ -422,12 +424,30 @@ static void members_keep(struct site_run *it)
 		site_log(error.text);
 }
 
+/* No primary makes the nodes of a standby site witnesses. A node that saw the
+ * other site's primary under an earlier release has kept its records too. */
+static void witness_become(struct site_run *it, int inherits)
+{
+	const struct site_view *view = &it->view;
+	const uint64_t epoch = view->standing.last.epoch;
+
+	if (vouch__site_knows_last_primary(&view->facts))
+		vouch__testimony_claimed(&it->context, epoch, site_soon());
+	else if (inherits)
+		vouch__testimony_kept(&it->context, epoch);
+	else
+		return;
+	vouch__peer_positions_tell(&it->context, site_soon());
+}
+
 static void seen_keep(struct site_run *it)
 {
 	struct site_view *view = &it->view;
 	const uint32_t primary = site_other_primary(view);
+	const int inherits = !view->seen.testifies && view->seen.primary[0];
 	struct vouch_error error = { 0 };
 
+	view->seen.testifies = 1;
 	view->seen.epoch = view->facts.other.epoch;
 	if (primary < view->both.member_count) {
 		memcpy(view->seen.primary, view->both.members[primary].name,
@@ -442,6 +462,8 @@ static void seen_keep(struct site_run *it)
 	     vouch__records_follow(it->context.journal, &view->standing.last, 1,
 				   &error) != VOUCH_OK))
 		site_log(error.text);
+	else if (site_follows(view) && !view->is_witness)
+		witness_become(it, inherits);
 	if (view->facts.newer != VOUCH_NO_NODE &&
 	    vouch__site_grants_learn(
 		    &it->context, it->config->members[view->facts.newer].name,

@@ -261,6 +261,11 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 	enum vouch_error_code code = log_check(it);
 
 	both.config = &it->view.both;
+	if (code == VOUCH_OK && !vouch__site_remembers(&it->view.facts))
+		code = site_refuse(it,
+				   "site %s may have forgotten a promotion "
+				   "(P6-S1). Start Pacemaker on all its nodes",
+				   it->view.sites.own);
 	if (code == VOUCH_OK)
 		code = cluster_is_acting(&it->context, site_soon(), &it->error);
 	if (code == VOUCH_OK)
@@ -306,12 +311,15 @@ static void cession_keep(struct site_run *it)
 }
 
 /* A claim that was cut off may yet be lost with its part of the cluster. Made
- * once more, it stands against any other copy of the configuration. Only then
- * may the other site hear of it (P6-A1). */
+ * once more, it stands against any other copy of the configuration, and in the
+ * journal it outlasts a pushed CIB. Only then may the other site hear of it
+ * (P6-A1). */
 static enum vouch_error_code cession_confirm(struct site_run *it)
 {
 	const uint64_t epoch = it->view.standing.last.epoch;
 
+	VOUCH_TRY(vouch__records_follow(
+		it->context.journal, &it->view.standing.last, 1, &it->error));
 	VOUCH_TRY(it->view.seen.confirmed == epoch ? VOUCH_OK
 						   : cession_put_back(it));
 	it->view.seen.confirmed = epoch;

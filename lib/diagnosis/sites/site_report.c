@@ -290,7 +290,7 @@ static void unsure_tell(const struct site_view *view,
 	    view->sites.own, view->sites.other);
 	if (site_others_answering(view) > 0) {
 		say("vouch is querying site %s. If this lasts longer than a "
-		    "minute, check that the other site has quorum.",
+		    "minute, run vouch status at that site.",
 		    view->sites.other);
 		return;
 	}
@@ -303,6 +303,24 @@ static void unsure_tell(const struct site_view *view,
 	    "over, run:");
 	vouch__summary_type(summary, "", "vouch site lost %s",
 			    view->sites.other);
+}
+
+/* Rule 763. */
+static void forgetful_tell(const struct site_view *view,
+			   struct vouch_summary *summary)
+{
+	vouch__summary_also(summary, FROM,
+			    "an offline or reinstalled node of this site may "
+			    "have been the primary, so the sites cannot agree "
+			    "on the next primary.");
+	if (view->witnesses.online < view->own_count)
+		vouch__summary_also(summary, FROM,
+				    "Start Pacemaker on all nodes of site %s.",
+				    view->sites.own);
+	else
+		vouch__summary_also(summary, FROM,
+				    "If this lasts, power off one site, and "
+				    "run 'vouch site lost' at the other site.");
 }
 
 void site_situation_tell(const struct site_view *view, const uint8_t *parted,
@@ -366,6 +384,8 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 				    "site.");
 		break;
 	}
+	if (!vouch__site_remembers(facts))
+		forgetful_tell(view, summary);
 	if (site_earlier_release(view) < none)
 		vouch__summary_also(summary, FROM,
 				    "%s runs an earlier release of vouch. "

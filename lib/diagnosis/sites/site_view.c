@@ -19,6 +19,8 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(site_seen, epoch, "epoch", U64),
 	VOUCH_FIELD(site_seen, confirmed, "confirmed", U64),
 	VOUCH_FIELD(site_seen, access, "access", U32),
+	VOUCH_FIELD_MAY(site_seen, testifies, "testifies", FLAG,
+			VOUCH_MAY_LACK),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(site_seen, fields);
 
@@ -181,14 +183,68 @@ static void doubt_read(struct vouch_context *context, struct site_view *view)
 		view->doubted = generation.doubted;
 }
 
+static struct vouch_node_witness witness_of(const struct vouch_testimony *told)
+{
+	return (struct vouch_node_witness){
+		.journal = told->journal,
+		.uninterrupted = told->uninterrupted,
+		.epoch = vouch__granted_epoch(told->grants, told->count,
+					      VOUCH_GRANTED_STANDING)
+	};
+}
+
+/* Reads what the online members testify, and returns their number. This node
+ * comes first. If it is an uninterrupted witness, no other node is needed. */
+static uint32_t witnesses_read(struct vouch_context *context,
+			       struct vouch_deadline deadline,
+			       struct vouch_node_witness told[VOUCH_NODES_MAX])
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_notes_told, notes);
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	uint32_t count = VOUCH_NODES_MAX, online = 1;
+
+	/* Whatever cannot be read testifies to nothing. */
+	if (!context->cluster ||
+	    vouch__testimony_full(context, deadline, testimony,
+				  VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	told[0] = witness_of(testimony);
+	if (told[0].uninterrupted == VOUCH_YES ||
+	    context->cluster_ops->nodes_observe(context->cluster, deadline,
+						nodes, &count,
+						VOUCH_IGNORED) != VOUCH_OK ||
+	    context->cluster_ops->notes_observe(context->cluster, deadline,
+						notes,
+						VOUCH_IGNORED) != VOUCH_OK)
+		return online;
+	VOUCH_EACH (node, nodes, count) {
+		if (node->online != VOUCH_YES ||
+		    strcmp(node->name, context->config->node) == 0 ||
+		    !vouch__config_member(context->config, node->name))
+			continue;
+		vouch__testimony_of(notes, node->name, testimony);
+		told[online++] = witness_of(testimony);
+	}
+	return online;
+}
+
+/* The witnesses come first: the CIB must be no older than their testimony. */
 enum vouch_error_code site_view_finish(struct vouch_context *context,
 				       struct vouch_deadline deadline,
 				       struct site_view *view,
 				       struct vouch_error *error)
 {
+	struct vouch_node_witness told[VOUCH_NODES_MAX] = { 0 };
+	const uint32_t online = witnesses_read(context, deadline, told);
 	const enum vouch_error_code code =
 		vouch__site_standing(context, deadline, &view->standing, error);
 
+	view->is_witness = told[0].uninterrupted == VOUCH_YES;
+	memset(&view->witnesses, 0, sizeof(view->witnesses));
+	for (uint32_t i = 0; i < online; i++)
+		vouch__site_witness_add(&view->witnesses, &told[i],
+					view->standing.epoch);
 	doubt_read(context, view);
 	site_view_facts(view);
 	return code;
@@ -210,6 +266,8 @@ void site_view_facts(struct site_view *view)
 	const struct vouch_site_answer *here = &view->answers[view->here];
 
 	vouch__site_facts_read(&view->both, &view->standing, &view->facts);
+	view->facts.witnesses = view->witnesses;
+	view->facts.witnesses.members = view->own_count;
 	for (uint32_t i = 0; i < view->own_count; i++)
 		vouch__site_neighbour_add(&view->facts, &view->answers[i],
 					  (uint8_t)i, here->position);

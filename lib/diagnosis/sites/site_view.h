@@ -15,6 +15,7 @@ struct site_seen {
 	uint64_t confirmed; /* the epoch of which this node saw that it is ceded
 			       for good */
 	uint32_t access; /* a checksum of what was written into pg_hba.conf */
+	int testifies;	 /* 0: a release without rule 763 wrote the file */
 };
 
 struct site_view {
@@ -26,6 +27,8 @@ struct site_view {
 	struct site_seen seen;
 	struct vouch_site_answer answers[VOUCH_NODES_MAX]; /* by both.members */
 	uint64_t doubted, generation;			   /* as in a notice */
+	struct vouch_site_witnesses witnesses;
+	int is_witness; /* this node is an uninterrupted one */
 	/* Not 0: a notice is fresh only if it echoes this question's id. */
 	uint64_t intent;
 	struct vouch_sites_facts facts; /* of all the above */

@@ -29,6 +29,10 @@ static struct vouch_judgement site_form(const struct vouch_sites_facts *s,
 /*@ SITE_RULE(s, UpToDate); */
 static struct vouch_judgement up_to_date(const struct vouch_sites_facts *s, uint8_t self);
 
+/*@ SITE_RULE(s, Remembers); */
+static struct vouch_judgement remembers(const struct vouch_sites_facts *s,
+					uint8_t self);
+
 /*@ SITE_RULE(s, HasAuthority); */
 static struct vouch_judgement authority(const struct vouch_sites_facts *s,
 	uint8_t self);

@@ -82,6 +82,14 @@ struct vouch_site_record {
 	uint32_t crc;
 };
 
+/* The members of this site that cannot have forgotten one of its grants
+ * (witness.h). */
+struct vouch_site_witnesses {
+	uint32_t members; /* 0: the evidence predates rule 763 */
+	uint32_t online, count;
+	enum vouch_answer uninterrupted; /* at least one of them */
+};
+
 struct vouch_sites_facts {
 	enum vouch_condition condition; /* absent: there is no second site */
 	struct vouch_site_state own;
@@ -107,6 +115,8 @@ struct vouch_sites_facts {
 
 	/* A loss: the branch that the operator's confirmation begins. */
 	struct vouch_site_branch confirmed;
+
+	struct vouch_site_witnesses witnesses;
 };
 
 /* Rules 760 to 799, as the rows of rules.h. The later rules are appended here,
@@ -116,6 +126,8 @@ struct vouch_sites_facts {
 	  "the records of the two sites can be read")                          \
 	X(762, SITE_CURRENT, REQUIRED, "site.current", "P6-A1",                \
 	  "no running node of this site has recorded a later grant")           \
+	X(763, SITE_WITNESSED, REQUIRED, "site.witnessed", "P6-S1",            \
+	  "witnesses show that this site has forgotten no grant")              \
 	X(765, SITE_AUTHORITY, REQUIRED, "site.authority", "P6-A1",            \
 	  "this site is the primary site, and was not replaced while it was "  \
 	  "down")                                                              \
@@ -151,6 +163,12 @@ struct vouch_sites_facts {
 	  "")                                                                  \
 	X(SITE_OUTDATED, "@n has recorded a grant that the CIB has lost",      \
 	  "wait until @n restores the grant, or run the command on @n")        \
+	X(SITE_REMEMBERS, "witnesses show that this site has all its grants",  \
+	  "")                                                                  \
+	X(SITE_FORGETFUL,                                                      \
+	  "this site may have forgotten a promotion; only @a of its @b "       \
+	  "members are witnesses",                                             \
+	  "start Pacemaker on all nodes of this site")                         \
 	X(SITE_HAS_AUTHORITY,                                                  \
 	  "this site is the primary site, and was not replaced", "")           \
 	X(SITE_CEDED,                                                          \

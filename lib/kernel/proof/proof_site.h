@@ -92,6 +92,11 @@
     e->claim.kind == VOUCH_KIND_SITE_TAKE ||
     e->claim.kind == VOUCH_KIND_SITE_LOSS ==> UpToDate(&e->site);
 
+  predicate NotForgetful{L}(struct vouch_evidence *e) =
+    e->claim.kind == VOUCH_KIND_SITE_CEDE ||
+    e->claim.kind == VOUCH_KIND_SITE_YIELD ||
+    e->claim.kind == VOUCH_KIND_SITE_TAKE ==> Remembers(&e->site);
+
   predicate SiteClaim{L}(struct vouch_evidence *e) =
     SiteForm(&e->site) &&
     (e->claim.kind < VOUCH_KIND_SITE_JOIN ==> HasAuthority(&e->site)) &&
@@ -107,7 +112,7 @@
     e->claim.kind == VOUCH_KIND_REPETITION ||
     (e->claim.kind < VOUCH_KIND_SITE_JOIN &&
      e->site.condition == VOUCH_ABSENT) ||
-    (NotOutdated(e) && SiteClaim(e));
+    (NotOutdated(e) && NotForgetful(e) && SiteClaim(e));
 */
 
 /*@

@@ -175,7 +175,7 @@ static int generation_read(struct vouch_context *context,
 	return generation->now != 0;
 }
 
-static void told_by(const struct vouch_notes_told *told, const char *node,
+void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
 		    struct vouch_testimony *testimony)
 {
 	memset(testimony, 0, sizeof(*testimony));
@@ -195,7 +195,7 @@ static int runs_earlier_release(const struct vouch_config *config,
 
 	if (strcmp(node, config->node) == 0)
 		return 0;
-	told_by(told, node, &testimony);
+	vouch__testimony_of(told, node, &testimony);
 	if (testimony.told)
 		return testimony.journal == VOUCH_UNKNOWN;
 	for (uint32_t i = 0; i < seen->earlier_count; i++) {
@@ -294,7 +294,7 @@ int vouch__testimony_note(struct vouch_context *context,
 	releases_list(context->config, &before, sighted->told, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
-	told_by(sighted->told, context->config->node, &own);
+	vouch__testimony_of(sighted->told, context->config->node, &own);
 	return is_witness && own.uninterrupted != VOUCH_YES;
 }
 
@@ -306,6 +306,17 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 	seen_load(context->config, &seen);
 	seen.witnessed = epoch;
 	life_read(context, deadline, seen.life);
+	seen_store(context, &seen);
+}
+
+void vouch__testimony_kept(struct vouch_context *context, uint64_t epoch)
+{
+	struct seen seen;
+
+	seen_load(context->config, &seen);
+	if (seen.witnessed != 0)
+		return;
+	seen.witnessed = epoch;
 	seen_store(context, &seen);
 }
 

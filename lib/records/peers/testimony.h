@@ -11,7 +11,8 @@
  * granted anything since.
  *
  * Only the second, or a claim of its own, makes a node a witness (kernel/facts/witness.h): a
- * reinstalled node finds nothing wrong with an old CIB.
+ * reinstalled node finds nothing wrong with an old CIB. At a standby site,
+ * rule 763 takes the place of the primary.
  */
 #ifndef VOUCH_RECORDS_PEERS_TESTIMONY_H
 #define VOUCH_RECORDS_PEERS_TESTIMONY_H
@@ -47,9 +48,12 @@ struct vouch_sighted {
 int vouch__testimony_note(struct vouch_context *context,
 			  const struct vouch_sighted *sighted,
 			  struct vouch_deadline deadline);
-/* Makes this node a witness, after it has claimed and journalled the newest epoch. */
+/* Makes this node a witness. It has journalled an epoch that is proven to be
+ * the newest. */
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 			      struct vouch_deadline deadline);
+/* The same for a node whose Pacemaker may have been restarted since. */
+void vouch__testimony_kept(struct vouch_context *context, uint64_t epoch);
 /* This node is known to lack no grant up to that generation of the CIB. */
 void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted);
 
@@ -73,6 +77,8 @@ vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);
 /* What a member told; one that makes no sense is not told. */
 void vouch__testimony_read(const char *text, struct vouch_testimony *testimony);
+void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
+			 struct vouch_testimony *testimony);
 
 /* What is known together, and how many know it. */
 struct vouch_witnesses {

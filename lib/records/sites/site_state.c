@@ -161,7 +161,7 @@ int vouch__site_may_echo(const struct vouch_sites_facts *facts,
 			 int is_confirming)
 {
 	return !is_confirming && facts->condition == VOUCH_PRESENT &&
-	       facts->newer == VOUCH_NO_NODE &&
+	       facts->newer == VOUCH_NO_NODE && vouch__site_remembers(facts) &&
 	       facts->own.epoch >= facts->own.branch.since;
 }
 
@@ -275,11 +275,34 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 		facts->condition = VOUCH_STALE;
 }
 
+void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
+			     const struct vouch_node_witness *told,
+			     uint64_t epoch)
+{
+	witnesses->online++;
+	if (told->journal != VOUCH_YES || told->epoch > epoch)
+		return;
+	witnesses->count++;
+	if (told->uninterrupted == VOUCH_YES)
+		witnesses->uninterrupted = VOUCH_YES;
+}
+
+/* A site that has taken over, and has removed this one in turn, rejects the
+ * login or has no notice. */
+static int may_have_claim(const struct vouch_sites_facts *facts,
+			  const struct vouch_site_peer *peer)
+{
+	return peer->confirming == VOUCH_YES ||
+	       (facts->writable != VOUCH_YES &&
+		(peer->reach == VOUCH_REACH_REFUSES ||
+		 peer->writable == VOUCH_YES));
+}
+
 int vouch__site_has_claim(const struct vouch_sites_facts *facts)
 {
 	for (uint32_t i = 0; i < facts->peer_count; i++)
-		if (facts->peers[i].confirming == VOUCH_YES &&
-		    facts->sure != VOUCH_YES)
+		if (facts->sure != VOUCH_YES &&
+		    may_have_claim(facts, &facts->peers[i]))
 			return 1;
 	return facts->other.role != VOUCH_SITE_UNKNOWN &&
 	       !vouch__site_supersedes(&facts->own, &facts->other);

@@ -12,6 +12,7 @@
 #include "common/shape.h"
 #include "cluster/cluster.h"
 #include "kernel/facts/site.h"
+#include "kernel/facts/witness.h"
 #include "records/authority/cluster_records.h"
 
 #define VOUCH_SITE_HOLDER "site."
@@ -160,12 +161,17 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 			   uint32_t count, uint32_t here, uint64_t doubted,
 			   uint64_t generation);
 
+/* Adds an online member of this site, whose records end with that epoch. */
+void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
+			     const struct vouch_node_witness *told,
+			     uint64_t epoch);
+
 /* Has a removed site taken over, or may it be about to? */
 int vouch__site_has_claim(const struct vouch_sites_facts *facts);
 
 /* May this node's notice count as fresh at the other site? Not while an
- * operator is asked here, nor while this node's records are known to be behind
- * (P6-A1). */
+ * operator is asked here, nor while this node's records may be behind (P6-A1).
+ */
 int vouch__site_may_echo(const struct vouch_sites_facts *facts,
 			 int is_confirming);
 /* Notes that the writer had reached that server before it read its records. */

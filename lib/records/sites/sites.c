@@ -296,9 +296,7 @@ enum vouch_error_code vouch__site_grants_learn(struct vouch_context *context,
 		code = vouch__granted_read(context, deadline, own, error);
 	if (code != VOUCH_OK || own->cluster != VOUCH_OK)
 		return code != VOUCH_OK ? code : own->cluster;
-	for (uint32_t i = 0; i < told->count; i++)
-		if (strcmp(told->by[i].node, member) == 0)
-			vouch__testimony_read(told->by[i].text, testimony);
+	vouch__testimony_of(told, member, testimony);
 	list.count = testimony->count;
 	/* A member that is in another history is no witness of this one. */
 	if (vouch__history_is_of_former_setup(&own->journal, &list) ||
@@ -390,6 +388,7 @@ void vouch__site_facts_read(const struct vouch_config *config,
 	if (heard_read(config, &heard, VOUCH_IGNORED) != VOUCH_OK)
 		facts->condition = VOUCH_MALFORMED;
 	facts->other = heard.state;
+	facts->witnesses.members = config->member_count;
 	facts->sure = vouch__site_is_sure(config) ? VOUCH_YES : VOUCH_NO;
 	if (holder)
 		facts->holder = (uint8_t)(holder - config->members);

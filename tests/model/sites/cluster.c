@@ -128,7 +128,10 @@ void power_off(struct world *w, struct node *node)
 {
 	struct site *site = OWN(node);
 
-	node->on = node->sure = 0;
+	if (node->on)
+		node->copy =
+			(struct copy){ site->cib, site->head, site->accepted };
+	node->on = node->sure = node->uninterrupted = 0;
 	node->run = node->testified = 0;
 	if (is_primary(w, node) || !is_quorate(site))
 		site->primary = NOBODY;
@@ -136,6 +139,65 @@ void power_off(struct world *w, struct node *node)
 		site->lost.stage = NO_COMMAND;
 	if (w->slow_site == node->site && w->slow_node == node->index)
 		w->slow_node = NOBODY;
+}
+
+/* The CIB with the higher admin_epoch wins. */
+static void copy_use(struct site *site, const struct copy *copy)
+{
+	if (copy->cib.generation >= site->generation) {
+		site->cib = copy->cib;
+		site->generation = copy->cib.generation;
+	}
+	site->head = copy->head;
+	site->accepted = copy->accepted;
+}
+
+void power_on(struct world *w, struct node *node)
+{
+	struct site *site = OWN(node);
+
+	node->on = 1;
+	if (!(site->keepers >> node->index & 1))
+		return;
+	site->keepers = 0;
+	copy_use(site, &node->copy);
+}
+
+static int has_missed(const struct site *site, const struct node *node)
+{
+	return !node->on && node->copy.cib.generation < site->generation;
+}
+
+/* The site goes off, and this node loses its disk. It starts as a clone of the
+ * node with the older CIB, while the third node stays off. */
+int reinstall(struct world *w, struct node *node, int always)
+{
+	struct site *site = OWN(node);
+	struct node *one = &site->nodes[(node->index + 1) % NODES],
+		    *two = &site->nodes[(node->index + 2) % NODES];
+	struct node *old;
+
+	if (!site->has_data || !one->is_witness || !two->is_witness ||
+	    site->keepers ||
+	    !(always || has_missed(site, one) || has_missed(site, two)))
+		return 0;
+	EACH_NODE (each, site)
+		power_off(w, each);
+	old = one->copy.cib.generation < two->copy.cib.generation ? one : two;
+	SHOW("site %c is switched off; %s is reinstalled, and starts with %s",
+	     'a' + node->site, NAME(node), NAME(old));
+	*node = (struct node){ .site = node->site, .index = node->index };
+	if (old->copy.cib.generation < site->generation) {
+		site->keepers = (uint8_t)(1 << (old == one ? two : one)->index);
+		(old == one ? two : one)->copy =
+			(struct copy){ site->cib, site->head, site->accepted };
+		site->generation = 0;
+		copy_use(site, &old->copy);
+	}
+	node->on = old->on = 1;
+	server_start(w, old);
+	server_start(w, node);
+	return 1;
 }
 
 int promote(struct world *w, struct node *node)
@@ -169,8 +231,10 @@ int promote(struct world *w, struct node *node)
 		last + 1 < epoch ? last : 0;
 	/* The notification after a promotion journals the CIB's grants. */
 	EACH_NODE (witness, site)
-		if (witness->run)
+		if (witness->run) {
 			journal_follow(site, witness, site->cib.grants);
+			witness->is_witness = witness->uninterrupted = 1;
+		}
 	wal_append(w, site);
 	w->records[site->head].timeline++;
 	w->records[site->head].site = node->site;

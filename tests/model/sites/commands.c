@@ -49,7 +49,9 @@ static void wipe(struct world *w, struct site *site)
 	}
 	site->cib = site->older = (struct cib){ .confirming = NOBODY };
 	site->has_data = site->is_removed = site->doubted = site->since = 0;
-	site->taken = 0;
+	site->taken = site->keepers = 0;
+	/* A site that it had removed is the primary site now. */
+	OTHER(site->nodes)->is_removed = 0;
 	/* The other site may be on a branch that this site has now forgotten.
 	 */
 	if (site->confirmations > 0)
@@ -96,8 +98,12 @@ int site_join(struct world *w, struct node *node, int rebuilds, int steps)
 		return 1;
 	site->has_data = 1;
 	site->older = site->cib;
-	EACH_NODE (each, site)
+	EACH_NODE (each, site) {
 		server_start(w, each);
+		/* vouch join waits for a round on its node. */
+		each->is_witness = 1;
+		each->uninterrupted = each->on;
+	}
 	wal_spread(w, site);
 	return 1;
 }
@@ -194,6 +200,9 @@ int site_lost(struct world *w, struct node *node)
 	    (node->sure || facts->sure_nearby == VOUCH_YES) &&
 	    (site->is_earlier || (!vouch__site_is_disputed(facts) &&
 				  !vouch__site_is_replaced(facts))))
+		return 0;
+	/* The operator does not give up the commits of an offline node. */
+	if (site->keepers && !vouch__site_remembers(facts))
 		return 0;
 	branch = vouch__site_confirm(facts, w->tick);
 	if (!loss_ask(w, node, &view, branch))
@@ -305,6 +314,7 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 			rounds_run(w, OTHER(node));
 		look(w, node, &lost->view);
 		lost->view.intent = site->cib.intent;
+		lost->view.doubted = site->doubted;
 		if (site->is_earlier && role_of(w, node) == VOUCH_SITE_FOLLOWS)
 			node->notice.state.role = VOUCH_SITE_TAKES;
 		lost->accepts =

@@ -34,6 +34,7 @@ enum event {
 	CIB_SAVE,
 	CIB_PUSH,
 	REMOVE,
+	REINSTALL,
 	EVENTS
 };
 
@@ -44,7 +45,7 @@ static const uint8_t weights[EVENTS] = {
 	[LOST] = 8,	[MOVE] = 2,	   [SEAL] = 3,	     [TAKE] = 3,
 	[NODE_OFF] = 3, [SERVER_STOP] = 2, [CUT] = 1,	     [REFUSE] = 1,
 	[UPGRADE] = 1,	[KILL] = 2,	   [SLOW_ROUND] = 4, [CLOCK] = 1,
-	[CIB_SAVE] = 1, [CIB_PUSH] = 1,	   [REMOVE] = 1,
+	[CIB_SAVE] = 1, [CIB_PUSH] = 1,	   [REMOVE] = 1,     [REINSTALL] = 4,
 };
 
 static int is_mixed(const struct world *w)
@@ -63,7 +64,46 @@ static uint8_t weight_of(const struct world *w, uint8_t kind)
 					      [CIB_SAVE] = 2,
 					      [CIB_PUSH] = 4 };
 
+	if (w->is_race && kind == PROMOTE)
+		return weights[kind];
 	return w->is_hard && hard[kind] ? hard[kind] : weights[kind];
+}
+
+/* Random steps rarely fit a push and the return of the other site into one
+ * `vouch site lost`. In a race, the first push comes during that command, and
+ * the command's node stalls or stays off until the other site has a primary. */
+static struct step race(const struct world *w, struct step step, uint64_t *seed)
+{
+	const int s = step.a / NODES;
+	const struct site *site = &w->sites[s];
+	const struct node *node = &site->nodes[step.a % NODES];
+	const int waits = w->sites[!s].primary == NOBODY;
+
+	if (step.kind == LOST) {
+		step.c = 1;
+	} else if (site->doubted && site->lost.stage == CHECKED &&
+		   site->lost.node == node->index &&
+		   node->notice.run >= node->run) {
+		/* A restart outdates the notice that shows the prompt. */
+		step.kind = node->run ? SERVER_STOP : NODE_ON;
+	} else if (site->doubted) {
+		if (waits && step.kind > STREAM && driver_random(seed, 16))
+			step.kind = site->cib.confirming == node->index
+					    ? NODE_OFF
+					    : ROUND;
+	} else if (site->cib.confirming == NOBODY) {
+		step.kind = step.kind == CIB_PUSH ? ROUND : step.kind;
+	} else if (site->lost.stage == NO_COMMAND) {
+		if (site->cib.grants != site->older.grants)
+			step.kind = CIB_PUSH;
+		else if (site->cib.confirming == node->index)
+			step.kind = NODE_OFF;
+	} else if (step.kind == LOST_NEXT) {
+		step.kind = site->older.intent == site->lost.intent ? LOST_NEXT
+								    : CIB_SAVE;
+		step.b = (uint8_t)(1 + driver_random(seed, 3));
+	}
+	return step;
 }
 
 /* a: the node; b: the durable steps; c: a choice. */
@@ -81,7 +121,7 @@ static struct step draw(const void *state, uint64_t *seed)
 			 ? (uint8_t)driver_random(seed, 5)
 			 : WHOLE;
 	step.c = (uint8_t)driver_random(seed, 4);
-	return step;
+	return w->is_race ? race(w, step, seed) : step;
 }
 
 static int commit(struct world *w, struct site *site)
@@ -107,8 +147,9 @@ static int power(struct world *w, struct node *node, int is_site, int on)
 			: !each->on))
 			continue;
 		changed = 1;
-		each->on = 1;
-		if (!on)
+		if (on)
+			power_on(w, each);
+		else
 			power_off(w, each);
 	}
 	if (changed && is_site)
@@ -297,8 +338,12 @@ static int happen(struct world *w, struct node *node, struct step step)
 	case STREAM:
 		return stream(w, node, step.c);
 	case SITE_ON:
+		/* A node stays off for long enough to miss a grant. */
+		if ((w->enabled >> REINSTALL & 1) && is_quorate(OWN(node)))
+			return 0;
+		return power(w, node, 1, 1);
 	case SITE_OFF:
-		return power(w, node, 1, step.kind == SITE_ON);
+		return power(w, node, 1, 0);
 	case NODE_ON:
 	case NODE_OFF:
 		return power(w, node, 0, step.kind == NODE_ON);
@@ -315,6 +360,8 @@ static int happen(struct world *w, struct node *node, struct step step)
 				 step.b);
 	case REMOVE:
 		return site_remove(w, node);
+	case REINSTALL:
+		return reinstall(w, node, step.c == 0 && node->index == 0);
 	case MOVE:
 		return site_move(w, node);
 	case SEAL:
@@ -376,8 +423,15 @@ static void begin(void *state, uint64_t *seed)
 	w->enabled |= driver_random(seed, 4) ? 1u << SITE_OFF | 1u << LOST : 0;
 	w->enabled |= (w->enabled >> CIB_PUSH & 1) << CIB_SAVE |
 		      (w->enabled >> SEAL & 1) << TAKE;
+	if (w->enabled >> CIB_PUSH & 1)
+		w->enabled &= ~(1u << REINSTALL);
+	w->enabled |= (w->enabled >> REINSTALL & 1) << NODE_OFF;
 	w->kept = (uint8_t)driver_random(seed, 2);
 	w->is_hard = (w->enabled >> CIB_PUSH & 1) && driver_random(seed, 2);
+	w->is_race = w->is_hard && driver_random(seed, 2);
+	if (w->is_race)
+		w->enabled &= ~(1u << MOVE | 1u << SEAL | 1u << CUT |
+				1u << REFUSE | 1u << SERVER_STOP);
 	w->slow_node = NOBODY;
 	w->record_count = w->records[0].timeline = w->records[0].lsn = 1;
 	for (uint8_t s = 0; s < 2; s++) {
@@ -397,7 +451,7 @@ static void begin(void *state, uint64_t *seed)
 	generation_raise(&w->sites[0], 1);
 	w->sites[0].older = w->sites[0].cib;
 	EACH_NODE (node, &w->sites[0]) {
-		node->journal = 1;
+		node->journal = node->is_witness = node->uninterrupted = 1;
 		server_start(w, node);
 	}
 	if (driver_random(seed, 8) == 0)
@@ -425,6 +479,8 @@ int main(int argc, char **argv)
 		[BUG_TAKE_OVER_NOT_RAISED] = "take-over-keeps-admin-epoch",
 		[BUG_PUSH_REVIVES] = "push-revives-confirmation",
 		[BUG_REMOVED_UNCHECKED] = "removed-site-unchecked",
+		[BUG_ANY_NODE_REMEMBERS] = "any-node-remembers",
+		[BUG_SEAL_BEFORE_JOURNAL] = "seal-before-the-journal",
 		NULL
 	};
 	static const struct model model = { "sites", sizeof(struct world),

@@ -123,10 +123,41 @@ static void answers_show(struct world *w, const struct node *node,
 				     view->intent ? view->intent : run);
 	}
 	vouch__site_doubt_add(facts, near, NODES, node->index,
-			      OWN(node)->doubted, node->generation);
+			      view->intent ? view->doubted : OWN(node)->doubted,
+			      node->generation);
 	facts->wal_epoch = wal_epoch(w, OWN(node)->head);
 	if (is_primary(w, node))
 		facts->sure_nearby = VOUCH_YES;
+}
+
+/* As site_view_finish(). */
+static void witnesses_show(struct site *site, const struct node *node,
+			   struct vouch_sites_facts *facts)
+{
+	facts->witnesses.members = NODES;
+	if (node->uninterrupted || SEEDED(BUG_ANY_NODE_REMEMBERS)) {
+		facts->witnesses.uninterrupted = VOUCH_YES;
+		return;
+	}
+	EACH_NODE (each, site) {
+		struct vouch_node_witness told = {
+			.journal = answer_of(each->is_witness),
+			.uninterrupted = answer_of(each->uninterrupted)
+		};
+
+		for (uint64_t set = each->journal & ~site->cib.grants; set;
+		     set &= set - 1) {
+			const struct grant *grant =
+				&site->grants[__builtin_ctzll(set)];
+
+			if (grant->outcome != VOUCH_GRANT_VOID &&
+			    grant->epoch > told.epoch)
+				told.epoch = grant->epoch;
+		}
+		if (each->on)
+			vouch__site_witness_add(&facts->witnesses, &told,
+						facts->own.epoch);
+	}
 }
 
 /* The facts of the next claim. Without a view the other site is not asked. */
@@ -147,6 +178,8 @@ struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 	if (node->listing.state == PAIRED &&
 	    node->heard_added == node->listing.added)
 		facts->other = node->heard;
+	if (view && !OWN(node)->is_earlier)
+		witnesses_show(OWN(node), node, facts);
 	if (view)
 		answers_show(w, node, view, facts);
 	return facts;
@@ -206,7 +239,9 @@ static void probe_show(const struct world *w, const struct node *node,
 	}
 }
 
-static void node_show(const struct node *from, struct vouch_node *to)
+/* Rule 700 is put to the test only while the site has forgotten a grant. */
+static void node_show(const struct node *from, int forgets,
+		      struct vouch_node *to)
 {
 	strcpy(to->name, NAME(from));
 	to->cluster_id = from->index + 1u;
@@ -222,9 +257,10 @@ static void node_show(const struct node *from, struct vouch_node *to)
 	to->probe.condition = VOUCH_ABSENT;
 	evidence.witnesses.nodes[from->index].generation =
 		from->on ? from->generation : 0;
-	evidence.witnesses.nodes[from->index].journal = answer_of(from->on);
+	evidence.witnesses.nodes[from->index].journal =
+		answer_of(from->on && (!forgets || from->is_witness));
 	evidence.witnesses.nodes[from->index].uninterrupted =
-		answer_of(from->on);
+		answer_of(forgets ? from->uninterrupted : from->on);
 }
 
 static void cluster_show(const struct world *w, const struct node *node,
@@ -245,7 +281,7 @@ static void cluster_show(const struct world *w, const struct node *node,
 	view_show(site, &evidence.after, 9);
 	evidence.node_count = evidence.witnesses.count = NODES;
 	for (int i = 0; i < NODES; i++)
-		node_show(&site->nodes[i], &evidence.nodes[i]);
+		node_show(&site->nodes[i], site->keepers, &evidence.nodes[i]);
 	strcpy(evidence.nodes[NOBODY].name, node_names[node->site][NOBODY]);
 	evidence.grant_count = evidence.contract_count = 0;
 	evidence.admission_count = evidence.assertion_count = 0;
@@ -411,7 +447,9 @@ static void wal_show(struct world *w, struct node *node)
 
 		admission->serial = evidence.admission_count;
 		admission->node = each->index;
-		strcpy(admission->incarnation, NAME(each));
+		strcpy(admission->incarnation,
+		       site->keepers && !each->is_witness ? "lost"
+							  : NAME(each));
 	}
 }
 

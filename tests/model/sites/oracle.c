@@ -54,7 +54,7 @@ static void switch_on(struct world *w, struct site *site)
 {
 	w->tick++;
 	EACH_NODE (node, site) {
-		node->on = 1;
+		power_on(w, node);
 		node->refuses = 0;
 	}
 	EACH_NODE (node, site)

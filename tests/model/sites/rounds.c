@@ -191,7 +191,7 @@ struct notice *notice_put(struct world *w, struct node *node,
 							      : 0,
 		.doubted = site->doubted,
 		.generation = node->generation,
-		.confirmations = site->confirmations,
+		.confirmations = site->keepers ? 0 : site->confirmations,
 	};
 	if (site->is_earlier) {
 		notice->state.held = 0;
@@ -227,6 +227,8 @@ int follow(struct world *w, struct node *node, const struct view *view,
 	grant = grant_add(OWN(node), epoch, NOBODY, VOUCH_GRANT_OPEN, request);
 	generation_raise(OWN(node), 1);
 	node->journal |= steps > 1 ? grant : 0;
+	if (steps > 1)
+		node->is_witness = node->uninterrupted = 1;
 	return 1;
 }
 
@@ -348,6 +350,11 @@ int seal_add(struct world *w, struct node *node, const struct view *view)
 	    (!site->is_earlier && (!vouch__site_seal_is_open(facts) ||
 				   !vouch__site_knows_last_primary(facts))))
 		return 0;
+	for (int i = 0; i < site->grant_count; i++)
+		if (site->grants[i].epoch == standing_of(w, node)->last &&
+		    !SEEDED(BUG_SEAL_BEFORE_JOURNAL))
+			journal_follow(site, node,
+				       site->cib.grants & 1ull << i);
 	put_back(w, node, view);
 	node->notice.seal = seal;
 	return 1;
@@ -377,6 +384,8 @@ void arrive(struct world *w, struct node *node, const char *request,
 	if (!site->is_earlier && !SEEDED(BUG_TAKE_OVER_NOT_RAISED))
 		generation_raise(site, 0);
 	node->journal |= steps > 1 ? grants : 0;
+	if (follows && steps > 1)
+		node->is_witness = node->uninterrupted = 1;
 	if (follows && steps == WHOLE && node->generation < site->doubted)
 		node->generation = site->doubted;
 }
@@ -439,6 +448,7 @@ static void move_on(struct world *w, struct node *node, const struct view *view,
 	move.has_offer = offer != NULL;
 	if (move.is_wished && facts->own.role == VOUCH_SITE_FOLLOWS &&
 	    facts->other.role == VOUCH_SITE_HOLDS &&
+	    vouch__site_remembers(facts) &&
 	    vouch__site_supersedes(&facts->other, &facts->own) &&
 	    wal_contains(w, OTHER(node)->head, OWN(node)->head))
 		notice->ready_for = facts->other.epoch;
@@ -555,6 +565,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 		  int steps)
 {
 	struct site *site = OWN(node);
+	const struct vouch_sites_facts *facts;
 	uint8_t asking, newer;
 
 	request_settle(site, node);
@@ -582,7 +593,11 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 		return;
 	if (standing_of(w, node)->in_cluster < standing_of(w, node)->last)
 		put_back(w, node, view);
-	newer = facts_of(w, node, view)->newer;
+	facts = facts_of(w, node, view);
+	newer = facts->newer;
+	if (site->primary != NOBODY || (facts->own.role == VOUCH_SITE_FOLLOWS &&
+					vouch__site_knows_last_primary(facts)))
+		node->is_witness = node->uninterrupted = 1;
 	if (!site->is_earlier && newer != VOUCH_NO_NODE)
 		grants_learn(w, node, &site->nodes[newer]);
 	/* The monitor journals what the CIB has. Old grants are dropped. */

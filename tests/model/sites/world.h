@@ -22,6 +22,8 @@ enum bug {
 	BUG_TAKE_OVER_NOT_RAISED,
 	BUG_PUSH_REVIVES,
 	BUG_REMOVED_UNCHECKED,
+	BUG_ANY_NODE_REMEMBERS,
+	BUG_SEAL_BEFORE_JOURNAL,
 };
 
 /* A WAL record, with what the WAL up to it contains. */
@@ -82,6 +84,7 @@ struct view {
 		struct notice notice;
 	} of[2][NODES];
 	uint64_t intent; /* what a fresh notice echoes, if not the run */
+	uint8_t doubted; /* with an intent: at the last check of the command */
 };
 
 struct standing {
@@ -90,12 +93,22 @@ struct standing {
 	uint8_t holder, is_for_file;
 };
 
+/* What a site has in common, as one node's disk has it. */
+struct copy {
+	struct cib cib;
+	uint8_t head;
+	uint64_t accepted;
+};
+
 struct node {
 	uint8_t site, index, on, sure, paused, refuses;
 	uint64_t run; /* the start of its server; 0: none runs */
 	int64_t clock;
+	uint8_t uninterrupted;
 	uint64_t testified; /* the grants that its last monitor published */
 	/* On its disk. */
+	struct copy copy; /* from when it went off */
+	uint8_t is_witness;
 	uint64_t journal, wal_epoch;
 	struct seal seal;
 	struct listing listing;
@@ -131,6 +144,7 @@ struct site {
 	uint8_t cib_epoch; /* counts only the changes of the listing */
 	struct cib cib, older;
 	struct command lost;
+	uint8_t keepers; /* one bit for each offline node with a newer CIB */
 	struct grant grants[GRANTS];
 	/* For the oracle: the commits that this site's WAL may lack. */
 	uint64_t accepted;
@@ -150,6 +164,7 @@ struct world {
 	uint32_t enabled; /* the kinds of events in this history */
 	uint8_t kept;	  /* the site that an operator prefers in the end */
 	uint8_t is_hard;  /* see weight_of() */
+	uint8_t is_race;  /* see race() */
 	uint8_t is_ambiguous, was_pushed, is_contradicted, is_unsettled;
 };
 
@@ -176,6 +191,8 @@ uint64_t grant_add(struct site *site, uint64_t epoch, uint8_t holder,
 void server_start(struct world *w, struct node *node);
 void primary_seal(struct world *w, struct site *site);
 void power_off(struct world *w, struct node *node);
+void power_on(struct world *w, struct node *node);
+int reinstall(struct world *w, struct node *node, int always);
 int promote(struct world *w, struct node *node);
 
 /* evidence.c: the real kernel. */
