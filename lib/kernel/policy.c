@@ -11,6 +11,9 @@
  */
 #include "kernel/contracts/policy.h"
 
+/* Half of the numbers that the loss of a site skips (site_order.h). */
+enum { EPOCH_GAP_MAX = 500 };
+
 /* Rule 800. A site can be declared lost without a new history. */
 static struct vouch_judgement chosen(const struct vouch_evidence *evidence)
 {
@@ -211,7 +214,9 @@ static struct vouch_judgement discardable(const struct vouch_evidence *evidence,
 	const uint64_t epoch = evidence->claim.epoch;
 	int is_granted = 0;
 
+	/* Only the skipped numbers may be left of the loss of a site. */
 	if (epoch == 0 || epoch >= primary->epoch ||
+	    primary->epoch > epoch + EPOCH_GAP_MAX ||
 	    evidence->branch.directory.system_id != primary->system_id)
 		return vouch__fails(VOUCH_R_POLICY_UNATTRIBUTED, self, 0, 0);
 	if (epoch < history->first_epoch ||

@@ -75,6 +75,7 @@ policy("rejoin-after-an-accepted-loss", "veto 830", {"history.present.first_epoc
 policy("rejoin-after-asynchronous-commits", "veto 830", {"grants.0.contract": {"method": "any", "members": ["n2"]}})
 policy("rejoin-after-a-disowned-epoch", "veto 830", {"grants.0.outcome": "disowned"})
 policy("rejoin-without-the-grant", "veto 830", {"grants": step("rejoin")["grants"][1:]})
+policy("rejoin-long-after-a-lost-site", "veto 830", {"nodes.1.probe.epoch": 1009, "grants.1.epoch": 1009})
 policy("rejoin-long-after-asynchronous-commits", "permit", {
     "claim.epoch": 2, "nodes.1.probe.epoch": 3,
     "grants": [grant(1, k=0, members=("n2",)), grant(2, members=("n2",)), grant(3, holder="n2", inc="i2", members=("n1",))]})
