@@ -610,8 +610,13 @@ static enum vouch_error_code observe(const struct vouch_config *config,
 				    error);
 	PQclear(result);
 	vouch__pg_asked(config, NULL, connection);
+	/* A standby shows its new timeline before recovery_end_command has
+	 * restored the held files. */
 	if (code == VOUCH_OK)
-		vouch__pg_unlogged_expire(config, local->timeline,
+		vouch__pg_unlogged_expire(config,
+					  local->state == VOUCH_RUN_WRITABLE
+						  ? local->timeline
+						  : 0,
 					  local->position);
 	else
 		memset(local, 0, sizeof(*local));
