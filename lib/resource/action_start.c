@@ -15,6 +15,7 @@
 #include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
 #include "records/history/present_history.h"
+#include "records/sites/sites.h"
 #include "standby/rejoin.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
@@ -309,6 +310,8 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 		vouch__context_close(&context);
 		return held;
 	}
+	if (code == VOUCH_OK)
+		code = vouch__site_notice_expire(&agent->config, &error);
 	/* This comes first, because all that the node publishes next is about a
 	 * running server. */
 	if (code == VOUCH_OK)

@@ -2038,6 +2038,8 @@ site_case("take-after-a-cold-start", "permit", "site-take", SITE_TAKE, witnesses
 site_case("take-with-an-uninterrupted-witness", "permit", "site-take", SITE_TAKE, witnesses=dict(SITE_FORGETS, uninterrupted="yes"))
 site_case("cede-beside-a-reinstalled-node", "veto 763", "site-cede", holder="n1", witnesses=SITE_FORGETS)
 site_case("yield-beside-a-reinstalled-node", "veto 763", "site-yield", other=SITE_TOOK_OVER, witnesses=SITE_FORGETS)
+site_case("yield-with-all-members-online", "permit", "site-yield", other=SITE_TOOK_OVER, witnesses=dict(SITE_FORGETS, online=3),
+          peers=[dict(SITE_PEER, writable="yes")])
 site_case("yield-as-the-primary", "permit", "site-yield", other=SITE_TOOK_OVER, witnesses=SITE_FORGETS, writable="yes")
 site_case("take-no-seal", "veto 785", "site-take", SITE_TAKE, sealer=site_state())
 site_case("take-twice", "veto 785", "site-take", SITE_TAKE, own=site_state("follows", 7, 6, "sealed"))

@@ -23,6 +23,7 @@ import stops  # noqa: E402
 
 A, B = ("n1", "n2"), ("n3", "n4")
 SEAL = "/tmp/pgsql.seal"
+EARLIER_SEEN = 'vouch1 site-seen cb6a5eb0 69 {"primary":"n1","lsn":1,"at_ms":1,"epoch":1,"confirmed":0,"access":0}\n'
 
 
 def writer(it: Lab, nodes: tuple[str, ...]) -> str:
@@ -420,9 +421,7 @@ def cold_start(report: Report) -> None:
         for node in B:
             state = pathlib.Path(disk(it, node, "var-lib-vouch"), "pgsql")
             (state / "seen").unlink()
-            seen = json.loads((state / "site-seen").read_text())
-            del seen["testifies"]
-            (state / "site-seen").write_text(json.dumps(seen) + "\n")
+            (state / "site-seen").write_text(EARLIER_SEEN)
         sites.power(it, "on", *A, *B)
         report.check("cold: so it does with the state files of a release without rule 763", rows(it, writer(it, A), "at-a") == 100)
         sites.has_reached(it, B)
