@@ -203,6 +203,7 @@ def two_nodes(report):
         report.check("two nodes: the loss of the primary is proven covered", it.verdict("n2")["decision"] == "permit",
                      it.verdict("n2")["why"])
         it.run("power", "on", "n1")
+        it.wait_for("n1 streams", lambda: it.all_stream(1))
         it.wait_for("n1 counts", lambda: sum(m["counts"] for m in show(it, "n2")["members"]) == 1, 120)
         nothing_lost(it, "n2", report, "two nodes")
 
