@@ -41,6 +41,7 @@ static const struct {
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
 	{ "unkeep", agent_unkeep },
+	{ "await-permit", agent_await_permit },
 	{ "policy", agent_policy },
 };
 

@@ -16,6 +16,7 @@
 #include "engines/postgresql/client/credentials.h"
 #include "records/authority/veto_records.h"
 #include "resource/agent.h"
+#include "resource/policy_start.h"
 #include "resource/veto_look.h"
 #include "summary/obstacle_text.h"
 
@@ -117,6 +118,7 @@ void agent_veto_say(struct vouch_context *context, struct agent *agent,
 }
 
 enum { PASS_ON_MS = 20000, PAUSE_MS = 200, LOOK_MS = 1000 };
+enum { PERMIT_MS = 600000 };
 
 /* --- passing the request on --- */
 
@@ -171,6 +173,9 @@ void agent_steps_take(struct vouch_context *context,
 	 * a background action cleans it up. */
 	if ((steps & VOUCH_NEXT_HAND_ON) && next[0] != '\0' && context->cluster)
 		agent_act_later("pass-on");
+	else if (refusal.in_passing && context->config->continues_alone &&
+		 context->cluster)
+		agent_act_later("await-permit");
 }
 
 void agent_veto_keep(struct vouch_context *context, struct agent *agent,
@@ -344,6 +349,32 @@ static void answer_look(struct vouch_context *context, struct agent *agent)
 	vouch__offer_again(context, agent->deadline);
 	if (failed)
 		veto_failure_forget(context, agent, asked);
+}
+
+/* Pacemaker does not monitor a node whose promotion it has blocked. With
+ * without_standby=continue, no other node may be eligible to end that. */
+enum ocf_exitcode agent_await_permit(struct agent *agent)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(PERMIT_MS);
+	struct vouch_context context = { .progress = agent_log };
+	struct vouch_refusal first, now;
+	struct vouch_error error = { 0 };
+	char node[VOUCH_NAME_SIZE];
+
+	if (agent_contract_open(agent, &context, &error) != VOUCH_OK ||
+	    vouch__refusal_read(&agent->config, &first, &error) != VOUCH_OK) {
+		vouch__context_close(&context);
+		return agent_fail(&error);
+	}
+	while (vouch__wait(patience, LOOK_MS) &&
+	       vouch__refusal_read(&agent->config, &now, &error) == VOUCH_OK &&
+	       strcmp(now.request_id, first.request_id) == 0) {
+		agent->deadline = vouch__deadline_in(PASS_ON_MS);
+		if (veto_promote_failed(&context, agent, agent->config.node, node))
+			answer_look(&context, agent);
+	}
+	vouch__context_close(&context);
+	return PCMK_OCF_OK;
 }
 
 /* The request is answered: another node was granted a newer epoch, or was the

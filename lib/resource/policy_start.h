@@ -14,5 +14,7 @@ void agent_policy_notice(void);
 int agent_is_to_rejoin(const struct agent *agent);
 /* The action itself, which only the resource agent has. */
 enum ocf_exitcode agent_policy(struct agent *agent);
+/* The background action after a promotion has failed for a temporary cause. */
+enum ocf_exitcode agent_await_permit(struct agent *agent);
 
 #endif

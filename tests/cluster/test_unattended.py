@@ -160,6 +160,19 @@ def no_harm(report: Report) -> None:
         two.whole()
 
 
+def retried(report: Report) -> None:
+    """The promotion after the policy's restart fails for a temporary cause: here a lock, otherwise a node that joins."""
+    with pair("pr") as two:
+        it, node = two.it, two.primary()
+        server = "pgrep --oldest -f 'bin/postgres .*cluster_nam[e]'"
+        old = it.on(node, "sh", "-c", server).stdout.strip()
+        it.run("power", "off", other(node))
+        it.on(node, "sh", "-c", "until %s | grep -qvx %s; do sleep 0.01; done; flock %s/lock sh -c "
+              "'until crm_mon -1 | grep -q blocked; do sleep 0.1; done'" % (server, old, STATE))
+        two.lowered(node)
+        report.check("the failed promotion is requested again", "rejected" in [one["outcome"] for one in it.decisions(node)])
+
+
 def earlier_release(report: Report) -> None:
     with lab("pe", "--nodes", "2", "--frugal", "--stonith-action", "off", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
         two = Pair(it)
@@ -181,4 +194,4 @@ def earlier_release(report: Report) -> None:
 
 if __name__ == "__main__":
     sys.exit(main({"steps": steps, "quorum-device": quorum_device, "refusals": refusals, "three": three,
-                   "no-harm": no_harm, "earlier-release": earlier_release}))
+                   "no-harm": no_harm, "retried": retried, "earlier-release": earlier_release}))
