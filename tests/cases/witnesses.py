@@ -129,6 +129,12 @@ def _(d: Evidence) -> None:
     """No other node could prove coverage."""
 
 
+@case("asynchronous-after-a-void-grant", "permit", asynchronous)
+def _(d: Evidence) -> None:
+    """A promotion that came to nothing made no successor."""
+    d["grants"].append(old.void(2, follows=1))
+
+
 @case("asynchronous-sealed", "veto 700", asynchronous)
 def _(d: Evidence) -> None:
     """n3 may have taken over from the seal, and acknowledged alone."""
