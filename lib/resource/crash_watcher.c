@@ -196,10 +196,6 @@ static void report_follow(struct vouch_context *context, int fd)
 		if (was_stopped)
 			operations = operations_read(context, deadline);
 	}
-	/* The report of a second crash is the newest one only for a moment. */
-	if (operations.last == VOUCH_OP_OTHER &&
-	    vouch__wait(deadline, RECOVERY_LOOK_MS))
-		operations = operations_read(context, deadline);
 	if (operations.last == VOUCH_OP_OTHER &&
 	    context->cluster_ops->restart_forget(
 		    context->cluster, vouch__deadline_in(RECOVERY_MS),
