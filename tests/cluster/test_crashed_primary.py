@@ -26,7 +26,7 @@ SCORE_KEPT_S = 4
 def crash(report: Report, it: Lab, what: str, command: str) -> bool:
     """Returns true if the primary's promotion score did not change."""
     node = watched(it)
-    before, scores = reports(it), len(score_lines(it, node))
+    before, scores, old = reports(it), len(score_lines(it, node)), set(watchers(it, node))
     it.on(node, "sh", "-c", command)
     report.check("crash: %s is reported" % what, it.becomes(lambda: reports(it) > before))
     report.check("crash: after %s the same node is the primary, and there was one report" % what,
@@ -35,6 +35,8 @@ def crash(report: Report, it: Lab, what: str, command: str) -> bool:
     report.check("crash: after %s the score changes only if the restart is late" % what,
                  not changes or seconds_after_report(it, node, changes[0]) >= SCORE_KEPT_S,
                  changes and (changes, it.on(node, "grep", "-E", "Failing resource|Result of .* for pgsql", LOG).stdout[-1500:]))
+    # That watcher could take the next crash's report for its own, and clean up the resource, which changes the score.
+    it.wait_for("the crashed server's watcher has exited", lambda: not old & set(watchers(it, node)))
     return not changes
 
 
