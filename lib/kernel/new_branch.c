@@ -106,15 +106,68 @@ static struct vouch_judgement furthest(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_BRANCH_FURTHEST, self, 0, 0);
 }
 
-/* Rule 745. The record of the upgrade may be outdated, or of an older CIB. */
-static struct vouch_judgement upgraded(const struct vouch_evidence *evidence)
+/* An earlier release names no history, but ends the upgrade's grant as
+ * disowned. */
+static int new_version_began(const struct vouch_evidence *evidence)
 {
 	const struct vouch_branch_upgrade *upgrade = &evidence->branch.upgrade;
 	const struct vouch_history *present = &evidence->history.present;
 
-	if ((present->id != 0 &&
-	     present->system_id == upgrade->new_system_id) ||
-	    present->first_epoch <= upgrade->epoch)
+	if (present->id != 0)
+		return present->system_id == upgrade->new_system_id;
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++)
+		if (evidence->grants[i].epoch > upgrade->epoch &&
+		    evidence->grants[i].outcome == VOUCH_GRANT_DISOWNED)
+			return 1;
+	return 0;
+}
+
+/* Returns true if a grant after the upgrade's epoch may have had a primary. An
+ * open grant of the candidate or of the upgraded node is taken for the claim of
+ * the interrupted command. */
+static int has_later_primary(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop invariant \forall integer g; 0 <= g < i &&
+	    evidence->grants[g].epoch > evidence->branch.upgrade.epoch ==>
+	    !Happened(&evidence->grants[g]);
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		const struct vouch_grant *grant = &evidence->grants[i];
+
+		if (grant->epoch <= evidence->branch.upgrade.epoch)
+			continue;
+		if (vouch__grant_happened(grant))
+			return 1;
+		if (grant->holder != evidence->request.candidate &&
+		    evidence->branch.nodes[grant->holder].was_upgraded !=
+			    VOUCH_YES &&
+		    vouch__grant_of(evidence, grant->epoch).outcome !=
+			    VOUCH_GRANT_VOID)
+			return 1;
+	}
+	return 0;
+}
+
+/* Rule 745. The record of the upgrade may be outdated, or of an older CIB. The
+ * old version may also have been promoted after an interrupted upgrade. */
+static struct vouch_judgement upgraded(const struct vouch_evidence *evidence)
+{
+	const struct vouch_branch_upgrade *upgrade = &evidence->branch.upgrade;
+	const struct vouch_history *present = &evidence->history.present;
+	const int is_same_history = present->first_epoch <= upgrade->epoch;
+
+	if (new_version_began(evidence)
+		    ? present->id != 0 || is_same_history
+		    : is_same_history && !has_later_primary(evidence))
 		return vouch__holds(VOUCH_R_BRANCH_UPGRADED, VOUCH_NO_NODE,
 				    upgrade->epoch, 0);
 	return vouch__fails(VOUCH_R_BRANCH_OLD_RAN, VOUCH_NO_NODE, 0, 0);

@@ -238,6 +238,62 @@ def _(d):
     d["branch"]["confirmation"].update(epoch=2, history="77")
 
 
+def promoted_after(d, holder, outcome, source="cluster"):
+    """The upgrade was interrupted, and a later epoch was granted."""
+    members = tuple(name for name in ("n1", "n2", "n3") if name != holder)
+    d["grants"].append(grant(2, holder, source, outcome, k=0, members=members, inc="i" + holder[1]))
+    d["branch"]["confirmation"]["epoch"] = 1 if outcome == "void" else 2
+    if holder == "n1":
+        d["fencing"]["snapshot_epoch"] = 2
+
+
+@case("back-after-a-promotion-of-the-old-version", "veto 745", back)
+def _(d):
+    """The commits of n3 are not commits since the upgrade."""
+    promoted_after(d, "n3", "done")
+
+
+@case("back-after-an-open-grant-of-a-standby", "veto 745", back)
+def _(d):
+    promoted_after(d, "n3", "open")
+
+
+@case("back-after-a-void-grant-of-a-standby", "permit", back)
+def _(d):
+    promoted_after(d, "n3", "void")
+
+
+@case("back-after-an-open-grant-of-the-candidate", "permit", back)
+def _(d):
+    promoted_after(d, "n2", "open")
+
+
+@case("back-after-the-open-claim-of-the-upgrade", "permit", back)
+def _(d):
+    """n1 is back, without its old data directory."""
+    promoted_after(d, "n1", "open")
+    come_back(d)
+    d["branch"]["nodes"][0].update(keeps="no", was_online="yes")
+
+
+@case("back-after-an-upgrade-without-a-history-id", "permit", back)
+def _(d):
+    promoted_after(d, "n1", "disowned")
+
+
+@case("back-after-an-upgrade-with-a-history-id", "permit", back)
+def _(d):
+    promoted_after(d, "n1", "disowned")
+    d["history"] = {"present": {"id": 77, "first_epoch": 2, "system_id": NEW}}
+    d["branch"]["confirmation"]["history"] = "77"
+
+
+@case("back-in-a-later-history-without-an-id", "veto 745", back)
+def _(d):
+    promoted_after(d, "n1", "disowned")
+    d["history"] = {"present": {"first_epoch": 2}}
+
+
 @case("back-with-another-record", "veto 758", back)
 def _(d):
     """The directory reaches the sealed position, but with other WAL."""

@@ -57,9 +57,38 @@ static int is_ahead(const struct vouch_node *node, const struct vouch_node *own,
 static struct vouch_judgement furthest(const struct vouch_evidence *evidence);
 
 /*@
+  predicate NewVersionBegan{L}(struct vouch_evidence *e) =
+    e->history.present.id != 0
+      ? e->history.present.system_id == e->branch.upgrade.new_system_id
+      : \exists integer g; 0 <= g < e->grant_count &&
+	  e->grants[g].epoch > e->branch.upgrade.epoch &&
+	  e->grants[g].outcome == VOUCH_GRANT_DISOWNED;
+
+  predicate NoLaterPrimary{L}(struct vouch_evidence *e) =
+    \forall integer g; 0 <= g < e->grant_count &&
+      e->grants[g].epoch > e->branch.upgrade.epoch ==> !Happened(&e->grants[g]);
+*/
+
+/*@
   requires \valid_read(evidence) && Bounds(evidence);
   assigns \nothing;
+  ensures \result != 0 ==> NewVersionBegan(evidence);
+*/
+static int new_version_began(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
+  assigns \nothing;
+  ensures \result == 0 ==> NoLaterPrimary(evidence);
+*/
+static int has_later_primary(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
+  assigns \nothing;
   ensures \result.holds != 0 ==> UpgradeStands(evidence);
+  ensures \result.holds != 0 ==>
+    NewVersionBegan(evidence) || NoLaterPrimary(evidence);
 */
 static struct vouch_judgement upgraded(const struct vouch_evidence *evidence);
 
