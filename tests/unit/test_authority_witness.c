@@ -200,6 +200,32 @@ static void an_earlier_release_is_remembered(void **state)
 	assert_true(n3_is_earlier(NULL));
 }
 
+/* The journal has epoch 1 without a history id, and no primary is running. */
+static uint64_t generation_after(uint32_t count, uint64_t history)
+{
+	struct vouch_cluster_grant grant =
+		world_grant(1, "n1", VOUCH_GRANT_DONE);
+	const struct vouch_sighted sighted = {
+		.grants = &grant, .count = count, .life = life, .told = &notes
+	};
+	struct vouch_testimony own;
+
+	grant.history.id = history;
+	world_now.n1_writable = 0;
+	vouch__testimony_note(&context, &sighted, vouch__deadline_in(60000));
+	assert_int_equal(vouch__testimony_own(&context, &own, VOUCH_IGNORED),
+			 VOUCH_OK);
+	return own.generation;
+}
+
+static void the_cib_of_another_setup_is_not_witnessed(void **state)
+{
+	(void)state;
+	assert_int_equal(generation_after(0, 0), 0);
+	assert_int_equal(generation_after(1, 22), 0);
+	assert_int_equal(generation_after(1, 0), 1);
+}
+
 int main(void)
 {
 #define TEST(test) cmocka_unit_test_setup_teardown(test, begin, end)
@@ -210,6 +236,7 @@ int main(void)
 		TEST(a_journal_that_lost_grants_is_no_witness),
 		TEST(an_upgrade_of_the_package_keeps_the_witness),
 		TEST(an_earlier_release_is_remembered),
+		TEST(the_cib_of_another_setup_is_not_witnessed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -246,6 +246,18 @@ static int holder_writes(struct vouch_context *context,
 	       vouch__holder_is_seen(context, grant, deadline);
 }
 
+/* A journal of an earlier setup does not have the CIB's grants, whatever their
+ * epochs. Its node must not later vouch for an older CIB (P6-S1). */
+static int is_of_own_history(const struct vouch_sighted *sighted,
+			     const struct vouch_testimony *own)
+{
+	const struct vouch_cluster_grant *shared = vouch__granted_last(
+		sighted->grants, sighted->count, VOUCH_GRANTED_AT_ALL);
+
+	return shared && (shared->history.id == 0 ||
+			  shared->history.id == own->grants[0].history.id);
+}
+
 /* Returns true if this node is an uninterrupted witness afterwards. */
 static int seen_advance(struct vouch_context *context,
 			const struct vouch_sighted *sighted,
@@ -268,7 +280,8 @@ static int seen_advance(struct vouch_context *context,
 	}
 	/* What the journal does not have yet it cannot tell later. */
 	if (seen->generation < generation.now &&
-	    (is_complete || generation.doubted == 0) &&
+	    (is_complete ||
+	     (generation.doubted == 0 && is_of_own_history(sighted, own))) &&
 	    vouch__granted_epoch(sighted->grants, sighted->count,
 				 VOUCH_GRANTED_AT_ALL) <= newest_journalled(own))
 		seen->generation = generation.now;
