@@ -133,6 +133,8 @@ void vouch__collect_void_epochs(struct vouch_collection *collection)
 static int is_unheard_of(const struct vouch_evidence *evidence, uint64_t newest,
 			 const struct vouch_cluster_grant *grant)
 {
+	if (vouch__history_fills_gap(evidence, grant->epoch))
+		return 1;
 	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
 		if (known->epoch == grant->epoch &&
 		    known->outcome == grant->outcome &&

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "kernel/facts/evidence.h"
 #include "records/history/histories.h"
 
 static const struct vouch_history none;
@@ -228,6 +229,26 @@ static void test_a_row_from_before_the_adoption(void **state)
 	assert_false(vouch__history_is_ahead_of(&adopted, &probe));
 }
 
+static void test_which_testimony_fills_a_gap(void **state)
+{
+	static struct vouch_evidence evidence = {
+		.grant_count = 2,
+		.grants = { { .epoch = 2, .outcome = VOUCH_GRANT_DONE },
+			    { .epoch = 5, .outcome = VOUCH_GRANT_OPEN } },
+	};
+
+	(void)state;
+	for (uint64_t epoch = 1; epoch <= 6; epoch++)
+		assert_int_equal(vouch__history_fills_gap(&evidence, epoch),
+				 epoch == 3 || epoch == 4);
+	/* The claim of epoch 5 has seen that epoch 4 is void. */
+	evidence.grants[1].follows = 3;
+	assert_true(vouch__history_fills_gap(&evidence, 3));
+	assert_false(vouch__history_fills_gap(&evidence, 4));
+	evidence.grants[1].outcome = VOUCH_GRANT_DONE;
+	assert_false(vouch__history_fills_gap(&evidence, 3));
+}
+
 #define JUDGE(...)                                                             \
 	vouch__directory_judge(&(struct vouch_directory_choice){               \
 		.system_id = 15, __VA_ARGS__ })
@@ -270,6 +291,7 @@ int main(void)
 		TEST(any_number_of_children),
 		TEST(an_adoption_needs_no_primary),
 		TEST(a_row_from_before_the_adoption),
+		TEST(which_testimony_fills_a_gap),
 		TEST(which_directory_starts),
 	};
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/history/histories.h"
 
+#include "kernel/parts.h"
+
 /* A child replaces its parent only once its first grant has taken place. */
 static int is_named(const struct vouch_cluster_grant *grant)
 {
@@ -238,6 +240,22 @@ int vouch__history_is_ahead_of(const struct vouch_history *present,
 	       probe->system_id == present->system_id &&
 	       probe->timeline <= present->timeline &&
 	       probe->replayed_lsn != 0 && probe->replayed_lsn <= present->lsn;
+}
+
+int vouch__history_fills_gap(const struct vouch_evidence *evidence,
+			     uint64_t epoch)
+{
+	int is_followed = 0;
+
+	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
+		if (known->epoch < epoch)
+			continue;
+		if (known->epoch == epoch || vouch__grant_happened(known) ||
+		    (known->follows != 0 && known->follows < epoch))
+			return 0;
+		is_followed = 1;
+	}
+	return is_followed;
 }
 
 uint64_t vouch__history_other(const struct vouch_history_facts *facts)

@@ -69,6 +69,11 @@ uint32_t vouch__history_sift(const struct vouch_history *present,
 int vouch__history_is_ahead_of(const struct vouch_history *present,
 			       const struct vouch_probe *probe);
 
+/* Returns true if the evidence lacks the grant of this epoch, and has only open
+ * or void grants after it. Rule 310 needs the holder of that epoch. */
+int vouch__history_fills_gap(const struct vouch_evidence *evidence,
+			     uint64_t epoch);
+
 /* The first unrelated history in the evidence; 0: there is none. */
 uint64_t vouch__history_other(const struct vouch_history_facts *facts);
 
