@@ -433,6 +433,26 @@ static int is_untouched(const struct vouch_branching *it)
 	       found.timeline <= it->progress.old_timeline;
 }
 
+/* An older CIB can hide a promotion since the claim from this node. The
+ * members' journals have that promotion, and their commits must not be given up
+ * (P6-S1).
+ */
+static enum vouch_error_code later_claim_check(struct vouch_branching *it)
+{
+	if (vouch__cib_is_whole(it->context))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__branch_collect(it));
+	if (vouch__newest_epoch(&it->evidence) > it->progress.history.epoch)
+		return vouch__branch_overtaken(it);
+	if (it->evidence.before.condition == VOUCH_PRESENT)
+		return VOUCH_OK;
+	return vouch__error_set(
+		it->error, VOUCH_E_STATE,
+		"the CIB was replaced since this command was interrupted, and "
+		"may lack a later promotion (P6-S1). Push the correct CIB, or "
+		"start all nodes");
+}
+
 /* The command was cut off after its claim, perhaps long ago. The grant is
  * voided and decided again for as long as that is possible. */
 static enum vouch_error_code claim_resume(struct vouch_branching *it,
@@ -446,6 +466,8 @@ static enum vouch_error_code claim_resume(struct vouch_branching *it,
 		VOUCH_TRY(vouch__branch_step_note(it, VOUCH_ANEW_AGREED));
 		return claim(it);
 	}
+	if (state == VOUCH_CLAIM_OPEN)
+		VOUCH_TRY(later_claim_check(it));
 	directory_read(it, &found);
 	if (strcmp(found.incarnation, it->progress.incarnation) == 0)
 		return VOUCH_OK;
