@@ -36,12 +36,18 @@ def backup(report, it):
     it.on("n1", *server, "-m", "fast", "stop")
 
 
+def admin_epoch(it):
+    return int(it.on("n1", "cibadmin", "--query").stdout.split('admin_epoch="')[1].split('"')[0])
+
+
 def way_out(report):
     with lab("wo") as it:
         backup(report, it)
         it.sql("n1", "insert into acked values (51, 1)")
+        before = admin_epoch(it)
         done = it.on("n1", "bash", "-c", SHELL + commands("Remove vouch manually", 0), check=False, timeout=300)
         report.check("way out: each of the page's commands succeeds", done.returncode == 0, done.stdout + done.stderr)
+        report.check("way out: admin_epoch is raised, so that vouch recognizes an old CIB", admin_epoch(it) > before, admin_epoch(it))
         report.check("way out: the server is an ordinary primary, and nothing of vouch is left in it",
                      it.sql("n1", LEFT) == "0|0|0||on|f", it.sql("n1", LEFT))
         report.check("way out: it has what was written, and writes on, without a standby",
