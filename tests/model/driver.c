@@ -44,7 +44,7 @@ static struct {
 	char text[512];
 } outcome;
 
-int driver_shows;
+int driver_shows, driver_is_dense;
 uint32_t driver_bugs;
 
 void driver_show(const char *format, ...)
@@ -261,6 +261,8 @@ static void usage(const struct model *model, FILE *to)
 		"  --only=TEXT     report only errors whose description "
 		"contains TEXT\n"
 		"  --all           go on after an error\n"
+		"  --dense         more older CIBs and interrupted commands "
+		"(explore_histories)\n"
 		"  --quiet         do not print histories\n"
 		"  --truth         look for lost commits and two writers "
 		"only\n\n"
@@ -293,18 +295,20 @@ static int bug_read(const struct model *model, const char *name)
 
 static int options_read(const struct model *model, int argc, char **argv)
 {
-	static const struct option names[] = { { "decisions", 1, 0, 'd' },
-					       { "seed", 1, 0, 's' },
-					       { "replay", 0, &asked.replay,
-						 1 },
-					       { "bug", 1, 0, 'b' },
-					       { "bugs", 0, 0, 'B' },
-					       { "only", 1, 0, 'o' },
-					       { "all", 0, &asked.all, 1 },
-					       { "quiet", 0, &asked.quiet, 1 },
-					       { "truth", 0, &asked.truth, 1 },
-					       { "help", 0, 0, 'h' },
-					       { 0, 0, 0, 0 } };
+	static const struct option names[] = {
+		{ "decisions", 1, 0, 'd' },
+		{ "seed", 1, 0, 's' },
+		{ "replay", 0, &asked.replay, 1 },
+		{ "bug", 1, 0, 'b' },
+		{ "bugs", 0, 0, 'B' },
+		{ "only", 1, 0, 'o' },
+		{ "all", 0, &asked.all, 1 },
+		{ "dense", 0, &driver_is_dense, 1 },
+		{ "quiet", 0, &asked.quiet, 1 },
+		{ "truth", 0, &asked.truth, 1 },
+		{ "help", 0, 0, 'h' },
+		{ 0, 0, 0, 0 }
+	};
 	const char *const *bug;
 	int name;
 

@@ -46,6 +46,8 @@ struct model {
 
 /* True while a history is printed. */
 extern int driver_shows;
+/* True if the world shall draw its faults more often (--dense). */
+extern int driver_is_dense;
 /* Bit i is set if the bug `bugs[i]` is seeded. */
 extern uint32_t driver_bugs;
 

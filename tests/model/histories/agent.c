@@ -128,6 +128,19 @@ static enum vouch_history_step history_settle(struct world *world, uint8_t node)
 	return step;
 }
 
+/* As in lib/records/peers/testimony.c. */
+static int is_of_own_history(const struct world *world, uint8_t node,
+			     const struct granted *granted)
+{
+	const uint8_t shared = grants_last(world, &granted->cib, AT_ALL).number;
+	const uint8_t own =
+		grants_last(world, &world->nodes[node].files.journal, AT_ALL)
+			.number;
+	const uint64_t id = world->grants[shared].history.id;
+
+	return shared && (id == 0 || id == world->grants[own].history.id);
+}
+
 /* The journal follows the CIB, and the node notes what it is a witness of. */
 static void grants_follow(struct world *world, uint8_t node)
 {
@@ -159,7 +172,9 @@ static void grants_follow(struct world *world, uint8_t node)
 		files->witnessed = world->grants[newest].epoch;
 		files->is_uninterrupted = 1;
 	}
-	if (newest && (!cib_doubted(world) || is_seen_writing(world, newest)))
+	if (newest && ((!cib_doubted(world) &&
+			is_of_own_history(world, node, &granted)) ||
+		       is_seen_writing(world, newest)))
 		files->generation = world->cib.admin_epoch;
 }
 
@@ -305,6 +320,22 @@ int needs_rejoin(const struct world *world, uint8_t node)
 			     head_of(world, node));
 }
 
+/* As agent_attempt_settle(), at the notification of a promotion: a restart ends
+ * the standby's open grant. */
+static void attempt_settle(struct world *world, uint8_t node)
+{
+	const struct held last = granted_last(world, node, AT_ALL);
+	const struct grant *grant = &world->grants[last.number];
+
+	if (world->nodes[node].server != STANDBY || grant->holder != node ||
+	    grant->incarnation != world->nodes[node].files.life.incarnation ||
+	    grants_outcome(&world->cib.is.grants, last.number) !=
+		    VOUCH_GRANT_OPEN)
+		return;
+	agent_stop(world, node);
+	agent_start(world, node);
+}
+
 void agent_monitor(struct world *world, uint8_t node)
 {
 	struct node *self = &world->nodes[node];
@@ -353,6 +384,8 @@ int agent_promote(struct world *world, uint8_t node)
 		return 0;
 	grants_put(world, &self->files.journal, grant, VOUCH_GRANT_OPEN);
 	if (!goes_on(world)) {
+		/* The quorum may end with this node. */
+		world->right = world->cib.is;
 		power_off(world, node);
 		return 1;
 	}
@@ -397,6 +430,9 @@ void pacemaker_act(struct world *world, uint8_t first)
 	pacemaker_stop(world);
 	EACH_NODE (n)
 		agent_start(world, (uint8_t)((first + n) % NODES));
+	EACH_NODE (n)
+		if (writer_find(world) < 0)
+			attempt_settle(world, n);
 	EACH_NODE (n)
 		if (writer_find(world) < 0)
 			agent_promote(world, (uint8_t)((first + n) % NODES));

@@ -282,6 +282,13 @@ static int branch_record(struct world *world, uint8_t node, uint8_t place)
 		progress->epoch++;
 		state = NOT_MADE;
 	}
+	/* As later_claim_check(). */
+	if (state == OPEN && cib_doubted(world)) {
+		previews(world, node, progress->kind, VOUCH_RULE_FORM);
+		if (vouch__newest_epoch(&evidence) > progress->epoch ||
+		    evidence.before.condition != VOUCH_PRESENT)
+			return 0;
+	}
 	if (!goes_on(world) ||
 	    (state == NOT_MADE && !branch_claim(world, node, place)) ||
 	    files->life.identity != directory->identity ||
@@ -414,6 +421,7 @@ static int upgrade_abandon(struct world *world, uint8_t node)
 	const uint8_t head = world->nodes[node].directories[NEW_VERSION].head;
 
 	if (system && world->records[head].system == system &&
+	    !cib_doubted(world) &&
 	    history_own(world, node).system_id != system &&
 	    world->records[world->cib.is.anew.first].system != system)
 		directory_remove(world, node, NEW_VERSION);
@@ -573,7 +581,7 @@ int run_accept(struct world *world, uint8_t node)
 {
 	struct upgrade upgrade = upgrade_read(world, node);
 
-	if (upgrade.phase < UPGRADED ||
+	if (upgrade.phase < UPGRADED || writer_find(world) < 0 ||
 	    !all_answer(world, used_system(&upgrade)) ||
 	    world->cib.is.place != (upgrade.phase == UPGRADED))
 		return 0;

@@ -92,8 +92,9 @@ void cib_push(struct world *world, struct configuration configuration)
 	world->cib.is = configuration;
 	world->is_cib_wrong = memcmp(&configuration, &world->right,
 				     sizeof(configuration)) != 0;
-	if (world->is_cib_wrong && (configuration.setup != world->right.setup ||
-				    has_stray_directory(world)))
+	if (world->is_cib_wrong &&
+	    (configuration.setup != world->right.setup ||
+	     world->right.unjoined || has_stray_directory(world)))
 		world->is_tangled = 1;
 	pacemaker_stop(world);
 }
@@ -295,7 +296,8 @@ void carry_out(struct world *world, struct step step)
 	}
 }
 
-/* After each event, every standby asks whether it could be promoted. */
+/* After each event, every standby asks whether it could be promoted. A dense
+ * history saves the time for that beside a primary. */
 static void settle(struct world *world)
 {
 	pacemaker_stop(world);
@@ -305,7 +307,8 @@ static void settle(struct world *world)
 	if (is_quorate(world) && !world->is_cib_wrong)
 		world->right = world->cib.is;
 	EACH_NODE (n)
-		if (world->nodes[n].server == STANDBY)
+		if (world->nodes[n].server == STANDBY &&
+		    (!driver_is_dense || writer_find(world) < 0))
 			decide(world, n, VOUCH_KIND_PROMOTION);
 }
 
@@ -377,6 +380,16 @@ static int apply(void *state, struct step step)
 	return 1;
 }
 
+#define ALWAYS_USED (1u << COMMIT | 1u << TIME | 1u << ON | 1u << SETUP)
+
+/* Returns about a quarter of the kinds of events. */
+static uint32_t quarter_draw(uint64_t *seed)
+{
+	const uint32_t half = driver_random(seed, 1 << KINDS);
+
+	return half & driver_random(seed, 1 << KINDS);
+}
+
 /* Each history does without some kinds of events, so that the others meet. */
 static struct step draw(const void *state, uint64_t *seed)
 {
@@ -388,8 +401,22 @@ static struct step draw(const void *state, uint64_t *seed)
 	do
 		step.kind = (uint8_t)driver_random(seed, KINDS);
 	while (world->unused_events >> step.kind & 1 ||
-	       driver_random(seed, 14) >= weights[step.kind]);
+	       driver_random(seed, 14) >=
+		       (world->favored_events >> step.kind & 1
+				? 14
+				: weights[step.kind]));
+	if (driver_is_dense && step.c != 0 && step.b < 20)
+		step.b /= 2;
 	return step;
+}
+
+/* Most faults need several older CIBs and interrupted commands. A dense history
+ * has fewer kinds of events, and draws some of them as often as any. */
+static void events_favor(struct world *world, uint64_t *seed)
+{
+	world->favored_events = quarter_draw(seed) | 1u << PUSH;
+	world->unused_events |= quarter_draw(seed) & ~ALWAYS_USED;
+	world->unused_events &= ~(1u << PUSH | 1u << SAVE);
 }
 
 /* A healthy cluster that `vouch setup` and `vouch join` have just made. */
@@ -400,10 +427,9 @@ static void begin(void *state, uint64_t *seed)
 
 	world->k = driver_random(seed, 4) != 0;
 	world->is_earlier_release = driver_random(seed, 4) == 0;
-	world->unused_events =
-		driver_random(seed, 1 << KINDS) &
-		driver_random(seed, 1 << KINDS) &
-		~(1u << COMMIT | 1u << TIME | 1u << ON | 1u << SETUP);
+	world->unused_events = quarter_draw(seed) & ~ALWAYS_USED;
+	if (driver_is_dense)
+		events_favor(world, seed);
 	SHOW("n1 is the primary, with k=%d and %s release of vouch", world->k,
 	     world->is_earlier_release ? "an earlier" : "the present");
 	driver_shows = 0;

@@ -213,9 +213,12 @@ static void testimony_show(const struct world *world, uint8_t self,
 			generation = world->nodes[n].files.generation;
 		for (uint8_t i = 0; i < told.count; i++)
 			if (world->grants[told.at[i].number].epoch +
-				    (told.at[i].outcome ==
-				     VOUCH_GRANT_DISOWNED) >
-			    (int)newest)
+					    (told.at[i].outcome ==
+					     VOUCH_GRANT_DISOWNED) >
+				    (int)newest ||
+			    vouch__history_fills_gap(
+				    &evidence,
+				    world->grants[told.at[i].number].epoch))
 				grant_show(world, told.at[i],
 					   VOUCH_SOURCE_JOURNAL);
 	}
@@ -456,6 +459,20 @@ int decide(struct world *world, uint8_t node, enum vouch_claim_kind kind)
 	return verdict.permitted;
 }
 
+/* Prints the grants of the last decision in a replay. */
+void evidence_print(void)
+{
+	static const char *const sources[] = { "", "CIB", "journal", "WAL" };
+	static const char *const outcomes[] = { "", "open", "done", "void",
+						"disowned" };
+
+	VOUCH_EACH (grant, evidence.grants, evidence.grant_count)
+		SHOW("        %s: epoch %d of n%d follows %d, and is %s",
+		     sources[grant->source], (int)grant->epoch,
+		     grant->holder + 1, (int)grant->follows,
+		     outcomes[grant->outcome]);
+}
+
 /* Only `vouch begin-anew` gives up an unrelated history. */
 uint64_t other_history(void)
 {
@@ -478,8 +495,10 @@ int previews(struct world *world, uint8_t node, enum vouch_claim_kind kind,
 	if (progress->confirmation.other_history)
 		decide(world, node, kind);
 	*progress = before;
-	if (fails_below(pending))
+	if (fails_below(pending)) {
 		SHOW("    rule %d vetoes", verdict.deciding_rule);
+		evidence_print();
+	}
 	return !fails_below(pending);
 }
 

@@ -118,6 +118,8 @@ static void veto_report(struct world *world, uint8_t node, const char *what)
 
 	if (is_asked)
 		decide(world, node, VOUCH_KIND_PROMOTION);
+	if (is_asked)
+		evidence_print();
 	driver_found(FOUND_NEEDLESS_VETO, "%s (n%d: %s %d)", what, node + 1,
 		     is_asked ? "rule" : "no server,",
 		     is_asked ? verdict.deciding_rule : 0);

@@ -212,7 +212,9 @@ uint8_t grant_claim(struct world *world, uint8_t node)
 		return 0;
 	*grant = (struct grant){
 		.epoch = (uint8_t)verdict.epoch,
-		.follows = (uint8_t)vouch__epoch_followed(&evidence),
+		.follows = evidence.claim.kind == VOUCH_KIND_ADOPTION
+				   ? 0
+				   : (uint8_t)vouch__epoch_followed(&evidence),
 		.holder = node,
 		.incarnation = world->nodes[node].files.life.incarnation,
 		.is_promotion = evidence.claim.kind == VOUCH_KIND_PROMOTION,

@@ -110,7 +110,7 @@ struct world {
 	uint8_t record_count, grant_count, timelines, systems, names, commits;
 	uint8_t steps_left; /* until the present command is cut off */
 	uint8_t backup;
-	uint32_t unused_events;
+	uint32_t unused_events, favored_events;
 	struct record records[RECORDS];
 	struct grant grants[GRANTS];
 	struct node nodes[NODES];
@@ -173,6 +173,7 @@ void name_show(uint8_t number, char *name);
 int decide(struct world *world, uint8_t node, enum vouch_claim_kind kind);
 int previews(struct world *world, uint8_t node, enum vouch_claim_kind kind,
 	     uint32_t pending);
+void evidence_print(void);
 uint64_t other_history(void);
 uint64_t shown_commits(const struct world *world, uint64_t epoch);
 
