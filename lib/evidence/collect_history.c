@@ -127,14 +127,19 @@ void vouch__collect_void_epochs(struct vouch_collection *collection)
  * witnesses that no other grant exists (P6-S1).
  */
 
+/* What the evidence had before any testimony was added. */
+struct own_grants {
+	uint64_t newest;
+	uint32_t count;
+};
+
 /* Does another node's journal know a grant that neither this journal nor the
  * cluster has? Somebody may have taken its record away (P6-A1), or the record
  * that the epoch was disowned (P6-S1). */
-static int is_unheard_of(const struct vouch_evidence *evidence, uint64_t newest,
+static int is_unheard_of(const struct vouch_evidence *evidence,
+			 const struct own_grants *own,
 			 const struct vouch_cluster_grant *grant)
 {
-	if (vouch__history_fills_gap(evidence, grant->epoch))
-		return 1;
 	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
 		if (known->epoch == grant->epoch &&
 		    known->outcome == grant->outcome &&
@@ -142,17 +147,19 @@ static int is_unheard_of(const struct vouch_evidence *evidence, uint64_t newest,
 			   grant->holder) == 0)
 			return 0;
 	}
-	return grant->epoch > newest ||
-	       (grant->epoch == newest &&
-		grant->outcome == VOUCH_GRANT_DISOWNED);
+	return grant->epoch > own->newest ||
+	       (grant->epoch == own->newest &&
+		grant->outcome == VOUCH_GRANT_DISOWNED) ||
+	       vouch__history_fills_gap(evidence->grants, own->count,
+					grant->epoch);
 }
 
 static enum vouch_error_code
-testimony_add(struct vouch_collection *collection, uint64_t newest,
+testimony_add(struct vouch_collection *collection, const struct own_grants *own,
 	      const struct vouch_testimony *testimony)
 {
 	for (uint32_t i = 0; i < testimony->count; i++) {
-		if (is_unheard_of(collection->evidence, newest,
+		if (is_unheard_of(collection->evidence, own,
 				  &testimony->grants[i]))
 			VOUCH_TRY(vouch__collection_grant(
 				collection, VOUCH_SOURCE_JOURNAL,
@@ -226,8 +233,10 @@ vouch__collect_testimony(struct vouch_collection *collection,
 	struct vouch_generation generation = { 0 };
 	struct vouch_context *context = collection->context;
 	struct vouch_witnesses witnesses = { 0 };
-	uint64_t newest =
-		vouch__collection_epoch(collection->evidence, VOUCH_NO_NODE);
+	const struct own_grants own = {
+		vouch__collection_epoch(collection->evidence, VOUCH_NO_NODE),
+		collection->evidence->grant_count
+	};
 	enum vouch_error_code code;
 
 	if (!context->cluster)
@@ -246,7 +255,7 @@ vouch__collect_testimony(struct vouch_collection *collection,
 		vouch__testimony_read(told->by[i].text, testimony);
 		testimony_sift(collection, told->by[i].node, testimony);
 		vouch__witnesses_add(&witnesses, testimony);
-		code = testimony_add(collection, newest, testimony);
+		code = testimony_add(collection, &own, testimony);
 		witness_add(collection, told->by[i].node, testimony);
 	}
 	if (code == VOUCH_OK &&

@@ -177,6 +177,29 @@ void testimony_restore(struct world *world, uint8_t node)
 /* --- at a decision
  * ----------------------------------------------------------------- */
 
+/* The grants for which vouch__history_fills_gap() returns true. */
+static uint16_t gaps_of(const struct world *world, const struct seen *seen,
+			uint8_t logged)
+{
+	const uint16_t row = logged == NOTHING ? 0 : (uint16_t)(1u << logged);
+	const uint16_t own = seen->cluster.grants | seen->journal.grants | row;
+	const uint16_t done =
+		happened(&seen->cluster) | happened(&seen->journal) | row;
+	uint16_t gaps = grants_between(world, epoch_of(world, done),
+				       epoch_of(world, own));
+
+	for (uint8_t i = 0; i < world->grant_count; i++) {
+		const struct grant *grant = &world->grants[i];
+		const uint8_t low =
+			grant->follows ? grant->follows + 1 : grant->epoch;
+
+		if (own >> i & 1)
+			gaps &= (uint16_t)~grants_between(world, low,
+							  grant->epoch);
+	}
+	return gaps;
+}
+
 /* Adds the grants that only other nodes' journals have to those of the own
  * journal. */
 static void unheard_add(const struct world *world, struct seen *seen,
@@ -191,7 +214,8 @@ static void unheard_add(const struct world *world, struct seen *seen,
 	known_add(&seen->journal, all,
 		  grants_between(world, (uint8_t)(newest + 1), UINT8_MAX) |
 			  (grants_between(world, newest, newest) &
-			   all->disowned));
+			   all->disowned) |
+			  gaps_of(world, seen, logged));
 }
 
 void testimony_collect(const struct world *world, struct seen *seen)

@@ -9,7 +9,6 @@
 
 #include <cmocka.h>
 
-#include "kernel/facts/evidence.h"
 #include "records/history/histories.h"
 
 static const struct vouch_history none;
@@ -231,22 +230,21 @@ static void test_a_row_from_before_the_adoption(void **state)
 
 static void test_which_testimony_fills_a_gap(void **state)
 {
-	static struct vouch_evidence evidence = {
-		.grant_count = 2,
-		.grants = { { .epoch = 2, .outcome = VOUCH_GRANT_DONE },
-			    { .epoch = 5, .outcome = VOUCH_GRANT_OPEN } },
+	struct vouch_grant own[] = {
+		{ .epoch = 2, .outcome = VOUCH_GRANT_DONE },
+		{ .epoch = 5, .outcome = VOUCH_GRANT_OPEN },
 	};
 
 	(void)state;
 	for (uint64_t epoch = 1; epoch <= 6; epoch++)
-		assert_int_equal(vouch__history_fills_gap(&evidence, epoch),
+		assert_int_equal(vouch__history_fills_gap(own, 2, epoch),
 				 epoch == 3 || epoch == 4);
 	/* The claim of epoch 5 has seen that epoch 4 is void. */
-	evidence.grants[1].follows = 3;
-	assert_true(vouch__history_fills_gap(&evidence, 3));
-	assert_false(vouch__history_fills_gap(&evidence, 4));
-	evidence.grants[1].outcome = VOUCH_GRANT_DONE;
-	assert_false(vouch__history_fills_gap(&evidence, 3));
+	own[1].follows = 3;
+	assert_true(vouch__history_fills_gap(own, 2, 3));
+	assert_false(vouch__history_fills_gap(own, 2, 4));
+	own[1].outcome = VOUCH_GRANT_DONE;
+	assert_false(vouch__history_fills_gap(own, 2, 3));
 }
 
 #define JUDGE(...)                                                             \

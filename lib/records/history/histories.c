@@ -242,12 +242,12 @@ int vouch__history_is_ahead_of(const struct vouch_history *present,
 	       probe->replayed_lsn != 0 && probe->replayed_lsn <= present->lsn;
 }
 
-int vouch__history_fills_gap(const struct vouch_evidence *evidence,
+int vouch__history_fills_gap(const struct vouch_grant *grants, uint32_t count,
 			     uint64_t epoch)
 {
 	int is_followed = 0;
 
-	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
+	VOUCH_EACH (known, grants, count) {
 		if (known->epoch < epoch)
 			continue;
 		if (known->epoch == epoch || vouch__grant_happened(known) ||

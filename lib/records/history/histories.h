@@ -69,9 +69,10 @@ uint32_t vouch__history_sift(const struct vouch_history *present,
 int vouch__history_is_ahead_of(const struct vouch_history *present,
 			       const struct vouch_probe *probe);
 
-/* Returns true if the evidence lacks the grant of this epoch, and has only open
- * or void grants after it. Rule 310 needs the holder of that epoch. */
-int vouch__history_fills_gap(const struct vouch_evidence *evidence,
+/* Returns true if the grants lack this epoch, and have only open or void grants
+ * after it. Rule 310 needs the holder of that epoch. Pass only the candidate's
+ * own grants: one member's testimony must not hide another's (P6-S1). */
+int vouch__history_fills_gap(const struct vouch_grant *grants, uint32_t count,
 			     uint64_t epoch);
 
 /* The first unrelated history in the evidence; 0: there is none. */

@@ -196,6 +196,7 @@ static void testimony_show(const struct world *world, uint8_t self,
 			   const struct vouch_grant_list *lists)
 {
 	const uint64_t newest = vouch__newest_epoch(&evidence);
+	const uint32_t own_count = evidence.grant_count;
 	uint8_t members = 1, generation = world->nodes[self].files.generation;
 
 	EACH_NODE (n) {
@@ -217,7 +218,7 @@ static void testimony_show(const struct world *world, uint8_t self,
 					     VOUCH_GRANT_DISOWNED) >
 				    (int)newest ||
 			    vouch__history_fills_gap(
-				    &evidence,
+				    evidence.grants, own_count,
 				    world->grants[told.at[i].number].epoch))
 				grant_show(world, told.at[i],
 					   VOUCH_SOURCE_JOURNAL);
