@@ -26,9 +26,26 @@ static enum vouch_error_code converted_remove(struct upgrading *it)
 					it->anew.branch.work, it->error);
 }
 
+/* A CIB that was replaced may predate the first start of the new cluster, and
+ * `vouch leave` may have removed this node's records since (P6-S1). */
+static enum vouch_error_code unused_remove(struct upgrading *it)
+{
+	struct vouch_cluster_grant last;
+
+	/* The CIB's generation is read with its grants. */
+	VOUCH_TRY(upgrade_last_grant(it, &last));
+	if (it->record.to.system_id == 0 ||
+	    vouch__cib_is_whole(&it->anew.context))
+		return converted_remove(it);
+	vouch__call_progress(it->anew.call,
+			     "keeping the new data directory: the CIB was "
+			     "replaced, so that directory may have commits");
+	return VOUCH_OK;
+}
+
 enum vouch_error_code upgrade_abandon(struct upgrading *it)
 {
-	VOUCH_TRY(converted_remove(it));
+	VOUCH_TRY(unused_remove(it));
 	VOUCH_TRY(vouch__pg_upgrade_tidy(&it->job, it->error));
 	VOUCH_TRY(upgrade_inventory_forget(it));
 	return upgrade_records_remove(it);
@@ -71,7 +88,7 @@ static enum vouch_error_code fall_back(struct upgrading *it)
 
 	if (anew_stop_everywhere(&it->anew) == VOUCH_OK &&
 	    anew_start_everywhere(&it->anew) == VOUCH_OK &&
-	    converted_remove(it) == VOUCH_OK &&
+	    unused_remove(it) == VOUCH_OK &&
 	    upgrade_inventory_forget(it) == VOUCH_OK &&
 	    upgrade_records_remove(it) == VOUCH_OK)
 		vouch__call_changed(it->anew.call,
