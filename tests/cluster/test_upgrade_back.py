@@ -10,12 +10,15 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from anew import NODES, await_counted, refused, replays, succeeded  # noqa: E402
 from labtest import lab, main  # noqa: E402
-from major import BACK, NEW, UPGRADE, home_give, stage, typed  # noqa: E402
+from major import ACCEPT, BACK, NEW, UPGRADE, having, home_give, stage, typed  # noqa: E402
 from signing import sign  # noqa: E402
 
 COMMAND = BACK + " --yes --reason=test"
 BEFORE_GATE = "41c62962"
 BEFORE = "from BEFORE the upgrade"
+SITES = "/var/lib/vouch/pgsql/sites"
+NO_PRIMARY = ('<rsc_location id="no-primary" rsc="pgsql-clone"><rule id="no-primary-rule" role="Promoted" score="-INFINITY">'
+              '<expression id="no-primary-nodes" attribute="#uname" operation="defined"/></rule></rsc_location>')
 
 
 def fall_behind(it, node):
@@ -96,6 +99,36 @@ def all_behind(report):
         report.check("all behind: n2 has what it had", rows(it, "n2") == 10)
 
 
+def state_line(label, content):
+    """A state file has one line, with a CRC-32C."""
+    crc = 0xffffffff
+    for byte in label + b" " + content:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x82f63b78 * (crc & 1)
+    return b"vouch1 %s %08x %d %s\n" % (label, crc ^ 0xffffffff, len(content), content)
+
+
+def unproven(report):
+    """Neither way to end an upgrade may give up commits that nobody has named."""
+    with lab("backu", "--frugal", stage=stage("stage-back")) as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        prepare(it)
+        old = it.sql("n1", "show data_directory")
+        upgrade(report, it)
+        since = it.sql("n1", "select pg_postmaster_start_time()")
+        it.on("n1", "cibadmin", "--create", "--scope", "constraints", "--xml-text", NO_PRIMARY)
+        it.wait_for("n1 is a standby", lambda: it.sql("n1", "select pg_is_in_recovery()") == "t" and
+                    it.sql("n1", "select pg_postmaster_start_time()") != since)
+        it.on("n1", "crm_resource", "--wait", timeout=120)
+        refused(report, "unproven: accept is refused without a primary",
+                it.on("n2", *ACCEPT.split(), "--yes", check=False, timeout=300), "No node is the primary")
+        report.check("unproven: every node keeps the old data directory", having(it, old) == list(NODES), having(it, old))
+        it.put("n1", SITES, state_line(b"sites", b'{"site":"a","other":"b","members":"127.0.0.1"}'), "600")
+        it.on("n1", "chown", "postgres:", SITES)
+        refused(report, "unproven: back is refused beside a second site", sign(it, "n1", COMMAND, "n1"), "vouch site remove b")
+
+
 def former_release(report):
     """The release before the gate makes the upgrade, and records neither the seal nor the standbys' positions."""
     present = stage("stage-back")
@@ -115,4 +148,4 @@ def former_release(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"behind": behind, "all_behind": all_behind, "former_release": former_release}))
+    sys.exit(main({"behind": behind, "all_behind": all_behind, "unproven": unproven, "former_release": former_release}))

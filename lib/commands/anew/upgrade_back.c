@@ -158,6 +158,7 @@ static enum vouch_error_code back_prepare(void *state)
 
 	if (it->is_claimed)
 		return VOUCH_OK;
+	VOUCH_TRY(upgrade_sites_check(it));
 	VOUCH_TRY(
 		vouch__branch_preview(&it->anew.branch, VOUCH_BESIDE_PRIMARY));
 	if (!it->anew.call->ask_afresh && !it->anew.call->dry_run)
@@ -372,6 +373,22 @@ static enum vouch_error_code parameter_check(struct upgrading *it)
 		used, it->record.node, argument);
 }
 
+/* Only a promotion proves that the version that stays has every commit. Under
+ * an older CIB, standbys of the abandoned version may be running instead. */
+static enum vouch_error_code primary_check(struct upgrading *it)
+{
+	VOUCH_EACH (node, it->anew.branch.evidence.nodes,
+		    it->anew.config->member_count)
+		if (node->probe.in_recovery == VOUCH_NO)
+			return VOUCH_OK;
+	return vouch__error_set(
+		it->error, VOUCH_E_STATE,
+		"no node is the primary, so %.200s may have commits that the "
+		"running version lacks (P6-S1). To see why there is no "
+		"primary, run: vouch status",
+		vouch__upgrade_kept(&it->record)->pgdata);
+}
+
 static void accept_introduce(void *state, FILE *plan)
 {
 	const struct upgrading *it = state;
@@ -459,6 +476,8 @@ enum vouch_error_code upgrade_accept(struct upgrading *it)
 	if (code == VOUCH_OK)
 		code = upgrade_members_check(
 			it, vouch__upgrade_used(&it->record)->system_id);
+	if (code == VOUCH_OK)
+		code = primary_check(it);
 	anew->steps.is_confirmed = it->record.is_accepted;
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&anew->steps, &acceptance, it);

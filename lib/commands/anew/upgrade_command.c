@@ -216,7 +216,7 @@ static enum vouch_error_code parameters_restore(struct upgrading *it,
 	return parameters_set(it, vouch__upgrade_used(&it->record));
 }
 
-static enum vouch_error_code sites_check(struct upgrading *it)
+enum vouch_error_code upgrade_sites_check(struct upgrading *it)
 {
 	struct vouch_sites sites;
 
@@ -225,11 +225,10 @@ static enum vouch_error_code sites_check(struct upgrading *it)
 		return VOUCH_OK;
 	return vouch__error_set(
 		it->error, VOUCH_E_STATE,
-		"site %s cannot replicate from the new version, and "
-		"could still take over with its old data (P6-A1). "
-		"Remove the site before the upgrade, and add it again "
-		"afterwards. To remove the site, run: vouch site "
-		"remove %s",
+		"site %s cannot replicate from another major version, and "
+		"could still take over with its present data (P6-A1). "
+		"Remove the site first, and add it again afterwards. To "
+		"remove the site, run: vouch site remove %s",
 		sites.other, sites.other);
 }
 
@@ -241,7 +240,7 @@ static enum vouch_error_code run(struct upgrading *it, const char *argument)
 	enum vouch_error_code code =
 		vouch__upgrade_read(&anew->context, &it->record, it->error);
 
-	if (!is_back && !is_accept && sites_check(it) != VOUCH_OK)
+	if (!is_back && !is_accept && upgrade_sites_check(it) != VOUCH_OK)
 		return it->error->code;
 	it->major = (uint32_t)strtoul(argument, NULL, 10);
 	it->goal = is_back ? VOUCH_UPGRADE_BACK : VOUCH_UPGRADE_NEW;

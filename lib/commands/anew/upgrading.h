@@ -53,6 +53,9 @@ VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_last_grant(struct upgrading *it, struct vouch_cluster_grant *grant);
 /* Returns true if the grant is of a new branch, and of no promotion. */
 int upgrade_begins_branch(const struct vouch_cluster_grant *grant);
+/* Succeeds if the database has no second site. */
+VOUCH_MUST_CHECK enum vouch_error_code
+upgrade_sites_check(struct upgrading *it);
 /* Succeeds if every member's server answers, with that database. */
 VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_members_check(struct upgrading *it, uint64_t system_id);
