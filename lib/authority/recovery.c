@@ -13,6 +13,7 @@
 #include "records/authority/incarnation.h"
 #include "records/events/attempts.h"
 #include "records/peers/testimony.h"
+#include "records/sites/sites.h"
 #include "storage/state_file.h"
 
 static void grant_publish(struct vouch_context *context,
@@ -162,7 +163,9 @@ static void grant_restore(struct vouch_context *context,
 	/* An open claim also declares that no other grant is missing. */
 	if (vouch__grants_are_known(context, grant->epoch))
 		claim.outcome = VOUCH_GRANT_OPEN;
-	code = vouch__gate_repeat(context, &claim, deadline, &error);
+	code = vouch__sites_share_branch(context, deadline, &error);
+	if (code == VOUCH_OK)
+		code = vouch__gate_repeat(context, &claim, deadline, &error);
 	if (code == VOUCH_OK)
 		code = context->cluster_ops->grant_close(
 			context->cluster, deadline, grant->epoch,

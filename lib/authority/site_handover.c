@@ -112,6 +112,7 @@ vouch__site_put_back(struct vouch_context *context,
 {
 	CLAIM_BEGIN(it);
 
+	VOUCH_TRY(vouch__sites_share_branch(context, deadline, error));
 	VOUCH_TRY(claim_ask(it, VOUCH_KIND_SITE_JOIN, standing->last.request_id,
 			    facts));
 	VOUCH_TRY(claim_pass(it));

@@ -325,6 +325,16 @@ static void a_confirmation_names_a_corrected_branch(void **state)
 	assert_int_equal(vouch__site_confirm(&heard, 9).named, 0);
 }
 
+static void a_node_that_missed_the_branch_does_not_yield(void **state)
+{
+	(void)state;
+	assert_int_equal(meets(holds(3, 0, 0), holds(1001, X, 0)),
+			 VOUCH_SITE_YIELD);
+	notice_make(holds(3, Y, 0));
+	vouch__site_neighbour_add(facts, &answer, 2, 0);
+	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -343,6 +353,7 @@ int main(void)
 		cmocka_unit_test(a_take_over_is_above_all_that_is_known),
 		cmocka_unit_test(one_node_that_holds_speaks_for_its_site),
 		cmocka_unit_test(the_grant_carries_the_branch),
+		cmocka_unit_test(a_node_that_missed_the_branch_does_not_yield),
 		cmocka_unit_test(
 			a_node_that_missed_the_last_promotion_offers_no_seal),
 		cmocka_unit_test(a_confirmation_outdates_what_was_heard_before),

@@ -250,6 +250,11 @@ void vouch__site_neighbour_add(struct vouch_sites_facts *facts,
 	     (facts->own.cession == VOUCH_CESSION_SEALED &&
 	      answer->notice.state.held > facts->own.held)))
 		facts->newer = index;
+	/* Testimony can bring a grant without the earlier grant that began its
+	 * branch. This node would yield to a loss of the previous branch. */
+	if (answer->is_of_this_run && answer->notice.state.branch.id != 0 &&
+	    answer->notice.state.branch.since > facts->own.branch.since)
+		facts->newer = index;
 	if (answer->position > own_position)
 		facts->ahead = index;
 }

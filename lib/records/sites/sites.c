@@ -268,7 +268,9 @@ enum vouch_error_code vouch__sites_share_branch(struct vouch_context *context,
 {
 	struct vouch_site_standing standing;
 
-	VOUCH_TRY(vouch__sites_share(context, error));
+	if (vouch__sites_are_known(context->config))
+		VOUCH_TRY(vouch__sites_share(context, error));
+	/* The CIB's record may have removed the other site. */
 	if (!vouch__sites_are_known(context->config))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__site_standing(context, deadline, &standing, error));

@@ -70,9 +70,10 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__site_standing(
 	struct vouch_context *context, struct vouch_deadline deadline,
 	struct vouch_site_standing *standing, struct vouch_error *error);
 
-/* Like vouch__sites_share(), before a promotion. An older CIB may have lost the
- * grant that began this site's branch. A member that saw the promotion without
- * that branch would conclude that the other site has replaced this one. */
+/* Like vouch__sites_share(), before a grant is claimed or restored. An older
+ * CIB may have lost the grant that began this site's branch. A member that saw
+ * a later grant without that branch would conclude that the other site has
+ * replaced this one. Does nothing without a second site. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__sites_share_branch(struct vouch_context *context,
 			  struct vouch_deadline deadline,

@@ -211,15 +211,7 @@ int promote(struct world *w, struct node *node)
 
 	if (site->primary != NOBODY || !is_active(w, node) || node->paused)
 		return 0;
-	if (!site->is_earlier && node->listing.state == PAIRED) {
-		listing_share(w, node);
-		if (node->listing.state == PAIRED &&
-		    standing_of(w, node)->state.branch.id != 0 &&
-		    standing_of(w, node)->state.branch.since >
-			    standing_of(w, node)->in_cluster)
-			branch_keep(w, node,
-				    standing_of(w, node)->state.branch);
-	}
+	branch_share(w, node);
 	if (!node->sure)
 		removed_check(w, node);
 	epoch = promotion_ask(w, node);

@@ -66,6 +66,20 @@ void branch_keep(struct world *w, struct node *node,
 		listing_write(w, node, listing);
 }
 
+/* As vouch__sites_share_branch(). */
+void branch_share(struct world *w, struct node *node)
+{
+	const struct standing *standing;
+
+	if (OWN(node)->is_earlier || node->listing.state != PAIRED)
+		return;
+	listing_share(w, node);
+	standing = standing_of(w, node);
+	if (node->listing.state == PAIRED && standing->state.branch.id != 0 &&
+	    standing->state.branch.since > standing->in_cluster)
+		branch_keep(w, node, standing->state.branch);
+}
+
 static void ask(const struct world *w, const struct node *asker,
 		const struct node *node, struct answer *answer)
 {
@@ -327,6 +341,8 @@ static void put_back(struct world *w, struct node *node,
 	    (!site->is_earlier && !claim(w, node, VOUCH_KIND_SITE_JOIN)))
 		return;
 
+	if (standing_of(w, node)->in_cluster < last)
+		branch_share(w, node);
 	for (int i = 0; i < site->grant_count; i++)
 		if (site->grants[i].epoch == last &&
 		    site->grants[i].holder == NOBODY)
@@ -474,8 +490,9 @@ static void move_on(struct world *w, struct node *node, const struct view *view,
 }
 
 /* The monitor repeats this node's own last grant if the CIB has lost it. */
-static void own_restore(struct site *site, const struct node *node)
+static void own_restore(struct world *w, struct node *node)
 {
+	struct site *site = OWN(node);
 	uint64_t newest = 0, own = 0;
 
 	for (int i = 0; i < site->grant_count; i++)
@@ -488,9 +505,11 @@ static void own_restore(struct site *site, const struct node *node)
 		    site->grants[i].outcome != VOUCH_GRANT_VOID)
 			own = (uint64_t)(site->grants[i].holder == node->index)
 			      << i;
+	if (!own)
+		return;
+	branch_share(w, node);
 	site->cib.grants |= own;
-	if (own)
-		generation_raise(site, 0);
+	generation_raise(site, 0);
 }
 
 static uint64_t newest_grants(uint64_t set)
@@ -572,7 +591,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 	asking = site->cib.confirming;
 	if (is_primary(w, node))
 		site->doubted = 0;
-	own_restore(site, node);
+	own_restore(w, node);
 	if (node->listing.state != PAIRED)
 		return;
 	for (int i = 0; i < NODES; i++)

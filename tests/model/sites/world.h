@@ -210,6 +210,7 @@ void listing_write(struct world *w, struct node *node, struct listing listing);
 void listing_share(struct world *w, struct node *node);
 void branch_keep(struct world *w, struct node *node,
 		 struct vouch_site_branch branch);
+void branch_share(struct world *w, struct node *node);
 void removed_check(struct world *w, struct node *node);
 int is_revived(const struct site *site);
 void takeovers_journal(struct site *site, struct node *node);
