@@ -192,7 +192,8 @@ const struct cli_command cli_commands[] = {
 			"replication slots, settings or disk space.\n\n"
 			"The command runs restore_command once, as a server "
 			"start would. It changes nothing. Exit code 3 means "
-			"that a check could not be performed.",
+			"that a check could not be performed. A warning does "
+			"not change the exit code.",
 		.example = "vouch doctor",
 		.yes = "no problem was found",
 		.no = "problems were found",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file makes the report of `vouch doctor`: the first lines of the status,
- * and then the checks that need attention.
+ * the checks that need attention, and the warnings.
  */
 #include "diagnosis/reports.h"
 
@@ -36,6 +36,8 @@ static struct json_object *finding_json(const struct doctor_finding *finding)
 
 	field_text(json, "check", finding->id);
 	field_text(json, "outcome", outcome_name(finding->outcome));
+	if (finding->is_warning)
+		field_flag(json, "warning", 1);
 	field_text(json, "invariant", finding->invariant);
 	field_text(json, "text", finding->text);
 	if (finding->mend[0])
@@ -56,9 +58,11 @@ struct json_object *vouch__doctor_json(const struct doctor_findings *findings)
 /* Writes a check with its name and invariant, also if it has passed. */
 static void proof_write(const struct doctor_finding *finding, FILE *out)
 {
-	(void)fprintf(out, "%-7s ", outcome_name(finding->outcome));
+	(void)fprintf(out, "%-7s ",
+		      finding->is_warning ? "warning"
+					  : outcome_name(finding->outcome));
 	vouch__text_write(out, finding->text);
-	if (finding->outcome != DOCTOR_WELL)
+	if (finding->outcome != DOCTOR_WELL || finding->is_warning)
 		(void)fprintf(out, " (%s, %s)", finding->id,
 			      finding->invariant);
 	(void)fputc('\n', out);
@@ -72,6 +76,19 @@ static void trouble_write(const struct doctor_finding *finding, FILE *out)
 	vouch__text_show(out, "- ", finding->text, "\n");
 	if (finding->mend[0]) {
 		vouch__text_show(out, "    ", finding->mend, "\n");
+	}
+}
+
+static void warnings_write(const struct doctor_findings *findings, FILE *out)
+{
+	const char *heading = "\nWarnings:\n";
+
+	VOUCH_EACH (finding, findings->list, findings->count) {
+		if (!finding->is_warning)
+			continue;
+		(void)fputs(heading, out);
+		heading = "";
+		trouble_write(finding, out);
 	}
 }
 
@@ -146,7 +163,8 @@ void vouch__doctor_write(const struct look *look,
 		else if (findings->list[i].outcome != DOCTOR_WELL)
 			trouble_write(&findings->list[i], out);
 	}
-	if (!with_proof)
-		(void)fprintf(out, "\nTo list all checks, run: vouch doctor "
-				   "--proof\n");
+	if (with_proof)
+		return;
+	warnings_write(findings, out);
+	(void)fputs("\nTo list all checks, run: vouch doctor --proof\n", out);
 }

@@ -18,6 +18,9 @@ COMMANDS = ("status", "doctor", "health", "check", "explain", "history", "contra
 # Since the release before the shared library, these are compared as well. A command that fails prints its error as JSON.
 FURTHER = ("health primary", "health replica --lag=1GB", "history --alerts", "explain reads", "what-if n1=down", "replay /tmp/evidence.json",
            "decide /tmp/evidence.json", "files", "setup --dry-run", "join n1 --dry-run", "leave --dry-run", "switchover n9", "site lost --dry-run")
+# The earlier releases disagree here, and the later one's value applies. 1e3cad2 names the running server, and 41c62962 the missing primary.
+SUPERSEDED = {(releases.LAST, "rejoin --dry-run", "after a refusal"): {
+    (".error.invariant", "str", "P6-A1"): (".error.invariant", "str", "P6-S1")}}
 
 
 def fields(value, path=""):
@@ -70,7 +73,8 @@ def compare(report, it, node, when, release, commands):
         asked.append({**{command: printed(it, node, command) for command in commands}, "metrics": metrics(it, node)})
         orders.append(checks(it, node))
     for command in asked[1]:
-        before = asked[0][command] & asked[2][command]
+        later = SUPERSEDED.get((release, command, when), {})
+        before = {later.get(one, one) for one in asked[0][command] & asked[2][command]}
         report.check("json fields: vouch %s on %s %s has the %d fields of %s" % (command, node, when, len(before), release),
                      before <= asked[1][command], sorted(before - asked[1][command], key=str))
     report.check("json fields: vouch doctor on %s %s has the checks of %s in their order" % (node, when, release),

@@ -200,7 +200,7 @@ def crash_alone(m):
 def obstacles(m):
     m.says("the server starts although systemd is silent", "n1", SILENT + "vouch start", "standby")
     m.says("control: the journal has the warning about the scope", "n1", "journalctl -t vouch-postgresql", "systemd scope")
-    m.says("the doctor reports that", "n1", "vouch doctor", "outside its systemd scope", fails=True)
+    m.says("the doctor warns of that", "n1", "vouch doctor || true", "Warnings:", "outside its systemd scope")
     m.sh("n1", "vouch stop; systemctl kill -s STOP dbus; vouch start; systemctl kill -s CONT dbus")
     m.has_settings("with a hung D-Bus", "n1")
     m.sh("n1", "vouch stop; mv /etc/secrets /etc/kept; ln -sf /etc/kept $etc/environment; vouch start; mv /etc/kept /etc/secrets")

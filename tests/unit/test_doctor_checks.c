@@ -94,7 +94,7 @@ static uint32_t trouble(void)
 		assert_memory_equal(it->invariant, "P6-", 3);
 		assert_true(it->text[0] != '\0');
 		assert_int_equal(it->mend[0] == '\0',
-				 it->outcome == DOCTOR_WELL);
+				 it->outcome == DOCTOR_WELL && !it->is_warning);
 		count += it->outcome != DOCTOR_WELL;
 	}
 	return count;
@@ -283,6 +283,44 @@ static void what_an_administrator_forgot_is_named(void **state)
 	assert_true(says("monitor-on-fail", DOCTOR_BAD));
 }
 
+static int warns(const char *id)
+{
+	VOUCH_EACH (it, findings.list, findings.count)
+		if (strcmp(it->id, id) == 0 && it->is_warning)
+			return 1;
+	return 0;
+}
+
+/* Earlier releases passed these clusters, and programs read the exit code. */
+static void a_warning_fails_no_check(void **state)
+{
+	(void)facts_well(state);
+	facts.setup.action_limit = (struct vouch_action_limit){ 12, 12, 0 };
+	assert_int_equal(trouble(), 0);
+	assert_false(warns("node-action-limit"));
+	facts.setup.action_limit.now = 4;
+	facts.drift[0].unread.code = VOUCH_E_ENGINE;
+	facts.drift[0].lacks_function = 1;
+	facts.machine.is_in_scope = VOUCH_NO;
+	VOUCH_COPY(facts.local.incarnation, "i1");
+	VOUCH_COPY(facts.slot_limit, "200GB");
+	VOUCH_COPY(facts.running_slot_limit, "1024");
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("node-action-limit") && warns("settings-drift"));
+	assert_true(warns("scope") && warns("slot-limit"));
+
+	(void)facts_well(state);
+	facts.drift[1].setting_count = 1;
+	VOUCH_COPY(facts.drift[1].rule, "line 3");
+	VOUCH_COPY(facts.drift[1].pending, "shared_buffers");
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("settings-drift") && warns("hba-drift"));
+	assert_true(warns("pending-restart"));
+	facts.setup.alert = 0;
+	assert_int_equal(trouble(), 1);
+	assert_false(warns("alert"));
+}
+
 static void each_single_fault_is_named(void **state)
 {
 	(void)state;
@@ -294,12 +332,6 @@ static void each_single_fault_is_named(void **state)
 	facts.recovery.promote_on_fail[0] = '\0';
 	assert_int_equal(trouble(), 1);
 	assert_true(says("promote-on-fail", DOCTOR_BAD));
-	(void)facts_well(state);
-	facts.setup.action_limit = (struct vouch_action_limit){ 12, 12, 0 };
-	assert_int_equal(trouble(), 0);
-	facts.setup.action_limit.now = 4;
-	assert_int_equal(trouble(), 1);
-	assert_true(says("node-action-limit", DOCTOR_BAD));
 	(void)facts_well(state);
 	facts.setup.alert = 0;
 	assert_int_equal(trouble(), 1);
@@ -910,6 +942,7 @@ int main(void)
 		cmocka_unit_test_setup(nothing_known_is_not_well, facts_empty),
 		cmocka_unit_test_setup(all_well_is_well, facts_well),
 		cmocka_unit_test_setup(a_silent_cluster_is_unknown, facts_well),
+		cmocka_unit_test(a_warning_fails_no_check),
 		cmocka_unit_test_setup(each_single_fault_is_named, facts_well),
 		cmocka_unit_test_setup(what_an_administrator_forgot_is_named, facts_well),
 		cmocka_unit_test_setup(devices_that_prove_nothing_are_named,

@@ -22,8 +22,9 @@ struct doctor_finding {
 	const char *id; /* the row's check */
 	const char *invariant;
 	enum doctor_outcome outcome;
+	int is_warning; /* the check passed, but has advice */
 	char text[DOCTOR_TEXT_SIZE];
-	char mend[DOCTOR_TEXT_SIZE]; /* the fix; empty if the check passed */
+	char mend[DOCTOR_TEXT_SIZE]; /* the fix; empty if none is needed */
 };
 
 struct doctor_findings {
@@ -50,7 +51,7 @@ enum finding_scope {
 	EACH_SUCCESSOR, /* as PRIMARY, and the member's settings were read */
 };
 
-enum finding_severity { SEVERITY_FAULT = 0, SEVERITY_NOTICE };
+enum finding_severity { SEVERITY_FAULT = 0, SEVERITY_WARNING, SEVERITY_NOTICE };
 enum finding_place { NOT_IN_STATUS, IN_FIRST_LINE, IN_TROUBLES, IN_REMARKS };
 
 /* A function returns one of these. A truth value is one of the first two. */
@@ -111,7 +112,7 @@ struct detection {
 
 /* Begins a line of `vouch doctor`, whose outcome is the function's result. */
 void say(struct detection *it, const char *format, ...) DETECTION_PRINTF;
-/* Sets the fix of that line. It is dropped if the check passes. */
+/* Sets the fix of that line. It is dropped if nothing is found. */
 void fix(struct detection *it, const char *format, ...) DETECTION_PRINTF;
 void health_reason(struct detection *it, const char *format,
 		   ...) DETECTION_PRINTF;

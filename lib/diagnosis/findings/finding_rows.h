@@ -15,7 +15,11 @@
  *   REMARK                   status prints the function's remarks at the end
  *   .role                    the role in `vouch health`
  *   .metric, .help           a gauge that is 1 while this node has the finding
+ *   WARNING                  doctor prints the finding, but the check passes
  *   NOTICE                   nothing is wrong; every other row is a fault
+ *
+ * Programs read the exit code of `vouch doctor`. So a new check is a WARNING if
+ * it can find something on a healthy cluster that an earlier release passed.
  *
  * The texts of `vouch status` have these placeholders:
  *
@@ -151,7 +155,8 @@ ROW(detect_short_timeout, RESOURCE, CHECK("op-demote", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-notify", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-monitor-promoted", "P6-F1"))
 ROW(detect_short_timeout, RESOURCE, CHECK("op-monitor-unpromoted", "P6-F1"))
-ROW(detect_low_action_limit, RESOURCE, CHECK("node-action-limit", "P6-F3"))
+ROW(detect_low_action_limit, RESOURCE, CHECK("node-action-limit", "P6-F3"),
+    WARNING)
 ROW(detect_no_alert, RESOURCE, CHECK("alert", "P6-O2"))
 
 /* The servers. */
@@ -276,7 +281,7 @@ ROW(detect_missing_tablespace, ONCE, CHECK("tablespaces", "P6-S3"))
 ROW(detect_missing_libraries, ONCE, CHECK("libraries", "P6-S3"))
 ROW(detect_missing_preload, ONCE, CHECK("preload", "P6-S3"))
 ROW(detect_competing_service, ONCE, CHECK("service", "P6-A3"))
-ROW(detect_missing_scope, ONCE, CHECK("scope", "P6-F3"))
+ROW(detect_missing_scope, ONCE, CHECK("scope", "P6-F3"), WARNING)
 ROW(detect_full_disk, ONCE, CHECK("room", "P6-S1"))
 
 /* The next primary. */
@@ -293,16 +298,17 @@ ROW(detect_missing_slots, EACH_SUCCESSOR, CHECK("slots", "P6-S1"),
     GROUPED, SWITCHOVER)
 
 /* Configuration drift. */
-ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"))
-ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED)
+ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"), WARNING)
+ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED,
+    WARNING)
 ROW(detect_pending_restart, EACH_NODE, CHECK("pending-restart", "P6-S3"),
-    GROUPED)
+    GROUPED, WARNING)
 
 /* Other writers and other managers. */
 ROW(detect_asynchronous_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))
 ROW(detect_unchecked_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))
 ROW(detect_other_manager, ONCE, CHECK("other-manager", "P6-A1"))
-ROW(detect_pending_slot_limit, ONCE, CHECK("slot-limit", "P6-S1"))
+ROW(detect_pending_slot_limit, ONCE, CHECK("slot-limit", "P6-S1"), WARNING)
 
 /* Only `vouch status` reports the following rows. */
 ROW(detect_two_write, ONCE, FIRST_LINE(10, "two-primaries"),

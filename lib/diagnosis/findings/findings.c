@@ -16,6 +16,7 @@
 #define TROUBLE(number, name)                                                  \
 	.place = IN_TROUBLES, .order = number, .situation = name
 #define REMARK .place = IN_REMARKS
+#define WARNING .severity = SEVERITY_WARNING
 #define NOTICE .severity = SEVERITY_NOTICE
 
 #define WAIT "No action is needed."
@@ -125,7 +126,11 @@ static void check(struct detection *it, uint32_t node)
 		line->outcome = result == UNDETERMINED ? DOCTOR_UNKNOWN
 				: passes	       ? DOCTOR_WELL
 						       : DOCTOR_BAD;
-		if (line->outcome == DOCTOR_WELL)
+		line->is_warning = line->outcome != DOCTOR_WELL &&
+				   it->row->severity == SEVERITY_WARNING;
+		if (line->is_warning)
+			line->outcome = DOCTOR_WELL;
+		else if (line->outcome == DOCTOR_WELL)
 			line->mend[0] = '\0';
 	}
 }
