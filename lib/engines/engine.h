@@ -320,6 +320,13 @@ struct vouch_engine {
 					uint32_t timeline, uint64_t end,
 					uint64_t received);
 
+	/* Returns YES if this node's WAL has the beginning of a record after
+	 * `end`, at least up to `lsn`, and that record ends after `lsn`. A
+	 * server that has received up to `lsn` then has no further record. */
+	enum vouch_answer (*has_part)(const struct vouch_config *,
+				      uint32_t timeline, uint64_t end,
+				      uint64_t lsn);
+
 	/* Finds the end of the last complete record up to the flushed
 	 * position `lsn`. That much WAL survives a crash. VOUCH_E_NOT_FOUND
 	 * means that this timeline has no such record. */

@@ -123,6 +123,62 @@ enum vouch_error_code vouch__collect_rows(struct vouch_collection *collection)
 	return VOUCH_OK;
 }
 
+/* Returns true if any source knows of a complete record after the candidate's
+ * last one, or cannot be read. The candidate may then have lost WAL. */
+static int may_lack_record(const struct vouch_evidence *evidence)
+{
+	const struct vouch_node *own =
+		&evidence->nodes[evidence->request.candidate];
+	const uint32_t timeline = own->probe.timeline;
+	const uint64_t end = evidence->tail.end_lsn;
+
+	if (evidence->own.condition == VOUCH_MALFORMED ||
+	    own->noted.condition == VOUCH_MALFORMED ||
+	    (evidence->own.mark_timeline >= timeline &&
+	     evidence->own.mark_lsn > end) ||
+	    (own->noted.timeline >= timeline && own->noted.lsn > end))
+		return 1;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if ((node->probe.timeline >= timeline &&
+		     node->probe.replayed_lsn > end) ||
+		    (node->stopped.timeline >= timeline &&
+		     node->stopped.end_lsn > end))
+			return 1;
+	return 0;
+}
+
+/*
+ * A primary that crashes within a long record has sent the first pages of that
+ * record. Its standbys report those pages as received. After the restart, the
+ * crashed server reports only its last complete record, and would seem to be
+ * behind. So the same pages count for the candidate, if its WAL has them
+ * (P6-F3). They contain no commit (P6-S1).
+ */
+static void part_count(struct vouch_collection *collection)
+{
+	const struct vouch_engine *engine = collection->context->engine;
+	struct vouch_evidence *evidence = collection->evidence;
+	struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	const uint64_t end = evidence->tail.end_lsn;
+
+	if (!engine->has_part || evidence->tail.condition != VOUCH_PRESENT ||
+	    own->log_exhausted != VOUCH_YES || own->replayed_lsn != end ||
+	    may_lack_record(evidence))
+		return;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		const struct vouch_probe *other = &node->probe;
+
+		if (other->condition == VOUCH_PRESENT &&
+		    other->timeline == own->timeline &&
+		    other->received_lsn > end &&
+		    other->received_lsn > own->received_lsn &&
+		    engine->has_part(collection->config, own->timeline, end,
+				     other->received_lsn) == VOUCH_YES)
+			own->received_lsn = other->received_lsn;
+	}
+}
+
 /* The tail is read after the evidence of exclusion, like the positions, and
  * counts as old as the beginning of its reading. A server never replays a
  * record of which it received only a part; only the WAL itself distinguishes
@@ -152,6 +208,7 @@ void vouch__collect_tail(struct vouch_collection *collection)
 					evidence->tail.end_lsn,
 					own->received_lsn) != VOUCH_YES)
 		memset(&evidence->tail, 0, sizeof(evidence->tail));
+	part_count(collection);
 }
 
 enum vouch_error_code

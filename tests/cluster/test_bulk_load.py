@@ -19,6 +19,8 @@ PAGE = 8192
 LOADERS = 3
 LOADED = 2000
 AGAIN = 20  # seconds
+EPOCH = "select max(epoch) from vouch.epoch"
+SERVER_LOG = "/var/log/postgresql/vouch.log"
 ROWS = "insert into bulk_%d select i, repeat(md5(i::text), 40) from generate_series(1, %d) i;"
 SCHEMA = "create table loaded (loader int, round int); " + " ".join(
     "create table bulk_%d (id bigint, filler text);" % n for n in range(LOADERS + 1))
@@ -170,5 +172,28 @@ def bulk_load(report):
         same_afterwards(report, it, new, before)
 
 
+def crash(report):
+    """The restarted server reports the end of its last complete record, and its standbys report the page boundary after it."""
+    with lab("bl") as it:
+        rounds = load(it, 2)
+        break_off(it)
+        before, epoch = lives(it, NODES), it.sql("n1", EPOCH)
+        decided = it.attempts(NODES)
+        it.on("n1", "pkill", "-KILL", "-f", "^postgres:.* (SELECT|background writer|checkpointer|autovacuum launcher)")
+        it.wait_for("a new epoch has begun", lambda: it.sql(it.promoted() or "n1", EPOCH) != epoch, 120)
+        verdict = it.verdict("n1")
+        report.check("crash: the same node is promoted at the first attempt",
+                     it.promoted() == "n1" and it.attempts(NODES) == decided + 1, (it.promoted(), it.attempts(NODES), verdict["why"]))
+        since = it.on("n1", "cat", SERVER_LOG).stdout.rpartition("database system was interrupted")[2]
+        report.check("crash: it fetches no WAL from a standby", "received promote request" in since and "started streaming" not in since,
+                     [line for line in since.splitlines() if "streaming" in line])
+        report.check("crash: the proof rests on its own WAL", any(
+            one["rule"] == 530 and one["outcome"] == "holds" for one in verdict["findings"]), verdict)
+        it.wait_for("both standbys stream", it.all_stream)
+        kept = it.sql(it.promoted(), "select count(*) from loaded")
+        report.check("crash: all that was loaded is there", int(kept) == sum(rounds.values()) > 0, [rounds, kept])
+        report.check("crash: every node keeps its incarnation", lives(it, NODES) == before, [lives(it, NODES), before])
+
+
 if __name__ == "__main__":
-    sys.exit(main({"bulk-load": bulk_load}))
+    sys.exit(main({"bulk-load": bulk_load, "crash": crash}))

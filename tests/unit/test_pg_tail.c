@@ -201,6 +201,33 @@ static void a_long_record_is_cut_at_each_page(void **state)
 	}
 }
 
+/* Another server's position counts only if no record can end up to there. */
+static void a_part_reaches_only_as_far_as_its_pages(void **state)
+{
+	(void)state;
+	control_write(0);
+	stale_make(long_make);
+	for (uint64_t at = SEGMENT + PAGE; at < ends[1]; at += PAGE) {
+		long_make();
+		cut(at, stale);
+		for (uint64_t lsn = ends[0]; lsn <= ends[2];
+		     lsn += lsn % PAGE < 48 ? 8 : PAGE - lsn % PAGE)
+			assert_int_equal(
+				vouch__pg_has_part(&config, 1, ends[0], lsn),
+				lsn > ends[0] && lsn <= at ? VOUCH_YES
+							   : VOUCH_NO);
+		assert_int_equal(vouch__pg_has_part(&config, 1, ends[0], ends[1]),
+				 VOUCH_NO);
+	}
+	assert_int_equal(vouch__pg_has_part(&config, 1, ends[0], UINT64_MAX),
+			 VOUCH_NO);
+	/* A WAL that was rolled back to the end of a record has no part. */
+	long_make();
+	cut(ends[0], stale);
+	assert_int_equal(vouch__pg_has_part(&config, 1, ends[0], SEGMENT + PAGE),
+			 VOUCH_NO);
+}
+
 static void what_is_still_to_be_replayed_is_told(void **state)
 {
 	(void)state;
@@ -379,6 +406,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_cut_ends_at_a_whole_record),
 		cmocka_unit_test(a_long_record_is_cut_at_each_page),
+		cmocka_unit_test(a_part_reaches_only_as_far_as_its_pages),
 		cmocka_unit_test(what_is_still_to_be_replayed_is_told),
 		cmocka_unit_test(an_old_record_behind_the_end_is_none),
 		cmocka_unit_test(a_log_that_lost_its_end_is_shorter),

@@ -28,6 +28,7 @@ static const struct vouch_engine postgresql = {
 	.tail_observe = vouch__pg_tail_observe,
 	.record_observe = vouch__pg_record_observe,
 	.breaks_off = vouch__pg_breaks_off,
+	.has_part = vouch__pg_has_part,
 	.whole_observe = vouch__pg_whole_observe,
 	.directory_observe = vouch__pg_directory_observe,
 	.text_order_observe = vouch__pg_text_order_observe,

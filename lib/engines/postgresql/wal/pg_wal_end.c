@@ -378,6 +378,19 @@ enum vouch_answer vouch__pg_breaks_off(const struct vouch_config *config,
 	return answer;
 }
 
+/* This node may lack the page of `lsn`, and the record may end in that page. So
+ * the record must fill the whole page here. */
+enum vouch_answer vouch__pg_has_part(const struct vouch_config *config,
+				     uint32_t timeline, uint64_t end,
+				     uint64_t lsn)
+{
+	const uint64_t rest = -lsn % VOUCH_PG_PAGE_SIZE;
+
+	if (lsn <= end || lsn > UINT64_MAX - rest)
+		return VOUCH_NO;
+	return vouch__pg_breaks_off(config, timeline, end, lsn + rest);
+}
+
 enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *config,
 					      uint32_t timeline, uint64_t lsn,
 					      uint32_t *whole_timeline,

@@ -68,6 +68,10 @@ enum vouch_answer vouch__pg_breaks_off(const struct vouch_config *config,
 				       uint32_t timeline, uint64_t end,
 				       uint64_t received);
 
+enum vouch_answer vouch__pg_has_part(const struct vouch_config *config,
+				     uint32_t timeline, uint64_t end,
+				     uint64_t lsn);
+
 enum vouch_error_code vouch__pg_tail_observe(const struct vouch_config *config,
 					     uint32_t timeline,
 					     uint64_t replayed,
