@@ -7,6 +7,18 @@
 
 #include <json-c/json.h>
 
+#include "kernel/site_order.h"
+
+/* Returns true if rule 763 applies to the claim. A document of such a claim
+ * lacks site.witnesses.members only if an earlier release wrote it. */
+static int needs_site_witnesses(const struct vouch_evidence *evidence)
+{
+	const enum vouch_claim_kind kind = evidence->claim.kind;
+
+	return kind == VOUCH_KIND_SITE_CEDE || kind == VOUCH_KIND_SITE_YIELD ||
+	       kind == VOUCH_KIND_SITE_TAKE;
+}
+
 /* --- decoding ------------------------------------------------------------- */
 
 struct decoder {
@@ -335,6 +347,24 @@ static enum vouch_error_code format_check(struct json_object *json,
 		(uint32_t)number, VOUCH_EVIDENCE_FORMAT);
 }
 
+/* Sets the mark of a document that predates rule 763. No document can state the
+ * mark itself. */
+static enum vouch_error_code earlier_mark(struct decoder *decoder,
+					  struct json_object *json)
+{
+	uint32_t *members = &decoder->evidence->site.witnesses.members;
+	struct json_object *site, *witnesses;
+
+	if (*members == VOUCH_SITE_PREDATES_WITNESSES)
+		return refuse(decoder, "members", "is too large");
+	if (needs_site_witnesses(decoder->evidence) &&
+	    json_object_object_get_ex(json, "site", &site) &&
+	    !(json_object_object_get_ex(site, "witnesses", &witnesses) &&
+	      json_object_object_get_ex(witnesses, "members", NULL)))
+		*members = VOUCH_SITE_PREDATES_WITNESSES;
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 					     struct vouch_evidence *evidence,
 					     struct vouch_error *error)
@@ -351,6 +381,8 @@ enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 	if (code == VOUCH_OK)
 		code = object_decode(&decoder, &vouch__evidence_shape, json,
 				     (char *)evidence, "document");
+	if (code == VOUCH_OK)
+		code = earlier_mark(&decoder, json);
 	json_object_put(json);
 	if (code == VOUCH_OK && evidence->format != VOUCH_EVIDENCE_FORMAT)
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
@@ -416,7 +448,14 @@ static struct json_object *field_encode(const struct vouch_evidence *evidence,
 					const char *base, int *skip)
 {
 	const char *at = base + field->offset;
+	const uint32_t *members = &evidence->site.witnesses.members;
 
+	/* The reverse of earlier_mark(), so that a veto is replayed as one. */
+	if (field->type == VOUCH_FIELD_U32 && at == (const char *)members) {
+		*skip = *members == VOUCH_SITE_PREDATES_WITNESSES ||
+			(*members == 0 && !needs_site_witnesses(evidence));
+		return *skip ? NULL : vouch__field_value(field, base);
+	}
 	switch (field->type) {
 	case VOUCH_FIELD_NODE:
 		*skip = *(const uint8_t *)at >= evidence->node_count;

@@ -138,7 +138,9 @@ int vouch__site_remembers(const struct vouch_sites_facts *s)
 {
 	const struct vouch_site_witnesses *known = &s->witnesses;
 
-	return known->members == 0 || known->uninterrupted == VOUCH_YES ||
+	if (known->members == 0)
+		return 0;
+	return known->uninterrupted == VOUCH_YES ||
 	       (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
 	       2 * (uint64_t)known->count > known->members ||
 	       (known->online == known->members && peer_writes(s));

@@ -10,6 +10,10 @@
 enum { VOUCH_UNSEEN_EPOCHS = 1000 };
 #define VOUCH_SITE_EPOCH_MAX 4611686018427387904
 
+/* In witnesses.members: the evidence is a document that predates rule 763, and
+ * is replayed without that rule. Only the JSON reader sets this mark. */
+#define VOUCH_SITE_PREDATES_WITNESSES 4294967295u
+
 /*@
   // The confirmation that began branch a accepted the loss of branch b.
   predicate Names{L}(struct vouch_site_state *a, struct vouch_site_state *b) =
@@ -66,10 +70,11 @@ enum { VOUCH_UNSEEN_EPOCHS = 1000 };
   // all are online, no node can return with a grant, and the other site's
   // primary has superseded whatever a reinstalled node has lost.
   predicate Remembers{L}(struct vouch_sites_facts *s) =
-    s->witnesses.members == 0 || s->witnesses.uninterrupted == VOUCH_YES ||
-    (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
-    2 * s->witnesses.count > s->witnesses.members ||
-    (s->witnesses.online == s->witnesses.members && PeerWrites(s));
+    s->witnesses.members != 0 &&
+    (s->witnesses.uninterrupted == VOUCH_YES ||
+     (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
+     2 * s->witnesses.count > s->witnesses.members ||
+     (s->witnesses.online == s->witnesses.members && PeerWrites(s)));
 
   // A confirmation of an earlier release names nothing. It is recognised by
   // the primary that it made, while this site was off.

@@ -229,6 +229,9 @@ static void any_two_sites_get_a_sound_verdict(void **state)
 		site->condition = VOUCH_PRESENT;
 		site->peer_count = 1;
 		site->ahead = VOUCH_NO_NODE;
+		/* Otherwise rule 763 would hide the rules after it. */
+		site->witnesses.members = site->witnesses.count =
+			round % 4 != 0;
 		if (round % 8 != 0)
 			site->newer = VOUCH_NO_NODE;
 		evidence->claim.kind = VOUCH_KIND_SITE_JOIN + random_below(5);

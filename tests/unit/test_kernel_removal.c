@@ -300,8 +300,6 @@ static struct allowed whole_objections[] = {
 	  "alone-holder-tells-its-seal-and-wrote-since", 0 },
 	/* An earlier release wrote no claim, and its rules replay its document. */
 	{ "claim.kind", "unstated", NULL, 0 },
-	/* The same before rule 763. vouch__site_facts_read() always sets it. */
-	{ "site.witnesses.members", "zero", NULL, 0 },
 	/* The deleted record was the objection. */
 	{ "history.records", "del", NULL, 0 },
 	{ "history.members", "del", "history-more-members-than-nodes", 0 },

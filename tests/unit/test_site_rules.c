@@ -60,6 +60,7 @@ static enum vouch_site_step step_of(struct vouch_site_state own)
 					     .own = own,
 					     .newer = VOUCH_NO_NODE,
 					     .sure = VOUCH_NO };
+	facts->witnesses.members = facts->witnesses.count = 1;
 	vouch__site_peer_add(facts, &answer, "n1", RUN);
 	return vouch__site_step(facts);
 }
@@ -137,7 +138,7 @@ static void a_site_without_witnesses_reports_nothing(void **state)
 	notice_make(holds(3, 0, 0));
 	answer.is_writable = 1;
 	assert_int_equal(step_of(JOINED), VOUCH_SITE_TRUST);
-	facts->witnesses.members = 3;
+	facts->witnesses = (struct vouch_site_witnesses){ .members = 3 };
 	vouch__site_witness_add(&facts->witnesses, &kept, 1);
 	vouch__site_witness_add(&facts->witnesses, &later, 1);
 	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
@@ -147,6 +148,20 @@ static void a_site_without_witnesses_reports_nothing(void **state)
 	assert_true(vouch__site_may_echo(facts, 0));
 	facts->peers[0].writable = VOUCH_NO;
 	assert_false(vouch__site_may_echo(facts, 0));
+}
+
+static void zero_members_prove_nothing(void **state)
+{
+	(void)state;
+	notice_make(holds(1001, X, 0));
+	answer.is_writable = 1;
+	assert_int_equal(step_of(holds(3, 0, 0)), VOUCH_SITE_YIELD);
+	memset(&facts->witnesses, 0, sizeof(facts->witnesses));
+	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
+	facts->witnesses.count = 1;
+	assert_false(vouch__site_remembers(facts));
+	facts->witnesses.members = VOUCH_SITE_PREDATES_WITNESSES;
+	assert_false(vouch__site_remembers(facts));
 }
 
 static void a_removed_site_that_rejects_the_login_is_not_off(void **state)
@@ -344,6 +359,7 @@ int main(void)
 		cmocka_unit_test(numbers_do_not_order_two_branches),
 		cmocka_unit_test(a_primary_of_another_branch_pauses_this_node),
 		cmocka_unit_test(a_site_without_witnesses_reports_nothing),
+		cmocka_unit_test(zero_members_prove_nothing),
 		cmocka_unit_test(
 			a_removed_site_that_rejects_the_login_is_not_off),
 		cmocka_unit_test(no_clock_makes_a_notice_fresh),

@@ -95,7 +95,9 @@
   predicate NotForgetful{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||
     e->claim.kind == VOUCH_KIND_SITE_YIELD ||
-    e->claim.kind == VOUCH_KIND_SITE_TAKE ==> Remembers(&e->site);
+    e->claim.kind == VOUCH_KIND_SITE_TAKE ==>
+    e->site.witnesses.members == VOUCH_SITE_PREDATES_WITNESSES ||
+    Remembers(&e->site);
 
   predicate SiteClaim{L}(struct vouch_evidence *e) =
     SiteForm(&e->site) &&

@@ -134,7 +134,6 @@ static void answers_show(struct world *w, const struct node *node,
 static void witnesses_show(struct site *site, const struct node *node,
 			   struct vouch_sites_facts *facts)
 {
-	facts->witnesses.members = NODES;
 	if (node->uninterrupted || SEEDED(BUG_ANY_NODE_REMEMBERS)) {
 		facts->witnesses.uninterrupted = VOUCH_YES;
 		return;
@@ -178,7 +177,11 @@ struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 	if (node->listing.state == PAIRED &&
 	    node->heard_added == node->listing.added)
 		facts->other = node->heard;
-	if (view && !OWN(node)->is_earlier)
+	facts->witnesses.members = NODES;
+	/* 41c62962 asks for no witnesses. */
+	if (OWN(node)->is_earlier)
+		facts->witnesses.uninterrupted = VOUCH_YES;
+	else if (view)
 		witnesses_show(OWN(node), node, facts);
 	if (view)
 		answers_show(w, node, view, facts);

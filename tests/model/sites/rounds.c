@@ -226,13 +226,17 @@ struct notice *notice_put(struct world *w, struct node *node,
 int follow(struct world *w, struct node *node, const struct view *view,
 	   enum vouch_claim_kind kind, const char *request, int steps)
 {
+	struct vouch_sites_facts *facts;
 	uint64_t epoch, grant;
 
 	if (kind == VOUCH_KIND_SITE_CEDE)
 		listing_share(w, node);
 	if (kind == VOUCH_KIND_SITE_CEDE && node->listing.state != PAIRED)
 		return 0;
-	facts_of(w, node, view);
+	facts = facts_of(w, node, view);
+	/* As vouch__site_cede(): this node has been the primary until now. */
+	if (kind == VOUCH_KIND_SITE_CEDE && !view)
+		facts->witnesses.uninterrupted = VOUCH_YES;
 	epoch = claim(w, node, kind);
 	if (!epoch || steps < 1)
 		return 0;
