@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls, no-warn-return-any
 """A major upgrade of PostgreSQL, with the commands of the manual."""
+import atexit
 import os
 import shutil
 import subprocess
@@ -21,7 +22,9 @@ def stage(name: str = "stage-major", vouch: str = labtest.STAGE) -> str:
                           check=False, stdin=subprocess.DEVNULL)
     if done.returncode != 0:
         raise labtest.Failed(done.stderr)
-    made = os.path.join(TOP, "build", name)
+    # The nodes of another test may have their own copy mounted.
+    made = os.path.join(TOP, "build", "%s-%d" % (name, os.getpid()))
+    atexit.register(shutil.rmtree, made, ignore_errors=True)
     shutil.rmtree(made, ignore_errors=True)
     for source in (done.stdout.strip(), vouch):
         subprocess.run(["cp", "--archive", "--link", source + "/.", made + "/"], check=True) if os.path.isdir(made) else \
