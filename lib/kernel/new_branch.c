@@ -106,8 +106,8 @@ static struct vouch_judgement furthest(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_BRANCH_FURTHEST, self, 0, 0);
 }
 
-/* An earlier release names no history, but ends the upgrade's grant as
- * disowned. */
+/* An earlier release names no history, and records no seal. Its upgrade counts
+ * as complete, because the evidence may lack that upgrade's disowned grant. */
 static int new_version_began(const struct vouch_evidence *evidence)
 {
 	const struct vouch_branch_upgrade *upgrade = &evidence->branch.upgrade;
@@ -115,6 +115,8 @@ static int new_version_began(const struct vouch_evidence *evidence)
 
 	if (present->id != 0)
 		return present->system_id == upgrade->new_system_id;
+	if (upgrade->sealed_lsn == 0)
+		return 1;
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
 	  loop assigns i;

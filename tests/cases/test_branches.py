@@ -281,6 +281,14 @@ def _(d):
     promoted_after(d, "n1", "disowned")
 
 
+@case("back-after-an-upgrade-without-a-seal", "permit", back_behind)
+def _(d):
+    """An earlier release made the upgrade, so the later promotion is taken for one of the new version."""
+    promoted_after(d, "n3", "done")
+    d["branch"]["upgrade"].update(sealed_timeline=0, sealed_lsn="0/0", sealed_crc=0)
+    d["branch"]["nodes"][2]["kept_lsn"] = LSN_OLD
+
+
 @case("back-after-an-upgrade-with-a-history-id", "permit", back)
 def _(d):
     promoted_after(d, "n1", "disowned")

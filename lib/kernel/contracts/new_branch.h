@@ -60,7 +60,8 @@ static struct vouch_judgement furthest(const struct vouch_evidence *evidence);
   predicate NewVersionBegan{L}(struct vouch_evidence *e) =
     e->history.present.id != 0
       ? e->history.present.system_id == e->branch.upgrade.new_system_id
-      : \exists integer g; 0 <= g < e->grant_count &&
+      : e->branch.upgrade.sealed_lsn == 0 ||
+	\exists integer g; 0 <= g < e->grant_count &&
 	  e->grants[g].epoch > e->branch.upgrade.epoch &&
 	  e->grants[g].outcome == VOUCH_GRANT_DISOWNED;
 
