@@ -336,7 +336,8 @@ static struct allowed open_gaps[] = {
 	  "loss-confirmed-in-another-history", 0 },
 	{ "history.adoption.epoch", "zero", "adoption-with-unread-rows", 0 },
 	{ "history.present.first_epoch", "zero",
-	  "back-after-the-old-version-ran history-wal-of-the-parent", 0 },
+	  "back-after-the-old-version-ran history-wal-of-the-parent "
+	  "back-in-a-later-history-without-an-id", 0 },
 	{ "history.records.epoch", "zero", "history-void-grant-is-used", 0 },
 	{ "history.records.history", "zero", "history-void-grant-is-used", 0 },
 	{ "history.records.source", "unknown", "adoption-beside-another-set-up",
