@@ -145,13 +145,15 @@ static int error_tell(const struct vouch_error *error, struct vouch_down *down)
 	return 1;
 }
 
-static int has_joined(const struct agent *agent, uint64_t epoch)
+/* Returns the first epoch of the last new history that this node has joined. */
+static uint64_t joined_epoch(const struct agent *agent)
 {
 	struct joined joined;
 
 	return vouch__state_load(&agent->config, VOUCH_FILE_ANEW_JOINED, &shape,
-				 &joined, VOUCH_IGNORED) == VOUCH_OK &&
-	       joined.epoch == epoch;
+				 &joined, VOUCH_IGNORED) == VOUCH_OK
+		       ? joined.epoch
+		       : 0;
 }
 
 /* This record ends the order to re-clone. */
@@ -406,24 +408,29 @@ static int is_cib_of_another(struct agent *agent, struct vouch_context *context)
 
 /* Reads where the present history began, and returns its system identifier if
  * it is a child. The CIB's record is void if it is from before the journal's
- * history, or of another one. */
+ * history, or of another one. An earlier release's journal names no history, so
+ * the history that this node has joined counts as well. */
 static uint64_t beginning_read(struct agent *agent,
 			       struct vouch_context *context,
 			       struct vouch_new_history *history)
 {
+	const uint64_t joined = joined_epoch(agent);
 	struct vouch_error error = { 0 };
 	struct vouch_history own;
+	char pgdata[VOUCH_PATH_SIZE];
 
 	vouch__history_own(context, &own);
 	if (vouch__new_history_read(context, history, &error) != VOUCH_OK)
 		agent_log(error.text);
-	if (history->epoch < own.first_epoch ||
-	    (history->epoch != 0 && !has_joined(agent, history->epoch) &&
-	     is_cib_of_another(agent, context)))
+	if (history->epoch < own.first_epoch || history->epoch < joined ||
+	    (history->epoch > joined && is_cib_of_another(agent, context)))
 		history->epoch = 0;
 	if (history->epoch != 0)
 		return history->system_id;
-	return own.first_epoch > 1 ? own.system_id : 0;
+	if (own.first_epoch > 1)
+		return own.system_id;
+	return joined != 0 ? vouch__incarnation_place(&agent->config, pgdata)
+			   : 0;
 }
 
 int agent_history_objects(struct agent *agent, struct vouch_context *context,
@@ -438,7 +445,7 @@ int agent_history_objects(struct agent *agent, struct vouch_context *context,
 	wanted_system_id = beginning_read(agent, context, &history);
 	if (vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO)
 		return 0;
-	if (history.epoch != 0 && !has_joined(agent, history.epoch) &&
+	if (history.epoch > joined_epoch(agent) &&
 	    joining_objects(agent, context, &history, &directory, down))
 		return 1;
 	return directory_objects(agent, context, wanted_system_id, &directory,

@@ -30,14 +30,16 @@ void life_settle(struct world *world, uint8_t node, uint8_t place)
 	const struct directory own = world->nodes[node].directories[place];
 	struct life *life = &world->nodes[node].files.life;
 
-	if (life->identity == own.identity)
+	if (life->identity == own.identity) {
+		life->has_path |= !world->is_earlier_release;
 		return;
+	}
 	SHOW("    n%d begins an incarnation in its %s version's directory",
 	     node + 1, place ? "new" : "old");
 	if (life->incarnation && life->place != place)
 		world->nodes[node].files.previous = *life;
 	*life = (struct life){ name_draw(world), place, own.identity,
-			       own.head };
+			       own.head, !world->is_earlier_release };
 }
 
 /* Puts this node's newest grant back into a CIB that has lost it. */
@@ -242,7 +244,7 @@ static int directory_objects(const struct world *world, const struct node *self,
 	const struct vouch_directory_choice choice = {
 		.system_id = world->records[head].system,
 		.wanted_system_id = wanted_system,
-		.is_elsewhere = life->incarnation && life->place != place &&
+		.is_elsewhere = life->has_path && life->place != place &&
 				self->directories[life->place].head,
 		.incarnation_system_id = world->records[life->mark].system,
 		.reaches_mark = wal_contains(world, head, life->mark),
@@ -287,7 +289,9 @@ int agent_start(struct world *world, uint8_t node)
 	granted_read(world, node, &granted);
 	if (own.first_epoch > 1)
 		wanted = own.system_id;
-	if (begun && begun >= own.first_epoch &&
+	else if (self->files.joined)
+		wanted = world->records[self->files.life.mark].system;
+	if (begun && begun >= own.first_epoch && begun >= self->files.joined &&
 	    (self->files.joined == begun ||
 	     granted.cib.count == cib->grants.count)) {
 		wanted = world->records[cib->anew.first].system;

@@ -79,6 +79,7 @@ struct files {
 	struct grants journal;
 	struct life {
 		uint8_t incarnation, place, identity, mark;
+		uint8_t has_path; /* the earlier release recorded none */
 	} life, previous;
 	uint8_t generation, witnessed, is_uninterrupted;
 	struct seal seal;
