@@ -2,6 +2,7 @@
 #include "evidence/collect.h"
 #include "kernel/parts.h"
 #include "records/authority/incarnation.h"
+#include "records/history/present_history.h"
 
 static int directory_read(const struct vouch_engine *engine,
 			  const struct vouch_config *config,
@@ -123,6 +124,20 @@ static void kept_collect(struct vouch_context *context,
 	}
 }
 
+/* An earlier release's grants name no history, but the CIB records where the
+ * newest one began. A record that cannot be read leaves that unknown. */
+static void beginning_collect(struct vouch_context *context,
+			      struct vouch_history *present)
+{
+	VOUCH_LOCAL(struct vouch_new_history, begun);
+
+	if (present->id != 0 ||
+	    vouch__new_history_read(context, begun, VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	present->first_epoch = begun->epoch;
+	present->system_id = begun->system_id;
+}
+
 static void upgrade_collect(struct vouch_context *context,
 			    const struct vouch_upgrade *upgrade,
 			    struct vouch_evidence *evidence)
@@ -154,6 +169,7 @@ static void upgrade_collect(struct vouch_context *context,
 				   VOUCH_IGNORED) != VOUCH_OK)
 		memset(&facts->sealed_record, 0, sizeof(facts->sealed_record));
 	kept_collect(context, upgrade, evidence);
+	beginning_collect(context, &evidence->history.present);
 }
 
 enum vouch_error_code

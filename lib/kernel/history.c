@@ -67,14 +67,21 @@ static int is_outvoted(const struct vouch_evidence *evidence, uint32_t r)
 	       2 * count > evidence->node_count;
 }
 
+/* A node with the journal of an abandoned history is not promoted. Its agent is
+ * going to set that journal aside, which would stop the new primary. */
 static int is_settled(const struct vouch_evidence *evidence, uint32_t r)
 {
 	const struct vouch_history_facts *facts = &evidence->history;
 	const uint64_t id = facts->records[r].history;
+	const int is_promoted =
+		evidence->claim.kind == VOUCH_KIND_PROMOTION &&
+		facts->records[r].source != VOUCH_SOURCE_CLUSTER &&
+		facts->members[evidence->request.candidate].history == id;
 
 	return is_on_branch(evidence, r) ||
-	       is_replaced(evidence, id,
-			   facts->present.first_epoch == 1 ? 0 : 1) ||
+	       (!is_promoted &&
+		is_replaced(evidence, id,
+			    facts->present.first_epoch == 1 ? 0 : 1)) ||
 	       ((evidence->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
 		 evidence->claim.kind == VOUCH_KIND_RESTORE) &&
 		facts->given_up == id) ||
@@ -189,7 +196,8 @@ static int is_interrupted(const struct vouch_evidence *evidence, uint32_t g)
 		own->has_marker == VOUCH_NO);
 }
 
-/* Rule 734. */
+/* Rule 734. An older CIB can show an adoption as interrupted, although the
+ * journal has later epochs of its history. */
 static struct vouch_judgement first(const struct vouch_evidence *evidence)
 {
 	const struct vouch_history_facts *facts = &evidence->history;
@@ -217,8 +225,9 @@ static struct vouch_judgement first(const struct vouch_evidence *evidence)
 	  loop variant facts->record_count - i;
 	*/
 	for (uint32_t i = 0; i < facts->record_count; i++)
-		if (facts->records[i].source == VOUCH_SOURCE_CLUSTER &&
-		    facts->records[i].used != VOUCH_YES)
+		if (facts->records[i].source != VOUCH_SOURCE_JOURNAL &&
+		    (facts->records[i].used != VOUCH_YES ||
+		     vouch__newest_epoch(evidence) > 1))
 			return vouch__fails(VOUCH_R_ADOPTION_LEFT_OVER,
 					    VOUCH_NO_NODE,
 					    facts->records[i].epoch, 0);

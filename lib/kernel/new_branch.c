@@ -106,39 +106,63 @@ static struct vouch_judgement furthest(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_BRANCH_FURTHEST, self, 0, 0);
 }
 
-/* An earlier release names no history, and records no seal. Its upgrade counts
- * as complete, because the evidence may lack that upgrade's disowned grant. */
+/* An earlier release recorded a new history, without an id, before it closed
+ * that history's first grant. The CIB drops only grants that are closed. */
 static int new_version_began(const struct vouch_evidence *evidence)
 {
 	const struct vouch_branch_upgrade *upgrade = &evidence->branch.upgrade;
 	const struct vouch_history *present = &evidence->history.present;
+	const struct vouch_grant_view first =
+		vouch__grant_of(evidence, present->first_epoch);
 
-	if (present->id != 0)
-		return present->system_id == upgrade->new_system_id;
-	if (upgrade->sealed_lsn == 0)
-		return 1;
+	return present->first_epoch > upgrade->epoch &&
+	       present->system_id != 0 &&
+	       present->system_id == upgrade->new_system_id &&
+	       (present->id != 0 || !first.known ||
+		first.outcome == VOUCH_GRANT_DONE);
+}
+
+/* Returns true if the upgraded node claimed the grant for another data
+ * directory. The old directory may have a new incarnation too, but then only
+ * rule 520 can promote it, and a standby has each of its commits. */
+static int is_upgrade_claim(const struct vouch_evidence *evidence, uint32_t g)
+{
+	const struct vouch_grant *grant = &evidence->grants[g];
+	const struct vouch_grant_view old =
+		vouch__grant_of(evidence, evidence->branch.upgrade.epoch);
+
+	return old.known && old.holder == grant->holder &&
+	       old.grant->incarnation[0] != '\0' &&
+	       grant->incarnation[0] != '\0' &&
+	       !vouch__name_equal(old.grant->incarnation, grant->incarnation);
+}
+
+static int has_later_wal(const struct vouch_evidence *evidence)
+{
 	/*@
-	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop invariant 0 <= i <= evidence->node_count;
+	  loop invariant \forall integer j; 0 <= j < i ==>
+	    EpochOf(&evidence->nodes[j]) <= evidence->branch.upgrade.epoch;
 	  loop assigns i;
-	  loop variant evidence->grant_count - i;
+	  loop variant evidence->node_count - i;
 	*/
-	for (uint32_t i = 0; i < evidence->grant_count; i++)
-		if (evidence->grants[i].epoch > upgrade->epoch &&
-		    evidence->grants[i].outcome == VOUCH_GRANT_DISOWNED)
+	for (uint8_t i = 0; i < evidence->node_count; i++)
+		if (epoch_of(&evidence->nodes[i]) >
+		    evidence->branch.upgrade.epoch)
 			return 1;
 	return 0;
 }
 
 /* Returns true if a grant after the upgrade's epoch may have had a primary. An
- * open grant of the candidate or of the upgraded node is taken for the claim of
- * the interrupted command. */
+ * open grant of the candidate does not count, because its data directory
+ * stays. */
 static int has_later_primary(const struct vouch_evidence *evidence)
 {
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
 	  loop invariant \forall integer g; 0 <= g < i &&
 	    evidence->grants[g].epoch > evidence->branch.upgrade.epoch ==>
-	    !Happened(&evidence->grants[g]);
+	    HadNoOtherPrimary(evidence, g);
 	  loop assigns i;
 	  loop variant evidence->grant_count - i;
 	*/
@@ -150,8 +174,7 @@ static int has_later_primary(const struct vouch_evidence *evidence)
 		if (vouch__grant_happened(grant))
 			return 1;
 		if (grant->holder != evidence->request.candidate &&
-		    evidence->branch.nodes[grant->holder].was_upgraded !=
-			    VOUCH_YES &&
+		    !is_upgrade_claim(evidence, i) &&
 		    vouch__grant_of(evidence, grant->epoch).outcome !=
 			    VOUCH_GRANT_VOID)
 			return 1;
@@ -165,11 +188,12 @@ static struct vouch_judgement upgraded(const struct vouch_evidence *evidence)
 {
 	const struct vouch_branch_upgrade *upgrade = &evidence->branch.upgrade;
 	const struct vouch_history *present = &evidence->history.present;
-	const int is_same_history = present->first_epoch <= upgrade->epoch;
+	const int is_same_history =
+		present->id == 0 || present->first_epoch <= upgrade->epoch;
 
-	if (new_version_began(evidence)
-		    ? present->id != 0 || is_same_history
-		    : is_same_history && !has_later_primary(evidence))
+	if (new_version_began(evidence) ||
+	    (is_same_history && !has_later_primary(evidence) &&
+	     !has_later_wal(evidence)))
 		return vouch__holds(VOUCH_R_BRANCH_UPGRADED, VOUCH_NO_NODE,
 				    upgrade->epoch, 0);
 	return vouch__fails(VOUCH_R_BRANCH_OLD_RAN, VOUCH_NO_NODE, 0, 0);

@@ -268,22 +268,79 @@ def _(d):
     promoted_after(d, "n2", "open")
 
 
-@case("back-after-the-open-claim-of-the-upgrade", "permit", back)
-def _(d):
+def claimed_by_upgraded_node(d, outcome="open"):
     """n1 is back, without its old data directory."""
-    promoted_after(d, "n1", "open")
+    promoted_after(d, "n1", outcome)
     come_back(d)
     d["branch"]["nodes"][0].update(keeps="no", was_online="yes")
+
+
+@case("back-after-the-open-claim-of-the-upgrade", "permit", back)
+def _(d):
+    """The grant is for the new data directory."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1]["incarnation"] = "i17"
+
+
+@case("back-after-an-open-promotion-of-the-upgraded-node", "veto 745", back)
+def _(d):
+    """The grant is for the old data directory, which may have acknowledged commits under it."""
+    claimed_by_upgraded_node(d)
+
+
+@case("back-after-an-open-promotion-of-a-new-incarnation", "veto 745", back)
+def _(d):
+    """The grant looks like the upgrade's claim, but a standby has WAL of its epoch."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1]["incarnation"] = "i17"
+    d["nodes"][2]["stopped"]["epoch"] = 2
+
+
+@case("back-without-the-grant-of-the-old-primary", "veto 745", back)
+def _(d):
+    """Nothing shows which data directory the open grant is for."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1].update(epoch=3, follows=1, incarnation="i17")
+    d["branch"]["upgrade"]["epoch"] = 2
+    d["branch"]["confirmation"]["epoch"] = 3
+
+
+def begun_without_id(d, first_epoch=2):
+    """An earlier release made the upgrade, and recorded only the beginning of the new history."""
+    d["history"] = {"present": {"first_epoch": first_epoch, "system_id": NEW}}
 
 
 @case("back-after-an-upgrade-without-a-history-id", "permit", back)
 def _(d):
     promoted_after(d, "n1", "disowned")
+    begun_without_id(d)
 
 
-@case("back-after-an-upgrade-without-a-seal", "permit", back_behind)
+@case("back-after-a-manual-start-of-the-old-version", "veto 745", back)
 def _(d):
-    """An earlier release made the upgrade, so the later promotion is taken for one of the new version."""
+    """The grant is disowned, as an upgrade's is, but no new history is recorded."""
+    promoted_after(d, "n1", "disowned")
+
+
+@case("back-after-an-upgrade-whose-grant-was-dropped", "permit", back)
+def _(d):
+    promoted_after(d, "n3", "done")
+    d["grants"][-1]["epoch"] = d["branch"]["confirmation"]["epoch"] = 9
+    begun_without_id(d)
+
+
+@case("back-after-an-unfinished-beginning", "veto 745", back)
+def _(d):
+    """The CIB was saved before the upgrade closed its grant, and the old version was promoted later."""
+    promoted_after(d, "n3", "done")
+    d["grants"][-1]["epoch"] = d["branch"]["confirmation"]["epoch"] = 3
+    d["grants"].append(grant(2, "n1", "cluster", "void", k=0, members=("n2", "n3"), inc="i17"))
+    begun_without_id(d)
+
+
+@case("back-after-an-upgrade-without-a-seal", "veto 745", back_behind)
+def _(d):
+    """A missing seal does not show that the later promotion was one of the new version."""
     promoted_after(d, "n3", "done")
     d["branch"]["upgrade"].update(sealed_timeline=0, sealed_lsn="0/0", sealed_crc=0)
     d["branch"]["nodes"][2]["kept_lsn"] = LSN_OLD
@@ -299,7 +356,7 @@ def _(d):
 @case("back-in-a-later-history-without-an-id", "veto 745", back)
 def _(d):
     promoted_after(d, "n1", "disowned")
-    d["history"] = {"present": {"first_epoch": 2}}
+    d["history"] = {"present": {"first_epoch": 2, "system_id": OLD}}
 
 
 @case("back-with-another-record", "veto 758", back)

@@ -72,6 +72,13 @@ def _(d):
     d["history"]["present"]["parent"] = OLD
 
 
+@case("history-abandoned-journal-of-the-candidate", "veto 722", other_journal)
+def _(d):
+    """The candidate's agent is going to set that journal aside, and would stop the new primary."""
+    d["history"]["present"]["parent"] = OLD
+    d["history"]["members"][1] = {"history": OLD}
+
+
 @case("history-outvoted-journal", "permit", other_journal)
 def _(d):
     """A majority and a CIB that was not replaced agree."""
@@ -147,6 +154,13 @@ def _(d):
 def _(d):
     """The marker is written last."""
     d["history"]["adoption"]["has_marker"] = "yes"
+
+
+@case("adoption-under-the-cib-of-its-beginning", "veto 734", interrupted)
+def _(d):
+    """The journal shows that the setup went on after this CIB was saved."""
+    d["history"]["records"] = [record(PRESENT, 1, "cluster")]
+    d["grants"].append(grant(2, "n2", "journal", "done", members=("n1", "n3"), inc="i2"))
 
 
 @case("adoption-of-a-base-backup", "veto 734", interrupted)

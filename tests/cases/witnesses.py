@@ -141,6 +141,20 @@ def _(d: Evidence) -> None:
     d["witnesses"]["sealed_epoch"] = 1
 
 
+@case("asynchronous-sealed-in-the-cib", "veto 700", asynchronous)
+def _(d: Evidence) -> None:
+    """The CIB has a later seal than the journal."""
+    d["seal"] = {**old.sealed()["seal"], "epoch": 2}
+    d["witnesses"]["sealed_epoch"] = 1
+
+
+@case("asynchronous-sealed-in-both-places", "veto 700", asynchronous)
+def _(d: Evidence) -> None:
+    """The journal and the CIB have the same seal."""
+    d["seal"] = old.sealed()["seal"]
+    d["witnesses"]["sealed_epoch"] = 1
+
+
 @case("asynchronous-sealed-all-present", "permit", old.same_holder)
 def _(d: Evidence) -> None:
     """Each holder journals its grant."""

@@ -305,7 +305,9 @@ static struct allowed whole_objections[] = {
 	{ "history.members", "del", "history-more-members-than-nodes", 0 },
 	{ "witnesses.nodes", "del", "witness-beside-a-node-of-another-holder", 0 },
 	/* Each of these values states that there is no such thing: no second site,
-	 * no node ahead, no doubt, no seal, no synchronous standby. */
+	 * no node ahead, no doubt, no seal, no synchronous standby, no journal. */
+	{ "history.members.history", "zero",
+	  "history-abandoned-journal-of-the-candidate", 0 },
 	{ "site.condition", "absent", NULL, 0 },
 	{ "site.ahead", "zero", "site-loss-on-a-node-behind", 0 },
 	{ "site.newer", "zero", "site-take-after-an-older-cib", 0 },
@@ -336,12 +338,9 @@ static struct allowed open_gaps[] = {
 	  "loss-confirmed-in-another-history", 0 },
 	{ "history.adoption.epoch", "zero", "adoption-with-unread-rows", 0 },
 	{ "history.present.first_epoch", "zero",
-	  "back-after-the-old-version-ran history-wal-of-the-parent "
-	  "back-in-a-later-history-without-an-id", 0 },
+	  "back-after-the-old-version-ran history-wal-of-the-parent", 0 },
 	{ "history.records.epoch", "zero", "history-void-grant-is-used", 0 },
 	{ "history.records.history", "zero", "history-void-grant-is-used", 0 },
-	{ "history.records.source", "unknown", "adoption-beside-another-set-up",
-	  0 },
 	{ "witnesses.nodes.epoch", "zero",
 	  "witness-beside-a-node-of-another-holder", 0 },
 	{ "site.own.*", "zero unknown",
@@ -356,8 +355,9 @@ static struct allowed open_gaps[] = {
 	  0 },
 	{ "candidate.probe.condition", "*", "loss-on-a-damaged-standby", 0 },
 	{ "holder.noted.timeline", "zero", "loss-on-a-used-timeline", 0 },
-	{ "other.stopped.*", "*", "loss-beside-more-wal upgrade-of-a-snapshot",
-	  0 },
+	{ "other.stopped.*", "*",
+	  "loss-beside-more-wal upgrade-of-a-snapshot "
+	  "back-after-an-open-promotion-of-a-new-incarnation", 0 },
 	/* These rules only object; the proof rests on the confirmation or the
 	 * seal. "Unknown" lasts while a node runs Corosync without Pacemaker, or
 	 * with startup-fencing=false, so a veto would have no way out. */

@@ -37,6 +37,7 @@ static int has_wal_beyond(const struct vouch_node *node, uint32_t timeline,
 /*@
   requires \valid_read(node);
   assigns \nothing;
+  ensures \result == EpochOf(node);
 */
 static uint64_t epoch_of(const struct vouch_node *node);
 
@@ -57,25 +58,26 @@ static int is_ahead(const struct vouch_node *node, const struct vouch_node *own,
 static struct vouch_judgement furthest(const struct vouch_evidence *evidence);
 
 /*@
-  predicate NewVersionBegan{L}(struct vouch_evidence *e) =
-    e->history.present.id != 0
-      ? e->history.present.system_id == e->branch.upgrade.new_system_id
-      : e->branch.upgrade.sealed_lsn == 0 ||
-	\exists integer g; 0 <= g < e->grant_count &&
-	  e->grants[g].epoch > e->branch.upgrade.epoch &&
-	  e->grants[g].outcome == VOUCH_GRANT_DISOWNED;
-
-  predicate NoLaterPrimary{L}(struct vouch_evidence *e) =
-    \forall integer g; 0 <= g < e->grant_count &&
-      e->grants[g].epoch > e->branch.upgrade.epoch ==> !Happened(&e->grants[g]);
-*/
-
-/*@
   requires \valid_read(evidence) && Bounds(evidence);
   assigns \nothing;
   ensures \result != 0 ==> NewVersionBegan(evidence);
 */
 static int new_version_began(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  requires g < evidence->grant_count;
+  assigns \nothing;
+  ensures \result != 0 ==> UpgradeClaim(evidence, g);
+*/
+static int is_upgrade_claim(const struct vouch_evidence *evidence, uint32_t g);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  assigns \nothing;
+  ensures \result == 0 ==> NoLaterWal(evidence);
+*/
+static int has_later_wal(const struct vouch_evidence *evidence);
 
 /*@
   requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
@@ -88,8 +90,6 @@ static int has_later_primary(const struct vouch_evidence *evidence);
   requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
   assigns \nothing;
   ensures \result.holds != 0 ==> UpgradeStands(evidence);
-  ensures \result.holds != 0 ==>
-    NewVersionBegan(evidence) || NoLaterPrimary(evidence);
 */
 static struct vouch_judgement upgraded(const struct vouch_evidence *evidence);
 

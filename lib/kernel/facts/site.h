@@ -85,7 +85,7 @@ struct vouch_site_record {
 /* The members of this site that cannot have forgotten one of its grants
  * (witness.h). */
 struct vouch_site_witnesses {
-	uint32_t members; /* 0: the evidence predates rule 763 */
+	uint32_t members; /* 0: unknown, and rule 763 vetoes */
 	uint32_t online, count;
 	enum vouch_answer uninterrupted; /* at least one of them */
 };

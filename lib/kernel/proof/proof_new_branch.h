@@ -136,12 +136,43 @@
       e->nodes[i].online == VOUCH_YES ==>
       KeepsNoMore(&e->branch.nodes[i], &e->branch.directory);
 
-  // The present history is the new version's, or none has begun since: an
-  // upgrade that was cut off, or made by an earlier release, began none.
+  predicate NewVersionBegan{L}(struct vouch_evidence *e) =
+    \let p = &e->history.present;
+    p->first_epoch > e->branch.upgrade.epoch && p->system_id != 0 &&
+    p->system_id == e->branch.upgrade.new_system_id &&
+    (p->id != 0 || !Granted(e, p->first_epoch) || Done(e, p->first_epoch));
+
+  // The upgraded node claimed the grant for another data directory.
+  predicate UpgradeClaim{L}(struct vouch_evidence *e, integer g) =
+    \exists integer o; 0 <= o < e->grant_count &&
+      e->grants[o].epoch == e->branch.upgrade.epoch &&
+      e->grants[o].holder == e->grants[g].holder &&
+      !Equal(&e->grants[o].incarnation[0], &e->grants[g].incarnation[0]);
+
+  predicate HadNoOtherPrimary{L}(struct vouch_evidence *e, integer g) =
+    !Happened(&e->grants[g]) &&
+    (e->grants[g].holder == e->request.candidate || UpgradeClaim(e, g) ||
+     Void(e, e->grants[g].epoch));
+
+  predicate NoLaterPrimary{L}(struct vouch_evidence *e) =
+    \forall integer g; 0 <= g < e->grant_count &&
+      e->grants[g].epoch > e->branch.upgrade.epoch ==> HadNoOtherPrimary(e, g);
+
+  logic integer EpochOf{L}(struct vouch_node *n) =
+    n->probe.condition == VOUCH_PRESENT ? n->probe.epoch :
+    n->stopped.condition == VOUCH_PRESENT ? n->stopped.epoch : 0;
+
+  predicate NoLaterWal{L}(struct vouch_evidence *e) =
+    \forall integer i; 0 <= i < e->node_count ==>
+      EpochOf(&e->nodes[i]) <= e->branch.upgrade.epoch;
+
+  // The present history is the new version's. Or the upgrade was interrupted,
+  // and the old version has had no primary since.
   predicate UpgradeStands{L}(struct vouch_evidence *e) =
-    (e->history.present.id != 0 &&
-     e->history.present.system_id == e->branch.upgrade.new_system_id) ||
-    e->history.present.first_epoch <= e->branch.upgrade.epoch;
+    NewVersionBegan(e) ||
+    (NoLaterPrimary(e) && NoLaterWal(e) &&
+     (e->history.present.id == 0 ||
+      e->history.present.first_epoch <= e->branch.upgrade.epoch));
 
   predicate BackCovers{L}(struct vouch_evidence *e) =
     UpgradeStands(e) &&

@@ -446,7 +446,9 @@ static void convert(struct world *world, uint8_t node)
 	struct upgrade *upgrade = &world->cib.is.upgrade;
 	const struct record *source;
 
-	if (world->grants[world->cib.is.seal.grant].epoch == upgrade->epoch)
+	/* The earlier release recorded no seal. */
+	if (!world->is_earlier_release &&
+	    world->grants[world->cib.is.seal.grant].epoch == upgrade->epoch)
 		upgrade->sealed = world->cib.is.seal.record;
 	EACH_NODE (n) {
 		upgrade->has_answered[n] = n != node && world->nodes[n].tells;

@@ -334,6 +334,8 @@ static uint8_t branch_show(const struct world *world, const struct node *self)
 	const struct upgrade *upgrade = &record;
 	const struct vouch_tail sealed = tail_of(world, upgrade->sealed);
 	struct vouch_branch_facts *facts = &evidence.branch;
+	struct vouch_history *present = &evidence.history.present;
+	const uint8_t begun = world->cib.is.anew.first;
 	const uint8_t place = evidence.claim.kind == VOUCH_KIND_UPGRADE
 				      ? NEW_VERSION
 			      : evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK
@@ -353,6 +355,11 @@ static uint8_t branch_show(const struct world *world, const struct node *self)
 		.sealed_lsn = upgrade->sealed ? sealed.record_lsn : 0,
 		.sealed_crc = sealed.record_crc,
 	};
+	if (evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK &&
+	    present->id == 0) {
+		present->first_epoch = epoch_of(world, begun);
+		present->system_id = world->records[begun].system;
+	}
 	facts->sealed_record = sealed;
 	if (!wal_contains(world, self->directories[OLD_VERSION].head,
 			  upgrade->sealed))
