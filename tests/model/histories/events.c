@@ -72,6 +72,20 @@ void power_on(struct world *world, uint8_t node)
 		cib_push(world, shared->is);
 }
 
+/* Returns true if some node has missed `vouch leave`, and has not joined since.
+ * Under a replaced CIB, nothing proves that its set-up is the earlier one. */
+static int has_former_journal(const struct world *world)
+{
+	EACH_NODE (n) {
+		const struct grants *journal = &world->nodes[n].files.journal;
+
+		if (journal->count &&
+		    journal->at[0].number < world->right.setup)
+			return 1;
+	}
+	return 0;
+}
+
 /* Returns true if some node needs `vouch rejoin`. */
 static int has_stray_directory(const struct world *world)
 {
@@ -94,7 +108,8 @@ void cib_push(struct world *world, struct configuration configuration)
 				     sizeof(configuration)) != 0;
 	if (world->is_cib_wrong &&
 	    (configuration.setup != world->right.setup ||
-	     world->right.unjoined || has_stray_directory(world)))
+	     world->right.unjoined || has_stray_directory(world) ||
+	     has_former_journal(world)))
 		world->is_tangled = 1;
 	pacemaker_stop(world);
 }
@@ -324,6 +339,7 @@ static void tangle_note(struct world *world, struct step step)
 	const int writer = writer_find(world);
 
 	if (writer >= 0 && !world->interrupted.kind && !world->is_cib_wrong &&
+	    !has_former_journal(world) &&
 	    all_answer(world, world->records[head_of(world, writer)].system))
 		world->is_tangled = 0;
 	/* A power cut before every node has joined. */
