@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Records of another history are void, and a data directory keeps its incarnation (P6-A1, P6-S1): a second set-up beside a
-node that missed `vouch leave`, and a CIB from before a major upgrade."""
+node that missed `vouch leave`, and a CIB that was saved before or during a major upgrade."""
 import os
 import re
 import sys
@@ -9,10 +9,14 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import anew  # noqa: E402
 import major  # noqa: E402
+import releases  # noqa: E402
 from anew import PGDATA  # noqa: E402
+from data_loss import back_up, put_back  # noqa: E402
 from fresh import NODES, fed, fresh_lab, join, scripted, set_up  # noqa: E402
 from labtest import PG_BIN, STAGE, Failed, lab, main  # noqa: E402
+from signing import sign  # noqa: E402
 from standbys import pacemaker_start, pacemaker_stop  # noqa: E402
 
 READY = re.compile(r"(either|n\d or n\d) can take over")
@@ -177,6 +181,11 @@ def incarnations(it):
     return [it.on(node, "cat", STATE + "/incarnation").stdout for node in NODES]
 
 
+def old_version_runs_on(it):
+    return [node for node in NODES
+            if it.on(node, "pgrep", "-f", "postgresql/%s/bin/postgres" % major.OLD, check=False).returncode == 0]
+
+
 def older_cib_after_upgrade(report):
     has_both = os.path.isdir(STAGE + "/usr/lib/postgresql/" + major.NEW)
     with lab("hu", "--frugal", stage=STAGE if has_both else major.stage()) as it:
@@ -195,8 +204,7 @@ def older_cib_after_upgrade(report):
             cib_push(it, "n1", "old")
             it.wait_for("Pacemaker has stopped the primary", lambda: not primary_of(it))
             it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
-            running = [node for node in NODES if it.on(node, "pgrep", "-f", "postgresql/%s/bin/postgres" % major.OLD,
-                                                       check=False).returncode == 0]
+            running = old_version_runs_on(it)
             report.check("%s: no node starts the old version" % what, not running, running)
             report.check("%s: each node keeps its incarnation" % what, incarnations(it) == before)
 
@@ -218,9 +226,74 @@ def older_cib_after_upgrade(report):
                      not major.having(it, PGDATA), done.stderr)
 
 
+def older_cib_after_former_upgrade(report):
+    """An earlier release restores a backup and upgrades. Its journals name no history, and the older CIB names the restore."""
+    present = major.stage()
+    with lab("hf", "--frugal", stage=major.stage("stage-major-former", releases.stage("41c62962"))) as it:
+        anew.await_counted(it, "n1", ["n2", "n3"])
+        major.home_give(it)
+        it.sql("n1", "create table t (tag text)")
+        back_up(it)
+        anew.disable(it)
+        put_back(it)
+        anew.succeeded(report, "former: the backup is restored", sign(it, "n1", "vouch begin-anew --reason=test", "n1"))
+        anew.await_counted(it, "n1", ["n2", "n3"])
+        cib_save(it, "old")
+        anew.succeeded(report, "former: the upgrade succeeds", major.typed(it, "n1", major.UPGRADE))
+        anew.await_counted(it, "n1", ["n2", "n3"])
+        commit(it, "n1", "new")
+        for node in NODES:
+            it.run("stage", node, present)
+        cib_save(it, "new")
+        before = incarnations(it)
+        cib_push(it, "n1", "old")
+        it.wait_for("Pacemaker has stopped the primary", lambda: not primary_of(it))
+        it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
+        report.check("former: no node starts the old version", not old_version_runs_on(it) and incarnations(it) == before,
+                     old_version_runs_on(it))
+        cib_push(it, "n1", "new")
+        report.check("former: with the right CIB the new version has every commit", soon(lambda: has(it, "new"), 90), status(it, "n1"))
+
+
+def older_cib_after_interruption(report):
+    """The upgrade is killed after its claim, and the old version gets a primary while n1 is off. An older CIB hides that primary."""
+    with lab("hi", "--frugal", stage=major.stage()) as it:
+        all_ready(it)
+        major.home_give(it)
+        it.sql("n1", "create table t (tag text)")
+        anew.killed(it, "n1", major.UPGRADE + " --yes", "", '"outcome":"open"\nrename mark')
+        cib_save(it, "interrupted")
+        it.run("power", "off", "n1")
+        it.wait_for("n1 was fenced", lambda: "OFFLINE: [ n1 ]" in it.on("n2", "crm_mon", "-1").stdout)
+        it.on("n2", "vouch", "assert-down", "n1", "--reason=test")
+        it.on("n2", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+        it.wait_for("the old version has a primary", lambda: primary_of(it))
+        commit(it, primary_of(it), "old")
+        it.on("n2", "sh", "-c", "cibadmin --query --scope configuration >/var/tmp/right.xml")
+        cib_push(it, "n2", "interrupted")
+        it.on("n2", "crm_resource", "--wait", timeout=300)
+        it.run("power", "on", "n1")
+        it.run("wait", "online", "--node", "n1")
+        it.on("n2", "crm_resource", "--wait", timeout=300)
+        done = sign(it, "n1", major.BACK + " --yes --reason=test", "n1")
+        report.check("interrupted: back is vetoed", done.returncode != 0 and "may have run as the primary" in " ".join(done.stdout.split()),
+                     done.stdout)
+        done = major.typed(it, "n1", major.UPGRADE)
+        report.check("interrupted: the upgrade is not finished", done.returncode != 0 and "in the meantime" in " ".join(done.stderr.split()),
+                     done.stderr)
+        cib_push(it, "n2", "right")
+        report.check("interrupted: with the right CIB the old version has every commit", soon(lambda: has(it, "old")), status(it, "n2"))
+        it.on("n2", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="50"/>')
+        done = major.typed(it, "n1", major.BACK)
+        report.check("interrupted: under a replaced CIB, the cancellation keeps the new data directory",
+                     done.returncode == 0 and major.having(it, PGDATA + "-" + major.NEW) == ["n1"] and has(it, "old"), done)
+
+
 if __name__ == "__main__":
     sys.exit(main({"standby-joins": lambda report: set_up_again(report, "former standby", ("n3", "n1")),
                    "primary-joins": lambda report: set_up_again(report, "former primary", ("n2", "n3")),
                    "old-cib-returns": old_cib_returns,
                    "older-cib-after-leave": older_cib_after_leave,
-                   "older-cib-after-upgrade": older_cib_after_upgrade}))
+                   "older-cib-after-upgrade": older_cib_after_upgrade,
+                   "older-cib-after-former-upgrade": older_cib_after_former_upgrade,
+                   "older-cib-after-interruption": older_cib_after_interruption}))

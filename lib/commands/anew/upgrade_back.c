@@ -82,8 +82,8 @@ static const struct vouch_step cancel_steps[] = {
 	{ .name = "abandon",
 	  .run = abandon,
 	  .label = "cancelling the upgrade",
-	  .text = "Remove the new cluster, which never ran, and the record of "
-		  "the upgrade." },
+	  .text = "Remove the record of the upgrade. Remove the new cluster "
+		  "too, unless the CIB was replaced and may hide its start." },
 	{ 0 },
 };
 
