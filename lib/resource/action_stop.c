@@ -447,6 +447,7 @@ static enum ocf_exitcode demote(struct agent *agent)
 	struct vouch_context context = { .progress = agent_log };
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
+	enum ocf_exitcode held;
 	uint8_t plain[VOUCH_NODES_MAX];
 	int is_offered = 0;
 
@@ -488,7 +489,8 @@ static enum ocf_exitcode demote(struct agent *agent)
 		vouch__context_close(&context);
 		return PCMK_OCF_OK;
 	}
-	if (code == VOUCH_OK)
+	/* Pacemaker demotes with the parameters of the newest CIB. */
+	if (code == VOUCH_OK && !agent_down_for_history(agent, &context, &held))
 		code = agent_start_or_wait(&context, agent, 0, &error);
 	seal_await(&context);
 	/* The score changes now, because the seal causes a new plan in any

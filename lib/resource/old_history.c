@@ -354,7 +354,7 @@ static int joining_objects(struct agent *agent, struct vouch_context *context,
 
 /* An older CIB may name a data directory that this node has left (P6-S1). */
 static int directory_objects(struct agent *agent, struct vouch_context *context,
-			     uint64_t wanted_system_id,
+			     uint64_t wanted_system_id, int is_cib_older,
 			     struct vouch_directory *directory,
 			     struct vouch_down *down)
 {
@@ -367,8 +367,11 @@ static int directory_objects(struct agent *agent, struct vouch_context *context,
 	};
 
 	choice.is_elsewhere = agent_has_database(own);
+	/* An earlier release recorded no history id, and no path. */
+	if (is_cib_older && wanted_system_id == 0)
+		choice.wanted_system_id = choice.incarnation_system_id;
 	/* Reading the directory is slow, and its start reads it again. */
-	if (!choice.is_elsewhere &&
+	if (!choice.is_elsewhere && !is_cib_older &&
 	    (wanted_system_id == 0 ||
 	     wanted_system_id == choice.incarnation_system_id))
 		return 0;
@@ -411,13 +414,11 @@ static int is_cib_of_another(struct agent *agent, struct vouch_context *context)
  * history, or of another one. An earlier release's journal names no history, so
  * the history that this node has joined counts as well. */
 static uint64_t beginning_read(struct agent *agent,
-			       struct vouch_context *context,
+			       struct vouch_context *context, uint64_t joined,
 			       struct vouch_new_history *history)
 {
-	const uint64_t joined = joined_epoch(agent);
 	struct vouch_error error = { 0 };
 	struct vouch_history own;
-	char pgdata[VOUCH_PATH_SIZE];
 
 	vouch__history_own(context, &own);
 	if (vouch__new_history_read(context, history, &error) != VOUCH_OK)
@@ -427,10 +428,7 @@ static uint64_t beginning_read(struct agent *agent,
 		history->epoch = 0;
 	if (history->epoch != 0)
 		return history->system_id;
-	if (own.first_epoch > 1)
-		return own.system_id;
-	return joined != 0 ? vouch__incarnation_place(&agent->config, pgdata)
-			   : 0;
+	return own.first_epoch > 1 ? own.system_id : 0;
 }
 
 int agent_history_objects(struct agent *agent, struct vouch_context *context,
@@ -438,16 +436,17 @@ int agent_history_objects(struct agent *agent, struct vouch_context *context,
 {
 	struct vouch_new_history history = { 0 };
 	struct vouch_directory directory = { 0 };
+	const uint64_t joined = joined_epoch(agent);
 	uint64_t wanted_system_id;
 
 	if (is_unfinished(agent, context, down))
 		return 1;
-	wanted_system_id = beginning_read(agent, context, &history);
+	wanted_system_id = beginning_read(agent, context, joined, &history);
 	if (vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO)
 		return 0;
-	if (history.epoch > joined_epoch(agent) &&
+	if (history.epoch > joined &&
 	    joining_objects(agent, context, &history, &directory, down))
 		return 1;
-	return directory_objects(agent, context, wanted_system_id, &directory,
-				 down);
+	return directory_objects(agent, context, wanted_system_id,
+				 history.epoch < joined, &directory, down);
 }
