@@ -230,11 +230,34 @@ static enum vouch_error_code kept_write(struct vouch_branching *it,
 					   it->error);
 }
 
+/* Returns true if the old version has written nothing after its seal. */
+static int ends_with_seal(const struct vouch_branching *it,
+			  const struct vouch_upgrade *upgrade)
+{
+	VOUCH_LOCAL(struct vouch_config, old);
+	const struct vouch_branch_directory *source =
+		&it->evidence.branch.source;
+	const struct vouch_seal *seal = &it->evidence.seal;
+	struct vouch_tail tail;
+
+	*old = *it->config;
+	vouch__place_put(&upgrade->from, old);
+	return seal->condition == VOUCH_PRESENT &&
+	       seal->epoch == upgrade->epoch && seal->unbroken == VOUCH_YES &&
+	       source->timeline == seal->timeline &&
+	       it->context->engine->record_observe(old, seal->timeline,
+						   seal->record_lsn, &tail,
+						   VOUCH_IGNORED) == VOUCH_OK &&
+	       tail.condition == VOUCH_PRESENT &&
+	       tail.record_crc == seal->record_crc &&
+	       source->end_lsn <= tail.end_lsn;
+}
+
 enum vouch_error_code vouch__branch_ends_record(struct vouch_branching *it,
 						struct vouch_upgrade *upgrade)
 {
 	const struct vouch_evidence *evidence = &it->evidence;
-	const struct vouch_seal *seal = &evidence->seal;
+	const struct vouch_seal none = { 0 }, *seal;
 
 	for (uint32_t i = 0; i < evidence->node_count; i++) {
 		const struct vouch_node *node = &evidence->nodes[i];
@@ -245,9 +268,10 @@ enum vouch_error_code vouch__branch_ends_record(struct vouch_branching *it,
 					     node->stopped.timeline,
 					     node->stopped.end_lsn));
 	}
-	if (seal->condition != VOUCH_PRESENT || seal->epoch != upgrade->epoch ||
-	    seal->unbroken != VOUCH_YES)
+	if (evidence->branch.source.end_lsn == upgrade->old_end)
 		return VOUCH_OK;
+	/* Later WAL may have commits that no standby has (P6-S1). */
+	seal = ends_with_seal(it, upgrade) ? &evidence->seal : &none;
 	upgrade->sealed_timeline = seal->timeline;
 	upgrade->sealed_lsn = seal->record_lsn;
 	upgrade->sealed_crc = seal->record_crc;
@@ -453,6 +477,33 @@ static enum vouch_error_code later_claim_check(struct vouch_branching *it)
 		"start all nodes");
 }
 
+/* An operator may have run the old version since rule 754 held. The new version
+ * would lack those commits (P6-S1). */
+static enum vouch_error_code source_recheck(struct vouch_branching *it,
+					    enum vouch_anew_claim state)
+{
+	const struct vouch_branch_directory *source =
+		&it->evidence.branch.source;
+
+	VOUCH_TRY(vouch__branch_collect(it));
+	if (source->runs == VOUCH_YES)
+		return vouch__error_set(it->error, VOUCH_E_STATE,
+					"the old version is running on %s "
+					"(P6-A1). Stop that server",
+					it->config->node);
+	/* A directory that was removed has no commits to lose. */
+	if (source->end_lsn == 0 || source->end_lsn == it->upgrade->old_end)
+		return VOUCH_OK;
+	(void)vouch__error_set(
+		it->error, VOUCH_E_STATE,
+		"the old version has run since pg_upgrade read it, and may "
+		"have commits that the new version lacks (P6-S1)%s",
+		state == VOUCH_CLAIM_OPEN
+			? ""
+			: ". To keep them, run: vouch upgrade-postgresql back");
+	return state == VOUCH_CLAIM_OPEN ? claim_give_up(it) : VOUCH_E_STATE;
+}
+
 /* The command was cut off after its claim, perhaps long ago. The grant is
  * voided and decided again for as long as that is possible. */
 static enum vouch_error_code claim_resume(struct vouch_branching *it,
@@ -468,6 +519,8 @@ static enum vouch_error_code claim_resume(struct vouch_branching *it,
 	}
 	if (state == VOUCH_CLAIM_OPEN)
 		VOUCH_TRY(later_claim_check(it));
+	if (it->kind == VOUCH_KIND_UPGRADE)
+		VOUCH_TRY(source_recheck(it, state));
 	directory_read(it, &found);
 	if (strcmp(found.incarnation, it->progress.incarnation) == 0)
 		return VOUCH_OK;

@@ -327,6 +327,9 @@ void agent_pins_look(struct agent *agent, struct vouch_context *context);
  * P6-S1). `comparable` is true if the recorded contract is loaded. */
 void agent_unheld_look(struct agent *agent, const struct vouch_local *local,
 		       int comparable);
+/* Revokes the seal and the epoch of an old version that has run since an
+ * unfinished upgrade converted it. */
+void agent_converted_check(struct agent *agent, struct vouch_context *context);
 /* These revoke a seal that the WAL has passed without a promotion. The last two
  * find the end of a running server's WAL themselves. */
 void agent_passed_look(struct agent *agent, struct vouch_context *context,

@@ -17,8 +17,10 @@
 #include "authority/seal.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/process.h"
+#include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/marker.h"
+#include "records/history/major_upgrade.h"
 
 /* A blocked write must not keep the monitor from reporting its result. */
 enum { DISOWN_MS = 5000, LOOK_MS = 4000 };
@@ -222,6 +224,56 @@ void agent_passed_look(struct agent *agent, struct vouch_context *context,
 		  "(seal), and no node was promoted since. So this server "
 		  "accepted writes. That seal and its epoch are no longer "
 		  "valid as evidence");
+}
+
+static int is_disowned(struct agent *agent, struct vouch_context *context,
+		       uint64_t epoch)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+
+	if (vouch__granted_read(context, agent->deadline, granted,
+				VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (grant, granted->grants, granted->from_cluster)
+		if (grant->epoch == epoch &&
+		    grant->outcome == VOUCH_GRANT_DISOWNED)
+			return 1;
+	return 0;
+}
+
+/* pg_upgrade writes WAL after the seal, and the new data directory takes over
+ * the incarnation. So only the upgrade's record shows a later manual start. */
+void agent_converted_check(struct agent *agent, struct vouch_context *context)
+{
+	VOUCH_LOCAL(struct vouch_upgrade, upgrade);
+	VOUCH_LOCAL(struct vouch_config, old);
+	struct vouch_directory directory = { 0 };
+	struct vouch_cluster_seal seal;
+	struct vouch_error error = { 0 };
+	int sealed;
+
+	if (vouch__upgrade_read(context, upgrade, &error) != VOUCH_OK ||
+	    upgrade->phase != VOUCH_UPGRADE_CONVERTING ||
+	    upgrade->old_end == 0 ||
+	    strcmp(upgrade->node, agent->config.node) != 0)
+		return;
+	*old = agent->config;
+	vouch__place_put(&upgrade->from, old);
+	if (agent->engine->directory_observe(old, &directory, &error) !=
+		    VOUCH_OK ||
+	    directory.log_end == upgrade->old_end ||
+	    is_disowned(agent, context, upgrade->epoch))
+		return;
+	agent_log("P6-S1: the old version has run on this node since "
+		  "pg_upgrade read it, and may have commits that no standby "
+		  "has. Its seal and its epoch are no longer valid as evidence");
+	if (vouch__records_seal(context->journal, &seal, &error) == VOUCH_OK &&
+	    vouch__seal_break(context, upgrade->epoch, seal.incarnation,
+			      agent_within(agent, DISOWN_MS), &sealed,
+			      &error) != VOUCH_OK)
+		untold(upgrade->epoch, &error);
+	else
+		epoch_give_up(agent, context, upgrade->epoch);
 }
 
 /* A server reports the timeline of its last checkpoint, and may have received a

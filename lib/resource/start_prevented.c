@@ -169,6 +169,7 @@ int agent_down_for_history(struct agent *agent, struct vouch_context *context,
 	if (!may_wait(agent, context) ||
 	    !agent_history_objects(agent, context, &down))
 		return 0;
+	agent_converted_check(agent, context);
 	if (down.again_ms == 0)
 		down.again_ms = began + (vouch__clock_steady_ms() - began) *
 						AGAIN_TIMES;

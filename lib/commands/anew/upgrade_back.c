@@ -83,7 +83,7 @@ static const struct vouch_step cancel_steps[] = {
 	  .run = abandon,
 	  .label = "cancelling the upgrade",
 	  .text = "Remove the record of the upgrade. Remove the new cluster "
-		  "too, unless the CIB was replaced and may hide its start." },
+		  "too, unless it may have run." },
 	{ 0 },
 };
 

@@ -2,9 +2,27 @@
 /* The steps of an upgrade to a new major version. Rules 751 and 754 prove that
  * no acknowledged commit is lost (P6-S1). */
 #include "commands/anew/upgrading.h"
+#include "engines/postgresql/datadir/datadir.h"
 #include "records/history/present_history.h"
 
 /* --- the conversion ------------------------------------------------------- */
+
+/* Returns true if a server may have run on the new data directory since the
+ * conversion. An operator can start one without vouch. */
+static int has_run(const struct upgrading *it)
+{
+	struct vouch_directory found = { 0 };
+
+	if (it->record.to.system_id == 0 ||
+	    vouch__pg_version_check(&it->job.to, VOUCH_IGNORED) ==
+		    VOUCH_E_NOT_FOUND)
+		return 0;
+	if (it->anew.context.engine->directory_observe(
+		    &it->job.to, &found, VOUCH_IGNORED) != VOUCH_OK)
+		return 1;
+	return it->record.new_end != 0 ? found.log_end != it->record.new_end
+				       : found.timeline > 1;
+}
 
 /* A new cluster that was ever recorded as the present one may have commits,
  * and stays. */
@@ -35,11 +53,11 @@ static enum vouch_error_code unused_remove(struct upgrading *it)
 	/* The CIB's generation is read with its grants. */
 	VOUCH_TRY(upgrade_last_grant(it, &last));
 	if (it->record.to.system_id == 0 ||
-	    vouch__cib_is_whole(&it->anew.context))
+	    (vouch__cib_is_whole(&it->anew.context) && !has_run(it)))
 		return converted_remove(it);
 	vouch__call_progress(it->anew.call,
-			     "keeping the new data directory: the CIB was "
-			     "replaced, so that directory may have commits");
+			     "keeping the new data directory, because it may "
+			     "have commits");
 	return VOUCH_OK;
 }
 
@@ -64,12 +82,19 @@ static int is_converted(const struct upgrading *it)
 
 static enum vouch_error_code convert(struct upgrading *it)
 {
+	VOUCH_LOCAL(struct vouch_config, draft);
 	struct anew *anew = &it->anew;
 	const struct vouch_engine *engine = anew->context.engine;
 	enum vouch_error_code code = converted_remove(it);
 
 	if (code == VOUCH_OK)
 		code = upgrade_convert(it);
+	if (code == VOUCH_OK)
+		code = vouch__pg_upgrade_draft_of(&it->job, draft, it->error);
+	if (code == VOUCH_OK)
+		code = engine->directory_observe(draft, &anew->directory,
+						 it->error);
+	it->record.new_end = anew->directory.log_end;
 	if (code == VOUCH_OK)
 		code = engine->directory_observe(&it->job.from,
 						 &anew->directory, it->error);
@@ -158,6 +183,15 @@ static enum vouch_error_code convert_step(void *state)
 		code = vouch__branch_ends_record(&anew->branch, &it->record);
 	if (code == VOUCH_OK)
 		code = anew_plan(anew, it->command, 1);
+	if (code == VOUCH_OK && !is_converted(it) && has_run(it)) {
+		(void)vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"the conversion must be repeated, but %.300s has "
+			"changed since, and may have commits (P6-S1). Check "
+			"that directory, and remove it",
+			it->record.to.pgdata);
+		return anew_again(anew, it->command);
+	}
 	if (code == VOUCH_OK && !is_converted(it))
 		code = convert(it);
 	if (code != VOUCH_OK)

@@ -19,6 +19,8 @@ static const struct vouch_field fields[] = {
 	FIELD(node, "node", NAME),
 	FIELD(epoch, "epoch", U64),
 	FIELD(old_end, "old_end", WIDE),
+	VOUCH_FIELD_MAY(vouch_upgrade, new_end, "new_end", WIDE,
+			VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_upgrade, sealed_timeline, "sealed_timeline", U32,
 			VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_upgrade, sealed_lsn, "sealed_lsn", WIDE,

@@ -30,6 +30,7 @@ struct vouch_upgrade {
 	char node[VOUCH_NAME_SIZE];	/* the primary, where it was typed */
 	uint64_t epoch;			/* that it held */
 	uint64_t old_end; /* where its log ended after the conversion */
+	uint64_t new_end; /* of the new cluster's WAL then; 0: unknown */
 	/* The primary's seal before the conversion. Zero: unknown. */
 	uint32_t sealed_timeline;
 	uint64_t sealed_lsn;
