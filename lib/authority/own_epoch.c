@@ -166,3 +166,18 @@ enum vouch_error_code vouch__epoch_disown(struct vouch_context *context,
 
 	return code != VOUCH_OK ? code : journalled;
 }
+
+enum vouch_error_code vouch__epoch_leave(struct vouch_context *context,
+					 uint64_t epoch,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
+{
+	enum vouch_error_code code;
+
+	/* A seal outranks a disowned epoch. */
+	if (context->cluster)
+		VOUCH_TRY(context->cluster_ops->named_set(
+			context->cluster, deadline, "seal", NULL, error));
+	code = cluster_disown(context, epoch, deadline, error);
+	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+}

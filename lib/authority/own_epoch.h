@@ -43,6 +43,11 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__epoch_row_restore(
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__epoch_disown(struct vouch_context *context, uint64_t epoch,
 		    struct vouch_deadline deadline, struct vouch_error *error);
+/* Disowns the epoch and removes its seal, only in the CIB: `vouch leave` does
+ * not write the journal. A grant that the CIB lacks is no error. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__epoch_leave(struct vouch_context *context, uint64_t epoch,
+		   struct vouch_deadline deadline, struct vouch_error *error);
 
 /* --- interrupted attempts ------------------------------------------------- */
 

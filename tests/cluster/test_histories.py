@@ -62,11 +62,11 @@ def all_ready(it):
 
 def cib_save(it, name):
     for node in NODES:
-        it.on(node, "sh", "-c", "cibadmin --query --scope configuration >/var/tmp/%s.xml" % name)
+        it.on(node, "sh", "-c", "cibadmin --query --scope configuration >/var/lib/%s.xml" % name)
 
 
 def cib_push(it, node, name):
-    it.on(node, "cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/var/tmp/%s.xml" % name)
+    it.on(node, "cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/var/lib/%s.xml" % name)
 
 
 def periodic_check(it):
@@ -177,6 +177,24 @@ def older_cib_after_leave(report):
                      it.asked("n2")[1].get("why"))
 
 
+def resource_after_interrupted_leave(report):
+    """Only the resource is pushed again, so the CIB still has vouch's records."""
+    with lab("hr", "--frugal") as it:
+        all_ready(it)
+        it.on("n2", "sh", "-c", "cibadmin --query --scope resources >/var/lib/resources.xml")
+        it.on("n1", "sh", "-c", 'vouch leave --yes & while kill -0 $! && [ -e $0/standby.signal -o ! -e $0/postmaster.pid ]; '
+              "do sleep 0.01; done; kill -9 $!", PGDATA, timeout=300)
+        it.wait_for("n1 is a standalone primary", lambda: primary_of(it))
+        it.sql("n1", "create table t (tag text)")
+        it.run("power", "off", "n1")
+        it.wait_for("n1 was fenced", lambda: "OFFLINE: [ n1 ]" in it.on("n2", "crm_mon", "-1").stdout)
+        it.on("n2", "vouch", "assert-down", "n1", "--reason=test")
+        it.on("n2", "cibadmin", "--replace", "--scope", "resources", "--xml-file", "/var/lib/resources.xml")
+        it.wait_for("a standby is asked", lambda: primary_of(it) or "not promoted" in it.on("n2", "crm_mon", "-1").stdout)
+        report.check("interrupted leave: rule 565 vetoes the standbys", not primary_of(it) and it.asked("n2")[1]["rule"] == 565,
+                     status(it, "n2"))
+
+
 def incarnations(it):
     return [it.on(node, "cat", STATE + "/incarnation").stdout for node in NODES]
 
@@ -269,7 +287,7 @@ def older_cib_after_interruption(report):
         it.on("n2", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
         it.wait_for("the old version has a primary", lambda: primary_of(it))
         commit(it, primary_of(it), "old")
-        it.on("n2", "sh", "-c", "cibadmin --query --scope configuration >/var/tmp/right.xml")
+        it.on("n2", "sh", "-c", "cibadmin --query --scope configuration >/var/lib/right.xml")
         cib_push(it, "n2", "interrupted")
         it.on("n2", "crm_resource", "--wait", timeout=300)
         it.run("power", "on", "n1")
@@ -294,6 +312,7 @@ if __name__ == "__main__":
                    "primary-joins": lambda report: set_up_again(report, "former primary", ("n2", "n3")),
                    "old-cib-returns": old_cib_returns,
                    "older-cib-after-leave": older_cib_after_leave,
+                   "resource-after-interrupted-leave": resource_after_interrupted_leave,
                    "older-cib-after-upgrade": older_cib_after_upgrade,
                    "older-cib-after-former-upgrade": older_cib_after_former_upgrade,
                    "older-cib-after-interruption": older_cib_after_interruption}))

@@ -7,6 +7,7 @@
 #include <dirent.h>
 #include <sys/stat.h>
 
+#include "authority/own_epoch.h"
 #include "commands/members.h"
 #include "common/file_system.h"
 #include "common/privilege.h"
@@ -416,6 +417,10 @@ static enum vouch_error_code server_start(void *state)
 			"the resource was added to Pacemaker again while this "
 			"command was running (P6-A1)");
 	VOUCH_TRY(leave_primary_check(it));
+	/* No contract covers the standalone primary's commits. If the resource
+	 * returns, rule 565 must veto the standbys (P6-S1). */
+	VOUCH_TRY(vouch__epoch_leave(&it->context, it->grant.epoch,
+				     it->deadline, &it->error));
 	VOUCH_TRY(vouch__pg_leave_standby(it->config, &it->error));
 	if (it->local.state != VOUCH_RUN_WRITABLE)
 		VOUCH_TRY(start(it));

@@ -66,6 +66,9 @@ int run_leave(struct world *world, uint8_t node)
 		if (world->is_earlier_release)
 			memset(world->saved, 0, sizeof(world->saved));
 		STEP(world);
+		if (!world->is_earlier_release)
+			grants_put(world, &cib->grants, last.number,
+				   VOUCH_GRANT_DISOWNED);
 		self->server = ORDINARY;
 		oracle_permit(world, node, head_of(world, node), 0);
 		STEP(world);
