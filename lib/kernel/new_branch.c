@@ -76,6 +76,14 @@ static int is_ahead(const struct vouch_node *node, const struct vouch_node *own,
 	if (node->probe.condition == VOUCH_PRESENT && lsn < UINT64_MAX &&
 	    vouch__position_is_reached(&node->probe, timeline, lsn + 1))
 		return 1;
+	/* The candidate has left the timeline of their common epoch. */
+	if (node->probe.condition == VOUCH_PRESENT &&
+	    own->probe.condition == VOUCH_PRESENT &&
+	    node->probe.epoch == own->probe.epoch &&
+	    node->probe.timeline < own->probe.timeline &&
+	    !vouch__position_is_reached(&own->probe, node->probe.timeline,
+					node->probe.replayed_lsn))
+		return 1;
 	return epoch_of(node) > epoch_of(own) &&
 	       (epoch_of(own) != 0 || node->probe.timeline > timeline ||
 		node->stopped.timeline > timeline);

@@ -123,6 +123,30 @@ def _(d):
     stop(d["nodes"][2], LSN_AHEAD)
 
 
+def promoted_manually(d, fork):
+    """The standbys are still running, and n2 has begun timeline 2 at that position."""
+    d["nodes"][1]["probe"] = probe(8, timeline=2, lsn=LSN_AHEAD, inc="i2", history=[{"timeline": 1, "end_lsn": fork}])
+    d["nodes"][2]["probe"] = probe(7, inc="i3")
+    for node in d["nodes"][1:]:
+        del node["stopped"]
+        node["operations"]["last"] = "start"
+    for holder in (d["branch"], d["branch"]["confirmation"]):
+        holder["directory"].update(timeline=2, end_lsn=LSN_AHEAD)
+    d["branch"]["old_timeline"] = 2
+
+
+@case("loss-on-a-promoted-backup", "veto 744", loss)
+def _(d):
+    """n3 has WAL of the same epoch after the fork."""
+    promoted_manually(d, LSN_OLD)
+
+
+@case("loss-on-a-promoted-standby", "veto 750", loss)
+def _(d):
+    """n2 has all the WAL of n3, and only its server must still be stopped."""
+    promoted_manually(d, LSN)
+
+
 @case("loss-beside-a-newer-epoch", "veto 744", loss)
 def _(d):
     d["nodes"][2]["stopped"].update(epoch=2, timeline=2)

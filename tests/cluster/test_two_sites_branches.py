@@ -499,8 +499,27 @@ def beside_voters(report: Report) -> None:
         report.check("voters: with Pacemaker on two of three nodes the move is permitted", code == 0, text)
 
 
+def standby_site_is_ahead(report: Report) -> None:
+    """The standby site streams from the primary while n2 is stopped. Then only that site has the newest commits."""
+    with small_sites("ahead") as it:
+        primary = writer(it, A)
+        standby = next(node for node in A if node != primary)
+        it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", timeout=300)
+        it.wait_for("the standby streams", lambda: it.promoted() == primary and it.streaming(primary) >= 1)
+        it.on(primary, "crm_standby", "--node", standby, "--update", "on")
+        it.wait_for("the standby is stopped", lambda: not it.runs(standby))
+        it.sql(primary, "insert into t values ('late')")
+        it.wait_for("site b has the commit", lambda: all(rows(it, node, "late") == 1 for node in B))
+        it.run("power", "off", primary)
+        it.on(standby, "crm_standby", "--node", standby, "--delete")
+        it.wait_for("the promotion is vetoed", lambda: "not promoted" in it.on(standby, "crm_mon", "-1").stdout)
+        text = " ".join(said(it, standby, "accept-loss", "--dry-run")[1].split())
+        report.check("ahead: the plan of accept-loss names the other site", "at site b has MORE WAL" in text and
+                     "vouch site lost a" in text, text)
+
+
 if __name__ == "__main__":
     sys.exit(main({"sealed_before_heard": sealed_before_heard, "each_in_turn": each_in_turn, "meets_a_primary": meets_a_primary,
                    "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters, "revived": revived,
                    "lost_after_removal": lost_after_removal, "hindered_move": hindered_move, "both_remove": both_remove,
-                   "beside_reinstalled": beside_reinstalled, "cold_start": cold_start}))
+                   "beside_reinstalled": beside_reinstalled, "cold_start": cold_start, "standby_site_is_ahead": standby_site_is_ahead}))

@@ -353,7 +353,9 @@ static struct allowed open_gaps[] = {
 	{ "branch.nodes.kept_lsn", "zero", "back-behind-another-directory", 0 },
 	{ "branch.nodes.kept_timeline", "zero", "back-behind-another-directory",
 	  0 },
-	{ "candidate.probe.condition", "*", "loss-on-a-damaged-standby", 0 },
+	{ "candidate.probe.condition", "*",
+	  "loss-on-a-damaged-standby loss-on-a-promoted-backup "
+	  "loss-on-a-promoted-standby", 0 },
 	{ "holder.noted.timeline", "zero", "loss-on-a-used-timeline", 0 },
 	{ "other.stopped.*", "*",
 	  "loss-beside-more-wal upgrade-of-a-snapshot "

@@ -4,11 +4,14 @@
  * take the same steps. Their old spelling, begin-anew, takes either case. */
 #include "commands/anew/anew.h"
 #include "commands/data_loss.h"
+#include "diagnosis/sites/site_view.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "records/authority/incarnation.h"
 #include "standby/rejoin.h"
 
 #define COMMAND VOUCH_ANEW_STORED_COMMAND
+
+enum { OTHER_SITE_MS = 5000 };
 
 /* --- the checks ----------------------------------------------------------- */
 
@@ -175,6 +178,40 @@ static int is_to_go_on(struct anew *it)
 
 /* --- the steps ------------------------------------------------------------ */
 
+/* Rule 744 compares only the nodes of this site. */
+static void other_site_compare(const struct anew *it, FILE *plan)
+{
+	VOUCH_LOCAL(struct site_view, view);
+	uint32_t best;
+
+	if (site_view_begin(it->config, view, VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	site_view_ask(view, view->own_count, view->both.member_count,
+		      vouch__deadline_in(OTHER_SITE_MS));
+	best = site_furthest(view, 1);
+	if (best == view->both.member_count ||
+	    view->answers[best].position <= it->branch.progress.loss.lsn)
+		return;
+	(void)fprintf(plan,
+		      "%s at site %s has MORE WAL than %s, and this command "
+		      "gives that WAL up. To lose less data, power off the "
+		      "nodes of site %s instead. Then, on %s, run: vouch site "
+		      "lost %s\n",
+		      view->both.members[best].name, view->sites.other,
+		      it->config->node, view->sites.own,
+		      view->both.members[best].name, view->sites.own);
+}
+
+static void introduce(void *state, FILE *plan)
+{
+	const struct anew *it = state;
+
+	anew_introduce(state, plan);
+	if (it->branch.kind == VOUCH_KIND_ACCEPTED_LOSS &&
+	    !it->steps.is_confirmed)
+		other_site_compare(it, plan);
+}
+
 static void conclude(void *state, FILE *plan)
 {
 	const struct anew *it = state;
@@ -207,7 +244,7 @@ static const struct vouch_step steps[] = {
 
 static const struct vouch_procedure procedure = {
 	.steps = steps,
-	.introduce = anew_introduce,
+	.introduce = introduce,
 	.conclude = conclude,
 	.confirm = confirm,
 };

@@ -44,6 +44,7 @@ static uint64_t epoch_of(const struct vouch_node *node);
 /*@
   requires \valid_read(node) && \valid_read(own);
   requires node->probe.history_count <= VOUCH_HISTORY_MAX;
+  requires own->probe.history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
   ensures \result == 0 ==> NoWalBeyond(node, timeline, lsn);
 */
