@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A candidate fetches the WAL that only another standby has, and is then promoted without losing a commit (P6-S1, P6-F3).
 
-usage: test_catch_up.py [banned|preferred]"""
+usage: test_catch_up.py [banned|preferred|missed]"""
 import os
 import sys
 
@@ -102,5 +102,25 @@ def preferred(report: Report) -> None:
                      it.promoted() == "n3" and it.sql("n3", "select count(*) from second") == ROWS, it.decisions("n1"))
 
 
+def missed(report: Report) -> None:
+    """n2 is offline during a promotion, so it cannot prove that the primary was fenced. Only the banned n3 can."""
+    with lab("cm", "--frugal") as it:
+        it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")
+        whole(it, "n1")
+        it.run("power", "off", "n2")
+        it.wait_for("n2 was fenced", lambda: "OFFLINE: [ n2 ]" in it.on("n1", "crm_mon", "-1").stdout)
+        before = len(it.decisions("n1"))
+        it.on("n1", "pkill", "-KILL", "-o", "-x", "postgres")
+        it.wait_for("n1 is promoted again", lambda: len(it.decisions("n1")) > before and it.promoted() and it.streaming("n1") == 1)
+        it.sql("n1", "create table first ()")
+        it.run("power", "off", "n1")
+        it.run("power", "on", "n2")
+        it.wait_for("n2 is vetoed", lambda: it.decisions("n2"))
+        text = it.on("n2", "vouch", "status", check=False).stdout
+        report.check("missed: n2 refers to n3, and offers no data loss", "On n3, run:" in text and "may be lost" not in text, text)
+        report.check("missed: n3 names the constraint", it.becomes(lambda: "cli-ban-pgsql-clone-on-n3" in first_line(it, "n3")),
+                     first_line(it, "n3"))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"banned": banned, "preferred": preferred}))
+    sys.exit(main({"banned": banned, "preferred": preferred, "missed": missed}))

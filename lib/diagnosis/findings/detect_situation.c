@@ -466,6 +466,22 @@ int detect_another_knows(struct detection *it)
 	return FOUND;
 }
 
+/* This node lacks the contract of a promotion that it has missed, and also the
+ * fencing history of that time. */
+int detect_promotion_is_missed(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const struct vouch_node *nodes = scene->evidence->nodes;
+	const uint8_t node = scene->candidate.node;
+
+	if (!is_without(scene) || node == VOUCH_NO_NODE ||
+	    !vouch__scene_is_standby(scene, scene->here) ||
+	    nodes[scene->here].probe.epoch >= nodes[node].probe.epoch)
+		return NOT_FOUND;
+	add(it->about, node);
+	return FOUND;
+}
+
 int detect_refused(struct detection *it)
 {
 	return is_without(it->scene) &&

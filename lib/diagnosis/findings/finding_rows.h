@@ -517,6 +517,13 @@ ROW(detect_another_knows, ONCE, FIRST_LINE(400, "refused"),
 	      "On @1, run:" },
     .command = "vouch status", .on = '1',
     .from = "rule 300 NONE_WRITABLE")
+ROW(detect_promotion_is_missed, ONCE, FIRST_LINE(405, "refused"),
+    .says = { "No primary@s.",
+	      "The cause is unknown on this node (@h), because it has missed "
+	      "a promotion.",
+	      "On @1, run:" },
+    .command = "vouch status", .on = '1',
+    .from = "rule 550 AHEAD_EPOCH")
 ROW(detect_refused, ONCE, FIRST_LINE(410, "refused"),
     .says = { "No primary@s." },
     .from = "rule 300 NONE_WRITABLE")
