@@ -168,7 +168,7 @@ ROW(CONTRACT_UNKNOWN) = { "@n has no record of how many synchronous standbys eac
 			  "@n may lack acknowledged commits", NULL, NULL },
 ROW(CONTRACT_UNPINNED) = { "@n may lack commits: vouch did not enforce synchronous replication on the last primary.",
 			   "@n may lack acknowledged commits", NULL, NULL },
-ROW(CONTRACT_NO_ROW) = { "@n was promoted outside vouch, and may lack acknowledged commits.",
+ROW(CONTRACT_NO_ROW) = { "@n is on a timeline that vouch did not begin, and may lack acknowledged commits.",
 			 "@n may lack acknowledged commits", NULL, NULL },
 ROW(CONTRACT_ASYNC) = { "Replication was asynchronous, so only @n is known to have every acknowledged commit.",
 			"only @n is known to have every commit", NULL, NULL },
@@ -240,7 +240,8 @@ ROW(LINEAGE_NUMBER) = { "@n and @m have diverged, and each node has commits that
 			"@n and @m have diverged", NULL, NULL },
 ROW(LINEAGE_UNRELATED) = { "The databases on @n and @m have no common timeline history.",
 			   "@n and @m have no common history", NULL, NULL },
-ROW(LINEAGE_ROGUE) = { "@n was promoted outside vouch.", "@n was promoted outside vouch", NULL, NULL },
+ROW(LINEAGE_ROGUE) = { "@n is on a timeline that began with a promotion outside vouch.",
+		       "@n is on a timeline that vouch did not begin", NULL, NULL },
 
 /* --- a new branch --- */
 ROW(BRANCH_UNCLEAN) = { "Pacemaker is blocked until @n is fenced.",

@@ -454,6 +454,13 @@ static void replaced_tell(struct vouch_refused *refused, const char *from)
 	vouch__summary_type(refused->summary, asked, "vouch doctor");
 }
 
+static int is_replaced_cib(const struct vouch_refused *refused,
+			   const struct vouch_change *change)
+{
+	return change->kind == VOUCH_CHANGE_VIEW &&
+	       refused->evidence->after.condition == VOUCH_CONTRADICTORY;
+}
+
 static int is_told_here(struct vouch_refused *refused,
 			const struct vouch_change *change, const char *from)
 {
@@ -461,11 +468,8 @@ static int is_told_here(struct vouch_refused *refused,
 		quorum_tell(refused, from);
 	else if (change->kind == VOUCH_CHANGE_ANSWER)
 		answer_tell(refused, change->node, from);
-	else if (change->kind == VOUCH_CHANGE_VIEW &&
-		 refused->evidence->after.condition == VOUCH_CONTRADICTORY)
-		replaced_tell(refused, from);
 	else
-		return 0;
+		return is_replaced_cib(refused, change);
 	return 1;
 }
 
@@ -529,6 +533,10 @@ static const struct vouch_change *words_tell(struct vouch_refused *refused,
 			  sizeof(text));
 		vouch__summary_say(refused->summary, from, "%s", text);
 	}
+	/* This sentence introduces the command, so it comes last. */
+	VOUCH_EACH (change, set->changes, set->count)
+		if (is_replaced_cib(refused, change))
+			replaced_tell(refused, from);
 	return typed;
 }
 
