@@ -139,16 +139,21 @@ static struct vouch_judgement sifted(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_HISTORY_SIFTED, VOUCH_NO_NODE, 0, 0);
 }
 
-/* Rule 726. Promoting the WAL of an ancestor would revive that history. */
+/* Rule 726. Promoting the WAL of an ancestor would revive that history. After
+ * an interrupted claim, the old version's WAL can have a later epoch too. */
 static struct vouch_judgement reached(const struct vouch_evidence *evidence)
 {
 	const uint8_t self = evidence->request.candidate;
 	const uint64_t epoch = evidence->nodes[self].probe.epoch;
 	const uint64_t first_epoch = evidence->history.present.first_epoch;
+	const uint64_t system_id = evidence->history.present.system_id;
 
 	if (epoch < first_epoch)
 		return vouch__fails(VOUCH_R_HISTORY_BEHIND, self, epoch,
 				    first_epoch);
+	if (system_id != 0 &&
+	    system_id != evidence->nodes[self].probe.system_id)
+		return vouch__fails(VOUCH_R_SYSTEM_OTHER, self, 0, 0);
 	return vouch__holds(VOUCH_R_HISTORY_REACHED, self, 0, 0);
 }
 

@@ -122,6 +122,17 @@ def _(d):
     d["history"]["present"].update(first_epoch=2, parent=OLD)
 
 
+@case("history-of-the-same-database", "permit", named)
+def _(d):
+    d["history"]["present"]["system_id"] = d["nodes"][1]["probe"]["system_id"]
+
+
+@case("history-of-another-database", "veto 726", named)
+def _(d):
+    """An upgrade began the history, and the candidate still runs the old version."""
+    d["history"]["present"]["system_id"] = "7000000000000000017"
+
+
 @case("history-parent-went-on", "veto 722", other_journal)
 def _(d):
     """The confirmation covered the parent up to epoch 1, and not its epoch 4."""

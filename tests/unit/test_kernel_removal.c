@@ -339,6 +339,7 @@ static struct allowed open_gaps[] = {
 	{ "history.adoption.epoch", "zero", "adoption-with-unread-rows", 0 },
 	{ "history.present.first_epoch", "zero",
 	  "back-after-the-old-version-ran history-wal-of-the-parent", 0 },
+	{ "history.present.system_id", "zero", "history-of-another-database", 0 },
 	{ "history.records.epoch", "zero", "history-void-grant-is-used", 0 },
 	{ "history.records.history", "zero", "history-void-grant-is-used", 0 },
 	{ "witnesses.nodes.epoch", "zero",

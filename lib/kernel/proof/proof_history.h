@@ -69,7 +69,10 @@
 
   predicate WalInPresent{L}(struct vouch_evidence *e) =
     e->nodes[e->request.candidate].probe.epoch >=
-      e->history.present.first_epoch;
+      e->history.present.first_epoch &&
+    (e->history.present.system_id == 0 ||
+     e->history.present.system_id ==
+       e->nodes[e->request.candidate].probe.system_id);
 
   predicate NoOtherPrimary{L}(struct vouch_evidence *e) =
     \forall integer n; 0 <= n < e->node_count && n != e->request.candidate ==>
