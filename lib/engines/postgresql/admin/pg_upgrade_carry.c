@@ -286,7 +286,8 @@ static enum vouch_error_code database_amcheck(PGconn *connection,
 	if (code == VOUCH_OK)
 		return code;
 	return vouch__error_prefix(
-		it->error, "amcheck failed in database %s of the new cluster",
+		it->error,
+		"the check by amcheck failed in database %s of the new cluster",
 		PQdb(connection));
 }
 
