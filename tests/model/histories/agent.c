@@ -38,8 +38,8 @@ void life_settle(struct world *world, uint8_t node, uint8_t place)
 	     node + 1, place ? "new" : "old");
 	if (life->incarnation && life->place != place)
 		world->nodes[node].files.previous = *life;
-	*life = (struct life){ name_draw(world), place, own.identity,
-			       own.head, !world->is_earlier_release };
+	*life = (struct life){ name_draw(world), place, own.identity, own.head,
+			       !world->is_earlier_release };
 }
 
 /* Puts this node's newest grant back into a CIB that has lost it. */
