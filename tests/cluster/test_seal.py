@@ -102,6 +102,12 @@ def found_running(report):
         seal = seal_of(it, node)
         report.check("seal: found running: sealed by its stop", seal.get("unbroken") == "yes" and seal.get("epoch") == epoch,
                      seal)
+        it.on(node, "crm_standby", "--node", node, "--update", "on")
+        warning = "started manually on %s since" % node
+        report.check("seal: found running: the status warns while the last primary is in standby mode",
+                     warning in it.on(node, "vouch", "status", check=False).stdout)
+        it.on(node, "crm_standby", "--node", node, "--delete")
+        report.check("seal: found running: ... and not otherwise", warning not in it.on(node, "vouch", "status", check=False).stdout)
         written_by_hand(it, node, 77)
         taken_over(it, report, "found running", node, epoch, 77)
 

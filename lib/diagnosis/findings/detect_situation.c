@@ -181,6 +181,17 @@ int detect_kept_stopped(struct detection *it)
 	       strcmp(it->scene->resource->role, "stopped") == 0;
 }
 
+/* Only the start action on that node finds commits of a manual start. */
+int detect_stopped_without_last(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const uint8_t last = vouch__scene_last_primary(scene);
+
+	return detect_kept_stopped(it) && last != VOUCH_NO_NODE &&
+	       (scene->evidence->nodes[last].online != VOUCH_YES ||
+		vouch__scene_state(scene, last)->standby == VOUCH_YES);
+}
+
 int detect_kept_standby(struct detection *it)
 {
 	return is_without(it->scene) &&

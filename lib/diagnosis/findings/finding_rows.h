@@ -395,6 +395,14 @@ ROW(detect_beginning_anew, ONCE, FIRST_LINE(150, "beginning-anew"),
 	      "If that command is no longer running, resume it. On @h, run:" },
     .command = "@a", .on = 'h',
     .from = "state: anew")
+ROW(detect_stopped_without_last, ONCE, FIRST_LINE(155, "stopped"),
+    .says = { "No primary@t: the database is stopped on all nodes by "
+	      "target-role=Stopped.",
+	      "If PostgreSQL was started manually on @l since, bring @l online "
+	      "first. A standby would be promoted without those commits.",
+	      "Otherwise, to start the database, run:" },
+    .command = "crm_resource --resource @R --meta --delete-parameter target-role",
+    .from = "cluster: target-role")
 ROW(detect_kept_stopped, ONCE, FIRST_LINE(160, "stopped"),
     .says = { "No primary@t: the database is stopped on all nodes by "
 	      "target-role=Stopped.",
