@@ -108,8 +108,8 @@ void cib_push(struct world *world, struct configuration configuration)
 				     sizeof(configuration)) != 0;
 	if (world->is_cib_wrong &&
 	    (configuration.setup != world->right.setup ||
-	     world->right.unjoined || has_stray_directory(world) ||
-	     has_former_journal(world)))
+	     world->right.unjoined || configuration.unjoined ||
+	     has_stray_directory(world) || has_former_journal(world)))
 		world->is_tangled = 1;
 	pacemaker_stop(world);
 }
