@@ -269,7 +269,8 @@ static int has_no_successor(const struct vouch_evidence *evidence)
 	return evidence->witnesses.condition == VOUCH_PRESENT;
 }
 
-/* So it is between `vouch setup` and the first `vouch join`. */
+/* So it is between `vouch setup` and the first `vouch join`, and just after an
+ * upgrade. A replaced CIB may hide a history that the others have begun. */
 static int is_sole_member(const struct vouch_evidence *evidence)
 {
 	/*@
@@ -293,7 +294,8 @@ static int is_sole_member(const struct vouch_evidence *evidence)
 		if (!concurs(evidence, i))
 			return 0;
 	}
-	return is_wal_witness(evidence, evidence->request.candidate);
+	return is_wal_witness(evidence, evidence->request.candidate) &&
+	       cib_is_intact(evidence, evidence->request.candidate);
 }
 
 /* After a cold start, where member `lacking` does not testify. */

@@ -174,6 +174,14 @@ def _(d: Evidence) -> None:
     del d["admissions"][1:]
 
 
+@case("before-the-first-join-with-a-replaced-cib", "veto 700", old.pair)
+def _(d: Evidence) -> None:
+    """n2 may have begun a history, and then removed its records with `vouch leave`."""
+    reinstalled(d)
+    del d["admissions"][1:]
+    d["witnesses"]["doubted"] = 100
+
+
 @case("successor-never-admitted", "veto 712", old.sealed)
 def _(d: Evidence) -> None:
     """n1 would later take itself for the only node with the data."""

@@ -933,7 +933,7 @@ static int is_witnessed(evidence_t *e)
 	       (majority &&
 		(uint32_t)__builtin_popcount(found.by_wal) + least_acknowledgers(e) >= n) ||
 	       (majority && (found.by_either & self) && nobody_else_could_follow(e)) ||
-	       (found.joined == all && (found.by_wal & self) &&
+	       (found.joined == all && (found.by_wal & found.intact & self) &&
 		(ever_admitted(e) & ~self) == 0);
 }
 

@@ -312,7 +312,8 @@ static struct allowed whole_objections[] = {
 	{ "site.ahead", "zero", "site-loss-on-a-node-behind", 0 },
 	{ "site.newer", "zero", "site-take-after-an-older-cib", 0 },
 	{ "witnesses.doubted", "zero",
-	  "witness-uninterrupted-with-a-replaced-cib", 0 },
+	  "witness-uninterrupted-with-a-replaced-cib "
+	  "witness-before-the-first-join-with-a-replaced-cib", 0 },
 	{ "witnesses.sealed_epoch", "zero", "witness-asynchronous-sealed", 0 },
 	{ "offer.contract.k", "zero", "witness-alone-between-voters", 0 },
 };
