@@ -491,7 +491,7 @@ static enum vouch_error_code source_recheck(struct vouch_branching *it,
 					"the old version is running on %s "
 					"(P6-A1). Stop that server",
 					it->config->node);
-	/* A directory that was removed has no commits to lose. */
+	/* Zero: the directory was removed, or is unreadable (see Limits). */
 	if (source->end_lsn == 0 || source->end_lsn == it->upgrade->old_end)
 		return VOUCH_OK;
 	(void)vouch__error_set(
