@@ -130,6 +130,39 @@ static int new_version_began(const struct vouch_evidence *evidence)
 		first.outcome == VOUCH_GRANT_DONE);
 }
 
+static int reports_up_to(const struct vouch_node *node, uint32_t timeline)
+{
+	const uint32_t reported = node->probe.condition == VOUCH_PRESENT
+					  ? node->probe.timeline
+				  : node->stopped.condition == VOUCH_PRESENT
+					  ? node->stopped.timeline
+					  : 0;
+
+	return reported != 0 && reported <= timeline;
+}
+
+/* Returns true if no standby but the candidate can have acknowledged a commit
+ * under the grant. A standby that reports no position may have done so. */
+static int had_no_other_standby(const struct vouch_evidence *evidence,
+				uint32_t g)
+{
+	const struct vouch_contract *contract = &evidence->grants[g].contract;
+
+	/*@
+	  loop invariant 0 <= i <= contract->member_count;
+	  loop invariant \forall integer j; 0 <= j < i ==>
+	    KeepsNoLaterTimeline(evidence, contract->members[j]);
+	  loop assigns i;
+	  loop variant contract->member_count - i;
+	*/
+	for (uint32_t i = 0; i < contract->member_count; i++)
+		if (contract->members[i] != evidence->request.candidate &&
+		    !reports_up_to(&evidence->nodes[contract->members[i]],
+				   evidence->branch.directory.timeline))
+			return 0;
+	return 1;
+}
+
 /* Returns true if the upgraded node claimed the grant for another data
  * directory. The old directory may have a new incarnation too, but then only
  * rule 520 can promote it, and a standby has each of its commits. */
@@ -142,7 +175,8 @@ static int is_upgrade_claim(const struct vouch_evidence *evidence, uint32_t g)
 	return old.known && old.holder == grant->holder &&
 	       old.grant->incarnation[0] != '\0' &&
 	       grant->incarnation[0] != '\0' &&
-	       !vouch__name_equal(old.grant->incarnation, grant->incarnation);
+	       !vouch__name_equal(old.grant->incarnation, grant->incarnation) &&
+	       had_no_other_standby(evidence, g);
 }
 
 static int has_later_wal(const struct vouch_evidence *evidence)

@@ -320,6 +320,30 @@ def _(d):
     d["nodes"][2]["stopped"]["epoch"] = 2
 
 
+@case("back-after-an-open-claim-beside-a-silent-standby", "veto 745", back)
+def _(d):
+    """The grant may be a promotion of the old version, and n3 may have acknowledged its commits."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1]["incarnation"] = "i17"
+    del d["nodes"][2]["stopped"]
+
+
+@case("back-after-an-open-claim-and-a-later-timeline", "veto 745", back)
+def _(d):
+    """n3 has followed a promotion, although it has no row of that epoch yet."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1]["incarnation"] = "i17"
+    d["nodes"][2]["stopped"]["timeline"] += 1
+
+
+@case("back-after-an-open-claim-beside-a-running-standby", "permit", back)
+def _(d):
+    """n3 still runs on the upgrade's timeline."""
+    claimed_by_upgraded_node(d)
+    d["grants"][-1]["incarnation"] = "i17"
+    d["nodes"][2] = fenced()["nodes"][2]
+
+
 @case("back-without-the-grant-of-the-old-primary", "veto 745", back)
 def _(d):
     """Nothing shows which data directory the open grant is for."""

@@ -66,7 +66,23 @@ static struct vouch_judgement furthest(const struct vouch_evidence *evidence);
 static int new_version_began(const struct vouch_evidence *evidence);
 
 /*@
-  requires \valid_read(evidence) && Bounds(evidence);
+  requires \valid_read(node);
+  assigns \nothing;
+  ensures \result != 0 ==> ReportsUpTo(node, timeline);
+*/
+static int reports_up_to(const struct vouch_node *node, uint32_t timeline);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
+  requires g < evidence->grant_count;
+  assigns \nothing;
+  ensures \result != 0 ==> HadNoOtherStandby(evidence, g);
+*/
+static int had_no_other_standby(const struct vouch_evidence *evidence,
+				uint32_t g);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence) && Form(evidence);
   requires g < evidence->grant_count;
   assigns \nothing;
   ensures \result != 0 ==> UpgradeClaim(evidence, g);

@@ -142,8 +142,24 @@
     p->system_id == e->branch.upgrade.new_system_id &&
     (p->id != 0 || !Granted(e, p->first_epoch) || Done(e, p->first_epoch));
 
-  // The upgraded node claimed the grant for another data directory.
+  predicate ReportsUpTo{L}(struct vouch_node *n, integer timeline) =
+    (n->probe.condition == VOUCH_PRESENT &&
+     0 < n->probe.timeline <= timeline) ||
+    (n->stopped.condition == VOUCH_PRESENT &&
+     0 < n->stopped.timeline <= timeline);
+
+  predicate KeepsNoLaterTimeline{L}(struct vouch_evidence *e, integer i) =
+    i == e->request.candidate ||
+    ReportsUpTo(&e->nodes[i], e->branch.directory.timeline);
+
+  predicate HadNoOtherStandby{L}(struct vouch_evidence *e, integer g) =
+    \forall integer j; 0 <= j < e->grants[g].contract.member_count ==>
+      KeepsNoLaterTimeline(e, e->grants[g].contract.members[j]);
+
+  // The upgraded node claimed the grant for another data directory, and no
+  // standby that the revert discards has followed that grant.
   predicate UpgradeClaim{L}(struct vouch_evidence *e, integer g) =
+    HadNoOtherStandby(e, g) &&
     \exists integer o; 0 <= o < e->grant_count &&
       e->grants[o].epoch == e->branch.upgrade.epoch &&
       e->grants[o].holder == e->grants[g].holder &&
