@@ -477,6 +477,21 @@ static enum vouch_error_code later_claim_check(struct vouch_branching *it)
 		"start all nodes");
 }
 
+/* A directory that exists but cannot be read may have later commits. */
+static enum vouch_error_code source_removed_check(struct vouch_branching *it)
+{
+	const char *pgdata = it->upgrade->from.pgdata;
+
+	if (access(pgdata, F_OK) != 0 && errno == ENOENT)
+		return VOUCH_OK;
+	return vouch__error_set(
+		it->error, VOUCH_E_STATE,
+		"could not read the old data directory %.300s, which may have "
+		"commits that the new version lacks (P6-S1). Make that "
+		"directory readable. To give up its commits, remove it",
+		pgdata);
+}
+
 /* An operator may have run the old version since rule 754 held. The new version
  * would lack those commits (P6-S1). */
 static enum vouch_error_code source_recheck(struct vouch_branching *it,
@@ -491,8 +506,9 @@ static enum vouch_error_code source_recheck(struct vouch_branching *it,
 					"the old version is running on %s "
 					"(P6-A1). Stop that server",
 					it->config->node);
-	/* Zero: the directory was removed, or is unreadable (see Limits). */
-	if (source->end_lsn == 0 || source->end_lsn == it->upgrade->old_end)
+	if (source->end_lsn == 0)
+		return source_removed_check(it);
+	if (source->end_lsn == it->upgrade->old_end)
 		return VOUCH_OK;
 	(void)vouch__error_set(
 		it->error, VOUCH_E_STATE,

@@ -63,6 +63,12 @@ def resumed(report):
         prepare(it)
         anew.killed(it, "n1", UPGRADE + " --yes", "", '"outcome":"open"\nrename mark')
         commit_manually(it, OLD)
+        it.on("n1", "chmod", "0", PGDATA + "/pg_wal")
+        done = typed(it, "n1", UPGRADE)
+        if not report.check("resumed: an unreadable old directory is not taken for a removed one", done.returncode != 0 and
+                            "not read the old data directory" in said(done), said(done)):
+            return
+        it.on("n1", "chmod", "700", PGDATA + "/pg_wal")
         done = typed(it, "n1", UPGRADE)
         if not report.check("resumed: the outdated conversion is not used", done.returncode != 0 and
                             "has run since pg_upgrade read it" in said(done), said(done)):
