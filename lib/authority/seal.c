@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/seal.h"
 
+#include "common/timelines.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "records/peers/testimony.h"
@@ -275,4 +276,53 @@ enum vouch_answer vouch__seal_is_passed(struct vouch_context *context,
 		return goes_on(context, &seal, end);
 	return heard == VOUCH_YES && newest <= seal.epoch ? VOUCH_YES :
 							    VOUCH_UNKNOWN;
+}
+
+/* A backup that was recovered to an earlier point does not count. */
+static int forks_after(const struct vouch_directory *directory,
+		       const struct vouch_cluster_seal *seal)
+{
+	const struct vouch_timelines history = VOUCH_TIMELINES_OF(directory);
+	const uint32_t at = vouch__timelines_index(&history, seal->timeline);
+
+	return at < history.count &&
+	       history.ancestors[at].end_lsn > seal->record_lsn;
+}
+
+static int is_shared_passed(struct vouch_context *context,
+			    const struct vouch_directory *directory,
+			    const struct vouch_cluster_seal *seal,
+			    struct vouch_deadline deadline)
+{
+	uint64_t newest, happened;
+
+	(void)newest_find(context, deadline, &newest, &happened);
+	if (happened != seal->epoch)
+		return 0;
+	if (directory->timeline == seal->timeline)
+		return goes_on(context, seal, directory->log_end) == VOUCH_YES;
+	return newest == seal->epoch && vouch__cib_is_whole(context) &&
+	       forks_after(directory, seal);
+}
+
+enum vouch_error_code
+vouch__seal_shared_check(struct vouch_context *context, const char *incarnation,
+			 const struct vouch_directory *directory,
+			 struct vouch_deadline deadline, int *is_passed,
+			 struct vouch_error *error)
+{
+	struct vouch_cluster_seal seal;
+
+	*is_passed = 0;
+	VOUCH_TRY(cluster_read(context, deadline, &seal, error));
+	if (strcmp(seal.node, context->config->node) != 0 ||
+	    strcmp(seal.incarnation, incarnation) == 0 ||
+	    !is_shared_passed(context, directory, &seal, deadline))
+		return VOUCH_OK;
+	*is_passed = 1;
+	seal.unbroken = VOUCH_NO;
+	VOUCH_TRY(cluster_do(context, deadline, NULL, &seal, error));
+	return context->cluster_ops->grant_close(context->cluster, deadline,
+						 seal.epoch,
+						 VOUCH_GRANT_DISOWNED, 0, error);
 }

@@ -64,6 +64,17 @@ enum vouch_error_code vouch__context_open(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code
+vouch__context_open_cluster(struct vouch_context *context,
+			    struct vouch_deadline deadline,
+			    struct vouch_error *error)
+{
+	VOUCH_TRY(vouch__privilege_lower(context->config, error));
+	if (context->cluster_ops)
+		cluster_open(context, deadline);
+	return VOUCH_OK;
+}
+
 void vouch__context_close(struct vouch_context *context)
 {
 	if (context->asks)

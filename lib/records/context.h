@@ -48,6 +48,12 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__context_open(struct vouch_context *context,
 		    const struct vouch_config *config, int writable,
 		    struct vouch_deadline deadline, struct vouch_error *error);
+/* After vouch__context_open() has failed, this opens only the connection to the
+ * cluster manager, if there is one. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__context_open_cluster(struct vouch_context *context,
+			    struct vouch_deadline deadline,
+			    struct vouch_error *error);
 void vouch__context_close(struct vouch_context *context);
 
 /* Until vouch__context_look_end(), all observers of the cluster report the

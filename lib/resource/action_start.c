@@ -77,6 +77,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 		agent_log(why);
 		agent->comes_back = 0;
 	}
+	agent_shared_seal_check(agent, context, start->incarnation, &directory);
 	agent_passed_look(agent, context, directory.timeline,
 			  directory.log_end);
 	VOUCH_TRY(vouch__contract_settle(context, &agent->config,
@@ -302,6 +303,8 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	int managed, has_score;
 
 	code = agent_context_open(agent, &context, &error);
+	if (code != VOUCH_OK)
+		agent_stateless_check(agent, &context);
 	has_score = code == VOUCH_OK && agent_kept_score_take(agent);
 	if (code == VOUCH_OK &&
 	    agent_down_for_history(agent, &context, &held)) {

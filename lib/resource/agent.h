@@ -283,9 +283,9 @@ int agent_notify_is_left_for_later(void);
 
 /* --- periodic_work.c --- */
 
-/* Both record the other members' WAL positions (records/peers/peer_positions.h), the
- * second only once a minute. The first reports the reason and returns false if
- * the record cannot be written. */
+/* Both record the other members' WAL positions
+ * (records/peers/peer_positions.h), the second only once a minute. The first
+ * reports the reason and returns false if the record cannot be written. */
 int agent_note_others(struct agent *agent);
 void agent_note_when_due(struct agent *agent);
 /* Raises the mark to another timeline, if the server's history contains the
@@ -337,6 +337,13 @@ void agent_passed_look(struct agent *agent, struct vouch_context *context,
 void agent_running_look(struct agent *agent, struct vouch_context *context,
 			const struct vouch_local *local);
 void agent_standby_look(struct agent *agent, const struct vouch_local *local);
+/* These revoke such a seal of an earlier incarnation: the data directory was
+ * copied, or the state directory was lost. The second is for a context that
+ * could not be opened, because the state directory is unusable. */
+void agent_shared_seal_check(struct agent *agent, struct vouch_context *context,
+			     const char *incarnation,
+			     const struct vouch_directory *directory);
+void agent_stateless_check(struct agent *agent, struct vouch_context *context);
 
 /* --- refused_reads.c --- */
 
@@ -360,8 +367,8 @@ void agent_veto_keep(struct vouch_context *context, struct agent *agent,
 /* Does the same after a promotion that was permitted and failed. */
 void agent_failure_keep(struct vouch_context *context, struct agent *agent,
 			const struct vouch_attempt_result *result);
-/* Takes the steps of a row of records/authority/veto_records.h. `next` is the node to try
- * instead, or empty. */
+/* Takes the steps of a row of records/authority/veto_records.h. `next` is the
+ * node to try instead, or empty. */
 void agent_steps_take(struct vouch_context *context,
 		      struct vouch_deadline deadline, const char *request_id,
 		      const char *next, int steps);

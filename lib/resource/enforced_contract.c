@@ -25,6 +25,11 @@
 /* A blocked write must not keep the monitor from reporting its result. */
 enum { DISOWN_MS = 5000, LOOK_MS = 4000 };
 
+#define WAL_AFTER_SEAL                                                         \
+	"P6-A1: this node has WAL after its recorded final position (seal), "  \
+	"and no node was promoted since. So this server accepted writes. "     \
+	"That seal and its epoch are no longer valid as evidence"
+
 static void log_disown(struct agent *agent, enum vouch_answer *recorded)
 {
 	struct vouch_deadline deadline = agent_within(agent, DISOWN_MS);
@@ -220,10 +225,33 @@ void agent_passed_look(struct agent *agent, struct vouch_context *context,
 		return;
 	(void)seal_give_up(agent, context, epoch);
 	epoch_give_up(agent, context, epoch);
-	agent_log("P6-A1: this node has WAL after its recorded final position "
-		  "(seal), and no node was promoted since. So this server "
-		  "accepted writes. That seal and its epoch are no longer "
-		  "valid as evidence");
+	agent_log(WAL_AFTER_SEAL);
+}
+
+void agent_shared_seal_check(struct agent *agent, struct vouch_context *context,
+			     const char *incarnation,
+			     const struct vouch_directory *directory)
+{
+	struct vouch_error error = { 0 };
+	int is_passed;
+
+	if (vouch__seal_shared_check(context, incarnation, directory,
+				     agent->deadline, &is_passed,
+				     &error) != VOUCH_OK)
+		agent_log(error.text);
+	if (is_passed)
+		agent_log(WAL_AFTER_SEAL);
+}
+
+void agent_stateless_check(struct agent *agent, struct vouch_context *context)
+{
+	struct vouch_directory directory;
+
+	if (vouch__context_open_cluster(context, agent->deadline,
+					VOUCH_IGNORED) == VOUCH_OK &&
+	    agent->engine->directory_observe(&agent->config, &directory,
+					     VOUCH_IGNORED) == VOUCH_OK)
+		agent_shared_seal_check(agent, context, "", &directory);
 }
 
 static int is_disowned(struct agent *agent, struct vouch_context *context,
@@ -264,9 +292,10 @@ void agent_converted_check(struct agent *agent, struct vouch_context *context)
 	    directory.log_end == upgrade->old_end ||
 	    is_disowned(agent, context, upgrade->epoch))
 		return;
-	agent_log("P6-S1: the old version has run on this node since "
-		  "pg_upgrade read it, and may have commits that no standby "
-		  "has. Its seal and its epoch are no longer valid as evidence");
+	agent_log(
+		"P6-S1: the old version has run on this node since "
+		"pg_upgrade read it, and may have commits that no standby "
+		"has. Its seal and its epoch are no longer valid as evidence");
 	if (vouch__records_seal(context->journal, &seal, &error) == VOUCH_OK &&
 	    vouch__seal_break(context, upgrade->epoch, seal.incarnation,
 			      agent_within(agent, DISOWN_MS), &sealed,

@@ -12,8 +12,10 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from anew import NODES  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from promotions import AS_POSTGRES, PLAINLY, ask_again, asked, ended, open_rules, primary, show  # noqa: E402
+from signing import sign  # noqa: E402
 
 DIRECTORY = "/var/lib/postgresql/vouch"
+STATE = "/var/lib/vouch/pgsql"
 PG_CTL = PG_BIN + "pg_ctl"
 
 
@@ -143,6 +145,53 @@ def found_grown(report):
         comes_back(it, report, "found grown", node, others[0], 78)
 
 
+def without_records(report, name, damage, promotes, is_replaced):
+    """The last primary ran manually and is stopped again. Its agent cannot match the data directory with a seal in its journal."""
+    with lab("s" + name[0]) as it:
+        node = primary(it)
+        other = next(n for n in NODES if n != node)
+        epoch = show(it, node)["epoch"]
+        disable(it)
+        if promotes:
+            it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-l", "/var/log/postgresql/by-hand.log", "-w", "start", timeout=60)
+            it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-w", "promote", timeout=60)
+            it.sql(node, "set synchronous_commit = local; insert into acked values (80, 1)")
+        else:
+            written_by_hand(it, node, 80)
+        it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-m", "fast", "-w", "stop", timeout=60)
+        it.on(node, "sh", "-ec", damage)
+        enable(it)
+        it.wait_for("the agents have started", lambda: it.promoted() or ended(it, other, epoch) == "disowned" and
+                    it.sql(other, "select 1") == "1")
+        it.on(other, "crm_resource", "--wait", check=False, timeout=120)
+        if not report.check("seal: %s: no node is promoted (P6-S1)" % name, it.promoted() is None, it.promoted()):
+            return
+        if is_replaced:
+            status = it.on(other, "vouch", "status", check=False).stdout
+            report.check("seal: %s: the status names the node with the commit" % name,
+                         "run on %s:\n    vouch accept-loss" % node in status, status)
+            done = sign(it, node, "vouch accept-loss --reason=test", node)
+            if not report.check("seal: %s: that command succeeds" % name, done.returncode == 0, done.stdout):
+                return
+        else:
+            it.on(node, "chmod", "700", STATE)
+            it.on(node, "crm_resource", "--cleanup", "--resource", "pgsql")
+        report.check("seal: %s: every node gets the commit" % name, it.becomes(lambda: all(has_row(it, n, 80) for n in NODES)))
+
+
+def unusable_state(report):
+    without_records(report, "unusable state directory", "chmod 750 " + STATE, promotes=True, is_replaced=False)
+
+
+def lost_state(report):
+    without_records(report, "lost state directory", "rm -r " + STATE, promotes=False, is_replaced=True)
+
+
+def copied_directory(report):
+    copy = "cp -a {0} /var/lib/copy; find {0} -mindepth 1 -delete; cp -a /var/lib/copy/. {0}".format(DIRECTORY)
+    without_records(report, "copied data directory", copy, promotes=True, is_replaced=True)
+
+
 def found_by_monitor(report):
     """Demoted and sealed, a standby that Pacemaker only watches, and then promoted by hand: the next monitor says so, which
     is one that mostly needs no root."""
@@ -170,4 +219,5 @@ def found_by_monitor(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"found-running": found_running, "found-grown": found_grown, "found-by-monitor": found_by_monitor}))
+    sys.exit(main({"found-running": found_running, "found-grown": found_grown, "found-by-monitor": found_by_monitor,
+                   "unusable-state": unusable_state, "lost-state": lost_state, "copied-directory": copied_directory}))
