@@ -283,6 +283,52 @@ static void witness_returns(struct vouch_refused *refused)
 
 /* --- no change would help --- */
 
+/* Returns the finding of a disowned epoch whose holder runs as another
+ * incarnation, or NULL. */
+static const struct vouch_finding *
+replaced_holder_find(const struct vouch_refused *refused)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+
+	if (!vouch__managed(evidence) ||
+	    (refused->lead->reason != VOUCH_R_DISOWNED &&
+	     refused->lead->reason != VOUCH_R_LINEAGE_ROGUE))
+		return NULL;
+	VOUCH_EACH (finding, refused->verdict->findings,
+		    refused->verdict->finding_count) {
+		const struct vouch_probe *probe;
+		struct vouch_grant_view view;
+
+		if (finding->reason != VOUCH_R_DISOWNED)
+			continue;
+		probe = &evidence->nodes[finding->node_b].probe;
+		view = vouch__grant_of(evidence, (uint64_t)finding->value[0]);
+		if (view.known && probe->in_recovery == VOUCH_YES &&
+		    strcmp(probe->incarnation, view.grant->incarnation) != 0)
+			return finding;
+	}
+	return NULL;
+}
+
+static void holder_replaced(struct vouch_refused *refused,
+			    const struct vouch_finding *finding)
+{
+	const char *name = vouch__refused_name(refused, finding->node_b);
+	char from[VOUCH_FROM_SIZE];
+
+	(void)vouch__refused_finding(finding, from);
+	vouch__summary_say(refused->summary, from,
+			   "The data directory or the state directory on %s "
+			   "was replaced, so vouch cannot prove that %s still "
+			   "has every commit.",
+			   name, name);
+	vouch__summary_say(refused->summary, from,
+			   "To continue with the data on %s, run on %s:", name,
+			   name);
+	vouch__summary_type(refused->summary, name, "vouch accept-loss");
+	brief_set(refused, "Check ", name, "");
+}
+
 static void reason_mend(struct vouch_refused *refused)
 {
 	const struct vouch_refused_reason *row =
@@ -402,11 +448,18 @@ static void loss_offer(struct vouch_refused *refused)
 
 void vouch__refused_advise(struct vouch_refused *refused)
 {
+	const struct vouch_finding *replaced = replaced_holder_find(refused);
 	const struct vouch_remedy *set = refused->easiest;
 	char from[VOUCH_FROM_SIZE] = "";
 
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
+	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)
+		vouch__summary_say(
+			refused->summary, "rule 240 PEER_NEVER_SEEN",
+			"If %s is permanently lost, see \"Two nodes\" in "
+			"fencing.md in the manual.",
+			vouch__refused_name(refused, refused->lead->node));
 	if (refused->lead->reason == VOUCH_R_WRITABLE)
 		writes_already(refused);
 	else if (refused->lead->reason == VOUCH_R_FENCING_PENDING)
@@ -418,6 +471,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 		another_tell(refused, set->changes[0].node, from);
 	else if (refused->lead->rule == VOUCH_RULE_WITNESSED)
 		witness_returns(refused);
+	else if (replaced)
+		holder_replaced(refused, replaced);
 	else if (refused->last_returns)
 		last_returns(refused);
 	else if (set)

@@ -268,6 +268,40 @@ def pair(report):
                      done.stdout)
 
 
+def survivor(report):
+    """The manual's steps for one of two nodes that has restarted while its peer is lost."""
+    conf = "/etc/corosync/corosync.conf"
+    with lab("wv", "--frugal", "--nodes", "2") as it:
+        lost, left = roles(it)
+        commit(it, lost, "before", 100)
+        power(it, "off", lost)
+        it.wait_for(left + " takes over", lambda: it.promoted() == left)
+        power(it, "off", left)
+        power(it, "on", left)
+        it.wait_for("the quorum is unblocked", lambda: it.on(left, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"))
+        it.wait_for("the standby runs", lambda: it.sql(left, "select pg_is_in_recovery()") == "t")
+        report.check("survivor: status refers to the manual", it.becomes(lambda: "fencing.md" in it.on(left, "vouch", "status").stdout))
+
+        it.on(left, "cp", conf, "/var/lib/corosync.conf")
+        it.on(left, "perl", "-0pi", "-e", r"s/node \{\s*name: %s.*?\}//s; s/(two_node|expected_votes):[^\n]*//g" % lost, conf)
+        power(it, "off", left)
+        power(it, "on", left)
+        it.wait_for("the loss can be accepted", lambda: it.on(left, "vouch", "accept-loss", "--dry-run"))
+        report.check("survivor: no promotion without a confirmation (P6-S1)", it.promoted() is None)
+        done = signing.sign(it, left, "vouch accept-loss", left)
+        if not report.check("survivor: vouch accept-loss promotes it", done.returncode == 0 and it.promoted() == left, done.stdout):
+            return
+        it.run("wait", "idle", "--timeout", "60")
+        it.contract_set(left, "--k=0", "--reason=alone")
+        commit(it, left, "alone", 100)
+
+        it.on(left, "cp", "/var/lib/corosync.conf", conf)
+        power(it, "off", left)
+        power(it, "on", left, lost)
+        report.check("survivor: the peer returns as a standby, and has every commit", it.becomes(
+            lambda: it.promoted() == left and rows(it, lost, "before") + rows(it, lost, "alone") == 200))
+
+
 def minority(report):
     """A contract that is lowered on one of three members cannot be known to the others, so status warns."""
     warning = "may not know of the newest promotion"
@@ -290,4 +324,4 @@ def minority(report):
 
 if __name__ == "__main__":
     sys.exit(main({"synchronous": synchronous, "asynchronous": asynchronous, "erased": erased, "raised": raised,
-                   "pair": pair, "minority": minority}))
+                   "pair": pair, "survivor": survivor, "minority": minority}))

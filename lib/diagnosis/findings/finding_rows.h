@@ -400,6 +400,8 @@ ROW(detect_stopped_without_last, ONCE, FIRST_LINE(155, "stopped"),
 	      "target-role=Stopped.",
 	      "If PostgreSQL was started manually on @l since, bring @l online "
 	      "first. A standby would be promoted without those commits.",
+	      "If an unfinished vouch command stopped the database, resume that"
+	      " command on the node where it ran.",
 	      "Otherwise, to start the database, run:" },
     .command = "crm_resource --resource @R --meta --delete-parameter target-role",
     .from = "cluster: target-role")
