@@ -423,7 +423,8 @@ static uint64_t beginning_read(struct agent *agent,
 	vouch__history_own(context, &own);
 	if (vouch__new_history_read(context, history, &error) != VOUCH_OK)
 		agent_log(error.text);
-	if (history->epoch < own.first_epoch || history->epoch < joined ||
+	if (vouch__beginning_is_void(&own, joined, history->epoch,
+				     history->system_id) ||
 	    (history->epoch > joined && is_cib_of_another(agent, context)))
 		history->epoch = 0;
 	if (history->epoch != 0)

@@ -244,6 +244,23 @@ def older_cib_after_upgrade(report):
                      not major.having(it, PGDATA), done.stderr)
 
 
+def revert_under_older_cib(report):
+    """Only the node's copy has the upgrade's record, and the revert is killed when its claim has ended that copy's history."""
+    with lab("hr", "--frugal", stage=major.stage()) as it:
+        all_ready(it)
+        major.home_give(it)
+        it.sql("n1", "create table t (tag text)")
+        commit(it, "n1", "old")
+        cib_save(it, "old")
+        anew.succeeded(report, "revert: the upgrade succeeds", major.typed(it, "n1", major.UPGRADE))
+        cib_push(it, "n1", "old")
+        it.wait_for("Pacemaker has stopped the primary", lambda: not primary_of(it))
+        it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
+        anew.killed(it, "n1", major.BACK + " --yes --reason=test", "n1", '"outcome":"disowned"\nsend')
+        anew.succeeded(report, "revert: the command is resumed", major.typed(it, "n1", major.BACK))
+        report.check("revert: the old version has its commit", major.all_run(it, major.OLD) and has(it, "old"))
+
+
 def older_cib_after_former_upgrade(report):
     """An earlier release restores a backup and upgrades. Its journals name no history, and the older CIB names the restore."""
     present = major.stage()
@@ -314,5 +331,6 @@ if __name__ == "__main__":
                    "older-cib-after-leave": older_cib_after_leave,
                    "resource-after-interrupted-leave": resource_after_interrupted_leave,
                    "older-cib-after-upgrade": older_cib_after_upgrade,
+                   "revert-under-older-cib": revert_under_older_cib,
                    "older-cib-after-former-upgrade": older_cib_after_former_upgrade,
                    "older-cib-after-interruption": older_cib_after_interruption}))

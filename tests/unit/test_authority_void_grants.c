@@ -144,9 +144,9 @@ static void what_this_journal_never_asked_for_stays_open(void **state)
 	}
 }
 
-/* Only the grant of a confirmed loss gives way. Any other one that passes over
- * a promotion stays a contradiction for rule 150. */
-static void a_lost_confirmation_follows_a_later_promotion(void **state)
+/* Only a void grant gives way. An open one that passes over a promotion stays a
+ * contradiction for rule 150. */
+static void a_lost_void_grant_follows_a_later_promotion(void **state)
 {
 	struct vouch_cluster_grant own = world_grant(1002, "n3", VOUCH_GRANT_VOID);
 	const struct vouch_cluster_grant done = world_grant(4, "n1", VOUCH_GRANT_DONE);
@@ -157,15 +157,15 @@ static void a_lost_confirmation_follows_a_later_promotion(void **state)
 	(void)state;
 	own.follows = 3;
 	assert_int_equal(vouch__journal_open(&trial.config, 1, &journal, &error), VOUCH_OK);
-	for (int is_loss = 0; is_loss < 2; is_loss++) {
+	for (int is_void = 0; is_void < 2; is_void++) {
 		uint32_t count = VOUCH_GRANTS_MAX;
 
-		strcpy(own.request_id, is_loss ? "taken-loss" : "r");
+		own.outcome = is_void ? VOUCH_GRANT_VOID : VOUCH_GRANT_OPEN;
 		assert_int_equal(vouch__record_grant(journal, &own, &error), VOUCH_OK);
 		assert_int_equal(vouch__records_follow(journal, &done, 1, &error), VOUCH_OK);
 		assert_int_equal(vouch__records_grants(journal, known, &count, &error), VOUCH_OK);
 		assert_int_equal(known[0].epoch, 1002);
-		assert_int_equal(known[0].follows, is_loss ? 4 : 3);
+		assert_int_equal(known[0].follows, is_void ? 4 : 3);
 	}
 	vouch__journal_close(journal);
 }
@@ -175,7 +175,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(forty_in_a_row_and_then_one_that_succeeds,
 				       begin),
-		cmocka_unit_test_setup(a_lost_confirmation_follows_a_later_promotion, begin),
+		cmocka_unit_test_setup(a_lost_void_grant_follows_a_later_promotion, begin),
 		cmocka_unit_test_setup(an_open_grant_is_never_passed_over, begin),
 		cmocka_unit_test_setup(
 			a_journal_that_was_away_learns_that_they_were_void,

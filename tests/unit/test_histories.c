@@ -273,6 +273,20 @@ static void test_which_directory_starts(void **state)
 			 VOUCH_DIRECTORY_SUPERSEDED);
 }
 
+static void test_which_beginning_is_void(void **state)
+{
+	const struct vouch_history own = { .id = 33,
+					   .first_epoch = 5,
+					   .system_id = 17 };
+
+	(void)state;
+	assert_false(vouch__beginning_is_void(&own, 5, 5, 17));
+	assert_false(vouch__beginning_is_void(&own, 5, 8, 15));
+	assert_true(vouch__beginning_is_void(&own, 0, 3, 17));
+	assert_true(vouch__beginning_is_void(&none, 5, 3, 17));
+	assert_true(vouch__beginning_is_void(&own, 5, 5, 15));
+}
+
 #define TEST(name) cmocka_unit_test_setup(test_##name, lists_empty)
 
 int main(void)
@@ -290,6 +304,7 @@ int main(void)
 		TEST(an_adoption_needs_no_primary),
 		TEST(a_row_from_before_the_adoption),
 		TEST(which_testimony_fills_a_gap),
+		TEST(which_beginning_is_void),
 		TEST(which_directory_starts),
 	};
 

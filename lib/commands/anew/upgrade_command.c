@@ -169,10 +169,14 @@ static void goal_select(struct upgrading *it)
 enum vouch_error_code upgrade_switch(void *state)
 {
 	struct upgrading *it = state;
-	enum vouch_error_code code;
+	/* The record may be this node's copy, under an older CIB. The claim
+	 * ends that copy's history, and a resumed command needs the record. */
+	enum vouch_error_code code =
+		vouch__upgrade_write(&it->anew.context, &it->record, it->error);
 
 	goal_select(it);
-	code = anew_stop(&it->anew);
+	if (code == VOUCH_OK)
+		code = anew_stop(&it->anew);
 	if (code == VOUCH_OK)
 		code = anew_claim(&it->anew);
 	if (code == VOUCH_OK)

@@ -158,31 +158,6 @@ int vouch__grant_is_taken(const struct vouch_cluster_grant *grant)
 	return vouch__starts_with(grant->request_id, VOUCH_TAKEN);
 }
 
-/* The void grant of a confirmed loss skips numbers. If an older CIB has lost
- * it, a promotion may have used one of them since. That promotion is a fact,
- * and the void grant gave no authority, so it follows that promotion from now
- * on.
- */
-static int predecessor_correct(struct vouch_cluster_grant *known,
-			       const struct vouch_cluster_grant *grants,
-			       uint32_t count)
-{
-	const uint64_t before = known->follows;
-
-	if (known->outcome != VOUCH_GRANT_VOID || before == 0 ||
-	    !vouch__grant_is_taken(known))
-		return 0;
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == known->epoch)
-			return 0;
-		if (grants[i].outcome == VOUCH_GRANT_DONE &&
-		    known->follows < grants[i].epoch &&
-		    grants[i].epoch < known->epoch)
-			known->follows = grants[i].epoch;
-	}
-	return known->follows != before;
-}
-
 enum vouch_error_code
 vouch__records_follow(struct vouch_journal *journal,
 		      const struct vouch_cluster_grant *grants, uint32_t count,
@@ -205,7 +180,7 @@ vouch__records_follow(struct vouch_journal *journal,
 	for (uint32_t i = 0; i < known_count; i++) {
 		if (is_passed_over(&known[i], grants, count))
 			known[i].outcome = VOUCH_GRANT_VOID;
-		else if (!predecessor_correct(&known[i], grants, count))
+		else if (!vouch__predecessor_correct(&known[i], grants, count))
 			continue;
 		VOUCH_TRY(vouch__record_grant(journal, &known[i], error));
 	}

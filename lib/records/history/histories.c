@@ -313,6 +313,33 @@ vouch__history_step(const struct vouch_history *present,
 	return VOUCH_HISTORY_STAY;
 }
 
+int vouch__predecessor_correct(struct vouch_cluster_grant *known,
+			       const struct vouch_cluster_grant *cib,
+			       uint32_t count)
+{
+	const uint64_t before = known->follows;
+	uint64_t follows = before;
+
+	if (known->outcome != VOUCH_GRANT_VOID || before == 0)
+		return 0;
+	VOUCH_EACH (grant, cib, count) {
+		if (grant->epoch == known->epoch)
+			return 0;
+		if (vouch__cluster_grant_happened(grant) &&
+		    follows < grant->epoch && grant->epoch < known->epoch)
+			follows = grant->epoch;
+	}
+	known->follows = follows;
+	return follows != before;
+}
+
+int vouch__beginning_is_void(const struct vouch_history *own, uint64_t joined,
+			     uint64_t epoch, uint64_t system_id)
+{
+	return epoch < own->first_epoch || epoch < joined ||
+	       (epoch == own->first_epoch && system_id != own->system_id);
+}
+
 int vouch__history_is_left_over(const struct vouch_grant_list *journal,
 				const struct vouch_grant_list *cib)
 {

@@ -114,6 +114,20 @@ vouch__history_step(const struct vouch_history *present,
 int vouch__history_is_left_over(const struct vouch_grant_list *journal,
 				const struct vouch_grant_list *cib);
 
+/* A void grant may skip epoch numbers. If an older CIB has lost that grant, a
+ * promotion may have used one of those numbers since. That promotion is a fact,
+ * and the void grant gave no authority. So the journal's copy, `known`, follows
+ * that promotion from now on. Returns true if it has changed `known`. */
+int vouch__predecessor_correct(struct vouch_cluster_grant *known,
+			       const struct vouch_cluster_grant *cib,
+			       uint32_t count);
+
+/* Returns true if the CIB's record of where a history began is older than this
+ * node's history, or is of another setup that used the same epoch number.
+ * `joined` is the first epoch of the last history that this node has joined. */
+int vouch__beginning_is_void(const struct vouch_history *own, uint64_t joined,
+			     uint64_t epoch, uint64_t system_id);
+
 /* The configured data directory, beside the one of this node's incarnation. */
 struct vouch_directory_choice {
 	uint64_t system_id;

@@ -120,6 +120,10 @@ static enum vouch_history_step history_settle(struct world *world, uint8_t node)
 	struct granted granted;
 	enum vouch_history_step step;
 
+	granted_read(world, node, &granted);
+	if (granted.cib.count == world->cib.is.grants.count &&
+	    granted.journal.count == journal->count)
+		return VOUCH_HISTORY_STAY;
 	granted_find(world, node, &granted);
 	step = vouch__history_step(&granted.present, &granted.all_of_journal,
 				   &granted.all_of_cib, &sight);
@@ -169,6 +173,7 @@ static void grants_follow(struct world *world, uint8_t node)
 			grants_put(world, &files->journal, held.number,
 				   held.outcome);
 	}
+	grants_correct(world, &files->journal, &granted.cib);
 	newest = grants_last(world, &files->journal, STANDING).number;
 	if (is_seen_writing(world, newest)) {
 		files->witnessed = world->grants[newest].epoch;
@@ -291,7 +296,9 @@ int agent_start(struct world *world, uint8_t node)
 		wanted = own.system_id;
 	else if (self->files.joined)
 		wanted = world->records[self->files.life.mark].system;
-	if (begun && begun >= own.first_epoch && begun >= self->files.joined &&
+	if (begun &&
+	    !vouch__beginning_is_void(&own, self->files.joined, begun,
+				      world->records[cib->anew.first].system) &&
 	    (self->files.joined == begun ||
 	     granted.cib.count == cib->grants.count)) {
 		wanted = world->records[cib->anew.first].system;

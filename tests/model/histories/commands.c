@@ -31,7 +31,7 @@ static void resource_disable(struct world *world)
 static void files_remove(struct node *node)
 {
 	node->files = (struct files){ 0 };
-	node->tells = 0;
+	node->tells = node->marker = 0;
 }
 
 int run_leave(struct world *world, uint8_t node)
@@ -102,6 +102,7 @@ int run_setup(struct world *world, uint8_t node, int by_hand)
 	} else if (!grant) {
 		if (!is_seeded(world, BUG_NO_IDS))
 			self->files = (struct files){ 0 };
+		self->marker = 0;
 		life_settle(world, node, self->place);
 		if (!decide(world, node, VOUCH_KIND_ADOPTION) ||
 		    !(grant = grant_claim(world, node)))
@@ -406,6 +407,7 @@ static int version_switch(struct world *world, uint8_t node, enum phase phase)
 	struct upgrade upgrade = upgrade_read(world, node);
 
 	if (world->nodes[node].files.progress.step != RECORDED) {
+		world->cib.is.upgrade = upgrade;
 		if (!branch_record(world, node, phase == UPGRADED))
 			return 1;
 		STEP(world);

@@ -64,8 +64,9 @@ void power_on(struct world *world, uint8_t node)
 		*shared = *own;
 	world->nodes[node].is_up = 1;
 	/* The probe of such a standby publishes, also if the resource is
-	 * disabled. */
-	world->nodes[node].tells = shared->is.has_resource &&
+	 * disabled. The earlier release publishes nothing. */
+	world->nodes[node].tells = !world->is_earlier_release &&
+				   shared->is.has_resource &&
 				   !(shared->is.unjoined >> node & 1) &&
 				   world->nodes[node].files.is_stopped_standby;
 	if (is_quorate(world))

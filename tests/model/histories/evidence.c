@@ -73,6 +73,17 @@ static void node_show(const struct world *world, uint8_t n)
 					   VOUCH_RESULT_OK, VOUCH_NO };
 	memset(probe, 0, offsetof(struct vouch_probe, history));
 	probe->epoch = probe->epoch_timeline = 0;
+	node->stopped = (struct vouch_stopped){ 0 };
+	/* The world in `..` has these records for a promotion. */
+	if (evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK && from->tells &&
+	    from->server == DOWN && from->files.is_stopped_standby)
+		node->stopped = (struct vouch_stopped){
+			.condition = VOUCH_PRESENT,
+			.order = PROBED,
+			.epoch = world->grants[head->row].epoch,
+			.timeline = head->timeline,
+			.end_lsn = end_of(world, head_of(world, n)),
+		};
 	if (from->server == DOWN)
 		return;
 	probe->condition = VOUCH_PRESENT;
@@ -116,7 +127,7 @@ static void grant_show(const struct world *world, struct held held,
 		numbers[evidence.grant_count++] = held.number;
 	to->source = source;
 	to->epoch = from->epoch;
-	to->follows = from->follows;
+	to->follows = held.follows;
 	to->holder = from->holder;
 	to->outcome = held.outcome;
 	name_show(from->incarnation, to->incarnation);
@@ -140,7 +151,8 @@ static void rows_show(const struct world *world, uint8_t node)
 	evidence.rows = (struct vouch_rows){ VOUCH_PRESENT, TAIL_READ };
 	if (!evidence.nodes[node].probe.epoch)
 		return;
-	grant_show(world, (struct held){ head->row, VOUCH_GRANT_DONE },
+	grant_show(world,
+		   (struct held){ head->row, VOUCH_GRANT_DONE, grant->follows },
 		   VOUCH_SOURCE_LOG);
 	evidence.contract_count = 1;
 	row->epoch = row->serial = grant->epoch;

@@ -18,6 +18,7 @@ struct vouch_grant_list grants_show(const struct world *world,
 
 		to->epoch = from->epoch;
 		to->outcome = grants->at[i].outcome;
+		to->follows = grants->at[i].follows;
 		to->history = from->history;
 		to->run = grants->at[i].number;
 		name_show(from->holder + 1, to->holder);
@@ -40,7 +41,8 @@ struct grants grants_sift(const struct vouch_history *present,
 						    source, node);
 	for (uint8_t i = 0; i < grants.count; i++)
 		grants.at[i] = (struct held){ (uint8_t)kept[i].run,
-					      (uint8_t)kept[i].outcome };
+					      (uint8_t)kept[i].outcome,
+					      (uint8_t)kept[i].follows };
 	return grants;
 }
 
@@ -64,18 +66,40 @@ void granted_find(const struct world *world, uint8_t node, struct granted *to)
 	vouch__history_find(&to->all_of_journal, &to->all_of_cib, &to->present);
 }
 
+/* Most events change no grant, so each node's last result is kept. A claim
+ * gives a number a new meaning, and discards these results. */
+static struct {
+	struct grants cib, journal;
+	struct granted result;
+	uint8_t is_valid;
+} results[NODES];
+
 void granted_read(const struct world *world, uint8_t node, struct granted *to)
 {
+	const struct grants *cib = &world->cib.is.grants;
+	const struct grants *journal = &world->nodes[node].files.journal;
+
+	if (results[node].is_valid &&
+	    memcmp(&results[node].cib, cib, sizeof(*cib)) == 0 &&
+	    memcmp(&results[node].journal, journal, sizeof(*journal)) == 0) {
+		*to = results[node].result;
+		return;
+	}
 	granted_find(world, node, to);
 	to->cib = grants_sift(&to->present, &to->all_of_cib, NULL, 0, node);
 	to->journal =
 		grants_sift(&to->present, &to->all_of_journal, NULL, 0, node);
+	to->all_of_cib = to->all_of_journal = (struct vouch_grant_list){ 0 };
+	results[node].cib = *cib;
+	results[node].journal = *journal;
+	results[node].result = *to;
+	results[node].is_valid = 1;
 }
 
 struct held grants_last(const struct world *world, const struct grants *grants,
 			enum which which)
 {
-	struct held last = { 0, 0 };
+	struct held last = { 0 };
 
 	for (uint8_t i = 0; i < grants->count; i++) {
 		const struct held held = grants->at[i];
@@ -128,10 +152,28 @@ void grants_put(const struct world *world, struct grants *grants,
 	for (; at < was.count && world->grants[was.at[at].number].epoch < epoch;
 	     at++)
 		grants->at[grants->count++] = was.at[at];
-	grants->at[grants->count++] = (struct held){ number, outcome };
+	grants->at[grants->count++] =
+		(struct held){ number, outcome, world->grants[number].follows };
 	for (; at < was.count; at++)
 		if (world->grants[was.at[at].number].epoch > epoch)
 			grants->at[grants->count++] = was.at[at];
+}
+
+void grants_correct(const struct world *world, struct grants *journal,
+		    const struct grants *cib)
+{
+	for (uint8_t i = 0; i < journal->count; i++) {
+		struct held *held = &journal->at[i];
+		struct vouch_cluster_grant known;
+
+		if (held->outcome != VOUCH_GRANT_VOID || !held->follows)
+			continue;
+		known = grants_show(world, journal, NODES + 1).grants[i];
+		if (vouch__predecessor_correct(
+			    &known, grants_show(world, cib, NODES).grants,
+			    cib->count))
+			held->follows = (uint8_t)known.follows;
+	}
 }
 
 /* As lib/cluster/pacemaker/records/cib_generation.c. */
@@ -240,6 +282,7 @@ uint8_t grant_claim(struct world *world, uint8_t node)
 	SHOW("    n%d claims epoch %d of history %d", node + 1, grant->epoch,
 	     (int)grant->history.id);
 	world->grant_count = number;
+	memset(results, 0, sizeof(results));
 	grants_put(world, grants, number, VOUCH_GRANT_OPEN);
 	cib_raise(world, 1);
 	world->is_cib_wrong = world->has_left = 0;

@@ -41,7 +41,7 @@ struct grant {
 struct grants {
 	uint8_t count;
 	struct held {
-		uint8_t number, outcome;
+		uint8_t number, outcome, follows;
 	} at[LISTED];
 };
 
@@ -160,6 +160,8 @@ struct held granted_last(const struct world *world, uint8_t node,
 uint8_t grants_outcome(const struct grants *grants, uint8_t number);
 void grants_put(const struct world *world, struct grants *grants,
 		uint8_t number, uint8_t outcome);
+void grants_correct(const struct world *world, struct grants *journal,
+		    const struct grants *cib);
 uint8_t cib_doubted(const struct world *world);
 void cib_raise(struct world *world, int settles);
 int cib_close(struct world *world, uint8_t number, uint8_t outcome);
