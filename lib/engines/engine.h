@@ -165,6 +165,14 @@ struct vouch_directory {
 	struct vouch_switch history[VOUCH_HISTORY_MAX]; /* common/timelines.h */
 };
 
+/* The last part of this node's WAL: a timeline, the LSN at which it began,
+ * and the end of the WAL. */
+struct vouch_stretch {
+	uint32_t timeline;
+	uint64_t begin; /* 0 for the first timeline */
+	uint64_t end;
+};
+
 /* A directory that a server needs, and that a person has to provide. */
 struct vouch_lack {
 	char place[VOUCH_PATH_SIZE]; /* "": there is none */
@@ -326,6 +334,14 @@ struct vouch_engine {
 	enum vouch_answer (*has_part)(const struct vouch_config *,
 				      uint32_t timeline, uint64_t end,
 				      uint64_t lsn);
+
+	/* Returns YES if that member has the same WAL in that stretch. It must
+	 * have reached the end of the stretch. */
+	enum vouch_answer (*same_log)(const struct vouch_config *,
+				      const struct vouch_member *,
+				      const struct vouch_stretch *,
+				      struct vouch_deadline,
+				      struct vouch_error *);
 
 	/* Finds the end of the last complete record up to the flushed
 	 * position `lsn`. That much WAL survives a crash. VOUCH_E_NOT_FOUND

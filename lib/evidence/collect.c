@@ -180,6 +180,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_stopped(collection, told);
 		vouch__collect_notes(collection, told);
 		vouch__collect_tail(collection);
+		vouch__collect_divergence(collection);
 		vouch__collect_text_order(collection);
 	}
 	vouch__collect_lost_end(collection, lost);

@@ -125,6 +125,12 @@ void vouch__collect_offer(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_site(struct vouch_collection *collection);
 
+/* --- collect_divergence.c ------------------------------------------------- */
+
+/* Marks the candidate's last record as contradictory, unless its WAL is known
+ * to continue the WAL of the standbys on its timeline. */
+void vouch__collect_divergence(struct vouch_collection *collection);
+
 /* --- collect_text_order.c: collation versions ----------------------------- */
 
 /* Keeps the newest of these that took place. */

@@ -522,8 +522,10 @@ static void candidate_replace(struct vouch_evidence *evidence, uint8_t i)
 	    !vouch__position_is_reached(old, evidence->own.mark_timeline,
 					evidence->own.mark_lsn))
 		old->incarnation[0] = '\0';
-	if (new->timeline != old->timeline ||
-	    vouch__probe_end(new) != vouch__probe_end(old))
+	/* Two nodes that have diverged are vetoed alike (rule 410). */
+	if (evidence->tail.condition != VOUCH_CONTRADICTORY &&
+	    (new->timeline != old->timeline ||
+	     vouch__probe_end(new) != vouch__probe_end(old)))
 		evidence->tail.condition = VOUCH_ABSENT;
 	offer_turn(&evidence->offer, evidence->request.candidate, i);
 	evidence->own.condition = VOUCH_PRESENT;

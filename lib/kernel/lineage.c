@@ -209,6 +209,11 @@ static enum vouch_reason history_reason(const struct vouch_scratch *scratch,
 	if (relation != VOUCH_RELATION_SAME &&
 	    probe->timeline == scratch->candidate->timeline)
 		return VOUCH_R_LINEAGE_NUMBER;
+	/* The candidate's WAL failed a comparison on its own timeline. */
+	if (scratch->evidence->tail.condition == VOUCH_CONTRADICTORY &&
+	    i != scratch->candidate_node &&
+	    probe->timeline == scratch->candidate->timeline)
+		return VOUCH_R_LINEAGE_NUMBER;
 	if (i == scratch->candidate_node &&
 	    probe->history_count >= VOUCH_HISTORY_MAX)
 		return VOUCH_R_LINEAGE_FULL;

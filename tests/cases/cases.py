@@ -762,6 +762,19 @@ def _(d):
         {"timeline": 3, "end_lsn": "0/3000000"}]
 
 
+@case("same-timeline-other-wal", "veto 410")
+def _(d):
+    """The candidate is a restored backup that ran manually. Its position says nothing about the commits of n3."""
+    d["tail"] = {"condition": "contradictory"}
+
+
+@case("same-timeline-other-wal-beside-another-timeline", "veto 550")
+def _(d):
+    """Only a standby on the candidate's timeline can have been compared. Rule 550 judges n3."""
+    d["tail"] = {"condition": "contradictory"}
+    d["nodes"][2]["probe"].update(timeline=2, epoch=2, epoch_timeline=2, history=[{"timeline": 1, "end_lsn": LSN}])
+
+
 @case("same-number-other-timeline", "veto 410")
 def _(d):
     """Fault 30: two forks, both called timeline 2."""

@@ -350,6 +350,9 @@ static struct allowed open_gaps[] = {
 	  "site-join-with-a-database site-promotion-after-being-replaced", 0 },
 	{ "site.other.*", "zero unknown",
 	  "site-promotion-after-being-replaced site-take-after-it-went-on", 0 },
+	/* The comparison of the WAL only objects. The collector reports one that
+	 * fails as a contradiction, too. */
+	{ "tail.condition", "*", "same-timeline-other-wal", 0 },
 	/* Where an operator confirms a loss, a data directory that cannot be read
 	 * raises no objection. */
 	{ "branch.nodes.kept_lsn", "zero", "back-behind-another-directory", 0 },

@@ -29,6 +29,7 @@ static const struct vouch_engine postgresql = {
 	.record_observe = vouch__pg_record_observe,
 	.breaks_off = vouch__pg_breaks_off,
 	.has_part = vouch__pg_has_part,
+	.same_log = vouch__pg_same_log,
 	.whole_observe = vouch__pg_whole_observe,
 	.directory_observe = vouch__pg_directory_observe,
 	.text_order_observe = vouch__pg_text_order_observe,

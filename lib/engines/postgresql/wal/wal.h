@@ -15,14 +15,6 @@ struct vouch_fork_count {
 	int complete;	  /* false if that WAL could not be read */
 };
 
-/* The last part of this node's WAL: a timeline, the LSN at which it began,
- * and the end of the WAL. */
-struct vouch_stretch {
-	uint32_t timeline;
-	uint64_t begin; /* 0 for the first timeline */
-	uint64_t end;
-};
-
 /* What the WAL archive returns for the history of the timeline after the
  * primary's. */
 enum vouch_archive_state {

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * The kernel compares positions, and assumes that one timeline has one WAL
+ * (P6-S2). A backup that was started manually as a primary breaks that: it
+ * writes other WAL on the same timeline. So the WAL of two standbys is compared
+ * if one of them may be such a backup.
+ */
+#include <sys/param.h>
+
+#include "evidence/collection.h"
+#include "kernel/parts.h"
+#include "kernel/scratch.h"
+
+enum { COMPARE_MS = 5000 };
+
+static int ends_with_seal(const struct vouch_evidence *evidence)
+{
+	return evidence->seal.condition == VOUCH_PRESENT &&
+	       evidence->tail.condition == VOUCH_PRESENT &&
+	       evidence->tail.record_lsn == evidence->seal.record_lsn &&
+	       evidence->tail.record_crc == evidence->seal.record_crc;
+}
+
+/* Returns true if the candidate ran without the contract in its last epoch. */
+static int has_run_manually(const struct vouch_evidence *evidence)
+{
+	const uint8_t self = evidence->request.candidate;
+
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->outcome == VOUCH_GRANT_DISOWNED &&
+		    grant->holder == self &&
+		    grant->epoch == evidence->nodes[self].probe.epoch)
+			return 1;
+	return 0;
+}
+
+static int is_admitted(const struct vouch_evidence *evidence, uint32_t node)
+{
+	return vouch__is_admitted(evidence, (uint8_t)node,
+				  evidence->nodes[node].probe.incarnation);
+}
+
+/* Compares the candidate's WAL up to `end` with that member's. */
+static enum vouch_answer compare(struct vouch_collection *collection,
+				 uint32_t node, uint64_t end)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	struct vouch_stretch stretch = { own->timeline, 0, end };
+	struct vouch_error error = { 0 };
+
+	if (own->history_count > 0)
+		stretch.begin = own->history[own->history_count - 1].end_lsn;
+	if (end <= stretch.begin)
+		return VOUCH_YES;
+	return collection->context->engine->same_log(
+		collection->config, &collection->config->members[node],
+		&stretch,
+		vouch__deadline_within(collection->deadline, COMPARE_MS),
+		&error);
+}
+
+/* The node that is ahead is the one that may have written other WAL. */
+static int may_have_diverged(struct vouch_collection *collection, uint32_t node)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const uint8_t self = evidence->request.candidate;
+	const uint64_t own_end = evidence->nodes[self].probe.replayed_lsn;
+	const uint64_t end = vouch__probe_end(&evidence->nodes[node].probe);
+
+	/* The candidate is vetoed anyway, but must not advise that member. */
+	if (end > vouch__probe_end(&evidence->nodes[self].probe))
+		return !is_admitted(evidence, node) &&
+		       compare(collection, node, own_end) == VOUCH_NO;
+	if (ends_with_seal(evidence))
+		return 0;
+	if (!is_admitted(evidence, self))
+		return compare(collection, node, MIN(end, own_end)) !=
+		       VOUCH_YES;
+	/* After a long manual run, the holder no longer has the WAL to compare.
+	 * Its incarnation then shows that it had that WAL. */
+	return has_run_manually(evidence) &&
+	       compare(collection, node, MIN(end, own_end)) == VOUCH_NO;
+}
+
+void vouch__collect_divergence(struct vouch_collection *collection)
+{
+	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+
+	if (!collection->context->engine->same_log ||
+	    own->in_recovery != VOUCH_YES)
+		return;
+	for (uint32_t i = 0; i < collection->config->member_count; i++) {
+		const struct vouch_probe *other = &evidence->nodes[i].probe;
+
+		if (other != own && other->condition == VOUCH_PRESENT &&
+		    other->in_recovery == VOUCH_YES &&
+		    other->system_id == own->system_id &&
+		    other->timeline == own->timeline &&
+		    may_have_diverged(collection, i))
+			evidence->tail.condition = VOUCH_CONTRADICTORY;
+	}
+}
