@@ -290,24 +290,44 @@ static int forks_after(const struct vouch_directory *directory,
 }
 
 static int is_shared_passed(struct vouch_context *context,
-			    const struct vouch_directory *directory,
 			    const struct vouch_cluster_seal *seal,
 			    struct vouch_deadline deadline)
 {
+	struct vouch_directory directory;
 	uint64_t newest, happened;
+	struct vouch_tail tail;
 
 	(void)newest_find(context, deadline, &newest, &happened);
-	if (happened != seal->epoch)
+	if (happened != seal->epoch ||
+	    context->engine->directory_observe(context->config, &directory,
+					       VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	if (directory->timeline == seal->timeline)
-		return goes_on(context, seal, directory->log_end) == VOUCH_YES;
-	return newest == seal->epoch && vouch__cib_is_whole(context) &&
-	       forks_after(directory, seal);
+	if (directory.timeline != seal->timeline)
+		return newest == seal->epoch && vouch__cib_is_whole(context) &&
+		       forks_after(&directory, seal);
+	/* A restored backup may have run beyond the seal with other WAL. */
+	return context->engine->record_observe(context->config, seal->timeline,
+					       seal->record_lsn, &tail,
+					       VOUCH_IGNORED) == VOUCH_OK &&
+	       tail.condition == VOUCH_PRESENT &&
+	       tail.record_crc == seal->record_crc &&
+	       directory.log_end > tail.end_lsn;
+}
+
+/* vouch__seal_is_passed() checks such a seal. */
+static int is_journalled(struct vouch_context *context,
+			 const struct vouch_cluster_seal *seal,
+			 const char *incarnation)
+{
+	struct vouch_cluster_seal known;
+
+	return strcmp(seal->incarnation, incarnation) == 0 &&
+	       journal_read(context, &known, VOUCH_IGNORED) == VOUCH_OK &&
+	       is_own(context, &known, seal->epoch, incarnation);
 }
 
 enum vouch_error_code
 vouch__seal_shared_check(struct vouch_context *context, const char *incarnation,
-			 const struct vouch_directory *directory,
 			 struct vouch_deadline deadline, int *is_passed,
 			 struct vouch_error *error)
 {
@@ -316,8 +336,8 @@ vouch__seal_shared_check(struct vouch_context *context, const char *incarnation,
 	*is_passed = 0;
 	VOUCH_TRY(cluster_read(context, deadline, &seal, error));
 	if (strcmp(seal.node, context->config->node) != 0 ||
-	    strcmp(seal.incarnation, incarnation) == 0 ||
-	    !is_shared_passed(context, directory, &seal, deadline))
+	    is_journalled(context, &seal, incarnation) ||
+	    !is_shared_passed(context, &seal, deadline))
 		return VOUCH_OK;
 	*is_passed = 1;
 	seal.unbroken = VOUCH_NO;

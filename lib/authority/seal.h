@@ -54,12 +54,12 @@ enum vouch_answer vouch__seal_is_passed(struct vouch_context *context,
 					struct vouch_deadline deadline,
 					uint64_t *epoch);
 
-/* The same check for this node's seal in the CIB, if that seal names another
- * incarnation. If the WAL continues after the seal, this revokes the seal and
- * disowns its epoch in the CIB. The journal need not be open. */
+/* The same check for this node's seal in the CIB, unless the journal has that
+ * seal for this incarnation. If the WAL continues after the seal, this revokes
+ * the seal and disowns its epoch in the CIB. With an empty incarnation, the
+ * journal need not be open. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__seal_shared_check(struct vouch_context *context, const char *incarnation,
-			 const struct vouch_directory *directory,
 			 struct vouch_deadline deadline, int *is_passed,
 			 struct vouch_error *error);
 

@@ -77,7 +77,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 		agent_log(why);
 		agent->comes_back = 0;
 	}
-	agent_shared_seal_check(agent, context, start->incarnation, &directory);
+	agent_shared_seal_check(agent, context, start->incarnation);
 	agent_passed_look(agent, context, directory.timeline,
 			  directory.log_end);
 	VOUCH_TRY(vouch__contract_settle(context, &agent->config,
@@ -303,8 +303,6 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	int managed, has_score;
 
 	code = agent_context_open(agent, &context, &error);
-	if (code != VOUCH_OK)
-		agent_stateless_check(agent, &context);
 	has_score = code == VOUCH_OK && agent_kept_score_take(agent);
 	if (code == VOUCH_OK &&
 	    agent_down_for_history(agent, &context, &held)) {
@@ -320,6 +318,7 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 	if (code == VOUCH_OK)
 		code = vouch__stopped_end(&context, agent->deadline, &error);
 	if (code != VOUCH_OK) {
+		agent_failed_start_check(agent, &context);
 		vouch__context_close(&context);
 		return agent_fail(&error);
 	}
@@ -356,6 +355,8 @@ static enum ocf_exitcode start(struct agent *agent, int *runs_as_primary)
 		 agent_down_begin(agent, &context, vouch__clock_steady_ms(),
 				  &error))
 		code = VOUCH_OK;
+	if (code != VOUCH_OK || agent_is_down(agent))
+		agent_failed_start_check(agent, &context);
 	if (code == VOUCH_OK)
 		agent_site_check(agent);
 	if (has_score && (agent_is_down(agent) || !agent->comes_back))

@@ -337,13 +337,13 @@ void agent_passed_look(struct agent *agent, struct vouch_context *context,
 void agent_running_look(struct agent *agent, struct vouch_context *context,
 			const struct vouch_local *local);
 void agent_standby_look(struct agent *agent, const struct vouch_local *local);
-/* These revoke such a seal of an earlier incarnation: the data directory was
- * copied, or the state directory was lost. The second is for a context that
- * could not be opened, because the state directory is unusable. */
+/* These revoke such a seal that only the CIB has: the data directory was
+ * copied, or the journal was lost. The second is for a start that has failed,
+ * perhaps because the state directory is unusable. */
 void agent_shared_seal_check(struct agent *agent, struct vouch_context *context,
-			     const char *incarnation,
-			     const struct vouch_directory *directory);
-void agent_stateless_check(struct agent *agent, struct vouch_context *context);
+			     const char *incarnation);
+void agent_failed_start_check(struct agent *agent,
+			      struct vouch_context *context);
 
 /* --- refused_reads.c --- */
 

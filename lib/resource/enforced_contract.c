@@ -229,29 +229,25 @@ void agent_passed_look(struct agent *agent, struct vouch_context *context,
 }
 
 void agent_shared_seal_check(struct agent *agent, struct vouch_context *context,
-			     const char *incarnation,
-			     const struct vouch_directory *directory)
+			     const char *incarnation)
 {
 	struct vouch_error error = { 0 };
 	int is_passed;
 
-	if (vouch__seal_shared_check(context, incarnation, directory,
-				     agent->deadline, &is_passed,
-				     &error) != VOUCH_OK)
+	if (vouch__seal_shared_check(context, incarnation, agent->deadline,
+				     &is_passed, &error) != VOUCH_OK)
 		agent_log(error.text);
 	if (is_passed)
 		agent_log(WAL_AFTER_SEAL);
 }
 
-void agent_stateless_check(struct agent *agent, struct vouch_context *context)
+void agent_failed_start_check(struct agent *agent,
+			      struct vouch_context *context)
 {
-	struct vouch_directory directory;
-
-	if (vouch__context_open_cluster(context, agent->deadline,
-					VOUCH_IGNORED) == VOUCH_OK &&
-	    agent->engine->directory_observe(&agent->config, &directory,
-					     VOUCH_IGNORED) == VOUCH_OK)
-		agent_shared_seal_check(agent, context, "", &directory);
+	if (context->cluster ||
+	    vouch__context_open_cluster(context, agent->deadline,
+					VOUCH_IGNORED) == VOUCH_OK)
+		agent_shared_seal_check(agent, context, "");
 }
 
 static int is_disowned(struct agent *agent, struct vouch_context *context,

@@ -9,8 +9,9 @@ import xml.etree.ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from anew import NODES  # noqa: E402
-from labtest import PG_BIN, lab, main  # noqa: E402
+from anew import NODES, await_counted, succeeded  # noqa: E402
+from data_loss import back_up, put_back  # noqa: E402
+from labtest import PG_BIN, Failed, lab, main  # noqa: E402
 from promotions import AS_POSTGRES, PLAINLY, ask_again, asked, ended, open_rules, primary, show  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -145,51 +146,76 @@ def found_grown(report):
         comes_back(it, report, "found grown", node, others[0], 78)
 
 
-def without_records(report, name, damage, promotes, is_replaced):
-    """The last primary ran manually and is stopped again. Its agent cannot match the data directory with a seal in its journal."""
-    with lab("s" + name[0]) as it:
-        node = primary(it)
-        other = next(n for n in NODES if n != node)
-        epoch = show(it, node)["epoch"]
+def without_records(report, it, name, damage, repair=None, promotes=True):
+    """The last primary ran manually and is stopped again. Its agent cannot match the data directory with a seal in its journal.
+    Without a repair, only an operator can confirm that node's data."""
+    node = primary(it)
+    other = next(n for n in NODES if n != node)
+    epoch = show(it, node)["epoch"]
+    client = 100 + epoch
+    disable(it)
+    if promotes:
+        it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-l", "/var/log/postgresql/by-hand.log", "-w", "start", timeout=60)
+        it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-w", "promote", timeout=60)
+        it.sql(node, "set synchronous_commit = local; insert into acked values (%d, 1)" % client)
+    else:
+        written_by_hand(it, node, client)
+    it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-m", "fast", "-w", "stop", timeout=60)
+    it.on(node, "sh", "-ec", damage)
+    enable(it)
+    it.wait_for("the standbys run", lambda: it.sql(other, "select 1") == "1")
+    it.on(other, "crm_resource", "--wait", check=False, timeout=120)
+    if not report.check("seal: %s: no standby is promoted (P6-S1)" % name, it.promoted() in (None, node), it.promoted()):
+        raise Failed("the commit is lost")
+    if repair:
+        it.on(node, "sh", "-ec", repair + "; crm_resource --cleanup --resource pgsql")
+    else:
+        status = it.on(other, "vouch", "status", check=False).stdout
+        report.check("seal: %s: the status names the node with the commit" % name,
+                     "run on %s:\n    vouch accept-loss" % node in status, status)
+        succeeded(report, "seal: %s: that command succeeds" % name, sign(it, node, "vouch accept-loss --reason=test", node))
+    report.check("seal: %s: every node gets the commit" % name, it.becomes(lambda: all(has_row(it, n, client) for n in NODES)))
+    await_counted(it, node, [n for n in NODES if n != node])
+
+
+def damaged_state(report):
+    with lab("sd") as it:
+        without_records(report, it, "open state directory", "chmod 750 " + STATE, "chmod 700 " + STATE)
+        without_records(report, it, "file of root", "chown root %s/incarnation" % STATE, "chown postgres %s/incarnation" % STATE)
+        without_records(report, it, "lost journal", "rm %s/journal" % STATE, "true")
+
+
+def replaced_directories(report):
+    with lab("sx") as it:
+        without_records(report, it, "lost state directory", "rm -r " + STATE, promotes=False)
+        without_records(report, it, "copied data directory",
+                        "cp -a {0} /var/lib/copy; find {0} -mindepth 1 -delete; cp -a /var/lib/copy/. {0}".format(DIRECTORY))
+
+
+def restored_backup(report):
+    """A backup that ran beyond the sealed position has other WAL on the same timeline. Its position proves nothing."""
+    with lab("sb") as it:
+        back_up(it)
+        it.sql("n1", "insert into acked values (75, 1)")
         disable(it)
-        if promotes:
-            it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-l", "/var/log/postgresql/by-hand.log", "-w", "start", timeout=60)
-            it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-w", "promote", timeout=60)
-            it.sql(node, "set synchronous_commit = local; insert into acked values (80, 1)")
-        else:
-            written_by_hand(it, node, 80)
-        it.on(node, *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-m", "fast", "-w", "stop", timeout=60)
-        it.on(node, "sh", "-ec", damage)
+        before = it.attempts(["n1"])
+        put_back(it)
+        it.on("n1", *AS_POSTGRES, "sh", "-c", PLAINLY)
+        it.wait_for("it runs", lambda: it.sql("n1", "select pg_is_in_recovery()") == "f")
+        it.sql("n1", "create table filler as select generate_series(1, 10000)")
+        it.on("n1", *AS_POSTGRES, PG_CTL, "-D", DIRECTORY, "-m", "fast", "-w", "stop", timeout=60)
         enable(it)
-        it.wait_for("the agents have started", lambda: it.promoted() or ended(it, other, epoch) == "disowned" and
-                    it.sql(other, "select 1") == "1")
-        it.on(other, "crm_resource", "--wait", check=False, timeout=120)
-        if not report.check("seal: %s: no node is promoted (P6-S1)" % name, it.promoted() is None, it.promoted()):
+        it.wait_for("the standbys run", lambda: it.sql("n2", "select 1") == "1")
+        it.wait_for("n1 is asked", lambda: it.promoted() or asked(it, ["n1"], before))
+        if not report.check("seal: restored backup: it is not promoted (P6-S1)", it.promoted() is None, it.promoted()):
             return
-        if is_replaced:
-            status = it.on(other, "vouch", "status", check=False).stdout
-            report.check("seal: %s: the status names the node with the commit" % name,
-                         "run on %s:\n    vouch accept-loss" % node in status, status)
-            done = sign(it, node, "vouch accept-loss --reason=test", node)
-            if not report.check("seal: %s: that command succeeds" % name, done.returncode == 0, done.stdout):
-                return
-        else:
-            it.on(node, "chmod", "700", STATE)
-            it.on(node, "crm_resource", "--cleanup", "--resource", "pgsql")
-        report.check("seal: %s: every node gets the commit" % name, it.becomes(lambda: all(has_row(it, n, 80) for n in NODES)))
-
-
-def unusable_state(report):
-    without_records(report, "unusable state directory", "chmod 750 " + STATE, promotes=True, is_replaced=False)
-
-
-def lost_state(report):
-    without_records(report, "lost state directory", "rm -r " + STATE, promotes=False, is_replaced=True)
-
-
-def copied_directory(report):
-    copy = "cp -a {0} /var/lib/copy; find {0} -mindepth 1 -delete; cp -a /var/lib/copy/. {0}".format(DIRECTORY)
-    without_records(report, "copied data directory", copy, promotes=True, is_replaced=True)
+        for node in ("n1", "n2"):
+            status = it.on(node, "vouch", "status", check=False).stdout
+            report.check("seal: restored backup: %s reports the divergence" % node, "have diverged" in status, status)
+        it.on("n2", "sh", "-ec", "crm_standby --node n1 --update on; crm_resource --cleanup --resource pgsql")
+        it.wait_for("a node is promoted", it.promoted)
+        report.check("seal: restored backup: the manual's steps promote a standby, with its commit",
+                     it.promoted() != "n1" and has_row(it, it.promoted(), 75), it.promoted())
 
 
 def found_by_monitor(report):
@@ -220,4 +246,4 @@ def found_by_monitor(report):
 
 if __name__ == "__main__":
     sys.exit(main({"found-running": found_running, "found-grown": found_grown, "found-by-monitor": found_by_monitor,
-                   "unusable-state": unusable_state, "lost-state": lost_state, "copied-directory": copied_directory}))
+                   "damaged-state": damaged_state, "replaced-directories": replaced_directories, "restored-backup": restored_backup}))
