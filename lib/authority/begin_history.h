@@ -111,6 +111,10 @@ vouch__branch_step_note(struct vouch_branching *it, enum vouch_anew_step step);
  * node's lock, and has had the database stopped. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__branch_begin(struct vouch_branching *it);
+/* For an upgrade whose new history is recorded: VOUCH_E_STATE if the old
+ * version may have run since its conversion. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__branch_source_check(struct vouch_branching *it);
 /* Publishes the new history to the other nodes, and closes the grant. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__branch_publish(struct vouch_branching *it);

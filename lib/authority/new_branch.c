@@ -520,6 +520,26 @@ static enum vouch_error_code source_recheck(struct vouch_branching *it,
 	return state == VOUCH_CLAIM_OPEN ? claim_give_up(it) : VOUCH_E_STATE;
 }
 
+enum vouch_error_code vouch__branch_source_check(struct vouch_branching *it)
+{
+	return source_recheck(it, VOUCH_CLAIM_CLOSED);
+}
+
+/* An older CIB lacks the closed grant, which is restored as at a start. */
+static enum vouch_error_code grant_restore(struct vouch_branching *it)
+{
+	struct vouch_context *context = it->context;
+	struct vouch_directory directory;
+
+	if (vouch__cib_is_whole(context))
+		return VOUCH_OK;
+	VOUCH_TRY(context->engine->directory_observe(it->config, &directory,
+						     it->error));
+	return vouch__recover_locked(context, &directory,
+				     it->progress.incarnation,
+				     vouch__branch_soon(), it->error);
+}
+
 /* The command was cut off after its claim, perhaps long ago. The grant is
  * voided and decided again for as long as that is possible. */
 static enum vouch_error_code claim_resume(struct vouch_branching *it,
@@ -539,7 +559,8 @@ static enum vouch_error_code claim_resume(struct vouch_branching *it,
 		VOUCH_TRY(source_recheck(it, state));
 	directory_read(it, &found);
 	if (strcmp(found.incarnation, it->progress.incarnation) == 0)
-		return VOUCH_OK;
+		return state == VOUCH_CLAIM_CLOSED ? grant_restore(it)
+						   : VOUCH_OK;
 	return vouch__error_set(it->error, VOUCH_E_CONFLICT,
 				"%.300s is not the data directory for which "
 				"the new history was started (P6-S2). Put the "

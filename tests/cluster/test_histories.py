@@ -244,21 +244,25 @@ def older_cib_after_upgrade(report):
                      not major.having(it, PGDATA), done.stderr)
 
 
-def revert_under_older_cib(report):
-    """Only the node's copy has the upgrade's record, and the revert is killed when its claim has ended that copy's history."""
+def resumed_under_older_cib(report):
+    """The upgrade and its revert are each killed after their claim. An older CIB then removes the record and the grant."""
     with lab("hr", "--frugal", stage=major.stage()) as it:
         all_ready(it)
         major.home_give(it)
         it.sql("n1", "create table t (tag text)")
         commit(it, "n1", "old")
         cib_save(it, "old")
-        anew.succeeded(report, "revert: the upgrade succeeds", major.typed(it, "n1", major.UPGRADE))
-        cib_push(it, "n1", "old")
-        it.wait_for("Pacemaker has stopped the primary", lambda: not primary_of(it))
-        it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
-        anew.killed(it, "n1", major.BACK + " --yes --reason=test", "n1", '"outcome":"disowned"\nsend')
-        anew.succeeded(report, "revert: the command is resumed", major.typed(it, "n1", major.BACK))
-        report.check("revert: the old version has its commit", major.all_run(it, major.OLD) and has(it, "old"))
+        for command, options, version in ((major.UPGRADE, " --yes", major.NEW), (major.BACK, " --yes --reason=test", major.OLD)):
+            anew.killed(it, "n1", command + options, "n1", anew.STEPS["before the note of its end"])
+            cib_push(it, "n1", "old")
+            it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
+            it.on("n1", "timeout", "30", *command.split(), "--yes", check=False)
+            # The replaced CIB may hide another history, and the stopped standbys cannot rule that out.
+            if not report.check("resumed: %s leads to a veto with a way out" % command,
+                                soon(lambda: "'vouch accept-loss' on n1" in status(it, "n1"), 30), status(it, "n1")):
+                return
+            anew.succeeded(report, "resumed: the loss is accepted", sign(it, "n1", "vouch accept-loss --reason=test", "n2"))
+            report.check("resumed: version %s has the commit" % version, major.all_run(it, version) and has(it, "old"))
 
 
 def older_cib_after_former_upgrade(report):
@@ -331,6 +335,6 @@ if __name__ == "__main__":
                    "older-cib-after-leave": older_cib_after_leave,
                    "resource-after-interrupted-leave": resource_after_interrupted_leave,
                    "older-cib-after-upgrade": older_cib_after_upgrade,
-                   "revert-under-older-cib": revert_under_older_cib,
+                   "resumed-under-older-cib": resumed_under_older_cib,
                    "older-cib-after-former-upgrade": older_cib_after_former_upgrade,
                    "older-cib-after-interruption": older_cib_after_interruption}))

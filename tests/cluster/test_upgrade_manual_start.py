@@ -10,7 +10,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 from anew import PGDATA, await_counted, succeeded  # noqa: E402
 from labtest import lab, main  # noqa: E402
-from major import BACK, NEW, OLD, UPGRADE, all_run, having, home_give, stage, typed  # noqa: E402
+from major import ACCEPT, BACK, NEW, OLD, UPGRADE, all_run, having, home_give, stage, typed  # noqa: E402
 from signing import sign  # noqa: E402
 
 NEW_PGDATA = PGDATA + "-" + NEW
@@ -85,5 +85,22 @@ def resumed(report):
         report.check("resumed: a revert on a standby warns of the earlier commit", "from BEFORE the upgrade" in said(done), said(done))
 
 
+def recorded(report):
+    with lab("mo", "--frugal", stage=stage()) as it:
+        prepare(it)
+        anew.killed(it, "n1", UPGRADE + " --yes", "", anew.STEPS["before the start"])
+        commit_manually(it, OLD)
+        done = typed(it, "n1", UPGRADE)
+        if not report.check("recorded: the outdated conversion is not started", done.returncode != 0 and
+                            "has run since pg_upgrade read it" in said(done), said(done)):
+            return
+        it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+        all_run(it, NEW)
+        done = it.on("n1", *ACCEPT.split(), "--dry-run")
+        report.check("recorded: the plan of accept warns", "old version has run on n1" in said(done), said(done))
+        succeeded(report, "recorded: n1 goes back", sign(it, "n1", REVERT, "n1"))
+        report.check("recorded: every node has the commit", all_run(it, OLD) and has_commit(it, "n3"))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"cancelled": cancelled, "resumed": resumed}))
+    sys.exit(main({"cancelled": cancelled, "resumed": resumed, "recorded": recorded}))

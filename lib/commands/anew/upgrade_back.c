@@ -389,10 +389,27 @@ static enum vouch_error_code primary_check(struct upgrading *it)
 		vouch__upgrade_kept(&it->record)->pgdata);
 }
 
+/* Returns true if the old version has written WAL after its conversion. */
+static int has_old_run(const struct upgrading *it)
+{
+	struct vouch_branch_directory old;
+
+	vouch__collect_directory(it->anew.context.engine, &it->job.from, &old);
+	return it->record.phase == VOUCH_UPGRADE_NEW &&
+	       it->record.old_end != 0 && old.end_lsn > it->record.old_end;
+}
+
 static void accept_introduce(void *state, FILE *plan)
 {
 	const struct upgrading *it = state;
 
+	if (has_old_run(it))
+		(void)fprintf(
+			plan,
+			"The old version has run on %s since the upgrade, "
+			"and may have commits that the new version "
+			"lacks.\n",
+			it->anew.config->node);
 	(void)fprintf(plan,
 		      "The database cluster in %s will be removed on "
 		      "every node, including its WAL and its "

@@ -169,11 +169,13 @@ static void goal_select(struct upgrading *it)
 enum vouch_error_code upgrade_switch(void *state)
 {
 	struct upgrading *it = state;
-	/* The record may be this node's copy, under an older CIB. The claim
-	 * ends that copy's history, and a resumed command needs the record. */
+	/* A resumed command needs the record, also under an older CIB. */
 	enum vouch_error_code code =
-		vouch__upgrade_write(&it->anew.context, &it->record, it->error);
+		vouch__upgrade_copy(it->anew.config, &it->record, it->error);
 
+	if (code == VOUCH_OK)
+		code = vouch__upgrade_write(&it->anew.context, &it->record,
+					    it->error);
 	goal_select(it);
 	if (code == VOUCH_OK)
 		code = anew_stop(&it->anew);
@@ -192,9 +194,12 @@ enum vouch_error_code upgrade_steps_run(struct upgrading *it,
 {
 	it->anew.is_recorded =
 		it->is_claimed &&
-		it->anew.branch.progress.step == VOUCH_ANEW_RECORDED;
+		it->anew.branch.progress.step == VOUCH_ANEW_RECORDED &&
+		it->record.phase == (int)it->goal;
 	if (it->anew.is_recorded)
 		goal_select(it);
+	if (it->anew.is_recorded && it->goal == VOUCH_UPGRADE_NEW)
+		VOUCH_TRY(vouch__branch_source_check(&it->anew.branch));
 	return vouch__steps_run(&it->anew.steps, procedure, it);
 }
 

@@ -88,7 +88,20 @@ static int has_led_to(const struct vouch_upgrade *upgrade, uint64_t system_id)
 	       vouch__upgrade_used(upgrade)->system_id == system_id;
 }
 
-/* An older CIB lacks the upgrade that began the present history. */
+/* Returns true if an upgrade or a revert was interrupted after its claim began.
+ */
+static int is_switching(const struct vouch_config *config)
+{
+	VOUCH_LOCAL(struct vouch_anew_progress, progress);
+
+	return vouch__anew_progress_read(config, progress, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       progress->step >= VOUCH_ANEW_CLAIMING &&
+	       strcmp(progress->command, VOUCH_ANEW_STORED_COMMAND) != 0;
+}
+
+/* An older CIB lacks the upgrade that began the present history, or the one
+ * that this node has not finished. */
 static void copy_prefer(struct vouch_context *context,
 			struct vouch_upgrade *upgrade)
 {
@@ -100,8 +113,10 @@ static void copy_prefer(struct vouch_context *context,
 	    (upgrade->epoch >= copy.epoch && upgrade->phase > copy.phase))
 		return;
 	vouch__history_own(context, &own);
-	if (has_led_to(&copy, own.system_id) &&
-	    !has_led_to(upgrade, own.system_id))
+	if ((has_led_to(&copy, own.system_id) &&
+	     !has_led_to(upgrade, own.system_id)) ||
+	    (upgrade->phase == VOUCH_UPGRADE_NONE &&
+	     is_switching(context->config)))
 		*upgrade = copy;
 }
 

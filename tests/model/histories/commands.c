@@ -299,6 +299,8 @@ static int branch_record(struct world *world, uint8_t node, uint8_t place)
 	    files->life.incarnation !=
 		    world->grants[progress->grant].incarnation)
 		return 0;
+	if (state == CLOSED && cib_doubted(world))
+		grants_recover(world, node);
 	if (world->records[directory->head].row != progress->grant) {
 		wal_fork(world, directory);
 		wal_row(world, node, place, progress->grant);
@@ -390,6 +392,9 @@ struct upgrade upgrade_read(const struct world *world, uint8_t node)
 	const struct files *files = &world->nodes[node].files;
 	struct vouch_history present;
 
+	if (!shared->phase && files->progress.step >= CLAIMING &&
+	    files->progress.kind >= VOUCH_KIND_UPGRADE)
+		return files->upgrade;
 	if (files->upgrade.phase < UPGRADED ||
 	    (shared->epoch >= files->upgrade.epoch &&
 	     shared->phase > files->upgrade.phase))
@@ -406,8 +411,10 @@ static int version_switch(struct world *world, uint8_t node, enum phase phase)
 {
 	struct upgrade upgrade = upgrade_read(world, node);
 
-	if (world->nodes[node].files.progress.step != RECORDED) {
-		world->cib.is.upgrade = upgrade;
+	if (world->nodes[node].files.progress.step != RECORDED ||
+	    upgrade.phase != phase) {
+		world->cib.is.upgrade = world->nodes[node].files.upgrade =
+			upgrade;
 		if (!branch_record(world, node, phase == UPGRADED))
 			return 1;
 		STEP(world);
