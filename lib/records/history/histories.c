@@ -283,6 +283,24 @@ void vouch__history_abandon(const struct vouch_history_facts *facts,
 			child->abandoned[count++] = facts->present.abandoned[i];
 }
 
+/* The claim of a child that never began is void, but does not make the journal
+ * one of an abandoned history. Rule 722 permits a promotion beside that claim.
+ */
+static int is_abandoned(const struct vouch_history *present,
+			const struct vouch_grant_list *journal)
+{
+	for (uint32_t i = 0; i < journal->count; i++) {
+		const struct vouch_cluster_grant *grant = &journal->grants[i];
+
+		if ((grant->history.id == 0 || is_named(grant)) &&
+		    vouch__history_standing(
+			    present, vouch__history_id(present, journal, i),
+			    grant->epoch) == VOUCH_HISTORY_VOID)
+			return 1;
+	}
+	return 0;
+}
+
 enum vouch_history_step
 vouch__history_step(const struct vouch_history *present,
 		    const struct vouch_grant_list *journal,
@@ -293,7 +311,7 @@ vouch__history_step(const struct vouch_history *present,
 		vouch__history_has(present, journal, VOUCH_HISTORY_FOREIGN) ||
 		vouch__history_has(present, cib, VOUCH_HISTORY_FOREIGN);
 
-	if (vouch__history_has(present, journal, VOUCH_HISTORY_VOID))
+	if (is_abandoned(present, journal))
 		return VOUCH_HISTORY_SET_ASIDE;
 	if (is_in_conflict && !sight->journal_holder_writes) {
 		/* An adopted primary is not pinned, and is never seen writing.

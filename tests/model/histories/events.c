@@ -47,6 +47,28 @@ void power_off(struct world *world, uint8_t node)
 	self->files.is_uninterrupted = 0;
 }
 
+/* The probe of a stopped standby publishes its grants, also if the resource is
+ * disabled. The earlier release publishes nothing. */
+static void probe(struct world *world, uint8_t node)
+{
+	struct node *self = &world->nodes[node];
+
+	self->tells |= self->is_up && !world->is_earlier_release &&
+		       world->cib.is.has_resource &&
+		       !(world->cib.is.unjoined >> node & 1) &&
+		       self->files.is_stopped_standby;
+}
+
+/* As the manual says, the operator refreshes the resource afterwards. */
+void release_install(struct world *world)
+{
+	if (!world->is_earlier_release)
+		return;
+	world->is_earlier_release = 0;
+	EACH_NODE (n)
+		probe(world, n);
+}
+
 /* Of two CIBs that meet, Pacemaker keeps the one with the higher numbers. */
 void power_on(struct world *world, uint8_t node)
 {
@@ -63,12 +85,7 @@ void power_on(struct world *world, uint8_t node)
 	     own->version > shared->version))
 		*shared = *own;
 	world->nodes[node].is_up = 1;
-	/* The probe of such a standby publishes, also if the resource is
-	 * disabled. The earlier release publishes nothing. */
-	world->nodes[node].tells = !world->is_earlier_release &&
-				   shared->is.has_resource &&
-				   !(shared->is.unjoined >> node & 1) &&
-				   world->nodes[node].files.is_stopped_standby;
+	probe(world, node);
 	if (is_quorate(world))
 		cib_push(world, shared->is);
 }
@@ -94,11 +111,15 @@ static int has_stray_directory(const struct world *world)
 	const uint8_t head =
 		world->nodes[world->last_node].directories[place].head;
 
-	EACH_NODE (n)
-		if (!wal_contains(world, head,
-				  world->nodes[n].directories[place].head) ||
-		    world->nodes[n].files.life.place != place)
+	EACH_NODE (n) {
+		const uint8_t own = world->nodes[n].directories[place].head;
+
+		if (!wal_contains(world, head, own) ||
+		    world->nodes[n].files.life.place != place ||
+		    (world->right.anew.discards &&
+		     !wal_contains(world, own, world->right.anew.first)))
 			return 1;
+	}
 	return 0;
 }
 
@@ -299,7 +320,7 @@ void carry_out(struct world *world, struct step step)
 			      world->backup);
 		break;
 	case RELEASE:
-		world->is_earlier_release = 0;
+		release_install(world);
 		break;
 	case SETUP:
 		if (step.c == 0)
@@ -382,7 +403,7 @@ static int apply(void *state, struct step step)
 	 */
 	if (world->is_earlier_release && needs_release(world, step)) {
 		SHOW("%s", texts[RELEASE]);
-		world->is_earlier_release = 0;
+		release_install(world);
 	}
 	SHOW(texts[step.kind], step.a + 1);
 	world->steps_left = step.b;

@@ -155,7 +155,7 @@ void oracle_end(void *state)
 
 	SHOW("at the end all nodes are up, with the right CIB, and "
 	     "interrupted commands are run again");
-	world->is_earlier_release = 0;
+	release_install(world);
 	EACH_NODE (n)
 		power_on(world, n);
 	if (world->is_cib_wrong)

@@ -215,6 +215,7 @@ void oracle_end(void *state);
 
 /* events.c */
 void power_on(struct world *world, uint8_t node);
+void release_install(struct world *world);
 void power_off(struct world *world, uint8_t node);
 void ordinary_start(struct world *world);
 void carry_out(struct world *world, struct step step);
