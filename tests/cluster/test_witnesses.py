@@ -75,8 +75,11 @@ def vetoed(report, it, name, old, before, table, missing):
     verdict = it.verdict(old)
     report.check("%s: rule 700 vetoes the earlier primary, and names %s" % (name, missing),
                  verdict["rule"] == 700 and ": %s " % missing in verdict["why"], verdict["why"])
-    it.wait_for("Pacemaker is done", lambda: "starting or moving" not in it.on(old, "vouch", "status").stdout)
-    said = it.on(old, "vouch", "status", check=False).stdout
+    # Pacemaker may begin another transition at any time, so the check uses the very status that ended the wait.
+    statuses = []
+    it.wait_for("Pacemaker is done", lambda: statuses.append(it.on(old, "vouch", "status").stdout) or
+                "starting or moving" not in statuses[-1])
+    said = statuses[-1]
     report.check("%s: status names %s and the way out" % (name, missing),
                  missing + " may have" in said and "vouch accept-loss" in said, said)
     print("".join("# %s\n" % line for line in said.splitlines()), end="", flush=True)
