@@ -7,8 +7,11 @@
 #include "common/log_line.h"
 #include "common/privilege.h"
 #include "engines/postgresql/service/service.h"
+#include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "storage/state_file.h"
+
+enum { READ_MS = 10000 };
 
 #define FIELD(f, key, kind) VOUCH_FIELD(vouch_upgrade, f, key, kind)
 
@@ -100,6 +103,23 @@ static int is_switching(const struct vouch_config *config)
 	       strcmp(progress->command, VOUCH_ANEW_STORED_COMMAND) != 0;
 }
 
+/* A later setup numbers its epochs from 1 again. Rule 745 would take its
+ * commits for commits from before the upgrade, and a revert would discard them
+ * (P6-S1).
+ */
+static int is_of_former_setup(struct vouch_context *context,
+			      const struct vouch_upgrade *copy,
+			      const struct vouch_history *own)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+
+	return vouch__granted_read_all(context, vouch__deadline_in(READ_MS),
+				       granted, VOUCH_IGNORED) != VOUCH_OK ||
+	       granted->cluster != VOUCH_OK ||
+	       (granted->present.id != own->id &&
+		granted->present.first_epoch <= copy->epoch);
+}
+
 /* An older CIB lacks the upgrade that began the present history, or the one
  * that this node has not finished. */
 static void copy_prefer(struct vouch_context *context,
@@ -113,10 +133,11 @@ static void copy_prefer(struct vouch_context *context,
 	    (upgrade->epoch >= copy.epoch && upgrade->phase > copy.phase))
 		return;
 	vouch__history_own(context, &own);
-	if ((has_led_to(&copy, own.system_id) &&
-	     !has_led_to(upgrade, own.system_id)) ||
-	    (upgrade->phase == VOUCH_UPGRADE_NONE &&
-	     is_switching(context->config)))
+	if (((has_led_to(&copy, own.system_id) &&
+	      !has_led_to(upgrade, own.system_id)) ||
+	     (upgrade->phase == VOUCH_UPGRADE_NONE &&
+	      is_switching(context->config))) &&
+	    !is_of_former_setup(context, &copy, &own))
 		*upgrade = copy;
 }
 

@@ -107,10 +107,10 @@ int run_setup(struct world *world, uint8_t node, int by_hand)
 		if (!decide(world, node, VOUCH_KIND_ADOPTION) ||
 		    !(grant = grant_claim(world, node)))
 			return 1;
-		cib->setup = grant;
+		cib->setup = world->last_setup = grant;
 		STEP(world);
 	}
-	cib->setup = grant;
+	cib->setup = world->last_setup = grant;
 	cib_close(world, grant, VOUCH_GRANT_DONE);
 	STEP(world);
 	wal_append(world, &self->directories[self->place]);
@@ -391,7 +391,15 @@ struct upgrade upgrade_read(const struct world *world, uint8_t node)
 	const struct upgrade *shared = &world->cib.is.upgrade;
 	const struct files *files = &world->nodes[node].files;
 	struct vouch_history present;
+	struct granted granted;
 
+	if (!files->upgrade.phase)
+		return *shared;
+	granted_read(world, node, &granted);
+	present = history_own(world, node);
+	if (granted.present.first_epoch <= files->upgrade.epoch &&
+	    granted.present.id != present.id)
+		return *shared;
 	if (!shared->phase && files->progress.step >= CLAIMING &&
 	    files->progress.kind >= VOUCH_KIND_UPGRADE)
 		return files->upgrade;
@@ -399,7 +407,6 @@ struct upgrade upgrade_read(const struct world *world, uint8_t node)
 	    (shared->epoch >= files->upgrade.epoch &&
 	     shared->phase > files->upgrade.phase))
 		return *shared;
-	present = history_own(world, node);
 	return used_system(&files->upgrade) == present.system_id &&
 			       (shared->phase < UPGRADED ||
 				used_system(shared) != present.system_id)

@@ -97,8 +97,7 @@ static int has_former_journal(const struct world *world)
 	EACH_NODE (n) {
 		const struct grants *journal = &world->nodes[n].files.journal;
 
-		if (journal->count &&
-		    journal->at[0].number < world->right.setup)
+		if (journal->count && journal->at[0].number < world->last_setup)
 			return 1;
 	}
 	return 0;

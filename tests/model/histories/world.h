@@ -122,6 +122,7 @@ struct world {
 	uint8_t is_cib_wrong;
 	struct life last; /* the directory that was last made the primary's */
 	uint8_t last_node, has_left;
+	uint8_t last_setup;		/* the grant of the newest adoption */
 	uint8_t is_cut_off, is_tangled; /* see README.md */
 	struct step interrupted;
 	uint64_t acknowledged, in_old_version;
