@@ -255,3 +255,34 @@ def _(d: Evidence) -> None:
     """n1 itself held epoch 3, with a data directory that it no longer has."""
     unknown_epoch(d)
     d["grants"][2] = old.grant(3, "n1", outcome="open", k=2, inc="former")
+
+
+@case("successor-beside-two-incarnations-of-one-node", "veto 712", old.sealed)
+def _(d: Evidence) -> None:
+    """Two admissions of n1 are still those of one node."""
+    uninterrupted(d, 1)
+    first = next(one for one in d["admissions"] if one["node"] == "n1")
+    d["admissions"] = [dict(first, incarnation="i0"), dict(first, serial=9)]
+
+
+def stopped(d: Evidence, incarnation: str, epoch: int) -> None:
+    reinstalled(d)
+    d["nodes"][1]["operations"].update(last="stop", last_result="ok")
+    d["nodes"][1]["stopped"] = {"condition": "present", "order": 8, "incarnation": incarnation, "epoch": epoch, "timeline": 1,
+                                "end_lsn": old.LSN_OLD}
+
+
+@case("beside-a-stopped-standby", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """The recorded end of an admitted data directory replaces the answer of its server."""
+    stopped(d, "i2", 1)
+
+
+@case("beside-a-stopped-standby-that-was-recloned", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    stopped(d, "i9", 1)
+
+
+@case("beside-a-stopped-standby-without-an-epoch", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    stopped(d, "i2", 0)
