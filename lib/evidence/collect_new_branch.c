@@ -172,6 +172,18 @@ static void upgrade_collect(struct vouch_context *context,
 	beginning_collect(context, &evidence->history.present);
 }
 
+static void earlier_grants_omit(struct vouch_evidence *evidence)
+{
+	const uint64_t oldest = vouch__history_oldest_epoch(evidence);
+	const uint32_t count = evidence->grant_count;
+
+	evidence->grant_count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		if (evidence->grants[i].epoch >= oldest)
+			evidence->grants[evidence->grant_count++] =
+				evidence->grants[i];
+}
+
 enum vouch_error_code
 vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 		      const struct vouch_upgrade *upgrade,
@@ -190,6 +202,7 @@ vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 		    vouch__anew_progress_command(progress));
 	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0, deadline,
 				       evidence, error));
+	earlier_grants_omit(evidence);
 	evidence->claim.kind = kind;
 	/* The command that an operator runs is the authorization (P6-A3). */
 	evidence->request.authorized = VOUCH_YES;

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Records of another history are void, and a data directory keeps its incarnation (P6-A1, P6-S1): a second set-up beside a
 node that missed `vouch leave`, and a CIB that was saved before or during a major upgrade."""
+import json
 import os
 import re
 import sys
@@ -328,10 +329,32 @@ def older_cib_after_interruption(report):
                      done.returncode == 0 and major.having(it, PGDATA + "-" + major.NEW) == ["n1"] and has(it, "old"), done)
 
 
+def early_grant_of_former_setup(report):
+    """A restore has abandoned a former setup. The CIB gets that setup's first grant, which a pushed CIB would leave behind."""
+    with lab("he", "--frugal") as it:
+        all_ready(it)
+        back_up(it)
+
+        def restored():
+            anew.disable(it)
+            put_back(it)
+            return sign(it, "n1", "vouch bootstrap --reason=test", "n1")
+
+        anew.succeeded(report, "early grant: the first restore succeeds", restored())
+        all_ready(it)
+        record = ("crm_attribute", "--type=crm_config", "--set-name=vouch-pgsql-grant-1", "--name=vouch-pgsql-grant-1")
+        grant = json.loads(it.on("n1", *record, "--query", "--quiet").stdout)
+        grant.update(history=grant["history"] + 1, incarnation="0" * 16)
+        it.on("n1", *record, "--update", json.dumps(grant, separators=(",", ":")))
+        anew.succeeded(report, "early grant: the second restore succeeds", restored())
+        report.check("early grant: the primary has the backup's row", primary_of(it) == "n1" and it.sql("n1", "table dear") == "1")
+
+
 if __name__ == "__main__":
     sys.exit(main({"standby-joins": lambda report: set_up_again(report, "former standby", ("n3", "n1")),
                    "primary-joins": lambda report: set_up_again(report, "former primary", ("n2", "n3")),
                    "old-cib-returns": old_cib_returns,
+                   "early-grant-of-former-setup": early_grant_of_former_setup,
                    "older-cib-after-leave": older_cib_after_leave,
                    "resource-after-interrupted-leave": resource_after_interrupted_leave,
                    "older-cib-after-upgrade": older_cib_after_upgrade,

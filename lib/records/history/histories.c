@@ -258,6 +258,20 @@ int vouch__history_fills_gap(const struct vouch_grant *grants, uint32_t count,
 	return is_followed;
 }
 
+uint64_t vouch__history_oldest_epoch(const struct vouch_evidence *evidence)
+{
+	const struct vouch_history *present = &evidence->history.present;
+	int has_begun = 0;
+
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
+		if (grant->source == VOUCH_SOURCE_LOG)
+			return 0;
+		has_begun |= grant->epoch >= present->first_epoch &&
+			     vouch__grant_happened(grant);
+	}
+	return has_begun && present->id != 0 ? present->first_epoch : 0;
+}
+
 uint64_t vouch__history_other(const struct vouch_history_facts *facts)
 {
 	for (uint32_t i = 0; i < facts->record_count; i++)

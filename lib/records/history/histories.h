@@ -75,6 +75,12 @@ int vouch__history_is_ahead_of(const struct vouch_history *present,
 int vouch__history_fills_gap(const struct vouch_grant *grants, uint32_t count,
 			     uint64_t epoch);
 
+/* Returns the oldest epoch that matters to a new branch; 0: all of them do.
+ * The first grant of a history ends all earlier ones, as a row in the
+ * candidate's WAL does. Earlier grants may be of two setups that this history
+ * has replaced, and then contradict each other (P6-A1). */
+uint64_t vouch__history_oldest_epoch(const struct vouch_evidence *evidence);
+
 /* The first unrelated history in the evidence; 0: there is none. */
 uint64_t vouch__history_other(const struct vouch_history_facts *facts);
 

@@ -338,6 +338,20 @@ directory_of(const struct world *world, const struct node *node, uint8_t place)
 	return facts;
 }
 
+static void earlier_grants_omit(void)
+{
+	const uint64_t oldest = vouch__history_oldest_epoch(&evidence);
+	const uint32_t count = evidence.grant_count;
+
+	evidence.grant_count = 0;
+	for (uint32_t i = 0; i < count; i++) {
+		if (evidence.grants[i].epoch < oldest)
+			continue;
+		numbers[evidence.grant_count] = numbers[i];
+		evidence.grants[evidence.grant_count++] = evidence.grants[i];
+	}
+}
+
 /* As lib/evidence/collect_new_branch.c. Returns the place that goes on. */
 static uint8_t branch_show(const struct world *world, const struct node *self)
 {
@@ -354,6 +368,7 @@ static uint8_t branch_show(const struct world *world, const struct node *self)
 				      ? OLD_VERSION
 				      : world->cib.is.place;
 
+	earlier_grants_omit();
 	facts->directory = directory_of(world, self, place);
 	facts->source = directory_of(world, self, OLD_VERSION);
 	facts->old_timeline = world->timelines;
