@@ -39,6 +39,8 @@ struct vouch_scene {
 	uint8_t here; /* this node */
 	/* Who asks is not root, so that the cluster manager was not asked. */
 	uint8_t lacks_root;
+	/* A damaged record, or one of a newer release, ended the collection. */
+	uint8_t has_unreadable_record;
 	/* This node's server is down, and no cluster manager will start it. */
 	uint8_t awaits_start;
 	uint64_t now_s; /* by its clock */

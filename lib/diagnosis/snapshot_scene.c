@@ -388,6 +388,10 @@ void look_at_situation(struct vouch_context *context,
 	scene->here = look->evidence.request.candidate;
 	scene->now_s = (uint64_t)time(NULL);
 	scene->lacks_root = vouch__privilege_was_root(NULL) != VOUCH_OK;
+	scene->has_unreadable_record =
+		!look->is_evidence_known &&
+		(look->evidence_error.code == VOUCH_E_MALFORMED ||
+		 look->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, look);
 	server_tell(look);
 	if (look->local.state == VOUCH_RUN_WRITABLE)

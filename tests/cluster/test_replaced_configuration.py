@@ -83,6 +83,9 @@ def newer_release_wrote(report, it):
     mend = findings(it, "n3").get("grants", {})
     report.check("newer release: a standby starts, and doctor says to upgrade its node", mend.get("outcome") == "bad" and
                  "format 2, but this release reads format 1; upgrade vouch" in mend["text"], mend)
+    status = it.on("n3", "vouch", "status", check=False).stdout
+    report.check("newer release: the status names the record, and does not blame Pacemaker",
+                 name in status and "cannot read one of" in status and "systemctl" not in status, status)
     record_put(it, "n1", name, more)
     report.check("newer release: one more key in a grant's record is passed over",
                  findings(it, "n3")["grants"]["outcome"] == "ok" and newest_record(it, "n1") == (name, more))

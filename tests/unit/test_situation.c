@@ -343,6 +343,9 @@ static void a_silent_cluster_manager_is_started(void **state)
 	memset(&evidence.after, 0, sizeof(evidence.after));
 	assert_string_equal(told(), "outside");
 	assert_string_equal(summary.command.node, "n2");
+	scene.has_unreadable_record = 1;
+	assert_string_equal(told(), "unreadable-record");
+	assert_string_equal(summary.command.text, "vouch doctor");
 	/* It may run: nobody but root can ask it. */
 	scene.lacks_root = 1;
 	assert_string_equal(told(), "not-root");

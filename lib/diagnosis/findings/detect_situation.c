@@ -105,6 +105,16 @@ int detect_not_root(struct detection *it)
 	return it->scene->lacks_root && detect_outside(it);
 }
 
+int detect_unreadable_record_seen(struct detection *it)
+{
+	return it->scene->has_unreadable_record && detect_outside_seen(it);
+}
+
+int detect_unreadable_record(struct detection *it)
+{
+	return it->scene->has_unreadable_record && detect_outside(it);
+}
+
 int detect_cut_off_writing(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;

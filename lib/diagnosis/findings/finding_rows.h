@@ -329,6 +329,16 @@ ROW(detect_not_root, ONCE, FIRST_LINE(30, "not-root"),
 	      "On this node, run:" },
     .command = "sudo vouch status", .on = 'h',
     .from = "rule 200 VIEW_MISSING")
+ROW(detect_unreadable_record_seen, ONCE, FIRST_LINE(33, "unreadable-record"),
+    .says = { "@p is the primary, but this node (@h) cannot read one of "
+	      "vouch's records. A failover may be impossible.",
+	      "On @h, run:" },
+    .command = "vouch doctor", .on = 'h', .from = "rule 200 VIEW_MISSING")
+ROW(detect_unreadable_record, ONCE, FIRST_LINE(36, "unreadable-record"),
+    .says = { "This node (@h) reaches no primary, and cannot read one of "
+	      "vouch's records.",
+	      "On @h, run:" },
+    .command = "vouch doctor", .on = 'h', .from = "rule 200 VIEW_MISSING")
 ROW(detect_outside_seen, ONCE, FIRST_LINE(40, "outside"),
     .says = { "@p is the primary, but Pacemaker does not respond on this node "
 	      "(@h).",
