@@ -194,6 +194,15 @@ collect_once(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
+static void collection_reset(struct vouch_collection *collection,
+			     struct vouch_probing *lost)
+{
+	memset(lost, 0, sizeof(*lost));
+	collection->order = collection->logged_epoch = 0;
+	collection->notes_unread = 0;
+	memset(&collection->last, 0, sizeof(collection->last));
+}
+
 enum vouch_error_code
 vouch__collect(struct vouch_context *context,
 	       const struct vouch_request *request,
@@ -211,6 +220,12 @@ vouch__collect(struct vouch_context *context,
 	vouch__questions_begin(context->engine);
 	code = collect_once(&collection, request, assertions, assertion_count,
 			    lost);
+	/* A former setup's row has hidden the present grants (P6-A1). */
+	if (code == VOUCH_OK && collection.has_void_rows) {
+		collection_reset(&collection, lost);
+		code = collect_once(&collection, request, assertions,
+				    assertion_count, lost);
+	}
 	for (uint32_t i = 0;
 	     code == VOUCH_OK && i < context->config->member_count; i++) {
 		if (!vouch__probing_answered(lost, i))
@@ -218,11 +233,8 @@ vouch__collect(struct vouch_context *context,
 		/* The member is running, so vouch queries it like all others.
 		 */
 		*heard = *lost;
-		memset(lost, 0, sizeof(*lost));
 		collection.surprise = heard;
-		collection.order = collection.logged_epoch = 0;
-		collection.notes_unread = 0;
-		memset(&collection.last, 0, sizeof(collection.last));
+		collection_reset(&collection, lost);
 		code = collect_once(&collection, request, assertions,
 				    assertion_count, lost);
 		break;

@@ -108,12 +108,15 @@ void vouch__collect_void_epochs(struct vouch_collection *collection)
 
 	for (uint32_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;
+		const int is_void = probe->epoch != 0 &&
+				    vouch__history_is_ahead_of(
+					    &evidence->history.present, probe);
 
+		if (i == evidence->request.candidate)
+			collection->has_void_rows = is_void;
 		/* Rule 550 vetoes beside a standby that names no epoch, so
 		 * another node stands at the adoption's. */
-		if (probe->epoch != 0 &&
-		    vouch__history_is_ahead_of(&evidence->history.present,
-					       probe))
+		if (is_void)
 			probe->epoch = probe->epoch_timeline =
 				i != evidence->request.candidate;
 	}

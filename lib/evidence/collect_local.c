@@ -67,6 +67,8 @@ enum vouch_error_code vouch__collect_log(struct vouch_collection *collection)
 	VOUCH_LOCAL(struct vouch_log_record, record);
 	struct vouch_context *context = collection->context;
 
+	if (collection->has_void_rows)
+		return VOUCH_OK;
 	/* Without its rows the candidate proves no contract, which the kernel
 	 * will find. */
 	if (context->engine->records_observe(collection->config,
@@ -109,7 +111,8 @@ enum vouch_error_code vouch__collect_rows(struct vouch_collection *collection)
 		    collection->error) != VOUCH_OK)
 		return VOUCH_OK;
 	for (uint32_t i = 0; i < record->epoch_count; i++) {
-		if (record->epochs[i].epoch <= collection->logged_epoch)
+		if (record->epochs[i].epoch <= collection->logged_epoch ||
+		    collection->has_void_rows)
 			continue;
 		VOUCH_TRY(epoch_add(collection, &record->epochs[i]));
 	}

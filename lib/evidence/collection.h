@@ -30,6 +30,7 @@ struct vouch_collection {
 	struct vouch_deadline deadline;
 	uint64_t order;	       /* of the last reading; each has its number */
 	uint64_t logged_epoch; /* the newest in this node's WAL */
+	int has_void_rows;     /* that WAL is of a former setup */
 	int notes_unread;      /* the node attributes were not read */
 	uint64_t run;	       /* start of this node's server */
 	struct {

@@ -34,11 +34,24 @@ static void files_remove(struct node *node)
 	node->tells = node->marker = 0;
 }
 
+/* As grant_read(): the journal counts beside a CIB of its own history. */
+static struct held leaving_grant(const struct world *world, uint8_t node)
+{
+	const struct grants *cib = &world->cib.is.grants;
+	struct granted granted;
+
+	granted_read(world, node, &granted);
+	if (cib->count == 0 || granted.cib.count < cib->count ||
+	    granted.journal.count < world->nodes[node].files.journal.count)
+		return grants_last(world, cib, STANDING);
+	return granted_last(world, node, STANDING);
+}
+
 int run_leave(struct world *world, uint8_t node)
 {
 	struct node *self = &world->nodes[node];
 	struct configuration *cib = &world->cib.is;
-	const struct held last = grants_last(world, &cib->grants, STANDING);
+	const struct held last = leaving_grant(world, node);
 	const struct grant *grant = &world->grants[last.number];
 	struct record *dropped;
 

@@ -442,6 +442,25 @@ static int fails_below(uint32_t rule)
 	return 0;
 }
 
+/* Returns true if a row of a former setup has hidden the present grants. */
+static int grants_collect(const struct world *world, uint8_t node, int hears)
+{
+	const uint64_t logged = evidence.nodes[node].probe.epoch;
+
+	evidence.grant_count = evidence.assertion_count = 0;
+	rows_show(world, node);
+	records_show(world, node, hears);
+	EACH_NODE (n) {
+		struct vouch_probe *probe = &evidence.nodes[n].probe;
+
+		if (probe->epoch != 0 &&
+		    vouch__history_is_ahead_of(&evidence.history.present,
+					       probe))
+			probe->epoch = probe->epoch_timeline = n != node;
+	}
+	return evidence.nodes[node].probe.epoch != logged;
+}
+
 int decide(struct world *world, uint8_t node, enum vouch_claim_kind kind)
 {
 	const struct node *self = &world->nodes[node];
@@ -457,7 +476,6 @@ int decide(struct world *world, uint8_t node, enum vouch_claim_kind kind)
 	evidence.claim.kind = kind;
 	evidence.fencing.timer = VOUCH_NO;
 	evidence.node_count = NODES;
-	evidence.grant_count = evidence.assertion_count = 0;
 	view_show(world, &evidence.before, BEFORE);
 	view_show(world, &evidence.after, AFTER);
 	EACH_NODE (n)
@@ -465,16 +483,8 @@ int decide(struct world *world, uint8_t node, enum vouch_claim_kind kind)
 	if (is_repetition)
 		evidence.nodes[node].probe.epoch = 0;
 	own_show(world, node);
-	rows_show(world, node);
-	records_show(world, node, !is_repetition);
-	EACH_NODE (n) {
-		struct vouch_probe *probe = &evidence.nodes[n].probe;
-
-		if (probe->epoch != 0 &&
-		    vouch__history_is_ahead_of(&evidence.history.present,
-					       probe))
-			probe->epoch = probe->epoch_timeline = n != node;
-	}
+	if (grants_collect(world, node, !is_repetition))
+		grants_collect(world, node, !is_repetition);
 	evidence.branch.directory.system_id = 0;
 	if (kind >= VOUCH_KIND_ACCEPTED_LOSS)
 		place = branch_show(world, self);
