@@ -81,6 +81,8 @@ struct vouch_scene {
 	enum vouch_server_refusal refusals[VOUCH_NODES_MAX];
 	/* Its agent waits until somebody has mended what `silence` says. */
 	uint8_t awaits_mending[VOUCH_NODES_MAX];
+	/* A command that begins a new history was interrupted on that node. */
+	uint8_t is_unfinished[VOUCH_NODES_MAX];
 	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;

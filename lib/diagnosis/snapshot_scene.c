@@ -257,6 +257,9 @@ static void members_tell(struct vouch_context *context,
 			     scene->silence[i]);
 		scene->awaits_mending[i] = down->condition == VOUCH_PRESENT &&
 					   !vouch__down_gives_way(down);
+		scene->is_unfinished[i] =
+			scene->awaits_mending[i] &&
+			strcmp(down->why, VOUCH_DOWN_UNFINISHED) == 0;
 		if (vouch__down_gives_way(down))
 			scene->refusals[i] = VOUCH_REFUSAL_STARTING;
 		if (look->probes[i].condition == VOUCH_ABSENT &&

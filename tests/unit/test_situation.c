@@ -424,6 +424,11 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "mount /data");
 	assert_string_equal(told(), "kept-down");
 	assert_string_equal(summary.command.text, "mount /data");
+	/* A rejoin would be refused, because there is no primary. */
+	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
+	assert_string_equal(told(), "kept-down");
+	assert_string_equal(summary.command.text, "");
+	assert_true(mentions("Start n1."));
 }
 
 static void all_that_replay_are_waited_for(void **state)
@@ -635,6 +640,19 @@ static void a_refusal_is_told_with_its_reason(void **state)
 	assert_string_equal(told(), "refused");
 	assert_non_null(strstr(summary.sentences[1].text, "n1"));
 	assert_true(summary.count > 2);
+}
+
+static void an_interrupted_new_history_is_resumed(void **state)
+{
+	(void)state;
+	evidence.fencing.count = 0;
+	scene.is_unfinished[N3] = 1;
+	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
+	assert_string_equal(told(), "beginning-anew");
+	assert_string_equal(summary.command.text, "vouch bootstrap");
+	assert_string_equal(summary.command.node, "n3");
+	evidence.nodes[N3].online = VOUCH_NO;
+	assert_string_not_equal(told(), "beginning-anew");
 }
 
 /* The nodes notice the loss of the primary at different times. */
@@ -941,6 +959,7 @@ int main(void)
 		WITH(a_server_that_waits_for_its_disk_starts_by_itself),
 		WITH(a_server_that_starts_needs_nothing),
 		WITHOUT(servers_that_are_all_kept_down_name_their_cause),
+		WITHOUT(an_interrupted_new_history_is_resumed),
 		WITHOUT(all_that_replay_are_waited_for),
 		WITHOUT(a_primary_that_lets_vouch_in_no_more_is_not_lost),
 		WITHOUT(a_primary_that_cannot_be_reached_is_not_lost),

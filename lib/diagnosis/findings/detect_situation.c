@@ -788,6 +788,30 @@ static int are_all_kept_down(const struct vouch_scene *scene)
 	return is_without(scene);
 }
 
+/* `vouch rejoin` needs a primary, so that advice would not work. */
+int detect_new_history_offline(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const uint8_t last = vouch__scene_last_primary(scene);
+
+	return last != VOUCH_NO_NODE &&
+	       scene->evidence->nodes[last].online == VOUCH_NO &&
+	       detect_all_kept_down(it) &&
+	       vouch__starts_with(scene->mend[it->about->nodes[0]],
+				  "vouch rejoin");
+}
+
+int detect_unfinished_switch(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		if (scene->is_unfinished[i] && scene->mend[i][0] != '\0' &&
+		    scene->evidence->nodes[i].online == VOUCH_YES)
+			add(it->about, i);
+	return it->about->count > 0 && is_without(scene);
+}
+
 int detect_all_kept_down(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;

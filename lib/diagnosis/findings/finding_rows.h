@@ -481,6 +481,12 @@ ROW(detect_power_will_be_cut, ONCE, FIRST_LINE(290, "fencing"),
     .says = { "No primary@f: @l has failed, and Pacemaker is about to fence it.",
 	      WAIT },
     .from = "cluster: unclean")
+ROW(detect_new_history_offline, ONCE, FIRST_LINE(295, "kept-down"),
+    .says = { "No primary@s: @l is offline, and @n can be re-cloned only from "
+	      "a running primary.",
+	      "Start @l. If @l is permanently lost, see \"Restore from a "
+	      "backup\" in the manual." },
+    .from = "rule 600 READY_ABSENT")
 ROW(detect_all_kept_down, ONCE, FIRST_LINE(300, "kept-down"),
     .says = { "No primary: PostgreSQL is not running on any node.",
 	      "On @n: @q",
@@ -530,6 +536,11 @@ ROW(detect_unreachable_here, ONCE, FIRST_LINE(390, "unreachable-primary"),
 	      "To see the cause, run on @h:" },
     .command = "vouch doctor", .on = 'h',
     .from = "cluster: promoted")
+ROW(detect_unfinished_switch, ONCE, FIRST_LINE(395, "beginning-anew"),
+    .says = { "No primary@s: the switch to a new history is incomplete on @1.",
+	      "To resume the switch, run on @1:" },
+    .command = "@m", .on = '1',
+    .from = "state: anew")
 ROW(detect_another_knows, ONCE, FIRST_LINE(400, "refused"),
     .says = { "No primary@s.",
 	      "The cause is unknown on this node (@h), because vouch cannot "

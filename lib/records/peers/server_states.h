@@ -71,6 +71,9 @@ enum { VOUCH_LONG_REPLAY_MB = 256 };
 #define VOUCH_DOWN_GIVES_WAY                                                   \
 	"it has crashed, and lets a standby take over first"
 int vouch__down_gives_way(const struct vouch_down *down);
+/* The `why` of a node on which a command that begins a new history was
+ * interrupted. Other nodes recognize this exact text. */
+#define VOUCH_DOWN_UNFINISHED "the switch to a new history is incomplete"
 
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__down_write(const struct vouch_config *config,
