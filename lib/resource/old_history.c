@@ -15,6 +15,7 @@
 #include "common/file_system.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/major_upgrade.h"
@@ -190,7 +191,7 @@ static int is_unfinished(struct agent *agent, struct vouch_context *context,
 			agent_log(error.text);
 		return 0;
 	}
-	VOUCH_PRINT(down->why, "the switch to a new history is incomplete");
+	VOUCH_PRINT(down->why, VOUCH_DOWN_UNFINISHED);
 	if (VOUCH_BUILD(down->mend, &error, "%s",
 			vouch__anew_progress_command(&progress)) != VOUCH_OK)
 		agent_log(error.text);
@@ -208,31 +209,61 @@ static int file_count(const char *path, const struct stat *status, int kind)
 	return 0;
 }
 
+/* Returns 0 if the directory is missing or unreadable. */
+static uint64_t bytes_count(const char *path)
+{
+	counted_bytes = 0;
+	return ftw(path, file_count, 16) == 0 ? counted_bytes : 0;
+}
+
+/* Returns true if an interrupted re-clone has saved this data directory. */
+static int is_kept(const struct agent *agent, const char *path,
+		   const struct vouch_directory *directory)
+{
+	VOUCH_LOCAL(struct vouch_config, config);
+	VOUCH_LOCAL(struct vouch_directory, kept);
+
+	*config = agent->config;
+	return VOUCH_FITS(config->pgdata, "%s", path) &&
+	       agent->engine->directory_observe(config, kept, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       kept->system_id == directory->system_id &&
+	       kept->timeline == directory->timeline &&
+	       kept->log_end == directory->log_end;
+}
+
 /* The backup may have been the wrong one, and then only the old directory has
- * the later data. Builds the option that keeps that directory, or returns false
- * if there is no room. */
-static int keep_option(const struct vouch_config *config, uint64_t epoch,
+ * the later data. Builds the option that keeps that directory. Returns false if
+ * the directory is already kept, or if there is no room. */
+static int keep_option(const struct agent *agent, uint64_t epoch,
+		       const struct vouch_directory *directory,
 		       char option[KEEP_SIZE])
 {
+	const char *pgdata = agent->config.pgdata;
 	char above[VOUCH_PATH_SIZE], own[VOUCH_PATH_SIZE];
-	const char *parent = dirname(strcpy(above, config->pgdata));
+	char draft[KEEP_SIZE + sizeof(VOUCH_PG_KEEP_DRAFT)];
+	const char *parent = dirname(strcpy(above, pgdata));
+	const char *path = option + strlen("--keep=");
+	const uint64_t bytes = bytes_count(pgdata);
 	struct statvfs disk;
 
-	counted_bytes = 0;
-	if (ftw(config->pgdata, file_count, 16) != 0 ||
-	    eaccess(parent, W_OK) != 0 || statvfs(parent, &disk) != 0 ||
-	    (uint64_t)disk.f_bavail * disk.f_frsize <
-		    counted_bytes + counted_bytes / 4) {
-		agent_log("not enough disk space, or no permission, to keep "
-			  "the old data directory");
-		return 0;
-	}
 	_Static_assert(KEEP_SIZE > sizeof(above) + sizeof(own) + 64,
 		       "the option always fits");
 	(void)snprintf(option, KEEP_SIZE, "--keep=%s/%s.before-anew-%llu",
-		       parent, basename(strcpy(own, config->pgdata)),
+		       parent, basename(strcpy(own, pgdata)),
 		       (unsigned long long)epoch);
-	return 1;
+	if (is_kept(agent, path, directory))
+		return 0;
+	/* The command first removes the draft of an interrupted copy. */
+	(void)snprintf(draft, sizeof(draft), "%s" VOUCH_PG_KEEP_DRAFT, path);
+	if (bytes != 0 && eaccess(parent, W_OK) == 0 &&
+	    statvfs(parent, &disk) == 0 &&
+	    (uint64_t)disk.f_bavail * disk.f_frsize + bytes_count(draft) >=
+		    bytes + bytes / 4)
+		return 1;
+	agent_log("not enough disk space, or no permission, to keep the old "
+		  "data directory");
+	return 0;
 }
 
 /* The command makes its own checks, and outlives this action. */
@@ -313,10 +344,11 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	/* A monitor begins the base backup, because the start has stored its
 	 * parameters by then. */
 	if (copies && agent_is_down(agent))
-		copy_begin(agent, directory && keep_option(&agent->config,
-							   history->epoch, keep)
-					  ? keep
-					  : NULL);
+		copy_begin(agent,
+			   directory && keep_option(agent, history->epoch,
+						    directory, keep)
+				   ? keep
+				   : NULL);
 	return 1;
 }
 

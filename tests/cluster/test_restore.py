@@ -124,5 +124,57 @@ def kills(report):
         report.check("kills: each loss is on record once", said.count("promoted with accepted data loss") == len(anew.STEPS), said)
 
 
+def caller_kill(it, node, program, afterwards):
+    """The next run of that program for a saved directory does its work, runs `afterwards`, and kills its caller."""
+    it.on(node, "sh", "-ec", "chown postgres: /var/lib/postgresql; cp /bin/$0 /var/lib/real-$0", program)
+    it.put(node, "/var/lib/" + program, ("""#!/bin/bash
+/var/lib/real-%s "$@" || exit
+[[ $* == *before-anew* ]] && mkdir /var/lib/postgresql/killed 2>/dev/null || exit 0
+%s
+kill -9 $PPID
+""" % (program, afterwards)).encode(), "755")
+    it.on(node, "mount", "--bind", "/var/lib/" + program, "/bin/" + program)
+
+
+def interrupted(report):
+    """The standbys' re-clones are killed while they save the old data. Later the new primary is lost before they are re-cloned."""
+    def status(node):
+        return " ".join(it.on(node, "vouch", "status", check=False).stdout.split())
+
+    def files(node, directory):
+        return it.on(node, "sh", "-c", "cd %s && find base global -type f | sort | xargs cksum" % directory, check=False).stdout
+
+    with lab("anewi", "--frugal") as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+        it.sql("n1", "insert into dear values (2)")
+        anew.disable(it)
+        before = {node: files(node, PGDATA) for node in ("n2", "n3")}
+        caller_kill(it, "n2", "cp", 'rm -r "${@: -1}/base"')
+        caller_kill(it, "n3", "mv", "")
+        put_back(it)
+        succeeded(report, "interrupted: the backup is restored", sign(it, "n1", COMMAND, "n1"))
+        report.check("interrupted: both standbys are re-cloned without an operator", all_have(it, "1"))
+        for node, old in before.items():
+            names = it.on(node, "ls", "/var/lib/postgresql").stdout
+            report.check("interrupted: %s has one complete copy of its old data" % node, "killed" in names and old != "" and
+                         names.count("before-anew") == 1 and files(node, PGDATA + ".before-anew-*") == old, names)
+
+        await_counted(it, "n1", ["n2", "n3"])
+        anew.disable(it)
+        put_back(it)
+        for node in ("n2", "n3"):
+            it.block(node, "n1")
+        succeeded(report, "lost early: the backup is restored", sign(it, "n1", COMMAND, "n1"))
+        it.run("power", "off", "n1")
+        it.wait_for("n1 was fenced", lambda: "OFFLINE: [ n1 ]" in it.on("n2", "crm_mon", "-1").stdout)
+        report.check("lost early: the status advises starting n1, and no rejoin",
+                     "Start n1." in status("n2") and "vouch rejoin" not in status("n2"), status("n2"))
+        it.on("n2", "vouch", "assert-down", "n1", "--reason=test")
+        manual.typed(it, "n2", STOP)
+        succeeded(report, "lost early: a standby continues with its old data", sign(it, "n2", OTHER, "n1"))
+        report.check("lost early: both standbys have that data", all_have(it, "1", ["n2", "n3"]))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"restore": restore, "kills": kills}))
+    sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted}))

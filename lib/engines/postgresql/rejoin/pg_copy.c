@@ -197,7 +197,8 @@ static enum vouch_error_code keep_check(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"--keep requires an absolute path "
 					"without '..'");
-	if (strlen(path) + 1 + LINK_NAME_SIZE > LINK_ROOM)
+	if (strlen(path) + sizeof(VOUCH_PG_KEEP_DRAFT) + LINK_NAME_SIZE >
+	    LINK_ROOM)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the path %.200s is too long", path);
 	for (uint32_t i = 0; i < places->count; i++)
@@ -249,6 +250,38 @@ link_keep(const struct vouch_config *config, const char *path, const char *name,
 	return tree_copy(config, from, link, deadline, tell, error);
 }
 
+static enum vouch_error_code
+draft_fill(const struct vouch_config *config, const char *draft,
+	   const struct vouch_pg_places *places, struct vouch_deadline deadline,
+	   vouch_tell *tell, struct vouch_error *error)
+{
+	char name[LINK_NAME_SIZE];
+
+	VOUCH_TRY(tree_copy(config, config->pgdata, draft, deadline, tell,
+			    error));
+	if (places->log[0] != '\0')
+		VOUCH_TRY(link_keep(config, draft, "pg_wal", places->log,
+				    deadline, tell, error));
+	for (uint32_t i = 0; i < places->count; i++) {
+		VOUCH_PG_JOIN(name, "pg_tblspc/", places->spaces[i].oid);
+		VOUCH_TRY(link_keep(config, draft, name, places->spaces[i].here,
+				    deadline, tell, error));
+	}
+	return vouch__pg_tool_run(config, VOUCH_LIST("/bin/sync", "-f", draft),
+				  deadline, NULL, error);
+}
+
+static enum vouch_error_code draft_remove(const struct vouch_config *config,
+					  const char *draft,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	return vouch__pg_tool_run(
+		config,
+		VOUCH_LIST("/bin/rm", "-rf", "--one-file-system", draft),
+		deadline, NULL, error);
+}
+
 enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     const char *path,
 				     struct vouch_deadline deadline,
@@ -256,20 +289,28 @@ enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
-	char name[LINK_NAME_SIZE];
+	char draft[LINK_ROOM];
+	size_t length = strlen(path);
 
 	VOUCH_TRY(vouch__pg_places_read(config, places, error));
 	VOUCH_TRY(keep_check(config, path, places, error));
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	VOUCH_TRY(
-		tree_copy(config, config->pgdata, path, deadline, tell, error));
-	if (places->log[0] != '\0')
-		VOUCH_TRY(link_keep(config, path, "pg_wal", places->log,
-				    deadline, tell, error));
-	for (uint32_t i = 0; i < places->count; i++) {
-		VOUCH_PG_JOIN(name, "pg_tblspc/", places->spaces[i].oid);
-		VOUCH_TRY(link_keep(config, path, name, places->spaces[i].here,
-				    deadline, tell, error));
+	while (length > 1 && path[length - 1] == '/')
+		length--;
+	VOUCH_TRY(VOUCH_BUILD(draft, error, "%.*s" VOUCH_PG_KEEP_DRAFT,
+			      (int)length, path));
+	VOUCH_TRY(draft_remove(config, draft, deadline, error));
+	if (draft_fill(config, draft, places, deadline, tell, error) !=
+	    VOUCH_OK) {
+		/* An incomplete copy is useless, and may have filled the disk.
+		 */
+		(void)!draft_remove(config, draft, deadline, VOUCH_IGNORED);
+		return error->code;
 	}
-	return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_tool_run(
+		config,
+		VOUCH_LIST("/bin/mv", "--no-target-directory", draft, path),
+		deadline, NULL, error));
+	return vouch__pg_tool_run(config, VOUCH_LIST("/bin/sync", "-f", path),
+				  deadline, NULL, error);
 }

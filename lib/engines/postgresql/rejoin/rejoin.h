@@ -52,7 +52,11 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 				     vouch_tell *tell,
 				     struct vouch_error *error);
 
-/* A copy of the directory as it is, in a new directory `path`. */
+#define VOUCH_PG_KEEP_DRAFT ".vouch-incomplete"
+
+/* Copies the data directory to the new directory `path`. Until the copy is
+ * complete and on disk, its name ends in VOUCH_PG_KEEP_DRAFT. The next call
+ * removes such a draft. */
 enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     const char *path,
 				     struct vouch_deadline deadline,
