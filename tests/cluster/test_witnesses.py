@@ -314,8 +314,7 @@ def minority(report):
         it.on(primary, "crm_attribute", "--name", "no-quorum-policy", "--update", "freeze")
         power(it, "off", *others)
         it.wait_for(primary + " has quorum alone", lambda: it.on(primary, "corosync-quorumtool", "-e", "1"))
-        for node in others:
-            it.run("wait", "offline", "--node", node, "--timeout", "60")
+        it.wait_for("both were fenced", lambda: "OFFLINE: [ %s ]" % " ".join(others) in it.on(primary, "crm_mon", "-1").stdout)
         it.wait_for("the standbys are given up", lambda: it.sql(primary, "select count(*) from pg_stat_replication") == "0")
         it.contract_set(primary, "--k=0", "--reason=alone")
         said = " ".join(it.on(primary, "vouch", "status").stdout.split())
