@@ -213,6 +213,9 @@ def restored_backup(report):
             status = it.on(node, "vouch", "status", check=False).stdout
             report.check("seal: restored backup: %s reports the divergence" % node, "have diverged" in status, status)
         it.on("n2", "sh", "-ec", "crm_standby --node n1 --update on; crm_resource --cleanup --resource pgsql")
+        it.wait_for("n1 has stopped", lambda: it.on("n1", "pgrep", "-x", "postgres", check=False).returncode == 1)
+        it.run("wait", "idle", "--timeout", "60")
+        it.on("n2", "crm_resource", "--cleanup", "--resource", "pgsql")
         it.wait_for("a node is promoted", it.promoted)
         report.check("seal: restored backup: the manual's steps promote a standby, with its commit",
                      it.promoted() != "n1" and has_row(it, it.promoted(), 75), it.promoted())
