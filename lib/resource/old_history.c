@@ -216,15 +216,19 @@ static uint64_t bytes_count(const char *path)
 	return ftw(path, file_count, 16) == 0 ? counted_bytes : 0;
 }
 
-/* Returns true if an interrupted re-clone has saved this data directory. */
+/* Returns true if an interrupted re-clone has saved this data directory. An
+ * earlier release may have left a partial copy, so the size is compared too. */
 static int is_kept(const struct agent *agent, const char *path,
 		   const struct vouch_directory *directory)
 {
 	VOUCH_LOCAL(struct vouch_config, config);
 	VOUCH_LOCAL(struct vouch_directory, kept);
+	const uint64_t bytes = bytes_count(agent->config.pgdata);
 
 	*config = agent->config;
-	return VOUCH_FITS(config->pgdata, "%s", path) &&
+	return bytes != 0 && bytes_count(path) == bytes &&
+	       directory->log_end != 0 &&
+	       VOUCH_FITS(config->pgdata, "%s", path) &&
 	       agent->engine->directory_observe(config, kept, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
 	       kept->system_id == directory->system_id &&

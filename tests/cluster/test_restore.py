@@ -136,20 +136,42 @@ kill -9 $PPID
     it.on(node, "mount", "--bind", "/var/lib/" + program, "/bin/" + program)
 
 
+def files(it, node, directory):
+    return it.on(node, "sh", "-c", "cd %s && find base global -type f | sort | xargs cksum" % directory, check=False).stdout
+
+
+def partial(report):
+    """An earlier release wrote the copy under its final name. A partial one must not pass for the saved directory."""
+    def looked():
+        return it.on("n3", "stat", "-c", "%y", "/var/lib/vouch/pgsql/down", check=False).stdout
+
+    with lab("anewp", "--frugal") as it:
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+        it.sql("n1", "insert into dear values (2)")
+        anew.disable(it)
+        old = files(it, "n3", PGDATA)
+        caller_kill(it, "n3", "mv", 'rm -r "${@: -1}/base"')
+        put_back(it)
+        succeeded(report, "partial: the backup is restored", sign(it, "n1", COMMAND, "n1"))
+        it.wait_for("the copy is interrupted", lambda: it.on("n3", "test", "-d", "/var/lib/postgresql/killed"))
+        for _ in range(3):
+            before = looked()
+            it.wait_for("the agent has tried again", lambda before=before: looked() != before or not before)
+        report.check("partial: the only complete directory stays", old != "" and files(it, "n3", PGDATA) == old)
+
+
 def interrupted(report):
     """The standbys' re-clones are killed while they save the old data. Later the new primary is lost before they are re-cloned."""
     def status(node):
         return " ".join(it.on(node, "vouch", "status", check=False).stdout.split())
-
-    def files(node, directory):
-        return it.on(node, "sh", "-c", "cd %s && find base global -type f | sort | xargs cksum" % directory, check=False).stdout
 
     with lab("anewi", "--frugal") as it:
         await_counted(it, "n1", ["n2", "n3"])
         back_up(it)
         it.sql("n1", "insert into dear values (2)")
         anew.disable(it)
-        before = {node: files(node, PGDATA) for node in ("n2", "n3")}
+        before = {node: files(it, node, PGDATA) for node in ("n2", "n3")}
         caller_kill(it, "n2", "cp", 'rm -r "${@: -1}/base"')
         caller_kill(it, "n3", "mv", "")
         put_back(it)
@@ -158,7 +180,7 @@ def interrupted(report):
         for node, old in before.items():
             names = it.on(node, "ls", "/var/lib/postgresql").stdout
             report.check("interrupted: %s has one complete copy of its old data" % node, "killed" in names and old != "" and
-                         names.count("before-anew") == 1 and files(node, PGDATA + ".before-anew-*") == old, names)
+                         names.count("before-anew") == 1 and files(it, node, PGDATA + ".before-anew-*") == old, names)
 
         await_counted(it, "n1", ["n2", "n3"])
         anew.disable(it)
@@ -177,4 +199,4 @@ def interrupted(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted}))
+    sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted, "partial": partial}))
