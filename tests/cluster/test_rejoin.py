@@ -182,7 +182,10 @@ def by_rewind(report):
         elsewhere.move(it, "n1")
         refusals(report, it, "by rewind", new)
         dry_run(report, it, "by rewind", "rewind")
+        it.on("n1", "runuser", "-u", "postgres", "--", "mkdir", KEPT + ".vouch-incomplete")
         done = rejoin(it, "--yes", "--keep=" + KEPT)
+        report.check("rejoin: by rewind: the plan names the incomplete copy that is removed",
+                     "removes the incomplete copy in %s.vouch-incomplete" % KEPT in " ".join(done.stderr.split()), done.stderr)
         report.check("rejoin: by rewind: done", done.returncode == 0 and "n1 can replicate from" in done.stdout,
                      done.stdout + done.stderr)
         report.check("rejoin: by rewind: it said what is discarded",

@@ -413,6 +413,22 @@ static void discarded_say(const struct rejoin_run *it,
 			   it->plan.fork_timeline);
 }
 
+static void keep_say(const char *path, struct vouch_summary *summary)
+{
+	char draft[PATH_MAX];
+	struct stat seen;
+
+	vouch__summary_say(summary, "",
+			   "The old data directory is kept in %.300s.", path);
+	if (vouch__pg_keep_draft(path, draft, sizeof(draft), VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    lstat(draft, &seen) == 0)
+		vouch__summary_say(summary, "",
+				   "vouch first removes the incomplete copy in "
+				   "%.300s.",
+				   draft);
+}
+
 static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 {
 	const char *why = strstr(it->how, ": ");
@@ -430,9 +446,7 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 				   "backup%s.",
 				   why ? why : "");
 	if (it->options->keep)
-		vouch__summary_say(summary, "",
-				   "The old data directory is kept in %.300s.",
-				   it->options->keep);
+		keep_say(it->options->keep, summary);
 	else
 		vouch__summary_say(summary, "",
 				   "To keep the old data directory, add "

@@ -282,6 +282,18 @@ static enum vouch_error_code draft_remove(const struct vouch_config *config,
 		deadline, NULL, error);
 }
 
+enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
+					   size_t size,
+					   struct vouch_error *error)
+{
+	size_t length = strlen(path);
+
+	while (length > 1 && path[length - 1] == '/')
+		length--;
+	return vouch__build(draft, size, error, "%.*s" VOUCH_PG_KEEP_DRAFT,
+			    (int)length, path);
+}
+
 enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     const char *path,
 				     struct vouch_deadline deadline,
@@ -290,15 +302,11 @@ enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
 	char draft[LINK_ROOM];
-	size_t length = strlen(path);
 
 	VOUCH_TRY(vouch__pg_places_read(config, places, error));
 	VOUCH_TRY(keep_check(config, path, places, error));
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	while (length > 1 && path[length - 1] == '/')
-		length--;
-	VOUCH_TRY(VOUCH_BUILD(draft, error, "%.*s" VOUCH_PG_KEEP_DRAFT,
-			      (int)length, path));
+	VOUCH_TRY(vouch__pg_keep_draft(path, draft, sizeof(draft), error));
 	VOUCH_TRY(draft_remove(config, draft, deadline, error));
 	if (draft_fill(config, draft, places, deadline, tell, error) !=
 	    VOUCH_OK) {

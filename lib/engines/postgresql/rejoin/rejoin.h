@@ -54,6 +54,11 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 
 #define VOUCH_PG_KEEP_DRAFT ".vouch-incomplete"
 
+/* Writes the name that a copy to `path` has until it is complete. */
+enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
+					   size_t size,
+					   struct vouch_error *error);
+
 /* Copies the data directory to the new directory `path`. Until the copy is
  * complete and on disk, its name ends in VOUCH_PG_KEEP_DRAFT. The next call
  * removes such a draft. */
