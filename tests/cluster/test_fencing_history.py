@@ -34,6 +34,8 @@ def rather(it: Lab, on: str, node: str) -> None:
 def back(it: Lab, node: str, primary: str) -> None:
     it.run("power", "on", node)
     it.wait_for("%s follows" % node, it.all_stream)
+    # The standby streams before its start action has ended, and has no promotion score until then.
+    it.run("wait", "idle", "--timeout", "60")
 
 
 def promoted(report: Report, it: Lab, name: str, node: str, before: int) -> None:

@@ -72,22 +72,21 @@ def rebooted(report):
 
 
 def with_more(report):
-    """n3 acknowledged alone what n2 has not received: n2 is refused, and n3 promoted once it is started."""
+    """n3 acknowledged alone what n2 has not received: n2 is refused. Once n3 is started, either standby is promoted."""
     with lab("sm") as it:
-        receiver = it.sql("n2", "select pid from pg_stat_wal_receiver")
-        it.on("n2", "kill", "-STOP", receiver)
+        it.block("n2", "n1")  # a suspended WAL receiver would find the WAL in its socket later
         it.sql("n1", "create table only_on_n3 as select 1 as a")
         stands_by(it, "n3")
         stopped(it, "n3")
         it.run("power", "off", "n1")
-        it.on("n2", "kill", "-CONT", receiver)
+        it.unblock("n2")
         it.wait_for("n2 is refused", lambda: it.decisions("n2") and it.verdict("n2")["decision"] == "veto", 90)
         verdict = it.verdict("n2")
         report.check("with more: n2 is refused for want of n3's word", verdict["rule"] == 540, verdict["why"])
         stands_by(it, "n3", on=False)
         it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
-        report.check("with more: n3 is started, and promoted with what it has",
-                     it.promoted() == "n3" and it.sql("n3", "select a from only_on_n3") == "1", it.promoted())
+        report.check("with more: n3 is started, and the new primary has n3's commit",
+                     it.sql(it.promoted(), "select a from only_on_n3") == "1", it.promoted())
 
 
 def former_primary(report):

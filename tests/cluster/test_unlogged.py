@@ -61,7 +61,8 @@ def set_up(report, it):
     psql(it, "n1", "app", "create extension amcheck", "create unlogged table sessions (id serial primary key, p point)",
          "create index on sessions using gist (p)", FILL)
     done = fed(it, "n1", "setup", "--yes", "--output-as=json")
-    report.check("setup warns of the unlogged tables", "app/public.sessions" in done.stdout and "SET LOGGED" in done.stdout, done.stderr)
+    warnings = [one["text"] for one in json.loads(done.stdout)["impact"] if "SET LOGGED" in one["text"]]
+    report.check("setup warns of the unlogged tables", any("app/public.sessions" in text for text in warnings), warnings)
     join(it, "n2", json.loads(done.stdout)["word"])
     settled(it, "n1")
     report.check("setup and join keep the rows", has_rows(it, "n1"))

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Fault 2: asynchronous contract, replication stalled, power off: vetoed with
-P6-S1, one attempt, the standbys never stop serving reads."""
+P6-S1, at most one attempt on each standby, the standbys never stop serving reads."""
 import os
 import sys
 import time
@@ -24,13 +24,14 @@ def veto(report):
         time.sleep(2)
         it.run("power", "off", "n1")
         it.wait_for("somebody was asked and refused", lambda: it.attempts(["n2", "n3"]) >= 1, 90)
-        # Long enough for a loop to show itself; the count decides, not the time.
-        time.sleep(20)
+        # Long enough for a loop to show itself; the count decides, not the time. Pacemaker may start n1's spare instance on the
+        # blocked node, and then try the other standby.
+        time.sleep(50)
         it.run("workload", "stop")
         done = {node: it.decisions(node) for node in ("n2", "n3")}
         all_of_them = done["n2"] + done["n3"]
-        report.check("asynchronous: exactly one promote attempt", len(all_of_them) == 1, all_of_them)
-        report.check("asynchronous: it was denied", all_of_them[0]["outcome"] == "denied", all_of_them)
+        report.check("asynchronous: no standby is tried twice", max(map(len, done.values())) == 1, all_of_them)
+        report.check("asynchronous: each attempt was denied", {one["outcome"] for one in all_of_them} == {"denied"}, all_of_them)
         asked = "n2" if done["n2"] else "n3"
         verdict = it.verdict(asked)
         report.check("asynchronous: vetoed with P6-S1",
@@ -39,8 +40,8 @@ def veto(report):
                      any(f.get("unblock") for f in verdict["findings"] if f["outcome"] == "unproven"),
                      verdict["findings"])
         shown = it.run("crm_mon").stdout
-        report.check("asynchronous: crm_mon shows rule and invariant",
-                     "P6-S1" in shown and "rule 540" in shown, shown)
+        report.check("asynchronous: crm_mon shows the cause and the action",
+                     "only n1 is known to have every commit. Start n1." in shown, shown)
         for node in ("n2", "n3"):
             rows = it.sql(node, "select count(*) from acked")
             report.check("asynchronous: %s still answers reads" % node, rows.isdigit() and int(rows) > 0, rows)

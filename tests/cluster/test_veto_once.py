@@ -65,8 +65,8 @@ def fencings(it, node):
 def stands(report, it, when, attempts, before):
     """The same answer as before, and nothing else has happened."""
     report.check("veto: %s, exactly %d attempts" % (when, attempts), it.attempts(["n2"]) == attempts, it.decisions("n2"))
-    report.check("veto: %s, crm_mon shows rule, invariant and fact" % when,
-                 any("rule 600" in r and "P6-S3" in r for r in reasons(it)), reasons(it))
+    report.check("veto: %s, crm_mon shows the cause" % when,
+                 any("n2 is still replaying WAL" in r for r in reasons(it)), reasons(it))
     report.check("veto: %s, the score says: not eligible" % when, int(score(it, "n2")) < 0, score(it, "n2"))
     report.check("veto: %s, the standby was neither stopped nor started" % when, started(it, "n2") == before["start"],
                  "%s, then %s" % (before["start"], started(it, "n2")))

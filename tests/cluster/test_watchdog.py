@@ -4,8 +4,7 @@
 promotion is vetoed, and neither deleting the property nor asking again changes that, on whichever node. Once the primary
 was seen to write without it, a fencing is proof again.
 
-The value is one that lets no timer fence anybody, since no SBD runs here; vouch takes whatever is not plainly zero for
-one that does."""
+A negative value makes Pacemaker use SBD's own timeout. No SBD runs here, so Pacemaker would exit on any positive value."""
 import os
 import sys
 import time
@@ -27,7 +26,7 @@ def is_vetoed(it, node):
 def watchdog(report):
     with lab("wd") as it:
         it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
-        it.on("n1", *PROPERTY, "--update", "00s")
+        it.on("n1", *PROPERTY, "--update=-1")
         it.run("power", "off", "n1")
         it.wait_for("a standby was asked", lambda: it.attempts(["n2", "n3"]) >= 1)
         report.check("watchdog: with the property both standbys are refused for it",
