@@ -242,6 +242,26 @@ static enum vouch_error_code rival_await(struct vouch_promotion *run)
 			  &run->claim, run->error);
 }
 
+/* Without a cluster manager, another member may be waiting for the end of this
+ * node's claim. The claim is needed only from the next collection on (P6-A2).
+ */
+static enum vouch_error_code repetition_await(struct vouch_promotion *run)
+{
+	struct vouch_context *context = run->context;
+
+	if (context->cluster_ops ||
+	    vouch__deadline_left_ms(run->deadline) < TAKES_MS) {
+		(void)vouch__wait(run->deadline, AGAIN_MS);
+		return VOUCH_OK;
+	}
+	context->engine->claim_release(run->claim);
+	run->claim = NULL;
+	(void)vouch__wait(run->deadline, 2 * PAUSE_MS + AGAIN_MS);
+	return context->engine->claim(run->config, run->deadline,
+				      context->progress, &run->claim,
+				      run->error);
+}
+
 /* Of one request there is one decision: the last one. */
 static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 					 const struct vouch_attempt *attempt)
@@ -274,7 +294,8 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 			continue;
 		}
 		vouch__promotion_progress(run, why);
-		(void)vouch__wait(run->deadline, AGAIN_MS);
+		if (repetition_await(run) != VOUCH_OK)
+			return VOUCH_UNDECIDED;
 	}
 }
 
