@@ -4,6 +4,7 @@
 import os
 import re
 import sys
+import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -34,7 +35,8 @@ def plain(report: Report) -> None:
             step(report, it, node, units)
         step(report, it, "n1", dry_run)
         step(report, it, "n1", promote)
-        it.wait_for("n1 has admitted n2", lambda: re.search(r"^n2 .* yes ", typed(it, "n1", "vouch status").stdout, re.M))
+        it.wait_for("n2 is streaming", lambda: re.search(r"^n2 .* streaming ", typed(it, "n1", "vouch status").stdout, re.M))
+        time.sleep(10)  # as the manual advises
         it.sql("n1", "create table written (i int)")
         step(report, it, "n1", demote)
         step(report, it, "n2", promote_other)
