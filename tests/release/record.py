@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The results of `tests/run release`, in the file RESULTS. A pass counts only for the sources that it tested."""
+"""The results of `tests/run release`, in the file RESULTS. By default, a pass counts only for the sources that it tested."""
 import hashlib
 import json
 import os
@@ -18,7 +18,7 @@ class Result(NamedTuple):
     failure: str  # empty after a pass
     passed: int
     skipped: int
-    earlier_failures: int = 0  # with the same sources
+    earlier_failures: int = 0  # with the same sources, or since the run began if it continued after a fix
     figures: str = ""  # the lines of the output that the page Figures shows
 
 
@@ -29,8 +29,9 @@ def git(top: str, *arguments: str) -> str:
 
 
 class Record:
-    def __init__(self, top: str) -> None:
+    def __init__(self, top: str, after_fix: bool = False) -> None:
         self.top = top
+        self.after_fix = after_fix  # the results of earlier sources count too
         self.path = os.path.join(top, "tests", "release", "RESULTS")
         self.commit = git(top, "rev-parse", "--short=12", "HEAD")
         self.sources = self.digest()
@@ -50,13 +51,16 @@ class Record:
         result = self.results.get(step)
         return result if result and self.sources and result.sources == self.sources else None
 
+    def counted(self, step: str) -> Result | None:
+        return self.results.get(step) if self.after_fix else self.current(step)
+
     def has_passed(self, step: str) -> bool:
-        result = self.current(step)
+        result = self.counted(step)
         return result is not None and not result.failure
 
     def add(self, result: Result) -> None:
         """A repetition must not hide a failure."""
-        before = self.current(result.step)
+        before = self.counted(result.step)
         self.results[result.step] = result._replace(
             earlier_failures=before.earlier_failures + bool(before.failure) if before else 0)
         with open(self.path + ".new", "w", encoding="utf-8") as file:
