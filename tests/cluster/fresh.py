@@ -134,11 +134,12 @@ class Secrets(Watch):
         report.check("secrets: setup: no hash is in a log or in Pacemaker's configuration", not found, found)
 
 
-def refused(it: Lab, report: Report, node: str, words: list[str], wanted: str, secret: str = "") -> str:
+def refused(it: Lab, report: Report, node: str, words: list[str], wanted: str, secret: str = "", codes: tuple[int, ...] = (1, 2)) -> str:
     before = written(it)
     done = fed(it, node, *words, "--yes", secret=secret)
     report.check("refused, and nothing changed: on %s: %s: %s" % (node, " ".join(words), wanted),
-                 done.returncode in (1, 2) and wanted in done.stderr and written(it) == before, done.stdout + done.stderr)
+                 done.returncode in codes and wanted in done.stderr and written(it) == before,
+                 "exit code %d: %s" % (done.returncode, done.stdout + done.stderr))
     return done.stderr.splitlines()[-1]
 
 

@@ -17,14 +17,15 @@ import vouchlab.nodeinit  # noqa: E402
 NODES = ("n1", "n2", "n3")
 DATA = "/var/lib/postgresql/vouch"
 HELD_S = 45  # longer than the start's timeout below
-# Whatever replays the log after the next boot is held for so long, as if it had much to do.
-HOLD = """end=$((SECONDS + %d)); held=
-while [ $SECONDS -lt $end ]; do
-	for p in $(pgrep -u postgres -f '^postgres: ([^ ]*: )?startup'); do kill -STOP $p && held="$held $p"; done 2>/dev/null
-	sleep 0.1
-done
-for p in $held; do kill -CONT $p; done 2>/dev/null
-exit 0""" % HELD_S
+# The startup process reads this file before it replays WAL, and blocks on a named pipe. A signal could arrive after a short replay.
+HOLD = """cd %s/pg_logical && mv replorigin_checkpoint held && mkfifo replorigin_checkpoint || exit 1
+(sleep %d; exec 3<>replorigin_checkpoint; cat held >&3; mv held replorigin_checkpoint) >/dev/null 2>&1 &""" % (DATA, HELD_S)
+
+
+def power_on_with_long_replay(it):
+    for node in NODES:
+        it.run("power", "on", node)
+        it.on(node, "runuser", "-u", "postgres", "--", "sh", "-c", HOLD)
 
 
 def fencings(it):
@@ -117,10 +118,7 @@ def long_replay(report, it):
     it.run("workload", "stop")
     for node in NODES:
         it.run("power", "off", node)
-    for node in NODES:
-        it.run("power", "on", node)
-    for node in NODES:
-        it.on(node, "sh", "-c", "nohup bash -c '%s' >/dev/null 2>&1 &" % HOLD.replace("'", "'\\''"))
+    power_on_with_long_replay(it)
     began = {}
 
     def started():

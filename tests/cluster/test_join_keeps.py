@@ -159,7 +159,7 @@ def cut_off_at(it, node, word, step):
 def last_join(it, report, word):
     it.sql("n1", "create event trigger audit on ddl_command_start execute function note(); alter event trigger audit enable always")
     cut_off_at(it, "n3", word, " kB (")
-    cut_off_at(it, "n3", word, " counts")
+    cut_off_at(it, "n3", word, ": eligibility")
     join(it, "n3")
     report.check("join: a node without a link gets the primary's WAL disk", seen(it, "n3", "readlink %s/pg_wal" % PGDATA) == WAL + "one")
     report.check("token: it ends with the last join, although that was cut off twice", token_is_gone(it, word))

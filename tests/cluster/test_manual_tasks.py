@@ -98,6 +98,8 @@ def rejoin(report: Report, it: Lab) -> None:
             "postgres $bin/pg_ctl -w -D . -o '-p 5499 -c synchronous_standby_names=' -l /tmp/log start\n" \
             "postgres psql -p 5499 -d postgres -c 'create table alone (i int)'\npostgres $bin/pg_ctl -w -D . stop" % PGDATA
     it.on("n1", "bash", "-ec", alone, timeout=90)
+    # Divergence on one timeline is proven only when the primary has other WAL at the same position.
+    it.sql("n2", "create table later as select generate_series(1, 10000) as i")
     it.on("n1", "crm_standby", "--node", "n1", "--delete")
     it.on("n1", "crm_resource", "--wait", timeout=90)
     says(report, it, "n1", commands("rejoin.md", "Rejoin the node")[0], "is a standby of n2 again")

@@ -11,7 +11,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import lab  # noqa: E402
-from outage_starts import HOLD  # noqa: E402
+from outage_starts import power_on_with_long_replay  # noqa: E402
 from situations import NODES, SETTLED_S, Situations, run, write  # noqa: E402
 from vouchlab import machine  # noqa: E402
 from vouchlab.lab import Lab  # noqa: E402
@@ -106,10 +106,7 @@ def replay(s):
     """All machines lose their power, and have much to replay."""
     for node in NODES:
         s.it.run("power", "off", node)
-    for node in NODES:
-        s.it.run("power", "on", node)
-    for node in NODES:
-        s.it.on(node, "sh", "-c", "nohup bash -c '%s' >/dev/null 2>&1 &" % HOLD.replace("'", "'\\''"))
+    power_on_with_long_replay(s.it)
     s.is_told("all servers replay their logs after a power cut", NODES, "replaying")
     s.is_well("all servers replay their logs after a power cut")
     s.at_home()

@@ -17,10 +17,10 @@ def firewall(it, node, verdict="accept", hook="input"):
           "%s eth0 tcp dport 5432 %s; }; }" % (hook, hook, "iifname" if hook == "input" else "oifname", verdict))
 
 
-def blocked(it, report, rule, node, words, wanted, token=""):
+def blocked(it, report, rule, node, words, wanted, token="", codes=(1, 2)):
     """The printed command must open the port, or the later commands fail."""
     firewall(it, *rule)
-    command = refused(it, report, node, words, wanted, token)
+    command = refused(it, report, node, words, wanted, token, codes)
     if "output" in rule:
         firewall(it, rule[0])
     else:
@@ -40,8 +40,8 @@ def one_site(report):
         report.check("a node without vouch is only a warning", done.returncode == 0 and "verify that n3 can" in done.stderr, done.stderr)
         it.on("n3", "umount", "/usr/lib/ocf/resource.d/vouch")
         token = scripted(it, "n1", "setup")["word"]
-        for rule, wanted in ((("n1", PROHIBITED), "Could not fetch"),
-                             (("n2", "ip saddr 10.86.0.11 drop"), "n1 cannot connect to n2"),
+        blocked(it, report, ("n1", PROHIBITED), "n2", JOIN + ["--timeout=3s"], "Could not fetch", token, codes=(3,))
+        for rule, wanted in ((("n2", "ip saddr 10.86.0.11 drop"), "n1 cannot connect to n2"),
                              (("n2", "ip saddr 10.86.0.13 reject with tcp reset"), "n3 cannot connect to n2"),
                              (("n3", "reject"), "n2 cannot connect to n3")):
             blocked(it, report, rule, "n2", JOIN + ["--timeout=3s"], wanted, token)
