@@ -6,12 +6,15 @@ and an operator has it fenced from another node: that success counts."""
 import os
 import re
 import sys
+import time
 import typing
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import Report, Lab, lab, main  # noqa: E402
 
+# Only a fencer that has run for so long can show that its history was cleaned up.
+FENCER_SETTLED_S = 40
 PREFER = """<constraints><rsc_location id="rather" rsc="pgsql-clone"><rule id="rather-rule" score="100" role="Promoted">
 <expression id="rather-is" attribute="#uname" operation="eq" value="%s"/></rule></rsc_location></constraints>"""
 
@@ -45,6 +48,7 @@ def promoted(report: Report, it: Lab, name: str, node: str, before: int) -> None
 
 def cleaned(report: Report, it: Lab) -> None:
     """n2 is fenced as a standby, and once more as the primary."""
+    time.sleep(FENCER_SETTLED_S)
     it.on("n1", "stonith_admin", "--fence", "n2")
     back(it, "n2", "n1")
     rather(it, "n1", "n2")
