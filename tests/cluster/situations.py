@@ -49,7 +49,7 @@ class Situations:
         lines += ["Also: " + one["text"] for one in summary.get("also", [])]
         text = re.sub(r"\b([0-9]{2} [A-Z][a-z]{2} )?[0-9]{2}:[0-9]{2}\b", "TIME", "\n".join(lines))
         text = re.sub(r" for (at least )?[0-9]+ s\b", " since TIME", text)  # a standby that was just started says it so
-        text = re.sub(r"[0-9.]+ [kMG]B of WAL left", "N MB of WAL left", text)
+        text = re.sub(r"This node has [0-9]+ MB of WAL left to replay.*\n", "", text)  # differs from node to node
         text = re.sub(r" failed( [0-9]+ times)?\.", " failed N times.", text)
         return re.sub(r"\bn[123]\b", lambda name: names.get(name[0], name[0]), text)
 
