@@ -114,7 +114,7 @@ def back(it, report, new):
     report.check("guard, k=1: back to PAF alone, on the same primary", True)
     done = it.on(new, "vouch", "adopt", check=False)
     report.check("guard, k=1: no second adoption over what is on record", done.returncode == 3, done.stdout + done.stderr)
-    it.sql(new, "drop schema vouch cascade")
+    it.sql(new, "drop schema vouch cascade; alter database template1 reset vouch.records")
     it.on(new, "cibadmin", "--delete-all", "--force", "--xpath",
           "//cluster_property_set[starts-with(@id,'vouch-pgsql-')]")
     for node in NODES:
