@@ -46,8 +46,8 @@ def paused(report: Report, it: Lab) -> str:
     report.check("paused: status names the cleanup, unless Pacemaker retries by itself",
                  "crm_resource --cleanup" in seen.get("command", "") or it.becomes(it.promoted), seen)
     after_veto(it, asked, "set", "--parameter-value", "retry")
-    it.wait_for("a standby is promoted, and nobody typed that", lambda: it.promoted() is not None)
-    report.check("paused: with after_veto=retry the one that was refused looks again", True)
+    # Either retry may come first. In test_veto_once, only after_veto=retry can cause the promotion.
+    report.check("paused: a standby is promoted without a cleanup", it.becomes(it.promoted))
     return it.promoted()
 
 

@@ -357,7 +357,8 @@ class Journey:
             self.act(db.primary, words)
             self.settle(db.primary)
         self.version_check(full.NEW_MAJOR)
-        self.end()
+        # The plan lists only the primary's mount points; see Limits. Only n1 still has one, and either standby may have won the failover.
+        self.end(also_excused=lambda difference: difference.kind == "mount" and db.primary != "n1")
 
     def version_check(self, major):
         self.db.major = major

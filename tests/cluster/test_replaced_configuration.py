@@ -15,7 +15,7 @@ from labtest import lab, main  # noqa: E402
 
 WRITE = "create table after_the_dump as select 42 as answer"
 READ = "select answer from after_the_dump"
-SAVED = "/var/tmp/saved.xml"
+SAVED = "/var/lib/pacemaker/saved.xml"
 
 
 def cib(it, node):
