@@ -38,6 +38,8 @@ def was_said(it: Lab, node: str, words: str) -> bool:
 def ends_for(report: Report, it: Lab, what: str, old: tuple[str, str], words: str) -> None:
     report.check("hung: %s is named" % what, it.becomes(lambda: was_said(it, old[0], words)))
     report.check("hung: after %s another server writes" % what, it.becomes(lambda: whole(it) != old))
+    report.check("hung: after %s a commit is acknowledged" % what,
+                 it.sql(whole(it)[0], "create table if not exists probe (i int); insert into probe values (1) returning i") == "1")
 
 
 def stuck_log(report: Report, it: Lab) -> None:

@@ -50,6 +50,8 @@ def many(report: Report) -> None:
         databases = more_databases.add(it, count)
         logs = [SystemLog(it, node) for node in more_databases.NODES[1:]]
         try:
+            for database in databases:
+                more_databases.ask(it, "n1", database, "create table kept as select %d" % database.number)
             writers = more_databases.Writers(it, databases)
             it.run("power", "off", "n1")
             writers.all_await()
@@ -60,6 +62,8 @@ def many(report: Report) -> None:
         found = {database.name: outcomes(it, database) for database in databases}
         report.check("%d databases: each is promoted by one attempt, and none is refused" % count,
                      all(one == ["succeeded"] for one in found.values()), found)
+        kept = [more_databases.ask(it, writers.commits[database][0], database, "table kept") for database in databases]
+        report.check("%d databases: each has its own acknowledged row (P6-S1)" % count, kept == [str(n) for n in range(count)], kept)
         heard = [line for log in logs for line in log.heard]
         collected = sum(COLLECTS in line for line in heard)
         report.check("%d databases: evidence is collected once for each" % count, collected == count,
