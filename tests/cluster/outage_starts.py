@@ -46,7 +46,7 @@ def lower(report, it):
     """All nodes at once, as by a tool that writes configurations."""
     for node in NODES:
         it.on(node, "sed", "-i", "s/^max_connections = .*/max_connections = 40/", DATA + "/postgresql.conf")
-    told = it.on("n2", "vouch", "doctor", check=False).stdout
+    told = it.on("n2", "vouch", "doctor", "--proof", check=False).stdout
     report.check("starts: doctor knows before a start what it will be given", "max_connections = 60 instead of 40" in told, told)
     it.on("n1", "crm_resource", "--restart", "--resource", "pgsql-clone", check=False, timeout=150)
     node = primary(it)
