@@ -132,6 +132,7 @@ def build_parser():
                 "pcs and vouch setup create the cluster"),
             arg("--package", metavar="FILE", help="with --systemd: install this Debian package of vouch, instead of a STAGE"),
             arg("--until", choices=("boot", "pcs"), help="with --systemd: stop after this step, before vouch setup"),
+            arg("--share", metavar="DIR", help="with --systemd: the nodes see this directory of the host"),
             arg("--keep", action="store_true", help="if it fails, leave everything as it is for a look"),
             arg("--manual-replication", action="store_true", help=argparse.SUPPRESS))
     command("down", cmd_down, "take the lab down and remove every trace")
@@ -212,9 +213,11 @@ def names_of(option, text, count):
 
 def check_systemd_options(args):
     if not args.systemd:
-        if args.package or args.until:
-            raise UsageError("--package and --until need --systemd")
+        if args.package or args.until or args.share:
+            raise UsageError("--package, --until and --share need --systemd")
         return
+    if args.share and not os.path.isdir(args.share):
+        raise UsageError(f"--share {args.share}: there is no such directory")
     defaults = build_parser().parse_args(["up"])
     for name in ("sync_k", "transport", "agent", "postgresql", "passwords", "data_disk", "corosync_conf", "cib", "voters",
                  "second_site", "second_link", "manual_replication"):
@@ -265,6 +268,7 @@ def cmd_up(lab, args):
         "host_names": names_of("--host-names", args.host_names, args.nodes),
         "ipv6": args.ipv6, "second_link": args.second_link,
         "systemd": args.systemd, "package": args.package, "until": args.until,
+        "share": os.path.realpath(args.share) if args.share else None,
     }, keep=args.keep)
 
 

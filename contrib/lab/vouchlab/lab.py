@@ -44,6 +44,7 @@ DEFAULTS = {
     "system": None,  # the directory of that system
     "package": None,
     "until": None,
+    "share": None,
 }
 
 

@@ -80,6 +80,8 @@ def boot(lab: Lab, node: str) -> bool:
             "--console=read-only", f"--rlimit=NOFILE=1024:{resource.getrlimit(resource.RLIMIT_NOFILE)[1]}",
             # Corosync locks its memory, and resources add addresses.
             "--capability=CAP_IPC_LOCK,CAP_NET_ADMIN", "--system-call-filter=@memlock"]
+    if share := lab.options["share"]:
+        argv.append("--bind=" + share.replace(":", "\\:"))
     child = subprocess.Popen(in_netns(lab.netns(node), argv), env={**CLEAN_ENV, "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"},
                              cwd=lab.node_path(node), stdin=subprocess.DEVNULL, preexec_fn=confine)
     while child.poll() is None:
