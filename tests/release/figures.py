@@ -11,6 +11,7 @@ from record import Result
 PAGE = "contrib/doc/figures.md"
 ROW = re.compile(r"^\| ([^|\n]+) \| ([^|\n]+) \| (?:none|[0-9a-f, ]{12,}) \| `([^` ]+)` \|$", re.M)
 BLOCK = re.compile(r"^<!-- (\S+) -->\n.*?^<!-- end -->$", re.M | re.S)
+COUNT = re.compile(r"(?<![\w.])\d+(?![\w.])")
 
 
 def outcome(results: list[Result], expected: int) -> str:
@@ -24,6 +25,14 @@ def outcome(results: list[Result], expected: int) -> str:
     return ", ".join(["passed", *("%s: %d" % count for count in counts.items() if count[1])])
 
 
+def added(lines: list[str]) -> list[str]:
+    """Each part of a campaign prints the same sentence with its own counts."""
+    counts: dict[str, list[list[int]]] = {}
+    for line in lines:
+        counts.setdefault(COUNT.sub("%d", line.replace("%", "%%")), []).append([int(text) for text in COUNT.findall(line)])
+    return [sentence % tuple(map(sum, zip(*parts))) for sentence, parts in counts.items()]
+
+
 def generated(page: str, results: dict[str, Result], steps: list[str]) -> str:
     def results_of(pattern: str) -> tuple[list[Result], int]:
         names = fnmatch.filter(steps, pattern)
@@ -34,6 +43,7 @@ def generated(page: str, results: dict[str, Result], steps: list[str]) -> str:
     def row(old: re.Match[str]) -> str:
         found, expected = results_of(old[3])
         figures = [line.replace(" | ", ", ") for one in found if not one.failure for line in one.figures.splitlines()]
+        figures = added(figures) if expected > 1 else figures
         return "| %s | %s | %s | `%s` |" % (old[1], "; ".join([outcome(found, expected), *figures]) if found else old[2],
                                             ", ".join(sorted({one.commit for one in found})) or "none", old[3])
 

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Measures which lines of lib and agents the tests reach. Each program and library has a map, with a byte for each address.
 
-usage: reached.py build    builds and installs an instrumented vouch in build/coverage, and keeps earlier marks
+usage: reached.py build    builds and installs an instrumented vouch in build/coverage
        reached.py unit     runs the unit tests and the golden cases with it
+       reached.py keep     adds the marked lines to the file REACHED, and removes the maps
        reached.py report   prints the lines by folder, and each function that no test has reached"""
 import functools
 import os
@@ -14,6 +15,10 @@ import sys
 import tempfile
 from pathlib import Path
 from typing import Iterator
+
+sys.dont_write_bytecode = True
+import reached_lines  # noqa: E402
+from record import git  # noqa: E402
 
 TOP = Path(__file__).resolve().parents[2]
 WORK = TOP / "build/coverage"
@@ -41,12 +46,16 @@ def maps_create(work: Path) -> None:
 
 
 def build() -> None:
-    if not (WORK / "maps").is_dir():
+    keep(TOP, WORK)  # A run that was killed has left its maps.
+    if (WORK / "maps").is_symlink():
+        (WORK / "maps").readlink().mkdir()
+    else:
         shutil.rmtree(WORK, ignore_errors=True)
         (WORK / "tree").mkdir(parents=True)
         # Every user on every node must reach the maps, wherever the clone is.
         (WORK / "maps").symlink_to(tempfile.mkdtemp(prefix="vouch-coverage-", dir="/var/tmp"))
-        (WORK / "maps").chmod(0o755)
+    (WORK / "maps").chmod(0o755)
+    (WORK / "commit").write_text(git(str(TOP), "rev-parse", "HEAD"))
     recorder_build(WORK, (WORK / "maps").resolve())
     shutil.rmtree(WORK / "stage", ignore_errors=True)
     subprocess.run(["sh", "-ec", """
@@ -85,16 +94,39 @@ def lines_of(program: Path, marks: bytes) -> Iterator[tuple[str, str, str, bool]
             function, place, is_reached = found[1], ("", ""), False
 
 
+def own_lines(top: Path, program: Path, marks: bytes) -> Iterator[tuple[str, str, int, bool]]:
+    for path, function, line, is_reached in set(lines_of(program, marks)):
+        path = path.removeprefix("%s/" % top)
+        if path.startswith(("lib/", "agents/")):
+            yield path, function, int(line), is_reached
+
+
+def keep(top: Path, work: Path) -> None:
+    """A map is valid only for its build, but the lines are valid after a rebuild and on another machine."""
+    if not (work / "maps").is_dir():
+        return
+    commit = (work / "commit").read_text().strip()
+    reached = reached_lines.read(top, commit)
+    for program, path in programs(work):
+        if path.exists() and 1 in (marks := path.read_bytes()):
+            for source, _, line, is_reached in own_lines(top, program, marks):
+                if is_reached:
+                    reached.setdefault(source, set()).add(line)
+            path.unlink()  # The stage has a copy of the program, with the same map.
+    reached_lines.write(top, commit, reached)
+    shutil.rmtree((work / "maps").resolve())
+
+
 def report(top: Path, work: Path) -> str:
-    folders: dict[str, dict[tuple[str, str], bool]] = {}
+    keep(top, work)
+    reached = reached_lines.read(top, (work / "commit").read_text().strip())
+    folders: dict[str, dict[tuple[str, int], bool]] = {}
     functions: dict[tuple[str, str], bool] = {}
-    for program, marks in programs(work):
-        for path, function, line, is_reached in set(lines_of(program, marks.read_bytes()) if marks.exists() else ()):
-            path = path.removeprefix("%s/" % top)
-            if path.startswith(("lib/", "agents/")):
-                lines = folders.setdefault("/".join(path.split("/")[:-1][:2]), {})
-                lines[path, line] = lines.get((path, line)) or is_reached
-                functions[path, function] = functions.get((path, function)) or is_reached
+    for program, _ in programs(work):
+        for path, function, line, _ in own_lines(top, program, bytes(program.stat().st_size)):
+            is_reached = line in reached.get(path, ())
+            folders.setdefault("/".join(path.split("/")[:-1][:2]), {})[path, line] = is_reached
+            functions[path, function] = functions.get((path, function)) or is_reached
     if not any(functions.values()):
         sys.exit("reached.py: no test has run with the instrumented build")
     missed = ["not reached: %s: %s()" % name for name in sorted(functions) if not functions[name]]
@@ -109,6 +141,8 @@ if __name__ == "__main__":
             build()
         case ["unit"]:
             unit()
+        case ["keep"]:
+            keep(TOP, WORK)
         case ["report"]:
             print(report(TOP, WORK))
         case _:
