@@ -64,6 +64,16 @@ enum vouch_error_code vouch__pg_vacancy_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* A server that was stopped during crash recovery has no minimum recovery
+ * point. pg_rewind would take its last checkpoint for the end of its WAL, and
+ * could report that no rewind is required. */
+static int is_recovered(const struct vouch_pg_control *control)
+{
+	return control->state == VOUCH_PG_SHUT_DOWN ||
+	       (control->state == VOUCH_PG_SHUT_DOWN_IN_RECOVERY &&
+		control->min_recovery_point != 0);
+}
+
 /* pg_rewind needs a clean shutdown. So a crashed server is recovered in
  * single-user mode, which refuses standby.signal. Nobody can connect to it,
  * and what it writes is discarded right afterwards. */
@@ -88,7 +98,7 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 			       NULL };
 
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
-	if (vouch__pg_is_shut_down(control.state))
+	if (is_recovered(&control))
 		return VOUCH_OK;
 	VOUCH_PG_JOIN(program, config->bindir, "/postgres");
 	VOUCH_PG_JOIN(file, "config_file=", config->config_file);
