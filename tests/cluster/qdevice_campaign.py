@@ -52,7 +52,8 @@ def device_join(it):
     it.wait_for("everybody is online", lambda: all(n["cluster"].startswith("online") for n in it.state()["nodes"]))
     it.run("wait", "idle", "--timeout", "60")
     it.on("n1", "crm_attribute", "--name", "maintenance-mode", "--update", "false")
-    time.sleep(3)
+    # Pacemaker was restarted on every node. Rule 700 vetoes until the standby's agent has seen the primary again.
+    it.wait_for("n2 can take over", lambda: "can take over without" in it.on("n2", "vouch", "status", check=False).stdout)
     it.run("wait", "idle", "--timeout", "60")
 
 

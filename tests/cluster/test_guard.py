@@ -156,6 +156,8 @@ def alone(report):
     """The same schedule without the guard, so that the veto is known to refuse something: PAF promotes and loses."""
     packages()
     with lab("ga", "--agent=paf", "--sync-k", "0") as it:
+        # PAF aborts a promotion if the other standby has more WAL. The lab's on-fail=block would end the failover there.
+        it.on("n2", "cibadmin", "--modify", "--xml-text", '<op id="pgsql-promote-0s" on-fail="restart"/>')
         it.run("workload", "start")
         it.wait_for("writes are acknowledged", lambda: counting(it, "n1") > 200)
         time.sleep(5)
