@@ -86,9 +86,8 @@ def rejoin(it, major, method, program):
     if done.returncode != 0:
         raise Failed(done.stderr + done.stdout)
     it.on(it.new, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n1")
+    it.wait_for("n1 is admitted with a new incarnation", lambda: incarnation(it, "n1", it.new) not in ("", it.before))
     everybody_counts(it)
-    if incarnation(it, "n1", it.new) in ("", it.before):
-        raise Failed("n1 is admitted as %s, which it was before" % it.before)
     left = it.sql("n1", "select count(*) filter (where client = 90), count(*) filter (where client = 7) from acked")
     if left != "0|100":
         raise Failed("of what nobody acknowledged, and of what was: " + left)
@@ -136,12 +135,16 @@ def campaign(report, major, cells):
                 it.tell()
 
 
+def has_clients(major):
+    done = subprocess.run([TOP + "/contrib/postgresql-get", major], capture_output=True, text=True, check=False)
+    return os.path.exists(done.stdout.strip() + "/pg_rewind")
+
+
 def main():
     majors = sys.argv[1:] or MAJORS
     report, rows = Report(), {}
     for major in majors:
-        if int(major) not in vouchlab.database.installed():
-            subprocess.run([TOP + "/contrib/postgresql-get", major], check=False, stdout=subprocess.DEVNULL)
+        if int(major) not in vouchlab.database.installed() and not has_clients(major):
             done = subprocess.run([TOP + "/tests/cluster/majors_clients", major], capture_output=True, text=True, check=False)
             print("# " + (done.stdout + done.stderr).strip().replace("\n", " | "), flush=True)
         cells = rows[major] = {}

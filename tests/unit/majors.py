@@ -121,7 +121,7 @@ def connect(it: Database, node: str) -> Any:
 
 
 def programs(major: str) -> str | None:
-    """Those of this machine, which are all; else the few that npm has."""
+    """Those of this machine, or else those of contrib/postgresql-get."""
     installed = "/usr/lib/postgresql/%s/bin" % major
     if os.path.exists(installed + "/initdb"):
         return installed
@@ -139,7 +139,5 @@ def main(run: Callable[[str], int]) -> int:
         print("not ok pg_majors: engine_try does not build", flush=True)
         return 1
     majors = sys.argv[1:] or MAJORS
-    # All in one go, so that npm is asked once; what is missing says so when its turn comes.
-    subprocess.run([TOP + "/contrib/postgresql-get", *majors], capture_output=True, check=False)
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         return 1 if sum(pool.map(run, majors)) else 0

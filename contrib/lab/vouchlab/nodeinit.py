@@ -107,8 +107,15 @@ def mount_everything(lab, node):
     for path in ("/proc/sysrq-trigger", "/proc/sys/kernel/sysrq"):
         if os.path.exists(path):
             bind("/dev/null", path)
+    # conda-forge's programs find their files by the path on the machine, which may be below /tmp.
+    programs = lab.options["postgresql_root"]
+    handle = os.open(programs, os.O_PATH) if programs else None
     for directory in DISK:
         bind(disk_path(lab, node, directory), directory)
+    if programs:
+        os.makedirs(programs, exist_ok=True)
+        bind(f"/proc/self/fd/{handle}", programs)
+        os.close(handle)
     mount("tmpfs", "/dev/shm", "tmpfs", data="mode=1777")
     mount("tmpfs", "/run", "tmpfs", data="mode=755")
     for name, mode, user, group in (("lock", 0o1777, "root", "root"),

@@ -86,7 +86,7 @@ def postgresql_find(major):
     here = database.installed()
     if major is None or major in here:
         return major or (here[-1] if here else None), None
-    # Not in the clean environment: npm may have its settings in the caller's.
+    # Not in the clean environment: the downloaders may have their settings in the caller's.
     done = subprocess.run([POSTGRESQL_GET, str(major)], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                           stdin=subprocess.DEVNULL)
     if done.returncode != 0:
