@@ -81,7 +81,7 @@ def boot(lab: Lab, node: str) -> bool:
             # Corosync locks its memory, and resources add addresses.
             "--capability=CAP_IPC_LOCK,CAP_NET_ADMIN", "--system-call-filter=@memlock"]
     if share := lab.options["share"]:
-        argv.append("--bind=" + share.replace(":", "\\:"))
+        argv.append("--bind=" + str(share).replace(":", "\\:"))
     child = subprocess.Popen(in_netns(lab.netns(node), argv), env={**CLEAN_ENV, "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"},
                              cwd=lab.node_path(node), stdin=subprocess.DEVNULL, preexec_fn=confine)
     while child.poll() is None:
