@@ -5,12 +5,14 @@ max_connections, a disk that is not mounted, a server with another group, and a 
 operation. Each time the database comes back by itself, or one sentence says what to mend, and no node is fenced."""
 import os
 import re
+import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import lab, main  # noqa: E402
+import vouchlab.database  # noqa: E402
 import vouchlab.lab  # noqa: E402
 import vouchlab.nodeinit  # noqa: E402
 
@@ -18,14 +20,18 @@ NODES = ("n1", "n2", "n3")
 DATA = "/var/lib/postgresql/vouch"
 HELD_S = 45  # longer than the start's timeout below
 # The startup process reads this file before it replays WAL, and blocks on a named pipe. A signal could arrive after a short replay.
-HOLD = """cd %s/pg_logical && mv replorigin_checkpoint held && mkfifo replorigin_checkpoint || exit 1
+HOLD = "mv replorigin_checkpoint held && mkfifo -m 666 replorigin_checkpoint"
+RELEASE = """cd %s/pg_logical || exit 1
 (sleep %d; exec 3<>replorigin_checkpoint; cat held >&3; mv held replorigin_checkpoint) >/dev/null 2>&1 &""" % (DATA, HELD_S)
 
 
 def power_on_with_long_replay(it):
+    """All nodes boot at once, because the first two would fence a late third."""
     for node in NODES:
-        it.run("power", "on", node)
-        it.on(node, "runuser", "-u", "postgres", "--", "sh", "-c", HOLD)
+        subprocess.run(["sh", "-c", HOLD], cwd=vouchlab.nodeinit.disk_path(vouchlab.lab.Lab(it.name), node, DATA) + "/pg_logical", check=True)
+    vouchlab.database.in_parallel(lambda node: it.run("power", "on", node), NODES)
+    for node in NODES:
+        it.on(node, "runuser", "-u", "postgres", "--", "sh", "-c", RELEASE)
 
 
 def fencings(it):

@@ -157,8 +157,9 @@ def right_node(report):
 
 
 def without_block(report, seconds=WATCH_S):
-    """Nobody set on-fail=block: Pacemaker restarts what refused, but asks the negative score no more."""
-    with lab("vb") as it:
+    """Nobody set on-fail=block: Pacemaker restarts what refused, but asks the negative score no more. Replication is asynchronous,
+    because that reason for a veto outlasts the restart."""
+    with lab("vb", "--sync-k", "0") as it:
         it.on("n2", "cibadmin", "--modify", "--xml-text", '<op id="pgsql-promote-0s" on-fail="restart"/>')
         depend(it)
         it.wait_for("the dependent resource runs with the primary", lambda: where(it, "dependent") == ["n1"])
@@ -166,7 +167,8 @@ def without_block(report, seconds=WATCH_S):
         it.on("n2", "crm_attribute", "--node", "n3", "--name", "standby", "--update", "on")
         it.wait_for("n3 is stopped", lambda: "n3" not in where(it, "pgsql"))
         began = started(it, "n2")
-        it.replay_halt("n2")
+        it.run("workload", "stop")
+        it.wait_for("n2 has all that was written", lambda: it.sql("n1", SAME) == "1")
         it.run("power", "off", "n1")
         it.wait_for("n2 was asked", lambda: it.attempts(["n2"]) >= 1, 90)
         watch(it, seconds)
@@ -177,7 +179,6 @@ def without_block(report, seconds=WATCH_S):
         report.check("without block: what depends on the promotion does not run", where(it, "dependent") == [])
         report.check("without block: the standby answers reads", it.sql("n2", "select count(*) > 0 from acked") == "t")
         report.check("without block: it is still a standby", it.sql("n2", "select pg_is_in_recovery()") == "t")
-        it.run("workload", "stop")
         done = it.run("verify", "--on", "n2", check=False)
         report.check("without block: nothing lost, never two writable nodes", done.returncode == 0,
                      done.stdout + done.stderr)
