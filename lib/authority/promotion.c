@@ -222,16 +222,6 @@ static int is_early(struct vouch_promotion *run, enum vouch_decision decision,
 		       VOUCH_LEADS_THERE;
 }
 
-/* As long again, and as much for what follows from it; but a machine that stood
- * still need not do so once more. */
-static int is_time_left(const struct vouch_promotion *run, int began_ms)
-{
-	int left = vouch__deadline_left_ms(run->deadline);
-	int took = began_ms - left;
-
-	return left > 3 * (took < TAKES_MS ? took : TAKES_MS) + AGAIN_MS;
-}
-
 /* A quarter of the time is left for the last collection. */
 static enum vouch_error_code rival_await(struct vouch_promotion *run)
 {
@@ -276,7 +266,7 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 
 		decision = judge(run, attempt);
 		if (decision == VOUCH_VETOED && catch_ups > 0 &&
-		    is_time_left(run, began_ms) &&
+		    vouch__collect_fits(run->deadline, began_ms) &&
 		    attempt->catch_up(run->context, run->result->evidence,
 				      run->deadline)) {
 			catch_ups--;
@@ -285,7 +275,7 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 		}
 		is_rivalled = decision == VOUCH_VETOED && run->rival[0] != '\0';
 		if ((!is_rivalled && !is_early(run, decision, &why)) ||
-		    !is_time_left(run, began_ms))
+		    !vouch__collect_fits(run->deadline, began_ms))
 			return decision;
 		vouch__attempt_release(run->result);
 		if (is_rivalled) {

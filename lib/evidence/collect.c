@@ -256,7 +256,7 @@ vouch__collect(struct vouch_context *context,
  * is judged and journalled.
  */
 
-enum { AGAIN_MAX = 4, TAKES_MS = 5000 };
+enum { AGAIN_MAX = 4, TAKES_MIN_MS = 1000, TAKES_MAX_MS = 5000 };
 
 static int is_same(const struct vouch_view *a, const struct vouch_view *b)
 {
@@ -283,6 +283,19 @@ static int has_moved(const struct vouch_evidence *evidence)
 	       !is_same(before, after);
 }
 
+int vouch__collect_fits(struct vouch_deadline deadline, int left_before_ms)
+{
+	int left = vouch__deadline_left_ms(deadline);
+	int took = left_before_ms - left;
+
+	/* An unusually fast or slow collection does not predict the next one. */
+	if (took < TAKES_MIN_MS)
+		took = TAKES_MIN_MS;
+	if (took > TAKES_MAX_MS)
+		took = TAKES_MAX_MS;
+	return left > 3 * took;
+}
+
 enum vouch_error_code
 vouch__collect_whole(struct vouch_context *context,
 		     const struct vouch_request *request,
@@ -290,7 +303,7 @@ vouch__collect_whole(struct vouch_context *context,
 		     uint32_t assertion_count, struct vouch_deadline deadline,
 		     struct vouch_evidence *evidence, struct vouch_error *error)
 {
-	int again = 0, left, took;
+	int again = 0, left;
 
 	for (;;) {
 		left = vouch__deadline_left_ms(deadline);
@@ -299,12 +312,7 @@ vouch__collect_whole(struct vouch_context *context,
 					 error));
 		if (again == AGAIN_MAX || !has_moved(evidence))
 			return VOUCH_OK;
-		took = left - vouch__deadline_left_ms(deadline);
-		/* As long again, and as much for what follows from it; but a
-		 * machine that stood still need not do so once more. */
-		if (took > TAKES_MS)
-			took = TAKES_MS;
-		if (vouch__deadline_left_ms(deadline) <= 3 * took)
+		if (!vouch__collect_fits(deadline, left))
 			return VOUCH_OK;
 		if (context->progress)
 			context->progress("the cluster state changed, for "

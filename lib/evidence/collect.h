@@ -36,6 +36,11 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__collect_whole(
 	struct vouch_deadline deadline, struct vouch_evidence *evidence,
 	struct vouch_error *error);
 
+/* Tells whether the deadline leaves time for another collection, and for the
+ * promotion that may follow it. `left_before_ms` is the time that was left when
+ * the last collection began. */
+int vouch__collect_fits(struct vouch_deadline deadline, int left_before_ms);
+
 /* Collects only the grants of the CIB and of the journal, and queries no
  * server. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__collect_records(

@@ -334,6 +334,13 @@ static enum vouch_error_code context_open(struct vouch_context *context,
 enum vouch_decision operation_promote(const struct vouch_config *config,
 				      struct vouch_error *error)
 {
+	return operation_promote_within(config, 60000, error);
+}
+
+enum vouch_decision operation_promote_within(const struct vouch_config *config,
+					     int timeout_ms,
+					     struct vouch_error *error)
+{
 	static const struct vouch_attempt attempt = {
 		.origin = VOUCH_ORIGIN_PACEMAKER,
 		.reason = "test",
@@ -345,8 +352,8 @@ enum vouch_decision operation_promote(const struct vouch_config *config,
 
 	if (context_open(&context, config, error) == VOUCH_OK)
 		decision = vouch__promote(&context, &attempt,
-					  vouch__deadline_in(60000), &result,
-					  error);
+					  vouch__deadline_in(timeout_ms),
+					  &result, error);
 	vouch__attempt_release(&result);
 	vouch__journal_close(context.journal);
 	return decision;

@@ -38,6 +38,9 @@ enum vouch_error_code operation_append(const struct vouch_config *config,
 /* A whole attempt on the disk and in the world as they are. */
 enum vouch_decision operation_promote(const struct vouch_config *config,
 				      struct vouch_error *error);
+enum vouch_decision operation_promote_within(const struct vouch_config *config,
+					     int timeout_ms,
+					     struct vouch_error *error);
 enum vouch_error_code operation_recover(const struct vouch_config *config,
 					struct vouch_error *error);
 

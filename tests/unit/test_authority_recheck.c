@@ -135,6 +135,19 @@ static void a_permit_of_before_a_split_is_none(void **state)
 	assert_int_equal(world_now.views, 7);
 }
 
+/* The deadline would interrupt the second collection, or the promotion. */
+static void no_check_is_repeated_just_before_the_deadline(void **state)
+{
+	struct vouch_error error = { 0 };
+
+	(void)state;
+	world_now.view_leaves = 1;
+	assert_int_equal(operation_promote_within(&trial.config, 3000, &error),
+			 VOUCH_UNDECIDED);
+	assert_int_equal(world_now.views, 3);
+	assert_int_equal(world_now.claims, 0);
+}
+
 static void no_answer_is_no_yes(void **state)
 {
 	struct vouch_error error;
@@ -238,6 +251,8 @@ int main(void)
 		cmocka_unit_test_setup(after_a_split_nothing_is_even_claimed,
 				       begin),
 		cmocka_unit_test_setup(a_permit_of_before_a_split_is_none, begin),
+		cmocka_unit_test_setup(
+			no_check_is_repeated_just_before_the_deadline, begin),
 		cmocka_unit_test_setup(no_answer_is_no_yes, begin),
 		cmocka_unit_test_setup(without_a_cluster_manager_nobody_is_asked,
 				       begin),
