@@ -288,7 +288,7 @@ int vouch__collect_fits(struct vouch_deadline deadline, int left_before_ms)
 	int left = vouch__deadline_left_ms(deadline);
 	int took = left_before_ms - left;
 
-	/* An unusually fast or slow collection does not predict the next one. */
+	/* A very fast or slow collection does not predict the next one. */
 	if (took < TAKES_MIN_MS)
 		took = TAKES_MIN_MS;
 	if (took > TAKES_MAX_MS)
