@@ -368,8 +368,8 @@ static int try_rewind(char **arguments)
 	const struct vouch_member *member =
 		vouch__config_member(&config, arguments[0]);
 
-	return (int)vouch__pg_rewind(&config, member, vouch__deadline_in(60000),
-				   NULL, &error);
+	return (int)vouch__pg_rewind(&config, member, 0,
+				     vouch__deadline_in(60000), NULL, &error);
 }
 
 static int try_copy(char **arguments)

@@ -3,7 +3,7 @@
 """A former primary comes back with records that nobody acknowledged (P6-S1,
 P6-S2): refused as candidate, `vouch rejoin` names what it discards and refuses
 where authority may be, and afterwards the node is admitted under a new
-incarnation. Once by a rewind, once by a copy."""
+incarnation. Once by a rewind, once by a copy. A delayed standby is rewound too."""
 import json
 import os
 import re
@@ -15,7 +15,7 @@ import elsewhere  # noqa: E402
 from anew import PGDATA  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from secrets_watch import Watch  # noqa: E402
-from standbys import FUNCTIONS, ban, diverge, incarnation, members, rejoin, stopped  # noqa: E402
+from standbys import FUNCTIONS, ban, diverge, everybody_counts, incarnation, members, rejoin, stopped  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 KEPT = "/var/lib/postgresql/copies/kept"
@@ -235,5 +235,34 @@ def by_copy(report):
         secrets.tell(report, "by copy", NODES)
 
 
+def delayed(report):
+    """n3 has received WAL that the next primary lacks, and has replayed none of it. That WAL has no commit, so no report replays it."""
+    with lab("rd") as it:
+        for function in FUNCTIONS:
+            it.sql("n1", "grant execute on function pg_catalog.%s to vouch" % function)
+        everybody_counts(it)
+        it.contract_set("n1", "--k=2")
+        it.sql("n3", "alter system set recovery_min_apply_delay = '1h'")
+        it.sql("n3", "select pg_reload_conf()")
+        it.sql("n1", "insert into acked select 7, g from generate_series(1, 100) g")
+        it.block("n2", "n1")
+        it.sql("n1", "begin; insert into acked select 90, g from generate_series(1, 2000) g; rollback")
+        end = it.sql("n1", "select pg_current_wal_insert_lsn()")
+        it.sql("n1", "checkpoint")
+        it.wait_for("n3 has received it", lambda: it.sql("n3", "select pg_last_wal_receive_lsn() >= '%s'" % end) == "t")
+        it.on("n2", "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", "n3")
+        it.wait_for("n3 is stopped", lambda: stopped(it, "n3"))
+        it.run("power", "off", "n1")
+        it.run("wait", "promoted", "--not", "n1", "--timeout", "120", timeout=150)
+        it.unblock("n2")
+        done = it.on("n3", "vouch", "--yes", "rejoin", check=False, timeout=300)
+        report.check("rejoin: delayed: pg_rewind rewinds a standby that has not replayed its diverged WAL",
+                     done.returncode == 0 and "discards 0 commits" in done.stderr and "pg_rewind: Done!" in done.stderr, done.stderr)
+        it.on("n3", "sed", "-i", "/recovery_min_apply_delay/d", PGDATA + "/postgresql.auto.conf")
+        it.on("n2", "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n3")
+        report.check("rejoin: delayed: n3 streams again, and has the acknowledged rows", it.becomes(
+            lambda: it.streaming("n2") == 1 and it.sql("n3", "select count(*) from acked where client in (7, 90)") == "100"))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"by-rewind": by_rewind, "by-copy": by_copy}))
+    sys.exit(main({"by-rewind": by_rewind, "by-copy": by_copy, "delayed": delayed}))

@@ -195,8 +195,8 @@ static enum vouch_error_code rewind_run(void *state)
 
 	if (code == VOUCH_OK)
 		code = vouch__pg_rewind(it->config, rejoin_primary(it),
-					it->work, it->call->progress,
-					&it->error);
+					it->plan.fork_lsn, it->work,
+					it->call->progress, &it->error);
 	if (code == VOUCH_OK || code == VOUCH_E_TIMEOUT || it->options->method)
 		return code;
 	/* A partly rewound directory is useless, and a base backup replaces it.

@@ -64,20 +64,24 @@ enum vouch_error_code vouch__pg_vacancy_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* A server that was stopped during crash recovery has no minimum recovery
- * point. pg_rewind would take its last checkpoint for the end of its WAL, and
- * could report that no rewind is required. */
-static int is_recovered(const struct vouch_pg_control *control)
+/* pg_rewind takes a standby's minimum recovery point for the end of its WAL,
+ * and does nothing unless that point is after the divergence. A delayed standby
+ * may not have replayed that far. A server that was stopped during crash
+ * recovery has no such point. */
+static int is_recovered(const struct vouch_pg_control *control,
+			uint64_t fork_lsn)
 {
 	return control->state == VOUCH_PG_SHUT_DOWN ||
 	       (control->state == VOUCH_PG_SHUT_DOWN_IN_RECOVERY &&
-		control->min_recovery_point != 0);
+		control->min_recovery_point > fork_lsn);
 }
 
 /* pg_rewind needs a clean shutdown. So a crashed server is recovered in
  * single-user mode, which refuses standby.signal. Nobody can connect to it,
- * and what it writes is discarded right afterwards. */
+ * and what it writes is discarded right afterwards. Its checkpoints must not
+ * remove the WAL that pg_rewind reads. */
 static enum vouch_error_code recover_alone(const struct vouch_config *config,
+					   uint64_t fork_lsn,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
@@ -93,12 +97,14 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 			       "-c",
 			       "synchronous_standby_names=",
 			       "-c",
+			       "wal_keep_size=2000000",
+			       "-c",
 			       file,
 			       "template1",
 			       NULL };
 
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
-	if (is_recovered(&control))
+	if (is_recovered(&control, fork_lsn))
 		return VOUCH_OK;
 	VOUCH_PG_JOIN(program, config->bindir, "/postgres");
 	VOUCH_PG_JOIN(file, "config_file=", config->config_file);
@@ -153,6 +159,7 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 
 enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
+				       uint64_t fork_lsn,
 				       struct vouch_deadline deadline,
 				       vouch_tell *tell,
 				       struct vouch_error *error)
@@ -179,7 +186,7 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = checkpoint_await(config, member, deadline, tell, error);
 	if (code == VOUCH_OK)
-		code = recover_alone(config, deadline, error);
+		code = recover_alone(config, fork_lsn, deadline, error);
 	VOUCH_PG_JOIN(program, config->bindir, "/pg_rewind");
 
 	/* A login trigger would run as the role that may read every file. */
@@ -187,6 +194,12 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 		strcat(source, no_triggers);
 	if (code == VOUCH_OK)
 		code = vouch__pg_tool_run(config, argv, deadline, tell, error);
+	/* pg_rewind also succeeds if it has done nothing. */
+	if (code == VOUCH_OK && !vouch__pg_file_exists(config, "backup_label"))
+		code = vouch__error_set(error, VOUCH_E_ENGINE,
+					"pg_rewind did not rewind data "
+					"directory %s",
+					config->pgdata);
 	/* Whatever the outcome, no start by anybody may be a primary's
 	 * (P6-A3). */
 	if (code == VOUCH_OK)

@@ -57,6 +57,7 @@ enum vouch_answer vouch__pg_vacant(const struct vouch_config *config,
  * that was cut off, a directory that must not be started. */
 enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
+				       uint64_t fork_lsn,
 				       struct vouch_deadline deadline,
 				       vouch_tell *tell,
 				       struct vouch_error *error);
