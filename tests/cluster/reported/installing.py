@@ -129,13 +129,18 @@ def own_archive(db: Database) -> Story:
     db.shows(work_mem="9MB")
 
 
+def has_variable(db: Database) -> bool:
+    return "/opt/custom/lib" in db.sql("copy (select) to program 'env >/tmp/environment'", "select pg_read_file('/tmp/environment')")
+
+
 def environment(db: Database) -> Story:
     db.shell("n1", "echo \"LD_LIBRARY_PATH = '/opt/custom/lib'\" >>%s/environment" % db.etc)
     yield "restart"
-    db.expect("/opt/custom/lib" in db.sql("copy (select) to program 'env >/tmp/environment'", "select pg_read_file('/tmp/environment')"),
-              "the server does not have the variable to begin with")
+    db.expect(has_variable(db), "the server does not have the variable to begin with")
     yield "join"
-    db.names("setup", "LD_LIBRARY_PATH")
+    db.expect(has_variable(db), "the server has lost the variable")
+    yield "switchover"
+    db.expect(has_variable(db), "the server on the joined node lacks the variable")
 
 
 TRIALS = [
@@ -177,5 +182,5 @@ TRIALS = [
              now="Both nodes have the settings, and each archives WAL while it is the primary."),
     Existing("server-environment", "The server is started with `LD_LIBRARY_PATH`, which the failover manager does not pass on.",
              environment, server=BUSY, source="patroni/patroni#697",
-             now="The plan of `vouch setup` names the variable that the server will lack."),
+             now="The servers on both nodes have the variable, from Debian's file `environment`."),
 ]
