@@ -161,6 +161,9 @@ struct vouch_directory {
 	uint32_t timeline;		/* the newest in the WAL */
 	uint64_t
 		log_end; /* end of the last valid record, found by reading it */
+	/* The data files may have changes up to this LSN of that timeline. After
+	 * a rewind it can lie beyond log_end. 0 if it is unknown. */
+	uint64_t min_recovery_point;
 	uint32_t history_count;
 	struct vouch_switch history[VOUCH_HISTORY_MAX]; /* common/timelines.h */
 };

@@ -172,6 +172,24 @@ void vouch__rejoin_compare(const struct vouch_timelines *own, uint64_t own_end,
 		own_end > fork.end_lsn ? own_end - fork.end_lsn : 0;
 }
 
+/* pg_rewind finds the changed pages in the WAL. So it cannot undo changes that
+ * the data files have beyond the end of the WAL (P6-S2). */
+static void directory_compare(const struct vouch_directory *directory,
+			      const struct vouch_timelines *own,
+			      const struct vouch_timelines *primary,
+			      struct vouch_rejoin_plan *plan)
+{
+	const int lacks_wal =
+		directory->min_recovery_point > directory->log_end;
+
+	vouch__rejoin_compare(own,
+			      lacks_wal ? directory->min_recovery_point
+					: directory->log_end,
+			      primary, plan);
+	if (lacks_wal && plan->kind == VOUCH_REJOIN_FORKED)
+		plan->kind = VOUCH_REJOIN_COPY;
+}
+
 enum vouch_error_code vouch__rejoin_fork_find(
 	const struct vouch_config *config,
 	const struct vouch_directory *directory,
@@ -188,7 +206,7 @@ enum vouch_error_code vouch__rejoin_fork_find(
 		code = vouch__timelines_complete(config, member, deadline,
 						 &primary, error);
 	if (code == VOUCH_OK)
-		vouch__rejoin_compare(&own, directory->log_end, &primary, plan);
+		directory_compare(directory, &own, &primary, plan);
 	vouch__timelines_release(&own);
 	vouch__timelines_release(&primary);
 	return code;

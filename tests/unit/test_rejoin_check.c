@@ -83,6 +83,23 @@ static void a_forked_tail_is_named(void **state)
 	assert_int_equal(plan.discarded_bytes, 0x100);
 }
 
+/* The node was rewound, and its source was replaced before the node started. */
+static void data_files_that_are_ahead_of_the_wal_are_re_cloned(void **state)
+{
+	struct vouch_rejoin_facts facts = former_primary();
+
+	(void)state;
+	directory.log_end = 0x4f00;
+	directory.min_recovery_point = 0x5000;
+	(void)planned(&facts, VOUCH_REJOIN_NOT_NEEDED);
+	directory.min_recovery_point = 0x5008;
+	(void)planned(&facts, VOUCH_REJOIN_COPY);
+	directory.log_end = 0x5008;
+	(void)planned(&facts, VOUCH_REJOIN_FORKED);
+	directory.min_recovery_point = 0x5100;
+	(void)planned(&facts, VOUCH_REJOIN_COPY);
+}
+
 static void a_rogue_timeline_is_named(void **state)
 {
 	struct vouch_rejoin_facts facts = former_primary();
@@ -287,6 +304,8 @@ int main(void)
 		cmocka_unit_test(nobody_is_told_to_stop_a_primary),
 		cmocka_unit_test(without_another_primary_nothing_is_given_up),
 		cmocka_unit_test(two_primaries_are_for_people),
+		cmocka_unit_test(
+			data_files_that_are_ahead_of_the_wal_are_re_cloned),
 		cmocka_unit_test(authority_is_not_given_up),
 		cmocka_unit_test(a_primary_without_a_record_is_none),
 		cmocka_unit_test(facts_of_zero_bytes_are_refused),

@@ -12,6 +12,8 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/wal/reader.h"
+#include "engines/postgresql/wal/wal.h"
 
 enum { PATH_ROOM = VOUCH_PATH_SIZE + 64, PAUSE_MS = 200 };
 
@@ -157,6 +159,66 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 	return code;
 }
 
+/* What the primary no longer has, restore_command may bring. */
+static int archive_ask(const struct vouch_config *config,
+		       struct vouch_deadline deadline)
+{
+	char command[VOUCH_PATH_SIZE];
+	const enum vouch_error_code code = vouch__pg_configured_ask(
+		config, "restore_command", deadline, command, NULL);
+
+	/* A command that is too long to be read is still a command. */
+	return code == VOUCH_E_LIMIT ||
+	       (code == VOUCH_OK && command[0] != '\0');
+}
+
+/* Returns true if pg_wal has every record from `start` into the primary's
+ * timeline. The server streams the rest. */
+static int has_wal_from(const struct vouch_config *config, uint64_t start)
+{
+	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
+	struct vouch_error ignored = { 0 };
+	struct vouch_pg_control control;
+	struct vouch_pg_record last;
+	const int has =
+		vouch__pg_control_read(config, &control, &ignored) ==
+			VOUCH_OK &&
+		vouch__pg_wal_open(config, &control,
+				   control.min_recovery_timeline, &wal,
+				   &ignored) == VOUCH_OK &&
+		vouch__pg_wal_last(&wal, start, &last, &ignored) == VOUCH_OK &&
+		last.timeline == control.min_recovery_timeline;
+
+	vouch__pg_wal_close(&wal);
+	return has;
+}
+
+/* pg_rewind also succeeds if it has done nothing, or if the server cannot
+ * start. Replay starts at the redo point of the last common checkpoint, and
+ * pg_rewind removes the WAL after that point unless the primary has it. */
+static enum vouch_error_code result_check(const struct vouch_config *config,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	char label[VOUCH_PATH_SIZE], start[24];
+	uint64_t lsn;
+
+	if (vouch__pg_text_read(config, "backup_label", label, sizeof(label),
+				VOUCH_IGNORED) != VOUCH_OK ||
+	    sscanf(label, "START WAL LOCATION: %23s", start) != 1 ||
+	    !vouch__pg_lsn_parse(start, &lsn))
+		return vouch__error_set(error, VOUCH_E_ENGINE,
+					"pg_rewind did not rewind data "
+					"directory %s",
+					config->pgdata);
+	if (has_wal_from(config, lsn) || archive_ask(config, deadline))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_STATE,
+				"the rewound server needs the WAL since %s, "
+				"and the primary no longer has all of it",
+				start);
+}
+
 enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
 				       uint64_t fork_lsn,
@@ -194,12 +256,8 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 		strcat(source, no_triggers);
 	if (code == VOUCH_OK)
 		code = vouch__pg_tool_run(config, argv, deadline, tell, error);
-	/* pg_rewind also succeeds if it has done nothing. */
-	if (code == VOUCH_OK && !vouch__pg_file_exists(config, "backup_label"))
-		code = vouch__error_set(error, VOUCH_E_ENGINE,
-					"pg_rewind did not rewind data "
-					"directory %s",
-					config->pgdata);
+	if (code == VOUCH_OK)
+		code = result_check(config, deadline, error);
 	/* Whatever the outcome, no start by anybody may be a primary's
 	 * (P6-A3). */
 	if (code == VOUCH_OK)
@@ -264,19 +322,6 @@ static enum vouch_answer rights_ask(const struct vouch_config *config,
 }
 
 /* --- The WAL since the fork --- */
-
-/* What the primary no longer has, restore_command may bring. */
-static int archive_ask(const struct vouch_config *config,
-		       struct vouch_deadline deadline)
-{
-	char command[VOUCH_PATH_SIZE];
-	const enum vouch_error_code code = vouch__pg_configured_ask(
-		config, "restore_command", deadline, command, NULL);
-
-	/* A command that is too long to be read is still a command. */
-	return code == VOUCH_E_LIMIT ||
-	       (code == VOUCH_OK && command[0] != '\0');
-}
 
 static enum vouch_answer log_ask(const struct vouch_config *config,
 				 PGconn *connection, uint32_t fork_timeline,

@@ -240,6 +240,9 @@ vouch__pg_directory_glance(const struct vouch_config *config, uint64_t from,
 		directory->system_id = control.system_id;
 		directory->timeline = end.timeline;
 		directory->log_end = end.lsn;
+		if (control.min_recovery_timeline == end.timeline)
+			directory->min_recovery_point =
+				control.min_recovery_point;
 		directory->history_count = vouch__timelines_list(
 			&end.history, end.timeline, directory->history);
 	} else {
