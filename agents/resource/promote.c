@@ -93,7 +93,7 @@ static enum ocf_exitcode promote_open(struct agent *agent,
 	default:
 		agent_reason("not promoted: %s", error.text);
 		if (result.is_old || error.code == VOUCH_E_BUSY)
-			agent_steps_take(context, agent->deadline,
+			agent_steps_take(context, agent, agent->deadline,
 					 result.request_id, "",
 					 vouch__next_after_failure
 						 [VOUCH_FAILURE_EARLY]);

@@ -192,8 +192,8 @@ void agent_failure_keep(struct vouch_context *context, struct agent *agent,
 	steps = vouch__next_after_failure[failure_of(
 		context, agent, deadline, result->request_id, in_the_way)];
 	if (steps != VOUCH_NEXT_GO_ON)
-		agent_steps_take(context, deadline, result->request_id, next,
-				 steps);
+		agent_steps_take(context, agent, deadline, result->request_id,
+				 next, steps);
 }
 
 enum { PAUSE_S = 2, PATIENCE_MS = 60000, TELL_MS = 30000 };

@@ -5,9 +5,8 @@
  * the request to another node if the same evidence would permit that node.
  * Another node may also offer itself, because its own records may prove more.
  *
- * The vetoed node's monitor checks whether the verdict has changed, and only
- * then lets Pacemaker retry. With after_veto=wait it does so only for a
- * temporary cause.
+ * The vetoed node checks whether the verdict has changed, and only then lets
+ * Pacemaker retry. With after_veto=wait it does so only for a temporary cause.
  */
 #include <json-c/json.h>
 
@@ -118,7 +117,7 @@ void agent_veto_say(struct vouch_context *context, struct agent *agent,
 }
 
 enum { PASS_ON_MS = 20000, PAUSE_MS = 200, LOOK_MS = 1000 };
-enum { PERMIT_MS = 600000 };
+enum { PERMIT_MS = 600000, PERMIT_LOOK_MS = 5000 };
 
 /* --- passing the request on --- */
 
@@ -151,7 +150,18 @@ static int another_is_due(const char *document)
 	return due;
 }
 
-void agent_steps_take(struct vouch_context *context,
+/* Pacemaker does not monitor a node whose promotion it has blocked, so a
+ * background action checks the verdict. A guard has no such action. */
+static void permit_await_later(const struct vouch_context *context,
+			       const struct agent *agent,
+			       const struct vouch_refusal *refusal)
+{
+	if (context->cluster && !agent->guards &&
+	    (refusal->in_passing || agent->config.retry_after_veto))
+		agent_act_later("await-permit");
+}
+
+void agent_steps_take(struct vouch_context *context, const struct agent *agent,
 		      struct vouch_deadline deadline, const char *request_id,
 		      const char *next, int steps)
 {
@@ -173,9 +183,8 @@ void agent_steps_take(struct vouch_context *context,
 	 * a background action cleans it up. */
 	if ((steps & VOUCH_NEXT_HAND_ON) && next[0] != '\0' && context->cluster)
 		agent_act_later("pass-on");
-	else if (refusal.in_passing && context->config->continues_alone &&
-		 context->cluster)
-		agent_act_later("await-permit");
+	else
+		permit_await_later(context, agent, &refusal);
 }
 
 void agent_veto_keep(struct vouch_context *context, struct agent *agent,
@@ -197,7 +206,8 @@ void agent_veto_keep(struct vouch_context *context, struct agent *agent,
 		   (!agent->guards && vouch__has_wal_source(result->evidence));
 
 	veto_better_find(stays ? NULL : result->evidence, next);
-	agent_steps_take(context, agent->deadline, result->request_id, next,
+	agent_steps_take(context, agent, agent->deadline, result->request_id,
+			 next,
 			 VOUCH_NEXT_HAND_ON |
 				 (ends ? VOUCH_NEXT_LOOK : VOUCH_NEXT_STAY));
 	if (next[0] == '\0')
@@ -209,6 +219,8 @@ void agent_veto_keep(struct vouch_context *context, struct agent *agent,
 	refusal.in_passing = 1;
 	if (vouch__refusal_write(&agent->config, &refusal, &error) != VOUCH_OK)
 		agent_log(error.text);
+	else if (next[0] == '\0' && !agent->config.retry_after_veto)
+		permit_await_later(context, agent, &refusal);
 }
 
 /* --- the actions
@@ -351,11 +363,12 @@ static void answer_look(struct vouch_context *context, struct agent *agent)
 		veto_failure_forget(context, agent, asked);
 }
 
-/* Pacemaker does not monitor a node whose promotion it has blocked. With
- * without_standby=continue, no other node may be eligible to end that. */
+/* Runs as long as this veto stands, and Pacemaker has its failure on record. */
 enum ocf_exitcode agent_await_permit(struct agent *agent)
 {
-	const struct vouch_deadline patience = vouch__deadline_in(PERMIT_MS);
+	const int pause_ms =
+		agent->config.continues_alone ? LOOK_MS : PERMIT_LOOK_MS;
+	struct vouch_deadline patience = vouch__deadline_in(PERMIT_MS);
 	struct vouch_context context = { .progress = agent_log };
 	struct vouch_refusal first, now;
 	struct vouch_error error = { 0 };
@@ -366,12 +379,14 @@ enum ocf_exitcode agent_await_permit(struct agent *agent)
 		vouch__context_close(&context);
 		return agent_fail(&error);
 	}
-	while (vouch__wait(patience, LOOK_MS) &&
+	while (vouch__wait(patience, pause_ms) &&
 	       vouch__refusal_read(&agent->config, &now, &error) == VOUCH_OK &&
 	       strcmp(now.request_id, first.request_id) == 0) {
 		agent->deadline = vouch__deadline_in(PASS_ON_MS);
-		if (veto_promote_failed(&context, agent, agent->config.node, node))
-			answer_look(&context, agent);
+		if (!veto_promote_failed(&context, agent, agent->config.node, node))
+			continue;
+		patience = vouch__deadline_in(PERMIT_MS);
+		answer_look(&context, agent);
 	}
 	vouch__context_close(&context);
 	return PCMK_OCF_OK;

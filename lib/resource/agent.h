@@ -369,7 +369,7 @@ void agent_failure_keep(struct vouch_context *context, struct agent *agent,
 			const struct vouch_attempt_result *result);
 /* Takes the steps of a row of records/authority/veto_records.h. `next` is the
  * node to try instead, or empty. */
-void agent_steps_take(struct vouch_context *context,
+void agent_steps_take(struct vouch_context *context, const struct agent *agent,
 		      struct vouch_deadline deadline, const char *request_id,
 		      const char *next, int steps);
 /* Starts the background action "tell". */

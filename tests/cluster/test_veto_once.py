@@ -62,11 +62,17 @@ def fencings(it, node):
     return len(re.findall("<fence_event ", done.stdout))
 
 
+def watchers(it, node):
+    """Each has a session of its own, with a child process."""
+    return len({line.split()[0] for line in it.on(node, "ps", "-eo", "sid,args").stdout.splitlines() if line.endswith(" await-permit")})
+
+
 def stands(report, it, when, attempts, before):
     """The same answer as before, and nothing else has happened."""
     report.check("veto: %s, exactly %d attempts" % (when, attempts), it.attempts(["n2"]) == attempts, it.decisions("n2"))
     report.check("veto: %s, crm_mon shows the cause" % when,
                  any("n2 is still replaying WAL" in r for r in reasons(it)), reasons(it))
+    report.check("veto: %s, one process checks the verdict in place of the monitor" % when, watchers(it, "n2") == 1, watchers(it, "n2"))
     report.check("veto: %s, the score says: not eligible" % when, int(score(it, "n2")) < 0, score(it, "n2"))
     report.check("veto: %s, the standby was neither stopped nor started" % when, started(it, "n2") == before["start"],
                  "%s, then %s" % (before["start"], started(it, "n2")))
@@ -117,6 +123,7 @@ def once(report, seconds=WATCH_S):
         report.check("veto: once the log is replayed again, it is promoted", True)
         report.check("veto: n2 was asked three times in all, n3 at most once",
                      it.attempts(["n2"]) == 3 and it.attempts(["n3"]) <= 1, it.decisions("n2") + it.decisions("n3"))
+        report.check("veto: that process ends", it.becomes(lambda: watchers(it, "n2") == 0))
         report.check("veto: a parameter was changed without a restart", started(it, "n2") == before["start"])
         it.wait_for("the dependent resource runs there", lambda: where(it, "dependent") == ["n2"])
         it.run("workload", "stop")
