@@ -16,6 +16,9 @@ from stops import arm, disarm, stage_with_stops, stopped  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 OUT_OF_RECOVERY = "pg_promote(\nstandby_names"  # authority has moved, and the agent has not looked at it yet
+# Pacemaker plans the probe three seconds after the last change, so a hasty request would be part of that plan.
+SLOW_PROBE = """crm_attribute --name transition-delay --update 3s && crm_resource --wait &&
+crm_resource --refresh --resource pgsql --node %(node)s && vouch --quiet --yes switchover %(node)s"""
 
 
 def left_alone(it: Lab) -> list[str]:
@@ -51,6 +54,10 @@ def refused(report: Report) -> None:
         report.check("refused: after its next demotion Pacemaker goes on to manage it", left_alone(it) == [], left_alone(it))
         why = switched(it, asked)
         report.check("refused: and may promote it again", why == "", why)
+        it.wait_for("both standbys follow", it.all_stream)
+        done = it.on(other, "sh", "-c", SLOW_PROBE % {"node": other}, check=False, timeout=200)
+        report.check("refused: a switchover waits for the probe that follows a cleanup",
+                     done.returncode == 0 and it.promoted() == other, done.stdout + done.stderr)
 
 
 def cut_off(report: Report) -> None:

@@ -389,12 +389,57 @@ static enum vouch_error_code refusal_forget(struct switchover *it)
 	return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
 }
 
+static int awaits_no_probe(const struct vouch_cluster_node *node)
+{
+	return node->online != VOUCH_YES ||
+	       node->operations.in_flight == VOUCH_YES ||
+	       node->operations.last_result != VOUCH_RESULT_UNKNOWN;
+}
+
+static int is_cleaned_up(const struct vouch_cluster_node *node)
+{
+	return !node->promotion_failed && awaits_no_probe(node);
+}
+
+/* After a cleanup, Pacemaker takes a server for stopped until its probe. It may
+ * plan to stop the primary, whose demotion then starts no standby. The target's
+ * agent would clean up an older failure at any moment, so that is done now. */
+static enum vouch_error_code probe_await(struct switchover *it, uint32_t i)
+{
+	struct vouch_node_wait wait = {
+		.name = it->config->members[i].name,
+		.is_ready = i == it->to_at ? is_cleaned_up : awaits_no_probe,
+		.deadline = it->deadline,
+		.patience = vouch__deadline_within(it->deadline, REFUSED_MS),
+	};
+	enum vouch_answer answer;
+
+	if (i == it->to_at) {
+		VOUCH_TRY(node_find(it, &wait.node));
+		if (wait.node.promotion_failed)
+			VOUCH_TRY(it->context.cluster_ops->refusal_forget(
+				it->context.cluster, it->deadline, it->to,
+				&it->error));
+	}
+	answer = vouch__node_await(&it->context, &wait, &it->error);
+	if (answer == VOUCH_NO)
+		return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
+					"Pacemaker has not yet probed the "
+					"resource on %s. To see what Pacemaker "
+					"is doing, run: crm_mon -1",
+					wait.name);
+	return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
+}
+
 static enum vouch_error_code begin(void *state)
 {
 	struct switchover *it = state;
 
 	deadlines_set(it); /* The confirmation may have taken long. */
 	VOUCH_TRY(refusal_forget(it));
+	for (uint32_t i = 0; i < it->config->member_count; i++)
+		if (it->probes[i].condition == VOUCH_PRESENT)
+			VOUCH_TRY(probe_await(it, i));
 	return !it->simulated ? simulate(it) : VOUCH_OK;
 }
 
