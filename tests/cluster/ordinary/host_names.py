@@ -9,7 +9,9 @@ NEW_ID = "tr -d - < /proc/sys/kernel/random/uuid > /etc/machine-id"
 # The name server is the node itself, which drops the questions.
 NO_RESOLVER = (saved("/etc/resolv.conf") + "rm /etc/resolv.conf; echo 'nameserver 127.0.0.53' > /etc/resolv.conf; "
                "nft 'add table inet resolver; add chain inet resolver in { type filter hook input priority 0; }; "
-               "add rule inet resolver in udp dport 53 drop'; ")
+               "add rule inet resolver in ip daddr 127.0.0.53 udp dport 53 drop'; ")
+# Pacemaker's fencer cannot start while fence_ipmilan waits for the name server; see Limits. So a reboot ends the silence.
+UNTIL_REBOOT = "mv /etc/resolv.conf /run/resolv.conf; ln -s /run/resolv.conf /etc/resolv.conf; "
 RESOLVER_BACK = put_back("/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/hosts") + "nft delete table inet resolver || true"
 
 
@@ -85,8 +87,8 @@ TRIALS = [
           harmless("hostname $(hostname | tr a-z A-Z).Example.ORG"), names_back),
     Trial("hosts-renamed", "Each machine gets a name that has nothing of its name in the cluster.",
           harmless("hostname db-prod-$(hostname | tr -d a-z)"), names_back),
-    Trial("resolver-silent", "The name server answers no more, and is asked before `/etc/hosts`; `members` has addresses.",
-          harmless(NO_RESOLVER + saved("/etc/nsswitch.conf") + "sed -i 's/^hosts:.*/hosts: dns files/' /etc/nsswitch.conf"),
+    Trial("resolver-silent", "Until a reboot, the name server is silent, and is asked before `/etc/hosts`; `members` has addresses.",
+          harmless(NO_RESOLVER + UNTIL_REBOOT + saved("/etc/nsswitch.conf") + "sed -i 's/^hosts:.*/hosts: dns files/' /etc/nsswitch.conf"),
           everywhere(RESOLVER_BACK)),
     Trial("own-name-on-loopback", "`members` has names, and `/etc/hosts` gives each machine's own name 127.0.1.1, as Debian does.",
           own_name_on_loopback, by_address),
