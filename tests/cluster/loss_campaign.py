@@ -103,8 +103,8 @@ def conclude(results: list[dict[str, Any]]) -> int:
     held = sum(one["holds"] for one in results)
     good = held == len(results) and len(bounded) * 10 >= len(results) * 9
     over = [(one["stated_ms"][-1] - one["real_ms"]) / 1000 for one in bounded if one["missing"]] or [0]
-    print("%s loss: what was stated held in %d of %d runs; %d had a bound on every node, %d lost commits, %d were signed; "
-          "the bound was %.1f s above the real loss in the median, from %.1f to %.1f s" %
+    print("%s loss: The bound held in %d of %d runs. Every node reported one in %d runs, commits were missing in %d, and %d "
+          "accepted the data loss. The bound exceeded the real loss by a median of %.1f s, with a range of %.1f to %.1f s." %
           ("ok" if good else "not ok", held, len(results), len(bounded), sum(one["missing"] > 0 for one in results),
            sum(one["signed"] for one in results), statistics.median(over), min(over), max(over)))
     return 0 if good else 1
