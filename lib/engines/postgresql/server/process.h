@@ -54,7 +54,9 @@ enum vouch_answer vouch__pg_vacant(const struct vouch_config *config,
 				   struct vouch_error *error);
 
 /* Both leave a directory that starts as a standby of that member; one
- * that was cut off, a directory that must not be started. */
+ * that was cut off, a directory that must not be started. `fork_lsn` is the
+ * point of divergence. The rewind fails if pg_rewind has done nothing, or if
+ * the server would lack WAL and has no restore_command. */
 enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
 				       uint64_t fork_lsn,
