@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file removes what holds up WAL replay on a standby: a delay, a pause,
  * or a recovery conflict with a reader. */
+#include <errno.h>
+#include <unistd.h>
+
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/replication/replication.h"
+#include "storage/syscalls.h"
 
 /* What ALTER SYSTEM had before: a value, or nothing. As long as the file is
  * there, the delay is to be given back. */
@@ -49,6 +53,25 @@ static enum vouch_error_code setting_write(PGconn *connection,
 				 deadline, error);
 }
 
+/* A background action may suspend the delay while a monitor restores it.
+ * Without this lock the delay could end up suspended, with no record of its
+ * value. The caller closes *lock after a success. */
+static enum vouch_error_code delay_lock(const struct vouch_config *config,
+					struct vouch_deadline deadline,
+					int *lock, struct vouch_error *error)
+{
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_directory_open(config, lock, error));
+	if (vouch__syscalls_lock(*lock, vouch__deadline_left_ms(deadline)) == 0)
+		return VOUCH_OK;
+	code = vouch__error_set(error, VOUCH_E_BUSY,
+				"could not lock %s to change " DELAY ": %s",
+				config->pgdata, strerror(errno));
+	close(*lock);
+	return code;
+}
+
 /* The first time counts: after it, what is set is the agent's. */
 static enum vouch_error_code setting_keep(const struct vouch_config *config,
 					  PGconn *connection,
@@ -77,6 +100,22 @@ static enum vouch_error_code setting_keep(const struct vouch_config *config,
 		       : code;
 }
 
+static enum vouch_error_code delay_suspend(const struct vouch_config *config,
+					   PGconn *connection,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	enum vouch_error_code code;
+	int lock;
+
+	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
+	code = setting_keep(config, connection, deadline, error);
+	if (code == VOUCH_OK)
+		code = setting_write(connection, "0", deadline, error);
+	close(lock);
+	return code;
+}
+
 static void delay_end(const struct vouch_config *config, PGconn *connection,
 		      struct vouch_deadline deadline, vouch_tell *tell)
 {
@@ -89,9 +128,7 @@ static void delay_end(const struct vouch_config *config, PGconn *connection,
 	if (code == VOUCH_OK && strcmp(delay, "0") == 0)
 		return;
 	if (code == VOUCH_OK)
-		code = setting_keep(config, connection, deadline, &error);
-	if (code == VOUCH_OK)
-		code = setting_write(connection, "0", deadline, &error);
+		code = delay_suspend(config, connection, deadline, &error);
 	VOUCH_PRINT(
 		text,
 		code == VOUCH_OK
@@ -163,24 +200,37 @@ void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
 /* --- later -------------------------------------------------------------------
  */
 
-enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error)
+static enum vouch_error_code delay_restore(const struct vouch_config *config,
+					   PGconn *connection,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
 	char before[VALUE_SIZE] = "";
-	VOUCH_PG_CONNECTION(connection);
 
 	if (!vouch__pg_file_exists(config, KEPT))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_text_read(config, KEPT, before, sizeof(before),
 				      error));
+	VOUCH_TRY(setting_write(connection, before, deadline, error));
+	return vouch__pg_file_remove(config, KEPT, error);
+}
+
+enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	VOUCH_PG_CONNECTION(connection);
+	enum vouch_error_code code;
+	int lock;
+
+	if (!vouch__pg_file_exists(config, KEPT))
+		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
-	VOUCH_TRY(setting_write(connection, before, deadline, error));
-	VOUCH_TRY(vouch__pg_file_remove(config, KEPT, error));
-	/* Whoever suspended the delay in between found the file, and wrote
-	 * no new one. */
-	return setting_write(connection, before, deadline, error);
+	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
+	code = delay_restore(config, connection, deadline, error);
+	close(lock);
+	return code;
 }
 
 enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
