@@ -143,6 +143,8 @@ class Lab:
         try:
             self.wait_for("it is so", test)
         except Failed:
+            with contextlib.suppress(Failed, LabError, subprocess.TimeoutExpired):
+                self.tell()
             return False
         return True
 
