@@ -242,6 +242,10 @@ class Lab:
             said = [line for line in self.log_since_start(node).splitlines() if "FATAL:  the database system" not in line]
             for line in said[-8:]:
                 print("# %s's server: %s" % (node, line), flush=True)
+            actions = self.on(node, "grep", "-E", "Result of .* for pgsql|Clearing resource history",
+                              "/var/log/pacemaker/pacemaker.log", check=False).stdout
+            for line in actions.splitlines()[-8:]:
+                print("# %s's Pacemaker: %s" % (node, line[:200]), flush=True)
 
     def attempts(self, nodes):
         return sum(len(self.decisions(node)) for node in nodes)
