@@ -112,11 +112,12 @@ static enum ocf_exitcode guard_stop(struct agent *agent)
  * healthy primary may be one (P6-A3). */
 static enum ocf_exitcode guard_monitor(struct agent *agent)
 {
-	enum ocf_exitcode theirs = pass(agent, "monitor");
+	enum ocf_exitcode code = pass(agent, "monitor");
 
-	if (theirs != PCMK_OCF_OK && theirs != PCMK_OCF_RUNNING_PROMOTED)
-		return theirs;
-	return agent_monitor(agent);
+	if (code == PCMK_OCF_OK || code == PCMK_OCF_RUNNING_PROMOTED)
+		code = agent_monitor(agent);
+	agent_degraded_note(agent, code);
+	return code;
 }
 
 static enum ocf_exitcode guard_validate(struct agent *agent)
@@ -216,6 +217,7 @@ static const struct {
 	{ "validate-all", guard_validate },
 	{ "renew", agent_renew },
 	{ "tidy", agent_tidy },
+	{ "watch-degraded", agent_watch_degraded },
 };
 
 /* The wrapped agent sets the scores, and two writers would undo each other's

@@ -40,6 +40,7 @@ static const struct {
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
+	{ "watch-degraded", agent_watch_degraded },
 	{ "unkeep", agent_unkeep },
 	{ "await-permit", agent_await_permit },
 	{ "policy", agent_policy },
@@ -95,6 +96,7 @@ action_watched(struct agent *agent, const char *name,
 	if (strcmp(name, "promote") == 0 || strcmp(name, "demote") == 0)
 		vouch__log_blackbox(&agent->config);
 	code = run(agent);
+	agent_degraded_note(agent, code);
 	if (code == PCMK_OCF_OK && is_begun_anew(agent, name) &&
 	    vouch__privilege_borrow(&agent->config, parameters_note, agent,
 				    &error) != VOUCH_OK)

@@ -80,6 +80,12 @@ struct vouch_fencing_list {
 	struct vouch_fencing_id ids[VOUCH_FENCINGS_MAX];
 };
 
+/* A recurring monitor's degraded result, unless another action has followed. */
+struct vouch_degraded {
+	int interval_ms; /* of that monitor, or 0 without such a result */
+	int may_be_cancelled; /* nothing shows that the monitor still runs */
+};
+
 /* What the cluster manager says of one node. */
 struct vouch_cluster_node {
 	char name[VOUCH_NAME_SIZE];
@@ -93,6 +99,7 @@ struct vouch_cluster_node {
 	/* A promote action that failed is on record there, whatever came after
 	 * it. */
 	int promotion_failed;
+	struct vouch_degraded degraded;
 };
 
 /* So the request begins of a grant to another site (records/sites/sites.h). */

@@ -93,6 +93,10 @@ enum ocf_exitcode agent_await_return(struct agent *agent);
 enum ocf_exitcode agent_renew(struct agent *agent);
 /* Cleans up a degraded state that has ended. */
 enum ocf_exitcode agent_tidy(struct agent *agent);
+/* Cleans up a degraded result whose monitor Pacemaker does not restart. Each
+ * monitor passes its result to the second function, which starts the first. */
+enum ocf_exitcode agent_watch_degraded(struct agent *agent);
+void agent_degraded_note(const struct agent *agent, enum ocf_exitcode found);
 
 /* --- ocf_action.c --- */
 
@@ -130,6 +134,12 @@ enum ocf_exitcode agent_fail(const struct vouch_error *error);
 /* Opens the context of an action, with the agent's own engine. */
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_context_open(struct agent *agent, struct vouch_context *context,
+		   struct vouch_error *error);
+
+/* Opens only the cluster, for an action that runs for long. The caller closes
+ * it. Its module is loaded now, because a package update may replace it. */
+VOUCH_MUST_CHECK enum vouch_error_code
+agent_cluster_open(struct agent *agent, struct vouch_context *context,
 		   struct vouch_error *error);
 
 /* Opens the context, and loads the recorded contract into the configuration. */

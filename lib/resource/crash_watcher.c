@@ -22,7 +22,6 @@
 #include "resource/agent.h"
 #include "resource/crash.h"
 #include "resource/monitor_result.h"
-#include "common/privilege.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "records/peers/server_states.h"
@@ -203,30 +202,13 @@ static void report_follow(struct vouch_context *context, int fd)
 		agent_log(error.text);
 }
 
-/* The cluster's module is loaded first, because a package update may replace
- * it. The journal stays closed. */
-static enum vouch_error_code cluster_open(struct agent *agent,
-					  struct vouch_context *context,
-					  struct vouch_error *error)
-{
-	if (vouch__privilege_lower(&agent->config, error) != VOUCH_OK)
-		return error->code;
-	context->cluster_ops =
-		vouch__cluster_find(agent->config.manager, error);
-	return context->cluster_ops
-		       ? context->cluster_ops->open(&agent->config,
-						    agent->deadline,
-						    &context->cluster, error)
-		       : error->code;
-}
-
 enum ocf_exitcode agent_watch(struct agent *agent)
 {
 	struct vouch_context context = { .config = &agent->config };
 	struct vouch_error error = { 0 };
 	int fd;
 
-	if (cluster_open(agent, &context, &error) != VOUCH_OK) {
+	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK) {
 		agent_log(error.text);
 		return agent_code(&error);
 	}

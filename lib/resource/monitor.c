@@ -302,6 +302,8 @@ static enum vouch_error_code root_leave(struct agent *agent,
 	return agent_is_probe() || agent->renews || agent_was_refused(agent) ||
 			       agent_is_parted(agent) ||
 			       agent_is_any_shown(agent) ||
+			       agent_parameters_amiss(agent) ||
+			       agent_checks_deeper() ||
 			       agent_is_down(agent) ||
 			       vouch__relay_is_wanted(&agent->config) ||
 			       agent_has_marker(agent) || is_sealed(agent)

@@ -10,7 +10,6 @@
 #include "resource/agent.h"
 #include "resource/parameters.h"
 #include "authority/primary_report.h"
-#include "common/program.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 #include "records/authority/cluster_records.h"
@@ -284,12 +283,6 @@ int agent_start_would_mend(struct agent *agent)
 	return 0;
 }
 
-#ifndef VOUCH_CRM_RESOURCE
-#define VOUCH_CRM_RESOURCE "/usr/sbin/crm_resource"
-#endif
-
-enum { RECORDED_S = 2 };
-
 int agent_is_shown(const struct agent *agent, enum vouch_state_file what)
 {
 	return vouch__state_is_there(&agent->config, what) != VOUCH_NO;
@@ -365,30 +358,6 @@ enum ocf_exitcode agent_waits_tell(struct agent *agent,
 	}
 	agent_shown_end(agent, VOUCH_FILE_SHOWN_WAITS);
 	return healthy;
-}
-
-/* The pause lets Pacemaker record the monitor's good result first. */
-enum ocf_exitcode agent_tidy(struct agent *agent)
-{
-	const char *interval = agent_variable("OCF_RESKEY_CRM_meta_interval");
-	char resource[VOUCH_NAME_SIZE + 16], node[VOUCH_NAME_SIZE + 16],
-		every[64];
-	const char *const argv[] = {
-		VOUCH_CRM_RESOURCE,    "--cleanup", resource, node,
-		"--operation=monitor", every,	    NULL
-	};
-	const struct vouch_program program = { .argv = argv, .as_root = 1 };
-	pid_t child;
-
-	vouch__pause(RECORDED_S * 1000);
-	if (!VOUCH_FITS(resource, "--resource=%s", agent->config.name) ||
-	    !VOUCH_FITS(node, "--node=%s", agent->config.node) ||
-	    !VOUCH_FITS(every, "--interval=%sms", interval ? interval : "0"))
-		return PCMK_OCF_UNKNOWN_ERROR;
-	return vouch__program_start(&program, &child) == 0 &&
-			       vouch__program_await(child) == 0
-		       ? PCMK_OCF_OK
-		       : PCMK_OCF_UNKNOWN_ERROR;
 }
 
 /* Queries this server as the other members would. A server that they cannot

@@ -9,6 +9,7 @@
 
 #include "resource/agent.h"
 #include "authority/members.h"
+#include "common/privilege.h"
 #include "common/program.h"
 
 enum { DEFAULT_TIMEOUT_MS = 20000, MARGIN_MS = 2000 };
@@ -163,6 +164,21 @@ enum ocf_exitcode agent_fail(const struct vouch_error *error)
 {
 	agent_reason("%s", error->text);
 	return agent_code(error);
+}
+
+enum vouch_error_code agent_cluster_open(struct agent *agent,
+					 struct vouch_context *context,
+					 struct vouch_error *error)
+{
+	if (vouch__privilege_lower(&agent->config, error) != VOUCH_OK)
+		return error->code;
+	context->cluster_ops =
+		vouch__cluster_find(agent->config.manager, error);
+	return context->cluster_ops
+		       ? context->cluster_ops->open(&agent->config,
+						    agent->deadline,
+						    &context->cluster, error)
+		       : error->code;
 }
 
 /* A background action has this variable. It starts no further background

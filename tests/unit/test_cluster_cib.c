@@ -299,7 +299,7 @@ static void too_many_nodes_are_a_limit(void **state)
 
 /* --- operations ----------------------------------------------------------- */
 
-static struct vouch_operations operations(const char *lrm)
+static struct vouch_cluster_node only_node(const char *lrm)
 {
 	char text[4096];
 
@@ -308,7 +308,12 @@ static struct vouch_operations operations(const char *lrm)
 			   "<node_state id=\"1\" uname=\"n1\" " UP
 			   ">%s</node_state>"),
 		       lrm);
-	return read_nodes(text).nodes[0].operations;
+	return read_nodes(text).nodes[0];
+}
+
+static struct vouch_operations operations(const char *lrm)
+{
+	return only_node(lrm).operations;
 }
 
 static void expect_last(const char *lrm, enum vouch_operation last, uint32_t rc,
@@ -346,14 +351,7 @@ static void newest_by_call_id(void **state)
 /* Nothing of the resource is there; or something is, if it is nothing but a word. */
 static int promotion_failed(const char *lrm)
 {
-	char text[4096];
-
-	(void)snprintf(text, sizeof(text),
-		       CIB("", "<node id=\"1\" uname=\"n1\"/>", "",
-			   "<node_state id=\"1\" uname=\"n1\" " UP
-			   ">%s</node_state>"),
-		       lrm);
-	return read_nodes(text).nodes[0].promotion_failed;
+	return only_node(lrm).promotion_failed;
 }
 
 /* It is shown, and counts again, until somebody cleans up. */
@@ -490,6 +488,45 @@ static void degraded_is_a_monitors_word_alone(void **state)
 		    1, VOUCH_NO);
 	expect_last(LRM("pgsql", OP("start", "3", "0", "190", "1")),
 		    VOUCH_OP_START, 1, VOUCH_NO);
+}
+
+#define MONITOR(id, interval, call, rc)                                        \
+	"<lrm_rsc_op id=\"pgsql_" id "\" operation=\"monitor\" interval=\""    \
+	interval "\" call-id=\"" call "\" op-status=\"0\" rc-code=\"" rc "\"/>"
+#define DEGRADED MONITOR("last_failure_0", "10000", "8", "191")
+
+static void expect_degraded(const char *inside, int interval_ms,
+			    int may_be_cancelled)
+{
+	const struct vouch_degraded got = only_node(inside).degraded;
+
+	assert_int_equal(got.interval_ms, interval_ms);
+	assert_int_equal(got.may_be_cancelled, may_be_cancelled);
+}
+
+static void a_degraded_result_outlives_its_cancelled_monitor(void **state)
+{
+	(void)state;
+	expect_degraded(LRM("pgsql", OP("promote", "6", "0", "0", "1") DEGRADED),
+			10000, 1);
+	expect_degraded(
+		LRM("pgsql", DEGRADED MONITOR("monitor_60000", "60000", "9", "8")),
+		10000, 1);
+	expect_degraded(
+		LRM("pgsql", DEGRADED MONITOR("monitor_10000", "10000", "8", "191")),
+		10000, 0);
+	expect_degraded(
+		LRM("pgsql", DEGRADED MONITOR("monitor_10000", "10000", "-1", "193")),
+		10000, 1);
+	expect_degraded(LRM("pgsql", DEGRADED "<lrm_rsc_op call-id=\"3\"/>"),
+			10000, 0);
+	expect_degraded(LRM("pgsql", DEGRADED OP("demote", "9", "0", "0", "1")),
+			0, 0);
+	expect_degraded(LRM("pgsql", MONITOR("last_failure_0", "0", "8", "190")),
+			0, 0);
+	expect_degraded(LRM("pgsql", MONITOR("last_failure_0", "10000", "8", "7")),
+			0, 0);
+	expect_degraded(LRM("other", DEGRADED), 0, 0);
 }
 
 static void malformed_operations(void **state)
@@ -1118,6 +1155,8 @@ int main(void)
 		cmocka_unit_test(what_is_under_way_hides_the_newest_result),
 		cmocka_unit_test(a_stop_that_was_cut_off_proves_nothing),
 		cmocka_unit_test(degraded_is_a_monitors_word_alone),
+		cmocka_unit_test(
+			a_degraded_result_outlives_its_cancelled_monitor),
 		cmocka_unit_test(malformed_operations),
 		cmocka_unit_test(without_pending_records_nothing_is_known),
 		cmocka_unit_test(view_of_a_document),

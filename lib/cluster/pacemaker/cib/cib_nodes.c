@@ -189,6 +189,7 @@ static void condition_fill(const struct reading *reading,
 				   &node->operations);
 	node->promotion_failed =
 		vouch__cib_promotion_failed(state, reading->resource);
+	node->degraded = vouch__cib_degraded_read(state, reading->resource);
 	if (vouch__cib_score_read(reading->cib, reading->resource, node->name,
 				  &node->score) != 1)
 		node->score = 0;

@@ -284,6 +284,79 @@ int vouch__cib_promotion_failed(const xmlNode *node_state, const char *resource)
 	return failed;
 }
 
+/* --- a degraded result ----------------------------------------------------- */
+
+static int is_warning(const struct record *record)
+{
+	return record->rc == RC_DEGRADED || record->rc == RC_DEGRADED_PROMOTED;
+}
+
+/* Returns 0 unless the operation recurs. */
+static int interval_of(const struct record *record)
+{
+	int interval_ms = 0;
+
+	return record && record->recurs &&
+			       vouch__text_integer(
+				       vouch__xml_text(record->element, "interval"),
+				       &interval_ms) &&
+			       interval_ms > 0
+		       ? interval_ms
+		       : 0;
+}
+
+/* Pacemaker keeps the newest failure in an entry beside the operation's own. */
+static int is_failure_entry(const struct record *record)
+{
+	const char *id = vouch__xml_text(record->element, "id");
+
+	return id && vouch__ends_with(id, "_last_failure_0");
+}
+
+struct degraded {
+	struct vouch_degraded result;
+	int call_id; /* of the degraded result */
+	int last_call_id; /* of the newest operation that does not recur */
+};
+
+static void warning_take(void *taker, const struct record *record)
+{
+	struct degraded *degraded = taker;
+
+	if (!record)
+		return;
+	if (!record->recurs && record->call_id > degraded->last_call_id)
+		degraded->last_call_id = record->call_id;
+	if (is_warning(record) && is_failure_entry(record)) {
+		degraded->result.interval_ms = interval_of(record);
+		degraded->call_id = record->call_id;
+	}
+}
+
+/* If a monitor's first result is degraded, its own entry stays pending, even
+ * after a cancellation. */
+static void monitor_take(void *taker, const struct record *record)
+{
+	struct vouch_degraded *result = taker;
+
+	if (!record || (interval_of(record) == result->interval_ms &&
+			!is_failure_entry(record) && !is_pending(record)))
+		result->may_be_cancelled = 0;
+}
+
+struct vouch_degraded vouch__cib_degraded_read(const xmlNode *node_state,
+					       const char *resource)
+{
+	struct degraded degraded = { .result.may_be_cancelled = 1 };
+
+	resource_read(node_state, resource, warning_take, &degraded);
+	if (degraded.result.interval_ms == 0 ||
+	    degraded.call_id < degraded.last_call_id)
+		return (struct vouch_degraded){ 0 };
+	resource_read(node_state, resource, monitor_take, &degraded.result);
+	return degraded.result;
+}
+
 /* --- is anything active there ---------------------------------------------- */
 
 /* Stopped, or found not running (7) or not even installed (5). */
@@ -328,11 +401,6 @@ struct history {
 	struct record last, failed; /* call_id -1: there is none */
 	struct vouch_resource_state *state;
 };
-
-static int is_warning(const struct record *record)
-{
-	return record->rc == RC_DEGRADED || record->rc == RC_DEGRADED_PROMOTED;
-}
 
 /* A monitor that recurs is always under way, and says nothing of a change. */
 static void history_take(void *taker, const struct record *record)

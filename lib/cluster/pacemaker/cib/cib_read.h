@@ -30,6 +30,8 @@ void vouch__cib_operations_read(const xmlNode *cib, const xmlNode *node_state,
 /* Is one of them a promote action that failed, the newest or not? */
 int vouch__cib_promotion_failed(const xmlNode *node_state,
 				const char *resource);
+struct vouch_degraded vouch__cib_degraded_read(const xmlNode *node_state,
+					       const char *resource);
 
 /* Does Corosync run there, and Pacemaker not? NULL: no. */
 int vouch__cib_only_votes(const xmlNode *node_state);
