@@ -277,6 +277,8 @@ enum ocf_exitcode agent_down_look(struct agent *agent);
  * directory. That command runs PostgreSQL without a socket, which is no
  * failure. */
 int agent_down_is_worked_on(const struct agent *agent);
+/* The same, but also if that command was interrupted. */
+int agent_down_awaits_rejoin(const struct agent *agent);
 /* Before a start: returns true if the server must stay down, and fills `down`.
  * It begins the base backup of the new database if that was ordered. */
 int agent_history_objects(struct agent *agent, struct vouch_context *context,

@@ -26,7 +26,7 @@ enum {
 	RECORDED_MS = 2000,
 	SILENCE_MS = 15000, /* without a degraded result, before each check */
 	QUERY_MS = 10000,
-	/* A promotion follows a cancellation, and should not be disturbed. */
+	/* One check may fall between two actions of a transition. */
 	CANCELLED_CHECKS = 2,
 	/* The history is missing for a moment when a new DC is elected. */
 	ABSENT_CHECKS = 3,
@@ -111,55 +111,92 @@ static int result_await(int fd)
 	return poll(&results, 1, SILENCE_MS) > 0 && recv(fd, &byte, 1, 0) >= 0;
 }
 
-/* In maintenance mode no monitor is meant to run. */
-static int is_monitor_missing(struct vouch_context *context,
-			      const struct vouch_cluster_node *own)
+/* After a cleanup Pacemaker takes the server for stopped, until its probe. That
+ * would disturb an action or a fencing on any node. */
+static int is_busy(const struct vouch_cluster_node *node)
 {
-	enum vouch_answer managed = VOUCH_UNKNOWN;
-
-	return own->degraded.may_be_cancelled &&
-	       own->operations.in_flight == VOUCH_NO &&
-	       own->operations.last != VOUCH_OP_NONE &&
-	       context->cluster_ops->managed_observe(
-		       context->cluster, vouch__deadline_in(QUERY_MS), &managed,
-		       VOUCH_IGNORED) == VOUCH_OK &&
-	       managed == VOUCH_YES;
+	if (node->online != VOUCH_YES)
+		return node->unclean == VOUCH_YES;
+	return node->operations.condition == VOUCH_PRESENT &&
+	       (node->operations.in_flight != VOUCH_NO ||
+		node->operations.last == VOUCH_OP_NONE);
 }
 
-/* Returns the interval of the cancelled monitor, or 0 once the degraded result
- * is gone. A monitor that runs reports within its interval and `timeout_ms`. */
-static int cancellation_await(struct vouch_context *context, int fd,
-			      int timeout_ms)
+/* Returns this node's degraded result. `may_be_cancelled` stays set only if a
+ * cleanup would do no harm now. The probe after a cleanup would have a server
+ * started in the middle of its rejoin. */
+static struct vouch_degraded degraded_observe(struct vouch_context *context,
+					      const struct agent *agent)
 {
+	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
+	struct vouch_cluster_node nodes[VOUCH_NODES_MAX] = { 0 };
+	const uint32_t count =
+		vouch__peer_states(context, deadline, nodes, NULL);
+	struct vouch_degraded degraded = { 0 };
+	enum vouch_answer managed = VOUCH_UNKNOWN;
+	int is_idle = 1;
+
+	for (uint32_t i = 0; i < count; i++) {
+		if (strcmp(nodes[i].name, agent->config.node) == 0)
+			degraded = nodes[i].degraded;
+		if (is_busy(&nodes[i]))
+			is_idle = 0;
+	}
+	degraded.may_be_cancelled =
+		degraded.may_be_cancelled && is_idle &&
+		context->cluster_ops->managed_observe(
+			context->cluster, deadline, &managed, VOUCH_IGNORED) ==
+			VOUCH_OK &&
+		managed == VOUCH_YES && !agent_down_awaits_rejoin(agent);
+	return degraded;
+}
+
+static void monitor_restart(const struct agent *agent, int interval_ms)
+{
+	char interval[16];
+
+	agent_log("Pacemaker has not restarted the monitor of this server, "
+		  "because its last result was degraded. The agent cleans up "
+		  "that result (P6-F3)");
+	VOUCH_PRINT(interval, "%d", interval_ms);
+	if (result_clean(agent, interval) != PCMK_OCF_OK)
+		agent_log("could not clean up the degraded result. The agent "
+			  "will try again");
+}
+
+/* Returns once the degraded result is gone. A monitor that runs reports within
+ * its interval and its timeout. */
+static void monitor_watch(struct vouch_context *context,
+			  const struct agent *agent, int fd)
+{
+	const int timeout_ms = vouch__deadline_left_ms(agent->deadline);
 	int64_t silent_ms = 0;
 	int cancelled = 0, absent = 0;
 
 	while (absent < ABSENT_CHECKS) {
-		struct vouch_cluster_node own;
+		struct vouch_degraded degraded;
 
 		if (result_await(fd)) {
 			silent_ms = cancelled = absent = 0;
 			continue;
 		}
 		silent_ms += SILENCE_MS;
-		own = vouch__peer_state(context, context->config->node,
-					vouch__deadline_in(QUERY_MS), NULL);
-		absent = own.degraded.interval_ms == 0 ? absent + 1 : 0;
-		cancelled =
-			is_monitor_missing(context, &own) ? cancelled + 1 : 0;
+		degraded = degraded_observe(context, agent);
+		absent = degraded.interval_ms == 0 ? absent + 1 : 0;
+		cancelled = degraded.may_be_cancelled ? cancelled + 1 : 0;
 		if (cancelled >= CANCELLED_CHECKS &&
-		    silent_ms - timeout_ms > own.degraded.interval_ms)
-			return own.degraded.interval_ms;
+		    silent_ms - timeout_ms > degraded.interval_ms) {
+			monitor_restart(agent, degraded.interval_ms);
+			silent_ms = cancelled = 0;
+		}
 	}
-	return 0;
 }
 
 enum ocf_exitcode agent_watch_degraded(struct agent *agent)
 {
 	struct vouch_context context = { .config = &agent->config };
 	struct vouch_error error = { 0 };
-	char interval[16];
-	int fd, interval_ms = 0;
+	int fd;
 
 	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK) {
 		agent_log(error.text);
@@ -167,16 +204,9 @@ enum ocf_exitcode agent_watch_degraded(struct agent *agent)
 	}
 	fd = socket_open(agent, 1);
 	if (fd >= 0) {
-		interval_ms = cancellation_await(
-			&context, fd, vouch__deadline_left_ms(agent->deadline));
+		monitor_watch(&context, agent, fd);
 		(void)close(fd);
 	}
 	context.cluster_ops->close(context.cluster);
-	if (interval_ms == 0)
-		return PCMK_OCF_OK;
-	agent_log("Pacemaker has not restarted the monitor of this server, "
-		  "because its last result was degraded. The agent cleans up "
-		  "that result (P6-F3)");
-	VOUCH_PRINT(interval, "%d", interval_ms);
-	return result_clean(agent, interval);
+	return PCMK_OCF_OK;
 }

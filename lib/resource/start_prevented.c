@@ -216,6 +216,11 @@ static int is_rejoined(const struct agent *agent)
 		       VOUCH_OK;
 }
 
+int agent_down_awaits_rejoin(const struct agent *agent)
+{
+	return agent_is_down(agent) && is_rejoined(agent);
+}
+
 int agent_down_is_worked_on(const struct agent *agent)
 {
 	return !agent_is_probe() && agent_is_down(agent) &&

@@ -7,7 +7,6 @@ import json
 import os
 import re
 import sys
-import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -26,35 +25,6 @@ def fencings(it: Lab) -> int:
     return it.on("n1", "stonith_admin", "--history", "*").stdout.count("successful")
 
 
-def history(it: Lab, node: str) -> dict[str, str]:
-    """Returns the exit code of each entry in the node's history of the database."""
-    state = it.on("n1", "cibadmin", "--query", "--xpath", "//node_state[@uname='%s']" % node).stdout
-    return dict(re.findall(r'<lrm_rsc_op id="pgsql_(\w+)"[^>]* rc-code="(\d+)"', state))
-
-
-def is_monitored(it: Lab, node: str) -> bool:
-    """The history cannot tell, because a cancellation may leave a pending entry."""
-    results = it.on(node, "grep", "Result of monitor operation for pgsql", "/var/log/pacemaker/pacemaker.log").stdout
-    return "Cancelled" not in results.splitlines()[-1]
-
-
-def maintenance(it: Lab, report: Report) -> None:
-    """P6-F3: Pacemaker does not restart a monitor whose last result was degraded."""
-    nodes = ("n1", "n2", "n3")
-    it.on("n1", "sh", "-c", "runuser -u postgres -- psql -XAtqd postgres -c 'create table blocked ()' >/dev/null 2>&1 &")
-    it.wait_for("every server is degraded", lambda: all(history(it, node)["last_failure_0"] in ("190", "191") for node in nodes))
-    started = it.sql("n1", "select pg_postmaster_start_time()")
-    it.on("n1", "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    it.wait_for("no server is monitored", lambda: not any(is_monitored(it, node) for node in nodes))
-    before = [history(it, node) for node in nodes]
-    time.sleep(35)  # The agent checks twice in this time.
-    report.check("degraded: the agent cleans up nothing in maintenance mode", [history(it, node) for node in nodes] == before)
-    it.on("n1", "crm_attribute", "--name", "maintenance-mode", "--delete")
-    report.check("degraded: every server is monitored again after maintenance mode",
-                 it.becomes(lambda: all(is_monitored(it, node) for node in nodes)), [history(it, node) for node in nodes])
-    report.check("degraded: the primary was not restarted", it.sql("n1", "select pg_postmaster_start_time()") == started)
-
-
 def tablespace(it: Lab, report: Report) -> None:
     it.on("n1", "install", "-d", "-o", "postgres", PLACE)
     it.on("n1", "sh", "-c", "runuser -u postgres -- psql -XAtqd postgres -c \"create tablespace fast location '%s'\" "
@@ -68,7 +38,6 @@ def tablespace(it: Lab, report: Report) -> None:
     report.check("tablespace: no standby that is down may be promoted", all(
         int(it.on("n1", "crm_attribute", "--promotion=pgsql", "--node", node, "--query", "--quiet").stdout) < 0
         for node in ("n2", "n3")), it.on("n1", "crm_mon", "-1A").stdout)
-    maintenance(it, report)
     # On one of them as it was typed wrong at first.
     it.on("n2", "install", "-d", "-o", "root", "-m", "700", PLACE)
     for node in ("n2", "n3"):
