@@ -76,4 +76,9 @@ def failover(c: Cluster) -> None:
         writes_go_on(c, "after the failover")
 
 
-THEN: typing.Dict[str, typing.Callable[[Cluster], None]] = {"switchover": switchover, "failover": failover}
+def snapshot(_: Cluster) -> None:
+    """Without a notification, a standby records the fencing history at its first monitor after a minute."""
+    time.sleep(80)
+
+
+THEN: typing.Dict[str, typing.Callable[[Cluster], None]] = {"switchover": switchover, "snapshot": snapshot, "failover": failover}

@@ -90,7 +90,9 @@ int detect_no_notifications(struct detection *it)
 			? "clone notifications are enabled"
 			: "clone notifications are disabled, so promotion "
 			  "scores do not follow WAL positions, and Pacemaker "
-			  "may try to promote the wrong node first");
+			  "may try to promote the wrong node first. A failover "
+			  "is also vetoed for about a minute after each "
+			  "promotion");
 	fix(it,
 	    "crm_resource --resource %s --meta --set-parameter notify "
 	    "--parameter-value true",

@@ -39,8 +39,10 @@ TRIALS = [
     Trial("clone-max-lowered", "`clone-max` is set to one less than there are members.", fewer_instances,
           lambda c: does(c, meta("clone-max", str(len(c.nodes)))),
           now="Status and doctor name it, with the command that ends it."),
-    Trial("notify-off", "`notify=false` is set on the clone, so that no agent hears of a promotion.",
-          typing_of(meta("notify", "false")), typing_of(meta("notify", "true")), warns="notify", drawn=False),
+    Trial("notify-off", "`notify=false` is set on the clone, so that no agent hears of a promotion. The primary is lost 80 "
+          "seconds after the switchover.",
+          typing_of(meta("notify", "false")), typing_of(meta("notify", "true")), warns="notify", drawn=False,
+          then=("switchover", "snapshot", "failover")),
     Trial("promoted-max-two", "`promoted-max=2` has Pacemaker ask for a second primary.", typing_of(meta("promoted-max", "2")),
           typing_of(meta("promoted-max", "1")), warns="promotable", mend=one_primary),
 ]
