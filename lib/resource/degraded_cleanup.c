@@ -72,11 +72,13 @@ static int socket_open(const struct agent *agent, int binds)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	const struct sockaddr *const name = (const struct sockaddr *)&address;
-	const int fd =
-		socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	int fd;
 
-	(void)snprintf(address.sun_path + 1, sizeof(address.sun_path) - 1,
-		       "vouch/degraded/%s", agent->config.name);
+	if (!VOUCH_FITS(address.sun_path, "@vouch/degraded/%s",
+			agent->config.name))
+		return -1;
+	address.sun_path[0] = '\0';
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd < 0 || (binds ? bind(fd, name, sizeof(address))
 			     : connect(fd, name, sizeof(address))) == 0)
 		return fd;

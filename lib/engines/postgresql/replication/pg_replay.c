@@ -2,18 +2,18 @@
 /* This file removes what holds up WAL replay on a standby: a delay, a pause,
  * or a recovery conflict with a reader. */
 #include <errno.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/replication/replication.h"
-#include "storage/syscalls.h"
 
 /* What ALTER SYSTEM had before: a value, or nothing. As long as the file is
  * there, the delay is to be given back. */
 #define KEPT "vouch.delay"
 
-enum { VALUE_SIZE = 64 };
+enum { VALUE_SIZE = 64, LOCK_MS = 5 };
 
 #define DELAY "recovery_min_apply_delay"
 
@@ -61,13 +61,17 @@ static enum vouch_error_code delay_lock(const struct vouch_config *config,
 					int *lock, struct vouch_error *error)
 {
 	enum vouch_error_code code;
+	int number;
 
 	VOUCH_TRY(vouch__pg_directory_open(config, lock, error));
-	if (vouch__syscalls_lock(*lock, vouch__deadline_left_ms(deadline)) == 0)
-		return VOUCH_OK;
+	do {
+		if (flock(*lock, LOCK_EX | LOCK_NB) == 0)
+			return VOUCH_OK;
+		number = errno;
+	} while (number == EWOULDBLOCK && vouch__wait(deadline, LOCK_MS));
 	code = vouch__error_set(error, VOUCH_E_BUSY,
 				"could not lock %s to change " DELAY ": %s",
-				config->pgdata, strerror(errno));
+				config->pgdata, strerror(number));
 	close(*lock);
 	return code;
 }
