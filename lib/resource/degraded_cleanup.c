@@ -114,12 +114,14 @@ static int result_await(int fd)
 }
 
 /* After a cleanup Pacemaker takes the server for stopped, until its probe. That
- * would disturb an action or a fencing on any node. */
+ * would disturb an action or a fencing on any node. An unknown state is no
+ * reason to wait, because a remote node has that state permanently. */
 static int is_busy(const struct vouch_cluster_node *node)
 {
 	if (node->online != VOUCH_YES)
 		return node->unclean == VOUCH_YES;
-	return node->operations.condition == VOUCH_PRESENT &&
+	/* A node that may not run the resource has no history of it. */
+	return node->operations.condition != VOUCH_ABSENT &&
 	       (node->operations.in_flight != VOUCH_NO ||
 		node->operations.last == VOUCH_OP_NONE);
 }
