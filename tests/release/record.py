@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The results of `tests/run release`, in the file RESULTS. By default, a pass counts only for the sources that it tested."""
+import fcntl
 import hashlib
 import json
 import os
@@ -35,10 +36,13 @@ class Record:
         self.path = os.path.join(top, "tests", "release", "RESULTS")
         self.commit = git(top, "rev-parse", "--short=12", "HEAD")
         self.sources = self.digest()
-        self.results: dict[str, Result] = {}
-        if os.path.exists(self.path):
-            with open(self.path, encoding="utf-8") as file:
-                self.results = {one.step: one for one in (Result(**json.loads(line)) for line in file)}
+        self.results = self.read()
+
+    def read(self) -> dict[str, Result]:
+        if not os.path.exists(self.path):
+            return {}
+        with open(self.path, encoding="utf-8") as file:
+            return {one.step: one for one in (Result(**json.loads(line)) for line in file)}
 
     def digest(self) -> str:
         """Returns an empty text unless the sources are those of a commit."""
@@ -59,13 +63,19 @@ class Record:
         return result is not None and not result.failure
 
     def add(self, result: Result) -> None:
-        """A repetition must not hide a failure."""
-        before = self.counted(result.step)
-        self.results[result.step] = result._replace(
-            earlier_failures=before.earlier_failures + bool(before.failure) if before else 0)
-        with open(self.path + ".new", "w", encoding="utf-8") as file:
-            file.writelines(json.dumps(one._asdict()) + "\n" for one in sorted(self.results.values()))
-        os.replace(self.path + ".new", self.path)
+        """A repetition must not hide a failure. Neither must a second run at the same time, so the file is read again."""
+        directory = os.open(os.path.dirname(self.path), os.O_RDONLY)
+        try:
+            fcntl.flock(directory, fcntl.LOCK_EX)
+            self.results = self.read()
+            before = self.counted(result.step)
+            self.results[result.step] = result._replace(
+                earlier_failures=before.earlier_failures + bool(before.failure) if before else 0)
+            with open(self.path + ".new", "w", encoding="utf-8") as file:
+                file.writelines(json.dumps(one._asdict()) + "\n" for one in sorted(self.results.values()))
+            os.replace(self.path + ".new", self.path)
+        finally:
+            os.close(directory)
 
     def row(self, step: str) -> str:
         result = self.results.get(step)

@@ -7,7 +7,7 @@ import re
 import signal
 import subprocess
 import time
-from typing import NamedTuple
+from typing import Callable, NamedTuple
 
 from record import Record, Result
 
@@ -56,7 +56,7 @@ class Running:
                       len(passed), len(skips), figures="\n".join(figures))
 
 
-def run(record: Record, steps: list[Step], lanes: int) -> None:
+def run(record: Record, steps: list[Step], lanes: int, on_result: Callable[[], None] = lambda: None) -> None:
     """Leaves out the steps that have passed. After an interruption, the steps that were running have no result."""
     waiting = [step for step in steps if not record.has_passed(step.name)]
     running: list[Running] = []
@@ -70,6 +70,7 @@ def run(record: Record, steps: list[Step], lanes: int) -> None:
             for one in [one for one in running if one.process.poll() is not None]:
                 running.remove(one)
                 record.add(one.result(record))
+                on_result()
                 print(record.row(one.step.name), flush=True)
     finally:
         for one in running:
