@@ -126,7 +126,6 @@ executor_reason(const struct vouch_evidence *evidence,
 			       VOUCH_R_NONE :
 			       VOUCH_R_FENCING_WATCHDOG;
 	case VOUCH_EXECUTOR_UNKNOWN:
-	case VOUCH_EXECUTOR_NODE:
 	default:
 		return VOUCH_R_FENCING_EXECUTOR;
 	}
