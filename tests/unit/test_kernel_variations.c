@@ -8,7 +8,7 @@
  * What lies outside the evidence is made hostile on purpose: unused elements of
  * its arrays, the verdict's old contents, the stack. None of it may matter.
  *
- * usage: test_kernel_variations [--rewrite]
+ * usage: test_kernel_variations [--rewrite | CASE...]
  *
  * tests/cases/variations.txt has a line for each case: its name, the decisions,
  * the permits among them, the sum. --rewrite takes the new numbers over: look at
@@ -21,12 +21,15 @@
 
 #include "evidence/evidence_json.h"
 #include "kernel/decide.h"
+#include "kernel/gate.h"
+#include "kernel/site_order.h"
 #include "tests/unit/case_files.h"
 
 enum {
 	PLACES_MAX = 40000,
 	TOGETHER = 1500, /* sets of changes a case, beside the single ones */
 	LARGE_TOGETHER = 200,
+	SITE_DRAWS = 4000,
 	STACK_BYTES = 24 * 1024,
 };
 
@@ -459,6 +462,72 @@ static void change_and_decide(const struct place *const *chosen, uint32_t count,
 		place_restore(chosen[i], &saved[i]);
 }
 
+/* --- two sites ------------------------------------------------------------------ */
+
+static void site_fact_draw(const struct place *place)
+{
+	const struct vouch_sites_facts *site = &evidence.site;
+	/* The rules compare these numbers, so a draw is near one of them. */
+	const uint64_t near[] = { 1,
+				  site->own.epoch,
+				  site->other.epoch,
+				  site->own.held,
+				  site->own.branch.id,
+				  site->other.branch.id };
+	const uint32_t small = random_below(4);
+	uint64_t number = near[random_below(sizeof(near) / sizeof(near[0]))];
+
+	if (place->field->type == VOUCH_FIELD_U32) {
+		memcpy(place->at, &small, sizeof(small));
+	} else if (place->count || place_size(place) != sizeof(number)) {
+		struct place drawn = *place;
+
+		drawn.way = random_below(ways_of(place->field));
+		place_change(&drawn);
+	} else {
+		number = number + (small == 0) - (small == 1 && number > 0);
+		memcpy(place->at, &number, sizeof(number));
+	}
+}
+
+/* The agent calls these functions without a verdict. */
+static void site_answers_add(struct sum *sum)
+{
+	const struct vouch_site_branch branch =
+		vouch__site_confirm(&evidence.site, 77);
+
+	hash_add(sum, vouch__site_step(&evidence.site));
+	hash_add(sum, vouch__site_first_epoch(&evidence));
+	hash_add(sum, branch.id);
+	hash_add(sum, branch.parent);
+	hash_add(sum, branch.named);
+	hash_add(sum, branch.named_epoch);
+	hash_add(sum, branch.since);
+}
+
+/* The order of two sites depends on more facts at once than three changes
+ * reach. So each round draws between a half and a sixteenth of those facts. */
+static void sites_vary(struct sum *sum)
+{
+	const struct vouch_sites_facts original = evidence.site;
+	char *const first = (char *)&evidence.site;
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < place_count; i++)
+		if (places[i].way == 0 && places[i].at >= first &&
+		    places[i].at < first + sizeof(original))
+			places[count++] = places[i];
+	for (uint32_t round = 0; round < SITE_DRAWS; round++) {
+		for (uint32_t i = 0; i < count; i++)
+			if (random_below(2u << round % 4) == 0)
+				site_fact_draw(&places[i]);
+		evidence.site.condition = original.condition;
+		decide(sum);
+		site_answers_add(sum);
+		evidence.site = original;
+	}
+}
+
 static struct sum evidence_sum(uint32_t together)
 {
 	struct sum sum = { 0xcbf29ce484222325u, 0, 0 };
@@ -479,6 +548,8 @@ static struct sum evidence_sum(uint32_t together)
 			chosen[j] = &places[random_below(place_count)];
 		change_and_decide(chosen, count, &sum);
 	}
+	if (evidence.site.condition == VOUCH_PRESENT)
+		sites_vary(&sum);
 	return sum;
 }
 
@@ -607,7 +678,8 @@ int main(int argc, char **argv)
 {
 	static char *names[CASES_MAX];
 	int rewrite = argc > 1 && strcmp(argv[1], "--rewrite") == 0;
-	uint32_t count = case_names(names), i;
+	const int is_whole = rewrite || argc == 1;
+	uint32_t count = is_whole ? case_names(names) : 0, i;
 	char path[4096];
 	FILE *file;
 	int ok;
@@ -624,7 +696,10 @@ int main(int argc, char **argv)
 		if (ok && evidence.node_count > 0)
 			ok = line_check(names[i], TOGETHER, file, rewrite);
 	}
-	if (ok)
+	for (int at = 1; !is_whole && at < argc && ok; at++)
+		ok = case_read(argv[at]) &&
+		     line_check(argv[at], TOGETHER, file, 0);
+	if (ok && is_whole)
 		ok = largest_make() && line_check("(the largest evidence)",
 						  LARGE_TOGETHER, file, rewrite);
 	while (count-- > 0)
