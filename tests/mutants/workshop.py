@@ -20,7 +20,9 @@ GOLDEN, GUARDED = "golden cases", "golden cases, guarded"
 # Reading beyond a list is noticed by these, whatever stands there.
 GUARD = ["-fsanitize=address,undefined,bounds-strict", "-fno-sanitize-recover=all"]
 # Millions of decisions: without guards.
-UNGUARDED = ("test_kernel_variations", "test_kernel_removal")
+VARIATIONS = "test_kernel_variations"
+UNGUARDED = (VARIATIONS, "test_kernel_removal")
+RECENT = 30  # cases whose variations are tried first
 
 
 def sources():
@@ -62,6 +64,7 @@ class Workshop:
         self.compile = COMPILE + flags("json-c", "--cflags") + flags("cmocka", "--cflags")
         self.kernel, self.rest = sources()
         self.apart = []
+        self.recent = []
 
     def path(self, name):
         return os.path.join(self.directory, name)
@@ -156,11 +159,11 @@ static __attribute__((constructor)) void choose(void)
 
     # --- running -----------------------------------------------------------------
 
-    def outcome_of(self, name, program, number):
+    def outcome_of(self, name, program, number, cases=()):
         """How the test program failed on a mutant; nothing when it passed."""
         environment = dict(os.environ, MUTANT=str(number), TOP_SRCDIR=TOP, TOP_BUILDDIR=BUILD,
                            ASAN_OPTIONS="detect_leaks=0")
-        command = [program] + (self.cases if name in (GOLDEN, GUARDED) else [])
+        command = [program] + (self.cases if name in (GOLDEN, GUARDED) else list(cases))
         try:
             done = run(command, preexec_fn=limits, env=environment, timeout=60 * SECONDS)
         except subprocess.TimeoutExpired:
@@ -191,10 +194,23 @@ static __attribute__((constructor)) void choose(void)
         if any(byte[n].outcome is None for n in numbers):
             sys.exit("mutate: decide_cases left mutants out")
 
+    def survivor_try(self, name, number):
+        """The variations of all cases take seconds. A case that has detected one mutant often detects its neighbors."""
+        program = self.programs[name]
+        if name != VARIATIONS:
+            return self.outcome_of(name, program, number)
+        recent = self.recent[:RECENT]
+        outcome = (recent and self.outcome_of(name, program, number, recent)) or self.outcome_of(name, program, number)
+        found = re.search(r"^now: +([\w.-]+) ", outcome, re.MULTILINE)
+        # A case that fails on the unchanged kernel would detect every mutant.
+        if found and not self.outcome_of(name, program, 0, [found[1]]):
+            self.recent = [found[1], *(case for case in self.recent if case != found[1])]
+        return outcome
+
     def run_on_survivors(self, name):
         survived = [m for m in self.mutants if m.outcome == "survived" and m not in self.apart]
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
-            outcomes = pool.map(lambda m: self.outcome_of(name, self.programs[name], m.number), survived)
+            outcomes = pool.map(lambda m: self.survivor_try(name, m.number), survived)
             for mutant, outcome in zip(survived, outcomes):
                 mutant.take(name if outcome else "", outcome)
 
