@@ -244,6 +244,69 @@ static void any_two_sites_get_a_sound_verdict(void **state)
 	free(evidence);
 }
 
+/* Only the second node of the standby site has answered recently. */
+static struct vouch_sites_facts followed_site(void)
+{
+	return (struct vouch_sites_facts){
+		.condition = VOUCH_PRESENT,
+		.own = { .role = VOUCH_SITE_HOLDS, .epoch = 5 },
+		.other = { .role = VOUCH_SITE_FOLLOWS,
+			   .epoch = 4,
+			   .cession = VOUCH_CESSION_SEALED },
+		.newer = VOUCH_NO_NODE,
+		.peer_count = 2,
+		.peers[1] = { .fresh = VOUCH_YES, .epoch = 4 },
+	};
+}
+
+/* P6-A1: each node of the other site counts, and no unused element does. */
+static void every_node_of_the_other_site_counts(void **state)
+{
+	struct vouch_sites_facts site = followed_site();
+
+	(void)state;
+	site.peers[2].wal_epoch = 6;
+	site.peers[2].confirming = VOUCH_YES;
+	site.peers[1].wal_epoch = 5;
+	assert_int_equal(vouch__site_step(&site), VOUCH_SITE_TRUST);
+	site.peers[1].wal_epoch = 6;
+	assert_int_equal(vouch__site_step(&site), VOUCH_SITE_STAY);
+
+	site = followed_site();
+	site.peers[1].confirming = VOUCH_YES;
+	assert_int_equal(vouch__site_step(&site), VOUCH_SITE_STAY);
+
+	site = followed_site();
+	site.peers[1].writable = VOUCH_YES;
+	site.peers[1].role = site.other.role = VOUCH_SITE_HOLDS;
+	assert_false(vouch__site_is_replaced(&site));
+	site.other.epoch = 6;
+	assert_true(vouch__site_is_replaced(&site));
+
+	site = followed_site();
+	assert_false(vouch__site_supersedes(&site.other, &site.other));
+}
+
+/* P6-F1 */
+static void the_facts_of_two_sites_have_limits(void **state)
+{
+	struct vouch_sites_facts site = followed_site();
+	uint64_t *const epochs[] = { &site.own.epoch, &site.other.epoch,
+				     &site.sealer.epoch, &site.wal_epoch };
+
+	(void)state;
+	site.peers[1].epoch++;
+	assert_false(vouch__site_has_form(&site));
+	site.peers[1].epoch--;
+	site.peer_count = VOUCH_NODES_MAX;
+	for (size_t i = 0; i < sizeof(epochs) / sizeof(epochs[0]); i++) {
+		*epochs[i] = VOUCH_SITE_EPOCH_MAX;
+		assert_false(vouch__site_has_form(&site));
+		*epochs[i] = VOUCH_SITE_EPOCH_MAX - 1;
+		assert_true(vouch__site_has_form(&site));
+	}
+}
+
 /* Returns the first rule from 690 on that does not hold, or 0. */
 static unsigned int vetoing_rule(struct vouch_evidence *evidence)
 {
@@ -428,6 +491,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(any_evidence_gets_a_sound_verdict),
 		cmocka_unit_test(any_two_sites_get_a_sound_verdict),
+		cmocka_unit_test(every_node_of_the_other_site_counts),
+		cmocka_unit_test(the_facts_of_two_sites_have_limits),
 		cmocka_unit_test(a_loss_sees_wal_on_a_later_timeline),
 		cmocka_unit_test(only_a_current_contract_needs_more_witnesses),
 		cmocka_unit_test(a_loss_gives_up_no_unnamed_history),
