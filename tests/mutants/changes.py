@@ -203,6 +203,7 @@ class Mutant:
         last = text.count("\n", 0, max(start, end - 1)) + 1
         self.context = " ".join(" ".join(lines[self.line - 1:last]).split())
         self.nth = nth
+        self.function = 0  # the number of the first mutant of the same function
         self.number, self.outcome, self.by, self.why = 0, None, "", ""
 
     def take(self, by, why):

@@ -1,28 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Decides every golden case in one process and compares the whole explanation,
- * word for word, with that of the kernel as it is: fast enough to be run for each
- * of thousands of mutants. What differs here differs in the sums of
+ * word for word, with that of the kernel as it is.
+ * What differs here differs in the sums of
  * tests/unit/test_kernel_variations, which begin with each case's own verdict.
  *
  * usage: decide_cases EVIDENCE EXPECTED --write     writes what is said of each case
  *        decide_cases EVIDENCE EXPECTED             looks whether the same is said
- *        decide_cases EVIDENCE EXPECTED FIRST END   for each mutant from FIRST to END - 1
  *
  * EVIDENCE is the directory that tests/cases/make_evidence.py prints, EXPECTED one
  * that the first form fills. The second form exits with 0 when all agree; otherwise
- * it names the case. The third prints a line for each mutant: "NUMBER survived", or
- * "NUMBER noticed WHY".
+ * it names the case.
  */
 #include <dirent.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/resource.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "vouch.h"
 
@@ -31,7 +24,6 @@ enum {
 	NAME_SIZE = 256,
 	CASES_MIN = 50,
 	CASES_MAX = 4096,
-	SECONDS = 4, /* of processor time; all cases take less than one */
 };
 
 struct golden {
@@ -41,11 +33,7 @@ struct golden {
 };
 
 static struct golden cases[CASES_MAX];
-static int order[CASES_MAX]; /* in which they are tried */
 static int case_count;
-
-/* Made together with the mutants, where there are any; 0 is the kernel as it is. */
-__attribute__((weak)) void mutant_choose(int number);
 
 static char *file_read(const char *directory, const char *name,
 		       const char *suffix)
@@ -77,7 +65,6 @@ static int case_read(const char *directory, const char *file)
 	(void)snprintf(golden->name, sizeof(golden->name), "%.*s",
 		       (int)(dot - file), file);
 	golden->evidence = file_read(directory, golden->name, "json");
-	order[case_count] = case_count;
 	case_count++;
 	return golden->evidence != NULL;
 }
@@ -157,76 +144,26 @@ static int is_as_expected(const struct golden *golden)
 	return ok;
 }
 
-/* Place in the order of the first case that differs, or -1. */
+/* Index of the first case that differs, or -1. */
 static int first_difference(void)
 {
 	int i;
 
 	for (i = 0; i < case_count; i++) {
-		if (!is_as_expected(&cases[order[i]]))
+		if (!is_as_expected(&cases[i]))
 			return i;
 	}
 	return -1;
 }
 
-/* What noticed one mutant soon notices the next: they are neighbours. */
-static void move_to_front(int place)
-{
-	int which = order[place];
-
-	memmove(order + 1, order, (size_t)place * sizeof(order[0]));
-	order[0] = which;
-}
-
-static void child_run(int number, volatile int *place)
-{
-	struct rlimit limit = { SECONDS, SECONDS }, none = { 0, 0 };
-
-	(void)setrlimit(RLIMIT_CPU, &limit);
-	(void)setrlimit(RLIMIT_CORE, &none);
-	mutant_choose(number);
-	*place = first_difference();
-	_exit(0);
-}
-
-/* 0 when it cannot be told. */
-static int mutant_try(int number, volatile int *place)
-{
-	int status = 0;
-	pid_t child;
-
-	*place = -1;
-	child = fork();
-	if (child < 0)
-		return 0;
-	if (child == 0)
-		child_run(number, place);
-	if (waitpid(child, &status, 0) != child)
-		return 0;
-	if (WIFSIGNALED(status)) {
-		(void)printf("%d noticed signal %d\n", number, WTERMSIG(status));
-	} else if (WIFEXITED(status) && WEXITSTATUS(status) != 0) {
-		(void)printf("%d noticed exit\n", number);
-	} else if (*place >= 0) {
-		(void)printf("%d noticed %s\n", number,
-			     cases[order[*place]].name);
-		move_to_front(*place);
-	} else {
-		(void)printf("%d survived\n", number);
-	}
-	(void)fflush(stdout);
-	return 1;
-}
-
 int main(int argc, char **argv)
 {
-	int *place, number, different;
-
+	int different;
 	int writes = argc == 4 && strcmp(argv[3], "--write") == 0;
 
-	if (argc != 3 && argc != 5 && !writes) {
+	if (argc != 3 && !writes) {
 		(void)fprintf(stderr, "usage: decide_cases EVIDENCE EXPECTED "
-				      "[--write | FIRST END]\n");
+				      "[--write]\n");
 		return 2;
 	}
 	if (!cases_read(argv[1]) ||
@@ -238,19 +175,8 @@ int main(int argc, char **argv)
 	}
 	if (writes)
 		return 0;
-	if (argc == 3) {
-		different = first_difference();
-		if (different >= 0)
-			(void)printf("%s\n", cases[order[different]].name);
-		return different >= 0;
-	}
-	place = mmap(NULL, sizeof(*place), PROT_READ | PROT_WRITE,
-		     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (place == MAP_FAILED)
-		return 2;
-	for (number = atoi(argv[3]); number < atoi(argv[4]); number++) {
-		if (!mutant_try(number, place))
-			return 2;
-	}
-	return 0;
+	different = first_difference();
+	if (different >= 0)
+		(void)printf("%s\n", cases[different].name);
+	return different >= 0;
 }

@@ -73,7 +73,10 @@ def one_with_mutants(text, function, mutants, file):
     out.append("static __typeof__(%s__0) *%s = %s__0;\n" % (function.name, pointer, function.name))
     # Its declaration may stand in a header: of a static one, too (lib/kernel/contracts).
     head = text[function.start:function.body]
-    out.append("%s{ return %s(%s); }\n" % (head, pointer, ", ".join(parameters(text, function))))
+    for mutant in mutants:
+        mutant.function = mutants[0].number
+    out.append("extern char mutant_called[];\n%s{ mutant_called[%d] = 1; return %s(%s); }\n" %
+               (head, mutants[0].number, pointer, ", ".join(parameters(text, function))))
     return "".join(out), choice
 
 

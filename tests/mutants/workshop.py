@@ -21,8 +21,8 @@ GOLDEN, GUARDED = "golden cases", "golden cases, guarded"
 GUARD = ["-fsanitize=address,undefined,bounds-strict", "-fno-sanitize-recover=all"]
 # Millions of decisions: without guards.
 VARIATIONS = "test_kernel_variations"
+LARGEST = "--largest"
 UNGUARDED = (VARIATIONS, "test_kernel_removal")
-RECENT = 30  # cases whose variations are tried first
 
 
 def sources():
@@ -51,6 +51,10 @@ def run(command, **more):
                           check=False, text=True, errors="replace", **more)
 
 
+def environment_of(mutant, **more):
+    return dict(os.environ, MUTANT=str(mutant), TOP_SRCDIR=TOP, TOP_BUILDDIR=BUILD, ASAN_OPTIONS="detect_leaks=0", **more)
+
+
 def must(command, what):
     done = run(command)
     if done.returncode:
@@ -65,6 +69,7 @@ class Workshop:
         self.kernel, self.rest = sources()
         self.apart = []
         self.recent = []
+        self.called, self.called_by_case = {}, {}
 
     def path(self, name):
         return os.path.join(self.directory, name)
@@ -103,12 +108,17 @@ class Workshop:
                     mutant.outcome = "invalid"
 
     def chooser_text(self, choosers):
-        return """#include <stdlib.h>
+        return """#include <stdio.h>
+#include <stdlib.h>
+char mutant_called[%d];
+static __attribute__((destructor)) void tell(void)
+{ if (getenv("MUTANT_CALLS")) for (int i = 0; i < sizeof(mutant_called); i++) if (mutant_called[i]) printf("\\ncalled %%d\\n", i); }
 %s
 void mutant_choose(int number) { %s (void)number; }
 static __attribute__((constructor)) void choose(void)
 { const char *text = getenv("MUTANT"); if (text) mutant_choose(atoi(text)); }
-""" % ("".join("void %s(int number);\n" % c for c in choosers), " ".join("%s(number);" % c for c in choosers))
+""" % (max((m.number for m in self.mutants), default=0) + 1, "".join("void %s(int number);\n" % c for c in choosers),
+       " ".join("%s(number);" % c for c in choosers))
 
     def build(self):
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
@@ -124,7 +134,6 @@ static __attribute__((constructor)) void choose(void)
         self.programs = {}
         self.cases = [self.evidence(), self.path("expected")]
         self.expected_write()
-        self.add(GOLDEN, self.tests[GOLDEN], self.mutated)
         self.add(GUARDED, self.tests[GOLDEN], self.guarded, *GUARD)
 
     def evidence(self):
@@ -144,9 +153,14 @@ static __attribute__((constructor)) void choose(void)
 
     def add(self, name, test, kernel, *more):
         self.programs[name] = self.link(name.replace(" ", "-"), test, *kernel, *more)
-        outcome = self.outcome_of(name, self.programs[name], 0)
-        if outcome:
-            sys.exit("mutate: %s: %s on the kernel as it is; mend that first" % (name, outcome))
+        self.called[name] = self.calls_of(name, self.cases if name in (GOLDEN, GUARDED) else [])
+
+    def calls_of(self, name, arguments):
+        """The mutated functions that a test calls. A mutant of any other function cannot fail that test."""
+        done = run([self.programs[name], *arguments], env=environment_of(0, MUTANT_CALLS="1"))
+        if done.returncode:
+            sys.exit("mutate: %s fails on the unchanged kernel:\n%s" % (name, done.stdout[-2000:]))
+        return {int(number) for number in re.findall(r"^called (\d+)$", done.stdout, re.MULTILINE)}
 
     def add_unit_test(self, source):
         name = os.path.basename(source)[:-2]
@@ -155,62 +169,45 @@ static __attribute__((constructor)) void choose(void)
             self.add(name, self.tests[name], self.mutated)
         else:
             self.add(name, self.tests[name], self.guarded, *GUARD)
+        if name == VARIATIONS:
+            with open(os.path.join(TOP, "tests/cases/variations.txt"), encoding="utf-8") as file:
+                cases = [line.split()[0] for line in file if not line.startswith("(")]
+            with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
+                self.called_by_case = dict(zip(cases, pool.map(lambda case: self.calls_of(name, [case]), cases)))
         return name
 
     # --- running -----------------------------------------------------------------
 
     def outcome_of(self, name, program, number, cases=()):
         """How the test program failed on a mutant; nothing when it passed."""
-        environment = dict(os.environ, MUTANT=str(number), TOP_SRCDIR=TOP, TOP_BUILDDIR=BUILD,
-                           ASAN_OPTIONS="detect_leaks=0")
         command = [program] + (self.cases if name in (GOLDEN, GUARDED) else list(cases))
         try:
-            done = run(command, preexec_fn=limits, env=environment, timeout=60 * SECONDS)
+            done = run(command, preexec_fn=limits, env=environment_of(number), timeout=60 * SECONDS)
         except subprocess.TimeoutExpired:
             return "does not end"
         if done.returncode == 0:
             return ""
         return "signal %d" % -done.returncode if done.returncode < 0 else "failed: " + done.stdout[-200:].strip()
 
-    def run_golden(self):
-        """All mutants that stand together, on the golden cases."""
-        byte = {m.number: m for m in self.mutants}
-        numbers = [m.number for m in self.mutants if m.outcome is None and m not in self.apart]
-        if not numbers:
-            return
-        size = max(1, len(numbers) // (self.jobs * 4) + 1)
-        ranges = [numbers[i:i + size] for i in range(0, len(numbers), size)]
-
-        def part(some):
-            return run([self.programs[GOLDEN], *self.cases, str(some[0]), str(some[-1] + 1)])
-
-        with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
-            for done in pool.map(part, ranges):
-                for number, outcome, why in re.findall(r"^(\d+) (\w+) ?(.*)$", done.stdout, re.MULTILINE):
-                    if int(number) in set(numbers):
-                        byte[int(number)].take(GOLDEN if outcome == "noticed" else "", why)
-                if done.returncode:
-                    sys.exit("mutate: decide_cases failed:\n" + done.stdout[-400:])
-        if any(byte[n].outcome is None for n in numbers):
-            sys.exit("mutate: decide_cases left mutants out")
-
-    def survivor_try(self, name, number):
+    def survivor_try(self, name, mutant):
         """The variations of all cases take seconds. A case that has detected one mutant often detects its neighbors."""
         program = self.programs[name]
+        if mutant.function not in self.called[name]:
+            return ""
         if name != VARIATIONS:
-            return self.outcome_of(name, program, number)
-        recent = self.recent[:RECENT]
-        outcome = (recent and self.outcome_of(name, program, number, recent)) or self.outcome_of(name, program, number)
+            return self.outcome_of(name, program, mutant.number)
+        cases = [case for case in dict.fromkeys([*self.recent, *self.called_by_case])
+                 if mutant.function in self.called_by_case[case]]
+        outcome = self.outcome_of(name, program, mutant.number, [*cases, LARGEST])
         found = re.search(r"^now: +([\w.-]+) ", outcome, re.MULTILINE)
-        # A case that fails on the unchanged kernel would detect every mutant.
-        if found and not self.outcome_of(name, program, 0, [found[1]]):
+        if found:
             self.recent = [found[1], *(case for case in self.recent if case != found[1])]
         return outcome
 
     def run_on_survivors(self, name):
-        survived = [m for m in self.mutants if m.outcome == "survived" and m not in self.apart]
+        survived = [m for m in self.mutants if m.outcome in (None, "survived") and m not in self.apart]
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
-            outcomes = pool.map(lambda m: self.survivor_try(name, m.number), survived)
+            outcomes = pool.map(lambda m: self.survivor_try(name, m), survived)
             for mutant, outcome in zip(survived, outcomes):
                 mutant.take(name if outcome else "", outcome)
 

@@ -8,7 +8,7 @@
  * What lies outside the evidence is made hostile on purpose: unused elements of
  * its arrays, the verdict's old contents, the stack. None of it may matter.
  *
- * usage: test_kernel_variations [--rewrite | CASE...]
+ * usage: test_kernel_variations [--rewrite | CASE... [--largest]]
  *
  * tests/cases/variations.txt has a line for each case: its name, the decisions,
  * the permits among them, the sum. --rewrite takes the new numbers over: look at
@@ -63,12 +63,8 @@ static uint32_t random_below(uint32_t limit)
 
 static void hash_add(struct sum *sum, uint64_t value)
 {
-	uint32_t i;
-
-	for (i = 0; i < 8; i++) {
-		sum->hash ^= value >> (8 * i) & 0xff;
-		sum->hash *= 0x100000001b3u;
-	}
+	sum->hash = (sum->hash ^ value) * 0x9e3779b97f4a7c15u;
+	sum->hash ^= sum->hash >> 32;
 }
 
 static void finding_add(struct sum *sum, const struct vouch_finding *finding)
@@ -679,6 +675,7 @@ int main(int argc, char **argv)
 	static char *names[CASES_MAX];
 	int rewrite = argc > 1 && strcmp(argv[1], "--rewrite") == 0;
 	const int is_whole = rewrite || argc == 1;
+	const int adds_largest = strcmp(argv[argc - 1], "--largest") == 0;
 	uint32_t count = is_whole ? case_names(names) : 0, i;
 	char path[4096];
 	FILE *file;
@@ -696,10 +693,10 @@ int main(int argc, char **argv)
 		if (ok && evidence.node_count > 0)
 			ok = line_check(names[i], TOGETHER, file, rewrite);
 	}
-	for (int at = 1; !is_whole && at < argc && ok; at++)
+	for (int at = 1; !is_whole && at < argc - adds_largest && ok; at++)
 		ok = case_read(argv[at]) &&
 		     line_check(argv[at], TOGETHER, file, 0);
-	if (ok && is_whole)
+	if (ok && (is_whole || adds_largest))
 		ok = largest_make() && line_check("(the largest evidence)",
 						  LARGE_TOGETHER, file, rewrite);
 	while (count-- > 0)
