@@ -33,21 +33,21 @@ static inline void case_missing(const char *name)
 /* The evidence of a case, for free(). Its name may end in ".json". */
 static inline char *case_text(const char *name, size_t *length)
 {
+	static char text[CASE_TEXT_MAX];
 	char path[8192];
-	char *text = malloc(CASE_TEXT_MAX);
 	FILE *file;
 
 	(void)snprintf(path, sizeof(path), "%s/%s%s", case_directory(), name,
 		       strstr(name, ".json") ? "" : ".json");
 	file = fopen(path, "r");
-	if (!file || !text) {
+	if (!file) {
 		case_missing(name);
 		return NULL;
 	}
 	*length = fread(text, 1, CASE_TEXT_MAX - 1, file);
 	text[*length] = '\0';
 	(void)fclose(file);
-	return text;
+	return strdup(text);
 }
 
 static inline int case_by_name(const void *a, const void *b)
