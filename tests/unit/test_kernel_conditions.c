@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Single conditions of the rules from 720 on that no golden case decides. */
+/* Single conditions of the rules that no golden case decides. */
 #include "tests/unit/evidence_fixture.h"
 
 #include "kernel/gate.h"
@@ -454,6 +454,24 @@ static void a_pending_seal_prevents_a_loss(void **state)
 	free(evidence);
 }
 
+/* P6-S1: a stopped member does not count if it was restored from a snapshot
+ * that precedes its noted incarnation. */
+static void a_stopped_member_may_be_a_snapshot(void **state)
+{
+	struct vouch_evidence *evidence =
+		evidence_of(case_find("stopped-and-noted-in-another-life"));
+	struct vouch_node *member = &evidence->nodes[2];
+
+	(void)state;
+	vouch__decide(evidence, &verdict);
+	assert_int_equal(verdict.permitted, 1);
+	memcpy(member->noted.before, member->stopped.incarnation,
+	       sizeof(member->noted.before));
+	vouch__decide(evidence, &verdict);
+	assert_int_equal(verdict.deciding_rule, 540);
+	free(evidence);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -477,6 +495,7 @@ int main(void)
 		cmocka_unit_test(a_raise_needs_k_standbys),
 		cmocka_unit_test(a_confirmation_voids_a_seal),
 		cmocka_unit_test(a_pending_seal_prevents_a_loss),
+		cmocka_unit_test(a_stopped_member_may_be_a_snapshot),
 	};
 
 	return cmocka_run_group_tests(tests, cases_load, cases_free);
