@@ -178,7 +178,11 @@ static void no_part_of_the_rules_passes_malformed_evidence(void **state)
 	struct vouch_evidence *evidence = evidence_new();
 
 	(void)state;
+	verdict.permitted = 1;
+	verdict.epoch = 7;
 	assert_false(vouch__form_holds(evidence, &verdict));
+	assert_int_equal(verdict.permitted, 0);
+	assert_int_equal(verdict.epoch, 0);
 	assert_false(vouch__view_holds(evidence, &verdict));
 	assert_false(vouch__exclusion_holds(evidence, &verdict));
 	free(evidence);
