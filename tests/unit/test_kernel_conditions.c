@@ -476,6 +476,20 @@ static void a_stopped_member_may_be_a_snapshot(void **state)
 	free(evidence);
 }
 
+/* P6-S1: an earlier disowned epoch does not authorize a manual promotion. */
+static void a_manual_promotion_needs_its_own_record(void **state)
+{
+	struct vouch_evidence *evidence = evidence_of(
+		case_find("disowned-epoch-holder-promoted-by-hand"));
+
+	(void)state;
+	evidence->nodes[evidence->request.candidate].probe.epoch = 2;
+	evidence->grants[1].epoch = evidence->grants[2].epoch = 2;
+	vouch__decide(evidence, &verdict);
+	assert_int_equal(verdict.deciding_rule, VOUCH_RULE_AUTHORISED_FORK);
+	free(evidence);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -500,6 +514,7 @@ int main(void)
 		cmocka_unit_test(a_confirmation_voids_a_seal),
 		cmocka_unit_test(a_pending_seal_prevents_a_loss),
 		cmocka_unit_test(a_stopped_member_may_be_a_snapshot),
+		cmocka_unit_test(a_manual_promotion_needs_its_own_record),
 	};
 
 	return cmocka_run_group_tests(tests, cases_load, cases_free);
