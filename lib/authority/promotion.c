@@ -252,6 +252,26 @@ static enum vouch_error_code repetition_await(struct vouch_promotion *run)
 				      run->error);
 }
 
+/* The replay is all that the proof lacks, and it would never finish (P6-F3).
+ * The restart moves no authority, and the next decision has new evidence. */
+static enum vouch_error_code replay_unblock(struct vouch_promotion *run)
+{
+	const struct vouch_engine *engine = run->context->engine;
+
+	if (!engine->replay_is_blocked ||
+	    !engine->replay_is_blocked(run->config, run->deadline))
+		return VOUCH_OK;
+	vouch__promotion_progress(run, "P6-F3: restore_command blocks WAL "
+				       "replay, so the agent restarts this "
+				       "standby without restore_command");
+	engine->claim_release(run->claim);
+	run->claim = NULL;
+	VOUCH_TRY(
+		engine->replay_unblock(run->config, run->deadline, run->error));
+	return engine->claim(run->config, run->deadline, run->context->progress,
+			     &run->claim, run->error);
+}
+
 /* Of one request there is one decision: the last one. */
 static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 					 const struct vouch_attempt *attempt)
@@ -284,7 +304,9 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 			continue;
 		}
 		vouch__promotion_progress(run, why);
-		if (repetition_await(run) != VOUCH_OK)
+		if ((decision == VOUCH_VETOED &&
+		     replay_unblock(run) != VOUCH_OK) ||
+		    repetition_await(run) != VOUCH_OK)
 			return VOUCH_UNDECIDED;
 	}
 }

@@ -385,6 +385,16 @@ struct vouch_engine {
 				       void **claim, struct vouch_error *);
 	void (*claim_release)(void *claim);
 
+	/* The first returns true if a hanging restore_command blocks this
+	 * standby's replay, and there is time for a restart. The second
+	 * restarts the standby without that command, which ends any claim.
+	 * Both may be NULL. */
+	int (*replay_is_blocked)(const struct vouch_config *,
+				 struct vouch_deadline);
+	enum vouch_error_code (*replay_unblock)(const struct vouch_config *,
+						struct vouch_deadline,
+						struct vouch_error *);
+
 	/* Start as a standby and wait until it answers queries, or refuses to.
 	 */
 	enum vouch_error_code (*start)(const struct vouch_config *,

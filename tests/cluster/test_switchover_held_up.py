@@ -17,6 +17,9 @@ ADDRESS = """<primitive id="vip" class="ocf" provider="pacemaker" type="Dummy"><
  id="vip-fails" name="fail_start_on" value="n2"/></instance_attributes><meta_attributes id="vip-m"><nvpair id="vip-once"
  name="migration-threshold" value="1"/></meta_attributes></primitive>"""
 BESIDE = '<rsc_colocation id="vip-with" rsc="vip" with-rsc="pgsql-clone" with-rsc-role="Promoted" score="INFINITY"/>'
+# This script suspends WAL replay until the WAL receiver has exited.
+HOLD_REPLAY = """exec >/dev/null 2>&1; startup=$(pgrep -f '^postgres: .*startup'); receiver=$(pgrep -f '^postgres: .*walreceiver')
+kill -STOP $startup; while kill -0 $receiver; do sleep 0.1; done; kill -CONT $startup"""
 
 
 def configure(it: Lab, *lines: str, nodes: Sequence[str] = NODES) -> None:
@@ -45,25 +48,45 @@ def address(it: Lab, report: Report) -> None:
     it.run("wait", "idle", "--timeout", "60")
 
 
-def archive(it: Lab, report: Report) -> None:
-    configure(it, "archive_mode = on", "archive_command = 'true'")
-    it.on("n1", "vouch", "--quiet", "--yes", "restart", timeout=400)
+def switch(it: Lab, report: Report, when: str, target: str) -> None:
+    done = it.on(it.promoted(), "vouch", "--yes", "switchover", target, check=False, timeout=200)
+    report.check(f"{when}: the switchover is proven and carried out", done.returncode == 0 and it.promoted() == target, done)
+    verdict = it.verdict(target)
+    report.check(f"{when}: by the sealed record",
+                 any(f["rule"] == 510 and f["outcome"] == "holds" for f in verdict["findings"]), verdict["findings"])
+    it.wait_for("both standbys follow again", lambda: it.streaming(target) == 2, 120)
+    configure(it, "restore_command = ''", nodes=[target])
+
+
+def target_prepare(it: Lab) -> str:
+    """Returns a standby whose restore_command hangs from now on."""
     primary = it.promoted()
     target = "n2" if primary != "n2" else "n3"
     it.wait_for("both standbys follow", lambda: it.streaming(primary) == 2)
-    configure(it, "archive_command = 'sleep 600'")
     configure(it, "restore_command = 'sleep 600'", nodes=[target])
     it.sql(primary, "select pg_switch_wal()")
-    done = it.on(primary, "vouch", "--yes", "switchover", target, check=False, timeout=200)
-    report.check("with a dead backup server a switchover is proven and carried out", done.returncode == 0 and
-                 it.promoted() == target, done)
-    verdict = it.verdict(target)
-    report.check("by the sealed record", any(f["rule"] == 510 and f["outcome"] == "holds" for f in verdict["findings"]),
-                 verdict["findings"])
-    it.wait_for("both standbys follow again", lambda: it.streaming(target) == 2, 120)
-    it.run("workload", "stop")
-    done = it.run("verify", check=False)
-    report.check("nothing is lost, and never two nodes were writable", done.returncode == 0, done.stdout + done.stderr)
+    return target
+
+
+def archive(it: Lab, report: Report) -> None:
+    configure(it, "archive_mode = on", "archive_command = 'true'")
+    it.on("n1", "vouch", "--quiet", "--yes", "restart", timeout=400)
+    it.wait_for("both standbys follow", lambda: it.streaming(it.promoted()) == 2)
+    configure(it, "archive_command = 'sleep 600'")
+    switch(it, report, "dead backup server", target_prepare(it))
+
+
+def unreplayed(it: Lab, report: Report) -> None:
+    """Without a WAL receiver, PostgreSQL runs restore_command before it replays the WAL that it has already received."""
+    target = target_prepare(it)
+    end = it.sql(it.promoted(), "select pg_current_wal_lsn()")
+    it.wait_for("the target has replayed the switch", lambda: it.sql(target, f"select pg_last_wal_replay_lsn() >= '{end}'") == "t")
+    it.on(target, "setsid", "--fork", "sh", "-c", HOLD_REPLAY)
+    switch(it, report, "unreplayed WAL", target)
+    # A restart after the decision would also set hot_standby.
+    given = it.sql(target, "select string_agg(name || '=' || setting, ' ' order by name) from pg_settings "
+                   "where name in ('hot_standby', 'restore_command') and source = 'command line'")
+    report.check("unreplayed WAL: the standby was restarted before the decision", given == "hot_standby=on restore_command=", given)
 
 
 def held_up(report: Report) -> None:
@@ -71,6 +94,10 @@ def held_up(report: Report) -> None:
         it.run("workload", "start")
         address(it, report)
         archive(it, report)
+        unreplayed(it, report)
+        it.run("workload", "stop")
+        done = it.run("verify", check=False)
+        report.check("nothing is lost, and never two nodes were writable", done.returncode == 0, done.stdout + done.stderr)
 
 
 if __name__ == "__main__":

@@ -95,11 +95,10 @@ int vouch__pg_lower_is_due(const struct vouch_config *config,
 	       vouch__pg_shortages_find(config, deadline, list) > 0;
 }
 
-int vouch__pg_waits_for_archive(const struct vouch_config *config,
-				struct vouch_deadline deadline)
+/* Returns the postmaster if a promotion may restart it, and otherwise 0. */
+static pid_t restartable_postmaster(const struct vouch_config *config,
+				    struct vouch_deadline deadline)
 {
-	struct vouch_deadline patience =
-		vouch__deadline_within(deadline, RESTORE_MS);
 	struct vouch_pg_processes processes;
 
 	if (strcmp(config->manager, "none") == 0 ||
@@ -108,8 +107,18 @@ int vouch__pg_waits_for_archive(const struct vouch_config *config,
 		    VOUCH_OK ||
 	    processes.postmaster <= 0)
 		return 0;
-	while (vouch__pg_commands_tell(processes.postmaster, VOUCH_PG_RESTORES,
-				       0) > 0)
+	return processes.postmaster;
+}
+
+int vouch__pg_waits_for_archive(const struct vouch_config *config,
+				struct vouch_deadline deadline)
+{
+	struct vouch_deadline patience =
+		vouch__deadline_within(deadline, RESTORE_MS);
+	const pid_t postmaster = restartable_postmaster(config, deadline);
+
+	while (postmaster != 0 &&
+	       vouch__pg_commands_tell(postmaster, VOUCH_PG_RESTORES, 0) > 0)
 		if (!vouch__wait(patience, PAUSE_MS))
 			return 1;
 	return 0;
@@ -236,4 +245,40 @@ int vouch__pg_lower(const struct vouch_config *config,
 	}
 	free(words.text);
 	return lowered;
+}
+
+int vouch__pg_replay_is_blocked(const struct vouch_config *config,
+				struct vouch_deadline deadline)
+{
+	const pid_t postmaster = restartable_postmaster(config, deadline);
+
+	return postmaster != 0 &&
+	       vouch__pg_commands_age_ms(postmaster, VOUCH_PG_RESTORES) >=
+		       RESTORE_MS;
+}
+
+enum vouch_error_code
+vouch__pg_replay_unblock(const struct vouch_config *config,
+			 struct vouch_deadline deadline,
+			 struct vouch_error *error)
+{
+	enum vouch_error_code code;
+	struct words words;
+	pid_t child;
+
+	if (!server_words(config, &words)) {
+		free(words.text);
+		return vouch__error_set(error, VOUCH_E_ENGINE,
+					"could not read the command line of "
+					"the server");
+	}
+	add(&words, "restore_command=");
+	code = begin(config, &words, deadline, &child, error);
+	free(words.text);
+	if (code == VOUCH_OK && !answers_as(config, VOUCH_YES, child, deadline))
+		return vouch__error_set(error, VOUCH_E_TIMEOUT,
+					"the standby did not accept "
+					"connections in time after its restart "
+					"without restore_command");
+	return code;
 }

@@ -56,6 +56,16 @@ int vouch__pg_waits_for_archive(const struct vouch_config *config,
 int vouch__pg_lower(const struct vouch_config *config,
 		    struct vouch_deadline deadline);
 
+/* Without a WAL receiver, a standby runs restore_command before it opens the
+ * next segment in pg_wal. A command that hangs therefore blocks the replay of
+ * WAL that the standby already has (P6-F3). See the engine's table. */
+int vouch__pg_replay_is_blocked(const struct vouch_config *config,
+				struct vouch_deadline deadline);
+enum vouch_error_code
+vouch__pg_replay_unblock(const struct vouch_config *config,
+			 struct vouch_deadline deadline,
+			 struct vouch_error *error);
+
 enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 					    const struct vouch_epoch *epoch,
 					    enum vouch_epoch_why why,
