@@ -9,7 +9,9 @@
 
 #include "authority/policy.h"
 #include "authority/promotion_run.h"
+#include "kernel/decide.h"
 #include "kernel/rules.h"
+#include "kernel/scratch.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/operator_records.h"
@@ -138,6 +140,22 @@ static void holder_recall(struct vouch_promotion *run)
 		VOUCH_COPY(run->holder, last->holder);
 }
 
+/* Returns true if the kernel would permit the candidate after the replay of its
+ * own pg_wal. The tail is absent if that WAL is damaged or incomplete. This
+ * function changes the evidence. */
+static int replay_would_permit(struct vouch_evidence *evidence)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+
+	if (evidence->request.candidate >= evidence->node_count ||
+	    evidence->tail.condition != VOUCH_PRESENT)
+		return 0;
+	evidence->nodes[evidence->request.candidate].probe.replayed_lsn =
+		evidence->tail.end_lsn;
+	vouch__decide(evidence, verdict);
+	return verdict->permitted == 1;
+}
+
 /* Decides from the very bytes that are journalled, so that a replay has all
  * that this decision had. */
 static enum vouch_decision judge(struct vouch_promotion *run,
@@ -169,6 +187,8 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 	run->newest_epoch = vouch__newest_epoch(evidence);
 	holder_note(run, evidence);
 	rival_find(evidence, run->rival);
+	run->lacks_only_replay =
+		decision == VOUCH_VETOED && replay_would_permit(evidence);
 	free(evidence);
 	return decision;
 }
@@ -252,13 +272,17 @@ static enum vouch_error_code repetition_await(struct vouch_promotion *run)
 				      run->error);
 }
 
-/* The replay is all that the proof lacks, and it would never finish (P6-F3).
- * The restart moves no authority, and the next decision has new evidence. */
+/*
+ * Restarts a standby whose replay would never finish (P6-F3), but only if a
+ * permit will follow. Otherwise the restart could lose commits (P6-S1): the
+ * server forgets how much WAL it had received, which is the only sign of a
+ * damaged record. It also stops fetching WAL that only the archive has.
+ */
 static enum vouch_error_code replay_unblock(struct vouch_promotion *run)
 {
 	const struct vouch_engine *engine = run->context->engine;
 
-	if (!engine->replay_is_blocked ||
+	if (!run->lacks_only_replay || !engine->replay_is_blocked ||
 	    !engine->replay_is_blocked(run->config, run->deadline))
 		return VOUCH_OK;
 	vouch__promotion_progress(run, "P6-F3: restore_command blocks WAL "
@@ -304,8 +328,7 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 			continue;
 		}
 		vouch__promotion_progress(run, why);
-		if ((decision == VOUCH_VETOED &&
-		     replay_unblock(run) != VOUCH_OK) ||
+		if (replay_unblock(run) != VOUCH_OK ||
 		    repetition_await(run) != VOUCH_OK)
 			return VOUCH_UNDECIDED;
 	}
