@@ -174,8 +174,7 @@ static void long_texts_without_memory(void **state)
 
 static void evidence_written_without_memory(void **state)
 {
-	struct vouch_evidence *evidence =
-		evidence_of(case_find("fenced-in-sync"));
+	struct vouch_evidence *evidence;
 	struct vouch_error error = { 0 };
 	char *expected, *text;
 	size_t length;
@@ -185,6 +184,7 @@ static void evidence_written_without_memory(void **state)
 	(void)state;
 	if (!CAN_FAIL)
 		skip();
+	evidence = evidence_of(case_find("fenced-in-sync"));
 	assert_int_equal(vouch__evidence_encode(evidence, &expected, &length,
 						&error),
 			 VOUCH_OK);
