@@ -273,10 +273,11 @@ static enum vouch_error_code repetition_await(struct vouch_promotion *run)
 }
 
 /*
- * Restarts a standby whose replay would never finish (P6-F3), but only if a
- * permit will follow. Otherwise the restart could lose commits (P6-S1): the
- * server forgets how much WAL it had received, which is the only sign of a
- * damaged record. It also stops fetching WAL that only the archive has.
+ * Restarts a standby whose replay would never finish (P6-F3), but only if the
+ * kernel finds nothing else missing. Otherwise the restart could lose commits
+ * (P6-S1): the server forgets how much WAL it had received, which is the only
+ * sign of a damaged record. It also stops fetching WAL that only the archive
+ * has. The kernel decides again after the restart, and may still veto.
  */
 static enum vouch_error_code replay_unblock(struct vouch_promotion *run)
 {
