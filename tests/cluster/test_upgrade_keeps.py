@@ -145,11 +145,24 @@ def fall_backs(report, it):
                  re.search(r"amcheck failed in database \S+ of the new cluster: pg_description", said(done)), said(done))
 
 
+def limit_lower(report, it):
+    """To apply a lower limit, the promotion restarts the server without its restore_command."""
+    for node in NODES:
+        it.sql(node, "alter system set max_connections = 60")
+    shell(it, "n1", "vouch --yes restart")
+    seen = it.sql("n1", "select current_setting('restore_command'), current_setting('hot_standby')")
+    report.check("replication: the primary runs without restore_command", seen == "|off", seen)
+    seen = it.on("n1", "vouch", "doctor", check=False).stdout
+    report.check("replication: doctor does not call that a difference between the nodes",
+                 seen and not re.search(r"restore_command|hot_standby\b", seen), seen)
+
+
 def replication(report):
     with lab("upr", *OPTIONS, stage=stage("stage-replication")) as it:
         subscriber_make(it)
         refusals(report, it)
         fall_backs(report, it)
+        limit_lower(report, it)
         # Another cluster's history, above the next timeline.
         stray = "%08X.history" % (int(it.sql("n1", "select left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16) + 2)
         for node in NODES:
@@ -158,6 +171,8 @@ def replication(report):
         fired = psql(it, "n1", "select count(*) from fired")
         done = run(it, UPGRADE)
         succeeded(report, "replication: consumers that have caught up need no confirmation", done)
+        seen = it.sql("n1", "select left(pg_walfile_name(pg_current_wal_lsn()), 8)")
+        report.check("replication: the new timeline is above the archived history", seen > stray[:8], (seen, stray))
         report.check("replication: the standby is back", version(it) == {NEW})
         report.check("replication: no event trigger has run", psql(it, "n1", "select count(*) from fired") == fired)
         report.check("replication: no extension was added", psql(it, "n1", "select extname from pg_extension") == "plpgsql")

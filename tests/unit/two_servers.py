@@ -64,9 +64,9 @@ class Pair:
         return subprocess.run([os.path.join(self.bindir, program), *words], check=True, text=True, timeout=120, cwd="/",
                               env={"PATH": os.environ["PATH"]}, stdout=stdout, **AS_OWNER).stdout
 
-    def start(self, node: str) -> None:
+    def start(self, node: str, options: str = "") -> None:
         self.run("pg_ctl", "-w", "-D", self.path(node) + "/data", "-l", self.path(node) + "/log", "-o",
-                 "-p %d -k %s" % (self.ports[node], self.path(node)), "start")
+                 "-p %d -k %s %s" % (self.ports[node], self.path(node), options), "start")
 
     def stop(self, node: str) -> None:
         if os.path.exists(self.path(node) + "/data/postmaster.pid"):

@@ -309,7 +309,7 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 {
 	static const char sql[] =
 		"SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), "
-		"8))::bit(32)::bigint, current_setting('restore_command')";
+		"8))::bit(32)::bigint, " VOUCH_PG_NEXT_RESTORE_COMMAND;
 	VOUCH_PG_RESULT(result);
 	char file[32];
 

@@ -35,6 +35,8 @@
  * Where this session has its own value, the files stand in for the server's.
  * The first statement sets pending_restart. A restart changes a value on the
  * command line only if that is a limit which the files now exceed.
+ * A promotion may disable restore_command and hot_standby on the command line.
+ * The files stand in for those values too, and only a standby needs them back.
  * The rules for vouch's own roles are left out: other checks try those logins.
  */
 static const char offer_sql[] =
@@ -44,7 +46,10 @@ static const char offer_sql[] =
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$"
 	" SELECT count(*) FROM pg_file_settings;"
 	" WITH s AS (SELECT * FROM (SELECT lower(name) AS name, setting, unit, vartype,"
-	"   source, boot_val, reset_val, pending_restart FROM pg_settings) p"
+	"   CASE WHEN source = 'command line' AND (name, setting) IN"
+	"    (('restore_command', ''), ('hot_standby', 'off'))"
+	"    THEN 'promotion' ELSE source END AS source,"
+	"   boot_val, reset_val, pending_restart FROM pg_settings) p"
 	"  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting AS file"
 	"   FROM pg_file_settings WHERE name <> '' ORDER BY 1, seqno DESC) f USING (name))"
 	" SELECT json_build_object('settings', (SELECT json_object_agg(name,"
@@ -57,7 +62,8 @@ static const char offer_sql[] =
 	"  WHERE file IS NOT NULL OR source ~ '^(conf|comm|env)'),"
 	" 'may_differ', (SELECT lower(file) FROM s WHERE name = '" VOUCH_PG_MAY_DIFFER "'),"
 	" 'pending', (SELECT string_agg(name, ', ' ORDER BY name) FROM s"
-	"  WHERE pending_restart AND name <> 'data_directory' AND CASE"
+	"  WHERE source = 'promotion' AND file <> '' AND pg_is_in_recovery()"
+	"  OR pending_restart AND name <> 'data_directory' AND CASE"
 	"  WHEN source <> 'command line' THEN true WHEN name ~ '^max_'"
 	"  AND file ~ '^[0-9]+$' THEN file::numeric > setting::numeric END),"
 	" 'rules', (SELECT json_agg(ARRAY["

@@ -136,8 +136,8 @@ void vouch__pg_archive_observe(const struct vouch_config *config,
 		archive->state = VOUCH_ARCHIVE_STRAY;
 		return;
 	}
-	if (vouch__pg_ask(config, NULL, "SHOW restore_command", deadline,
-			  &result, NULL) != VOUCH_OK)
+	if (vouch__pg_ask(config, NULL, "SELECT " VOUCH_PG_NEXT_RESTORE_COMMAND,
+			  deadline, &result, NULL) != VOUCH_OK)
 		return;
 	/* With less time than that, a good command might pass for silent. */
 	if (PQgetlength(result, 0, 0) > 0 &&

@@ -102,6 +102,14 @@ enum vouch_answer vouch__pg_same_log(const struct vouch_config *config,
 				     struct vouch_deadline deadline,
 				     struct vouch_error *error);
 
+/* An SQL expression for the restore_command of the server's next start. A
+ * promotion may have emptied the running value on the command line. */
+#define VOUCH_PG_NEXT_RESTORE_COMMAND                                          \
+	"(SELECT CASE WHEN source = 'command line' AND setting = '' THEN"      \
+	" coalesce((SELECT f.setting FROM pg_file_settings f"                  \
+	"  WHERE lower(f.name) = s.name ORDER BY seqno DESC LIMIT 1), '')"     \
+	" ELSE setting END FROM pg_settings s WHERE name = 'restore_command')"
+
 /* Requests from this node's WAL archive what the server's next start would
  * request. */
 void vouch__pg_archive_observe(const struct vouch_config *config,
