@@ -187,6 +187,7 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 	run->newest_epoch = vouch__newest_epoch(evidence);
 	holder_note(run, evidence);
 	rival_find(evidence, run->rival);
+	run->tail = evidence->tail;
 	run->lacks_only_replay =
 		decision == VOUCH_VETOED && replay_would_permit(evidence);
 	free(evidence);
@@ -284,7 +285,7 @@ static enum vouch_error_code replay_unblock(struct vouch_promotion *run)
 	const struct vouch_engine *engine = run->context->engine;
 
 	if (!run->lacks_only_replay || !engine->replay_is_blocked ||
-	    !engine->replay_is_blocked(run->config, run->deadline))
+	    !engine->replay_is_blocked(run->config, &run->tail, run->deadline))
 		return VOUCH_OK;
 	vouch__promotion_progress(run, "P6-F3: restore_command blocks WAL "
 				       "replay, so the agent restarts this "

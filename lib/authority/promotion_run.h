@@ -29,7 +29,8 @@ struct vouch_promotion {
 	char holder[VOUCH_NAME_SIZE]; /* of the newest grant; for reports */
 	void *claim; /* of this node's server, while it is asked */
 	char rival[VOUCH_NAME_SIZE]; /* another one that is; empty: none */
-	int lacks_only_replay; /* by the last decision, which was a veto */
+	int lacks_only_replay;	/* by the last decision, which was a veto */
+	struct vouch_tail tail; /* of the candidate, at the last decision */
 	int aside;	      /* rejected, perhaps while another is under way */
 	const char *ended_in; /* by an error, in this state; NULL: it was not */
 	char invariant[16];   /* that the verdict rests on, and its rule */

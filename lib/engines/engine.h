@@ -386,10 +386,11 @@ struct vouch_engine {
 	void (*claim_release)(void *claim);
 
 	/* The first returns true if a hanging restore_command blocks this
-	 * standby's replay, and there is time for a restart. The second
-	 * restarts the standby without that command, which ends any claim.
-	 * Both may be NULL. */
+	 * standby's replay, and a restart can be expected to reach that tail in
+	 * time. The second restarts the standby without that command, which
+	 * ends any claim. Both may be NULL. */
 	int (*replay_is_blocked)(const struct vouch_config *,
+				 const struct vouch_tail *,
 				 struct vouch_deadline);
 	enum vouch_error_code (*replay_unblock)(const struct vouch_config *,
 						struct vouch_deadline,

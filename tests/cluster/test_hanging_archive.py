@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-F3: a failover does not wait for a restore_command that blocks the candidate's replay.
-P6-S1: the agent restarts the candidate for that only if a permit follows."""
+P6-S1: the agent restarts the candidate for that only if the kernel finds nothing else missing, and the server can start again."""
 import os
 import sys
 
@@ -42,6 +42,7 @@ def is_left_running(it: Lab, report: Report, case: str) -> None:
 def failover(report: Report) -> None:
     with lab("ha") as it:
         fall_behind(it)
+        it.sql("n2", "alter system set max_connections = 20")  # The WAL requires more, so the restart must raise it.
         started = it.sql("n2", STARTED)
         it.run("power", "off", "n1")
         it.wait_for("n2 is promoted", lambda: it.promoted() == "n2")
@@ -62,6 +63,45 @@ def deleted(report: Report) -> None:
         is_left_running(it, report, "deleted segment")
 
 
+def is_passed_over(it: Lab, report: Report, case: str) -> None:
+    """A standby that did not start again could not give its WAL to the other standby."""
+    started = it.sql("n2", STARTED)
+    it.run("power", "off", "n1")
+    it.wait_for("n2 was asked", lambda: it.attempts(["n2"]) >= 1)
+    first = it.decisions("n2")[-1]
+    report.check(f"{case}: the standby is vetoed, and not restarted", first["outcome"] == "denied" and it.sql("n2", STARTED) == started, first)
+    it.wait_for("n3 is promoted", lambda: it.promoted() == "n3")
+    report.check(f"{case}: the other standby takes over with every row", it.sql("n3", ROWS) == "1001", it.sql("n3", ROWS))
+
+
+def long_redo(report: Report) -> None:
+    """The promote timeout of 30 s allows for 240 MB."""
+    with lab("hl") as it:
+        it.sql("n1", "alter system set max_wal_size = '4GB'")
+        it.sql("n1", "select pg_reload_conf()")
+        it.sql("n1", "select pg_logical_emit_message(true, 'fill', repeat('x', 1000000)) from generate_series(1, 300)")
+        fall_behind(it)
+        is_passed_over(it, report, "long redo")
+
+
+def archived(report: Report) -> None:
+    """The standby has replayed a segment that a restart would need again, and that is no longer in pg_wal."""
+    with lab("hv") as it:
+        it.sql("n1", "select pg_switch_wal()")
+        segment = it.sql("n1", "select pg_walfile_name(pg_logical_emit_message(true, 'fill', 'x'))")
+        it.sql("n1", "select pg_switch_wal()")
+        fall_behind(it)
+        it.on("n2", "rm", f"{PGDATA}/pg_wal/{segment}")
+        is_passed_over(it, report, "archived segment")
+
+
+def mistyped(report: Report) -> None:
+    with lab("hm") as it:
+        fall_behind(it)
+        it.on("n2", "sh", "-c", f"echo 'work_mem = plenty' >>{PGDATA}/postgresql.conf")
+        is_passed_over(it, report, "mistyped setting")
+
+
 def asynchronous(report: Report) -> None:
     """The archive may have commits that the standby never received."""
     with lab("hs", "--nodes", "2", "--sync-k", "0") as it:
@@ -70,4 +110,5 @@ def asynchronous(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"failover": failover, "damaged": damaged, "deleted": deleted, "asynchronous": asynchronous}))
+    sys.exit(main({"failover": failover, "damaged": damaged, "deleted": deleted, "long-redo": long_redo, "archived": archived,
+                   "mistyped": mistyped, "asynchronous": asynchronous}))

@@ -8,6 +8,7 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/wal/wal.h"
 
 enum {
 	WORDS_MAX = 160,
@@ -15,6 +16,7 @@ enum {
 			     failed */
 	PAUSE_MS = 50,
 	RESTORE_MS = 1500, /* an archive that is there has answered by then */
+	REDO_BYTES_PER_MS = 8000, /* the replay rate that a restart assumes */
 };
 
 /* How the server was started, as words that can be used again. */
@@ -149,24 +151,18 @@ static enum vouch_error_code begin(const struct vouch_config *config,
 /* The postmaster hands the request on once its standby reads the log, and
  * forgets what was asked before. It has taken its signals in hand before it
  * writes its number. */
-static int leave_ask(const struct vouch_config *config, pid_t child)
+static void leave_ask(const struct vouch_config *config, pid_t child)
 {
-	struct vouch_pg_processes processes;
-
-	if (vouch__pg_processes_observe(config, &processes, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    processes.count == 0)
-		return 0;
 	if (vouch__pg_pid_written(config) == child &&
 	    vouch__pg_file_ensure(config, "promote", VOUCH_IGNORED) == VOUCH_OK)
 		(void)kill(child, SIGUSR1);
-	return 1;
 }
 
 static int answers_as(const struct vouch_config *config,
 		      enum vouch_answer recovery, pid_t child,
 		      struct vouch_deadline deadline)
 {
+	struct vouch_pg_processes processes;
 	enum vouch_answer seen;
 
 	while (vouch__deadline_left_ms(deadline) > 0) {
@@ -174,8 +170,12 @@ static int answers_as(const struct vouch_config *config,
 			    VOUCH_OK &&
 		    seen == recovery)
 			return 1;
-		if (recovery == VOUCH_NO && !leave_ask(config, child))
+		if (vouch__pg_processes_observe(config, &processes,
+						VOUCH_IGNORED) != VOUCH_OK ||
+		    processes.count == 0)
 			return 0;
+		if (recovery == VOUCH_NO)
+			leave_ask(config, child);
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
 	return 0;
@@ -247,14 +247,36 @@ int vouch__pg_lower(const struct vouch_config *config,
 	return lowered;
 }
 
+/* While the standby runs, another one can fetch its WAL and be promoted. A
+ * restart that fails would take that chance away. */
 int vouch__pg_replay_is_blocked(const struct vouch_config *config,
+				const struct vouch_tail *tail,
 				struct vouch_deadline deadline)
 {
 	const pid_t postmaster = restartable_postmaster(config, deadline);
+	const uint64_t redo_bytes =
+		(uint64_t)vouch__deadline_left_ms(deadline) * REDO_BYTES_PER_MS;
 
 	return postmaster != 0 &&
 	       vouch__pg_commands_age_ms(postmaster, VOUCH_PG_RESTORES) >=
-		       RESTORE_MS;
+		       RESTORE_MS &&
+	       vouch__pg_redo_reaches(config, tail, redo_bytes) &&
+	       vouch__pg_start_check(config, deadline, NULL, VOUCH_IGNORED) ==
+		       VOUCH_OK;
+}
+
+/* The files may have lower limits by now than the WAL requires. */
+static void words_raise(const struct vouch_config *config, struct words *words,
+			struct vouch_deadline deadline,
+			char settings[VOUCH_PG_SHORTAGES][64])
+{
+	struct vouch_pg_shortage list[VOUCH_PG_SHORTAGES];
+	const size_t count = vouch__pg_shortages_find(config, deadline, list);
+
+	for (size_t i = 0; i < count; i++)
+		if (VOUCH_FITS(settings[i], "%s=%u", list[i].name,
+			       list[i].required))
+			add(words, settings[i]);
 }
 
 enum vouch_error_code
@@ -262,6 +284,7 @@ vouch__pg_replay_unblock(const struct vouch_config *config,
 			 struct vouch_deadline deadline,
 			 struct vouch_error *error)
 {
+	char settings[VOUCH_PG_SHORTAGES][64];
 	enum vouch_error_code code;
 	struct words words;
 	pid_t child;
@@ -273,12 +296,13 @@ vouch__pg_replay_unblock(const struct vouch_config *config,
 					"the server");
 	}
 	add(&words, "restore_command=");
+	words_raise(config, &words, deadline, settings);
 	code = begin(config, &words, deadline, &child, error);
 	free(words.text);
 	if (code == VOUCH_OK && !answers_as(config, VOUCH_YES, child, deadline))
-		return vouch__error_set(error, VOUCH_E_TIMEOUT,
+		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"the standby did not accept "
-					"connections in time after its restart "
-					"without restore_command");
+					"connections after its restart without "
+					"restore_command. See its server log");
 	return code;
 }

@@ -60,6 +60,7 @@ int vouch__pg_lower(const struct vouch_config *config,
  * next segment in pg_wal. A command that hangs therefore blocks the replay of
  * WAL that the standby already has (P6-F3). See the engine's table. */
 int vouch__pg_replay_is_blocked(const struct vouch_config *config,
+				const struct vouch_tail *tail,
 				struct vouch_deadline deadline);
 enum vouch_error_code
 vouch__pg_replay_unblock(const struct vouch_config *config,

@@ -70,6 +70,11 @@ enum vouch_error_code vouch__pg_tail_observe(const struct vouch_config *config,
 					     struct vouch_tail *tail,
 					     struct vouch_error *error);
 
+/* Returns true if pg_wal has every record from the last restartpoint to that
+ * tail, and those records take at most max_bytes. */
+int vouch__pg_redo_reaches(const struct vouch_config *config,
+			   const struct vouch_tail *tail, uint64_t max_bytes);
+
 enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *config,
 					      uint32_t timeline, uint64_t lsn,
 					      uint32_t *whole_timeline,
