@@ -100,11 +100,7 @@ class Cluster:
                 fresh.join(self.it, node, word)
 
     def reboot(self, node: str) -> None:
-        boot_id = "cat /proc/sys/kernel/random/boot_id"
-        before = self.sh(node, boot_id)
-        self.it.on(node, "systemctl", "reboot", check=False)
-        self.it.wait_for(node + " has rebooted", lambda: self.sh(node, boot_id) != before)
-        provision.wait_for_boot(self.lab, node)
+        provision.reboot(self.lab, node)
 
     def power_cut(self) -> None:
         with self.task("a power cut"):

@@ -13,6 +13,8 @@ from fresh import CLEAN_ENV, JOIN, MAJOR, NODES, PATIENCE_S, fed, inside, join, 
 from labtest import TOP, main  # noqa: E402
 from machines import machines  # noqa: E402
 from major import NEW, UPGRADE, typed  # noqa: E402
+import vouchlab.lab  # noqa: E402
+from vouchlab import provision  # noqa: E402
 
 NO_DEBIAN = """systemctl disable --now postgresql
 rm -rf /lib/systemd/system/postgresql* /lib/systemd/system-generators/postgresql* /etc/postgresql /var/log/postgresql /usr/bin/pg_*
@@ -73,12 +75,6 @@ def refused_with_13(it, report, node, words, wanted, token=""):
 
 def enabled(it, node):
     return sh(it, node, "ls /etc/systemd/system/multi-user.target.wants | grep ^postgresql || :")
-
-
-def reboot(it, node):
-    before = sh(it, node, "cat /proc/sys/kernel/random/boot_id")
-    it.on(node, "systemctl", "reboot", check=False)
-    it.wait_for(node + " has rebooted", lambda: sh(it, node, "cat /proc/sys/kernel/random/boot_id") != before)
 
 
 def set_up(it, report, name):
@@ -142,7 +138,7 @@ def unfenced(report):
         sh(it, "n1", "crm_attribute -n stonith-enabled -v false")
         join(it, "n2", scripted(it, "n1", "setup", "--without-fencing")["word"])
         for node in ("n2", "n1"):
-            reboot(it, node)
+            provision.reboot(vouchlab.lab.Lab(it.name), node)
             it.wait_for("n1 accepts writes", lambda: it.sql("n1", f"create table {node} as select 1; table {node}"))
             report.check(f"unfenced: n2 streams after a reboot of {node}", it.becomes(lambda: it.sql("n2", "table " + node)))
         it.wait_for("n1 is in the cluster", lambda: "Online: [ n1 n2 n3 ]" in sh(it, "n1", "crm_mon -1"))

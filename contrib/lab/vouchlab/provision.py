@@ -8,7 +8,7 @@ import subprocess
 
 from . import database, network, nodes, power
 from .lab import Lab
-from .system import CLEAN_ENV, LabError, wait_for
+from .system import CLEAN_ENV, LabError, live_pid, wait_for
 
 PATIENCE_S = 600
 CIB = "/var/lib/pacemaker/cib/cib.xml"
@@ -25,6 +25,16 @@ def wait_for_boot(lab: Lab, node: str) -> None:
 
     if not wait_for(lambda: state() in ("running", "degraded"), PATIENCE_S, every=0.3):
         raise LabError(f"{node} has not finished booting; see: {lab.command(f'logs {node} console')}")
+
+
+def reboot(lab: Lab, node: str) -> None:
+    """Runs no command on the node during the shutdown. systemd sends SIGSTOP to every process then. nsenter stops with
+    its child, but is outside the node, and never gets the SIGCONT."""
+    before = nodes.init_pid(lab, node)
+    nodes.execute(lab, node, ["systemctl", "reboot"], check=False)
+    if not wait_for(lambda: live_pid(lab.node_path(node, "init")) not in (before, None), PATIENCE_S):
+        raise LabError(f"{node} has not rebooted; see: {lab.command(f'logs {node} console')}")
+    wait_for_boot(lab, node)
 
 
 def install(lab: Lab, node: str, source: str) -> None:
