@@ -268,6 +268,11 @@ int detect_stuck_wal(struct detection *it)
 	return FOUND;
 }
 
+/* SHOW would print nothing after a promotion has emptied the setting. */
+#define RESTORE_COMMAND_QUERY                                                  \
+	"psql -c \"SELECT sourcefile, setting FROM pg_file_settings WHERE "    \
+	"name = 'restore_command'\""
+
 int detect_broken_archive(struct detection *it)
 {
 	const struct vouch_config *config = it->look->config;
@@ -291,7 +296,7 @@ int detect_broken_archive(struct detection *it)
 		    config->node);
 		fix(it,
 		    "Install the program on %s, or correct its path. To see "
-		    "the setting, run on %s: psql -c 'SHOW restore_command'",
+		    "the setting, run on %s: " RESTORE_COMMAND_QUERY,
 		    config->node, config->node);
 	} else if (archive->state == VOUCH_ARCHIVE_SILENT) {
 		say(it,
@@ -300,8 +305,8 @@ int detect_broken_archive(struct detection *it)
 		    config->node);
 		fix(it,
 		    "Fix the access to the WAL archive, and give "
-		    "restore_command a timeout. To see the setting, run on %s: "
-		    "psql -c 'SHOW restore_command'",
+		    "restore_command a timeout. To see the setting, run on "
+		    "%s: " RESTORE_COMMAND_QUERY,
 		    config->node);
 	}
 	return reported(it);
