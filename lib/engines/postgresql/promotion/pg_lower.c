@@ -256,13 +256,24 @@ int vouch__pg_replay_is_blocked(const struct vouch_config *config,
 	const pid_t postmaster = restartable_postmaster(config, deadline);
 	const uint64_t redo_bytes =
 		(uint64_t)vouch__deadline_left_ms(deadline) * REDO_BYTES_PER_MS;
+	struct vouch_error error = { 0 };
+	const char *why = error.text;
 
-	return postmaster != 0 &&
-	       vouch__pg_commands_age_ms(postmaster, VOUCH_PG_RESTORES) >=
-		       RESTORE_MS &&
-	       vouch__pg_redo_reaches(config, tail, redo_bytes) &&
-	       vouch__pg_start_check(config, deadline, NULL, VOUCH_IGNORED) ==
-		       VOUCH_OK;
+	if (postmaster == 0 ||
+	    vouch__pg_commands_age_ms(postmaster, VOUCH_PG_RESTORES) <
+		    RESTORE_MS)
+		return 0;
+	if (!vouch__pg_redo_reaches(config, tail, redo_bytes))
+		why = "the WAL since the last restartpoint is incomplete in "
+		      "pg_wal, or too long for the promote timeout";
+	else if (vouch__pg_start_check(config, deadline, NULL, &error) ==
+		 VOUCH_OK)
+		return 1;
+	vouch__log(LOG_NOTICE,
+		   "restore_command blocks WAL replay, but the agent does not "
+		   "restart this standby: %s",
+		   why);
+	return 0;
 }
 
 /* The files may have lower limits by now than the WAL requires. */
@@ -273,10 +284,13 @@ static void words_raise(const struct vouch_config *config, struct words *words,
 	struct vouch_pg_shortage list[VOUCH_PG_SHORTAGES];
 	const size_t count = vouch__pg_shortages_find(config, deadline, list);
 
-	for (size_t i = 0; i < count; i++)
-		if (VOUCH_FITS(settings[i], "%s=%u", list[i].name,
-			       list[i].required))
-			add(words, settings[i]);
+	for (size_t i = 0; i < count; i++) {
+		if (!VOUCH_FITS(settings[i], "%s=%u", list[i].name,
+				list[i].required))
+			continue;
+		add(words, settings[i]);
+		vouch__pg_shortage_log(&list[i]);
+	}
 }
 
 enum vouch_error_code

@@ -202,6 +202,15 @@ static int put(struct vouch_pg_settings *settings,
 	return 1;
 }
 
+void vouch__pg_shortage_log(const struct vouch_pg_shortage *shortage)
+{
+	vouch__log(LOG_NOTICE,
+		   "%s is set to %u, but this server needs %u. vouch starts "
+		   "the server with %u",
+		   shortage->name, shortage->configured, shortage->required,
+		   shortage->required);
+}
+
 size_t vouch__pg_settings_raise(const struct vouch_config *config,
 				struct vouch_deadline deadline,
 				struct vouch_pg_settings *settings)
@@ -214,11 +223,7 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 		if (!put(settings, &list[i]))
 			continue;
 		raised++;
-		vouch__log(LOG_NOTICE,
-			   "%s is set to %u, but this server needs %u. vouch "
-			   "starts the server with %u",
-			   list[i].name, list[i].configured, list[i].required,
-			   list[i].required);
+		vouch__pg_shortage_log(&list[i]);
 	}
 	return raised;
 }
