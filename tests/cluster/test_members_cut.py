@@ -44,9 +44,9 @@ def all_follow(it, count):
 
 def do_as_told(it, refusal):
     """The refusal names each member that cannot follow, and what to type there. And a primary cannot remove itself."""
-    for node in re.findall(r"cannot remove itself\. .*\s+vouch switchover (\w+)", refusal):
+    for node in re.findall(r"(?s)cannot remove itself\..*\svouch switchover (\w+)", refusal):
         it.on(primary(it), "vouch", "--yes", "switchover", node, check=False, timeout=300)
-    for node in re.findall(r"\bOn (n\d), run:\s+vouch rejoin", refusal):
+    for node in re.findall(r"\b(n\d): has diverged, and needs 'vouch rejoin'", refusal):
         it.on(node, "vouch", "--yes", "rejoin", check=False, timeout=300)
 
 
