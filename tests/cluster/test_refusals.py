@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Refusals on a real cluster, asked with `vouch check`, which changes nothing:
+"""Refusals on a real cluster, most asked with `vouch check`, which changes nothing:
 fencing disabled (fault 11), no quorum although Pacemaker is told to ignore it
 (fault 6), a standby promoted by hand (fault 31), a weakened setting that does
 not take effect (fault 23), and a restart by hand that never makes a primary."""
@@ -16,6 +16,21 @@ PG_CTL = ["runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", "/var/lib/
 
 def failing(verdict, rule):
     return [f for f in verdict["findings"] if f["rule"] == rule and f["outcome"] == "unproven"]
+
+
+def prints(it, report, name, node, words, code, *texts):
+    done = it.on(node, "vouch", *words.split(), check=False, timeout=120)
+    report.check(name, done.returncode == code and all(text in done.stdout + done.stderr for text in texts), done)
+
+
+def stopped_standby(it, report):
+    it.on("n1", "crm_standby", "--node", "n3", "--update", "on")
+    it.wait_for("only n2 streams", lambda: it.streaming("n1") == 1)
+    prints(it, report, "stopped standby: a contract that needs it is refused", "n1", "--yes contract set --k=2", 1,
+           "Nothing was changed", "n3: ")
+    it.on("n1", "crm_standby", "--node", "n3", "--update", "off")
+    it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
+    it.on("n1", "crm_resource", "--wait")
 
 
 def settings(it, report):
@@ -36,6 +51,7 @@ def fencing_disabled(it, report):
 
 def promoted_by_hand(it, report):
     it.on("n1", "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "true")
+    prints(it, report, "maintenance mode: a switchover is refused", "n1", "--yes switchover n2", 1, "is in maintenance mode")
     it.on("n3", *PG_CTL, "promote")
     it.wait_for("n3 writes", lambda: it.sql("n3", "select pg_is_in_recovery()") == "f")
     code, verdict = it.asked("n2")
@@ -57,12 +73,15 @@ def no_quorum(it, report):
     code, verdict = it.asked("n2")
     report.check("no quorum, no-quorum-policy=ignore: vetoed by rule 220", code == 1 and failing(verdict, 220),
                  verdict["why"])
+    prints(it, report, "no quorum: check warns of the other partition", "n2", "check", 1, "check n1 or n3 first")
+    prints(it, report, "no quorum: contract show names the other nodes", "n2", "contract show", 0, "n2 has no quorum", "n1 or n3")
     report.check("no quorum: n2 is still a standby", it.sql("n2", "select pg_is_in_recovery()") == "t", "it writes")
 
 
 def refusals(report):
     with lab("re") as it:
         settings(it, report)
+        stopped_standby(it, report)
         fencing_disabled(it, report)
         promoted_by_hand(it, report)
         no_quorum(it, report)
