@@ -427,11 +427,6 @@ static enum vouch_error_code server_start(void *state)
 	return writable_await(it);
 }
 
-static void warning_drop(const char *text)
-{
-	(void)text;
-}
-
 static int database_is_due(void *state, char *text)
 {
 	const struct leave *it = state;
@@ -459,10 +454,9 @@ static enum vouch_error_code database_clean(void *state)
 		code = vouch__pg_leave_standby(it->config, &it->error);
 	it->cleaning.is_alone = leave_has_stopped_standbys(it);
 	return code == VOUCH_OK
-		       ? vouch__pg_leave_database(
-				 it->config, &it->cleaning, it->deadline,
-				 it->call->warn ? it->call->warn : warning_drop,
-				 &it->error)
+		       ? vouch__pg_leave_database(it->config, &it->cleaning,
+						  it->deadline, it->call->warn,
+						  &it->error)
 		       : code;
 }
 

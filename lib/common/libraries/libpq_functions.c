@@ -25,7 +25,6 @@ static void *find(const char *name)
 #define MISSING (char *)"could not load libpq.so.5; reinstall its package\n"
 
 /* clang-format off */
-FORWARD(int, PQlibVersion, (void), (), 0)
 FORWARD_VOID(PQfreemem, (void *memory), (memory))
 FORWARD(PQconninfoOption *, PQconninfoParse, (const char *text, char **why),
 	(text, why), (why ? *why = NULL : NULL, NULL))
