@@ -492,6 +492,12 @@ static void losses_say(struct saying *it)
 			"The cluster can now survive the failure of "
 			"any %d nodes, including %s, " VOUCH_NONE_WILL_MISS,
 			it->losses, primary);
+	} else if (it->losses == 1 &&
+		   strcmp(it->look->config->manager, "none") == 0) {
+		vouch__summary_say(it->summary, "survives_now",
+				   "If %s fails now, an operator can promote "
+				   "a standby, " VOUCH_NONE_WILL_MISS,
+				   primary);
 	} else if (it->losses == 1) {
 		vouch__summary_say(it->summary, "survives_now",
 				   "If %s fails now, a standby is "
