@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator
 
@@ -73,9 +74,13 @@ def unit() -> None:
     """Other steps judge these tests. The tests that inspect object files fail with this build."""
     environment = dict(os.environ, TOP_SRCDIR=str(TOP), TOP_BUILDDIR=str(WORK / "tree"))
     tests = [[str(WORK / "tree/tests/unit" / path.stem if path.suffix == ".c" else path)] for path in TOP.glob("tests/unit/test_*")]
-    for test in [*tests, ["tests/cases/run_cases", str(WORK / "tree/vouch")]]:
+
+    def run(test: list[str]) -> None:
         done = subprocess.run(["timeout", "1800", *test], cwd=TOP, env=environment, capture_output=True, check=False)
         print("# %s: exit code %d" % (test[0], done.returncode), flush=True)
+
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        list(pool.map(run, [*tests, ["tests/cases/run_cases", str(WORK / "tree/vouch")]]))
 
 
 def lines_of(program: Path, marks: bytes) -> Iterator[tuple[str, str, str, bool]]:
