@@ -9,7 +9,8 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-#include "common/crc32c.h"
+/* This processor may never use the table. */
+#include "common/crc32c.c"
 
 static void the_standard_check_value(void **state)
 {
@@ -29,11 +30,25 @@ static void parts_give_the_same_as_the_whole(void **state)
 	assert_int_equal(crc, 0xe3069283);
 }
 
+static void the_table_agrees_for_every_byte(void **state)
+{
+	(void)state;
+	assert_int_equal(~by_table(~0u, (const unsigned char *)"123456789", 9),
+			 0xe3069283);
+	for (int value = 0; value < 256; value++) {
+		const unsigned char byte = (unsigned char)value;
+
+		assert_int_equal(~by_table(~0u, &byte, 1),
+				 vouch__crc32c(0, &byte, 1));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_standard_check_value),
 		cmocka_unit_test(parts_give_the_same_as_the_whole),
+		cmocka_unit_test(the_table_agrees_for_every_byte),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

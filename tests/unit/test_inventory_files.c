@@ -33,7 +33,9 @@ static const char tree[] =
 	" \"restore_command = 'A=b /no/first %f >$PWD/bin/out && nice $PWD/bin/wrapped /no/%f'\" \\\n"
 	" \"archive_command = '/no/archiver %p'\" >etc/postgresql.conf\n"
 	"printf \"include '../nested.conf'\" >etc/conf.d/a.conf\n"
-	"echo \"include 'postgresql.conf'\" >etc/nested.conf\n"
+	"printf '%s\\n' \"include 'postgresql.conf'\" \"ssl_crl_dir = 'crl'\" \\\n"
+	" \"include 'a\\\\tb\\\\101\\\\'c'\" >etc/nested.conf\n"
+	"mkdir data/crl; touch data/crl/1234abcd.r0 data/crl/.hidden\n"
 	"chmod 604 etc/nested.conf\n"
 	"echo \"ssl_key_file = 'last.key'\" >data/postgresql.auto.conf\n"
 	"printf '%s\\n' 'host db,@lists/outer \\' ' @\"lists/a b\",\"@role\" ::1/128 md5 #@no' \\\n"
@@ -86,6 +88,9 @@ static void exactly_the_named_files_are_listed(void **state)
 		{ "etc/conf.d", "include_dir" },
 		{ "etc/conf.d/a.conf", "include" },
 		{ "etc/nested.conf", "include" },
+		{ "etc/a\tbA'c", "include" },
+		{ "data/crl", "ssl_crl_dir" },
+		{ "data/crl/1234abcd.r0", "ssl_crl_file" },
 		{ "etc/empty.d", "include_dir" },
 		{ "etc/absent.conf", "include_if_exists" },
 		{ "data/postgresql.auto.conf", "ALTER SYSTEM" },

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls, no-warn-return-any
 """A primary that vouch has adopted, and its standby, without a cluster manager."""
+import contextlib
 import json
 import os
 import pwd
 import shutil
 import subprocess
+import sys
+import tempfile
 import time
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
 import ports
 
@@ -15,13 +18,14 @@ TOP = os.environ.get("TOP_SRCDIR", os.path.dirname(os.path.dirname(os.path.dirna
 BUILD = os.environ.get("TOP_BUILDDIR", os.path.join(TOP, "build", "tree"))
 OWNER = pwd.getpwnam("postgres") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
 AS_OWNER: dict[str, Any] = {"user": OWNER.pw_uid, "group": OWNER.pw_gid, "extra_groups": []} if os.geteuid() == 0 else {}
+TEST = os.path.basename(sys.argv[0]).removeprefix("test_")
 failed = 0
 
 
 def check(name: str, good: object, why: object = "") -> None:
     global failed
     failed += not good
-    print("ok one_look: " + name if good else "not ok one_look: %s: %s" % (name, str(why)[:1500]), flush=True)
+    print("ok %s: %s" % (TEST, name) if good else "not ok %s: %s: %s" % (TEST, name, str(why)[:1500]), flush=True)
 
 
 def programs() -> str | None:
@@ -90,3 +94,42 @@ def wait_for(what: str, test: Callable[[], object]) -> None:
         if time.monotonic() > end:
             raise RuntimeError("not so after a while: " + what)
         time.sleep(0.1)
+
+
+@contextlib.contextmanager
+def streaming(bindir: str) -> Iterator[Pair]:
+    with tempfile.TemporaryDirectory(prefix="vouch-pair-") as base:
+        os.chmod(base, 0o755)
+        pair = Pair(base, bindir)
+        try:
+            wait_for("n2 streams", lambda: pair.sql("n2", "select count(*) from pg_stat_wal_receiver") == "1")
+            yield pair
+        finally:
+            for node in ("n2", "n1"):
+                pair.stop(node)
+
+
+def hand_over(pair: Pair) -> None:
+    """Lets vouch start both servers, promote n1 again, and admit n2."""
+    def is_admitted() -> object:
+        for node in pair.ports:
+            pair.vouch(node, "monitor")
+        return pair.told("n1", "status")["members"][1]["admitted"] == "yes"
+
+    pair.sql("n1", "alter system set wal_keep_size = '64MB'")  # n2 has no slot yet.
+    pair.sql("n1", "select pg_reload_conf()")
+    for node, command in (("n2", "stop"), ("n1", "stop"), ("n1", "start"), ("n2", "start"), ("n1", "promote")):
+        pair.vouch(node, command).check_returncode()
+    wait_for("n2 is admitted", is_admitted)
+
+
+def run(*cases: Callable[[Pair], None]) -> int:
+    """Runs the cases in order, on one pair."""
+    bindir = programs()
+    if not bindir:
+        print("skip %s: there is no PostgreSQL here" % TEST)
+        return 0
+    with streaming(bindir) as pair:
+        for case in cases:
+            case(pair)
+    return failed > 0
