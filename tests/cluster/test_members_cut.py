@@ -46,7 +46,7 @@ def do_as_told(it, refusal):
     """The refusal names each member that cannot follow, and what to type there. And a primary cannot remove itself."""
     for node in re.findall(r"(?s)cannot remove itself\..*\svouch switchover (\w+)", refusal):
         it.on(primary(it), "vouch", "--yes", "switchover", node, check=False, timeout=300)
-    for node in re.findall(r"\b(n\d): has diverged, and needs 'vouch rejoin'", refusal):
+    for node in re.findall(r"\b(n\d)(?:, run:\s+|: has diverged, and needs ')vouch rejoin", refusal):
         it.on(node, "vouch", "--yes", "rejoin", check=False, timeout=300)
 
 
@@ -132,7 +132,7 @@ def bound(report):
         done = it.on("n1", "vouch", "--yes", "member", "remove", "n3", check=False, timeout=200)
         after = it.sql("n1", "show synchronous_standby_names")
         report.check("members: a node that only the contract binds is removed", done.returncode == 0 and "n3" in before and
-                     "n3" not in after and counted(it) == ["n2"], (done.stdout + done.stderr, before, after))
+                     "n3" not in after and it.becomes(lambda: counted(it) == ["n2"]), (done.stdout + done.stderr, before, after))
         slots = it.sql("n1", "select count(*) from pg_replication_slots where slot_name = 'vouch_n3'")
         report.check("members: and no log is kept for it", slots == "0", slots)
         done = it.on("n1", "vouch", "--yes", "member", "remove", "n3", check=False, timeout=200)
