@@ -46,7 +46,7 @@ def do_as_told(it, refusal):
     """The refusal names each member that cannot follow, and what to type there. And a primary cannot remove itself."""
     for node in re.findall(r"(?s)cannot remove itself\..*\svouch switchover (\w+)", refusal):
         it.on(primary(it), "vouch", "--yes", "switchover", node, check=False, timeout=300)
-    for node in re.findall(r"\b(n\d)(?:, run:\s+|: has diverged, and needs ')vouch rejoin", refusal):
+    for node in re.findall(r"\b(n\d)(?:, run:\s+|:\s+|: has diverged, and needs ')vouch rejoin", refusal):
         it.on(node, "vouch", "--yes", "rejoin", check=False, timeout=300)
 
 
@@ -60,6 +60,12 @@ def typed_again(it, *words):
         print("# typed again, since: %s" % done.stderr.strip().splitlines()[-1], flush=True)
         do_as_told(it, done.stderr)
         time.sleep(2)
+
+
+def streams_again(it):
+    """The former primary may return diverged after the removal has ended. Then only status asks for the rejoin."""
+    do_as_told(it, it.on(primary(it), "vouch", "status", check=False).stdout)
+    return it.streaming(primary(it)) == 1
 
 
 def arranged(it, wanted, count):
@@ -114,6 +120,7 @@ def power(report):
             name = "members: the power is cut at '%s'" % step
             report.check(name + ": typed again, it ends well", done.returncode == 0 and leaver not in listed(it),
                          done.stdout + done.stderr)
+            it.wait_for("the former primary streams", lambda: streams_again(it))
             all_follow(it, 1)
             done = typed_again(it, "add", "%s=%s" % (leaver, ADDRESS[leaver]))
             report.check(name + ": and the member joins again", done.returncode == 0, done.stdout + done.stderr)
