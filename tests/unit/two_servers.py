@@ -50,7 +50,7 @@ class Pair:
             with open(self.path(node) + ".conf", "w", encoding="utf-8") as out:
                 out.write("name=pgsql\nmanager=none\nk=1\nmembers=%s\nbindir=%s\npgdata=%s/data\nsocket_dir=%s\n"
                           "state_dir=%s/state\nsystem_user=%s\n" % (members, bindir, *[self.path(node)] * 3, OWNER.pw_name))
-        self.run("initdb", "-D", self.path("n1") + "/data", "-U", "postgres", "-A", "trust", "--no-sync")
+        self.run("initdb", "-D", self.path("n1") + "/data", "-U", OWNER.pw_name, "-A", "trust", "--no-sync")
         with open(self.path("n1") + "/data/postgresql.conf", "a", encoding="utf-8") as out:
             out.write("listen_addresses = '127.0.0.1'\nshared_buffers = 16MB\nfsync = off\n")
         self.start("n1")
@@ -77,7 +77,7 @@ class Pair:
             self.run("pg_ctl", "-w", "-D", self.path(node) + "/data", "-m", "immediate", "stop")
 
     def sql(self, node: str, statement: str) -> Any:
-        return self.run("psql", "-XAtqd", "postgres", "-U", "postgres", "-h", self.path(node), "-p", str(self.ports[node]),
+        return self.run("psql", "-XAtqd", "postgres", "-U", OWNER.pw_name, "-h", self.path(node), "-p", str(self.ports[node]),
                         "-c", statement, stdout=subprocess.PIPE).strip()
 
     def vouch(self, node: str, *words: str, form: str = "json") -> subprocess.CompletedProcess[str]:
