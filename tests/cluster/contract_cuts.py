@@ -41,13 +41,17 @@ class Cluster:
 
     def primary(self):
         """The node that is promoted, once all others stream and count again."""
+        connected_by = time.monotonic() + 8
+
         def ready():
             node = self.it.promoted()
             if node is None:
                 return False
-            seen = show(self.it, node)
             if self.it.streaming(node) < len(self.nodes) - 1:
-                self.it.rejoin_forked()
+                if time.monotonic() > connected_by:  # The search for diverged nodes queries every node from every node.
+                    self.it.rejoin_forked()
+                return False
+            seen = show(self.it, node)
             return seen["holder"] == node and sum(m["counts"] for m in seen["members"]) == len(self.nodes) - 1 and \
                 self.it.streaming(node) == len(self.nodes) - 1
 
@@ -132,6 +136,10 @@ def hold(cluster, node, k, cut):
     return hold_action(cluster, node, k, cut)
 
 
+def is_denied(it, node):
+    return any(d["outcome"] == "denied" for d in it.decisions(node)[:1])
+
+
 def ask_again(cluster):
     """As an operator does after a veto, wherever there was one, until the last holder is back far enough to be the one
     that is asked."""
@@ -139,7 +147,7 @@ def ask_again(cluster):
     nodes = [n["node"] for n in it.state()["nodes"]]
 
     def asked():
-        refused = [n for n in nodes if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
+        refused = [n for n in nodes if is_denied(it, n)]
         if it.promoted() is None and refused:
             for n in refused:
                 it.on(n, "crm_resource", "--cleanup", "--resource", "pgsql", "--node", n, check=False)
@@ -169,8 +177,7 @@ def answered(cluster, before):
 
 def vetoed(cluster, report, name, before):
     it = cluster.it
-    why = [it.verdict(n)["why"] for n in before["others"]
-           if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
+    why = [it.verdict(n)["why"] for n in before["others"] if is_denied(it, n)]
     report.check("%s: refused, with its reason" % name, why and all("P6" in w for w in why), why)
     for n in before["others"]:
         report.check("%s: %s is still a standby" % (name, n), it.sql(n, "select pg_is_in_recovery()") == "t", "it is writable")
@@ -198,6 +205,7 @@ def cut(cluster, report, node, k, step):
     power_off(it, node)
     if running:
         running.communicate(timeout=60)
+    time.sleep(1.5 * len(cluster.nodes))  # Corosync and the fencing take about this long.
     it.wait_for("somebody was asked", lambda: answered(cluster, before), 150)
     why = [] if it.promoted() in before["others"] else vetoed(cluster, report, name, before)
     it.run("power", "on", node)
