@@ -6,13 +6,17 @@ import json
 import subprocess
 import time
 
-from labtest import LAB, Failed
+from labtest import LAB, RATE, Failed
+import vouchlab.lab
+import vouchlab.workload
 
 AGENT = "/usr/lib/ocf/resource.d/vouch/postgresql"
 # A promotion makes about thirty things durable: the attempt, the grant, the marker, the outcome.
 SYNCS = (4, 9, 14, 17, 20, 23, 26, 29)
 CUTS = ("announced", "wished", "before-demote", "before-stop", "before-start", "before-promote",
         *("in-promote-%d" % n for n in SYNCS), "after-promote", "confirmed")
+# Each client commits this often per second between a decision and the next change.
+RECOVERY_RATE = 2
 
 # Stands in for the agent on the node whose power is about to go: holds one action, before, after or in the middle.
 WRAPPER = """#!/bin/sh
@@ -191,8 +195,13 @@ def nothing_lost(cluster, report, name, node):
     seen = json.loads(done.stdout)
     report.check("%s: no acknowledged write is lost, never two writable nodes" % name, done.returncode == 0 and
                  seen["lost"] == 0 and not seen["two_writable"], done.stdout + done.stderr)
-    it.run("workload", "start", "--rate", "40")
+    it.run("workload", "start", "--rate", str(RECOVERY_RATE))
     return seen["acknowledged"]
+
+
+def rate_set(it, rate):
+    it.run("workload", "stop")
+    it.run("workload", "start", "--rate", str(rate))
 
 
 def cut(cluster, report, node, k, step):
@@ -200,6 +209,8 @@ def cut(cluster, report, node, k, step):
     it, old = cluster.it, cluster.k(node)
     name = "contract %d of %d to %d, cut %s" % (old, len(cluster.nodes), k, step)
     before = {"others": [n for n in cluster.nodes if n != node]}
+    rate_set(it, RATE)
+    it.wait_for("the clients commit", lambda: vouchlab.workload.figures(vouchlab.lab.Lab(it.name))["acknowledged"])
     running = hold(cluster, node, k, step)
     before["attempts"] = newest_attempts(it, before["others"])
     power_off(it, node)
@@ -208,6 +219,7 @@ def cut(cluster, report, node, k, step):
     time.sleep(1.5 * len(cluster.nodes))  # Corosync and the fencing take about this long.
     it.wait_for("somebody was asked", lambda: answered(cluster, before), 150)
     why = [] if it.promoted() in before["others"] else vetoed(cluster, report, name, before)
+    rate_set(it, RECOVERY_RATE)
     it.run("power", "on", node)
     it.wait_for("%s runs again" % node, lambda: it.runs(node), 150)
     if why:
@@ -228,7 +240,7 @@ def walk(cluster, report, left, results, seconds):
     """Cuts in an order that seldom has to change the contract in between. Moves from `left` to `results` until the time
     is over."""
     end = time.monotonic() + seconds
-    cluster.it.run("workload", "start", "--rate", "40")
+    cluster.it.run("workload", "start", "--rate", str(RECOVERY_RATE))
     node = cluster.primary()
     while left and time.monotonic() < end:
         k = cluster.k(node)
