@@ -180,11 +180,16 @@ def answered(cluster, before):
 
 
 def vetoed(cluster, report, name, before):
+    """Evidence differs between nodes, so another node may be permitted while these checks run. Then there is no veto to return."""
     it = cluster.it
-    why = [it.verdict(n)["why"] for n in before["others"] if is_denied(it, n)]
+    why = [d["why"] for n in before["others"] for d in it.decisions(n)[:1] if d["outcome"] == "denied"]
+    writable = [n for n in before["others"] if it.sql(n, "select pg_is_in_recovery()") != "t"]
+    for node in writable:
+        report.check("%s: %s accepts writes only with a new permit" % (name, node), it.becomes(lambda: any(
+            d["outcome"] == "succeeded" and d["request"] not in before["attempts"] for d in it.decisions(node)[:1])))
+    if writable:
+        return []
     report.check("%s: refused, with its reason" % name, why and all("P6" in w for w in why), why)
-    for n in before["others"]:
-        report.check("%s: %s is still a standby" % (name, n), it.sql(n, "select pg_is_in_recovery()") == "t", "it is writable")
     return why[:1]
 
 
