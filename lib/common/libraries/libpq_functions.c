@@ -80,7 +80,6 @@ FORWARD(PGresult *, PQgetResult, (PGconn *c), (c), NULL)
 
 FORWARD(ExecStatusType, PQresultStatus, (const PGresult *r), (r),
 	PGRES_FATAL_ERROR)
-FORWARD(char *, PQresStatus, (ExecStatusType status), (status), MISSING)
 FORWARD(char *, PQresultErrorField, (const PGresult *r, int field), (r, field),
 	NULL)
 FORWARD(char *, PQcmdTuples, (PGresult *r), (r), (char *)"")

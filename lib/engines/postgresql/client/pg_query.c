@@ -150,7 +150,7 @@ static enum vouch_error_code result_check(const PGresult *result, char *state,
 		strcpy(state, reported);
 	return vouch__error_set(
 		error, VOUCH_E_ENGINE, "PostgreSQL reported: %s",
-		message != NULL ? message : PQresStatus(status));
+		message != NULL ? message : "an unexpected result");
 }
 
 /* Keeps the first result, and reads on to the end. Any failed result is an
