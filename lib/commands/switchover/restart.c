@@ -132,7 +132,10 @@ static enum vouch_error_code standbys_await(struct restart *it)
 				     name_of(it, missing));
 	while (missing < it->config->member_count &&
 	       vouch__wait(patience, VOUCH_SLOW_POLL_MS)) {
-		members_ask(&it->context, it->deadline, it->probes);
+		/* After the command's deadline, no server would respond. */
+		members_ask(&it->context,
+			    vouch__deadline_in(it->config->probe_timeout_ms),
+			    it->probes);
 		missing = missing_find(it);
 	}
 	return missing == it->config->member_count ? VOUCH_OK

@@ -120,7 +120,8 @@ static enum vouch_error_code replay_await(struct switchover *it)
 				"long query, paused replay, or "
 				"recovery_min_apply_delay",
 				it->to, unreplayed(it) >> 20);
-		members_ask(&it->context, it->deadline, it->probes);
+		/* After it->deadline, no server would respond. */
+		members_ask(&it->context, it->end, it->probes);
 	}
 	return VOUCH_OK;
 }
