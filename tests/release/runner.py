@@ -34,6 +34,15 @@ class Running:
             self.process = subprocess.Popen(["timeout", "--kill-after=%d" % GRACE_S, str(step.limit_s), "bash", "-c", step.command],
                                             cwd=top, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
+    def end_await(self) -> None:
+        """A campaign's program outlives the step's shell while it takes its lab down. A resumed run must not meet it."""
+        self.process.wait()
+        end = time.monotonic() + GRACE_S
+        with contextlib.suppress(ProcessLookupError):
+            while time.monotonic() < end:
+                os.killpg(self.process.pid, 0)
+                time.sleep(0.1)
+
     def result(self, record: Record) -> Result:
         with open(self.log, encoding="utf-8", errors="replace") as log:
             lines = log.read().splitlines()
@@ -77,4 +86,4 @@ def run(record: Record, steps: list[Step], lanes: int, on_result: Callable[[], N
             with contextlib.suppress(ProcessLookupError):
                 one.process.send_signal(signal.SIGTERM)
         for one in running:
-            one.process.wait()
+            one.end_await()
