@@ -43,6 +43,14 @@ def refusals(report, it):
     it.sql("n1", "alter system reset port")
 
 
+def stuck_file(report, it, node):
+    path = "/var/lib/prometheus/node-exporter/vouch-pgsql.prom"
+    it.on(node, "mkdir", "-p", path)
+    done = it.on(node, "vouch", "leave", "--yes", check=False)
+    report.check("leave: a file that cannot be removed is named", done.returncode == 3 and "not remove " + path in done.stderr, done)
+    it.on(node, "rmdir", path)
+
+
 def whole(report):
     typed = command("remove-vouch.md", "Remove vouch from all nodes", "vouch leave")
     with lab("le") as it:
@@ -61,6 +69,8 @@ def whole(report):
             if step == "start" and "records" in steps_left(it):
                 refused(report, it, "on a standby while the primary is on its way (P6-A1)", "n2", "--yes", "run on n1")
         for node in NODES:
+            if node == "n3":
+                stuck_file(report, it, node)
             shown, lines = at_terminal(it, node, typed)
             report.check("leave: it ends on %s, with one question at most" % node, lines[1:] in ([], ["yes"]), shown)
         is_left(report, it, "n1")

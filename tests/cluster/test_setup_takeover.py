@@ -8,8 +8,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
 from fresh import NODES, fed, join, scripted, survives  # noqa: E402
-from labtest import TOP, lab, main  # noqa: E402
+from labtest import PG_BIN, TOP, lab, main  # noqa: E402
 
 
 def take_over(it, report, name):
@@ -39,12 +40,20 @@ def take_over(it, report, name):
     it.run("workload", "stop")
     done = it.run("verify", check=False)
     check("after the primary's loss nothing is missing, and two never took writes", done.returncode == 0, done.stdout + done.stderr)
+    return answers
 
 
 def plain(report):
     with lab("setupp", "--manual-replication") as it:
+        said = fed(it, "n1", "contract", "show").stdout
+        report.check("plain: contract show reports no contract", "has not adopted this database" in said, said)
         it.on("n1", "rm", "/etc/vouch/pgsql.conf")
-        take_over(it, report, "plain")
+        it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-ec", 'echo max_replication_slots=1 >>"$0/postgresql.conf"; '
+              '%spg_ctl -D "$0" -l /dev/null restart' % PG_BIN, PGDATA)
+        it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
+        answers = take_over(it, report, "plain")
+        report.check("plain: join restarts the standby that has too few slots", "restart" in answers[1]["steps"] and
+                     int(it.sql("n3", "show max_replication_slots")) > 1, answers)
 
 
 def adopted(report):

@@ -60,6 +60,9 @@ def by_file(report: Report, it: Lab, primary: str) -> None:
     dry_run(report, it, primary, "move", "a")
     dry_run(report, it, primary, "seal", SEAL)
     report.check("sites: a dry run writes no seal file", it.on(primary, "test", "-e", SEAL, check=False).returncode == 1)
+    code, text = said(it, primary, "site", "seal", SEAL)
+    report.check("sites: a seal without confirmation leaves no file",
+                 code == 2 and it.on(primary, "test", "-e", SEAL, check=False).returncode == 1, text)
     manual.typed(it, primary, manual.command("two-sites.md", "Move with a seal file", "vouch site seal") + " --yes").check_returncode()
     seal = it.on(primary, "cat", SEAL).stdout
     report.check("sites: after the seal there is no primary", it.promoted() is None and sites.says(it, "n2", "has handed the database over"))
@@ -86,8 +89,12 @@ def there_and_back(report: Report) -> None:
         before = sites.starts(it, "a")
         following(report, it)
         report.check("sites: after the set-up no server of the first site starts again", sites.starts(it, "a") == before)
+        it.on("n4", "crm_resource", "--resource", "pgsql", "--set-parameter", "authorization", "--parameter-value", "operator")
+        it.on("n4", "crm_resource", "--wait", timeout=300)
         done = manual.typed(it, "n6", manual.command("two-sites.md", "Move the primary to the other site", "vouch site move") + " --yes")
-        report.check("sites: one command moves the database", done.returncode == 0 and it.promoted() in SITES["b"], done.stderr)
+        report.check("sites: one command moves the database, and authorizes the promotion",
+                     done.returncode == 0 and it.promoted() in SITES["b"], done.stderr)
+        it.on("n4", "crm_resource", "--resource", "pgsql", "--delete-parameter", "authorization")
         report.check("sites: the plan does not name vouch's own slot", "vouch__site" not in done.stdout + done.stderr, done.stderr)
         primary = sites.whole(it)
         text = said(it, primary, "history")[1]

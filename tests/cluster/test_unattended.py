@@ -64,6 +64,26 @@ def steps(report: Report) -> None:
         report.check("no acknowledged commit is lost", not loss, loss)
 
 
+def own_timeline(report: Report) -> None:
+    """The primary is lost after a promotion whose timeline never reached the standby. Only its journal names that epoch."""
+    with pair("po") as two:
+        it, old = two.it, two.primary()
+        it.run("workload", "start", "--pinned", "--clients", "2", "--rate", "5")
+        two.until("the standby has commits", lambda: it.sql(other(old), "select count(*) > 0 from acked") == "t")
+        it.block(other(old), old)
+        attempts = it.attempts([old])
+        it.on(old, "pkill", "-KILL", "-ox", "postgres")
+        two.until("the primary is promoted again", lambda: it.attempts([old]) > attempts and it.promoted() == old)
+        two.diverge(old)
+        it.unblock(other(old))
+        two.lowered(other(old))
+        it.run("power", "on", old)
+        two.whole()
+        report.check("a node with its own timeline is rejoined by policy", two.metric(old, "policy_rejoined_total") == 1)
+        loss = two.loss()
+        report.check("that rejoin loses no acknowledged commit", not loss, loss)
+
+
 def quorum_device(report: Report) -> None:
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-qdevice"], check=True)
     example = pathlib.Path(TOP, "contrib/examples/corosync/two-nodes-qdevice.conf").read_text(encoding="utf-8")
@@ -193,5 +213,5 @@ def earlier_release(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"steps": steps, "quorum-device": quorum_device, "refusals": refusals, "three": three,
+    sys.exit(main({"steps": steps, "own-timeline": own_timeline, "quorum-device": quorum_device, "refusals": refusals, "three": three,
                    "no-harm": no_harm, "retried": retried, "earlier-release": earlier_release}))

@@ -89,6 +89,7 @@ def major(report):
         seen = json.loads(it.run("workload", "status", "--json").stdout)
         print("# to another major version: the longest pause between two acknowledged writes was %.1f s" %
               seen["longest_gap_s"], flush=True)
+        refused(report, "major: no further upgrade before this one is accepted", typed(it, "n1", UPGRADE.replace(NEW, "18")), ACCEPT)
         succeeded(report, "major: it is accepted", typed(it, "n2", ACCEPT))
         report.check("major: no node keeps the old directory", not having(it, MAIN % OLD) and not it.on("n2", "ls", LOG).stdout)
         refused(report, "major: no way back afterwards", typed(it, "n1", BACK), "to go back to")

@@ -7,6 +7,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import fresh  # noqa: E402
 import releases  # noqa: E402
 from labtest import STAGE, lab, main  # noqa: E402
 from rolling import NODES, back, power_cut, upgrade  # noqa: E402
@@ -23,9 +24,6 @@ def admitted(it):
 
 
 def rolling(report):
-    if not releases.is_here(releases.WITHOUT_WITNESSES):
-        print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES, flush=True)
-        return
     with lab("ur", "--frugal", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
         it.run("workload", "start", "--rate", "10")
         upgrade(it, "n3")
@@ -51,5 +49,23 @@ def rolling(report):
         print("# " + " ".join(done.stdout.split()), flush=True)
 
 
+def join(report):
+    """The earlier release sends the configuration files in its invitation. The joining nodes have none."""
+    with lab("uj", "--frugal", "--no-database", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
+        fresh.server_make(it, "n1")
+        it.on("n1", "sh", "-c", "echo work_mem=7MB >>%s/postgresql.conf" % fresh.ETC)
+        it.sql("n1", "create table kept as select 1")
+        for node in NODES[1:]:
+            fresh.databases_remove(it, node)
+            it.run("stage", node, STAGE)
+        fresh.set_up(it)
+        it.run("power", "off", "n1")
+        it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+        report.check("join: a node that joined a primary of the earlier release takes over with its data and settings",
+                     it.sql(it.promoted(), "select *, current_setting('work_mem') from kept") == "1|7MB")
+
+
 if __name__ == "__main__":
-    sys.exit(main({"rolling": rolling}))
+    if releases.is_here(releases.WITHOUT_WITNESSES):
+        sys.exit(main({"rolling": rolling, "join": join}))
+    print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES)

@@ -190,6 +190,21 @@ static void a_spool_that_others_may_change_is_refused(void **state)
 	(void)close(spool);
 }
 
+static void a_failed_write_leaves_no_alert(void **state)
+{
+	struct fixture *it = *state;
+	int spool = spool_of(it);
+
+	assert_int_equal(mkdirat(spool, "new", 0700), 0);
+	assert_int_equal(leave(it, spool, "n1"), VOUCH_E_IO);
+	assert_non_null(strstr(it->error.text, "could not be written"));
+	assert_false(is_there(spool, "1"));
+	assert_int_equal(unlinkat(spool, "new", AT_REMOVEDIR), 0);
+	assert_int_equal(leave(it, spool, "n1"), VOUCH_OK);
+	assert_true(is_there(spool, "1"));
+	(void)close(spool);
+}
+
 int main(void)
 {
 #define TEST(name)                                                             \
@@ -198,6 +213,7 @@ int main(void)
 		TEST(what_is_left_is_journalled_in_order),
 		TEST(what_was_not_journalled_stays),
 		TEST(what_is_no_alert_is_deleted_and_never_followed),
+		TEST(a_failed_write_leaves_no_alert),
 		TEST(a_full_spool_keeps_its_oldest),
 		TEST(a_spool_that_others_may_change_is_refused),
 	};

@@ -327,12 +327,44 @@ static void the_refusal_of_clients_leaves_no_trace(void **state)
 	}
 }
 
+/* A writable server must still prevent the promotion (P6-A1). */
+static void an_unread_history_withdraws_only_a_standby(void **state)
+{
+	static struct vouch_config config = {
+		.engine = "missing",
+		.member_count = 2,
+		.members = { { .name = "n1" }, { .name = "n2" } },
+	};
+
+	(void)state;
+	memset(&cut, 0, sizeof(cut));
+	for (int i = 0; i < 2; i++) {
+		struct vouch_probe *probe = &cut.nodes[i].probe;
+
+		assert_int_equal(
+			vouch__collection_node(&cut, config.members[i].name),
+			i);
+		probe->condition = VOUCH_PRESENT;
+		probe->in_recovery = i == 0 ? VOUCH_NO : VOUCH_YES;
+		probe->history_count = VOUCH_TIMELINES_LISTED;
+	}
+	cut.request.candidate = 1;
+	assert_int_equal(vouch__histories_collect(
+				 &config, vouch__deadline_in(1000), &cut, NULL),
+			 VOUCH_OK);
+	assert_int_equal(cut.nodes[0].probe.condition, VOUCH_PRESENT);
+	assert_int_equal(cut.nodes[0].probe.in_recovery, VOUCH_NO);
+	assert_int_equal(cut.nodes[0].probe.history_count, 0);
+	assert_int_equal(cut.nodes[1].probe.condition, VOUCH_ABSENT);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 			the_kernel_finds_the_same_in_shortened_histories),
 		cmocka_unit_test(a_member_fits_however_far_behind_it_is),
+		cmocka_unit_test(an_unread_history_withdraws_only_a_standby),
 		cmocka_unit_test(the_statement_is_found_in_each_log_format),
 		cmocka_unit_test_setup_teardown(
 			a_mark_older_than_the_list_is_looked_up, fixture_setup,

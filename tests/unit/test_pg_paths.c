@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/server/server.h"
 
@@ -155,12 +156,27 @@ static void a_printed_path_is_whole_or_an_error(void **state)
 	assert_string_equal(line, "");
 }
 
+static void a_long_tablespace_is_refused_before_the_copy(void **state)
+{
+	static struct vouch_pg_places places = { .count = 1 };
+	struct vouch_error error = { 0 };
+
+	(void)state;
+	deep_make(places.spaces[0].here, VOUCH_PATH_SIZE - 2);
+	assert_int_equal(vouch__pg_places_check(&config, &places,
+						vouch__deadline_in(10000),
+						&error),
+			 VOUCH_E_LIMIT);
+	assert_non_null(strstr(error.text, "is too long"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_long_data_directory_is_not_emptied),
 		cmocka_unit_test(an_upgrade_removes_no_other_directory),
 		cmocka_unit_test(a_long_place_to_keep_is_refused),
+		cmocka_unit_test(a_long_tablespace_is_refused_before_the_copy),
 		cmocka_unit_test(a_printed_path_is_whole_or_an_error),
 	};
 

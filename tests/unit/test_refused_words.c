@@ -19,6 +19,7 @@
 #include "explain/phrase.h"
 #include "kernel/decide.h"
 #include "summary/decision.h"
+#include "summary/refused_part.h"
 #include "summary/refused_reasons.h"
 #include "tests/unit/case_files.h"
 
@@ -295,6 +296,25 @@ static void file_check(int rewrite)
 	free(now);
 }
 
+/* The advice to assert that a node is down needs its warning (P6-A1a). */
+static void assertion_check(const char *name)
+{
+	static struct vouch_summary summary;
+	struct vouch_refused refused = { .evidence = &evidence,
+					 .verdict = &verdict,
+					 .remedies = &remedies,
+					 .summary = &summary };
+
+	if (case_decide(name))
+		VOUCH_EACH (set, remedies.sets, remedies.count)
+			if (set->count == 1 &&
+			    set->changes[0].kind == VOUCH_CHANGE_ASSERT)
+				vouch__refused_steps(&refused, set);
+	if (!strstr(summary.sentences[0].text, "sure that n1 is powered off") ||
+	    !strstr(summary.command.text, "assert-down n1"))
+		wrong(name, "no warning", summary.command.text);
+}
+
 int main(int argc, char **argv)
 {
 	static char *names[CASES_MAX];
@@ -316,6 +336,7 @@ int main(int argc, char **argv)
 	}
 	if (vetoes == 0)
 		wrong("cases", "there is no veto", "");
+	assertion_check("device-or-a-timer");
 	file_check(argc > 1 && strcmp(argv[1], "--rewrite") == 0);
 	for (i = 0; i < VOUCH_REASON_COUNT; i++)
 		free(told[i]);
