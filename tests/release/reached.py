@@ -24,6 +24,8 @@ from record import git  # noqa: E402
 TOP = Path(__file__).resolve().parents[2]
 WORK = TOP / "build/coverage"
 CFLAGS = "-O0 -g1 -fsanitize-coverage=trace-pc"
+# These slow tests read or compile the sources, and do not run the instrumented build.
+UNMEASURED = ("test_kernel_coverage", "test_lint", "test_oldest_libraries", "test_release", "test_structure", "test_tarball")
 
 
 def recorder_build(work: Path, maps: Path) -> None:
@@ -71,12 +73,15 @@ def build() -> None:
 
 
 def unit() -> None:
-    """Other steps judge these tests. The tests that inspect object files fail with this build."""
+    """Other steps judge these tests. The tests that inspect object files fail with this build. The exhaustive tests in C would
+    repeat the same lines for half an hour, so they are terminated early."""
     environment = dict(os.environ, TOP_SRCDIR=str(TOP), TOP_BUILDDIR=str(WORK / "tree"))
-    tests = [[str(WORK / "tree/tests/unit" / path.stem if path.suffix == ".c" else path)] for path in TOP.glob("tests/unit/test_*")]
+    tests = [[str(WORK / "tree/tests/unit" / path.stem if path.suffix == ".c" else path)] for path in TOP.glob("tests/unit/test_*")
+             if path.name not in UNMEASURED]
 
     def run(test: list[str]) -> None:
-        done = subprocess.run(["timeout", "1800", *test], cwd=TOP, env=environment, capture_output=True, check=False)
+        seconds = "45" if test[0].startswith(str(WORK)) else "1800"
+        done = subprocess.run(["timeout", seconds, *test], cwd=TOP, env=environment, capture_output=True, check=False)
         print("# %s: exit code %d" % (test[0], done.returncode), flush=True)
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
