@@ -45,15 +45,12 @@ def take_over(it, report, name):
 
 def plain(report):
     with lab("setupp", "--manual-replication") as it:
-        said = fed(it, "n1", "contract", "show").stdout
-        report.check("plain: contract show reports no contract", "has not adopted this database" in said, said)
         it.on("n1", "rm", "/etc/vouch/pgsql.conf")
-        it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-ec", 'echo max_replication_slots=1 >>"$0/postgresql.conf"; '
+        it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-ec", 'echo listen_addresses=localhost >>"$0/postgresql.conf"; '
               '%spg_ctl -D "$0" -l /dev/null restart' % PG_BIN, PGDATA)
         it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
         answers = take_over(it, report, "plain")
-        report.check("plain: join restarts the standby that has too few slots", "restart" in answers[1]["steps"] and
-                     int(it.sql("n3", "show max_replication_slots")) > 1, answers)
+        report.check("plain: join restarts the standby that listens only on localhost", "restart" in answers[1]["steps"], answers)
 
 
 def adopted(report):

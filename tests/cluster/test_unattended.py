@@ -76,6 +76,8 @@ def own_timeline(report: Report) -> None:
         two.until("the primary is promoted again", lambda: it.attempts([old]) > attempts and it.promoted() == old)
         two.diverge(old)
         it.unblock(other(old))
+        two.until("the promotion is vetoed", lambda: "vouch assert-down" in two.status(other(old)))  # The standby never saw that primary.
+        it.on(other(old), "sh", "-c", "vouch assert-down %s --reason=test && crm_resource --cleanup --resource pgsql" % old)
         two.lowered(other(old))
         it.run("power", "on", old)
         two.whole()

@@ -308,7 +308,7 @@ static void assertion_check(const char *name)
 	if (case_decide(name))
 		VOUCH_EACH (set, remedies.sets, remedies.count)
 			if (set->count == 1 &&
-			    set->changes[0].kind == VOUCH_CHANGE_ASSERT)
+			    set->changes[0].kind == VOUCH_CHANGE_CONFIRM)
 				vouch__refused_steps(&refused, set);
 	if (!strstr(summary.sentences[0].text, "sure that n1 is powered off") ||
 	    !strstr(summary.command.text, "assert-down n1"))
