@@ -60,9 +60,9 @@ def join(report):
             it.run("stage", node, STAGE)
         fresh.set_up(it)
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+        query = "select pg_is_in_recovery(), *, current_setting('work_mem') from kept"
         report.check("join: a node that joined a primary of the earlier release takes over with its data and settings",
-                     it.sql(it.promoted(), "select *, current_setting('work_mem') from kept") == "1|7MB")
+                     it.becomes(lambda: "f|1|7MB" in [it.sql(node, query) for node in NODES[1:]]))
 
 
 if __name__ == "__main__":

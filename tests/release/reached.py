@@ -25,7 +25,8 @@ TOP = Path(__file__).resolve().parents[2]
 WORK = TOP / "build/coverage"
 CFLAGS = "-O0 -g1 -fsanitize-coverage=trace-pc"
 # These slow tests read or compile the sources, and do not run the instrumented build.
-UNMEASURED = ("test_kernel_coverage", "test_lint", "test_oldest_libraries", "test_release", "test_structure", "test_tarball")
+UNMEASURED = ("test_kernel_coverage", "test_lint", "test_oldest_libraries", "test_release", "test_structure", "test_tarball",
+              "test_threads")
 
 
 def recorder_build(work: Path, maps: Path) -> None:
