@@ -36,7 +36,8 @@ def stopped_pacemaker(report: Report, it: Lab) -> None:
     it.on("n3", "runuser", "-u", "postgres", "--", "sh", "-c", "umask 077; echo damaged >%sanew" % STATE)
     it.run("power", "off", "n3")
     fails(report, it, "n1", "--timeout=8 restart", "run: vouch restart n1 n2")
-    report.check("faults: the long history has the alert", it.becomes(lambda: "n3: lost" in said(it, "n1", "history", "--long")[1]))
+    report.check("faults: the long history has the alert",
+                 it.becomes(lambda: "n3: lost" in said(it, "n1", "history", "--long", "--alerts")[1]))
     it.run("power", "on", "n3")
     report.check("faults: a damaged record of a restore keeps the server down, and status names the file",
                  it.becomes(lambda: says(it, "n1", STATE + "anew")) and not anew.has_server(it, "n3"))

@@ -70,11 +70,14 @@ def own_timeline(report: Report) -> None:
         it, old = two.it, two.primary()
         it.run("workload", "start", "--pinned", "--clients", "2", "--rate", "5")
         two.until("the standby has commits", lambda: it.sql(other(old), "select count(*) > 0 from acked") == "t")
-        it.block(other(old), old)
+        it.run("workload", "stop")  # The standby gets all WAL of the old timeline.
         attempts = it.attempts([old])
-        it.on(old, "pkill", "-KILL", "-ox", "postgres")
+        it.on(old, "pkill", "-STOP", "-f", "^postgres: .*(background writer|checkpointer|autovacuum)")
+        two.until("a last commit is acknowledged", lambda: two.commits(old))
+        it.block(other(old), old)
+        it.on(old, "pkill", "-KILL", "-x", "postgres")
         two.until("the primary is promoted again", lambda: it.attempts([old]) > attempts and it.promoted() == old)
-        two.diverge(old)
+        it.run("power", "off", old)
         it.unblock(other(old))
         two.until("the promotion is vetoed", lambda: "vouch assert-down" in two.status(other(old)))  # The standby never saw that primary.
         it.on(other(old), "sh", "-c", "vouch assert-down %s --reason=test && crm_resource --cleanup --resource pgsql" % old)
