@@ -57,7 +57,7 @@ def long_tablespace(report: Report, it: Lab) -> None:
 
 
 def slow_restart(report: Report, it: Lab) -> None:
-    it.on("n1", "crm_attribute", "--name", "transition-delay", "--update", "10min")
+    it.on("n1", "crm_attribute", "--name", "transition-delay", "--update", "15s")
     fails(report, it, "n1", "--timeout=8 restart n3", "The server on n3 did not restart in time")
     it.on("n1", "crm_attribute", "--name", "transition-delay", "--delete")
 
