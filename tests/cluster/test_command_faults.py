@@ -7,7 +7,7 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
-from anew import NODES, PGDATA  # noqa: E402
+from anew import PGDATA  # noqa: E402
 from data_loss import back_up, put_back  # noqa: E402
 from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
 from signing import sign  # noqa: E402
@@ -122,7 +122,7 @@ def failed_restore(report: Report, it: Lab) -> None:
 
 
 def older_cib(report: Report, it: Lab) -> None:
-    """No primary runs when the CIB from before the restore returns, so the next promotion has to remove its grants."""
+    """No primary runs when the CIB from before the restore returns."""
     it.sql("n1", "insert into dear values (2)")
     anew.disable(it)
     it.on("n1", "cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/run/before.xml")
@@ -136,9 +136,6 @@ def site_without_node(report: Report, it: Lab) -> None:
     it.on("n1", "crm_standby", "--node", "n2", "--update", "on")
     it.wait_for("n2 is stopped", lambda: not anew.has_server(it, "n2"))
     fails(report, it, "n1", "--timeout=10 site add b n4=10.86.0.14 n5=10.86.0.15", "has not applied the change")
-    it.on("n1", "crm_standby", "--node", "n2", "--delete")
-    report.check("faults: the standbys prepare for the second site without the command", it.becomes(lambda: not any(
-        " target_session_attrs='read-write'" in it.sql(node, "select pg_read_file('postmaster.opts')") for node in NODES[1:])))
 
 
 def faults(report: Report) -> None:

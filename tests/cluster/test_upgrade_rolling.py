@@ -65,7 +65,23 @@ def join(report):
                      it.becomes(lambda: "f|1|7MB" in [it.sql(node, query) for node in NODES[1:]]))
 
 
+def cascade(report):
+    """Only the package is replaced. The earlier release has started n3 so that it can stream only from a primary."""
+    with lab("uc", "--frugal", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
+        def is_restricted():
+            return " target_session_attrs='read-write'" in it.sql("n3", "select pg_read_file('postmaster.opts')")
+
+        for node in NODES:
+            it.run("stage", node, STAGE)
+        started = [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]]
+        report.check("cascade: n3 is restricted to a primary", is_restricted())
+        it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "cascade", "--parameter-value", "n3:n2")
+        report.check("cascade: the agent restarts n3 without that restriction", it.becomes(lambda: not is_restricted()))
+        report.check("cascade: the other servers keep running",
+                     started == [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]])
+
+
 if __name__ == "__main__":
     if releases.is_here(releases.WITHOUT_WITNESSES):
-        sys.exit(main({"rolling": rolling, "join": join}))
+        sys.exit(main({"rolling": rolling, "join": join, "cascade": cascade}))
     print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES)

@@ -9,8 +9,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-/* This processor may never use the table. */
-#include "common/crc32c.c"
+#include "common/crc32c.h"
 
 static void the_standard_check_value(void **state)
 {
@@ -29,6 +28,10 @@ static void parts_give_the_same_as_the_whole(void **state)
 		crc = vouch__crc32c(crc, "123456789" + i, 1);
 	assert_int_equal(crc, 0xe3069283);
 }
+
+/* This processor may never use the table. The file is not included earlier,
+ * because objdump gives the first function the name of this file. */
+#include "common/crc32c.c"
 
 static void the_table_agrees_for_every_byte(void **state)
 {

@@ -3,8 +3,10 @@
  * and never an empty result (P6-F1). */
 #include "tests/unit/state_fixture.h"
 
+#include <pwd.h>
 #include <sys/resource.h>
 
+#include "api/database.h"
 #include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "evidence/collection.h"
@@ -104,6 +106,39 @@ static void no_grant_is_left_out_of_the_evidence(void **state)
 	assert_non_null(strstr(it->error.text, "too many grants"));
 }
 
+/* A request warns if it has no memory left for its explanation. */
+static void a_warning_lasts_for_one_call(void **state)
+{
+	const char *const options[] = { "--node=n1", NULL };
+	const struct passwd *user = getpwuid(getuid());
+	struct fixture *it = *state;
+	struct vouch_database *database;
+	char text[VOUCH_TEXT_SIZE];
+	const struct vouch_whole_file file = { .path = fixture_path(it, "conf"),
+					       .text = text };
+
+	assert_non_null(user);
+	VOUCH_PRINT(text,
+		    "name=pgsql\nmanager=none\npgdata=%s\nbindir=/usr/bin\n"
+		    "members=n1=127.0.0.1 n2=127.0.0.2\nsystem_user=%s\n",
+		    it->base, getuid() == 0 ? "nobody" : user->pw_name);
+	assert_int_equal(vouch__whole_write(&file, NULL), VOUCH_OK);
+	assert_int_equal(vouch_open(file.path, options, &database, NULL),
+			 VOUCH_OK);
+	for (int warns = 1; warns >= 0; warns--) {
+		assert_int_equal(vouch__database_enter(database, NULL, 1, NULL),
+				 VOUCH_OK);
+		if (warns)
+			vouch__call_warn(database->call, "no memory");
+		assert_int_equal(
+			vouch__database_leave(database, VOUCH_OK, NULL),
+			VOUCH_OK);
+		assert_string_equal(database->warning,
+				    warns ? "no memory" : "");
+	}
+	vouch_close(database);
+}
+
 int main(void)
 {
 #define TEST(name)                                                             \
@@ -114,6 +149,7 @@ int main(void)
 		TEST(an_unread_data_directory_is_not_empty),
 		TEST(an_unread_configuration_file_is_kept),
 		TEST(no_grant_is_left_out_of_the_evidence),
+		TEST(a_warning_lasts_for_one_call),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,6 +10,8 @@
 #include <cmocka.h>
 
 #include "records/history/histories.h"
+#include "records/history/present_history.h"
+#include "tests/unit/state_fixture.h"
 
 static const struct vouch_history none;
 static const struct vouch_history first = { .id = 11, .first_epoch = 1 };
@@ -287,6 +289,83 @@ static void test_which_beginning_is_void(void **state)
 	assert_true(vouch__beginning_is_void(&own, 5, 5, 15));
 }
 
+static char removed[256];
+static enum vouch_error_code cib_answer;
+
+static enum vouch_error_code cib_read(struct vouch_cluster *cluster,
+				      struct vouch_deadline deadline,
+				      struct vouch_cluster_grant *found,
+				      uint32_t *count,
+				      struct vouch_error *error)
+{
+	(void)cluster, (void)deadline;
+	*count = cib.count;
+	memcpy(found, cib.grants, cib.count * sizeof(*found));
+	return error->code = cib_answer;
+}
+
+static enum vouch_error_code seal_read(struct vouch_cluster *cluster,
+				       struct vouch_deadline deadline,
+				       struct vouch_cluster_seal *seal,
+				       struct vouch_error *error)
+{
+	(void)cluster, (void)deadline, (void)error;
+	*seal = (struct vouch_cluster_seal){ .history = first.id };
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code record_read(struct vouch_cluster *cluster,
+					 struct vouch_deadline deadline,
+					 const char *name,
+					 char text[VOUCH_NAMED_SIZE],
+					 struct vouch_error *error)
+{
+	(void)cluster, (void)deadline, (void)name, (void)error;
+	text[0] = '\0';
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code record_remove(struct vouch_cluster *cluster,
+					   struct vouch_deadline deadline,
+					   const char *name, const char *text,
+					   struct vouch_error *error)
+{
+	(void)cluster, (void)deadline, (void)error;
+	assert_null(text);
+	strcat(strcat(removed, " "), name);
+	return VOUCH_OK;
+}
+
+static void test_a_claim_removes_only_the_void_grants(void **state)
+{
+	static const struct vouch_cluster_ops ops = {
+		.grants_observe = cib_read,
+		.seal_observe = seal_read,
+		.named_observe = record_read,
+		.named_set = record_remove,
+	};
+	const struct vouch_deadline deadline = vouch__deadline_in(10000);
+	struct fixture *it = *state;
+	struct vouch_context context = { .config = &it->config,
+					 .cluster_ops = &ops,
+					 .cluster = (void *)it };
+
+	lists_empty(state);
+	add(&cib, &first, 'a', 3, 6);
+	assert_int_equal(
+		vouch__journal_open(&it->config, 1, &context.journal, NULL),
+		VOUCH_OK);
+	for (int answers = 0; answers <= 1; answers++) {
+		cib_answer = answers ? VOUCH_OK : VOUCH_E_CLUSTER;
+		assert_int_equal(vouch__history_clear_cib(&context, &child,
+							  deadline, &it->error),
+				 cib_answer);
+		assert_string_equal(removed,
+				    answers ? " seal grant-5 grant-6" : "");
+	}
+	vouch__journal_close(context.journal);
+}
+
 #define TEST(name) cmocka_unit_test_setup(test_##name, lists_empty)
 
 int main(void)
@@ -306,6 +385,9 @@ int main(void)
 		TEST(which_testimony_fills_a_gap),
 		TEST(which_beginning_is_void),
 		TEST(which_directory_starts),
+		cmocka_unit_test_setup_teardown(
+			test_a_claim_removes_only_the_void_grants,
+			fixture_setup, fixture_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
