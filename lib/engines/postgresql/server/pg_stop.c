@@ -49,7 +49,7 @@ static void postmaster_wait(const struct vouch_config *config, pid_t postmaster,
 
 /* Waits until no process is left. Without their postmaster, the children
  * exit at once or never: the logging collector stays while anybody can send
- * it messages. */
+ * it messages. So the first pauses are short. */
 static enum vouch_error_code gone_wait(const struct vouch_config *config,
 				       struct vouch_deadline deadline,
 				       struct vouch_pg_stop_helped *helped,
@@ -57,7 +57,7 @@ static enum vouch_error_code gone_wait(const struct vouch_config *config,
 {
 	struct vouch_pg_processes processes;
 	pid_t awaited = 0;
-	int orphaned = 0;
+	int orphaned = 0, pause_ms = 1;
 
 	for (;;) {
 		VOUCH_TRY(
@@ -74,11 +74,15 @@ static enum vouch_error_code gone_wait(const struct vouch_config *config,
 						"time, and %u of its processes "
 						"are still running",
 						processes.count);
-		if (processes.postmaster > 0 && processes.postmaster != awaited)
+		if (processes.postmaster > 0 &&
+		    processes.postmaster != awaited) {
 			postmaster_wait(config, processes.postmaster, deadline,
 					helped);
-		else
-			(void)vouch__wait(deadline, PAUSE_MS);
+		} else {
+			(void)vouch__wait(deadline, pause_ms);
+			if (pause_ms < PAUSE_MS)
+				pause_ms *= 2;
+		}
 		awaited = processes.postmaster;
 	}
 }
