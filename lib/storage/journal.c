@@ -307,6 +307,8 @@ void vouch__journal_close(struct vouch_journal *journal)
 		return;
 	if (journal->fd >= 0)
 		(void)close(journal->fd);
+	json_object_put(journal->parsed);
+	free(journal->parsed_text);
 	free(journal);
 }
 

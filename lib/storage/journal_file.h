@@ -20,6 +20,10 @@ struct vouch_journal {
 	uint64_t sequence; /* of the last of them */
 	off_t summary_end; /* of the newest summary; 0 where there is none */
 	off_t summary_length;
+	/* The summary that was parsed last, and its text. */
+	struct json_object *parsed;
+	char *parsed_text;
+	size_t parsed_length;
 };
 
 /* Is it a summary, by its first bytes? */

@@ -106,7 +106,7 @@ enum vouch_error_code vouch__reader_line(struct vouch_reader *reader,
 /* --- records -------------------------------------------------------------- */
 
 struct walk {
-	const struct vouch_journal *journal;
+	struct vouch_journal *journal;
 	const char *const *types; /* ended by NULL; NULL: all */
 	vouch_journal_visitor *visit;
 	void *context;
@@ -157,11 +157,37 @@ static void carried_visit(struct walk *walk, struct json_object *item)
 		walk->stop = walk->visit(walk->context, sequence, record);
 }
 
+/* One action reads the same summary about ten times, while clients wait. Each
+ * reader still reads and checks the line, and only equal text is not parsed
+ * again (P6-F2). */
+static enum vouch_error_code summary_parse(struct vouch_journal *journal,
+					   const struct vouch_line *line,
+					   struct json_object **record)
+{
+	const size_t length = line->json_length;
+	char *text;
+
+	if (journal->parsed && journal->parsed_length == length &&
+	    memcmp(journal->parsed_text, line->json, length) == 0) {
+		*record = json_object_get(journal->parsed);
+		return VOUCH_OK;
+	}
+	VOUCH_TRY(vouch__json_parse(line->json, length, record, NULL));
+	text = realloc(journal->parsed_text, length);
+	if (!text)
+		return VOUCH_E_MEMORY;
+	journal->parsed_text = memcpy(text, line->json, length);
+	journal->parsed_length = length;
+	json_object_put(journal->parsed);
+	journal->parsed = json_object_get(*record);
+	return VOUCH_OK;
+}
+
 static void summary_visit(struct walk *walk, const struct vouch_line *line)
 {
 	struct json_object *record, *carried;
 	enum vouch_error_code code =
-		vouch__json_parse(line->json, line->json_length, &record, NULL);
+		summary_parse(walk->journal, line, &record);
 
 	if (code == VOUCH_E_MEMORY)
 		walk->failure = code;

@@ -192,10 +192,9 @@ static void costs_take(struct cost costs[4])
 	costs[3] = cost_end();
 }
 
-static uint64_t journal_cost(uint64_t records, struct cost costs[4])
+static struct disk *disk_prepare(void)
 {
 	struct disk *disk = disk_new();
-	uint64_t sequence;
 
 	memset(&config, 0, sizeof(config));
 	(void)snprintf(config.name, VOUCH_NAME_SIZE, "pgsql");
@@ -206,7 +205,14 @@ static uint64_t journal_cost(uint64_t records, struct cost costs[4])
 	(void)disk_put(disk, "/state", 1, NULL, 0);
 	disk_now = disk;
 	disk_use();
-	sequence = journal_fill(records);
+	return disk;
+}
+
+static uint64_t journal_cost(uint64_t records, struct cost costs[4])
+{
+	struct disk *disk = disk_prepare();
+	uint64_t sequence = journal_fill(records);
+
 	costs_take(costs);
 	disk_free(disk);
 	return sequence;
@@ -248,11 +254,63 @@ static void the_replacement_drops_history_only(void **state)
 	vouch__journal_limits = kept;
 }
 
+static enum vouch_error_code request_find(struct vouch_journal *journal,
+					  const char *id,
+					  struct json_object **record)
+{
+	return vouch__journal_find_standing(journal, VOUCH_RECORD_REQUEST,
+					    "request", id, record, NULL);
+}
+
+/* Appends a request, and then enough records for a new summary. */
+static void request_bury(struct vouch_journal *journal, const char *id)
+{
+	uint64_t sequence;
+
+	put(journal, VOUCH_RECORD_REQUEST, "request", id, "reason", "",
+	    &sequence);
+	bulk_add(sequence, 5 * BULK);
+	put(journal, "note", "a", "", "b", "", NULL);
+}
+
+static void only_an_unchanged_summary_is_reused(void **state)
+{
+	struct json_object *first, *again, *newer, *none;
+	struct vouch_journal *writer, *reader;
+	struct disk *disk = disk_prepare();
+	int file;
+
+	(void)state;
+	writer = open_journal(1);
+	request_bury(writer, "r0");
+	request_bury(writer, "r1");
+	reader = open_journal(0);
+	assert_int_equal(request_find(reader, "r1", &first), VOUCH_OK);
+	assert_int_equal(request_find(reader, "r1", &again), VOUCH_OK);
+	assert_ptr_equal(first, again);
+	/* The next summary has the same length. */
+	request_bury(writer, "r2");
+	assert_int_equal(request_find(reader, "r2", &newer), VOUCH_OK);
+	assert_int_equal(request_find(reader, "r1", &none), VOUCH_E_NOT_FOUND);
+	/* This byte is in the summary, which precedes one short record. */
+	file = disk_lookup(disk_now, "/state/journal");
+	disk_bytes_set(disk_now, file,
+		       (off_t)disk_now->files[file].length - LINE, "?", 1);
+	assert_int_equal(request_find(reader, "r2", &none), VOUCH_E_CORRUPT);
+	vouch__journal_close(reader);
+	vouch__journal_close(writer);
+	json_object_put(first);
+	json_object_put(again);
+	json_object_put(newer);
+	disk_free(disk);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_million_records_cost_what_a_thousand_do),
 		cmocka_unit_test(the_replacement_drops_history_only),
+		cmocka_unit_test(only_an_unchanged_summary_is_reused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
