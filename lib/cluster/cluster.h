@@ -304,6 +304,7 @@ struct vouch_generation {
 };
 
 enum { VOUCH_NAMED_SIZE = 8192 };
+#define VOUCH_NAMED_NEW_HISTORY "anew"
 #define VOUCH_NAMED_SITES "sites"
 #define VOUCH_NAMED_SITE_REQUEST "site-move"
 

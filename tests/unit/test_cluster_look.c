@@ -42,10 +42,48 @@ static void what_was_not_read_is_an_error(void **state)
 	vouch__stay_leave(&cluster);
 }
 
+static enum vouch_error_code count_work(const void *input, void *output,
+					struct vouch_deadline deadline,
+					struct vouch_error *error)
+{
+	(void)input;
+	(void)deadline;
+	(void)error;
+	*(int *)output = 1;
+	return VOUCH_OK;
+}
+
+/* The snapshot here says 0, and the cluster says 1. */
+static void an_old_snapshot_is_not_recent(void **state)
+{
+	static const struct vouch_job job = { "counting", sizeof(int),
+					      .work = count_work };
+	static const struct vouch_job *const parts[] = { &job, NULL };
+	struct vouch_cluster cluster = { .looked = parts };
+	const uint64_t now = vouch__clock_steady_ms();
+	const uint64_t taken[] = { now, now - 2000, 0 };
+	int seen;
+
+	(void)state;
+	cluster.look = calloc(1, vouch__look_again_size());
+	for (size_t i = 0; i < VOUCH_COUNT(taken); i++) {
+		cluster.ahead_ms = taken[i];
+		assert_int_equal(
+			vouch__observe_recent(&cluster, &job, &seen,
+					      vouch__deadline_in(20000),
+					      VOUCH_IGNORED),
+			VOUCH_OK);
+		assert_int_equal(seen, i > 0);
+	}
+	vouch__pacemaker_look_end(&cluster);
+	vouch__stay_leave(&cluster);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_was_not_read_is_an_error),
+		cmocka_unit_test(an_old_snapshot_is_not_recent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

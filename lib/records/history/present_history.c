@@ -59,8 +59,8 @@ enum vouch_error_code vouch__new_history_read(struct vouch_context *context,
 					      struct vouch_new_history *history,
 					      struct vouch_error *error)
 {
-	return vouch__named_load(context, "anew", &history_shape, history,
-				 error);
+	return vouch__named_load(context, VOUCH_NAMED_NEW_HISTORY,
+				 &history_shape, history, error);
 }
 
 enum vouch_error_code
@@ -68,8 +68,8 @@ vouch__new_history_write(struct vouch_context *context,
 			 const struct vouch_new_history *history,
 			 struct vouch_error *error)
 {
-	return vouch__named_store(context, "anew", &history_shape, history,
-				  error);
+	return vouch__named_store(context, VOUCH_NAMED_NEW_HISTORY,
+				  &history_shape, history, error);
 }
 
 int vouch__new_history_leaves(const struct vouch_new_history *history,
@@ -247,7 +247,8 @@ companions_remove(struct vouch_context *context,
 	VOUCH_TRY(vouch__new_history_read(context, &begun, error));
 	if (begun.epoch != 0 && begun.epoch != present->first_epoch) {
 		VOUCH_TRY(record_remove(context, "upgrade", deadline, error));
-		VOUCH_TRY(record_remove(context, "anew", deadline, error));
+		VOUCH_TRY(record_remove(context, VOUCH_NAMED_NEW_HISTORY,
+					deadline, error));
 	}
 	code = context->cluster_ops->seal_observe(context->cluster, deadline,
 						  &seal, error);

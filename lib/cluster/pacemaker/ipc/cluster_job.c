@@ -122,17 +122,12 @@ enum { AHEAD_MS = 1000, CLAIMED_MS = 200 };
 /* The view, or the ring, comes first: what is seen after it belongs to it, or
  * the next view differs. */
 static const struct vouch_job *const all[] = {
-	&vouch__observation_view,
-	&vouch__observation_nodes,
-	&vouch__observation_fencing,
-	&vouch__observation_grants,
-	&vouch__observation_notes,
-	&vouch__observation_seal,
-	&vouch__observation_words,
-	&vouch__observation_score,
-	&vouch__observation_stickiness,
-	&vouch__observation_sites,
-	NULL,
+	&vouch__observation_view,	 &vouch__observation_nodes,
+	&vouch__observation_fencing,	 &vouch__observation_grants,
+	&vouch__observation_notes,	 &vouch__observation_seal,
+	&vouch__observation_words,	 &vouch__observation_score,
+	&vouch__observation_stickiness,	 &vouch__observation_sites,
+	&vouch__observation_new_history, NULL,
 };
 static const struct vouch_job *const changing[] = {
 	&vouch__observation_ring,
@@ -357,4 +352,17 @@ enum vouch_error_code vouch__observe(struct vouch_cluster *cluster,
 					seen->error.text);
 	memcpy(output, seen->output, observation->size);
 	return VOUCH_OK;
+}
+
+enum vouch_error_code vouch__observe_recent(struct vouch_cluster *cluster,
+					    const struct vouch_job *observation,
+					    void *output,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	if (is_ahead(cluster))
+		return vouch__observe(cluster, observation, output, deadline,
+				      error);
+	return vouch__job_run(cluster, observation, cluster, output, deadline,
+			      error);
 }

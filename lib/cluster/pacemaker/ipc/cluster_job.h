@@ -86,6 +86,7 @@ extern const struct vouch_job vouch__observation_words;
 extern const struct vouch_job vouch__observation_score;
 extern const struct vouch_job vouch__observation_stickiness;
 extern const struct vouch_job vouch__observation_sites;
+extern const struct vouch_job vouch__observation_new_history;
 
 /* Returns that part of the snapshot, or reads it now if the snapshot lacks it.
  * The output is zero after an error. */
@@ -93,6 +94,14 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__observe(struct vouch_cluster *cluster,
 	       const struct vouch_job *observation, void *output,
 	       struct vouch_deadline deadline, struct vouch_error *error);
+
+/* Does the same, but uses a snapshot only if vouch__pacemaker_look() would. A
+ * snapshot from before a long shutdown is too old. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__observe_recent(struct vouch_cluster *cluster,
+		      const struct vouch_job *observation, void *output,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
 
 /* Begins it: the first observer waits for what it saw. */
 void vouch__pacemaker_look(struct vouch_cluster *cluster,

@@ -282,7 +282,22 @@ static enum vouch_error_code sites_read(const xmlNode *cib, const void *about,
 	return vouch__record_text_read(cib, &record, text, error);
 }
 
-/* Each start needs this record, so it is a part of the snapshot. */
+static enum vouch_error_code new_history_read(const xmlNode *cib,
+					      const void *about, void *text,
+					      struct vouch_error *error)
+{
+	const struct vouch_record record = { &vouch__named_type,
+					     (struct vouch_cluster *)about,
+					     .key = VOUCH_NAMED_NEW_HISTORY };
+
+	return vouch__record_text_read(cib, &record, text, error);
+}
+
+/* Each start needs these records, so they are parts of the snapshot. */
+const struct vouch_job vouch__observation_new_history = {
+	"reading the record of a new history", VOUCH_NAMED_SIZE,
+	.read = new_history_read
+};
 const struct vouch_job vouch__observation_sites = { "reading the site record",
 						    VOUCH_NAMED_SIZE,
 						    .read = sites_read };
@@ -299,6 +314,10 @@ enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *cluster,
 	if (strcmp(name, VOUCH_NAMED_SITES) == 0)
 		return vouch__observe(cluster, &vouch__observation_sites, text,
 				      deadline, error);
+	if (strcmp(name, VOUCH_NAMED_NEW_HISTORY) == 0)
+		return vouch__observe_recent(cluster,
+					     &vouch__observation_new_history,
+					     text, deadline, error);
 	return vouch__record_read(&record, text, deadline, error);
 }
 
