@@ -5,7 +5,7 @@
 usage: reached.py build    builds and installs an instrumented vouch in build/coverage
        reached.py unit     runs the unit tests and the golden cases with it
        reached.py keep     adds the marked lines to the file REACHED, and removes the maps
-       reached.py report   prints the lines by folder, and each function that no test has reached"""
+       reached.py report   prints the lines by folder; lists each function that no test has reached, and then fails"""
 import functools
 import os
 import re
@@ -155,6 +155,7 @@ if __name__ == "__main__":
         case ["keep"]:
             keep(TOP, WORK)
         case ["report"]:
-            print(report(TOP, WORK))
+            print(table := report(TOP, WORK))
+            sys.exit(table.startswith("not reached"))
         case _:
             sys.exit(__doc__)
