@@ -345,10 +345,15 @@ void vouch__contract_state_of(const struct vouch_config *config,
 			      const struct vouch_log_record *record,
 			      struct vouch_contract_state *state)
 {
+	const struct vouch_grant *newest;
+
 	memset(state, 0, sizeof(*state));
 	if (record->epoch_count == 0)
 		return;
-	state->epoch = record->epochs[record->epoch_count - 1].epoch;
+	newest = &record->epochs[record->epoch_count - 1];
+	state->epoch = newest->epoch;
+	if (newest->holder < config->member_count)
+		VOUCH_COPY(state->holder, config->members[newest->holder].name);
 	for (uint32_t i = 0; i < record->contract_count; i++) {
 		const struct vouch_contract_row *row = &record->contracts[i];
 

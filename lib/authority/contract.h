@@ -51,6 +51,7 @@ struct vouch_contract_state {
 	struct vouch_terms in_force;
 	int is_announced; /* after it, and not confirmed yet */
 	struct vouch_terms announced;
+	char holder[VOUCH_NAME_SIZE]; /* empty if that node is no member */
 };
 
 /* Everything a change depends on. */

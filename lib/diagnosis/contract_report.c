@@ -185,6 +185,14 @@ static struct summary summarize(const struct look *look)
 	return result;
 }
 
+/* The contract can be read even while the schema vouch is missing. Only that
+ * schema names a former member. */
+static const char *holder_of(const struct look *look)
+{
+	return look->contract.holder[0] ? look->contract.holder
+					: look->local.epoch_holder;
+}
+
 /* A node must satisfy both contracts to have every acknowledged commit. */
 static void announced_write(const struct look *look, FILE *out)
 {
@@ -204,7 +212,7 @@ static void announced_write(const struct look *look, FILE *out)
 		      "  To complete the change, repeat the command on %s. To "
 		      "cancel it, on that node, run: vouch contract set "
 		      "--abort\n",
-		      look->local.epoch_holder);
+		      holder_of(look));
 }
 
 void contract_write(const struct look *look, FILE *out)
@@ -224,7 +232,7 @@ void contract_write(const struct look *look, FILE *out)
 	vouch__text_write(out,
 			  look->contract.in_force_known ? text : "unknown");
 	(void)fprintf(out, " (epoch %" PRIu64 " of %s)\n", look->contract.epoch,
-		      VOUCH_HARMLESS(look->local.epoch_holder));
+		      VOUCH_HARMLESS(holder_of(look)));
 	(void)fprintf(out, "enforced on the server's command line: %s\n",
 		      answer_word(contract_pinned(look)));
 	if (contract_pinned(look) == VOUCH_NO)
@@ -232,7 +240,7 @@ void contract_write(const struct look *look, FILE *out)
 			      "  Acknowledged commits may be lost if the "
 			      "primary fails (P6-S1). To restart the primary, "
 			      "run: vouch restart %s\n",
-			      VOUCH_HARMLESS(look->local.epoch_holder));
+			      VOUCH_HARMLESS(holder_of(look)));
 	if (look->disowned != 0)
 		(void)fprintf(
 			out,
@@ -339,7 +347,7 @@ struct json_object *contract_json(const struct look *look)
 
 	field_text(json, "database", look->config->name);
 	field_number(json, "epoch", (int64_t)look->contract.epoch);
-	field_text(json, "holder", look->local.epoch_holder);
+	field_text(json, "holder", holder_of(look));
 	field_json(json, "in_force",
 		   look->contract.in_force_known
 			   ? terms_json(&look->contract.in_force)
@@ -581,7 +589,7 @@ static void members_write(const struct look *look, int on_terminal, FILE *out)
 	vouch__table_cell(table, 2, "used to prove a failover");
 	for (uint32_t i = 0; i < look->config->member_count; i++) {
 		const char *name = look->config->members[i].name;
-		int is_last = strcmp(name, look->local.epoch_holder) == 0;
+		int is_last = strcmp(name, holder_of(look)) == 0;
 		int waits = terms->k > 0 && vouch__terms_has(terms, name);
 
 		vouch__table_row(table, VOUCH_TONE_PLAIN);

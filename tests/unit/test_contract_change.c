@@ -300,6 +300,12 @@ static void rows_of_the_newest_epoch_tell_what_binds(void **state)
 	assert_false(now.in_force_known);
 	record.epoch_count = 1;
 	record.epochs[0].epoch = 7;
+	record.epochs[0].holder = VOUCH_NO_NODE;
+	vouch__contract_state_of(&config, &record, &now);
+	assert_string_equal(now.holder, "");
+	record.epochs[0].holder = 2;
+	vouch__contract_state_of(&config, &record, &now);
+	assert_string_equal(now.holder, "n3");
 	row_add(&record, 6, VOUCH_PHASE_IN_FORCE, 2);
 	row_add(&record, 6, VOUCH_PHASE_ANNOUNCED, 0);
 	vouch__contract_state_of(&config, &record, &now);
