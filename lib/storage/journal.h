@@ -103,7 +103,7 @@ vouch__journal_visit(struct vouch_journal *journal, const char *type,
 
 /* The same, but what stands before the newest summary is taken from it: for the
  * records that a summary carries. The visitor may see one of them twice.
- * Later calls share these records, so no caller may change one. */
+ * Later calls share these records, so no visitor may change one. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_visit_standing(struct vouch_journal *journal, const char *type,
 			      vouch_journal_visitor *visit, void *context,

@@ -458,8 +458,11 @@ static enum vouch_error_code find(struct vouch_journal *journal,
 	if (!search->found)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"the journal has no such record");
-	*record = search->found;
-	return VOUCH_OK;
+	/* The caller may change its record, but a summary's are shared. */
+	if (json_object_deep_copy(search->found, record, NULL) != 0)
+		code = VOUCH_NO_MEMORY(error);
+	json_object_put(search->found);
+	return code;
 }
 
 enum vouch_error_code vouch__journal_find(struct vouch_journal *journal,

@@ -286,8 +286,9 @@ static void only_an_unchanged_summary_is_reused(void **state)
 	request_bury(writer, "r1");
 	reader = open_journal(0);
 	assert_int_equal(request_find(reader, "r1", &first), VOUCH_OK);
+	/* A caller's change does not reach the next caller. */
+	json_object_object_del(first, "request");
 	assert_int_equal(request_find(reader, "r1", &again), VOUCH_OK);
-	assert_ptr_equal(first, again);
 	/* The next summary has the same length. */
 	request_bury(writer, "r2");
 	assert_int_equal(request_find(reader, "r2", &newer), VOUCH_OK);
