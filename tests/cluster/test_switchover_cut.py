@@ -75,6 +75,26 @@ def halted(report: Report, it: Lab) -> None:
     it.replay_go_on(target)
 
 
+def promoted_later(report: Report) -> None:
+    """The target is vetoed, but then no other node may be promoted."""
+    with lab("sl", "--frugal") as it:
+        it.wait_for("two standbys follow", it.all_stream)
+        node, target = str(it.promoted()), standby(it)
+
+        def told() -> str:
+            return str(it.on(node, "cat", "/run/told").stdout)
+        it.replay_halt(target)
+        it.on(node, "sh", "-c", "(vouch --yes switchover %s; echo exit code $?) >/run/told 2>&1 &" % target)
+        it.wait_for("the primary stops", lambda: "no longer accepts writes" in told())
+        for other in {"n1", "n2", "n3"} - {target}:
+            it.on(node, "crm_resource", "--resource", "pgsql-clone", "--ban", "--promoted", "--node", other)
+        it.wait_for("the target is vetoed", lambda: "was not promoted" in told())
+        it.replay_go_on(target)
+        it.wait_for("the command ends", lambda: "exit code" in told())
+        report.check("switchover: it succeeds if its target is promoted after a veto",
+                     it.promoted() == target and "exit code 0" in told(), told())
+
+
 def cuts(report: Report) -> None:
     with lab("sc") as it:
         it.wait_for("two standbys follow", lambda: it.streaming("n1") == 2)
@@ -90,4 +110,4 @@ def cuts(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"cuts": cuts}))
+    sys.exit(main({"cuts": cuts, "promoted-later": promoted_later}))

@@ -574,6 +574,42 @@ static const struct vouch_probe *former_ask(struct switchover *it)
 	return &it->probes[it->from_at];
 }
 
+/* A request that stayed would bring the node back after a later failover. */
+static void request_withdraw(struct switchover *it)
+{
+	struct vouch_error error = { 0 };
+
+	it->is_requested = 0;
+	if (it->context.cluster_ops->primary_want(it->context.cluster, it->end,
+						  it->to, 0,
+						  &error) != VOUCH_OK)
+		vouch__call_progress(it->call, "%s", error.text);
+}
+
+/* The former primary's WAL is sealed, so that node can be promoted again. If it
+ * has failed meanwhile, the target may be promoted after all. Returns true in
+ * that case. */
+static int primary_restore(struct switchover *it)
+{
+	struct vouch_error why = { 0 };
+	uint32_t primary;
+
+	request_withdraw(it);
+	vouch__call_changed(it->call, "%s has no primary yet.",
+			    it->config->name);
+	vouch__call_progress(
+		it->call, "%s was not promoted; %s becomes the primary again",
+		it->to, it->from);
+	if (it->context.cluster_ops->refusal_forget(
+		    it->context.cluster, it->end, it->to, &why) != VOUCH_OK)
+		vouch__call_progress(it->call, "%s", why.text);
+	primary = vouch__primary_await(&it->context, it->end, it->epoch,
+				       it->probes);
+	if (primary < it->config->member_count)
+		primary_tell(it, primary);
+	return primary == it->to_at;
+}
+
 static enum vouch_error_code outcome_await(void *state)
 {
 	struct switchover *it = state;
@@ -583,7 +619,8 @@ static enum vouch_error_code outcome_await(void *state)
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
 		if ((it->stopped || former_ask(it)->epoch > it->epoch) &&
 		    has_outcome(it, &code))
-			return code;
+			return it->refused && primary_restore(it) ? VOUCH_OK
+								  : code;
 		if (!it->stopped &&
 		    !member_is_writable(&it->probes[it->from_at])) {
 			former_ended(it);
@@ -602,18 +639,6 @@ static enum vouch_error_code outcome_await(void *state)
 				"the primary yet. To see the progress, run: "
 				"vouch status",
 				it->to);
-}
-
-/* A request that stayed would bring the node back after a later failover. */
-static void request_withdraw(struct switchover *it)
-{
-	struct vouch_error error = { 0 };
-
-	it->is_requested = 0;
-	if (it->context.cluster_ops->primary_want(it->context.cluster, it->end,
-						  it->to, 0,
-						  &error) != VOUCH_OK)
-		vouch__call_progress(it->call, "%s", error.text);
 }
 
 /* Only this node knows who asked, and every node's history shows it (P6-O2). */
@@ -639,7 +664,8 @@ static enum vouch_error_code finish(void *state)
 {
 	struct switchover *it = state;
 
-	request_withdraw(it);
+	if (it->is_requested)
+		request_withdraw(it);
 	it->changed = 1;
 	history_add(it);
 	vouch__call_changed(it->call, "%s is the primary.", it->to);
@@ -681,26 +707,6 @@ static const struct vouch_procedure procedure = {
 
 /* --- the command ---------------------------------------------------------- */
 
-/* The former primary's WAL is sealed, so that node can be promoted again. */
-static void primary_restore(struct switchover *it)
-{
-	struct vouch_error why = { 0 };
-	uint32_t primary;
-
-	vouch__call_changed(it->call, "%s has no primary yet.",
-			    it->config->name);
-	vouch__call_progress(
-		it->call, "%s was not promoted; %s becomes the primary again",
-		it->to, it->from);
-	if (it->context.cluster_ops->refusal_forget(
-		    it->context.cluster, it->end, it->to, &why) != VOUCH_OK)
-		vouch__call_progress(it->call, "%s", why.text);
-	primary = vouch__primary_await(&it->context, it->end, it->epoch,
-				       it->probes);
-	if (primary < it->config->member_count)
-		primary_tell(it, primary);
-}
-
 static enum vouch_error_code run(struct switchover *it)
 {
 	enum vouch_error_code code;
@@ -729,8 +735,6 @@ static enum vouch_error_code run(struct switchover *it)
 		code = vouch__steps_run(&it->steps, &procedure, it);
 	if (it->is_requested)
 		request_withdraw(it);
-	if (it->refused)
-		primary_restore(it);
 	return code;
 }
 
