@@ -31,6 +31,9 @@ def inner(name, words):
     if verb == "_impair":
         from . import impair
         return impair.main(lab, lab_args)
+    if verb == "_throttle":
+        from . import daemons
+        return daemons.throttle(lab, *lab_args)
     return 2
 
 
@@ -126,6 +129,8 @@ def build_parser():
             arg("--host-names", metavar="A,B,…", help="what the machines call themselves (default: as Pacemaker does)"),
             arg("--ipv6", action="store_true", help="IPv6 alone: n1 is fd86::11, its power controller fd86::101"),
             arg("--second-link", action="store_true", help="each node has a cable eth1 to a second switch: n1 is 10.86.1.11 there"),
+            arg("--database-network", action="store_true", help="replication and vouch's queries use eth1 and a second switch, "
+                "where n1 is 10.86.1.11; Corosync, fencing and the clients use eth0"),
             arg("--frugal", action="store_true", help="for many labs at once: fence devices are monitored once an hour, witness "
                 "and clients ask less often, and Corosync's token rests sooner"),
             arg("--systemd", metavar="SUITE", help="the nodes boot this Debian release, such as bookworm, with systemd; "
@@ -149,7 +154,17 @@ def build_parser():
             arg("--only", choices=("corosync", "sql", "in", "out"), default="all",
                 help="corosync: only the cluster's own traffic; sql: only port 5432; in, out: only one direction"))
     command("cut-line", cmd_cut_line, "cut the line between the two sites")
-    command("heal", cmd_heal, "undo isolate, cut-line, stall, netem and fencing faults, on one node or on all",
+    command("drop", cmd_drop, "silently drop those packets of a node that meet all the given conditions", node,
+            arg("--direction", choices=("in", "out", "both"), default="both", help="as seen from the node (default: both)"),
+            arg("--larger-than", type=int, metavar="BYTES", help="only larger IP packets, as with a wrong MTU"),
+            arg("--port", type=int, help="only from or to this TCP or UDP port"),
+            arg("--peer", metavar="NODE", help="only from or to this other node"),
+            arg("--network", choices=("cluster", "database"), help="only on this network; needs up --database-network"))
+    command("daemon", cmd_daemon, "stop a node's daemon with SIGSTOP, or let it run only a tenth of the time",
+            arg("mode", choices=("stop", "slow")), node,
+            arg("daemon", choices=("corosync", "cib", "attrd", "fencer"),
+                help="Corosync, or Pacemaker's CIB manager, attribute manager or fencer"))
+    command("heal", cmd_heal, "undo isolate, cut-line, drop, daemon, stall, netem and fencing faults, on one node or on all",
             arg("node", nargs="?", metavar="NODE", help="n1, n2, … (default: all)"))
     command("stall", cmd_stall, "stall replication: what the primary sends to the standbys from port 5432 is dropped, "
             "Corosync and the clients notice nothing")
@@ -220,7 +235,7 @@ def check_systemd_options(args):
         raise UsageError(f"--share {args.share}: there is no such directory")
     defaults = build_parser().parse_args(["up"])
     for name in ("sync_k", "transport", "agent", "postgresql", "passwords", "data_disk", "corosync_conf", "cib", "voters",
-                 "second_site", "second_link", "manual_replication"):
+                 "second_site", "second_link", "database_network", "manual_replication"):
         if getattr(args, name) != getattr(defaults, name):
             raise UsageError(f"--{name.replace('_', '-')} cannot be used with --systemd")
     if not re.fullmatch("[a-z]+", args.systemd):
@@ -252,6 +267,9 @@ def cmd_up(lab, args):
         raise UsageError("--passwords is for ocf:vouch:postgresql only")
     if args.data_disk and not re.fullmatch("[1-9][0-9]*[MG]", args.data_disk):
         raise UsageError(f"--data-disk {args.data_disk}: write it as 700M or 1G")
+    if args.database_network and (args.second_link or args.ipv6 or args.second_site or args.cib or args.manual_replication
+                                  or args.agent != "ocf:vouch:postgresql"):
+        raise UsageError("--database-network cannot be used with --second-link, --ipv6, --second-site, --cib or another agent")
     check_systemd_options(args)
     agent = peers.agent(args.agent)
     return updown.up(lab, {
@@ -266,7 +284,7 @@ def cmd_up(lab, args):
         "second_site": args.second_site,
         "node_names": names_of("--node-names", args.node_names, args.nodes),
         "host_names": names_of("--host-names", args.host_names, args.nodes),
-        "ipv6": args.ipv6, "second_link": args.second_link,
+        "ipv6": args.ipv6, "second_link": args.second_link, "database_network": args.database_network,
         "systemd": args.systemd, "package": args.package, "until": args.until,
         "share": os.path.realpath(args.share) if args.share else None,
     }, keep=args.keep)
@@ -330,6 +348,21 @@ def cmd_cut_line(lab, args):
     lab.require()
     from . import faults
     return faults.cut_line(lab)
+
+
+def cmd_drop(lab, args):
+    lab.require()
+    from . import drops
+    drop = drops.Drop(args.direction, args.larger_than, args.port, args.peer, args.network)
+    drops.add(lab, lab.check_node(args.node), drop)
+    print(f"{args.node} {drop}")
+
+
+def cmd_daemon(lab, args):
+    lab.require()
+    from . import daemons
+    daemons.impair(lab, lab.check_node(args.node), args.daemon, args.mode)
+    print(f"{args.node}: {', '.join(daemons.in_force(lab, args.node))}")
 
 
 def cmd_heal(lab, args):

@@ -5,7 +5,7 @@ import os
 import signal
 import time
 
-from . import database, machine, network, nodes, power as controllers
+from . import daemons, database, drops, machine, network, nodes, power as controllers
 from .system import LabError, in_netns, run, wait_for
 
 
@@ -62,6 +62,7 @@ def heal(lab, names):
         if entry.get("cuts"):
             healed += [f"{node} {cut}" for cut in entry["cuts"]]
             network.change_cuts(lab, node, remove=entry["cuts"])
+        healed += [f"{node} {fault}" for fault in (*drops.heal(lab, node), *daemons.heal(lab, node))]
         if entry.get("link"):
             impair.clear(lab, node)
             healed.append(f"{node} link")

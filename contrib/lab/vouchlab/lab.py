@@ -37,6 +37,7 @@ DEFAULTS = {
     "host_names": None,
     "ipv6": False,
     "second_link": False,
+    "database_network": False,
     "corosync_conf": None,  # the text
     "cib": None,  # the text
     "resource": "pgsql",
@@ -169,6 +170,14 @@ class Lab:
     def second_address(self, node):
         return f"{SECOND_SUBNET}.{10 + self.number(node)}"
 
+    @property
+    def has_second_switch(self):
+        return self.options["second_link"] or self.options["database_network"]
+
+    def database_address(self, node):
+        """Where the other members connect to the node's server."""
+        return self.second_address(node) if self.options["database_network"] else self.address(node)
+
     def controller_address(self, node):
         """Where the node's power controller (BMC) listens."""
         return self.numbered(100 + self.number(node))
@@ -200,7 +209,7 @@ class Lab:
     @property
     def members(self):
         written = "{}=[{}]" if self.options["ipv6"] else "{}={}"
-        return " ".join(written.format(self.node_name(node), self.address(node)) for node in self.database_nodes)
+        return " ".join(written.format(self.node_name(node), self.database_address(node)) for node in self.database_nodes)
 
     # --- faults in force: kept here, so that "state" can show them ---
 

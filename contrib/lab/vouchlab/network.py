@@ -24,7 +24,7 @@ def given(lab, address):
 
 
 def cables(lab):
-    return ["eth0", "eth1"] if lab.options["second_link"] else ["eth0"]
+    return ["eth0", "eth1"] if lab.has_second_switch else ["eth0"]
 
 
 def family(lab):
@@ -42,7 +42,7 @@ def create(lab):
     for node in lab.nodes:
         lines += [f"link add {lab.port(node)} type veth peer name eth0 netns {lab.netns(node)}",
                   f"link set {lab.port(node)} master br0", f"link set {lab.port(node)} up"]
-    if lab.options["second_link"]:
+    if lab.has_second_switch:
         lines += ["link add br1 type bridge forward_delay 0", "link set br1 up"]
         for node in lab.nodes:
             lines += [f"link add {lab.port(node)}b type veth peer name eth1 netns {lab.netns(node)}",
@@ -60,7 +60,7 @@ def create(lab):
 def plug(lab, node):
     """The machine has power: its interface gets its address and comes up."""
     lines = f"addr replace {given(lab, lab.address(node))} {'' if lab.options['ipv6'] else 'brd + '}dev eth0\nlink set eth0 up\n"
-    if lab.options["second_link"]:
+    if lab.has_second_switch:
         lines += f"addr replace {lab.second_address(node)}/24 brd + dev eth1\nlink set eth1 up\n"
     run(["ip", "-n", lab.netns(node), "-batch", "-"], input=lines)
 
@@ -132,7 +132,7 @@ def apply_cuts(lab, node):
         if cut == "stall":
             # Data, acknowledgements and refusals from the primary to the standbys all come from this
             # port; Corosync, clients and the power controllers are left alone.
-            standbys = ", ".join(lab.address(n) for n in lab.nodes if n != node)
+            standbys = ", ".join(lab.database_address(n) for n in lab.nodes if n != node)
             rules_out.append(f"{family(lab)} daddr {{ {standbys} }} tcp sport {SQL_PORT} drop")
         elif cut == "line":
             others = ", ".join(lab.address(n) for n in lab.nodes if n not in lab.site(node))
@@ -160,4 +160,6 @@ def change_cuts(lab, node, add=(), remove=()):
 
 
 def subnet(lab):
+    if lab.options["database_network"]:
+        return f"{lab.numbered(0)}/23"  # includes the second switch
     return given(lab, lab.numbered(0))

@@ -6,7 +6,7 @@ import os
 import sys
 import time
 
-from . import background, database, machine, nodeinit, nodes, pacemaker
+from . import background, daemons, database, drops, machine, nodeinit, nodes, pacemaker
 from .system import LabError, UsageError, wait_for
 
 
@@ -28,6 +28,7 @@ def look(lab):
                        else "UNCLEAN" if seen.unclean.get(node) else "offline")
         entry = faults.get(node, {})
         broken = [{"all": "isolated", "stall": "stalled"}.get(c, f"isolated: {c}") for c in entry.get("cuts", [])]
+        broken += [*map(str, drops.in_force(lab, node)), *daemons.in_force(lab, node)]
         broken += [f"link: {entry['link']}"] if entry.get("link") else []
         broken += [f"fencing {entry['controller']}"] if entry.get("controller", "works") != "works" else []
         broken += ["paused"] if on and is_paused(lab, node) else []
