@@ -254,6 +254,7 @@ static const struct vouch_field witness_fields[] = {
 	U64(vouch_node_witness, epoch),
 	NODE(vouch_node_witness, holder),
 	U64(vouch_node_witness, generation),
+	U64(vouch_node_witness, announced),
 };
 SHAPE(witness);
 
@@ -423,6 +424,7 @@ static const struct vouch_field site_witnesses_fields[] = {
 	U32(vouch_site_witnesses, online),
 	U32(vouch_site_witnesses, count),
 	ENUM(vouch_site_witnesses, uninterrupted, answer),
+	U32(vouch_site_witnesses, announcers),
 };
 SHAPE(site_witnesses);
 

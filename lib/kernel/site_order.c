@@ -142,7 +142,8 @@ int vouch__site_remembers(const struct vouch_sites_facts *s)
 		return 0;
 	return known->uninterrupted == VOUCH_YES ||
 	       (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
-	       2 * (uint64_t)known->count > known->members ||
+	       (2 * (uint64_t)known->count > known->members &&
+		known->announcers == 0) ||
 	       (known->online == known->members && peer_writes(s));
 }
 

@@ -73,7 +73,8 @@ enum { VOUCH_UNSEEN_EPOCHS = 1000 };
     s->witnesses.members != 0 &&
     (s->witnesses.uninterrupted == VOUCH_YES ||
      (s->own.role == VOUCH_SITE_HOLDS && s->writable == VOUCH_YES) ||
-     2 * s->witnesses.count > s->witnesses.members ||
+     (2 * s->witnesses.count > s->witnesses.members &&
+      s->witnesses.announcers == 0) ||
      (s->witnesses.online == s->witnesses.members && PeerWrites(s)));
 
   // A confirmation of an earlier release names nothing. It is recognised by

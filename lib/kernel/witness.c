@@ -2,10 +2,9 @@
 /*
  * Rules 700 to 719: no later grant exists.
  *
- * Rule 700 asks nothing of the claims that it looks for, so a failover waits
- * for no other node's disk. It relies on what each such claim leaves behind:
- * the CIB of every node that ran Pacemaker, the journal of its holder, and the
- * WAL of the standbys that acknowledged its commits.
+ * Rule 700 relies on what each later claim leaves behind: the journal of its
+ * holder, the WAL of the standbys that acknowledged its commits, and the
+ * members' receipts (receipt.c). An ordinary failover has no receipts.
  */
 #include "kernel/contracts/witness.h"
 
@@ -52,12 +51,10 @@ static int is_not_later(const struct vouch_evidence *evidence, uint64_t epoch,
 	return epoch != 0 && epoch <= own->epoch && timeline <= own->timeline;
 }
 
-static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
+static int lacks_later_wal(const struct vouch_evidence *evidence, uint8_t node)
 {
 	const struct vouch_node *of = &evidence->nodes[node];
 
-	if (!concurs(evidence, node))
-		return 0;
 	if (of->probe.condition == VOUCH_ABSENT)
 		return vouch__is_said_stopped(of) &&
 		       of->stopped.condition == VOUCH_PRESENT &&
@@ -68,11 +65,19 @@ static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
 	return of->probe.condition == VOUCH_PRESENT &&
 	       of->probe.in_recovery == VOUCH_YES &&
 	       of->probe.log_exhausted == VOUCH_YES &&
-	       (node == evidence->request.candidate ||
-		of->probe.timeline == of->probe.epoch_timeline) &&
 	       vouch__is_admitted(evidence, node, of->probe.incarnation) &&
 	       vouch__keeps_noted(of) &&
 	       is_not_later(evidence, of->probe.epoch, of->probe.timeline);
+}
+
+static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
+{
+	const struct vouch_probe *probe = &evidence->nodes[node].probe;
+
+	return concurs(evidence, node) && lacks_later_wal(evidence, node) &&
+	       (probe->condition == VOUCH_ABSENT ||
+		node == evidence->request.candidate ||
+		probe->timeline == probe->epoch_timeline);
 }
 
 /* A node publishes its journal at each start. A promotion there since then is
@@ -125,17 +130,18 @@ static uint8_t first_uninterrupted(const struct vouch_evidence *evidence)
 	return VOUCH_NO_NODE;
 }
 
-static uint8_t first_without_testimony(const struct vouch_evidence *evidence)
+static uint8_t first_without_testimony(const struct vouch_evidence *evidence,
+				       uint8_t except)
 {
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
-	  loop invariant \forall integer j; 0 <= j < i ==>
+	  loop invariant \forall integer j; 0 <= j < i && j != except ==>
 	    Testifies(evidence, j);
 	  loop assigns i;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (!testifies(evidence, i))
+		if (i != except && !testifies(evidence, i))
 			return i;
 	}
 	return VOUCH_NO_NODE;
@@ -298,6 +304,105 @@ static int is_sole_member(const struct vouch_evidence *evidence)
 	       cib_is_intact(evidence, evidence->request.candidate);
 }
 
+/* Counts the nodes of a grant that may have a commit of an unknown epoch. */
+static uint32_t silent_count(const struct vouch_evidence *evidence,
+			     uint32_t grant)
+{
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= evidence->node_count;
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      MayHaveLaterWal(evidence, grant, j)) ==> Size(a, i) <= count;
+	  loop assigns i, count;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (vouch__takes_part(evidence, grant, i) &&
+		    !lacks_later_wal(evidence, i))
+			count++;
+	}
+	return count;
+}
+
+static int is_unfenced(const struct vouch_evidence *evidence, uint8_t node)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->fencing.count;
+	  loop invariant \forall integer f; 0 <= f < i &&
+	    evidence->fencing.entries[f].node == node ==>
+	    evidence->fencing.entries[f].in_snapshot == VOUCH_YES;
+	  loop assigns i;
+	  loop variant evidence->fencing.count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
+		if (evidence->fencing.entries[i].node == node &&
+		    evidence->fencing.entries[i].in_snapshot != VOUCH_YES)
+			return 0;
+	}
+	return evidence->fencing.condition == VOUCH_PRESENT;
+}
+
+/* No ordinary failover follows an asynchronous or disowned epoch. A holder
+ * that is online gives a receipt. A successor that knows the seal needs all
+ * receipts, and any other successor has fenced the holder. */
+static int has_no_missed_successor(const struct vouch_evidence *evidence,
+				   uint32_t grant)
+{
+	const uint8_t holder = evidence->grants[grant].holder;
+	const uint32_t k = evidence->grants[grant].contract.k;
+
+	if (k == 0 || vouch__is_disowned(evidence, grant) ||
+	    saw_every_claim(evidence, holder) ||
+	    silent_count(evidence, grant) <= k)
+		return 1;
+	if (vouch__has_seal(evidence, grant))
+		return is_unfenced(evidence, holder) ||
+		       first_without_testimony(evidence, holder) ==
+			       VOUCH_NO_NODE;
+	return first_without_testimony(evidence, VOUCH_NO_NODE) ==
+	       VOUCH_NO_NODE;
+}
+
+/* Even an uninterrupted witness can miss the grant of an ordinary failover. */
+static int misses_no_failover(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop invariant \forall integer g; 0 <= g < i &&
+	    MayBeLast(evidence, g) ==> NoMissedSuccessor(evidence, g);
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		if (vouch__may_be_last(evidence, i) &&
+		    !has_no_missed_successor(evidence, i))
+			return 0;
+	}
+	return 1;
+}
+
+/* Only the node that announced a change is sure to have its grant on disk. */
+static int announcers_testify(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->node_count;
+	  loop invariant \forall integer j; 0 <= j < i &&
+	    Announces(evidence, j) ==> Testifies(evidence, j);
+	  loop assigns i;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		const uint64_t epoch = evidence->witnesses.nodes[i].announced;
+
+		if (epoch != 0 && !vouch__is_superseded(evidence, epoch) &&
+		    !testifies(evidence, i))
+			return 0;
+	}
+	return 1;
+}
+
 /* After a cold start, where member `lacking` does not testify. */
 static struct vouch_judgement without(const struct vouch_evidence *evidence,
 				      uint8_t lacking)
@@ -307,7 +412,7 @@ static struct vouch_judgement without(const struct vouch_evidence *evidence,
 	const uint32_t members = evidence->node_count;
 	const uint32_t count = witness_count(evidence);
 
-	if (2 * count > members) {
+	if (2 * count > members && announcers_testify(evidence)) {
 		/*@ assert MeetsEveryHalf(evidence); */
 		if (meets_every_commit(evidence))
 			return vouch__holds(VOUCH_R_WITNESS_ENOUGH, self,
@@ -330,9 +435,9 @@ static struct vouch_judgement latest(const struct vouch_evidence *evidence)
 {
 	uint8_t node = first_uninterrupted(evidence);
 
-	if (node != VOUCH_NO_NODE)
+	if (node != VOUCH_NO_NODE && misses_no_failover(evidence))
 		return vouch__holds(VOUCH_R_WITNESS_UNINTERRUPTED, node, 0, 0);
-	node = first_without_testimony(evidence);
+	node = first_without_testimony(evidence, VOUCH_NO_NODE);
 	if (node == VOUCH_NO_NODE)
 		return vouch__holds(VOUCH_R_WITNESS_ALL, VOUCH_NO_NODE,
 				    evidence->node_count, 0);

@@ -2049,6 +2049,8 @@ site_case("take-beside-a-reinstalled-node", "veto 763", "site-take", SITE_TAKE, 
 site_case("take-with-half-as-witnesses", "veto 763", "site-take", SITE_TAKE, witnesses={"members": 2, "online": 2, "count": 1})
 site_case("take-without-members", "veto 763", "site-take", SITE_TAKE, witnesses={"members": 0})
 site_case("take-after-a-cold-start", "permit", "site-take", SITE_TAKE, witnesses=dict(SITE_FORGETS, count=2))
+site_case("take-after-an-announcement", "veto 763", "site-take", SITE_TAKE,
+          witnesses={"members": 3, "online": 2, "count": 2, "announcers": 1})
 site_case("take-with-an-uninterrupted-witness", "permit", "site-take", SITE_TAKE, witnesses=dict(SITE_FORGETS, uninterrupted="yes"))
 site_case("cede-beside-a-reinstalled-node", "veto 763", "site-cede", holder="n1", witnesses=SITE_FORGETS)
 site_case("yield-beside-a-reinstalled-node", "veto 763", "site-yield", other=SITE_TOOK_OVER, witnesses=SITE_FORGETS)

@@ -54,6 +54,11 @@ def uninterrupted(d: Evidence, node: int = 0) -> None:
     d["witnesses"]["nodes"][node]["uninterrupted"] = "yes"
 
 
+def silent_witness(d: Evidence) -> None:
+    reinstalled(d)
+    d["witnesses"]["nodes"][1].update(journal="yes", uninterrupted="yes")
+
+
 def only_votes(d: Evidence, node: int) -> None:
     d["nodes"][node].pop("probe", None)
     del d["nodes"][node]["online"]
@@ -100,6 +105,36 @@ def _(d: Evidence) -> None:
     """Nobody was promoted without fencing n1 or informing it."""
     reinstalled(d)
     uninterrupted(d)
+
+
+@case("uninterrupted-standby-may-have-missed-a-failover", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """n3 may have been promoted while n1 was off. n2 can miss that grant, and its server does not respond."""
+    silent_witness(d)
+
+
+@case("uninterrupted-standby-shows-its-wal", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """A commit of n3 would be on n1 or n2."""
+    uninterrupted(d, 1)
+
+
+@case("uninterrupted-standby-of-an-asynchronous-primary", "permit", asynchronous)
+def _(d: Evidence) -> None:
+    """Only a switchover can have promoted n3, and that needs the receipt of n2."""
+    silent_witness(d)
+
+
+@case("announced-by-an-offline-node", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """n3 may have begun a new history, whose grant the power failure erased from both CIBs."""
+    d["witnesses"]["nodes"][2] = {"announced": 1}
+
+
+@case("announced-by-a-witness", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """The journal of n2 shows that n2 made no claim."""
+    d["witnesses"]["nodes"][1]["announced"] = 1
 
 
 @case("uninterrupted-with-a-replaced-cib", "veto 700", synchronous)

@@ -84,9 +84,55 @@ static uint8_t first_uninterrupted(const struct vouch_evidence *evidence);
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
-  ensures \result == VOUCH_NO_NODE ==> AllTestify(evidence);
+  ensures \result == VOUCH_NO_NODE ==> OthersTestify(evidence, except);
+  ensures \result == VOUCH_NO_NODE && except == VOUCH_NO_NODE ==>
+    AllTestify(evidence);
 */
-static uint8_t first_without_testimony(const struct vouch_evidence *evidence);
+static uint8_t first_without_testimony(const struct vouch_evidence *evidence,
+				       uint8_t except);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  requires node < evidence->node_count;
+  assigns \nothing;
+  ensures \result != 0 ==> LacksLaterWal(evidence, node);
+*/
+static int lacks_later_wal(const struct vouch_evidence *evidence, uint8_t node);
+
+/*@
+  OF_GRANT(evidence, grant);
+  ensures AtMostSilent(evidence, grant, \result);
+*/
+static uint32_t silent_count(const struct vouch_evidence *evidence,
+			     uint32_t grant);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> NoNewFencing(evidence, node);
+*/
+static int is_unfenced(const struct vouch_evidence *evidence, uint8_t node);
+
+/*@
+  OF_GRANT(evidence, grant);
+  ensures \result != 0 ==> NoMissedSuccessor(evidence, grant);
+*/
+static int has_no_missed_successor(const struct vouch_evidence *evidence,
+				   uint32_t grant);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> NoMissedFailover(evidence);
+*/
+static int misses_no_failover(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> AnnouncersTestify(evidence);
+*/
+static int announcers_testify(const struct vouch_evidence *evidence);
 
 /*@
   requires \valid_read(evidence) && Complete(evidence);

@@ -88,6 +88,8 @@ struct vouch_site_witnesses {
 	uint32_t members; /* 0: unknown, and rule 763 vetoes */
 	uint32_t online, count;
 	enum vouch_answer uninterrupted; /* at least one of them */
+	/* The members that have announced a change, and are no witnesses. */
+	uint32_t announcers;
 };
 
 struct vouch_sites_facts {

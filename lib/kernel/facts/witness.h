@@ -22,6 +22,9 @@ struct vouch_node_witness {
 	uint8_t holder;
 	/* The highest admin_epoch at which it saw that no grant was missing. */
 	uint64_t generation;
+	/* Any member reports this: the node has announced a change that follows
+	 * this epoch; 0: none. */
+	uint64_t announced;
 };
 
 struct vouch_witness_facts {

@@ -3,7 +3,7 @@
 #ifndef VOUCH_KERNEL_PROOF_PROOF_WITNESS_H
 #define VOUCH_KERNEL_PROOF_PROOF_WITNESS_H
 
-#include "kernel/gate.h"
+#include "kernel/proof/proof_receipt.h"
 
 /*@
   // It shares the CIB, and its journal has no grant that the evidence lacks.
@@ -26,18 +26,21 @@
     timeline <= e->nodes[e->request.candidate].probe.timeline;
 
   // An admitted data directory, with no WAL of a later promotion.
-  predicate WalWitness{L}(struct vouch_evidence *e, integer i) =
+  predicate LacksLaterWal{L}(struct vouch_evidence *e, integer i) =
     \let n = &e->nodes[i];
-    Concurs(e, i) &&
     ((Answers(&n->probe) && n->probe.log_exhausted == VOUCH_YES &&
-      (i == e->request.candidate ||
-       n->probe.timeline == n->probe.epoch_timeline) &&
       Admitted(e, i, &n->probe.incarnation[0]) && KeptNoted(n) &&
       NotLater(e, n->probe.epoch, n->probe.timeline)) ||
      (n->probe.condition == VOUCH_ABSENT && SaysStopped(n) &&
       n->stopped.condition == VOUCH_PRESENT &&
       Admitted(e, i, &n->stopped.incarnation[0]) &&
       NotLater(e, n->stopped.epoch, n->stopped.timeline)));
+
+  predicate WalWitness{L}(struct vouch_evidence *e, integer i) =
+    Concurs(e, i) && LacksLaterWal(e, i) &&
+    (e->nodes[i].probe.condition == VOUCH_ABSENT ||
+     i == e->request.candidate ||
+     e->nodes[i].probe.timeline == e->nodes[i].probe.epoch_timeline);
 
   // It was not the holder of an unknown epoch: a holder records its grant
   // before it promotes.
@@ -54,7 +57,7 @@
     (e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
      e->own.ended_leader == e->after.ring_leader);
 
-  // By rule 710 each claim reached this node's CIB, or ended its Pacemaker.
+  // This node's CIB has each claim that needed its receipt.
   predicate SawEveryClaim{L}(struct vouch_evidence *e, integer i) =
     Concurs(e, i) && CibIntact(e, i) && NoneCutOff(e) &&
     e->witnesses.nodes[i].journal == VOUCH_YES &&
@@ -62,6 +65,47 @@
 
   predicate AllTestify{L}(struct vouch_evidence *e) =
     \forall integer i; 0 <= i < e->node_count ==> Testifies(e, i);
+
+  predicate OthersTestify{L}(struct vouch_evidence *e, integer except) =
+    \forall integer i; 0 <= i < e->node_count && i != except ==>
+      Testifies(e, i);
+
+  predicate MayHaveLaterWal{L}(struct vouch_evidence *e, integer g, integer i) =
+    TakesPart(e, g, i) && !LacksLaterWal(e, i);
+
+  // No set of more than n nodes of the grant has WAL of a later promotion.
+  predicate AtMostSilent{L}(struct vouch_evidence *e, integer g, integer n) =
+    \forall subset a;
+      (\forall integer j; 0 <= j < e->node_count && In(a, j) ==>
+	MayHaveLaterWal(e, g, j)) ==> Size(a, e->node_count) <= n;
+
+  predicate NoNewFencing{L}(struct vouch_evidence *e, integer i) =
+    e->fencing.condition == VOUCH_PRESENT &&
+    \forall integer f; 0 <= f < e->fencing.count &&
+      e->fencing.entries[f].node == i ==>
+      e->fencing.entries[f].in_snapshot == VOUCH_YES;
+
+  // No claim that is Foreseeable from grant g has acknowledged a commit.
+  predicate NoMissedSuccessor{L}(struct vouch_evidence *e, integer g) =
+    e->grants[g].contract.k == 0 || Disowned(e, g) ||
+    SawEveryClaim(e, e->grants[g].holder) ||
+    (\exists integer n; n <= e->grants[g].contract.k &&
+      AtMostSilent(e, g, n)) ||
+    AllTestify(e) ||
+    (HasSeal(e, g) && (NoNewFencing(e, e->grants[g].holder) ||
+		       OthersTestify(e, e->grants[g].holder)));
+
+  predicate NoMissedFailover{L}(struct vouch_evidence *e) =
+    \forall integer g; 0 <= g < e->grant_count && MayBeLast(e, g) ==>
+      NoMissedSuccessor(e, g);
+
+  predicate Announces{L}(struct vouch_evidence *e, integer i) =
+    e->witnesses.nodes[i].announced != 0 &&
+    !Superseded(e, e->witnesses.nodes[i].announced);
+
+  predicate AnnouncersTestify{L}(struct vouch_evidence *e) =
+    \forall integer i; 0 <= i < e->node_count && Announces(e, i) ==>
+      Testifies(e, i);
 
   // Whichever half of the members received a grant, a witness is among them.
   predicate MeetsEveryHalf{L}(struct vouch_evidence *e) =
@@ -104,9 +148,10 @@
 
   // No epoch that the evidence lacks has acknowledged a commit (P6-S1).
   predicate NoLaterCommit{L}(struct vouch_evidence *e) =
-    (\exists integer i; 0 <= i < e->node_count && SawEveryClaim(e, i)) ||
+    (NoMissedFailover(e) &&
+     \exists integer i; 0 <= i < e->node_count && SawEveryClaim(e, i)) ||
     AllTestify(e) || SoleMember(e) ||
-    (MeetsEveryHalf(e) &&
+    (MeetsEveryHalf(e) && AnnouncersTestify(e) &&
      ((\exists integer k; AsksAtLeast(e, k) && MeetsEveryCommit(e, k)) ||
       (Testifies(e, e->request.candidate) && NoSuccessor(e))));
 
