@@ -83,7 +83,7 @@ static const struct {
 	[EV_LOWER] = { "somebody lowers the expected votes to those that @n sees", 1, 1, 4, 1 },
 	[EV_DEVICE] = { "the quorum device votes for the part of @n", 1, 1, 4, 1 },
 	[EV_POWER_CUT] = { "a power cut hits @n (1 the newest CIB writes are lost, 2 and all of "
-			   "its partition): @v",
+			   "its partition, 4 no other node has received its grant): @v",
 			   1, 4, 1, 1 },
 	[EV_REINSTALL] = { "@n is reinstalled (0 all is gone, 1 the data directory is kept, 2 "
 			   "only the CIB is gone): @v",
@@ -329,7 +329,8 @@ static int power_cut(struct world *world, uint8_t node, uint8_t how)
 {
 	uint8_t hit = (uint8_t)(1u << node), i;
 
-	if (!world->nodes[node].power)
+	if (!world->nodes[node].power ||
+	    ((how & GRANT_IS_MISSED) && !grant_miss(world, node)))
 		return 0;
 	if (how & WHOLE_PARTITION)
 		hit |= world->nodes[node].ring;

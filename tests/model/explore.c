@@ -22,6 +22,7 @@ static void usage(FILE *to)
 		"  --members       ... and those that leave one node out of the members\n"
 		"  --outages       only random histories in which Pacemaker repairs each fault\n"
 		"  --policies      random histories with both policies, and catching up\n"
+		"  --missed-grants members miss each grant that needs no receipt from them\n"
 		"  --seed=N        number of the first history (default 0)\n"
 		"  --replay        only that one, with what happens in it\n"
 		"  --nodes=N --k=K --method=any|first --managed=0|1   instead of drawing them\n"
@@ -93,7 +94,7 @@ static int options_read(int argc, char **argv, struct options *options)
 		{ "votes", 1, 0, 'v' },	    { "members", 0, 0, 'M' },
 		{ "all", 0, 0, 'a' },	    { "quiet", 0, 0, 'q' },
 		{ "truth", 0, 0, 't' },	    { "outages", 0, 0, 'o' },
-		{ "policies", 0, 0, 'P' },
+		{ "policies", 0, 0, 'P' },  { "missed-grants", 0, 0, 'G' },
 		{ "help", 0, 0, 'h' },	    { 0, 0, 0, 0 }
 	};
 	uint64_t value = 0;
@@ -123,6 +124,7 @@ static int options_read(int argc, char **argv, struct options *options)
 		case 'v': ok = votes_of(optarg, &options->votes); break;
 		case 'a': options->all = 1; break;
 		case 'M': options->members = 1; break;
+		case 'G': options->missed_grants = 1; break;
 		case 'P': options->policies = 1; break;
 		case 'o': options->outages = 1; break;
 		case 't': judge_by_truth_alone = 1; break;

@@ -10,6 +10,7 @@
 enum { WALK = 160 };
 
 struct options {
+	int missed_grants;
 	uint64_t decisions, seed;
 	int nodes, k, method, managed, votes, depth, replay, quiet, all, changes,
 		members, outages, policies;

@@ -832,7 +832,6 @@ static int shows_its_wal(evidence_t *e, uint8_t node)
 	if (answered(p))
 		return yes(p->in_recovery) && yes(p->log_exhausted) &&
 		       is_admitted(e, node, p->incarnation) && has_what_was_noted(n) &&
-		       (p == c || p->timeline == p->epoch_timeline) &&
 		       p->epoch != 0 && p->epoch <= c->epoch && p->timeline <= c->timeline;
 	return is_stopped(n) && s->condition == VOUCH_PRESENT &&
 	       is_admitted(e, node, s->incarnation) && s->epoch <= c->epoch &&
@@ -856,10 +855,13 @@ static struct witnesses witnesses_of(evidence_t *e)
 
 	for (i = 0; i < e->node_count; i++) {
 		const struct vouch_node_witness *says = &e->witnesses.nodes[i];
+		const struct vouch_probe *p = &e->nodes[i].probe;
 		uint32_t bit = is_joined(e, i) ? 1u << i : 0;
 
 		found.joined |= bit;
-		found.by_wal |= shows_its_wal(e, i) ? bit : 0;
+		if (shows_its_wal(e, i) && (!answered(p) || p == candidate_of(e) ||
+					    p->timeline == p->epoch_timeline))
+			found.by_wal |= bit;
 		found.intact |= says->generation >= e->witnesses.doubted ? bit : 0;
 		/* What it published may be older than its own promotion. */
 		if (yes(says->journal) && ((found.intact & bit) || is_standby(e, i)))
@@ -921,6 +923,48 @@ static int may_succeed(evidence_t *e)
 	return __builtin_popcount(admitted) != 1 || admitted == 1u << e->request.candidate;
 }
 
+/* Could a failover from this grant, which needs no receipts, have acknowledged a commit? */
+static int may_have_failed_over(evidence_t *e, const struct vouch_grant *from,
+				const struct witnesses *found)
+{
+	uint32_t successors = ((1u << e->node_count) - 1) & ~found->by_either;
+	uint32_t i, silent = 1u << from->holder;
+	int fenced = e->fencing.condition != VOUCH_PRESENT;
+
+	for (i = 0; i < e->grant_count; i++) {
+		const struct vouch_grant *other = &e->grants[i];
+
+		if ((other->epoch > from->epoch && other->outcome == VOUCH_GRANT_DONE) ||
+		    (other->epoch >= from->epoch && other->outcome == VOUCH_GRANT_DISOWNED) ||
+		    (other->epoch == from->epoch && other->outcome == VOUCH_GRANT_VOID &&
+		     from->outcome != VOUCH_GRANT_DONE))
+			return 0;
+	}
+	for (i = 0; i < from->contract.member_count; i++)
+		silent |= 1u << from->contract.members[i];
+	for (i = 0; i < e->node_count; i++)
+		silent &= ~((uint32_t)shows_its_wal(e, (uint8_t)i) << i);
+	for (i = 0; i < e->fencing.count; i++)
+		fenced |= e->fencing.entries[i].node == from->holder &&
+			  !yes(e->fencing.entries[i].in_snapshot);
+	if (e->seal.condition == VOUCH_PRESENT && e->seal.epoch == from->epoch)
+		successors &= fenced ? ~(1u << from->holder) : 0;
+	return from->contract.k > 0 && successors != 0 &&
+	       !((found->uninterrupted & found->intact) >> from->holder & 1) &&
+	       (uint32_t)__builtin_popcount(silent) > from->contract.k;
+}
+
+static int may_have_missed_a_failover(evidence_t *e, const struct witnesses *found)
+{
+	uint32_t i;
+
+	for (i = 0; i < e->grant_count; i++) {
+		if (may_have_failed_over(e, &e->grants[i], found))
+			return 1;
+	}
+	return 0;
+}
+
 /* No epoch that the evidence lacks has acknowledged a commit. */
 static int is_witnessed(evidence_t *e)
 {
@@ -929,7 +973,8 @@ static int is_witnessed(evidence_t *e)
 	const uint32_t self = 1u << e->request.candidate;
 	int majority = 2 * (uint32_t)__builtin_popcount(found.by_either & found.intact) > n;
 
-	return (found.uninterrupted & found.intact) || found.by_either == all ||
+	return ((found.uninterrupted & found.intact) && !may_have_missed_a_failover(e, &found)) ||
+	       found.by_either == all ||
 	       (majority &&
 		(uint32_t)__builtin_popcount(found.by_wal) + least_acknowledgers(e) >= n) ||
 	       (majority && (found.by_either & self) && nobody_else_could_follow(e)) ||

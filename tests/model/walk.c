@@ -107,6 +107,8 @@ int walk(const struct options *options, uint64_t number)
 		}
 		if (options->policies && (faults || beginning == BEGINNINGS))
 			event = policy_next(&world, event, &seed);
+		if (options->missed_grants)
+			event = missed_grant_next(&world, event, &seed);
 
 		if (!event_apply(&world, event))
 			continue;

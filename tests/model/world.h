@@ -308,7 +308,7 @@ enum attempt_step {
 };
 
 struct attempt {
-	uint8_t step, node, grant, by_cluster, unpinned;
+	uint8_t step, node, grant, by_cluster, unpinned, exempt;
 	struct seen seen;
 };
 
@@ -339,6 +339,11 @@ struct world {
 	struct node nodes[NODES];
 	struct attempt attempts[ATTEMPTS];
 	struct configuration saved; /* an operator's copy of the CIB in a file */
+	struct {
+		struct configuration before;
+		uint8_t ring_seq;
+		uint8_t exempt; /* a bit for each node that gave no receipt */
+	} last_claim;
 };
 
 /* world.c */
@@ -544,7 +549,14 @@ enum wrong judge(const struct world *world, const struct seen *seen,
 		 int *permitted);
 /* The first thing that went wrong since it was last cleared. */
 extern enum wrong judge_wrong;
+/* After a permit: a bit for each node whose receipt is not needed. */
+extern uint8_t judge_exempt;
 /* 1: only what is true counts, not what was provable. */
 extern int judge_by_truth_alone;
+
+/* missed_grants.c */
+int grant_miss(struct world *world, uint8_t holder);
+struct event missed_grant_next(const struct world *world, struct event event,
+			       uint64_t *seed);
 
 #endif
