@@ -5,6 +5,7 @@
 #include "evidence/evidence_json.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
+#include "kernel/proof/proof_receipt.h"
 #include "records/events/attempts.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/histories.h"
@@ -69,6 +70,9 @@ enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 		return VOUCH_UNDECIDED;
 	permit->kind = evidence->claim.kind;
 	permit->follows = vouch__epoch_followed(evidence);
+	for (uint8_t i = 0; i < evidence->node_count; i++)
+		if (vouch__may_miss(evidence, i))
+			permit->exempt |= UINT64_C(1) << i;
 	if (history_choose(evidence, permit, error) == VOUCH_OK)
 		return VOUCH_PERMITTED;
 	permit->kind = VOUCH_KIND_UNSTATED;

@@ -20,6 +20,7 @@ struct vouch_permit {
 	struct vouch_history
 		history;       /* of the grant: `present`, or a new one */
 	int is_cib_of_another; /* void grants occupy epoch numbers there */
+	uint64_t exempt; /* members whose receipt is not needed (receipts.h) */
 };
 
 /* Encodes the evidence and decides from that document. Writes nothing. The
@@ -89,6 +90,8 @@ struct vouch_decided {
 	 * goes to the cluster before its epoch is disowned (P6-A1). */
 	uint64_t seal_epoch;
 	uint64_t seal_lsn;
+	/* The final position of each stopped member; 0: there was none. */
+	uint64_t stopped_lsn[VOUCH_NODES_MAX];
 };
 
 void vouch__decided_note(const struct vouch_evidence *evidence,

@@ -8,6 +8,7 @@
 #include "authority/gate.h"
 #include "authority/own_epoch.h"
 #include "authority/promotion.h"
+#include "authority/receipts.h"
 #include "authority/seal.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "explain/phrase.h"
@@ -100,7 +101,8 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	if (!finding)
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);
-	code = finding ? veto_report(it, finding) : VOUCH_OK;
+	code = finding ? veto_report(it, finding)
+		       : vouch__announcement_check(it->context, it->error);
 	free(verdict);
 	return code;
 }
@@ -408,6 +410,7 @@ static enum vouch_error_code permit_get(struct vouch_branching *it,
 	struct vouch_anew_progress *progress = &it->progress;
 
 	VOUCH_TRY(directory_settle(it));
+	VOUCH_TRY(vouch__change_announce(it->context, it->tell, it->error));
 	VOUCH_TRY(vouch__branch_collect(it));
 	VOUCH_TRY(vouch__gate_pass(it->context, &it->evidence, permit,
 				   it->error));
@@ -439,8 +442,11 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 				  it->error));
 	VOUCH_TRY(vouch__gate_claim(context, &permit, &grant,
 				    vouch__branch_soon(), it->error));
-	code = vouch__recheck(context, &decided, vouch__branch_soon(),
-			      it->error);
+	code = vouch__receipts_await(context, permit.exempt,
+				     vouch__branch_soon(), it->error);
+	if (code == VOUCH_OK)
+		code = vouch__recheck(context, &decided, vouch__branch_soon(),
+				      it->error);
 	if (code == VOUCH_OK)
 		code = vouch__words_use(context, it->progress.request_id,
 					vouch__branch_soon(), it->error);

@@ -3,6 +3,7 @@
  */
 #include "authority/own_epoch.h"
 #include "authority/promotion_run.h"
+#include "authority/receipts.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -82,8 +83,11 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 	 */
 	VOUCH_TRY(vouch__gate_claim(run->context, &run->permit, grant,
 				    run->deadline, run->error));
-	code = vouch__recheck(run->context, &run->decided, run->deadline,
-			      run->error);
+	code = vouch__receipts_await(run->context, run->permit.exempt,
+				     run->deadline, run->error);
+	if (code == VOUCH_OK)
+		code = vouch__recheck(run->context, &run->decided,
+				      run->deadline, run->error);
 	run->result->is_old = code != VOUCH_OK;
 	if (code == VOUCH_OK)
 		code = vouch__words_use(run->context, run->result->request_id,

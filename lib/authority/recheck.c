@@ -2,6 +2,7 @@
 #include "authority/gate.h"
 
 #include "records/authority/cluster_records.h"
+#include "records/peers/server_states.h"
 
 /* What is older than the candidate's log is left out of the evidence, disowned or
  * not: the row of a later epoch ends what it matters for. */
@@ -27,6 +28,16 @@ void vouch__decided_note(const struct vouch_evidence *evidence,
 	    evidence->seal.unbroken == VOUCH_YES) {
 		decided->seal_epoch = evidence->seal.epoch;
 		decided->seal_lsn = evidence->seal.record_lsn;
+	}
+	for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
+		const struct vouch_node *node = &evidence->nodes[i];
+
+		decided->stopped_lsn[i] = 0;
+		if (i < evidence->node_count &&
+		    evidence->claim.kind == VOUCH_KIND_PROMOTION &&
+		    node->probe.condition == VOUCH_ABSENT &&
+		    node->stopped.condition == VOUCH_PRESENT)
+			decided->stopped_lsn[i] = node->stopped.end_lsn;
 	}
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
 		if (grant->outcome == VOUCH_GRANT_DISOWNED &&
@@ -102,6 +113,30 @@ static enum vouch_error_code seal_recheck(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
+/* This node's CIB may have lagged at the decision. After the claim, it has every
+ * withdrawal that a member of this ring made before its server started. */
+static enum vouch_error_code stopped_recheck(struct vouch_context *context,
+					     const char *node, uint64_t end_lsn,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
+	struct vouch_stopped stopped = { 0 };
+
+	VOUCH_TRY(context->cluster_ops->notes_observe(context->cluster, deadline,
+						      attributes, error));
+	for (uint32_t i = 0; i < attributes->count; i++)
+		if (strcmp(attributes->by[i].node, node) == 0)
+			vouch__stopped_told(attributes->by[i].text, &stopped);
+	if (stopped.condition == VOUCH_PRESENT && stopped.end_lsn == end_lsn)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_CLUSTER,
+				"%s has withdrawn the final WAL position that "
+				"the decision used (P6-S1); request the "
+				"promotion again",
+				node);
+}
+
 static enum vouch_error_code cluster_recheck(struct vouch_context *context,
 				     const struct vouch_decided *decided,
 				     int after_claim,
@@ -121,6 +156,12 @@ static enum vouch_error_code cluster_recheck(struct vouch_context *context,
 	if (code == VOUCH_OK)
 		code = seal_recheck(context, decided, deadline, error);
 	vouch__context_look_end(context);
+	for (uint32_t i = 0; i < context->config->member_count; i++)
+		if (code == VOUCH_OK && decided->stopped_lsn[i] != 0)
+			code = stopped_recheck(context,
+					       context->config->members[i].name,
+					       decided->stopped_lsn[i], deadline,
+					       error);
 	return code;
 }
 

@@ -2,6 +2,7 @@
 #include "authority/site_handover.h"
 
 #include "authority/gate.h"
+#include "authority/receipts.h"
 #include "common/config.h"
 #include "engines/postgresql/replication/replication.h"
 #include "kernel/decide.h"
@@ -343,6 +344,8 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 	if (is_vetoed_for(it, VOUCH_R_SITE_RECORD_MISSING) ||
 	    is_vetoed_for(it, VOUCH_R_SITE_UNSURE))
 		code = error->code = VOUCH_E_NOT_FOUND;
+	if (code == VOUCH_OK)
+		code = vouch__change_announce(context, NULL, error);
 	if (code == VOUCH_OK)
 		code = claim_pass(it);
 	if (code == VOUCH_OK)

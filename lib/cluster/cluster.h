@@ -100,6 +100,8 @@ struct vouch_cluster_node {
 	 * it. */
 	int promotion_failed;
 	struct vouch_degraded degraded;
+	/* A node runs Pacemaker before it is online. */
+	enum vouch_answer runs_pacemaker;
 };
 
 /* So the request begins of a grant to another site (records/sites/sites.h). */
@@ -391,6 +393,11 @@ struct vouch_cluster_ops {
 					     struct vouch_deadline,
 					     const struct vouch_cluster_grant *,
 					     struct vouch_error *);
+	/* Succeeds if that node's own CIB has all that this node's CIB has now. */
+	enum vouch_error_code (*copy_confirm)(struct vouch_cluster *,
+					      struct vouch_deadline,
+					      const char *node,
+					      struct vouch_error *);
 	/* Records these grants as they are, all or none, in one update that also
 	 * checks their conditions: VOUCH_E_CONFLICT. */
 	enum vouch_error_code (*grants_create)(struct vouch_cluster *,

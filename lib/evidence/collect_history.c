@@ -190,6 +190,8 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 		if (strcmp(evidence->nodes[i].name, last->holder) == 0)
 			witness->holder = i;
 	}
+	vouch__announcement_add(collection->config, &testimony->announcement,
+				evidence->witnesses.nodes);
 }
 
 /* A member that is in another history is no witness of this one. */

@@ -6,6 +6,7 @@
  * publish something in the cluster. Once a minute it also queries the other
  * members, and has a background action record the fencing history.
  */
+#include "records/peers/announcement.h"
 #include "resource/agent.h"
 #include "resource/crash.h"
 #include "resource/monitor_result.h"
@@ -569,6 +570,27 @@ static enum ocf_exitcode unlowered_tell(const struct agent *agent,
 		       : agent_goes_on_unseen();
 }
 
+/* Gives this node's receipt for an announced change (authority/receipts.h).
+ * With two members, the announcing node's own disk is enough. */
+static void announcement_confirm(struct agent *agent)
+{
+	struct vouch_context context = { .progress = agent_log };
+	struct vouch_error error = { 0 };
+	enum vouch_error_code code;
+
+	if (agent->config.member_count <= 2 || agent_is_unmanaged(agent) ||
+	    vouch__state_is_there(&agent->config, VOUCH_FILE_SEEN) != VOUCH_YES)
+		return;
+	code = agent_context_open(agent, &context, &error);
+	if (code == VOUCH_OK)
+		code = vouch__announcement_store(&context, &error);
+	if (code == VOUCH_OK)
+		vouch__peer_positions_tell(&context, agent->deadline);
+	else if (code != VOUCH_E_NOT_FOUND)
+		agent_log(error.text);
+	vouch__context_close(&context);
+}
+
 /* An unusable state directory is no failure of the server, and no restart would
  * fix it. */
 enum ocf_exitcode agent_monitor(struct agent *agent)
@@ -582,6 +604,8 @@ enum ocf_exitcode agent_monitor(struct agent *agent)
 	if (root_leave(agent, &error) != VOUCH_OK)
 		return unlowered_tell(agent, &error);
 	found = server_look(agent, &local);
+	if (agent_is_probe())
+		announcement_confirm(agent);
 	agent_policy_look(agent, &local);
 	if (found != PCMK_OCF_NOT_RUNNING && !agent_is_probe())
 		agent_site_tend(agent);

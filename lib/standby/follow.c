@@ -179,6 +179,8 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 	VOUCH_TRY(cluster_read(context, deadline, grants, &sighted.count,
 			       history, notes, error));
 	code = holder_remember(context, &sighted, history, deadline, error);
+	if (sighted.probed && sighted.holder_is_seen)
+		vouch__announcement_expire(context, sighted.probed->epoch);
 	if (vouch__testimony_note(context, &sighted, deadline))
 		vouch__peer_positions_tell(context, deadline);
 	vouch__grant_keep(context, grants, sighted.count, deadline);

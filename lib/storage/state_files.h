@@ -85,6 +85,10 @@
 	  "when there is a new candidate")                                     \
 	X(SEEN, "seen", 1, "the monitor", "every decision",                    \
 	  "which version of the CIB is known to be complete", "never")         \
+	X(ANNOUNCEMENT, "announcement", 1, "a probe",                          \
+	  "every decision, also on other nodes",                               \
+	  "which node has announced a change that needs receipts",             \
+	  "after the next promotion")                                          \
 	X(NOTED, "noted", 1, "the monitor",                                    \
 	  "every decision, also on other nodes",                               \
 	  "the last observed WAL positions of the other members", "never")     \

@@ -157,7 +157,7 @@ def older_cib_after_leave(report):
             pacemaker_stop(it, node)
         done = it.on("n1", "vouch", "--quiet", "--yes", "leave", check=False, timeout=300)
         report.check("leave: it is refused while two of three members only vote", done.returncode != 0 and
-                     "runs Corosync without Pacemaker" in done.stderr, done.stderr)
+                     "Start Pacemaker on n2" in " ".join(done.stderr.split()), done.stderr)
         for node in ("n2", "n3"):
             pacemaker_start(it, node)
         all_ready(it)

@@ -4,7 +4,9 @@
 drop large packets, so the node stays a member of Corosync but receives no grant. Then the primary loses power.
 No acknowledged commit may be lost. A failed promotion, a fenced standby and a veto are all correct.
 
-usage: test_receipts.py [policy] [command]"""
+The same must hold for a switchover with k=0, whose grant the former primary misses.
+
+usage: test_receipts.py [policy] [command] [switchover]"""
 import contextlib
 import os
 import sys
@@ -16,6 +18,7 @@ import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from policies import NODES, Pair, other  # noqa: E402
 from test_kill_at_each_step import STEPS  # noqa: E402
+from test_witnesses import roles  # noqa: E402
 from vouchlab import machine, verify  # noqa: E402
 from vouchlab.lab import Lab  # noqa: E402
 from vouchlab.system import wait_for  # noqa: E402
@@ -29,18 +32,22 @@ COROSYNC = "\n".join([
 CHANCE_S = 60
 
 
+def settle(two):
+    two.idle(roles(two.it)[0])
+
+
 @contextlib.contextmanager
-def primary_on_dc(stage):
+def pair(stage, *options, primary_is_dc=True):
     with tempfile.NamedTemporaryFile("w") as file:
         file.write(COROSYNC)
         file.flush()
-        with lab("rcpt", "--nodes", "2", "--frugal", "--corosync-conf", file.name, stage=stage) as it:
+        with lab("rcpt", "--nodes", "2", "--frugal", "--corosync-conf", file.name, *options, stage=stage) as it:
             two, dc = Pair(it), it.state()["coordinator"]
-            two.whole()
-            if two.primary() != dc:
-                two.idle(dc)
-                it.on(dc, "vouch", "--yes", "switchover", dc, timeout=150)
-                two.whole()
+            wanted = dc if primary_is_dc else other(dc)
+            settle(two)
+            if two.primary() != wanted:
+                it.on(dc, "vouch", "--yes", "switchover", wanted, timeout=150)
+                settle(two)
             yield two
 
 
@@ -60,8 +67,14 @@ def lower_unnoticed(two, primary, how):
         two.until("the standby is stopped", lambda: it.streaming(primary) == 0)
         two.idle(primary)
         it.on(primary, "sh", "-c", "setsid -f vouch --yes contract set --k=0 --reason=maintenance >/tmp/lower 2>&1")
-    two.until("the promotion that lowers the contract is approved", lambda: stops.stopped(it, [primary]))
+    promote_unnoticed(two, primary)
+
+
+def promote_unnoticed(two, primary):
+    it, standby = two.it, other(primary)
+    two.until("the promotion is approved", lambda: stops.stopped(it, [primary]))
     it.run("drop", standby, "--direction", "in", "--larger-than", "600")
+    it.run("drop", standby, "--port", "5432", "--peer", primary)
     before = acknowledged(it)
     stops.disarm(it, primary)
     stops.go_on(it, primary)
@@ -90,14 +103,21 @@ def bring_back(two, standby):
 
 
 def missed_grant(report, how):
-    with primary_on_dc(stops.stage_with_stops("receipts-" + how)) as two:
+    moves = how == "switchover"
+    with pair(stops.stage_with_stops("receipts-" + how), "--sync-k", "0" if moves else "1", primary_is_dc=not moves) as two:
         it, primary = two.it, two.primary()
         if how == "policy":
             two.choose("without_standby", "continue")
             two.choose("rejoin", "automatic")
         it.run("workload", "start", "--clients", "1", "--rate", "10")
         two.until("the client commits", lambda: acknowledged(it))
-        lower_unnoticed(two, primary, how)
+        if moves:
+            primary = other(primary)
+            stops.arm(it, primary, STEPS["approved"])
+            it.on(primary, "sh", "-c", "setsid -f vouch --yes switchover %s >/tmp/move 2>&1" % primary)
+            promote_unnoticed(two, primary)
+        else:
+            lower_unnoticed(two, primary, how)
         it.run("power", "off", primary)
         it.run("heal")
         if is_promoted_alone(two, other(primary)):
@@ -108,9 +128,9 @@ def missed_grant(report, how):
         it.run("workload", "stop")
         # A policy may be restarting the primary. Exit status 3 means that nothing could be compared.
         done = two.until("the commits are compared", lambda: (run := it.run("verify", check=False)).returncode != 3 and run)
-        report.check("by %s: no acknowledged commit is lost when the standby misses the lowered contract" % how,
+        report.check("by %s: no acknowledged commit is lost when the standby misses the grant" % how,
                      done.returncode == 0, done.stdout + done.stderr)
 
 
 if __name__ == "__main__":
-    sys.exit(main({how: lambda report, how=how: missed_grant(report, how) for how in ("policy", "command")}))
+    sys.exit(main({how: lambda report, how=how: missed_grant(report, how) for how in ("policy", "command", "switchover")}))

@@ -316,6 +316,10 @@ def minority(report):
         it.wait_for(primary + " has quorum alone", lambda: it.on(primary, "corosync-quorumtool", "-e", "1"))
         it.wait_for("both were fenced", lambda: "OFFLINE: [ %s ]" % " ".join(others) in it.on(primary, "crm_mon", "-1").stdout)
         it.wait_for("the standbys are given up", lambda: it.sql(primary, "select count(*) from pg_stat_replication") == "0")
+        done = it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", "--reason=alone", check=False, timeout=150)
+        report.check("minority: the contract is not lowered while a majority could miss that (P6-S1)",
+                     done.returncode != 0 and "vouch assert-down " + others[0] in done.stderr, done.stdout + done.stderr)
+        it.on(primary, "vouch", "--yes", "assert-down", others[0], "--reason=unplugged")
         it.contract_set(primary, "--k=0", "--reason=alone")
         said = " ".join(it.on(primary, "vouch", "status").stdout.split())
         report.check("minority: status warns", warning in said, said)

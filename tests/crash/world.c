@@ -443,6 +443,7 @@ static enum vouch_error_code nodes_observe(struct vouch_cluster *cluster,
 		nodes[i].cluster_id = i + 1;
 		nodes[i].node_class = VOUCH_CLASS_MEMBER;
 		nodes[i].online = i == 0 ? VOUCH_NO : VOUCH_YES;
+		nodes[i].runs_pacemaker = nodes[i].online;
 		nodes[i].unclean = VOUCH_NO;
 		nodes[i].ever_seen = VOUCH_YES;
 		nodes[i].operations.condition = VOUCH_PRESENT;
@@ -452,6 +453,17 @@ static enum vouch_error_code nodes_observe(struct vouch_cluster *cluster,
 	}
 	*count = 3;
 	return VOUCH_OK;
+}
+
+static enum vouch_error_code copy_confirm(struct vouch_cluster *cluster,
+					  struct vouch_deadline deadline,
+					  const char *node,
+					  struct vouch_error *error)
+{
+	(void)cluster;
+	(void)deadline;
+	(void)node;
+	return fails() ? no_answer(error, VOUCH_E_CLUSTER) : VOUCH_OK;
 }
 
 static enum vouch_error_code fencing_observe(struct vouch_cluster *cluster,
@@ -609,6 +621,7 @@ void world_context(struct vouch_context *context,
 		.fencing_observe = fencing_observe,
 		.grants_observe = grants_observe,
 		.grant_claim = grant_claim,
+		.copy_confirm = copy_confirm,
 		.grant_close = grant_close,
 		.seal_observe = seal_observe,
 		.seal_record = seal_record,

@@ -182,6 +182,7 @@ static const struct vouch_cluster_ops ops = {
 	.grants_observe = vouch__pacemaker_grants,
 	.generation_seen = vouch__pacemaker_generation,
 	.grant_claim = vouch__pacemaker_grant_claim,
+	.copy_confirm = vouch__pacemaker_copy_confirm,
 	.grants_create = vouch__pacemaker_grants_create,
 	.site_request_settle = vouch__pacemaker_site_request,
 	.grant_close = vouch__pacemaker_grant_close,

@@ -168,8 +168,8 @@ static enum vouch_error_code standbys_await(struct contract_setting *it)
 	return code;
 }
 
-/* An online node has the records of all grants from the CIB. A node that is
- * off gets them before it can be promoted (rules 220 and 240). A node that
+/* An online node gives a receipt for the new grant. A node that is
+ * off gets the grant before it can be promoted (rules 220 and 240). A node that
  * runs Corosync without Pacemaker does neither. */
 static int hears_of_it(const struct vouch_cluster_node *node)
 {

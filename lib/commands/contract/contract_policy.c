@@ -5,6 +5,7 @@
  * announces the change. The restart terminates the sessions whose commits were
  * blocked, so none of those commits is acknowledged.
  */
+#include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
 #include "commands/policies.h"
 #include "engines/postgresql/replication/policy_queries.h"
@@ -136,6 +137,7 @@ static enum vouch_error_code step_take(struct contract_setting *it,
 		code = releases_check(it);
 	vouch__context_look_end(&it->context);
 	VOUCH_TRY(code);
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(operator_check(it, it->look.contract.epoch));
 	VOUCH_TRY(vouch__policy_request(&it->context, &step, 0, &it->error));
 	VOUCH_TRY(

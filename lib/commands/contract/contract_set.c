@@ -10,6 +10,7 @@
  * announces the contract to nodes that never receive the record. If the command
  * is killed, the old contract applies, or both do, or the new one does.
  */
+#include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
 #include "common/json.h"
 #include "engines/postgresql/promotion/promotion.h"
@@ -176,6 +177,10 @@ static enum vouch_error_code announce(void *state)
 	struct contract_setting *it = state;
 	struct vouch_contract_change change;
 
+	/* Otherwise the standbys store the announcement in their WAL. */
+	if (vouch__change_is_alone(&it->facts))
+		VOUCH_TRY(vouch__change_announce(
+			&it->context, it->call->progress, &it->error));
 	vouch__call_changed(it->call,
 			    "The change of the contract is announced, but "
 			    "not complete.");
@@ -317,6 +322,10 @@ static enum vouch_error_code prepare(void *state)
 				 it->config->node, &it->error);
 	int left_ms;
 
+	if (code == VOUCH_OK)
+		code = vouch__receipts_check(&it->context, &it->error);
+	if (code == VOUCH_OK && vouch__change_is_alone(&it->facts))
+		code = vouch__announcement_check(&it->context, &it->error);
 	if (code == VOUCH_OK)
 		code = record_await(it);
 	if (code != VOUCH_OK)

@@ -3,6 +3,7 @@
  * may leave, and whether it continues as the primary (P6-A1, P6-S1). */
 #include "commands/leave/leave_run.h"
 
+#include "authority/receipts.h"
 #include "commands/members.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
@@ -228,32 +229,6 @@ leave_nodes_read(struct leave *it,
 		count, &it->error);
 }
 
-/* As in rule 710, a majority that has missed the removal would promote a
- * standby. */
-static enum vouch_error_code
-voters_check(struct leave *it, const struct vouch_cluster_node *nodes,
-	     uint32_t count)
-{
-	const char *voter = NULL;
-	uint32_t online = 0;
-
-	for (uint32_t i = 0; i < count; i++) {
-		if (!vouch__config_member(it->config, nodes[i].name))
-			continue;
-		online += nodes[i].online == VOUCH_YES;
-		if (nodes[i].online == VOUCH_UNKNOWN)
-			voter = nodes[i].name;
-	}
-	if (!voter || 2 * online >= it->config->member_count)
-		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
-		"%s runs Corosync without Pacemaker, so a standby could later "
-		"be promoted as a second primary (P6-A1). Start Pacemaker on "
-		"%s",
-		voter, voter);
-}
-
 /* The primary is stopped only if Pacemaker can stop all other servers. */
 static enum vouch_error_code stop_check(struct leave *it)
 {
@@ -292,7 +267,8 @@ static enum vouch_error_code stop_check(struct leave *it)
 				"--resource %s",
 				nodes[i].name, it->config->name);
 	}
-	return voters_check(it, nodes, count);
+	VOUCH_TRY(vouch__announcement_check(&it->context, &it->error));
+	return vouch__receipts_check(&it->context, &it->error);
 }
 
 /* --- the plan --- */

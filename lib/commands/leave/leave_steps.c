@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "authority/own_epoch.h"
+#include "authority/receipts.h"
 #include "commands/members.h"
 #include "common/file_system.h"
 #include "common/privilege.h"
@@ -135,6 +136,8 @@ static enum vouch_error_code resource_stop(void *state)
 	struct leave *it = state;
 	enum vouch_error_code code;
 
+	VOUCH_TRY(vouch__change_announce(&it->context, it->call->progress,
+					 &it->error));
 	VOUCH_TRY(run_set(it, 0, &it->error));
 	VOUCH_TRY(stop_await(it));
 	VOUCH_TRY(leave_look(it));
@@ -173,6 +176,10 @@ static enum vouch_error_code resource_remove(void *state)
 
 	VOUCH_TRY(it->context.cluster_ops->removal->resource_remove(
 		it->context.cluster, it->deadline, &it->error));
+	/* A member that misses the removal could promote its standby. */
+	if (it->restarts)
+		VOUCH_TRY(vouch__receipts_await(&it->context, VOUCH_NO_MEMBERS,
+						it->deadline, &it->error));
 	/* Pacemaker stops what still runs of a resource that is gone. */
 	return it->restarts ? stop_await(it) : VOUCH_OK;
 }

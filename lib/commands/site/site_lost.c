@@ -6,6 +6,7 @@
  */
 #include <sys/random.h>
 
+#include "authority/receipts.h"
 #include "commands/data_loss.h"
 #include "commands/members.h"
 #include "commands/site/site.h"
@@ -272,6 +273,8 @@ static enum vouch_error_code confirmation_apply(struct site_run *it,
 {
 	char text[2 * VOUCH_TEXT_SIZE];
 
+	VOUCH_TRY(vouch__change_announce(&it->context, it->call->progress,
+					 &it->error));
 	VOUCH_TRY(recheck(it, loss));
 	branch.id = strtoull(loss->id, NULL, 16) & VOUCH_SITE_ID_MASK;
 	VOUCH_TRY(claim(it, &branch, 0));
@@ -366,6 +369,7 @@ static enum vouch_error_code preview(struct site_run *it)
 		vouch__site_confirm(&it->view.facts, VOUCH_SITE_ID_MASK);
 
 	VOUCH_TRY(claim(it, &branch, 0));
+	VOUCH_TRY(vouch__announcement_check(&it->context, &it->error));
 	return site_follows(&it->view)
 		       ? cluster_is_acting(&it->context, site_soon(),
 					   &it->error)

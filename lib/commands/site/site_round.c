@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "authority/contract.h"
+#include "authority/receipts.h"
 #include "commands/members.h"
 #include "commands/site/site.h"
 #include "common/crc32c.h"
@@ -672,6 +673,8 @@ enum vouch_error_code site_leave(struct site_run *it, const char *request)
 	VOUCH_TRY(VOUCH_BUILD(leaving.request, &it->error, "%s", request));
 	VOUCH_TRY(vouch__site_cede_ask(&it->context, &it->view.facts,
 				       site_soon(), &it->error));
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__change_announce(&it->context, NULL, &it->error));
 	VOUCH_TRY(vouch__site_leaving_write(it->config, &leaving, &it->error));
 	site_log("demoting this primary, so that the other site can take over");
 	vouch__score_bar(&it->context, site_soon());
@@ -741,6 +744,9 @@ enum vouch_error_code site_hold(struct site_run *it)
 			it->again_ms = WISH_MS;
 		return VOUCH_OK;
 	}
+	if (step != VOUCH_MOVE_DEMOTE)
+		VOUCH_TRY(
+			vouch__change_announce(&it->context, NULL, &it->error));
 	code = step == VOUCH_MOVE_DEMOTE
 		       ? site_leave(it, VOUCH_CEDED_BY_MOVE)
 		       : vouch__site_cede(&it->context, &it->view.facts,

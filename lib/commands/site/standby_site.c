@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A round at the standby site: it leads this node's standby, offers this site's
  * seal, and takes over with the seal of the other site. */
+#include "authority/receipts.h"
 #include "commands/members.h"
 #include "commands/site/site.h"
 #include "engines/postgresql/replication/replication.h"
@@ -312,16 +313,19 @@ static void cession_keep(struct site_run *it)
 
 /* A claim that was cut off may yet be lost with its part of the cluster. Made
  * once more, it stands against any other copy of the configuration, and in the
- * journal it outlasts a pushed CIB. Only then may the other site hear of it
- * (P6-A1). */
+ * journal it outlasts a pushed CIB. The other site may hear of it only then,
+ * and after the members' receipts (P6-A1). */
 static enum vouch_error_code cession_confirm(struct site_run *it)
 {
 	const uint64_t epoch = it->view.standing.last.epoch;
 
 	VOUCH_TRY(vouch__records_follow(
 		it->context.journal, &it->view.standing.last, 1, &it->error));
-	VOUCH_TRY(it->view.seen.confirmed == epoch ? VOUCH_OK
-						   : cession_put_back(it));
+	if (it->view.seen.confirmed == epoch)
+		return VOUCH_OK;
+	VOUCH_TRY(cession_put_back(it));
+	VOUCH_TRY(vouch__receipts_await(&it->context, VOUCH_NO_MEMBERS,
+					site_soon(), &it->error));
 	it->view.seen.confirmed = epoch;
 	return VOUCH_OK;
 }

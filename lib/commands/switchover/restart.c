@@ -13,6 +13,7 @@
  * CIB. If the command is killed at any point, it can be repeated.
  */
 #include "authority/contract.h"
+#include "authority/receipts.h"
 #include "commands/commands.h"
 #include "commands/members.h"
 #include "commands/steps.h"
@@ -575,6 +576,7 @@ static enum vouch_error_code in_place_restart(struct restart *it)
 			"a lowered setting must take effect on the primary "
 			"first, so %s is restarted in place",
 			name_of(it, it->primary));
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   name_of(it, it->primary), &it->error));
 	VOUCH_TRY(server_restart(it, it->primary));

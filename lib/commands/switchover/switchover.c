@@ -8,6 +8,7 @@
  * has the former primary promoted again. If the command is killed, the request
  * expires by itself, and the command can be repeated.
  */
+#include "authority/receipts.h"
 #include "commands/commands.h"
 #include "commands/members.h"
 #include "commands/steps.h"
@@ -240,6 +241,7 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 					"stopped. To see how to fix this, run: "
 					"vouch doctor",
 					it->from);
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   it->to, &it->error));
 	/* The simulation would only show an earlier veto, which may still end.

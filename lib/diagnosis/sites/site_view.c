@@ -183,50 +183,83 @@ static void doubt_read(struct vouch_context *context, struct site_view *view)
 		view->doubted = generation.doubted;
 }
 
-static struct vouch_node_witness witness_of(const struct vouch_testimony *told)
+/* The arrays are in the order of the site's members. */
+struct testimonies {
+	uint8_t is_online[VOUCH_NODES_MAX];
+	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
+};
+
+static void testimony_add(const struct vouch_config *config, const char *node,
+			  const struct vouch_testimony *testimony,
+			  struct testimonies *all)
 {
-	return (struct vouch_node_witness){
-		.journal = told->journal,
-		.uninterrupted = told->uninterrupted,
-		.epoch = vouch__granted_epoch(told->grants, told->count,
-					      VOUCH_GRANTED_STANDING)
-	};
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		if (strcmp(config->members[i].name, node) != 0)
+			continue;
+		all->is_online[i] = 1;
+		all->nodes[i].journal = testimony->journal;
+		all->nodes[i].uninterrupted = testimony->uninterrupted;
+		all->nodes[i].epoch = vouch__granted_epoch(
+			testimony->grants, testimony->count,
+			VOUCH_GRANTED_STANDING);
+	}
+	vouch__announcement_add(config, &testimony->announcement, all->nodes);
 }
 
-/* Reads what the online members testify, and returns their number. This node
- * comes first. If it is an uninterrupted witness, no other node is needed. */
-static uint32_t witnesses_read(struct vouch_context *context,
-			       struct vouch_deadline deadline,
-			       struct vouch_node_witness told[VOUCH_NODES_MAX])
+/* Reads what the online members testify. Returns true if this node is an
+ * uninterrupted witness, which needs no other node. */
+static int witnesses_read(struct vouch_context *context,
+			  struct vouch_deadline deadline,
+			  struct testimonies *all)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
 	VOUCH_LOCAL(struct vouch_notes_told, notes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	uint32_t count = VOUCH_NODES_MAX, online = 1;
+	const struct vouch_config *config = context->config;
+	uint32_t count = VOUCH_NODES_MAX;
 
 	/* Whatever cannot be read testifies to nothing. */
 	if (!context->cluster ||
 	    vouch__testimony_full(context, deadline, testimony,
 				  VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	told[0] = witness_of(testimony);
-	if (told[0].uninterrupted == VOUCH_YES ||
-	    context->cluster_ops->nodes_observe(context->cluster, deadline,
+	testimony_add(config, config->node, testimony, all);
+	if (testimony->uninterrupted == VOUCH_YES)
+		return 1;
+	if (context->cluster_ops->nodes_observe(context->cluster, deadline,
 						nodes, &count,
 						VOUCH_IGNORED) != VOUCH_OK ||
 	    context->cluster_ops->notes_observe(context->cluster, deadline,
 						notes,
 						VOUCH_IGNORED) != VOUCH_OK)
-		return online;
+		return 0;
 	VOUCH_EACH (node, nodes, count) {
 		if (node->online != VOUCH_YES ||
-		    strcmp(node->name, context->config->node) == 0 ||
-		    !vouch__config_member(context->config, node->name))
+		    strcmp(node->name, config->node) == 0 ||
+		    !vouch__config_member(config, node->name))
 			continue;
 		vouch__testimony_of(notes, node->name, testimony);
-		told[online++] = witness_of(testimony);
+		testimony_add(config, node->name, testimony, all);
 	}
-	return online;
+	return 0;
+}
+
+static void witnesses_count(const struct testimonies *all,
+			    struct site_view *view)
+{
+	const uint64_t epoch = view->standing.epoch;
+
+	memset(&view->witnesses, 0, sizeof(view->witnesses));
+	for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
+		const struct vouch_node_witness *node = &all->nodes[i];
+		const uint32_t before = view->witnesses.count;
+
+		if (all->is_online[i])
+			vouch__site_witness_add(&view->witnesses, node, epoch);
+		if (view->witnesses.count == before && node->announced != 0 &&
+		    node->announced >= epoch)
+			view->witnesses.announcers++;
+	}
 }
 
 /* The witnesses come first: the CIB must be no older than their testimony. */
@@ -235,16 +268,13 @@ enum vouch_error_code site_view_finish(struct vouch_context *context,
 				       struct site_view *view,
 				       struct vouch_error *error)
 {
-	struct vouch_node_witness told[VOUCH_NODES_MAX] = { 0 };
-	const uint32_t online = witnesses_read(context, deadline, told);
+	struct testimonies all = { 0 };
+	const int is_witness = witnesses_read(context, deadline, &all);
 	const enum vouch_error_code code =
 		vouch__site_standing(context, deadline, &view->standing, error);
 
-	view->is_witness = told[0].uninterrupted == VOUCH_YES;
-	memset(&view->witnesses, 0, sizeof(view->witnesses));
-	for (uint32_t i = 0; i < online; i++)
-		vouch__site_witness_add(&view->witnesses, &told[i],
-					view->standing.epoch);
+	view->is_witness = is_witness;
+	witnesses_count(&all, view);
 	doubt_read(context, view);
 	site_view_facts(view);
 	return code;

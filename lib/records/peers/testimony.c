@@ -108,6 +108,8 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 							     VOUCH_GRANTED_AT_ALL)
 			? VOUCH_YES
 			: VOUCH_NO;
+	testimony->stores_announcements = 1;
+	vouch__announcement_load(context->config, &testimony->announcement);
 	testimony->told = 1;
 	return VOUCH_OK;
 }
@@ -377,15 +379,25 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		json_object_put(grants);
 	if (code == VOUCH_OK && testimony->journal != VOUCH_UNKNOWN)
 		code = vouch__shape_put(&witness_shape, testimony, granted);
+	if (code == VOUCH_OK && testimony->stores_announcements)
+		code = vouch__json_put(granted, "announcement",
+				       vouch__shape_json(&vouch__announcement_shape,
+							 &testimony->announcement));
 	return vouch__json_put_whole(notes, "granted", granted, code);
 }
 
 static int granted_read(struct json_object *granted,
 			struct vouch_testimony *testimony)
 {
-	struct json_object *grants;
+	struct json_object *grants, *announcement;
 	size_t count;
 
+	testimony->stores_announcements =
+		json_object_object_get_ex(granted, "announcement", &announcement);
+	if (testimony->stores_announcements &&
+	    vouch__shape_get(&vouch__announcement_shape, announcement,
+			     &testimony->announcement, NULL) != VOUCH_OK)
+		return 0;
 	/* An earlier release has neither field. */
 	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
 		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;

@@ -18,6 +18,7 @@
 #define VOUCH_RECORDS_PEERS_TESTIMONY_H
 
 #include "records/context.h"
+#include "records/peers/announcement.h"
 
 enum { VOUCH_TESTIMONY_GRANTS = 4 };
 
@@ -28,6 +29,8 @@ struct vouch_testimony {
 	struct vouch_cluster_grant grants[VOUCH_TESTIMONY_GRANTS];
 	/* As in struct vouch_node_witness. An earlier release reports neither. */
 	enum vouch_answer journal, uninterrupted;
+	int stores_announcements; /* 0: an earlier release */
+	struct vouch_announcement announcement;
 };
 
 /* What was read from the cluster at one moment. */
@@ -71,7 +74,7 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 				  const struct vouch_notes_told *told,
 				  uint8_t earlier[VOUCH_NODES_MAX]);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted"}}. */
+ * "journal", "uninterrupted", "announcement"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);

@@ -181,7 +181,7 @@ static void condition_fill(const struct reading *reading,
 		vouch__xml_first(reading->cib, "status"), "node_state", id);
 
 	if (!state) {
-		node->online = VOUCH_NO;
+		node->online = node->runs_pacemaker = VOUCH_NO;
 		node->unclean = unseen_is_unclean(reading->cib);
 		return;
 	}
@@ -198,6 +198,9 @@ static void condition_fill(const struct reading *reading,
 	if (node->node_class != VOUCH_CLASS_MEMBER)
 		return;
 	node->online = online_of(state);
+	node->runs_pacemaker = in_cluster(state) == VOUCH_NO
+				       ? VOUCH_NO
+				       : has_controller(state);
 	node->unclean = unclean_of(reading->cib, state);
 	if (node->online != VOUCH_YES &&
 	    vouch__cib_is_active_there(reading->cib, state, reading->resource,

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * These functions wait until no member can act without a record (P6-S1).
+ *
+ * A member whose Pacemaker keeps running needs the record in its own CIB. After
+ * a restart it needs a majority of witnesses (rule 700), so half of the members
+ * must have the record's announcement on disk. kernel/receipt.c decides on
+ * both. Without a cluster manager there is no CIB, and each function succeeds.
+ */
+#ifndef VOUCH_AUTHORITY_RECEIPTS_H
+#define VOUCH_AUTHORITY_RECEIPTS_H
+
+#include "records/context.h"
+
+/* A set of members has a bit for each, in the order of the configuration. */
+#define VOUCH_NO_MEMBERS UINT64_C(0)
+
+/* Waits until each running member has all that this node's CIB has now, except
+ * the members in `exempt`. It leaves half of the time to the caller. A missing
+ * receipt is VOUCH_E_BUSY. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__receipts_await(struct vouch_context *context, uint64_t exempt,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
+
+/* Checks that the members give receipts now. A command calls this before it
+ * stops a healthy primary, because the next promotion needs them. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__receipts_check(struct vouch_context *context, struct vouch_error *error);
+
+/* Checks that enough members are online for vouch__change_announce(). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__announcement_check(struct vouch_context *context,
+			  struct vouch_error *error);
+
+/* Announces a change of this node (records/peers/announcement.h), and waits for
+ * the receipts. Pacemaker runs a probe on the other members for that, so an
+ * action of the agent must not call this function. `report` may be NULL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__change_announce(struct vouch_context *context, vouch_tell *report,
+		       struct vouch_error *error);
+
+#endif
