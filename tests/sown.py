@@ -315,6 +315,15 @@ OF_POLICIES: dict[str, tuple[int, list[Change]]] = {
 }
 EXPLORED.update({name: changes for name, (_, changes) in OF_POLICIES.items()})
 
+# The same while members miss each grant that needs no receipt.
+OF_RECEIPTS: dict[str, tuple[int, list[Change]]] = {
+    "a lower k needs no receipts": (2, [("receipt.c", "return k <= offered->k &&", "return")]),
+    "a switchover needs no receipts": (2, [("receipt.c", "!vouch__has_seal(evidence, grant) &&", "")]),
+    "the former primary gives no receipt": (3, [("receipt.c", "return evidence->grants[grant].holder != node &&", "return")]),
+    "an uninterrupted witness misses no failover": (3, [("witness.c", " && misses_no_failover(evidence)", "")]),
+}
+EXPLORED.update({name: changes for name, (_, changes) in OF_RECEIPTS.items()})
+
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {
     "announced-contract-ignored": ("binds_after", "what was announced after the contract in force does not bind", [
