@@ -40,6 +40,7 @@ static const struct {
 	{ "tidy", agent_tidy },
 	{ "tell", agent_tell },
 	{ "watch", agent_watch },
+	{ "watch-clocks", agent_watch_clocks },
 	{ "watch-degraded", agent_watch_degraded },
 	{ "unkeep", agent_unkeep },
 	{ "await-permit", agent_await_permit },

@@ -7,6 +7,7 @@
 #include "api/database.h"
 #include "authority/contract.h"
 #include "evidence/collect.h"
+#include "standby/disconnect.h"
 #include "standby/standby.h"
 #include "authority/promotion.h"
 #include "records/authority/marker.h"
@@ -59,6 +60,8 @@ static enum vouch_decision decision_get(const struct agent *agent,
 	enum vouch_decision decision;
 
 	vouch__collect_ahead(context, agent->deadline);
+	if (agent->config.member_count == 2)
+		vouch__candidate_disconnect(context, agent->deadline);
 	code = vouch_promote(&database, NULL, &document, error);
 	vouch__collect_ahead_end(context);
 	decision = vouch__result_read(document, result);

@@ -237,7 +237,8 @@ static int is_early(struct vouch_promotion *run, enum vouch_decision decision,
 		*why = run->error->text;
 		return 1;
 	}
-	*why = "this standby is still replaying WAL, so the check is repeated";
+	*why = "this standby is still replaying WAL, or another standby has yet "
+	       "to disconnect, so the check is repeated";
 	return decision == VOUCH_VETOED &&
 	       vouch__veto_leads(run->result->verdict, VOUCH_NEXT_WAIT) ==
 		       VOUCH_LEADS_THERE;
@@ -552,7 +553,9 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 		vouch__lock_release(lock);
 		return decision;
 	}
+	context->is_promoting = 1;
 	decision = attempt_run(&run, attempt);
+	context->is_promoting = 0;
 	context->engine->claim_release(run.claim);
 	vouch__lock_release(lock);
 	return decision;

@@ -71,6 +71,7 @@ known_collect(struct vouch_collection *collection,
 	if (code == VOUCH_OK)
 		code = vouch__collect_journal(collection);
 	vouch__collect_down(collection, told);
+	vouch__collect_disconnections(collection, told);
 	if (code == VOUCH_OK)
 		code = vouch__collect_testimony(collection, told);
 	if (code == VOUCH_OK)
@@ -187,6 +188,7 @@ collect_once(struct vouch_collection *collection,
 	if (code != VOUCH_OK)
 		return code;
 	vouch__collect_view(collection, &evidence->after);
+	vouch__collect_suspension(collection);
 	/* Collecting once more would not bring back what is missing. */
 	if (evidence->before.condition == VOUCH_CONTRADICTORY &&
 	    evidence->after.condition == VOUCH_PRESENT)

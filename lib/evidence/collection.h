@@ -132,6 +132,13 @@ vouch__collect_site(struct vouch_collection *collection);
  * to continue the WAL of the standbys on its timeline. */
 void vouch__collect_divergence(struct vouch_collection *collection);
 
+/* --- collect_resume.c ----------------------------------------------------- */
+
+/* Comes before the members' positions are read. */
+void vouch__collect_disconnections(struct vouch_collection *collection,
+				   const struct vouch_notes_told *told);
+void vouch__collect_suspension(struct vouch_collection *collection);
+
 /* --- collect_text_order.c: collation versions ----------------------------- */
 
 /* Keeps the newest of these that took place. */

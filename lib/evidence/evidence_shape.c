@@ -265,6 +265,22 @@ static const struct vouch_field witnesses_fields[] = {
 };
 SHAPE(witnesses);
 
+/* --- nodes that resume ---------------------------------------------------- */
+
+static const struct vouch_field disconnection_fields[] = {
+	ENUM(vouch_disconnection, supported, answer),
+	U64(vouch_disconnection, epoch),
+};
+SHAPE(disconnection);
+
+static const struct vouch_field resume_fields[] = {
+	U64(vouch_resume_facts, order),
+	ARR(vouch_resume_facts, nodes, count, VOUCH_NODES_MAX, disconnection),
+	ENUM(vouch_resume_facts, suspended, answer),
+	ENUM(vouch_resume_facts, lowering, answer),
+};
+SHAPE(resume);
+
 /* --- histories ------------------------------------------------------------ */
 
 #define ABANDONED(key, i)                                                      \
@@ -475,6 +491,7 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, history, history),
 	OBJ(vouch_evidence, branch, branch),
 	OBJ(vouch_evidence, site, site),
+	OBJ(vouch_evidence, resume, resume),
 };
 
 const struct vouch_shape vouch__evidence_shape = {

@@ -694,6 +694,8 @@ static void orders_renew(struct vouch_evidence *evidence)
 	evidence->before.order = 1;
 	evidence->fencing.order = 3;
 	evidence->seal.order = 4;
+	/* The standbys disconnect when the next promotion is planned. */
+	evidence->resume.order = 0;
 	for (uint32_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_node *node = &evidence->nodes[i];
 

@@ -77,9 +77,11 @@ static int gate_rules(const struct vouch_evidence *evidence,
 {
 	if (evidence->claim.kind < VOUCH_KIND_LOWER ||
 	    evidence->claim.kind > VOUCH_KIND_REJOIN)
-		return grant_rules(evidence, verdict);
+		return grant_rules(evidence, verdict) &&
+		       vouch__resume_rules(evidence, verdict);
 	return vouch__history_rules(evidence, verdict) &&
-	       vouch__policy_rules(evidence, verdict);
+	       vouch__policy_rules(evidence, verdict) &&
+	       vouch__resume_rules(evidence, verdict);
 }
 
 /* The step of a policy stays in the newest epoch. */

@@ -31,6 +31,7 @@ struct vouch_context {
 	void (*read_beside)(struct vouch_context *, struct vouch_deadline,
 			    void *beside);
 	void *beside;
+	int is_promoting; /* evidence is for a promotion, not for a check */
 	/* The probes of vouch__collect_ahead(), or NULL. */
 	struct vouch_probing *ahead;
 	/* Is called as soon as a promoted server has its marker. It may be

@@ -16,6 +16,7 @@
 #include "records/peers/peer_positions.h"
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"
+#include "standby/disconnect.h"
 #include "standby/rejoin.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
@@ -83,6 +84,9 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 	VOUCH_TRY(vouch__contract_settle(context, &agent->config,
 					 agent->deadline, why, error));
 	(void)agent_site_hear(agent, context);
+	/* A promotion may have counted this server as stopped (P6-S1). */
+	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+					  agent->deadline);
 	if (!agent_is_succeeded(agent) && !agent->comes_back)
 		vouch__primary_choose(context, &directory, agent->deadline,
 				      start->primary);

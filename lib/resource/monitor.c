@@ -21,6 +21,7 @@
 #include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
 #include "records/authority/fencing_snapshot.h"
+#include "standby/disconnect.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
 
@@ -97,6 +98,21 @@ static int was_cut_off(struct agent *agent, const struct vouch_marker *marker)
 	agent_reason("the promotion of this server was interrupted before it "
 		     "was verified. %s (epoch %" PRIu64 ", P6-F2)",
 		     what_follows(agent), marker->epoch);
+	return 1;
+}
+
+/* Pacemaker would keep this primary, which no standby follows, beside the
+ * successor that it has fenced. */
+static int was_replaced(const struct agent *agent,
+			const struct vouch_marker *marker)
+{
+	if (vouch__state_is_there(&agent->config, VOUCH_FILE_SUSPENDED) !=
+		    VOUCH_YES ||
+	    !vouch__is_replaced(&agent->config, marker->epoch))
+		return 0;
+	agent_reason("another node was promoted while this primary was "
+		     "suspended. %s (P6-A1)",
+		     what_follows(agent));
 	return 1;
 }
 
@@ -246,6 +262,8 @@ static enum ocf_exitcode monitor_writable(struct agent *agent,
 		agent_unheld_look(agent, local, comparable);
 		return authority_of_another(agent, &marker, local);
 	}
+	if (was_replaced(agent, &marker))
+		return agent_ends(AGENT_END_REPLACED);
 	if (was_cut_off(agent, &marker))
 		return agent_ends(AGENT_END_CUT_OFF);
 	if (comparable && agent_is_unpinned(agent, local, marker.epoch))
@@ -305,6 +323,7 @@ static enum vouch_error_code root_leave(struct agent *agent,
 			       agent_parameters_amiss(agent) ||
 			       agent_checks_deeper() ||
 			       agent_is_down(agent) ||
+			       agent_is_shown(agent, VOUCH_FILE_LEFT) ||
 			       vouch__relay_is_wanted(&agent->config) ||
 			       agent_has_marker(agent) || is_sealed(agent)
 		       ? vouch__privilege_lower(&agent->config, error)
@@ -325,6 +344,31 @@ static int is_by_hand(struct agent *agent, const struct vouch_local *local)
 		     VOUCH_E_NOT_FOUND))
 		return 0;
 	return !agent_life_is_settled(agent, local);
+}
+
+/* A standby without a primary may have missed a notification, or its lost
+ * primary may be back. */
+static void disconnection_review(struct agent *agent)
+{
+	struct vouch_context context = { .progress = agent_log };
+	struct vouch_error error = { 0 };
+	int has_changed = 0;
+
+	if (agent->guards || agent_is_unmanaged(agent))
+		return;
+	if (agent_context_open(agent, &context, &error) == VOUCH_OK) {
+		const struct vouch_deadline deadline = agent_share(agent, 1, 4);
+
+		vouch__context_look(&context, deadline);
+		has_changed = vouch__disconnection_review(
+			&context, VOUCH_DISCONNECT_IF_FENCED, deadline);
+		vouch__context_look_end(&context);
+	} else {
+		agent_log(error.text);
+	}
+	if (has_changed)
+		vouch__peer_positions_tell(&context, agent_share(agent, 1, 4));
+	vouch__context_close(&context);
 }
 
 /* The standby searches for the primary itself, if none ran at its start or a
@@ -464,6 +508,8 @@ static enum ocf_exitcode monitor_standby(struct agent *agent,
 	if (is_due)
 		(void)agent_note_others(agent);
 	agent_renew_later(agent);
+	if (!is_left && local->receiving != VOUCH_YES)
+		disconnection_review(agent);
 	if (!is_left && (local->receiving != VOUCH_YES || is_due))
 		primary_look(agent, local);
 	code = reads_look(agent, local);

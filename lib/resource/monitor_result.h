@@ -20,6 +20,9 @@
 	  "a primary whose WAL is not the WAL that it was promoted "           \
 	  "with, or that was restarted without the agent",                     \
 	  "two primaries")                                                     \
+	X(AGENT_END_REPLACED, PCMK_OCF_FAILED_PROMOTED,                        \
+	  "a primary that was replaced while its machine was suspended",       \
+	  "two primaries")                                                     \
 	X(AGENT_END_CUT_OFF, PCMK_OCF_FAILED_PROMOTED,                         \
 	  "a primary whose promotion was interrupted before it was "           \
 	  "verified",                                                          \

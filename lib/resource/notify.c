@@ -10,6 +10,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/replication/replication.h"
 #include "records/authority/fencing_snapshot.h"
+#include "standby/disconnect.h"
 #include "standby/upstream.h"
 
 /* This outlasts the 30 s for which an early comparison is valid
@@ -181,6 +182,8 @@ static void positions_compare(struct vouch_context *context,
 	vouch__context_look(context, agent->deadline);
 	if (!agent->guards) /* the wrapped agent sets the scores */
 		vouch__positions_ask(context, agent->deadline, probes);
+	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+					  agent->deadline);
 	standby_prepare(context, agent, candidate);
 	records_settle(context, agent);
 	if (!agent->guards)

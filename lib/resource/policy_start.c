@@ -34,6 +34,8 @@ void agent_policy_look(const struct agent *agent,
 	if (agent->guards || agent_is_embedded())
 		return;
 	vouch__policy_choice_note(&agent->config);
+	if (local->state != VOUCH_RUN_STOPPED)
+		agent_clock_watcher_keep(agent);
 	/* A probe that finds the server stopped is followed by its start. */
 	if (is_change_due(&agent->config, local) ||
 	    (agent_is_to_rejoin(agent) &&

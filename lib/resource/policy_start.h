@@ -14,6 +14,9 @@ void agent_policy_notice(void);
 int agent_is_to_rejoin(const struct agent *agent);
 /* The action itself, which only the resource agent has. */
 enum ocf_exitcode agent_policy(struct agent *agent);
+/* Starts or ends the process that notices a suspension of this machine. */
+void agent_clock_watcher_keep(const struct agent *agent);
+enum ocf_exitcode agent_watch_clocks(struct agent *agent);
 /* The background action after a promotion has failed for a temporary cause. */
 enum ocf_exitcode agent_await_permit(struct agent *agent);
 

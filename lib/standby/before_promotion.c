@@ -6,6 +6,7 @@
  */
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/cluster_records.h"
+#include "standby/disconnect.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
@@ -39,6 +40,10 @@ int vouch__compare_early(struct vouch_context *context,
 	vouch__probe_not_lost(context, deadline, wanted);
 	if (wanted[at] != VOUCH_PROBE_NOT)
 		return 0;
+	/* The primary of two members keeps quorum, and may win the fencing. */
+	if (context->config->member_count > 2)
+		(void)vouch__disconnection_review(
+			context, VOUCH_DISCONNECT_IF_LOST, deadline);
 	vouch__positions_ask(context, deadline, probes);
 	vouch__score_by_position(context, probes, deadline);
 	return probes[at].condition == VOUCH_ABSENT &&

@@ -10,6 +10,7 @@
 #include "kernel/decide.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
+#include "standby/disconnect.h"
 #include "standby/standby.h"
 #include "standby/upstream.h"
 
@@ -97,6 +98,23 @@ static enum vouch_error_code wal_fetch(struct vouch_context *context,
 	return code;
 }
 
+/* The candidate may have had no notification. Returns true if it has now
+ * disconnected from the lost primary. */
+static int disconnects_late(struct vouch_context *context,
+			    const struct vouch_evidence *evidence,
+			    struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+
+	vouch__decide(evidence, verdict);
+	if (verdict->deciding_rule != VOUCH_RULE_DISCONNECTED ||
+	    !vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+					 deadline))
+		return 0;
+	vouch__peer_positions_tell(context, deadline);
+	return 1;
+}
+
 int vouch__catch_up(struct vouch_context *context, const char *document,
 		    struct vouch_deadline deadline)
 {
@@ -108,6 +126,8 @@ int vouch__catch_up(struct vouch_context *context, const char *document,
 	struct vouch_error error = { 0 };
 	char text[3 * VOUCH_TEXT_SIZE];
 
+	if (disconnects_late(context, evidence, deadline))
+		return 1;
 	/* Behind a guard, or for a server that vouch did not start, another
 	 * program chooses the upstream server. */
 	if (!member || !context->engine->refuses_reads ||

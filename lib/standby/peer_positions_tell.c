@@ -4,6 +4,7 @@
  * other members. The node that is promoted next needs those records (P6-S1).
  */
 #include "common/json.h"
+#include "records/peers/disconnection.h"
 #include "records/peers/server_states.h"
 #include "records/peers/peer_positions.h"
 #include "records/events/cluster_history.h"
@@ -43,6 +44,8 @@ static enum vouch_error_code more_add(struct vouch_context *context, char *text,
 	code = vouch__json_parse(notes, strlen(notes), &json, error);
 	if (code == VOUCH_OK)
 		code = vouch__testimony_put(json, own);
+	if (code == VOUCH_OK)
+		code = vouch__disconnection_put(context, json);
 	if (code == VOUCH_OK && server->stopped.condition == VOUCH_PRESENT)
 		code = vouch__stopped_put(json, &server->stopped);
 	if (code == VOUCH_OK && server->down.condition == VOUCH_PRESENT)

@@ -12,6 +12,7 @@
 #include "kernel/scratch.h"
 #include "records/authority/cluster_records.h"
 #include "records/sites/sites.h"
+#include "standby/disconnect.h"
 #include "standby/divergence.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
@@ -252,7 +253,9 @@ void vouch__primary_choose(struct vouch_context *context,
 	if (i == config->member_count)
 		return;
 	if (vouch__log_is_common(context, own, &config->members[i], &probes[i],
-				 deadline, &why) == VOUCH_YES)
+				 deadline, &why) == VOUCH_YES &&
+	    vouch__former_primary_check(context, &config->members[i],
+					&probes[i], &why) == VOUCH_OK)
 		memcpy(name, config->members[i].name, VOUCH_NAME_SIZE);
 	else
 		vouch__standby_report(context, why.text);
@@ -330,8 +333,15 @@ static enum vouch_answer running_compare(struct vouch_context *context,
 
 	memset(primary, 0, sizeof(*primary));
 	if (!primary_ask(context, member, in_recovery, brief, primary,
-			 &detail) ||
-	    vouch__pg_follow(context->config, NULL, deadline, context->progress,
+			 &detail)) {
+		(void)not_there(member, detail.text, why);
+		return VOUCH_UNKNOWN;
+	}
+	if (in_recovery == VOUCH_NO &&
+	    vouch__former_primary_check(context, member, primary, why) !=
+		    VOUCH_OK)
+		return VOUCH_NO;
+	if (vouch__pg_follow(context->config, NULL, deadline, context->progress,
 			     &detail) != VOUCH_OK ||
 	    !own_read(context, brief, &own, &detail) ||
 	    !primary_ask(context, member, in_recovery, brief, primary,

@@ -112,6 +112,11 @@
 	  "since when this standby has had no primary",                        \
 	  "when the standby "                                                  \
 	  "follows a primary")                                                 \
+	X(DISCONNECTED, "disconnected", 1,                                     \
+	  "the agent, when the primary is lost",                               \
+	  "the agent, and promotions on every node",                           \
+	  "the lost primary, which this standby must not follow again",        \
+	  "when that primary returns before any other is promoted")            \
 	X(LOST, "lost", 1, "the agent, when the primary is lost",              \
 	  "a promotion", "when the loss of the primary was detected",          \
 	  "never; the next loss replaces it")                                  \
@@ -154,6 +159,12 @@
 	X(POLICY, "policy", 1, "a policy", "a policy, vouch status, metrics",  \
 	  "how many steps the policies took, and why the last was refused",    \
 	  "never")                                                             \
+	X(SUSPENDED, "suspended", 1, "the clock watcher", "every decision",    \
+	  "this machine was suspended, and must not continue alone",           \
+	  "when the other node responds in the same epoch")                    \
+	X(CLOCK_LOCK, "clock-lock", 0, "the monitor", "the clock watcher",     \
+	  "locked while a process watches for a suspension of this machine",   \
+	  "when without_standby=continue is switched off")                     \
 	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
 	  "locked while a policy takes a step", "never")                       \
 	X(ANEW, "anew", 1, "vouch accept-loss or bootstrap",                   \

@@ -185,6 +185,17 @@ int detect_asynchronous(struct detection *it)
 	return k <= 0;
 }
 
+int detect_unguarded_resume(struct detection *it)
+{
+	if (synchronous_standbys(it->look) > 0 && !is_lowered(it->look))
+		return NOT_FOUND;
+	say(it, "with k = 0, a suspended primary acknowledges commits when it "
+		"resumes, even if it was reported as fenced");
+	fix(it, "Before you accept data loss, verify that the primary's "
+		"machine is powered off, and not paused or suspended.");
+	return FOUND;
+}
+
 enum { SHOWN_MAX = 50, FIX_MAX = DOCTOR_TEXT_SIZE - 1 };
 
 static void writer_say(struct detection *it, struct json_object *writer)

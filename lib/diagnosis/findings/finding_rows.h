@@ -240,6 +240,7 @@ ROW(detect_lowered_contract, ONCE, CHECK("contract", "P6-S1"),
     .from = "rule 815 policy.missing", .metric = "contract_lowered",
     .help = "1 while the policy has lowered the contract.")
 ROW(detect_unprovable_lowering, RESOURCE, CHECK("policy-without-standby", "P6-S1"))
+ROW(detect_unguarded_resume, CLUSTER, CHECK("suspended-primary", "P6-S1"), WARNING)
 ROW(detect_unprovable_rejoin, RESOURCE, CHECK("policy-rejoin", "P6-S1"))
 ROW(detect_refused_policy, ONCE, CHECK("policy-step", "P6-S1"),
     REMARK, .from = "agent: policy", .metric = "policy_refused",

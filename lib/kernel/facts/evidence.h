@@ -15,6 +15,7 @@
 #include "kernel/facts/claim.h"
 #include "kernel/facts/history.h"
 #include "kernel/facts/new_branch.h"
+#include "kernel/facts/resume.h"
 #include "kernel/facts/site.h"
 #include "kernel/facts/witness.h"
 #endif
@@ -48,6 +49,7 @@ struct vouch_evidence {
 	struct vouch_history_facts history;
 	struct vouch_branch_facts branch;
 	struct vouch_sites_facts site;
+	struct vouch_resume_facts resume;
 #endif
 };
 

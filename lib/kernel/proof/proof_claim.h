@@ -7,6 +7,7 @@
 #include "kernel/proof/proof_history.h"
 #include "kernel/proof/proof_new_branch.h"
 #include "kernel/proof/proof_policy.h"
+#include "kernel/proof/proof_resume.h"
 #include "kernel/proof/proof_site.h"
 #include "kernel/proof/proof_witness.h"
 
@@ -53,7 +54,7 @@
 
   predicate GateRules{L}(struct vouch_evidence *e) =
     (ByPolicy(e) ==> OfOneHistory(e) && PolicyStep(e)) &&
-    (!ByPolicy(e) ==> GrantRules(e));
+    (!ByPolicy(e) ==> GrantRules(e)) && ResumeSafe(e);
 */
 
 #endif

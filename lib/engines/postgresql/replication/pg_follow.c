@@ -426,6 +426,28 @@ enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 			      error);
 }
 
+enum vouch_error_code vouch__pg_disconnect(const struct vouch_config *config,
+					   int runs,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	struct receiving found;
+	VOUCH_PG_POOLED(connection, config, NULL);
+
+	VOUCH_TRY(service_write(config, NULL, "", error));
+	if (!runs)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
+	VOUCH_TRY(receiving_ask(connection, deadline, &found, error));
+	if (found.receiver <= 1)
+		return VOUCH_OK;
+	/* A stopped process would hold up the failover. */
+	if (kill((pid_t)found.receiver, SIGTERM) == 0)
+		(void)kill((pid_t)found.receiver, SIGCONT);
+	return receiver_end(found.receiver, deadline, error);
+}
+
 /* Has this node's standby connect to that server under that name: at once if
  * the standby `runs`, and otherwise from its start. */
 static enum vouch_error_code follow_as(const struct vouch_config *config,

@@ -66,6 +66,13 @@ enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 				       vouch_tell *tell,
 				       struct vouch_error *error);
 
+/* Makes the standby follow nobody, without waiting for its replay. After
+ * VOUCH_OK it acknowledges nothing more (P6-S1). */
+enum vouch_error_code vouch__pg_disconnect(const struct vouch_config *config,
+					   int runs,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error);
+
 /* Returns YES if the service file of this node's standby names that member.
  * Returns UNKNOWN if vouch's agent has never started the server. */
 enum vouch_answer vouch__pg_follows(const struct vouch_config *config,

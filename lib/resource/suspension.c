@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This file notices that the machine was suspended (rule 855, P6-S1).
+ *
+ * One of two nodes that resumes has quorum, and its peer seems to have just
+ * failed. Only a clock shows that the peer had time to continue alone. So a
+ * process reads three clocks, because hypervisors differ in which of them keep
+ * running. It outlives a restart of the server, which often follows a resume.
+ */
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "common/privilege.h"
+#include "resource/policy_start.h"
+#include "storage/state_file.h"
+
+#define HARDWARE_CLOCK "/sys/class/rtc/rtc0/since_epoch"
+
+enum {
+	TICK_MS = 250,
+	GAP_MS = 2000,
+	PROBE_MS = 10000,
+	/* The process ends after so many ticks without a server, or with the
+	 * suspension on record. A monitor starts it with current parameters. */
+	IDLE_TICKS = 2400,
+};
+
+/* A clock that cannot be read shows 0. */
+static int64_t hardware_clock_ms(void)
+{
+	const int fd = open(HARDWARE_CLOCK, O_RDONLY | O_CLOEXEC);
+	char text[16] = "";
+	ssize_t length;
+
+	if (fd < 0)
+		return 0;
+	length = read(fd, text, sizeof(text) - 1);
+	(void)close(fd);
+	return length > 0 ? strtoll(text, NULL, 10) * 1000 : 0;
+}
+
+static int64_t boot_clock_ms(void)
+{
+	struct timespec now = { 0 };
+
+	(void)clock_gettime(CLOCK_BOOTTIME, &now);
+	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+struct watch {
+	int64_t boot_ms, system_ms, hardware_ms;
+	int is_unrecorded; /* a suspension has yet to be written */
+};
+
+static int has_jumped(int64_t *last_ms, int64_t now_ms)
+{
+	const int jumped = *last_ms != 0 && now_ms - *last_ms > GAP_MS;
+
+	if (now_ms != 0)
+		*last_ms = now_ms;
+	return jumped;
+}
+
+static void clocks_read(struct watch *watch)
+{
+	watch->is_unrecorded |= has_jumped(&watch->boot_ms, boot_clock_ms());
+	watch->is_unrecorded |=
+		has_jumped(&watch->system_ms, vouch__clock_ms());
+	watch->is_unrecorded |=
+		has_jumped(&watch->hardware_ms, hardware_clock_ms());
+}
+
+/* Returns true if both servers are the primary and the standby of one epoch. A
+ * later promotion of the peer queries this node after its resume. */
+static int peer_is_unchanged(const struct agent *agent)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, 2);
+	const struct vouch_config *config = &agent->config;
+
+	for (int i = 0; i < 2; i++) {
+		if (agent->engine->probe(config, &config->members[i],
+					 vouch__deadline_in(PROBE_MS),
+					 &probes[i],
+					 VOUCH_IGNORED) != VOUCH_OK ||
+		    probes[i].promoting != VOUCH_NO)
+			return 0;
+	}
+	return probes[0].in_recovery != probes[1].in_recovery &&
+	       probes[0].epoch == probes[1].epoch &&
+	       probes[0].timeline == probes[1].timeline;
+}
+
+/* The machine may be suspended again while the peer's response is on its way.
+ * So the clocks are read around a second query, which needs no login. */
+static int peer_confirms(const struct agent *agent, struct watch *watch)
+{
+	int confirms;
+
+	vouch__questions_begin(agent->engine);
+	confirms = peer_is_unchanged(agent);
+	clocks_read(watch);
+	watch->is_unrecorded = 0;
+	confirms = confirms && peer_is_unchanged(agent);
+	clocks_read(watch);
+	vouch__questions_end(agent->engine);
+	return confirms && !watch->is_unrecorded;
+}
+
+static int is_on_record(const struct vouch_config *config)
+{
+	return vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) != VOUCH_NO;
+}
+
+/* After an error the next tick tries again. */
+static void tick(const struct agent *agent, struct watch *watch)
+{
+	const struct vouch_config *config = &agent->config;
+
+	clocks_read(watch);
+	if (is_on_record(config)) {
+		if (!peer_confirms(agent, watch))
+			vouch__pause(GAP_MS / 2);
+		else if (vouch__state_remove(config, VOUCH_FILE_SUSPENDED,
+					     VOUCH_IGNORED) == VOUCH_OK)
+			agent_log("the other node has not continued alone "
+				  "while this node was suspended (P6-S1)");
+	} else if (watch->is_unrecorded &&
+		   vouch__state_note_since(config, VOUCH_FILE_SUSPENDED,
+					   VOUCH_IGNORED) == VOUCH_OK) {
+		watch->is_unrecorded = 0;
+		agent_log("this node was suspended, or its clock has jumped. "
+			  "It does not continue alone until it has reached the "
+			  "other node (P6-S1)");
+	}
+}
+
+/* Returns the locked file, or -1 if it is unusable or another process has it. */
+static int lock_take(const struct vouch_config *config)
+{
+	const char *name = vouch__state_files[VOUCH_FILE_CLOCK_LOCK].name;
+	enum vouch_error_code code;
+	int directory, fd;
+
+	if (vouch__state_directory_open(config, &directory, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		return -1;
+	code = vouch__state_file_open(config, directory, name, O_RDWR | O_CREAT,
+				      &fd, VOUCH_IGNORED);
+	(void)close(directory);
+	if (code != VOUCH_OK)
+		return -1;
+	if (flock(fd, LOCK_EX | LOCK_NB) == 0)
+		return fd;
+	(void)close(fd);
+	return -1;
+}
+
+static int is_wanted(const struct vouch_config *config)
+{
+	return config->continues_alone && config->member_count == 2;
+}
+
+enum ocf_exitcode agent_watch_clocks(struct agent *agent)
+{
+	const struct vouch_config *config = &agent->config;
+	struct vouch_error error = { 0 };
+	struct watch watch = { 0 };
+	struct stat file;
+	int fd, idle = 0;
+
+	clocks_read(&watch);
+	if (vouch__privilege_drop(config, &error) != VOUCH_OK)
+		return agent_fail(&error);
+	fd = is_wanted(config) ? lock_take(config) : -1;
+	if (fd < 0)
+		return PCMK_OCF_OK;
+	while (idle++ < IDLE_TICKS && fstat(fd, &file) == 0 &&
+	       file.st_nlink > 0) {
+		tick(agent, &watch);
+		if (!is_on_record(config) &&
+		    agent->engine->runs(config) != VOUCH_NO)
+			idle = 0;
+		vouch__pause(TICK_MS);
+	}
+	(void)close(fd);
+	return PCMK_OCF_OK;
+}
+
+/* The process ends when its lock file is gone. */
+static enum vouch_error_code watch_end(const struct vouch_config *config,
+				       struct vouch_error *error)
+{
+	VOUCH_TRY(vouch__state_forget(config, VOUCH_FILE_CLOCK_LOCK, error));
+	return vouch__state_forget(config, VOUCH_FILE_SUSPENDED, error);
+}
+
+void agent_clock_watcher_keep(const struct agent *agent)
+{
+	int fd;
+
+	if (!is_wanted(&agent->config)) {
+		/* After an error the next monitor tries again. */
+		(void)watch_end(&agent->config, VOUCH_IGNORED);
+		return;
+	}
+	fd = lock_take(&agent->config);
+	if (fd < 0)
+		return;
+	(void)close(fd);
+	agent_act_later("watch-clocks");
+}

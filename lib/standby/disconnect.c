@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "standby/disconnect.h"
+
+#include "engines/postgresql/replication/replication.h"
+#include "records/authority/cluster_records.h"
+#include "records/peers/disconnection.h"
+#include "standby/standby.h"
+#include "storage/state_file.h"
+
+static int is_to_disconnect(const struct vouch_context *context,
+			    const struct vouch_cluster_grant *last)
+{
+	const struct vouch_disconnection own =
+		vouch__disconnection_own(context);
+
+	/* With k = 0 no commit waits for a standby. */
+	return own.supported == VOUCH_YES && own.epoch != last->epoch &&
+	       last->k > 0 && strcmp(last->holder, context->config->node) != 0;
+}
+
+/* The record comes last, because it is what the other members rely on. */
+static int disconnect(struct vouch_context *context,
+		      const struct vouch_cluster_grant *last,
+		      struct vouch_deadline deadline)
+{
+	const struct vouch_config *config = context->config;
+	struct vouch_lost_primary lost = { .epoch = last->epoch };
+	struct vouch_error error = { 0 };
+
+	if (!is_to_disconnect(context, last))
+		return 0;
+	VOUCH_COPY(lost.node, last->holder);
+	if (vouch__pg_disconnect(config,
+				 context->engine->runs(config) != VOUCH_NO,
+				 deadline, &error) == VOUCH_OK &&
+	    vouch__lost_primary_write(config, &lost, &error) == VOUCH_OK)
+		return 1;
+	vouch__standby_report(context, error.text);
+	return 0;
+}
+
+/* The primary's return has changed the membership, which voids every promotion
+ * that has no grant yet. */
+static int withdraw(struct vouch_context *context,
+		    const struct vouch_cluster_grant *last)
+{
+	struct vouch_error error = { 0 };
+
+	if (vouch__lost_epoch(context->config) < last->epoch)
+		return 0;
+	if (vouch__state_remove(context->config, VOUCH_FILE_DISCONNECTED,
+				&error) == VOUCH_OK)
+		return 1;
+	vouch__standby_report(context, error.text);
+	return 0;
+}
+
+/* A node that has returned from its fencing may have no operations yet. */
+static int is_due(const struct vouch_cluster_node *holder,
+		  enum vouch_disconnect_when when)
+{
+	if (when == VOUCH_DISCONNECT_IF_FENCED)
+		return holder->online == VOUCH_NO &&
+		       holder->unclean == VOUCH_NO;
+	return holder->online != VOUCH_YES ||
+	       holder->operations.last == VOUCH_OP_BLANK;
+}
+
+int vouch__disconnection_review(struct vouch_context *context,
+				enum vouch_disconnect_when when,
+				struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *last;
+	struct vouch_cluster_node holder;
+
+	if (!context->cluster ||
+	    vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) !=
+		    VOUCH_OK ||
+	    granted->cluster != VOUCH_OK)
+		return 0;
+	last = vouch__granted_last(granted->grants, granted->count,
+				   VOUCH_GRANTED_STANDING);
+	if (!last || vouch__grant_is_ceded(last))
+		return 0;
+	holder = vouch__peer_state(context, last->holder, deadline, NULL);
+	if (holder.online == VOUCH_YES && holder.unclean == VOUCH_NO &&
+	    vouch__operations_show_primary(&holder.operations))
+		return withdraw(context, last);
+	return is_due(&holder, when) && disconnect(context, last, deadline);
+}
+
+/* Returns the last grant in this node's journal, or zeros. */
+static struct vouch_cluster_grant journal_last(struct vouch_context *context)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	const struct vouch_cluster_grant *last = NULL;
+	struct vouch_journal *opened = NULL;
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	if ((context->journal ||
+	     vouch__journal_open(context->config, 0, &opened, VOUCH_IGNORED) ==
+		     VOUCH_OK) &&
+	    vouch__records_grants(opened ? opened : context->journal, grants,
+				  &count, VOUCH_IGNORED) == VOUCH_OK)
+		last = vouch__granted_last(grants, count,
+					   VOUCH_GRANTED_STANDING);
+	vouch__journal_close(opened);
+	return last ? *last : (struct vouch_cluster_grant){ 0 };
+}
+
+void vouch__candidate_disconnect(struct vouch_context *context,
+				 struct vouch_deadline deadline)
+{
+	const struct vouch_cluster_grant last = journal_last(context);
+	const struct vouch_member *holder =
+		vouch__config_member(context->config, last.holder);
+
+	if (holder && vouch__is_compared(context->config, holder))
+		(void)disconnect(context, &last, deadline);
+}
+
+int vouch__is_replaced(const struct vouch_config *config, uint64_t epoch)
+{
+	struct vouch_context context = { .config = config };
+	const struct vouch_cluster_grant last = journal_last(&context);
+
+	return last.epoch > epoch && vouch__cluster_grant_happened(&last) &&
+	       strcmp(last.holder, config->node) != 0;
+}
+
+enum vouch_error_code vouch__former_primary_check(
+	struct vouch_context *context, const struct vouch_member *member,
+	const struct vouch_probe *primary, struct vouch_error *error)
+{
+	const struct vouch_cluster_grant last = journal_last(context);
+	const uint64_t lost = vouch__lost_epoch(context->config);
+	const int is_lost = lost != 0 && primary->epoch <= lost;
+	const int is_replaced = primary->epoch < last.epoch &&
+				strcmp(last.holder, member->name) != 0;
+
+	/* No fence device acts between sites, or without a cluster manager. */
+	if ((!is_lost && !is_replaced) || vouch__grant_is_ceded(&last) ||
+	    strcmp(context->config->manager, "none") == 0)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_BUSY,
+				"P6-S1: this node does not follow %s, because "
+				"the cluster has lost or replaced that "
+				"primary. Run: vouch status",
+				member->name);
+}

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The cases of rules 850 and 855: a node that was reported as fenced resumes (P6-S1)."""
+from cases import case, fenced, grant, same_holder, sealed, set_k
+from test_policies import step
+from test_stopped import stopped
+from witnesses import claimed, uninterrupted
+
+CONNECTED = {"supported": "yes"}
+DISCONNECTED = {"supported": "yes", "epoch": 1}
+EARLIER = {"supported": "no"}
+
+
+def resume(name, expect, base=fenced, n2=DISCONNECTED, n3=DISCONNECTED, **facts):
+    def change(d):
+        uninterrupted(claimed(d), 1)
+        d["resume"] = {"order": 4, "nodes": [{}, n2, n3], **facts}
+
+    case("resume-" + name, expect, base)(change)
+
+
+def two_acknowledge():
+    d = fenced()
+    set_k(d, 2)
+    return d
+
+
+def one_is_silent():
+    d = two_acknowledge()
+    del d["nodes"][2]["probe"]
+    return d
+
+
+def asserted():
+    return dict(fenced(), assertions=[{"node": "n1", "epoch": 1, "operator_name": "root", "reason": "unplugged"}])
+
+
+def primary_stopped():
+    d = fenced()
+    d["nodes"][0].update(online="yes", operations=stopped()["nodes"][2]["operations"])
+    d["before"]["members"] = d["after"]["members"] = [1, 2, 3]
+    return d
+
+
+def sealed_and_off(**seal):
+    d = sealed()
+    d["seal"].update(seal)
+    return dict(fenced(), seal=d["seal"])
+
+
+def after_a_void_grant():
+    d = fenced()
+    d["grants"] += [dict(grant(2, holder="n2", inc="i2", members=("n1", "n3"), source=source), outcome=outcome)
+                    for source, outcome in (("cluster", "open"), ("journal", "void"))]
+    return d
+
+
+resume("all-disconnected", "permit")
+resume("candidate-connected", "veto 850", n2=CONNECTED)
+resume("standby-connected", "veto 850", n3=CONNECTED)
+resume("standby-without-a-report", "veto 850", n3={})
+resume("report-of-another-epoch", "veto 850", n3=dict(DISCONNECTED, epoch=2))
+resume("position-before-the-report", "veto 850", order=7)
+resume("standby-of-an-earlier-release", "permit", n3=EARLIER)
+resume("connected-beside-an-earlier-release", "veto 850", n2=CONNECTED, n3=EARLIER)
+resume("one-of-two-is-enough", "permit", two_acknowledge, n3=CONNECTED)
+resume("report-without-a-position", "veto 850", one_is_silent, n2=CONNECTED)
+resume("standby-stopped", "permit", stopped, n3=CONNECTED)
+resume("primary-asserted-down", "permit", asserted, n3=CONNECTED)
+resume("primary-stopped", "permit", primary_stopped, n3=CONNECTED)
+resume("primary-sealed", "permit", sealed_and_off, n3=CONNECTED)
+resume("seal-broken", "veto 850", lambda: sealed_and_off(unbroken="no"), n3=CONNECTED)
+resume("seal-of-another-epoch", "veto 850", lambda: sealed_and_off(epoch=0), n3=CONNECTED)
+resume("connected-after-a-void-grant", "veto 850", after_a_void_grant, n3=CONNECTED)
+resume("suspended-standby", "veto 855", suspended="yes", lowering="no")
+resume("suspended-primary-returns", "permit", same_holder, suspended="yes", lowering="no")
+
+
+def returns_alone():
+    d = same_holder()
+    d["nodes"][2]["online"] = "no"
+    return d
+
+
+resume("suspended-during-the-lowering", "veto 855", returns_alone, suspended="yes", lowering="yes")
+
+
+@case("resume-suspended-primary-lowers", "veto 855", lambda: step("lower"))
+def _(d):
+    """The node that it has fenced may be its successor."""
+    d["resume"] = {"suspended": "yes", "lowering": "no"}
+
+
+@case("resume-suspended-primary-lowers-beside-its-peer", "permit", lambda: step("lower"))
+def _(d):
+    d["resume"] = {"suspended": "yes", "lowering": "no"}
+    d["before"]["members"] = d["after"]["members"] = [1, 2]
+    d["nodes"][0]["online"] = "yes"
+
+
+@case("resume-suspended-primary-raises", "permit", lambda: step("raise"))
+def _(d):
+    d["resume"] = {"suspended": "yes", "lowering": "no"}
