@@ -11,6 +11,7 @@
 
 #include "kernel/facts/facts.h"
 #include "kernel/facts/policy.h"
+#include "kernel/facts/resume.h"
 
 enum vouch_site_role {
 	VOUCH_SITE_UNKNOWN = 0,
@@ -151,7 +152,8 @@ struct vouch_sites_facts {
 	X(795, SITE_CONFIRMED, REQUIRED, "site.confirmed", "P6-S1",            \
 	  "an operator accepts the loss of the other site's newest known "     \
 	  "history")                                                           \
-	VOUCH_POLICY_RULES(X)
+	VOUCH_POLICY_RULES(X)                                                  \
+	VOUCH_RESUME_RULES(X)
 
 /* As the rows of verdict.h. */
 #define VOUCH_SITE_REASONS(X)                                                  \
@@ -243,6 +245,7 @@ struct vouch_sites_facts {
 	  "to confirm again, run: vouch site lost")                            \
 	X(SITE_BEHIND, "@n has more WAL than this node",                       \
 	  "on @n, run: vouch site lost")                                       \
-	VOUCH_POLICY_REASONS(X)
+	VOUCH_POLICY_REASONS(X)                                                \
+	VOUCH_RESUME_REASONS(X)
 
 #endif
