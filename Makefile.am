@@ -14,7 +14,7 @@
 
 AM_CPPFLAGS = -D_GNU_SOURCE= -I$(top_srcdir)/lib -I$(top_srcdir) \
 	$(JSON_CFLAGS) $(PQ_CFLAGS) $(QB_CFLAGS) $(XML_CFLAGS) $(OCF_CFLAGS) \
-	$(CRYPTO_CFLAGS) \
+	$(CRYPTO_CFLAGS) -idirafter $(PG_SERVER_INCLUDEDIR) \
 	-DVOUCH_OCFDIR='"$(ocfdir)"' \
 	-DVOUCH_BINDIR='"$(bindir)"' \
 	-DVOUCH_PKGLIBDIR='"$(pkglibdir)"' \

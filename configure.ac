@@ -52,6 +52,21 @@ AC_CHECK_HEADERS([crm/common/agents.h crm/common/results.h crm/services.h], [],
 	[AC_INCLUDES_DEFAULT])
 CPPFLAGS="$saved_CPPFLAGS"
 
+dnl The page checksum is in a server header. Any major version will do, and
+dnl pg_config may belong to one whose headers are not installed.
+AC_ARG_VAR([PG_SERVER_INCLUDEDIR], [directory of PostgreSQL's server headers])
+AC_MSG_CHECKING([for PostgreSQL's server headers])
+AS_IF([test -z "$PG_SERVER_INCLUDEDIR"], [
+	for PG_SERVER_INCLUDEDIR in "$(pg_config --includedir-server 2>/dev/null)" \
+		"$($PKG_CONFIG --variable=includedir libpq)/server" \
+		/usr/include/postgresql/*/server /usr/include/pgsql/server /usr/pgsql-*/include/server; do
+		test ! -f "$PG_SERVER_INCLUDEDIR/storage/checksum_impl.h" || break
+	done])
+AS_IF([test -f "$PG_SERVER_INCLUDEDIR/storage/checksum_impl.h"],
+	[AC_MSG_RESULT([$PG_SERVER_INCLUDEDIR])],
+	[AC_MSG_RESULT([no])
+	 AC_MSG_ERROR([PostgreSQL's storage/checksum_impl.h is missing; set PG_SERVER_INCLUDEDIR, or on Debian: apt-get install postgresql-server-dev-all])])
+
 AS_IF([test -z "$OCF_ROOT_DIR"],
 	[ocf_resource_dir=$($PKG_CONFIG --variable=ocfdir pacemaker 2>/dev/null)
 	 AS_CASE([$ocf_resource_dir],

@@ -17,6 +17,8 @@ BuildRequires: pkgconfig(cmocka) pkgconfig(json-c) >= 0.14 pkgconfig(libpq) pkgc
 BuildRequires: pkgconfig(libcmap) >= 3.1.0 pkgconfig(libquorum) >= 3.1.0
 BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0)
 BuildRequires: pkgconfig(pacemaker-cib) pkgconfig(pacemaker-fencing) pkgconfig(pacemaker-service)
+# Has the header with the page checksum.
+BuildRequires: postgresql-server-devel
 # Generates the evidence documents for the tests.
 BuildRequires: python3
 Requires: diffutils findutils

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/datadir/page_checksum.h"
 #include "engines/postgresql/datadir/unlogged.h"
 
 #define DIRECTORY (O_RDONLY | O_DIRECTORY | O_CLOEXEC)
@@ -359,7 +360,7 @@ int vouch__pg_prewarm_prune(const struct vouch_config *config)
 
 /* --- GiST indexes --------------------------------------------------------- */
 
-enum { PAGE = 8192, LANES = 32, GIST_PAGE_ID = 0xFF81 };
+enum { PAGE = VOUCH_PG_DATA_PAGE_SIZE, GIST_PAGE_ID = 0xFF81 };
 
 /* The header of every page, and the special space of a GiST page. */
 union page {
@@ -373,37 +374,6 @@ union page {
 	uint32_t words[PAGE / sizeof(uint32_t)];
 };
 _Static_assert(sizeof(union page) == PAGE, "a page has no padding");
-
-/* The data checksum of PostgreSQL's page format: 32 interleaved FNV-1a sums,
- * each with the initial value that the format defines. */
-static uint16_t checksum_of(union page *page, uint32_t block)
-{
-	uint32_t lanes[LANES] = {
-		0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A,
-		0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C, 0xF8D4474F, 0xE39EB970,
-		0x42C6AE16, 0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A,
-		0x0B1C9CDB, 0xE58F764B, 0x187636BC, 0x5D7B3BB1, 0xE73DE7DE,
-		0x92BEC979, 0xCCA6C0B2, 0x304A0979, 0x85AA43D4, 0x783125BB,
-		0x6CA8EAA2, 0xE407EAC6, 0x4B5CFC3E, 0x9FBF8C76, 0x15CA20BE,
-		0xF2CA9FD3, 0x959BD756,
-	};
-	const size_t count = VOUCH_COUNT(page->words);
-	const uint16_t stored = page->checksum;
-	uint32_t sum = block;
-
-	page->checksum = 0;
-	/* Two rounds of zeros follow the page. */
-	for (size_t i = 0; i < count + 2 * LANES; i++) {
-		const uint32_t mixed =
-			lanes[i % LANES] ^ (i < count ? page->words[i] : 0);
-
-		lanes[i % LANES] = mixed * 16777619u ^ mixed >> 17;
-	}
-	page->checksum = stored;
-	for (size_t i = 0; i < LANES; i++)
-		sum ^= lanes[i];
-	return (uint16_t)(sum % 65535 + 1);
-}
 
 static int is_gist(const union page *page)
 {
@@ -419,11 +389,11 @@ static int page_renumber(union page *page, uint32_t block)
 	if (!is_gist(page) || (page->lsn_high == 0 && page->lsn_low == 1 &&
 			       page->split_high == 0 && page->split_low <= 1))
 		return 0;
-	has_checksum = page->checksum == checksum_of(page, block);
+	has_checksum = page->checksum == vouch__pg_page_checksum(page, block);
 	page->lsn_high = page->split_high = page->split_low = 0;
 	page->lsn_low = 1;
 	if (has_checksum)
-		page->checksum = checksum_of(page, block);
+		page->checksum = vouch__pg_page_checksum(page, block);
 	return 1;
 }
 
