@@ -215,7 +215,7 @@ static char *end_command_make(const struct vouch_config *config,
 
 	if (!vouch__pg_unlogged_hold(config))
 		return strdup("--recovery_end_command=");
-	vouch__pg_unlogged_prepare(config, deadline);
+	vouch__pg_unlogged_prepare_stopped(config, deadline);
 	command = vouch__pg_unlogged_command(config, deadline);
 	if (command &&
 	    asprintf(&setting, "--recovery_end_command=%s", command) < 0)

@@ -17,6 +17,7 @@ struct walk {
 	int (*visit)(struct walk *, int database);
 	struct vouch_deadline deadline;
 	size_t count;
+	int hides; /* the init forks move into the holding directory */
 	int (*found)(void *data, const char *name);
 	void *data;
 };
@@ -189,6 +190,53 @@ static int database_link_back(struct walk *walk, int database)
 	return failure || fsync(database) == 0 ? failure : errno;
 }
 
+static int init_fork_hide(int database, int holding, const char *name)
+{
+	return renameat(database, name, holding, name) == 0 ? 0 : errno;
+}
+
+/* WAL replay or pg_rewind may have created the fork again, and another process
+ * may be doing the same work. */
+static int init_fork_return(int holding, int database, const char *name)
+{
+	const int result = faccessat(database, name, F_OK, AT_EACCESS) == 0
+				   ? unlinkat(holding, name, 0)
+				   : renameat(holding, name, database, name);
+
+	return result == 0 || errno == ENOENT ? 0 : errno;
+}
+
+static int init_forks_move(int from, int to,
+			   int (*move)(int from, int to, const char *name))
+{
+	struct dirent **names = NULL;
+	const int count = scandirat(from, ".", &names, is_init_fork, NULL);
+	int failure = count < 0 ? errno : 0;
+
+	for (int i = 0; i < count && !failure; i++)
+		failure = move(from, to, names[i]->d_name);
+	if (!failure && count > 0 && (fsync(to) != 0 || fsync(from) != 0))
+		failure = errno;
+	names_free(names, count);
+	return failure;
+}
+
+static int database_init_forks_move(struct walk *walk, int database)
+{
+	const int holding =
+		openat(database, VOUCH_PG_HOLDING, DIRECTORY | O_NOFOLLOW);
+	int failure;
+
+	if (holding < 0)
+		return errno == ENOENT ? 0 : errno;
+	failure =
+		walk->hides
+			? init_forks_move(database, holding, init_fork_hide)
+			: init_forks_move(holding, database, init_fork_return);
+	(void)close(holding);
+	return failure;
+}
+
 static int file_report(struct walk *walk, int database, int holding,
 		       const char *name)
 {
@@ -255,6 +303,20 @@ int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count)
 int vouch__pg_holding_link_back(const struct vouch_config *config)
 {
 	struct walk walk = { .visit = database_link_back };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_init_forks_hide(const struct vouch_config *config)
+{
+	struct walk walk = { .visit = database_init_forks_move, .hides = 1 };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_init_forks_return(const struct vouch_config *config)
+{
+	struct walk walk = { .visit = database_init_forks_move };
 
 	return databases_visit(config, &walk);
 }

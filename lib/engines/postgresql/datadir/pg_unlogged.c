@@ -3,6 +3,10 @@
  * base/pgsql_tmp.vouch exists as long as any holding directory may exist. It
  * has the script for recovery_end_command, and a copy of pg_control. That copy
  * is written last and removed first: held files count only while it is there.
+ * The script runs only then, so init forks are hidden only while it is there.
+ *
+ * PREPARED allows the script to restore the held files. HIDING exists while any
+ * init fork may be hidden, and HIDDEN once all of them have been.
  */
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -21,6 +25,8 @@
 #define EXPIRED HOME "/expired"
 #define BUSY HOME "/busy"
 #define PREPARED HOME "/prepared"
+#define HIDING HOME "/hiding"
+#define HIDDEN HOME "/hidden"
 #define SCRIPT HOME "/restore"
 #define CONTROL "global/pg_control"
 
@@ -47,21 +53,48 @@ struct control_file {
  * Copying pg_control ends the validity of the held files at a promotion. After
  * recovery.signal, pg_control says "shut down" at this point and the next start
  * would reset nothing; the copy then lets put_back() finish the moves.
+ *
+ * Init forks move first, so that a start after a crash removes the other files.
+ * Sessions open a fork by its first segment, and a relation by its main fork,
+ * so those files move last. If WAL has arrived after the init forks were
+ * hidden, the script does the reset that the server has left out.
  */
 static const char script[] =
 	"# Written by vouch. Restores the unlogged relations of a clean "
 	"shutdown.\n"
 	"export LC_ALL=C PATH=/usr/bin:/bin\n"
+	"set -- base/[0-9]*/" VOUCH_PG_HOLDING
+	" pg_tblspc/*/PG_%d_*/[0-9]*/" VOUCH_PG_HOLDING "\n"
+	"move() {\n"
+	"\tfor name; do\n"
+	"\t\tfind \"$held\" -type f -name \"$name\" "
+	"-exec mv -f -t \"${held%%/*}\" {} + || return\n"
+	"\tdone\n"
+	"}\n"
+	"reset_missing() {\n"
+	"\tfor init in \"${held%%/*}\"/[0-9]*_init; do\n"
+	"\t\tmain=${init%%_init}\n"
+	"\t\ttest ! -f \"$init\" || test -f \"$main\" ||\n"
+	"\t\t\t{ cp \"$init\" \"$main\" && sync \"$main\"; } || return\n"
+	"\tdone\n"
+	"\tsync \"${held%%/*}\"\n"
+	"}\n"
 	"for history in pg_wal/*.history; do :; done\n"
-	"test -f " PREPARED " &&\n"
-	"\ttail -n 1 \"$history\" | grep -q '^%u\t%X/0*%X\t' ||\n"
-	"\t{ mv -f " SAVED " " EXPIRED "; exit 0; }\n"
-	"cp " CONTROL " " SAVED " && sync " SAVED " || exit 126\n"
-	"for held in base/[0-9]*/" VOUCH_PG_HOLDING
-	" pg_tblspc/*/PG_%d_*/[0-9]*/" VOUCH_PG_HOLDING "; do\n"
+	"if ! { test -f " PREPARED " &&\n"
+	"\ttail -n 1 \"$history\" | grep -q '^%u\t%X/0*%X\t'; }; then\n"
+	"\ttest ! -f " HIDING " || for held; do\n"
+	"\t\ttest -d \"$held\" || continue\n"
+	"\t\tmove '*_init' && reset_missing || exit 126\n"
+	"\tdone\n"
+	"\tmv -f " SAVED " " EXPIRED "\n"
+	"\texit 0\n"
+	"fi\n"
+	"rm " PREPARED " && cp " CONTROL " " SAVED " && sync " SAVED
+	" || exit 126\n"
+	"for held; do\n"
 	"\ttest -d \"$held\" || continue\n"
-	"\tfind \"$held\" -type f -exec mv -f -t \"${held%%/*}\" {} + &&\n"
-	"\t\trmdir \"$held\" && sync \"${held%%/*}\" || exit 126\n"
+	"\tmove '*_init' '*.*' '*_*' '*' && rmdir \"$held\" &&\n"
+	"\t\treset_missing || exit 126\n"
 	"done\n"
 	"echo 'vouch: restored the unlogged relations of the clean shutdown' "
 	">&2\n"
@@ -156,11 +189,43 @@ static int is_unchanged(const struct vouch_config *config,
 	       directory.log_end == end;
 }
 
+static int flag_remove(const char *path)
+{
+	return unlink(path) == 0 || errno == ENOENT ? 0 : errno;
+}
+
+/* Leaves the reset to the server again. The files stay held. */
+static int preparation_undo(const struct vouch_config *config)
+{
+	char path[PATH_ROOM];
+	int failure = flag_remove(PATH_OF(config, PREPARED, path));
+
+	if (failure != 0 || vouch__pg_file_is_missing(config, HIDING))
+		return failure;
+	failure = flag_remove(PATH_OF(config, HIDDEN, path));
+	if (failure == 0)
+		failure = vouch__pg_init_forks_return(config);
+	return failure ? failure : flag_remove(PATH_OF(config, HIDING, path));
+}
+
+void vouch__pg_unlogged_cancel(const struct vouch_config *config)
+{
+	const int failure = preparation_undo(config);
+
+	if (failure != 0)
+		vouch__log(LOG_WARNING,
+			   "could not put back the initialization forks of the "
+			   "unlogged relations in %s: %s",
+			   config->pgdata, strerror(failure));
+}
+
 static int all_remove(const struct vouch_config *config, int patience_ms)
 {
 	char saved[PATH_ROOM], expired[PATH_ROOM], home[PATH_ROOM];
-	int failure;
+	int failure = preparation_undo(config);
 
+	if (failure != 0)
+		return failure;
 	if (rename(PATH_OF(config, SAVED, saved),
 		   PATH_OF(config, EXPIRED, expired)) != 0 &&
 	    (errno != ENOENT ||
@@ -214,19 +279,34 @@ vouch__pg_unlogged_put_back(const struct vouch_config *config,
 					  config->pgdata, strerror(failure));
 }
 
-static int record_write(const struct vouch_config *config,
-			const struct control_file *control)
+/* Also replaces the script that another release wrote at the server's start. */
+static int script_write(const struct vouch_config *config,
+			const struct vouch_pg_control *control)
 {
-	const uint64_t end = checkpoint_end(config, &control->fields);
-	char text[sizeof(script) + 64], home[PATH_ROOM];
-	int failure;
+	const uint64_t end = checkpoint_end(config, control);
+	char text[sizeof(script) + 64], found[2 * sizeof(text)];
 
 	if (end == 0)
 		return ENODATA;
-	if (!VOUCH_FITS(text, script, control->fields.checkpoint_timeline,
-			VOUCH_LSN(end), control->fields.major->number))
+	if (!VOUCH_FITS(text, script, control->major->number,
+			control->checkpoint_timeline, VOUCH_LSN(end)))
 		return EOVERFLOW;
-	failure = bytes_write(config, SCRIPT, text, strlen(text));
+	if (vouch__pg_text_read(config, SCRIPT, found, sizeof(found),
+				VOUCH_IGNORED) == VOUCH_OK &&
+	    strstr(found, text))
+		return 0;
+	return vouch__pg_file_replace(config, SCRIPT, text, VOUCH_IGNORED) ==
+			       VOUCH_OK
+		       ? 0
+		       : EIO;
+}
+
+static int record_write(const struct vouch_config *config,
+			const struct control_file *control)
+{
+	char home[PATH_ROOM];
+	int failure = script_write(config, &control->fields);
+
 	if (failure == 0)
 		failure = bytes_write(config, SAVED, control->bytes,
 				      sizeof(control->bytes));
@@ -271,6 +351,7 @@ int vouch__pg_unlogged_hold(const struct vouch_config *config)
 	size_t count = 0;
 	int failure;
 
+	vouch__pg_unlogged_cancel(config);
 	if (control_read(config, CONTROL, &control) &&
 	    control.fields.state == VOUCH_PG_SHUT_DOWN) {
 		failure = hold(config, &control, &count);
@@ -285,32 +366,76 @@ int vouch__pg_unlogged_hold(const struct vouch_config *config)
 		return 1;
 	/* Freeing large files must not delay a crash recovery. */
 	(void)all_remove(config, EXPIRE_MS);
-	return 0;
+	/* The script must run if init forks could not be put back. */
+	return vouch__pg_file_exists(config, HIDING);
 }
 
 /* While pages are rewritten the copy of pg_control has another name, so that an
  * interruption leaves the relations reset. */
-void vouch__pg_unlogged_prepare(const struct vouch_config *config,
-				struct vouch_deadline deadline)
+static int pages_renumber(const struct vouch_config *config,
+			  struct vouch_deadline deadline)
 {
 	char saved[PATH_ROOM], busy[PATH_ROOM], home[PATH_ROOM];
 	int failure;
 
-	if (!vouch__pg_file_exists(config, SAVED) ||
-	    vouch__pg_file_exists(config, PREPARED))
-		return;
-	failure = rename(PATH_OF(config, SAVED, saved),
-			 PATH_OF(config, BUSY, busy)) == 0
-			  ? 0
-			  : errno;
-	if (failure == 0)
-		failure = vouch__folder_sync(PATH_OF(config, HOME, home));
+	if (rename(PATH_OF(config, SAVED, saved),
+		   PATH_OF(config, BUSY, busy)) != 0)
+		return errno;
+	failure = vouch__folder_sync(PATH_OF(config, HOME, home));
 	if (failure == 0)
 		failure = vouch__pg_holding_renumber(config, deadline);
+	return failure || rename(busy, saved) == 0 ? failure : errno;
+}
+
+void vouch__pg_unlogged_prepare_stopped(const struct vouch_config *config,
+					struct vouch_deadline deadline)
+{
+	int failure = pages_renumber(config, deadline);
+
 	if (failure == 0)
 		failure = bytes_write(config, PREPARED, "", 0);
-	if (failure == 0 && rename(busy, saved) != 0)
-		failure = errno;
+	if (failure != 0)
+		give_up(config, failure);
+}
+
+static int init_forks_hide(const struct vouch_config *config)
+{
+	char home[PATH_ROOM];
+	int failure = bytes_write(config, HIDING, "", 0);
+
+	if (failure == 0)
+		failure = vouch__folder_sync(PATH_OF(config, HOME, home));
+	return failure ? failure : vouch__pg_init_forks_hide(config);
+}
+
+int vouch__pg_unlogged_is_held(const struct vouch_config *config)
+{
+	return vouch__pg_file_exists(config, SAVED);
+}
+
+void vouch__pg_unlogged_prepare(const struct vouch_config *config,
+				uint64_t replayed,
+				struct vouch_deadline deadline)
+{
+	struct control_file saved;
+	int failure;
+
+	/* With HIDDEN, the script of an earlier request may be running. */
+	if (vouch__pg_file_exists(config, HIDDEN) ||
+	    !control_read(config, SAVED, &saved) ||
+	    replayed > checkpoint_end(config, &saved.fields))
+		return;
+	failure = preparation_undo(config);
+	if (failure == 0)
+		failure = script_write(config, &saved.fields);
+	if (failure == 0)
+		failure = pages_renumber(config, deadline);
+	if (failure == 0)
+		failure = init_forks_hide(config);
+	if (failure == 0)
+		failure = bytes_write(config, PREPARED, "", 0);
+	if (failure == 0)
+		failure = bytes_write(config, HIDDEN, "", 0);
 	if (failure != 0)
 		give_up(config, failure);
 }

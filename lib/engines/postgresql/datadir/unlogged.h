@@ -4,10 +4,15 @@
  *
  * Every server starts as a standby, and recovery resets unlogged relations. So
  * before the start their files get hard links in holding directories. At the
- * end of recovery, after the reset and before any session can read them, a
- * recovery_end_command moves the files back. It does so only if the new
- * timeline begins right behind the shutdown checkpoint. In every other case
- * the relations stay reset, as after a crash.
+ * end of recovery, a recovery_end_command moves the files back. It does so only
+ * if the new timeline begins right behind the shutdown checkpoint. In every
+ * other case the relations are reset, as after a crash.
+ *
+ * No file may be replaced that a session could have opened. During recovery a
+ * relation has only its init fork. Just before that command, the server would
+ * copy each init fork to an empty main fork. So a promotion first hides the
+ * init forks in the holding directories, and the first main fork that any
+ * process can open is the restored one.
  */
 #ifndef VOUCH_ENGINES_POSTGRESQL_DATADIR_UNLOGGED_H
 #define VOUCH_ENGINES_POSTGRESQL_DATADIR_UNLOGGED_H
@@ -30,10 +35,20 @@ int vouch__pg_unlogged_hold(const struct vouch_config *config);
 char *vouch__pg_unlogged_command(const struct vouch_config *config,
 				 struct vouch_deadline deadline);
 
-/* Call this before recovery ends. Without it, or if it does not finish by the
- * deadline, the relations stay reset. */
+int vouch__pg_unlogged_is_held(const struct vouch_config *config);
+
+/* Call this before the promotion of a standby that runs with that command, and
+ * has replayed up to `replayed`. Without it, or if it does not finish by the
+ * deadline, the relations are reset. */
 void vouch__pg_unlogged_prepare(const struct vouch_config *config,
+				uint64_t replayed,
 				struct vouch_deadline deadline);
+/* The same before the start of a server that recovers with hot_standby=off. */
+void vouch__pg_unlogged_prepare_stopped(const struct vouch_config *config,
+					struct vouch_deadline deadline);
+/* Undoes the preparation for a promotion that did not happen. The files stay
+ * held. A failure is logged. */
+void vouch__pg_unlogged_cancel(const struct vouch_config *config);
 
 /*
  * Call this before a stopped server is used without recovery, as by pg_upgrade
@@ -61,6 +76,9 @@ void vouch__pg_unlogged_expire(const struct vouch_config *config,
 int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count);
 /* Links the held files into their database directories. They stay held. */
 int vouch__pg_holding_link_back(const struct vouch_config *config);
+/* Move the init forks into the holding directories, and back. */
+int vouch__pg_init_forks_hide(const struct vouch_config *config);
+int vouch__pg_init_forks_return(const struct vouch_config *config);
 /* Renumbers the pages of the held GiST indexes. */
 int vouch__pg_holding_renumber(const struct vouch_config *config,
 			       struct vouch_deadline deadline);
@@ -69,9 +87,9 @@ int vouch__pg_holding_remove(const struct vouch_config *config,
 			     struct vouch_deadline deadline);
 
 /*
- * The worker of pg_prewarm runs during recovery. If it read a page of an
- * unlogged index just after the reset, that empty page would stay in shared
- * buffers and hide the restored index.
+ * The worker of pg_prewarm runs during recovery. After a downgrade, the server
+ * may be promoted by a release that hides no init forks. An empty page that the
+ * worker read just after the reset would then stay in shared buffers.
  */
 
 /* Removes the blocks of held relations from autoprewarm.blocks, if that file

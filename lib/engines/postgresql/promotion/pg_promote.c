@@ -197,6 +197,33 @@ static void flag_restore(const struct vouch_config *config)
 		vouch__pg_standby_signal_try(config);
 }
 
+/* A server that vouch did not start lacks the command that restores the files,
+ * and must reset its unlogged relations itself. */
+static enum vouch_error_code unlogged_prepare(const struct vouch_config *config,
+					      PGconn *connection,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	static const char sql[] =
+		"SELECT pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0')"
+		" WHERE pg_is_in_recovery() AND strpos(current_setting("
+		"'recovery_end_command'), '" VOUCH_PG_HOLDING "') > 0";
+	const struct vouch_deadline half = vouch__deadline_within(
+		deadline, vouch__deadline_left_ms(deadline) / 2);
+	uint64_t replayed;
+	VOUCH_PG_RESULT(result);
+
+	if (!vouch__pg_unlogged_is_held(config))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
+	if (PQntuples(result) == 1 &&
+	    vouch__pg_value_u64(result, 0, 0, &replayed))
+		vouch__pg_unlogged_prepare(config, replayed, half);
+	else
+		vouch__pg_unlogged_cancel(config);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code promote(const struct vouch_config *config, int log,
 				     uint32_t from_timeline,
 				     struct vouch_deadline deadline,
@@ -213,9 +240,11 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 		return code;
 	vouch__pg_slots_expect(config, connection, deadline);
 	vouch__pg_last_segment_keep(config, connection, from_timeline, deadline);
-	vouch__pg_unlogged_prepare(
-		config, vouch__deadline_within(
-				deadline, vouch__deadline_left_ms(deadline) / 2));
+	code = unlogged_prepare(config, connection, deadline, error);
+	if (code != VOUCH_OK) {
+		vouch__pg_asked(config, NULL, connection);
+		return code;
+	}
 	if (vouch__pg_lower_is_due(config, connection, deadline) ||
 	    vouch__pg_waits_for_archive(config, deadline)) {
 		PQfinish(connection);

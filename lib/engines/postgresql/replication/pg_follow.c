@@ -13,6 +13,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
 
@@ -421,6 +422,9 @@ enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 	if (member != NULL)
 		VOUCH_TRY(place_make(config, member, deadline, name,
 				     &is_primary, error));
+	/* The WAL of a primary may drop relations whose files are hidden. */
+	if (is_primary)
+		vouch__pg_unlogged_cancel(config);
 	VOUCH_TRY(service_write(config, member, name, error));
 	return receiver_renew(config, member, is_primary, deadline, tell,
 			      error);

@@ -369,6 +369,7 @@ enum vouch_error_code vouch__pg_start_prepare(
 		code = directory_prepare(config, &settings, start->primary,
 					 deadline, error);
 	if (code == VOUCH_OK) {
+		vouch__pg_unlogged_cancel(config);
 		(void)vouch__pg_settings_raise(config, deadline, &settings);
 		other->options = vouch__pg_settings_options(&settings);
 		if (asprintf(&other->environment,
