@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "common/privilege.h"
+#include "engines/postgresql/health/health.h"
 #include "resource/policy_start.h"
 #include "storage/state_file.h"
 
@@ -22,6 +23,8 @@ enum {
 	TICK_MS = 250,
 	GAP_MS = 2000,
 	PROBE_MS = 10000,
+	/* A fence agent may resume this node just before the peer is promoted. */
+	CONFIRMATIONS = 4,
 	/* The process ends after so many ticks without a server, or with the
 	 * suspension on record. A monitor starts it with current parameters. */
 	IDLE_TICKS = 2400,
@@ -52,6 +55,7 @@ static int64_t boot_clock_ms(void)
 struct watch {
 	int64_t boot_ms, system_ms, hardware_ms;
 	int is_unrecorded; /* a suspension has yet to be written */
+	int confirmations; /* by the peer, in a row */
 };
 
 static int has_jumped(int64_t *last_ms, int64_t now_ms)
@@ -72,12 +76,13 @@ static void clocks_read(struct watch *watch)
 		has_jumped(&watch->hardware_ms, hardware_clock_ms());
 }
 
-/* Returns true if both servers are the primary and the standby of one epoch. A
+/* Returns true if one server streams from the other, in the same epoch. A
  * later promotion of the peer queries this node after its resume. */
 static int peer_is_unchanged(const struct agent *agent)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, 2);
 	const struct vouch_config *config = &agent->config;
+	int primary;
 
 	for (int i = 0; i < 2; i++) {
 		if (agent->engine->probe(config, &config->members[i],
@@ -87,9 +92,13 @@ static int peer_is_unchanged(const struct agent *agent)
 		    probes[i].promoting != VOUCH_NO)
 			return 0;
 	}
+	primary = probes[1].in_recovery == VOUCH_NO;
 	return probes[0].in_recovery != probes[1].in_recovery &&
 	       probes[0].epoch == probes[1].epoch &&
-	       probes[0].timeline == probes[1].timeline;
+	       vouch__pg_hears(config, &config->members[primary],
+			       config->members[!primary].name,
+			       vouch__deadline_in(PROBE_MS),
+			       VOUCH_IGNORED) == VOUCH_YES;
 }
 
 /* The machine may be suspended again while the peer's response is on its way.
@@ -105,7 +114,10 @@ static int peer_confirms(const struct agent *agent, struct watch *watch)
 	confirms = confirms && peer_is_unchanged(agent);
 	clocks_read(watch);
 	vouch__questions_end(agent->engine);
-	return confirms && !watch->is_unrecorded;
+	if (confirms && !watch->is_unrecorded)
+		return ++watch->confirmations >= CONFIRMATIONS;
+	watch->confirmations = 0;
+	return 0;
 }
 
 static int is_on_record(const struct vouch_config *config)
@@ -119,6 +131,8 @@ static void tick(const struct agent *agent, struct watch *watch)
 	const struct vouch_config *config = &agent->config;
 
 	clocks_read(watch);
+	if (watch->is_unrecorded)
+		watch->confirmations = 0;
 	if (is_on_record(config)) {
 		if (!peer_confirms(agent, watch))
 			vouch__pause(GAP_MS / 2);

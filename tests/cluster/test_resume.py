@@ -124,6 +124,9 @@ def two(report, when):
     name = "two, %s: " % when
     with cluster(2, when) as (it, host):
         pair = Pair(it)
+        if when == "before":  # otherwise n2 would find n1 writable, and would not be promoted
+            it.on("n2", "nft", "add table inet blocked; add chain inet blocked out { type filter hook output priority 0; }; "
+                  "add rule inet blocked out ip daddr %s tcp dport 5432 tcp flags syn drop" % host.lab.address("n1"))
         suspend_until(it, host, when, ("n2",))
         pair.fenced("n2")
         pair.until("the policy has decided", lambda: not pair.is_synchronous("n1") or "was suspended" in pair.status("n1"))
@@ -132,6 +135,8 @@ def two(report, when):
             return
         it.run("heal")
         it.run("power", "on", "n2")
+        if when == "before":
+            it.unblock("n2")
         pair.until("commits resume", lambda: commits(it, it.promoted() or "n2", "last", 3))
         pair.until("the primary has every commit", lambda: has(it, pair.primary(), "successor" if when == "after" else "first"))
         report.check(name + "commits resume when n2 is back", has(it, pair.primary(), "last"))
