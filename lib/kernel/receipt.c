@@ -97,8 +97,7 @@ static int keeps_contract(const struct vouch_evidence *evidence, uint32_t grant)
 		return 1;
 	/*@
 	  loop invariant 0 <= i <= offered->member_count;
-	  loop invariant \forall integer m; 0 <= m < i ==>
-	    TakesPart(evidence, grant, offered->members[m]);
+	  loop invariant OfferedTakePart(evidence, grant, i);
 	  loop assigns i;
 	  loop variant offered->member_count - i;
 	*/

@@ -34,14 +34,17 @@
     \exists integer m; 0 <= m < e->grants[g].contract.member_count &&
       e->grants[g].contract.members[m] == i;
 
+  predicate OfferedTakePart{L}(struct vouch_evidence *e, integer g, integer n) =
+    \forall integer m; 0 <= m < n ==>
+      TakesPart(e, g, e->offer.contract.members[m]);
+
   // Each commit under the offered contract is on more than k of the nodes that
   // take part in the grant, unless the grant has k = 0.
   predicate KeepsContract{L}(struct vouch_evidence *e, integer g) =
     e->grants[g].contract.k == 0 ||
     (e->grants[g].contract.k <= e->offer.contract.k &&
      TakesPart(e, g, e->request.candidate) &&
-     \forall integer m; 0 <= m < e->offer.contract.member_count ==>
-       TakesPart(e, g, e->offer.contract.members[m]));
+     OfferedTakePart(e, g, e->offer.contract.member_count));
 
   // Rule 700 allows for this claim, even if node i knows only grant g.
   predicate Foreseeable{L}(struct vouch_evidence *e, integer g, integer i) =
