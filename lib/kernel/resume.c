@@ -118,7 +118,8 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g)
 }
 
 /* Rule 855. The last primary may return under its own contract, or under one
- * that an operator has chosen. */
+ * that an operator has chosen. A peer that is merely online proves nothing,
+ * because this node's CIB may have replaced the peer's CIB. */
 static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 					  uint32_t g)
 {
@@ -131,12 +132,13 @@ static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant \forall integer n; 0 <= n < i ==>
-	    evidence->nodes[n].online == VOUCH_YES;
+	    ShowsJournal(evidence, n);
 	  loop assigns i;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (evidence->nodes[i].online != VOUCH_YES)
+		if (evidence->nodes[i].online != VOUCH_YES ||
+		    evidence->witnesses.nodes[i].journal != VOUCH_YES)
 			return vouch__fails(VOUCH_R_SUSPENDED_ALONE, i, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);

@@ -62,6 +62,6 @@ struct vouch_resume_facts {
 	X(SUSPENDED_ALONE,                                                     \
 	  "this node was suspended, and @n may have acknowledged commits "     \
 	  "alone in the meantime",                                             \
-	  "start @n")
+	  "start @n, and let Pacemaker start its server")
 
 #endif

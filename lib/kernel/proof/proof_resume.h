@@ -39,11 +39,14 @@
     HasEnded(e, e->grants[g].holder, e->grants[g].epoch) ||
     Starved(e, g, 0) || Starved(e, g, 1);
 
+  predicate ShowsJournal{L}(struct vouch_evidence *e, integer n) =
+    e->nodes[n].online == VOUCH_YES &&
+    e->witnesses.nodes[n].journal == VOUCH_YES;
+
   predicate StaysAccompanied{L}(struct vouch_evidence *e, integer g) =
     (e->claim.kind == VOUCH_KIND_PROMOTION && e->resume.lowering == VOUCH_NO &&
      e->grants[g].holder == e->request.candidate) ||
-    \forall integer n; 0 <= n < e->node_count ==>
-      e->nodes[n].online == VOUCH_YES;
+    \forall integer n; 0 <= n < e->node_count ==> ShowsJournal(e, n);
 
   predicate Disconnects{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_PROMOTION && e->resume.order != 0;
