@@ -19,11 +19,11 @@ def library() -> str:
     return os.path.join(TREE, "tests/cluster/.libs/stop_at.so")
 
 
-def stage_with_stops(name: str) -> str:
+def stage_with_stops(name: str, source: str = labtest.STAGE) -> str:
     """The stage with such an agent; each test has one of its own."""
     stage = os.path.join(labtest.TOP, "build", "stage-" + name)
     shutil.rmtree(stage, ignore_errors=True)
-    shutil.copytree(labtest.STAGE, stage, symlinks=True)
+    shutil.copytree(source, stage, symlinks=True)
     inside = os.path.join(stage, "usr/lib/vouch")
     shutil.copy(library(), inside)
     os.rename(os.path.join(stage, AGENT), os.path.join(inside, "agent-under-test"))
