@@ -77,7 +77,7 @@ class Oracle:
         """Makes the final comparison, and returns what could not be verified. A restarted primary answers for its former server."""
         now = time.monotonic()
         has_primary = any([self.compare(node) for node in self.lab.nodes])
-        servers = sorted((one for one in verify.lives(self.lab) if one.since < now), key=lambda one: one.since)
+        servers = sorted((one for one in verify.lives(self.lab) if one.since < now), key=lambda one: float(one.since))
         if not has_primary and self.missing(servers[-1].node, "true")[1]:
             return ["there is no primary, and the last primary's node does not show every commit"]
         return ["the primary %s was not compared" % one.describe() for one, successor in zip(servers, servers[1:])
