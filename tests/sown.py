@@ -209,10 +209,10 @@ EXPLORED: dict[str, list[Change]] = {
     "a majority with a replaced CIB": [("witness.c", "testifies(evidence, i) && cib_is_intact(evidence, i)", "testifies(evidence, i)")],
     "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],
     "a witness of another grant": [("witness.c", "evidence->grants[i].holder != told->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
-    "half of the members are enough witnesses": [("witness.c", "if (2 * count > members) {", "if (2 * count >= members) {")],
+    "half of the members are enough witnesses": [("witness.c", "if (2 * count > members &&", "if (2 * count >= members &&")],
     "one WAL too few": [("witness.c", "wal_witness_count(evidence) + k < ", "wal_witness_count(evidence) + k + 1 < ")],
     "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
-    "a WAL without its epoch row testifies": [("witness.c", "of->probe.timeline == of->probe.epoch_timeline)", "1)")],
+    "a WAL without its epoch row testifies": [("witness.c", "probe->timeline == probe->epoch_timeline)", "1)")],
     "a sealed epoch has no successor": [("witness.c", " || grant->epoch <= sealed))", "))")],
     "an unclean member misses the grant": [("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
     "a voter misses a lowered contract": [("witness.c", " || is_unforeseen(evidence));", ");")],
@@ -314,6 +314,15 @@ OF_POLICIES: dict[str, tuple[int, list[Change]]] = {
     "catching up hides a rollback": (3, [("wal_source.c", "is_set_back(evidence))", "0)")]),
 }
 EXPLORED.update({name: changes for name, (_, changes) in OF_POLICIES.items()})
+
+# The same while members miss each grant that needs no receipt.
+OF_RECEIPTS: dict[str, tuple[int, list[Change]]] = {
+    "a lower k needs no receipts": (2, [("receipt.c", "return k <= offered->k &&", "return")]),
+    "a switchover needs no receipts": (2, [("receipt.c", "!vouch__has_seal(evidence, grant) &&", "")]),
+    "the former primary gives no receipt": (3, [("receipt.c", "return evidence->grants[grant].holder != node &&", "return")]),
+    "an uninterrupted witness misses no failover": (3, [("witness.c", " && misses_no_failover(evidence)", "")]),
+}
+EXPLORED.update({name: changes for name, (_, changes) in OF_RECEIPTS.items()})
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {

@@ -254,6 +254,7 @@ static const struct vouch_field witness_fields[] = {
 	U64(vouch_node_witness, epoch),
 	NODE(vouch_node_witness, holder),
 	U64(vouch_node_witness, generation),
+	U64(vouch_node_witness, announced),
 };
 SHAPE(witness);
 
@@ -264,6 +265,22 @@ static const struct vouch_field witnesses_fields[] = {
 	ARR(vouch_witness_facts, nodes, count, VOUCH_NODES_MAX, witness),
 };
 SHAPE(witnesses);
+
+/* --- nodes that resume ---------------------------------------------------- */
+
+static const struct vouch_field disconnection_fields[] = {
+	ENUM(vouch_disconnection, supported, answer),
+	U64(vouch_disconnection, epoch),
+};
+SHAPE(disconnection);
+
+static const struct vouch_field resume_fields[] = {
+	U64(vouch_resume_facts, order),
+	ARR(vouch_resume_facts, nodes, count, VOUCH_NODES_MAX, disconnection),
+	ENUM(vouch_resume_facts, suspended, answer),
+	ENUM(vouch_resume_facts, lowering, answer),
+};
+SHAPE(resume);
 
 /* --- histories ------------------------------------------------------------ */
 
@@ -423,6 +440,7 @@ static const struct vouch_field site_witnesses_fields[] = {
 	U32(vouch_site_witnesses, online),
 	U32(vouch_site_witnesses, count),
 	ENUM(vouch_site_witnesses, uninterrupted, answer),
+	U32(vouch_site_witnesses, announcers),
 };
 SHAPE(site_witnesses);
 
@@ -475,6 +493,7 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, history, history),
 	OBJ(vouch_evidence, branch, branch),
 	OBJ(vouch_evidence, site, site),
+	OBJ(vouch_evidence, resume, resume),
 };
 
 const struct vouch_shape vouch__evidence_shape = {
