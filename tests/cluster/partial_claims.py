@@ -9,7 +9,6 @@ import stops
 from labtest import Failed
 from partial_cluster import COMMAND_OUTPUT, PATIENCE_S, Cluster, happens, until
 from partial_schedule import BEFORE, ROLES, Schedule
-from test_kill_at_each_step import STEPS
 from vouchlab import machine, nodes, pacemaker
 from vouchlab.lab import PGDATA
 
@@ -110,7 +109,7 @@ class Run:
         is_early = self.schedule.step == BEFORE
         try:
             for node in self.roles:
-                stops.arm(self.it, node, STEPS["requested" if is_early else self.schedule.step])
+                stops.arm(self.it, node, stops.STEPS["requested" if is_early else self.schedule.step])
             if is_early:
                 self.inject()
             trigger()
@@ -151,7 +150,8 @@ class Run:
         self.it.run("heal")
         if happens(lambda: has_no_quorum() or is_fenced(), 2 * CHANCE_S, 0.7) and not has_no_quorum():
             cluster.end_standby_mode(cluster.powered()[0])
-            happens(is_decided, CHANCE_S)
+            if not happens(is_decided, CHANCE_S):
+                self.note("no promotion was decided")
         self.note("promoted meanwhile: " + (" ".join(filter(cluster.oracle.compare, cluster.powered())) or "no node"))
 
     def run(self) -> None:

@@ -3,7 +3,7 @@
 import random
 from typing import NamedTuple, TypeVar
 
-from test_kill_at_each_step import STEPS
+from stops import STEPS
 
 Choice = TypeVar("Choice")
 ROLES = ("primary", "standby", "third")

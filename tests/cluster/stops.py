@@ -11,6 +11,23 @@ TREE = os.path.join(labtest.TOP, "build", "tree")
 AGENT = "usr/lib/ocf/resource.d/vouch/postgresql"
 PLACE = "/run/stop-at"
 
+# The steps of lib/authority/promotion.c, each by the call that would be next: see stop_at.c.
+STEPS = {
+    "requested": '"to":"PromotionRequested"',        # the attempt is journalled
+    "evidence": '"type":"decision"',                 # all of it is collected, the verdict is known
+    "decided": '"to":"PromotionApproved"',           # the decision is journalled
+    "approved": '"to":"PromotionApproved"\nsend',    # the approval is durable, nothing is claimed
+    "granted": '"type":"grant"',                     # the cluster has the grant, the journal does not
+    "recorded": '"type":"grant"\nrename marker',     # both have it, no marker yet
+    "marked": '"to":"AuthorityTransitioning"',       # the marker is durable
+    "promote": 'pg_promote(',                        # just before PostgreSQL is asked
+    "promoted": 'pg_promote(\nstandby_names',         # out of recovery, nothing verified
+    "verified": 'INSERT INTO vouch.epoch',           # on its new timeline, without the epoch's row
+    "row": 'INSERT INTO vouch.epoch\nrename marker', # the row is committed
+    "done": '"outcome":"done"',                      # the marker says which timeline
+    "success": '"to":"PromotionSucceeded"',          # the grant is closed
+}
+
 
 def library() -> str:
     """Builds the library to preload, and returns its path."""

@@ -17,7 +17,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from policies import NODES, Pair, other  # noqa: E402
-from test_kill_at_each_step import STEPS  # noqa: E402
+from stops import STEPS  # noqa: E402
 from test_witnesses import roles  # noqa: E402
 from vouchlab import machine, verify  # noqa: E402
 from vouchlab.lab import Lab  # noqa: E402
