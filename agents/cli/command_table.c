@@ -510,14 +510,13 @@ const struct cli_command cli_commands[] = {
 			"The command is refused while this node's server is "
 			"serving clients. It is also refused unless exactly "
 			"one other member is the current primary.\n\n"
-			"After an interruption, no server starts on the data "
-			"directory until you run the command again. The second "
-			"run re-clones the node, because pg_rewind cannot be "
-			"resumed.\n\n"
+			"The old data directory stays until the new one is "
+			"complete. If there is no room for both, the plan "
+			"warns of that, and the old one is overwritten. After "
+			"an interruption, run the command again.\n\n"
 			"A WAL directory or tablespace outside the data "
-			"directory keeps its location. Re-cloning empties "
-			"those locations too, and is refused if they contain "
-			"other files.",
+			"directory keeps its location. Re-cloning is refused "
+			"if those locations contain other files.",
 		.example = "vouch rejoin --dry-run",
 		.yes = "the node has rejoined, or --dry-run printed the report",
 		.no = "refused",

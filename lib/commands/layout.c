@@ -19,7 +19,6 @@
 #include "storage/state_files.h"
 
 enum {
-	WORK_MS = 24 * 3600 * 1000,
 	STATE_PATH_SIZE = VOUCH_PATH_SIZE + 96,
 	ACCOUNT_ENTRY_SIZE = 1024 * 1024, /* a group lists all of its members */
 };
@@ -200,12 +199,12 @@ typedef enum vouch_error_code item_work(const struct vouch_config *,
 					const struct paths *,
 					struct vouch_error *);
 
-enum vouch_error_code layout_program_run(const struct vouch_config *config,
+static enum vouch_error_code program_run(const struct vouch_config *config,
 					 const char *const *argv,
 					 struct vouch_error *error)
 {
-	return vouch__pg_tool_run(config, argv, vouch__deadline_in(WORK_MS),
-				  NULL, error);
+	return vouch__pg_tool_run(
+		config, argv, vouch__deadline_in(LAYOUT_WORK_MS), NULL, error);
 }
 
 static VOUCH_MUST_CHECK enum vouch_error_code
@@ -250,8 +249,8 @@ static enum vouch_error_code item_save(const struct vouch_config *config,
 				       struct vouch_error *error)
 {
 	if (!is_saved(item) ||
-	    layout_run(config, error, "/bin/cp", "-aHT", "--reflink=auto",
-		       paths->place, paths->copy) == VOUCH_OK)
+	    vouch__tree_copy(LAYOUT_FILES(config, error), paths->place,
+			     paths->copy, VOUCH_FOLLOW_TOP) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(error,
 				   "could not save %s. Move it out of the data "
@@ -305,7 +304,7 @@ enum vouch_error_code layout_finish(const struct vouch_config *config,
 	char path[STATE_PATH_SIZE];
 
 	VOUCH_TRY(state_path(config, VOUCH_FILE_OWN_FILES, path, error));
-	return layout_run(config, error, "/bin/rm", "-rf", path);
+	return vouch__tree_remove(LAYOUT_FILES(config, error), path);
 }
 
 enum vouch_error_code layout_save(const struct vouch_config *config,
@@ -324,7 +323,7 @@ enum vouch_error_code layout_save(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = items_work(config, layout, item_save, error);
 	if (code == VOUCH_OK)
-		code = layout_run(config, error, "/bin/sync", "-f", path);
+		code = vouch__tree_sync(LAYOUT_FILES(config, error), path);
 	/* The copies may have filled the disk. */
 	if (code != VOUCH_OK &&
 	    layout_finish(config, VOUCH_IGNORED) != VOUCH_OK)
@@ -362,13 +361,17 @@ static enum vouch_error_code item_detach(const struct vouch_config *config,
 	    (!is_link && !faccessat(AT_FDCWD, paths->place, W_OK, AT_EACCESS)))
 		return VOUCH_OK;
 	if (is_link && is_file)
-		VOUCH_TRY(layout_run(config, error, "/bin/cp", "-LT",
-				     paths->place, paths->copy));
-	VOUCH_TRY(layout_run(config, error, "/bin/rm", paths->place));
-	if (is_file && access(paths->copy, F_OK) == 0)
-		return layout_run(config, error, "/usr/bin/install", "-Tm600",
-				  paths->copy, paths->place);
-	return VOUCH_OK;
+		VOUCH_TRY(vouch__tree_copy(LAYOUT_FILES(config, error),
+					   paths->place, paths->copy,
+					   VOUCH_FOLLOW_TOP));
+	VOUCH_TRY(
+		vouch__tree_remove(LAYOUT_FILES(config, error), paths->place));
+	if (!is_file || access(paths->copy, F_OK) != 0)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__tree_copy(LAYOUT_FILES(config, error), paths->copy,
+				   paths->place, VOUCH_FOLLOW_TOP));
+	return vouch__tree_chmod(LAYOUT_FILES(config, error), paths->place,
+				 0600);
 }
 
 enum vouch_error_code layout_detach(const struct vouch_config *config,
@@ -377,10 +380,23 @@ enum vouch_error_code layout_detach(const struct vouch_config *config,
 	return pending_work(config, item_detach, error);
 }
 
+static enum vouch_error_code entry_admit(struct vouch_found *entry)
+{
+	const mode_t mode = entry->status.stx_mode;
+
+	if (S_ISLNK(mode))
+		return VOUCH_OK;
+	return vouch__tree_chmod(entry->files, entry->path,
+				 mode | S_IRGRP |
+					 (mode & S_IXUSR ? S_IXGRP : 0));
+}
+
 /* A base backup has the permissions of the primary's data directory. */
 static enum vouch_error_code group_admit(const struct vouch_config *config,
 					 struct vouch_error *error)
 {
+	static const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, entry_admit,
+						NULL, NULL };
 	VOUCH_LOCAL(struct vouch_pg_places, places);
 
 	VOUCH_TRY(vouch__pg_places_read(config, places, error));
@@ -390,8 +406,8 @@ static enum vouch_error_code group_admit(const struct vouch_config *config,
 							: config->pgdata;
 
 		if (path[0] != '\0')
-			VOUCH_TRY(layout_run(config, error, "/bin/chmod", "-R",
-					     "g+rX", path));
+			VOUCH_TRY(vouch__tree_walk(LAYOUT_FILES(config, error),
+						   path, &walk));
 	}
 	return VOUCH_OK;
 }
@@ -414,15 +430,14 @@ static enum vouch_error_code mode_restore(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code place_clear(const struct vouch_config *config,
-					 const char *place,
+static enum vouch_error_code parent_make(const char *place,
 					 struct vouch_error *error)
 {
 	char parent[PATH_MAX];
 
-	if (vouch__path_resolve(place, "..", parent))
-		VOUCH_TRY(vouch__path_make(parent, 0700, error));
-	return layout_run(config, error, "/bin/rm", "-rf", place);
+	return vouch__path_resolve(place, "..", parent)
+		       ? vouch__path_make(parent, 0700, error)
+		       : VOUCH_OK;
 }
 
 static enum vouch_error_code file_restore(const struct vouch_config *config,
@@ -440,19 +455,22 @@ static enum vouch_error_code file_restore(const struct vouch_config *config,
 		return VOUCH_OK;
 	if (strcmp(item->detail, LAYOUT_EXTRA) == 0 &&
 	    lstat(place, &seen) == 0) {
-		if (layout_run(config, &difference, "/usr/bin/diff", "-rq",
-			       "--no-dereference", paths->copy,
-			       place) == VOUCH_OK)
+		if (program_run(config,
+				VOUCH_LIST("/usr/bin/diff", "-rq",
+					   "--no-dereference", paths->copy,
+					   place),
+				&difference) == VOUCH_OK)
 			return VOUCH_OK;
 		vouch__path_aside(paths->place, aside);
 		place = aside;
-	} else if (place_clear(config, place, error) != VOUCH_OK &&
-		   (lstat(place, &seen) != 0 || !S_ISDIR(seen.st_mode))) {
-		/* A mount point cannot be removed, and is filled in place. */
-		return error->code;
+	} else {
+		/* A mount point stays, and is filled in place. */
+		VOUCH_TRY(parent_make(place, error));
+		VOUCH_TRY(
+			vouch__tree_remove(LAYOUT_FILES(config, error), place));
 	}
-	return layout_run(config, error, "/bin/cp", "-aT", "--reflink=auto",
-			  paths->copy, place);
+	return vouch__tree_copy(LAYOUT_FILES(config, error), paths->copy, place,
+				VOUCH_FOLLOW_NONE);
 }
 
 /* pg_wal is never removed unless it is a link, whose spelling is restored. */
@@ -467,10 +485,9 @@ static enum vouch_error_code link_restore(const struct vouch_config *config,
 	    (layout_is_data(item->name) &&
 	     (lstat(paths->place, &seen) != 0 || !S_ISLNK(seen.st_mode))))
 		return VOUCH_OK;
-	return place_clear(config, paths->place, error) == VOUCH_OK
-		       ? layout_run(config, error, "/bin/ln", "-sT", "--",
-				    item->value, paths->place)
-		       : error->code;
+	VOUCH_TRY(parent_make(paths->place, error));
+	return vouch__tree_link(LAYOUT_FILES(config, error), item->value,
+				paths->place);
 }
 
 static enum vouch_error_code owner_restore(const struct vouch_config *config,
@@ -491,5 +508,5 @@ enum vouch_error_code layout_restore(const struct vouch_config *config,
 	VOUCH_TRY(pending_work(config, file_restore, error));
 	VOUCH_TRY(pending_work(config, link_restore, error));
 	VOUCH_TRY(pending_work(config, owner_restore, error));
-	return layout_run(config, error, "/bin/sync", "-f", config->pgdata);
+	return vouch__tree_sync(LAYOUT_FILES(config, error), config->pgdata);
 }

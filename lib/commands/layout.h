@@ -14,6 +14,7 @@
 #ifndef VOUCH_COMMANDS_LAYOUT_H
 #define VOUCH_COMMANDS_LAYOUT_H
 
+#include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/inventory/inventory.h"
 
 struct json_object;
@@ -60,11 +61,9 @@ layout_restore(const struct vouch_config *config, struct vouch_error *error);
 VOUCH_MUST_CHECK enum vouch_error_code
 layout_finish(const struct vouch_config *config, struct vouch_error *error);
 
-/* Runs a program with up to five arguments as the database's user. */
-#define layout_run(config, error, ...)                                         \
-	layout_program_run(config, (const char *const[7]){ __VA_ARGS__ }, error)
-VOUCH_MUST_CHECK enum vouch_error_code
-layout_program_run(const struct vouch_config *config, const char *const *argv,
-		   struct vouch_error *error);
+enum { LAYOUT_WORK_MS = 24 * 3600 * 1000 };
+
+#define LAYOUT_FILES(config, error)                                            \
+	VOUCH_FILES(config, vouch__deadline_in(LAYOUT_WORK_MS), error)
 
 #endif

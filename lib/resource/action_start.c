@@ -9,6 +9,7 @@
 #include "authority/policy.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/wal/wal.h"
 #include "records/authority/incarnation.h"
@@ -46,6 +47,26 @@ enum vouch_error_code agent_backup_complete(const struct agent *agent,
 		&agent->config, agent_within(agent, half), agent_log, error);
 }
 
+/* A killed rejoin leaves its draft, which takes space, and would become a part
+ * of this node's backups. A rejoin that still runs holds the lock. */
+static enum vouch_error_code draft_remove(const struct agent *agent,
+					  struct vouch_error *error)
+{
+	const struct vouch_config *config = &agent->config;
+	struct vouch_error why = { 0 };
+	int lock = -1;
+
+	if (!vouch__pg_draft_exists(config))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__lock_take(config, "start", &lock, error));
+	if (vouch__rejoin_was_cut_off(config) == VOUCH_NO &&
+	    vouch__pg_draft_tidy(VOUCH_FILES(config, agent_share(agent, 1, 2),
+					     &why)) != VOUCH_OK)
+		agent_log(why.text);
+	vouch__lock_release(lock);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code start_settle(struct vouch_context *context,
 					  struct agent *agent,
 					  struct vouch_start *start,
@@ -54,6 +75,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 	struct vouch_directory directory = { 0 };
 	char why[VOUCH_TEXT_SIZE];
 
+	VOUCH_TRY(draft_remove(agent, error));
 	if (vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"P6-F2: a rejoin of this node is "

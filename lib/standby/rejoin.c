@@ -2,6 +2,7 @@
 #include "standby/rejoin.h"
 
 #include "common/json.h"
+#include "engines/postgresql/files/draft.h"
 #include "storage/state_file.h"
 
 uint32_t vouch__primaries_find(const struct vouch_probe *probes, uint32_t count,
@@ -253,10 +254,17 @@ vouch__rejoin_check(const struct vouch_rejoin_facts *facts,
 struct begun {
 	const char *how;
 	struct json_object *places; /* the engine's */
+	/* Only with a complete draft. */
+	const char *primary;
+	uint64_t epoch;
+	uint32_t major;
 };
 static const struct vouch_field begun_fields[] = {
 	VOUCH_FIELD_MAY(begun, how, "how", TEXT, VOUCH_MAY_FAIL),
 	VOUCH_FIELD_MAY(begun, places, "places", JSON, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(begun, primary, "draft_primary", TEXT, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(begun, epoch, "draft_epoch", U64, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(begun, major, "draft_major", U32, VOUCH_MAY_LACK),
 };
 static const struct vouch_shape begun_shape = VOUCH_SHAPE(begun, begun_fields);
 
@@ -265,8 +273,48 @@ enum vouch_error_code vouch__rejoin_begin(const struct vouch_config *config,
 					  struct json_object *places,
 					  struct vouch_error *error)
 {
+	return vouch__state_store(
+		config, VOUCH_FILE_REJOIN, &begun_shape,
+		&(struct begun){ .how = how, .places = places }, error);
+}
+
+enum vouch_error_code
+vouch__rejoin_swap_begin(const struct vouch_config *config,
+			 const struct vouch_rejoin_swap *swap,
+			 struct json_object *places, struct vouch_error *error)
+{
+	const struct begun begun = { swap->how, places, swap->primary,
+				     swap->epoch, swap->major };
+
 	return vouch__state_store(config, VOUCH_FILE_REJOIN, &begun_shape,
-				  &(struct begun){ how, places }, error);
+				  &begun, error);
+}
+
+enum vouch_answer vouch__rejoin_swap_read(const struct vouch_config *config,
+					  struct vouch_rejoin_swap *swap)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+	enum vouch_error_code code;
+	struct begun begun;
+
+	if (!vouch__pg_draft_exists(config))
+		return VOUCH_NO;
+	code = vouch__state_read(config, VOUCH_FILE_REJOIN, &json,
+				 VOUCH_IGNORED);
+	if (code == VOUCH_E_NOT_FOUND)
+		return VOUCH_NO;
+	if (code != VOUCH_OK ||
+	    vouch__shape_get(&begun_shape, json, &begun, NULL) != VOUCH_OK)
+		return VOUCH_UNKNOWN;
+	if (begun.major == 0 || !begun.primary || !begun.places)
+		return VOUCH_NO;
+	if (swap) {
+		VOUCH_PRINT(swap->primary, "%s", begun.primary);
+		VOUCH_PRINT(swap->how, "%s", begun.how ? begun.how : "");
+		swap->epoch = begun.epoch;
+		swap->major = begun.major;
+	}
+	return VOUCH_YES;
 }
 
 struct json_object *vouch__rejoin_places(const struct vouch_config *config)

@@ -6,7 +6,8 @@
  * only copy of something, is refused.
  *
  * A rejoin that was cut off leaves the state file "rejoin": the directory is
- * neither the old nor the new one, and no server is started on it.
+ * neither the old nor the new one, and no server is started on it. If that
+ * file records a swap, the new one is complete, and needs no primary.
  */
 #ifndef VOUCH_STANDBY_REJOIN_H
 #define VOUCH_STANDBY_REJOIN_H
@@ -78,6 +79,23 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__rejoin_fork_find(
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__rejoin_begin(const struct vouch_config *config, const char *how,
 		    struct json_object *places, struct vouch_error *error);
+
+struct vouch_rejoin_swap {
+	char primary[VOUCH_NAME_SIZE]; /* the source of the new directory */
+	uint64_t epoch;		       /* of that primary */
+	uint32_t major;
+	char how[VOUCH_TEXT_SIZE];
+};
+
+/* Like vouch__rejoin_begin(), once the new directory's draft is complete. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__rejoin_swap_begin(const struct vouch_config *config,
+			 const struct vouch_rejoin_swap *swap,
+			 struct json_object *places, struct vouch_error *error);
+/* Returns YES if a complete draft is on record, and still exists. With UNKNOWN,
+ * a draft exists, and the record could not be read. `swap` may be NULL. */
+enum vouch_answer vouch__rejoin_swap_read(const struct vouch_config *config,
+					  struct vouch_rejoin_swap *swap);
 /* The caller's; NULL: none are on record. */
 struct json_object *vouch__rejoin_places(const struct vouch_config *config);
 VOUCH_MUST_CHECK enum vouch_error_code

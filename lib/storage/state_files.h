@@ -151,6 +151,9 @@
 	X(REJOIN_AWAY, "rejoin-away", 1, "vouch rejoin", "vouch rejoin",       \
 	  "Pacemaker keeps this node's server stopped for a rejoin",           \
 	  "when Pacemaker is allowed to start the server")                     \
+	X(REJOIN_KEPT, "rejoin-kept", 1, "vouch rejoin", "vouch rejoin",       \
+	  "the copy for --keep is complete, and need not be repeated",         \
+	  "when the rejoin is complete")                                       \
 	X(POLICY, "policy", 1, "a policy", "a policy, vouch status, metrics",  \
 	  "how many steps the policies took, and why the last was refused",    \
 	  "never")                                                             \

@@ -8,7 +8,7 @@
  * whose description has the first text (or, with a second line, the first call
  * after it that has the second) waits until /run/stop-at/go is there; until then
  * /run/stop-at/here holds the process id. A description is "write DATA",
- * "rename NAME", "send", "fork" or "sql STATEMENT".
+ * "rename NAME", "syncfs PATH", "send", "fork" or "sql STATEMENT".
  */
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -119,6 +119,18 @@ int renameat(int from_fd, const char *from, int to_fd, const char *to)
 
 	look("rename", to, strlen(to));
 	return real(from_fd, from, to_fd, to);
+}
+
+int syncfs(int fd)
+{
+	int (*real)(int) = next("syncfs");
+	char link[32], path[DESCRIPTION];
+	ssize_t length;
+
+	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	length = readlink(link, path, sizeof(path));
+	look("syncfs", path, length > 0 ? (size_t)length : 0);
+	return real(fd);
 }
 
 /* To the process that asks the cluster for it, or to a server. */

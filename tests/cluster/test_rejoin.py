@@ -100,16 +100,20 @@ kill -9 $rejoin; wait $rejoin
 
 
 def cut_off(report, it):
-    """Killed in its midst: nothing of it goes on, nobody starts a server on what is left, and typed again it is ended."""
+    """Killed in its midst: nothing of it goes on, the old directory is intact, and a second run completes the rejoin."""
     done = it.on("n1", "sh", "-c", KILLED % KEPT, check=False, timeout=150)
     report.check("rejoin: by copy: it was killed in its midst", done.returncode == 137, done.stderr)
     it.wait_for("the copy ends with it", lambda: it.on("n1", "pgrep", "-x", "pg_basebackup", check=False).returncode == 1, 30)
+    plan = planned(it)
+    report.check("rejoin: by copy: the old data directory still has its commits (P6-S1)", plan.get("discarded_commits", 0) >= 6, plan)
+    it.on("n1", "install", "-D", "/dev/null", PGDATA + "/of-root/file")
+    done = rejoin(it, "--yes", "--keep=" + KEPT)
+    report.check("rejoin: by copy: it says how far the copy is", " kB (100%)" in done.stderr, done.stderr)
+    report.check("rejoin: by copy: a file that cannot be removed interrupts the swap", "of-root/file" in done.stderr, done.stderr)
+    it.on("n1", "rm", "-r", PGDATA + "/of-root")
     done = it.on("n1", "crm_resource", "--resource", "pgsql", "--force-start", check=False, timeout=120)
     report.check("rejoin: by copy: no server is started on what is left (P6-S1)", done.returncode != 0 and stopped(it, "n1"),
                  done.stdout + done.stderr)
-    done = rejoin(it, "--quiet", "--dry-run")
-    report.check("rejoin: by copy: typed again it says that what is there cannot be compared",
-                 done.returncode == 0 and "cannot be compared" in done.stdout + done.stderr, done.stdout + done.stderr)
 
 
 def control(it, directory):
@@ -228,7 +232,6 @@ def by_copy(report):
         cut_off(report, it)
         done = rejoin(it, "--yes")
         report.check("rejoin: by copy: done", done.returncode == 0, done.stdout + done.stderr)
-        report.check("rejoin: by copy: it says how far the copy is", " kB (100%)" in done.stderr, done.stderr)
         report.check("rejoin: by copy: what is kept is the directory as it was", control(it, KEPT) == before != control(it, PGDATA),
                      before)
         back(report, it, "by copy", new, old)

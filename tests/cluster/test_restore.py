@@ -10,6 +10,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 import manual  # noqa: E402
+import stops  # noqa: E402
 from anew import NODES, PGDATA, await_counted, refused, replays, succeeded  # noqa: E402
 from data_loss import ARCHIVE, COPY, back_up, put_back  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
@@ -124,16 +125,29 @@ def kills(report):
         report.check("kills: each loss is on record once", said.count("promoted with accepted data loss") == len(anew.STEPS), said)
 
 
-def caller_kill(it, node, program, afterwards):
-    """The next run of that program for a saved directory does its work, runs `afterwards`, and kills its caller."""
-    it.on(node, "sh", "-ec", "chown postgres: /var/lib/postgresql; cp /bin/$0 /var/lib/real-$0", program)
-    it.put(node, "/var/lib/" + program, ("""#!/bin/bash
-/var/lib/real-%s "$@" || exit
-[[ $* == *before-anew* ]] && mkdir /var/lib/postgresql/killed 2>/dev/null || exit 0
-%s
-kill -9 $PPID
-""" % (program, afterwards)).encode(), "755")
-    it.on(node, "mount", "--bind", "/var/lib/" + program, "/bin/" + program)
+# The saved directory is synced before and after it gets its final name.
+COPIED, RENAMED = ".vouch-incomplete", ".vouch-incomplete\nsyncfs"
+DAMAGE = "rm -r %s.before-anew-*/base" % PGDATA
+
+
+def rejoin_kill(it, node, where, afterwards):
+    """The next vouch rejoin that comes to that point is killed there, after `afterwards` has run."""
+    it.on(node, "sh", "-ec", "chown postgres: /var/lib/postgresql; cp /usr/bin/vouch /var/lib/real-vouch")
+    with open(stops.library(), "rb") as file:
+        it.put(node, "/var/lib/stop_at.so", file.read())
+    stops.arm(it, node, where)
+    it.put(node, "/var/lib/stopping-vouch", """#!/bin/sh
+[ "$1" = rejoin ] && [ -e {0}/where ] || exec /var/lib/real-vouch "$@"
+(
+    until grep -qsx $$ {0}/here; do kill -0 $$ || exit; sleep 0.1; done
+    rm {0}/where
+    {1}
+    mkdir /var/lib/postgresql/killed
+    kill -9 $$
+) &
+LD_PRELOAD=/var/lib/stop_at.so exec /var/lib/real-vouch "$@"
+""".format(stops.PLACE, afterwards).encode(), "755")
+    it.on(node, "mount", "--bind", "/var/lib/stopping-vouch", "/usr/bin/vouch")
 
 
 def files(it, node, directory):
@@ -151,7 +165,7 @@ def partial(report):
         it.sql("n1", "insert into dear values (2)")
         anew.disable(it)
         old = files(it, "n3", PGDATA)
-        caller_kill(it, "n3", "mv", 'rm -r "${@: -1}/base"')
+        rejoin_kill(it, "n3", RENAMED, DAMAGE)
         put_back(it)
         succeeded(report, "partial: the backup is restored", sign(it, "n1", COMMAND, "n1"))
         it.wait_for("the copy is interrupted", lambda: it.on("n3", "test", "-d", "/var/lib/postgresql/killed"))
@@ -172,8 +186,8 @@ def interrupted(report):
         it.sql("n1", "insert into dear values (2)")
         anew.disable(it)
         before = {node: files(it, node, PGDATA) for node in ("n2", "n3")}
-        caller_kill(it, "n2", "cp", 'rm -r "${@: -1}/base"')
-        caller_kill(it, "n3", "mv", "")
+        rejoin_kill(it, "n2", COPIED, DAMAGE)
+        rejoin_kill(it, "n3", RENAMED, "")
         put_back(it)
         succeeded(report, "interrupted: the backup is restored", sign(it, "n1", COMMAND, "n1"))
         report.check("interrupted: both standbys are re-cloned without an operator", all_have(it, "1"))

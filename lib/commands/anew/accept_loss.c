@@ -8,6 +8,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "records/authority/incarnation.h"
 #include "standby/rejoin.h"
+#include "storage/state_file.h"
 
 #define COMMAND VOUCH_ANEW_STORED_COMMAND
 
@@ -82,6 +83,12 @@ static enum vouch_error_code directory_check(struct anew *it, int *is_replaced)
 	struct vouch_error why = { 0 };
 
 	VOUCH_TRY(vouch__new_history_read(&it->context, history, &it->error));
+	if (vouch__rejoin_swap_read(config, NULL) == VOUCH_YES)
+		return vouch__error_set(&it->error, VOUCH_E_STATE,
+					"a rejoin was interrupted after it had "
+					"completed the new data directory. To "
+					"finish it, run on %s: vouch rejoin",
+					config->node);
 	if (vouch__pg_version_check(config, &why) != VOUCH_OK)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -95,6 +102,15 @@ static enum vouch_error_code directory_check(struct anew *it, int *is_replaced)
 			"incomplete (P6-F2). If you have restored a complete "
 			"backup there since, run on this node: rm %s/rejoin",
 			config->node, config->state_dir);
+	if (!it->is_disabled &&
+	    vouch__state_is_there(config, VOUCH_FILE_REJOIN_AWAY) == VOUCH_YES)
+		return vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"a rejoin has stopped PostgreSQL on %s, and the old "
+			"data directory is intact. Without a primary, a rejoin "
+			"gives up within a minute, and the server starts. If "
+			"the rejoin was killed, run on %s: vouch rejoin",
+			config->node, config->node);
 	if (!it->is_disabled)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,

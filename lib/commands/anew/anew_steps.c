@@ -303,7 +303,9 @@ void anew_introduce(void *state, FILE *out)
 		(void)fprintf(
 			out,
 			"    A node with enough disk space keeps its old data "
-			"in %s.before-anew-%llu.\n",
+			"in %s.before-anew-%llu.\n"
+			"    A node without room for both removes its old data "
+			"before the base backup.\n",
 			it->config->pgdata,
 			(unsigned long long)it->branch.progress.history.epoch);
 	if (others_list(it, 0, names))

@@ -235,7 +235,7 @@ static enum vouch_error_code wal_compare(struct rejoin_run *it)
 }
 
 /* If Pacemaker does not report the clone's name, it is that of vouch setup. */
-static enum vouch_error_code clone_name(struct rejoin_run *it)
+enum vouch_error_code rejoin_clone_name(struct rejoin_run *it)
 {
 	VOUCH_LOCAL(struct vouch_setup, setup);
 
@@ -288,7 +288,6 @@ enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 {
 	uint8_t wanted[VOUCH_NODES_MAX];
 
-	VOUCH_TRY(clone_name(it));
 	it->facts.config = it->config;
 	it->facts.probes = it->probes;
 	it->facts.cut_off = vouch__rejoin_was_cut_off(it->config);

@@ -294,6 +294,15 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 			code = mount_check(it, mount->name);
 	if (code != VOUCH_OK)
 		return code;
+	if (rejoin_gives_up_copy(it))
+		impact_warns(
+			&it->impact,
+			"There is no room for both the old and the new data "
+			"directory: %s. So vouch overwrites the old one. If %s "
+			"fails meanwhile, %s has %s.",
+			it->lack, rejoin_primary(it)->name, it->config->node,
+			it->options->keep ? "only the copy that --keep makes"
+					  : "no usable copy of the database");
 	layout_choose(it);
 	unlogged_name(it);
 	return slots_name(it);

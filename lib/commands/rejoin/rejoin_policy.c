@@ -8,8 +8,10 @@
 #include "engines/postgresql/replication/policy_queries.h"
 #include "records/events/attempts.h"
 #include "records/events/cluster_history.h"
+#include "standby/divergence.h"
 
-enum { FIRST_PAUSE_MS = 1000, LAST_PAUSE_MS = 3600000 };
+enum { FIRST_PAUSE_MS = 1000, REST_MS = 15000, LAST_PAUSE_MS = 3600000 };
+enum { OTHER_COPIES_NEEDED = 2 };
 
 static uint64_t timeline_begin(const struct vouch_directory *directory)
 {
@@ -66,6 +68,39 @@ static enum vouch_error_code ban_check(struct rejoin_run *it)
 	return VOUCH_OK;
 }
 
+/* A server that responds is consistent. It counts if it has replayed the
+ * beginning of the primary's epoch, on the primary's timeline. */
+static int other_copies_count(const struct rejoin_run *it)
+{
+	const struct vouch_probe *primary = &it->probes[it->plan.primary];
+	int count = 0;
+
+	for (uint32_t i = 0; i < it->config->member_count; i++) {
+		const struct vouch_probe *probe = &it->probes[i];
+
+		count += strcmp(it->config->members[i].name,
+				it->config->node) != 0 &&
+			 probe->condition == VOUCH_PRESENT &&
+			 probe->system_id == primary->system_id &&
+			 probe->timeline == primary->timeline &&
+			 probe->epoch == primary->epoch;
+	}
+	return count;
+}
+
+static enum vouch_error_code room_check(struct rejoin_run *it)
+{
+	if (!rejoin_gives_up_copy(it) ||
+	    other_copies_count(it) >= OTHER_COPIES_NEEDED)
+		return VOUCH_OK;
+	return vouch__error_set(
+		&it->error, VOUCH_E_STATE,
+		"there is no room for both the old and the new data directory, "
+		"and only %s has another copy: %s. Free some disk space, or "
+		"run on %s: vouch rejoin",
+		rejoin_primary(it)->name, it->lack, it->config->node);
+}
+
 enum vouch_error_code rejoin_policy_check(struct rejoin_run *it)
 {
 	/* The directory was given up under an earlier permit. */
@@ -77,6 +112,7 @@ enum vouch_error_code rejoin_policy_check(struct rejoin_run *it)
 			&it->error, VOUCH_E_STATE,
 			"a rejoin would also destroy replication slots or "
 			"files. To list them, run: vouch rejoin --dry-run");
+	VOUCH_TRY(room_check(it));
 	it->permit.kind = VOUCH_KIND_REJOIN;
 	it->permit.system_id = it->directory.system_id;
 	VOUCH_TRY(epoch_find(it));
@@ -93,7 +129,7 @@ void rejoin_policy_record(const struct rejoin_run *it)
 	vouch__policy_step_count(it->config, VOUCH_KIND_REJOIN);
 	vouch__happening_begin(&event);
 	event.end = VOUCH_END_REJOINED;
-	event.after = it->probes[it->plan.primary].epoch;
+	event.after = it->swap.epoch;
 	vouch__clock_utc(event.at);
 	VOUCH_COPY(event.node, it->config->node);
 	VOUCH_COPY(event.request, it->permit.request);
@@ -126,11 +162,27 @@ static int succeeds(const struct vouch_call *given, int dry_run)
 	return code == VOUCH_OK;
 }
 
+/* After a failure the old directory runs again, and the next monitor would
+ * begin another base backup. No other attempt begins while this one waits. */
+static void rest(const struct vouch_config *config, uint64_t worked_ms)
+{
+	const struct vouch_deadline end = vouch__deadline_in(
+		worked_ms < LAST_PAUSE_MS ? REST_MS + (int)worked_ms
+					  : LAST_PAUSE_MS);
+	struct vouch_divergence divergence;
+
+	while (vouch__divergence_read(config, &divergence, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       vouch__wait(end, FIRST_PAUSE_MS))
+		;
+}
+
 /* The dry run keeps a refused rejoin from stopping the server. No monitor runs
- * once it is stopped, so a failed base backup is repeated here. */
+ * while the directory is incomplete, so such a rejoin is repeated here. */
 void vouch__rejoin_by_policy(struct vouch_call *call)
 {
 	const struct vouch_config *config = &call->config;
+	const uint64_t began = vouch__clock_steady_ms();
 
 	if (!vouch__rejoin_is_by_policy(config) && !succeeds(call, 1))
 		return;
@@ -141,7 +193,9 @@ void vouch__rejoin_by_policy(struct vouch_call *call)
 		while (vouch__rejoin_is_by_policy(config) &&
 		       vouch__wait(again, FIRST_PAUSE_MS))
 			;
-		if (!vouch__rejoin_is_by_policy(config))
+		if (!vouch__rejoin_is_by_policy(config)) {
+			rest(config, vouch__clock_steady_ms() - began);
 			return;
+		}
 	}
 }

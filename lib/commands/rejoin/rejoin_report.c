@@ -433,18 +433,31 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 {
 	const char *why = strstr(it->how, ": ");
 
+	if (it->is_resumed) {
+		vouch__summary_say(summary, "",
+				   "An interrupted rejoin has completed the "
+				   "new data directory from %s. It replaces "
+				   "what is left of the old one.",
+				   rejoin_source(it));
+		return;
+	}
 	vouch__summary_say(summary, "", "%s becomes a standby of %s again.",
 			   it->config->node, rejoin_primary(it)->name);
 	discarded_say(it, summary);
 	if (it->rewind)
 		vouch__summary_say(summary, "",
-				   "vouch uses pg_rewind, which copies only "
+				   "vouch uses pg_rewind, which transfers only "
 				   "the changed data.");
 	else
 		vouch__summary_say(summary, "",
 				   "vouch re-clones the node from a base "
 				   "backup%s.",
 				   why ? why : "");
+	if (it->lack[0] == '\0' &&
+	    it->facts.directory_condition != VOUCH_ABSENT)
+		vouch__summary_say(summary, "",
+				   "The old data directory stays until the new "
+				   "one is complete.");
 	if (it->options->keep)
 		keep_say(it->options->keep, summary);
 	else
@@ -473,7 +486,7 @@ static struct json_object *result_json(const struct rejoin_run *it,
 
 	vouch__lsn_text(it->plan.fork_lsn, fork, sizeof(fork));
 	field_text(json, "result", result);
-	field_text(json, "primary", rejoin_primary(it)->name);
+	field_text(json, "primary", rejoin_source(it));
 	if (it->plan.kind != VOUCH_REJOIN_NOT_NEEDED)
 		field_text(json, "how", it->how);
 	if (it->plan.kind == VOUCH_REJOIN_FORKED) {
@@ -519,7 +532,7 @@ static void done_say(const struct rejoin_run *it, struct vouch_summary *summary)
 {
 	const struct vouch_config *config = it->config;
 	const char *node = config->node;
-	const char *primary = rejoin_primary(it)->name;
+	const char *primary = rejoin_source(it);
 
 	if (rejoin_is_away(config)) {
 		vouch__summary_say(summary, "",

@@ -8,6 +8,7 @@
 #include "commands/layout.h"
 #include "commands/members.h"
 #include "commands/steps.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/wal/wal.h"
@@ -32,8 +33,12 @@ struct rejoin_run {
 	struct vouch_diverged branch;
 	char report[VOUCH_PATH_SIZE]; /* the folder, once it is saved */
 	int rewind;		      /* otherwise the node is re-cloned */
-	/* The directory's tablespaces and links, for a base backup; or NULL. */
-	struct json_object *places;
+	struct vouch_pg_places places;
+	/* Empty if there is room for both the old and the new directory. */
+	char lack[VOUCH_TEXT_SIZE];
+	struct vouch_rejoin_swap swap; /* major is 0 until it is on record */
+	int is_resumed; /* an earlier run has completed the new directory */
+	int has_begun;	/* the plan was confirmed */
 	struct impact impact;
 	struct vouch_inventory layout; /* what is kept of the directory */
 	char how[VOUCH_TEXT_SIZE];
@@ -50,10 +55,17 @@ rejoin_primary(const struct rejoin_run *it)
 	return &it->config->members[it->plan.primary];
 }
 
+/* A resumed swap has no plan, and its primary may no longer be a member. */
+static inline const char *rejoin_source(const struct rejoin_run *it)
+{
+	return it->is_resumed ? it->swap.primary : rejoin_primary(it)->name;
+}
+
 /* --- rejoin_facts.c ------------------------------------------------------- */
 
 /* Returns true with --method=copy. */
 int rejoin_is_to_copy(const struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code rejoin_clone_name(struct rejoin_run *it);
 /* Fills `facts` and `plan`. Stops the server once nothing forbids the rejoin.
  */
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_facts_read(struct rejoin_run *it);
@@ -70,6 +82,17 @@ rejoin_give_back(struct vouch_context *context, struct vouch_deadline deadline,
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_impact_name(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_impact_verify(void *state);
+
+/* --- rejoin_method.c ------------------------------------------------------ */
+
+/* Fills `rewind`, `how`, `places` and `lack`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_method_choose(struct rejoin_run *it);
+/* Returns true if a database is given up before the new one is complete. */
+int rejoin_gives_up_copy(const struct rejoin_run *it);
+/* Returns true if the copy for --keep is still to be made. */
+int rejoin_is_to_keep(const struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code rejoin_keep(void *state);
 
 /* --- rejoin_policy.c ------------------------------------------------------ */
 

@@ -1,70 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * The steps of vouch rejoin. The command saves what would be lost, ends the
- * data directory's incarnation, and then rewinds or re-clones the directory.
- * From the end of the incarnation until the last step, no agent starts a server
- * on it. If the command is killed in between, only another vouch rejoin
- * completes it.
+ * The steps of vouch rejoin. The command saves what would be lost, and builds
+ * the new data directory as a draft. Only then does it end the old directory's
+ * incarnation, and swap the two. Without room for both, the incarnation ends
+ * first. From that end until the last step, no agent starts a server. If the
+ * command is killed in between, only another vouch rejoin completes it.
  */
 #include "commands/rejoin/rejoin_run.h"
+#include "common/file_system.h"
 #include "common/json.h"
 #include "engines/postgresql/server/process.h"
 #include "records/authority/incarnation.h"
 #include "storage/state_file.h"
 
 enum { WORK_MS = 24 * 3600 * 1000 };
-
-/* --- the method ----------------------------------------------------------- */
-
-static enum vouch_error_code places_find(struct rejoin_run *it)
-{
-	VOUCH_OWNED_JSON(known) = vouch__rejoin_places(it->config);
-
-	return vouch__pg_copy_possible(it->config, rejoin_primary(it),
-				       vouch__deadline_in(REJOIN_QUERY_MS),
-				       known, &it->places, &it->error);
-}
-
-static enum vouch_error_code method_choose(struct rejoin_run *it)
-{
-	const char *method = it->options->method ? it->options->method : "";
-	struct vouch_error why = { 0 };
-	int can = it->plan.kind == VOUCH_REJOIN_FORKED && !it->plan.same_number;
-
-	if (method[0] != '\0' && strcmp(method, "rewind") != 0 &&
-	    strcmp(method, "copy") != 0)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"--method takes rewind or copy, not "
-					"'%.40s'",
-					method);
-	if (!can)
-		(void)vouch__error_set(
-			&why, VOUCH_E_STATE, "%s",
-			it->plan.same_number
-				? "this node and the primary have the same "
-				  "timeline ID, so pg_rewind cannot detect the "
-				  "divergence"
-				: "the data directory has nothing that "
-				  "pg_rewind could use");
-	else if (strcmp(method, "copy") != 0)
-		can = vouch__pg_rewind_possible(it->config, rejoin_primary(it),
-						it->plan.fork_timeline,
-						it->plan.fork_lsn, it->deadline,
-						&why) == VOUCH_YES;
-	it->rewind = can && strcmp(method, "copy") != 0;
-	if (!it->rewind && strcmp(method, "rewind") == 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
-			"pg_rewind cannot be used: %s. To re-clone the node, "
-			"run on %s: vouch rejoin --method=copy",
-			why.text, it->config->node);
-	if (it->rewind) {
-		VOUCH_PRINT(it->how, "rewind");
-		return VOUCH_OK;
-	}
-	VOUCH_PRINT(it->how, "copy%s%.200s", why.text[0] ? ": " : "", why.text);
-	return places_find(it);
-}
 
 /* --- the steps ------------------------------------------------------------ */
 
@@ -84,8 +33,8 @@ static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
 static enum vouch_error_code journal_put(struct rejoin_run *it,
 					 const char *step)
 {
-	const struct step_record record = { step, rejoin_primary(it)->name,
-					    it->how, it->plan.fork_lsn,
+	const struct step_record record = { step, rejoin_source(it), it->how,
+					    it->plan.fork_lsn,
 					    it->plan.discarded_bytes };
 
 	return vouch__journal_store(it->context.journal, VOUCH_RECORD_REJOIN,
@@ -94,19 +43,8 @@ static enum vouch_error_code journal_put(struct rejoin_run *it,
 
 static int keep_is_due(void *state, char *text)
 {
-	const struct rejoin_run *it = state;
-
 	(void)text;
-	return it->options->keep &&
-	       it->facts.directory_condition != VOUCH_ABSENT;
-}
-
-static enum vouch_error_code keep(void *state)
-{
-	struct rejoin_run *it = state;
-
-	return vouch__pg_keep(it->config, it->options->keep, it->work,
-			      it->call->progress, &it->error);
+	return rejoin_is_to_keep(state);
 }
 
 static int report_is_due(void *state, char *text)
@@ -129,40 +67,69 @@ static enum vouch_error_code past_settle(struct rejoin_run *it)
 	VOUCH_TRY(vouch__incarnation_settle(it->context.config, &it->directory,
 					    incarnation, NULL, &it->error));
 	return vouch__recover_locked(&it->context, &it->directory, incarnation,
-				     it->deadline, &it->error);
+				     vouch__deadline_in(REJOIN_QUERY_MS),
+				     &it->error);
 }
 
-/* The directory's incarnation ends before its files change (P6-S1). From
- * here on, no agent starts a server on it. */
-static enum vouch_error_code point_of_no_return(struct rejoin_run *it)
+/* From here on, no agent starts a server on the directory. */
+static enum vouch_error_code progress_record(struct rejoin_run *it,
+					     int has_draft)
 {
-	enum vouch_error_code code = journal_put(it, "begin");
+	VOUCH_OWNED_JSON(places) = vouch__pg_places_encode(&it->places);
 
+	if (!places)
+		return VOUCH_NO_MEMORY(&it->error);
+	if (!has_draft)
+		return vouch__rejoin_begin(it->config, it->how, places,
+					   &it->error);
+	VOUCH_COPY(it->swap.primary, rejoin_primary(it)->name);
+	VOUCH_COPY(it->swap.how, it->how);
+	it->swap.major = (uint32_t)it->places.major;
+	return vouch__rejoin_swap_begin(it->config, &it->swap, places,
+					&it->error);
+}
+
+static int has_room(const struct rejoin_run *it)
+{
+	return it->lack[0] == '\0';
+}
+
+static int early_retire_is_due(void *state, char *text)
+{
+	(void)text;
+	return !has_room(state);
+}
+
+static int late_retire_is_due(void *state, char *text)
+{
+	(void)text;
+	return has_room(state);
+}
+
+/* The directory's incarnation ends before its files change (P6-S1). */
+static enum vouch_error_code incarnation_end(void *state)
+{
+	struct rejoin_run *it = state;
+
+	it->is_incomplete = 1;
 	vouch__call_changed(it->call,
 			    "The data directory on %s is partly replaced, and "
 			    "PostgreSQL remains stopped.",
 			    it->config->node);
-	if (code == VOUCH_OK)
-		code = vouch__rejoin_begin(it->config, it->how, it->places,
-					   &it->error);
-	if (code == VOUCH_OK)
-		code = vouch__incarnation_end(it->config, &it->error);
-	return code;
+	return vouch__incarnation_end(it->config, &it->error);
 }
 
 static enum vouch_error_code retire(void *state)
 {
 	struct rejoin_run *it = state;
-	enum vouch_error_code code = VOUCH_OK;
 
+	VOUCH_TRY(vouch__pg_vacancy_check(it->config, &it->error));
 	if (it->facts.cut_off == VOUCH_NO)
-		code = layout_save(it->config, &it->layout, &it->error);
-	if (code == VOUCH_OK)
-		code = past_settle(it);
-	if (code == VOUCH_OK)
-		code = point_of_no_return(it);
-	it->is_incomplete = code == VOUCH_OK;
-	return code;
+		VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
+	VOUCH_TRY(past_settle(it));
+	VOUCH_TRY(journal_put(it, "begin"));
+	VOUCH_TRY(progress_record(it, has_room(it)));
+	return incarnation_end(it);
 }
 
 #define COPY_LABEL "taking a base backup from the primary"
@@ -179,52 +146,89 @@ static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
 
-	return vouch__pg_copy(it->config, rejoin_primary(it), it->places,
-			      it->work, it->call->progress, &it->error);
+	VOUCH_TRY(vouch__pg_copy_draft(it->config, rejoin_primary(it),
+				       &it->places, !has_room(it), it->work,
+				       it->call->progress, &it->error));
+	return has_room(it) ? VOUCH_OK : progress_record(it, 1);
 }
 
 static int rewind_is_due(void *state, char *text)
 {
+	if (has_room(state))
+		(void)vouch__step_due(
+			text, "Copy the data directory, and rewind the copy.");
 	return !copy_is_due(state, text);
+}
+
+static enum vouch_error_code rewind_try(struct rejoin_run *it)
+{
+	if (has_room(it))
+		return vouch__pg_rewind_draft(it->config, rejoin_primary(it),
+					      &it->places, it->plan.fork_lsn,
+					      it->work, it->call->progress,
+					      &it->error);
+	VOUCH_TRY(layout_detach(it->config, &it->error));
+	return vouch__pg_rewind(it->config, rejoin_primary(it),
+				it->plan.fork_lsn, it->work, it->call->progress,
+				&it->error);
 }
 
 static enum vouch_error_code rewind_run(void *state)
 {
 	struct rejoin_run *it = state;
-	enum vouch_error_code code = layout_detach(it->config, &it->error);
+	const enum vouch_error_code code = rewind_try(it);
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_rewind(it->config, rejoin_primary(it),
-					it->plan.fork_lsn, it->work,
-					it->call->progress, &it->error);
 	if (code == VOUCH_OK || code == VOUCH_E_TIMEOUT || it->options->method)
 		return code;
 	/* A partly rewound directory is useless, and a base backup replaces it.
 	 */
 	vouch__call_progress(it->call, "%s", it->error.text);
-	code = places_find(it);
 	VOUCH_COPY(it->how, "copy: the rewind failed");
-	if (code == VOUCH_OK)
-		code = vouch__rejoin_begin(it->config, it->how, it->places,
-					   &it->error);
-	if (code != VOUCH_OK)
-		return code;
 	vouch__call_progress(it->call, COPY_LABEL);
 	return copy(it);
+}
+
+/* This does not count against --timeout, which may have caused a failure. */
+static enum vouch_error_code draft_work(struct rejoin_run *it,
+					vouch_draft_step *step,
+					struct vouch_error *error)
+{
+	return step(VOUCH_FILES(it->config, vouch__deadline_in(WORK_MS), error),
+		    &it->places);
+}
+
+/* An earlier run may have left a draft, which --keep must not copy. */
+static enum vouch_error_code begin(void *state)
+{
+	struct rejoin_run *it = state;
+
+	it->has_begun = 1;
+	it->swap.epoch = it->probes[it->plan.primary].epoch;
+	/* A record of a complete draft must not outlast that draft. */
+	if (it->facts.cut_off != VOUCH_NO)
+		VOUCH_TRY(progress_record(it, 0));
+	return draft_work(it, vouch__pg_draft_remove, &it->error);
 }
 
 static enum vouch_error_code finish(void *state)
 {
 	struct rejoin_run *it = state;
 
+	if (it->swap.major != 0) {
+		VOUCH_TRY(vouch__pg_vacancy_check(it->config, &it->error));
+		VOUCH_TRY(draft_work(it, vouch__pg_draft_swap, &it->error));
+	}
 	VOUCH_TRY(layout_restore(it->config, &it->error));
 	VOUCH_TRY(journal_put(it, "end"));
 	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));
-	it->is_incomplete = 0;
+	it->is_incomplete = it->has_begun = 0;
 	if (it->options->is_by_policy)
 		rejoin_policy_record(it);
 	vouch__call_changed(it->call, "%s can replicate from %s again.",
-			    it->config->node, rejoin_primary(it)->name);
+			    it->config->node, rejoin_source(it));
+	VOUCH_TRY(draft_work(it, vouch__pg_draft_remove, &it->error));
+	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_REJOIN_KEPT,
+				      &it->error));
 	return layout_finish(it->config, &it->error);
 }
 
@@ -235,11 +239,26 @@ static enum vouch_error_code confirm(void *state)
 	return vouch__call_confirm(it->call, "discard", &it->error);
 }
 
+#define STEP_RETIRE(due)                                                       \
+	{                                                                      \
+		.name = "retire", .is_due = due, .run = retire,                \
+		.label = "taking the old data directory out of service",       \
+		.text = "Save this node's own files, and take the old data "   \
+			"directory out of service.",                           \
+	}
+#define STEP_FINISH                                                            \
+	{                                                                      \
+		.name = "finish", .run = finish,                               \
+		.label = "putting the new data directory into service",        \
+		.text = "Put the new data directory into service, with this "  \
+			"node's own files.",                                   \
+	}
+
 /* The report has a server replay the WAL, so it follows the saved copy. */
 static const struct vouch_step steps[] = {
 	{ .name = "keep",
 	  .is_due = keep_is_due,
-	  .run = keep,
+	  .run = rejoin_keep,
 	  .label = "saving the old data directory",
 	  .text = "Save the old data directory." },
 	{ .name = "report",
@@ -247,11 +266,7 @@ static const struct vouch_step steps[] = {
 	  .run = rejoin_report_keep,
 	  .label = "saving the commits that only this node has",
 	  .text = "Save the report of the discarded commits." },
-	{ .name = "retire",
-	  .run = retire,
-	  .label = "taking the data directory out of service",
-	  .text = "Save this node's own files, and take the data directory out "
-		  "of service." },
+	STEP_RETIRE(early_retire_is_due),
 	{ .name = "rewind",
 	  .is_due = rewind_is_due,
 	  .run = rewind_run,
@@ -262,11 +277,9 @@ static const struct vouch_step steps[] = {
 	  .is_due = copy_is_due,
 	  .run = copy,
 	  .label = COPY_LABEL,
-	  .text = "Replace the data directory with a base backup." },
-	{ .name = "finish",
-	  .run = finish,
-	  .label = "restoring this node's own files",
-	  .text = "Restore this node's own files." },
+	  .text = "Take a base backup." },
+	STEP_RETIRE(late_retire_is_due),
+	STEP_FINISH,
 	{ 0 },
 };
 
@@ -274,10 +287,54 @@ static const struct vouch_procedure procedure = {
 	.steps = steps,
 	.introduce = rejoin_introduce,
 	.confirm = confirm,
+	.begin = begin,
 	.verify = rejoin_impact_verify,
 };
 
+static const struct vouch_step swap_steps[] = { STEP_FINISH, { 0 } };
+
+static const struct vouch_procedure swap_procedure = {
+	.steps = swap_steps,
+	.introduce = rejoin_introduce,
+	.confirm = confirm,
+	.begin = incarnation_end,
+};
+
 /* --- the command ---------------------------------------------------------- */
+
+/* Nothing was discarded, so the report goes too. The next run saves its own. */
+static void attempt_undo(struct rejoin_run *it)
+{
+	struct vouch_error error = { 0 };
+
+	if (!it->has_begun || vouch__rejoin_was_cut_off(it->config) != VOUCH_NO)
+		return;
+	if (draft_work(it, vouch__pg_draft_remove, &error) != VOUCH_OK)
+		vouch__call_warn(it->call, "%s", error.text);
+	if (it->report[0] != '\0' && vouch__folder_remove(it->report) == 0)
+		it->report[0] = '\0';
+	vouch__call_unchanged(it->call, "%s still has its old data directory.",
+			      it->config->node);
+}
+
+/* The primary may be lost by now, and is not needed. */
+static enum vouch_error_code swap_resume(struct rejoin_run *it)
+{
+	struct vouch_steps run = { .call = it->call, .error = &it->error };
+	VOUCH_OWNED_JSON(places) = vouch__rejoin_places(it->config);
+
+	if (!places)
+		return vouch__error_set(&it->error, VOUCH_E_IO,
+					"could not read %s/rejoin",
+					it->config->state_dir);
+	VOUCH_TRY(vouch__pg_places_decode(places, &it->places, &it->error));
+	it->places.major = (int)it->swap.major;
+	it->is_resumed = 1;
+	VOUCH_COPY(it->how, it->swap.how);
+	VOUCH_TRY(vouch__steps_run(&run, &swap_procedure, it));
+	rejoin_result_set(it);
+	return VOUCH_OK;
+}
 
 /* The plan lists data that is discarded, so --quiet does not hide it. */
 static enum vouch_error_code replace(struct rejoin_run *it)
@@ -286,7 +343,7 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 				   .impact = &it->impact,
 				   .error = &it->error,
 				   .is_always_shown = !it->call->dry_run };
-	enum vouch_error_code code = method_choose(it);
+	enum vouch_error_code code = rejoin_method_choose(it);
 
 	if (code == VOUCH_OK)
 		code = rejoin_impact_name(it);
@@ -296,6 +353,8 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		code = rejoin_branch_read(it);
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&run, &procedure, it);
+	if (code != VOUCH_OK)
+		attempt_undo(it);
 	return code != VOUCH_OK && it->is_incomplete
 		       ? vouch__steps_resume_advise(&run, code, "vouch rejoin")
 		       : code;
@@ -303,6 +362,9 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 
 static enum vouch_error_code rejoin(struct rejoin_run *it)
 {
+	VOUCH_TRY(rejoin_clone_name(it));
+	if (vouch__rejoin_swap_read(it->config, &it->swap) == VOUCH_YES)
+		return swap_resume(it);
 	VOUCH_TRY(rejoin_facts_read(it));
 	/* Only the operator knows if the primary lacks WAL that this node
 	 * needs. */
@@ -325,10 +387,16 @@ static enum vouch_error_code server_return(struct rejoin_run *it,
 	struct vouch_error error = { 0 };
 
 	if (it->call->dry_run || !rejoin_is_away(config) ||
-	    vouch__rejoin_was_cut_off(config) != VOUCH_NO ||
-	    rejoin_give_back(&it->context, vouch__deadline_in(REJOIN_QUERY_MS),
-			     &error) == VOUCH_OK)
+	    vouch__rejoin_was_cut_off(config) != VOUCH_NO)
 		return code;
+	if (rejoin_give_back(&it->context, vouch__deadline_in(REJOIN_QUERY_MS),
+			     &error) == VOUCH_OK) {
+		if (code != VOUCH_OK)
+			vouch__call_progress(it->call,
+					     "Pacemaker starts PostgreSQL on "
+					     "this node again");
+		return code;
+	}
 	if (code != VOUCH_OK) {
 		vouch__call_warn(it->call, "%s", error.text);
 		return code;
@@ -364,7 +432,6 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	for (size_t i = 0; i < it->branch.table_count; i++)
 		result->tables_without_rows +=
 			it->branch.tables[i].not_kept[0] != '\0';
-	json_object_put(it->places);
 	impact_free(&it->impact);
 	vouch__inventory_free(&it->layout);
 	if (it->branch.log)

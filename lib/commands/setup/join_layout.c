@@ -343,6 +343,7 @@ static enum vouch_error_code wal_mark(struct setup_run *it)
 enum vouch_error_code join_wal_keep(struct setup_run *it)
 {
 	const struct vouch_item *link = link_of(&it->join.layout, WAL);
+	const struct vouch_files *files = LAYOUT_FILES(it->config, &it->error);
 	char wal[VOUCH_PATH_SIZE + 32], copy[sizeof(wal)];
 	enum vouch_error_code code;
 	struct stat seen;
@@ -354,15 +355,13 @@ enum vouch_error_code join_wal_keep(struct setup_run *it)
 		return it->error.code;
 	if (!link || lstat(wal, &seen) != 0 || !S_ISLNK(seen.st_mode))
 		return VOUCH_OK;
-	code = layout_run(it->config, &it->error, "/bin/rm", "-rf", copy);
+	code = vouch__tree_remove(files, copy);
 	if (code == VOUCH_OK && stat(wal, &seen) == 0)
-		code = layout_run(it->config, &it->error, "/bin/cp", "-aHT",
-				  "--reflink=auto", wal, copy);
+		code = vouch__tree_copy(files, wal, copy, VOUCH_FOLLOW_TOP);
 	else if (code == VOUCH_OK)
-		code = vouch__path_make(copy, 0700, &it->error);
+		code = vouch__tree_make(files, copy, 0700);
 	if (code == VOUCH_OK)
-		code = layout_run(it->config, &it->error, "/bin/sync", "-f",
-				  copy);
+		code = vouch__tree_sync(files, copy);
 	if (code == VOUCH_OK)
 		code = wal_mark(it);
 	if (code == VOUCH_OK &&

@@ -258,6 +258,11 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	if (!it->seen.is_empty && !join_is_half_copied(it))
 		return setup_refuse(it, "data directory %s is no longer empty",
 				    it->config->pgdata);
+	if (vouch__rejoin_swap_read(it->config, NULL) == VOUCH_YES)
+		return setup_refuse(
+			it, "a rejoin was interrupted after it had completed "
+			    "the new data directory. To finish it, run on this "
+			    "node: vouch rejoin");
 	known = join_is_half_copied(it) ? vouch__rejoin_places(it->config)
 					: join_places(it);
 	code = vouch__path_make(it->config->pgdata, 0700, &it->error);

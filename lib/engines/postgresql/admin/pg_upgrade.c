@@ -4,33 +4,16 @@
  * stays whole. The new one is made under another name, and has its own only
  * when it is complete (P6-F2).
  */
+#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/server/server.h"
 
 enum { ROOM = 4 * VOUCH_PATH_SIZE, STOP_MS = 60000 };
-
-/* $1 the old pg_tblspc, $2 the new data directory. */
-#define LINKS_COPY                                                             \
-	"mkdir -p \"$2/pg_tblspc\"; find \"$1\" -maxdepth 1 -type l -exec "    \
-	"cp -Pf -t \"$2/pg_tblspc\" {} +"
-
-/* $1 the old data directory, $2 the new one. pg_stat_tmp has only temporary
- * files, so the new version can use the same place once the old one is down. */
-#define STAT_LINK_COPY                                                         \
-	"[ -L \"$1/pg_stat_tmp\" ] && to=$(readlink -e \"$1/pg_stat_tmp\") "   \
-	"|| exit 0; rm -rf --one-file-system \"$2/pg_stat_tmp\"; "             \
-	"ln -sT \"$to\" \"$2/pg_stat_tmp\""
-
-static enum vouch_error_code run(const struct vouch_upgrade_job *job,
-				 const char *const *argv,
-				 struct vouch_error *error)
-{
-	return vouch__pg_tool_run(&job->to, argv, job->deadline, NULL, error);
-}
 
 enum vouch_error_code
 vouch__pg_upgrade_draft_of(const struct vouch_upgrade_job *job,
@@ -56,19 +39,19 @@ static enum vouch_error_code settings_make(const struct vouch_upgrade_job *job,
 					   struct vouch_error *error)
 {
 	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE], mark[ROOM];
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
+	mode_t mode;
 
 	if (!vouch__pg_upgrade_settings(&job->from, from) ||
 	    !vouch__pg_upgrade_settings(&job->to, to))
 		return VOUCH_OK;
 	VOUCH_PG_JOIN(mark, to, "/" VOUCH_PG_UPGRADE_MARK);
-	VOUCH_TRY(run(job,
-		      VOUCH_LIST("/usr/bin/install", "-D", "-m", "644",
-				 "/dev/null", mark),
-		      error));
+	VOUCH_TRY(vouch__tree_make(files, to, 0755));
+	VOUCH_TRY(vouch__tree_touch(files, mark, 0644));
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(job, from, to, pgdata, error));
-	VOUCH_TRY(run(job, VOUCH_LIST("/bin/chmod", "--reference", from, to),
-		      error));
-	return run(job, VOUCH_LIST("/bin/sync", "-f", to), error);
+	VOUCH_TRY(vouch__tree_mode(files, from, VOUCH_FOLLOW_TOP, &mode));
+	VOUCH_TRY(vouch__tree_chmod(files, to, mode));
+	return vouch__tree_sync(files, to);
 }
 
 /* Creates a new data directory, and its WAL directory unless `log` is empty. */
@@ -76,10 +59,12 @@ static enum vouch_error_code
 directories_make(const struct vouch_upgrade_job *job, const char *pgdata,
 		 const char *log, struct vouch_error *error)
 {
-	return run(job,
-		   VOUCH_LIST("/usr/bin/install", "-d", "-m", "700", pgdata,
-			      log[0] ? log : NULL),
-		   error);
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
+
+	VOUCH_TRY(vouch__tree_make(files, pgdata, 0700));
+	VOUCH_TRY(vouch__tree_chmod(files, pgdata, 0700));
+	return log[0] != '\0' ? directories_make(job, log, "", error)
+			      : VOUCH_OK;
 }
 
 static enum vouch_error_code access_copy(const struct vouch_upgrade_job *job,
@@ -111,6 +96,23 @@ static enum vouch_error_code mark_name(const struct vouch_config *new,
 	return VOUCH_OK;
 }
 
+/* pg_stat_tmp has only temporary files, so the new version can use the same
+ * place once the old one is down. */
+static enum vouch_error_code stat_link_copy(const struct vouch_upgrade_job *job,
+					    struct vouch_error *error)
+{
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
+	VOUCH_TREE_PATH(from, files, job->from.pgdata, "pg_stat_tmp");
+	VOUCH_TREE_PATH(to, files, job->to.pgdata, "pg_stat_tmp");
+	char target[PATH_MAX];
+	mode_t mode;
+
+	VOUCH_TRY(vouch__tree_mode(files, from, VOUCH_FOLLOW_NONE, &mode));
+	return S_ISLNK(mode) && realpath(from, target)
+		       ? vouch__tree_link(files, target, to)
+		       : VOUCH_OK;
+}
+
 /* The base backup has the primary's settings and certificates, and no links.
  * This node's own replace them, once. */
 static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
@@ -126,14 +128,26 @@ static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(
 		job, job->from.pgdata, job->to.pgdata, job->to.pgdata, error));
-	VOUCH_TRY(run(job,
-		      VOUCH_LIST("/bin/sh", "-ec", STAT_LINK_COPY, "sh",
-				 job->from.pgdata, job->to.pgdata),
-		      error));
+	VOUCH_TRY(stat_link_copy(job, error));
 	VOUCH_TRY(access_copy(job, job->to.pgdata, error));
-	VOUCH_TRY(
-		run(job, VOUCH_LIST("/bin/sync", "-f", job->to.pgdata), error));
+	VOUCH_TRY(vouch__tree_sync(VOUCH_PG_JOB_FILES(job, error),
+				   job->to.pgdata));
 	return vouch__pg_file_ensure(&job->from, mark, error);
+}
+
+static enum vouch_error_code tablespace_link_copy(struct vouch_found *entry)
+{
+	const struct vouch_files *files = entry->files;
+	VOUCH_TREE_PATH(links, files, files->config->pgdata, "pg_tblspc");
+	VOUCH_TREE_PATH(to, files, links, entry->inner);
+
+	if (entry->depth == 0)
+		return vouch__tree_make(files, to, 0700);
+	entry->is_skipped = 1;
+	return S_ISLNK(entry->status.stx_mode)
+		       ? vouch__tree_copy(files, entry->path, to,
+					  VOUCH_FOLLOW_NONE)
+		       : VOUCH_OK;
 }
 
 /* A base backup puts the WAL where the link in the directory leads. */
@@ -141,6 +155,10 @@ enum vouch_error_code
 vouch__pg_upgrade_place_make(const struct vouch_upgrade_job *job,
 			     struct vouch_error *error)
 {
+	static const struct vouch_walk links = { VOUCH_FOLLOW_TOP,
+						 tablespace_link_copy, NULL,
+						 NULL };
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
 	char log[VOUCH_PATH_SIZE] = "", link[ROOM];
 	enum vouch_error_code code;
 
@@ -153,16 +171,10 @@ vouch__pg_upgrade_place_make(const struct vouch_upgrade_job *job,
 	if (code == VOUCH_OK)
 		code = directories_make(job, job->to.pgdata, log, error);
 	if (code == VOUCH_OK && log[0] != '\0')
-		code = run(job, VOUCH_LIST("/bin/ln", "-sfT", log, link),
-			   error);
+		code = vouch__tree_link(files, log, link);
 	/* It also puts each tablespace where this node's link leads. */
 	VOUCH_PG_JOIN(link, job->from.pgdata, "/pg_tblspc");
-	if (code == VOUCH_OK && access(link, F_OK) == 0)
-		code = run(job,
-			   VOUCH_LIST("/bin/sh", "-ec", LINKS_COPY, "sh", link,
-				      job->to.pgdata),
-			   error);
-	return code;
+	return code == VOUCH_OK ? vouch__tree_walk(files, link, &links) : code;
 }
 
 /* A pg_upgrade that was killed leaves its server running. */
@@ -178,10 +190,8 @@ static enum vouch_error_code draft_remove(const struct vouch_upgrade_job *job,
 				 error));
 	VOUCH_TRY(vouch__pg_upgrade_cluster_remove(draft, job->needs.to_major,
 						   NULL, job->deadline, error));
-	return run(job,
-		   VOUCH_LIST("/bin/rm", "-rf", "--one-file-system",
-			      draft->pgdata),
-		   error);
+	return vouch__tree_remove(VOUCH_PG_JOB_FILES(job, error),
+				  draft->pgdata);
 }
 
 static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
@@ -205,14 +215,15 @@ static enum vouch_error_code initdb_run(const struct vouch_upgrade_job *job,
 		*next++ = "--waldir";
 		*next = log;
 	}
-	return run(job,
-		   VOUCH_LIST(program, "-D", draft, "--no-sync",
-			      "--auth-local=peer", "--auth-host=reject", "-U",
-			      needs->superuser, "-E", needs->encoding,
-			      "--lc-collate", needs->collate, "--lc-ctype",
-			      needs->ctype, "--wal-segsize", segment, more[0],
-			      more[1], more[2], more[3]),
-		   error);
+	return vouch__pg_tool_run(
+		&job->to,
+		VOUCH_LIST(program, "-D", draft, "--no-sync",
+			   "--auth-local=peer", "--auth-host=reject", "-U",
+			   needs->superuser, "-E", needs->encoding,
+			   "--lc-collate", needs->collate, "--lc-ctype",
+			   needs->ctype, "--wal-segsize", segment, more[0],
+			   more[1], more[2], more[3]),
+		job->deadline, NULL, error);
 }
 
 static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
@@ -226,11 +237,9 @@ static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
 	VOUCH_TRY(initdb_run(job, draft, error));
 	VOUCH_TRY(access_copy(job, draft, error));
 	/* The old cluster's configuration files take the place of initdb's. */
-	VOUCH_TRY(run(job,
-		      VOUCH_LIST("/usr/bin/env", "-C", draft, "/bin/rm",
-				 "postgresql.conf", "pg_hba.conf",
-				 "pg_ident.conf"),
-		      error));
+	VOUCH_TRY(vouch__tree_remove_matching(
+		VOUCH_PG_JOB_FILES(job, error), draft,
+		"@(postgresql|pg_hba|pg_ident).conf"));
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(job, job->from.pgdata, draft,
 					       draft, error));
 	return settings_make(job, draft, error);
@@ -290,7 +299,8 @@ static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 		return code;
 	/* Its reports stay until the next attempt, and the data does not. */
 	VOUCH_PG_JOIN(old, draft->pgdata, "/base");
-	if (run(job, VOUCH_LIST("/bin/rm", "-rf", old), error) != VOUCH_OK ||
+	if (vouch__tree_remove(VOUCH_PG_JOB_FILES(job, error), old) !=
+		    VOUCH_OK ||
 	    vouch__pg_upgrade_tablespaces_remove(job, draft->pgdata, error) !=
 		    VOUCH_OK)
 		return vouch__error_prefix(error, "pg_upgrade failed");
@@ -309,9 +319,7 @@ settings_remove(const struct vouch_upgrade_job *job, struct vouch_error *error)
 	    !vouch__pg_upgrade_has(settings, VOUCH_PG_UPGRADE_MARK) ||
 	    vouch__pg_upgrade_has(job->to.pgdata, "PG_VERSION"))
 		return VOUCH_OK;
-	return run(job,
-		   VOUCH_LIST("/bin/rm", "-rf", "--one-file-system", settings),
-		   error);
+	return vouch__tree_remove(VOUCH_PG_JOB_FILES(job, error), settings);
 }
 
 enum vouch_error_code
@@ -386,10 +394,30 @@ vouch__pg_upgrade_convert(const struct vouch_upgrade_job *job,
 
 /* No base backup needs the WAL that pg_upgrade wrote on timeline 1, and the
  * archive may have files of these names from an earlier cluster. */
-#define NOT_ARCHIVED                                                           \
-	"cd \"$1/pg_wal\"; for f in 00000001????????????????; do "             \
-	"install -m \"$(stat -c %a \"$f\")\" /dev/null "                       \
-	"\"archive_status/$f.done\"; done"
+static enum vouch_error_code archived_mark(struct vouch_found *entry)
+{
+	char mark[PATH_MAX];
+
+	entry->is_skipped = entry->depth > 0;
+	if (fnmatch("00000001" VOUCH_PG_HEX8 VOUCH_PG_HEX8, entry->inner, 0) !=
+	    0)
+		return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(mark, entry->files->error,
+			      "%s/archive_status/%s.done",
+			      (const char *)entry->data, entry->name));
+	return vouch__tree_touch(entry->files, mark, entry->status.stx_mode);
+}
+
+static enum vouch_error_code archiving_prevent(const struct vouch_files *files,
+					       const char *pgdata)
+{
+	VOUCH_TREE_PATH(wal, files, pgdata, "pg_wal");
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, archived_mark, NULL,
+					 wal };
+
+	VOUCH_TRY(vouch__tree_walk(files, wal, &walk));
+	return vouch__tree_sync(files, wal);
+}
 
 enum vouch_error_code
 vouch__pg_upgrade_install(const struct vouch_upgrade_job *job,
@@ -398,24 +426,19 @@ vouch__pg_upgrade_install(const struct vouch_upgrade_job *job,
 	VOUCH_LOCAL(struct vouch_config, config);
 	const char *draft = config->pgdata;
 	char settings[VOUCH_PATH_SIZE], mark[VOUCH_NAME_SIZE];
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
 
 	VOUCH_TRY(vouch__pg_upgrade_draft_of(job, config, error));
 	VOUCH_TRY(vouch__pg_upgrade_draft_rename(job, draft, error));
 
 	VOUCH_TRY(mark_name(config, mark, error));
 	VOUCH_TRY(vouch__pg_file_ensure(&job->from, mark, error));
-	VOUCH_TRY(run(job,
-		      VOUCH_LIST("/bin/sh", "-ec", NOT_ARCHIVED, "sh", draft),
-		      error));
-	VOUCH_TRY(run(job,
-		      VOUCH_LIST("/bin/sync", "-f", draft,
-				 vouch__pg_upgrade_settings(&job->to, settings)
-					 ? settings
-					 : NULL),
-		      error));
-	VOUCH_TRY(run(job, VOUCH_LIST("/bin/mv", "-T", draft, job->to.pgdata),
-		      error));
-	return run(job, VOUCH_LIST("/bin/sync", "-f", job->to.pgdata), error);
+	VOUCH_TRY(archiving_prevent(files, draft));
+	VOUCH_TRY(vouch__tree_sync(files, draft));
+	if (vouch__pg_upgrade_settings(&job->to, settings))
+		VOUCH_TRY(vouch__tree_sync(files, settings));
+	VOUCH_TRY(vouch__tree_rename(files, draft, job->to.pgdata));
+	return vouch__tree_sync(files, job->to.pgdata);
 }
 
 enum vouch_error_code

@@ -7,10 +7,12 @@
 #include <sys/statvfs.h>
 
 #include "common/config.h"
+#include "common/file_system.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/server/server.h"
 
 enum { ROOM = 2 * VOUCH_PATH_SIZE, SPARE_MB = 256 };
@@ -409,26 +411,26 @@ static enum vouch_error_code
 tablespace_check(const struct vouch_upgrade_job *job, const char *path,
 		 uint64_t *used_mb, struct vouch_error *error)
 {
-	static const char script[] = "du -scm \"$1\"/PG_\"$2\"_*";
 	const size_t length = strlen(job->from.pgdata);
-	char major[16], told[VOUCH_PATH_SIZE];
+	char version[16];
 	struct statvfs disk;
 	struct stat own, data;
-	uint64_t size_mb;
+	uint64_t size_mb, bytes = 0;
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
 
 	if (strncmp(path, job->from.pgdata, length) == 0 && path[length] == '/')
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the tablespace %s on %s is inside the "
 					"data directory. " BY_HAND,
 					path, job->to.node);
-	VOUCH_PRINT(major, "%u", job->needs.from_major);
-	if (vouch__pg_tool_ask(
-		    &job->to,
-		    VOUCH_LIST("/bin/sh", "-c", script, "sh", path, major),
-		    job->deadline, told, error) == VOUCH_E_TIMEOUT)
-		return error->code;
-	/* du fails if a file is removed meanwhile, but prints the total. */
-	size_mb = strtoull(told, NULL, 10);
+	VOUCH_PRINT(version, "PG_%u_", job->needs.from_major);
+	VOUCH_EACH_ENTRY (entry, path) {
+		VOUCH_TREE_PATH(inner, files, path, entry->d_name);
+
+		if (vouch__starts_with(entry->d_name, version))
+			VOUCH_TRY(vouch__tree_size(files, inner, &bytes));
+	}
+	size_mb = (bytes >> 20) + 1;
 	/* On the data directory's disk the sizes add up. */
 	if (stat(path, &own) == 0 && stat(job->from.pgdata, &data) == 0 &&
 	    own.st_dev != data.st_dev)

@@ -2,14 +2,16 @@
 /*
  * Tells a cluster's own files from the administrator's. An upgrade copies the
  * administrator's files to the new directory, and removes only the cluster's.
- * The scripts run as the database's user, and get every path as an argument.
  */
 #include <fnmatch.h>
+#include <sys/file.h>
 
+#include "common/file_system.h"
 #include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/server/server.h"
 
-enum { ROOM = 8 * VOUCH_PATH_SIZE };
+enum { ROOM = 8 * VOUCH_PATH_SIZE, PAUSE_MS = 100 };
 
 /* Settings that a major version no longer has. */
 static const struct {
@@ -23,91 +25,15 @@ static const struct {
 };
 
 /* clang-format off */
-/* What PostgreSQL and vouch create in a data directory, as a shell pattern. */
+/* What PostgreSQL and vouch create in a data directory, as a pattern. */
 #define OWN \
-	"base|global|pg_commit_ts|pg_dynshmem|pg_logical|pg_multixact|" \
-	"pg_notify|pg_replslot|pg_serial|pg_snapshots|pg_stat|pg_stat_tmp|" \
-	"pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact|PG_VERSION|" \
+	VOUCH_PG_SUBDIRECTORIES "|PG_VERSION|" \
+	VOUCH_PG_DRAFT "|" VOUCH_PG_INCOMING "|" \
 	"pg_upgrade_output.d|postmaster.pid|postmaster.opts|standby.signal|" \
 	"recovery.signal|backup_label*|backup_manifest|tablespace_map*|" \
 	"current_logfiles|autoprewarm.blocks|vouch.conf|vouch.service|" \
 	"vouch.delay|update_extensions.sql|" \
 	VOUCH_PG_UPGRADE_INVENTORY "|" VOUCH_PG_UPGRADE_CARRIED "*"
-#define EACH_ENTRY \
-	"for f in * .[!.]* ..?*; do [ -e \"$f\" ] || [ -L \"$f\" ] || continue\n"
-
-/*
- * $1 the old directory, $2 the new one, $3 the sed script that adapts settings.
- * Server logs stay behind. A link stays a link, unless it leads to settings
- * that must be adapted, which the old version still reads. PostgreSQL refuses
- * a key that its own user owns and the group may read.
- */
-static const char copy_script[] =
-	"cd \"$1\"\n"
-	EACH_ENTRY
-	" case $f in " OWN "|lost+found|" VOUCH_PG_UPGRADE_MARK ") continue;;\n"
-	" log|pg_log) if [ -d \"$f\" ] && [ ! -L \"$f\" ]; then\n"
-	"  mkdir -p \"$2/$f\"; chmod --reference=\"$f\" \"$2/$f\"; continue; fi\n"
-	" esac\n"
-	" rm -rf --one-file-system \"$2/$f\"; cp -aT \"./$f\" \"$2/$f\"\n"
-	" find \"./$f\" -type f ! -uid \"$(id -u)\" ! -perm -o+r -print0 |\n"
-	"  (cd \"$2\"; xargs -0r chmod g-rwx)\n"
-	" find \"./$f\" -type l -print0 | xargs -0r sh -ec '\n"
-	"  settings() { find -L \"$l\" -type f -name \"*.conf\" -exec \"$@\" {} +; }\n"
-	"  new=$1 script=$2; shift 2\n"
-	"  for l; do [ -e \"$l\" ] || continue\n"
-	"   if case $l in *.conf|*.d) true;; *) false;; esac &&\n"
-	"    [ \"$(settings cat)\" != \"$(settings sed -E \"$script\")\" ]\n"
-	"   then rm \"$new/$l\"; cp -RLT --preserve=mode \"$l\" \"$new/$l\"\n"
-	"   else case $(readlink \"$l\") in ../*)\n"
-	"    [ \"$l\" -ef \"$new/$l\" ] ||\n"
-	"     ln -sfT \"$(readlink -f \"$l\")\" \"$new/$l\";; esac\n"
-	"   fi\n"
-	"  done' sh \"$2\" \"$3\"\n"
-	"done\n";
-
-/* $1 the old directory, $2 the new one. */
-static const char access_script[] =
-	"[ \"$(stat -Lc %g \"$1\")\" = \"$(stat -Lc %g \"$2\")\" ] ||\n"
-	" chgrp -RH --reference=\"$1\" \"$2\"\n"
-	"[ ! -g \"$1\" ] || find -H \"$2\" -type d -exec chmod g+s {} +\n"
-	"chmod --reference=\"$1\" \"$2\"\n";
-
-/* $1 the data directory, $2 its major version. */
-#define TABLESPACES_REMOVE \
-	"cd \"$1\"; rm -rf --one-file-system pg_tblspc/*/PG_\"$2\"_*\n"
-
-/*
- * $3 is empty, or the directory that the administrator's files were copied
- * from. Of those, only settings, links and unchanged files are removed. The
- * files that identify the cluster go last, so that an interrupted removal can
- * be repeated. An agent may begin a second removal while the first one runs,
- * hence the lock.
- */
-static const char remove_script[] =
-	"exec 9<\"$1\"; flock 9\n"
-	TABLESPACES_REMOVE
-	"[ ! -d pg_wal ] || find -H pg_wal -mindepth 1 -maxdepth 1"
-	" -regextype posix-extended -regex 'pg_wal/([0-9A-F]{24}.*|"
-	"[0-9A-F]{8}[.]history|archive_status|summaries|xlogtemp.*|RECOVERY.*|"
-	"vouch-.*)' -exec rm -rf --one-file-system {} +\n"
-	EACH_ENTRY
-	" case $f in global|PG_VERSION|lost+found) continue;;\n"
-	" " OWN "|postgresql.auto.conf) ;;\n"
-	" *) [ -z \"$3\" ] || find \"./$f\" -xdev -depth -exec sh -ec '\n"
-	"  for p; do o=$0/$p\n"
-	"   if [ -L \"$p\" ]; then [ ! -L \"$o\" ] || rm \"$p\"\n"
-	"   elif [ -d \"$p\" ]; then [ ! -d \"$o\" ] || mountpoint -q \"$p\" ||\n"
-	"    rmdir --ignore-fail-on-non-empty \"$p\"\n"
-	"   elif [ -f \"$p\" ] && [ -f \"$o\" ] && { [ \"${p%.conf}\" != \"$p\" ] ||\n"
-	"    cmp -s \"$p\" \"$o\"; }; then rm -f \"$p\"\n"
-	"   fi\n"
-	"  done' \"$3\" {} +; continue\n"
-	" esac\n"
-	" rm -rf --one-file-system \"./$f\" || mountpoint -q \"./$f\"\n"
-	"done\n"
-	"[ ! -d global ] || find global -mindepth 1 ! -name pg_control -delete\n"
-	"rm -rf PG_VERSION global\n";
 /* clang-format on */
 
 int vouch__pg_upgrade_lacks(uint32_t major, const char *setting)
@@ -124,18 +50,7 @@ int vouch__pg_upgrade_is_own(const char *path)
 	return fnmatch("@(" OWN ")", path, FNM_EXTMATCH | FNM_LEADING_DIR) == 0;
 }
 
-static enum vouch_error_code script_run(const struct vouch_config *config,
-					const char *script,
-					const char *const arguments[3],
-					struct vouch_deadline deadline,
-					struct vouch_error *error)
-{
-	return vouch__pg_tool_run(config,
-				  VOUCH_LIST("/bin/sh", "-ec", script, "sh",
-					     arguments[0], arguments[1],
-					     arguments[2]),
-				  deadline, NULL, error);
-}
+/* --- adapting the settings ------------------------------------------------ */
 
 /* The paths have no character that sed takes for syntax, except the dot. A
  * path that only ends like `from`, or is on another host, stays. */
@@ -192,19 +107,110 @@ static enum vouch_error_code settings_edit(const struct vouch_upgrade_job *job,
 				  job->deadline, NULL, error);
 }
 
+/* --- copying the administrator's files ------------------------------------ */
+
+struct carry {
+	const char *to;
+	const char *script; /* for sed */
+};
+
+/* Sets `line` to the number of a line that the script changes, or to "". */
+static enum vouch_error_code change_find(const struct vouch_found *link,
+					 const char *script,
+					 char line[VOUCH_PATH_SIZE])
+{
+	const struct vouch_files *files = link->files;
+
+	line[0] = '\0';
+	if (!vouch__ends_with(link->path, ".conf") &&
+	    !vouch__ends_with(link->path, ".d"))
+		return VOUCH_OK;
+	return vouch__pg_tool_ask(files->config,
+				  VOUCH_LIST("/usr/bin/find", "-L", link->path,
+					     "!", "-readable", "-prune", "-o",
+					     "-type", "f", "-name", "*.conf",
+					     "-exec", "/bin/sed", "-nE", "-e",
+					     script, "-e", "T;=", "{}", "+"),
+				  files->deadline, line, files->error);
+}
+
+/* A link stays a link, unless it leads to settings that must be adapted, which
+ * the old version still reads. */
+static enum vouch_error_code link_adapt(const struct vouch_found *link,
+					const char *script, const char *copy)
+{
+	char real[PATH_MAX], line[VOUCH_PATH_SIZE], start[4] = "";
+
+	if (!realpath(link->path, real))
+		return VOUCH_OK;
+	VOUCH_TRY(change_find(link, script, line));
+	if (line[0] != '\0')
+		return vouch__tree_copy(link->files, link->path, copy,
+					VOUCH_FOLLOW_ALL);
+	if (readlink(link->path, start, sizeof(start) - 1) < 0)
+		return vouch__tree_fail(link->files, "read", link->path);
+	if (strcmp(start, "../") != 0 || vouch__path_is_same(real, copy))
+		return VOUCH_OK;
+	return vouch__tree_link(link->files, real, copy);
+}
+
+/* PostgreSQL refuses a key that its own user owns and the group may read. */
+static enum vouch_error_code copy_adapt(struct vouch_found *entry)
+{
+	const struct carry *carry = entry->data;
+	const mode_t mode = entry->status.stx_mode;
+	VOUCH_TREE_PATH(copy, entry->files, carry->to, entry->inner);
+
+	if (S_ISLNK(mode))
+		return link_adapt(entry, carry->script, copy);
+	if (S_ISREG(mode) && entry->status.stx_uid != geteuid() &&
+	    !(mode & S_IROTH))
+		return vouch__tree_chmod(entry->files, copy,
+					 mode & (S_IRWXU | S_IRWXO));
+	return VOUCH_OK;
+}
+
+/* Server logs stay behind. */
+static enum vouch_error_code entry_carry(struct vouch_found *entry)
+{
+	const struct vouch_files *files = entry->files;
+	const struct carry *carry = entry->data;
+	VOUCH_TREE_PATH(to, files, carry->to, entry->inner);
+	const struct carry inner = { to, carry->script };
+	const struct vouch_walk adapt = { VOUCH_FOLLOW_NONE, copy_adapt, NULL,
+					  &inner };
+
+	entry->is_skipped = entry->depth > 0;
+	if (entry->depth == 0 || vouch__pg_upgrade_is_own(entry->name) ||
+	    strcmp(entry->name, VOUCH_PG_UPGRADE_MARK) == 0)
+		return VOUCH_OK;
+	if (S_ISDIR(entry->status.stx_mode) &&
+	    vouch__is_one_of(entry->name, VOUCH_LIST("log", "pg_log"))) {
+		VOUCH_TRY(vouch__tree_make(files, to, 0700));
+		return vouch__tree_chmod(files, to, entry->status.stx_mode);
+	}
+	VOUCH_TRY(vouch__tree_remove(files, to));
+	VOUCH_TRY(vouch__tree_copy(files, entry->path, to, VOUCH_FOLLOW_NONE));
+	return vouch__tree_walk(files, entry->path, &adapt);
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_files_copy(const struct vouch_upgrade_job *job,
 			     const char *from, const char *to,
 			     const char *pgdata, struct vouch_error *error)
 {
 	char script[ROOM] = "";
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
+	const struct carry carry = { to, script };
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, entry_carry, NULL,
+					 &carry };
 	enum vouch_error_code code =
 		sed_script_make(job, pgdata, script, error);
 
 	if (code == VOUCH_OK)
-		code = script_run(&job->to, copy_script,
-				  VOUCH_LIST(from, to, script), job->deadline,
-				  error);
+		code = access(from, F_OK) == 0
+			       ? vouch__tree_walk(files, from, &walk)
+			       : vouch__tree_fail(files, "access", from);
 	if (code == VOUCH_OK)
 		code = settings_edit(job, to, script, error);
 	return code == VOUCH_OK
@@ -226,16 +232,70 @@ vouch__pg_upgrade_draft_rename(const struct vouch_upgrade_job *job,
 	return VOUCH_OK;
 }
 
+struct access {
+	struct stat from, to;
+};
+
+static enum vouch_error_code access_set(struct vouch_found *entry)
+{
+	const struct access *it = entry->data;
+	const mode_t mode = entry->status.stx_mode;
+
+	if (it->from.st_gid != it->to.st_gid && !S_ISLNK(mode) &&
+	    chown(entry->path, (uid_t)-1, it->from.st_gid) != 0)
+		return vouch__tree_fail(entry->files, "set the group of",
+					entry->path);
+	if (entry->depth == 0)
+		return vouch__tree_chmod(entry->files, entry->path,
+					 it->from.st_mode);
+	if (S_ISDIR(mode) && (it->from.st_mode & S_ISGID))
+		return vouch__tree_chmod(entry->files, entry->path,
+					 mode | S_ISGID);
+	return VOUCH_OK;
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_access_copy(const struct vouch_upgrade_job *job,
 			      const char *from, const char *to,
 			      struct vouch_error *error)
 {
-	if (script_run(&job->to, access_script, VOUCH_LIST(from, to, ""),
-		       job->deadline, error) == VOUCH_OK)
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
+	struct access it;
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, NULL, access_set,
+					 &it };
+
+	if (stat(from, &it.from) != 0)
+		return vouch__tree_fail(files, "access", from);
+	if (stat(to, &it.to) != 0)
+		return vouch__tree_fail(files, "access", to);
+	if (vouch__tree_walk(files, to, &walk) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(
 		error, "could not give %s the group and mode of %s", to, from);
+}
+
+/* --- removing a cluster --------------------------------------------------- */
+
+static enum vouch_error_code version_remove(struct vouch_found *entry)
+{
+	entry->is_skipped = entry->depth > 0;
+	return entry->depth == 0
+		       ? VOUCH_OK
+		       : vouch__tree_remove_matching(entry->files, entry->path,
+						     entry->data);
+}
+
+static enum vouch_error_code tablespaces_remove(const struct vouch_files *files,
+						const char *pgdata,
+						uint32_t major)
+{
+	VOUCH_TREE_PATH(links, files, pgdata, "pg_tblspc");
+	char pattern[32];
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, version_remove, NULL,
+					 pattern };
+
+	VOUCH_PRINT(pattern, "PG_%u_*", major);
+	return vouch__tree_walk(files, links, &walk);
 }
 
 enum vouch_error_code
@@ -243,22 +303,107 @@ vouch__pg_upgrade_tablespaces_remove(const struct vouch_upgrade_job *job,
 				     const char *pgdata,
 				     struct vouch_error *error)
 {
-	char major[16];
+	return tablespaces_remove(VOUCH_PG_JOB_FILES(job, error), pgdata,
+				  job->needs.to_major);
+}
 
-	VOUCH_PRINT(major, "%u", job->needs.to_major);
-	return script_run(&job->to, TABLESPACES_REMOVE,
-			  VOUCH_LIST(pgdata, major, ""), job->deadline, error);
+static enum vouch_error_code carried_choose(struct vouch_found *entry)
+{
+	entry->is_skipped =
+		entry->depth > 0 && (vouch__pg_upgrade_is_own(entry->inner) ||
+				     (entry->depth > 1 && entry->is_mount));
+	return VOUCH_OK;
+}
+
+static int is_unchanged(const struct vouch_found *entry, const char *original)
+{
+	return vouch__pg_tool_run(
+		       entry->files->config,
+		       VOUCH_LIST("/usr/bin/cmp", "-s", entry->path, original),
+		       entry->files->deadline, NULL, VOUCH_IGNORED) == VOUCH_OK;
+}
+
+/* Of the files that were copied from the original directory, only settings,
+ * links and unchanged files are removed. */
+static enum vouch_error_code carried_remove(struct vouch_found *entry)
+{
+	const mode_t mode = entry->status.stx_mode;
+	VOUCH_TREE_PATH(original, entry->files, (const char *)entry->data,
+			entry->inner);
+	mode_t there;
+
+	VOUCH_TRY(vouch__tree_mode(
+		entry->files, original,
+		S_ISLNK(mode) ? VOUCH_FOLLOW_NONE : VOUCH_FOLLOW_TOP, &there));
+	if (entry->depth == 0 || (there & S_IFMT) != (mode & S_IFMT))
+		return VOUCH_OK;
+	if (S_ISLNK(mode) || S_ISDIR(mode) ||
+	    (S_ISREG(mode) && (vouch__ends_with(entry->name, ".conf") ||
+			       is_unchanged(entry, original))))
+		return vouch__entry_remove(entry);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code own_remove(struct vouch_found *entry)
+{
+	entry->is_skipped = entry->depth > 0;
+	if (vouch__is_one_of(entry->inner,
+			     VOUCH_LIST("", "global", "PG_VERSION")) ||
+	    (!vouch__pg_upgrade_is_own(entry->inner) &&
+	     strcmp(entry->inner, "postgresql.auto.conf") != 0))
+		return VOUCH_OK;
+	return vouch__tree_remove(entry->files, entry->path);
+}
+
+/* The files that identify the cluster go last, so that an interrupted removal
+ * can be repeated. */
+static enum vouch_error_code cluster_remove(const struct vouch_files *files,
+					    uint32_t major,
+					    const char *original)
+{
+	static const struct vouch_walk own = { VOUCH_FOLLOW_TOP, own_remove,
+					       NULL, NULL };
+	const struct vouch_walk carried = { VOUCH_FOLLOW_TOP, carried_choose,
+					    carried_remove, original };
+	const char *pgdata = files->config->pgdata;
+	VOUCH_TREE_PATH(wal, files, pgdata, "pg_wal");
+	VOUCH_TREE_PATH(global, files, pgdata, "global");
+
+	VOUCH_TRY(tablespaces_remove(files, pgdata, major));
+	VOUCH_TRY(vouch__tree_remove_matching(files, wal,
+					      "@(" VOUCH_PG_WAL_ENTRIES
+					      "|" VOUCH_PG_STAGING ")"));
+	VOUCH_TRY(vouch__tree_walk(files, pgdata, &own));
+	if (original && original[0] != '\0')
+		VOUCH_TRY(vouch__tree_walk(files, pgdata, &carried));
+	VOUCH_TRY(vouch__tree_remove_matching(files, global, "!(pg_control)"));
+	return vouch__tree_remove_matching(files, pgdata,
+					   "@(PG_VERSION|global)");
+}
+
+/* An agent may begin a second removal while the first one runs. */
+static enum vouch_error_code lock_await(const struct vouch_files *files, int fd)
+{
+	while (flock(fd, LOCK_EX | LOCK_NB) != 0)
+		if (errno != EWOULDBLOCK ||
+		    !vouch__wait(files->deadline, PAUSE_MS))
+			return vouch__tree_fail(files, "lock",
+						files->config->pgdata);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_upgrade_cluster_remove(
 	const struct vouch_config *config, uint32_t major, const char *original,
 	struct vouch_deadline deadline, struct vouch_error *error)
 {
-	char number[16];
+	const struct vouch_files files = { config, deadline, error };
+	enum vouch_error_code code;
+	int fd;
 
-	VOUCH_PRINT(number, "%u", major);
-	return script_run(
-		config, remove_script,
-		VOUCH_LIST(config->pgdata, number, original ? original : ""),
-		deadline, error);
+	VOUCH_TRY(vouch__pg_directory_open(config, &fd, error));
+	code = lock_await(&files, fd);
+	if (code == VOUCH_OK)
+		code = cluster_remove(&files, major, original);
+	(void)close(fd);
+	return code;
 }

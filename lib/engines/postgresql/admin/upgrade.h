@@ -119,6 +119,9 @@ int vouch__pg_upgrade_extension(const struct vouch_upgrade_job *job,
 
 /* --- The administrator's files --- */
 
+#define VOUCH_PG_JOB_FILES(job, error)                                         \
+	VOUCH_FILES(&(job)->to, (job)->deadline, error)
+
 /* Returns true if that major version no longer has the setting. */
 int vouch__pg_upgrade_lacks(uint32_t major, const char *setting);
 /* Returns true if PostgreSQL or vouch creates that path in a data directory. */

@@ -201,7 +201,7 @@ int vouch__path_resolve(const char *directory, const char *name,
 
 /*
  * A data directory may have parts elsewhere: its WAL if pg_wal is a link,
- * and its tablespaces. A base backup empties and refills these places, so
+ * and its tablespaces. A base backup replaces the files there too, so
  * each is checked before anything is removed (P6-S1).
  */
 
@@ -260,24 +260,16 @@ vouch__pg_places_decode(struct json_object *json,
 			struct vouch_pg_places *places,
 			struct vouch_error *error);
 
-/*
- * Until an upgrade is accepted, a tablespace has the directories of two major
- * versions. pg_basebackup wants an empty one. So it writes to a staging
- * directory inside the tablespace, whose contents then move up.
- */
-
+/* The subdirectory of such a place that has its part of a draft. */
 #define VOUCH_PG_STAGING "vouch-base-backup"
 
-/* Points `here` of each tablespace that is not empty to its staging directory.
- */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_tablespaces_stage(struct vouch_pg_places *places,
-			    struct vouch_error *error);
-/* Moves what was staged into place, and corrects the links. */
-VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_tablespaces_unstage(
-	const struct vouch_config *config, struct vouch_pg_places *places,
-	struct vouch_deadline deadline, struct vouch_error *error);
-/* Cuts a staging directory off the path. Returns false if there is none. */
-int vouch__pg_staging_strip(char *path);
+/* What PostgreSQL and vouch create in pg_wal, as alternatives of a pattern. */
+#define VOUCH_PG_HEX4 "[0-9A-F][0-9A-F][0-9A-F][0-9A-F]"
+#define VOUCH_PG_HEX8 VOUCH_PG_HEX4 VOUCH_PG_HEX4
+#define VOUCH_PG_WAL_ENTRIES                                                   \
+	VOUCH_PG_HEX8 VOUCH_PG_HEX8 VOUCH_PG_HEX8                              \
+		"?([!0-9A-F]*)|" VOUCH_PG_HEX8                                 \
+		".history|archive_status|summaries|xlogtemp.*|RECOVERYXLOG|"   \
+		"RECOVERYHISTORY|vouch-asked.*|vouch-fetched"
 
 #endif

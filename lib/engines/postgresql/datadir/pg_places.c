@@ -109,6 +109,20 @@ struct reading {
 	dev_t device;	  /* of the data directory */
 };
 
+/* An interrupted base backup of an earlier release has left its link in the
+ * staging directory. A relative link is resolved, because its path leads
+ * through pg_tblspc, which a swap removes. */
+static void location_settle(const char *links, char path[VOUCH_PATH_SIZE])
+{
+	char real[PATH_MAX];
+
+	if (vouch__ends_with(path, "/" VOUCH_PG_STAGING))
+		*strrchr(path, '/') = '\0';
+	if (vouch__starts_with(path, links) && realpath(path, real) &&
+	    strlen(real) < VOUCH_PATH_SIZE)
+		memcpy(path, real, strlen(real) + 1);
+}
+
 static int space_visit(void *context, int directory, const char *name,
 		       struct vouch_error *error)
 {
@@ -123,7 +137,7 @@ static int space_visit(void *context, int directory, const char *name,
 	space = space_take(it->places, name, error);
 	if (!space || !link_read(directory, it->path, name, space->here, error))
 		return 0;
-	(void)vouch__pg_staging_strip(space->here);
+	location_settle(it->path, space->here);
 	space->is_own = 1;
 	return 1;
 }
@@ -216,6 +230,22 @@ enum vouch_error_code vouch__pg_places_ask(const struct vouch_config *config,
 	return rows_take(result, places, error);
 }
 
+/* Returns true if the location has files of this major version, although no
+ * tablespace of this data directory is there. */
+static int is_occupied(const struct vouch_pg_places *places, const char *path)
+{
+	char version[16];
+
+	VOUCH_EACH (space, places->spaces, places->count)
+		if (space->is_own && vouch__path_is_same(space->here, path))
+			return 0;
+	VOUCH_PRINT(version, "PG_%d_", places->major);
+	VOUCH_EACH_ENTRY (entry, path)
+		if (vouch__starts_with(entry->d_name, version))
+			return 1;
+	return 0;
+}
+
 enum vouch_answer vouch__pg_places_are_here(const struct vouch_config *config,
 					    const struct vouch_member *primary,
 					    struct vouch_deadline deadline,
@@ -238,25 +268,19 @@ enum vouch_answer vouch__pg_places_are_here(const struct vouch_config *config,
 					 places->spaces[i].here);
 			return VOUCH_NO;
 		}
+	VOUCH_EACH (space, places->spaces, places->count)
+		if (!space->is_own && is_occupied(places, space->here)) {
+			vouch__error_set(
+				why, VOUCH_E_STATE,
+				"the primary has a tablespace in %s, but that "
+				"directory is in use on this node",
+				space->here);
+			return VOUCH_NO;
+		}
 	return VOUCH_YES;
 }
 
 /* --- can it be emptied and filled again? ------------------------------- */
-
-/* Returns true for a name in pg_wal: 24 digits with an optional suffix, a
- * history file, or one of the server's own entries. */
-static int is_of_log(const char *name)
-{
-	size_t digits = strspn(name, "0123456789ABCDEF");
-
-	return digits == 24 ||
-	       (digits == 8 && strcmp(name + digits, ".history") == 0) ||
-	       vouch__starts_with(name, "xlogtemp.") ||
-	       strcmp(name, "RECOVERYXLOG") == 0 ||
-	       strcmp(name, "RECOVERYHISTORY") == 0 ||
-	       strcmp(name, "archive_status") == 0 ||
-	       strcmp(name, "summaries") == 0;
-}
 
 struct content {
 	const char *path;
@@ -271,12 +295,14 @@ static int content_visit(void *context, int directory, const char *name,
 	struct content *it = context;
 
 	(void)directory;
-	if (it->own[0] != '\0' &&
-	    (fnmatch("PG_[0-9][0-9]_[0-9]*", name, 0) == 0 ||
-	     strcmp(name, VOUCH_PG_STAGING) == 0))
+	if (vouch__is_one_of(name,
+			     VOUCH_LIST(VOUCH_PG_STAGING, "lost+found")) ||
+	    (it->own[0] != '\0' &&
+	     fnmatch("PG_[0-9][0-9]_[0-9]*", name, 0) == 0))
 		return 1;
 	if (it->is_log
-		    ? is_of_log(name)
+		    ? fnmatch("@(" VOUCH_PG_WAL_ENTRIES ")", name,
+			      FNM_EXTMATCH) == 0
 		    : it->own[0] != '\0' && vouch__starts_with(name, it->own))
 		return 1;
 	vouch__error_set(error, VOUCH_E_STATE,
@@ -367,8 +393,6 @@ enum vouch_error_code vouch__pg_places_check(
 	for (uint32_t i = 0; i < places->count; i++) {
 		struct content content = { .path = places->spaces[i].here };
 
-		/* The staging directory is named only after the data is gone.
-		 */
 		if (!has_room_to_stage(content.path))
 			return staging_refuse(content.path, error);
 		/* Beside it may lie what an earlier major version left. */
@@ -456,66 +480,4 @@ enum vouch_error_code vouch__pg_places_decode(struct json_object *json,
 	     first += VOUCH_DOCUMENT_KEYS)
 		code = part_decode(part, places, error);
 	return code;
-}
-
-/* --- Tablespaces that two major versions share --- */
-
-static int has_entries(const char *path)
-{
-	VOUCH_EACH_ENTRY (entry, path)
-		return 1;
-	return 0;
-}
-
-enum vouch_error_code
-vouch__pg_tablespaces_stage(struct vouch_pg_places *places,
-			    struct vouch_error *error)
-{
-	static const char suffix[] = "/" VOUCH_PG_STAGING;
-
-	for (uint32_t i = 0; i < places->count; i++) {
-		char *here = places->spaces[i].here;
-		const size_t length = strlen(here);
-
-		if (places->spaces[i].there[0] == '\0' || !has_entries(here))
-			continue;
-		if (!has_room_to_stage(here))
-			return staging_refuse(here, error);
-		memcpy(here + length, suffix, sizeof(suffix));
-	}
-	return VOUCH_OK;
-}
-
-int vouch__pg_staging_strip(char *path)
-{
-	char *last = strrchr(path, '/');
-
-	if (!last || strcmp(last + 1, VOUCH_PG_STAGING) != 0)
-		return 0;
-	*last = '\0';
-	return 1;
-}
-
-enum vouch_error_code vouch__pg_tablespaces_unstage(
-	const struct vouch_config *config, struct vouch_pg_places *places,
-	struct vouch_deadline deadline, struct vouch_error *error)
-{
-	/* $1 the tablespace, $2 the data directory, $3 the tablespace's OID. */
-	static const char script[] =
-		"cd \"$1\"; mv " VOUCH_PG_STAGING
-		"/PG_* .; rmdir " VOUCH_PG_STAGING
-		"; ln -sfT \"$1\" \"$2/pg_tblspc/$3\"; sync . \"$2/pg_tblspc\"";
-
-	for (uint32_t i = 0; i < places->count; i++) {
-		struct vouch_pg_space *space = &places->spaces[i];
-		const char *const argv[] = { "/bin/sh",	  "-ec",
-					     script,	  "sh",
-					     space->here, config->pgdata,
-					     space->oid,  NULL };
-
-		if (vouch__pg_staging_strip(space->here))
-			VOUCH_TRY(vouch__pg_tool_run(config, argv, deadline,
-						     NULL, error));
-	}
-	return VOUCH_OK;
 }

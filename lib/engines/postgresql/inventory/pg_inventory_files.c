@@ -11,6 +11,7 @@
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/inventory.h"
 
@@ -463,7 +464,8 @@ static int directory_walk(struct walk *walk, const struct statx *parent)
 	if (!directory)
 		return errno == ENOENT || errno == EACCES;
 	while (is_well && (entry = vouch__directory_next(directory)) != NULL) {
-		if (entry->d_type == DT_REG)
+		if (entry->d_type == DT_REG ||
+		    vouch__pg_is_draft_name(entry->d_name))
 			continue;
 		errno = ENAMETOOLONG;
 		is_well = (size_t)snprintf(walk->path + length, room, "/%s",

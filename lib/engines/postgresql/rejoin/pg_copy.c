@@ -8,28 +8,63 @@
 #include <json-c/json.h>
 #include <sys/stat.h>
 
+#include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/server.h"
 
 #define PATH_ROOM (VOUCH_PATH_SIZE + 64)
-#define MAPPING_ROOM (4 * VOUCH_PATH_SIZE)
+#define MAPPING_ROOM (2 * (VOUCH_PATH_SIZE + PATH_MAX))
 
 enum { LINK_NAME_SIZE = 32, LINK_ROOM = 2 * VOUCH_PATH_SIZE };
 
-/* PostgreSQL's programs truncate a path at 1024 bytes. pg_basebackup would fail
- * only after the data directory was emptied. */
+/* PostgreSQL's programs truncate a path at 1024 bytes. */
 static enum vouch_error_code length_check(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	char longest[VOUCH_PATH_SIZE];
 
-	if (VOUCH_BUILD(longest, error, "%s/pg_wal/archive_status/%024d.done",
+	if (VOUCH_BUILD(longest, error,
+			"%s/" VOUCH_PG_DRAFT
+			"/pg_wal/archive_status/%024d.done",
 			config->pgdata, 0) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_LIMIT,
 				"the parameter 'pgdata' is too long");
+}
+
+uint64_t vouch__pg_databases_size(const struct vouch_config *config,
+				  const struct vouch_member *member,
+				  struct vouch_deadline deadline)
+{
+	static const char sql[] =
+		"SELECT sum(pg_database_size(oid)) FROM pg_database"
+		" WHERE has_database_privilege(oid, 'CONNECT')";
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
+	uint64_t bytes;
+
+	if (vouch__pg_connect_member(config, member, deadline, &connection,
+				     VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	return vouch__pg_value_u64(result, 0, 0, &bytes) ? bytes : 0;
+}
+
+enum vouch_error_code vouch__pg_copy_check(const struct vouch_config *config,
+					   const struct vouch_member *member,
+					   struct vouch_deadline deadline,
+					   struct vouch_pg_places *places,
+					   struct vouch_error *error)
+{
+	VOUCH_TRY(length_check(config, error));
+	VOUCH_TRY(vouch__pg_places_read(config, places, error));
+	VOUCH_TRY(
+		vouch__pg_places_ask(config, member, deadline, places, error));
+	return vouch__pg_places_check(config, places, deadline, error);
 }
 
 enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
@@ -43,56 +78,29 @@ enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
 
 	*places = NULL;
 	VOUCH_TRY(vouch__pg_places_decode(known, found, error));
-	VOUCH_TRY(length_check(config, error));
-	VOUCH_TRY(vouch__pg_places_read(config, found, error));
-	VOUCH_TRY(vouch__pg_places_ask(config, member, deadline, found, error));
-	VOUCH_TRY(vouch__pg_places_check(config, found, deadline, error));
+	VOUCH_TRY(vouch__pg_copy_check(config, member, deadline, found, error));
 	*places = vouch__pg_places_encode(found);
 	if (!*places)
 		return VOUCH_NO_MEMORY(error);
 	return VOUCH_OK;
 }
 
-/* The directory itself comes last: a tablespace may lie in it. In place: each
- * may be a disk of its own, or the only one. */
-static enum vouch_error_code places_empty(const struct vouch_config *config,
-					  const struct vouch_pg_places *places,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
+/* pg_basebackup would resolve ".." without regard to links. */
+static enum vouch_error_code staging_find(const struct vouch_files *files,
+					  const char *place,
+					  char real[PATH_MAX])
 {
-	const char *argv[VOUCH_PG_SPACES_MAX + 24] = { "/usr/bin/find", "-H" };
-	char own[32];
-	struct stat seen;
-	size_t count = 2;
+	VOUCH_TREE_PATH(path, files, place, VOUCH_PG_STAGING);
 
-	if (places->log[0] != '\0' && stat(places->log, &seen) == 0)
-		argv[count++] = places->log;
-	for (uint32_t i = 0; i < places->count; i++)
-		if (stat(places->spaces[i].here, &seen) == 0)
-			argv[count++] = places->spaces[i].here;
-	argv[count++] = config->pgdata;
-	argv[count++] = "-mindepth";
-	argv[count++] = "1";
-	argv[count++] = "-xdev";
-	/* Another major version's part of a tablespace stays. */
-	VOUCH_PRINT(own, "*/PG_%d_*", places->major);
-	argv[count++] = "(";
-	argv[count++] = "-path";
-	argv[count++] = own;
-	argv[count++] = "-o";
-	argv[count++] = "!";
-	argv[count++] = "-path";
-	argv[count++] = "*/PG_[0-9][0-9]_[0-9]*";
-	argv[count++] = ")";
-	argv[count++] = "-delete";
-	return vouch__pg_tool_run(config, argv, deadline, NULL, error);
+	return realpath(path, real) ? VOUCH_OK
+				    : vouch__tree_fail(files, "access", path);
 }
 
 /* pg_basebackup's THERE=HERE, where an equals sign in a path is escaped. */
-static void mapping_make(const struct vouch_pg_space *space,
+static void mapping_make(const char *there, const char *here,
 			 char text[MAPPING_ROOM])
 {
-	const char *const paths[] = { space->there, "=", space->here };
+	const char *const paths[] = { there, "=", here };
 	size_t used = 0;
 
 	for (size_t i = 0; i < 3; i++)
@@ -105,13 +113,14 @@ static void mapping_make(const struct vouch_pg_space *space,
 }
 
 static enum vouch_error_code
-directory_fetch(const struct vouch_config *config, const char *source,
-		const struct vouch_pg_places *places,
-		struct vouch_deadline deadline, vouch_tell *tell,
-		struct vouch_error *error)
+directory_fetch(const struct vouch_files *files, const char *source,
+		const struct vouch_pg_places *places, vouch_tell *tell)
 {
+	const struct vouch_config *config = files->config;
+	VOUCH_TREE_PATH(draft, files, config->pgdata, VOUCH_PG_DRAFT);
 	VOUCH_LOCAL(char[VOUCH_PG_SPACES_MAX][MAPPING_ROOM], mappings);
 	char program[PATH_ROOM], slot[VOUCH_NAME_SIZE];
+	char wal[PATH_MAX], here[PATH_MAX];
 	const char *argv[2 * VOUCH_PG_SPACES_MAX + 16] = {
 		program,
 		"--progress",
@@ -120,7 +129,7 @@ directory_fetch(const struct vouch_config *config, const char *source,
 		"--slot",
 		slot,
 		"-D",
-		config->pgdata,
+		draft,
 		"-d",
 		source,
 	};
@@ -129,20 +138,50 @@ directory_fetch(const struct vouch_config *config, const char *source,
 	VOUCH_PG_JOIN(program, config->bindir, "/pg_basebackup");
 	vouch__pg_slot_name(config, config->node, slot);
 	if (places->log[0] != '\0') {
+		VOUCH_TRY(staging_find(files, places->log, wal));
 		argv[count++] = "--waldir";
-		argv[count++] = places->log;
+		argv[count++] = wal;
 	}
 	for (uint32_t i = 0; i < places->count; i++) {
 		const struct vouch_pg_space *space = &places->spaces[i];
 
-		if (space->there[0] == '\0' ||
-		    strcmp(space->there, space->here) == 0)
+		if (space->there[0] == '\0')
 			continue;
-		mapping_make(space, (*mappings)[i]);
+		VOUCH_TRY(staging_find(files, space->here, here));
+		mapping_make(space->there, here, (*mappings)[i]);
 		argv[count++] = "--tablespace-mapping";
 		argv[count++] = (*mappings)[i];
 	}
-	return vouch__pg_tool_run(config, argv, deadline, tell, error);
+	return vouch__pg_tool_run(config, argv, files->deadline, tell,
+				  files->error);
+}
+
+enum vouch_error_code vouch__pg_copy_draft(const struct vouch_config *config,
+					   const struct vouch_member *member,
+					   struct vouch_pg_places *places,
+					   int makes_room,
+					   struct vouch_deadline deadline,
+					   vouch_tell *tell,
+					   struct vouch_error *error)
+{
+	const struct vouch_files files = { config, deadline, error };
+	char source[VOUCH_PG_SOURCE_ROOM + sizeof(VOUCH_PG_KEEPALIVES)];
+	VOUCH_LOCAL(struct vouch_config, draft);
+
+	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
+	VOUCH_TRY(
+		vouch__pg_copy_check(config, member, deadline, places, error));
+	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
+	VOUCH_TRY(vouch__pg_source_make(config, member, source, error));
+	strcat(source, VOUCH_PG_KEEPALIVES);
+	VOUCH_TRY(
+		vouch__pg_slot_reserve(config, member, deadline, tell, error));
+	if (makes_room)
+		VOUCH_TRY(vouch__pg_old_remove(&files, places));
+	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
+	VOUCH_TRY(directory_fetch(&files, source, places, tell));
+	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
+	return vouch__pg_draft_finish(&files, places);
 }
 
 enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
@@ -153,25 +192,13 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 				     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
-	char source[VOUCH_PG_SOURCE_ROOM];
-
-	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	VOUCH_TRY(length_check(config, error));
-	VOUCH_TRY(vouch__pg_source_make(config, member, source, error));
+	const struct vouch_files files = { config, deadline, error };
 
 	VOUCH_TRY(vouch__pg_places_decode(known, places, error));
-	VOUCH_TRY(
-		vouch__pg_places_ask(config, member, deadline, places, error));
-	VOUCH_TRY(vouch__pg_places_check(config, places, deadline, error));
-	VOUCH_TRY(
-		vouch__pg_slot_reserve(config, member, deadline, tell, error));
-	VOUCH_TRY(places_empty(config, places, deadline, error));
-	VOUCH_TRY(vouch__pg_tablespaces_stage(places, error));
-	VOUCH_TRY(
-		directory_fetch(config, source, places, deadline, tell, error));
-	VOUCH_TRY(
-		vouch__pg_tablespaces_unstage(config, places, deadline, error));
-	return vouch__pg_file_ensure(config, "standby.signal", error);
+	VOUCH_TRY(vouch__pg_copy_draft(config, member, places, 1, deadline,
+				       tell, error));
+	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
+	return vouch__pg_draft_remove(&files, places);
 }
 
 /* --- what there was ---------------------------------------------------- */
@@ -216,70 +243,27 @@ static enum vouch_error_code keep_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code tree_copy(const struct vouch_config *config,
-				       const char *from, const char *to,
-				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
-				       struct vouch_error *error)
+/* The links would lead to files that are replaced soon, so the copy gets their
+ * targets instead. */
+static enum vouch_error_code kept_fill(const struct vouch_files *files,
+				       const char *kept,
+				       const struct vouch_pg_places *places)
 {
-	/* -H: where `from` itself is a link, what it leads to is copied. */
-	const char *argv[] = { "/bin/cp",
-			       "--archive",
-			       "-H",
-			       "--reflink=auto",
-			       "--no-target-directory",
-			       from,
-			       to,
-			       NULL };
+	VOUCH_TREE_PATH(wal, files, kept, "pg_wal");
+	VOUCH_TREE_PATH(links, files, kept, "pg_tblspc");
 
-	return vouch__pg_tool_run(config, argv, deadline, tell, error);
-}
-
-/* The link would lead to what is replaced soon: its place takes what it leads
- * to. */
-static enum vouch_error_code
-link_keep(const struct vouch_config *config, const char *path, const char *name,
-	  const char *from, struct vouch_deadline deadline, vouch_tell *tell,
-	  struct vouch_error *error)
-{
-	char link[LINK_ROOM];
-	const char *argv[] = { "/bin/rm", link, NULL };
-
-	VOUCH_TRY(VOUCH_BUILD(link, error, "%s/%s", path, name));
-	VOUCH_TRY(vouch__pg_tool_run(config, argv, deadline, NULL, error));
-	return tree_copy(config, from, link, deadline, tell, error);
-}
-
-static enum vouch_error_code
-draft_fill(const struct vouch_config *config, const char *draft,
-	   const struct vouch_pg_places *places, struct vouch_deadline deadline,
-	   vouch_tell *tell, struct vouch_error *error)
-{
-	char name[LINK_NAME_SIZE];
-
-	VOUCH_TRY(tree_copy(config, config->pgdata, draft, deadline, tell,
-			    error));
+	VOUCH_TRY(vouch__tree_copy(files, files->config->pgdata, kept,
+				   VOUCH_FOLLOW_TOP));
 	if (places->log[0] != '\0')
-		VOUCH_TRY(link_keep(config, draft, "pg_wal", places->log,
-				    deadline, tell, error));
-	for (uint32_t i = 0; i < places->count; i++) {
-		VOUCH_PG_JOIN(name, "pg_tblspc/", places->spaces[i].oid);
-		VOUCH_TRY(link_keep(config, draft, name, places->spaces[i].here,
-				    deadline, tell, error));
-	}
-	return vouch__pg_tool_run(config, VOUCH_LIST("/bin/sync", "-f", draft),
-				  deadline, NULL, error);
-}
+		VOUCH_TRY(vouch__tree_copy(files, places->log, wal,
+					   VOUCH_FOLLOW_TOP));
+	VOUCH_EACH (space, places->spaces, places->count) {
+		VOUCH_TREE_PATH(link, files, links, space->oid);
 
-static enum vouch_error_code draft_remove(const struct vouch_config *config,
-					  const char *draft,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	return vouch__pg_tool_run(
-		config,
-		VOUCH_LIST("/bin/rm", "-rf", "--one-file-system", draft),
-		deadline, NULL, error);
+		VOUCH_TRY(vouch__tree_copy(files, space->here, link,
+					   VOUCH_FOLLOW_TOP));
+	}
+	return vouch__tree_sync(files, kept);
 }
 
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
@@ -301,24 +285,23 @@ enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
+	const struct vouch_files files = { config, deadline, error };
 	char draft[LINK_ROOM];
 
 	VOUCH_TRY(vouch__pg_places_read(config, places, error));
 	VOUCH_TRY(keep_check(config, path, places, error));
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
 	VOUCH_TRY(vouch__pg_keep_draft(path, draft, sizeof(draft), error));
-	VOUCH_TRY(draft_remove(config, draft, deadline, error));
-	if (draft_fill(config, draft, places, deadline, tell, error) !=
-	    VOUCH_OK) {
+	VOUCH_TRY(vouch__tree_remove(&files, draft));
+	if (tell)
+		tell("copying the data directory, its WAL and its tablespaces");
+	if (kept_fill(&files, draft, places) != VOUCH_OK) {
 		/* An incomplete copy is useless, and may have filled the disk.
 		 */
-		(void)!draft_remove(config, draft, deadline, VOUCH_IGNORED);
+		(void)!vouch__tree_remove(
+			VOUCH_FILES(config, deadline, VOUCH_IGNORED), draft);
 		return error->code;
 	}
-	VOUCH_TRY(vouch__pg_tool_run(
-		config,
-		VOUCH_LIST("/bin/mv", "--no-target-directory", draft, path),
-		deadline, NULL, error));
-	return vouch__pg_tool_run(config, VOUCH_LIST("/bin/sync", "-f", path),
-				  deadline, NULL, error);
+	VOUCH_TRY(vouch__tree_rename(&files, draft, path));
+	return vouch__tree_sync(&files, path);
 }

@@ -7,6 +7,7 @@
  */
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
@@ -88,7 +89,7 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	struct vouch_pg_control control;
-	char program[PATH_ROOM], file[PATH_ROOM];
+	char program[PATH_ROOM], file[PATH_ROOM], data[PATH_ROOM];
 	const char *argv[] = { program,
 			       "--single",
 			       "-F",
@@ -102,6 +103,8 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 			       "wal_keep_size=2000000",
 			       "-c",
 			       file,
+			       "-c",
+			       data,
 			       "template1",
 			       NULL };
 
@@ -109,6 +112,7 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 	if (is_recovered(&control, fork_lsn))
 		return VOUCH_OK;
 	VOUCH_PG_JOIN(program, config->bindir, "/postgres");
+	VOUCH_PG_JOIN(data, "data_directory=", config->pgdata);
 	VOUCH_PG_JOIN(file, "config_file=", config->config_file);
 	if (config->config_file[0] == '\0')
 		VOUCH_PG_JOIN3(file, "config_file=", config->pgdata,
@@ -173,7 +177,7 @@ static int archive_ask(const struct vouch_config *config,
 }
 
 /* Returns true if pg_wal has every record from `start` into the primary's
- * timeline. The server streams the rest. */
+ * timeline. */
 static int has_wal_from(const struct vouch_config *config, uint64_t start)
 {
 	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
@@ -219,16 +223,16 @@ static enum vouch_error_code result_check(const struct vouch_config *config,
 				start);
 }
 
-enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
-				       const struct vouch_member *member,
-				       uint64_t fork_lsn,
-				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
-				       struct vouch_error *error)
+static enum vouch_error_code program_run(const struct vouch_config *config,
+					 const struct vouch_member *member,
+					 struct vouch_deadline deadline,
+					 vouch_tell *tell,
+					 struct vouch_error *error)
 {
 	static const char no_triggers[] = " options='-c event_triggers=off'";
 	char program[PATH_ROOM],
-		source[VOUCH_PG_SOURCE_ROOM + sizeof(no_triggers)];
+		source[VOUCH_PG_SOURCE_ROOM + sizeof(VOUCH_PG_KEEPALIVES) +
+		       sizeof(no_triggers)];
 	const char *argv[] = { program,
 			       "--progress",
 			       "--no-ensure-shutdown",
@@ -237,27 +241,69 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 			       "--source-server",
 			       source,
 			       NULL };
-	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
+	uint64_t flushed;
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_source_make(config, member, source, error);
+	VOUCH_PG_JOIN(program, config->bindir, "/pg_rewind");
+	VOUCH_TRY(vouch__pg_source_make(config, member, source, error));
+	strcat(source, VOUCH_PG_KEEPALIVES);
+	/* A login trigger would run as the role that may read every file. */
+	if (vouch__pg_major_is_at_least(config, 17))
+		strcat(source, no_triggers);
+	VOUCH_TRY(vouch__pg_flushed_query(config, member, &flushed, error));
+	VOUCH_TRY(vouch__pg_tool_run(config, argv, deadline, tell, error));
+	VOUCH_TRY(result_check(config, deadline, error));
+	return vouch__pg_rewind_wal_fetch(config, member, flushed, deadline,
+					  error);
+}
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_slot_reserve(config, member, deadline, tell,
-					      error);
-	if (code == VOUCH_OK)
-		code = checkpoint_await(config, member, deadline, tell, error);
+static enum vouch_error_code prepare(const struct vouch_config *config,
+				     const struct vouch_member *member,
+				     struct vouch_deadline deadline,
+				     vouch_tell *tell,
+				     struct vouch_error *error)
+{
+	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
+	VOUCH_TRY(
+		vouch__pg_slot_reserve(config, member, deadline, tell, error));
+	return checkpoint_await(config, member, deadline, tell, error);
+}
+
+enum vouch_error_code
+vouch__pg_rewind_draft(const struct vouch_config *config,
+		       const struct vouch_member *member,
+		       const struct vouch_pg_places *places, uint64_t fork_lsn,
+		       struct vouch_deadline deadline, vouch_tell *tell,
+		       struct vouch_error *error)
+{
+	const struct vouch_files files = { config, deadline, error };
+	VOUCH_LOCAL(struct vouch_config, draft);
+
+	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
+	VOUCH_TRY(prepare(config, member, deadline, tell, error));
+	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
+	VOUCH_TRY(vouch__pg_draft_fill(&files, places));
+	VOUCH_TRY(recover_alone(draft, fork_lsn, deadline, error));
+	/* Replaying CREATE TABLESPACE points the link at the old files. */
+	VOUCH_TRY(vouch__pg_draft_check(&files, places));
+	VOUCH_TRY(program_run(draft, member, deadline, tell, error));
+	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
+	return vouch__pg_draft_finish(&files, places);
+}
+
+enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
+				       const struct vouch_member *member,
+				       uint64_t fork_lsn,
+				       struct vouch_deadline deadline,
+				       vouch_tell *tell,
+				       struct vouch_error *error)
+{
+	enum vouch_error_code code =
+		prepare(config, member, deadline, tell, error);
+
 	if (code == VOUCH_OK)
 		code = recover_alone(config, fork_lsn, deadline, error);
-	VOUCH_PG_JOIN(program, config->bindir, "/pg_rewind");
-
-	/* A login trigger would run as the role that may read every file. */
-	if (code == VOUCH_OK && vouch__pg_major_is_at_least(config, 17))
-		strcat(source, no_triggers);
 	if (code == VOUCH_OK)
-		code = vouch__pg_tool_run(config, argv, deadline, tell, error);
-	if (code == VOUCH_OK)
-		code = result_check(config, deadline, error);
+		code = program_run(config, member, deadline, tell, error);
 	/* Whatever the outcome, no start by anybody may be a primary's
 	 * (P6-A3). */
 	if (code == VOUCH_OK)

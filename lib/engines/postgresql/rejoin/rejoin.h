@@ -9,6 +9,7 @@
 #include "engines/postgresql/client/credentials.h"
 
 struct json_object;
+struct vouch_pg_places;
 
 /* What rewinding and copying share. */
 
@@ -19,6 +20,11 @@ enum { VOUCH_PG_SOURCE_ROOM = 3 * (VOUCH_PATH_SIZE + 64) + VOUCH_PG_TLS_ROOM };
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_source_make(
 	const struct vouch_config *config, const struct vouch_member *member,
 	char text[VOUCH_PG_SOURCE_ROOM], struct vouch_error *error);
+
+/* With these, a program notices within 30 seconds that its source is gone. */
+#define VOUCH_PG_KEEPALIVES                                                    \
+	" keepalives_idle=10 keepalives_interval=5 keepalives_count=4 "        \
+	"tcp_user_timeout=30000"
 
 /* Never under a running server, whatever was seen a moment ago (P6-A1). */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -34,6 +40,50 @@ enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *why);
 
+/* Builds a complete draft (files/draft.h) by rewinding a copy of the data
+ * directory, which itself stays unchanged. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_rewind_draft(const struct vouch_config *config,
+		       const struct vouch_member *member,
+		       const struct vouch_pg_places *places, uint64_t fork_lsn,
+		       struct vouch_deadline deadline, vouch_tell *tell,
+		       struct vouch_error *error);
+
+/* Queries the position up to which the primary has flushed its WAL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_flushed_query(const struct vouch_config *config,
+			const struct vouch_member *primary, uint64_t *lsn,
+			struct vouch_error *error);
+/* Copies the primary's WAL into a rewound directory, from `from` to the point
+ * where that directory becomes consistent. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_rewind_wal_fetch(const struct vouch_config *config,
+			   const struct vouch_member *primary, uint64_t from,
+			   struct vouch_deadline deadline,
+			   struct vouch_error *error);
+
+/* Returns the size of the member's databases, as far as vouch's role may query
+ * it, or 0. */
+uint64_t vouch__pg_databases_size(const struct vouch_config *config,
+				  const struct vouch_member *member,
+				  struct vouch_deadline deadline);
+
+/* Adds this node's and the member's places, and checks that a base backup can
+ * fill them. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_copy_check(const struct vouch_config *config,
+		     const struct vouch_member *member,
+		     struct vouch_deadline deadline,
+		     struct vouch_pg_places *places, struct vouch_error *error);
+/* Builds a complete draft from a base backup. Updates the places first. With
+ * `makes_room`, the old files are removed before the base backup begins. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_copy_draft(const struct vouch_config *config,
+		     const struct vouch_member *member,
+		     struct vouch_pg_places *places, int makes_room,
+		     struct vouch_deadline deadline, vouch_tell *tell,
+		     struct vouch_error *error);
+
 /* Checks that vouch__pg_copy() can replace this data directory by a base
  * backup of that member. The caller owns *places (json_object_put). It lists
  * the WAL directory and the tablespaces, whose links an interrupted base
@@ -45,6 +95,7 @@ enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
 					      struct json_object **places,
 					      struct vouch_error *error);
 
+/* Fills a data directory that is empty, or has an incomplete base backup. */
 enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 				     const struct vouch_member *member,
 				     struct json_object *known,

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This header declares how a data directory is replaced, so that the old one
+ * stays until the new one is complete (P6-S1, P6-F2).
+ *
+ * The new one is built as a draft. The data directory, a separate WAL directory
+ * and each tablespace hold their part of the draft in a subdirectory. So each
+ * of them can be a mount point or a link, in a parent that is not writable.
+ *
+ *   1. vouch__pg_draft_begin()
+ *   2. pg_basebackup, or vouch__pg_draft_fill() and pg_rewind
+ *   3. vouch__pg_draft_finish(); the old directory is still unchanged
+ *   4. The caller records durably that the swap is due, with the places.
+ *   5. vouch__pg_draft_swap(), repeated until it succeeds
+ *   6. The caller removes its record.
+ *   7. vouch__pg_draft_remove(), which also undoes steps 1 to 3
+ */
+#ifndef VOUCH_ENGINES_POSTGRESQL_FILES_DRAFT_H
+#define VOUCH_ENGINES_POSTGRESQL_FILES_DRAFT_H
+
+#include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/files/tree.h"
+
+/* The draft in the data directory, and its name once the old files are gone.
+ * The parts in other places have the name VOUCH_PG_STAGING. */
+#define VOUCH_PG_DRAFT "vouch.draft"
+#define VOUCH_PG_INCOMING "vouch.incoming"
+
+/* The directories that PostgreSQL creates, as alternatives of a pattern. */
+#define VOUCH_PG_SUBDIRECTORIES                                                \
+	"base|global|pg_commit_ts|pg_dynshmem|pg_logical|pg_multixact|"        \
+	"pg_notify|pg_replslot|pg_serial|pg_snapshots|pg_stat|pg_stat_tmp|"    \
+	"pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact"
+
+int vouch__pg_is_draft_name(const char *name);
+/* Returns true if the data directory has a draft, complete or not. */
+int vouch__pg_draft_exists(const struct vouch_config *config);
+
+/* Describes the draft as a data directory with the old one's settings. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_draft_config(const struct vouch_config *config,
+		       struct vouch_config *draft, struct vouch_error *error);
+
+typedef enum vouch_error_code
+vouch_draft_step(const struct vouch_files *files,
+		 const struct vouch_pg_places *places);
+
+/* Creates an empty draft, in the place of an earlier one. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_begin;
+/* Copies the old database into the draft. No link leads out of that copy. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_fill;
+/* Fails if a link of the draft leads to the old WAL or an old tablespace. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_check;
+/* Gives the draft's links their final targets, and makes it durable. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_finish;
+/* Removes the old files, and moves the draft's files into their place. There is
+ * no pg_control in between, so that no server can start. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_swap;
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_remove;
+/* Removes the old files without a replacement, to make room for the draft. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_old_remove;
+
+/* Removes a draft that was abandoned, and finds its places itself. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_draft_tidy(const struct vouch_files *files);
+
+/* --- free space ----------------------------------------------------------- */
+
+struct vouch_draft_needs {
+	uint64_t primary_bytes; /* of the primary's databases; 0: unknown */
+	int has_old_wal;	/* the draft begins as a copy */
+	const char *keep;	/* another copy is made there first; or NULL */
+};
+
+/* Estimates whether the draft fits beside the old directory. `lack` is empty if
+ * it does, and otherwise names a file system that is too full. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_draft_room(
+	const struct vouch_files *files, const struct vouch_pg_places *places,
+	const struct vouch_draft_needs *needs, char lack[VOUCH_TEXT_SIZE]);
+
+#endif

@@ -1,0 +1,408 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file builds the draft of a data directory, and swaps it in. */
+#include "engines/postgresql/files/draft.h"
+
+#include <fnmatch.h>
+
+#include "common/file_system.h"
+#include "engines/postgresql/inventory/inventory.h"
+
+#define CONTROL "global/pg_control"
+
+int vouch__pg_is_draft_name(const char *name)
+{
+	return vouch__is_one_of(name,
+				VOUCH_LIST(VOUCH_PG_DRAFT, VOUCH_PG_INCOMING,
+					   VOUCH_PG_STAGING));
+}
+
+int vouch__pg_draft_exists(const struct vouch_config *config)
+{
+	return vouch__pg_file_exists(config, VOUCH_PG_DRAFT) ||
+	       vouch__pg_file_exists(config, VOUCH_PG_INCOMING);
+}
+
+enum vouch_error_code vouch__pg_draft_config(const struct vouch_config *config,
+					     struct vouch_config *draft,
+					     struct vouch_error *error)
+{
+	*draft = *config;
+	if (config->config_file[0] == '\0')
+		VOUCH_TRY(VOUCH_BUILD(draft->config_file, error,
+				      "%s/postgresql.conf", config->pgdata));
+	return VOUCH_BUILD(draft->pgdata, error, "%s/" VOUCH_PG_DRAFT,
+			   config->pgdata);
+}
+
+static int matches(const char *pattern, const char *path)
+{
+	return fnmatch(pattern, path, FNM_EXTMATCH | FNM_LEADING_DIR) == 0;
+}
+
+static int is_of_postgresql(const char *path)
+{
+	return matches("@(" VOUCH_PG_SUBDIRECTORIES ")", path);
+}
+
+static enum vouch_error_code presence_check(const struct vouch_files *files,
+					    const char *directory,
+					    const char *name)
+{
+	VOUCH_TREE_PATH(path, files, directory, name);
+	mode_t mode;
+
+	VOUCH_TRY(vouch__tree_mode(files, path, VOUCH_FOLLOW_NONE, &mode));
+	if (mode != 0)
+		return VOUCH_OK;
+	return vouch__error_set(files->error, VOUCH_E_STATE,
+				"the new data directory lacks %.300s. Check "
+				"that all file systems are mounted",
+				path);
+}
+
+/* --- the WAL directory and the tablespaces -------------------------------- */
+
+struct part {
+	const struct vouch_files *files;
+	const char *place;
+	const char *pattern; /* the database's entries; all others stay */
+	char staging[PATH_MAX];
+	char link[PATH_MAX]; /* in the draft */
+};
+
+typedef enum vouch_error_code part_work(const struct part *part);
+
+static enum vouch_error_code part_run(struct part *part, const char *link,
+				      const char *oid, part_work *work)
+{
+	const struct vouch_files *files = part->files;
+
+	VOUCH_TRY(VOUCH_BUILD(part->staging, files->error,
+			      "%s/" VOUCH_PG_STAGING, part->place));
+	VOUCH_TRY(VOUCH_BUILD(part->link, files->error,
+			      "%s/" VOUCH_PG_DRAFT "/%s%s",
+			      files->config->pgdata, link, oid));
+	return work(part);
+}
+
+static enum vouch_error_code each_part(const struct vouch_files *files,
+				       const struct vouch_pg_places *places,
+				       part_work *work)
+{
+	struct part part = { .files = files,
+			     .place = places->log,
+			     .pattern = "@(" VOUCH_PG_WAL_ENTRIES ")" };
+	char version[32];
+
+	if (places->log[0] != '\0')
+		VOUCH_TRY(part_run(&part, "pg_wal", "", work));
+	VOUCH_PRINT(version, "PG_%d_*", places->major);
+	part.pattern = version;
+	VOUCH_EACH (space, places->spaces, places->count) {
+		part.place = space->here;
+		VOUCH_TRY(part_run(&part, "pg_tblspc/", space->oid, work));
+	}
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code part_sync(const struct part *part)
+{
+	return vouch__tree_sync(part->files, part->place);
+}
+
+static enum vouch_error_code all_sync(const struct vouch_files *files,
+				      const struct vouch_pg_places *places)
+{
+	VOUCH_TRY(each_part(files, places, part_sync));
+	return vouch__tree_sync(files, files->config->pgdata);
+}
+
+/* --- creating and removing a draft ---------------------------------------- */
+
+static enum vouch_error_code staging_remove(const struct part *part)
+{
+	return vouch__tree_remove(part->files, part->staging);
+}
+
+/* The part in the data directory goes last, since it shows that others exist.
+ */
+enum vouch_error_code
+vouch__pg_draft_remove(const struct vouch_files *files,
+		       const struct vouch_pg_places *places)
+{
+	VOUCH_TRY(each_part(files, places, staging_remove));
+	return vouch__tree_remove_matching(files, files->config->pgdata,
+					   "@(" VOUCH_PG_DRAFT
+					   "|" VOUCH_PG_INCOMING ")");
+}
+
+enum vouch_error_code vouch__pg_draft_tidy(const struct vouch_files *files)
+{
+	VOUCH_LOCAL(struct vouch_pg_places, places);
+
+	if (!vouch__pg_draft_exists(files->config))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_places_read(files->config, places, files->error));
+	return vouch__pg_draft_remove(files, places);
+}
+
+static enum vouch_error_code staging_make(const struct part *part)
+{
+	VOUCH_TRY(vouch__tree_make(part->files, part->place, 0700));
+	return vouch__tree_make(part->files, part->staging, 0700);
+}
+
+/* PostgreSQL's programs take group access from the directory's mode. */
+enum vouch_error_code
+vouch__pg_draft_begin(const struct vouch_files *files,
+		      const struct vouch_pg_places *places)
+{
+	const char *pgdata = files->config->pgdata;
+	VOUCH_TREE_PATH(draft, files, pgdata, VOUCH_PG_DRAFT);
+	mode_t mode;
+
+	VOUCH_TRY(vouch__pg_draft_remove(files, places));
+	VOUCH_TRY(vouch__tree_make(files, pgdata, 0700));
+	VOUCH_TRY(vouch__tree_mode(files, pgdata, VOUCH_FOLLOW_TOP, &mode));
+	VOUCH_TRY(vouch__tree_make(files, draft, 0700));
+	VOUCH_TRY(vouch__tree_chmod(files, draft, mode & 02750));
+	return each_part(files, places, staging_make);
+}
+
+/* --- the copy that pg_rewind works on ------------------------------------- */
+
+/* Crash recovery may need an extension's files, but no server log. */
+static int is_needed(const struct vouch_found *entry)
+{
+	if (vouch__pg_is_draft_name(entry->name) ||
+	    matches("@(log|pg_log|postmaster.pid)", entry->inner))
+		return 0;
+	if (S_ISLNK(entry->status.stx_mode) &&
+	    matches("@(pg_wal|pg_tblspc/*)", entry->inner))
+		return 0;
+	if (is_of_postgresql(entry->inner) ||
+	    strcmp(entry->inner, "postgresql.auto.conf") == 0)
+		return 1;
+	return (S_ISREG(entry->status.stx_mode) ||
+		(S_ISDIR(entry->status.stx_mode) && !entry->is_mount)) &&
+	       faccessat(AT_FDCWD, entry->path, R_OK, AT_EACCESS) == 0;
+}
+
+/* pg_rewind fails on a read-only file, and writes through a link. */
+static enum vouch_error_code data_entry_copy(struct vouch_found *entry)
+{
+	const struct vouch_files *files = entry->files;
+	VOUCH_TREE_PATH(to, files, (const char *)entry->data, entry->inner);
+	mode_t mode;
+
+	entry->is_skipped = entry->depth > 0 && !is_needed(entry);
+	if (entry->depth == 0 || entry->is_skipped)
+		return VOUCH_OK;
+	VOUCH_TRY(
+		vouch__tree_mode(files, entry->path, VOUCH_FOLLOW_TOP, &mode));
+	if (mode == 0)
+		return VOUCH_OK;
+	if (S_ISDIR(entry->status.stx_mode))
+		VOUCH_TRY(vouch__tree_make(files, to, 0700));
+	else
+		VOUCH_TRY(vouch__tree_copy(files, entry->path, to,
+					   VOUCH_FOLLOW_ALL));
+	return vouch__tree_chmod(files, to, mode | S_IWUSR);
+}
+
+static enum vouch_error_code part_entry_copy(struct vouch_found *entry)
+{
+	const struct part *part = entry->data;
+	VOUCH_TREE_PATH(to, entry->files, part->staging, entry->inner);
+
+	entry->is_skipped = entry->depth > 0;
+	if (!matches(part->pattern, entry->inner))
+		return VOUCH_OK;
+	return vouch__tree_copy(entry->files, entry->path, to,
+				VOUCH_FOLLOW_ALL);
+}
+
+static enum vouch_error_code part_fill(const struct part *part)
+{
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, part_entry_copy,
+					 NULL, part };
+
+	VOUCH_TRY(vouch__tree_walk(part->files, part->place, &walk));
+	return vouch__tree_link(part->files, part->staging, part->link);
+}
+
+enum vouch_error_code vouch__pg_draft_fill(const struct vouch_files *files,
+					   const struct vouch_pg_places *places)
+{
+	VOUCH_TREE_PATH(draft, files, files->config->pgdata, VOUCH_PG_DRAFT);
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, data_entry_copy,
+					 NULL, draft };
+
+	VOUCH_TRY(vouch__tree_walk(files, files->config->pgdata, &walk));
+	return each_part(files, places, part_fill);
+}
+
+/* --- finishing a draft ---------------------------------------------------- */
+
+/* A tablespace that the primary has dropped has no link. */
+static enum vouch_error_code link_check(const struct part *part)
+{
+	mode_t mode;
+
+	VOUCH_TRY(vouch__tree_mode(part->files, part->link, VOUCH_FOLLOW_NONE,
+				   &mode));
+	if (mode == 0 || vouch__path_is_same(part->link, part->staging))
+		return VOUCH_OK;
+	return vouch__error_set(part->files->error, VOUCH_E_STATE,
+				"%.200s is not a symbolic link to %.200s",
+				part->link, part->staging);
+}
+
+enum vouch_error_code
+vouch__pg_draft_check(const struct vouch_files *files,
+		      const struct vouch_pg_places *places)
+{
+	VOUCH_TRY(presence_check(files, files->config->pgdata,
+				 VOUCH_PG_DRAFT "/" CONTROL));
+	return each_part(files, places, link_check);
+}
+
+/* A part that lies inside the data directory may have been copied twice. */
+static enum vouch_error_code duplicate_remove(const struct part *part)
+{
+	const char *pgdata = part->files->config->pgdata;
+	const char *inner = vouch__path_below(part->place, pgdata);
+	char path[PATH_MAX];
+
+	if (!inner || strstr(inner, ".."))
+		return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(path, part->files->error,
+			      "%s/" VOUCH_PG_DRAFT "/%s", pgdata, inner));
+	return vouch__tree_remove_matching(part->files, path, part->pattern);
+}
+
+static enum vouch_error_code part_finish(const struct part *part)
+{
+	mode_t mode;
+
+	VOUCH_TRY(duplicate_remove(part));
+	VOUCH_TRY(vouch__tree_mode(part->files, part->link, VOUCH_FOLLOW_NONE,
+				   &mode));
+	return mode == 0
+		       ? VOUCH_OK
+		       : vouch__tree_link(part->files, part->place, part->link);
+}
+
+enum vouch_error_code
+vouch__pg_draft_finish(const struct vouch_files *files,
+		       const struct vouch_pg_places *places)
+{
+	VOUCH_TRY(vouch__pg_draft_check(files, places));
+	VOUCH_TRY(each_part(files, places, part_finish));
+	return all_sync(files, places);
+}
+
+/* --- removing the old files ----------------------------------------------- */
+
+/* Only a file system that has PostgreSQL's files is emptied. */
+static enum vouch_error_code old_entry_choose(struct vouch_found *entry)
+{
+	entry->is_skipped =
+		entry->depth > 0 &&
+		(vouch__pg_is_draft_name(entry->name) ||
+		 (entry->is_mount && !is_of_postgresql(entry->inner)));
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code old_entry_remove(struct vouch_found *entry)
+{
+	if (entry->depth == 0)
+		return VOUCH_OK;
+	return entry->is_mount ? vouch__tree_sync(entry->files, entry->path)
+			       : vouch__entry_remove(entry);
+}
+
+static enum vouch_error_code old_part_remove(const struct part *part)
+{
+	return vouch__tree_remove_matching(part->files, part->place,
+					   part->pattern);
+}
+
+enum vouch_error_code vouch__pg_old_remove(const struct vouch_files *files,
+					   const struct vouch_pg_places *places)
+{
+	static const struct vouch_walk walk = { VOUCH_FOLLOW_TOP,
+						old_entry_choose,
+						old_entry_remove, NULL };
+	VOUCH_TREE_PATH(control, files, files->config->pgdata, CONTROL);
+
+	VOUCH_TRY(vouch__tree_remove(files, control));
+	VOUCH_TRY(each_part(files, places, old_part_remove));
+	return vouch__tree_walk(files, files->config->pgdata, &walk);
+}
+
+/* --- the swap ------------------------------------------------------------- */
+
+struct move {
+	const char *to, *pattern;
+};
+
+/* The primary may have had an abandoned draft, which was copied too. */
+static enum vouch_error_code entry_move_up(struct vouch_found *entry)
+{
+	const struct move *move = entry->data;
+	VOUCH_TREE_PATH(to, entry->files, move->to, entry->inner);
+
+	entry->is_skipped = entry->depth > 0;
+	if (entry->depth == 0 || vouch__pg_is_draft_name(entry->name) ||
+	    !matches(move->pattern, entry->name))
+		return VOUCH_OK;
+	return vouch__tree_move(entry->files, entry->path, to);
+}
+
+static enum vouch_error_code move_up(const struct vouch_files *files,
+				     const char *from, const char *to,
+				     const char *pattern)
+{
+	const struct move move = { to, pattern };
+	const struct vouch_walk walk = { VOUCH_FOLLOW_NONE, entry_move_up, NULL,
+					 &move };
+
+	return vouch__tree_walk(files, from, &walk);
+}
+
+static enum vouch_error_code part_move_up(const struct part *part)
+{
+	return move_up(part->files, part->staging, part->place, part->pattern);
+}
+
+static enum vouch_error_code staging_check(const struct part *part)
+{
+	return presence_check(part->files, part->place, VOUCH_PG_STAGING);
+}
+
+/* The draft's name shows whether the files around it are old or new. */
+enum vouch_error_code vouch__pg_draft_swap(const struct vouch_files *files,
+					   const struct vouch_pg_places *places)
+{
+	const char *pgdata = files->config->pgdata;
+	VOUCH_TREE_PATH(draft, files, pgdata, VOUCH_PG_DRAFT);
+	VOUCH_TREE_PATH(incoming, files, pgdata, VOUCH_PG_INCOMING);
+	mode_t renamed;
+
+	VOUCH_TRY(each_part(files, places, staging_check));
+	VOUCH_TRY(
+		vouch__tree_mode(files, incoming, VOUCH_FOLLOW_NONE, &renamed));
+	if (renamed == 0) {
+		VOUCH_TRY(presence_check(files, draft, CONTROL));
+		VOUCH_TRY(vouch__pg_old_remove(files, places));
+		VOUCH_TRY(all_sync(files, places));
+		VOUCH_TRY(vouch__tree_rename(files, draft, incoming));
+	}
+	VOUCH_TRY(vouch__tree_sync(files, pgdata));
+	VOUCH_TRY(each_part(files, places, part_move_up));
+	VOUCH_TRY(move_up(files, incoming, pgdata, "!(global)"));
+	VOUCH_TRY(move_up(files, incoming, pgdata, "global"));
+	VOUCH_TRY(presence_check(files, pgdata, CONTROL));
+	return all_sync(files, places);
+}

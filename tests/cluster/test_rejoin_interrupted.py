@@ -1,0 +1,146 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""P6-S1, P6-F2: wherever a rejoin is interrupted, the node has a complete data directory, which needs no other node."""
+import json
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from anew import PGDATA  # noqa: E402
+from labtest import main  # noqa: E402
+from policies import NODES, other, pair  # noqa: E402
+from signing import sign  # noqa: E402
+from standbys import FUNCTIONS, stopped  # noqa: E402
+
+DISK = "/var/lib/postgresql/disk"
+SPACE = DISK + "/space"
+ROWS = "select count(*) from ledger"
+DRAFTS = "find %s/ %s -maxdepth 1 -name vouch.draft -o -name vouch.incoming -o -name vouch-base-backup" % (PGDATA, SPACE)
+
+
+def shell(it, node, text):
+    return it.on(node, "sh", "-ec", text).stdout.strip()
+
+
+def vouch(it, node, *words):
+    done = it.on(node, "vouch", *words, check=False, timeout=400)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+def failed_over(two, can_rewind):
+    """Returns the former primary, which has diverged and is off, and the new one."""
+    it, old = two.it, two.primary()
+    for node in NODES:
+        it.on(node, "install", "-d", "-m", "700", "-o", "postgres", SPACE)
+    for function in FUNCTIONS if can_rewind else ():
+        it.sql(old, "grant execute on function pg_catalog.%s to vouch" % function)
+    it.sql(old, "create tablespace space location '%s'" % SPACE)
+    it.sql(old, "checkpoint")
+    it.sql(old, "create table ledger tablespace space as select generate_series(1, 100000) i")
+    two.diverge(old)
+    two.lowered(other(old))
+    it.sql(other(old), "checkpoint")
+    return old, other(old)
+
+
+def throttle(it, primary):
+    """A slow link stands for a large database. The comparison of the WAL, and queries, pass at full speed."""
+    it.on(primary, "nft", "add table inet slow; add chain inet slow out { type filter hook output priority 0; }; "
+          "add rule inet slow out tcp sport 5432 limit rate over 300 kbytes/second burst 8 mbytes drop")
+
+
+def is_closed(it, node):
+    return "accepts no connections" in vouch(it, node, "health")[1]
+
+
+def loss_accepted(two, report, node, rows):
+    it = two.it
+    two.until("the status advises accepting the loss", lambda: "vouch accept-loss" in two.status(node) and it.sql(node, "select 1"))
+    done = sign(it, node, "vouch accept-loss", other(node))
+    report.check("vouch accept-loss makes the remaining node a primary with its rows",
+                 done.returncode == 0 and it.sql(node, "select pg_is_in_recovery()") == "f" and it.sql(node, ROWS) == rows, done.stdout)
+    report.check("no draft is left", not shell(it, node, DRAFTS))
+
+
+def primary_lost(report):
+    with pair("il") as two:
+        it = two.it
+        old, new = failed_over(two, can_rewind=False)
+        throttle(it, new)
+        it.run("power", "on", old)
+        two.until("the policy takes a base backup", lambda: it.sql(new, "select 1 from pg_stat_progress_basebackup where backup_streamed > 0"))
+        it.run("power", "off", new)
+        is_kept = it.on(old, "test", "-e", PGDATA + "/global/pg_control", check=False).returncode == 0
+        report.check("the old data directory outlasts a primary that is lost during the base backup", is_kept)
+        if is_kept:
+            loss_accepted(two, report, old, "100000")
+
+
+def rewind_cut(two, report, old, new):
+    it = two.it
+    throttle(it, new)
+    it.on(old, "sh", "-c", "setsid -f vouch --yes rejoin --method=rewind --keep=%s/kept >/tmp/rejoin.log 2>&1 </dev/null" % DISK)
+    two.until("pg_rewind copies files", lambda: " copied" in shell(it, old, "cat /tmp/rejoin.log"))
+    it.sql(new, "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'vouch-rejoin'")
+    it.on(new, "nft", "delete table inet slow")
+    two.until("the old server runs again", lambda: is_closed(it, old))
+    plan = json.loads(it.on(old, "vouch", "--quiet", "--output-as=json", "--dry-run", "rejoin").stdout)
+    report.check("after pg_rewind has lost its source, the node has its own commit, and no draft",
+                 plan["how"] == "rewind" and plan["discarded_commits"] == 1 and not shell(it, old, DRAFTS), plan)
+
+
+def swap_cut(report):
+    """A directory that user postgres cannot remove interrupts the swap. The primary writes during the rewind."""
+    with pair("is") as two:
+        it = two.it
+        two.choose("rejoin", "manual")
+        old, new = failed_over(two, can_rewind=True)
+        it.sql(new, "insert into ledger values (0)")
+        it.run("power", "on", old)
+        two.until("the node is known to have diverged", lambda: is_closed(it, old))
+        it.on(old, "chown", "postgres", DISK)
+        rewind_cut(two, report, old, new)
+        shell(it, old, "mkdir {0}/notes; echo mine >{0}/notes/today".format(PGDATA))
+        it.run("workload", "start", "--clients", "1", "--rate", "50")
+        code, said = vouch(it, old, "--yes", "rejoin", "--method=rewind", "--keep=%s/kept" % DISK)
+        it.run("workload", "stop")
+        report.check("the same command gets as far as the swap", code != 0 and "notes/today" in said and "To resume" in said, said)
+        it.run("power", "off", new)
+        two.fenced(new)
+        print("# " + two.status(old), flush=True)
+        said = vouch(it, old, "accept-loss", "--dry-run")[1]
+        report.check("vouch accept-loss advises finishing the rejoin", "vouch rejoin" in said, said)
+        it.on(old, "chown", "-R", "postgres:", PGDATA + "/notes")
+        code, said = vouch(it, old, "--yes", "rejoin")
+        report.check("the swap is completed without a primary", code == 0 and shell(it, old, "cat %s/notes/today" % PGDATA) == "mine", said)
+        loss_accepted(two, report, old, "100001")
+
+
+def no_room(report):
+    with pair("in") as two:
+        it = two.it
+        two.choose("rejoin", "manual")
+        old, new = failed_over(two, can_rewind=False)
+        it.run("power", "on", old)
+        two.until("the node is known to have diverged", lambda: is_closed(it, old))
+        it.on(old, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", old)
+        two.until("its server is stopped", lambda: stopped(it, old))
+        shell(it, old, "cp -a {0} /tmp/space; mount -t tmpfs -o size=5m none {0}; cp -aT /tmp/space {0}".format(SPACE))
+        it.on(old, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", old)
+        two.choose("rejoin", "automatic")
+        two.until("the policy names the lack of space", lambda: "no room for both" in two.status(old))
+        report.check("without room and a third copy, the policy leaves the server running", is_closed(it, old))
+        two.choose("rejoin", "manual")
+        shell(it, new, "install -m 600 /dev/null %s/unreadable" % PGDATA)
+        code, said = vouch(it, old, "--yes", "rejoin")
+        report.check("the command's plan says that the old directory is overwritten", "no room for both" in said, said)
+        report.check("its failed base backup can be resumed", code != 0 and "To resume" in said, said)
+        it.on(new, "rm", PGDATA + "/unreadable")
+        code, said = vouch(it, old, "--yes", "rejoin")
+        two.whole()
+        report.check("the node is re-cloned in the space that it has", code == 0 and it.sql(old, ROWS) == "100000", said)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"primary-lost": primary_lost, "swap-cut": swap_cut, "no-room": no_room}))
