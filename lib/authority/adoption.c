@@ -253,6 +253,16 @@ static enum vouch_error_code marker_write(struct adoption *it,
 		       : code;
 }
 
+/* The end of the WAL becomes a new incarnation's first mark, and a running
+ * server's files can have more WAL than it has flushed. */
+static void first_mark_limit(struct adoption *it, struct vouch_mark flushed)
+{
+	if (it->evidence.history.adoption.incarnation[0] == '\0' &&
+	    it->directory.timeline == flushed.timeline &&
+	    it->directory.log_end > flushed.lsn)
+		it->directory.log_end = flushed.lsn;
+}
+
 /* Grants that only this node's journal has are of an earlier set-up. */
 static enum vouch_error_code permit_get(struct adoption *it,
 					struct vouch_permit *permit)
@@ -299,8 +309,10 @@ enum vouch_error_code vouch__adopt(struct vouch_context *context,
 	code = context->engine->whole_observe(it->config, it->local.timeline,
 					      it->local.position,
 					      &mark.timeline, &mark.lsn, error);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK) {
+		first_mark_limit(it, mark);
 		code = permit_get(it, &permit);
+	}
 	if (code == VOUCH_OK)
 		code = claim(it, &permit);
 	adopted->is_begun = code == VOUCH_OK;

@@ -388,6 +388,8 @@ static enum vouch_error_code directory_settle(struct vouch_branching *it)
 		VOUCH_TRY(backup_recover(it));
 	VOUCH_TRY(context->engine->directory_observe(it->config, &directory,
 						     it->error));
+	VOUCH_TRY(vouch__directory_flush(context->engine, it->config,
+					 &directory, it->error));
 	VOUCH_TRY(vouch__incarnation_settle(it->config, &directory,
 					    progress->incarnation, NULL,
 					    it->error));

@@ -358,6 +358,14 @@ struct vouch_engine {
 						   struct vouch_directory *,
 						   struct vouch_error *);
 
+	/* Makes the WAL of a stopped server durable up to the directory's
+	 * log_end, which was read through the page cache. The WAL up to
+	 * `durable` on that timeline is known to be on disk; 0 if none is. */
+	enum vouch_error_code (*wal_flush)(const struct vouch_config *,
+					   const struct vouch_directory *,
+					   uint64_t durable,
+					   struct vouch_error *);
+
 	/* By which rules does that member's machine sort text? (P6-S3) */
 	enum vouch_error_code (*text_order_observe)(const struct vouch_config *,
 						    const struct vouch_member *,

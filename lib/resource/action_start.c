@@ -22,7 +22,7 @@
 
 /* WAL that was there once must be there again, or a new incarnation begins
  * (P6-S1). The end of the WAL is recorded whenever no server runs, so that no
- * loss after the last monitor goes unseen. */
+ * loss after the last monitor goes unseen. The caller has flushed that WAL. */
 void agent_mark_keep(struct agent *agent,
 		     const struct vouch_directory *directory)
 {
@@ -65,6 +65,10 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 	    VOUCH_HISTORY_WAIT)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					VOUCH_DOWN_OTHER_HISTORY);
+	/* The server reports all that it replays as flushed, also to a primary
+	 * whose commits wait for that (P6-S1). */
+	VOUCH_TRY(vouch__directory_flush(agent->engine, &agent->config,
+					 &directory, error));
 	/* The incarnation comes first, because the grants of an earlier one do
 	 * not apply. */
 	VOUCH_TRY(vouch__incarnation_settle(&agent->config, &directory,

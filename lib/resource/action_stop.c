@@ -269,8 +269,24 @@ static void seal_try(struct vouch_context *context, struct agent *agent,
 		agent_log(error.text);
 }
 
+/* A flush to a blocked disk would make the stop time out. */
+static void flushed_mark_keep(struct agent *agent,
+			      const struct vouch_directory *directory)
+{
+	struct vouch_error error = { 0 };
+
+	if (!agent->ended_clean && agent_is_ended_as_stuck(agent))
+		return;
+	if (vouch__directory_flush(agent->engine, &agent->config, directory,
+				   &error) == VOUCH_OK)
+		agent_mark_keep(agent, directory);
+	else
+		agent_log(error.text);
+}
+
 /* A server that has exited is stopped, even if its data directory cannot be
- * read. */
+ * read. The published end includes WAL that could not be flushed, because it
+ * must not be below any acknowledged commit (P6-S1). */
 static void end_keep(struct agent *agent)
 {
 	struct vouch_directory directory = { 0 };
@@ -280,7 +296,7 @@ static void end_keep(struct agent *agent)
 	if (agent_end_observe(agent, &directory, &error) != VOUCH_OK) {
 		agent_log(error.text);
 	} else if (directory.timeline != 0 && directory.log_end != 0) {
-		agent_mark_keep(agent, &directory);
+		flushed_mark_keep(agent, &directory);
 		agent->ended_timeline = directory.timeline;
 		agent->ended_lsn = directory.log_end;
 	}

@@ -401,6 +401,126 @@ static void what_is_not_there_is_no_end(void **state)
 	assert_int_equal(tail.condition, VOUCH_ABSENT);
 }
 
+/* --- Flushing the end of the WAL. test_storage_errors has the real disk. --- */
+
+static struct disk {
+	int write_error, sync_error;
+	uint64_t stored; /* if set, the WAL after this LSN never reaches the disk */
+	uint64_t written, synced;
+} disk;
+
+ssize_t __wrap_pwrite(int fd, const void *bytes, size_t length, off_t at);
+ssize_t __wrap_pwrite64(int fd, const void *bytes, size_t length, off_t at)
+	__attribute__((alias("__wrap_pwrite")));
+int __wrap_fdatasync(int fd);
+
+/* Every write is a short one. */
+ssize_t __wrap_pwrite(int fd, const void *bytes, size_t length, off_t at)
+{
+	errno = disk.write_error;
+	if (errno != 0 || lseek(fd, at, SEEK_SET) != at)
+		return -1;
+	length -= length / 2;
+	disk.written += length;
+	return write(fd, bytes, length);
+}
+
+int __wrap_fdatasync(int fd)
+{
+	(void)fd;
+	if (disk.stored != 0)
+		cut(disk.stored, stale);
+	disk.synced = disk.written;
+	errno = disk.sync_error;
+	return errno == 0 ? 0 : -1;
+}
+
+static enum vouch_error_code flush_on(struct disk given, uint64_t durable)
+{
+	struct vouch_directory directory;
+
+	disk = given;
+	control_write(0);
+	assert_int_equal(vouch__pg_directory_observe(&config, &directory, NULL),
+			 VOUCH_OK);
+	assert_int_equal(directory.log_end, ends[count - 1]);
+	return vouch__pg_wal_flush(&config, &directory, durable, NULL);
+}
+
+static void a_flush_rewrites_only_what_is_in_doubt(void **state)
+{
+	const struct timespec times[] = { { 1000, 0 }, { 1000, 0 } };
+	const struct disk healthy = { 0 };
+	char path[VOUCH_PATH_SIZE + 64];
+	struct stat after;
+
+	(void)state;
+	log_make();
+	image_write();
+	VOUCH_PRINT(path, "%s/pg_wal/000000010000000000000003", config.pgdata);
+	assert_int_equal(utimensat(AT_FDCWD, path, times, 0), 0);
+	assert_int_equal(flush_on(healthy, 0), VOUCH_OK);
+	assert_int_equal(disk.synced, ends[count - 1] % SEGMENT);
+	assert_int_equal(flush_on(healthy, ends[count - 50]), VOUCH_OK);
+	assert_int_equal(disk.synced, ends[count - 1] - ends[count - 50]);
+	assert_int_equal(flush_on(healthy, ends[count - 1]), VOUCH_OK);
+	assert_int_equal(disk.written, 0);
+	assert_int_equal(stat(path, &after), 0);
+	assert_int_equal(after.st_mtime, 1000);
+
+	/* The checkpoint record is on disk, unless the directory is a copy. */
+	log_begin();
+	put_and_keep(120, VOUCH_PG_RMGR_XLOG, VOUCH_PG_XLOG_SHUTDOWN);
+	image_write();
+	assert_int_equal(flush_on(healthy, starts[0]), VOUCH_OK);
+	assert_int_equal(disk.written, 0);
+	assert_int_equal(flush_on(healthy, 0), VOUCH_OK);
+	assert_int_equal(disk.synced, ends[0] - SEGMENT);
+
+	put_and_keep(24, VOUCH_PG_RMGR_XLOG, VOUCH_PG_XLOG_SWITCH);
+	image_write();
+	assert_int_equal(flush_on(healthy, ends[0]), VOUCH_OK);
+	assert_int_equal(disk.synced, 2 * SEGMENT - ends[0]);
+}
+
+static void a_flush_fails_unless_the_disk_has_the_wal(void **state)
+{
+	struct disk full = { .write_error = ENOSPC };
+
+	(void)state;
+	stale_make(log_make);
+	image_write();
+	assert_int_equal(flush_on((struct disk){ .write_error = EIO }, 0),
+			 VOUCH_E_IO);
+	assert_int_equal(flush_on((struct disk){ .sync_error = EIO }, 0),
+			 VOUCH_E_IO);
+	assert_int_equal(flush_on(full, 0), VOUCH_OK);
+	full.stored = ends[count - 2];
+	assert_int_equal(flush_on(full, 0), VOUCH_E_IO);
+}
+
+/* Neither another identity nor an earlier end of the WAL may result. */
+static void a_read_error_is_no_observation(void **state)
+{
+	static const char *const names[] = { "backup_label.old",
+					     "pg_wal/00000002.history" };
+	struct vouch_directory directory;
+	char path[VOUCH_PATH_SIZE + 64];
+	enum vouch_error_code code;
+
+	(void)state;
+	log_make();
+	image_write();
+	control_write(0);
+	for (size_t i = 0; i < VOUCH_COUNT(names); i++) {
+		VOUCH_PRINT(path, "%s/%s", config.pgdata, names[i]);
+		assert_int_equal(symlink(path, path), 0);
+		code = vouch__pg_directory_observe(&config, &directory, NULL);
+		assert_int_equal(unlink(path), 0);
+		assert_int_equal(code, VOUCH_E_IO);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -414,6 +534,9 @@ int main(void)
 		cmocka_unit_test(a_damaged_record_is_no_part_of_one),
 		cmocka_unit_test(a_record_is_found_by_its_place),
 		cmocka_unit_test(what_is_not_there_is_no_end),
+		cmocka_unit_test(a_flush_rewrites_only_what_is_in_doubt),
+		cmocka_unit_test(a_flush_fails_unless_the_disk_has_the_wal),
+		cmocka_unit_test(a_read_error_is_no_observation),
 	};
 
 	return cmocka_run_group_tests(tests, directory_make, directory_remove);

@@ -32,6 +32,7 @@ static const struct vouch_engine postgresql = {
 	.same_log = vouch__pg_same_log,
 	.whole_observe = vouch__pg_whole_observe,
 	.directory_observe = vouch__pg_directory_observe,
+	.wal_flush = vouch__pg_wal_flush,
 	.text_order_observe = vouch__pg_text_order_observe,
 	.text_order_users = vouch__pg_text_order_users,
 	.claim = vouch__pg_claim,

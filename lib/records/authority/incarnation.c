@@ -388,6 +388,22 @@ vouch__incarnation_goes_on(const struct vouch_config *config,
 }
 
 enum vouch_error_code
+vouch__directory_flush(const struct vouch_engine *engine,
+		       const struct vouch_config *config,
+		       const struct vouch_directory *directory,
+		       struct vouch_error *error)
+{
+	struct vouch_mark mark;
+
+	/* The mark of another incarnation or timeline is about other files. */
+	if (vouch__incarnation_goes_on(config, directory) != VOUCH_YES ||
+	    vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK ||
+	    mark.timeline != directory->timeline)
+		mark.lsn = 0;
+	return engine->wal_flush(config, directory, mark.lsn, error);
+}
+
+enum vouch_error_code
 vouch__incarnation_machine_check(const struct vouch_config *config,
 				 struct vouch_error *error)
 {

@@ -19,6 +19,14 @@ struct vouch_mark {
 	uint64_t lsn;
 };
 
+/* Makes the WAL of a stopped server durable up to the directory's log_end. Only
+ * then may that position become a mark, or a server replay up to it (P6-S1). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__directory_flush(const struct vouch_engine *engine,
+		       const struct vouch_config *config,
+		       const struct vouch_directory *directory,
+		       struct vouch_error *error);
+
 /* The incarnation to run under, renewed and journalled where due. `why` (may be
  * NULL, VOUCH_TEXT_SIZE) tells why it was renewed, empty when it was not.
  * Called before a start, while no server runs. */

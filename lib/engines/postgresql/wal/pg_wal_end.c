@@ -40,6 +40,21 @@ static int identity_add(int directory, const char *path, char *text,
 	return put > 0 && (size_t)put < size - used;
 }
 
+/* A label on a failing disk must not pass for a missing one. */
+static int label_add(int directory, char *text, size_t size)
+{
+	static const char *const names[] = { "backup_label",
+					     "backup_label.old" };
+
+	for (size_t i = 0; i < VOUCH_COUNT(names); i++) {
+		if (faccessat(directory, names[i], F_OK, 0) == 0)
+			return identity_add(directory, names[i], text, size);
+		if (errno != ENOENT)
+			return 0;
+	}
+	return 1;
+}
+
 static enum vouch_error_code identity_make(const struct vouch_config *config,
 					   char *text, size_t size,
 					   struct vouch_error *error)
@@ -53,12 +68,8 @@ static enum vouch_error_code identity_make(const struct vouch_config *config,
 		return code;
 	known = identity_add(directory, "", text, size) &&
 		identity_add(directory, "global", text, size) &&
-		identity_add(directory, "PG_VERSION", text, size);
-	if (known && faccessat(directory, "backup_label", F_OK, 0) == 0)
-		known = identity_add(directory, "backup_label", text, size);
-	else if (known &&
-		 faccessat(directory, "backup_label.old", F_OK, 0) == 0)
-		known = identity_add(directory, "backup_label.old", text, size);
+		identity_add(directory, "PG_VERSION", text, size) &&
+		label_add(directory, text, size);
 	if (!known)
 		code = vouch__error_set(error, VOUCH_E_IO,
 					"could not identify data directory %s: "
@@ -173,6 +184,9 @@ static enum vouch_error_code history_try(const struct vouch_config *config,
 	enum vouch_error_code code =
 		vouch__pg_history_read(config, timeline, &end.history, error);
 
+	/* After a read error the WAL would seem to end too early (P6-S1). */
+	if (code == VOUCH_E_IO || code == VOUCH_E_MEMORY)
+		return code;
 	/* Its own history must be there; another's may be damaged. */
 	if (code != VOUCH_OK)
 		return timeline == vouch__pg_control_timeline(control)

@@ -52,6 +52,11 @@ vouch__pg_directory_observe(const struct vouch_config *config,
 			    struct vouch_error *error);
 
 enum vouch_error_code
+vouch__pg_wal_flush(const struct vouch_config *config,
+		    const struct vouch_directory *directory, uint64_t durable,
+		    struct vouch_error *error);
+
+enum vouch_error_code
 vouch__pg_record_observe(const struct vouch_config *config, uint32_t timeline,
 			 uint64_t lsn, struct vouch_tail *found,
 			 struct vouch_error *error);
