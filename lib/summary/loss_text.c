@@ -119,14 +119,20 @@ void vouch__loss_offer_tell(struct vouch_loss_offer *offer)
 	const char *best = loss->ahead[0] ? loss->ahead : loss->node;
 	const int has_bound = offer->is_measured && best == loss->node;
 	struct vouch_summary words = { .count = 0 };
+	char condition[VOUCH_NAME_SIZE + 64] = "";
 
-	vouch__summary_say(
-		&words, from,
-		"If %s cannot be recovered%s, %s can be promoted, but the "
-		"newest commits may be lost.",
-		loss->lost,
-		offer->has_other_way ? " and the steps above do not help" : "",
-		best);
+	if (!offer->has_lost_wal)
+		VOUCH_PRINT(condition, "If %s cannot be recovered%s, ",
+			    loss->lost,
+			    offer->has_other_way
+				    ? " and the steps above do not help"
+				    : "");
+	else if (offer->has_other_way)
+		VOUCH_PRINT(condition, "If the steps above do not help, ");
+	vouch__summary_say(&words, from,
+			   "%s%s can be promoted, but the newest commits may "
+			   "be lost.",
+			   condition, best);
 	if (has_bound)
 		vouch__loss_bound_tell(loss, &words);
 	if (offer->first.text[0] != '\0') {

@@ -425,14 +425,43 @@ static void exclusion_first(struct vouch_refused refused,
 	offer->first = step.command;
 }
 
+/* Returns true if the last primary runs as a standby, and cannot prove that it
+ * still has its WAL. Waiting for that node is then no remedy. */
+static int has_last_lost_wal(const struct vouch_refused *refused)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+	const struct vouch_grant_view view = vouch__grant_of(
+		evidence,
+		vouch__last_epoch(evidence, vouch__newest_epoch(evidence) + 1));
+	const struct vouch_node *last;
+
+	if (!view.known || view.holder >= evidence->node_count)
+		return 0;
+	last = &evidence->nodes[view.holder];
+	if (last->probe.condition != VOUCH_PRESENT ||
+	    last->probe.in_recovery != VOUCH_YES ||
+	    last->probe.log_exhausted != VOUCH_YES ||
+	    last->probe.incarnation[0] == '\0')
+		return 0;
+	return strcmp(last->probe.incarnation, view.grant->incarnation) != 0 ||
+	       refused->lead->reason == VOUCH_R_HOLDER_SHORT ||
+	       (last->noted.condition == VOUCH_PRESENT &&
+		!vouch__keeps_noted(last));
+}
+
 /* Only where each way without a loss needs a node that may never come back. */
 static void loss_offer(struct vouch_refused *refused)
 {
 	struct vouch_loss_offer *offer = &refused->summary->offer;
 
-	if (!vouch__managed(refused->evidence) ||
-	    refused->last == VOUCH_NO_NODE || !refused->remedies ||
+	if (!vouch__managed(refused->evidence) || !refused->remedies ||
 	    !lacks_commits(refused->verdict))
+		return;
+	offer->has_lost_wal =
+		(refused->lead->rule == VOUCH_RULE_COVERAGE ||
+		 refused->lead->reason == VOUCH_R_ATTEST_INCARNATION) &&
+		has_last_lost_wal(refused);
+	if (refused->last == VOUCH_NO_NODE && !offer->has_lost_wal)
 		return;
 	for (uint32_t i = 0; i < refused->remedies->count; i++) {
 		if (!needs_a_return(&refused->remedies->sets[i]))
@@ -440,18 +469,47 @@ static void loss_offer(struct vouch_refused *refused)
 	}
 	offer->has_other_way =
 		vouch__refused_without(refused, refused->last) != NULL;
-	if (last_may_write(refused))
+	if (!vouch__loss_case(refused->evidence, refused->verdict,
+			      &offer->loss))
+		return;
+	/* The node that is to continue must not be fenced first. */
+	if (refused->last != VOUCH_NO_NODE && last_may_write(refused) &&
+	    strcmp(offer->loss.ahead,
+		   vouch__refused_name(refused, refused->last)) != 0)
 		exclusion_first(*refused, offer);
-	if (vouch__loss_case(refused->evidence, refused->verdict, &offer->loss))
-		vouch__loss_offer_tell(offer);
+	vouch__loss_offer_tell(offer);
+}
+
+/* The offer that follows has the only command that helps. */
+static void only_loss_remains(struct vouch_refused *refused)
+{
+	static const char from[] = "no remedy without the last primary";
+	const struct vouch_evidence *evidence = refused->evidence;
+
+	vouch__summary_say(refused->summary, from,
+			   "No node can prove that it has every acknowledged "
+			   "commit. Waiting or restarting does not change "
+			   "that.");
+	VOUCH_EACH (row, evidence->admissions, evidence->admission_count) {
+		if (row->node >= evidence->node_count ||
+		    evidence->nodes[row->node].probe.condition != VOUCH_ABSENT)
+			continue;
+		vouch__summary_say(refused->summary, from,
+				   "If possible, start %s first, because it "
+				   "may have more WAL.",
+				   evidence->nodes[row->node].name);
+		return;
+	}
 }
 
 void vouch__refused_advise(struct vouch_refused *refused)
 {
 	const struct vouch_finding *replaced = replaced_holder_find(refused);
 	const struct vouch_remedy *set = refused->easiest;
+	const struct vouch_loss_offer *offer = &refused->summary->offer;
 	char from[VOUCH_FROM_SIZE] = "";
 
+	loss_offer(refused);
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
 	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)
@@ -477,7 +535,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 		last_returns(refused);
 	else if (set)
 		vouch__refused_steps(refused, set);
+	else if (offer->count > 0 && offer->has_lost_wal)
+		only_loss_remains(refused);
 	else
 		reason_mend(refused);
-	loss_offer(refused);
 }

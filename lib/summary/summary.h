@@ -36,6 +36,7 @@ struct vouch_command {
 struct vouch_loss_offer {
 	struct vouch_loss loss;
 	int is_measured;   /* somebody looked for its bound */
+	int has_lost_wal;  /* the last primary runs, but may lack commits */
 	int has_other_way; /* another node's return would lose nothing */
 	/* What has to be typed before, since the last primary may still write
 	 * (P6-A1); and whether a person has to switch it off for that. */
