@@ -6,7 +6,8 @@ import tempfile
 
 from labtest import TOP, Failed
 
-LAST = "1e3cad2"  # the one before this
+WITHOUT_RECEIPTS = "319d6056"  # the last one without receipts, and with marks from the page cache
+LAST = "1e3cad2"  # the one before WITHOUT_WITNESSES
 WITHOUT_WITNESSES = "41c62962"  # the last one without rule 700
 FIRST = "efbc0c6"  # the first one whose records and programs are promised to work with every later one
 

@@ -15,11 +15,11 @@ from rolling import power_cut  # noqa: E402
 from standbys import everybody_counts  # noqa: E402
 
 
-def downgraded(report):
-    if not releases.is_here(releases.LAST):
-        print("skip downgrade: this clone lacks commit %s: git fetch --unshallow" % releases.LAST, flush=True)
+def downgraded(report, release=releases.LAST):
+    if not releases.is_here(release):
+        print("skip downgrade: this clone lacks commit %s: git fetch --unshallow" % release, flush=True)
         return
-    former = releases.stage(releases.LAST)
+    former = releases.stage(release)
     # A node has no packages: the lab swaps the files in the place of the second line.
     away, _, back = commands("rolling-upgrade.md", "Downgrade vouch")[0].splitlines()
     with lab("dg") as it:
@@ -40,4 +40,4 @@ def downgraded(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"downgraded": downgraded}))
+    sys.exit(main({"downgraded": downgraded, "before-receipts": lambda report: downgraded(report, releases.WITHOUT_RECEIPTS)}))

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Programs that were linked against the library of an earlier release run unchanged with this library. Together they call all
-six functions of that release."""
+six functions of the first interface. Every later function, value and structure is still in lib/libvouch.abi."""
 import glob
 import os
 import subprocess
@@ -13,7 +13,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import releases  # noqa: E402
 from labtest import STAGE, TOP, main  # noqa: E402
 
-RELEASE = releases.WITHOUT_WITNESSES
 RULES = '#include <stdio.h>\n#include <vouch.h>\nint main(void) { return fputs(vouch_rules_text(), stdout) < 0; }\n'
 
 
@@ -21,8 +20,8 @@ def library_of(stage):
     return next(path for pattern in ("/usr/lib*/", "/usr/lib/*-linux-*/") for path in glob.glob(stage + pattern + "libvouch.so.0"))
 
 
-def of_release(path):
-    return subprocess.run(["git", "show", "%s:%s" % (RELEASE, path)], cwd=TOP, capture_output=True, text=True, check=True).stdout
+def of_release(release, path):
+    return subprocess.run(["git", "show", "%s:%s" % (release, path)], cwd=TOP, capture_output=True, text=True, check=True).stdout
 
 
 def link(source, program, stage):
@@ -36,16 +35,16 @@ def run(stage, *command):
         "PATH": os.environ["PATH"], "LD_LIBRARY_PATH": os.path.dirname(library_of(stage)), "LD_BIND_NOW": "1"})
 
 
-def old_program(report):
-    if not releases.is_here(RELEASE):
-        print("skip old program: this clone does not have the release " + RELEASE)
+def old_program(report, release=releases.WITHOUT_WITNESSES):
+    if not releases.is_here(release):
+        print("skip old program: this clone does not have the release " + release)
         return
-    old, tool = releases.stage(RELEASE), STAGE + "/usr/bin/vouch"
+    old, tool = releases.stage(release), STAGE + "/usr/bin/vouch"
     with tempfile.TemporaryDirectory() as work:
-        program = link(of_release("contrib/examples/decide_file.c"), work + "/decide_file", old)
+        program = link(of_release(release, "contrib/examples/decide_file.c"), work + "/decide_file", old)
         loaded = run(STAGE, "ldd", program).stdout
         report.check("old program: it loads the new library", library_of(STAGE) in loaded, loaded)
-        evidence = of_release("contrib/examples/fenced-but-unclean.json")
+        evidence = of_release(release, "contrib/examples/fenced-but-unclean.json")
         for name, text, code in (("a veto", evidence, 1), ("half a document", evidence[:200], 3)):
             with open(work + "/evidence.json", "w", encoding="utf-8") as file:
                 file.write(text)
@@ -60,5 +59,13 @@ def old_program(report):
                      done.stdout == run(STAGE, tool, "rules").stdout, done)
 
 
+def before_receipts(report):
+    old_program(report, releases.WITHOUT_RECEIPTS)
+    if releases.is_here(releases.WITHOUT_RECEIPTS):
+        with open(os.path.join(TOP, "lib", "libvouch.abi"), encoding="utf-8") as file:
+            gone = set(of_release(releases.WITHOUT_RECEIPTS, "lib/libvouch.abi").splitlines()) - set(file.read().splitlines())
+        report.check("old program: nothing of that release's interface was changed or removed", not gone, sorted(gone))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"old-program": old_program}))
+    sys.exit(main({"old-program": old_program, "before-receipts": before_receipts}))

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the first release stored opens whole: its state directories, and its schema in a database. They were written by that
+"""What an earlier release stored opens whole: its state directories, and its schema in a database. They were written by that
 release itself (stored_records). One server without a cluster; the configuration of the cluster is test_cluster_stored's."""
 import json
 import os
@@ -11,9 +11,10 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import releases  # noqa: E402
 from labtest import HERE, PG_BIN, STAGE, TOP, Failed, main  # noqa: E402
 
-STORED = os.path.join(TOP, "tests", "stored", "efbc0c6")
+STORED = os.path.join(TOP, "tests", "stored")
 PORT = "25462"
 
 
@@ -28,9 +29,9 @@ def run(*command, check=True, **options):
 class Node:
     """A stored node's state directory, with the command that reads it."""
 
-    def __init__(self, name, base, pgdata):
+    def __init__(self, release, name, base, pgdata):
         self.state = os.path.join(base, name)
-        shutil.copytree(os.path.join(STORED, name), self.state)
+        shutil.copytree(os.path.join(STORED, release, name), self.state)
         run("chown", "-R", "postgres:postgres", self.state)
         run("sh", "-c", 'chmod 700 "$0" && chmod 600 "$0"/*', self.state)
         config = os.path.join(base, name + ".conf")
@@ -87,7 +88,7 @@ def newer_schema(report, it, base):
                  "format 2, but this release reads format 1; upgrade vouch" in done.stderr, done.stdout + done.stderr)
 
 
-def stored(report):
+def stored(report, release):
     base = tempfile.mkdtemp(prefix="vouch-engine-", dir="/tmp")
     pair, pgdata = os.path.join(HERE, "engine_pair"), os.path.join(base, "n1")
     os.rmdir(base)
@@ -97,11 +98,11 @@ def stored(report):
         run(pair, "up", base, PORT)
         run("runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", pgdata, "-w", "-s", "-l",
             base + "/log", "-o", "-p %s -k %s" % (PORT, base), "start")
-        with open(os.path.join(STORED, "vouch.sql")) as sql:
+        with open(os.path.join(STORED, release, "vouch.sql")) as sql:
             done = subprocess.run(["runuser", "-u", "postgres", "--", "psql", "-XAtqv", "ON_ERROR_STOP=1", "-h", base, "-p", PORT,
                                    "postgres"], stdin=sql, capture_output=True, text=True, check=False, timeout=60)
-        report.check("stored: the schema is loaded", done.returncode == 0, done.stderr)
-        nodes = {name: Node(name, state, pgdata) for name in ("n1", "n2")}
+        report.check("stored: the schema of %s is loaded" % release, done.returncode == 0, done.stderr)
+        nodes = {name: Node(release, name, state, pgdata) for name in ("n1", "n2")}
         journals(report, nodes)
         status(report, nodes["n1"])
         newer_schema(report, nodes["n1"], base)
@@ -111,4 +112,5 @@ def stored(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"stored": stored}))
+    sys.exit(main({"stored": lambda report: stored(report, releases.FIRST),
+                   "before-receipts": lambda report: stored(report, releases.WITHOUT_RECEIPTS)}))

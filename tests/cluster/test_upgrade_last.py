@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""As test_upgrade.py, from the release before this one."""
+"""As test_upgrade.py, from later releases."""
 import os
 import sys
 
@@ -11,4 +11,5 @@ from labtest import main  # noqa: E402
 from rolling import upgraded  # noqa: E402
 
 if __name__ == "__main__":
-    sys.exit(main({"upgraded": lambda report: upgraded(report, releases.LAST)}))
+    sys.exit(main({"upgraded": lambda report: upgraded(report, releases.LAST),
+                   "before-receipts": lambda report: upgraded(report, releases.WITHOUT_RECEIPTS)}))

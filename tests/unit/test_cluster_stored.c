@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What the first release left in a cluster's configuration opens whole. The file was
+/* What an earlier release left in a cluster's configuration opens whole. The file was
  * written by that release (tests/cluster/stored_records). */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,6 +13,7 @@
 
 #include "cluster/pacemaker/records/cib_records.h"
 
+static const char *release;
 static xmlDoc *document;
 static struct vouch_error error;
 
@@ -22,8 +23,8 @@ static int load(void **state)
 	char path[4096];
 
 	(void)state;
-	(void)snprintf(path, sizeof(path), "%s/tests/stored/efbc0c6/cib.xml",
-		       top ? top : "../..");
+	(void)snprintf(path, sizeof(path), "%s/tests/stored/%s/cib.xml",
+		       top ? top : "../..", release);
 	document = xmlReadFile(path, NULL, 0);
 	return document ? 0 : -1;
 }
@@ -101,6 +102,13 @@ int main(void)
 		cmocka_unit_test(its_word),
 		cmocka_unit_test(its_configuration_is_whole),
 	};
+	static const char *const releases[] = { "efbc0c6", "319d6056" };
+	int failed = 0;
 
-	return cmocka_run_group_tests(tests, load, unload);
+	for (size_t i = 0; i < VOUCH_COUNT(releases); i++) {
+		release = releases[i];
+		failed += cmocka_run_group_tests_name(release, tests, load,
+						      unload);
+	}
+	return failed;
 }
