@@ -49,7 +49,8 @@ static int file_rewrite(int fd, off_t from, off_t end)
 		return errno;
 	failure = range_rewrite(fd, from, end);
 	/* No decision depends on that time. */
-	(void)futimens(fd, (struct timespec[]){ before.st_atim, before.st_mtim });
+	(void)futimens(fd,
+		       (struct timespec[]){ before.st_atim, before.st_mtim });
 	return failure;
 }
 
@@ -100,7 +101,8 @@ static enum vouch_error_code read_back(const struct vouch_config *config,
 	/* Without that record, the WAL is read from the checkpoint on. */
 	if (vouch__pg_wal_before(wal, from, &before, VOUCH_IGNORED) != VOUCH_OK)
 		before.end = 0;
-	VOUCH_TRY(vouch__pg_directory_glance(config, before.end, &stored, error));
+	VOUCH_TRY(
+		vouch__pg_directory_glance(config, before.end, &stored, error));
 	if (stored.timeline == directory->timeline &&
 	    stored.log_end >= directory->log_end)
 		return VOUCH_OK;
