@@ -48,8 +48,7 @@ class Disk:
         return True
 
     def power_on(self) -> None:
-        """Repairs the disk of a node that has no power, and boots that node."""
-        self.it.wait_for("the page cache of %s is gone" % self.node, self.is_unmounted)
+        """Repairs the unmounted disk, and boots its node."""
         self.repair()
         self.it.run("power", "on", self.node)
         self.mount()

@@ -31,8 +31,8 @@ def await_failed_start(it, node):
 
 
 def boot(it, disks):
-    """Pacemaker fences a node that boots later than the others, so a node may need its power button twice."""
-    for one in disks.values():
+    """Pacemaker may fence a node while that node boots. The node is then powered on again."""
+    for one in disks:
         if one.is_unmounted():
             one.power_on()
     return all(it.sql(node, "select 1") for node in NODES)
@@ -55,7 +55,7 @@ def after_outage(name, stage):
                 it.run("stage", node, STAGE)
         for node in NODES:
             it.run("power", "off", node)
-        it.wait_for("all nodes have booted", lambda: boot(it, disks))
+        it.wait_for("all nodes have booted", lambda: boot(it, disks.values()))
         yield it, primary, [node for node, old, new in zip(NODES, before, incarnations(it)) if old != new]
 
 
@@ -102,7 +102,7 @@ def restart(report):
         failing.repair()
         before = replayed()
         it.run("power", "off", "n2")
-        failing.power_on()
+        it.wait_for("n2 has booted", lambda: boot(it, [failing]))
         after = replayed()
         report.check("restart: all that a restarted standby has reported survives the loss of the page cache", before == after,
                      (before, after))
