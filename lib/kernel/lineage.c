@@ -241,6 +241,9 @@ void vouch__lineage_is_proven(struct vouch_scratch *scratch)
 	    (j != evidence->request.candidate &&
 	     Server(evidence, j)->condition != VOUCH_PRESENT) ||
 	    scratch->branches[j].relation != VOUCH_RELATION_UNKNOWN;
+	  loop invariant failed == 0 ==> \forall integer j; 0 <= j < i &&
+	    SharesTimeline(evidence, j) ==>
+	    evidence->tail.condition != VOUCH_CONTRADICTORY;
 	  loop assigns i, failed, finding, SAID(scratch);
 	  loop variant evidence->node_count - i;
 	*/

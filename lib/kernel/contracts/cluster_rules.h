@@ -7,6 +7,7 @@
 #define VOUCH_KERNEL_CONTRACTS_CLUSTER_RULES_H
 
 #include "kernel/contracts/other_holders.h"
+#include "kernel/contracts/wal_comparison.h"
 
 /* Rule 100. */
 /*@
@@ -46,6 +47,7 @@ int vouch__exclusion_holds(const struct vouch_evidence *evidence,
   requires \separated(evidence, verdict);
   assigns *verdict;
   ensures \result != 0 ==> Permit(evidence);
+  ensures \result != 0 ==> WalAgrees(evidence);
 */
 int vouch__promotion_holds(const struct vouch_evidence *evidence,
 			   struct vouch_verdict *verdict);

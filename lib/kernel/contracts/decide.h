@@ -270,6 +270,7 @@ static void others_rule(struct vouch_scratch *scratch);
   ensures PASSED(scratch, Histories(scratch->evidence));
   ensures PASSED(scratch, GrantedFork(scratch->evidence));
   ensures PASSED(scratch, Known(scratch));
+  ensures PASSED(scratch, WalAgrees(scratch->evidence));
 */
 static void lineage_rules(struct vouch_scratch *scratch);
 
@@ -367,6 +368,7 @@ static void excluded(struct vouch_scratch *scratch);
   ensures PASSED(scratch, UnseenCovered(scratch->evidence, NewestOf(scratch), Since(scratch)));
   ensures PASSED(scratch, Enforced(scratch->evidence));
   ensures PASSED(scratch, Visible(scratch->evidence));
+  ensures PASSED(scratch, WalAgrees(scratch->evidence));
 */
 static void covered(struct vouch_scratch *scratch);
 
@@ -381,6 +383,7 @@ static void covered(struct vouch_scratch *scratch);
   ensures \result != 0 ==> Permit(\old(scratch->evidence));
   ensures scratch->evidence == \old(scratch->evidence);
   ensures \result != 0 ==> scratch->newest < VOUCH_GRANTS_MAX;
+  ensures \result != 0 ==> WalAgrees(\old(scratch->evidence));
 */
 static int all_hold(struct vouch_scratch *scratch);
 

@@ -3,6 +3,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_LINEAGE_H
 #define VOUCH_KERNEL_CONTRACTS_LINEAGE_H
 
+#include "kernel/contracts/wal_comparison.h"
 #include "kernel/rules.h"
 
 /*@
@@ -45,6 +46,9 @@ static struct vouch_branch branch_of(const struct vouch_probe *c,
   ensures \result == VOUCH_R_LINEAGE_OK ==> Related(scratch->evidence, i);
   ensures \result == VOUCH_R_LINEAGE_OK ==>
     scratch->branches[i].relation != VOUCH_RELATION_UNKNOWN;
+  ensures \result == VOUCH_R_LINEAGE_OK &&
+    SharesTimeline(scratch->evidence, i) ==>
+    scratch->evidence->tail.condition != VOUCH_CONTRADICTORY;
 */
 static enum vouch_reason history_reason(const struct vouch_scratch *scratch,
 					uint8_t i);

@@ -31,7 +31,7 @@
 
   // What rules 100 to 600 contribute to this kind of claim.
   predicate ClusterRules{L}(struct vouch_evidence *e) =
-    Complete(e) && (Promotes(e) ==> Permit(e)) &&
+    Complete(e) && (Promotes(e) ==> Permit(e) && WalAgrees(e)) &&
     (NeedsExclusion(e) ==> NoOtherWriter(e)) && (NeedsView(e) ==> OneView(e));
 
   // A repetition grants nothing new: this node's journal says that the grant
