@@ -1224,8 +1224,8 @@ const struct cli_option cli_table[] = {
 		.name = "timeout",
 		.value = "SECONDS",
 		.commands = "setup join site",
-		.help = "timeout for each wait (default: several minutes, and "
-			"days for a base backup)",
+		.help = "timeout for each wait (default: several minutes "
+			"without progress, and days for a base backup)",
 		.take = take_timeout,
 	},
 	{
@@ -1246,7 +1246,8 @@ const struct cli_option cli_table[] = {
 		.name = "timeout",
 		.value = "SECONDS",
 		.commands = "restart",
-		.help = "timeout for each server (default: 120)",
+		.help = "timeout for each server (default: 120 without "
+			"progress)",
 		.take = take_timeout,
 	},
 	{

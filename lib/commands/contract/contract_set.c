@@ -11,6 +11,7 @@
  * is killed, the old contract applies, or both do, or the new one does.
  */
 #include "commands/contract/contract_setting.h"
+#include "commands/progress_wait.h"
 #include "common/json.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "storage/state_file.h"
@@ -111,12 +112,23 @@ void contract_restart_forget(struct contract_setting *it)
 		vouch__call_progress(it->call, "%s", why.text);
 }
 
+/* Without --timeout, the command's deadline follows Pacemaker's progress. */
+static void pause_for_pacemaker(struct contract_setting *it,
+				struct vouch_progress_wait *wait)
+{
+	(void)vouch__progress_wait(wait, PAUSE_MS);
+	if (!it->call->timeout_given)
+		it->deadline = wait->deadline;
+}
+
 /* Waits for an epoch after the one that announced the contract. After half
  * of the time, the failure is cleared. A cleanup may have given it a number
  * above all later ones, so that Pacemaker restarts the server again and
  * again (P6-F3). */
 static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 {
+	struct vouch_progress_wait wait =
+		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
 	const struct vouch_deadline half = vouch__deadline_within(
 		it->deadline, vouch__deadline_left_ms(it->deadline) / 2);
 	uint32_t told_already = 0;
@@ -140,7 +152,7 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 			contract_restart_forget(it);
 			is_forgotten = 1;
 		}
-		(void)vouch__wait(it->deadline, PAUSE_MS);
+		pause_for_pacemaker(it, &wait);
 	}
 	return vouch__error_set(
 		&it->error, VOUCH_E_TIMEOUT,
@@ -153,6 +165,9 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 /* The new epoch is in the WAL before the agent has completed the promotion. */
 static enum vouch_error_code authority_await(struct contract_setting *it)
 {
+	struct vouch_progress_wait wait =
+		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
+
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
 		if (it->context.engine->local_observe(it->config, it->deadline,
 						      &it->look.local,
@@ -160,7 +175,7 @@ static enum vouch_error_code authority_await(struct contract_setting *it)
 		    it->look.local.state == VOUCH_RUN_WRITABLE &&
 		    vouch__holds_authority(it->config, &it->look.local))
 			return VOUCH_OK;
-		(void)vouch__wait(it->deadline, PAUSE_MS);
+		pause_for_pacemaker(it, &wait);
 	}
 	return vouch__error_set(
 		&it->error, VOUCH_E_TIMEOUT,

@@ -12,6 +12,7 @@
 #include "authority/members.h"
 #include "authority/policy.h"
 #include "commands/contract/contract_setting.h"
+#include "commands/progress_wait.h"
 #include "engines/postgresql/replication/replication.h"
 
 enum {
@@ -304,11 +305,16 @@ static enum vouch_error_code start(void *state)
 static enum vouch_error_code standby_await(void *state)
 {
 	struct change *it = state;
+	struct vouch_progress_wait wait =
+		vouch__progress_wait_begin(it->call, &it->context, FOLLOW_MS);
 
-	if (vouch__server_await(&it->context,
-				vouch__call_deadline(it->call, FOLLOW_MS),
-				it->member.name, vouch__probe_is_standby))
-		return VOUCH_OK;
+	do {
+		if (vouch__server_await(
+			    &it->context,
+			    vouch__deadline_within(wait.deadline, QUERY_MS),
+			    it->member.name, vouch__probe_is_standby))
+			return VOUCH_OK;
+	} while (vouch__progress_wait(&wait, VOUCH_POLL_MS));
 	return vouch__error_set(
 		&it->error, VOUCH_E_TIMEOUT,
 		"the new member is not running as a standby yet, so it is not "

@@ -306,7 +306,7 @@ char *join_password(const struct setup_run *it)
 enum vouch_error_code join_primary_ask(struct setup_run *it, const char *sql,
 				       char **text)
 {
-	const struct vouch_deadline until = setup_patience(it, 1);
+	struct vouch_progress_wait wait = setup_wait(it, 1);
 	VOUCH_OWNED_TEXT(password) = join_password(it);
 	struct vouch_pg_question question = {
 		it->join.source, password, sql,
@@ -321,7 +321,7 @@ enum vouch_error_code join_primary_ask(struct setup_run *it, const char *sql,
 		if (code == VOUCH_E_PERMISSION && question.has_login_triggers)
 			question.has_login_triggers = 0;
 		else if (code != VOUCH_E_ENGINE ||
-			 !vouch__wait(until, SETUP_RETRY_MS))
+			 !vouch__progress_wait(&wait, SETUP_RETRY_MS))
 			break;
 	}
 	return code == VOUCH_OK

@@ -476,8 +476,9 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 		vouch__call_progress(it->call, "waiting for %s: %s", from->name,
 				     it->error.text);
 	/* The handover of another node's join may be restarting the primary. */
-	for (struct vouch_deadline until = setup_patience(it, 1);
-	     code == VOUCH_E_ENGINE && vouch__wait(until, SETUP_RETRY_MS);)
+	for (struct vouch_progress_wait wait = setup_wait(it, 1);
+	     code == VOUCH_E_ENGINE &&
+	     vouch__progress_wait(&wait, SETUP_RETRY_MS);)
 		code = fetch(it, from, database, &text);
 	if (code == VOUCH_E_PERMISSION)
 		return setup_refuse(it,

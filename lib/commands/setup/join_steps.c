@@ -48,15 +48,14 @@ int join_must_keep(const struct setup_run *it)
 /* The handover of another node's join may be restarting the primary. */
 static enum vouch_error_code primary_await(struct setup_run *it)
 {
-	const struct vouch_deadline deadline =
-		setup_patience(it, STALL_MINUTES);
+	struct vouch_progress_wait wait = setup_wait(it, STALL_MINUTES);
 
 	while (it->primary == it->config->member_count ||
 	       it->probes[it->primary].system_id != it->system_id ||
 	       it->probes[it->primary].epoch < it->epoch ||
 	       (it->is_managed &&
 		it->probes[it->primary].incarnation[0] == '\0')) {
-		if (!vouch__wait(deadline, VOUCH_SLOW_POLL_MS))
+		if (!vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS))
 			return setup_refuse(
 				it,
 				"no member responds as the primary. To see "

@@ -206,7 +206,7 @@ int setup_addresses_are_due(void *state, char *text)
 enum vouch_error_code setup_addresses_add(void *state)
 {
 	struct setup_run *it = state;
-	const struct vouch_deadline deadline = setup_patience(it, 2);
+	struct vouch_progress_wait wait = setup_wait(it, 2);
 	union endpoint address;
 
 	VOUCH_TRY(setup_change(it, VOUCH_SITE_ADDRESSES, NULL));
@@ -219,7 +219,7 @@ enum vouch_error_code setup_addresses_add(void *state)
 		       endpoint_parse(ip, it->config->members[0].port,
 				      &address) &&
 		       knock(&address) != 0)
-			if (!vouch__wait(deadline, VOUCH_SLOW_POLL_MS))
+			if (!vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS))
 				return vouch__error_set(
 					&it->error, VOUCH_E_TIMEOUT,
 					"the virtual IP %s was added, but "

@@ -292,14 +292,13 @@ enum vouch_error_code setup_eligibility_await(void *state)
 	VOUCH_LOCAL(struct vouch_call, nested);
 	VOUCH_LOCAL(struct look, look);
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
-	const struct vouch_deadline deadline =
-		setup_patience(it, ELIGIBILITY_MINUTES);
+	struct vouch_progress_wait wait = setup_wait(it, ELIGIBILITY_MINUTES);
 	struct vouch_deadline turn = vouch__deadline_in(OVERLOOKED_MS);
 	const char *doubt, *node = it->config->node;
 	int is_restarted = 0, is_told = 0;
 
 	while ((doubt = doubt_find(it, nested, look)) != NULL &&
-	       vouch__deadline_left_ms(deadline) > 0) {
+	       vouch__deadline_left_ms(wait.deadline) > 0) {
 		if (!is_told++ && !it->call->has_changed)
 			vouch__call_progress(it->call,
 					     "waiting until %s is eligible for "
@@ -311,7 +310,7 @@ enum vouch_error_code setup_eligibility_await(void *state)
 			is_restarted =
 				ops->restart(it->context.cluster, setup_soon(),
 					     node, &it->error) == VOUCH_OK;
-		(void)vouch__wait(deadline, VOUCH_SLOW_POLL_MS);
+		(void)vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS);
 	}
 	if (is_restarted)
 		(void)ops->restart_forget(it->context.cluster, setup_soon(),
@@ -346,7 +345,7 @@ int setup_clean_up_is_due(void *state, char *text)
 enum vouch_error_code setup_clean_up(void *state)
 {
 	struct setup_run *it = state;
-	const struct vouch_deadline deadline = setup_soon();
+	struct vouch_progress_wait wait = setup_wait(it, 1);
 	struct vouch_cluster_node node;
 	enum vouch_error_code code;
 
@@ -354,18 +353,18 @@ enum vouch_error_code setup_clean_up(void *state)
 	do
 		code = resource_read(it);
 	while (code == VOUCH_OK && it->resource.is_pending &&
-	       vouch__wait(deadline, VOUCH_POLL_MS));
+	       vouch__progress_wait(&wait, VOUCH_POLL_MS));
 	if (code == VOUCH_OK)
 		code = setup_change(it, VOUCH_SITE_CLEAN_UP, it->holder);
 	/* The step ends when Pacemaker has probed the primary again. */
-	while (code == VOUCH_OK && vouch__deadline_left_ms(deadline) > 0) {
+	while (code == VOUCH_OK && vouch__deadline_left_ms(wait.deadline) > 0) {
 		code = member_node(&it->context, setup_soon(), it->holder,
 				   &node, &it->error);
 		if (code == VOUCH_OK &&
 		    node.operations.last_result == VOUCH_RESULT_PROMOTED &&
 		    !setup_is_due(it, setup_clean_up_is_due))
 			break;
-		(void)vouch__wait(deadline, VOUCH_POLL_MS);
+		(void)vouch__progress_wait(&wait, VOUCH_POLL_MS);
 	}
 	return code;
 }

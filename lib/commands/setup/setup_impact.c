@@ -292,11 +292,11 @@ static enum vouch_error_code inventory_name(struct setup_run *it)
  * restarts this node's server at any moment. */
 static enum vouch_error_code inventory_await(struct setup_run *it)
 {
-	const struct vouch_deadline deadline = setup_soon();
+	struct vouch_progress_wait wait = setup_wait(it, 1);
 	enum vouch_error_code code;
 
 	while ((code = inventory_name(it)) == VOUCH_E_ENGINE &&
-	       vouch__wait(deadline, VOUCH_SLOW_POLL_MS)) {
+	       vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS)) {
 		const struct vouch_error why = it->error;
 
 		VOUCH_TRY(setup_look(it));
@@ -329,7 +329,7 @@ enum vouch_error_code setup_impact_begin(void *state)
 enum vouch_error_code setup_impact_verify(void *state)
 {
 	struct setup_run *it = state;
-	const struct vouch_deadline deadline = setup_soon();
+	struct vouch_progress_wait wait = setup_wait(it, 1);
 	enum vouch_error_code code;
 
 	if (it->impact.before.count == 0)
@@ -338,7 +338,7 @@ enum vouch_error_code setup_impact_verify(void *state)
 		code = impact_verify(it->call, &it->impact, it->config,
 				     &it->error);
 	while (code != VOUCH_OK && code != VOUCH_E_CONFLICT &&
-	       vouch__wait(deadline, VOUCH_SLOW_POLL_MS));
+	       vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS));
 	if (code == VOUCH_E_CONFLICT)
 		vouch__call_changed(it->call, "All steps on %s are done.",
 				    it->config->node);

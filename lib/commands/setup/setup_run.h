@@ -6,6 +6,7 @@
 
 #include "cluster/administration.h"
 #include "commands/layout.h"
+#include "commands/progress_wait.h"
 #include "commands/setup/setup.h"
 #include "commands/steps.h"
 #include "common/file_system.h"
@@ -130,6 +131,8 @@ void setup_unjoined(const struct setup_run *it, struct vouch_name_list *names);
 struct vouch_deadline setup_soon(void);
 /* Returns the deadline of a wait, unless --timeout sets another one. */
 struct vouch_deadline setup_patience(const struct setup_run *it, long minutes);
+/* The same for a wait that lasts while Pacemaker makes progress. */
+struct vouch_progress_wait setup_wait(const struct setup_run *it, long minutes);
 /* Makes the call for a command within a step. It reports no progress. */
 void setup_call_nest(const struct setup_run *it, struct vouch_call *nested);
 int setup_can_fence(const struct setup_run *it);

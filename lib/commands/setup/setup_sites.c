@@ -225,14 +225,13 @@ static uint32_t unaware_find(struct setup_run *it)
 static enum vouch_error_code nodes_await(void *state)
 {
 	struct setup_run *it = state;
-	const struct vouch_deadline patience =
-		setup_patience(it, NODES_MINUTES);
+	struct vouch_progress_wait wait = setup_wait(it, NODES_MINUTES);
 	uint32_t node;
 
 	VOUCH_COPY(it->call->config_used, it->path);
 	site_tend_aside(it->call);
 	while ((node = unaware_find(it)) < it->config->member_count) {
-		if (!vouch__wait(patience, POLL_MS))
+		if (!vouch__progress_wait(&wait, POLL_MS))
 			return setup_refuse(
 				it,
 				"%s has not applied the change: %.200s. Fix "
@@ -433,15 +432,14 @@ static enum vouch_error_code start(void *state)
 static enum vouch_error_code following_await(void *state)
 {
 	struct setup_run *it = state;
-	const struct vouch_deadline patience =
-		setup_patience(it, FOLLOW_MINUTES);
+	struct vouch_progress_wait wait = setup_wait(it, FOLLOW_MINUTES);
 
 	VOUCH_COPY(it->call->config_used, it->path);
 	for (;;) {
 		vouch__pg_setup_look(it->config, setup_soon(), &it->seen);
 		if (it->seen.receives)
 			return VOUCH_OK;
-		if (vouch__deadline_left_ms(patience) == 0)
+		if (vouch__deadline_left_ms(wait.deadline) == 0)
 			return vouch__error_set(
 				&it->error, VOUCH_E_TIMEOUT,
 				"the standby on %s is not streaming yet. To "
@@ -449,7 +447,7 @@ static enum vouch_error_code following_await(void *state)
 				it->config->node);
 		if (it->seen.answers)
 			site_tend_aside(it->call);
-		(void)vouch__wait(patience, POLL_MS);
+		(void)vouch__progress_wait(&wait, POLL_MS);
 	}
 }
 

@@ -27,6 +27,12 @@ struct vouch_deadline setup_patience(const struct setup_run *it, long minutes)
 	return vouch__call_deadline(it->call, minutes * 60000);
 }
 
+struct vouch_progress_wait setup_wait(const struct setup_run *it, long minutes)
+{
+	return vouch__progress_wait_begin(it->call, &it->context,
+					  minutes * 60000);
+}
+
 const char *setup_self(const struct setup_run *it)
 {
 	return it->site.nodes[it->site.self].name;
@@ -138,9 +144,10 @@ enum vouch_error_code setup_look(struct setup_run *it)
 
 void setup_start_await(struct setup_run *it)
 {
-	const struct vouch_deadline deadline = setup_patience(it, 2);
+	struct vouch_progress_wait wait = setup_wait(it, 2);
 
-	while (it->seen.is_changing && vouch__wait(deadline, VOUCH_POLL_MS))
+	while (it->seen.is_changing &&
+	       vouch__progress_wait(&wait, VOUCH_POLL_MS))
 		vouch__pg_setup_look(it->config, setup_soon(), &it->seen);
 }
 

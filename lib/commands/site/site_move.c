@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "commands/members.h"
+#include "commands/progress_wait.h"
 #include "commands/site/site.h"
 #include "common/privilege.h"
 #include "records/sites/site_state.h"
@@ -31,14 +32,14 @@ static void done_say(struct site_run *it, int at_other)
 enum vouch_error_code site_primary_await(void *state)
 {
 	struct site_run *it = state;
-	const struct vouch_deadline patience =
-		vouch__call_deadline(it->call, WAIT_MS);
+	struct vouch_progress_wait wait =
+		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
 	struct site_view *view = &it->view;
 
 	vouch__call_changed(it->call, "%s has no primary yet.",
 			    it->config->name);
 	while (site_own_primary(view) == view->both.member_count) {
-		if (!vouch__wait(patience, LOOK_MS))
+		if (!vouch__progress_wait(&wait, LOOK_MS))
 			return vouch__error_set(
 				&it->error, VOUCH_E_TIMEOUT,
 				"site %s has not promoted a node yet. To see "

@@ -15,6 +15,7 @@
 #include "authority/contract.h"
 #include "commands/commands.h"
 #include "commands/members.h"
+#include "commands/progress_wait.h"
 #include "commands/steps.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/inventory/inventory.h"
@@ -32,7 +33,7 @@ struct restart {
 	struct vouch_call *call;
 	const struct vouch_config *config;
 	struct vouch_context context;
-	struct vouch_deadline deadline;
+	struct vouch_progress_wait wait;
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	uint8_t chosen[VOUCH_NODES_MAX];
 	uint8_t done[VOUCH_NODES_MAX];
@@ -53,7 +54,7 @@ static const char *name_of(const struct restart *it, uint32_t i)
 
 static void time_begin(struct restart *it)
 {
-	it->deadline = vouch__call_deadline(it->call, WAIT_MS);
+	it->wait = vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
 }
 
 /* --- the checks ----------------------------------------------------------- */
@@ -124,7 +125,7 @@ static enum vouch_error_code missing_tell(struct restart *it, uint32_t missing)
 static enum vouch_error_code standbys_await(struct restart *it)
 {
 	struct vouch_deadline patience =
-		vouch__deadline_within(it->deadline, COMES_UP_MS);
+		vouch__deadline_within(it->wait.deadline, COMES_UP_MS);
 	uint32_t missing = missing_find(it);
 
 	if (missing < it->config->member_count)
@@ -155,15 +156,16 @@ static enum vouch_error_code next_find(struct restart *it)
 		     vouch__probe_end(&it->probes[i]) <=
 			     vouch__probe_end(&it->probes[it->next])))
 			continue;
-		if (authorized_check(&it->context, it->probes, it->deadline,
-				     name_of(it, i), VOUCH_IGNORED) == VOUCH_OK)
+		if (authorized_check(&it->context, it->probes,
+				     it->wait.deadline, name_of(it, i),
+				     VOUCH_IGNORED) == VOUCH_OK)
 			it->next = i;
 	}
 	return it->next != it->primary
 		       ? VOUCH_OK
 		       : authorized_check(&it->context, it->probes,
-					  it->deadline, name_of(it, it->next),
-					  &it->error);
+					  it->wait.deadline,
+					  name_of(it, it->next), &it->error);
 }
 
 static enum vouch_error_code cluster_check(struct restart *it)
@@ -177,8 +179,9 @@ static enum vouch_error_code cluster_check(struct restart *it)
 			it->config->name);
 	if (!it->context.cluster)
 		return cluster_is_silent(it->config, &it->error);
-	VOUCH_TRY(cluster_is_acting(&it->context, it->deadline, &it->error));
-	members_ask(&it->context, it->deadline, it->probes);
+	VOUCH_TRY(
+		cluster_is_acting(&it->context, it->wait.deadline, &it->error));
+	members_ask(&it->context, it->wait.deadline, it->probes);
 	it->primary = members_primary(it->config, it->probes);
 	if (it->primary == it->config->member_count)
 		return vouch__error_set(
@@ -274,9 +277,10 @@ static void in_place_prefer(struct restart *it)
 	trial.before = (struct vouch_inventory){ 0 };
 	impact_free(&trial);
 	time_begin(it);
-	if (loses && authorized_check(&it->context, it->probes, it->deadline,
-				      name_of(it, it->primary),
-				      VOUCH_IGNORED) == VOUCH_OK) {
+	if (loses &&
+	    authorized_check(&it->context, it->probes, it->wait.deadline,
+			     name_of(it, it->primary),
+			     VOUCH_IGNORED) == VOUCH_OK) {
 		it->next = it->primary;
 		it->stays = 1;
 	}
@@ -360,8 +364,8 @@ static enum vouch_error_code record_await(struct restart *it, uint32_t i)
 {
 	struct vouch_node_wait wait = { .name = name_of(it, i),
 					.is_ready = is_on_record,
-					.deadline = it->deadline,
-					.patience = it->deadline };
+					.deadline = it->wait.deadline,
+					.patience = it->wait.deadline };
 	const enum vouch_answer answer =
 		vouch__node_await(&it->context, &wait, &it->error);
 
@@ -396,7 +400,7 @@ static enum vouch_error_code start_look(struct restart *it, uint32_t i)
 	struct vouch_down down;
 
 	if (it->context.cluster_ops->notes_observe(it->context.cluster,
-						   it->deadline, told,
+						   it->wait.deadline, told,
 						   VOUCH_IGNORED) != VOUCH_OK)
 		told->count = 0;
 	for (uint32_t j = 0; j < told->count; j++) {
@@ -405,7 +409,7 @@ static enum vouch_error_code start_look(struct restart *it, uint32_t i)
 		    down.condition == VOUCH_PRESENT)
 			return down_tell(it, i, &down);
 	}
-	if (member_node(&it->context, it->deadline, name_of(it, i), &node,
+	if (member_node(&it->context, it->wait.deadline, name_of(it, i), &node,
 			&it->error) == VOUCH_OK &&
 	    node.operations.last == VOUCH_OP_START &&
 	    node.operations.last_result == VOUCH_RESULT_FAILED)
@@ -424,14 +428,14 @@ static enum vouch_error_code new_run_await(struct restart *it, uint32_t i,
 	const struct vouch_member *member = &it->config->members[i];
 	struct vouch_run run;
 
-	while (vouch__deadline_left_ms(it->deadline) > 0) {
+	while (vouch__deadline_left_ms(it->wait.deadline) > 0) {
 		if (it->context.engine->run_observe(
-			    it->config, member, it->deadline, &run,
+			    it->config, member, it->wait.deadline, &run,
 			    VOUCH_IGNORED) == VOUCH_OK &&
 		    run.began != before)
 			return VOUCH_OK;
 		VOUCH_TRY(start_look(it, i));
-		(void)vouch__wait(it->deadline, VOUCH_POLL_MS);
+		(void)vouch__progress_wait(&it->wait, VOUCH_POLL_MS);
 	}
 	return too_late(it, i, "did not restart in time");
 }
@@ -440,7 +444,7 @@ static enum vouch_error_code new_run_await(struct restart *it, uint32_t i,
  * and is synchronous again. The next standby may then be restarted. */
 static int follows(struct restart *it, uint32_t i, uint64_t *wanted)
 {
-	members_ask(&it->context, it->deadline, it->probes);
+	members_ask(&it->context, it->wait.deadline, it->probes);
 	it->primary = members_primary(it->config, it->probes);
 	if (it->primary == it->config->member_count)
 		return 0;
@@ -449,7 +453,7 @@ static int follows(struct restart *it, uint32_t i, uint64_t *wanted)
 	return vouch__probe_is_standby(&it->probes[i]) &&
 	       vouch__probe_end(&it->probes[i]) >= *wanted &&
 	       vouch__pg_hears(it->config, &it->config->members[it->primary],
-			       name_of(it, i), it->deadline,
+			       name_of(it, i), it->wait.deadline,
 			       VOUCH_IGNORED) == VOUCH_YES;
 }
 
@@ -458,7 +462,7 @@ static enum vouch_error_code follower_await(struct restart *it, uint32_t i)
 	uint64_t wanted = 0;
 
 	while (!follows(it, i, &wanted)) {
-		if (!vouch__wait(it->deadline, VOUCH_POLL_MS))
+		if (!vouch__progress_wait(&it->wait, VOUCH_POLL_MS))
 			return too_late(
 				it, i,
 				"has not caught up with the primary yet");
@@ -483,13 +487,13 @@ static enum vouch_error_code answer_await(struct restart *it, uint32_t i,
 					  struct vouch_run *run)
 {
 	const struct vouch_deadline patience =
-		vouch__deadline_within(it->deadline, WAIT_MS / 4);
+		vouch__deadline_within(it->wait.deadline, WAIT_MS / 4);
 	enum vouch_error_code code;
 
 	do
 		code = it->context.engine->run_observe(
-			it->config, &it->config->members[i], it->deadline, run,
-			&it->error);
+			it->config, &it->config->members[i], it->wait.deadline,
+			run, &it->error);
 	while (code != VOUCH_OK && vouch__wait(patience, VOUCH_POLL_MS));
 	return code;
 }
@@ -506,8 +510,9 @@ static enum vouch_error_code server_restart(struct restart *it, uint32_t i)
 			     member->name);
 	VOUCH_TRY(answer_await(it, i, &before));
 	VOUCH_TRY(record_await(it, i));
-	VOUCH_TRY(it->context.cluster_ops->restart(
-		it->context.cluster, it->deadline, member->name, &it->error));
+	VOUCH_TRY(it->context.cluster_ops->restart(it->context.cluster,
+						   it->wait.deadline,
+						   member->name, &it->error));
 	code = new_run_await(it, i, before.began);
 	/* Clearing the failure would interrupt a start that is not complete. */
 	if (code == VOUCH_OK)
@@ -529,8 +534,8 @@ static int was_given_more(struct restart *it, uint32_t i)
 	struct vouch_run run;
 
 	return it->context.engine->run_observe(
-		       it->config, &it->config->members[i], it->deadline, &run,
-		       VOUCH_IGNORED) == VOUCH_OK &&
+		       it->config, &it->config->members[i], it->wait.deadline,
+		       &run, VOUCH_IGNORED) == VOUCH_OK &&
 	       run.given_more == VOUCH_YES;
 }
 
@@ -575,11 +580,14 @@ static enum vouch_error_code in_place_restart(struct restart *it)
 			"a lowered setting must take effect on the primary "
 			"first, so %s is restarted in place",
 			name_of(it, it->primary));
-	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
+	VOUCH_TRY(authorized_check(&it->context, it->probes, it->wait.deadline,
 				   name_of(it, it->primary), &it->error));
 	VOUCH_TRY(server_restart(it, it->primary));
-	it->primary = vouch__primary_await(&it->context, it->deadline, epoch,
-					   it->probes);
+	do
+		it->primary = vouch__primary_await(
+			&it->context, it->wait.deadline, epoch, it->probes);
+	while (it->primary == it->config->member_count &&
+	       vouch__progress_wait(&it->wait, VOUCH_POLL_MS));
 	if (it->primary == it->config->member_count)
 		return vouch__error_set(
 			&it->error, VOUCH_E_TIMEOUT,
@@ -607,7 +615,7 @@ static enum vouch_error_code former_await(struct restart *it)
 	time_begin(it);
 	ended_at(it, it->first_primary);
 	VOUCH_TRY(vouch__call_context_open(it->call, &it->context, 0,
-					   it->deadline, &it->error));
+					   it->wait.deadline, &it->error));
 	return new_run_await(it, it->first_primary, 0);
 }
 
@@ -697,8 +705,8 @@ enum vouch_error_code vouch__restart(struct vouch_call *call,
 	it->config = &call->config;
 	time_begin(it);
 	vouch__call_unchanged(call, "%s", "");
-	code = vouch__call_context_open(call, &it->context, 0, it->deadline,
-					&it->error);
+	code = vouch__call_context_open(call, &it->context, 0,
+					it->wait.deadline, &it->error);
 	if (code == VOUCH_OK)
 		code = vouch__contract_load(&call->config, &it->error);
 	if (code == VOUCH_OK)
