@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
+"""The scenarios of `tests/campaign machines`. Each begins with a healthy cluster under load, and returns the final primary,
+which must have every acknowledged commit."""
+import functools
+import time
+from typing import Callable, NamedTuple
+
+from vm_run import Run, require
+from vouchlab.vms import provision, workload
+from vouchlab.vms.guest import Guest, cut_power
+
+FENCED = r"Peer n\d was terminated .*: OK"
+PROMOTING = "Requesting local execution of promote"
+AWAKE_S = 40  # on a guest's clock: longer than a fencing and the policy's grace period
+
+
+def outage(run: Run) -> Guest:
+    run.cut(run.primary, *run.standbys)
+    run.power_on(*run.guests)
+    return run.writer()
+
+
+def failover(run: Run) -> Guest:
+    run.cut(run.primary)
+    return run.writer(*run.standbys)
+
+
+def standby_then_primary(run: Run) -> Guest:
+    """The standby has acknowledged WAL until its own power cut, and is the only copy after the primary's."""
+    run.cut(*run.standbys)
+    run.until_logged(FENCED, run.primary)
+    run.power_on(*run.standbys)
+    run.writer()
+    provision.wait_until_healthy(run.primary)
+    return policy_failover(run)
+
+
+def asynchronous(run: Run) -> Guest:
+    """With k=0, only the primary has every commit. Its power is cut, and later that of both nodes."""
+    run.primary.sh("vouch contract set --k=0 --reason=test --yes")
+    run.writer()
+    run.standbys[0].sh("pkill -STOP -f '^postgres: .*walreceiver'")
+    run.writer()
+    run.cut(run.primary)
+    run.standbys[0].sh("pkill -KILL -f '^postgres: .*walreceiver'")
+    run.until_logged(FENCED, *run.standbys)
+    run.power_on(run.primary)
+    run.verify(run.writer())
+    return outage(run)
+
+
+def policy_failover(run: Run) -> Guest:
+    run.choose_policy()
+    return failover(run)
+
+
+def lowered(run: Run) -> Guest:
+    """The policy lets the primary continue without its standby. The record of that must survive the primary's power cut."""
+    run.choose_policy()
+    run.cut(*run.standbys)
+    run.writer(run.primary)
+    run.cut(run.primary)
+    run.power_on(*run.guests)
+    return run.writer()
+
+
+def cut_in_promotion(run: Run) -> Guest:
+    run.cut(run.primary)
+    run.until_logged(PROMOTING, *run.standbys)
+    run.cut(*run.standbys)
+    run.power_on(*run.guests)
+    return run.writer()
+
+
+def storage_outage(run: Run) -> Guest:
+    """All data disks fail, and work again after a reboot. The standbys' disks fail first, so that every node has WAL in flight."""
+    run.primary.sh("""setsid -f sh -c 'for i in $(seq 30); do
+        /usr/lib/postgresql/*/bin/psql -Xc "select insert_on_primary()" postgres & sleep 0.7; done' >/dev/null 2>&1""")
+    for guest in run.standbys:
+        guest.fail_disk()
+    for guest in run.standbys:
+        run.until_logged("I/O error", guest)
+    run.primary.fail_disk()
+    for guest in run.guests:
+        run.until_logged("vouch-postgresql.*(Input/output error|Read-only file system)", guest)
+    # The system disks work, so whatever the agents have written there would reach them in time.
+    run.cluster.each(lambda guest: guest.pid() and guest.sh("sync -f /"))
+    cut_power(*run.guests)
+    run.power_on(*run.guests)
+    return run.writer()
+
+
+def require_detached(run: Run) -> None:
+    """Watches the sockets for longer than a WAL receiver pauses between two attempts. An agent may still query that node."""
+    def watch(guest: Guest) -> None:
+        sockets = guest.sh(f"for i in 1 2 3 4 5 6; do ss -Htnp dst {run.primary.address}:5432; sleep 1; done")
+        require('"postgres"' not in sockets, f"{guest.name} still connects to the fenced primary: {' '.join(sockets.split())}")
+
+    run.cluster.each(watch, run.standbys)
+
+
+def resume(run: Run) -> None:
+    """Lets the former primary run until it is reset or fenced, or has had the time to do harm."""
+    before, end = len(workload.acknowledged(run.primary)), run.cluster.now() + AWAKE_S
+    run.primary.resume()
+    while run.primary.pid() and run.cluster.now() < end:
+        time.sleep(0.5)
+    run.note(f"{run.primary.name} has resumed, has acknowledged {len(workload.acknowledged(run.primary)) - before} more commits, "
+             f"and is {'on' if run.primary.pid() else 'off'}")
+
+
+def pause_until(moment: str, run: Run) -> Guest:
+    run.primary.pause()
+    run.until_logged(moment, *run.standbys)
+    resume(run)
+    return run.writer()
+
+
+def pause_until_failover(run: Run) -> Guest:
+    run.primary.pause()
+    run.until_logged(PROMOTING, *run.standbys)
+    require_detached(run)
+    run.writer(*run.standbys)
+    resume(run)
+    return run.writer(*run.standbys)
+
+
+def pause_with_policy(run: Run) -> Guest:
+    """The resumed node has quorum, cannot reach its successor, and fences it. It must not lower k."""
+    successor, = run.standbys
+    run.choose_policy()
+    run.primary.pause()
+    run.writer(successor)
+    successor.sh("ip link set eth0 arp off; ip neighbor flush all")
+    before = workload.acknowledged(run.primary)
+    resume(run)
+    require(not successor.pid(), "control: the resumed node has not fenced its successor")
+    # The standby may have confirmed one commit just before the pause.
+    require(len(workload.acknowledged(run.primary) - before) <= 1, "the resumed node commits alone")
+    run.power_on(successor)
+    return run.writer()
+
+
+class Shape(NamedTuple):
+    name: str
+    nodes: int
+    sbd: bool = False
+    slow: int = 0  # 0: as the option says
+
+
+TWO, THREE = Shape("two", 2), Shape("three", 3, sbd=True)
+SCENARIOS: dict[str, tuple[Shape, Callable[[Run], Guest]]] = {
+    "cut-both": (TWO, outage),
+    "cut-each": (TWO, standby_then_primary),
+    "cut-asynchronous": (TWO, asynchronous),
+    "cut-lowered": (TWO, lowered),
+    "cut-in-promotion": (TWO, cut_in_promotion),
+    "cut-primary": (THREE, failover),
+    "cut-all": (THREE, outage),
+    "storage-outage": (THREE, storage_outage),
+    "resume-before-promotion": (THREE, functools.partial(pause_until, FENCED)),
+    "resume-during-promotion": (THREE, functools.partial(pause_until, PROMOTING)),
+    "resume-after-promotion": (THREE, pause_until_failover),
+    "resume-with-policy": (TWO, pause_with_policy),
+    # With clocks at their true speed, vouch setup and vouch join meet a very slow machine.
+    "slow-setup": (Shape("slow", 2, slow=1), Run.writer),
+}
