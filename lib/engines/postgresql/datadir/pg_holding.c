@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/datadir/page_checksum.h"
 #include "engines/postgresql/datadir/unlogged.h"
 
 #define DIRECTORY (O_RDONLY | O_DIRECTORY | O_CLOEXEC)
@@ -16,6 +17,7 @@ struct walk {
 	int (*visit)(struct walk *, int database);
 	struct vouch_deadline deadline;
 	size_t count;
+	int hides; /* the init forks move into the holding directory */
 	int (*found)(void *data, const char *name);
 	void *data;
 };
@@ -188,6 +190,53 @@ static int database_link_back(struct walk *walk, int database)
 	return failure || fsync(database) == 0 ? failure : errno;
 }
 
+static int init_fork_hide(int database, int holding, const char *name)
+{
+	return renameat(database, name, holding, name) == 0 ? 0 : errno;
+}
+
+/* WAL replay or pg_rewind may have created the fork again, and another process
+ * may be doing the same work. */
+static int init_fork_return(int holding, int database, const char *name)
+{
+	const int result = faccessat(database, name, F_OK, AT_EACCESS) == 0
+				   ? unlinkat(holding, name, 0)
+				   : renameat(holding, name, database, name);
+
+	return result == 0 || errno == ENOENT ? 0 : errno;
+}
+
+static int init_forks_move(int from, int to,
+			   int (*move)(int from, int to, const char *name))
+{
+	struct dirent **names = NULL;
+	const int count = scandirat(from, ".", &names, is_init_fork, NULL);
+	int failure = count < 0 ? errno : 0;
+
+	for (int i = 0; i < count && !failure; i++)
+		failure = move(from, to, names[i]->d_name);
+	if (!failure && count > 0 && (fsync(to) != 0 || fsync(from) != 0))
+		failure = errno;
+	names_free(names, count);
+	return failure;
+}
+
+static int database_init_forks_move(struct walk *walk, int database)
+{
+	const int holding =
+		openat(database, VOUCH_PG_HOLDING, DIRECTORY | O_NOFOLLOW);
+	int failure;
+
+	if (holding < 0)
+		return errno == ENOENT ? 0 : errno;
+	failure =
+		walk->hides
+			? init_forks_move(database, holding, init_fork_hide)
+			: init_forks_move(holding, database, init_fork_return);
+	(void)close(holding);
+	return failure;
+}
+
 static int file_report(struct walk *walk, int database, int holding,
 		       const char *name)
 {
@@ -254,6 +303,20 @@ int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count)
 int vouch__pg_holding_link_back(const struct vouch_config *config)
 {
 	struct walk walk = { .visit = database_link_back };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_init_forks_hide(const struct vouch_config *config)
+{
+	struct walk walk = { .visit = database_init_forks_move, .hides = 1 };
+
+	return databases_visit(config, &walk);
+}
+
+int vouch__pg_init_forks_return(const struct vouch_config *config)
+{
+	struct walk walk = { .visit = database_init_forks_move };
 
 	return databases_visit(config, &walk);
 }
@@ -359,7 +422,7 @@ int vouch__pg_prewarm_prune(const struct vouch_config *config)
 
 /* --- GiST indexes --------------------------------------------------------- */
 
-enum { PAGE = 8192, LANES = 32, GIST_PAGE_ID = 0xFF81 };
+enum { PAGE = VOUCH_PG_DATA_PAGE_SIZE, GIST_PAGE_ID = 0xFF81 };
 
 /* The header of every page, and the special space of a GiST page. */
 union page {
@@ -373,37 +436,6 @@ union page {
 	uint32_t words[PAGE / sizeof(uint32_t)];
 };
 _Static_assert(sizeof(union page) == PAGE, "a page has no padding");
-
-/* The data checksum of PostgreSQL's page format: 32 interleaved FNV-1a sums,
- * each with the initial value that the format defines. */
-static uint16_t checksum_of(union page *page, uint32_t block)
-{
-	uint32_t lanes[LANES] = {
-		0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A,
-		0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C, 0xF8D4474F, 0xE39EB970,
-		0x42C6AE16, 0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A,
-		0x0B1C9CDB, 0xE58F764B, 0x187636BC, 0x5D7B3BB1, 0xE73DE7DE,
-		0x92BEC979, 0xCCA6C0B2, 0x304A0979, 0x85AA43D4, 0x783125BB,
-		0x6CA8EAA2, 0xE407EAC6, 0x4B5CFC3E, 0x9FBF8C76, 0x15CA20BE,
-		0xF2CA9FD3, 0x959BD756,
-	};
-	const size_t count = VOUCH_COUNT(page->words);
-	const uint16_t stored = page->checksum;
-	uint32_t sum = block;
-
-	page->checksum = 0;
-	/* Two rounds of zeros follow the page. */
-	for (size_t i = 0; i < count + 2 * LANES; i++) {
-		const uint32_t mixed =
-			lanes[i % LANES] ^ (i < count ? page->words[i] : 0);
-
-		lanes[i % LANES] = mixed * 16777619u ^ mixed >> 17;
-	}
-	page->checksum = stored;
-	for (size_t i = 0; i < LANES; i++)
-		sum ^= lanes[i];
-	return (uint16_t)(sum % 65535 + 1);
-}
 
 static int is_gist(const union page *page)
 {
@@ -419,11 +451,11 @@ static int page_renumber(union page *page, uint32_t block)
 	if (!is_gist(page) || (page->lsn_high == 0 && page->lsn_low == 1 &&
 			       page->split_high == 0 && page->split_low <= 1))
 		return 0;
-	has_checksum = page->checksum == checksum_of(page, block);
+	has_checksum = page->checksum == vouch__pg_page_checksum(page, block);
 	page->lsn_high = page->split_high = page->split_low = 0;
 	page->lsn_low = 1;
 	if (has_checksum)
-		page->checksum = checksum_of(page, block);
+		page->checksum = vouch__pg_page_checksum(page, block);
 	return 1;
 }
 
