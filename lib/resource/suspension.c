@@ -23,7 +23,7 @@ enum {
 	TICK_MS = 250,
 	GAP_MS = 2000,
 	PROBE_MS = 10000,
-	/* A fence agent may resume this node just before the peer is promoted. */
+	/* A fence agent may resume this node just before a promotion. */
 	CONFIRMATIONS = 4,
 	/* The process ends after so many ticks without a server, or with the
 	 * suspension on record. A monitor starts it with current parameters. */
@@ -150,7 +150,7 @@ static void tick(const struct agent *agent, struct watch *watch)
 	}
 }
 
-/* Returns the locked file, or -1 if it is unusable or another process has it. */
+/* Returns the locked file, or -1 if it is unusable or already locked. */
 static int lock_take(const struct vouch_config *config)
 {
 	const char *name = vouch__state_files[VOUCH_FILE_CLOCK_LOCK].name;

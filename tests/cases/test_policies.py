@@ -79,3 +79,21 @@ policy("rejoin-long-after-a-lost-site", "veto 830", {"nodes.1.probe.epoch": 1009
 policy("rejoin-long-after-asynchronous-commits", "permit", {
     "claim.epoch": 2, "nodes.1.probe.epoch": 3,
     "grants": [grant(1, k=0, members=("n2",)), grant(2, members=("n2",)), grant(3, holder="n2", inc="i2", members=("n1",))]})
+
+
+@case("resume-suspended-primary-lowers", "veto 855", lambda: step("lower"))
+def _(d):
+    """The node that it has fenced may be its successor."""
+    d["resume"] = {"suspended": "yes", "lowering": "no"}
+
+
+@case("resume-suspended-primary-lowers-beside-its-peer", "permit", lambda: step("lower"))
+def _(d):
+    d["resume"] = {"suspended": "yes", "lowering": "no"}
+    d["before"]["members"] = d["after"]["members"] = [1, 2]
+    d["nodes"][0]["online"] = "yes"
+
+
+@case("resume-suspended-primary-raises", "permit", lambda: step("raise"))
+def _(d):
+    d["resume"] = {"suspended": "yes", "lowering": "no"}

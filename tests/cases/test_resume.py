@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The cases of rules 850 and 855: a node that was reported as fenced resumes (P6-S1)."""
-from cases import case, fenced, grant, same_holder, sealed, set_k
-from test_policies import step
-from test_stopped import stopped
+from cases import LSN, case, fenced, grant, same_holder, sealed, set_k
 from witnesses import claimed, uninterrupted
 
 CONNECTED = {"supported": "yes"}
@@ -16,6 +14,15 @@ def resume(name, expect, base=fenced, n2=DISCONNECTED, n3=DISCONNECTED, **facts)
         d["resume"] = {"order": 4, "nodes": [{}, n2, n3], **facts}
 
     case("resume-" + name, expect, base)(change)
+
+
+def stopped():
+    d = fenced()
+    n3 = d["nodes"][2]
+    del n3["probe"]
+    n3["operations"]["last"] = "stop"
+    n3["stopped"] = {"condition": "present", "order": 8, "incarnation": "i3", "epoch": 1, "timeline": 1, "end_lsn": LSN}
+    return d
 
 
 def two_acknowledge():
@@ -82,21 +89,3 @@ def returns_alone():
 
 
 resume("suspended-during-the-lowering", "veto 855", returns_alone, suspended="yes", lowering="yes")
-
-
-@case("resume-suspended-primary-lowers", "veto 855", lambda: step("lower"))
-def _(d):
-    """The node that it has fenced may be its successor."""
-    d["resume"] = {"suspended": "yes", "lowering": "no"}
-
-
-@case("resume-suspended-primary-lowers-beside-its-peer", "permit", lambda: step("lower"))
-def _(d):
-    d["resume"] = {"suspended": "yes", "lowering": "no"}
-    d["before"]["members"] = d["after"]["members"] = [1, 2]
-    d["nodes"][0]["online"] = "yes"
-
-
-@case("resume-suspended-primary-raises", "permit", lambda: step("raise"))
-def _(d):
-    d["resume"] = {"suspended": "yes", "lowering": "no"}

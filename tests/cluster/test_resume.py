@@ -44,7 +44,7 @@ def successor(it, nodes):
 def cluster(count, when=""):
     """Only the reboot of fence_vmware_rest resumes a node by itself."""
     with lab("rs", "--nodes", str(count), "--frugal", "--stonith-action", "reboot" if when == "before" else "off",
-             stage=stops.stage_with_stops("resume") if when == "during" else None) as it:
+             stage=stops.stage_with_stops("resume-%d" % count) if when == "during" else None) as it:
         host = Hypervisor(it)
         if when == "during":
             it.run("fencing", "lies", "n1")

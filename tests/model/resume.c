@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The world of rule 850. Node 0 was reported as fenced, but may send WAL at any
- * moment. Node 1 collects evidence one fact at a time. After a permit, no commit
- * may be acknowledged beyond the positions that were read (P6-S1).
+ * moment. Node 1 collects evidence one fact at a time. After a permit, no
+ * commit may be acknowledged beyond the positions that were read (P6-S1).
  */
 #include "kernel/decide.h"
 #include "tests/model/driver.h"
