@@ -255,6 +255,7 @@ static void evidence_copy(struct vouch_evidence *to,
 	COPY(history);
 	COPY(branch);
 	COPY(site);
+	COPY(resume);
 	COPY(fencing.condition);
 	COPY(fencing.order);
 	COPY(fencing.snapshot);

@@ -53,6 +53,7 @@ static struct allowed unused_facts[] = {
 	{ "history.*", "*", NULL, 0 },
 	{ "branch.*", "*", NULL, 0 },
 	{ "site.*", "*", NULL, 0 },
+	{ "resume.*", "*", NULL, 0 },
 	/* Text for people; no rule reads it. */
 	{ "cluster", "zero", NULL, 0 },
 	/* Who asked is data, as long as somebody did. */
@@ -321,6 +322,13 @@ static struct allowed whole_objections[] = {
 /* Not right: the kernel takes these missing or contradictory facts for harmless.
  * Each row goes when its gap is closed. */
 static struct allowed open_gaps[] = {
+	/* The evidence of an earlier release has neither, and keeps its verdict. */
+	{ "resume.order", "zero", NULL, 0 },
+	{ "resume.suspended", "unknown", NULL, 0 },
+	/* The reports are in the order of the nodes: the next one moves up. */
+	{ "resume.nodes", "del", NULL, 0 },
+	/* An open grant has met rule 850 for the grant before it. */
+	{ "grants.outcome", "unknown", "resume-connected-after-a-void-grant", 0 },
 	/* The candidate's own mark is a second guard against amnesia. The first
 	 * is its incarnation, which its agent renews at a start that finds the
 	 * mark missing or unreached; "internal records missing" is no veto. */
