@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/site_handover.h"
 
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 /* A site that has taken the seal and promoted no node may lose that record. */
 int vouch__site_seal_is_open(const struct vouch_sites_facts *facts)

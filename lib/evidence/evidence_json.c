@@ -7,7 +7,7 @@
 
 #include <json-c/json.h>
 
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 /* Returns true if rule 763 applies to the claim. A document of such a claim
  * lacks site.witnesses.members only if an earlier release wrote it. */

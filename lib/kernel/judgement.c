@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "kernel/gate.h"
+#include "kernel/contracts/judgement.h"
 
 int vouch__rule_apply(struct vouch_verdict *verdict, enum vouch_rule_id rule,
 		      struct vouch_judgement judgement)

@@ -3,7 +3,7 @@
  * filled at random through the table of fields. */
 #include "tests/unit/evidence_fixture.h"
 
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 static char *encode(const struct vouch_evidence *evidence, size_t *length)
 {

@@ -2,8 +2,8 @@
 /* Single conditions of the rules that no golden case decides. */
 #include "tests/unit/evidence_fixture.h"
 
-#include "kernel/gate.h"
-#include "kernel/site_order.h"
+#include "kernel/contracts/judgement.h"
+#include "kernel/proof/proof_site_order.h"
 
 static struct vouch_verdict verdict;
 

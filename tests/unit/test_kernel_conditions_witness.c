@@ -2,7 +2,7 @@
 /* Single conditions of rules 700 to 715 that no golden case decides. */
 #include "tests/unit/evidence_fixture.h"
 
-#include "kernel/gate.h"
+#include "kernel/contracts/judgement.h"
 
 static struct vouch_verdict verdict;
 

@@ -6,8 +6,8 @@
  */
 #include "tests/unit/evidence_fixture.h"
 
-#include "kernel/gate.h"
-#include "kernel/site_order.h"
+#include "kernel/contracts/judgement.h"
+#include "kernel/proof/proof_site_order.h"
 
 enum {
 	PLACES_MAX = 2000,

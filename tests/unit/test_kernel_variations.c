@@ -21,8 +21,8 @@
 
 #include "evidence/evidence_json.h"
 #include "kernel/decide.h"
-#include "kernel/gate.h"
-#include "kernel/site_order.h"
+#include "kernel/contracts/judgement.h"
+#include "kernel/proof/proof_site_order.h"
 #include "tests/unit/case_files.h"
 
 enum {

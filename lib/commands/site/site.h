@@ -11,7 +11,7 @@
 #include "authority/site_handover.h"
 #include "commands/steps.h"
 #include "diagnosis/sites/site_view.h"
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 #include "storage/state_files.h"
 
 /* Returns true for move, seal, take, lost, remove and forget. */

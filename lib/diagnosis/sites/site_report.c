@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "authority/site_handover.h"
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 #include "summary/phrases.h"
 
 #define FROM "sites"

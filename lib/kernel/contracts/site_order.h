@@ -3,7 +3,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_SITE_ORDER_H
 #define VOUCH_KERNEL_CONTRACTS_SITE_ORDER_H
 
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 /*@
   requires \valid_read(a) && \valid_read(b);

@@ -4,7 +4,7 @@
 #define VOUCH_KERNEL_PROOF_PROOF_RECEIPT_H
 
 #include "kernel/facts/receipt.h"
-#include "kernel/gate.h"
+#include "kernel/contracts/judgement.h"
 
 /*@
   // The promotion of a later epoch took place.

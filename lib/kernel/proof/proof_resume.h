@@ -3,7 +3,7 @@
 #ifndef VOUCH_KERNEL_PROOF_PROOF_RESUME_H
 #define VOUCH_KERNEL_PROOF_PROOF_RESUME_H
 
-#include "kernel/gate.h"
+#include "kernel/contracts/judgement.h"
 
 /* clang-format off */
 /*@

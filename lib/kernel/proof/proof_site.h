@@ -3,8 +3,8 @@
 #ifndef VOUCH_KERNEL_PROOF_PROOF_SITE_H
 #define VOUCH_KERNEL_PROOF_PROOF_SITE_H
 
-#include "kernel/gate.h"
-#include "kernel/site_order.h"
+#include "kernel/contracts/judgement.h"
+#include "kernel/proof/proof_site_order.h"
 
 /*@
   // Exclusion and coverage between the sites. vouch__site_step() and rules 785

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A site's state as its grants and the nodes' notices give it. These functions
  * are pure, and the explorer runs them too. */
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 #include "records/sites/site_state.h"
 
 #define BRANCH_FORM "-%" PRIx64 "-%" PRIx64 "-%" PRIx64 "-%" PRIx64

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 #define RUNS(node, command) SHOW("on %s: vouch %s", NAME(node), command)
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "authority/site_handover.h"
-#include "kernel/site_order.h"
+#include "kernel/proof/proof_site_order.h"
 
 enum { RECENT_MS = 90000, GRANTS_KEPT = 4 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Which of two sites comes later, and what a node has to do about it. */
-#ifndef VOUCH_KERNEL_SITE_ORDER_H
-#define VOUCH_KERNEL_SITE_ORDER_H
+#ifndef VOUCH_KERNEL_PROOF_PROOF_SITE_ORDER_H
+#define VOUCH_KERNEL_PROOF_PROOF_SITE_ORDER_H
 
 #include "kernel/facts/site.h"
 

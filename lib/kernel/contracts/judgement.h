@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What the rules from 690 on are written with. */
-#ifndef VOUCH_KERNEL_GATE_H
-#define VOUCH_KERNEL_GATE_H
+#ifndef VOUCH_KERNEL_CONTRACTS_JUDGEMENT_H
+#define VOUCH_KERNEL_CONTRACTS_JUDGEMENT_H
 
 #include "kernel/rules.h"
 
