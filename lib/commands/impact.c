@@ -94,6 +94,21 @@ static void entry_add(struct impact *impact, struct impact_entry entry,
 	entries[impact->count++] = entry;
 }
 
+static int has_sentence(const struct impact *impact,
+			const struct impact_entry *entry, const char *name)
+{
+	for (size_t i = 0; i < impact->count; i++) {
+		const struct impact_entry *other = &impact->entries[i];
+
+		if (other->effect == entry->effect &&
+		    other->kind == entry->kind && other->text &&
+		    !strcmp(other->text, entry->text) &&
+		    !strcmp(other->name ? other->name : "", name ? name : ""))
+			return 1;
+	}
+	return 0;
+}
+
 __attribute__((format(printf, 4, 0))) static void
 sentence_add(struct impact *impact, struct impact_entry entry, const char *name,
 	     const char *format, va_list values)
@@ -102,7 +117,10 @@ sentence_add(struct impact *impact, struct impact_entry entry, const char *name,
 		impact->is_out_of_memory = 1;
 		return;
 	}
-	entry_add(impact, entry, name);
+	if (has_sentence(impact, &entry, name))
+		free(entry.text);
+	else
+		entry_add(impact, entry, name);
 }
 
 void impact_changes(struct impact *impact, enum vouch_item_kind kind,
@@ -156,6 +174,15 @@ static int is_repeated(const struct impact *impact, size_t at)
 		    !strcmp(impact->entries[i].text, impact->entries[at].text))
 			return 1;
 	return 0;
+}
+
+size_t impact_loss_count(const struct impact *impact)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < impact->count; i++)
+		count += impact->entries[i].effect == IMPACT_DESTROYS;
+	return count;
 }
 
 static void effect_show(const struct impact *impact, enum impact_effect effect,

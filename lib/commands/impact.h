@@ -56,6 +56,9 @@ void impact_expects(struct impact *impact, enum vouch_item_kind kind,
 void impact_warns(struct impact *impact, const char *format, ...)
 	VOUCH_PRINTF(2);
 
+/* Returns the number of entries that destroy data. No entry is added twice. */
+size_t impact_loss_count(const struct impact *impact);
+
 void impact_show(const struct impact *impact, FILE *out);
 /* Returns the array for the field "impact" of a command's JSON. Each element
  * has "effect" (changes, destroys, warning), "kind", "name" and "text". */

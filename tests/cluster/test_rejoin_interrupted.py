@@ -77,6 +77,19 @@ def primary_lost(report):
             loss_accepted(two, report, old, "100000")
 
 
+def file_added(report):
+    with pair("ia") as two:
+        it = two.it
+        old, new = failed_over(two, can_rewind=False)
+        throttle(it, new)
+        it.run("power", "on", old)
+        two.until("the policy takes a base backup", lambda: it.sql(new, "select 1 from pg_stat_progress_basebackup where backup_streamed > 0"))
+        shell(it, old, "echo mine >%s/new.key" % PGDATA)
+        it.on(new, "nft", "delete table inet slow")
+        two.whole()
+        report.check("a file that was added during the base backup is kept", shell(it, old, "cat %s/new.key" % PGDATA) == "mine")
+
+
 def rewind_cut(two, report, old, new):
     it = two.it
     throttle(it, new)
@@ -143,4 +156,4 @@ def no_room(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"primary-lost": primary_lost, "swap-cut": swap_cut, "no-room": no_room}))
+    sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "swap-cut": swap_cut, "no-room": no_room}))

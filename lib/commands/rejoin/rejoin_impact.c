@@ -308,6 +308,25 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 	return slots_name(it);
 }
 
+/* A base backup can take hours, in which an administrator may add files. */
+enum vouch_error_code rejoin_layout_renew(struct rejoin_run *it)
+{
+	const size_t confirmed = impact_loss_count(&it->impact);
+
+	vouch__inventory_free(&it->impact.before);
+	vouch__inventory_free(&it->layout);
+	VOUCH_TRY(vouch__inventory_take_files(it->config, &it->impact.before,
+					      &it->error));
+	layout_choose(it);
+	if (impact_loss_count(&it->impact) == confirmed)
+		return VOUCH_OK;
+	return vouch__error_set(
+		&it->error, VOUCH_E_STATE,
+		"%s has a new file that vouch cannot keep. To list it, run on "
+		"%s: vouch rejoin --dry-run",
+		it->config->pgdata, it->config->node);
+}
+
 enum vouch_error_code rejoin_impact_verify(void *state)
 {
 	struct rejoin_run *it = state;

@@ -81,6 +81,9 @@ rejoin_give_back(struct vouch_context *context, struct vouch_deadline deadline,
 /* Chooses the layout, and names what the rejoin changes or destroys. */
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_impact_name(struct rejoin_run *it);
+/* Chooses the layout again. Fails if that would destroy more than the plan. */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_layout_renew(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_impact_verify(void *state);
 
 /* --- rejoin_method.c ------------------------------------------------------ */

@@ -124,6 +124,8 @@ static enum vouch_error_code retire(void *state)
 	struct rejoin_run *it = state;
 
 	VOUCH_TRY(vouch__pg_vacancy_check(it->config, &it->error));
+	if (it->facts.cut_off == VOUCH_NO && has_room(it))
+		VOUCH_TRY(rejoin_layout_renew(it));
 	if (it->facts.cut_off == VOUCH_NO)
 		VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
 	VOUCH_TRY(past_settle(it));
@@ -207,7 +209,12 @@ static enum vouch_error_code begin(void *state)
 	/* A record of a complete draft must not outlast that draft. */
 	if (it->facts.cut_off != VOUCH_NO)
 		VOUCH_TRY(progress_record(it, 0));
-	return draft_work(it, vouch__pg_draft_remove, &it->error);
+	VOUCH_TRY(draft_work(it, vouch__pg_draft_remove, &it->error));
+	if (it->facts.cut_off != VOUCH_NO || !has_room(it))
+		return VOUCH_OK;
+	/* Files that cannot be saved must not be found only after the copy. */
+	VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
+	return layout_finish(it->config, &it->error);
 }
 
 static enum vouch_error_code finish(void *state)
