@@ -49,7 +49,8 @@ enum vouch_error_code agent_backup_complete(const struct agent *agent,
 }
 
 /* A killed rejoin leaves its draft, which takes space, and would become a part
- * of this node's backups. A rejoin that still runs holds the lock. */
+ * of this node's backups. A rejoin that still runs holds the lock. Without
+ * pg_control, the draft is this node's only copy. */
 static enum vouch_error_code draft_remove(const struct agent *agent,
 					  struct vouch_error *error)
 {
@@ -57,7 +58,8 @@ static enum vouch_error_code draft_remove(const struct agent *agent,
 	struct vouch_error why = { 0 };
 	int lock = -1;
 
-	if (!vouch__pg_draft_exists(config))
+	if (!vouch__pg_draft_exists(config) ||
+	    !vouch__pg_file_exists(config, "global/pg_control"))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__lock_take(config, "start", &lock, error));
 	if (vouch__rejoin_was_cut_off(config) == VOUCH_NO &&
@@ -111,7 +113,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					 agent->deadline, why, error));
 	(void)agent_site_hear(agent, context);
 	/* A promotion may have counted this server as stopped (P6-S1). */
-	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_AT_START,
 					  agent->deadline);
 	if (!agent_is_succeeded(agent) && !agent->comes_back)
 		vouch__primary_choose(context, &directory, agent->deadline,

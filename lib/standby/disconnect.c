@@ -62,6 +62,11 @@ static int is_due(const struct vouch_cluster_node *holder,
 	if (when == VOUCH_DISCONNECT_IF_FENCED)
 		return holder->online == VOUCH_NO &&
 		       holder->unclean == VOUCH_NO;
+	if (when == VOUCH_DISCONNECT_AT_START &&
+	    holder->online == VOUCH_UNKNOWN &&
+	    holder->runs_pacemaker == VOUCH_NO &&
+	    vouch__operations_show_primary(&holder->operations))
+		return 0;
 	return holder->online != VOUCH_YES ||
 	       holder->operations.last == VOUCH_OP_BLANK;
 }

@@ -12,6 +12,8 @@
 enum vouch_disconnect_when {
 	VOUCH_DISCONNECT_IF_FENCED,
 	VOUCH_DISCONNECT_IF_LOST,
+	/* As before, but a primary that runs without Pacemaker is not lost. */
+	VOUCH_DISCONNECT_AT_START,
 };
 
 /* Disconnects this standby if the cluster has lost the holder of the last
