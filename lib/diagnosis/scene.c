@@ -203,6 +203,22 @@ static uint8_t catch_up_suppose(const struct vouch_scene *scene,
 	return VOUCH_NO_NODE;
 }
 
+/* Pacemaker sends no notification to a node in maintenance, so its standby does
+ * not disconnect from a lost primary (rule 850). */
+static void disconnection_suppose(const struct vouch_scene *scene, uint8_t lost,
+				  struct vouch_evidence *changed)
+{
+	for (uint8_t i = 0; i < changed->node_count; i++) {
+		if (vouch__scene_is_standby(scene, i) &&
+		    vouch__scene_obstacle(scene, i)->kind ==
+			    VOUCH_OBSTACLE_NODE_MAINTENANCE)
+			changed->resume.order = 1;
+		else
+			changed->resume.nodes[i].epoch =
+				scene->evidence->nodes[lost].probe.epoch;
+	}
+}
+
 static void successor_find(struct vouch_scene *scene, uint8_t lost,
 			   uint8_t node, struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
@@ -221,6 +237,7 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	vouch__changes_apply(scene->evidence, changes,
 			     node == scene->evidence->request.candidate ? 2 : 3,
 			     changed);
+	disconnection_suppose(scene, lost, changed);
 	vouch__decide(changed, verdict);
 	source = catch_up_suppose(scene, changed, verdict);
 	successor->ready = verdict->permitted == 1 ? VOUCH_YES : VOUCH_NO;
