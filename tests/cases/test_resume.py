@@ -89,3 +89,10 @@ def returns_alone():
 
 
 resume("suspended-during-the-lowering", "veto 855", returns_alone, suspended="yes", lowering="yes")
+
+
+@case("resume-suspended-beside-a-silent-journal", "veto 855", same_holder)
+def _(d):
+    uninterrupted(claimed(d), 1)
+    d["witnesses"]["nodes"][2].pop("journal", None)
+    d["resume"] = {"suspended": "yes", "lowering": "yes"}

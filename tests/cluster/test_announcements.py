@@ -13,8 +13,8 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from standbys import disk  # noqa: E402
-from test_kill_at_each_step import STEPS  # noqa: E402
-from test_witnesses import NODES, commit, is_stopped, power, returns, roles, standby  # noqa: E402
+from stops import STEPS  # noqa: E402
+from witnessing import NODES, commit, is_stopped, power, returns, roles, standby  # noqa: E402
 
 RECORDS = ("var-lib-pacemaker/cib", "var-lib-vouch")
 

@@ -18,7 +18,7 @@ import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from policies import NODES, Pair, other  # noqa: E402
 from stops import STEPS  # noqa: E402
-from test_witnesses import roles  # noqa: E402
+from witnessing import roles  # noqa: E402
 from vouchlab import machine, verify  # noqa: E402
 from vouchlab.lab import Lab  # noqa: E402
 from vouchlab.system import wait_for  # noqa: E402

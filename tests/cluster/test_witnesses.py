@@ -14,37 +14,10 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import signing  # noqa: E402
 from labtest import PG_BIN, Failed, lab, main  # noqa: E402
 from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
+from witnessing import NODES, commit, is_stopped, power, returns, roles, rows, standby  # noqa: E402
 import vouchlab.lab  # noqa: E402
 
-NODES = ("n1", "n2", "n3")
 STATE = "/var/lib/vouch/pgsql"
-
-
-def power(it, verb, *nodes):
-    """All at once, so that none fences another."""
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lambda node: it.run("power", verb, node), nodes))
-
-
-def commit(it, node, table, count):
-    """Each row is a transaction of its own, acknowledged under the contract."""
-    it.sql(node, "create table %s (i int)" % table)
-    done = it.on(node, "sh", "-c", "seq %d | sed 's/.*/insert into %s values (&);/' | runuser -u postgres -- %spsql -XAtd postgres" % (
-        count, table, PG_BIN), timeout=200)
-    if done.stdout.count("INSERT 0 1") != count:
-        raise Failed("%s acknowledged too few commits: %s" % (node, done.stderr))
-
-
-def rows(it, node, table):
-    return int(it.sql(node, "select count(*) from %s" % table) if it.sql(node, "select to_regclass('%s')" % table) else 0)
-
-
-def standby(it, at, node, on):
-    it.on(at, "crm_attribute", "--type", "nodes", "--node", node, "--name", "standby", *(("--update", "on") if on else ("--delete",)))
-
-
-def is_stopped(it, node):
-    return it.on(node, "pidof", "postgres", check=False).returncode == 1
 
 
 def ban(it, at, node):
@@ -53,16 +26,6 @@ def ban(it, at, node):
 
 def unban(it, at):
     it.on(at, "crm_resource", "--clear", "--resource", "pgsql-clone")
-
-
-def roles(it):
-    """The primary and the other nodes, when all stream and have finished their notifications."""
-    count = len(vouchlab.lab.Lab(it.name).nodes)
-    it.wait_for("all stream", lambda: it.all_stream(count - 1))
-    primary = it.promoted()
-    it.wait_for("all are admitted", lambda: it.sql(primary, "select count(distinct node) from vouch.admission") == str(count))
-    it.run("wait", "idle", "--timeout", "60")
-    return (primary, *(n for n in NODES[:count] if n != primary))
 
 
 def vetoed(report, it, name, old, before, table, missing):
@@ -83,13 +46,6 @@ def vetoed(report, it, name, old, before, table, missing):
     report.check("%s: status names %s and the way out" % (name, missing),
                  missing + " may have" in said and "vouch accept-loss" in said, said)
     print("".join("# %s\n" % line for line in said.splitlines()), end="", flush=True)
-
-
-def returns(report, it, name, new, table, count):
-    power(it, "on", new)
-    it.wait_for("there is a primary", it.promoted)
-    report.check("%s: when %s is back, the primary has all %d commits" % (name, new, count),
-                 rows(it, it.promoted(), table) == count)
 
 
 def cold_start(report, it, name, reason):

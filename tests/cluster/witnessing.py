@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The steps that the tests of witnesses, receipts and announcements share."""
+import concurrent.futures
+
+from labtest import PG_BIN, Failed
+import vouchlab.lab
+
+NODES = ("n1", "n2", "n3")
+
+
+def power(it, verb, *nodes):
+    """All at once, so that none fences another."""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(lambda node: it.run("power", verb, node), nodes))
+
+
+def commit(it, node, table, count):
+    """Each row is a transaction of its own, acknowledged under the contract."""
+    it.sql(node, "create table %s (i int)" % table)
+    done = it.on(node, "sh", "-c", "seq %d | sed 's/.*/insert into %s values (&);/' | runuser -u postgres -- %spsql -XAtd postgres" % (
+        count, table, PG_BIN), timeout=200)
+    if done.stdout.count("INSERT 0 1") != count:
+        raise Failed("%s acknowledged too few commits: %s" % (node, done.stderr))
+
+
+def rows(it, node, table):
+    return int(it.sql(node, "select count(*) from %s" % table) if it.sql(node, "select to_regclass('%s')" % table) else 0)
+
+
+def standby(it, at, node, on):
+    it.on(at, "crm_attribute", "--type", "nodes", "--node", node, "--name", "standby", *(("--update", "on") if on else ("--delete",)))
+
+
+def is_stopped(it, node):
+    return it.on(node, "pidof", "postgres", check=False).returncode == 1
+
+
+def roles(it):
+    """The primary and the other nodes, when all stream and have finished their notifications."""
+    count = len(vouchlab.lab.Lab(it.name).nodes)
+    it.wait_for("all stream", lambda: it.all_stream(count - 1))
+    primary = it.promoted()
+    it.wait_for("all are admitted", lambda: it.sql(primary, "select count(distinct node) from vouch.admission") == str(count))
+    it.run("wait", "idle", "--timeout", "60")
+    return (primary, *(n for n in NODES[:count] if n != primary))
+
+
+def returns(report, it, name, new, table, count):
+    power(it, "on", new)
+    it.wait_for("there is a primary", it.promoted)
+    report.check("%s: when %s is back, the primary has all %d commits" % (name, new, count),
+                 rows(it, it.promoted(), table) == count)
