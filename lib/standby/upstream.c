@@ -226,6 +226,21 @@ enum vouch_answer vouch__log_is_common(struct vouch_context *context,
 	return VOUCH_NO;
 }
 
+/* A former primary that has resumed must not hide its successor. */
+static void former_primaries_omit(struct vouch_context *context,
+				  struct vouch_probe *probes)
+{
+	const struct vouch_config *config = context->config;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		if (probes[i].in_recovery == VOUCH_NO &&
+		    vouch__former_primary_check(context, &config->members[i],
+						&probes[i],
+						VOUCH_IGNORED) != VOUCH_OK)
+			memset(&probes[i], 0, sizeof(probes[i]));
+	}
+}
+
 /* Returns the index of the only other member that responds as a primary.
  * Without such a member it returns the number of members. */
 static uint32_t primary_find(struct vouch_context *context,
@@ -236,6 +251,8 @@ static uint32_t primary_find(struct vouch_context *context,
 	uint32_t i;
 
 	vouch__peers_probe(context, deadline, probes);
+	if (vouch__primaries_find(probes, count, count, &i) > 1)
+		former_primaries_omit(context, probes);
 	return vouch__primaries_find(probes, count, count, &i) == 1 ? i : count;
 }
 
