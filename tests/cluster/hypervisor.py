@@ -11,7 +11,7 @@ import threading
 from typing import Any
 
 import labtest
-from vouchlab import machine, network, nodes, system
+from vouchlab import lab, machine, network, nodes, system
 
 DEVICE = """<primitive id="fence-{node}" class="stonith" type="fence_vmware_rest">
 <instance_attributes id="fence-{node}-attributes">{pairs}</instance_attributes></primitive>"""
@@ -20,9 +20,9 @@ DEVICE = """<primitive id="fence-{node}" class="stonith" type="fence_vmware_rest
 class Hypervisor:
     """A suspended node runs no process and receives no packet. Its clocks keep running."""
 
-    def __init__(self, it: Any) -> None:
-        self.it = it
-        self.lab = labtest.vouchlab.lab.Lab(it.name)
+    def __init__(self, it: labtest.Lab) -> None:
+        self.it: Any = it
+        self.lab = lab.Lab(it.name)
         self.suspended: dict[str, set[int]] = {}
         self.calls: list[tuple[str, str]] = []
 
