@@ -10,6 +10,7 @@
 #include "kernel/decide.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
+#include "records/peers/peer_positions.h"
 #include "standby/disconnect.h"
 #include "standby/standby.h"
 #include "standby/upstream.h"

@@ -159,6 +159,7 @@ SCENARIOS: dict[str, tuple[Shape, Callable[[Run], Guest]]] = {
     "cut-primary": (THREE, failover),
     "cut-all": (THREE, outage),
     "storage-outage": (THREE, storage_outage),
+    "storage-outage-of-two": (TWO, storage_outage),
     "resume-before-promotion": (THREE, functools.partial(pause_until, FENCED)),
     "resume-during-promotion": (THREE, functools.partial(pause_until, PROMOTING)),
     "resume-after-promotion": (THREE, pause_until_failover),
