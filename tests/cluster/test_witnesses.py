@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S1, rule 700: a node that was reinstalled, that only voted, or whose CIB lost a grant is no witness. An earlier primary
 is not promoted beside such nodes, and the last primary returns with every commit. A cold start with enough witnesses needs nobody."""
-import concurrent.futures
 import os
 import shutil
 import subprocess
@@ -12,10 +11,9 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import signing  # noqa: E402
-from labtest import PG_BIN, Failed, lab, main  # noqa: E402
+from labtest import Failed, lab, main  # noqa: E402
 from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
 from witnessing import NODES, commit, is_stopped, power, returns, roles, rows, standby  # noqa: E402
-import vouchlab.lab  # noqa: E402
 
 STATE = "/var/lib/vouch/pgsql"
 
