@@ -48,21 +48,40 @@ static enum vouch_error_code context_open_and_observe(struct agent *agent,
 	return code;
 }
 
-static enum vouch_decision decision_get(const struct agent *agent,
+/* A standby that has not been restarted since the contract was raised would
+ * lower k again without an announcement (P6-S1). Two members need none. */
+static enum vouch_error_code contract_renew(struct agent *agent,
+					    struct vouch_context *context,
+					    struct vouch_error *error)
+{
+	if (agent->guards || agent->config.member_count <= 2 ||
+	    !vouch__contract_is_weaker(context, agent->deadline))
+		return VOUCH_OK;
+	vouch__collect_ahead_end(context);
+	vouch__context_look_end(context);
+	VOUCH_TRY(agent_lock_try(agent, "start", error));
+	agent_log("the contract was raised, so this standby will be restarted "
+		  "before its promotion");
+	return agent_start_again(context, agent, error);
+}
+
+static enum vouch_decision decision_get(struct agent *agent,
 					struct vouch_context *context,
 					struct vouch_attempt_result *result,
 					struct vouch_error *error)
 {
 	struct vouch_database database =
 		vouch__database_of_agent(context, agent->deadline);
-	char *document;
+	char *document = NULL;
 	enum vouch_error_code code;
 	enum vouch_decision decision;
 
 	vouch__collect_ahead(context, agent->deadline);
 	if (agent->config.member_count == 2)
 		vouch__candidate_disconnect(context, agent->deadline);
-	code = vouch_promote(&database, NULL, &document, error);
+	code = contract_renew(agent, context, error);
+	if (code == VOUCH_OK)
+		code = vouch_promote(&database, NULL, &document, error);
 	vouch__collect_ahead_end(context);
 	decision = vouch__result_read(document, result);
 	vouch_text_free(document);

@@ -184,6 +184,24 @@ enum vouch_answer vouch__contract_lags(struct vouch_context *context,
 	return vouch__terms_equal(&wanted, &own) ? VOUCH_NO : VOUCH_YES;
 }
 
+int vouch__contract_is_weaker(struct vouch_context *context,
+			      struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *newest;
+	struct vouch_contract_change change;
+
+	/* The kernel vetoes a promotion whose grants cannot be read. */
+	if (vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		return 0;
+	newest = vouch__granted_last(granted->grants, granted->count,
+				     VOUCH_GRANTED_HAPPENED);
+	return newest && context->config->k < newest->k &&
+	       change_find(context->config, newest, newest->epoch, &change) !=
+		       VOUCH_OK;
+}
+
 /* --- a change ------------------------------------------------------------- */
 
 static enum vouch_error_code here_check(const struct vouch_change_facts *facts,

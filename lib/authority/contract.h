@@ -36,6 +36,10 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__contract_settle(
 enum vouch_answer vouch__contract_lags(struct vouch_context *context,
 				       char holder[VOUCH_NAME_SIZE]);
 
+/* Returns true if this server has a lower k than a start would now select. */
+int vouch__contract_is_weaker(struct vouch_context *context,
+			      struct vouch_deadline deadline);
+
 /* --- a change ------------------------------------------------------------- */
 
 /*

@@ -251,9 +251,9 @@ static enum vouch_error_code running_look(struct agent *agent,
 }
 
 /* Stops the server, and starts it as a standby. */
-static enum vouch_error_code agent_start_again(struct vouch_context *context,
-					       struct agent *agent,
-					       struct vouch_error *error)
+enum vouch_error_code agent_start_again(struct vouch_context *context,
+					struct agent *agent,
+					struct vouch_error *error)
 {
 	struct vouch_clean_end end;
 	enum ocf_exitcode held;

@@ -236,6 +236,10 @@ void agent_mark_keep(struct agent *agent,
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_start_or_wait(struct vouch_context *context, struct agent *agent,
 		    int has_crashed, struct vouch_error *error);
+/* Restarts this standby within the current action. */
+VOUCH_MUST_CHECK enum vouch_error_code
+agent_start_again(struct vouch_context *context, struct agent *agent,
+		  struct vouch_error *error);
 /* Restarts this standby if the newest grant has another contract, or if its
  * agent did not start it. */
 void agent_standby_renew(struct vouch_context *context, struct agent *agent);

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S1, three nodes: no commit depends on a record that a member may have missed, or that a majority may lose.
 
-usage: test_announcements.py [unwritten] [unresponsive]"""
+usage: test_announcements.py [unwritten] [unannounced] [unresponsive]"""
 import os
 import shutil
 import subprocess
@@ -53,6 +53,22 @@ def unwritten(report):
             returns(report, it, "unwritten", primary, "alone", 20)
 
 
+def unannounced(report):
+    """The primary is lost after it has raised the contract, and before the standbys have restarted with that contract."""
+    with lab("anu", "--frugal", stage=stops.stage_with_stops("announcements")) as it:
+        primary, *others = roles(it)
+        it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", "--reason=test", timeout=200)
+        roles(it)
+        stops.arm(it, primary, STEPS["success"])
+        it.on(primary, "sh", "-c", "setsid -f vouch --yes contract set --k=1 --reason=test >/tmp/raise 2>&1")
+        it.wait_for("the contract is raised", lambda: stops.stopped(it, [primary]))
+        commit(it, primary, "raised", 20)
+        power(it, "off", primary)
+        it.wait_for("a standby is promoted", lambda: it.promoted() in others)
+        names = it.sql(it.promoted(), "show synchronous_standby_names")
+        report.check("unannounced: the successor keeps the raised contract", names.startswith("ANY 1"), names)
+
+
 def unresponsive(report):
     """The CIB manager of a standby is stopped. Corosync and Pacemaker still report that node as online."""
     with lab("anr", "--frugal") as it:
@@ -84,4 +100,4 @@ def crashed_cib_manager(report, it, node):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"unwritten": unwritten, "unresponsive": unresponsive}))
+    sys.exit(main({"unwritten": unwritten, "unannounced": unannounced, "unresponsive": unresponsive}))
