@@ -453,13 +453,14 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 				   "vouch re-clones the node from a base "
 				   "backup%s.",
 				   why ? why : "");
-	if (it->lack[0] == '\0' &&
-	    it->facts.directory_condition != VOUCH_ABSENT)
-		vouch__summary_say(summary, "",
-				   "The old data directory stays until the new "
-				   "one is complete.");
 	if (it->options->keep)
 		keep_say(it->options->keep, summary);
+	else if (it->lack[0] == '\0' &&
+		 it->facts.directory_condition != VOUCH_ABSENT)
+		vouch__summary_say(summary, "",
+				   "The old data directory stays until the new "
+				   "one is complete. To keep it afterwards, "
+				   "add --keep=DIRECTORY.");
 	else
 		vouch__summary_say(summary, "",
 				   "To keep the old data directory, add "
