@@ -123,7 +123,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string"/>
 </parameter>
 <parameter name="probe_timeout" required="0" reloadable="1">
-<longdesc lang="en">The maximum time to wait for the response of one member while vouch collects the evidence for a promotion.</longdesc>
+<longdesc lang="en">The maximum time to wait for the response of one member while vouch collects the evidence for a promotion. A higher value also gives a standby more time to query the primary that it is about to follow.</longdesc>
 <shortdesc lang="en">Timeout for querying a member</shortdesc>
 <content type="string" default="3s"/>
 </parameter>

@@ -23,6 +23,18 @@
 enum { PROBE_MS = 2000, PATIENCE_MS = 5000, PAUSE_MS = 100 };
 enum { RELAY_PATIENCE_MS = 2000 };
 
+/* Each query has its own limit, so a slow server that keeps responding is
+ * followed. A probe_timeout above its default raises the limit in proportion.
+ */
+static struct vouch_deadline query_deadline(const struct vouch_config *config,
+					    struct vouch_deadline deadline)
+{
+	const int scaled_ms = config->probe_timeout_ms / 3 * 2;
+
+	return vouch__deadline_within(
+		deadline, scaled_ms > PROBE_MS ? scaled_ms : PROBE_MS);
+}
+
 #define REJOIN ". Stop the server, then run on this node: vouch rejoin"
 static enum vouch_error_code not_comparable(const struct vouch_member *member,
 					    const char *what,
@@ -327,12 +339,11 @@ static enum vouch_answer running_compare(struct vouch_context *context,
 					 struct vouch_error *why)
 {
 	struct vouch_directory own = { 0 };
-	struct vouch_deadline brief =
-		vouch__deadline_within(deadline, PROBE_MS);
 	struct vouch_error detail = { 0 };
 
 	memset(primary, 0, sizeof(*primary));
-	if (!primary_ask(context, member, in_recovery, brief, primary,
+	if (!primary_ask(context, member, in_recovery,
+			 query_deadline(context->config, deadline), primary,
 			 &detail)) {
 		(void)not_there(member, detail.text, why);
 		return VOUCH_UNKNOWN;
@@ -343,8 +354,10 @@ static enum vouch_answer running_compare(struct vouch_context *context,
 		return VOUCH_NO;
 	if (vouch__pg_follow(context->config, NULL, deadline, context->progress,
 			     &detail) != VOUCH_OK ||
-	    !own_read(context, brief, &own, &detail) ||
-	    !primary_ask(context, member, in_recovery, brief, primary,
+	    !own_read(context, query_deadline(context->config, deadline), &own,
+		      &detail) ||
+	    !primary_ask(context, member, in_recovery,
+			 query_deadline(context->config, deadline), primary,
 			 &detail)) {
 		(void)not_there(member, detail.text, why);
 		return VOUCH_UNKNOWN;
@@ -429,8 +442,7 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 	if (vouch__cascade_follow(context, member, deadline))
 		return VOUCH_OK;
 	/* The WAL was compared when the standby began to follow this member. */
-	if (vouch__pg_heard(config, member,
-			    vouch__deadline_within(deadline, PROBE_MS),
+	if (vouch__pg_heard(config, member, query_deadline(config, deadline),
 			    &why) == VOUCH_YES)
 		return VOUCH_OK;
 	common = compare(context, member, deadline, &why);
@@ -483,8 +495,7 @@ enum vouch_error_code vouch__primary_keep(struct vouch_context *context,
 	       vouch__pg_follows(config, member->name) != VOUCH_YES)
 		member++;
 	if (member == last ||
-	    vouch__pg_heard(config, member,
-			    vouch__deadline_within(deadline, PROBE_MS),
+	    vouch__pg_heard(config, member, query_deadline(config, deadline),
 			    VOUCH_IGNORED) != VOUCH_NO)
 		return VOUCH_OK;
 	return vouch__primary_follow(context, member->name, deadline, error);
