@@ -172,9 +172,11 @@ enum vouch_error_code vouch__announcement_check(struct vouch_context *context,
 	return context->cluster ? online_check(it) : VOUCH_OK;
 }
 
+/* A pending probe has no operation yet. */
 static int has_result(const struct vouch_operations *operations)
 {
 	return operations->condition == VOUCH_PRESENT &&
+	       operations->last != VOUCH_OP_NONE &&
 	       operations->last != VOUCH_OP_BLANK &&
 	       operations->in_flight != VOUCH_YES;
 }

@@ -180,6 +180,7 @@ collect_once(struct vouch_collection *collection,
 			vouch__collect_told_seal(collection);
 		vouch__collect_stopped(collection, told);
 		vouch__collect_notes(collection, told);
+		vouch__collect_unpublished(collection, told);
 		vouch__collect_tail(collection);
 		vouch__collect_divergence(collection);
 		vouch__collect_text_order(collection);

@@ -269,3 +269,29 @@ vouch__collect_testimony(struct vouch_collection *collection,
 		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
 	return code;
 }
+
+void vouch__collect_unpublished(struct vouch_collection *collection,
+				const struct vouch_notes_told *told)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const struct vouch_config *config = collection->config;
+	struct vouch_evidence *evidence = collection->evidence;
+	uint8_t earlier[VOUCH_NODES_MAX];
+
+	if (!collection->context->cluster ||
+	    !collection->context->cluster_ops->notes_observe)
+		return;
+	for (uint32_t i = 0; i < evidence->witnesses.count; i++) {
+		if (i == evidence->request.candidate ||
+		    evidence->nodes[i].online != VOUCH_YES ||
+		    evidence->nodes[i].probe.condition != VOUCH_PRESENT ||
+		    evidence->witnesses.nodes[i].journal != VOUCH_UNKNOWN)
+			continue;
+		vouch__testimony_of(told, config->members[i].name, testimony);
+		vouch__earlier_releases_find(config, told, earlier);
+		if (!testimony->told && !earlier[i])
+			vouch__announcement_add(config,
+						&vouch__announcement_unknown,
+						evidence->witnesses.nodes);
+	}
+}

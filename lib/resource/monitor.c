@@ -616,6 +616,18 @@ static enum ocf_exitcode unlowered_tell(const struct agent *agent,
 		       : agent_goes_on_unseen();
 }
 
+/* A probe opens the journal, which may create it, only for an announcement. */
+static int is_announced(struct agent *agent)
+{
+	struct vouch_context context = { .progress = agent_log };
+	const int exists =
+		agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK &&
+		vouch__announcement_exists(&context, agent_share(agent, 1, 4));
+
+	vouch__context_close(&context);
+	return exists;
+}
+
 /* Gives this node's receipt for an announced change (authority/receipts.h).
  * With two members, the announcing node's own disk is enough. */
 static void announcement_confirm(struct agent *agent)
@@ -625,7 +637,7 @@ static void announcement_confirm(struct agent *agent)
 	enum vouch_error_code code;
 
 	if (agent->config.member_count <= 2 || agent_is_unmanaged(agent) ||
-	    vouch__state_is_there(&agent->config, VOUCH_FILE_SEEN) != VOUCH_YES)
+	    agent_is_embedded() || !is_announced(agent))
 		return;
 	code = agent_context_open(agent, &context, &error);
 	if (code == VOUCH_OK)

@@ -37,6 +37,8 @@ def unwritten(report):
         it.on(primary, "sh", "-c", "setsid -f vouch --yes contract set --k=0 --reason=alone >/tmp/lower 2>&1")
         it.wait_for("the promotion is approved", lambda: stops.stopped(it, [primary]))
         copy(it, others, "", ".synced")
+        output = it.on(primary, "cat", "/tmp/lower").stdout
+        report.check("unwritten: the standbys confirm the announcement from their disks", "unconfirmed" not in output, output)
         stops.disarm(it, primary)
         stops.go_on(it, primary)
         it.wait_for("the primary is back", lambda: it.promoted() == primary)

@@ -226,6 +226,47 @@ static void the_cib_of_another_setup_is_not_witnessed(void **state)
 	assert_int_equal(generation_after(1, 0), 1);
 }
 
+static uint64_t announced_by_n1(const char *note_of_n3)
+{
+	static struct vouch_evidence evidence;
+	const struct vouch_request request = { .id = "r1",
+					       .origin =
+						       VOUCH_ORIGIN_OPERATOR };
+
+	notes.count = note_of_n3 != NULL;
+	strcpy(notes.by[0].node, "n3");
+	strcpy(notes.by[0].text, note_of_n3 ? note_of_n3 : "");
+	assert_int_equal(vouch__collect(&context, &request, NULL, 0,
+					vouch__deadline_in(60000), &evidence,
+					NULL),
+			 VOUCH_OK);
+	return evidence.witnesses.nodes[0].announced;
+}
+
+static void a_missing_testimony_may_hide_an_announcement(void **state)
+{
+	(void)state;
+	assert_int_equal(announced_by_n1(NULL), INT64_MAX - 1);
+	assert_int_equal(
+		announced_by_n1(
+			"{\"granted\":{\"generation\":1,\"grants\":[]}}"),
+		0);
+}
+
+static void a_published_announcement_is_read(void **state)
+{
+	const struct vouch_testimony sent = { .journal = VOUCH_YES,
+					      .uninterrupted = VOUCH_NO,
+					      .stores_announcements = 1,
+					      .announcement = { 7, "n1" } };
+	struct json_object *json = json_object_new_object();
+
+	(void)state;
+	assert_int_equal(vouch__testimony_put(json, &sent), VOUCH_OK);
+	assert_int_equal(announced_by_n1(json_object_to_json_string(json)), 7);
+	json_object_put(json);
+}
+
 int main(void)
 {
 #define TEST(test) cmocka_unit_test_setup_teardown(test, begin, end)
@@ -237,6 +278,8 @@ int main(void)
 		TEST(an_upgrade_of_the_package_keeps_the_witness),
 		TEST(an_earlier_release_is_remembered),
 		TEST(the_cib_of_another_setup_is_not_witnessed),
+		TEST(a_missing_testimony_may_hide_an_announcement),
+		TEST(a_published_announcement_is_read),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,6 +12,9 @@ static const struct vouch_field fields[] = {
 };
 const struct vouch_shape vouch__announcement_shape =
 	VOUCH_SHAPE(vouch_announcement, fields);
+const struct vouch_announcement vouch__announcement_unknown = {
+	.epoch = INT64_MAX - 1
+};
 
 int vouch__announcement_covers(const struct vouch_announcement *announcement,
 			       const char *node, uint64_t epoch)
@@ -49,10 +52,21 @@ void vouch__announcement_load(const struct vouch_config *config,
 		config, VOUCH_FILE_ANNOUNCEMENT, &vouch__announcement_shape,
 		announcement, VOUCH_IGNORED);
 
-	if (code != VOUCH_OK)
-		*announcement = (struct vouch_announcement){
-			.epoch = code == VOUCH_E_NOT_FOUND ? 0 : INT64_MAX - 1
-		};
+	if (code == VOUCH_E_NOT_FOUND)
+		*announcement = (struct vouch_announcement){ 0 };
+	else if (code != VOUCH_OK)
+		*announcement = vouch__announcement_unknown;
+}
+
+int vouch__announcement_exists(struct vouch_context *context,
+			       struct vouch_deadline deadline)
+{
+	char text[VOUCH_NAMED_SIZE];
+
+	return context->cluster_ops->named_observe(context->cluster, deadline,
+						   CIB_RECORD, text,
+						   VOUCH_IGNORED) == VOUCH_OK &&
+	       text[0] != '\0';
 }
 
 enum vouch_error_code vouch__announcement_store(struct vouch_context *context,

@@ -18,6 +18,8 @@ struct vouch_announcement {
 	char node[VOUCH_NAME_SIZE]; /* empty: any member */
 };
 extern const struct vouch_shape vouch__announcement_shape;
+/* This value covers every member and epoch. */
+extern const struct vouch_announcement vouch__announcement_unknown;
 
 /* Returns true if the node may make a change after that epoch, or a later one.
  */
@@ -35,13 +37,17 @@ vouch__announcement_write(struct vouch_context *context,
 			  const struct vouch_announcement *announcement,
 			  struct vouch_error *error);
 
+/* Returns true if the CIB has an announcement. It needs no journal. */
+int vouch__announcement_exists(struct vouch_context *context,
+			       struct vouch_deadline deadline);
+
 /* Copies the CIB's announcement to the state directory. Returns
  * VOUCH_E_NOT_FOUND if there is none, or if a promotion has followed it. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__announcement_store(struct vouch_context *context,
 			  struct vouch_error *error);
 
-/* Reads this node's copy. An unreadable copy covers every member and epoch. */
+/* Reads this node's copy. An unreadable copy is unknown. */
 void vouch__announcement_load(const struct vouch_config *config,
 			      struct vouch_announcement *announcement);
 

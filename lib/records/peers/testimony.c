@@ -392,15 +392,15 @@ static int granted_read(struct json_object *granted,
 	struct json_object *grants, *announcement;
 	size_t count;
 
+	/* An earlier release has neither field. */
+	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
+		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
 	testimony->stores_announcements =
 		json_object_object_get_ex(granted, "announcement", &announcement);
 	if (testimony->stores_announcements &&
 	    vouch__shape_get(&vouch__announcement_shape, announcement,
 			     &testimony->announcement, NULL) != VOUCH_OK)
 		return 0;
-	/* An earlier release has neither field. */
-	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
-		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
 	if (vouch__format_check(granted, "the record of known grants",
 					 NULL) != VOUCH_OK ||
 	    vouch__json_get_u64(granted, "generation", INT64_MAX,
