@@ -1,20 +1,22 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """The steps that the tests of witnesses, receipts and announcements share."""
 import concurrent.futures
+import functools
 
-from labtest import PG_BIN, Failed
+from labtest import PG_BIN, Failed, Lab, Report
 import vouchlab.lab
 
 NODES = ("n1", "n2", "n3")
 
 
-def power(it, verb, *nodes):
+def power(it: Lab, verb: str, *nodes: str) -> None:
     """All at once, so that none fences another."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lambda node: it.run("power", verb, node), nodes))
+        list(pool.map(functools.partial(it.run, "power", verb), nodes))
 
 
-def commit(it, node, table, count):
+def commit(it: Lab, node: str, table: str, count: int) -> None:
     """Each row is a transaction of its own, acknowledged under the contract."""
     it.sql(node, "create table %s (i int)" % table)
     done = it.on(node, "sh", "-c", "seq %d | sed 's/.*/insert into %s values (&);/' | runuser -u postgres -- %spsql -XAtd postgres" % (
@@ -23,19 +25,19 @@ def commit(it, node, table, count):
         raise Failed("%s acknowledged too few commits: %s" % (node, done.stderr))
 
 
-def rows(it, node, table):
+def rows(it: Lab, node: str, table: str) -> int:
     return int(it.sql(node, "select count(*) from %s" % table) if it.sql(node, "select to_regclass('%s')" % table) else 0)
 
 
-def standby(it, at, node, on):
+def standby(it: Lab, at: str, node: str, on: bool) -> None:
     it.on(at, "crm_attribute", "--type", "nodes", "--node", node, "--name", "standby", *(("--update", "on") if on else ("--delete",)))
 
 
-def is_stopped(it, node):
-    return it.on(node, "pidof", "postgres", check=False).returncode == 1
+def is_stopped(it: Lab, node: str) -> bool:
+    return bool(it.on(node, "pidof", "postgres", check=False).returncode == 1)
 
 
-def roles(it):
+def roles(it: Lab) -> tuple[str, ...]:
     """The primary and the other nodes, when all stream and have finished their notifications."""
     count = len(vouchlab.lab.Lab(it.name).nodes)
     it.wait_for("all stream", lambda: it.all_stream(count - 1))
@@ -45,7 +47,7 @@ def roles(it):
     return (primary, *(n for n in NODES[:count] if n != primary))
 
 
-def returns(report, it, name, new, table, count):
+def returns(report: Report, it: Lab, name: str, new: str, table: str, count: int) -> None:
     power(it, "on", new)
     it.wait_for("there is a primary", it.promoted)
     report.check("%s: when %s is back, the primary has all %d commits" % (name, new, count),

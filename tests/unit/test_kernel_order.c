@@ -130,7 +130,7 @@ static void array_renumber(void *array, size_t size, uint32_t count,
 static void gate_renumber(struct vouch_evidence *e, const uint8_t *to)
 {
 	uint32_t *counts[] = { &e->witnesses.count, &e->history.member_count,
-			       &e->branch.node_count };
+			       &e->branch.node_count, &e->resume.count };
 
 	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
 		if (*counts[i] > 0 && *counts[i] < e->node_count)
@@ -139,6 +139,8 @@ static void gate_renumber(struct vouch_evidence *e, const uint8_t *to)
 	array_renumber(e->witnesses.nodes, sizeof(e->witnesses.nodes[0]),
 		       e->node_count, to);
 	array_renumber(e->history.members, sizeof(e->history.members[0]),
+		       e->node_count, to);
+	array_renumber(e->resume.nodes, sizeof(e->resume.nodes[0]),
 		       e->node_count, to);
 	array_renumber(e->branch.nodes, sizeof(e->branch.nodes[0]),
 		       e->node_count, to);
@@ -217,6 +219,7 @@ static void observations_may_be_numbered_otherwise(void **state)
 		e->rows.order *= by;
 		e->seal.order *= by;
 		e->tail.order *= by;
+		e->resume.order *= by;
 		e->fencing.order *= by;
 		for (j = 0; j < e->node_count; j++) {
 			e->nodes[j].probe.order *= by;

@@ -305,6 +305,15 @@ static struct allowed whole_objections[] = {
 	{ "history.records", "del", NULL, 0 },
 	{ "history.members", "del", "history-more-members-than-nodes", 0 },
 	{ "witnesses.nodes", "del", "witness-beside-a-node-of-another-holder", 0 },
+	/* The deletion moves a standby's testimony to the last primary. */
+	{ "witnesses.nodes", "del",
+	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
+	/* Zero states that nothing is announced. An announcement that could not
+	 * be read has the highest epoch (test_authority_witness). */
+	{ "witnesses.nodes.announced", "zero",
+	  "witness-announced-by-an-offline-node", 0 },
+	{ "site.witnesses.announcers", "zero",
+	  "site-take-after-an-announcement", 0 },
 	/* Each of these values states that there is no such thing: no second site,
 	 * no node ahead, no doubt, no seal, no synchronous standby, no journal. */
 	{ "history.members.history", "zero",
