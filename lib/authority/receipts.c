@@ -20,6 +20,7 @@ struct waiting {
 	struct vouch_receipt_reading seen;
 	uint64_t epoch;	 /* the newest, for an announcement */
 	uint64_t probed; /* the members that were asked for a probe */
+	int awaits_fencing;
 };
 
 /* Declares `it` as a new wait. */
@@ -42,7 +43,7 @@ static enum vouch_error_code nodes_read(struct waiting *it,
 
 /* --- receipts from the members' CIBs -------------------------------------- */
 
-/* The wait ends when the member is unclean. Pacemaker fences no node until the
+/* Only a command waits for an unclean member. Pacemaker fences no node until a
  * waiting action has ended. */
 static enum vouch_error_code member_await(struct waiting *it, uint32_t member,
 					  struct vouch_deadline patience)
@@ -50,12 +51,15 @@ static enum vouch_error_code member_await(struct waiting *it, uint32_t member,
 	const struct vouch_receipt *receipt = &it->seen.facts.nodes[member];
 	int query_ms = 0;
 
-	while (!vouch__is_received(receipt) && receipt->unclean != VOUCH_YES) {
-		query_ms += FIRST_QUERY_MS;
-		vouch__collect_receipt_cib(
-			it->context, member,
-			vouch__deadline_within(patience, query_ms),
-			&it->seen.facts);
+	while (!vouch__is_received(receipt) &&
+	       (receipt->unclean != VOUCH_YES || it->awaits_fencing)) {
+		if (receipt->unclean != VOUCH_YES) {
+			query_ms += FIRST_QUERY_MS;
+			vouch__collect_receipt_cib(
+				it->context, member,
+				vouch__deadline_within(patience, query_ms),
+				&it->seen.facts);
+		}
 		if (vouch__is_received(receipt) ||
 		    !vouch__wait(patience, PAUSE_MS) ||
 		    nodes_read(it, patience) != VOUCH_OK)
@@ -103,8 +107,14 @@ enum vouch_error_code vouch__receipts_await(struct vouch_context *context,
 enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
 					    struct vouch_error *error)
 {
-	return vouch__receipts_await(context, VOUCH_NO_MEMBERS,
-				     vouch__deadline_in(READ_MS), error);
+	WAITING_BEGIN(it);
+
+	if (!context->cluster)
+		return VOUCH_OK;
+	it->awaits_fencing = 1;
+	vouch__context_look_end(context);
+	return receipts_await(it, VOUCH_NO_MEMBERS,
+			      vouch__deadline_in(READ_MS));
 }
 
 /* --- receipts from the members' disks ------------------------------------- */
@@ -279,6 +289,7 @@ enum vouch_error_code vouch__change_announce(struct vouch_context *context,
 
 	if (!context->cluster)
 		return VOUCH_OK;
+	it->awaits_fencing = 1;
 	VOUCH_TRY(online_check(it));
 	/* No member can be promoted before the first grant. */
 	if (vouch__meets_every_majority(&it->seen.facts) || it->epoch == 0)
