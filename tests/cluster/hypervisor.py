@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """Suspends the nodes of a lab, and imitates the part of vCenter that fence_vmware_rest uses."""
 import concurrent.futures
 import contextlib

@@ -90,6 +90,18 @@ def file_added(report):
         report.check("a file that was added during the base backup is kept", shell(it, old, "cat %s/new.key" % PGDATA) == "mine")
 
 
+def tablespace_replaced(report):
+    with pair("it") as two:
+        it = two.it
+        old, new = failed_over(two, can_rewind=True)
+        for statement in ("drop table ledger", "drop tablespace space", "create tablespace second location '%s'" % SPACE,
+                          "create table ledger tablespace second as select generate_series(1, 500) i", "checkpoint"):
+            it.sql(new, statement)
+        it.run("power", "on", old)
+        two.whole()
+        report.check("a node rejoins after its tablespace was replaced in the same location", it.sql(old, ROWS) == "500")
+
+
 def rewind_cut(two, report, old, new):
     it = two.it
     throttle(it, new)
@@ -156,4 +168,5 @@ def no_room(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "swap-cut": swap_cut, "no-room": no_room}))
+    sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "tablespace-replaced": tablespace_replaced,
+                   "swap-cut": swap_cut, "no-room": no_room}))

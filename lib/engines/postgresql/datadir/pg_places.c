@@ -230,15 +230,24 @@ enum vouch_error_code vouch__pg_places_ask(const struct vouch_config *config,
 	return rows_take(result, places, error);
 }
 
-/* Returns true if the location has files of this major version, although no
- * tablespace of this data directory is there. */
+/* The primary may have created a tablespace in the place of a dropped one. */
+static int is_own_location(const struct vouch_pg_places *places,
+			   const char *path)
+{
+	VOUCH_EACH (space, places->spaces, places->count)
+		if (space->is_own && vouch__path_is_same(space->here, path))
+			return 1;
+	return 0;
+}
+
+/* Returns true if pg_rewind cannot create a new tablespace in the location. It
+ * would write through one link, and remove files through the other. */
 static int is_occupied(const struct vouch_pg_places *places, const char *path)
 {
 	char version[16];
 
-	VOUCH_EACH (space, places->spaces, places->count)
-		if (space->is_own && vouch__path_is_same(space->here, path))
-			return 0;
+	if (is_own_location(places, path))
+		return 1;
 	VOUCH_PRINT(version, "PG_%d_", places->major);
 	VOUCH_EACH_ENTRY (entry, path)
 		if (vouch__starts_with(entry->d_name, version))
@@ -396,7 +405,8 @@ enum vouch_error_code vouch__pg_places_check(
 		if (!has_room_to_stage(content.path))
 			return staging_refuse(content.path, error);
 		/* Beside it may lie what an earlier major version left. */
-		if (places->spaces[i].is_own)
+		if (places->spaces[i].is_own ||
+		    is_own_location(places, content.path))
 			VOUCH_PRINT(content.own, "PG_%d_", places->major);
 		VOUCH_TRY(place_check(config, &content, deadline, error));
 	}
