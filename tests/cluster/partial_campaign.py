@@ -26,7 +26,7 @@ from partial_cluster import ERRORS, Cluster  # noqa: E402
 from partial_schedule import Schedule, draw  # noqa: E402
 
 Result = dict[str, Any]
-WITHOUT_RECEIPTS = [("receipts.c", "return receipts_await(", "return 1 ? VOUCH_OK : receipts_await(")]
+WITHOUT_RECEIPTS = [("receipts.c", "return receipts_await(", "return 1 ? VOUCH_OK : receipts_await(", 2)]
 
 
 def stage_without_receipts() -> str:
