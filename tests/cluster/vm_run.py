@@ -54,7 +54,10 @@ class Run:
         self.note(f"{writers()[0].name} acknowledges commits")
         return writers()[0]
 
-    def choose_policy(self) -> None:
+    def choose_policy(self, to_pause: Guest | None = None) -> None:
+        """The hardware clock is not slowed down, so rule 855 would take a busy host for a pause. Only `to_pause` keeps that clock."""
+        self.cluster.each(lambda guest: guest.sh("mount --bind /dev/null /sys/class/rtc/rtc0/since_epoch"),
+                          [guest for guest in self.guests if guest != to_pause])
         self.primary.sh("crm_resource --resource pgsql --set-parameter without_standby --parameter-value continue; crm_resource --wait")
 
     def cut(self, *guests: Guest) -> None:

@@ -129,7 +129,7 @@ def pause_until_failover(run: Run) -> Guest:
 def pause_with_policy(run: Run) -> Guest:
     """The resumed node has quorum, cannot reach its successor, and fences it. It must not lower k."""
     successor, = run.standbys
-    run.choose_policy()
+    run.choose_policy(to_pause=run.primary)
     run.primary.pause()
     run.writer(successor)
     successor.sh("ip link set eth0 arp off; ip neighbor flush all")
