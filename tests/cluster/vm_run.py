@@ -62,7 +62,8 @@ class Run:
 
     def cut(self, *guests: Guest) -> None:
         """Leaves a synced and an unsynced file on the first guest, which power_on() checks."""
-        guests[0].sh(f"mkdir {CONTROL}; cd {CONTROL}; echo synced >a; : >b; sync a b . ..; echo unsynced >b")
+        # ext4 writes a truncated file out when it is closed, so the text is appended.
+        guests[0].sh(f"mkdir {CONTROL}; cd {CONTROL}; echo synced >a; : >b; sync a b . ..; echo unsynced >>b")
         cut_power(*guests)
         self.with_control.add(guests[0])
         self.cuts += 1
