@@ -304,7 +304,27 @@ static int is_sole_member(const struct vouch_evidence *evidence)
 	       cib_is_intact(evidence, evidence->request.candidate);
 }
 
-/* Counts the nodes of a grant that may have a commit of an unknown epoch. */
+/* Counts the nodes that may have a commit of an unknown epoch. */
+static uint32_t all_silent_count(const struct vouch_evidence *evidence)
+{
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= evidence->node_count;
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      !LacksLaterWal(evidence, j)) ==> Size(a, i) <= count;
+	  loop assigns i, count;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (!lacks_later_wal(evidence, i))
+			count++;
+	}
+	return count;
+}
+
+/* Counts only the nodes of one grant. A failover seldom needs this count. */
 static uint32_t silent_count(const struct vouch_evidence *evidence,
 			     uint32_t grant)
 {
@@ -348,13 +368,13 @@ static int is_unfenced(const struct vouch_evidence *evidence, uint8_t node)
  * that is online gives a receipt. A successor that knows the seal needs all
  * receipts, and any other successor has fenced the holder. */
 static int has_no_missed_successor(const struct vouch_evidence *evidence,
-				   uint32_t grant)
+				   uint32_t grant, uint32_t all_silent)
 {
 	const uint8_t holder = evidence->grants[grant].holder;
 	const uint32_t k = evidence->grants[grant].contract.k;
 
 	if (k == 0 || vouch__is_disowned(evidence, grant) ||
-	    saw_every_claim(evidence, holder) ||
+	    saw_every_claim(evidence, holder) || all_silent <= k ||
 	    silent_count(evidence, grant) <= k)
 		return 1;
 	if (vouch__has_seal(evidence, grant))
@@ -368,6 +388,8 @@ static int has_no_missed_successor(const struct vouch_evidence *evidence,
 /* Even an uninterrupted witness can miss the grant of an ordinary failover. */
 static int misses_no_failover(const struct vouch_evidence *evidence)
 {
+	const uint32_t all_silent = all_silent_count(evidence);
+
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
 	  loop invariant \forall integer g; 0 <= g < i &&
@@ -377,7 +399,7 @@ static int misses_no_failover(const struct vouch_evidence *evidence)
 	*/
 	for (uint32_t i = 0; i < evidence->grant_count; i++) {
 		if (vouch__may_be_last(evidence, i) &&
-		    !has_no_missed_successor(evidence, i))
+		    !has_no_missed_successor(evidence, i, all_silent))
 			return 0;
 	}
 	return 1;

@@ -100,6 +100,13 @@ static uint8_t first_without_testimony(const struct vouch_evidence *evidence,
 static int lacks_later_wal(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \forall integer g; AtMostSilent(evidence, g, \result);
+*/
+static uint32_t all_silent_count(const struct vouch_evidence *evidence);
+
+/*@
   OF_GRANT(evidence, grant);
   ensures AtMostSilent(evidence, grant, \result);
 */
@@ -114,11 +121,12 @@ static uint32_t silent_count(const struct vouch_evidence *evidence,
 static int is_unfenced(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
+  requires AtMostSilent(evidence, grant, all_silent);
   OF_GRANT(evidence, grant);
   ensures \result != 0 ==> NoMissedSuccessor(evidence, grant);
 */
 static int has_no_missed_successor(const struct vouch_evidence *evidence,
-				   uint32_t grant);
+				   uint32_t grant, uint32_t all_silent);
 
 /*@
   requires \valid_read(evidence) && Complete(evidence);
