@@ -174,6 +174,8 @@ EXPLORED: dict[str, list[Change]] = {
         ("readiness.c", "probe->replayed_lsn != tail->end_lsn)", "0)")],
     "checksum failures": [("readiness.c", "if (probe->checksums_clean != VOUCH_YES)", "if (0)")],
     "a note that a higher timeline hides": [
+        # This check also vetoes that history. Its removal alone loses no commit unless members miss grants.
+        ("witness.c", " && misses_no_failover(evidence)", ""),
         ("notes.c", "world_has_noted(world, &notes->of[i], note.record) &&\n\t\t\t\t      is_further(", "is_further("),
         ("notes.c", "if (mine != other ? mine < other : is_further(world, from, into))",
          "if (from->present && (!into->present || is_further(world, from, into)))")],
@@ -272,7 +274,8 @@ EXPLORED: dict[str, list[Change]] = {
 }
 
 # Of those, the ones for which the explorer must find a history that loses a commit. A disagreement with provable.c is not enough.
-LOSING = ("confirmation of a node that was back", "a witness is any online node", "a claim needs only Corosync's quorum")
+LOSING = ("confirmation of a node that was back", "a witness is any online node", "a claim needs only Corosync's quorum",
+          "a note that a higher timeline hides")
 
 # What the explorer of two sites must find, with its options. The rules of 41c62962 are part of that explorer.
 OF_SITES = {
