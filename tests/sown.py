@@ -324,6 +324,7 @@ OF_RECEIPTS: dict[str, tuple[int, list[Change]]] = {
     "a switchover needs no receipts": (2, [("receipt.c", "!vouch__has_seal(evidence, grant) &&", "")]),
     "the former primary gives no receipt": (3, [("receipt.c", "return evidence->grants[grant].holder != node &&", "return")]),
     "an uninterrupted witness misses no failover": (3, [("witness.c", " && misses_no_failover(evidence)", "")]),
+    "an announcing node need not testify": (3, [("witness.c", " && announcers_testify(evidence)", "")]),
 }
 EXPLORED.update({name: changes for name, (_, changes) in OF_RECEIPTS.items()})
 

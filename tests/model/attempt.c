@@ -214,7 +214,7 @@ static int claim(struct world *world, struct attempt *attempt)
 	uint8_t epoch = next_epoch(world, &attempt->seen);
 	uint8_t i;
 
-	if (!is_in_view(world, attempt)) {
+	if (!is_in_view(world, attempt) || !lowering_announce(world, attempt, epoch)) {
 		attempt_end(world, attempt, 0);
 		return 1;
 	}

@@ -830,7 +830,7 @@ static int snapshot_take(struct world *world, uint8_t node)
 		.journal = of->journal, .requests = of->requests,
 		.own_seal = of->own_seal, .stopped = of->stopped,
 		.ended_epoch = of->ended_epoch, .ended_ring = of->ended_ring,
-		.witness = { of->witness.complete, 0, of->witness.generation },
+		.witness = { .complete = of->witness.complete, .generation = of->witness.generation },
 		.notes = of->notes
 	};
 

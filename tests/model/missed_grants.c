@@ -63,3 +63,29 @@ struct event missed_grant_next(const struct world *world, struct event event,
 	}
 	return event;
 }
+
+/* Returns false if the attempt must not lower k. Only the last primary does
+ * that, after the online members have stored its announcement. */
+int lowering_announce(struct world *world, const struct attempt *attempt,
+		      uint8_t epoch)
+{
+	const struct seen *seen = &attempt->seen;
+	const struct known done = { .grants = seen->cluster.done |
+					      seen->journal.done };
+	uint8_t last;
+
+	if (!world->announces || world->node_count <= 2)
+		return 1;
+	last = world_newest_grant(world, &done);
+	if (last == NOTHING || seen->wanted.k >= world->grants[last].contract.k)
+		return 1;
+	if (world->grants[last].holder != attempt->node)
+		return 0;
+	for (uint8_t i = 0; i < world->node_count; i++) {
+		if (!world_in_group(world, attempt->node, i))
+			continue;
+		world->nodes[i].witness.announced[attempt->node] = epoch - 1;
+		testimony_publish(world, i);
+	}
+	return 1;
+}

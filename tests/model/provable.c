@@ -965,13 +965,30 @@ static int may_have_missed_a_failover(evidence_t *e, const struct witnesses *fou
 	return 0;
 }
 
+/* The nodes that have announced a change which no known promotion has followed. */
+static uint32_t announcers(evidence_t *e)
+{
+	uint64_t newest = 1;
+	uint32_t i, nodes = 0;
+
+	for (i = 0; i < e->grant_count; i++) {
+		if (e->grants[i].epoch > newest && (e->grants[i].outcome == VOUCH_GRANT_DONE ||
+						    e->grants[i].outcome == VOUCH_GRANT_DISOWNED))
+			newest = e->grants[i].epoch;
+	}
+	for (i = 0; i < e->node_count; i++)
+		nodes |= (uint32_t)(e->witnesses.nodes[i].announced >= newest) << i;
+	return nodes;
+}
+
 /* No epoch that the evidence lacks has acknowledged a commit. */
 static int is_witnessed(evidence_t *e)
 {
 	const struct witnesses found = witnesses_of(e);
 	const uint32_t n = e->node_count, all = (1u << n) - 1;
 	const uint32_t self = 1u << e->request.candidate;
-	int majority = 2 * (uint32_t)__builtin_popcount(found.by_either & found.intact) > n;
+	int majority = 2 * (uint32_t)__builtin_popcount(found.by_either & found.intact) > n &&
+		       (announcers(e) & ~found.by_either) == 0;
 
 	return ((found.uninterrupted & found.intact) && !may_have_missed_a_failover(e, &found)) ||
 	       found.by_either == all ||

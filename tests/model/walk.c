@@ -85,6 +85,7 @@ int walk(const struct options *options, uint64_t number)
 
 	random_next(&seed);
 	world_draw(options, &seed, &world);
+	world.announces = options->missed_grants && world.managed;
 	sanity = sanities[random_next(&seed) % 6];
 	history.count = 0;
 	judge_wrong = WRONG_NOTHING;

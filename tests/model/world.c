@@ -113,7 +113,7 @@ void world_begin(struct world *world, int node_count, int k, int method,
 		node->cib.config.version = 1;
 		node->cib.config.admin_epoch = node->cib.config.recorded_at = 1;
 		node->cib.config.has_resource = node->cib.config.fencing_enabled = 1;
-		node->witness = (struct witness){ 1, 1, 1 };
+		node->witness = (struct witness){ 1, 1, 1, { 0 } };
 		testimony_publish(world, i);
 		node->cib.config.known = node->journal;
 		world->saved = node->on_disk = node->cib.config;

@@ -130,6 +130,7 @@ struct witness {
 	uint8_t complete;      /* the journal once had every grant */
 	uint8_t uninterrupted; /* ... and Pacemaker has run here ever since */
 	uint8_t generation; /* the highest admin_epoch at which no grant was missing */
+	uint8_t announced[NODES]; /* the epoch after which a node may lower k */
 };
 
 /* What a node publishes of its journal in a node attribute. */
@@ -321,6 +322,7 @@ struct world {
 	uint8_t watchdog_accepted; /* the operator opted in */
 	/* Operators push CIBs and raise admin_epoch. Most vetoes are for that then. */
 	uint8_t cib_is_edited;
+	uint8_t announces; /* only an announced change lowers k */
 	uint8_t config; /* the choice that is configured */
 	uint8_t method; /* with which the cluster began */
 	uint8_t incarnations; /* how many there were so far */
@@ -555,6 +557,8 @@ extern uint8_t judge_exempt;
 extern int judge_by_truth_alone;
 
 /* missed_grants.c */
+int lowering_announce(struct world *world, const struct attempt *attempt,
+		      uint8_t epoch);
 int grant_miss(struct world *world, uint8_t holder);
 struct event missed_grant_next(const struct world *world, struct event event,
 			       uint64_t *seed);
