@@ -6,6 +6,7 @@
 #include "authority/contract.h"
 #include "commands/anew/anew.h"
 #include "commands/data_loss.h"
+#include "commands/progress_wait.h"
 #include "kernel/scratch.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -176,12 +177,13 @@ static enum vouch_error_code stopped_check(struct anew *it)
 static enum vouch_error_code
 await(struct anew *it, enum vouch_error_code (*check)(struct anew *))
 {
-	const struct vouch_deadline patience =
-		vouch__deadline_within(it->branch.work, WAIT_MS);
+	struct vouch_progress_wait wait =
+		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
 	enum vouch_error_code code;
 
 	while ((code = check(it)) == VOUCH_E_TIMEOUT &&
-	       vouch__wait(patience, VOUCH_SLOW_POLL_MS))
+	       vouch__deadline_left_ms(it->branch.work) > 0 &&
+	       vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS))
 		continue;
 	return code;
 }
