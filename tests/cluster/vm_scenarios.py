@@ -91,6 +91,13 @@ def storage_outage(run: Run) -> Guest:
     return run.writer()
 
 
+def isolation(run: Run) -> Guest:
+    run.primary.sh("ip link set eth0 arp off; ip neighbor flush all")
+    run.until_logged(FENCED, *run.standbys)
+    require(not run.primary.pid(), "the primary still runs after Pacemaker has assumed its reset")
+    return run.writer(*run.standbys)
+
+
 def require_detached(run: Run) -> None:
     """Watches the sockets for longer than a WAL receiver pauses between two attempts. An agent may still query that node."""
     def watch(guest: Guest) -> None:
@@ -142,6 +149,11 @@ def pause_with_policy(run: Run) -> Guest:
     return run.writer()
 
 
+def switchover(run: Run) -> Guest:
+    run.primary.sh(f"vouch switchover {run.standbys[0].name} --yes")
+    return run.writer(run.standbys[0])
+
+
 class Shape(NamedTuple):
     name: str
     nodes: int
@@ -160,10 +172,11 @@ SCENARIOS: dict[str, tuple[Shape, Callable[[Run], Guest]]] = {
     "cut-all": (THREE, outage),
     "storage-outage": (THREE, storage_outage),
     "storage-outage-of-two": (TWO, storage_outage),
+    "self-fencing": (THREE, isolation),
     "resume-before-promotion": (THREE, functools.partial(pause_until, FENCED)),
     "resume-during-promotion": (THREE, functools.partial(pause_until, PROMOTING)),
     "resume-after-promotion": (THREE, pause_until_failover),
     "resume-with-policy": (TWO, pause_with_policy),
-    # With clocks at their true speed, vouch setup and vouch join meet a very slow machine.
-    "slow-setup": (Shape("slow", 2, slow=1), Run.writer),
+    # With clocks at their true speed, the commands meet a very slow machine.
+    "slow-setup": (Shape("slow", 2, slow=1), switchover),
 }
