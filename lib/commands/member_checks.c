@@ -97,6 +97,36 @@ enum vouch_answer vouch__node_await(struct vouch_context *context,
 	return VOUCH_NO;
 }
 
+static int is_promoted(const struct vouch_cluster_node *node)
+{
+	return vouch__operations_show_primary(&node->operations);
+}
+
+enum vouch_error_code vouch__promoted_await(struct vouch_context *context,
+					    const char *node,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	enum { PATIENCE_MS = 20000 };
+	struct vouch_node_wait wait = {
+		.name = node,
+		.is_ready = is_promoted,
+		.deadline = deadline,
+		.patience = vouch__deadline_within(deadline, PATIENCE_MS),
+	};
+	const enum vouch_answer answer =
+		vouch__node_await(context, &wait, error);
+
+	if (answer != VOUCH_NO)
+		return answer == VOUCH_YES ? VOUCH_OK : error->code;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"Pacemaker does not show %s as the primary, or is changing its "
+		"role now. Try again in a minute. To see what Pacemaker is "
+		"doing, run: crm_mon -1",
+		node);
+}
+
 /* --- checks -------------------------------------------------------------- */
 
 /* A server that refuses vouch may still serve its clients. Once that server is

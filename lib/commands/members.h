@@ -63,6 +63,15 @@ VOUCH_MUST_CHECK enum vouch_answer
 vouch__node_await(struct vouch_context *context, struct vouch_node_wait *wait,
 		  struct vouch_error *error);
 
+/* Waits until Pacemaker shows that primary as promoted. After a change of a
+ * parameter, Pacemaker takes a primary for a standby until it has repeated the
+ * promote action. Meanwhile it would promote another node without a demotion.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__promoted_await(struct vouch_context *context, const char *node,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
+
 /* Succeeds if the node's server accepts vouch's connections, and if the node
  * has an authorization where one is required (P6-A3). Otherwise the result is
  * VOUCH_E_STATE, with the fix in the error. */

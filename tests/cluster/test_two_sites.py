@@ -65,7 +65,9 @@ def by_file(report: Report, it: Lab, primary: str) -> None:
                  code == 2 and it.on(primary, "test", "-e", SEAL, check=False).returncode == 1, text)
     manual.typed(it, primary, manual.command("two-sites.md", "Move with a seal file", "vouch site seal") + " --yes").check_returncode()
     seal = it.on(primary, "cat", SEAL).stdout
-    report.check("sites: after the seal there is no primary", it.promoted() is None and sites.says(it, "n2", "has handed the database over"))
+    report.check("sites: after the seal there is no primary", it.promoted() is None)
+    # The command does not wait until the former primary's server, which reports the hand-over, has restarted.
+    report.check("sites: the other site reports the hand-over", it.becomes(lambda: sites.says(it, "n2", "has handed the database over")))
     it.put("n2", SEAL, seal.replace('"seal_crc":', '"seal_crc":1').encode())
     code, text = said(it, "n2", "site", "take", SEAL)
     report.check("sites: a seal that was changed is refused (P6-A1)", code == 2 and "signature is invalid" in text, text)

@@ -436,16 +436,45 @@ def cold_start(report: Report) -> None:
                      rows(it, writer(it, B), "at-a") == 100, done.stdout)
 
 
-def after_a_failed_promotion(report: Report, it: Lab) -> None:
+def shows_failed_promotion(it: Lab, node: str) -> bool:
+    return 'pgsql_last_failure_0" operation_key="pgsql_promote_0' in it.on(node, "cibadmin", "--query", "--scope", "status").stdout
+
+
+@contextlib.contextmanager
+def before_notifications(it: Lab, node: str, command: str) -> typing.Iterator[None]:
+    it.put(node, "/tmp/wrapper", ('#!/bin/sh\n[ "$1" != notify ] || { %s; }\nexec /tmp/agent "$@"\n' % command).encode(), "755")
+    it.on(node, "sh", "-c", 'cp -n "$0" /tmp/agent; mount --bind /tmp/wrapper "$0"', "/" + stops.AGENT)
+    yield
+    it.on(node, "umount", "--lazy", "/" + stops.AGENT)
+
+
+def fail_promotion(it: Lab) -> None:
     """Without its notification, n4 cannot decline, so Pacemaker requests the promotion and records the veto."""
     def has_failed() -> bool:
         it.on("n4", "crm_attribute", "--lifetime", "reboot", "--node", "n4", "--name", "master-pgsql", "--update", "1000")
-        return 'pgsql_last_failure_0" operation_key="pgsql_promote_0' in it.on("n4", "cibadmin", "--query", "--scope", "status").stdout
+        return shows_failed_promotion(it, "n4")
 
-    it.put("n4", "/tmp/deaf", b'#!/bin/sh\n[ "$1" = notify ] || exec /tmp/agent "$@"\n', "755")
-    it.on("n4", "sh", "-c", 'cp "$0" /tmp/agent && mount --bind /tmp/deaf "$0"', "/" + stops.AGENT)
-    it.wait_for("Pacemaker has recorded the veto", has_failed)
-    it.on("n4", "umount", "--lazy", "/" + stops.AGENT)
+    with before_notifications(it, "n4", "exit 0"):
+        it.wait_for("Pacemaker has recorded the veto", has_failed)
+
+
+def after_a_reload(report: Report) -> None:
+    """A slow notification prolongs the time in which Pacemaker takes the reloaded primary for a standby."""
+    with small_sites("reload") as it:
+        for primary, timeout, words in ("n1", "4s", ("switchover", "n2")), ("n2", "5s", ("site", "seal", SEAL)):
+            it.on(primary, "crm_resource", "--wait", timeout=300)
+            with before_notifications(it, primary, "mkdir /tmp/held && sleep 12"):
+                it.on(primary, "crm_resource", "--resource", "pgsql", "--set-parameter", "probe_timeout", "--parameter-value", timeout)
+                it.wait_for("the notification runs", lambda node=primary: it.on(node, "test", "-d", "/tmp/held"))
+            code, text = said(it, primary, "--yes", *words)
+            report.check("reload: vouch %s waits until the primary is shown as promoted" % words[0],
+                         code == 0 and not shows_failed_promotion(it, primary), text)
+        fail_promotion(it)
+        report.check("reload: a standby site cleans up a failed promotion", it.becomes(lambda: not shows_failed_promotion(it, "n4")))
+
+
+def after_a_failed_promotion(report: Report, it: Lab) -> None:
+    fail_promotion(it)
     started = it.sql("n1", "select pg_postmaster_start_time()")
     code, text = said(it, "n1", "site", "move", "b", "--yes")
     report.check("failed: the move is refused, and the primary keeps running", code == 1 and it.promoted() == "n1" and
@@ -522,4 +551,5 @@ if __name__ == "__main__":
     sys.exit(main({"sealed_before_heard": sealed_before_heard, "each_in_turn": each_in_turn, "meets_a_primary": meets_a_primary,
                    "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters, "revived": revived,
                    "lost_after_removal": lost_after_removal, "hindered_move": hindered_move, "both_remove": both_remove,
-                   "beside_reinstalled": beside_reinstalled, "cold_start": cold_start, "standby_site_is_ahead": standby_site_is_ahead}))
+                   "beside_reinstalled": beside_reinstalled, "cold_start": cold_start, "standby_site_is_ahead": standby_site_is_ahead,
+                   "after_a_reload": after_a_reload}))

@@ -55,33 +55,13 @@ static void unlock(struct contract_setting *it)
 
 /* --- the restart ---------------------------------------------------------- */
 
-static int is_promoted(const struct vouch_cluster_node *node)
-{
-	return vouch__operations_show_primary(&node->operations);
-}
-
 /* After a cleanup, Pacemaker has no record of the instance until its next
  * probe. A failure that is reported meanwhile gets a number above all later
  * ones, and Pacemaker would recover from it for ever. */
 static enum vouch_error_code record_await(struct contract_setting *it)
 {
-	struct vouch_node_wait wait = { .name = it->config->node,
-					.is_ready = is_promoted,
-					.deadline = it->deadline,
-					.patience = vouch__deadline_within(
-						it->deadline, SETTLE_MS),
-					.pause_ms = PAUSE_MS };
-	const enum vouch_answer answer =
-		vouch__node_await(&it->context, &wait, &it->error);
-
-	if (answer != VOUCH_NO)
-		return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
-		"Pacemaker does not show %s as the primary, or is changing its "
-		"role now. Try again in a minute. To see what Pacemaker is "
-		"doing, run: crm_mon -1",
-		it->config->node);
+	return vouch__promoted_await(&it->context, it->config->node,
+				     it->deadline, &it->error);
 }
 
 static const char *state_text(enum vouch_run_state state)

@@ -675,6 +675,8 @@ enum vouch_error_code site_leave(struct site_run *it, const char *request)
 				       site_soon(), &it->error));
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(vouch__change_announce(&it->context, NULL, &it->error));
+	VOUCH_TRY(vouch__promoted_await(&it->context, it->config->node,
+					site_soon(), &it->error));
 	VOUCH_TRY(vouch__site_leaving_write(it->config, &leaving, &it->error));
 	site_log("demoting this primary, so that the other site can take over");
 	vouch__score_bar(&it->context, site_soon());

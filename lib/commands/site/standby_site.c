@@ -284,6 +284,10 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 		code = text_order_check(&both, site_soon(),
 					it->view.both.members[primary].name,
 					it->config->node, &it->error);
+	/* The takeover needs these receipts, and clients would wait for them.
+	 */
+	if (code == VOUCH_OK)
+		code = vouch__change_announce(&it->context, NULL, &it->error);
 	return code;
 }
 
@@ -532,6 +536,30 @@ static void seal_forget(struct site_run *it)
 		site_log(error.text);
 }
 
+/* Pacemaker runs no monitor after a failed promotion, so that node would never
+ * find a source of WAL. Rule 140 vetoes every promotion at this site anyway. */
+static void failures_clean_up(struct site_run *it)
+{
+	struct vouch_context *context = &it->context;
+	struct vouch_cluster_node node;
+	struct vouch_error error = { 0 };
+
+	for (uint32_t i = 0; i < it->view.own_count; i++) {
+		const struct vouch_site_answer *answer = &it->view.answers[i];
+		const char *name = it->view.both.members[i].name;
+
+		if (!answer->answers || answer->is_recent)
+			continue;
+		if (member_node(context, site_soon(), name, &node, &error) !=
+			    VOUCH_OK ||
+		    (node.online == VOUCH_YES && node.promotion_failed &&
+		     context->cluster_ops->refusal_forget(context->cluster,
+							  site_soon(), name,
+							  &error) != VOUCH_OK))
+			site_log(error.text);
+	}
+}
+
 enum vouch_error_code site_follow(struct site_run *it)
 {
 	const uint32_t teller = site_seal_teller(&it->view),
@@ -552,6 +580,7 @@ enum vouch_error_code site_follow(struct site_run *it)
 	site_source_keep(it);
 	cession_keep(it);
 	seal_forget(it);
+	failures_clean_up(it);
 	is_ready = readiness_tell(it, speaker);
 	VOUCH_TRY(site_notice_put(it));
 	return is_ready ? seal_await(it, speaker) : VOUCH_OK;

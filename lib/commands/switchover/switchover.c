@@ -431,7 +431,13 @@ static enum vouch_error_code probe_await(struct switchover *it, uint32_t i)
 					"resource on %s. To see what Pacemaker "
 					"is doing, run: crm_mon -1",
 					wait.name);
-	return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
+	if (answer != VOUCH_YES)
+		return it->error.code;
+	/* Pacemaker records a reload as a start. */
+	if (i == it->from_at && wait.node.operations.last == VOUCH_OP_START)
+		return vouch__promoted_await(&it->context, it->from,
+					     it->deadline, &it->error);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code begin(void *state)
