@@ -12,8 +12,10 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "common/file_system.h"
 #include "common/privilege.h"
 #include "engines/postgresql/health/health.h"
+#include "records/sites/sites.h"
 #include "resource/policy_start.h"
 #include "storage/state_file.h"
 
@@ -25,9 +27,10 @@ enum {
 	PROBE_MS = 10000,
 	/* A fence agent may resume this node just before a promotion. */
 	CONFIRMATIONS = 4,
-	/* The process ends after so many ticks without a server, or with the
-	 * suspension on record. A monitor starts it with current parameters. */
-	IDLE_TICKS = 2400,
+	/* After so many ticks the process ends if it has nothing to watch, or
+	 * if a suspension is on record. A monitor starts it with current
+	 * parameters. */
+	IDLE_TICKS = 240,
 };
 
 /* A clock that cannot be read shows 0. */
@@ -76,6 +79,13 @@ static void clocks_read(struct watch *watch)
 		has_jumped(&watch->hardware_ms, hardware_clock_ms());
 }
 
+static int receives(const struct vouch_config *config, int member)
+{
+	return vouch__pg_receives(config, &config->members[member],
+				  vouch__deadline_in(PROBE_MS),
+				  VOUCH_IGNORED) == VOUCH_YES;
+}
+
 /* Returns true if one server streams from the other, in the same epoch. A
  * later promotion of the peer queries this node after its resume. */
 static int peer_is_unchanged(const struct agent *agent)
@@ -92,10 +102,14 @@ static int peer_is_unchanged(const struct agent *agent)
 		    probes[i].promoting != VOUCH_NO)
 			return 0;
 	}
+	if (probes[0].epoch != probes[1].epoch)
+		return 0;
+	/* At a standby site, both servers stream. */
+	if (probes[0].in_recovery == probes[1].in_recovery)
+		return vouch__sites_are_known(config) && receives(config, 0) &&
+		       receives(config, 1);
 	primary = probes[1].in_recovery == VOUCH_NO;
-	return probes[0].in_recovery != probes[1].in_recovery &&
-	       probes[0].epoch == probes[1].epoch &&
-	       vouch__pg_hears(config, &config->members[primary],
+	return vouch__pg_hears(config, &config->members[primary],
 			       config->members[!primary].name,
 			       vouch__deadline_in(PROBE_MS),
 			       VOUCH_IGNORED) == VOUCH_YES;
@@ -171,9 +185,27 @@ static int lock_take(const struct vouch_config *config)
 	return -1;
 }
 
-static int is_wanted(const struct vouch_config *config)
+/* An operator can lower the contract as well as the policy can. */
+static int is_wanted(const struct agent *agent)
 {
-	return config->continues_alone && config->member_count == 2;
+	return agent->config.member_count == 2 && !agent_is_unmanaged(agent);
+}
+
+/* A node whose server is stopped remains a witness while Pacemaker runs. */
+static int pacemaker_runs(void)
+{
+	char name[32];
+
+	VOUCH_EACH_ENTRY (entry, "/proc") {
+		const pid_t process = (pid_t)atol(entry->d_name);
+
+		if (process > 0 &&
+		    vouch__short_of_process(process, "comm", name,
+					    sizeof(name)) > 0 &&
+		    strcmp(name, "pacemaker-execd\n") == 0)
+			return 1;
+	}
+	return 0;
 }
 
 enum ocf_exitcode agent_watch_clocks(struct agent *agent)
@@ -187,14 +219,15 @@ enum ocf_exitcode agent_watch_clocks(struct agent *agent)
 	clocks_read(&watch);
 	if (vouch__privilege_drop(config, &error) != VOUCH_OK)
 		return agent_fail(&error);
-	fd = is_wanted(config) ? lock_take(config) : -1;
+	fd = is_wanted(agent) ? lock_take(config) : -1;
 	if (fd < 0)
 		return PCMK_OCF_OK;
 	while (idle++ < IDLE_TICKS && fstat(fd, &file) == 0 &&
 	       file.st_nlink > 0) {
 		tick(agent, &watch);
-		if (!is_on_record(config) &&
-		    agent->engine->runs(config) != VOUCH_NO)
+		if (idle == IDLE_TICKS && !is_on_record(config) &&
+		    (agent->engine->runs(config) != VOUCH_NO ||
+		     pacemaker_runs()))
 			idle = 0;
 		vouch__pause(TICK_MS);
 	}
@@ -214,7 +247,7 @@ void agent_clock_watcher_keep(const struct agent *agent)
 {
 	int fd;
 
-	if (!is_wanted(&agent->config)) {
+	if (!is_wanted(agent)) {
 		/* After an error the next monitor tries again. */
 		(void)watch_end(&agent->config, VOUCH_IGNORED);
 		return;

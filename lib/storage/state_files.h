@@ -171,7 +171,7 @@
 	  "when the other node responds in the same epoch")                    \
 	X(CLOCK_LOCK, "clock-lock", 0, "the monitor", "the clock watcher",     \
 	  "locked while a process watches for a suspension of this machine",   \
-	  "when without_standby=continue is switched off")                     \
+	  "when the cluster no longer has two members")                        \
 	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
 	  "locked while a policy takes a step", "never")                       \
 	X(ANEW, "anew", 1, "vouch accept-loss or bootstrap",                   \

@@ -163,6 +163,44 @@ def harmless(report):
         report.check("harmless: vouch doctor warns of k = 0", "a suspended primary" in " ".join(doctor.split()), doctor)
 
 
+def standby(report):
+    """Without the policy, an operator lowers the contract beside a suspended standby. That standby resumes after the primary is lost."""
+    with lab("rs", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
+        host, pair = Hypervisor(it), Pair(it)
+        pair.whole()
+        it.sql("n1", "create table kept (name text)")
+        it.run("fencing", "lies", "n2")
+        host.suspend("n2")
+        pair.fenced("n2")
+        it.sql("n1", "select pg_terminate_backend(pid) from pg_stat_replication")
+        pair.idle("n1")
+        it.contract_set("n1", "--k=0", "--reason=test")
+        pair.until("n1 commits alone", lambda: commits(it, "n1", "alone"))
+        it.run("power", "off", "n1")
+        host.resume("n2")
+        pair.until("a promotion was decided", lambda: it.decisions("n2"))
+        if report.check("standby: n2 is not promoted", it.promoted() is None, pair.status("n2")):
+            it.run("power", "on", "n1")
+            report.check("standby: the commit is there when n1 is back", it.becomes(lambda: has(it, pair.primary(), "alone")))
+
+
+def maintenance(report):
+    """No agent runs on n3, so its standby would acknowledge the commits of a resumed primary."""
+    with cluster(3) as (it, _):
+        it.on("n2", "crm_attribute", "--node", "n3", "--name", "maintenance", "--update", "on")
+        it.run("wait", "idle", "--timeout", "120")
+        report.check("maintenance: the status warns beforehand", it.becomes(lambda: "no failover is possible" in Pair(it).status("n2")))
+        it.run("fencing", "lies", "n1")
+        it.run("power", "off", "n1")
+        it.wait_for("a promotion was decided", lambda: it.attempts(("n2",)))
+        report.check("maintenance: rule 850 vetoes", reasons(it, "n2") == ["STILL_CONNECTED"], it.verdict("n2"))
+        remedy = "crm_attribute --node n3 --name maintenance --lifetime forever --delete"
+        report.check("maintenance: each node's status names the remedy",
+                     it.becomes(lambda: all(remedy in Pair(it).status(node) for node in ("n2", "n3"))))
+        it.on("n2", *remedy.split())
+        report.check("maintenance: that remedy is enough", it.becomes(lambda: commits(it, it.promoted() or "n2", "last", 3)))
+
+
 def downgraded(report):
     """n3 has published a report, and then gets a release that never disconnects."""
     with cluster(3) as (it, _):
@@ -176,4 +214,4 @@ def downgraded(report):
 if __name__ == "__main__":
     sys.exit(main({"three-before": three_before, "three-during": three_during, "three-after": three_after,
                    **{"two-" + when: lambda report, when=when: two(report, when) for when in ("before", "during", "after")},
-                   "harmless": harmless, "downgraded": downgraded}))
+                   "harmless": harmless, "standby": standby, "maintenance": maintenance, "downgraded": downgraded}))
