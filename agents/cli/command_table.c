@@ -988,10 +988,11 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "method",
-		.value = "rewind|copy",
+		.value = "rewind|copy|overwrite",
 		.commands = "rejoin",
 		.help = "use only pg_rewind, or only pg_basebackup (default: "
-			"pg_rewind if possible)",
+			"pg_rewind if possible); overwrite removes the old "
+			"directory before pg_basebackup",
 		TEXT(method),
 	},
 	{

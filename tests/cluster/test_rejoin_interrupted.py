@@ -8,8 +8,8 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from anew import PGDATA  # noqa: E402
-from labtest import main  # noqa: E402
-from policies import NODES, other, pair  # noqa: E402
+from labtest import lab, main  # noqa: E402
+from policies import NODES, Pair, other, pair  # noqa: E402
 from signing import sign  # noqa: E402
 from standbys import FUNCTIONS, stopped  # noqa: E402
 
@@ -136,10 +136,57 @@ def swap_cut(report):
         print("# " + two.status(old), flush=True)
         said = vouch(it, old, "accept-loss", "--dry-run")[1]
         report.check("vouch accept-loss advises finishing the rejoin", "vouch rejoin" in said, said)
+        code, said = vouch(it, old, "--yes", "rejoin", "--keep=%s/late" % DISK)
+        report.check("a new --keep is refused during the swap", code != 0 and "cannot save" in said, said)
         it.on(old, "chown", "-R", "postgres:", PGDATA + "/notes")
         code, said = vouch(it, old, "--yes", "rejoin")
         report.check("the swap is completed without a primary", code == 0 and shell(it, old, "cat %s/notes/today" % PGDATA) == "mine", said)
         loss_accepted(two, report, old, "100001")
+
+
+def shrink_tablespace(it, node, size="5m"):
+    it.on(node, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", node)
+    it.wait_for("its server is stopped", lambda: stopped(it, node))
+    shell(it, node, "cp -a {0} /tmp/space; mount -t tmpfs -o size={1} none {0}; cp -aT /tmp/space {0}".format(SPACE, size))
+    it.on(node, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", node)
+
+
+def third_copy(report):
+    with lab("ic", "--frugal", "--stonith-action", "off") as it:
+        for node in "n1", "n2", "n3":
+            it.on(node, "install", "-d", "-m", "700", "-o", "postgres", SPACE)
+        it.sql("n1", "create tablespace space location '%s'" % SPACE)
+        it.sql("n1", "create table blocked (i int); create table ledger tablespace space as select generate_series(1, 100000) i")
+        it.wait_for("a standby could take over", lambda: "can take over" in vouch(it, "n2", "status")[1])
+        Pair(it).diverge("n1")
+        it.wait_for("a standby follows the new primary", lambda: it.promoted() and it.streaming(it.promoted()) == 1)
+        it.sql(it.promoted(), "checkpoint")
+        it.run("power", "on", "n1")
+        it.wait_for("the node is known to have diverged", lambda: is_closed(it, "n1"))
+        shrink_tablespace(it, "n1")
+        it.wait_for("the plan names the lack of space", lambda: "no room for both" in vouch(it, "n1", "--dry-run", "rejoin")[1])
+        Pair(it).choose("rejoin", "automatic")
+        report.check("beside two other copies, the policy re-clones a node without room", it.becomes(lambda: it.sql("n1", ROWS) == "100000"))
+
+
+def underestimated(report):
+    """Only the tablespace has grown on the primary."""
+    with pair("iu") as two:
+        it = two.it
+        two.choose("rejoin", "manual")
+        old, new = failed_over(two, can_rewind=False)
+        it.sql(new, "insert into ledger select generate_series(1, 200000)")
+        it.run("power", "on", old)
+        two.until("the node is known to have diverged", lambda: is_closed(it, old))
+        shrink_tablespace(it, old, "12m")
+        two.until("its server runs again", lambda: is_closed(it, old))
+        code, said = vouch(it, old, "--yes", "rejoin")
+        report.check("a draft that fills the disk changes nothing, and the error names the remedy",
+                     code != 0 and "still has its old data directory" in said and "vouch rejoin --method=overwrite" in said, said)
+        two.until("its server runs again", lambda: is_closed(it, old))
+        code, said = vouch(it, old, "--yes", "rejoin", "--method=overwrite")
+        report.check("that remedy warns in its plan, and re-clones the node",
+                     code == 0 and "overwrites the old one" in said and it.becomes(lambda: it.sql(old, ROWS) == "300000"), said)
 
 
 def no_room(report):
@@ -149,10 +196,7 @@ def no_room(report):
         old, new = failed_over(two, can_rewind=False)
         it.run("power", "on", old)
         two.until("the node is known to have diverged", lambda: is_closed(it, old))
-        it.on(old, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", old)
-        two.until("its server is stopped", lambda: stopped(it, old))
-        shell(it, old, "cp -a {0} /tmp/space; mount -t tmpfs -o size=5m none {0}; cp -aT /tmp/space {0}".format(SPACE))
-        it.on(old, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", old)
+        shrink_tablespace(it, old)
         two.choose("rejoin", "automatic")
         two.until("the policy names the lack of space", lambda: "no room for both" in two.status(old))
         report.check("without room and a third copy, the policy leaves the server running", is_closed(it, old))
@@ -169,4 +213,4 @@ def no_room(report):
 
 if __name__ == "__main__":
     sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "tablespace-replaced": tablespace_replaced,
-                   "swap-cut": swap_cut, "no-room": no_room}))
+                   "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated}))

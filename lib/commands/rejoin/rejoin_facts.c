@@ -127,7 +127,15 @@ static void marker_observe(struct rejoin_run *it)
 
 int rejoin_is_to_copy(const struct rejoin_run *it)
 {
-	return it->options->method && strcmp(it->options->method, "copy") == 0;
+	return rejoin_is_to_overwrite(it) ||
+	       (it->options->method &&
+		strcmp(it->options->method, "copy") == 0);
+}
+
+int rejoin_is_to_overwrite(const struct rejoin_run *it)
+{
+	return it->options->method &&
+	       strcmp(it->options->method, "overwrite") == 0;
 }
 
 /* Returns true if the directory is this node's own, but a new history has

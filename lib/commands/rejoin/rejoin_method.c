@@ -62,10 +62,10 @@ static enum vouch_error_code program_choose(struct rejoin_run *it)
 	int can = it->plan.kind == VOUCH_REJOIN_FORKED && !it->plan.same_number;
 
 	if (method[0] != '\0' && strcmp(method, "rewind") != 0 &&
-	    strcmp(method, "copy") != 0)
+	    !rejoin_is_to_copy(it))
 		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"--method takes rewind or copy, not "
-					"'%.40s'",
+					"--method takes rewind, copy or "
+					"overwrite, not '%.40s'",
 					method);
 	if (!can)
 		(void)vouch__error_set(
@@ -76,12 +76,12 @@ static enum vouch_error_code program_choose(struct rejoin_run *it)
 				  "divergence"
 				: "the data directory has nothing that "
 				  "pg_rewind could use");
-	else if (strcmp(method, "copy") != 0)
+	else if (!rejoin_is_to_copy(it))
 		can = vouch__pg_rewind_possible(it->config, rejoin_primary(it),
 						it->plan.fork_timeline,
 						it->plan.fork_lsn, it->deadline,
 						&why) == VOUCH_YES;
-	it->rewind = can && strcmp(method, "copy") != 0;
+	it->rewind = can && !rejoin_is_to_copy(it);
 	if (!it->rewind && strcmp(method, "rewind") == 0)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -130,7 +130,10 @@ enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 {
 	VOUCH_TRY(program_choose(it));
 	VOUCH_TRY(places_find(it));
-	return room_find(it);
+	if (!rejoin_is_to_overwrite(it))
+		return room_find(it);
+	VOUCH_COPY(it->lack, "you have chosen --method=overwrite");
+	return VOUCH_OK;
 }
 
 int rejoin_gives_up_copy(const struct rejoin_run *it)

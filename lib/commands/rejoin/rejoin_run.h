@@ -65,6 +65,7 @@ static inline const char *rejoin_source(const struct rejoin_run *it)
 
 /* Returns true with --method=copy. */
 int rejoin_is_to_copy(const struct rejoin_run *it);
+int rejoin_is_to_overwrite(const struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_clone_name(struct rejoin_run *it);
 /* Fills `facts` and `plan`. Stops the server once nothing forbids the rejoin.
  */

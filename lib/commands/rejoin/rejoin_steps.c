@@ -10,6 +10,7 @@
 #include "common/file_system.h"
 #include "common/json.h"
 #include "engines/postgresql/server/process.h"
+#include "engines/postgresql/server/server.h"
 #include "records/authority/incarnation.h"
 #include "storage/state_file.h"
 
@@ -147,11 +148,20 @@ static int copy_is_due(void *state, char *text)
 static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
+	const enum vouch_error_code code = vouch__pg_copy_draft(
+		it->config, rejoin_primary(it), &it->places, !has_room(it),
+		it->work, it->call->progress, &it->error);
 
-	VOUCH_TRY(vouch__pg_copy_draft(it->config, rejoin_primary(it),
-				       &it->places, !has_room(it), it->work,
-				       it->call->progress, &it->error));
-	return has_room(it) ? VOUCH_OK : progress_record(it, 1);
+	if (code == VOUCH_OK)
+		return has_room(it) ? VOUCH_OK : progress_record(it, 1);
+	if (!has_room(it) || !strstr(it->error.text, VOUCH_PG_NO_SPACE))
+		return code;
+	return vouch__error_set(
+		&it->error, code,
+		"the base backup does not fit beside the old data directory. "
+		"Free some disk space. Or, to remove the old directory first, "
+		"run on %s: vouch rejoin --method=overwrite",
+		it->config->node);
 }
 
 static int rewind_is_due(void *state, char *text)
@@ -334,6 +344,12 @@ static enum vouch_error_code swap_resume(struct rejoin_run *it)
 		return vouch__error_set(&it->error, VOUCH_E_IO,
 					"could not read %s/rejoin",
 					it->config->state_dir);
+	if (it->options->keep && access(it->options->keep, F_OK) != 0)
+		return vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"an interrupted rejoin has begun to replace the old "
+			"data directory, so --keep cannot save that directory. "
+			"To finish the rejoin, run: vouch rejoin");
 	VOUCH_TRY(vouch__pg_places_decode(places, &it->places, &it->error));
 	it->places.major = (int)it->swap.major;
 	it->is_resumed = 1;

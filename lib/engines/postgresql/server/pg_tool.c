@@ -189,7 +189,9 @@ static void words_take(struct words *words, const char *text, size_t length)
 		}
 		words->line[words->length] = '\0';
 		if (strspn(words->line, " ") < words->length) {
-			memcpy(words->last, words->line, LINE_SIZE);
+			/* Notes about the cleanup follow a full disk's error. */
+			if (!strstr(words->last, VOUCH_PG_NO_SPACE))
+				memcpy(words->last, words->line, LINE_SIZE);
 			if (words->hear != NULL)
 				words->hear(words->data, words->line);
 		}

@@ -265,4 +265,7 @@ vouch__pg_tool_ask(const struct vouch_config *config, const char *const *argv,
 		   struct vouch_deadline deadline, char line[VOUCH_PATH_SIZE],
 		   struct vouch_error *error);
 
+/* A tool reports a full disk with this text. */
+#define VOUCH_PG_NO_SPACE "No space left on device"
+
 #endif
