@@ -121,6 +121,10 @@ static enum ocf_exitcode promote_open(struct agent *agent,
 						 [VOUCH_FAILURE_EARLY]);
 		else
 			agent_failure_keep(context, agent, &result);
+		/* A missing receipt or a change of the cluster would have
+		 * stopped any other candidate too. */
+		if (result.is_old && !agent->guards)
+			vouch__last_primary_prefer(context, agent->deadline);
 		break;
 	}
 	agent_crash_loop_promoted(agent,

@@ -226,6 +226,21 @@ int vouch__offer_instead(struct vouch_context *context,
 			 0);
 }
 
+void vouch__last_primary_prefer(struct vouch_context *context,
+				struct vouch_deadline deadline)
+{
+	static const struct vouch_local none;
+	struct vouch_error error = { 0 };
+	char holder[VOUCH_NAME_SIZE];
+	const uint64_t newest = newest_grant(context, deadline, &none, holder);
+
+	if (strcmp(holder, context->config->node) == 0 &&
+	    vouch__next_candidate_write(context->config, newest,
+					VOUCH_CANDIDATE_FIRST,
+					&error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
+}
+
 /* The primary gets the highest score, and the last primary the next one. These
  * are the scores of score_of_rank(), so that nothing changes before a
  * promotion. */

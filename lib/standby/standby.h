@@ -124,6 +124,10 @@ void vouch__refuse(struct vouch_context *context,
  * score. */
 int vouch__offer_instead(struct vouch_context *context,
 			 struct vouch_deadline deadline);
+/* If this node was the last primary, its next score exceeds that of a node that
+ * offers itself instead. Only this node has the rows of unlogged tables. */
+void vouch__last_primary_prefer(struct vouch_context *context,
+				struct vouch_deadline deadline);
 /* Returns true if another online node has raised its promotion score to take
  * over after a veto. */
 int vouch__is_another_first(struct vouch_context *context,

@@ -6,7 +6,9 @@ No acknowledged commit may be lost. A failed promotion, a fenced standby and a v
 
 The same must hold for a switchover with k=0, whose grant the former primary misses.
 
-usage: test_receipts.py [policy] [command] [switchover]"""
+A receipt that is only late must not turn a restart of the primary into a switchover.
+
+usage: test_receipts.py [policy] [command] [switchover] [late]"""
 import contextlib
 import os
 import sys
@@ -132,5 +134,23 @@ def missed_grant(report, how):
                      done.returncode == 0, done.stdout + done.stderr)
 
 
+def late(report):
+    with lab("late", "--frugal", stage=stops.stage_with_stops("receipts-late")) as it:
+        it.sql("n1", "create unlogged table cache as select generate_series(1, 3000)")
+        it.run("wait", "idle", "--timeout", "120")
+        slow, earlier = "n2" if it.state()["coordinator"] == "n3" else "n3", len(it.decisions("n1"))
+        stops.arm(it, "n1", STEPS["approved"])
+        it.on("n1", "sh", "-c", "setsid -f vouch --yes contract set --k=2 --reason=test >/tmp/raise 2>&1")
+        it.wait_for("the promotion is approved", lambda: stops.stopped(it, ["n1"]))
+        it.on(slow, "pkill", "-STOP", "pacemaker-based")
+        stops.disarm(it, "n1")
+        stops.go_on(it, "n1")
+        it.wait_for("the promotion has ended", lambda: len(it.decisions("n1")) > earlier)
+        report.check("late: no node is promoted without the receipt", it.promoted() is None)
+        it.on(slow, "pkill", "-CONT", "pacemaker-based")
+        it.wait_for("there is a primary", it.promoted)
+        report.check("late: the unlogged table keeps its rows", it.sql(it.promoted(), "select count(*) from cache") == "3000", it.promoted())
+
+
 if __name__ == "__main__":
-    sys.exit(main({how: lambda report, how=how: missed_grant(report, how) for how in ("policy", "command", "switchover")}))
+    sys.exit(main({**{how: lambda report, how=how: missed_grant(report, how) for how in ("policy", "command", "switchover")}, "late": late}))
