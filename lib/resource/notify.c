@@ -178,12 +178,17 @@ static void positions_compare(struct vouch_context *context,
 			      const struct vouch_member *candidate)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	const uint32_t count = agent->config.member_count;
+	uint32_t primary;
 
 	vouch__context_look(context, agent->deadline);
 	if (!agent->guards) /* the wrapped agent sets the scores */
 		vouch__positions_ask(context, agent->deadline, probes);
-	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
-					  agent->deadline);
+	/* Pacemaker may not have probed a healthy primary yet. Its commits must
+	 * not block for a promotion that rule 300 vetoes. */
+	if (vouch__primaries_find(probes, count, count, &primary) == 0)
+		(void)vouch__disconnection_review(
+			context, VOUCH_DISCONNECT_IF_LOST, agent->deadline);
 	standby_prepare(context, agent, candidate);
 	records_settle(context, agent);
 	if (!agent->guards)
