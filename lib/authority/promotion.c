@@ -238,8 +238,7 @@ static int is_early(struct vouch_promotion *run, enum vouch_decision decision,
 		return 1;
 	}
 	*why = "this standby is still replaying WAL, or another standby has "
-	       "yet "
-	       "to disconnect, so the check is repeated";
+	       "yet to disconnect, so the check is repeated";
 	return decision == VOUCH_VETOED &&
 	       vouch__veto_leads(run->result->verdict, VOUCH_NEXT_WAIT) ==
 		       VOUCH_LEADS_THERE;

@@ -6,6 +6,7 @@
  */
 #include "diagnosis/findings/detection.h"
 
+#include "kernel/decide.h"
 #include "kernel/rules.h"
 #include "summary/obstacle_text.h"
 
@@ -228,6 +229,21 @@ int detect_stopped_by_default(struct detection *it)
 int detect_left_alone_without(struct detection *it)
 {
 	return is_without(it->scene) && vouch__scene_is_suspended(it->scene);
+}
+
+/* This node's own verdict may end before rule 850, which is the same for every
+ * candidate. */
+int detect_unmanaged_standby(struct detection *it)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	const struct vouch_scene *scene = it->scene;
+
+	return is_without(scene) && scene->evidence->resume.order != 0 &&
+	       vouch__scene_obstacle(scene, it->node)->kind ==
+		       VOUCH_OBSTACLE_NODE_MAINTENANCE &&
+	       !vouch__resume_rules(scene->evidence, verdict) &&
+	       verdict->findings[0].reason == VOUCH_R_STILL_CONNECTED &&
+	       verdict->findings[0].node == it->node;
 }
 
 /* Other rows report the nodes that are offline or in standby mode. */

@@ -443,6 +443,12 @@ ROW(detect_idle_manager, ONCE, FIRST_LINE(190, "maintenance-without-primary"),
 ROW(detect_left_alone_without, ONCE, FIRST_LINE(200, "maintenance-without-primary"),
     .says = { "No primary@s, and Pacemaker is not managing the database." },
     .from = "cluster: is-managed")
+ROW(detect_unmanaged_standby, EACH_NODE, FIRST_LINE(205, "maintenance-without-primary"),
+    .says = { "No primary@s: @1 is in maintenance mode, so it cannot disconnect "
+	      "from the former primary.",
+	      "If the maintenance is finished, run:" },
+    .command = "@B",
+    .from = "rule 850 STILL_CONNECTED")
 ROW(detect_all_barred, ONCE, FIRST_LINE(210, "barred"),
     .says = { "No primary@s: Pacemaker is not allowed to promote any node." },
     .from = "cluster: constraints")
