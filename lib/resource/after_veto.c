@@ -141,10 +141,26 @@ static int another_comes_up(struct vouch_context *context, struct agent *agent)
 	return 0;
 }
 
+/* A lost primary that responds again is about to be stopped or fenced. */
+static int has_resumed(const struct vouch_evidence *evidence)
+{
+	const uint8_t self = evidence->request.candidate;
+	const uint64_t lost = self < evidence->resume.count
+				      ? evidence->resume.nodes[self].epoch
+				      : 0;
+
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if (lost != 0 && node->probe.in_recovery == VOUCH_NO &&
+		    node->probe.epoch == lost)
+			return 1;
+	return 0;
+}
+
 static int another_is_due(const char *document)
 {
 	struct vouch_evidence *evidence = veto_evidence(document);
-	int due = evidence && veto_awaits_member(evidence);
+	int due = evidence &&
+		  (veto_awaits_member(evidence) || has_resumed(evidence));
 
 	free(evidence);
 	return due;

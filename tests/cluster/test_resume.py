@@ -137,7 +137,8 @@ def two(report, when):
         it.run("power", "on", "n2")
         if when == "before":
             it.unblock("n2")
-        pair.until("commits resume", lambda: commits(it, it.promoted() or "n2", "last", 3))
+        # Pacemaker can wait 80 s for the cancellation of a degraded monitor that another DC has started.
+        it.wait_for("commits resume", lambda: commits(it, it.promoted() or "n2", "last", 3))
         pair.until("the primary has every commit", lambda: has(it, pair.primary(), "successor" if when == "after" else "first"))
         report.check(name + "commits resume when n2 is back", has(it, pair.primary(), "last"))
 
