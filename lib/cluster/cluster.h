@@ -289,6 +289,16 @@ struct vouch_notes_told {
 	} by[VOUCH_NODES_MAX];
 };
 
+/* From which primary each standby has disconnected, as that node reports it
+ * (records/peers/disconnection.h). */
+struct vouch_disconnection_list {
+	uint32_t count;
+	struct {
+		char node[VOUCH_NAME_SIZE];
+		char text[2 * VOUCH_NAME_SIZE];
+	} by[VOUCH_NODES_MAX];
+};
+
 /* Does the cluster's configuration have all that was ever recorded in it? An older
  * one that somebody pushed over it does not (P6-A1). */
 enum { VOUCH_GENERATION_SIZE = 1024 };
@@ -393,6 +403,14 @@ struct vouch_cluster_ops {
 					     struct vouch_deadline,
 					     const struct vouch_cluster_grant *,
 					     struct vouch_error *);
+	/* Publishes this node's report, without a change of the CIB. */
+	enum vouch_error_code (*disconnection_set)(struct vouch_cluster *,
+						   struct vouch_deadline,
+						   const char *text,
+						   struct vouch_error *);
+	enum vouch_error_code (*disconnections_observe)(
+		struct vouch_cluster *, struct vouch_deadline,
+		struct vouch_disconnection_list *, struct vouch_error *);
 	/* Succeeds if that node's own CIB has all that this node's CIB has now. */
 	enum vouch_error_code (*copy_confirm)(struct vouch_cluster *,
 					      struct vouch_deadline,

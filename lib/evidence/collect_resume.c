@@ -5,22 +5,55 @@
 #include "records/peers/disconnection.h"
 #include "storage/state_file.h"
 
-/* No standby disconnects for a check, so a check normally has no reports. It
- * needs them once a failover has begun beside a node that gets no notification.
- */
-static int is_due_for_check(const struct vouch_collection *collection,
-			    const struct vouch_notes_told *told)
+/* A report counts unless that node has been downgraded since. Returns true if
+ * any member has disconnected from the last primary. */
+static int reports_collect(const struct vouch_collection *collection,
+			   struct vouch_resume_facts *facts)
+{
+	VOUCH_LOCAL(struct vouch_disconnection_list, list);
+	const struct vouch_context *context = collection->context;
+	const struct vouch_config *config = collection->config;
+	const struct vouch_evidence *evidence = collection->evidence;
+	int is_any = 0;
+
+	if (!context->cluster || config->member_count <= 2 ||
+	    context->cluster_ops->disconnections_observe(
+		    context->cluster,
+		    vouch__deadline_within(collection->deadline,
+					   config->probe_timeout_ms),
+		    list, VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (report, list->by, list->count) {
+		const struct vouch_member *member =
+			vouch__config_member(config, report->node);
+		struct vouch_disconnection *node =
+			member ? &facts->nodes[member - config->members] : NULL;
+
+		if (!node || node->supported == VOUCH_NO)
+			continue;
+		VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+			if (vouch__disconnection_names(report->text,
+						       grant->epoch,
+						       grant->incarnation))
+				node->epoch = grant->epoch;
+		is_any |= node->epoch >= collection->last.epoch;
+	}
+	return is_any;
+}
+
+/* Returns true if the last primary is offline, and a node in maintenance mode
+ * gets no notification of that. */
+static int is_lost_beside_maintenance(const struct vouch_collection *collection)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
 	const struct vouch_context *context = collection->context;
-	const uint64_t epoch = collection->last.epoch;
-	int has_begun = 0;
+	const struct vouch_config *config = collection->config;
+	const struct vouch_member *last =
+		vouch__config_member(config, collection->last.holder);
 
-	VOUCH_EACH (report, told->by, told->count)
-		has_begun |=
-			vouch__disconnection_of(told, report->node).epoch ==
-			epoch;
-	if (epoch == 0 || !has_begun ||
+	if (!context->cluster || !last ||
+	    collection->evidence->nodes[last - config->members].online !=
+		    VOUCH_NO ||
 	    context->cluster_ops->resource_observe(context->cluster,
 						   collection->deadline, state,
 						   VOUCH_IGNORED) != VOUCH_OK)
@@ -31,25 +64,34 @@ static int is_due_for_check(const struct vouch_collection *collection,
 	return 0;
 }
 
+/* No standby disconnects for a check, so a check has these facts only once a
+ * failover has begun beside a node in maintenance mode. A promotion reads the
+ * reports only if the candidate itself has disconnected. */
 void vouch__collect_disconnections(struct vouch_collection *collection,
 				   const struct vouch_notes_told *told)
 {
 	const struct vouch_context *context = collection->context;
+	const struct vouch_disconnection own =
+		vouch__disconnection_own(context);
 	struct vouch_evidence *evidence = collection->evidence;
-	struct vouch_resume_facts *facts = &evidence->resume;
+	struct vouch_resume_facts facts = evidence->resume;
 
 	/* vouch cannot disconnect the standbys of another agent. */
-	if (!context->cluster_ops ||
-	    vouch__disconnection_own(context).supported == VOUCH_NO ||
-	    (!context->is_promoting && !is_due_for_check(collection, told)))
+	if (!context->cluster_ops || own.supported == VOUCH_NO ||
+	    (!context->is_promoting && !is_lost_beside_maintenance(collection)))
 		return;
-	facts->count = collection->config->member_count;
-	for (uint32_t i = 0; i < facts->count; i++)
-		facts->nodes[i] =
-			vouch__disconnection_of(told, evidence->nodes[i].name);
-	facts->nodes[evidence->request.candidate] =
-		vouch__disconnection_own(context);
-	facts->order = ++collection->order;
+	facts.count = collection->config->member_count;
+	for (uint32_t i = 0; i < facts.count; i++)
+		facts.nodes[i].supported = vouch__reports_disconnection(
+			told, evidence->nodes[i].name);
+	if (!context->is_promoting && !reports_collect(collection, &facts))
+		return;
+	if (context->is_promoting && own.epoch != 0 &&
+	    own.epoch >= collection->last.epoch)
+		(void)reports_collect(collection, &facts);
+	facts.nodes[evidence->request.candidate] = own;
+	facts.order = ++collection->order;
+	evidence->resume = facts;
 }
 
 void vouch__collect_suspension(struct vouch_collection *collection)

@@ -353,7 +353,6 @@ static void disconnection_review(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
 	struct vouch_error error = { 0 };
-	int has_changed = 0;
 
 	if (agent->guards || agent_is_unmanaged(agent))
 		return;
@@ -361,14 +360,12 @@ static void disconnection_review(struct agent *agent)
 		const struct vouch_deadline deadline = agent_share(agent, 1, 4);
 
 		vouch__context_look(&context, deadline);
-		has_changed = vouch__disconnection_review(
+		(void)vouch__disconnection_review(
 			&context, VOUCH_DISCONNECT_IF_FENCED, deadline);
 		vouch__context_look_end(&context);
 	} else {
 		agent_log(error.text);
 	}
-	if (has_changed)
-		vouch__peer_positions_tell(&context, agent_share(agent, 1, 4));
 	vouch__context_close(&context);
 }
 

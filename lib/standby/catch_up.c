@@ -10,7 +10,6 @@
 #include "kernel/decide.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
-#include "records/peers/peer_positions.h"
 #include "standby/disconnect.h"
 #include "standby/standby.h"
 #include "standby/upstream.h"
@@ -108,12 +107,9 @@ static int disconnects_late(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
 
 	vouch__decide(evidence, verdict);
-	if (verdict->deciding_rule != VOUCH_RULE_DISCONNECTED ||
-	    !vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
-					 deadline))
-		return 0;
-	vouch__peer_positions_tell(context, deadline);
-	return 1;
+	return verdict->deciding_rule == VOUCH_RULE_DISCONNECTED &&
+	       vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+					   deadline);
 }
 
 int vouch__catch_up(struct vouch_context *context, const char *document,

@@ -41,18 +41,32 @@ static int disconnect(struct vouch_context *context,
 
 /* The primary's return has changed the membership, which voids every promotion
  * that has no grant yet. */
-static int withdraw(struct vouch_context *context,
-		    const struct vouch_cluster_grant *last)
+static void withdraw(struct vouch_context *context,
+		     const struct vouch_cluster_grant *last,
+		     struct vouch_deadline deadline)
 {
 	struct vouch_error error = { 0 };
 
 	if (vouch__lost_epoch(context->config) < last->epoch)
-		return 0;
-	if (vouch__state_remove(context->config, VOUCH_FILE_DISCONNECTED,
-				&error) == VOUCH_OK)
-		return 1;
-	vouch__standby_report(context, error.text);
-	return 0;
+		return;
+	if (vouch__disconnection_publish(context, NULL, deadline, &error) !=
+		    VOUCH_OK ||
+	    vouch__state_remove(context->config, VOUCH_FILE_DISCONNECTED,
+				&error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
+}
+
+/* Each review repeats the report, which a restart of Pacemaker erases. */
+static void publish(struct vouch_context *context,
+		    const struct vouch_cluster_grant *last,
+		    struct vouch_deadline deadline)
+{
+	struct vouch_error error = { 0 };
+
+	if (vouch__disconnection_own(context).epoch == last->epoch &&
+	    vouch__disconnection_publish(context, last, deadline, &error) !=
+		    VOUCH_OK)
+		vouch__standby_report(context, error.text);
 }
 
 /* A node that has returned from its fencing may have no operations yet. */
@@ -78,6 +92,7 @@ int vouch__disconnection_review(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_cluster_grant *last;
 	struct vouch_cluster_node holder;
+	int is_new;
 
 	if (!context->cluster ||
 	    vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) !=
@@ -90,9 +105,13 @@ int vouch__disconnection_review(struct vouch_context *context,
 		return 0;
 	holder = vouch__peer_state(context, last->holder, deadline, NULL);
 	if (holder.online == VOUCH_YES && holder.unclean == VOUCH_NO &&
-	    vouch__operations_show_primary(&holder.operations))
-		return withdraw(context, last);
-	return is_due(&holder, when) && disconnect(context, last, deadline);
+	    vouch__operations_show_primary(&holder.operations)) {
+		withdraw(context, last, deadline);
+		return 0;
+	}
+	is_new = is_due(&holder, when) && disconnect(context, last, deadline);
+	publish(context, last, deadline);
+	return is_new;
 }
 
 /* Returns the last grant in this node's journal, or zeros. */

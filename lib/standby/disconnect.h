@@ -18,7 +18,7 @@ enum vouch_disconnect_when {
 
 /* Disconnects this standby if the cluster has lost the holder of the last
  * grant. Withdraws the disconnection if that node is back as the primary. The
- * server may be stopped. Returns true if there is a change to publish. */
+ * server may be stopped. Returns true if this call has disconnected it. */
 int vouch__disconnection_review(struct vouch_context *context,
 				enum vouch_disconnect_when when,
 				struct vouch_deadline deadline);

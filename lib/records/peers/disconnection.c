@@ -7,7 +7,9 @@
 #include "engines/postgresql/replication/replication.h"
 #include "storage/state_file.h"
 
-#define KEY "disconnected"
+#define KEY "disconnects"
+/* The holder's incarnation distinguishes the same epoch of a former setup. */
+#define REPORT "%" PRIu64 "-%s"
 
 static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_lost_primary, node, "node", NAME),
@@ -60,10 +62,10 @@ vouch__disconnection_own(const struct vouch_context *context)
 	return own;
 }
 
-/* The report is a field of the testimony's first grant. Every release publishes
- * its attribute before a promotion if those grants differ. So no report
+/* The mark is a field of the testimony's first grant. Every release publishes
+ * its attribute before a promotion if those grants differ. So no mark
  * outlives a downgrade. */
-static struct json_object *report_place(struct json_object *notes)
+static struct json_object *mark_place(struct json_object *notes)
 {
 	struct json_object *granted, *grants;
 
@@ -80,34 +82,58 @@ vouch__disconnection_put(const struct vouch_context *context,
 {
 	const struct vouch_disconnection own =
 		vouch__disconnection_own(context);
-	struct json_object *place = report_place(notes);
+	struct json_object *place = mark_place(notes);
 
 	return place && own.supported == VOUCH_YES
-		       ? vouch__json_put_u64(place, KEY, own.epoch)
+		       ? vouch__json_put_u64(place, KEY, 1)
 		       : VOUCH_OK;
 }
 
-static struct vouch_disconnection report_parse(const char *text)
+static enum vouch_answer mark_read(const char *text)
 {
-	struct vouch_disconnection report = { 0 };
 	VOUCH_OWNED_JSON(notes) = NULL;
 
 	if (vouch__json_parse(text, strlen(text), &notes, NULL) != VOUCH_OK)
-		return report;
-	if (!json_object_object_get_ex(report_place(notes), KEY, NULL))
-		report.supported = VOUCH_NO;
-	else if (vouch__json_get_u64(report_place(notes), KEY, INT64_MAX,
-				     &report.epoch, NULL) == VOUCH_OK)
-		report.supported = VOUCH_YES;
-	return report;
+		return VOUCH_UNKNOWN;
+	return json_object_object_get_ex(mark_place(notes), KEY, NULL)
+		       ? VOUCH_YES
+		       : VOUCH_NO;
 }
 
-struct vouch_disconnection
-vouch__disconnection_of(const struct vouch_notes_told *told, const char *node)
+enum vouch_answer
+vouch__reports_disconnection(const struct vouch_notes_told *told,
+			     const char *node)
 {
 	for (uint32_t i = 0; i < told->count; i++) {
 		if (strcmp(told->by[i].node, node) == 0)
-			return report_parse(told->by[i].text);
+			return mark_read(told->by[i].text);
 	}
-	return (struct vouch_disconnection){ 0 };
+	return VOUCH_UNKNOWN;
+}
+
+enum vouch_error_code vouch__disconnection_publish(
+	struct vouch_context *context, const struct vouch_cluster_grant *grant,
+	struct vouch_deadline deadline, struct vouch_error *error)
+{
+	const struct vouch_config *config = context->config;
+	char text[2 * VOUCH_NAME_SIZE] = "none";
+
+	/* The only standby of two members reads its own record. */
+	if (config->member_count <= 2)
+		return VOUCH_OK;
+	if (grant)
+		VOUCH_PRINT(text, REPORT, grant->epoch, grant->incarnation);
+	return context->cluster_ops->disconnection_set(
+		context->cluster,
+		vouch__deadline_within(deadline, config->probe_timeout_ms),
+		text, error);
+}
+
+int vouch__disconnection_names(const char *report, uint64_t epoch,
+			       const char *incarnation)
+{
+	char text[2 * VOUCH_NAME_SIZE];
+
+	return VOUCH_FITS(text, REPORT, epoch, incarnation) &&
+	       strcmp(report, text) == 0;
 }

@@ -22,11 +22,24 @@ uint64_t vouch__lost_epoch(const struct vouch_config *config);
 
 struct vouch_disconnection
 vouch__disconnection_own(const struct vouch_context *context);
-/* Adds this node's report to a node attribute that has its testimony. */
+
+/* Marks this node's testimony as that of an agent that reports disconnections.
+ */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__disconnection_put(const struct vouch_context *context,
 			 struct json_object *notes);
-struct vouch_disconnection
-vouch__disconnection_of(const struct vouch_notes_told *told, const char *node);
+/* Reads that mark from a node's testimony. */
+enum vouch_answer
+vouch__reports_disconnection(const struct vouch_notes_told *told,
+			     const char *node);
+
+/* Reports that this standby has disconnected from the holder of `grant`. NULL
+ * withdraws the report. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__disconnection_publish(
+	struct vouch_context *context, const struct vouch_cluster_grant *grant,
+	struct vouch_deadline deadline, struct vouch_error *error);
+/* Returns true if that report is about that primary. */
+int vouch__disconnection_names(const char *report, uint64_t epoch,
+			       const char *incarnation);
 
 #endif
