@@ -111,8 +111,10 @@ def rewind_cut(two, report, old, new):
     it.on(new, "nft", "delete table inet slow")
     two.until("the old server runs again", lambda: is_closed(it, old))
     plan = json.loads(it.on(old, "vouch", "--quiet", "--output-as=json", "--dry-run", "rejoin").stdout)
+    # Autovacuum may have added a commit of its own.
+    inserted = {table["table"]: table["inserted"] for table in plan["tables"]}
     report.check("after pg_rewind has lost its source, the node has its own commit, and no draft",
-                 plan["how"] == "rewind" and plan["discarded_commits"] == 1 and not shell(it, old, DRAFTS), plan)
+                 plan["how"] == "rewind" and inserted.get("blocked") == 1 and not shell(it, old, DRAFTS), plan)
 
 
 def swap_cut(report):
