@@ -145,7 +145,9 @@ def pause_with_policy(run: Run) -> Guest:
     require(not successor.pid(), "control: the resumed node has not fenced its successor")
     # The standby may have confirmed one commit just before the pause.
     require(len(workload.acknowledged(run.primary) - before) <= 1, "the resumed node commits alone")
-    run.power_on(successor)
+    # Pacemaker would wait for minutes to cancel the degraded monitor of the resumed node. test_resume covers that return.
+    run.cut(run.primary)
+    run.power_on(*run.guests)
     return run.writer()
 
 
