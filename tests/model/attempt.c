@@ -214,7 +214,7 @@ static int claim(struct world *world, struct attempt *attempt)
 	uint8_t epoch = next_epoch(world, &attempt->seen);
 	uint8_t i;
 
-	if (!is_in_view(world, attempt) || !lowering_announce(world, attempt, epoch)) {
+	if (!is_in_view(world, attempt)) {
 		attempt_end(world, attempt, 0);
 		return 1;
 	}
@@ -228,6 +228,10 @@ static int claim(struct world *world, struct attempt *attempt)
 			attempt_end(world, attempt, 0);
 			return 1;
 		}
+	}
+	if (!lowering_announce(world, attempt, epoch)) {
+		attempt_end(world, attempt, 0);
+		return 1;
 	}
 	attempt->grant = world->grant_count++;
 	node->requests |= (uint16_t)(1u << attempt->grant);
