@@ -150,7 +150,7 @@ static int weights_draw(int weights[EVENTS_MAX], const char *kinds)
 		if (kinds)
 			weights[i] = vouch__list_has(kinds, ",", event->name) *
 				     (event->weight + 1);
-		else if (sim_chance(percent + event->weight))
+		else if (event->weight && sim_chance(percent + event->weight))
 			weights[i] = event->weight;
 		sum += weights[i];
 	}
