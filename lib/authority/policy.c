@@ -16,8 +16,6 @@ enum { COLLECT_MS = 20000 };
 /* --- the state file ------------------------------------------------------- */
 
 static const struct vouch_field fields[] = {
-	VOUCH_FIELD(vouch_policy_state, continues_alone, "continues", BOOL),
-	VOUCH_FIELD(vouch_policy_state, rejoins_itself, "rejoins", BOOL),
 	VOUCH_FIELD(vouch_policy_state, lowered, "lowered", U64),
 	VOUCH_FIELD(vouch_policy_state, raised, "raised", U64),
 	VOUCH_FIELD(vouch_policy_state, rejoined, "rejoined", U64),
@@ -42,19 +40,6 @@ static void state_write(const struct vouch_config *config,
 	if (vouch__state_store(config, VOUCH_FILE_POLICY, &shape, state,
 			       &error) != VOUCH_OK)
 		vouch__log(LOG_WARNING, "%s", error.text);
-}
-
-void vouch__policy_choice_note(const struct vouch_config *config)
-{
-	struct vouch_policy_state state;
-
-	vouch__policy_state_read(config, &state);
-	if (state.continues_alone == config->continues_alone &&
-	    state.rejoins_itself == config->rejoins_itself)
-		return;
-	state.continues_alone = config->continues_alone;
-	state.rejoins_itself = config->rejoins_itself;
-	state_write(config, &state);
 }
 
 void vouch__policy_refusal_note(const struct vouch_config *config,

@@ -61,14 +61,11 @@ int vouch__policy_is_lowering(const struct vouch_config *config);
 
 /* The state file "policy". No decision uses it. */
 struct vouch_policy_state {
-	/* As Pacemaker has them. A command's configuration file may differ. */
-	int continues_alone, rejoins_itself;
 	uint64_t lowered, raised, rejoined;
 	char refusal[sizeof(((struct vouch_error *)0)->text)];
 };
 void vouch__policy_state_read(const struct vouch_config *config,
 			      struct vouch_policy_state *state);
-void vouch__policy_choice_note(const struct vouch_config *config);
 /* Records why a step is not taken. An empty text ends the refusal. */
 void vouch__policy_refusal_note(const struct vouch_config *config,
 				const char *text);

@@ -206,6 +206,8 @@ struct vouch_setup {
 	char watchdog_name[VOUCH_NAME_SIZE];
 	enum vouch_answer startup_fencing; /* of nodes that were never seen */
 	uint8_t alert; /* 1: vouch-alert is told, with this resource as recipient */
+	/* The policies. A command's configuration file may differ. */
+	uint8_t continues_alone, rejoins_itself;
 	/* How many actions Pacemaker runs at once on a node. */
 	struct vouch_action_limit {
 		int now;       /* node-action-limit, or this node's default */

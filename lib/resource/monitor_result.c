@@ -7,12 +7,7 @@
  */
 #include "resource/monitor_result.h"
 
-#include "resource/agent.h"
-#include "resource/parameters.h"
-#include "authority/primary_report.h"
-#include "records/authority/cluster_records.h"
-#include "records/authority/incarnation.h"
-#include "records/authority/marker.h"
+#include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "storage/state_file.h"
 
@@ -77,13 +72,31 @@ enum ocf_exitcode agent_goes_on(const struct agent *agent,
 	if (agent_is_unmanaged(agent))
 		return found;
 	if (!agent_is_probe())
-		agent_shown_keep(agent, VOUCH_FILE_SHOWN_AMISS);
+		agent_shown_keep(agent, VOUCH_DEGRADED_OTHER);
 	return agent_degraded(found);
 }
 
-int agent_is_shown(const struct agent *agent, enum vouch_state_file what)
+struct shown {
+	uint64_t causes;
+};
+static const struct vouch_field fields[] = {
+	VOUCH_FIELD(shown, causes, "causes", U64),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(shown, fields);
+
+static struct shown shown_read(const struct agent *agent)
 {
-	return vouch__state_is_there(&agent->config, what) != VOUCH_NO;
+	struct shown shown;
+
+	/* An unreadable entry has no causes. */
+	(void)!vouch__state_load(&agent->config, VOUCH_FILE_DEGRADED, &shape,
+				 &shown, VOUCH_IGNORED);
+	return shown;
+}
+
+int agent_is_shown(const struct agent *agent, unsigned int causes)
+{
+	return (shown_read(agent).causes & causes) != 0;
 }
 
 /* A degraded state without a record is never cleaned up. */
@@ -104,24 +117,39 @@ static void untold(const struct agent *agent, const char *why)
 	agent_log(text);
 }
 
-void agent_shown_begin(const struct agent *agent, enum vouch_state_file what)
+void agent_shown_keep(const struct agent *agent,
+		      enum vouch_degraded_cause cause)
 {
+	struct shown shown = shown_read(agent);
 	struct vouch_error error = { 0 };
 
-	if (vouch__state_note_since(&agent->config, what, &error) != VOUCH_OK)
+	if (shown.causes & cause)
+		return;
+	shown.causes |= cause;
+	if (vouch__state_store(&agent->config, VOUCH_FILE_DEGRADED, &shape,
+			       &shown, &error) != VOUCH_OK)
 		untold(agent, error.text);
 }
 
-void agent_shown_keep(const struct agent *agent, enum vouch_state_file what)
+int fact_shows_past_cause(struct agent_run *run)
 {
-	if (!agent_is_shown(agent, what))
-		agent_shown_begin(agent, what);
+	return run->absent_causes != 0 &&
+	       agent_is_shown(run->agent, run->absent_causes);
 }
 
-void agent_shown_end(struct agent *agent, enum vouch_state_file what)
+/* Without the write, each monitor would request another cleanup. */
+void step_cleanup_request(struct agent_run *run)
 {
-	if (agent_is_shown(agent, what) &&
-	    vouch__state_remove(&agent->config, what, VOUCH_IGNORED) ==
-		    VOUCH_OK)
+	struct shown shown = shown_read(run->agent);
+
+	shown.causes &= ~run->absent_causes;
+	if (agent_run_warn(run,
+			   shown.causes != 0
+				   ? vouch__state_store(
+					     run->config, VOUCH_FILE_DEGRADED,
+					     &shape, &shown, &run->warning)
+				   : vouch__state_remove(run->config,
+							 VOUCH_FILE_DEGRADED,
+							 &run->warning)))
 		agent_job_request(AGENT_JOB_CLEANUP);
 }

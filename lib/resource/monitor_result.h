@@ -70,12 +70,11 @@ enum ocf_exitcode agent_goes_on(const struct agent *agent,
 /* Returns the degraded code for the same role. */
 enum ocf_exitcode agent_degraded(enum ocf_exitcode found);
 
-/* Pacemaker shows a degraded state until it is cleaned up, and each such state
- * is on record. The last function requests the cleanup. */
-int agent_is_shown(const struct agent *agent, enum vouch_state_file what);
-void agent_shown_begin(const struct agent *agent, enum vouch_state_file what);
-void agent_shown_keep(const struct agent *agent, enum vouch_state_file what);
-void agent_shown_end(struct agent *agent, enum vouch_state_file what);
+/* Pacemaker shows a degraded result until it is cleaned up. Its causes are on
+ * record, because reading the CIB would cost more than a whole monitor. */
+int agent_is_shown(const struct agent *agent, unsigned int causes);
+void agent_shown_keep(const struct agent *agent,
+		      enum vouch_degraded_cause cause);
 
 /* --- hung servers --- */
 

@@ -2,10 +2,14 @@
 #include "resource/policy_start.h"
 
 #include "authority/policy.h"
+#include "common/descriptor.h"
 #include "common/privilege.h"
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "standby/rejoin.h"
+#include "storage/lock_file.h"
+
+enum { TURN_MS = 2000, PAUSE_MS = 50 };
 
 int agent_is_to_rejoin(const struct agent *agent)
 {
@@ -34,11 +38,6 @@ static int is_change_due(const struct vouch_config *config,
 int fact_has_policies(struct agent_run *run)
 {
 	return !run->agent->guards && !agent_is_embedded();
-}
-
-void step_policies_record(struct agent_run *run)
-{
-	vouch__policy_choice_note(run->config);
 }
 
 /* A probe that finds the server stopped is followed by its start. */
@@ -73,13 +72,29 @@ void agent_policy_notice(void)
 		agent_job_request(AGENT_JOB_POLICY);
 }
 
+/* The queue does not know a job that began while /run was full, or under
+ * release 0.2.0. Such a job may be about to end without having seen the news.
+ * If it lasts, the next monitor requests this job again. */
 enum ocf_exitcode agent_policy_run(struct agent *agent)
 {
+	const struct vouch_deadline patience = vouch__deadline_in(TURN_MS);
 	struct vouch_error error = { 0 };
+	int lock, is_locked;
 
 	if (vouch__privilege_lower(&agent->config, &error) != VOUCH_OK)
 		return agent_fail(&error);
-	if (agent->policy)
+	lock = vouch__lock_file_open(&agent->config, VOUCH_FILE_POLICY_LOCK,
+				     VOUCH_LOCK_FILE_CREATE);
+	if (lock < 0) {
+		agent_log("the policy cannot act: could not open the state "
+			  "file policy-lock");
+		return PCMK_OCF_UNKNOWN_ERROR;
+	}
+	while (!(is_locked = vouch__descriptor_lock(lock)) &&
+	       vouch__wait(patience, PAUSE_MS))
+		;
+	if (is_locked && agent->policy)
 		agent->policy(agent);
+	vouch__descriptor_close(lock);
 	return PCMK_OCF_OK;
 }

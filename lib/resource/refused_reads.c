@@ -169,10 +169,10 @@ void step_diverged_report(struct agent_run *run)
 	agent_reason("%s", text);
 	if (!fact_is_managed(run))
 		return;
-	if (!agent_is_shown(run->agent, VOUCH_FILE_SHOWN_CLOSED) &&
+	if (!agent_is_shown(run->agent, VOUCH_DEGRADED_DIVERGED) &&
 	    fact_has_records(run) && fact_has_cluster(run)) {
 		vouch__score_withdraw(&run->context, run->agent->deadline);
-		agent_shown_begin(run->agent, VOUCH_FILE_SHOWN_CLOSED);
+		agent_shown_keep(run->agent, VOUCH_DEGRADED_DIVERGED);
 	}
 	run->result = PCMK_OCF_DEGRADED;
 }

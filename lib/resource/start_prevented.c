@@ -197,7 +197,7 @@ static int lasts(struct agent *agent, struct vouch_down *down)
 
 static enum ocf_exitcode degraded(const struct agent *agent)
 {
-	agent_shown_keep(agent, VOUCH_FILE_SHOWN_DOWN);
+	agent_shown_keep(agent, VOUCH_DEGRADED_DOWN);
 	return PCMK_OCF_DEGRADED;
 }
 

@@ -192,6 +192,39 @@ static enum vouch_error_code entry_write(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* Release 0.2.0 has one file for each bit of enum vouch_degraded_cause. */
+static const char *const cause_files[] = { "shown", "closed", "shown-down",
+					   "parameters", "shown-amiss" };
+
+int vouch__advisory_is_cause_file(const char *name)
+{
+	for (size_t i = 0; i < VOUCH_COUNT(cause_files); i++)
+		if (strcmp(cause_files[i], name) == 0)
+			return 1;
+	return 0;
+}
+
+static void cause_files_take_over(const struct vouch_config *config,
+				  int directory, int fd)
+{
+	const char *name = vouch__state_files[VOUCH_FILE_DEGRADED].name;
+	struct stat status;
+	VOUCH_OWNED_JSON(before) = line_find(fd, name, &status);
+	VOUCH_OWNED_JSON(content) = json_object_new_object();
+	int causes = json_object_get_int(json_object_object_get(
+		json_object_object_get(before, "content"), "causes"));
+
+	for (size_t i = 0; i < VOUCH_COUNT(cause_files); i++)
+		if (vouch__syscalls->unlink(directory, cause_files[i]) == 0)
+			causes |= 1 << i;
+	/* After an error, an operator has to clean up the degraded result. */
+	if (causes != 0 &&
+	    vouch__json_put(content, "causes", json_object_new_int(causes)) ==
+		    VOUCH_OK)
+		(void)entry_write(config, fd, name, content, time(NULL),
+				  VOUCH_IGNORED);
+}
+
 /* Errors are ignored, because a file that stays is still read. */
 static void earlier_files_take_over(const struct vouch_config *config,
 				    int directory, int fd)
@@ -207,8 +240,7 @@ static void earlier_files_take_over(const struct vouch_config *config,
 					    VOUCH_IGNORED) == VOUCH_OK)
 			(void)vouch__syscalls->unlink(directory, name);
 	}
-	/* Release 0.2.0 also left this empty file, which nothing uses now. */
-	(void)vouch__syscalls->unlink(directory, "policy-lock");
+	cause_files_take_over(config, directory, fd);
 }
 
 /* A record with the wrong owner, mode or type is replaced by an empty one. */

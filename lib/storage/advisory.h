@@ -25,4 +25,8 @@ vouch__advisory_write(const struct vouch_config *config, int directory,
 		      enum vouch_state_file entry, struct json_object *content,
 		      struct vouch_error *error);
 
+/* Returns true for a file of release 0.2.0 that the entry "degraded" replaces.
+ */
+int vouch__advisory_is_cause_file(const char *name);
+
 #endif

@@ -62,20 +62,17 @@
 	  "when the schema vouch in the database was repaired", "never")       \
 	X(ASKED, "asked", 1, "the monitor", "the monitor",                     \
 	  "when the fencing history was last checked", "never")                \
-	X(SHOWN_WAITS, "shown", 1, "the monitor", "the monitor",               \
-	  "Pacemaker shows that commits are blocked",                          \
-	  "when commits resume, and the agent cleans up")                      \
-	X(SHOWN_CLOSED, "closed", 1, "the monitor", "the monitor",             \
-	  "Pacemaker shows that the server accepts no connections",            \
-	  "when the server accepts connections, and the agent cleans up")      \
-	X(SHOWN_DOWN, "shown-down", 1, "the monitor", "the monitor",           \
-	  "Pacemaker shows that the server was not started",                   \
-	  "when the server runs, and the agent cleans up")                     \
-	X(SHOWN_PARAMETERS, "parameters", 1, "the monitor", "the monitor",     \
-	  "Pacemaker shows that a parameter is invalid",                       \
-	  "when the parameter is valid, and the agent cleans up")              \
-	X(SHOWN_AMISS, "shown-amiss", 1, "the monitor", "the monitor",         \
-	  "Pacemaker shows a fault that does not stop the server",             \
-	  "when the fault is fixed, and the agent cleans up")
+	X(DEGRADED, "degraded", 1, "the monitor", "the monitor",               \
+	  "why Pacemaker shows the server as degraded",                        \
+	  "when the causes are gone, and the agent cleans up")
+
+/* The entry "degraded" stores a set of these bits under the key "causes". */
+enum vouch_degraded_cause {
+	VOUCH_DEGRADED_COMMITS_BLOCK = 1 << 0,
+	VOUCH_DEGRADED_DIVERGED = 1 << 1,
+	VOUCH_DEGRADED_DOWN = 1 << 2,
+	VOUCH_DEGRADED_PARAMETER = 1 << 3,
+	VOUCH_DEGRADED_OTHER = 1 << 4,
+};
 
 #endif

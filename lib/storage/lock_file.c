@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file opens and locks the files of the watches.
+ * This file opens and locks the files of the watches and the policy.
  */
 #include <fcntl.h>
 

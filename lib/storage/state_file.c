@@ -24,6 +24,8 @@ enum vouch_state_file vouch__state_file_of(const char *name)
 {
 	int file = 0;
 
+	if (vouch__advisory_is_cause_file(name))
+		return VOUCH_FILE_DEGRADED;
 	while (file < VOUCH_FILE_COUNT &&
 	       fnmatch(vouch__state_files[file].name, name, FNM_PERIOD) != 0)
 		file++;

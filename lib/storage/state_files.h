@@ -185,6 +185,8 @@
 	X(WATCHER, "watcher", 0, "the primary's monitor", "the crash watcher", \
 	  "a crash of the primary is to be reported to Pacemaker immediately", \
 	  "when the server is demoted or stopped")                             \
+	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
+	  "locked while a policy takes a step", "never")                       \
 	X(INVITATION, "invitation", 0, "vouch setup",                          \
 	  "the server, for vouch join",                                        \
 	  "the settings for joining nodes, encrypted with the join token",     \

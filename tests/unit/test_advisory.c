@@ -172,6 +172,28 @@ static void earlier_files_are_taken_over(void **state)
 	assert_true(is_missing(it, VOUCH_FILE_LOST));
 }
 
+static void earlier_causes_become_one_entry(void **state)
+{
+	struct fixture *it = *state;
+	VOUCH_OWNED_JSON(json) = NULL;
+	static const char *const names[] = { "closed", "shown-amiss" };
+
+	VOUCH_EACH (name, names, VOUCH_COUNT(names)) {
+		assert_int_equal(vouch__state_file_of(*name),
+				 VOUCH_FILE_DEGRADED);
+		fixture_write(it, *name, "", 0);
+		fixture_write(it, "asked", "", 0);
+		assert_true(put(it, VOUCH_FILE_ASKED, "a"));
+		assert_int_equal(access(fixture_path(it, *name), F_OK), -1);
+	}
+	assert_int_equal(vouch__state_read(&it->config, VOUCH_FILE_DEGRADED,
+					   &json, NULL),
+			 0);
+	assert_int_equal(
+		json_object_get_int(json_object_object_get(json, "causes")),
+		VOUCH_DEGRADED_DIVERGED | VOUCH_DEGRADED_OTHER);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +204,7 @@ int main(void)
 		fixture_test(damage_counts_as_missing),
 		fixture_test(a_failed_write_keeps_the_other_entries),
 		fixture_test(earlier_files_are_taken_over),
+		fixture_test(earlier_causes_become_one_entry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -429,13 +429,15 @@ static void what_was_amiss_is_taken_away(void **state)
 	refused_as = VOUCH_E_BUSY;
 	seen.state = VOUCH_RUN_WRITABLE;
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_DEGRADED_PROMOTED);
-	assert_true(agent_is_shown(agent, VOUCH_FILE_SHOWN_AMISS));
+	assert_true(agent_is_shown(agent, VOUCH_DEGRADED_OTHER));
 	assert_int_equal(tidied, 0);
+	agent_shown_keep(agent, VOUCH_DEGRADED_DOWN);
 	refused = NULL;
 	seen.epoch = 4;
 	marker_put(agent, 3, "life");
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_RUNNING_PROMOTED);
-	assert_false(agent_is_shown(agent, VOUCH_FILE_SHOWN_AMISS));
+	assert_true(agent_is_shown(agent, VOUCH_DEGRADED_DOWN));
+	assert_false(agent_is_shown(agent, VOUCH_DEGRADED_OTHER));
 	assert_int_equal(tidied, 1);
 }
 
@@ -580,9 +582,9 @@ static void what_stays_shown(void **state)
 {
 	struct agent *agent = agent_of(state);
 
-	fixture_fail(1, 0);
-	agent_shown_begin(agent, VOUCH_FILE_SHOWN_WAITS);
-	fixture_heal();
+	assert_int_equal(mkdir(fixture_path(*state, "advisory"), 0700), 0);
+	agent_shown_keep(agent, VOUCH_DEGRADED_COMMITS_BLOCK);
+	assert_int_equal(rmdir(fixture_path(*state, "advisory")), 0);
 	says("Pacemaker will still show it as degraded");
 	says("crm_resource --cleanup --resource pgsql --node n1");
 }

@@ -222,6 +222,28 @@ static void a_full_queue_loses_no_job_and_no_watch(void **unused)
 	finish("abcrash");
 }
 
+/* The job meets a second job that no queue has kept back. */
+static void overlapping_policy(struct agent *agent)
+{
+	file_put("begun", O_APPEND, "p");
+	if (has_begun("ap"))
+		assert_int_equal(agent_policy_run(agent), PCMK_OCF_OK);
+}
+
+static void policies_exclude_each_other_without_a_queue(void **unused)
+{
+	static struct agent agent = { .config.state_dir = "/run/state",
+				      .policy = overlapping_policy };
+
+	(void)unused;
+	begin(AGENT_JOB_PUBLISH);
+	assert_int_equal(mkdir("state", 0700), 0);
+	assert_int_equal(agent_policy_run(&agent), PCMK_OCF_OK);
+	finish("ap");
+	assert_int_equal(agent_policy_run(&agent), PCMK_OCF_OK);
+	finish("app");
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
@@ -233,6 +255,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(the_next_worker_leaves_a_running_job_alone),
 		cmocka_unit_test(a_crash_waits_for_no_job),
 		cmocka_unit_test(a_full_queue_loses_no_job_and_no_watch),
+		cmocka_unit_test(policies_exclude_each_other_without_a_queue),
 		cmocka_unit_test(a_queue_that_others_can_write_is_refused),
 	};
 

@@ -49,13 +49,13 @@ static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 
 int detect_unprovable_lowering(struct detection *it)
 {
-	return it->look->policy.continues_alone &&
+	return it->look->setup.continues_alone &&
 	       unprovable(it, VOUCH_KIND_LOWER, "without_standby=continue");
 }
 
 int detect_unprovable_rejoin(struct detection *it)
 {
-	return it->look->policy.rejoins_itself &&
+	return it->look->setup.rejoins_itself &&
 	       unprovable(it, VOUCH_KIND_REJOIN, "rejoin=automatic");
 }
 

@@ -203,8 +203,7 @@ static int outlasts_history(enum vouch_state_file file)
 	return file == VOUCH_FILE_REJOIN || file == VOUCH_FILE_REJOIN_AWAY ||
 	       file == VOUCH_FILE_JOINING || file == VOUCH_FILE_DOWN ||
 	       file == VOUCH_FILE_LOSSES || file == VOUCH_FILE_GUARDED ||
-	       (file >= VOUCH_FILE_SHOWN_WAITS &&
-		file <= VOUCH_FILE_SHOWN_AMISS);
+	       file == VOUCH_FILE_DEGRADED;
 }
 
 enum vouch_error_code vouch__history_set_aside(struct vouch_context *context,

@@ -248,7 +248,7 @@ void step_directory_report(struct agent_run *run)
 
 void step_fault_clear(struct agent_run *run)
 {
-	agent_shown_end(run->agent, VOUCH_FILE_SHOWN_AMISS);
+	run->absent_causes |= VOUCH_DEGRADED_OTHER;
 }
 
 /* An unusable value is shown until it is corrected. */
@@ -257,10 +257,10 @@ void step_parameters_report(struct agent_run *run)
 	const char *amiss = agent_parameters_amiss(run->agent);
 
 	if (!amiss) {
-		agent_shown_end(run->agent, VOUCH_FILE_SHOWN_PARAMETERS);
+		run->absent_causes |= VOUCH_DEGRADED_PARAMETER;
 		return;
 	}
-	agent_shown_keep(run->agent, VOUCH_FILE_SHOWN_PARAMETERS);
+	agent_shown_keep(run->agent, VOUCH_DEGRADED_PARAMETER);
 	agent_reason("%s. The servers keep the previous value.", amiss);
 	run->result = agent_degraded(run->result);
 }

@@ -340,9 +340,9 @@ void step_primary_report(struct agent_run *run)
 	if (waits)
 		agent_reason("%s", text);
 	if (waits && fact_is_managed(run)) {
-		agent_shown_keep(run->agent, VOUCH_FILE_SHOWN_WAITS);
+		agent_shown_keep(run->agent, VOUCH_DEGRADED_COMMITS_BLOCK);
 		run->result = PCMK_OCF_DEGRADED_PROMOTED;
 	} else if (fact_is_managed(run)) {
-		agent_shown_end(run->agent, VOUCH_FILE_SHOWN_WAITS);
+		run->absent_causes |= VOUCH_DEGRADED_COMMITS_BLOCK;
 	}
 }

@@ -250,6 +250,5 @@ void step_primary_follow(struct agent_run *run)
 
 void step_standby_report(struct agent_run *run)
 {
-	agent_shown_end(run->agent, VOUCH_FILE_SHOWN_CLOSED);
-	agent_shown_end(run->agent, VOUCH_FILE_SHOWN_DOWN);
+	run->absent_causes |= VOUCH_DEGRADED_DIVERGED | VOUCH_DEGRADED_DOWN;
 }

@@ -96,6 +96,7 @@
 	FACT(reports_stopped) \
 	FACT(sees_primary) \
 	FACT(should_give_way) \
+	FACT(shows_past_cause) \
 	FACT(site_is_barred) \
 	FACT(stays_halted) \
 	FACT(stops_next) \

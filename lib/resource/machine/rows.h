@@ -138,7 +138,6 @@ ROW(425, MONITORS, IN_RECOVERY, ALWAYS, diverged_report, NEXT)
 
 ROW(450, PROBE, UNOBSERVED, IF(is_announced, has_records), receipt_give, NEXT)
 ROW(452, MONITORS, UNOBSERVED, IF(-has_policies), none, 465)
-ROW(454, MONITORS, UNOBSERVED, ALWAYS, policies_record, NEXT)
 ROW(455, MONITORS, UNOBSERVED, IF(was_stopped), none, 460)
 ROW(456, MONITORS, UNOBSERVED, IF(-wants_clock_watch), clock_watch_end, 460)
 ROW(457, MONITORS, UNOBSERVED, IF(-has_clock_watch), clock_watch_begin, NEXT)
@@ -150,6 +149,8 @@ ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
 ROW(470, MONITORS, UNOBSERVED, IF(reports_healthy, directory_is_unusable), directory_report, NEXT)
 ROW(472, MONITOR, UNOBSERVED, IF(reports_healthy), fault_clear, NEXT)
 ROW(475, MONITORS, UNOBSERVED, IF(reports_running, is_notified), parameters_report, NEXT)
+LOG(478, MONITORS, UNOBSERVED, IF(shows_past_cause), cleanup_request, NEXT,
+    SAME, "the cause of a degraded result is gone, so the agent cleans up that result (P6-F3)")
 ROW(480, MONITORS, UNOBSERVED, IF(reports_healthy, -is_guarded, is_deep), deep_check, END)
 
 /* --- start --- */

@@ -48,7 +48,8 @@ struct agent_run {
 	struct vouch_attempt_result attempt;
 	enum vouch_decision decision;
 	enum ocf_exitcode old_history_result;
-	int is_comparable; /* the recorded contract is loaded */
+	unsigned int absent_causes; /* of a degraded result */
+	int is_comparable;	    /* the recorded contract is loaded */
 	int has_just_lost, has_kept_score, has_old_history, has_given_way;
 	int has_resigned, has_followed;
 };

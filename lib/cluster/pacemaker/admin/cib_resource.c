@@ -253,6 +253,20 @@ static void action_limit_read(const xmlNode *cib, const char *resource,
 		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
 }
 
+/* A primitive inherits the parameters of its clone. */
+static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
+			     const char *name, const char *value)
+{
+	const char *text = vouch__setting_text(cib, primitive,
+					       "instance_attributes", name);
+
+	if (!text)
+		text = vouch__setting_text(cib,
+					   vouch__resource_whole(primitive),
+					   "instance_attributes", name);
+	return text && strcmp(text, value) == 0;
+}
+
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 			   struct vouch_setup *setup)
 {
@@ -299,6 +313,10 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 		text ? text
 		     : vouch__resource_setting(cib, primitive, "master-max")
 				.text);
+	setup->continues_alone =
+		has_parameter(cib, primitive, "without_standby", "continue");
+	setup->rejoins_itself =
+		has_parameter(cib, primitive, "rejoin", "automatic");
 	operations_read(cib, primitive, setup);
 }
 
