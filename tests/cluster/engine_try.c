@@ -105,6 +105,20 @@ static int try_probe(char **arguments)
 	return (int)code;
 }
 
+static int try_holder(char **arguments)
+{
+	const struct vouch_member *member =
+		vouch__config_member(&config, arguments[0]);
+	struct vouch_epoch row;
+
+	if (member == NULL)
+		return VOUCH_E_ARGUMENT;
+	VOUCH_TRY(engine->epoch_observe(&config, member,
+					vouch__deadline_in(3000), &row, &error));
+	printf("holder=%s\n", row.holder);
+	return VOUCH_OK;
+}
+
 static void contract_print(const struct vouch_contract *contract)
 {
 	printf("method=%d k=%u of=", contract->method, contract->k);
@@ -525,6 +539,7 @@ static const struct {
 } commands[] = {
 	{ "fitness", 0, try_fitness },	 { "branch", 1, try_branch },
 	{ "local", 0, try_local },	 { "probe", 1, try_probe },
+	{ "holder", 1, try_holder },
 	{ "records", 0, try_records },	 { "directory", 0, try_directory },
 	{ "tail", 2, try_tail },	 { "start", 1, try_start },
 	{ "same", 4, try_same },	 { "whole", 2, try_whole },

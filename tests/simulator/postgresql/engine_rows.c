@@ -170,7 +170,7 @@ static enum vouch_error_code epoch_observe(const struct vouch_config *config,
 		&session, error));
 	row = pg_row_find(session.server->data.replayed, PG_EPOCHS,
 			  SIM_NO_NODE);
-	if (!row || session.server->data.replayed->lacks_tables)
+	if (!row)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"relation vouch.epoch does not exist");
 	epoch->epoch = row->epoch;

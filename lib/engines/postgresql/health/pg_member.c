@@ -7,6 +7,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/wal.h"
 
@@ -196,14 +197,13 @@ enum vouch_error_code vouch__pg_run_observe(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct vouch_epoch *epoch,
-					      struct vouch_error *error)
+static enum vouch_error_code epoch_query(const struct vouch_config *config,
+					 const struct vouch_member *member,
+					 const char *sql,
+					 struct vouch_deadline deadline,
+					 struct vouch_epoch *epoch,
+					 struct vouch_error *error)
 {
-	static const char sql[] = "SELECT epoch, holder, incarnation FROM "
-				  "vouch.epoch ORDER BY epoch DESC LIMIT 1";
 	VOUCH_PG_RESULT(result);
 
 	VOUCH_TRY(vouch__pg_ask(
@@ -220,6 +220,26 @@ enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
 					"%s did not report its newest epoch",
 					member->name);
 	return VOUCH_OK;
+}
+
+/* Users may have dropped, emptied or locked the table. */
+enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
+					      const struct vouch_member *member,
+					      struct vouch_deadline deadline,
+					      struct vouch_epoch *epoch,
+					      struct vouch_error *error)
+{
+	static const char sql[] = "SELECT epoch, holder, incarnation FROM "
+				  "vouch.epoch ORDER BY epoch DESC LIMIT 1";
+
+	if (epoch_query(config, member, sql, deadline, epoch, error) ==
+	    VOUCH_OK)
+		return VOUCH_OK;
+	return epoch_query(
+		config, member,
+		"SELECT epoch, holder, incarnation FROM " VOUCH_PG_SPARE_EPOCH
+		" e",
+		deadline, epoch, error);
 }
 
 /* --- The seal --- */
