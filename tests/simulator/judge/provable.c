@@ -3,6 +3,9 @@
  * What design/proof.md lets a reader conclude from the evidence, written down a
  * second time: no table, no findings, no reasons, and none of the kernel's
  * code. Where the two differ, one of them is wrong.
+ *
+ * It assumes that each observation is numbered, and lies between the two views.
+ * So a collector that breaks this order is reported with a needless veto.
  */
 #include "provable.h"
 
@@ -68,6 +71,22 @@ static int is_one_branch(const struct vouch_probe *c, const struct vouch_probe *
 	return piece_of(c, 0).timeline == piece_of(x, 0).timeline;
 }
 
+/* Its timelines ascend, and none of them ends before it begins. */
+static int has_possible_history(const struct vouch_probe *p)
+{
+	struct piece previous = { 0, 1 };
+
+	for (uint32_t i = 0; i <= p->history_count; i++) {
+		const struct piece piece = piece_of(p, i);
+
+		if (piece.timeline <= previous.timeline ||
+		    lesser(piece.end, end_of(p)) < previous.end)
+			return 0;
+		previous = piece;
+	}
+	return p->timeline == 1 || p->history_count > 0;
+}
+
 static int has_position(const struct vouch_probe *p, uint64_t timeline, uint64_t lsn)
 {
 	uint32_t i;
@@ -114,7 +133,7 @@ static int is_member(evidence_t *e, uint8_t node)
 
 static int is_nowhere(evidence_t *e, uint8_t node)
 {
-	return !is_shown(e, &e->nodes[node]) &&
+	return is_elsewhere(e, &e->nodes[node]) &&
 	       no(e->nodes[node].online) && no(e->nodes[node].unclean);
 }
 
@@ -140,7 +159,7 @@ static int is_admitted(evidence_t *e, uint8_t node, const char *incarnation)
 			admitted = same(e->admissions[i].incarnation, incarnation);
 		}
 	}
-	return admitted;
+	return admitted && incarnation[0];
 }
 
 static int is_asserted(evidence_t *e, uint8_t node, uint64_t epoch)
@@ -149,7 +168,8 @@ static int is_asserted(evidence_t *e, uint8_t node, uint64_t epoch)
 
 	for (i = 0; i < e->assertion_count; i++)
 		found |= e->assertions[i].node == node &&
-			 e->assertions[i].epoch == epoch;
+			 e->assertions[i].epoch == epoch &&
+			 e->assertions[i].operator_name[0] && e->assertions[i].reason[0];
 	return (int)found;
 }
 
@@ -161,7 +181,7 @@ struct epoch {
 
 static int happened(const struct vouch_grant *grant)
 {
-	return grant->outcome == VOUCH_GRANT_DONE ||
+	return grant->source == VOUCH_SOURCE_LOG || grant->outcome == VOUCH_GRANT_DONE ||
 	       grant->outcome == VOUCH_GRANT_DISOWNED;
 }
 
@@ -259,6 +279,25 @@ static enum vouch_executor carried_out(const struct vouch_fencing_history *h,
 							 VOUCH_EXECUTOR_MACHINE;
 }
 
+static int cuts_power(const struct vouch_fencing *a)
+{
+	return a->action == VOUCH_FENCE_OFF || a->action == VOUCH_FENCE_REBOOT;
+}
+
+/* No clock orders the requests of two nodes, but a node whose last fencing has failed is
+ * unclean. A time of zero is unknown. */
+static int may_be_newer(const struct vouch_fencing *failure, const struct vouch_fencing *success)
+{
+	if (!failure->origin[0] || !success->origin[0])
+		return 1;
+	if (!same(failure->origin, success->origin))
+		return 0;
+	if (failure->completed_s == 0 || failure->completed_s > success->completed_s)
+		return 1;
+	return failure->completed_s == success->completed_s &&
+	       (failure->completed_ns == 0 || failure->completed_ns >= success->completed_ns);
+}
+
 /* A success of this executor that nothing in the history takes back. */
 static int was_fenced(evidence_t *e, const struct epoch *held,
 		      enum vouch_executor by)
@@ -278,7 +317,7 @@ static int was_fenced(evidence_t *e, const struct epoch *held,
 
 		if (a->node != held->grant->holder || !no(a->in_snapshot) ||
 		    a->state != VOUCH_FENCING_SUCCEEDED || carried_out(h, a) != by ||
-		    a->action == VOUCH_FENCE_ON)
+		    !cuts_power(a))
 			continue;
 		for (j = 0; j < h->count; j++) {
 			const struct vouch_fencing *b = &h->entries[j];
@@ -287,21 +326,13 @@ static int was_fenced(evidence_t *e, const struct epoch *held,
 				continue;
 			if (b->state == VOUCH_FENCING_PENDING)
 				spoilt = 1;
-			if (!no(b->in_snapshot))
+			if (yes(b->in_snapshot))
 				continue;
-			if (b->action == VOUCH_FENCE_ON &&
-			    b->state == VOUCH_FENCING_SUCCEEDED)
-				spoilt = 1;
-			/* What another node asked for no clock compares, and a node
-			 * whose last fencing failed is not clean. */
-			if (b->state == VOUCH_FENCING_FAILED &&
-			    same(a->origin, b->origin) &&
-			    b->completed_s >= a->completed_s)
-				spoilt = 1;
-			if (b->executor == VOUCH_EXECUTOR_HUMAN &&
-			    by != VOUCH_EXECUTOR_HUMAN &&
-			    b->state == VOUCH_FENCING_SUCCEEDED)
-				spoilt = 1;
+			if (b->state == VOUCH_FENCING_SUCCEEDED)
+				spoilt |= !cuts_power(b) || (b->executor == VOUCH_EXECUTOR_HUMAN &&
+							     by != VOUCH_EXECUTOR_HUMAN);
+			else
+				spoilt |= b->state != VOUCH_FENCING_FAILED || may_be_newer(b, a);
 		}
 		success |= !spoilt;
 	}
@@ -336,11 +367,12 @@ static uint64_t excluded_since(evidence_t *e, const struct epoch *held)
 	      e->fencing.order);
 	/* E3 */
 	ROUTE(answered(probe) && yes(probe->in_recovery) &&
-		      no(probe->promoting) &&
+		      no(probe->promoting) && probe->incarnation[0] &&
 		      (same(probe->incarnation, held->grant->incarnation) ?
 			       held->done :
 			       is_admitted(e, h, probe->incarnation)) &&
 		      (!managed(e) || (is_member(e, h) &&
+				       node->operations.condition == VOUCH_PRESENT &&
 				       no(node->operations.in_flight))),
 	      probe->order);
 	ROUTE(managed(e) && !answered(probe) && is_member(e, h) &&
@@ -391,6 +423,12 @@ static int tells_of_successor(const struct vouch_noted *noted, const char *life,
 	return !same(noted->incarnation, life) && (same(noted->before, life) || more);
 }
 
+static int is_readable(const struct vouch_noted *noted)
+{
+	return noted->condition == VOUCH_PRESENT && noted->incarnation[0] &&
+	       noted->timeline != 0 && noted->lsn != 0;
+}
+
 /* What cannot be read may say anything. */
 static int has_what_was_noted(const struct vouch_node *node)
 {
@@ -398,13 +436,19 @@ static int has_what_was_noted(const struct vouch_node *node)
 
 	if (noted->condition == VOUCH_ABSENT)
 		return 1;
-	if (noted->condition != VOUCH_PRESENT || noted->incarnation[0] == '\0' ||
-	    noted->timeline == 0 || noted->lsn == 0)
+	if (!is_readable(noted))
 		return 0;
 	if (same(noted->incarnation, node->probe.incarnation))
 		return has_position(&node->probe, noted->timeline, noted->lsn);
 	return !tells_of_successor(noted, node->probe.incarnation,
 				   node->probe.timeline, end_of(&node->probe));
+}
+
+static int has_own_mark(evidence_t *e)
+{
+	return e->own.condition == VOUCH_PRESENT && e->own.mark_lsn != 0 &&
+	       has_position(candidate_of(e), e->own.mark_timeline,
+			    e->own.mark_lsn);
 }
 
 static int counts(evidence_t *e, uint8_t node, uint64_t since)
@@ -417,9 +461,9 @@ static int counts(evidence_t *e, uint8_t node, uint64_t since)
 		return 0;
 	if (!has_what_was_noted(&e->nodes[node]))
 		return 0;
-	return node != e->request.candidate ||
-	       e->own.condition != VOUCH_PRESENT ||
-	       has_position(p, e->own.mark_timeline, e->own.mark_lsn);
+	/* An unreadable mark may be the only sign of a rollback. */
+	return node != e->request.candidate || e->own.condition == VOUCH_ABSENT ||
+	       has_own_mark(e);
 }
 
 /* Its agent stopped it, where this very view shows the node, and says so after
@@ -434,10 +478,10 @@ static int left_nothing(evidence_t *e, uint8_t node, uint64_t since)
 	if (!managed(e) || node == e->request.candidate ||
 	    n->probe.condition != VOUCH_ABSENT || !is_member(e, node) ||
 	    !is_stopped(n) || s->condition != VOUCH_PRESENT || s->order < since ||
-	    !is_admitted(e, node, s->incarnation))
+	    s->epoch == 0 || s->timeline == 0 || !is_admitted(e, node, s->incarnation))
 		return 0;
 	if (n->noted.condition != VOUCH_ABSENT &&
-	    (n->noted.condition != VOUCH_PRESENT ||
+	    (!is_readable(&n->noted) ||
 	     tells_of_successor(&n->noted, s->incarnation, s->timeline, s->end_lsn) ||
 	     n->noted.timeline > s->timeline ||
 	     (n->noted.timeline == s->timeline && n->noted.lsn > s->end_lsn)))
@@ -445,7 +489,7 @@ static int left_nothing(evidence_t *e, uint8_t node, uint64_t since)
 	if (s->epoch < c->epoch && s->timeline < c->epoch_timeline)
 		return 1;
 	return s->epoch == c->epoch && s->timeline == c->timeline &&
-	       c->timeline == c->epoch_timeline && s->end_lsn <= end_of(c);
+	       c->timeline == c->epoch_timeline && s->end_lsn != 0 && s->end_lsn <= end_of(c);
 }
 
 static int has_all_acknowledged(evidence_t *e, const struct vouch_contract *c,
@@ -487,13 +531,6 @@ static int covers_by_contract(evidence_t *e, uint64_t since)
 			return 0;
 	}
 	return force != 0;
-}
-
-static int has_own_mark(evidence_t *e)
-{
-	return e->own.condition == VOUCH_PRESENT && e->own.mark_lsn != 0 &&
-	       has_position(candidate_of(e), e->own.mark_timeline,
-			    e->own.mark_lsn);
 }
 
 static int is_holder_itself(evidence_t *e, const struct epoch *held)
@@ -555,7 +592,7 @@ static int is_latest(evidence_t *e, uint64_t epoch)
 	return witnesses * 2 > e->node_count || nobody_claimed_since(e, epoch);
 }
 
-static int goes_on_from(const struct vouch_probe *c, const struct vouch_probe *x)
+static int has_timeline_of(const struct vouch_probe *c, const struct vouch_probe *x)
 {
 	uint32_t i;
 
@@ -564,8 +601,12 @@ static int goes_on_from(const struct vouch_probe *c, const struct vouch_probe *x
 		    piece_of(c, i).end != piece_of(x, i).end)
 			return 0;
 	}
-	return x->history_count > c->history_count &&
-	       piece_of(x, i).timeline == c->timeline;
+	return piece_of(x, i).timeline == c->timeline;
+}
+
+static int goes_on_from(const struct vouch_probe *c, const struct vouch_probe *x)
+{
+	return x->history_count > c->history_count && has_timeline_of(c, x);
 }
 
 /* Epoch first, position second. `written`: the newest epoch that may have been. */
@@ -574,15 +615,12 @@ static int is_ahead(evidence_t *e, const struct vouch_probe *x, uint64_t written
 	const struct vouch_probe *c = candidate_of(e);
 
 	/* Until it has read its log nobody knows. */
-	if (!yes(x->log_exhausted))
+	if (!yes(x->log_exhausted) || x->epoch == 0)
 		return 1;
-	if (!managed(e) && x->epoch < c->epoch &&
-	    (goes_on_from(c, x) ||
-	     (x->timeline == c->timeline &&
-	      shared(x, c) == end_of(c) && shared(c, x) == end_of(x))))
+	if (!managed(e) && x->epoch < c->epoch && has_timeline_of(c, x))
 		return 1;
 	if (x->epoch != c->epoch)
-		return x->epoch > c->epoch || x->epoch == 0 ||
+		return x->epoch > c->epoch ||
 		       /* on the same timeline a newer row is a later record */
 		       (x->timeline == c->timeline &&
 			shared(c, x) > end_of(c));
@@ -665,6 +703,9 @@ static int view_is_fit(evidence_t *e)
 	if (e->before.condition != VOUCH_PRESENT ||
 	    e->after.condition != VOUCH_PRESENT ||
 	    e->before.ring_seq != e->after.ring_seq ||
+	    e->before.ring_leader != e->after.ring_leader ||
+	    e->before.two_node != e->after.two_node ||
+	    e->before.wait_for_all != e->after.wait_for_all ||
 	    e->before.cib_epoch != e->after.cib_epoch ||
 	    e->before.cib_admin_epoch != e->after.cib_admin_epoch ||
 	    strcmp(e->before.dc, e->after.dc) != 0 ||
@@ -676,7 +717,7 @@ static int view_is_fit(evidence_t *e)
 		return 0;
 	for (i = 0; i < e->node_count && !no(e->after.two_node); i++) {
 		if (!yes(e->nodes[i].ever_seen) ||
-		    !(is_member(e, i) || is_nowhere(e, i)))
+		    !(is_member(e, i) || (no(e->nodes[i].online) && no(e->nodes[i].unclean))))
 			return 0;
 	}
 	return is_member(e, e->request.candidate) && yes(self->online) &&
@@ -690,11 +731,21 @@ static int is_contradicted(evidence_t *e)
 	for (i = 0; i < e->node_count; i++) {
 		const struct vouch_probe *p = &e->nodes[i].probe;
 
-		if (i != e->request.candidate && answered(p) &&
-		    (!yes(p->in_recovery) || !no(p->promoting)))
+		if (i == e->request.candidate)
+			continue;
+		/* A part of a response can object, and an unreadable one may be a primary's. */
+		if (no(p->in_recovery) || yes(p->promoting) ||
+		    (p->condition != VOUCH_ABSENT &&
+		     !(answered(p) && yes(p->in_recovery) && no(p->promoting))))
 			return 1;
 	}
 	return 0;
+}
+
+static int is_same_contract(const struct vouch_contract *a, const struct vouch_contract *b)
+{
+	return a->method == b->method && a->k == b->k && a->member_count == b->member_count &&
+	       memcmp(a->members, b->members, a->member_count) == 0;
 }
 
 static int records_agree(evidence_t *e)
@@ -714,7 +765,7 @@ static int records_agree(evidence_t *e)
 			if (a->epoch == b->epoch &&
 			    (a->holder != b->holder ||
 			     !same(a->incarnation, b->incarnation) ||
-			     a->contract.k != b->contract.k ||
+			     !is_same_contract(&a->contract, &b->contract) ||
 			     (happened(a) &&
 			      b->outcome == VOUCH_GRANT_VOID) ||
 			     (happened(b) &&
@@ -730,6 +781,8 @@ static int is_ready(evidence_t *e)
 	const struct vouch_probe *c = candidate_of(e);
 
 	return answered(c) && yes(c->in_recovery) && c->incarnation[0] &&
+	       c->system_id != 0 && has_possible_history(c) &&
+	       c->history_count < VOUCH_HISTORY_MAX &&
 	       yes(c->log_exhausted) && no(c->replay_paused) &&
 	       (c->replayed_lsn == end_of(c) ||
 		(c->replayed_lsn && e->tail.condition == VOUCH_PRESENT &&
@@ -767,7 +820,8 @@ static int has_what_was_disowned(evidence_t *e, const struct epoch *last)
 	for (i = 0; i < e->grant_count && !ends_in_seal(e, last); i++) {
 		struct epoch of = { .grant = &e->grants[i] };
 
-		if (of.grant->outcome == VOUCH_GRANT_DISOWNED &&
+		if ((of.grant->outcome == VOUCH_GRANT_DISOWNED ||
+		     of.grant->outcome == VOUCH_GRANT_UNKNOWN) &&
 		    of.grant->epoch >= candidate_of(e)->epoch &&
 		    !is_holder_itself(e, &of))
 			return 0;
@@ -779,7 +833,9 @@ static int positions_follow(evidence_t *e, uint64_t since)
 {
 	uint8_t i;
 
-	if (e->rows.condition != VOUCH_PRESENT || e->rows.order < since)
+	/* W1 and W3 need no rows. */
+	if (e->contract_count + e->admission_count > 0 &&
+	    (e->rows.condition != VOUCH_PRESENT || e->rows.order < since))
 		return 0;
 	for (i = 0; i < e->node_count; i++) {
 		if (answered(&e->nodes[i].probe) &&
@@ -800,12 +856,10 @@ static int nobody_is_ahead(evidence_t *e, uint64_t written)
 		if (i == e->request.candidate || !answered(x))
 			continue;
 		/* One number, two timelines: nobody knows which is which. */
-		if (x->system_id != c->system_id || !is_one_branch(c, x) ||
+		if (x->system_id != c->system_id || !has_possible_history(x) ||
+		    !is_one_branch(c, x) ||
 		    (x->timeline == c->timeline &&
-		     (e->tail.condition == VOUCH_CONTRADICTORY ||
-		      x->history_count != c->history_count ||
-		      memcmp(x->history, c->history,
-			     c->history_count * sizeof(c->history[0])) != 0)) ||
+		     (e->tail.condition == VOUCH_CONTRADICTORY || !has_timeline_of(c, x))) ||
 		    is_ahead(e, x, written))
 			return 0;
 	}
@@ -836,7 +890,7 @@ static int shows_its_wal(evidence_t *e, uint8_t node)
 		return yes(p->in_recovery) && yes(p->log_exhausted) &&
 		       is_admitted(e, node, p->incarnation) && has_what_was_noted(n) &&
 		       p->epoch != 0 && p->epoch <= c->epoch && p->timeline <= c->timeline;
-	return is_stopped(n) && s->condition == VOUCH_PRESENT &&
+	return is_stopped(n) && s->condition == VOUCH_PRESENT && s->epoch != 0 &&
 	       is_admitted(e, node, s->incarnation) && s->epoch <= c->epoch &&
 	       s->timeline <= c->timeline;
 }
@@ -895,7 +949,8 @@ static uint32_t least_acknowledgers(evidence_t *e)
 /* Without a contract and without a seal no other node can have proven coverage. */
 static int nobody_else_could_follow(evidence_t *e)
 {
-	uint64_t sealed = greater(e->witnesses.sealed_epoch, e->seal.epoch);
+	uint64_t sealed = greater(e->witnesses.sealed_epoch,
+				  e->seal.condition == VOUCH_PRESENT ? e->seal.epoch : 0);
 	uint32_t i;
 
 	for (i = 0; i < e->grant_count; i++) {
@@ -937,10 +992,10 @@ static int may_have_failed_over(evidence_t *e, const struct vouch_grant *from,
 	for (i = 0; i < e->grant_count; i++) {
 		const struct vouch_grant *other = &e->grants[i];
 
-		if ((other->epoch > from->epoch && other->outcome == VOUCH_GRANT_DONE) ||
+		if ((other->epoch > from->epoch && happened(other)) ||
 		    (other->epoch >= from->epoch && other->outcome == VOUCH_GRANT_DISOWNED) ||
 		    (other->epoch == from->epoch && other->outcome == VOUCH_GRANT_VOID &&
-		     from->outcome != VOUCH_GRANT_DONE))
+		     !happened(from)))
 			return 0;
 	}
 	for (i = 0; i < from->contract.member_count; i++)
@@ -975,8 +1030,7 @@ static uint32_t announcers(evidence_t *e)
 	uint32_t i, nodes = 0;
 
 	for (i = 0; i < e->grant_count; i++) {
-		if (e->grants[i].epoch > newest && (e->grants[i].outcome == VOUCH_GRANT_DONE ||
-						    e->grants[i].outcome == VOUCH_GRANT_DISOWNED))
+		if (e->grants[i].epoch > newest && happened(&e->grants[i]))
 			newest = e->grants[i].epoch;
 	}
 	for (i = 0; i < e->node_count; i++)
