@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file collects the facts of kernel/facts/resume.h. */
 #include "evidence/collection.h"
-#include "records/authority/contract_file.h"
 #include "records/peers/disconnection.h"
 #include "storage/state_file.h"
 
@@ -96,22 +95,7 @@ void vouch__collect_disconnections(struct vouch_collection *collection,
 
 void vouch__collect_suspension(struct vouch_collection *collection)
 {
-	const struct vouch_config *config = collection->config;
-	struct vouch_resume_facts *facts = &collection->evidence->resume;
-	struct vouch_contract_change change;
-	enum vouch_error_code code;
-
-	if (vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) == VOUCH_NO)
-		return;
-	facts->suspended = VOUCH_YES;
-	/* Nobody has lowered a synchronous contract, so that fact stays
-	 * unknown. Rule 855 then needs the peer, which may have taken over. */
-	if (config->k > 0)
-		return;
-	code = vouch__contract_change_read(config, &change, VOUCH_IGNORED);
-	if (code == VOUCH_OK && change.is_by_policy && change.terms.k == 0 &&
-	    change.epoch >= collection->last.epoch)
-		facts->lowering = VOUCH_YES;
-	else if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
-		facts->lowering = VOUCH_NO;
+	if (vouch__state_is_there(collection->config, VOUCH_FILE_SUSPENDED) !=
+	    VOUCH_NO)
+		collection->evidence->resume.suspended = VOUCH_YES;
 }

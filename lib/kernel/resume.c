@@ -117,16 +117,16 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g)
 	return proven.holds ? proven : starved(evidence, g, 1);
 }
 
-/* Rule 855. The last primary may return under its own contract, or under one
- * that an operator has chosen. A peer that is merely online proves nothing,
- * because this node's CIB may have replaced the peer's CIB. */
+/* Rule 855. No failover can follow a grant with k=0, so its holder may return
+ * alone. A peer that is merely online proves nothing, because this node's CIB
+ * may have replaced the peer's CIB. */
 static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 					  uint32_t g)
 {
 	const uint8_t self = evidence->request.candidate;
 
 	if (evidence->claim.kind == VOUCH_KIND_PROMOTION &&
-	    evidence->resume.lowering == VOUCH_NO &&
+	    evidence->grants[g].contract.k == 0 &&
 	    evidence->grants[g].holder == self)
 		return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);
 	/*@

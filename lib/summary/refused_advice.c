@@ -261,7 +261,11 @@ static void last_returns(struct vouch_refused *refused)
 static void witness_returns(struct vouch_refused *refused)
 {
 	const char *name = vouch__refused_name(refused, refused->lead->node);
-	const int is_absent = refused->lead->reason == VOUCH_R_WITNESS_ABSENT;
+	const int is_absent =
+		refused->lead->reason == VOUCH_R_WITNESS_ABSENT ||
+		(refused->lead->reason == VOUCH_R_SUSPENDED_ALONE &&
+		 refused->evidence->nodes[refused->lead->node].online !=
+			 VOUCH_YES);
 	char from[VOUCH_FROM_SIZE];
 
 	(void)vouch__refused_finding(refused->lead, from);
@@ -527,7 +531,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	else if (set && set->count == 1 &&
 		 set->changes[0].kind == VOUCH_CHANGE_PROMOTE)
 		another_tell(refused, set->changes[0].node, from);
-	else if (refused->lead->rule == VOUCH_RULE_WITNESSED)
+	else if (refused->lead->rule == VOUCH_RULE_WITNESSED ||
+		 refused->lead->rule == VOUCH_RULE_SUSPENDED)
 		witness_returns(refused);
 	else if (replaced)
 		holder_replaced(refused, replaced);

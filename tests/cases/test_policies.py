@@ -84,16 +84,16 @@ policy("rejoin-long-after-asynchronous-commits", "permit", {
 @case("resume-suspended-primary-lowers", "veto 855", lambda: step("lower"))
 def _(d):
     """The node that it has fenced may be its successor."""
-    d["resume"] = {"suspended": "yes", "lowering": "no"}
+    d["resume"] = {"suspended": "yes"}
 
 
 @case("resume-suspended-primary-lowers-beside-its-peer", "permit", lambda: step("lower"))
 def _(d):
-    d["resume"] = {"suspended": "yes", "lowering": "no"}
+    d["resume"] = {"suspended": "yes"}
     d["before"]["members"] = d["after"]["members"] = [1, 2]
     d["nodes"][0]["online"] = "yes"
 
 
 @case("resume-suspended-primary-raises", "permit", lambda: step("raise"))
 def _(d):
-    d["resume"] = {"suspended": "yes", "lowering": "no"}
+    d["resume"] = {"suspended": "yes"}

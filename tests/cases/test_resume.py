@@ -78,21 +78,23 @@ resume("primary-sealed", "permit", sealed_and_off, n3=CONNECTED)
 resume("seal-broken", "veto 850", lambda: sealed_and_off(unbroken="no"), n3=CONNECTED)
 resume("seal-of-another-epoch", "veto 850", lambda: sealed_and_off(epoch=0), n3=CONNECTED)
 resume("connected-after-a-void-grant", "veto 850", after_a_void_grant, n3=CONNECTED)
-resume("suspended-standby", "veto 855", suspended="yes", lowering="no")
-resume("suspended-primary-returns", "permit", same_holder, suspended="yes", lowering="no")
+resume("suspended-standby", "veto 855", suspended="yes")
 
 
-def returns_alone():
+def returns_alone(k: int) -> dict:
     d = same_holder()
+    set_k(d, k)
     d["nodes"][2]["online"] = "no"
     return d
 
 
-resume("suspended-during-the-lowering", "veto 855", returns_alone, suspended="yes", lowering="yes")
+resume("suspended-primary-returns", "permit", lambda: returns_alone(0), suspended="yes")
+resume("suspended-during-the-lowering", "veto 855", lambda: returns_alone(1), suspended="yes")
 
 
 @case("resume-suspended-beside-a-silent-journal", "veto 855", same_holder)
 def _(d):
+    set_k(d, 1)
     uninterrupted(claimed(d), 1)
     d["witnesses"]["nodes"][2].pop("journal", None)
-    d["resume"] = {"suspended": "yes", "lowering": "yes"}
+    d["resume"] = {"suspended": "yes"}

@@ -44,7 +44,7 @@
     e->witnesses.nodes[n].journal == VOUCH_YES;
 
   predicate StaysAccompanied{L}(struct vouch_evidence *e, integer g) =
-    (e->claim.kind == VOUCH_KIND_PROMOTION && e->resume.lowering == VOUCH_NO &&
+    (e->claim.kind == VOUCH_KIND_PROMOTION && e->grants[g].contract.k == 0 &&
      e->grants[g].holder == e->request.candidate) ||
     \forall integer n; 0 <= n < e->node_count ==> ShowsJournal(e, n);
 
