@@ -3,6 +3,7 @@
  * This file opens and locks the files of the watches and the policy.
  */
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include "common/descriptor.h"
 #include "storage/lock_file.h"
@@ -60,4 +61,16 @@ int vouch__lock_file_is_held(const struct vouch_config *config,
 
 	vouch__descriptor_close(fd);
 	return is_held;
+}
+
+int vouch__lock_file_query_set(int fd, int is_queried)
+{
+	return fd >= 0 && ftruncate(fd, is_queried ? 1 : 0) == 0;
+}
+
+int vouch__lock_file_is_queried(int fd)
+{
+	struct stat status;
+
+	return fstat(fd, &status) != 0 || status.st_size != 0;
 }

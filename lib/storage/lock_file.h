@@ -30,4 +30,11 @@ int vouch__lock_file_take(const struct vouch_config *config,
 int vouch__lock_file_is_held(const struct vouch_config *config,
 			     enum vouch_state_file file);
 
+/* A lock file that is not empty asks its watch for a response. The watch
+ * responds by emptying the file. Neither step needs free space. Returns false
+ * after an error. */
+int vouch__lock_file_query_set(int fd, int is_queried);
+/* An error counts as a query without a response. */
+int vouch__lock_file_is_queried(int fd);
+
 #endif

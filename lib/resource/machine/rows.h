@@ -138,10 +138,12 @@ ROW(425, MONITORS, IN_RECOVERY, ALWAYS, diverged_report, NEXT)
 
 ROW(450, PROBE, UNOBSERVED, IF(is_announced, has_records), receipt_give, NEXT)
 ROW(452, MONITORS, UNOBSERVED, IF(-has_policies), none, 465)
-ROW(455, MONITORS, UNOBSERVED, IF(was_stopped), none, 460)
-ROW(456, MONITORS, UNOBSERVED, IF(-wants_clock_watch), clock_watch_end, 460)
+/* The clocks are watched from the probe on, because a machine may be suspended
+ * between the start and the first monitor. */
+ROW(455, MONITORS, UNOBSERVED, IF(was_stopped, -wants_clock_watch), none, 460)
+ROW(456, MONITORS, UNOBSERVED, IF(-wants_clock_watch, -was_suspended), clock_watch_end, 460)
 ROW(457, MONITORS, UNOBSERVED, IF(-has_clock_watch), clock_watch_begin, NEXT)
-ROW(458, MONITORS, UNOBSERVED, IF(was_suspended), confirmation_request, NEXT)
+ROW(458, MONITORS, UNOBSERVED, IF(-was_stopped, was_suspended), confirmation_request, NEXT)
 ROW(460, MONITORS, UNOBSERVED, IF(policy_is_due), policy_request, 465)
 ROW(462, MONITORS, UNOBSERVED, ALWAYS, policy_refusal_clear, NEXT)
 ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
@@ -247,7 +249,7 @@ ROW(707, PROMOTE, UNOBSERVED, IF(-reports_healthy), none, END)
 ROW(710, PROMOTE, UNOBSERVED, IF(-has_contract), request_reject, END)
 ROW(715, PROMOTE, PRIMARY, IF(holds_authority), none, END)
 /* This machine may have resumed since the worker last read the clocks. */
-ROW(718, PROMOTE, UNOBSERVED, IF(has_policies, wants_clock_watch, has_clock_watch), clocks_await, NEXT)
+ROW(718, PROMOTE, UNOBSERVED, IF(has_policies, wants_clock_watch), clocks_await, NEXT)
 ROW(720, PROMOTE, UNOBSERVED, ALWAYS, promotion_begin, NEXT)
 /* The old settings would lower k again without an announcement. */
 LOG(725, PROMOTE, ANY, IF(-is_guarded, contract_was_raised), candidate_restart, NEXT,

@@ -97,22 +97,3 @@ void agent_job_request(enum agent_job job)
 {
 	agent_job_request_with(job, NULL);
 }
-
-static enum vouch_error_code request_find(void *data, struct vouch_error *error)
-{
-	const struct request *request = data;
-	struct vouch_job_files files;
-	struct vouch_queue queue;
-
-	VOUCH_TRY(agent_queue_open(&queue, error));
-	vouch__queue_observe(&queue, &request->job, 1, &files);
-	return files.is_requested ? VOUCH_OK : VOUCH_E_NOT_FOUND;
-}
-
-int agent_job_is_queued(enum agent_job job)
-{
-	struct request request = { .job = agent_job_names[job] };
-
-	return vouch__privilege_as_root(request_find, &request,
-					VOUCH_IGNORED) == VOUCH_OK;
-}

@@ -67,8 +67,6 @@ extern const char *const agent_job_names[AGENT_JOB_COUNT];
  * The job finds the argument in VOUCH_JOB_ARGUMENT. */
 void agent_job_request(enum agent_job job);
 void agent_job_request_with(enum agent_job job, const char *argument);
-/* Returns true if a request waits for the worker. */
-int agent_job_is_queued(enum agent_job job);
 /* Opens the queue of this program and database. */
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_queue_open(struct vouch_queue *queue, struct vouch_error *error);

@@ -8,6 +8,7 @@
  * running. That watch outlives a restart of the server, which often follows a
  * resume.
  */
+#include "common/descriptor.h"
 #include "common/host.h"
 #include "common/privilege.h"
 #include "records/sites/sites.h"
@@ -21,7 +22,7 @@ enum {
 	GAP_MS = 2000,
 	HARDWARE_GAIN_MS = 1500,
 	PAUSE_MS = 1250,
-	QUEUE_PAUSE_MS = 2,
+	RESPONSE_PAUSE_MS = 2,
 	PROBE_MS = 10000,
 	/* A fence agent may resume this node just before a promotion. */
 	CONFIRMATIONS = 4,
@@ -56,8 +57,9 @@ int agent_suspension_record(const struct agent *agent)
 				    VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	agent_log(
-		"this node was suspended, or its clock has jumped. It does not "
-		"continue alone until it has reached the other node (P6-S1)");
+		"this node was suspended, its clock has jumped, or its clocks "
+		"were not watched. It does not continue alone until it has "
+		"reached the other node (P6-S1)");
 	return 1;
 }
 
@@ -67,41 +69,50 @@ int agent_is_witness(const struct agent *agent)
 	       agent->engine->runs(&agent->config) != VOUCH_NO;
 }
 
-static int receives(const struct vouch_config *config, int member)
+/* A standby site has no primary among its members. */
+static int streams(const struct agent *agent,
+		   const struct vouch_member *primary,
+		   const struct vouch_member *standby)
 {
-	return vouch__engine_of(config)->receives(config,
-						  &config->members[member],
-						  vouch__deadline_in(PROBE_MS),
-						  VOUCH_IGNORED) == VOUCH_YES;
+	const struct vouch_config *config = &agent->config;
+	const struct vouch_deadline deadline = vouch__deadline_in(PROBE_MS);
+
+	if (primary)
+		return agent->engine->hears(config, primary, standby->name,
+					    deadline,
+					    VOUCH_IGNORED) == VOUCH_YES;
+	return vouch__sites_are_known(config) &&
+	       agent->engine->receives(config, standby, deadline,
+				       VOUCH_IGNORED) == VOUCH_YES;
 }
 
-/* Returns true if one server streams from the other, in the same epoch. A
- * later promotion of the peer queries this node after its resume. */
+/* Returns true if the standbys stream from the primary, in the same epoch. A
+ * later promotion of the peer queries this node after its resume. A third
+ * member may have been added since the suspension. */
 static int peer_is_unchanged(const struct agent *agent)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, 2);
+	VOUCH_LOCAL(struct vouch_probe, probe);
 	const struct vouch_config *config = &agent->config;
-	int primary;
+	const struct vouch_member *primary = NULL;
+	uint64_t epoch = 0;
 
-	for (int i = 0; i < 2; i++) {
-		if (agent->engine->probe(config, &config->members[i],
-					 vouch__deadline_in(PROBE_MS),
-					 &probes[i],
+	VOUCH_EACH (member, config->members, config->member_count) {
+		memset(probe, 0, sizeof(*probe));
+		if (agent->engine->probe(config, member,
+					 vouch__deadline_in(PROBE_MS), probe,
 					 VOUCH_IGNORED) != VOUCH_OK ||
-		    probes[i].promoting != VOUCH_NO)
+		    probe->promoting != VOUCH_NO ||
+		    (member != config->members && probe->epoch != epoch) ||
+		    (primary && probe->in_recovery == VOUCH_NO))
 			return 0;
+		epoch = probe->epoch;
+		if (probe->in_recovery == VOUCH_NO)
+			primary = member;
 	}
-	if (probes[0].epoch != probes[1].epoch)
-		return 0;
-	/* At a standby site, both servers stream. */
-	if (probes[0].in_recovery == probes[1].in_recovery)
-		return vouch__sites_are_known(config) && receives(config, 0) &&
-		       receives(config, 1);
-	primary = probes[1].in_recovery == VOUCH_NO;
-	return agent->engine->hears(config, &config->members[primary],
-				    config->members[!primary].name,
-				    vouch__deadline_in(PROBE_MS),
-				    VOUCH_IGNORED) == VOUCH_YES;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (member != primary && !streams(agent, primary, member))
+			return 0;
+	return 1;
 }
 
 static int is_on_record(const struct vouch_config *config)
@@ -180,31 +191,41 @@ void step_clock_watch_begin(struct agent_run *run)
 		agent_job_request(AGENT_JOB_CLOCK_WATCH);
 }
 
-/* The worker reads the clocks before it drops this second request for its
- * watch. A worker that does not respond cannot rule out a suspension (P6-S1).
- */
-void step_clocks_await(struct agent_run *run)
+/* Returns true if the watch has read the clocks, and has recorded any jump. The
+ * request only wakes or starts the worker, so a full /run does no harm. */
+static int watch_query(const struct agent *agent)
 {
-	const struct vouch_deadline patience = agent_within(run->agent, GAP_MS);
+	const struct vouch_deadline patience = agent_within(agent, GAP_MS);
+	const int lock = vouch__lock_file_open(
+		&agent->config, VOUCH_FILE_CLOCK_LOCK, VOUCH_LOCK_FILE_CREATE);
+	int responds = vouch__lock_file_query_set(lock, 1);
 
 	agent_job_request(AGENT_JOB_CLOCK_WATCH);
-	while (agent_job_is_queued(AGENT_JOB_CLOCK_WATCH)) {
-		if (!vouch__wait(patience, QUEUE_PAUSE_MS)) {
-			(void)agent_suspension_record(run->agent);
-			return;
-		}
-	}
+	while (responds && vouch__lock_file_is_queried(lock))
+		responds = vouch__wait(patience, RESPONSE_PAUSE_MS);
+	vouch__descriptor_close(lock);
+	return responds;
+}
+
+/* A watch that does not respond cannot rule out a suspension (P6-S1). An error
+ * here is a failed promotion, which the later rows record. */
+void step_clocks_await(struct agent_run *run)
+{
+	if (!watch_query(run->agent) && !agent_suspension_record(run->agent) &&
+	    !is_on_record(run->config))
+		(void)vouch__error_set(
+			&run->error, VOUCH_E_IO,
+			"could not record a possible suspension of this node "
+			"in %s (P6-S1). Run: vouch doctor",
+			run->config->state_dir);
 }
 
 /* The watch ends when its lock file is gone. */
 void step_clock_watch_end(struct agent_run *run)
 {
 	/* After an error the next monitor tries again. */
-	if (vouch__state_forget(run->config, VOUCH_FILE_CLOCK_LOCK,
-				VOUCH_IGNORED) == VOUCH_OK)
-		agent_run_warn(run, vouch__state_forget(run->config,
-							VOUCH_FILE_SUSPENDED,
-							&run->warning));
+	(void)!vouch__state_forget(run->config, VOUCH_FILE_CLOCK_LOCK,
+				   VOUCH_IGNORED);
 }
 
 int fact_was_suspended(struct agent_run *run)

@@ -118,7 +118,9 @@ static void watch_end(struct worker *worker, enum agent_job job)
 	vouch__queue_clear(&worker->queue, agent_job_names[job]);
 }
 
-static void watch_begin(struct worker *worker, enum agent_job job)
+/* With `has_gap`, an earlier watch may have missed a suspension (P6-S1). The
+ * request then stays in the queue after an error, as the sign of that gap. */
+static void watch_begin(struct worker *worker, enum agent_job job, int has_gap)
 {
 	struct watch *watch = &worker->watches[job];
 	struct agent *agent = vouch__local_new(sizeof(*agent));
@@ -130,7 +132,7 @@ static void watch_begin(struct worker *worker, enum agent_job job)
 		-1
 	};
 	if (job == AGENT_JOB_CLOCK_WATCH) {
-		memset(&worker->clocks, 0, sizeof(worker->clocks));
+		worker->clocks = (struct agent_clocks){ .has_jumped = has_gap };
 		agent_clocks_read(&worker->clocks);
 	}
 	if ((worker->is_single ||
@@ -146,7 +148,9 @@ static void watch_begin(struct worker *worker, enum agent_job job)
 		(void)vouch__cluster_find(agent->config.manager, VOUCH_IGNORED);
 	}
 	root_regain();
-	if (watch->lock < 0)
+	if (watch->lock < 0 && has_gap)
+		watch_close(worker, job);
+	else if (watch->lock < 0)
 		watch_end(worker, job);
 }
 
@@ -174,6 +178,7 @@ static void server_check(struct worker *worker, int has_exited)
 static void clocks_check(struct worker *worker)
 {
 	const struct watch *watch = &worker->watches[AGENT_JOB_CLOCK_WATCH];
+	const int is_queried = vouch__lock_file_is_queried(watch->lock);
 	int is_wanted = vouch__descriptor_is_named(watch->lock);
 
 	agent_clocks_read(&worker->clocks);
@@ -194,6 +199,9 @@ static void clocks_check(struct worker *worker)
 			!root_leave(watch) || agent_is_witness(watch->agent);
 		root_regain();
 	}
+	/* A promotion waits for this response (row 718). */
+	if (is_queried && !worker->clocks.has_jumped)
+		(void)vouch__lock_file_query_set(watch->lock, 0);
 	if (!is_wanted)
 		watch_end(worker, AGENT_JOB_CLOCK_WATCH);
 }
@@ -223,7 +231,8 @@ static enum ocf_exitcode single_run(struct worker *worker, const char *name)
 			       : PCMK_OCF_UNKNOWN_ERROR;
 	}
 	worker->is_single = 1;
-	watch_begin(worker, job);
+	/* Only the queue shows how the previous watch has ended. */
+	watch_begin(worker, job, job == AGENT_JOB_CLOCK_WATCH);
 	while (worker->watches[job].agent)
 		watches_await(worker, -1, TICK_MS);
 	return PCMK_OCF_OK;
@@ -244,7 +253,7 @@ static void job_begin(struct worker *worker, enum agent_job job)
 	if (worker->is_replaced || !vouch__queue_take(&worker->queue, name))
 		return;
 	if (!jobs[job].run)
-		watch_begin(worker, job);
+		watch_begin(worker, job, 0);
 	else if (vouch__program_fork(worker->program->job_main, name,
 				     &worker->children[job]) != 0)
 		agent_log("could not start a process for a background job");
@@ -263,6 +272,8 @@ static void job_resume(struct worker *worker, enum agent_job job)
 	if (is_hopeless) {
 		worker->resumes[job] = 0;
 		vouch__queue_clear(&worker->queue, agent_job_names[job]);
+	} else if (job == AGENT_JOB_CLOCK_WATCH) {
+		watch_begin(worker, job, 1);
 	} else {
 		vouch__queue_put_back(&worker->queue, agent_job_names[job]);
 	}
@@ -277,8 +288,11 @@ static void job_advance(struct worker *worker, enum agent_job job,
 	const int runs =
 		worker->children[job] > 0 || files->taken == VOUCH_JOB_RUNNING;
 
-	if (!runs && files->taken == VOUCH_JOB_INTERRUPTED)
+	if (!runs && files->taken == VOUCH_JOB_INTERRUPTED) {
 		job_resume(worker, job);
+		if (job == AGENT_JOB_CLOCK_WATCH)
+			return;
+	}
 	if (!runs && files->taken == VOUCH_JOB_FINISHED) {
 		worker->resumes[job] = 0;
 		vouch__queue_clear(&worker->queue, agent_job_names[job]);
@@ -313,16 +327,16 @@ static int queue_serve(struct worker *worker)
 		vouch__programs_reap();
 	vouch__queue_observe(&worker->queue, agent_job_names, AGENT_JOB_COUNT,
 			     files);
-	/* A promotion waits for this reading (row 718). */
-	if (files[AGENT_JOB_CLOCK_WATCH].is_requested &&
-	    worker->watches[AGENT_JOB_CLOCK_WATCH].agent)
-		clocks_check(worker);
 	for (enum agent_job job = 0; job < AGENT_JOB_COUNT; job++) {
 		job_advance(worker, job, &files[job]);
 		if (job != AGENT_JOB_CRASH_WATCH || worker->server < 0)
 			is_busy |= files[job].is_requested ||
 				   files[job].taken != VOUCH_JOB_NONE;
 	}
+	/* A promotion must not wait for the first tick of a new watch. */
+	if (files[AGENT_JOB_CLOCK_WATCH].is_requested &&
+	    worker->watches[AGENT_JOB_CLOCK_WATCH].agent)
+		clocks_check(worker);
 	if (files[AGENT_JOB_POLICY].is_requested)
 		return POLICY_TICK_MS;
 	if (is_busy)
@@ -338,6 +352,11 @@ static void worker_loop(struct worker *worker, int lock, int wakeup)
 	while (vouch__descriptor_is_named(lock) &&
 	       (pause_ms = queue_serve(worker)) > 0 && !worker->is_replaced)
 		watches_await(worker, wakeup, pause_ms);
+	/* The new program takes over at once, so that is no interruption. */
+	if (worker->watches[AGENT_JOB_CLOCK_WATCH].agent &&
+	    !worker->clocks.has_jumped)
+		vouch__queue_put_back(&worker->queue,
+				      agent_job_names[AGENT_JOB_CLOCK_WATCH]);
 	watch_close(worker, AGENT_JOB_CRASH_WATCH);
 	watch_close(worker, AGENT_JOB_CLOCK_WATCH);
 }
