@@ -215,6 +215,7 @@ static int reinstall(struct sim_target target)
 	sim_oracle_proof_lost("a member was reinstalled");
 	sim_disk_erase(target.node);
 	node_install(target.node);
+	oracle_disk_erase(target.node);
 	MODELS_CALL(reinstall, target.node);
 	lacks_database[target.node] = 1;
 	sim_node_power(target.node, 1);

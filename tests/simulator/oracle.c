@@ -240,26 +240,64 @@ static uint64_t recorded_beyond(int witness, int node)
 	return wal_end(node) != 0 && lsn > wal_end(node) ? lsn : 0;
 }
 
+static const struct pg_row *newest_epoch(int node, int holder)
+{
+	const struct pg_record *wal = pg_servers[node].data.written;
+
+	return wal ? pg_row_find(wal, PG_EPOCHS, holder) : NULL;
+}
+
+static int has_journalled(int witness, uint64_t epoch, int holder)
+{
+	const char *journal = sim_file_read(witness, STATE "journal");
+	char grant[80];
+
+	VOUCH_PRINT(grant,
+		    "\"epoch\":%" PRIu64 ",\"holder\":\"%s\",\"incarnation",
+		    epoch, sim_nodes[holder].name);
+	return journal && strstr(journal, grant);
+}
+
 /* Returns true if only this node has journalled its own newest grant. */
 static int is_only_witness(int node)
 {
-	const struct pg_record *wal = pg_servers[node].data.written;
-	const struct pg_row *row =
-		wal ? pg_row_find(wal, PG_EPOCHS, node) : NULL;
-	char grant[80];
+	const struct pg_row *row = newest_epoch(node, node);
 
-	if (!row)
-		return 0;
-	VOUCH_PRINT(grant,
-		    "\"epoch\":%" PRIu64 ",\"holder\":\"%s\",\"incarnation",
-		    row->epoch, sim_nodes[node].name);
-	for (int other = 0; other < sim_node_count; other++) {
-		const char *journal = sim_file_read(other, STATE "journal");
-
-		if ((journal && strstr(journal, grant)) != (other == node))
+	for (int other = 0; row && other < sim_node_count; other++)
+		if (has_journalled(other, row->epoch, node) != (other == node))
 			return 0;
+	return row != NULL;
+}
+
+/* Returns true if a falsely fenced primary has no record of its successor. */
+static int has_missed(int former, int successor)
+{
+	const struct pg_row *own = newest_epoch(former, former);
+	const struct pg_row *last = newest_epoch(successor, successor);
+
+	if (!nodes[former].is_falsely_fenced || !own || !last ||
+	    own != newest_epoch(former, SIM_NO_NODE))
+		return 0;
+	for (uint64_t epoch = own->epoch + 1; epoch <= last->epoch; epoch++)
+		if (has_journalled(former, epoch, successor))
+			return 0;
+	return last->epoch > own->epoch;
+}
+
+/* See "Paused and suspended machines" in fencing.md. What remains is the same
+ * as after a harmless pause and the reinstallation of a standby. */
+void oracle_disk_erase(int node)
+{
+	if (sim_node_count != 2 || !has_missed(!node, node))
+		return;
+	for (int i = 1; i < commit_count; i++) {
+		if (commits[i].lacked_by == node + 1)
+			commits[i].lacked_by = 0;
+		if (commits[i].node == node && !sim_server_has_commit(!node, i))
+			commits[i].exception = "false fencing, and an erased "
+					       "successor with k=0";
 	}
-	return 1;
+	serving.promotion = 0;
 }
 
 static int has_copy(int commit)

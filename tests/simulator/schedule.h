@@ -108,6 +108,7 @@ int clients_are_served(int64_t since);
 void oracle_finish(void);
 /* Returns the node to its snapshot, and records what the node has lost. */
 void oracle_roll_back(int node, int is_recent);
+void oracle_disk_erase(int node);
 
 /* --- liveness.c --- */
 
