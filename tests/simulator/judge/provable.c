@@ -900,6 +900,15 @@ static int is_standby(evidence_t *e, uint8_t node)
 	return answered(&e->nodes[node].probe) && yes(e->nodes[node].probe.in_recovery);
 }
 
+/* Storage fencing leaves Pacemaker running on a node that then misses claims. No node
+ * was fenced while the ring of the candidate's crash lasts. */
+static int fencing_interrupts(evidence_t *e)
+{
+	return e->fencing.timer != VOUCH_UNKNOWN ||
+	       (e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
+		e->own.ended_leader == e->after.ring_leader);
+}
+
 /* Sets of members, a bit for each. */
 struct witnesses {
 	uint32_t joined, by_wal, by_either, intact, uninterrupted;
@@ -923,7 +932,8 @@ static struct witnesses witnesses_of(evidence_t *e)
 		/* What it published may be older than its own promotion. */
 		if (yes(says->journal) && ((found.intact & bit) || is_standby(e, i)))
 			found.by_either |= bit;
-		found.uninterrupted |= yes(says->uninterrupted) ? bit : 0;
+		if (yes(says->uninterrupted) && fencing_interrupts(e))
+			found.uninterrupted |= bit;
 	}
 	found.by_either |= found.by_wal;
 	return found;
