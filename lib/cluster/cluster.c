@@ -115,3 +115,11 @@ int vouch__operations_show_primary(const struct vouch_operations *operations)
 	       (operations->last == VOUCH_OP_PROMOTE &&
 		operations->last_result == VOUCH_RESULT_OK);
 }
+
+uint64_t vouch__generation_floor(uint64_t ring_seq)
+{
+	/* Half of Pacemaker's range remains for raises by one. */
+	enum { RAISES_PER_RING = 100, RING_MAX = INT32_MAX / 2 / RAISES_PER_RING };
+
+	return ring_seq <= RING_MAX ? ring_seq * RAISES_PER_RING : 0;
+}

@@ -319,6 +319,10 @@ struct vouch_generation {
 	char repair[VOUCH_GENERATION_SIZE];
 };
 
+/* Returns the least number to which a claim in that Corosync ring raises the
+ * configuration. pacemaker_grant.c explains why. */
+uint64_t vouch__generation_floor(uint64_t ring_seq);
+
 enum { VOUCH_NAMED_SIZE = 8192 };
 #define VOUCH_NAMED_NEW_HISTORY "anew"
 #define VOUCH_NAMED_SITES "sites"

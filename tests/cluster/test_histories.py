@@ -136,7 +136,7 @@ def old_cib_returns(report):
         it.run("wait", "online", "--node", "n3")
         it.put("n3", "/etc/vouch/passfile", it.on("n1", "cat", "/etc/vouch/passfile").stdout.encode(), "600")
         cib_push(it, "n3", "first")
-        it.on("n3", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="50"/>')
+        it.on("n3", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="500000"/>')
 
         def recovered():
             periodic_check(it)
@@ -324,7 +324,7 @@ def older_cib_after_interruption(report):
                      done.stderr)
         cib_push(it, "n2", "right")
         report.check("interrupted: with the right CIB the old version has every commit", soon(lambda: has(it, "old")), status(it, "n2"))
-        it.on("n2", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="50"/>')
+        it.on("n2", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="500000"/>')
         done = major.typed(it, "n1", major.BACK)
         report.check("interrupted: under a replaced CIB, the cancellation keeps the new data directory",
                      done.returncode == 0 and major.having(it, PGDATA + "-" + major.NEW) == ["n1"] and has(it, "old"), done)

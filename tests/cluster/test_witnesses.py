@@ -145,10 +145,10 @@ def after_raised_admin_epoch(report, it):
     it.run("fencing", "fails", third)
     it.run("isolate", third, "--only", "corosync")
     it.wait_for(third + " has no quorum", lambda: it.on(third, "crm_node", "--quorum", check=False).stdout.strip() == "0")
-    it.wait_for("admin_epoch is raised", lambda: it.on(third, "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="100"/>'))
+    it.wait_for("admin_epoch is raised", lambda: it.on(third, "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="500000"/>'))
     # Pacemaker writes admin_epoch to the disk only with another change.
     it.on(third, "crm_attribute", "--name", "cluster-recheck-interval", "--update", "14min")
-    it.wait_for("it is on the disk", lambda: it.on(third, "grep", 'admin_epoch="100"', "/var/lib/pacemaker/cib/cib.xml"))
+    it.wait_for("it is on the disk", lambda: it.on(third, "grep", 'admin_epoch="500000"', "/var/lib/pacemaker/cib/cib.xml"))
     it.wait_for(third + " finds its CIB complete", lambda: it.on(
         third, "sh", "-c", "%s; grep -q '\"generation\":100' %s/seen" % (advisory.MINUTE_END, STATE)))
     it.run("fencing", "works", third)

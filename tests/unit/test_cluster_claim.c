@@ -354,6 +354,7 @@ static int begin(void **state)
 	cib = xmlReadMemory(text, sizeof(text) - 1, NULL, NULL, 0);
 	creates = raises = queries_of_dc = raise_is_lost = write_is_lost = 0;
 	raise_code = VOUCH_OK;
+	cluster.viewed = (struct vouch_view){ 0 };
 	after_create = after_raise = before_raise = NULL;
 	memset(&error, 0, sizeof(error));
 	return cib ? 0 : -1;
@@ -531,6 +532,26 @@ static void an_administrators_number_is_raised_by_one(void **state)
 	set_attribute("admin_epoch", "1000001");
 	assert_int_equal(claim_by("r1"), VOUCH_OK);
 	assert_int_equal(admin_epoch(), 1000002);
+}
+
+static uint64_t raised_in(uint64_t ring, enum vouch_answer quorate, enum vouch_grant_outcome outcome)
+{
+	cluster.viewed.ring_seq = ring;
+	cluster.viewed.quorate = quorate;
+	assert_int_equal(claim_as("r1", outcome), VOUCH_OK);
+	return admin_epoch();
+}
+
+static void a_proven_claim_outranks_earlier_rings(void **state)
+{
+	(void)state;
+	assert_int_equal(raised_in(8, VOUCH_YES, VOUCH_GRANT_OPEN), 800);
+	assert_string_equal(raised_as(), "800:2:pgsql");
+	assert_int_equal(raised_in(8, VOUCH_YES, VOUCH_GRANT_OPEN), 801);
+	assert_int_equal(raised_in(9, VOUCH_NO, VOUCH_GRANT_OPEN), 802);
+	assert_int_equal(raised_in(9, VOUCH_YES, VOUCH_GRANT_DONE), 803);
+	assert_int_equal(raised_in(9, VOUCH_YES, VOUCH_GRANT_OPEN), 900);
+	assert_int_equal(raised_in(INT32_MAX, VOUCH_YES, VOUCH_GRANT_OPEN), 901);
 }
 
 static void at_the_limit_nothing_is_claimed(void **state)
@@ -732,6 +753,7 @@ int main(void)
 		TEST(beside_a_damaged_record_is_no_claim),
 		TEST(somebody_else_may_raise_it_meanwhile),
 		TEST(before_the_record_does_not_count),
+		TEST(a_proven_claim_outranks_earlier_rings),
 		TEST(an_administrators_number_is_raised_by_one),
 		TEST(at_the_limit_nothing_is_claimed),
 		TEST(the_same_claim_goes_on_where_it_was),

@@ -27,7 +27,7 @@ struct raise {
 	int dc, settles;
 	const struct vouch_cluster_grant *claim;
 	const struct vouch_cluster_seal *seal;
-	uint64_t disowned;
+	uint64_t disowned, floor;
 };
 
 static const struct vouch_cluster_grant *grant_find(uint64_t epoch)
@@ -99,16 +99,18 @@ static enum vouch_error_code generation_raise(struct raise it,
 {
 	struct vouch_generation before;
 	struct configuration *edited;
+	uint64_t raised;
 
 	/* Pacemaker rejects an update that would lower the version. */
 	do {
 		VOUCH_TRY(dc_confirm(&it, deadline, error));
 		cib_generation(local_cib(), &before);
+		raised = before.now < it.floor ? it.floor : before.now + 1;
 		VOUCH_TRY(client_reach("cluster.raise", sim_here(), deadline,
 				       error));
-	} while (local_cib()->admin_epoch > before.now + 1);
+	} while (local_cib()->admin_epoch > raised);
 	edited = cib_edit(sim_here());
-	edited->raised_to = before.now + 1;
+	edited->raised_to = raised;
 	daemons[sim_here()].ring->cib.admin_epoch = edited->raised_to;
 	edited->doubted_until = before.since;
 	edited->is_settled = before.since && (it.settles || before.settled[0]);
@@ -172,6 +174,9 @@ grant_claim(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 
 	client_snapshot_end(cluster);
 	cluster->viewed_ms = 0;
+	if (raise.settles && cluster->viewed.has_quorum)
+		raise.floor = vouch__generation_floor(
+			cluster->viewed.node.ring->sequence);
 	claim->outcome = VOUCH_GRANT_OPEN;
 	if (claim->follows >= claim->epoch ||
 	    !vouch__text_is_plain(claim->incarnation) ||

@@ -21,13 +21,18 @@
  *
  * The number is read from a copy that has the record: whoever else raises it
  * meanwhile does so after the record as well. Cut off between the two, the
- * claim is open and nobody was promoted. What this does not bound: whoever
- * raises admin_epoch by hand in a part without quorum, and a claim whose
- * partition falls apart in the moment between that reading and the raise, which
- * then fails, but leaves a part without quorum at the same number as the next
- * claim. With two_node both halves have quorum: the claimant checks the
- * membership right before the claim (gate.h), and a split in the moment
- * between the two is not bounded either.
+ * claim is open and nobody was promoted.
+ *
+ * A DC that is being cut off still confirms its own claims, so it raises a CIB
+ * that the other nodes never get. They then claim in a later Corosync ring. A
+ * claim therefore raises admin_epoch at least to a multiple of the sequence
+ * number of the ring in which it was proven. Otherwise both CIBs would have the
+ * same admin_epoch, and a witness could lose a grant after its receipt.
+ *
+ * That does not bound an admin_epoch which is above that multiple already, for
+ * example after a manual raise. With two_node both halves have quorum: the
+ * claimant checks the membership right before the claim (gate.h), and a split
+ * in the moment between the two is not bounded either.
  */
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/ipc/daemons.h"
@@ -132,6 +137,7 @@ struct claim {
 	const struct vouch_cluster *cluster;
 	struct vouch_cluster_grant grant; /* outcome OPEN */
 	const char *settles;		  /* the database, or NULL */
+	uint64_t floor;			  /* of admin_epoch */
 };
 
 static int is_same_claim(const struct vouch_cluster_grant *a,
@@ -270,6 +276,7 @@ static enum vouch_error_code claim_make(const struct claim *claim,
 		.about = claim,
 		.dc = dc,
 		.settles = claim->settles,
+		.floor = claim->floor,
 		.beside = claim->grant.run ? &run : NULL,
 	};
 	enum vouch_error_code code =
@@ -375,6 +382,10 @@ enum vouch_error_code vouch__pacemaker_grant_claim(
 	cluster->viewed_ms = 0; /* The next view is read again. */
 	claim.settles =
 		grant->outcome == VOUCH_GRANT_OPEN ? cluster->name : NULL;
+	/* A grant that is only put back does not show that this CIB is current.
+	 */
+	if (claim.settles && cluster->viewed.quorate == VOUCH_YES)
+		claim.floor = vouch__generation_floor(cluster->viewed.ring_seq);
 	claim.grant.outcome = VOUCH_GRANT_OPEN;
 	VOUCH_TRY(vouch__grant_encode(&claim.grant, text, error));
 	/* Any node may cede to another site: that permits nothing here. */

@@ -50,6 +50,8 @@ static enum vouch_error_code raise_send(struct vouch_cib_link *link,
 					const struct vouch_raise *with,
 					struct vouch_error *error)
 {
+	const uint64_t raised =
+		from->now < with->floor ? with->floor : from->now + 1;
 	char text[VOUCH_GENERATION_SIZE];
 	enum vouch_error_code code;
 	xmlNode *cib;
@@ -58,12 +60,12 @@ static enum vouch_error_code raise_send(struct vouch_cib_link *link,
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the CIB's admin_epoch has reached its "
 					"maximum");
-	if (!vouch__generation_write(from, with->settles, from->now + 1, text))
+	if (!vouch__generation_write(from, with->settles, raised, text))
 		return vouch__error_set(
 			error, VOUCH_E_LIMIT,
 			"the record vouch-generation has no room "
 			"for another database");
-	cib = vouch__generation_element(from->now + 1, text);
+	cib = vouch__generation_element(raised, text);
 	if (!cib)
 		return VOUCH_NO_MEMORY(error);
 	if (with->beside &&
