@@ -419,6 +419,10 @@ struct vouch_cluster_ops {
 	enum vouch_error_code (*disconnections_observe)(
 		struct vouch_cluster *, struct vouch_deadline,
 		struct vouch_disconnection_list *, struct vouch_error *);
+	/* Publishes the WAL positions that this node has recorded, without a
+	 * change of the CIB. A node that has published none is not listed. */
+	enum vouch_error_code (*positions_set)(struct vouch_cluster *, struct vouch_deadline, const char *text, struct vouch_error *);
+	enum vouch_error_code (*positions_observe)(struct vouch_cluster *, struct vouch_deadline, struct vouch_notes_told *, struct vouch_error *);
 	/* Succeeds if that node's own CIB has all that this node's CIB has now. */
 	enum vouch_error_code (*copy_confirm)(struct vouch_cluster *,
 					      struct vouch_deadline,

@@ -225,9 +225,9 @@ collect_once(struct vouch_collection *collection,
 		else
 			superseded_claims_remove(evidence);
 		vouch__collect_stopped(collection, told);
-		vouch__collect_notes(collection, told);
 		vouch__collect_unpublished(collection, told);
 		vouch__collect_tail(collection);
+		vouch__collect_notes(collection, told);
 		vouch__collect_divergence(collection, reports);
 		vouch__collect_text_order(collection);
 	}

@@ -6,7 +6,6 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/operator_records.h"
 #include "records/history/histories.h"
-#include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "records/sites/sites.h"
 
@@ -293,64 +292,6 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 		if (collection->evidence->nodes[at].stopped.condition !=
 		    VOUCH_ABSENT)
 			collection->evidence->nodes[at].stopped.order = order;
-	}
-}
-
-/* Returns the server's response. If its agent stopped the server, the agent's
- * record takes that place, so that observations of that incarnation may object.
- */
-static const struct vouch_probe *answer_of(const struct vouch_node *node,
-					   struct vouch_probe *ended)
-{
-	if (node->probe.condition != VOUCH_ABSENT ||
-	    node->stopped.condition != VOUCH_PRESENT)
-		return &node->probe;
-	memset(ended, 0, sizeof(*ended));
-	ended->condition = VOUCH_PRESENT;
-	memcpy(ended->incarnation, node->stopped.incarnation, VOUCH_NAME_SIZE);
-	ended->timeline = node->stopped.timeline;
-	ended->replayed_lsn = node->stopped.end_lsn;
-	return ended;
-}
-
-static void notes_merge(struct vouch_evidence *evidence,
-			const struct vouch_noted *noted, uint32_t count)
-{
-	struct vouch_probe ended;
-
-	for (uint32_t i = 0; i < count; i++)
-		vouch__peer_positions_merge(
-			&evidence->nodes[i].noted, &noted[i],
-			answer_of(&evidence->nodes[i], &ended));
-}
-
-/* Keeps of all notes about a server the one that objects to most; whether it
- * really objects is for the kernel to say (P6-S1). The members are the first of
- * the evidence's nodes, in the order of the configuration. */
-void vouch__collect_notes(struct vouch_collection *collection,
-			  const struct vouch_notes_told *told)
-{
-	struct vouch_noted noted[VOUCH_NODES_MAX];
-	const struct vouch_config *config = collection->config;
-
-	if (vouch__peer_positions_read(config, noted, collection->error) !=
-	    VOUCH_OK)
-		vouch__collection_say(collection, collection->error->text);
-	notes_merge(collection->evidence, noted, config->member_count);
-	for (uint32_t i = 0;
-	     collection->notes_unread && i < config->member_count; i++)
-		collection->evidence->nodes[i].noted.condition =
-			VOUCH_MALFORMED;
-	for (uint32_t i = 0; i < told->count; i++) {
-		/* What this node noted is on its disk. */
-		if (strcmp(told->by[i].node, config->node) == 0 ||
-		    !vouch__config_member(config, told->by[i].node))
-			continue;
-		if (vouch__peer_positions_told(config, told->by[i].text, noted,
-					       collection->error) != VOUCH_OK)
-			vouch__collection_say(collection,
-					      collection->error->text);
-		notes_merge(collection->evidence, noted, config->member_count);
 	}
 }
 

@@ -8,6 +8,7 @@
 #include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/veto_look.h"
+#include "common/crc32c.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
 #include "records/authority/operator_records.h"
@@ -55,7 +56,37 @@ static void collations_note(struct agent *agent,
 	}
 }
 
-enum { RENEW_MS = 15000, OWN_MS = 2000, WRITERS_MS = 500 };
+enum { RENEW_MS = 15000, OWN_MS = 2000, WRITERS_MS = 500, REPUBLISH_S = 3600 };
+
+/* A candidate needs the positions even if this node misses the notification of
+ * the promotion. An idle database costs only one publication an hour. */
+static enum vouch_error_code positions_share(struct agent *agent,
+					     struct vouch_error *error)
+{
+	const struct vouch_config *config = &agent->config;
+	struct vouch_context context = { .progress = agent_log };
+	char text[VOUCH_NOTES_SIZE], checksum[VOUCH_NAME_SIZE];
+	enum vouch_error_code code;
+
+	if (strcmp(config->manager, "none") == 0)
+		return VOUCH_OK;
+	VOUCH_TRY(
+		vouch__peer_positions_text(config, text, sizeof(text), error));
+	VOUCH_PRINT(checksum, "%08x", vouch__crc32c(0, text, strlen(text)));
+	if (!text[0] || vouch__state_names(config, VOUCH_FILE_PUBLISHED,
+					   REPUBLISH_S, "checksum", checksum))
+		return VOUCH_OK;
+	code = agent_cluster_open(agent, &context, error);
+	if (code == VOUCH_OK)
+		code = context.cluster_ops->positions_set(
+			context.cluster, agent_within(agent, OWN_MS), text,
+			error);
+	vouch__context_close(&context);
+	if (code != VOUCH_OK)
+		return code;
+	return vouch__state_note(config, VOUCH_FILE_PUBLISHED, "checksum",
+				 checksum, error);
+}
 
 int agent_note_others(struct agent *agent)
 {
@@ -67,8 +98,11 @@ int agent_note_others(struct agent *agent)
 	collations_note(agent, probes);
 	vouch__questions_end(agent->engine);
 	if (vouch__peer_positions_raise(&agent->config, probes, &error) ==
-	    VOUCH_OK)
+	    VOUCH_OK) {
+		if (positions_share(agent, &error) != VOUCH_OK)
+			agent_log(error.text);
 		return 1;
+	}
 	agent_reason("could not record the WAL positions of the other nodes: "
 		     "%s (P6-S1)",
 		     error.text);

@@ -44,6 +44,9 @@
 	  "the agent, before the promotion",                                   \
 	  "the WAL positions of the standbys were already compared",           \
 	  "after the promotion")                                               \
+	X(PUBLISHED, "published", 1, "the monitor", "the monitor",             \
+	  "the checksum of the WAL positions that this node has published",    \
+	  "never; the next publication replaces it")                           \
 	X(ALONE, "alone", 1, "the monitor", "the monitor",                     \
 	  "since when no primary has responded to this diverged standby",      \
 	  "when a primary responds")                                           \

@@ -50,7 +50,7 @@ FIXES = {
          returns("lib/standby/disconnect.c", "vouch__former_primary_check", "VOUCH_OK")]),
     "peer-positions": Fix(
         "a343747c", "lag", "A standby that was rolled back to a snapshot passes for one with every commit.", LOSS,
-        [returns("lib/evidence/collect_cluster.c", "vouch__collect_notes")], event="rollback"),
+        [returns("lib/evidence/collect_positions.c", "vouch__collect_notes")], event="rollback"),
     "pushed-cib": Fix(
         "7eec4087", "old-cib", "A saved CIB removes the newest grant, and the former primary is promoted.", LOSS,
         [returns("lib/evidence/collect_history.c", "testimony_add", "VOUCH_OK"), returns("lib/authority/recovery.c", "vouch__grant_keep"),

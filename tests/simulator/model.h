@@ -91,8 +91,6 @@ const char *sim_resource_parameter(int node, const char *name);
 /* Until this call the cluster forms and stores records, but runs no action. */
 void sim_resource_enable(void);
 int sim_pacemaker_runs(int node);
-/* Returns true if the last notification for that node was lost. */
-int sim_pacemaker_missed_notification(int node);
 /* Returns true if no action other than a monitor, and no fencing, is due. */
 int sim_pacemaker_is_idle(void);
 

@@ -125,8 +125,6 @@ static int is_rollback_detectable(int candidate)
 		if (nodes[node].can_detect_rollback &&
 		    (nodes[node].recorded_lsn == 0 ||
 		     nodes[node].recorded_lsn > wal_end(rolled_back)) &&
-		    (node == candidate ||
-		     !sim_pacemaker_missed_notification(node)) &&
 		    sim_pacemaker_runs(node) &&
 		    sim_link_connects(SIM_NETWORK_CLUSTER, node, candidate))
 			return 1;

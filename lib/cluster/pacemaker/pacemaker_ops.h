@@ -49,6 +49,8 @@ VOUCH_IMPLEMENTS(fencing_observe) vouch__pacemaker_fencing;
 VOUCH_IMPLEMENTS(grants_observe) vouch__pacemaker_grants;
 VOUCH_IMPLEMENTS(generation_seen) vouch__pacemaker_generation;
 VOUCH_IMPLEMENTS(grant_claim) vouch__pacemaker_grant_claim;
+VOUCH_IMPLEMENTS(positions_set) vouch__pacemaker_positions_set;
+VOUCH_IMPLEMENTS(positions_observe) vouch__pacemaker_positions;
 VOUCH_IMPLEMENTS(disconnection_set) vouch__pacemaker_disconnection_set;
 VOUCH_IMPLEMENTS(disconnections_observe) vouch__pacemaker_disconnections;
 VOUCH_IMPLEMENTS(copy_confirm) vouch__pacemaker_copy_confirm;

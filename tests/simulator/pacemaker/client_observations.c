@@ -268,9 +268,27 @@ static enum vouch_error_code disconnections_observe(
 		VOUCH_PRINT(list->by[list->count].text, "%s", text);
 		list->count++;
 	}
-	return list->count ? VOUCH_OK
-			   : vouch__error_set(error, VOUCH_E_CLUSTER,
-					      "no standby has disconnected");
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code positions_observe(struct vouch_cluster *cluster,
+					       struct vouch_deadline deadline,
+					       struct vouch_notes_told *list,
+					       struct vouch_error *error)
+{
+	list->count = 0;
+	CIB_READ("cluster.positions_observe", NEVER_IN_SNAPSHOT);
+
+	EACH_NODE (node, ALL_NODES) {
+		const char *text = cib->nodes[node].attributes.positions;
+
+		if (!text)
+			continue;
+		VOUCH_COPY(list->by[list->count].node, sim_nodes[node].name);
+		VOUCH_PRINT(list->by[list->count].text, "%s", text);
+		list->count++;
+	}
+	return VOUCH_OK;
 }
 
 /* --- the resource --------------------------------------------------------- */
@@ -411,6 +429,7 @@ void client_observations_enter(struct vouch_cluster_ops *ops)
 	ops->seal_observe = seal_observe;
 	ops->losses_observe = losses_observe;
 	ops->named_observe = named_observe;
+	ops->positions_observe = positions_observe;
 	ops->disconnections_observe = disconnections_observe;
 	ops->managed_observe = managed_observe;
 	ops->stickiness_observe = stickiness_observe;

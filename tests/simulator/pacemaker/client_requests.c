@@ -94,6 +94,19 @@ static enum vouch_error_code disconnection_set(struct vouch_cluster *cluster,
 	return client_commit("cluster.disconnection_set done");
 }
 
+static enum vouch_error_code positions_set(struct vouch_cluster *cluster,
+					   struct vouch_deadline deadline,
+					   const char *text,
+					   struct vouch_error *error)
+{
+	(void)cluster;
+	VOUCH_TRY(client_connect("cluster.positions_set", deadline, error));
+	daemons[sim_here()].attributes.positions =
+		copy_of(text, strlen(text) + 1);
+	daemons[sim_here()].has_news = 1;
+	return client_commit("cluster.positions_set done");
+}
+
 /* --- the operation history ------------------------------------------------ */
 
 /* Starts a tool that sends a request to the controller of `node`. */
@@ -293,6 +306,7 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 {
 	ops->notes_tell = testimony_publish;
 	ops->score_set = score_set;
+	ops->positions_set = positions_set;
 	ops->disconnection_set = disconnection_set;
 	ops->restart = restart;
 	ops->restart_forget = restart_forget;

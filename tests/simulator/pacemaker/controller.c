@@ -167,10 +167,9 @@ static void request_send(const struct transition *it, int node)
 		request.action = NOTIFY;
 		request.notified = step->action;
 		request.is_post = step->phase == AFTER;
-		daemons[node].missed_notification =
-			!!(cluster_faults.unnotified & NODE(node));
 	}
-	if (request.action == NOTIFY && daemons[node].missed_notification)
+	if (request.action == NOTIFY &&
+	    (cluster_faults.unnotified & NODE(node)))
 		sim_detail(node, "misses a notification");
 	else if (!executor_request(node, request))
 		cib_publish(node, 1);
@@ -318,11 +317,6 @@ void sim_resource_enable(void)
 int sim_pacemaker_runs(int node)
 {
 	return daemons[node].started_ms != 0;
-}
-
-int sim_pacemaker_missed_notification(int node)
-{
-	return daemons[node].missed_notification;
 }
 
 int sim_pacemaker_is_idle(void)

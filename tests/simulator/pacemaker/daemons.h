@@ -114,7 +114,7 @@ struct configuration {
 
 struct attributes {
 	int has_score, score, shuts_down;
-	const char *testimony, *disconnection;
+	const char *testimony, *disconnection, *positions;
 };
 
 enum expectation { EXPECTS_NOTHING, EXPECTS_DOWN, EXPECTS_MEMBER };
@@ -182,7 +182,7 @@ struct daemons {
 	/* The originals of what the node publishes in the CIB. */
 	struct history history;
 	struct attributes attributes;
-	int has_news, news_abort, missed_notification;
+	int has_news, news_abort;
 };
 
 struct cluster_disk {

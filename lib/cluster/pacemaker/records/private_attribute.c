@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file sets and reads the node attribute in which a standby reports its
- * disconnection from a lost primary. The attribute is private, so it is not
- * written to the CIB. A change of the CIB would abort the failover's
+ * This file sets and reads the private node attributes: a standby's
+ * disconnection from a lost primary, and the recorded WAL positions. They are
+ * not written to the CIB. A change of the CIB would abort a failover's
  * transition, and the DC may sleep for a second before it computes the next.
  */
 #include <sys/mman.h>
@@ -11,12 +11,17 @@
 #include "cluster/pacemaker/pacemaker_ops.h"
 #include "common/program.h"
 
-#define NAME_OPTION "--name=vouch-disconnected-%s"
+#define NAME_OPTION "--name=vouch-%s-%s"
+#define DISCONNECTED "disconnected"
+#define POSITIONS "positions"
 
 enum { OPTION_SIZE = 3 * VOUCH_NAME_SIZE };
 
+/* --- setting -------------------------------------------------------------- */
+
 struct update {
-	char name[OPTION_SIZE], node[OPTION_SIZE], value[OPTION_SIZE];
+	char name[OPTION_SIZE], node[OPTION_SIZE];
+	char value[OPTION_SIZE + VOUCH_NOTES_SIZE];
 };
 
 static enum vouch_error_code update_work(const void *input, void *output,
@@ -32,7 +37,24 @@ static enum vouch_error_code update_work(const void *input, void *output,
 	(void)output;
 	(void)deadline;
 	return vouch__cluster_tool_run(
-		argv, "could not publish the disconnection", error);
+		argv, "could not set a private node attribute", error);
+}
+
+static enum vouch_error_code attribute_set(struct vouch_cluster *cluster,
+					   const char *kind, const char *text,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	static const struct vouch_job job = {
+		"setting a private node attribute", .work = update_work
+	};
+	struct update it;
+
+	VOUCH_TRY(
+		VOUCH_BUILD(it.name, error, NAME_OPTION, kind, cluster->name));
+	VOUCH_TRY(VOUCH_BUILD(it.node, error, "--node=%s", cluster->node));
+	VOUCH_TRY(VOUCH_BUILD(it.value, error, "--update=%s", text));
+	return vouch__job_run(cluster, &job, &it, NULL, deadline, error);
 }
 
 enum vouch_error_code
@@ -40,29 +62,38 @@ vouch__pacemaker_disconnection_set(struct vouch_cluster *cluster,
 				   struct vouch_deadline deadline,
 				   const char *text, struct vouch_error *error)
 {
-	static const struct vouch_job job = { "publishing the disconnection",
-					      .work = update_work };
-	struct update it;
-
-	VOUCH_TRY(VOUCH_BUILD(it.name, error, NAME_OPTION, cluster->name));
-	VOUCH_TRY(VOUCH_BUILD(it.node, error, "--node=%s", cluster->node));
-	VOUCH_TRY(VOUCH_BUILD(it.value, error, "--update=%s", text));
-	return vouch__job_run(cluster, &job, &it, NULL, deadline, error);
+	return attribute_set(cluster, DISCONNECTED, text, deadline, error);
 }
 
-static void lines_parse(FILE *lines, struct vouch_disconnection_list *list)
+enum vouch_error_code
+vouch__pacemaker_positions_set(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline, const char *text,
+			       struct vouch_error *error)
 {
-	char line[3 * OPTION_SIZE];
+	return attribute_set(cluster, POSITIONS, text, deadline, error);
+}
 
-	_Static_assert(sizeof(list->by[0].node) > 63 &&
-			       sizeof(list->by[0].text) > 127,
-		       "the widths of the format");
-	while (list->count < VOUCH_NODES_MAX &&
-	       fgets(line, sizeof(line), lines))
-		if (sscanf(line, "%*s host=\"%63[^\"]\" value=\"%127[^\"]\"",
-			   list->by[list->count].node,
-			   list->by[list->count].text) == 2)
-			list->count++;
+/* --- reading -------------------------------------------------------------- */
+
+struct query {
+	char name[OPTION_SIZE];
+	void (*add)(void *list, const char *node, const char *value);
+};
+
+/* attrd_updater does not escape the quotes within a value. A deleted attribute
+ * has an empty value. */
+static void line_parse(const struct query *query, char *line, void *list)
+{
+	char node[VOUCH_NAME_SIZE], *end = strrchr(line, '"');
+	int start = 0;
+
+	_Static_assert(sizeof(node) > 63, "the width of the format");
+	if (sscanf(line, "%*s host=\"%63[^\"]\" value=\"%n", node, &start) !=
+		    1 ||
+	    start == 0 || !end || end <= line + start)
+		return;
+	*end = '\0';
+	query->add(list, node, line + start);
 }
 
 /* An agent's environment would restrict the query to this node. */
@@ -74,6 +105,7 @@ static int query_run(const char *name, int output)
 	const struct vouch_program program = { .argv = argv,
 					       .environment = environment,
 					       .output = output,
+					       .errors = output,
 					       .dies_by = SIGKILL };
 	pid_t child;
 
@@ -81,23 +113,42 @@ static int query_run(const char *name, int output)
 	       vouch__program_await(child) == 0;
 }
 
-static enum vouch_error_code query_work(const void *name, void *list,
+static enum vouch_error_code query_work(const void *input, void *list,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
 {
+	VOUCH_OWNED_TEXT(line) = NULL;
+	const struct query *query = input;
 	FILE *lines = fdopen(memfd_create("attributes", MFD_CLOEXEC), "r");
-	const int is_read = lines && query_run(name, fileno(lines)) &&
-			    fseek(lines, 0, SEEK_SET) == 0;
+	size_t size = 0;
+	int is_read;
 
 	(void)deadline;
-	if (is_read)
-		lines_parse(lines, list);
-	if (lines)
-		(void)fclose(lines);
+	if (!lines)
+		return VOUCH_NO_MEMORY(error);
+	is_read = query_run(query->name, fileno(lines));
+	rewind(lines);
+	while (getline(&line, &size, lines) > 0) {
+		/* The tool also fails if no node has set the attribute. */
+		is_read |= strstr(line, "attribute does not exist") != NULL;
+		line_parse(query, line, list);
+	}
+	is_read = is_read && feof(lines);
+	(void)fclose(lines);
 	return is_read ? VOUCH_OK
 		       : vouch__error_set(error, VOUCH_E_CLUSTER,
-					  "attrd_updater shows no "
-					  "disconnection of a standby");
+					  "attrd_updater --query %s failed",
+					  query->name);
+}
+
+static void disconnection_add(void *answer, const char *node, const char *value)
+{
+	struct vouch_disconnection_list *list = answer;
+
+	if (list->count < VOUCH_NODES_MAX &&
+	    VOUCH_FITS(list->by[list->count].node, "%s", node) &&
+	    VOUCH_FITS(list->by[list->count].text, "%s", value))
+		list->count++;
 }
 
 enum vouch_error_code vouch__pacemaker_disconnections(
@@ -107,8 +158,36 @@ enum vouch_error_code vouch__pacemaker_disconnections(
 	static const struct vouch_job job = { "reading the disconnections",
 					      sizeof(*list),
 					      .work = query_work };
-	char name[OPTION_SIZE];
+	struct query query = { .add = disconnection_add };
 
-	VOUCH_TRY(VOUCH_BUILD(name, error, NAME_OPTION, cluster->name));
-	return vouch__job_run(cluster, &job, name, list, deadline, error);
+	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, DISCONNECTED,
+			      cluster->name));
+	return vouch__job_run(cluster, &job, &query, list, deadline, error);
+}
+
+/* A truncated text is malformed, and so objects to a promotion. */
+static void positions_add(void *answer, const char *node, const char *value)
+{
+	struct vouch_notes_told *list = answer;
+
+	if (list->count == VOUCH_NODES_MAX)
+		return;
+	VOUCH_PRINT(list->by[list->count].node, "%s", node);
+	VOUCH_PRINT(list->by[list->count].text, "%s", value);
+	list->count++;
+}
+
+enum vouch_error_code vouch__pacemaker_positions(struct vouch_cluster *cluster,
+						 struct vouch_deadline deadline,
+						 struct vouch_notes_told *list,
+						 struct vouch_error *error)
+{
+	static const struct vouch_job job = { "reading the recorded positions",
+					      sizeof(*list),
+					      .work = query_work };
+	struct query query = { .add = positions_add };
+
+	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, POSITIONS,
+			      cluster->name));
+	return vouch__job_run(cluster, &job, &query, list, deadline, error);
 }

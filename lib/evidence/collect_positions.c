@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file collects the WAL positions that the members have recorded of each
+ * other (records/peers/peer_positions.h). */
+#include "evidence/collection.h"
+#include "records/peers/peer_positions.h"
+
+/* Returns the server's response. If its agent stopped the server, the agent's
+ * record takes that place, so that observations of that incarnation may object.
+ */
+static const struct vouch_probe *answer_of(const struct vouch_node *node,
+					   struct vouch_probe *ended)
+{
+	if (node->probe.condition != VOUCH_ABSENT ||
+	    node->stopped.condition != VOUCH_PRESENT)
+		return &node->probe;
+	memset(ended, 0, sizeof(*ended));
+	ended->condition = VOUCH_PRESENT;
+	memcpy(ended->incarnation, node->stopped.incarnation, VOUCH_NAME_SIZE);
+	ended->timeline = node->stopped.timeline;
+	ended->replayed_lsn = node->stopped.end_lsn;
+	return ended;
+}
+
+static void notes_merge(struct vouch_evidence *evidence,
+			const struct vouch_noted *noted, uint32_t count)
+{
+	struct vouch_probe ended;
+
+	for (uint32_t i = 0; i < count; i++)
+		vouch__peer_positions_merge(
+			&evidence->nodes[i].noted, &noted[i],
+			answer_of(&evidence->nodes[i], &ended));
+}
+
+/* The query starts a program, so a switchover and the return of a crashed
+ * primary omit it. The first has the sealed WAL, and the second has not been
+ * rebooted. */
+static int needs_periodic(const struct vouch_collection *collection)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_seal *seal = &evidence->seal;
+	const uint8_t self = evidence->request.candidate;
+	int has_peer = 0;
+
+	if (seal->unbroken == VOUCH_YES &&
+	    seal->epoch >= collection->last.epoch &&
+	    seal->record_lsn == evidence->tail.record_lsn &&
+	    seal->record_crc == evidence->tail.record_crc)
+		return 0;
+	if (evidence->witnesses.nodes[self].uninterrupted == VOUCH_YES &&
+	    strcmp(collection->last.holder, collection->config->node) == 0)
+		return 0;
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		/* No node is promoted beside a running primary. */
+		if (evidence->nodes[i].probe.in_recovery == VOUCH_NO)
+			return 0;
+		has_peer |= i != self && evidence->nodes[i].online == VOUCH_YES;
+	}
+	return has_peer;
+}
+
+/* Only a monitor replaces a periodic publication. So its position may be of an
+ * incarnation that the member has left or overtaken since. */
+static int is_outdated(const struct vouch_noted *note,
+		       const struct vouch_node *node)
+{
+	struct vouch_probe ended;
+	const struct vouch_probe *probe = answer_of(node, &ended);
+
+	if (note->condition != VOUCH_PRESENT ||
+	    strcmp(note->incarnation, probe->incarnation) == 0)
+		return 0;
+	return strcmp(note->before, probe->incarnation) != 0 ||
+	       probe->timeline > note->timeline ||
+	       (probe->timeline == note->timeline &&
+		probe->replayed_lsn > note->lsn);
+}
+
+/* Adds what the members' monitors have published. */
+static void periodic_collect(struct vouch_collection *collection)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, list);
+	struct vouch_noted noted[VOUCH_NODES_MAX];
+	const struct vouch_context *context = collection->context;
+	const struct vouch_config *config = collection->config;
+
+	if (context->cluster_ops->positions_observe(
+		    context->cluster, collection->deadline, list,
+		    collection->error) != VOUCH_OK) {
+		vouch__collection_say(collection, collection->error->text);
+		collection->notes_unread = 1;
+		return;
+	}
+	VOUCH_EACH (one, list->by, list->count) {
+		if (strcmp(one->node, config->node) == 0 ||
+		    !vouch__config_member(config, one->node))
+			continue;
+		if (vouch__peer_positions_told(config, one->text, noted,
+					       collection->error) != VOUCH_OK)
+			vouch__collection_say(collection,
+					      collection->error->text);
+		for (uint32_t i = 0; i < config->member_count; i++)
+			if (is_outdated(&noted[i],
+					&collection->evidence->nodes[i]))
+				noted[i] = (struct vouch_noted){ 0 };
+		notes_merge(collection->evidence, noted, config->member_count);
+	}
+}
+
+/* Keeps of all notes about a server the one that objects to most; whether it
+ * really objects is for the kernel to say (P6-S1). The members are the first of
+ * the evidence's nodes, in the order of the configuration. */
+void vouch__collect_notes(struct vouch_collection *collection,
+			  const struct vouch_notes_told *told)
+{
+	struct vouch_noted noted[VOUCH_NODES_MAX];
+	const struct vouch_config *config = collection->config;
+
+	if (vouch__peer_positions_read(config, noted, collection->error) !=
+	    VOUCH_OK)
+		vouch__collection_say(collection, collection->error->text);
+	notes_merge(collection->evidence, noted, config->member_count);
+	if (collection->context->cluster &&
+	    collection->context->cluster_ops->positions_observe &&
+	    needs_periodic(collection))
+		periodic_collect(collection);
+	for (uint32_t i = 0;
+	     collection->notes_unread && i < config->member_count; i++)
+		collection->evidence->nodes[i].noted.condition =
+			VOUCH_MALFORMED;
+	for (uint32_t i = 0; i < told->count; i++) {
+		/* What this node noted is on its disk. */
+		if (strcmp(told->by[i].node, config->node) == 0 ||
+		    !vouch__config_member(config, told->by[i].node))
+			continue;
+		if (vouch__peer_positions_told(config, told->by[i].text, noted,
+					       collection->error) != VOUCH_OK)
+			vouch__collection_say(collection,
+					      collection->error->text);
+		notes_merge(collection->evidence, noted, config->member_count);
+	}
+}
