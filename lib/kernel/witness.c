@@ -80,6 +80,18 @@ static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
 		probe->timeline == probe->epoch_timeline);
 }
 
+/* A node that has lost only WAL starts with a new incarnation. With the old
+ * one, its state directory was rolled back too, and may have lost a grant. */
+static int is_rolled_back(const struct vouch_node *node)
+{
+	return node->probe.condition == VOUCH_PRESENT &&
+	       node->probe.log_exhausted == VOUCH_YES &&
+	       node->noted.condition == VOUCH_PRESENT &&
+	       vouch__name_equal(node->noted.incarnation,
+				 node->probe.incarnation) &&
+	       !vouch__keeps_noted(node);
+}
+
 /* A node publishes its journal at each start. A promotion there since then is
  * in its CIB, unless that was replaced. */
 static int testifies(const struct vouch_evidence *evidence, uint8_t node)
@@ -88,6 +100,7 @@ static int testifies(const struct vouch_evidence *evidence, uint8_t node)
 
 	return is_wal_witness(evidence, node) ||
 	       (evidence->witnesses.nodes[node].journal == VOUCH_YES &&
+		!is_rolled_back(&evidence->nodes[node]) &&
 		concurs(evidence, node) &&
 		(node == evidence->request.candidate ||
 		 cib_is_intact(evidence, node) ||

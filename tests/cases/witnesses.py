@@ -321,3 +321,23 @@ def _(d: Evidence) -> None:
 @case("beside-a-stopped-standby-without-an-epoch", "veto 700", synchronous)
 def _(d: Evidence) -> None:
     stopped(d, "i2", 0)
+
+
+def all_returned() -> Evidence:
+    """All members are back, but only n1 has the data directory that was admitted."""
+    d: Evidence = old.same_holder()
+    d["nodes"][1]["probe"]["incarnation"] = "new"
+    d["nodes"][2]["probe"]["incarnation"] = "other"
+    return d
+
+
+@case("all-have-their-journals", "permit", all_returned)
+def _(d: Evidence) -> None:
+    """n3 has the WAL that was recorded of it."""
+    old.note(d, lsn=old.LSN_OLD)
+
+
+@case("beside-a-rolled-back-journal", "veto 700", all_returned)
+def _(d: Evidence) -> None:
+    """The rollback may have removed a grant of n3."""
+    old.note(d, lsn=old.LSN_AHEAD)

@@ -28,7 +28,7 @@ static struct {
 	int can_detect_rollback;
 	uint64_t recorded_lsn; /* of the rolled-back node, or 0 */
 } nodes[SIM_NODES_MAX];
-static int promotions, rolled_back;
+static int promotions, rolled_back, has_lost_grant;
 /* The latest promotion whose primary has acknowledged a commit, and when. */
 static struct {
 	int promotion, node;
@@ -118,9 +118,23 @@ static uint64_t wal_end(int node)
 		       : 0;
 }
 
+static int shows_position(int node, int candidate)
+{
+	const struct pg_run *run = &pg_servers[node].run;
+
+	return run->phase == PG_STANDBY && run->received && !run->hang &&
+	       !run->stop_at && !run->refuses_reads &&
+	       !pg_servers[node].faults.rejects_members &&
+	       !pg_servers[candidate].faults.has_bad_passfile &&
+	       (node == candidate ||
+		sim_link_connects(SIM_NETWORK_DATABASE, candidate, node));
+}
+
 /* The rolled-back node may have streamed up to the recorded position since. */
 static int is_rollback_detectable(int candidate)
 {
+	if (has_lost_grant && !shows_position(rolled_back, candidate))
+		return 0;
 	for (int node = 0; node < sim_node_count; node++)
 		if (nodes[node].can_detect_rollback &&
 		    (nodes[node].recorded_lsn == 0 ||
@@ -298,34 +312,20 @@ void oracle_disk_erase(int node)
 	serving.promotion = 0;
 }
 
-static int has_copy(int commit)
-{
-	int count = 0;
-
-	for (int node = 0; node < sim_node_count; node++)
-		count += sim_server_has_commit(node, commit);
-	return count > 0;
-}
-
 /* Every member has had minutes to record a position beyond an old snapshot. */
 void oracle_roll_back(int node, int is_recent)
 {
-	const int loses_grant = is_only_witness(node);
-
+	has_lost_grant = is_only_witness(node);
 	for (int i = 1; i < commit_count; i++)
 		commits[i].is_rolled_back = sim_server_has_commit(node, i);
 	MODELS_CALL(rollback, node);
-	for (int i = 1; i < commit_count; i++) {
+	for (int i = 1; i < commit_count; i++)
 		commits[i].is_rolled_back &= !sim_server_has_commit(node, i);
-		if (commits[i].is_rolled_back && loses_grant && !has_copy(i))
-			commits[i].exception =
-				"a rollback of the only record of a grant";
-	}
 	for (int other = 0; other < sim_node_count; other++) {
 		nodes[other].recorded_lsn = recorded_beyond(other, node);
 		nodes[other].can_detect_rollback =
-			other != node &&
-			(!is_recent || nodes[other].recorded_lsn != 0);
+			other != node && ((!is_recent && !has_lost_grant) ||
+					  nodes[other].recorded_lsn != 0);
 	}
 	rolled_back = node;
 	sim_oracle_proof_lost("a member was rolled back");

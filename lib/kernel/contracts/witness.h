@@ -30,6 +30,12 @@ static int cib_is_intact(const struct vouch_evidence *evidence, uint8_t node);
 static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
+  requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
+  assigns \nothing;
+*/
+static int is_rolled_back(const struct vouch_node *node);
+
+/*@
   requires \valid_read(evidence) && Complete(evidence);
   requires node < evidence->node_count;
   assigns \nothing;

@@ -909,6 +909,13 @@ static int fencing_interrupts(evidence_t *e)
 		e->own.ended_leader == e->after.ring_leader);
 }
 
+/* The incarnation that was seen with more WAL has not noticed the loss. */
+static int has_old_journal(const struct vouch_node *n)
+{
+	return answered(&n->probe) && yes(n->probe.log_exhausted) && n->noted.condition == VOUCH_PRESENT &&
+	       same(n->noted.incarnation, n->probe.incarnation) && !has_what_was_noted(n);
+}
+
 /* Sets of members, a bit for each. */
 struct witnesses {
 	uint32_t joined, by_wal, by_either, intact, uninterrupted;
@@ -930,7 +937,7 @@ static struct witnesses witnesses_of(evidence_t *e)
 			found.by_wal |= bit;
 		found.intact |= says->generation >= e->witnesses.doubted ? bit : 0;
 		/* What it published may be older than its own promotion. */
-		if (yes(says->journal) && ((found.intact & bit) || is_standby(e, i)))
+		if (yes(says->journal) && !has_old_journal(&e->nodes[i]) && ((found.intact & bit) || is_standby(e, i)))
 			found.by_either |= bit;
 		if (yes(says->uninterrupted) && fencing_interrupts(e))
 			found.uninterrupted |= bit;
