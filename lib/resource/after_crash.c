@@ -17,7 +17,6 @@
 #include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
-#include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "storage/state_file.h"
@@ -144,16 +143,11 @@ void step_way_give(struct agent_run *run)
 	char epoch[24];
 
 	VOUCH_PRINT(epoch, "%" PRIu64, run->last_grant.epoch);
-	run->has_given_way =
+	run->has_begun_hold =
 		agent_run_warn(run, vouch__state_note(
 					    run->config, VOUCH_FILE_GAVE_WAY,
 					    "epoch", epoch, &run->warning)) &&
 		agent_down_give_way(run->agent, &run->context);
-}
-
-int fact_has_given_way(struct agent_run *run)
-{
-	return run->has_given_way;
 }
 
 enum vouch_error_code agent_end_observe(const struct agent *agent,
@@ -196,8 +190,9 @@ enum { RETURN_MS = 5000, PAUSE_MS = 15, PREPARED_S = 5 };
 /* Repeating the preparation would take about as long. */
 enum { PREPARING_MS = 300, LOOK_MS = 4 };
 
-static void loss_notice(struct agent *agent)
+void step_pause_record(struct agent_run *run)
 {
+	const struct agent *agent = run->agent;
 	struct vouch_context context = { .config = &agent->config,
 					 .engine = agent->engine,
 					 .progress = agent_log };
@@ -244,19 +239,6 @@ int agent_return_await(const struct agent *agent,
 		if (!vouch__wait(deadline, LOOK_MS))
 			return 0;
 	return 1;
-}
-
-static void return_offer(struct agent *agent, struct vouch_context *context,
-			 int has_score)
-{
-	struct vouch_refusal refusal;
-
-	if (vouch__refusal_read(&agent->config, &refusal, VOUCH_IGNORED) !=
-	    VOUCH_E_NOT_FOUND)
-		vouch__score_offer(context, agent->deadline);
-	else if ((has_score && agent_is_planned(agent, "promote")) ||
-		 vouch__score_resign(context, agent->deadline))
-		(void)prepared_note(agent, agent->config.node);
 }
 
 static int standby_await(const struct agent *agent,
@@ -348,20 +330,6 @@ static int do_standbys_stay(const struct agent *agent,
 	       stickiness >= VOUCH_STICKINESS;
 }
 
-static void kept_score_note(const struct agent *agent,
-			    struct vouch_context *context)
-{
-	struct vouch_error error = { 0 };
-
-	if (is_return_planned(agent) &&
-	    (!agent->ended_clean ||
-	     vouch__policy_is_lowering(&agent->config)) &&
-	    agent_has_no_marker(agent) && do_standbys_stay(agent, context) &&
-	    vouch__state_note(&agent->config, VOUCH_FILE_KEPT_SCORE, "node",
-			      agent->config.node, &error) != VOUCH_OK)
-		agent_log(error.text);
-}
-
 static int kept_score_take(const struct agent *agent)
 {
 	struct vouch_error error = { 0 };
@@ -396,14 +364,19 @@ enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
-void step_pause_record(struct agent_run *run)
+int fact_may_keep_score(struct agent_run *run)
 {
-	loss_notice(run->agent);
+	return is_return_planned(run->agent) &&
+	       (!run->agent->ended_clean || fact_is_lowering(run)) &&
+	       agent_has_no_marker(run->agent) &&
+	       do_standbys_stay(run->agent, &run->context);
 }
 
 void step_score_keep(struct agent_run *run)
 {
-	kept_score_note(run->agent, &run->context);
+	agent_run_warn(run, vouch__state_note(
+				    run->config, VOUCH_FILE_KEPT_SCORE, "node",
+				    run->config->node, &run->warning));
 }
 
 /* The stop after the demotion of a crashed primary has nothing left to do. */
@@ -443,9 +416,20 @@ int fact_is_returning(struct agent_run *run)
 	return run->agent->comes_back;
 }
 
+int fact_promotes_self(struct agent_run *run)
+{
+	return agent_is_planned(run->agent, "promote");
+}
+
+void step_return_record(struct agent_run *run)
+{
+	(void)prepared_note(run->agent, run->config->node);
+}
+
 /* The last primary compares no WAL positions, because it needs only its own
  * WAL. */
 void step_return_offer(struct agent_run *run)
 {
-	return_offer(run->agent, &run->context, run->has_kept_score);
+	if (vouch__score_resign(&run->context, run->agent->deadline))
+		step_return_record(run);
 }

@@ -18,8 +18,8 @@
 #include "records/events/attempts.h"
 #include "records/events/cluster_history.h"
 #include "records/peers/peer_positions.h"
-#include "resource/agent.h"
 #include "resource/crash.h"
+#include "resource/machine/run.h"
 #include "resource/veto_look.h"
 #include "resource/worker/jobs.h"
 
@@ -171,30 +171,28 @@ static enum vouch_failure failure_of(struct vouch_context *context,
 						  : VOUCH_FAILURE_ENDED;
 }
 
-void agent_failure_keep(struct vouch_context *context, struct agent *agent,
-			const struct vouch_attempt_result *result)
+void step_failure_assess(struct agent_run *run)
 {
-	struct vouch_deadline deadline = agent->deadline;
-	char next[VOUCH_NAME_SIZE];
-	int steps, in_the_way = 0;
+	int in_the_way = 0;
 
-	if (agent->guards || !context->cluster)
-		return;
-	if (result->evidence)
-		in_the_way = other_find(result->evidence, next);
+	if (run->attempt.evidence)
+		in_the_way = other_find(run->attempt.evidence, run->veto.next);
 	else
-		any_other(agent, next);
-	if (next[0] == '\0')
+		any_other(run->agent, run->veto.next);
+	if (!fact_has_next_candidate(run))
 		return;
 	/* The veto is recorded even if the promotion has used up all of the
 	 * time. */
-	if (vouch__deadline_left_ms(deadline) < LEAST_MS)
-		deadline = vouch__deadline_in(LEAST_MS);
-	steps = vouch__next_after_failure[failure_of(
-		context, agent, deadline, result->request_id, in_the_way)];
-	if (steps != VOUCH_NEXT_GO_ON)
-		agent_steps_take(context, agent, deadline, result->request_id,
-				 next, steps);
+	if (vouch__deadline_left_ms(run->veto.deadline) < LEAST_MS)
+		run->veto.deadline = vouch__deadline_in(LEAST_MS);
+	run->veto.steps = vouch__next_after_failure[failure_of(
+		&run->context, run->agent, run->veto.deadline,
+		run->attempt.request_id, in_the_way)];
+}
+
+int fact_must_step_back(struct agent_run *run)
+{
+	return (run->veto.steps & VOUCH_NEXT_HAND_ON) != 0;
 }
 
 enum { PAUSE_S = 2, PATIENCE_MS = 60000, TELL_MS = 30000 };

@@ -255,10 +255,6 @@ agent_start_prepare(struct vouch_context *context, struct agent *agent,
 		    struct vouch_start *start, struct vouch_error *error);
 void agent_mark_keep(struct agent *agent,
 		     const struct vouch_directory *directory);
-/* Starts the server, or leaves it down until its problem is fixed. */
-VOUCH_MUST_CHECK enum vouch_error_code
-agent_start_or_wait(struct vouch_context *context, struct agent *agent,
-		    int has_crashed, struct vouch_error *error);
 /* Restarts this standby within the current action. */
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_start_again(struct vouch_context *context, struct agent *agent,
@@ -266,14 +262,8 @@ agent_start_again(struct vouch_context *context, struct agent *agent,
 
 /* --- start_prevented.c, old_history.c --- */
 
-/* These return true if the server stays down, the reason was reported, and the
- * action has succeeded. The first checks before a start for something that only
- * an administrator can provide. The second judges a failed start. The third
- * lets a standby take over from a crashed primary. */
-int agent_down_foresee(struct agent *agent, struct vouch_context *context,
-		       int has_crashed);
-int agent_down_begin(struct agent *agent, struct vouch_context *context,
-		     uint64_t began_ms, const struct vouch_error *error);
+/* Lets a standby take over from a crashed primary. Returns true if the server
+ * stays down, and the reason was reported. */
 int agent_down_give_way(struct agent *agent, struct vouch_context *context);
 /* Returns true if the server stays down for an old history. *code is then the
  * result of the start. */
@@ -342,25 +332,11 @@ void agent_shared_seal_revoke(struct agent *agent,
  * unfinished upgrade converted it. */
 void agent_converted_revoke(struct agent *agent, struct vouch_context *context);
 
-/* --- after_veto.c, after_promotion.c --- */
+/* --- after_veto.c --- */
 
 /* Reports a veto as the exit reason. */
 void agent_veto_say(struct vouch_context *context, struct agent *agent,
 		    const struct vouch_attempt_result *result);
-/* Makes this node ineligible, and passes the request to a node that the same
- * evidence would permit (P6-F3). */
-void agent_veto_keep(struct vouch_context *context, struct agent *agent,
-		     const struct vouch_attempt_result *result);
-/* Does the same after a promotion that was permitted and failed. */
-void agent_failure_keep(struct vouch_context *context, struct agent *agent,
-			const struct vouch_attempt_result *result);
-/* Takes the steps of a row of records/authority/veto_records.h. `next` is the
- * node to try instead, or empty. */
-void agent_steps_take(struct vouch_context *context, const struct agent *agent,
-		      struct vouch_deadline deadline, const char *request_id,
-		      const char *next, int steps);
-/* Lets Pacemaker retry if the verdict has changed. */
-void agent_veto_recheck(struct vouch_context *context, struct agent *agent);
 
 /* --- other_site.c --- */
 

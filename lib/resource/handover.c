@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "resource/handover.h"
-
+/*
+ * In a switchover each node prepares for the promotion while the former primary
+ * restarts. The notification before the promotion then has nothing left to do,
+ * and otherwise does the same work itself. No proof depends on this.
+ */
 #include "common/privilege.h"
 #include "records/authority/fencing_snapshot.h"
 #include "resource/crash.h"
+#include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "standby/upstream.h"
 
@@ -140,13 +144,14 @@ static int is_needed(const struct agent *agent,
 
 /* No node is ahead of a primary that was shut down cleanly. Unless it is
  * needed, it follows after the promotion, and leaves the candidate alone. */
-void agent_handover_finish(struct agent *agent, struct vouch_context *context,
-			   const struct vouch_local *before)
+void step_handover_finish(struct agent_run *run)
 {
+	const struct agent *agent = run->agent;
+
 	if (!agent->guards && agent->ended_clean && agent_is_succeeded(agent) &&
 	    vouch__comparison_note(
-		    context,
+		    &run->context,
 		    vouch__config_member(&agent->config, agent->config.node)) &&
-	    is_needed(agent, before))
+	    is_needed(agent, &run->local))
 		agent_job_request(AGENT_JOB_PREPARE);
 }

@@ -82,8 +82,10 @@ void agent_site_await(const struct agent *agent)
 
 /* This must finish within the demotion, because Pacemaker would promote a
  * standby next. */
-static void site_cede(struct agent *agent, struct vouch_context *context)
+void step_site_cede(struct agent_run *run)
 {
+	const struct agent *agent = run->agent;
+	struct vouch_context *context = &run->context;
 	struct vouch_site_leaving leaving;
 	struct vouch_error error = { 0 };
 
@@ -100,11 +102,6 @@ static void site_cede(struct agent *agent, struct vouch_context *context)
 	if (vouch__state_forget(&agent->config, VOUCH_FILE_SITE_LEAVING,
 				&error) != VOUCH_OK)
 		agent_log(error.text);
-}
-
-void step_site_cede(struct agent_run *run)
-{
-	site_cede(run->agent, &run->context);
 }
 
 void step_site_request(struct agent_run *run)

@@ -45,8 +45,9 @@ static enum vouch_error_code server_restart(struct agent *agent,
 				    error);
 }
 
-static int primary_answers(struct agent *agent)
+int fact_sees_primary(struct agent_run *run)
 {
+	const struct agent *agent = run->agent;
 	VOUCH_LOCAL(struct agent, both);
 	struct vouch_sites sites;
 
@@ -120,11 +121,6 @@ void step_closed_fail(struct agent_run *run)
 	agent_reason("this server accepts no connections, and no reason is "
 		     "recorded. The server will be restarted.");
 	run->result = agent_ends(AGENT_END_READ);
-}
-
-int fact_sees_primary(struct agent_run *run)
-{
-	return primary_answers(run->agent);
 }
 
 /* No primary has responded for longer than a switchover takes. */

@@ -3,8 +3,8 @@
  * This file settles the node's records, and starts the server. A server always
  * starts as a standby (P6-A3).
  */
-#include "resource/agent.h"
 #include "resource/crash.h"
+#include "resource/machine/run.h"
 #include "authority/policy.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
@@ -191,22 +191,11 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 	return code == VOUCH_E_TIMEOUT ? replay_leave(agent, error) : code;
 }
 
-enum vouch_error_code agent_start_or_wait(struct vouch_context *context,
-					  struct agent *agent, int has_crashed,
-					  struct vouch_error *error)
+void step_server_start(struct agent_run *run)
 {
-	const uint64_t began = vouch__clock_steady_ms();
-	enum vouch_error_code code;
-
-	/* An incomplete rejoin is no missing disk, and the start reports it. */
-	if (vouch__rejoin_was_cut_off(&agent->config) == VOUCH_NO &&
-	    agent_down_foresee(agent, context, has_crashed))
-		return VOUCH_OK;
-	code = start_server(context, agent, error);
-	return code != VOUCH_OK &&
-			       agent_down_begin(agent, context, began, error)
-		       ? VOUCH_OK
-		       : code;
+	run->code = start_server(&run->context, run->agent, &run->error);
+	if (run->code != VOUCH_OK)
+		run->start_failed_ms = vouch__clock_steady_ms();
 }
 
 /* Stops the server, and starts it as a standby. */

@@ -111,35 +111,72 @@ static int may_wait(const struct agent *agent,
 	       agent->engine->runs(&agent->config) == VOUCH_NO;
 }
 
-int agent_down_foresee(struct agent *agent, struct vouch_context *context,
-		       int has_crashed)
+void step_start_begin(struct agent_run *run)
 {
-	struct vouch_down down = { 0 };
-
-	if (!may_wait(agent, context) ||
-	    !agent->engine->lacks(&agent->config, agent_share(agent, 1, 3),
-				  has_crashed, &down.lack))
-		return 0;
-	lack_tell(agent, &down);
-	return keep(agent, context, &down);
+	run->start_began_ms = vouch__clock_steady_ms();
 }
 
-int agent_down_begin(struct agent *agent, struct vouch_context *context,
-		     uint64_t began_ms, const struct vouch_error *error)
+void step_unreadable_fail(struct agent_run *run)
+{
+	run->start_began_ms = run->start_failed_ms = vouch__clock_steady_ms();
+	run->error = run->local_error;
+	run->code = run->error.code;
+}
+
+int fact_rejoin_is_incomplete(struct agent_run *run)
+{
+	return vouch__rejoin_was_cut_off(run->config) != VOUCH_NO;
+}
+
+int fact_start_can_wait(struct agent_run *run)
+{
+	return run->start_failed_ms != 0 && is_to_be_mended(run->error.code) &&
+	       may_wait(run->agent, &run->context);
+}
+
+int fact_awaits_directory(struct agent_run *run)
+{
+	const int has_crashed =
+		fact_has_failed(run) ||
+		(run->seen.action == AGENT_START && fact_has_crashed(run));
+
+	memset(&run->down, 0, sizeof(run->down));
+	return may_wait(run->agent, &run->context) &&
+	       run->agent->engine->lacks(run->config,
+					 agent_share(run->agent, 1, 3),
+					 has_crashed, &run->down.lack);
+}
+
+static void hold_begin(struct agent_run *run, struct vouch_down *down)
+{
+	run->has_begun_hold = keep(run->agent, &run->context, down);
+	if (run->has_begun_hold)
+		run->code = VOUCH_OK;
+}
+
+int fact_has_begun_hold(struct agent_run *run)
+{
+	return run->has_begun_hold;
+}
+
+void step_lack_hold(struct agent_run *run)
+{
+	lack_tell(run->agent, &run->down);
+	hold_begin(run, &run->down);
+}
+
+void step_error_hold(struct agent_run *run)
 {
 	struct vouch_down down = { 0 };
-	const uint64_t now = vouch__clock_steady_ms();
-	uint64_t pause = (now - began_ms) * AGAIN_TIMES;
+	uint64_t pause =
+		(run->start_failed_ms - run->start_began_ms) * AGAIN_TIMES;
 
-	if (!is_to_be_mended(error->code) || !may_wait(agent, context))
-		return 0;
-	if (agent_down_foresee(agent, context, 1))
-		return 1;
 	if (pause < AGAIN_MS)
 		pause = AGAIN_MS;
-	down.again_ms = now + (pause > AGAIN_MAX_MS ? AGAIN_MAX_MS : pause);
-	VOUCH_PRINT(down.why, "%.255s", error->text);
-	return keep(agent, context, &down);
+	down.again_ms = run->start_failed_ms +
+			(pause > AGAIN_MAX_MS ? AGAIN_MAX_MS : pause);
+	VOUCH_PRINT(down.why, "%.255s", run->error.text);
+	hold_begin(run, &down);
 }
 
 int agent_down_give_way(struct agent *agent, struct vouch_context *context)

@@ -103,6 +103,10 @@ static const char *violation_of(const struct walk *walk)
 	if (walk->action == AGENT_START &&
 	    !is_before(walk, "stopped_withdraw ", "server_start"))
 		return "the final WAL position is withdrawn before a start";
+	if (!is_before(walk, "verdict_reassess ", "retry_offer") ||
+	    !is_before(walk, "veto_record ", "pass_on_request") ||
+	    !is_before(walk, "veto_record ", "recheck_request"))
+		return "a veto is recorded and reassessed before a retry";
 	if (walk->action == AGENT_STOP && is_complete && !has(walk, "_stop ") &&
 	    !walk->was_true[AGENT_FACT_is_stopped_for_return])
 		return "a stop stops the server";
@@ -126,10 +130,11 @@ static void every_walk_is_safe_and_every_row_is_reached(void **unused)
 	(void)unused;
 	for (unsigned int i = 0;
 	     i < WALKS * AGENT_ACTION_COUNT * (AGENT_STATE_COUNT - 1); i++) {
-		/* Most rows belong to the monitor. */
-		for (int more = i % AGENT_ACTION_COUNT == AGENT_MONITOR ? 30
-									: 1;
-		     more > 0; more--) {
+		/* These two actions have the longest paths. */
+		const int is_long = i % AGENT_ACTION_COUNT == AGENT_MONITOR ||
+				    i % AGENT_ACTION_COUNT == AGENT_PROMOTE;
+
+		for (int more = is_long ? 30 : 1; more > 0; more--) {
 			struct walk walk = {
 				.action = i % AGENT_ACTION_COUNT,
 				.state = 1 + i / AGENT_ACTION_COUNT %

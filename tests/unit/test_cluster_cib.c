@@ -754,6 +754,16 @@ static void how_it_is_configured(void **state)
 	assert_int_equal(setup.configured[VOUCH_SETUP_START], 1);
 	assert_int_equal(setup.timeout_ms[VOUCH_SETUP_START], 0);
 	assert_int_equal(setup.configured[VOUCH_SETUP_STOP], 0);
+	assert_false(setup.continues_alone || setup.rejoins_itself);
+	setup_of(CIB("", NODES,
+		     CLONE("<instance_attributes id=\"a\"><nvpair id=\"b\" "
+			   "name=\"rejoin\" value=\"automatic\"/>"
+			   "</instance_attributes>",
+			   "<instance_attributes id=\"c\"><nvpair id=\"d\" "
+			   "name=\"without_standby\" value=\"continue\"/>"
+			   "</instance_attributes>"), ""),
+		 &setup);
+	assert_true(setup.continues_alone && setup.rejoins_itself);
 }
 
 static void what_its_template_has_counts_for_it(void **state)

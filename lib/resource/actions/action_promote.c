@@ -31,6 +31,7 @@ void step_request_reject(struct agent_run *run)
 void step_promotion_begin(struct agent_run *run)
 {
 	run->result = PCMK_OCF_UNKNOWN_ERROR; /* until it is permitted */
+	run->veto.deadline = run->agent->deadline;
 	agent_site_share(run->agent, &run->context);
 	agent_crash_loop_promote(run->agent);
 	agent_hooks_expect(run->agent, &run->context);
@@ -100,33 +101,29 @@ int fact_is_vetoed(struct agent_run *run)
 	return run->decision == VOUCH_VETOED;
 }
 
-void step_veto_record(struct agent_run *run)
-{
-	agent_veto_say(&run->context, run->agent, &run->attempt);
-	agent_veto_keep(&run->context, run->agent, &run->attempt);
-}
-
 int fact_has_failed_early(struct agent_run *run)
 {
 	return run->attempt.is_old || run->error.code == VOUCH_E_BUSY;
 }
 
-void step_early_failure_record(struct agent_run *run)
+void step_early_failure_assess(struct agent_run *run)
 {
-	agent_reason("not promoted: %s", run->error.text);
-	agent_steps_take(&run->context, run->agent, run->agent->deadline,
-			 run->attempt.request_id, "",
-			 vouch__next_after_failure[VOUCH_FAILURE_EARLY]);
-	/* A missing receipt or a change of the cluster would have stopped any
-	 * other candidate too. */
-	if (run->attempt.is_old && !run->agent->guards)
-		vouch__last_primary_prefer(&run->context, run->agent->deadline);
+	run->veto.steps = vouch__next_after_failure[VOUCH_FAILURE_EARLY];
 }
 
-void step_failure_record(struct agent_run *run)
+int fact_evidence_is_outdated(struct agent_run *run)
+{
+	return run->attempt.is_old;
+}
+
+void step_last_primary_prefer(struct agent_run *run)
+{
+	vouch__last_primary_prefer(&run->context, run->agent->deadline);
+}
+
+void step_failure_report(struct agent_run *run)
 {
 	agent_reason("not promoted: %s", run->error.text);
-	agent_failure_keep(&run->context, run->agent, &run->attempt);
 }
 
 void step_report_restore(struct agent_run *run)

@@ -33,8 +33,6 @@ int fact_has_old_history(struct agent_run *run)
 
 void step_old_history_report(struct agent_run *run)
 {
-	if (run->has_kept_score)
-		step_score_withdraw(run);
 	run->result = run->old_history_result;
 }
 
@@ -72,32 +70,16 @@ void step_checksums_forget(struct agent_run *run)
 					   &run->warning));
 }
 
-void step_server_start(struct agent_run *run)
-{
-	run->code = agent_start_or_wait(&run->context, run->agent,
-					run->seen.action == AGENT_START &&
-						fact_has_crashed(run),
-					&run->error);
-}
-
-void step_unreadable_hold(struct agent_run *run)
-{
-	if (agent_down_begin(run->agent, &run->context,
-			     vouch__clock_steady_ms(), &run->local_error))
-		return;
-	run->error = run->local_error;
-	run->code = run->error.code;
-}
-
 /* --- a server runs already --- */
 
 /* Returns true for this node's own primary, which Pacemaker took for stopped:
  * the parameters were wrong, or a person ran it while the resource was
  * disabled. The stop records an epoch that ran unpinned, and the kernel judges
  * the next promotion. */
-static int is_own_primary(const struct agent *agent,
-			  const struct vouch_local *local)
+int fact_is_own_primary(struct agent_run *run)
 {
+	const struct agent *agent = run->agent;
+	const struct vouch_local *local = &run->local;
 	struct vouch_marker marker;
 
 	if (vouch__marker_read(&agent->config, &marker, VOUCH_IGNORED) ==
@@ -108,11 +90,6 @@ static int is_own_primary(const struct agent *agent,
 	/* Another database's server may have taken the port. */
 	return strcmp(local->epoch_holder, agent->config.node) == 0 &&
 	       agent->engine->runs(&agent->config) == VOUCH_YES;
-}
-
-int fact_is_own_primary(struct agent_run *run)
-{
-	return is_own_primary(run->agent, &run->local);
 }
 
 /* The guard only reports a standby that the wrapped agent runs without its

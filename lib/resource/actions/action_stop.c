@@ -6,7 +6,6 @@
  */
 #include "resource/agent.h"
 #include "resource/crash.h"
-#include "resource/handover.h"
 #include "resource/hook_events.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
@@ -403,9 +402,4 @@ void step_stopped_publish(struct agent_run *run)
 void step_score_offer(struct agent_run *run)
 {
 	vouch__score_offer(&run->context, run->agent->deadline);
-}
-
-void step_handover_finish(struct agent_run *run)
-{
-	agent_handover_finish(run->agent, &run->context, &run->local);
 }

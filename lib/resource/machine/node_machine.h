@@ -41,6 +41,8 @@ enum agent_action {
 	AGENT_STOP,
 	AGENT_DEMOTE,
 	AGENT_PROMOTE,
+	AGENT_RECHECK, /* the jobs after a veto */
+	AGENT_PASS_ON,
 	/* The others are notifications. */
 	AGENT_BEFORE_RETURN, /* the demoted node will be promoted again */
 	AGENT_BEFORE_DEMOTION,

@@ -12,7 +12,7 @@
  *
  * LOG has two more columns: the state that the step leads to, and the sentence
  * that is logged with the row's number. contrib/man/generate builds the
- *manual's diagram from these rows. A number is never used for another purpose.
+ * manual's diagram from these rows. A number is never used for another purpose.
  */
 // clang-format off
 
@@ -74,14 +74,11 @@ LOG(247, MONITOR, PRIMARY, IF(wal_is_blocked, block_is_old, could_be_replaced), 
 ROW(250, MONITORS, PRIMARY | STANDBYS, ALWAYS, settings_report, NEXT)
 ROW(255, MONITORS, PRIMARY, ALWAYS, standbys_admit, NEXT)
 ROW(257, MONITORS, PRIMARY, ALWAYS, placeholders_archive, NEXT)
-ROW(260, PROBES, PRIMARY, ALWAYS, score_restore, 270)
 /* The policy's restart would wait while this monitor queries a lost standby. */
 ROW(262, MONITOR, PRIMARY, IF(-awaits_lowering, positions_are_due), positions_record, NEXT)
 ROW(264, MONITOR, PRIMARY, IF(renewal_is_due), renewal_request, NEXT)
 ROW(266, MONITOR, PRIMARY, IF(wants_crash_watch, -has_crash_watch), crash_watch_begin, NEXT)
 ROW(268, MONITOR, PRIMARY, IF(-wants_crash_watch), crash_watch_end, NEXT)
-ROW(270, MONITORS, PRIMARY, ALWAYS, primary_report, NEXT)
-ROW(275, MONITORS, PRIMARY, ALWAYS, mark_raise, 450)
 
 /* --- monitors and probes: a standby --- */
 
@@ -104,9 +101,23 @@ LOG(318, MONITOR | CHECK, STANDBYS, IF(has_lost_wal), incarnation_end, 450,
 LOG(322, MONITORS, STANDBY, IF(-is_guarded, replay_is_awaited), start_finish, NEXT,
     SAME, "the server on this node has finished WAL replay, and accepts connections (P6-F3)")
 ROW(324, MONITORS, STANDBY, IF(is_streaming), delay_restore, NEXT)
-ROW(330, PROBES, STANDBYS, IF(has_records, has_passed_seal), seal_revoke, NEXT)
-ROW(332, PROBES, STANDBYS, ALWAYS, score_restore, NEXT)
-ROW(334, PROBE, STANDBYS, ALWAYS, none, 450)
+ROW(326, PROBES, STANDBYS, IF(has_records, has_passed_seal), seal_revoke, NEXT)
+
+/* --- monitors and probes: the promotion score, and a primary's result --- */
+
+/* A server that kept running while Pacemaker was down has no score. */
+ROW(328, PROBES, PRIMARY | STANDBYS, IF(-may_have_veto, -is_guarded, has_agent_settings, has_records), score_offer, NEXT)
+/* The cleanup may have come from the next candidate, and not from an operator. */
+ROW(329, PROBES, PRIMARY | STANDBYS, IF(may_have_veto, has_records, other_is_tried_first), verdict_reassess, NEXT)
+LOG(330, PROBES, PRIMARY | STANDBYS, IF(is_reassessed, -would_be_permitted), none, 333,
+    SAME, "the promotion of this standby was vetoed, and Pacemaker tries another node next (P6-F3)")
+ROW(331, PROBES, PRIMARY | STANDBYS, IF(may_have_veto, has_records), score_restore, NEXT)
+ROW(333, MONITORS, PRIMARY, ALWAYS, primary_report, NEXT)
+ROW(334, MONITORS, PRIMARY, ALWAYS, mark_raise, 450)
+ROW(335, PROBE, STANDBYS, ALWAYS, none, 450)
+
+/* --- monitors: a standby and its primary --- */
+
 ROW(336, CHECK, STANDBYS, ALWAYS, primary_follow, 355)
 ROW(340, MONITOR, STANDBYS, IF(-has_just_lost, cannot_cascade, has_records), cascade_restart, 450)
 ROW(342, MONITOR, STANDBYS, IF(positions_are_due), positions_record, NEXT)
@@ -117,10 +128,43 @@ ROW(350, MONITOR, STANDBYS, IF(-has_just_lost, upstream_is_due), primary_follow,
 LOG(355, MONITOR | CHECK, STANDBYS, IF(-is_streaming, has_diverged), reads_end, 400,
     DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
 ROW(360, MONITOR, STANDBYS, ALWAYS, standby_report, NEXT)
-ROW(365, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_is_answered), veto_clear, 450)
-ROW(367, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_may_end), veto_recheck, 450)
-ROW(370, MONITOR, STANDBYS, IF(-is_streaming, -has_just_lost, -is_guarded, -was_vetoed, has_contract), request_review, 450)
-ROW(375, MONITORS, STANDBYS, ALWAYS, none, 450)
+/* The veto stays while this node could not take over from the new primary. */
+ROW(362, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_is_answered, -is_guarded, veto_stands), none, 450)
+LOG(363, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_is_answered), veto_remove, 375,
+    SAME, "another node was promoted, so the earlier veto of this standby ends (P6-F3)")
+ROW(365, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_may_end), none, 380)
+ROW(367, MONITOR, STANDBYS, IF(-is_streaming, -has_just_lost, -is_guarded, -was_vetoed, has_contract), none, 370)
+ROW(368, MONITORS, STANDBYS, ALWAYS, none, 450)
+
+/* --- monitors and jobs: after a veto --- */
+
+/* Pacemaker does not monitor a vetoed node, so another standby offers itself. */
+ROW(370, MONITOR, STANDBYS, IF(other_has_failed, may_replace_candidate), verdict_reassess, NEXT)
+ROW(371, MONITOR, STANDBYS, IF(-would_be_permitted), lost_score_restore, 450)
+LOG(372, MONITOR, STANDBYS, ALWAYS, instead_offer, NEXT,
+    SAME, "another node was not promoted. This node is eligible, and Pacemaker may now try it (P6-F3)")
+ROW(373, MONITOR, STANDBYS, ALWAYS, failure_clean, 450)
+
+/* The failure would keep Pacemaker from trying this node at the next failover. */
+ROW(375, MONITOR, STANDBYS, IF(-has_updated_veto), none, 450)
+ROW(376, MONITOR, STANDBYS, ALWAYS, score_offer, NEXT)
+ROW(377, MONITOR, STANDBYS, IF(promotion_has_failed), failure_clean, 450)
+ROW(378, MONITOR, STANDBYS, ALWAYS, old_failures_clean, 450)
+
+/* Only a failure from before the new verdict is cleaned up. */
+ROW(380, MONITOR | RECHECK, UNOBSERVED, IF(promotion_has_failed), verdict_reassess, 383)
+ROW(381, MONITOR | RECHECK, UNOBSERVED, ALWAYS, verdict_reassess, NEXT)
+ROW(383, MONITOR | RECHECK, UNOBSERVED, IF(would_be_permitted), retry_offer, NEXT)
+ROW(384, MONITOR | RECHECK, UNOBSERVED, IF(would_be_permitted, promotion_has_failed), failure_clean, 450)
+ROW(386, MONITOR | RECHECK, UNOBSERVED, IF(has_next_candidate, -is_guarded, is_blocked), next_candidate_record, NEXT)
+ROW(387, MONITOR | RECHECK, UNOBSERVED, IF(-has_updated_veto), none, 450)
+LOG(388, MONITOR | RECHECK, UNOBSERVED, ALWAYS, own_failure_clean, NEXT,
+    SAME, "the promotion of this standby was vetoed, but another node would now be permitted. The agent lets Pacemaker try that node (P6-F3)")
+LOG(390, PASS_ON, UNOBSERVED, ALWAYS, own_failure_clean, NEXT,
+    SAME, "this node was not promoted. Another node may be eligible, and Pacemaker tries that node next (P6-F3)")
+/* The next node may have been vetoed earlier, without this node's response. */
+ROW(392, MONITOR | RECHECK | PASS_ON, UNOBSERVED, IF(next_is_blocked), next_failure_clean, NEXT)
+ROW(395, MONITOR, UNOBSERVED, ALWAYS, none, 450)
 
 /* --- monitors and probes: a standby that refuses reads --- */
 
@@ -160,7 +204,9 @@ ROW(480, MONITORS, UNOBSERVED, IF(reports_healthy, -is_guarded, is_deep), deep_c
 ROW(500, START | DEMOTE, UNOBSERVED, ALWAYS, records_open, NEXT)
 ROW(502, START, UNOBSERVED, ALWAYS, kept_score_take, NEXT)
 ROW(505, START, UNOBSERVED, ALWAYS, history_join, NEXT)
-ROW(507, START, UNOBSERVED, IF(has_old_history), old_history_report, END)
+ROW(506, START, UNOBSERVED, IF(has_old_history, has_kept_score), score_withdraw, NEXT)
+LOG(507, START, UNOBSERVED, IF(has_old_history), old_history_report, END,
+    HELD, "the data directory is not part of the present history, so the server stays down (P6-S3)")
 /* All that the node publishes from here on is about a running server. */
 ROW(510, START, UNOBSERVED, ALWAYS, stopped_withdraw, NEXT)
 
@@ -173,30 +219,41 @@ ROW(520, START, NO_SERVER, IF(-is_guarded, must_stay_down), start_refuse, NEXT)
 ROW(522, START, NO_SERVER, IF(has_crashed), checksums_forget, NEXT)
 LOG(525, START, CRASHED | HELD, IF(has_crashed, was_last_primary, should_give_way), way_give, NEXT,
     HELD, "crash recovery would take long, so a standby may take over first (P6-F3)")
-ROW(527, START, NO_SERVER, IF(has_given_way), none, 560)
+ROW(527, START, NO_SERVER, IF(has_begun_hold), none, 560)
 ROW(530, START, NO_SERVER, IF(has_crashed, was_last_primary), return_begin, NEXT)
 /* The policy's restart takes the short path of a crash. */
 ROW(532, START, NO_SERVER, IF(-has_crashed, has_kept_score, is_lowering), return_begin, NEXT)
-LOG(535, START, NO_SERVER, ALWAYS, server_start, 560,
+ROW(533, START, NO_SERVER, ALWAYS, start_begin, NEXT)
+/* An incomplete rejoin is no missing disk, and the start reports it. */
+LOG(534, START, NO_SERVER, IF(-rejoin_is_incomplete, awaits_directory), lack_hold, NEXT,
+    HELD, "a directory is missing, so the server stays down until that is fixed (P6-F3)")
+LOG(535, START, NO_SERVER, IF(-has_begun_hold), server_start, 555,
     IN_RECOVERY, "the agent starts the server as a standby (P6-A3)")
 
 LOG(540, START, STANDBYS, IF(is_foreign_standby), standby_restart, 560,
     SAME, "this standby was not started by its agent, and will be restarted (P6-S1)")
 ROW(542, START, STANDBYS, IF(has_passed_seal), seal_revoke, NEXT)
-ROW(544, START, STANDBYS | DIVERGED, ALWAYS, none, 560)
+ROW(544, START, NO_SERVER | STANDBYS | DIVERGED, ALWAYS, none, 560)
 ROW(546, START, REPLAYING, IF(replay_is_awaited), none, 560)
 /* The server's files cannot be read, and their disk may come back. */
-ROW(548, START, UNRESPONSIVE, IF(query_has_failed), unreadable_hold, 560)
+ROW(548, START, UNRESPONSIVE, IF(query_has_failed), unreadable_fail, 555)
 /* Whoever started this server may have let it write. */
 ROW(550, START, ANY, ALWAYS, unenforced_disown, NEXT)
 ROW(552, START, ANY, ALWAYS, running_refuse, NEXT)
 
+/* A recorded hold turns the failure into a success. */
+LOG(555, START, UNOBSERVED, IF(has_failed, start_can_wait, awaits_directory), lack_hold, NEXT,
+    HELD, "a directory is missing, so the server stays down until that is fixed (P6-F3)")
+LOG(557, START, UNOBSERVED, IF(has_failed, start_can_wait), error_hold, NEXT,
+    HELD, "the server could not be started, and stays down until the monitor retries (P6-F3)")
 ROW(560, START, UNOBSERVED, IF(has_failed), shared_seal_revoke, NEXT)
 ROW(561, START, UNOBSERVED, IF(has_failed), positions_publish, NEXT)
 ROW(562, START, UNOBSERVED, IF(has_failed, has_kept_score), score_withdraw, END)
 ROW(563, START, UNOBSERVED, IF(is_held), shared_seal_revoke, NEXT)
 ROW(564, START, UNOBSERVED, ALWAYS, site_await, NEXT)
-ROW(566, START, UNOBSERVED, IF(-is_held, is_returning), return_offer, 575)
+ROW(565, START, UNOBSERVED, IF(-is_held, is_returning, may_have_veto), score_offer, 575)
+ROW(566, START, UNOBSERVED, IF(-is_held, is_returning, has_kept_score, promotes_self), return_record, 575)
+ROW(567, START, UNOBSERVED, IF(-is_held, is_returning), return_offer, 575)
 ROW(568, START, UNOBSERVED, IF(has_kept_score), score_withdraw, NEXT)
 ROW(570, START, UNOBSERVED, IF(-is_held), start_follow, NEXT)
 /* The primary may have responded only after the server was started. */
@@ -221,21 +278,31 @@ ROW(632, STOP | DEMOTE, UNOBSERVED, IF(marker_is_unreadable), unreadable_marker_
 ROW(635, DEMOTE, UNOBSERVED, ALWAYS, site_cede, NEXT)
 
 /* A standby that is started in between would only delay the next primary. */
-ROW(640, DEMOTE, UNOBSERVED, IF(-stops_next), none, 660)
+ROW(640, DEMOTE, UNOBSERVED, IF(-stops_next), none, 656)
 ROW(642, STOP | DEMOTE, UNOBSERVED, IF(has_cluster), stopped_publish, NEXT)
 ROW(644, STOP | DEMOTE, UNOBSERVED, ALWAYS, seal_await, NEXT)
-ROW(646, DEMOTE, UNOBSERVED, ALWAYS, score_keep, END)
+ROW(646, DEMOTE, UNOBSERVED, IF(may_keep_score), score_keep, NEXT)
+ROW(647, DEMOTE, UNOBSERVED, ALWAYS, none, END)
 ROW(648, STOP, UNOBSERVED, ALWAYS, kept_score_take, NEXT)
 /* Pacemaker omits the demotion before a primary's first monitor. */
-ROW(650, STOP, UNOBSERVED, IF(is_lowering), score_keep, NEXT)
+ROW(650, STOP, UNOBSERVED, IF(is_lowering, may_keep_score), score_keep, NEXT)
 ROW(652, STOP, UNOBSERVED, IF(is_stopped_for_return), score_expiry_request, END)
 ROW(654, STOP, UNOBSERVED, ALWAYS, score_withdraw, END)
 
 /* Pacemaker demotes with the parameters of the newest CIB. */
-ROW(660, DEMOTE, UNOBSERVED, ALWAYS, history_join, NEXT)
-LOG(662, DEMOTE, UNOBSERVED, IF(-has_old_history), server_start, NEXT,
+ROW(656, DEMOTE, UNOBSERVED, ALWAYS, history_join, NEXT)
+LOG(657, DEMOTE, UNOBSERVED, IF(has_old_history), none, 666,
+    HELD, "the data directory is not part of the present history, so the server stays down (P6-S3)")
+ROW(658, DEMOTE, UNOBSERVED, ALWAYS, start_begin, NEXT)
+LOG(660, DEMOTE, UNOBSERVED, IF(-rejoin_is_incomplete, awaits_directory), lack_hold, NEXT,
+    HELD, "a directory is missing, so the server stays down until that is fixed (P6-F3)")
+LOG(662, DEMOTE, UNOBSERVED, IF(-has_begun_hold), server_start, NEXT,
     IN_RECOVERY, "the agent starts the former primary as a standby (P6-A3)")
-ROW(664, DEMOTE, UNOBSERVED, IF(has_failed, has_cluster), seal_await, END)
+LOG(663, DEMOTE, UNOBSERVED, IF(has_failed, start_can_wait, awaits_directory), lack_hold, NEXT,
+    HELD, "a directory is missing, so the server stays down until that is fixed (P6-F3)")
+LOG(664, DEMOTE, UNOBSERVED, IF(has_failed, start_can_wait), error_hold, NEXT,
+    HELD, "the server could not be started, and stays down until the monitor retries (P6-F3)")
+ROW(665, DEMOTE, UNOBSERVED, IF(has_failed, has_cluster), seal_await, END)
 ROW(666, DEMOTE, UNOBSERVED, ALWAYS, seal_await, NEXT)
 ROW(668, DEMOTE, UNOBSERVED, IF(-is_held, has_resigned, -replay_is_awaited), handover_finish, END)
 ROW(670, DEMOTE, UNOBSERVED, IF(-is_held), score_offer, END)
@@ -259,9 +326,23 @@ LOG(730, PROMOTE, STANDBYS, ALWAYS, promotion_decide, 735,
     PRIMARY, "the agent promotes the server if that is proven to be safe (P6-A3)")
 ROW(732, PROMOTE, ANY, ALWAYS, promotion_decide, NEXT)
 ROW(735, PROMOTE, UNOBSERVED, IF(is_permitted), permit_finish, 760)
-ROW(740, PROMOTE, UNOBSERVED, IF(is_vetoed), veto_record, 755)
-ROW(745, PROMOTE, UNOBSERVED, IF(has_failed_early), early_failure_record, 755)
-ROW(750, PROMOTE, UNOBSERVED, ALWAYS, failure_record, NEXT)
+ROW(740, PROMOTE, UNOBSERVED, IF(is_vetoed), veto_assess, 746)
+ROW(741, PROMOTE, UNOBSERVED, ALWAYS, failure_report, NEXT)
+ROW(742, PROMOTE, UNOBSERVED, IF(has_failed_early), early_failure_assess, 746)
+ROW(743, PROMOTE, UNOBSERVED, IF(-is_guarded, has_cluster), failure_assess, NEXT)
+ROW(744, PROMOTE, UNOBSERVED, IF(-must_step_back), none, 755)
+LOG(746, PROMOTE, UNOBSERVED, ALWAYS, veto_record, NEXT,
+    SAME, "this node is not offered for another promotion for now (P6-F3)")
+/* Pacemaker records the failure only after this action, and then runs no monitor here. */
+ROW(747, PROMOTE, UNOBSERVED, IF(has_cluster, has_next_candidate), pass_on_request, 750)
+ROW(748, PROMOTE, UNOBSERVED, IF(has_cluster, -is_guarded, cause_is_temporary), recheck_request, 750)
+ROW(749, PROMOTE, UNOBSERVED, IF(has_cluster, -is_guarded, retries_after_veto), recheck_request, NEXT)
+ROW(750, PROMOTE, UNOBSERVED, IF(is_vetoed, -has_next_candidate), primary_end_record, NEXT)
+/* Querying the other members takes time, so the veto was recorded first. */
+ROW(751, PROMOTE, UNOBSERVED, IF(is_vetoed, -cause_is_temporary, member_is_starting), temporary_cause_record, NEXT)
+ROW(752, PROMOTE, UNOBSERVED, IF(has_updated_veto, has_cluster, -is_guarded, -has_next_candidate, -retries_after_veto), recheck_request, NEXT)
+/* A missing receipt or a change of the cluster would have stopped any other candidate too. */
+ROW(753, PROMOTE, UNOBSERVED, IF(-is_vetoed, evidence_is_outdated, -is_guarded), last_primary_prefer, NEXT)
 /* The next candidate needs the report that this attempt has withdrawn. */
 ROW(755, PROMOTE, UNOBSERVED, ALWAYS, report_restore, NEXT)
 ROW(760, PROMOTE, UNOBSERVED, ALWAYS, promotion_end, END)
@@ -297,7 +378,12 @@ ROW(860, AFTER_CHANGE, UNOBSERVED, IF(has_contract), change_follow, NEXT)
 LOG(862, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_diverged, accepts_reads), reads_end, NEXT,
     SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
 ROW(864, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_old_settings), settings_restart, NEXT)
-ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_promoted), instead_offer, NEXT)
+ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_promoted), verdict_reassess, NEXT)
+/* The score comes first, because the vetoed node is eligible again without its failure. */
+ROW(871, AFTER_CHANGE, UNOBSERVED, IF(would_be_permitted), instead_offer, NEXT)
+LOG(872, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead), none, NEXT,
+    SAME, "another node was not promoted. This node is eligible according to its own records, and Pacemaker tries it next (P6-F3)")
+ROW(873, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead, candidate_has_failed), failure_clean, NEXT)
 ROW(875, AFTER_CHANGE, UNOBSERVED, ALWAYS, comparison_forget, NEXT)
 ROW(880, AFTER_CHANGE, UNOBSERVED, IF(may_be_primary), standbys_await, NEXT)
 ROW(885, AFTER_CHANGE, UNOBSERVED, ALWAYS, site_request, END)

@@ -28,6 +28,23 @@ static void step_take(struct agent_run *run, const struct agent_row *row)
 	agent_advance(&run->seen, row);
 }
 
+void agent_rows_take(struct agent_run *run, enum agent_action action)
+{
+	struct agent_decision decision;
+
+	run->seen = (struct agent_observation){ .action = action };
+	while ((decision = agent_decide(&run->seen)).next != AGENT_FINISH) {
+		if (decision.next == AGENT_OBSERVE_STATE)
+			run->seen.state = agent_state_observe(run);
+		else if (decision.next == AGENT_OBSERVE_FACT)
+			run->seen.facts[decision.fact] =
+				facts[decision.fact](run) ? VOUCH_YES
+							  : VOUCH_NO;
+		else
+			step_take(run, decision.row);
+	}
+}
+
 static void result_assert(struct agent_run *run)
 {
 	const enum agent_action action = run->seen.action;
@@ -55,24 +72,13 @@ static enum ocf_exitcode action_run(struct agent *agent,
 				    enum agent_action action, int is_nested)
 {
 	VOUCH_LOCAL(struct agent_run, run);
-	struct agent_decision decision;
 
 	run->agent = agent;
 	run->config = &agent->config;
-	run->seen.action = action;
 	run->is_nested = is_nested;
 	run->decision = VOUCH_UNDECIDED;
 	run->context.progress = agent_log;
-	while ((decision = agent_decide(&run->seen)).next != AGENT_FINISH) {
-		if (decision.next == AGENT_OBSERVE_STATE)
-			run->seen.state = agent_state_observe(run);
-		else if (decision.next == AGENT_OBSERVE_FACT)
-			run->seen.facts[decision.fact] =
-				facts[decision.fact](run) ? VOUCH_YES
-							  : VOUCH_NO;
-		else
-			step_take(run, decision.row);
-	}
+	agent_rows_take(run, action);
 	agent_run_close(run);
 	vouch__attempt_release(&run->attempt);
 	if (run->positions)

@@ -50,9 +50,22 @@ struct agent_run {
 	enum ocf_exitcode old_history_result;
 	unsigned int absent_causes; /* of a degraded result */
 	int is_comparable;	    /* the recorded contract is loaded */
-	int has_just_lost, has_kept_score, has_old_history, has_given_way;
+	int has_just_lost, has_kept_score, has_old_history, has_begun_hold;
 	int has_resigned, has_followed;
+	uint64_t start_began_ms, start_failed_ms; /* 0: it has not */
+
+	struct {
+		int steps; /* enum vouch_next_step */
+		struct vouch_deadline deadline;
+		char failed[VOUCH_NAME_SIZE]; /* the node to clean up */
+		char next[VOUCH_NAME_SIZE];   /* the node to try instead */
+		int is_reassessed, would_be_permitted;
+		int is_updated, is_offered_instead;
+	} veto;
 };
+
+/* Takes the rows of that action (run.c). */
+void agent_rows_take(struct agent_run *run, enum agent_action action);
 
 /* --- observe.c --- */
 

@@ -75,14 +75,31 @@ static void single_start(const struct request *request)
 		worker_start("/proc/self/exe", VOUCH_LIST(job, argument));
 }
 
+/* Monitors repeat the requests that are left out here. Those jobs log the steps
+ * that they take. */
+static void request_log(enum agent_job job)
+{
+	char text[VOUCH_TEXT_SIZE];
+
+	if (job == AGENT_JOB_RENEW || job == AGENT_JOB_SITE ||
+	    job == AGENT_JOB_DEGRADED || job == AGENT_JOB_POLICY ||
+	    job == AGENT_JOB_PEER_CONFIRM)
+		return;
+	VOUCH_PRINT(text, "the agent requests the background job \"%s\"",
+		    agent_job_names[job]);
+	agent_log(text);
+}
+
 void agent_job_request_with(enum agent_job job, const char *argument)
 {
 	struct request request = { agent_job_names[job], argument };
 	struct vouch_error error = { 0 };
 
-	if (agent_is_embedded() ||
-	    vouch__privilege_as_root(request_store, &request, &error) ==
-		    VOUCH_OK)
+	if (agent_is_embedded())
+		return;
+	request_log(job);
+	if (vouch__privilege_as_root(request_store, &request, &error) ==
+	    VOUCH_OK)
 		return;
 	(void)vouch__error_prefix(&error,
 				  "could not queue the background job \"%s\"",
