@@ -341,13 +341,43 @@ static enum vouch_error_code prepare(void *state)
 	return VOUCH_OK;
 }
 
+/* A person may never answer. Meanwhile the policy needs the lock, and so does
+ * the promotion after a crash (P6-F3). */
 static enum vouch_error_code confirm(void *state)
 {
 	struct contract_setting *it = state;
 
+	if (!it->call->yes)
+		unlock(it);
 	return vouch__call_confirm(
 		it->call, it->facts.wanted.k == 0 ? "asynchronous" : "yes",
 		&it->error);
+}
+
+static enum vouch_error_code facts_lock(struct contract_setting *it)
+{
+	VOUCH_TRY(vouch__lock_take(it->config, "contract-change", &it->lock,
+				   &it->error));
+	return contract_facts_read(it);
+}
+
+static enum vouch_error_code recheck(void *state)
+{
+	struct contract_setting *it = state;
+	const uint64_t epoch = it->facts.log.epoch;
+	const enum vouch_change_step step = it->step;
+	const int was_alone = vouch__change_is_alone(&it->facts);
+
+	it->deadline = vouch__call_deadline(it->call, WAIT_MS);
+	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
+	VOUCH_TRY(facts_lock(it));
+	if (it->facts.log.epoch != epoch || it->step != step ||
+	    vouch__change_is_alone(&it->facts) != was_alone)
+		return vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"the cluster has changed since the plan was shown. Run "
+			"the same command again");
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code verify(void *state)
@@ -383,6 +413,7 @@ static const struct vouch_procedure change = {
 	.prepare = prepare,
 	.introduce = contract_introduce,
 	.confirm = confirm,
+	.recheck = recheck,
 	.verify = verify,
 };
 
@@ -407,9 +438,7 @@ static enum vouch_error_code run(struct contract_setting *it)
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	if (!it->facts.abort)
 		VOUCH_TRY(contract_wanted_parse(it));
-	VOUCH_TRY(vouch__lock_take(it->config, "contract-change", &it->lock,
-				   &it->error));
-	VOUCH_TRY(contract_facts_read(it));
+	VOUCH_TRY(facts_lock(it));
 	if (it->step == VOUCH_CHANGE_NOTHING)
 		return VOUCH_OK;
 	if (it->step != VOUCH_CHANGE_TAKE_BACK)

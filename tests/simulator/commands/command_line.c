@@ -8,6 +8,8 @@
 int real_cli_main(int argc, char **argv);
 #define main real_cli_main
 #include "agents/cli/main.c"
+#include "common/host.h"
+#include "storage/lock_file.h"
 #undef main
 
 enum { ARGUMENTS_MAX = 16, COMMANDS_MAX = 32 };
@@ -39,6 +41,21 @@ SIM_REPLACE(enum vouch_error_code, loss_sign)
 	on_terminal->ask_afresh = call->reason[0] ? answer_type : NULL;
 	VOUCH_COPY(lost_primary, loss->lost);
 	return __real_loss_sign(on_terminal, context, loss, error);
+}
+
+/* With --reason=answer-after-N, the administrator confirms after N seconds. */
+SIM_REPLACE(enum vouch_error_code, vouch__call_confirm)
+(const struct vouch_call *call, const char *answer, struct vouch_error *error)
+{
+	int seconds;
+
+	if (call->yes ||
+	    sscanf(call->reason, "answer-after-%5d", &seconds) != 1)
+		return __real_vouch__call_confirm(call, answer, error);
+	if (vouch__lock_file_is_held(&call->config, VOUCH_FILE_LOCK))
+		vouch__assertion_report("a prompt blocks promotions");
+	vouch__pause(seconds * 1000);
+	return VOUCH_OK;
 }
 
 static void command_report(int node, intptr_t name, int status,
