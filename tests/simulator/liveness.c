@@ -1,24 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * After the faults have ended, a primary must return. An outage is accepted
- * only if the manual names its cause, and `vouch check` permits no node.
+ * only if the manual names its cause and its veto, and `vouch check` permits no
+ * node.
  */
 #include "commands/administration.h"
+#include "exceptions.h"
+#include "kernel/decide.h"
 #include "log/log.h"
 #include "schedule.h"
 
 /* The administrator repeats the repairs, because one can need another. */
 enum { REPAIRS_MIN = 2, REPAIRS_MAX = 8, REPAIR_MS = 60000 };
+enum { UNATTENDED_MS = 180000 };
 
-static const char *proof_lost;
-static unsigned vetoes[SIM_NODES_MAX]; /* of each node's last verdict */
+static unsigned vetoes[SIM_NODES_MAX]; /* of each node's last check, or 0 */
+static pid_t checker;
 static int was_refused[SIM_NODES_MAX];
 static int provable;
-
-void sim_oracle_proof_lost(const char *why)
-{
-	proof_lost = why;
-}
 
 void sim_on_event(int node, const struct vouch_event *event)
 {
@@ -26,14 +25,22 @@ void sim_on_event(int node, const struct vouch_event *event)
 		vouch__is_one_of(event->name, VOUCH_LIST("validation_failed",
 							 "aborted_on_crash"));
 	if (strcmp(event->name, "validation_succeeded") == 0) {
-		vetoes[node] = 0;
 		sim_verdict("verdict %s permit", sim_nodes[node].name);
 	} else if (strcmp(event->name, "validation_failed") == 0) {
-		vetoes[node] = event->rule;
 		sim_verdict("verdict %s veto %u", sim_nodes[node].name,
 			    event->rule);
 		count_of("veto: rule %u", event->rule);
 	}
+}
+
+void liveness_evidence_add(const struct vouch_evidence *evidence)
+{
+	static struct vouch_verdict verdict;
+
+	if (sim_self() != checker)
+		return;
+	vouch__decide(evidence, &verdict);
+	vetoes[sim_here()] = verdict.deciding_rule;
 }
 
 static void check_report(int node, intptr_t data, int status,
@@ -57,10 +64,10 @@ static int provable_find(void)
 						   .argv = VOUCH_LIST("vouch",
 								      "check"),
 						   .ended = check_report };
-		const pid_t pid =
-			sim_node_runs(node) ? sim_process_start(&check) : 0;
 
-		while (sim_process_exists(pid) && sim_node_runs(node))
+		vetoes[node] = 0;
+		checker = sim_node_runs(node) ? sim_process_start(&check) : 0;
+		while (sim_process_exists(checker) && sim_node_runs(node))
 			(void)sim_run(500);
 	}
 	return provable;
@@ -87,50 +94,40 @@ static _Noreturn void outage_report(void)
 	if (sim_primary() != SIM_NO_NODE)
 		sim_fail("commits block", "%s does not serve clients steadily",
 			 sim_nodes[sim_primary()].name);
+	if (provable_find() != SIM_NO_NODE)
+		sim_fail("not promoted", "%s is provable",
+			 sim_nodes[provable].name);
 	for (int node = 0; node < sim_node_count; node++)
 		if (vetoes[node])
 			vouch__append(rules, sizeof(rules), ", ", "%u on %s",
 				      vetoes[node], sim_nodes[node].name);
-	if (provable_find() != SIM_NO_NODE)
-		sim_fail("not promoted", "%s is provable; last vetoes: %s",
-			 sim_nodes[provable].name, rules[0] ? rules : "none");
-	sim_fail("no primary", "last vetoes: %s", rules[0] ? rules : "none");
+	sim_fail("no primary", "vetoes: %s", rules[0] ? rules : "none");
 }
 
-/* Rule 420 accepts one timeline after the newest row in vouch's tables. */
-static void interruptions_note(void)
-{
-	uint32_t unrecorded = 0;
-
-	VOUCH_EACH (server, pg_servers, sim_node_count) {
-		const struct pg_record *wal = server->data.written;
-		const struct pg_row *row =
-			wal ? pg_row_find(wal, PG_EPOCHS, SIM_NO_NODE) : NULL;
-
-		if (!row || row->timeline == wal->timeline->number)
-			continue;
-		if (wal->lacks_tables)
-			proof_lost = "a promotion without vouch's tables was "
-				     "interrupted";
-		else if (row->timeline != wal->timeline->parent->number ||
-			 (unrecorded && unrecorded != wal->timeline->number))
-			proof_lost =
-				"two consecutive promotions were interrupted";
-		unrecorded = wal->timeline->number;
-	}
-}
-
-/* vouch does not retry a failed request (P6-F3), so its status advises this. */
+/* vouch does not retry a failed request (P6-F3). See vetoed-promotion.md,
+ * "Request the promotion again". */
 static void refusal_end(void)
 {
-	if (sim_primary() != SIM_NO_NODE || provable_find() == SIM_NO_NODE ||
-	    !was_refused[provable])
+	if (!was_refused[provable])
 		return;
 	sim_count(
 		"exception: a refused node was promoted only after a refresh");
 	for (int node = 0; node < sim_node_count; node++)
 		(void)event_find("refresh")->apply(
 			(struct sim_target){ .node = node });
+}
+
+/* Returns true if the manual states this outage. */
+static int outage_accept(void)
+{
+	VOUCH_EACH (rule, vetoes, sim_node_count) {
+		if (outage_excuse(*rule)) {
+			count_of("end: veto %u, because %s", *rule,
+				 outage_excuse(*rule));
+			return 1;
+		}
+	}
+	return 0;
 }
 
 void cluster_recover(void)
@@ -142,17 +139,60 @@ void cluster_recover(void)
 				round);
 			return;
 		}
-		if (round > REPAIRS_MIN)
-			refusal_end();
-		if (!proof_lost)
-			interruptions_note();
-		if (round >= REPAIRS_MIN && proof_lost &&
-		    provable_find() == SIM_NO_NODE &&
-		    sim_primary() == SIM_NO_NODE) {
-			count_of("end: no node is provable, because %s",
-				 proof_lost);
+		if (round < REPAIRS_MIN || sim_primary() != SIM_NO_NODE)
+			continue;
+		(void)provable_find();
+		if (sim_primary() != SIM_NO_NODE)
+			continue;
+		if (provable == SIM_NO_NODE && outage_accept())
 			return;
-		}
+		if (provable == SIM_NO_NODE)
+			state_files_repair();
+		else if (round > REPAIRS_MIN)
+			refusal_end();
 	}
 	outage_report();
+}
+
+/* --- without an operator -------------------------------------------------- */
+
+int cluster_is_streaming(void)
+{
+	const int primary = sim_primary();
+
+	if (primary == SIM_NO_NODE || sim_server_is_manual(primary))
+		return 0;
+	VOUCH_EACH (server, pg_servers, sim_node_count)
+		if (server->node != primary &&
+		    (!server->run.receiver.session ||
+		     server->run.refuses_reads ||
+		     !pg_wal_contains(pg_servers[primary].data.written,
+				      server->data.replayed) ||
+		     server->data.replayed->committed_ms + QUIET_MS <
+			     pg_servers[primary].data.written->committed_ms))
+			return 0;
+	return clients_are_served(sim_now() - QUIET_MS);
+}
+
+void cluster_expect_commits(void)
+{
+	const int64_t end = sim_now() + UNATTENDED_MS;
+
+	while (sim_now() < end)
+		if (cluster_settle(QUIET_MS, REPAIR_MS) &&
+		    clients_are_served(sim_now() - QUIET_MS + 1))
+			return;
+	sim_fail("needs an operator", "no commit is acknowledged");
+}
+
+void cluster_expect_streaming(int k)
+{
+	const int64_t end = sim_now() + UNATTENDED_MS;
+
+	while (sim_now() < end)
+		if (cluster_settle(QUIET_MS, REPAIR_MS) &&
+		    cluster_is_streaming() &&
+		    pg_servers[sim_primary()].run.contract.k == k)
+			return;
+	sim_fail("needs an operator", "not every standby streams with k=%d", k);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The faults of machines, networks, disks and processes. */
+#include "exceptions.h"
 #include "schedule.h"
 
 static int lacks_database[SIM_NODES_MAX], has_recent_snapshot[SIM_NODES_MAX];
@@ -212,7 +213,7 @@ static int reinstall(struct sim_target target)
 	if (disks_lost++ > 0)
 		return 0;
 	sim_node_power(target.node, 0);
-	sim_oracle_proof_lost("a member was reinstalled");
+	outage_cause_add(CAUSE_REINSTALL);
 	sim_disk_erase(target.node);
 	node_install(target.node);
 	oracle_disk_erase(target.node);
@@ -279,6 +280,21 @@ static int report(struct sim_target target)
 	return 1;
 }
 
+static int commits_expect(struct sim_target target)
+{
+	(void)target;
+	cluster_expect_commits();
+	return 1;
+}
+
+/* Only machines and links are repaired. The value is the expected k. */
+static int recovery_expect(struct sim_target target)
+{
+	machines_heal();
+	cluster_expect_streaming(target.value);
+	return 1;
+}
+
 static const struct sim_event events[] = {
 	{ "power-off", 60, power_off, power_restore, 0 },
 	{ "blackout", 15, blackout, blackout_end, 0 },
@@ -300,6 +316,8 @@ static const struct sim_event events[] = {
 	{ "resume", 0, machine_resume, NULL, 1 },
 	{ "mend", 0, mend, NULL, 1 },
 	{ "report", 0, report, NULL, 1 },
+	{ "expect-commits", 0, commits_expect, NULL, 1 },
+	{ "expect-recovery", 0, recovery_expect, NULL, 1 },
 	{ 0 },
 };
 

@@ -108,8 +108,6 @@ int sim_commands_are_idle(void);
 
 /* Returns the running primary that was promoted last, or SIM_NO_NODE. */
 int sim_primary(void);
-/* Something that a proof may need is gone for good. */
-void sim_oracle_proof_lost(const char *why);
 /* An operator gives up the commits that this node lacks. */
 void sim_oracle_loss_accepted(int node);
 /* Prints a result of a script, or adds it to the trace. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The clients, and what they may expect. The safety checks use only what a
- * client can see. Each exception is one that contrib/doc/limits.md states.
+ * client can see. Each exception names its place in contrib/doc/limits.md.
  */
+#include "exceptions.h"
 #include "postgresql/server.h"
 #include "schedule.h"
 
@@ -17,6 +18,7 @@ static struct commit {
 	int is_acknowledged, is_given_up, is_rolled_back;
 	/* The first later primary that lacked it, plus one. */
 	int lacked_by;
+	unsigned manual_run;   /* 0 if vouch has promoted the server */
 	const char *exception; /* why vouch does not guarantee this commit */
 } commits[SIM_COMMITS_MAX];
 static int commit_count = 1;
@@ -145,8 +147,17 @@ static int is_rollback_detectable(int candidate)
 	return 0;
 }
 
+/* See "A server that was started manually". */
+static void manual_excuse(struct commit *commit)
+{
+	if (commit->manual_run && !manual_run_is_covered(commit->manual_run))
+		commit->exception =
+			"a manual primary that no agent could report";
+}
+
 static void loss_judge(struct commit *commit, int primary)
 {
+	manual_excuse(commit);
 	if (commit->is_rolled_back && !is_rollback_detectable(primary))
 		commit->exception =
 			"a rollback that no recorded position shows";
@@ -179,8 +190,10 @@ void sim_oracle_promoted(int node)
 	nodes[node].is_falsely_fenced = 0;
 	sim_timer(SIM_NO_NODE, 0, client_wake, 0);
 	sim_timer(SIM_NO_NODE, sim_random(300), client_wake, 0);
-	if (sim_server_is_manual(node))
+	if (sim_server_is_manual(node)) {
+		manual_primary_begin(node);
 		return;
+	}
 	nodes[node].promotion = ++promotions;
 	sim_count("promotions");
 	primary_check(node);
@@ -195,7 +208,7 @@ void sim_oracle_acknowledged(int node, int number, int k)
 	sim_detail(node, "acknowledges commit %d with k=%d", number, k);
 	commit->is_acknowledged = 1;
 	if (sim_server_is_manual(node))
-		commit->exception = "a primary that was started manually";
+		commit->manual_run = pg_servers[node].run.id;
 	else if (k == 0 && nodes[node].is_falsely_fenced)
 		commit->exception = "false fencing with k=0";
 	if (commit->lacked_by)
@@ -206,6 +219,7 @@ void sim_oracle_acknowledged(int node, int number, int k)
 		serving.since = sim_now();
 		primary_check(node);
 	} else if (node != serving.node && commit->began >= serving.since) {
+		manual_excuse(commit);
 		if (!commit->exception)
 			sim_fail("split brain",
 				 "%s and %s both acknowledge commits",
@@ -232,6 +246,7 @@ void sim_oracle_falsely_fenced(int node)
 	nodes[node].is_falsely_fenced = 1;
 }
 
+/* See "Operator actions and lost records". */
 void sim_oracle_loss_accepted(int node)
 {
 	for (int i = 1; i < commit_count; i++)
@@ -328,5 +343,5 @@ void oracle_roll_back(int node, int is_recent)
 					  nodes[other].recorded_lsn != 0);
 	}
 	rolled_back = node;
-	sim_oracle_proof_lost("a member was rolled back");
+	outage_cause_add(CAUSE_ROLLBACK);
 }

@@ -5,6 +5,7 @@
 
 #include "authority/gate.h"
 #include "evidence/evidence_json.h"
+#include "exceptions.h"
 #include "judge/provable.h"
 #include "kernel/rules.h"
 #include "machine/control.h"
@@ -86,6 +87,7 @@ SIM_REPLACE(enum vouch_decision, vouch__gate_judge)
  struct vouch_permit *permit, struct vouch_error *error)
 {
 	judge_evidence(evidence);
+	liveness_evidence_add(evidence);
 	return __real_vouch__gate_judge(evidence, document, verdict, permit,
 					error);
 }

@@ -3,6 +3,7 @@
  * This file runs the real resource agent, one action at a time on each node,
  * and records the results in the node's operation history.
  */
+#include "exceptions.h"
 #include "pacemaker/daemons.h"
 
 #define META "OCF_RESKEY_CRM_meta_"
@@ -141,6 +142,11 @@ static void monitor_end(int node, struct operation result)
 	sim_timer(node, result.interval_ms, monitor_repeat, result.call);
 }
 
+static int examines_server(enum action action)
+{
+	return action >= DEMOTE && action <= MONITOR;
+}
+
 static void action_end(int node, intptr_t call, int status, const char *reason)
 {
 	struct executor *it = &executors[node];
@@ -156,6 +162,8 @@ static void action_end(int node, intptr_t call, int status, const char *reason)
 	if (it->call != call)
 		return;
 	it->pid = 0;
+	if (status != SIM_KILLED && examines_server(result.action))
+		manual_action_end(node);
 	if (result.interval_ms)
 		monitor_end(node, result);
 	else if (result.action != NOTIFY)
@@ -191,6 +199,8 @@ static void agent_run(int node)
 	resource_describe(&environment, node,
 			  action == STOP || action == MONITOR ? *started : now);
 	request_describe(&environment, &it->running);
+	if (examines_server(action))
+		manual_action_begin(node, action == START);
 	it->pid = sim_process_start(&(struct sim_program){
 		.node = node,
 		.name = action_names[action],

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What happens to a server: faults, workloads and an administrator's acts. */
+#include "exceptions.h"
 #include "postgresql/server.h"
 
 static struct pg_directory snapshots[SIM_NODES_MAX];
@@ -244,8 +245,11 @@ static int manual_start(struct sim_target target)
 
 static int manual_primary(struct sim_target target)
 {
-	sim_oracle_proof_lost("a primary was started manually");
-	return manual_launch(target, pg_launch_writable);
+	const int has_effect = manual_launch(target, pg_launch_writable);
+
+	if (sim_server_is_manual(target.node))
+		outage_cause_add(CAUSE_MANUAL_START);
+	return has_effect;
 }
 
 static int manual_promote(struct sim_target target)
@@ -256,7 +260,7 @@ static int manual_promote(struct sim_target target)
 		return 0;
 	server->run.is_manual = 1;
 	server->run.promote_at = sim_now() + 20;
-	sim_oracle_proof_lost("a standby was promoted manually");
+	outage_cause_add(CAUSE_MANUAL_PROMOTION);
 	pg_changed();
 	return 1;
 }
@@ -273,7 +277,7 @@ static int backup_restore(struct sim_target target)
 	for (int i = 0; i <= target.value % 16 && backup.flushed->previous; i++)
 		backup.flushed = backup.flushed->previous;
 	pg_directory_install(server, &backup);
-	sim_oracle_proof_lost("a backup replaced a data directory");
+	outage_cause_add(CAUSE_BACKUP);
 	return 1;
 }
 

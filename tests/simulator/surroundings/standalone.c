@@ -69,7 +69,6 @@ static void command_run(int node, intptr_t command)
 	VOUCH_EACH (other, sim_nodes, sim_node_count) {
 		if (command != PROMOTE || other->is_on)
 			continue;
-		sim_oracle_proof_lost("manager=none may reuse an epoch");
 		argv[count++] = "--assert-down";
 		argv[count++] = other->name;
 		argv[count] = "--reason=simulated";

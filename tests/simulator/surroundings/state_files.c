@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* vouch's own files are deleted or overwritten by accident. */
-#include "common/base.h"
-#include "model.h"
+#include "commands/administration.h"
+#include "exceptions.h"
+#include "schedule.h"
 
 #define STATE VOUCH_STATEDIR "/" SIM_RESOURCE
+#define GARBAGE "{"
+
+static int lacks_proof;
 
 static int file_damage(struct sim_target target)
 {
@@ -18,12 +22,60 @@ static int file_damage(struct sim_target target)
 		return 0;
 	sim_trace(target.node, "%s is %s", path,
 		  target.value < 500 ? "deleted" : "overwritten");
-	sim_oracle_proof_lost("a state file was damaged");
+	lacks_proof |= vouch__is_one_of(
+		path, VOUCH_LIST(STATE "/incarnation", STATE "/mark"));
 	if (target.value < 500)
 		sim_file_remove(target.node, path);
 	else
-		sim_file_write(target.node, path, "{");
+		sim_file_write(target.node, path, GARBAGE);
 	return 1;
+}
+
+int state_files_lack_proof(void)
+{
+	return lacks_proof;
+}
+
+static int garbage_remove(int node, const char *path)
+{
+	const char *text = sim_file_read(node, path);
+
+	if (!text || strcmp(text, GARBAGE) != 0)
+		return 0;
+	sim_trace(node, "the administrator removes %s", path);
+	sim_file_remove(node, path);
+	return 1;
+}
+
+/* Returns true if the node had a file to remove. */
+static int node_repair(int node)
+{
+	const int had_marker = garbage_remove(node, STATE "/marker");
+
+	if (had_marker) {
+		sim_file_remove(node, STATE "/incarnation");
+		lacks_proof = 1;
+	}
+	return garbage_remove(node, STATE "/noted") || had_marker;
+}
+
+/* See troubleshooting.md, "A state file is damaged". */
+void state_files_repair(void)
+{
+	int removals = 0;
+
+	for (int node = 0; node < sim_node_count; node++)
+		removals += node_repair(node);
+	for (int node = 0; node < sim_node_count; node++) {
+		if (removals > 0)
+			(void)event_find("refresh")->apply(
+				(struct sim_target){ .node = node });
+		/* The command refuses each node but the one that it names. */
+		else if (lacks_proof && sim_primary() == SIM_NO_NODE)
+			(void)command_start(node, "accept-loss --yes" REASON);
+		while (commands_run())
+			(void)sim_run(500);
+	}
 }
 
 static const struct sim_event events[] = {

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The lasting vetoes that the manual states, and what must have caused them. */
+#include "exceptions.h"
+#include "postgresql/server.h"
+#include "schedule.h"
+
+/* Members record each other's incarnations and positions once a minute. */
+enum { REVIEW_MS = 2000, FORGET_MS = 90000 };
+/* For replaced data, the manual names no rule. */
+enum { ANY_RULE = 1 };
+
+static const struct {
+	const char *text;
+	unsigned rules[6];
+} causes[CAUSES] = {
+	/* troubleshooting.md, "Acknowledged commits may be missing" */
+	[CAUSE_REINSTALL] = { "a member was reinstalled", { ANY_RULE } },
+	[CAUSE_ROLLBACK] = { "a member was rolled back", { ANY_RULE } },
+	[CAUSE_BACKUP] = { "a backup replaced a data directory", { ANY_RULE } },
+	/* limits.md, "A server that was started manually" */
+	[CAUSE_MANUAL_START] = { "a standby was started as a primary",
+				 { 410 } },
+	/* troubleshooting.md, "The nodes have different data or records" */
+	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
+				     { 410, 420 } },
+	/* limits.md, "A failure during a promotion" */
+	[CAUSE_INTERRUPTIONS] = { "promotions were interrupted", { 420 } },
+	/* without-pacemaker.md, on reused epochs */
+	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
+	/* limits.md, "The bound of an accepted loss": the command needs
+	   Pacemaker. */
+	[CAUSE_STATE_FILE] = { "manager=none has lost an incarnation",
+			       { ANY_RULE } },
+};
+
+static unsigned present;
+static int64_t streaming_since;
+
+/* A cause from which the cluster has recovered excuses no later outage. */
+static void causes_review(int node, intptr_t unused)
+{
+	if (!cluster_is_streaming())
+		streaming_since = sim_now();
+	if (sim_now() - streaming_since > FORGET_MS)
+		present = 0;
+	else
+		sim_timer(node, REVIEW_MS, causes_review, unused);
+}
+
+void outage_cause_add(enum outage_cause cause)
+{
+	if (!present)
+		sim_timer(SIM_NO_NODE, REVIEW_MS, causes_review, 0);
+	present |= 1U << cause;
+	streaming_since = sim_now();
+}
+
+static int has_missed_epoch(const struct pg_record *wal, uint64_t epoch)
+{
+	VOUCH_EACH (server, pg_servers, sim_node_count) {
+		const struct pg_record *other = server->data.written;
+		const struct pg_row *row =
+			other ? pg_row_find(other, PG_EPOCHS, SIM_NO_NODE)
+			      : NULL;
+
+		if (row && row->epoch > epoch &&
+		    row->timeline < wal->timeline->number)
+			return 1;
+	}
+	return 0;
+}
+
+/* Rule 420 accepts one timeline after the newest row in vouch's tables. */
+static int has_unrecorded_timelines(void)
+{
+	uint32_t unrecorded = 0;
+
+	VOUCH_EACH (server, pg_servers, sim_node_count) {
+		const struct pg_record *wal = server->data.written;
+		const struct pg_row *row =
+			wal ? pg_row_find(wal, PG_EPOCHS, SIM_NO_NODE) : NULL;
+
+		if (!row || row->timeline == wal->timeline->number)
+			continue;
+		if (wal->lacks_tables || has_missed_epoch(wal, row->epoch) ||
+		    row->timeline != wal->timeline->parent->number ||
+		    (unrecorded && unrecorded != wal->timeline->number))
+			return 1;
+		unrecorded = wal->timeline->number;
+	}
+	return 0;
+}
+
+static int is_present(enum outage_cause cause)
+{
+	if (cause == CAUSE_INTERRUPTIONS)
+		return has_unrecorded_timelines();
+	if (cause == CAUSE_NO_MANAGER)
+		return sim_is_standalone;
+	if (cause == CAUSE_STATE_FILE)
+		return sim_is_standalone && state_files_lack_proof();
+	return (present & 1U << cause) != 0;
+}
+
+const char *outage_excuse(unsigned rule)
+{
+	for (enum outage_cause cause = 0; cause < CAUSES; cause++)
+		for (const unsigned *it = causes[cause].rules; *it; it++)
+			if (rule && (*it == rule || *it == ANY_RULE) &&
+			    is_present(cause))
+				return causes[cause].text;
+	return NULL;
+}
