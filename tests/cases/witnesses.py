@@ -326,6 +326,8 @@ def _(d: Evidence) -> None:
 def all_returned() -> Evidence:
     """All members are back, but only n1 has the data directory that was admitted."""
     d: Evidence = old.same_holder()
+    old.set_k(d, 1)
+    d["offer"]["contract"] = old.contract(1)
     d["nodes"][1]["probe"]["incarnation"] = "new"
     d["nodes"][2]["probe"]["incarnation"] = "other"
     return d
