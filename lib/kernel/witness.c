@@ -560,13 +560,31 @@ static struct vouch_judgement informed(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_INFORMED, VOUCH_NO_NODE, 0, 0);
 }
 
+static int has_own_grant(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		if (evidence->grants[i].outcome != VOUCH_GRANT_VOID &&
+		    evidence->grants[i].holder == evidence->request.candidate)
+			return 1;
+	}
+	return 0;
+}
+
 /* Rule 712: a primary that never admitted a standby counts on having no
- * successor. */
+ * successor. A successor must have read the admissions to rule that out. */
 static struct vouch_judgement expected(const struct vouch_evidence *evidence)
 {
 	const uint8_t self = evidence->request.candidate;
 	const uint8_t first = evidence->admissions[0].node;
 
+	if (evidence->rows.condition != VOUCH_PRESENT &&
+	    !has_own_grant(evidence))
+		return vouch__fails(VOUCH_R_CONTRACT_UNKNOWN, self, 0, 0);
 	if (evidence->admission_count == 0 || first == self)
 		return vouch__holds(VOUCH_R_EXPECTED, self, 0, 0);
 	/*@

@@ -224,6 +224,23 @@ def _(d: Evidence) -> None:
     del d["admissions"][1:]
 
 
+def rows_unread(d: Evidence) -> None:
+    d.update(rows={"condition": "absent"}, contracts=[], admissions=[])
+
+
+@case("successor-with-unread-rows", "veto 712", old.sealed)
+def _(d: Evidence) -> None:
+    """A failed query does not show that n1 has admitted a standby."""
+    uninterrupted(d, 1)
+    rows_unread(d)
+
+
+@case("holder-with-unread-rows", "permit", old.same_holder)
+def _(d: Evidence) -> None:
+    """n1 succeeds no other node."""
+    rows_unread(d)
+
+
 @case("beside-an-unclean-node", "veto 710", old.fenced)
 def _(d: Evidence) -> None:
     """n3 answers, but the grant would not reach its CIB."""

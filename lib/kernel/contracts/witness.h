@@ -244,7 +244,20 @@ static int needs_every_voter(const struct vouch_evidence *evidence);
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
+  ensures \result != 0 ==> \exists integer g; 0 <= g < evidence->grant_count &&
+    evidence->grants[g].outcome != VOUCH_GRANT_VOID &&
+    evidence->grants[g].holder == evidence->request.candidate;
+*/
+static int has_own_grant(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
   ensures \result.holds != 0 ==> Expected(evidence);
+  ensures \result.holds != 0 && evidence->rows.condition != VOUCH_PRESENT ==>
+    \exists integer g; 0 <= g < evidence->grant_count &&
+    evidence->grants[g].outcome != VOUCH_GRANT_VOID &&
+    evidence->grants[g].holder == evidence->request.candidate;
 */
 static struct vouch_judgement expected(const struct vouch_evidence *evidence);
 

@@ -547,7 +547,7 @@ static int ends_in_seal(evidence_t *e, const struct epoch *held)
 	       e->tail.timeline == e->seal.timeline &&
 	       candidate_of(e)->timeline == e->seal.timeline &&
 	       e->tail.record_lsn == e->seal.record_lsn &&
-	       e->tail.record_crc == e->seal.record_crc &&
+	       e->tail.record_crc == e->seal.record_crc && e->tail.end_lsn > e->tail.record_lsn &&
 	       e->tail.end_lsn == end_of(candidate_of(e));
 }
 
@@ -688,7 +688,7 @@ static int enforces_its_offer(evidence_t *e)
 
 	for (i = 0; i < e->offer.contract.member_count; i++)
 		self |= e->offer.contract.members[i] == e->request.candidate;
-	return yes(e->offer.pinned) && !self;
+	return yes(e->offer.pinned) && e->offer.contract.method != VOUCH_METHOD_UNKNOWN && !self;
 }
 
 /* --- all of it ------------------------------------------------------------------------ */
@@ -939,7 +939,7 @@ static struct witnesses witnesses_of(evidence_t *e)
 		/* What it published may be older than its own promotion. */
 		if (yes(says->journal) && !has_old_journal(&e->nodes[i]) && ((found.intact & bit) || is_standby(e, i)))
 			found.by_either |= bit;
-		if (yes(says->uninterrupted) && fencing_interrupts(e))
+		if (yes(says->journal) && yes(says->uninterrupted) && fencing_interrupts(e))
 			found.uninterrupted |= bit;
 	}
 	found.by_either |= found.by_wal;
@@ -993,8 +993,12 @@ static uint32_t ever_admitted(evidence_t *e)
 /* A primary that admitted nobody relies on having no successor. */
 static int may_succeed(evidence_t *e)
 {
-	uint32_t admitted = ever_admitted(e);
+	uint32_t admitted = ever_admitted(e), holders = 0;
 
+	for (uint32_t i = 0; i < e->grant_count; i++)
+		holders |= (uint32_t)(e->grants[i].outcome != VOUCH_GRANT_VOID) << e->grants[i].holder;
+	if (e->rows.condition != VOUCH_PRESENT)
+		return (holders >> e->request.candidate & 1) != 0;
 	return __builtin_popcount(admitted) != 1 || admitted == 1u << e->request.candidate;
 }
 
