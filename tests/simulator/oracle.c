@@ -302,8 +302,8 @@ static int has_missed(int former, int successor)
 	const struct pg_row *own = newest_epoch(former, former);
 	const struct pg_row *last = newest_epoch(successor, successor);
 
-	if (!nodes[former].is_falsely_fenced || !own || !last ||
-	    own != newest_epoch(former, SIM_NO_NODE))
+	if (sim_node_count != 2 || !nodes[former].is_falsely_fenced || !own ||
+	    !last || own != newest_epoch(former, SIM_NO_NODE))
 		return 0;
 	for (uint64_t epoch = own->epoch + 1; epoch <= last->epoch; epoch++)
 		if (has_journalled(former, epoch, successor))
@@ -312,11 +312,9 @@ static int has_missed(int former, int successor)
 }
 
 /* See "Paused and suspended machines" in fencing.md. What remains is the same
- * as after a harmless pause and the reinstallation of a standby. */
-void oracle_disk_erase(int node)
+ * as after a harmless pause and the loss of a standby's disk. */
+static void successor_forget(int node)
 {
-	if (sim_node_count != 2 || !has_missed(!node, node))
-		return;
 	for (int i = 1; i < commit_count; i++) {
 		if (commits[i].lacked_by == node + 1)
 			commits[i].lacked_by = 0;
@@ -327,13 +325,23 @@ void oracle_disk_erase(int node)
 	serving.promotion = 0;
 }
 
+void oracle_disk_erase(int node)
+{
+	if (has_missed(!node, node))
+		successor_forget(node);
+}
+
 /* Every member has had minutes to record a position beyond an old snapshot. */
 void oracle_roll_back(int node, int is_recent)
 {
+	const int was_missed = has_missed(!node, node);
+
 	has_lost_grant = is_only_witness(node);
 	for (int i = 1; i < commit_count; i++)
 		commits[i].is_rolled_back = sim_server_has_commit(node, i);
 	MODELS_CALL(rollback, node);
+	if (was_missed && !has_missed(!node, node))
+		successor_forget(node);
 	for (int i = 1; i < commit_count; i++)
 		commits[i].is_rolled_back &= !sim_server_has_commit(node, i);
 	for (int other = 0; other < sim_node_count; other++) {
