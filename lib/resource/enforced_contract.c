@@ -328,6 +328,10 @@ static void silent_disown(struct agent *agent, struct vouch_context *context,
 
 	if (vouch__marker_read(&agent->config, &marker, &error) != VOUCH_OK) {
 		agent_log(error.text);
+		/* No start may follow that would find the WAL after a seal. */
+		if (agent->engine->contract_given(&agent->config,
+						  VOUCH_IGNORED) == VOUCH_NO)
+			agent_shared_seal_revoke(agent, context, "");
 		return;
 	}
 	if (!was_started_unpinned(agent, &marker, silence))

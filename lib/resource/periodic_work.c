@@ -118,10 +118,17 @@ int fact_positions_are_due(struct agent_run *run)
 
 void step_positions_record(struct agent_run *run)
 {
+	VOUCH_LOCAL_ARRAY(struct vouch_noted, noted, VOUCH_NODES_MAX);
+	struct vouch_error *error = &run->directory_error;
+
 	if (run->seen.state == AGENT_PRIMARY)
 		run->agent->engine->rights_renew(
 			run->config, agent_within(run->agent, OWN_MS));
-	(void)agent_note_others(run->agent);
+	/* A corrupt record stays, and can veto the next failover. Pacemaker
+	 * shows no reason for a healthy result. */
+	if (!agent_note_others(run->agent) && error->code == VOUCH_OK)
+		error->code =
+			vouch__peer_positions_read(run->config, noted, error);
 }
 
 int fact_renewal_is_due(struct agent_run *run)

@@ -151,6 +151,17 @@ int fact_writes_unpromoted(struct agent_run *run)
 	       (run->own.epoch != 0 || agent_was_adopted(run->agent));
 }
 
+/* The command line shows what the server does not report. */
+int fact_writes_without_contract(struct agent_run *run)
+{
+	return run->role == VOUCH_RUN_WRITABLE && !run->agent->guards &&
+	       run->is_comparable &&
+	       run->agent->engine->contract_given(run->config, VOUCH_IGNORED) ==
+		       VOUCH_NO &&
+	       vouch__state_is_there(run->config, VOUCH_FILE_INCARNATION) ==
+		       VOUCH_YES;
+}
+
 void step_unresponsive_fail(struct agent_run *run)
 {
 	run->result = agent_ends(AGENT_END_UNPROMOTED);

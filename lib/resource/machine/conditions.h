@@ -138,7 +138,8 @@
 	FACT(was_suspended) \
 	FACT(was_vetoed) \
 	FACT(would_be_permitted) \
-	FACT(writes_unpromoted)
+	FACT(writes_unpromoted) \
+	FACT(writes_without_contract)
 // clang-format on
 
 #endif

@@ -28,8 +28,12 @@ ROW(120, MONITORS, UNRESPONSIVE, ALWAYS, role_query, NEXT)
 ROW(121, PROBES, UNRESPONSIVE, IF(is_silent), veto_forget, NEXT)
 LOG(122, MONITORS, UNRESPONSIVE, IF(is_silent), hung_fail, 450,
     FAILED, "the server responds to nobody (P6-F3)")
+LOG(123, MONITORS, UNRESPONSIVE, IF(writes_without_contract, has_records), unenforced_disown, NEXT,
+    SAME, "the server rejects its agent, and runs without its contract, so its epoch is no longer evidence (P6-S1)")
 LOG(124, MONITORS, UNRESPONSIVE, IF(writes_unpromoted), unresponsive_fail, 450,
     FAILED, "the server rejects its agent, and accepts writes without a promotion (P6-A1)")
+LOG(125, MONITORS, UNRESPONSIVE, IF(writes_without_contract, could_restart), unpinned_fail, 450,
+    FAILED, "only a restart gives the primary its contract (P6-S1)")
 ROW(126, MONITORS, UNRESPONSIVE, ALWAYS, unresponsive_report, 450)
 
 ROW(130, MONITORS, WRITABLE | STANDBYS, IF(clients_are_due), clients_admit, NEXT)
