@@ -117,6 +117,21 @@ static void refusal_end(void)
 			(struct sim_target){ .node = node });
 }
 
+/* A delayed standby acknowledges nothing until it has replayed the former
+ * timeline (limits.md, "Restarts, delays and other restrictions"). */
+static void delays_remove(const struct pg_server *primary)
+{
+	VOUCH_EACH (server, pg_servers, sim_node_count) {
+		if (!server->data.delay_ms || !server->run.receiver.session ||
+		    server->data.replayed->timeline ==
+			    primary->data.written->timeline)
+			continue;
+		sim_count("exception: a delayed standby blocked commits");
+		server->data.delay_ms = 0;
+		pg_changed();
+	}
+}
+
 /* Returns true if the manual states this outage. */
 static int outage_accept(void)
 {
@@ -139,6 +154,8 @@ void cluster_recover(void)
 				round);
 			return;
 		}
+		if (round > REPAIRS_MIN && sim_primary() != SIM_NO_NODE)
+			delays_remove(&pg_servers[sim_primary()]);
 		if (round < REPAIRS_MIN || sim_primary() != SIM_NO_NODE)
 			continue;
 		(void)provable_find();
