@@ -249,7 +249,7 @@ EXPLORED: dict[str, list[Change]] = {
     "a witness is any online node": [
         ("witness.c", "\tif (of->probe.condition == VOUCH_ABSENT)\n", "\treturn 1;\n\tif (0)\n")],
     "a claim needs only Corosync's quorum": [
-        ("witness.c", "if (needs_all && evidence->nodes[i].online == VOUCH_UNKNOWN)", "if (0)"),
+        ("witness.c", "if (needs_all && only_votes(evidence, i))", "if (0)"),
         ("witness.c", "if (wal_witness_count(evidence) + k < evidence->node_count)", "if (0)")],
     "an uninterrupted witness of a replaced CIB": [
         ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],

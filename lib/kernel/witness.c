@@ -534,6 +534,16 @@ static int needs_every_voter(const struct vouch_evidence *evidence)
 	       (evidence->offer.contract.k > 0 || is_unforeseen(evidence));
 }
 
+/* The vote of a fenced node counts until Corosync has formed the next ring. */
+static int only_votes(const struct vouch_evidence *evidence, uint8_t node)
+{
+	const struct vouch_node *of = &evidence->nodes[node];
+
+	return of->online == VOUCH_UNKNOWN ||
+	       (of->online == VOUCH_NO &&
+		vouch__is_member(&evidence->after, of->cluster_id));
+}
+
 /* Rule 710: what rule 700 of a later claim relies on. */
 static struct vouch_judgement informed(const struct vouch_evidence *evidence)
 {
@@ -554,7 +564,7 @@ static struct vouch_judgement informed(const struct vouch_evidence *evidence)
 			continue;
 		if (evidence->nodes[i].unclean != VOUCH_NO)
 			return vouch__fails(VOUCH_R_INFORMED_UNCLEAN, i, 0, 0);
-		if (needs_all && evidence->nodes[i].online == VOUCH_UNKNOWN)
+		if (needs_all && only_votes(evidence, i))
 			return vouch__fails(VOUCH_R_INFORMED_VOTER, i, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_INFORMED, VOUCH_NO_NODE, 0, 0);

@@ -275,6 +275,15 @@ def _(d: Evidence) -> None:
     d["offer"]["contract"] = old.contract(0, ())
 
 
+@case("alone-beside-a-fenced-voter", "veto 710", old.sealed)
+def _(d: Evidence) -> None:
+    """Corosync has yet to notice that n1 and n3 are off. They would use the same epoch later."""
+    uninterrupted(d, 1)
+    for node in 0, 2:
+        only_votes(d, node)
+        d["nodes"][node]["online"] = "no"
+
+
 @case("alone-between-voters", "veto 710", old.sealed)
 def _(d: Evidence) -> None:
     """n1 and n3 would give the same number out again."""

@@ -221,6 +221,14 @@ static int is_unforeseen(const struct vouch_evidence *evidence);
 
 /*@
   requires \valid_read(evidence) && Complete(evidence);
+  requires node < evidence->node_count;
+  assigns \nothing;
+  ensures evidence->nodes[node].online == VOUCH_UNKNOWN ==> \result != 0;
+*/
+static int only_votes(const struct vouch_evidence *evidence, uint8_t node);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures \result.holds != 0 ==> Informs(evidence);
 */

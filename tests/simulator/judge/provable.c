@@ -1093,7 +1093,8 @@ static int informs_all(evidence_t *e)
 		const struct vouch_node *n = &e->nodes[i];
 
 		if (!is_asserted(e, (uint8_t)i, newest_epoch(e)) &&
-		    (!no(n->unclean) || (misleads && !yes(n->online) && !no(n->online))))
+		    (!no(n->unclean) || (misleads && !yes(n->online) &&
+					 (!no(n->online) || has_number(&e->after, n->cluster_id)))))
 			return 0;
 	}
 	return 1;
