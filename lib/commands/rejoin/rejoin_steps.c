@@ -449,8 +449,12 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	if (code == VOUCH_OK)
 		code = vouch__lock_take(it->config, "rejoin", &lock,
 					&it->error);
-	if (code == VOUCH_OK)
-		code = server_return(it, rejoin(it));
+	if (code == VOUCH_OK) {
+		code = rejoin(it);
+		/* The start that follows the ban's end needs the lock. */
+		vouch__lock_release(lock);
+		code = server_return(it, code);
+	}
 	VOUCH_COPY(result->report, it->report);
 	result->tables_without_rows = 0;
 	for (size_t i = 0; i < it->branch.table_count; i++)
@@ -460,7 +464,6 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	vouch__inventory_free(&it->layout);
 	if (it->branch.log)
 		it->admin->branch_release(&it->branch);
-	vouch__lock_release(lock);
 	vouch__context_close(&it->context);
 	*error = it->error;
 	return code;
