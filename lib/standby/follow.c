@@ -109,6 +109,31 @@ static void holder_follow(struct vouch_context *context,
 		vouch__standby_report(context, error.text);
 }
 
+/* The journal may have another promotion with the running primary's epoch, and
+ * rule 150 would veto this node in the next failover. That record gives way
+ * once this node follows the primary, and so has no WAL of the other promotion.
+ */
+static enum vouch_error_code
+reused_epoch_settle(struct vouch_context *context,
+		    const struct vouch_cluster_grant *grant,
+		    struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	VOUCH_TRY(
+		vouch__records_grants(context->journal, grants, &count, error));
+	VOUCH_EACH (known, grants, count)
+		if (known->epoch == grant->epoch &&
+		    known->outcome == VOUCH_GRANT_DONE &&
+		    strcmp(known->holder, grant->holder) != 0 &&
+		    context->engine->follows(context->config, grant->holder) ==
+			    VOUCH_YES)
+			return vouch__record_grant(context->journal, grant,
+						   error);
+	return VOUCH_OK;
+}
+
 /* The fencing history is read before the primary is probed. An event between
  * the two is new to the snapshot, which can only cause a veto if the snapshot
  * is stale. */
@@ -139,6 +164,8 @@ static enum vouch_error_code cluster_follow(struct vouch_context *context,
 			      vouch__granted_last(grants, sighted.count,
 						  VOUCH_GRANTED_AT_ALL),
 			      deadline);
+	if (code == VOUCH_OK && sighted.probed && sighted.holder_is_seen)
+		code = reused_epoch_settle(context, sighted.probed, error);
 	return code;
 }
 

@@ -145,9 +145,10 @@ enum vouch_error_code vouch__log_fork_find(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
-/* Returns true if this node knows of no newer grant than the primary's. */
+/* Returns true if this node knows of no newer grant than the primary's. Another
+ * node's grant with the same epoch is not newer: it had reached too few
+ * members, and the cluster has continued without it. */
 static int is_newest(struct vouch_journal *journal,
-		     const struct vouch_member *member,
 		     const struct vouch_probe *primary)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
@@ -158,16 +159,13 @@ static int is_newest(struct vouch_journal *journal,
 	    VOUCH_OK)
 		return 0;
 	last = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
-	return !last || last->epoch < primary->epoch ||
-	       (last->epoch == primary->epoch &&
-		strcmp(last->holder, member->name) == 0);
+	return !last || last->epoch <= primary->epoch;
 }
 
-/* Returns true if the member's WAL is the present history. A server that was
+/* Returns true if the primary's WAL is the present history. A server that was
  * started by hand diverges from all others, and proves nothing about them
  * (P6-A3). */
 static int is_present_history(struct vouch_context *context,
-			      const struct vouch_member *member,
 			      const struct vouch_probe *primary)
 {
 	struct vouch_journal *journal = NULL;
@@ -178,10 +176,10 @@ static int is_present_history(struct vouch_context *context,
 	    primary->epoch_timeline != primary->timeline)
 		return 0;
 	if (context->journal)
-		return is_newest(context->journal, member, primary);
+		return is_newest(context->journal, primary);
 	newest = vouch__journal_open(context->config, 0, &journal,
 				     VOUCH_IGNORED) == VOUCH_OK &&
-		 is_newest(journal, member, primary);
+		 is_newest(journal, primary);
 	vouch__journal_close(journal);
 	return newest;
 }
@@ -202,7 +200,7 @@ static void proof_keep(struct vouch_context *context,
 	enum vouch_error_code code;
 
 	if (!context->engine->refuses_reads ||
-	    !is_present_history(context, member, primary))
+	    !is_present_history(context, primary))
 		return;
 	memcpy(parted.from, member->name, VOUCH_NAME_SIZE);
 	code = plan->kind == VOUCH_REJOIN_NOT_NEEDED

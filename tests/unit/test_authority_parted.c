@@ -180,6 +180,16 @@ static void only_who_holds_authority_is_the_present_history(void **state)
 	assert_false(is_proven(it, &promoted, &parted));
 }
 
+static void a_reused_epoch_hides_no_fork(void **state)
+{
+	struct fixture *it = *state;
+	struct vouch_divergence parted;
+
+	begin(it);
+	grant(it, promoted.epoch, "n1");
+	assert_true(is_proven(it, &promoted, &parted));
+}
+
 static void a_log_that_is_common_again_is_served(void **state)
 {
 	struct fixture *it = *state;
@@ -236,6 +246,7 @@ int main(void)
 		fixture_test(a_proven_fork_is_kept),
 		fixture_test(what_is_unknown_takes_no_reader_anything_away),
 		fixture_test(only_who_holds_authority_is_the_present_history),
+		fixture_test(a_reused_epoch_hides_no_fork),
 		fixture_test(a_log_that_is_common_again_is_served),
 		fixture_test(it_is_explained),
 	};

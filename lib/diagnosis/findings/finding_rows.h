@@ -172,8 +172,8 @@ ROW(detect_diverged_and_closed, EACH_NODE, CHECK("diverged", "P6-S3"),
     GROUPED, .role = "refuses reads",
     TROUBLE(150, "diverged"),
     .says = { "@n @has diverged, and @accept no connections. The extra WAL on "
-	      "@n was never acknowledged, unless you accepted data loss "
-	      "or promoted a server manually.",
+	      "@n was never acknowledged, unless you accepted data loss, "
+	      "rolled back a VM or promoted a server manually.",
 	      "To discard that WAL, run on @1:" },
     .command = "vouch rejoin", .on = '1',
     .also = "@n @has diverged. To discard the extra WAL, run on @1: vouch "
@@ -185,8 +185,8 @@ ROW(detect_crash_loop, EACH_NODE, CHECK("crash-loop", "P6-F3"),
 ROW(detect_diverged_and_open, EACH_NODE, CHECK("diverged", "P6-S2"),
     TROUBLE(160, "diverged"),
     .says = { "@n @has diverged, and cannot follow the primary. The extra WAL "
-	      "on @n was never acknowledged, unless you accepted data loss "
-	      "or promoted a server manually.",
+	      "on @n was never acknowledged, unless you accepted data loss, "
+	      "rolled back a VM or promoted a server manually.",
 	      "To discard that WAL, run on @1:" },
     .command = "vouch rejoin", .on = '1',
     .also = "@n @has diverged. To discard the extra WAL, run on @1: vouch "

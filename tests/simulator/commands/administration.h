@@ -31,5 +31,7 @@ int runbook_accept_loss(struct sim_target target);
 /* A backup is restored on the target, and replaces the database. */
 int runbook_bootstrap(struct sim_target target);
 void runbook_abandon(void);
+/* During an outage: does nothing unless two promotions have the same epoch. */
+void reused_epoch_repair(void);
 
 #endif
