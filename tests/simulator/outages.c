@@ -19,7 +19,7 @@ static const struct {
 	[CAUSE_BACKUP] = { "a backup replaced a data directory", { ANY_RULE } },
 	/* limits.md, "A server that was started manually" */
 	[CAUSE_MANUAL_START] = { "a standby was started as a primary",
-				 { 410 } },
+				 { 410, 420 } },
 	/* troubleshooting.md, "The nodes have different data or records" */
 	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
 				     { 410, 420 } },

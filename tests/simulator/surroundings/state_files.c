@@ -2,6 +2,7 @@
 /* vouch's own files are deleted or overwritten by accident. */
 #include "commands/administration.h"
 #include "exceptions.h"
+#include "pacemaker/daemons.h"
 #include "schedule.h"
 
 #define STATE VOUCH_STATEDIR "/" SIM_RESOURCE
@@ -59,23 +60,54 @@ static int node_repair(int node)
 	return garbage_remove(node, STATE "/noted") || had_marker;
 }
 
+static void commands_await(void)
+{
+	while (commands_run())
+		(void)sim_run(500);
+}
+
+/* The command refuses each node but the one that it names. */
+static void loss_accept(void)
+{
+	for (int node = 0;
+	     node < sim_node_count && sim_primary() == SIM_NO_NODE; node++) {
+		(void)command_start(node, "accept-loss --yes" REASON);
+		commands_await();
+	}
+}
+
+/* A new incarnation cannot attest that the former one no longer writes. */
+static void candidate_exclude(void)
+{
+	const struct configuration *it = &daemons[0].cib.configuration;
+	int node;
+
+	if (it->grant_count == 0)
+		return;
+	node = sim_node_find(it->grants[it->grant_count - 1]->holder);
+	sim_node_power(node, 0);
+	(void)cluster_settle(3 * QUIET_MS, 10 * QUIET_MS);
+	(void)command_start((node + 1) % sim_node_count,
+			    "assert-down %s" REASON, sim_nodes[node].name);
+	commands_await();
+}
+
 /* See troubleshooting.md, "A state file is damaged". */
 void state_files_repair(void)
 {
+	static int attempts;
 	int removals = 0;
 
 	for (int node = 0; node < sim_node_count; node++)
 		removals += node_repair(node);
-	for (int node = 0; node < sim_node_count; node++) {
-		if (removals > 0)
-			(void)event_find("refresh")->apply(
-				(struct sim_target){ .node = node });
-		/* The command refuses each node but the one that it names. */
-		else if (lacks_proof && sim_primary() == SIM_NO_NODE)
-			(void)command_start(node, "accept-loss --yes" REASON);
-		while (commands_run())
-			(void)sim_run(500);
-	}
+	for (int node = 0; node < sim_node_count && removals > 0; node++)
+		(void)event_find("refresh")->apply(
+			(struct sim_target){ .node = node });
+	if (removals > 0 || !lacks_proof)
+		return;
+	if (++attempts > 2)
+		candidate_exclude();
+	loss_accept();
 }
 
 static const struct sim_event events[] = {
