@@ -183,20 +183,27 @@ JUDGED: dict[str, list[Change]] = {
     "FALSE VETO: void grants cannot be passed over": [
         ("succession.c", "return low != 0 && gap_is_void(evidence, low, epoch) ? low :", "return 0 ? low :")],
     "an announcing node need not testify": [("witness.c", " && announcers_testify(evidence)", "")],
+    "a majority with a replaced CIB": [("witness.c", "testifies(evidence, i) && cib_is_intact(evidence, i)", "testifies(evidence, i)")],
+    "an uninterrupted witness of a replaced CIB": [
+        ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],
+    "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],
+    "last primary among half of the nodes": [("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")],
+    "a minority claims beside a voter": [("witness.c", "(evidence->offer.contract.k > 0 || is_unforeseen", "(is_unforeseen")],
+    "quorum ignored": [
+        ("view.c", "evidence->before.quorate == VOUCH_YES &&\n\t\t\t evidence->after.quorate == VOUCH_YES,", "1,")],
+    "FALSE VETO: void grants bind": [
+        ("ahead.c", "view.outcome == VOUCH_GRANT_VOID ||\n\t\t    vouch__grant_is_candidates", "vouch__grant_is_candidates")],
 }
 
-# What the explorer must find: histories in which the kernel then loses a write, has two writers, or vetoes without need.
-# tests/model/README.md explains why these are not left to the simulator.
-EXPLORED: dict[str, list[Change]] = {
+# The judge must find these in variations of the simulator's evidence. No scenario collects evidence that shows them.
+VARIED: dict[str, list[Change]] = {
     "positions read before exclusion": [
         ("intersection.c", "if (probe->order < vouch__since(scratch))", "if (0)"),
         ("coverage.c", "probe->order >= vouch__since(scratch)", "1")],
     "records read before exclusion": [("coverage.c", "if (rows_are_early(scratch)) {", "if (0) {")],
     "confirmation of a node that was back": [
         ("exclusion.c", "else if (vouch__is_offline_and_clean(&evidence->nodes[grant->holder]))\n\t\tsay_confirmed",
-         "else if (1)\n\t\tsay_confirmed"),
-        # Rule 710 vetoes beside an unclean node, too.
-        ("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
+         "else if (1)\n\t\tsay_confirmed")],
     "any older admission counts": [
         ("scratch.c", "(!latest || admission->serial > latest->serial)",
          "(!latest || vouch__name_equal(admission->incarnation, incarnation))")],
@@ -211,18 +218,11 @@ EXPLORED: dict[str, list[Change]] = {
     "unclean bystander accepted": [
         ("others.c", "if (node->unclean != VOUCH_NO)\n\t\treturn VOUCH_R_OTHER_UNCLEAN;",
          "if (node->unclean != VOUCH_NO)\n\t\treturn VOUCH_R_OTHER_CLEAN;")],
-    "quorum ignored": [
-        ("view.c", "evidence->before.quorate == VOUCH_YES &&\n\t\t\t evidence->after.quorate == VOUCH_YES,", "1,")],
     "last primary's ring of an earlier epoch": [("latest.c", "return own->ended_epoch == epoch &&", "return")],
-    "last primary among half of the nodes": [("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")],
     "last primary among those who may decide by few": [("latest.c", "(view->by_majority == VOUCH_YES &&", "(")],
     "last primary among more than half of the members alone": [
         ("latest.c", "count > view->voters / 2)", "count > evidence->node_count / 2)")],
     "last primary whose grant is not on record": [("latest.c", "is_on_record(evidence, epoch) &&", "((void)is_on_record, 1) &&")],
-    "part that others may have decided without": [("observe.c", "world->two_node || is_decided_by_few(world, view)",
-                                                   "world->two_node || ((void)is_decided_by_few, 0)")],
-    "quorum device taken for a majority": [
-        ("observe.c", "(view->voters + world->device) / 2 + 1 - world->device", "view->voters / 2 + 1")],
     "own timeline of nobody's": [
         ("lineage.c", "candidate->timeline == candidate->epoch_timeline)\n\t\treturn 1;", "1)\n\t\treturn 1;")],
     "note about the holder of an open grant ignored": [
@@ -230,53 +230,24 @@ EXPLORED: dict[str, list[Change]] = {
          ";")],
     "later life told by its position alone": [
         ("intersection.c", "return vouch__name_equal(noted->before, incarnation) ||\n\t       noted", "return noted")],
-    "a note that a higher timeline hides": [
-        # This check also vetoes that history. Its removal alone loses no commit unless members miss grants.
-        ("witness.c", " && misses_no_failover(evidence)", ""),
-        ("notes.c", "world_has_noted(world, &notes->of[i], note.record) &&\n\t\t\t\t      is_further(", "is_further("),
-        ("notes.c", "if (mine != other ? mine < other : is_further(world, from, into))",
-         "if (from->present && (!into->present || is_further(world, from, into)))")],
     "own open grant hides an epoch without its contract": [
         ("disowned.c", "if (!scratch->sealed_log)", "if (!scratch->same_holder && !scratch->sealed_log)")],
     "half that never saw the other counts": [
         ("view.c", "uint8_t node = never_seen(evidence);", "uint8_t node = VOUCH_NO_NODE;\n\t\t(void)never_seen;")],
-    "grant that the next merge loses": [
-        ("attempt.c", "\t\tcib_raise(world, attempt->node, 1);\n", "")],
-    "disowned between the decision and the claim": [
-        ("attempt.c", "(!world->managed || newest == NOTHING ||", "(1 || newest == NOTHING ||")],
-    "claim in a half that a split has left": [
-        ("attempt.c", "\tif (!is_in_view(world, attempt)) {\n\t\tattempt_end", "\tif (0) {\n\t\tattempt_end")],
-    "a witness is any online node": [
-        ("witness.c", "\tif (of->probe.condition == VOUCH_ABSENT)\n", "\treturn 1;\n\tif (0)\n")],
-    "a claim needs only Corosync's quorum": [
-        ("witness.c", "if (needs_all && only_votes(evidence, i))", "if (0)"),
-        ("witness.c", "if (wal_witness_count(evidence) + k < evidence->node_count)", "if (0)")],
-    "an uninterrupted witness of a replaced CIB": [
-        ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],
-    "a majority with a replaced CIB": [("witness.c", "testifies(evidence, i) && cib_is_intact(evidence, i)", "testifies(evidence, i)")],
-    "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],
     "a witness of another grant": [("witness.c", "evidence->grants[i].holder != told->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
     "a WAL without its epoch row testifies": [("witness.c", "probe->timeline == probe->epoch_timeline)", "1)")],
     "a voter misses a lowered contract": [("witness.c", " || is_unforeseen(evidence));", ");")],
-    "a minority claims beside a voter": [("witness.c", "(evidence->offer.contract.k > 0 || is_unforeseen", "(is_unforeseen")],
     "a successor that was never admitted": [("witness.c", "if (evidence->admission_count == 0 || first == self)", "if (1)")],
     "a timeline without its epoch row is the candidate's": [("witness.c", "if (!lacks_a_grant(evidence))", "if (1)")],
-    "a replaced CIB is not noticed": [("cib.c", "if (config.recorded_at != config.admin_epoch) {", "if (0) {")],
-    "names not by run": [("connections.c", "\treturn named;", "\treturn 1;")],
-    "no slot": [("connections.c", " || is_taken(world, primary, node))", ")")],
-    "compared while the old receiver may write": [("connections.c", " || !is_at_rest(world, node) ||", " ||")],
-    "led without a comparison": [("connections.c", "!is_part_of(world, of, primary)", "0")],
-    "connections of the standby that it was": [("connections.c", "ENDS_OLDER = 1", "ENDS_OLDER = 0")],
     "FALSE VETO: note of another life objects": [
         ("intersection.c", "if (vouch__name_equal(noted->incarnation, node->probe.incarnation) &&", "if (")],
     "FALSE VETO: cold start before the first join": [("witness.c", "if (is_sole_member(evidence))", "if (0)")],
-    "FALSE VETO: void grants bind": [
-        ("ahead.c", "view.outcome == VOUCH_GRANT_VOID ||\n\t\t    vouch__grant_is_candidates", "vouch__grant_is_candidates")],
+    "the contract is lowered before the fencing": [
+        ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("), ("policy.c", "node->unclean == VOUCH_NO &&", "")],
+    "a node rejoins any writable server": [
+        ("policy.c", "!has_newest_grant(evidence, writer)", "0"), ("policy.c", "epoch >= primary->epoch", "0")],
+    "a manually promoted node rejoins": [("policy.c", "epoch == 0 || ", ""), ("policy.c", "if (!is_granted)", "if (0)")],
 }
-
-# Of those, the ones for which the explorer must find a history that loses a commit. A disagreement with provable.c is not enough.
-LOSING = ("confirmation of a node that was back", "a witness is any online node", "a claim needs only Corosync's quorum",
-          "a note that a higher timeline hides")
 
 # What the explorer of two sites must find, with its options. The rules of 41c62962 are part of that explorer.
 OF_SITES = {
@@ -293,7 +264,6 @@ OF_SITES = {
     "a site needs no witnesses": ["--truth", "--bug=any-node-remembers"],
     "a removed site is not checked": ["--truth", "--bug=removed-site-unchecked"],
 }
-EXPLORED.update({name: [] for name in OF_SITES})
 
 # The same for the explorer of set-ups and upgrades.
 OF_HISTORIES = {
@@ -301,25 +271,9 @@ OF_HISTORIES = {
     "grants of an earlier set-up count": ["--only=no failover", "--bug=histories-without-ids"],
     "one incarnation serves two directories": ["--only=all its data", "--bug=one-incarnation-for-two-directories"],
 }
-EXPLORED.update({name: [] for name in OF_HISTORIES})
-
-# The same with the policies and catching up: name: (nodes, changes).
-OF_POLICIES: dict[str, tuple[int, list[Change]]] = {
-    "the contract is lowered before the fencing": (2, [
-        ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("),
-        ("policy.c", "node->unclean == VOUCH_NO &&", ""), ("policies.c", "!is_restart_permitted()", "0")]),
-    "a probe does not record a crash": (2, [("events.c", "\t\tend_note(world, of);\n\tif (!world->managed)", ";\n\tif (!world->managed)")]),
-    "the policy stops a primary that is then vetoed": (2, [("policies.c", "!is_restart_permitted()", "0")]),
-    "a node rejoins any writable server": (3, [
-        ("policy.c", "!has_newest_grant(evidence, writer)", "0"), ("policy.c", "epoch >= primary->epoch", "0")]),
-    "a manually promoted node rejoins": (3, [("policy.c", "epoch == 0 || ", ""), ("policy.c", "if (!is_granted)", "if (0)")]),
-    "catching up hides a rollback": (3, [("wal_source.c", "is_set_back(evidence))", "0)")]),
-}
-EXPLORED.update({name: changes for name, (_, changes) in OF_POLICIES.items()})
 
 # Each of these takes more than a million decisions, so only the campaign searches for them.
-RARE = ("records read before exclusion", "note about the holder of an open grant ignored", "a pushed CIB revives a confirmation",
-        "a node rejoins any writable server")
+RARE = ("a pushed CIB revives a confirmation",)
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {

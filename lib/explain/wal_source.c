@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file finds the standby from which a vetoed candidate may fetch the WAL
- * that it lacks. It is pure, so the agent, `vouch status` and the explorer all
- * use the same conditions.
+ * that it lacks. It is pure, so the agent and `vouch status` use the same
+ * conditions.
  */
 #include "explain/remedy.h"
 #include "kernel/parts.h"

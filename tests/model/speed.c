@@ -7,28 +7,25 @@
 #include <string.h>
 #include <time.h>
 
+#include "evidence/evidence_json.h"
 #include "kernel/decide.h"
-#include "tests/model/events.h"
-#include "tests/model/world.h"
+#include "tests/unit/case_files.h"
 
 static struct vouch_evidence evidence;
 static struct vouch_verdict verdict;
 
-/* Five nodes, the primary powered off and fenced; n2 is asked. */
+/* Three nodes, the primary powered off and fenced; n2 is asked. */
 static void evidence_begin(void)
 {
-	static const struct event events[] = {
-		{ EV_FENCE, 0, 1, 0 }, { EV_KINDS, 0, 0, 0 }
-	};
-	static struct world world;
-	struct seen seen;
-	int i;
+	struct vouch_error error = { 0 };
+	size_t length = 0;
+	char *text = case_text("resume-all-disconnected", &length);
 
-	world_begin(&world, 5, 2, VOUCH_METHOD_ANY, 1, 0);
-	for (i = 0; events[i].kind != EV_KINDS; i++)
-		(void)event_apply(&world, events[i]);
-	observe_all(&world, &seen, 1, 0);
-	observe_evidence(&world, &seen, &evidence);
+	if (vouch__evidence_decode(text, length, &evidence, &error) != VOUCH_OK) {
+		fprintf(stderr, "speed: %s\n", error.text);
+		exit(1);
+	}
+	free(text);
 }
 
 /* As many nodes, all like the third. */
@@ -39,16 +36,18 @@ static void evidence_grow(uint32_t nodes)
 
 	for (i = 1; i < nodes; i++)
 		contract.members[contract.member_count++] = (uint8_t)i;
-	for (i = 5; i < nodes; i++) {
+	for (i = evidence.node_count; i < nodes; i++) {
 		struct vouch_node *node = &evidence.nodes[i];
 		struct vouch_admission *admission =
 			&evidence.admissions[evidence.admission_count++];
 
 		*node = evidence.nodes[2];
+		evidence.witnesses.nodes[i] = evidence.witnesses.nodes[2];
+		evidence.resume.nodes[i] = evidence.resume.nodes[2];
 		(void)snprintf(node->name, sizeof(node->name), "n%u", i + 1);
 		node->cluster_id = i + 1;
 		(void)snprintf(node->probe.incarnation,
-			       sizeof(node->probe.incarnation), "i%u", i);
+			       sizeof(node->probe.incarnation), "i%u", i + 1);
 		admission->serial = 1000 + i;
 		admission->node = (uint8_t)i;
 		memcpy(admission->incarnation, node->probe.incarnation,
@@ -57,6 +56,7 @@ static void evidence_grow(uint32_t nodes)
 		evidence.after.members[evidence.after.member_count++] = i + 1;
 	}
 	evidence.node_count = nodes;
+	evidence.witnesses.count = evidence.resume.count = nodes;
 	for (i = 0; i < evidence.contract_count; i++)
 		evidence.contracts[i].contract = contract;
 	for (i = 0; i < evidence.grant_count; i++)

@@ -22,6 +22,7 @@ static const char usage[] =
 	"                 (with --schedules: run it with N seeds)\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
+	"  --vary         also give those kernels changed evidence\n"
 	"  --no-judge     report only what the clients see\n"
 	"  --shrink       shrink the schedule if it fails\n"
 	"  -v, --verbose  add the trace, then the logs, then each boundary "
@@ -93,6 +94,7 @@ static int options_read(int argc, char **argv)
 		{ "only", required_argument, NULL, 'o' },
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
+		{ "vary", no_argument, &seeded_kernels_vary, 1 },
 		{ "no-judge", no_argument, &judge_is_off, 1 },
 		{ "verbose", no_argument, NULL, 'v' },
 		{ "keep-going", no_argument, &options.keeps_going, 1 },

@@ -322,6 +322,8 @@ static void service_file_names_one_primary(void **state)
 				      "n2/0123456789ab");
 	assert_non_null(strstr(text, "[vouch]\nhost=10.0.0.3\nport=5434\n"
 				     "application_name=n2/0123456789ab\n"));
+	/* A name that counts must reach no candidate before its promotion. */
+	assert_non_null(strstr(text, "\ntarget_session_attrs=read-write\n"));
 	assert_null(strstr(text, "10.0.0.1"));
 	free(text);
 	/* None, and not libpq's own default either, which is this node. */

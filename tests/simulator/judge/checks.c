@@ -105,6 +105,8 @@ static int checks_begin(struct sim_target target)
 
 static const struct sim_event events[] = {
 	{ "checks", 15, checks_begin, NULL, 1 },
+	{ "expect-standby", 0, standby_expect, NULL, 1 },
+	{ "expect-copies", 0, copies_expect, NULL, 1 },
 	{ 0 },
 };
 

@@ -1,10 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Seeded bugs whose harm the clients must see. Each has its scenario, and its changes of the product."""
-from fixes import Change, returns
+from fixes import LOSS, Change, returns
 
 RECEIPT = "lib/kernel/receipt.c"
 WITNESS = "lib/kernel/witness.c"
 TESTIMONY = "lib/records/peers/testimony.c"
+POSITIONS = "lib/records/peers/peer_positions.c"
+RECHECK = "lib/authority/recheck.c"
+UPSTREAM = "lib/standby/upstream.c"
+
+HARM = rf"seed \d+: (?:{LOSS}|needs an operator|forbidden promotion|false acknowledgement)"
+# The oracle excuses this loss. It still counts, because the same seeds lose nothing without the bug.
+EXCUSED = {"rolled-back-behind": "rollback"}
 
 HARMFUL = {
     "no standby has to disconnect": ("resumed", [returns("lib/kernel/resume.c", "vouch__resume_rules", "1")]),
@@ -24,4 +31,20 @@ HARMFUL = {
     "a witness outlasts its Pacemaker": ("absent-at-lowering", [Change(TESTIMONY, "is_uninterrupted", "strcmp(seen->life, life) == 0", "seen->life[0]")]),
     "a witness without seeing the primary": ("absent-at-lowering", [returns(TESTIMONY, "holder_writes", "1")]),
     "a minority lowers the contract": ("lowered-by-minority", [Change("lib/kernel/policy.c", "paired", "evidence->node_count > 2", "0")]),
+    "a witness is any online node": ("missed-failover", [returns(WITNESS, "lacks_later_wal", "1")]),
+    "a claim needs only Corosync's quorum": (
+        "missed-failover", [returns(WITNESS, "needs_every_voter", "0"), returns(WITNESS, "meets_every_commit", "1")]),
+    "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
+    "compared while the old receiver may write": (
+        "late-wal", [Change(UPSTREAM, "running_compare", "context->engine->follow(", "0 && context->engine->follow(")]),
+    "a probe does not record a crash": ("crash-during-cleanup", [returns("lib/resource/actions/action_stop.c", "probed_end_note")]),
+    "the policy stops a primary that is then vetoed": ("raising-would-strand", [returns("lib/authority/policy.c", "return_ask", "VOUCH_OK")]),
+    "catching up hides a rollback": ("rolled-back-behind", [returns("lib/explain/wal_source.c", "is_set_back", "0")]),
+    "a note that a higher timeline hides": ("rolled-back-and-promoted", [
+        Change(POSITIONS, "is_news", "return vouch__timelines_pass(", "return is_beyond(note, probe) || vouch__timelines_pass("),
+        Change(POSITIONS, "vouch__peer_positions_merge", "mine != other", "0"),
+        # This check vetoes the same promotion.
+        returns(WITNESS, "misses_no_failover", "1")]),
+    "disowned between the decision and the claim": ("disowned-before-claim", [returns(RECHECK, "grants_recheck", "VOUCH_OK")]),
+    "claim in a half that a split has left": ("split-before-claim", [returns(RECHECK, "ring_recheck", "VOUCH_OK")]),
 }

@@ -37,6 +37,37 @@ static int is_fenced_by_device(const struct vouch_evidence *evidence, int node)
 	return 0;
 }
 
+static int is_granted(const struct vouch_evidence *evidence, uint64_t epoch)
+{
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->epoch == epoch)
+			return 1;
+	return 0;
+}
+
+/* These conditions of a policy's step are necessary, but not sufficient. */
+static const char *policy_objection(const struct vouch_evidence *evidence)
+{
+	const struct vouch_claim *claim = &evidence->claim;
+	int has_successor = 0;
+
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		const struct vouch_probe *probe = &node->probe;
+
+		if (claim->kind == VOUCH_KIND_LOWER &&
+		    node->unclean != VOUCH_NO)
+			return "lowering beside an unclean node";
+		has_successor |= probe->in_recovery == VOUCH_NO &&
+				 probe->timeline == probe->epoch_timeline &&
+				 probe->epoch > claim->epoch &&
+				 is_granted(evidence, probe->epoch);
+	}
+	if (claim->kind == VOUCH_KIND_REJOIN &&
+	    !(has_successor && is_granted(evidence, claim->epoch)))
+		return "unproven rejoin";
+	return NULL;
+}
+
 const char *judge_objection(const struct vouch_evidence *evidence,
 			    const struct vouch_verdict *verdict)
 {
@@ -49,7 +80,8 @@ const char *judge_objection(const struct vouch_evidence *evidence,
 		    !is_fenced_by_device(evidence, finding->node))
 			return "misnamed fencing";
 	if (evidence->claim.kind != VOUCH_KIND_PROMOTION)
-		return NULL;
+		return verdict->permitted == 1 ? policy_objection(evidence)
+					       : NULL;
 	if (verdict->permitted == 1)
 		return provable(evidence, &missing) ? NULL : "unproven permit";
 	if (is_restated(verdict->deciding_rule) && provable(evidence, &missing))

@@ -4,6 +4,7 @@
 #define VOUCH_SIMULATOR_JUDGE_H
 
 #include "kernel/decide.h"
+#include "model.h"
 
 /* If this is set, only the clients' oracle can fail a schedule. */
 extern int judge_is_off;
@@ -18,5 +19,27 @@ const char *judge_objection(const struct vouch_evidence *evidence,
  * printed once the judge objects to its verdict. Returns false after printing
  * an error. */
 int seeded_kernel_load(const char *path);
+/* If this is set, those kernels also decide on variations of the evidence. */
+extern int seeded_kernels_vary;
+
+/* --- variations.c --- */
+
+struct variation {
+	struct vouch_evidence evidence;
+	unsigned seed;
+	/* These describe the last change. */
+	void *changed;
+	size_t size;
+	char old[VOUCH_NAME_SIZE];
+};
+
+/* Changes or removes one random fact. The result may be malformed. */
+void variation_apply(struct variation *it);
+void variation_undo(struct variation *it);
+
+/* --- expectations.c --- */
+
+int standby_expect(struct sim_target target);
+int copies_expect(struct sim_target target);
 
 #endif

@@ -8,6 +8,9 @@ FIVE = "nodes 5; set k=2; "
 FROZEN = "after 0 maintenance n1; "
 # The primary keeps running without its cluster stack, and its fence device only pauses it.
 SUSPENDED = THREE + "after 0 fencing-pauses n1; after 0 corosync-kill n1; after 0 pause n1; "
+# The primary has sealed its WAL, and runs as a standby.
+DEMOTED = FROZEN + "after 500 request-action n1 value=1; "
+FENCED = FROZEN + "after 500 power-off n1; after 9000 fence n1 n2; "
 
 FOR_THE_JUDGE = {
     "watchdog": THREE + "set watchdog=accept; after 0 fence-device n1 value=2; after 30000 power-off n1",
@@ -66,6 +69,21 @@ FOR_THE_JUDGE = {
         after 3000 cib-save-and-push n1 for=50000; after 0 request-action n1 value=1; after 5000 request-promote n1; after 30000 server-crash n1
         after 1000 request-action n1 value=3; after 3000 request-action n1 value=2; after 11010 check n1""",
     "standalone": "nodes 3; set k=0; set manager=none; after 0 power-off n3; after 5000 demote-command n1",
+    "sealed-beside-voters": THREE + "after 0 pacemaker-stop n2; after 0 pacemaker-stop n3; after 20000 report n1; " + DEMOTED
+        + "after 9000 check n1; after 3000 power-off n2; after 0 power-off n3; after 15000 check n1",
+    "half-are-voters": "nodes 4; set k=1; after 0 pacemaker-stop n3; after 0 pacemaker-stop n4; after 20000 server-crash n1",
+    "replaced-beside-silent": THREE + DEMOTED + "after 5000 isolate n3 value=2; after 0 cib-edit n1 value=700; after 1000 check n1",
+    "void-failover": THREE + FENCED + """after 4000 assert-down n2; after 4000 request-promote n2; at promote grant_claim 2 kill here
+        after 1000 request-action n2 value=3; after 3000 request-action n2 value=2; after 5000 request-promote n3""",
+}
+
+FOR_VARIATIONS = {
+    "manually-promoted": THREE + "set rejoin=automatic; after 0 manual-promote n3",
+    "diverged-primary": THREE + "set rejoin=automatic; after 0 isolate n1 for=30000",
+    "without-epoch-row": THREE + DEMOTED + """after 5000 request-promote n2; at promote epoch_write 1 server-crash n2
+        after 9000 request-action n2 value=3; after 3000 request-action n2 value=2; after 5000 check n2""",
+    "second-failover": THREE + "after 0 vouch n1 switchover n2 --yes; after 90000 server-crash n2; after 60000 power-off primary",
+    **{name: FOR_THE_JUDGE[name] for name in ("weaker-epoch", "sealed-beside-voters", "confirmed", "crashed-alone")},
 }
 
 FOR_THE_ORACLE = {
@@ -86,4 +104,24 @@ FOR_THE_ORACLE = {
         after 50000 assert-down n2; after 3000 request-promote n2""",
     "lowered-by-minority": THREE + """set without_standby=continue; after 0 cib-unwritten n1 value=1; after 0 notifications-lost n1 value=1
         after 0 isolate n1 value=2; at promote grant_close 1 report n1; after 500 blackout n1 value=1 for=1000; after 40000 assert-down n2""",
+    "diverged-ahead": THREE + """after 0 expect-copies n1; after 0 isolate n1 value=2; after 0 bulk-load n1; after 500 fencing-leaves-off n1
+        after 0 power-off n1; after 40000 stream-lag n2; after 0 stream-lag n3; after 0 mend n1; after 0 power-on n1""",
+    "late-wal": """nodes 4; set k=1; after 0 expect-copies n1; after 0 notifications-lost n4; after 0 node-standby n1
+        at promote grant_close 1 stream-lag n2; after 0 stream-lag n3; after 1000 report n1; at any engine.same_log 1 stall here value=100
+        after 0 manual-primary n1; after 0 bulk-load n1""",
+    "crash-during-cleanup": "nodes 2; set k=0; after 0 fencing-leaves-off n2; after 0 power-off n2; after 30000 report n1; " + FROZEN
+        + """after 500 server-crash n1; after 0 refresh n1; after 5000 request-action n1 value=2; after 5000 request-promote n1
+        after 20000 expect-commits n1""",
+    "raising-would-strand": PAIR + """set without_standby=continue; after 0 cut n1 n2 value=2 for=90000; after 85000 checksum-failure n1
+        at demote any 1 checksum-failure n2; at promote any 1 checksum-failure n1; after 15000 expect-commits n1""",
+    "rolled-back-behind": THREE + """after 0 snapshot n2; after 90000 stream-lag n3; after 3000 fencing-leaves-off n1; after 0 power-off n1
+        after 0 rollback n2; after 40000 request-promote n2""",
+    "rolled-back-and-promoted": THREE + """after 0 snapshot n3; after 70000 stream-lag n2; after 9000 report n1; """ + FENCED + """after 4000 rollback n3
+        after 15000 request-action n3 value=2; after 5000 manual-promote n3; after 1000 request-action n3 value=3
+        after 3000 request-action n3 value=2; after 70000 request-action n2 value=4; after 2000 assert-down n2; after 5000 request-promote n2""",
+    "disowned-before-claim": THREE + FROZEN + """after 500 stream-lag n2; after 0 stream-lag n3; after 0 server-crash n1
+        after 1000 request-action n1 value=3; after 3000 request-promote n2; at promote grant_claim 1 stall here value=300
+        after 0 manual-primary n1; after 5000 request-action n1 value=4; after 2000 server-crash n1""",
+    "split-before-claim": PAIR + FENCED + """after 4000 request-promote n2; at promote grant_claim 1 stall here value=600
+        after 0 power-on n1; after 9000 isolate n1; after 13000 expect-standby n2""",
 }
