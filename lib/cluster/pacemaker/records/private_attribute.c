@@ -80,8 +80,19 @@ struct query {
 	void (*add)(void *list, const char *node, const char *value);
 };
 
-/* attrd_updater does not escape the quotes within a value. A deleted attribute
- * has an empty value. */
+/* attrd_updater escapes the quotes within a value since Pacemaker 2.1.8. No
+ * value of vouch has a backslash before a quote. */
+static void quotes_unescape(char *text)
+{
+	char *to = text;
+
+	for (; *text; text++)
+		if (text[0] != '\\' || text[1] != '"')
+			*to++ = *text;
+	*to = '\0';
+}
+
+/* A deleted attribute has an empty value. */
 static void line_parse(const struct query *query, char *line, void *list)
 {
 	char node[VOUCH_NAME_SIZE], *end = strrchr(line, '"');
@@ -93,6 +104,7 @@ static void line_parse(const struct query *query, char *line, void *list)
 	    start == 0 || !end || end <= line + start)
 		return;
 	*end = '\0';
+	quotes_unescape(line + start);
 	query->add(list, node, line + start);
 }
 
