@@ -82,10 +82,10 @@ class Servers:
     def sql(self, name: str, query: str) -> str:
         return self.postgres("psql", "-XAtqd", "postgres", "-h", self.path(name), "-p", str(self.ports[name]), "-c", query)
 
-    def replay_halt(self, name: str) -> None:
+    def replay_halt(self, name: str, signal: str = "-STOP") -> None:
         """It gets the log and does not replay it, so that it cannot be promoted."""
         with open(self.path(name) + "/data/postmaster.pid", encoding="utf-8") as file:
-            self.postgres("pkill", "-STOP", "-P", file.readline().strip(), "-f", "startup")
+            self.postgres("pkill", signal, "-P", file.readline().strip(), "-f", "startup")
 
     def options(self, name: str) -> list[str]:
         return ["--config=%s.conf" % self.path(name), "--node=" + name]
@@ -230,5 +230,19 @@ def callers(report: Report) -> None:
                 it.lead()
 
 
+def outlasting(report: Report) -> None:
+    with servers(3, k=1) as it:
+        it.agent("n1", "demote")
+        report.check("n3 could be promoted", it.promote("n3", "--dry-run")[0] == 0)
+        it.replay_halt("n2")
+        done = it.call([STAGE + "/usr/bin/vouch", *it.options("n2"), "--timeout=4", "promote"])
+        report.check("the promotion of n2 outlasts its command", "did not complete" in done.stderr and not it.primaries(), done.stderr)
+        code, verdict = it.promote("n3", "--dry-run")
+        report.check("that promotion vetoes n3 (P6-A1)", code == 1 and verdict["rule"] == 305, verdict["why"])
+        it.replay_halt("n2", "-CONT")
+        it.sql("n2", "do $$ begin while pg_is_in_recovery() loop perform pg_sleep(0.1); end loop; end $$")
+        report.check("n2 then becomes the only primary", it.primaries() == ["n2"])
+
+
 if __name__ == "__main__":
-    sys.exit(main({"sealed": sealed, "at-once": one_wins, "callers": callers}))
+    sys.exit(main({"sealed": sealed, "at-once": one_wins, "callers": callers, "outlasting": outlasting}))

@@ -43,7 +43,10 @@ static void probe_fill(const struct pg_server *server,
 	it->log_exhausted = PG_ANSWER(it->received_lsn != 0);
 	it->replay_paused = PG_ANSWER(run->is_replay_paused || run->is_starved);
 	it->checksums_clean = PG_ANSWER(!run->has_checksum_failure);
-	it->promoting = PG_ANSWER(run->claim);
+	/* Without Pacemaker, the claim's session waits for the promotion. */
+	it->promoting = PG_ANSWER(
+		run->claim || (sim_is_standalone && run->promote_at &&
+			       !run->is_manual && run->phase == PG_STANDBY));
 	if (epoch && (!last->lacks_tables || epoch->timeline == it->timeline ||
 		      run->phase == PG_STARTING)) {
 		it->epoch = epoch->epoch;

@@ -18,6 +18,8 @@
 
 enum { CLAIM_MS = 5000 };
 
+static _Thread_local PGconn *claimant;
+
 /* How long the agent waits in the lock's queue before it looks again at who is in
  * there: sessions that are being ended are gone by then. */
 #define QUEUE_WAIT "500ms"
@@ -136,12 +138,19 @@ enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
 	if (code != VOUCH_OK)
 		PQfinish(connection);
 	else
-		*claim = connection;
+		*claim = claimant = connection;
 	return code;
+}
+
+PGconn *vouch__pg_claimant(void)
+{
+	return claimant;
 }
 
 void vouch__pg_claim_release(void *claim)
 {
+	if (claim == claimant)
+		claimant = NULL;
 	if (claim != NULL)
 		PQfinish(claim);
 }

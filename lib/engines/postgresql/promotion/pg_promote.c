@@ -45,7 +45,29 @@ static enum vouch_error_code recovery_ask(PGconn *connection,
 			  recovery, error);
 }
 
-static enum vouch_error_code recovery_leave(PGconn *connection,
+/* A promotion cannot be cancelled. Without a cluster manager, only the claim
+ * shows it to the other members. So the claim's session waits for it, and keeps
+ * the lock even if this process times out or is killed (P6-A1). */
+static enum vouch_error_code request_send(const struct vouch_config *config,
+					  PGconn *connection,
+					  struct vouch_deadline deadline,
+					  enum vouch_answer *sent,
+					  struct vouch_error *error)
+{
+	PGconn *claimant = vouch__pg_claimant();
+
+	if (!claimant || strcmp(config->manager, "none") != 0)
+		return answer_ask(connection, "SELECT pg_promote(false)",
+				  deadline, sent, error);
+	VOUCH_TRY(vouch__pg_command(claimant,
+				    "SET client_connection_check_interval = 0",
+				    deadline, error));
+	return answer_ask(claimant, "SELECT pg_promote(true, 200000000)",
+			  deadline, sent, error);
+}
+
+static enum vouch_error_code recovery_leave(const struct vouch_config *config,
+					    PGconn *connection,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
@@ -57,8 +79,7 @@ static enum vouch_error_code recovery_leave(PGconn *connection,
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the server is already a primary");
 	if (code == VOUCH_OK)
-		code = answer_ask(connection, "SELECT pg_promote(false)",
-				  deadline, &sent, error);
+		code = request_send(config, connection, deadline, &sent, error);
 	if (code == VOUCH_OK && sent != VOUCH_YES)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not accept the "
@@ -313,14 +334,17 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 	}
 	if (!lowered) {
 		flag_restore(config);
-		code = recovery_leave(connection, deadline, error);
+		code = recovery_leave(config, connection, deadline, error);
 	}
 	if (code == VOUCH_OK)
 		code = finish(config, connection, from_timeline, deadline,
 			      timeline, start_lsn, error);
 	else /* It may still leave recovery: no restart may be a primary. */
 		vouch__pg_standby_signal_try(config);
-	if (code == VOUCH_E_ENGINE && PQstatus(connection) == CONNECTION_BAD)
+	if (code == VOUCH_E_ENGINE &&
+	    (PQstatus(connection) == CONNECTION_BAD ||
+	     (vouch__pg_claimant() &&
+	      PQstatus(vouch__pg_claimant()) == CONNECTION_BAD)))
 		code = ended_explain(config, log, log_from, error);
 	vouch__pg_asked(config, NULL, connection);
 	return code;

@@ -14,6 +14,8 @@ enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
 				      struct vouch_error *error);
 
 void vouch__pg_claim_release(void *claim);
+/* Returns the session of this thread's claim, or NULL. */
+PGconn *vouch__pg_claimant(void);
 
 enum vouch_error_code vouch__pg_promote(const struct vouch_config *config,
 					uint32_t from_timeline,
