@@ -107,15 +107,15 @@ static void pause_for_pacemaker(struct contract_setting *it,
 /* Waits for an epoch after the one that announced the contract. After half
  * of the time, the failure is cleared. A cleanup may have given it a number
  * above all later ones, so that Pacemaker restarts the server again and
- * again (P6-F3). */
+ * again (P6-F3). Those restarts extend the wait, so the clearing is repeated.
+ */
 static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 {
 	struct vouch_progress_wait wait =
 		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
-	const struct vouch_deadline half = vouch__deadline_within(
+	struct vouch_deadline clearing = vouch__deadline_within(
 		it->deadline, vouch__deadline_left_ms(it->deadline) / 2);
 	uint32_t told_already = 0;
-	int is_forgotten = 0;
 
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
 		struct vouch_local *local = &it->look.local;
@@ -131,9 +131,9 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 						     state_text(local->state));
 			told_already |= 1u << local->state;
 		}
-		if (!is_forgotten && vouch__deadline_left_ms(half) == 0) {
+		if (vouch__deadline_left_ms(clearing) == 0) {
 			contract_restart_forget(it);
-			is_forgotten = 1;
+			clearing = vouch__deadline_in(WAIT_MS / 2);
 		}
 		pause_for_pacemaker(it, &wait);
 	}

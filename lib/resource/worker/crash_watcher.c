@@ -134,7 +134,7 @@ static int crash_report(struct vouch_context *context, struct agent *agent,
  * if it is still the newest operation after the stop. */
 static void report_follow(struct vouch_context *context, int fd)
 {
-	const struct vouch_deadline deadline = vouch__deadline_in(RECOVERY_MS);
+	struct vouch_deadline deadline = vouch__deadline_in(RECOVERY_MS);
 	struct vouch_operations operations = { 0 };
 	struct vouch_error error = { 0 };
 
@@ -145,6 +145,11 @@ static void report_follow(struct vouch_context *context, int fd)
 		(void)vouch__wait(deadline, RECOVERY_PAUSE_MS);
 		if (was_stopped)
 			operations = operations_read(context, deadline);
+		/* Pacemaker may begin the recovery much later. */
+		else if (vouch__deadline_left_ms(deadline) == 0 &&
+			 context->engine->has_crashed(context->config) ==
+				 VOUCH_YES)
+			deadline = vouch__deadline_in(RECOVERY_MS);
 	}
 	if (operations.last == VOUCH_OP_OTHER &&
 	    context->cluster_ops->restart_forget(
