@@ -187,6 +187,12 @@ static int replay_step(struct pg_server *server)
 	if (run->is_replay_paused && !run->promote_at)
 		return 0;
 	data->replayed = replay_target_find(server);
+	/* Only a server that accepts queries pauses for a setting. */
+	if (run->is_starved && run->phase == PG_STARTING &&
+	    data->replayed->is_overflowed) {
+		pg_exit(server, "has insufficient parameter settings");
+		return 1;
+	}
 	if (run->received || data->replayed != data->written)
 		return data->replayed != before;
 	/* Streaming is requested from the beginning of a segment. */

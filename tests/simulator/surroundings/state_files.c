@@ -48,7 +48,7 @@ static int garbage_remove(int node, const char *path)
 	return 1;
 }
 
-/* Returns true if the node had a file to remove. */
+/* Returns the number of corrupt files that were removed. */
 static int node_repair(int node)
 {
 	const int had_marker = garbage_remove(node, STATE "/marker");
@@ -57,7 +57,9 @@ static int node_repair(int node)
 		sim_file_remove(node, STATE "/incarnation");
 		lacks_proof = 1;
 	}
-	return garbage_remove(node, STATE "/noted") || had_marker;
+	return garbage_remove(node, STATE "/noted") +
+	       garbage_remove(node, STATE "/contract") +
+	       garbage_remove(node, STATE "/members") + had_marker;
 }
 
 static void commands_await(void)
