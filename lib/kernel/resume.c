@@ -117,9 +117,19 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g)
 	return proven.holds ? proven : starved(evidence, g, 1);
 }
 
-/* Rule 855. No failover can follow a grant with k=0, so its holder may return
- * alone. A peer that is merely online proves nothing, because this node's CIB
- * may have replaced the peer's CIB. */
+/* A rollback of the whole machine takes the journal's later grants too. */
+static int is_behind_record(const struct vouch_node *node)
+{
+	return node->probe.condition == VOUCH_PRESENT &&
+	       node->noted.condition == VOUCH_PRESENT &&
+	       vouch__name_equal(node->noted.incarnation,
+				 node->probe.incarnation) &&
+	       !vouch__keeps_noted(node);
+}
+
+/* Rule 855. Only a switchover can follow a grant with k=0, so its holder may
+ * return alone after a crash. A peer that is merely online proves nothing,
+ * because this node's CIB may have replaced the peer's CIB. */
 static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 					  uint32_t g)
 {
@@ -127,6 +137,7 @@ static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 
 	if (evidence->claim.kind == VOUCH_KIND_PROMOTION &&
 	    evidence->grants[g].contract.k == 0 &&
+	    evidence->own.ended_epoch == evidence->grants[g].epoch &&
 	    evidence->grants[g].holder == self)
 		return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);
 	/*@
@@ -138,7 +149,8 @@ static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (evidence->nodes[i].online != VOUCH_YES ||
-		    evidence->witnesses.nodes[i].journal != VOUCH_YES)
+		    evidence->witnesses.nodes[i].journal != VOUCH_YES ||
+		    is_behind_record(&evidence->nodes[i]))
 			return vouch__fails(VOUCH_R_SUSPENDED_ALONE, i, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);

@@ -81,14 +81,16 @@ resume("connected-after-a-void-grant", "veto 850", after_a_void_grant, n3=CONNEC
 resume("suspended-standby", "veto 855", suspended="yes")
 
 
-def returns_alone(k: int) -> dict:
+def returns_alone(k: int, has_crashed: bool = True) -> dict:
     d = same_holder()
+    d["own"]["ended_epoch"] = d["grants"][-1]["epoch"] if has_crashed else 0
     set_k(d, k)
     d["nodes"][2]["online"] = "no"
     return d
 
 
 resume("suspended-primary-returns", "permit", lambda: returns_alone(0), suspended="yes")
+resume("suspended-during-a-switchover", "veto 855", lambda: returns_alone(0, has_crashed=False), suspended="yes")
 resume("suspended-during-the-lowering", "veto 855", lambda: returns_alone(1), suspended="yes")
 
 

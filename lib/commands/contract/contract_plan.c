@@ -242,8 +242,7 @@ static enum vouch_error_code suspension_check(struct contract_setting *it)
 {
 	const struct vouch_config *config = it->config;
 
-	if (it->facts.log.in_force.k == 0 ||
-	    vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) == VOUCH_NO)
+	if (vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) == VOUCH_NO)
 		return VOUCH_OK;
 	VOUCH_EACH (member, config->members, config->member_count) {
 		const struct vouch_cluster_node peer = vouch__peer_state(
@@ -255,13 +254,11 @@ static enum vouch_error_code suspension_check(struct contract_setting *it)
 				"this node was suspended, and %s may have "
 				"acknowledged commits alone in the meantime "
 				"(P6-S1). Start that node. If it is "
-				"permanently "
-				"lost, restart this server as a standby, "
-				"accept "
-				"the data loss, and repeat this command. For "
-				"that, run on this node: crm_resource "
-				"--restart "
-				"--resource %s --node %s; vouch accept-loss",
+				"permanently lost, restart this server as a "
+				"standby, accept the data loss, and repeat "
+				"this command. For that, run on this node: "
+				"crm_resource --restart --resource %s --node "
+				"%s; vouch accept-loss",
 				member->name, config->name, config->node);
 	}
 	return VOUCH_OK;

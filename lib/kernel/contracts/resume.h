@@ -69,6 +69,12 @@ static struct vouch_judgement
 disconnected(const struct vouch_evidence *evidence, uint32_t g);
 
 /*@
+  requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
+  assigns \nothing;
+*/
+static int is_behind_record(const struct vouch_node *node);
+
+/*@
   requires \valid_read(evidence) && Bounds(evidence);
   requires g < evidence->grant_count;
   assigns \nothing;

@@ -45,6 +45,7 @@
 
   predicate StaysAccompanied{L}(struct vouch_evidence *e, integer g) =
     (e->claim.kind == VOUCH_KIND_PROMOTION && e->grants[g].contract.k == 0 &&
+     e->own.ended_epoch == e->grants[g].epoch &&
      e->grants[g].holder == e->request.candidate) ||
     \forall integer n; 0 <= n < e->node_count ==> ShowsJournal(e, n);
 
