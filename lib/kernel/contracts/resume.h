@@ -75,7 +75,7 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g);
 static int is_behind_record(const struct vouch_node *node);
 
 /*@
-  requires \valid_read(evidence) && Bounds(evidence);
+  requires \valid_read(evidence) && Complete(evidence);
   requires g < evidence->grant_count;
   assigns \nothing;
   ensures \result.holds != 0 ==> StaysAccompanied(evidence, g);
