@@ -8,6 +8,7 @@
 #include "authority/promotion.h"
 #include "authority/seal.h"
 #include "common/json.h"
+#include "kernel/transitions.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/incarnation.h"
@@ -124,16 +125,36 @@ was_asked_here(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
-/* Without its marker the promotion was never asked for. */
-static enum vouch_grant_outcome
-outcome_of(const struct vouch_cluster_grant *grant,
-	   const struct vouch_directory *directory,
-	   const struct vouch_marker *marker)
+static int transition_visit(void *context, uint64_t sequence,
+			    struct json_object *record)
 {
-	return marker && marker->epoch == grant->epoch &&
-			       directory->timeline > marker->from_timeline
-		       ? VOUCH_GRANT_DONE
-		       : VOUCH_GRANT_VOID;
+	int *has_begun = context;
+
+	(void)sequence;
+	*has_begun = strcmp(vouch__attempt_record_read(record).to,
+			    vouch__state_name(VOUCH_STATE_TRANSITIONING)) == 0;
+	return *has_begun;
+}
+
+/* The marker precedes the journal's transition, and that precedes the
+ * promotion. If somebody has removed the marker since, the server may have
+ * acknowledged commits (P6-S1). */
+static enum vouch_error_code
+outcome_find(struct vouch_context *context, struct vouch_cluster_grant *grant,
+	     const struct vouch_directory *directory,
+	     const struct vouch_marker *marker, struct vouch_error *error)
+{
+	int has_begun = 0;
+
+	if (marker && marker->epoch == grant->epoch)
+		has_begun = directory->timeline > marker->from_timeline;
+	else if (!marker)
+		VOUCH_TRY(vouch__journal_visit_run(
+			context->journal, VOUCH_LIST(VOUCH_RECORD_TRANSITION),
+			grant->request_id, transition_visit, &has_begun,
+			error));
+	grant->outcome = has_begun ? VOUCH_GRANT_DONE : VOUCH_GRANT_VOID;
+	return VOUCH_OK;
 }
 
 static void tell(const struct vouch_context *context, uint64_t epoch,
@@ -271,8 +292,8 @@ grant_resolve(struct vouch_context *context,
 		if (code != VOUCH_OK || (open && !asked))
 			continue;
 		if (open) {
-			grants[i].outcome =
-				outcome_of(&grants[i], directory, marker);
+			VOUCH_TRY(outcome_find(context, &grants[i], directory,
+					       marker, error));
 			code = vouch__record_grant(context->journal, &grants[i],
 						   error);
 		}

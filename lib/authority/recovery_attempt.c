@@ -32,7 +32,7 @@ struct vouch_ending {
 
 /* --- the explanation (P6-O2) ---------------------------------------------- */
 
-static void marker_tell(const struct vouch_durable *durable,
+static void marker_tell(const struct vouch_durable *durable, int has_moved,
 			struct vouch_account *account)
 {
 	const struct vouch_marker *marker = durable->marker;
@@ -42,6 +42,8 @@ static void marker_tell(const struct vouch_durable *durable,
 				   "records epoch %" PRIu64 ", for a promotion "
 				   "from timeline %u",
 				   marker->epoch, marker->from_timeline);
+	else if (has_moved)
+		vouch__account_add(account, "the marker", "no longer exists");
 	else
 		vouch__account_add(
 			account, "the marker",
@@ -139,7 +141,7 @@ static void ending_account(const struct vouch_config *config,
 		vouch__account_add(&account, "the journal",
 				   "that request received no grant");
 	if (durable->directory) {
-		marker_tell(durable, &account);
+		marker_tell(durable, ending->epoch != 0, &account);
 		log_tell(durable, &account);
 	}
 	if (durable->seen && durable->seen->asked && ending->granted)
