@@ -117,20 +117,24 @@ int veto_promote_failed(struct vouch_context *context, struct agent *agent,
 
 	name[0] = '\0';
 	for (uint32_t i = 0; i < count; i++) {
-		const struct vouch_operations *operations =
-			&nodes[i].operations;
-
 		if ((which && strcmp(nodes[i].name, which) != 0) ||
-		    nodes[i].online != VOUCH_YES ||
-		    operations->condition != VOUCH_PRESENT ||
-		    operations->in_flight != VOUCH_NO ||
-		    operations->last != VOUCH_OP_PROMOTE ||
-		    operations->last_result != VOUCH_RESULT_FAILED)
+		    !veto_is_newest(&nodes[i]))
 			continue;
 		memcpy(name, nodes[i].name, VOUCH_NAME_SIZE);
 		return 1;
 	}
 	return 0;
+}
+
+int veto_is_newest(const struct vouch_cluster_node *node)
+{
+	const struct vouch_operations *operations = &node->operations;
+
+	return node->online == VOUCH_YES &&
+	       operations->condition == VOUCH_PRESENT &&
+	       operations->in_flight == VOUCH_NO &&
+	       operations->last == VOUCH_OP_PROMOTE &&
+	       operations->last_result == VOUCH_RESULT_FAILED;
 }
 
 /* Pacemaker may start a spare instance of the clone on a node whose promotion

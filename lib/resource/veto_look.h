@@ -22,6 +22,8 @@ void veto_again_say(const struct agent *agent);
  * of any node. Its name is put into `name`. */
 int veto_promote_failed(struct vouch_context *context, struct agent *agent,
 			const char *which, char name[VOUCH_NAME_SIZE]);
+/* Returns true if a failed promotion is that online node's newest operation. */
+int veto_is_newest(const struct vouch_cluster_node *node);
 /* Is it one that succeeded, or did a monitor find a primary there since? */
 int veto_was_promoted(struct vouch_context *context, struct agent *agent,
 		      const char *node);

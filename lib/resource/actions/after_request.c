@@ -186,10 +186,33 @@ int fact_candidate_has_failed(struct agent_run *run)
 	return has_failed_on(run, agent_other_candidate(run->agent)->name);
 }
 
+/* Pacemaker may have started a spare instance on the vetoed node since. It
+ * plans no promotion after that start, until something changes. */
 int fact_other_has_failed(struct agent_run *run)
 {
-	return has_failed_on(run, NULL) &&
-	       strcmp(run->veto.failed, run->config->node) != 0;
+	struct vouch_cluster_node nodes[VOUCH_NODES_MAX] = { 0 };
+	const uint32_t count = vouch__peer_states(
+		&run->context, run->agent->deadline, nodes, agent_log);
+	const struct vouch_cluster_node *failed = NULL;
+	int is_idle = 1;
+
+	VOUCH_EACH (node, nodes, count) {
+		if (node->online != VOUCH_YES)
+			continue;
+		if (veto_is_newest(node)) {
+			VOUCH_COPY(run->veto.failed, node->name);
+			return strcmp(node->name, run->config->node) != 0;
+		}
+		if (node->promotion_failed &&
+		    strcmp(node->name, run->config->node) != 0)
+			failed = node;
+		is_idle &= node->operations.in_flight != VOUCH_YES &&
+			   !vouch__operations_show_primary(&node->operations);
+	}
+	if (!failed || !is_idle)
+		return 0;
+	VOUCH_COPY(run->veto.failed, failed->name);
+	return 1;
 }
 
 int fact_is_blocked(struct agent_run *run)
