@@ -42,6 +42,8 @@ struct vouch_context {
 	/* The position of each member whose report the last collection used in
 	 * place of a response (peers/file_report.h), or 0. */
 	uint64_t reported_lsn[VOUCH_NODES_MAX];
+	/* The last grant that vouch__disconnection_review() found, or zeros. */
+	struct vouch_cluster_grant reviewed;
 };
 
 /* Opens the engine, the journal (writable or for reading) and, where the

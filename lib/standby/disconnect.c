@@ -102,6 +102,7 @@ int vouch__disconnection_review(struct vouch_context *context,
 				   VOUCH_GRANTED_STANDING);
 	if (!last || vouch__grant_is_ceded(last))
 		return 0;
+	context->reviewed = *last;
 	holder = vouch__peer_state(context, last->holder, deadline, NULL);
 	if (holder.online == VOUCH_YES && holder.unclean == VOUCH_NO &&
 	    vouch__operations_show_primary(&holder.operations)) {
@@ -157,7 +158,10 @@ enum vouch_error_code vouch__former_primary_check(
 	struct vouch_context *context, const struct vouch_member *member,
 	const struct vouch_probe *primary, struct vouch_error *error)
 {
-	const struct vouch_cluster_grant last = journal_last(context);
+	const struct vouch_cluster_grant own = journal_last(context);
+	/* After a rollback, only the CIB shows the later grants. */
+	const struct vouch_cluster_grant last =
+		context->reviewed.epoch > own.epoch ? context->reviewed : own;
 	const uint64_t lost = vouch__lost_epoch(context->config);
 	const int is_lost = lost != 0 && primary->epoch <= lost;
 	const int is_replaced = primary->epoch < last.epoch &&
