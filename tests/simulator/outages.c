@@ -27,6 +27,8 @@ static const struct {
 	[CAUSE_INTERRUPTIONS] = { "promotions were interrupted", { 420 } },
 	/* without-pacemaker.md, on reused epochs */
 	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
+	[CAUSE_TIMELINE_REUSED] = { "manager=none has reused a timeline",
+				    { 410 } },
 	/* limits.md, "The bound of an accepted loss": the command needs
 	   Pacemaker. */
 	[CAUSE_STATE_FILE] = { "manager=none has lost an incarnation",
@@ -91,12 +93,29 @@ static int has_unrecorded_timelines(void)
 	return 0;
 }
 
+static int has_reused_timeline(void)
+{
+	VOUCH_EACH (one, pg_servers, sim_node_count) {
+		VOUCH_EACH (other, pg_servers, sim_node_count) {
+			const struct pg_record *a = one->data.written;
+			const struct pg_record *b = other->data.written;
+
+			if (a && b && a->timeline != b->timeline &&
+			    a->timeline->number == b->timeline->number)
+				return 1;
+		}
+	}
+	return 0;
+}
+
 static int is_present(enum outage_cause cause)
 {
 	if (cause == CAUSE_INTERRUPTIONS)
 		return has_unrecorded_timelines();
 	if (cause == CAUSE_NO_MANAGER)
 		return sim_is_standalone;
+	if (cause == CAUSE_TIMELINE_REUSED)
+		return sim_is_standalone && has_reused_timeline();
 	if (cause == CAUSE_STATE_FILE)
 		return sim_is_standalone && state_files_lack_proof();
 	return (present & 1U << cause) != 0;
