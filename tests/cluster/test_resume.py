@@ -9,14 +9,19 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import manual  # noqa: E402
 import releases  # noqa: E402
 import stops  # noqa: E402
 from hypervisor import Hypervisor  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from policies import Pair  # noqa: E402
+from signing import sign  # noqa: E402
 
 WITHOUT_RULE = "319d6056"
 STATE = "/var/lib/vouch/pgsql/"
+RESTART = manual.command("fencing.md", "With two nodes", "crm_resource --restart")
+ACCEPT = manual.command("fencing.md", "With two nodes", "vouch accept-loss")
+LOWER = manual.command("fencing.md", "With two nodes", "vouch contract set")
 
 
 def commits(it, node, row, seconds=10):
@@ -164,6 +169,29 @@ def harmless(report):
         report.check("harmless: vouch doctor warns of k = 0", "a suspended primary" in " ".join(doctor.split()), doctor)
 
 
+def peer_lost(report):
+    """The peer of a suspended primary never returns, and an operator follows the manual."""
+    with lab("rs", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
+        pair = Pair(it)
+        pair.whole()
+        it.sql("n1", "create table kept as select 'first' name")
+        it.wait_for("the clocks are watched", lambda: it.on("n1", "test", "-e", "/run/vouch/pgsql/clocks.taken"))
+        it.run("power", "off", "n2")
+        pair.fenced("n2")
+        watcher = it.on("n1", "pgrep", "-ofx", "postgresql worker").stdout.strip()
+        it.on("n1", "sh", "-c", "kill -STOP %s; sleep 3; kill -CONT %s" % (watcher, watcher))
+        it.wait_for("the pause is recorded", lambda: it.on("n1", "test", "-e", STATE + "suspended"))
+        pair.idle("n1")
+        done = manual.typed(it, "n1", LOWER + " --yes")
+        report.check("peer lost: the contract is not lowered", done.returncode != 0 and "suspended" in done.stderr, done.stderr)
+        manual.typed(it, "n1", RESTART)
+        report.check("peer lost: the restart ends in rule 855", it.becomes(lambda: it.verdict("n1")["rule"] == 855), pair.status("n1"))
+        done = sign(it, "n1", ACCEPT, "n2")
+        report.check("peer lost: the loss is accepted", done.returncode == 0, done.stdout)
+        done = manual.typed(it, "n1", LOWER + " --yes")
+        report.check("peer lost: n1 commits alone", commits(it, "n1", "last") and has(it, "n1", "first"), done.stderr)
+
+
 def standby(report):
     """Without the policy, an operator lowers the contract beside a suspended standby. That standby resumes after the primary is lost."""
     with lab("rs", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
@@ -215,4 +243,4 @@ def downgraded(report):
 if __name__ == "__main__":
     sys.exit(main({"three-before": three_before, "three-during": three_during, "three-after": three_after,
                    **{"two-" + when: lambda report, when=when: two(report, when) for when in ("before", "during", "after")},
-                   "harmless": harmless, "standby": standby, "maintenance": maintenance, "downgraded": downgraded}))
+                   "harmless": harmless, "peer-lost": peer_lost, "standby": standby, "maintenance": maintenance, "downgraded": downgraded}))
