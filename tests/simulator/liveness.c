@@ -12,7 +12,7 @@
 
 /* The administrator repeats the repairs, because one can need another. */
 enum { REPAIRS_MIN = 2, REPAIRS_MAX = 8, REPAIR_MS = 60000 };
-enum { UNATTENDED_MS = 180000 };
+enum { UNATTENDED_MS = 180000, COMMAND_MS = 300000 };
 
 static unsigned vetoes[SIM_NODES_MAX]; /* of each node's last check, or 0 */
 static pid_t checker;
@@ -148,6 +148,11 @@ static int outage_accept(void)
 void cluster_recover(void)
 {
 	for (int round = 1; round <= REPAIRS_MAX; round++) {
+		/* A command that another one has overtaken waits for its
+		 * timeout. */
+		if (round == REPAIRS_MAX && commands_run() &&
+		    clients_are_served(sim_now() - QUIET_MS))
+			(void)cluster_settle(QUIET_MS, COMMAND_MS);
 		if (faults_repair()) {
 			count_of(
 				"end: a primary serves clients after repair %d",

@@ -325,7 +325,8 @@ static struct allowed whole_objections[] = {
 	  "witness-uninterrupted-with-a-replaced-cib "
 	  "witness-before-the-first-join-with-a-replaced-cib", 0 },
 	{ "witnesses.sealed_epoch", "zero", "witness-asynchronous-sealed", 0 },
-	{ "offer.contract.k", "zero", "witness-alone-between-voters", 0 },
+	{ "offer.contract.k", "zero",
+	  "witness-alone-between-voters witness-alone-beside-a-fenced-voter", 0 },
 };
 
 /* Not right: the kernel takes these missing or contradictory facts for harmless.
@@ -346,6 +347,11 @@ static struct allowed open_gaps[] = {
 	 * whole; who has never looked at them has none. */
 	{ "other.noted.condition", "absent", NULL, 0 },
 	{ "candidate.noted.condition", "absent", NULL, 0 },
+	/* Rule 700 sees a rollback only within a known incarnation. An unreadable
+	 * record also lacks the candidate's own position, so rule 540 vetoes. */
+	{ "other.noted.condition", "*", "witness-beside-a-rolled-back-journal", 0 },
+	{ "other.noted.incarnation", "zero", "witness-beside-a-rolled-back-journal", 0 },
+	{ "other.probe.incarnation", "zero", "witness-beside-a-rolled-back-journal", 0 },
 	/* A note of an earlier release does not name the life before. Then only its
 	 * position tells which came later. */
 	{ "other.noted.before", "zero", NULL, 0 },
