@@ -108,7 +108,9 @@ static _Noreturn void outage_report(void)
  * "Request the promotion again". */
 static void refusal_end(void)
 {
-	if (!was_refused[provable])
+	if (!was_refused[provable] &&
+	    !sim_file_read(provable,
+			   VOUCH_STATEDIR "/" SIM_RESOURCE "/refusal"))
 		return;
 	sim_count(
 		"exception: a refused node was promoted only after a refresh");
