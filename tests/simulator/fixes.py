@@ -57,7 +57,7 @@ FIXES = {
          Change("lib/evidence/collect_history.c", "vouch__collect_testimony", "if (context->cluster_ops->generation_seen)", "if (0)")]),
     "stop-voids-grant": Fix(
         "7442d39f", "interruption", "A stop removes the marker of an interrupted promotion, whose grant then passes for void.", f"{LOSS}|{OUTAGE}",
-        [returns("lib/authority/recovery.c", "vouch__grant_settle", "VOUCH_OK")]),
+        [returns("lib/authority/recovery.c", "vouch__grant_settle", "VOUCH_OK"), returns("lib/authority/recovery.c", "transition_visit", "0")]),
     "incomplete-record": Fix(
         "7a8844c6", "page-cache", "A primary that crashed within a long WAL record seems to be behind its standbys.", OUTAGE,
         [returns("lib/evidence/collect_local.c", "part_count")]),
@@ -67,7 +67,7 @@ FIXES = {
     "contract-restart": Fix(
         "d43e6a92", "cleanup", "The restart for a contract change coincides with a cleanup, and Pacemaker repeats it forever.", OUTAGE,
         [Change("lib/commands/contract/contract_set.c", "contract_restart_forget", "vouch__deadline_in(SETTLE_MS)", "it->deadline"),
-         Change("lib/commands/contract/contract_set.c", "next_epoch_await", "is_forgotten = 0", "is_forgotten = 1")]),
+         Change("lib/commands/contract/contract_set.c", "next_epoch_await", "vouch__deadline_left_ms(clearing) == 0", "0")]),
     "wal-comparison": Fix(
         "e3280a8c", "lag", "A standby follows a primary without comparing their WAL, and acknowledges commits that it lacks.", LOSS,
         [returns("lib/standby/upstream.c", "vouch__log_is_common", "VOUCH_YES")],
