@@ -190,7 +190,9 @@ def set_back(report):
         it.on("n3", "crm_attribute", "--name", "maintenance-mode", "--update", "true")
         it.on("n3", "rm", STATE + "/noted")
         it.on("n3", "attrd_updater", "--name", "vouch-noted-pgsql", "--delete")
-        it.on("n3", "attrd_updater", "--private", "--name", "vouch-positions-pgsql", "--delete")
+        # The attribute of n2 has survived the rollback, because this test does not reboot that node.
+        for node in "n2", "n3":
+            it.on(node, "attrd_updater", "--private", "--name", "vouch-positions-pgsql", "--delete")
         it.wait_for("nobody tells it any more", lambda: "once had more WAL" not in it.asked("n3")[1]["why"], 60)
         _, verdict = it.asked("n3")
         report.check("set back: only the note tells it", verdict["decision"] == "permit", verdict["why"])
