@@ -4,6 +4,8 @@
 #include "common/os/processes.h"
 
 #include "records/authority/operator_records.h"
+#include "standby/standby.h"
+#include "storage/state_file.h"
 
 enum vouch_error_code vouch__call_context_open(const struct vouch_call *call,
 					       struct vouch_context *context,
@@ -218,4 +220,33 @@ enum vouch_error_code text_order_check(struct vouch_context *context,
 		"database %s depend on it (P6-S3). To see how to fix this, "
 		"run: vouch doctor",
 		to, from, users.names[0]);
+}
+
+/* A loss can be accepted only on a standby, which the veto leaves behind. */
+enum vouch_error_code suspension_check(struct vouch_context *context,
+				       struct vouch_deadline deadline,
+				       struct vouch_error *error)
+{
+	const struct vouch_config *config = context->config;
+
+	if (vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) == VOUCH_NO)
+		return VOUCH_OK;
+	VOUCH_EACH (member, config->members, config->member_count) {
+		const struct vouch_cluster_node peer = vouch__peer_state(
+			context, member->name, deadline, NULL);
+
+		if (peer.online != VOUCH_YES)
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"this node was suspended, and %s may have "
+				"acknowledged commits alone in the meantime "
+				"(P6-S1). Start that node. If it is "
+				"permanently lost, restart this server as a "
+				"standby, accept the data loss, and repeat "
+				"this command. For that, run on this node: "
+				"crm_resource --restart --resource %s --node "
+				"%s; vouch accept-loss",
+				member->name, config->name, config->node);
+	}
+	return VOUCH_OK;
 }

@@ -80,6 +80,10 @@ authorized_check(struct vouch_context *context,
 		 const struct vouch_probe *probes,
 		 struct vouch_deadline deadline, const char *node,
 		 struct vouch_error *error);
+/* Fails if rule 855 would veto this node after a restart of its server. */
+VOUCH_MUST_CHECK enum vouch_error_code
+suspension_check(struct vouch_context *context, struct vouch_deadline deadline,
+		 struct vouch_error *error);
 
 /* Returns VOUCH_E_STATE if the promotion of `to` would be vetoed for its
  * collation version (P6-S3). A server that does not answer is no objection. */

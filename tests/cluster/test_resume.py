@@ -169,6 +169,12 @@ def harmless(report):
         report.check("harmless: vouch doctor warns of k = 0", "a suspended primary" in " ".join(doctor.split()), doctor)
 
 
+def worker_pause(it):
+    watcher = it.on("n1", "pgrep", "-ofx", "postgresql worker").stdout.strip()
+    it.on("n1", "sh", "-c", "kill -STOP %s; sleep 3; kill -CONT %s" % (watcher, watcher))
+    it.wait_for("the pause is recorded", lambda: it.on("n1", "test", "-e", STATE + "suspended"))
+
+
 def peer_lost(report):
     """The peer of a suspended primary never returns, and an operator follows the manual."""
     with lab("rs", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
@@ -178,9 +184,7 @@ def peer_lost(report):
         it.wait_for("the clocks are watched", lambda: it.on("n1", "test", "-e", "/run/vouch/pgsql/clocks.taken"))
         it.run("power", "off", "n2")
         pair.fenced("n2")
-        watcher = it.on("n1", "pgrep", "-ofx", "postgresql worker").stdout.strip()
-        it.on("n1", "sh", "-c", "kill -STOP %s; sleep 3; kill -CONT %s" % (watcher, watcher))
-        it.wait_for("the pause is recorded", lambda: it.on("n1", "test", "-e", STATE + "suspended"))
+        worker_pause(it)
         pair.idle("n1")
         done = manual.typed(it, "n1", LOWER + " --yes")
         report.check("peer lost: the contract is not lowered", done.returncode != 0 and "suspended" in done.stderr, done.stderr)
@@ -190,6 +194,10 @@ def peer_lost(report):
         report.check("peer lost: the loss is accepted", done.returncode == 0, done.stdout)
         done = manual.typed(it, "n1", LOWER + " --yes")
         report.check("peer lost: n1 commits alone", commits(it, "n1", "last") and has(it, "n1", "first"), done.stderr)
+        pair.idle("n1")
+        worker_pause(it)
+        done = manual.typed(it, "n1", "vouch restart n1 --yes")
+        report.check("peer lost: vouch restart leaves n1 running", "suspended" in done.stderr and commits(it, "n1", "still"), done.stderr)
 
 
 def standby(report):

@@ -2,7 +2,6 @@
 /* What vouch contract set finds out before it changes anything, and how it
  * describes the change. authority/contract.h judges the facts. */
 #include "commands/contract/contract_setting.h"
-#include "storage/state_file.h"
 #include "summary/phrases.h"
 
 enum { CONNECTS_MS = 30000 };
@@ -236,34 +235,6 @@ static enum vouch_error_code cluster_observe(struct contract_setting *it)
 	return code == VOUCH_OK ? unaware_find(it) : code;
 }
 
-/* Rule 855 would veto the promotion after the restart. A loss can be accepted
- * only on a standby, which that veto leaves behind. */
-static enum vouch_error_code suspension_check(struct contract_setting *it)
-{
-	const struct vouch_config *config = it->config;
-
-	if (vouch__state_is_there(config, VOUCH_FILE_SUSPENDED) == VOUCH_NO)
-		return VOUCH_OK;
-	VOUCH_EACH (member, config->members, config->member_count) {
-		const struct vouch_cluster_node peer = vouch__peer_state(
-			&it->context, member->name, it->deadline, NULL);
-
-		if (peer.online != VOUCH_YES)
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
-				"this node was suspended, and %s may have "
-				"acknowledged commits alone in the meantime "
-				"(P6-S1). Start that node. If it is "
-				"permanently lost, restart this server as a "
-				"standby, accept the data loss, and repeat "
-				"this command. For that, run on this node: "
-				"crm_resource --restart --resource %s --node "
-				"%s; vouch accept-loss",
-				member->name, config->name, config->node);
-	}
-	return VOUCH_OK;
-}
-
 enum vouch_error_code contract_facts_read(struct contract_setting *it)
 {
 	struct vouch_change_facts *facts = &it->facts;
@@ -289,7 +260,8 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	VOUCH_TRY(vouch__change_check(facts, &it->step, &it->error));
 	return facts->abort || it->step == VOUCH_CHANGE_NOTHING
 		       ? VOUCH_OK
-		       : suspension_check(it);
+		       : suspension_check(&it->context, it->deadline,
+					  &it->error);
 }
 
 /* --- the descriptions ----------------------------------------------------- */

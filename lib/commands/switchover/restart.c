@@ -190,6 +190,10 @@ static enum vouch_error_code cluster_check(struct restart *it)
 	vouch__call_unchanged(it->call, "%s is the primary.",
 			      name_of(it, it->primary));
 	VOUCH_TRY(standbys_await(it));
+	if (it->chosen[it->primary] && it->config->member_count == 2 &&
+	    !vouch__probe_is_standby(&it->probes[!it->primary]))
+		VOUCH_TRY(suspension_check(&it->context, it->wait.deadline,
+					   &it->error));
 	return it->chosen[it->primary] ? next_find(it) : VOUCH_OK;
 }
 
