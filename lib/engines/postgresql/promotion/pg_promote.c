@@ -62,8 +62,12 @@ static enum vouch_error_code request_send(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_command(claimant,
 				    "SET client_connection_check_interval = 0",
 				    deadline, error));
-	return answer_ask(claimant, "SELECT pg_promote(true, 200000000)",
-			  deadline, sent, error);
+	/* That function returns up to 100 ms late, so nobody awaits its result. */
+	*sent = VOUCH_UNKNOWN;
+	if (PQsendQuery(claimant, "SELECT pg_promote(true, 200000000)") &&
+	    PQflush(claimant) == 0)
+		*sent = VOUCH_YES;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code recovery_leave(const struct vouch_config *config,
@@ -341,10 +345,7 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 			      timeline, start_lsn, error);
 	else /* It may still leave recovery: no restart may be a primary. */
 		vouch__pg_standby_signal_try(config);
-	if (code == VOUCH_E_ENGINE &&
-	    (PQstatus(connection) == CONNECTION_BAD ||
-	     (vouch__pg_claimant() &&
-	      PQstatus(vouch__pg_claimant()) == CONNECTION_BAD)))
+	if (code == VOUCH_E_ENGINE && PQstatus(connection) == CONNECTION_BAD)
 		code = ended_explain(config, log, log_from, error);
 	vouch__pg_asked(config, NULL, connection);
 	return code;
