@@ -150,7 +150,7 @@ def after_raised_admin_epoch(report, it):
     it.on(third, "crm_attribute", "--name", "cluster-recheck-interval", "--update", "14min")
     it.wait_for("it is on the disk", lambda: it.on(third, "grep", 'admin_epoch="500000"', "/var/lib/pacemaker/cib/cib.xml"))
     it.wait_for(third + " finds its CIB complete", lambda: it.on(
-        third, "sh", "-c", "%s; grep -q '\"generation\":100' %s/seen" % (advisory.MINUTE_END, STATE)))
+        third, "sh", "-c", "%s; grep -q '\"generation\":500000' %s/seen" % (advisory.MINUTE_END, STATE)))
     it.run("fencing", "works", third)
     power(it, "off", third)
     it.on(old, "stonith_admin", "--confirm", third)
