@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The cases of rules 850 and 855: a node that was reported as fenced resumes (P6-S1)."""
-from cases import LSN, case, fenced, grant, same_holder, sealed, set_k
+from cases import LSN, LSN_AHEAD, case, fenced, grant, note, same_holder, sealed, set_k
 from witnesses import claimed, uninterrupted
 
 CONNECTED = {"supported": "yes"}
@@ -100,3 +100,24 @@ def _(d):
     uninterrupted(claimed(d), 1)
     d["witnesses"]["nodes"][2].pop("journal", None)
     d["resume"] = {"suspended": "yes"}
+
+
+def with_record(**more) -> dict:
+    d = same_holder()
+    set_k(d, 1)
+    note(d, **more)
+    return d
+
+
+def crashed_under_another_grant() -> dict:
+    d = sealed()
+    set_k(d, 0)
+    d["own"]["ended_epoch"] = 1
+    d["nodes"][2]["online"] = "no"
+    return d
+
+
+resume("suspended-beside-its-recorded-peer", "permit", with_record, suspended="yes")
+resume("suspended-beside-a-recloned-peer", "permit", lambda: with_record(incarnation="earlier"), suspended="yes")
+resume("suspended-beside-a-rolled-back-peer", "veto 855", lambda: with_record(lsn=LSN_AHEAD), suspended="yes")
+resume("suspended-with-the-crash-of-a-reused-epoch", "veto 855", crashed_under_another_grant, suspended="yes")

@@ -235,6 +235,14 @@ def _(d: Evidence) -> None:
     rows_unread(d)
 
 
+@case("successor-with-unread-rows-and-a-void-grant", "veto 712", old.sealed)
+def _(d: Evidence) -> None:
+    """The void grant gave n2 no authority."""
+    d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
+    uninterrupted(d, 1)
+    rows_unread(d)
+
+
 @case("holder-with-unread-rows", "permit", old.same_holder)
 def _(d: Evidence) -> None:
     """n1 succeeds no other node."""

@@ -38,6 +38,10 @@ struct allowed {
 
 #define OWN_OPEN "disowned-epoch-of-its-own-under-an-open-grant"
 
+#define ROLLED_BACK                                                            \
+	"witness-beside-a-rolled-back-journal "                                \
+	"resume-suspended-beside-a-rolled-back-peer"
+
 #define LATER_ROW                                                              \
 	"contract-newer-one-in-force contract-of-an-older-epoch "               \
 	"disowned-epoch-left-behind amnesia-noted-of-a-former-timeline"
@@ -347,11 +351,14 @@ static struct allowed open_gaps[] = {
 	 * whole; who has never looked at them has none. */
 	{ "other.noted.condition", "absent", NULL, 0 },
 	{ "candidate.noted.condition", "absent", NULL, 0 },
-	/* Rule 700 sees a rollback only within a known incarnation. An unreadable
-	 * record also lacks the candidate's own position, so rule 540 vetoes. */
-	{ "other.noted.condition", "*", "witness-beside-a-rolled-back-journal", 0 },
-	{ "other.noted.incarnation", "zero", "witness-beside-a-rolled-back-journal", 0 },
-	{ "other.probe.incarnation", "zero", "witness-beside-a-rolled-back-journal", 0 },
+	/* Rules 700 and 855 see a rollback only within a known incarnation. An
+	 * unreadable record also lacks the candidate's own position, so rule 540 vetoes. */
+	{ "other.noted.condition", "*", ROLLED_BACK, 0 },
+	{ "other.noted.incarnation", "zero", ROLLED_BACK, 0 },
+	{ "other.probe.incarnation", "zero", ROLLED_BACK, 0 },
+	/* Whatever its outcome, the claim of that grant has passed rule 712. */
+	{ "grants.outcome", "unknown",
+	  "witness-successor-with-unread-rows-and-a-void-grant", 0 },
 	/* A note of an earlier release does not name the life before. Then only its
 	 * position tells which came later. */
 	{ "other.noted.before", "zero", NULL, 0 },
