@@ -28,6 +28,8 @@ enum value_type {
 	VALUE_AFTER_VETO,
 	VALUE_WITHOUT_STANDBY,
 	VALUE_REJOIN,
+	VALUE_SERVER_MODULE,
+	VALUE_ASYNCHRONOUS_WRITERS,
 	VALUE_TIME,
 	VALUE_SIZE,
 	VALUE_SSLMODE,
@@ -69,6 +71,8 @@ static const struct key {
 	{ "after_veto", VALUE_AFTER_VETO, 0, 0 },
 	{ "without_standby", VALUE_WITHOUT_STANDBY, 0, 0 },
 	{ "rejoin", VALUE_REJOIN, 0, 0 },
+	{ "server_module", VALUE_SERVER_MODULE, 0, 0 },
+	{ "asynchronous_writers", VALUE_ASYNCHRONOUS_WRITERS, 0, 0 },
 	{ "probe_timeout", VALUE_TIME, 0, 0 },
 	{ "slot_keep", VALUE_SIZE, 0, 0 },
 	{ "sslmode", VALUE_SSLMODE, 0, 0 },
@@ -408,6 +412,12 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 	case VALUE_REJOIN:
 		return switch_parse(key, value, "manual", "automatic",
 				    &config->rejoins_itself, error);
+	case VALUE_SERVER_MODULE:
+		return switch_parse(key, value, "off", "on",
+				    &config->loads_module, error);
+	case VALUE_ASYNCHRONOUS_WRITERS:
+		return switch_parse(key, value, "allow", "wait",
+				    &config->forces_synchronous_commit, error);
 	case VALUE_TIME:
 		return time_parse(config, value, error);
 	case VALUE_SIZE:

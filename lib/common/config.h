@@ -54,6 +54,8 @@ struct vouch_config {
 	int retry_after_veto; /* after_veto=retry: asked again by the monitor */
 	int continues_alone;  /* without_standby=continue */
 	int rejoins_itself;   /* rejoin=automatic */
+	int loads_module;     /* server_module=on */
+	int forces_synchronous_commit; /* asynchronous_writers=wait */
 	char pgdata[VOUCH_PATH_SIZE];
 	char bindir[VOUCH_PATH_SIZE];
 	char socket_dir[VOUCH_PATH_SIZE];

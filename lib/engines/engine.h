@@ -408,6 +408,33 @@ struct vouch_engine {
 					       struct vouch_deadline,
 					       struct vouch_error *);
 
+	/* --- the server module -------------------------------------------- */
+
+	/* Queries that member's server, or this node's if the member is NULL.
+	 */
+	enum vouch_error_code (*module_observe)(const struct vouch_config *,
+						const struct vouch_member *,
+						struct vouch_deadline,
+						struct vouch_module_state *,
+						struct vouch_error *);
+	/* Could a start with this configuration's programs load the module? */
+	enum vouch_error_code (*module_check)(const struct vouch_config *,
+					      struct vouch_deadline,
+					      struct vouch_error *);
+	/* Gives the configuration's contract to the running server, if that is
+	 * still in this `run`. Each process applies the contract a little
+	 * later. Members keep their standby names. After a timeout, the server
+	 * may still receive the contract, but only while its contract_serial
+	 * is below `serial`. */
+	enum vouch_error_code (*contract_apply)(const struct vouch_config *,
+						uint64_t run, uint64_t serial,
+						struct vouch_deadline,
+						struct vouch_error *);
+	/* Lets clients read the commits that recovery has made visible. */
+	enum vouch_error_code (*reads_release)(const struct vouch_config *,
+					       struct vouch_deadline,
+					       struct vouch_error *);
+
 	/* --- the data directory ------------------------------------------- */
 
 	/* Names are relative to it. Each change is atomic and durable. */

@@ -7,6 +7,7 @@
 
 #include "common/config.h"
 #include "common/timelines.h"
+#include "engines/module_state.h"
 #include "kernel/facts/facts.h"
 
 struct json_object;
@@ -67,6 +68,7 @@ struct vouch_local {
 	/* Empty if the records of that epoch are complete, and the other
 	 * members may read them. Otherwise it describes the damage. */
 	char damage[VOUCH_NAME_SIZE * 2];
+	struct vouch_module_state module;
 	uint32_t stream_count; /* writable only */
 	struct vouch_stream streams[VOUCH_NODES_MAX];
 };
@@ -125,6 +127,10 @@ struct vouch_start {
 	int refuses_reads;
 	/* The server accepts only vouch, until `clients_admit`. */
 	int refuses_clients;
+	/* The WAL may have commits that no other node has. The server module
+	 * hides all rows from clients, until `reads_release`, or until this
+	 * server is promoted and those commits are replicated. */
+	int holds_reads;
 	/* Both are as in struct vouch_program. */
 	int is_orphan, writes_no_core;
 	/* The primary of another site, in place of `primary`. Its name is
