@@ -55,6 +55,10 @@
 	X(POLICY, "policy", 1, "a policy", "a policy, vouch status, metrics",  \
 	  "how many steps the policies took, and why the last was refused",    \
 	  "never")                                                             \
+	X(STOPPING, "standby-stopping", 1,                                     \
+	  "the primary's agent, before the standby is stopped", "a policy",    \
+	  "which replication connection is about to end",                      \
+	  "never; it expires after 20 seconds")                                \
 	X(ADMITTED, "admitted", 1, "the primary's monitor",                    \
 	  "the primary's monitor",                                             \
 	  "which standbys are eligible for "                                   \
