@@ -57,6 +57,16 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">Rejoin a diverged node automatically</shortdesc>
 <content type="string" default="manual"/>
 </parameter>
+<parameter name="server_module" required="0" reloadable="1">
+<longdesc lang="en">With "on", PostgreSQL loads vouch's server module. Clients then see a commit only when it is replicated, and a contract change needs no restart. A commit that waits for a standby can no longer be cancelled. If the module is missing or incompatible, the server starts without it, and is degraded. A change applies at each server's next start: run 'vouch restart'.</longdesc>
+<shortdesc lang="en">Load the server module</shortdesc>
+<content type="string" default="off"/>
+</parameter>
+<parameter name="asynchronous_writers" required="0" reloadable="1">
+<longdesc lang="en">What the server module does with a commit whose synchronous_commit is weaker than "on". With "allow", it counts the commit, which a failover can lose. With "wait", the commit waits for the standbys like all others. A change applies at each server's next start: run 'vouch restart'.</longdesc>
+<shortdesc lang="en">Make asynchronous writers wait</shortdesc>
+<content type="string" default="allow"/>
+</parameter>
 <parameter name="cascade" required="0" reloadable="1">
 <longdesc lang="en">Cascading standbys, as NODE:FROM pairs separated by spaces. Example: with "n3:n2 n5:n4", n3 streams from n2, and n5 streams from n4. A cascading standby acknowledges no commits. Its WAL is still used as evidence for a promotion, and it can be promoted. It streams directly from the primary until the primary has registered it as eligible for promotion. It also does so while its upstream standby is not streaming, and while commits would block without it.</longdesc>
 <shortdesc lang="en">Cascading standbys</shortdesc>

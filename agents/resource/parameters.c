@@ -38,6 +38,10 @@ static const struct at_reload {
 	{ "after_veto", 0, NULL },
 	{ "without_standby", 0, "wait" },
 	{ "rejoin", 0, "manual" },
+	/* These two wait for the next start, which `vouch restart` gives to one
+	 * server at a time. */
+	{ "server_module", 0, NULL },
+	{ "asynchronous_writers", 0, NULL },
 	{ "probe_timeout", 0, NULL },
 	{ "database", 1, NULL },
 	{ "repl_user", 1, NULL },

@@ -153,6 +153,8 @@ struct vouch_clean_end {
 	uint64_t record_lsn;
 	uint32_t record_crc;
 	uint32_t unarchived; /* WAL files that were not archived */
+	/* YES: the server module ran, and hid no commit when the WAL ended. */
+	enum vouch_answer is_replicated;
 };
 
 /* What the directory on disk is, for the incarnation (see authority/). */

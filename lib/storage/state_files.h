@@ -43,6 +43,10 @@
 	  "the promotion and the monitor",                                     \
 	  "the server refuses clients until it is promoted again",             \
 	  "when the server accepts clients again")                             \
+	X(HELD_READS, "held-reads", 1, "a promotion or a stop",                \
+	  "every start, promotion and monitor",                                \
+	  "the WAL may have commits that the server module must hide",         \
+	  "when another primary has replicated this node's WAL")               \
 	X(CONTRACT, "contract", 1, "a start", "the agent and every command",   \
 	  "the synchronous replication contract that the server was started "  \
 	  "with",                                                              \

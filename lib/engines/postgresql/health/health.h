@@ -15,6 +15,9 @@ struct vouch_promoted {
 	char holder[VOUCH_NAME_SIZE];
 	char request_id[VOUCH_NAME_SIZE];
 	char at[VOUCH_NAME_SIZE];
+	/* This is UNKNOWN if the epoch's row does not mention the module. */
+	enum vouch_module_status module;
+	int forces_synchronous_commit;
 };
 
 enum vouch_error_code vouch__pg_pins_observe(const struct vouch_config *config,
