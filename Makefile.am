@@ -67,6 +67,7 @@ include lib/commands/Makemodule.am
 include lib/api/Makemodule.am
 include agents/Makemodule.am
 include ocf/Makemodule.am
+include module/Makemodule.am
 include tests/unit/Makemodule.am
 include tests/cases/Makemodule.am
 include tests/bench/Makemodule.am
@@ -83,7 +84,7 @@ include contrib/Makemodule.am
 dist-hook:
 	$(top_srcdir)/contrib/export '$(distdir)'
 	@missing=`$(top_srcdir)/tests/release/release --missing` && test -z "$$missing" || \
-		echo 'dist: these steps of tests/run release did not pass since lib, agents or ocf changed:' $$missing
+		echo 'dist: these steps of tests/run release did not pass since lib, agents, module or ocf changed:' $$missing
 # The agents' directory is not below the prefix.
 AM_DISTCHECK_CONFIGURE_FLAGS = --with-ocf-root="$$dc_install_base/lib/ocf"
 # `make distcheck` runs the compiled tests, as the builds of the packages do. The other tests read

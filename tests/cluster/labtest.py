@@ -259,6 +259,9 @@ def lab(name, *options, stage=None):
 
     signal.signal(signal.SIGTERM, stop)
     it, stage = Lab(name), stage or STAGE
+    # A test's own --server-module comes later, and wins. With systemd, vouch setup decides.
+    if os.environ.get("VOUCH_SERVER_MODULE", "on" if "--systemd" in options else "off") != "on":
+        options = ("--server-module", "off", *options)
     try:
         it.run("up", *(["--prefix-root", stage] if stage and "--package" not in options else []), *options, timeout=900)
         yield it

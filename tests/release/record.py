@@ -7,7 +7,7 @@ import os
 import subprocess
 from typing import NamedTuple
 
-SOURCES = ("lib", "agents", "ocf")
+SOURCES = ("lib", "agents", "module", "ocf")
 
 
 class Result(NamedTuple):

@@ -114,6 +114,8 @@ def build_parser():
             arg("--postgresql", type=int, default=None, metavar="MAJOR",
                 help="a major version of PostgreSQL that this machine need not have: contrib/postgresql-get brings it "
                 "(default: the newest that is installed)"),
+            arg("--server-module", choices=("on", "off"), help="the resource's parameter server_module "
+                "(default: on, if the nodes have the module)"),
             arg("--passwords", action="store_true",
                 help="PostgreSQL asks the replication role for a password, which is in a passfile (default: trust)"),
             arg("--data-disk", metavar="SIZE", help="each data directory is on a disk of its own that can be full, as 1G; "
@@ -150,6 +152,8 @@ def build_parser():
             arg("verb", choices=("on", "off", "cycle", "status")), node)
     command("stage", cmd_stage, "lay another STAGE over /usr of one node, at once and at each later boot: what the upgrade of a "
             "package does there", node, arg("prefix_root", metavar="STAGE", help="made by: make install DESTDIR=STAGE"))
+    command("module", cmd_module, "hide or damage the file of the server module on a node, or restore the file; a running "
+            "server keeps the module that it has loaded", arg("fault", choices=("hide", "break", "restore")), node)
     command("isolate", cmd_isolate, "cut a node off from the others, from the clients and from the power controllers", node,
             arg("--only", choices=("corosync", "sql", "in", "out"), default="all",
                 help="corosync: only the cluster's own traffic; sql: only port 5432; in, out: only one direction"))
@@ -272,11 +276,14 @@ def cmd_up(lab, args):
         raise UsageError("--database-network cannot be used with --second-link, --ipv6, --second-site, --cib or another agent")
     check_systemd_options(args)
     agent = peers.agent(args.agent)
+    has_own_resource = agent == updown.VOUCH_AGENT and not (cib or args.manual_replication or args.no_database)
+    if args.server_module == "on" and not has_own_resource:
+        raise UsageError("--server-module on cannot be used with --cib, --no-database or another agent")
     return updown.up(lab, {
         "nodes": args.nodes, "sync_k": k, "database": not args.no_database,
         "manual": args.manual_replication or agent == patroni.AGENT,
         "prefix_root": os.path.realpath(args.prefix_root) if args.prefix_root else None,
-        "agent": agent,
+        "agent": agent, "server_module": args.server_module if has_own_resource else "off",
         "stonith_action": args.stonith_action, "transport": args.transport,
         "passwords": args.passwords, "postgresql": args.postgresql, "data_disk": args.data_disk, "frugal": args.frugal,
         "corosync_conf": text_of("--corosync-conf", args.corosync_conf),
@@ -336,6 +343,13 @@ def cmd_stage(lab, args):
     lab.require()
     from . import staging
     return staging.change(lab, lab.check_node(args.node), os.path.realpath(args.prefix_root))
+
+
+def cmd_module(lab, args):
+    lab.require()
+    from . import server_module
+    server_module.impair(lab, lab.check_node(args.node), args.fault)
+    print(f"the server module of {args.node} is " + {"hide": "hidden", "break": "damaged", "restore": "restored"}[args.fault])
 
 
 def cmd_isolate(lab, args):

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from . import corosync, staging
+from . import corosync, server_module, staging
 from .lab import PGDATA, Lab
 from .system import CLEAN_ENV, MS_PRIVATE, MS_RDONLY, MS_REC, bind, mount
 
@@ -93,6 +93,8 @@ def mount_everything(lab, node):
     above = [root + "/usr" for root in (stage, lab.options["postgresql_root"]) if root]
     if above:
         mount("vouch-lab", "/usr", "overlay", MS_RDONLY, f"lowerdir={':'.join(above)}:/usr")
+    if modules := server_module.bind_mount(lab, node, stage):
+        bind(*modules)
     for directory in OVERLAID:
         lower = "/" + directory
         if stage and directory == "etc" and os.path.isdir(stage + "/etc"):

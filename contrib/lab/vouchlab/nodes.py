@@ -12,7 +12,7 @@ from .system import (CLEAN_ENV, LabError, all_pids, kill_and_wait, live_pid, nam
 def prepare(lab):
     key = secrets.token_bytes(256)
     for node in lab.nodes:
-        os.makedirs(lab.node_path(node))
+        os.makedirs(lab.node_path(node), exist_ok=True)
         nodeinit.prepare_disk(lab, node)
         corosync.write(lab, node, nodeinit.disk_path(lab, node, "/etc/corosync"), key)
         pacemaker.write_first_cib(lab, node, nodeinit.disk_path(lab, node, "/var/lib/pacemaker"))
@@ -27,6 +27,8 @@ members={own_cib.members(lab)}
 repl_user=vouch
 k={lab.options["sync_k"]}
 """
+    if lab.options["server_module"] == "on":
+        text += "server_module=on\n"
     if lab.options["passwords"]:
         text += f"passfile={nodeinit.PASSFILE}\n"
         write_passfile(lab, lab.node_path(node, "overlay") + nodeinit.PASSFILE)

@@ -5,6 +5,7 @@ import os
 import shutil
 import tempfile
 
+from . import server_module
 from .lab import Lab
 from .system import UsageError, bind
 
@@ -45,9 +46,12 @@ def change(lab: Lab, node: str, stage: str) -> int:
         raise UsageError("this lab was brought up without --prefix-root")
     lab.options["stages"] = {**lab.options["stages"], node: stage}
     lab.save()
+    server_module.install(lab, node, stage)
     if machine.has_power(lab, node):
         above = [visible(lab, node, root) for root in (stage, lab.options["postgresql_root"]) if root]
         nodes.execute(lab, node, ["mount", "-t", "overlay", "-o", f"ro,lowerdir={':'.join([*above, bare_path(lab, node)])}",
                                   "vouch-lab", "/usr"])
+        if modules := server_module.bind_mount(lab, node, stage):
+            nodes.execute(lab, node, ["mount", "--bind", *modules])
     print(f"{node} has {stage}")
     return 0

@@ -10,7 +10,7 @@ import sys
 import threading
 import time
 
-from . import background, corosync, database, machine, network, nodes, nspawn, pacemaker, patroni, peers, power, provision
+from . import background, corosync, database, machine, network, nodes, nspawn, pacemaker, patroni, peers, power, provision, server_module
 from .lab import BASE, PGDATA, AlreadyExists
 from .system import LabError, run, wait_for
 
@@ -123,6 +123,7 @@ def up(lab, options, keep=False):
     options["made_netns_directory"] = not network.netns_directory_is_mounted() or other_lab_made_netns_directory()
     try:
         lab.create(options)
+        server_module.prepare(lab)
         (build_with_systemd if options["systemd"] else build)(lab, say)
     except AlreadyExists:
         # Somebody else's lab: nothing here is ours to take down.
@@ -219,7 +220,7 @@ def build(lab, say):
             if peer:
                 peer.configure(lab)
             pacemaker.load_database_resource(lab)
-            say("pgsql-clone handed over to Pacemaker")
+            say("pgsql-clone handed over to Pacemaker" + (", with the server module" if lab.options["server_module"] == "on" else ""))
             promoted = wait_for_promotion(lab, PATIENCE_S)
             say(f"{promoted} is promoted")
             if lab.options["agent"] == VOUCH_AGENT:
