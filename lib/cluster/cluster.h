@@ -275,6 +275,8 @@ struct vouch_resource_state {
 	struct vouch_obstacle obstacle;
 	enum vouch_answer all_stopped; /* stop-all-resources */
 	uint8_t is_waiting; /* for nodes to join: cluster/administration.h */
+	/* These are its parameters. A command's configuration may differ. */
+	uint8_t loads_module, forces_synchronous_commit;
 	uint8_t is_pending; /* one of its operations is under way somewhere */
 	uint64_t done_s; /* the newest that succeeded, but for monitors that recur */
 	uint32_t count;

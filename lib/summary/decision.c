@@ -456,6 +456,9 @@ static void whole_add(const struct vouch_happening *happening,
 		      char details[VOUCH_DETAILS_SIZE])
 {
 	const int counts = writers && vouch__happening_may_lose(happening);
+	const enum vouch_module_status module =
+		vouch__happening_may_lose(happening) ? happening->former_module
+						     : VOUCH_MODULE_UNKNOWN;
 	char names[VOUCH_DETAILS_SIZE / 2];
 
 	if (counts && vouch__writers_phrase(writers, happening->at, names,
@@ -463,8 +466,43 @@ static void whole_add(const struct vouch_happening *happening,
 		part_add(details, "commits of %s may be lost", names);
 	else if (counts && !vouch__writers_are_complete(writers, happening->at))
 		part_add(details, "no synchronous commit lost");
+	else if (module == VOUCH_MODULE_DEGRADED)
+		part_add(details, "no acknowledged commit lost");
 	else
 		part_add(details, "no data loss");
+	if (module == VOUCH_MODULE_ACTIVE || module == VOUCH_MODULE_DEGRADED)
+		part_add(details, "the server module was %s",
+			 module == VOUCH_MODULE_ACTIVE ? "active"
+						       : "not active");
+}
+
+const char *vouch__module_status_name(enum vouch_module_status status)
+{
+	static const char *const names[] = {
+		[VOUCH_MODULE_UNKNOWN] = "unknown",
+		[VOUCH_MODULE_OFF] = "off",
+		[VOUCH_MODULE_DEGRADED] = "degraded",
+		[VOUCH_MODULE_ACTIVE] = "active",
+	};
+
+	return names[status];
+}
+
+void vouch__module_qualify(enum vouch_module_status former,
+			   struct vouch_summary *summary)
+{
+	static const char from[] = "epoch: server module";
+
+	if (former == VOUCH_MODULE_ACTIVE)
+		vouch__summary_also(summary, from,
+				    "the server module was active on the last "
+				    "primary, so no client could cancel a "
+				    "waiting commit or read its rows there.");
+	else if (former == VOUCH_MODULE_DEGRADED)
+		vouch__summary_also(
+			summary, from,
+			"the last primary ran without the server module, so a "
+			"commit whose wait was cancelled may be missing.");
 }
 
 void vouch__happening_details(const struct vouch_happening *happening,

@@ -83,4 +83,10 @@ void vouch__happening_details(
 void vouch__alert_words(struct json_object *alert, char title[VOUCH_TITLE_SIZE],
 			char details[VOUCH_DETAILS_SIZE]);
 
+/* Returns the value for JSON, such as "active". */
+const char *vouch__module_status_name(enum vouch_module_status status);
+/* Adds what the last primary's server module means for a failover. */
+void vouch__module_qualify(enum vouch_module_status former,
+			   struct vouch_summary *summary);
+
 #endif

@@ -230,6 +230,8 @@ int vouch__happening_learn(struct vouch_happening *into,
 		learned = 1;
 		into->after = from->after;
 	}
+	if (into->former_module == VOUCH_MODULE_UNKNOWN)
+		into->former_module = from->former_module;
 	/* The longer one goes on to the first commit that was acknowledged. */
 	if (from->pause_ms > into->pause_ms) {
 		learned = 1;

@@ -9,6 +9,7 @@
 
 #include "cluster/cluster.h"
 #include "common/operator_decisions.h"
+#include "engines/module_state.h"
 #include "kernel/facts/facts.h"
 #include "storage/journal.h"
 
@@ -71,6 +72,8 @@ struct vouch_happening {
 	int is_disowned;	    /* its server ran without its contract */
 	uint32_t rule;		    /* that refused it */
 	const struct vouch_loss *loss; /* of VOUCH_END_LOSS */
+	/* This comes from the previous epoch's row, and is never stored. */
+	enum vouch_module_status former_module;
 };
 
 void vouch__happening_begin(struct vouch_happening *happening);

@@ -484,6 +484,10 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 	if (!primitive)
 		return;
 	state->condition = VOUCH_PRESENT;
+	state->loads_module =
+		has_parameter(cib, primitive, "server_module", "on");
+	state->forces_synchronous_commit =
+		has_parameter(cib, primitive, "asynchronous_writers", "wait");
 	joins_read(cib, resource, state);
 	role_read(cib, primitive, state);
 	vouch__obstacle_of_resource(cib, primitive, &state->obstacle);

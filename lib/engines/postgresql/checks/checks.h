@@ -172,9 +172,13 @@ void vouch__pg_rights_ask(const struct vouch_config *config, PGconn *connection,
 extern const char vouch__pg_shared_writers[];
 extern const char vouch__pg_database_writers[];
 
+/* This writer stands for the commits that the primary's module has counted. */
+#define VOUCH_PG_COUNTED_WRITER "at least one session"
+
 /* Adds each asynchronous writer of this node's server to a JSON object: its
  * name, with the statement that fixes it. After an error the object has what
- * was found. VOUCH_E_STATE means that no server answers. */
+ * was found. VOUCH_E_STATE means that no server answers. A writer is left out
+ * if the primary's module makes it wait. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_writers_observe(const struct vouch_config *config,
 			  struct vouch_deadline deadline,
