@@ -210,7 +210,7 @@ static void target_draw(struct step *step, int node_count)
 
 /* --- incidents ------------------------------------------------------------ */
 
-static struct step *step_add(struct schedule *schedule, const char *kinds)
+struct step *schedule_step_add(struct schedule *schedule, const char *kinds)
 {
 	struct step *step = &schedule->steps[schedule->step_count++];
 	int count = 0;
@@ -236,7 +236,7 @@ static void step_spread(struct schedule *schedule, struct step *step)
 
 static void blow_add(struct schedule *schedule, const struct theme *theme)
 {
-	struct step *step = step_add(schedule, theme->blows);
+	struct step *step = schedule_step_add(schedule, theme->blows);
 
 	if (sim_chance(25)) {
 		moment_draw(step, step - 1);
@@ -256,13 +256,13 @@ static void incident_add(struct schedule *schedule, const struct theme *theme)
 	struct step *step;
 
 	for (int left = ONE_OF(0, 1, 1, 2); left > 0; left--) {
-		step = step_add(schedule, theme->conditions);
+		step = schedule_step_add(schedule, theme->conditions);
 		target_draw(step, schedule->node_count);
 		step->lasts_ms = step->lasts_ms ? 5000 + sim_random(60000) : 0;
 		if (sim_chance(50))
 			step->target.node = NODE_STANDBY;
 	}
-	step = step_add(schedule, theme->causes);
+	step = schedule_step_add(schedule, theme->causes);
 	target_draw(step, schedule->node_count);
 	step->after_ms = sim_random(ONE_OF(100, 5000, 5000, 70000));
 	if (sim_chance(85))

@@ -20,6 +20,7 @@ static const char usage[] =
 	"  --seed N       print the trace of one seed\n"
 	"  --script FILE  run a written schedule, and print its verdicts\n"
 	"                 (with --schedules: run it with N seeds)\n"
+	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
@@ -37,7 +38,7 @@ static struct {
 	const char *script, *kinds;
 	int keeps_going, shrinks, verbosity, traces_setup, lists_events,
 		lists_themes;
-	int checks;
+	int checks, sweeps;
 } options = { .jobs = 1 };
 
 static struct {
@@ -94,6 +95,7 @@ static int options_read(int argc, char **argv)
 		{ "only", required_argument, NULL, 'o' },
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
+		{ "sweep", no_argument, &options.sweeps, 1 },
 		{ "vary", no_argument, &seeded_kernels_vary, 1 },
 		{ "no-judge", no_argument, &judge_is_off, 1 },
 		{ "verbose", no_argument, NULL, 'v' },
@@ -116,6 +118,8 @@ static void schedule_choose(struct schedule *schedule, uint64_t seed)
 {
 	if (options.script)
 		*schedule = script;
+	else if (seed >= MODULE_SEEDS)
+		module_schedule_generate(schedule, seed, options.kinds);
 	else
 		schedule_generate(schedule, seed, options.kinds);
 	schedule->seed = seed;
@@ -156,6 +160,39 @@ static int one_run(void)
 	if (result.kind[0])
 		failure_print(&schedule, result, options.shrinks);
 	return result.kind[0] != '\0';
+}
+
+/* The seed stays, so each schedule stops one call later in the same run. */
+static int sweep_run(void)
+{
+	struct sim_breakpoint *swept = NULL;
+	struct outcome result = { 0 };
+	int count = 0;
+	/* Only the stack outlasts a schedule. */
+	struct schedule schedule = script;
+
+	VOUCH_EACH (step, schedule.steps, schedule.step_count) {
+		if (step->when == WHEN_AT) {
+			swept = &step->breakpoint;
+			count++;
+		}
+	}
+	if (count != 1) {
+		(void)fputs("--sweep needs a script with one 'at'\n", stderr);
+		return 2;
+	}
+	schedule.seed = options.seed ? options.seed : script.seed;
+	sim_confine();
+	cluster_set_up(&schedule);
+	for (count = -1; !result.missed_breakpoints; count++, swept->count++) {
+		result = schedule_run(&schedule, 0);
+		if (result.kind[0]) {
+			failure_print(&schedule, result, 1);
+			return 1;
+		}
+	}
+	(void)fprintf(sim_output, "%d calls swept\n", count);
+	return count == 0;
 }
 
 /* --- many schedules ------------------------------------------------------- */
@@ -258,12 +295,16 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	if (options.lists_themes) {
-		for (uint64_t i = 0; i < options.schedules; i++)
-			(void)puts(schedule_theme(options.seed + i));
+		for (uint64_t i = options.seed;
+		     i < options.seed + options.schedules; i++)
+			(void)puts(i < MODULE_SEEDS ? schedule_theme(i)
+						    : module_schedule_theme(i));
 		return 0;
 	}
 	if (options.script && !script_read(&script, options.script))
 		return 2;
+	if (options.sweeps)
+		sim_exit(sweep_run());
 	if (!options.lists_events)
 		sim_exit(options.schedules ? many_run() : one_run());
 	for (int i = 0; event_at(i); i++)

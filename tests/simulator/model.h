@@ -81,6 +81,9 @@ int sim_server_has_commit(int node, int commit);
  * setting made the commit wait for. */
 void sim_oracle_acknowledged(int node, int commit, int k);
 void sim_oracle_promoted(int node);
+void sim_oracle_read(int node, int commit);
+/* vouch is about to stop that server. */
+void sim_oracle_stopping(int node);
 
 /* --- Pacemaker ------------------------------------------------------------ */
 

@@ -15,7 +15,7 @@ enum { COMMIT_PAUSE_MS = 4000, COMMITS_RESERVED = 600 };
 static struct commit {
 	int64_t began;
 	int node;
-	int is_acknowledged, is_given_up, is_rolled_back;
+	int is_acknowledged, is_read, is_exposed, is_given_up, is_rolled_back;
 	/* The first later primary that lacked it, plus one. */
 	int lacked_by;
 	unsigned manual_run;   /* 0 if vouch has promoted the server */
@@ -151,8 +151,7 @@ static int is_rollback_detectable(int candidate)
 static void manual_excuse(struct commit *commit)
 {
 	if (commit->manual_run && !manual_run_is_covered(commit->manual_run))
-		commit->exception =
-			"a manual primary that no agent could report";
+		commit->exception = "a manual primary that no agent reported";
 }
 
 static void loss_judge(struct commit *commit, int primary)
@@ -163,10 +162,11 @@ static void loss_judge(struct commit *commit, int primary)
 			"a rollback that no recorded position shows";
 	if (!commit->exception)
 		sim_fail("data loss",
-			 "%s acknowledged commit %d of %.3f, and the later "
-			 "primary %s lacks it",
-			 sim_nodes[commit->node].name, (int)(commit - commits),
-			 (double)commit->began / 1000, sim_nodes[primary].name);
+			 "%s %s commit %d of %.3f, and the primary %s lacks it",
+			 sim_nodes[commit->node].name,
+			 commit->is_read ? "showed" : "acknowledged",
+			 (int)(commit - commits), (double)commit->began / 1000,
+			 sim_nodes[primary].name);
 	exception_count(commit->exception);
 	commit->is_given_up = 1;
 }
@@ -178,7 +178,7 @@ static void primary_check(int node)
 	for (int i = 1; i < commit_count; i++) {
 		if (commits[i].is_given_up || sim_server_has_commit(node, i))
 			continue;
-		if (commits[i].is_acknowledged)
+		if (commits[i].is_acknowledged || commits[i].is_read)
 			loss_judge(&commits[i], node);
 		else if (!commits[i].lacked_by)
 			commits[i].lacked_by = node + 1;
@@ -197,6 +197,30 @@ void sim_oracle_promoted(int node)
 	nodes[node].promotion = ++promotions;
 	sim_count("promotions");
 	primary_check(node);
+	for (int i = 1; i < commit_count; i++)
+		if (commits[i].is_exposed && commits[i].lacked_by)
+			exception_count("a read without the server module");
+}
+
+/* A read promises as much as an acknowledgement, but only with the module. */
+void sim_oracle_read(int node, int number)
+{
+	const struct pg_run *run = &pg_servers[node].run;
+	struct commit *commit = &commits[number];
+
+	if (commit->is_acknowledged || commit->is_given_up)
+		return;
+	if (!pg_has_module(run)) {
+		commit->is_exposed = 1;
+		return;
+	}
+	sim_trace(node, "shows the unacknowledged commit %d", number);
+	commit->is_read = 1;
+	if (pg_copies_required(run) == 0 && run->phase == PG_PRIMARY &&
+	    nodes[node].is_falsely_fenced)
+		commit->exception = "false fencing with k=0";
+	if (commit->lacked_by && nodes[node].promotion < promotions)
+		loss_judge(commit, commit->lacked_by - 1);
 }
 
 /* A commit that began before the next promotion may be acknowledged late, if

@@ -34,6 +34,7 @@ static void moment_await(const struct step *step)
 	sim_breakpoint_set(step->when == WHEN_AT ? &step->breakpoint : NULL);
 	settle();
 	sim_breakpoint_set(NULL);
+	outcome->missed_breakpoints += step->when == WHEN_AT && !sim_stop.pid;
 }
 
 static int node_resolve(int node, int variant)
@@ -88,6 +89,7 @@ static void step_take(int index)
 		sim_trace(sim_stop.node, "%s is at %s", action, sim_stop.call);
 	}
 	sim_trace(target->node, "* %s", event ? event->name : step->command);
+	disturbance_add(step, target->node);
 	if (!(event ? event->apply(*target)
 		    : sim_command_run(target->node, step->command))) {
 		sim_trace(target->node, "  (no effect)");
@@ -115,8 +117,10 @@ static void steps_run(void)
 		sim_fail("simulator", "too few faults took effect");
 	settle();
 	faults_have_ended = 1;
-	if (running->recovers)
+	if (running->recovers) {
 		cluster_recover();
+		holds_await();
+	}
 	oracle_finish();
 	primary_report();
 }

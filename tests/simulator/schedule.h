@@ -11,6 +11,8 @@ enum { QUIET_MS = 6000 };
 enum { STEPS_MAX = 64, PARAMETERS_MAX = 12, FAULTS_MIN = 3 };
 /* So many consecutive seeds share one cluster, which is set up once. */
 enum { SEEDS_PER_CLUSTER = 25 };
+/* From this seed on, the servers load the module. */
+enum { MODULE_SEEDS = 1000000000 };
 
 /* A step names a node by its index, or by its role at that moment. */
 enum { NODE_PRIMARY = SIM_NODES_MAX, NODE_STANDBY, NODE_HERE };
@@ -43,7 +45,7 @@ struct schedule {
 struct outcome {
 	char kind[48]; /* empty if the schedule was clean */
 	char text[512];
-	int steps_taken, faults;
+	int steps_taken, faults, missed_breakpoints;
 };
 
 /* --- models.c --- */
@@ -52,7 +54,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[9];
+extern const struct sim_model *const models[10];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \
@@ -69,6 +71,14 @@ void schedule_generate(struct schedule *schedule, uint64_t seed,
 
 /* Returns the name of the theme of that seed's incidents, or "none". */
 const char *schedule_theme(uint64_t seed);
+/* Appends a step with one of those events. */
+struct step *schedule_step_add(struct schedule *schedule, const char *kinds);
+
+/* --- module_schedules.c --- */
+
+void module_schedule_generate(struct schedule *schedule, uint64_t seed,
+			      const char *kinds);
+const char *module_schedule_theme(uint64_t seed);
 
 /* --- script.c --- */
 
@@ -115,6 +125,14 @@ void oracle_disk_erase(int node);
 /* Repairs all faults. It fails unless a primary returns, or none is provable.
  */
 void cluster_recover(void);
+
+/* --- availability.c --- */
+
+/* Call this before each step. */
+void disturbance_add(const struct step *step, int node);
+/* Fails if a standby of a working primary keeps holding its reads. */
+void holds_await(void);
+int reads_expect(struct sim_target target);
 
 /* --- results.c --- */
 

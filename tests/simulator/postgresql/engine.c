@@ -14,6 +14,7 @@ SIM_REPLACE(const struct vouch_engine *, vouch__engine_find)(const char *name)
 		pg_files_entries(&engine);
 		pg_follow_entries(&engine);
 		pg_local_entries(&engine);
+		pg_module_entries(&engine);
 		pg_probe_entries(&engine);
 		pg_rows_entries(&engine);
 		pg_wal_entries(&engine);

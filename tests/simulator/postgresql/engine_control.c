@@ -3,8 +3,6 @@
  * and waits, so the server goes on when the caller is killed. */
 #include "postgresql/server.h"
 
-#include <sys/param.h>
-
 static void command_line_set(struct pg_run *run,
 			     const struct vouch_config *config,
 			     const struct vouch_start *how)
@@ -73,6 +71,7 @@ static enum vouch_error_code start(const struct vouch_config *config,
 					"PostgreSQL failed to start");
 	pg_launch(server);
 	command_line_set(&server->run, config, how);
+	pg_module_load(server, config, how);
 	sim_file_write(server->node, SIM_PGDATA "/postmaster.opts",
 		       "postgres -c cluster_name=vouch:" SIM_RESOURCE ":\n");
 	session.run = server->run.id;
@@ -95,6 +94,7 @@ static enum vouch_error_code stop(const struct vouch_config *config,
 	struct pg_run *run = &server->run;
 
 	(void)error;
+	sim_oracle_stopping(sim_here());
 	memset(end, 0, sizeof(*end));
 	deadline.at_ms -= MIN(vouch__deadline_left_ms(deadline) / 4, 8000);
 	if (run->id && !run->stop_at)

@@ -97,6 +97,10 @@ static enum vouch_error_code pins_observe(const struct vouch_config *config,
 	local->start_generation = run->began_us;
 	local->pinned = local->contract_pinned =
 		PG_ANSWER(has_contract(run, config));
+	if (local->pinned == VOUCH_YES && pg_stale_count(run) > 0)
+		local->pinned = local->contract_pinned = VOUCH_UNKNOWN;
+	if (!local->is_unopened)
+		local->module = pg_module_state(server);
 	if (local->pinned != VOUCH_YES)
 		strcpy(local->unpinned, "synchronous_standby_names");
 	if (local->is_unopened) {
@@ -253,7 +257,8 @@ static enum vouch_answer contract_given(const struct vouch_config *config,
 	const struct pg_server *server =
 		pg_enter("engine.contract_given", config);
 
-	if (server->run.id)
+	if (server->run.id &&
+	    (!pg_has_module(&server->run) || server->run.phase == PG_STARTING))
 		return PG_ANSWER(has_contract(&server->run, config));
 	(void)vouch__error_set(error, VOUCH_E_NOT_FOUND,
 			       "could not read the postmaster's command line");

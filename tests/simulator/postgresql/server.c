@@ -366,7 +366,7 @@ int sim_server_commit(int node, int commit)
 	const struct pg_run *run = &server->run;
 
 	if (!sim_node_runs(node) || run->phase != PG_PRIMARY || run->stop_at ||
-	    run->hang || run->refuses_clients)
+	    run->hang || run->refuses_clients || pg_holds_reads(run))
 		return 0;
 	pg_write_commit(server)->commit = commit;
 	if (server->faults.crashes_with_clients)

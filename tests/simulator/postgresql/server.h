@@ -7,6 +7,8 @@
 #ifndef VOUCH_SIMULATOR_POSTGRESQL_SERVER_H
 #define VOUCH_SIMULATOR_POSTGRESQL_SERVER_H
 
+#include <sys/param.h>
+
 #include "engines/engine.h"
 #include "model.h"
 
@@ -110,6 +112,7 @@ struct pg_directory {
 	uint64_t removed;  /* the WAL before this LSN was recycled */
 	int64_t written_ms;
 	uint32_t reserved; /* the last placeholder of a timeline */
+	const struct pg_timeline *own_timeline; /* of its last promotion */
 	/* The service file. */
 	int has_service, upstream;
 	unsigned name;
@@ -126,6 +129,23 @@ struct pg_stream {
 	int peer;
 	uint64_t reported;
 	int64_t timeout_at; /* 0 while the peer responds */
+};
+
+/* The checkpointer or a WAL sender, with the contract that it has applied. */
+struct pg_process {
+	struct pg_contract contract;
+	uint64_t serial;
+	int64_t reload_at;
+	unsigned session;
+};
+
+struct pg_module {
+	enum vouch_module_status status; /* 0 unless the start requested it */
+	uint64_t serial;		 /* of the run's contract */
+	struct pg_process checkpointer, senders[SIM_NODES_MAX];
+	uint64_t released; /* commits up to this LSN do not wait */
+	int released_k;
+	enum { PG_HOLD_NONE, PG_HOLD_AS_PRIMARY, PG_HOLD_ALWAYS } hold;
 };
 
 /* What ends with the server's processes. */
@@ -147,6 +167,8 @@ struct pg_run {
 	uint64_t received; /* 0 until the local WAL has been replayed */
 	struct pg_stream receiver, senders[SIM_NODES_MAX];
 	const struct pg_record *acknowledged;
+	uint64_t read_end; /* clients have read the commits up to here */
+	struct pg_module module;
 	pid_t claim, turn;
 };
 
@@ -155,7 +177,9 @@ struct pg_faults {
 	int blocks_wal, lags, rejects_members, has_other_collation;
 	int is_unmounted, lacks_tablespace, has_bad_settings, has_bad_passfile;
 	int crashes_in_promotion, crashes_with_clients;
-	int replay_ms, promotion_ms, shutdown_ms;
+	int replay_ms, promotion_ms, shutdown_ms, apply_ms;
+	int lacks_module, cancels_commits, has_late_checkpointer;
+	int has_late_sender; /* the one that serves this standby */
 };
 
 struct pg_server {
@@ -197,6 +221,22 @@ int pg_senders_step(struct pg_server *server);
 int pg_sender_is_heard(const struct pg_server *server, int standby);
 /* Returns the name under which the server expects that standby. */
 unsigned pg_standby_name(const struct pg_server *server, int standby);
+
+void pg_clients_read(struct pg_server *server);
+
+/* --- the server module ---------------------------------------------------- */
+
+int pg_has_module(const struct pg_run *run);
+int pg_holds_reads(const struct pg_run *run);
+/* Returns true if a commit that ends at `lsn` need not wait any longer. */
+int pg_is_released(const struct pg_run *run, uint64_t lsn);
+/* Returns the k that the latest commit had to satisfy. */
+int pg_copies_required(const struct pg_run *run);
+uint32_t pg_stale_count(const struct pg_run *run);
+int pg_module_step(struct pg_server *server);
+void pg_module_load(struct pg_server *server, const struct vouch_config *config,
+		    const struct vouch_start *how);
+struct vouch_module_state pg_module_state(const struct pg_server *server);
 
 /* --- for the entries of the table ----------------------------------------- */
 
@@ -262,6 +302,7 @@ void pg_control_entries(struct vouch_engine *engine);
 void pg_files_entries(struct vouch_engine *engine);
 void pg_follow_entries(struct vouch_engine *engine);
 void pg_local_entries(struct vouch_engine *engine);
+void pg_module_entries(struct vouch_engine *engine);
 void pg_probe_entries(struct vouch_engine *engine);
 void pg_rows_entries(struct vouch_engine *engine);
 void pg_wal_entries(struct vouch_engine *engine);

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Streaming replication. A primary knows no members: it counts connections
+/* Streaming replication. A primary knows no members: it counts connections
  * under the names that it lists, and compares the numbers that they report. So
- * a diverged standby with a listed name acknowledges commits that it lacks.
- */
+ * a diverged standby with a listed name acknowledges commits that it lacks. */
 #include "postgresql/server.h"
-
-#include <sys/param.h>
 
 /* The values that vouch pins. */
 enum { RETRY_MS = 2000, RECEIVER_TIMEOUT_MS = 5000, SENDER_TIMEOUT_MS = 10000 };
@@ -55,6 +51,8 @@ static int is_replicated(const struct pg_run *run, uint64_t lsn)
 {
 	int count = 0;
 
+	if (pg_has_module(run))
+		return pg_is_released(run, lsn);
 	VOUCH_EACH (member, run->contract.members, run->contract.count) {
 		const struct pg_stream *sender = &run->senders[*member];
 
@@ -82,14 +80,16 @@ static int acknowledgement_step(struct pg_server *server)
 	for (run->acknowledged = last; last != before; last = last->previous)
 		if (last->commit)
 			sim_oracle_acknowledged(server->node, last->commit,
-						run->contract.k);
+						pg_copies_required(run));
 	return run->acknowledged != before;
 }
 
 int pg_senders_step(struct pg_server *server)
 {
-	int has_changed = acknowledgement_step(server);
+	int has_changed = pg_module_step(server);
 
+	has_changed |= acknowledgement_step(server);
+	pg_clients_read(server);
 	VOUCH_EACH (sender, server->run.senders, sim_node_count)
 		if (sender->session)
 			has_changed |= close_step(
