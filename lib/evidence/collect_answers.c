@@ -50,6 +50,19 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 	return VOUCH_PROBE_BRIEFLY;
 }
 
+/* A new session needs several milliseconds to load the catalogs. The result is
+ * no evidence, because the candidate is not locked yet. */
+static void local_session_open(const struct vouch_context *context,
+			       struct vouch_deadline deadline)
+{
+	enum { SESSION_MS = 100 };
+	VOUCH_LOCAL(struct vouch_log_record, record);
+
+	(void)context->engine->records_observe(
+		context->config, vouch__deadline_within(deadline, SESSION_MS),
+		record, VOUCH_IGNORED);
+}
+
 void vouch__collect_ahead(struct vouch_context *context,
 			  struct vouch_deadline deadline)
 {
@@ -59,6 +72,8 @@ void vouch__collect_ahead(struct vouch_context *context,
 	context->ahead = malloc(sizeof(*context->ahead));
 	if (context->ahead)
 		vouch__probing_start(context->ahead, context, wanted, deadline);
+	if (vouch__questions_pool())
+		local_session_open(context, deadline);
 }
 
 void vouch__collect_ahead_end(struct vouch_context *context)

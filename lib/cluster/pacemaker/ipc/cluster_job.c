@@ -360,7 +360,8 @@ enum vouch_error_code vouch__observe_recent(struct vouch_cluster *cluster,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
-	if (is_ahead(cluster))
+	/* Without a snapshot, the worker stays for the next observation. */
+	if (is_ahead(cluster) || (!cluster->looking && !cluster->look))
 		return vouch__observe(cluster, observation, output, deadline,
 				      error);
 	return vouch__job_run(cluster, observation, cluster, output, deadline,

@@ -27,7 +27,7 @@
 
 enum {
 	PAUSE_MS = 50,
-	STEP_MS = 5,
+	STEP_MS = 2,
 	AWAIT_MS = 300,
 	UNOPENED_CHECKS = 2,
 	LEFTOVERS_MS = 15000,

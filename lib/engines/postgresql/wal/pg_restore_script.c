@@ -7,10 +7,15 @@
  * script lies in the data directory, where it outlasts a downgrade of vouch.
  */
 #include <fcntl.h>
+#include <sys/stat.h>
+#include <time.h>
 
 #include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/wal.h"
+
+enum { PROMOTION_PAUSE_S = 60, START_PAUSE_S = 2 };
 
 /* clang-format off */
 static const char body[] =
@@ -25,7 +30,8 @@ static const char body[] =
 	"    exit 1\n"
 	"done\n"
 	"# A promotion must end, and no standby may pass its switch point.\n"
-	"[ -e $at.pause ] && [ -n \"$(find $at.pause -mmin -1)\" ] && exit 1\n"
+	"# The pause ends at the file's time, and this process has the current time.\n"
+	"[ $at.pause -nt /proc/$$/stat ] && exit 1\n"
 	"# The same segment of an older timeline may continue past the switch point.\n"
 	"last=\n"
 	"[ -e $at.last ] && read -r last <$at.last\n"
@@ -122,17 +128,26 @@ static char *script_make(const struct vouch_config *config,
 }
 
 /* The file is only advisory, so it is not synced. */
-void vouch__pg_restore_pause(const struct vouch_config *config, int pauses)
+static void pause_set(const struct vouch_config *config, int seconds)
 {
+	const struct timespec end = { .tv_sec = time(NULL) + seconds };
 	char path[VOUCH_PATH_SIZE + 32];
 	int fd = -1;
 
 	(void)unlink(VOUCH_PG_JOIN(path, config->pgdata,
 				   "/pg_wal/vouch-asked.pause"));
-	if (pauses && vouch__pg_file_exists(config, VOUCH_PG_RESTORE_SCRIPT))
+	if (seconds > 0 &&
+	    vouch__pg_file_exists(config, VOUCH_PG_RESTORE_SCRIPT))
 		fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
-	if (fd >= 0)
-		(void)close(fd);
+	if (fd < 0)
+		return;
+	(void)futimens(fd, (struct timespec[]){ end, end });
+	(void)close(fd);
+}
+
+void vouch__pg_restore_pause(const struct vouch_config *config, int pauses)
+{
+	pause_set(config, pauses ? PROMOTION_PAUSE_S : 0);
 }
 
 void vouch__pg_fetched_remove(const struct vouch_config *config)
@@ -154,6 +169,9 @@ vouch__pg_restore_script_write(const struct vouch_config *config,
 	VOUCH_OWNED_TEXT(text) = NULL;
 
 	vouch__pg_fetched_remove(config);
+	/* The script's search for a new command would delay a promotion. */
+	if (!vouch__pg_is_configured(config, "restore_command"))
+		pause_set(config, START_PAUSE_S);
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
 	text = script_make(config, control.segment_size);
 	if (!text)
