@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What the files of the server module share. README.md has the interface. */
+#ifndef VOUCH_MODULE_H
+#define VOUCH_MODULE_H
+
+#include "postgres.h"
+
+#include "access/xact.h"
+#include "libpq/libpq-be.h"
+#include "miscadmin.h"
+#include "nodes/parsenodes.h"
+#include "nodes/plannodes.h"
+#include "replication/walsender.h"
+#include "replication/walsender_private.h"
+#include "storage/condition_variable.h"
+#include "storage/ipc.h"
+#include "storage/latch.h"
+#include "storage/lwlock.h"
+#include "storage/proc.h"
+#include "utils/guc.h"
+#include "utils/wait_event.h"
+
+#if PG_VERSION_NUM < 140000 || PG_VERSION_NUM >= 190000
+#error "The server module supports PostgreSQL 14 to 18."
+#endif
+#ifndef SYNC_STANDBY_DEFINED
+#error "The server module needs a minor release of May 2025 or later."
+#endif
+
+/* PostgreSQL loads all libraries into one namespace. */
+#pragma GCC visibility push(hidden)
+
+enum { NAMES_SIZE = 8192 };
+
+/* This describes the WAL sender with the same index, if the PIDs match. */
+struct sender {
+	pid_t pid;
+	Latch *latch;
+	uint64 serial;
+	bool may_acknowledge;
+};
+
+enum primary_reads { READS_HELD, READS_RELEASED, READS_SHUT_DOWN };
+
+/* Writers take `lock`, before SyncRepLock. Only the atomic and the volatile
+ * fields are read without it. */
+struct shared_state {
+	LWLock *lock;
+	pg_atomic_uint64 serial;
+	volatile bool is_synchronous;
+	volatile bool holds_standby_reads;
+	volatile enum primary_reads primary_reads;
+	char names[NAMES_SIZE];
+	XLogRecPtr recovered_lsn;
+	ConditionVariable reads_changed;
+	int clients; /* that can still receive a result */
+	pg_atomic_uint64 asynchronous_commits;
+	struct sender senders[FLEXIBLE_ARRAY_MEMBER];
+};
+
+/* vouch.c. This is NULL while the module is passive. */
+extern struct shared_state *shared;
+
+/* settings.c */
+extern char *member_role;
+extern bool starts_with_held_reads, forces_synchronous_commit;
+void settings_define(const char *problem);
+bool is_request(const Node *statement);
+void request_run(VariableSetStmt *request);
+
+/* self_test.c. This returns the problem, or NULL. */
+const char *self_test_run(void);
+
+/* session.c */
+enum session_kind {
+	SESSION_CLIENT,
+	SESSION_OPERATOR,
+	SESSION_MEMBER,
+	SESSION_AGENT,
+};
+extern enum session_kind session_kind;
+void session_begin(const Port *port);
+void session_disconnect(void);
+bool session_is_exempt(void);
+bool server_is_stopping(void);
+
+/* contract.c */
+extern uint64 adopted_serial;
+void contract_initialize(void);
+void contract_adopt(void);
+void contract_replace(uint64 serial, const char *names);
+void contract_fast_path_restore(void);
+void standby_names_set(const char *names);
+void acknowledgements_reset(bool are_required);
+
+/* sender.c */
+bool sender_is_streaming(void);
+void sender_attach(void);
+void senders_wake(void);
+int senders_count_stale(void);
+
+/* commit.c */
+bool finishes_prepared_transaction(const Node *statement);
+void commit_begin(bool has_written);
+void commit_on_event(XactEvent event, void *unused);
+
+/* wait.c */
+bool wait_initialize(void);
+void wait_protect(void);
+void wait_unprotect(void);
+bool is_wait_warning(const ErrorData *message);
+int waiting_commits_count(void);
+
+/* reads.c */
+bool reads_are_held(void);
+void reads_update(void);
+void reads_hold(void);
+void reads_release(void);
+bool reads_shut_down(void);
+void reads_await(const PlannedStmt *plan);
+
+#pragma GCC visibility pop
+
+#endif

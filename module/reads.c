@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* Recovery and a shutdown make commits visible that no standby may have. This
+ * file keeps the clients from reading them. */
+#include "module.h"
+
+#include <poll.h>
+
+#include "access/parallel.h"
+#include "access/transam.h"
+
+enum { POLL_MS = 100 };
+
+bool reads_are_held(void)
+{
+	if (RecoveryInProgress())
+		return shared->holds_standby_reads;
+	return shared->primary_reads == READS_SHUT_DOWN ||
+	       (shared->primary_reads == READS_HELD && shared->is_synchronous);
+}
+
+static XLogRecPtr flushed_lsn(void)
+{
+#if PG_VERSION_NUM >= 150000
+	return GetFlushRecPtr(NULL);
+#else
+	return GetFlushRecPtr();
+#endif
+}
+
+/* Releases the reads of a primary whose recovered WAL has been acknowledged. */
+void reads_update(void)
+{
+	bool is_replicated;
+
+	if (shared->primary_reads != READS_HELD || RecoveryInProgress())
+		return;
+	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
+	if (shared->recovered_lsn == InvalidXLogRecPtr)
+		shared->recovered_lsn = flushed_lsn();
+	LWLockAcquire(SyncRepLock, LW_SHARED);
+	is_replicated =
+		WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH] >= shared->recovered_lsn;
+	LWLockRelease(SyncRepLock);
+	LWLockRelease(shared->lock);
+	if (is_replicated)
+		reads_release();
+}
+
+void reads_hold(void)
+{
+	if (!RecoveryInProgress())
+		ereport(ERROR,
+			errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			errmsg("only a standby can begin to hold reads"));
+	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
+	shared->holds_standby_reads = true;
+	LWLockRelease(shared->lock);
+}
+
+void reads_release(void)
+{
+	const bool is_standby = RecoveryInProgress();
+
+	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
+	if (is_standby)
+		shared->holds_standby_reads = false;
+	else if (shared->primary_reads == READS_HELD)
+		shared->primary_reads = READS_RELEASED;
+	LWLockRelease(shared->lock);
+	ConditionVariableBroadcast(&shared->reads_changed);
+}
+
+/* Forbids all further reads, or returns false while a client is connected. */
+bool reads_shut_down(void)
+{
+	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
+	if (shared->clients == 0)
+		shared->primary_reads = READS_SHUT_DOWN;
+	LWLockRelease(shared->lock);
+	return shared->primary_reads == READS_SHUT_DOWN;
+}
+
+/* Drivers and poolers send these statements to prepare a connection. */
+static bool is_session_control(const Node *statement)
+{
+	return IsA(statement, VariableSetStmt) ||
+	       IsA(statement, VariableShowStmt) ||
+	       IsA(statement, DiscardStmt) ||
+	       (IsA(statement, TransactionStmt) &&
+		!finishes_prepared_transaction(statement));
+}
+
+static bool is_administration(const PlannedStmt *plan)
+{
+	if (plan->utilityStmt)
+		return IsA(plan->utilityStmt, CheckPointStmt) ||
+		       IsA(plan->utilityStmt, AlterSystemStmt);
+	for (int i = 0; i < list_length(plan->relationOids); i++)
+		if (list_nth_oid(plan->relationOids, i) >= FirstNormalObjectId)
+			return false;
+	return true;
+}
+
+static bool is_exempt(const PlannedStmt *plan)
+{
+	if (session_is_exempt() || IsParallelWorker() ||
+	    sender_is_streaming() || proc_exit_inprogress)
+		return true;
+	if (plan && plan->utilityStmt && is_session_control(plan->utilityStmt))
+		return true;
+	return session_kind == SESSION_OPERATOR &&
+	       shared->primary_reads != READS_SHUT_DOWN &&
+	       (!plan || is_administration(plan));
+}
+
+static bool client_has_left(void)
+{
+	struct pollfd client = { .fd = MyProcPort->sock, .events = POLLRDHUP };
+
+	return poll(&client, 1, 0) > 0;
+}
+
+/* A background worker may handle SIGTERM only between its statements. */
+static void needless_wait_end(void)
+{
+	if (shared->primary_reads == READS_SHUT_DOWN ||
+	    (MyBackendType != B_BACKEND && server_is_stopping()))
+		ereport(FATAL, errcode(ERRCODE_ADMIN_SHUTDOWN),
+			errmsg("the database system is shutting down"));
+	if (MyProcPort && client_has_left())
+		InterruptPending = ClientConnectionLost = true;
+	CHECK_FOR_INTERRUPTS();
+}
+
+static void wait_describe(void *unused)
+{
+	errcontext("waiting until the recovered commits are replicated; run "
+		   "\"vouch status\"");
+}
+
+/* The plan is NULL for a function call. Exempt sessions update the hold too,
+ * so with k=0 the agent's first query after a promotion wakes the clients. */
+void reads_await(const PlannedStmt *plan)
+{
+	ErrorContextCallback context = { .previous = error_context_stack,
+					 .callback = wait_describe };
+
+	reads_update();
+	if (!reads_are_held() || is_exempt(plan))
+		return;
+	error_context_stack = &context;
+	while (reads_are_held()) {
+		needless_wait_end();
+		(void)ConditionVariableTimedSleep(&shared->reads_changed,
+						  POLL_MS, PG_WAIT_EXTENSION);
+		reads_update();
+	}
+	ConditionVariableCancelSleep();
+	error_context_stack = context.previous;
+}

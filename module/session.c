@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* Classifies the sessions, and counts those that can receive a result. */
+#include "module.h"
+
+#include <sys/socket.h>
+
+#include "tcop/tcopprot.h"
+#include "utils/acl.h"
+#include "utils/pidfile.h"
+
+enum session_kind session_kind;
+
+static bool is_counted;
+
+/* A later SET ROLE or SET application_name does not change the result. */
+static enum session_kind session_classify(const Port *port)
+{
+	const bool is_operator =
+		port->raddr.addr.ss_family == AF_UNIX &&
+		superuser_arg(get_role_oid(port->user_name, true));
+
+	if (is_operator && port->application_name &&
+	    strcmp(port->application_name, "vouch") == 0)
+		return SESSION_AGENT;
+	if (strcmp(port->user_name, member_role) == 0)
+		return SESSION_MEMBER;
+	return is_operator ? SESSION_OPERATOR : SESSION_CLIENT;
+}
+
+bool session_is_exempt(void)
+{
+	return session_kind == SESSION_AGENT ||
+	       session_kind == SESSION_MEMBER ||
+	       MyBackendType == B_AUTOVAC_WORKER ||
+	       MyBackendType == B_AUTOVAC_LAUNCHER;
+}
+
+static void counted_set(bool counts)
+{
+	if (counts == is_counted)
+		return;
+	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
+	shared->clients += counts ? 1 : -1;
+	is_counted = counts;
+	LWLockRelease(shared->lock);
+}
+
+static void on_exit_uncount(int code, Datum unused)
+{
+	counted_set(false);
+}
+
+void session_begin(const Port *port)
+{
+	session_kind = session_classify(port);
+	/* A shutdown terminates the WAL senders only after all backends. */
+	if (am_walsender || session_is_exempt())
+		return;
+	on_shmem_exit(on_exit_uncount, 0);
+	counted_set(true);
+}
+
+void session_disconnect(void)
+{
+	whereToSendOutput = DestNone;
+	/* This fails only if the client has already left. */
+	if (MyProcPort)
+		(void)shutdown(MyProcPort->sock, SHUT_RDWR);
+	counted_set(false);
+}
+
+/* Only this file distinguishes a shutdown from pg_terminate_backend(). */
+bool server_is_stopping(void)
+{
+	FILE *file = fopen("postmaster.pid", "re");
+	char line[MAXPGPATH + 2];
+	int number = 0;
+
+	if (!file)
+		return false;
+	while (number < LOCK_FILE_LINE_PM_STATUS &&
+	       fgets(line, sizeof(line), file))
+		number++;
+	(void)fclose(file);
+	return number == LOCK_FILE_LINE_PM_STATUS &&
+	       strstr(line, PM_STATUS_STOPPING);
+}
