@@ -6,6 +6,22 @@
 # Two packages have the library, so they cannot both have a link for its build id.
 %global _build_id_links none
 
+# The server module is built for the distribution's PostgreSQL. As in the PGDG's own packages,
+# --define 'pgmajorversion 17' selects a PostgreSQL of the PGDG instead.
+%if 0%{?pgmajorversion}
+%{!?pginstdir:%global pginstdir /usr/pgsql-%{pgmajorversion}}
+%global pg_config %{pginstdir}/bin/pg_config
+%global pg_major %{pgmajorversion}
+%global module_package vouch_%{pg_major}
+%else
+%{!?pg_config:%global pg_config %(command -v pg_server_config || echo pg_config)}
+%global pg_major %({ %{pg_config} --version 2>/dev/null; echo 0; } | grep -o '[0-9]*' | head -n 1)
+%global module_package postgresql%{pg_major}-vouch
+%endif
+%global pg_pkglibdir %(%{pg_config} --pkglibdir 2>/dev/null || echo %{_libdir}/pgsql)
+%global has_module (%{pg_major} >= 14 && %{pg_major} <= 18)
+%global pgxs -C module PG_CONFIG=%{pg_config} CC="%{__cc}" with_llvm=no
+
 Name: vouch
 Version: 0.2.0
 Release: 1%{?dist}
@@ -17,8 +33,13 @@ BuildRequires: pkgconfig(cmocka) pkgconfig(json-c) >= 0.14 pkgconfig(libpq) pkgc
 BuildRequires: pkgconfig(libcmap) >= 3.1.0 pkgconfig(libquorum) >= 3.1.0
 BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0)
 BuildRequires: pkgconfig(pacemaker-cib) pkgconfig(pacemaker-fencing) pkgconfig(pacemaker-service)
-# Has the header with the page checksum.
+# PGXS and the server headers, which include those of GSSAPI and ICU.
+%if 0%{?pgmajorversion}
+BuildRequires: postgresql%{pg_major}-devel
+%else
 BuildRequires: postgresql-server-devel
+%endif
+BuildRequires: pkgconfig(krb5-gssapi) pkgconfig(icu-i18n)
 # Generates the evidence documents for the tests.
 BuildRequires: python3
 Requires: diffutils findutils
@@ -51,23 +72,49 @@ Requires: %{name}-libs%{?_isa} = %{version}-%{release}
 %description devel
 The files for building C programs with libvouch.
 
+%if %{has_module}
+%package -n %{module_package}
+Summary: Server module of vouch for PostgreSQL %{pg_major}
+License: LGPL-2.1-or-later
+%if 0%{?pgmajorversion}%{?suse_version}
+Requires: postgresql%{pg_major}-server
+%else
+Requires: (postgresql-server >= %{pg_major} with postgresql-server < %[%{pg_major} + 1])
+%endif
+Enhances: vouch
+
+%description -n %{module_package}
+With this module, a commit stays invisible until it is replicated, even if its
+client cancels it, and vouch changes the synchronous standbys without a restart.
+Only vouch's resource agent loads the module. Installing, upgrading or removing
+this package does not affect a running server.
+%endif
+
 %prep
 %setup -q
 
 %build
 ./autogen.sh
 %configure
-%make_build
+%make_build PG_CONFIGS=none
+%if %{has_module}
+%make_build %{pgxs}
+%else
+%{warn:The server module gets no package, because it does not support PostgreSQL %{pg_major}.}
+%endif
 
 %install
-%make_install
+%make_install PG_CONFIGS=none
+%if %{has_module}
+%make_install %{pgxs}
+%endif
 find %{buildroot} -name '*.la' -delete
 # The directory must exist before vouch runs, so that it gets its SELinux context.
 mkdir -p %{buildroot}%{_localstatedir}/lib/vouch
 
 # Runs only the compiled tests. The other tests would need more build dependencies.
 %check
-make check %{?_smp_mflags} TESTS='$(unit_tests)'
+make check %{?_smp_mflags} PG_CONFIGS=none TESTS='$(unit_tests)'
 
 # The health service is restarted while its socket keeps listening.
 %post
@@ -126,3 +173,9 @@ fi
 %{_includedir}/vouch.h
 %{_libdir}/libvouch.so
 %{_libdir}/pkgconfig/vouch.pc
+
+%if %{has_module}
+%files -n %{module_package}
+%license LICENSE COPYING.LGPL-2.1
+%{pg_pkglibdir}/vouch.so
+%endif

@@ -36,6 +36,8 @@ def selinux(report):
                                                  ("postgresql_t", "/var/lib/vouch/pgsql/journal", "write", False),
                                                  ("postgresql_t", "/var/lib/other/invitation", "read", False),
                                                  ("postgresql_t", "/etc/vouch/passfile", "read", True),
+                                                 ("postgresql_t", "/usr/lib/pgsql/vouch.so", "execute", True),
+                                                 ("postgresql_t", "/usr/lib/vouch/postgresql/17/vouch.so", "execute", True),
                                                  ("logrotate_t", "/var/lib/vouch/pgsql/events.jsonl", "rename", True)):
             label = sh(f"selabel_lookup -b file -f file_contexts -k {path}").split(":")[-2]
             rules = sh(f"sesearch -A -s {domain} -t {label} -c file -p {permission} policy")
