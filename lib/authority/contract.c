@@ -6,7 +6,11 @@
 #include "authority/contract.h"
 
 #include "authority/members.h"
+#include "kernel/proof/proof_amendment.h"
+#include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
+
+enum { APPLY_PAUSE_MS = 5 };
 
 /* --- the contract of a start ---------------------------------------------- */
 
@@ -33,12 +37,15 @@ static void contract_of_grant(const struct vouch_config *config,
 			      const struct vouch_cluster_grant *grant,
 			      struct vouch_terms *terms)
 {
+	struct vouch_terms next;
+
+	vouch__grant_next_terms(grant, &next);
 	memset(terms, 0, sizeof(*terms));
-	terms->method = grant->method;
-	terms->k = grant->k;
-	for (uint32_t i = 0; i <= grant->member_count; i++) {
-		const char *name = i < grant->member_count ? grant->members[i]
-							   : grant->holder;
+	terms->method = next.method;
+	terms->k = next.k;
+	for (uint32_t i = 0; i <= next.member_count; i++) {
+		const char *name =
+			i < next.member_count ? next.members[i] : grant->holder;
 
 		if (strcmp(name, config->node) != 0 &&
 		    vouch__config_member(config, name) &&
@@ -155,6 +162,31 @@ enum vouch_error_code vouch__contract_settle(struct vouch_context *context,
 	return code;
 }
 
+enum vouch_error_code vouch__contract_select(struct vouch_context *context,
+					     struct vouch_deadline deadline,
+					     struct vouch_terms *terms,
+					     struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *newest;
+	struct vouch_contract_change change;
+
+	VOUCH_TRY(vouch__granted_read(context, deadline, granted, error));
+	VOUCH_TRY(granted->cluster);
+	newest = vouch__granted_last(granted->grants, granted->count,
+				     VOUCH_GRANTED_HAPPENED);
+	if (change_find(context->config, newest,
+			vouch__granted_epoch(granted->grants, granted->count,
+					     VOUCH_GRANTED_STANDING),
+			&change) == VOUCH_OK)
+		*terms = change.terms;
+	else if (newest)
+		contract_of_grant(context->config, newest, terms);
+	else
+		vouch__terms_of_config(context->config, terms);
+	return vouch__terms_check(context->config, terms, error);
+}
+
 enum vouch_answer vouch__contract_lags(struct vouch_context *context,
 				       char holder[VOUCH_NAME_SIZE])
 {
@@ -197,9 +229,89 @@ int vouch__contract_is_weaker(struct vouch_context *context,
 		return 0;
 	newest = vouch__granted_last(granted->grants, granted->count,
 				     VOUCH_GRANTED_HAPPENED);
-	return newest && context->config->k < newest->k &&
+	return newest &&
+	       (context->config->k < newest->k ||
+		context->config->k < newest->amendment.next_k) &&
 	       change_find(context->config, newest, newest->epoch, &change) !=
 		       VOUCH_OK;
+}
+
+/* --- the contract of a running server ------------------------------------- */
+
+static enum vouch_error_code
+processes_await(struct vouch_context *context,
+		const struct vouch_live_contract *live,
+		struct vouch_deadline deadline, struct vouch_error *error)
+{
+	struct vouch_application facts = { .run = live->run,
+					   .serial = live->serial };
+	struct vouch_module_state module = { 0 };
+
+	do {
+		VOUCH_TRY(context->engine->module_observe(
+			context->config, NULL, deadline, &module, error));
+		if (module.status != VOUCH_MODULE_ACTIVE)
+			break;
+		facts.reported_run = module.run;
+		facts.reported_serial = module.contract_serial;
+		facts.stale_processes = module.stale_processes;
+		if (vouch__is_applied(&facts))
+			return VOUCH_OK;
+	} while (module.run == live->run &&
+		 vouch__wait(deadline, APPLY_PAUSE_MS));
+	return vouch__error_set(
+		error, VOUCH_E_TIMEOUT,
+		"not every process of PostgreSQL has applied the new contract "
+		"(P6-S1). The server log may show why");
+}
+
+/* The serial is on disk first. So the monitor expects another contract, and the
+ * late request of a killed command cannot replace a later one. */
+enum vouch_error_code vouch__contract_enforce(struct vouch_context *context,
+					      struct vouch_config *config,
+					      const struct vouch_terms *terms,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_config, changed);
+	struct vouch_module_state module = { 0 };
+	struct vouch_live_contract live;
+
+	VOUCH_TRY(vouch__terms_check(config, terms, error));
+	VOUCH_TRY(context->engine->module_observe(config, NULL, deadline,
+						  &module, error));
+	if (module.status != VOUCH_MODULE_ACTIVE)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the server module is not active on %s",
+					config->node);
+	VOUCH_TRY(vouch__live_contract_read(config, &live, error));
+	if (live.serial < module.contract_serial)
+		live.serial = module.contract_serial;
+	live.serial++;
+	live.run = module.run;
+	VOUCH_TRY(vouch__live_contract_write(config, &live, error));
+	*changed = *config;
+	vouch__terms_apply(changed, terms);
+	VOUCH_TRY(context->engine->contract_apply(
+		changed, live.run, live.serial, deadline, error));
+	VOUCH_TRY(processes_await(context, &live, deadline, error));
+	VOUCH_TRY(vouch__live_contract_write(changed, &live, error));
+	vouch__terms_apply(config, terms);
+	return VOUCH_OK;
+}
+
+int vouch__contract_is_live(const struct vouch_config *config,
+			    const struct vouch_module_state *module)
+{
+	struct vouch_live_contract live;
+
+	if (module->status != VOUCH_MODULE_ACTIVE)
+		return 0;
+	/* A lost file is no reason to stop a primary. */
+	if (vouch__live_contract_read(config, &live, VOUCH_IGNORED) != VOUCH_OK)
+		return module->contract_serial != 0;
+	return live.serial != 0 && live.run == module->run &&
+	       module->contract_serial <= live.serial;
 }
 
 /* --- a change ------------------------------------------------------------- */
@@ -228,6 +340,8 @@ static enum vouch_error_code here_check(const struct vouch_change_facts *facts,
 					"the database has no contract in force "
 					"(P6-S1). For details, run: vouch "
 					"contract show");
+	if (facts->is_amending)
+		return VOUCH_OK;
 	vouch__terms_of_config(facts->config, &own);
 	if (facts->pinned != VOUCH_YES ||
 	    !vouch__terms_equal(&own, &facts->log.in_force))
@@ -248,12 +362,13 @@ static enum vouch_error_code
 cluster_check(const struct vouch_change_facts *facts, struct vouch_error *error)
 {
 	if (facts->managed != VOUCH_YES)
-		return vouch__error_set(error, VOUCH_E_STATE,
-					"Pacemaker is not managing %s now, but "
-					"this change needs Pacemaker to "
-					"restart the server. To see how to fix "
-					"that, run: vouch doctor",
-					facts->config->name);
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"Pacemaker is not managing %s now, but "
+			"this change needs Pacemaker%s. To see how to fix "
+			"that, run: vouch doctor",
+			facts->config->name,
+			facts->is_live ? "" : " to restart the server");
 	if (facts->quorate != VOUCH_YES)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s has no quorum, so its server would "
@@ -295,7 +410,8 @@ supply_check(const struct vouch_change_facts *facts, struct vouch_error *error)
 
 int vouch__change_is_alone(const struct vouch_change_facts *facts)
 {
-	return (int64_t)facts->keeping < facts->log.in_force.k;
+	return (int64_t)facts->keeping < facts->log.in_force.k ||
+	       facts->is_starved;
 }
 
 /* A member that acknowledged the old contract alone would answer for all that
@@ -313,6 +429,24 @@ static enum vouch_error_code aware_check(const struct vouch_change_facts *facts,
 		facts->unaware, facts->aware_by);
 }
 
+/* An unfinished live change may be continued to any contract. */
+static enum vouch_error_code
+amending_check(const struct vouch_change_facts *facts,
+	       enum vouch_change_step *step, struct vouch_error *error)
+{
+	if (!facts->is_live)
+		return vouch__error_set(
+			error, VOUCH_E_BUSY,
+			"a contract change is unfinished, and only a restart "
+			"can end it now. Run: vouch restart %s",
+			facts->config->node);
+	VOUCH_TRY(cluster_check(facts, error));
+	VOUCH_TRY(supply_check(facts, error));
+	VOUCH_TRY(aware_check(facts, error));
+	*step = VOUCH_CHANGE_ANNOUNCE;
+	return VOUCH_OK;
+}
+
 enum vouch_error_code
 vouch__change_check(const struct vouch_change_facts *facts,
 		    enum vouch_change_step *step, struct vouch_error *error)
@@ -324,6 +458,8 @@ vouch__change_check(const struct vouch_change_facts *facts,
 		VOUCH_TRY(vouch__terms_check(facts->config, &facts->wanted,
 					     error));
 	VOUCH_TRY(here_check(facts, error));
+	if (facts->is_amending)
+		return amending_check(facts, step, error);
 	if (facts->abort)
 		return take_back(facts, step, error);
 	if (facts->log.is_announced &&

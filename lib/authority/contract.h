@@ -8,7 +8,7 @@
  * state directory: its next start pins it, its next grant announces it, and the
  * change is void as soon as there is an epoch after the one it was made in.
  *
- * State files: "contract", what the server was last started with; and
+ * State files: "contract", what the server runs with; and
  * "contract-change", the pending change.
  */
 #ifndef VOUCH_AUTHORITY_CONTRACT_H
@@ -39,6 +39,24 @@ enum vouch_answer vouch__contract_lags(struct vouch_context *context,
 /* Returns true if this server has a lower k than a start would now select. */
 int vouch__contract_is_weaker(struct vouch_context *context,
 			      struct vouch_deadline deadline);
+
+/* Finds the contract that a start would select now, and writes nothing. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__contract_select(struct vouch_context *context,
+		       struct vouch_deadline deadline,
+		       struct vouch_terms *terms, struct vouch_error *error);
+
+/* Gives the contract to the running server, and waits until every process has
+ * applied it. It then updates the state file and the configuration. The caller
+ * holds the lock of promotions. A primary needs an amendment first. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__contract_enforce(
+	struct vouch_context *context, struct vouch_config *config,
+	const struct vouch_terms *terms, struct vouch_deadline deadline,
+	struct vouch_error *error);
+/* Returns true if that function has changed the contract in this run of the
+ * server. The contract may then differ from one that was loaded before. */
+int vouch__contract_is_live(const struct vouch_config *config,
+			    const struct vouch_module_state *module);
 
 /* --- a change ------------------------------------------------------------- */
 
@@ -81,6 +99,10 @@ struct vouch_change_facts {
 	int is_lowered; /* by the policy, which a change takes over from */
 	int abort;	/* take back what was announced */
 	struct vouch_terms wanted; /* unless it is an abort */
+	int is_live;		   /* the change needs no restart */
+	int is_amending;	   /* a live change is unfinished */
+	int is_starved; /* too few standbys stream for a contract of that change
+			 */
 };
 
 enum vouch_change_step {

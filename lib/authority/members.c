@@ -77,12 +77,16 @@ struct hold {
 static void hold_read(const struct vouch_config *config, struct hold *hold)
 {
 	struct vouch_contract_change change;
+	struct vouch_live_contract live;
 
 	if (!vouch__contract_file_names(config, &hold->terms))
 		memset(&hold->terms, 0, sizeof(hold->terms));
 	hold->is_changing =
 		vouch__contract_change_read(config, &change, VOUCH_IGNORED) !=
-		VOUCH_E_NOT_FOUND;
+			VOUCH_E_NOT_FOUND ||
+		(vouch__live_contract_read(config, &live, VOUCH_IGNORED) ==
+			 VOUCH_OK &&
+		 live.is_pending);
 }
 
 static int is_held(const struct hold *hold, const char *name)

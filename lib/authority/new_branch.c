@@ -143,7 +143,7 @@ static int may_lack_commits(const struct vouch_verdict *verdict)
 			VOUCH_RULE_AUTHORISED_FORK) ||
 	       unproven(verdict, VOUCH_RULE_COVERAGE,
 			VOUCH_RULE_NONE_DISOWNED) ||
-	       unproven(verdict, VOUCH_RULE_SUSPENDED, VOUCH_RULE_SUSPENDED) ||
+	       unproven(verdict, VOUCH_RULE_SUSPENDED, VOUCH_RULE_RAISE_KEPT) ||
 	       unproven(verdict, VOUCH_RULE_READY + 1, VOUCH_RULE_BRANCH_CLEAN);
 }
 

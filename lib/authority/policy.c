@@ -81,6 +81,16 @@ static int full_k_of(const char *request_id, int otherwise)
 		       : otherwise;
 }
 
+/* An amendment replaces what the id of the grant's request records. */
+static int grant_full_k(const struct vouch_cluster_grant *grant, int is_changed)
+{
+	if (grant->amendment.number == 0)
+		return full_k_of(grant->request_id, is_changed ? grant->k : 0);
+	if (grant->amendment.full_k != 0)
+		return grant->amendment.full_k;
+	return is_changed ? grant->amendment.next_k : 0;
+}
+
 char *vouch__policy_prefix(struct vouch_context *context,
 			   char id[VOUCH_NAME_SIZE])
 {
@@ -100,7 +110,7 @@ char *vouch__policy_prefix(struct vouch_context *context,
 	is_changed = vouch__contract_change_read(config, &change,
 						 VOUCH_IGNORED) == VOUCH_OK &&
 		     change.epoch == last->epoch && change.terms.k == config->k;
-	full = full_k_of(last->request_id, is_changed ? last->k : 0);
+	full = grant_full_k(last, is_changed);
 	/* A standby keeps a lowered contract until it is restarted. */
 	if (is_changed ? !change.is_by_policy : config->k >= full)
 		return id;
@@ -111,11 +121,25 @@ char *vouch__policy_prefix(struct vouch_context *context,
 
 int vouch__policy_full_k(const struct vouch_config *config)
 {
+	struct vouch_live_contract live;
 	struct vouch_marker marker;
 
+	if (vouch__live_contract_read(config, &live, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    live.epoch != 0)
+		return live.full_k != 0 ? live.full_k : config->k;
 	return vouch__marker_read(config, &marker, VOUCH_IGNORED) == VOUCH_OK
 		       ? full_k_of(marker.request_id, config->k)
 		       : config->k;
+}
+
+int vouch__policy_is_amending(const struct vouch_config *config)
+{
+	struct vouch_live_contract live;
+
+	return vouch__live_contract_read(config, &live, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       live.is_pending && live.is_by_policy;
 }
 
 int vouch__policy_is_changing(const struct vouch_config *config)
@@ -143,7 +167,8 @@ static int is_chosen(const struct vouch_config *config,
 		     enum vouch_claim_kind kind)
 {
 	if (kind == VOUCH_KIND_RAISE)
-		return vouch__policy_has_lowered(config);
+		return vouch__policy_has_lowered(config) ||
+		       vouch__policy_is_amending(config);
 	return kind == VOUCH_KIND_LOWER ? config->continues_alone
 					: config->rejoins_itself;
 }
@@ -161,20 +186,18 @@ static enum vouch_error_code return_ask(const struct vouch_evidence *evidence,
 					  "again after its restart");
 }
 
-enum vouch_error_code vouch__policy_request(struct vouch_context *context,
-					    struct vouch_policy_step *step,
-					    int is_trial,
-					    struct vouch_error *error)
+enum manner { TRIAL, BY_RESTART, LIVE };
+
+static enum vouch_error_code step_decide(struct vouch_context *context,
+					 struct vouch_policy_step *step,
+					 enum manner manner,
+					 struct vouch_evidence *evidence,
+					 struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct vouch_evidence, evidence);
-	struct vouch_request request = { .origin = VOUCH_ORIGIN_PACEMAKER };
 	struct vouch_policy_state state;
 	struct vouch_permit permit;
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0,
-				       vouch__deadline_in(COLLECT_MS), evidence,
-				       error));
 	step->primary_epoch = vouch__newest_epoch(evidence);
 	VOUCH_TRY(VOUCH_BUILD(step->request, error, "%s-%" PRIu64 "-%.32s",
 			      vouch__name_of(&vouch__names_claim, step->kind),
@@ -186,16 +209,42 @@ enum vouch_error_code vouch__policy_request(struct vouch_context *context,
 	evidence->offer.contract = step->wanted;
 	evidence->branch.directory.system_id = step->system_id;
 	code = vouch__gate_ask(evidence, error);
-	if (code == VOUCH_OK && step->kind != VOUCH_KIND_REJOIN)
+	if (code == VOUCH_OK && step->kind != VOUCH_KIND_REJOIN &&
+	    manner != LIVE)
 		VOUCH_TRY(return_ask(evidence, error));
 	vouch__policy_state_read(context->config, &state);
-	if (code == VOUCH_OK ? is_trial
+	if (code == VOUCH_OK ? manner == TRIAL
 			     : strcmp(state.refusal, error->text) == 0)
 		return code;
 	code = vouch__gate_pass(context, evidence, &permit, error);
 	vouch__log(LOG_NOTICE, "the policy's request %s is %s (P6-S1)",
 		   step->request, code == VOUCH_OK ? "permitted" : "refused");
 	return code;
+}
+
+enum vouch_error_code vouch__policy_request(struct vouch_context *context,
+					    struct vouch_policy_step *step,
+					    int is_trial,
+					    struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
+	struct vouch_request request = { .origin = VOUCH_ORIGIN_PACEMAKER };
+
+	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0,
+				       vouch__deadline_in(COLLECT_MS), evidence,
+				       error));
+	return step_decide(context, step, is_trial ? TRIAL : BY_RESTART,
+			   evidence, error);
+}
+
+enum vouch_error_code vouch__policy_live_request(
+	struct vouch_context *context, struct vouch_policy_step *step,
+	const struct vouch_evidence *evidence, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_evidence, asked);
+
+	*asked = *evidence;
+	return step_decide(context, step, LIVE, asked, error);
 }
 
 enum vouch_error_code vouch__policy_check(const struct vouch_evidence *evidence,

@@ -26,6 +26,10 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__policy_request(struct vouch_context *context,
 		      struct vouch_policy_step *step, int is_trial,
 		      struct vouch_error *error);
+/* The same from the evidence of a live change, which needs no promotion. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__policy_live_request(
+	struct vouch_context *context, struct vouch_policy_step *step,
+	const struct vouch_evidence *evidence, struct vouch_error *error);
 
 /* Returns an error if the cluster's configuration rules out every such step.
  * `evidence` is well-formed, and of any claim. */
@@ -55,7 +59,9 @@ static inline int vouch__policy_has_lowered(const struct vouch_config *config)
 {
 	return config->k < vouch__policy_full_k(config);
 }
-/* Returns true if the pending change of the contract is the policy's. */
+/* Returns true if a live change of the policy is unfinished. */
+int vouch__policy_is_amending(const struct vouch_config *config);
+/* Returns true if the policy has a change for the next start. */
 int vouch__policy_is_changing(const struct vouch_config *config);
 int vouch__policy_is_lowering(const struct vouch_config *config);
 

@@ -18,9 +18,10 @@ struct waiting {
 	struct vouch_context *context;
 	struct vouch_error *error;
 	struct vouch_receipt_reading seen;
-	uint64_t epoch;	 /* the newest, for an announcement */
+	struct vouch_announcement announcement; /* has the newest epoch */
 	uint64_t probed; /* the members that were asked for a probe */
 	int awaits_fencing;
+	int is_amended; /* an earlier announcement may still be needed */
 };
 
 /* Declares `it` as a new wait. */
@@ -123,6 +124,7 @@ static enum vouch_error_code facts_read(struct waiting *it)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
+	const struct vouch_cluster_grant *last;
 
 	vouch__context_look_end(it->context);
 	VOUCH_TRY(nodes_read(it, deadline));
@@ -131,10 +133,14 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	VOUCH_TRY(
 		vouch__granted_read(it->context, deadline, granted, it->error));
 	VOUCH_TRY(granted->cluster);
-	it->epoch = vouch__granted_epoch(granted->grants, granted->count,
-					 VOUCH_GRANTED_AT_ALL);
+	last = vouch__granted_last(granted->grants, granted->count,
+				   VOUCH_GRANTED_HAPPENED);
+	it->is_amended = last && last->amendment.number != 0;
+	it->announcement.epoch = vouch__granted_epoch(
+		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
 	return vouch__collect_receipt_assertions(
-		it->context, it->epoch, deadline, &it->seen.facts, it->error);
+		it->context, it->announcement.epoch, deadline, &it->seen.facts,
+		it->error);
 }
 
 /* Returns a member that lacks the announcement, a running one if possible. */
@@ -228,8 +234,9 @@ static enum vouch_error_code disks_read(struct waiting *it)
 	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
 
 	VOUCH_TRY(nodes_read(it, deadline));
-	return vouch__collect_receipt_disks(it->context, it->epoch, deadline,
-					    &it->seen.facts, it->error);
+	return vouch__collect_receipt_disks(it->context, &it->announcement,
+					    deadline, &it->seen.facts,
+					    it->error);
 }
 
 static enum vouch_error_code disks_await(struct waiting *it)
@@ -279,12 +286,12 @@ static void unconfirmed_report(const struct waiting *it, vouch_tell *report)
 	}
 }
 
-enum vouch_error_code vouch__change_announce(struct vouch_context *context,
-					     vouch_tell *report,
-					     struct vouch_error *error)
+enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
+						uint32_t amendment,
+						vouch_tell *report,
+						struct vouch_error *error)
 {
 	WAITING_BEGIN(it);
-	struct vouch_announcement announcement = { 0 };
 	enum vouch_error_code code;
 
 	if (!context->cluster)
@@ -292,15 +299,23 @@ enum vouch_error_code vouch__change_announce(struct vouch_context *context,
 	it->awaits_fencing = 1;
 	VOUCH_TRY(online_check(it));
 	/* No member can be promoted before the first grant. */
-	if (vouch__meets_every_majority(&it->seen.facts) || it->epoch == 0)
+	if (vouch__meets_every_majority(&it->seen.facts) ||
+	    it->announcement.epoch == 0)
 		return VOUCH_OK;
-	announcement.epoch = it->epoch;
-	VOUCH_COPY(announcement.node, context->config->node);
-	VOUCH_TRY(vouch__announcement_write(context, &announcement, error));
+	it->announcement.amendment = amendment;
+	VOUCH_COPY(it->announcement.node, context->config->node);
+	VOUCH_TRY(vouch__announcement_write(context, &it->announcement, error));
 	code = disks_await(it);
 	if (code == VOUCH_OK)
 		unconfirmed_report(it, report);
-	else /* An announcement that stays ends with the next promotion. */
+	else if (!it->is_amended) /* One that stays ends with the epoch. */
 		(void)!vouch__announcement_write(context, NULL, VOUCH_IGNORED);
 	return code;
+}
+
+enum vouch_error_code vouch__change_announce(struct vouch_context *context,
+					     vouch_tell *report,
+					     struct vouch_error *error)
+{
+	return vouch__amendment_announce(context, 0, report, error);
 }

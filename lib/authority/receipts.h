@@ -39,5 +39,9 @@ vouch__announcement_check(struct vouch_context *context,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__change_announce(struct vouch_context *context, vouch_tell *report,
 		       struct vouch_error *error);
+/* The same for one amendment of this node's grant. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__amendment_announce(struct vouch_context *context, uint32_t amendment,
+			  vouch_tell *report, struct vouch_error *error);
 
 #endif

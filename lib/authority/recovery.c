@@ -197,6 +197,31 @@ static void grant_restore(struct vouch_context *context,
 	     code == VOUCH_OK ? "" : error.text);
 }
 
+/* Returns true if the CIB's record of this node's grant lacks an amendment. */
+static int lacks_amendment(const struct vouch_cluster_grant *shared,
+			   uint32_t count,
+			   const struct vouch_cluster_grant *own)
+{
+	const struct vouch_cluster_grant *last =
+		vouch__granted_last(shared, count, VOUCH_GRANTED_STANDING);
+
+	return last && last->epoch == own->epoch &&
+	       last->amendment.number < own->amendment.number;
+}
+
+/* The caller's lock keeps this from overwriting a later amendment. */
+static void amendment_restore(struct vouch_context *context,
+			      struct vouch_deadline deadline,
+			      const struct vouch_cluster_grant *own)
+{
+	struct vouch_error error = { 0 };
+
+	if (context->cluster_ops->grant_amend(context->cluster, deadline, own,
+					      0, &error) != VOUCH_OK &&
+	    error.code != VOUCH_E_CONFLICT && context->progress)
+		context->progress(error.text);
+}
+
 /* The CIB may have been replaced by one from before the grant, which is all
  * that other nodes know of an epoch whose row they lack (P6-A1). A promotion on
  * this node remains a fact, so its grant is restored. That is not done unless
@@ -229,6 +254,8 @@ static void own_newest_restore(struct vouch_context *context,
 		     "the record is not restored, because the CIB assigns that "
 		     "epoch to ",
 		     newest->holder);
+	else if (lacks_amendment(seen->grants, seen->count, own))
+		amendment_restore(context, deadline, own);
 }
 
 void vouch__grant_keep(struct vouch_context *context,
@@ -237,6 +264,7 @@ void vouch__grant_keep(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_testimony, own);
 	const struct vouch_cluster_grant *newest;
+	int lock;
 
 	if (vouch__testimony_own(context, own, VOUCH_IGNORED) != VOUCH_OK)
 		return;
@@ -250,6 +278,13 @@ void vouch__grant_keep(struct vouch_context *context,
 	    (vouch__grant_is_taken(newest) ||
 	     vouch__holder_is_seen(context, newest, deadline)))
 		grant_restore(context, deadline, newest);
+	if (newest && strcmp(newest->holder, context->config->node) == 0 &&
+	    lacks_amendment(grants, count, newest) &&
+	    vouch__lock_take(context->config, "amendment", &lock,
+			     VOUCH_IGNORED) == VOUCH_OK) {
+		amendment_restore(context, deadline, newest);
+		vouch__lock_release(lock);
+	}
 }
 
 /* Also what was journalled already, but did not reach the cluster: there it

@@ -107,6 +107,15 @@ struct vouch_cluster_node {
 /* So the request begins of a grant to another site (records/sites/sites.h). */
 #define VOUCH_CEDED "ceded-"
 
+/* A live change replaces the contract of a grant, and describes that here
+ * (records/authority/amendment.h). */
+struct vouch_amendment {
+	uint32_t number; /* 0: the grant is as it was claimed */
+	/* The next promotion uses this k, and the grant's first members. */
+	int next_k, next_count;
+	int full_k; /* the k that a policy is to restore, or 0 */
+};
+
 /* An authority as the cluster's configuration holds it. */
 struct vouch_cluster_grant {
 	uint64_t epoch;
@@ -125,7 +134,19 @@ struct vouch_cluster_grant {
 	/* The promotion's timeline; 0: it is the one after the previous epoch's. */
 	uint32_t timeline;
 	struct vouch_history history; /* records/history/histories.h */
+	struct vouch_amendment amendment;
 };
+
+static inline int
+vouch__amendment_is_pending(const struct vouch_cluster_grant *grant)
+{
+	return grant->amendment.number % 2 == 1;
+}
+
+/* Copies the contract of a later amendment of the same grant. Returns false if
+ * `from` is no such amendment. */
+int vouch__grant_amend(struct vouch_cluster_grant *grant,
+		       const struct vouch_cluster_grant *from);
 
 /* Its record says that the promotion happened, under its contract or not. */
 static inline int
@@ -452,6 +473,14 @@ struct vouch_cluster_ops {
 					     enum vouch_grant_outcome,
 					     uint64_t keep_from,
 					     struct vouch_error *);
+	/* Applies vouch__grant_amend() to the record of this node's grant, and
+	 * keeps its outcome. A pending amendment has to stand as a claim of
+	 * that ring has. The ring is 0 for an amendment that is put back. */
+	enum vouch_error_code (*grant_amend)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const struct vouch_cluster_grant *,
+					     uint64_t ring_seq,
+					     struct vouch_error *);
 	/* The newest seal, VOUCH_E_NOT_FOUND when there is none. It survives
 	 * the departure of the node that wrote it. */
 	enum vouch_error_code (*seal_observe)(struct vouch_cluster *,
@@ -649,6 +678,13 @@ const struct vouch_cluster_ops *vouch__cluster_find(const char *name,
  * "outcome": open|done|void|disowned, "follows", "method": any|first, "k",
  * "members": [...]}. */
 extern const struct vouch_shape vouch__grant_shape;
+/* Converts a grant to its stored form, which is NULL without memory. An amended
+ * grant has the "outcome" disowned, on which an earlier release vetoes. */
+struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__grant_read(struct json_object *json, struct vouch_cluster_grant *grant,
+		  struct vouch_error *error);
+#define VOUCH_AMENDED_OUTCOME "amended_outcome" /* has the true outcome */
 /* Of struct vouch_cluster_seal: {"node", "epoch", "incarnation", "timeline",
  * "lsn", "crc", "unbroken": yes|no|unknown}; and without the last one, which is
  * a boolean in the journal. */

@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "cluster/cluster.h"
 
+#include "common/json.h"
+
 /* An earlier release writes none of these, and passes over them. */
 #define HISTORY(f, key, kind)                                                  \
 	VOUCH_FIELD_MAY(vouch_cluster_grant, history.f, key, kind,             \
+			VOUCH_MAY_LACK)
+
+#define AMENDMENT(f, key, kind)                                                \
+	VOUCH_FIELD_MAY(vouch_cluster_grant, amendment.f, key, kind,           \
 			VOUCH_MAY_LACK)
 
 /* What may fail does so in the journal alone: what the cluster's configuration
@@ -32,9 +38,67 @@ static const struct vouch_field grant_fields[] = {
 	HISTORY(abandoned[1], "abandoned_1", U64),
 	HISTORY(abandoned[2], "abandoned_2", U64),
 	HISTORY(abandoned[3], "abandoned_3", U64),
+	AMENDMENT(number, "amendment", U32),
+	AMENDMENT(next_k, "next_k", COUNT),
+	AMENDMENT(next_count, "next_members", COUNT),
+	AMENDMENT(full_k, "full_k", COUNT),
 };
 const struct vouch_shape vouch__grant_shape =
 	VOUCH_SHAPE(vouch_cluster_grant, grant_fields);
+
+struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant)
+{
+	struct json_object *json =
+		vouch__shape_json(&vouch__grant_shape, grant);
+	const char *outcome =
+		vouch__name_of(&vouch__names_outcome, grant->outcome);
+
+	if (!json || grant->amendment.number == 0 ||
+	    (vouch__json_put_text(json, "outcome", "disowned") == VOUCH_OK &&
+	     vouch__json_put_text(json, VOUCH_AMENDED_OUTCOME, outcome) ==
+		     VOUCH_OK))
+		return json;
+	json_object_put(json);
+	return NULL;
+}
+
+enum vouch_error_code vouch__grant_read(struct json_object *json,
+					struct vouch_cluster_grant *grant,
+					struct vouch_error *error)
+{
+	const struct vouch_amendment *amendment = &grant->amendment;
+	uint32_t outcome;
+
+	VOUCH_TRY(vouch__shape_get(&vouch__grant_shape, json, grant, error));
+	if (amendment->number == 0)
+		return VOUCH_OK;
+	if (!vouch__name_parse(&vouch__names_outcome,
+			       vouch__json_text(json, VOUCH_AMENDED_OUTCOME),
+			       &outcome) ||
+	    amendment->next_k < grant->k ||
+	    amendment->next_count < amendment->next_k ||
+	    (int)grant->member_count < amendment->next_count)
+		return vouch__error_set(error, VOUCH_E_MALFORMED,
+					"the grant has an invalid amendment");
+	grant->outcome = (enum vouch_grant_outcome)outcome;
+	return VOUCH_OK;
+}
+
+int vouch__grant_amend(struct vouch_cluster_grant *grant,
+		       const struct vouch_cluster_grant *from)
+{
+	if (from->amendment.number <= grant->amendment.number ||
+	    from->epoch != grant->epoch ||
+	    strcmp(from->holder, grant->holder) != 0 ||
+	    strcmp(from->incarnation, grant->incarnation) != 0)
+		return 0;
+	grant->amendment = from->amendment;
+	grant->method = from->method;
+	grant->k = from->k;
+	grant->member_count = from->member_count;
+	memcpy(grant->members, from->members, sizeof(from->members));
+	return 1;
+}
 
 static const struct vouch_field seal_fields[] = {
 	VOUCH_FIELD(vouch_cluster_seal, node, "node", NAME),

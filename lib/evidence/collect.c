@@ -217,6 +217,8 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_void_epochs(collection);
 		code = vouch__collect_rows(collection);
 	}
+	if (code == VOUCH_OK)
+		code = vouch__collect_amendments(collection);
 	if (code == VOUCH_OK && !collection->context->cluster_ops)
 		code = vouch__collect_other_rows(collection, reports);
 	if (code == VOUCH_OK) {
@@ -261,11 +263,13 @@ vouch__collect(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_probing, lost);
 	VOUCH_LOCAL(struct vouch_probing, heard);
+	VOUCH_LOCAL(struct vouch_amended, amended);
 	struct vouch_error ignored = { 0 };
 	struct vouch_collection collection = collection_of(
 		context, deadline, evidence, error ? error : &ignored);
 	enum vouch_error_code code;
 
+	collection.amended = amended;
 	vouch__questions_begin(context->engine);
 	code = collect_once(&collection, request, assertions, assertion_count,
 			    lost);
@@ -422,12 +426,12 @@ static int by_value(const void *a, const void *b)
 	return (int)*(const uint8_t *)a - (int)*(const uint8_t *)b;
 }
 
-static enum vouch_error_code
-contract_fill(struct vouch_collection *collection,
-	      struct vouch_contract *contract,
-	      const struct vouch_cluster_grant *grant)
+enum vouch_error_code
+vouch__collection_contract(struct vouch_collection *collection,
+			   struct vouch_contract *contract,
+			   const struct vouch_cluster_grant *grant)
 {
-	contract->method = grant->method;
+	*contract = (struct vouch_contract){ .method = grant->method };
 	contract->k = grant->k > 0 ? (uint32_t)grant->k : 0;
 	for (uint32_t i = 0; i < grant->member_count; i++) {
 		uint8_t node = vouch__collection_node(collection->evidence,
@@ -447,6 +451,7 @@ vouch__collection_grant(struct vouch_collection *collection,
 			const struct vouch_cluster_grant *from)
 {
 	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_cluster_grant *amended;
 	struct vouch_grant *grant;
 
 	/* This node's own log proves that a later grant happened. This one is
@@ -469,7 +474,11 @@ vouch__collection_grant(struct vouch_collection *collection,
 	VOUCH_COPY(grant->incarnation, from->incarnation);
 	grant->outcome = from->outcome;
 	grant->follows = from->follows;
-	return contract_fill(collection, &grant->contract, from);
+	/* A replaced contract may name nodes that are no longer members. */
+	vouch__collection_amendments(collection, from, 1);
+	amended = vouch__collection_amended(collection, grant);
+	return vouch__collection_contract(collection, &grant->contract,
+					  amended ? amended : from);
 }
 
 uint64_t vouch__collection_epoch(const struct vouch_evidence *evidence,

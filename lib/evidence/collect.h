@@ -135,4 +135,12 @@ void vouch__collect_ahead(struct vouch_context *context,
 			  struct vouch_deadline deadline);
 void vouch__collect_ahead_end(struct vouch_context *context);
 
+/* Turns the primary's evidence into the claim of a live change, which leads
+ * from the pending amendment to the settled one (kernel/facts/amendment.h). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__collect_change(const struct vouch_cluster_grant *pending,
+		      const struct vouch_cluster_grant *settled,
+		      struct vouch_evidence *evidence,
+		      struct vouch_error *error);
+
 #endif

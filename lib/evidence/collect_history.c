@@ -41,6 +41,8 @@ static void members_hear(struct vouch_collection *collection,
 			(uint8_t)is_former;
 		if (is_former)
 			continue;
+		vouch__collection_amendments(collection, list.grants,
+					     list.count);
 		/* Grants without an id do not name their history. */
 		vouch__down_told(told->by[i].text, &down);
 		if (strcmp(down.why, VOUCH_DOWN_OTHER_HISTORY) == 0)
@@ -69,6 +71,8 @@ vouch__collect_history(struct vouch_collection *collection,
 				       collection->error);
 	if (code == VOUCH_OK && collection->context->cluster)
 		code = reading->granted.cluster;
+	vouch__collection_amendments(collection, reading->granted.grants,
+				     reading->granted.count);
 	evidence->history.present = reading->granted.present;
 	evidence->history.member_count = collection->config->member_count;
 	evidence->history.members[evidence->request.candidate].history =
@@ -171,6 +175,25 @@ testimony_add(struct vouch_collection *collection, const struct own_grants *own,
 	return VOUCH_OK;
 }
 
+/* Returns true if the evidence has the amendment that was announced. */
+static int is_fulfilled(const struct vouch_collection *collection,
+			const struct vouch_announcement *announcement)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
+		const struct vouch_cluster_grant *amended =
+			vouch__collection_amended(collection, grant);
+
+		if (amended && amended->epoch == announcement->epoch &&
+		    strcmp(amended->holder, announcement->node) == 0)
+			return announcement->amendment != 0 &&
+			       announcement->amendment <=
+				       amended->amendment.number;
+	}
+	return 0;
+}
+
 /* The members are the first of the evidence's nodes. */
 static void witness_add(struct vouch_collection *collection, const char *name,
 			const struct vouch_testimony *testimony)
@@ -190,8 +213,10 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 		if (strcmp(evidence->nodes[i].name, last->holder) == 0)
 			witness->holder = i;
 	}
-	vouch__announcement_add(collection->config, &testimony->announcement,
-				evidence->witnesses.nodes);
+	if (!is_fulfilled(collection, &testimony->announcement))
+		vouch__announcement_add(collection->config,
+					&testimony->announcement,
+					evidence->witnesses.nodes);
 }
 
 /* A member that is in another history is no witness of this one. */

@@ -57,7 +57,8 @@ void vouch__collect_receipt_cib(struct vouch_context *context, uint32_t member,
 }
 
 enum vouch_error_code
-vouch__collect_receipt_disks(struct vouch_context *context, uint64_t epoch,
+vouch__collect_receipt_disks(struct vouch_context *context,
+			     const struct vouch_announcement *announcement,
 			     struct vouch_deadline deadline,
 			     struct vouch_receipts *receipts,
 			     struct vouch_error *error)
@@ -76,8 +77,8 @@ vouch__collect_receipt_disks(struct vouch_context *context, uint64_t epoch,
 		receipts->nodes[i].reports_disk =
 			answer_of(testimony->stores_announcements);
 		receipts->nodes[i].on_disk =
-			answer_of(vouch__announcement_covers(
-				&testimony->announcement, config->node, epoch));
+			answer_of(vouch__announcement_includes(
+				&testimony->announcement, announcement));
 	}
 	return VOUCH_OK;
 }

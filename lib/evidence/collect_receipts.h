@@ -5,7 +5,7 @@
 #define VOUCH_EVIDENCE_COLLECT_RECEIPTS_H
 
 #include "kernel/facts/receipt.h"
-#include "records/context.h"
+#include "records/peers/announcement.h"
 
 struct vouch_receipt_reading {
 	struct vouch_receipts facts;
@@ -25,7 +25,8 @@ void vouch__collect_receipt_cib(struct vouch_context *context, uint32_t member,
 
 /* Reads which members have stored this node's announcement for that epoch. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__collect_receipt_disks(struct vouch_context *context, uint64_t epoch,
+vouch__collect_receipt_disks(struct vouch_context *context,
+			     const struct vouch_announcement *announcement,
 			     struct vouch_deadline deadline,
 			     struct vouch_receipts *receipts,
 			     struct vouch_error *error);

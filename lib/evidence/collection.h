@@ -23,6 +23,13 @@ enum {
 	VOUCH_GRANTS_PER_SOURCE = (VOUCH_GRANTS_MAX - 1) / 2,
 };
 
+/* The newest amendment of each grant, from any source. */
+struct vouch_amended {
+	uint32_t count;
+	int is_incomplete;
+	struct vouch_cluster_grant grants[2 * VOUCH_GRANTS_MAX];
+};
+
 struct vouch_collection {
 	struct vouch_context *context;
 	const struct vouch_config *config;
@@ -46,8 +53,22 @@ struct vouch_collection {
 	/* Members that the cluster has lost and that answered all the same,
 	 * when this was collected before; NULL: it was not. */
 	const struct vouch_probing *surprise;
+	struct vouch_amended *amended; /* NULL: no contract is judged */
 	struct vouch_error *error;
 };
+
+/* --- collect_amendments.c ------------------------------------------------- */
+
+void vouch__collection_amendments(struct vouch_collection *collection,
+				  const struct vouch_cluster_grant *grants,
+				  uint32_t count);
+/* Returns the newest amendment of that grant so far, or NULL. */
+const struct vouch_cluster_grant *
+vouch__collection_amended(const struct vouch_collection *collection,
+			  const struct vouch_grant *grant);
+/* Applies the amendments to the grants and rows, which must be complete. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__collect_amendments(struct vouch_collection *collection);
 
 /* --- collect.c: what the steps share ----------------------------------- */
 
@@ -69,6 +90,10 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collection_grant(struct vouch_collection *collection,
 			enum vouch_grant_source source,
 			const struct vouch_cluster_grant *from);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__collection_contract(struct vouch_collection *collection,
+			   struct vouch_contract *contract,
+			   const struct vouch_cluster_grant *grant);
 /* The newest epoch on record, or the newest that `node` was granted. */
 uint64_t vouch__collection_epoch(const struct vouch_evidence *evidence,
 				 uint8_t node);

@@ -57,6 +57,7 @@ static int may_lack_grants(const struct vouch_verdict *verdict)
 	for (int i = 0; i < verdict->finding_count; i++)
 		if (verdict->findings[i].outcome == VOUCH_UNPROVEN &&
 		    (verdict->findings[i].rule == VOUCH_RULE_SUSPENDED ||
+		     verdict->findings[i].rule == VOUCH_RULE_RAISE_KEPT ||
 		     (verdict->findings[i].rule > VOUCH_RULE_READY &&
 		      verdict->findings[i].rule < VOUCH_RULE_BRANCH_CLEAN)))
 			return 1;

@@ -15,7 +15,8 @@ static int cluster_rules(const struct vouch_evidence *evidence,
 		return vouch__view_holds(evidence, verdict);
 	if (kind == VOUCH_KIND_ACCEPTED_LOSS || kind == VOUCH_KIND_RESTORE ||
 	    kind == VOUCH_KIND_UPGRADE || kind == VOUCH_KIND_UPGRADE_BACK ||
-	    kind == VOUCH_KIND_LOWER || kind == VOUCH_KIND_RAISE)
+	    kind == VOUCH_KIND_LOWER || kind == VOUCH_KIND_RAISE ||
+	    kind == VOUCH_KIND_AMEND)
 		return vouch__exclusion_holds(evidence, verdict);
 	return vouch__promotion_holds(evidence, verdict);
 }
@@ -75,16 +76,23 @@ static int grant_rules(const struct vouch_evidence *evidence,
 static int gate_rules(const struct vouch_evidence *evidence,
 		      struct vouch_verdict *verdict)
 {
+	if (evidence->claim.kind == VOUCH_KIND_AMEND)
+		return vouch__history_rules(evidence, verdict) &&
+		       vouch__primary_rule(evidence, verdict) &&
+		       vouch__resume_rules(evidence, verdict) &&
+		       vouch__amendment_rules(evidence, verdict);
 	if (evidence->claim.kind < VOUCH_KIND_LOWER ||
 	    evidence->claim.kind > VOUCH_KIND_REJOIN)
 		return grant_rules(evidence, verdict) &&
-		       vouch__resume_rules(evidence, verdict);
+		       vouch__resume_rules(evidence, verdict) &&
+		       (evidence->claim.kind != VOUCH_KIND_PROMOTION ||
+			vouch__raise_rule(evidence, verdict));
 	return vouch__history_rules(evidence, verdict) &&
 	       vouch__policy_rules(evidence, verdict) &&
 	       vouch__resume_rules(evidence, verdict);
 }
 
-/* The step of a policy stays in the newest epoch. */
+/* A live change and the step of a policy stay in the newest epoch. */
 static uint64_t granted_epoch(const struct vouch_evidence *evidence)
 {
 	if (evidence->claim.kind == VOUCH_KIND_REPETITION)

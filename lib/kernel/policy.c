@@ -280,3 +280,10 @@ int vouch__policy_rules(const struct vouch_evidence *evidence,
 				 led(evidence, writer)) &&
 	       step_rule(evidence, verdict, writer);
 }
+
+int vouch__primary_rule(const struct vouch_evidence *evidence,
+			struct vouch_verdict *verdict)
+{
+	return vouch__rule_apply(verdict, VOUCH_RULE_POLICY_PRIMARY,
+				 led(evidence, only_writer(evidence)));
+}

@@ -169,7 +169,8 @@ int vouch__resume_rules(const struct vouch_evidence *evidence,
 			       disconnected(evidence, g)))
 		return 0;
 	if (evidence->resume.suspended != VOUCH_YES ||
-	    (!promotes && evidence->claim.kind != VOUCH_KIND_LOWER))
+	    (!promotes && evidence->claim.kind != VOUCH_KIND_LOWER &&
+	     evidence->claim.kind != VOUCH_KIND_AMEND))
 		return 1;
 	return vouch__rule_apply(verdict, VOUCH_RULE_SUSPENDED,
 				 accompanied(evidence, g));

@@ -119,7 +119,9 @@ int agent_lacks_contract(const struct agent *agent,
 {
 	struct vouch_contract_state state = { 0 };
 
-	return local->contract_pinned == VOUCH_NO && !is_given(agent) &&
+	return local->contract_pinned == VOUCH_NO &&
+	       !vouch__contract_is_live(&agent->config, &local->module) &&
+	       !is_given(agent) &&
 	       (!agent->guards ||
 		claim_read(agent, agent_within(agent, DISOWN_MS), &state) ==
 			VOUCH_YES);

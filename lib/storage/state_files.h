@@ -47,9 +47,9 @@
 	  "every start, promotion and monitor",                                \
 	  "the WAL may have commits that the server module must hide",         \
 	  "when another primary has replicated this node's WAL")               \
-	X(CONTRACT, "contract", 1, "a start", "the agent and every command",   \
-	  "the synchronous replication contract that the server was started "  \
-	  "with",                                                              \
+	X(CONTRACT, "contract", 1, "a start or a live change",                 \
+	  "the agent and every command",                                       \
+	  "the synchronous replication contract that the server runs with",    \
 	  "never")                                                             \
 	X(CONTRACT_CHANGE, "contract-change", 1, "vouch contract set",         \
 	  "the next start",                                                    \

@@ -309,6 +309,18 @@ ROW(SITE_LOSS_UNNAMED) = { "The state of the other site has changed since the op
 ROW(SITE_BEHIND) = { "@n has more WAL than @c.", "@n has more WAL", SITES },
 #undef SITES
 
+ROW(AMENDABLE_NOT) = {
+	"@n cannot change its contract without a restart.",
+	"the change needs a restart", NULL, NULL
+},
+ROW(TRANSITION_SHORT) = {
+	"The records of the contract on @n do not agree.",
+	"the contract is unclear", NULL, NULL
+},
+ROW(RAISE_LOST) = {
+	"@n has raised the contract, and @c has no record of that change.",
+	"a contract change is missing", "Start @n.", NULL
+},
 ROW(POLICY_OFF) = {
 	"The policy is not chosen.",
 	"the policy is not chosen", NULL, NULL

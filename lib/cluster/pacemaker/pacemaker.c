@@ -190,6 +190,7 @@ static const struct vouch_cluster_ops ops = {
 	.grants_create = vouch__pacemaker_grants_create,
 	.site_request_settle = vouch__pacemaker_site_request,
 	.grant_close = vouch__pacemaker_grant_close,
+	.grant_amend = vouch__pacemaker_grant_amend,
 	.seal_observe = vouch__pacemaker_seal,
 	.seal_record = vouch__pacemaker_seal_record,
 	.seal_begin = vouch__pacemaker_seal_begin,

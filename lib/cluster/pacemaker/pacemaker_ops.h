@@ -57,6 +57,7 @@ VOUCH_IMPLEMENTS(copy_confirm) vouch__pacemaker_copy_confirm;
 VOUCH_IMPLEMENTS(grants_create) vouch__pacemaker_grants_create;
 VOUCH_IMPLEMENTS(site_request_settle) vouch__pacemaker_site_request;
 VOUCH_IMPLEMENTS(grant_close) vouch__pacemaker_grant_close;
+VOUCH_IMPLEMENTS(grant_amend) vouch__pacemaker_grant_amend;
 VOUCH_IMPLEMENTS(seal_observe) vouch__pacemaker_seal;
 VOUCH_IMPLEMENTS(seal_record) vouch__pacemaker_seal_record;
 VOUCH_IMPLEMENTS(seal_begin) vouch__pacemaker_seal_begin;

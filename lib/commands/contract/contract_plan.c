@@ -245,6 +245,7 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	if (!facts->abort && it->look.local.state == VOUCH_RUN_WRITABLE &&
 	    !vouch__terms_equal(&it->look.contract.in_force, &facts->wanted))
 		VOUCH_TRY(standbys_await(it));
+	contract_live_facts_read(it);
 	facts->missing = it->missing;
 	facts->config = it->config;
 	facts->state = it->look.local.state;
@@ -304,6 +305,25 @@ static void recovery_warn(const struct contract_setting *it, FILE *plan)
 			name);
 }
 
+static void way_introduce(const struct contract_setting *it, FILE *plan)
+{
+	if (it->facts.is_live) {
+		(void)fputs("The server module applies the change without a "
+			    "restart. Connections stay open.\n",
+			    plan);
+		return;
+	}
+	if (it->look.local.module.status >= VOUCH_MODULE_DEGRADED)
+		(void)fprintf(plan, "The change needs a restart, because %s.\n",
+			      it->restart_cause);
+	(void)fprintf(plan,
+		      "To apply the change, Pacemaker restarts PostgreSQL on "
+		      "%s, and promotes it again.\n"
+		      "Clients cannot write for a few seconds, and open "
+		      "connections are terminated.\n",
+		      it->config->node);
+}
+
 void contract_introduce(void *state, FILE *plan)
 {
 	const struct contract_setting *it = state;
@@ -311,18 +331,14 @@ void contract_introduce(void *state, FILE *plan)
 	const char *node = it->config->node;
 	char phrase[VOUCH_PHRASE_SIZE];
 
-	recovery_warn(it, plan);
+	if (!it->facts.is_live)
+		recovery_warn(it, plan);
 	vouch__terms_phrase(wanted, phrase);
 	(void)fprintf(plan, "Each commit will wait for %s.\n", phrase);
 	/* The plan of the enclosing command has described the restart. */
 	if (it->steps.is_part && wanted->k > 0)
 		return;
-	(void)fprintf(plan,
-		      "To apply the change, Pacemaker restarts PostgreSQL on "
-		      "%s, and promotes it again.\n"
-		      "Clients cannot write for a few seconds, and open "
-		      "connections are terminated.\n",
-		      node);
+	way_introduce(it, plan);
 	if (wanted->k == 0)
 		(void)fprintf(
 			plan,
@@ -331,7 +347,7 @@ void contract_introduce(void *state, FILE *plan)
 			"No failover is possible until %s is back. A "
 			"switchover remains possible.\n",
 			node, node);
-	if (vouch__change_is_alone(&it->facts))
+	if (vouch__change_is_alone(&it->facts) && !it->facts.is_amending)
 		(void)fputs("Too few standbys are connected now, so every "
 			    "commit is blocked.\n"
 			    "The disconnected standbys learn of the change "

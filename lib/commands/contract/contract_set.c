@@ -4,11 +4,12 @@
  * new contract, which is replicated under the old one. It then applies the new
  * contract, and confirms it with a commit that is acknowledged under it.
  *
- * The contract cannot be overridden, because it is on the server's command
- * line. So the server must restart: it is shut down cleanly and sealed, started
- * as a standby with the new setting, and promoted with a grant. That grant
- * announces the contract to nodes that never receive the record. If the command
- * is killed, the old contract applies, or both do, or the new one does.
+ * contract_live.c does that through the server module. Otherwise the contract
+ * is on the server's command line, so the server must restart: it is shut down
+ * cleanly and sealed, started as a standby with the new setting, and promoted
+ * with a grant. That grant announces the contract to nodes that never receive
+ * the record. If the command is killed, the old contract applies, or both do,
+ * or the new one does.
  */
 #include "authority/receipts.h"
 #include "authority/members.h"
@@ -35,9 +36,9 @@ static const struct vouch_field fields[] = {
 static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
 
 /* The journal shows people who changed the contract. Decisions read the WAL. */
-static enum vouch_error_code journal_put(struct contract_setting *it,
-					 const char *step,
-					 const struct vouch_terms *terms)
+enum vouch_error_code contract_journal(struct contract_setting *it,
+				       const char *step,
+				       const struct vouch_terms *terms)
 {
 	char text[VOUCH_TERMS_TEXT_SIZE];
 	const struct step_record record = { step, text, it->look.contract.epoch,
@@ -207,11 +208,11 @@ static enum vouch_error_code announce(void *state)
 						   it->facts.log.epoch,
 						   it->deadline, &it->error));
 	}
-	VOUCH_TRY(journal_put(it,
-			      vouch__change_is_alone(&it->facts)
-				      ? "announced by the grant alone"
-				      : "announced",
-			      &it->facts.wanted));
+	VOUCH_TRY(contract_journal(it,
+				   vouch__change_is_alone(&it->facts)
+					   ? "announced by the grant alone"
+					   : "announced",
+				   &it->facts.wanted));
 	memset(&change, 0, sizeof(change));
 	change.epoch = it->facts.log.epoch;
 	memcpy(change.incarnation, it->look.local.incarnation, VOUCH_NAME_SIZE);
@@ -302,8 +303,9 @@ static enum vouch_error_code finish(void *state)
 	struct contract_setting *it = state;
 
 	unlock(it);
-	VOUCH_TRY(journal_put(it, it->facts.abort ? "taken back" : "confirmed",
-			      final_terms(it)));
+	VOUCH_TRY(contract_journal(it,
+				   it->facts.abort ? "taken back" : "confirmed",
+				   final_terms(it)));
 	/* The file names an earlier epoch, so it has no effect if it stays. */
 	(void)!vouch__contract_change_remove(it->config, VOUCH_IGNORED);
 	if (it->step != VOUCH_CHANGE_TAKE_BACK) {
@@ -358,6 +360,8 @@ static enum vouch_error_code facts_lock(struct contract_setting *it)
 {
 	VOUCH_TRY(vouch__lock_take(it->config, "contract-change", &it->lock,
 				   &it->error));
+	/* The previous owner of the lock may have made a live change. */
+	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	return contract_facts_read(it);
 }
 
@@ -366,12 +370,13 @@ static enum vouch_error_code recheck(void *state)
 	struct contract_setting *it = state;
 	const uint64_t epoch = it->facts.log.epoch;
 	const enum vouch_change_step step = it->step;
+	const int was_live = it->facts.is_live;
 	const int was_alone = vouch__change_is_alone(&it->facts);
 
 	it->deadline = vouch__call_deadline(it->call, WAIT_MS);
-	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	VOUCH_TRY(facts_lock(it));
 	if (it->facts.log.epoch != epoch || it->step != step ||
+	    it->facts.is_live != was_live ||
 	    vouch__change_is_alone(&it->facts) != was_alone)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -417,6 +422,24 @@ static const struct vouch_procedure change = {
 	.verify = verify,
 };
 
+static enum vouch_error_code live_prepare(void *state)
+{
+	struct contract_setting *it = state;
+
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	return vouch__change_is_alone(&it->facts)
+		       ? vouch__announcement_check(&it->context, &it->error)
+		       : VOUCH_OK;
+}
+
+static const struct vouch_procedure live_change = {
+	.steps = contract_live_steps,
+	.prepare = live_prepare,
+	.introduce = contract_introduce,
+	.confirm = confirm,
+	.recheck = recheck,
+};
+
 static const struct vouch_step abort_steps[] = {
 	{ .name = "cancel",
 	  .run = take_back,
@@ -441,9 +464,11 @@ static enum vouch_error_code run(struct contract_setting *it)
 	VOUCH_TRY(facts_lock(it));
 	if (it->step == VOUCH_CHANGE_NOTHING)
 		return VOUCH_OK;
+	it->steps.is_confirmed = it->facts.abort;
+	if (it->facts.is_live)
+		return vouch__steps_run(&it->steps, &live_change, it);
 	if (it->step != VOUCH_CHANGE_TAKE_BACK)
 		return vouch__steps_run(&it->steps, &change, it);
-	it->steps.is_confirmed = 1;
 	return vouch__steps_run(&it->steps, &cancellation, it);
 }
 

@@ -3,7 +3,7 @@
 #ifndef VOUCH_COMMANDS_CONTRACT_CONTRACT_SETTING_H
 #define VOUCH_COMMANDS_CONTRACT_CONTRACT_SETTING_H
 
-#include "authority/policy.h"
+#include "authority/live_change.h"
 #include "commands/commands.h"
 #include "commands/members.h"
 #include "commands/steps.h"
@@ -24,6 +24,8 @@ struct contract_setting {
 	struct vouch_change_facts facts;
 	struct vouch_recovery recovery;
 	enum vouch_change_step step;
+	struct vouch_live_change live;
+	char restart_cause[VOUCH_TEXT_SIZE]; /* why the change is not live */
 	struct impact impact;
 	struct vouch_error error;
 };
@@ -47,6 +49,25 @@ VOUCH_MUST_CHECK enum vouch_error_code contract_set_as_step(
 VOUCH_MUST_CHECK enum vouch_error_code contract_apply(void *state);
 /* Clears the failure by which that restart was requested. */
 void contract_restart_forget(struct contract_setting *it);
+
+/* Adds a step of the change to the journal, for people. */
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_journal(struct contract_setting *it, const char *step,
+		 const struct vouch_terms *terms);
+
+/* --- contract_live.c ------------------------------------------------------ */
+
+/* Returns why a change needs a restart, or NULL. It needs look_at_log(). */
+const char *contract_restart_cause(struct contract_setting *it);
+/* Fills the facts about live changes. */
+void contract_live_facts_read(struct contract_setting *it);
+/* The steps of a live change to facts.wanted, with the lock held. */
+extern const struct vouch_step contract_live_steps[];
+/* Takes a policy's step as a live change. It requests no action of Pacemaker,
+ * and waits for no standby before it lowers the contract. */
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
+			const struct vouch_contract *wanted);
 
 /* --- contract_plan.c ------------------------------------------------------ */
 

@@ -9,6 +9,8 @@ int is_lowered(const struct look *look)
 	const struct vouch_cluster_grant *last = vouch__granted_last(
 		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
 
+	if (last && last->amendment.number != 0)
+		return last->k < last->amendment.full_k;
 	return last && vouch__starts_with(last->request_id, VOUCH_LOWERED);
 }
 

@@ -39,6 +39,8 @@ const char *vouch__history_outcome(struct json_object *record)
 
 	if (!vouch__history_is_grant(record))
 		return outcome;
+	if (json_object_object_get_ex(record, VOUCH_AMENDED_OUTCOME, NULL))
+		outcome = vouch__json_text(record, VOUCH_AMENDED_OUTCOME);
 	if (strcmp(outcome, "done") == 0)
 		return "held";
 	return strcmp(outcome, "open") == 0 ? "granted" : outcome;

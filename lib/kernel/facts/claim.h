@@ -25,6 +25,7 @@ enum vouch_claim_kind {
 	VOUCH_KIND_LOWER = 13,
 	VOUCH_KIND_RAISE = 14,
 	VOUCH_KIND_REJOIN = 15,
+	VOUCH_KIND_AMEND = 16, /* a live contract change (amendment.h) */
 };
 
 struct vouch_claim {

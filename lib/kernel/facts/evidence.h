@@ -12,6 +12,7 @@
 #include "kernel/facts/facts.h"
 
 #ifndef VOUCH_CLUSTER_RULES_ONLY
+#include "kernel/facts/amendment.h"
 #include "kernel/facts/claim.h"
 #include "kernel/facts/history.h"
 #include "kernel/facts/new_branch.h"

@@ -153,7 +153,8 @@ struct vouch_sites_facts {
 	  "an operator accepts the loss of the other site's newest known "     \
 	  "history")                                                           \
 	VOUCH_POLICY_RULES(X)                                                  \
-	VOUCH_RESUME_RULES(X)
+	VOUCH_RESUME_RULES(X)                                                  \
+	VOUCH_AMENDMENT_RULES(X)
 
 /* As the rows of verdict.h. */
 #define VOUCH_SITE_REASONS(X)                                                  \
@@ -246,6 +247,7 @@ struct vouch_sites_facts {
 	X(SITE_BEHIND, "@n has more WAL than this node",                       \
 	  "on @n, run: vouch site lost")                                       \
 	VOUCH_POLICY_REASONS(X)                                                \
-	VOUCH_RESUME_REASONS(X)
+	VOUCH_RESUME_REASONS(X)                                                \
+	VOUCH_AMENDMENT_REASONS(X)
 
 #endif

@@ -4,6 +4,7 @@
 #define VOUCH_KERNEL_PROOF_PROOF_CLAIM_H
 
 #include "kernel/contracts/cluster_rules.h"
+#include "kernel/proof/proof_amendment.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/proof/proof_new_branch.h"
 #include "kernel/proof/proof_policy.h"
@@ -23,7 +24,8 @@
 
   predicate NeedsExclusion{L}(struct vouch_evidence *e) =
     VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK ||
-    VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_RAISE;
+    VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_RAISE ||
+    e->claim.kind == VOUCH_KIND_AMEND;
 
   predicate NeedsView{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||
@@ -54,7 +56,10 @@
 
   predicate GateRules{L}(struct vouch_evidence *e) =
     (ByPolicy(e) ==> OfOneHistory(e) && PolicyStep(e)) &&
-    (!ByPolicy(e) ==> GrantRules(e)) && ResumeSafe(e);
+    (e->claim.kind == VOUCH_KIND_AMEND ==>
+      OfOneHistory(e) && OnePrimary(e) && MayAmend(e)) &&
+    (!ByPolicy(e) && e->claim.kind != VOUCH_KIND_AMEND ==> GrantRules(e)) &&
+    (e->claim.kind == VOUCH_KIND_PROMOTION ==> KeepsRaise(e)) && ResumeSafe(e);
 */
 
 #endif

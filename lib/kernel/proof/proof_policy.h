@@ -94,6 +94,9 @@
   predicate PolicyStep{L}(struct vouch_evidence *e) =
     PolicyApplies(e) &&
     \exists integer w; OnlyWriter(e, w) && LedBy(e, w) && StepProven(e, w);
+
+  predicate OnePrimary{L}(struct vouch_evidence *e) =
+    \exists integer w; OnlyWriter(e, w) && LedBy(e, w);
 */
 /* clang-format on */
 
@@ -110,6 +113,14 @@ int vouch__policy_applies(const struct vouch_evidence *evidence,
   ensures \result != 0 ==> PolicyStep(evidence);
 */
 int vouch__policy_rules(const struct vouch_evidence *evidence,
+			struct vouch_verdict *verdict);
+
+/* Applies rule 810 alone. */
+/*@
+  RULES_OF(evidence, verdict);
+  ensures \result != 0 ==> OnePrimary(evidence);
+*/
+int vouch__primary_rule(const struct vouch_evidence *evidence,
 			struct vouch_verdict *verdict);
 
 #endif

@@ -55,7 +55,7 @@
   predicate HasResumed{L}(struct vouch_evidence *e) =
     e->resume.suspended == VOUCH_YES &&
     (e->claim.kind == VOUCH_KIND_PROMOTION ||
-     e->claim.kind == VOUCH_KIND_LOWER);
+     e->claim.kind == VOUCH_KIND_LOWER || e->claim.kind == VOUCH_KIND_AMEND);
 
   predicate ResumeSafe{L}(struct vouch_evidence *e) =
     (\forall integer g; 0 <= g < e->grant_count ==>

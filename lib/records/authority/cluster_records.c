@@ -7,11 +7,6 @@
 
 #include "common/json.h"
 
-struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant)
-{
-	return vouch__shape_json(&vouch__grant_shape, grant);
-}
-
 /* The gate names a grant's history when it is claimed. */
 static int history_visit(void *context, uint64_t sequence,
 			 struct json_object *record)
@@ -50,8 +45,7 @@ int vouch__grant_parse(struct json_object *json,
 {
 	memset(grant, 0, sizeof(*grant));
 	return vouch__format_check(json, "the grant", NULL) == VOUCH_OK &&
-	       vouch__shape_get(&vouch__grant_shape, json, grant, NULL) ==
-		       VOUCH_OK &&
+	       vouch__grant_read(json, grant, NULL) == VOUCH_OK &&
 	       grant->epoch != 0 && grant->holder[0] != '\0' &&
 	       grant->follows < grant->epoch;
 }
@@ -158,6 +152,52 @@ int vouch__grant_is_taken(const struct vouch_cluster_grant *grant)
 	return vouch__starts_with(grant->request_id, VOUCH_TAKEN);
 }
 
+/* Journals each known grant of which the list has a later amendment. */
+static enum vouch_error_code
+amendments_take(struct vouch_journal *journal,
+		struct vouch_cluster_grant *known, uint32_t known_count,
+		const struct vouch_cluster_grant *grants, uint32_t count,
+		struct vouch_error *error)
+{
+	for (uint32_t i = 0; i < known_count; i++)
+		VOUCH_EACH (grant, grants, count)
+			if (vouch__grant_amend(&known[i], grant))
+				VOUCH_TRY(vouch__record_grant(
+					journal, &known[i], error));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__amendments_follow(struct vouch_journal *journal,
+			 const struct vouch_cluster_grant *grants,
+			 uint32_t count, struct vouch_error *error)
+{
+	struct vouch_cluster_grant known[VOUCH_GRANTS_MAX];
+	uint32_t known_count = VOUCH_GRANTS_MAX;
+	int is_any_amended = 0;
+
+	VOUCH_EACH (grant, grants, count)
+		is_any_amended |= grant->amendment.number != 0;
+	if (!is_any_amended)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
+	return amendments_take(journal, known, known_count, grants, count,
+			       error);
+}
+
+/* A new outcome from an older CIB must not take an amendment back. */
+static enum vouch_error_code
+outcome_take(struct vouch_journal *journal,
+	     const struct vouch_cluster_grant *known, uint32_t known_count,
+	     const struct vouch_cluster_grant *grant, struct vouch_error *error)
+{
+	struct vouch_cluster_grant merged = *grant;
+
+	VOUCH_EACH (own, known, known_count)
+		(void)vouch__grant_amend(&merged, own);
+	return vouch__record_grant(journal, &merged, error);
+}
+
 enum vouch_error_code
 vouch__records_follow(struct vouch_journal *journal,
 		      const struct vouch_cluster_grant *grants, uint32_t count,
@@ -168,14 +208,16 @@ vouch__records_follow(struct vouch_journal *journal,
 	uint32_t j;
 
 	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
+	VOUCH_TRY(amendments_take(journal, known, known_count, grants, count,
+				  error));
 	for (uint32_t i = 0; i < count; i++) {
 		for (j = 0; j < known_count; j++) {
 			if (is_known(&known[j], &grants[i]))
 				break;
 		}
 		if (j == known_count)
-			VOUCH_TRY(vouch__record_grant(journal, &grants[i],
-						      error));
+			VOUCH_TRY(outcome_take(journal, known, known_count,
+					       &grants[i], error));
 	}
 	for (uint32_t i = 0; i < known_count; i++) {
 		if (is_passed_over(&known[i], grants, count))
@@ -308,6 +350,14 @@ static int is_wanted(const struct vouch_cluster_grant *grant,
 	}
 }
 
+static int is_later(const struct vouch_cluster_grant *grant,
+		    const struct vouch_cluster_grant *than)
+{
+	return grant->epoch > than->epoch ||
+	       (grant->epoch == than->epoch &&
+		grant->amendment.number > than->amendment.number);
+}
+
 const struct vouch_cluster_grant *
 vouch__granted_last(const struct vouch_cluster_grant *grants, uint32_t count,
 		    enum vouch_granted_which which)
@@ -315,7 +365,7 @@ vouch__granted_last(const struct vouch_cluster_grant *grants, uint32_t count,
 	const struct vouch_cluster_grant *last = NULL;
 
 	for (uint32_t i = 0; i < count; i++) {
-		if ((!last || grants[i].epoch > last->epoch) &&
+		if ((!last || is_later(&grants[i], last)) &&
 		    is_wanted(&grants[i], which) &&
 		    !is_overruled(grants, count, &grants[i]))
 			last = &grants[i];

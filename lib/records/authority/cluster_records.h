@@ -22,9 +22,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_grant(struct vouch_journal *journal,
 		    const struct vouch_cluster_grant *grant,
 		    struct vouch_error *error);
-/* Converts a grant to an object, which is NULL without memory, and back. The
- * parser returns false for an invalid record. */
-struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant);
+/* Returns false for an invalid record. */
 int vouch__grant_parse(struct json_object *json,
 		       struct vouch_cluster_grant *grant);
 
@@ -42,6 +40,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__records_follow(struct vouch_journal *journal,
 		      const struct vouch_cluster_grant *grants, uint32_t count,
 		      struct vouch_error *error);
+/* Journals only the later amendments of grants that the journal has. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__amendments_follow(struct vouch_journal *journal,
+			 const struct vouch_cluster_grant *grants,
+			 uint32_t count, struct vouch_error *error);
 
 /*
  * Journals the fencing history at a time when the epoch's primary was seen

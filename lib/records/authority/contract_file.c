@@ -118,3 +118,56 @@ vouch__contract_change_remove(const struct vouch_config *config,
 {
 	return vouch__state_remove(config, VOUCH_FILE_CONTRACT_CHANGE, error);
 }
+
+/* --- live changes --------------------------------------------------------- */
+
+struct live_file {
+	struct vouch_live_contract live;
+	char incarnation[VOUCH_NAME_SIZE]; /* empty, but every reader needs it
+					    */
+	struct vouch_terms terms;
+};
+
+#define LIVE(f, key, kind)                                                     \
+	VOUCH_FIELD_MAY(live_file, live.f, key, kind, VOUCH_MAY_LACK)
+static const struct vouch_field live_fields[] = {
+	VOUCH_FIELD(live_file, live.epoch, "epoch", WIDE),
+	VOUCH_FIELD(live_file, incarnation, "incarnation", NAME),
+	VOUCH_FIELD_WORD(live_file, terms.method, "method", method),
+	VOUCH_FIELD(live_file, terms.k, "k", COUNT),
+	VOUCH_FIELD_LIST(live_file, terms.members, "members",
+			 terms.member_count),
+	LIVE(run, "run", WIDE),
+	LIVE(serial, "serial", WIDE),
+	LIVE(is_pending, "pending", BOOL),
+	LIVE(is_by_policy, "policy", BOOL),
+	LIVE(full_k, "full_k", COUNT),
+};
+static const struct vouch_shape live_shape =
+	VOUCH_SHAPE(live_file, live_fields);
+
+enum vouch_error_code
+vouch__live_contract_read(const struct vouch_config *config,
+			  struct vouch_live_contract *live,
+			  struct vouch_error *error)
+{
+	struct live_file file;
+
+	memset(live, 0, sizeof(*live));
+	VOUCH_TRY(vouch__state_load(config, VOUCH_FILE_CONTRACT, &live_shape,
+				    &file, error));
+	*live = file.live;
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__live_contract_write(const struct vouch_config *config,
+			   const struct vouch_live_contract *live,
+			   struct vouch_error *error)
+{
+	struct live_file file = { .live = *live };
+
+	vouch__terms_of_config(config, &file.terms);
+	return vouch__state_store(config, VOUCH_FILE_CONTRACT, &live_shape,
+				  &file, error);
+}

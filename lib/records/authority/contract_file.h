@@ -45,4 +45,25 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__contract_change_remove(const struct vouch_config *config,
 			      struct vouch_error *error);
 
+/* What the file "contract" records of live changes. A start resets it. */
+struct vouch_live_contract {
+	/* The last contract that this run of the server may have received. */
+	uint64_t run, serial;
+	/* The other fields apply only to the primary of this epoch. */
+	uint64_t epoch;
+	int is_pending, is_by_policy;
+	int full_k; /* as in struct vouch_amendment */
+};
+
+/* All is zero after an error. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__live_contract_read(const struct vouch_config *config,
+			  struct vouch_live_contract *live,
+			  struct vouch_error *error);
+/* Writes the file, with the contract of the configuration. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__live_contract_write(const struct vouch_config *config,
+			   const struct vouch_live_contract *live,
+			   struct vouch_error *error);
+
 #endif

@@ -39,8 +39,9 @@ static int grant_read(struct json_object *record, const char *node,
 				 VOUCH_NAME_SIZE, NULL) != VOUCH_OK)
 		happening->asked_by[0] = '\0';
 	happening->is_disowned = grant.outcome == VOUCH_GRANT_DISOWNED;
-	happening->is_heard =
-		happening->is_disowned || strcmp(grant.holder, node) != 0;
+	happening->is_heard = happening->is_disowned ||
+			      grant.amendment.number != 0 ||
+			      strcmp(grant.holder, node) != 0;
 	return 1;
 }
 

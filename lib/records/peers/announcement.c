@@ -9,6 +9,8 @@
 static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_announcement, epoch, "epoch", U64),
 	VOUCH_FIELD_MAY(vouch_announcement, node, "node", NAME, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(vouch_announcement, amendment, "amendment", U32,
+			VOUCH_MAY_LACK),
 };
 const struct vouch_shape vouch__announcement_shape =
 	VOUCH_SHAPE(vouch_announcement, fields);
@@ -22,6 +24,16 @@ int vouch__announcement_covers(const struct vouch_announcement *announcement,
 	return announcement->epoch != 0 && announcement->epoch >= epoch &&
 	       (announcement->node[0] == '\0' ||
 		strcmp(announcement->node, node) == 0);
+}
+
+int vouch__announcement_includes(const struct vouch_announcement *copy,
+				 const struct vouch_announcement *announcement)
+{
+	return vouch__announcement_covers(copy, announcement->node,
+					  announcement->epoch) &&
+	       (copy->amendment == 0 ||
+		(announcement->amendment != 0 &&
+		 announcement->amendment <= copy->amendment));
 }
 
 void vouch__announcement_add(const struct vouch_config *config,
@@ -91,6 +103,10 @@ enum vouch_error_code vouch__announcement_store(struct vouch_context *context,
 	if (own.epoch != 0 && own.epoch >= promoted &&
 	    strcmp(own.node, shared.node) != 0)
 		shared.node[0] = '\0';
+	if (own.epoch != 0 && own.epoch >= promoted &&
+	    !vouch__announcement_includes(&shared, &own))
+		shared.amendment =
+			own.epoch == shared.epoch ? own.amendment : 0;
 	if (own.epoch > shared.epoch)
 		shared.epoch = own.epoch;
 	return vouch__state_store(context->config, VOUCH_FILE_ANNOUNCEMENT,

@@ -16,6 +16,9 @@
 struct vouch_announcement {
 	uint64_t epoch; /* the newest epoch before the change; 0: none */
 	char node[VOUCH_NAME_SIZE]; /* empty: any member */
+	/* A live change announces only the amendments up to this number. A node
+	 * that has them needs no witness for them. 0: any change. */
+	uint32_t amendment;
 };
 extern const struct vouch_shape vouch__announcement_shape;
 /* This value covers every member and epoch. */
@@ -25,6 +28,10 @@ extern const struct vouch_announcement vouch__announcement_unknown;
  */
 int vouch__announcement_covers(const struct vouch_announcement *announcement,
 			       const char *node, uint64_t epoch);
+
+/* Returns true if a stored copy is a receipt for that announcement. */
+int vouch__announcement_includes(const struct vouch_announcement *copy,
+				 const struct vouch_announcement *announcement);
 
 /* Adds the announcement to the facts of each member that it covers. */
 void vouch__announcement_add(const struct vouch_config *config,

@@ -19,6 +19,8 @@ struct seen {
 	int lists_releases; /* 0: an earlier release wrote the file */
 	uint32_t earlier_count;
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	uint32_t amending_count; /* the members that read amendments */
+	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 };
 
 static const struct vouch_field seen_fields[] = {
@@ -31,6 +33,12 @@ static const struct vouch_field seen_fields[] = {
 	  .type = VOUCH_FIELD_NAMES,
 	  .offset = offsetof(struct seen, earlier),
 	  .count_offset = offsetof(struct seen, earlier_count),
+	  .max = VOUCH_NODES_MAX,
+	  .may = VOUCH_MAY_LACK },
+	{ .name = "amending",
+	  .type = VOUCH_FIELD_NAMES,
+	  .offset = offsetof(struct seen, amending),
+	  .count_offset = offsetof(struct seen, amending_count),
 	  .max = VOUCH_NODES_MAX,
 	  .may = VOUCH_MAY_LACK },
 };
@@ -109,6 +117,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 			? VOUCH_YES
 			: VOUCH_NO;
 	testimony->stores_announcements = 1;
+	testimony->reads_amendments = 1;
 	vouch__announcement_load(context->config, &testimony->announcement);
 	testimony->told = 1;
 	return VOUCH_OK;
@@ -235,6 +244,84 @@ static void releases_list(const struct vouch_config *config,
 	}
 }
 
+static int reads_amendments(const struct seen *seen,
+			    const struct vouch_notes_told *told,
+			    const char *node)
+{
+	struct vouch_testimony testimony;
+
+	vouch__testimony_of(told, node, &testimony);
+	if (testimony.told)
+		return testimony.reads_amendments;
+	for (uint32_t i = 0; i < seen->amending_count; i++)
+		if (strcmp(seen->amending[i], node) == 0)
+			return 1;
+	return 0;
+}
+
+const char *vouch__unamendable_member(const struct vouch_config *config,
+				      const struct vouch_notes_told *told)
+{
+	struct seen seen;
+
+	seen_load(config, &seen);
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0 &&
+		    !reads_amendments(&seen, told, member->name))
+			return member->name;
+	return NULL;
+}
+
+static void amending_list(const struct vouch_config *config,
+			  const struct seen *before,
+			  const struct vouch_notes_told *told,
+			  struct seen *seen)
+{
+	if (!config->loads_module && before->amending_count == 0)
+		return;
+	memset(seen->amending, 0, sizeof(seen->amending));
+	seen->amending_count = 0;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (reads_amendments(before, told, member->name))
+			memcpy(seen->amending[seen->amending_count++],
+			       member->name, strlen(member->name));
+}
+
+/* A server that accepts writes shows its epoch, but not its amendments. A node
+ * in another partition may reach that server, and has no testimony of it. */
+static int may_lack_amendment(const struct vouch_config *config,
+			      const struct seen *seen,
+			      const struct vouch_notes_told *told,
+			      const struct vouch_cluster_grant *grant)
+{
+	struct vouch_testimony testimony;
+
+	if (seen->amending_count == 0 && !config->loads_module)
+		return 0;
+	vouch__testimony_of(told, grant->holder, &testimony);
+	return !testimony.told && strcmp(grant->holder, config->node) != 0;
+}
+
+/* Only the primary's testimony has an amendment that a replaced CIB lacks. */
+static enum vouch_error_code
+amendments_follow(struct vouch_context *context,
+		  const struct vouch_sighted *sighted,
+		  struct vouch_error *error)
+{
+	struct vouch_testimony testimony;
+
+	VOUCH_EACH (attribute, sighted->told->by, sighted->told->count) {
+		if (!strstr(attribute->text, VOUCH_AMENDED_OUTCOME))
+			continue;
+		vouch__testimony_read(attribute->text, &testimony);
+		VOUCH_TRY(vouch__amendments_follow(context->journal,
+						   testimony.grants,
+						   testimony.count, error));
+	}
+	return vouch__amendments_follow(context->journal, sighted->grants,
+					sighted->count, error);
+}
+
 /* A holder that is lost is not waited for twice. */
 static int holder_writes(struct vouch_context *context,
 			 const struct vouch_sighted *sighted,
@@ -274,7 +361,9 @@ static int seen_advance(struct vouch_context *context,
 	if (!generation_read(context, &generation) || !newest)
 		return 0;
 	is_complete = (goes_on && generation.doubted <= seen->generation) ||
-		      holder_writes(context, sighted, newest, deadline);
+		      (!may_lack_amendment(context->config, seen, sighted->told,
+					   newest) &&
+		       holder_writes(context, sighted, newest, deadline));
 	if (is_complete) {
 		seen->witnessed = newest_journalled(own);
 		memset(seen->life, 0, VOUCH_NAME_SIZE);
@@ -299,7 +388,8 @@ int vouch__testimony_note(struct vouch_context *context,
 	struct seen before, seen;
 	int is_witness;
 
-	if (own_read(context, &own, &before, &error) != VOUCH_OK) {
+	if (amendments_follow(context, sighted, &error) != VOUCH_OK ||
+	    own_read(context, &own, &before, &error) != VOUCH_OK) {
 		if (context->progress)
 			context->progress(error.text);
 		return 0;
@@ -307,6 +397,7 @@ int vouch__testimony_note(struct vouch_context *context,
 	memcpy(&seen, &before, sizeof(seen));
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
 	releases_list(context->config, &before, sighted->told, &seen);
+	amending_list(context->config, &before, sighted->told, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
 	vouch__testimony_of(sighted->told, context->config->node, &own);
@@ -383,6 +474,8 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		code = vouch__json_put(granted, "announcement",
 				       vouch__shape_json(&vouch__announcement_shape,
 							 &testimony->announcement));
+	if (code == VOUCH_OK && testimony->reads_amendments)
+		code = vouch__json_put_u64(granted, "amends", 1);
 	return vouch__json_put_whole(notes, "granted", granted, code);
 }
 
@@ -395,6 +488,8 @@ static int granted_read(struct json_object *granted,
 	/* An earlier release has neither field. */
 	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
 		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
+	testimony->reads_amendments =
+		json_object_object_get_ex(granted, "amends", NULL);
 	testimony->stores_announcements =
 		json_object_object_get_ex(granted, "announcement", &announcement);
 	if (testimony->stores_announcements &&

@@ -31,6 +31,7 @@ struct vouch_testimony {
 	enum vouch_answer journal, uninterrupted;
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
+	int reads_amendments; /* 0: an earlier release */
 };
 
 /* What was read from the cluster at one moment. */
@@ -73,8 +74,11 @@ vouch__testimony_full(struct vouch_context *context, struct vouch_deadline deadl
 void vouch__earlier_releases_find(const struct vouch_config *config,
 				  const struct vouch_notes_told *told,
 				  uint8_t earlier[VOUCH_NODES_MAX]);
+/* Returns a member that is not known to read amendments, or NULL. */
+const char *vouch__unamendable_member(const struct vouch_config *config,
+				      const struct vouch_notes_told *told);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted", "announcement"}}. */
+ * "journal", "uninterrupted", "announcement", "amends"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);

@@ -44,12 +44,17 @@ enum vouch_error_code
 vouch__grant_encode(const struct vouch_cluster_grant *grant, char *text,
 		    struct vouch_error *error)
 {
+	VOUCH_OWNED_JSON(json) = NULL;
+	const char *line;
+
 	if (!grant_is_valid(grant))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the grant is incomplete or out of "
 					"range; nothing was recorded");
-	return vouch__shape_write(&vouch__grant_shape, grant, text,
-				  VOUCH_RECORD_SIZE, error);
+	json = vouch__grant_write(grant);
+	line = json ? vouch__json_line(json) : NULL;
+	return line ? vouch__build(text, VOUCH_RECORD_SIZE, error, "%s", line)
+		    : VOUCH_NO_MEMORY(error);
 }
 
 static int seal_is_valid(const struct vouch_cluster_seal *seal)
@@ -97,12 +102,24 @@ static enum vouch_error_code outcome_check(struct json_object *json,
 				word);
 }
 
+/* The true outcome of an amended grant is no field of the shape. */
+static int grant_is_exact(const char *text, struct json_object *json,
+			  const struct vouch_cluster_grant *grant)
+{
+	struct vouch_cluster_grant stored = *grant;
+	char again[VOUCH_RECORD_SIZE];
+
+	if (grant->amendment.number != 0)
+		stored.outcome = VOUCH_GRANT_DISOWNED;
+	return vouch__shape_write(&vouch__grant_shape, &stored, again,
+				  sizeof(again), NULL) == VOUCH_OK &&
+	       vouch__shape_is_exact(&vouch__grant_shape, text, json, again);
+}
+
 enum vouch_error_code vouch__grant_decode(const char *text,
 					  struct vouch_cluster_grant *grant,
 					  struct vouch_error *error)
 {
-	const struct vouch_shape *shape = &vouch__grant_shape;
-	char again[VOUCH_RECORD_SIZE];
 	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code;
 	int ok;
@@ -114,9 +131,8 @@ enum vouch_error_code vouch__grant_decode(const char *text,
 	if (code == VOUCH_OK)
 		code = outcome_check(json, error);
 	ok = code == VOUCH_OK &&
-	     vouch__shape_get(shape, json, grant, error) == VOUCH_OK &&
-	     vouch__grant_encode(grant, again, error) == VOUCH_OK &&
-	     vouch__shape_is_exact(shape, text, json, again);
+	     vouch__grant_read(json, grant, error) == VOUCH_OK &&
+	     grant_is_valid(grant) && grant_is_exact(text, json, grant);
 	return ok || code != VOUCH_OK ? code : not_a(error, "grant");
 }
 

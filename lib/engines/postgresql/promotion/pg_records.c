@@ -4,7 +4,8 @@
  * in ascending order and from one snapshot. Old epochs may name nodes that
  * are no longer members. They decide nothing, and are left out. In the
  * newest epoch such a row is an error, because a contract without one of its
- * members would be easier to satisfy.
+ * members would be easier to satisfy. The exception is a row that a later
+ * barrier has replaced, because a live change can remove a member.
  */
 #include "common/json.h"
 #include "common/log_line.h"
@@ -25,7 +26,8 @@
 	"SELECT e.epoch, e.holder, e.incarnation, c.method, c.k, " MEMBERS      \
 	" FROM (SELECT * FROM " epoch " t ORDER BY epoch DESC LIMIT 32) e"      \
 	" LEFT JOIN LATERAL (SELECT * FROM " contract " i"                      \
-	"  WHERE i.epoch = e.epoch ORDER BY i.serial LIMIT 1) c ON true"        \
+	"  WHERE i.epoch = e.epoch ORDER BY (i.phase = 'in-force'"              \
+	"  AND i.members <@ $1::text[]) IS NOT TRUE, i.serial LIMIT 1) c ON true" \
 	" ORDER BY e.epoch"
 #define CONTRACTS(contract)                                                    \
 	"SELECT c.epoch, c.serial, c.phase, c.pinned, c.method, c.k, " MEMBERS  \
@@ -172,6 +174,21 @@ static int epoch_parse(const struct vouch_config *config,
 	       contract_parse(config, result, row, 3, &grant->contract);
 }
 
+/* Runs a query whose parameter is the array of the members' names. */
+static enum vouch_error_code members_query(const struct vouch_config *config,
+					   PGconn *connection, const char *sql,
+					   struct vouch_deadline deadline,
+					   PGresult **result,
+					   struct vouch_error *error)
+{
+	VOUCH_OWNED_TEXT(members) = vouch__pg_member_names(config);
+
+	if (members == NULL)
+		return VOUCH_NO_MEMORY(error);
+	return vouch__pg_query(connection, sql, (const char *[]){ members }, 1,
+			       deadline, result, NULL, error);
+}
+
 static enum vouch_error_code
 epochs_read(const struct vouch_config *config, PGconn *connection,
 	    const struct source *from, struct vouch_deadline deadline,
@@ -179,8 +196,8 @@ epochs_read(const struct vouch_config *config, PGconn *connection,
 	    struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(connection, from->epochs,
-						      deadline, &result, error);
+	enum vouch_error_code code = members_query(
+		config, connection, from->epochs, deadline, &result, error);
 	int rows = PQntuples(result);
 
 	*newest = 0;
@@ -214,6 +231,18 @@ static int contract_row_parse(const struct vouch_config *config,
 	       contract_parse(config, result, row, 4, &contract->contract);
 }
 
+/* Returns true if a later row of the same epoch is in force. */
+static int is_replaced(const PGresult *result, int row)
+{
+	for (int later = row + 1; later < PQntuples(result); later++)
+		if (strcmp(PQgetvalue(result, later, 0),
+			   PQgetvalue(result, row, 0)) == 0 &&
+		    vouch__pg_phase_parse(PQgetvalue(result, later, 2)) ==
+			    VOUCH_PHASE_IN_FORCE)
+			return 1;
+	return 0;
+}
+
 static enum vouch_error_code
 contracts_read(const struct vouch_config *config, PGconn *connection,
 	       const struct source *from, struct vouch_deadline deadline,
@@ -233,7 +262,7 @@ contracts_read(const struct vouch_config *config, PGconn *connection,
 		    record->contract_count < VOUCH_CONTRACTS_MAX)
 			record->contracts[record->contract_count++] = contract;
 		else if (!vouch__pg_value_u64(result, row, 0, &epoch) ||
-			 epoch >= newest)
+			 (epoch >= newest && !is_replaced(result, row)))
 			code = senseless(config, "contract", "",
 					 PQgetvalue(result, row, 6), error);
 	}
@@ -245,16 +274,10 @@ admissions_read(const struct vouch_config *config, PGconn *connection,
 		const struct source *from, struct vouch_deadline deadline,
 		struct vouch_log_record *record, struct vouch_error *error)
 {
-	char *list = vouch__pg_member_names(config);
-	const char *const values[] = { list };
-	PGresult *result;
-	enum vouch_error_code code;
+	PGresult *result = NULL;
+	enum vouch_error_code code = members_query(
+		config, connection, from->admissions, deadline, &result, error);
 
-	if (list == NULL)
-		return VOUCH_NO_MEMORY(error);
-	code = vouch__pg_query(connection, from->admissions, values, 1,
-			       deadline, &result, NULL, error);
-	free(list);
 	for (int row = 0; row < PQntuples(result) && code == VOUCH_OK; row++) {
 		struct vouch_admission *admission =
 			&record->admissions[record->admission_count];
@@ -413,13 +436,18 @@ enum vouch_error_code vouch__pg_records_observe(
 
 /* --- The spare copy --- */
 
+/* The copy has the epoch's first contract, and those from the last barrier on.
+ */
 const char vouch__pg_spare_sql[] =
 	"SELECT concat(e.epoch, ' ', e.timeline, ' ', " VOUCH_PG_SPARE_SYSTEM
 	", ' ', json_build_object('epoch', row_to_json(e), 'contract',"
 	" (SELECT json_agg(c ORDER BY c.serial) FROM (SELECT serial, epoch, "
 	"phase,"
 	"  pinned, method, k, members FROM vouch.contract) c"
-	"  WHERE c.epoch = e.epoch), 'admission',"
+	"  WHERE c.epoch = e.epoch AND c.serial <> ALL (ARRAY(SELECT serial"
+	"  FROM vouch.contract WHERE epoch = e.epoch AND serial < (SELECT"
+	"  max(serial) FROM vouch.contract WHERE epoch = e.epoch"
+	"  AND phase = 'in-force') ORDER BY serial OFFSET 1))), 'admission',"
 	" (SELECT json_agg(a) FROM (SELECT DISTINCT ON (node) serial, node,"
 	"  incarnation FROM vouch.admission ORDER BY node, serial DESC) a)))"
 	" FROM (SELECT epoch, holder, incarnation, timeline FROM vouch.epoch"

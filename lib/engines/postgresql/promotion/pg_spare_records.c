@@ -49,25 +49,32 @@ static int contract_get(const struct vouch_config *config,
 	       contract->k <= contract->member_count;
 }
 
-/* An epoch has the contract of its first row. Only the newest rows are kept. */
+/* An epoch has the contract of its first row. Only the newest rows are kept.
+ * A row that a barrier has replaced may name a former member. */
 static int contracts_get(const struct vouch_config *config,
 			 struct json_object *rows,
 			 struct vouch_log_record *record)
 {
 	const size_t count = vouch__json_length(rows);
+	int has_first = 0, needs_barrier = 0;
 
 	for (size_t i = 0; i < count; i++) {
 		struct vouch_contract_row row = { 0 };
 
 		if (!contract_get(config, json_object_array_get_idx(rows, i),
-				  &row))
-			return 0;
-		if (i == 0)
+				  &row)) {
+			needs_barrier = 1;
+			continue;
+		}
+		if (row.phase == VOUCH_PHASE_IN_FORCE)
+			needs_barrier = 0;
+		if (!has_first)
 			record->epochs[0].contract = row.contract;
+		has_first = 1;
 		if (count - i <= VOUCH_CONTRACTS_MAX)
 			record->contracts[record->contract_count++] = row;
 	}
-	return count > 0;
+	return has_first && !needs_barrier;
 }
 
 static int admissions_get(const struct vouch_config *config,

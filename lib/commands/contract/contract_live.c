@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This file changes the contract through the server module, without a restart
+ * (P6-S1). Every run takes all steps, so a run also completes or cancels an
+ * interrupted change. design.md gives the reason for each step.
+ */
+#include "authority/receipts.h"
+#include "commands/contract/contract_setting.h"
+#include "engines/engine_admin.h"
+#include "records/authority/amendment.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/testimony.h"
+#include "records/sites/sites.h"
+#include "storage/state_file.h"
+
+enum {
+	/* If the only standby is lost meanwhile, the policy needs the lock. */
+	PAIR_COMMIT_MS = 10000,
+	APPLY_MS = 30000,
+	RECEIPTS_MS = 20000,
+};
+
+/* --- the choice ----------------------------------------------------------- */
+
+static enum vouch_error_code plan_make(struct contract_setting *it)
+{
+	it->live.context = &it->context;
+	it->live.error = &it->error;
+	it->live.deadline = it->deadline;
+	it->live.wanted = it->facts.wanted;
+	it->live.module = it->look.local.module;
+	it->live.reason = it->call->reason;
+	it->live.keeps_full_k = it->live.policy || it->facts.abort;
+	return vouch__live_change_plan(&it->live);
+}
+
+/* The file is written before the pending amendment, and after the settled one.
+ */
+static int is_amending(const struct contract_setting *it)
+{
+	struct vouch_live_contract live;
+
+	return it->look.local.module.status == VOUCH_MODULE_ACTIVE &&
+	       vouch__live_contract_read(it->config, &live, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       live.is_pending;
+}
+
+static int awaits_restart(const struct contract_setting *it)
+{
+	struct vouch_contract_change change;
+
+	return vouch__contract_change_read(it->config, &change,
+					   VOUCH_IGNORED) == VOUCH_OK &&
+	       change.epoch == it->look.contract.epoch;
+}
+
+/* An unfinished change has already amended the grant, which an earlier release
+ * reads as a veto. */
+static enum vouch_error_code releases_check(struct contract_setting *it)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
+	const char *member;
+
+	VOUCH_TRY(it->context.cluster_ops->notes_observe(
+		it->context.cluster, it->deadline, attributes, &it->error));
+	member = vouch__unamendable_member(it->config, attributes);
+	if (member && !is_amending(it))
+		return vouch__error_set(
+			&it->error, VOUCH_E_CONFLICT,
+			"%s may have an earlier release of vouch", member);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code cluster_check(struct contract_setting *it)
+{
+	enum vouch_error_code code;
+
+	vouch__context_look(&it->context, it->deadline);
+	code = releases_check(it);
+	if (code == VOUCH_OK)
+		code = plan_make(it);
+	vouch__context_look_end(&it->context);
+	return code;
+}
+
+/* A failed query is no reason for a restart. The first step repeats it. */
+const char *contract_restart_cause(struct contract_setting *it)
+{
+	const char *cause = NULL;
+
+	if (it->look.local.module.status != VOUCH_MODULE_ACTIVE)
+		cause = "the server module is not active";
+	else if (vouch__sites_are_known(it->config))
+		cause = "the database has a second site";
+	else if (it->look.contract.pinned != VOUCH_YES)
+		cause = "the server was started without its contract";
+	else if (awaits_restart(it) ||
+		 (it->look.contract.is_announced && !is_amending(it)))
+		cause = "the change was begun with a restart";
+	else if (cluster_check(it) == VOUCH_E_CONFLICT)
+		cause = it->error.text;
+	VOUCH_PRINT(it->restart_cause, "%.250s", cause ? cause : "");
+	return cause ? it->restart_cause : NULL;
+}
+
+void contract_live_facts_read(struct contract_setting *it)
+{
+	struct vouch_change_facts *facts = &it->facts;
+	const struct vouch_cluster_grant *grant = &it->live.before;
+	struct vouch_terms terms;
+
+	facts->is_live = contract_restart_cause(it) == NULL;
+	facts->is_amending =
+		is_amending(it) || vouch__amendment_is_pending(grant);
+	if (facts->is_amending && facts->abort)
+		facts->wanted = it->look.contract.in_force;
+	/* The server may enforce any k and any members of that change. */
+	vouch__grant_terms(grant, &terms);
+	facts->is_starved =
+		facts->is_amending &&
+		contract_streaming(&it->look, &terms) < terms.member_count;
+}
+
+/* --- the steps ------------------------------------------------------------ */
+
+static struct vouch_deadline commit_deadline(const struct contract_setting *it)
+{
+	return it->config->member_count == 2
+		       ? vouch__deadline_within(it->deadline, PAIR_COMMIT_MS)
+		       : it->deadline;
+}
+
+static enum vouch_error_code row_commit(struct contract_setting *it,
+					enum vouch_phase phase,
+					const struct vouch_terms *terms)
+{
+	return vouch__admin_of(it->config)
+		->contract_write(it->config, it->live.pending.epoch, phase,
+				 terms, commit_deadline(it), &it->error);
+}
+
+/* The row of an interrupted run may still wait, and is invisible until then. */
+static enum vouch_error_code transition_commit(struct contract_setting *it)
+{
+	const struct vouch_contract_state *wal = &it->look.contract;
+	struct vouch_terms before, transitional;
+
+	vouch__grant_terms(&it->live.before, &before);
+	vouch__grant_terms(&it->live.pending, &transitional);
+	if (it->facts.is_amending) {
+		VOUCH_TRY(vouch__admin_of(it->config)
+				  ->contract_await(it->config, wal->epoch,
+						   commit_deadline(it),
+						   &it->error));
+		VOUCH_TRY(look_at_log(&it->context, it->deadline, &it->look,
+				      &it->error));
+		/* That run's row may not be replicated under the old contract.
+		 */
+		before.k = (int)before.member_count;
+	}
+	if (!vouch__terms_equal(wal->is_announced ? &wal->announced
+						  : &wal->in_force,
+				&transitional))
+		VOUCH_TRY(row_commit(it, VOUCH_PHASE_ANNOUNCED, &transitional));
+	return vouch__live_change_replicate(&it->live, &before,
+					    commit_deadline(it));
+}
+
+/* Another process of this node may publish an earlier testimony meanwhile. */
+static enum vouch_error_code receipts_gather(struct contract_setting *it)
+{
+	enum vouch_error_code code = VOUCH_E_CONFLICT;
+
+	for (int round = 0; code == VOUCH_E_CONFLICT && round < 2; round++) {
+		vouch__peer_positions_tell(
+			&it->context,
+			vouch__deadline_within(it->deadline, RECEIPTS_MS));
+		code = vouch__live_change_confirm(&it->live);
+	}
+	return code;
+}
+
+/* A policy needs neither the row nor an announcement. Its raise keeps the old
+ * contract as the transitional one. It lowers only with two members (rule 805),
+ * and every majority then has this node's journal. */
+static enum vouch_error_code transition_record(void *state)
+{
+	struct contract_setting *it = state;
+	const int is_by_operator = it->live.policy == NULL;
+	const int is_alone = vouch__change_is_alone(&it->facts);
+	enum vouch_error_code code;
+
+	VOUCH_TRY(cluster_check(it));
+	if (is_by_operator && is_alone)
+		VOUCH_TRY(vouch__amendment_announce(
+			&it->context, it->live.pending.amendment.number,
+			it->call->progress, &it->error));
+	code = vouch__live_change_begin(&it->live);
+	if (is_amending(it))
+		vouch__call_changed(
+			it->call,
+			"The change of the contract is not complete. Repeat "
+			"this command, or run: vouch contract set --abort");
+	VOUCH_TRY(code);
+	VOUCH_TRY(receipts_gather(it));
+	return is_by_operator && !is_alone ? transition_commit(it) : VOUCH_OK;
+}
+
+static enum vouch_error_code server_change(void *state)
+{
+	struct contract_setting *it = state;
+
+	return vouch__contract_enforce(
+		&it->context, it->config, &it->live.wanted,
+		vouch__deadline_within(it->deadline, APPLY_MS), &it->error);
+}
+
+static enum vouch_error_code barrier_commit(void *state)
+{
+	struct contract_setting *it = state;
+
+	VOUCH_TRY(row_commit(it, VOUCH_PHASE_IN_FORCE, &it->live.wanted));
+	return vouch__live_change_replicate(&it->live, &it->live.wanted,
+					    commit_deadline(it));
+}
+
+static enum vouch_error_code change_settle(void *state)
+{
+	struct contract_setting *it = state;
+
+	VOUCH_TRY(vouch__live_change_settle(&it->live));
+	vouch__call_changed(it->call, "%s", "The contract was changed.");
+	if (it->live.policy)
+		return VOUCH_OK;
+	return contract_journal(it,
+				it->facts.abort ? "taken back" : "confirmed",
+				&it->live.wanted);
+}
+
+const struct vouch_step contract_live_steps[] = {
+	{ .name = "announce",
+	  .run = transition_record,
+	  .label = "announcing the new contract",
+	  .text = "Announce the new contract to the standbys." },
+	{ .name = "apply",
+	  .run = server_change,
+	  .label = "applying the new contract",
+	  .text = "Apply the new contract to the running primary." },
+	{ .name = "test",
+	  .run = barrier_commit,
+	  .label = "testing the new contract with a commit",
+	  .text = "Test the new contract with a commit." },
+	{ .name = "finish",
+	  .run = change_settle,
+	  .label = "recording the change",
+	  .text = "Record the change." },
+	{ 0 },
+};
+
+/* --- by a policy ---------------------------------------------------------- */
+
+/* An operator's change comes first, even if it has just been completed. */
+static enum vouch_error_code policy_steps_run(struct contract_setting *it)
+{
+	const int k = it->config->k;
+
+	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
+	VOUCH_TRY(
+		look_at_log(&it->context, it->deadline, &it->look, &it->error));
+	if (it->config->k != k || awaits_restart(it) ||
+	    it->look.contract.is_announced ||
+	    (is_amending(it) && !vouch__policy_is_amending(it->config)))
+		return vouch__error_set(
+			&it->error, VOUCH_E_BUSY,
+			"another contract change is in progress. For details, "
+			"run: vouch contract show");
+	vouch__terms_of_config(it->config, &it->facts.wanted);
+	it->facts.wanted.k = (int)it->live.policy->wanted.k;
+	for (const struct vouch_step *step = contract_live_steps; step->name;
+	     step++)
+		VOUCH_TRY(step->run(it));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
+			const struct vouch_contract *wanted)
+{
+	struct vouch_policy_step step = { .kind = kind, .wanted = *wanted };
+	enum vouch_error_code code;
+	int lock;
+
+	/* A lowering that stays pending would prevent a failover. */
+	VOUCH_TRY(vouch__receipts_await(
+		&it->context, VOUCH_NO_MEMBERS,
+		vouch__deadline_within(it->deadline, RECEIPTS_MS), &it->error));
+	VOUCH_TRY(vouch__lock_take(it->config, "contract-change", &lock,
+				   &it->error));
+	it->live.policy = &step;
+	code = policy_steps_run(it);
+	it->live.policy = NULL;
+	vouch__lock_release(lock);
+	return code;
+}
