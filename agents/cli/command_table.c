@@ -423,7 +423,8 @@ const struct cli_command cli_commands[] = {
 			"- 'remove' takes NODE out of the synchronous "
 			"replication contract, and then stops its server.\n"
 			"- 'move' changes the address of NODE.\n\n"
-			"Adding or removing a member restarts the primary. If "
+			"Without the server module, adding or removing a "
+			"member restarts the primary. If "
 			"the command is interrupted, run it again.",
 		.example = "vouch member add n4=10.0.0.4",
 		.yes = "the change is complete",

@@ -12,7 +12,9 @@ void agent_policy(struct agent *agent)
 	call->reason = "";
 	call->yes = 1;
 	call->progress = call->warn = agent_log;
-	if (agent_is_to_rejoin(agent))
+	if (agent_notify_is("pre", "stop"))
+		vouch__contract_lower_early(call, agent->deadline);
+	else if (agent_is_to_rejoin(agent))
 		vouch__rejoin_by_policy(call);
 	else if (agent_has_marker(agent))
 		vouch__contract_by_policy(call);

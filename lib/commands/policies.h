@@ -11,6 +11,10 @@
 /* On the primary: lowers or raises the contract, if that is due now or within a
  * few seconds. */
 void vouch__contract_by_policy(struct vouch_call *call);
+/* Lowers the contract before Pacemaker stops the standby, if that needs no
+ * restart. This runs in a notification, and never waits for Pacemaker. */
+void vouch__contract_lower_early(struct vouch_call *call,
+				 struct vouch_deadline deadline);
 /* Rejoins this diverged node, or completes a rejoin that the policy began. */
 void vouch__rejoin_by_policy(struct vouch_call *call);
 

@@ -244,12 +244,30 @@ static int is_start_for_promotion(void)
 		strcmp(planned_names("start"), planned_names("promote")) == 0);
 }
 
+static int has_value(const char *variable, const char *wanted)
+{
+	const char *value = agent_variable(variable);
+
+	return value && strcmp(value, wanted) == 0;
+}
+
+/* A restart, a switchover and the shutdown of all servers keep the contract. */
+static int is_before_lowering(void)
+{
+	return agent_notify_is("pre", "stop") &&
+	       has_value("OCF_RESKEY_server_module", "on") &&
+	       has_value("OCF_RESKEY_without_standby", "continue") &&
+	       !agent_is_any_planned("start") &&
+	       !agent_is_any_planned("demote") &&
+	       !agent_is_any_planned("promote");
+}
+
 /* Between a fencing and the promotion Pacemaker sends three such notifications
  * in a row, and clients wait for each. What a start has changed is recorded
  * before the planned promotion, and again after it. */
 int agent_notify_is_idle(void)
 {
-	return !agent_notify_is("pre", "demote") &&
+	return !is_before_lowering() && !agent_notify_is("pre", "demote") &&
 	       !agent_notify_is("pre", "promote") &&
 	       !agent_notify_is("post", "promote") &&
 	       (!agent_notify_is("post", "start") || is_start_for_promotion());

@@ -8,6 +8,7 @@
 #include "resource/worker/jobs.h"
 #include "standby/rejoin.h"
 #include "storage/lock_file.h"
+#include "storage/state_file.h"
 
 enum { TURN_MS = 2000, PAUSE_MS = 50 };
 
@@ -31,6 +32,8 @@ static int is_change_due(const struct vouch_config *config,
 		streaming += stream->streaming == VOUCH_YES &&
 			     vouch__terms_has(&terms, stream->name);
 	return vouch__policy_is_changing(config) ||
+	       (local->module.status == VOUCH_MODULE_ACTIVE &&
+		vouch__policy_is_amending(config)) ||
 	       (streaming < config->k && config->continues_alone) ||
 	       (streaming > config->k && vouch__policy_has_lowered(config));
 }
@@ -58,6 +61,35 @@ void step_policy_request(struct agent_run *run)
 void step_policy_refusal_clear(struct agent_run *run)
 {
 	vouch__policy_refusal_note(run->config, "");
+}
+
+static const struct vouch_stream *stopping_find(const struct agent_run *run)
+{
+	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
+		if (agent_is_planned_on(stream->name, "stop"))
+			return stream;
+	return NULL;
+}
+
+/* Pacemaker omits the demotion before a primary's first monitor. */
+int fact_stops_streaming_standby(struct agent_run *run)
+{
+	return !fact_stops_next(run) && stopping_find(run) != NULL;
+}
+
+/* The entry also keeps the background job from raising the contract before the
+ * stop. After an error, that job lowers the contract when the standby is gone.
+ */
+void step_early_lowering(struct agent_run *run)
+{
+	const struct vouch_stream *stream = stopping_find(run);
+
+	if (stream &&
+	    agent_run_warn(run,
+			   vouch__state_note(run->config, VOUCH_FILE_STOPPING,
+					     "session", stream->session,
+					     &run->warning)))
+		(void)agent_policy_run(run->agent);
 }
 
 void agent_policy_notice(void)

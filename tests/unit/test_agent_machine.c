@@ -107,6 +107,14 @@ static const char *violation_of(const struct walk *walk)
 	    !is_before(walk, "veto_record ", "pass_on_request") ||
 	    !is_before(walk, "veto_record ", "recheck_request"))
 		return "a veto is recorded and reassessed before a retry";
+	if (has(walk, "contract_adopt") &&
+	    !walk->was_true[AGENT_FACT_has_active_module])
+		return "only the server module applies a contract live";
+	if (has(walk, "contract_adopt") && has(walk, "settings_restart"))
+		return "a standby with the module keeps running";
+	if (has(walk, "early_lowering") &&
+	    (walk->action != AGENT_BEFORE_STOP || walk->state != AGENT_PRIMARY))
+		return "only a primary lowers the contract before a stop";
 	if (walk->action == AGENT_STOP && is_complete && !has(walk, "_stop ") &&
 	    !walk->was_true[AGENT_FACT_is_stopped_for_return])
 		return "a stop stops the server";

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * The policy without_standby=continue lowers and raises the contract,
- * by the same restart as vouch contract set (P6-S1). The grant alone
- * announces the change. The restart terminates the sessions whose commits were
- * blocked, so none of those commits is acknowledged.
+ * The policy without_standby=continue lowers and raises the contract in the
+ * same way as vouch contract set (P6-S1). With the server module the change is
+ * live, and a lowering completes the blocked commits. Otherwise the primary is
+ * restarted, which terminates their sessions, and the grant alone announces the
+ * change.
  */
 #include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
@@ -21,6 +22,9 @@ enum {
 	STEP_MS = 120000,
 	PAUSE_MS = 200,
 	RETRY_MS = 1000,
+	EARLY_MS = 3000,
+	STOPPING_S =
+		20, /* Pacemaker may abandon a stop that it has announced */
 };
 
 /* Ends a change that is complete, or that was interrupted. The file goes last,
@@ -66,7 +70,7 @@ static enum vouch_error_code change_write(struct contract_setting *it,
 	return vouch__contract_change_write(it->config, &change, &it->error);
 }
 
-static enum vouch_error_code restart_check(struct contract_setting *it)
+static enum vouch_error_code managed_check(struct contract_setting *it)
 {
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
 
@@ -76,6 +80,14 @@ static enum vouch_error_code restart_check(struct contract_setting *it)
 		return vouch__error_set(&it->error, VOUCH_E_STATE,
 					"Pacemaker is not managing %s now",
 					it->config->name);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code restart_check(struct contract_setting *it)
+{
+	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
+
+	VOUCH_TRY(managed_check(it));
 	VOUCH_TRY(ops->recovery_observe(it->context.cluster, it->deadline,
 					&it->recovery, &it->error));
 	VOUCH_TRY(vouch__policy_restart_check(&it->recovery, &it->error));
@@ -117,12 +129,10 @@ static enum vouch_error_code replay_await(struct contract_setting *it,
 				standby->name, REPLAY_MS / 1000);
 }
 
-static enum vouch_error_code step_take(struct contract_setting *it,
-				       const struct vouch_contract *wanted)
+static enum vouch_error_code
+restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
+		  const struct vouch_contract *wanted)
 {
-	const enum vouch_claim_kind kind = (int)wanted->k < it->config->k
-						   ? VOUCH_KIND_LOWER
-						   : VOUCH_KIND_RAISE;
 	struct vouch_policy_step step = { .kind = kind, .wanted = *wanted };
 	enum vouch_error_code code;
 	int lock;
@@ -153,13 +163,38 @@ static enum vouch_error_code step_take(struct contract_setting *it,
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code live_step_take(struct contract_setting *it,
+					    enum vouch_claim_kind kind,
+					    const struct vouch_contract *wanted)
+{
+	VOUCH_TRY(managed_check(it));
+	VOUCH_TRY(contract_live_by_policy(it, kind, wanted));
+	vouch__policy_step_count(it->config, kind);
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code step_take(struct contract_setting *it,
+				       enum vouch_claim_kind kind,
+				       const struct vouch_contract *wanted)
+{
+	return contract_restart_cause(it) ? restart_step_take(it, kind, wanted)
+					  : live_step_take(it, kind, wanted);
+}
+
+static int is_amending(const struct contract_setting *it)
+{
+	return it->look.local.module.status == VOUCH_MODULE_ACTIVE &&
+	       vouch__policy_is_amending(it->config);
+}
+
 static int is_primary(struct contract_setting *it)
 {
 	return vouch__contract_load(it->config, &it->error) == VOUCH_OK &&
 	       look_at_log(&it->context, it->deadline, &it->look, &it->error) ==
 		       VOUCH_OK &&
 	       it->look.local.state == VOUCH_RUN_WRITABLE &&
-	       it->look.local.contract_pinned == VOUCH_YES &&
+	       (it->look.local.contract_pinned == VOUCH_YES ||
+		is_amending(it)) &&
 	       vouch__holds_authority(it->config, &it->look.local);
 }
 
@@ -175,6 +210,21 @@ static void standby_add(struct vouch_contract *contract, uint8_t member,
 {
 	contract->members[contract->member_count++] = member;
 	contract->k += (int)contract->k < full_k;
+}
+
+/* A standby that has been started again has another session. */
+static int is_stopping(const struct contract_setting *it, const char *name)
+{
+	const struct vouch_local *local = &it->look.local;
+
+	if (local->module.status != VOUCH_MODULE_ACTIVE)
+		return 0;
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		if (strcmp(stream->name, name) == 0)
+			return vouch__state_names(
+				it->config, VOUCH_FILE_STOPPING, STOPPING_S,
+				"session", stream->session);
+	return 0;
 }
 
 /* The connection of a lost standby seems to stream for a while. */
@@ -193,7 +243,8 @@ static void standbys_count(struct contract_setting *it, struct standbys *found)
 			continue;
 		node = vouch__peer_state(&it->context, name, it->deadline,
 					 NULL);
-		if (node.online == VOUCH_NO && node.unclean == VOUCH_NO)
+		if (node.unclean == VOUCH_NO &&
+		    (node.online == VOUCH_NO || is_stopping(it, name)))
 			continue;
 		standby_add(&found->present, i, full_k);
 		found->is_unfenced |= node.unclean == VOUCH_YES;
@@ -210,7 +261,11 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 	const struct vouch_config *config = it->config;
 	const struct vouch_cluster_node own = vouch__peer_state(
 		&it->context, config->node, it->deadline, NULL);
-	const uint32_t k = (uint32_t)config->k;
+	/* After an interrupted live change, the server may have either k. */
+	const int is_unfinished = is_amending(it);
+	const uint32_t k =
+		(uint32_t)(is_unfinished ? vouch__policy_full_k(config)
+					 : config->k);
 	struct standbys standbys;
 	const struct vouch_contract *wanted = &standbys.streaming;
 
@@ -223,16 +278,17 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 	 */
 	if (standbys.is_unfenced)
 		return 0;
-	if (wanted->k == k)
+	if (wanted->k == k && !is_unfinished)
 		return standbys.present.k > k;
 	if (wanted->k < k && !config->continues_alone)
 		return 0;
 	if (standbys.present.k < k)
 		wanted = &standbys.present;
-	else if (wanted->k > k ? standbys.is_busy
-			       : vouch__deadline_left_ms(*grace) > 0)
+	else if (wanted->k >= k ? standbys.is_busy
+				: vouch__deadline_left_ms(*grace) > 0)
 		return 1;
-	if (step_take(it, wanted) == VOUCH_OK) {
+	if (step_take(it, wanted->k < k ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE,
+		      wanted) == VOUCH_OK) {
 		*grace = vouch__deadline_in(GRACE_MS);
 		return 1;
 	}
@@ -240,25 +296,62 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 	return vouch__wait(it->deadline, RETRY_MS);
 }
 
+/* Returns true if the cluster responds. The caller closes the context. */
+static int setting_open(struct contract_setting *it, struct vouch_call *call,
+			struct vouch_deadline deadline)
+{
+	it->call = call;
+	it->config = &call->config;
+	it->lock = -1;
+	it->deadline = deadline;
+	if (vouch__call_context_open(call, &it->context, 1, it->deadline,
+				     &it->error) == VOUCH_OK)
+		return it->context.cluster != NULL;
+	vouch__policy_refusal_note(it->config, it->error.text);
+	return 0;
+}
+
 void vouch__contract_by_policy(struct vouch_call *call)
 {
 	VOUCH_LOCAL(struct contract_setting, it);
 	struct vouch_deadline grace = vouch__deadline_in(GRACE_MS);
 
-	it->call = call;
-	it->config = &call->config;
-	it->lock = -1;
-	it->deadline = vouch__deadline_in(STEP_MS);
-	if (vouch__call_context_open(call, &it->context, 1, it->deadline,
-				     &it->error) != VOUCH_OK)
-		vouch__policy_refusal_note(it->config, it->error.text);
-	else
-		while (it->context.cluster && is_primary(it) &&
-		       round_run(it, &grace) &&
+	if (setting_open(it, call, vouch__deadline_in(STEP_MS)))
+		while (is_primary(it) && round_run(it, &grace) &&
 		       vouch__wait(
 			       (struct vouch_deadline){
 				       .at_ms = grace.at_ms + AFTER_GRACE_MS },
 			       PAUSE_MS))
 			it->deadline = vouch__deadline_in(STEP_MS);
+	vouch__context_close(&it->context);
+}
+
+/* Returns true if the attempt has failed. */
+static int early_round_run(struct contract_setting *it)
+{
+	struct standbys standbys;
+
+	standbys_count(it, &standbys);
+	if (standbys.is_unfenced ||
+	    ((int)standbys.present.k >= it->config->k && !is_amending(it)) ||
+	    contract_restart_cause(it) ||
+	    live_step_take(it, VOUCH_KIND_LOWER, &standbys.present) == VOUCH_OK)
+		return 0;
+	vouch__policy_refusal_note(it->config, it->error.text);
+	return 1;
+}
+
+/* Any change of the CIB voids the evidence, so a refusal is retried briefly. */
+void vouch__contract_lower_early(struct vouch_call *call,
+				 struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct contract_setting, it);
+	const struct vouch_deadline patience =
+		vouch__deadline_within(deadline, EARLY_MS);
+
+	if (setting_open(it, call, deadline))
+		while (is_primary(it) && early_round_run(it) &&
+		       vouch__wait(patience, RETRY_MS))
+			;
 	vouch__context_close(&it->context);
 }

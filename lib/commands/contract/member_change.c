@@ -33,6 +33,7 @@ struct change {
 	int is_listed;
 	int is_kept; /* not on the list, but still in the contract */
 	int stays;   /* the node is a member afterwards */
+	int is_live; /* the plan has no restart of the primary */
 	const char *k;
 	int first_k; /* as configured, for the first contract */
 	char list[LIST_SIZE];
@@ -200,6 +201,62 @@ static int k_choose(int k, int nodes_before, int nodes_after)
 	return k < most ? k : most;
 }
 
+/* Returns true if the contract could be changed without a restart now. */
+static int can_be_live(const struct change *it)
+{
+	VOUCH_LOCAL(struct contract_setting, setting);
+	int is_live;
+
+	setting->call = it->call;
+	setting->config = it->config;
+	setting->deadline = vouch__deadline_in(QUERY_MS);
+	is_live = vouch__call_context_open(it->call, &setting->context, 0,
+					   setting->deadline,
+					   &setting->error) == VOUCH_OK &&
+		  setting->context.cluster &&
+		  look_at_log(&setting->context, setting->deadline,
+			      &setting->look, &setting->error) == VOUCH_OK &&
+		  !contract_restart_cause(setting);
+	vouch__context_close(&setting->context);
+	return is_live;
+}
+
+/* The operator has not confirmed a restart. A new member's release is known
+ * only after its start. */
+static enum vouch_error_code live_await(struct change *it)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(QUERY_MS);
+
+	do {
+		if (can_be_live(it))
+			return VOUCH_OK;
+	} while (vouch__wait(patience, VOUCH_POLL_MS));
+	return vouch__error_set(
+		&it->error, VOUCH_E_STATE,
+		"the change now needs a restart of the primary, which the plan "
+		"did not show. Run the same command again");
+}
+
+static void restart_introduce(const struct change *it, FILE *plan)
+{
+	if (it->is_live)
+		(void)fprintf(plan,
+			      "The primary (%s) keeps running, and its "
+			      "connections stay open.\n",
+			      it->config->node);
+	else if (it->stays)
+		(void)fprintf(plan,
+			      "The primary (%s) will be restarted, so clients "
+			      "cannot write for a few seconds.\n",
+			      it->config->node);
+	else
+		(void)fprintf(plan,
+			      "If the contract includes this node, the primary "
+			      "(%s) will be restarted.\n"
+			      "Clients then cannot write for a few seconds.\n",
+			      it->config->node);
+}
+
 static enum vouch_error_code contract_change(void *state)
 {
 	struct change *it = state;
@@ -212,6 +269,8 @@ static enum vouch_error_code contract_change(void *state)
 
 	/* The change of the contract opens a context that can write. */
 	vouch__context_close(&it->context);
+	if (it->is_live)
+		VOUCH_TRY(live_await(it));
 	code = vouch__contract_load(it->config, &it->error);
 	if (code != VOUCH_OK)
 		return code;
@@ -291,10 +350,9 @@ static void addition_introduce(void *state, FILE *plan)
 	(void)fprintf(plan,
 		      "%s will become a member of %s.\n"
 		      "Its server will be started, and can then become a "
-		      "synchronous standby.\n"
-		      "The primary (%s) will be restarted, so clients cannot "
-		      "write for a few seconds.\n",
-		      it->member.name, it->config->name, it->config->node);
+		      "synchronous standby.\n",
+		      it->member.name, it->config->name);
+	restart_introduce(it, plan);
 }
 
 static enum vouch_error_code start(void *state)
@@ -391,11 +449,9 @@ static void removal_introduce(void *state, FILE *plan)
 	(void)fprintf(plan,
 		      "%s will be removed from %s, and its server will be "
 		      "stopped permanently.\n"
-		      "Its data directory is kept.\n"
-		      "If the contract includes this node, the primary (%s) "
-		      "will be restarted.\n"
-		      "Clients then cannot write for a few seconds.\n",
-		      it->member.name, it->config->name, it->config->node);
+		      "Its data directory is kept.\n",
+		      it->member.name, it->config->name);
+	restart_introduce(it, plan);
 }
 
 /* The node's agent stops the server only while the node is a member. */
@@ -526,6 +582,7 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	it->stays = verb != VOUCH_MEMBER_REMOVE;
 	if (verb == VOUCH_MEMBER_MOVE)
 		return member_move(it);
+	it->is_live = can_be_live(it);
 	return it->stays ? member_add(it) : member_remove(it);
 }
 

@@ -22,6 +22,8 @@
 	FACT(cannot_cascade) \
 	FACT(cause_is_temporary) \
 	FACT(clients_are_due) \
+	FACT(contract_is_outdated) \
+	FACT(contract_may_have_changed) \
 	FACT(contract_was_raised) \
 	FACT(could_be_replaced) \
 	FACT(could_restart) \
@@ -30,6 +32,7 @@
 	FACT(directory_is_unusable) \
 	FACT(divergence_is_recorded) \
 	FACT(evidence_is_outdated) \
+	FACT(has_active_module) \
 	FACT(has_agent_settings) \
 	FACT(has_begun_hold) \
 	FACT(has_clock_watch) \
@@ -59,6 +62,7 @@
 	FACT(hold_lasts) \
 	FACT(holds_authority) \
 	FACT(is_announced) \
+	FACT(is_asynchronous) \
 	FACT(is_blocked) \
 	FACT(is_compared) \
 	FACT(is_deep) \
@@ -88,6 +92,7 @@
 	FACT(is_vetoed) \
 	FACT(isolation_is_long) \
 	ONCE(lacks_contract) \
+	FACT(loads_module) \
 	FACT(loss_is_recorded) \
 	FACT(marker_is_unreadable) \
 	FACT(may_be_primary) \
@@ -124,6 +129,7 @@
 	ONCE(start_can_wait) \
 	FACT(stays_halted) \
 	FACT(stops_next) \
+	FACT(stops_streaming_standby) \
 	ONCE(upstream_is_due) \
 	FACT(veto_is_answered) \
 	FACT(veto_may_end) \

@@ -47,6 +47,7 @@ enum agent_action {
 	AGENT_BEFORE_RETURN, /* the demoted node will be promoted again */
 	AGENT_BEFORE_DEMOTION,
 	AGENT_BEFORE_PROMOTION,
+	AGENT_BEFORE_STOP, /* only standbys are stopped, and stay down */
 	AGENT_AFTER_CHANGE,
 	AGENT_ACTION_COUNT
 };

@@ -62,6 +62,7 @@ static enum vouch_error_code server_query(struct agent_run *run,
 				       error);
 	case AGENT_BEFORE_RETURN:
 	case AGENT_BEFORE_DEMOTION:
+	case AGENT_BEFORE_STOP:
 		VOUCH_TRY(vouch__privilege_lower(run->config, error));
 		return primary_observe(agent, NOTIFY_QUERY_MS, &run->local,
 				       error);

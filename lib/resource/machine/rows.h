@@ -124,10 +124,14 @@ ROW(335, PROBE, STANDBYS, ALWAYS, none, 450)
 
 ROW(336, CHECK, STANDBYS, ALWAYS, primary_follow, 355)
 ROW(340, MONITOR, STANDBYS, IF(-has_just_lost, cannot_cascade, has_records), cascade_restart, 450)
+ROW(341, MONITOR, STANDBY, IF(loads_module, is_streaming, contract_may_have_changed, has_contract), grants_follow, NEXT)
 ROW(342, MONITOR, STANDBYS, IF(positions_are_due), positions_record, NEXT)
 ROW(344, MONITOR, STANDBYS, IF(renewal_is_due), renewal_request, NEXT)
 ROW(346, MONITOR, STANDBY, IF(is_notified, -has_just_lost, -is_streaming, has_records), disconnection_review, NEXT)
+LOG(347, MONITOR, STANDBY, IF(has_followed, has_active_module, contract_is_outdated), contract_adopt, 350,
+    SAME, "the contract has changed, so this standby applies the new contract without a restart (P6-S1)")
 ROW(348, MONITOR, UNOPENED, IF(is_notified, has_records), disconnection_review, NEXT)
+ROW(349, MONITOR, STANDBY, IF(has_followed, has_old_settings, could_restart), settings_restart, 450)
 ROW(350, MONITOR, STANDBYS, IF(-has_just_lost, upstream_is_due), primary_follow, NEXT)
 LOG(355, MONITOR | CHECK, STANDBYS, IF(-is_streaming, has_diverged), reads_end, 400,
     DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
@@ -322,9 +326,16 @@ ROW(715, PROMOTE, PRIMARY, IF(holds_authority), none, END)
 /* This machine may have resumed since the worker last read the clocks. */
 ROW(718, PROMOTE, UNOBSERVED, IF(has_policies, wants_clock_watch), clocks_await, NEXT)
 ROW(720, PROMOTE, UNOBSERVED, ALWAYS, promotion_begin, NEXT)
+ROW(721, PROMOTE, STANDBYS, IF(loads_module, -contract_is_outdated), none, 727)
+LOG(722, PROMOTE, STANDBYS, IF(has_active_module), contract_adopt, NEXT,
+    SAME, "the contract has changed, so this standby applies the new contract before its promotion (P6-S1)")
+LOG(723, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated), candidate_restart, 727,
+    SAME, "the server module has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)")
 /* The old settings would lower k again without an announcement. */
 LOG(725, PROMOTE, ANY, IF(-is_guarded, contract_was_raised), candidate_restart, NEXT,
     SAME, "the contract was raised, so this standby will be restarted before its promotion (P6-S1)")
+/* The new grant records whether the policy has chosen k=0, which the journal must show. */
+ROW(727, PROMOTE, STANDBYS, IF(loads_module, is_asynchronous), grants_follow, NEXT)
 /* Only the kernel decides. In any other state it has a veto to explain. */
 LOG(730, PROMOTE, STANDBYS, ALWAYS, promotion_decide, 735,
     PRIMARY, "the agent promotes the server if that is proven to be safe (P6-A3)")
@@ -378,9 +389,15 @@ ROW(846, BEFORE_PROMOTION, UNOBSERVED, IF(-is_handed_over), positions_compare, 8
 ROW(850, BEFORE_PROMOTION, UNOBSERVED, IF(-candidate_is_recorded), records_settle, NEXT)
 ROW(852, BEFORE_PROMOTION, UNOBSERVED, IF(-candidate_is_recorded), candidate_record, END)
 
+/* Pacemaker stops the standby after this notification, so no commit blocks. */
+ROW(854, BEFORE_STOP, UNOBSERVED, IF(-has_policies), none, END)
+ROW(856, BEFORE_STOP, PRIMARY, IF(holds_authority, stops_streaming_standby, has_active_module), early_lowering, END)
+
 ROW(860, AFTER_CHANGE, UNOBSERVED, IF(has_contract), change_follow, NEXT)
 LOG(862, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_diverged, accepts_reads), reads_end, NEXT,
     SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+LOG(863, AFTER_CHANGE, UNOBSERVED, IF(has_followed, loads_module, -may_be_primary, contract_is_outdated, has_active_module), contract_adopt, 870,
+    SAME, "the contract has changed, so this standby applies the new contract without a restart (P6-S1)")
 ROW(864, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_old_settings), settings_restart, NEXT)
 ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_promoted), verdict_reassess, NEXT)
 /* The score comes first, because the vetoed node is eligible again without its failure. */

@@ -158,5 +158,7 @@ enum ocf_exitcode agent_notify(struct agent *agent)
 		action = AGENT_BEFORE_DEMOTION;
 	else if (agent_notify_is("pre", "promote"))
 		action = AGENT_BEFORE_PROMOTION;
+	else if (agent_notify_is("pre", "stop"))
+		action = AGENT_BEFORE_STOP;
 	return action_run(agent, action, 0);
 }

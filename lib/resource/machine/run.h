@@ -39,6 +39,7 @@ struct agent_run {
 	enum vouch_run_state role; /* of a server that rejects its agent */
 	struct vouch_probe own;
 	struct vouch_cluster_grant last_grant;
+	struct vouch_terms current_terms;
 	struct vouch_divergence divergence;
 	struct vouch_down down;
 	uint64_t sealed_epoch;

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * A standby runs with the contract that it would enforce after a promotion
+ * (rule 580). With the server module, it applies a new contract without a
+ * restart. Pacemaker sends no notification of a live change, so the monitor and
+ * the promotion also check for one (P6-S1).
+ */
+#include "resource/machine/run.h"
+#include "evidence/collect.h"
+#include "storage/state_file.h"
+
+enum { QUERY_MS = 2000 };
+
+int fact_loads_module(struct agent_run *run)
+{
+	return run->config->loads_module && fact_is_notified(run);
+}
+
+int fact_has_active_module(struct agent_run *run)
+{
+	struct vouch_module_state module = { 0 };
+
+	return fact_loads_module(run) &&
+	       run->agent->engine->module_observe(
+		       run->config, NULL, agent_within(run->agent, QUERY_MS),
+		       &module, VOUCH_IGNORED) == VOUCH_OK &&
+	       module.status == VOUCH_MODULE_ACTIVE;
+}
+
+int fact_is_asynchronous(struct agent_run *run)
+{
+	return run->config->k == 0;
+}
+
+/* A request that was not confirmed may still arrive, even after a promotion.
+ * Only a later request or a restart voids it. */
+static int is_half_applied(const struct agent_run *run)
+{
+	struct vouch_live_contract live;
+
+	return vouch__live_contract_read(run->config, &live, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       live.is_pending;
+}
+
+static enum vouch_error_code pending_record(const struct vouch_config *config,
+					    int is_pending,
+					    struct vouch_error *error)
+{
+	struct vouch_live_contract live;
+
+	VOUCH_TRY(vouch__live_contract_read(config, &live, error));
+	live.is_pending = is_pending;
+	return vouch__live_contract_write(config, &live, error);
+}
+
+/* Compares the contract in the WAL with the one that this server runs with. */
+static int wal_has_other_contract(const struct agent_run *run)
+{
+	VOUCH_LOCAL(struct vouch_log_record, record);
+	VOUCH_LOCAL(struct vouch_config, primary);
+	struct vouch_contract_state state;
+	struct vouch_terms own, inherited;
+
+	if (run->agent->engine->records_observe(
+		    run->config, agent_within(run->agent, QUERY_MS), record,
+		    VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	vouch__contract_state_of(run->config, record, &state);
+	if (!state.in_force_known ||
+	    !vouch__terms_add(&state.in_force, state.holder))
+		return 0;
+	*primary = *run->config;
+	vouch__terms_apply(primary, &state.in_force);
+	vouch__terms_of_config(primary, &inherited);
+	vouch__terms_of_config(run->config, &own);
+	return !vouch__terms_equal(&own, &inherited);
+}
+
+/* A monitor avoids the cluster's libraries, and makes this query only once a
+ * minute. A removed member cannot wait, because its address may be reused. */
+int fact_contract_may_have_changed(struct agent_run *run)
+{
+	return is_half_applied(run) ||
+	       ((run->config->kept_count > 0 || fact_positions_are_due(run)) &&
+		wal_has_other_contract(run));
+}
+
+/* Without the grants, the recorded contract stays. */
+int fact_contract_is_outdated(struct agent_run *run)
+{
+	struct vouch_terms own;
+
+	vouch__terms_of_config(run->config, &own);
+	if (vouch__contract_select(&run->context, run->agent->deadline,
+				   &run->current_terms,
+				   VOUCH_IGNORED) != VOUCH_OK)
+		run->current_terms = own;
+	return !vouch__terms_equal(&own, &run->current_terms) ||
+	       is_half_applied(run);
+}
+
+void step_grants_follow(struct agent_run *run)
+{
+	run->has_followed = agent_run_warn(
+		run, vouch__follow_grants(&run->context, run->agent->deadline,
+					  &run->warning));
+}
+
+/* A server that has received a promotion request may leave recovery at any
+ * moment, and must then enforce the contract of its grant. */
+static enum vouch_error_code standby_apply(struct agent_run *run,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	struct vouch_local local = { 0 };
+
+	VOUCH_TRY(run->agent->engine->local_observe(run->config, deadline,
+						    &local, error));
+	if (local.state != VOUCH_RUN_STANDBY ||
+	    !agent_has_no_marker(run->agent) || fact_attempt_is_open(run))
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"this server keeps its contract, "
+					"because it may have been promoted");
+	VOUCH_TRY(pending_record(run->config, 1, error));
+	VOUCH_TRY(vouch__contract_enforce(&run->context, run->config,
+					  &run->current_terms, deadline,
+					  error));
+	return pending_record(run->config, 0, error);
+}
+
+/* After an error, the recorded contract stays outdated, and a later action
+ * retries. A promotion keeps most of its time for a restart. */
+void step_contract_adopt(struct agent_run *run)
+{
+	int lock;
+
+	vouch__collect_ahead_end(&run->context);
+	if (!agent_run_warn(run,
+			    vouch__lock_take(run->config, "contract-change",
+					     &lock, &run->warning)))
+		return;
+	agent_run_warn(run, standby_apply(run, agent_share(run->agent, 1, 6),
+					  &run->warning));
+	vouch__lock_release(lock);
+	vouch__context_look_end(&run->context);
+}
