@@ -65,16 +65,16 @@ def state(it: Lab, node: str) -> tuple[str, bool]:
 
 
 class Load:
-    """pgbench's usual transactions, from four clients of the PgBouncer on n3. A client that gets an error is aborted."""
+    """pgbench's usual transactions, from four clients, by default of the PgBouncer on n3. A client that gets an error is aborted."""
 
-    def __init__(self, it: Lab, rate: int) -> None:
-        self.it = it
-        self.process = it.on("n3", *POSTGRES, "sh", "-c", "cd; rm -f pgbench*; %spgbench -nl -h n3 -p 6432 -c 4 -R %d -T 9999 app "
-                             ">pgbench.out 2>&1 & echo $!" % (PG_BIN, rate)).stdout.strip()
+    def __init__(self, it: Lab, rate: int, node: str = "n3", target: str = "-h n3 -p 6432 app") -> None:
+        self.it, self.node = it, node
+        self.process = it.on(self.node, *POSTGRES, "sh", "-c", "cd; rm -f pgbench*; %spgbench -nl -c 4 -R %d -T 9999 %s "
+                             ">pgbench.out 2>&1 & echo $!" % (PG_BIN, rate, target)).stdout.strip()
         self.commit_await()
 
     def output(self) -> str:
-        return str(self.it.on("n3", "cat", HOME + "pgbench.out").stdout)
+        return str(self.it.on(self.node, "cat", HOME + "pgbench.out").stdout)
 
     def commit_await(self) -> None:
         node, count = self.it.promoted(), "select count(*) from pgbench_history"
@@ -84,8 +84,8 @@ class Load:
     def end(self) -> tuple[list[str], list[float]]:
         """pgbench's errors, and the time of each commit."""
         self.commit_await()
-        self.it.on("n3", "kill", "-ALRM", self.process, check=False)  # its own signal for the end of a run
-        self.it.wait_for("pgbench ends", lambda: self.it.on("n3", "kill", "-0", self.process, check=False).returncode != 0)
-        log = self.it.on("n3", "sh", "-c", "cat %spgbench_log.*" % HOME).stdout
+        self.it.on(self.node, "kill", "-ALRM", self.process, check=False)  # its own signal for the end of a run
+        self.it.wait_for("pgbench ends", lambda: self.it.on(self.node, "kill", "-0", self.process, check=False).returncode != 0)
+        log = self.it.on(self.node, "sh", "-c", "cat %spgbench_log.*" % HOME).stdout
         return (re.findall(r".*(?:error|failed transactions: [1-9]).*", self.output()),
                 sorted(int(words[4]) + int(words[5]) / 1e6 for words in map(str.split, log.splitlines())))
