@@ -19,6 +19,7 @@ static struct {
 	const char *action;
 	struct vouch_engine engine;
 	char *own_options; /* the operator's, without the guard's additions */
+	struct vouch_error module_obstacle;
 } guarded;
 
 static enum vouch_error_code refused(const char *action,
@@ -95,12 +96,36 @@ static enum vouch_error_code variable_give(const char *variable,
 	return VOUCH_NO_MEMORY(error);
 }
 
+/* The wrapped agent may spend its whole timeout on a server that cannot start,
+ * so the module is checked first. Returns the reason to omit it, or NULL. */
+static const char *module_obstacle_find(const struct vouch_config *config,
+					struct vouch_deadline deadline)
+{
+	const char *name = guarded.wrapped->options_parameter;
+	const char *own = guarded.own_options ? guarded.own_options
+			  : name	      ? getenv(name)
+					      : NULL;
+	struct vouch_error *obstacle = &guarded.module_obstacle;
+
+	if (!config->loads_module)
+		return NULL;
+	if (own && strstr(own, "shared_preload_libraries"))
+		return "the wrapped agent's options set "
+		       "shared_preload_libraries";
+	if (obstacle->code == VOUCH_OK)
+		obstacle->code =
+			guarded.real->module_check(config, deadline, obstacle);
+	return obstacle->code == VOUCH_OK ? NULL : obstacle->text;
+}
+
 enum vouch_error_code guard_start_prepare(const struct vouch_config *config,
 					  const struct vouch_start *start,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	struct vouch_start_by_other other = { NULL, NULL };
+	struct vouch_start_by_other other = {
+		.module_obstacle = module_obstacle_find(config, deadline)
+	};
 	enum vouch_error_code code =
 		vouch__pg_start_prepare(config, start, deadline, &other, error);
 
@@ -157,6 +182,12 @@ static enum vouch_error_code start_by_wrapped(const struct vouch_config *config,
 
 	VOUCH_TRY(guard_start_prepare(config, start, deadline, error));
 	VOUCH_TRY(wrapped_act(guarded.wrapped, action, -1, deadline, error));
+	if (guarded.wrapped->code != PCMK_OCF_OK && config->loads_module &&
+	    guarded.module_obstacle.code == VOUCH_OK &&
+	    guarded.real->runs(config) == VOUCH_NO) {
+		(void)refused(action, &guarded.module_obstacle);
+		return start_by_wrapped(config, start, deadline, error);
+	}
 	if (guarded.wrapped->code != PCMK_OCF_OK)
 		VOUCH_TRY(refused(action, error));
 	return standby_verify(config, deadline, error);

@@ -3,6 +3,7 @@
  */
 #include <sys/param.h>
 
+#include "authority/held_reads.h"
 #include "authority/own_epoch.h"
 #include "authority/promotion_run.h"
 #include "authority/receipts.h"
@@ -129,6 +130,7 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 
 	grant_fill(run, grant);
 	VOUCH_TRY(timeline_choose(run, grant));
+	VOUCH_TRY(vouch__held_reads_begin(run->config, run->error));
 	/* What the cluster has and this journal has not, recovery finds there.
 	 */
 	VOUCH_TRY(vouch__gate_claim(run->context, &run->permit, grant,
@@ -159,7 +161,8 @@ void vouch__promotion_grant_void(struct vouch_promotion *run,
 	grant_end(run->context, run->deadline, grant->epoch, VOUCH_GRANT_VOID);
 }
 
-static enum vouch_answer settings_are_pinned(struct vouch_promotion *run)
+static enum vouch_answer settings_are_pinned(struct vouch_promotion *run,
+					     int *holds_reads)
 {
 	struct vouch_local local = { 0 };
 
@@ -167,7 +170,18 @@ static enum vouch_answer settings_are_pinned(struct vouch_promotion *run)
 			      &local, VOUCH_IGNORED) != VOUCH_OK ||
 	    local.state != VOUCH_RUN_WRITABLE || local.pinned != VOUCH_YES)
 		return VOUCH_NO;
+	*holds_reads = local.module.holds_reads;
 	return VOUCH_YES;
+}
+
+/* After a failure, reads wait for the standbys as commits do. */
+static void reads_review(struct vouch_promotion *run, uint64_t start_lsn)
+{
+	struct vouch_error error = { 0 };
+
+	if (vouch__held_reads_promoted(run->context, &run->own, start_lsn,
+				       run->deadline, &error) != VOUCH_OK)
+		vouch__promotion_progress(run, error.text);
 }
 
 static enum vouch_error_code epoch_put(struct vouch_promotion *run,
@@ -216,6 +230,7 @@ vouch__promotion_authority_move(struct vouch_promotion *run,
 {
 	uint64_t start_lsn = 0;
 	uint32_t timeline = 0;
+	int holds_reads = 0;
 	enum vouch_answer pinned;
 	enum vouch_error_code code;
 
@@ -234,9 +249,11 @@ vouch__promotion_authority_move(struct vouch_promotion *run,
 			"%X/%X, but its WAL reaches %X/%X",
 			VOUCH_LSN(start_lsn), VOUCH_LSN(run->own.replayed_lsn));
 	run->writes_ms = vouch__clock_ms();
-	pinned = settings_are_pinned(run);
+	pinned = settings_are_pinned(run, &holds_reads);
 	VOUCH_TRY(epoch_put(run, grant, timeline, start_lsn, pinned));
 	VOUCH_TRY(marker_put(run, grant->epoch, timeline, start_lsn));
+	if (holds_reads)
+		reads_review(run, start_lsn);
 	if (run->context->on_primary)
 		run->context->on_primary();
 	code = mark_move(run, timeline, start_lsn);

@@ -5,6 +5,7 @@
  * was rejoined. If no primary has responded for a while, the standby accepts
  * reads again, and reports its WAL position to the other members.
  */
+#include "authority/held_reads.h"
 #include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
@@ -37,6 +38,7 @@ static enum vouch_error_code server_restart(struct agent *agent,
 				     .is_orphan = agent_is_embedded() };
 	struct vouch_clean_end end;
 
+	start.holds_reads = vouch__may_hold_reads(&agent->config);
 	VOUCH_TRY(vouch__incarnation_read(&agent->config, start.incarnation,
 					  error));
 	VOUCH_TRY(agent->engine->stop(&agent->config, agent_share(agent, 1, 2),

@@ -3,6 +3,7 @@
  * This file settles the node's records, and starts the server. A server always
  * starts as a standby (P6-A3).
  */
+#include "authority/held_reads.h"
 #include "resource/crash.h"
 #include "resource/machine/run.h"
 #include "authority/policy.h"
@@ -110,6 +111,8 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 			     &start->abroad);
 	vouch__plain_names(context, agent->deadline, start->plain);
 	start->refuses_reads = agent_has_diverged(agent);
+	start->holds_reads = vouch__must_hold_reads(
+		&agent->config, directory.timeline, directory.log_end);
 	vouch__seal_tell(context, start->incarnation, start->seal);
 	return VOUCH_OK;
 }

@@ -284,6 +284,38 @@ static int try_same(char **arguments)
 	return same == VOUCH_UNKNOWN ? (int)error.code : VOUCH_OK;
 }
 
+static int try_module(char **arguments)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(20000);
+	struct vouch_local local;
+
+	(void)arguments;
+	VOUCH_TRY(engine->local_observe(&config, deadline, &local, &error));
+	printf("status=%d run=%" PRIu64 " serial=%" PRIu64 " waiting=%u "
+	       "enforced=%s given=%s problem=%s\n",
+	       local.module.status, local.module.run,
+	       local.module.contract_serial, local.module.waiting_commits,
+	       answers[local.contract_pinned],
+	       answers[engine->contract_given(&config, &error)],
+	       local.module.problem);
+	return (int)engine->module_check(&config, deadline, &error);
+}
+
+static int try_apply(char **arguments)
+{
+	return (int)engine->contract_apply(
+		&config, strtoull(arguments[0], NULL, 10),
+		strtoull(arguments[1], NULL, 10), vouch__deadline_in(20000),
+		&error);
+}
+
+static int try_await(char **arguments)
+{
+	return (int)vouch__pg_contract_await(&config,
+					     strtoull(arguments[0], NULL, 10),
+					     vouch__deadline_in(500), &error);
+}
+
 static int try_start(char **arguments)
 {
 	struct vouch_start start = { .incarnation = "" };
@@ -550,7 +582,8 @@ static const struct {
 	{ "delay", 1, try_delay },	 { "lacks", 1, try_lacks },
 	{ "rewind", 1, try_rewind },	 { "copy", 1, try_copy },
 	{ "heard", 1, try_heard },	 { "missing", 2, try_missing },
-	{ "unlogged", 0, try_unlogged },
+	{ "unlogged", 0, try_unlogged }, { "module", 0, try_module },
+	{ "apply", 2, try_apply },	 { "await", 1, try_await },
 };
 
 static int config_make(char **argv)

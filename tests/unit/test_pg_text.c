@@ -371,7 +371,7 @@ static void drawn_names_are_found_and_compared(void **state)
 			 "ANY 1 (\"n2x/0123456789ab\", \"%s\", \"n3\")", name);
 		snprintf(plain, sizeof(plain), "ANY 1 (\"n2x\", \"%s\", \"n3\")",
 			 stem);
-		vouch__pg_name_find(list, members[i], found);
+		vouch__pg_name_find(list, "", members[i], found);
 		assert_string_equal(found, name);
 		assert_true(vouch__pg_names_match(list, plain));
 		assert_true(vouch__pg_names_match(plain, plain));
@@ -382,9 +382,16 @@ static void drawn_names_are_found_and_compared(void **state)
 	assert_int_equal(vouch__pg_name_draw("n2", found, NULL), VOUCH_OK);
 	assert_string_not_equal(name, found);
 	/* An earlier release lists the member itself, or nothing. */
-	vouch__pg_name_find("ANY 1 (\"n2\", \"n3\")", "n2", found);
+	vouch__pg_name_find("ANY 1 (\"n2\", \"n3\")", "", "n2", found);
 	assert_string_equal(found, "n2");
-	vouch__pg_name_find("", "n2", found);
+	vouch__pg_name_find("", "", "n2", found);
+	assert_string_equal(found, "n2");
+	/* With the module, an unlisted member has its later name already. */
+	vouch__pg_name_find("", "/0123456789ab", "n2", found);
+	assert_string_equal(found, "n2/0123456789ab");
+	vouch__pg_name_find("ANY 1 (\"n2\")", "/0123456789ab", "n2", found);
+	assert_string_equal(found, "n2");
+	vouch__pg_name_find("", "none", "n2", found);
 	assert_string_equal(found, "n2");
 	assert_false(vouch__pg_names_match("ANY 2 (\"n2/0123456789ab\")",
 					   "ANY 1 (\"n2\")"));

@@ -45,6 +45,7 @@ FORWARD(PGTransactionStatusType, PQtransactionStatus, (const PGconn *c), (c),
 	PQTRANS_UNKNOWN)
 FORWARD(char *, PQerrorMessage, (const PGconn *c), (c), MISSING)
 FORWARD(char *, PQdb, (const PGconn *c), (c), NULL)
+FORWARD(char *, PQoptions, (const PGconn *c), (c), NULL)
 FORWARD(char *, PQpass, (const PGconn *c), (c), NULL)
 FORWARD(int, PQsocket, (const PGconn *c), (c), -1)
 FORWARD(int, PQserverVersion, (const PGconn *c), (c), 0)

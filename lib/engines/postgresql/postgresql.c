@@ -8,6 +8,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
@@ -92,6 +93,10 @@ static const struct vouch_engine postgresql = {
 	.unopened_observe = vouch__pg_unopened_observe,
 	.clients_refuse = vouch__pg_clients_refuse,
 	.clients_admit = vouch__pg_clients_admit,
+	.module_observe = vouch__pg_module_observe,
+	.module_check = vouch__pg_module_check,
+	.contract_apply = vouch__pg_contract_apply,
+	.reads_release = vouch__pg_reads_release,
 	.file_exists = vouch__pg_file_exists,
 	.text_read = vouch__pg_text_read,
 	.file_ensure = vouch__pg_file_ensure,

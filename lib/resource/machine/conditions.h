@@ -44,6 +44,7 @@
 	FACT(has_failed) \
 	FACT(has_failed_early) \
 	FACT(has_followed) \
+	FACT(has_hidden_nothing) \
 	FACT(has_just_lost) \
 	FACT(has_kept_score) \
 	FACT(has_lost_records) \
@@ -92,11 +93,13 @@
 	FACT(is_vetoed) \
 	FACT(isolation_is_long) \
 	ONCE(lacks_contract) \
+	FACT(lacks_module) \
 	FACT(loads_module) \
 	FACT(loss_is_recorded) \
 	FACT(marker_is_unreadable) \
 	FACT(may_be_primary) \
 	ONCE(may_have_veto) \
+	FACT(may_hold_reads) \
 	FACT(may_keep_score) \
 	FACT(may_replace_candidate) \
 	FACT(may_run) \

@@ -135,6 +135,7 @@ ROW(349, MONITOR, STANDBY, IF(has_followed, has_old_settings, could_restart), se
 ROW(350, MONITOR, STANDBYS, IF(-has_just_lost, upstream_is_due), primary_follow, NEXT)
 LOG(355, MONITOR | CHECK, STANDBYS, IF(-is_streaming, has_diverged), reads_end, 400,
     DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+ROW(357, MONITOR | CHECK, STANDBY, IF(may_hold_reads), reads_review, NEXT)
 ROW(360, MONITOR, STANDBYS, ALWAYS, standby_report, NEXT)
 /* The veto stays while this node could not take over from the new primary. */
 ROW(362, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_is_answered, -is_guarded, veto_stands), none, 450)
@@ -201,6 +202,7 @@ ROW(462, MONITORS, UNOBSERVED, ALWAYS, policy_refusal_clear, NEXT)
 ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
 /* No restart would fix the state directory. */
 ROW(470, MONITORS, UNOBSERVED, IF(reports_healthy, directory_is_unusable), directory_report, NEXT)
+ROW(471, MONITORS, UNOBSERVED, IF(reports_healthy, lacks_module), module_report, NEXT)
 ROW(472, MONITOR, UNOBSERVED, IF(reports_healthy), fault_clear, NEXT)
 ROW(475, MONITORS, UNOBSERVED, IF(reports_running, is_notified), parameters_report, NEXT)
 LOG(478, MONITORS, UNOBSERVED, IF(shows_past_cause), cleanup_request, NEXT,
@@ -267,6 +269,7 @@ ROW(570, START, UNOBSERVED, IF(-is_held), start_follow, NEXT)
 /* The primary may have responded only after the server was started. */
 LOG(575, START, UNOBSERVED, IF(has_diverged, accepts_reads), reads_end, NEXT,
     SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+ROW(577, START, UNOBSERVED, IF(-is_returning, may_hold_reads), reads_review, NEXT)
 ROW(580, START, UNOBSERVED, IF(has_cluster), alerts_expect, END)
 
 /* --- stop and demote --- */
@@ -281,6 +284,7 @@ ROW(614, DEMOTE, ANY, IF(-is_lowering, is_healthy_primary), shutdown_prepare, NE
 ROW(620, STOP | DEMOTE, ANY, ALWAYS, unenforced_disown, NEXT)
 LOG(625, STOP | DEMOTE, ANY, ALWAYS, server_stop, NEXT,
     NO_SERVER, "the agent stops the server (P6-A1)")
+ROW(627, STOP | DEMOTE, UNOBSERVED, IF(has_hidden_nothing), reads_exempt, NEXT)
 ROW(630, STOP | DEMOTE, UNOBSERVED, IF(has_marker), authority_end, NEXT)
 ROW(632, STOP | DEMOTE, UNOBSERVED, IF(marker_is_unreadable), unreadable_marker_settle, NEXT)
 ROW(635, DEMOTE, UNOBSERVED, ALWAYS, site_cede, NEXT)
@@ -406,5 +410,6 @@ LOG(872, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead), none, NEXT,
     SAME, "another node was not promoted. This node is eligible according to its own records, and Pacemaker tries it next (P6-F3)")
 ROW(873, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead, candidate_has_failed), failure_clean, NEXT)
 ROW(875, AFTER_CHANGE, UNOBSERVED, ALWAYS, comparison_forget, NEXT)
+ROW(878, AFTER_CHANGE, UNOBSERVED, IF(may_hold_reads, -may_be_primary), reads_review, NEXT)
 ROW(880, AFTER_CHANGE, UNOBSERVED, IF(may_be_primary), standbys_await, NEXT)
 ROW(885, AFTER_CHANGE, UNOBSERVED, ALWAYS, site_request, END)

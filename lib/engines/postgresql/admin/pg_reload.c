@@ -5,6 +5,7 @@
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/module/module.h"
 
 /* clang-format off */
 #define IS_USABLE(role) "has_function_privilege(" role "::name, " \
@@ -24,7 +25,8 @@ static const char offer_sql[] =
 	"  SELECT pg_reload_conf(); SELECT count(*) FROM pg_file_settings;"
 	"  SELECT (SELECT string_agg(name, ', ' ORDER BY name) FROM pg_settings"
 	"   WHERE pending_restart AND (name ~ '^max_' OR source <> 'command line'"
-	"    AND name <> 'data_directory')),"
+	"    AND name <> 'data_directory')"
+	"    OR " VOUCH_PG_LISTS_MODULE " AND " VOUCH_PG_LIBRARIES_ARE_PENDING "),"
 	"  string_agg(concat_ws(': ', file || ' line ' || line, what, error), '; ')"
 	"  FROM (SELECT sourcefile, sourceline, name, error FROM pg_file_settings f"
 	"   WHERE error !~ 'without restarting' AND NOT EXISTS (SELECT"
@@ -39,7 +41,9 @@ static const char offer_sql[] =
 	"  line_number, NULL, error FROM pg_ident_file_mappings"
 	"  WHERE error IS NOT NULL' END, $1::text)"
 	" FROM div(current_setting('server_version_num')::int, 10000) major"
-	" WHERE NOT pg_is_in_recovery() AND " IS_USABLE("$1") " IS NOT TRUE AND EXISTS"
+	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
+	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("reload") "), 'vouch[.]so') > 0)"
+	" IS NOT TRUE AND EXISTS"
 	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 /* clang-format on */

@@ -13,6 +13,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/tree.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/server/server.h"
 
 enum { ROOM = 2 * VOUCH_PATH_SIZE, SPARE_MB = 256 };
@@ -139,13 +140,16 @@ static enum vouch_error_code extensions_add(struct vouch_upgrade_job *job,
 	return VOUCH_OK;
 }
 
+#define USERS_LIBRARIES                                                        \
+	VOUCH_PG_WITHOUT_MODULE("current_setting('shared_preload_libraries')")
+
 static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 				       struct vouch_error *error)
 {
 	static const char sql[] =
 		"SELECT pg_get_userbyid(10), pg_encoding_to_char(encoding), "
 		"datcollate, datctype,"
-		" concat_ws(',', current_setting('shared_preload_libraries'),"
+		" concat_ws(',', " USERS_LIBRARIES ","
 		" (SELECT string_agg(DISTINCT plugin, ',') FROM "
 		"pg_replication_slots)), "
 		"current_setting('data_checksums') = 'on',"

@@ -9,6 +9,7 @@
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/module/module.h"
 
 /* clang-format off */
 #define IS_USABLE(role) "has_function_privilege(" role "::name, " \
@@ -48,8 +49,11 @@ static const char offer_sql[] =
 	" WITH s AS (SELECT * FROM (SELECT lower(name) AS name, setting, unit, vartype,"
 	"   CASE WHEN source = 'command line' AND (name = 'restore_command'"
 	"    OR (name, setting) = ('hot_standby', 'off'))"
-	"    THEN 'replaced' ELSE source END AS source,"
-	"   boot_val, reset_val, pending_restart FROM pg_settings) p"
+	"    THEN 'replaced' WHEN " VOUCH_PG_LISTS_MODULE " THEN 'configuration file'"
+	"    ELSE source END AS source, boot_val,"
+	VOUCH_PG_WITHOUT_MODULE("reset_val") " AS reset_val,"
+	"   CASE WHEN " VOUCH_PG_LISTS_MODULE " THEN " VOUCH_PG_LIBRARIES_ARE_PENDING
+	"    ELSE pending_restart END AS pending_restart FROM pg_settings) p"
 	"  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting AS file"
 	"   FROM pg_file_settings WHERE name <> '' ORDER BY 1, seqno DESC) f USING (name))"
 	" SELECT json_build_object('settings', (SELECT json_object_agg(name,"
@@ -74,7 +78,7 @@ static const char offer_sql[] =
 	" REVOKE ALL ON FUNCTION vouch.configuration() FROM PUBLIC;"
 	" GRANT EXECUTE ON FUNCTION vouch.configuration() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
-	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'replaced') > 0)"
+	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'vouch[.]so') > 0)"
 	" IS NOT TRUE AND EXISTS"
 	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";

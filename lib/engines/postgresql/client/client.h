@@ -79,6 +79,12 @@ int vouch__pg_stream_is_refused(const struct vouch_config *config,
 				const struct vouch_member *member,
 				const struct vouch_pg_patience *patience,
 				struct vouch_error *why);
+/* The options of a local connection begin with this if it uses a WAL sender. */
+#define VOUCH_PG_IN_SENDER "-c vouch.in_sender=on "
+/* Returns "EXECUTE one(...)" with these values, or NULL. free() it. */
+VOUCH_MUST_CHECK char *vouch__pg_execute_text(PGconn *connection,
+					      const char *const *values,
+					      int count);
 /* Runs one statement, with the simple protocol if `parameters` is NULL.
  * After a success the caller owns *result. `sqlstate` may be NULL, and is
  * filled if the server reported an error. After a timeout the connection is

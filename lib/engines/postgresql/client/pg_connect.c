@@ -5,6 +5,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 
 /* Nothing that a role or a database has set, and nothing in a schema that
@@ -20,7 +21,7 @@
 	"-c quote_all_identifiers=off -c datestyle=ISO -c bytea_output=hex "    \
 	"-c intervalstyle=postgres -c extra_float_digits=1 -c jit=off "         \
 	"-c max_parallel_workers_per_gather=0 -c work_mem=4MB "                 \
-	"-c default_transaction_isolation=read\\ committed"
+	"-c vouch.state= -c default_transaction_isolation=read\\ committed"
 /* What only a superuser's session may say. Event triggers are the users' code: those of
  * a login, since PostgreSQL 17, run in each session, and may wait for ever. What vouch
  * creates is of the kind that PostgreSQL makes by itself. */
@@ -177,6 +178,26 @@ static const char *own_options(const struct vouch_config *config)
 					    SESSION SUPERUSER;
 }
 
+/* With the server module, nobody can free the connections of waiting commits.
+ * A WAL sender needs none of max_connections, and runs SQL too. */
+static enum vouch_error_code
+sender_connect(const struct vouch_config *config, struct pairs pairs,
+	       const struct vouch_pg_patience *patience, PGconn **connection)
+{
+	struct vouch_pg_refusal refusal;
+
+	if (!vouch__pg_loads_module(vouch__pg_pid_written(config)))
+		return VOUCH_E_ENGINE;
+	/* The last value of a key counts. */
+	pair_add(&pairs, "replication", "database");
+	pair_add(&pairs, "options",
+		 has_login_triggers(config)
+			 ? VOUCH_PG_IN_SENDER SESSION SUPERUSER SUPERUSER_17
+			 : VOUCH_PG_IN_SENDER SESSION SUPERUSER);
+	return connect_to(&pairs, patience, connection, &refusal,
+			  VOUCH_IGNORED);
+}
+
 /* If `role` is NULL, this connects as the superuser. */
 static enum vouch_error_code
 connect_local(const struct vouch_config *config, const char *database,
@@ -212,12 +233,16 @@ connect_local(const struct vouch_config *config, const char *database,
 	pair_add(&pairs, "gssencmode", "disable");
 	pair_add(&pairs, "options", role ? SESSION : own_options(config));
 	pair_add(&pairs, "dbname", database);
-	do
+	do {
 		code = connect_to(&pairs, &patience, connection, &refusal,
 				  error);
-	while (code != VOUCH_OK && is_full(refusal.state) &&
-	       vouch__wait(soon, PAUSE_MS) &&
-	       vouch__deadline_left_ms(soon) > 0);
+		if (is_full(refusal.state) && !role &&
+		    sender_connect(config, pairs, &patience, connection) ==
+			    VOUCH_OK)
+			return VOUCH_OK;
+	} while (code != VOUCH_OK && is_full(refusal.state) &&
+		 vouch__wait(soon, PAUSE_MS) &&
+		 vouch__deadline_left_ms(soon) > 0);
 	if (code != VOUCH_OK && may_substitute &&
 	    is_database_away(refusal.state)) {
 		pairs.values[pairs.count - 1] = ANY_DATABASE;

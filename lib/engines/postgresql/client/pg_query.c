@@ -184,6 +184,56 @@ static enum vouch_error_code results_collect(PGconn *connection,
 	return code;
 }
 
+char *vouch__pg_execute_text(PGconn *connection, const char *const *values,
+			     int count)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+	int failed = 0;
+
+	if (!out)
+		return NULL;
+	fputs("EXECUTE one", out);
+	for (int i = 0; i < count; i++) {
+		char *literal = values[i]
+					? PQescapeLiteral(connection, values[i],
+							  strlen(values[i]))
+					: NULL;
+
+		failed |= values[i] && !literal;
+		fprintf(out, "%c%s%s", i ? ',' : '(',
+			literal ? literal : "NULL", i + 1 == count ? ")" : "");
+		PQfreemem(literal);
+	}
+	text = vouch__stream_finish(out, &text);
+	if (!failed)
+		return text;
+	free(text);
+	return NULL;
+}
+
+/* A WAL sender accepts only the simple protocol. */
+static enum vouch_error_code
+sender_query(PGconn *connection, const char *sql, const char *const *parameters,
+	     int count, struct vouch_deadline deadline, PGresult **result,
+	     char *sqlstate, struct vouch_error *error)
+{
+	VOUCH_OWNED_TEXT(execute) =
+		vouch__pg_execute_text(connection, parameters, count);
+	VOUCH_OWNED_TEXT(prepare) = NULL;
+	VOUCH_PG_RESULT(prepared);
+
+	if (asprintf(&prepare, "DEALLOCATE ALL; PREPARE one AS %s", sql) < 0)
+		prepare = NULL;
+	if (!execute || !prepare)
+		return VOUCH_NO_MEMORY(error);
+	VOUCH_TRY(vouch__pg_query(connection, prepare, NULL, 0, deadline,
+				  &prepared, sqlstate, error));
+	return vouch__pg_query(connection, execute, NULL, 0, deadline, result,
+			       sqlstate, error);
+}
+
 enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 				      const char *const *parameters, int count,
 				      struct vouch_deadline deadline,
@@ -197,6 +247,10 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 	*result = NULL;
 	if (sqlstate != NULL)
 		sqlstate[0] = '\0';
+	if (parameters && connection &&
+	    vouch__starts_with(PQoptions(connection), VOUCH_PG_IN_SENDER))
+		return sender_query(connection, sql, parameters, count,
+				    deadline, result, sqlstate, error);
 	sent = parameters == NULL
 		       ? PQsendQuery(connection, sql)
 		       : PQsendQueryParams(connection, sql, count, NULL,

@@ -13,6 +13,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
@@ -29,6 +30,8 @@ enum column {
 	NAME_PINNED,
 	UNPINNED,
 	HIDDEN,
+	MODULE_REPORT,
+	MODULE_LOAD_ERROR,
 	WEAKENED,
 	ATTEMPTED,
 	RECEIVING,
@@ -97,7 +100,8 @@ static const char pins_question[] =
 	"(SELECT string_agg(w.name || '=' || w.value, E'\n')"
 	" FROM unnest($1::text[], $2::text[]) AS w(name, value)"
 	" JOIN pg_show_all_settings() s ON s.name = w.name"
-	" WHERE s.source <> 'command line' AND s.source NOT IN " FROM_SERVER ")";
+	" WHERE s.source <> 'command line' AND s.source NOT IN " FROM_SERVER "), "
+	VOUCH_PG_MODULE_COLUMNS;
 /* These columns follow, from WEAKENED on. They take most of the time. */
 static const char health_columns[] =
 	", "
@@ -311,6 +315,27 @@ static void pins_judge(const struct vouch_config *config,
 	hidden_judge(config, PQgetvalue(result, 0, HIDDEN), local);
 }
 
+/* A session adopts a live contract before its statement, so the module's report
+ * may already have the next one. */
+static void module_read(const struct vouch_config *config,
+			const PGresult *result, struct vouch_local *local)
+{
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	VOUCH_OWNED_TEXT(names) = NULL;
+
+	vouch__pg_module_parse(PQgetvalue(result, 0, MODULE_REPORT),
+			       PQgetvalue(result, 0, MODULE_LOAD_ERROR),
+			       module);
+	local->module = module->state;
+	if (module->state.contract_serial == 0)
+		return;
+	names = vouch__pg_sync_names(config);
+	if (!names || module->state.stale_processes > 0 ||
+	    vouch__pg_names_match(module->standby_names, names) !=
+		    (local->contract_pinned == VOUCH_YES))
+		local->contract_pinned = VOUCH_UNKNOWN;
+}
+
 static int health_read(const PGresult *result, struct vouch_local *local)
 {
 	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
@@ -345,6 +370,7 @@ static enum vouch_error_code answer_read(const struct vouch_config *config,
 					"the local server returned an invalid "
 					"result");
 	pins_judge(config, result, local);
+	module_read(config, result, local);
 	local->state =
 		recovery == VOUCH_YES ? VOUCH_RUN_STANDBY : VOUCH_RUN_WRITABLE;
 	return VOUCH_OK;

@@ -7,6 +7,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/wal.h"
@@ -50,6 +51,15 @@ static enum vouch_error_code table_look(PGconn *connection,
 static int row_read(const PGresult *result, int row,
 		    struct vouch_promoted *promoted)
 {
+	const char *module = PQgetvalue(result, row, 4);
+
+	promoted->module = vouch__starts_with(module, VOUCH_PG_EPOCH_ACTIVE)
+				   ? VOUCH_MODULE_ACTIVE
+			   : strcmp(module, VOUCH_PG_EPOCH_DEGRADED) == 0
+				   ? VOUCH_MODULE_DEGRADED
+				   : VOUCH_MODULE_UNKNOWN;
+	promoted->forces_synchronous_commit =
+		strcmp(module, VOUCH_PG_EPOCH_FORCING) == 0;
 	return vouch__pg_value_u64(result, row, 0, &promoted->epoch) &&
 	       vouch__pg_value_text(result, row, 1, promoted->holder,
 				    sizeof(promoted->holder)) &&
@@ -78,8 +88,10 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 		connection,
 		"SELECT epoch, holder, request_id,"
 		" to_char(at AT TIME ZONE 'UTC',"
-		" 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"')"
-		" FROM vouch.epoch ORDER BY epoch DESC LIMIT 32",
+		" 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"'),"
+		/* The column exists only if an epoch has needed it. */
+		" to_json(e)->>'server_module'"
+		" FROM vouch.epoch e ORDER BY epoch DESC LIMIT 32",
 		deadline, &result, error);
 	for (int row = 0; row < PQntuples(result) && *count < room; row++)
 		*count += row_read(result, row, &promoted[*count]) != 0;

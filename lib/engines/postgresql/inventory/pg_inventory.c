@@ -9,6 +9,7 @@
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/inventory.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/process.h"
 
@@ -26,8 +27,9 @@ struct query {
 static const struct query shared[] = {
 	/* The last three names are derived from the data directory's place. */
 	{ VOUCH_ITEM_SETTING,
-	  "SELECT name, current_setting(name), coalesce(sourcefile, source)"
-	  " FROM pg_settings WHERE setting IS DISTINCT FROM boot_val"
+	  "SELECT name, " VOUCH_PG_WITHOUT_MODULE("current_setting(name)") ","
+	  " coalesce(sourcefile, source) FROM pg_settings"
+	  " WHERE " VOUCH_PG_WITHOUT_MODULE("setting") " IS DISTINCT FROM boot_val"
 	  " AND source IN ('configuration file', 'command line',"
 	  "  'environment variable') AND name NOT LIKE 'vouch.%'"
 	  " AND NOT " VOUCH_PG_IS_AGENTS_COMMAND

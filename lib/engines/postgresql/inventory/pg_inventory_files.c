@@ -13,6 +13,7 @@
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/inventory.h"
+#include "engines/postgresql/module/module.h"
 
 enum form { PATH, TREE, PLACE, PLACES, PARENT, LIBRARIES, COMMAND };
 
@@ -51,7 +52,7 @@ static const struct path_setting {
 static const char overrides[] =
 	"SELECT name, setting FROM pg_settings WHERE name IN ('config_file',"
 	" 'hba_file', 'ident_file') OR (source = 'command line'"
-	" AND name <> 'unix_socket_directories'"
+	" AND name <> 'unix_socket_directories' AND NOT " VOUCH_PG_LISTS_MODULE
 	" AND NOT " VOUCH_PG_IS_AGENTS_COMMAND ")";
 
 struct named {

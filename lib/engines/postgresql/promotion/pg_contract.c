@@ -20,6 +20,8 @@ static const char *const steps[] = {
 	NULL, /* whether the commit waits */
 	/* One that waits for its acknowledgement has the lock until then. */
 	"SET LOCAL lock_timeout = 0",
+	/* A session whose command has timed out must not stay in the queue. */
+	"SET LOCAL client_connection_check_interval = 200",
 	"LOCK TABLE vouch.epoch IN SHARE ROW EXCLUSIVE MODE",
 };
 

@@ -17,6 +17,7 @@
 #include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/restart.h"
 #include "engines/postgresql/server/settings.h"
@@ -275,23 +276,16 @@ static enum vouch_error_code row_insert(PGconn *connection, FILE *script,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
 {
+	VOUCH_OWNED_TEXT(execute) = NULL;
+
 	if (!script)
 		return vouch__pg_execute(connection, sql, values, count,
 					 deadline, error);
-	fprintf(script, "PREPARE one AS %s; EXECUTE one", sql);
-	for (int i = 0; i < count; i++) {
-		char *literal = values[i]
-					? PQescapeLiteral(connection, values[i],
-							  strlen(values[i]))
-					: NULL;
-
-		if (values[i] && !literal)
-			return VOUCH_NO_MEMORY(error);
-		fprintf(script, "%c%s", i ? ',' : '(',
-			literal ? literal : "NULL");
-		PQfreemem(literal);
-	}
-	fputs("); DEALLOCATE one; ", script);
+	execute = vouch__pg_execute_text(connection, values, count);
+	if (!execute)
+		return VOUCH_NO_MEMORY(error);
+	fprintf(script, "PREPARE one AS %s; %s; DEALLOCATE one; ", sql,
+		execute);
 	return VOUCH_OK;
 }
 
@@ -605,6 +599,8 @@ write_or_begin_anew(const struct vouch_config *config, PGconn *connection,
 		old_rows_delete(connection, deadline);
 	if (code == VOUCH_OK)
 		vouch__pg_catalogs_grant(config, connection, deadline);
+	if (code == VOUCH_OK)
+		vouch__pg_module_record(connection, epoch->epoch, deadline);
 	return code;
 }
 
@@ -704,5 +700,9 @@ void vouch__pg_rights_renew(const struct vouch_config *config,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	vouch__pg_catalogs_grant(config, connection, deadline);
-	vouch__pg_drift_offer(config, connection, deadline);
+	/* An earlier release's vouch.reload() does not know the module. */
+	if (config->loads_module)
+		(void)vouch__pg_reload_offer(config, connection, deadline);
+	else
+		vouch__pg_drift_offer(config, connection, deadline);
 }

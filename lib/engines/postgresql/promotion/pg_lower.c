@@ -72,8 +72,8 @@ int vouch__pg_lower(const struct vouch_config *config,
 	struct vouch_error error = { 0 };
 	int lowered = 0;
 
-	if (vouch__pg_arguments_read(config, &before, &error) == VOUCH_OK &&
-	    vouch__pg_arguments_read(config, &lower, &error) == VOUCH_OK) {
+	if (vouch__pg_arguments_read(config, deadline, &before, &error) == VOUCH_OK &&
+	    vouch__pg_arguments_read(config, deadline, &lower, &error) == VOUCH_OK) {
 		settings_lower(config, &lower, deadline);
 		lowered = vouch__pg_restart(config, &lower,
 					    VOUCH_PG_INTO_PRIMARY, half,

@@ -14,6 +14,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/datadir/unlogged.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
@@ -82,16 +83,20 @@ static enum vouch_error_code name_ask(const struct vouch_member *server,
 				      struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	char list[LIST_ROOM];
+	char list[LIST_ROOM], suffix[VOUCH_PG_NAME_SIZE];
 
-	VOUCH_TRY(vouch__pg_select(connection, "SHOW synchronous_standby_names",
-				   deadline, &result, error));
-	if (!vouch__pg_value_text(result, 0, 0, list, sizeof(list)))
+	VOUCH_TRY(vouch__pg_select(
+		connection,
+		"SELECT current_setting('synchronous_standby_names'),"
+		" current_setting('" VOUCH_PG_NAME_SUFFIX "', true)",
+		deadline, &result, error));
+	if (!vouch__pg_value_text(result, 0, 0, list, sizeof(list)) ||
+	    !vouch__pg_value_text(result, 0, 1, suffix, sizeof(suffix)))
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,
 			"synchronous_standby_names on %s is too long",
 			server->name);
-	vouch__pg_name_find(list, standby, name);
+	vouch__pg_name_find(list, suffix, standby, name);
 	return VOUCH_OK;
 }
 

@@ -46,10 +46,10 @@ static size_t drawn_length(const char *text)
 	return 1 + VOUCH_PG_DRAWN;
 }
 
-void vouch__pg_name_find(const char *list, const char *member,
-			 char name[VOUCH_PG_NAME_SIZE])
+void vouch__pg_name_find(const char *list, const char *suffix,
+			 const char *member, char name[VOUCH_PG_NAME_SIZE])
 {
-	char stem[VOUCH_PG_NAME_SIZE], quoted[VOUCH_PG_NAME_SIZE + 1];
+	char stem[VOUCH_PG_NAME_SIZE], quoted[VOUCH_PG_NAME_SIZE + 2];
 	size_t length;
 
 	vouch__pg_name_stem(member, stem);
@@ -64,7 +64,12 @@ void vouch__pg_name_find(const char *list, const char *member,
 			return;
 		}
 	}
-	(void)snprintf(name, VOUCH_PG_NAME_SIZE, "%s", member);
+	VOUCH_PRINT(quoted, "\"%s\"", member);
+	if (drawn_length(suffix) > 0 && strstr(list, quoted) == NULL)
+		(void)snprintf(name, VOUCH_PG_NAME_SIZE, "%.*s%.*s", STEM_MAX,
+			       stem, 1 + VOUCH_PG_DRAWN, suffix);
+	else
+		(void)snprintf(name, VOUCH_PG_NAME_SIZE, "%s", member);
 }
 
 /* As vouch writes a list: METHOD k ("name", "name"). Any other is taken for a plain one. */

@@ -43,10 +43,11 @@ void vouch__pg_name_stem(const char *member, char stem[VOUCH_PG_NAME_SIZE]);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_name_draw(const char *member, char name[VOUCH_PG_NAME_SIZE],
 		    struct vouch_error *error);
-/* The name that the list of a server (synchronous_standby_names) has for this
- * member; the member's own name where it has none. */
-void vouch__pg_name_find(const char *list, const char *member,
-			 char name[VOUCH_PG_NAME_SIZE]);
+/* Finds the member's name in a server's synchronous_standby_names. An unlisted
+ * member gets the server's `suffix` if that was drawn, and else its own name.
+ */
+void vouch__pg_name_find(const char *list, const char *suffix,
+			 const char *member, char name[VOUCH_PG_NAME_SIZE]);
 /* Returns true if each name in the list was drawn, so that only a standby
  * whose WAL was compared can acknowledge. Returns false for an empty list,
  * because a later list may have plain names. */

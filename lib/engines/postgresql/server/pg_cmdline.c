@@ -3,6 +3,7 @@
  * available even if the server does not answer. */
 #include <ctype.h>
 
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -110,6 +111,14 @@ int vouch__pg_setting_read(pid_t postmaster, const char *name, char *value,
 	return is_there;
 }
 
+int vouch__pg_loads_module(pid_t postmaster)
+{
+	char role[VOUCH_NAME_SIZE];
+
+	return vouch__pg_setting_read(postmaster, VOUCH_PG_MEMBER_ROLE, role,
+				      sizeof(role));
+}
+
 enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
@@ -131,6 +140,14 @@ enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 	waits = vouch__pg_setting_given(processes.postmaster,
 					"synchronous_commit", "on");
 	free(names);
+	/* No request can have reached a server that has yet to open. */
+	if (waits != VOUCH_NO && vouch__pg_loads_module(processes.postmaster) &&
+	    vouch__pg_status_read(config) != VOUCH_PG_STATUS_STARTING) {
+		vouch__error_set(
+			error, VOUCH_E_STATE,
+			"only the server module knows the current contract");
+		return VOUCH_UNKNOWN;
+	}
 	if (listed == VOUCH_NO || waits == VOUCH_NO)
 		return VOUCH_NO;
 	if (listed == VOUCH_YES && waits == VOUCH_YES)

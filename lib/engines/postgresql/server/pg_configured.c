@@ -323,6 +323,7 @@ enum vouch_error_code vouch__pg_room_check(const struct vouch_config *config,
 struct search {
 	const char *name;
 	char *value;
+	size_t size;
 	int is_found;
 	char vouch_file[PATH_MAX];
 };
@@ -340,16 +341,16 @@ static void setting_compare(void *data, const char *name, const char *value)
 	struct search *search = data;
 
 	if (strcmp(name, search->name) == 0)
-		search->is_found = snprintf(search->value, VOUCH_NAME_SIZE,
-					    "%s", value) < VOUCH_NAME_SIZE;
+		search->is_found = snprintf(search->value, search->size, "%s",
+					    value) < (int)search->size;
 }
 
-int vouch__pg_own_value(const struct vouch_config *config, const char *name,
-			char value[VOUCH_NAME_SIZE])
+/* Returns false if a part of the files was skipped. */
+static int files_search(const struct vouch_config *config,
+			struct search *search)
 {
-	struct search search = { .name = name, .value = value };
 	struct vouch_conf_reader reader = { is_administrators, setting_compare,
-					    &search, 0, 0 };
+					    search, 0, 0 };
 	const char *const files[] = { config->config_file[0]
 					      ? config->config_file
 					      : "postgresql.conf",
@@ -357,12 +358,33 @@ int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 	char path[PATH_MAX];
 
 	if (!vouch__path_resolve(config->pgdata, "vouch.conf",
-				 search.vouch_file))
+				 search->vouch_file))
 		return 0;
 	for (size_t i = 0; i < VOUCH_COUNT(files); i++)
 		if (vouch__path_resolve(config->pgdata, files[i], path))
 			vouch__conf_settings_read(&reader, path, "config_file");
+	return !reader.is_incomplete;
+}
+
+int vouch__pg_own_value(const struct vouch_config *config, const char *name,
+			char value[VOUCH_NAME_SIZE])
+{
+	struct search search = { .name = name,
+				 .value = value,
+				 .size = VOUCH_NAME_SIZE };
+
+	(void)files_search(config, &search);
 	return search.is_found;
+}
+
+int vouch__pg_own_text(const struct vouch_config *config, const char *name,
+		       char *text, size_t size)
+{
+	struct search search = { .name = name, .value = text, .size = size };
+
+	text[0] = '\0';
+	return files_search(config, &search) &&
+	       (search.is_found || text[0] == '\0');
 }
 
 int vouch__pg_is_configured(const struct vouch_config *config, const char *name)

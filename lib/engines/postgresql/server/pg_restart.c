@@ -3,16 +3,32 @@
 
 #include "common/program.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/restart.h"
 #include "engines/postgresql/service/service.h"
 
 enum { PAUSE_MS = 20 };
 
-enum vouch_error_code
-vouch__pg_arguments_read(const struct vouch_config *config,
-			 struct vouch_pg_arguments *arguments,
-			 struct vouch_error *error)
+/* A restart must not bring back a contract that a live change has replaced. */
+static enum vouch_error_code
+contract_carry(const struct vouch_config *config,
+	       struct vouch_deadline deadline,
+	       struct vouch_pg_arguments *arguments, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+
+	VOUCH_TRY(vouch__pg_module_read(config, NULL, deadline, module, error));
+	if (module->state.contract_serial != 0)
+		vouch__pg_argument_add(arguments,
+				       "--synchronous_standby_names=%s",
+				       module->standby_names);
+	return arguments->failed ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
+}
+
+enum vouch_error_code vouch__pg_arguments_read(
+	const struct vouch_config *config, struct vouch_deadline deadline,
+	struct vouch_pg_arguments *arguments, struct vouch_error *error)
 {
 	struct vouch_pg_processes processes;
 	VOUCH_OWNED_TEXT(text) = NULL;
@@ -27,6 +43,8 @@ vouch__pg_arguments_read(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"could not read the command line of "
 					"the server");
+	if (vouch__pg_loads_module(processes.postmaster))
+		return contract_carry(config, deadline, arguments, error);
 	return VOUCH_OK;
 }
 
@@ -189,7 +207,7 @@ vouch__pg_single_user_run(const struct vouch_config *config, const char *sql,
 		vouch__pg_setting_read(vouch__pg_pid_written(config),
 				       "cluster_name", name, sizeof(name));
 	enum vouch_error_code code =
-		vouch__pg_arguments_read(config, &server, error);
+		vouch__pg_arguments_read(config, deadline, &server, error);
 
 	if (code == VOUCH_OK)
 		code = single_run(config, &server, sql, deadline, error);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
 
@@ -55,6 +56,18 @@ char *vouch__pg_sync_names(const struct vouch_config *config)
 	return sync_names_make(&terms, names);
 }
 
+char *vouch__pg_sync_names_keep(const struct vouch_config *config,
+				const char *list, const char *suffix)
+{
+	char names[VOUCH_NODES_MAX][VOUCH_PG_NAME_SIZE];
+	struct vouch_terms terms;
+
+	vouch__terms_of_config(config, &terms);
+	for (uint32_t i = 0; i < terms.member_count; i++)
+		vouch__pg_name_find(list, suffix, terms.members[i], names[i]);
+	return sync_names_make(&terms, names);
+}
+
 static int is_plain(const struct vouch_config *config, const uint8_t *plain,
 		    const char *name)
 {
@@ -95,12 +108,20 @@ enum vouch_error_code vouch__pg_settings_draw(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	char names[VOUCH_NODES_MAX][VOUCH_PG_NAME_SIZE];
+	char suffix[VOUCH_PG_NAME_SIZE];
 	struct vouch_terms terms;
 
+	VOUCH_TRY(vouch__pg_name_draw("", suffix, error));
+	if (config->loads_module)
+		VOUCH_TRY(vouch__pg_settings_add(settings, VOUCH_PG_NAME_SUFFIX,
+						 suffix, error));
 	vouch__terms_of_config(config, &terms);
 	for (uint32_t i = 0; i < terms.member_count; i++) {
 		if (is_plain(config, plain, terms.members[i]))
 			VOUCH_COPY(names[i], terms.members[i]);
+		else if (config->loads_module)
+			vouch__pg_name_find("", suffix, terms.members[i],
+					    names[i]);
 		else
 			VOUCH_TRY(vouch__pg_name_draw(terms.members[i],
 						      names[i], error));
@@ -196,6 +217,9 @@ enum vouch_error_code vouch__pg_settings_name(const struct vouch_config *config,
 					      struct vouch_pg_settings *settings,
 					      struct vouch_error *error)
 {
+	if (config->loads_module)
+		VOUCH_TRY(vouch__pg_settings_add(settings, VOUCH_PG_NAME_SUFFIX,
+						 "none", error));
 	/* A node's name needs no quotes (config.h), and PAF's own check of this
 	 * setting finds it without them only. */
 	return value_replace(setting_of(settings, "primary_conninfo"),
@@ -312,8 +336,7 @@ static struct vouch_pg_setting *add(struct vouch_pg_settings *settings,
 {
 	struct vouch_pg_setting *setting = &settings->list[settings->count++];
 
-	setting->name = name;
-	setting->value = value;
+	*setting = (struct vouch_pg_setting){ .name = name, .value = value };
 	return setting;
 }
 
@@ -482,16 +505,16 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 }
 
 enum vouch_error_code
-vouch__pg_settings_seal(struct vouch_pg_settings *settings, const char *seal,
-			struct vouch_error *error)
+vouch__pg_settings_add(struct vouch_pg_settings *settings, const char *name,
+		       const char *value, struct vouch_error *error)
 {
-	char *text = strdup(seal);
+	char *text = strdup(value);
 
 	if (text == NULL || settings->count == VOUCH_PG_SETTINGS_MAX) {
 		free(text);
 		return VOUCH_NO_MEMORY(error);
 	}
-	add(settings, VOUCH_PG_SEAL, text)->only_start = 1;
+	add(settings, name, text)->only_start = 1;
 	return VOUCH_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "common/program.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/unlogged.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -392,6 +393,11 @@ enum vouch_error_code vouch__pg_start_prepare(
 	other->environment = NULL;
 	if (code == VOUCH_OK)
 		code = vouch__pg_settings_name(config, &settings, error);
+	if (code == VOUCH_OK && config->loads_module)
+		code = vouch__pg_module_add(config, start->holds_reads,
+					    deadline, &settings, error);
+	if (code == VOUCH_OK && other->module_obstacle)
+		(void)vouch__pg_module_omit(&settings, other->module_obstacle);
 	if (code == VOUCH_OK)
 		code = directory_prepare(config, &settings, start->primary,
 					 deadline, error);
@@ -455,6 +461,53 @@ slotless_try(const struct vouch_config *config,
 	return code;
 }
 
+static enum vouch_error_code settings_try(const struct vouch_config *config,
+					  struct vouch_pg_settings *settings,
+					  const struct vouch_start *start,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	enum vouch_error_code code =
+		server_try(config, settings, start, deadline, error);
+
+	if (code == VOUCH_E_ENGINE && start->refuses_reads)
+		code = slotless_try(config, settings, start, deadline, error);
+	/* During replay the server may have found that it needs more than is
+	 * configured. The loop ends, because each round raises a setting. */
+	while (code == VOUCH_E_ENGINE &&
+	       vouch__pg_settings_raise(config, deadline, settings) > 0) {
+		code = vacancy_wait(config, deadline, error);
+		if (code == VOUCH_OK)
+			code = server_try(config, settings, start, deadline,
+					  error);
+	}
+	return code;
+}
+
+/* An incompatible module can fail in any way, even without a message. Only a
+ * start without the module shows whether it was the cause. */
+static enum vouch_error_code module_try(const struct vouch_config *config,
+					struct vouch_pg_settings *settings,
+					const struct vouch_start *start,
+					struct vouch_deadline deadline,
+					struct vouch_error *error)
+{
+	const enum vouch_error_code code =
+		settings_try(config, settings, start, deadline, error);
+	const char *cause = code == VOUCH_E_ENGINE && error
+				    ? strstr(error->text, ": ")
+				    : NULL;
+
+	if (code != VOUCH_E_ENGINE ||
+	    !vouch__pg_module_omit(settings,
+				   cause ? cause + 2 : "the start failed"))
+		return code;
+	VOUCH_TRY(vacancy_wait(config, deadline, error));
+	if (error)
+		memset(error, 0, sizeof(*error));
+	return settings_try(config, settings, start, deadline, error);
+}
+
 /* No start fails for this. Admitting the clients removes the setting as well.
  */
 static void refusal_set(const struct vouch_config *config, int refuses)
@@ -478,9 +531,13 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 		code = vouch__pg_settings_draw(config, start->plain, &settings,
 					       error);
 	if (code == VOUCH_OK && start->seal[0] != '\0')
-		code = vouch__pg_settings_seal(&settings, start->seal, error);
+		code = vouch__pg_settings_add(&settings, VOUCH_PG_SEAL,
+					      start->seal, error);
 	if (code == VOUCH_OK && start->refuses_reads)
 		code = vouch__pg_settings_close(&settings, error);
+	if (code == VOUCH_OK && config->loads_module)
+		code = vouch__pg_module_add(config, start->holds_reads,
+					    deadline, &settings, error);
 	if (code == VOUCH_OK)
 		code = directory_prepare(config, &settings, start->primary,
 					 deadline, error);
@@ -491,18 +548,7 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		refusal_set(config, start->refuses_clients);
 	if (code == VOUCH_OK)
-		code = server_try(config, &settings, start, deadline, error);
-	if (code == VOUCH_E_ENGINE && start->refuses_reads)
-		code = slotless_try(config, &settings, start, deadline, error);
-	/* During replay the server may have found that it needs more than is
-	 * configured. The loop ends, because each round raises a setting. */
-	while (code == VOUCH_E_ENGINE &&
-	       vouch__pg_settings_raise(config, deadline, &settings) > 0) {
-		code = vacancy_wait(config, deadline, error);
-		if (code == VOUCH_OK)
-			code = server_try(config, &settings, start, deadline,
-					  error);
-	}
+		code = module_try(config, &settings, start, deadline, error);
 	if (start->refuses_clients)
 		refusal_set(config, 0);
 	vouch__pg_reserve_adjust(config); /* crash recovery has removed it */

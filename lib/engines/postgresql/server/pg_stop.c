@@ -14,6 +14,7 @@
 
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -231,6 +232,7 @@ static enum vouch_error_code seal_find(const struct vouch_config *config,
 }
 
 static enum vouch_error_code ending_read(const struct vouch_config *config,
+					 uint64_t visible_xid,
 					 struct vouch_clean_end *end,
 					 struct vouch_error *error)
 {
@@ -245,6 +247,10 @@ static enum vouch_error_code ending_read(const struct vouch_config *config,
 		return VOUCH_OK;
 	code = seal_find(config, &control, &wal, end, error);
 	vouch__pg_wal_close(&wal);
+	/* No transaction was running before the shutdown, or began during it.
+	 */
+	if (visible_xid != 0 && visible_xid == control.next_xid)
+		end->is_replicated = VOUCH_YES;
 	return code;
 }
 
@@ -267,7 +273,8 @@ enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
 	 * WAL cannot be read, there is only no seal. How the processes
 	 * exited does not matter: pg_control and the WAL show whether
 	 * anything was still to be written. */
-	if (ending_read(config, end, VOUCH_IGNORED) != VOUCH_OK) {
+	if (ending_read(config, helped.visible_xid, end, VOUCH_IGNORED) !=
+	    VOUCH_OK) {
 		memset(end, 0, sizeof(*end));
 		end->clean = VOUCH_UNKNOWN;
 	}
@@ -327,6 +334,10 @@ void vouch__pg_stop_helped_begin(const struct vouch_config *config,
 			       &result, NULL) == VOUCH_OK)
 		helped->readers_known = readers_keep(result, helped);
 	free(members);
+	if (helped->readers_known &&
+	    vouch__pg_loads_module(vouch__pg_pid_written(config)))
+		helped->visible_xid = vouch__pg_visible_xid(
+			config, vouch__deadline_within(deadline, ASK_MS));
 	helped->asked_ms = vouch__clock_steady_ms();
 }
 

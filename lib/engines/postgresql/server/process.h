@@ -113,9 +113,13 @@ enum vouch_answer vouch__pg_arguments_say(const char *arguments, size_t length,
 int vouch__pg_setting_read(pid_t postmaster, const char *name, char *value,
 			   size_t size);
 
+/* Returns true if that command line loads the server module. */
+int vouch__pg_loads_module(pid_t postmaster);
+
 /* Returns YES if this node's server was started with the settings that
  * enforce the configuration's contract. This works even if the server does
- * not answer. With UNKNOWN, the error has the reason. */
+ * not answer, unless its module may have replaced that contract. With UNKNOWN,
+ * the error has the reason. */
 enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 					   struct vouch_error *error);
 

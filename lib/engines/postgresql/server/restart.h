@@ -11,10 +11,9 @@
 
 /* Reads the command line of the running postmaster. Call
  * vouch__pg_arguments_release() in any case. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_arguments_read(const struct vouch_config *config,
-			 struct vouch_pg_arguments *arguments,
-			 struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_arguments_read(
+	const struct vouch_config *config, struct vouch_deadline deadline,
+	struct vouch_pg_arguments *arguments, struct vouch_error *error);
 
 enum vouch_pg_restart {
 	VOUCH_PG_AS_STANDBY,

@@ -14,6 +14,8 @@
 struct vouch_start_by_other {
 	char *options; /* for the server's command line, quoted for one shell */
 	char *environment; /* one variable, "NAME=value" */
+	/* The caller may give a reason to leave the server module out. */
+	const char *module_obstacle;
 };
 
 enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
@@ -34,7 +36,7 @@ enum vouch_error_code vouch__pg_start_prepare(
 /* A server's command line while it is built. A structure of zero bytes is
  * empty. If one argument cannot be added, `failed` is set, and nothing may be
  * started. */
-enum { VOUCH_PG_ARGUMENTS_MAX = 112 };
+enum { VOUCH_PG_ARGUMENTS_MAX = 128 };
 struct vouch_pg_arguments {
 	char *list[VOUCH_PG_ARGUMENTS_MAX];
 	size_t count;
@@ -105,6 +107,7 @@ struct vouch_pg_stop_helped {
 		int is_member;
 	} readers[VOUCH_PG_READERS_MAX];
 	struct vouch_pg_waiters waiters;
+	uint64_t visible_xid; /* see vouch__pg_visible_xid() */
 };
 
 /* Call this before the shutdown is requested, since the server answers no

@@ -13,7 +13,7 @@
  * managed include file and what the monitor compares with.
  */
 
-enum { VOUCH_PG_SETTINGS_MAX = 32 };
+enum { VOUCH_PG_SETTINGS_MAX = 40 };
 
 struct vouch_pg_setting {
 	const char *name;
@@ -65,10 +65,12 @@ vouch__pg_settings_name(const struct vouch_config *config,
 
 /* For a start of a standby whose agent has sealed its WAL. */
 #define VOUCH_PG_SEAL "vouch.seal"
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_settings_seal(struct vouch_pg_settings *settings, const char *seal,
-			struct vouch_error *error);
 /* clang-format on */
+
+/* Adds a setting that is only for this start. The value is copied. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_settings_add(struct vouch_pg_settings *settings, const char *name,
+		       const char *value, struct vouch_error *error);
 
 /* For a start of a server that refuses reads. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -80,6 +82,11 @@ vouch__pg_settings_close(struct vouch_pg_settings *settings,
 /* Returns ANY k ("n2", "n3"), the same with FIRST, or "" for k = 0. Long
  * names are shortened to their stems. */
 VOUCH_MUST_CHECK char *vouch__pg_sync_names(const struct vouch_config *config);
+/* The same with the standby names of a running server, which has that list and
+ * that suffix. */
+VOUCH_MUST_CHECK char *
+vouch__pg_sync_names_keep(const struct vouch_config *config, const char *list,
+			  const char *suffix);
 /* key='value' pairs that find the writable server among the other members, for
  * a server that is started by hand: it is no member, and acknowledges for none.
  */
@@ -124,6 +131,10 @@ vouch__pg_member_stems(const struct vouch_config *config);
  * vouch.conf. */
 int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 			char value[VOUCH_NAME_SIZE]);
+/* The same for a text, which is empty if no file sets it. Returns false if the
+ * text does not fit, or the files could not be parsed. */
+int vouch__pg_own_text(const struct vouch_config *config, const char *name,
+		       char *text, size_t size);
 /* Returns true if this value wins over vouch's. With NULL: if any value can. */
 int vouch__pg_own_value_wins(const struct vouch_config *config,
 			     const char *name, const char *value);

@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file reads the state of a running server's module, and sends requests
+ * to it. */
+#include "common/json.h"
+#include "common/log_line.h"
+#include "engines/postgresql/client/client.h"
+#include "engines/postgresql/module/module.h"
+#include "engines/postgresql/server/process.h"
+#include "engines/postgresql/server/settings.h"
+
+static int flag_get(struct json_object *json, const char *key, int *flag)
+{
+	struct json_object *value = json_object_object_get(json, key);
+
+	*flag = json_object_get_boolean(value);
+	return json_object_is_type(value, json_type_boolean);
+}
+
+static int number_get(struct json_object *json, const char *key,
+		      uint64_t *value)
+{
+	return vouch__json_get_u64(json, key, INT64_MAX, value, NULL) ==
+	       VOUCH_OK;
+}
+
+static int active_parse(struct json_object *json,
+			struct vouch_pg_module *module)
+{
+	struct vouch_module_state *state = &module->state;
+
+	return number_get(json, "run", &state->run) &&
+	       number_get(json, "serial", &state->contract_serial) &&
+	       number_get(json, "asynchronous_commits",
+			  &state->asynchronous_commits) &&
+	       vouch__json_get_u32(json, "stale_processes",
+				   &state->stale_processes, NULL) == VOUCH_OK &&
+	       vouch__json_get_u32(json, "waiting_commits",
+				   &state->waiting_commits, NULL) == VOUCH_OK &&
+	       flag_get(json, "forces_synchronous_commit",
+			&state->forces_synchronous_commit) &&
+	       flag_get(json, "holds_reads", &state->holds_reads) &&
+	       vouch__json_get_text(json, "standby_names",
+				    module->standby_names, VOUCH_PG_NAMES_SIZE,
+				    NULL) == VOUCH_OK;
+}
+
+void vouch__pg_module_parse(const char *report, const char *load_error,
+			    struct vouch_pg_module *module)
+{
+	struct vouch_module_state *state = &module->state;
+	VOUCH_OWNED_JSON(json) = NULL;
+	int is_active;
+
+	memset(module, 0, sizeof(*module));
+	if (report[0] == '\0') {
+		state->status = load_error[0] != '\0' ? VOUCH_MODULE_DEGRADED
+						      : VOUCH_MODULE_OFF;
+		VOUCH_PRINT(state->problem, "%s", load_error);
+		return;
+	}
+	if (vouch__json_parse(report, strlen(report), &json, VOUCH_IGNORED) !=
+		    VOUCH_OK ||
+	    !flag_get(json, "active", &is_active))
+		return;
+	if (!is_active) {
+		state->status = VOUCH_MODULE_DEGRADED;
+		VOUCH_PRINT(state->problem, "%s",
+			    vouch__json_text(json, "problem"));
+	} else if (active_parse(json, module)) {
+		state->status = VOUCH_MODULE_ACTIVE;
+	} else {
+		memset(module, 0, sizeof(*module));
+	}
+}
+
+static enum vouch_error_code state_query(PGconn *connection,
+					 struct vouch_deadline deadline,
+					 struct vouch_pg_module *module,
+					 struct vouch_error *error)
+{
+	VOUCH_PG_RESULT(result);
+
+	VOUCH_TRY(vouch__pg_select(connection,
+				   "SELECT " VOUCH_PG_MODULE_COLUMNS, deadline,
+				   &result, error));
+	if (PQntuples(result) == 1 && PQnfields(result) == 2) {
+		vouch__pg_module_parse(PQgetvalue(result, 0, 0),
+				       PQgetvalue(result, 0, 1), module);
+		if (module->state.status != VOUCH_MODULE_UNKNOWN)
+			return VOUCH_OK;
+	}
+	return vouch__error_set(error, VOUCH_E_MALFORMED,
+				"the server module reported an invalid state");
+}
+
+enum vouch_error_code vouch__pg_module_read(const struct vouch_config *config,
+					    const struct vouch_member *member,
+					    struct vouch_deadline deadline,
+					    struct vouch_pg_module *module,
+					    struct vouch_error *error)
+{
+	VOUCH_PG_POOLED(connection, config, member);
+
+	if (member) {
+		deadline = vouch__deadline_within(deadline,
+						  config->probe_timeout_ms);
+		VOUCH_TRY(vouch__pg_ask_member(config, member, deadline,
+					       &connection, error));
+	} else {
+		VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection,
+					      NULL, error));
+	}
+	return state_query(connection, deadline, module, error);
+}
+
+enum vouch_error_code vouch__pg_module_observe(
+	const struct vouch_config *config, const struct vouch_member *member,
+	struct vouch_deadline deadline, struct vouch_module_state *state,
+	struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	const enum vouch_error_code code =
+		vouch__pg_module_read(config, member, deadline, module, error);
+
+	*state = module->state;
+	return code;
+}
+
+/* Without the module, PostgreSQL would accept a request and ignore it. */
+static enum vouch_error_code active_connect(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    PGconn **connection,
+					    struct vouch_pg_module *module,
+					    struct vouch_error *error)
+{
+	VOUCH_TRY(
+		vouch__pg_ask_local(config, deadline, connection, NULL, error));
+	VOUCH_TRY(state_query(*connection, deadline, module, error));
+	if (module->state.status == VOUCH_MODULE_ACTIVE)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_STATE,
+				"the server module is not active on this node");
+}
+
+/* No standby name has a single quote or a backslash (config.h). */
+enum vouch_error_code
+vouch__pg_contract_apply(const struct vouch_config *config, uint64_t run,
+			 uint64_t serial, struct vouch_deadline deadline,
+			 struct vouch_error *error)
+{
+	char suffix[VOUCH_NAME_SIZE], state[VOUCH_PG_STATE_SIZE];
+	char sql[VOUCH_PG_NAMES_SIZE + VOUCH_TEXT_SIZE];
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	VOUCH_PG_POOLED(connection, config, NULL);
+	VOUCH_OWNED_TEXT(names) = NULL;
+	VOUCH_PG_RESULT(result);
+	enum vouch_error_code code;
+
+	VOUCH_TRY(active_connect(config, deadline, &connection, module, error));
+	if (!vouch__pg_setting_read(vouch__pg_pid_written(config),
+				    VOUCH_PG_NAME_SUFFIX, suffix,
+				    sizeof(suffix)))
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the server module was not loaded by "
+					"the agent");
+	names = vouch__pg_sync_names_keep(config, module->standby_names,
+					  suffix);
+	if (!names)
+		return VOUCH_NO_MEMORY(error);
+	VOUCH_TRY(VOUCH_BUILD(
+		sql, error, "SET vouch.contract = '%" PRIu64 " %" PRIu64 " %s'",
+		run, serial, names));
+	code = vouch__pg_query(connection, sql, NULL, 0, deadline, &result,
+			       state, error);
+	if (strcmp(state, "55000") != 0)
+		return code;
+	return vouch__error_set(error, VOUCH_E_CONFLICT,
+				"the server was restarted, or already has a "
+				"later contract");
+}
+
+enum vouch_error_code vouch__pg_reads_release(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	VOUCH_PG_POOLED(connection, config, NULL);
+
+	VOUCH_TRY(active_connect(config, deadline, &connection, module, error));
+	return vouch__pg_command(connection, "SET vouch.reads = 'release'",
+				 deadline, error);
+}
+
+/* A commit that waits for a standby still counts as running. */
+uint64_t vouch__pg_visible_xid(const struct vouch_config *config,
+			       struct vouch_deadline deadline)
+{
+	static const char sql[] = "SELECT pg_snapshot_xmin("
+				  "pg_current_snapshot())"
+				  " WHERE NOT pg_is_in_recovery()";
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	VOUCH_PG_POOLED(connection, config, NULL);
+	VOUCH_PG_RESULT(result);
+	uint64_t xid;
+
+	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
+				VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK ||
+	    !vouch__pg_value_u64(result, 0, 0, &xid) ||
+	    state_query(connection, deadline, module, VOUCH_IGNORED) !=
+		    VOUCH_OK ||
+	    module->state.status != VOUCH_MODULE_ACTIVE ||
+	    module->state.holds_reads)
+		return 0;
+	return xid;
+}
+
+/* Earlier releases ignore an additional column. Adding it locks the table on
+ * the standbys too, so that is done only once. */
+static enum vouch_error_code status_write(PGconn *connection, uint64_t epoch,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	static const char has_column[] =
+		"SELECT EXISTS (SELECT FROM pg_attribute WHERE attname ="
+		" 'server_module' AND attrelid = 'vouch.epoch'::regclass)";
+	VOUCH_LOCAL(struct vouch_pg_module, module);
+	const struct vouch_module_state *state = &module->state;
+	char sql[VOUCH_TEXT_SIZE];
+
+	VOUCH_TRY(state_query(connection, deadline, module, error));
+	if (state->status == VOUCH_MODULE_OFF)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_command(
+		connection, "BEGIN; SET LOCAL synchronous_commit = local",
+		deadline, error));
+	VOUCH_TRY(vouch__pg_tables_check(connection, deadline, error));
+	if (vouch__pg_select_answer(connection, has_column, deadline, error) ==
+	    VOUCH_NO)
+		VOUCH_TRY(vouch__pg_ddl(
+			connection,
+			"ALTER TABLE vouch.epoch ADD server_module text",
+			deadline, NULL, error));
+	VOUCH_TRY(VOUCH_BUILD(
+		sql, error,
+		"UPDATE vouch.epoch SET server_module = '%s'"
+		" WHERE epoch = %" PRIu64 "; COMMIT",
+		state->status != VOUCH_MODULE_ACTIVE ? VOUCH_PG_EPOCH_DEGRADED
+		: state->forces_synchronous_commit   ? VOUCH_PG_EPOCH_FORCING
+						     : VOUCH_PG_EPOCH_ACTIVE,
+		epoch));
+	return vouch__pg_command(connection, sql, deadline, error);
+}
+
+void vouch__pg_module_record(PGconn *connection, uint64_t epoch,
+			     struct vouch_deadline deadline)
+{
+	struct vouch_error error = { 0 };
+
+	if (status_write(connection, epoch, deadline, &error) != VOUCH_OK)
+		vouch__log(LOG_WARNING,
+			   "could not record whether epoch %" PRIu64 " has the "
+			   "server module: %s",
+			   epoch, error.text);
+}
