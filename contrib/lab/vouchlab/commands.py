@@ -182,16 +182,20 @@ def build_parser():
     command("fencing", cmd_fencing, "make a node's power controller work, fail (every off is refused), lie (every off is "
             "said to be done and is not) or be deaf (no answer)",
             arg("mode", choices=("works", "fails", "lies", "deaf")), node)
-    command("workload", cmd_workload, "clients that insert rows and record every acknowledged commit",
+    command("workload", cmd_workload, "clients that insert rows and record every call and its result",
             arg("verb", choices=("start", "stop", "status")),
             arg("--clients", type=int, default=4, metavar="C", help="how many (default: 4)"),
             arg("--rate", type=float, default=0, metavar="R",
                 help="at most R commits per second and client (default: 0, as fast as it goes)"),
             arg("--pinned", action="store_true", help="each client stays with one node and asks it every 20 ms whether it "
                 "is the primary: the first commit after a failover is seen when it is possible"),
+            arg("--query-timeout", type=int, metavar="S", help="cancel each statement after S seconds; every second client then "
+                "retries with ON CONFLICT DO NOTHING, and a reader follows each client"),
+            arg("--jdbc", action="store_true", help="with --query-timeout: two of every four clients use JDBC instead of psycopg2"),
             arg("--json", action="store_true", help="status as JSON"))
-    command("verify", cmd_verify, "is every acknowledged commit on the primary, and were there never two writable nodes?",
+    command("verify", cmd_verify, "is every row that a client saw on the primary, and were there never two writable nodes?",
             arg("--on", metavar="NODE", help="look for the commits on this node instead of the primary"),
+            arg("--export", metavar="FILE", help="also write the whole history to FILE, for a linearizability checker"),
             arg("--json", action="store_true", help="the result as JSON"))
     command("wait", cmd_wait, "wait until something is so",
             arg("what", choices=("promoted", "online", "offline", "idle", "off"),
@@ -432,7 +436,7 @@ def cmd_workload(lab, args):
 def cmd_verify(lab, args):
     lab.require()
     from . import verify
-    return verify.verify(lab, lab.check_node(args.on) if args.on else None, args.json)
+    return verify.verify(lab, lab.check_node(args.on) if args.on else None, args.json, args.export)
 
 
 def cmd_wait(lab, args):

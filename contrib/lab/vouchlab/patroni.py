@@ -44,7 +44,9 @@ def etcd(lab: typing.Any, node: str) -> typing.List[str]:
     everyone = ",".join(f"{other}=http://{lab.address(other)}:2380" for other in lab.nodes)
     return ["etcd", "--name", node, "--data-dir", "/var/lib/etcd-lab", "--listen-peer-urls", f"http://{address}:2380",
             "--initial-advertise-peer-urls", f"http://{address}:2380", "--listen-client-urls", f"http://{address}:2379",
-            "--advertise-client-urls", f"http://{address}:2379", "--initial-cluster", everyone]
+            "--advertise-client-urls", f"http://{address}:2379", "--initial-cluster", everyone,
+            # Without this, a member that returns from a partition forces an election.
+            "--pre-vote"]
 
 
 def leave_running(lab: typing.Any, node: str, log: str, argv: typing.Sequence[str]) -> None:

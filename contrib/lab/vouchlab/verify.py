@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The two questions that matter afterwards: is every acknowledged commit there, and did two nodes ever take
+"""The two questions that matter afterwards: is every row that a client saw there, and did two nodes ever take
 writes at once?"""
 
 import io
 import json
+import time
+import typing
 
-from . import database, witness, workload
-from .system import CannotCheck
+from . import background, database, history, witness, workload
+from .system import CannotCheck, UsageError
 
 
 # --- acknowledged and present ---
@@ -120,7 +122,25 @@ def overlaps(lab):
 # --- the command ---
 
 
-def verify(lab, on, as_json):
+def export_history(lab: typing.Any, path: str, rows: set[history.Row], began: int) -> None:
+    events = history.merge(workload.calls(lab), rows, began, time.monotonic_ns())
+    try:
+        with open(path, "w", encoding="utf-8") as out:
+            out.writelines(json.dumps(event) + "\n" for event in events)
+    except OSError as error:
+        raise UsageError(f"--export {path}: {error.strerror}") from error
+
+
+def print_history(judged: dict[str, typing.Any]) -> None:
+    print(f"clients saw {judged['seen']} rows, of which {judged['lost']} went missing")
+    for driver, counts in judged["drivers"].items():
+        print("  {}: {successes_lost} of {successes} successful inserts ({lost_without_warning} without a warning), "
+              "{rows_read_lost} of {rows_read} rows read; {timeouts} timeouts, {retries} retries".format(driver, **counts))
+
+
+def verify(lab, on, as_json, export=None):
+    if export and background.running(lab, "workload"):
+        raise UsageError(f"--export needs a complete history; run: {lab.command('workload stop')}")
     if not lab.options["database"]:
         raise CannotCheck("this lab has no database (--no-database)")
     acks = acknowledged(lab)
@@ -128,6 +148,9 @@ def verify(lab, on, as_json):
         raise CannotCheck(f"no commit was acknowledged yet; type: {lab.command('workload start')}")
     if not witness.files(lab):
         raise CannotCheck("the witness has written nothing, so nobody knows who took writes")
+    observations = history.Observations(workload.calls(lab))
+    if not acks <= observations.first_seen.keys():
+        raise CannotCheck(f"the history in {workload.records(lab)} is incomplete: it lacks acknowledged commits")
     double = overlaps(lab)
     where = on
     problem = None
@@ -138,7 +161,8 @@ def verify(lab, on, as_json):
         else:
             problem = (f"there are {len(primaries)} primaries ({' '.join(primaries)})" if primaries else "there is no primary")
             problem += ", so where the commits should be is open; name a node with: verify --on NODE"
-    lost = None
+    lost = judged = None
+    began = time.monotonic_ns()
     if where is not None:
         try:
             rows = present(lab, where)
@@ -147,6 +171,10 @@ def verify(lab, on, as_json):
             if not isinstance(error, (OSError, CannotCheck)) and type(error).__module__.split(".")[0] != "psycopg2":
                 raise
             problem = f"{where} does not answer: {workload.first_line(error)}"
+        else:
+            judged = observations.judge(rows)
+            if export:
+                export_history(lab, export, rows, began)
     report = {
         "node": where, "acknowledged": len(acks),
         "present": None if lost is None else len(acks) - len(lost),
@@ -154,7 +182,7 @@ def verify(lab, on, as_json):
         "first_lost": [{"client": c, "seq": s} for c, s in (lost or [])[:10]],
         "two_writable": [{"nodes": [a.node, b.node], "seconds": round(min(a.until, b.until) - max(a.since, b.since), 3)}
                          for a, b in double],
-        "problem": problem,
+        "problem": problem, "history": judged,
     }
     if as_json:
         print(json.dumps(report))
@@ -163,13 +191,14 @@ def verify(lab, on, as_json):
             print(f"acknowledged {len(acks)}, present {len(acks) - len(lost)}, lost {len(lost)} (on {where})")
             if lost:
                 print("  lost first: " + ", ".join(f"client {c} seq {s}" for c, s in lost[:5]))
+            print_history(judged)
         if double:
             for a, b in double:
                 print(f"TWO WRITABLE NODES for at least {min(a.until, b.until) - max(a.since, b.since):.3f} s: "
                       f"{a.describe()} and {b.describe()}")
         else:
             print("never two writable nodes")
-    if lost or double:
+    if lost or double or judged and judged["lost"]:
         return 1
     if problem:
         raise CannotCheck(problem)

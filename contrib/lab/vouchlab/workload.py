@@ -8,7 +8,7 @@ clock for every process of the machine):
   A client seq begin end address timeline       acknowledged: COMMIT returned, and only then was this written
   D client seq begin end reason                 in doubt: may or may not be there; proves nothing
 
-A sequence number is used once, whatever became of it.
+A sequence number is used once, whatever became of it. records/history-CLIENT.jsonl has every call (history.py).
 """
 
 import json
@@ -20,9 +20,9 @@ import struct
 import time
 import typing
 
-from . import background
+from . import background, history
 from .scouts import Scouts
-from .system import LabError, die_with_parent, enter_netns
+from .system import LabError, UsageError, die_with_parent, enter_netns
 
 # Without a timeout of its own a client would wait for a dead machine as long as TCP does.
 CONNECTION = {
@@ -31,6 +31,8 @@ CONNECTION = {
     "keepalives_idle": 1, "keepalives_interval": 1, "keepalives_count": 2,
 }
 SCOUT = {**CONNECTION, "target_session_attrs": "any"}
+SERVER_QUERY = ("SELECT host(inet_server_addr()), substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8),"
+                " extract(epoch FROM pg_postmaster_start_time())")
 
 # One client has the servers asked which of them takes writes (scouts.py), and the others follow when it has found one.
 # Of clients that are pinned to a node there is one such for each node.
@@ -55,6 +57,16 @@ def files(lab):
 
 def client_number(path):
     return int(os.path.basename(path)[5:])
+
+
+def history_file(lab: typing.Any, client: int) -> str:
+    return os.path.join(records(lab), f"history-{client}.jsonl")
+
+
+def calls(lab: typing.Any) -> typing.Iterator[history.Call]:
+    """The history of all runs. A client whose history is missing is an error."""
+    return history.load([history_file(lab, client_number(path)) for path in files(lab)],
+                        is_growing=background.running(lab, "workload") is not None)
 
 
 def latest_files(lab):
@@ -91,7 +103,7 @@ class Found:
 
 
 class Client:
-    def __init__(self, lab, number, rate, pinned, leads, found):
+    def __init__(self, driver, lab, number, rate, pinned, leads, found):
         import psycopg2
         self.pg = psycopg2
         self.found = found
@@ -103,40 +115,61 @@ class Client:
         self.pause = 1 / rate if rate else 0
         self.seq = 0
         self.connection = None
+        self.history = history.Recorder(history_file(lab, number), number, driver)
         # Unbuffered: what was acknowledged is on record even if this process is killed the next moment.
         self.log = open(os.path.join(records(lab), f"acks-{number}"), "ab", buffering=0)
 
     def write(self, *words):
         self.log.write((" ".join(str(w) for w in words) + "\n").encode())
 
-    def connect(self):
-        self.connection = self.pg.connect(host=self.hosts[self.found.host() % len(self.hosts)], **CONNECTION)
+    def open_session(self, host: str) -> typing.Sequence[typing.Any]:
+        """Returns the row of SERVER_QUERY."""
+        self.connection = self.pg.connect(host=host, **CONNECTION)
         self.connection.autocommit = True
         with self.connection.cursor() as cursor:
-            cursor.execute("SELECT host(inet_server_addr()), substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8),"
-                           " extract(epoch FROM pg_postmaster_start_time())")
-            self.address, timeline, start = cursor.fetchone()
+            cursor.execute(SERVER_QUERY)
+            return cursor.fetchone()
+
+    def connect(self, host):
+        self.address, timeline, start = self.open_session(host)
         self.timeline = int(timeline, 16)
         self.write("C", now(), self.address, self.timeline, start)
 
-    def insert(self):
-        self.seq += 1
+    def has_timed_out(self, begin: str) -> bool:
+        """Only the clients of impatient.py have a query timeout."""
+        return False
+
+    def send_insert(self, retry: bool) -> str:
+        """Returns the server's warning, if there is one."""
+        with self.connection.cursor() as cursor:
+            # In autocommit mode this is one transaction; it returns when its COMMIT does.
+            cursor.execute("INSERT INTO acked (client, seq) VALUES (%s, %s)", (self.number, self.seq))
+        notices = "".join(self.connection.notices)
+        del self.connection.notices[:]
+        return notices and first_line(notices)
+
+    def insert(self, retry=False):
+        """Returns whether the commit was acknowledged."""
+        self.history.invoke("add", [self.number, self.seq], server=self.address, **({"retry": True} if retry else {}))
         begin = now()
         try:
-            with self.connection.cursor() as cursor:
-                # In autocommit mode this is one transaction; it returns when its COMMIT does.
-                cursor.execute("INSERT INTO acked (client, seq) VALUES (%s, %s)", (self.number, self.seq))
+            warning = self.send_insert(retry)
         except self.pg.Error as error:
             self.write("D", self.number, self.seq, begin, now(), first_line(error))
+            self.history.record("info", error=first_line(error), timeout=self.has_timed_out(begin))
             raise
-        # A cancelled synchronous wait is a COMMIT that succeeds with a WARNING: the row is on this server
-        # and perhaps nowhere else. Nobody may count on it.
-        notices = "".join(self.connection.notices)
-        if notices:
-            del self.connection.notices[:]
-            self.write("D", self.number, self.seq, begin, now(), first_line(notices))
-        else:
-            self.write("A", self.number, self.seq, begin, now(), self.address, self.timeline)
+        self.history.record("ok", warning=warning, timeout=self.has_timed_out(begin))
+        # A cancelled synchronous wait succeeds with a warning, and a retry that finds the row waits for no standby.
+        # The client sees a success in both cases, although the row may be on this server alone.
+        if warning or retry:
+            self.write("D", self.number, self.seq, begin, now(), warning or "retry")
+            return False
+        self.write("A", self.number, self.seq, begin, now(), self.address, self.timeline)
+        return True
+
+    def step(self) -> None:
+        self.seq += 1
+        self.insert()
 
     def find(self, begin):
         """Returns when there may be a primary. What another client found since `begin` does."""
@@ -157,8 +190,8 @@ class Client:
             begin = time.monotonic()
             try:
                 if self.connection is None:
-                    self.connect()
-                self.insert()
+                    self.connect(self.hosts[self.found.host() % len(self.hosts)])
+                self.step()
                 if self.pause:
                     time.sleep(self.pause)
             except self.pg.Error:
@@ -182,15 +215,22 @@ def first_line(text):
 def main(lab, words):
     """Body of the background process: one child per client."""
     count, rate, first, pinned = int(words[0]), float(words[1]), int(words[2]), words[3] == "pinned"
+    timeout_s, jdbc = int(words[4]), words[5] == "jdbc"
+    from . import impatient, sessions
+    if jdbc:
+        sessions.start_jvm(lab)
     children = []
     found = [Found() for _ in lab.nodes] if pinned else [Found()]
-    for number in range(first, first + count):
+    for number in range(first, first + count * (2 if timeout_s else 1)):
         pid = os.fork()
         if pid == 0:
             die_with_parent()
             # Ends at once and between two writes at most: a record is a single write.
             signal.signal(signal.SIGTERM, signal.SIG_DFL)
-            Client(lab, number, rate, pinned, number < first + len(found), found[number % len(found)]).run()
+            arguments = (lab, number, rate, pinned, number < first + len(found), found[number % len(found)])
+            client = (impatient.create(number - first, range(first, first + count), timeout_s, jdbc, *arguments) if timeout_s
+                      else Client("psycopg2", *arguments))
+            client.run()
         children.append(pid)
 
     def stop(*_):
@@ -198,6 +238,8 @@ def main(lab, words):
             os.kill(pid, signal.SIGTERM)
         for pid in children:
             os.waitpid(pid, 0)
+        for path in latest_files(lab):
+            history.remove_partial_line(history_file(lab, client_number(path)))
         os._exit(0)
 
     signal.signal(signal.SIGTERM, stop)
@@ -215,6 +257,13 @@ def start(lab, args):
         raise LabError("--clients wants at least 1, --rate at least 0")
     if args.pinned and args.clients < len(lab.nodes):
         raise LabError(f"--pinned wants a client for each of the {len(lab.nodes)} nodes")
+    if args.query_timeout is not None and (args.query_timeout < 1 or args.pinned):
+        raise UsageError("--query-timeout must be at least 1, and cannot be used with --pinned")
+    if args.jdbc:
+        if not args.query_timeout or args.clients < 4:
+            raise UsageError("--jdbc needs --query-timeout and at least 4 clients")
+        from . import sessions
+        sessions.check_jdbc()
     os.makedirs(records(lab), exist_ok=True)
     # Every run has its own client numbers, so no row of an earlier run is ever taken for one of this.
     first = 1 + max([client_number(f) for f in files(lab)] or [0])
@@ -222,7 +271,8 @@ def start(lab, args):
         out.write(f"{first}\n")
     background.start_witness(lab)
     background.start(lab, "workload", ["_workload", str(args.clients), str(args.rate), str(first),
-                                      "pinned" if args.pinned else "free"])
+                                      "pinned" if args.pinned else "free", str(args.query_timeout or 0),
+                                      "jdbc" if args.jdbc else "psycopg2"])
     print(f"{args.clients} clients insert and record what is acknowledged")
     return 0
 
