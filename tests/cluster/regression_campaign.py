@@ -25,7 +25,7 @@ MAJOR = PG_BIN.split("/")[-3]
 RUNNERS = os.path.dirname(os.path.dirname(PG_BIN)) + "/lib/pgxs/src/test"
 INSIDE = "/var/lib/postgresql/regression"  # a node's own
 PLAIN_PORT = "5433"
-ONE_TEST = re.compile(r"^\s*(?:test\s+)?([\w-]+)\s+\.\.\. (ok|FAILED)", re.MULTILINE)
+ONE_TEST = re.compile(r"^\s*(?:test\s+)?([\w.-]+)\s+\.\.\. (ok|FAILED)", re.MULTILINE)
 MIRRORS = ("http://deb.debian.org/debian bookworm main", "http://deb.debian.org/debian-security bookworm-security main")
 KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Runner, folder, schedule, and the database that the expected output names.
