@@ -20,4 +20,6 @@ check() { # DESCRIPTION COMMAND...
 	fi
 }
 
+matches() { echo "$1" && [[ $1 =~ $2 ]]; } # TEXT PATTERN
+
 finish() { return "$failed"; }

@@ -12,7 +12,7 @@ class Change(NamedTuple):
 
 class Fix(NamedTuple):
     commit: str
-    theme: str  # of generator.c
+    theme: str  # of generator.c or module_schedules.c
     fault: str
     failure: str  # a regular expression for the oracle's message
     changes: list[Change]
@@ -26,6 +26,8 @@ def returns(path: str, function: str, value: str = "") -> Change:
 
 LOSS = "data loss|split brain"
 OUTAGE = "no primary|not promoted|commits block"
+SHOWN = "data loss: n. showed"
+IGNORES_STALE = Change("lib/kernel/amendment.c", "vouch__is_applied", "facts->stale_processes == 0", "1")
 
 FIXES = {
     "receipt": Fix(
@@ -68,6 +70,27 @@ FIXES = {
         "d43e6a92", "cleanup", "The restart for a contract change coincides with a cleanup, and Pacemaker repeats it forever.", OUTAGE,
         [Change("lib/commands/contract/contract_set.c", "contract_restart_forget", "vouch__deadline_in(SETTLE_MS)", "it->deadline"),
          Change("lib/commands/contract/contract_set.c", "next_epoch_await", "vouch__deadline_left_ms(clearing) == 0", "0")]),
+    "late-checkpointer": Fix(
+        "LIVE", "reload", "A raise from k=0 is settled before commits wait.", LOSS, [IGNORES_STALE], event="checkpointer-late"),
+    "late-sender": Fix(
+        "LIVE", "reload", "A change is settled while a WAL sender still has the old contract.", LOSS, [IGNORES_STALE], event="sender-late"),
+    "both-bind": Fix(
+        "LIVE", "reload", "During a raise, the old and the new contract bind, but a commit satisfies neither.", LOSS,
+        [Change("lib/records/authority/amendment.c", "vouch__amendment_begin", "widen(&transitional, &before);",
+                "if (wanted->k <= before.k || vouch__amendment_is_pending(grant)) widen(&transitional, &before);"),
+         returns("lib/kernel/amendment.c", "covers", "1")], event="sender-late"),
+    "amendment": Fix(
+        "LIVE", "lone", "A standby that lacks the row of a live lowering is promoted under the former contract.", LOSS,
+        [returns("lib/evidence/collect_amendments.c", "vouch__collection_amendments")]),
+    "amendment-receipt": Fix(
+        "LIVE", "policy", "A member that missed an amendment is promoted under the former contract.", LOSS,
+        [returns("lib/authority/live_change.c", "vouch__live_change_confirm", "VOUCH_OK")]),
+    "read-hold": Fix(
+        "HOLD", "reads", "A former primary shows commits that its successor lacks.", SHOWN,
+        [returns("lib/authority/held_reads.c", "vouch__must_hold_reads", "0")]),
+    "early-release": Fix(
+        "HOLD", "reads", "A new primary shows recovered commits that no standby has.", SHOWN,
+        [returns("lib/authority/held_reads.c", "every_member_has_wal", "1")]),
     "wal-comparison": Fix(
         "e3280a8c", "lag", "A standby follows a primary without comparing their WAL, and acknowledges commits that it lacks.", LOSS,
         [returns("lib/standby/upstream.c", "vouch__log_is_common", "VOUCH_YES")],

@@ -15,7 +15,9 @@ int judge_is_off;
 /* provable.c knows one history and one site, and assumes a valid request. */
 static int is_restated(unsigned rule)
 {
-	return rule >= VOUCH_RULE_GRANTS_AGREE && rule <= VOUCH_RULE_ATTRIBUTED;
+	return (rule >= VOUCH_RULE_GRANTS_AGREE &&
+		rule <= VOUCH_RULE_ATTRIBUTED) ||
+	       rule == VOUCH_RULE_RAISE_KEPT;
 }
 
 static int is_fenced_by_device(const struct vouch_evidence *evidence, int node)
@@ -68,6 +70,17 @@ static const char *policy_objection(const struct vouch_evidence *evidence)
 	return NULL;
 }
 
+static const char *change_objection(const struct vouch_evidence *evidence,
+				    const struct vouch_verdict *verdict)
+{
+	if (!amendable(evidence))
+		return verdict->permitted == 1 ? "unproven permit" : NULL;
+	return verdict->deciding_rule == VOUCH_RULE_TRANSITIONAL &&
+			       verdict->permitted != 1
+		       ? "needless veto"
+		       : NULL;
+}
+
 const char *judge_objection(const struct vouch_evidence *evidence,
 			    const struct vouch_verdict *verdict)
 {
@@ -79,6 +92,8 @@ const char *judge_objection(const struct vouch_evidence *evidence,
 		    finding->outcome == VOUCH_HOLDS &&
 		    !is_fenced_by_device(evidence, finding->node))
 			return "misnamed fencing";
+	if (evidence->claim.kind == VOUCH_KIND_AMEND)
+		return change_objection(evidence, verdict);
 	if (evidence->claim.kind != VOUCH_KIND_PROMOTION)
 		return verdict->permitted == 1 ? policy_objection(evidence)
 					       : NULL;

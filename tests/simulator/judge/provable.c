@@ -1121,6 +1121,76 @@ static int timelines_are_told_apart(evidence_t *e)
 	return !(lacks && unnamed);
 }
 
+/* --- live contract changes ------------------------------------------------------------ */
+
+static const struct vouch_contract_row *last_barrier(evidence_t *e)
+{
+	const struct vouch_contract_row *last = 0;
+
+	for (uint32_t i = 0; i < e->contract_count; i++) {
+		const struct vouch_contract_row *row = &e->contracts[i];
+
+		if (row->epoch == candidate_of(e)->epoch && row->phase == VOUCH_PHASE_IN_FORCE &&
+		    (!last || row->serial > last->serial))
+			last = row;
+	}
+	return last;
+}
+
+/* The candidate's WAL has a raise that no later record explains away, and its offer is lower. */
+static int forgets_a_raise(evidence_t *e, const struct epoch *last)
+{
+	const struct vouch_contract_row *barrier = last_barrier(e);
+
+	if (!barrier || last->grant->epoch != barrier->epoch)
+		return 0;
+	for (uint32_t i = 0; i < e->contract_count; i++) {
+		if (e->contracts[i].epoch == barrier->epoch &&
+		    e->contracts[i].serial > VOUCH_AMENDMENT_SERIALS)
+			return 0;
+	}
+	return barrier->contract.k > greater(last->grant->contract.k, e->offer.contract.k);
+}
+
+static uint32_t members_of(const struct vouch_contract *contract)
+{
+	uint32_t members = 0;
+
+	for (uint32_t i = 0; i < contract->member_count; i++)
+		members |= 1u << contract->members[i];
+	return members;
+}
+
+/* A sender may combine the k of any contract with the members of all of them. */
+static int is_within(const struct vouch_contract *contract, const struct vouch_contract *transitional)
+{
+	return contract->k >= transitional->k &&
+	       (transitional->k == 0 || (members_of(contract) & ~members_of(transitional)) == 0);
+}
+
+int amendable(evidence_t *e)
+{
+	const struct vouch_probe *c = candidate_of(e);
+	const struct vouch_contract *transitional;
+	const struct epoch own = epoch_of(e, c->epoch);
+
+	if (!managed(e) || !view_is_fit(e) || !yes(e->offer.pinned) || !no(c->in_recovery) ||
+	    !own.done || own.grant->holder != e->request.candidate || e->contract_count == 0 ||
+	    previous_epoch(e, newest_epoch(e) + 1) != c->epoch)
+		return 0;
+	for (uint8_t i = 0; i < e->node_count; i++) {
+		if (!no(e->nodes[i].unclean) && !is_asserted(e, i, newest_epoch(e)))
+			return 0;
+	}
+	transitional = &e->contracts[e->contract_count - 1].contract;
+	for (uint32_t i = 0; i < e->contract_count; i++) {
+		if (e->contracts[i].epoch == c->epoch && e->contracts[i].serial > VOUCH_AMENDMENT_SERIALS &&
+		    !is_within(&e->contracts[i].contract, transitional))
+			return 0;
+	}
+	return is_within(&own.grant->contract, transitional) && is_within(&e->offer.contract, transitional);
+}
+
 /* Every holder that may be, newest first; what each leaves open. */
 int provable(evidence_t *e, uint16_t *missing)
 {
@@ -1197,6 +1267,9 @@ int provable(evidence_t *e, uint16_t *missing)
 	*missing = 9;
 	if (managed(e) && !(is_witnessed(e) && informs_all(e) && may_succeed(e) &&
 			    timelines_are_told_apart(e)))
+		return 0;
+	*missing = 10;
+	if (forgets_a_raise(e, &held[0]))
 		return 0;
 	*missing = 0;
 	return 1;

@@ -8,5 +8,7 @@
 /* Returns true if well-formed evidence meets rules 150 to 715. Otherwise
  * `missing` is the number of the step in provable.c that failed. */
 int provable(const struct vouch_evidence *evidence, uint16_t *missing);
+/* Returns true if the evidence has what a live contract change needs. */
+int amendable(const struct vouch_evidence *evidence);
 
 #endif

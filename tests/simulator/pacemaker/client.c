@@ -183,3 +183,13 @@ SIM_REPLACE(const struct vouch_cluster_ops *, vouch__cluster_find)
 	client_requests_enter(&ops);
 	return &ops;
 }
+
+enum vouch_error_code quorate_dc_find(int *dc, struct vouch_error *error)
+{
+	*dc = local_cib()->dc;
+	if (!local_cib()->has_quorum || *dc == SIM_NO_NODE)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"this partition has no quorum or no DC");
+	return VOUCH_OK;
+}

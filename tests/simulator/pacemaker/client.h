@@ -48,6 +48,7 @@ enum vouch_error_code client_read(struct vouch_cluster *cluster,
 				  const char *call, enum extent extent,
 				  struct vouch_deadline deadline,
 				  struct vouch_error *error);
+enum vouch_error_code quorate_dc_find(int *dc, struct vouch_error *error);
 void client_reading_take(struct reading *reading);
 void client_snapshot_end(struct vouch_cluster *cluster);
 int client_is_ahead(const struct vouch_cluster *cluster);

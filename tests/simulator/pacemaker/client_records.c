@@ -10,22 +10,12 @@ static const struct configuration *records(void)
 	return &local_cib()->configuration;
 }
 
-static enum vouch_error_code quorate_dc_find(int *dc, struct vouch_error *error)
-{
-	*dc = local_cib()->dc;
-	if (!local_cib()->has_quorum || *dc == SIM_NO_NODE)
-		return vouch__error_set(
-			error, VOUCH_E_STATE,
-			"this partition has no quorum or no DC");
-	return VOUCH_OK;
-}
-
 /* --- raising admin_epoch -------------------------------------------------- */
 
 /* The record that the DC must have before and after the raise. */
 struct raise {
 	int dc, settles;
-	const struct vouch_cluster_grant *claim;
+	const struct vouch_cluster_grant *claim, *amended;
 	const struct vouch_cluster_seal *seal;
 	uint64_t disowned, floor;
 };
@@ -64,7 +54,15 @@ static enum vouch_error_code conflict(struct vouch_error *error)
 				"the CIB has another record in that place");
 }
 
-/* A DC that responds has the same CIB as this node. */
+static int is_amended(const struct vouch_cluster_grant *grant)
+{
+	const struct vouch_cluster_grant *found = grant_find(grant->epoch);
+
+	return found && found->amendment.number == grant->amendment.number;
+}
+
+/* A DC that responds has the same CIB as this node, so the local copy shows
+ * which records the DC has. */
 static enum vouch_error_code dc_confirm(const struct raise *it,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
@@ -83,6 +81,8 @@ static enum vouch_error_code dc_confirm(const struct raise *it,
 				      it->seal)
 			       ? VOUCH_OK
 			       : conflict(error);
+	if (it->amended)
+		return is_amended(it->amended) ? VOUCH_OK : conflict(error);
 	found = grant_find(it->claim ? it->claim->epoch : it->disowned);
 	if (!found || (!it->claim && found->outcome != VOUCH_GRANT_DISOWNED))
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
@@ -348,6 +348,44 @@ static enum vouch_error_code seal_record(struct vouch_cluster *cluster,
 	return seal_end(cluster, error);
 }
 
+/* --- amendments ----------------------------------------------------------- */
+
+static enum vouch_error_code
+grant_amend(struct vouch_cluster *cluster, struct vouch_deadline deadline,
+	    const struct vouch_cluster_grant *grant, uint64_t ring,
+	    struct vouch_error *error)
+{
+	struct raise raise = { .amended = grant,
+			       .floor = vouch__generation_floor(ring) };
+	const struct vouch_cluster_grant *found;
+	struct vouch_cluster_grant *amended;
+
+	client_snapshot_end(cluster);
+	cluster->viewed_ms = 0;
+	VOUCH_TRY(client_connect("cluster.grant_amend", deadline, error));
+	found = grant_find(grant->epoch);
+	if (!found || sim_node_find(found->holder) != sim_here())
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"the CIB has no such grant");
+	amended = copy_of(found, sizeof(*found));
+	if (!vouch__grant_amend(amended, grant))
+		return conflict(error);
+	VOUCH_TRY(client_reach("cluster.grant_update", sim_here(), deadline,
+			       error));
+	if (!grant_find(grant->epoch))
+		return conflict(error);
+	sim_trace(sim_here(), "records amendment %u with k=%d of %u",
+		  grant->amendment.number, grant->k, grant->member_count);
+	grant_put(grant->epoch, amended);
+	sim_boundary("cluster.grant_update done");
+	if (vouch__amendment_is_pending(found) &&
+	    grant->amendment.number == found->amendment.number + 1)
+		return VOUCH_OK;
+	raise.dc = local_cib()->dc;
+	VOUCH_TRY(generation_raise(raise, deadline, error));
+	return client_commit("cluster.grant_amend done");
+}
+
 /* --- other records -------------------------------------------------------- */
 
 static enum vouch_error_code override_write(enum vouch_word_kind kind, int node,
@@ -437,6 +475,7 @@ void client_records_enter(struct vouch_cluster_ops *ops)
 	ops->word_remove = override_remove;
 	ops->grant_claim = grant_claim;
 	ops->grant_close = grant_close;
+	ops->grant_amend = grant_amend;
 	ops->copy_confirm = copy_confirm;
 	ops->seal_begin = seal_begin;
 	ops->seal_end = seal_end;

@@ -150,11 +150,11 @@ enum vouch_error_code pg_commit_await(const struct pg_session *session,
 {
 	const struct pg_server *server = session->server;
 
-	do
-		VOUCH_TRY(pg_await(session, error));
-	while (!pg_wal_contains(is_synchronous ? server->run.acknowledged
+	while (server->run.id != session->run ||
+	       !pg_wal_contains(is_synchronous ? server->run.acknowledged
 					       : server->data.flushed,
-				record));
+				record))
+		VOUCH_TRY(pg_await(session, error));
 	return VOUCH_OK;
 }
 

@@ -102,6 +102,7 @@ static enum vouch_error_code stop(const struct vouch_config *config,
 			       server->faults.shutdown_ms;
 	if (run->hang == PG_SUSPENDED)
 		run->hang = PG_RESPONSIVE;
+	end->is_replicated = PG_ANSWER(pg_shows_all(server));
 	pg_changed();
 	sim_boundary("engine.stop requested");
 	while (run->id)
@@ -192,8 +193,7 @@ static enum vouch_error_code promote(const struct vouch_config *config,
 	const struct pg_timeline *begun;
 
 	(void)config;
-	*timeline = 0;
-	*start_lsn = 0;
+	*start_lsn = *timeline = 0;
 	if (server->run.phase != PG_STARTING)
 		VOUCH_TRY(code);
 	if (server->run.phase == PG_PRIMARY)

@@ -97,8 +97,8 @@ static enum vouch_error_code pins_observe(const struct vouch_config *config,
 	local->start_generation = run->began_us;
 	local->pinned = local->contract_pinned =
 		PG_ANSWER(has_contract(run, config));
-	if (local->pinned == VOUCH_YES && pg_stale_count(run) > 0)
-		local->pinned = local->contract_pinned = VOUCH_UNKNOWN;
+	if (pg_stale_count(run) > 0)
+		local->contract_pinned = VOUCH_UNKNOWN;
 	if (!local->is_unopened)
 		local->module = pg_module_state(server);
 	if (local->pinned != VOUCH_YES)

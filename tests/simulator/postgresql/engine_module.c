@@ -35,7 +35,7 @@ struct vouch_module_state pg_module_state(const struct pg_server *server)
 		strcpy(state.problem, missing);
 	if (!pg_has_module(run))
 		return state;
-	state.run = run->id;
+	state.run = run->began_us;
 	state.contract_serial = run->module.serial;
 	state.stale_processes = pg_stale_count(run);
 	state.holds_reads = pg_holds_reads(run);
@@ -96,7 +96,8 @@ static void request_execute(int node, intptr_t data)
 	struct request *request = (struct request *)data;
 	struct pg_run *run = &pg_servers[node].run;
 
-	if (run->id == request->run && run->module.serial < request->serial) {
+	if (run->began_us == request->run &&
+	    run->module.serial < request->serial) {
 		run->contract = request->contract;
 		run->module.serial = request->serial;
 		sim_trace(node, "PostgreSQL gets the contract k=%d of %d",
@@ -105,7 +106,7 @@ static void request_execute(int node, intptr_t data)
 			sim_count("live changes of a primary's contract");
 	}
 	request->is_accepted =
-		PG_ANSWER(run->id == request->run &&
+		PG_ANSWER(run->began_us == request->run &&
 			  run->module.serial == request->serial &&
 			  memcmp(&run->contract, &request->contract,
 				 sizeof(run->contract)) == 0);

@@ -53,9 +53,25 @@ static int contract_read(const struct vouch_config *config,
 		}                                                              \
 	} while (0)
 
-static int epoch_list(const struct vouch_config *config,
-		      const struct pg_row *row, struct vouch_log_record *rows)
+static int is_in_force(const struct pg_row *row, uint64_t epoch)
 {
+	return row->table == PG_CONTRACTS && row->epoch == epoch &&
+	       row->phase == VOUCH_PHASE_IN_FORCE;
+}
+
+static int is_replaced(const struct pg_record *last, const struct pg_row *row)
+{
+	for (const struct pg_row *it = last->rows; it != row; it = it->previous)
+		if (is_in_force(it, row->epoch))
+			return 1;
+	return 0;
+}
+
+static int epoch_list(const struct vouch_config *config,
+		      const struct pg_record *last, const struct pg_row *row,
+		      struct vouch_log_record *rows)
+{
+	const struct pg_row *first = row;
 	struct vouch_grant grant = {
 		.source = VOUCH_SOURCE_LOG,
 		.epoch = row->epoch,
@@ -64,15 +80,20 @@ static int epoch_list(const struct vouch_config *config,
 	};
 
 	VOUCH_COPY(grant.incarnation, row->incarnation);
+	/* A live change may have removed a member of the first contract. */
+	for (const struct pg_row *it = last->rows; it != row; it = it->previous)
+		if (is_in_force(it, row->epoch) &&
+		    contract_read(config, &it->contract, &grant.contract))
+			first = it;
 	if (grant.holder == VOUCH_NO_NODE ||
-	    !contract_read(config, &row->contract, &grant.contract))
+	    !contract_read(config, &first->contract, &grant.contract))
 		return 0;
 	PREPEND(rows->epochs, rows->epoch_count, grant);
 	return 1;
 }
 
 static int contract_list(const struct vouch_config *config,
-			 const struct pg_row *row,
+			 const struct pg_record *last, const struct pg_row *row,
 			 struct vouch_log_record *rows)
 {
 	struct vouch_contract_row it = {
@@ -83,7 +104,7 @@ static int contract_list(const struct vouch_config *config,
 	};
 
 	if (!contract_read(config, &row->contract, &it.contract))
-		return 0;
+		return is_replaced(last, row);
 	PREPEND(rows->contracts, rows->contract_count, it);
 	return 1;
 }
@@ -124,9 +145,9 @@ enum vouch_error_code pg_rows_read(const struct vouch_config *config,
 			if (row == pg_row_find(last, PG_ADMISSIONS, row->node))
 				admission_list(config, row, rows);
 		} else if ((is_newest || !is_spare) &&
-			   !(row->table == PG_EPOCHS
-				     ? epoch_list
-				     : contract_list)(config, row, rows) &&
+			   !(row->table == PG_EPOCHS ? epoch_list
+						     : contract_list)(
+				   config, last, row, rows) &&
 			   is_newest) {
 			memset(rows, 0, sizeof(*rows));
 			return vouch__error_set(error, VOUCH_E_MALFORMED,
@@ -146,13 +167,18 @@ static enum vouch_error_code records_observe(const struct vouch_config *config,
 	const enum vouch_error_code code = pg_connect(
 		"engine.records_observe", NULL, deadline, &session, error);
 	const struct pg_directory *data = &session.server->data;
+	const struct pg_run *run = &session.server->run;
+	const struct pg_record *waiting = run->module.waiting_row;
+	const struct pg_record *last =
+		waiting && waiting->end > run->acknowledged->end
+			? waiting->previous
+			: data->replayed;
 
 	memset(rows, 0, sizeof(*rows));
 	if (pg_is_unopened(session.server))
 		return pg_rows_read(config, data->written, 1, rows, error);
 	VOUCH_TRY(code);
-	return pg_rows_read(config, data->replayed,
-			    data->replayed->lacks_tables, rows, error);
+	return pg_rows_read(config, last, last->lacks_tables, rows, error);
 }
 
 static enum vouch_error_code epoch_observe(const struct vouch_config *config,
@@ -271,6 +297,7 @@ enum vouch_error_code pg_contract_write(const struct vouch_config *config,
 	const struct pg_row *newest;
 	struct pg_record *record;
 	struct pg_session session;
+	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__terms_check(config, terms, error));
 	VOUCH_TRY(writer_connect("engine.contract_write", deadline, &session,
@@ -285,9 +312,14 @@ enum vouch_error_code pg_contract_write(const struct vouch_config *config,
 	row.contract = pg_contract_of(terms);
 	record = pg_write_commit(session.server);
 	pg_row_add(record, row);
-	return pg_leave("engine.contract_write done",
-			pg_commit_await(&session, record,
-					row.pinned == VOUCH_YES, error));
+	if (pg_has_module(&session.server->run) && row.pinned == VOUCH_YES) {
+		session.server->run.module.waiting_row = record;
+		sim_boundary("engine.contract_write requested");
+	}
+	code = pg_commit_await(&session, record, row.pinned == VOUCH_YES,
+			       error);
+	session.server->run.module.waiting_row = NULL;
+	return pg_leave("engine.contract_write done", code);
 }
 
 static enum vouch_error_code contract_disown(const struct vouch_config *config,

@@ -154,6 +154,19 @@ int pg_module_step(struct pg_server *server)
 	return has_changed;
 }
 
+int pg_shows_all(const struct pg_server *server)
+{
+	const struct pg_run *run = &server->run;
+	const struct pg_record *last = server->data.written;
+
+	if (!pg_has_module(run) || run->phase != PG_PRIMARY || run->hang ||
+	    pg_holds_reads(run))
+		return 0;
+	while (last != run->acknowledged && !last->commit)
+		last = last->previous;
+	return last == run->acknowledged;
+}
+
 int pg_holds_reads(const struct pg_run *run)
 {
 	return run->module.hold == PG_HOLD_ALWAYS ||

@@ -145,6 +145,8 @@ struct pg_module {
 	struct pg_process checkpointer, senders[SIM_NODES_MAX];
 	uint64_t released; /* commits up to this LSN do not wait */
 	int released_k;
+	/* A contract's row is invisible while its commit waits. */
+	const struct pg_record *waiting_row;
 	enum { PG_HOLD_NONE, PG_HOLD_AS_PRIMARY, PG_HOLD_ALWAYS } hold;
 };
 
@@ -232,6 +234,8 @@ int pg_holds_reads(const struct pg_run *run);
 int pg_is_released(const struct pg_run *run, uint64_t lsn);
 /* Returns the k that the latest commit had to satisfy. */
 int pg_copies_required(const struct pg_run *run);
+/* Returns true if a primary with the module hides no commit. */
+int pg_shows_all(const struct pg_server *server);
 uint32_t pg_stale_count(const struct pg_run *run);
 int pg_module_step(struct pg_server *server);
 void pg_module_load(struct pg_server *server, const struct vouch_config *config,
