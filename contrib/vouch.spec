@@ -85,9 +85,9 @@ Enhances: vouch
 
 %description -n %{module_package}
 With this module, a commit stays invisible until it is replicated, even if its
-client cancels it, and vouch changes the synchronous standbys without a restart.
-Only vouch's resource agent loads the module. Installing, upgrading or removing
-this package does not affect a running server.
+client cancels it, and vouch changes the synchronous standbys without a
+restart. Only vouch's resource agent loads the module. Installing, upgrading or
+removing this package does not affect a running server.
 %endif
 
 %prep
