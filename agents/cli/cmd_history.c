@@ -475,6 +475,8 @@ static void writers_put(const struct vouch_writers *writers,
 
 	if (!vouch__happening_may_lose(happening))
 		return;
+	field_text(event, "server_module",
+		   vouch__module_status_name(happening->former_module));
 	vouch__writers_put(writers, happening->at, event);
 	if (vouch__writers_phrase(writers, happening->at, names,
 				  sizeof(names)) > 0)

@@ -7,6 +7,8 @@
 
 #include "call/call.h"
 #include "common/json.h"
+#include "records/authority/amendment.h"
+#include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
 #include "summary/summary.h"
 
@@ -166,7 +168,16 @@ static struct summary summarize(const struct look *look)
 	const struct vouch_terms *both[] = { &look->contract.in_force,
 					     &look->contract.announced };
 	struct summary result = { 0, 0 };
+	struct vouch_terms transitional;
 
+	/* A live change has a transitional contract, which the WAL may lack. */
+	if (is_contract_changing(look)) {
+		vouch__grant_terms(vouch__granted_last(look->grants,
+						       look->recorded_count,
+						       VOUCH_GRANTED_STANDING),
+				   &transitional);
+		both[0] = &transitional;
+	}
 	for (uint32_t i = 0; i < (look->contract.is_announced ? 2u : 1u); i++) {
 		int by =
 			losses(look->config, both[i], both[i]->member_count, 0);
@@ -235,7 +246,7 @@ void contract_write(const struct look *look, FILE *out)
 		      VOUCH_HARMLESS(holder_of(look)));
 	(void)fprintf(out, "enforced on the server's command line: %s\n",
 		      answer_word(contract_pinned(look)));
-	if (contract_pinned(look) == VOUCH_NO)
+	if (contract_pinned(look) == VOUCH_NO && !is_contract_changing(look))
 		(void)fprintf(out,
 			      "  Acknowledged commits may be lost if the "
 			      "primary fails (P6-S1). To restart the primary, "
@@ -468,6 +479,8 @@ static void obstacle_say(struct saying *it)
 		type_say(it,
 			 "Fencing is disabled. To see how to fix that, run:",
 			 "vouch doctor");
+	else if (is_contract_changing(look))
+		type_say(it, "To see the fix, run:", "vouch status");
 	else if (contract_pinned(look) != VOUCH_YES)
 		type_say(it,
 			 "The primary is not running with the settings that "
@@ -553,6 +566,11 @@ static void contract_answer(const struct look *look, int losses,
 	if (look->view.quorate != VOUCH_NO)
 		losses_say(&it);
 	(void)vouch__writers_qualify(&look->writers, NULL, summary);
+	if (is_contract_changing(look) && !look->contract.is_announced)
+		vouch__summary_also(summary, "amendment",
+				    "a change of the contract is incomplete. "
+				    "Repeat its command, or run on the "
+				    "primary: vouch contract set --abort");
 	if (!look->contract.is_announced)
 		return;
 	vouch__terms_phrase(&look->contract.announced, phrase);

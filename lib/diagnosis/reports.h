@@ -39,6 +39,10 @@ void status_details_show(const struct look *look, struct json_object *json,
 void status_verdicts_show(const struct look *look, struct json_object *json,
 			  FILE *out);
 
+/* The text is empty unless the primary's server module is active. */
+void status_module_write(const struct look *look, FILE *out);
+struct json_object *status_module_json(const struct look *look);
+
 /* --- vouch doctor --------------------------------------------------------- */
 
 /*

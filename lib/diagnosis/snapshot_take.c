@@ -9,6 +9,7 @@
 #include "call/call.h"
 #include "diagnosis/findings/findings.h"
 #include "common/hooks.h"
+#include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
@@ -204,6 +205,32 @@ static void wraparound_look(struct vouch_deadline deadline, struct look *look)
 		vouch__pg_ids_left(&look->wraparound, VOUCH_PG_XIDS) == 0;
 }
 
+static void modules_observe(const struct vouch_engine *engine,
+			    struct vouch_deadline deadline, unsigned int wanted,
+			    struct look *look)
+{
+	const struct vouch_config *config = look->config;
+	int needs_package = (wanted & LOOK_FITNESS) != 0;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		struct vouch_module_state *module = &look->modules[i];
+
+		if (look->probes[i].condition != VOUCH_PRESENT ||
+		    engine->module_observe(
+			    config, &config->members[i],
+			    vouch__deadline_within(deadline,
+						   config->probe_timeout_ms),
+			    module, VOUCH_IGNORED) != VOUCH_OK)
+			memset(module, 0, sizeof(*module));
+		needs_package |= module->status == VOUCH_MODULE_DEGRADED;
+	}
+	if (look->modules[look->here].status == VOUCH_MODULE_UNKNOWN &&
+	    look->local.module.status == VOUCH_MODULE_ACTIVE)
+		look->modules[look->here] = look->local.module;
+	if (needs_package)
+		vouch__pg_module_package(config, look->module_package);
+}
+
 static void sites_look(struct vouch_context *context,
 		       struct vouch_deadline deadline, struct look *look)
 {
@@ -257,6 +284,7 @@ static int awaits_primary(struct vouch_deadline deadline, struct look *look)
 	struct vouch_divergence parted;
 
 	if (local->epoch == 0 || local->starved[0] != '\0' ||
+	    local->module.holds_reads ||
 	    strcmp(local->epoch_holder, look->config->node) == 0 ||
 	    vouch__divergence_read(look->config, &parted, VOUCH_IGNORED) ==
 		    VOUCH_OK)
@@ -495,6 +523,7 @@ static void cluster_look(struct vouch_context *context,
 					       look->delay, &error);
 	if (wanted & LOOK_SITUATION) {
 		wraparound_look(deadline, look);
+		modules_observe(context->engine, deadline, wanted, look);
 		sites_look(context, deadline, look);
 		look_at_situation(context, deadline, look);
 		findings_remark(look, &look->summary);
@@ -581,7 +610,8 @@ enum vouch_error_code look_take(struct vouch_call *call, unsigned int wanted,
 	if (code == VOUCH_OK && !(wanted & LOOK_CONTRACT) &&
 	    wanted & LOOK_ATTEMPTS)
 		sites_look(&context, deadline, look);
-	if (wanted & LOOK_READERS && look->local.receiving == VOUCH_YES)
+	if (wanted & LOOK_READERS && look->local.receiving == VOUCH_YES &&
+	    !look->local.module.holds_reads)
 		vouch__pg_receiver_observe(config, deadline, &look->receiver);
 	vouch__context_close(&context);
 	/* No local connection stays open while another node is awaited. */

@@ -94,6 +94,7 @@ struct json_object *vouch__status_document(const struct look *look)
 	if (look->sites)
 		field_json(json, "site", site_json(look->sites));
 	vouch__writers_put(&look->writers, NULL, json);
+	field_json(json, "server_module", status_module_json(look));
 	status_details_show(look, json, NULL);
 	return json;
 }
@@ -271,6 +272,7 @@ void vouch__status_write(const struct look *look, int with_proof,
 		return;
 	(void)fputc('\n', out);
 	tables_write(look, on_terminal, out);
+	status_module_write(look, out);
 	vouch__writers_write(&look->writers, NULL, out);
 	if (!with_proof) {
 		(void)fputs("\nFor details, run: vouch status --proof\n", out);

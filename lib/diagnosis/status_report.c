@@ -139,6 +139,7 @@ struct member {
 	char position[40];
 	struct vouch_lag lag;
 	const char *admitted;
+	int holds_reads;
 	const char *parted_from;  /* NULL: it follows, as far as one can tell */
 	struct divergence parted; /* .at is 0: it does not answer itself */
 };
@@ -147,23 +148,26 @@ struct member {
  * is known, unless it says why. */
 static const char *read_safety(const struct member *member)
 {
-	if (member->parted_from)
+	if (member->parted_from || member->holds_reads)
 		return "no";
 	return member->probe->condition == VOUCH_PRESENT ? "yes" : "unknown";
 }
 
 static void reads_json(struct json_object *json, const struct member *member)
 {
-	char text[VOUCH_TEXT_SIZE];
+	char text[VOUCH_TEXT_SIZE] = "";
 
 	field_text(json, "read_safety", read_safety(member));
+	if (member->holds_reads)
+		VOUCH_COPY(text, "P6-S1: queries wait, because this member may "
+				 "have commits that are not replicated");
 	if (member->parted_from)
 		VOUCH_PRINT(text,
 			    "P6-S3: this member has diverged from %s. On "
 			    "this member, run: vouch rejoin",
 			    member->parted_from);
 	field_json(json, "blocking_reason",
-		   member->parted_from ? json_object_new_string(text) : NULL);
+		   text[0] ? json_object_new_string(text) : NULL);
 }
 
 static void member_json(struct json_object *members,
@@ -270,6 +274,7 @@ static void members_show(const struct look *look, struct json_object *json,
 			.lag = vouch__lag_of(look->probes, config->member_count,
 					     i),
 			.admitted = admitted_text(look, i),
+			.holds_reads = look->modules[i].holds_reads,
 		};
 
 		vouch__lsn_text(probe->condition == VOUCH_PRESENT

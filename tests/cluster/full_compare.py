@@ -36,7 +36,7 @@ class Difference(NamedTuple):
 def inventory_of(items: Iterable[Sequence[str]]) -> Inventory:
     """Debian's paths and cluster name contain the major version. The test checks that the upgrade's plan names the new ones."""
     def neutral(text: str) -> str:
-        return re.sub(r"\b\d\d([/-]main)\b", r"MAJOR\1", text)
+        return re.sub(r"\b\d\d([/-]main|(?:/lib)?/vouch\.so)\b", r"MAJOR\1", text)
 
     inventory = {}
     for kind, key, name, value in items:
@@ -47,8 +47,8 @@ def inventory_of(items: Iterable[Sequence[str]]) -> Inventory:
 
 
 def is_vouchs(kind: str, key: str) -> bool:
-    """Returns true for vouch's own schema, roles, slots, rules and files. No name in the test's database contains the word."""
-    return kind != "setting" and "vouch" in key
+    """Returns true for vouch's own schema, roles, slots, rules, files and module settings. No name in the test's database contains the word."""
+    return key.startswith("vouch.") if kind == "setting" else "vouch" in key
 
 
 def differences(before: Inventory, after: Inventory, kinds: Collection[str]) -> list[Difference]:

@@ -35,7 +35,7 @@ def set_up(report: Report) -> None:
         it.on("n1", "crm_resource", "--wait", timeout=120)
         for node in NODES:
             told = typed(it, node, doctor).stdout
-            wrong = [line for line in troubles(told) if "no alert is configured" not in line]
+            wrong = [line for line in troubles(told) if "no alert is configured" not in line and "server module is off" not in line]
             report.check("set-up: on %s: doctor finds nothing that would spoil a failover" % node, not wrong, told)
         told = typed(it, "n1", status).stdout
         report.check("set-up: the loss of the primary is survived",

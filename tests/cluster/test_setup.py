@@ -37,6 +37,8 @@ def afterwards(it, report):
         done = it.on(node, "vouch", "doctor", check=False)
         report.check("setup: doctor finds nothing on " + node, re.search(r"All \d+ checks passed", done.stdout) is not None,
                      done.stdout)
+    said = it.on("n1", "vouch", "status").stdout
+    report.check("setup: the primary runs with the server module", "The server module is active" in said, said)
     said = it.on("n1", "crm_mon", "-1").stdout
     report.check("setup: Pacemaker shows no failure", "Failed" not in said, said)
     report.check("join: the primary's clients may use the standby", CLIENTS in it.on("n3", "cat", ETC + "/pg_hba.conf").stdout)

@@ -34,6 +34,7 @@ def take_over(it, report, name):
     check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
     said = fed(it, "n2", "doctor", "--proof").stdout
     check("doctor finds no drift", "match those on n1" in said and "-drift" not in said and "pending-restart" not in said, said)
+    check("every server has the module", said.count("the server module is active on") == 3, said)
     check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1", "--timeout", "90")

@@ -150,15 +150,15 @@ def three(report: Report) -> None:
 
 
 def no_harm(report: Report) -> None:
-    """The policies are chosen in vouch setup. They stop no primary that would not come back."""
+    """The policies are chosen in vouch setup. Without the server module, they stop no primary that would not come back."""
     with fresh.fresh_lab("ph", "--nodes", "2", "--frugal", "--stonith-action", "off") as it:
         two, chosen = Pair(it), ("without_standby=continue", "rejoin=automatic")
         it.on("n1", "sh", "-c", "pg_ctlcluster {0} main stop && {1}pg_checksums --enable --no-sync {2}; "
               "pg_ctlcluster {0} main start".format(fresh.MAJOR, PG_BIN, fresh.PGDATA))
-        done = fresh.fed(it, "n1", "setup", "--dry-run")
+        done = fresh.fed(it, "n1", "setup", "--dry-run", "server_module=off")
         plan = done.stdout + done.stderr
         report.check("setup offers both policies", all(text in plan for text in (*chosen, "restarts the primary when")), plan)
-        fresh.set_up(it, *chosen)
+        fresh.set_up(it, *chosen, "server_module=off")
         two.whole()
         it.sql("n1", "create table damaged (i int)")
         it.on("n1", "sh", "-c", "yes | head -c 8192 >%s/%s" % (fresh.PGDATA, it.sql("n1", "select pg_relation_filepath('damaged')")))

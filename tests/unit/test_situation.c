@@ -34,6 +34,7 @@ static struct vouch_scene scene;
 static struct vouch_cluster_grant recorded;
 static struct vouch_summary summary;
 static struct vouch_pg_wraparound wraparound;
+static enum vouch_module_status module;
 
 static void evidence_read(const char *name)
 {
@@ -56,6 +57,7 @@ static void scene_begin(const char *name)
 	memset(&scene, 0, sizeof(scene));
 	memset(&recorded, 0, sizeof(recorded));
 	memset(&wraparound, 0, sizeof(wraparound));
+	module = VOUCH_MODULE_UNKNOWN;
 	memset(&resource, 0, sizeof(resource));
 	scene.evidence = &evidence;
 	scene.verdict = &verdict;
@@ -94,6 +96,7 @@ static void look_make(void)
 	look.resource = resource;
 	look.scene = scene;
 	look.wraparound = wraparound;
+	look.modules[N1].status = module;
 	look.grants[0] = recorded;
 	look.recorded_count = recorded.epoch != 0;
 	look.newest_epoch = look.snapshot_epoch = 1;
@@ -855,6 +858,13 @@ static int fault_apply(int fault)
 			.oldest[fault == 8 ? VOUCH_PG_MULTIXACTS
 					   : VOUCH_PG_XIDS]
 			.age = fault == 10 ? 2100000000 : INT32_MAX;
+		return 1;
+	case 12:
+		recorded.epoch = recorded.amendment.number = 1;
+		recorded.outcome = VOUCH_GRANT_DONE;
+		return 1;
+	case 11:
+		module = VOUCH_MODULE_DEGRADED;
 		return 1;
 	default:
 		return 0;

@@ -6,6 +6,7 @@
 #include "agents/cli/decision/decision.h"
 #include "api/database.h"
 #include "common/json.h"
+#include "diagnosis/history/history.h"
 #include "records/sites/sites.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
@@ -298,16 +299,23 @@ static enum vouch_error_code story_of(const struct cli *cli,
 }
 
 /* Leaves `writers` empty unless they limit what the summary promises. */
-static void writers_add(const struct cli *cli, const char *verdict,
-			const char *time_utc, struct vouch_summary *summary,
-			struct vouch_writers *writers)
+static void promise_qualify(const struct cli *cli, const char *verdict,
+			    const struct vouch_story *story,
+			    const char *time_utc, struct vouch_summary *summary,
+			    struct vouch_writers *writers)
 {
 	struct vouch_happening happening;
+	uint64_t epoch;
 
 	vouch__happening_begin(&happening);
 	vouch__happening_permitted(verdict, &happening);
 	if (!vouch__happening_may_lose(&happening))
 		return;
+	if (vouch__json_get_u64(story->verdict, "epoch", INT64_MAX, &epoch,
+				NULL) == VOUCH_OK)
+		vouch__module_qualify(
+			vouch__former_module_read(&cli->call.config, epoch),
+			summary);
 	vouch__writers_check(
 		&cli->call.config, vouch__engine_find(cli->call.config.engine),
 		VOUCH_WRITERS_BRIEF_MS, VOUCH_WRITERS_STORE_CHANGES, writers);
@@ -357,7 +365,8 @@ int decision_tell(const struct cli *cli, const char *verdict,
 		vouch__decision_tell(story, time_utc != NULL, when, &summary);
 		if (offer && offer->loss.epoch == summary.offer.loss.epoch)
 			summary.offer = *offer;
-		writers_add(cli, verdict, time_utc, &summary, &writers);
+		promise_qualify(cli, verdict, story, time_utc, &summary,
+				&writers);
 		story->summary = vouch__summary_json(&summary);
 		vouch__writers_also(&writers, time_utc, story->summary);
 		if (cli->format == CLI_TEXT)

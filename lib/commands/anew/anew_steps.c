@@ -127,6 +127,9 @@ enum vouch_error_code anew_resource_observe(struct anew *it)
 	enum vouch_error_code code = it->context.cluster_ops->resource_observe(
 		it->context.cluster, vouch__branch_soon(), state, &it->error);
 
+	/* The next start uses Pacemaker's parameter, and not the file's. */
+	if (code == VOUCH_OK)
+		it->config->loads_module = state->loads_module;
 	it->is_disabled =
 		code == VOUCH_OK && strcmp(state->role, "stopped") == 0;
 	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++)

@@ -179,6 +179,11 @@ void leave_impact_name(struct leave *it)
 			     error.text);
 	if (it->local.incarnation[0] != '\0')
 		settings_name(it);
+	if (it->local.module.status == VOUCH_MODULE_ACTIVE)
+		impact_changes(&it->impact, VOUCH_ITEM_SETTING,
+			       "shared_preload_libraries",
+			       "PostgreSQL no longer loads vouch's server "
+			       "module, so a waiting commit can be cancelled.");
 	if (it->restarts || leave_has_stopped_standbys(it))
 		standby_names_name(it, found);
 	database_name(it, found);

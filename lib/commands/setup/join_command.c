@@ -527,6 +527,7 @@ enum vouch_error_code join_plan_make(struct setup_run *it,
 {
 	it->impact_name = impact_name;
 	it->join.source = source;
+	VOUCH_TRY(join_module_check(it));
 	if (!join_needs_copy(it))
 		return VOUCH_OK;
 	VOUCH_TRY(primary_read(it));

@@ -316,6 +316,8 @@ enum vouch_error_code setup_eligibility_await(void *state)
 		(void)ops->restart_forget(it->context.cluster, setup_soon(),
 					  node, &it->error);
 	it->counts = !doubt;
+	if (it->counts)
+		setup_module_verify(it);
 	return doubt ? vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
 					"%s is not yet eligible for promotion: "
 					"%s. To see why, run: vouch status",

@@ -307,7 +307,8 @@ enum vouch_error_code setup_choose(struct setup_run *it)
 	VOUCH_TRY(server_put(it, &server));
 	VOUCH_TRY(setup_configure(it));
 	VOUCH_TRY(vouch__pg_programs_check(it->config, &it->error));
-	return members_check(it, &server);
+	VOUCH_TRY(members_check(it, &server));
+	return setup_module_choose(it);
 }
 
 /* A role that vouch did not create keeps its password, because standbys may use

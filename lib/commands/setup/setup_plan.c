@@ -35,13 +35,16 @@ static void policies_offer(const struct vouch_config *config, FILE *out)
 				"that, add rejoin=automatic");
 	if (config->member_count == 2)
 		(void)fprintf(
-			out,
-			"           %s\n           (that policy restarts "
-			"the primary when the standby leaves or returns)\n",
+			out, "           %s\n%s",
 			config->continues_alone
 				? "commits continue without the standby"
 				: "commits block without the standby; to "
-				  "continue, add without_standby=continue");
+				  "continue, add without_standby=continue",
+			config->loads_module
+				? ""
+				: "           (that policy restarts "
+				  "the primary when the standby leaves or "
+				  "returns)\n");
 	else if (config->continues_alone)
 		(void)fputs("Warning: without_standby=continue has no effect, "
 			    "because it needs exactly two members.\n",
@@ -78,6 +81,8 @@ static void introduce(void *state, FILE *out)
 							    : "disabled",
 		      it->fencing.fence_devices,
 		      it->fencing.fence_devices == 1 ? "" : "s");
+	if (it->epoch == 0 && !it->source.port)
+		setup_module_offer(it, out);
 	if (it->epoch == 0)
 		policies_offer(it->config, out);
 	bugs_warn(it->config, out);

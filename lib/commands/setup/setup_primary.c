@@ -194,11 +194,16 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 			     "PostgreSQL is stopped. vouch lists the changes "
 			     "to its settings and replication slots after "
 			     "starting it.");
+	setup_module_name(it);
 	VOUCH_EACH_ITEM (writer, &it->impact.before, VOUCH_ITEM_ASYNC_WRITER)
-		impact_warns(&it->impact,
-			     "A failover can lose the commits of %s, because "
-			     "they are replicated asynchronously. Fix: %s",
-			     writer->name, writer->detail);
+		if (!it->config->loads_module ||
+		    !it->config->forces_synchronous_commit)
+			impact_warns(
+				&it->impact,
+				"A failover can lose the commits of %s, "
+				"because "
+				"they are replicated asynchronously. Fix: %s",
+				writer->name, writer->detail);
 	impact_warn_of_unlogged(&it->impact);
 	return VOUCH_OK;
 }

@@ -335,4 +335,13 @@ setup_due site_add_is_due;
 	{ .name = "copy", .is_due = join_copy_is_due, .run = join_copy }
 /* clang-format on */
 
+/* --- setup_module.c --- */
+
+enum vouch_error_code setup_module_choose(struct setup_run *it);
+void setup_module_offer(const struct setup_run *it, FILE *out);
+void setup_module_name(struct setup_run *it);
+enum vouch_error_code join_module_check(struct setup_run *it);
+/* Adds a remark to the result if this node or the primary is degraded. */
+void setup_module_verify(struct setup_run *it);
+
 #endif

@@ -6,6 +6,7 @@
 #include "diagnosis/findings/detection.h"
 
 #include "diagnosis/sites/site_view.h"
+#include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
 
 int detect_other_members(struct detection *it)
@@ -185,6 +186,29 @@ int detect_asynchronous(struct detection *it)
 	return k <= 0;
 }
 
+int is_contract_changing(const struct look *look)
+{
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+
+	return last && vouch__amendment_is_pending(last);
+}
+
+/* Without a primary, the next promotion ends the change. */
+int detect_unfinished_change(struct detection *it)
+{
+	const struct look *look = it->look;
+
+	if (!is_contract_changing(look) ||
+	    members_primary(look->config, look->probes) ==
+		    look->config->member_count)
+		return NOT_FOUND;
+	say(it, "a change of the contract is incomplete");
+	fix(it, "Repeat the interrupted command, or run on the primary: vouch "
+		"contract set --abort");
+	return FOUND;
+}
+
 int detect_unguarded_resume(struct detection *it)
 {
 	if (synchronous_standbys(it->look) > 0 && !is_lowered(it->look))
@@ -205,6 +229,9 @@ static void writer_say(struct detection *it, struct json_object *writer)
 	const char *statement =
 		json_object_get_string(json_object_object_get(writer, "fix"));
 
+	/* The counted commits have a finding of their own. */
+	if (strcmp(name, VOUCH_PG_COUNTED_WRITER) == 0)
+		return;
 	say(it,
 	    "%.800s does not wait for a standby, so a failover can lose its "
 	    "commits. To fix that, run on the primary:",
@@ -229,10 +256,14 @@ int detect_asynchronous_writers(struct detection *it)
 		    count - SHOWN_MAX);
 		fix(it, "vouch status");
 	}
-	if (count == 0 && vouch__writers_are_complete(writers, NULL))
+	if (reported(it))
+		return FOUND;
+	if (primary_module(it->look)->forces_synchronous_commit)
+		say(it, "the server module makes asynchronous writers wait");
+	else if (vouch__writers_are_complete(writers, NULL))
 		say(it, "no role, database, subscription or function lowers "
 			"synchronous_commit");
-	return count > 0;
+	return NOT_FOUND;
 }
 
 /* A server that does not respond has a finding of its own. */

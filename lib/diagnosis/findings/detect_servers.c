@@ -482,11 +482,15 @@ int detect_local_primary(struct detection *it)
 int detect_local_replica(struct detection *it)
 {
 	return it->look->local.state == VOUCH_RUN_STANDBY &&
-	       it->look->local.receiving == VOUCH_YES;
+	       it->look->local.receiving == VOUCH_YES &&
+	       !it->look->local.module.holds_reads;
 }
 
 int detect_local_standby(struct detection *it)
 {
+	if (it->look->local.module.holds_reads)
+		health_reason(it, "queries wait, because this node may have "
+				  "commits that are not replicated");
 	return it->look->local.state == VOUCH_RUN_STANDBY;
 }
 

@@ -110,7 +110,7 @@ struct detection {
 #define ROW(function, ...) finding_detect function;
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
-finding_advise wraparound_advise;
+finding_advise wraparound_advise, module_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *look);
 
@@ -175,7 +175,13 @@ void unreached_nodes(struct detection *it);
 int synchronous_standbys(const struct look *look);
 /* Returns true if a database with standbys has a contract with k = 0. */
 int is_asynchronous(const struct look *look);
+/* Returns true if a live change of the contract is unfinished. */
+int is_contract_changing(const struct look *look);
 /* Returns true if the policy chose that contract. */
 int is_lowered(const struct look *look);
+/* Returns whether the next start of a server would load the module. */
+enum vouch_answer module_is_requested(const struct look *look);
+/* Returns a state of zeros if no primary has reported its module. */
+const struct vouch_module_state *primary_module(const struct look *look);
 
 #endif

@@ -228,12 +228,20 @@ ROW(detect_asynchronous, ONCE, CHECK("contract", "P6-S1"),
     TROUBLE(230, "asynchronous"),
     .says = { "Replication is asynchronous, so the standbys may lack commits if"
 	      " @p fails.",
-	      "Clients are being served. Switching to synchronous replication "
-	      "restarts PostgreSQL, so clients must reconnect.",
+	      "Clients are being served. Without the server module, switching "
+	      "to synchronous replication restarts PostgreSQL.",
 	      "To switch, run on @p:" },
     .command = "vouch contract set --k=1", .on = 'p',
     .also = "replication is asynchronous, so the standbys may lack commits.",
     .from = "rule 520 CONTRACT_ASYNC")
+ROW(detect_unfinished_change, ONCE, CHECK("contract", "P6-S1"),
+    TROUBLE(228, "contract-changing"),
+    .says = { "A change of the contract is incomplete.",
+	      "If its command was interrupted, repeat that command. To cancel "
+	      "the change, run on @p:" },
+    .command = "vouch contract set --abort", .on = 'p',
+    .also = "a change of the contract is incomplete.",
+    .from = "cluster: amendment")
 ROW(detect_lowered_contract, ONCE, CHECK("contract", "P6-S1"),
     TROUBLE(229, "contract-lowered"),
     .says = { "The policy has lowered the contract, so a failover may be vetoed.",
@@ -330,6 +338,22 @@ ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED,
     WARNING)
 ROW(detect_pending_restart, EACH_NODE, CHECK("pending-restart", "P6-S3"),
     GROUPED, WARNING)
+
+/* The server module. */
+ROW(detect_module_off, ONCE, CHECK("server-module", "P6-S1"), WARNING)
+ROW(detect_module_degraded, EACH_NODE, CHECK("server-module", "P6-S1"),
+    TROUBLE(270, "module-degraded"),
+    .says = { "PostgreSQL on @n is degraded: it runs without the server module.",
+	      "On such a primary, a query timeout can confirm a commit that a "
+	      "failover then loses." },
+    .also = "PostgreSQL on @n runs without the server module. To see the fix, "
+	    "run: vouch doctor",
+    .advise = module_advise, .from = "server: module")
+ROW(detect_module_pending, ONCE, CHECK("server-module", "P6-S1"), WARNING,
+    REMARK, .from = "server: module")
+ROW(detect_held_reads, EACH_NODE, REMARK, .from = "server: held reads")
+ROW(detect_asynchronous_commits, ONCE, CHECK("asynchronous-commits", "P6-S1"),
+    WARNING, REMARK, .from = "primary: asynchronous commits")
 
 /* Other writers and other managers. */
 ROW(detect_asynchronous_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))

@@ -273,6 +273,31 @@ static void notes_gather(struct vouch_context *context,
 		vouch__shared_history_read(notes, list);
 }
 
+/* Only the row of the very last epoch counts. An epoch whose row is missing may
+ * have run without the module. */
+enum vouch_module_status
+vouch__former_module_find(const struct vouch_promoted *rows, uint32_t count,
+			  uint64_t epoch)
+{
+	VOUCH_EACH (row, rows, count)
+		if (row->epoch + 1 == epoch)
+			return row->module;
+	return VOUCH_MODULE_UNKNOWN;
+}
+
+enum vouch_module_status
+vouch__former_module_read(const struct vouch_config *config, uint64_t epoch)
+{
+	struct vouch_promoted rows[VOUCH_GRANTS_MAX];
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	if (vouch__pg_promotions_observe(config, vouch__deadline_in(SERVER_MS),
+					 rows, &count,
+					 VOUCH_IGNORED) != VOUCH_OK)
+		return VOUCH_MODULE_UNKNOWN;
+	return vouch__former_module_find(rows, count, epoch);
+}
+
 /* What every server's log says. */
 static void log_gather(struct vouch_context *context,
 		       struct vouch_happenings *list)
@@ -289,6 +314,8 @@ static void log_gather(struct vouch_context *context,
 		vouch__happening_begin(&happening);
 		happening.end = VOUCH_END_SUCCEEDED;
 		happening.epoch = promoted[i].epoch;
+		happening.former_module = vouch__former_module_find(
+			promoted, count, happening.epoch);
 		memcpy(happening.node, promoted[i].holder, VOUCH_NAME_SIZE);
 		memcpy(happening.request, promoted[i].request_id,
 		       VOUCH_NAME_SIZE);

@@ -60,4 +60,14 @@ const char *vouch__history_outcome(struct json_object *record);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__history_gather(struct vouch_call *call, const struct history_filter *filter,
 	       struct vouch_happenings *list, struct vouch_error *error);
+
+/* Returns the state of the server module on the primary that the promotion to
+ * `epoch` replaced: from these rows, or from those of this node's server. */
+struct vouch_promoted;
+enum vouch_module_status
+vouch__former_module_find(const struct vouch_promoted *rows, uint32_t count,
+			  uint64_t epoch);
+enum vouch_module_status
+vouch__former_module_read(const struct vouch_config *config, uint64_t epoch);
+
 #endif

@@ -8,8 +8,10 @@ def preloaded(db: Database) -> Story:
     db.configure("shared_preload_libraries = 'pg_stat_statements, auto_explain'", "pg_stat_statements.max = 700")
     db.sql("create extension pg_stat_statements")
     yield "join"
-    db.shows(shared_preload_libraries="pg_stat_statements, auto_explain")
     for node in NODES:
+        *own, last = db.sql("show shared_preload_libraries", node=node).split(",")
+        db.same("the libraries on " + node, ",".join(own), "pg_stat_statements, auto_explain")
+        db.expect("vouch" in last, "the last library is not the server module: " + last)
         db.same("the extension on " + node, db.sql("select count(*) > 0 from pg_stat_statements", "show pg_stat_statements.max",
                                                    node=node), "t\n700")
 

@@ -524,6 +524,8 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 	uint64_t free_mb = 0, elsewhere_mb = 0;
 	enum vouch_error_code code = programs_check(job, error);
 
+	if (code == VOUCH_OK && job->to.loads_module)
+		code = vouch__pg_module_require(&job->to, error);
 	if (code == VOUCH_OK)
 		code = log_check(job, error);
 	if (code == VOUCH_OK)

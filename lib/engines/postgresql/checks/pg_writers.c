@@ -2,6 +2,8 @@
 #include "common/json.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/health/health.h"
+#include "engines/postgresql/health/readers.h"
 
 /* clang-format off */
 #define IS_WEAK(value) \
@@ -114,10 +116,10 @@ static enum vouch_error_code databases_add(const struct vouch_config *config,
 	return code;
 }
 
-enum vouch_error_code
-vouch__pg_writers_observe(const struct vouch_config *config,
-			  struct vouch_deadline deadline,
-			  struct json_object *fixes, struct vouch_error *error)
+static enum vouch_error_code configured_add(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    struct json_object *fixes,
+					    struct vouch_error *error)
 {
 	PGresult *names = NULL;
 	PGconn *connection;
@@ -143,4 +145,68 @@ vouch__pg_writers_observe(const struct vouch_config *config,
 		code = databases_add(config, names, deadline, fixes, error);
 	PQclear(names);
 	return code;
+}
+
+/* Replaces this server's state with the primary's, if a primary responds. */
+static enum vouch_error_code primary_query(const struct vouch_config *config,
+					   struct vouch_deadline deadline,
+					   struct vouch_module_state *module,
+					   struct vouch_error *error)
+{
+	const struct vouch_engine *engine = vouch__engine_of(config);
+	VOUCH_LOCAL(struct vouch_probe, probe);
+	const struct vouch_member *holder;
+	struct vouch_module_state answer;
+	struct vouch_promoted newest;
+	uint32_t count = 1;
+
+	VOUCH_TRY(vouch__pg_promotions_observe(config, deadline, &newest,
+					       &count, error));
+	holder = count > 0 ? vouch__config_member(config, newest.holder) : NULL;
+	/* A standby site has no primary among its members. */
+	if (!holder)
+		return VOUCH_OK;
+	if (vouch__pg_probe_role(config, holder, deadline, probe,
+				 VOUCH_IGNORED) != VOUCH_OK ||
+	    probe->in_recovery == VOUCH_YES ||
+	    engine->module_observe(config, holder, deadline, &answer,
+				   VOUCH_IGNORED) != VOUCH_OK)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"%s does not respond as the primary",
+					holder->name);
+	*module = answer;
+	return VOUCH_OK;
+}
+
+/* The check stays incomplete during a failover. So the record keeps the lost
+ * primary's writers until after the promotion, whose explanation names them. */
+enum vouch_error_code
+vouch__pg_writers_observe(const struct vouch_config *config,
+			  struct vouch_deadline deadline,
+			  struct json_object *fixes, struct vouch_error *error)
+{
+	const struct vouch_deadline half = vouch__deadline_within(
+		vouch__deadline_in(vouch__deadline_left_ms(deadline) / 2),
+		config->probe_timeout_ms);
+	struct vouch_module_state module;
+	struct vouch_error why = { 0 };
+	enum vouch_error_code code;
+
+	if (vouch__engine_of(config)->module_observe(
+		    config, NULL, half, &module, VOUCH_IGNORED) != VOUCH_OK ||
+	    module.status == VOUCH_MODULE_OFF)
+		return configured_add(config, deadline, fixes, error);
+	code = primary_query(config, half, &module, &why);
+	if (!module.forces_synchronous_commit) {
+		if (module.asynchronous_commits > 0 &&
+		    vouch__json_put_text(
+			    fixes, VOUCH_PG_COUNTED_WRITER,
+			    "-- Keep synchronous_commit on, or set vouch's "
+			    "parameter asynchronous_writers=wait") != VOUCH_OK)
+			return VOUCH_NO_MEMORY(error);
+		VOUCH_TRY(configured_add(config, deadline, fixes, error));
+	}
+	return code == VOUCH_OK
+		       ? code
+		       : vouch__error_set(error, VOUCH_E_STATE, "%s", why.text);
 }

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* These functions detect findings about the server module. */
+#include "diagnosis/findings/detection.h"
+
+/* The module has no package for a later version of PostgreSQL. */
+enum { NEWEST_MAJOR = 18 };
+
+/* The guard does not start PostgreSQL, so it cannot load the module. */
+static int can_load(const struct look *look)
+{
+	if (look->servers[look->here].release.major > NEWEST_MAJOR)
+		return 0;
+	return is_alone(look) ||
+	       (is_own_resource(look) &&
+		strcmp(look->setup.agent, POSTGRESQL_AGENT) == 0);
+}
+
+enum vouch_answer module_is_requested(const struct look *look)
+{
+	if (is_alone(look))
+		return look->config->loads_module ? VOUCH_YES : VOUCH_NO;
+	if (look->resource.condition != VOUCH_PRESENT)
+		return VOUCH_UNKNOWN;
+	return look->resource.loads_module ? VOUCH_YES : VOUCH_NO;
+}
+
+static int is_waiting_requested(const struct look *look)
+{
+	return is_alone(look) ? look->config->forces_synchronous_commit
+			      : look->resource.forces_synchronous_commit;
+}
+
+const struct vouch_module_state *primary_module(const struct look *look)
+{
+	static const struct vouch_module_state unknown;
+	const uint32_t primary = members_primary(look->config, look->probes);
+
+	return primary < look->config->member_count ? &look->modules[primary]
+						    : &unknown;
+}
+
+/* The advice continues a sentence. */
+static void parameter_advise(const struct look *look, const char *key,
+			     const char *value, char text[VOUCH_TEXT_SIZE])
+{
+	if (is_alone(look))
+		(void)snprintf(text, VOUCH_TEXT_SIZE,
+			       "set %s=%s in vouch's configuration file on "
+			       "each node, and restart the servers.",
+			       key, value);
+	else
+		(void)snprintf(text, VOUCH_TEXT_SIZE,
+			       "run: crm_resource --resource %s "
+			       "--set-parameter %s --parameter-value %s && "
+			       "vouch restart",
+			       look->config->name, key, value);
+}
+
+/* Without a cluster manager, nothing promotes a restarted primary. */
+static void restart_advise(const struct look *look, uint32_t member,
+			   char command[VOUCH_TEXT_SIZE])
+{
+	if (is_alone(look))
+		(void)snprintf(
+			command, VOUCH_TEXT_SIZE, "vouch stop && vouch start%s",
+			is_standby(look, member) ? "" : " && vouch promote");
+	else
+		(void)snprintf(command, VOUCH_TEXT_SIZE, "vouch restart %s",
+			       look->config->members[member].name);
+}
+
+int detect_module_off(struct detection *it)
+{
+	char advice[VOUCH_TEXT_SIZE];
+
+	if (!can_load(it->look) || module_is_requested(it->look) != VOUCH_NO)
+		return NOT_FOUND;
+	parameter_advise(it->look, "server_module", "on", advice);
+	say(it, "the server module is off, so a query timeout can confirm a "
+		"commit that a failover then loses. With the module, a waiting "
+		"commit can no longer be cancelled");
+	fix(it,
+	    "Make sure that every node has this release of vouch and the "
+	    "package %s. Then %s",
+	    it->look->module_package, advice);
+	return FOUND;
+}
+
+int detect_module_degraded(struct detection *it)
+{
+	const struct vouch_module_state *module = &it->look->modules[it->node];
+	char command[VOUCH_TEXT_SIZE];
+
+	if (module->status == VOUCH_MODULE_ACTIVE)
+		say(it, "the server module is active on %s", it->name);
+	if (module->status != VOUCH_MODULE_DEGRADED)
+		return NOT_FOUND;
+	restart_advise(it->look, it->node, command);
+	say(it, "PostgreSQL on %s runs without the server module: %s", it->name,
+	    module->problem);
+	fix(it, "Install or upgrade the package %s. Then, on %s, run: %s",
+	    it->look->module_package, it->name, command);
+	return FOUND;
+}
+
+/* A restart of the primary is a switchover, so a standby is repaired first. */
+void module_advise(const struct look *look, const char *from,
+		   struct vouch_summary *summary)
+{
+	uint32_t first = members_primary(look->config, look->probes);
+	char command[VOUCH_TEXT_SIZE];
+	const char *name;
+
+	for (uint32_t i = look->config->member_count; i-- > 0;)
+		if (look->modules[i].status == VOUCH_MODULE_DEGRADED &&
+		    is_standby(look, i))
+			first = i;
+	if (first == look->config->member_count)
+		return;
+	name = look->config->members[first].name;
+	restart_advise(look, first, command);
+	vouch__summary_say(summary, from, "Cause on %s: %s.", name,
+			   look->modules[first].problem);
+	vouch__summary_say(summary, from,
+			   "Install or upgrade the package %s. Then, on %s, "
+			   "run:",
+			   look->module_package, name);
+	vouch__summary_type(summary, name, "%s", command);
+}
+
+/* Returns the parameter that a restart of that server would apply, or NULL. */
+static const char *pending_parameter(const struct look *look, uint32_t member)
+{
+	const struct vouch_module_state *module = &look->modules[member];
+	const enum vouch_answer requested = module_is_requested(look);
+
+	/* Other rows report a server that the agent has not started. */
+	if (requested == VOUCH_UNKNOWN ||
+	    module->status == VOUCH_MODULE_UNKNOWN ||
+	    look->probes[member].incarnation[0] == '\0')
+		return NULL;
+	if (module->status == VOUCH_MODULE_OFF)
+		return requested == VOUCH_YES ? "server_module=on" : NULL;
+	if (requested == VOUCH_NO)
+		return "server_module=off";
+	if (module->status != VOUCH_MODULE_ACTIVE ||
+	    !module->forces_synchronous_commit == !is_waiting_requested(look))
+		return NULL;
+	return is_waiting_requested(look) ? "asynchronous_writers=wait"
+					  : "asynchronous_writers=allow";
+}
+
+int detect_module_pending(struct detection *it)
+{
+	const struct look *look = it->look;
+	char names[VOUCH_NAMES_SIZE], text[DOCTOR_TEXT_SIZE];
+	char command[VOUCH_TEXT_SIZE] = "vouch restart";
+	const char *parameter = NULL, *first;
+
+	for (uint8_t i = 0; i < look->config->member_count; i++) {
+		if (!pending_parameter(look, i))
+			continue;
+		parameter = pending_parameter(look, i);
+		it->about->nodes[it->about->count++] = i;
+	}
+	if (!parameter)
+		return NOT_FOUND;
+	first = look->config->members[it->about->nodes[0]].name;
+	if (is_alone(look) || it->about->count == 1)
+		restart_advise(look, it->about->nodes[0], command);
+	vouch__scene_names(it->scene, it->about, "and", names);
+	VOUCH_PRINT(text, "PostgreSQL on %s needs a restart to apply %s", names,
+		    parameter);
+	say(it, "%s", text);
+	fix(it, "On %s, run: %s", first, command);
+	vouch__append(text, sizeof(text), ". ", "On %s, run: %s", first,
+		      command);
+	remark(it, text);
+	return FOUND;
+}
+
+int detect_held_reads(struct detection *it)
+{
+	char text[VOUCH_SENTENCE_SIZE];
+
+	if (!it->look->modules[it->node].holds_reads)
+		return NOT_FOUND;
+	VOUCH_PRINT(text,
+		    "clients cannot read on %s, because it may have commits "
+		    "that are not replicated. Reads resume when %s.",
+		    it->name,
+		    is_standby(it->look, it->node)
+			    ? "that node streams from a primary"
+			    : "enough standbys have those commits");
+	remark(it, text);
+	return FOUND;
+}
+
+/* Only a restart resets the count, so the doctor only warns. */
+int detect_asynchronous_commits(struct detection *it)
+{
+	const struct vouch_module_state *module = primary_module(it->look);
+	char text[DOCTOR_TEXT_SIZE], advice[VOUCH_TEXT_SIZE];
+
+	if (module->asynchronous_commits == 0 ||
+	    module->forces_synchronous_commit)
+		return NOT_FOUND;
+	parameter_advise(it->look, "asynchronous_writers", "wait", advice);
+	VOUCH_PRINT(text,
+		    "%" PRIu64 " commit%s since the start of the primary did "
+		    "not wait for a standby",
+		    module->asynchronous_commits,
+		    module->asynchronous_commits == 1 ? "" : "s");
+	say(it, "%s", text);
+	fix(it, "To make every commit wait, %s", advice);
+	vouch__append(text, sizeof(text), ". ", "To make every commit wait, %s",
+		      advice);
+	remark(it, text);
+	return FOUND;
+}

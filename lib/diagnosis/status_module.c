@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file reports the server module's state in `vouch status`. */
+#include "diagnosis/reports.h"
+
+#include "common/json.h"
+#include "summary/decision.h"
+
+/* Without a running server, this node cannot read the contract's members. */
+static int may_acknowledge(const struct look *look, uint32_t member)
+{
+	const struct vouch_terms *terms = &look->contract.in_force;
+
+	for (uint32_t i = 0; i < terms->member_count; i++)
+		if (strcmp(terms->members[i],
+			   look->config->members[member].name) == 0)
+			return 1;
+	return !look->contract.in_force_known &&
+	       !member_is_writable(&look->probes[member]);
+}
+
+/* Finds the standbys that the commits wait for, and returns how many of them
+ * must still acknowledge. If enough standbys seem to have caught up, the
+ * commits are newer than their positions, and wait for any of them. */
+static int awaited_find(const struct look *look, struct vouch_node_set *awaited)
+{
+	struct vouch_node_set all = { .count = 0 };
+	int missing = synchronous_standbys(look);
+
+	awaited->count = 0;
+	if (primary_module(look)->waiting_commits == 0)
+		return 0;
+	for (uint8_t i = 0; i < look->config->member_count; i++) {
+		if (!may_acknowledge(look, i))
+			continue;
+		all.nodes[all.count++] = i;
+		if (look->scene.heard[i] == VOUCH_YES &&
+		    look->scene.relayed_by[i][0] == '\0' &&
+		    look_lag(look, i).not_received == 0)
+			missing--;
+		else
+			awaited->nodes[awaited->count++] = i;
+	}
+	if (missing > 0)
+		return missing;
+	*awaited = all;
+	return synchronous_standbys(look);
+}
+
+void status_module_write(const struct look *look, FILE *out)
+{
+	const struct vouch_module_state *module = primary_module(look);
+	struct vouch_node_set awaited;
+	const int missing = awaited_find(look, &awaited);
+	char names[VOUCH_NAMES_SIZE];
+
+	if (module->status != VOUCH_MODULE_ACTIVE)
+		return;
+	(void)fputs("\nThe server module is active on the primary", out);
+	if (synchronous_standbys(look) > 0 && look->disowned == 0)
+		(void)fprintf(out,
+			      ": a failover keeps every %scommit that a client "
+			      "has seen there",
+			      module->forces_synchronous_commit
+				      ? ""
+				      : "synchronous ");
+	(void)fputs(".\n", out);
+	if (awaited.count == 0)
+		return;
+	vouch__scene_names(&look->scene, &awaited, missing > 1 ? "and" : "or",
+			   names);
+	(void)fprintf(out, "%u %s waiting for ", module->waiting_commits,
+		      module->waiting_commits == 1 ? "commit is"
+						   : "commits are");
+	if (missing > 1 && (uint32_t)missing < awaited.count)
+		(void)fprintf(out, "%d of ", missing);
+	vouch__text_show(out, "", names, ".\n");
+}
+
+static struct json_object *member_json(const struct look *look, uint32_t i)
+{
+	const struct vouch_module_state *module = &look->modules[i];
+	struct json_object *json = json_object_new_object();
+
+	field_text(json, "name", look->config->members[i].name);
+	field_text(json, "state", vouch__module_status_name(module->status));
+	if (module->status == VOUCH_MODULE_DEGRADED)
+		field_text(json, "reason", module->problem);
+	if (module->status == VOUCH_MODULE_ACTIVE)
+		field_flag(json, "holds_reads", module->holds_reads);
+	return json;
+}
+
+static void commits_put(const struct look *look, struct json_object *json)
+{
+	const struct vouch_module_state *module = primary_module(look);
+	struct json_object *names = json_object_new_array();
+	struct vouch_node_set awaited;
+
+	(void)awaited_find(look, &awaited);
+	for (uint32_t i = 0; names && i < awaited.count; i++)
+		(void)json_object_array_add(
+			names, json_object_new_string(vouch__scene_name(
+				       &look->scene, awaited.nodes[i])));
+	field_number(json, "waiting_commits", module->waiting_commits);
+	field_json(json, "waiting_for", names);
+	field_number(json, "asynchronous_commits",
+		     (int64_t)module->asynchronous_commits);
+	field_text(json, "asynchronous_writers",
+		   module->forces_synchronous_commit ? "wait" : "allow");
+}
+
+struct json_object *status_module_json(const struct look *look)
+{
+	const enum vouch_answer requested = module_is_requested(look);
+	struct json_object *json = json_object_new_object();
+	struct json_object *members = json_object_new_array();
+
+	if (requested != VOUCH_UNKNOWN)
+		field_flag(json, "requested", requested == VOUCH_YES);
+	if (primary_module(look)->status == VOUCH_MODULE_ACTIVE)
+		commits_put(look, json);
+	for (uint32_t i = 0; members && i < look->config->member_count; i++)
+		(void)json_object_array_add(members, member_json(look, i));
+	field_json(json, "members", members);
+	return json;
+}
