@@ -24,6 +24,7 @@ def enforced(it: Lab, node: str) -> tuple[int, int]:
 
 
 def load(it: Lab, node: str, rate: int) -> pooler.Load:
+    it.on(node, "chown", "postgres", pooler.HOME)
     it.on(node, *pooler.POSTGRES, PG_BIN + "pgbench", "-iq", "postgres")
     return pooler.Load(it, rate, node, "postgres")
 

@@ -117,6 +117,20 @@ def broken_file(report: Report, it: Lab) -> None:
             it.on("n1", "sed", "-i", "$d", CONFIGURATION)
 
 
+def monitors(report: Report, it: Lab) -> None:
+    """No notification follows a change of k. The server on n3 has no module."""
+    it.run("module", "hide", "n3")
+    vouch(it, "n1", "restart n3")
+    it.run("module", "restore", "n3")
+    before = started(it, "n3")
+    with undisturbed(report, it, "monitors", "n1", "n2"):
+        vouch(it, "n1", "contract set --k=2")
+        report.check("monitors: both standbys apply the contract", it.becomes(lambda: enforced(it, "n2") == enforced(it, "n3") == (2, 2)))
+        report.check("monitors: the standby without the module was restarted", started(it, "n3") != before)
+        everybody_counts(it)
+        vouch(it, "n1", "contract set --k=1")
+
+
 def veto(report: Report, it: Lab) -> None:
     """The standbys' WAL has no trace of the lowering."""
     standbys = ("n2", "n3")
@@ -166,7 +180,7 @@ def reboot(report: Report, it: Lab) -> None:
     with undisturbed(report, it, "reboot", primary):
         live.standby_reboot(two, primary)
     report.check("reboot: the contract was lowered once", lowerings(it) == before + 1, lowerings(it))
-    history = vouch(it, primary, "history")
+    history = it.on(primary, "vouch", "history").stdout
     report.check("reboot: the history has both steps", "lowered by policy" in history and "raised by policy" in history, history)
 
 
@@ -272,7 +286,7 @@ def downgrade(report: Report, it: Lab) -> None:
     module_unset(it)
     done = typed(it, "n1", commands("rolling-upgrade.md", "Downgrade to a release without the server module")[0])
     report.check("downgrade: the manual's commands succeed", done.returncode == 0, done.stdout + done.stderr)
-    for node in sorted(("n1", "n2", "n3"), key=lambda name: name == it.promoted()):
+    for node in sorted(("n1", "n2", "n3"), key=lambda name: name == str(it.promoted())):
         install(it, node, releases.stage(EARLIER))
         it.wait_for("both standbys stream", it.all_stream)
     primary = it.promoted()
@@ -306,7 +320,7 @@ def hasty_downgrade(report: Report, it: Lab) -> None:
 
 Case = Callable[[Report, Lab], None]
 CLUSTERS: dict[str, tuple[Case, ...]] = {
-    "three": (changes, overrides, broken_file, veto, failover),
+    "three": (changes, overrides, broken_file, monitors, veto, failover),
     "two": (reboot, interruption, minor_upgrade, kept, cold_start, takeover),
     **{case.__name__: (case,) for case in (fallback, downgrade, hasty_downgrade)},
 }

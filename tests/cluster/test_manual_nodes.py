@@ -76,8 +76,11 @@ def procedures(report: Report) -> None:
         token = scripted(it, "n1", "setup", "--members=n1=10.86.0.11 n2=10.86.0.12 n3=10.86.0.13")["word"]
         for node in NODES[1:]:
             join(it, node, token)
+        before = [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]]
         for part in (add, replace, remove):
             part(report, it)
+        report.check("nodes: with the server module, n1 and n2 were never restarted",
+                     [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]] == before)
 
 
 if __name__ == "__main__":
