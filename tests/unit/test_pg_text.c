@@ -19,6 +19,7 @@
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -1016,6 +1017,25 @@ static void the_reason_of_a_failed_start_comes_first(void **state)
 
 static struct vouch_local local;
 
+static void only_a_complete_report_shows_an_active_module(void **state)
+{
+	static const char *const invalid[] = { "on", "[]", "{\"active\": 1}",
+					       "{\"active\": true}" };
+	struct vouch_pg_module module;
+
+	(void)state;
+	for (size_t i = 0; i < VOUCH_COUNT(invalid); i++) {
+		vouch__pg_module_parse(invalid[i], "", &module);
+		assert_int_equal(module.state.status, VOUCH_MODULE_UNKNOWN);
+	}
+	vouch__pg_module_parse("", "", &module);
+	assert_int_equal(module.state.status, VOUCH_MODULE_OFF);
+	vouch__pg_module_parse("{\"active\": false, \"problem\": \"old\"}", "",
+			       &module);
+	assert_int_equal(module.state.status, VOUCH_MODULE_DEGRADED);
+	assert_string_equal(module.state.problem, "old");
+}
+
 static void streams_are_read(void **state)
 {
 	(void)state;
@@ -1121,6 +1141,7 @@ int main(void)
 		cmocka_unit_test(arguments_are_taken_as_the_server_takes_them),
 		cmocka_unit_test(a_command_line_that_cannot_be_read_is_unknown),
 		cmocka_unit_test(the_reason_of_a_failed_start_comes_first),
+		cmocka_unit_test(only_a_complete_report_shows_an_active_module),
 		cmocka_unit_test(streams_are_read),
 		cmocka_unit_test(all_tablespaces_are_read_from_their_record),
 		cmocka_unit_test(streams_beyond_the_bound_are_left_out),
