@@ -218,8 +218,10 @@ def role(lab, node):
         return "not running"
     try:
         with connection.cursor() as cursor:
-            cursor.execute("SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only')")
-            in_recovery, read_only = cursor.fetchone()
+            # A SELECT would wait while the server module holds reads.
+            cursor.execute("SHOW default_transaction_read_only")
+            (read_only,) = cursor.fetchone()
+            in_recovery = connection.get_parameter_status("in_hot_standby") == "on"
             if in_recovery:
                 return "standby"
             return "primary, read-only" if read_only == "on" else "primary"

@@ -11,6 +11,7 @@ set read-only. "none" means there was no answer, which says nothing. server-star
 server from the next: within one life a primary never goes back to being a standby.
 """
 
+import json
 import os
 import select
 import signal
@@ -42,7 +43,7 @@ class Watch(threading.Thread):
         import psycopg2
         self.pg = psycopg2
         self.lab, self.node = lab, node
-        self.connection = None
+        self.connection = self.module_run = None
         self.log = open(os.path.join(workload.records(lab), f"witness-{node}"), "ab", buffering=0)
 
     def wait(self, until):
@@ -58,16 +59,23 @@ class Watch(threading.Thread):
             fd = [self.connection.fileno()]
             select.select(fd if state == ext.POLL_READ else [], fd if state == ext.POLL_WRITE else [], [], left)
 
+    def row(self, statement, until):
+        cursor = self.connection.cursor()
+        cursor.execute(statement)
+        self.wait(until)
+        return cursor.fetchone()
+
     def ask(self):
         until = time.monotonic() + PATIENCE
         if self.connection is None:
             self.connection = self.pg.connect(host=self.lab.address(self.node), user="postgres", dbname="postgres",
-                                              application_name="vouch-lab-witness", async_=True)
+                                              application_name="vouch-lab-witness", options="-c vouch.state=", async_=True)
             self.wait(until)
-        cursor = self.connection.cursor()
-        cursor.execute(QUESTION)
-        self.wait(until)
-        in_recovery, read_only, start = cursor.fetchone()
+            self.module_run = json.loads(self.row("SHOW vouch.state", until)[0] or "{}").get("run")
+        # A SELECT would wait while the server module holds reads, and that primary would go unseen.
+        if self.module_run:
+            return ("no" if self.row("SHOW transaction_read_only", until)[0] == "on" else "yes"), self.module_run / 1e6
+        in_recovery, read_only, start = self.row(QUESTION, until)
         return ("no" if in_recovery or read_only == "on" else "yes"), start
 
     def run(self):
