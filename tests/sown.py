@@ -22,6 +22,7 @@ OF_A_CONTRACT = "count - i;\n\t*/\n\tfor (i = 0; i < contract->member_count; i++
 
 # What the simulator's judge must find: a permit without a proof, or a veto in spite of one.
 JUDGED: dict[str, list[Change]] = {
+    "a promotion forgets a live raise": [("amendment.c", "if (offered < k)", "if (0)")],
     "intersection off by one": [("intersection.c", SUM, "result.counted + result.required >= result.members", 2)],
     "asynchronous taken for proven": [
         ("intersection.c", "result.required >= 1 &&", "", 2),
@@ -197,6 +198,9 @@ JUDGED: dict[str, list[Change]] = {
 
 # The judge must find these in variations of the simulator's evidence. No scenario collects evidence that shows them.
 VARIED: dict[str, list[Change]] = {
+    "a transitional contract has any k": [("amendment.c", "return wide->k <= contract->k;", "return 1;")],
+    "a transitional contract omits a member": [("amendment.c", "if (!has_member(wide, contract->members[i]))", "if (0)")],
+    "a live change without the module": [("amendment.c", "evidence->offer.pinned != VOUCH_YES ||", "")],
     "positions read before exclusion": [
         ("intersection.c", "if (probe->order < vouch__since(scratch))", "if (0)"),
         ("coverage.c", "probe->order >= vouch__since(scratch)", "1")],

@@ -71,25 +71,26 @@ FIXES = {
         [Change("lib/commands/contract/contract_set.c", "contract_restart_forget", "vouch__deadline_in(SETTLE_MS)", "it->deadline"),
          Change("lib/commands/contract/contract_set.c", "next_epoch_await", "vouch__deadline_left_ms(clearing) == 0", "0")]),
     "late-checkpointer": Fix(
-        "LIVE", "reload", "A raise from k=0 is settled before commits wait.", LOSS, [IGNORES_STALE], event="checkpointer-late"),
+        "f9a83c51", "reload", "A raise from k=0 is settled before commits wait.", LOSS, [IGNORES_STALE], event="checkpointer-late"),
     "late-sender": Fix(
-        "LIVE", "reload", "A change is settled while a WAL sender still has the old contract.", LOSS, [IGNORES_STALE], event="sender-late"),
+        "f9a83c51", "reload", "A change is settled while a WAL sender still has the old contract.", LOSS, [IGNORES_STALE], event="sender-late"),
     "both-bind": Fix(
-        "LIVE", "reload", "During a raise, the old and the new contract bind, but a commit satisfies neither.", LOSS,
+        "f9a83c51", "widening", "During a raise, the old and the new contract bind, but a commit satisfies neither.", LOSS,
         [Change("lib/records/authority/amendment.c", "vouch__amendment_begin", "widen(&transitional, &before);",
                 "if (wanted->k <= before.k || vouch__amendment_is_pending(grant)) widen(&transitional, &before);"),
          returns("lib/kernel/amendment.c", "covers", "1")], event="sender-late"),
     "amendment": Fix(
-        "LIVE", "lone", "A standby that lacks the row of a live lowering is promoted under the former contract.", LOSS,
-        [returns("lib/evidence/collect_amendments.c", "vouch__collection_amendments")]),
+        "f9a83c51", "unheard", "A standby that lacks the row of a live lowering is promoted under the former contract.", LOSS,
+        [returns("lib/authority/live_change.c", function, "VOUCH_OK") for function in ("amendment_record", "records_check")]),
     "amendment-receipt": Fix(
-        "LIVE", "policy", "A member that missed an amendment is promoted under the former contract.", LOSS,
-        [returns("lib/authority/live_change.c", "vouch__live_change_confirm", "VOUCH_OK")]),
+        "f9a83c51", "unheard", "A member that missed an amendment is promoted under the former contract.", LOSS,
+        [Change("lib/authority/live_change.c", "vouch__live_change_confirm", "vouch__receipts_await(", "0 && vouch__receipts_await("),
+         returns("lib/authority/receipts.c", "vouch__receipts_check", "VOUCH_OK")], event="cib-lag"),
     "read-hold": Fix(
-        "HOLD", "reads", "A former primary shows commits that its successor lacks.", SHOWN,
+        "26ca25fd", "reads", "A former primary shows commits that its successor lacks.", SHOWN,
         [returns("lib/authority/held_reads.c", "vouch__must_hold_reads", "0")]),
     "early-release": Fix(
-        "HOLD", "reads", "A new primary shows recovered commits that no standby has.", SHOWN,
+        "26ca25fd", "reads", "A new primary shows recovered commits that no standby has.", SHOWN,
         [returns("lib/authority/held_reads.c", "every_member_has_wal", "1")]),
     "wal-comparison": Fix(
         "e3280a8c", "lag", "A standby follows a primary without comparing their WAL, and acknowledges commits that it lacks.", LOSS,

@@ -18,12 +18,16 @@ static const struct plot {
 	/* clang-format off */
 	/* The processes of a server do not reload together. */
 	{ "reload", "checkpointer-late,sender-late", "contract-any", "kill", 3, 4 },
+	/* A sender with the old k can count a new member. */
+	{ "widening", "sender-late", "contract-any", "kill", 3, 3 },
 	/* A change can end at any step, and another change can follow. */
 	{ "change", "apply-late,checkpointer-late,sender-late,stream-lag,module-missing,contract-any",
 	  CHANGES ",contract-abort", CUTS ",disk-error,switchover,contract-any", 2, 5 },
 	/* No standby gets the row of a change. */
 	{ "lone", "cib-lag,cib-unwritten,cib-save-and-push,pacemaker-stop",
-	  "contract-set", CUTS ",isolate,reinstall", 2, 4 },
+	  "contract-set", CUTS ",isolate,reinstall,cib-lag", 2, 4 },
+	/* The only standby gets neither the row nor the amendment. */
+	{ "unheard", "cib-lag", "contract-set", "cib-lag,isolate", 2, 2 },
 	/* The policy changes the contract while nodes come and go. */
 	{ "policy", "apply-late,checkpointer-late,cib-lag,cib-unwritten,fencing-pauses,module-missing",
 	  "power-off,pacemaker-stop,node-standby,cut,server-crash", CUTS ",pause,contract-set", 2, 2 },
@@ -82,6 +86,10 @@ static struct step *step_draw(struct schedule *schedule, const char *kinds,
 	step->target = (struct sim_target){ .node = node };
 	step->target.other = sim_random(schedule->node_count);
 	step->target.value = sim_random(1000);
+	/* The plainest variants strike one node, and set k=0. */
+	if (vouch__list_has("cib-lag,contract-set", ",", step->event->name) &&
+	    sim_chance(50))
+		step->target.value = 0;
 	if (step->event->undo)
 		step->lasts_ms = 15000 + sim_random(60000);
 	return step;
@@ -148,26 +156,27 @@ static void loss_add(struct schedule *schedule)
 
 static void incident_add(struct schedule *schedule, const struct plot *plot)
 {
-	struct step *step = &schedule->steps[schedule->step_count];
+	struct step *const first = &schedule->steps[schedule->step_count];
+	struct step *step = first;
 
-	if (is_named(plot, "reload,change") && sim_chance(70)) {
-		step_draw(schedule, "contract-any", NODE_PRIMARY, 0)->when =
-			WHEN_SETTLED;
-		step++;
-	}
-	if (is_named(plot, "lone,reads")) {
+	if (is_named(plot, "widening"))
+		step = step_draw(schedule, "contract-narrow", NODE_STANDBY, 0) +
+		       1;
+	else if (is_named(plot, "reload,change") && sim_chance(70))
+		step = step_draw(schedule, "contract-any", NODE_STANDBY, 0) + 1;
+	if (is_named(plot, "lone,unheard,reads")) {
 		replication_cut(schedule, 0);
 		/* The senders time out meanwhile. */
 		(void)step_draw(schedule, "report", NODE_PRIMARY,
-				is_named(plot, "lone") ? 11000 : 100);
+				is_named(plot, "reads") ? 100 : 11000);
 	}
-	for (int left = sim_random(3) + is_named(plot, "reload"); left > 0;
-	     left--)
+	for (int left = sim_random(3) + is_named(plot, "reload,widening");
+	     left > 0; left--)
 		condition_add(schedule, plot);
 	(void)step_draw(schedule, plot->causes,
 			is_named(plot, "policy") ? NODE_STANDBY : NODE_PRIMARY,
 			sim_random(2000));
-	step->when = WHEN_SETTLED;
+	first->when = step->when = WHEN_SETTLED;
 	/* The blow then meets the return of the standby. */
 	if (is_named(plot, "policy") && sim_chance(50))
 		(void)step_draw(schedule, "heal", NODE_PRIMARY, 25000);
@@ -178,6 +187,10 @@ static void incident_add(struct schedule *schedule, const struct plot *plot)
 				NODE_PRIMARY, sim_random(20000));
 	if (sim_chance(75))
 		loss_add(schedule);
+	/* One ailing standby often has all of the faults. */
+	if (sim_chance(60))
+		for (step = first; step->event; step++)
+			step->target.other = first->target.other;
 }
 
 void module_schedule_generate(struct schedule *schedule, uint64_t seed,

@@ -13,6 +13,8 @@ DEMOTED = FROZEN + "after 500 request-action n1 value=1; "
 FENCED = FROZEN + "after 500 power-off n1; after 9000 fence n1 n2; "
 
 FOR_THE_JUDGE = {
+    "forgotten-raise": THREE + """set server_module=on; after 0 cib-unwritten n1 value=2; after 0 contract-set n1 value=2
+        after 1500 blackout n1 value=1 for=1000; after 40000 assert-down n2; after 3000 check n2""",
     "watchdog": THREE + "set watchdog=accept; after 0 fence-device n1 value=2; after 30000 power-off n1",
     "refused-watchdog": THREE + "after 0 fence-device n1 value=2; after 30000 power-off n1",
     "checksums": THREE + "after 0 checksum-failure n2; after 0 power-off n1",
@@ -78,6 +80,7 @@ FOR_THE_JUDGE = {
 }
 
 FOR_VARIATIONS = {
+    "live-change": THREE + "set server_module=on; after 0 contract-set n1 value=2",
     "manually-promoted": THREE + "set rejoin=automatic; after 0 manual-promote n3",
     "diverged-primary": THREE + "set rejoin=automatic; after 0 isolate n1 for=30000",
     "without-epoch-row": THREE + DEMOTED + """after 5000 request-promote n2; at promote epoch_write 1 server-crash n2

@@ -83,6 +83,21 @@ static struct fact cluster_fact(struct variation *it)
 	return facts[draw(it, VOUCH_COUNT(facts))];
 }
 
+/* The last contract of a live change is the transitional one. */
+static struct fact fact_draw(struct variation *it)
+{
+	struct vouch_evidence *evidence = &it->evidence;
+	struct vouch_contract *last;
+
+	if (evidence->claim.kind != VOUCH_KIND_AMEND ||
+	    evidence->contract_count == 0 || draw(it, 4))
+		return draw(it, 2) ? node_fact(it) : cluster_fact(it);
+	last = &evidence->contracts[evidence->contract_count - 1].contract;
+	if (draw(it, 2))
+		return (struct fact)ANSWER(evidence->offer.pinned);
+	return (struct fact)CHOICE(last->member_count, evidence->node_count);
+}
+
 /* A number moves to a neighbour, or falls to a lower value. */
 static uint64_t number_vary(struct variation *it, uint64_t old,
 			    unsigned highest)
@@ -96,7 +111,7 @@ static uint64_t number_vary(struct variation *it, uint64_t old,
 
 void variation_apply(struct variation *it)
 {
-	const struct fact fact = draw(it, 2) ? node_fact(it) : cluster_fact(it);
+	const struct fact fact = fact_draw(it);
 	const struct vouch_node *node =
 		&it->evidence.nodes[draw(it, it->evidence.node_count)];
 
