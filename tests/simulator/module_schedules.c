@@ -21,7 +21,7 @@ static const struct plot {
 	/* A sender with the old k can count a new member. */
 	{ "widening", "sender-late", "contract-any", "kill", 3, 3 },
 	/* A change can end at any step, and another change can follow. */
-	{ "change", "apply-late,checkpointer-late,sender-late,stream-lag,module-missing,contract-any",
+	{ "change", "apply-late,checkpointer-late,sender-late,stream-lag,module-missing,module-switched,contract-any",
 	  CHANGES ",contract-abort", CUTS ",disk-error,switchover,contract-any", 2, 5 },
 	/* No standby gets the row of a change. */
 	{ "lone", "cib-lag,cib-unwritten,cib-save-and-push,pacemaker-stop",

@@ -90,6 +90,16 @@ static void mistake_end(struct sim_target target)
 	change_revert(CHOSEN(mistyped));
 }
 
+/* Each server keeps or lacks its module until its next start. */
+static int module_switch(struct sim_target target)
+{
+	const char *before =
+		sim_resource_parameter(target.node, "server_module");
+
+	return parameter_set(target.node, "server_module",
+			     before ? NULL : "on");
+}
+
 /* This is crm_resource --validate, perhaps with a value that is to be tried. */
 static int validate(struct sim_target target)
 {
@@ -135,6 +145,7 @@ static void heal(void)
 static const struct sim_event events[] = {
 	{ "parameter-changed", 5, valid_begin, valid_end, 1 },
 	{ "parameter-mistyped", 5, mistake_begin, mistake_end, 0 },
+	{ "module-switched", 0, module_switch, NULL, 1 },
 	{ "validate", 2, validate, NULL, 1 },
 	{ 0 },
 };
