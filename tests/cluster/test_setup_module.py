@@ -33,6 +33,10 @@ def states(it: Lab) -> list[str]:
     return [member["state"] for member in module(it)["members"]]
 
 
+def primary_of(it: Lab) -> str:
+    return next(node for node in NODES if it.sql(node, "select pg_is_in_recovery()") == "f")
+
+
 def run(it: Lab, command: str) -> None:
     done = typed(it, "n1", command)
     if done.returncode != 0:
@@ -84,7 +88,7 @@ def writers(it: Lab, report: Report) -> None:
     report.check("a configured writer is listed", "role batch" in output(it, "n1", "status"))
     run(it, advice(texts[0], "crm_resource"))
     it.wait_for("a failover is possible", lambda: survives(it))
-    it.sql(it.promoted(), write)
+    it.sql(primary_of(it), write)
     texts = [output(it, node, command) for node in NODES for command in ("status", "doctor")]
     report.check("after the printed command, no writer is reported", module(it)["asynchronous_writers"] == "wait" and all(
         "without data loss" in text and "not wait" not in text for text in texts), texts)
@@ -105,7 +109,7 @@ def new_cluster(report: Report) -> None:
         report.check("the setup ends with an active module", states(it) == ["active"] * 2 and GUARANTEE in text and "Also" not in text, text)
         waiting(it, report)
         writers(it, report)
-        primary = it.promoted()
+        primary = primary_of(it)
         impact = scripted(it, primary, "leave")["impact"]
         report.check("leave unloads the module, as its plan says", "server module" in str(impact) and
                      it.sql(primary, "insert into t values (3); show shared_preload_libraries") == "", impact)
@@ -113,14 +117,14 @@ def new_cluster(report: Report) -> None:
 
 def crash(it: Lab) -> tuple[str, str]:
     """Returns what history and explain report of the next promotion."""
-    query, primary = "select max(epoch) from vouch.epoch", it.promoted()
+    query, primary = "select max(epoch) from vouch.epoch", primary_of(it)
     epoch = it.sql(primary, query)
     it.on(primary, "kill", "-KILL", it.sql(primary, "select pid from pg_stat_activity where backend_type = 'walwriter'"))
     it.wait_for("both nodes have the next epoch", lambda: all(it.sql(node, query) != epoch for node in NODES) and survives(it))
     it.on("n1", "crm_resource", "--wait", timeout=300)
-    primary = it.promoted()
+    primary = primary_of(it)
     events = [one for one in json.loads(fed(it, primary, "history", "--output-as=json").stdout) if one["type"] == "event"]
-    return max(events, key=lambda one: one.get("epoch", 0))["details"], output(it, primary, "explain")
+    return max(events, key=lambda one: int(one.get("epoch", 0)))["details"], output(it, primary, "explain")
 
 
 def degraded(report: Report) -> None:
