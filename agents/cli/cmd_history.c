@@ -520,7 +520,8 @@ void history_events_add(const struct cli *cli,
 void history_last_find(struct cli *cli, struct vouch_happening *last)
 {
 	static struct vouch_loss loss; /* outlives the list */
-	const struct history_filter newest = { .limit = 1 };
+	const struct history_filter newest = { .limit = 1,
+					       .omits_amendments = 1 };
 	struct vouch_happenings list = { 0 };
 
 	vouch__happening_begin(last);

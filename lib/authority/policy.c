@@ -197,11 +197,16 @@ static enum vouch_error_code step_decide(struct vouch_context *context,
 	struct vouch_policy_state state;
 	struct vouch_permit permit;
 	enum vouch_error_code code;
+	/* Live steps share an epoch. Each has an amendment, whose request id
+	 * ends with its number. */
+	const char *number =
+		manner == LIVE ? strrchr(evidence->request.id, '-') : NULL;
 
 	step->primary_epoch = vouch__newest_epoch(evidence);
-	VOUCH_TRY(VOUCH_BUILD(step->request, error, "%s-%" PRIu64 "-%.32s",
+	VOUCH_TRY(VOUCH_BUILD(step->request, error, "%s-%" PRIu64 "-%.32s%s",
 			      vouch__name_of(&vouch__names_claim, step->kind),
-			      step->primary_epoch, context->config->node));
+			      step->primary_epoch, context->config->node,
+			      number ? number : ""));
 	VOUCH_COPY(evidence->request.id, step->request);
 	evidence->request.authorized =
 		is_chosen(context->config, step->kind) ? VOUCH_YES : VOUCH_NO;

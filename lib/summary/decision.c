@@ -359,6 +359,7 @@ void vouch__happening_title(const struct vouch_happening *happening,
 		[VOUCH_END_CUT_OFF] = "promotion of @ interrupted",
 		[VOUCH_END_LOSS] = "@ promoted with accepted data loss",
 		[VOUCH_END_REJOINED] = "@ rejoined by policy",
+		[VOUCH_END_AMENDED] = "@ changed the contract",
 	};
 	const char *form = forms[happening->end];
 

@@ -182,6 +182,9 @@ def reboot(report: Report, it: Lab) -> None:
     report.check("reboot: the contract was lowered once", lowerings(it) == before + 1, lowerings(it))
     history = it.on(primary, "vouch", "history").stdout
     report.check("reboot: the history has both steps", "lowered by policy" in history and "raised by policy" in history, history)
+    for request in ("lower-%d-%s-1", "raise-%d-%s-3"):
+        done = it.on(primary, "vouch", "replay", request % (two.metric(primary, "current_epoch"), primary), check=False)
+        report.check("reboot: the decision to %s replays" % request[:5], done.returncode == 0, done.stdout + done.stderr)
 
 
 def interruption(report: Report, it: Lab) -> None:

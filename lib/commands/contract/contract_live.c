@@ -8,6 +8,7 @@
 #include "commands/contract/contract_setting.h"
 #include "engines/engine_admin.h"
 #include "records/authority/amendment.h"
+#include "records/events/cluster_history.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
 #include "records/sites/sites.h"
@@ -225,12 +226,38 @@ static enum vouch_error_code barrier_commit(void *state)
 					    commit_deadline(it));
 }
 
+/* No promotion shows a live change in vouch history (P6-O2). */
+static void event_record(const struct contract_setting *it)
+{
+	const struct vouch_policy_step *policy = it->live.policy;
+	const char *origin = "set by an operator";
+	char terms[VOUCH_TERMS_TEXT_SIZE];
+	struct vouch_happening event;
+	struct vouch_error error = { 0 };
+
+	if (policy)
+		origin = policy->kind == VOUCH_KIND_LOWER ? "lowered by policy"
+							  : "raised by policy";
+	vouch__terms_text(&it->live.wanted, terms);
+	vouch__happening_begin(&event);
+	event.end = VOUCH_END_AMENDED;
+	event.after = it->live.pending.epoch;
+	vouch__clock_utc(event.at);
+	VOUCH_COPY(event.node, it->config->node);
+	VOUCH_PRINT(event.request, "amend-%" PRIu64 "-%u", event.after,
+		    it->live.pending.amendment.number);
+	VOUCH_PRINT(event.cause, "%s; %.150s", origin, terms);
+	if (vouch__shared_history_add(it->config, &event, &error) != VOUCH_OK)
+		vouch__call_warn(it->call, "%s", error.text);
+}
+
 static enum vouch_error_code change_settle(void *state)
 {
 	struct contract_setting *it = state;
 
 	VOUCH_TRY(vouch__live_change_settle(&it->live));
 	vouch__call_changed(it->call, "%s", "The contract was changed.");
+	event_record(it);
 	if (it->live.policy)
 		return VOUCH_OK;
 	return contract_journal(it,

@@ -418,6 +418,7 @@ static int is_wanted(const void *context, const struct vouch_happening *one)
 	       (!filter->outcome ||
 		strcmp(filter->outcome, vouch__end_name(one->end)) == 0) &&
 	       (!filter->about || strcmp(filter->about, one->node) == 0) &&
+	       (!filter->omits_amendments || one->end != VOUCH_END_AMENDED) &&
 	       (filter->rule == 0 || filter->rule == one->rule);
 }
 

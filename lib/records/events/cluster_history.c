@@ -8,8 +8,8 @@
 #include "common/shape.h"
 
 static const char *const ends[VOUCH_END_COUNT] = {
-	"unknown",  "succeeded",	"denied", "failed",
-	"rejected", "aborted_on_crash", "loss",	  "rejoined"
+	"unknown",	    "succeeded", "denied",   "failed", "rejected",
+	"aborted_on_crash", "loss",	 "rejoined", "amended"
 };
 
 const char *vouch__end_name(enum vouch_happening_end end)

@@ -45,6 +45,7 @@ enum vouch_happening_end {
 	VOUCH_END_CUT_OFF,  /* "aborted_on_crash" */
 	VOUCH_END_LOSS,	    /* no attempt: an operator accepted it */
 	VOUCH_END_REJOINED, /* no attempt: the policy rejoined the node */
+	VOUCH_END_AMENDED,  /* no attempt: a live change of the contract */
 	VOUCH_END_COUNT,
 };
 /* "succeeded" and so on, as an outcome's record has it; never NULL. */
