@@ -147,7 +147,7 @@ static void loss_add(struct schedule *schedule)
 		replication_cut(schedule, after_ms);
 	else
 		(void)step_draw(schedule, "stream-lag", NODE_STANDBY, after_ms);
-	if (sim_chance(50))
+	if (sim_chance(50) && schedule->node_count > 2)
 		(void)step_draw(schedule, "best-copy-hidden", NODE_PRIMARY, 50);
 	(void)step_draw(schedule,
 			sim_chance(70) ? "power-off" : "blackout,isolate,pause",
