@@ -55,6 +55,8 @@ static void commit_end(bool has_committed)
 	if (is_asynchronous && has_committed)
 		pg_atomic_fetch_add_u64(&shared->asynchronous_commits, 1);
 	is_asynchronous = false;
+	if (OidIsValid(MyProc->tempNamespaceId) && has_committed)
+		session_cleanup_precede();
 	/* A subscription worker commits prepared transactions without calling
 	 * any hook, so it stays ready for a wait. */
 	if (!MyProcPort && IsLogicalWorker())
@@ -65,12 +67,21 @@ static void commit_end(bool has_committed)
 	is_raised = false;
 }
 
+/* A shutdown does not interrupt the SQL of a WAL sender. A subscription worker
+ * runs no statement, but confirms the recovered commits to its publisher after
+ * its first transaction. */
+static bool is_held_at_commit(void)
+{
+	return am_walsender ? shared->primary_reads == READS_SHUT_DOWN
+			    : IsLogicalWorker();
+}
+
 void commit_on_event(XactEvent event, void *unused)
 {
 	if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) {
-		/* A shutdown does not interrupt the SQL of a WAL sender. */
-		if (am_walsender && shared->primary_reads == READS_SHUT_DOWN)
-			reads_await(NULL);
+		if (shared->primary_reads != READS_RELEASED &&
+		    is_held_at_commit())
+			reads_await(NULL, InvalidOid);
 		commit_begin(XactLastRecEnd != 0 &&
 			     TransactionIdIsValid(GetTopTransactionIdIfAny()));
 	} else {

@@ -80,6 +80,7 @@ enum session_kind {
 };
 extern enum session_kind session_kind;
 void session_begin(const Port *port);
+void session_cleanup_precede(void);
 void session_disconnect(void);
 bool session_is_exempt(void);
 bool server_is_stopping(void);
@@ -117,7 +118,7 @@ void reads_update(void);
 void reads_hold(void);
 void reads_release(void);
 bool reads_shut_down(void);
-void reads_await(const PlannedStmt *plan);
+void reads_await(const PlannedStmt *plan, Oid function);
 
 #pragma GCC visibility pop
 

@@ -7,6 +7,7 @@
 
 #include "access/parallel.h"
 #include "access/transam.h"
+#include "utils/fmgroids.h"
 
 enum { POLL_MS = 100 };
 
@@ -101,14 +102,27 @@ static bool is_administration(const PlannedStmt *plan)
 	return true;
 }
 
-static bool is_exempt(const PlannedStmt *plan)
+/* A driver that searches for the primary must not hang on a former primary. The
+ * functions of a query without tables are checked one by one. */
+static bool shows_no_row(const PlannedStmt *plan, Oid function)
+{
+	if (!plan)
+		return function == F_PG_IS_IN_RECOVERY ||
+		       function == F_VERSION ||
+		       function == F_CURRENT_SETTING_TEXT;
+	return plan->utilityStmt ? is_session_control(plan->utilityStmt)
+				 : plan->relationOids == NIL;
+}
+
+static bool is_exempt(const PlannedStmt *plan, Oid function)
 {
 	if (session_is_exempt() || IsParallelWorker() ||
 	    sender_is_streaming() || proc_exit_inprogress)
 		return true;
-	if (plan && plan->utilityStmt && is_session_control(plan->utilityStmt))
+	if (shows_no_row(plan, function))
 		return true;
-	return session_kind == SESSION_OPERATOR &&
+	return session_kind == SESSION_OPERATOR && function != F_TXID_STATUS &&
+	       function != F_PG_XACT_STATUS &&
 	       shared->primary_reads != READS_SHUT_DOWN &&
 	       (!plan || is_administration(plan));
 }
@@ -140,13 +154,13 @@ static void wait_describe(void *unused)
 
 /* The plan is NULL for a function call. Exempt sessions update the hold too,
  * so with k=0 the agent's first query after a promotion wakes the clients. */
-void reads_await(const PlannedStmt *plan)
+void reads_await(const PlannedStmt *plan, Oid function)
 {
 	ErrorContextCallback context = { .previous = error_context_stack,
 					 .callback = wait_describe };
 
 	reads_update();
-	if (!reads_are_held() || is_exempt(plan))
+	if (!reads_are_held() || is_exempt(plan, function))
 		return;
 	error_context_stack = &context;
 	while (reads_are_held()) {

@@ -6,6 +6,7 @@
 
 #include "tcop/tcopprot.h"
 #include "utils/acl.h"
+#include "utils/memutils.h"
 #include "utils/pidfile.h"
 
 enum session_kind session_kind;
@@ -58,6 +59,24 @@ void session_begin(const Port *port)
 		return;
 	on_shmem_exit(on_exit_uncount, 0);
 	counted_set(true);
+}
+
+static void on_transaction_freed(void *unused)
+{
+	before_shmem_exit(on_exit_uncount, 0);
+}
+
+/* An exiting session drops its temporary objects, and may need a lock of a
+ * waiting commit for that. So it must stop counting first. PostgreSQL registers
+ * that cleanup later in this commit, and runs the newest callback first. */
+void session_cleanup_precede(void)
+{
+	static MemoryContextCallback callback;
+
+	if (callback.func)
+		return;
+	callback.func = on_transaction_freed;
+	MemoryContextRegisterResetCallback(TopTransactionContext, &callback);
 }
 
 void session_disconnect(void)

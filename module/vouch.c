@@ -38,6 +38,15 @@ static void on_memory_request(void)
 	RequestNamedLWLockTranche("vouch", 1);
 }
 
+/* pg_ctl restart repeats a command line that may predate a promotion, but does
+ * not repeat the agent's environment. */
+static bool is_started_by_agent(void)
+{
+	const char *file = getenv("PGSERVICEFILE");
+
+	return file && strstr(file, "/vouch.service");
+}
+
 /* This runs once, in the postmaster, before it has any child. */
 static void on_memory_startup(void)
 {
@@ -48,7 +57,8 @@ static void on_memory_startup(void)
 	shared = ShmemInitStruct("vouch", shared_size(), &existed);
 	memset(shared, 0, shared_size());
 	shared->lock = &GetNamedLWLockTranche("vouch")->lock;
-	shared->holds_standby_reads = starts_with_held_reads;
+	shared->holds_standby_reads =
+		starts_with_held_reads || !is_started_by_agent();
 	pg_atomic_init_u64(&shared->serial, 0);
 	pg_atomic_init_u64(&shared->asynchronous_commits, 0);
 	ConditionVariableInit(&shared->reads_changed);
@@ -70,7 +80,7 @@ static void on_login(Port *port, int status)
 static inline void statement_begin(const PlannedStmt *plan)
 {
 	if (unlikely(shared->primary_reads != READS_RELEASED))
-		reads_await(plan);
+		reads_await(plan, InvalidOid);
 	if (unlikely(pg_atomic_read_u64(&shared->serial) != adopted_serial) &&
 	    !IsInParallelMode() && !sender_is_streaming())
 		contract_adopt();
@@ -130,7 +140,7 @@ static void on_access(ObjectAccessType type, Oid class, Oid object, int column,
 	if (object == F_PG_PROMOTE)
 		promotion_check();
 	else if (unlikely(shared->primary_reads != READS_RELEASED))
-		reads_await(NULL);
+		reads_await(NULL, object);
 }
 
 static void hooks_install(void)
@@ -164,6 +174,14 @@ void _PG_init(void)
 	/* The user's list may name another copy of this library. */
 	if (GetConfigOptionFlags("vouch.contract", true) & GUC_DISALLOW_IN_FILE)
 		return;
+	/* Someone has copied the agent's list into a configuration file. */
+	if (!GetConfigOption("vouch.member_role", true, false)) {
+		ereport(WARNING,
+			errmsg("only vouch's agent can load the server module"),
+			errhint("Remove vouch.so from "
+				"shared_preload_libraries."));
+		return;
+	}
 	problem = wait_initialize() ? self_test_run()
 				    : psprintf("could not create a pipe: %m");
 	settings_define(problem);

@@ -168,6 +168,31 @@ def subscription(it: Installation) -> None:
     server.stop()
 
 
+def subscriber_restart(it: Installation) -> None:
+    source = primary(it, "s", "wal_level=logical")
+    source.sql("CREATE PUBLICATION p FOR TABLE t")
+    server = it.server("subscriber").start("a", "wal_retrieve_retry_interval=100")
+    server.sql("SET vouch.reads = 'release'", f"CREATE SUBSCRIPTION s CONNECTION 'host={source.data} port=5432 user=postgres'"
+               " PUBLICATION p WITH (copy_data = off, synchronous_commit = on)")
+    writer = Session(source).send(insert(1))
+    until(lambda: server.event(server.pid("logical replication%worker")) == "SyncRep")
+    server.stop(signal.SIGQUIT)
+    server.start("a", "wal_retrieve_retry_interval=100")
+    until(lambda: writer.outcome != "waits" or server.event(server.pid("logical replication%worker")) == "Extension")
+    it.differs("a restarted subscriber confirms no unreplicated commit", writer.outcome, "waits", "success")
+    Standby(server, "a").acknowledge()
+    it.check("the subscriber confirms that commit after its replication", writer.result(), "success")
+
+
+def blocked_cleanup(it: Installation) -> None:
+    server = primary(it, "a")
+    owner = Session(server)
+    owner.execute(["SET synchronous_commit = local", "CREATE TEMPORARY VIEW v AS TABLE t"])
+    writer = Session(server).send("DROP TABLE t CASCADE")
+    server.stop()
+    it.check("a shutdown ends a commit that locks a temporary view", (writer.result(), server.process.returncode), ("disconnected", 0))
+
+
 def failover(it: Installation) -> None:
     """Clients retry under cancels and terminations, while a real standby is cut off and then promoted."""
     server = it.server().start("a")

@@ -69,7 +69,7 @@ class Installation:
     """One PostgreSQL with its module. `has_module` selects the test or its control."""
 
     def __init__(self, bindir: str, library: str) -> None:
-        self.bindir, self.environment = bindir, {"PATH": os.environ["PATH"]}
+        self.bindir, self.environment = bindir, {"PATH": os.environ["PATH"], "PGSERVICEFILE": "/nonexistent/vouch.service"}
         self.directory = tempfile.mkdtemp(prefix="vouch-module-")
         os.chown(self.directory, OWNER.pw_uid, -1)
         self.library: str = shutil.copy(library, self.directory)

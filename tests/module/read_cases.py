@@ -29,6 +29,7 @@ def recovered_commits(it: Installation) -> None:
     cases: dict[str, tuple[list[Statement], Statement, object]] = {
         "SELECT": ([], COUNT, 1), "COPY": ([], lambda cursor: cursor.copy_expert("COPY t TO STDOUT", io.StringIO()), "success"),
         "a fast-path call": ([large_object_read], large_object_read, "success"),
+        "a function": ([], "SELECT length(lo_get(4711))", 5),
         "a cursor": (["BEGIN", "DECLARE c CURSOR FOR TABLE t"], "FETCH c", 1),
         "a prepared plan": (["PREPARE p AS TABLE t", "EXECUTE p"], "EXECUTE p", 1),
         "a constraint": ([], "INSERT INTO t VALUES (1)", "23505"), "a retry": ([], insert(1), "success")}
@@ -44,6 +45,9 @@ def recovered_commits(it: Installation) -> None:
     it.check("the agent, members and an operator's monitoring get through",
              (server.rows(), Session(server, "member").send(COUNT).outcome,
               operator.send("SELECT count(*) FROM pg_stat_replication").outcome), ([1], 1, 1))
+    it.check("a driver can query the role", Session(server).send("SELECT 1", "SELECT pg_is_in_recovery()").outcome, False)
+    it.differs("a new primary hides the status of transactions",
+               Session(server, "postgres").send("SELECT txid_status(2)").outcome, "waits", "committed")
     it.differs("a new primary hides its rows from a superuser", operator.send(COUNT).outcome, "waits", 1)
     it.check("a driver can prepare its connection", Session(server, target_session_attrs="read-write").send(
         "DISCARD ALL", "BEGIN", "SET work_mem = 1024", "COMMIT", "SHOW transaction_read_only").outcome, "off")
@@ -78,3 +82,17 @@ def promotion(it: Installation) -> None:
         it.run(it.bindir + "/pg_ctl", "-D", server.data, "promote")
         until(lambda: not server.sql("SELECT pg_is_in_recovery()"))
         it.check("a promotion by signal works", Session(server).send(insert(1)).outcome, "success")
+
+
+def manual_starts(it: Installation) -> None:
+    server = it.server().start("", standby=True)
+    control = (it.bindir + "/pg_ctl", "-D", server.data, "-l", server.data + "/server.log")
+    server.stop()
+    try:
+        it.run(*control, "restart")
+        server.agent = server.agent_session()
+        it.check("a repeated command line holds reads", Session(server).send(COUNT).outcome, "waits")
+        it.run(*control, "restart", "-o", f"-k {server.data} -p 5432 --shared_preload_libraries={it.library}")
+        it.check("the library alone does nothing", server.agent_session().run("SHOW vouch.state"), "")
+    finally:
+        it.run(*control, "stop", "-m", "immediate", check=False)

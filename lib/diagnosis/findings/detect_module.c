@@ -5,7 +5,7 @@
 /* The module has no package for a later version of PostgreSQL. */
 enum { NEWEST_MAJOR = 18 };
 
-/* The guard does not start PostgreSQL, so it cannot load the module. */
+/* A cluster that only tries the guard gets no such recommendation. */
 static int can_load(const struct look *look)
 {
 	if (look->servers[look->here].release.major > NEWEST_MAJOR)
