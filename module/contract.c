@@ -34,7 +34,7 @@ void acknowledgements_reset(bool are_required)
 
 void contract_initialize(void)
 {
-	strlcpy(shared->names, SyncRepStandbyNames, NAMES_SIZE);
+	snprintf(shared->names, NAMES_SIZE, "%s", SyncRepStandbyNames);
 	shared->is_synchronous = shared->names[0] != '\0';
 	acknowledgements_reset(shared->is_synchronous);
 	standby_names_set(shared->is_synchronous ? shared->names
@@ -68,7 +68,7 @@ void contract_replace(uint64 serial, const char *names)
 			       current));
 	/* This checks the syntax, and is the last step that can fail. */
 	standby_names_set(names);
-	strlcpy(shared->names, names, NAMES_SIZE);
+	snprintf(shared->names, NAMES_SIZE, "%s", names);
 	pg_atomic_write_u64(&shared->serial, serial);
 	if (is_synchronous != shared->is_synchronous)
 		acknowledgements_reset(is_synchronous);
