@@ -24,8 +24,10 @@ class ImpatientClient(Client):
         self.timeouts = sessions.Timeouts(timeout_s, timeout_s + self.GRACE_S)
 
     def open_session(self, host: str) -> list[str]:
-        self.connection = (sessions.Jdbc(self.lab, host, CONNECTION, self.timeouts) if self.history.driver == "jdbc"
-                           else sessions.Psycopg2(host, CONNECTION, self.timeouts))
+        if self.history.driver == "jdbc":
+            self.connection = sessions.Jdbc(self.lab, host, CONNECTION, self.timeouts)
+        else:
+            self.connection = sessions.Psycopg2(host, CONNECTION, self.timeouts)
         return list(self.connection.execute(SERVER_QUERY).values)
 
     def has_timed_out(self, begin: str) -> bool:

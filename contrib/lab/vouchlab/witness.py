@@ -74,7 +74,7 @@ class Watch(threading.Thread):
             self.module_run = json.loads(self.row("SHOW vouch.state", until)[0] or "{}").get("run")
         # A SELECT would wait while the server module holds reads, and that primary would go unseen.
         if self.module_run:
-            return ("no" if self.row("SHOW transaction_read_only", until)[0] == "on" else "yes"), self.module_run / 1e6
+            return ("no" if self.row("SHOW transaction_read_only", until)[0] == "on" else "yes"), f"{self.module_run / 1e6:.6f}"
         in_recovery, read_only, start = self.row(QUESTION, until)
         return ("no" if in_recovery or read_only == "on" else "yes"), start
 
