@@ -3,7 +3,7 @@
 """The clients of `workload start --query-timeout`: writers that cancel a slow commit, and a reader for each writer."""
 
 import time
-from typing import Any
+from typing import Any, Union
 
 import psycopg2
 
@@ -17,7 +17,7 @@ REREAD_ROWS = 5
 class ImpatientClient(Client):
     # How long the client waits for a reply after it has sent the cancel request.
     GRACE_S = 6.0
-    connection: Any
+    connection: Union[sessions.Jdbc, sessions.Psycopg2]
 
     def __init__(self, timeout_s: int, driver: str, *arguments: Any) -> None:
         super().__init__(driver, *arguments)
