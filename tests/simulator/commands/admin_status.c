@@ -64,6 +64,17 @@ SIM_REPLACE(enum vouch_error_code, vouch__pg_delay_observe)
 		  : VOUCH_OK;
 }
 
+/* An explanation names the module of a past epoch, which the model's rows omit.
+ */
+SIM_REPLACE(enum vouch_error_code, vouch__pg_promotions_observe)
+(const struct vouch_config *config, struct vouch_deadline deadline,
+ struct vouch_promoted *promoted, uint32_t *count, struct vouch_error *error)
+{
+	(void)config, (void)deadline, (void)promoted, (void)error;
+	*count = 0;
+	return VOUCH_OK;
+}
+
 /* A build for coverage has no filter of system calls to prevent these. */
 #define FORBIDDEN(type, name)                                                  \
 	SIM_REPLACE(type, name)                                                \

@@ -1137,18 +1137,14 @@ static const struct vouch_contract_row *last_barrier(evidence_t *e)
 	return last;
 }
 
-/* The candidate's WAL has a raise that no later record explains away, and its offer is lower. */
+/* The candidate's WAL has a higher k than its grant and its offer. An amendment does not
+ * excuse that, because it may be older than the raise. */
 static int forgets_a_raise(evidence_t *e, const struct epoch *last)
 {
 	const struct vouch_contract_row *barrier = last_barrier(e);
 
 	if (!barrier || last->grant->epoch != barrier->epoch)
 		return 0;
-	for (uint32_t i = 0; i < e->contract_count; i++) {
-		if (e->contracts[i].epoch == barrier->epoch &&
-		    e->contracts[i].serial > VOUCH_AMENDMENT_SERIALS)
-			return 0;
-	}
 	return barrier->contract.k > greater(last->grant->contract.k, e->offer.contract.k);
 }
 
