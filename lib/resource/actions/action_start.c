@@ -198,18 +198,23 @@ static enum vouch_error_code turn_wait(struct agent *agent, const char *holder,
 }
 
 /* Returns true for a standby with another contract, or one that its agent did
- * not start. */
+ * not start. A standby with the server module needs no restart for a contract,
+ * even if this action could not apply that contract. */
 static int is_to_renew(struct agent *agent, int lags)
 {
 	struct vouch_local local = { 0 };
 	struct vouch_error error = { 0 };
 
 	if (vouch__local_pins(agent->engine, &agent->config, agent->deadline,
-			      &local, &error) == VOUCH_OK)
-		return local.state == VOUCH_RUN_STANDBY &&
-		       (lags || !agent_incarnation_is_own(agent, &local));
-	agent_log(error.text);
-	return 0;
+			      &local, &error) != VOUCH_OK) {
+		agent_log(error.text);
+		return 0;
+	}
+	if (agent->config.loads_module && !agent->guards &&
+	    local.module.status == VOUCH_MODULE_ACTIVE)
+		lags = 0;
+	return local.state == VOUCH_RUN_STANDBY &&
+	       (lags || !agent_incarnation_is_own(agent, &local));
 }
 
 int fact_has_old_settings(struct agent_run *run)
