@@ -6,7 +6,9 @@
  * have to continue as root with the former values.
  */
 #include "resource/agent.h"
+#include "resource/monitor_result.h"
 #include "resource/parameters.h"
+#include "resource/worker/jobs.h"
 #include "authority/members.h"
 #include "cluster/cluster.h"
 #include "common/os/paths.h"
@@ -246,6 +248,10 @@ enum ocf_exitcode agent_reload(struct agent *agent)
 		return PCMK_OCF_UNKNOWN_ERROR;
 	}
 	address_renew(agent);
+	/* No monitor follows a degraded one that the reload has cancelled, so
+	 * nothing else would replace a killed worker (P6-F3). */
+	if (agent_is_shown(agent, ~0U))
+		agent_job_request(AGENT_JOB_DEGRADED);
 	agent_log("the changed parameters take effect with the next action");
 	return PCMK_OCF_OK;
 }
