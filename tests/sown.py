@@ -286,6 +286,10 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
          "\treturn row->epoch == force->epoch && row->serial > force->serial;\n",
          "\treturn row->epoch == force->epoch && row->serial > force->serial &&\n"
          "\t       row->phase == VOUCH_PHASE_IN_FORCE;\n")]),
+    "applied-beside-a-stale-process": ("vouch__is_applied", "a barrier may follow while a process has the old contract", [
+        ("amendment.c", "facts->stale_processes == 0;", "facts->stale_processes <= 1;")]),
+    "transition-without-the-old-contract": ("covers_mixtures", "the transitional contract covers only the new contract", [
+        ("amendment.c", "covers(wide, before) && covers(wide, after)", "covers(wide, after)")]),
     "attested-while-promoting": ("attest_by_probe", "a holder with a promotion in flight attests", [
         ("exclusion.c",
          "\tif (probe->promoting != VOUCH_NO)\n"

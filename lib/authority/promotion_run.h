@@ -8,7 +8,7 @@
 #include "authority/gate.h"
 #include "authority/pause.h"
 #include "authority/promotion.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 #include "records/events/attempts.h"
 
 struct vouch_promotion {

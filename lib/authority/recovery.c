@@ -8,7 +8,7 @@
 #include "authority/promotion.h"
 #include "authority/seal.h"
 #include "common/json.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/incarnation.h"

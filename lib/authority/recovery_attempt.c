@@ -10,7 +10,7 @@
 #include "common/json.h"
 #include "common/shape.h"
 #include "explain/story.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 #include "log/log.h"
 #include "records/authority/cluster_records.h"
 #include "records/events/attempts.h"

@@ -8,7 +8,7 @@
 #include "explain/story.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 
 /* Rules are numbered by obligation, in hundreds; see kernel/rules.h. */
 static const char *const obligations[] = {

@@ -20,14 +20,17 @@ static struct vouch_judgement amendable(const struct vouch_evidence *evidence)
 		return vouch__fails(VOUCH_R_AMENDABLE_NOT, self, 0, 0);
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
-	  loop invariant \forall integer j; 0 <= j < i ==>
-	    evidence->nodes[j].unclean == VOUCH_NO;
+	  loop invariant \forall integer j; 0 <= j < i ==> InStep(evidence, j);
 	  loop assigns i;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (evidence->nodes[i].unclean != VOUCH_NO)
 			return vouch__fails(VOUCH_R_POLICY_ASTRAY, i, 0, 0);
+		/* Only the WAL may show a resumed primary its successor. */
+		if (evidence->nodes[i].probe.epoch >
+		    evidence->nodes[self].probe.epoch)
+			return vouch__fails(VOUCH_R_POLICY_UNLED, self, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_AMENDABLE, self, 0, 0);
 }
@@ -107,6 +110,25 @@ static int is_pending(const struct vouch_contract_row *row)
 	return row->serial > VOUCH_AMENDMENT_SERIALS && row->serial % 2 == 1;
 }
 
+static uint32_t last_row(const struct vouch_evidence *evidence)
+{
+	uint32_t last = 0;
+
+	/*@
+	  loop invariant 0 <= last < i <= evidence->contract_count;
+	  loop invariant \forall integer r; 0 <= r < i ==>
+	    evidence->contracts[r].serial <= evidence->contracts[last].serial;
+	  loop assigns i, last;
+	  loop variant evidence->contract_count - i;
+	*/
+	for (uint32_t i = 1; i < evidence->contract_count; i++) {
+		if (evidence->contracts[i].serial >
+		    evidence->contracts[last].serial)
+			last = i;
+	}
+	return last;
+}
+
 /* Rule 865. */
 static struct vouch_judgement
 transitional(const struct vouch_evidence *evidence)
@@ -116,7 +138,7 @@ transitional(const struct vouch_evidence *evidence)
 
 	if (evidence->contract_count == 0)
 		return vouch__fails(VOUCH_R_CONTRACT_UNKNOWN, self, 0, 0);
-	row = &evidence->contracts[evidence->contract_count - 1];
+	row = &evidence->contracts[last_row(evidence)];
 	if (!is_pending(row) || !covers_records(evidence, &row->contract))
 		return vouch__fails(VOUCH_R_TRANSITION_SHORT, self, row->epoch,
 				    0);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 #include "kernel/contracts/transitions.h"
 
 static const struct {

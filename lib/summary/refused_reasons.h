@@ -310,16 +310,16 @@ ROW(SITE_BEHIND) = { "@n has more WAL than @c.", "@n has more WAL", SITES },
 #undef SITES
 
 ROW(AMENDABLE_NOT) = {
-	"@n cannot change its contract without a restart.",
+	"@n cannot change its synchronous standbys without a restart.",
 	"the change needs a restart", NULL, NULL
 },
 ROW(TRANSITION_SHORT) = {
-	"The records of the contract on @n do not agree.",
-	"the contract is unclear", NULL, NULL
+	"The records of synchronous replication on @n do not agree.",
+	"the records do not agree", NULL, NULL
 },
 ROW(RAISE_LOST) = {
-	"@n has raised the contract, and @c has no record of that change.",
-	"a contract change is missing", "Start @n.", NULL
+	"@n has raised the number of synchronous standbys, and @c has no record of that.",
+	"a record of @n is missing", "Start @n.", NULL
 },
 ROW(POLICY_OFF) = {
 	"The policy is not chosen.",

@@ -2,30 +2,8 @@
 """The cases of rules 800 to 830: the steps of a policy."""
 from typing import Any
 
-from cases import case, contract, fenced, grant, node, probe
-
-
-def step(kind: str) -> Any:
-    """Of two nodes, n2 is the primary of epoch 2. n1 is fenced, has caught up, or has diverged."""
-    d = fenced()
-    now = {"timeline": 2, "epoch": 2, "epoch_timeline": 2, "history": [{"timeline": 1, "end_lsn": "0/4000000"}]}
-    order = d["nodes"][1]["probe"]["order"]
-    first = {"lower": {"online": "no"}, "raise": {"probe": probe(order, inc="i1", **now)}, "rejoin": {}}[kind]
-    d["nodes"] = [node("n1", 1, **first), node("n2", 2, probe=probe(order, inc="i2", in_recovery="no", **now))]
-    for view in d["before"], d["after"]:
-        view.update(members=[2] if kind == "lower" else [1, 2], two_node="yes", wait_for_all="yes", voters=2)
-    d["request"].update(authorized="yes", candidate="n1" if kind == "rejoin" else "n2")
-    d["claim"] = {"kind": kind}
-    d["grants"] = [grant(1, members=("n2",)), grant(2, holder="n2", inc="i2", members=("n1",))]
-    d["admissions"] = [{"serial": 1, "node": "n1", "incarnation": "i1"}]
-    d["fencing"].update(timer="no", power="yes")
-    d["witnesses"] = {"condition": "present", "nodes": [{"journal": "yes"}, {"journal": "yes", "uninterrupted": "yes"}]}
-    del d["contracts"]
-    d["offer"] = {"contract": contract(kind == "raise" and 1, ("n1",))}
-    if kind == "rejoin":
-        d["claim"]["epoch"] = 1
-        d["branch"] = {"directory": {"system_id": "7000000000000000001"}}
-    return d
+from cases import case, grant, node
+from policy_steps import step
 
 
 def policy(name: str, expect: str, changes: dict[str, Any]) -> None:

@@ -15,7 +15,7 @@
 #include "authority/promotion.h"
 #include "common/json.h"
 #include "explain/story.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 #include "records/authority/cluster_records.h"
 #include "storage/syscalls.h"
 #include "records/events/attempts.h"

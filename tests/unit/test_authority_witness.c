@@ -9,6 +9,9 @@
 #include <cmocka.h>
 #include <json-c/json.h>
 
+#include "kernel/decide.h"
+#include "records/authority/amendment.h"
+#include "records/authority/cluster_records.h"
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
@@ -258,12 +261,169 @@ static void a_published_announcement_is_read(void **state)
 	const struct vouch_testimony sent = { .journal = VOUCH_YES,
 					      .uninterrupted = VOUCH_NO,
 					      .stores_announcements = 1,
-					      .announcement = { 7, "n1" } };
+					      .announcement = { 7, "n1", 0 } };
 	struct json_object *json = json_object_new_object();
 
 	(void)state;
 	assert_int_equal(vouch__testimony_put(json, &sent), VOUCH_OK);
 	assert_int_equal(announced_by_n1(json_object_to_json_string(json)), 7);
+	json_object_put(json);
+}
+
+/* --- live changes --------------------------------------------------------- */
+
+static void amend(struct vouch_cluster_grant *grant, int k, int settles)
+{
+	const struct vouch_terms terms = {
+		VOUCH_METHOD_ANY, k, 2, { "n2", "n3" }
+	};
+
+	vouch__amendment_begin(grant, &terms);
+	if (settles)
+		vouch__amendment_settle(grant, &terms);
+}
+
+static void publish(const char *node, const struct vouch_testimony *testimony)
+{
+	struct json_object *json = json_tokener_parse("{\"nodes\":{}}");
+
+	assert_int_equal(vouch__testimony_put(json, testimony), VOUCH_OK);
+	strcpy(notes.by[notes.count].node, node);
+	strcpy(notes.by[notes.count++].text, json_object_to_json_string(json));
+	json_object_put(json);
+}
+
+static struct vouch_evidence collected;
+
+static int is_covered(void)
+{
+	static struct vouch_verdict verdict;
+	const struct vouch_request request = { .id = "r1",
+					       .origin =
+						       VOUCH_ORIGIN_OPERATOR };
+	int holds = 0;
+
+	world_now.n1_writable = 0;
+	assert_int_equal(vouch__collect(&context, &request, NULL, 0,
+					vouch__deadline_in(60000), &collected,
+					NULL),
+			 VOUCH_OK);
+	vouch__decide(&collected, &verdict);
+	assert_int_not_equal(verdict.deciding_rule, VOUCH_RULE_GRANTS_AGREE);
+	VOUCH_EACH (finding, verdict.findings, verdict.finding_count)
+		holds |= finding->reason == VOUCH_R_COVERED;
+	return holds;
+}
+
+static void the_newest_amendment_binds_a_candidate(void **state)
+{
+	struct vouch_cluster_grant *grant = &world_now.grants[0];
+
+	(void)state;
+	assert_true(is_covered());
+	amend(grant, 0, 0);
+	assert_false(is_covered());
+	assert_int_equal(collected.grants[0].contract.k, 1);
+	amend(grant, 0, 1);
+	assert_false(is_covered());
+	assert_int_equal(collected.grants[0].contract.k, 0);
+	agent_checks(1);
+	amend(grant, 1, 0);
+	assert_false(is_covered());
+	for (int i = 0; i < 500; i++)
+		amend(grant, i % 2, 1);
+	assert_true(is_covered());
+}
+
+static void a_testimony_has_what_the_cib_lost(void **state)
+{
+	struct vouch_testimony primary = { .count = 1,
+					   .grants = { world_now.grants[0] } };
+
+	(void)state;
+	publish("n1", &primary);
+	assert_true(is_covered());
+	notes.count = 0;
+	amend(primary.grants, 0, 0);
+	publish("n1", &primary);
+	assert_false(is_covered());
+	agent_checks(1);
+	notes.count = 0;
+	assert_false(is_covered());
+}
+
+static void a_primary_in_another_partition_makes_no_witness(void **state)
+{
+	const struct vouch_testimony primary = { .journal = VOUCH_YES };
+
+	(void)state;
+	trial.config.loads_module = 1;
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	publish("n1", &primary);
+	agent_checks(1);
+	testimony_is(VOUCH_YES, VOUCH_YES);
+}
+
+static void an_unknown_release_reads_no_amendments(void **state)
+{
+	const struct vouch_testimony current = { .reads_amendments = 1 };
+	const struct vouch_testimony earlier = { .journal = VOUCH_YES };
+
+	(void)state;
+	trial.config.loads_module = 1;
+	publish("n1", &current);
+	assert_string_equal(vouch__unamendable_member(&trial.config, &notes),
+			    "n3");
+	publish("n3", &current);
+	agent_checks(1);
+	notes.count = 0;
+	assert_null(vouch__unamendable_member(&trial.config, &notes));
+	publish("n3", &earlier);
+	agent_checks(1);
+	notes.count = 0;
+	assert_string_equal(vouch__unamendable_member(&trial.config, &notes),
+			    "n3");
+}
+
+static void an_amendment_ends_its_announcement(void **state)
+{
+	const struct vouch_testimony sent = { .journal = VOUCH_YES,
+					      .stores_announcements = 1,
+					      .announcement = { 1, "n1", 3 } };
+	const struct vouch_announcement later = { 1, "n1", 5 },
+					any = { 1, "n1", 0 };
+
+	(void)state;
+	assert_false(vouch__announcement_includes(&sent.announcement, &later));
+	assert_false(vouch__announcement_includes(&sent.announcement, &any));
+	assert_true(vouch__announcement_includes(&any, &later));
+	publish("n3", &sent);
+	for (int is_known = 0; is_known <= 1; is_known++) {
+		amend(&world_now.grants[0], 1, 1);
+		assert_true(is_covered());
+		assert_int_equal(collected.witnesses.nodes[0].announced,
+				 !is_known);
+	}
+}
+
+static void an_earlier_release_reads_a_disowned_grant(void **state)
+{
+	struct vouch_cluster_grant grant = world_now.grants[0], read;
+	struct json_object *json;
+
+	(void)state;
+	amend(&grant, 2, 0);
+	json = vouch__grant_write(&grant);
+	assert_true(vouch__grant_parse(json, &read));
+	assert_int_equal(read.outcome, VOUCH_GRANT_DONE);
+	assert_int_equal(read.k, 1);
+	assert_int_equal(read.amendment.next_k, 2);
+	json_object_object_del(json, VOUCH_AMENDED_OUTCOME);
+	assert_false(vouch__grant_parse(json, &read));
+	json_object_object_del(json, "amendment");
+	assert_true(vouch__grant_parse(json, &read));
+	assert_int_equal(read.outcome, VOUCH_GRANT_DISOWNED);
 	json_object_put(json);
 }
 
@@ -280,6 +440,12 @@ int main(void)
 		TEST(the_cib_of_another_setup_is_not_witnessed),
 		TEST(a_missing_testimony_may_hide_an_announcement),
 		TEST(a_published_announcement_is_read),
+		TEST(the_newest_amendment_binds_a_candidate),
+		TEST(a_testimony_has_what_the_cib_lost),
+		TEST(a_primary_in_another_partition_makes_no_witness),
+		TEST(an_unknown_release_reads_no_amendments),
+		TEST(an_amendment_ends_its_announcement),
+		TEST(an_earlier_release_reads_a_disowned_grant),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -322,7 +322,7 @@ static void rules_are_a_table(void **state)
 		assert_true(rule > last);
 		last = rule;
 	}
-	assert_int_equal(last, 855);
+	assert_int_equal(last, 870);
 	vouch_text_free(text);
 	vouch_text_free(NULL);
 }

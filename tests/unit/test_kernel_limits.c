@@ -4,7 +4,7 @@
 #include "tests/unit/evidence_fixture.h"
 
 #include "kernel/rules.h"
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 
 static struct vouch_verdict verdict;
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 
 /* Rows: from; columns: to, in the order of the enumeration. */
 static const char *const legal[VOUCH_STATE_COUNT] = {

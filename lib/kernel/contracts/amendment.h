@@ -60,6 +60,14 @@ static int covers_records(const struct vouch_evidence *evidence,
 static int is_pending(const struct vouch_contract_row *row);
 
 /*@
+  requires \valid_read(evidence);
+  requires 0 < evidence->contract_count <= VOUCH_CONTRACTS_MAX;
+  assigns \nothing;
+  ensures LastRow(evidence, \result);
+*/
+static uint32_t last_row(const struct vouch_evidence *evidence);
+
+/*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures \result.holds != 0 ==> Transitional(evidence);

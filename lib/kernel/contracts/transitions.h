@@ -3,7 +3,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_TRANSITIONS_H
 #define VOUCH_KERNEL_CONTRACTS_TRANSITIONS_H
 
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 
 /*@
   assigns \nothing;

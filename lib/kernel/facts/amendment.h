@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * The facts, rules and reasons of a live contract change. Its claim uses these
+ * The rules and reasons of a live contract change. Its claim uses these
  * facts in a sense of its own:
  *
  *   offer.contract     the new contract
@@ -10,25 +10,9 @@
 #ifndef VOUCH_KERNEL_FACTS_AMENDMENT_H
 #define VOUCH_KERNEL_FACTS_AMENDMENT_H
 
-#include "kernel/facts/facts.h"
-
 /* A contract row with a higher serial is an amendment, and is not in the WAL.
  * An odd serial shows that the change is pending. */
 #define VOUCH_AMENDMENT_SERIALS 1000000000000ULL
-
-/* The contract that a server was given, and what the server reports since. */
-struct vouch_application {
-	uint64_t run, serial;
-	uint64_t reported_run, reported_serial;
-	uint32_t stale_processes;
-};
-
-/* How far the members of a contract have flushed the WAL; 0: unknown. */
-struct vouch_replication {
-	uint64_t lsn; /* the primary's position after the commit of a row */
-	uint32_t k, count;
-	uint64_t flushed[VOUCH_NODES_MAX];
-};
 
 /* Rules 860 to 879, as the rows of rules.h. */
 #define VOUCH_AMENDMENT_RULES(X)                                               \

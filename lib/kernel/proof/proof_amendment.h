@@ -4,6 +4,7 @@
 #define VOUCH_KERNEL_PROOF_PROOF_AMENDMENT_H
 
 #include "kernel/contracts/judgement.h"
+#include "kernel/facts/barrier.h"
 #include "kernel/proof/proof_receipt.h"
 
 /* clang-format off */
@@ -43,16 +44,24 @@
   predicate PendingRow{L}(struct vouch_contract_row *row) =
     row->serial > VOUCH_AMENDMENT_SERIALS && row->serial % 2 == 1;
 
+  predicate LastRow{L}(struct vouch_evidence *e, integer t) =
+    0 <= t < e->contract_count &&
+    \forall integer r; 0 <= r < e->contract_count ==>
+      e->contracts[r].serial <= e->contracts[t].serial;
+
   predicate Transitional{L}(struct vouch_evidence *e) =
-    \let t = &e->contracts[e->contract_count - 1];
-    e->contract_count > 0 && PendingRow(t) &&
-    CoversGrants(e, &t->contract, e->grant_count) &&
-    CoversRows(e, &t->contract, e->contract_count);
+    \exists integer t; LastRow(e, t) && PendingRow(&e->contracts[t]) &&
+      CoversGrants(e, &e->contracts[t].contract, e->grant_count) &&
+      CoversRows(e, &e->contracts[t].contract, e->contract_count);
+
+  predicate InStep{L}(struct vouch_evidence *e, integer j) =
+    e->nodes[j].unclean == VOUCH_NO &&
+    e->nodes[j].probe.epoch <= e->nodes[e->request.candidate].probe.epoch;
 
   predicate Amendable{L}(struct vouch_evidence *e) =
     e->manager == VOUCH_MANAGER_PACEMAKER && e->offer.pinned == VOUCH_YES &&
     e->site.condition == VOUCH_ABSENT &&
-    \forall integer j; 0 <= j < e->node_count ==> e->nodes[j].unclean == VOUCH_NO;
+    \forall integer j; 0 <= j < e->node_count ==> InStep(e, j);
 
   predicate MayAmend{L}(struct vouch_evidence *e) =
     Amendable(e) && Transitional(e);

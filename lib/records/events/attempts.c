@@ -5,7 +5,7 @@
  */
 #include "records/events/attempts.h"
 
-#include "kernel/transitions.h"
+#include "kernel/facts/transitions.h"
 
 /* --- the records of one attempt ------------------------------------------- */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The state machine of one attempt. What is not in the table is forbidden. */
-#ifndef VOUCH_KERNEL_TRANSITIONS_H
-#define VOUCH_KERNEL_TRANSITIONS_H
+#ifndef VOUCH_KERNEL_FACTS_TRANSITIONS_H
+#define VOUCH_KERNEL_FACTS_TRANSITIONS_H
 
 #define VOUCH_STATES(X)                                                        \
 	X(STEADY, "Steady")                                                    \
