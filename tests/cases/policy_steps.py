@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """The base situation of the claims that grant no epoch."""
 from typing import Any
 
@@ -10,7 +11,7 @@ def step(kind: str) -> Any:
     d = fenced()
     now = {"timeline": 2, "epoch": 2, "epoch_timeline": 2, "history": [{"timeline": 1, "end_lsn": "0/4000000"}]}
     order = d["nodes"][1]["probe"]["order"]
-    first = {"lower": {"online": "no"}, "raise": {"probe": probe(order, inc="i1", **now)}, "rejoin": {}}[kind]
+    first: Any = {"lower": {"online": "no"}, "raise": {"probe": probe(order, inc="i1", **now)}, "rejoin": {}}[kind]
     d["nodes"] = [node("n1", 1, **first), node("n2", 2, probe=probe(order, inc="i2", in_recovery="no", **now))]
     for view in d["before"], d["after"]:
         view.update(members=[2] if kind == "lower" else [1, 2], two_node="yes", wait_for_all="yes", voters=2)
