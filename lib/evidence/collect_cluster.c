@@ -105,6 +105,10 @@ vouch__collect_fencing(struct vouch_collection *collection)
 	history->order = ++collection->order;
 	VOUCH_TRY(vouch__records_snapshot(context->journal, &snapshot,
 					  collection->error));
+	/* A live change removes a member without a new epoch. The newest
+	 * snapshot and the newest seal may then still be that member's. */
+	if (!vouch__config_member(collection->config, snapshot.holder))
+		snapshot.epoch = 0;
 	if (snapshot.epoch != 0) {
 		history->snapshot = VOUCH_PRESENT;
 		history->snapshot_epoch = snapshot.epoch;
@@ -178,6 +182,7 @@ enum vouch_error_code vouch__collect_seal(struct vouch_collection *collection)
 		code = vouch__records_seal(context->journal, &from,
 					   collection->error);
 	if (code != VOUCH_OK ||
+	    !vouch__config_member(collection->config, from.node) ||
 	    (collection->is_cib_of_another && from.history != present->id) ||
 	    vouch__history_standing(present, from.history, from.epoch) !=
 		    VOUCH_HISTORY_COUNTS)

@@ -169,6 +169,20 @@ def failover(report: Report, it: Lab) -> None:
     report.check("failover: the new primary can change the contract", enforced(it, new) == (0, 0) and started(it, new) in before)
 
 
+def former_primary(report: Report, it: Lab) -> None:
+    """The CIB keeps the seal of the member that is removed."""
+    vouch(it, "n1", "switchover n2")
+    everybody_counts(it)
+    before = started(it, "n2")
+    vouch(it, "n2", "member remove n1")
+    report.check("former_primary: the removal is live", started(it, "n2") == before and enforced(it, "n2") == (1, 1))
+    Pair(it).idle("n2")
+    it.sql("n2", "create table last ()")
+    it.run("power", "off", "n2")
+    report.check("former_primary: the last member takes over", it.becomes(lambda: it.promoted() == "n3") and
+                 it.sql("n3", "select to_regclass('last')") == "last", Pair(it).status("n3"))
+
+
 # --- two nodes with the policy ---
 
 def lowerings(it: Lab) -> int:
@@ -325,12 +339,12 @@ Case = Callable[[Report, Lab], None]
 CLUSTERS: dict[str, tuple[Case, ...]] = {
     "three": (changes, overrides, broken_file, monitors, veto, failover),
     "two": (reboot, interruption, minor_upgrade, kept, cold_start, takeover),
-    **{case.__name__: (case,) for case in (fallback, downgrade, hasty_downgrade)},
+    **{case.__name__: (case,) for case in (former_primary, fallback, downgrade, hasty_downgrade)},
 }
 
 
 def cluster_run(name: str, cases: list[Case], report: Report) -> None:
-    if name not in ("two", "three") and not releases.is_here(EARLIER):
+    if name not in ("two", "three", "former_primary") and not releases.is_here(EARLIER):
         print("skip %s: this clone lacks commit %s: git fetch --unshallow" % (name, EARLIER), flush=True)
         return
     with contextlib.ExitStack() as stack:

@@ -2,6 +2,7 @@
 /* The queries that only `vouch status` makes. The model has no transaction IDs
  * and no sizes, so those figures are unknown. */
 #include "commands/administration.h"
+#include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/checks/wraparound.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
@@ -73,6 +74,13 @@ SIM_REPLACE(enum vouch_error_code, vouch__pg_promotions_observe)
 	(void)config, (void)deadline, (void)promoted, (void)error;
 	*count = 0;
 	return VOUCH_OK;
+}
+
+SIM_REPLACE(void, vouch__pg_module_package)
+(const struct vouch_config *config, char package[VOUCH_NAME_SIZE])
+{
+	(void)config;
+	(void)snprintf(package, VOUCH_NAME_SIZE, "postgresql-15-vouch");
 }
 
 /* A build for coverage has no filter of system calls to prevent these. */
