@@ -21,6 +21,8 @@ FURTHER = ("health primary", "health replica --lag=1GB", "history --alerts", "ex
 # The earlier releases disagree here, and the later one's value applies. 1e3cad2 names the running server, and 41c62962 the missing primary.
 SUPERSEDED = {(releases.LAST, "rejoin --dry-run", "after a refusal"): {
     (".error.invariant", "str", "P6-A1"): (".error.invariant", "str", "P6-S1")}}
+# These state files are now entries of the advisory record, so `vouch files` does not list them.
+ADVISORY = {("[].name", "str", name) for name in ("asked", "left")}
 
 
 def fields(value, path=""):
@@ -74,7 +76,7 @@ def compare(report, it, node, when, release, commands):
         orders.append(checks(it, node))
     for command in asked[1]:
         later = SUPERSEDED.get((release, command, when), {})
-        before = {later.get(one, one) for one in asked[0][command] & asked[2][command]}
+        before = {later.get(one, one) for one in asked[0][command] & asked[2][command]} - (ADVISORY if command == "files" else set())
         report.check("json fields: vouch %s on %s %s has the %d fields of %s" % (command, node, when, len(before), release),
                      before <= asked[1][command], sorted(before - asked[1][command], key=str))
     report.check("json fields: vouch doctor on %s %s has the checks of %s in their order" % (node, when, release),
