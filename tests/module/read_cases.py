@@ -86,7 +86,8 @@ def promotion(it: Installation) -> None:
 
 def manual_starts(it: Installation) -> None:
     server = it.server().start("", standby=True)
-    control = (it.bindir + "/pg_ctl", "-D", server.data, "-l", server.data + "/server.log")
+    environment = [f"{name}={value}" for name, value in it.environment.items() if name != "PGSERVICEFILE"]
+    control = ("env", *environment, it.bindir + "/pg_ctl", "-D", server.data, "-l", server.data + "/server.log")
     server.stop()
     try:
         it.run(*control, "restart")

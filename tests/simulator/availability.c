@@ -58,9 +58,11 @@ void sim_oracle_stopping(int node)
 			 sim_nodes[node].name);
 }
 
+/* An unopened standby rejects its clients with or without a hold. */
 static int holds_needlessly(const struct pg_server *server)
 {
-	return pg_holds_reads(&server->run) && server->run.receiver.session &&
+	return server->run.phase >= PG_STANDBY &&
+	       pg_holds_reads(&server->run) && server->run.receiver.session &&
 	       clients_are_served(sim_now() - QUIET_MS);
 }
 
