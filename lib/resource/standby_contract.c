@@ -11,9 +11,12 @@
 
 enum { QUERY_MS = 2000 };
 
+/* A live change may have come just before the parameter was turned off. */
 int fact_loads_module(struct agent_run *run)
 {
-	return run->config->loads_module && fact_is_notified(run);
+	return (run->config->loads_module ||
+		run->local.module.status >= VOUCH_MODULE_DEGRADED) &&
+	       fact_is_notified(run);
 }
 
 int fact_has_active_module(struct agent_run *run)

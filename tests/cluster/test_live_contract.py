@@ -292,7 +292,7 @@ def fallback(report: Report, it: Lab) -> None:
     report.check("fallback: the primary has the module", "vouch" in it.sql("n1", "show shared_preload_libraries"))
     before, load = started(it, "n1"), live.load(it, "n1", 10)
     text = vouch(it, "n1", "contract set --k=2")
-    report.check("fallback: the plan announces the restart", "cannot write" in text, text)
+    report.check("fallback: the plan announces the restart", "cannot write" in text and "earlier release" in text, text)
     report.check("fallback: the primary restarts with the new contract", started(it, "n1") != before and enforced(it, "n1") == (2, 2))
     report.check("fallback: the connections break", load.end()[0])
     report.check("fallback: the earlier release applies the contract", it.becomes(lambda: enforced(it, "n3") == (2, 2)))

@@ -85,6 +85,17 @@ static enum vouch_error_code cluster_check(struct contract_setting *it)
 	return code;
 }
 
+/* The standbys watch for live changes only while the parameter is on. */
+static int is_turned_off(const struct contract_setting *it)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
+
+	return it->context.cluster_ops->resource_observe(
+		       it->context.cluster, it->deadline, resource,
+		       VOUCH_IGNORED) == VOUCH_OK &&
+	       resource->condition == VOUCH_PRESENT && !resource->loads_module;
+}
+
 /* A failed query is no reason for a restart. The first step repeats it. */
 const char *contract_restart_cause(struct contract_setting *it)
 {
@@ -101,6 +112,8 @@ const char *contract_restart_cause(struct contract_setting *it)
 		cause = "the change was begun with a restart";
 	else if (cluster_check(it) == VOUCH_E_CONFLICT)
 		cause = it->error.text;
+	else if (!is_amending(it) && is_turned_off(it))
+		cause = "the parameter server_module is off";
 	VOUCH_PRINT(it->restart_cause, "%.250s", cause ? cause : "");
 	return cause ? it->restart_cause : NULL;
 }
