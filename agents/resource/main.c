@@ -11,7 +11,6 @@
 #include "resource/agent.h"
 #include "resource/parameters.h"
 #include "resource/policy_start.h"
-#include "resource/worker/jobs.h"
 #include "resource/worker/worker.h"
 
 /* A package upgrade may have removed libpq for a moment. */
@@ -95,8 +94,6 @@ action_watched(struct agent *agent, const char *name,
  * on its first use. */
 static int may_do_without_libpq(const char *action)
 {
-	if (strcmp(action, agent_job_names[AGENT_JOB_CRASH_REPORT]) == 0)
-		return 1;
 	if (strcmp(action, "stop") == 0)
 		return agent_is_any_planned("demote") &&
 		       agent_is_any_planned("start");
