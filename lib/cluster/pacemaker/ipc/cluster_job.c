@@ -48,6 +48,28 @@ static enum vouch_error_code job_do(const struct vouch_job *job,
 			 : job->work(input, output, deadline, error);
 }
 
+/* Outside a snapshot, parsing the whole CIB would be most of a job's cost. */
+static enum vouch_error_code single_job_do(const struct vouch_job *job,
+					   const void *input, void *output,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	struct vouch_cib_link *link;
+	enum vouch_error_code code;
+	xmlNode *cib;
+
+	if (!job->reads_only_records)
+		return job_do(job, input, output, deadline, error);
+	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
+	code = vouch__cib_query_records(link, NULL, &cib, error);
+	if (code == VOUCH_OK) {
+		code = job->read(cib, input, output, error);
+		vouch__cib_release(cib);
+	}
+	vouch__cib_disconnect(link);
+	return code;
+}
+
 struct assignment {
 	const struct vouch_cluster *cluster;
 	const struct vouch_job *job;
@@ -61,7 +83,7 @@ static enum vouch_error_code assignment_work(const void *input, void *output,
 	const struct assignment *it = input;
 
 	vouch__cib_members_are(it->cluster->members, it->cluster->member_count);
-	return job_do(it->job, it->input, output, deadline, error);
+	return single_job_do(it->job, it->input, output, deadline, error);
 }
 
 enum vouch_error_code vouch__job_run(const struct vouch_cluster *cluster,
@@ -322,7 +344,7 @@ static enum vouch_error_code observe_work(const void *input, void *output,
 {
 	const struct observing *it = input;
 
-	return job_do(it->job, it->cluster, output, deadline, error);
+	return single_job_do(it->job, it->cluster, output, deadline, error);
 }
 
 enum vouch_error_code vouch__observe(struct vouch_cluster *cluster,

@@ -23,6 +23,7 @@ struct vouch_job {
 	size_t size;		/* of the output */
 	vouch_cib_reader *read; /* gets this node's CIB */
 	vouch_work *work;
+	int reads_only_records; /* `read` needs only vouch's property sets */
 };
 
 /* Runs the job in a new worker. The output is zero after an error. */

@@ -62,7 +62,7 @@ static enum vouch_error_code slip_read(const xmlNode *cib, const void *about,
 
 const struct vouch_job vouch__observation_grants = {
 	"reading the recorded grants", sizeof(struct grants_slip),
-	.read = slip_read
+	.read = slip_read, .reads_only_records = 1
 };
 
 enum vouch_error_code

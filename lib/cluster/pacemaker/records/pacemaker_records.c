@@ -245,7 +245,7 @@ enum vouch_error_code vouch__pacemaker_losses(struct vouch_cluster *cluster,
 {
 	static const struct vouch_job job = {
 		"reading the accepted data losses", sizeof(*list),
-		.read = losses_read
+		.read = losses_read, .reads_only_records = 1
 	};
 
 	return vouch__job_run(cluster, &job, cluster->name, list, deadline,
@@ -296,11 +296,12 @@ static enum vouch_error_code new_history_read(const xmlNode *cib,
 /* Each start needs these records, so they are parts of the snapshot. */
 const struct vouch_job vouch__observation_new_history = {
 	"reading the record of a new history", VOUCH_NAMED_SIZE,
-	.read = new_history_read
+	.read = new_history_read, .reads_only_records = 1
 };
 const struct vouch_job vouch__observation_sites = { "reading the site record",
 						    VOUCH_NAMED_SIZE,
-						    .read = sites_read };
+						    .read = sites_read,
+						    .reads_only_records = 1 };
 
 enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *cluster,
 					     struct vouch_deadline deadline,

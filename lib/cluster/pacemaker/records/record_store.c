@@ -274,7 +274,8 @@ enum vouch_error_code vouch__record_read(const struct vouch_record *record,
 					 struct vouch_error *error)
 {
 	const struct vouch_job job = { record->what, VOUCH_RECORD_SIZE,
-				       .read = vouch__record_text_read };
+				       .read = vouch__record_text_read,
+				       .reads_only_records = 1 };
 
 	return vouch__job_run(record->cluster, &job, record, text, deadline,
 			      error);
