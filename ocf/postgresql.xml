@@ -48,7 +48,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string" default="wait"/>
 </parameter>
 <parameter name="without_standby" required="0" reloadable="1">
-<longdesc lang="en">What the primary of two members does without its standby. With "wait", commits block. With "continue", vouch lowers the contract once it has proven that the standby cannot be promoted. It raises the contract again when the standby has caught up. Each change restarts the primary. A failover may be vetoed while the contract is lowered.</longdesc>
+<longdesc lang="en">What the primary of two members does without its standby. With "wait", commits block. With "continue", vouch lowers the contract once it has proven that the standby cannot be promoted. It raises the contract again when the standby has caught up. Without the server module, each change restarts the primary. A failover may be vetoed while the contract is lowered.</longdesc>
 <shortdesc lang="en">Continue without the standby</shortdesc>
 <content type="string" default="wait"/>
 </parameter>

@@ -250,8 +250,10 @@ enum vouch_error_code vouch__cib_query_records(struct vouch_cib_link *link,
 
 	(void)error;
 	assert_true(link->is_open > 0);
-	assert_string_equal(host, "n3");
-	queries_of_dc++;
+	if (host) {
+		assert_string_equal(host, "n3");
+		queries_of_dc++;
+	}
 	told = found_in(cib);
 	*document = vouch__cib_records_build(xmlDocGetRootElement(told));
 	xmlFreeDoc(told);

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* These functions detect findings about the server module. */
 #include "diagnosis/findings/detection.h"
-
-/* The module has no package for a later version of PostgreSQL. */
-enum { NEWEST_MAJOR = 18 };
+#include "engines/postgresql/admin/setup.h"
 
 /* A cluster that only tries the guard gets no such recommendation. */
 static int can_load(const struct look *look)
 {
-	if (look->servers[look->here].release.major > NEWEST_MAJOR)
+	if (look->servers[look->here].release.major >
+	    VOUCH_PG_MODULE_NEWEST_MAJOR)
 		return 0;
 	return is_alone(look) ||
 	       (is_own_resource(look) &&
