@@ -27,9 +27,9 @@ def interruptions(it: Installation) -> None:
              "PREPARE": ["BEGIN", insert(98), "PREPARE TRANSACTION 'p'"], "ROLLBACK PREPARED": ["ROLLBACK PREPARED '99'"]}
     clients = {name: Session(server, "postgres").send(*statements) for name, statements in cases.items()}
     for name, client in clients.items():
-        client.connection.cancel()
+        client.cancel()
         it.differs(f"a cancel does not end the wait: {name}", client.after_interruption(), "waits", "warning")
-        client.connection.cancel()
+        client.cancel()
     terminated = Session(server).send(insert(7))
     server.sql(f"SELECT pg_terminate_backend({terminated.pid})")
     it.check("a termination disconnects the client", terminated.result(), "disconnected")
@@ -37,7 +37,7 @@ def interruptions(it: Installation) -> None:
     it.differs("a retry waits for the first attempt", retry.outcome, "waits", "success")
     it.differs("interrupted commits are invisible", server.rows(), [], [*range(1, 8)])
     agent = server.agent_session().send("SET synchronous_commit = on", "CREATE TABLE records ()")
-    agent.connection.cancel()
+    agent.cancel()
     it.differs("the agent's cancelled commit ends, but not with success", agent.result(), "disconnected", "warning")
     if it.has_module:
         until(lambda: has_exited(agent.pid))

@@ -260,6 +260,11 @@ class Session:
         until(lambda: not self.thread.is_alive() or self.server.event(self.pid) in ("SyncRep", "Extension", "transactionid"))
         return self
 
+    def cancel(self) -> None:
+        """PostgreSQL signals the process and then its group. A running process can take that for two cancels."""
+        with suspended(self.pid):
+            self.connection.cancel()
+
     def after_interruption(self) -> Any:
         until(lambda: not self.thread.is_alive() or f"[{self.pid}] LOG:  vouch keeps" in self.server.log())
         return self.settle().outcome

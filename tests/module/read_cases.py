@@ -60,7 +60,7 @@ def held_clients(it: Installation) -> None:
     it.check("an ordinary standby serves reads", Session(server).send(COUNT).outcome, 0)
     server.sql("SET vouch.reads = 'hold'")
     cancelled, departed, patient = (Session(server).send(COUNT) for _ in range(3))
-    cancelled.connection.cancel()
+    cancelled.cancel()
     it.check("a held query can be cancelled, and names the cause", (cancelled.result(), "vouch status" in cancelled.message), ("57014", True))
     with socket.fromfd(departed.connection.fileno(), socket.AF_UNIX, socket.SOCK_STREAM) as connection:
         connection.shutdown(socket.SHUT_RDWR)
