@@ -42,7 +42,7 @@ results_read() { # PREFIX
 
 # --- running -------------------------------------------------------------------
 
-# As many programs run at once as there are processors, clusters as well, which mostly wait; benchmarks one at a time.
+# As many programs run at once as there are processors, unless their suite changes `lanes`.
 # What they say is told in the order in which they were named.
 lanes=$(nproc)
 programs_file=$top/build/programs.$$
