@@ -27,6 +27,9 @@ enum { VOUCH_STICKINESS = 5000 };
  * it is a count: "n1 off succeeded node #2". Opaque to the caller. */
 struct vouch_fencing_id {
 	char text[VOUCH_TEXT_SIZE];
+	/* The requesting program and its process ID, or empty. Every fencer
+	 * reports the same text for one operation. */
+	char client[VOUCH_NAME_SIZE];
 };
 
 /* A fence device that may report a success while the machine runs on, and why. */
