@@ -2,7 +2,7 @@
 /*
  * PostgreSQL gives a new timeline the first number that has no history file,
  * and the agent's servers get no history files from the archive. So vouch skips
- * a number by a placeholder: a history file that has only a comment (P6-S2). A
+ * a number by a placeholder: a history file that has no real parent (P6-S2). A
  * placeholder stays, because a standby requests the file of each number up to
  * its primary's timeline.
  */

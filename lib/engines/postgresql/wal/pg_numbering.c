@@ -5,7 +5,10 @@
 #include "engines/postgresql/wal/numbering.h"
 #include "engines/postgresql/wal/wal.h"
 
-#define PLACEHOLDER "# vouch has skipped this timeline.\n"
+/* Earlier versions wrote only the comment, but Barman rejects a history file
+ * without an entry. No timeline has the number 0. */
+#define SKIPPED "# vouch has skipped this timeline.\n"
+#define PLACEHOLDER SKIPPED "0\t0/0\tno parent\n"
 
 enum { ARCHIVE_MS = 1500 };
 
@@ -42,7 +45,8 @@ static int has_text(const struct vouch_config *config, const char *name,
 
 static int is_placeholder(const struct vouch_config *config, uint32_t timeline)
 {
-	return has_text(config, names_of(timeline).path, PLACEHOLDER);
+	return has_text(config, names_of(timeline).path, PLACEHOLDER) ||
+	       has_text(config, names_of(timeline).path, SKIPPED);
 }
 
 /* PostgreSQL syncs pg_wal when it creates the next timeline's files. */
