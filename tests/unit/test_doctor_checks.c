@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "diagnosis/reports.h"
+#include "engines/postgresql/checks/backup_tools.h"
 #include "engines/engine.h"
 #include "summary/phrases.h"
 
@@ -319,6 +320,13 @@ static void a_warning_fails_no_check(void **state)
 	facts.servers[1].release.minor = 8;
 	assert_int_equal(trouble(), 0);
 	assert_false(warns("minor-version"));
+
+	facts.servers[1].backup_tools = VOUCH_PG_PGBACKREST;
+	assert_int_equal(trouble(), 0);
+	assert_false(warns("backup-tool"));
+	facts.servers[1].backup_tools = VOUCH_PG_BARMAN;
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("backup-tool"));
 
 	(void)facts_well(state);
 	facts.drift[1].setting_count = 1;

@@ -7,6 +7,7 @@
 #include <envz.h>
 
 #include "common/file_system.h"
+#include "engines/postgresql/checks/backup_tools.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/service/service.h"
@@ -240,6 +241,18 @@ static void recovery_name(struct impact *impact)
 	}
 }
 
+static void backup_tools_name(struct impact *impact,
+			      const struct vouch_config *config)
+{
+	const unsigned int tools = vouch__pg_backup_tools_observe(config);
+
+	if (tools & VOUCH_PG_BARMAN)
+		impact_warns(impact, "%s. %s", VOUCH_PG_BARMAN_EFFECT,
+			     VOUCH_PG_BARMAN_ADVICE);
+	if (tools & VOUCH_PG_PGBACKREST)
+		impact_warns(impact, "%s.", VOUCH_PG_PGBACKREST_ADVICE);
+}
+
 /* Login shells, systemd and PostgreSQL's own tools set these variables. */
 static int is_ordinary(const char *variable)
 {
@@ -304,5 +317,6 @@ void leftovers_name(struct impact *impact, const struct vouch_config *config)
 	}
 	libraries_name(impact);
 	recovery_name(impact);
+	backup_tools_name(impact, config);
 	environment_name(impact, config);
 }

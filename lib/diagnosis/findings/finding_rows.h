@@ -332,6 +332,10 @@ ROW(detect_lesser_settings, EACH_SUCCESSOR, CHECK("same-settings", "P6-S3"),
 ROW(detect_missing_slots, EACH_SUCCESSOR, CHECK("slots", "P6-S1"),
     GROUPED, SWITCHOVER)
 
+/* Backup tools. */
+ROW(detect_barman, ONCE, CHECK("backup-tool", "P6-S1"), WARNING)
+ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
+
 /* Configuration drift. */
 ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"), WARNING)
 ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED,

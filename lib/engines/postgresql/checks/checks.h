@@ -34,6 +34,7 @@ struct vouch_server {
 	uint64_t archive_behind; /* WAL files since the last archived one */
 	struct vouch_text_order text_order;
 	struct vouch_pg_release release;
+	unsigned int backup_tools; /* see backup_tools.h */
 };
 
 struct vouch_place {

@@ -6,6 +6,7 @@
  */
 #include <sys/sysinfo.h>
 
+#include "engines/postgresql/checks/backup_tools.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
@@ -166,6 +167,8 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 		server->condition = VOUCH_PRESENT;
 		slots_ask(connection, deadline, server);
 		extensions_ask(connection, extensions, deadline, server);
+		server->backup_tools =
+			vouch__pg_backup_tools_query(connection, deadline);
 	}
 	vouch__pg_asked(config, member, connection);
 	if (vouch__pg_text_order_observe(config, member, deadline,
