@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: PostgreSQL on {{ $labels.instance }} is in a crash loop"
           description: "To see the statement that crashes the server, run on {{ $labels.instance }}: vouch status"
+      - alert: VouchArchiveGap
+        expr: max by (cluster) (replication_archive_gap) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }}: the WAL archive has a gap, and no backup can be recovered past it"
+          description: "Take a new base backup of the primary. To see the missing files, run on any node: vouch doctor"
       - alert: VouchWraparoundAhead
         expr: max by (cluster, cause) (replication_wraparound_cause) and on (cluster) (replication_transaction_ids_left < 1e9 or replication_multixact_ids_left < 1e9)
         labels:

@@ -15,6 +15,7 @@
 #include "diagnosis/member_state.h"
 #include "diagnosis/scene.h"
 #include "diagnosis/sites/site_view.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/checks/wraparound.h"
@@ -82,6 +83,7 @@ struct look {
 	struct vouch_stopped stopped[VOUCH_NODES_MAX]; /* in order */
 	struct vouch_crashes crashes[VOUCH_NODES_MAX];
 	struct vouch_pg_wraparound wraparound; /* of the primary */
+	struct vouch_archive_gap archive_gap;
 
 	/* Both sites; NULL: there is one, or the view does not need them. */
 	const struct site_view *sites;

@@ -205,6 +205,18 @@ static void wraparound_look(struct vouch_deadline deadline, struct look *look)
 		vouch__pg_ids_left(&look->wraparound, VOUCH_PG_XIDS) == 0;
 }
 
+static void gap_observe(struct vouch_deadline deadline, struct look *look)
+{
+	const struct vouch_config *config = look->config;
+	const uint32_t primary = members_primary(config, look->probes);
+
+	vouch__pg_gap_observe(config,
+			      primary < config->member_count
+				      ? &config->members[primary]
+				      : NULL,
+			      deadline, &look->archive_gap);
+}
+
 static void modules_observe(const struct vouch_engine *engine,
 			    struct vouch_deadline deadline, unsigned int wanted,
 			    struct look *look)
@@ -523,6 +535,7 @@ static void cluster_look(struct vouch_context *context,
 					       look->delay, &error);
 	if (wanted & LOOK_SITUATION) {
 		wraparound_look(deadline, look);
+		gap_observe(deadline, look);
 		modules_observe(context->engine, deadline, wanted, look);
 		sites_look(context, deadline, look);
 		look_at_situation(context, deadline, look);
@@ -564,6 +577,7 @@ static enum vouch_error_code attempts_look(struct vouch_context *context,
 	else
 		members_look(context, deadline, VOUCH_PROBE_BRIEFLY, look);
 	wraparound_look(deadline, look);
+	gap_observe(deadline, look);
 	return look->records_error.code;
 }
 

@@ -278,6 +278,12 @@ struct vouch_engine {
 	/* Archives the history files of skipped timelines. */
 	void (*placeholders_archive)(const struct vouch_config *,
 				     struct vouch_deadline);
+	/* Both keep the WAL archive free of gaps, and also apply to a standby.
+	 * They may be NULL. */
+	int (*backlog_is_due)(const struct vouch_config *);
+	enum vouch_error_code (*backlog_process)(const struct vouch_config *,
+						 struct vouch_deadline,
+						 struct vouch_error *);
 	/* Runs checkpoints, so that the stop is short. */
 	enum vouch_error_code (*stop_prepare)(const struct vouch_config *,
 					      struct vouch_deadline,

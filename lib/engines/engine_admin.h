@@ -79,6 +79,11 @@ struct vouch_engine_admin {
 		const struct vouch_config *, const struct vouch_member *primary,
 		uint64_t fork_lsn, struct vouch_deadline,
 		struct vouch_inventory *slots, struct vouch_error *);
+	/* Measures or saves the unarchived WAL that only this node has. */
+	enum vouch_error_code (*last_copies)(const struct vouch_files *,
+					     const struct vouch_member *primary,
+					     uint64_t end_lsn, int saves,
+					     uint64_t *bytes);
 
 	/* --- a diverged node ---------------------------------------------- */
 

@@ -208,6 +208,10 @@
 	  "this node's local files, saved while its data directory is "        \
 	  "replaced",                                                          \
 	  "when the data directory is complete")                               \
+	X(UNARCHIVED, "unarchived-wal", 0, "vouch rejoin", "the worker",       \
+	  "WAL that the archive lacks, saved while the data directory is "     \
+	  "replaced",                                                          \
+	  "when the node is a standby again")                                  \
 	X(SITE_NOTICE, "site-notice", 0, "vouch site",                         \
 	  "the server, for the nodes of both sites",                           \
 	  "which site is the primary site, and its seal, with a signature",    \

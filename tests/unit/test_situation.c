@@ -934,6 +934,21 @@ static void every_reader_sees_a_crash_loop(void **state)
 	}
 }
 
+static void every_reader_sees_an_archive_gap(void **state)
+{
+	(void)state;
+	for (int files = 0; files <= 1; files++) {
+		(void)told();
+		look.archive_gap.files = (uint64_t)files;
+		findings_remark(&look, &look.summary);
+		assert_int_equal(report_has(0, "archive has a gap"), files);
+		assert_int_equal(doctor_objects("archive-gap"), files);
+		assert_int_equal(
+			report_has(1, "archive_gap{cluster=\"pgsql\"} 1"),
+			files);
+	}
+}
+
 static void every_reader_sees_a_divergence(void **state)
 {
 	const struct vouch_health_query query = { "", VOUCH_LAG_ANY };
@@ -1008,6 +1023,7 @@ int main(void)
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(the_doctor_objects_to_what_the_status_reports),
 		WITH(every_reader_sees_a_crash_loop),
+		WITH(every_reader_sees_an_archive_gap),
 		WITH(every_reader_sees_a_divergence),
 		WITH(no_node_could_take_over_without_a_resource),
 	};

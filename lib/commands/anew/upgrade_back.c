@@ -5,6 +5,7 @@
  * node. */
 #include "cluster/administration.h"
 #include "commands/anew/upgrading.h"
+#include "engines/postgresql/archive/archive.h"
 
 /* --- cancelling an upgrade whose new version never ran -------------------- */
 
@@ -469,6 +470,26 @@ static const struct vouch_procedure acceptance = {
 	.introduce = accept_introduce,
 };
 
+/* After a revert, no restore needs the WAL of the removed cluster. */
+static void unarchived_name(struct upgrading *it)
+{
+	VOUCH_LOCAL(struct vouch_config, old);
+	struct vouch_archive_gap gap;
+
+	*old = *it->anew.config;
+	vouch__place_put(vouch__upgrade_kept(&it->record), old);
+	vouch__pg_gap_observe(old, NULL, it->anew.branch.work, &gap);
+	if (gap.set_aside == 0 || it->record.phase == VOUCH_UPGRADE_BACK)
+		return;
+	it->anew.steps.impact = &it->impact;
+	impact_destroys(
+		&it->impact, VOUCH_ITEM_UNARCHIVED, NULL,
+		"%" PRIu64
+		" WAL segments of the old version are not archived, and are "
+		"removed. No earlier backup can be recovered past them.",
+		gap.set_aside);
+}
+
 enum vouch_error_code upgrade_accept(struct upgrading *it)
 {
 	const char *kept = vouch__upgrade_kept(&it->record)->pgdata;
@@ -495,6 +516,7 @@ enum vouch_error_code upgrade_accept(struct upgrading *it)
 			it, vouch__upgrade_used(&it->record)->system_id);
 	if (code == VOUCH_OK)
 		code = primary_check(it);
+	unarchived_name(it);
 	anew->steps.is_confirmed = it->record.is_accepted;
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&anew->steps, &acceptance, it);

@@ -3,6 +3,7 @@
  * objects and slots. */
 #include "commands/leave/leave_run.h"
 
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
@@ -160,6 +161,19 @@ static void rules_expect(struct leave *it)
 			impact_expects(&it->impact, item->kind, item->name);
 }
 
+static void gap_name(struct leave *it)
+{
+	struct vouch_archive_gap gap;
+
+	vouch__pg_gap_observe(it->config, NULL, vouch__deadline_in(FIND_MS),
+			      &gap);
+	if (gap.files > 0 || gap.set_aside > 0)
+		impact_warns(&it->impact,
+			     "The WAL archive lacks files of a former primary, "
+			     "and vouch will no longer archive them. Take a "
+			     "new base backup.");
+}
+
 void leave_impact_name(struct leave *it)
 {
 	struct vouch_inventory *found = &it->cleaning.confirmed;
@@ -167,6 +181,7 @@ void leave_impact_name(struct leave *it)
 
 	impact_begin_running(&it->impact, it->config);
 	rules_expect(it);
+	gap_name(it);
 	if (!it->is_primary)
 		return;
 	if (it->local.state == VOUCH_RUN_WRITABLE &&

@@ -144,6 +144,54 @@ static enum vouch_error_code slots_name(struct rejoin_run *it)
 	return code;
 }
 
+/* --- unarchived WAL ------------------------------------------------------- */
+
+/* The journal needs room in the state directory too. */
+enum { STATE_RESERVE_BYTES = 64 << 20 };
+
+static enum vouch_error_code last_copies(struct rejoin_run *it, int saves,
+					 uint64_t *bytes)
+{
+	return it->admin->last_copies(
+		VOUCH_FILES(it->config, it->work, &it->error),
+		rejoin_primary(it),
+		it->plan.kind == VOUCH_REJOIN_FORKED ? it->plan.fork_lsn
+						     : UINT64_MAX,
+		saves, bytes);
+}
+
+static enum vouch_error_code unarchived_name(struct rejoin_run *it)
+{
+	const char *directory = it->config->state_dir;
+	uint64_t bytes;
+
+	VOUCH_TRY(last_copies(it, 0, &bytes));
+	it->discards_wal = bytes > 0 && vouch__path_room(directory) <
+						bytes + STATE_RESERVE_BYTES;
+	if (it->discards_wal)
+		impact_destroys(
+			&it->impact, VOUCH_ITEM_UNARCHIVED, NULL,
+			"%" PRIu64
+			" MB of WAL that the archive lacks are removed, "
+			"because %s has no room for them. Free some space "
+			"there, or take a new base backup afterwards.",
+			bytes >> 20, directory);
+	else if (bytes > 0)
+		impact_changes(&it->impact, VOUCH_ITEM_UNARCHIVED, NULL,
+			       "%" PRIu64
+			       " MB of WAL that the archive lacks are kept. %s "
+			       "archives them after the rejoin.",
+			       bytes >> 20, rejoin_primary(it)->name);
+	return VOUCH_OK;
+}
+
+enum vouch_error_code rejoin_unarchived_save(struct rejoin_run *it)
+{
+	uint64_t bytes;
+
+	return it->discards_wal ? VOUCH_OK : last_copies(it, 1, &bytes);
+}
+
 /* --- the impact ----------------------------------------------------------- */
 
 enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
@@ -176,6 +224,7 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 					  : "no usable copy of the database");
 	layout_choose(it);
 	unlogged_name(it);
+	VOUCH_TRY(unarchived_name(it));
 	return slots_name(it);
 }
 

@@ -35,8 +35,9 @@ struct rejoin_run {
 	/* Empty if there is room for both the old and the new directory. */
 	char lack[VOUCH_TEXT_SIZE];
 	struct vouch_rejoin_swap swap; /* major is 0 until it is on record */
-	int is_resumed; /* an earlier run has completed the new directory */
-	int has_begun;	/* the plan was confirmed */
+	int is_resumed;	  /* an earlier run has completed the new directory */
+	int has_begun;	  /* the plan was confirmed */
+	int discards_wal; /* there is no room to save the unarchived WAL */
 	struct impact impact;
 	struct vouch_inventory layout; /* what is kept of the directory */
 	char how[VOUCH_TEXT_SIZE];
@@ -83,6 +84,9 @@ rejoin_impact_name(struct rejoin_run *it);
 /* Chooses the layout again. Fails if that would destroy more than the plan. */
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_layout_renew(struct rejoin_run *it);
+/* Saves the WAL that neither the archive nor the primary has. */
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_unarchived_save(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_impact_verify(void *state);
 
 /* --- rejoin_method.c ------------------------------------------------------ */

@@ -220,6 +220,8 @@ static enum vouch_error_code begin(void *state)
 	if (it->facts.cut_off != VOUCH_NO)
 		VOUCH_TRY(progress_record(it, 0));
 	VOUCH_TRY(draft_work(it, it->admin->draft_remove, &it->error));
+	if (it->facts.cut_off == VOUCH_NO)
+		VOUCH_TRY(rejoin_unarchived_save(it));
 	if (it->facts.cut_off != VOUCH_NO || !has_room(it))
 		return VOUCH_OK;
 	/* Files that cannot be saved must not be found only after the copy. */

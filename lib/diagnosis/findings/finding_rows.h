@@ -271,6 +271,9 @@ ROW(detect_stuck_wal, ONCE, CHECK("commits", "P6-S1"),
     .command = "dmesg | tail", .on = 'p',
     .from = "primary: waiting commits")
 ROW(detect_broken_archive, ONCE, CHECK("archive", "P6-S3"))
+ROW(detect_archive_gap, ONCE, CHECK("archive-gap", "P6-S1"),
+    REMARK, .from = "primary: WAL archive", .metric = "archive_gap",
+    .help = "1 while the WAL archive has a gap after the newest base backup.")
 ROW(detect_not_streaming, EACH_STANDBY, CHECK("stream", "P6-S1"),
     TROUBLE(210, "not-following"),
     .says = { "@n @is not streaming from @p.",

@@ -2,6 +2,7 @@
 /* This file fills the engine's table with the functions for PostgreSQL. */
 #include "engines/engine_admin.h"
 #include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
@@ -57,6 +58,8 @@ static const struct vouch_engine postgresql = {
 	.contract_disown = vouch__pg_contract_disown,
 	.rights_renew = vouch__pg_rights_renew,
 	.wal_bound = vouch__pg_wal_bound,
+	.backlog_is_due = vouch__pg_backlog_is_due,
+	.backlog_process = vouch__pg_backlog_process,
 	.placeholders_archive = vouch__pg_placeholders_archive,
 	.stop_prepare = vouch__pg_stop_prepare,
 	.writers_observe = vouch__pg_writers_observe,

@@ -2,6 +2,7 @@
 /* This file fills the engine's second table with the functions for PostgreSQL.
  */
 #include "engines/engine_admin.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/ownership.h"
 #include "engines/postgresql/files/tree.h"
@@ -45,6 +46,7 @@ const struct vouch_engine_admin vouch__pg_admin = {
 	.copy_check = vouch__pg_copy_check,
 	.rewind = vouch__pg_rewind,
 	.rewind_draft = vouch__pg_rewind_draft,
+	.last_copies = vouch__pg_last_copies,
 	.copy_draft = vouch__pg_copy_draft,
 	.draft_swap = vouch__pg_draft_swap,
 	.draft_remove = vouch__pg_draft_remove,

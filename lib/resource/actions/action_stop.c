@@ -50,13 +50,11 @@ static void archive_report(const struct vouch_clean_end *end)
 
 	if (end->unarchived == 0)
 		return;
-	VOUCH_PRINT(
-		text,
-		"the WAL archive did not respond, and the shutdown did not "
-		"wait for it. %u WAL files are not archived, and a standby "
-		"eventually removes them. Copy them from pg_wal, or take a new "
-		"base backup",
-		end->unarchived);
+	VOUCH_PRINT(text,
+		    "the WAL archive did not respond, and the shutdown did not "
+		    "wait for it. %u WAL files are not archived yet. The next "
+		    "primary archives them",
+		    end->unarchived);
 	agent_log(text);
 }
 

@@ -15,6 +15,7 @@
 	FACT(attempt_was_interrupted) \
 	FACT(awaits_directory) \
 	FACT(awaits_lowering) \
+	FACT(backlog_is_due) \
 	FACT(block_is_old) \
 	FACT(block_is_recorded) \
 	FACT(candidate_has_failed) \

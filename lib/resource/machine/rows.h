@@ -78,6 +78,7 @@ LOG(247, MONITOR, PRIMARY, IF(wal_is_blocked, block_is_old, could_be_replaced), 
 ROW(250, MONITORS, PRIMARY | STANDBYS, ALWAYS, settings_report, NEXT)
 ROW(255, MONITORS, PRIMARY, ALWAYS, standbys_admit, NEXT)
 ROW(257, MONITORS, PRIMARY, ALWAYS, placeholders_archive, NEXT)
+ROW(258, MONITOR | CHECK, PRIMARY, IF(backlog_is_due), backlog_request, NEXT)
 /* The policy's restart would wait while this monitor queries a lost standby. */
 ROW(262, MONITOR, PRIMARY, IF(-awaits_lowering, positions_are_due), positions_record, NEXT)
 ROW(264, MONITOR, PRIMARY, IF(renewal_is_due), renewal_request, NEXT)
@@ -136,6 +137,7 @@ ROW(350, MONITOR, STANDBYS, IF(-has_just_lost, upstream_is_due), primary_follow,
 LOG(355, MONITOR | CHECK, STANDBYS, IF(-is_streaming, has_diverged), reads_end, 400,
     DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
 ROW(357, MONITOR | CHECK, STANDBY, IF(may_hold_reads), reads_review, NEXT)
+ROW(358, MONITOR | CHECK, STANDBY, IF(-has_just_lost, backlog_is_due), backlog_request, NEXT)
 ROW(360, MONITOR, STANDBYS, ALWAYS, standby_report, NEXT)
 /* The veto stays while this node could not take over from the new primary. */
 ROW(362, MONITOR, STANDBYS, IF(was_vetoed, has_contract, veto_is_answered, -is_guarded, veto_stands), none, 450)
@@ -344,7 +346,7 @@ ROW(727, PROMOTE, STANDBYS, IF(loads_module, is_asynchronous), grants_follow, NE
 LOG(730, PROMOTE, STANDBYS, ALWAYS, promotion_decide, 735,
     PRIMARY, "the agent promotes the server if that is proven to be safe (P6-A3)")
 ROW(732, PROMOTE, ANY, ALWAYS, promotion_decide, NEXT)
-ROW(735, PROMOTE, UNOBSERVED, IF(is_permitted), permit_finish, 760)
+ROW(735, PROMOTE, UNOBSERVED, IF(is_permitted), permit_finish, 758)
 ROW(740, PROMOTE, UNOBSERVED, IF(is_vetoed), veto_assess, 746)
 ROW(741, PROMOTE, UNOBSERVED, ALWAYS, failure_report, NEXT)
 ROW(742, PROMOTE, UNOBSERVED, IF(has_failed_early), early_failure_assess, 746)
@@ -364,6 +366,7 @@ ROW(752, PROMOTE, UNOBSERVED, IF(has_updated_veto, has_cluster, -is_guarded, -ha
 ROW(753, PROMOTE, UNOBSERVED, IF(-is_vetoed, evidence_is_outdated, -is_guarded), last_primary_prefer, NEXT)
 /* The next candidate needs the report that this attempt has withdrawn. */
 ROW(755, PROMOTE, UNOBSERVED, ALWAYS, report_restore, NEXT)
+ROW(758, PROMOTE, UNOBSERVED, IF(is_permitted, backlog_is_due), backlog_request, NEXT)
 ROW(760, PROMOTE, UNOBSERVED, ALWAYS, promotion_end, END)
 
 /* --- notifications --- */

@@ -43,6 +43,7 @@ enum { AGENT_KEPT_SCORE_S = 5, AGENT_DEGRADED_SILENCE_S = 15 };
 	X(CLEANUP, "cleanup", agent_degraded_clean, WAITS, 2, 0) \
 	X(DEGRADED, "degraded", agent_degraded_watch, REPLACES, AGENT_DEGRADED_SILENCE_S, 0) \
 	X(PEER_CONFIRM, "resumed", agent_peer_confirm, IS_DROPPED, 0, 10) \
+	X(ARCHIVE, "archive", agent_backlog_process, WAITS, 0, 60) \
 	X(SITE, "site", agent_site_tend, IS_DROPPED, 0, 10) \
 	X(RECLONE, "re-clone", agent_reclone, IS_DROPPED, 0, 10)
 // clang-format on

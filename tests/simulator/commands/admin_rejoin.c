@@ -303,6 +303,17 @@ static enum vouch_error_code ownership_set(const struct vouch_config *config,
 	return write_begin("engine.ownership_set", error);
 }
 
+/* The simulated servers have no WAL archive. */
+static enum vouch_error_code last_copies(const struct vouch_files *files,
+					 const struct vouch_member *primary,
+					 uint64_t end_lsn, int saves,
+					 uint64_t *bytes)
+{
+	(void)files, (void)primary, (void)end_lsn, (void)saves;
+	*bytes = 0;
+	return VOUCH_OK;
+}
+
 void admin_rejoin_entries(struct vouch_engine_admin *admin)
 {
 	admin->vacancy_check = admin_vacancy_check;
@@ -316,6 +327,7 @@ void admin_rejoin_entries(struct vouch_engine_admin *admin)
 	admin->keep = keep;
 	admin->draft_room = draft_room;
 	admin->rewind_possible = rewind_possible;
+	admin->last_copies = last_copies;
 	admin->copy_draft = copy_draft;
 	admin->rewind_draft = rewind_draft;
 	admin->draft_swap = draft_swap;

@@ -3,6 +3,7 @@
  * and no sizes, so those figures are unknown. */
 #include "commands/administration.h"
 #include "engines/postgresql/admin/setup.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/wraparound.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
@@ -43,6 +44,14 @@ SIM_REPLACE(int, vouch__pg_log_is_stuck)
 {
 	(void)deadline;
 	return pg_enter("engine.log_is_stuck", config)->faults.blocks_wal;
+}
+
+SIM_REPLACE(void, vouch__pg_gap_observe)
+(const struct vouch_config *config, const struct vouch_member *primary,
+ struct vouch_deadline deadline, struct vouch_archive_gap *gap)
+{
+	(void)config, (void)primary, (void)deadline;
+	memset(gap, 0, sizeof(*gap));
 }
 
 SIM_REPLACE(void, vouch__pg_wraparound_observe)

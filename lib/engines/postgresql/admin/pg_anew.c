@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
@@ -156,6 +157,11 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
+	/* The record is as old as the backup. */
+	if (vouch__pg_file_exists(config, "backup_label") ||
+	    vouch__pg_file_exists(config, "recovery.signal"))
+		VOUCH_TRY(
+			vouch__pg_file_remove(config, VOUCH_PG_BACKLOG, error));
 	if (vouch__pg_file_is_missing(config, "recovery.signal"))
 		return VOUCH_OK;
 	if (tell)

@@ -4,6 +4,7 @@
 #include "common/config.h"
 #include "common/file_system.h"
 #include "engines/postgresql/admin/setup.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
@@ -94,6 +95,7 @@ vouch__pg_leave_directory(const struct vouch_config *config,
 	if (vouch__pg_runs(config) == VOUCH_NO)
 		VOUCH_TRY(vouch__pg_unlogged_put_back(config, error));
 	vouch__pg_fetched_remove(config);
+	VOUCH_TRY(vouch__pg_backlog_remove(config, error));
 	for (size_t i = 0; i < VOUCH_COUNT(names); i++)
 		VOUCH_TRY(vouch__pg_file_remove(config, names[i], error));
 	return VOUCH_OK;
@@ -289,6 +291,7 @@ static const char dependents_sql[] =
 	"   (TABLE home) AND relname IN ('epoch', 'contract', 'admission')"
 	"  UNION SELECT tableoid, oid FROM pg_proc WHERE pronamespace IN"
 	"   (TABLE home) AND proname IN ('site_notice', 'invitation',"
+	"    'archive_record', 'wal_files', 'wal_read',"
 	"    'invitation_files', 'invitation_end', 'reload', 'configuration')),"
 	" edges AS (SELECT refclassid AS from_class, refobjid AS from_id, classid,"
 	"   objid, objsubid FROM pg_depend WHERE objid >= 16384"

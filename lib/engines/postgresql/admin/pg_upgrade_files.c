@@ -32,7 +32,7 @@ static const struct {
 	"pg_upgrade_output.d|postmaster.pid|postmaster.opts|standby.signal|" \
 	"recovery.signal|backup_label*|backup_manifest|tablespace_map*|" \
 	"current_logfiles|autoprewarm.blocks|vouch.conf|vouch.service|" \
-	"vouch.delay|vouch.restore|vouch.report|update_extensions.sql|" \
+	"vouch.archive|vouch.delay|vouch.restore|vouch.report|update_extensions.sql|" \
 	VOUCH_PG_UPGRADE_INVENTORY "|" VOUCH_PG_UPGRADE_CARRIED "*"
 /* clang-format on */
 

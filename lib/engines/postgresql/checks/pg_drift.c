@@ -89,7 +89,7 @@ static const char per_node[] =
 	"hba_file ident_file external_pid_file ssl_cert_file ssl_key_file "
 	"primary_conninfo primary_slot_name synchronous_standby_names "
 	"synchronized_standby_slots recovery_min_apply_delay "
-	"recovery_end_command recovery_init_sync_method";
+	"recovery_end_command recovery_init_sync_method wal_recycle";
 /* clang-format on */
 
 enum { RUNNING, CONFIGURED };

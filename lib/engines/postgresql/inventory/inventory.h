@@ -71,6 +71,8 @@
 	/* description of an object that would be dropped with vouch's schema \
 	 * or roles. Only vouch leave lists these. */ \
 	X(DEPENDENT, "dependent-objects", "dependent object") \
+	/* WAL that the archive lacks. Only plans name this kind. */ \
+	X(UNARCHIVED, "unarchived-wal", "unarchived WAL") \
 	/* the program's name; ""; how it was found */ \
 	X(MANAGER, "managers", "cluster manager")
 /* clang-format on */

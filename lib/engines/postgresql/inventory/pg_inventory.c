@@ -6,6 +6,7 @@
  */
 #include "engines/engine.h"
 #include "engines/postgresql/admin/setup.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/inventory.h"
@@ -33,11 +34,14 @@ static const struct query shared[] = {
 	  " AND source IN ('configuration file', 'command line',"
 	  "  'environment variable') AND name NOT LIKE 'vouch.%'"
 	  " AND NOT " VOUCH_PG_IS_AGENTS_COMMAND
+	  " AND (name <> 'wal_recycle' OR EXISTS (SELECT FROM pg_file_settings"
+	  "  f WHERE f.name = 'wal_recycle' AND f.setting <> " VOUCH_PG_NO_RECYCLING "))"
 	  " AND name NOT IN ('max_stack_depth', 'config_file', 'data_directory',"
 	  "  'external_pid_file') ORDER BY 1" },
 	{ VOUCH_ITEM_FILE_SETTING,
 	  "SELECT DISTINCT ON (1) lower(name), setting, sourcefile"
 	  " FROM pg_file_settings WHERE name IS NOT NULL"
+	  " AND (name, setting) <> ('wal_recycle', " VOUCH_PG_NO_RECYCLING ")"
 	  " AND sourcefile <> current_setting('data_directory') || '/vouch.conf'"
 	  " ORDER BY 1, seqno DESC" },
 	{ VOUCH_ITEM_ROLE_SETTING,

@@ -8,6 +8,7 @@
 #include <json-c/json.h>
 #include <sys/stat.h>
 
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/draft.h"
@@ -126,6 +127,8 @@ directory_fetch(const struct vouch_files *files, const char *source,
 		"--progress",
 		"--checkpoint=fast",
 		"--wal-method=stream",
+		"--label",
+		VOUCH_PG_CLONE_LABEL,
 		"--slot",
 		slot,
 		"-D",
@@ -133,7 +136,7 @@ directory_fetch(const struct vouch_files *files, const char *source,
 		"-d",
 		source,
 	};
-	size_t count = 10;
+	size_t count = 12;
 
 	VOUCH_PG_JOIN(program, config->bindir, "/pg_basebackup");
 	vouch__pg_slot_name(config, config->node, slot);

@@ -23,9 +23,9 @@ enum {
 	PAUSE_MS = 100,
 };
 
-enum vouch_error_code vouch__pg_refusal_set(const struct vouch_config *config,
-					    int refuses,
-					    struct vouch_error *error)
+enum vouch_error_code vouch__pg_auto_line_set(const struct vouch_config *config,
+					      const char *line, int is_wanted,
+					      struct vouch_error *error)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(AUTO_CONF)], *text, *at, *changed;
 	enum vouch_error_code code = VOUCH_OK;
@@ -35,16 +35,15 @@ enum vouch_error_code vouch__pg_refusal_set(const struct vouch_config *config,
 		VOUCH_PG_JOIN(path, config->pgdata, "/" AUTO_CONF));
 	if (!text) /* PostgreSQL reports a file that cannot be read */
 		return VOUCH_OK;
-	at = strstr(text, REFUSAL);
+	at = strstr(text, line);
 	length = strlen(text);
-	if (at && !refuses) {
-		memmove(at, at + strlen(REFUSAL),
-			strlen(at + strlen(REFUSAL)) + 1);
+	if (at && !is_wanted) {
+		memmove(at, at + strlen(line), strlen(at + strlen(line)) + 1);
 		code = vouch__pg_file_replace(config, AUTO_CONF, text, error);
-	} else if (!at && refuses) {
-		if (asprintf(&changed, "%s%s" REFUSAL, text,
-			     length > 0 && text[length - 1] != '\n' ? "\n"
-								    : "") < 0)
+	} else if (!at && is_wanted) {
+		if (asprintf(&changed, "%s%s%s", text,
+			     length > 0 && text[length - 1] != '\n' ? "\n" : "",
+			     line) < 0)
 			changed = NULL;
 		code = changed ? vouch__pg_file_replace(config, AUTO_CONF,
 							changed, error)
@@ -53,6 +52,13 @@ enum vouch_error_code vouch__pg_refusal_set(const struct vouch_config *config,
 	}
 	free(text);
 	return code;
+}
+
+enum vouch_error_code vouch__pg_refusal_set(const struct vouch_config *config,
+					    int refuses,
+					    struct vouch_error *error)
+{
+	return vouch__pg_auto_line_set(config, REFUSAL, refuses, error);
 }
 
 /* The sleep lets the postmaster read the setting, and lets the sessions that it

@@ -12,6 +12,7 @@
 
 #include "common/log_line.h"
 #include "common/program.h"
+#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/module/module.h"
@@ -93,6 +94,7 @@ files_prepare(const struct vouch_config *config,
 	/* Nothing runs, so its number can only be another process's. */
 	VOUCH_TRY(vouch__pg_file_remove(config, "postmaster.pid", error));
 	vouch__pg_sockets_clear(config, sockets_of(settings));
+	vouch__pg_backlog_protect(config);
 	vouch__pg_summarizer_prepare(config, deadline);
 	return VOUCH_OK;
 }

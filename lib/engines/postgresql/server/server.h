@@ -275,4 +275,9 @@ vouch__pg_tool_ask(const struct vouch_config *config, const char *const *argv,
 /* A tool reports a full disk with this text. */
 #define VOUCH_PG_NO_SPACE "No space left on device"
 
+/* Adds a line to postgresql.auto.conf, or removes that line. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_auto_line_set(const struct vouch_config *config, const char *line,
+			int is_wanted, struct vouch_error *error);
+
 #endif

@@ -10,12 +10,13 @@
 enum { FETCH_MS = 10000, FILE_SIZE = 48, RESTORE_SIZE = 8192 };
 
 /* $1 is the data directory, $2 the command, and $3 the file that it writes.
- * $4 is the requested file. The command's output is discarded, since it may
- * contain a secret. */
+ * $4 is the requested file, and $5 the size of a segment. The command's output
+ * is discarded, since it may contain a secret. */
 static const char script[] =
 	"cd \"$1\" || exit; sh -c \"$2\" >/dev/null 2>&1; status=$?;"
 	"if [ $status = 0 ] && [ -e \"$3\" ]; then echo found;"
 	"cmp -s \"$3\" \"pg_wal/$4\"; [ $? != 1 ] || echo differs;"
+	"[ ${#4} != 24 ] || [ $(wc -c <\"$3\") = $5 ] || echo differs;"
 	"elif [ $status = 126 ] || [ $status = 127 ]; then echo broken; fi;"
 	"rm -f \"$3\"";
 
@@ -64,12 +65,15 @@ enum vouch_archive_state
 vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		      const char *file, struct vouch_deadline deadline)
 {
-	char path[FILE_SIZE];
+	struct vouch_pg_control control;
+	char path[FILE_SIZE], size[16] = "0";
 	const char *argv[] = { "/bin/sh", "-c", script, "sh", config->pgdata,
-			       NULL,	  path, file,	NULL };
+			       NULL,	  path, file,	size, NULL };
 	enum vouch_archive_state heard = VOUCH_ARCHIVE_NOTHING;
 	VOUCH_OWNED_TEXT(filled) = NULL;
 
+	if (vouch__pg_control_read(config, &control, VOUCH_IGNORED) == VOUCH_OK)
+		VOUCH_PRINT(size, "%u", control.segment_size);
 	VOUCH_PRINT(path, "pg_wal/vouch-asked.%ld", (long)getpid());
 	argv[5] = filled = command_fill(command, file, path);
 	if (filled != NULL &&
