@@ -11,6 +11,7 @@
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/replication/replication.h"
+#include "storage/state_file.h"
 
 /* No message repeats the argument, because it may be the join token. */
 static enum vouch_error_code source_find(struct setup_run *it,
@@ -121,6 +122,37 @@ static int has_other_version(const struct setup_run *it)
 	return wanted != 0 && own != 0 && own != wanted;
 }
 
+/* A node that missed `vouch leave` has a file too, but of an earlier setup. */
+static int is_resumed(const struct setup_run *it)
+{
+	return join_has_parameters(it) &&
+	       (it->has_joined ||
+		vouch__state_is_there(it->config, VOUCH_FILE_JOINING) ==
+			VOUCH_YES);
+}
+
+/* The administrator may have edited the file of an earlier run. The invitation
+ * still decides where the database is, and how the members log in. */
+static enum vouch_error_code own_parameters_keep(struct setup_run *it)
+{
+	static const char of_primary[] =
+		"name members pgdata bindir config_file system_user database "
+		"repl_user passfile";
+	VOUCH_LOCAL(struct vouch_parameter_list, own);
+	VOUCH_OWNED_TEXT(text) = vouch__saved_text_read(it->path, &it->error);
+
+	if (!text)
+		return it->error.code;
+	if (vouch__parameters_parse(own, text, &it->error) != VOUCH_OK)
+		return vouch__error_prefix(&it->error, "%s", it->path);
+	VOUCH_EACH (one, own->list, own->count)
+		if (!vouch__list_has(of_primary, " ", one->key))
+			VOUCH_TRY(vouch__parameter_put(&it->parameters,
+						       one->key, one->value,
+						       &it->error));
+	return setup_look(it);
+}
+
 enum vouch_error_code join_invitation_take(struct setup_run *it,
 					   const struct vouch_member *source)
 {
@@ -146,6 +178,8 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 	if (access(program, X_OK) != 0)
 		return version_refuse(it);
 	VOUCH_TRY(setup_look(it));
+	if (is_resumed(it))
+		VOUCH_TRY(own_parameters_keep(it));
 	return has_other_version(it) ? version_refuse(it) : VOUCH_OK;
 }
 
