@@ -560,6 +560,22 @@ static void role_change_expect(struct impact *impact,
 			impact_expects(impact, item->kind, item->name);
 }
 
+void impact_warn_of_statistics(struct impact *impact,
+			       const struct vouch_config *config,
+			       const struct vouch_member *to)
+{
+	const struct vouch_member *server =
+		to ? to : vouch__config_member(config, config->node);
+
+	impact_warns(impact,
+		     "PostgreSQL's cumulative statistics stay behind, so "
+		     "autovacuum on the new primary does not know which tables "
+		     "need work. Afterwards, run on %s: runuser -u %s -- "
+		     "vacuumdb --all --analyze-only -p %u -h '%s'",
+		     to ? to->name : "the new primary", config->system_user,
+		     server->port, config->socket_dir);
+}
+
 int impact_name_takeover(struct impact *impact,
 			 const struct vouch_config *config,
 			 const struct vouch_member *from,
@@ -600,6 +616,7 @@ int impact_name_takeover(struct impact *impact,
 			     "vouch could not list the replication slots on "
 			     "%s. The new primary may lack those slots.",
 			     from->name);
+	impact_warn_of_statistics(impact, config, to);
 	role_change_expect(impact, config, from);
 	for (size_t i = 0; i < left.count; i++)
 		loses |= strcmp(left.items[i].detail, "column sequence") != 0;

@@ -106,6 +106,12 @@ int impact_name_takeover(struct impact *impact,
 			 const struct vouch_member *from,
 			 const struct vouch_member *to);
 
+/* Adds the warning that every change of the primary needs, and that
+ * impact_name_takeover() includes. `to` is NULL if the node is not known. */
+void impact_warn_of_statistics(struct impact *impact,
+			       const struct vouch_config *config,
+			       const struct vouch_member *to);
+
 /* Adds the warning that unlogged tables are not replicated, if there are any.
  */
 void impact_warn_of_unlogged(struct impact *impact);

@@ -136,6 +136,7 @@ def asynchronous(report: Report) -> None:
         is_left_running(it, report, "asynchronous")
         plan = it.on("n2", "vouch", "accept-loss", "--dry-run", check=False, timeout=120)
         report.check("asynchronous: accept-loss warns of the archive", "WAL archive may have MORE WAL" in " ".join(plan.stdout.split()), plan)
+        report.check("asynchronous: accept-loss names the statistics", "statistics stay behind" in " ".join(plan.stdout.split()), plan)
 
 
 if __name__ == "__main__":

@@ -241,7 +241,11 @@ static void introduce(void *state, FILE *plan)
 static void conclude(void *state, FILE *plan)
 {
 	const struct anew *it = state;
+	struct impact impact = { 0 };
 
+	impact_warn_of_statistics(&impact, it->config, NULL);
+	impact_show(&impact, plan);
+	impact_free(&impact);
 	/* Without --dry-run, the question shows the loss. */
 	if (it->call->dry_run && !it->steps.is_confirmed)
 		loss_show(&it->branch.progress.loss, plan);

@@ -413,6 +413,8 @@ enum vouch_error_code site_lost(struct site_run *it)
 	if (code != VOUCH_OK)
 		return code;
 	loss_fill(it, &asked.loss);
+	if (site_own_primary(&it->view) >= it->view.own_count)
+		impact_warn_of_statistics(&it->impact, it->config, NULL);
 	it->steps.is_always_shown = 1;
 	code = vouch__steps_run(&it->steps, &lost_procedure, &asked);
 	if (code == VOUCH_OK && it->call->dry_run)

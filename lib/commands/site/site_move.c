@@ -174,6 +174,8 @@ static enum vouch_error_code takeover_name(struct site_run *it,
 		impact_begin_running(&it->impact, it->config);
 		(void)impact_name_takeover(&it->impact, both,
 					   &both->members[primary], NULL);
+	} else {
+		impact_warn_of_statistics(&it->impact, both, NULL);
 	}
 	return VOUCH_OK;
 }
@@ -626,5 +628,6 @@ enum vouch_error_code site_seal_take(struct site_run *it)
 					      file.path));
 	}
 	VOUCH_TRY(address_check(it, &it->seal));
+	impact_warn_of_statistics(&it->impact, it->config, NULL);
 	return vouch__steps_run(&it->steps, &take_procedure, it);
 }
