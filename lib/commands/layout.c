@@ -367,9 +367,22 @@ static enum vouch_error_code owner_restore(const struct vouch_config *config,
 		       : VOUCH_OK;
 }
 
+static enum vouch_error_code slot_restore(const struct vouch_config *config,
+					  const struct vouch_item *item,
+					  const struct paths *paths,
+					  struct vouch_error *error)
+{
+	(void)paths;
+	if (item->kind != VOUCH_ITEM_SLOT)
+		return VOUCH_OK;
+	return vouch__admin_of(config)->slot_restore(config, item->name,
+						     item->value, error);
+}
+
 enum vouch_error_code layout_restore(const struct vouch_config *config,
 				     struct vouch_error *error)
 {
+	VOUCH_TRY(pending_work(config, slot_restore, error));
 	VOUCH_TRY(pending_work(config, mode_restore, error));
 	/* A link within a saved directory must not create that directory. */
 	VOUCH_TRY(pending_work(config, file_restore, error));

@@ -6,6 +6,7 @@
  *
  *   DIRECTORY  the data directory's owner and mode
  *   LINK       a symbolic link
+ *   SLOT       a physical replication slot, by its name
  *   FILE       a file or directory; the detail is one of the three below
  *
  * The layout and the saved files are in the state directory, so that a command

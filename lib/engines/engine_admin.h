@@ -84,6 +84,13 @@ struct vouch_engine_admin {
 					     const struct vouch_member *primary,
 					     uint64_t end_lsn, int saves,
 					     uint64_t *bytes);
+	/* These carry the physical slots over to a new data directory. */
+	void (*kept_slots_list)(const struct vouch_config *,
+				struct vouch_inventory *slots);
+	enum vouch_error_code (*slot_restore)(const struct vouch_config *,
+					      const char *name,
+					      const char *format,
+					      struct vouch_error *);
 
 	/* --- a diverged node ---------------------------------------------- */
 

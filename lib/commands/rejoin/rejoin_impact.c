@@ -96,6 +96,7 @@ static void layout_choose(struct rejoin_run *it)
 	VOUCH_EACH_ENTRY (entry, it->config->pgdata)
 		entry_take(it, entry->d_name);
 	files_take(it);
+	it->admin->kept_slots_list(it->config, &it->layout);
 }
 
 static void unlogged_name(struct rejoin_run *it)
@@ -116,16 +117,21 @@ static void unlogged_name(struct rejoin_run *it)
 
 static void slot_name(struct rejoin_run *it, const char *name, const char *why)
 {
+	const char *fate =
+		vouch__inventory_find(&it->layout, VOUCH_ITEM_SLOT, name)
+			? "recreated without its WAL"
+			: "dropped";
+
 	if (why[0] != '\0')
 		impact_changes(&it->impact, VOUCH_ITEM_SLOT, name,
-			       "Replication slot %s is dropped on %s. %s", name,
-			       it->config->node, why);
+			       "Replication slot %s is %s on %s. %s", name,
+			       fate, it->config->node, why);
 	else
 		impact_destroys(
 			&it->impact, VOUCH_ITEM_SLOT, name,
-			"Replication slot %s is dropped on %s, and %s has "
+			"Replication slot %s is %s on %s, and %s has "
 			"no such slot. Its consumer loses its position.",
-			name, it->config->node, rejoin_primary(it)->name);
+			name, fate, it->config->node, rejoin_primary(it)->name);
 }
 
 static enum vouch_error_code slots_name(struct rejoin_run *it)

@@ -184,6 +184,22 @@ dropped_slots_list(const struct vouch_config *config,
 	return query("engine.dropped_slots_list", member, deadline, error);
 }
 
+/* The simulated servers have only vouch's slots. */
+static void kept_slots_list(const struct vouch_config *config,
+			    struct vouch_inventory *slots)
+{
+	(void)config, (void)slots;
+}
+
+static enum vouch_error_code slot_restore(const struct vouch_config *config,
+					  const char *name, const char *format,
+					  struct vouch_error *error)
+{
+	(void)config, (void)format;
+	return vouch__error_set(error, VOUCH_E_ARGUMENT, "unknown slot %s",
+				name);
+}
+
 static enum vouch_error_code places_read(const struct vouch_config *config,
 					 struct vouch_pg_places *places,
 					 struct vouch_error *error)
@@ -229,6 +245,8 @@ void admin_query_entries(struct vouch_engine_admin *admin)
 	admin->left_behind_list = left_behind_list;
 	admin->unlogged_count = unlogged_count;
 	admin->dropped_slots_list = dropped_slots_list;
+	admin->kept_slots_list = kept_slots_list;
+	admin->slot_restore = slot_restore;
 	admin->places_read = places_read;
 	admin->databases_size = databases_size;
 	admin->places_ask = admin->copy_check = places_ask;

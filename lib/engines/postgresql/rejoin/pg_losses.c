@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This file finds what a stopped node loses when it is rewound or re-cloned. */
+/* This file finds what a stopped node loses when it is rewound or re-cloned,
+ * and recreates its physical replication slots. */
+#include <fcntl.h>
 #include <glob.h>
 #include <sys/stat.h>
 
+#include "common/crc32c.h"
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -88,29 +91,69 @@ struct slot_state {
 	uint64_t confirmed_flush;
 };
 
-enum { SLOT_MAGIC = 0x1051CA1, PERSISTENT = 0 };
+enum { SLOT_MAGIC = 0x1051CA1, PERSISTENT = 0, SLOT_ROOM = 1024 };
+
+/* The file of a new physical slot has only zeros after the name. */
+union slot_file {
+	struct slot_state state;
+	char bytes[SLOT_ROOM];
+};
+
+enum {
+	HEADER_SIZE = offsetof(struct slot_state, name),
+	CHECKED_FROM = offsetof(struct slot_state, version),
+};
+
+static uint32_t checksum_of(const union slot_file *file)
+{
+	return vouch__crc32c(0, file->bytes + CHECKED_FROM,
+			     HEADER_SIZE - CHECKED_FROM + file->state.length);
+}
+
+/* A corrupt file may be the reason for the re-clone. */
+static int state_read(const struct vouch_config *config, const char *name,
+		      union slot_file *file)
+{
+	char path[NAME_MAX + 32];
+	size_t length;
+
+	return VOUCH_FITS(path, "pg_replslot/%s/state", name) &&
+	       vouch__pg_file_read(config, path, file, sizeof(*file), &length,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       length >= sizeof(file->state) &&
+	       file->state.magic == SLOT_MAGIC &&
+	       file->state.length == length - HEADER_SIZE &&
+	       file->state.checksum == checksum_of(file);
+}
 
 /* Returns why the slot is of no use already, or NULL. A state that cannot be
  * read proves nothing. */
 static const char *uselessness_of(const struct vouch_config *config,
 				  const char *name, uint64_t fork_lsn)
 {
-	char path[NAME_MAX + 32];
-	struct slot_state state;
-	size_t length;
+	union slot_file file;
 
-	if (!VOUCH_FITS(path, "pg_replslot/%s/state", name) ||
-	    vouch__pg_file_read(config, path, &state, sizeof(state), &length,
-				VOUCH_IGNORED) != VOUCH_OK ||
-	    length != sizeof(state) || state.magic != SLOT_MAGIC)
+	if (!state_read(config, name, &file))
 		return NULL;
-	if (state.persistency != PERSISTENT)
+	if (file.state.persistency != PERSISTENT)
 		return "The slot is temporary.";
-	if (state.invalidated != 0)
+	if (file.state.invalidated != 0)
 		return "The slot was already invalidated.";
-	if (state.restart_lsn > fork_lsn || state.confirmed_flush > fork_lsn)
+	if (file.state.restart_lsn == 0)
+		return "The slot retained no WAL.";
+	if (file.state.restart_lsn > fork_lsn ||
+	    file.state.confirmed_flush > fork_lsn)
 		return "The slot's position is in the discarded WAL.";
 	return NULL;
+}
+
+/* This is the pattern of VOUCH_PG_IS_OWN_SLOT. */
+static int has_own_prefix(const char *name)
+{
+	if (!vouch__starts_with(name, "vouch"))
+		return 0;
+	name += strlen("vouch");
+	return name[strspn(name, "0123456789")] == '_';
 }
 
 /* A name with a dot is a slot that is being created or dropped. */
@@ -118,7 +161,7 @@ static int is_users(const char *name)
 {
 	return !strchr(name, '.') && strcmp(name, VOUCH_PG_TURN_SLOT) != 0 &&
 	       strcmp(name, "pg_conflict_detection") != 0 &&
-	       !vouch__starts_with(name, VOUCH_PG_SLOT_PREFIX);
+	       !has_own_prefix(name);
 }
 
 static enum vouch_error_code slots_query(const struct vouch_config *config,
@@ -162,5 +205,71 @@ enum vouch_error_code vouch__pg_dropped_slots_list(
 					  why))
 			return VOUCH_NO_MEMORY(error);
 	}
+	return VOUCH_OK;
+}
+
+/* --- Recreating physical slots --- */
+
+/* Returns 0 if the version is unknown. */
+static int major_of(const struct vouch_config *config)
+{
+	char text[16];
+
+	return vouch__pg_text_read(config, "PG_VERSION", text, sizeof(text),
+				   VOUCH_IGNORED) == VOUCH_OK
+		       ? atoi(text)
+		       : 0;
+}
+
+void vouch__pg_kept_slots_list(const struct vouch_config *config,
+			       struct vouch_inventory *slots)
+{
+	char path[VOUCH_PATH_SIZE + 16], format[VOUCH_NAME_SIZE];
+	const int major = major_of(config);
+	union slot_file file;
+
+	VOUCH_PG_JOIN(path, config->pgdata, "/pg_replslot");
+	VOUCH_EACH_ENTRY (entry, path)
+		if (major != 0 && is_users(entry->d_name) &&
+		    state_read(config, entry->d_name, &file) &&
+		    file.state.database == 0 &&
+		    file.state.persistency == PERSISTENT &&
+		    VOUCH_FITS(format, "%d %u %u", major, file.state.version,
+			       file.state.length))
+			vouch__inventory_add(slots, VOUCH_ITEM_SLOT,
+					     entry->d_name, format, NULL);
+}
+
+enum vouch_error_code vouch__pg_slot_restore(const struct vouch_config *config,
+					     const char *name,
+					     const char *format,
+					     struct vouch_error *error)
+{
+	union slot_file file = { .bytes = { 0 } };
+	struct slot_state *state = &file.state;
+	char directory[PATH_MAX], path[PATH_MAX];
+	int major, fd, is_written;
+	size_t size;
+
+	if (sscanf(format, "%d %u %u", &major, &state->version,
+		   &state->length) != 3 ||
+	    major != major_of(config) ||
+	    state->length > SLOT_ROOM - HEADER_SIZE)
+		return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(state->name, error, "%s", name));
+	state->magic = SLOT_MAGIC;
+	state->checksum = checksum_of(&file);
+	size = HEADER_SIZE + state->length;
+	VOUCH_TRY(VOUCH_BUILD(directory, error, "%s/pg_replslot/%s",
+			      config->pgdata, name));
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/state", directory));
+	VOUCH_TRY(vouch__path_make(directory, 0700, error));
+	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC,
+		  0600);
+	is_written = fd >= 0 && write(fd, file.bytes, size) == (ssize_t)size;
+	if (fd < 0 || close(fd) != 0 || !is_written)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not write %s: %s", path,
+					strerror(errno));
 	return VOUCH_OK;
 }

@@ -135,6 +135,15 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_dropped_slots_list(
 	const struct vouch_config *config, const struct vouch_member *primary,
 	uint64_t fork_lsn, struct vouch_deadline deadline,
 	struct vouch_inventory *slots, struct vouch_error *error);
+/* Adds the administrator's physical slots. An item's value is the format of the
+ * slot's file. */
+void vouch__pg_kept_slots_list(const struct vouch_config *config,
+			       struct vouch_inventory *slots);
+/* Creates such a slot without a position, while no server can start. The caller
+ * syncs the data directory. A format of another major version is skipped. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_slot_restore(const struct vouch_config *config, const char *name,
+		       const char *format, struct vouch_error *error);
 
 /* --- the diverged commits ------------------------------------------------- */
 
