@@ -269,6 +269,14 @@ struct vouch_engine {
 	/* Restores the privileges that the other members need. */
 	void (*rights_renew)(const struct vouch_config *,
 			     struct vouch_deadline);
+	/* Returns true if unused slots of vouch hold VACUUM back. The checksum
+	 * changes when a standby advances one of them. */
+	int (*feedback_find)(const struct vouch_config *, struct vouch_deadline,
+			     uint32_t *checksum);
+	/* Makes those slots retain only WAL. */
+	enum vouch_error_code (*feedback_clear)(const struct vouch_config *,
+						struct vouch_deadline,
+						struct vouch_error *);
 	/* Makes the limits of the WAL's size work after a promotion. */
 	enum vouch_error_code (*wal_bound)(const struct vouch_config *,
 					   uint32_t timeline,

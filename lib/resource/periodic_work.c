@@ -109,6 +109,36 @@ int agent_note_others(struct agent *agent)
 	return 0;
 }
 
+enum { FEEDBACK_KEPT_S = 55, FEEDBACK_EXPIRY_S = 600 };
+
+/* A standby that only restarts still needs its feedback, which protects its
+ * logical slots. So the same slots must stay unused for about a minute. */
+static enum vouch_error_code feedback_expire(struct agent *agent,
+					     struct vouch_error *error)
+{
+	const struct vouch_config *config = &agent->config;
+	const struct vouch_deadline deadline = agent_within(agent, OWN_MS);
+	char text[VOUCH_NAME_SIZE];
+	uint32_t checksum;
+
+	if (!agent->engine->feedback_find(config, deadline, &checksum))
+		return VOUCH_OK;
+	VOUCH_PRINT(text, "%08x", checksum);
+	if (!vouch__state_names(config, VOUCH_FILE_FEEDBACK, FEEDBACK_EXPIRY_S,
+				"checksum", text))
+		return vouch__state_note(config, VOUCH_FILE_FEEDBACK,
+					 "checksum", text, error);
+	if (!vouch__state_is_older(config, VOUCH_FILE_FEEDBACK,
+				   FEEDBACK_KEPT_S))
+		return VOUCH_OK;
+	return agent->engine->feedback_clear(config, deadline, error);
+}
+
+void step_feedback_expire(struct agent_run *run)
+{
+	agent_run_warn(run, feedback_expire(run->agent, &run->warning));
+}
+
 /* Querying all members at each monitor would cost a connection for each. So a
  * machine that was rolled back may hide up to one minute. */
 int fact_positions_are_due(struct agent_run *run)
@@ -124,6 +154,9 @@ void step_positions_record(struct agent_run *run)
 	if (run->seen.state == AGENT_PRIMARY)
 		run->agent->engine->rights_renew(
 			run->config, agent_within(run->agent, OWN_MS));
+	if (run->seen.state == AGENT_PRIMARY ||
+	    run->seen.state == AGENT_STANDBY)
+		step_feedback_expire(run);
 	/* A corrupt record stays, and can veto the next failover. Pacemaker
 	 * shows no reason for a healthy result. */
 	if (!agent_note_others(run->agent) && error->code == VOUCH_OK)

@@ -47,6 +47,9 @@
 	X(PUBLISHED, "published", 1, "the monitor", "the monitor",             \
 	  "the checksum of the WAL positions that this node has published",    \
 	  "never; the next publication replaces it")                           \
+	X(FEEDBACK, "feedback", 1, "the monitor", "the monitor",               \
+	  "the checksum of the unused slots that hold VACUUM back",            \
+	  "never; it expires after ten minutes")                               \
 	X(ALONE, "alone", 1, "the monitor", "the monitor",                     \
 	  "since when no primary has responded to this diverged standby",      \
 	  "when a primary responds")                                           \

@@ -7,6 +7,7 @@
 #include "authority/begin_history.h"
 #include "commands/members.h"
 #include "common/config.h"
+#include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "storage/state_file.h"
 #include "summary/phrases.h"
@@ -46,6 +47,29 @@ static enum vouch_error_code overrides_confirm(struct adoption *adoption)
 	return code;
 }
 
+enum vouch_error_code publications_check(const struct vouch_config *config,
+					 int may_choose_database,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
+{
+	struct vouch_publications found;
+
+	VOUCH_TRY(vouch__pg_publications_observe(config, deadline, &found,
+						 error));
+	if (found.names[0] == '\0')
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"these publications in database %s would include vouch's "
+		"tables, which stops their subscribers: %s. Recreate each "
+		"publication with a list of your schemas or tables (see "
+		"setup.md in the manual)%s",
+		config->database, found.names,
+		may_choose_database ? ". Or give vouch its own database, with "
+				      "the parameter database=vouch_records"
+				    : "");
+}
+
 static enum vouch_error_code adopt(struct adoption *adoption)
 {
 	enum vouch_error_code code =
@@ -57,6 +81,9 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 	if (code == VOUCH_OK)
 		code = vouch__managers_check(&adoption->call->config,
 					     &adoption->error);
+	if (code == VOUCH_OK)
+		code = publications_check(&adoption->call->config, 1,
+					  adoption->deadline, &adoption->error);
 	if (code == VOUCH_OK && !adoption->is_planned)
 		code = overrides_confirm(adoption);
 	if (code == VOUCH_OK)

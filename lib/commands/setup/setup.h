@@ -61,6 +61,10 @@ vouch__adopt_primary(struct vouch_call *call, uint32_t *timeline,
 /* Adopts it for vouch setup, which has shown and confirmed the impact. */
 VOUCH_MUST_CHECK enum vouch_error_code adopt_planned(struct vouch_call *call,
 						     struct vouch_error *error);
+/* Refuses a database in which vouch's tables would be published. */
+VOUCH_MUST_CHECK enum vouch_error_code
+publications_check(const struct vouch_config *config, int may_choose_database,
+		   struct vouch_deadline deadline, struct vouch_error *error);
 
 /* --- overridden settings -------------------------------------------------- */
 

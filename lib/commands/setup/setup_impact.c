@@ -158,6 +158,13 @@ static enum vouch_error_code finding_name(void *data, const char *topic,
 			name, it->config->node);
 	else if (IS("logical-slot"))
 		logical_slot_name(it, name, value[0] != '\0');
+	else if (IS("shared-database") && setup_is_first(it))
+		impact_warns(&it->impact,
+			     "vouch adds the schema vouch beside your tables "
+			     "in database %s. Logical decoding plugins such as "
+			     "wal2json receive its rows, and pg_dump by an "
+			     "ordinary role needs --exclude-schema=vouch.",
+			     name);
 	else if (IS("stderr"))
 		log_name(it);
 	return obstacle_refuse(it, topic, name, value);

@@ -189,6 +189,9 @@ static enum vouch_error_code review(struct setup_run *it)
 
 static enum vouch_error_code impact_name(struct setup_run *it)
 {
+	if (it->seen.answers && it->epoch == 0)
+		VOUCH_TRY(publications_check(it->config, !it->is_foreign,
+					     setup_soon(), &it->error));
 	if (!it->seen.runs && !it->seen.is_empty && setup_is_first(it))
 		impact_warns(&it->impact,
 			     "PostgreSQL is stopped. vouch lists the changes "

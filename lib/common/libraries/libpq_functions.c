@@ -76,6 +76,7 @@ FORWARD(int, PQconsumeInput, (PGconn *c), (c), 0)
 FORWARD(int, PQisBusy, (PGconn *c), (c), 0)
 FORWARD(int, PQgetCopyData, (PGconn *c, char **data, int async), (c, data,
 	async), -2)
+FORWARD(int, PQputCopyData, (PGconn *c, const char *b, int n), (c, b, n), -1)
 FORWARD(int, PQputCopyEnd, (PGconn *c, const char *why), (c, why), -1)
 FORWARD(PGresult *, PQgetResult, (PGconn *c), (c), NULL)
 

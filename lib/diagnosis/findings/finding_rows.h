@@ -339,6 +339,10 @@ ROW(detect_missing_slots, EACH_SUCCESSOR, CHECK("slots", "P6-S1"),
 ROW(detect_barman, ONCE, CHECK("backup-tool", "P6-S1"), WARNING)
 ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
 
+/* The slots and publications of other programs. */
+ROW(detect_former_slots, EACH_NODE, CHECK("slots", "P6-S1"))
+ROW(detect_published_records, ONCE, CHECK("publications", "P6-S3"), WARNING)
+
 /* Configuration drift. */
 ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"), WARNING)
 ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED,

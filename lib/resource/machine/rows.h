@@ -76,6 +76,8 @@ LOG(247, MONITOR, PRIMARY, IF(wal_is_blocked, block_is_old, could_be_replaced), 
     FAILED, "WAL writes are blocked, and a standby can take over (P6-F3)")
 
 ROW(250, MONITORS, PRIMARY | STANDBYS, ALWAYS, settings_report, NEXT)
+/* Under Pacemaker, positions_record does this once a minute. */
+ROW(253, CHECK, PRIMARY | STANDBY, ALWAYS, feedback_expire, NEXT)
 ROW(255, MONITORS, PRIMARY, ALWAYS, standbys_admit, NEXT)
 ROW(257, MONITORS, PRIMARY, ALWAYS, placeholders_archive, NEXT)
 ROW(258, MONITOR | CHECK, PRIMARY, IF(backlog_is_due), backlog_request, NEXT)

@@ -213,6 +213,24 @@ cluster_names_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* The simulated standbys send no hot_standby_feedback. */
+static int feedback_find(const struct vouch_config *config,
+			 struct vouch_deadline deadline, uint32_t *checksum)
+{
+	(void)config, (void)deadline;
+	*checksum = 0;
+	return 0;
+}
+
+static enum vouch_error_code feedback_clear(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	(void)error;
+	upkeep_query(config, deadline);
+	return VOUCH_OK;
+}
+
 void pg_files_entries(struct vouch_engine *engine)
 {
 	engine->file_exists = file_exists;
@@ -231,6 +249,8 @@ void pg_files_entries(struct vouch_engine *engine)
 	engine->is_configured = is_configured;
 	engine->service_renew = service_renew;
 	engine->rights_renew = upkeep_query;
+	engine->feedback_find = feedback_find;
+	engine->feedback_clear = feedback_clear;
 	engine->slots_prepare = upkeep_query;
 	engine->placeholders_archive = placeholders_archive;
 	engine->history_files_prune = history_files_prune;

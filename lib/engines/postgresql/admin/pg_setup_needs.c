@@ -12,13 +12,14 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 
-enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 7 };
+enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 8 };
 
 /* clang-format off */
 /*
  * $1: the number of members; $2: the names and hosts of the other members;
  * $3: the members' slots; $4: the limit for slots in MB; $5: true if slot_keep
- * gave that limit; $6: wal_keep_size; $7: the database of vouch's records.
+ * gave that limit; $6: wal_keep_size; $7: the database of vouch's records;
+ * $8: the pattern of other tools' slots.
  */
 #define WITH \
 	"WITH p AS (SELECT $1::int AS members, $2::text[] AS peers," \
@@ -35,8 +36,8 @@ enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 7 };
 	" slot AS (SELECT s.*, greatest(0, CASE WHEN pg_is_in_recovery()" \
 	"   THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END" \
 	"   - restart_lsn) AS bytes, slot_type = 'physical' AND CASE WHEN active" \
-	"   THEN active_pid IN (TABLE peer) ELSE slot_name ~" \
-	"    '^(repmgr_slot|pgautofailover_standby|stolon)_' OR slot_name::text IN" \
+	"   THEN active_pid IN (TABLE peer) ELSE slot_name ~ $8::text" \
+	"    OR slot_name::text IN" \
 	"    (SELECT translate(lower(unnest(peers)), '-.', '__')) END AS is_former" \
 	"  FROM pg_replication_slots s, p WHERE NOT temporary" \
 	"  AND NOT (slot_type = 'physical' AND slot_name::text = ANY (own_slots)))," \
@@ -140,6 +141,11 @@ static const char findings_question[] = WITH
 	"  WHERE is_former"
 	" UNION ALL SELECT 'physical-slot', slot_name, '' FROM slot"
 	"  WHERE slot_type = 'physical' AND is_former IS NOT TRUE"
+	"  AND NOT " VOUCH_PG_IS_OWN_SLOT
+	" UNION ALL SELECT 'shared-database', database, '' FROM p"
+	"  WHERE database = current_database() AND EXISTS (SELECT FROM pg_class"
+	"   WHERE oid >= 16384 AND relkind = 'r' AND relpersistence = 'p')"
+	"  AND to_regnamespace('vouch') IS NULL"
 	" UNION ALL SELECT 'logical-slot', slot_name, CASE WHEN to_jsonb(s) ? 'failover'"
 	"  THEN 'copyable' ELSE '' END FROM slot s WHERE slot_type = 'logical'"
 	"  AND NOT pg_is_in_recovery() AND (to_jsonb(s)->>'failover' = 'true'"
@@ -204,18 +210,20 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 	const uint64_t room_mb = vouch__pg_wal_room_mb(config);
 	const int keep_mb = fitting_mb(WAL_KEEP_MB, room_mb / 4);
 	char count[16], limit[16], keep[16] = "1GB";
+	char former[VOUCH_PG_PATTERN_SIZE];
 	char *peers = peers_make(config), *slots = slots_make(config);
-	const char *const values[PARAMETERS] = {
-		count,
-		peers,
-		slots,
-		limit,
-		config->has_slot_keep ? "t" : "f",
-		keep,
-		config->database
-	};
+	const char *const values[PARAMETERS] = { count,
+						 peers,
+						 slots,
+						 limit,
+						 config->has_slot_keep ? "t"
+								       : "f",
+						 keep,
+						 config->database,
+						 former };
 	enum vouch_error_code code;
 
+	vouch__pg_former_slots_pattern(config, former);
 	VOUCH_PRINT(count, "%u", config->member_count);
 	VOUCH_PRINT(limit, "%d",
 		    config->has_slot_keep

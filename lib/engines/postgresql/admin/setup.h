@@ -192,6 +192,7 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
  *   overruled        a setting     (ALTER SYSTEM hides the carried value)
  *   former-slot      the slot      the WAL that it retains
  *   physical-slot    the slot      (any other physical slot of a client)
+ *   shared-database  the database  (it has tables of the users)
  *   logical-slot     the slot      "copyable" from PostgreSQL 17 on
  *   stderr           (the server log goes to its standard error)
  */

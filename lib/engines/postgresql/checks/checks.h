@@ -24,6 +24,10 @@ struct vouch_server {
 	char logical_slots[VOUCH_LIST_SIZE];
 	char failover_slots[VOUCH_LIST_SIZE];
 	char physical_slots[VOUCH_LIST_SIZE];
+	/* The physical slots without a client, and those of them that have the
+	 * names of another failover manager. */
+	char inactive_slots[VOUCH_LIST_SIZE];
+	char former_slots[VOUCH_LIST_SIZE];
 	char idle_slot[VOUCH_NAME_SIZE]; /* the first unused slot that retains
 					    WAL */
 	char archive_mode[VOUCH_NAME_SIZE];
@@ -84,6 +88,13 @@ struct vouch_rights {
 	int has_no_socket;	      /* although it runs */
 };
 
+/* The publications that include vouch's tables, or would include them. */
+struct vouch_publications {
+	char names[VOUCH_TEXT_SIZE]; /* empty if there is none */
+	/* This SQL takes those tables out of the first one. It may be empty. */
+	char fix[800];
+};
+
 /* This node's machine. */
 struct vouch_machine {
 	enum vouch_condition condition;
@@ -106,6 +117,7 @@ struct vouch_machine {
 					*/
 	struct vouch_entry entry;
 	struct vouch_next_start next_start;
+	struct vouch_publications publications;
 };
 
 struct json_object;
@@ -115,6 +127,11 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 			      const char *extensions,
 			      struct vouch_deadline deadline,
 			      struct vouch_server *server);
+
+/* Queries the database of vouch's records on this node. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_publications_observe(
+	const struct vouch_config *config, struct vouch_deadline deadline,
+	struct vouch_publications *found, struct vouch_error *error);
 
 /* `primary` is NULL if there is none. This function and
  * vouch__pg_server_observe() fill in as much as they can. */

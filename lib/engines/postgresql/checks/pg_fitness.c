@@ -46,7 +46,7 @@ static const char question[] =
  * and what streams. On a standby the second are the copies. */
 #define SLOTS_OF_OTHERS                                                        \
 	" FROM pg_replication_slots WHERE NOT temporary"                       \
-	" AND slot_name !~ '^" VOUCH_PG_SLOT_PREFIX "'"
+	" AND NOT " VOUCH_PG_IS_OWN_SLOT
 
 /* A former primary keeps the slots that it had. A physical one may be read
  * again soon, and is named only when it keeps more than the server would by
@@ -122,6 +122,29 @@ static void slots_ask(PGconn *connection, struct vouch_deadline deadline,
 				   VOUCH_NAME_SIZE);
 }
 
+static void inactive_slots_ask(const struct vouch_config *config,
+			       PGconn *connection,
+			       struct vouch_deadline deadline,
+			       struct vouch_server *server)
+{
+	static const char format[] =
+		"SELECT string_agg(slot_name, ', '),"
+		" string_agg(slot_name, ', ')"
+		" FILTER (WHERE " VOUCH_PG_IS_FORMER_SLOT ")" SLOTS_OF_OTHERS
+		" AND slot_type = 'physical' AND NOT active";
+	char former[VOUCH_PG_PATTERN_SIZE],
+		sql[sizeof(format) + sizeof(former)];
+	VOUCH_PG_RESULT(result);
+
+	vouch__pg_former_slots_pattern(config, former);
+	if (!VOUCH_FITS(sql, format, former) ||
+	    vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	list_read(result, 0, server->inactive_slots);
+	list_read(result, 1, server->former_slots);
+}
+
 static const char extensions_question[] =
 	"SELECT string_agg(e.name, ', ') FROM regexp_split_to_table(%s, ', ')"
 	" e(name) WHERE e.name <> '' AND NOT EXISTS"
@@ -166,6 +189,9 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 	if (settings_ask(connection, deadline, server)) {
 		server->condition = VOUCH_PRESENT;
 		slots_ask(connection, deadline, server);
+		if (server->physical_slots[0] != '\0')
+			inactive_slots_ask(config, connection, deadline,
+					   server);
 		extensions_ask(connection, extensions, deadline, server);
 		server->backup_tools =
 			vouch__pg_backup_tools_query(connection, deadline);

@@ -232,6 +232,13 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 	tablespaces_look(config, primary, deadline, machine);
 	vouch__pg_next_start_observe(config, deadline, &machine->next_start);
 	vouch__pg_entry_observe(config, deadline, &machine->entry);
+	/* Another check reports a server that does not answer. */
+	if (machine->condition == VOUCH_PRESENT)
+		(void)!vouch__pg_publications_observe(
+			config,
+			vouch__deadline_within(deadline,
+					       config->probe_timeout_ms),
+			&machine->publications, VOUCH_IGNORED);
 	if (primary)
 		vouch__pg_streams_try(config, deadline, &machine->entry);
 }

@@ -43,8 +43,10 @@ static const char databases_sql[] =
 
 /* A copy of a failover slot is of use once it is no longer temporary. */
 static const char slots_sql[] =
-	"SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary"
+	"SELECT slot_name, slot_type, " VOUCH_PG_IS_FORMER_SLOT
+	" FROM pg_replication_slots WHERE NOT temporary"
 	" AND wal_status IS DISTINCT FROM 'lost'"
+	" AND NOT " VOUCH_PG_IS_OWN_SLOT
 	" AND slot_name <> 'pg_conflict_detection' ORDER BY 1";
 /* clang-format on */
 
@@ -199,15 +201,21 @@ static int has_slot(const PGresult *slots, const char *name)
 
 static void slots_list(const struct listing *it)
 {
-	PGconn *target = member_connect(it, it->handover->to);
-	PGresult *here = ask(it, it->primary, slots_sql);
-	PGresult *there = ask(it, target, slots_sql);
+	char former[VOUCH_PG_PATTERN_SIZE],
+		sql[sizeof(slots_sql) + sizeof(former)];
+	PGconn *target;
+	PGresult *here, *there;
 
+	vouch__pg_former_slots_pattern(it->handover->config, former);
+	if (!VOUCH_FITS(sql, slots_sql, former))
+		return;
+	target = member_connect(it, it->handover->to);
+	here = ask(it, it->primary, sql);
+	there = ask(it, target, sql);
 	for (int row = 0; here && row < PQntuples(here); row++) {
 		const char *name = PQgetvalue(here, row, 0);
 
-		if (!vouch__pg_slot_is_members(it->handover->config, name) &&
-		    strcmp(name, VOUCH_PG_SITE_SLOT) != 0 &&
+		if (vouch__pg_value_answer(here, row, 2) == VOUCH_NO &&
 		    !has_slot(there, name))
 			vouch__inventory_add(it->left, VOUCH_ITEM_SLOT, name,
 					     PQgetvalue(here, row, 1), NULL);

@@ -81,6 +81,30 @@ int vouch__pg_slot_is_members(const struct vouch_config *config,
 	return 0;
 }
 
+/* Patroni names a slot after its member, which is usually the host, with or
+ * without the domain. */
+void vouch__pg_former_slots_pattern(const struct vouch_config *config,
+				    char pattern[VOUCH_PG_PATTERN_SIZE])
+{
+	char *end = stpcpy(pattern, "^((repmgr_slot|pgautofailover_standby|"
+				    "stolon)_.*|(patroni|postgresql)_?[0-9]+");
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		const char *domain = strchr(member->name, '.');
+
+		*end++ = '|';
+		for (const char *at = member->name; *at != '\0'; at++) {
+			const int letter = tolower((unsigned char)*at);
+
+			if (at == domain)
+				*end++ = '(';
+			*end++ = (char)(isalnum(letter) ? letter : '_');
+		}
+		end = stpcpy(end, domain ? ")?" : "");
+	}
+	strcpy(end, ")$");
+}
+
 static enum vouch_error_code slot_command(PGconn *connection,
 					  const char *format, const char *slot,
 					  struct vouch_deadline deadline,

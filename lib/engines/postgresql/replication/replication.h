@@ -152,6 +152,27 @@ enum vouch_answer vouch__pg_relays(const struct vouch_config *config,
 
 #define VOUCH_PG_SLOT_PREFIX "vouch_"
 #define VOUCH_PG_SITE_SLOT VOUCH_PG_SLOT_PREFIX "_site"
+/* This condition on pg_replication_slots also matches the slots of the other
+ * site's nodes, and of former members. */
+#define VOUCH_PG_IS_OWN_SLOT                                                   \
+	"(slot_type = 'physical' AND slot_name ~ '^vouch[0-9]*_')"
+
+/* Writes a regular expression for the names that other failover managers give
+ * the slots of their standbys. It needs no escapes in an SQL literal. */
+enum { VOUCH_PG_PATTERN_SIZE = (VOUCH_NODES_MAX + 2) * 2 * VOUCH_NAME_SIZE };
+void vouch__pg_former_slots_pattern(const struct vouch_config *config,
+				    char pattern[VOUCH_PG_PATTERN_SIZE]);
+/* This condition takes that expression as an argument of a format. */
+#define VOUCH_PG_IS_FORMER_SLOT                                                \
+	"(slot_type = 'physical' AND NOT active AND slot_name ~ '%1$s')"
+
+/* engine.h describes these two. */
+int vouch__pg_feedback_find(const struct vouch_config *config,
+			    struct vouch_deadline deadline, uint32_t *checksum);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_feedback_clear(const struct vouch_config *config,
+			 struct vouch_deadline deadline,
+			 struct vouch_error *error);
 
 /* The name of that member's slot, which no other one has: what PostgreSQL takes
  * for a name has no capitals, dots or hyphens. */

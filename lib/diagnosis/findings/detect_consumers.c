@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* These functions detect problems of other programs' replication slots and
+ * publications. */
+#include "diagnosis/findings/detection.h"
+
+/* Copies the first name of a list, and advances the list. Returns false at its
+ * end. */
+static int name_take(const char **list, char name[VOUCH_LIST_SIZE])
+{
+	const size_t length = strcspn(*list, ",");
+
+	(void)snprintf(name, VOUCH_LIST_SIZE, "%.*s", (int)length, *list);
+	*list += length + strspn(*list + length, ", ");
+	return length > 0;
+}
+
+static int is_on(const char *list, const char *name)
+{
+	return vouch__list_has(list, ", ", name);
+}
+
+/* A physical slot can be made on a standby beforehand, and keeps nothing there
+ * until it is used. */
+int detect_missing_slots(struct detection *it)
+{
+	const uint32_t i = it->node;
+	const struct vouch_server *there = &it->look->servers[it->primary];
+	const struct vouch_server *here = &it->look->servers[i];
+	const char *node = it->look->config->members[i].name;
+	const char *rest;
+	char name[VOUCH_LIST_SIZE];
+
+	for (rest = there->physical_slots; name_take(&rest, name);) {
+		if (is_on(here->physical_slots, name) ||
+		    is_on(there->former_slots, name))
+			continue;
+		say(it,
+		    "the replication slot %s does not exist on %s, so its "
+		    "consumer receives no WAL after a promotion of %s%s",
+		    name, node, node,
+		    is_on(there->inactive_slots, name)
+			    ? ". No consumer is connected now. If the slot is "
+			      "no longer needed, drop it on the primary instead"
+			    : "");
+		fix(it,
+		    "On %s, run: psql -c \"SELECT "
+		    "pg_create_physical_replication_slot('%s')\"",
+		    node, name);
+	}
+	for (rest = there->failover_slots; name_take(&rest, name);) {
+		if (is_on(here->failover_slots, name))
+			continue;
+		say(it,
+		    "%s has not synchronized the logical slot %s yet, so its "
+		    "subscriber loses changes after a promotion of %s",
+		    node, name, node);
+		fix(it,
+		    "On %s, run: psql -c \"ALTER SYSTEM SET "
+		    "sync_replication_slots = on\" -c \"ALTER SYSTEM SET "
+		    "hot_standby_feedback = on\" -c \"SELECT "
+		    "pg_reload_conf()\"",
+		    node);
+	}
+	return reported(it);
+}
+
+/* A slot that is in use on another node was created here in advance. */
+static int has_client(const struct look *look, const char *slot)
+{
+	VOUCH_EACH (server, look->servers, look->config->member_count)
+		if (is_on(server->physical_slots, slot) &&
+		    !is_on(server->inactive_slots, slot))
+			return 1;
+	return 0;
+}
+
+int detect_former_slots(struct detection *it)
+{
+	const char *rest = it->look->servers[it->node].former_slots;
+	char name[VOUCH_LIST_SIZE], names[VOUCH_LIST_SIZE] = "";
+
+	while (name_take(&rest, name))
+		if (!has_client(it->look, name))
+			vouch__append(names, sizeof(names), ", ", "%s", name);
+	if (names[0] == '\0')
+		return NOT_FOUND;
+	say(it,
+	    "%s has unused replication slots that are named like those of "
+	    "Patroni or another failover manager. Such slots can retain WAL, "
+	    "and hold VACUUM back: %s",
+	    it->name, names);
+	fix(it,
+	    "On %s, run: psql -p %u -c \"SELECT "
+	    "pg_drop_replication_slot(unnest('{%s}'::name[]))\"",
+	    it->name, it->look->config->members[it->node].port, names);
+	return FOUND;
+}
+
+int detect_published_records(struct detection *it)
+{
+	const struct vouch_publications *found =
+		&it->look->machine.publications;
+	const char *database = it->look->config->database;
+
+	if (found->names[0] == '\0')
+		return NOT_FOUND;
+	say(it,
+	    "a subscriber that lacks vouch's tables stops at their next "
+	    "change. These publications in database %s include those tables: "
+	    "%s",
+	    database, found->names);
+	if (found->fix[0] != '\0')
+		fix(it,
+		    "If a subscriber has stopped, see setup.md in the manual. "
+		    "To publish only your present schemas or tables, execute "
+		    "in database %s on the primary: %s",
+		    database, found->fix);
+	else
+		fix(it, "Recreate each publication without the schema vouch. "
+			"See setup.md in the manual.");
+	return FOUND;
+}
