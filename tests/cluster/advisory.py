@@ -40,9 +40,14 @@ def crc32c(text: str) -> int:
     return crc ^ 0xffffffff
 
 
+def aged(line: str, seconds: int) -> str:
+    """Returns an entry's line as if it had been written that long ago."""
+    _, name, _, _, entry = line.split(" ", 4)
+    text = json.dumps({**json.loads(entry), "at": int(time.time()) - seconds}, separators=(",", ":"))
+    return "vouch1 %s %08x %d %s" % (name, crc32c(name + " " + text), len(text), text)
+
+
 def age_set(it: Lab, node: str, name: str, seconds: int) -> None:
     it.wait_for("%s has the entry %s" % (node, name), lambda: written(it, node, name))
-    entry = json.loads(it.on(node, "sh", "-c", search(name)).stdout.split(" ", 4)[4])
-    text = json.dumps({**entry, "at": int(time.time()) - seconds}, separators=(",", ":"))
-    line = "vouch1 %s %08x %d %s" % (name, crc32c(name + " " + text), len(text), text)
+    line = aged(it.on(node, "sh", "-c", search(name)).stdout, seconds)
     it.on(node, "flock", RECORD, "sh", "-c", 'printf "%s\\n" "$1" "$(grep -v "^vouch1 $2 " "$0")" >"$0"', RECORD, line, name)
