@@ -49,6 +49,9 @@ static enum vouch_error_code slot_clear(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_connect_member(
 		config, vouch__config_member(config, config->node), deadline,
 		&connection, error));
+	/* A standby of PostgreSQL 14 refuses to stream without this. */
+	VOUCH_TRY(vouch__pg_command(connection, "IDENTIFY_SYSTEM", deadline,
+				    error));
 	VOUCH_TRY(vouch__pg_copy_begin(connection, command, deadline, NULL,
 				       error));
 	if (PQputCopyData(connection, empty_feedback, sizeof(empty_feedback)) !=
