@@ -52,7 +52,7 @@ static enum vouch_error_code cluster_check(struct anew *it)
 			&it->error, VOUCH_E_STATE,
 			"this command needs Pacemaker to coordinate the nodes "
 			"(P6-A1). For the steps without Pacemaker, see "
-			"backups.md in the manual");
+			"data-loss.md in the manual");
 	if (!context->cluster)
 		return cluster_is_silent(it->config, &it->error);
 	VOUCH_TRY(cluster_is_acting(context, vouch__branch_soon(), &it->error));
@@ -63,7 +63,7 @@ static enum vouch_error_code cluster_check(struct anew *it)
 			&it->error, VOUCH_E_STATE,
 			"the resource %s does not use the agent "
 			"ocf:vouch:postgresql, which this command needs. For "
-			"the manual steps, see backups.md in the "
+			"the manual steps, see data-loss.md in the "
 			"manual",
 			it->config->name);
 	return VOUCH_OK;
