@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include <sys/param.h>
+
 #include "common/log_line.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/server/settings.h"
@@ -122,6 +124,24 @@ void vouch__pg_placeholders_trim(const struct vouch_config *config)
  * status file with this content, which the archiver keeps when it renames. */
 #define OFFERED "vouch\n"
 
+/* An outage may begin while the file waits, so only the last refusal is final.
+ * The status file counts the attempts. */
+enum { ATTEMPTS = 3 };
+static const char *const offers[ATTEMPTS] = { "offer 1\n", "offer 2\n",
+					      OFFERED };
+static const char *const refusals[ATTEMPTS] = { "refusal 1\n", "refusal 2\n",
+						OFFERED };
+
+/* Returns the index of the status file's text, or -1. */
+static int attempt_find(const struct vouch_config *config, const char *status,
+			const char *const texts[ATTEMPTS])
+{
+	for (int i = ATTEMPTS - 1; i >= 0; i--)
+		if (has_text(config, status, texts[i]))
+			return i;
+	return -1;
+}
+
 /* An archive_command refuses to overwrite the real file of that number. That
  * refusal must not block the archiver, and must not be confused with an outage.
  * So a placeholder is offered only while the archiver works. */
@@ -131,21 +151,26 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 {
 	static const char sql[] =
 		"SELECT last_archived_time > greatest(last_failed_time,"
-		" pg_postmaster_start_time()), last_failed_wal = $1"
+		" pg_postmaster_start_time()), last_failed_wal = $1 AND"
+		" last_failed_time > coalesce(last_archived_time, '-infinity')"
 		" FROM pg_stat_archiver";
 	const struct names it = names_of(timeline);
 	const int is_waiting = vouch__pg_file_exists(config, it.ready);
 	enum vouch_archive_state state;
 	VOUCH_PG_RESULT(result);
+	int attempt;
 
-	if (has_text(config, it.done, OFFERED))
+	if (attempt_find(config, it.done, offers) >= 0)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_ask_with(config, sql, VOUCH_LIST(it.file), 1,
 				     deadline, &result, error));
 	if (is_waiting && vouch__pg_value_answer(result, 0, 1) == VOUCH_YES) {
+		attempt = attempt_find(config, it.ready, offers);
 		VOUCH_TRY(vouch__pg_file_remove(config, it.ready, error));
-		VOUCH_TRY(vouch__pg_file_replace(config, it.done, OFFERED,
-						 error));
+		VOUCH_TRY(vouch__pg_file_replace(
+			config, it.done, refusals[MAX(attempt, 0)], error));
+		if (attempt < ATTEMPTS - 1)
+			return VOUCH_OK;
 		return vouch__error_set(
 			error, VOUCH_E_CONFLICT,
 			"archive_command has refused %s. If the archive lacks "
@@ -155,13 +180,14 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 	if (is_waiting || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
 		return VOUCH_OK;
 	state = vouch__pg_archive_request(config, it.file, deadline);
+	attempt = attempt_find(config, it.done, refusals) + 1;
 	VOUCH_TRY(vouch__pg_file_remove(config, it.done, error));
 	return vouch__pg_file_replace(
 		config,
 		state == VOUCH_ARCHIVE_STRAY || state == VOUCH_ARCHIVE_COLLISION
 			? it.done
 			: it.ready,
-		OFFERED, error);
+		offers[MIN(attempt, ATTEMPTS - 1)], error);
 }
 
 void vouch__pg_placeholders_archive(const struct vouch_config *config,
