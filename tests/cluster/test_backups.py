@@ -10,7 +10,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
 import manual  # noqa: E402
 from backup_tools import BACKUP, HOST, OUTSIDE, RESTORE, TOOLS, Site, backup_site, files_of, restore_command  # noqa: E402
-from fresh import NODES, PGDATA  # noqa: E402
+from fresh import MAJOR, NODES, PGDATA  # noqa: E402
 from labtest import Report, main  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -42,6 +42,13 @@ def detection(report: Report, site: Site) -> None:
     plan = printed(site, "n1", "vouch setup --dry-run")
     report.check("setup detects Barman by its slot", OPTIONS in plan, plan)
     site.it.sql("n1", "SELECT pg_drop_replication_slot('barman')")
+    site.it.sql("n1", "ALTER SYSTEM SET archive_mode = on")
+    site.it.sql("n1", "ALTER SYSTEM SET archive_command = 'pgbackrest version'")
+    site.it.on("n1", "pg_ctlcluster", MAJOR, "main", "restart", timeout=300)
+    plan = printed(site, "n1", "vouch setup --dry-run")
+    report.check("setup detects pgBackRest by archive_command", "pg2-host" in plan and OPTIONS not in plan, plan)
+    site.it.sql("n1", "ALTER SYSTEM RESET ALL")
+    site.it.on("n1", "pg_ctlcluster", MAJOR, "main", "restart", timeout=300)
     site.set_up()
     report.check("doctor names no tool that is not in use", "backups.md" not in printed(site, "n2", "vouch doctor --proof"))
 
@@ -58,7 +65,9 @@ def streaming(report: Report, site: Site) -> None:
     for node in NODES:
         site.it.sql(node, SLOT % "stream")
     stream()
-    report.check("doctor on a standby detects Barman by its connection", OPTIONS in printed(site, "n2", "vouch doctor"))
+    done = site.it.on("n2", "vouch", "doctor", check=False, timeout=300)
+    report.check("doctor on a standby detects Barman by its connection", OPTIONS in " ".join(done.stdout.split()), done.stdout)
+    report.check("that warning leaves the exit code at 0", done.returncode == 0, done.stdout)
     first = insert(site)
     site.run(HOST, BACKUP["Barman"].replace("main", "stream"))
     move(site, "vouch restart n1")
