@@ -27,6 +27,8 @@ RESTORE = dict(zip(BACKUP, manual.commands("backups.md", "Restore the files")))
 OUTSIDE = manual.commands("backups.md", "Restore outside the cluster")[0]
 # While this file exists, the node's archive_command fails.
 BEHIND = "/var/lib/archiver-is-behind"
+# Where setuptools is installed, importing its distutils takes most of the time of each Barman command.
+ENVIRONMENT = "SETUPTOOLS_USE_DISTUTILS=stdlib"
 # The default key exchange costs more than the transfer of a segment.
 SSH = r"""home=$(getent passwd $1 | cut -d: -f6); mkdir -p $home/.ssh; cd $home/.ssh
 cp $0/key id_ed25519; cp $0/key.pub authorized_keys; echo "* $(cat $0/key.pub)" >known_hosts
@@ -53,7 +55,8 @@ class Site:
         self.it, self.shared, self.tools = it, shared, tools
 
     def run(self, node: str, text: str) -> str:
-        done = manual.typed(self.it, node, text.replace("/srv/backup", self.shared).replace("/15/", "/%s/" % MAJOR))
+        text = text.replace("/srv/backup", self.shared).replace("/15/", "/%s/" % MAJOR)
+        done = manual.typed(self.it, node, "export %s\n%s" % (ENVIRONMENT, text))
         if done.returncode != 0:
             raise Failed("on %s: %s: %s" % (node, text[-200:], (done.stdout + done.stderr)[-1500:]))
         return done.stdout + done.stderr
@@ -62,7 +65,7 @@ class Site:
         self.run(node, "cat >%s <<'END'\n%sEND" % (path, text))
 
     def sshd_start(self, node: str) -> None:
-        self.run(node, "mkdir -p /run/sshd; /usr/sbin/sshd -h /srv/backup/key")
+        self.run(node, "mkdir -p /run/sshd; /usr/sbin/sshd -h /srv/backup/key -o SetEnv=" + ENVIRONMENT)
 
     def prepare(self) -> None:
         """Does what the page describes in prose. Small segments make the archiver's work frequent and cheap."""
@@ -85,7 +88,7 @@ class Site:
 
     def configure(self) -> None:
         """One archive_command feeds all tools. The last tool serves restore_command, so it reports no file that another lacks."""
-        chain, settings = ["test ! -e " + BEHIND], ""
+        chain, settings = ["test ! -e " + BEHIND, "export " + ENVIRONMENT], ""
         for tool in self.tools:
             for path, place, text in files_of(tool):
                 if path == "postgresql.conf":
@@ -113,6 +116,14 @@ class Site:
         primary = self.primary()
         anew.await_counted(self.it, primary, set(NODES) - {primary})
         self.it.on(primary, "crm_resource", "--wait", timeout=300)
+
+    def restart(self) -> None:
+        """Restarts the primary in place. Without unlogged rows, vouch restart would switch over."""
+        primary = self.primary()
+        self.it.sql(primary, "CREATE UNLOGGED TABLE anchor AS SELECT 1")
+        self.run(primary, "vouch restart " + primary)
+        self.settle()
+        self.it.sql(primary, "DROP TABLE anchor")
 
     def segment_switch(self) -> str:
         """Returns the name of the completed segment."""

@@ -78,7 +78,7 @@ def event_run(site: Site, event: str, choice: random.Random) -> bool:
         site.it.sql(node, "CHECKPOINT")
     commits_await(site)
     if event == "restart":
-        site.run(primary, "vouch restart " + primary)
+        site.restart()
     elif event == "switchover":
         site.run(primary, "vouch switchover " + choice.choice([node for node in NODES if node != primary]))
     else:

@@ -70,7 +70,7 @@ def streaming(report: Report, site: Site) -> None:
     report.check("that warning leaves the exit code at 0", done.returncode == 0, done.stdout)
     first = insert(site)
     site.run(HOST, BACKUP["Barman"].replace("main", "stream"))
-    move(site, "vouch restart n1")
+    site.restart()
     insert(site)
     move(site, "vouch switchover n3")
     stream()
@@ -91,7 +91,7 @@ def outside(report: Report, site: Site) -> tuple[str, str]:
     report.check("doctor detects both tools by archive_command", OPTIONS in doctor and "pg2-host" in doctor, doctor)
     for tool in TOOLS:
         site.back_up(tool)
-    move(site, "vouch restart " + site.primary())
+    site.restart()
     rows, time = insert(site), site.it.sql(site.primary(), "SELECT now()")
     insert(site)
     move(site, "vouch restart " + site.primary())
