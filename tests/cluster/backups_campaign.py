@@ -68,7 +68,7 @@ def archivers_delay(site: Site, nodes: list[str]) -> None:
 def event_run(site: Site, event: str, choice: random.Random) -> bool:
     """Returns true if WAL was waiting for the archiver. If all nodes are behind, the next timeline's history file waits too."""
     primary = site.primary()
-    behind = choice.choice([[], [], [primary], list(NODES)])
+    behind: list[str] = choice.choice([[], [], [primary], list(NODES)])
     print("# %s of %s; behind: %s" % (event, primary, " ".join(behind) or "none"), flush=True)
     archivers_delay(site, behind)
     for _ in range(choice.randint(1, 3) if behind else choice.randint(0, 1)):
