@@ -43,6 +43,8 @@ struct cli {
 	const char *word_file; /* --token-file */
 	const char *this_site;
 	const char *address, *reader_address, *print;
+	const char *driver, *socket_timeout;
+	int readers;
 	int without_fencing;
 	int invite;
 	int until_crash;

@@ -103,6 +103,13 @@ static enum cli_status setup_call(struct cli *cli, setup_command *command,
 
 enum cli_status cmd_connection_string(struct cli *cli, int argc, char **argv)
 {
+	const struct vouch_connection_options options = {
+		.database = argc > 0 ? argv[0] : NULL,
+		.user = argc > 1 ? argv[1] : NULL,
+		.driver = cli->driver,
+		.socket_timeout = cli->socket_timeout,
+		.is_reader = cli->readers,
+	};
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 	enum cli_status status;
@@ -115,10 +122,17 @@ enum cli_status cmd_connection_string(struct cli *cli, int argc, char **argv)
 	status = cli_configure(cli);
 	if (status != CLI_DONE)
 		return status;
-	code = vouch__connection_string(&cli->call, argc > 0 ? argv[0] : NULL,
-					argc > 1 ? argv[1] : NULL, &error);
-	if (code == VOUCH_OK && !cli->json)
+	code = vouch__connection_string(&cli->call, &options, &error);
+	if (code != VOUCH_OK || cli->json)
+		return cli_finish(cli, code, &error);
+	if (cli->driver) {
+		/* A script captures only the string. */
+		(void)puts(json_object_get_string(
+			json_object_object_get(cli->call.result, "string")));
+		vouch__connection_notes_write(cli->call.result, stderr);
+	} else {
 		vouch__connection_strings_write(cli->call.result, stdout);
+	}
 	return cli_finish(cli, code, &error);
 }
 

@@ -75,16 +75,17 @@ const struct cli_command cli_commands[] = {
 		.arguments = "[DB [USER]]",
 		.help = "print connection strings for applications",
 		.more = "The command prints strings for writers and for "
-			"readers of the database DB: for libpq, as a URI, and "
-			"for JDBC. They list the nodes of both sites, and have "
-			"the timeouts that detect a dead primary. They contain "
-			"no password.\n\n"
-			"JSON output has the fields writers and readers, and "
-			"address and reader_address for the virtual IPs of "
-			"'vouch setup'. Each has the fields libpq, uri and "
-			"jdbc.",
+			"readers of the database DB, in the form of each "
+			"driver. They list the nodes of both sites, and "
+			"contain no password. Notes state what each driver "
+			"needs to detect a dead primary.\n\n"
+			"JSON output has the fields writers, readers and "
+			"notes, and address and reader_address for the virtual "
+			"IPs of 'vouch setup'. Strings are named as for "
+			"--driver, which adds the field string.",
 		.example = "vouch connection-string shop app",
 		.yes = "the strings were printed",
+		.no = "the driver has no string for this cluster or database",
 		.only_looks = 1,
 	},
 	{
@@ -923,6 +924,34 @@ const struct cli_option cli_table[] = {
 		.help = "only print a configuration of HAProxy for this "
 			"cluster",
 		TEXT(print),
+	},
+	{
+		.name = "driver",
+		.value = "libpq|uri|jdbc|pgx|asyncpg|node-postgres|npgsql",
+		.commands = "connection-string",
+		.help = "print only one string, for this driver",
+		.more = "The notes go to standard error. The string has the "
+			"virtual IP, if there is one. With two sites it lists "
+			"all nodes, except for node-postgres.",
+		TEXT(driver),
+	},
+	{
+		.name = "readers",
+		.commands = "connection-string",
+		.help = "make --driver print the string for readers",
+		FLAG(readers),
+	},
+	{
+		.name = "socket-timeout",
+		.value = "SECONDS",
+		.commands = "connection-string",
+		.help = "limit every statement, so that a dead primary is "
+			"detected (default: no limit)",
+		.more = "A slower statement fails, but may still commit. libpq "
+			"needs no such limit, and gets none. 0 also removes "
+			"libpq's tcp_user_timeout, which fails a write that "
+			"the server leaves unread for 4 seconds.",
+		TEXT(socket_timeout),
 	},
 	{
 		.name = "password-file",

@@ -60,7 +60,8 @@ def three_commands(report, is_sanitized=False):
             report.check("join: %s shows the copy's progress, hides the word, and counts" % node,
                          "(100%)" in shown and word not in shown and "and is eligible for promotion." in shown, shown)
         strings = it.on("n1", *command("connect-applications.md", "Use a list of hosts", "vouch").split()).stdout
-        report.check("join: it ends with the connection strings", "jdbc:" in strings and shown.endswith(strings), shown)
+        common = [line for line in strings.splitlines() if line.startswith(("  libpq", "  uri", "  jdbc"))]
+        report.check("join: it ends with the connection strings", len(common) == 6 and all(line in shown for line in common), shown)
         report.check("setup: when the third command ends, the loss of the primary is survived", survives(it))
         print("# %.0f s, %d lines typed" % (time.monotonic() - began, len(typed)), flush=True)
         report.check("setup: each command asked once", typed.count("yes") == 3 and len(typed) == 8, len(typed))

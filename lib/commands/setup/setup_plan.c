@@ -320,8 +320,7 @@ static struct json_object *result_json(const struct setup_run *it,
 		PUT("connection_strings",
 		    vouch__connection_strings(
 			    it->config,
-			    it->is_managed ? it->site.addresses : NULL, NULL,
-			    NULL));
+			    it->is_managed ? it->site.addresses : NULL));
 	PUT("summary", vouch__summary_json(summary));
 #undef PUT
 	return json;
