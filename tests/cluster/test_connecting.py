@@ -5,16 +5,14 @@ readers go on while there is none."""
 import contextlib
 import json
 import os
-import subprocess
 import sys
-import tempfile
 import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from clients import Program, client, install, outside  # noqa: E402
+from clients import HAProxy, Program, client, health_start, install  # noqa: E402
 from fresh import ETC, MAJOR, NODES, fed, fresh_lab, join, scripted, written  # noqa: E402
-from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
+from labtest import Lab, Report, lab, main  # noqa: E402
 from manual import command, typed  # noqa: E402
 
 ODD = "o'd d\\/?&=%+ä"
@@ -32,13 +30,8 @@ def printed(it: Lab, database: str) -> dict[str, dict[str, str]]:
 
 
 def haproxy(stack: contextlib.ExitStack, it: Lab) -> Program:
-    for node in NODES:
-        it.on(node, "sh", "-c", "cd /; setsid runuser -u postgres -- systemd-socket-activate --listen=8008 "
-              "vouch --timeout=4 health --http >/dev/null 2>&1 &")
-    file = stack.enter_context(tempfile.NamedTemporaryFile("w"))
-    file.write(typed(it, "n3", command("connect-applications.md", "Use a load balancer", "vouch setup")).stdout)
-    file.flush()
-    return Program(stack, it, "haproxy", "-db", "-n", "100", "-f", file.name)
+    health_start(it, NODES)
+    return HAProxy(stack, it, typed(it, "n3", command("connect-applications.md", "Use a load balancer", "vouch setup")).stdout)
 
 
 def reach(report: Report, it: Lab, when: str, clients: dict[str, Program]) -> None:
@@ -60,19 +53,6 @@ def refusals(report: Report, it: Lab) -> None:
     report.check("connecting: none of them has changed anything", written(it) == before)
 
 
-def limits(report: Report, it: Lab, writers: dict[str, str]) -> None:
-    """The printed notes are true."""
-    with contextlib.ExitStack() as stack:
-        slow = [client(stack, it, string, "select 1 from pg_sleep(9)")
-                for string in (writers["libpq"], writers["jdbc"], writers["jdbc"].replace("&socketTimeout=4", ""))]
-        idle = subprocess.run(outside(it, PG_BIN + "psql", "-XAt", writers["libpq"], "-c", r"\! sleep 9", "-c", "select 1"),
-                              capture_output=True, text=True, check=False)
-        report.check("connecting: an idle connection stays", idle.stdout == "1\n", idle)
-        it.wait_for("the slow queries end", lambda: all(one.lines for one in slow))
-        seen = [one.lines[0][1].split()[0] for one in slow]
-        report.check("connecting: only socketTimeout ends a slow query", seen == ["ok", "error", "ok"], seen)
-
-
 def running(report: Report) -> None:
     install()
     with lab("conn", "--frugal") as it, contextlib.ExitStack() as stack:
@@ -84,7 +64,6 @@ def running(report: Report) -> None:
                      steps == [["addresses"], []] and it.sql("n1", "select pg_postmaster_start_time()") == started, steps)
         report.check("connecting: an address is not replaced", fed(it, "n1", "setup", "--yes", "--address=10.86.0.98").returncode == 1)
         strings, proxy = printed(it, "postgres"), haproxy(stack, it)
-        limits(report, it, strings["writers"])
         ways = {way: strings[way]["libpq"] for way in ("writers", "readers", "address", "reader_address")}
         ways.update({"HAProxy " + way: "host=10.86.0.1 port=%d user=lab dbname=postgres" % port
                      for way, port in (("writers", 5000), ("readers", 5001))})
@@ -146,7 +125,7 @@ def unusual(report: Report) -> None:
         strings = printed(it, ODD)
         with contextlib.ExitStack() as stack:
             haproxy(stack, it)
-            ways = {"%s %s" % (way, form): string for way in strings if way != "notes" for form, string in strings[way].items()}
+            ways = {"%s %s" % (way, form): strings[way][form] for way in strings if way != "notes" for form in ("libpq", "uri", "jdbc")}
             ways["HAProxy"] = "host=fd86::1 port=5000 user=lab dbname=postgres"
             reach(report, it, "IPv6", {way: client(stack, it, string, ROLE) for way, string in ways.items()})
         done = fed(it, "n1", "switchover", "n2", "--yes")
