@@ -200,7 +200,7 @@ JUDGED: dict[str, list[Change]] = {
 VARIED: dict[str, list[Change]] = {
     "a transitional contract has any k": [("amendment.c", "return wide->k <= contract->k;", "return 1;")],
     "a transitional contract omits a member": [("amendment.c", "if (!has_member(wide, contract->members[i]))", "if (0)")],
-    "a live change without the module": [("amendment.c", "evidence->offer.pinned != VOUCH_YES ||", "")],
+    "a live change without the module": [("amendment.c", "evidence->offer.pinned != VOUCH_YES)", "0)")],
     "positions read before exclusion": [
         ("intersection.c", "if (probe->order < vouch__since(scratch))", "if (0)"),
         ("coverage.c", "probe->order >= vouch__since(scratch)", "1")],

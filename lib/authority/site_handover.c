@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/site_handover.h"
 
+#include "authority/contract.h"
 #include "authority/gate.h"
 #include "authority/receipts.h"
 #include "common/config.h"
@@ -256,7 +257,11 @@ static enum vouch_error_code grants_make(struct claim *it,
 					   .prompt = from->prompt };
 	struct vouch_terms terms;
 
-	vouch__terms_of_config(config, &terms);
+	/* This standby may not have applied the site's last live change. The
+	 * proof does not rely on this contract, so an error stops nothing. */
+	if (vouch__contract_select(it->context, it->deadline, &terms,
+				   VOUCH_IGNORED) != VOUCH_OK)
+		vouch__terms_of_config(config, &terms);
 	*first = (struct vouch_cluster_grant){
 		.epoch = vouch__site_first_epoch(&it->evidence),
 		.outcome = follows ? VOUCH_GRANT_DISOWNED : VOUCH_GRANT_VOID,

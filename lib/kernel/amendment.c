@@ -9,14 +9,13 @@
  */
 #include "kernel/contracts/amendment.h"
 
-/* Rule 860. The other site's records have no amendments. */
+/* Rule 860. */
 static struct vouch_judgement amendable(const struct vouch_evidence *evidence)
 {
 	const uint8_t self = evidence->request.candidate;
 
 	if (evidence->manager != VOUCH_MANAGER_PACEMAKER ||
-	    evidence->offer.pinned != VOUCH_YES ||
-	    evidence->site.condition != VOUCH_ABSENT)
+	    evidence->offer.pinned != VOUCH_YES)
 		return vouch__fails(VOUCH_R_AMENDABLE_NOT, self, 0, 0);
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;

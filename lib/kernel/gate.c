@@ -78,6 +78,7 @@ static int gate_rules(const struct vouch_evidence *evidence,
 {
 	if (evidence->claim.kind == VOUCH_KIND_AMEND)
 		return vouch__history_rules(evidence, verdict) &&
+		       vouch__site_rules(evidence, verdict) &&
 		       vouch__primary_rule(evidence, verdict) &&
 		       vouch__resume_rules(evidence, verdict) &&
 		       vouch__amendment_rules(evidence, verdict);

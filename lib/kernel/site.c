@@ -243,7 +243,8 @@ int vouch__site_rules(const struct vouch_evidence *evidence,
 	const enum vouch_claim_kind kind = evidence->claim.kind;
 
 	if (kind == VOUCH_KIND_REPETITION ||
-	    (kind < VOUCH_KIND_SITE_JOIN && s->condition == VOUCH_ABSENT))
+	    ((kind < VOUCH_KIND_SITE_JOIN || kind == VOUCH_KIND_AMEND) &&
+	     s->condition == VOUCH_ABSENT))
 		return 1;
 	if (!vouch__rule_apply(verdict, VOUCH_RULE_SITE_FORM,
 			       site_form(s, self)))

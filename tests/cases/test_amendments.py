@@ -2,11 +2,12 @@
 """The cases of rules 860 to 870: live contract changes, and promotions during and after them."""
 from typing import Any
 
-from cases import case, contract, fenced, grant, node, probe, set_k
+from cases import case, contract, fenced, grant, node, probe, set_k, site_state
 from policy_steps import step
 from witnesses import claimed
 
 PENDING = 10**12 + 1
+SITE = {"condition": "present", "own": site_state(epoch=2, held=2), "sure": "yes"}
 
 
 def row(serial: int, terms: Any, epoch: int = 1) -> Any:
@@ -65,7 +66,7 @@ amend("lower-beside-the-standby", "permit", connected)
 amend("on-a-standby", "veto 810", lowering, lambda d: d["nodes"][1]["probe"].update(in_recovery="yes"))
 amend("after-a-suspension", "veto 855", lowering, lambda d: d.update(resume={"suspended": "yes"}))
 amend("inactive-module", "veto 860", lowering, lambda d: d["offer"].update(pinned="no"))
-amend("with-two-sites", "veto 860", lowering, lambda d: d.update(site={"condition": "present"}))
+amend("with-two-sites", "permit", lowering, lambda d: d.update(site=SITE))
 amend("before-the-fencing", "veto 860", growing, lambda d: d["nodes"][2].update(unclean="yes"))
 amend("add-a-member", "permit", growing)
 amend("omits-the-new-member", "veto 865", growing, lambda d: d["contracts"][1].update(contract=contract(1, ("n1",))))

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls
-"""Live changes of the contract: what their test and their benchmark share."""
+"""Live changes of the contract: what their tests and their benchmark share."""
+import contextlib
+from typing import Iterator
+
 import pooler
-from labtest import PG_BIN, Lab
+from labtest import PG_BIN, Lab, Report
+from leaving import SHELL
 from policies import Pair, other
-from standbys import pacemaker_stop
+from standbys import pacemaker_stop, started
 
 MODULE = ("--server-module", "on")
 # With n1 as the primary, these end with the contract that they began with. Each has the k and the standbys that follow it.
@@ -47,3 +51,23 @@ def standby_reboot(two: Pair, primary: str) -> None:
     two.lowered(primary)
     two.it.run("power", "on", other(primary))
     raised(two, primary)
+
+
+def pcs(it: Lab, node: str, command: str) -> None:
+    it.on(node, "bash", "-c", SHELL + "pcs " + command, timeout=300)
+
+
+def install(it: Lab, node: str, stage: str) -> None:
+    pcs(it, node, "node standby " + node)
+    it.run("stage", node, stage)
+    pcs(it, node, "node unstandby " + node)
+
+
+@contextlib.contextmanager
+def undisturbed(report: Report, it: Lab, case: str, *nodes: str) -> Iterator[None]:
+    """Runs pgbench on the first node, and checks that none of the nodes is restarted."""
+    before, clients = [started(it, node) for node in nodes], load(it, nodes[0], 10)
+    yield
+    errors, _ = clients.end()
+    report.check(case + ": no connection breaks, and no transaction fails", not errors, errors)
+    report.check("%s: no restart on %s" % (case, ", ".join(nodes)), [started(it, node) for node in nodes] == before)

@@ -120,3 +120,8 @@ def verified(report: Report, it: Lab, what: str) -> fresh.Answer:
     report.check("%s: nothing acknowledged is lost (P6-S1)" % what, found["acknowledged"] > 0 and found["lost"] == 0, found)
     report.check("%s: never two writable nodes (P6-A1)" % what, found["two_writable"] == [] and not found["problem"], found)
     return found
+
+
+def named(it: Lab) -> str:
+    """The node on which the status says to sign."""
+    return said(it, "n5", "status")[1].partition("run on ")[2][:2]

@@ -17,7 +17,7 @@ import live  # noqa: E402
 import releases  # noqa: E402
 from labtest import PG_BIN, STAGE, Lab, Report, lab, main  # noqa: E402
 from leaving import SHELL  # noqa: E402
-from live import enforced, vouch  # noqa: E402
+from live import enforced, install, pcs, undisturbed, vouch  # noqa: E402
 from manual import commands, typed  # noqa: E402
 from policies import Pair, other, pair  # noqa: E402
 from pooler import POSTGRES  # noqa: E402
@@ -25,20 +25,6 @@ from standbys import everybody_counts, pacemaker_start, pacemaker_stop, started 
 
 CONFIGURATION = "/var/lib/postgresql/vouch/postgresql.conf"
 EARLIER = releases.WITHOUT_RECEIPTS
-
-
-def pcs(it: Lab, node: str, command: str) -> None:
-    it.on(node, "bash", "-c", SHELL + "pcs " + command, timeout=300)
-
-
-@contextlib.contextmanager
-def undisturbed(report: Report, it: Lab, case: str, *nodes: str) -> Iterator[None]:
-    """Runs pgbench on the first node, and checks that none of the nodes is restarted."""
-    before, load = [started(it, node) for node in nodes], live.load(it, nodes[0], 10)
-    yield
-    errors, _ = load.end()
-    report.check(case + ": no connection breaks, and no transaction fails", not errors, errors)
-    report.check("%s: no restart on %s" % (case, ", ".join(nodes)), [started(it, node) for node in nodes] == before)
 
 
 @contextlib.contextmanager
@@ -268,12 +254,6 @@ def takeover(report: Report, it: Lab) -> None:
 
 
 # --- three nodes, and an earlier release ---
-
-def install(it: Lab, node: str, stage: str) -> None:
-    pcs(it, node, "node standby " + node)
-    it.run("stage", node, stage)
-    pcs(it, node, "node unstandby " + node)
-
 
 def module_unset(it: Lab) -> None:
     """An earlier release rejects the parameter. The running servers keep the module."""

@@ -11,12 +11,7 @@ from labtest import Lab, Report, main  # noqa: E402
 import manual  # noqa: E402
 import signing  # noqa: E402
 import sites  # noqa: E402
-from sites import NODES, SITES, said, starts  # noqa: E402
-
-
-def named(it: Lab) -> str:
-    """The node on which the status says to sign."""
-    return said(it, "n5", "status")[1].partition("run on ")[2][:2]
+from sites import NODES, SITES, named, said, starts  # noqa: E402
 
 
 def rejoined(it: Lab, nodes: tuple[str, ...]) -> list[str]:

@@ -72,6 +72,21 @@ static void each_objection_prevents_a_change(void **state)
 	free(evidence);
 }
 
+static void only_the_primary_site_changes_its_contract(void **state)
+{
+	struct vouch_evidence *evidence =
+		evidence_of(case_find("without-restart-with-two-sites"));
+
+	(void)state;
+	evidence->site.sure = VOUCH_NO;
+	vouch__decide(evidence, &verdict);
+	assert_int_equal(verdict.deciding_rule, VOUCH_RULE_SITE_AUTHORITY);
+	evidence->site.condition = VOUCH_MALFORMED;
+	vouch__decide(evidence, &verdict);
+	assert_int_equal(verdict.deciding_rule, VOUCH_RULE_SITE_FORM);
+	free(evidence);
+}
+
 static void only_a_later_promotion_ends_a_raise(void **state)
 {
 	struct vouch_evidence *evidence =
@@ -123,6 +138,7 @@ int main(void)
 		cmocka_unit_test(k_members_must_have_flushed_the_barrier),
 		cmocka_unit_test(a_pending_change_needs_receipts),
 		cmocka_unit_test(each_objection_prevents_a_change),
+		cmocka_unit_test(only_the_primary_site_changes_its_contract),
 		cmocka_unit_test(only_a_later_promotion_ends_a_raise),
 		cmocka_unit_test(
 			an_older_epoch_is_ahead_only_on_the_same_timeline),

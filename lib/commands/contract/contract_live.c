@@ -11,7 +11,6 @@
 #include "records/events/cluster_history.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
-#include "records/sites/sites.h"
 #include "storage/state_file.h"
 
 enum {
@@ -103,8 +102,6 @@ const char *contract_restart_cause(struct contract_setting *it)
 
 	if (it->look.local.module.status != VOUCH_MODULE_ACTIVE)
 		cause = "the server module is not active";
-	else if (vouch__sites_are_known(it->config))
-		cause = "the database has a second site";
 	else if (it->look.contract.pinned != VOUCH_YES)
 		cause = "the server was started without its contract";
 	else if (awaits_restart(it) ||

@@ -180,6 +180,14 @@ rules_check(struct site_run *it, struct trial *trial, int first, int last)
 	return findings_check(it, trial, first, last);
 }
 
+/* A standby may apply the site's last live change only at its promotion. */
+static int next_k(const struct site_run *it)
+{
+	const struct vouch_amendment *last = &it->view.standing.held.amendment;
+
+	return last->number != 0 ? last->next_k : it->config->k;
+}
+
 static enum vouch_error_code log_check(struct site_run *it)
 {
 	const struct site_view *view = &it->view;
@@ -205,7 +213,7 @@ static enum vouch_error_code log_check(struct site_run *it)
 	for (uint32_t i = 0; i < view->own_count; i++)
 		standbys += i != view->here && view->answers[i].answers &&
 			    view->answers[i].replayed + BEHIND_MAX >= own;
-	if (standbys < it->config->k)
+	if (standbys < next_k(it))
 		return site_refuse(it,
 				   "too few standbys are running at site %s, "
 				   "so every commit would block",

@@ -189,6 +189,19 @@ struct testimonies {
 	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
 };
 
+/* No new epoch ends the announcement of a live change. Its amendment does. */
+static int has_announced_amendment(const struct vouch_testimony *testimony)
+{
+	const struct vouch_announcement *announced = &testimony->announcement;
+
+	VOUCH_EACH (grant, testimony->grants, testimony->count)
+		if (grant->epoch == announced->epoch &&
+		    strcmp(grant->holder, announced->node) == 0)
+			return announced->amendment != 0 &&
+			       announced->amendment <= grant->amendment.number;
+	return 0;
+}
+
 static void testimony_add(const struct vouch_config *config, const char *node,
 			  const struct vouch_testimony *testimony,
 			  struct testimonies *all)
@@ -203,7 +216,9 @@ static void testimony_add(const struct vouch_config *config, const char *node,
 			testimony->grants, testimony->count,
 			VOUCH_GRANTED_STANDING);
 	}
-	vouch__announcement_add(config, &testimony->announcement, all->nodes);
+	if (!has_announced_amendment(testimony))
+		vouch__announcement_add(config, &testimony->announcement,
+					all->nodes);
 }
 
 /* Reads what the online members testify. Returns true if this node is an

@@ -60,7 +60,6 @@
 
   predicate Amendable{L}(struct vouch_evidence *e) =
     e->manager == VOUCH_MANAGER_PACEMAKER && e->offer.pinned == VOUCH_YES &&
-    e->site.condition == VOUCH_ABSENT &&
     \forall integer j; 0 <= j < e->node_count ==> InStep(e, j);
 
   predicate MayAmend{L}(struct vouch_evidence *e) =

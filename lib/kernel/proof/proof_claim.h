@@ -57,7 +57,7 @@
   predicate GateRules{L}(struct vouch_evidence *e) =
     (ByPolicy(e) ==> OfOneHistory(e) && PolicyStep(e)) &&
     (e->claim.kind == VOUCH_KIND_AMEND ==>
-      OfOneHistory(e) && OnePrimary(e) && MayAmend(e)) &&
+      OfOneHistory(e) && SitesAgree(e) && OnePrimary(e) && MayAmend(e)) &&
     (!ByPolicy(e) && e->claim.kind != VOUCH_KIND_AMEND ==> GrantRules(e)) &&
     (e->claim.kind == VOUCH_KIND_PROMOTION ==> KeepsRaise(e)) && ResumeSafe(e);
 */

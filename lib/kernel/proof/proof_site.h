@@ -99,9 +99,12 @@
     e->site.witnesses.members == VOUCH_SITE_PREDATES_WITNESSES ||
     Remembers(&e->site);
 
+  predicate WithinSite{L}(struct vouch_evidence *e) =
+    e->claim.kind < VOUCH_KIND_SITE_JOIN || e->claim.kind == VOUCH_KIND_AMEND;
+
   predicate SiteClaim{L}(struct vouch_evidence *e) =
     SiteForm(&e->site) &&
-    (e->claim.kind < VOUCH_KIND_SITE_JOIN ==> HasAuthority(&e->site)) &&
+    (WithinSite(e) ==> HasAuthority(&e->site)) &&
     (e->claim.kind == VOUCH_KIND_SITE_JOIN ==> GivesNothing(&e->site)) &&
     (e->claim.kind == VOUCH_KIND_SITE_CEDE ==> HandsOver(e)) &&
     (e->claim.kind == VOUCH_KIND_SITE_YIELD ==> GivesWay(&e->site)) &&
@@ -112,8 +115,7 @@
 
   predicate SitesAgree{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_REPETITION ||
-    (e->claim.kind < VOUCH_KIND_SITE_JOIN &&
-     e->site.condition == VOUCH_ABSENT) ||
+    (WithinSite(e) && e->site.condition == VOUCH_ABSENT) ||
     (NotOutdated(e) && NotForgetful(e) && SiteClaim(e));
 */
 
