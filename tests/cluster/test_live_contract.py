@@ -315,11 +315,45 @@ def hasty_downgrade(report: Report, it: Lab) -> None:
     returns_with_the_commit(report, it, "hasty_downgrade", "n1")
 
 
+def disowned_downgrade(report: Report, it: Lab) -> None:
+    """An earlier release finds its primary without the contract. The standbys keep this release, and get no WAL."""
+    standbys = ("n2", "n3")
+    vouch(it, "n1", "contract set --k=2")
+    vouch(it, "n1", "contract set --k=1")
+    module_unset(it)
+    for node in standbys:
+        it.block(node, "n1")
+    it.wait_for("no standby streams", lambda: it.streaming("n1") == 0)
+    it.on("n1", "crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    Pair(it).idle("n1")
+    it.run("stage", "n1", releases.stage(EARLIER))
+    data = os.path.dirname(CONFIGURATION)
+    control = (*POSTGRES, PG_BIN + "pg_ctl", "-D", data, "-l", "/tmp/manual.log")
+    it.on("n1", *control, "stop", "-m", "immediate")
+    it.on("n1", "rm", data + "/standby.signal")
+    it.on("n1", *control, "start", "-o", "-c synchronous_standby_names=")
+    it.sql("n1", "create table alone ()")
+    done = it.on("n1", "crm_resource", "--resource", "pgsql", "--force-check", check=False)
+    report.check("disowned_downgrade: the earlier agent notices the manual start",
+                 "not started by its agent" in done.stdout + done.stderr, done.stdout + done.stderr)
+    attempts = it.attempts(standbys)
+    it.run("power", "off", "n1")
+    it.wait_for("the cluster manages the resource", lambda: it.on("n2", "crm_attribute", "--name", "maintenance-mode", "--delete"))
+    it.wait_for("Pacemaker has requested a promotion", lambda: it.attempts(standbys) > attempts)
+    Pair(it).idle("n2")
+    text = it.on("n2", "vouch", "check", "--proof", check=False).stdout
+    report.check("disowned_downgrade: rule 565 vetoes the standbys", not it.promoted() and "veto: rule 565" in text, text)
+    it.run("stage", "n1", STAGE)
+    for node in standbys:
+        it.unblock(node)
+    returns_with_the_commit(report, it, "disowned_downgrade", "n1")
+
+
 Case = Callable[[Report, Lab], None]
 CLUSTERS: dict[str, tuple[Case, ...]] = {
     "three": (changes, overrides, broken_file, monitors, veto, failover),
     "two": (reboot, interruption, minor_upgrade, kept, cold_start, takeover),
-    **{case.__name__: (case,) for case in (former_primary, fallback, downgrade, hasty_downgrade)},
+    **{case.__name__: (case,) for case in (former_primary, fallback, downgrade, hasty_downgrade, disowned_downgrade)},
 }
 
 

@@ -17,7 +17,7 @@
 #include "cluster/pacemaker/ipc/daemons.h"
 #include "cluster/pacemaker/ipc/worker.h"
 #include "cluster/pacemaker/pacemaker_ops.h"
-#include "cluster/pacemaker/records/cib_records.h"
+#include "cluster/pacemaker/records/record_store.h"
 #include "common/base.h"
 
 /* --- the configuration ------------------------------------------------------- */
@@ -556,6 +556,99 @@ static void a_proven_claim_outranks_earlier_rings(void **state)
 	assert_int_equal(raised_in(INT32_MAX, VOUCH_YES, VOUCH_GRANT_OPEN), 901);
 }
 
+static void amend(uint32_t number)
+{
+	struct vouch_cluster_grant grant;
+	uint32_t count = 1;
+
+	assert_int_equal(
+		vouch__cib_grants_read(root(), "pgsql", &grant, &count, &error),
+		VOUCH_OK);
+	grant.amendment = (struct vouch_amendment){ .number = number,
+						    .next_k = grant.k,
+						    .next_count = 2 };
+	assert_int_equal(vouch__pacemaker_grant_amend(&cluster,
+						      vouch__deadline_in(1000),
+						      &grant, 8, &error),
+			 VOUCH_OK);
+}
+
+static void promote(void)
+{
+	(void)raised_in(8, VOUCH_YES, VOUCH_GRANT_OPEN);
+	assert_int_equal(close_as(VOUCH_GRANT_DONE), VOUCH_OK);
+}
+
+static uint64_t neighbour_raise(uint64_t ring)
+{
+	const struct vouch_raise raise = { .floor = vouch__generation_floor(ring) };
+	struct vouch_cib_link link = { 1 };
+
+	assert_int_equal(vouch__generation_raise(&link, &raise, &error), VOUCH_OK);
+	return admin_epoch();
+}
+
+/* P6-A1: a node that is cut off in ring 8 may still raise its own copy. */
+static void a_later_ring_outranks_any_number_of_live_changes(void **state)
+{
+	(void)state;
+	promote();
+	for (uint32_t number = 1; number < 1000; number += 2) {
+		xmlDoc *shared;
+		uint64_t cut_off;
+
+		amend(number);
+		cut_off = admin_epoch() + 49;
+		shared = xmlCopyDoc(cib, 1);
+		assert_true(neighbour_raise(9) > cut_off);
+		xmlFreeDoc(cib);
+		cib = shared;
+	}
+	assert_true(admin_epoch() > vouch__generation_floor(9));
+}
+
+static void generation_put(const char *number, const char *text)
+{
+	xmlNode *set = vouch__record_element("vouch-generation", text);
+
+	set_attribute("admin_epoch", number);
+	set_put(set);
+	xmlFreeDoc(set->doc);
+}
+
+/* P6-S1: that raise is all that such a release writes to disown the epoch. */
+static void a_raise_by_an_earlier_release_disowns_an_amended_epoch(void **state)
+{
+	(void)state;
+	promote();
+	assert_null(set_of(VOUCH_AMENDED_ID));
+	amend(1);
+	(void)neighbour_raise(9);
+	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
+	generation_put("1000", "1000:1000:pgsql"); /* an operator's repair */
+	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
+	generation_put("1001", "1001:1000:pgsql");
+	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
+	(void)neighbour_raise(9);
+	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
+	amend(3);
+	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
+}
+
+static void such_a_raise_before_the_amendment_disowns_nothing(void **state)
+{
+	xmlNode *set = vouch__record_element(VOUCH_AMENDED_ID, "1:0");
+
+	(void)state;
+	set_put(set);
+	xmlFreeDoc(set->doc);
+	generation_put("2", "2");
+	promote();
+	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
+	amend(1);
+	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
+}
+
 static void at_the_limit_nothing_is_claimed(void **state)
 {
 	(void)state;
@@ -757,6 +850,9 @@ int main(void)
 		TEST(before_the_record_does_not_count),
 		TEST(a_proven_claim_outranks_earlier_rings),
 		TEST(an_administrators_number_is_raised_by_one),
+		TEST(a_later_ring_outranks_any_number_of_live_changes),
+		TEST(a_raise_by_an_earlier_release_disowns_an_amended_epoch),
+		TEST(such_a_raise_before_the_amendment_disowns_nothing),
 		TEST(at_the_limit_nothing_is_claimed),
 		TEST(the_same_claim_goes_on_where_it_was),
 		TEST(each_word_of_a_disowned_epoch_raises_it),

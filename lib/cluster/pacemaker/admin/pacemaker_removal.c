@@ -202,6 +202,13 @@ static int is_own_record(const xmlNode *element, const char *name)
 	return 1;
 }
 
+static int is_shared_record(const xmlNode *element)
+{
+	return vouch__xml_is(element, "cluster_property_set") &&
+	       (has(element, "id", "vouch-generation") ||
+		has(element, "id", VOUCH_AMENDED_ID));
+}
+
 /* Without vouch-generation another database's records would be in doubt
  * (P6-A1). */
 static int is_last_database(const xmlNode *cib, const xmlNode *generation,
@@ -215,7 +222,7 @@ static int is_last_database(const xmlNode *cib, const xmlNode *generation,
 	}
 	for (at = vouch__xml_first(generation->parent, NULL); at;
 	     at = vouch__xml_next(at, NULL))
-		if (at != generation &&
+		if (!is_shared_record(at) &&
 		    vouch__text_behind(text_of(at, "id"), "vouch-") &&
 		    !is_own_record(at, name))
 			return 0;
@@ -225,8 +232,7 @@ static int is_last_database(const xmlNode *cib, const xmlNode *generation,
 int vouch__cib_goes_with_records(const xmlNode *cib, const xmlNode *element,
 				 const char *name)
 {
-	if (vouch__xml_is(element, "cluster_property_set") &&
-	    has(element, "id", "vouch-generation"))
+	if (is_shared_record(element))
 		return is_last_database(cib, element, name);
 	return is_own_record(element, name);
 }

@@ -95,6 +95,56 @@ int vouch__generation_write(const struct vouch_generation *from,
 	return length > 0 && length < VOUCH_GENERATION_SIZE;
 }
 
+/* --- the raises since the first live change ------------------------------- */
+
+/*
+ * The set vouch-amended has the text RAISED:OFFSET. RAISED repeats the number
+ * in vouch-generation. A release that knows no amendments leaves RAISED behind,
+ * and later raises then write 0.
+ */
+
+/* Returns 0 for an operator's repair, whose two numbers are equal. */
+static uint64_t last_raise(const xmlNode *cib)
+{
+	const char *text = NULL;
+	uint64_t raised, since;
+
+	if (vouch__cib_record_find(cib, "vouch-generation", &text) != 1 ||
+	    !text)
+		return 0;
+	if (number_take(text, '\0', &raised) ||
+	    (number_take(text, ':', &raised) &&
+	     number_take(strchr(text, ':') + 1, ':', &since) && since < raised))
+		return raised;
+	return 0;
+}
+
+void vouch__cib_raise_history_read(const xmlNode *cib,
+				   struct vouch_raise_history *history)
+{
+	const char *text = NULL;
+	uint64_t raised = 0;
+
+	memset(history, 0, sizeof(*history));
+	if (vouch__cib_record_find(cib, VOUCH_AMENDED_ID, &text) == 0)
+		return;
+	history->exists = 1;
+	history->has_earlier_release =
+		!text || !number_take(text, ':', &raised) ||
+		!number_take(strchr(text, ':') + 1, '\0', &history->offset) ||
+		raised == 0 || raised < last_raise(cib);
+}
+
+int vouch__raise_history_add(xmlNode *update, uint64_t raised,
+			     const struct vouch_raise_history *history)
+{
+	char text[48];
+
+	VOUCH_PRINT(text, "%" PRIu64 ":%" PRIu64,
+		    history->has_earlier_release ? 0 : raised, history->offset);
+	return vouch__update_add(update, VOUCH_AMENDED_ID, text);
+}
+
 /* --- the digest ----------------------------------------------------------- */
 
 /* FNV-1a. Whoever could choose a collision may write the configuration. */
@@ -160,6 +210,7 @@ static int is_left_out(const xmlNode *element, const char *name)
 
 	return id &&
 	       (strcmp(id, "vouch-generation") == 0 ||
+		strcmp(id, VOUCH_AMENDED_ID) == 0 ||
 		is_id_of_neighbour(id, name)) &&
 	       has_its_record_alone(element, id);
 }

@@ -14,7 +14,8 @@
  *   seal  {"node","epoch","incarnation","timeline","lsn","crc","unbroken"}
  *
  * And one set for all databases, vouch-generation: the admin_epoch that vouch
- * raised the CIB to last; see cib_generation.c.
+ * raised the CIB to last. The first live change adds vouch-amended. See
+ * cib_generation.c.
  *
  * Pacemaker refuses to create an element whose id exists, and applies updates
  * in the same order on every node: that is what makes a claim exclusive. It
@@ -124,6 +125,19 @@ void vouch__cib_run_read(const xmlNode *cib, const char *name,
  * when it has not exactly one. */
 int vouch__cib_record_find(const xmlNode *cib, const char *id,
 			   const char **text);
+
+/* The record that every raise writes, once a grant has been amended. */
+#define VOUCH_AMENDED_ID "vouch-amended"
+struct vouch_raise_history {
+	int exists;
+	int has_earlier_release; /* such a release has raised admin_epoch */
+	uint64_t offset;	 /* is added to the floor of each ring */
+};
+void vouch__cib_raise_history_read(const xmlNode *cib,
+				   struct vouch_raise_history *history);
+/* Adds the record to the update of a raise. Returns 0 without memory. */
+int vouch__raise_history_add(xmlNode *update, uint64_t raised,
+			     const struct vouch_raise_history *history);
 
 /* Is the configuration whole, for the database `name`? */
 void vouch__cib_generation_read(const xmlNode *cib, const char *name,

@@ -16,6 +16,11 @@ struct amending {
 	uint64_t floor;
 };
 
+struct records {
+	struct vouch_cluster_grant grant;
+	struct vouch_raise_history history;
+};
+
 static enum vouch_error_code grant_find(const xmlNode *cib, const void *about,
 					void *answer, struct vouch_error *error)
 {
@@ -56,6 +61,43 @@ static enum vouch_error_code amendment_confirm(const xmlNode *cib,
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code grant_confirm(const xmlNode *cib,
+					   const void *about, const char *dc,
+					   struct vouch_error *error)
+{
+	struct vouch_cluster_grant found;
+
+	(void)dc;
+	return grant_find(cib, about, &found, error);
+}
+
+static enum vouch_error_code records_read(const xmlNode *cib, const void *about,
+					  void *answer,
+					  struct vouch_error *error)
+{
+	struct records *records = answer;
+
+	vouch__cib_raise_history_read(cib, &records->history);
+	return grant_find(cib, about, &records->grant, error);
+}
+
+/* Only a raise after the grant's first amendment can have disowned it. */
+static enum vouch_error_code history_begin(const struct amending *it,
+					   const struct records *records,
+					   struct vouch_cib_link *link,
+					   struct vouch_error *error)
+{
+	const struct vouch_raise raise = { .check = grant_confirm,
+					   .about = it,
+					   .floor = it->floor,
+					   .begins_history = 1 };
+
+	if (records->history.exists && (!records->history.has_earlier_release ||
+					records->grant.amendment.number != 0))
+		return VOUCH_OK;
+	return vouch__generation_raise(link, &raise, error);
+}
+
 static enum vouch_error_code amendment_send(const struct amending *it,
 					    struct vouch_cib_link *link,
 					    struct vouch_error *error)
@@ -64,10 +106,13 @@ static enum vouch_error_code amendment_send(const struct amending *it,
 					   .about = it,
 					   .floor = it->floor };
 	char id[VOUCH_RECORD_ID_SIZE], text[VOUCH_RECORD_SIZE];
-	struct vouch_cluster_grant found = { 0 };
+	struct records records = { 0 };
+	struct vouch_cluster_grant found;
 	int settles;
 
-	VOUCH_TRY(vouch__cib_ask(link, grant_find, it, &found, error));
+	VOUCH_TRY(vouch__cib_ask(link, records_read, it, &records, error));
+	VOUCH_TRY(history_begin(it, &records, link, error));
+	found = records.grant;
 	settles = vouch__amendment_is_pending(&found) &&
 		  it->grant.amendment.number == found.amendment.number + 1;
 	if (!vouch__grant_amend(&found, &it->grant))

@@ -277,6 +277,7 @@ static enum vouch_error_code claim_make(const struct claim *claim,
 		.dc = dc,
 		.settles = claim->settles,
 		.floor = claim->floor,
+		.begins_history = claim->grant.amendment.number != 0,
 		.beside = claim->grant.run ? &run : NULL,
 	};
 	enum vouch_error_code code =
@@ -465,6 +466,11 @@ static enum vouch_error_code grant_end(const struct closing *closing,
 					"and only that node can record its "
 					"outcome",
 					found->epoch, found->holder);
+	/* An amended grant may only be read as disowned (cib_records.c). */
+	if (found->outcome == VOUCH_GRANT_DISOWNED &&
+	    found->amendment.number != 0)
+		VOUCH_TRY(grant_send(closing->cluster, link, VOUCH_CIB_UPDATE,
+				     found, error));
 	/* The raise is repeated, because it may have failed the time before. */
 	if (found->outcome == closing->outcome &&
 	    closing->outcome == VOUCH_GRANT_DISOWNED)

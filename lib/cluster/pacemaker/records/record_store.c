@@ -45,13 +45,34 @@ enum vouch_error_code vouch__record_send(struct vouch_cib_link *link,
 
 /* --- raising admin_epoch -------------------------------------------------- */
 
+/* What one copy of the CIB shows of the raises so far. */
+struct raises {
+	struct vouch_generation generation;
+	struct vouch_raise_history history;
+};
+
+/* Live changes can use up the numbers of a ring. When half of them are used,
+ * the floors of all rings move up, so that a later ring still wins. */
+static uint64_t number_choose(uint64_t now, uint64_t floor, uint64_t *offset)
+{
+	if (floor == 0 || floor + *offset > VOUCH_GENERATION_MAX / 2)
+		return now < floor ? floor : now + 1;
+	if (now < floor + *offset)
+		return floor + *offset;
+	if (now >= floor + *offset + vouch__generation_floor(1) / 2)
+		*offset = now + 1 - floor;
+	return now + 1;
+}
+
 static enum vouch_error_code raise_send(struct vouch_cib_link *link,
-					const struct vouch_generation *from,
+					const struct raises *before,
 					const struct vouch_raise *with,
 					struct vouch_error *error)
 {
+	const struct vouch_generation *from = &before->generation;
+	struct vouch_raise_history history = before->history;
 	const uint64_t raised =
-		from->now < with->floor ? with->floor : from->now + 1;
+		number_choose(from->now, with->floor, &history.offset);
 	char text[VOUCH_GENERATION_SIZE];
 	enum vouch_error_code code;
 	xmlNode *cib;
@@ -68,8 +89,14 @@ static enum vouch_error_code raise_send(struct vouch_cib_link *link,
 	cib = vouch__generation_element(raised, text);
 	if (!cib)
 		return VOUCH_NO_MEMORY(error);
-	if (with->beside &&
-	    !vouch__update_add(cib, with->beside->id, with->beside->value))
+	if (with->begins_history) {
+		history.exists = 1;
+		history.has_earlier_release = 0;
+	}
+	if ((history.exists &&
+	     !vouch__raise_history_add(cib, raised, &history)) ||
+	    (with->beside &&
+	     !vouch__update_add(cib, with->beside->id, with->beside->value)))
 		code = VOUCH_NO_MEMORY(error);
 	else
 		code = vouch__cib_raise(link, cib, error);
@@ -94,7 +121,7 @@ static enum vouch_error_code dc_read(const xmlNode *cib, const void *about,
 static enum vouch_error_code dc_confirm(struct vouch_cib_link *link,
 					const char *dc,
 					const struct vouch_raise *raise,
-					struct vouch_generation *generation,
+					struct raises *raises,
 					struct vouch_error *error)
 {
 	struct vouch_view view = { .quorate = VOUCH_YES };
@@ -112,7 +139,8 @@ static enum vouch_error_code dc_confirm(struct vouch_cib_link *link,
 			"the partition of the DC (%s) has no quorum", dc);
 	if (code == VOUCH_OK && raise->check)
 		code = raise->check(cib, raise->about, dc, error);
-	vouch__cib_generation_read(cib, "", generation);
+	vouch__cib_generation_read(cib, "", &raises->generation);
+	vouch__cib_raise_history_read(cib, &raises->history);
 	vouch__cib_release(cib);
 	return code;
 }
@@ -121,7 +149,7 @@ enum vouch_error_code vouch__generation_raise(struct vouch_cib_link *link,
 					      const struct vouch_raise *raise,
 					      struct vouch_error *error)
 {
-	struct vouch_generation before = { 0 }, after = { 0 };
+	struct raises before = { 0 }, after = { 0 };
 	char found[VOUCH_NAME_SIZE];
 	const char *dc = raise->dc ? raise->dc : found;
 	enum vouch_error_code code;
@@ -137,11 +165,11 @@ enum vouch_error_code vouch__generation_raise(struct vouch_cib_link *link,
 	}
 	if (code == VOUCH_OK || code == VOUCH_E_BUSY)
 		code = dc_confirm(link, dc, raise, &after, error);
-	if (code == VOUCH_OK && after.now <= before.now)
+	if (code == VOUCH_OK && after.generation.now <= before.generation.now)
 		code = vouch__error_set(error, VOUCH_E_CLUSTER,
 					"the DC (%s) did not raise the CIB's "
 					"admin_epoch above %" PRIu64,
-					dc, before.now);
+					dc, before.generation.now);
 	return code;
 }
 
