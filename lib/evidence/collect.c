@@ -230,6 +230,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_unpublished(collection, told);
 		vouch__collect_tail(collection);
 		vouch__collect_notes(collection, told);
+		vouch__collect_lost_journals(collection, told);
 		vouch__collect_divergence(collection, reports);
 		vouch__collect_text_order(collection);
 	}

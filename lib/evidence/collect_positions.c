@@ -2,6 +2,7 @@
 /* This file collects the WAL positions that the members have recorded of each
  * other (records/peers/peer_positions.h). */
 #include "evidence/collection.h"
+#include "kernel/rules.h"
 #include "records/peers/peer_positions.h"
 
 /* Returns the server's response. If its agent stopped the server, the agent's
@@ -138,5 +139,57 @@ void vouch__collect_notes(struct vouch_collection *collection,
 			vouch__collection_say(collection,
 					      collection->error->text);
 		notes_merge(collection->evidence, noted, config->member_count);
+	}
+}
+
+/* Returns true if another member has seen this node's former data directory
+ * with more WAL than the node's own records show. An earlier release publishes
+ * no such record. */
+static int has_older_records(const struct vouch_collection *collection,
+			     const struct vouch_notes_told *told, uint8_t node)
+{
+	VOUCH_LOCAL_ARRAY(char, local, VOUCH_PEER_POSITIONS_SIZE);
+	const struct vouch_config *config = collection->config;
+	const struct vouch_evidence *evidence = collection->evidence;
+	struct vouch_noted own = { 0 }, highest = { 0 };
+
+	/* vouch__collect_notes() has reported a record that is unreadable. */
+	(void)!vouch__peer_positions_text(
+		config, local, VOUCH_PEER_POSITIONS_SIZE, VOUCH_IGNORED);
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		const struct vouch_noted position = vouch__former_position(
+			config,
+			i == evidence->request.candidate
+				? local
+				: vouch__published_by(told,
+						      config->members[i].name),
+			node, evidence->nodes[node].probe.incarnation);
+
+		if (i == node)
+			own = position;
+		else if (vouch__position_exceeds(&position, &highest))
+			highest = position;
+	}
+	return own.lsn != 0 && vouch__position_exceeds(&highest, &own);
+}
+
+/* A node that has seen a primary since its boot, or whose new incarnation a
+ * primary has admitted, has had every grant again. */
+void vouch__collect_lost_journals(struct vouch_collection *collection,
+				  const struct vouch_notes_told *told)
+{
+	struct vouch_evidence *evidence = collection->evidence;
+
+	for (uint8_t i = 0; i < evidence->witnesses.count; i++) {
+		struct vouch_node_witness *witness =
+			&evidence->witnesses.nodes[i];
+		const char *incarnation = evidence->nodes[i].probe.incarnation;
+
+		if (witness->journal == VOUCH_YES &&
+		    witness->uninterrupted != VOUCH_YES &&
+		    incarnation[0] != '\0' &&
+		    !vouch__is_admitted(evidence, i, incarnation) &&
+		    has_older_records(collection, told, i))
+			witness->journal = VOUCH_NO;
 	}
 }

@@ -194,6 +194,10 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 /* How far the members saw each other's servers. */
 void vouch__collect_notes(struct vouch_collection *collection,
 			  const struct vouch_notes_told *told);
+/* Finds the journals that a rollback has truncated, on nodes whose data
+ * directory was replaced since. Their servers no longer show that (P6-S1). */
+void vouch__collect_lost_journals(struct vouch_collection *collection,
+				  const struct vouch_notes_told *told);
 
 /* --- collect_cluster.c: operator overrides ----------------------------------
  */

@@ -80,15 +80,18 @@ static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
 		probe->timeline == probe->epoch_timeline);
 }
 
-/* A node that has lost only WAL starts with a new incarnation. With the old
+/* A node that has lost only WAL starts with a new incarnation. With an old
  * one, its state directory was rolled back too, and may have lost a grant. */
 static int is_rolled_back(const struct vouch_node *node)
 {
 	return node->probe.condition == VOUCH_PRESENT &&
 	       node->probe.log_exhausted == VOUCH_YES &&
 	       node->noted.condition == VOUCH_PRESENT &&
-	       vouch__name_equal(node->noted.incarnation,
-				 node->probe.incarnation) &&
+	       node->probe.incarnation[0] != '\0' &&
+	       (vouch__name_equal(node->noted.incarnation,
+				  node->probe.incarnation) ||
+		vouch__name_equal(node->noted.before,
+				  node->probe.incarnation)) &&
 	       !vouch__keeps_noted(node);
 }
 

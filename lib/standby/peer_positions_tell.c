@@ -13,9 +13,6 @@
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
 
-/* This is enough for the positions of the largest cluster. */
-enum { POSITIONS_SIZE = VOUCH_NODES_MAX * 8 * VOUCH_NAME_SIZE };
-
 static const char no_positions[] = "{\"nodes\":{}}";
 
 /* What this node says of its own server, which answers no query. */
@@ -120,7 +117,7 @@ static void server_add(struct vouch_context *context,
 static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 		     const struct own *server)
 {
-	VOUCH_LOCAL_ARRAY(char, positions, POSITIONS_SIZE);
+	VOUCH_LOCAL_ARRAY(char, positions, VOUCH_PEER_POSITIONS_SIZE);
 	VOUCH_OWNED_JSON(attribute) = NULL;
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
@@ -130,7 +127,7 @@ static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 	if (!context->cluster || !context->cluster_ops->notes_tell)
 		return 0;
 	code = vouch__peer_positions_text(context->config, positions,
-					  POSITIONS_SIZE, &error);
+					  VOUCH_PEER_POSITIONS_SIZE, &error);
 	line = positions[0] ? positions : no_positions;
 	if (code != VOUCH_OK ||
 	    vouch__json_parse(line, strlen(line), &attribute, &error) !=
@@ -149,6 +146,7 @@ static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 	 * every position as unreadable, which objects too (P6-S1). */
 	part_shed(context, attribute, "nodes",
 		  "the members' WAL positions, so a failover may be vetoed");
+	part_shed(context, attribute, "former", "the positions of replaced data directories");
 	if (testifies)
 		server_add(context, attribute, server);
 	line = vouch__json_line(attribute);

@@ -16,6 +16,9 @@ struct life {
 	char directory[VOUCH_TEXT_SIZE];
 	uint64_t system_id;
 	char pgdata[VOUCH_PATH_SIZE]; /* empty: an earlier release wrote it */
+	/* The highest mark of the earlier incarnations, and their system. */
+	struct vouch_mark former;
+	uint64_t former_system_id;
 };
 
 static const struct vouch_field life_fields[] = {
@@ -25,6 +28,9 @@ static const struct vouch_field life_fields[] = {
 	VOUCH_FIELD(life, directory, "directory", NAME),
 	VOUCH_FIELD(life, system_id, "system_id", WIDE),
 	VOUCH_FIELD_MAY(life, pgdata, "pgdata", NAME, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(life, former.timeline, "former_timeline", U32, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(life, former.lsn, "former_lsn", WIDE, VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(life, former_system_id, "former_system_id", WIDE, VOUCH_MAY_LACK),
 };
 static const struct vouch_shape life_shape = VOUCH_SHAPE(life, life_fields);
 
@@ -279,6 +285,37 @@ int vouch__mark_is_reached(const struct vouch_config *config,
 
 /* --- beginning and ending --- */
 
+/* By timeline first: a newer one branched off where this node's log was. Whether it
+ * did is asked before the mark goes there (step_check). */
+static int is_above(const struct vouch_mark *mark, const struct vouch_mark *other)
+{
+	if (mark->timeline != other->timeline)
+		return mark->timeline > other->timeline;
+	return mark->lsn > other->lsn;
+}
+
+/* Returns the highest position that this state directory has known. A peer that
+ * has recorded a higher one can still detect a rollback (P6-S1). The WAL of a
+ * directory that was not replaced is more exact than its mark. */
+static struct vouch_mark former_mark(const struct vouch_config *config,
+				     const struct life *ending,
+				     const struct vouch_directory *directory)
+{
+	const struct vouch_mark end = { directory->timeline, directory->log_end };
+	const int is_recorded = ending->incarnation[0] != '\0';
+	struct vouch_mark mark;
+
+	if (vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK)
+		mark = is_recorded ? end : (struct vouch_mark){ 0 };
+	else if (is_above(&end, &mark) &&
+		 (!is_recorded || strcmp(ending->directory, directory->identity) == 0))
+		mark = end;
+	if (ending->former_system_id == directory->system_id &&
+	    is_above(&ending->former, &mark))
+		return ending->former;
+	return mark;
+}
+
 static enum vouch_error_code life_begin(const struct vouch_config *config,
 					const char *machine,
 					const struct vouch_directory *directory,
@@ -293,7 +330,8 @@ static enum vouch_error_code life_begin(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not generate a random "
 					"incarnation id");
-	memset(life, 0, sizeof(*life));
+	*life = (struct life){ .former = former_mark(config, life, directory),
+			       .former_system_id = life->system_id };
 	for (size_t i = 0; i < sizeof(bytes); i++)
 		(void)snprintf(life->incarnation + 2 * i, 3, "%02x", bytes[i]);
 	VOUCH_COPY(life->node, config->node);
@@ -438,6 +476,18 @@ enum vouch_error_code vouch__incarnation_read(const struct vouch_config *config,
 	return code;
 }
 
+enum vouch_error_code vouch__former_mark_read(const struct vouch_config *config,
+			char incarnation[VOUCH_NAME_SIZE],
+			struct vouch_mark *former, struct vouch_error *error)
+{
+	struct life record;
+
+	VOUCH_TRY(life_read(config, &record, error));
+	memcpy(incarnation, record.incarnation, VOUCH_NAME_SIZE);
+	*former = record.former;
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__mark_read(const struct vouch_config *config,
 				       struct vouch_mark *mark,
 				       struct vouch_error *error)
@@ -474,15 +524,6 @@ enum vouch_answer vouch__mark_is_left(const struct vouch_config *config,
 	if (passes == VOUCH_UNKNOWN)
 		return VOUCH_UNKNOWN;
 	return passes == VOUCH_YES ? VOUCH_NO : VOUCH_YES;
-}
-
-/* By timeline first: a newer one branched off where this node's log was. Whether it
- * did is asked before the mark goes there (step_check). */
-static int is_above(const struct vouch_mark *mark, const struct vouch_mark *other)
-{
-	if (mark->timeline != other->timeline)
-		return mark->timeline > other->timeline;
-	return mark->lsn > other->lsn;
 }
 
 /* A mark on a timeline that left out the old one would hide for ever what was

@@ -58,6 +58,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__incarnation_read(const struct vouch_config *config,
 			char incarnation[VOUCH_NAME_SIZE],
 			struct vouch_error *error);
+/* Also returns the highest mark of the earlier incarnations, or zeros. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__former_mark_read(const struct vouch_config *config,
+			char incarnation[VOUCH_NAME_SIZE],
+			struct vouch_mark *former, struct vouch_error *error);
 
 /* What this node has on record of one data directory. */
 struct vouch_directory_record {

@@ -76,34 +76,54 @@ static enum vouch_error_code notes_decode(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* "former" has the positions of replaced incarnations. It is optional. */
+static void former_decode(const struct vouch_config *config,
+			  struct json_object *json, struct vouch_noted *former)
+{
+	struct json_object *nodes = json_object_object_get(json, "former");
+	struct json_object *note;
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (!json_object_object_get_ex(nodes, config->members[i].name, &note) ||
+		    note_decode(note, &former[i], VOUCH_IGNORED) != VOUCH_OK)
+			former[i] = (struct vouch_noted){ 0 };
+}
+
+/* Without a `directory`, which is then -1, the state directory is opened. */
 static enum vouch_error_code notes_read_at(const struct vouch_config *config,
 					   int directory,
 					   struct vouch_noted *noted,
+					   struct vouch_noted *former,
 					   struct vouch_error *error)
 {
-	struct json_object *json;
-	enum vouch_error_code code;
+	VOUCH_OWNED_JSON(json) = NULL;
+	const enum vouch_error_code code = directory < 0
+		? vouch__state_read(config, VOUCH_FILE_NOTED, &json, error)
+		: vouch__state_read_at(config, directory, VOUCH_FILE_NOTED, &json, error);
 
 	memset(noted, 0, config->member_count * sizeof(*noted));
-	code = vouch__state_read_at(config, directory, VOUCH_FILE_NOTED, &json, error);
-	if (code == VOUCH_E_NOT_FOUND)
-		return VOUCH_OK;
+	former_decode(config, json, former);
 	if (code != VOUCH_OK)
-		return code;
-	code = notes_decode(config, config->node, json, noted, error);
-	json_object_put(json);
-	return code;
+		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+	return notes_decode(config, config->node, json, noted, error);
 }
 
-static enum vouch_error_code notes_encode(const struct vouch_config *config,
-					  const struct vouch_noted *noted,
-					  struct json_object **json,
-					  struct vouch_error *error)
+static int is_any_noted(const struct vouch_config *config,
+			const struct vouch_noted *noted)
+{
+	VOUCH_EACH (note, noted, config->member_count)
+		if (note->condition == VOUCH_PRESENT)
+			return 1;
+	return 0;
+}
+
+static enum vouch_error_code notes_put(const struct vouch_config *config,
+				       const struct vouch_noted *noted,
+				       const char *key, struct json_object *json)
 {
 	struct json_object *nodes = json_object_new_object();
 	enum vouch_error_code code = nodes ? VOUCH_OK : VOUCH_E_MEMORY;
 
-	*json = json_object_new_object();
 	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
 	     i++) {
 		if (noted[i].condition == VOUCH_PRESENT)
@@ -111,26 +131,34 @@ static enum vouch_error_code notes_encode(const struct vouch_config *config,
 				nodes, config->members[i].name,
 				vouch__shape_json(&shape, &noted[i]));
 	}
-	if (code == VOUCH_OK) {
-		code = vouch__json_put(*json, "nodes", nodes);
-		nodes = NULL;
-	}
-	json_object_put(nodes);
-	if (code == VOUCH_OK)
+	return vouch__json_put_whole(json, key, nodes, code);
+}
+
+static enum vouch_error_code notes_encode(const struct vouch_config *config,
+					  const struct vouch_noted *noted,
+					  const struct vouch_noted *former,
+					  struct json_object **json,
+					  struct vouch_error *error)
+{
+	*json = json_object_new_object();
+	if (notes_put(config, noted, "nodes", *json) == VOUCH_OK &&
+	    (!is_any_noted(config, former) ||
+	     notes_put(config, former, "former", *json) == VOUCH_OK))
 		return VOUCH_OK;
 	json_object_put(*json);
 	*json = NULL;
-	return vouch__error_set(error, code, "out of memory");
+	return VOUCH_NO_MEMORY(error);
 }
 
 static enum vouch_error_code notes_write(const struct vouch_config *config,
 					 int directory,
 					 const struct vouch_noted *noted,
+					 const struct vouch_noted *former,
 					 struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 
-	VOUCH_TRY(notes_encode(config, noted, &json, error));
+	VOUCH_TRY(notes_encode(config, noted, former, &json, error));
 	return vouch__state_write_at(config, directory, VOUCH_FILE_NOTED, json,
 				     error);
 }
@@ -208,13 +236,32 @@ static int primary_note_raise(const struct vouch_config *config,
 	return note_raise(config, member, &probe, note);
 }
 
+int vouch__position_exceeds(const struct vouch_noted *a, const struct vouch_noted *b)
+{
+	return a->timeline != b->timeline ? a->timeline > b->timeline : a->lsn > b->lsn;
+}
+
+static int has_primary(const struct vouch_config *config,
+		       const struct vouch_probe *probes)
+{
+	VOUCH_EACH (probe, probes, config->member_count)
+		if (probe->in_recovery == VOUCH_NO && probe->incarnation[0] != '\0' &&
+		    probe->timeline == probe->epoch_timeline)
+			return 1;
+	return vouch__state_is_there(config, VOUCH_FILE_MARKER) == VOUCH_YES;
+}
+
+/* The position of a replaced incarnation may be the only sign of a rollback.
+ * It is kept until a primary shows that no unknown epoch exists (P6-S1). */
 static int notes_change(const struct vouch_config *config,
 			const struct vouch_probe *probes,
-			struct vouch_noted *noted)
+			struct vouch_noted *noted, struct vouch_noted *former)
 {
 	int changed = 0;
 
 	for (uint32_t i = 0; i < config->member_count; i++) {
+		const struct vouch_noted last = noted[i];
+
 		if (is_self(config, i))
 			continue;
 		if (probes[i].in_recovery == VOUCH_NO)
@@ -222,22 +269,28 @@ static int notes_change(const struct vouch_config *config,
 						      &noted[i]);
 		else
 			changed |= note_raise(config, i, &probes[i], &noted[i]);
+		if (strcmp(last.incarnation, noted[i].incarnation) != 0 &&
+		    vouch__position_exceeds(&last, &former[i]))
+			former[i] = last;
 	}
-	return changed;
+	if (!is_any_noted(config, former) || !has_primary(config, probes))
+		return changed;
+	memset(former, 0, config->member_count * sizeof(*former));
+	return 1;
 }
 
 enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *config,
 					 const struct vouch_probe *probes,
 					 struct vouch_error *error)
 {
-	struct vouch_noted noted[VOUCH_NODES_MAX];
+	struct vouch_noted noted[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
 	enum vouch_error_code code;
 	int directory;
 
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = notes_read_at(config, directory, noted, error);
-	if (code == VOUCH_OK && notes_change(config, probes, noted))
-		code = notes_write(config, directory, noted, error);
+	code = notes_read_at(config, directory, noted, former, error);
+	if (code == VOUCH_OK && notes_change(config, probes, noted, former))
+		code = notes_write(config, directory, noted, former, error);
 	else if (code == VOUCH_OK)
 		/* Where there is no file yet, the next one looks again. */
 		(void)utimensat(directory,
@@ -267,16 +320,9 @@ enum vouch_error_code vouch__peer_positions_read(const struct vouch_config *conf
 					struct vouch_noted *noted,
 					struct vouch_error *error)
 {
-	struct json_object *json = NULL;
-	enum vouch_error_code code;
+	struct vouch_noted former[VOUCH_NODES_MAX];
+	const enum vouch_error_code code = notes_read_at(config, -1, noted, former, error);
 
-	memset(noted, 0, config->member_count * sizeof(*noted));
-	code = vouch__state_read(config, VOUCH_FILE_NOTED, &json, error);
-	if (code == VOUCH_E_NOT_FOUND)
-		return VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = notes_decode(config, config->node, json, noted, error);
-	json_object_put(json);
 	if (code != VOUCH_OK)
 		all_malformed(config, config->node, noted);
 	return code;
@@ -284,23 +330,36 @@ enum vouch_error_code vouch__peer_positions_read(const struct vouch_config *conf
 
 /* --- between nodes -------------------------------------------------------- */
 
+const char *vouch__published_by(const struct vouch_notes_told *told, const char *node)
+{
+	VOUCH_EACH (one, told->by, told->count)
+		if (strcmp(one->node, node) == 0)
+			return one->text;
+	return "";
+}
+
 /* What this node's own log had, by its mark: a server that lost it since, and still
  * runs as the same, does not say so itself. A mark that is not there, or says nothing,
  * is for the next start. */
-static void own_add(const struct vouch_config *config, struct vouch_noted *noted)
+static void own_add(const struct vouch_config *config, struct vouch_noted *noted, struct vouch_noted *former)
 {
 	struct vouch_noted own = { .condition = VOUCH_PRESENT };
-	struct vouch_mark mark;
+	struct vouch_mark mark, earlier;
 
-	if (vouch__incarnation_read(config, own.incarnation, VOUCH_IGNORED) !=
+	if (vouch__former_mark_read(config, own.incarnation, &earlier, VOUCH_IGNORED) !=
 		    VOUCH_OK ||
 	    vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	own.timeline = mark.timeline;
 	own.lsn = mark.lsn;
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (is_self(config, i))
-			noted[i] = own;
+		if (!is_self(config, i))
+			continue;
+		noted[i] = own;
+		own.timeline = earlier.timeline;
+		own.lsn = earlier.lsn;
+		if (own.lsn != 0)
+			former[i] = own;
 	}
 }
 
@@ -308,23 +367,17 @@ enum vouch_error_code vouch__peer_positions_text(const struct vouch_config *conf
 					char *text, size_t size,
 					struct vouch_error *error)
 {
-	struct vouch_noted noted[VOUCH_NODES_MAX];
+	struct vouch_noted noted[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
 	struct json_object *json = NULL;
 	enum vouch_error_code code;
 	const char *made;
-	uint32_t i;
 
 	text[0] = '\0';
-	code = vouch__peer_positions_read(config, noted, error);
-	if (code == VOUCH_OK)
-		own_add(config, noted);
-	for (i = 0; i < config->member_count; i++) {
-		if (noted[i].condition == VOUCH_PRESENT)
-			break;
-	}
-	if (code != VOUCH_OK || i == config->member_count)
-		return code;
-	code = notes_encode(config, noted, &json, error);
+	VOUCH_TRY(notes_read_at(config, -1, noted, former, error));
+	own_add(config, noted, former);
+	if (!is_any_noted(config, noted))
+		return VOUCH_OK;
+	code = notes_encode(config, noted, former, &json, error);
 	if (code != VOUCH_OK)
 		return code;
 	made = vouch__json_line(json);
@@ -358,6 +411,22 @@ enum vouch_error_code vouch__peer_positions_told(const struct vouch_config *conf
 	return code;
 }
 
+struct vouch_noted vouch__former_position(const struct vouch_config *config,
+			const char *text, uint32_t member, const char *incarnation)
+{
+	struct vouch_noted noted[VOUCH_NODES_MAX] = { 0 }, former[VOUCH_NODES_MAX];
+	VOUCH_OWNED_JSON(json) = NULL;
+
+	if (vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK ||
+	    notes_decode(config, "", json, noted, VOUCH_IGNORED) != VOUCH_OK)
+		return (struct vouch_noted){ 0 };
+	former_decode(config, json, former);
+	if (strcmp(noted[member].incarnation, incarnation) != 0 &&
+	    vouch__position_exceeds(&noted[member], &former[member]))
+		return noted[member];
+	return former[member];
+}
+
 /* How much a note about the server that answers there objects to it. */
 static int objection(const struct vouch_noted *note,
 		     const struct vouch_probe *probe)
@@ -379,10 +448,7 @@ void vouch__peer_positions_merge(struct vouch_noted *into, const struct vouch_no
 {
 	int mine = objection(into, probe), other = objection(from, probe);
 
-	if (mine != other ? mine < other :
-	    from->timeline != into->timeline ?
-			    from->timeline > into->timeline :
-			    from->lsn > into->lsn)
+	if (mine != other ? mine < other : vouch__position_exceeds(from, into))
 		*into = *from;
 }
 

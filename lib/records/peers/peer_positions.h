@@ -33,6 +33,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__peer_positions_read(const struct vouch_config *config, struct vouch_noted *noted,
 		  struct vouch_error *error);
 
+/* This is enough for the positions of the largest cluster. */
+enum { VOUCH_PEER_POSITIONS_SIZE = VOUCH_NODES_MAX * 8 * VOUCH_NAME_SIZE };
+/* Returns that node's attribute, or an empty text. */
+struct vouch_notes_told;
+const char *vouch__published_by(const struct vouch_notes_told *told, const char *node);
 /* The notes as text for the others, and what this node's own log had, by its mark: ""
  * when there is nothing; `size` bytes. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -43,6 +48,12 @@ vouch__peer_positions_text(const struct vouch_config *config, char *text, size_t
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__peer_positions_told(const struct vouch_config *config, const char *text,
 		  struct vouch_noted *noted, struct vouch_error *error);
+/* Returns the highest position that such a text has for the member's
+ * incarnations before this one, or zeros. */
+struct vouch_noted vouch__former_position(const struct vouch_config *config,
+			const char *text, uint32_t member, const char *incarnation);
+/* Compares the timelines first. */
+int vouch__position_exceeds(const struct vouch_noted *a, const struct vouch_noted *b);
 /* Of two notes about one server, which answers as `probe` now, the one that
  * objects to more: an unreadable one; one of this life that its log lacks, or of a later
  * life; one of this life before one of an earlier; and then the further one. */

@@ -913,7 +913,8 @@ static int fencing_interrupts(evidence_t *e)
 static int has_old_journal(const struct vouch_node *n)
 {
 	return answered(&n->probe) && yes(n->probe.log_exhausted) && n->noted.condition == VOUCH_PRESENT &&
-	       same(n->noted.incarnation, n->probe.incarnation) && !has_what_was_noted(n);
+	       (same(n->noted.incarnation, n->probe.incarnation) || same(n->noted.before, n->probe.incarnation)) &&
+	       n->probe.incarnation[0] && !has_what_was_noted(n);
 }
 
 /* Sets of members, a bit for each. */
