@@ -166,6 +166,7 @@ agent_contract_open(struct agent *agent, struct vouch_context *context,
 struct agent_caller {
 	FILE *pacemaker; /* a resource agent's stream for exit reasons */
 	const char *job; /* that this child of the worker runs, or NULL */
+	int request;	 /* that job's file in the queue */
 	int row;	 /* whose step is being taken, or 0 */
 	/* Any other program gets the reasons and the log lines here. Each may
 	 * be NULL. */
@@ -180,6 +181,9 @@ int agent_row_set(int row);
 /* Returns true if the process is no resource agent. It may have other threads,
  * and outlives the action. */
 int agent_is_embedded(void);
+/* Returns true if a worker has stopped this job, but could not kill it, because
+ * an earlier worker had begun it. */
+int agent_job_is_withdrawn(void);
 /* Returns a variable that Pacemaker has passed, or NULL. An embedded action has
  * none, so it sees no plan, and its monitor is a probe. */
 const char *agent_variable(const char *name);

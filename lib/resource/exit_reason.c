@@ -7,6 +7,7 @@
 
 #include <crm/services.h>
 
+#include "common/descriptor.h"
 #include "common/host.h"
 #include "resource/agent.h"
 #include "common/log_line.h"
@@ -22,6 +23,12 @@ void agent_caller_set(struct agent_caller *caller)
 int agent_is_embedded(void)
 {
 	return current && !current->pacemaker && !current->job;
+}
+
+int agent_job_is_withdrawn(void)
+{
+	return current && current->job &&
+	       !vouch__descriptor_is_named(current->request);
 }
 
 int agent_row_set(int row)

@@ -19,7 +19,7 @@
 #endif
 
 enum {
-	SILENCE_MS = AGENT_DEGRADED_SILENCE_S * 1000, /* between two checks */
+	SILENCE_MS = 15000, /* between two checks */
 	QUERY_MS = 10000,
 	/* One check may fall between two actions of a transition. */
 	CANCELLED_CHECKS = 2,
@@ -59,7 +59,7 @@ enum ocf_exitcode agent_degraded_clean(struct agent *agent)
 
 /* --- a cancelled monitor --- */
 
-/* Each degraded result postpones the job, so it begins only when the monitor
+/* Each degraded result replaces the job, so it acts only when the monitor
  * has fallen silent. */
 void agent_degraded_note(enum ocf_exitcode found)
 {
@@ -133,7 +133,7 @@ static void monitor_watch(struct vouch_context *context,
 	int64_t silent_ms = 0;
 	int cancelled = 0, absent = 0;
 
-	for (;; vouch__pause(SILENCE_MS)) {
+	for (; !agent_job_is_withdrawn(); vouch__pause(SILENCE_MS)) {
 		const struct vouch_degraded degraded =
 			degraded_observe(context, agent);
 
@@ -156,6 +156,9 @@ enum ocf_exitcode agent_degraded_watch(struct agent *agent)
 					 .engine = agent->engine };
 	struct vouch_error error = { 0 };
 
+	/* A request that waited in the queue would depend on the worker, and no
+	 * later monitor may come to restart that (P6-F3). */
+	vouch__pause(SILENCE_MS);
 	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK) {
 		agent_log(error.text);
 		return agent_code(&error);

@@ -23,7 +23,7 @@
 enum agent_overlap { AGENT_WAITS, AGENT_REPLACES, AGENT_IS_DROPPED };
 
 /* The score of a crashed primary is kept for so long (crash.h). */
-enum { AGENT_KEPT_SCORE_S = 5, AGENT_DEGRADED_SILENCE_S = 15 };
+enum { AGENT_KEPT_SCORE_S = 5 };
 
 /* A row is X(job, name, function, overlap, delay, expiry). A job begins `delay`
  * seconds after its newest request. It is neither begun nor resumed later than
@@ -41,7 +41,7 @@ enum { AGENT_KEPT_SCORE_S = 5, AGENT_DEGRADED_SILENCE_S = 15 };
 	X(AFTER_PROMOTE, "promoted", agent_after_promote, REPLACES, 0, 0) \
 	X(SCORE_EXPIRE, "score", agent_kept_score_expire, WAITS, AGENT_KEPT_SCORE_S, 0) \
 	X(CLEANUP, "cleanup", agent_degraded_clean, WAITS, 2, 0) \
-	X(DEGRADED, "degraded", agent_degraded_watch, REPLACES, AGENT_DEGRADED_SILENCE_S, 0) \
+	X(DEGRADED, "degraded", agent_degraded_watch, REPLACES, 0, 0) \
 	X(PEER_CONFIRM, "resumed", agent_peer_confirm, IS_DROPPED, 0, 10) \
 	X(ARCHIVE, "archive", agent_backlog_process, WAITS, 0, 60) \
 	X(SITE, "site", agent_site_tend, IS_DROPPED, 0, 10) \

@@ -61,6 +61,7 @@ void agent_job_run(const struct agent_program *program, const char *job)
 	request = agent_queue_open(&queue, VOUCH_IGNORED) == VOUCH_OK
 			  ? vouch__job_open(&queue, job)
 			  : -1;
+	caller.request = request;
 	if (request >= 0 && vouch__job_environment_load(request)) {
 		for (int i = WATCH_COUNT; i < AGENT_JOB_COUNT; i++)
 			if (strcmp(agent_job_names[i], job) == 0 &&
