@@ -89,6 +89,8 @@ enum cli_status cli_finish(struct cli *cli, enum vouch_error_code code,
 /* The same after vouch__call_complete(). */
 enum cli_status cli_steps_finish(struct cli *cli, enum vouch_error_code code,
 				 const struct vouch_error *error);
+/* Moves the failed hooks into the JSON result. cli_finish() does that too. */
+void cli_failed_hooks_add(struct vouch_call *call);
 /* Are colours and a table's lines wanted? */
 int cli_is_terminal(void);
 /* Reads a whole file, "-" is standard input; NULL with a message written. */

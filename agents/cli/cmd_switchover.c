@@ -12,6 +12,7 @@ static void json_print(struct cli *cli, enum vouch_error_code code,
 	if (code != VOUCH_OK)
 		vouch__call_failed(call, error, &call->summary);
 	vouch__call_complete(call);
+	cli_failed_hooks_add(call);
 	(void)puts(json_object_to_json_string_ext(call->result,
 						  JSON_C_TO_STRING_PRETTY));
 	json_object_put(call->result);

@@ -121,6 +121,7 @@ void cli_channels_open(struct cli *cli)
 	call->refused_plan = cli->json ? NULL : stderr;
 	call->progress = cli->quiet ? NULL : progress_write;
 	call->warn = warning_write;
+	call->reports_hooks = 1;
 	call->ask = isatty(STDIN_FILENO) ? terminal_ask : NULL;
 	call->ask_afresh = call->ask ? terminal_ask_afresh : NULL;
 	call->terminal = stderr;
@@ -190,12 +191,22 @@ enum cli_status cli_fail(const struct cli *cli, const struct vouch_error *error)
 	return status;
 }
 
+void cli_failed_hooks_add(struct vouch_call *call)
+{
+	if (call->failed_hooks && call->result)
+		field_json(call->result, "failed_hooks", call->failed_hooks);
+	else
+		json_object_put(call->failed_hooks);
+	call->failed_hooks = NULL;
+}
+
 enum cli_status cli_finish(struct cli *cli, enum vouch_error_code code,
 			   const struct vouch_error *error)
 {
 	struct vouch_call *call = &cli->call;
 	enum cli_status status = CLI_DONE;
 
+	cli_failed_hooks_add(call);
 	if (code != VOUCH_OK)
 		status = cli_fail(cli, error);
 	else if (cli->json && call->result)

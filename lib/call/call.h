@@ -30,6 +30,7 @@ struct vouch_call {
 	int yes;
 	long timeout_ms;
 	int timeout_given;
+	int reports_hooks; /* a policy does not wait for their results */
 
 	/* The channels. Each of them is NULL if nobody listens. */
 	FILE *plan;
@@ -55,6 +56,7 @@ struct vouch_call {
 	 */
 	struct vouch_summary summary;
 	struct json_object *result;
+	struct json_object *failed_hooks; /* NULL: none */
 };
 
 #define VOUCH_PRINTF(at) __attribute__((format(printf, at, at + 1)))

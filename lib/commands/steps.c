@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "commands/steps.h"
 
+#include "commands/hook_report.h"
+
 struct plan {
 	size_t count, changes;
 	const struct vouch_step *steps[VOUCH_STEPS_MAX];
@@ -133,11 +135,24 @@ static enum vouch_error_code step_run(struct vouch_steps *steps,
 	return step->run(state);
 }
 
+static enum vouch_error_code plan_run(struct vouch_steps *steps,
+				      const struct vouch_procedure *procedure,
+				      void *state, struct plan *plan)
+{
+	VOUCH_TRY(optional(procedure->begin, state));
+	for (size_t i = 0; i < plan->count; i++)
+		VOUCH_TRY(step_run(steps, procedure, state, plan, i));
+	return plan->changes > 0 ? optional(procedure->verify, state)
+				 : VOUCH_OK;
+}
+
 static enum vouch_error_code
 procedure_run(struct vouch_steps *steps,
 	      const struct vouch_procedure *procedure, void *state)
 {
 	VOUCH_LOCAL(struct plan, plan);
+	enum vouch_error_code code;
+	uint64_t epoch;
 
 	VOUCH_TRY(plan_make(procedure->steps, state, plan, steps->error));
 	if (plan->changes > 0)
@@ -153,11 +168,13 @@ procedure_run(struct vouch_steps *steps,
 	}
 	if (plan->changes > 0 && !steps->is_confirmed)
 		VOUCH_TRY(plan_confirm(steps, procedure, state, plan));
-	VOUCH_TRY(optional(procedure->begin, state));
-	for (size_t i = 0; i < plan->count; i++)
-		VOUCH_TRY(step_run(steps, procedure, state, plan, i));
-	return plan->changes > 0 ? optional(procedure->verify, state)
-				 : VOUCH_OK;
+	if (!procedure->runs_hooks || !steps->call->reports_hooks ||
+	    steps->is_part)
+		return plan_run(steps, procedure, state, plan);
+	epoch = hook_report_begin(steps->call);
+	code = plan_run(steps, procedure, state, plan);
+	hook_report_end(steps->call, epoch);
+	return code;
 }
 
 /* An enclosing command ends last, so the call keeps its steps. */

@@ -53,6 +53,8 @@ struct vouch_procedure {
 	void (*changing)(void *state, const struct vouch_step *step);
 	/* Compares the result with the plan, if the plan had a change. */
 	vouch_step_work *verify;
+	/* The steps may cause a promotion, so failed hooks are reported. */
+	int runs_hooks;
 };
 
 /* A command has one of these in its state. */

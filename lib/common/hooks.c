@@ -178,6 +178,8 @@ void vouch__hooks_run(const struct vouch_config *config,
 		if (hook_await(&running[i], event, &why) != VOUCH_OK) {
 			failure_log(hooks->paths[i], event->name,
 				    running[i].output, why.text);
+			VOUCH_PRINT(hooks->reasons[hooks->count], "%.60s",
+				    why.text);
 			memmove(hooks->paths[hooks->count++], hooks->paths[i],
 				VOUCH_PATH_SIZE);
 		}

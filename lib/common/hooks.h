@@ -15,6 +15,7 @@ struct vouch_hooks {
 	char directory[VOUCH_PATH_SIZE];
 	uint32_t count;
 	char paths[VOUCH_HOOKS_MAX][VOUCH_PATH_SIZE];
+	char reasons[VOUCH_HOOKS_MAX][VOUCH_NAME_SIZE]; /* of their failures */
 	/* Why a file is not among them; VOUCH_OK if none was left out. */
 	struct vouch_error ignored;
 };

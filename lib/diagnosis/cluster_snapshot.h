@@ -24,6 +24,7 @@
 #include "engines/postgresql/wal/wal.h"
 #include "records/authority/marker.h"
 #include "records/events/attempts.h"
+#include "records/events/hook_results.h"
 #include "records/peers/server_states.h"
 #include "summary/loss_text.h"
 
@@ -115,8 +116,9 @@ struct look {
 	struct lost_records records;
 	struct vouch_attempt_counts attempts;
 	struct vouch_policy_state policy;
-	int64_t loss_count;	     /* signed ones; -1: not known */
-	struct vouch_loss last_loss; /* zeros: none */
+	struct vouch_hook_results hooks; /* only the failures that last */
+	int64_t loss_count;		 /* signed ones; -1: not known */
+	struct vouch_loss last_loss;	 /* zeros: none */
 
 	struct vouch_writers writers;
 

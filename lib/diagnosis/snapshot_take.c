@@ -5,6 +5,8 @@
  */
 #include "diagnosis/cluster_snapshot.h"
 
+#include <time.h>
+
 #include "authority/primary_report.h"
 #include "call/call.h"
 #include "diagnosis/findings/findings.h"
@@ -506,6 +508,16 @@ static void writers_look(struct vouch_context *context,
 	(void)vouch__writers_qualify(&look->writers, NULL, &look->summary);
 }
 
+static void hooks_read(struct vouch_context *context, struct look *look)
+{
+	if (!context->cluster || look->cluster_error[0] != '\0')
+		return;
+	/* The results that could be read are still reported. */
+	(void)!vouch__hook_results_load(context, &look->hooks, VOUCH_IGNORED);
+	vouch__hook_results_prune(&look->hooks, look->witness.cluster_epoch,
+				  (uint64_t)time(NULL));
+}
+
 /* The database is read last, because its rows lag behind the other records. */
 static void cluster_look(struct vouch_context *context,
 			 struct vouch_config *config,
@@ -539,6 +551,7 @@ static void cluster_look(struct vouch_context *context,
 		modules_observe(context->engine, deadline, wanted, look);
 		sites_look(context, deadline, look);
 		look_at_situation(context, deadline, look);
+		hooks_read(context, look);
 		findings_remark(look, &look->summary);
 	}
 	if (wanted & LOOK_FITNESS)

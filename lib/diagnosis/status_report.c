@@ -424,10 +424,14 @@ static void words_show(const struct look *look, struct json_object *json,
 void status_details_show(const struct look *look, struct json_object *json,
 			 FILE *out)
 {
+	struct json_object *hooks =
+		json ? vouch__hook_failures_json(&look->hooks) : NULL;
 	char label[VOUCH_TEXT_SIZE];
 
 	if (json)
 		down_show(look, json);
+	if (hooks)
+		field_json(json, "failed_hooks", hooks);
 	holding_show(look, json, out);
 	VOUCH_PRINT(label, "authority of this node (%s)", look->config->node);
 	fact_show(json, "marker", label, look->standing.text, out);

@@ -9,6 +9,7 @@
 #include "common/program.h"
 #include "evidence/collect.h"
 #include "records/authority/marker.h"
+#include "records/events/hook_results.h"
 #include "resource/worker/jobs.h"
 #include "standby/rejoin.h"
 
@@ -45,6 +46,59 @@ static int turn_take(const struct vouch_hooks *hooks, int (*lock)(int), int ms)
 	return fd;
 }
 
+/* Returns the epoch in which this node is the primary, or 0. */
+static uint64_t epoch_held(const struct agent *agent)
+{
+	struct vouch_marker marker;
+
+	return vouch__marker_read(&agent->config, &marker, VOUCH_IGNORED) ==
+			       VOUCH_OK
+		       ? marker.epoch
+		       : 0;
+}
+
+/* Returns true if the CIB has the result. */
+static int result_publish(const struct agent *agent,
+			  enum vouch_hook_moment moment,
+			  struct vouch_hook_result *result)
+{
+	struct vouch_error error = { 0 };
+	struct vouch_context context = { .config = &agent->config,
+					 .cluster_ops = vouch__cluster_find(
+						 agent->config.manager,
+						 &error) };
+	const int is_stored =
+		context.cluster_ops &&
+		context.cluster_ops->open(
+			&agent->config, vouch__deadline_in(RETRY_MS),
+			&context.cluster, &error) == VOUCH_OK &&
+		vouch__hook_result_store(&context, moment, result, &error) ==
+			VOUCH_OK;
+
+	if (!is_stored)
+		vouch__log(LOG_WARNING,
+			   "could not publish the result of the hooks: %s",
+			   error.text);
+	vouch__context_close(&context);
+	return is_stored;
+}
+
+/* Clients wait from here on, so only a failure is published. */
+static void before_stop_run(struct agent *agent, struct vouch_hooks *hooks,
+			    const struct vouch_hook_event *event)
+{
+	struct vouch_hook_result result = { .epoch = epoch_held(agent) };
+	char epoch[VOUCH_NAME_SIZE];
+
+	/* This comes first, because the agent may be killed. */
+	VOUCH_PRINT(epoch, "%" PRIu64, result.epoch);
+	agent_job_request_with(AGENT_JOB_AFTER_STOP, epoch);
+	vouch__hooks_run(&agent->config, hooks, event);
+	if (vouch__hook_result_set(&result, hooks) &&
+	    agent->engine->runs(&agent->config) == VOUCH_YES)
+		(void)result_publish(agent, VOUCH_BEFORE_STOP, &result);
+}
+
 void agent_hooks_before_stop(struct agent *agent)
 {
 	VOUCH_LOCAL(struct vouch_hooks, hooks);
@@ -67,10 +121,8 @@ void agent_hooks_before_stop(struct agent *agent)
 		;
 	event.interrupt = agent->engine->end_watch(&agent->config);
 	if (agent->engine->runs(&agent->config) == VOUCH_YES) {
-		/* This comes first, because the agent may be killed. */
-		agent_job_request(AGENT_JOB_AFTER_STOP);
 		event.deadline = vouch__deadline_within(share, HOOK_MS);
-		vouch__hooks_run(&agent->config, hooks, &event);
+		before_stop_run(agent, hooks, &event);
 	}
 	vouch__descriptor_close(event.interrupt);
 }
@@ -96,12 +148,18 @@ enum ocf_exitcode agent_after_stop(struct agent *agent)
 {
 	VOUCH_LOCAL(struct vouch_hooks, hooks);
 	struct vouch_hook_event event = { .name = "after-stop" };
+	const char *epoch = agent_variable(VOUCH_JOB_ARGUMENT);
+	struct vouch_hook_result result = {
+		.epoch = epoch ? strtoull(epoch, NULL, 10) : 0, .is_pending = 1
+	};
 	struct vouch_error error = { 0 };
 	struct vouch_deadline patience;
 
-	if (vouch__privilege_drop(&agent->config, &error) != VOUCH_OK)
+	if (vouch__privilege_lower(&agent->config, &error) != VOUCH_OK)
 		return agent_fail(&error);
 	(void)vouch__hooks_find(&agent->config, hooks);
+	/* A command learns from this record that it has to wait. */
+	(void)result_publish(agent, VOUCH_AFTER_STOP, &result);
 	/* This job has the timeout of the demotion that it waits for. */
 	(void)turn_take(hooks, vouch__descriptor_lock_shared,
 			vouch__deadline_left_ms(agent->deadline));
@@ -110,6 +168,9 @@ enum ocf_exitcode agent_after_stop(struct agent *agent)
 		event.primary = primary_find(agent);
 	event.deadline = vouch__deadline_in(HOOK_MS);
 	vouch__hooks_run(&agent->config, hooks, &event);
+	result.is_pending = 0;
+	(void)vouch__hook_result_set(&result, hooks);
+	(void)result_publish(agent, VOUCH_AFTER_STOP, &result);
 	return PCMK_OCF_OK;
 }
 
@@ -126,20 +187,8 @@ void agent_hooks_expect(struct agent *agent, struct vouch_context *context)
 		context->on_primary = after_promote_start;
 }
 
-/* Returns the epoch in which this node is the primary, or 0. */
-static uint64_t epoch_held(const struct agent *agent)
-{
-	struct vouch_marker marker;
-
-	return vouch__marker_read(&agent->config, &marker, VOUCH_IGNORED) ==
-			       VOUCH_OK
-		       ? marker.epoch
-		       : 0;
-}
-
 /* Keeps those of the failed hooks that are still installed, and still safe. */
-static uint32_t failed_keep(const struct agent *agent,
-			    struct vouch_hooks *failed)
+static void failed_keep(const struct agent *agent, struct vouch_hooks *failed)
 {
 	VOUCH_LOCAL(struct vouch_hooks, now);
 	const uint32_t count = failed->count;
@@ -151,7 +200,6 @@ static uint32_t failed_keep(const struct agent *agent,
 			if (strcmp(failed->paths[i], now->paths[j]) == 0)
 				memcpy(failed->paths[failed->count++],
 				       now->paths[j], VOUCH_PATH_SIZE);
-	return failed->count;
 }
 
 /* A hook that fails is repeated while this promotion lasts. For example, a
@@ -164,26 +212,32 @@ enum ocf_exitcode agent_after_promote(struct agent *agent)
 					  .primary = vouch__config_member(
 						  config, config->node) };
 	struct vouch_error error = { 0 };
-	uint64_t epoch;
+	struct vouch_hook_result result = { 0 };
+	int is_published = 0;
 	int turn_ms = 0; /* only a repetition can meet the next demotion */
 
-	if (vouch__privilege_drop(config, &error) != VOUCH_OK)
+	if (vouch__privilege_lower(config, &error) != VOUCH_OK)
 		return agent_fail(&error);
-	epoch = epoch_held(agent);
+	result.epoch = epoch_held(agent);
 	(void)vouch__hooks_find(config, hooks);
-	do {
+	for (;;) {
 		const int turn = turn_take(hooks, vouch__descriptor_lock_shared,
 					   turn_ms);
 
-		if (epoch == 0 || epoch_held(agent) != epoch)
+		if (result.epoch == 0 || epoch_held(agent) != result.epoch)
 			break;
 		event.deadline = vouch__deadline_in(HOOK_MS);
 		vouch__hooks_run(config, hooks, &event);
+		if (vouch__hook_result_set(&result, hooks) || !is_published)
+			is_published = result_publish(
+				agent, VOUCH_AFTER_PROMOTE, &result);
 		vouch__descriptor_close(turn);
-		if (hooks->count > 0)
-			vouch__pause(RETRY_MS);
+		if (hooks->count == 0 && is_published)
+			break;
+		vouch__pause(RETRY_MS);
 		vouch__programs_reap(); /* the killed hooks */
 		turn_ms = INT_MAX;
-	} while (failed_keep(agent, hooks) > 0);
+		failed_keep(agent, hooks);
+	}
 	return PCMK_OCF_OK;
 }

@@ -274,6 +274,7 @@ static const struct vouch_step steps[] = {
 
 static const struct vouch_procedure procedure = {
 	.steps = steps,
+	.runs_hooks = 1,
 	.introduce = introduce,
 	.conclude = conclude,
 	.confirm = confirm,

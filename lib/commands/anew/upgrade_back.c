@@ -90,6 +90,7 @@ static const struct vouch_step cancel_steps[] = {
 
 static const struct vouch_procedure cancellation = {
 	.steps = cancel_steps,
+	.runs_hooks = 1,
 	.prepare = place_check,
 	.changing = cancelling,
 };
@@ -260,6 +261,7 @@ static const struct vouch_step back_steps[] = {
 
 static const struct vouch_procedure going_back = {
 	.steps = back_steps,
+	.runs_hooks = 1,
 	.prepare = back_prepare,
 	.introduce = back_introduce,
 };

@@ -415,6 +415,7 @@ static const struct vouch_step change_steps[] = {
 
 static const struct vouch_procedure change = {
 	.steps = change_steps,
+	.runs_hooks = 1,
 	.prepare = prepare,
 	.introduce = contract_introduce,
 	.confirm = confirm,

@@ -406,6 +406,7 @@ static const struct vouch_step add_steps[] = {
 
 static const struct vouch_procedure addition = {
 	.steps = add_steps,
+	.runs_hooks = 1,
 	.prepare = newcomer_check,
 	.introduce = addition_introduce,
 	.confirm = confirm,
@@ -517,6 +518,7 @@ static const struct vouch_step remove_steps[] = {
 
 static const struct vouch_procedure removal = {
 	.steps = remove_steps,
+	.runs_hooks = 1,
 	.prepare = leaver_check,
 	.introduce = removal_introduce,
 	.confirm = confirm,

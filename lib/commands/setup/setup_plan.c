@@ -143,6 +143,7 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 {
 	const struct vouch_procedure procedure = {
 		.steps = steps,
+		.runs_hooks = 1,
 		.prepare = setup_impact_begin,
 		.introduce = introduce,
 		.begin = begin,

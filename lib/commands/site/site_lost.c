@@ -346,6 +346,7 @@ static enum vouch_error_code primary_await(void *state)
 }
 
 static const struct vouch_procedure lost_procedure = {
+	.runs_hooks = 1,
 	.steps =
 		(const struct vouch_step[]){
 			{ .name = "loss",

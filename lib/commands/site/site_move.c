@@ -227,6 +227,7 @@ static enum vouch_error_code move_run(void *state)
 }
 
 static const struct vouch_procedure move_procedure = {
+	.runs_hooks = 1,
 	.steps =
 		(const struct vouch_step[]){
 			{ .name = "move",
@@ -599,6 +600,7 @@ static enum vouch_error_code take_confirm(void *state)
 }
 
 static const struct vouch_procedure take_procedure = {
+	.runs_hooks = 1,
 	.steps =
 		(const struct vouch_step[]){
 			{ .name = "take",

@@ -670,6 +670,7 @@ static const struct vouch_step steps[] = {
 
 static const struct vouch_procedure procedure = {
 	.steps = steps,
+	.runs_hooks = 1,
 	.prepare = prepare,
 	.introduce = introduce,
 	.begin = request_log,

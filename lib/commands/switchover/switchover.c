@@ -691,13 +691,24 @@ static enum vouch_error_code verify(void *state)
 				     &it->error);
 }
 
+/* The runner may wait for the hooks next, and the request must not last. */
+static enum vouch_error_code promotion_await(void *state)
+{
+	struct switchover *it = state;
+	const enum vouch_error_code code = outcome_await(it);
+
+	if (code != VOUCH_OK && it->is_requested)
+		request_withdraw(it);
+	return code;
+}
+
 static const struct vouch_step steps[] = {
 	{ .name = "request",
 	  .run = request,
 	  .label = "requesting the switchover",
 	  .text = "Ask Pacemaker to move the primary." },
 	{ .name = "await",
-	  .run = outcome_await,
+	  .run = promotion_await,
 	  .label = "waiting for Pacemaker",
 	  .text = "Wait until the standby is promoted.",
 	  .only_waits = 1 },
@@ -710,6 +721,7 @@ static const struct vouch_step steps[] = {
 
 static const struct vouch_procedure procedure = {
 	.steps = steps,
+	.runs_hooks = 1,
 	.prepare = prepare,
 	.introduce = introduce,
 	.begin = begin,

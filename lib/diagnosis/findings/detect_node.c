@@ -31,6 +31,23 @@ int detect_rejected_agent(struct detection *it)
 	return FOUND;
 }
 
+int detect_failed_hook(struct detection *it)
+{
+	const struct vouch_hook_results *results = &it->look->hooks;
+	char text[VOUCH_HOOK_TEXT_SIZE] = "";
+
+	/* Status has room for few remarks, and after-promote matters most. */
+	for (enum vouch_hook_moment moment = VOUCH_HOOK_MOMENTS; moment-- > 0;)
+		for (uint32_t i = 0; i < results->of[moment].count; i++) {
+			vouch__hook_failure_text(results, moment, i, text);
+			say(it, "%s", text);
+			fix(it, "Fix the hook on %s, or remove it.",
+			    results->of[moment].node);
+			remark(it, text);
+		}
+	return text[0] != '\0';
+}
+
 int detect_ignored_hook(struct detection *it)
 {
 	if (it->look->ignored_hook.code == VOUCH_OK)

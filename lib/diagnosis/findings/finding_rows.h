@@ -165,6 +165,8 @@ ROW(detect_no_alert, RESOURCE, CHECK("alert", "P6-O2"))
 ROW(detect_rejected_agent, ONCE, CHECK("role", "P6-F1"))
 ROW(detect_unusable_role, ONCE, CHECK("role", "P6-S1"))
 ROW(detect_ignored_hook, ONCE, CHECK("hooks", "P6-F3"))
+ROW(detect_failed_hook, ONCE, CHECK("hooks", "P6-F3"), WARNING, REMARK,
+    .from = "agent: hooks")
 ROW(detect_unknown_version, ONCE, CHECK("version", "P6-S1"))
 ROW(detect_known_bug, EACH_NODE, CHECK("minor-version", "P6-S3"), WARNING)
 ROW(detect_unusable_server, EACH_NODE, CHECK("server", "P6-S1"))

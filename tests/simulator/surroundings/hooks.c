@@ -33,6 +33,7 @@ SIM_REPLACE(void, vouch__hooks_run)
 		return;
 	if (text && strcmp(text, "succeeds") == 0)
 		hooks->count = 0;
+	strcpy(hooks->reasons[0], "failed");
 	sim_detail(sim_here(), "the hook for %s runs", event->name);
 	(void)vouch__wait(event->deadline, hangs ? INT_MAX : 50);
 	sim_boundary("hooks.run done");
