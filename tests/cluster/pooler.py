@@ -20,6 +20,7 @@ unix_socket_dir = /run/postgresql
 logfile = /var/log/postgresql/pgbouncer.log
 """
 HOME = "/var/lib/postgresql/"
+SSH_CONFIG = "KexAlgorithms curve25519-sha256\n"  # the default takes seconds on a busy machine
 
 
 def packages_install() -> None:
@@ -45,7 +46,7 @@ def install(it: Lab) -> None:
     for node in NODES:
         it.on(node, "mkdir", HOME + ".ssh")
         for name, text in ((".pgpass", "*:6432:*:*:secret\n"), (".ssh/id_ed25519", private), (".ssh/authorized_keys", public),
-                           (".ssh/known_hosts", "* " + public)):
+                           (".ssh/known_hosts", "* " + public), (".ssh/config", SSH_CONFIG)):
             it.put(node, HOME + name, text.encode(), "600")
             it.on(node, "chown", "postgres", HOME, HOME + name)
     for node in HOSTS:
