@@ -949,6 +949,22 @@ static void every_reader_sees_an_archive_gap(void **state)
 	}
 }
 
+static void status_reports_a_failed_hook(void **state)
+{
+	struct vouch_hook_result *result = &look.hooks.of[VOUCH_AFTER_PROMOTE];
+
+	(void)state;
+	for (uint32_t fails = 0; fails <= 1; fails++) {
+		(void)told();
+		result->count = fails;
+		(void)strcpy(result->failed[0], "pgbouncer");
+		findings_remark(&look, &look.summary);
+		assert_int_equal(report_has(0, "pgbouncer after-promote"),
+				 fails);
+		assert_false(doctor_objects("hooks")); /* it only warns */
+	}
+}
+
 static void every_reader_sees_a_divergence(void **state)
 {
 	const struct vouch_health_query query = { "", VOUCH_LAG_ANY };
@@ -1023,6 +1039,7 @@ int main(void)
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(the_doctor_objects_to_what_the_status_reports),
 		WITH(every_reader_sees_a_crash_loop),
+		WITH(status_reports_a_failed_hook),
 		WITH(every_reader_sees_an_archive_gap),
 		WITH(every_reader_sees_a_divergence),
 		WITH(no_node_could_take_over_without_a_resource),
