@@ -81,6 +81,20 @@ static uint32_t highest_timeline(const struct vouch_evidence *evidence)
 						   : VOUCH_GRANTS_MAX);
 }
 
+/* Returns true if the new branch has another system identifier. A manual
+ * upgrade arrives as a restore. */
+static int is_other_cluster(struct vouch_context *context,
+			    const struct vouch_evidence *evidence)
+{
+	struct vouch_history own;
+
+	if (evidence->claim.kind != VOUCH_KIND_RESTORE)
+		return evidence->claim.kind == VOUCH_KIND_UPGRADE;
+	vouch__history_own(context, &own);
+	return own.system_id != 0 &&
+	       own.system_id != evidence->branch.directory.system_id;
+}
+
 static enum vouch_error_code
 old_timeline_find(struct vouch_context *context,
 		  const struct vouch_upgrade *upgrade,
@@ -105,6 +119,9 @@ old_timeline_find(struct vouch_context *context,
 					   grant->epoch) %
 					VOUCH_GRANTS_MAX;
 	reach_raise(&reach, before.timeline, 0);
+	/* The recovery of an old backup stops at the skipped timeline. */
+	if (is_other_cluster(context, evidence))
+		reach.timeline++;
 	reach_raise(&reach, progress->old_timeline, 0);
 	reach_raise(&reach, evidence->branch.directory.timeline, 0);
 	/* restore_command would lead the servers to an archived timeline. */

@@ -367,6 +367,11 @@ static void an_upgrade_carries_the_administrators_files(void **state)
 	job.from = job.to = config;
 	job.deadline = files.deadline;
 	assert_true(VOUCH_FITS(job.to.pgdata, "%s/17/main", top));
+	assert_true(VOUCH_FITS(job.to.bindir, "%s/17/bin", top));
+	put("17/bin", "postgres",
+	    "#!/bin/sh\necho 'LOG:  unrecognized configuration parameter "
+	    "\"old_snapshot_threshold\"'; exit 1\n");
+	assert_int_equal(chmod("17/bin/postgres", 0755), 0);
 	put("17/main", "PG_VERSION", "17");
 	put("data", "log/old.log", "");
 	put("data", "bin/same", "1");

@@ -175,6 +175,8 @@ static enum vouch_error_code old_visit(struct conversion *work)
 		NULL
 	};
 
+	VOUCH_TRY(vouch__pg_upgrade_archive_complete(&it->job, settings,
+						     it->error));
 	vouch__call_progress(it->anew.call,
 			     "reading subscriptions and replication slots");
 	return vouch__pg_isolated_run(&it->job.from, settings, it->job.deadline,

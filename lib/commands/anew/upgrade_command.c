@@ -181,6 +181,9 @@ enum vouch_error_code upgrade_switch(void *state)
 		code = anew_stop(&it->anew);
 	if (code == VOUCH_OK)
 		code = anew_claim(&it->anew);
+	if (code == VOUCH_OK && it->goal == VOUCH_UPGRADE_BACK)
+		code = vouch__pg_timelines_bridge(
+			it->anew.config, it->record.needs.timeline, it->error);
 	if (code == VOUCH_OK)
 		code = vouch__upgrade_write(&it->anew.context, &it->record,
 					    it->error);

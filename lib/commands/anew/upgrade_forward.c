@@ -330,6 +330,26 @@ static enum vouch_error_code other_one(struct upgrading *it)
 				vouch__upgrade_kept(&it->record)->pgdata);
 }
 
+/* From 18 on, pg_upgrade keeps most of the planner's statistics, and the stages
+ * would replace them with worse ones. It keeps none of autovacuum's. The
+ * vacuumdb in PATH may be the old one, which lacks the option. */
+static void analysis_advise(const struct upgrading *it,
+			    struct vouch_summary *summary)
+{
+	if (it->major < 18)
+		vouch__summary_say(
+			summary, "",
+			"Run 'vacuumdb --all --analyze-in-stages', and take "
+			"a new backup.");
+	else
+		vouch__summary_say(
+			summary, "",
+			"Run '%s/vacuumdb --all --analyze-in-stages "
+			"--missing-stats-only', then 'vacuumdb --all "
+			"--analyze-only', and take a new backup.",
+			it->record.to.bindir);
+}
+
 static void done_say(struct upgrading *it, int was_done)
 {
 	struct vouch_summary *summary = &it->anew.call->summary;
@@ -339,9 +359,7 @@ static void done_say(struct upgrading *it, int was_done)
 			   was_done ? " already" : "");
 	if (!was_done)
 		anew_done_say(&it->anew, summary);
-	vouch__summary_say(summary, "",
-			   "Run 'vacuumdb --all --analyze-in-stages', and take "
-			   "a new backup.");
+	analysis_advise(it, summary);
 	vouch__summary_say(summary, "",
 			   "'" UPGRADE
 			   " back' returns to PostgreSQL %u. To keep the new "

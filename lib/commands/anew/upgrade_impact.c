@@ -6,7 +6,7 @@
 #include "commands/layout.h"
 #include "common/file_system.h"
 #include "common/json.h"
-#include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/inventory/inventory.h"
 
@@ -19,7 +19,9 @@ static int is_below(const char *path, const char *directory)
 	return strncmp(path, directory, length) == 0 && path[length] == '/';
 }
 
-static void settings_name(const struct upgrading *it, struct impact *impact)
+static void settings_name(const struct upgrading *it,
+			  const struct vouch_pg_unknown_settings *unknown,
+			  struct impact *impact)
 {
 	const uint32_t major = it->job.needs.to_major;
 
@@ -28,7 +30,7 @@ static void settings_name(const struct upgrading *it, struct impact *impact)
 			strcmp(item->name, "cluster_name") == 0 ||
 			strcmp(item->name, "external_pid_file") == 0;
 
-		if (vouch__pg_upgrade_lacks(major, item->name))
+		if (vouch__pg_setting_is_unknown(unknown, item->name))
 			impact_changes(
 				impact, VOUCH_ITEM_SETTING, item->name,
 				"PostgreSQL %u has no setting %s. The setting "
@@ -39,7 +41,24 @@ static void settings_name(const struct upgrading *it, struct impact *impact)
 	}
 }
 
-static void files_name(const struct upgrading *it, struct impact *impact)
+static void limits_name(const struct upgrading *it, struct impact *impact)
+{
+	struct vouch_pg_new_limits limits;
+
+	/* After an error, the comparison reports the unnamed change. */
+	(void)!vouch__pg_new_limits_find(&it->job, &limits, VOUCH_IGNORED);
+	VOUCH_EACH (limit, limits.list, limits.count)
+		impact_changes(impact, VOUCH_ITEM_SETTING, limit->name,
+			       "PostgreSQL %u has the new limit %s. It is set "
+			       "to %" PRIu64
+			       " in postgresql.auto.conf, to match %s.",
+			       it->job.needs.to_major, limit->name,
+			       limit->value, limit->source);
+}
+
+static void files_name(const struct upgrading *it,
+		       const struct vouch_pg_unknown_settings *unknown,
+		       struct impact *impact)
 {
 	const char *user = it->job.from.system_user;
 	char settings[VOUCH_PATH_SIZE];
@@ -56,8 +75,7 @@ static void files_name(const struct upgrading *it, struct impact *impact)
 		free(real);
 		/* The new version loads its own libraries. */
 		if (strstr(item->detail, "_librar") ||
-		    vouch__pg_upgrade_lacks(it->job.needs.to_major,
-					    item->detail))
+		    vouch__pg_setting_is_unknown(unknown, item->detail))
 			impact_expects(impact, VOUCH_ITEM_FILE, item->name);
 		else if (is_copied && is_link &&
 			 vouch__ends_with(item->name, ".conf"))
@@ -102,8 +120,14 @@ static void link_name(const struct upgrading *it, struct impact *impact,
 
 void upgrade_changes_name(const struct upgrading *it, struct impact *impact)
 {
-	settings_name(it, impact);
-	files_name(it, impact);
+	struct vouch_pg_unknown_settings unknown;
+
+	/* After an error, the comparison reports the unnamed change. */
+	(void)!vouch__pg_unknown_settings_find(&it->job, &unknown,
+					       VOUCH_IGNORED);
+	settings_name(it, &unknown, impact);
+	limits_name(it, impact);
+	files_name(it, &unknown, impact);
 	upgrade_slots_name(impact);
 	VOUCH_EACH_ITEM (link, &impact->before, VOUCH_ITEM_LINK)
 		link_name(it, impact, link);
@@ -138,27 +162,18 @@ enum vouch_error_code upgrade_changes_check(struct upgrading *it)
 {
 	const struct vouch_inventory *before = &it->impact.before;
 
-	VOUCH_EACH_ITEM (item, before, VOUCH_ITEM_ROLE_SETTING) {
-		const char *name = strrchr(item->name, '/') + 1;
-
-		if (vouch__pg_upgrade_lacks(it->job.needs.to_major, name))
-			return vouch__error_set(
-				it->error, VOUCH_E_STATE,
-				"PostgreSQL %u has no setting %s, which is set "
-				"for the database/role %.*s. Remove it with "
-				"ALTER ROLE or ALTER DATABASE ... RESET %s",
-				it->job.needs.to_major, name,
-				(int)(name - 1 - item->name), item->name, name);
-	}
 	extensions_warn(it);
-	if (vouch__inventory_find(before, VOUCH_ITEM_SETTING, "archive_mode"))
-		impact_warns(&it->impact,
-			     "The new cluster has a new system identifier, and "
-			     "archives its WAL with the same command on a new "
-			     "timeline. WAL piles up in pg_wal until the "
-			     "archive accepts it, for example after "
-			     "'pgbackrest stanza-upgrade'.");
-	return VOUCH_OK;
+	if (!vouch__inventory_find(before, VOUCH_ITEM_SETTING, "archive_mode"))
+		return VOUCH_OK;
+	impact_warns(&it->impact,
+		     "The new cluster has a new system identifier, and "
+		     "archives its WAL with the same command on a new "
+		     "timeline. WAL piles up in pg_wal until the "
+		     "archive accepts it, for example after "
+		     "'pgbackrest stanza-upgrade'.");
+	vouch__call_progress(it->anew.call, "waiting for the WAL archiver");
+	return vouch__pg_upgrade_archiver_await(&it->job.from, it->job.deadline,
+						it->error);
 }
 
 /* --- the comparison ------------------------------------------------------- */

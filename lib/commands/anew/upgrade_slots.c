@@ -168,12 +168,19 @@ enum vouch_error_code upgrade_slots_check(struct upgrading *it,
 		const int is_noted =
 			note_find(it->job.needs.slots, slot->name, note);
 
-		if (is_logical(slot) && !is_lost(slot) &&
-		    strcmp(note, DISCARD) != 0 &&
-		    vouch__pg_slot_is_consumed(
+		if (!is_logical(slot) || is_lost(slot) ||
+		    strcmp(note, DISCARD) == 0)
+			continue;
+		if (vouch__pg_slot_is_consumed(
 			    stopped, slot->name, is_noted ? note : NULL,
 			    it->job.deadline, confirmed, it->error) != VOUCH_OK)
 			return refuse(it, slot->name);
+		/* pg_upgrade also rejects WAL that has nothing for the
+		 * consumer, such as that of ANALYZE. */
+		if (it->job.needs.from_major >= MIGRATES_SINCE)
+			VOUCH_TRY(vouch__pg_slot_finish(stopped, slot->name,
+							it->job.deadline,
+							it->error));
 	}
 	return VOUCH_OK;
 }

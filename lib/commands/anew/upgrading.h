@@ -82,7 +82,7 @@ upgrade_steps_run(struct upgrading *it,
 
 /* Names the differences that the new cluster will have. */
 void upgrade_changes_name(const struct upgrading *it, struct impact *impact);
-/* Refuses what pg_upgrade would fail on, and adds the plan's warnings. */
+/* Refuses an archiver that fails, and adds the plan's warnings. */
 VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_changes_check(struct upgrading *it);
 /* Compares the running new cluster with the inventory of `impact`. */
@@ -104,7 +104,8 @@ upgrade_inventory_forget(struct upgrading *it);
  * unless the plan named it. */
 VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_slots_survey(struct upgrading *it, int is_agreed);
-/* After the stop: fails if a slot would lose changes without a confirmation. */
+/* After the stop: fails if a slot would lose changes without a confirmation.
+ * Prepares the other slots for pg_upgrade. */
 VOUCH_MUST_CHECK enum vouch_error_code
 upgrade_slots_check(struct upgrading *it, const struct vouch_config *stopped,
 		    const struct vouch_inventory *old);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file fills the engine's table with the functions for PostgreSQL. */
 #include "engines/engine_admin.h"
-#include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
@@ -124,7 +124,7 @@ static const struct vouch_engine postgresql = {
 	.tool_ask = vouch__pg_tool_ask,
 	.backup_recover = vouch__pg_backup_recover,
 	.history_begin = vouch__pg_history_begin,
-	.upgrade_node_check = vouch__pg_upgrade_node_check,
+	.upgrade_node_check = vouch__pg_upgrade_standby_check,
 	.upgrade_place_make = vouch__pg_upgrade_place_make,
 	.upgrade_remove = vouch__pg_upgrade_remove,
 	.service_move = vouch__pg_service_move,

@@ -15,9 +15,14 @@
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
+#include "engines/postgresql/wal/numbering.h"
 #include "engines/postgresql/wal/wal.h"
 
 enum { PAUSE_MS = 50, STOP_MS = 600000 };
+
+/* The WAL of a history that may be abandoned waits until a primary archives it.
+ * archive_mode=off would let checkpoints remove that WAL. */
+enum archiving { WAL_WAITS, WAL_IS_ARCHIVED };
 
 static const char *const always[] = {
 	"--listen_addresses=",
@@ -32,14 +37,12 @@ static const char *const always[] = {
 	/* The workers of preloaded libraries, such as pg_cron, write too. */
 	"--max_worker_processes=0",
 	"--autovacuum=off",
-	/* This history may be abandoned. Its WAL waits until a primary archives
-	 * it; archive_mode=off would let checkpoints remove it. */
-	"--archive_command=",
 	NULL,
 };
 
 static int server_spawn(const struct vouch_config *config,
-			const char *const *settings, int log, pid_t *child)
+			const char *const *settings, enum archiving archiving,
+			int log, pid_t *child)
 {
 	struct vouch_pg_arguments all = { .count = 0 };
 
@@ -58,7 +61,9 @@ static int server_spawn(const struct vouch_config *config,
 	if (config->config_file[0] != '\0')
 		vouch__pg_argument_add(&all, "--config_file=%s",
 				       config->config_file);
-	if (vouch__pg_major_is_at_least(config, 15))
+	if (archiving == WAL_WAITS)
+		vouch__pg_argument_add(&all, "--archive_command=");
+	if (archiving == WAL_WAITS && vouch__pg_major_is_at_least(config, 15))
 		vouch__pg_argument_add(&all, "--archive_library=");
 	for (size_t i = 0; always[i]; i++)
 		vouch__pg_argument_add(&all, "%s", always[i]);
@@ -70,6 +75,7 @@ static int server_spawn(const struct vouch_config *config,
 /* Returns when the server has left recovery. */
 static enum vouch_error_code server_open(const struct vouch_config *config,
 					 const char *const *settings,
+					 enum archiving archiving,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
@@ -86,7 +92,8 @@ static enum vouch_error_code server_open(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_remove(config, "standby.signal", error);
 	if (code == VOUCH_OK &&
-	    (failure = server_spawn(config, settings, log, &child)) != 0)
+	    (failure = server_spawn(config, settings, archiving, log,
+				    &child)) != 0)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"could not execute %s/postgres: %s",
 					config->bindir, strerror(failure));
@@ -122,12 +129,17 @@ static enum vouch_error_code server_close(const struct vouch_config *config,
 	return later.code;
 }
 
-enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
-					     const char *const *settings,
-					     struct vouch_deadline deadline,
-					     vouch_pg_isolated_work *work,
-					     void *data,
-					     struct vouch_error *error)
+struct isolation {
+	const char *const *settings;
+	enum archiving archiving;
+	vouch_pg_isolated_work *work;
+	void *data;
+};
+
+static enum vouch_error_code isolation_run(const struct vouch_config *config,
+					   const struct isolation *it,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
 	struct vouch_config isolated = *config;
 	struct vouch_clean_end end;
@@ -137,14 +149,39 @@ enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_unlogged_put_back(config, error));
 	memcpy(isolated.socket_dir, config->state_dir,
 	       sizeof(isolated.socket_dir));
-	code = server_open(&isolated, settings, deadline, error);
+	code = server_open(&isolated, it->settings, it->archiving, deadline,
+			   error);
 	if (code == VOUCH_OK)
-		code = work(&isolated, data, error);
+		code = it->work(&isolated, it->data, error);
 	code = server_close(&isolated, code, &end, error);
 	if (code == VOUCH_OK && end.clean != VOUCH_YES)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not shut down cleanly");
 	return code;
+}
+
+enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
+					     const char *const *settings,
+					     struct vouch_deadline deadline,
+					     vouch_pg_isolated_work *work,
+					     void *data,
+					     struct vouch_error *error)
+{
+	const struct isolation it = { settings, WAL_WAITS, work, data };
+
+	return isolation_run(config, &it, deadline, error);
+}
+
+enum vouch_error_code vouch__pg_archiving_run(const struct vouch_config *config,
+					      const char *const *settings,
+					      struct vouch_deadline deadline,
+					      vouch_pg_isolated_work *work,
+					      void *data,
+					      struct vouch_error *error)
+{
+	const struct isolation it = { settings, WAL_IS_ARCHIVED, work, data };
+
+	return isolation_run(config, &it, deadline, error);
 }
 
 enum vouch_error_code
@@ -169,7 +206,8 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	/* The agent's file came with the backup, and would undo the target. */
 	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, as_configured, deadline, error);
+		code = server_open(config, as_configured, WAL_WAITS, deadline,
+				   error);
 	return server_close(config, code, &end, error);
 }
 
@@ -194,19 +232,48 @@ static enum vouch_error_code numbers_reserve(const struct vouch_config *log,
 	return code;
 }
 
+static int is_reserved(const struct vouch_config *config, const char *name)
+{
+	char text[sizeof(RESERVED) + 1];
+
+	return vouch__pg_text_read(config, name, text, sizeof(text), NULL) ==
+		       VOUCH_OK &&
+	       strcmp(text, RESERVED) == 0;
+}
+
+/* A placeholder is archived, and the file of a reserved number is not. */
+enum vouch_error_code
+vouch__pg_timelines_bridge(const struct vouch_config *config, uint32_t skipped,
+			   struct vouch_error *error)
+{
+	struct vouch_directory directory;
+	uint32_t own = 1;
+	char name[32];
+
+	VOUCH_TRY(vouch__pg_directory_observe(config, &directory, error));
+	/* The timeline that an earlier upgrade has skipped must stay missing.
+	 */
+	VOUCH_EACH (ancestor, directory.history, directory.history_count)
+		if (ancestor->timeline <= skipped)
+			own = ancestor->timeline;
+	while (++own < directory.timeline) {
+		VOUCH_PRINT(name, "pg_wal/%08X.history", own);
+		if (is_reserved(config, name))
+			VOUCH_TRY(vouch__pg_placeholder_write(config, own,
+							      error));
+	}
+	return VOUCH_OK;
+}
+
 /* A standby would take the last of them for the newest timeline. */
 static void numbers_release(const struct vouch_config *log, uint32_t own,
 			    uint32_t last)
 {
-	char name[32], text[sizeof(RESERVED)];
-	size_t length;
+	char name[32];
 
 	while (own++ < last) {
 		VOUCH_PRINT(name, "%08X.history", own);
-		if (vouch__pg_file_read(log, name, text, sizeof(text), &length,
-					VOUCH_IGNORED) == VOUCH_OK &&
-		    length == strlen(RESERVED) &&
-		    memcmp(text, RESERVED, length) == 0)
+		if (is_reserved(log, name))
 			/* The caller reports the failure that came first. */
 			(void)!vouch__pg_file_remove(log, name, VOUCH_IGNORED);
 	}
@@ -266,7 +333,8 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "recovery.signal", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, settings, deadline, error);
+		code = server_open(config, settings, WAL_WAITS, deadline,
+				   error);
 	free(end_command);
 	if (code == VOUCH_OK)
 		return code;

@@ -7,7 +7,7 @@
 #include <fnmatch.h>
 #include <sys/stat.h>
 
-#include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/rejoin/rejoin.h"
@@ -128,6 +128,7 @@ static enum vouch_error_code own_files_add(const struct vouch_upgrade_job *job,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(
 		job, job->from.pgdata, job->to.pgdata, job->to.pgdata, error));
+	VOUCH_TRY(vouch__pg_new_limits_write(job, &job->to, error));
 	VOUCH_TRY(stat_link_copy(job, error));
 	VOUCH_TRY(access_copy(job, job->to.pgdata, error));
 	VOUCH_TRY(vouch__tree_sync(VOUCH_PG_JOB_FILES(job, error),
@@ -242,6 +243,7 @@ static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
 		"@(postgresql|pg_hba|pg_ident).conf"));
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(job, job->from.pgdata, draft,
 					       draft, error));
+	VOUCH_TRY(vouch__pg_new_limits_write(job, config, error));
 	return settings_make(job, draft, error);
 }
 
@@ -333,6 +335,33 @@ vouch__pg_upgrade_tidy(const struct vouch_upgrade_job *job,
 	return settings_remove(job, error);
 }
 
+enum vouch_error_code vouch__pg_upgrade_try(const struct vouch_upgrade_job *job,
+					    int is_primary,
+					    struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_config, draft);
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_upgrade_draft_of(job, draft, error));
+	code = draft_make(job, draft, error);
+	if (code == VOUCH_OK)
+		code = vouch__pg_upgrade_trial_run(job, draft, is_primary,
+						   error);
+	if (code == VOUCH_OK)
+		return vouch__pg_upgrade_tidy(job, error);
+	/* The first error is reported, and the next check removes the rest. */
+	(void)!vouch__pg_upgrade_tidy(job, VOUCH_IGNORED);
+	return code;
+}
+
+enum vouch_error_code
+vouch__pg_upgrade_standby_check(const struct vouch_upgrade_job *job,
+				struct vouch_error *error)
+{
+	VOUCH_TRY(vouch__pg_upgrade_node_check(job, error));
+	return vouch__pg_upgrade_try(job, 0, error);
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_rehearse(const struct vouch_upgrade_job *job,
 			   struct vouch_error *error)
@@ -341,8 +370,8 @@ vouch__pg_upgrade_rehearse(const struct vouch_upgrade_job *job,
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_upgrade_draft_of(job, draft, error));
+	VOUCH_TRY(vouch__pg_upgrade_try(job, 1, error));
 	code = draft_make(job, draft, error);
-
 	if (code == VOUCH_OK)
 		code = upgrade_run(job, draft, 1, error);
 	if (code == VOUCH_OK)

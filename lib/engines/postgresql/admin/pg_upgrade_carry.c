@@ -55,8 +55,6 @@ static const char of_database[] =
 #define UNLESS_SLOT \
 	" WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %1$L)"
 
-/* A new slot in place of an invalidated one would hide the gap from its
- * consumer. The agents create the members' slots. */
 static const char of_cluster[] =
 	"SELECT current_database(), format('SELECT pg_replication_origin_create(%L)"
 	" WHERE pg_replication_origin_oid(%1$L) IS NULL', roname)"
@@ -72,10 +70,7 @@ static const char of_cluster[] =
 	UNLESS_SLOT "', slot_name, plugin, two_phase) ELSE format("
 	"'SELECT pg_create_physical_replication_slot(%L, %L)"
 	UNLESS_SLOT "', slot_name, restart_lsn IS NOT NULL) END"
-	" FROM pg_replication_slots WHERE NOT temporary"
-	" AND wal_status IS DISTINCT FROM 'lost'"
-	" AND NOT (slot_type = 'physical' AND slot_name ~ '^vouch([0-9]*_|turn$)')"
-	" AND slot_name <> 'pg_conflict_detection'"
+	VOUCH_PG_FROM_CARRIED_SLOTS
 
 	/* pg_dumpall omits the settings of ALTER ROLE ALL and of template0. */
 	" UNION ALL SELECT current_database(), format('INSERT INTO"
@@ -118,6 +113,7 @@ struct visit {
 	struct vouch_deadline deadline;
 	struct vouch_error *error;
 	struct vouch_pg_carry *carry;
+	const char *each, *last; /* the queries that fill `carry` */
 };
 
 typedef enum vouch_error_code visitor(PGconn *, const struct visit *);
@@ -182,7 +178,7 @@ enum vouch_error_code vouch__pg_carry_check(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
-	const struct visit it = { deadline, error, NULL };
+	const struct visit it = { .deadline = deadline, .error = error };
 
 	return databases_visit(config, obstacles_find, NULL, &it);
 }
@@ -204,13 +200,13 @@ static enum vouch_error_code part_add(PGconn *connection, const char *sql,
 static enum vouch_error_code database_read(PGconn *connection,
 					   const struct visit *it)
 {
-	return part_add(connection, of_database, it);
+	return part_add(connection, it->each, it);
 }
 
 static enum vouch_error_code cluster_read(PGconn *connection,
 					  const struct visit *it)
 {
-	return part_add(connection, of_cluster, it);
+	return part_add(connection, it->last, it);
 }
 
 enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
@@ -218,7 +214,17 @@ enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
 					   struct vouch_pg_carry *carry,
 					   struct vouch_error *error)
 {
-	const struct visit it = { deadline, error, carry };
+	return vouch__pg_carry_query(config, of_database, of_cluster, deadline,
+				     carry, error);
+}
+
+enum vouch_error_code vouch__pg_carry_query(const struct vouch_config *config,
+					    const char *each, const char *last,
+					    struct vouch_deadline deadline,
+					    struct vouch_pg_carry *carry,
+					    struct vouch_error *error)
+{
+	const struct visit it = { deadline, error, carry, each, last };
 
 	return databases_visit(config, database_read, cluster_read, &it);
 }
@@ -253,7 +259,7 @@ enum vouch_error_code vouch__pg_carry_write(const struct vouch_config *config,
 					    const struct vouch_pg_carry *carry,
 					    struct vouch_error *error)
 {
-	const struct visit it = { deadline, error, NULL };
+	const struct visit it = { .deadline = deadline, .error = error };
 
 	for (size_t i = 0; i < carry->count; i++)
 		if (part_write(config, carry->parts[i], &it) != VOUCH_OK)
@@ -296,7 +302,7 @@ vouch__pg_catalogs_amcheck(const struct vouch_config *config,
 			   struct vouch_deadline deadline,
 			   struct vouch_error *error)
 {
-	const struct visit it = { deadline, error, NULL };
+	const struct visit it = { .deadline = deadline, .error = error };
 
 	return databases_visit(config, database_amcheck, NULL, &it);
 }
@@ -328,6 +334,7 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 		    VOUCH_ARCHIVE_STRAY)
 			*timeline = next;
 	}
+	++*timeline;
 	return VOUCH_OK;
 }
 
@@ -417,4 +424,27 @@ vouch__pg_slot_is_consumed(const struct vouch_config *config, const char *slot,
 		code = changes_find(config, PQgetvalue(result, 0, DATABASE),
 				    values, deadline, error);
 	return code;
+}
+
+enum vouch_error_code vouch__pg_slot_finish(const struct vouch_config *config,
+					    const char *slot,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
+
+	VOUCH_TRY(vouch__pg_run_once(config, position, VOUCH_LIST(slot, "0/0"),
+				     2, deadline, &result, error));
+	if (PQntuples(result) != 1)
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"replication slot %s no longer exists",
+					slot);
+	VOUCH_TRY(vouch__pg_connect_database(config,
+					     PQgetvalue(result, 0, DATABASE),
+					     deadline, &connection, error));
+	return vouch__pg_execute(
+		connection,
+		"SELECT pg_replication_slot_advance($1, pg_current_wal_lsn())",
+		&slot, 1, deadline, error);
 }

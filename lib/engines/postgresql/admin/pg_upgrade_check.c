@@ -150,6 +150,10 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 		"SELECT pg_get_userbyid(10), pg_encoding_to_char(encoding), "
 		"datcollate, datctype,"
 		" concat_ws(',', " USERS_LIBRARIES ","
+		" current_setting('archive_library', true),"
+		" (SELECT string_agg(DISTINCT split_part(entry, '=', 2), ',')"
+		" FROM pg_db_role_setting, unnest(setconfig) entry"
+		" WHERE starts_with(entry, 'session_preload_libraries=')),"
 		" (SELECT string_agg(DISTINCT plugin, ',') FROM "
 		"pg_replication_slots)), "
 		"current_setting('data_checksums') = 'on',"
@@ -272,6 +276,8 @@ static enum vouch_error_code files_check(const struct vouch_upgrade_job *job,
 	VOUCH_TRY(
 		vouch__pg_tool_ask(&job->to, argv, job->deadline, told, error));
 	while ((name = strsep(&rest, " ,\"")) != NULL) {
+		if (vouch__starts_with(name, "$libdir/"))
+			name += strlen("$libdir/");
 		VOUCH_TRY(VOUCH_BUILD(file, error, "%s%s%s", kind->before, name,
 				      strstr(name, kind->after) ? ""
 								: kind->after));

@@ -7,22 +7,11 @@
 #include <sys/file.h>
 
 #include "common/file_system.h"
-#include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/server/server.h"
 
 enum { ROOM = 8 * VOUCH_PATH_SIZE, PAUSE_MS = 100 };
-
-/* Settings that a major version no longer has. */
-static const struct {
-	uint32_t since;
-	const char *name;
-} removed[] = {
-	{ 15, "stats_temp_directory" },	    { 16, "promote_trigger_file" },
-	{ 16, "vacuum_defer_cleanup_age" }, { 16, "force_parallel_mode" },
-	{ 17, "old_snapshot_threshold" },   { 17, "db_user_namespace" },
-	{ 17, "trace_recovery_messages" },
-};
 
 /* clang-format off */
 /* What PostgreSQL and vouch create in a data directory, as a pattern. */
@@ -35,15 +24,6 @@ static const struct {
 	"vouch.archive|vouch.delay|vouch.restore|vouch.report|update_extensions.sql|" \
 	VOUCH_PG_UPGRADE_INVENTORY "|" VOUCH_PG_UPGRADE_CARRIED "*"
 /* clang-format on */
-
-int vouch__pg_upgrade_lacks(uint32_t major, const char *setting)
-{
-	for (size_t i = 0; i < VOUCH_COUNT(removed); i++)
-		if (major >= removed[i].since &&
-		    strcasecmp(setting, removed[i].name) == 0)
-			return 1;
-	return 0;
-}
 
 int vouch__pg_upgrade_is_own(const char *path)
 {
@@ -73,6 +53,7 @@ sed_script_make(const struct vouch_upgrade_job *job, const char *pgdata,
 	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE];
 	enum vouch_error_code code =
 		replacement_add(script, job->from.pgdata, pgdata, error);
+	struct vouch_pg_unknown_settings unknown;
 	size_t used;
 
 	if (code == VOUCH_OK && vouch__pg_upgrade_settings(&job->from, from) &&
@@ -84,12 +65,13 @@ sed_script_make(const struct vouch_upgrade_job *job, const char *pgdata,
 				    "/^\\s*(external_pid_file|cluster_name)/"
 				    "s,\\b%u\\b,%u,\n",
 				    job->needs.from_major, job->needs.to_major);
-	for (size_t i = 0; i < VOUCH_COUNT(removed); i++) {
+	if (code == VOUCH_OK)
+		code = vouch__pg_unknown_settings_find(job, &unknown, error);
+	for (size_t i = 0; code == VOUCH_OK && i < unknown.count; i++) {
 		used = strlen(script);
-		if (code == VOUCH_OK && job->needs.to_major >= removed[i].since)
-			code = vouch__build(script + used, ROOM - used, error,
-					    "s,^\\s*%s\\b,#&,I\n",
-					    removed[i].name);
+		code = vouch__build(script + used, ROOM - used, error,
+				    "s,^\\s*%s(\\s|[='+-]),#&,I\n",
+				    unknown.names[i]);
 	}
 	return code;
 }

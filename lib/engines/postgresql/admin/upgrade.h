@@ -25,7 +25,7 @@ struct vouch_upgrade_needs {
 	char ctype[VOUCH_NAME_SIZE];
 	uint32_t segment_mb;
 	int checksums;
-	uint32_t timeline; /* the highest one in use or in the WAL archive */
+	uint32_t timeline; /* the new cluster begins above this one */
 	/* " NAME=LSN" for each logical slot: what its consumer had confirmed
 	 * before the stop. " NAME=discard" if the loss of changes is confirmed.
 	 */
@@ -122,8 +122,6 @@ int vouch__pg_upgrade_extension(const struct vouch_upgrade_job *job,
 #define VOUCH_PG_JOB_FILES(job, error)                                         \
 	VOUCH_FILES(&(job)->to, (job)->deadline, error)
 
-/* Returns true if that major version no longer has the setting. */
-int vouch__pg_upgrade_lacks(uint32_t major, const char *setting);
 /* Returns true if PostgreSQL or vouch creates that path in a data directory. */
 int vouch__pg_upgrade_is_own(const char *path);
 /* Copies the administrator's files from one directory to another. The copied
@@ -163,6 +161,11 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_isolated_run(
 	const struct vouch_config *config, const char *const *settings,
 	struct vouch_deadline deadline, vouch_pg_isolated_work *work,
 	void *data, struct vouch_error *error);
+/* The same, but the server archives WAL as it is configured. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_archiving_run(
+	const struct vouch_config *config, const char *const *settings,
+	struct vouch_deadline deadline, vouch_pg_isolated_work *work,
+	void *data, struct vouch_error *error);
 
 /*
  * What pg_upgrade leaves to the administrator: the state of logical
@@ -177,6 +180,16 @@ vouch__pg_carry_check(const struct vouch_config *config,
 		      struct vouch_deadline deadline,
 		      struct vouch_error *error);
 
+/* A new slot in place of an invalidated one would hide the gap from its
+ * consumer. The agents create the members' slots. */
+/* clang-format off */
+#define VOUCH_PG_FROM_CARRIED_SLOTS \
+	" FROM pg_replication_slots WHERE NOT temporary" \
+	" AND wal_status IS DISTINCT FROM 'lost'" \
+	" AND NOT (slot_type = 'physical' AND slot_name ~ '^vouch([0-9]*_|turn$)')" \
+	" AND slot_name <> 'pg_conflict_detection'"
+/* clang-format on */
+
 /* Statements that restore subscriptions, replication origins and slots. A
  * structure of zero bytes has none. */
 struct vouch_pg_carry {
@@ -188,6 +201,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_carry_read(const struct vouch_config *config,
 		     struct vouch_deadline deadline,
 		     struct vouch_pg_carry *carry, struct vouch_error *error);
+/* Adds the rows of one query in each database, and then those of another. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_carry_query(const struct vouch_config *config, const char *each,
+		      const char *last, struct vouch_deadline deadline,
+		      struct vouch_pg_carry *carry, struct vouch_error *error);
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_carry_write(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	const struct vouch_pg_carry *carry, struct vouch_error *error);
@@ -204,6 +222,11 @@ vouch__pg_slot_is_consumed(const struct vouch_config *config, const char *slot,
 			   const char *known, struct vouch_deadline deadline,
 			   char confirmed[VOUCH_NAME_SIZE],
 			   struct vouch_error *error);
+/* Moves a consumed slot of an isolated server to the end of WAL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_slot_finish(const struct vouch_config *config, const char *slot,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
 
 /* Runs amcheck on the system catalogs of every database, and fails at the
  * first finding. Nothing is left in a database. */
@@ -212,8 +235,29 @@ vouch__pg_catalogs_amcheck(const struct vouch_config *config,
 			   struct vouch_deadline deadline,
 			   struct vouch_error *error);
 
-/* Finds the highest timeline that the server is on, or that has a history file
- * in the archive of restore_command. */
+/* --- The WAL archive --- */
+
+/* Waits until the files that are ready now are archived. Fails with
+ * VOUCH_E_STATE if the archiver fails repeatedly, or makes no progress. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_upgrade_archiver_await(const struct vouch_config *config,
+				 struct vouch_deadline deadline,
+				 struct vouch_error *error);
+/* The same for the stopped old cluster, which it starts with `settings`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_upgrade_archive_complete(const struct vouch_upgrade_job *job,
+				   const char *const *settings,
+				   struct vouch_error *error);
+
+/* After a revert: lets the archive get a history file for `skipped` and for the
+ * new version's timelines. An old backup then recovers past the revert. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_timelines_bridge(const struct vouch_config *config, uint32_t skipped,
+			   struct vouch_error *error);
+
+/* Finds the first timeline above the server's, and above those in the archive
+ * of restore_command. The new cluster skips that timeline. The recovery of an
+ * old backup stops at the missing number, and never finds the new cluster. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_archived_timeline(const struct vouch_config *config,
 			    struct vouch_deadline deadline, uint32_t *timeline,

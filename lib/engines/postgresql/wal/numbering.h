@@ -20,6 +20,10 @@ vouch__pg_timeline_reserve(const struct vouch_config *config, uint32_t own,
 /* Returns true if pg_wal has a history file for that number. */
 int vouch__pg_timeline_is_taken(const struct vouch_config *config,
 				uint32_t timeline);
+/* Replaces the history file of that number. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_placeholder_write(const struct vouch_config *config,
+			    uint32_t timeline, struct vouch_error *error);
 /* Removes the placeholders that no timeline follows. A starting server would
  * take the last of them for its target timeline. */
 void vouch__pg_placeholders_trim(const struct vouch_config *config);

@@ -92,6 +92,14 @@ vouch__pg_timeline_reserve(const struct vouch_config *config, uint32_t own,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code
+vouch__pg_placeholder_write(const struct vouch_config *config,
+			    uint32_t timeline, struct vouch_error *error)
+{
+	return vouch__pg_file_replace(config, names_of(timeline).path,
+				      PLACEHOLDER, error);
+}
+
 static void remove_try(const struct vouch_config *config, const char *name)
 {
 	struct vouch_error error = { 0 };
