@@ -212,7 +212,7 @@ def directory(report: Report) -> None:
     with server(17, 18, "archive_mode = on", "restore_command = 'cp BASE/archive/%f %p'",
                 "archive_command = 'sh BASE/gate && test ! -f BASE/archive/%f && cp %p BASE/archive/%f'") as it:
         it.put("gate")
-        run("pg_basebackup", "-h", it.base, "-p", it.port, "-c", "fast", "-N", "-D", it.base / "backup")
+        run(f"{it.old_bin}/pg_basebackup", "-h", it.base, "-p", it.port, "-c", "fast", "-N", "-D", it.base / "backup")
         it.put("backup/recovery.signal")
         it.archive_await()
         it.put("gate", "false")
