@@ -28,8 +28,7 @@
 #define VOUCH_AMENDMENT_REASONS(X)                                             \
 	X(AMENDABLE, "@n can change its contract without a restart", "")       \
 	X(AMENDABLE_NOT,                                                       \
-	  "a live change needs Pacemaker, a single site, and the server "      \
-	  "module on @n",                                                      \
+	  "a live change needs Pacemaker, and the server module on @n",        \
 	  "change the contract with a restart")                                \
 	X(TRANSITION_COVERS,                                                   \
 	  "k = @a of @b members covers every mixture of the old and the new "  \
