@@ -29,7 +29,7 @@ static const struct {
 	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
 	[CAUSE_TIMELINE_REUSED] = { "manager=none has reused a timeline",
 				    { 410 } },
-	/* limits.md, "The bound of an accepted loss": the command needs
+	/* data-loss.md, "Limits of an accepted loss": the command needs
 	   Pacemaker. */
 	[CAUSE_STATE_FILE] = { "manager=none has lost an incarnation",
 			       { ANY_RULE } },
