@@ -377,3 +377,17 @@ def _(d: Evidence) -> None:
 def _(d: Evidence) -> None:
     """The rollback may have removed a grant of n3."""
     old.note(d, lsn=old.LSN_AHEAD)
+
+
+@case("beside-a-journal-from-before-a-reclone", "veto 700", all_returned)
+def _(d: Evidence) -> None:
+    """n3 was rolled back to the incarnation before the recorded one."""
+    old.note(d, lsn=old.LSN_AHEAD)
+    d["nodes"][2]["noted"].update(incarnation="later", before=d["nodes"][2]["probe"]["incarnation"])
+
+
+@case("beside-a-manually-started-standby", "permit", all_returned)
+def _(d: Evidence) -> None:
+    """A server without an incarnation shows no rollback."""
+    old.note(d, lsn=old.LSN_OLD)
+    del d["nodes"][2]["probe"]["incarnation"]
