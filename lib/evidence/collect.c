@@ -165,8 +165,9 @@ static int is_superseded(const struct vouch_evidence *evidence,
 }
 
 /* A node that is cut off during its claim gets no receipts, and declares the
- * claim void. The others never saw it, and use its epoch. That claim gave no
- * authority, but rule 150 would veto every promotion for it (P6-A1). */
+ * claim void. The others never saw it, and use its epoch. Without a cluster
+ * manager, they see no interrupted claim at all. That claim gave no authority,
+ * but rule 150 would veto every promotion for it (P6-A1). */
 static void superseded_claims_remove(struct vouch_evidence *evidence)
 {
 	for (uint32_t i = 0; i < evidence->grant_count;) {
@@ -175,10 +176,17 @@ static void superseded_claims_remove(struct vouch_evidence *evidence)
 
 		if (!is_superseded(evidence, &claim))
 			continue;
-		VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
+			/* That node's next attempts took the epoch for void. */
+			if (grant->holder == claim.holder &&
+			    grant->outcome == VOUCH_GRANT_VOID &&
+			    grant->follows < claim.epoch &&
+			    claim.epoch < grant->epoch)
+				grant->follows = 0;
 			if (grant->epoch != claim.epoch ||
 			    grant->holder != claim.holder)
 				evidence->grants[kept++] = *grant;
+		}
 		evidence->grant_count = kept;
 		i = 0;
 	}
@@ -222,10 +230,9 @@ collect_once(struct vouch_collection *collection,
 	if (code == VOUCH_OK && !collection->context->cluster_ops)
 		code = vouch__collect_other_rows(collection, reports);
 	if (code == VOUCH_OK) {
+		superseded_claims_remove(evidence);
 		if (!collection->context->cluster_ops)
 			vouch__collect_told_seal(collection);
-		else
-			superseded_claims_remove(evidence);
 		vouch__collect_stopped(collection, told);
 		vouch__collect_unpublished(collection, told);
 		vouch__collect_tail(collection);

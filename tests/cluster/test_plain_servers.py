@@ -159,6 +159,31 @@ def sealed(report: Report) -> None:
         report.check("sealed, k=0: the commit is there", it.sql("n2", "select count(*) from t") == "1")
 
 
+def interrupted(report: Report) -> None:
+    """A restart declares the claim void, and another member then uses its epoch (rule 150)."""
+    with servers(3, k=1) as it:
+        for former, node, other, attempts in (("n1", "n2", "n3", 1), ("n2", "n3", "n1", 2)):
+            it.agent(former, "demote")
+            for _ in range(attempts):
+                # PostgreSQL cannot create its signal file, so the attempt ends after its claim.
+                os.symlink("missing/promote", it.path(node) + "/data/promote")
+                done = it.call(it.promote_words(node))
+                os.unlink(it.path(node) + "/data/promote")
+                report.check("interrupted: the attempt of %s fails after its claim" % node, "did not complete" in done.stderr, done.stderr)
+                for action in ("stop", "start"):
+                    it.agent(node, action)
+            code, verdict = it.promote(other)
+            report.check("interrupted: %s is promoted instead" % other, code == 0, verdict["why"])
+            it.lead()
+            rows = it.sql(other, "select count(*) from t")
+            it.agent(other, "stop")
+            code, verdict = it.promote(node, "--assert-down=" + other)
+            report.check("interrupted: %s then takes over with every row" % node,
+                         code == 0 and it.sql(node, "select count(*) from t") == rows, verdict["why"])
+            it.agent(other, "start")
+            it.lead()
+
+
 def at_once(it: Servers, names: list[str]) -> dict[str, tuple[int, dict]]:
     running = {name: subprocess.Popen(it.promote_words(name), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                                       stdin=subprocess.DEVNULL) for name in names}
@@ -245,4 +270,4 @@ def outlasting(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"sealed": sealed, "at-once": one_wins, "callers": callers, "outlasting": outlasting}))
+    sys.exit(main({"sealed": sealed, "interrupted": interrupted, "at-once": one_wins, "callers": callers, "outlasting": outlasting}))
