@@ -82,6 +82,11 @@ class Servers:
         self.primary, self.standby = self.standby, self.primary
         self.vouch(self.primary, "promote", "--assert-down=" + self.standby, "--reason=test")
 
+    def primary_start(self) -> None:
+        self.vouch(self.primary, "start")
+        self.vouch(self.primary, "promote")
+        self.monitor_until("the standby streams", lambda: self.sql("select count(*) from pg_stat_replication where sync_priority > 0") == "1")
+
     def standby_start(self) -> None:
         self.vouch(self.standby, "start")
         if "vouch rejoin" in self.vouch(self.standby, "status"):
@@ -237,6 +242,64 @@ def unreadable_archive(it: Servers) -> None:
     it.settle(names)
 
 
+def has_histories(it: Servers) -> bool:
+    return it.has(["%08X.history" % timeline for timeline in range(2, int(it.sql("select pg_walfile_name(pg_current_wal_lsn())")[:8], 16))])
+
+
+def cloned_in_outage(it: Servers) -> None:
+    it.settle(it.write(1))
+    it.outage.touch()
+    for _ in range(2):
+        it.pair.stop(it.primary)
+        it.primary_start()
+    it.vouch(it.standby, "stop")
+    it.vouch(it.standby, "rejoin", "--yes", "--method=copy")
+    it.standby_start()
+    names = it.write(1)
+    it.fail_over()
+    it.standby_start()
+    it.settle(names)
+    check("a re-cloned node archives the history files that its base backup lacked", has_histories(it))
+
+
+def without_archive_mode(it: Servers) -> None:
+    it.pair.sql(it.standby, "alter system set archive_mode = off")
+    it.vouch(it.standby, "stop")
+    it.standby_start()
+    it.fail_over()
+    it.standby_start()
+    names = it.write(1)
+    it.configure(archive_mode="on")
+    it.pair.stop(it.primary)
+    it.primary_start()
+    it.settle(names)
+    check("a primary archives what it wrote before archive_mode was turned on", has_histories(it))
+
+
+def deleted_wal(it: Servers) -> None:
+    it.outage.touch()
+    names = it.write(3)
+    it.recycle()
+    it.pair.stop(it.primary)
+    it.pair.run("pg_archivecleanup", str(it.wal(it.primary)), names[-1])
+    it.primary_start()
+    it.settle(names)
+    check("WAL that was deleted on the stopped primary is fetched from the standby", it.reports(it.primary) == {False})
+
+
+def truncated_gzip(it: Servers) -> None:
+    it.configure(restore_command="", archive_command=f"test ! -f {it.archive}/%f.gz && gzip -1 <%p >{it.archive}/%f.gz")
+    name = it.sql("insert into t values (1); select pg_walfile_name(pg_current_wal_insert_lsn())")
+    (it.archive / (name + ".gz")).write_text("cut short")
+    it.write(1)
+    it.pair.stop(it.primary)
+    it.primary_start()
+    it.monitor_until("the archiver passes the truncated file", it.is_drained)
+    check("a truncated compressed file does not count as archived", (it.wal(it.primary) / (name + ".unarchived")).exists())
+    it.configure(archive_command=it.command)
+    it.settle([name])
+
+
 def restore(it: Servers) -> None:
     rows = it.sql("insert into t values (1); select count(*) from t")
     it.settle([it.sql("select pg_walfile_name(pg_switch_wal())")])
@@ -256,7 +319,12 @@ def restore(it: Servers) -> None:
 
 def new_backup(it: Servers) -> None:
     overflow(it)
+    it.outage.touch()
     it.backup("second")
+    it.vouch(it.primary, "monitor")
+    check("a base backup whose end is not archived does not end the report", it.reports(it.primary) == {True})
+    it.outage.unlink()
+    it.monitor_until("the backup's end is archived", it.is_drained)
     it.vouch(it.primary, "monitor")
     check("a new base backup ends the report", it.reports(it.primary) == {False})
 
@@ -265,8 +333,8 @@ def main() -> int:
     with two_servers.streaming(sys.argv[1] if sys.argv[1:] else two_servers.programs() or "") as pair:
         it = Servers(pair)
         try:
-            for case in (failover, three_failovers, former_primary, restart, damaged, unreadable_archive, outdated_record, restore, new_backup,
-                         without_room):
+            for case in (failover, three_failovers, former_primary, restart, damaged, unreadable_archive, cloned_in_outage,
+                         without_archive_mode, deleted_wal, outdated_record, restore, truncated_gzip, new_backup, without_room):
                 case(it)
         except RuntimeError:
             for node in pair.ports:

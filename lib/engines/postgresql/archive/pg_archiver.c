@@ -30,11 +30,11 @@ enum {
 
 /* clang-format off */
 /* Without a restore_command, "test ! -f PATH && ... PATH" shows where the files
- * are. A file that was not written by cp cannot be compared. */
+ * are. A file that cannot be compared may be incomplete, and proves nothing. */
 static const char reader_sql[] =
 	"SELECT coalesce(nullif(" VOUCH_PG_NEXT_RESTORE_COMMAND ", ''),"
 	" (SELECT CASE WHEN m[2] ~ '\\mcp ' THEN 'cp ' || m[1] || ' %p'"
-	"  ELSE 'test -s ' || m[1] || ' && cp pg_wal/%f %p' END"
+	"  WHEN m[2] ~ '\\mgzip ' THEN 'gunzip <' || m[1] || ' >%p' END"
 	"  FROM regexp_match(current_setting('archive_command'),"
 	"  '! -[ef] +(\\S*%f\\S*) (.*)') m WHERE strpos(m[2], m[1]) > 0))";
 /* clang-format on */

@@ -267,26 +267,35 @@ void vouch__backlog_learn(struct archiving *it, const struct backlog *other)
 }
 
 /* A primary removes only archived segments. */
-static int is_archived(const struct archiving *it, uint64_t segment)
+static enum segment_state own_state(const struct archiving *it,
+				    uint64_t segment)
 {
 	const struct wal_file file = vouch__wal_segment(it, segment);
 
-	return vouch__wal_exists(it, &file, WAL_DONE) ||
-	       (segment < it->control.redo / it->control.segment_size &&
-		!vouch__wal_exists(it, &file, WAL_PLAIN) && errno == ENOENT);
+	if (vouch__wal_exists(it, &file, WAL_DONE))
+		return SEGMENT_ARCHIVED;
+	if (segment >= it->control.redo / it->control.segment_size ||
+	    vouch__wal_exists(it, &file, WAL_PLAIN) || errno != ENOENT)
+		return SEGMENT_QUEUED;
+	/* An administrator may have deleted a waiting file. */
+	return vouch__wal_exists(it, &file, WAL_READY) ? SEGMENT_ELSEWHERE
+						       : SEGMENT_ARCHIVED;
 }
 
 void vouch__backlog_advance(struct archiving *it)
 {
 	struct backlog *backlog = &it->backlog;
 	const struct backlog old = *backlog;
+	enum segment_state state;
 
 	EACH_SEGMENT (segment, old, SEGMENT_QUEUED)
-		if (is_archived(it, segment))
-			vouch__backlog_set(backlog, segment, segment + 1,
-					   SEGMENT_ARCHIVED);
-	while (is_archived(it, backlog->next))
+		vouch__backlog_set(backlog, segment, segment + 1,
+				   own_state(it, segment));
+	while ((state = own_state(it, backlog->next)) != SEGMENT_QUEUED) {
 		backlog->next++;
+		vouch__backlog_set(backlog, backlog->next - 1, backlog->next,
+				   state);
+	}
 	/* A refused history file has a KEPT copy. */
 	for (; backlog->history < backlog->timeline; backlog->history++) {
 		const struct wal_file file =

@@ -7,6 +7,7 @@
 #include "common/log_line.h"
 #include "common/os/paths.h"
 #include "engines/postgresql/archive/backlog.h"
+#include "engines/postgresql/wal/numbering.h"
 
 enum {
 	/* The former primary may be down, and its record only saves work. */
@@ -100,11 +101,30 @@ static enum vouch_error_code record_rebase(struct archiving *it,
 	return VOUCH_OK;
 }
 
+/* This node may have run without archive_mode. Another member then knows where
+ * the archive ends. */
+static void record_adopt(struct archiving *it)
+{
+	VOUCH_EACH (member, it->config->members, it->config->member_count) {
+		ARCHIVE_PEER(peer);
+
+		if (it->backlog.is_assumed &&
+		    vouch__archive_peer_open(it, member, RECORD_MS, &peer) &&
+		    peer.backlog.timeline != 0 &&
+		    peer.backlog.timeline <= it->backlog.timeline &&
+		    !peer.backlog.is_assumed &&
+		    vouch__backlog_fork(it, peer.backlog.timeline) != 0)
+			it->backlog = peer.backlog;
+	}
+	it->backlog.is_assumed = 0;
+}
+
 static enum vouch_error_code backlog_inherit(struct archiving *it,
 					     uint32_t timeline)
 {
 	struct backlog *backlog = &it->backlog;
 
+	record_adopt(it);
 	VOUCH_TRY(record_rebase(it, timeline));
 	VOUCH_EACH (member, it->config->members, it->config->member_count) {
 		ARCHIVE_PEER(peer);
@@ -114,6 +134,8 @@ static enum vouch_error_code backlog_inherit(struct archiving *it,
 			vouch__backlog_learn(it, &peer.backlog);
 	}
 	vouch__archived_wal_mark(it);
+	VOUCH_TRY(vouch__pg_histories_rebuild(it->config, backlog->history,
+					      timeline, it->files.error));
 	for (uint32_t i = backlog->history + 1; i < timeline; i++) {
 		const struct wal_file file = vouch__wal_history(i);
 
@@ -233,6 +255,7 @@ static void backup_record(struct archiving *it)
 	VOUCH_EACH_ENTRY (entry, WAL_PATH(it, NULL, WAL_PLAIN))
 		if (vouch__ends_with(entry->d_name, ".backup") &&
 		    vouch__wal_parse(it, entry->d_name, WAL_PLAIN, &file) &&
+		    vouch__wal_exists(it, &file, WAL_DONE) &&
 		    vouch__pg_history_span(&it->history, file.timeline, &begin,
 					   &end) &&
 		    file.segment < end / it->control.segment_size &&
@@ -268,10 +291,10 @@ enum vouch_error_code vouch__backlog_archive(struct archiving *it,
 	struct backlog *backlog = &it->backlog;
 
 	VOUCH_TRY(vouch__archive_reader_find(it));
-	backlog->is_assumed = 0;
 	if (backlog->timeline != timeline ||
 	    strcmp(backlog->primary, it->config->node) != 0)
 		VOUCH_TRY(backlog_inherit(it, timeline));
+	backlog->is_assumed = 0;
 	backup_record(it);
 	VOUCH_TRY(progress_store(it));
 	VOUCH_TRY(vouch__archive_slot_set(it, 0));

@@ -41,4 +41,10 @@ vouch__pg_histories_copy(const struct vouch_config *config,
 			 uint32_t timeline, struct vouch_deadline deadline,
 			 struct vouch_error *error);
 
+/* Derives the missing history files between `after` and `timeline` from that of
+ * `timeline`. A base backup has only the newest one. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_histories_rebuild(const struct vouch_config *config, uint32_t after,
+			    uint32_t timeline, struct vouch_error *error);
+
 #endif

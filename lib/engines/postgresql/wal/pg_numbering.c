@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <sys/param.h>
 
+#include "common/file_system.h"
 #include "common/log_line.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/server/settings.h"
@@ -214,7 +215,7 @@ void vouch__pg_placeholders_archive(const struct vouch_config *config,
 	free(files.timelines);
 }
 
-/* --- The history files of a member --- */
+/* --- Missing history files --- */
 
 /* Each history file continues that of its parent by an empty line and the
  * parent's line. So this function cuts the text down to an ancestor's file. */
@@ -229,8 +230,41 @@ static int history_cut(char *text, uint32_t ancestor)
 	return at != NULL;
 }
 
-/* The member may have pruned its older files. The lowest number comes last,
- * because the standby sees no file behind a missing one. */
+/* The lowest number comes last, because a standby sees no file behind a missing
+ * one. */
+static enum vouch_error_code files_derive(const struct vouch_config *config,
+					  char *text, uint32_t after,
+					  uint32_t timeline,
+					  struct vouch_error *error)
+{
+	for (uint32_t i = timeline; i > after; i--)
+		VOUCH_TRY(file_add(config, i,
+				   i == timeline || history_cut(text, i)
+					   ? text
+					   : PLACEHOLDER,
+				   error));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__pg_histories_rebuild(const struct vouch_config *config, uint32_t after,
+			    uint32_t timeline, struct vouch_error *error)
+{
+	VOUCH_OWNED_TEXT(text) = NULL;
+	char path[PATH_MAX];
+
+	if (after + 1 >= timeline)
+		return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/%s", config->pgdata,
+			      names_of(timeline).path));
+	text = vouch__whole_read(path);
+	if (!text)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not read file %s", path);
+	return files_derive(config, text, after, timeline, error);
+}
+
+/* The member may have pruned its older files. */
 enum vouch_error_code
 vouch__pg_histories_copy(const struct vouch_config *config,
 			 const struct vouch_member *member, uint32_t own,
@@ -255,12 +289,7 @@ vouch__pg_histories_copy(const struct vouch_config *config,
 					"timeline %u from %s",
 					timeline, member->name);
 	vouch__pg_placeholders_trim(config);
-	for (uint32_t i = timeline; i > own; i--)
-		VOUCH_TRY(file_add(config, i,
-				   i == timeline || history_cut(text, i)
-					   ? text
-					   : PLACEHOLDER,
-				   error));
+	VOUCH_TRY(files_derive(config, text, own, timeline, error));
 	vouch__pg_restore_pause(config, 0);
 	return VOUCH_OK;
 }
