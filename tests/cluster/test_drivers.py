@@ -63,7 +63,7 @@ class Applications:
         it.sql("n1", 'create role "%s" login' % USER)
         it.sql("n1", 'create database "%s" owner "%s"' % (DATABASE, USER))
         it.on("n1", "sh", "-ec", 'cd %s; echo "$1" >>pg_hba.conf; echo "$2" >>postgresql.conf; pg_ctlcluster %s main reload' % (ETC, MAJOR), "sh",
-              "hostssl all all %s/%d trust" % (self.balancer, 128 if ":" in self.balancer else 32),
+              'hostssl all "%s" samenet trust' % USER,
               "ssl=on\nssl_cert_file='%s/node.crt'\nssl_key_file='%s/node.key'" % (TLS, TLS))
         set_up(it, "--address=" + self.address, "--reader-address=" + self.reader_address, "sslmode=verify-full", "sslrootcert=%s/ca.crt" % TLS)
 
@@ -74,7 +74,7 @@ class Applications:
     def string(self, way: str, form: str, *options: str) -> str:
         string = self.printed(*options)["address" if way == "HAProxy" else way][form]
         if way == "HAProxy":
-            string = re.sub(r"(?<=[.:])200\b", "1", string).replace("5432", "5000")
+            string = re.sub(r"([.:]|%3A)200\b", r"\g<1>1", string).replace("5432", "5000")
         if not re.search("verify-?(ca|full)", string, re.IGNORECASE):
             return str(string)
         return "%s%ssslrootcert=%s/ca.crt" % (string, "&" if "://" in string else " ", self.base)
