@@ -23,6 +23,14 @@ def acknowledged(site: Site) -> set[str]:
     return {"%d|%d" % row for row in vouchlab.verify.acknowledged(vouchlab.lab.Lab(site.it.name))}
 
 
+def workload_start(site: Site) -> None:
+    """The lab began without a database, and vouch setup has given it one."""
+    lab = vouchlab.lab.Lab(site.it.name)
+    lab.options["database"] = True
+    lab.save()
+    site.it.run("workload", "start", "--clients", "2", "--rate", "5")
+
+
 def commits_await(site: Site) -> None:
     before = len(acknowledged(site))
     site.it.wait_for("the clients commit", lambda: len(acknowledged(site)) > before + 10)
@@ -97,7 +105,7 @@ def campaign(report: Report, tools: list[str], count: int, seed: int) -> None:
         for node in NODES:
             site.it.sql(node, "ALTER SYSTEM SET wal_keep_size = '4MB'")
         site.configure()
-        site.it.run("workload", "start", "--rate", "5")
+        workload_start(site)
         for tool in tools:
             site.back_up(tool)
         behind = sum(event_run(site, event, choice) for event in events)
