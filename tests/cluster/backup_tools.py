@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls
-"""Three nodes and a backup host, with the files and commands of backups.md."""
+"""Three nodes and a backup host, with the files and commands of restore-from-backup.md."""
 import contextlib
 import pathlib
 import re
@@ -19,12 +19,12 @@ import vouchlab.database
 HOST = "n4"
 COPY = "/var/lib/postgresql/restored"
 POSTGRES = ("runuser", "-u", "postgres", "--")
-PAGE = pathlib.Path(TOP, "contrib/doc/backups.md").read_text(encoding="utf-8")
+PAGE = pathlib.Path(TOP, "contrib/doc/restore-from-backup.md").read_text(encoding="utf-8")
 TOOLS = ("pg_basebackup", "Barman", "pgBackRest")
-BACKUP = {"pgBackRest": manual.commands("backups.md", "pgBackRest")[0], "Barman": manual.commands("backups.md", "Barman")[0],
-          "pg_basebackup": manual.commands("backups.md", "pg_basebackup")[0]}
-RESTORE = dict(zip(BACKUP, manual.commands("backups.md", "Restore the files")))
-OUTSIDE = manual.commands("backups.md", "Restore outside the cluster")[0]
+BACKUP = {"pgBackRest": manual.commands("restore-from-backup.md", "pgBackRest")[0], "Barman": manual.commands("restore-from-backup.md", "Barman")[0],
+          "pg_basebackup": manual.commands("restore-from-backup.md", "pg_basebackup")[0]}
+RESTORE = dict(zip(BACKUP, manual.commands("restore-from-backup.md", "Restore the files")))
+OUTSIDE = manual.commands("restore-from-backup.md", "Restore outside the cluster")[0]
 # While this file exists, the node's archive_command fails.
 BEHIND = "/var/lib/archiver-is-behind"
 # Where setuptools is installed, importing its distutils takes most of the time of each Barman command.

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls
-"""P6-S1, P6-A3: the commands of backups.md work with Debian's pgBackRest and Barman, and vouch names the options that they need."""
+"""P6-S1, P6-A3: the commands of restore-from-backup.md work with Debian's pgBackRest and Barman, and vouch names the options that they need."""
 import os
 import sys
 
@@ -37,7 +37,7 @@ def move(site: Site, command: str) -> None:
 
 
 def detection(report: Report, site: Site) -> None:
-    report.check("setup names no tool that is not in use", "backups.md" not in printed(site, "n1", "vouch setup --dry-run"))
+    report.check("setup names no tool that is not in use", "restore-from-backup.md" not in printed(site, "n1", "vouch setup --dry-run"))
     site.it.sql("n1", SLOT % "barman")
     plan = printed(site, "n1", "vouch setup --dry-run")
     report.check("setup detects Barman by its slot", OPTIONS in plan, plan)
@@ -50,7 +50,7 @@ def detection(report: Report, site: Site) -> None:
     site.it.sql("n1", "ALTER SYSTEM RESET ALL")
     site.it.on("n1", "pg_ctlcluster", MAJOR, "main", "restart", timeout=300)
     site.set_up()
-    report.check("doctor names no tool that is not in use", "backups.md" not in printed(site, "n2", "vouch doctor --proof"))
+    report.check("doctor names no tool that is not in use", "restore-from-backup.md" not in printed(site, "n2", "vouch doctor --proof"))
 
 
 def streaming(report: Report, site: Site) -> None:
@@ -122,7 +122,7 @@ def incremental(report: Report, site: Site) -> None:
 
 
 def bootstrap(report: Report, site: Site, tool: str, time: str, rows: str) -> None:
-    stop, begin = manual.commands("backups.md", "Restore the cluster")
+    stop, begin = manual.commands("restore-from-backup.md", "Restore the cluster")
     former = site.primary()
     site.run("n1", stop)
     site.restore(restore_command(tool, time), PGDATA)

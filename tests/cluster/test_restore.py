@@ -16,7 +16,7 @@ from data_loss import ARCHIVE, COPY, back_up, put_back  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 
-STOP, BEGIN = manual.commands("backups.md", "Restore the cluster")
+STOP, BEGIN = manual.commands("restore-from-backup.md", "Restore the cluster")
 COMMAND, OTHER, OLD = ("vouch %s --reason=test" % name for name in ("bootstrap", "accept-loss", "begin-anew"))
 TIMELINE = "select timeline from vouch.epoch order by epoch desc limit 1"
 

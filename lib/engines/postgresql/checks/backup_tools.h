@@ -17,11 +17,12 @@ enum { VOUCH_PG_BARMAN = 1, VOUCH_PG_PGBACKREST = 2 };
 	"Always give barman recover the options --target-tli latest "          \
 	"--get-wal. Outside the cluster, also remove standby.signal from the " \
 	"restored directory. List every member in Barman's conninfo, with "    \
-	"target_session_attrs=primary. See backups.md in the manual."
+	"target_session_attrs=primary. See restore-from-backup.md in the "     \
+	"manual."
 #define VOUCH_PG_PGBACKREST_ADVICE                                             \
 	"pgBackRest backs up this database. Any member can become the "        \
 	"primary, so the repository host needs pg1-host, pg2-host and so on "  \
-	"for all members. See backups.md in the manual"
+	"for all members. See restore-from-backup.md in the manual"
 
 /* Returns the tools that this server shows signs of; none after an error. */
 unsigned int vouch__pg_backup_tools_query(PGconn *connection,
