@@ -922,12 +922,30 @@ static void history_is_followed(void **state)
 	vouch__timelines_release(&history);
 }
 
+static void history_ends_at_the_recovery_target(void **state)
+{
+	struct vouch_timelines history;
+	uint64_t begin, end;
+
+	(void)state;
+	assert_int_equal(history_of("1\t0/10\tr\n2\t0/30\tr\n3\t0/40\tr\n"
+				    "4\t0/20\tbefore 9:30\n5\t0/50\tr\n", 6,
+				    &history), VOUCH_OK);
+	assert_true(vouch__pg_history_span(&history, 2, &begin, &end));
+	assert_true(begin == 0x10 && end == 0x20);
+	assert_true(vouch__pg_history_span(&history, 3, &begin, &end));
+	assert_true(begin == 0x20 && end == 0x20);
+	assert_int_equal(vouch__pg_history_at(&history, 0x1f), 2);
+	assert_int_equal(vouch__pg_history_at(&history, 0x35), 5);
+	vouch__timelines_release(&history);
+}
+
 static void history_that_lies_is_refused(void **state)
 {
 	static const char *const refused[] = {
 		"", "# nothing\n", "1\n", "1 2\n", "x\t0/1\tr\n", "0\t0/1\tr\n",
 		"1\t0/0\tr\n", "3\t0/1\tr\n", "4\t0/1\tr\n", "1\t0/1 2\t\n1\t0/3\n",
-		"2\t0/1\tr\n1\t0/2\tr\n", "1\t0/9\tr\n2\t0/8\tr\n",
+		"2\t0/1\tr\n1\t0/2\tr\n",
 		"1\t0/1zzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzz\n",
 		"-1\t0/1\n", "4294967297\t0/1\n",
 	};
@@ -1137,6 +1155,7 @@ int main(void)
 		cmocka_unit_test(services_start_servers_too),
 		cmocka_unit_test(applications_keep_their_sockets),
 		cmocka_unit_test(history_is_followed),
+		cmocka_unit_test(history_ends_at_the_recovery_target),
 		cmocka_unit_test(history_that_lies_is_refused),
 		cmocka_unit_test(arguments_are_taken_as_the_server_takes_them),
 		cmocka_unit_test(a_command_line_that_cannot_be_read_is_unknown),

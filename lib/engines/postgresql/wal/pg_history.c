@@ -46,7 +46,7 @@ static const char *ancestor_add(struct vouch_timelines *history, uint32_t tli,
 		last = &history->ancestors[history->count - 1];
 	if (tli >= history->timeline)
 		return "lists the same or a later timeline as an ancestor";
-	if (last != NULL && (tli <= last->timeline || lsn < last->end_lsn))
+	if (last != NULL && tli <= last->timeline)
 		return "is not in ascending order";
 	history->allocated[history->count++] =
 		(struct vouch_switch){ tli, lsn };
@@ -71,6 +71,18 @@ static const char *line_parse(struct vouch_timelines *history, const char *at,
 		return "has a line that is not in the form \"timeline "
 		       "switchpoint reason\"";
 	return ancestor_add(history, tli, lsn);
+}
+
+/* Point-in-time recovery can end before its target timeline begins. PostgreSQL
+ * still copies that timeline's history, and appends the earlier switch point.
+ * The new timeline has no WAL of any ancestor after that point (P6-S2). */
+static void switch_points_limit(struct vouch_timelines *history)
+{
+	struct vouch_switch *ancestors = history->allocated;
+
+	for (uint32_t i = history->count; i-- > 1;)
+		if (ancestors[i - 1].end_lsn > ancestors[i].end_lsn)
+			ancestors[i - 1].end_lsn = ancestors[i].end_lsn;
 }
 
 enum vouch_error_code vouch__pg_history_parse(const char *text, size_t length,
@@ -108,6 +120,7 @@ enum vouch_error_code vouch__pg_history_parse(const char *text, size_t length,
 		vouch__timelines_release(history);
 		return malformed(timeline, "lists no parent timeline", error);
 	}
+	switch_points_limit(history);
 	return VOUCH_OK;
 }
 
