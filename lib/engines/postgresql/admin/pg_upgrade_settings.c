@@ -27,6 +27,7 @@ static enum vouch_error_code query_run(const struct vouch_upgrade_job *job,
 				       struct query it, vouch_pg_hear *hear,
 				       void *data, struct vouch_error *error)
 {
+	const struct vouch_deadline deadline = job->deadline;
 	const char *file = it.files ? it.files->config_file : "/dev/null";
 	char program[VOUCH_PATH_SIZE + 16], option[VOUCH_PATH_SIZE + 16];
 	enum vouch_error_code code;
@@ -38,7 +39,7 @@ static enum vouch_error_code query_run(const struct vouch_upgrade_job *job,
 		VOUCH_LIST(program, "-C", it.name, "-D",
 			   it.files ? it.files->pgdata : it.programs->bindir,
 			   "--lc_messages=C", file[0] ? option : NULL),
-		job->deadline, hear, data, error);
+		deadline, hear, data, error);
 	return code == VOUCH_E_ENGINE ? VOUCH_OK : code;
 }
 

@@ -97,7 +97,7 @@ enum vouch_error_code vouch__pg_history_parse(const char *text, size_t length,
 		return malformed(timeline, "cannot exist", error);
 	/* No line with an ancestor is shorter than "1 0/1". */
 	history->allocated =
-		malloc((length / 5 + 1) * sizeof(struct vouch_switch));
+		calloc(length / 5 + 1, sizeof(struct vouch_switch));
 	if (history->allocated == NULL)
 		return VOUCH_NO_MEMORY(error);
 	history->ancestors = history->allocated;

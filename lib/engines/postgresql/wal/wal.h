@@ -173,8 +173,8 @@ vouch__pg_backup_complete(const struct vouch_config *config,
  * where each ended. It comes from disk or from another server, and is
  * untrusted until it is checked. */
 
-/* Pure. Refuses anything but strictly ascending timelines below `timeline` and
- * ascending positions. After a success of this or the next function, call
+/* Pure. Refuses anything but strictly ascending timelines below `timeline`, and
+ * returns ascending positions. After a success of this or the next one, call
  * vouch__timelines_release(). */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_history_parse(const char *text, size_t length, uint32_t timeline,
