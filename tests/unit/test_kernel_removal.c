@@ -38,7 +38,8 @@ struct allowed {
 
 #define OWN_OPEN "disowned-epoch-of-its-own-under-an-open-grant"
 
-#define ROLLED_BACK                                                            \
+#define ROLLED_BACK \
+	"witness-beside-a-journal-from-before-a-reclone " \
 	"witness-beside-a-rolled-back-journal "                                \
 	"resume-suspended-beside-a-rolled-back-peer"
 
