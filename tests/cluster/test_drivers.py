@@ -276,7 +276,7 @@ def run(options: tuple[str, ...], report: Report) -> None:
             prometheus.check("after the switchover to " + node, node, NODES)
             it.all_stream()
         power_failure(apps, "n1")
-        prometheus.check("after the failover", it.promoted(), NODES[1:])
+        prometheus.check("after the failover", next(node for node in NODES[1:] if it.sql(node, ROLE) == "false"), NODES[1:])
         prometheus.check_expressions()
         # Without a role in its string, a client of the virtual IP could meet the former primary.
         wrong = [name for name, one in everyone.items() if "address" not in name and any("read-only transaction" in line for _, line in one.lines)]
