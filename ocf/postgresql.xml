@@ -52,6 +52,26 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">Continue without the standby</shortdesc>
 <content type="string" default="wait"/>
 </parameter>
+<parameter name="ping_addresses" required="0" reloadable="1">
+<longdesc lang="en">IP addresses or host names, separated by spaces. With without_standby=continue, the primary lowers the contract only if at least one of them responds to ping. Name hosts on the clients' network, such as its gateway.</longdesc>
+<shortdesc lang="en">Addresses to reach before continuing alone</shortdesc>
+<content type="string" default=""/>
+</parameter>
+<parameter name="absent_standby" required="0" reloadable="1">
+<longdesc lang="en">What the primary of three or more members does with a standby that does not stream. With "keep", a failover may be vetoed until that standby returns. With "revoke", the standby leaves the synchronous set until it has caught up. That never lowers k, and needs the server module.</longdesc>
+<shortdesc lang="en">Remove an absent standby from the synchronous set</shortdesc>
+<content type="string" default="keep"/>
+</parameter>
+<parameter name="unreachable_primary" required="0" reloadable="1">
+<longdesc lang="en">What happens if too few standbys can reach the primary. With "wait", commits block. With "switchover", the primary gives way after commit_timeout, if enough standbys can reach a node whose promotion is provable.</longdesc>
+<shortdesc lang="en">Switch over from a primary that no standby reaches</shortdesc>
+<content type="string" default="wait"/>
+</parameter>
+<parameter name="commit_timeout" required="0" reloadable="1">
+<longdesc lang="en">How long commits may be blocked before the primary gives way to a standby, from 10s to 3600s.</longdesc>
+<shortdesc lang="en">How long commits may be blocked</shortdesc>
+<content type="string" default="60s"/>
+</parameter>
 <parameter name="rejoin" required="0" reloadable="1">
 <longdesc lang="en">Who rejoins a diverged node. With "manual", an operator runs 'vouch rejoin'. With "automatic", the node rejoins by itself if vouch proves that the discarded WAL has no acknowledged commit. The report of the discarded rows is kept.</longdesc>
 <shortdesc lang="en">Rejoin a diverged node automatically</shortdesc>

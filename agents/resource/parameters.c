@@ -37,6 +37,10 @@ static const struct at_reload {
 	{ "cascade", 0, NULL },
 	{ "after_veto", 0, NULL },
 	{ "without_standby", 0, "wait" },
+	{ "ping_addresses", 0, NULL },
+	{ "absent_standby", 0, "keep" },
+	{ "unreachable_primary", 0, "wait" },
+	{ "commit_timeout", 0, NULL },
 	{ "rejoin", 0, "manual" },
 	/* These two wait for the next start, which `vouch restart` gives to one
 	 * server at a time. */

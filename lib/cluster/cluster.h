@@ -117,6 +117,8 @@ struct vouch_amendment {
 	/* The next promotion uses this k, and the grant's first members. */
 	int next_k, next_count;
 	int full_k; /* the k that a policy is to restore, or 0 */
+	/* The members that a policy is to restore, separated by spaces. */
+	char revoked[VOUCH_TEXT_SIZE];
 };
 
 /* An authority as the cluster's configuration holds it. */
@@ -231,7 +233,7 @@ struct vouch_setup {
 	enum vouch_answer startup_fencing; /* of nodes that were never seen */
 	uint8_t alert; /* 1: vouch-alert is told, with this resource as recipient */
 	/* The policies. A command's configuration file may differ. */
-	uint8_t continues_alone, rejoins_itself;
+	uint8_t continues_alone, rejoins_itself, revokes_absent;
 	/* How many actions Pacemaker runs at once on a node. */
 	struct vouch_action_limit {
 		int now;       /* node-action-limit, or this node's default */

@@ -12,6 +12,7 @@
 enum {
 	DEFAULT_PORT = 5432,
 	DEFAULT_PROBE_MS = 3000,
+	DEFAULT_COMMIT_TIMEOUT_S = 60,
 	DEFAULT_SLOT_KEEP_MB = 4096,
 };
 
@@ -27,6 +28,10 @@ enum value_type {
 	VALUE_CASCADE,
 	VALUE_AFTER_VETO,
 	VALUE_WITHOUT_STANDBY,
+	VALUE_ADDRESSES,
+	VALUE_ABSENT_STANDBY,
+	VALUE_UNREACHABLE_PRIMARY,
+	VALUE_COMMIT_TIMEOUT,
 	VALUE_REJOIN,
 	VALUE_SERVER_MODULE,
 	VALUE_ASYNCHRONOUS_WRITERS,
@@ -70,6 +75,10 @@ static const struct key {
 	{ "cascade", VALUE_CASCADE, 0, 0 },
 	{ "after_veto", VALUE_AFTER_VETO, 0, 0 },
 	{ "without_standby", VALUE_WITHOUT_STANDBY, 0, 0 },
+	{ "ping_addresses", VALUE_ADDRESSES, 0, 0 },
+	{ "absent_standby", VALUE_ABSENT_STANDBY, 0, 0 },
+	{ "unreachable_primary", VALUE_UNREACHABLE_PRIMARY, 0, 0 },
+	{ "commit_timeout", VALUE_COMMIT_TIMEOUT, 0, 0 },
 	{ "rejoin", VALUE_REJOIN, 0, 0 },
 	{ "server_module", VALUE_SERVER_MODULE, 0, 0 },
 	{ "asynchronous_writers", VALUE_ASYNCHRONOUS_WRITERS, 0, 0 },
@@ -302,6 +311,37 @@ static enum vouch_error_code time_parse(struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code commit_timeout_parse(struct vouch_config *config,
+						  const char *value,
+						  struct vouch_error *error)
+{
+	const size_t length = strspn(value, "0123456789");
+	const long factor = unit_ms(value + length) / 1000;
+	const long seconds = length < 5 ? strtol(value, NULL, 10) * factor : 0;
+
+	if (seconds < 10 || seconds > 3600)
+		return bad(error, "commit_timeout",
+			   "must be a duration between 10s and 3600s");
+	config->commit_timeout_s = (int)seconds;
+	return VOUCH_OK;
+}
+
+/* No address may look like an option of ping. */
+static enum vouch_error_code addresses_parse(struct vouch_config *config,
+					     const char *value,
+					     struct vouch_error *error)
+{
+	value += strspn(value, " ");
+	if (!vouch__consists_of(value, VOUCH_ALPHANUMERIC "._-: ") ||
+	    value[0] == '-' || strstr(value, " -"))
+		return bad(error, "ping_addresses",
+			   "must be IP addresses or host names, separated by "
+			   "spaces");
+	if (!VOUCH_FITS(config->ping_addresses, "%s", value))
+		return bad(error, "ping_addresses", "is too long");
+	return VOUCH_OK;
+}
+
 /* No "without a bound": a disk has one. */
 static enum vouch_error_code size_parse(struct vouch_config *config,
 					const char *value,
@@ -409,6 +449,16 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 	case VALUE_WITHOUT_STANDBY:
 		return switch_parse(key, value, "wait", "continue",
 				    &config->continues_alone, error);
+	case VALUE_ADDRESSES:
+		return addresses_parse(config, value, error);
+	case VALUE_ABSENT_STANDBY:
+		return switch_parse(key, value, "keep", "revoke",
+				    &config->revokes_absent, error);
+	case VALUE_UNREACHABLE_PRIMARY:
+		return switch_parse(key, value, "wait", "switchover",
+				    &config->yields_when_unreachable, error);
+	case VALUE_COMMIT_TIMEOUT:
+		return commit_timeout_parse(config, value, error);
 	case VALUE_REJOIN:
 		return switch_parse(key, value, "manual", "automatic",
 				    &config->rejoins_itself, error);
@@ -523,6 +573,7 @@ static void defaults_set(struct vouch_config *config)
 	config->text_order_accepted = VOUCH_NO;
 	config->k = -1;
 	config->probe_timeout_ms = DEFAULT_PROBE_MS;
+	config->commit_timeout_s = DEFAULT_COMMIT_TIMEOUT_S;
 	config->slot_keep_mb = DEFAULT_SLOT_KEEP_MB;
 }
 

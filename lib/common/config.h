@@ -56,6 +56,10 @@ struct vouch_config {
 	int rejoins_itself;   /* rejoin=automatic */
 	int loads_module;     /* server_module=on */
 	int forces_synchronous_commit; /* asynchronous_writers=wait */
+	int revokes_absent;	       /* absent_standby=revoke */
+	int yields_when_unreachable;   /* unreachable_primary=switchover */
+	int commit_timeout_s;
+	char ping_addresses[VOUCH_TEXT_SIZE]; /* separated by spaces */
 	char pgdata[VOUCH_PATH_SIZE];
 	char bindir[VOUCH_PATH_SIZE];
 	char socket_dir[VOUCH_PATH_SIZE];

@@ -315,6 +315,8 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 				.text);
 	setup->continues_alone =
 		has_parameter(cib, primitive, "without_standby", "continue");
+	setup->revokes_absent =
+		has_parameter(cib, primitive, "absent_standby", "revoke");
 	setup->rejoins_itself =
 		has_parameter(cib, primitive, "rejoin", "automatic");
 	operations_read(cib, primitive, setup);
