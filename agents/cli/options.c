@@ -3,6 +3,7 @@
 #include <getopt.h>
 
 #include "agents/cli/command_table.h"
+#include "build_commit.h"
 #include "engines/postgresql/inventory/inventory.h"
 
 /* --- the values --- */
@@ -254,7 +255,8 @@ enum cli_status cli_options(struct cli *cli, int argc, char **argv, int *first,
 		if (*done && option->letter == 'h')
 			help_tell(argc, argv, &readable);
 		else if (*done)
-			(void)printf("%s %s\n", cli->program, vouch_version());
+			(void)printf("%s %s%s\n", cli->program, vouch_version(),
+				     VOUCH_COMMIT_SUFFIX);
 		if (*done)
 			return CLI_DONE;
 		cli->given[row_of(read)] = 1;
