@@ -48,10 +48,6 @@ class Trial:
     limit: str = ""  # where it refuses on purpose: words of contrib/doc/limits.md that give the reason
 
     @property
-    def outcome(self) -> str:
-        return "refused on purpose" if self.limit else "passes"
-
-    @property
     def shares_cluster(self) -> bool:
         return self.lab is None and not self.spoils
 
