@@ -83,8 +83,6 @@ include contrib/Makemodule.am
 # A tarball has every file of the repository, whatever the lists here say.
 dist-hook:
 	$(top_srcdir)/contrib/export '$(distdir)'
-	@missing=`$(top_srcdir)/tests/release/release --missing` && test -z "$$missing" || \
-		echo 'dist: these steps of tests/run release did not pass since lib, agents, module or ocf changed:' $$missing
 # The agents' directory is not below the prefix.
 AM_DISTCHECK_CONFIGURE_FLAGS = --with-ocf-root="$$dc_install_base/lib/ocf"
 # `make distcheck` runs the compiled tests, as the builds of the packages do. The other tests read

@@ -32,7 +32,7 @@ def machines(name: str, *options: str) -> typing.Iterator[Lab]:
     except CannotCheck as error:
         print(f"skip {os.path.basename(sys.argv[0])}: {error}")
         sys.exit(0)
-    maps = os.path.join(os.path.dirname(STAGE), "maps")  # of a build that measures coverage; see tests/release/reached.py
+    maps = os.path.join(os.path.dirname(STAGE), "maps")  # of a build that measures coverage; see tests/reached/reached.py
     if os.path.isdir(maps):
         options = (*options, "--share", maps)
     with tempfile.TemporaryDirectory() as place:

@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Runs the steps of a release side by side, and records each result at once."""
 import contextlib
-import datetime
 import os
-import re
 import signal
 import subprocess
 import time
-from typing import Callable, NamedTuple
+from typing import NamedTuple
 
-from record import Record, Result
+from record import Record, Result, commit_of
 
 GRACE_S = 150  # for a test to take its lab down
 
@@ -18,10 +16,9 @@ class Step(NamedTuple):
     name: str
     command: str
     is_alone: bool = False  # it measures time, uses every processor, or builds in build/tree
-    limit_s: int = 12 * 3600
+    limit_s: int = 3600
     prints_checks: bool = True  # otherwise only its exit code counts
     may_skip: bool = False
-    figures: str = ""  # a regular expression for the parts of the output that the result keeps
 
 
 class Running:
@@ -55,17 +52,13 @@ class Running:
             failures.append("skipped: " + skips[0])
         if self.step.prints_checks and not passed:
             failures.append("no check ran")
-        figures = re.findall(self.step.figures, "\n".join(lines), re.M) if self.step.figures else []
-        if self.step.figures and not figures:
-            failures.append("the output has no figure")
-        if record.digest() != record.sources:
+        if commit_of(record.top) != record.commit:
             failures.append("the sources changed during the run")
-        return Result(self.step.name, record.commit, record.sources, datetime.date.today().isoformat(),
-                      round(time.monotonic() - self.began), failures[0].replace(record.top, ".")[:100] if failures else "",
-                      len(passed), len(skips), figures="\n".join(figures))
+        return Result(self.step.name, round(time.monotonic() - self.began), failures[0].replace(record.top, ".")[:100] if failures else "",
+                      len(passed), len(skips))
 
 
-def run(record: Record, steps: list[Step], lanes: int, on_result: Callable[[], None] = lambda: None) -> None:
+def run(record: Record, steps: list[Step], lanes: int) -> None:
     """Leaves out the steps that have passed. After an interruption, the steps that were running have no result."""
     waiting = [step for step in steps if not record.has_passed(step.name)]
     running: list[Running] = []
@@ -79,7 +72,6 @@ def run(record: Record, steps: list[Step], lanes: int, on_result: Callable[[], N
             for one in [one for one in running if one.process.poll() is not None]:
                 running.remove(one)
                 record.add(one.result(record))
-                on_result()
                 print(record.row(one.step.name), flush=True)
     finally:
         for one in running:

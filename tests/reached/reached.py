@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Measures which lines of lib and agents the tests reach. Each program and library has a map, with a byte for each address.
 
-usage: reached.py build    builds and installs an instrumented vouch in build/coverage
-       reached.py unit     runs the unit tests and the golden cases with it
-       reached.py keep     adds the marked lines to the file REACHED, and removes the maps
-       reached.py report   prints the lines by folder; lists each function that no test has reached, and then fails"""
+usage: reached.py [TEST...]
+
+Runs these tests on real nodes, or all of them, and the unit tests with an instrumented build. Prints the lines by folder. Lists each
+function that no test has reached, and then fails. The tests' output is in build/coverage."""
 import functools
 import os
 import re
@@ -17,20 +17,16 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator
 
-sys.dont_write_bytecode = True
-import reached_lines  # noqa: E402
-from record import git  # noqa: E402
-
 TOP = Path(__file__).resolve().parents[2]
 WORK = TOP / "build/coverage"
 CFLAGS = "-O0 -g1 -fsanitize-coverage=trace-pc"
 # These slow tests read or compile the sources, and do not run the instrumented build.
-UNMEASURED = ("test_kernel_coverage", "test_lint", "test_oldest_libraries", "test_release", "test_structure", "test_tarball",
+UNMEASURED = ("test_kernel_coverage", "test_lint", "test_oldest_libraries", "test_reached", "test_structure", "test_tarball",
               "test_threads")
 
 
 def recorder_build(work: Path, maps: Path) -> None:
-    subprocess.run(["gcc", "-O2", "-fPIC", '-DMAPS="%s"' % maps, "-c", str(TOP / "tests/release/reached.c")], cwd=work, check=True)
+    subprocess.run(["gcc", "-O2", "-fPIC", '-DMAPS="%s"' % maps, "-c", str(TOP / "tests/reached/reached.c")], cwd=work, check=True)
 
 
 def programs(work: Path) -> Iterator[tuple[Path, Path]]:
@@ -49,21 +45,14 @@ def maps_create(work: Path) -> None:
         os.truncate(marks, program.stat().st_size)
 
 
-def build() -> None:
-    keep(TOP, WORK)  # A run that was killed has left its maps.
-    if (WORK / "maps").is_symlink():
-        (WORK / "maps").readlink().mkdir()
-    else:
-        shutil.rmtree(WORK, ignore_errors=True)
-        (WORK / "tree").mkdir(parents=True)
-        # Every user on every node must reach the maps, wherever the clone is.
-        (WORK / "maps").symlink_to(tempfile.mkdtemp(prefix="vouch-coverage-", dir="/var/tmp"))
-    (WORK / "maps").chmod(0o755)
-    (WORK / "commit").write_text(git(str(TOP), "rev-parse", "HEAD"))
-    recorder_build(WORK, (WORK / "maps").resolve())
-    shutil.rmtree(WORK / "stage", ignore_errors=True)
+def build(maps: Path) -> None:
+    shutil.rmtree(WORK, ignore_errors=True)
+    (WORK / "tree").mkdir(parents=True)
+    (WORK / "maps").symlink_to(maps)
+    maps.chmod(0o755)
+    recorder_build(WORK, maps)
     subprocess.run(["sh", "-ec", """
-        [ -e Makefile ] || ../../../configure --quiet --prefix=/usr --sysconfdir=/etc --localstatedir=/var \
+        ../../../configure --quiet --prefix=/usr --sysconfdir=/etc --localstatedir=/var \
             CFLAGS="$1 -flto -fno-lto" LDFLAGS="-Wl,$0/reached.o"
         make -s -j"$(nproc)"
         make -s -j"$(nproc)" tests/cases/evidence tests/cluster/engine_try
@@ -73,8 +62,15 @@ def build() -> None:
     maps_create(WORK)
 
 
+def cluster(test: Path) -> None:
+    with open(WORK / (test.stem + ".log"), "wb") as log:
+        done = subprocess.run(["timeout", "3600", test], cwd=TOP, env=dict(os.environ, VOUCH_STAGE=str(WORK / "stage")),
+                              stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=False)
+    print("# %s: exit code %d" % (test.stem, done.returncode), flush=True)
+
+
 def unit() -> None:
-    """Other steps judge these tests. The tests that inspect object files fail with this build. The exhaustive tests in C would
+    """Other runs judge these tests. The tests that inspect object files fail with this build. The exhaustive tests in C would
     repeat the same lines for half an hour, so they are terminated early."""
     environment = dict(os.environ, TOP_SRCDIR=str(TOP), TOP_BUILDDIR=str(WORK / "tree"))
     tests = [[str(WORK / "tree/tests/unit" / path.stem if path.suffix == ".c" else path)] for path in TOP.glob("tests/unit/test_*")
@@ -112,31 +108,13 @@ def own_lines(top: Path, program: Path, marks: bytes) -> Iterator[tuple[str, str
             yield path, function, int(line), is_reached
 
 
-def keep(top: Path, work: Path) -> None:
-    """A map is valid only for its build, but the lines are valid after a rebuild and on another machine."""
-    if not (work / "maps").is_dir():
-        return
-    commit = (work / "commit").read_text().strip()
-    reached = reached_lines.read(top, commit)
-    for program, path in programs(work):
-        if path.exists() and 1 in (marks := path.read_bytes()):
-            for source, _, line, is_reached in own_lines(top, program, marks):
-                if is_reached:
-                    reached.setdefault(source, set()).add(line)
-            path.unlink()  # The stage has a copy of the program, with the same map.
-    reached_lines.write(top, commit, reached)
-    shutil.rmtree((work / "maps").resolve())
-
-
 def report(top: Path, work: Path) -> str:
-    keep(top, work)
-    reached = reached_lines.read(top, (work / "commit").read_text().strip())
     folders: dict[str, dict[tuple[str, int], bool]] = {}
     functions: dict[tuple[str, str], bool] = {}
-    for program, _ in programs(work):
-        for path, function, line, _ in own_lines(top, program, bytes(program.stat().st_size)):
-            is_reached = line in reached.get(path, ())
-            folders.setdefault("/".join(path.split("/")[:-1][:2]), {})[path, line] = is_reached
+    for marks, program in {marks: program for program, marks in programs(work) if marks.exists()}.items():
+        for path, function, line, is_reached in own_lines(top, program, marks.read_bytes()):
+            lines = folders.setdefault("/".join(path.split("/")[:-1][:2]), {})
+            lines[path, line] = lines.get((path, line)) or is_reached
             functions[path, function] = functions.get((path, function)) or is_reached
     if not any(functions.values()):
         sys.exit("reached.py: no test has run with the instrumented build")
@@ -146,16 +124,18 @@ def report(top: Path, work: Path) -> str:
                       *("| `%s` | %d | %d |" % (name, sum(folders[name].values()), len(folders[name])) for name in sorted(folders))])
 
 
+def main(names: list[str]) -> int:
+    tests = [TOP / "tests/cluster" / (name + ".py") for name in names] or sorted(TOP.glob("tests/cluster/test_*.py"))
+    if not all(test.is_file() for test in tests):
+        sys.exit(__doc__)
+    # Every user on every node must reach the maps, wherever the clone is.
+    with tempfile.TemporaryDirectory(prefix="vouch-coverage-", dir="/var/tmp") as maps, ThreadPoolExecutor(os.cpu_count()) as pool:
+        build(Path(maps))
+        list(pool.map(cluster, tests))
+        unit()
+        print(table := report(TOP, WORK))
+    return table.startswith("not reached")
+
+
 if __name__ == "__main__":
-    match sys.argv[1:]:
-        case ["build"]:
-            build()
-        case ["unit"]:
-            unit()
-        case ["keep"]:
-            keep(TOP, WORK)
-        case ["report"]:
-            print(table := report(TOP, WORK))
-            sys.exit(table.startswith("not reached"))
-        case _:
-            sys.exit(__doc__)
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The steps of the release check, in three independent parts. Each part must fit into 100 minutes on two cores."""
+from runner import Step
+
+# Each test on real nodes, with the commands and the safety mechanisms for which it stands here. Long tests come first.
+NODES = {
+    "witnesses": "a reinstalled node and a CIB that lost a grant; `assert-down`",
+    "systemd_service": "`reload`, and the distribution's commands",
+    "restore": "`bootstrap`",
+    "seal": "the seal of a primary that was shut down cleanly",
+    "rejoin": "`rejoin` and `health`",
+    "live_contract": "`contract`, without a restart",
+    "unattended": "the policies",
+    "resume": "a suspended primary",
+    "amnesia": "incarnations",
+    "catch_up": "fetching missing WAL",
+    "restart": "`restart`",
+    "live_contradiction": "a false confirmation of a fencing",
+    "switchover": "`switchover` and `metrics`",
+    "signed_loss": "`accept-loss`, and the veto with asynchronous replication",
+    "manual_tasks": "`what-if`, `check` and `explain`",
+    "setup": "`setup` and `join`",
+    "members": "`member`",
+    "two_sites": "`site` and `connection-string`",
+    "history": "`history`",
+    "archive_gap": "the WAL archive after a promotion",
+    "storage_errors": "a failed fdatasync",
+    "receipts": "receipts",
+    "query_timeout": "a cancelled commit",
+    "phantom_reads": "reads from a diverged node",
+    "hung_server": "a primary that hangs",
+    "watchdog": "watchdog fencing",
+    "leave": "`leave`",
+    "guard": "the guard, and `adopt`",
+    "fence_devices": "fence devices that are no proof",
+    "doctor": "`doctor`",
+    "text_order": "collation versions",
+    "situations": "`status`",
+    "twin": "two timelines with one number",
+    "acknowledge": "k=2",
+    "operator_words": "`authorize`",
+    "promote_hook": "`start`, `stop`, `promote`, `demote` and `monitor`",
+    "power_off": "a failover; `replay` and `decide`",
+    "refusals": "quorum",
+}
+UPGRADES = {
+    "json_fields": "the JSON of each earlier release; `files`",
+    "upgrade_major": "`upgrade-postgresql`",
+    "upgrade": "the first release",
+    "upgrade_last": "the later releases",
+    "upgrade_rolling": "the last release without witnesses",
+    "downgrade": "a downgrade",
+    "stored_records": "the files of each earlier release",
+    "old_program": "programs that were linked against each earlier release; `rules`",
+}
+# These unit tests run real servers, and need no cluster.
+PLAIN_SERVERS = {"report_program": "`report`"}
+
+
+def on_nodes(tests: dict[str, str]) -> list[Step]:
+    return [Step("cluster/test_" + name, "tests/cluster/test_%s.py" % name) for name in tests]
+
+
+def campaign(name: str, arguments: str = "") -> Step:
+    return Step("campaign/" + name, "tests/campaign %s %s" % (name, arguments), is_alone=True)
+
+
+PARTS = {
+    "code": [
+        *(Step(suite, "tests/run " + suite, is_alone=True, may_skip=True) for suite in ("unit", "sanitizers")),
+        *(Step(suite, "tests/run " + suite, is_alone=True) for suite in ("analyzer", "cases", "model", "bench", "proofs", "simulator")),
+        # With the suite, the simulator runs for about 20 minutes.
+        campaign("simulate", "SCHEDULES=20000 COVERED=3000 SEED=2000"),
+        Step("simulator/module", "build/tree/tests/simulator/simulate --seed 1000001000 --schedules 6000 --jobs $(nproc)",
+             is_alone=True, prints_checks=False),
+    ],
+    "packages": [
+        *on_nodes(UPGRADES),
+        Step("postgresql/oldest-and-newest", "tests/cluster/majors_campaign.py 14 19"),
+        Step("packages/lintian", "DEB_BUILD_OPTIONS=nocheck contrib/package-debian && lintian --allow-root --fail-on error,warning "
+             "--suppress-tags initial-upload-closes-no-bugs build/packages/*.deb", is_alone=True, prints_checks=False),
+        # The part "code" runs the unit tests on Debian 12.
+        Step("packages/bookworm", "tests/platform bookworm build packages systemd", is_alone=True),
+        Step("packages/trixie", "tests/platform trixie", is_alone=True, may_skip=True),
+        Step("packages/rpm", "contrib/package-rpm", is_alone=True, prints_checks=False),
+        Step("packages/distcheck", "make -C build/tree -j$(nproc) distcheck", is_alone=True, prints_checks=False),
+    ],
+    "nodes": on_nodes(NODES),
+}
