@@ -358,7 +358,7 @@ class Journey:
             self.act(db.primary, words)
             self.settle(db.primary)
         self.version_check(full.NEW_MAJOR)
-        # The plan lists only the primary's mount points; see Limits. Only n1 still has one, and either standby may have won the failover.
+        # The plan lists only the primary's mount points; see major-upgrade.md. Only n1 still has one, and either standby may have won the failover.
         self.end(also_excused=lambda difference: difference.kind == "mount" and db.primary != "n1")
 
     def version_check(self, major):

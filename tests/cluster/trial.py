@@ -45,7 +45,7 @@ class Trial:
     # For the tables of what was reported and posted:
     source: str = ""  # the tracker and the number
     now: str = ""  # what vouch does, in sentences that need no other text than tells
-    limit: str = ""  # where it refuses on purpose: words of contrib/doc/limits.md that give the reason
+    limit: str = ""  # where it refuses on purpose: words of the manual that give the reason
 
     @property
     def shares_cluster(self) -> bool:

@@ -120,7 +120,7 @@ static void refusal_end(void)
 }
 
 /* A delayed standby acknowledges nothing until it has replayed the former
- * timeline (limits.md, "Restarts, delays and other restrictions"). */
+ * timeline (add-or-remove-nodes.md, "Set up a delayed standby"). */
 static void delays_remove(const struct pg_server *primary)
 {
 	VOUCH_EACH (server, pg_servers, sim_node_count) {

@@ -13,14 +13,14 @@ static const struct {
 	const char *text;
 	unsigned rules[6];
 } causes[CAUSES] = {
-	/* troubleshooting.md, "Acknowledged commits may be missing" */
+	/* status-messages.md, "Acknowledged commits may be missing" */
 	[CAUSE_REINSTALL] = { "a member was reinstalled", { ANY_RULE } },
 	[CAUSE_ROLLBACK] = { "a member was rolled back", { ANY_RULE } },
 	[CAUSE_BACKUP] = { "a backup replaced a data directory", { ANY_RULE } },
 	/* limits.md, "A server that was started manually" */
 	[CAUSE_MANUAL_START] = { "a standby was started as a primary",
 				 { 410, 420 } },
-	/* troubleshooting.md, "The nodes have different data or records" */
+	/* status-messages.md, "The nodes have different data or records" */
 	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
 				     { 410, 420 } },
 	/* limits.md, "A failure during a promotion" */

@@ -94,7 +94,7 @@ static void candidate_exclude(void)
 	commands_await();
 }
 
-/* See troubleshooting.md, "A state file is damaged". */
+/* See status-messages.md, "A state file is damaged". */
 void state_files_repair(void)
 {
 	static int attempts;
