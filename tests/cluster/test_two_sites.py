@@ -15,8 +15,8 @@ from sites import SITES, said  # noqa: E402
 SEAL = "/tmp/pgsql.seal"
 
 
-def sources(it: Lab) -> list[str]:
-    return [node["source"] for node in sites.status(it, "n5")["site"]["nodes"] if node["site"] == "b"]
+def sources(it: Lab, site: str = "b") -> list[str]:
+    return [node["source"] for node in sites.status(it, "n5")["site"]["nodes"] if node["site"] == site]
 
 
 def following(report: Report, it: Lab) -> None:
@@ -85,9 +85,6 @@ def there_and_back(report: Report) -> None:
     with sites.two_sites("sites") as it:
         copies = sites.copies(it)
         it.run("workload", "start", "--clients", "2")
-        options = [it.sql(node, "select pg_read_file('postmaster.opts')") for node in SITES["a"][1:]]
-        report.check("sites: the set-up ends only when each standby may stream from another one",
-                     all("primary_conninfo" in one and " target_session_attrs='read-write'" not in one for one in options), options)
         before = sites.starts(it, "a")
         following(report, it)
         report.check("sites: after the set-up no server of the first site starts again", sites.starts(it, "a") == before)
@@ -99,6 +96,9 @@ def there_and_back(report: Report) -> None:
         it.on("n4", "crm_resource", "--resource", "pgsql", "--delete-parameter", "authorization")
         report.check("sites: the plan does not name vouch's own slot", "vouch__site" not in done.stdout + done.stderr, done.stderr)
         primary = sites.whole(it)
+        report.check("sites: two nodes of the first site now stream from a standby",
+                     it.becomes(lambda: sum(source in SITES["a"] for source in sources(it, "a")) == 2), sources(it, "a"))
+        report.check("sites: the standbys of the first site needed no restart for that", sites.starts(it, "a")[1:] == before[1:])
         text = said(it, primary, "history")[1]
         report.check("sites: the history tells of the move", "moved here from site a" in text, text)
         by_file(report, it, primary)
