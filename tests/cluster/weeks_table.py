@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The table of contrib/doc/figures.md, from what runs of weeks_campaign.py printed."""
+"""The table of a soak test, from what runs of weeks_campaign.py printed."""
 import json
 import typing
 
