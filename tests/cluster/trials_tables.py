@@ -32,7 +32,7 @@ seconds. Several of them share one database.
     tests/campaign ordinary NAME      # one trial; the column "test" has the names
     tests/campaign reported installing cloning rewinding upgrading removing   # those with an existing database
 
-What is refused on purpose has its reason in [Limits](../../contrib/doc/limits.md).
+What is refused on purpose has its reason in [the manual](../../contrib/doc/index.md).
 """
 
 
