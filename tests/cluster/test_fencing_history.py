@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the fencer's history says after an ordinary week (P6-A1). It was cleaned, and a primary is lost that was fenced once
 before: the new fencing is not taken for the old one. Then the fencing of the next primary fails until Pacemaker gives up,
-and an operator has it fenced from another node: that success counts."""
+and an operator has it fenced from another node: that success counts.
+
+After a cold start, a new fencing has the number of an old one. Only its requester tells them apart."""
+import concurrent.futures
 import os
 import re
 import sys
@@ -85,5 +88,29 @@ def history(report: Report) -> None:
         later_success(report, it)
 
 
+def requesters(it: Lab, on: str) -> typing.List[str]:
+    output = it.on(on, "stonith_admin", "--history", "n2", "--verbose", "--output-as=xml", check=False).stdout
+    return sorted(re.findall(' (?:client|origin)="([^"]+)"', output))
+
+
+def cold_start(report: Report) -> None:
+    with lab("fc", "--frugal") as it:
+        it.on("n1", "stonith_admin", "--fence", "n2")
+        back(it, "n2", "n1")
+        report.check("cold start: every fencer names the same requester, even after its restart",
+                     it.becomes(lambda: requesters(it, "n1") == requesters(it, "n2") == requesters(it, "n3") != []))
+        it.on("n1", "vouch", "switchover", "n2", "--yes", timeout=300)
+        it.wait_for("both standbys follow n2", it.all_stream)
+        it.sql("n2", "create table orders as select generate_series(1, 100)")
+        it.run("wait", "idle", "--timeout", "60")
+        # A survivor must not fence anyone before it loses its power too.
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: it.run("power", "off", node), ("n1", "n2", "n3")))
+            list(pool.map(lambda node: it.run("power", "on", node), ("n1", "n3")))
+        it.wait_for("there is a primary", it.promoted)
+        report.check("cold start: a standby takes over with every row", it.sql(it.promoted(), "select count(*) from orders") == "100")
+        report.check("cold start: one fencing was enough", events(it, "n1", "n2").count("success") == 1, events(it, "n1", "n2"))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"history": history}))
+    sys.exit(main({"history": history, "cold-start": cold_start}))

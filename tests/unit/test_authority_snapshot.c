@@ -753,6 +753,29 @@ static void in_doubt_nothing_is_foreseen(void **state)
 	}
 }
 
+static enum vouch_answer old_if_requested_by(const char *client)
+{
+	n1_is_fenced();
+	VOUCH_PRINT(fencer.ids[0].client, "%s", client);
+	return collected()->in_snapshot;
+}
+
+static void only_another_requester_makes_an_old_number_new(void **state)
+{
+	(void)state;
+	/* This is also the snapshot of an earlier release. */
+	(void)old_if_requested_by("");
+	seen_to_write();
+	assert_int_equal(old_if_requested_by("admin.1"), VOUCH_YES);
+	seen_to_write();
+	assert_int_equal(old_if_requested_by("admin.1"), VOUCH_YES);
+	assert_int_equal(old_if_requested_by(""), VOUCH_YES);
+	assert_int_equal(old_if_requested_by("admin.2"), VOUCH_NO);
+	/* A restarted fencer may receive the first entry later. */
+	seen_to_write();
+	assert_int_equal(old_if_requested_by("admin.1"), VOUCH_YES);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -785,6 +808,7 @@ int main(void)
 		TEST(another_run_was_not_foreseen),
 		TEST(a_fencing_from_before_the_grant_is_an_old_one),
 		TEST(in_doubt_nothing_is_foreseen),
+		TEST(only_another_requester_makes_an_old_number_new),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

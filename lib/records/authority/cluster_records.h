@@ -59,6 +59,8 @@ vouch__amendments_follow(struct vouch_journal *journal,
  *                  parameter power_fencing decides; absent if there are none
  *   fencer, times  the run of the fencer that reported the ids, and its time
  *                  for each; absent if unknown
+ *   requests       the target, origin and client of each entry in both lists;
+ *                  absent if any of them is unknown
  *
  * An entry that the same run of the fencer no longer reports was cleaned or
  * trimmed, and does not come back. An unchanged snapshot is not written
@@ -87,11 +89,18 @@ struct vouch_snapshot {
 	struct json_object *agents;   /* NULL: none */
 	char fencer[VOUCH_NAME_SIZE]; /* empty: not known, and no times */
 	struct json_object *times;    /* one for each of ids */
+	struct json_object *requests; /* NULL: unknown */
 };
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__records_snapshot(struct vouch_journal *journal,
 			struct vouch_snapshot *snapshot,
 			struct vouch_error *error);
+/* These convert the record. An invalid record reads as epoch 0. The second
+ * function returns NULL without memory. */
+void vouch__snapshot_parse(struct json_object *record,
+			   struct vouch_snapshot *snapshot);
+struct json_object *
+vouch__snapshot_write(const struct vouch_snapshot *snapshot);
 /* Did that entry stand in the history then? */
 int vouch__snapshot_has(const struct vouch_snapshot *snapshot,
 			const struct vouch_fencing_list *history, uint32_t at);

@@ -21,10 +21,12 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_snapshot, before, "before", TEXTS),
 	VOUCH_FIELD_MAY(vouch_snapshot, agents, "agents", TEXTS,
 			VOUCH_MAY_LACK),
-	/* An earlier release wrote neither of these. */
+	/* An earlier release wrote none of these. */
 	VOUCH_FIELD_MAY(vouch_snapshot, fencer, "fencer", NAME,
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 	VOUCH_FIELD_MAY(vouch_snapshot, times, "times", TEXTS,
+			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
+	VOUCH_FIELD_MAY(vouch_snapshot, requests, "requests", TEXTS,
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_snapshot, fields);
@@ -57,8 +59,7 @@ static int are_same_texts(const struct json_object *a,
 	return has_all(a, b) && has_all(b, a);
 }
 
-/* NULL without memory. */
-static struct json_object *snapshot_write(const struct vouch_snapshot *snapshot)
+struct json_object *vouch__snapshot_write(const struct vouch_snapshot *snapshot)
 {
 	struct vouch_snapshot written = *snapshot;
 
@@ -66,6 +67,8 @@ static struct json_object *snapshot_write(const struct vouch_snapshot *snapshot)
 		written.agents = NULL;
 	if (written.fencer[0] == '\0')
 		written.times = NULL;
+	if (vouch__json_length(written.requests) == 0)
+		written.requests = NULL;
 	return vouch__shape_json(&shape, &written);
 }
 
@@ -74,7 +77,7 @@ snapshot_append(struct vouch_journal *journal,
 		const struct vouch_snapshot *snapshot,
 		struct vouch_error *error)
 {
-	struct json_object *json = snapshot_write(snapshot);
+	struct json_object *json = vouch__snapshot_write(snapshot);
 
 	return vouch__journal_keep(journal, VOUCH_RECORD_SNAPSHOT, json,
 				   json ? VOUCH_OK : VOUCH_E_MEMORY, error);
@@ -103,10 +106,10 @@ static enum vouch_answer watchdog_of(const struct vouch_snapshot *known,
 	return is_under_way(holder, history) ? known->watchdog : VOUCH_NO;
 }
 
-static int agent_add(struct json_object *agents, const char *agent)
+static int text_add(struct json_object *texts, const char *text)
 {
-	return has_text(agents, agent) ||
-	       vouch__json_add_text(agents, agent) == VOUCH_OK;
+	return has_text(texts, text) ||
+	       vouch__json_add_text(texts, text) == VOUCH_OK;
 }
 
 /* Adds the fence agents that vouch does not know, whatever power_fencing
@@ -118,7 +121,7 @@ static int agents_add(struct json_object *agents,
 
 	for (uint32_t i = 0; ok && i < devices->doubt_count; i++) {
 		if (devices->doubts[i].kind == VOUCH_FENCE_DOUBT_AGENT)
-			ok = agent_add(agents, devices->doubts[i].agent);
+			ok = text_add(agents, devices->doubts[i].agent);
 	}
 	return ok;
 }
@@ -132,9 +135,9 @@ static int agents_fill(const struct vouch_snapshot *known,
 	if (!is_under_way(snapshot->holder, history))
 		return ok;
 	for (size_t i = 0; ok && i < vouch__json_length(known->agents); i++)
-		ok = agent_add(snapshot->agents,
-			       json_object_get_string(json_object_array_get_idx(
-				       known->agents, i)));
+		ok = text_add(snapshot->agents,
+			      json_object_get_string(json_object_array_get_idx(
+				      known->agents, i)));
 	return ok;
 }
 
@@ -196,6 +199,41 @@ static int ids_fill(const struct vouch_snapshot *known,
 	return ok;
 }
 
+/* Returns false if the entry does not name who requested it. */
+static int request_text(const struct vouch_fencing_list *history, uint32_t at,
+			char text[VOUCH_TEXT_SIZE])
+{
+	return history->ids[at].client[0] != '\0' &&
+	       vouch__build(text, VOUCH_TEXT_SIZE, NULL, "%s %s %s",
+			    history->targets[at], history->entries[at].origin,
+			    history->ids[at].client) == VOUCH_OK;
+}
+
+/* Returns NULL unless the list is complete, because a missing request would let
+ * an old entry pass for a new one (P6-A1). As in ids_fill(), a restarted fencer
+ * may have yet to receive the known entries. */
+static struct json_object *
+requests_list(const struct vouch_snapshot *known,
+	      const struct vouch_fencing_list *history,
+	      const struct vouch_snapshot *snapshot)
+{
+	VOUCH_OWNED_JSON(requests) = json_object_new_array();
+	const int inherits = known->epoch == snapshot->epoch &&
+			     !is_same_fencer(known, history);
+	char text[VOUCH_TEXT_SIZE];
+	int ok = requests &&
+		 (known->requests || vouch__json_length(snapshot->before) == 0);
+
+	for (uint32_t i = 0; ok && i < history->count; i++)
+		ok = request_text(history, i, text) && text_add(requests, text);
+	for (size_t i = 0;
+	     ok && inherits && i < vouch__json_length(known->requests); i++)
+		ok = text_add(requests,
+			      json_object_get_string(json_object_array_get_idx(
+				      known->requests, i)));
+	return ok ? json_object_get(requests) : NULL;
+}
+
 static int says_the_same(const struct vouch_snapshot *a,
 			 const struct vouch_snapshot *b)
 {
@@ -203,6 +241,7 @@ static int says_the_same(const struct vouch_snapshot *a,
 	       strcmp(a->holder, b->holder) == 0 &&
 	       strcmp(a->fencer, b->fencer) == 0 &&
 	       are_same_texts(a->times, b->times) &&
+	       are_same_texts(a->requests, b->requests) &&
 	       are_same_texts(a->ids, b->ids) &&
 	       are_same_texts(a->before, b->before) &&
 	       are_same_texts(a->agents, b->agents);
@@ -220,8 +259,10 @@ static int snapshot_make(const struct vouch_snapshot *known, const char *holder,
 	snapshot->before = json_object_new_array();
 	snapshot->agents = json_object_new_array();
 	snapshot->times = json_object_new_array();
-	return ids_fill(known, history, snapshot) &&
-	       times_fill(history, snapshot) &&
+	if (!ids_fill(known, history, snapshot))
+		return 0;
+	snapshot->requests = requests_list(known, history, snapshot);
+	return times_fill(history, snapshot) &&
 	       agents_fill(known, history, snapshot);
 }
 
@@ -276,7 +317,7 @@ snapshot_foresee(const char *holder, const struct vouch_fencing_list *history)
 	if (is_under_way(holder, own))
 		return NULL;
 	if (snapshot_make(&none, holder, own, &snapshot))
-		json = snapshot_write(&snapshot);
+		json = vouch__snapshot_write(&snapshot);
 	vouch__snapshot_release(&snapshot);
 	return json;
 }
@@ -325,6 +366,30 @@ vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
 	return code;
 }
 
+void vouch__snapshot_parse(struct json_object *record,
+			   struct vouch_snapshot *snapshot)
+{
+	memset(snapshot, 0, sizeof(*snapshot));
+	/* A snapshot that lacks this release's fields names its entries
+	 * differently, so all of them would appear new. It counts as absent
+	 * until the next one is written. */
+	if (vouch__format_check(record, "the snapshot", NULL) == VOUCH_OK &&
+	    vouch__shape_get(&shape, record, snapshot, NULL) == VOUCH_OK) {
+		/* The lists outlive the record. */
+		(void)json_object_get(snapshot->ids);
+		(void)json_object_get(snapshot->before);
+		(void)json_object_get(snapshot->agents);
+		(void)json_object_get(snapshot->times);
+		(void)json_object_get(snapshot->requests);
+	}
+	/* Times that do not fit the ids are none. */
+	if (vouch__json_length(snapshot->times) !=
+	    vouch__json_length(snapshot->ids))
+		snapshot->fencer[0] = '\0';
+	if (snapshot->holder[0] == '\0')
+		vouch__snapshot_release(snapshot);
+}
+
 enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					      struct vouch_snapshot *snapshot,
 					      struct vouch_error *error)
@@ -339,23 +404,7 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 		return VOUCH_OK;
 	if (code != VOUCH_OK)
 		return code;
-	/* A snapshot that lacks this release's fields names its entries
-	 * differently, so all of them would appear new. It counts as absent
-	 * until the next one is written. */
-	if (vouch__format_check(record, "the snapshot", NULL) == VOUCH_OK &&
-	    vouch__shape_get(&shape, record, snapshot, NULL) == VOUCH_OK) {
-		/* The lists outlive the record. */
-		(void)json_object_get(snapshot->ids);
-		(void)json_object_get(snapshot->before);
-		(void)json_object_get(snapshot->agents);
-		(void)json_object_get(snapshot->times);
-	}
-	/* Times that do not fit the ids are none. */
-	if (vouch__json_length(snapshot->times) !=
-	    vouch__json_length(snapshot->ids))
-		snapshot->fencer[0] = '\0';
-	if (snapshot->holder[0] == '\0')
-		vouch__snapshot_release(snapshot);
+	vouch__snapshot_parse(record, snapshot);
 	json_object_put(record);
 	return VOUCH_OK;
 }
@@ -392,7 +441,13 @@ int vouch__snapshot_has(const struct vouch_snapshot *snapshot,
 			const struct vouch_fencing_list *history, uint32_t at)
 {
 	const char *id = history->ids[at].text;
+	char request[VOUCH_TEXT_SIZE];
 
+	/* After a cold start, a new entry has the number of an old one. */
+	if (vouch__json_length(snapshot->requests) > 0 &&
+	    request_text(history, at, request) &&
+	    !has_text(snapshot->requests, request))
+		return 0;
 	/* The numbers begin again at 1 once entries are gone. */
 	return has_text(snapshot->before, id) ||
 	       (is_same_fencer(snapshot, history)
@@ -432,6 +487,7 @@ void vouch__snapshot_release(struct vouch_snapshot *snapshot)
 	json_object_put(snapshot->before);
 	json_object_put(snapshot->agents);
 	json_object_put(snapshot->times);
+	json_object_put(snapshot->requests);
 	memset(snapshot, 0, sizeof(*snapshot));
 }
 

@@ -257,6 +257,8 @@ static void entry_add(const struct daemons *node, const int *order, int count,
 		    vouch__name_of(&vouch__names_action, fact.action),
 		    vouch__name_of(&vouch__names_state, fact.state), delegate,
 		    ordinal);
+	VOUCH_PRINT(list->ids[list->count].client, "controller.%" PRId64,
+		    it->origin_started_ms);
 	list->entries[list->count++] = fact;
 }
 

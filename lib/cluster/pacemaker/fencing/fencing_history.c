@@ -78,6 +78,7 @@ struct entry {
 	struct vouch_fencing fact;
 	char target[VOUCH_NAME_SIZE];
 	const char *delegate; /* what kind of one it names */
+	const char *client;
 	unsigned ordinal; /* among the same kind of the same target, 1 oldest */
 };
 
@@ -150,6 +151,7 @@ static int entry_fill(struct entry *entry, const stonith_history_t *from)
 	fact->state = vouch__fencing_state_of(from->state);
 	fact->executor = vouch__fencing_executor_of(from->delegate);
 	entry->delegate = delegate_kind(from->delegate);
+	entry->client = from->client;
 	if (from->completed > 0)
 		fact->completed_s = (uint64_t)from->completed;
 	if (from->completed_nsec > 0)
@@ -232,6 +234,8 @@ static void entry_tell(const struct entry *entry,
 		       vouch__name_of(&vouch__names_action, entry->fact.action),
 		       vouch__name_of(&vouch__names_state, entry->fact.state),
 		       entry->delegate, entry->ordinal);
+	/* An invalid name stays empty, so that only the count applies. */
+	(void)vouch__text_name(entry->client, list->ids[at].client);
 }
 
 static int is_told(const struct vouch_fencing_list *list, const char *target)
