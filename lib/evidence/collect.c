@@ -76,6 +76,8 @@ known_collect(struct vouch_collection *collection,
 	if (code == VOUCH_OK)
 		code = vouch__collect_testimony(collection, told);
 	if (code == VOUCH_OK)
+		vouch__collect_peer_snapshots(collection, told);
+	if (code == VOUCH_OK)
 		code = vouch__collect_site(collection);
 	if (code == VOUCH_OK)
 		code = vouch__collect_seal(collection);

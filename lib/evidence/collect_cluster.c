@@ -3,9 +3,12 @@
  * records that it keeps for vouch. */
 #include "evidence/collect.h"
 #include "evidence/collection.h"
+#include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/operator_records.h"
 #include "records/history/histories.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/peer_snapshots.h"
 #include "records/peers/server_states.h"
 #include "records/sites/sites.h"
 
@@ -60,12 +63,16 @@ void vouch__collect_nodes(struct vouch_collection *collection)
 	}
 }
 
+/* An entry is old if any of the snapshots has it. */
 static void fencing_mark(struct vouch_collection *collection,
 			 const struct vouch_fencing_list *list,
-			 const struct vouch_snapshot *snapshot)
+			 const struct vouch_snapshot *snapshots, uint32_t count)
 {
 	struct vouch_fencing_history *history = &collection->evidence->fencing;
 
+	history->condition = list->condition;
+	history->order = ++collection->order;
+	history->count = 0;
 	for (uint32_t i = 0; i < list->count; i++) {
 		struct vouch_fencing *entry;
 
@@ -75,11 +82,12 @@ static void fencing_mark(struct vouch_collection *collection,
 		*entry = list->entries[i];
 		entry->node = vouch__collection_node(collection->evidence,
 						     list->targets[i]);
-		if (snapshot->epoch != 0)
-			entry->in_snapshot =
-				vouch__snapshot_has(snapshot, list, i)
-					? VOUCH_YES
-					: VOUCH_NO;
+		VOUCH_EACH (snapshot, snapshots, count)
+			if (entry->in_snapshot != VOUCH_YES)
+				entry->in_snapshot =
+					vouch__snapshot_has(snapshot, list, i)
+						? VOUCH_YES
+						: VOUCH_NO;
 	}
 }
 
@@ -101,8 +109,6 @@ vouch__collect_fencing(struct vouch_collection *collection)
 		return VOUCH_OK;
 	context->watchdog = list->watchdog;
 	context->devices = list->devices;
-	history->condition = list->condition;
-	history->order = ++collection->order;
 	VOUCH_TRY(vouch__records_snapshot(context->journal, &snapshot,
 					  collection->error));
 	/* A live change removes a member without a new epoch. The newest
@@ -121,9 +127,89 @@ vouch__collect_fencing(struct vouch_collection *collection)
 		vouch__snapshot_power(collection->config, &snapshot);
 	history->power =
 		vouch__devices_power(collection->config, &list->devices);
-	fencing_mark(collection, list, &snapshot);
+	fencing_mark(collection, list, &snapshot, snapshot.epoch != 0);
 	vouch__snapshot_release(&snapshot);
 	return VOUCH_OK;
+}
+
+/* Returns the last grant if its node is lost, and this node's snapshot is of
+ * another epoch. Only a node with a snapshot remembers doubtful fence devices.
+ */
+static const struct vouch_grant *
+unobserved_grant(const struct vouch_evidence *evidence)
+{
+	const uint64_t epoch =
+		vouch__last_epoch(evidence, vouch__newest_epoch(evidence) + 1);
+	const struct vouch_grant *last = vouch__grant_of(evidence, epoch).grant;
+
+	if (!last || evidence->fencing.snapshot != VOUCH_PRESENT ||
+	    evidence->fencing.snapshot_epoch == epoch)
+		return NULL;
+	return evidence->nodes[last->holder].online == VOUCH_NO ||
+			       evidence->nodes[last->holder].operations.last ==
+				       VOUCH_OP_BLANK
+		       ? last
+		       : NULL;
+}
+
+/* Every node's doubt about the fence devices counts (P6-A1). */
+static void doubts_add(struct vouch_collection *collection,
+		       const struct vouch_snapshot *snapshot)
+{
+	struct vouch_fencing_history *history = &collection->evidence->fencing;
+
+	if (history->snapshot_timer == VOUCH_NO ||
+	    snapshot->watchdog == VOUCH_UNKNOWN)
+		history->snapshot_timer = snapshot->watchdog;
+	if (history->snapshot_power == VOUCH_YES)
+		history->snapshot_power =
+			vouch__snapshot_power(collection->config, snapshot);
+}
+
+static void snapshots_borrow(struct vouch_collection *collection,
+			     const struct vouch_notes_told *told,
+			     const struct vouch_grant *last)
+{
+	VOUCH_LOCAL(struct vouch_fencing_list, list);
+	struct vouch_snapshot snapshots[VOUCH_NODES_MAX];
+	struct vouch_context *context = collection->context;
+	struct vouch_evidence *evidence = collection->evidence;
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < collection->config->member_count; i++) {
+		struct vouch_snapshot *one = &snapshots[count];
+
+		vouch__peer_snapshot_read(
+			vouch__published_by(told, evidence->nodes[i].name),
+			one);
+		if (one->epoch == last->epoch &&
+		    !collection->is_of_former_setup[i] &&
+		    strcmp(one->holder, evidence->nodes[last->holder].name) ==
+			    0)
+			count++;
+		else
+			vouch__snapshot_release(one);
+	}
+	if (count > 0 && context->cluster_ops->fencing_observe(
+				 context->cluster, collection->deadline, list,
+				 collection->error) == VOUCH_OK) {
+		evidence->fencing.snapshot_epoch = last->epoch;
+		evidence->fencing.snapshot_holder = last->holder;
+		fencing_mark(collection, list, snapshots, count);
+	}
+	VOUCH_EACH (one, snapshots, count) {
+		doubts_add(collection, one);
+		vouch__snapshot_release(one);
+	}
+}
+
+void vouch__collect_peer_snapshots(struct vouch_collection *collection,
+				   const struct vouch_notes_told *told)
+{
+	const struct vouch_grant *last = unobserved_grant(collection->evidence);
+
+	if (last)
+		snapshots_borrow(collection, told, last);
 }
 
 enum vouch_error_code

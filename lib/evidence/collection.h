@@ -105,6 +105,10 @@ void vouch__collect_view(struct vouch_collection *collection,
 void vouch__collect_nodes(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_fencing(struct vouch_collection *collection);
+/* Reads the fencing history again with the other members' snapshots, if this
+ * node has none of the lost primary's epoch. The grants must be complete. */
+void vouch__collect_peer_snapshots(struct vouch_collection *collection,
+				   const struct vouch_notes_told *told);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_cluster_grants(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -9,6 +9,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
+#include "records/peers/peer_snapshots.h"
 #include "records/events/cluster_history.h"
 #include "records/sites/sites.h"
 #include "records/peers/testimony.h"
@@ -209,7 +210,10 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 	code = holder_remember(context, &sighted, history, deadline, error);
 	if (sighted.probed && sighted.holder_is_seen)
 		vouch__announcement_expire(context, sighted.probed->epoch);
-	if (vouch__testimony_note(context, &sighted, deadline))
+	if (vouch__testimony_note(context, &sighted, deadline) ||
+	    vouch__peer_snapshot_is_outdated(
+		    context->journal,
+		    vouch__published_by(notes, context->config->node)))
 		vouch__peer_positions_tell(context, deadline);
 	vouch__grant_keep(context, grants, sighted.count, deadline);
 	past_keep(context, notes);

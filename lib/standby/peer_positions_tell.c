@@ -9,6 +9,7 @@
 #include "records/peers/file_report.h"
 #include "records/peers/server_states.h"
 #include "records/peers/peer_positions.h"
+#include "records/peers/peer_snapshots.h"
 #include "records/events/cluster_history.h"
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
@@ -165,6 +166,8 @@ static void past_add(struct vouch_context *context, char text[VOUCH_NOTES_SIZE])
 	if (!context->journal ||
 	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK)
 		return;
+	vouch__peer_snapshot_put(context->journal, json);
+	part_shed(context, json, VOUCH_SNAPSHOT_KEY, "the fencing history");
 	vouch__crashes_put(context->config, json);
 	part_shed(context, json, "crashes", "the crashes of this server");
 	/* The history takes only the room that is left. */

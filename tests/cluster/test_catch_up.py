@@ -103,7 +103,7 @@ def preferred(report: Report) -> None:
 
 
 def missed(report: Report) -> None:
-    """n2 is offline during a promotion, so it cannot prove that the primary was fenced. Only the banned n3 can."""
+    """n2 is offline during a promotion, so it needs both the fencing snapshot and the WAL of the banned n3."""
     with lab("cm", "--frugal") as it:
         it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")
         whole(it, "n1")
@@ -112,14 +112,11 @@ def missed(report: Report) -> None:
         before = len(it.decisions("n1"))
         it.on("n1", "pkill", "-KILL", "-o", "-x", "postgres")
         it.wait_for("n1 is promoted again", lambda: len(it.decisions("n1")) > before and it.promoted() and it.streaming("n1") == 1)
-        it.sql("n1", "create table first ()")
+        it.sql("n1", "create table first as select generate_series(1, %s)" % ROWS)
+        it.run("wait", "idle", "--timeout", "60")
         it.run("power", "off", "n1")
         it.run("power", "on", "n2")
-        it.wait_for("n2 is vetoed", lambda: it.decisions("n2"))
-        text = it.on("n2", "vouch", "status", check=False).stdout
-        report.check("missed: n2 refers to n3, and offers no data loss", "On n3, run:" in text and "may be lost" not in text, text)
-        report.check("missed: n3 names the constraint", it.becomes(lambda: "cli-ban-pgsql-clone-on-n3" in first_line(it, "n3")),
-                     first_line(it, "n3"))
+        takes_over(it, report, "missed", "n2", "first")
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@
 #include "kernel/parts.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
+#include "records/peers/peer_snapshots.h"
 #include "tests/crash/disk.h"
 #include "tests/crash/operations.h"
 #include "tests/crash/trial_check.h"
@@ -776,6 +777,30 @@ static void only_another_requester_makes_an_old_number_new(void **state)
 	assert_int_equal(old_if_requested_by("admin.1"), VOUCH_YES);
 }
 
+static void a_published_snapshot_has_the_old_fencings(void **state)
+{
+	struct json_object *attribute = json_object_new_object();
+	struct vouch_snapshot published;
+	const char *text;
+
+	(void)state;
+	(void)old_if_requested_by("admin.1");
+	seen_to_write();
+	vouch__peer_snapshot_put(context.journal, attribute);
+	text = json_object_to_json_string(attribute);
+	vouch__peer_snapshot_read(text, &published);
+	assert_true(vouch__snapshot_has(&published, &fencer, 0));
+	assert_false(vouch__peer_snapshot_is_outdated(context.journal, text));
+	(void)old_if_requested_by("admin.2");
+	assert_false(vouch__snapshot_has(&published, &fencer, 0));
+	seen_to_write();
+	assert_true(vouch__peer_snapshot_is_outdated(context.journal, text));
+	vouch__snapshot_release(&published);
+	json_object_put(attribute);
+	vouch__peer_snapshot_read("{\"nodes\":{}}", &published);
+	assert_int_equal(published.epoch, 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -809,6 +834,7 @@ int main(void)
 		TEST(a_fencing_from_before_the_grant_is_an_old_one),
 		TEST(in_doubt_nothing_is_foreseen),
 		TEST(only_another_requester_makes_an_old_number_new),
+		TEST(a_published_snapshot_has_the_old_fencings),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -263,6 +263,8 @@ SETTING(standby, in_standby |= NODE(target.node),
 	in_standby &= ~NODE(target.node))
 SETTING(node_maintenance, in_maintenance |= NODE(target.node),
 	in_maintenance &= ~NODE(target.node))
+SETTING(role_ban, unpromotable |= NODE(target.node),
+	unpromotable &= ~NODE(target.node))
 SETTING(maintenance, is_in_maintenance = 1, is_in_maintenance = 0)
 SETTING(disabled, is_stopped = 1, is_stopped = 0)
 SETTING(unfenced, is_without_fencing = 1, is_without_fencing = 0)
@@ -331,6 +333,7 @@ static const struct sim_event events[] = {
 	{ "node-standby", 6, standby_begin, standby_end, 1 },
 	{ "node-maintenance", 3, node_maintenance_begin, node_maintenance_end,
 	  1 },
+	{ "promotion-banned", 0, role_ban_begin, role_ban_end, 1 },
 	{ "maintenance", 3, maintenance_begin, maintenance_end, 1 },
 	{ "resource-disable", 3, disabled_begin, disabled_end, 1 },
 	{ 0 },

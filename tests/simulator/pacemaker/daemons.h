@@ -107,7 +107,7 @@ struct configuration {
 	int is_settled;
 
 	int is_stopped, is_in_maintenance, is_without_fencing;
-	unsigned in_standby, in_maintenance, banned, preferred;
+	unsigned in_standby, in_maintenance, banned, preferred, unpromotable;
 	int64_t preferred_until;
 	enum fence_device device;
 };

@@ -89,7 +89,8 @@ static unsigned primary_choose(const struct cib *cib,
 	unsigned chosen = 0;
 	int best = -1;
 
-	EACH_NODE (node, placement->running) {
+	EACH_NODE (node,
+		   placement->running & ~cib->configuration.unpromotable) {
 		const int rank = promotion_score(cib, node) * (PROMOTED + 1) +
 				 (int)placement->instances[node].role;
 
