@@ -109,7 +109,8 @@ def build_parser():
             arg("--transport", choices=("knet", "udpu"), default="knet", help="Corosync's transport (default: knet)"),
             arg("--agent", default="ocf:vouch:postgresql", metavar="ocf:PROVIDER:TYPE",
                 help="resource agent of pgsql-clone; paf is short for ocf:heartbeat:pgsqlms, pgsql for ocf:heartbeat:pgsql, "
-                "and patroni has a store of its own: they need what packages-paf and packages-patroni list "
+                "and patroni has a store of its own: they need what packages-paf and packages-patroni list; "
+                "floor is a minimal agent for benchmarks "
                 "(default: ocf:vouch:postgresql)"),
             arg("--postgresql", type=int, default=None, metavar="MAJOR",
                 help="a major version of PostgreSQL that this machine need not have: contrib/postgresql-get brings it "
@@ -255,7 +256,7 @@ def check_systemd_options(args):
 
 
 def cmd_up(lab, args):
-    from . import own_cib, patroni, peers, updown
+    from . import floor, own_cib, patroni, peers, updown
     if not 1 <= args.nodes <= 9:
         raise UsageError(f"--nodes {args.nodes}: from 1 to 9")
     if not 0 <= args.voters < args.nodes:
@@ -280,13 +281,15 @@ def cmd_up(lab, args):
         raise UsageError("--database-network cannot be used with --second-link, --ipv6, --second-site, --cib or another agent")
     check_systemd_options(args)
     agent = peers.agent(args.agent)
+    if agent == floor.AGENT and k > 1:
+        raise UsageError("--agent=floor supports at most one synchronous standby")
     has_own_resource = agent == updown.VOUCH_AGENT and not (cib or args.manual_replication or args.no_database)
     if args.server_module == "on" and not has_own_resource:
         raise UsageError("--server-module on cannot be used with --cib, --no-database or another agent")
     return updown.up(lab, {
         "nodes": args.nodes, "sync_k": k, "database": not args.no_database,
         "manual": args.manual_replication or agent == patroni.AGENT,
-        "prefix_root": os.path.realpath(args.prefix_root) if args.prefix_root else None,
+        "prefix_root": floor.STAGE if agent == floor.AGENT else os.path.realpath(args.prefix_root) if args.prefix_root else None,
         "agent": agent, "server_module": args.server_module if has_own_resource else "off",
         "stonith_action": args.stonith_action, "transport": args.transport,
         "passwords": args.passwords, "postgresql": args.postgresql, "data_disk": args.data_disk, "frugal": args.frugal,

@@ -123,7 +123,7 @@ def database_resource(lab):
     meta = nvpairs("pgsql-clone-meta", {
         "promotable": "true", "promoted-max": 1, "promoted-node-max": 1, "clone-max": len(lab.database_nodes),
         "clone-node-max": 1, "notify": "true", "interleave": "true",
-        **({"resource-stickiness": 5000} if parts[1] == "vouch" else {}),
+        **({"resource-stickiness": 5000} if parts[1] == "vouch" else getattr(peer, "META", {})),
     })
     return f"""<clone id="pgsql-clone">
 <meta_attributes id="pgsql-clone-meta">{meta}</meta_attributes>

@@ -4,9 +4,9 @@
 import types
 import typing
 
-from . import heartbeat, paf, patroni
+from . import floor, heartbeat, paf, patroni
 
-ALL = (paf, heartbeat, patroni)
+ALL = (paf, heartbeat, patroni, floor)
 
 
 def agent(name: str) -> str:
