@@ -5,6 +5,7 @@
  * the library refuses.
  */
 #include "agents/guard/guard.h"
+#include "commands/policies.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "log/log.h"
@@ -373,6 +374,7 @@ static void agent_complete(struct agent *agent, const char *action)
 {
 	directory_give(&agent->config, action);
 	agent->guards = 1;
+	agent->give_way = vouch__give_way;
 	agent->cluster_adapt = cluster_adapt;
 	agent->deadline = agent_deadline();
 }

@@ -3,6 +3,7 @@
  * This is the resource agent ocf:vouch:postgresql. It reads the parameters, and
  * runs one action.
  */
+#include "commands/policies.h"
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
@@ -115,6 +116,7 @@ static int agent_load(struct agent *agent, const char *action,
 	}
 	agent->engine = vouch__engine_find("postgresql");
 	agent->policy = agent_policy;
+	agent->give_way = vouch__give_way;
 	if (!may_do_without_libpq(action) &&
 	    vouch__libpq_await(vouch__deadline_in(LIBPQ_MS), &error) !=
 		    VOUCH_OK) {

@@ -31,6 +31,14 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: PostgreSQL on {{ $labels.instance }} is in a crash loop"
           description: "To see the statement that crashes the server, run on {{ $labels.instance }}: vouch status"
+      - alert: VouchCommitsBlocked
+        expr: max by (cluster) (replication_commits_blocked) == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }}: commits are blocked"
+          description: "To see the cause, run on any node: vouch status"
       - alert: VouchArchiveGap
         expr: max by (cluster) (replication_archive_gap) == 1
         labels:

@@ -618,6 +618,12 @@ struct vouch_cluster_ops {
 					      struct vouch_deadline,
 					      const char *node, long lasts_ms,
 					      struct vouch_error *);
+	/* Keeps that node's instance stopped for `lasts_ms`, in the place of an
+	 * earlier such ban. 0 lifts the ban. Returns once it was asked. */
+	enum vouch_error_code (*primary_ban)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const char *node, long lasts_ms,
+					     struct vouch_error *);
 	/* Would the cluster manager promote that node if it were wished for, and all that
 	 * runs go on running? Changes nothing. VOUCH_E_STATE: it would not, and the error
 	 * names the cause, then "; nothing was changed; " and what to type. */

@@ -17,5 +17,8 @@ void vouch__contract_lower_early(struct vouch_call *call,
 				 struct vouch_deadline deadline);
 /* Rejoins this diverged node, or completes a rejoin that the policy began. */
 void vouch__rejoin_by_policy(struct vouch_call *call);
+/* Has a primary replaced whose commits have been blocked for too long, if a
+ * standby can take over. */
+void vouch__give_way(const struct vouch_config *config, vouch_tell *log);
 
 #endif

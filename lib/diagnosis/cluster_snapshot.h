@@ -222,6 +222,8 @@ void look_on_record(struct vouch_context *context,
 		    struct vouch_deadline deadline, void *look);
 void look_at_evidence(struct vouch_context *context,
 		      struct vouch_deadline deadline, struct look *look);
+void look_at_commits(const struct vouch_engine *engine,
+		     struct vouch_deadline deadline, struct look *look);
 void look_at_divergence(struct look *look);
 void look_first_lines(const struct look *look, struct vouch_summary *summary);
 void look_at_situation(struct vouch_context *context,

@@ -208,14 +208,19 @@ static uint8_t catch_up_suppose(const struct vouch_scene *scene,
 static void disconnection_suppose(const struct vouch_scene *scene, uint8_t lost,
 				  struct vouch_evidence *changed)
 {
+	const struct vouch_grant *last = last_grant(scene);
+	const uint64_t epoch =
+		last && !vouch__scene_is_writable(scene, lost)
+			? last->epoch
+			: scene->evidence->nodes[lost].probe.epoch;
+
 	for (uint8_t i = 0; i < changed->node_count; i++) {
 		if (vouch__scene_is_standby(scene, i) &&
 		    vouch__scene_obstacle(scene, i)->kind ==
 			    VOUCH_OBSTACLE_NODE_MAINTENANCE)
 			changed->resume.order = 1;
 		else
-			changed->resume.nodes[i].epoch =
-				scene->evidence->nodes[lost].probe.epoch;
+			changed->resume.nodes[i].epoch = epoch;
 	}
 }
 
@@ -266,6 +271,43 @@ void vouch__successors_find(struct vouch_scene *scene, uint8_t lost,
 		if (i != lost && vouch__scene_is_standby(scene, i))
 			successor_find(scene, lost, i, changed, verdict);
 	}
+}
+
+/* A primary that has replicated nothing since its promotion may be blocked for
+ * the same cause as its predecessor. So the role moves only once. */
+static int would_unblock(const struct vouch_scene *scene, uint8_t node)
+{
+	const struct vouch_grant *last = last_grant(scene);
+	uint32_t others = 0;
+
+	if (!last || scene->evidence->nodes[node].probe.epoch != last->epoch)
+		return 0;
+	if (scene->block != VOUCH_BLOCK_UNREACHED)
+		return scene->heard[node] != VOUCH_NO;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		others += i != node && vouch__scene_is_standby(scene, i) &&
+			  !scene->parted[i];
+	return others >= last->contract.k;
+}
+
+int vouch__scene_can_take_over(const struct vouch_scene *scene, uint8_t node)
+{
+	return scene->successors[node].ready == VOUCH_YES &&
+	       !vouch__scene_blocks_failover(scene) &&
+	       vouch__scene_obstacle(scene, node)->kind ==
+		       VOUCH_OBSTACLE_NONE &&
+	       (scene->block == VOUCH_BLOCK_NONE
+			? scene->heard[node] != VOUCH_NO
+			: would_unblock(scene, node));
+}
+
+void vouch__scene_successors(const struct vouch_scene *scene,
+			     struct vouch_node_set *set)
+{
+	set->count = 0;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		if (vouch__scene_can_take_over(scene, i))
+			set->nodes[set->count++] = i;
 }
 
 /* --- the candidate

@@ -11,6 +11,7 @@
 #include "engines/postgresql/client/credentials.h"
 #include "explain/remedy.h"
 #include "kernel/verdict.h"
+#include "standby/commit_block.h"
 #include "summary/summary.h"
 
 enum { VOUCH_SINCE_SIZE = 32, VOUCH_NAMES_SIZE = 256 };
@@ -62,8 +63,8 @@ struct vouch_scene {
 	uint8_t waits; /* a commit of this node's server waits longer than it
 			  may */
 	char waiting_since[VOUCH_SINCE_SIZE]; /* "02:10"; "": not known */
-	uint8_t log_is_stuck; /* a write to this node's log does not return */
-	uint8_t has_no_xids;  /* the primary assigns no transaction IDs */
+	enum vouch_block_cause block;	      /* of the primary's commits */
+	uint8_t has_no_xids; /* the primary assigns no transaction IDs */
 	/* What the primary would replay after a crash of its server. */
 	uint64_t replay_due_mb;
 	/* By the evidence's nodes: */
@@ -90,6 +91,7 @@ struct vouch_scene {
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
 	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
+	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;
 };
@@ -137,6 +139,12 @@ int vouch__scene_lacks_resource(const struct vouch_scene *scene);
 int vouch__scene_doubts_fencing(const struct vouch_scene *scene);
 /* Returns true if no standby would be promoted, whatever its state. */
 int vouch__scene_blocks_failover(const struct vouch_scene *scene);
+
+/* Returns true if that standby can take over now. `vouch status` reports this,
+ * and a blocked primary gives way only to such a standby. */
+int vouch__scene_can_take_over(const struct vouch_scene *scene, uint8_t node);
+void vouch__scene_successors(const struct vouch_scene *scene,
+			     struct vouch_node_set *set);
 
 /* Fills scene->successors: the kernel is asked on the same evidence, supposed
  * that `lost` were switched off. `changed` and `verdict` are the caller's

@@ -436,9 +436,7 @@ void look_at_situation(struct vouch_context *context,
 		 look->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, look);
 	server_tell(look);
-	if (look->local.state == VOUCH_RUN_WRITABLE)
-		scene->log_is_stuck =
-			(uint8_t)vouch__pg_log_is_stuck(look->config, deadline);
+	look_at_commits(context->engine, deadline, look);
 	unfinished_tell(look);
 	replay_tell(look);
 	members_tell(context, deadline, look);
@@ -450,6 +448,11 @@ void look_at_situation(struct vouch_context *context,
 		vouch__successors_find(scene, writable.nodes[0], &look->asked,
 				       &look->answer);
 	} else {
+		if (scene->block == VOUCH_BLOCK_UNREACHED &&
+		    vouch__scene_last_primary(scene) != VOUCH_NO_NODE)
+			vouch__successors_find(scene,
+					       vouch__scene_last_primary(scene),
+					       &look->asked, &look->answer);
 		vouch__candidate_find(scene, &look->asked, &look->spare,
 				      &look->answer, &look->remedies);
 	}

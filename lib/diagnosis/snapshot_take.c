@@ -591,6 +591,7 @@ static enum vouch_error_code attempts_look(struct vouch_context *context,
 		members_look(context, deadline, VOUCH_PROBE_BRIEFLY, look);
 	wraparound_look(deadline, look);
 	gap_observe(deadline, look);
+	look_at_commits(context->engine, deadline, look);
 	return look->records_error.code;
 }
 

@@ -143,8 +143,8 @@ static const char *state_of(const struct vouch_scene *scene, uint8_t node)
 	if (vouch__scene_is_writable(scene, node) && scene->has_no_xids)
 		return "out of transaction IDs";
 	if (vouch__scene_is_writable(scene, node))
-		return scene->waits || scene->log_is_stuck ? "commits blocked"
-							   : "accepts writes";
+		return scene->waits || scene->block ? "commits blocked"
+						    : "accepts writes";
 	if (!vouch__scene_is_standby(scene, node))
 		return silent_state(scene, node);
 	if (scene->parted[node])
@@ -197,10 +197,7 @@ static const char *next_of(const struct vouch_scene *scene, uint8_t node)
 		return "no";
 	if (scene->successors[node].ready == VOUCH_UNKNOWN)
 		return "?";
-	return scene->successors[node].ready == VOUCH_YES &&
-			       scene->heard[node] != VOUCH_NO
-		       ? "yes"
-		       : "no";
+	return vouch__scene_can_take_over(scene, node) ? "yes" : "no";
 }
 
 static enum vouch_tone tone_of(const struct vouch_scene *scene, uint8_t node)
@@ -210,8 +207,8 @@ static enum vouch_tone tone_of(const struct vouch_scene *scene, uint8_t node)
 	if (vouch__scene_is_writable(scene, node) && scene->has_no_xids)
 		return VOUCH_TONE_BAD;
 	if (vouch__scene_is_writable(scene, node))
-		return scene->waits || scene->log_is_stuck ? VOUCH_TONE_BAD
-							   : VOUCH_TONE_GOOD;
+		return scene->waits || scene->block ? VOUCH_TONE_BAD
+						    : VOUCH_TONE_GOOD;
 	if (!vouch__scene_is_standby(scene, node) || strcmp(next, "no") == 0)
 		return VOUCH_TONE_BAD;
 	return strcmp(next, "yes") == 0 ? VOUCH_TONE_GOOD : VOUCH_TONE_PLAIN;

@@ -345,6 +345,16 @@ struct vouch_engine {
 				      const struct vouch_member *,
 				      struct vouch_deadline,
 				      struct vouch_error *);
+	/* Returns false unless that member responds as a primary. NULL means
+	 * this node. */
+	int (*commits_observe)(const struct vouch_config *,
+			       const struct vouch_member *,
+			       struct vouch_deadline, struct vouch_commits *);
+	/* With `visits`, this node counts as a visitor there for as long as the
+	 * connection is kept. */
+	struct vouch_link (*link_observe)(const struct vouch_config *,
+					  const struct vouch_member *,
+					  int visits, struct vouch_deadline);
 	/* Does that member query its primary for its standby name? */
 	enum vouch_answer (*draws_names)(const struct vouch_config *,
 					 const struct vouch_member *,

@@ -59,8 +59,7 @@ struct vouch_local {
 	uint32_t waiting; /* on a primary: commits that have long been waiting
 			     for a standby */
 	char waiting_since[VOUCH_NAME_SIZE];
-	/* On a primary: a statement has been waiting as long for a WAL
-	 * write. */
+	/* On a primary: an old statement waits for a WAL write. */
 	int waits_for_log;
 	uint64_t epoch; /* newest epoch row; 0 none */
 	uint32_t epoch_timeline;
@@ -71,6 +70,21 @@ struct vouch_local {
 	struct vouch_module_state module;
 	uint32_t stream_count; /* writable only */
 	struct vouch_stream streams[VOUCH_NODES_MAX];
+};
+
+/* One sample of a primary's progress. */
+struct vouch_commits {
+	uint64_t flushed;
+	/* The position that k standbys have flushed; 0 with too few standbys.
+	 */
+	uint64_t acknowledged;
+	int waits_for_wal; /* a statement waits for a WAL write */
+};
+
+/* A standby's connections. Both fields are 0 without a response. */
+struct vouch_link {
+	int is_cut_off;	   /* its WAL receiver is not connected */
+	uint32_t visitors; /* other cut-off standbys that have a session here */
 };
 
 /* The times are in milliseconds since 1970, or 0 if they are unknown. */

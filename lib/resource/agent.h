@@ -42,6 +42,8 @@ struct agent {
 	void (*cluster_adapt)(struct vouch_context *context);
 	/* Only the resource agent can run the commands of the policies. */
 	void (*policy)(struct agent *agent);
+	/* This is vouch__give_way(), which lies above this layer. */
+	void (*give_way)(const struct vouch_config *config, vouch_tell *log);
 	const struct agent_promotion *promotion;
 	/* Why a current parameter cannot be used; empty if all can. */
 	char amiss[sizeof(((struct vouch_error *)0)->text)];

@@ -13,8 +13,9 @@
 
 enum {
 	PAUSE_MS = 50,
-	RECOVERY_S = 300, /* from the monitor's answer to the last stop */
+	RECOVERY_S = 300, /* from the decision to the last stop */
 	STUCK_STOP_MS = 6000,
+	STUCK_STOP_SHARE = 5, /* or this part of commit_timeout */
 };
 
 static int is_halted(const struct agent *agent, char why[VOUCH_TEXT_SIZE])
@@ -38,9 +39,11 @@ struct vouch_deadline agent_query_deadline(const struct agent *agent, int ms)
 struct vouch_deadline agent_stop_deadline(const struct agent *agent,
 					  struct vouch_deadline deadline)
 {
-	return agent_is_ended_as_stuck(agent)
-		       ? vouch__deadline_within(deadline, STUCK_STOP_MS)
-		       : deadline;
+	if (!agent_is_ended_as_stuck(agent))
+		return deadline;
+	return vouch__deadline_within(
+		vouch__deadline_within(deadline, STUCK_STOP_MS),
+		agent->config.commit_timeout_s * 1000 / STUCK_STOP_SHARE);
 }
 
 static int is_promoted(enum ocf_exitcode found)

@@ -38,10 +38,6 @@
 	  "a server that responds neither to the agent nor to the other "      \
 	  "members",                                                           \
 	  "an indefinite outage")                                              \
-	X(AGENT_END_STUCK, PCMK_OCF_FAILED_PROMOTED,                           \
-	  "a primary whose WAL writes have been blocked for 60 seconds, "      \
-	  "while a standby could take over",                                   \
-	  "an indefinite outage")                                              \
 	X(AGENT_END_BY_HAND, PCMK_OCF_UNKNOWN_ERROR,                           \
 	  "a standby that the agent did not start", "lost commits")            \
 	X(AGENT_END_LEFT, PCMK_OCF_UNKNOWN_ERROR,                              \
@@ -78,7 +74,7 @@ void agent_shown_keep(const struct agent *agent,
 
 /* --- hung servers --- */
 
-/* Returns true if a monitor failed for that reason, and no start followed. */
+/* Returns true if this primary gives way for its blocked WAL writes. */
 int agent_is_ended_as_stuck(const struct agent *agent);
 /* Returns the deadline of a query before a stop: `ms`, or almost none if no
  * answer can come. */

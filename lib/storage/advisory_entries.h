@@ -22,8 +22,12 @@
 	  "the stop and the start after it",                                   \
 	  "this node still has the primary's promotion score",                 \
 	  "at the next start, or after five seconds")                          \
-	X(STUCK, "stuck", 1, "the primary's monitor",                          \
-	  "the monitor and a stop", "since when WAL writes have been blocked", \
+	X(BLOCKED, "blocked", 1, "the job commits",                            \
+	  "the agent and vouch status",                                        \
+	  "since when commits have been blocked, and why",                     \
+	  "when commits make progress")                                        \
+	X(STUCK, "stuck", 1, "the job give-way", "a stop",                     \
+	  "this primary gives way, because its WAL writes are blocked",        \
 	  "at the next start")                                                 \
 	X(INSTEAD, "instead", 1, "the monitor, after a veto on another node",  \
 	  "the monitor",                                                       \

@@ -4,11 +4,9 @@
 took; no clock decides."""
 import os
 import sys
-import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import advisory  # noqa: E402
 from labtest import Lab, Report, lab, main  # noqa: E402
 import hangs  # noqa: E402
 
@@ -42,27 +40,6 @@ def ends_for(report: Report, it: Lab, what: str, old: tuple[str, str], words: st
                  it.sql(whole(it)[0], "create table if not exists probe (i int); insert into probe values (1) returning i") == "1")
 
 
-def stuck_log(report: Report, it: Lab) -> None:
-    old = whole(it)
-    node = old[0]
-    hangs.log_write_hold(it, node)
-    it.wait_for("the monitor has noted it", lambda: advisory.written(it, node, "stuck"))
-    time.sleep(5)
-    report.check("slow: a disk that holds the log for some monitors ends no server", not was_said(it, node, "have been blocked") and
-                 it.sql(node, "select pg_postmaster_start_time()") == old[1])
-    away = next(one for one in NODES if one != node)
-    it.on(node, "crm_standby", "--node", away, "--update", "on")
-    it.wait_for("that standby is stopped", lambda: not it.runs(away))
-    advisory.age_set(it, node, "stuck", 120)
-    time.sleep(5)
-    report.check("slow: nor does one that holds it for long, while no standby could be proven",
-                 not was_said(it, node, "have been blocked") and
-                 it.sql(node, "select pg_postmaster_start_time()") == old[1])
-    it.on(node, "crm_standby", "--node", away, "--delete")
-    ends_for(report, it, "a disk that holds the log for a minute", old, "WAL writes on this primary have been blocked")
-    report.check("hung: the next start forgets that disk", not advisory.written(it, node, "stuck"))
-
-
 def hung(report: Report) -> None:
     with lab("hs") as it:
         it.run("workload", "start")
@@ -75,7 +52,6 @@ def hung(report: Report) -> None:
         old = whole(it)
         hangs.descriptors_take(it, old[0])
         ends_for(report, it, "a postmaster without descriptors", old, "has run out of file descriptors")
-        stuck_log(report, it)
         refused = [one for node in NODES for one in it.decisions(node) if one["outcome"] != "succeeded"]
         report.check("hung: no promotion was refused", not refused, refused)
         it.run("workload", "stop")

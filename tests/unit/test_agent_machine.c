@@ -76,7 +76,7 @@ static int has_reason_to_fail(const struct walk *walk)
 	static const enum agent_fact reasons[] = {
 		AGENT_FACT_stays_halted,	  AGENT_FACT_was_replaced,
 		AGENT_FACT_is_unverified,	  AGENT_FACT_could_restart,
-		AGENT_FACT_has_other_incarnation, AGENT_FACT_could_be_replaced,
+		AGENT_FACT_has_other_incarnation,
 	};
 
 	VOUCH_EACH (reason, reasons, VOUCH_COUNT(reasons))

@@ -678,7 +678,7 @@ static void what_stands_in_the_way_of_the_log_is_named(void **state)
 	facts.scene.heard[1] = VOUCH_NO;
 	assert_true(trouble() == 1 && tells("stream", "n2 is not streaming"));
 	fit_well();
-	facts.scene.log_is_stuck = 1;
+	facts.scene.block = VOUCH_BLOCK_WAL;
 	assert_true(trouble() == 1 && tells("commits", "does not complete"));
 	fit_well();
 	/* A primary's reader may come back. */

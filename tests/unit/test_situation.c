@@ -266,10 +266,37 @@ static void a_long_replay_is_foretold(void **state)
 static void commits_hang_for_the_disk(void **state)
 {
 	(void)state;
-	scene.log_is_stuck = 1;
+	scene.block = VOUCH_BLOCK_WAL;
 	scene.here = N1;
 	assert_string_equal(told(), "commits-hang");
 	assert_non_null(strstr(summary.sentences[0].text, "a WAL write on n1"));
+	scene.here = N2;
+	assert_string_equal(told(), "commits-hang");
+	assert_true(mentions("n2 or n3 takes over after commit_timeout"));
+	resource.maintenance = VOUCH_YES;
+	assert_string_equal(told(), "commits-hang");
+	assert_true(mentions("No standby takes over"));
+}
+
+static void only_a_standstill_is_a_block(void **state)
+{
+	static const struct {
+		struct vouch_commits before, now;
+		enum vouch_block_cause cause;
+	} cases[] = {
+		{ { 8, 8, 0 }, { 8, 8, 0 }, VOUCH_BLOCK_NONE }, /* idle */
+		{ { 8, 8, 0 }, { 9, 8, 1 }, VOUCH_BLOCK_NONE },
+		{ { 8, 1, 1 }, { 9, 2, 1 }, VOUCH_BLOCK_NONE }, /* busy */
+		{ { 8, 7, 1 }, { 8, 8, 1 }, VOUCH_BLOCK_WAL },
+		{ { 8, 7, 1 }, { 9, 7, 1 }, VOUCH_BLOCK_UNACKNOWLEDGED },
+		{ { 8, 7, 0 }, { 8, 0, 0 }, VOUCH_BLOCK_UNACKNOWLEDGED },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < VOUCH_COUNT(cases); i++)
+		assert_int_equal(
+			vouch__block_between(&cases[i].before, &cases[i].now),
+			cases[i].cause);
 }
 
 static void commits_hang_without_a_standby(void **state)
@@ -837,7 +864,7 @@ static int fault_apply(int fault)
 		return 1;
 	case 5:
 		scene.here = N1;
-		scene.log_is_stuck = 1;
+		scene.block = VOUCH_BLOCK_WAL;
 		for (uint32_t i = 0; i < evidence.grant_count; i++)
 			evidence.grants[i].contract.k = 0;
 		return 1;
@@ -1014,6 +1041,7 @@ int main(void)
 		WITH(an_exposed_cluster_is_reported),
 		WITH(a_long_replay_is_foretold),
 		WITH(commits_hang_for_the_disk),
+		WITH(only_a_standstill_is_a_block),
 		WITH(commits_hang_without_a_standby),
 		WITH(nobody_follows_in_maintenance_mode),
 		WITH(two_that_write_come_before_everything),

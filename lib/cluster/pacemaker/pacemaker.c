@@ -216,6 +216,7 @@ static const struct vouch_cluster_ops ops = {
 	.refusal_forget = vouch__pacemaker_refusal_forget,
 	.restart_forget = vouch__pacemaker_restart_forget,
 	.primary_want = vouch__pacemaker_primary_want,
+	.primary_ban = vouch__pacemaker_primary_ban,
 	.primary_simulate = vouch__pacemaker_primary_simulate,
 	.removal = &vouch__pacemaker_removal,
 	.named_observe = vouch__pacemaker_named,

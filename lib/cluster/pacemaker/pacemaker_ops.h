@@ -79,6 +79,7 @@ VOUCH_IMPLEMENTS(probe_request) vouch__pacemaker_probe_request;
 VOUCH_IMPLEMENTS(refusal_forget) vouch__pacemaker_refusal_forget;
 VOUCH_IMPLEMENTS(restart_forget) vouch__pacemaker_restart_forget;
 VOUCH_IMPLEMENTS(primary_want) vouch__pacemaker_primary_want;
+VOUCH_IMPLEMENTS(primary_ban) vouch__pacemaker_primary_ban;
 VOUCH_IMPLEMENTS(primary_simulate) vouch__pacemaker_primary_simulate;
 VOUCH_IMPLEMENTS(named_observe) vouch__pacemaker_named;
 VOUCH_IMPLEMENTS(named_set) vouch__pacemaker_named_set;

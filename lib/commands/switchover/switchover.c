@@ -29,6 +29,7 @@ enum {
 	REPLAY_MS = 20000,     /* for a standby to replay a burst of writes */
 	ADVICE_MS = 10000,     /* for each check that can only warn */
 	SILENT_MS = 6000,      /* then the command reports what it waits for */
+	CONNECT_MS = 6000,     /* for a standby that has just started */
 	BEHIND_MAX = 64 << 20, /* bytes to replay while no client can write */
 };
 
@@ -43,6 +44,8 @@ struct switchover {
 	uint32_t to_at, from_at;
 	uint64_t epoch;	  /* before the switchover */
 	int is_requested; /* Pacemaker may have a request to withdraw */
+	/* The standbys receive no WAL, so no seal would reach them. */
+	int is_unreached;
 	int refused, changed;
 	int stopped;	      /* the former primary accepts no more writes */
 	int simulated;	      /* the scheduler has simulated the switchover */
@@ -152,12 +155,66 @@ static enum vouch_error_code target_check(struct switchover *it)
 		it->to, behind(it) >> 20);
 }
 
+static int target_stays_cut_off(struct switchover *it)
+{
+	const struct vouch_deadline patience = vouch__deadline_within(
+		it->deadline,
+		it->from_at < it->config->member_count ? CONNECT_MS : 0);
+
+	if (it->steps.is_part ||
+	    !vouch__probe_is_standby(&it->probes[it->to_at]))
+		return 0;
+	while (it->context.engine->receives(
+		       it->config, &it->config->members[it->to_at],
+		       vouch__deadline_within(it->deadline, CONNECT_MS),
+		       VOUCH_IGNORED) == VOUCH_NO)
+		if (!vouch__wait(patience, VOUCH_SLOW_POLL_MS))
+			return 1;
+	return 0;
+}
+
+/* Finds out whether no standby reaches the primary. The promotion then needs
+ * the proof of a failover, which `vouch status` predicts. */
+static enum vouch_error_code unreached_check(struct switchover *it)
+{
+	VOUCH_LOCAL(struct vouch_call, call);
+	VOUCH_LOCAL(struct look, look);
+	const struct vouch_successor *target =
+		&look->scene.successors[it->to_at];
+	const struct vouch_member *primary;
+
+	call->config = *it->config;
+	call->timeout_ms = REFUSED_MS;
+	VOUCH_TRY(look_take(call, LOOK_CONTRACT | LOOK_SITUATION, look,
+			    &it->error));
+	primary = vouch__config_member(it->config, look->holder);
+	if (look->scene.block != VOUCH_BLOCK_UNREACHED || !primary)
+		return VOUCH_OK;
+	it->is_unreached = 1;
+	it->from_at = (uint32_t)(primary - it->config->members);
+	it->from = primary->name;
+	it->epoch = look->newest_epoch;
+	vouch__call_unchanged(it->call, "%s is the primary.", it->from);
+	if (target->ready == VOUCH_YES)
+		return VOUCH_OK;
+	return vouch__error_set(&it->error, VOUCH_E_STATE,
+				"%s receives no WAL from %s, and could not be "
+				"promoted. %s%sTo see more, run on %s: vouch "
+				"status",
+				it->to, it->from, target->why,
+				target->why[0] ? " " : "", it->to);
+}
+
 static enum vouch_error_code members_check(struct switchover *it)
 {
 	const struct vouch_config *config = it->config;
 
 	members_ask(&it->context, it->deadline, it->probes);
 	it->from_at = members_primary(config, it->probes);
+	if (target_stays_cut_off(it))
+		VOUCH_TRY(unreached_check(it));
+	if (it->is_unreached)
+		return VOUCH_OK;
 	if (it->from_at == config->member_count)
 		return primary_missing(it);
 	it->from = config->members[it->from_at].name;
@@ -325,11 +382,14 @@ static enum vouch_error_code prepare(void *state)
 	struct switchover *it = state;
 
 	VOUCH_TRY(cluster_check(it));
+	/* The other checks query the primary. */
+	if (it->probes[it->from_at].condition != VOUCH_PRESENT)
+		return VOUCH_OK;
 	VOUCH_TRY(text_order_check(&it->context, it->deadline, it->from, it->to,
 				   &it->error));
 	successor_examine(it);
 	slots_await(it);
-	if (it->steps.is_part)
+	if (it->steps.is_part || it->is_unreached)
 		return VOUCH_OK;
 	impact_begin_running(&it->impact, it->config);
 	(void)impact_name_takeover(&it->impact, it->config,
@@ -358,6 +418,21 @@ static void introduce(void *state, FILE *plan)
 
 	if (it->steps.is_part)
 		return;
+	if (it->is_unreached) {
+		(void)fprintf(plan,
+			      "%s becomes the primary of %s. The standbys "
+			      "cannot reach %s, "
+			      "so %s stays stopped until then.\n"
+			      "No commit is lost that a standby has "
+			      "acknowledged. Any "
+			      "other WAL stays on %s, and unlogged tables "
+			      "become empty.\n"
+			      "%s then needs vouch rejoin.\n",
+			      it->to, it->config->name, it->from, it->from,
+			      it->from, it->from);
+		hooks_introduce(it->config, plan);
+		return;
+	}
 	(void)fprintf(
 		plan,
 		"%s becomes the primary of %s, and %s becomes a standby.\n"
@@ -481,6 +556,15 @@ static enum vouch_error_code request(void *state)
 	asked_log(it);
 	vouch__call_changed(it->call, "%s is still the primary.", it->from);
 	it->is_requested = 1;
+	/* Only a stopped server is excluded without its response (P6-A1). */
+	it->stopped = it->is_unreached;
+	if (it->is_unreached) {
+		VOUCH_TRY(it->context.cluster_ops->primary_ban(
+			it->context.cluster, it->deadline, it->from,
+			vouch__deadline_left_ms(it->deadline), &it->error));
+		vouch__call_changed(it->call, "%s has no primary yet.",
+				    it->config->name);
+	}
 	return it->context.cluster_ops->primary_want(
 		it->context.cluster, it->deadline, it->to,
 		vouch__deadline_left_ms(it->deadline), &it->error);
@@ -591,6 +675,10 @@ static void request_withdraw(struct switchover *it)
 	struct vouch_error error = { 0 };
 
 	it->is_requested = 0;
+	if (it->is_unreached && it->context.cluster_ops->primary_ban(
+					it->context.cluster, it->end, it->from,
+					0, &error) != VOUCH_OK)
+		vouch__call_progress(it->call, "%s", error.text);
 	if (it->context.cluster_ops->primary_want(it->context.cluster, it->end,
 						  it->to, 0,
 						  &error) != VOUCH_OK)
@@ -769,9 +857,12 @@ static void result_set(const struct switchover *it, enum vouch_error_code code)
 
 	if (code == VOUCH_OK && it->changed) {
 		vouch__summary_say(summary, "", "%s is the primary.", it->to);
-		vouch__summary_say(summary, "",
-				   "%s becomes a standby automatically.",
-				   it->from);
+		vouch__summary_say(
+			summary, "",
+			it->is_unreached
+				? "If %s has diverged, run there: vouch rejoin"
+				: "%s becomes a standby automatically.",
+			it->from);
 	} else if (code == VOUCH_OK && it->from_at == it->to_at) {
 		vouch__summary_say(
 			summary, "",

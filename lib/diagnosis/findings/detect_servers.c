@@ -264,30 +264,14 @@ int detect_waiting_commits(struct detection *it)
 
 	if (!it->scene->waits)
 		return NOT_FOUND;
-	say(it, "%s", look->waiting);
+	say(it, "%s",
+	    look->waiting[0] ? look->waiting
+			     : "commits are blocked, because too few standbys "
+			       "acknowledge them");
 	fix(it, "Start the missing standbys, or check vouch status and their "
 		"server logs. Asynchronous replication would unblock commits, "
 		"but makes a failover impossible. To switch to it, run on the "
 		"primary: vouch contract set --k=0");
-	return FOUND;
-}
-
-/* The first line names the primary, so it must be this node. */
-int detect_stuck_wal(struct detection *it)
-{
-	const char *node = it->look->config->node;
-
-	if (!it->scene->log_is_stuck)
-		return NOT_FOUND;
-	omit_from_status(it,
-			 vouch__scene_primary(it->scene) != it->scene->here);
-	say(it,
-	    "commits are blocked, because a WAL write on %s does not complete",
-	    node);
-	fix(it,
-	    "If the disk does not recover, power %s off. To see the kernel's "
-	    "messages, run on %s: dmesg | tail",
-	    node, node);
 	return FOUND;
 }
 

@@ -581,22 +581,6 @@ int detect_no_standby_is_connected(struct detection *it)
 	       confirming(it->scene) == 0;
 }
 
-static int is_standby_ready(const struct vouch_scene *scene, uint8_t node)
-{
-	return scene->successors[node].ready == VOUCH_YES &&
-	       scene->heard[node] != VOUCH_NO && !is_barred(scene, node);
-}
-
-/* Finds the standbys that could take over now. */
-static void ready(const struct vouch_scene *scene, struct vouch_node_set *about)
-{
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (!vouch__scene_blocks_failover(scene) &&
-		    is_standby_ready(scene, i))
-			add(about, i);
-	}
-}
-
 /* Returns false if this node cannot determine whether a standby is ready. */
 static int is_known(const struct vouch_scene *scene)
 {
@@ -612,21 +596,21 @@ int detect_no_successor(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 
-	ready(scene, it->about);
+	vouch__scene_successors(scene, it->about);
 	return vouch__scene_primary(scene) != VOUCH_NO_NODE &&
 	       it->about->count == 0 && is_known(scene);
 }
 
 int detect_one_successor(struct detection *it)
 {
-	ready(it->scene, it->about);
+	vouch__scene_successors(it->scene, it->about);
 	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE &&
 	       it->about->count == 1;
 }
 
 int detect_successors(struct detection *it)
 {
-	ready(it->scene, it->about);
+	vouch__scene_successors(it->scene, it->about);
 	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE &&
 	       it->about->count > 1;
 }

@@ -264,11 +264,20 @@ ROW(detect_removed_site, ONCE, CHECK("sites", "P6-A1"), REMARK, .from = "sites")
 ROW(detect_absent_site_node, ONCE, CHECK("site-node", "P6-A1"))
 
 /* The WAL. */
+ROW(detect_blocked_commits, ONCE, .metric = "commits_blocked",
+    .help = "1 while commits are blocked, as seen from this node.")
+ROW(detect_stuck_replaceable, ONCE, FIRST_LINE(448, "commits-hang"),
+    .says = { "@p is the primary, but commits are blocked: a WAL write on @p "
+	      "does not complete.",
+	      "@o takes over after commit_timeout. To see the kernel's "
+	      "messages, run on @p:" },
+    .command = "dmesg | tail", .on = 'p',
+    .from = "primary: waiting commits")
 ROW(detect_stuck_wal, ONCE, CHECK("commits", "P6-S1"),
     FIRST_LINE(450, "commits-hang"),
     .says = { "@p is the primary, but commits are blocked: a WAL write on @p "
 	      "does not complete.",
-	      "If the disk does not recover, power @p off. To see the kernel's "
+	      "No standby takes over automatically. To see the kernel's "
 	      "messages, run on @p:" },
     .command = "dmesg | tail", .on = 'p',
     .from = "primary: waiting commits")
@@ -515,6 +524,20 @@ ROW(detect_unmanaged_standby, EACH_NODE, FIRST_LINE(205, "maintenance-without-pr
 ROW(detect_all_barred, ONCE, FIRST_LINE(210, "barred"),
     .says = { "No primary@s: Pacemaker is not allowed to promote any node." },
     .from = "cluster: constraints")
+ROW(detect_hidden_replaceable, ONCE, FIRST_LINE(217, "unreachable-primary"),
+    .says = { "Pacemaker reports @l as the primary, but commits are blocked: "
+	      "its standbys cannot connect to it.",
+	      "Check the network between @h and @l. @o can take over without "
+	      "data loss.",
+	      "To switch over, run on @1:" },
+    .command = "vouch switchover @1", .on = '1',
+    .from = "cluster: promoted")
+ROW(detect_hidden_blocked, ONCE, FIRST_LINE(218, "unreachable-primary"),
+    .says = { "Pacemaker reports @l as the primary, but commits are blocked: "
+	      "its standbys cannot connect to it.",
+	      "Check the network between @h and @l. Then, on @l, run:" },
+    .command = "vouch status", .on = '1',
+    .from = "cluster: promoted")
 ROW(detect_unreachable, ONCE, FIRST_LINE(220, "unreachable-primary"),
     .says = { "Pacemaker reports @1 as the primary, but this node (@h) cannot "
 	      "connect to PostgreSQL on @1.",
@@ -663,6 +686,14 @@ ROW(detect_node_is_awaited, EACH_NODE, FIRST_LINE(430, "silent"),
 ROW(detect_silent, ONCE, FIRST_LINE(440, "silent"),
     .says = { "No primary@s: PostgreSQL does not respond on any node." },
     .from = "rule 300 NONE_WRITABLE")
+ROW(detect_unreached_replaceable, ONCE, FIRST_LINE(455, "commits-hang"),
+    .says = { "@p is the primary, but commits @w: its standbys cannot connect "
+	      "to it.",
+	      "Check the network and pg_hba.conf on @p. @o can take over "
+	      "without data loss.",
+	      "To switch over, run on @1:" },
+    .command = "vouch switchover @1", .on = '1',
+    .from = "primary: replication")
 ROW(detect_no_standby_is_connected, ONCE, FIRST_LINE(460, "commits-hang"),
     .says = { "@p is the primary, but commits @w: no synchronous standby is "
 	      "connected." },

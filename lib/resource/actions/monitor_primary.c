@@ -12,12 +12,7 @@
 #include "standby/disconnect.h"
 #include "storage/state_file.h"
 
-enum {
-	/* This is longer than a storage network needs to fail over to another
-	   path. */
-	BLOCKED_S = 60,
-	CHECK_MS = 4000,
-};
+enum { CHECK_MS = 4000 };
 
 /* Pacemaker or the operator recovers a primary that must not be one. */
 static const char *what_follows(const struct agent *agent)
@@ -252,60 +247,6 @@ void step_unpinned_report(struct agent_run *run)
 int fact_has_other_incarnation(struct agent_run *run)
 {
 	return strcmp(run->marker.incarnation, run->local.incarnation) != 0;
-}
-
-/* --- blocked WAL writes --- */
-
-int fact_wal_is_blocked(struct agent_run *run)
-{
-	return fact_is_managed(run) && run->local.waits_for_log;
-}
-
-int fact_block_is_recorded(struct agent_run *run)
-{
-	char position[24];
-
-	VOUCH_PRINT(position, "%" PRIu64, run->local.position);
-	return vouch__state_names(run->config, VOUCH_FILE_STUCK, LONG_MAX,
-				  "position", position);
-}
-
-void step_block_record(struct agent_run *run)
-{
-	char position[24];
-
-	VOUCH_PRINT(position, "%" PRIu64, run->local.position);
-	agent_run_warn(run,
-		       vouch__state_note(run->config, VOUCH_FILE_STUCK,
-					 "position", position, &run->warning));
-}
-
-/* The record's age shows how long the WAL has stayed at that position. */
-int fact_block_is_old(struct agent_run *run)
-{
-	return vouch__state_is_older(run->config, VOUCH_FILE_STUCK,
-				     BLOCKED_S) &&
-	       vouch__state_written_s(run->config, VOUCH_FILE_STUCK) != 0;
-}
-
-int fact_could_be_replaced(struct agent_run *run)
-{
-	uint32_t standbys = 0;
-
-	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
-		standbys += stream->admitted[0] != '\0';
-	return agent_are_enough(standbys, run->config->k,
-				run->config->member_count - 1);
-}
-
-void step_blocked_fail(struct agent_run *run)
-{
-	agent_run_warn(run,
-		       vouch__state_note(run->config, VOUCH_FILE_STUCK, "ended",
-					 run->config->node, &run->warning));
-	agent_reason("WAL writes on this primary have been blocked for 60 "
-		     "seconds. To check the disk, run: dmesg | tail (P6-F3)");
-	run->result = agent_ends(AGENT_END_STUCK);
 }
 
 /* --- a healthy primary --- */

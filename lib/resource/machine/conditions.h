@@ -16,8 +16,6 @@
 	FACT(awaits_directory) \
 	FACT(awaits_lowering) \
 	FACT(backlog_is_due) \
-	FACT(block_is_old) \
-	FACT(block_is_recorded) \
 	FACT(candidate_has_failed) \
 	ONCE(candidate_is_recorded) \
 	FACT(cannot_cascade) \
@@ -26,7 +24,6 @@
 	FACT(contract_is_outdated) \
 	FACT(contract_may_have_changed) \
 	FACT(contract_was_raised) \
-	FACT(could_be_replaced) \
 	FACT(could_restart) \
 	FACT(demotes_other) \
 	FACT(demotes_self) \
@@ -138,8 +135,8 @@
 	FACT(veto_is_answered) \
 	FACT(veto_may_end) \
 	FACT(veto_stands) \
-	FACT(wal_is_blocked) \
 	FACT(wants_clock_watch) \
+	FACT(wants_commit_watch) \
 	FACT(wants_crash_watch) \
 	ONCE(was_last_primary) \
 	FACT(was_replaced) \

@@ -71,10 +71,8 @@ ROW(234, MONITORS, PRIMARY, IF(lacks_contract), unpinned_report, 450)
 /* This comes after the contract, because a manual start omits both. */
 LOG(240, MONITORS, PRIMARY, IF(has_other_incarnation), elsewhere_fail, 450,
     FAILED, "the primary was restarted without its agent (P6-A1)")
-ROW(245, MONITOR, PRIMARY, IF(wal_is_blocked, -block_is_recorded), block_record, 250)
-LOG(247, MONITOR, PRIMARY, IF(wal_is_blocked, block_is_old, could_be_replaced), blocked_fail, 450,
-    FAILED, "WAL writes are blocked, and a standby can take over (P6-F3)")
 
+ROW(248, MONITOR, PRIMARY | STANDBY, IF(wants_commit_watch), commit_watch_request, NEXT)
 ROW(250, MONITORS, PRIMARY | STANDBYS, ALWAYS, settings_report, NEXT)
 /* Under Pacemaker, positions_record does this once a minute. */
 ROW(253, CHECK, PRIMARY | STANDBY, ALWAYS, feedback_expire, NEXT)

@@ -33,6 +33,8 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 	X(CRASH_REPORT, "crash", agent_crash_report, REPLACES, 0, 10) \
 	X(PREPARE, "prepare", agent_promotion_prepare, REPLACES, 0, 10) \
 	X(POLICY, "policy", agent_policy_run, WAITS, 0, 5) \
+	X(COMMITS, "commits", agent_commits_watch, REPLACES, 0, 10) \
+	X(GIVE_WAY, "give-way", agent_give_way, IS_DROPPED, 0, 5) \
 	X(PASS_ON, "pass-on", agent_pass_on, REPLACES, 0, 0) \
 	X(RECHECK, "recheck", agent_await_permit, REPLACES, 0, 0) \
 	X(PUBLISH, "publish", agent_outcome_publish, REPLACES, 0, 0) \

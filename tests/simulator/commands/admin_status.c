@@ -39,13 +39,6 @@ SIM_REPLACE(uint64_t, vouch__pg_replay_due)
 	return 0;
 }
 
-SIM_REPLACE(int, vouch__pg_log_is_stuck)
-(const struct vouch_config *config, struct vouch_deadline deadline)
-{
-	(void)deadline;
-	return pg_enter("engine.log_is_stuck", config)->faults.blocks_wal;
-}
-
 SIM_REPLACE(void, vouch__pg_gap_observe)
 (const struct vouch_config *config, const struct vouch_member *primary,
  struct vouch_deadline deadline, struct vouch_archive_gap *gap)

@@ -207,7 +207,8 @@ static void constraint_expire(int no_node, intptr_t unused)
 	(void)no_node;
 	(void)unused;
 	EACH_NODE (node, ALL_NODES)
-		if (daemons[node].cib.configuration.preferred)
+		if (daemons[node].cib.configuration.preferred ||
+		    daemons[node].cib.configuration.gives_way)
 			cib_publish(node, 1);
 }
 
@@ -238,6 +239,23 @@ static enum vouch_error_code primary_want(struct vouch_cluster *cluster,
 	preference_set(cib_edit(sim_here()), sim_node_find(node), lasts_ms);
 	sim_timer(SIM_NO_NODE, lasts_ms, constraint_expire, 0);
 	return client_commit("cluster.primary_want done");
+}
+
+static enum vouch_error_code primary_ban(struct vouch_cluster *cluster,
+					 struct vouch_deadline deadline,
+					 const char *node, long lasts_ms,
+					 struct vouch_error *error)
+{
+	struct configuration *it;
+
+	(void)cluster;
+	VOUCH_TRY(
+		tool_start("cluster.primary_ban", sim_here(), deadline, error));
+	it = cib_edit(sim_here());
+	it->gives_way = lasts_ms > 0 ? NODE(sim_node_find(node)) : 0;
+	it->gives_way_until = sim_now() + lasts_ms;
+	sim_timer(SIM_NO_NODE, lasts_ms, constraint_expire, 0);
+	return client_commit("cluster.primary_ban done");
 }
 
 static enum vouch_error_code primary_simulate(struct vouch_cluster *cluster,
@@ -314,6 +332,7 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 	ops->failures_forget = failures_forget;
 	ops->probe_request = probe_request;
 	ops->primary_want = primary_want;
+	ops->primary_ban = primary_ban;
 	ops->primary_simulate = primary_simulate;
 	ops->node_bar = node_bar;
 	ops->run_set = run_set;

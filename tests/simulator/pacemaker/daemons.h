@@ -109,6 +109,8 @@ struct configuration {
 	int is_stopped, is_in_maintenance, is_without_fencing;
 	unsigned in_standby, in_maintenance, banned, preferred, unpromotable;
 	int64_t preferred_until;
+	unsigned gives_way; /* a ban that expires */
+	int64_t gives_way_until;
 	enum fence_device device;
 };
 

@@ -28,6 +28,8 @@ static int may_run(const struct cib *cib, int node)
 	const struct configuration *it = &cib->configuration;
 
 	return cib->has_quorum && !it->is_stopped &&
+	       !(it->gives_way & NODE(node) &&
+		 sim_now() < it->gives_way_until) &&
 	       !((it->in_standby | it->banned) & NODE(node)) &&
 	       !cib->nodes[node].attributes.shuts_down;
 }

@@ -76,8 +76,9 @@ static enum vouch_error_code response_await(const struct pg_session *session,
 	while (vouch__deadline_left_ms(session->deadline) > 0) {
 		if (!server->run.hang &&
 		    (server->node == sim_here() ||
-		     sim_link_connects(SIM_NETWORK_DATABASE, sim_here(),
-				       server->node)))
+		     (!server->faults.has_firewall &&
+		      sim_link_connects(SIM_NETWORK_DATABASE, sim_here(),
+					server->node))))
 			return VOUCH_OK;
 		(void)sim_await(pg_servers, session->deadline);
 	}

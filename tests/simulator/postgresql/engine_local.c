@@ -182,6 +182,67 @@ static enum vouch_error_code local_observe(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* Returns the highest position that k standbys have reported. */
+static uint64_t acknowledged_find(const struct pg_server *server)
+{
+	const struct pg_run *run = &server->run;
+	uint64_t best = 0;
+
+	VOUCH_EACH (sender, run->senders, sim_node_count) {
+		int copies = 0;
+
+		VOUCH_EACH (node, run->contract.members, run->contract.count)
+			copies += pg_sender_is_heard(server, *node) &&
+				  run->senders[*node].reported >=
+					  sender->reported;
+		if (copies >= run->contract.k && sender->reported > best)
+			best = sender->reported;
+	}
+	return run->contract.k > 0 ? best : server->data.flushed->end;
+}
+
+static int commits_observe(const struct vouch_config *config,
+			   const struct vouch_member *member,
+			   struct vouch_deadline deadline,
+			   struct vouch_commits *commits)
+{
+	struct pg_session session;
+	const struct pg_directory *data;
+
+	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
+	if (pg_connect("engine.commits_observe", member, deadline, &session,
+		       NULL) != VOUCH_OK ||
+	    session.server->run.phase != PG_PRIMARY)
+		return 0;
+	data = &session.server->data;
+	*commits = (struct vouch_commits){ data->flushed->end,
+					   acknowledged_find(session.server),
+					   data->flushed != data->written };
+	return 1;
+}
+
+static struct vouch_link link_observe(const struct vouch_config *config,
+				      const struct vouch_member *member,
+				      int visits,
+				      struct vouch_deadline deadline)
+{
+	struct vouch_link link = { 0 };
+	struct pg_session session;
+	struct pg_run *run;
+
+	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
+	if (pg_connect("engine.link_observe", member, deadline, &session,
+		       NULL) != VOUCH_OK)
+		return link;
+	run = &session.server->run;
+	if (visits)
+		run->visitors[sim_here()] = sim_self();
+	VOUCH_EACH (visitor, run->visitors, sim_node_count)
+		link.visitors += *visitor && sim_process_exists(*visitor);
+	link.is_cut_off = run->phase == PG_STANDBY && !run->receiver.session;
+	return link;
+}
+
 static enum vouch_error_code writers_observe(const struct vouch_config *config,
 					     struct vouch_deadline deadline,
 					     struct json_object *fixes,
@@ -308,6 +369,8 @@ void pg_local_entries(struct vouch_engine *engine)
 {
 	engine->local_observe = local_observe;
 	engine->pins_observe = pins_observe;
+	engine->commits_observe = commits_observe;
+	engine->link_observe = link_observe;
 	engine->runs = runs;
 	engine->is_starting = is_starting;
 	engine->has_crashed = has_crashed;

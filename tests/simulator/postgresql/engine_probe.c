@@ -16,7 +16,7 @@ static int listens(const struct vouch_config *config,
 
 	(void)pg_enter("engine.listens", config);
 	while (node != sim_here() &&
-	       (node == SIM_NO_NODE ||
+	       (node == SIM_NO_NODE || pg_servers[node].faults.has_firewall ||
 		!sim_link_connects(SIM_NETWORK_DATABASE, sim_here(), node)))
 		if (!sim_await(pg_servers, taken))
 			return 0;

@@ -171,13 +171,14 @@ struct pg_run {
 	const struct pg_record *acknowledged;
 	uint64_t read_end; /* clients have read the commits up to here */
 	struct pg_module module;
-	pid_t claim, turn;
+	pid_t claim, turn, visitors[SIM_NODES_MAX];
 };
 
 /* These last until an event or `heal` ends them. */
 struct pg_faults {
 	int blocks_wal, lags, rejects_members, has_other_collation;
 	int is_unmounted, lacks_tablespace, has_bad_settings, has_bad_passfile;
+	int has_firewall; /* other nodes cannot connect to this server */
 	int crashes_in_promotion, crashes_with_clients;
 	int replay_ms, promotion_ms, shutdown_ms, apply_ms;
 	int lacks_module, cancels_commits, has_late_checkpointer;

@@ -17,7 +17,11 @@ static int responds(const struct pg_server *server, int peer)
 static int close_step(struct pg_server *server, struct pg_stream *end,
 		      const struct pg_stream *other, int timeout_ms)
 {
-	if (responds(server, end->peer)) {
+	const int upstream =
+		end == &server->run.receiver ? end->peer : server->node;
+
+	if (responds(server, end->peer) &&
+	    !pg_servers[upstream].faults.has_firewall) {
 		end->timeout_at = 0;
 		if (other->session == end->session)
 			return 0;
@@ -111,6 +115,7 @@ static int accepts(const struct pg_server *upstream,
 	return run->phase >= (name == PG_RELAYED ? PG_STANDBY : PG_PRIMARY) &&
 	       responds(standby, upstream->node) && !run->stop_at &&
 	       !run->refuses_reads && !upstream->faults.rejects_members &&
+	       !upstream->faults.has_firewall &&
 	       !standby->faults.has_bad_passfile &&
 	       !run->senders[standby->node].session &&
 	       upstream->data.system_id == standby->data.system_id &&

@@ -19,8 +19,9 @@ struct command {
 	int is_for_clone; /* otherwise it is for the primitive */
 	const char *node; /* may be NULL */
 	const char *options[3];
-	long promoted_s; /* a constraint on the promoted role lasts so long */
-	int accepted;	 /* an exit code besides 0 */
+	long lasts_s;	/* a constraint on the promoted role lasts so long */
+	int is_own_ban; /* ... or on every role */
+	int accepted;	/* an exit code besides 0 */
 	const struct vouch_cluster *cluster; /* set by command_run() */
 };
 
@@ -47,17 +48,17 @@ static enum vouch_error_code clone_read(const xmlNode *cib, const void *about,
 	return VOUCH_OK;
 }
 
-/* crm_resource writes the role Promoted, which a schema before 3.7 rejects.
- * This writes the same constraint with the role Master, in the place of an
- * earlier one. Neither an XML id nor a member's name needs escaping. */
-static enum vouch_error_code old_constraint_write(const struct command *command,
-						  const char *clone,
-						  struct vouch_error *error)
+/* Replaces the constraint `id` with one that expires, or only removes it if it
+ * is not to last. Neither an XML id nor a member's name needs escaping. */
+static enum vouch_error_code constraint_write(const struct command *command,
+					      const char *clone, const char *id,
+					      const char *rule,
+					      const char *role,
+					      struct vouch_error *error)
 {
 	const int bans = strcmp(command->verb, "--ban") == 0;
-	const time_t end = time(NULL) + command->promoted_s;
-	char id[2 * VOUCH_RESOURCE_ID_SIZE], rule[sizeof(id)];
-	char xml[8 * sizeof(id)], until[VOUCH_CLOCK_SIZE];
+	const time_t end = time(NULL) + command->lasts_s;
+	char xml[16 * VOUCH_RESOURCE_ID_SIZE], until[VOUCH_CLOCK_SIZE];
 	const char *argv[] = {
 		VOUCH_CIBADMIN, "--delete", "--scope=constraints",
 		"--xml-text",	xml,	    NULL
@@ -65,26 +66,53 @@ static enum vouch_error_code old_constraint_write(const struct command *command,
 	struct tm parts;
 
 	(void)strftime(until, sizeof(until), "%F %TZ", gmtime_r(&end, &parts));
-	VOUCH_TRY(bans ? VOUCH_BUILD(id, error, "cli-ban-%s-on-%s", clone,
-				     command->node)
-		       : VOUCH_BUILD(id, error, "cli-prefer-%s", clone));
-	VOUCH_TRY(bans ? VOUCH_BUILD(rule, error, "%s-rule", id)
-		       : VOUCH_BUILD(rule, error, "cli-prefer-rule-%s", clone));
 	VOUCH_TRY(VOUCH_BUILD(xml, error, "<rsc_location id='%s'/>", id));
 	VOUCH_TRY(vouch__cluster_tool_run_accepting(argv, CRM_EX_NOSUCH,
 						    command->failure, error));
+	if (command->lasts_s == 0)
+		return VOUCH_OK;
 	VOUCH_TRY(VOUCH_BUILD(
 		xml, error,
-		"<rsc_location id='%s' rsc='%s' role='Master'>"
+		"<rsc_location id='%s' rsc='%s'%s>"
 		"<rule id='%s' score='%sINFINITY' boolean-op='and'>"
 		"<expression id='%s-expr' attribute='#uname' operation='eq' "
 		"value='%s' type='string'/>"
 		"<date_expression id='%s-lifetime' operation='lt' end='%s'/>"
 		"</rule></rsc_location>",
-		id, clone, rule, bans ? "-" : "", id, command->node, id,
+		id, clone, role, rule, bans ? "-" : "", id, command->node, id,
 		until));
 	argv[1] = "--create";
 	return vouch__cluster_tool_run(argv, command->failure, error);
+}
+
+/* crm_resource writes the role Promoted, which a schema before 3.7 rejects.
+ * This writes the same constraint with the role Master. */
+static enum vouch_error_code old_constraint_write(const struct command *command,
+						  const char *clone,
+						  struct vouch_error *error)
+{
+	const int bans = strcmp(command->verb, "--ban") == 0;
+	char id[2 * VOUCH_RESOURCE_ID_SIZE], rule[sizeof(id)];
+
+	VOUCH_TRY(bans ? VOUCH_BUILD(id, error, "cli-ban-%s-on-%s", clone,
+				     command->node)
+		       : VOUCH_BUILD(id, error, "cli-prefer-%s", clone));
+	VOUCH_TRY(bans ? VOUCH_BUILD(rule, error, "%s-rule", id)
+		       : VOUCH_BUILD(rule, error, "cli-prefer-rule-%s", clone));
+	return constraint_write(command, clone, id, rule, " role='Master'",
+				error);
+}
+
+/* The id of crm_resource would collide with the ban of a rejoin. */
+static enum vouch_error_code own_ban_write(const struct command *command,
+					   const char *clone,
+					   struct vouch_error *error)
+{
+	char id[2 * VOUCH_RESOURCE_ID_SIZE], rule[sizeof(id)];
+
+	VOUCH_TRY(VOUCH_BUILD(id, error, "vouch-gives-way-%s", clone));
+	VOUCH_TRY(VOUCH_BUILD(rule, error, "%s-rule", id));
+	return constraint_write(command, clone, id, rule, "", error);
 }
 
 static enum vouch_error_code command_work(const void *input, void *output,
@@ -103,15 +131,17 @@ static enum vouch_error_code command_work(const void *input, void *output,
 	if (command->is_for_clone)
 		VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster,
 					      &target, deadline, error));
-	if (command->promoted_s > 0 && target.has_old_roles)
+	if (command->is_own_ban)
+		return own_ban_write(command, target.id, error);
+	if (command->lasts_s > 0 && target.has_old_roles)
 		return old_constraint_write(command, target.id, error);
 	VOUCH_TRY(VOUCH_BUILD(resource, error, "--resource=%s", target.id));
 	if (command->node)
 		VOUCH_TRY(VOUCH_BUILD(node, error, "--node=%s", command->node));
 	memcpy(&argv[command->node ? 4 : 3], command->options,
 	       sizeof(command->options));
-	if (command->promoted_s > 0) {
-		VOUCH_PRINT(lifetime, "--lifetime=PT%ldS", command->promoted_s);
+	if (command->lasts_s > 0) {
+		VOUCH_PRINT(lifetime, "--lifetime=PT%ldS", command->lasts_s);
 		argv[4] = "--promoted";
 		argv[5] = lifetime;
 	}
@@ -306,7 +336,7 @@ static enum vouch_error_code prefer(const struct vouch_cluster *cluster,
 		"--move",
 		.is_for_clone = 1,
 		.node = node,
-		.promoted_s = lasts_ms / 1000 + 1,
+		.lasts_s = lasts_ms / 1000 + 1,
 	};
 	/* Without a node, this would also remove an operator's bans. */
 	const struct command clear = {
@@ -352,7 +382,7 @@ static enum vouch_error_code yield(struct vouch_cluster *cluster,
 		"--ban",
 		.is_for_clone = 1,
 		.node = held,
-		.promoted_s = 45,
+		.lasts_s = 45,
 	};
 
 	VOUCH_TRY(
@@ -378,4 +408,22 @@ vouch__pacemaker_primary_want(struct vouch_cluster *cluster,
 	code = prefer(cluster, cluster->yielding, lasts_ms, deadline, error);
 	cluster->yielding[0] = '\0';
 	return code;
+}
+
+enum vouch_error_code
+vouch__pacemaker_primary_ban(struct vouch_cluster *cluster,
+			     struct vouch_deadline deadline, const char *node,
+			     long lasts_ms, struct vouch_error *error)
+{
+	const struct command ban = {
+		"changing the ban of a blocked primary",
+		"could not change the constraint that stops the primary",
+		"--ban",
+		.is_for_clone = 1,
+		.node = node,
+		.lasts_s = (lasts_ms + 999) / 1000,
+		.is_own_ban = 1,
+	};
+
+	return command_run(cluster, ban, deadline, error);
 }

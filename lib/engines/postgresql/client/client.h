@@ -321,11 +321,16 @@ vouch__pg_ddl(PGconn *connection, const char *sql,
 
 enum { VOUCH_PG_HOLDER_NAMES_SIZE = 4 * 100 + 1 };
 
-/* The statements that are old, and wait for a WAL write. PostgreSQL 17
- * changed the capitals of these names. */
-#define VOUCH_PG_FROM_LOG_WAITERS                                              \
+/* The statements that are older than `age`, and wait for a WAL write.
+ * PostgreSQL 17 changed the capitals of these names. */
+#define VOUCH_PG_FROM_LOG_WAITERS(age)                                         \
 	" FROM pg_stat_get_activity(NULL) WHERE lower(wait_event) IN"          \
 	" ('walwrite', 'walsync', 'walinitwrite', 'walinitsync')"              \
-	" AND state_change < clock_timestamp() - interval '10 s'"
+	" AND state_change < clock_timestamp() - interval '" age "'"
+
+/* Creates vouch.commits() if this is a primary that lacks it. */
+void vouch__pg_commits_offer(const struct vouch_config *config,
+			     PGconn *connection,
+			     struct vouch_deadline deadline);
 
 #endif

@@ -143,10 +143,14 @@ uint64_t vouch__pg_replay_due(const struct vouch_config *config,
 			      const struct vouch_member *member,
 			      struct vouch_deadline deadline);
 
-/* Returns true if commits on this node's primary are known to wait for a WAL
- * write that does not return. */
-int vouch__pg_log_is_stuck(const struct vouch_config *config,
-			   struct vouch_deadline deadline);
+int vouch__pg_commits_observe(const struct vouch_config *config,
+			      const struct vouch_member *member,
+			      struct vouch_deadline deadline,
+			      struct vouch_commits *commits);
+struct vouch_link vouch__pg_link_observe(const struct vouch_config *config,
+					 const struct vouch_member *member,
+					 int visits,
+					 struct vouch_deadline deadline);
 
 enum vouch_error_code vouch__pg_text_order_observe(
 	const struct vouch_config *config, const struct vouch_member *member,

@@ -134,7 +134,7 @@ static const char health_columns[] =
 	"(SELECT to_char(min(state_change) AT TIME ZONE 'UTC',"
 	" 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"') FROM pg_stat_get_activity(NULL) WHERE " WAITS
 	"), "
-	"EXISTS (SELECT" VOUCH_PG_FROM_LOG_WAITERS "), "
+	"EXISTS (SELECT" VOUCH_PG_FROM_LOG_WAITERS("2 s") "), "
 	"CASE WHEN pg_is_in_recovery()"
 	" THEN pg_get_wal_replay_pause_state() = 'paused' ELSE false END, "
 	"(SELECT count(*) FROM pg_class c, pg_namespace n" OF_OWN_TABLES "), "

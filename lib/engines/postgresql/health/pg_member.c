@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file has the single queries that complement a probe: about a server's
- * current run, its epochs, its seal, and the progress of its WAL. */
+ * current run, its epochs, and its seal. */
 #include <fcntl.h>
 #include <sys/stat.h>
 
@@ -311,54 +311,4 @@ uint64_t vouch__pg_replay_due(const struct vouch_config *config,
 	return number_ask(
 		config, member, sql,
 		vouch__deadline_within(deadline, config->probe_timeout_ms));
-}
-
-/* --- Blocked WAL writes --- */
-
-/*
- * A primary whose WAL writes are blocked answers every query and has all its
- * standbys, but acknowledges no commit. Only its own node can see what its
- * sessions wait for (P6-O2).
- */
-
-enum { LOOKS = 3, LOOK_PAUSE_MS = 1000 };
-
-/* Returns the flush position, but only if an old statement waits for a WAL
- * write. */
-static const char stuck_sql[] =
-	"SELECT pg_wal_lsn_diff(pg_current_wal_flush_lsn(), "
-	"'0/0')" VOUCH_PG_FROM_LOG_WAITERS " LIMIT 1";
-
-/* Returns 0 if nobody waits, or the server does not answer. */
-static uint64_t waited_at(PGconn *connection, struct vouch_deadline deadline)
-{
-	uint64_t position = 0;
-	VOUCH_PG_RESULT(result);
-
-	if (vouch__pg_select(connection, stuck_sql, deadline, &result,
-			     VOUCH_IGNORED) == VOUCH_OK &&
-	    PQntuples(result) > 0)
-		(void)vouch__pg_value_u64(result, 0, 0, &position);
-	return position;
-}
-
-/* A long statement waits for a WAL write now and then, but the flush
- * position advances. */
-int vouch__pg_log_is_stuck(const struct vouch_config *config,
-			   struct vouch_deadline deadline)
-{
-	VOUCH_PG_POOLED(connection, config, NULL);
-	uint64_t first;
-	int is_stuck;
-
-	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
-				VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	first = waited_at(connection, deadline);
-	is_stuck = first != 0;
-	for (int i = 1; i < LOOKS && is_stuck; i++) {
-		(void)vouch__wait(deadline, LOOK_PAUSE_MS);
-		is_stuck = waited_at(connection, deadline) == first;
-	}
-	return is_stuck;
 }

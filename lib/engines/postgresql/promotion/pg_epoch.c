@@ -143,6 +143,8 @@ static void others_let_in(const struct vouch_config *config, PGconn *connection,
 			   config->repl_user, error.text);
 	else if (to_records)
 		(void)vouch__pg_reload_offer(config, connection, deadline);
+	if (code == VOUCH_OK && to_records)
+		vouch__pg_commits_offer(config, connection, deadline);
 }
 
 /* How much of the schema is there: nothing, all of it ours, or else. */
@@ -700,6 +702,7 @@ void vouch__pg_rights_renew(const struct vouch_config *config,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	vouch__pg_catalogs_grant(config, connection, deadline);
+	vouch__pg_commits_offer(config, connection, deadline);
 	/* An earlier release's vouch.reload() does not know the module. */
 	if (config->loads_module)
 		(void)vouch__pg_reload_offer(config, connection, deadline);

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * A primary whose commits have been blocked for commit_timeout gives way to a
+ * standby (P6-F3). This file takes the snapshot of `vouch status`, and has
+ * Pacemaker keep the primary stopped until another node is promoted. The kernel
+ * decides that promotion as at any other time (P6-A3).
+ */
+#include "commands/members.h"
+#include "commands/policies.h"
+#include "diagnosis/cluster_snapshot.h"
+#include "kernel/scratch.h"
+#include "storage/state_file.h"
+
+enum {
+	QUERY_MS = 30000,
+	/* A node that is fenced for its blocked disk cannot lift its ban. */
+	OWN_BAN_MS = 30000,
+	BAN_MS = 120000,
+};
+
+/* Returns the successor with the most WAL that k standbys can reach, or
+ * VOUCH_NO_NODE. No WAL arrives, so all standbys choose the same node. */
+static uint8_t reachable_choose(const struct look *look,
+				const struct vouch_node_set *successors)
+{
+	uint8_t best = VOUCH_NO_NODE;
+
+	VOUCH_EACH (node, successors->nodes, successors->count)
+		if ((int)look->scene.links[*node].visitors >= look->k &&
+		    (best == VOUCH_NO_NODE ||
+		     vouch__probe_end(&look->probes[*node]) >
+			     vouch__probe_end(&look->probes[best])))
+			best = *node;
+	return best;
+}
+
+static int is_due(const struct look *look)
+{
+	struct vouch_node_set successors;
+
+	vouch__scene_successors(&look->scene, &successors);
+	if (successors.count == 0 ||
+	    !vouch__block_is_overdue(look->config, look->scene.block))
+		return 0;
+	return look->scene.block == VOUCH_BLOCK_WAL
+		       ? look->holds_authority
+		       : reachable_choose(look, &successors) == look->here;
+}
+
+/* With `lasts_ms` 0, this withdraws the request. A standby asks for its own
+ * promotion, and the primary leaves the choice to Pacemaker. */
+static enum vouch_error_code request(struct vouch_context *context,
+				     const struct look *look, long lasts_ms,
+				     struct vouch_error *error)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
+
+	VOUCH_TRY(context->cluster_ops->primary_ban(
+		context->cluster, deadline, look->holder, lasts_ms, error));
+	if (look->holds_authority)
+		return VOUCH_OK;
+	return context->cluster_ops->primary_want(context->cluster, deadline,
+						  look->config->node, lasts_ms,
+						  error);
+}
+
+static enum vouch_error_code replace(const struct vouch_call *call,
+				     struct vouch_context *context,
+				     struct look *look,
+				     struct vouch_error *error)
+{
+	const struct vouch_config *config = look->config;
+	const long lasts_ms = look->holds_authority ? OWN_BAN_MS : BAN_MS;
+
+	VOUCH_TRY(vouch__call_context_open(
+		call, context, 0, vouch__deadline_in(QUERY_MS), error));
+	if (!context->cluster)
+		return cluster_is_silent(config, error);
+	vouch__call_progress(call,
+			     "%s gives way to a standby: %s for %d seconds "
+			     "(P6-F3)",
+			     look->holder,
+			     look->holds_authority
+				     ? "its WAL writes have been blocked"
+				     : "its standbys have received no WAL",
+			     config->commit_timeout_s);
+	if (look->holds_authority)
+		VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_STUCK, "ended",
+					    config->node, error));
+	if (request(context, look, lasts_ms, error) == VOUCH_OK)
+		(void)vouch__primary_await(context,
+					   vouch__deadline_in(lasts_ms),
+					   look->newest_epoch, look->probes);
+	else
+		vouch__call_progress(call, "%s", error->text);
+	return request(context, look, 0, error);
+}
+
+void vouch__give_way(const struct vouch_config *config, vouch_tell *log)
+{
+	VOUCH_LOCAL(struct vouch_call, call);
+	VOUCH_LOCAL(struct look, look);
+	struct vouch_context context = { .progress = log };
+	struct vouch_error error = { 0 };
+	enum vouch_error_code code;
+
+	call->config = *config;
+	call->timeout_ms = QUERY_MS;
+	call->progress = log;
+	code = look_take(call, LOOK_CONTRACT | LOOK_SITUATION, look, &error);
+	if (code == VOUCH_OK && is_due(look))
+		code = replace(call, &context, look, &error);
+	if (code != VOUCH_OK)
+		log(error.text);
+	vouch__context_close(&context);
+}

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* These functions detect a primary that cannot commit, and who can replace it.
+ */
+#include "diagnosis/findings/detection.h"
+
+int detect_blocked_commits(struct detection *it)
+{
+	return it->scene->block != VOUCH_BLOCK_NONE;
+}
+
+int detect_stuck_wal(struct detection *it)
+{
+	const struct vouch_config *config = it->look->config;
+	const uint32_t primary = members_primary(config, it->look->probes);
+	const char *node = primary < config->member_count
+				   ? config->members[primary].name
+				   : config->node;
+
+	if (it->scene->block != VOUCH_BLOCK_WAL)
+		return NOT_FOUND;
+	say(it,
+	    "commits are blocked, because a WAL write on %s does not complete",
+	    node);
+	fix(it, "To see the kernel's messages, run on %s: dmesg | tail", node);
+	return FOUND;
+}
+
+static int has_successor(struct detection *it, enum vouch_block_cause cause)
+{
+	if (it->scene->block != cause)
+		return NOT_FOUND;
+	vouch__scene_successors(it->scene, it->about);
+	return it->about->count > 0 && vouch__scene_is_managed(it->scene);
+}
+
+int detect_stuck_replaceable(struct detection *it)
+{
+	return has_successor(it, VOUCH_BLOCK_WAL);
+}
+
+int detect_unreached_replaceable(struct detection *it)
+{
+	return has_successor(it, VOUCH_BLOCK_UNREACHED);
+}
+
+int detect_hidden_blocked(struct detection *it)
+{
+	return it->scene->block == VOUCH_BLOCK_UNREACHED &&
+	       detect_unreachable(it);
+}
+
+int detect_hidden_replaceable(struct detection *it)
+{
+	return detect_hidden_blocked(it) && detect_unreached_replaceable(it);
+}

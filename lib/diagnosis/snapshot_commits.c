@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* This file adds to a snapshot whether commits are blocked, on any node. */
+#include "diagnosis/cluster_snapshot.h"
+
+enum { STANDS_MS = 2000, PAUSE_MS = 50 };
+
+/* Returns at the first progress, so a healthy primary delays no report. */
+static enum vouch_block_cause standstill_find(const struct vouch_engine *engine,
+					      uint32_t primary,
+					      struct vouch_deadline deadline,
+					      struct look *look)
+{
+	const struct vouch_config *config = look->config;
+	const struct vouch_member *member =
+		primary == look->here ? NULL : &config->members[primary];
+	struct vouch_commits first, now;
+	enum vouch_block_cause cause;
+	struct vouch_deadline end;
+
+	if (!engine->commits_observe(config, member, deadline, &first))
+		return VOUCH_BLOCK_NONE;
+	cause = vouch__block_between(&first, &first);
+	end = vouch__deadline_in(STANDS_MS);
+	while (cause != VOUCH_BLOCK_NONE &&
+	       (cause == VOUCH_BLOCK_WAL || first.acknowledged != 0) &&
+	       vouch__blocked_ms(config, cause) < STANDS_MS &&
+	       vouch__wait(end, PAUSE_MS))
+		cause = engine->commits_observe(config, member, deadline, &now)
+				? vouch__block_between(&first, &now)
+				: VOUCH_BLOCK_NONE;
+	if (cause == VOUCH_BLOCK_UNACKNOWLEDGED && first.acknowledged != 0)
+		look->scene.waits = 1;
+	return cause;
+}
+
+/* Returns true if the last primary does not respond, but may be running. The
+ * metrics have no word of Pacemaker, so they miss a lowered contract. */
+static int is_hidden(const struct look *look)
+{
+	const struct vouch_config *config = look->config;
+	const struct vouch_member *last =
+		vouch__config_member(config, look->holder);
+	const struct vouch_node *node;
+
+	if (!last ||
+	    look->probes[last - config->members].condition != VOUCH_ABSENT)
+		return 0;
+	if (!look->scene.evidence)
+		return !config->continues_alone;
+	node = &look->evidence.nodes[last - config->members];
+	return node->online == VOUCH_YES && node->unclean == VOUCH_NO &&
+	       vouch__operations_show_primary(&node->operations);
+}
+
+void look_at_commits(const struct vouch_engine *engine,
+		     struct vouch_deadline deadline, struct look *look)
+{
+	const struct vouch_config *config = look->config;
+	const uint32_t primary = members_primary(config, look->probes);
+	struct vouch_scene *scene = &look->scene;
+
+	vouch__questions_begin(engine);
+	if (primary < config->member_count)
+		scene->block = standstill_find(engine, primary, deadline, look);
+	if (scene->block == VOUCH_BLOCK_UNACKNOWLEDGED ||
+	    (primary == config->member_count && is_hidden(look))) {
+		for (uint32_t i = 0; i < config->member_count; i++)
+			if (look->probes[i].in_recovery == VOUCH_YES)
+				scene->links[i] = engine->link_observe(
+					config, &config->members[i], 0,
+					deadline);
+		if (vouch__is_unreached(config, look->k, scene->links))
+			scene->block = VOUCH_BLOCK_UNREACHED;
+	}
+	vouch__questions_end(engine);
+}
