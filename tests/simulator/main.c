@@ -13,6 +13,7 @@ static const char usage[] =
 	"usage: simulate --schedules N [--seed FIRST] [--jobs N] "
 	"[--keep-going]\n"
 	"       simulate --seed N | --script FILE [--shrink] [--verbose]...\n"
+	"       simulate --batch FILE...\n"
 	"       simulate --events\n\n"
 	"  --schedules N  run N seeds, and shrink the first failure\n"
 	"  --keep-going   list all failures instead\n"
@@ -20,6 +21,7 @@ static const char usage[] =
 	"  --seed N       print the trace of one seed\n"
 	"  --script FILE  run a written schedule, and print its verdicts\n"
 	"                 (with --schedules: run it with N seeds)\n"
+	"  --batch        run each script on the cluster of the first one\n"
 	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
@@ -38,7 +40,7 @@ static struct {
 	const char *script, *kinds;
 	int keeps_going, shrinks, verbosity, traces_setup, lists_events,
 		lists_themes;
-	int checks, sweeps;
+	int checks, sweeps, is_batch;
 } options = { .jobs = 1 };
 
 static struct {
@@ -96,6 +98,7 @@ static int options_read(int argc, char **argv)
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "sweep", no_argument, &options.sweeps, 1 },
+		{ "batch", no_argument, &options.is_batch, 1 },
 		{ "vary", no_argument, &seeded_kernels_vary, 1 },
 		{ "no-judge", no_argument, &judge_is_off, 1 },
 		{ "verbose", no_argument, NULL, 'v' },
@@ -111,7 +114,7 @@ static int options_read(int argc, char **argv)
 	while ((letter = getopt_long(argc, argv, "v", table, NULL)) != -1)
 		if (!option_take(letter))
 			return 0;
-	return argc > 1 && optind == argc;
+	return argc > 1 && (optind < argc) == options.is_batch;
 }
 
 static void schedule_choose(struct schedule *schedule, uint64_t seed)
@@ -193,6 +196,30 @@ static int sweep_run(void)
 	}
 	(void)fprintf(sim_output, "%d calls swept\n", count);
 	return count == 0;
+}
+
+/* The setup of a cluster takes longer than most scripts. */
+static int batch_run(char **paths, size_t count)
+{
+	struct schedule *scripts = shared_memory(count * sizeof(*scripts));
+	int has_failed = 0;
+
+	for (size_t i = 0; i < count; i++)
+		if (!script_read(&scripts[i], paths[i]))
+			return 2;
+	prints_verdicts = 1;
+	sim_confine();
+	cluster_set_up(scripts);
+	for (size_t i = 0; i < count; i++) {
+		struct outcome result;
+
+		(void)fprintf(sim_output, "script %s\n", paths[i]);
+		result = schedule_run(&scripts[i], 0);
+		if (result.kind[0])
+			failure_print(&scripts[i], result, 0);
+		has_failed |= result.kind[0] != '\0';
+	}
+	return has_failed;
 }
 
 /* --- many schedules ------------------------------------------------------- */
@@ -303,6 +330,8 @@ int main(int argc, char **argv)
 	}
 	if (options.script && !script_read(&script, options.script))
 		return 2;
+	if (options.is_batch)
+		sim_exit(batch_run(argv + optind, (size_t)(argc - optind)));
 	if (options.sweeps)
 		sim_exit(sweep_run());
 	if (!options.lists_events)

@@ -377,3 +377,14 @@ void oracle_roll_back(int node, int is_recent)
 	rolled_back = node;
 	outage_cause_add(CAUSE_ROLLBACK);
 }
+
+int oracle_missing_count(int node)
+{
+	int count = 0;
+
+	for (int i = 1; i < commit_count; i++)
+		count += commits[i].is_acknowledged &&
+			 !commits[i].is_given_up &&
+			 !sim_server_has_commit(node, i);
+	return count;
+}

@@ -54,7 +54,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[10];
+extern const struct sim_model *const models[11];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \
@@ -119,6 +119,8 @@ void oracle_finish(void);
 /* Returns the node to its snapshot, and records what the node has lost. */
 void oracle_roll_back(int node, int is_recent);
 void oracle_disk_erase(int node);
+/* Counts the acknowledged commits that a promotion of the node would lose. */
+int oracle_missing_count(int node);
 
 /* --- liveness.c --- */
 

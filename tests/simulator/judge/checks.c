@@ -17,10 +17,9 @@ enum { PAUSE_MS = 600, TIMEOUT_MS = 20000, CHECKS_MAX = 150 };
 static int checks_left;
 static uint64_t checked_states[SIM_NODES_MAX];
 
-static int check_main(int argc, char **argv)
+int check_collect(struct vouch_evidence *evidence)
 {
 	VOUCH_LOCAL(struct vouch_call, call);
-	VOUCH_LOCAL(struct vouch_evidence, evidence);
 	const struct vouch_deadline deadline = vouch__deadline_in(TIMEOUT_MS);
 	const struct vouch_request request = { .id = "check",
 					       .reason = "check",
@@ -28,17 +27,26 @@ static int check_main(int argc, char **argv)
 					       .authorized = VOUCH_YES };
 	struct vouch_context context = { 0 };
 	struct vouch_error error = { 0 };
+	const int has_collected =
+		vouch__call_configure(call, NULL, NULL, &error) == VOUCH_OK &&
+		vouch__context_open(&context, &call->config, 0, deadline,
+				    &error) == VOUCH_OK &&
+		vouch__contract_load(&call->config, &error) == VOUCH_OK &&
+		vouch__collect(&context, &request, NULL, 0, deadline, evidence,
+			       &error) == VOUCH_OK;
+
+	vouch__context_close(&context);
+	return has_collected;
+}
+
+static int check_main(int argc, char **argv)
+{
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
 
 	(void)argc;
 	(void)argv;
-	if (vouch__call_configure(call, NULL, NULL, &error) == VOUCH_OK &&
-	    vouch__context_open(&context, &call->config, 0, deadline, &error) ==
-		    VOUCH_OK &&
-	    vouch__contract_load(&call->config, &error) == VOUCH_OK &&
-	    vouch__collect(&context, &request, NULL, 0, deadline, evidence,
-			   &error) == VOUCH_OK)
+	if (check_collect(evidence))
 		judge_evidence(evidence);
-	vouch__context_close(&context);
 	return 0;
 }
 

@@ -22,6 +22,11 @@ int seeded_kernel_load(const char *path);
 /* If this is set, those kernels also decide on variations of the evidence. */
 extern int seeded_kernels_vary;
 
+/* --- checks.c --- */
+
+/* Collects evidence in a simulated process. Returns false if that fails. */
+int check_collect(struct vouch_evidence *evidence);
+
 /* --- variations.c --- */
 
 struct variation {
