@@ -3,19 +3,25 @@
 that is held for it. Whoever is asked for next refuses with a reason, or has every
 acknowledged write; and the cluster works again afterwards."""
 import json
+import os
 import subprocess
+import sys
 import time
 
-from labtest import LAB, RATE, Failed
+from labtest import LAB, RATE, TOP, Failed
 import vouchlab.lab
 import vouchlab.workload
+
+sys.path.append(os.path.join(TOP, "tests", "simulator", "pairs"))
+import histories  # noqa: E402
+from simulation import vetoes  # noqa: E402
 
 AGENT = "/usr/lib/ocf/resource.d/vouch/postgresql"
 # A promotion makes about thirty things durable: the attempt, the grant, the marker, the outcome.
 SYNCS = (4, 9, 14, 17, 20, 23, 26, 29)
 CUTS = ("announced", "wished", "before-demote", "before-stop", "before-start", "before-promote",
         *("in-promote-%d" % n for n in SYNCS), "after-promote", "confirmed")
-# Each client commits this often per second between a decision and the next change.
+# Each client commits this often per second between a decision and the check for lost commits.
 RECOVERY_RATE = 2
 
 # Stands in for the agent on the node whose power is about to go: holds one action, before, after or in the middle.
@@ -179,18 +185,35 @@ def answered(cluster, before):
         d["outcome"] in ("succeeded", "denied", "failed", "aborted_on_crash", "rejected") for n in others for d in it.decisions(n)[:1])
 
 
+def denials(it, before):
+    """Returns the new veto of each remaining node, with its journalled evidence and verdict."""
+    found = []
+    for node in before["others"]:
+        for decision in it.decisions(node)[:1]:
+            if decision["outcome"] == "denied" and decision["request"] not in before["attempts"]:
+                record = json.loads(it.on(node, "vouch", "--output-as=json", "replay", decision["request"]).stdout)
+                found.append({"node": node, "why": decision["why"], **{key: json.loads(record[key]) for key in ("evidence", "verdict")}})
+    return found
+
+
 def vetoed(cluster, report, name, before):
     """Evidence differs between nodes, so another node may be permitted while these checks run. Then there is no veto to return."""
     it = cluster.it
-    why = [d["why"] for n in before["others"] for d in it.decisions(n)[:1] if d["outcome"] == "denied"]
+    found = denials(it, before)
+    if not found or not all(map(histories.find, found)):  # Such a veto must be temporary.
+        it.run("wait", "promoted", "--timeout", "20", check=False)
+        found = denials(it, before)
+    why = [denial["why"] for denial in found]
     writable = [n for n in before["others"] if it.sql(n, "select pg_is_in_recovery()") != "t"]
     for node in writable:
         report.check("%s: %s accepts writes only with a new permit" % (name, node), it.becomes(lambda: any(
             d["outcome"] == "succeeded" and d["request"] not in before["attempts"] for d in it.decisions(node)[:1])))
     if writable:
-        return []
+        return {}
     report.check("%s: refused, with its reason" % name, why and all("P6" in w for w in why), why)
-    return why[:1]
+    pairs = [histories.find(denial) for denial in found]
+    report.check("%s: two histories justify the veto" % name, pairs and all(pairs), [vetoes(denial) for denial in found])
+    return {"answer": "vetoed", "why": "".join(why[:1])[:160], "histories": min(pairs, default="")}
 
 
 def nothing_lost(cluster, report, name, node):
@@ -200,7 +223,6 @@ def nothing_lost(cluster, report, name, node):
     seen = json.loads(done.stdout)
     report.check("%s: no acknowledged write is lost, never two writable nodes" % name, done.returncode == 0 and
                  seen["lost"] == 0 and not seen["two_writable"], done.stdout + done.stderr)
-    it.run("workload", "start", "--rate", str(RECOVERY_RATE))
     return seen["acknowledged"]
 
 
@@ -214,7 +236,7 @@ def cut(cluster, report, node, k, step):
     it, old = cluster.it, cluster.k(node)
     name = "contract %d of %d to %d, cut %s" % (old, len(cluster.nodes), k, step)
     before = {"others": [n for n in cluster.nodes if n != node]}
-    rate_set(it, RATE)
+    it.run("workload", "start", "--rate", str(RATE))
     it.wait_for("the clients commit", lambda: vouchlab.workload.figures(vouchlab.lab.Lab(it.name))["acknowledged"])
     running = hold(cluster, node, k, step)
     before["attempts"] = newest_attempts(it, before["others"])
@@ -223,16 +245,16 @@ def cut(cluster, report, node, k, step):
         running.communicate(timeout=60)
     time.sleep(1.5 * len(cluster.nodes))  # Corosync and the fencing take about this long.
     it.wait_for("somebody was asked", lambda: answered(cluster, before), 150)
-    why = [] if it.promoted() in before["others"] else vetoed(cluster, report, name, before)
-    rate_set(it, RECOVERY_RATE)
+    veto = {} if it.promoted() in before["others"] else vetoed(cluster, report, name, before)
     it.run("power", "on", node)
+    rate_set(it, RECOVERY_RATE)
     it.wait_for("%s runs again" % node, lambda: it.runs(node), 150)
-    if why:
+    if veto:
         ask_again(cluster)
     node = cluster.primary()
     acknowledged = nothing_lost(cluster, report, name, node)
-    result = {"from": old, "to": k, "cut": step, "answer": "vetoed" if why else "permitted", "then": cluster.k(node),
-              "acknowledged": acknowledged, "why": "".join(why)[:160]}
+    result = {"from": old, "to": k, "cut": step, "answer": "permitted", "then": cluster.k(node),
+              "acknowledged": acknowledged, "why": "", **veto}
     print("# " + json.dumps(result), flush=True)
     return node, result
 
@@ -245,7 +267,6 @@ def walk(cluster, report, left, results, seconds):
     """Cuts in an order that seldom has to change the contract in between. Moves from `left` to `results` until the time
     is over."""
     end = time.monotonic() + seconds
-    cluster.it.run("workload", "start", "--rate", str(RECOVERY_RATE))
     node = cluster.primary()
     while left and time.monotonic() < end:
         k = cluster.k(node)

@@ -18,7 +18,6 @@ UNSUPPORTED = (
 # The vetoes of these rows may be needless.
 ROWS = {
     "You run `stonith_admin --confirm`": "Only a false confirmation could lose a commit.",
-    "The only standby that Pacemaker may promote": "No history is known that loses a commit.",
     "A member runs Corosync without Pacemaker": "Rule 710 prevents a later reuse of the epoch, not a loss in this promotion.",
     "A standby [rejects connections": "The simulator has no ban of the promoted role.",
     "A node has diverged and has not been rejoined": "Its recorded position shows the divergence. The veto ends without an operator.",
