@@ -87,7 +87,8 @@ static uint8_t last_holder(const struct vouch_evidence *evidence)
 }
 
 /* The last primary is missing in every failover, and offers itself when it is
- * back. It is awaited only if Pacemaker is about to restart it. */
+ * back. It is awaited only if Pacemaker is about to restart it, or if its node
+ * is joining or leaving the cluster. */
 int veto_awaits_member(const struct vouch_evidence *evidence)
 {
 	const uint8_t holder = last_holder(evidence);
@@ -99,7 +100,7 @@ int veto_awaits_member(const struct vouch_evidence *evidence)
 		    node->probe.condition != VOUCH_ABSENT)
 			continue;
 		if (i != holder ||
-		    (node->online == VOUCH_YES && node->unclean == VOUCH_NO &&
+		    (node->online != VOUCH_NO && node->unclean == VOUCH_NO &&
 		     node->stopped.condition == VOUCH_ABSENT))
 			return 1;
 	}
