@@ -39,8 +39,8 @@ def result_of(run: Run) -> str:
     if run.checks and all(map(histories.find, run.checks)):
         return "no primary, with the two histories " + histories.find(run.checks[0])
     unexplained = min((vetoes(check) for check in run.checks if not histories.find(check)), key=len, default=["no evidence"])
-    kind = ", ".join(unexplained) or "a permit"
-    return ("no primary, in the known gap " if kind in gaps.OUTAGES else "FAILED: no two histories for ") + kind
+    kind = ", ".join(unexplained) or "a permit after " + run.last_verdict
+    return ("no primary, in the known gap " if kind.startswith(tuple(gaps.OUTAGES)) else "FAILED: no two histories for ") + kind
 
 
 def main() -> int:

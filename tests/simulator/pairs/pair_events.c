@@ -107,7 +107,7 @@ static unsigned majority_find(void)
 static const char *outage_examine(void)
 {
 	const int64_t end = sim_now() + OUTAGE_MS;
-	const char *result = "no running server has every commit";
+	const char *result = "no responding server has every commit";
 
 	(void)sim_run(DETECTION_MS);
 	while (sim_now() < end)
@@ -123,6 +123,7 @@ static const char *outage_examine(void)
 		return "a primary that cannot commit";
 	EACH_NODE (node, majority_find()) {
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
+		    !pg_servers[node].faults.rejects_members &&
 		    oracle_missing_count(node) == 0) {
 			(void)evidence_print(
 				(struct sim_target){ .node = node });

@@ -17,6 +17,7 @@ class Run(NamedTuple):
     checks: list[dict[str, Any]]  # each has a node, its evidence and its verdict
     end: dict[str, Any]           # what the last event has printed
     failure: str                  # of the oracle or the judge
+    last_verdict: str             # of a promotion, such as "veto 850"
 
 
 def run_read(output: str) -> Run:
@@ -24,7 +25,9 @@ def run_read(output: str) -> Run:
     observed = [json.JSONDecoder().raw_decode(text)[0] for text in re.split(r"(?m)^observed ", output)[1:]]
     end: dict[str, Any] = next((item for item in observed if "evidence" not in item), {})
     failures = re.findall(r"(?m)^FAILED seed \d+: (.*)", output)
-    return Run([item for item in observed if "evidence" in item], end, failures[0] if failures else "" if end else "no result")
+    verdicts = ["no request", *re.findall(r"(?m)^verdict \S+ (.*)", output)]
+    checks = [item for item in observed if "evidence" in item]
+    return Run(checks, end, failures[0] if failures else "" if end else "no result", verdicts[-1])
 
 
 def simulate(scripts: list[list[str]]) -> list[Run]:
