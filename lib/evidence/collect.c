@@ -146,6 +146,53 @@ enum vouch_error_code vouch__collect_cluster(
 	return code;
 }
 
+static int is_own_claim(const struct vouch_evidence *evidence,
+			const struct vouch_grant *grant)
+{
+	return grant->source == VOUCH_SOURCE_JOURNAL &&
+	       grant->holder == evidence->request.candidate;
+}
+
+/* Returns true if the candidate is an admitted standby of a promotion that has
+ * used the epoch of its own claim. An incarnation never discards WAL, so its
+ * later claims have begun no timeline either. */
+static int follows_reused_epoch(const struct vouch_evidence *evidence)
+{
+	const uint8_t self = evidence->request.candidate;
+	const struct vouch_probe *own = &evidence->nodes[self].probe;
+	int has_row = 0, has_claim = 0;
+
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
+		if (!is_own_claim(evidence, grant))
+			has_row |= grant->source == VOUCH_SOURCE_LOG &&
+				   grant->epoch == own->epoch &&
+				   grant->holder != self;
+		else if (grant->outcome == VOUCH_GRANT_DISOWNED ||
+			 (grant->epoch > own->epoch &&
+			  strcmp(grant->incarnation, own->incarnation) != 0))
+			return 0;
+		else
+			has_claim |= grant->epoch == own->epoch;
+	}
+	return has_row && has_claim && own->timeline == own->epoch_timeline &&
+	       vouch__is_admitted(evidence, self, own->incarnation);
+}
+
+/* Without a cluster manager, nothing restarts the server of an interrupted
+ * attempt, so its claim stays open. The candidate is judged like any other
+ * standby of the promotion that it follows (P6-A1). */
+static void overtaken_claims_void(struct vouch_evidence *evidence)
+{
+	const uint64_t epoch =
+		evidence->nodes[evidence->request.candidate].probe.epoch;
+
+	if (vouch__managed(evidence) || !follows_reused_epoch(evidence))
+		return;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (is_own_claim(evidence, grant) && grant->epoch >= epoch)
+			grant->outcome = VOUCH_GRANT_VOID;
+}
+
 /* Returns true if the claim is void, and another node has the same epoch. */
 static int is_superseded(const struct vouch_evidence *evidence,
 			 const struct vouch_grant *claim)
@@ -232,6 +279,7 @@ collect_once(struct vouch_collection *collection,
 	if (code == VOUCH_OK && !collection->context->cluster_ops)
 		code = vouch__collect_other_rows(collection, reports);
 	if (code == VOUCH_OK) {
+		overtaken_claims_void(evidence);
 		superseded_claims_remove(evidence);
 		if (!collection->context->cluster_ops)
 			vouch__collect_told_seal(collection);

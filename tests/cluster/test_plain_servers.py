@@ -159,8 +159,8 @@ def sealed(report: Report) -> None:
         report.check("sealed, k=0: the commit is there", it.sql("n2", "select count(*) from t") == "1")
 
 
-def interrupted(report: Report) -> None:
-    """A restart declares the claim void, and another member then uses its epoch (rule 150)."""
+def interrupted(report: Report, restarts: str = "before") -> None:
+    """Another member uses the epoch of a claim (rule 150). The claiming server restarts before that, after that, or never."""
     with servers(3, k=1) as it:
         for former, node, other, attempts in (("n1", "n2", "n3", 1), ("n2", "n3", "n1", 2)):
             it.agent(former, "demote")
@@ -170,11 +170,13 @@ def interrupted(report: Report) -> None:
                 done = it.call(it.promote_words(node))
                 os.unlink(it.path(node) + "/data/promote")
                 report.check("interrupted: the attempt of %s fails after its claim" % node, "did not complete" in done.stderr, done.stderr)
-                for action in ("stop", "start"):
+                for action in ("stop", "start") if restarts == "before" else ():
                     it.agent(node, action)
             code, verdict = it.promote(other)
             report.check("interrupted: %s is promoted instead" % other, code == 0, verdict["why"])
             it.lead()
+            for action in ("stop", "start") if restarts == "after" else ():
+                it.agent(node, action)
             rows = it.sql(other, "select count(*) from t")
             it.agent(other, "stop")
             code, verdict = it.promote(node, "--assert-down=" + other)
@@ -270,4 +272,6 @@ def outlasting(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"sealed": sealed, "interrupted": interrupted, "at-once": one_wins, "callers": callers, "outlasting": outlasting}))
+    sys.exit(main({"sealed": sealed, "interrupted": interrupted, "at-once": one_wins, "callers": callers, "outlasting": outlasting,
+                   "interrupted-open": lambda report: interrupted(report, "never"),
+                   "interrupted-restarted-later": lambda report: interrupted(report, "after")}))
