@@ -157,11 +157,22 @@ static int has_resumed(const struct vouch_evidence *evidence)
 	return 0;
 }
 
+/* A failed query of the node attributes leaves the recorded WAL positions
+ * unread. The next query may succeed. */
+static int lacks_positions(const struct vouch_evidence *evidence)
+{
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if (node->noted.condition == VOUCH_MALFORMED)
+			return 1;
+	return 0;
+}
+
 static int another_is_due(const char *document)
 {
 	struct vouch_evidence *evidence = veto_evidence(document);
 	int due = evidence &&
-		  (veto_awaits_member(evidence) || has_resumed(evidence));
+		  (veto_awaits_member(evidence) || has_resumed(evidence) ||
+		   lacks_positions(evidence));
 
 	free(evidence);
 	return due;

@@ -279,6 +279,9 @@ static enum vouch_error_code positions_observe(struct vouch_cluster *cluster,
 	list->count = 0;
 	CIB_READ("cluster.positions_observe", NEVER_IN_SNAPSHOT);
 
+	if (cluster_faults.without_attrd & NODE(sim_here()))
+		return vouch__error_set(error, VOUCH_E_CLUSTER,
+					"attrd_updater --query failed");
 	EACH_NODE (node, ALL_NODES) {
 		const char *text = cib->nodes[node].attributes.positions;
 

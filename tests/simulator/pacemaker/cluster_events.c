@@ -60,6 +60,7 @@ LASTING_FAULT(lagging)
 LASTING_FAULT(unwritten)
 LASTING_FAULT(unresponsive)
 LASTING_FAULT(unnotified)
+LASTING_FAULT(without_attrd)
 LASTING_FAULT(unfenceable)
 LASTING_FAULT(fenced_late)
 LASTING_FAULT(only_paused)
@@ -309,6 +310,7 @@ static const struct sim_event events[] = {
 	{ "cib-lag", 12, lagging_begin, lagging_end, 0 },
 	{ "cib-unwritten", 6, unwritten_begin, unwritten_end, 0 },
 	{ "cib-unresponsive", 3, unresponsive_begin, unresponsive_end, 0 },
+	{ "attrd-fails", 0, without_attrd_begin, without_attrd_end, 0 },
 	{ "cib-save-and-push", 6, configuration_save, configuration_push, 0 },
 	{ "cib-edit", 4, version_raise, NULL, 1 },
 	{ "notifications-lost", 8, unnotified_begin, unnotified_end, 0 },

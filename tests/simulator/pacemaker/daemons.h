@@ -194,7 +194,7 @@ struct cluster_disk {
 
 /* Each member is the set of nodes that have this fault. */
 struct cluster_faults {
-	unsigned lagging, unwritten, unresponsive, unnotified;
+	unsigned lagging, unwritten, unresponsive, unnotified, without_attrd;
 	unsigned unfenceable, fenced_late, only_paused, left_off;
 };
 
