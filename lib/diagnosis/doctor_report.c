@@ -6,6 +6,7 @@
 #include "diagnosis/reports.h"
 
 #include "common/json.h"
+#include "summary/report.h"
 
 enum vouch_error_code vouch__doctor(struct vouch_call *call, struct look *look,
 				    struct doctor_findings *findings,
@@ -55,28 +56,21 @@ struct json_object *vouch__doctor_json(const struct doctor_findings *findings)
 	return list;
 }
 
-/* Writes a check with its name and invariant, also if it has passed. */
-static void proof_write(const struct doctor_finding *finding, FILE *out)
+static void finding_write(const struct doctor_finding *finding, int with_proof,
+			  FILE *out)
 {
-	(void)fprintf(out, "%-7s ",
-		      finding->is_warning ? "warning"
-					  : outcome_name(finding->outcome));
-	vouch__text_write(out, finding->text);
-	if (finding->outcome != DOCTOR_WELL || finding->is_warning)
-		(void)fprintf(out, " (%s, %s)", finding->id,
-			      finding->invariant);
-	(void)fputc('\n', out);
-	if (finding->mend[0]) {
-		vouch__text_show(out, "        -> ", finding->mend, "\n");
-	}
-}
+	VOUCH_OWNED_JSON(json) = finding_json(finding);
 
-static void trouble_write(const struct doctor_finding *finding, FILE *out)
-{
-	vouch__text_show(out, "- ", finding->text, "\n");
-	if (finding->mend[0]) {
-		vouch__text_show(out, "    ", finding->mend, "\n");
-	}
+	vouch__report_line(
+		out, json,
+		!with_proof ? "- {text}\n"
+		: finding->is_warning
+			? "warning {text} ({check}, {invariant})\n"
+		: finding->outcome == DOCTOR_WELL
+			? "ok      {text}\n"
+			: "{outcome:-7} {text} ({check}, {invariant})\n");
+	vouch__report_line(out, json,
+			   with_proof ? "        -> {mend}\n" : "    {mend}\n");
 }
 
 static void warnings_write(const struct doctor_findings *findings, FILE *out)
@@ -88,7 +82,7 @@ static void warnings_write(const struct doctor_findings *findings, FILE *out)
 			continue;
 		(void)fputs(heading, out);
 		heading = "";
-		trouble_write(finding, out);
+		finding_write(finding, 0, out);
 	}
 }
 
@@ -158,10 +152,8 @@ void vouch__doctor_write(const struct look *look,
 		(void)fprintf(out, "\nAll %u checks passed.\n",
 			      findings->count);
 	for (uint32_t i = 0; i < findings->count; i++) {
-		if (with_proof)
-			proof_write(&findings->list[i], out);
-		else if (findings->list[i].outcome != DOCTOR_WELL)
-			trouble_write(&findings->list[i], out);
+		if (with_proof || findings->list[i].outcome != DOCTOR_WELL)
+			finding_write(&findings->list[i], with_proof, out);
 	}
 	if (with_proof)
 		return;

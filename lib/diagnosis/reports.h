@@ -29,15 +29,13 @@ struct json_object *vouch__status_document(const struct look *look);
 void vouch__status_write(const struct look *look, int with_proof,
 			 int on_terminal, FILE *out);
 
-/*
- * These are the parts of `vouch status --proof` and of its JSON. Each adds
- * fields to `json`, or writes text to `out` if `json` is NULL.
- */
-
-void status_details_show(const struct look *look, struct json_object *json,
-			 FILE *out);
-void status_verdicts_show(const struct look *look, struct json_object *json,
+/* These add fields to the document. */
+void status_details_put(const struct look *look, struct json_object *json);
+void status_verdicts_put(const struct look *look, struct json_object *json);
+/* It writes to `out` if `json` is NULL. */
+void status_contract_show(const struct look *look, struct json_object *json,
 			  FILE *out);
+void status_details_write(const struct look *look, FILE *out);
 
 /* The text is empty unless the primary's server module is active. */
 void status_module_write(const struct look *look, FILE *out);

@@ -371,12 +371,21 @@ void vouch__candidate_find(struct vouch_scene *scene,
 	candidate->node = promote.node;
 	if (candidate->node == VOUCH_NO_NODE)
 		return;
-	vouch__changes_apply(scene->evidence, &promote,
-			     promote.node != scene->evidence->request.candidate,
-			     changed);
-	retries_forget(&changed->fencing);
-	vouch__remedies_find(changed, spare, verdict, remedies);
-	vouch__decide(changed, verdict);
+	/* A node that is provable replaces the one that has the most WAL. */
+	for (int round = 0; round < 2; round++) {
+		candidate->node = promote.node;
+		vouch__changes_apply(scene->evidence, &promote,
+				     promote.node !=
+					     scene->evidence->request.candidate,
+				     changed);
+		retries_forget(&changed->fencing);
+		vouch__remedies_find(changed, spare, verdict, remedies);
+		vouch__decide(changed, verdict);
+		if (verdict->permitted == 1 || remedies->count == 0 ||
+		    remedies->sets[0].changes[0].kind != VOUCH_CHANGE_PROMOTE)
+			break;
+		promote = remedies->sets[0].changes[0];
+	}
 	candidate->evidence = changed;
 	candidate->verdict = verdict;
 	candidate->remedies = remedies;

@@ -86,6 +86,8 @@ struct json_object *vouch__status_document(const struct look *look)
 	field_json(json, "summary", vouch__summary_json(&look->summary));
 	if (look->refusal.code != VOUCH_OK)
 		return json;
+	field_text(json, "database", look->config->name);
+	field_text(json, "node", look->config->node);
 	field_text(json, "looked_at", look->when);
 	if (look->offer.count > 0)
 		field_json(json, "loss",
@@ -95,7 +97,7 @@ struct json_object *vouch__status_document(const struct look *look)
 		field_json(json, "site", site_json(look->sites));
 	vouch__writers_put(&look->writers, NULL, json);
 	field_json(json, "server_module", status_module_json(look));
-	status_details_show(look, json, NULL);
+	status_details_put(look, json);
 	return json;
 }
 
@@ -271,11 +273,8 @@ void vouch__status_write(const struct look *look, int with_proof,
 	tables_write(look, on_terminal, out);
 	status_module_write(look, out);
 	vouch__writers_write(&look->writers, NULL, out);
-	if (!with_proof) {
+	if (with_proof)
+		status_details_write(look, out);
+	else
 		(void)fputs("\nFor details, run: vouch status --proof\n", out);
-		return;
-	}
-	(void)fprintf(out, "\ndatabase: %s\nchecked at: %s\n",
-		      look->config->name, look->when);
-	status_details_show(look, NULL, out);
 }

@@ -30,16 +30,6 @@ static const char *state_name(const struct vouch_probe *probe,
 	return probe->in_recovery == VOUCH_YES ? "standby" : "unclear";
 }
 
-/* One fact: a field of the JSON, or a line. */
-static void fact_show(struct json_object *json, const char *field,
-		      const char *label, const char *text, FILE *out)
-{
-	if (json)
-		field_text(json, field, text);
-	else
-		(void)fprintf(out, "%s: %s\n", label, VOUCH_HARMLESS(text));
-}
-
 /* Lists the servers that stay down until an operator fixes the cause. */
 static void down_show(const struct look *look, struct json_object *json)
 {
@@ -63,18 +53,13 @@ static void down_show(const struct look *look, struct json_object *json)
 		field_json(json, "down", list);
 }
 
-static void holding_show(const struct look *look, struct json_object *json,
-			 FILE *out)
+static void holding_show(const struct look *look, struct json_object *json)
 {
 	struct vouch_holding holding;
 	struct json_object *one;
 
 	vouch__holding_tell(look->config, look->grants, look->grant_count,
 			    look->probes, &holding);
-	if (!json) {
-		fact_show(NULL, "", "authority", holding.text, out);
-		return;
-	}
 	one = json_object_new_object();
 	field_json(one, "holder",
 		   holding.holder[0] ? json_object_new_string(holding.holder)
@@ -86,8 +71,7 @@ static void holding_show(const struct look *look, struct json_object *json,
 	field_json(json, "authority", one);
 }
 
-static void grant_show(const struct look *look, struct json_object *json,
-		       FILE *out)
+static void grant_show(const struct look *look, struct json_object *json)
 {
 	/* With its outcome: one that came to nothing is told, too. */
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
@@ -104,7 +88,7 @@ static void grant_show(const struct look *look, struct json_object *json,
 			newest->epoch, newest->holder,
 			vouch__name_of(&vouch__names_outcome, newest->outcome),
 			newest->k, newest->member_count);
-	fact_show(json, "newest_grant", "newest grant", text, out);
+	field_text(json, "newest_grant", text);
 }
 
 /* Is this incarnation the one that the log has as admitted? Admission is of
@@ -198,45 +182,6 @@ static void member_json(struct json_object *members,
 	(void)json_object_array_add(members, json);
 }
 
-static void member_write(const struct member *member, FILE *out)
-{
-	const struct vouch_probe *probe = member->probe;
-	char lag[24];
-
-	if (probe->condition != VOUCH_PRESENT) {
-		(void)fprintf(out, "%-12s %-14s\n", member->name,
-			      state_name(probe, member->silence));
-		if (member->parted_from)
-			(void)fprintf(out,
-				      "  %s has diverged from %s, and accepts "
-				      "no connections (P6-S3). On that node, "
-				      "run: vouch rejoin\n",
-				      member->name, member->parted_from);
-		else if (member->silence->text[0])
-			(void)fprintf(out, "  %s\n",
-				      VOUCH_HARMLESS(member->silence->text));
-		return;
-	}
-	VOUCH_PRINT(lag, "%" PRId64, member->lag.not_received);
-	(void)fprintf(out, "%-12s %-14s %8u %18s %12s %6" PRIu64 " %8s  ",
-		      member->name, state_name(probe, member->silence),
-		      probe->timeline, member->position,
-		      member->lag.not_received < 0 ? "?" : lag, probe->epoch,
-		      member->admitted);
-	vouch__text_write(out, probe->incarnation[0]
-				       ? probe->incarnation
-				       : "(not started by the resource "
-					 "agent)");
-	(void)fputc('\n', out);
-	if (!member->parted_from)
-		return;
-	vouch__lsn_text(member->parted.at, lag, sizeof(lag));
-	(void)fprintf(out,
-		      "  %s has diverged from %s at %s, and cannot follow the "
-		      "primary (P6-S2). On that node, run: vouch rejoin\n",
-		      member->name, member->parted_from, lag);
-}
-
 /* Finds the primary from which a member has diverged, by the member's response
  * or by its refusal. */
 static void parted_find(const struct look *look, uint32_t i,
@@ -254,18 +199,12 @@ static void parted_find(const struct look *look, uint32_t i,
 		member->parted_from = config->members[from].name;
 }
 
-static void members_show(const struct look *look, struct json_object *json,
-			 FILE *out)
+static void members_show(const struct look *look, struct json_object *json)
 {
 	const struct vouch_config *config = look->config;
-	struct json_object *members = json ? json_object_new_array() : NULL;
+	struct json_object *members = json_object_new_array();
 
-	if (!members)
-		(void)fprintf(out, "\n%-12s %-14s %8s %18s %12s %6s %8s  %s\n",
-			      "member", "state", "timeline", "WAL position",
-			      "lag in bytes", "epoch", "admitted",
-			      "incarnation");
-	for (uint32_t i = 0; i < config->member_count; i++) {
+	for (uint32_t i = 0; members && i < config->member_count; i++) {
 		const struct vouch_probe *probe = &look->probes[i];
 		struct member member = {
 			.name = config->members[i].name,
@@ -282,19 +221,15 @@ static void members_show(const struct look *look, struct json_object *json,
 					: 0,
 				member.position, sizeof(member.position));
 		parted_find(look, i, &member);
-		if (members)
-			member_json(members, &member);
-		else
-			member_write(&member, out);
+		member_json(members, &member);
 	}
-	if (members)
-		field_json(json, "members", members);
+	field_json(json, "members", members);
 }
 
 /* Without a running server here, the contract cannot be read. The contract of
  * the newest known grant is then reported. */
-static void contract_say(const struct look *look, struct json_object *json,
-			 FILE *out)
+void status_contract_show(const struct look *look, struct json_object *json,
+			  FILE *out)
 {
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
 		look->grants, look->grant_count, VOUCH_GRANTED_STANDING);
@@ -316,12 +251,11 @@ static void contract_say(const struct look *look, struct json_object *json,
 
 /* Reports a replay or blocked commits on this node, which no member's response
  * shows. */
-static void server_say(const struct look *look, struct json_object *json,
-		       FILE *out)
+static void server_say(const struct look *look, struct json_object *json)
 {
 	const struct vouch_probe *own = &look->probes[look->here];
 	const char *said = look->server[0] ? look->server : look->waiting;
-	char text[VOUCH_TEXT_SIZE], label[VOUCH_TEXT_SIZE];
+	char text[VOUCH_TEXT_SIZE];
 	uint64_t left = look->local.state == VOUCH_RUN_STANDBY &&
 					own->condition == VOUCH_PRESENT
 				? vouch__probe_end(own) - own->replayed_lsn
@@ -340,9 +274,8 @@ static void server_say(const struct look *look, struct json_object *json,
 				    ? "WAL replay does not advance"
 				    : "replaying WAL",
 			    left >> 20);
-	VOUCH_PRINT(label, "PostgreSQL on %s", look->config->node);
 	if (text[0] != '\0')
-		fact_show(json, "server", label, text, out);
+		field_text(json, "server", text);
 }
 
 /* Programs compare the JSON value, so it differs from the text for people. */
@@ -370,31 +303,16 @@ static struct validity validity_of(const struct vouch_word *word,
 				  "expired: a later promotion was granted" };
 }
 
-static void word_text(const struct vouch_word *word, const char *validity,
-		      FILE *out)
-{
-	(void)fprintf(out, "%s: %s %s, epoch %" PRIu64 " (%s)",
-		      word->kind == VOUCH_WORD_AUTHORIZE ? "authorization"
-							 : "operator override",
-		      vouch__word_name(word->kind), word->node, word->epoch,
-		      validity);
-	if (word->condition == VOUCH_PRESENT) {
-		(void)fprintf(out, ", by %s (uid %" PRIu64 "), %s: ",
-			      word->operator_name, word->uid, word->said_at);
-		vouch__text_write(out, word->reason);
-	}
-	(void)fprintf(out, "\n");
-}
-
 static void word_json(struct json_object *list, const struct vouch_word *word,
-		      const char *counts)
+		      struct validity validity)
 {
 	struct json_object *json = json_object_new_object();
 
 	field_text(json, "word", vouch__word_name(word->kind));
 	field_text(json, "node", word->node);
 	field_number(json, "epoch", (int64_t)word->epoch);
-	field_text(json, "counts", counts);
+	field_text(json, "counts", validity.json);
+	field_text(json, "validity", validity.text);
 	field_text(json, "operator", word->operator_name);
 	field_number(json, "uid", (int64_t)word->uid);
 	field_text(json, "said", word->said_at);
@@ -402,51 +320,26 @@ static void word_json(struct json_object *list, const struct vouch_word *word,
 	(void)json_object_array_add(list, json);
 }
 
-/* Reports the operator overrides, and whether each is still valid. */
-static void words_show(const struct look *look, struct json_object *json,
-		       FILE *out)
+void status_details_put(const struct look *look, struct json_object *json)
 {
-	struct json_object *list = json ? json_object_new_array() : NULL;
+	struct json_object *hooks = vouch__hook_failures_json(&look->hooks);
+	struct json_object *overrides = json_object_new_array();
 
-	VOUCH_EACH (word, look->words.words, look->words.count) {
-		const struct validity validity = validity_of(
-			word, look->config, look->words_epoch, &look->view);
-
-		if (list)
-			word_json(list, word, validity.json);
-		else
-			word_text(word, validity.text, out);
-	}
-	if (list)
-		field_json(json, "words", list);
-}
-
-void status_details_show(const struct look *look, struct json_object *json,
-			 FILE *out)
-{
-	struct json_object *hooks =
-		json ? vouch__hook_failures_json(&look->hooks) : NULL;
-	char label[VOUCH_TEXT_SIZE];
-
-	if (json)
-		down_show(look, json);
+	down_show(look, json);
 	if (hooks)
 		field_json(json, "failed_hooks", hooks);
-	holding_show(look, json, out);
-	VOUCH_PRINT(label, "authority of this node (%s)", look->config->node);
-	fact_show(json, "marker", label, look->standing.text, out);
-	grant_show(look, json, out);
-	/* Said only where something is amiss. */
-	if (look->records.text[0] != '\0' && json)
-		fact_show(json, "records", "", look->records.text, out);
-	else if (look->records.text[0] != '\0')
-		(void)fprintf(out,
-			      "records: %s (P6-A1). To see the fix, run: "
-			      "vouch doctor\n",
-			      VOUCH_HARMLESS(look->records.text));
-	words_show(look, json, out);
-	contract_say(look, json, out);
-	server_say(look, json, out);
-	members_show(look, json, out);
-	status_verdicts_show(look, json, out);
+	holding_show(look, json);
+	field_text(json, "marker", look->standing.text);
+	grant_show(look, json);
+	if (look->records.text[0] != '\0')
+		field_text(json, "records", look->records.text);
+	for (uint32_t i = 0; overrides && i < look->words.count; i++)
+		word_json(overrides, &look->words.words[i],
+			  validity_of(&look->words.words[i], look->config,
+				      look->words_epoch, &look->view));
+	field_json(json, "words", overrides);
+	status_contract_show(look, json, NULL);
+	server_say(look, json);
+	members_show(look, json);
+	status_verdicts_put(look, json);
 }

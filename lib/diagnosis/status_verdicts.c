@@ -99,123 +99,52 @@ static const char *answer_word(const char *answer, int own)
 	return own ? "permit" : "unknown";
 }
 
-static void line_write(const char *label, const char *text, FILE *out)
+/* Only facts get a "permit", and a supposition never does. */
+static void supposition_put(const struct vouch_evidence *evidence,
+			    uint8_t candidate, uint8_t holder,
+			    struct json_object *json)
 {
-	vouch__text_show(out, label, text, "\n");
-}
-
-/* There is no primary, and this node may be promoted: what makes the cluster
- * ask it. After a veto the cluster asks by itself only in some cases
- * (agent_refusal_look). */
-static int is_to_be_asked(const struct look *look, const char *now, int own,
-			  char *command, size_t size)
-{
-	const struct vouch_evidence *evidence = &look->evidence;
-
-	if (!own || !now || strcmp(now, "permit") != 0)
-		return 0;
-	if (evidence->manager != VOUCH_MANAGER_PACEMAKER)
-		return vouch__build(command, size, NULL, "vouch promote") ==
-		       VOUCH_OK;
-	return vouch__build(command, size, NULL,
-			    "crm_resource --cleanup --resource %s",
-			    evidence->cluster) == VOUCH_OK;
-}
-
-static void standby_json(struct json_object *list, const char *name,
-			 const char *now, const char *supposed, int own,
-			 const char *command)
-{
-	struct json_object *item = json_object_new_object();
+	VOUCH_OWNED_TEXT(answer) =
+		answer_of(verdict_on(evidence, candidate, holder));
+	const int permits = answer && strcmp(answer, "permit") == 0;
 	char text[1024];
 
-	field_text(item, "candidate", name);
-	field_text(item, "now", answer_word(now, own));
-	answer_text(now, own, name, text, sizeof(text));
-	field_text(item, "text", text);
-	if (command)
-		field_text(item, "command", command);
-	/* Never "permit": that is said of facts only. */
-	if (supposed)
-		field_text(item, "if_holder_were_excluded",
-			   strcmp(supposed, "permit") == 0
-				   ? "nothing seen from here is against it"
-				   : supposed);
-	(void)json_object_array_add(list, item);
-}
-
-static void standby_write(const struct look *look, const char *name,
-			  const char *now, const char *supposed, int own,
-			  uint8_t holder, const char *command, FILE *out)
-{
-	int managed = look->evidence.manager == VOUCH_MANAGER_PACEMAKER;
-	char text[1024];
-
-	answer_text(now, own, name, text, sizeof(text));
-	(void)fputs("  ", out);
-	vouch__text_write(out, name);
-	line_write(": ", text, out);
-	if (command)
-		line_write("    There is no primary. On this node, run: ",
-			   command, out);
-	if (!supposed)
+	if (!answer)
 		return;
-	(void)fputs("    if ", out);
-	vouch__text_write(out, look->evidence.nodes[holder].name);
-	if (strcmp(supposed, "permit") == 0)
-		(void)fprintf(out, " were %s: this node sees no obstacle\n",
-			      managed ? "fenced" : "down");
-	else
-		line_write(managed ? " were fenced: veto, "
-				   : " were down: veto, ",
-			   supposed, out);
+	field_text(json, "if_holder_were_excluded",
+		   permits ? "nothing seen from here is against it" : answer);
+	VOUCH_PRINT(text, "if %s were %s: %s%s", evidence->nodes[holder].name,
+		    evidence->manager == VOUCH_MANAGER_PACEMAKER ? "fenced"
+								 : "down",
+		    permits ? "this node sees no obstacle" : "veto, ",
+		    permits ? "" : answer);
+	field_text(json, "what_if", text);
 }
 
-static void standby_show(const struct look *look, uint8_t i,
-			 struct json_object *list, FILE *out)
+static struct json_object *standby_json(const struct look *look, uint8_t i)
 {
 	const struct vouch_evidence *evidence = &look->evidence;
-	uint8_t holder = vouch__scene_last_primary(&look->scene);
-	int own = i == evidence->request.candidate;
-	char *now = answer_of(verdict_on(evidence, i, VOUCH_NO_NODE));
-	char *supposed = NULL, command[VOUCH_TEXT_SIZE];
-	int asks = is_to_be_asked(look, now, own, command, sizeof(command));
+	const uint8_t holder = vouch__scene_last_primary(&look->scene);
+	const int own = i == evidence->request.candidate;
+	VOUCH_OWNED_TEXT(now) =
+		answer_of(verdict_on(evidence, i, VOUCH_NO_NODE));
+	struct json_object *json = json_object_new_object();
+	char text[DOCTOR_TEXT_SIZE];
 
-	if (holder < evidence->node_count && holder != i)
-		supposed = answer_of(verdict_on(evidence, i, holder));
-	if (list)
-		standby_json(list, evidence->nodes[i].name, now, supposed, own,
-			     asks ? command : NULL);
-	else
-		standby_write(look, evidence->nodes[i].name, now, supposed, own,
-			      holder, asks ? command : NULL, out);
-	free(now);
-	free(supposed);
-}
-
-static void standbys_show(const struct look *look, struct json_object *json,
-			  FILE *out)
-{
-	const struct vouch_evidence *evidence = &look->evidence;
-	struct json_object *list = json ? json_object_new_array() : NULL;
-	uint32_t count = 0;
-
-	if (!json)
-		(void)fputs("\nverdict if a promotion were requested now:\n",
-			    out);
-	for (uint32_t i = 0; i < evidence->node_count; i++) {
-		const struct vouch_probe *probe = &evidence->nodes[i].probe;
-
-		if (probe->condition != VOUCH_PRESENT ||
-		    probe->in_recovery != VOUCH_YES)
-			continue;
-		standby_show(look, (uint8_t)i, list, out);
-		count++;
+	field_text(json, "candidate", evidence->nodes[i].name);
+	field_text(json, "now", answer_word(now, own));
+	answer_text(now, own, evidence->nodes[i].name, text, sizeof(text));
+	field_text(json, "text", text);
+	if (strcmp(answer_word(now, own), "permit") == 0) {
+		finding_advice(finding_row_of(is_alone(look)
+						      ? detect_permitted_alone
+						      : detect_permitted),
+			       look, i, COMMAND_ONLY, text);
+		field_text(json, "command", text);
 	}
-	if (json)
-		field_json(json, "verdicts", list);
-	else if (count == 0)
-		(void)fputs("  none, because no standby responds\n", out);
+	if (holder < evidence->node_count && holder != i)
+		supposition_put(evidence, i, holder, json);
+	return json;
 }
 
 static const char *word(enum vouch_answer answer, const char *yes,
@@ -228,7 +157,7 @@ static const char *word(enum vouch_answer answer, const char *yes,
 
 /* Without a cluster manager there is nobody to fence, and no quorum. */
 static void fencing_show(const struct vouch_evidence *evidence,
-			 struct json_object *json, FILE *out)
+			 struct json_object *json)
 {
 	const struct vouch_view *view = &evidence->after;
 	int seen = view->condition == VOUCH_PRESENT;
@@ -240,36 +169,26 @@ static void fencing_show(const struct vouch_evidence *evidence,
 				      ? "readable"
 				      : "not readable";
 
-	if (evidence->manager != VOUCH_MANAGER_PACEMAKER) {
-		if (!json)
-			(void)fputs("fencing: none, because there is no "
-				    "cluster manager. An operator must assert "
-				    "that a failed primary is down.\n",
-				    out);
+	if (evidence->manager != VOUCH_MANAGER_PACEMAKER)
 		return;
-	}
-	if (!json) {
-		(void)fprintf(out,
-			      "partition: %s\nfencing: %s, history %s. To "
-			      "check the fence devices, run: vouch doctor\n",
-			      quorum, fencing, history);
-		return;
-	}
 	field_text(json, "partition", quorum);
 	field_text(json, "fencing", fencing);
 	field_text(json, "fencing_history", history);
 }
 
-void status_verdicts_show(const struct look *look, struct json_object *json,
-			  FILE *out)
+void status_verdicts_put(const struct look *look, struct json_object *json)
 {
-	if (look->is_evidence_known) {
-		fencing_show(&look->evidence, json, out);
-		standbys_show(look, json, out);
-	} else if (json) {
+	struct json_object *list;
+
+	if (!look->is_evidence_known) {
 		field_text(json, "verdicts_unknown", look->evidence_error.text);
-	} else {
-		line_write("verdicts: unknown: ", look->evidence_error.text,
-			   out);
+		return;
 	}
+	fencing_show(&look->evidence, json);
+	list = json_object_new_array();
+	for (uint8_t i = 0; list && i < look->evidence.node_count; i++)
+		if (vouch__scene_is_standby(&look->scene, i))
+			(void)json_object_array_add(list,
+						    standby_json(look, i));
+	field_json(json, "verdicts", list);
 }

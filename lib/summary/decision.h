@@ -22,11 +22,12 @@
 enum { VOUCH_REASON_SIZE = 128 };
 
 /* Adds the sentence that says why, one that says what to do, and the command.
- * The evidence must have been found good in form; remedies may be NULL. */
-void vouch__refused_tell(const struct vouch_evidence *evidence,
-			 const struct vouch_verdict *verdict,
-			 const struct vouch_remedies *remedies,
-			 struct vouch_summary *summary);
+ * The evidence must have been found good in form; remedies may be NULL. Returns
+ * one bit for each node whose server might help if it responded. */
+uint64_t vouch__refused_tell(const struct vouch_evidence *evidence,
+			     const struct vouch_verdict *verdict,
+			     const struct vouch_remedies *remedies,
+			     struct vouch_summary *summary);
 /* The same for `crm_mon`: whole sentences, the cause and the action first. */
 void vouch__refused_reason(const struct vouch_evidence *evidence,
 			   const struct vouch_verdict *verdict,

@@ -149,6 +149,9 @@ static int follows(const struct vouch_finding *first,
 	switch (first->reason) {
 	case VOUCH_R_NOT_ADOPTED:
 		return 1;
+	/* Pacemaker was not asked about that node, so it is not "unclean". */
+	case VOUCH_R_CLASS_UNKNOWN:
+		return second->node == first->node;
 	case VOUCH_R_VIEW_MISSING:
 	case VOUCH_R_VIEW_REPLACED:
 		return second->rule <= VOUCH_RULE_CANDIDATE_MEMBER;
@@ -303,10 +306,36 @@ static void tell(struct vouch_refused *refused)
 	others_tell(refused);
 }
 
-void vouch__refused_tell(const struct vouch_evidence *evidence,
-			 const struct vouch_verdict *verdict,
-			 const struct vouch_remedies *remedies,
-			 struct vouch_summary *summary)
+static uint64_t servers_needed(const struct vouch_refused *refused)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+	const struct vouch_remedy *set = refused->easiest;
+	uint64_t nodes = 0;
+
+	_Static_assert(VOUCH_NODES_MAX <= 64, "each node has a bit");
+	if (!refused->lead ||
+	    (set && (vouch__refused_is_wait(set) ||
+		     set->changes[0].kind == VOUCH_CHANGE_PROMOTE)))
+		return 0;
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		/* Every server is heard before a loss is accepted. */
+		int is_needed = refused->summary->offer.count > 0 ||
+				(refused->last_returns && i == refused->last) ||
+				(!set && i == refused->lead->node);
+
+		for (uint32_t j = 0; set && j < set->count; j++)
+			is_needed |= set->changes[j].node == i;
+		if (is_needed && evidence->nodes[i].online == VOUCH_YES &&
+		    evidence->nodes[i].probe.condition == VOUCH_ABSENT)
+			nodes |= UINT64_C(1) << i;
+	}
+	return nodes;
+}
+
+uint64_t vouch__refused_tell(const struct vouch_evidence *evidence,
+			     const struct vouch_verdict *verdict,
+			     const struct vouch_remedies *remedies,
+			     struct vouch_summary *summary)
 {
 	struct vouch_refused refused = { .evidence = evidence,
 					 .verdict = verdict,
@@ -314,6 +343,7 @@ void vouch__refused_tell(const struct vouch_evidence *evidence,
 					 .summary = summary };
 
 	tell(&refused);
+	return servers_needed(&refused);
 }
 
 /* Names may be long: "another node" stands for one then. */

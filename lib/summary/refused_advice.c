@@ -44,15 +44,16 @@ static void writes_already(struct vouch_refused *refused)
 		vouch__summary_type(refused->summary, name, "vouch doctor");
 		brief_set(refused, "Check ", name, "");
 	} else if (vouch__managed(refused->evidence)) {
-		vouch__summary_say(refused->summary, "rule 300 WRITABLE",
-				   "No action is needed. To make %s the "
-				   "primary instead, run:",
-				   asked);
+		vouch__summary_say(
+			refused->summary, "rule 300 WRITABLE",
+			"To make %s the primary instead, run:", asked);
 		vouch__summary_type(refused->summary, "", "vouch switchover %s",
 				    asked);
 	} else {
-		vouch__summary_say(refused->summary, "rule 300 WRITABLE",
-				   "No action is needed.");
+		vouch__summary_say(
+			refused->summary, "rule 300 WRITABLE",
+			"To see whether %s can commit, run on %s:", name, name);
+		vouch__summary_type(refused->summary, name, "vouch status");
 	}
 }
 
@@ -258,27 +259,27 @@ static void last_returns(struct vouch_refused *refused)
 
 /* --- a witness is missing --- */
 
+static int lacks_witness(const struct vouch_finding *finding)
+{
+	return finding->rule == VOUCH_RULE_WITNESSED ||
+	       finding->rule == VOUCH_RULE_SUSPENDED;
+}
+
 static void witness_returns(struct vouch_refused *refused)
 {
 	const char *name = vouch__refused_name(refused, refused->lead->node);
 	const int is_absent =
-		refused->lead->reason == VOUCH_R_WITNESS_ABSENT ||
-		(refused->lead->reason == VOUCH_R_SUSPENDED_ALONE &&
-		 refused->evidence->nodes[refused->lead->node].online !=
-			 VOUCH_YES);
+		refused->evidence->nodes[refused->lead->node].online !=
+		VOUCH_YES;
 	char from[VOUCH_FROM_SIZE];
 
 	(void)vouch__refused_finding(refused->lead, from);
-	vouch__summary_say(refused->summary, from,
-			   "If the data of %s is permanently lost, accept the "
-			   "data loss with 'vouch accept-loss' on %s.",
-			   name, vouch__refused_asked(refused));
-	vouch__summary_say(refused->summary, from,
-			   is_absent ? "Otherwise, power %s on. If it is "
-				       "already running, run on %s:"
-				     : "Otherwise, PostgreSQL must run on %s. "
-				       "To see why it does not, run on %s:",
-			   name, name);
+	vouch__summary_say(
+		refused->summary, from,
+		is_absent ? "Power %s on. If it is already running, run on %s:"
+			  : "PostgreSQL must run on %s. To see why it does "
+			    "not, run on %s:",
+		name, name);
 	vouch__summary_type(refused->summary, name,
 			    is_absent ? "systemctl start pacemaker"
 				      : "vouch doctor");
@@ -373,6 +374,10 @@ static int lacks_commits(const struct vouch_verdict *verdict)
 		if (finding->outcome != VOUCH_UNPROVEN ||
 		    finding->rule == VOUCH_RULE_AUTHORIZED)
 			continue;
+		if (finding->reason == VOUCH_R_LINEAGE_ROGUE) {
+			lacks = 1;
+			continue;
+		}
 		if (finding->rule < VOUCH_RULE_EXCLUSION ||
 		    (finding->rule >= VOUCH_RULE_SYSTEM &&
 		     finding->rule < VOUCH_RULE_ORDER) ||
@@ -380,8 +385,12 @@ static int lacks_commits(const struct vouch_verdict *verdict)
 		    finding->reason == VOUCH_R_FENCING_PENDING ||
 		    finding->reason == VOUCH_R_READY_ABSENT)
 			return 0;
-		lacks |= finding->rule >= VOUCH_RULE_COVERAGE &&
-			 finding->rule <= VOUCH_RULE_UNSEEN;
+		lacks |= (finding->rule >= VOUCH_RULE_COVERAGE &&
+			  finding->rule <= VOUCH_RULE_UNSEEN) ||
+			 lacks_witness(finding) ||
+			 finding->reason == VOUCH_R_EXPECTED_NOT ||
+			 finding->reason == VOUCH_R_ATTRIBUTED_NOT ||
+			 finding->reason == VOUCH_R_RAISE_LOST;
 	}
 	return lacks;
 }
@@ -463,9 +472,16 @@ static void loss_offer(struct vouch_refused *refused)
 		return;
 	offer->has_lost_wal =
 		(refused->lead->rule == VOUCH_RULE_COVERAGE ||
+		 refused->lead->reason == VOUCH_R_LINEAGE_ROGUE ||
 		 refused->lead->reason == VOUCH_R_ATTEST_INCARNATION) &&
 		has_last_lost_wal(refused);
-	if (refused->last == VOUCH_NO_NODE && !offer->has_lost_wal)
+	/* A witness that responds cannot regain its records. */
+	if (lacks_witness(refused->lead))
+		offer->has_lost_wal =
+			refused->evidence->nodes[refused->lead->node]
+				.probe.condition == VOUCH_PRESENT;
+	if (refused->last == VOUCH_NO_NODE && !offer->has_lost_wal &&
+	    refused->lead->rule < VOUCH_RULE_WITNESSED)
 		return;
 	for (uint32_t i = 0; i < refused->remedies->count; i++) {
 		if (!needs_a_return(&refused->remedies->sets[i]))
@@ -513,7 +529,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	const struct vouch_loss_offer *offer = &refused->summary->offer;
 	char from[VOUCH_FROM_SIZE] = "";
 
-	loss_offer(refused);
+	if (!replaced || refused->lead->reason != VOUCH_R_LINEAGE_ROGUE)
+		loss_offer(refused);
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
 	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)
@@ -531,8 +548,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	else if (set && set->count == 1 &&
 		 set->changes[0].kind == VOUCH_CHANGE_PROMOTE)
 		another_tell(refused, set->changes[0].node, from);
-	else if (refused->lead->rule == VOUCH_RULE_WITNESSED ||
-		 refused->lead->rule == VOUCH_RULE_SUSPENDED)
+	else if (lacks_witness(refused->lead) &&
+		 !(offer->count > 0 && offer->has_lost_wal))
 		witness_returns(refused);
 	else if (replaced)
 		holder_replaced(refused, replaced);
@@ -542,6 +559,10 @@ void vouch__refused_advise(struct vouch_refused *refused)
 		vouch__refused_steps(refused, set);
 	else if (offer->count > 0 && offer->has_lost_wal)
 		only_loss_remains(refused);
+	else if (offer->count > 0 &&
+		 refused->lead->reason == VOUCH_R_LINEAGE_ROGUE &&
+		 !is_here(refused))
+		last_alone(refused);
 	else
 		reason_mend(refused);
 }

@@ -30,6 +30,9 @@ static int facts_empty(void **state)
 	config.member_count = 2;
 	(void)snprintf(config.members[0].name, VOUCH_NAME_SIZE, "n1");
 	(void)snprintf(config.members[1].name, VOUCH_NAME_SIZE, "n2");
+	facts.evidence.node_count = 2;
+	(void)strcpy(facts.evidence.nodes[0].name, "n1");
+	(void)strcpy(facts.evidence.nodes[1].name, "n2");
 	facts.config = &config;
 	facts.here = 1;
 	facts.scene.evidence = &facts.evidence;
@@ -824,7 +827,7 @@ static void who_refuses_reads_is_brought_back(void **state)
 	(void)vouch__error_set(&facts.silences[1], VOUCH_E_ENGINE,
 			       "n2: " VOUCH_SAYS_CLOSED ", since ...");
 	assert_int_equal(trouble(), 1);
-	assert_true(tells("diverged", "On n2, run: vouch rejoin"));
+	assert_true(tells("diverged", "run on n2: vouch rejoin"));
 	assert_false(says("server", DOCTOR_BAD));
 }
 

@@ -365,7 +365,7 @@ static void who_is_cut_off_fences_nobody(void **state)
 	for (i = 0; i < evidence.node_count; i++)
 		evidence.nodes[i].unclean = VOUCH_NO;
 	assert_string_equal(told(), "too-few-nodes");
-	assert_string_equal(summary.command.text, "");
+	assert_string_equal(summary.command.text, "systemctl start pacemaker");
 	evidence.nodes[scene.here].probe.in_recovery = VOUCH_NO;
 	assert_string_equal(told(), "cut-off-primary");
 }
@@ -657,7 +657,23 @@ static void a_lost_primary_is_being_switched_off(void **state)
 	assert_string_equal(told(), "fencing");
 	evidence.fencing.count = 0;
 	resource.is_pending = 1;
+	resource.done_s = scene.now_s - 100;
 	assert_string_equal(told(), "at-work");
+	assert_true(mentions("No action is needed"));
+	resource.done_s = scene.now_s - 200;
+	assert_string_equal(told(), "at-work");
+	assert_false(mentions("No action is needed"));
+}
+
+/* Only a record in an older CIB names n3, so nothing is collected about it. */
+static void a_removed_member_is_not_called_unclean(void **state)
+{
+	(void)state;
+	evidence.nodes[N3] = (struct vouch_node){ .name = "n3" };
+	scene.is_no_member[N3] = 1;
+	assert_string_equal(told(), "refused");
+	assert_true(mentions("n3 is no longer a member"));
+	assert_false(mentions("unclean"));
 }
 
 static void a_promotion_that_nobody_asks_for_is_asked_for(void **state)
@@ -1063,6 +1079,7 @@ int main(void)
 		WITHOUT(a_promotion_that_nobody_asks_for_is_asked_for),
 		WITHOUT(a_refusal_is_told_with_its_reason),
 		WITHOUT(no_server_answers),
+		WITHOUT(a_removed_member_is_not_called_unclean),
 		cmocka_unit_test(every_golden_case_has_an_answer),
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(the_doctor_objects_to_what_the_status_reports),

@@ -316,11 +316,6 @@ int detect_offline(struct detection *it)
 		    "Pacemaker fences %s automatically. If fencing fails, "
 		    "power that node off by hand.",
 		    it->name);
-	else
-		fix(it,
-		    "If %s is powered off, power it on. On that node, run: "
-		    "systemctl start pacemaker",
-		    it->name);
 	return online != VOUCH_YES || unclean != VOUCH_NO;
 }
 
@@ -336,8 +331,6 @@ static int standby_mode_report(struct detection *it, int ends_at_reboot)
 	    "%s is in Pacemaker's standby mode, so it acknowledges no commits "
 	    "and cannot take over",
 	    name);
-	fix(it, "crm_standby --node %s%s --delete", name,
-	    state->standby_ends ? " --lifetime reboot" : "");
 	return FOUND;
 }
 

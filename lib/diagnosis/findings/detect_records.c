@@ -104,7 +104,6 @@ int detect_not_adopted(struct detection *it)
 		    "the database has not been adopted (epoch %" PRIu64
 		    "), so no node can be promoted",
 		    look->newest_epoch);
-	fix(it, "On the running primary, run: vouch adopt");
 	return !is_adopted;
 }
 
@@ -204,8 +203,6 @@ int detect_unfinished_change(struct detection *it)
 		    look->config->member_count)
 		return NOT_FOUND;
 	say(it, "a change of the contract is incomplete");
-	fix(it, "Repeat the interrupted command, or run on the primary: vouch "
-		"contract set --abort");
 	return FOUND;
 }
 

@@ -166,10 +166,6 @@ int detect_diverged_and_closed(struct detection *it)
 	    "%s has diverged, so it accepts no connections, cannot follow the "
 	    "primary, and is not eligible for promotion",
 	    name);
-	fix(it,
-	    "vouch rejoin shows what it will discard, and asks for "
-	    "confirmation. On %s, run: vouch rejoin",
-	    name);
 	health_reason(it, "%s", look->server);
 	return FOUND;
 }
@@ -192,10 +188,6 @@ int detect_diverged_and_open(struct detection *it)
 	    "promotion",
 	    config->members[i].name, config->members[parted.from].name,
 	    parted.at >> 32, parted.at & 0xffffffffu);
-	fix(it,
-	    "vouch rejoin shows what it will discard, and asks for "
-	    "confirmation. On %s, run: vouch rejoin",
-	    config->members[i].name);
 	return FOUND;
 }
 

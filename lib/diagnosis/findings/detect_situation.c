@@ -468,6 +468,14 @@ static uint64_t last_event_s(const struct vouch_scene *scene)
 	return last;
 }
 
+int detect_stalled(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+
+	return detect_at_work(it) &&
+	       scene->now_s > last_event_s(scene) + 2 * PATIENCE_S;
+}
+
 int detect_next(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -668,6 +676,19 @@ static int is_down(const struct vouch_scene *scene, uint8_t node)
 {
 	return scene->evidence->nodes[node].probe.condition != VOUCH_PRESENT &&
 	       !scene->parted[node] && is_expected(scene, node);
+}
+
+/* With on-fail=block, Pacemaker does not even monitor that server. */
+int detect_down_and_blocked(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const struct vouch_operations *operations =
+		&scene->evidence->nodes[it->node].operations;
+
+	return is_without(scene) && is_down(scene, it->node) &&
+	       scene->refusals[it->node] == VOUCH_REFUSAL_NONE &&
+	       operations->last == VOUCH_OP_PROMOTE &&
+	       operations->last_result == VOUCH_RESULT_FAILED;
 }
 
 /* A server that rejects vouch's login may still be the primary. */

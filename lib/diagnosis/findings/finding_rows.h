@@ -19,6 +19,8 @@
  *   WARNING                  doctor prints the finding, but the check passes
  *   NOTICE                   nothing is wrong; every other row is a fault
  *
+ * A check whose function calls no fix() gets the advice of `vouch status`.
+ *
  * Programs read the exit code of `vouch doctor`. So a new check is a WARNING if
  * it can find something on a healthy cluster that an earlier release passed.
  *
@@ -434,7 +436,8 @@ ROW(detect_cut_off_writing, ONCE, FIRST_LINE(60, "cut-off-primary"),
 ROW(detect_few_are_left, ONCE, FIRST_LINE(70, "too-few-nodes"),
     .says = { "No primary@s: @n @is powered off or stopped, so the cluster has "
 	      "no quorum.",
-	      "Start @o. No other action is needed." },
+	      "Start @o. If @1 is already running, run on @1:" },
+    .command = "systemctl start pacemaker", .on = '1',
     .from = "rule 220 NOT_QUORATE")
 ROW(detect_down_alone, ONCE, FIRST_LINE(85, "down-here"),
     .says = { "This node (@h) reaches no primary, and its PostgreSQL server is "
@@ -601,6 +604,13 @@ ROW(detect_all_await_mending, ONCE, FIRST_LINE(310, "kept-down"),
 	      "On @n: @q",
 	      "Fix the cause. PostgreSQL then starts automatically." },
     .from = "rule 600 READY_ABSENT")
+ROW(detect_stalled, ONCE, FIRST_LINE(318, "at-work"),
+    .says = { "No primary@s: an operation of Pacemaker is pending, and none has "
+	      "finished for two minutes.",
+	      "If this persists, check Pacemaker on each node. To see the "
+	      "operation, run:" },
+    .command = "crm_mon -1",
+    .from = "cluster: operations")
 ROW(detect_at_work, ONCE, FIRST_LINE(320, "at-work"),
     .says = { "No primary@f: Pacemaker is starting or moving the database.",
 	      WAIT },
@@ -640,6 +650,8 @@ ROW(detect_permitted_without_failure, ONCE, FIRST_LINE(375, "not-asked"),
 ROW(detect_permitted, ONCE, FIRST_LINE(380, "not-asked"),
     .says = { "No primary@s. @n is eligible for promotion, but Pacemaker has "
 	      "not requested the promotion.",
+	      "If a retry does not help, crm_mon or vouch status on @1 shows "
+	      "the cause.",
 	      "To make Pacemaker retry, run:" },
     .command = ASK_AGAIN,
     .from = "permit")
@@ -763,6 +775,12 @@ ROW(detect_kept_off, EACH_NODE, TROUBLE(170, "kept-off"),
     .command = "@B",
     .also = "Pacemaker will not start PostgreSQL on @1, because @b.",
     .from = "cluster: constraints")
+ROW(detect_down_and_blocked, EACH_NODE, TROUBLE(175, "server-down"),
+    .says = { "Pacemaker does not restart PostgreSQL on @1, because its "
+	      "promotion has failed.",
+	      "To clear that failure, run:" },
+    .command = ASK_AGAIN " --node @1",
+    .from = "cluster: operations")
 ROW(detect_rejects_here, ONCE, TROUBLE(178, "server-starting"),
     .says = { "PostgreSQL accepts no connections on this node (@h): @X.",
 	      "If this persists, check the server log on @h." },

@@ -126,6 +126,12 @@ static void check(struct detection *it, uint32_t node)
 		line->outcome = result == UNDETERMINED ? DOCTOR_UNKNOWN
 				: passes	       ? DOCTOR_WELL
 						       : DOCTOR_BAD;
+		if (!passes && line->mend[0] == '\0' && it->row->says[1])
+			finding_advice(it->row, it->look, it->node,
+				       it->row->on || !it->row->command
+					       ? WHOLE_ADVICE
+					       : COMMAND_ONLY,
+				       line->mend);
 		line->is_warning = line->outcome != DOCTOR_WELL &&
 				   it->row->severity == SEVERITY_WARNING;
 		if (line->is_warning)
@@ -204,6 +210,15 @@ const struct finding_row *finding_next(const struct look *look,
 			return next;
 		after = next->order;
 	}
+}
+
+const struct finding_row *finding_row_of(finding_detect *function)
+{
+	const struct finding_row *row = finding_rows;
+
+	while (row + 1 < rows_end && row->detect != function)
+		row++;
+	return row;
 }
 
 void findings_remark(const struct look *look, struct vouch_summary *summary)

@@ -33,6 +33,13 @@ const struct finding_row *finding_next(const struct look *look,
 /* Returns true if `vouch status` would show that row. */
 int finding_is_shown(const struct finding_row *row, const struct look *look,
 		     struct vouch_node_set *about);
+/* Returns the first row with that function. */
+const struct finding_row *finding_row_of(finding_detect *function);
+enum advice_form { COMMAND_ONLY, WHOLE_ADVICE };
+/* Writes what `vouch status` advises for that row and node, as one line. */
+void finding_advice(const struct finding_row *row, const struct look *look,
+		    uint8_t node, enum advice_form form,
+		    char text[DOCTOR_TEXT_SIZE]);
 void findings_remark(const struct look *look, struct vouch_summary *summary);
 
 /* Returns true if this node has that finding. `reason` may be NULL. */

@@ -261,6 +261,26 @@ static void row_tell(const struct filling *filling,
 	row_tell_from(filling, row, 0, summary);
 }
 
+void finding_advice(const struct finding_row *row, const struct look *look,
+		    uint8_t node, enum advice_form form,
+		    char text[DOCTOR_TEXT_SIZE])
+{
+	const struct vouch_node_set about = { 1, { node } };
+	const struct filling filling = { look, &look->scene, &about,
+					 vouch__scene_primary(&look->scene) };
+	struct vouch_summary advice = { .count = 0 };
+
+	row_tell_from(&filling, row, form == WHOLE_ADVICE ? 1 : ROW_SENTENCES,
+		      &advice);
+	text[0] = '\0';
+	VOUCH_EACH (sentence, advice.sentences, advice.count)
+		vouch__append(text, DOCTOR_TEXT_SIZE, " ", "%s",
+			      sentence->text);
+	if (advice.command.text[0] != '\0')
+		vouch__append(text, DOCTOR_TEXT_SIZE, " ", "%s",
+			      advice.command.text);
+}
+
 static void also_tell(const struct filling *filling,
 		      const struct finding_row *row,
 		      struct vouch_summary *summary)
@@ -377,6 +397,59 @@ static void forecast_tell(struct filling *filling,
 		row_tell(filling, &after_crash, summary);
 }
 
+/* Replaces the advice, which follows "No primary" and the cause of the veto. */
+static void advice_replace(const struct filling *filling,
+			   const struct finding_row *row, size_t first,
+			   struct vouch_summary *summary)
+{
+	struct vouch_node_set offline;
+	char names[VOUCH_NAMES_SIZE];
+
+	summary->count = 2;
+	if (finding_is_shown(finding_row_of(detect_offline), filling->look,
+			     &offline)) {
+		vouch__scene_names(filling->scene, &offline, "or", names);
+		vouch__summary_say(summary, "rule 370: offline",
+				   "Start %s, if possible.", names);
+	}
+	summary->command = (struct vouch_command){ "", "" };
+	row_tell_from(filling, row, first, summary);
+}
+
+/* The evidence shows that a server is needed, but not what keeps it down. */
+static void veto_describe(struct filling filling, struct vouch_summary *summary)
+{
+	static finding_detect *const causes[] = {
+		detect_standby_mode,	 detect_standby_mode_until_reboot,
+		detect_kept_off,	 detect_barred,
+		detect_down_and_blocked, detect_mending_is_awaited,
+	};
+	const struct vouch_candidate *candidate = &filling.scene->candidate;
+	const uint64_t needed =
+		vouch__refused_tell(candidate->evidence, candidate->verdict,
+				    candidate->remedies, summary);
+	const struct finding_row *row = finding_row_of(detect_fencing_off);
+	struct vouch_node_set found, one = { .count = 1 };
+
+	summary->has_long_first_line = 1;
+	filling.about = &one;
+	if (finding_is_shown(row, filling.look, &found)) {
+		advice_replace(&filling, row, 1, summary);
+		return;
+	}
+	for (size_t i = 0; i < VOUCH_COUNT(causes); i++) {
+		row = finding_row_of(causes[i]);
+		(void)finding_is_shown(row, filling.look, &found);
+		VOUCH_EACH (node, found.nodes, found.count) {
+			if (!(needed >> *node & 1))
+				continue;
+			one.nodes[0] = *node;
+			advice_replace(&filling, row, 0, summary);
+			return;
+		}
+	}
+}
+
 static int is_complete(const struct finding_row *row)
 {
 	return row->says[1] != NULL;
@@ -397,15 +470,11 @@ void look_first_lines(const struct look *look, struct vouch_summary *summary)
 	row_tell(&filling, row, summary);
 	if (is_complete(row))
 		return;
-	if (row->detect == detect_refused) {
-		vouch__refused_tell(scene->candidate.evidence,
-				    scene->candidate.verdict,
-				    scene->candidate.remedies, summary);
-		summary->has_long_first_line = 1;
-	} else {
+	if (row->detect == detect_refused)
+		veto_describe(filling, summary);
+	else
 		troubles_tell(&filling, row->detect == detect_no_successor,
 			      summary);
-	}
 	also_tell(&filling, row, summary);
 	if (summary->count == 1 && row->detect != detect_followed &&
 	    about.count > 0)

@@ -411,6 +411,9 @@ static void history_take(void *taker, const struct record *record)
 		return;
 	if (is_pending(record)) {
 		history->state->is_pending |= !record->recurs;
+		if (!record->recurs &&
+		    record->changed_s > history->state->done_s)
+			history->state->done_s = record->changed_s;
 		return;
 	}
 	if (is_newer(record, &history->last))
