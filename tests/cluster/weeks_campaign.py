@@ -3,13 +3,14 @@
 """Random weeks of real clusters under load: operations, faults and trials (trial.py), drawn from a seed. After each the cluster
 has to become whole by itself. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while an
 administrator could prove one (P6-A1, P6-S1, P6-F3), and what `vouch status` says first is true on every node (P6-O2).
-What befalls a standby does not end the primary's server.
+What befalls a standby does not end the primary's server. Whenever no primary returns, an operator follows `vouch status`.
 
 Each week has a cluster of its own, and fencing switches off in the odd weeks and reboots in the even ones. Two weeks of four run on
 a posted configuration. What is found is told with the line that does the same steps again.
 
 usage: weeks_campaign.py [--seed=N] [--from=WEEK] [--weeks=N] [--steps=N] [--minutes=M] [--list]
        weeks_campaign.py --do='STEP; STEP' [--stonith-action=reboot]
+       weeks_campaign.py --outages
        weeks_campaign.py --table FILE..."""
 import argparse
 import importlib
@@ -29,6 +30,8 @@ import weeks_steps  # noqa: E402
 import weeks_table  # noqa: E402
 import weeks_words  # noqa: E402
 from weeks_cluster import Cluster  # noqa: E402
+from weeks_judge import GRACE_S  # noqa: E402
+from weeks_operator import Operator  # noqa: E402
 
 SETTLE_S = 180.0
 # Small enough to be filled, large enough for the log of a week.
@@ -45,6 +48,8 @@ def options() -> argparse.Namespace:
     parser.add_argument("--minutes", type=float, default=1e6, help="begins no step after so many")
     parser.add_argument("--stonith-action", choices=("off", "reboot"), help="in all weeks")
     parser.add_argument("--do", metavar="STEPS", help="these, as --list shows them")
+    parser.add_argument("--outages", action="store_const", dest="do", const="; ".join(weeks_schedule.OUTAGES),
+                        help="only events that need an operator")
     parser.add_argument("--list", action="store_true", help="shows the weeks, and does nothing")
     parser.add_argument("--table", nargs="+", metavar="FILE", help="sums up what earlier runs printed")
     return parser.parse_args()
@@ -74,7 +79,7 @@ class Week:
 
     def step(self, c: Cluster, number: int) -> bool:
         """One step, and what became of it; false when the cluster is good for nothing more."""
-        words, c.wrong, c.rejoined = self.steps[number], [], 0
+        words, c.wrong, c.rejoined, c.advised = self.steps[number], [], 0, 0
         spared = server(c) if weeks_schedule.spares_primary(self.steps[:number + 1]) else ""
         typed = time.monotonic()
         try:
@@ -83,14 +88,17 @@ class Week:
             c.wrong.append(str(error) or "no node is left to ask")
         took = time.monotonic() - typed
         told, untrue = weeks_words.look(c)
-        missing = c.settle(SETTLE_S)
+        missing = c.settle(GRACE_S)
+        if missing:
+            Operator(c).follow()
+            missing = c.settle(SETTLE_S - GRACE_S)
         settled, later = weeks_words.look(c)
         c.wrong += untrue + later
         if spared and server(c) != spared:
             c.wrong.append("a failover that was not needed: the primary was %s, and is %s" % (spared, server(c) or "missing"))
         row: typing.Dict[str, typing.Any] = {
             "week": self.name, "action": self.action, "number": number, "step": words, "told": told, "told_in_the_end": settled,
-            "took": round(took, 1), "settled": round(time.monotonic() - typed, 1), **c.account()}
+            "advised": c.advised, "took": round(took, 1), "settled": round(time.monotonic() - typed, 1), **c.account()}
         row["found"] = c.faults(row, not missing) + ["not whole after %.0f s: %s" % (SETTLE_S, missing)] * bool(missing)
         print("# " + json.dumps(row), flush=True)
         if row["found"]:
@@ -140,7 +148,7 @@ def main() -> int:
         return 0
     end, found = time.monotonic() + wish.minutes * 60, 0
     typed = [words.strip() for words in wish.do.split(";")] if wish.do else []
-    unknown = set(typed) - weeks_schedule.possible()
+    unknown = set(typed) - weeks_schedule.possible() - set(weeks_schedule.OUTAGES)
     if unknown:
         print("there is no step '%s'; see --list" % sorted(unknown)[0], file=sys.stderr)
         return 2

@@ -70,6 +70,7 @@ class Cluster:
         self.moments = [self.moment()]
         self.wrong: typing.List[str] = []  # commands that failed
         self.rejoined = 0
+        self.advised, self.has_accepted_loss = 0, False  # by weeks_operator.py
         self.kept: typing.Dict[str, typing.Any] = {}  # by the actions of a trial, for each other
         # Where the last account ended.
         self.begun, self.last, self.acknowledged = time.monotonic(), it.promoted(), 0
@@ -181,7 +182,7 @@ class Cluster:
     def faults(self, account: typing.Dict[str, typing.Any], whole: bool) -> typing.List[str]:
         """What should not be."""
         found = list(self.wrong)
-        if account["lost"]:
+        if account["lost"] and not self.has_accepted_loss:
             found.append("%s acknowledged writes are lost" % account["lost"])
         if account["lost"] is None and whole:
             found.append("whether writes are lost could not be looked at")

@@ -43,9 +43,11 @@ STANDING: typing.Dict[str, Standing] = {
 # A trial stands as well, from "ordinary NAME" to "undo". How often each collection is drawn from, and its name in the table.
 TRIALS = {"ordinary": (2, "a routine command is run"), "reported": (1, "an incident reported by users of other tools occurs")}
 UNDO = "undo"
+# The steps of --outages, which are never drawn.
+OUTAGES = ("outage disabled", "outage unfenced", "outage minority", "contract 0", "outage parked", "outage destroyed")
 # Each second week begins with "posted NAME", and runs on that configuration.
 TITLES = {"posted": "the cluster is set up with a published configuration", UNDO: "the command or the incident is undone",
-          **{name: title for name, (_, title) in TRIALS.items()}}
+          "outage": "no primary returns without an operator", **{name: title for name, (_, title) in TRIALS.items()}}
 
 
 def step(chance: random.Random, allowed: typing.Iterable[str]) -> str:

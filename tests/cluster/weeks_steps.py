@@ -8,6 +8,8 @@ import typing
 import trial
 import trial_steps
 from weeks_cluster import Cluster
+from weeks_operator import Operator
+from weeks_outages import outage
 
 commands: typing.Any = importlib.import_module("commands_campaign")
 
@@ -37,12 +39,13 @@ def pacemaker(c: Cluster, role: str, pause: str) -> None:
 
 
 def power(c: Cluster, role: str, pause: str) -> None:
-    """After the longest pause the cluster had to help itself: the node stays off until there is a primary, within reason."""
+    """After the longest pause the cluster had to help itself: the node stays off until there is a primary, or the advice
+    is to start it."""
     node = c.named(role)
     c.it.run("power", "off", node)
     time.sleep(int(pause))
-    if int(pause) > 10:
-        c.until(lambda: c.primary() is not None, 60)
+    if int(pause) > 10 and not c.until(c.primary, 60):
+        Operator(c).follow()
 
 
 def power_all(c: Cluster, pause: str) -> None:
@@ -205,7 +208,8 @@ DONE_BY: typing.Dict[str, typing.Callable[..., None]] = {
     "restart": restart, "pacemaker": pacemaker, "power": power, "power-all": power_all, "fence": fence, "kill": kill, "cut": cut,
     "switchover": switchover, "disk": disk, "connections": connections, "weaken": weaken, "history": history,
     "cleanup": cleanup, "readers": readers, "standby-mode": standby_mode, "maintenance": maintenance, "contract": contract,
-    "member": member, "undo": undo, **{collection: functools.partial(begin, collection) for collection in trial.COLLECTIONS},
+    "member": member, "outage": outage, "undo": undo,
+    **{collection: functools.partial(begin, collection) for collection in trial.COLLECTIONS},
 }
 
 

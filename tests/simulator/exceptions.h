@@ -46,6 +46,9 @@ struct vouch_evidence;
 
 /* Call this with the evidence of each `vouch check`. */
 void liveness_evidence_add(const struct vouch_evidence *evidence);
+/* Runs `vouch check` on each node. Returns one that it permits, or SIM_NO_NODE.
+ */
+int provable_find(void);
 /* Returns true if each other node streams from a primary that vouch promoted.
  */
 int cluster_is_streaming(void);

@@ -52,9 +52,7 @@ static void check_report(int node, intptr_t data, int status,
 		provable = node;
 }
 
-/* Runs `vouch check` on each node. Returns one that it permits, or SIM_NO_NODE.
- */
-static int provable_find(void)
+int provable_find(void)
 {
 	provable = SIM_NO_NODE;
 	for (int node = 0; node < sim_node_count; node++) {

@@ -24,6 +24,7 @@ static const char usage[] =
 	"  --batch        run each script on the cluster of the first one\n"
 	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
+	"  --advice       recover only by the advice of vouch status\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
 	"  --no-judge     report only what the clients see\n"
@@ -97,6 +98,7 @@ static int options_read(int argc, char **argv)
 		{ "only", required_argument, NULL, 'o' },
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
+		{ "advice", no_argument, &follows_advice, 1 },
 		{ "sweep", no_argument, &options.sweeps, 1 },
 		{ "batch", no_argument, &options.is_batch, 1 },
 		{ "vary", no_argument, &seeded_kernels_vary, 1 },

@@ -117,7 +117,9 @@ static void steps_run(void)
 		sim_fail("simulator", "too few faults took effect");
 	settle();
 	faults_have_ended = 1;
-	if (running->recovers) {
+	if (follows_advice) {
+		advice_follow();
+	} else if (running->recovers) {
 		cluster_recover();
 		holds_await();
 	}

@@ -128,6 +128,12 @@ int oracle_missing_count(int node);
  */
 void cluster_recover(void);
 
+/* --- commands/advice.c --- */
+
+extern int follows_advice;
+/* Does what `vouch status` prints, and fails unless a primary returns. */
+void advice_follow(void);
+
 /* --- availability.c --- */
 
 /* Call this before each step. */
