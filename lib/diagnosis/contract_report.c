@@ -212,9 +212,13 @@ static void announced_write(const struct look *look, FILE *out)
 	if (!look->contract.is_announced)
 		return;
 	vouch__terms_text(&look->contract.announced, text);
-	(void)fputs("announced, not confirmed: ", out);
+	(void)fputs(is_contract_changing(look)
+			    ? "transitional contract of a live change: "
+			    : "announced, not confirmed: ",
+		    out);
 	vouch__text_write(out, text);
-	(void)fputs("; until it is confirmed, both contracts apply\n", out);
+	(void)fputs("; until the change is confirmed, both contracts apply\n",
+		    out);
 	if (look->contract.announced.k == 0)
 		(void)fprintf(
 			out, "  k = 0 is asynchronous replication: while it is "
@@ -566,12 +570,13 @@ static void contract_answer(const struct look *look, int losses,
 	if (look->view.quorate != VOUCH_NO)
 		losses_say(&it);
 	(void)vouch__writers_qualify(&look->writers, NULL, summary);
-	if (is_contract_changing(look) && !look->contract.is_announced)
+	/* A live change announces only its transitional contract. */
+	if (is_contract_changing(look))
 		vouch__summary_also(summary, "amendment",
 				    "a change of the contract is incomplete. "
 				    "Repeat its command, or run on the "
 				    "primary: vouch contract set --abort");
-	if (!look->contract.is_announced)
+	if (is_contract_changing(look) || !look->contract.is_announced)
 		return;
 	vouch__terms_phrase(&look->contract.announced, phrase);
 	vouch__summary_also(summary, "announced",
