@@ -53,7 +53,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string" default="wait"/>
 </parameter>
 <parameter name="ping_addresses" required="0" reloadable="1">
-<longdesc lang="en">IP addresses or host names, separated by spaces. With without_standby=continue, the primary lowers the contract only if at least one of them responds to ping. Name hosts on the clients' network, such as its gateway.</longdesc>
+<longdesc lang="en">A list of HOST or HOST:PORT, separated by spaces. With without_standby=continue, the primary lowers the contract only if at least one of them responds to ping, or on that TCP port. Name hosts on the clients' network, such as its gateway.</longdesc>
 <shortdesc lang="en">Addresses to reach before continuing alone</shortdesc>
 <content type="string" default=""/>
 </parameter>

@@ -189,7 +189,7 @@ JUDGED: dict[str, list[Change]] = {
         ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],
     "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],
     "last primary among half of the nodes": [("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")],
-    "a minority claims beside a voter": [("witness.c", "(evidence->offer.contract.k > 0 || is_unforeseen", "(is_unforeseen")],
+    "a minority claims beside a voter": [("witness.c", "!has_whole_set(evidence)", "0")],
     "quorum ignored": [
         ("view.c", "evidence->before.quorate == VOUCH_YES &&\n\t\t\t evidence->after.quorate == VOUCH_YES,", "1,")],
     "FALSE VETO: void grants bind": [
@@ -199,7 +199,7 @@ JUDGED: dict[str, list[Change]] = {
 # The judge must find these in variations of the simulator's evidence. No scenario collects evidence that shows them.
 VARIED: dict[str, list[Change]] = {
     "a transitional contract has any k": [("amendment.c", "return wide->k <= contract->k;", "return 1;")],
-    "a transitional contract omits a member": [("amendment.c", "if (!has_member(wide, contract->members[i]))", "if (0)")],
+    "a transitional contract omits a member": [("amendment.c", "if (!vouch__has_member(wide, contract->members[i]))", "if (0)")],
     "a live change without the module": [("amendment.c", "evidence->offer.pinned != VOUCH_YES)", "0)")],
     "positions read before exclusion": [
         ("intersection.c", "if (probe->order < vouch__since(scratch))", "if (0)"),

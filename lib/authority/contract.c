@@ -52,6 +52,9 @@ static void contract_of_grant(const struct vouch_config *config,
 		    !vouch__terms_has(terms, name))
 			(void)vouch__terms_add(terms, name);
 	}
+	/* A new primary may need a revoked standby for its first commit. Such a
+	 * promotion needs receipts (kernel/receipt.c). */
+	vouch__revoked_add(config, grant->amendment.revoked, terms);
 }
 
 /* What a grant asks for may be more than the listed nodes can give: which one

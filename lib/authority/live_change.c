@@ -26,6 +26,44 @@ static struct vouch_deadline query_deadline(const struct vouch_live_change *it)
 	return vouch__deadline_within(it->deadline, QUERY_MS);
 }
 
+static enum vouch_error_code revoked_note(struct vouch_amendment *amendment,
+					  const char *name,
+					  struct vouch_error *error)
+{
+	const size_t used = strlen(amendment->revoked);
+
+	if (vouch__list_has(amendment->revoked, " ", name))
+		return VOUCH_OK;
+	return vouch__build(amendment->revoked + used,
+			    sizeof(amendment->revoked) - used, error, "%s%s",
+			    used > 0 ? " " : "", name);
+}
+
+/* A name is on record from the beginning of its revocation to the end of its
+ * return. An operator's new contract replaces that record. */
+static enum vouch_error_code revoked_plan(struct vouch_live_change *it)
+{
+	const struct vouch_config *config = it->context->config;
+	struct vouch_amendment *pending = &it->pending.amendment;
+	struct vouch_terms before;
+
+	vouch__grant_terms(&it->before, &before);
+	it->settled.amendment.revoked[0] = '\0';
+	VOUCH_EACH (member, config->members, config->member_count) {
+		const char *name = member->name;
+
+		if (vouch__terms_has(&it->wanted, name))
+			continue;
+		if (it->policy && vouch__terms_has(&before, name))
+			VOUCH_TRY(revoked_note(pending, name, it->error));
+		if (it->keeps_full_k &&
+		    vouch__list_has(pending->revoked, " ", name))
+			VOUCH_TRY(revoked_note(&it->settled.amendment, name,
+					       it->error));
+	}
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__live_change_plan(struct vouch_live_change *it)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
@@ -52,7 +90,7 @@ enum vouch_error_code vouch__live_change_plan(struct vouch_live_change *it)
 	vouch__amendment_settle(&it->settled, &it->wanted);
 	if (!it->keeps_full_k)
 		it->settled.amendment.full_k = 0;
-	return VOUCH_OK;
+	return revoked_plan(it);
 }
 
 /* --- the permit ----------------------------------------------------------- */
@@ -159,6 +197,7 @@ file_update(struct vouch_live_change *it,
 	live.is_pending = vouch__amendment_is_pending(grant);
 	live.is_by_policy = it->policy != NULL;
 	live.full_k = grant->amendment.full_k;
+	VOUCH_COPY(live.revoked, grant->amendment.revoked);
 	return vouch__live_contract_write(config, &live, it->error);
 }
 

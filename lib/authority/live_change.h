@@ -16,7 +16,7 @@ struct vouch_live_change {
 	struct vouch_module_state module; /* as observed before the change */
 	struct vouch_policy_step *policy; /* NULL: an operator's change */
 	const char *reason;
-	int keeps_full_k; /* a policy may still restore the former k */
+	int keeps_full_k; /* a policy may still restore k or a member */
 	/* The steps fill these. */
 	struct vouch_cluster_grant before, pending, settled;
 	struct vouch_view view; /* of the permit */

@@ -19,6 +19,10 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_policy_state, lowered, "lowered", U64),
 	VOUCH_FIELD(vouch_policy_state, raised, "raised", U64),
 	VOUCH_FIELD(vouch_policy_state, rejoined, "rejoined", U64),
+	VOUCH_FIELD_MAY(vouch_policy_state, revoked, "revoked", U64,
+			VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(vouch_policy_state, returned, "returned", U64,
+			VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_policy_state, refusal, "refusal", NAME,
 			VOUCH_MAY_LACK),
 };
@@ -65,6 +69,8 @@ void vouch__policy_step_count(const struct vouch_config *config,
 	state.lowered += kind == VOUCH_KIND_LOWER;
 	state.raised += kind == VOUCH_KIND_RAISE;
 	state.rejoined += kind == VOUCH_KIND_REJOIN;
+	state.revoked += kind == VOUCH_KIND_REVOKE;
+	state.returned += kind == VOUCH_KIND_RETURN;
 	state.refusal[0] = '\0';
 	state_write(config, &state);
 }
@@ -160,12 +166,81 @@ int vouch__policy_is_lowering(const struct vouch_config *config)
 	       change.is_by_policy && change.terms.k == 0;
 }
 
+/* --- the synchronous set -------------------------------------------------- */
+
+int vouch__policy_has_revoked(const struct vouch_config *config,
+			      const char *name)
+{
+	struct vouch_live_contract live;
+
+	return vouch__live_contract_read(config, &live, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       (name ? vouch__list_has(live.revoked, " ", name)
+		     : live.revoked[0] != '\0');
+}
+
+int vouch__policy_revokes(const struct vouch_config *config)
+{
+	return vouch__policy_has_revoked(config, NULL) ||
+	       (config->revokes_absent && config->member_count > 2 &&
+		config->k > 0);
+}
+
+static int streams(const struct vouch_local *local, const char *name)
+{
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		if (strcmp(stream->name, name) == 0)
+			return stream->streaming == VOUCH_YES;
+	return 0;
+}
+
+/* A return comes first, because commits may wait for it. A cascading standby
+ * stays, so that it can acknowledge as soon as commits need it. */
+enum vouch_claim_kind vouch__policy_set_plan(const struct vouch_config *config,
+					     const struct vouch_local *local,
+					     const struct vouch_terms *now,
+					     struct vouch_contract *wanted)
+{
+	struct vouch_contract present = { .method = now->method,
+					  .k = (uint32_t)now->k };
+	int streaming = 0;
+
+	*wanted = present;
+	for (uint8_t i = 0; i < config->member_count; i++) {
+		const char *name = config->members[i].name;
+		const int is_streaming = streams(local, name);
+
+		if (!vouch__terms_has(now, name) &&
+		    !(is_streaming && vouch__policy_has_revoked(config, name)))
+			continue;
+		streaming += is_streaming;
+		wanted->members[wanted->member_count++] = i;
+		if (is_streaming || vouch__config_upstream(config, name))
+			present.members[present.member_count++] = i;
+	}
+	if (streaming < now->k)
+		return VOUCH_KIND_UNSTATED;
+	if (wanted->member_count > now->member_count ||
+	    vouch__policy_is_amending(config))
+		return VOUCH_KIND_RETURN;
+	*wanted = present;
+	return config->revokes_absent &&
+			       present.member_count < now->member_count
+		       ? VOUCH_KIND_REVOKE
+		       : VOUCH_KIND_UNSTATED;
+}
+
 /* --- the requests --------------------------------------------------------- */
 
-/* A lowered contract is raised even if the policy was switched off since. */
+/* The full contract is restored even if the policy was switched off since. */
 static int is_chosen(const struct vouch_config *config,
 		     enum vouch_claim_kind kind)
 {
+	if (kind == VOUCH_KIND_REVOKE)
+		return config->revokes_absent;
+	if (kind == VOUCH_KIND_RETURN)
+		return vouch__policy_has_revoked(config, NULL) ||
+		       vouch__policy_is_amending(config);
 	if (kind == VOUCH_KIND_RAISE)
 		return vouch__policy_has_lowered(config) ||
 		       vouch__policy_is_amending(config);

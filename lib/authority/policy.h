@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * The policies without_standby=continue and rejoin=automatic: their requests to
- * the kernel, and their records (P6-S1).
+ * The policies without_standby=continue, absent_standby=revoke and
+ * rejoin=automatic: their requests to the kernel, and their records (P6-S1).
  */
 #ifndef VOUCH_AUTHORITY_POLICY_H
 #define VOUCH_AUTHORITY_POLICY_H
@@ -59,6 +59,18 @@ static inline int vouch__policy_has_lowered(const struct vouch_config *config)
 {
 	return config->k < vouch__policy_full_k(config);
 }
+/* On the primary: returns true if the policy has revoked that standby's name,
+ * or with NULL any name. That includes an unfinished revocation or return. */
+int vouch__policy_has_revoked(const struct vouch_config *config,
+			      const char *name);
+/* Returns true if absent_standby=revoke applies to this primary. */
+int vouch__policy_revokes(const struct vouch_config *config);
+/* Finds the synchronous set that should replace `now`. Returns the kind of that
+ * step, or VOUCH_KIND_UNSTATED. Only the kernel can permit the step. */
+enum vouch_claim_kind vouch__policy_set_plan(const struct vouch_config *config,
+					     const struct vouch_local *local,
+					     const struct vouch_terms *now,
+					     struct vouch_contract *wanted);
 /* Returns true if a live change of the policy is unfinished. */
 int vouch__policy_is_amending(const struct vouch_config *config);
 /* Returns true if the policy has a change for the next start. */
@@ -67,7 +79,7 @@ int vouch__policy_is_lowering(const struct vouch_config *config);
 
 /* The state file "policy". No decision uses it. */
 struct vouch_policy_state {
-	uint64_t lowered, raised, rejoined;
+	uint64_t lowered, raised, rejoined, revoked, returned;
 	char refusal[sizeof(((struct vouch_error *)0)->text)];
 };
 void vouch__policy_state_read(const struct vouch_config *config,

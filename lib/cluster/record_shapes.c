@@ -42,6 +42,7 @@ static const struct vouch_field grant_fields[] = {
 	AMENDMENT(next_k, "next_k", COUNT),
 	AMENDMENT(next_count, "next_members", COUNT),
 	AMENDMENT(full_k, "full_k", COUNT),
+	AMENDMENT(revoked, "revoked", NAME),
 };
 const struct vouch_shape vouch__grant_shape =
 	VOUCH_SHAPE(vouch_cluster_grant, grant_fields);

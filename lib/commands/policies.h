@@ -8,8 +8,8 @@
 
 #include "call/call.h"
 
-/* On the primary: lowers or raises the contract, if that is due now or within a
- * few seconds. */
+/* On the primary: changes the contract, if that is due now or within a few
+ * seconds. */
 void vouch__contract_by_policy(struct vouch_call *call);
 /* Lowers the contract before Pacemaker stops the standby, if that needs no
  * restart. This runs in a notification, and never waits for Pacemaker. */

@@ -326,19 +326,32 @@ static enum vouch_error_code commit_timeout_parse(struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* No address may look like an option of ping. */
+/* HOST or HOST:PORT. An IPv6 address has several colons. */
+static int is_address(const char *text)
+{
+	const char *colon = strchr(text, ':');
+	long port;
+
+	return is_host(text) &&
+	       (!colon || strchr(colon + 1, ':') ||
+		(colon != text && number_parse(colon + 1, 1, 65535, &port)));
+}
+
 static enum vouch_error_code addresses_parse(struct vouch_config *config,
 					     const char *value,
 					     struct vouch_error *error)
 {
-	value += strspn(value, " ");
-	if (!vouch__consists_of(value, VOUCH_ALPHANUMERIC "._-: ") ||
-	    value[0] == '-' || strstr(value, " -"))
-		return bad(error, "ping_addresses",
-			   "must be IP addresses or host names, separated by "
-			   "spaces");
-	if (!VOUCH_FITS(config->ping_addresses, "%s", value))
+	char list[sizeof(config->ping_addresses)], *rest;
+
+	if (!VOUCH_FITS(list, "%s", value + strspn(value, " ")))
 		return bad(error, "ping_addresses", "is too long");
+	VOUCH_COPY(config->ping_addresses, list);
+	for (const char *word = strtok_r(list, " ", &rest); word;
+	     word = strtok_r(NULL, " ", &rest))
+		if (!is_address(word))
+			return bad(error, "ping_addresses",
+				   "must be a list of HOST or HOST:PORT, "
+				   "separated by spaces");
 	return VOUCH_OK;
 }
 

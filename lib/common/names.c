@@ -26,7 +26,7 @@ NAMES(executor, "unknown", "machine", "human", "watchdog", "node");
 NAMES(claim, "unstated", "promotion", "adoption", "repetition", "accepted-loss",
       "restore", "upgrade", "upgrade-back", "site-join", "site-cede",
       "site-yield", "site-take", "site-loss", "lower", "raise", "rejoin",
-      "amend");
+      "amend", "revoke", "return");
 NAMES(site_role, "unknown", "holds", "follows", "takes");
 NAMES(site_cession, "unknown", "joined", "sealed", "replaced");
 NAMES(site_reach, "unknown", "silent", "refuses", "answers");

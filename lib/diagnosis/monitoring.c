@@ -319,6 +319,13 @@ static void policies_write(FILE *out, const struct look *look)
 	one(out, look, "policy_rejoined_total", "counter",
 	    "Times that the policy rejoined this node.",
 	    (int64_t)look->policy.rejoined);
+	one(out, look, "policy_revoked_total", "counter",
+	    "Times that the policy narrowed the synchronous set on this node.",
+	    (int64_t)look->policy.revoked);
+	one(out, look, "policy_returned_total", "counter",
+	    "Times that the policy restored a synchronous standby on this "
+	    "node.",
+	    (int64_t)look->policy.returned);
 }
 
 static void sites_write(FILE *out, const struct look *look,

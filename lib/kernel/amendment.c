@@ -34,7 +34,7 @@ static struct vouch_judgement amendable(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_AMENDABLE, self, 0, 0);
 }
 
-static int has_member(const struct vouch_contract *contract, uint8_t node)
+int vouch__has_member(const struct vouch_contract *contract, uint8_t node)
 {
 	/*@
 	  loop invariant 0 <= i <= contract->member_count;
@@ -59,7 +59,7 @@ static int covers(const struct vouch_contract *wide,
 	  loop variant contract->member_count - i;
 	*/
 	for (uint32_t i = 0; i < contract->member_count; i++) {
-		if (!has_member(wide, contract->members[i]))
+		if (!vouch__has_member(wide, contract->members[i]))
 			return 0;
 	}
 	return wide->k <= contract->k;

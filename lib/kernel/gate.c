@@ -16,7 +16,8 @@ static int cluster_rules(const struct vouch_evidence *evidence,
 	if (kind == VOUCH_KIND_ACCEPTED_LOSS || kind == VOUCH_KIND_RESTORE ||
 	    kind == VOUCH_KIND_UPGRADE || kind == VOUCH_KIND_UPGRADE_BACK ||
 	    kind == VOUCH_KIND_LOWER || kind == VOUCH_KIND_RAISE ||
-	    kind == VOUCH_KIND_AMEND)
+	    kind == VOUCH_KIND_AMEND || kind == VOUCH_KIND_REVOKE ||
+	    kind == VOUCH_KIND_RETURN)
 		return vouch__exclusion_holds(evidence, verdict);
 	return vouch__promotion_holds(evidence, verdict);
 }
@@ -83,7 +84,7 @@ static int gate_rules(const struct vouch_evidence *evidence,
 		       vouch__resume_rules(evidence, verdict) &&
 		       vouch__amendment_rules(evidence, verdict);
 	if (evidence->claim.kind < VOUCH_KIND_LOWER ||
-	    evidence->claim.kind > VOUCH_KIND_REJOIN)
+	    evidence->claim.kind > VOUCH_KIND_RETURN)
 		return grant_rules(evidence, verdict) &&
 		       vouch__resume_rules(evidence, verdict) &&
 		       (evidence->claim.kind != VOUCH_KIND_PROMOTION ||

@@ -23,10 +23,10 @@ static struct vouch_judgement chosen(const struct vouch_evidence *evidence)
 	if (evidence->request.authorized != VOUCH_YES ||
 	    evidence->manager != VOUCH_MANAGER_PACEMAKER)
 		return vouch__fails(VOUCH_R_POLICY_OFF, self, 0, 0);
-	if (kind != VOUCH_KIND_RAISE &&
+	if (kind != VOUCH_KIND_RAISE && kind != VOUCH_KIND_RETURN &&
 	    evidence->site.condition != VOUCH_ABSENT)
 		return vouch__fails(VOUCH_R_POLICY_SITES, self, 0, 0);
-	if (kind != VOUCH_KIND_REJOIN &&
+	if (kind < VOUCH_KIND_REJOIN &&
 	    evidence->request.authorization != VOUCH_AUTHORIZATION_PACEMAKER)
 		return vouch__fails(VOUCH_R_POLICY_OPERATOR, self, 0, 0);
 	return vouch__holds(VOUCH_R_POLICY_ON, self, 0, 0);
@@ -176,8 +176,14 @@ static int is_near(const struct vouch_evidence *evidence, uint8_t peer)
 	       probe->in_recovery == VOUCH_YES &&
 	       probe->timeline == own->timeline &&
 	       (written <= received ||
-		written - received <= VOUCH_CAUGHT_UP_BYTES) &&
-	       vouch__is_admitted(evidence, peer, probe->incarnation);
+		written - received <= VOUCH_CAUGHT_UP_BYTES);
+}
+
+static int is_eligible(const struct vouch_evidence *evidence, uint8_t peer)
+{
+	return is_near(evidence, peer) &&
+	       vouch__is_admitted(evidence, peer,
+				  evidence->nodes[peer].probe.incarnation);
 }
 
 /* Rule 820. */
@@ -196,11 +202,52 @@ static struct vouch_judgement caught_up(const struct vouch_evidence *evidence)
 	  loop variant k - i;
 	*/
 	for (uint32_t i = 0; i < k; i++) {
-		if (!is_near(evidence, wanted->members[i]))
+		if (!is_eligible(evidence, wanted->members[i]))
 			return vouch__fails(VOUCH_R_POLICY_FAR,
 					    wanted->members[i], k, 0);
 	}
 	return vouch__holds(VOUCH_R_POLICY_NEAR, VOUCH_NO_NODE, k, 0);
+}
+
+/* A new member needs no admission, because that commit may wait for it. */
+static struct vouch_judgement replaces(const struct vouch_evidence *evidence,
+				       const struct vouch_contract *before)
+{
+	const struct vouch_contract *wanted = &evidence->offer.contract;
+
+	if (wanted->k < before->k)
+		return vouch__fails(VOUCH_R_SET_LOWERS_K, VOUCH_NO_NODE,
+				    wanted->k, before->k);
+	/*@
+	  loop invariant 0 <= i <= wanted->member_count;
+	  loop invariant \forall integer m; 0 <= m < i ==>
+	    StaysOrIsNear(evidence, before, wanted->members[m]);
+	  loop assigns i;
+	  loop variant wanted->member_count - i;
+	*/
+	for (uint32_t i = 0; i < wanted->member_count; i++) {
+		const uint8_t member = wanted->members[i];
+
+		if (!vouch__has_member(before, member) &&
+		    !is_near(evidence, member))
+			return vouch__fails(VOUCH_R_SET_MEMBER_FAR, member, 0,
+					    0);
+	}
+	return vouch__holds(VOUCH_R_SET_KEEPS_K, VOUCH_NO_NODE, wanted->k,
+			    wanted->member_count);
+}
+
+/* Rule 825. After a cold start, rule 700 relies on the k of the last barrier,
+ * but not on its members. Rules 860 and 865 judge the change itself. */
+static struct vouch_judgement regrouped(const struct vouch_evidence *evidence,
+					uint8_t writer)
+{
+	const struct vouch_contract_row *barrier = vouch__contract_in_force(
+		evidence, evidence->nodes[writer].probe.epoch);
+
+	if (!barrier)
+		return vouch__fails(VOUCH_R_CONTRACT_UNKNOWN, writer, 0, 0);
+	return replaces(evidence, &barrier->contract);
 }
 
 /* Rule 830. Each later promotion of this history has proven that it had every
@@ -256,6 +303,9 @@ static int step_rule(const struct vouch_evidence *evidence,
 	if (evidence->claim.kind == VOUCH_KIND_RAISE)
 		return vouch__rule_apply(verdict, VOUCH_RULE_POLICY_CAUGHT_UP,
 					 caught_up(evidence));
+	if (evidence->claim.kind >= VOUCH_KIND_REVOKE)
+		return vouch__rule_apply(verdict, VOUCH_RULE_POLICY_MEMBERS,
+					 regrouped(evidence, writer));
 	return vouch__rule_apply(verdict, VOUCH_RULE_POLICY_DISCARD,
 				 discardable(evidence, writer));
 }

@@ -528,13 +528,42 @@ static uint32_t online_count(const struct vouch_evidence *evidence)
 	return count;
 }
 
+static int is_all_online(const struct vouch_evidence *evidence,
+			 const struct vouch_contract *contract)
+{
+	/*@
+	  loop invariant 0 <= i <= contract->member_count;
+	  loop invariant \forall integer m; 0 <= m < i ==>
+	    evidence->nodes[contract->members[m]].online == VOUCH_YES;
+	  loop assigns i;
+	  loop variant contract->member_count - i;
+	*/
+	for (uint32_t i = 0; i < contract->member_count; i++) {
+		if (evidence->nodes[contract->members[i]].online != VOUCH_YES)
+			return 0;
+	}
+	return contract->k > 0;
+}
+
+/* The synchronous set was narrowed so that it can take over by itself. Rule 700
+ * finds the new epoch's commits in the WAL, even if its grant is unknown. */
+static int has_whole_set(const struct vouch_evidence *evidence)
+{
+	const struct vouch_contract_row *barrier = vouch__contract_in_force(
+		evidence,
+		evidence->nodes[evidence->request.candidate].probe.epoch);
+
+	return barrier && is_all_online(evidence, &barrier->contract);
+}
+
 /* A majority that goes on after a cold start meets every half of the members.
  * It must know a grant that it cannot foresee, and under a synchronous contract
  * any grant, or it would give the number out again. */
 static int needs_every_voter(const struct vouch_evidence *evidence)
 {
 	return 2 * online_count(evidence) < evidence->node_count &&
-	       (evidence->offer.contract.k > 0 || is_unforeseen(evidence));
+	       ((evidence->offer.contract.k > 0 && !has_whole_set(evidence)) ||
+		is_unforeseen(evidence));
 }
 
 /* The vote of a fenced node counts until Corosync has formed the next ring. */

@@ -23,11 +23,16 @@ static int is_change_due(const struct vouch_config *config,
 			 const struct vouch_local *local)
 {
 	struct vouch_terms terms;
+	struct vouch_contract wanted;
 	int streaming = 0;
 
 	if (local->state != VOUCH_RUN_WRITABLE)
 		return 0;
 	vouch__terms_of_config(config, &terms);
+	if (vouch__policy_revokes(config) &&
+	    vouch__policy_set_plan(config, local, &terms, &wanted) !=
+		    VOUCH_KIND_UNSTATED)
+		return 1;
 	VOUCH_EACH (stream, local->streams, local->stream_count)
 		streaming += stream->streaming == VOUCH_YES &&
 			     vouch__terms_has(&terms, stream->name);
@@ -95,8 +100,10 @@ void step_early_lowering(struct agent_run *run)
 void agent_policy_notice(void)
 {
 	const char *policy = agent_variable("OCF_RESKEY_without_standby");
+	const char *absent = agent_variable("OCF_RESKEY_absent_standby");
 
-	if (policy && strcmp(policy, "continue") == 0 &&
+	if (((policy && strcmp(policy, "continue") == 0) ||
+	     (absent && strcmp(absent, "revoke") == 0)) &&
 	    (agent_notify_is("post", "promote") ||
 	     (agent_notify_is("post", NULL) &&
 	      !agent_is_any_planned("promote") &&
@@ -128,5 +135,8 @@ enum ocf_exitcode agent_policy_run(struct agent *agent)
 	if (is_locked && agent->policy)
 		agent->policy(agent);
 	vouch__descriptor_close(lock);
+	/* Nothing watches the commits while the contract is lowered. */
+	if (agent->config.continues_alone && agent_has_marker(agent))
+		agent_job_request(AGENT_JOB_COMMITS);
 	return PCMK_OCF_OK;
 }

@@ -361,6 +361,14 @@ ROW(POLICY_FAR) = {
 	"Too few standbys have caught up.",
 	"too few standbys have caught up", NULL, NULL
 },
+ROW(SET_LOWERS_K) = {
+	"The new contract has too few synchronous standbys.",
+	"too few synchronous standbys", NULL, NULL
+},
+ROW(SET_MEMBER_FAR) = {
+	"@n is not proven to have caught up.",
+	"@n may not have caught up", NULL, NULL
+},
 ROW(POLICY_UNATTRIBUTED) = {
 	"No single promotion accounts for the diverged WAL of @n.",
 	"@n has WAL of unknown origin", NULL, NULL

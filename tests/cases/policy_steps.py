@@ -8,6 +8,8 @@ from cases import contract, fenced, grant, node, probe
 
 def step(kind: str) -> Any:
     """Of two nodes, n2 is the primary of epoch 2. n1 is fenced, has caught up, or has diverged."""
+    if kind in ("revoke", "return"):
+        return set_step(kind)
     d = fenced()
     now = {"timeline": 2, "epoch": 2, "epoch_timeline": 2, "history": [{"timeline": 1, "end_lsn": "0/4000000"}]}
     order = d["nodes"][1]["probe"]["order"]
@@ -26,4 +28,18 @@ def step(kind: str) -> Any:
     if kind == "rejoin":
         d["claim"]["epoch"] = 1
         d["branch"] = {"directory": {"system_id": "7000000000000000001"}}
+    return d
+
+
+def set_step(kind: str) -> Any:
+    """Of three nodes, n3 is offline. It leaves the synchronous set, or n1 returns beside it."""
+    d = step("raise")
+    d["claim"] = {"kind": kind}
+    d["nodes"].append(node("n3", 3, online="no"))
+    for view in d["before"], d["after"]:
+        view.update(two_node="no", voters=3)
+    before, after = (("n1", "n3"), ("n1",)) if kind == "revoke" else (("n3",), ("n1", "n3"))
+    d["grants"] = [grant(2, holder="n2", inc="i2", members=before)]
+    d["contracts"] = [{"epoch": 2, "serial": 2, "phase": "in-force", "pinned": "yes", "contract": contract(1, before)}]
+    d["offer"] = {"contract": contract(1, after)}
     return d

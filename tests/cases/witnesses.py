@@ -300,6 +300,15 @@ def _(d: Evidence) -> None:
     only_votes(d, 2)
 
 
+@case("alone-beside-a-revoked-voter", "permit", old.fenced)
+def _(d: Evidence) -> None:
+    """n2 is the whole synchronous set."""
+    uninterrupted(d, 1)
+    only_votes(d, 2)
+    for record in d["grants"] + d["contracts"]:
+        record["contract"] = old.contract(1, ("n2",))
+
+
 def unknown_epoch(d: Evidence) -> None:
     """Epochs 2 and 3 both began timeline 2 at the same point. n2 may have the commits of either."""
     uninterrupted(d)

@@ -31,6 +31,9 @@ static const struct plot {
 	/* The policy changes the contract while nodes come and go. */
 	{ "policy", "apply-late,checkpointer-late,cib-lag,cib-unwritten,fencing-pauses,module-missing",
 	  "power-off,pacemaker-stop,node-standby,cut,server-crash", CUTS ",pause,contract-set", 2, 2 },
+	/* A standby leaves the synchronous set, and returns, often alone. */
+	{ "absent", "apply-late,checkpointer-late,sender-late,cib-lag,cib-unwritten,stream-lag,module-missing",
+	  "power-off,pacemaker-stop,node-standby,isolate", CUTS ",isolate,switchover,contract-any", 3, 5 },
 	/* Recovery shows commits that were never acknowledged. */
 	{ "reads", "commit-cancel,module-missing,stream-lag,notifications-lost",
 	  "server-crash,power-off,restart,switchover,request-action", CUTS, 2, 5 },
@@ -72,6 +75,10 @@ static void cluster_draw(struct schedule *schedule, const struct plot *plot)
 	if (is_named(plot, "policy"))
 		setting_add(schedule, (struct parameter){ "without_standby",
 							  "continue" });
+	if (is_named(plot, "absent") ||
+	    (schedule->node_count > 2 && sim_chance(25)))
+		setting_add(schedule,
+			    (struct parameter){ "absent_standby", "revoke" });
 	if (sim_chance(50))
 		setting_add(schedule,
 			    (struct parameter){ "rejoin", "automatic" });
@@ -132,7 +139,7 @@ static void blow_add(struct schedule *schedule, const struct plot *plot)
 	step->when = WHEN_AT;
 	*at = aims[sim_random(VOUCH_COUNT(aims))];
 	at->count = 1 + sim_random(at->count);
-	if (is_named(plot, "reads,policy"))
+	if (is_named(plot, "reads,policy,absent"))
 		cause = is_named(plot, "reads") ? "promote" : "policy";
 	if (!at->action[0])
 		VOUCH_PRINT(at->action, "%.*s", (int)strcspn(cause, "-"),
@@ -152,6 +159,33 @@ static void loss_add(struct schedule *schedule)
 	(void)step_draw(schedule,
 			sim_chance(70) ? "power-off" : "blackout,isolate,pause",
 			NODE_PRIMARY, 50 + sim_random(1000));
+}
+
+/* The blow and the loss meet the revocation, or the return after 40 seconds. */
+static void absence_add(struct schedule *schedule, const struct plot *plot)
+{
+	struct step *away = step_draw(schedule, plot->causes, NODE_STANDBY, 0);
+	const int returns = sim_chance(70);
+
+	away->when = WHEN_SETTLED;
+	away->lasts_ms = 40000;
+	away->target.value = 2; /* an isolation cuts only replication */
+	if (returns) {
+		struct step *other = step_draw(
+			schedule, sim_chance(60) ? plot->causes : "report",
+			NODE_STANDBY, 32000);
+
+		other->target.value = 2;
+	}
+	for (int left = sim_random(3); left > 0; left--)
+		condition_add(schedule, plot);
+	(void)step_draw(schedule, "report", NODE_PRIMARY, 9000);
+	if (sim_chance(60))
+		blow_add(schedule, plot);
+	else
+		(void)step_draw(schedule, "report", NODE_PRIMARY, 15000);
+	if (sim_chance(75))
+		loss_add(schedule);
 }
 
 static void incident_add(struct schedule *schedule, const struct plot *plot)
@@ -211,7 +245,10 @@ void module_schedule_generate(struct schedule *schedule, uint64_t seed,
 	memset(schedule->steps, 0, sizeof(schedule->steps));
 	schedule->step_count = schedule->faults_wanted = 0;
 	for (int left = 1 + sim_random(2); left > 0; left--)
-		incident_add(schedule, plot);
+		if (is_named(plot, "absent"))
+			absence_add(schedule, plot);
+		else
+			incident_add(schedule, plot);
 	VOUCH_EACH (step, schedule->steps, schedule->step_count)
 		schedule->faults_wanted += !step->event->is_operation;
 	if (schedule->faults_wanted < FAULTS_MIN)

@@ -14,7 +14,7 @@
 #include "storage/state_file.h"
 
 enum {
-	/* If the only standby is lost meanwhile, the policy needs the lock. */
+	/* If a standby is lost meanwhile, a policy needs the lock. */
 	PAIR_COMMIT_MS = 10000,
 	APPLY_MS = 30000,
 	RECEIPTS_MS = 20000,
@@ -137,7 +137,7 @@ void contract_live_facts_read(struct contract_setting *it)
 
 static struct vouch_deadline commit_deadline(const struct contract_setting *it)
 {
-	return it->config->member_count == 2
+	return it->config->member_count == 2 || it->live.policy
 		       ? vouch__deadline_within(it->deadline, PAIR_COMMIT_MS)
 		       : it->deadline;
 }
@@ -192,18 +192,24 @@ static enum vouch_error_code receipts_gather(struct contract_setting *it)
 	return code;
 }
 
-/* A policy needs neither the row nor an announcement. Its raise keeps the old
- * contract as the transitional one. It lowers only with two members (rule 805),
- * and every majority then has this node's journal. */
+static int changes_set(const struct vouch_policy_step *policy)
+{
+	return policy->kind == VOUCH_KIND_REVOKE ||
+	       policy->kind == VOUCH_KIND_RETURN;
+}
+
+/* A policy's change of k needs neither the row nor an announcement. Its raise
+ * keeps the old contract as the transitional one. It lowers only with two
+ * members (rule 805), and every majority then has this node's journal. */
 static enum vouch_error_code transition_record(void *state)
 {
 	struct contract_setting *it = state;
-	const int is_by_operator = it->live.policy == NULL;
+	const int must_tell = !it->live.policy || changes_set(it->live.policy);
 	const int is_alone = vouch__change_is_alone(&it->facts);
 	enum vouch_error_code code;
 
 	VOUCH_TRY(cluster_check(it));
-	if (is_by_operator && is_alone)
+	if (must_tell && is_alone)
 		VOUCH_TRY(vouch__amendment_announce(
 			&it->context, it->live.pending.amendment.number,
 			it->call->progress, &it->error));
@@ -215,7 +221,7 @@ static enum vouch_error_code transition_record(void *state)
 			"this command, or run: vouch contract set --abort");
 	VOUCH_TRY(code);
 	VOUCH_TRY(receipts_gather(it));
-	return is_by_operator && !is_alone ? transition_commit(it) : VOUCH_OK;
+	return must_tell && !is_alone ? transition_commit(it) : VOUCH_OK;
 }
 
 static enum vouch_error_code server_change(void *state)
@@ -245,7 +251,11 @@ static void event_record(const struct contract_setting *it)
 	struct vouch_happening event;
 	struct vouch_error error = { 0 };
 
-	if (policy)
+	if (policy && changes_set(policy))
+		origin = policy->kind == VOUCH_KIND_REVOKE
+				 ? "narrowed by policy"
+				 : "restored by policy";
+	else if (policy)
 		origin = policy->kind == VOUCH_KIND_LOWER ? "lowered by policy"
 							  : "raised by policy";
 	vouch__terms_text(&it->live.wanted, terms);
@@ -297,23 +307,43 @@ const struct vouch_step contract_live_steps[] = {
 
 /* --- by a policy ---------------------------------------------------------- */
 
+/* These facts choose between the row and an announcement. */
+static void set_facts_read(struct contract_setting *it)
+{
+	const struct vouch_contract *set = &it->live.policy->wanted;
+	struct vouch_change_facts *facts = &it->facts;
+
+	facts->wanted.member_count = 0;
+	VOUCH_EACH (member, set->members, set->member_count)
+		(void)vouch__terms_add(&facts->wanted,
+				       it->config->members[*member].name);
+	contract_live_facts_read(it);
+	facts->log = it->look.contract;
+	facts->keeping = contract_streaming(&it->look, &facts->log.in_force);
+}
+
 /* An operator's change comes first, even if it has just been completed. */
 static enum vouch_error_code policy_steps_run(struct contract_setting *it)
 {
+	const struct vouch_terms planned_for = it->look.contract.in_force;
 	const int k = it->config->k;
 
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	VOUCH_TRY(
 		look_at_log(&it->context, it->deadline, &it->look, &it->error));
 	if (it->config->k != k || awaits_restart(it) ||
-	    it->look.contract.is_announced ||
-	    (is_amending(it) && !vouch__policy_is_amending(it->config)))
+	    (changes_set(it->live.policy) &&
+	     !vouch__terms_equal(&planned_for, &it->look.contract.in_force)) ||
+	    ((it->look.contract.is_announced || is_amending(it)) &&
+	     !vouch__policy_is_amending(it->config)))
 		return vouch__error_set(
 			&it->error, VOUCH_E_BUSY,
 			"another contract change is in progress. For details, "
 			"run: vouch contract show");
 	vouch__terms_of_config(it->config, &it->facts.wanted);
 	it->facts.wanted.k = (int)it->live.policy->wanted.k;
+	if (changes_set(it->live.policy))
+		set_facts_read(it);
 	for (const struct vouch_step *step = contract_live_steps; step->name;
 	     step++)
 		VOUCH_TRY(step->run(it));

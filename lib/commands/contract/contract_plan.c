@@ -254,7 +254,8 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	facts->holder = it->look.local.epoch_holder;
 	facts->pinned = it->look.local.contract_pinned;
 	facts->unpinned = it->look.local.unpinned;
-	facts->is_lowered = vouch__policy_has_lowered(it->config);
+	facts->is_lowered = vouch__policy_has_lowered(it->config) ||
+			    vouch__policy_has_revoked(it->config, NULL);
 	facts->log = it->look.contract;
 	facts->streaming = contract_streaming(&it->look, &facts->wanted);
 	facts->keeping = contract_streaming(&it->look, &facts->log.in_force);

@@ -4,21 +4,25 @@
  * same way as vouch contract set (P6-S1). With the server module the change is
  * live, and a lowering completes the blocked commits. Otherwise the primary is
  * restarted, which terminates their sessions, and the grant alone announces the
- * change.
+ * change. The policy absent_standby=revoke makes only live changes.
  */
 #include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
 #include "commands/policies.h"
+#include "common/os/ping.h"
 #include "engines/engine_admin.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
+#include "standby/commit_block.h"
 #include "storage/state_file.h"
 
 enum {
 	/* A standby whose node is in the cluster may only be restarting. */
 	GRACE_MS = 10000,
+	SILENT_MS = 5000,      /* a restart would have closed its connection */
 	AFTER_GRACE_MS = 3000, /* then a monitor starts the policy again */
 	REPLAY_MS = 2000,
+	FLUSH_MS = 1000,
 	STEP_MS = 120000,
 	PAUSE_MS = 200,
 	RETRY_MS = 1000,
@@ -83,6 +87,22 @@ static enum vouch_error_code managed_check(struct contract_setting *it)
 	return VOUCH_OK;
 }
 
+/* Two nodes cannot tell whose network has failed. A lowering on a primary that
+ * no client reaches would only prevent the failover. */
+static enum vouch_error_code network_check(struct contract_setting *it,
+					   enum vouch_claim_kind kind)
+{
+	const char *addresses = it->config->ping_addresses;
+
+	if (kind != VOUCH_KIND_LOWER || addresses[0] == '\0' ||
+	    vouch__ping(addresses, &it->error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(&it->error,
+				   "%s reaches none of its ping_addresses, so "
+				   "the contract is kept for a failover",
+				   it->config->node);
+}
+
 static enum vouch_error_code restart_check(struct contract_setting *it)
 {
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
@@ -137,6 +157,7 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 	enum vouch_error_code code;
 	int lock;
 
+	VOUCH_TRY(network_check(it, kind));
 	if (kind == VOUCH_KIND_RAISE)
 		VOUCH_TRY(replay_await(
 			it, &it->config->members[wanted->members[0]]));
@@ -168,6 +189,7 @@ static enum vouch_error_code live_step_take(struct contract_setting *it,
 					    const struct vouch_contract *wanted)
 {
 	VOUCH_TRY(managed_check(it));
+	VOUCH_TRY(network_check(it, kind));
 	VOUCH_TRY(contract_live_by_policy(it, kind, wanted));
 	vouch__policy_step_count(it->config, kind);
 	return VOUCH_OK;
@@ -203,6 +225,7 @@ struct standbys {
 	struct vouch_contract present, streaming;
 	int is_busy; /* Pacemaker is starting or stopping one of them */
 	int is_unfenced;
+	int is_connected;
 };
 
 static void standby_add(struct vouch_contract *contract, uint8_t member,
@@ -227,7 +250,33 @@ static int is_stopping(const struct contract_setting *it, const char *name)
 	return 0;
 }
 
+static uint64_t flushed_by(const struct vouch_local *local, const char *name)
+{
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		if (strcmp(stream->name, name) == 0)
+			return stream->flushed_lsn;
+	return 0;
+}
+
 /* The connection of a lost standby seems to stream for a while. */
+static int acknowledges(struct contract_setting *it, const char *name)
+{
+	VOUCH_LOCAL(struct vouch_local, local);
+	const struct vouch_deadline patience = vouch__deadline_in(FLUSH_MS);
+	const uint64_t before = flushed_by(&it->look.local, name);
+
+	if (before >= it->look.local.position)
+		return 1;
+	do {
+		if (it->context.engine->local_observe(it->config, it->deadline,
+						      local, VOUCH_IGNORED) ==
+			    VOUCH_OK &&
+		    flushed_by(local, name) > before)
+			return 1;
+	} while (vouch__wait(patience, PAUSE_MS));
+	return 0;
+}
+
 static void standbys_count(struct contract_setting *it, struct standbys *found)
 {
 	const struct vouch_terms *terms = &it->look.contract.in_force;
@@ -248,15 +297,65 @@ static void standbys_count(struct contract_setting *it, struct standbys *found)
 			continue;
 		standby_add(&found->present, i, full_k);
 		found->is_unfenced |= node.unclean == VOUCH_YES;
+		found->is_connected |= contract_receives(&it->look, name);
 		found->is_busy |= node.operations.in_flight == VOUCH_YES;
 		if (node.online == VOUCH_YES &&
-		    contract_receives(&it->look, name))
+		    contract_receives(&it->look, name) &&
+		    acknowledges(it, name))
 			standby_add(&found->streaming, i, full_k);
 	}
 }
 
+/* Commits may have been blocked since before this job began. */
+static int is_overdue(const struct contract_setting *it,
+		      const struct standbys *standbys,
+		      struct vouch_deadline grace)
+{
+	return vouch__deadline_left_ms(grace) == 0 ||
+	       vouch__blocked_ms(it->config, VOUCH_BLOCK_UNACKNOWLEDGED) >
+		       (standbys->is_connected ? SILENT_MS : GRACE_MS);
+}
+
+static enum vouch_error_code set_step_take(struct contract_setting *it,
+					   enum vouch_claim_kind kind,
+					   const struct vouch_contract *wanted)
+{
+	if (contract_restart_cause(it))
+		return vouch__error_set(&it->error, VOUCH_E_STATE,
+					"a change of the synchronous set would "
+					"need a restart, because %s",
+					it->restart_cause);
+	return live_step_take(it, kind, wanted);
+}
+
+/* A round of absent_standby=revoke. `last` is the previous round's plan. */
+static int set_round_run(struct contract_setting *it,
+			 struct vouch_contract *last,
+			 struct vouch_deadline *grace)
+{
+	struct vouch_contract wanted;
+	const enum vouch_claim_kind kind =
+		vouch__policy_set_plan(it->config, &it->look.local,
+				       &it->look.contract.in_force, &wanted);
+
+	if (wanted.member_count != last->member_count ||
+	    memcmp(wanted.members, last->members, wanted.member_count) != 0)
+		*grace = vouch__deadline_in(GRACE_MS);
+	*last = wanted;
+	if (kind == VOUCH_KIND_UNSTATED &&
+	    !vouch__policy_has_revoked(it->config, NULL))
+		return 0;
+	if ((kind == VOUCH_KIND_RETURN ||
+	     (kind == VOUCH_KIND_REVOKE &&
+	      vouch__deadline_left_ms(*grace) == 0)) &&
+	    set_step_take(it, kind, &wanted) != VOUCH_OK)
+		vouch__policy_refusal_note(it->config, it->error.text);
+	return vouch__wait(it->deadline, RETRY_MS);
+}
+
 /* Takes the step that is due. Returns true if one may become due soon. */
-static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
+static int round_run(struct contract_setting *it, struct vouch_contract *last,
+		     struct vouch_deadline *grace)
 {
 	const struct vouch_config *config = it->config;
 	const struct vouch_cluster_node own = vouch__peer_state(
@@ -273,6 +372,8 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 		return 1;
 	if (vouch__policy_is_changing(config))
 		return change_end(it) == VOUCH_OK;
+	if (vouch__policy_revokes(config))
+		return set_round_run(it, last, grace);
 	standbys_count(it, &standbys);
 	/* The notification after the fencing starts the policy without delay.
 	 */
@@ -285,7 +386,7 @@ static int round_run(struct contract_setting *it, struct vouch_deadline *grace)
 	if (standbys.present.k < k)
 		wanted = &standbys.present;
 	else if (wanted->k >= k ? standbys.is_busy
-				: vouch__deadline_left_ms(*grace) > 0)
+				: !is_overdue(it, &standbys, *grace))
 		return 1;
 	if (step_take(it, wanted->k < k ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE,
 		      wanted) == VOUCH_OK) {
@@ -315,9 +416,10 @@ void vouch__contract_by_policy(struct vouch_call *call)
 {
 	VOUCH_LOCAL(struct contract_setting, it);
 	struct vouch_deadline grace = vouch__deadline_in(GRACE_MS);
+	struct vouch_contract last = { 0 };
 
 	if (setting_open(it, call, vouch__deadline_in(STEP_MS)))
-		while (is_primary(it) && round_run(it, &grace) &&
+		while (is_primary(it) && round_run(it, &last, &grace) &&
 		       vouch__wait(
 			       (struct vouch_deadline){
 				       .at_ms = grace.at_ms + AFTER_GRACE_MS },

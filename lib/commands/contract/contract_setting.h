@@ -63,8 +63,8 @@ const char *contract_restart_cause(struct contract_setting *it);
 void contract_live_facts_read(struct contract_setting *it);
 /* The steps of a live change to facts.wanted, with the lock held. */
 extern const struct vouch_step contract_live_steps[];
-/* Takes a policy's step as a live change. It requests no action of Pacemaker,
- * and waits for no standby before it lowers the contract. */
+/* Takes a policy's step as a live change. A lowering requests no action of
+ * Pacemaker, and waits for no standby. */
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
 			const struct vouch_contract *wanted);

@@ -257,6 +257,14 @@ static void restart_introduce(const struct change *it, FILE *plan)
 			      it->config->node);
 }
 
+static void revoked_restore(const struct vouch_config *config, const char *name,
+			    struct vouch_terms *terms)
+{
+	if (vouch__policy_has_revoked(config, name) &&
+	    !vouch__terms_has(terms, name))
+		(void)vouch__terms_add(terms, name);
+}
+
 static enum vouch_error_code contract_change(void *state)
 {
 	struct change *it = state;
@@ -275,6 +283,9 @@ static enum vouch_error_code contract_change(void *state)
 	if (code != VOUCH_OK)
 		return code;
 	vouch__terms_of_config(it->config, &terms);
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		revoked_restore(it->config, member->name, &terms);
+	revoked_restore(it->config, it->member.name, &terms);
 	before = (int)terms.member_count + 1;
 	if (it->stays && !vouch__terms_has(&terms, it->member.name))
 		(void)vouch__terms_add(&terms, it->member.name);

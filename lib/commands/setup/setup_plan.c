@@ -26,6 +26,26 @@ static const char *server_state(const struct vouch_pg_seen *seen)
 	return seen->is_standby ? "running as a standby" : "running";
 }
 
+static void standbys_policies_offer(const struct vouch_config *config,
+				    FILE *out)
+{
+	(void)fprintf(
+		out, "           %s%s\n           %s\n",
+		config->revokes_absent
+			? "an absent standby leaves the synchronous set"
+			: "an absent standby can prevent a failover; to "
+			  "avoid that, add absent_standby=revoke",
+		config->loads_module
+			? ""
+			: "\n           (that policy needs the server "
+			  "module)",
+		config->yields_when_unreachable
+			? "a primary that its standbys cannot reach gives "
+			  "way"
+			: "an unreachable primary blocks commits; to "
+			  "move it, add unreachable_primary=switchover");
+}
+
 static void policies_offer(const struct vouch_config *config, FILE *out)
 {
 	(void)fprintf(out, "policies   %s\n",
@@ -45,7 +65,18 @@ static void policies_offer(const struct vouch_config *config, FILE *out)
 				: "           (that policy restarts "
 				  "the primary when the standby leaves or "
 				  "returns)\n");
-	else if (config->continues_alone)
+	else
+		standbys_policies_offer(config, out);
+	if (config->member_count == 2 && config->continues_alone &&
+	    config->ping_addresses[0] == '\0')
+		(void)fputs("           (even if the primary's own network has "
+			    "failed; to check that, add ping_addresses=HOST)\n",
+			    out);
+	if (config->member_count == 2 && config->revokes_absent)
+		(void)fputs("Warning: absent_standby=revoke has no effect, "
+			    "because it needs at least three members.\n",
+			    out);
+	if (config->member_count != 2 && config->continues_alone)
 		(void)fputs("Warning: without_standby=continue has no effect, "
 			    "because it needs exactly two members.\n",
 			    out);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* The findings about the policies without_standby and rejoin. */
+/* The findings about the policies. */
 #include "diagnosis/findings/detection.h"
 #include "records/authority/cluster_records.h"
 #include "records/events/cluster_history.h"
@@ -34,7 +34,7 @@ static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 	if (!look->is_evidence_known)
 		return NOT_FOUND;
 	if (vouch__policy_check(&look->evidence, kind, &error) == VOUCH_OK &&
-	    (kind == VOUCH_KIND_REJOIN ||
+	    (kind != VOUCH_KIND_LOWER ||
 	     (vouch__policy_releases_check(look->config,
 					   look->scene.runs_earlier_release,
 					   &error) == VOUCH_OK &&
@@ -59,6 +59,40 @@ int detect_unprovable_rejoin(struct detection *it)
 {
 	return it->look->setup.rejoins_itself &&
 	       unprovable(it, VOUCH_KIND_REJOIN, "rejoin=automatic");
+}
+
+int detect_unprovable_revocation(struct detection *it)
+{
+	const struct look *look = it->look;
+
+	if (!look->setup.revokes_absent)
+		return NOT_FOUND;
+	if (look->config->loads_module && look->config->member_count > 2)
+		return unprovable(it, VOUCH_KIND_REVOKE,
+				  "absent_standby=revoke");
+	say(it, "the policy absent_standby=revoke is refused: it needs "
+		"server_module=on, and at least three members");
+	fix(it, "Meet that requirement, or remove absent_standby=revoke from "
+		"the resource.");
+	return FOUND;
+}
+
+int detect_revoked_standby(struct detection *it)
+{
+	const struct look *look = it->look;
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+	char text[DOCTOR_TEXT_SIZE];
+
+	if (!last || last->amendment.revoked[0] == '\0' ||
+	    vouch__amendment_is_pending(last))
+		return NOT_FOUND;
+	VOUCH_PRINT(text,
+		    "the policy has removed %s from the synchronous set. A "
+		    "standby returns when it has caught up.",
+		    last->amendment.revoked);
+	remark(it, text);
+	return FOUND;
 }
 
 int detect_refused_policy(struct detection *it)

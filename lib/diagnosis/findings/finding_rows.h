@@ -257,6 +257,8 @@ ROW(detect_lowered_contract, ONCE, CHECK("contract", "P6-S1"),
 ROW(detect_unprovable_lowering, RESOURCE, CHECK("policy-without-standby", "P6-S1"))
 ROW(detect_unguarded_resume, CLUSTER, CHECK("suspended-primary", "P6-S1"), WARNING)
 ROW(detect_unprovable_rejoin, RESOURCE, CHECK("policy-rejoin", "P6-S1"))
+ROW(detect_unprovable_revocation, RESOURCE, CHECK("policy-absent-standby", "P6-S1"))
+ROW(detect_revoked_standby, ONCE, REMARK, NOTICE, .from = "rule 825 policy.members")
 ROW(detect_refused_policy, ONCE, CHECK("policy-step", "P6-S1"),
     REMARK, .from = "agent: policy", .metric = "policy_refused",
     .help = "1 while a policy cannot take a step that is due on this node.")

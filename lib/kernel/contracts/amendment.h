@@ -16,13 +16,6 @@
 static struct vouch_judgement amendable(const struct vouch_evidence *evidence);
 
 /*@
-  READS_CONTRACT(contract);
-  assigns \nothing;
-  ensures \result != 0 ==> HasMember(contract, node);
-*/
-static int has_member(const struct vouch_contract *contract, uint8_t node);
-
-/*@
   READS_CONTRACT(wide);
   READS_CONTRACT(contract);
   assigns \nothing;

@@ -80,7 +80,36 @@ missing(const struct vouch_evidence *evidence, uint8_t writer);
   ensures \result != 0 ==> CaughtUp(evidence, peer);
 */
 static int
+is_eligible(const struct vouch_evidence *evidence, uint8_t peer);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  requires peer < VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> Near(evidence, peer);
+*/
+static int
 is_near(const struct vouch_evidence *evidence, uint8_t peer);
+
+/*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  requires ContractForm(&evidence->offer.contract, evidence->node_count);
+  requires \valid_read(before) && before->member_count <= VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures \result.holds != 0 ==> MayReplace(evidence, before);
+*/
+static struct vouch_judgement
+replaces(const struct vouch_evidence *evidence,
+	 const struct vouch_contract *before);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  requires writer < VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures \result.holds != 0 ==> MayRegroup(evidence, writer);
+*/
+static struct vouch_judgement
+regrouped(const struct vouch_evidence *evidence, uint8_t writer);
 
 /*@
   requires \valid_read(evidence) && Bounds(evidence);

@@ -243,6 +243,22 @@ static struct vouch_judgement informed(const struct vouch_evidence *evidence);
 static uint32_t online_count(const struct vouch_evidence *evidence);
 
 /*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  requires \valid_read(contract) && ContractForm(contract, evidence->node_count);
+  assigns \nothing;
+  ensures \result != 0 ==> AllOnline(evidence, contract);
+*/
+static int is_all_online(const struct vouch_evidence *evidence,
+			 const struct vouch_contract *contract);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> WholeSet(evidence);
+*/
+static int has_whole_set(const struct vouch_evidence *evidence);
+
+/*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures NeedsEveryVoter(evidence) ==> \result != 0;

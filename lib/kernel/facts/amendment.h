@@ -42,6 +42,12 @@
 	X(RAISE_LOST,                                                          \
 	  "a live change has raised k to @a, but this server would enforce k " \
 	  "= @b",                                                              \
-	  "start @n, which has the record of that change")
+	  "start @n, which has the record of that change")                     \
+	X(SET_KEEPS_K,                                                         \
+	  "k = @a of @b standbys keeps k, and no new member lags", "")         \
+	X(SET_LOWERS_K, "the new contract has k = @a, and needs at least @b",  \
+	  "use vouch contract set")                                            \
+	X(SET_MEMBER_FAR, "@n is not proven to have caught up",                \
+	  "wait until @n streams and responds")
 
 #endif

@@ -26,6 +26,9 @@ enum vouch_claim_kind {
 	VOUCH_KIND_RAISE = 14,
 	VOUCH_KIND_REJOIN = 15,
 	VOUCH_KIND_AMEND = 16, /* a live contract change (amendment.h) */
+	/* A policy changes the members of the contract (policy.h). */
+	VOUCH_KIND_REVOKE = 17,
+	VOUCH_KIND_RETURN = 18,
 };
 
 struct vouch_claim {

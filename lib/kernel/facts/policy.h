@@ -4,7 +4,8 @@
  * They use these facts in a sense of their own:
  *
  *   request.authorized  the administrator has chosen the policy
- *   offer.contract      the new k, and the standbys that stream
+ *   offer.contract      the new k, and the standbys that stream; for a
+ *                       revocation or a return: the new contract
  *   branch.directory    for a rejoin: the data directory that is given up
  *   claim.epoch         ... and the epoch that wrote all of its diverged WAL
  */
@@ -28,6 +29,9 @@ enum { VOUCH_CAUGHT_UP_BYTES = 16777216 };
 	  "promoted")                                                          \
 	X(820, POLICY_CAUGHT_UP, REQUIRED, "policy.caught-up", "P6-S1",        \
 	  "enough standbys are admitted, and have caught up")                  \
+	X(825, POLICY_MEMBERS, REQUIRED, "policy.members", "P6-S1",            \
+	  "the new synchronous set keeps k, and its new members have caught "  \
+	  "up")                                                                \
 	X(830, POLICY_DISCARD, REQUIRED, "policy.discard", "P6-S1",            \
 	  "the diverged WAL has no acknowledged commit")
 

@@ -79,6 +79,13 @@
 /* clang-format on */
 
 /*@
+  requires \valid_read(contract) && contract->member_count <= VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> HasMember(contract, node);
+*/
+int vouch__has_member(const struct vouch_contract *contract, uint8_t node);
+
+/*@
   RULES_OF(evidence, verdict);
   ensures \result != 0 ==> MayAmend(evidence);
 */

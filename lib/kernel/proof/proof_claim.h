@@ -25,7 +25,7 @@
   predicate NeedsExclusion{L}(struct vouch_evidence *e) =
     VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK ||
     VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_RAISE ||
-    e->claim.kind == VOUCH_KIND_AMEND;
+    VOUCH_KIND_AMEND <= e->claim.kind <= VOUCH_KIND_RETURN;
 
   predicate NeedsView{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||

@@ -4,17 +4,20 @@
 #define VOUCH_KERNEL_PROOF_PROOF_POLICY_H
 
 #include "kernel/contracts/judgement.h"
+#include "kernel/proof/proof_amendment.h"
 
 /* clang-format off */
 /*@
   predicate ByPolicy{L}(struct vouch_evidence *e) =
-    VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_REJOIN;
+    VOUCH_KIND_LOWER <= e->claim.kind <= VOUCH_KIND_REJOIN ||
+    VOUCH_KIND_REVOKE <= e->claim.kind <= VOUCH_KIND_RETURN;
 
   predicate PolicyChosen{L}(struct vouch_evidence *e) =
     e->request.authorized == VOUCH_YES &&
     e->manager == VOUCH_MANAGER_PACEMAKER &&
-    (e->claim.kind != VOUCH_KIND_RAISE ==> e->site.condition == VOUCH_ABSENT) &&
-    (e->claim.kind != VOUCH_KIND_REJOIN ==>
+    (e->claim.kind != VOUCH_KIND_RAISE && e->claim.kind != VOUCH_KIND_RETURN ==>
+      e->site.condition == VOUCH_ABSENT) &&
+    (e->claim.kind < VOUCH_KIND_REJOIN ==>
       e->request.authorization == VOUCH_AUTHORIZATION_PACEMAKER);
 
   // The primary alone is half of the members, so MeetsEveryHalf includes it.
@@ -60,14 +63,30 @@
     StaysWitness(e, w) &&
     \forall integer j; 0 <= j < e->node_count ==> CannotMiss(e, j);
 
-  predicate CaughtUp{L}(struct vouch_evidence *e, integer p) =
+  predicate Near{L}(struct vouch_evidence *e, integer p) =
     e->nodes[p].online == VOUCH_YES &&
     e->nodes[p].probe.condition == VOUCH_PRESENT &&
     e->nodes[p].probe.timeline ==
       e->nodes[e->request.candidate].probe.timeline &&
     End(&e->nodes[e->request.candidate].probe) <=
-      End(&e->nodes[p].probe) + VOUCH_CAUGHT_UP_BYTES &&
-    Admitted(e, p, &e->nodes[p].probe.incarnation[0]);
+      End(&e->nodes[p].probe) + VOUCH_CAUGHT_UP_BYTES;
+
+  predicate CaughtUp{L}(struct vouch_evidence *e, integer p) =
+    Near(e, p) && Admitted(e, p, &e->nodes[p].probe.incarnation[0]);
+
+  predicate StaysOrIsNear{L}(struct vouch_evidence *e, struct vouch_contract *c,
+                             integer p) =
+    HasMember(c, p) || Near(e, p);
+
+  predicate MayReplace{L}(struct vouch_evidence *e, struct vouch_contract *c) =
+    c->k <= e->offer.contract.k &&
+    \forall integer m; 0 <= m < e->offer.contract.member_count ==>
+      StaysOrIsNear(e, c, e->offer.contract.members[m]);
+
+  // The new contract keeps the last barrier's k, and adds no lagging standby.
+  predicate MayRegroup{L}(struct vouch_evidence *e, integer w) =
+    \exists integer f; InForce(e, f, e->nodes[w].probe.epoch) &&
+      MayReplace(e, &e->contracts[f].contract);
 
   predicate MayRaise{L}(struct vouch_evidence *e) =
     e->offer.contract.k > 0 &&
@@ -89,6 +108,7 @@
   predicate StepProven{L}(struct vouch_evidence *e, integer w) =
     (e->claim.kind == VOUCH_KIND_LOWER ==> MayLower(e, w)) &&
     (e->claim.kind == VOUCH_KIND_RAISE ==> MayRaise(e)) &&
+    (e->claim.kind >= VOUCH_KIND_REVOKE ==> MayRegroup(e, w)) &&
     (e->claim.kind == VOUCH_KIND_REJOIN ==> Discardable(e, w));
 
   predicate PolicyStep{L}(struct vouch_evidence *e) =

@@ -171,9 +171,18 @@
     n <= 0 ? 0 :
     OnlineOf(e, n - 1) + (e->nodes[n - 1].online == VOUCH_YES ? 1 : 0);
 
+  predicate AllOnline{L}(struct vouch_evidence *e, struct vouch_contract *c) =
+    c->k > 0 && \forall integer m; 0 <= m < c->member_count ==>
+      e->nodes[c->members[m]].online == VOUCH_YES;
+
+  predicate WholeSet{L}(struct vouch_evidence *e) =
+    \exists integer f;
+      InForce(e, f, e->nodes[e->request.candidate].probe.epoch) &&
+      AllOnline(e, &e->contracts[f].contract);
+
   predicate NeedsEveryVoter{L}(struct vouch_evidence *e) =
     2 * OnlineOf(e, e->node_count) < e->node_count &&
-    (e->offer.contract.k > 0 || Unforeseen(e));
+    ((e->offer.contract.k > 0 && !WholeSet(e)) || Unforeseen(e));
 
   // Each member receives the grant or has no Pacemaker running. Where a later
   // majority must know the grant, half of the members receive it, or all that

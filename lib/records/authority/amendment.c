@@ -20,6 +20,17 @@ void vouch__grant_next_terms(const struct vouch_cluster_grant *grant,
 	terms->member_count = (uint32_t)grant->amendment.next_count;
 }
 
+void vouch__revoked_add(const struct vouch_config *config, const char *revoked,
+			struct vouch_terms *terms)
+{
+	VOUCH_EACH (member, config->members,
+		    config->member_count - config->kept_count)
+		if (vouch__list_has(revoked, " ", member->name) &&
+		    strcmp(member->name, config->node) != 0 &&
+		    !vouch__terms_has(terms, member->name))
+			(void)vouch__terms_add(terms, member->name);
+}
+
 /* `next` has the first members of `terms`. */
 static void terms_put(struct vouch_cluster_grant *grant,
 		      const struct vouch_terms *terms,

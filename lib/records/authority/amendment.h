@@ -16,6 +16,10 @@ void vouch__grant_terms(const struct vouch_cluster_grant *grant,
 void vouch__grant_next_terms(const struct vouch_cluster_grant *grant,
 			     struct vouch_terms *terms);
 
+/* Adds the other members that the list `revoked` of an amendment names. */
+void vouch__revoked_add(const struct vouch_config *config, const char *revoked,
+			struct vouch_terms *terms);
+
 /* Gives the grant the transitional contract of a change. */
 void vouch__amendment_begin(struct vouch_cluster_grant *grant,
 			    const struct vouch_terms *wanted);

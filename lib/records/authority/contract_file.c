@@ -142,6 +142,7 @@ static const struct vouch_field live_fields[] = {
 	LIVE(is_pending, "pending", BOOL),
 	LIVE(is_by_policy, "policy", BOOL),
 	LIVE(full_k, "full_k", COUNT),
+	LIVE(revoked, "revoked", NAME),
 };
 static const struct vouch_shape live_shape =
 	VOUCH_SHAPE(live_file, live_fields);

@@ -52,7 +52,9 @@ struct vouch_live_contract {
 	/* The other fields apply only to the primary of this epoch. */
 	uint64_t epoch;
 	int is_pending, is_by_policy;
-	int full_k; /* as in struct vouch_amendment */
+	/* These are as in struct vouch_amendment. */
+	int full_k;
+	char revoked[VOUCH_TEXT_SIZE];
 };
 
 /* All is zero after an error. */

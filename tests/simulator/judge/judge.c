@@ -64,6 +64,10 @@ static const char *policy_objection(const struct vouch_evidence *evidence)
 				 probe->epoch > claim->epoch &&
 				 is_granted(evidence, probe->epoch);
 	}
+	VOUCH_EACH (row, evidence->contracts, evidence->contract_count)
+		if (claim->kind >= VOUCH_KIND_REVOKE &&
+		    evidence->offer.contract.k < row->contract.k)
+			return "synchronous set with a lower k";
 	if (claim->kind == VOUCH_KIND_REJOIN &&
 	    !(has_successor && is_granted(evidence, claim->epoch)))
 		return "unproven rejoin";

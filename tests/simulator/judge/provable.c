@@ -1078,6 +1078,20 @@ static int is_witnessed(evidence_t *e)
 		(ever_admitted(e) & ~self) == 0);
 }
 
+static int synchronous_set_is_online(evidence_t *e)
+{
+	const struct vouch_contract_row *last = NULL, *row;
+	uint32_t i, online = 0;
+
+	for (row = e->contracts; row < e->contracts + e->contract_count; row++)
+		if (row->epoch == e->nodes[e->request.candidate].probe.epoch &&
+		    row->phase == VOUCH_PHASE_IN_FORCE && (!last || row->serial > last->serial))
+			last = row;
+	for (i = 0; last && i < last->contract.member_count; i++)
+		online += (uint32_t)yes(e->nodes[last->contract.members[i]].online);
+	return last && last->contract.k > 0 && online == last->contract.member_count;
+}
+
 /* Would every member that goes on running hear of this claim? One that only votes may
  * miss it if a later majority cannot be misled by that. */
 static int informs_all(evidence_t *e)
@@ -1089,7 +1103,8 @@ static int informs_all(evidence_t *e)
 			    e->grants[i].contract.k > e->offer.contract.k;
 	for (i = 0; i < e->node_count; i++)
 		online += (uint32_t)yes(e->nodes[i].online);
-	misleads = online * 2 < e->node_count && (misleads || e->offer.contract.k > 0);
+	misleads = online * 2 < e->node_count &&
+		   (misleads || (e->offer.contract.k > 0 && !synchronous_set_is_online(e)));
 	for (i = 0; i < e->node_count; i++) {
 		const struct vouch_node *n = &e->nodes[i];
 

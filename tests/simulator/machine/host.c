@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <poll.h>
 
+#include "common/os/ping.h"
 #include "machine/internal.h"
 #include "model.h"
 
@@ -54,6 +55,18 @@ SIM_REPLACE(void, vouch__clocks_read)(int64_t ms[3])
 SIM_REPLACE(int, vouch__pacemaker_runs)(void)
 {
 	return sim_pacemaker_runs(sim_here());
+}
+
+/* The address is a node's name, and stands for a gateway beside that node. */
+SIM_REPLACE(enum vouch_error_code, vouch__ping)
+(const char *addresses, struct vouch_error *error)
+{
+	for (int node = 0; node < sim_node_count; node++)
+		if (vouch__list_has(addresses, " ", sim_nodes[node].name) &&
+		    (node == sim_here() ||
+		     sim_link_connects(SIM_NETWORK_DATABASE, sim_here(), node)))
+			return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_TIMEOUT, "no response");
 }
 
 SIM_REPLACE(void, vouch__assertion_report)(const char *text)

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "common/os/ping.h"
+
+#include <netdb.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include "common/program.h"
+
+enum { CONNECT_MS = 1000, PROGRAM_MS = 3000 };
+
+/* The program has the privilege to send ICMP, which the caller has given up. */
+static enum vouch_error_code echo_request(const char *host,
+					  struct vouch_error *error)
+{
+	const char *const argv[] = { "/bin/ping", "-nc1", "-W1", host, NULL };
+	const struct vouch_program program = { .argv = argv };
+	pid_t child;
+	const int failure = vouch__program_start(&program, &child);
+
+	if (failure != 0)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not run %s: %s", argv[0],
+					strerror(failure));
+	if (vouch__program_end(child, vouch__deadline_in(PROGRAM_MS)) != 0)
+		return vouch__error_set(error, VOUCH_E_TIMEOUT,
+					"%s does not respond to ping", host);
+	return VOUCH_OK;
+}
+
+/* Returns 0 or an errno. */
+static int connection_try(const struct addrinfo *address)
+{
+	const int fd = socket(address->ai_family,
+			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	struct pollfd watched = { .fd = fd, .events = POLLOUT };
+	int failure = 0;
+	socklen_t size = sizeof(failure);
+
+	if (fd < 0)
+		return errno;
+	if (connect(fd, address->ai_addr, address->ai_addrlen) != 0)
+		failure = errno;
+	if (failure == EINPROGRESS &&
+	    (poll(&watched, 1, CONNECT_MS) != 1 ||
+	     getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
+		failure = ETIMEDOUT;
+	(void)close(fd);
+	return failure;
+}
+
+static enum vouch_error_code port_request(const char *host, const char *port,
+					  struct vouch_error *error)
+{
+	const struct addrinfo wanted = { .ai_socktype = SOCK_STREAM };
+	struct addrinfo *found;
+	int failure = getaddrinfo(host, port, &wanted, &found);
+
+	if (failure != 0)
+		return vouch__error_set(error, VOUCH_E_IO, "%s:%s: %s", host,
+					port, gai_strerror(failure));
+	failure = connection_try(found);
+	freeaddrinfo(found);
+	if (failure != 0 && failure != ECONNREFUSED)
+		return vouch__error_set(error, VOUCH_E_IO, "%s:%s: %s", host,
+					port, strerror(failure));
+	return VOUCH_OK;
+}
+
+enum vouch_error_code vouch__ping(const char *addresses,
+				  struct vouch_error *error)
+{
+	char list[VOUCH_TEXT_SIZE], *rest;
+	enum vouch_error_code code = VOUCH_E_ARGUMENT;
+
+	VOUCH_TRY(VOUCH_BUILD(list, error, "%s", addresses));
+	for (char *host = strtok_r(list, " ", &rest); host && code != VOUCH_OK;
+	     host = strtok_r(NULL, " ", &rest)) {
+		char *colon = strchr(host, ':');
+
+		/* An IPv6 address has several colons. */
+		if (colon && !strchr(colon + 1, ':')) {
+			*colon = '\0';
+			code = port_request(host, colon + 1, error);
+		} else {
+			code = echo_request(host, error);
+		}
+	}
+	return code;
+}
