@@ -135,7 +135,8 @@ void wait_protect(void)
 	/* An exiting process ignores SIGTERM, and would block a shutdown. */
 	if (unlikely(is_orphaned || proc_exit_inprogress))
 		termination_request();
-	/* The hook must run before that of any library that filters the log. */
+	/* The hook must run before that of any library that filters log
+	 * messages. */
 	if (!is_hooked) {
 		next_log = emit_log_hook;
 		emit_log_hook = on_log;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* vouch files: what this node remembers, as the table of state files says it.
- */
+/* vouch files lists this node's state files, with their descriptions from the
+ * table of state files. */
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -20,8 +20,8 @@ struct listing {
 	unsigned int count;
 };
 
-/* Not again, neither a record that a summary repeats nor an earlier word on an
- * epoch. */
+/* Returns false for a record that a summary repeats, and for an older record of
+ * an epoch that is already listed. */
 static int is_new(struct listing *listing, uint64_t sequence,
 		  struct json_object *record)
 {
@@ -142,7 +142,7 @@ static int record_visit(void *context, uint64_t sequence,
 	return ++listing->count >= listing->filter.limit;
 }
 
-/* Each option, as typed; a message for the first that makes no sense. */
+/* Parses the filter options. The first invalid option is an error. */
 static enum vouch_error_code filter_read(const struct cli *cli,
 					 const char *number,
 					 struct history_filter *filter,
@@ -241,8 +241,7 @@ static enum cli_status records_show(struct cli *cli, struct listing *listing,
 	return code == VOUCH_OK ? CLI_DONE : cli_fail(cli, &error);
 }
 
-/* --- what every node tells
- * -------------------------------------------------------- */
+/* --- the history that all nodes share ------------------------------------- */
 
 static int alert_visit(void *context, uint64_t sequence,
 		       struct json_object *record)
@@ -256,7 +255,7 @@ static int alert_visit(void *context, uint64_t sequence,
 	return json_object_array_length(listing->all) >= listing->filter.limit;
 }
 
-/* As this node was told of them; newest first. */
+/* Reads the alerts that this node has received, newest first. */
 static enum vouch_error_code alerts_read(struct listing *listing,
 					 struct vouch_error *error)
 {

@@ -42,7 +42,7 @@ static enum cli_status status_once(struct cli *cli)
 	vouch__look_release(look);
 	if (code == VOUCH_OK)
 		return CLI_DONE;
-	/* The summary has already explained the error to a person. */
+	/* The summary has already explained the error to the user. */
 	return look->summary.count > 0 && !cli->json ? CLI_FAILED
 						     : cli_fail(cli, &error);
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What can be typed: the commands, and the options with the commands that take
- * them.
- * --help, the parser, the shell completion and the man pages' lists come from
- * these two tables; contrib/man/generate reads command_table.c as it is
+ * The tables of the commands, and of the options with the commands that take
+ * them. --help, the parser, the shell completion and the man pages' lists come
+ * from these two tables; contrib/man/generate reads command_table.c as it is
  * written.
  */
 #ifndef VOUCH_AGENTS_CLI_COMMAND_TABLE_H
@@ -23,7 +22,7 @@ struct cli_command {
 	 * that begins with "- " is a list item. */
 	const char *more;
 	const char *example;
-	const char *yes; /* what exit code 0 says */
+	const char *yes; /* the meaning of exit code 0 */
 	const char *no;	 /* ... and 1; NULL: it never ends so */
 	int only_looks;	 /* it changes nothing, so an error leaves nothing */
 	/* An old spelling has the options and the help of this command. */

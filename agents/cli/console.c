@@ -91,7 +91,7 @@ static int terminal_ask(const char *prompt, char *answer, size_t size)
 	return end != NULL;
 }
 
-/* What was typed before the prompt appeared is no answer to it. */
+/* Discards the input from before the prompt, which cannot be an answer. */
 static int terminal_ask_afresh(const char *prompt, char *answer, size_t size)
 {
 	ssize_t got = 0;
@@ -156,7 +156,7 @@ static void failure_write(const struct cli *cli,
 			      from);
 }
 
-/* The document says "executed": "no" only where nothing can have been done. */
+/* The document has "executed": "no" only if nothing can have been changed. */
 static void failure_json_write(const struct cli *cli,
 			       const struct vouch_error *error,
 			       enum cli_status status)

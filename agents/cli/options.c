@@ -181,8 +181,7 @@ static int row_of(int read)
 	return read - FIRST_VALUE;
 }
 
-/* In place of getopt's own words, which repeat whatever was typed (harmlessly
- * here). */
+/* Replaces getopt's error message, which would print the argument unescaped. */
 static enum cli_status refuse(const struct cli *cli, int read,
 			      const char *typed)
 {

@@ -52,8 +52,8 @@ VOUCH_MUST_CHECK enum vouch_error_code wrapped_find(struct wrapped *wrapped,
 						    const char *name,
 						    struct vouch_error *error);
 
-/* The parameter's value. For what only ends or looks, and finds none, the one
- * that the last start noted. */
+/* Returns the parameter's value. If it is missing, an action that neither
+ * starts nor promotes uses the value that the last start stored. */
 const char *guard_agent_name(const struct vouch_config *config,
 			     const char *action, char noted[GUARD_AGENT_SIZE]);
 void guard_agent_note(const struct vouch_config *config,
@@ -92,11 +92,11 @@ guard_start_prepare(const struct vouch_config *config,
 
 /* Does that agent hold an election of its own before it promotes? */
 int guard_election_is_held(const struct wrapped *wrapped);
-/* It is settled: this node, which has a permit. Where the agent cannot be told,
- * it may refuse, which is never wrong. */
+/* Disables the wrapped agent's election, because this node has a permit. If
+ * that fails, the wrapped agent may refuse the promotion, which is safe. */
 void guard_election_settle(struct vouch_deadline deadline);
-/* This node was the last to hold authority: its agent's score says so, as that
- * agent has it on a primary. */
+/* Gives this node, the last primary, the score that the wrapped agent sets on a
+ * primary. */
 void guard_election_prefer(struct vouch_deadline deadline);
 
 /* The guard's own, and with an agent named also that one's parameters and

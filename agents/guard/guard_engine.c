@@ -193,7 +193,7 @@ static enum vouch_error_code start_by_wrapped(const struct vouch_config *config,
 	return standby_verify(config, deadline, error);
 }
 
-/* The wrapped agent was terminated without a result. Only the server can tell
+/* The wrapped agent was terminated without a result. Only the server can show
  * whether it was promoted, and it may still be leaving recovery. A completed
  * promotion must not be reported as failed. */
 static enum vouch_error_code look_again(const struct vouch_config *config,

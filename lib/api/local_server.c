@@ -125,8 +125,8 @@ enum vouch_error_code vouch__server_act(struct vouch_call *call,
 /* --- recovery --- */
 
 /* Records the end of an attempt that was interrupted beside a running standby.
- * Only a start can tell what became of an open grant (P6-D2). The lock shows
- * that no attempt is still in progress (P6-A2). */
+ * Only a start can determine the outcome of an open grant (P6-D2). The lock
+ * shows that no attempt is still in progress (P6-A2). */
 static enum vouch_error_code attempt_settle(struct work *work, int *needs_start)
 {
 	const struct vouch_deadline deadline =

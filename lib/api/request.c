@@ -150,7 +150,7 @@ static int others_agree(const struct vouch_call *call,
 }
 
 /* Returns the epoch in which this node is the primary, or 0. The marker and the
- * members' servers tell that, without the cluster manager. */
+ * members' servers show that, without the cluster manager. */
 static uint64_t held_epoch(const struct vouch_call *call)
 {
 	VOUCH_LOCAL(struct vouch_config, config);

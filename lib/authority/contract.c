@@ -30,9 +30,9 @@ enum vouch_error_code vouch__contract_load(struct vouch_config *config,
 	return code;
 }
 
-/* What this node would hold authority under, had it to follow that grant. The
- * holder of that grant takes part from now on: it is a standby to whoever comes
- * after it. Nodes that are no members any more cannot acknowledge. */
+/* Computes the contract that this node would have as the next primary after
+ * `grant`. That grant's primary becomes a standby in the contract. Former
+ * members cannot acknowledge commits. */
 static void contract_of_grant(const struct vouch_config *config,
 			      const struct vouch_cluster_grant *grant,
 			      struct vouch_terms *terms)

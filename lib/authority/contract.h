@@ -2,9 +2,9 @@
 /*
  * Which contract this node's server is started with (P6-S1).
  *
- * A grant carries its contract, and the next holder goes on with the contract
- * of the newest grant whose promotion happened; the configuration's k is only
- * the first one's. A holder that changes the contract records the change in the
+ * A grant carries its contract, and the next primary keeps the contract of the
+ * newest grant whose promotion happened; the configuration's k is only the
+ * first one's. A primary that changes the contract records the change in the
  * state directory: its next start pins it, its next grant announces it, and the
  * change is void as soon as there is an epoch after the one it was made in.
  *
@@ -130,9 +130,10 @@ void vouch__contract_state_of(const struct vouch_config *config,
 			      const struct vouch_log_record *record,
 			      struct vouch_contract_state *state);
 
-/* How many of the contract's members may be lost together with the holder, when
- * `counting` of them answer and are admitted, so that a promotion can still be
- * proven (|S| + k > n). -1: not even none. */
+/* Returns how many of the contract's members may be lost together with the
+ * primary, so that a promotion can still be proven (|S| + k > n). `counting`
+ * members respond and are admitted. Returns -1 if not even the primary alone
+ * may be lost. */
 int vouch__contract_survives(const struct vouch_terms *terms,
 			     uint32_t counting);
 

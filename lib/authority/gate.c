@@ -221,7 +221,7 @@ enum vouch_error_code vouch__gate_create(struct vouch_context *context,
 	for (uint32_t i = 0; i < count; i++)
 		VOUCH_TRY(vouch__record_grant(context->journal, &grants[i],
 					      error));
-	/* A void grant says nothing about this site's own promotions. */
+	/* A void grant proves nothing about this site's own promotions. */
 	if (vouch__cluster_grant_happened(&grants[0]))
 		vouch__testimony_claimed(context, permit->epoch, deadline);
 	return VOUCH_OK;

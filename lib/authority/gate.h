@@ -73,18 +73,17 @@ vouch__gate_repeat(struct vouch_context *context,
 /* --- the check after the decision ----------------------------------------- */
 
 /*
- * Between a decision and the promotion: does the cluster still say what the
- * decision rests on? It is looked at before the claim and after it, which has
- * its place in the order of all changes of the configuration, so that what was
- * said before the claim is seen here. What differs is no second verdict: the
- * attempt ends, and whoever asks again gets one.
+ * These functions check that the facts behind a decision still hold, before the
+ * claim and after it. The claim is ordered with all other changes of the CIB,
+ * so the second check sees every earlier change. A difference is no second
+ * verdict: it ends the attempt, and the next request gets a new verdict.
  */
 
 struct vouch_decided {
 	struct vouch_view view; /* after the evidence */
-	/* The newest epoch of which the evidence says that its contract bounds
-	 * nothing, or before which the candidate's log has a later one's row;
-	 * 0: none. This and older ones never ask for more (P6-S1, rule 565). */
+	/* The newest epoch that the evidence shows as disowned, or that is
+	 * followed by a later epoch's row in the candidate's WAL; 0: none. This
+	 * epoch and older ones need no further check (P6-S1, rule 565). */
 	uint64_t disowned;
 	/* A seal that was not broken; epoch 0: there was none. A broken one
 	 * goes to the cluster before its epoch is disowned (P6-A1). */

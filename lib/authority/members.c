@@ -39,8 +39,8 @@ static int noted_read(const struct vouch_config *config, struct noted *noted)
 				 VOUCH_IGNORED) == VOUCH_OK;
 }
 
-/* A list as it was noted. One word after the other: nodes that left at
- * different times may have had the same address. */
+/* Parses a stored list entry by entry, because nodes that left at different
+ * times may have had the same address. */
 static uint32_t list_parse(const char *list,
 			   struct vouch_member members[VOUCH_NODES_MAX])
 {
@@ -257,7 +257,7 @@ void vouch__members_settle(struct vouch_config *config)
 
 /* --- a contract that does not fit the list -------------------------------- */
 
-/* As an operator types it. */
+/* Formats the member as in the parameter `members`. */
 static void member_text(const struct vouch_member *member,
 			char text[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10])
 {

@@ -14,17 +14,18 @@
 
 #include "common/config.h"
 
-/* By the agent, once it is the database's user: notes the list, and adds the
- * members that the contract does not let go yet. What cannot be read adds none;
- * the contract is then not valid, and says so. */
+/* Stores the list of members, and adds the former members that the contract
+ * still names. The agent calls this as the database's user. An unreadable
+ * record adds no member; the contract is then reported as invalid. */
 void vouch__members_settle(struct vouch_config *config);
 /* Before that: has this node another port than its server was started with? */
 int vouch__members_port_changed(const struct vouch_config *config);
 /* For the agent of a node that is on the list no more, and whose server may
  * still run: adds this node as it was listed last. 0: it never was. */
 int vouch__members_add_self(struct vouch_config *config);
-/* Says which of these names, a recorded contract's, does not fit the list, and
- * what to type. `error` keeps its code, and its text where all names fit. */
+/* Reports which name in a recorded contract does not match the list, and which
+ * command to run. `error` keeps its code, and also its text if all names
+ * match. */
 void vouch__members_unfit_tell(const struct vouch_config *config,
 			       const struct vouch_terms *terms,
 			       struct vouch_error *error);

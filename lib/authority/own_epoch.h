@@ -31,7 +31,7 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__epoch_row_restore(
 /* --- an epoch without its contract ---------------------------------------- */
 
 /*
- * The holder's WAL reports such an epoch to the standbys that receive it (rule
+ * The primary's WAL reports such an epoch to the standbys that receive it (rule
  * 565). The journal and the CIB report it to all other nodes. Nothing revokes
  * that: only the row of a later epoch ends its effect.
  */

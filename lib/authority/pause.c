@@ -8,7 +8,7 @@
 #include "storage/state_file.h"
 
 struct notice {
-	uint64_t epoch; /* whose holder was lost */
+	uint64_t epoch; /* whose primary was lost */
 	uint64_t at;	/* milliseconds since 1970 */
 };
 

@@ -21,7 +21,7 @@ struct vouch_pause {
 /* The cluster is about to demote the primary, or fences it: notes the time,
  * once for each primary. */
 void vouch__pause_notice(struct vouch_context *context);
-/* When the loss of that epoch's holder was noticed; 0: it was not. */
+/* Returns when the loss of that epoch's primary was noticed, or 0. */
 int64_t vouch__pause_noticed_ms(const struct vouch_config *config,
 				uint64_t epoch);
 /* Before this node, whose server answered as `own`, is promoted after that

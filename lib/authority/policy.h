@@ -31,8 +31,8 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__policy_live_request(
 	struct vouch_context *context, struct vouch_policy_step *step,
 	const struct vouch_evidence *evidence, struct vouch_error *error);
 
-/* Returns an error if the cluster's configuration rules out every such step.
- * `evidence` is well-formed, and of any claim. */
+/* Returns an error if the cluster's setup rules out every such step. `evidence`
+ * is well-formed, and of any claim. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__policy_check(const struct vouch_evidence *evidence,
 		    enum vouch_claim_kind kind, struct vouch_error *error);

@@ -31,7 +31,7 @@ static void pause_put(const struct vouch_promotion *run,
 		vouch__pause_close(told, earliest_ms, run->writes_ms);
 }
 
-/* The kernel took this site's record of the other one's log for a primary's. */
+/* The kernel took this site's record of the other one's WAL for a primary's. */
 static void arrival_tell(const struct vouch_promotion *run,
 			 struct vouch_happening *told)
 {

@@ -268,7 +268,7 @@ void vouch__grant_keep(struct vouch_context *context,
 
 	if (vouch__testimony_own(context, own, VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	/* One that came to nothing after it took nothing from its holder. */
+	/* A later void grant does not supersede this grant. */
 	newest = vouch__granted_last(own->grants, own->count,
 				     VOUCH_GRANTED_STANDING);
 	if (newest && vouch__cluster_grant_happened(newest) &&

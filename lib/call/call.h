@@ -40,7 +40,7 @@ struct vouch_call {
 	/* Shows the prompt, and reads one line without its newline. Returns
 	 * false at the end of the input. */
 	int (*ask)(const char *prompt, char *answer, size_t size);
-	/* The same, but it discards what was typed ahead. */
+	/* The same, but it discards pending input first. */
 	int (*ask_afresh)(const char *prompt, char *answer, size_t size);
 	FILE *terminal; /* where questions appear, even with --quiet */
 
@@ -79,7 +79,7 @@ void vouch__call_warn(const struct vouch_call *call, const char *format, ...)
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__call_ask(const struct vouch_call *call, const char *prompt,
 		const char *word, struct vouch_error *error);
-/* Succeeds with --yes, or if the person types `word`. */
+/* Succeeds with --yes, or if the operator enters `word`. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__call_confirm(const struct vouch_call *call, const char *word,
 		    struct vouch_error *error);
@@ -91,8 +91,8 @@ void vouch__call_complete(struct vouch_call *call);
 /* Returns the deadline of --timeout, or else of `default_ms`. */
 struct vouch_deadline vouch__call_deadline(const struct vouch_call *call,
 					   int64_t default_ms);
-/* Returns the member that a typed name means, in capitals or with a domain. If
- * it means no member, it returns `typed`. */
+/* Returns the member that the user's name for a node means, in capitals or with
+ * a domain. If it means no member, it returns `typed`. */
 const char *vouch__call_node(const struct vouch_call *call, const char *typed);
 
 /* Checks and stores the value of "reason", "assert-down" or "timeout". The
@@ -116,8 +116,8 @@ vouch__call_configure(struct vouch_call *call, const char *node,
 		      const char *manager, struct vouch_error *error);
 /* Returns false only if there is certainly no such file. */
 int vouch__call_is_configured(const struct vouch_call *call);
-/* Does that cluster manager manage this database on this node now? If the
- * answer is unknown, the error says why. */
+/* Returns whether that cluster manager manages this database on this node now.
+ * If the answer is unknown, the error has the cause. */
 enum vouch_answer vouch__call_is_managed(const struct vouch_call *call,
 					 const char *manager,
 					 struct vouch_error *error);

@@ -13,7 +13,7 @@ enum { NAME_TIMEOUT_MS = 5000 };
 
 /* --- finding the file --- */
 
-/* Earlier releases read this directory, whatever --sysconfdir said. A file that
+/* Earlier releases read this directory, regardless of --sysconfdir. A file that
  * is only there is still found. */
 #define FORMER_SYSCONFDIR "/etc/vouch"
 

@@ -39,7 +39,7 @@ struct vouch_site_database {
 	char agent[VOUCH_TEXT_SIZE]; /* "ocf:heartbeat:pgsqlms" */
 	int is_foreign;		     /* that is none of vouch's */
 	int is_promotable;
-	char pgdata[VOUCH_PATH_SIZE];	/* empty: the resource does not say */
+	char pgdata[VOUCH_PATH_SIZE];	/* empty: not set in the resource */
 	char members[VOUCH_VALUE_SIZE]; /* likewise */
 	char database[VOUCH_NAME_SIZE]; /* that has vouch's tables */
 	uint16_t port;			/* of a foreign one */
@@ -103,7 +103,7 @@ struct vouch_removal {
 	int has_records;
 	/* Resources that run where the primary does, with ", " between them. */
 	char companions[VOUCH_TEXT_SIZE];
-	/* The resource's parameter; empty where it cannot be told. */
+	/* The resource's parameter; empty if it is unknown. */
 	char members[VOUCH_NODES_MAX *
 		     (VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10)];
 };

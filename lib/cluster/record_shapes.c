@@ -12,8 +12,8 @@
 	VOUCH_FIELD_MAY(vouch_cluster_grant, amendment.f, key, kind,           \
 			VOUCH_MAY_LACK)
 
-/* What may fail does so in the journal alone: what the cluster's configuration
- * has is compared with what would be written. */
+/* VOUCH_MAY_FAIL matters only in the journal. A record in the CIB must equal
+ * what vouch would write. */
 static const struct vouch_field grant_fields[] = {
 	VOUCH_FIELD(vouch_cluster_grant, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_cluster_grant, holder, "holder", NAME),

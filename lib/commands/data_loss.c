@@ -84,7 +84,7 @@ void loss_show(const struct vouch_loss *loss, FILE *out)
 		    out);
 }
 
-/* Nothing that was typed ahead counts as an answer. */
+/* Input from before the question is no answer. */
 static void line_ask(const struct vouch_call *call, const char *question,
 		     char line[LINE_SIZE])
 {

@@ -27,8 +27,8 @@ vouch__loss_offer_observe(struct vouch_call *call,
 void loss_show(const struct vouch_loss *loss, FILE *out);
 
 /* Shows the loss, and asks on the terminal for the lost node's name, and for
- * the reason unless --reason gives it. No option and no text that was typed
- * ahead replaces that name. Returns VOUCH_E_CONFLICT if the loss has changed
+ * the reason unless --reason gives it. No option and no input from before the
+ * prompt replaces that name. Returns VOUCH_E_CONFLICT if the loss has changed
  * meanwhile. Fills in the operator, and writes nothing: see
  * vouch__loss_record(). */
 VOUCH_MUST_CHECK enum vouch_error_code loss_sign(const struct vouch_call *call,

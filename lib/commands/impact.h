@@ -66,8 +66,8 @@ struct json_object *impact_json(const struct impact *impact);
 
 /*
  * Succeeds if nothing is destroyed, if --discard lists each kind that is, or if
- * the person at the terminal types "discard". With --yes nothing is asked, and
- * the error, VOUCH_E_STATE, names what is destroyed and the option to add.
+ * the operator at the terminal enters "discard". With --yes nothing is asked,
+ * and the error, VOUCH_E_STATE, names what is destroyed and the option to add.
  */
 VOUCH_MUST_CHECK enum vouch_error_code
 impact_confirm(const struct impact *impact, const struct vouch_call *call,
@@ -117,8 +117,7 @@ void impact_warn_of_statistics(struct impact *impact,
 void impact_warn_of_unlogged(struct impact *impact);
 
 /* Like impact_verify(). Waits for a server that is starting, and accepts any
- * change of the server's command line, which vouch writes anew for each start.
- */
+ * change of the server's command line, which vouch rebuilds for each start. */
 VOUCH_MUST_CHECK enum vouch_error_code
 impact_verify_running(const struct vouch_call *call, struct impact *impact,
 		      const struct vouch_config *config,

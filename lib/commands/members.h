@@ -48,9 +48,8 @@ int vouch__server_await(struct vouch_context *context,
 /*
  * Waits until Pacemaker's view of a node passes the test, but no longer than
  * `patience`. Each query has until `deadline`. A node that Pacemaker does not
- * know has an empty name.
- * VOUCH_NO: the time is over, and the caller writes the error.
- * VOUCH_UNKNOWN: a query has failed, and `error` says why.
+ * know has an empty name. VOUCH_NO: the time is over, and the caller writes the
+ * error. VOUCH_UNKNOWN: a query has failed, and `error` has the cause.
  */
 struct vouch_node_wait {
 	const char *name;

@@ -82,7 +82,7 @@ static void plan_show(const struct vouch_steps *steps,
 		procedure->conclude(state, out);
 }
 
-/* A person takes time to answer, and the cluster may change meanwhile. */
+/* The operator takes time to answer, and the cluster may change meanwhile. */
 static enum vouch_error_code
 plan_confirm(const struct vouch_steps *steps,
 	     const struct vouch_procedure *procedure, void *state,

@@ -33,14 +33,14 @@ struct vouch_procedure {
 	const struct vouch_step *steps;
 	/* Names the impact before the plan is shown, or refuses. */
 	vouch_step_work *prepare;
-	/* Writes what the plan says before its list of steps. */
+	/* Writes the plan's text before the list of steps. */
 	void (*introduce)(void *state, FILE *plan);
-	/* Writes what the plan says last. */
+	/* Writes the end of the plan. */
 	void (*conclude)(void *state, FILE *plan);
 	/* Replaces the question for "yes". */
 	vouch_step_work *confirm;
-	/* Observes again after a person has answered. If the plan would now be
-	 * another one, the command is refused. */
+	/* Observes again after the operator has answered. If the plan would now
+	 * be another one, the command is refused. */
 	vouch_step_work *recheck;
 	/* Runs once, after the confirmation and before the first step. */
 	vouch_step_work *begin;

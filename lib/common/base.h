@@ -32,7 +32,7 @@
 
 /* --- errors --------------------------------------------------------------- */
 
-/* Filling struct vouch_error. An error is text for a person plus a code for a
+/* Filling struct vouch_error. An error is text for the user plus a code for a
  * program; it is never a decision. */
 
 /* Writes code and formatted text (control characters are replaced, so that a

@@ -80,7 +80,7 @@ struct vouch_config {
 	gid_t gid;
 	char state_dir[VOUCH_PATH_SIZE]; /* /var/lib/vouch/NAME, 0700 */
 	int probe_timeout_ms;		 /* per node, default 3000 */
-	int slot_keep_mb;  /* log that a replication slot may hold, default 4096
+	int slot_keep_mb;  /* WAL that a replication slot may hold, default 4096
 			    */
 	int has_slot_keep; /* the parameter was given, and overrides
 			      postgresql.conf */
@@ -95,8 +95,8 @@ struct vouch_config {
  * control characters, member names outside [A-Za-z0-9._-], "password=" in
  * anything, relative paths, a member list without this node, k out of
  * 0..members-1. On failure *config is unspecified, but for is_unlisted, and the
- * error says which key and why. node NULL: the only member that this machine's
- * own name can mean . */
+ * error names the key and the cause. node NULL: the only member that this
+ * machine's own name can mean. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__config_from_environment(struct vouch_config *config, const char *name,
 			       const char *node, struct vouch_error *error);
@@ -108,8 +108,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__config_from_file(struct vouch_config *config, const char *path,
 			const char *node, struct vouch_error *error);
 
-/* The value of the parameter `members`, and one word of it, which is changed.
- */
+/* These parse the value of the parameter `members`, and one entry of it. The
+ * entry's text is modified. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__config_members_set(struct vouch_config *config, const char *value,
 			  struct vouch_error *error);
@@ -180,14 +180,14 @@ struct vouch_terms {
 
 enum { VOUCH_TERMS_TEXT_SIZE = 1024 };
 
-/* What this node would hold authority under. */
+/* Computes the contract that this node would have as the primary. */
 void vouch__terms_of_config(const struct vouch_config *config,
 			    struct vouch_terms *terms);
 /* From here on the configuration has these terms. They must be valid. */
 void vouch__terms_apply(struct vouch_config *config,
 			const struct vouch_terms *terms);
-/* A known method, 0 <= k <= members, every member a configured one, none
- * twice, this node not among them. VOUCH_E_ARGUMENT says what is wrong. */
+/* A known method, 0 <= k <= members, every member a configured one, none twice,
+ * this node not among them. Anything else is VOUCH_E_ARGUMENT. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__terms_check(const struct vouch_config *config,
 		   const struct vouch_terms *terms, struct vouch_error *error);
@@ -222,7 +222,7 @@ struct vouch_saved_line {
 };
 
 /* The text of a regular file that only root or this user can write, with lines
- * that end in '\n'; free() it. NULL: the error says why, and names the path. */
+ * that end in '\n'; free() it. NULL: the error has the cause and the path. */
 char *vouch__saved_text_read(const char *path, struct vouch_error *error);
 
 /* Cuts one line into its parts, in place. */

@@ -42,7 +42,7 @@ struct vouch_whole_file {
 	int keeps;			  /* another text is kept beside it */
 };
 
-/* free() it. NULL: errno says why. */
+/* The caller frees the result. Returns NULL and sets errno on failure. */
 char *vouch__whole_read(const char *path);
 int vouch__whole_is(const char *path, const char *text);
 /* Makes missing directories, too. Writes nothing where the text is there. */

@@ -134,10 +134,10 @@ int vouch__text_is_utf8(const char *text);
 
 /*
  * What a release does with records that a newer one wrote; vouch(8), RECORDS
- * AND THEIR FORMATS, says it to people. Each JSON object on record may have
+ * AND THEIR FORMATS, documents it. Each JSON object on record may have
  *
  *   "format": N        the major number of its format; 1 where it is missing
- *   "must": ["KEY"]    keys that change what the record says: whoever does not
+ *   "must": ["KEY"]    keys that change the record's meaning: whoever does not
  * know one of them must not use the record (P6-F1)
  *
  * Every other key that a reader does not know is passed over.

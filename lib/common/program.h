@@ -44,7 +44,7 @@ struct vouch_program {
 	int exit_unable;
 };
 
-/* 0 once the program really runs, else the errno that says why it does not. */
+/* Returns 0 once the program is running, or else an errno value. */
 VOUCH_MUST_CHECK int vouch__program_start(const struct vouch_program *program,
 					  pid_t *child);
 

@@ -32,18 +32,18 @@
 enum look_wish {
 	LOOK_LAG = 1,	    /* how far this node's standby is behind */
 	LOOK_ATTEMPTS = 2,  /* what the journal counts; who answers at once */
-	LOOK_CONTRACT = 4,  /* the cluster's records, the log and the members */
+	LOOK_CONTRACT = 4,  /* the CIB's records, the WAL's, the members */
 	LOOK_SITUATION = 8, /* the same as evidence, and the first lines */
 	LOOK_FITNESS = 16,  /* what the doctor examines */
 	LOOK_WRITERS = 32,  /* writers that do not wait for a standby */
 	LOOK_READERS = 64,  /* whether a standby is fit for readers */
 };
 
-enum { LOOK_DAYS = 14 }; /* an access that ends so soon is told */
-/* Of this node's journal, the cluster and the database's log. */
+enum { LOOK_DAYS = 14 }; /* warn so long before credentials expire */
+/* Of this node's journal, the CIB and the WAL. */
 enum { LOOK_GRANTS_MAX = 3 * VOUCH_GRANTS_MAX };
 
-/* Does the cluster's configuration still have every grant (P6-A1)? */
+/* Whether the CIB still has every grant (P6-A1). */
 enum records_state {
 	RECORDS_UNASKED = 0, /* no cluster manager, or it did not answer */
 	RECORDS_WHOLE,
@@ -55,7 +55,7 @@ enum records_state {
 struct lost_records {
 	enum records_state state;
 	char text[512];		/* what is so; "" where nothing is amiss */
-	char mend[1024];	/* what to type */
+	char mend[1024];	/* the command that fixes it */
 	int may_predate_leave;	/* no member saw the CIB that was replaced */
 	int is_only_in_journal; /* this node has grants, and the CIB has none */
 };
@@ -80,8 +80,8 @@ struct look {
 	/* The members, by the configuration. */
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	struct vouch_error silences[VOUCH_NODES_MAX]; /* why one is silent */
-	struct vouch_down down[VOUCH_NODES_MAX]; /* until somebody mends it */
-	struct vouch_stopped stopped[VOUCH_NODES_MAX]; /* in order */
+	struct vouch_down down[VOUCH_NODES_MAX]; /* until the cause is fixed */
+	struct vouch_stopped stopped[VOUCH_NODES_MAX]; /* cleanly */
 	struct vouch_crashes crashes[VOUCH_NODES_MAX];
 	struct vouch_pg_wraparound wraparound; /* of the primary */
 	struct vouch_archive_gap archive_gap;
@@ -91,33 +91,33 @@ struct look {
 	struct vouch_error sites_unseen;
 	struct site_view site_view; /* `sites` points here */
 
-	/* What the log says of the contract. */
+	/* The contract as the WAL records it. */
 	struct vouch_error unread; /* why it is not known; else the next are */
 	struct vouch_contract_state contract;
 	char admitted[VOUCH_NODES_MAX][VOUCH_NAME_SIZE]; /* incarnations */
-	/* From the log's epoch on, the newest that is on record as having run
-	 * without its contract (rule 565); 0: none. */
+	/* The newest epoch, from the WAL's epoch on, that is recorded as having
+	 * run without its contract (rule 565); 0: none. */
 	uint64_t disowned;
 
 	/* What the cluster and the journal have on record, of one moment. */
 	struct vouch_view view;
-	/* A lost primary is fenced by the cluster; YES without one, where an
-	 * operator's word stands for it. */
+	/* Whether the cluster fences a lost primary. YES without a cluster
+	 * manager, where an operator override replaces fencing. */
 	enum vouch_answer fences;
 	char troubles[2][2 * VOUCH_TEXT_SIZE]; /* what could not be read */
-	/* Several of one epoch among them; behind the first, which the cluster
-	 * and the journal have, those of the log. */
+	/* An epoch may occur several times. The grants of the CIB and the
+	 * journal come first, then those of the WAL. */
 	uint32_t grant_count, recorded_count;
 	struct vouch_cluster_grant grants[LOOK_GRANTS_MAX];
 	struct vouch_witness witness;
 	struct vouch_standing standing; /* of this node's marker */
 	struct vouch_word_list words;
-	uint64_t words_epoch; /* the newest, which a word is held against */
+	uint64_t words_epoch; /* the newest; overrides are checked against it */
 	struct lost_records records;
 	struct vouch_attempt_counts attempts;
 	struct vouch_policy_state policy;
 	struct vouch_hook_results hooks; /* only the failures that last */
-	int64_t loss_count;		 /* signed ones; -1: not known */
+	int64_t loss_count;		 /* accepted losses; -1: unknown */
 	struct vouch_loss last_loss;	 /* zeros: none */
 
 	struct vouch_writers writers;
@@ -135,7 +135,7 @@ struct look {
 	struct vouch_resource_state resource;
 	struct vouch_scene scene;
 	struct vouch_summary summary;
-	struct vouch_loss_offer offer; /* also while the summary says to wait */
+	struct vouch_loss_offer offer; /* also while the advice is to wait */
 	/* The candidate's, and working space. */
 	struct vouch_evidence asked, spare;
 	struct vouch_verdict answer;
@@ -144,8 +144,8 @@ struct look {
 	/* What only the doctor examines. */
 	/* The file with another list of members than Pacemaker has; or NULL. */
 	const char *other_members;
-	/* "" when the cluster manager told the view, the resource, and all of
-	 * the next six. */
+	/* "" when the cluster manager reported the view, the resource, and all
+	 * of the next six. */
 	char cluster_error[VOUCH_TEXT_SIZE];
 	uint32_t node_count;
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX];
@@ -174,11 +174,12 @@ struct look {
 	uint64_t newest_epoch;		  /* 0: nothing was ever adopted */
 	char holder[VOUCH_NAME_SIZE];
 	uint64_t snapshot_epoch;
-	/* 1: only the cluster told of it, since no agent ever ran here. */
+	/* 1: only the CIB reports it, because no agent ever ran here. */
 	uint8_t is_hearsay;
 	int k; /* of the contract on record, else the configuration's */
-	/* Fit to serve: this node's machine; each member's server, and which
-	 * databases its order of text would damage, if it were the primary. */
+	/* Readiness to be the primary: this node's machine, each member's
+	 * server, and the databases that a member's collation versions would
+	 * damage. */
 	struct vouch_machine machine;
 	struct vouch_archive archive;
 	struct vouch_error ignored_hook;

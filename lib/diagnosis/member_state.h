@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * These functions report what the members and Pacemaker say. Commands wait for
- * the results and print them. No promotion depends on them: the kernel judges
- * lineage itself.
+ * These functions report the state of the members and of Pacemaker. Commands
+ * wait for the results and print them. No promotion depends on them: the kernel
+ * judges lineage itself.
  */
 #ifndef VOUCH_DIAGNOSIS_MEMBER_STATE_H
 #define VOUCH_DIAGNOSIS_MEMBER_STATE_H
@@ -19,8 +19,8 @@ int member_is_writable(const struct vouch_probe *probe);
  * moment. The number of members when there is none. */
 uint32_t members_primary(const struct vouch_config *config,
 			 const struct vouch_probe *probes);
-/* Why this node cannot be removed here, and where to type that; always an
- * error. */
+/* Returns the error that this node cannot be removed here, with the node on
+ * which to run the command. */
 enum vouch_error_code members_elsewhere(struct vouch_context *context,
 					struct vouch_deadline deadline,
 					struct vouch_error *error);
@@ -41,21 +41,22 @@ int member_is_stopped(const struct vouch_cluster_node *node);
  * the node would still testify after that CIB was deleted (P6-S1). */
 void members_stopped_inform(struct vouch_context *context,
 			    struct vouch_deadline deadline);
-/* Why that node was not promoted, as its agent told Pacemaker: "only n1 has
- * every acknowledged commit. Start n1"; empty where Pacemaker shows no refusal.
- */
+/* Copies the exit reason of that node's veto, such as "only n1 has every
+ * acknowledged commit. Start n1". The text is empty if Pacemaker shows no
+ * veto. */
 void member_refusal(struct vouch_context *context,
 		    struct vouch_deadline deadline, const char *name,
 		    char text[VOUCH_TEXT_SIZE]);
 
-/* What a command says that needs Pacemaker and did not reach it. */
+/* Returns the error for a command that needs Pacemaker and cannot reach it. */
 enum vouch_error_code cluster_is_silent(const struct vouch_config *config,
 					struct vouch_error *error);
 /* Has this node quorum? The error names the nodes that it does not see. */
 VOUCH_MUST_CHECK enum vouch_error_code
 cluster_is_quorate(struct vouch_context *context,
 		   struct vouch_deadline deadline, struct vouch_error *error);
-/* Would Pacemaker act on the database now? The error says why not. */
+/* Returns an error with the cause if Pacemaker would not act on the database
+ * now. */
 VOUCH_MUST_CHECK enum vouch_error_code
 cluster_is_acting(struct vouch_context *context, struct vouch_deadline deadline,
 		  struct vouch_error *error);
@@ -87,10 +88,9 @@ enum { VOUCH_LAG_UNKNOWN = -1 }; /* never taken for none (P6-F1) */
 /* A member lacks the WAL that it has not received if it takes over now. It
  * replays the rest before it takes over. */
 struct vouch_lag {
-	/* The member furthest on its timeline has it, and this one does not.
-	 * Unknown beside a newer timeline: across them a difference says
-	 * nothing.
-	 */
+	/* The WAL that the most advanced member on this timeline has, and this
+	 * member lacks. Unknown if a newer timeline exists, whose positions are
+	 * not comparable. */
 	int64_t not_received;
 	/* The primary has it, and readers here do not see it. Unknown where no
 	 * member answers as the primary. */

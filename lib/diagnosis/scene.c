@@ -228,8 +228,8 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 			   uint8_t node, struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
 {
-	/* Its log ends with the primary's, and it has the time to replay that.
-	 */
+	/* Assume that the standby has all of the primary's WAL, and the time to
+	 * replay it. */
 	const struct vouch_change changes[] = {
 		{ VOUCH_CHANGE_FENCE, lost },
 		{ VOUCH_CHANGE_REPLAY, node },
@@ -263,8 +263,8 @@ void vouch__successors_find(struct vouch_scene *scene, uint8_t lost,
 			    struct vouch_evidence *changed,
 			    struct vouch_verdict *verdict)
 {
-	/* Without this node's own copy of the log nothing says how many have to
-	 * confirm a commit. */
+	/* Without the records in this node's WAL, the number of synchronous
+	 * standbys is unknown. */
 	if (scene->evidence->rows.condition != VOUCH_PRESENT)
 		return;
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * One look at the cluster, by one node: what it would decide a promotion on,
- * what the cluster manager shows, and what the primary says of its standbys.
+ * The cluster's state as one node sees it: the evidence for a promotion, what
+ * the cluster manager shows, and what the primary reports about its standbys.
  * These are facts only; findings/finding_rows.h has the sentences for them.
  */
 #ifndef VOUCH_DIAGNOSIS_SCENE_H
@@ -16,10 +16,9 @@
 
 enum { VOUCH_SINCE_SIZE = 32, VOUCH_NAMES_SIZE = 256 };
 
-/* Could that standby take over, if the primary were lost and switched off now?
- */
+/* Whether that standby could take over if the primary were fenced now. */
 struct vouch_successor {
-	enum vouch_answer ready;       /* UNKNOWN: this node cannot tell */
+	enum vouch_answer ready;       /* UNKNOWN: this node lacks the facts */
 	char why[VOUCH_SENTENCE_SIZE]; /* of a NO: a sentence */
 };
 
@@ -53,12 +52,12 @@ struct vouch_scene {
 	 * known. */
 	char stopped_since[VOUCH_SINCE_SIZE];
 	/* "This node has 3000 MB of WAL left to replay, about 2 minutes."; "":
-	 * its server replays none, or says nothing of it. */
+	 * its server replays none, or reports no progress. */
 	char replay_left[VOUCH_NAMES_SIZE];
 	/* Why this node's server rejects connections, unless its replay
 	 * advances. */
 	char rejection[VOUCH_TEXT_SIZE];
-	/* The command of a new beginning that has not ended on this node. */
+	/* The unfinished command that begins a new history on this node. */
 	char unfinished[VOUCH_NAME_SIZE];
 	uint8_t waits; /* a commit of this node's server waits longer than it
 			  may */
@@ -68,8 +67,7 @@ struct vouch_scene {
 	/* What the primary would replay after a crash of its server. */
 	uint64_t replay_due_mb;
 	/* By the evidence's nodes: */
-	enum vouch_answer
-		heard[VOUCH_NODES_MAX]; /* the primary sends it the log */
+	enum vouch_answer heard[VOUCH_NODES_MAX]; /* the primary sends it WAL */
 	/* ... by way of this standby, so that it confirms nothing; "":
 	 * directly. */
 	char relayed_by[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
@@ -79,14 +77,15 @@ struct vouch_scene {
 	/* The standby has WAL to replay, but its position has not moved. */
 	uint8_t replay_stands[VOUCH_NODES_MAX];
 	uint8_t is_no_member[VOUCH_NODES_MAX]; /* it is to run no server */
-	uint8_t parted[VOUCH_NODES_MAX];       /* its log went another way */
+	uint8_t parted[VOUCH_NODES_MAX];       /* the node has diverged */
 	/* It was last known to run a release that asks for no witnesses. */
 	uint8_t runs_earlier_release[VOUCH_NODES_MAX];
-	/* Why it does not answer, and what mends that, to be typed there. */
+	/* Why the node does not respond. `mend` has the command to run
+	 * there. */
 	char silence[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	/* Its server runs, and this is why it does not answer. */
 	enum vouch_server_refusal refusals[VOUCH_NODES_MAX];
-	/* Its agent waits until somebody has mended what `silence` says. */
+	/* The node's agent waits until the cause in `silence` is fixed. */
 	uint8_t awaits_mending[VOUCH_NODES_MAX];
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
@@ -147,8 +146,8 @@ void vouch__scene_successors(const struct vouch_scene *scene,
 			     struct vouch_node_set *set);
 
 /* Fills scene->successors: the kernel is asked on the same evidence, supposed
- * that `lost` were switched off. `changed` and `verdict` are the caller's
- * working space. */
+ * that `lost` were fenced. `changed` and `verdict` are the caller's working
+ * space. */
 void vouch__successors_find(struct vouch_scene *scene, uint8_t lost,
 			    struct vouch_evidence *changed,
 			    struct vouch_verdict *verdict);

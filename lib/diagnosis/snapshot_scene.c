@@ -38,7 +38,8 @@ static void time_text(uint64_t when_s, char text[VOUCH_SINCE_SIZE])
 		text[0] = '\0';
 }
 
-/* As Pacemaker asks: an operator's own word would hide that one is needed. */
+/* Collects as for a request by Pacemaker. An operator's own request would hide
+ * that an authorization is needed. */
 void look_at_evidence(struct vouch_context *context,
 		      struct vouch_deadline deadline, struct look *look)
 {
@@ -53,7 +54,7 @@ void look_at_evidence(struct vouch_context *context,
 	if (vouch__collect_whole(context, &request, NULL, 0, deadline,
 				 &look->evidence, &error) == VOUCH_OK) {
 		vouch__decide(&look->evidence, &look->verdict);
-		/* The first rule says whether facts can be changed in it. */
+		/* Only evidence that passes rule 100 is safe to modify. */
 		look->is_evidence_known =
 			look->verdict.findings[0].outcome == VOUCH_HOLDS;
 		(void)vouch__error_set(&error, VOUCH_E_MALFORMED,
@@ -63,8 +64,8 @@ void look_at_evidence(struct vouch_context *context,
 	look->evidence_error = error;
 }
 
-/* Where the cluster manager does not answer nothing can be collected. What the
- * members' servers say is known all the same. */
+/* No evidence can be collected if the cluster manager does not respond. The
+ * responses of the members' servers are still known. */
 static void evidence_make(struct look *look)
 {
 	const struct vouch_config *config = look->config;
@@ -167,7 +168,7 @@ static void server_tell(struct look *look)
 		scene->gone_s = scene->now_s > left ? scene->now_s - left : 1;
 	} else if (local->state == VOUCH_RUN_STANDBY &&
 		   local->receiving != VOUCH_YES) {
-		/* Pacemaker may tell of the loss before a monitor has seen the
+		/* Pacemaker may report the loss before a monitor has seen the
 		 * primary. */
 		uint64_t told_ms = (uint64_t)vouch__pause_noticed_ms(
 			look->config, look->witness.journal_epoch);
@@ -361,8 +362,8 @@ static void retention_ask(const struct vouch_config *config,
 				config, &config->members[i], deadline);
 }
 
-/* Whom the primary sends its log to, and how much of it a crash would leave to
- * be replayed. */
+/* Queries which standbys stream from the primary, and how much WAL it would
+ * replay after a crash. */
 static void followers_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline, const char *name,
 			  struct vouch_scene *scene)

@@ -463,7 +463,7 @@ static void look_at_fitness(struct vouch_context *context,
 	const struct vouch_config *config = look->config;
 	const uint32_t primary = members_primary(config, look->probes);
 	struct vouch_error error = { 0 };
-	struct vouch_snapshot snapshot;
+	struct vouch_snapshot fencing;
 
 	setup_read(context, deadline, look);
 	next_start_check(deadline, look);
@@ -475,10 +475,10 @@ static void look_at_fitness(struct vouch_context *context,
 					  look->probes[primary].timeline,
 					  deadline, &look->archive);
 	if (look->records_error.code == VOUCH_OK &&
-	    vouch__records_snapshot(context->journal, &snapshot, &error) ==
+	    vouch__records_snapshot(context->journal, &fencing, &error) ==
 		    VOUCH_OK) {
-		look->snapshot_epoch = snapshot.epoch;
-		vouch__snapshot_release(&snapshot);
+		look->snapshot_epoch = fencing.epoch;
+		vouch__snapshot_release(&fencing);
 	} else if (look->records_error.code == VOUCH_OK) {
 		look->records_error = error;
 	}

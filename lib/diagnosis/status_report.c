@@ -12,7 +12,7 @@
 #include "records/authority/operator_records.h"
 #include "standby/rejoin.h"
 
-enum { REPLAY_WORTH_MB = 64 }; /* to be told: less is soon done */
+enum { REPLAY_WORTH_MB = 64 }; /* a shorter replay is not reported */
 
 static const char *state_name(const struct vouch_probe *probe,
 			      const struct vouch_error *silence)
@@ -73,7 +73,7 @@ static void holding_show(const struct look *look, struct json_object *json)
 
 static void grant_show(const struct look *look, struct json_object *json)
 {
-	/* With its outcome: one that came to nothing is told, too. */
+	/* A void grant is printed too, with its outcome. */
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
 		look->grants, look->grant_count, VOUCH_GRANTED_AT_ALL);
 	char text[VOUCH_TEXT_SIZE];
@@ -91,8 +91,8 @@ static void grant_show(const struct look *look, struct json_object *json)
 	field_text(json, "newest_grant", text);
 }
 
-/* Is this incarnation the one that the log has as admitted? Admission is of
- * standbys; whoever writes is known by its grant. */
+/* Returns whether the WAL records this incarnation as admitted. Only standbys
+ * are admitted; a primary is identified by its grant. */
 static const char *admitted_text(const struct look *look, uint32_t i)
 {
 	const struct vouch_evidence *evidence = &look->evidence;
@@ -124,12 +124,12 @@ struct member {
 	struct vouch_lag lag;
 	const char *admitted;
 	int holds_reads;
-	const char *parted_from;  /* NULL: it follows, as far as one can tell */
+	const char *parted_from;  /* NULL: not known to have diverged */
 	struct divergence parted; /* .at is 0: it does not answer itself */
 };
 
-/* May readers be sent there (P6-S3)? Of a member that does not answer nothing
- * is known, unless it says why. */
+/* Returns whether the member is safe for readers (P6-S3). That is unknown if
+ * the member does not respond, unless it reports the cause. */
 static const char *read_safety(const struct member *member)
 {
 	if (member->parted_from || member->holds_reads)

@@ -65,9 +65,9 @@ static char *answer_of(char *verdict)
 }
 
 /*
- * Of this node everything was collected, so that the kernel's word stands. Of
- * another one its own records are not known here: a permit would be a guess,
- * and so nothing is ever said to be permitted (P6-F1).
+ * This node's evidence is complete, so its verdict is printed as it is. Another
+ * node's own records are unknown here, so a permit would be a guess, and is
+ * never printed (P6-F1).
  */
 static void answer_text(const char *answer, int own, const char *name,
 			char *text, size_t size)

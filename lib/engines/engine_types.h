@@ -193,7 +193,8 @@ struct vouch_stretch {
 	uint64_t end;
 };
 
-/* A directory that a server needs, and that a person has to provide. */
+/* A directory that a server needs, and that the administrator has to
+ * provide. */
 struct vouch_lack {
 	char place[VOUCH_PATH_SIZE]; /* "": there is none */
 	int is_new; /* to be made; else its disk is to be mounted */
@@ -210,8 +211,8 @@ struct vouch_run {
 	enum vouch_answer given_more;
 };
 
-/* The versions of the rules by which a machine's libraries sort text, as its
- * server names them. Empty: it names none. */
+/* The collation versions of a machine's libraries, as its server reports them.
+ * Empty: the server reports none. */
 struct vouch_text_order {
 	char libc[VOUCH_NAME_SIZE];
 	char icu[VOUCH_NAME_SIZE];

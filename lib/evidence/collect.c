@@ -437,7 +437,7 @@ vouch__collect_whole(struct vouch_context *context,
 /* --- what the steps share ------------------------------------------------- */
 
 /* What the steps of a collection share: how they name a node, add a grant, and
- * say that something is missing. */
+ * report that something is missing. */
 
 void vouch__collection_say(struct vouch_collection *collection,
 			   const char *text)
@@ -512,13 +512,13 @@ vouch__collection_grant(struct vouch_collection *collection,
 	const struct vouch_cluster_grant *amended;
 	struct vouch_grant *grant;
 
-	/* This node's own log proves that a later grant happened. This one is
+	/* This node's own WAL proves that a later grant happened. This one is
 	 * history, and may name nodes that are gone for good. */
 	if (from->epoch < collection->logged_epoch &&
 	    !vouch__grant_is_ceded(from))
 		return VOUCH_OK;
 	/* What another site was granted ends only with a later grant here: that
-	 * site's own epochs are in this log, too (P6-A1). */
+	 * site's own epochs are in this WAL, too (P6-A1). */
 	if (from->epoch < collection->last.epoch && vouch__grant_is_ceded(from))
 		return VOUCH_OK;
 	if (evidence->grant_count >= VOUCH_GRANTS_MAX)

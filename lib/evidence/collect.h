@@ -36,7 +36,7 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__collect_whole(
 	struct vouch_deadline deadline, struct vouch_evidence *evidence,
 	struct vouch_error *error);
 
-/* Tells whether the deadline leaves time for another collection, and for the
+/* Returns true if the deadline leaves time for another collection, and for the
  * promotion that may follow it. `left_before_ms` is the time that was left when
  * the last collection began. */
 int vouch__collect_fits(struct vouch_deadline deadline, int left_before_ms);
@@ -80,9 +80,10 @@ void vouch__collect_directory(const struct vouch_engine *engine,
  * configured time. VOUCH_PROBE_BRIEFLY, one second, is for what the cluster has
  * lost, which is asked for a contradiction, and the failover waits for it;
  * VOUCH_PROBE_SHORTLY, 75 ms, for what a machine has fenced as well. Both are
- * the time for somebody to take the connection. Whoever does lives, although
- * its power is said to be off, and may be busy: its answer is waited for like
- * any other (P6-A1). Results in the order of the configuration. */
+ * the time for somebody to take the connection. A node that accepts it is
+ * running, although it is reported as powered off. It may be busy, so its
+ * response gets the full time (P6-A1). Results in the order of the
+ * configuration. */
 enum {
 	VOUCH_PROBE_NOT = 0,
 	VOUCH_PROBE_FULLY = 1,
@@ -124,8 +125,8 @@ void vouch__probing_start(struct vouch_probing *probing,
 /* Waits for all. `reasons` may be NULL. */
 void vouch__probing_end(struct vouch_probing *probing,
 			struct vouch_error reasons[VOUCH_NODES_MAX]);
-/* Was the member asked, and is there anything that it said? Nonsense is
- * something. */
+/* Returns true if the member was queried and has responded, even with a
+ * malformed response. */
 int vouch__probing_answered(const struct vouch_probing *probing,
 			    uint32_t member);
 

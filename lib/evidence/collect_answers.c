@@ -137,8 +137,8 @@ void vouch__collect_lost_end(struct vouch_collection *collection,
 }
 
 /* A lost member that answered the first time may be silent now. Its answer
- * stays: it is a live contradiction (P6-A1). It counts as old as the first
- * look, and so proves nothing else. */
+ * stays: it is a live contradiction (P6-A1). It keeps the order of the first
+ * query, and so proves nothing else. */
 static void surprise_keep(struct vouch_collection *collection)
 {
 	struct vouch_evidence *evidence = collection->evidence;
@@ -407,8 +407,8 @@ void vouch__probing_end(struct vouch_probing *probing,
 		vouch__thread_join(prober->thread);
 		if (reasons)
 			reasons[i] = prober->error;
-		/* Silence is told elsewhere; nonsense, and what it was, only
-		 * here. */
+		/* A missing response is reported elsewhere, but a malformed one
+		 * only here. */
 		vouch__log(prober->probe->condition == VOUCH_MALFORMED
 				   ? LOG_WARNING
 				   : LOG_DEBUG,

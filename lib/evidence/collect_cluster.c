@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* What the cluster manager says: its view, its nodes, whom it fenced, and the
- * records that it keeps for vouch. */
+/* Collects the cluster manager's facts: its view, its nodes, the fencing
+ * history, and the records that it keeps for vouch. */
 #include "evidence/collect.h"
 #include "evidence/collection.h"
 #include "kernel/rules.h"
@@ -232,7 +232,7 @@ vouch__collect_cluster_grants(struct vouch_collection *collection)
 				       collection->config->node, grants, all);
 	collection->is_cib_of_another = count < all;
 	vouch__collection_last(collection, grants, count);
-	/* The log's newest row may be of the other site, and unread. The grant
+	/* The WAL's newest row may be of the other site, and unread. The grant
 	 * that took over from there stands for it. */
 	for (uint32_t i = 0; i < count; i++)
 		if (vouch__grant_is_taken(&grants[i]) &&
@@ -289,8 +289,8 @@ enum vouch_error_code vouch__collect_seal(struct vouch_collection *collection)
 
 /* --- what the nodes published --------------------------------------------- */
 
-/* What the nodes told each other through the cluster: which servers their
- * agents stopped, and how far each saw the others' servers. */
+/* What the nodes publish in node attributes: which servers their agents
+ * stopped, and the WAL positions that they saw on their peers. */
 
 void vouch__collect_told(struct vouch_collection *collection,
 			 struct vouch_notes_told *told)
@@ -358,9 +358,8 @@ static int is_any_stopped(const struct vouch_collection *collection,
 	return 0;
 }
 
-/* The agents' notes are read once more, now that the evidence of exclusion is
- * taken: the first reading says nothing of what clients got acknowledged since
- * (P6-S1). */
+/* Reads the node attributes again, after the evidence of exclusion. The first
+ * reading does not cover the commits that were acknowledged since (P6-S1). */
 void vouch__collect_stopped(struct vouch_collection *collection,
 			    struct vouch_notes_told *told)
 {
@@ -388,7 +387,7 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 
 /* --- operator overrides --------------------------------------------------- */
 
-/* What operators say: that a node is down, and that one may be promoted. */
+/* Operator overrides and authorizations. */
 
 static enum vouch_error_code
 assertion_add(struct vouch_collection *collection,
@@ -407,8 +406,8 @@ assertion_add(struct vouch_collection *collection,
 			   from->operator_name);
 }
 
-/* "It is down" says that the node holds neither the newest epoch nor the one
- * that it was last granted; nothing is said about any later one. */
+/* An override asserts that the node holds neither the newest epoch nor the last
+ * one that it was granted. It does not apply to any later epoch. */
 enum vouch_error_code
 vouch__collect_assertions(struct vouch_collection *collection,
 			  const struct vouch_assertion_text *assertions,
@@ -448,8 +447,8 @@ static void word_count(struct vouch_collection *collection,
 	counted->words[counted->count++] = *word;
 }
 
-/* Where the configuration asks for no authorization, vouch does not use the
- * word, and so does not miss it when the operator revokes it. */
+/* If the configuration requires no authorization, vouch does not use the
+ * record, so its revocation has no effect. */
 static void word_authorize(struct vouch_collection *collection,
 			   const struct vouch_word *word)
 {
@@ -478,8 +477,8 @@ static void word_assert(struct vouch_collection *collection,
 		word_count(collection, word);
 }
 
-/* A word that was said of another epoch or view does not count. Neither does
- * one that vouch cannot read, and a person is told so (P6-F1). */
+/* An override or authorization for another epoch or view is ignored. So is an
+ * unreadable one, which is reported (P6-F1). */
 void vouch__collect_words(struct vouch_collection *collection)
 {
 	struct vouch_word_list list = { 0 };

@@ -108,8 +108,8 @@ static void periodic_collect(struct vouch_collection *collection)
 	}
 }
 
-/* Keeps of all notes about a server the one that objects to most; whether it
- * really objects is for the kernel to say (P6-S1). The members are the first of
+/* Keeps the strongest objection among the peers' observations of each server.
+ * The kernel decides whether it applies (P6-S1). The members are the first of
  * the evidence's nodes, in the order of the configuration. */
 void vouch__collect_notes(struct vouch_collection *collection,
 			  const struct vouch_notes_told *told)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Does this node's machine sort text as the last primary's did? If not, its
- * copies of that node's indexes miss what is there (P6-S3).
+ * Compares this node's collation versions with the last primary's. If they
+ * differ, searches in the replicated indexes can miss rows (P6-S3).
  *
- * Both are on record as a rule, so that nobody is asked while clients wait.
- * Only where the records differ vouch asks again: the other machine may have
- * been upgraded since, and perhaps no index depends on it.
+ * Both are normally on record, so that no query is needed while clients wait.
+ * vouch queries only if the records differ: the other machine may have been
+ * upgraded since, and perhaps no index depends on the collation.
  */
 #include "evidence/collection.h"
 #include "common/os/processes.h"
@@ -41,8 +41,7 @@ static int ask(struct vouch_collection *collection, const char *node,
 		       order, VOUCH_IGNORED) == VOUCH_OK;
 }
 
-/* What was noted of a server that has ended since says nothing of the next one.
- */
+/* The recorded versions are valid only until the server restarts. */
 static int own_find(struct vouch_collection *collection,
 		    struct vouch_text_order *order)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* Tells what vouch concluded outside of a decision, and the attempt that a
+/* Reports what vouch concluded outside of a decision, and the attempt that a
  * decision was part of. Nothing is decided or derived here (P6-O2). */
 #include <assert.h>
 
@@ -113,7 +113,7 @@ char *vouch__account_text(struct json_object *account)
 }
 
 /* The attempt that a decision was part of, for people and for programs (P6-O2).
- * Nothing is decided or derived here: every word stands in the story. */
+ * Nothing is decided or derived here: all content comes from the story. */
 
 static enum vouch_error_code fact_encode(struct json_object *attempt,
 					 const struct vouch_story_fact *fact)

@@ -196,9 +196,9 @@ static int64_t set_back(const struct vouch_loss_times *times,
 		       : 0;
 }
 
-/* A commit takes its time before it enters the log, and is acknowledged after
- * that. So all that follows it in the log was acknowledged later. Returns the
- * earliest that this can have been on this node's clock; 0: not known. */
+/* A commit gets its timestamp before it enters the WAL, and is acknowledged
+ * after that. So all that follows it in the WAL was acknowledged later. Returns
+ * the earliest that this can have been on this node's clock; 0: not known. */
 static int64_t by_commit(const struct vouch_loss_times *times,
 			 const struct vouch_grant *writer, uint32_t timeline)
 {
@@ -311,7 +311,7 @@ static int64_t ended_at(const struct vouch_evidence *evidence,
 	};
 	int64_t earliest = (int64_t)times->now_ms;
 
-	/* A server that ran without its agent may have been started again. */
+	/* A server that ran without its agent may have been restarted. */
 	if (!is_excluded(verdict) ||
 	    vouch__grant_of(evidence, last->epoch).outcome ==
 		    VOUCH_GRANT_DISOWNED)
@@ -330,7 +330,7 @@ int vouch__loss_end_note(const struct vouch_evidence *evidence,
 {
 	const struct vouch_grant *last;
 
-	/* A person's word may be taken back (P6-A1a). */
+	/* An operator override can be revoked (P6-A1a). */
 	if (!is_excluded(verdict) ||
 	    findings_with(verdict, VOUCH_R_ASSERTED) > 0 ||
 	    findings_with(verdict, VOUCH_R_ASSERTED_CONFIRMED) > 0)
@@ -349,8 +349,8 @@ int vouch__loss_end_note(const struct vouch_evidence *evidence,
 
 /* --- both --- */
 
-/* Who wrote the end of the copy's log? NULL: it is not known to be a part of a
- * primary's log. */
+/* Returns the grant under which the end of the candidate's WAL was written, or
+ * NULL if that WAL is not known to be a primary's. */
 static const struct vouch_grant *
 writer_of(const struct vouch_evidence *evidence,
 	  const struct vouch_verdict *verdict)

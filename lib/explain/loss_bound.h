@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * How much a copy may lack of what a lost primary acknowledged (P6-S1). Pure:
- * times are data. contrib/doc/data-loss.md gives the argument.
+ * How much a standby may lack of what a lost primary acknowledged (P6-S1).
+ * Pure: times are data. contrib/doc/data-loss.md gives the argument.
  *
- * The missing commits lie between two moments. The copy is complete until the
- * first, and the primary could write no more from the second on. Each doubt
+ * The missing commits lie between two moments. The standby is complete until
+ * the first, and the primary could write no more from the second on. Each doubt
  * moves the first one back or the second one on.
  */
 #ifndef VOUCH_EXPLAIN_LOSS_BOUND_H
@@ -18,8 +18,8 @@
 struct vouch_loss_times {
 	uint8_t here; /* the node whose clock and sightings these are */
 	uint64_t now_ms, origin_ms; /* after the evidence was collected */
-	/* The newest commit that the copy has replayed, by the clock of the
-	 * primary that wrote it; 0: its server does not say. */
+	/* The newest commit that the candidate has replayed, by the clock of
+	 * the primary that wrote it; 0: its server does not report it. */
 	uint64_t committed_ms;
 	struct vouch_sightings seen;
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* A decision as one HTML page. Nothing is decided or derived here: every word
- * stands in the story or in the summary. */
+/* A decision as one HTML page. Nothing is decided or derived here: all content
+ * comes from the story or the summary. */
 #include "common/json.h"
 #include "explain/page_style.h"
 #include "explain/phrase.h"
@@ -112,7 +112,7 @@ static void bar_write(FILE *out, const struct lanes *lanes, uint32_t i,
 	element(out, "", epoch->source, ")</title></rect>\n");
 }
 
-/* Two sources that say the same are drawn one over the other: dashed over full
+/* Two sources of the same grant are drawn one over the other: dashed over full
  * where they differ. */
 static void lanes_write(FILE *out, const struct vouch_story *story)
 {

@@ -17,8 +17,8 @@ struct search {
 	struct vouch_change set[VOUCH_REMEDY_SIZE];
 };
 
-/* An assertion to vouch says no more than the same person's confirmation to the
- * fencer, where that one is enough. */
+/* An operator override adds nothing if the same operator's confirmation to the
+ * fencer is sufficient. */
 static int is_twin(const struct vouch_change *kept,
 		   const struct vouch_change *change)
 {
@@ -135,7 +135,8 @@ void vouch__remedies_find(const struct vouch_evidence *evidence,
 	}
 }
 
-/* The words for a change, and the command to type where one command does it. */
+/* The description of a change, and the command to run if one command makes
+ * it. */
 
 enum { COMMAND_SIZE = 256 };
 
@@ -225,7 +226,7 @@ static const struct {
 };
 
 /* Where a fencing of the node is on record that no known machine carried out,
- * one more of the same kind would say no more. */
+ * one more of the same kind would prove no more. */
 static const char fence_by_another[] =
 	"@n is fenced by a device that is known to cut the power, or "
 	"power_fencing lists its fence agent";

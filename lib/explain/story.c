@@ -113,8 +113,8 @@ static void step_add(struct vouch_story *story, uint64_t order,
 	story->step_count++;
 }
 
-/* Equal orders are told by their words, so that the bytes are always the same.
- */
+/* Steps of equal order are sorted by their text, so that the output is
+ * deterministic. */
 static int step_compare(const void *a, const void *b)
 {
 	const struct vouch_story_step *x = a, *y = b;
@@ -361,7 +361,8 @@ static void record_read(struct vouch_story *story, struct json_object *record)
 /* --- the attempt as a whole
  * ------------------------------------------------------ */
 
-/* A later record says it anew: recovery knows more than the attempt did. */
+/* A later record replaces the value: recovery knows more than the attempt
+ * did. */
 static void fact_put(struct vouch_story *story, const char *key,
 		     const char *value, int is_number)
 {
@@ -441,7 +442,7 @@ static void request_read(struct vouch_story *story)
 			 0);
 }
 
-/* The newest one: an error may have been told before. */
+/* The newest record wins, because an earlier one may report an error. */
 static void recovery_read(struct vouch_story *story, struct json_object *record)
 {
 	struct json_object *account;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * A decision as whoever shows it wants to have it: the verdict, the obligation
- * that each finding belongs to, and what the evidence says beyond it. Filled
- * once, so that no renderer reasons (P6-O2).
+ * A decision prepared for the renderers: the verdict, the obligation that each
+ * finding belongs to, and further facts of the evidence. Filled once, so that
+ * no renderer reasons (P6-O2).
  */
 #ifndef VOUCH_EXPLAIN_STORY_H
 #define VOUCH_EXPLAIN_STORY_H
@@ -66,14 +66,13 @@ struct vouch_story {
 	 * 'vouch what-if' writes it; NULL for a decision. Not the story's own.
 	 */
 	struct json_object *supposed;
-	/* What is said first, as vouch__summary_json() writes it; NULL:
-	 * nothing. */
+	/* The summary, as vouch__summary_json() writes it; NULL: nothing. */
 	struct json_object *summary;
 	/* Who asked, what was decided, the one reason. */
 	char asked[768];
 	uint32_t member_count;
 	struct vouch_story_member members[VOUCH_NODES_MAX];
-	char furthest[24]; /* the furthest log that was read; "" none */
+	char furthest[24]; /* the highest WAL position read, or "" */
 	uint32_t step_count;
 	struct vouch_story_step steps[VOUCH_STORY_STEPS]; /* as observed */
 	uint32_t moment_count; /* 0: no journal was at hand */
@@ -118,8 +117,8 @@ const char *vouch__story_obligation(struct json_object *finding);
 const char *vouch__story_mark(struct json_object *finding);
 
 /*
- * What vouch concluded outside of a decision, told in one form (P6-O2): where
- * it began, what was read and from where, what was concluded, and which
+ * What vouch concluded outside of a decision, reported in one form (P6-O2):
+ * where it began, what was read and from where, what was concluded, and which
  * invariant that serves. A recovery after a crash has one, and a server that
  * refuses reads.
  */
@@ -138,11 +137,11 @@ struct vouch_account {
 	uint32_t fact_count;
 	struct vouch_account_fact facts[VOUCH_ACCOUNT_FACTS];
 	char concluded[VOUCH_ACCOUNT_TEXT];
-	char next[VOUCH_ACCOUNT_TEXT]; /* what to type; "": nothing */
+	char next[VOUCH_ACCOUNT_TEXT]; /* the command to run, or "" */
 };
 
-/* Adds what `source` says, as printf() does; no room is an error of the caller.
- */
+/* Adds a fact from `source`, formatted as by printf(). The caller must not
+ * exceed the account's capacity. */
 void vouch__account_add(struct vouch_account *account, const char *source,
 			const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
@@ -160,13 +159,13 @@ char *vouch__account_text(struct json_object *account);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__page_render(const struct vouch_story *story, char **page,
 		   struct vouch_error *error);
-/* A signed loss has no proof: its page is its summary. */
+/* An accepted data loss has no proof: its page is its summary. */
 void vouch__page_of_loss(FILE *out, const char *id,
 			 struct json_object *summary);
 
 /* --- the verdict document ------------------------------------------------- */
 
-/* The verdict document: everything a person or a program may want to know of a
+/* The verdict document: everything a user or a program may want to know of a
  * decision, so that whoever shows it never has to reason. */
 
 enum { VOUCH_VERDICT_FORMAT = 1 };

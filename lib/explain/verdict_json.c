@@ -95,7 +95,7 @@ static struct json_object *finding_encode(const struct vouch_evidence *evidence,
 	return json;
 }
 
-/* "rule 540 coverage (P6-S1): n2 is at 0/5, but n3 has the log up to 0/6". */
+/* "rule 540 coverage (P6-S1): n2 is at 0/5, but n3 has WAL up to 0/6". */
 static void headline(const struct vouch_evidence *evidence,
 		     const struct vouch_verdict *verdict, char *text)
 {

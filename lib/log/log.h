@@ -17,11 +17,12 @@ struct vouch_event {
 	const char *request_id;
 	const char *candidate; /* the replica that is to be promoted */
 	const char *reason;
-	const char *current_primary; /* who held authority when it was asked */
-	const char *new_primary;     /* who holds it now */
-	const char *last_state;	     /* of an attempt that a crash cut off */
-	const char *invariant;	     /* that a refusal rests on */
-	unsigned int rule;	     /* that refused */
+	const char
+		*current_primary; /* the primary at the time of the request */
+	const char *new_primary;  /* who holds it now */
+	const char *last_state;	  /* of an attempt that a crash cut off */
+	const char *invariant;	  /* that a refusal rests on */
+	unsigned int rule;	  /* that refused */
 	uint64_t epoch;
 };
 
@@ -51,9 +52,10 @@ void vouch__log_open(const char *program);
 void vouch__log_fields(const char *text, const struct vouch_log_field *fields,
 		       size_t count);
 
-/* From here on libqb's blackbox keeps what this program says, that of LOG_DEBUG
- * as well: in memory, lost if nobody asks. A signal that ends the program by
- * its own fault writes it to STATE_DIR/blackbox.PROGRAM, for qb-blackbox(8). */
+/* From here on libqb's blackbox keeps this program's messages, including
+ * LOG_DEBUG: in memory, lost if nobody asks. A signal that terminates the
+ * program by its own fault writes it to STATE_DIR/blackbox.PROGRAM, for
+ * qb-blackbox(8). */
 void vouch__log_blackbox(const struct vouch_config *config);
 /* The same for an operation that did not end as it should; the newest stays.
  * Nothing is written as root, whose hand the directory's owner could guide. */

@@ -37,7 +37,7 @@ struct vouch_context {
 	/* Is called as soon as a promoted server has its marker. It may be
 	 * NULL. */
 	void (*on_primary)(void);
-	/* Reports progress to a person. It may be NULL. */
+	/* Reports progress to the user. It may be NULL. */
 	void (*progress)(const char *text);
 	/* The position of each member whose report the last collection used in
 	 * place of a response (peers/file_report.h), or 0. */

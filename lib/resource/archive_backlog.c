@@ -8,7 +8,7 @@
 
 enum { ROUND_MS = 120000 };
 
-/* The primary, or the last copy of a segment, may be at the other site. */
+/* The primary, or the only copy of a segment, may be at the other site. */
 static enum ocf_exitcode round_run(struct agent *agent,
 				   struct vouch_deadline deadline)
 {

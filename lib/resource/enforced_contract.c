@@ -308,7 +308,7 @@ static int was_started_unpinned(struct agent *agent,
 	char text[1024];
 
 	/* Behind a guard the first epoch may never have had the contract, and
-	 * its WAL says so. */
+	 * its WAL records that. */
 	if (given == VOUCH_NO && !(agent->guards && marker->epoch == 1))
 		return 1;
 	if (given == VOUCH_UNKNOWN) {

@@ -48,7 +48,7 @@ const char *agent_variable(const char *name)
 static const char more[] = "Run: vouch doctor";
 
 /* Returns the length without a final " (..., P6-A1)", which is meant for the
- * log. */
+ * system log. */
 static size_t length_for_people(const char *text)
 {
 	size_t length = strlen(text);

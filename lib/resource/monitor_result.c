@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file chooses what a monitor reports about a server that is not healthy.
- * A failed server is recovered by Pacemaker. A hung server is told from a busy
- * one by more than a timeout (P6-F3). A degraded server keeps running, and
- * Pacemaker shows the reason until the agent cleans it up.
+ * A failed server is recovered by Pacemaker. A hung server is distinguished
+ * from a busy one by more than a timeout (P6-F3). A degraded server keeps
+ * running, and Pacemaker shows the reason until the agent cleans it up.
  */
 #include "resource/monitor_result.h"
 

@@ -56,7 +56,7 @@ agent_started_path(const char *name, char path[VOUCH_PATH_SIZE],
  * of `argv`. Returns the process, or 0 if nothing was started. */
 pid_t agent_command_start(const struct agent *agent, const char *const argv[],
 			  char file[VOUCH_PATH_SIZE]);
-/* Stores the parameters that Pacemaker passes. `amiss` says why others were
+/* Stores the parameters that Pacemaker passes. `amiss` explains why others were
  * unusable, or is NULL. */
 void agent_started_note(const struct vouch_config *config, const char *amiss);
 /* Stores the parameters of a file. */
@@ -66,7 +66,7 @@ void agent_started_keep(const struct vouch_config *config, const char *file);
 char *agent_started_text(const char *name);
 /* Returns true if the text has exactly the parameters that Pacemaker passes. */
 int agent_started_is_same(const char *text);
-/* Returns true if the text says why other parameters were unusable. */
+/* Returns true if the text records why other parameters were unusable. */
 int agent_started_amiss(const char *text, char why[VOUCH_TEXT_SIZE]);
 /* Returns "sslmode=verify-full" of an environment variable, or NULL if the
  * variable is empty or no parameter of the resource. */

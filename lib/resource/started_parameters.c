@@ -249,7 +249,7 @@ int agent_started_names(const char *words, const char *name)
 	return 0;
 }
 
-/* A server that a person has started since, as under systemd, does not
+/* A server that an administrator has started since, as under systemd, does not
  * count. */
 int agent_started_last(const struct vouch_config *config)
 {
@@ -334,8 +334,8 @@ static pid_t own_find(const char *name)
 	return vouch__process_find(is_own_server, name);
 }
 
-/* Pacemaker runs one resource of that name on a node. A person who runs this
- * program by hand may mean another database. */
+/* Pacemaker runs one resource of that name on a node. An administrator who runs
+ * this program by hand may mean another database. */
 static int is_by_pacemaker(void)
 {
 	return vouch__parent_is("pacemaker-execd");
@@ -366,9 +366,9 @@ static pid_t own_end(const char *name)
 }
 
 /* This resource's server is stopped in any case, because other nodes conclude
- * from a successful stop that nobody writes here (P6-A1). A server that a
- * person runs is left alone. No node is promoted from its epoch, because no
- * agent started it with the contract (rule 520). */
+ * from a successful stop that nobody writes here (P6-A1). A server that an
+ * administrator runs is left alone. No node is promoted from its epoch, because
+ * no agent started it with the contract (rule 520). */
 static enum ocf_exitcode stop(const struct vouch_error *error)
 {
 	char name[VOUCH_NAME_SIZE] = "";

@@ -15,8 +15,8 @@ void veto_better_find(const char *document, char name[VOUCH_NAME_SIZE]);
  * empty. This node first fetches the WAL that only another standby has. */
 int veto_reassess(struct vouch_context *context, struct agent *agent,
 		  char better[VOUCH_NAME_SIZE]);
-/* Logs that this standby, which was refused, would be permitted now, and why
- * the agent looked. */
+/* Logs that this vetoed standby would be permitted now, and why the agent
+ * checked. */
 void veto_again_say(const struct agent *agent);
 /* Is the newest operation of a node a promote action that failed? `which` NULL:
  * of any node. Its name is put into `name`. */
@@ -37,8 +37,9 @@ void veto_failure_forget(struct vouch_context *context, struct agent *agent,
  * Pacemaker would neither monitor, demote nor promote there as long as that is
  * the newest operation, and again once the node was demoted the next time. */
 void veto_past_forget(struct vouch_context *context, struct agent *agent);
-/* Notes since when the last primary writes no more, for the bound of a loss:
- * from an evidence document, or from a look of its own. */
+/* Record since when the last primary cannot have written, for the bound of a
+ * data loss. The first function uses an evidence document, and the second
+ * collects its own. */
 void veto_end_note(struct vouch_context *context, const char *document);
 void veto_end_record(struct vouch_context *context, struct agent *agent);
 

@@ -12,7 +12,7 @@ static int is_to_disconnect(const struct vouch_context *context,
 	const struct vouch_disconnection own =
 		vouch__disconnection_own(context);
 
-	/* With k = 0 no commit waits for a standby. */
+	/* With k = 0, replication is asynchronous. */
 	return own.supported == VOUCH_YES && own.epoch != last->epoch &&
 	       last->k > 0 && strcmp(last->holder, context->config->node) != 0;
 }

@@ -16,7 +16,7 @@ enum vouch_disconnect_when {
 	VOUCH_DISCONNECT_AT_START,
 };
 
-/* Disconnects this standby if the cluster has lost the holder of the last
+/* Disconnects this standby if the cluster has lost the primary of the last
  * grant. Withdraws the disconnection if that node is back as the primary. The
  * server may be stopped. Returns true if this call has disconnected it. */
 int vouch__disconnection_review(struct vouch_context *context,

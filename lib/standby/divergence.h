@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This node's log went another way than the present history, and a comparison
- * of the two proved it (P6-S3). Behind the point where they part it holds
- * records that no other node has. Nothing shows that they were acknowledged, so
- * no reader may see them: the agent starts the server in such a way that it
- * refuses reads.
+ * A comparison of the WAL has proven that this node has diverged from the
+ * present history (P6-S3). After the point of divergence, it has records that
+ * no other node has. Nothing shows that they were acknowledged, so the agent
+ * starts the server in such a way that it refuses reads.
  *
- * The state file "parted" keeps the proof as long as the directory is the one
- * that was compared. A fork that is not proven takes no reader anything away.
+ * The state file "parted" keeps the proof as long as the data directory is the
+ * one that was compared. An unproven divergence does not affect readers.
  */
 #ifndef VOUCH_STANDBY_DIVERGENCE_H
 #define VOUCH_STANDBY_DIVERGENCE_H
@@ -17,10 +16,10 @@
 #include "common/config.h"
 
 struct vouch_divergence {
-	char from[VOUCH_NAME_SIZE]; /* held authority when they were compared */
+	char from[VOUCH_NAME_SIZE]; /* the primary in the comparison */
 	uint64_t epoch;		    /* ... this one */
 	uint64_t fork;	   /* up to there both are the same; 0: nothing is */
-	uint32_t timeline; /* of this node's log, and where that ends */
+	uint32_t timeline; /* of this node's WAL, and where that ends */
 	uint64_t end;
 	char since[VOUCH_CLOCK_SIZE];
 };
@@ -41,7 +40,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__divergence_remove(const struct vouch_config *config,
 			 struct vouch_error *error);
 
-/* For `crm_mon`, which shows about 120 characters: what to type comes first. */
+/* For `crm_mon`, which shows about 120 characters: the command comes first. */
 void vouch__divergence_text(const struct vouch_divergence *parted,
 			    char text[VOUCH_TEXT_SIZE]);
 /* The same as an account (explain/story.h), for `vouch explain`; the

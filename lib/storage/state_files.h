@@ -2,7 +2,7 @@
 /*
  * Everything that a node remembers, one row a file. The code names a file by
  * its row, so that none is written that does not stand here. `vouch files` and
- * vouch(8), FILES, tell of them from this table.
+ * vouch(8), FILES, describe them from this table.
  *
  * A row has its name in the code, its name in the state directory, the version
  * of its format (0: it has none), who writes it, who reads it, what it is for,

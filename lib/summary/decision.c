@@ -222,8 +222,8 @@ static const struct {
 	const char *words;
 	const char *again; /* where it is the new one as well */
 } causes[] = {
-	/* The candidate's finding: its log ends where the last primary's does.
-	 */
+	/* The candidate's finding: its WAL ends where the last primary's
+	 * does. */
 	{ "SEAL_REACHED", "@ was shut down cleanly",
 	  "PostgreSQL had been shut down cleanly" },
 	{ "SEALED", "@ was shut down cleanly", "" },
@@ -240,7 +240,7 @@ static const struct {
 };
 enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
 
-/* One word in the place of the only `mark`, if there is one. */
+/* Replaces the only `mark`, if there is one, with `word`. */
 static void word_put(const char *form, char mark, const char *word, char *text,
 		     size_t size)
 {

@@ -78,9 +78,8 @@ void vouch__happening_details(
 	const struct vouch_happening *happening,
 	const struct vouch_writers *writers, /* may be NULL */
 	char details[VOUCH_DETAILS_SIZE]);
-/* Of a record of what Pacemaker told (records/events/alert_spool.h): "n1 left
- * the cluster".
- */
+/* Describes an alert from Pacemaker (records/events/alert_spool.h), such as "n1
+ * left the cluster". */
 void vouch__alert_words(struct json_object *alert, char title[VOUCH_TITLE_SIZE],
 			char details[VOUCH_DETAILS_SIZE]);
 

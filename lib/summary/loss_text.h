@@ -15,7 +15,7 @@ void vouch__loss_bound_tell(const struct vouch_loss *loss,
 /* Writes the offer's sentences and command from offer->loss, with the bound if
  * offer->is_measured. */
 void vouch__loss_offer_tell(struct vouch_loss_offer *offer);
-/* All that is on record of a signed one. */
+/* Describes all that is recorded about an accepted data loss. */
 void vouch__loss_signed_tell(const struct vouch_loss *loss,
 			     struct vouch_summary *summary);
 /* The same for one line of a history. */

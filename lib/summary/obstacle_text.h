@@ -25,8 +25,8 @@ int vouch__obstacle_stops(const struct vouch_obstacle *obstacle);
 /* Returns true if Pacemaker must leave the resource alone. */
 int vouch__obstacle_suspends(const struct vouch_obstacle *obstacle);
 
-/* The first doubt at or behind *at that no operator's word has settled, and *at
- * moved behind it; NULL: there is none. */
+/* Returns the first doubt at or after *at that the operator has not settled, or
+ * NULL. Advances *at past it. */
 const struct vouch_fence_doubt *
 vouch__fence_doubt_next(const struct vouch_config *config,
 			const struct vouch_fence_devices *devices,
@@ -36,7 +36,7 @@ vouch__fence_doubt_next(const struct vouch_config *config,
 void vouch__fence_doubt_say(const struct vouch_fence_doubt *doubt, char *text,
 			    size_t size);
 
-/* What to type, so that this device proves something. */
+/* Writes the command after which this device's fencing is accepted as proof. */
 void vouch__fence_doubt_mend(const struct vouch_config *config,
 			     const struct vouch_setup *setup,
 			     const struct vouch_fence_doubt *doubt, char *text,

@@ -211,8 +211,9 @@ lead_find(const struct vouch_refused *refused)
 	return lead ? lead : first;
 }
 
-/* Is it open besides? What the advice mends as well is not told, but that
- * somebody may be writing always is. */
+/* Returns true if this finding is reported besides the main cause. A finding
+ * that the advice also fixes is left out, unless another node may be
+ * writing. */
 static int is_told_too(const struct vouch_refused *refused,
 		       const struct vouch_finding *finding)
 {
@@ -227,7 +228,7 @@ static int is_told_too(const struct vouch_refused *refused,
 	       (writes || !refused->easiest);
 }
 
-/* What is no consequence of what was said. */
+/* Adds the findings that do not follow from those already reported. */
 static void others_tell(struct vouch_refused *refused)
 {
 	const struct vouch_verdict *verdict = refused->verdict;

@@ -59,8 +59,9 @@ static void writes_already(struct vouch_refused *refused)
 
 /* --- waiting --- */
 
-/* Does Pacemaker ask again without a word? As records/authority/veto_records.c
- * has it: another promotion was all there was in the way, or a replay. */
+/* Returns true if Pacemaker retries without an operator's action. As in
+ * records/authority/veto_records.c, the only obstacle must be another promotion
+ * or WAL replay. */
 static int ends_by_itself(const struct vouch_refused *refused)
 {
 	const struct vouch_verdict *verdict = refused->verdict;
@@ -288,7 +289,7 @@ static void witness_returns(struct vouch_refused *refused)
 
 /* --- no change would help --- */
 
-/* Returns the finding of a disowned epoch whose holder runs as another
+/* Returns the finding of a disowned epoch whose primary runs as another
  * incarnation, or NULL. */
 static const struct vouch_finding *
 replaced_holder_find(const struct vouch_refused *refused)
@@ -418,8 +419,8 @@ static int last_may_write(const struct vouch_refused *refused)
 	return 0;
 }
 
-/* A signature is no exclusion (P6-A1). Nobody may say that a node is off while
- * it is there. */
+/* Accepting data loss is no exclusion (P6-A1). Never advise asserting that a
+ * node is off while it is running. */
 static void exclusion_first(struct vouch_refused refused,
 			    struct vouch_loss_offer *offer)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* What the files that tell of a refused promotion have in common. */
+/* Declarations for the files that describe a vetoed promotion. */
 #ifndef VOUCH_SUMMARY_REFUSED_PART_H
 #define VOUCH_SUMMARY_REFUSED_PART_H
 
@@ -10,7 +10,7 @@ enum { VOUCH_REFUSED_BRIEF = 96 };
 
 struct vouch_refused_reason;
 
-/* One refusal that is being told. */
+/* The veto that is being described. */
 struct vouch_refused {
 	const struct vouch_evidence *evidence;
 	const struct vouch_verdict *verdict;
@@ -23,7 +23,7 @@ struct vouch_refused {
 	/* ... is away, and would be promoted again if it came back. */
 	int last_returns;
 	const struct vouch_finding *lead; /* why, before everything else */
-	struct vouch_summary *summary;	  /* what is told goes there */
+	struct vouch_summary *summary;	  /* receives the description */
 	/* What to do, in a few words for crm_mon; "": no room for it. */
 	char brief[VOUCH_REFUSED_BRIEF];
 };
@@ -62,7 +62,7 @@ void vouch__refused_back(const struct vouch_refused *refused, uint8_t node,
 			 char *text, size_t size);
 /* What lets the node be asked again, after `first` succeeded; "": at once. */
 void vouch__refused_again(struct vouch_refused *refused, const char *first);
-/* A person's word that a node is off, and then the same. */
+/* The same, after the operator's confirmation that a node is off. */
 void vouch__refused_off(struct vouch_refused *refused, uint8_t node);
 /* Adds what the changes of a remedy take. */
 void vouch__refused_steps(struct vouch_refused *refused,

@@ -18,7 +18,7 @@ struct vouch_refused_reason {
 	const char *brief;
 	/* What to do where no small change would help; NULL: read the proof. */
 	const char *mend;
-	const char *command; /* what `mend` says to type; NULL: nothing */
+	const char *command; /* the command for `mend`, or NULL */
 };
 
 /* clang-format off */

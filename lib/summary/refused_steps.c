@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file chooses the remedy to advise after a veto, and describes its steps
- * with one command. It prefers what is safe for a person who is half asleep,
+ * with one command. It prefers what is safe for an operator who is half asleep,
  * and then what is easiest.
  */
 #include "summary/refused_part.h"
@@ -54,7 +54,8 @@ static int was_fenced_in_vain(const struct vouch_evidence *evidence,
 	return 0;
 }
 
-/* It answers, or the cluster has it: nobody may say that it is off. */
+/* Returns true if the node responds or may be online. Nobody may then assert
+ * that it is off. */
 static int is_there(const struct vouch_evidence *evidence, uint8_t node)
 {
 	const struct vouch_node *of = &evidence->nodes[node];
@@ -68,11 +69,12 @@ static int fence_cost(const struct vouch_evidence *evidence, uint8_t node)
 {
 	if (!is_quorate(evidence) || was_fenced_in_vain(evidence, node))
 		return NEVER;
-	/* One that serves readers is the last to be switched off. */
+	/* A node that serves readers is the last to be powered off. */
 	return evidence->nodes[node].probe.condition == VOUCH_PRESENT ? 5 : 3;
 }
 
-/* How much a person has to know, and can spoil. */
+/* Rates how much an operator must know for this change, and how much damage a
+ * mistake does. */
 static int cost_of(const struct vouch_evidence *evidence,
 		   const struct vouch_change *change)
 {
@@ -212,8 +214,8 @@ void vouch__refused_choose(struct vouch_refused *refused)
 struct step {
 	const char *what; /* with a command, what stands before "type on n2:" */
 	const char *command; /* NULL: the words are all there is */
-	int on_node;	     /* typed there, and not where it was asked */
-	int ends_it;	     /* the node may be asked again at once */
+	int on_node; /* run on the affected node, not on the candidate */
+	int ends_it; /* the node may be asked again at once */
 };
 
 static const struct step steps[VOUCH_CHANGE_QUORUM_LOST + 1] = {
@@ -292,8 +294,8 @@ void vouch__refused_again(struct vouch_refused *refused, const char *first)
 				    "%s%svouch promote", first, joint);
 }
 
-/* Pacemaker tries again and again: an attempt that fails after a person's
- * confirmation speaks against it. */
+/* Pacemaker keeps retrying a fencing. An attempt that fails after an operator's
+ * confirmation invalidates that confirmation. */
 static int is_retried(const struct vouch_evidence *evidence, uint8_t node)
 {
 	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
@@ -307,9 +309,9 @@ static int is_retried(const struct vouch_evidence *evidence, uint8_t node)
 	return 0;
 }
 
-/* As long as Pacemaker does not know the node's state it promotes nobody, and
- * the fencer alone can be told; vouch may have to be told as well, and before,
- * since the promotion is asked for at once. */
+/* Pacemaker promotes no node while this node's state is unknown, and only the
+ * fencer accepts a confirmation. If vouch also needs an override, that comes
+ * first, because Pacemaker requests the promotion at once. */
 void vouch__refused_off(struct vouch_refused *refused, uint8_t node)
 {
 	const struct vouch_change said = { VOUCH_CHANGE_CONFIRM, node };
@@ -473,7 +475,7 @@ static int is_told_here(struct vouch_refused *refused,
 	return 1;
 }
 
-/* What is typed elsewhere goes without the cleanup here. */
+/* A command for another node does not include the candidate's cleanup. */
 static void step_type(struct vouch_refused *refused,
 		      const struct vouch_change *change, const char *from)
 {
@@ -508,7 +510,8 @@ static void off_tell(struct vouch_refused *refused, uint8_t node,
 	vouch__refused_off(refused, node);
 }
 
-/* Adds words; what is to be typed goes last, and is returned. */
+/* Describes the changes. Returns the change that has a command, which must come
+ * last. */
 static const struct vouch_change *words_tell(struct vouch_refused *refused,
 					     const struct vouch_remedy *set,
 					     const char *from)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * A summary is what a person reads first: whether there is a primary, what
- * happened, and which command to run. Each sentence names the findings or
- * facts that it was made from, so that a program can follow it back to the
- * proof (P6-O2). Nothing is judged here.
+ * A summary is what the user reads first: whether there is a primary, what
+ * happened, and which command to run. Each sentence names the findings or facts
+ * that it was made from, so that a program can follow it back to the proof
+ * (P6-O2). Nothing is judged here.
  */
 #ifndef VOUCH_SUMMARY_SUMMARY_H
 #define VOUCH_SUMMARY_SUMMARY_H
@@ -26,9 +26,10 @@ struct vouch_sentence {
 	char from[VOUCH_FROM_SIZE]; /* "rule 330 FENCING_FAILED" */
 };
 
-/* Something to type. It can be pasted as it stands, but for the word TEXT. */
+/* A command to run. It can be pasted as it stands, except for the placeholder
+ * TEXT. */
 struct vouch_command {
-	char text[VOUCH_COMMAND_SIZE]; /* "": nothing is to be typed */
+	char text[VOUCH_COMMAND_SIZE]; /* "": there is no command */
 	char node[VOUCH_NAME_SIZE];    /* where; "": on any node */
 };
 
@@ -38,8 +39,9 @@ struct vouch_loss_offer {
 	int is_measured;   /* somebody looked for its bound */
 	int has_lost_wal;  /* the last primary runs, but may lack commits */
 	int has_other_way; /* another node's return would lose nothing */
-	/* What has to be typed before, since the last primary may still write
-	 * (P6-A1); and whether a person has to switch it off for that. */
+	/* The command to run first, because the last primary may still write
+	 * (P6-A1), and whether the operator must power that node off by
+	 * hand. */
 	struct vouch_command first;
 	int is_by_hand;
 	uint32_t count; /* 0: nothing is offered */
@@ -54,7 +56,7 @@ struct vouch_summary {
 	/* The first two sentences are printed on one line. */
 	int has_long_first_line;
 	struct vouch_command command;
-	/* What is wrong besides, and is mended afterwards. */
+	/* Further problems, to be fixed afterwards. */
 	uint32_t also_count;
 	struct vouch_sentence also[VOUCH_SUMMARY_ALSO];
 	struct vouch_loss_offer offer;

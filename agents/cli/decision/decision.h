@@ -48,8 +48,8 @@ enum cli_status record_journal_open(struct cli *cli,
 enum cli_status record_of_decision(struct cli *cli, const char *id,
 				   struct json_object **record);
 /*
- * Compares two verdict documents. An earlier release may word a verdict
- * otherwise, give other advice, and lack a later rule. What must agree is the
+ * Compares two verdict documents. An earlier release may phrase a verdict
+ * differently, give other advice, and lack a later rule. What must agree is the
  * decision, the candidate, the epoch, the vetoing rule, and what each rule
  * found about which node from which facts (P6-D1). Unreadable text agrees with
  * nothing.

@@ -92,7 +92,7 @@ decision_story_write(const struct cli *cli, const struct vouch_story *story,
 	return VOUCH_OK;
 }
 
-/* What the evidence alone says: nobody asked for anything. */
+/* Summarizes the evidence alone, without a promotion attempt. */
 static void summary_add(struct vouch_story *story)
 {
 	struct vouch_summary summary;
@@ -358,7 +358,8 @@ int decision_tell(const struct cli *cli, const char *verdict,
 		code = claim_write(cli, verdict, story, time_utc, &error);
 		vouch__story_free(story);
 	} else if (code == VOUCH_OK) {
-		/* What was only looked at is on no record. */
+		/* A decision that was only previewed has no steps in the
+		 * journal. */
 		if (time_utc)
 			vouch__attempt_steps_add(&cli->call, story);
 		when_text(time_utc, when);

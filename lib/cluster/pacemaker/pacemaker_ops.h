@@ -24,7 +24,7 @@ struct vouch_cluster {
 	struct vouch_worker *idle;	/* waits for its next work */
 	struct vouch_worker *recording; /* is writing a seal */
 
-	/* The snapshot (ipc/look.h). */
+	/* The snapshot (ipc/cluster_job.h). */
 	struct vouch_worker *looking;	       /* is taking it */
 	unsigned char *look;		       /* its results */
 	const struct vouch_job *const *looked; /* its parts; NULL ends them */

@@ -408,8 +408,7 @@ enum vouch_error_code upgrade_forward(struct upgrading *it)
 	it->is_claimed &= phase > VOUCH_UPGRADE_CHECKING;
 	if (phase == VOUCH_UPGRADE_CONVERTING)
 		VOUCH_TRY(other_claim_check(it));
-	/* The old version was not stopped yet, or somebody has started it
-	 * again. */
+	/* The old version was not stopped yet, or somebody has restarted it. */
 	if (phase == VOUCH_UPGRADE_CONVERTING && !it->is_claimed &&
 	    !it->anew.is_disabled)
 		VOUCH_TRY(upgrade_abandon(it));

@@ -32,7 +32,7 @@ static int is_lost(const struct vouch_item *slot)
 	return last && strcmp(last, " lost") == 0;
 }
 
-/* Returns false if the list says nothing about the slot. */
+/* Returns false if the list has no entry for the slot. */
 static int note_find(const char *list, const char *slot,
 		     char note[VOUCH_NAME_SIZE])
 {

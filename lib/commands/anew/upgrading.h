@@ -15,8 +15,8 @@
 struct upgrading {
 	struct anew anew; /* first, for the shared steps */
 	struct vouch_error *error;
-	uint32_t major;		       /* as typed */
-	char command[VOUCH_NAME_SIZE]; /* as typed */
+	uint32_t major;		       /* from the command line */
+	char command[VOUCH_NAME_SIZE]; /* as the user ran it */
 	enum vouch_upgrade_phase goal; /* the phase after the new history */
 	int is_claimed;	 /* an earlier run of this command has claimed an epoch
 			  */

@@ -143,7 +143,8 @@ static uint32_t missing_find(struct contract_setting *it)
 
 /* A commit under the new contract would block without enough standbys (P6-S1).
  * Standbys that answer get half a minute to connect, as after a failover. If
- * too few are streaming then, `missing` says what is wrong with the others. */
+ * too few are streaming then, `missing` describes what is wrong with the
+ * others. */
 static enum vouch_error_code standbys_await(struct contract_setting *it)
 {
 	const struct vouch_deadline patience =

@@ -235,7 +235,7 @@ static void standby_add(struct vouch_contract *contract, uint8_t member,
 	contract->k += (int)contract->k < full_k;
 }
 
-/* A standby that has been started again has another session. */
+/* A standby that has been restarted has another session. */
 static int is_stopping(const struct contract_setting *it, const char *name)
 {
 	const struct vouch_local *local = &it->look.local;

@@ -343,8 +343,8 @@ static enum vouch_error_code prepare(void *state)
 	return VOUCH_OK;
 }
 
-/* A person may never answer. Meanwhile the policy needs the lock, and so does
- * the promotion after a crash (P6-F3). */
+/* The operator may never answer. Meanwhile the policy needs the lock, and so
+ * does the promotion after a crash (P6-F3). */
 static enum vouch_error_code confirm(void *state)
 {
 	struct contract_setting *it = state;

@@ -17,7 +17,7 @@
 #define BLANKS " \t\r\n"
 
 /* `standard` is PostgreSQL's default, where vouch's value differs and matters.
- * `shown` replaces a value that would tell the reader nothing. */
+ * `shown` replaces a value that would mean nothing to the reader. */
 static const struct pin {
 	const char *name, *standard, *shown, *more;
 } pins[] = {

@@ -148,8 +148,8 @@ static enum vouch_error_code begin(void *state)
 				       &it->error);
 }
 
-/* The previous step or another node may have changed the cluster, also while a
- * person read the plan. */
+/* The previous step or another node may have changed the cluster, also while
+ * the operator read the plan. */
 static enum vouch_error_code refresh(void *state)
 {
 	struct setup_run *it = state;

@@ -40,7 +40,8 @@ struct join_plan {
 		*settings; /* the FILE_SETTING items of those texts */
 	struct vouch_inventory layout;
 	int is_layout_new; /* else an interrupted join has recorded it */
-	/* Each SETTING item's name is a sentence that says what is lacking. */
+	/* Each SETTING item's name is a sentence that describes what is
+	 * lacking. */
 	struct vouch_inventory problems;
 	/* The FILE items that the administrator has to copy. */
 	struct vouch_inventory missing;

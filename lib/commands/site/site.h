@@ -27,8 +27,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__primary_site_check(struct vouch_call *call, const char *instead,
 			  struct vouch_error *error);
 
-/* A person wishes that the site that follows takes over. It holds while this
- * site's last grant is the one that it was then. */
+/* An operator's request that the standby site take over. It is valid until this
+ * site records another grant. */
 struct site_wish {
 	uint64_t epoch, until_s;
 	char confirming[VOUCH_NAME_SIZE]; /* see site_lost.c; "": no node */
@@ -47,7 +47,7 @@ struct site_run {
 	struct site_view view;
 	struct vouch_local local;
 	int is_wished;			  /* at this site */
-	char confirming[VOUCH_NAME_SIZE]; /* as in the wish */
+	char confirming[VOUCH_NAME_SIZE]; /* as in struct site_wish */
 	uint64_t intent;
 	char written[VOUCH_NAMED_SIZE];	 /* by site_wish_write() */
 	struct vouch_site_notice notice; /* this node's, as it is made */
@@ -75,16 +75,17 @@ void site_file_unlock(int *lock);
 VOUCH_MUST_CHECK enum vouch_error_code site_lock(struct site_run *it,
 						 int patience_ms);
 void site_unlock(struct site_run *it);
-/* Opens the cluster anew, and renews this node's record of the sites. An error
- * also without quorum. */
+/* Reconnects to the cluster, and updates this node's record of the sites. Fails
+ * without quorum. */
 VOUCH_MUST_CHECK enum vouch_error_code site_open(struct site_run *it);
-/* Does that, and looks at both sites. */
+/* Calls site_open(), and queries both sites. */
 VOUCH_MUST_CHECK enum vouch_error_code site_look(struct site_run *it);
-/* With the lock: stores what the look has heard, and then takes the step that
- * the kernel names. After VOUCH_SITE_YIELD the look is out of date. */
+/* Stores the results of the query, and takes the step that the kernel names.
+ * The caller holds the lock. After VOUCH_SITE_YIELD, the view is out of
+ * date. */
 VOUCH_MUST_CHECK enum vouch_error_code site_settle(struct site_run *it,
 						   enum vouch_site_step *step);
-/* Which step of a move is due, by the look. */
+/* Returns the step of a move that is due in the current view. */
 enum vouch_site_move_step site_move_step(const struct site_run *it);
 /* Signs it->notice, and has this node's server hand it out. */
 VOUCH_MUST_CHECK enum vouch_error_code site_notice_put(struct site_run *it);
@@ -101,8 +102,8 @@ site_takeovers_journal(struct site_run *it, uint64_t *newest);
 /* The lines for pg_hba.conf, of both sites where there are two; free() them. */
 char *site_access_lines(const struct vouch_config *config,
 			struct vouch_error *error);
-/* Lets the other site's nodes in at this node's server, and keeps the log for
- * them. */
+/* Gives the other site's nodes access to this node's server, and retains WAL
+ * for them. */
 void site_access_keep(struct site_run *it);
 
 /* After the other site was removed: takes both back, and offers the score. */
@@ -143,7 +144,7 @@ VOUCH_MUST_CHECK enum vouch_error_code site_removed_check(struct site_run *it);
 int site_intent_is_own(const struct site_run *it);
 /* Removes the record of such a question, if its command is gone. */
 void site_intent_keep(struct site_run *it);
-/* The step that waits until this site has a primary, and says so. */
+/* The step that waits until this site has a primary, and reports it. */
 VOUCH_MUST_CHECK enum vouch_error_code site_primary_await(void *state);
 /* Returns the error that the argument names no site. */
 enum vouch_error_code site_unknown(struct site_run *it);

@@ -14,10 +14,10 @@
 #include "records/sites/site_state.h"
 
 /*
- * While an operator is asked to confirm a loss, the CIB says so, and no notice
- * of this site counts as fresh. A site that comes up between the answer and the
- * claim then cannot conclude that it was not replaced (P6-A1). The claim
- * requires that record, so the command fails if anything has removed it.
+ * While an operator is asked to confirm a loss, the CIB records that, and no
+ * notice of this site counts as fresh. A site that comes up between the answer
+ * and the claim then cannot conclude that it was not replaced (P6-A1). The
+ * claim requires that record, so the command fails if anything has removed it.
  */
 
 enum { ASKING_LOCK_MS = 2000 };

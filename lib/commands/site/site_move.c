@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* vouch site move records a request, and reports what the rounds make of it.
- * vouch site seal and vouch site take are a move whose seal a person carries.
- */
+ * vouch site seal and vouch site take are a move whose seal the operator
+ * carries. */
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -91,8 +91,8 @@ static enum vouch_error_code wish_put(struct site_run *it,
 	return code;
 }
 
-/* A wish at this site is for a move away from the site that has the authority,
- * or had it last. */
+/* A request at this site is for a move away from the current or last primary
+ * site. */
 static int is_to_wish(const struct site_run *it, int at_other)
 {
 	const struct site_view *view = &it->view;
@@ -125,8 +125,8 @@ static void state_note(struct site_run *it, int at_other, int *has_stopped)
 			"waiting until the other site has taken over");
 }
 
-/* The wish ends with each grant at this site, and a failover may come in
- * between. */
+/* Each grant at this site voids the request, and a failover may happen during
+ * the wait. */
 static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 {
 	const struct vouch_deadline patience =

@@ -619,8 +619,8 @@ static uint64_t needed_from(const struct site_view *view)
 void site_access_keep(struct site_run *it)
 {
 	const struct site_view *view = &it->view;
-	/* The node that streams from the other site keeps the log for this
-	 * site's nodes. */
+	/* The node that streams from the other site retains WAL for this site's
+	 * nodes. */
 	const uint32_t first =
 		site_follows(view) && vouch__config_member(it->config,
 							   it->notice.source)

@@ -33,8 +33,8 @@ static int is_current(const struct site_run *it, uint32_t node)
 	return vouch__pg_is_relayed(it->config, &it->view.both.members[node]);
 }
 
-/* A standby that gets its log from the other site's primary, by whatever way.
- */
+/* Returns true for a standby that receives the WAL of the other site's primary,
+ * directly or through other standbys. */
 static int is_good(const struct site_run *it, uint32_t node)
 {
 	const struct site_view *view = &it->view;
@@ -101,7 +101,7 @@ static void source_choose(struct site_run *it)
 	} else if (site_seal_teller(view) < none &&
 		   view->answers[best].position >
 			   view->answers[view->here].position) {
-		(void)lead(it, best); /* for the rest of the sealed log */
+		(void)lead(it, best); /* for the rest of the sealed WAL */
 	}
 }
 
@@ -309,8 +309,8 @@ static enum vouch_error_code cession_put_back(struct site_run *it)
 				    &it->view.facts, site_soon(), &it->error);
 }
 
-/* Somebody has pushed an older configuration, and only journals still say that
- * this site follows. A new node would have none (P6-A1). */
+/* An older CIB was pushed, and only the journals still record that this is the
+ * standby site. A new node would have no such journal (P6-A1). */
 static void cession_keep(struct site_run *it)
 {
 	const struct site_view *view = &it->view;
@@ -342,7 +342,7 @@ static enum vouch_error_code cession_confirm(struct site_run *it)
 	return VOUCH_OK;
 }
 
-/* The server may be starting again just now. */
+/* The server may be restarting. */
 static uint64_t system_id(struct site_run *it)
 {
 	VOUCH_LOCAL(struct vouch_directory, directory);
@@ -395,8 +395,8 @@ enum vouch_error_code site_seal_add(struct site_run *it)
 	return VOUCH_OK;
 }
 
-/* With authorization=operator the person's word for the move is for its
- * promotion, too. */
+/* With authorization=operator, the request for the move also authorizes its
+ * promotion. */
 static enum vouch_error_code promotion_authorize(struct site_run *it)
 {
 	struct vouch_word word = { .condition = VOUCH_PRESENT,
@@ -493,8 +493,8 @@ static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 	return VOUCH_OK;
 }
 
-/* The node that streams from the other site answers a wish. Every node reports
- * a failed promotion, after which that node may run no monitor. */
+/* The node that streams from the other site answers a request for a move. Every
+ * node reports a failed promotion, after which that node may run no monitor. */
 static int readiness_tell(struct site_run *it, uint32_t speaker)
 {
 	const int is_first =

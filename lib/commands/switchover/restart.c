@@ -613,7 +613,7 @@ static int primary_is_due(void *state, char *text)
 			       name_of(it, it->first_primary));
 }
 
-/* A switchover also succeeds if the former primary cannot start again. */
+/* A switchover also succeeds if the former primary cannot restart. */
 static enum vouch_error_code former_await(struct restart *it)
 {
 	it->primary = it->next;

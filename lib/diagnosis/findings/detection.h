@@ -32,8 +32,9 @@ struct doctor_findings {
 	struct doctor_finding list[DOCTOR_FINDINGS_MAX];
 };
 
-/* The scope says for which nodes a row's function is called. The conditions
- * apply to `vouch doctor`, which skips a check whose facts are missing. */
+/* The scope determines for which nodes a row's function is called. The
+ * conditions apply to `vouch doctor`, which skips a check whose facts are
+ * missing. */
 enum finding_scope {
 	ONCE,
 	CLUSTER,      /* Pacemaker has responded */

@@ -260,7 +260,7 @@ enum {
 	ATTEMPT_S = 120, /* an attempt takes less, and two are further apart */
 };
 
-/* What the nodes that are in the cluster say now. */
+/* Collects the events that the online nodes publish. */
 static void notes_gather(struct vouch_context *context,
 			 struct vouch_happenings *list)
 {
@@ -298,7 +298,7 @@ vouch__former_module_read(const struct vouch_config *config, uint64_t epoch)
 	return vouch__former_module_find(rows, count, epoch);
 }
 
-/* What every server's log says. */
+/* Collects the promotions that the WAL records. */
 static void log_gather(struct vouch_context *context,
 		       struct vouch_happenings *list)
 {
@@ -331,7 +331,8 @@ static time_t seconds_of(const char *utc)
 	return strptime(utc, "%Y-%m-%dT%H:%M:%SZ", &when) ? timegm(&when) : 0;
 }
 
-/* Did the node that was refused, or one that heard of it, tell that already? */
+/* Returns true if the list already has this node's veto, from any node's
+ * report. */
 static int is_told(const struct vouch_happenings *list,
 		   const struct vouch_node_state *node)
 {
@@ -363,7 +364,7 @@ static void reason_read(const char *reason, struct vouch_happening *happening)
 		    words);
 }
 
-/* A refusal is told a while after it; the cluster shows it at once. */
+/* Pacemaker shows a veto at once, before the node has published it. */
 static void shown_gather(struct vouch_context *context,
 			 struct vouch_happenings *list)
 {

@@ -70,7 +70,7 @@ static void situation_begin(struct vouch_summary *summary, const char *name)
 	VOUCH_PRINT(summary->situation, "%s", name);
 }
 
-/* The nodes of the following site that get no log. */
+/* Lists the nodes of the standby site that receive no WAL. */
 static void idle_find(const struct site_view *view,
 		      struct vouch_name_list *idle)
 {
@@ -411,7 +411,8 @@ static void state_text(const struct site_view *view, uint32_t node,
 							: "not receiving WAL");
 }
 
-/* What it has not received of the primary's log; -1: not known. */
+/* Returns how much of the primary's WAL the node has not received, or -1 if
+ * that is unknown. */
 static int64_t behind(const struct site_view *view, uint32_t node)
 {
 	const uint32_t primary = site_follows(view) ? site_other_primary(view)

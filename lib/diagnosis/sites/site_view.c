@@ -295,7 +295,8 @@ enum vouch_error_code site_view_finish(struct vouch_context *context,
 	return code;
 }
 
-/* The standing last: it must be no older than what the other site said. */
+/* This site's records are read last, so that they are no older than the other
+ * site's responses. */
 enum vouch_error_code site_view_take(struct vouch_context *context,
 				     struct vouch_deadline deadline,
 				     struct site_view *view,

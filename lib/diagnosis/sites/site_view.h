@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* One look at both sites: what this site has on record, and what each node
- * answers. */
+/* A snapshot of both sites: this site's records, and each node's response. */
 #ifndef VOUCH_DIAGNOSIS_SITES_SITE_VIEW_H
 #define VOUCH_DIAGNOSIS_SITES_SITE_VIEW_H
 
@@ -11,7 +10,7 @@
 struct site_seen {
 	char primary[VOUCH_NAME_SIZE];
 	uint64_t position, at_ms; /* by this node's clock */
-	uint64_t epoch;		  /* the highest that the other site told of */
+	uint64_t epoch;		  /* the highest that the other site reported */
 	uint64_t confirmed; /* the epoch of which this node saw that it is ceded
 			       for good */
 	uint32_t access; /* a checksum of what was written into pg_hba.conf */
@@ -57,7 +56,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 site_seen_write(const struct vouch_config *config, const struct site_seen *seen,
 		struct vouch_error *error);
 
-/* Makes view->facts again, after a node was asked anew. */
+/* Recomputes view->facts after a node was queried again. */
 void site_view_facts(struct site_view *view);
 /* Each is a place among both.members, or their number. The primary of this
  * site, of the other one, and the node of either that is furthest. */
@@ -72,8 +71,8 @@ uint32_t site_other_refusing(const struct site_view *view);
 uint32_t site_earlier_release(const struct site_view *view);
 int site_is_wished_there(const struct site_view *view);
 uint32_t site_others_answering(const struct site_view *view);
-/* What the following site has not received of the primary's log; -1: not known.
- */
+/* Returns how much of the primary's WAL the standby site has not received, or
+ * -1 if that is unknown. */
 int64_t site_lag(const struct site_view *view);
 
 static inline int site_follows(const struct site_view *view)
@@ -104,8 +103,8 @@ site_notice_read(const struct vouch_config *config, const char *text,
 
 /* --- reports -------------------------------------------------------------- */
 
-/* What status, doctor and `vouch site lost` say of two sites. Nothing is judged
- * here. */
+/* What status, doctor and `vouch site lost` print about two sites. Nothing is
+ * judged here. */
 
 /* How far behind this site was, and when. `written_ms`: its last commit; 0: not
  * known. */

@@ -16,8 +16,8 @@
 int vouch__grant_is_ceded(const struct vouch_cluster_grant *grant);
 int vouch__grant_is_taken(const struct vouch_cluster_grant *grant);
 
-/* As cluster/cluster.h says. The outcome of a grant keeps the history
- * that was journalled with its claim. */
+/* See cluster/cluster.h. The outcome of a grant keeps the history that was
+ * journalled with its claim. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_grant(struct vouch_journal *journal,
 		    const struct vouch_cluster_grant *grant,

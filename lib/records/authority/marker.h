@@ -63,9 +63,9 @@ vouch__marker_remove(const struct vouch_config *config,
 /* --- whether the marker still counts -------------------------------------- */
 
 /*
- * Where this node stands: does it hold authority, since which epoch, and if
- * not, why not (P6-A1). A marker alone is not enough: whoever shows a newer
- * epoch that was not void proves it old, and it is refused with that reason.
+ * Whether this node is the rightful primary, since which epoch, and if not, why
+ * not (P6-A1). A marker alone is not enough: whoever shows a newer epoch that
+ * was not void proves it old, and it is refused with that reason.
  */
 
 #define VOUCH_MARKER_VERDICTS(X)                                               \
@@ -95,7 +95,7 @@ struct vouch_witness {
 	uint64_t system_id;
 	char incarnation[VOUCH_NAME_SIZE];
 	uint64_t journal_epoch; /* this node's own journal: a restored marker */
-	uint64_t log_epoch;	/* rows in its own database's log */
+	uint64_t log_epoch;	/* rows in its own database's WAL */
 	uint64_t cluster_epoch;
 	uint64_t peer_epoch;
 	char peer[VOUCH_NAME_SIZE];

@@ -97,9 +97,9 @@ enum vouch_next_step {
 	VOUCH_NEXT_YIELD = 8,
 	/* The request goes on to another standby. */
 	VOUCH_NEXT_HAND_ON = 16,
-	/* Its server is not started again before that one had its turn: what it
-	 * alone has was acknowledged by no standby, and would keep the others
-	 * from being promoted (rule 550). */
+	/* The server is not restarted until the other standby has had its turn.
+	 * No standby has acknowledged the WAL that only this node has, and that
+	 * WAL would prevent their promotion (rule 550). */
 	VOUCH_NEXT_STAY_DOWN = 32,
 	/* Authority moved, and only what follows was cut short: its monitor
 	 * goes on from there. */
@@ -121,7 +121,7 @@ enum vouch_failure {
 	VOUCH_FAILURE_EARLY,
 	VOUCH_FAILURE_STANDBY, /* its server goes on as the standby that it was
 				*/
-	VOUCH_FAILURE_ENDED,   /* its server ended over it */
+	VOUCH_FAILURE_ENDED,   /* its server has terminated */
 	VOUCH_FAILURE_AGAIN,   /* as it did the last time, so on a full disk */
 	VOUCH_FAILURE_IN_THE_WAY, /* ended, and no other is promoted beside it
 				   */

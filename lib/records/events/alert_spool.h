@@ -66,7 +66,7 @@ struct vouch_alert_list {
 /* The oldest that wait. What is no plain file of `owner`'s, too large or
  * without sense is deleted. Nothing in it is trusted. */
 void vouch__alerts_read(int spool, uid_t owner, struct vouch_alert_list *list);
-/* Appends them to the journal; *done says how many are durable. */
+/* Appends them to the journal; *done is the number that are durable. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__alerts_record(struct vouch_journal *journal,
 		     const struct vouch_alert_list *list, uint32_t *done,

@@ -372,8 +372,8 @@ void vouch__happenings_settle(struct vouch_happenings *list)
 
 /* --- accepted data losses ------------------------------------------------- */
 
-/* The new beginning and the promotion after it would read like a failover that
- * lost nothing. */
+/* The new history's first grant and the promotion after it would read like a
+ * failover that lost nothing. */
 static void grants_remove(struct vouch_happenings *list,
 			  const struct vouch_loss *loss)
 {

@@ -17,8 +17,8 @@ struct recalling {
 	struct vouch_happenings *list;
 };
 
-/* Its holder journals a promotion when it is done, the others when they see it.
- */
+/* The new primary journals a promotion when it is done, and the other nodes
+ * when they see it. */
 static int grant_read(struct json_object *record, const char *node,
 		      struct vouch_happening *happening)
 {
@@ -88,7 +88,7 @@ enum vouch_error_code vouch__happenings_recall(struct vouch_journal *journal,
 	return list->failed ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
 }
 
-/* --- telling -------------------------------------------------------------- */
+/* --- publishing ----------------------------------------------------------- */
 
 /* Records made before then are old enough. */
 static void past_write(char text[VOUCH_CLOCK_SIZE])

@@ -266,7 +266,7 @@ enum vouch_error_code vouch__upgrade_kept_remove(
 struct rewriting {
 	const struct vouch_version_place *place;
 	const char *path;
-	const struct vouch_config *before; /* what the file says, or NULL */
+	const struct vouch_config *before; /* from the file, or NULL */
 };
 
 static int is_of_place(const char *line)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* An upgrade to another major version, from its checks until it is accepted.
- * The record stands in the cluster's configuration, and the agents answer
- * there. Each node keeps a copy, for when an older CIB is pushed. */
+ * The record is in the CIB, and the agents answer there. Each node keeps a
+ * copy, for when an older CIB is pushed. */
 #ifndef VOUCH_RECORDS_HISTORY_MAJOR_UPGRADE_H
 #define VOUCH_RECORDS_HISTORY_MAJOR_UPGRADE_H
 
@@ -10,7 +10,7 @@
 
 enum vouch_upgrade_phase {
 	VOUCH_UPGRADE_NONE = 0,
-	VOUCH_UPGRADE_CHECKING,	  /* each node says whether it is ready */
+	VOUCH_UPGRADE_CHECKING,	  /* each node reports whether it is ready */
 	VOUCH_UPGRADE_CONVERTING, /* the database is stopped for pg_upgrade */
 	VOUCH_UPGRADE_NEW,  /* the new version runs, and the old one is kept */
 	VOUCH_UPGRADE_BACK, /* the other way round */
@@ -27,9 +27,9 @@ struct vouch_upgrade {
 	int phase;
 	int is_accepted;		/* each node removes what was kept */
 	char question[VOUCH_NAME_SIZE]; /* which the answers name */
-	char node[VOUCH_NAME_SIZE];	/* the primary, where it was typed */
+	char node[VOUCH_NAME_SIZE];	/* the primary, where the command ran */
 	uint64_t epoch;			/* that it held */
-	uint64_t old_end; /* where its log ended after the conversion */
+	uint64_t old_end; /* the end of its WAL after the conversion */
 	uint64_t new_end; /* of the new cluster's WAL then; 0: unknown */
 	/* The primary's seal before the conversion. Zero: unknown. */
 	uint32_t sealed_timeline;

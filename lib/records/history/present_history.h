@@ -95,7 +95,7 @@ vouch__anew_progress_write(const struct vouch_config *config,
 
 /* What became of its claim. */
 enum vouch_anew_claim {
-	VOUCH_CLAIM_UNKNOWN = 0, /* the error says why */
+	VOUCH_CLAIM_UNKNOWN = 0, /* the error has the cause */
 	VOUCH_CLAIM_NOT_MADE,
 	VOUCH_CLAIM_OPEN,
 	VOUCH_CLAIM_CLOSED,

@@ -7,7 +7,7 @@
 #include "storage/state_file.h"
 
 #define KEY "disconnects"
-/* The holder's incarnation distinguishes the same epoch of a former setup. */
+/* The primary's incarnation distinguishes the same epoch of a former setup. */
 #define REPORT "%" PRIu64 "-%s"
 
 static const struct vouch_field fields[] = {

@@ -33,7 +33,7 @@ enum vouch_answer
 vouch__reports_disconnection(const struct vouch_notes_told *told,
 			     const char *node);
 
-/* Reports that this standby has disconnected from the holder of `grant`. NULL
+/* Reports that this standby has disconnected from the primary of `grant`. NULL
  * withdraws the report. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__disconnection_publish(
 	struct vouch_context *context, const struct vouch_cluster_grant *grant,

@@ -15,7 +15,7 @@
 struct vouch_file_report {
 	uint64_t granted; /* the last epoch when the report was made */
 	char incarnation[VOUCH_NAME_SIZE];
-	char epoch_incarnation[VOUCH_NAME_SIZE]; /* of the holder of `epoch` */
+	char epoch_incarnation[VOUCH_NAME_SIZE]; /* of the primary of `epoch` */
 	uint64_t system_id, epoch, end_lsn;
 	uint32_t timeline, epoch_timeline;
 	/* A node attribute has no room for the whole timeline history. */

@@ -14,9 +14,9 @@
 
 /* --- WAL positions and clocks --------------------------------------------- */
 
-/* What this node saw of the primary's log and of the members' clocks, and when.
- * The bound of a loss is made from it (explain/loss_bound.h); no decision is.
- */
+/* What this node saw of the primary's WAL and of the members' clocks, and when.
+ * The bound of a loss is made from it (explain/loss_bound.h); no decision
+ * is. */
 
 /* A member's clock showed `shown_ms` at some moment between this node's
  * `asked_ms` and `answered_ms`. All zero: the two were not compared. */
@@ -85,7 +85,7 @@ int vouch__text_order_noted(const struct vouch_config *config,
  * node keeps what its checks found. No decision uses this.
  */
 
-/* A structure of zero bytes says that nobody checked. */
+/* A structure of zero bytes means that nobody checked. */
 struct vouch_writers {
 	/* The check that was just made: each writer's name, with its fix. */
 	struct json_object *found;
@@ -117,7 +117,7 @@ void vouch__writers_release(struct vouch_writers *writers);
  * NULL, as an array of {"name", "fix"}. The array is the caller's. */
 struct json_object *vouch__writers_at(const struct vouch_writers *writers,
 				      const char *utc);
-/* Returns true if that array lacks no writer, as far as checks can tell. */
+/* Returns true if that array lacks no writer, as far as checks can detect. */
 int vouch__writers_are_complete(const struct vouch_writers *writers,
 				const char *utc);
 

@@ -78,7 +78,7 @@ int vouch__down_gives_way(const struct vouch_down *down);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__down_write(const struct vouch_config *config,
 		  const struct vouch_down *down, struct vouch_error *error);
-/* VOUCH_MALFORMED: it cannot be read, which says that a start is due. */
+/* VOUCH_MALFORMED: it cannot be read, which means that a start is due. */
 void vouch__down_read(const struct vouch_config *config,
 		      struct vouch_down *down);
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -111,7 +111,7 @@ struct vouch_crashes {
 	uint64_t first_s, last_s; /* of that row, in seconds since 1970 */
 	uint64_t total;
 	int is_by_client; /* a client may have caused the last crash */
-	/* Of the last crash, from the server log; "" if it does not say. */
+	/* Of the last crash, from the server log; "" if unknown. */
 	char cause[VOUCH_TEXT_SIZE];
 	char statement[VOUCH_TEXT_SIZE];
 };

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * What a node tells the nodes of both sites. It is a small signed file in the
- * state directory, and the node's server hands it to the members' role. So the
- * sites need no other connection than PostgreSQL's, and no node can change
- * anything at the other site. The seal that `vouch site seal` writes is such a
- * notice, too.
+ * A notice is what a node publishes to the nodes of both sites. It is a small
+ * signed file in the state directory, and the node's server hands it to the
+ * members' role. So the sites need no other connection than PostgreSQL's, and
+ * no node can change anything at the other site. The seal that `vouch site
+ * seal` writes is such a notice, too.
  */
 #ifndef VOUCH_RECORDS_SITES_SITE_STATE_H
 #define VOUCH_RECORDS_SITES_SITE_STATE_H
@@ -64,12 +64,12 @@ struct vouch_site_notice {
 	int streams;
 	int starts_again; /* its standby has yet to, once */
 
-	int wishes_move;    /* a person at its site does */
+	int wishes_move;    /* an operator at its site has requested it */
 	uint64_t ready_for; /* the other site's epoch that it would take over
 			       from */
 	char hindrance[VOUCH_TEXT_SIZE]; /* ... or why it would not */
 
-	/* Its site has ceded `epoch`, and its log ends in this record. 0: no
+	/* Its site has ceded `epoch`, and its WAL ends in this record. 0: no
 	 * seal. */
 	uint64_t seal_epoch;
 	uint32_t seal_timeline, seal_crc;

@@ -429,7 +429,8 @@ static const struct vouch_shape sure_shape = VOUCH_SHAPE(sure, sure_fields);
 #define PAUSED "paused"
 
 /* Corosync writes its lock file at each start. The file's time is only compared
- * for equality. Returns false if this life cannot be told from another one. */
+ * for equality. Returns false if this run of Corosync cannot be distinguished
+ * from another one. */
 static int life_read(struct sure *now)
 {
 	char boot[VOUCH_NAME_SIZE] = "";
@@ -510,7 +511,8 @@ vouch__site_leaving_write(const struct vouch_config *config,
 				  &leaving_shape, leaving, error);
 }
 
-/* Records that cannot be read stop no primary: the kernel has the last word. */
+/* Records that cannot be read stop no primary: the kernel makes the final
+ * decision. */
 int vouch__site_bars(struct vouch_context *context,
 		     struct vouch_deadline deadline)
 {

@@ -3,9 +3,9 @@
  * Two clusters have one database, and one of them has the authority (P6-A1).
  *
  * The other one has ceded it: its newest grant names "site.NAME", which is no
- * member. So the kernel refuses each of its nodes.
- * A site gets the authority by a grant to one of its nodes that says how: with
- * the other site's seal, or by an operator's confirmation of a loss.
+ * member. So the kernel refuses each of its nodes. A site gets the authority by
+ * a grant to one of its nodes that records how: with the other site's seal, or
+ * by an operator's confirmation of a loss.
  */
 #ifndef VOUCH_RECORDS_SITES_SITES_H
 #define VOUCH_RECORDS_SITES_SITES_H
@@ -13,7 +13,7 @@
 #include "records/sites/site_state.h"
 #include "records/context.h"
 
-/* It stands in the cluster's configuration, and each node has a copy. */
+/* This record is in the CIB, and each node has a copy. */
 struct vouch_sites {
 	char own[VOUCH_NAME_SIZE];
 	char other[VOUCH_NAME_SIZE];	       /* "": it was removed */
@@ -30,8 +30,9 @@ struct vouch_sites {
 
 /* Has this node such a copy, readable or not? */
 int vouch__sites_are_known(const struct vouch_config *config);
-/* For a proof: also yes where the disk does not say (P6-F1). Who cannot enter
- * the state directory has no journal either, and is refused for that. */
+/* For proofs: also returns true after a disk error (P6-F1). A caller without
+ * access to the state directory has no journal either, and is vetoed for
+ * that. */
 int vouch__sites_may_be(const struct vouch_config *config);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__sites_read(const struct vouch_config *config, struct vouch_sites *sites,
@@ -119,7 +120,7 @@ vouch__site_make_sure(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__site_pause(const struct vouch_config *config, struct vouch_error *error);
 
-/* The primary's next demotion is to cede. That wish ends by itself. */
+/* A request to cede at the primary's next demotion. The request expires. */
 struct vouch_site_leaving {
 	char request[VOUCH_NAME_SIZE];
 };

@@ -118,8 +118,9 @@ int fact_attempt_is_open(struct agent_run *run)
 	return agent_attempt_is_open(&run->context, run->agent);
 }
 
-/* The new primary's commits wait for a standby, and this one may be the first.
- * Comparing the WAL takes as long as all the rest, so the worker does it. */
+/* The new primary's commits block until a synchronous standby connects, and
+ * this one may be the first. Comparing the WAL takes as long as all the rest,
+ * so the worker does it. */
 void step_preparation_request(struct agent_run *run)
 {
 	(void)run;

@@ -73,7 +73,7 @@ void step_checksums_forget(struct agent_run *run)
 /* --- a server runs already --- */
 
 /* Returns true for this node's own primary, which Pacemaker took for stopped:
- * the parameters were wrong, or a person ran it while the resource was
+ * the parameters were wrong, or an administrator ran it while the resource was
  * disabled. The stop records an epoch that ran unpinned, and the kernel judges
  * the next promotion. */
 int fact_is_own_primary(struct agent_run *run)

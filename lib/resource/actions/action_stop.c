@@ -69,8 +69,8 @@ static int end_is_known(struct agent *agent, const struct vouch_local *local)
 	       agent->ended_timeline == local->epoch_timeline;
 }
 
-/* An earlier stop's record is void if a person has started the server since.
- * Its WAL then ends elsewhere, or at an unknown position. */
+/* An earlier stop's record is void if an administrator has started the server
+ * since. Its WAL then ends elsewhere, or at an unknown position. */
 static void outdated_end(struct agent *agent, struct vouch_context *context)
 {
 	struct vouch_stopped before;
@@ -109,8 +109,8 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 		agent_log(error.text);
 }
 
-/* A person may have started and stopped the server meanwhile. Its WAL then ends
- * elsewhere, and the record is void. */
+/* An administrator may have started and stopped the server meanwhile. Its WAL
+ * then ends elsewhere, and the record is void. */
 static int is_as_recorded(struct agent *agent,
 			  const struct vouch_stopped *stopped)
 {

@@ -78,8 +78,8 @@ int fact_was_vetoed(struct agent_run *run)
 	       VOUCH_OK;
 }
 
-/* Another node was granted a newer epoch, or was the primary all along while a
- * person ran the agent. */
+/* Another node was granted a newer epoch, or was the primary all along while an
+ * administrator ran the agent. */
 int fact_veto_is_answered(struct agent_run *run)
 {
 	return !vouch__is_refused(&run->context, run->agent->deadline) ||

@@ -270,8 +270,8 @@ int fact_awaits_lowering(struct agent_run *run)
 	       run->local.stream_count == 0;
 }
 
-/* A primary whose commits wait for a standby is degraded. Without a cluster
- * manager the reason is only printed. */
+/* A primary whose commits are blocked by synchronous replication is degraded.
+ * Without a cluster manager the reason is only printed. */
 void step_primary_report(struct agent_run *run)
 {
 	char text[VOUCH_TEXT_SIZE];

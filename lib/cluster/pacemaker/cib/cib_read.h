@@ -101,8 +101,8 @@ struct vouch_setting {
 
 /* --- sets of settings ----------------------------------------------------- */
 
-/* Adds what the sets named `set` (such as meta_attributes) directly below
- * `parent` say of `name`; id-ref is followed within `cib`. */
+/* Adds the values of `name` from the sets named `set` (such as meta_attributes)
+ * directly below `parent`. Follows id-ref within `cib`. */
 void vouch__setting_read(const xmlNode *cib, const xmlNode *parent,
 			 const char *set, const char *name,
 			 struct vouch_setting *setting);
@@ -110,14 +110,14 @@ void vouch__setting_read(const xmlNode *cib, const xmlNode *parent,
 enum vouch_answer vouch__setting_answer(struct vouch_setting setting,
 					enum vouch_answer otherwise);
 
-/* The first text that such a set gives that name, whatever rules say; NULL when
- * none does. For people, not for proofs. */
+/* Returns the first value of `name` in such a set, or NULL. It ignores rules,
+ * so use it only for messages and never for proofs. */
 const char *vouch__setting_text(const xmlNode *cib, const xmlNode *parent,
 				const char *set, const char *name);
 
-/* Does any such set give that name a text that `matches`, whatever rules say?
- * The name as it stands there, or NULL: "-" and "_" are the same in it, as
- * fence agents take their parameters. `value` is passed on. */
+/* Searches all such sets for a value of `name` that `matches` accepts, ignoring
+ * rules. Returns the name as the CIB spells it, or NULL. As for fence agents,
+ * "-" and "_" are equivalent. `value` is passed to `matches`. */
 const char *vouch__setting_any(const xmlNode *cib, const xmlNode *parent,
 			       const char *set, const char *name,
 			       int (*matches)(const char *text,
@@ -166,16 +166,16 @@ struct vouch_property_names {
 extern const struct vouch_property_names vouch__fencing_enabled;
 extern const struct vouch_property_names vouch__fencing_watchdog;
 
-/* The name to type in this cluster: the one that stands there, or else the one
- * that the coordinator's version of Pacemaker knows. */
+/* Returns the property's name for a command in this cluster: the spelling in
+ * the CIB, or else the one that the DC's version of Pacemaker knows. */
 const char *vouch__property_spelling(const xmlNode *cib,
 				     const struct vouch_property_names *names);
 
 /* Its element in the configuration, and in the status. */
 const xmlNode *vouch__node_find(const xmlNode *cib, const char *name);
 const xmlNode *vouch__node_state(const xmlNode *cib, const char *name);
-/* An attribute that lasts until the node starts again: "master-" and a
- * resource's name, or one without a second part. */
+/* Returns the transient node attribute that is named `name` followed by `more`,
+ * such as "master-" and a resource's name. */
 struct vouch_setting vouch__node_told(const xmlNode *cib,
 				      const xmlNode *node_state,
 				      const char *name, const char *more);

@@ -265,7 +265,7 @@ int vouch__pacemaker_has_looked(struct vouch_cluster *cluster)
 	return cluster->look != NULL;
 }
 
-/* Was it begun for this look, and a moment ago? */
+/* Returns true if a snapshot was prefetched, and is still recent. */
 static int is_ahead(const struct vouch_cluster *cluster)
 {
 	return (cluster->looking || cluster->look) && cluster->ahead_ms != 0 &&

@@ -70,9 +70,9 @@ vouch__cluster_tool_run_accepting(const char *const argv[], int accepted,
 /* --- snapshots ------------------------------------------------------------ */
 
 /*
- * A look is a snapshot of the cluster's state: one worker reads all of its
- * parts from one copy of the CIB. Each part alone would cost a process, a
- * connection and a query, and a failover waits for all of them.
+ * One worker reads all parts of a snapshot of the cluster's state from one copy
+ * of the CIB. Each part alone would cost a process, a connection and a query,
+ * and a failover waits for all of them.
  */
 
 /* The parts of a snapshot are jobs whose input is the cluster. */

@@ -34,8 +34,8 @@ vouch__cib_query_records(struct vouch_cib_link *link, const char *host,
 			 xmlNode **cib, struct vouch_error *error);
 void vouch__cib_release(xmlNode *cib);
 
-/* From now on this process reads the configuration once, over one connection,
- * and is told the same for ever: for a worker that does several readings. */
+/* From now on, this process reads the CIB once, and answers every query from
+ * that copy. This is for a worker that makes several queries. */
 void vouch__cib_keep(void);
 /* The same over a link that there is already, for readings of vouch's records
  * alone. */
@@ -66,10 +66,10 @@ vouch__cib_remove(struct vouch_cib_link *link, xmlNode *element,
 
 /* --- Corosync ------------------------------------------------------------- */
 
-/* What Corosync says, in a worker only: each of these may block. */
+/* Queries of Corosync. Each may block, so call them only in a worker. */
 
-/* One connection to the configuration map serves from here on, for as long as
- * this process lives: each costs Corosync megabytes of shared memory. */
+/* Keeps one connection to the configuration map until this process exits. Each
+ * connection costs Corosync megabytes of shared memory. */
 void vouch__corosync_keep(void);
 
 /* Ring, members and quorum. */

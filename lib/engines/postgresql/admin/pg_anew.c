@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Opens a directory for a new beginning. The server has no network meanwhile,
- * and its socket is in the state directory: no client writes to it (P6-A1). It
- * ends with the command.
+ * Opens a data directory for a new history. The server has no network
+ * meanwhile, and its socket is in the state directory: no client writes to it
+ * (P6-A1). It terminates with the command.
  */
 #include <sys/wait.h>
 

@@ -342,7 +342,7 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 
 /*
  * Finds out whether a logical slot has unconfirmed changes. The slot's position
- * does not tell: checkpoints and other databases move the end of WAL. So a
+ * does not show that: checkpoints and other databases move the end of WAL. So a
  * temporary copy of the slot decodes up to the first change. The copy uses
  * test_decoding, because the options of the slot's own plugin are unknown.
  */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Tells a cluster's own files from the administrator's. An upgrade copies the
- * administrator's files to the new directory, and removes only the cluster's.
+ * Distinguishes a cluster's own files from the administrator's. An upgrade
+ * copies the administrator's files to the new directory, and removes only the
+ * cluster's.
  */
 #include <fnmatch.h>
 #include <sys/file.h>

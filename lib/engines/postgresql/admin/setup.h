@@ -217,8 +217,8 @@ vouch__pg_database_make(const struct vouch_config *config,
 /* What `vouch leave` does with PostgreSQL. Call all of it as the database's
  * user. Each actor succeeds where its work is done already. */
 
-/* Would the server, started by its own files alone, be where clients find it
- * now? The error says what to write into them. */
+/* Checks that clients would still reach the server if it started with only its
+ * own configuration files. The error names the settings to add. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_leave_check(const struct vouch_config *config,
 		      struct vouch_deadline deadline,
@@ -264,8 +264,8 @@ vouch__pg_leave_database(const struct vouch_config *config,
 			 struct vouch_deadline deadline, vouch_tell *tell,
 			 struct vouch_error *error);
 /* Takes vouch setup's lines out of pg_hba.conf. Its settings stay, without
- * their marks: clients may rely on them. `starts`: Debian may start the server
- * again. */
+ * their marks: clients may rely on them. `starts`: re-enables Debian's
+ * automatic start. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_leave_settings(const struct vouch_config *config, int starts,
 			 struct vouch_deadline deadline,

@@ -229,7 +229,7 @@ vouch__pg_run_once(const struct vouch_config *config, const char *sql,
 
 /*
  * Keeps the code of database users out of vouch's sessions. CONTRIBUTING.md has
- * the rule, and says which statement needs which of these functions.
+ * the rule, and explains which statement needs which of these functions.
  */
 
 /* Succeeds if vouch.epoch, vouch.contract and vouch.admission are the tables

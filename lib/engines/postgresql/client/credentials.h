@@ -94,9 +94,9 @@ int vouch__pg_tls_verifies(const struct vouch_config *config);
  * library they find nothing, and block nothing.
  */
 
-/* Whole days until the certificates of a PEM file have expired, negative when
- * they have; of several the one that is valid longest, as a file of authorities
- * keeps old ones beside new ones. VOUCH_PG_DAYS_UNKNOWN: not to be told. */
+/* Returns the whole days until the last certificate in a PEM file expires,
+ * because a CA file keeps old certificates beside new ones. The result is
+ * negative after that, and VOUCH_PG_DAYS_UNKNOWN if it cannot be determined. */
 enum { VOUCH_PG_DAYS_UNKNOWN = INT_MAX };
 int vouch__pg_certificate_days(const char *path);
 

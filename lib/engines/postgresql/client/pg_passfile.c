@@ -97,7 +97,7 @@ static void password_look(const char *password, struct found *found)
 	}
 }
 
-/* 0: the file cannot be read, which is said elsewhere. */
+/* Returns 0 if the file cannot be read, which another check reports. */
 static int file_look(const struct vouch_config *config,
 		     const struct vouch_member *member, const char *database,
 		     struct found *found)

@@ -69,8 +69,8 @@ static void add(struct vouch_pg_tls *tls, const char *key, const char *value)
 
 /*
  * Without require_auth only channel binding keeps a password from a server that
- * asks for it in clear text. It needs TLS and a password, so that it can be
- * asked for where both were, and not of those who say nothing of either.
+ * asks for it in clear text. It needs TLS and a password, so it is required
+ * only if the configuration has both.
  */
 static void make(const struct vouch_config *config, enum libpq libpq,
 		 struct vouch_pg_tls *tls)

@@ -113,7 +113,7 @@ static void directory_read(const struct source *parent, const char *name)
 	free(entries);
 }
 
-/* Returns false if the word is not one of the three directives. */
+/* Returns false if `word` is not one of the three directives. */
 static int directive_follow(const struct source *source, const char *word,
 			    const char *name)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Directories that a server needs outside its own, and that only a person can
- * provide: that of a tablespace which the log makes, or a disk that is to be
- * mounted. PostgreSQL ends over the first, also in the midst of its replay.
+ * Finds missing directories that only the administrator can provide: the
+ * location of a tablespace that the WAL creates, or a disk that is not mounted.
+ * A missing tablespace location terminates PostgreSQL, even during replay.
  */
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -123,7 +123,7 @@ static int walk(const struct vouch_config *config, struct vouch_pg_wal *wal,
 	return 0;
 }
 
-/* Will what this node has of the log ask for one that is not there? */
+/* Returns true if replaying this node's WAL will need a missing directory. */
 static int ahead_find(const struct vouch_config *config,
 		      struct vouch_deadline deadline,
 		      char place[VOUCH_PATH_SIZE])
@@ -131,7 +131,7 @@ static int ahead_find(const struct vouch_config *config,
 	struct vouch_directory directory;
 	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
 	struct vouch_pg_control control;
-	/* Whoever wrote the log had all that it names. */
+	/* The node that wrote the WAL had every directory that it names. */
 	const int found =
 		vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
 			VOUCH_OK &&

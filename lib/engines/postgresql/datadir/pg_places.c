@@ -81,7 +81,8 @@ static struct vouch_pg_space *space_take(struct vouch_pg_places *places,
 	return space;
 }
 
-/* PostgreSQL makes absolute links only; a person may have made another one. */
+/* PostgreSQL creates only absolute links, but an administrator may have created
+ * a relative one. */
 static int link_read(int directory, const char *path, const char *name,
 		     char target[VOUCH_PATH_SIZE], struct vouch_error *error)
 {

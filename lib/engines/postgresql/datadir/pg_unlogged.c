@@ -51,8 +51,8 @@ struct control_file {
  * terminates the server, and its next start resets all unlogged relations.
  *
  * Copying pg_control ends the validity of the held files at a promotion. After
- * recovery.signal, pg_control says "shut down" at this point and the next start
- * would reset nothing; the copy then lets put_back() finish the moves.
+ * recovery.signal, pg_control shows "shut down" at this point and the next
+ * start would reset nothing; the copy then lets put_back() finish the moves.
  *
  * Init forks move first, so that a start after a crash removes the other files.
  * Sessions open a fork by its first segment, and a relation by its main fork,
@@ -239,8 +239,8 @@ static int all_remove(const struct vouch_config *config, int patience_ms)
 	return failure ? failure : vouch__folder_remove(home);
 }
 
-/* pg_control comes last: until it says "shut down", a start resets all unlogged
- * relations. */
+/* pg_control comes last: until it shows "shut down", a start resets all
+ * unlogged relations. */
 static int put_back(const struct vouch_config *config)
 {
 	struct control_file saved;

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * By which rules a machine sorts text. PostgreSQL takes them from the system's
- * libraries, and an index keeps the order that they had when it was written. A
- * standby has the primary's indexes and its own machine's libraries: where
- * these differ, a search misses what is there, and a unique key is let in twice
- * (P6-S3).
+ * Collation versions. PostgreSQL takes collations from the system's libraries,
+ * and an index keeps the order that they had when it was written. A standby has
+ * the primary's indexes and its own machine's libraries. If these differ, a
+ * search can miss rows, and a unique index can accept duplicates (P6-S3).
  *
- * The server names a version of the rules for each collation, and none for
- * those that never change (C, POSIX). The version is the library's, so one
- * collation tells it for all.
+ * The server reports a version for each collation, except for those that never
+ * change (C, POSIX). The version is the library's, so one collation represents
+ * all of that library.
  */
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"

@@ -221,9 +221,9 @@ __attribute__((format(printf, 3, 4))) static void add(char *text, size_t size,
 			text[at] = ' ';
 }
 
-/* What a role or a database has set hides the server's own value from this
- * session, so that the command line itself is looked at: "NAME=VALUE" lines.
- * NO: it has a weaker one, and `name` is of which. */
+/* A setting of a role or a database hides the server's own value from this
+ * session, so this checks the server's command line against the "NAME=VALUE"
+ * lines. NO: the command line has a weaker value for the setting `name`. */
 static enum vouch_answer hidden_are_pinned(const struct vouch_config *config,
 					   char *lines, const char **name)
 {
@@ -376,7 +376,7 @@ static enum vouch_error_code answer_read(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* Who is admitted, as "NODE=LIFE," for each of them. */
+/* Parses the admitted standbys, each given as "NODE=INCARNATION,". */
 static void admissions_read(const char *list, struct vouch_local *local)
 {
 	VOUCH_EACH (stream, local->streams, local->stream_count) {

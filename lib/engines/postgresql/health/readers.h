@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* These queries tell a load balancer what a standby is good for. They take no
+/* These queries show a load balancer what a standby is good for. They take no
  * WAL sender, and no decision uses them. */
 #ifndef VOUCH_ENGINES_POSTGRESQL_HEALTH_READERS_H
 #define VOUCH_ENGINES_POSTGRESQL_HEALTH_READERS_H

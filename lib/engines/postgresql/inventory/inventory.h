@@ -172,7 +172,7 @@ vouch__layout_list(const struct vouch_config *config,
  * connection. A program that manages another server is not listed. */
 void vouch__managers_find(const struct vouch_config *config,
 			  struct vouch_inventory *inventory);
-/* Returns sentences that say how to stop the program of such an item. */
+/* Returns sentences that explain how to stop the program of such an item. */
 const char *vouch__manager_fix(const struct vouch_item *manager);
 /* Fails with VOUCH_E_STATE, the name and the fix while such a program runs. */
 VOUCH_MUST_CHECK enum vouch_error_code

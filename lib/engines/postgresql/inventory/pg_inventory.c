@@ -47,7 +47,8 @@ static const struct query shared[] = {
 	{ VOUCH_ITEM_ROLE_SETTING,
 	  "SELECT concat_ws('/', coalesce(datname, '*'), coalesce(rolname, '*'),"
 	  "  split_part(entry, '=', 1)), translate(substr(entry,"
-	  /* A dump and restore spells a list of names anew. */
+	  /* A dump and restore changes the spacing and quoting in a list of
+	   * names. */
 	  "  strpos(entry, '=') + 1), CASE WHEN entry ~"
 	  "  '^(search_path|temp_tablespaces|[a-z]+_preload_libraries)='"
 	  "  THEN ' \"' ELSE '' END, '')"

@@ -76,7 +76,7 @@ static PGconn *member_connect(const struct listing *it,
 		       : NULL;
 }
 
-/* Returns "has data", "empty", or "" if the primary does not say. */
+/* Returns "has data", "empty", or "" if the primary does not report it. */
 static const char *table_state(const struct listing *it, const char *database,
 			       const char *path, const char *oid)
 {

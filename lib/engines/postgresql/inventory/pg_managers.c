@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * A failover manager is recognized by its command line. Its options, its
- * configuration file or its environment say which data directory it manages. If
- * none of them can be read, its mark in the data directory decides. A
+ * configuration file or its environment show which data directory it manages.
+ * If none of them can be read, its mark in the data directory decides. A
  * supervisor is recognized as the postmaster's parent.
  */
 #include <glob.h>

@@ -13,7 +13,7 @@
 /* PostgreSQL only publishes these two settings. Each start that requests the
  * module has the first, which is the random part of all its standby names. A
  * standby thus has its name before a live change lists that name. The second
- * says why a start has left the module out. */
+ * explains why a start has left the module out. */
 #define VOUCH_PG_NAME_SUFFIX "vouch.name_suffix"
 #define VOUCH_PG_LOAD_ERROR "vouch.load_error"
 /* This setting is on the command line exactly if the module is. */

@@ -6,8 +6,8 @@
  * WAL before it.
  *
  * The schema is in a database of the users, who may restore an old dump over
- * it, drop it or lock it. A changed schema is renamed, which waits for no
- * lock on its tables. The records then start again with this epoch.
+ * it, drop it or lock it. A changed schema is renamed, which waits for no lock
+ * on its tables. The records then begin with this epoch.
  */
 #include <time.h>
 

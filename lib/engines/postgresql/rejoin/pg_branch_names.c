@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * The log names a table by the number of its file. No server can be asked for
- * its name: this node's refuses reads (P6-S3), and the primary may never have
- * had the table. So the names are read from the files of pg_database, pg_class
- * and pg_namespace, and from what the log wrote there since the last
- * checkpoint. What cannot be read keeps its number.
+ * The WAL identifies a table by the number of its file. No server can be asked
+ * for its name: this node's refuses reads (P6-S3), and the primary may never
+ * have had the table. So the names are read from the files of pg_database,
+ * pg_class and pg_namespace, and from what the WAL has changed there since the
+ * last checkpoint. What cannot be read keeps its number.
  */
 #include <glob.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Copying another member's directory in the place of this one, with its log and
- * its tablespaces wherever they lie; and keeping what there was. The caller has
- * made sure that nothing in it is needed, and that nobody starts a server on
+ * Re-clones this node from another member, with its WAL and its tablespaces
+ * wherever they are, and can keep the old data. The caller has made sure that
+ * nothing in the data directory is needed, and that nobody starts a server on
  * it.
  */
 #include <json-c/json.h>

@@ -21,7 +21,7 @@ static const char *const apart[][2] = {
 	{ "recovery_min_apply_delay", "0" },
 	{ "logging_collector", "off" },
 	{ "log_destination", "stderr" },
-	/* It removes no log: pg_rewind may need it. */
+	/* It removes no WAL: pg_rewind may need it. */
 	{ "wal_keep_size", "2000000" },
 };
 

@@ -128,9 +128,9 @@ vouch__pg_mount_check(const struct vouch_config *config,
 		      const struct vouch_member *primary, const char *name,
 		      struct vouch_deadline deadline,
 		      struct vouch_error *error);
-/* Lists the administrator's slots on this node. An item's detail says why the
- * slot is no loss, or is empty. Without a divergence, fork_lsn is UINT64_MAX.
- */
+/* Lists the administrator's slots on this node. An item's detail explains why
+ * the slot is no loss, or is empty. Without a divergence, fork_lsn is
+ * UINT64_MAX. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_dropped_slots_list(
 	const struct vouch_config *config, const struct vouch_member *primary,
 	uint64_t fork_lsn, struct vouch_deadline deadline,
@@ -148,8 +148,9 @@ vouch__pg_slot_restore(const struct vouch_config *config, const char *name,
 /* --- the diverged commits ------------------------------------------------- */
 
 /*
- * What only one node has: the commits in its log behind the point where that
- * log parts from the primary's (P6-S2). It is for people; no decision uses it.
+ * The commits that only one node has: those in its WAL after the point where it
+ * diverged from the primary (P6-S2). They are only reported; no decision uses
+ * them.
  */
 
 enum vouch_row_change {
@@ -189,7 +190,7 @@ struct vouch_branch_log;
 struct vouch_diverged {
 	uint64_t commits;
 	struct vouch_commit_times times;
-	/* 0: the node has not kept all of the log that these commits wrote. The
+	/* 0: the node has not kept all of the WAL that these commits wrote. The
 	 * numbers may be too low then. */
 	int is_whole;
 	int changes_definitions; /* tables were created, altered or dropped */
@@ -205,10 +206,10 @@ vouch__pg_branch_read(const struct vouch_config *config,
 		      const struct vouch_directory *directory,
 		      uint64_t fork_lsn, struct vouch_diverged *branch,
 		      struct vouch_error *error);
-/* Writes the log, the list of changes and the rows into `folder`, which
- * is empty and has no links in its path. No server may be running. A
- * file that cannot be written is an error. Rows that cannot be read are
- * none: their table says why. */
+/* Writes the WAL, the list of changes and the rows into `folder`, which is
+ * empty and has no links in its path. No server may be running. A file that
+ * cannot be written is an error. Rows that cannot be read are none: their
+ * table's entry has the cause. */
 enum vouch_error_code vouch__pg_branch_keep(const struct vouch_config *config,
 					    struct vouch_diverged *branch,
 					    const char *folder,

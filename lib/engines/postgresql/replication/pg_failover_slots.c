@@ -22,7 +22,7 @@ static int has_copies(const PGconn *connection)
 	return PQserverVersion(connection) >= FIRST_VERSION;
 }
 
-/* 0: there are none, or too many to be told. */
+/* Returns 0 if there are no names, or if they do not fit. */
 static int names_ask(PGconn *connection, const char *sql,
 		     const char *const *values, int count,
 		     struct vouch_deadline deadline, char names[LIST_SIZE])

@@ -43,7 +43,8 @@ static const char drop_sql[] =
 static const char create_sql[] =
 	"SELECT pg_create_physical_replication_slot(" SLOT ", true) WHERE NOT"
 	" EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = " SLOT ")";
-/* Two logs are compared before that place (pg_wal_compare.c). */
+/* The comparison of two nodes' WAL reads what precedes that position
+ * (pg_wal_compare.c). */
 static const char advance_sql[] =
 	"SELECT pg_replication_slot_advance(slot_name, t.lsn)"
 	" FROM pg_replication_slots, least('0/0'::pg_lsn +"
@@ -79,8 +80,8 @@ enum vouch_error_code vouch__pg_site_ask(const struct vouch_config *config,
 	memset(answer, 0, sizeof(*answer));
 	VOUCH_TRY(vouch__pg_connect_site(config, member, deadline, &connection,
 					 &answer->is_silent, error));
-	/* The notice first: it must not be younger than the clock that tells
-	 * its age. */
+	/* Read the notice first: it must not be newer than the clock reading
+	 * that gives its age. */
 	notice_read(connection, deadline, answer);
 	VOUCH_TRY(vouch__pg_select(connection, state_question, deadline,
 				   &result, error));

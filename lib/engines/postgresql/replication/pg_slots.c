@@ -166,8 +166,8 @@ enum vouch_error_code vouch__pg_slot_ensure(const struct vouch_config *config,
 	return slot_create(connection, slot, deadline, error);
 }
 
-/* A slot serves one connection, and the primary may still hold one of a copy
- * that was cut off, up to its wal_sender_timeout. */
+/* A slot serves one connection, and the primary may still hold one of a base
+ * backup that was cut off, up to its wal_sender_timeout. */
 static enum vouch_error_code slot_await(const struct vouch_config *config,
 					PGconn *connection,
 					struct vouch_deadline deadline,

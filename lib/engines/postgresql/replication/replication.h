@@ -79,8 +79,8 @@ enum vouch_error_code vouch__pg_disconnect(const struct vouch_config *config,
 enum vouch_answer vouch__pg_follows(const struct vouch_config *config,
 				    const char *holder);
 
-/* The server's next connection to its primary is verified as the configuration
- * says by now; it may be the primary, or follow nobody. */
+/* Applies the current configuration to the server's next connection to its
+ * primary. The server may also be the primary, or have no upstream. */
 enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
 					      struct vouch_error *error);
 
@@ -321,9 +321,9 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_site_ask(
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_site_open(const struct vouch_config *config, const char *notice_path,
 		    struct vouch_deadline deadline, struct vouch_error *error);
-/* Has this node's server keep its log from there on for the other site, up to
- * slot_keep. 0: as far as before. Slots of these nodes that nobody has used for
- * long are dropped. */
+/* Makes this node's server retain WAL from position `from` for the other site,
+ * up to slot_keep. 0 keeps the previous position. Drops these nodes' slots if
+ * they have long been unused. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_site_keep(const struct vouch_config *config, uint64_t from,
 		    const struct vouch_member *nodes, uint32_t count,

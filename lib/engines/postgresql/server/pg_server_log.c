@@ -8,10 +8,10 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/server.h"
 
-/* After a crash each refused client adds a line to the log. */
+/* After a crash each refused client adds a line to the server log. */
 enum { PIECE = 8192, CRASH_PIECE = 256 * 1024 };
 
-/* What follows the word, without the blanks between. */
+/* Returns the text after `word`, without leading blanks. */
 static const char *behind(const char *line, const char *word)
 {
 	const char *at = strstr(line, word);
@@ -243,8 +243,9 @@ static int file_open(int directory, const char *name)
 	return high;
 }
 
-/* Debian's name for the log of a cluster that Debian's tools made, so that the
- * administrator finds it where it was; else the resource's. */
+/* Uses Debian's name for the server log if Debian's tools created the cluster,
+ * so that the log file stays where it was. Otherwise uses the resource's
+ * name. */
 static void name_make(const struct vouch_config *config,
 		      char (*name)[VOUCH_PATH_SIZE])
 {

@@ -193,7 +193,8 @@ char *vouch__pg_sockets_make(const struct vouch_config *config)
 	return vouch__pg_sockets_join(config, told);
 }
 
-/* Only a refusal, or no socket at all, says that nobody does. */
+/* Only a refused connection or a missing socket proves that no process
+ * listens. */
 static int may_listen(const char *lock)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
@@ -238,7 +239,7 @@ void vouch__pg_sockets_clear(const struct vouch_config *config,
 		if (directory[0] == '\0' || is_abstract(directory) ||
 		    !lock_path(config, directory, path))
 			continue;
-		/* Where that fails, the server says so. */
+		/* If the removal fails, the server reports the lock file. */
 		if (lock_read(config, directory, &process, data)
 			    ? strcmp(data, config->pgdata) == 0
 			    : is_torn(path))

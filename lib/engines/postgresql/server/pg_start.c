@@ -36,7 +36,8 @@ enum {
 };
 
 /* A killed postmaster leaves children for a moment, and they hold its shared
- * memory. A living postmaster is somebody's server: not ours to start again. */
+ * memory. A running postmaster is somebody's server, which vouch must not
+ * restart. */
 static enum vouch_error_code vacancy_wait(const struct vouch_config *config,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)

@@ -235,8 +235,8 @@ int vouch__pg_end_reason_find(char *text, char *line, size_t size);
 void vouch__pg_crash_explain(const struct vouch_config *config,
 			     char cause[VOUCH_TEXT_SIZE],
 			     char statement[VOUCH_TEXT_SIZE]);
-/* Pure. The same from a piece of a log in any of PostgreSQL's formats. Returns
- * 0 if the piece names no failed process. */
+/* Pure. The same from a piece of a server log in any of PostgreSQL's formats.
+ * Returns 0 if the piece names no failed process. */
 int vouch__pg_crash_find(const char *text, char cause[VOUCH_TEXT_SIZE],
 			 char statement[VOUCH_TEXT_SIZE]);
 

@@ -127,8 +127,8 @@ vouch__pg_member_stems(const struct vouch_config *config);
 
 /* Returns true if postgresql.conf, a file that it includes, or
  * postgresql.auto.conf sets the setting, and copies the last value. Unlike
- * "postgres -C", this tells a chosen value from the default, and it ignores
- * vouch.conf. */
+ * "postgres -C", this distinguishes a chosen value from the default, and it
+ * ignores vouch.conf. */
 int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 			char value[VOUCH_NAME_SIZE]);
 /* The same for a text, which is empty if no file sets it. Returns false if the

@@ -217,7 +217,7 @@ static int is_in_group(pid_t process, const char *name)
 	return strstr(groups, name) != NULL;
 }
 
-/* pg_lsclusters shows "pacemaker" if the control group's name has that word. */
+/* pg_lsclusters shows "pacemaker" if the control group's name contains it. */
 static void scope_name(const struct vouch_config *config, pid_t server,
 		       char name[VOUCH_TEXT_SIZE])
 {
@@ -271,9 +271,10 @@ static void controls_copy(sd_bus_message *request, sd_bus_message *properties)
 }
 
 /*
- * At shutdown the scope stops after the units that stop the server in order.
- * Its start ignores that ordering, because a demotion restarts the server while
- * Pacemaker is stopping. The call reports a request that could not be built.
+ * At shutdown the scope stops after the units that shut the server down
+ * cleanly. Its start ignores that ordering, because a demotion restarts the
+ * server while Pacemaker is stopping. The call reports a request that could not
+ * be built.
  */
 static int scope_request(struct service *it, const char *name,
 			 sd_bus_message *controls, int has_oom_policy)

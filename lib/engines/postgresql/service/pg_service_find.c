@@ -169,7 +169,7 @@ static int says_data(const char *root, const char *path, const char *pgdata)
 	return says;
 }
 
-/* What was added to the service goes before what the package says. */
+/* The service's drop-in files take precedence over the package's unit file. */
 static int is_about(const char *root, const char *service, const char *target,
 		    const char *pgdata)
 {
