@@ -12,7 +12,7 @@ ok() { passed=$((passed + 1)); echo "ok $1"; }
 not_ok() { failed=$((failed + 1)); failures+=("$1"); echo "not ok $1"; }
 skip() { skipped=$((skipped + 1)); skips+=("$1"); echo "skip $1"; }
 
-# The last failure's first lines of explanation are told again at the end, where a long
+# The last failure's first lines of explanation are printed again at the end, where a long
 # output is read first.
 explanation_keep() {
 	local last=$((${#failures[@]} - 1)) kept
@@ -21,7 +21,7 @@ explanation_keep() {
 }
 
 # Reads a test program's lines; what follows a failed one is its explanation.
-# A cmocka program speaks TAP ("ok 1 - NAME"), the others say "ok NAME".
+# A cmocka program speaks TAP ("ok 1 - NAME"), the others print "ok NAME".
 results_read() { # PREFIX
 	local line prefix=$1 explains=''
 	while IFS= read -r line; do
@@ -43,7 +43,7 @@ results_read() { # PREFIX
 # --- running -------------------------------------------------------------------
 
 # As many programs run at once as there are processors, unless their suite changes `lanes`.
-# What they say is told in the order in which they were named.
+# Their output is printed in the order in which they were named.
 lanes=$(nproc)
 programs_file=$top/build/programs.$$
 queue_names=() queue_prefixes=()
@@ -82,7 +82,7 @@ queue_run() {
 	queue_start
 	queue_read
 }
-# A program that dies, hangs or says nothing has failed, whatever it printed.
+# A program that dies, hangs or reports no result has failed, whatever it printed.
 result_judge() { # NAME CODE BEFORE WRONG: how much was counted before it spoke
 	if [ "$2" = 124 ] || [ "$2" = 137 ]; then
 		not_ok "$1: not done in time, or killed"

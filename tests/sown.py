@@ -1,11 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Bugs to sow into a copy of the kernel, each with the tool that must find it: the simulator (tests/simulator/test_seeded),
-an explorer (tests/model/sow) or the prover (tests/proofs/break).
-A bug is a list of changes; one whose text the kernel no longer has is an error, not a bug that was found.
+"""Bugs to seed into a copy of the kernel, each with the tool that must find it: the simulator
+(tests/simulator/test_seeded), an explorer (tests/model/sow) or the prover (tests/proofs/break). A bug is a list of changes;
+one whose text the kernel no longer has is an error, not a bug that was found.
 
 usage: sown.py                 the bugs that the prover must find
-       sown.py NAME DIRECTORY  puts one into DIRECTORY/lib/kernel, and says its function, its file and what it is
+       sown.py NAME DIRECTORY  puts one into DIRECTORY/lib/kernel, and prints its function, its file and what it is
 """
 import os
 import sys

@@ -26,7 +26,7 @@ def running(it: Lab, node: str) -> dict[int, list[str]]:
     """Returns the background processes and their descendants."""
     init, every, found = init_of(it, node), {}, []
     for process in labtest.vouchlab.nodes.processes(labtest.vouchlab.lab.Lab(it.name), node):
-        with contextlib.suppress(OSError):  # The process has ended.
+        with contextlib.suppress(OSError):  # The process has terminated.
             every[process] = columns(process)
             if int(every[process][PARENT]) == init and os.readlink("/proc/%d/exe" % process).endswith(AGENT):
                 found.append(process)
@@ -49,7 +49,7 @@ def memories_mb(it: Lab, nodes: tuple[str, ...]) -> list[float]:
     sizes = []
     for node in nodes:
         for process in running(it, node):
-            with contextlib.suppress(OSError, ValueError):  # The process has ended.
+            with contextlib.suppress(OSError, ValueError):  # The process has terminated.
                 words = pathlib.Path("/proc/%d/smaps_rollup" % process).read_text(encoding="utf-8").split()
                 sizes.append(int(words[words.index("Pss:") + 1]) / 1024)
     return sizes

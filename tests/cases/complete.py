@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the golden cases must show together: every row of faults.txt, and every
-rule in a veto and in a permit. Each function yields (what was looked at, what is
-wrong, or nothing)."""
+"""What the golden cases must show together: every row of faults.txt, and every rule in a veto and in a permit. Each
+function yields (what was checked, what is wrong, or nothing)."""
 import os
 import re
 from typing import Any, Iterator, Mapping
@@ -50,10 +49,9 @@ def faults(cases: Mapping[str, tuple[str, object, str]]) -> Iterator[tuple[str, 
 
 
 def rules(table: list[dict[str, Any]], verdicts: Mapping[str, dict[str, Any]]) -> Iterator[tuple[str, str]]:
-    """table: what `vouch rules` prints as JSON. A required rule must veto in one
-    case and hold in a permit of another. A route never vetoes by itself: what it
-    needs instead is a veto by the required rule that follows it and sums the
-    routes up (360 or 540), in which it was looked at and did not hold."""
+    """table: what `vouch rules` prints as JSON. A required rule must veto in one case and hold in a permit of another.
+    A route never vetoes by itself: what it needs instead is a veto by the required rule that follows it and sums the
+    routes up (360 or 540), in which it was evaluated and did not hold."""
     vetoes = [v for v in verdicts.values() if v["decision"] == "veto"]
     holding = {f["rule"] for v in verdicts.values() if v["decision"] == "permit" for f in v["findings"]
                if f["outcome"] == "holds"}

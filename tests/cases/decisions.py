@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """decisions.txt: what the kernel finds of each golden case, in its codes, a line for each case. A line changes when the
-kernel judges otherwise, and not when the same is said in other words."""
+kernel judges otherwise, and not when only the wording changes."""
 import itertools
 import os
 from typing import Any
@@ -37,7 +37,7 @@ def found(verdict: Verdict) -> dict[int, list[str]]:
 
 
 def line(name: str, verdict: Verdict, usual: Verdict) -> str:
-    """What differs from the usual verdict; neighbours that say the same stand together."""
+    """What differs from the usual verdict; neighbours that are equal stand together."""
     here, there = found(verdict), {} if name == USUAL else found(usual)
     differs = [(rule, code) for rule in sorted(here) if here[rule] != there.get(rule) for code in here[rule]]
     differs += [(rule, "~") for rule in sorted(there.keys() - here.keys())]

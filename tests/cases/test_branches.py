@@ -108,7 +108,7 @@ def _(d):
 
 @case("loss-beside-an-unclean-node", "veto 740", restore)
 def _(d):
-    """An operator says that n1 is off, but Pacemaker still waits for its fencing."""
+    """An operator asserts that n1 is off, but Pacemaker still waits for its fencing."""
     d["nodes"][0]["unclean"] = "yes"
     d["assertions"] = [{"node": "n1", "epoch": 1, "operator_name": "alice", "reason": "pulled the plug"}]
 

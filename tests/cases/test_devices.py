@@ -23,7 +23,7 @@ def _(d):
 
 @case("device-or-a-timer", "veto 360", told)
 def _(d):
-    """Nothing tells a watchdog's timer from a device."""
+    """Nothing distinguishes a watchdog's timer from a device."""
     timer(d)
 
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Golden cases: a member that its own agent stopped in order is worth an answer, as long
-as the candidate has all that its log had (P6-S1)."""
+"""Golden cases: a member that its own agent shut down cleanly is worth an answer, as long as the candidate has all of
+its WAL (P6-S1)."""
 from cases import LSN, LSN_AHEAD, LSN_OLD, case, contract, fenced, grant
 
 
@@ -34,7 +34,7 @@ def of(d):
 
 @case("stopped-in-order", "permit", stopped)
 def _(d):
-    """Its log ended where the candidate's does."""
+    """Its WAL ended where the candidate's does."""
 
 
 @case("stopped-in-order-earlier", "permit", stopped)
@@ -44,7 +44,7 @@ def _(d):
 
 @case("stopped-and-found-stopped", "permit", stopped)
 def _(d):
-    """Its machine was started anew since, and the cluster has looked there."""
+    """Its machine was rebooted since, and Pacemaker has probed it."""
     d["nodes"][2]["operations"].update(last="monitor", last_result="not-running")
 
 
@@ -60,7 +60,7 @@ def _(d):
 
 @case("stopped-and-set-back-past-a-copy", "veto 540", stopped)
 def _(d):
-    """n3 was copied anew, and went on; what its agent stopped is the life of before."""
+    """n3 was re-cloned, and went on; its agent stopped the previous incarnation."""
     d["nodes"][2]["noted"] = {"condition": "present", "incarnation": "i0", "timeline": 1, "lsn": LSN_AHEAD}
 
 
@@ -104,7 +104,7 @@ def _(d):
 
 @case("stopped-and-set-back", "veto 540", stopped)
 def _(d):
-    """The members saw more of the same life than its machine has now."""
+    """The members saw more WAL of the same incarnation than its machine has now."""
     d["nodes"][2]["noted"] = {"condition": "present", "incarnation": "i3", "timeline": 1, "lsn": LSN_AHEAD}
 
 
@@ -154,7 +154,7 @@ def _(d):
 
 @case("stopped-before-the-epoch-on-its-timeline", "veto 540", former_primary)
 def _(d):
-    """Where the timeline is the same, the log may go on into the epoch."""
+    """Where the timeline is the same, the WAL may go on into the epoch."""
     of(d)["timeline"] = 2
 
 

@@ -14,7 +14,7 @@ NODES = ("n1", "n2", "n3")
 PGDATA = "/var/lib/postgresql/vouch"
 COMMAND = "vouch accept-loss --reason=test"
 
-# Where a new beginning is killed, in the order of its steps, as stop_at.c reads them.
+# Where the switch to a new history is killed, in the order of its steps, as stop_at.c reads them.
 STEPS = {
     "before its first note": "rename anew",
     "before the stop": "rename anew\nfork",
@@ -31,7 +31,7 @@ STEPS = {
 
 
 def killed(it: Lab, node: str, command: str, name: str, where: str) -> None:
-    """Types the command on a terminal, signs where it asks, and kills it at that place."""
+    """Runs the command on a terminal, accepts the data loss, and kills it at that place."""
     library = os.path.join(stops.TREE, "tests/cluster/.libs/stop_at.so")
     if not os.path.exists(library):
         subprocess.run(["make", "-s", "-C", stops.TREE, "tests/cluster/stop_at.la"], check=True, stdout=subprocess.DEVNULL)

@@ -52,7 +52,7 @@ def refusals(it: Lab) -> list[str]:
 
 
 def log_lengthen(it: Lab, node: str) -> None:
-    """Each switch makes the log a file longer. No checkpoint follows by itself."""
+    """Each switch adds a WAL segment. No checkpoint follows by itself."""
     it.sql(node, "alter system set max_wal_size = '10GB'")
     it.sql(node, "select pg_reload_conf()")
     it.sql(node, "checkpoint")
@@ -75,7 +75,7 @@ def score_changes(it: Lab, node: str) -> int:
 
 
 def seconds_after_report(it: Lab, node: str, line: str) -> float:
-    """From the node's last report of a crash to this line of its log."""
+    """From the node's last report of a crash to this line of its log file."""
     report = it.on(node, "grep", "Failing resource pgsql", LOG).stdout.splitlines()[-1]
     first, second = (datetime.strptime(text.split()[2][:8], "%H:%M:%S") for text in (report, line))
     return (second - first).total_seconds()

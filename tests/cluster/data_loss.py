@@ -16,7 +16,7 @@ BOUND = re.compile(r"n\d has every commit up to \d\d:\d\d:\d\d\.\d\.\n(.*more WA
 
 
 def cut_off(it: Lab, node: str) -> None:
-    """The standby gets no more of the log of n1."""
+    """The standby receives no more WAL from n1."""
     it.on("n1", "nft", "add table ip anew; add chain ip anew out { type filter hook output priority 0; }; "
           "add rule ip anew out ip daddr 10.86.0.1%s tcp sport 5432 drop" % node[1])
 
@@ -61,7 +61,7 @@ def commits_strand(it: Lab) -> None:
 
 
 def printed(it: Lab, node: str, words: str = "To accept the data loss") -> tuple[str, str]:
-    """Where to type what, as a person reads it."""
+    """Returns the node and the command, as the user reads them."""
     found: list[tuple[str, str]] = []
 
     def is_printed() -> bool:

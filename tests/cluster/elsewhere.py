@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A database as many have it: the log on a disk of its own, and a tablespace. On the node that is brought back both lie
+"""A database as many have it: the WAL on a disk of its own, and a tablespace. On the node that is brought back both lie
 where they lie on no other node."""
 import re
 from typing import Any
@@ -35,7 +35,7 @@ def move(it: Any, node: str) -> None:
 
 
 def refuses(report: Any, it: Any, node: str) -> None:
-    """What a copy could not replace is said before anything is given up."""
+    """What a base backup could not replace is reported before anything is discarded."""
     for what, make, words, unmake in (
             ("another one's file in the tablespace", 'touch "$2/mine"', "'mine', which does not belong", 'rm "$2/mine"'),
             ("what another major version left", 'mkdir "$2/PG_9.6_201608131"', "'PG_9.6_201608131', which does not belong",
@@ -54,7 +54,7 @@ def refuses(report: Any, it: Any, node: str) -> None:
 
 
 def made_since(report: Any, it: Any, node: str, primary: str, others: list[str]) -> None:
-    """The primary has a tablespace by now that this node has no place for, and the command says how to make one."""
+    """The primary has a tablespace by now that this node has no place for, and the command explains how to make one."""
     for other in others:
         it.on(other, "install", "-d", "-m", "700", "-o", "postgres", NEWER)
     it.sql(primary, "create tablespace newer location '%s'" % NEWER)

@@ -74,7 +74,7 @@ def set_up(it: Lab, *options: str) -> None:
 
 
 def at_terminal(it: Lab, node: str, command: str, word: str = "") -> typing.Tuple[str, typing.List[str]]:
-    """As a person types it: what the terminal showed, and each line that was typed."""
+    """Runs the command at a terminal. Returns the output, and each line of input."""
     ours, its = pty.openpty()
     shown, typed = "", [command]
     with subprocess.Popen(inside(it, node, *command.split()), stdin=its, stdout=its, stderr=its, env=CLEAN_ENV,

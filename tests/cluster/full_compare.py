@@ -69,8 +69,8 @@ def names(plan: str, name: str) -> bool:
 
 
 def is_named(plan: str, difference: Difference) -> bool:
-    """A plan mentions paths for many reasons, such as to say that it copies them. That excuses no missing file, and another
-    owner or mode only if the same line speaks of those."""
+    """A plan mentions paths for many reasons, such as to announce that it copies them. That excuses no missing file, and
+    another owner or mode only if the same line speaks of those."""
     if difference.kind in ("file", "directory"):
         return any(names(line, difference.name) or names(line, difference.key) for line in plan.splitlines()
                    if re.search(r"\b(owner|mode|permissions)\b", line)) and difference.new not in (None, "missing")

@@ -7,7 +7,7 @@ labtest: typing.Any = importlib.import_module("labtest")
 Lab = typing.Any
 
 DATA = "/var/lib/postgresql/vouch"
-# With commit_delay a session sleeps while it has the lock for writing the log. Stopped there, it is one whose write never returns.
+# With commit_delay a session sleeps while it has the lock for writing WAL. Stopped there, it is one whose write never returns.
 WRITER = (labtest.PG_BIN + "psql -Xd 'dbname=postgres application_name=wedged' -c 'set commit_delay = 100000' "
           "-c 'set commit_siblings = 0' -c 'do $d$ begin loop perform pg_logical_emit_message(true, $t$trial$t$, $t$$t$); commit; "
           "end loop; end $d$'")

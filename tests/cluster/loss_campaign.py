@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The primary of a k=0 cluster is lost in a random way, again and again in one lab. Each time, what every node states of the loss
-is held against the acknowledged commits that are really missing (P6-S1). Then the loss is signed, and the lost node rejoins.
+is held against the acknowledged commits that are really missing (P6-S1). Then the data loss is accepted, and the lost node
+rejoins.
 
-Each run adds a line to --results. Started again with that file, the campaign goes on after its last line."""
+Each run adds a line to --results. Restarted with that file, the campaign goes on after its last line."""
 import argparse
 import json
 import os

@@ -34,7 +34,7 @@ def stage(name: str = "stage-major", vouch: str = labtest.STAGE) -> str:
 
 
 def typed(it: Lab, node: str, command: str) -> subprocess.CompletedProcess[str]:
-    """An agent looks once a minute. Here its minute is over sooner."""
+    """An agent checks once a minute. Here its minute is over sooner."""
     for other in NODES:
         it.on(other, "sh", "-c", "(for n in 1 2 3; do sleep 4; %s; done) >/dev/null 2>&1 &" % advisory.MINUTE_END)
     return it.on(node, *command.split(), "--yes", "--quiet", check=False, timeout=900)

@@ -81,7 +81,7 @@ def troubles(doctor: str) -> list[str]:
 
 
 def typed(it: Lab, node: str, text: str) -> "subprocess.CompletedProcess[str]":
-    """By root, in the directory /, as the pages say."""
+    """Runs the text as root in the directory /, as the manual describes."""
     own = re.sub(r"\b10\.0\.0\.([1-9])\b", r"10.86.0.1\1", text)
     own = own.replace("10.0.0.0/24", "10.86.0.0/24").replace("10.0.0.100", VIRTUAL_IP)
     done: "subprocess.CompletedProcess[str]" = it.on(node, "bash", "-c", "cd /\n" + SHELL + own, check=False, timeout=300)

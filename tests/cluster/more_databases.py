@@ -27,7 +27,7 @@ synchronous_standby_names = 'ANY 1 (*)'
 """
 ACCESS = "host all all samenet trust\nhost replication all samenet trust\n"
 SCHEMA = "create role vouch login replication; create table acked (client int, seq bigint)"
-# A log that has run for a while: a copy leaves it at the very beginning of a file, where more of it is compared.
+# Adds WAL: a base backup leaves the position at the very beginning of a file, where more of it is compared.
 FILL = "select pg_logical_emit_message(true, 'fill', repeat('x', 2000000))"
 
 

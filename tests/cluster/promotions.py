@@ -34,7 +34,7 @@ def primary(it: Lab) -> str:
 
 
 def ask_again(it: Lab) -> None:
-    """As an operator does after a veto, until the last holder is back far enough to be the one that is asked; wherever
+    """As an operator does after a veto, until the last primary is back far enough to be the one that is asked; wherever
     somebody was refused, and with the reason on record here."""
     def asked() -> bool:
         refused = [n for n in NODES if it.decisions(n)[:1] and it.decisions(n)[0]["outcome"] == "denied"]
@@ -49,7 +49,7 @@ def ask_again(it: Lab) -> None:
 
 
 def ended(it: Lab, node: str, epoch: int) -> Any:
-    """How the cluster's record says that this epoch's grant ended."""
+    """Returns the outcome of this epoch's grant in the CIB."""
     cib = xml.etree.ElementTree.fromstring(it.on(node, "cibadmin", "--query", "--scope", "crm_config").stdout)
     grants = [json.loads(pair.attrib["value"]) for pair in cib.iter("nvpair") if pair.get("id", "").find("-grant-") > 0]
     return next((grant["outcome"] for grant in grants if grant["epoch"] == epoch), None)

@@ -11,7 +11,7 @@ NODES = ("n1", "n2", "n3")
 
 
 def standby(it: Lab, node: str, on: bool) -> None:
-    """Pacemaker stops the node's server, or starts it again: what an administrator does around an upgrade."""
+    """Pacemaker stops the node's server, or starts it: what an administrator does around an upgrade."""
     it.on(node, "crm_attribute", "--type", "nodes", "--node", node, "--name", "standby",
           *(("--update", "on") if on else ("--delete",)))
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A person at a node's terminal, who reads a refusal and signs a loss; and what was really lost."""
+"""An operator at a node's terminal, who reads a veto and accepts data loss; and what was really lost."""
 import json
 import os
 import select
@@ -17,8 +17,8 @@ from vouchlab.system import CLEAN_ENV
 
 def sign(it: Any, node: str, command: str, name: str, reason: str = "its disk is gone", ahead: str = "",
          meanwhile: Optional[Callable[[], object]] = None) -> "subprocess.CompletedProcess[str]":
-    """Types the command, and answers each question when it is asked. `ahead` is typed before any is, and `meanwhile` happens
-    before the name is typed. stdout is all that the terminal showed."""
+    """Runs the command, and answers each question when it is asked. `ahead` is entered before the first question, and
+    `meanwhile` happens before the name is entered. stdout is all that the terminal showed."""
     return answer(it, node, command, {b"Reason for accepting data loss: ": reason, b"the name of the lost ": name}, ahead, meanwhile)
 
 
@@ -48,7 +48,7 @@ def answer(it: Any, node: str, command: str, answers: dict[bytes, str], ahead: s
 
 
 def offer_of(it: Any, node: str) -> dict[str, Any]:
-    """What `vouch status` says there of going on with a loss, once the lost node is known to be off."""
+    """What `vouch status` prints there about accepting data loss, once the lost node is known to be off."""
     found: dict[str, Any] = {}
 
     def is_offered() -> bool:

@@ -85,7 +85,7 @@ def parted(it: Lab, node: str) -> bool:
 
 
 def add(it: Lab) -> None:
-    """A node hears of the second site at its look of each minute; without the entry `asked` that look is due."""
+    """A node hears of the second site at its check of each minute; without the entry `asked` that check is due."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         adding = pool.submit(fresh.at_terminal, it, "n1", in_lab(manual.command("two-sites.md", "Add a standby site", "vouch site add")))
         while concurrent.futures.wait([adding], 2).not_done:
@@ -123,5 +123,5 @@ def verified(report: Report, it: Lab, what: str) -> fresh.Answer:
 
 
 def named(it: Lab) -> str:
-    """The node on which the status says to sign."""
+    """The node on which `vouch status` advises accepting the data loss."""
     return said(it, "n5", "status")[1].partition("run on ")[2][:2]

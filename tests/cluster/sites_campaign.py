@@ -83,7 +83,7 @@ class Move:
 
 
 def mended(it: Lab) -> int:
-    """Switches on what is off, and types what the status asks for; so many rewinds."""
+    """Switches on what is off, and runs what the status asks for; so many rewinds."""
     rewinds = 0
 
     def all_follow() -> bool:

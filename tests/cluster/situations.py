@@ -48,13 +48,13 @@ class Situations:
             lines.append("    %s%s" % (summary["type"], "    (on %s)" % summary["on"] if "on" in summary else ""))
         lines += ["Also: " + one["text"] for one in summary.get("also", [])]
         text = re.sub(r"\b([0-9]{2} [A-Z][a-z]{2} )?[0-9]{2}:[0-9]{2}\b", "TIME", "\n".join(lines))
-        text = re.sub(r" for (at least )?[0-9]+ s\b", " since TIME", text)  # a standby that was just started says it so
+        text = re.sub(r" for (at least )?[0-9]+ s\b", " since TIME", text)  # a standby that was just started prints a duration
         text = re.sub(r"This node has [0-9]+ MB of WAL left to replay.*\n", "", text)  # differs from node to node
         text = re.sub(r" failed( [0-9]+ times)?\.", " failed N times.", text)
         return re.sub(r"\bn[123]\b", lambda name: names.get(name[0], name[0]), text)
 
     def is_told(self, situation: str, nodes: tuple[str, ...], code: str, names: Any = None) -> None:
-        """Every one of these nodes says the same, and what is on record for it."""
+        """Every one of these nodes prints the same, and what is on record for it."""
         names, key = names or {}, (situation, " ".join(sorted((names or {}).get(n, n) for n in nodes)))
         said: dict[str, str]
         wanted, said, changed, end = self.wanted.get(key), {}, time.monotonic(), time.monotonic() + PATIENCE_S
@@ -72,7 +72,7 @@ class Situations:
         self.report.check("situations: %s, on %s" % key, self.rewrite or set(said.values()) == {wanted}, said)
 
     def typed(self, node: str) -> None:
-        """What that node says is to be typed, typed where it says."""
+        """Runs the command that this node advises, on the node that it names."""
         summary = self.summary(node)
         command, place = summary["type"].replace("TEXT", "'seen by a person'"), summary.get("on", node)
         print("# on %s: %s" % (place, command), flush=True)
@@ -85,7 +85,7 @@ class Situations:
                           done.stderr + done.stdout)
 
     def is_well(self, what: str, nodes: Iterable[str] = NODES) -> None:
-        """All is as it was, by what was typed and by waiting."""
+        """The commands and waiting have restored the initial state."""
         end, last = time.monotonic() + PATIENCE_S, {}
         while time.monotonic() < end:
             last = {node: self.summary(node) for node in nodes}

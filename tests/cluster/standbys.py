@@ -54,7 +54,7 @@ def diverge(it: Lab, meanwhile: Callable[[Lab], Any] = lambda it: None) -> tuple
     it.run("stall")
     for number in range(5):
         it.sql("n1", "set synchronous_commit = local; insert into acked values (90, %d)" % number)
-    # A tail that the new primary's log does not reach soon, in the segment that the branches part in.
+    # A tail that the new primary's WAL does not reach soon, in the segment where the branches diverge.
     it.sql("n1", "set synchronous_commit = local; insert into acked select 92, g from generate_series(1, 20000) g")
     result = meanwhile(it)
     it.run("power", "off", "n1")

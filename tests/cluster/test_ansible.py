@@ -37,7 +37,7 @@ class Ansible:
                           "vouch_parameters": {"slot_keep": "2GB"}}
 
     def watch(self):
-        """The command lines on the nodes, and the word while there is one."""
+        """The command lines on the nodes, and the join token while there is one."""
         for path in (path for proc in self.procs for path in glob.glob(proc + "/[0-9]*/cmdline")):
             with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
                 self.titles.add(file.read())

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The standby that Pacemaker asks first cannot tell the primary's new fencing from an old one: its fencer has just begun, and the
-history was cleaned. Another standby can, and is asked instead, without a word (P6-F3, P6-A1).
+"""The standby that Pacemaker asks first cannot distinguish the primary's new fencing from an old one: its fencer has just begun,
+and the history was cleaned. Another standby can, and is asked instead, without an operator's action (P6-F3, P6-A1).
 
 usage: test_asked_instead.py"""
 import os

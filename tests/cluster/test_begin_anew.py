@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A1, P6-A3, P6-S1: commits wait for no standby, and the primary is lost. A person begins anew with a standby's data. That
-works on the right node only, and the lost node returns with its data closed and whole."""
+"""P6-A1, P6-A3, P6-S1: replication is asynchronous, and the primary is lost. An operator begins a new history with a
+standby's data. That works on the right node only, and the lost node returns with its data closed and whole."""
 import os
 import sys
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A1, P6-S1, P6-F2: a new beginning where something is in its way. No signature stands for exclusion, and the old history
-does not come back."""
+"""P6-A1, P6-S1, P6-F2: a new history where something is in its way. Accepting data loss does not replace exclusion, and the
+old history does not come back."""
 import os
 import sys
 
@@ -40,7 +40,7 @@ def exclusion(report):
 
 
 def two_nodes(report):
-    """A person authorizes each promotion. n1 loses its disk, and later it is the only node."""
+    """An operator authorizes each promotion. n1 loses its disk, and later it is the only node."""
     with lab("anewt", "--nodes", "2", "--sync-k", "0") as it:
         it.wait_for("the standby follows", lambda: it.all_stream(1))
         it.on("n1", "crm_resource", "-r", "pgsql", "-p", "authorization", "-v", "operator")
@@ -64,7 +64,7 @@ def two_nodes(report):
 
 
 def former_release(report):
-    """n2 and n3 know nothing of a new beginning. Together they have all of the old history, and n1 is lost."""
+    """n2 and n3 know nothing of a new history. Together they have all of the old history, and n1 is lost."""
     former = releases.stage(releases.LAST)
     with lab("anewf") as it:
         await_counted(it, "n1", ["n2", "n3"])

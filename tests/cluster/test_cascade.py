@@ -14,7 +14,7 @@ import sites  # noqa: E402
 
 
 def hears(it: Lab, node: str, names: str) -> bool:
-    """Without the entry `asked` the look of each minute is due."""
+    """Without the entry `asked` the check of each minute is due."""
     it.on("n3", "sh", "-c", advisory.MINUTE_END)
     heard = it.sql(node, "select string_agg(application_name, ' ' order by application_name) from pg_stat_replication")
     return re.sub("/[0-9a-f]{12}", "", heard) == names

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-A1, P6-F1: one value of a running resource is changed to one that cannot be used. The database goes on with the value
-before it, crm_mon says what is wrong, and no node is fenced. Also after a cleanup, when Pacemaker knows no longer what a
+before it, crm_mon shows what is wrong, and no node is fenced. Also after a cleanup, when Pacemaker knows no longer what a
 server was started with, and has it stopped with the parameters of now."""
 import os
 import sys
@@ -14,7 +14,7 @@ DATA = "/var/lib/postgresql/vouch"
 NODES = ("n1", "n2", "n3")
 BEGAN = "select pg_postmaster_start_time()"
 RESOURCE = ("crm_resource", "--resource", "pgsql")
-# A value, what crm_mon has to say of it, and whether the servers go on without another start.
+# A value, what crm_mon must show for it, and whether the servers go on without another start.
 WRONG = (
     ("membrs", "x", "unknown parameter 'membrs'", True),
     ("sslmode", "verify_full", "'sslmode'", True),
@@ -65,7 +65,7 @@ def mistyped(it: Lab, report: Report, name: str, value: str, words: str, goes_on
 
 
 def another_role(it: Lab, report: Report) -> None:
-    """Whoever the standbys are from now on, their own connections are it, too, and no server is started again for that."""
+    """Whoever the standbys are from now on, their own connections are it, too, and no server is restarted for that."""
     it.sql("n1", "create role other login replication")
     before = [it.sql(node, BEGAN) for node in NODES]
     it.on("n1", *RESOURCE, "--set-parameter", "repl_user", "--parameter-value", "other")

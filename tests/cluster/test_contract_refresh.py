@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Pacemaker loses its record of the primary just before a change of the contract has the server started again (P6-F3): the
-failure that is reported for it then outranks all that comes later, and Pacemaker would start that server for ever. The
-change is made all the same, and nobody types a cleanup."""
+"""Pacemaker loses its record of the primary just before a change of the contract restarts the server (P6-F3): the failure
+that is reported for it then outranks all that comes later, and Pacemaker would start that server for ever. The change is
+made all the same, and nobody runs a cleanup."""
 import os
 import sys
 

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Pacemaker changes its plan in the middle of a crashed primary's way back. No healthy server is started again for that, and a
+"""Pacemaker changes its plan in the middle of a crashed primary's way back. No healthy server is restarted for that, and a
 primary comes of it (P6-F3). The change is made from within an action of the agent, so that no clock decides."""
 import os
 import sys

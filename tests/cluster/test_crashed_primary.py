@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The watcher beside the primary tells Pacemaker of a crash, and of nothing else (P6-F3). The primary's monitor recurs once
-an hour here, so that only the watcher can have noticed; no clock decides."""
+"""The watcher beside the primary notifies Pacemaker of a crash, and of nothing else (P6-F3). The primary's monitor recurs
+once an hour here, so that only the watcher can have noticed; no clock decides."""
 import os
 import sys
 

@@ -19,7 +19,7 @@ STARTED = "SELECT pg_postmaster_start_time()"
 
 
 def have(it: Lab, newest: str) -> bool:
-    """Every node can read that epoch in its log, and the standbys count."""
+    """Every node can read that epoch in its WAL, and the standbys are eligible for promotion."""
     primary = newest.split()[1]
     shown = json.loads(it.on(primary, "vouch", "--output-as=json", "contract", "show").stdout)
     return all(it.sql(node, NEWEST) == newest for node in NODES) and sum(one["counts"] for one in shown["members"]) == 2

@@ -22,7 +22,7 @@ def history(it: Lab, node: str) -> dict[str, str]:
 
 
 def is_monitored(it: Lab, node: str) -> bool:
-    """The history cannot tell, because a cancellation may leave a pending entry."""
+    """The history does not show that, because a cancellation may leave a pending entry."""
     results = it.on(node, "grep", "Result of monitor operation for pgsql", "/var/log/pacemaker/pacemaker.log").stdout
     return "Cancelled" not in results.splitlines()[-1]
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1, P6-A1: a cluster of this release goes back to the former one as the manual says, node by node and under load. The
-former release then proves a failover from what this one stored."""
+"""P6-S1, P6-A1: a cluster of this release goes back to the former one as the manual describes, node by node and under
+load. The former release then proves a failover from what this one stored."""
 import os
 import sys
 

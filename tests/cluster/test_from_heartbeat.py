@@ -54,7 +54,7 @@ def survives(it: Lab, report: Report) -> str:
 
 def and_back(it: Lab, report: Report, primary: str) -> None:
     holds, follows, lock, replace, tidy = commands("migrate-from-heartbeat.md", "Return to the old agent")
-    # It was typed on n1.
+    # The command ran on n1.
     it.put(primary, "/pgsql-before.xml", it.on("n1", "cat", "/pgsql-before.xml").stdout.encode())
     for node in NODES:
         typed_here(it, node, (holds if node == primary else follows) + lock)
@@ -63,7 +63,7 @@ def and_back(it: Lab, report: Report, primary: str) -> None:
         lambda: it.promoted() == primary and it.sql(primary, "show cluster_name") == ""), said + it.run("crm_mon").stdout)
     it.run("wait", "idle", "--timeout", "120")
     said = typed_here(it, primary, tidy)
-    # That agent may not start the former primary, which then has to be copied anew.
+    # That agent may not start the former primary, which then has to be re-cloned.
     report.check("heartbeat: ... and the standby that never was one follows", it.becomes(lambda: it.streaming(primary) >= 1),
                  it.run("crm_mon").stdout)
     report.check("heartbeat: no slot of vouch's is left", it.sql(primary, "select count(*) from pg_replication_slots") == "0", said)

@@ -91,7 +91,7 @@ class Journey:
         self.before = State(self.db, self.powered)
 
     def vouch(self, node, words, keys=""):
-        """Returns the exit code, and all that the command printed. The way back needs a terminal, on which `keys` are typed."""
+        """Returns the exit code, and all that the command printed. The way back needs a terminal, on which `keys` are entered."""
         if "back" in words:
             done = sign(self.it, node, "vouch " + " ".join(words), node, ahead=keys)
         else:
@@ -184,7 +184,7 @@ class Journey:
             self.check(what, "")
 
     def is_vouchs_setting(self, difference):
-        """Returns true for a setting that the administrator has left at its default, and that setup said vouch would set."""
+        """Returns true for a setting that the administrator has left at its default, and that setup announced vouch would set."""
         return (difference.kind == "setting" and ("setting", difference.key) not in self.original.service and
                 all(value is None or value.endswith("from command line") for value in (difference.old, difference.new)) and
                 names(self.setup_plan, difference.name))

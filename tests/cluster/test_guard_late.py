@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-F2: the agent behind the guard hangs in a promotion that was permitted, and its time runs out. Where the server
-was promoted by then, the promotion counts; where it was not, the reason says so and what to type, and that is enough."""
+"""P6-F2: the agent behind the guard hangs in a promotion that was permitted, and its time runs out. Where the server was
+promoted by then, the promotion counts; where it was not, the reason reports that and the command to run, and that is
+enough."""
 import os
 import re
 import sys

@@ -17,7 +17,7 @@ NODES = ("n1", "n2", "n3")
 
 
 def typed(it, node, block):
-    """As the page has it; the set of parameters alone has another name here, which the page says how to find."""
+    """As the page has it; the set of parameters alone has another name here, which the page explains how to find."""
     words = block.replace("pgsql-instance_attributes", "pgsql-attributes")
     return it.on(node, "sh", "-ec", words, timeout=600)
 

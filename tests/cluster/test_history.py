@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-O2: every node tells what happened in the cluster in the same lines, also one that was off then, one whose server is down, and
-one that never decided anything: a switchover, a failover, a promotion that was refused, and the last primary's return."""
+"""P6-O2: every node reports what happened in the cluster in the same lines, also one that was off then, one whose server is down,
+and one that never decided anything: a switchover, a failover, a promotion that was refused, and the last primary's return."""
 import os
 import re
 import sys

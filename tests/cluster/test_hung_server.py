@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A primary that hangs is told from one that is only slow (P6-F3). The reason that Pacemaker shows tells which way the monitor
-took; no clock decides."""
+"""A primary that hangs is distinguished from one that is only slow (P6-F3). The reason that Pacemaker shows reveals which way
+the monitor took; no clock decides."""
 import os
 import sys
 

@@ -66,7 +66,7 @@ def is_in_order(before, now):
 
 
 def compare(report, it, node, when, release, commands):
-    """What the earlier release says before this one is asked, and after it, has not moved meanwhile."""
+    """What the earlier release prints before this one is asked, and after it, has not moved meanwhile."""
     with open(EVIDENCE, "rb") as file:
         it.put(node, "/tmp/evidence.json", file.read())
     asked, orders = [], []

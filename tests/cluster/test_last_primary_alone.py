@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1, P6-F1: the last primary's own server crashes while no other one can answer. With its whole log, and with no
-later promotion in the cluster's configuration, it writes again by itself."""
+"""P6-S1, P6-F1: the last primary's own server crashes while no other one can answer. With all its WAL, and with no
+later promotion in the CIB, it writes again by itself."""
 import os
 import sys
 from typing import Callable

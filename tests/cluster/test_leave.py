@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`vouch leave` on a cluster that was set up by hand. It is killed at each of its steps and typed again. One ordinary primary
+"""`vouch leave` on a cluster that was set up by hand. It is killed at each of its steps and run again. One ordinary primary
 is left, with every acknowledged commit (P6-S1), and no other server ever takes writes (P6-A1)."""
 import json
 import os

@@ -97,7 +97,7 @@ def without_pacemaker(report):
 
 
 def loss_record(it):
-    """As vouch begin-anew records a signed one."""
+    """Records an accepted data loss, as `vouch accept-loss` does."""
     loss = {"lost": "n2", "epoch": 1, "next_epoch": 2, "node": "n1", "bound": "proven", "at_most_ms": 3000, "id": "0123456789abcdef",
             "signed_by": "root", "signed_at": "2031-01-31T23:59:59Z", "reason": "its disk is gone"}
     name = "vouch-pgsql-loss-" + loss["id"]

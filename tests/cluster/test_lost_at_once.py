@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A new primary loses its power when its promotion is done, and before Pacemaker has told the others of it. No node has seen it
-hold its epoch, and its fencing counts all the same (P6-A1): another node is promoted, though the lost one stays away. Nothing
-that was acknowledged is lost (P6-S1).
+"""A new primary loses its power when its promotion is done, and before Pacemaker has notified the others of it. No node has
+seen it hold its epoch, and its fencing counts all the same (P6-A1): another node is promoted, though the lost one stays away.
+Nothing that was acknowledged is lost (P6-S1).
 
 usage: test_lost_at_once.py"""
 import os

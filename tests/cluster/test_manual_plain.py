@@ -43,7 +43,7 @@ def plain(report: Report) -> None:
         report.check("plain: n2 is the primary, with all that n1 had",
                      it.sql("n2", "select not pg_is_in_recovery(), count(*) from written") == "t|0")
         it.wait_for("n1 follows", lambda: it.streaming("n2") == 1)
-        step(report, it, "n2", asserted)  # typed once more, it has nothing to do
+        step(report, it, "n2", asserted)  # run once more, it has nothing to do
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The manual's commands for ordinary days, typed one after the other as the pages have them (P6-O2). What each of them has to
+"""The manual's commands for ordinary days, run one after the other as the pages have them (P6-O2). What each of them has to
 achieve in all its cases is the matter of the tests that are named after it."""
 import os
 import subprocess
@@ -74,7 +74,7 @@ def changes(report: Report, it: Lab) -> None:
 
 
 def token(report: Report, it: Lab) -> None:
-    """With four nodes 1300 ms come to what the file says."""
+    """With four nodes 1300 ms come to the value in the file."""
     for written, real in ((3000, "4300"), (1000, "2300")):
         for node in ("n1", "n2", "n3", "n4"):
             it.on(node, "sed", "-i", "s/ token: .*/ token: %d/" % written, "/etc/corosync/corosync.conf")

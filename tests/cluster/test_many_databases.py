@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Several databases have their primaries on one node, which is lost. Each is promoted by one attempt of its own, and none
-collects its evidence twice because another claims an epoch meanwhile (P6-F1). VOUCH_DATABASES says how many; three is enough
+collects its evidence twice because another claims an epoch meanwhile (P6-F1). VOUCH_DATABASES sets how many; three is enough
 to show it, and `tests/campaign many` has six."""
 import json
 import os
@@ -19,7 +19,7 @@ COLLECTS = "querying every member"
 
 
 class SystemLog:
-    """Stands where a node's journald would, and keeps what the agents say."""
+    """Stands where a node's journald would, and keeps the agents' messages."""
 
     def __init__(self, it: Lab, node: str) -> None:
         it.on(node, "mkdir", "-p", "/run/systemd/journal")

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`vouch member` is cut off in the middle, by kill -9 or with the power of its node, while clients write. The
-same is typed again, where the primary is then, and ends well (P6-S1). And a node that is on no list any more, and that only
-the contract binds, is removed by the same command.
+"""`vouch member` is cut off in the middle, by kill -9 or with the power of its node, while clients write. The same is run
+again, where the primary is then, and ends well (P6-S1). And a node that is on no list any more, and that only the contract
+binds, is removed by the same command.
 
 usage: test_members_cut.py [members|power|bound]"""
 import os
@@ -39,7 +39,7 @@ def all_follow(it, count):
 
 
 def do_as_told(it, refusal):
-    """The refusal names each member that cannot follow, and what to type there. And a primary cannot remove itself."""
+    """The refusal names each member that cannot follow, and what to run there. And a primary cannot remove itself."""
     for node in re.findall(r"(?s)cannot remove itself\..*\svouch switchover (\w+)", refusal):
         it.on(primary(it), "vouch", "--yes", "switchover", node, check=False, timeout=300)
     for node in re.findall(r"\b(n\d)(?:, run:\s+|:\s+|: has diverged, and needs ')vouch rejoin", refusal):
@@ -47,7 +47,7 @@ def do_as_told(it, refusal):
 
 
 def typed_again(it, *words):
-    """Says what came of it; what a refusal asks for is done, and the command is typed once more."""
+    """Returns the result; what a refusal asks for is done, and the command is run once more."""
     end = time.monotonic() + PATIENCE_S
     while True:
         done = it.on(primary(it), "vouch", "--yes", "member", *words, check=False, timeout=300)

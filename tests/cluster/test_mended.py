@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S3, P6-F1: what a person mends is noticed without a cleanup. A tablespace whose directory the standbys lack ends their
-servers: every node names it, and they come back once it is there. Then one standby replays an hour late, and is promoted all
-the same when it is the only one left."""
+"""P6-S3, P6-F1: what an operator fixes is noticed without a cleanup. A tablespace whose directory the standbys lack
+terminates their servers: every node names it, and they come back once it is there. Then one standby replays an hour late,
+and is promoted all the same when it is the only one left."""
 import json
 import os
 import re
@@ -38,7 +38,7 @@ def tablespace(it: Lab, report: Report) -> None:
     report.check("tablespace: no standby that is down may be promoted", all(
         int(it.on("n1", "crm_attribute", "--promotion=pgsql", "--node", node, "--query", "--quiet").stdout) < 0
         for node in ("n2", "n3")), it.on("n1", "crm_mon", "-1A").stdout)
-    # On one of them as it was typed wrong at first.
+    # On one standby, the first attempt has the wrong owner.
     it.on("n2", "install", "-d", "-o", "root", "-m", "700", PLACE)
     for node in ("n2", "n3"):
         typed(it, node, mend)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Some ordinary commands that would spoil a failover: `vouch doctor` says so beforehand (P6-O2), or the agent copes, and then a
+"""Some ordinary commands that would spoil a failover: `vouch doctor` warns beforehand (P6-O2), or the agent copes, and then a
 switchover and a failover lose nothing (P6-S1). `tests/campaign ordinary` has all of them."""
 import os
 import sys

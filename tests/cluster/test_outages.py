@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """As test_situations.py, for what ends a service: machines that lose their power, a fence device that fails, and a last primary
-whom nobody can replace. Whoever types what is printed, and nothing else, has a primary again.
+whom nobody can replace. Whoever runs what is printed, and nothing else, has a primary again.
 
 usage: test_outages.py [--rewrite] [OUTAGE...]"""
 import os
@@ -23,7 +23,7 @@ def fencing_fails(s):
     s.it.run("isolate", "n1")
     s.is_told("the primary is cut off, and its fence device fails", ("n1",), "cut-off")
     s.is_told("the primary is cut off, and its fence device fails", ("n2", "n3"), "refused")
-    # As the sentences ask: a person looks, and cuts the power by hand.
+    # As the message advises, an operator checks the node and cuts its power by hand.
     machine.power_off(Lab(s.it.name), "n1")  # by hand: its power controller does not answer
     s.typed("n2")
     s.it.wait_for("another node is the primary", lambda: s.it.promoted() in ("n2", "n3"))

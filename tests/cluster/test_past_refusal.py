@@ -15,14 +15,14 @@ from labtest import Lab, Report, lab, main  # noqa: E402
 from stops import arm, disarm, stage_with_stops, stopped  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-OUT_OF_RECOVERY = "pg_promote(\nstandby_names"  # authority has moved, and the agent has not looked at it yet
+OUT_OF_RECOVERY = "pg_promote(\nstandby_names"  # authority has moved, and the agent has not checked it yet
 # Pacemaker plans the probe three seconds after the last change, so a hasty request would be part of that plan.
 SLOW_PROBE = """crm_attribute --name transition-delay --update 3s && crm_resource --wait &&
 crm_resource --refresh --resource pgsql --node %(node)s && vouch --quiet --yes switchover %(node)s"""
 
 
 def left_alone(it: Lab) -> list[str]:
-    """What Pacemaker says of instances that it manages no more."""
+    """What Pacemaker reports about instances that it manages no more."""
     return re.findall(r".*\(blocked\)", it.on("n3", "crm_mon", "-1").stdout)
 
 

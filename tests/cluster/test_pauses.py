@@ -53,7 +53,7 @@ def back_to_n1(it):
         typed("switchover", "n1")(it)
 
 
-# The manual's words, what is typed, and how many standbys there are afterwards.
+# The manual's name for the task, its commands, and how many standbys there are afterwards.
 TASKS = (
     ("switch over", lambda it: typed("switchover", standby(it))(it), 2),
     ("a setting that needs a restart", typed("restart"), 2),

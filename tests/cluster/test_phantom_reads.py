@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S3 on real nodes: a former primary that lost its power in the midst of writes has rows that nobody acknowledged.
-Where its agent can prove that its log went another way, no reader sees them; where it cannot, readers are served."""
+Where its agent can prove that it has diverged, no reader sees them; where it cannot, readers are served."""
 import json
 import os
 import sys
@@ -61,7 +61,7 @@ def postmaster(it):
 
 
 def resource(it, new):
-    """What Pacemaker says of the instance on n1, and its reason."""
+    """What Pacemaker reports about the instance on n1, and its reason."""
     text = it.on(new, "crm_mon", "-1", "--output-as=xml").stdout
     return text, [line for line in text.splitlines() if "exitreason" in line and 'node="n1"' in line]
 
@@ -101,7 +101,7 @@ def is_healthy(report, it, new):
 
 
 def speaks_again(report, it, new):
-    """The next primary is lost as well. The third node needs to know what n1 has, and n1 says it."""
+    """The next primary is lost as well. The third node needs to know what n1 has, and n1 reports it."""
     last = ({"n2", "n3"} - {new}).pop()
     it.run("power", "off", new)
     it.wait_for("n1 serves reads", lambda: it.sql("n1", "select 1") == "1", 120)

@@ -1,9 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """vouch-promote on plain servers of this machine, two, three and five of them, without a cluster manager (manager=none):
-the former primary tells where its log was sealed, as long as its server runs (P6-S1); of several members that are asked at
-once exactly one is promoted, the first by name or, if that may not be, the next one (P6-A2); and it answers alike whether a
-service, cron or a person at a terminal calls it."""
+the former primary reports where its WAL was sealed, as long as its server runs (P6-S1); of several members that are asked
+at once exactly one is promoted, the first by name or, if that may not be, the next one (P6-A2); and it answers alike
+whether a service, cron or an operator at a terminal calls it."""
 from __future__ import annotations
 
 import contextlib
@@ -83,7 +83,7 @@ class Servers:
         return self.postgres("psql", "-XAtqd", "postgres", "-h", self.path(name), "-p", str(self.ports[name]), "-c", query)
 
     def replay_halt(self, name: str, signal: str = "-STOP") -> None:
-        """It gets the log and does not replay it, so that it cannot be promoted."""
+        """It receives WAL and does not replay it, so that it cannot be promoted."""
         with open(self.path(name) + "/data/postmaster.pid", encoding="utf-8") as file:
             self.postgres("pkill", signal, "-P", file.readline().strip(), "-f", "startup")
 
@@ -218,7 +218,7 @@ def one_wins(report: Report) -> None:
 
 
 def terminal_call(words: list[str]) -> tuple[int, str]:
-    """Standard input and error are a terminal; the verdict goes where a person sends it."""
+    """Standard input and error are a terminal; the verdict goes where the user redirects it."""
     ours, theirs = pty.openpty()
     with tempfile.TemporaryFile("w+") as out:
         with subprocess.Popen(words, stdin=theirs, stderr=theirs, stdout=out, env=CALLERS["terminal"],

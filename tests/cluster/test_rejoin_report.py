@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1: `vouch rejoin` says what only its node has, and keeps that before it discards it. Where it cannot be kept, nothing
-is discarded. tests/unit/test_pg_branch has the kinds of changes."""
+"""P6-S1: `vouch rejoin` reports what only its node has, and keeps that before it discards it. Where it cannot be kept,
+nothing is discarded. tests/unit/test_pg_branch has the kinds of changes."""
 import json
 import os
 import re

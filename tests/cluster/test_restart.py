@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A setting that needs a restart, by the command of the manual as it stands there, under load (P6-S1, P6-A1): one server
 after the other, the primary last. A server that its configuration keeps down stops the command before the primary is
-touched. Cut off at any moment, the command is typed again and ends well. A lowered setting reaches every node."""
+touched. Cut off at any moment, the command is run again and ends well. A lowered setting reaches every node."""
 import json
 import os
 import sys
@@ -86,7 +86,7 @@ def mistaken(report, it):
 
 
 def cut_off(report, it):
-    """kill -9 before, while and after each server is started again; then the same is typed once more."""
+    """kill -9 before, while and after each server is restarted; then the same is run once more."""
     it.run("workload", "start")
     for number, words in enumerate(("restarting the server", "restarting the server on n3", "no longer accepts writes")):
         configure(it, "shared_buffers", "'%dMB'" % (80 + number))
@@ -101,7 +101,7 @@ def cut_off(report, it):
 
 
 def lowered(report, it):
-    """PostgreSQL starts no standby with less than its log asks for, so the primary has to begin."""
+    """PostgreSQL starts no standby with less than its WAL asks for, so the primary has to begin."""
     configure(it, "max_connections", "40")
     done = type_it(it, "n2")
     report.check("restart: a lower max_connections reaches every server by one command", done.returncode == 0 and

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A3, P6-S2, P6-F2: an operator goes back to a backup, by the commands of the manual as they stand there. The older copy is
-the database again on all nodes, on a timeline of its own, and the next failover is proven. The command is killed at each of
-its steps, and typed again."""
+"""P6-A3, P6-S2, P6-F2: an operator goes back to a backup, by the commands of the manual as they stand there. The backup is the
+database again on all nodes, on a timeline of its own, and the next failover is proven. The command is killed at each of its
+steps, and run again."""
 import os
 import sys
 
@@ -26,7 +26,7 @@ def all_have(it, total, nodes=NODES):
 
 
 def old_backup_without_log(report, it):
-    """P6-S3: n3 is down for its old data, and gets a backup of the old history that leaves its log to the archive."""
+    """P6-S3: n3 is down for its old data, and gets a backup of the old history that leaves its WAL to the archive."""
     it.on("n3", "sh", "-ec", 'cd "$1"; mv pg_wal "$2"; install -d -o postgres -m 700 pg_wal; echo "$3" >>postgresql.auto.conf; '
           'mount --bind "$1" "$0"',
           PGDATA, COPY, ARCHIVE, "restore_command = 'cp %s/%%f %%p'" % ARCHIVE)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The three commands of contrib/doc/setup.md, typed at a terminal on fresh nodes: from a running server to a cluster that
+"""The three commands of contrib/doc/setup.md, run at a terminal on fresh nodes: from a running server to a cluster that
 survives the loss of its primary (P6-A3, P6-S1), and no secret goes astray (P6-O2)."""
 import contextlib
 import os

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""vouch setup and vouch join are killed in each of their steps, at its beginning and later in it, and typed again (P6-F2)."""
+"""vouch setup and vouch join are killed in each of their steps, at its beginning and later in it, and run again (P6-F2)."""
 import collections
 import os
 import re

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Real nodes are brought into the situations that administrators meet. On each node `vouch status` begins with the sentences
-that situations.txt has for it, the command that they print is typed where they say, and the end comes that they promise.
+that situations.txt has for it, the command that they print is run on the node that they name, and the end comes that they
+promise.
 
 usage: test_situations.py [--rewrite] [SITUATION...]    --rewrite: writes the sentences that were seen, to be read"""
 import os

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1: a member that was stopped in order acknowledges nothing, so a promotion need not wait for it, unless it had more
-than the node that is asked. Three nodes, ANY 1: without n3's word n2 alone proves nothing."""
+"""P6-S1: a member that was shut down cleanly acknowledges nothing, so a promotion need not wait for it, unless it had
+more than the node that is asked. Three nodes, ANY 1: without n3's report n2 alone proves nothing."""
 import os
 import sys
 import time
@@ -53,7 +53,7 @@ def maintenance(report):
 
 
 def rebooted(report):
-    """Its machine was started anew meanwhile, and the cluster has forgotten what was told."""
+    """Its machine was rebooted meanwhile, and the cluster has lost its node attributes."""
     with lab("sm") as it:
         it.run("workload", "start")
         stands_by(it, "n3")

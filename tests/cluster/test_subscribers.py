@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A logical subscriber that is set up as the manual says gets every row, whoever is the primary: after a switchover, and after
-one back right away (P6-S3). PostgreSQL 17, the first that copies slots to standbys."""
+"""A logical subscriber that is set up as the manual describes gets every row, whoever is the primary: after a switchover, and
+after one back right away (P6-S3). PostgreSQL 17, the first that copies slots to standbys."""
 import os
 import re
 import sys

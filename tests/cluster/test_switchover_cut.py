@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`vouch switchover` is cut off by kill -9 once the former primary has stopped; or
-the power of its node goes. The same is typed again, where the primary is then, and ends well (P6-S1, P6-F3). And the command stands
-still while its standby is refused: it says so all the same."""
+"""`vouch switchover` is cut off by kill -9 once the former primary has stopped; or the power of its node goes. The same is run
+again, where the primary is then, and ends well (P6-S1, P6-F3). And the command stands still while its standby is refused: it
+reports the veto all the same."""
 import os
 import sys
 
@@ -22,7 +22,7 @@ done
 exit 1
 """
 
-# The former primary is promoted again before the command looks the next time.
+# The former primary is promoted again before the command's next check.
 HALTED = """
 writable() { test "$(runuser -u postgres -- psql -XAtqc 'select pg_is_in_recovery()' postgres)" = f; }
 vouch --yes switchover "$1" >/run/told 2>&1 &
@@ -41,7 +41,7 @@ def standby(it: Lab) -> str:
 
 
 def typed_again(it: Lab, target: str) -> bool:
-    """While no node is the primary there is none to switch from, and the command says so."""
+    """While no node is the primary there is none to switch from, and the command reports that."""
     def done() -> bool:
         primary = it.promoted()
         return primary is not None and it.on(primary, "vouch", "--yes", "switchover", target, check=False,

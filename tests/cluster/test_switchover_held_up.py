@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S1, P6-A2: a planned switchover of an asynchronous cluster, under load, that others would hold up. An address of the
-primary's had failed once on the target: that is said before anything stops. The backup server is gone: neither the former
-primary's archive_command nor the next one's restore_command is waited for, and nothing acknowledged is lost."""
+primary's had failed once on the target: that is reported before anything stops. The backup server is gone: neither the
+former primary's archive_command nor the next one's restore_command is waited for, and nothing acknowledged is lost."""
 import os
 import sys
 from collections.abc import Sequence

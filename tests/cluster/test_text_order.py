@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S3: one node's system is upgraded before the other's, and sorts text by other rules. Its server is not made the
-primary, where a unique key would be let in twice; vouch says so before, and an operator may accept it."""
+"""P6-S3: one node's system is upgraded before the other's, and has another collation version. Its server is not made
+the primary, where a unique key would be let in twice; vouch warns beforehand, and an operator may accept it."""
 import os
 import re
 import subprocess

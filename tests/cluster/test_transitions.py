@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Nothing that vouch says makes Pacemaker plan a promotion anew (P6-S1: what must be told before it is told once). Each new
-plan notifies every node again, and costs clients a second. The coordinator's own log names what made it plan anew."""
+"""Nothing that vouch publishes makes Pacemaker plan a promotion again (P6-S1: what must precede it is published once). Each
+new plan notifies every node again, and costs clients a second. The DC's log file names the cause of each new plan."""
 import os
 import re
 import sys
@@ -63,7 +63,7 @@ def plans(report: Report) -> None:
         it.run("workload", "start")
         it.wait_for("both standbys count", lambda: it.streaming("n1") == 2)
         it.run("wait", "idle", "--timeout", "60")
-        # Cut off in the midst of a commit, one standby may have more of the log, and is rightly asked instead.
+        # Cut off in the midst of a commit, one standby may have more WAL, and is rightly asked instead.
         it.run("workload", "stop")
         before = marks(it, ["n2", "n3"])
         it.run("power", "off", "n1")

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Nodes, the line and whole sites fail. No site writes while the other one may (P6-A1), and only a person accepts a loss (P6-S1)."""
+"""Nodes, the line and whole sites fail. No site writes while the other one may (P6-A1), and only an operator accepts a loss (P6-S1)."""
 import os
 import sys
 import time
@@ -15,7 +15,7 @@ from sites import NODES, SITES, named, said, starts  # noqa: E402
 
 
 def rejoined(it: Lab, nodes: tuple[str, ...]) -> list[str]:
-    """Types the page's command on each node that has commits of its own; what it said."""
+    """Runs the page's command on each node that has commits of its own; returns the output."""
     told = []
 
     def all_follow() -> bool:

@@ -25,7 +25,7 @@ def shell(it, node, text):
 
 
 def psql(it, node, database, *statements):
-    """No commit waits for a standby."""
+    """The commits are asynchronous."""
     return it.on(node, "runuser", "-u", "postgres", "--", "env", "PGOPTIONS=-csynchronous_commit=local", PG_BIN + "psql", "-XAtqd",
                  database, "-vON_ERROR_STOP=1", *("-c" + statement for statement in statements)).stdout.strip()
 

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-S1: `vouch upgrade-postgresql back` after the upgraded primary is lost. The old data directory that is revived has every
-commit from before the upgrade. Otherwise the veto names a better node, or the operator is told that such commits are lost."""
+commit from before the upgrade. Otherwise the veto names a better node, or the operator is warned that such commits are
+lost."""
 import os
 import sys
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """P6-A3, P6-S1, P6-F2: another major version of PostgreSQL, by the commands of the manual as they stand there. All that was
 acknowledged is there afterwards, and the next failover is proven. A check that fails changes nothing, a command that is killed
-is typed again, and one word goes back. The nodes have Debian's own programs of both versions."""
+is run again, and one command goes back. The nodes have Debian's own programs of both versions."""
 import json
 import os
 import sys
@@ -17,7 +17,7 @@ from major import ACCEPT, BACK, DROP, NEW, OLD, UPGRADE, all_run, having, home_g
 from signing import sign  # noqa: E402
 
 MAIN = "/var/lib/postgresql/%s/main"
-LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their log there
+LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their WAL there
 
 
 def as_on_debian(it):
@@ -102,7 +102,7 @@ def major(report):
 
 
 def killed_after(it, command, words):
-    """As soon as it has said that."""
+    """Kills the command as soon as it has printed that text."""
     done = it.on("n1", "sh", "-c", ': >/run/said; %s --yes >>/run/said 2>&1 & while kill -0 $! && ! grep -q "$0" /run/said; do sleep 0.1; done; '
                  "kill -9 $!; wait $!; [ $? = 137 ] || { cat /run/said; false; }" % command, words, timeout=900)
     return done.returncode == 0

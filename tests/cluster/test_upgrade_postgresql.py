@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A minor release of PostgreSQL, node by node, by the commands of the manual as they stand there, under load (P6-S1, P6-A1).
-Both releases are Debian's own packages. One of the machines is booted anew on the way, as after an upgrade of its system."""
+Both releases are Debian's own packages. One of the machines is rebooted on the way, as after an upgrade of its system."""
 import json
 import os
 import shutil

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-A3: without vouch the database is as if vouch had never been there. What the manual says about taking vouch away
-is typed as it stands there; Debian's own tools then run an ordinary primary."""
+"""P6-A3: without vouch the database is as if vouch had never been there. The manual's commands for removing vouch are
+run verbatim; Debian's own tools then run an ordinary primary."""
 import os
 import sys
 

@@ -17,7 +17,7 @@ import vouchlab.lab  # noqa: E402
 from vouchlab import pacemaker  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-# A value, and what crm_mon has to say of it.
+# A value, and what crm_mon must show for it.
 WRONG = (
     ("socket_dir", "/run/nowhere", "/run/nowhere"),
     ("database", "nowhere", "nowhere"),

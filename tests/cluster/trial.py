@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A trial is one thing that people do to a cluster, or that befalls it. There are three collections, a folder each:
 
-    ordinary   what administrators and operators type
+    ordinary   what administrators and operators run
     reported   what users of other systems have reported
     posted     configurations as people post them
 
-Each module in such a folder has a list TRIALS. trials_campaign.py does them one by one, and the random weeks draw from them.
-A module whose trials name nothing of the lab's Pacemaker or network says ON_ANY_CLUSTER = True: the weeks do those on posted
-configurations as well. existing.py has the trials that begin before vouch is installed."""
+Each module in such a folder has a list TRIALS. trials_campaign.py does them one by one, and the soak test draws from them. A
+module whose trials name nothing of the lab's Pacemaker or network sets ON_ANY_CLUSTER = True: the soak test does those on
+posted configurations as well. existing.py has the trials that begin before vouch is installed."""
 import dataclasses
 import functools
 import importlib
@@ -26,22 +26,23 @@ OwnLab = typing.Callable[..., typing.ContextManager[typing.Any]]
 
 @dataclasses.dataclass(frozen=True)
 class Trial:
-    """The campaign calls do, looks, calls mend, switches over, cuts the primary's power, and calls undo.
+    """The campaign calls `do`, checks, calls `mend`, switches over, cuts the primary's power, and calls `undo`.
 
-    An action that finds something wrong says so by Cluster.expect(), or raises labtest.Failed. Another node may be the primary
-    at each action, and any node may have been rebooted. Cluster.kept carries what an action has to know of an earlier one."""
+    An action that finds something wrong reports it by Cluster.expect(), or raises labtest.Failed. Another node may be the
+    primary at each action, and any node may have been rebooted. Cluster.kept carries what an action has to know of an earlier
+    one."""
     name: str
     tells: str  # what happens, in one sentence
     do: Action
     undo: typing.Optional[Action] = None  # leaves the cluster as the next trial expects it
-    # Where a switchover or failover would go wrong after do: the check of `vouch doctor` that has to say so beforehand.
+    # Where a switchover or failover would go wrong after do: the check of `vouch doctor` that has to warn beforehand.
     warns: str = ""
     # What the administrator does about it. Without this action the switchover and the failover meet what do left.
     mend: typing.Optional[Action] = None
     then: typing.Tuple[str, ...] = ("switchover", "failover")
     lab: typing.Optional[OwnLab] = None  # where it needs another cluster than the usual three nodes
     spoils: bool = False  # no other trial can use its cluster afterwards
-    drawn: bool = True  # false where the faults of a random week cannot be judged while it stands
+    drawn: bool = True  # false where the faults of the soak test cannot be judged while it stands
     # For the tables of what was reported and posted:
     source: str = ""  # the tracker and the number
     now: str = ""  # what vouch does, in sentences that need no other text than tells
@@ -72,7 +73,7 @@ def of(collection: str) -> typing.List[Trial]:
 
 
 def drawn(collection: str, on_any_cluster: bool = False) -> typing.List[str]:
-    """The names that a random week draws from."""
+    """The names that the soak test draws from."""
     return [one.name for subject, trials in subjects(collection).items() for one in trials
             if one.drawn and (one.shares_cluster or collection == "posted")
             and (not on_any_cluster or getattr(importlib.import_module(collection + "." + subject), "ON_ANY_CLUSTER", False))]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What follows each trial: a look, a switchover, a failover."""
+"""What follows each trial: a check, a switchover, a failover."""
 import importlib
 import json
 import time
@@ -12,7 +12,7 @@ from weeks_judge import writable
 
 labtest: typing.Any = importlib.import_module("labtest")
 
-# Only a failure takes so long. Whether a minute passed without a primary is weeks_judge's to say.
+# Only a failure takes so long. Whether a minute passed without a primary is weeks_judge's to decide.
 PATIENCE_S = 150.0
 
 
@@ -42,7 +42,7 @@ def warnings(c: Cluster) -> typing.Set[str]:
 
 
 def look(c: Cluster, one: Trial) -> typing.Tuple[typing.Dict[str, str], typing.Set[str]]:
-    """What status and doctor say. The first is true (P6-O2), and the second names what would go wrong."""
+    """What status and doctor report. The first is true (P6-O2), and the second names what would go wrong."""
     told, untrue = weeks_words.look(c)
     c.wrong += untrue
     warned = warnings(c)

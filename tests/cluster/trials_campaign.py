@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Does the trials of a collection on real nodes under load; trial.py says what they are. After each: a look, a switchover, a
-failover. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while one is provable
-(P6-S1, P6-A1, P6-F3), and `vouch doctor` has said beforehand what would go wrong (P6-O2). Trials that begin with an existing database
+"""Does the trials of a collection on real nodes under load; trial.py describes what they are. After each: a check, a switchover, a
+failover. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while one is provable (P6-S1,
+P6-A1, P6-F3), and `vouch doctor` has reported beforehand what would go wrong (P6-O2). Trials that begin with an existing database
 take the steps of existing.py instead.
 
 usage: trials_campaign.py COLLECTION [NAME|SUBJECT...] [--part=I/N] [--results=FILE] [--together=N] [--quick] [--list]"""
@@ -58,7 +58,7 @@ def chosen(wish: argparse.Namespace) -> typing.List[trial.Trial]:
 
 
 def steps(c: Cluster, trials: typing.Sequence[trial.Trial], rows: typing.Sequence[Row], quick: bool) -> typing.Iterator[str]:
-    """Says each step before it takes it. Trials that go together all stand during one switchover and one failover."""
+    """Prints each step before it takes it. Trials that go together all stand during one switchover and one failover."""
     kept: typing.Dict[str, typing.Dict[str, typing.Any]] = {one.name: {} for one in trials}
     for one, row in zip(trials, rows):
         c.kept = kept[one.name]
@@ -116,7 +116,7 @@ def tell(row: Row, results: typing.Optional[str]) -> None:
 
 
 def group(waiting: typing.List[trial.Trial], most: int) -> typing.List[trial.Trial]:
-    """Takes the next trials from the list. Only those go together that a random week may draw."""
+    """Takes the next trials from the list. Only those go together that the soak test may draw."""
     trials = [waiting.pop(0)]
     while waiting and len(trials) < most and all(one.shares_cluster and one.drawn and one.then == trials[0].then
                                                  for one in (trials[0], waiting[0])):
@@ -125,7 +125,7 @@ def group(waiting: typing.List[trial.Trial], most: int) -> typing.List[trial.Tri
 
 
 def in_one_cluster(wish: argparse.Namespace, waiting: typing.List[trial.Trial]) -> int:
-    """Takes trials from the list for as long as this cluster serves; says how many of them failed."""
+    """Takes trials from the list for as long as this cluster serves; returns how many of them failed."""
     trials = group(waiting, wish.together)
     with (trials[0].lab or trial.own_lab())("--frugal") as it:
         it.run("workload", "start", "--rate", "5", "--clients", "2")

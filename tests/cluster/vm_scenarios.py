@@ -160,7 +160,7 @@ class Shape(NamedTuple):
     name: str
     nodes: int
     sbd: bool = False
-    slow: int = 0  # 0: as the option says
+    slow: int = 0  # 0: use the option's value
 
 
 TWO, THREE = Shape("two", 2), Shape("three", 3, sbd=True)

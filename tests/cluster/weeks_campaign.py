@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Random weeks of real clusters under load: operations, faults and trials (trial.py), drawn from a seed. After each the cluster
+"""The soak test of real clusters under load: operations, faults and trials (trial.py), drawn from a seed. After each the cluster
 has to become whole by itself. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while an
 administrator could prove one (P6-A1, P6-S1, P6-F3), and what `vouch status` says first is true on every node (P6-O2).
 What befalls a standby does not end the primary's server. Whenever no primary returns, an operator follows `vouch status`.
 
 Each week has a cluster of its own, and fencing switches off in the odd weeks and reboots in the even ones. Two weeks of four run on
-a posted configuration. What is found is told with the line that does the same steps again.
+a posted configuration. What is found is reported with the line that does the same steps again.
 
 usage: weeks_campaign.py [--seed=N] [--from=WEEK] [--weeks=N] [--steps=N] [--minutes=M] [--list]
        weeks_campaign.py --do='STEP; STEP' [--stonith-action=reboot]
@@ -34,7 +34,7 @@ from weeks_judge import GRACE_S  # noqa: E402
 from weeks_operator import Operator  # noqa: E402
 
 SETTLE_S = 180.0
-# Small enough to be filled, large enough for the log of a week.
+# Small enough to be filled, large enough for the WAL of a week.
 DISK = "1G"
 SETTINGS = ("wal_keep_size = '128MB'", "max_wal_size = '256MB'")
 
@@ -125,7 +125,7 @@ class Week:
         return missing
 
     def run(self) -> None:
-        """All steps; with a new cluster after one that could not be mended."""
+        """All steps; with a new cluster after one that could not be fixed."""
         at, posted = 0, [trial.named(*words.split()) for words in self.posted]
         lab = next((one.lab for one in posted if one.lab), trial.own_lab())
         while at < len(self.steps) and time.monotonic() < self.end:

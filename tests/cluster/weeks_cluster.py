@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A cluster of the lab under trials or a random week: what was done to its nodes, what its clients and the witness saw, and whether it is
+"""A cluster of the lab under trials or the soak test: what was done to its nodes, what its clients and the witness saw, and whether it is
 whole again."""
 import contextlib
 import importlib
@@ -16,17 +16,17 @@ labtest: typing.Any = importlib.import_module("labtest")
 system: typing.Any = importlib.import_module("vouchlab.system")
 
 EVERY_S = 0.25
-# A node that went another way is brought back by its operator, who does not look at once.
+# The operator rejoins a diverged node, but does not notice it at once.
 LOOK_S = 8
 
 
 class Records:
-    """What clients and witness wrote since the last look."""
+    """What clients and witness wrote since the last check."""
 
     def __init__(self, folder: str) -> None:
         self.folder = folder
         self.read: typing.Dict[str, int] = {}
-        self.written: typing.List[float] = []  # what last_write() has read, and writes() has not told yet
+        self.written: typing.List[float] = []  # what last_write() has read, and writes() has not returned yet
 
     def lines(self, begin: str) -> typing.Iterator[typing.List[str]]:
         for name in sorted(os.listdir(self.folder)):
@@ -66,7 +66,7 @@ class Cluster:
         self.k: int = self.inside.options["sync_k"]
         self.full, self.managed, self.wanted = False, True, True
         self.away: typing.Dict[str, str] = {}  # left or stopped, as a Moment has it
-        self.cut: typing.Dict[str, typing.Optional[int]] = {}  # and the life that it had then
+        self.cut: typing.Dict[str, typing.Optional[int]] = {}  # and which boot of the node that was
         self.moments = [self.moment()]
         self.wrong: typing.List[str] = []  # commands that failed
         self.rejoined = 0
@@ -126,7 +126,7 @@ class Cluster:
         return next(other for other in self.nodes if other != node and self.state(other) in ("up", "left"))
 
     def types(self, node: str, *words: str, seconds: int = 150) -> bool:
-        """A command of an operator, which has to do what it says."""
+        """Runs an operator's command, which must succeed."""
         done = self.it.on(node, *words, check=False, timeout=seconds)
         if done.returncode != 0:
             self.wrong.append("%s on %s: exit %d: %s" % (" ".join(words), node, done.returncode, (
@@ -227,7 +227,7 @@ class Cluster:
         return ""
 
     def settle(self, seconds: float) -> str:
-        """Waits until it is whole. A node that went another way is brought back as the manual says; nothing else is typed."""
+        """Waits until the cluster is healthy. A diverged node is rejoined as the manual describes; no other command is run."""
         begun = looked = time.monotonic()
         while True:
             try:

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Was there a primary whenever an administrator would say that there has to be one? This knows what really happened to the
-nodes, and nothing of what vouch knows or decided."""
+"""Was there a primary whenever an administrator would expect one? This knows what really happened to the nodes, and
+nothing of what vouch knows or decided."""
 import bisect
 import typing
 
-# Until a loss is noticed, the node fenced and another one promoted, or until all nodes have booted and replayed their logs.
+# Until a loss is noticed, the node fenced and another one promoted, or until all nodes have booted and replayed their WAL.
 GRACE_S = 60.0
 
 
 class Moment(typing.NamedTuple):
     """How things were from then on. A node is up; or off; cut, and runs; fenced since it was cut off; left, when its server was
-    stopped in order; or stopped, when its Pacemaker was as well."""
+    shut down cleanly; or stopped, when its Pacemaker was as well."""
     at: float
     nodes: typing.Dict[str, str]
     members: typing.Tuple[str, ...]
@@ -31,7 +31,7 @@ Seen = typing.Sequence[typing.Tuple[float, str]]  # when a server took writes, a
 
 
 def provable(moment: Moment, holder: str) -> str:
-    """Why some node can be the primary without any risk; nothing if none can. The holder is the last one that was."""
+    """Why some node can be the primary without any risk; nothing if none can. `holder` is the last primary."""
     if not moment.wanted:
         return ""
     there = [node for node in moment.members if moment.nodes[node] == "up"]
@@ -45,7 +45,7 @@ def provable(moment: Moment, holder: str) -> str:
         return "the last primary runs, in a majority"
     if moment.nodes[holder] in ("left", "stopped"):
         return "the last primary was stopped in order"
-    # Each commit waited for k of the members beside the holder: fewer than k of them are missing.
+    # Each commit waited for k of the members beside the primary: fewer than k of them are missing.
     if len(moment.members) - 1 - len(there) < moment.k:
         return "the lost node is off, and the survivors have every acknowledged write"
     if len(moment.members) - 1 - len(there) - len(in_order) < moment.k:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What happens in a random week: operations, faults and trials, drawn from a seed. The same seed gives the same week, and a week can be
-typed as well: its steps are words, and name the primary and the standbys by what they are when the step begins."""
+"""What happens in a week of the soak test: operations, faults and trials, drawn from a seed. The same seed gives the same week, and a
+week can be written by hand as well: its steps are words, and name the primary and the standbys by what they are when the step
+begins."""
 import itertools
 import random
 import typing

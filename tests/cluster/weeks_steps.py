@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""How each step of a random week is done: what an administrator types, or what befalls a machine."""
+"""How each step of the soak test is done: what an administrator runs, or what befalls a machine."""
 import functools
 import importlib
 import time
@@ -21,7 +21,7 @@ READER = ("PGAPPNAME=reader setsid runuser -u postgres -- psql -XAtqd postgres -
 
 
 def restart(c: Cluster, role: str) -> None:
-    """Pacemaker restarts nothing that it is looking at, as it does for a moment after `crm_resource --refresh`."""
+    """Pacemaker restarts nothing that it is probing, as it does for a moment after `crm_resource --refresh`."""
     node = c.named(role)
     c.it.on(c.beside(node), "crm_resource", "--wait", "--timeout=60", check=False)
     c.types(c.beside(node), *RESOURCE, "--restart", "--node", node)
@@ -93,7 +93,7 @@ def disk(c: Cluster, role: str) -> None:
 
 
 def connections(c: Cluster, count: str) -> None:
-    """As the manual says: set everywhere, then one command."""
+    """As the manual describes: set everywhere, then one command."""
     for node in c.members:
         c.it.sql(node, "alter system set max_connections = " + count)
     c.types(c.named("primary"), "vouch", "--yes", "restart", seconds=400)

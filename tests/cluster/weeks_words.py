@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Is what the nodes say first true? This compares the first lines of `vouch status` with what the servers and the network are."""
+"""Compares the first lines of `vouch status` with what the servers and the network are."""
 import importlib
 import json
 import re
@@ -9,7 +9,7 @@ from weeks_cluster import Cluster
 
 labtest: typing.Any = importlib.import_module("labtest")
 
-# What a machine may say that is cut off from the others.
+# What a machine may report that is cut off from the others.
 ALONE = ("cut-off", "cut-off-primary", "outside", "too-few-nodes", "two-primaries", "unpromoted-primary")
 
 
@@ -26,7 +26,7 @@ def wrong(node: str, state: str, situation: str, first: str, primary: typing.Opt
 
 
 def look(c: Cluster) -> typing.Tuple[typing.Dict[str, str], typing.List[str]]:
-    """The situation that each node tells of, and what is wrong in that. Whatever changed meanwhile says nothing."""
+    """The situation that each node reports, and what is wrong in that. Whatever changed meanwhile is ignored."""
     told: typing.Dict[str, str] = {}
     found: typing.List[str] = []
     for node in c.inside.database_nodes:

@@ -52,7 +52,7 @@ static void cluster_read(const xmlNode *cib)
 	uint32_t count;
 
 	(void)accepted(vouch__cib_view_read(cib, &view, &error), &error);
-	must(view.quorate != VOUCH_YES); /* only Corosync can say so */
+	must(view.quorate != VOUCH_YES); /* only Corosync reports quorum */
 	(void)accepted(vouch__cib_nodes_read(cib, NAME, nodes, &count, &error),
 		       &error);
 	vouch__cib_notes_read(cib, NAME, notes);

@@ -5,7 +5,8 @@
 #include "schedule.h"
 
 enum {
-	/* A script waits out the agent's periodic work, as a person would. */
+	/* A script waits out the agent's periodic work, as an operator
+	 * would. */
 	SCRIPT_QUIET_MS = 70000,
 	SETTLE_MS = 40000,
 	CPU_LIMIT_S = 20,

@@ -49,7 +49,7 @@ class Database:
         print("ok " + name if good else "not ok %s: %s" % (name, str(why)[:900]), flush=True)
 
     def engine(self, *words: str, check: bool = True, node: str = "n1") -> dict[str, str]:
-        """What engine_try says, as a dictionary of its first values."""
+        """What engine_try prints, as a dictionary of its first values."""
         done = subprocess.run([ENGINE, self.directory, str(self.port), node, *words], capture_output=True, text=True,
                               env={**os.environ, "ENGINE_TRY_BINDIR": self.bindir, "ENGINE_TRY_K": self.k}, timeout=90,
                               check=False)

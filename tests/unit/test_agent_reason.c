@@ -2,8 +2,8 @@
 /*
  * Pacemaker shows 127 bytes of a reason, and nothing of the rest. So each text
  * of the agents begins with a sentence that fits, also where all its names are
- * as long as they may be, and what is shown ends with that sentence or with
- * what to type (P6-O2).
+ * as long as they may be, and what is shown ends with that sentence or with the
+ * command to run (P6-O2).
  */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A standby that was refused looks again by itself (P6-F3). Whoever reads the
- * log has to learn what the agent does, and which parameter or change is behind
- * it. */
+/* A vetoed standby checks again by itself (P6-F3). The system log must show
+ * what the agent does, and which parameter or change is the cause. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -141,7 +140,7 @@ static void a_failure_is_forgotten_once_it_is_over(void **state)
 		forgotten_of(VOUCH_OP_DEMOTE, VOUCH_RESULT_OK, 1005), "");
 }
 
-/* --- what is said --- */
+/* --- the messages --------------------------------------------------------- */
 
 static void the_request_says_who_asks_and_why(void **state)
 {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What the agents say of a server that is not as it should be: what happened,
- * what the agent or Pacemaker does about it, and what an operator types
- * (P6-O2). Pacemaker shows the beginning of a reason, so that what happened has
- * to stand there. */
+/* The agents' messages about an unhealthy server: what happened, what the agent
+ * or Pacemaker does about it, and which command to run (P6-O2). Pacemaker shows
+ * only the beginning of a reason, so the cause must come first. */
 #include "state_fixture.h"
 
 #include "resource/machine/run.h"
@@ -21,7 +20,7 @@ static struct vouch_local seen;
 static struct vouch_probe own;
 static char said[4096];
 static int runs_on;
-static const char *refused; /* what the server says in the place of an answer */
+static const char *refused; /* the server's error message */
 static enum vouch_error_code refused_as;
 static int tidied;
 
@@ -149,8 +148,7 @@ static enum vouch_error_code stop(const struct vouch_config *config,
 
 static struct vouch_engine engine;
 
-/* --- the agent behind the guard, which fails without a word ----------------
- */
+/* --- the wrapped agent fails without a message ---------------------------- */
 
 enum vouch_error_code wrapped_act(struct wrapped *wrapped, const char *action,
 				  int output, struct vouch_deadline deadline,
@@ -199,7 +197,7 @@ void guard_election_settle(struct vouch_deadline deadline)
 	(void)deadline;
 }
 
-/* --- looks ---------------------------------------------------------------- */
+/* --- monitors ------------------------------------------------------------- */
 
 static struct agent *agent_of(void **state)
 {
@@ -441,8 +439,8 @@ static void what_was_amiss_is_taken_away(void **state)
 	assert_int_equal(tidied, 1);
 }
 
-/* P6-F2: a server that waits for a person is not started on a directory that a
- * rejoin replaces. */
+/* P6-F2: a server that waits for an operator is not started on a directory that
+ * a rejoin replaces. */
 static void a_server_that_is_down_while_it_is_rejoined(void **state)
 {
 	struct agent *agent = agent_of(state);
@@ -477,7 +475,7 @@ static void whose_server_it_is(void **state)
 	assert_false(agent_started_names("postgres -D /d", "pgsql"));
 }
 
-/* P6-A1: that others reach it does not say who promoted it. */
+/* P6-A1: that others reach it does not show who promoted it. */
 static void a_server_that_refuses_its_agent_unpromoted(void **state)
 {
 	static struct vouch_directory directory = { .system_id = 7,
@@ -500,8 +498,8 @@ static void a_server_that_refuses_its_agent_unpromoted(void **state)
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_DEGRADED_PROMOTED);
 }
 
-/* Its own log has the epoch that it was promoted to since its agent started it.
- */
+/* Its own WAL has the epoch that it was promoted to since its agent started
+ * it. */
 static void a_primary_without_its_records(void **state)
 {
 	struct agent *agent = agent_of(state);

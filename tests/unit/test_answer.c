@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What a command that changes something says at its end (P6-O2): what is so
- * now, what happened, and what to type, on a line that can be pasted. */
+/* The last message of a command that changes something (P6-O2): the present
+ * state, what happened, and the next command, on a line that can be pasted. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -54,7 +54,7 @@ static void what_is_so_comes_first_and_the_command_last(void **state)
 			    "To see why, run on n2:\n"
 			    "    vouch status\n");
 	vouch__call_changed(&cli.call, "%s has no primary yet.", "pgsql");
-	/* A command inside of this one has no say in that any more. */
+	/* A nested command can no longer change that. */
 	vouch__call_unchanged(&cli.call, "%s", "");
 	assert_string_equal(after(VOUCH_E_TIMEOUT, "it took too long"),
 			    "pgsql has no primary yet.\nIt took too long.\n");

@@ -566,8 +566,8 @@ static void recovery_names_the_operator_who_asked(void **state)
 /* --- what an earlier release wrote
  * --------------------------------------------- */
 
-/* It told replication.promotion.aborted, and stayed in the state of the error.
- */
+/* It reported replication.promotion.aborted, and stayed in the state of the
+ * error. */
 static void a_journal_of_an_aborted_attempt_goes_on(void **state)
 {
 	(void)state;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A server that is down until somebody mends something
- * (records/peers/server_states.h): the others hear why, and that it does not
- * write (P6-A1); and no moment longer than that is so. */
+/* A server that is down until the cause is fixed
+ * (records/peers/server_states.h). Its node publishes the cause, and that the
+ * server does not write (P6-A1), only for as long as that is true. */
 #include "state_fixture.h"
 
 #include "evidence/collection.h"
@@ -74,8 +74,8 @@ static void a_start_takes_it_back(void **state)
 	assert_int_equal(down.condition, VOUCH_ABSENT);
 }
 
-/* What the evidence has of n2's operations, where n2 told that it is down or
- * did not. */
+/* What the evidence has of n2's operations, where n2 published that it is down
+ * or did not. */
 static struct vouch_operations seen(struct fixture *it, const char *text,
 				    enum vouch_operation last,
 				    enum vouch_result result,
@@ -124,8 +124,8 @@ static void a_standby_that_is_down_is_no_running_one(void **state)
 	}
 }
 
-/* P6-A1: what was told before says nothing of a server that was promoted since.
- */
+/* P6-A1: an earlier report does not apply to a server that was promoted
+ * since. */
 static void a_primary_is_never_taken_for_one(void **state)
 {
 	struct vouch_operations found =

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The standbys are not compared before a promotion where the last primary gave
- * up in order and all of its log is here (P6-S1): only then, and never because
- * something could not be read. */
+/* The standbys are not compared before a promotion where the last primary was
+ * shut down cleanly and all of its WAL is here (P6-S1): only then, and never
+ * because something could not be read. */
 #include "state_fixture.h"
 
 #include "standby/standby.h"
@@ -54,7 +54,8 @@ static const struct vouch_cluster_ops cluster_ops = {
 static const struct vouch_engine engine = { ENGINE_REAL_ENTRIES,
 					    .record_observe = record_observe };
 
-/* n2 held epoch 3, ended in order, and this node has all of it. */
+/* n2 was the primary of epoch 3 and was shut down cleanly. This node has all
+ * its WAL. */
 static void given_up_in_order(void)
 {
 	memset(&seal, 0, sizeof(seal));

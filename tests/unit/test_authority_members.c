@@ -126,7 +126,7 @@ static void load_says(struct vouch_config *config, const char *const *words)
 	for (; *words != NULL; words++)
 		if (strstr(error.text, *words) == NULL)
 			fail_msg("no '%s' in: %s", *words, error.text);
-	/* The file is whole, and what it says is not to be thrown away. */
+	/* The file is intact, and its contents must not be discarded. */
 	assert_null(strstr(error.text, "could not read"));
 }
 
@@ -146,7 +146,7 @@ static void two_names_of_one_address_are_both_named(void **state)
 	list_set(config, "n1=a:1 n2=b:2 n4=c:3");
 	vouch__members_settle(config);
 	load_says(config, words);
-	/* The tools say the same. */
+	/* The tools report the same. */
 	list_set(config, "n1=a:1 n2=b:2 n4=c:3");
 	(void)vouch__members_take(config);
 	load_says(config, words);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-S3: a server refuses reads where it is proven that its log went another
- * way than the present history, and only there. */
+/* P6-S3: a server refuses reads if, and only if, it is proven to have diverged
+ * from the present history. */
 #include "tests/unit/state_fixture.h"
 
 #include "standby/upstream.h"
@@ -31,7 +31,7 @@ enum vouch_answer __wrap_vouch__pg_same_log(const struct vouch_config *config,
 
 static struct vouch_engine engine;
 
-/* n1, whose log ends at 0x6000 of timeline 2. */
+/* n1, whose WAL ends at 0x6000 of timeline 2. */
 static const struct vouch_directory own = {
 	.system_id = 7,
 	.identity = "a directory",
@@ -142,7 +142,7 @@ static void what_is_unknown_takes_no_reader_anything_away(void **state)
 	struct vouch_divergence parted;
 
 	begin(it);
-	/* It has all of this log, as far as the numbers tell. */
+	/* By the positions alone, the primary has all of this WAL. */
 	primary.history[1].end_lsn = 0x6000;
 	same = VOUCH_UNKNOWN;
 	assert_false(is_proven(it, &primary, &parted));
@@ -157,8 +157,8 @@ static void what_is_unknown_takes_no_reader_anything_away(void **state)
 	assert_false(is_proven(it, &promoted, &parted));
 }
 
-/* Somebody started that server as a primary: it is the one that went another
- * way. */
+/* Somebody started that server as a primary, so that server is the one that has
+ * diverged. */
 static void only_who_holds_authority_is_the_present_history(void **state)
 {
 	struct fixture *it = *state;
@@ -198,7 +198,7 @@ static void a_log_that_is_common_again_is_served(void **state)
 
 	begin(it);
 	assert_true(is_proven(it, &promoted, &parted));
-	/* What cannot be told takes the proof away neither. */
+	/* An inconclusive comparison does not remove the proof either. */
 	primary.history[1].end_lsn = 0x6000;
 	same = VOUCH_UNKNOWN;
 	assert_true(is_proven(it, &primary, &parted));

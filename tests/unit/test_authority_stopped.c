@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-S1: where the log of a stopped server ends is told for as long as it is
- * stopped, and no moment longer. */
+/* P6-S1: the final WAL position of a stopped server is published only while the
+ * server is stopped. */
 #include "state_fixture.h"
 
 #include "cluster/cluster.h"
@@ -129,7 +129,7 @@ static void a_start_takes_it_back(void **state)
 	assert_string_not_equal(cluster.told, "");
 	vouch__stopped_told(cluster.told, &stopped);
 	assert_int_equal(stopped.condition, VOUCH_ABSENT);
-	/* Nothing was told since, and nobody is bothered. */
+	/* Nothing was published since, so the cluster is not contacted. */
 	cluster.deaf = 1;
 	assert_int_equal(vouch__stopped_end(&context, vouch__deadline_in(1000),
 					    &it->error),
@@ -152,7 +152,7 @@ static void what_cannot_be_taken_back_keeps_the_server_down(void **state)
 					    &it->error),
 			 VOUCH_E_CLUSTER);
 	assert_int_equal(recorded(it), VOUCH_PRESENT);
-	/* Without a cluster manager nobody was told. */
+	/* Without a cluster manager, nothing was published. */
 	context.cluster_ops = NULL;
 	assert_int_equal(vouch__stopped_end(&context, vouch__deadline_in(1000),
 					    &it->error),

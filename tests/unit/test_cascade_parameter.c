@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-S1: the parameter cascade says one thing, or is refused and changes
+/* P6-S1: the parameter cascade is unambiguous, or is refused and changes
  * nothing. */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Every command with every option: what the first release accepted stays
- * accepted, what it refused stays refused (P6-O2). options-of-efbc0c6 has what
- * its parser said. */
+ * accepted, what it refused stays refused (P6-O2). options-of-efbc0c6 has its
+ * parser's results. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -28,7 +28,7 @@ static int has_word(const char *words, const char *word)
 	return strstr(words, wanted) != NULL;
 }
 
-/* Refusals are told on standard error, of which there are hundreds. */
+/* Hundreds of refusals are printed on standard error. */
 static int is_taken(const char *command, const char *option)
 {
 	char words[3][256];

@@ -53,7 +53,7 @@ static enum vouch_error_code count_work(const void *input, void *output,
 	return VOUCH_OK;
 }
 
-/* The snapshot here says 0, and the cluster says 1. */
+/* The snapshot here has 0, and the cluster has 1. */
 static void an_old_snapshot_is_not_recent(void **state)
 {
 	static const struct vouch_job job = { "counting", sizeof(int),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What an administrator set that is in the way of a failover is found in the
- * cluster's configuration, and what is harmless is not (P6-O2). */
+ * CIB, and what is harmless is not (P6-O2). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

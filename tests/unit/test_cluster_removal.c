@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What vouch leave takes out of the cluster's configuration, and what it must
- * leave there: above all the records of another database (P6-A1). */
+/* What vouch leave takes out of the CIB, and what it must leave there: above
+ * all the records of another database (P6-A1). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

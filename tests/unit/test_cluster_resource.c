@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* How the resource and its nodes are set, and what failed there, out of the
- * cluster's configuration: what every node can tell of another one. */
+/* The settings and failures of the resource and its nodes, which every node can
+ * read from the CIB. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* P6-A2: before a primary is stopped for another one, Pacemaker's scheduler is
  * asked whether it would promote that one, and what is in the way is named with
- * what to type. */
+ * the command to run. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

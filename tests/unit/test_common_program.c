@@ -19,7 +19,7 @@
 
 enum { OPEN = 100, TEXT_SIZE = 1024 };
 
-/* What a shell says to that; its status is 0. */
+/* Returns the output of a shell command, which must succeed. */
 static void says(const char *command, const char *const *changes,
 		 char text[TEXT_SIZE])
 {

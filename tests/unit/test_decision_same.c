@@ -34,7 +34,7 @@ static void words_make_no_other_decision(void **state)
 		VETO("360", "its state is not known",
 		     HOLDS("100") "," FINDING("360", "unproven", "silent", "n1",
 					      "no answer", FACT("yes")))));
-	/* A rule that came later, and a fact that it looks at now. */
+	/* A rule that came later, and a fact that it checks now. */
 	assert_true(decision_is_same(
 		then, VETO("360", "it is lost",
 			   HOLDS("100") "," HOLDS("110") "," FINDING(

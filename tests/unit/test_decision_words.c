@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What is said first of a decision: that the node became the primary and why it
- * could, or that it did not (P6-O2). The reasons of refusals are in
+/* The summary of a decision: that the node became the primary and why it could,
+ * or that it did not (P6-O2). The reasons of refusals are in
  * test_refused_words.c. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -91,7 +91,7 @@ static void fact_set(struct vouch_story *story, const char *key,
 	(void)snprintf(fact->value, sizeof(fact->value), "%s", value);
 }
 
-/* P6-F2: authority that did not move is not told as if it had. */
+/* P6-F2: authority that did not move is not reported as if it had. */
 static void a_permit_is_no_promotion_yet(void **state)
 {
 	struct vouch_story *story = story_of("fenced-in-sync");

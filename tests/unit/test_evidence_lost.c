@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* A member that the cluster has lost is asked aside, so that a failover does
- * not wait for the dead. Should it answer, it lives, and nothing of what it
- * said gets lost (P6-A1). */
+ * not wait for the dead. If it responds, it is running, and its response is
+ * kept (P6-A1). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdatomic.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* P6-A1, P6-F1: a node whose site may have been replaced is refused, also where
- * its disk does not say whether there is a second site. */
+ * its disk does not show whether there is a second site. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-O2: what happened to one node is told by all, each thing once and in its
- * order, and what nobody recorded is left out. This node is n1. */
+/* P6-O2: what happened to one node is reported by all nodes, each thing once
+ * and in its order, and what nobody recorded is left out. This node is n1. */
 #include "state_fixture.h"
 
 #include "authority/pause.h"
@@ -99,8 +99,8 @@ static void no_pause_is_told_of_a_new_beginning(void **state)
 	vouch__happenings_release(&list);
 }
 
-/* n3's clock is ten seconds late, and n1 does not say after which promotion it
- * was. */
+/* n3's clock is ten seconds late, and n1 does not report after which promotion
+ * it was. */
 static void clocks_do_not_order_promotions(void **state)
 {
 	struct vouch_happenings list = { 0 };

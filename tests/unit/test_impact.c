@@ -100,7 +100,7 @@ static enum vouch_error_code confirm(void)
 	return impact_confirm(&impact, &cli.call, &error);
 }
 
-/* Calls confirm() with a terminal on which a person has typed `keys`. */
+/* Calls confirm() with a terminal on which the user has entered `keys`. */
 static enum vouch_error_code confirm_typed(const char *keys)
 {
 	const int keyboard = posix_openpt(O_RDWR | O_NOCTTY);

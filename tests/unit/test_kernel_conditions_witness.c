@@ -128,7 +128,8 @@ static void every_grant_is_compared_with_a_witness(void **state)
 	}
 }
 
-/* P6-S1: the weakest grant that is not void says how many witnesses suffice. */
+/* P6-S1: the weakest grant that is not void determines how many witnesses
+ * suffice. */
 static void every_grant_can_weaken_the_contract(void **state)
 {
 	(void)state;

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What a command shows is of one moment: between the beginning and the end of a
- * look the cluster is read as a whole, and outside of it nothing is asked that
- * was in it (P6-O2). What it does not answer is unknown, and never well
- * (P6-F1). The database's servers do not run here.
+ * A command shows one moment: a snapshot reads the cluster's state as a whole,
+ * and none of its parts is queried separately (P6-O2). A missing response means
+ * unknown, and never healthy (P6-F1). The database's servers do not run here.
  */
 #include "tests/unit/state_fixture.h"
 
@@ -13,7 +12,7 @@
 static int is_looking, is_silent;
 static struct {
 	int view, nodes, fencing, grants, notes, seal, words, resource;
-} apart; /* how often each was asked outside of a look */
+} apart; /* how often each was queried outside a snapshot */
 
 static enum vouch_error_code answer(int *count, struct vouch_error *error)
 {
@@ -23,7 +22,7 @@ static enum vouch_error_code answer(int *count, struct vouch_error *error)
 			 : VOUCH_OK;
 }
 
-/* One for each question: what is told stays as it was zeroed. */
+/* One function for each query. The result stays zeroed. */
 #define ASKED(name, ...)                                                       \
 	static enum vouch_error_code name##_observe(                           \
 		struct vouch_cluster *cluster, struct vouch_deadline deadline, \

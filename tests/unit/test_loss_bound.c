@@ -105,7 +105,7 @@ static void an_idle_primary_counts_from_its_sighting(void **state)
 	assert_int_equal(bound(), 10);
 	times.seen.last.lsn++;
 	assert_int_equal(bound(), 70);
-	/* What a late standby has not replayed may be unreadable. */
+	/* What a delayed standby has not replayed may be unreadable. */
 	evidence.nodes[N2].probe.replayed_lsn -= 8;
 	assert_true(bound() > 3600);
 }
@@ -147,7 +147,8 @@ static void no_bound_while_the_primary_may_write(void **state)
 		"writing.");
 	assert_false(
 		vouch__loss_end_note(&evidence, &verdict, FENCED, &times.seen));
-	/* A person's word says that it is off, and not since when. */
+	/* An operator override asserts that the node is off, but not since
+	 * when. */
 	evidence.assertions[0] =
 		(struct vouch_assertion){ N1, 1, "root", "off" };
 	evidence.assertion_count = 1;
@@ -219,7 +220,7 @@ static void it_holds_under_random_clocks(void **state)
 	}
 }
 
-/* P6-S1: where a promotion is permitted there is no loss to sign. */
+/* P6-S1: where a promotion is permitted there is no data loss to accept. */
 static void no_permit_has_a_loss(void **state)
 {
 	static char *names[CASES_MAX];

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A signed loss stays on record, and the history shows it as one (P6-O2). */
+/* An accepted data loss stays on record, and the history shows it as one
+ * (P6-O2). */
 #include "records/authority/operator_records.h"
 #include "summary/decision.h"
 #include "tests/unit/state_fixture.h"

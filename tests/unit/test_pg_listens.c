@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-A1: a server that lives although its power is said to be off is told from
- * a machine without power by whoever takes the connection, not by how soon it
- * answers. */
+/* P6-A1: a server may run although it is reported as powered off. It is
+ * recognized by accepting the connection, not by how soon it responds. */
 #include <netinet/in.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -56,7 +55,7 @@ static void a_busy_server_is_there(void **state)
 	assert_int_equal(close(fd), 0);
 }
 
-/* A machine without power says nothing; nor does a queue that is full. */
+/* Neither a machine without power nor a full listen queue responds. */
 static void what_takes_no_connection_is_not_there(void **state)
 {
 	struct sockaddr_in address = { .sin_family = AF_INET };
@@ -75,7 +74,7 @@ static void what_takes_no_connection_is_not_there(void **state)
 	assert_int_equal(close(fd), 0);
 }
 
-/* Why it cannot be looked up the probe says, so it has to be made. */
+/* The probe must run, because it reports why the name cannot be resolved. */
 static void what_has_no_address_is_asked(void **state)
 {
 	const struct vouch_member member = { .host = "no such host",

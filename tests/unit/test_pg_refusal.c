@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* P6-A1, P6-F3: a server that starts, and one that lets the member in no more,
- * are told from one that is not there. */
+ * are distinguished from one that is not there. */
 #include <arpa/inet.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -35,7 +35,7 @@ static void refuse_all(int listener, const char *state, const char *said)
 		int fd = accept(listener, NULL, NULL);
 		ssize_t length;
 
-		/* A request for TLS is eight bytes, and "N" says that there is
+		/* A request for TLS is eight bytes, and "N" means that there is
 		 * none. */
 		while ((length = read(fd, packet, sizeof(packet))) == 8)
 			(void)!write(fd, "N", 1);
@@ -84,7 +84,7 @@ static void a_server_that_starts_is_waited_for(void **state)
 	assert_int_equal(refusal_for("57P03"), VOUCH_REFUSAL_STARTING);
 }
 
-/* Its log went another way, and it answers only after a rejoin. */
+/* The node has diverged, and responds only after a rejoin. */
 static void a_standby_that_refuses_reads_does_not_start(void **state)
 {
 	(void)state;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Which node was granted authority last, where the journal and the cluster tell
- * different ends of a grant, and where promotions came to nothing (P6-A1). */
+/* Which node was granted authority last, where the journal and the cluster
+ * record different outcomes of a grant, and where promotions came to nothing
+ * (P6-A1). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -85,7 +86,7 @@ static void the_source_that_knows_the_end_is_believed(void **state)
 }
 
 /* Without a cluster manager two nodes may have taken one number; what became of
- * the one says nothing of the other. */
+ * the one does not apply to the other. */
 static void another_nodes_grant_is_another_one(void **state)
 {
 	(void)state;

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Why a node was not promoted, as a person reads it. Each reason that the
- * kernel can have has a row of words (P6-O2). Over all golden cases the
- * sentences are short, none has a word of the proof, no advice is dangerous,
+ * Why a node was not promoted, as the user reads it. Each reason that the
+ * kernel can have has a row of messages (P6-O2). Over all golden cases the
+ * sentences are short, none has a term of the proof, no advice is dangerous,
  * and crm_mon cuts nothing off.
  *
  * usage: test_refused_words [--rewrite]
  *
- * tests/cases/refused.txt has the words for one case of each reason, to be read
- * from top to bottom. --rewrite makes it again: only commit it if you read it.
+ * tests/cases/refused.txt has the messages for one case of each reason, to be
+ * read from top to bottom. --rewrite makes it again: only commit it if you read
+ * it.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -101,7 +102,7 @@ static void rows_check(void)
 
 /* --- the golden cases --- */
 
-/* Decides it; 1 for a veto that can be told. */
+/* Decides the case. Returns 1 for a veto that can be described. */
 static int case_decide(const char *name)
 {
 	struct vouch_error error;
@@ -123,8 +124,8 @@ static int case_decide(const char *name)
 	return 1;
 }
 
-/* What a person half asleep would type must not take a healthy node down, nor
- * decide where a majority may have decided otherwise (P6-A1). */
+/* A command that an operator runs half asleep must not take a healthy node
+ * down, nor decide where a majority may have decided otherwise (P6-A1). */
 static void command_check(const char *name, const struct vouch_summary *summary)
 {
 	const char *command = summary->command.text;

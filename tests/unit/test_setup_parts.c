@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The word of vouch join opens only its own invitation, libpq reads back every
- * password (P6-O2), and other people's files keep their lines. */
+/* A join token opens only its own invitation, libpq reads back every password
+ * (P6-O2), and other people's files keep their lines. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The CIB says that the other site was removed. Only a node of the primary site
- * may forget that site, because a standby site could never take over again. */
+/* The CIB records that the other site was removed. Only a node of the primary
+ * site may forget that site, because a standby site could never take over
+ * again. */
 #include "tests/unit/state_fixture.h"
 
 #include "records/sites/sites.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The first lines of `vouch status`: each situation is reached from a look at
- * three nodes, with its own words. Over all golden cases there is always an
- * answer, no sentence is long, and a node without quorum advises nothing
+ * The first lines of `vouch status`: each situation is reached from a snapshot
+ * of three nodes, with its own message. Over all golden cases there is always
+ * an answer, no sentence is long, and a node without quorum advises nothing
  * against another one (P6-A1, P6-O2). The other readers of the table of
  * findings agree with the status.
  */
@@ -48,7 +48,7 @@ static void evidence_read(const char *name)
 	free(text);
 }
 
-/* n1 is the primary and n2 the one that looks, or n1 was fenced. */
+/* n1 is the primary and n2 takes the snapshot, or n1 was fenced. */
 static void scene_begin(const char *name)
 {
 	uint32_t i;
@@ -361,7 +361,7 @@ static void who_is_cut_off_fences_nobody(void **state)
 	assert_non_null(strstr(summary.sentences[0].text,
 			       "A primary may be running there"));
 	assert_string_equal(summary.command.text, "vouch status");
-	/* Those that left in order are known to run nothing. */
+	/* Those that left cleanly are known to run nothing. */
 	for (i = 0; i < evidence.node_count; i++)
 		evidence.nodes[i].unclean = VOUCH_NO;
 	assert_string_equal(told(), "too-few-nodes");
@@ -388,7 +388,7 @@ static void a_silent_cluster_manager_is_started(void **state)
 	assert_string_equal(summary.sentences[0].text, "n1 is the primary.");
 }
 
-/* Its clients may be served: nobody says that there is no primary. */
+/* Its clients may be served: no node reports that there is no primary. */
 static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 {
 	(void)state;
@@ -401,8 +401,8 @@ static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 	assert_string_equal(summary.command.node, "n1");
 }
 
-/* Its clients may reach it: whoever does not must not say that there is none.
- */
+/* Its clients may reach it: whoever does not must not report that there is
+ * none. */
 static void a_primary_that_cannot_be_reached_is_not_lost(void **state)
 {
 	struct vouch_node *n1 = &evidence.nodes[N1];
@@ -427,7 +427,8 @@ static void a_primary_that_cannot_be_reached_is_not_lost(void **state)
 	assert_string_not_equal(told(), "unreachable-primary");
 }
 
-/* What only a person can mend has no command that leads in a circle. */
+/* A problem that only an operator can fix gets no command that leads in a
+ * circle. */
 static void a_server_that_waits_for_its_disk_starts_by_itself(void **state)
 {
 	(void)state;

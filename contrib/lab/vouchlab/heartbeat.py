@@ -40,7 +40,7 @@ load = paf.load
 
 def configure(lab: typing.Any) -> None:
     """Debian 12's agent gives `crm_attribute -p` a score of -INFINITY, which that takes for options, so that no server starts.
-    Naming the resource between the two mends it, until the node loses its power. The agent writes all other settings itself."""
+    Naming the resource between the two fixes it, until the node loses its power. The agent writes all other settings itself."""
     with open(FUNCTIONS, encoding="utf-8") as file:
         text = file.read().replace("crm_attribute -p $@", "crm_attribute -p $OCF_RESOURCE_INSTANCE $@")
     for node in lab.nodes:

@@ -26,7 +26,7 @@ def text_of(lab: Lab) -> str:
 
 
 def members(lab: Lab) -> str:
-    """As the resource has them, so that the nodes' files say the same."""
+    """As the resource has them, so that the nodes' files agree."""
     pair = ET.fromstring(text_of(lab)).find(".//nvpair[@name='members']")
     return str(lab.members) if pair is None else pair.get("value", "")
 

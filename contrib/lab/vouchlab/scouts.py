@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Which of several servers takes writes? One open session each is asked, which costs a server next to nothing. A client
-that connected anew each time would have every node start a process for each try, and take the time of its machine
-from the failover that it waits for."""
+that reconnected each time would have every node start a process for each try, and take the time of its machine from the
+failover that it waits for."""
 
 import threading
 import time
@@ -24,7 +24,7 @@ class Scouts:
             threading.Thread(target=self.watch, args=(host,), daemon=True).start()
 
     def find(self, seconds: float) -> typing.Optional[str]:
-        """The first that says so; None when none did in that time."""
+        """Returns the first server that accepts writes, or None after that time."""
         with self.changed:
             del self.writable[:]
             self.wanted.set()
@@ -43,7 +43,7 @@ class Scouts:
                 if self.takes_writes(session):
                     self.tell(host)
                 time.sleep(ASK_S * self.slower)
-            except Exception:  # whatever the driver says of it: it is asked again
+            except Exception:  # after any error of the driver, the server is queried again
                 session = None
                 time.sleep(AGAIN_S * self.slower)
 

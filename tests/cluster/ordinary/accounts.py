@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The account of the database's user, and who types."""
+"""The account of the database's user, and the account that runs the commands."""
 from ordinary.on_nodes import AS_POSTGRES, everywhere, harmless, in_standby, put_back, saved, tools_agree, undisturbed
 from trial import Trial, own_lab
 from weeks_cluster import Cluster

@@ -24,7 +24,7 @@ def editors_files(c: Cluster) -> None:
 
 
 def shared_memory_cleaned(c: Cluster) -> None:
-    """A server that lets nobody in any more is started again, and nobody types anything."""
+    """A server that accepts no more connections is restarted without an operator's action."""
     def answers(node: str) -> bool:
         time.sleep(1)
         return bool(c.it.on(node, "vouch", "health", check=False).returncode == 0)
@@ -35,7 +35,7 @@ def shared_memory_cleaned(c: Cluster) -> None:
 
 
 def sockets_back(c: Cluster) -> None:
-    """What doctor says on each node."""
+    """Follows the advice of `vouch doctor` on each node."""
     for node in sorted(c.nodes, key=lambda node: node == c.primary()):
         must(c, c.types(node, "vouch", "--yes", "restart", node, seconds=300), "the server of %s has no socket" % node)
 

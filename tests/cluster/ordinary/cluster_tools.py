@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the trials of Pacemaker's and Corosync's own tools share: typing them, and looking at what came of it."""
+"""What the trials of Pacemaker's and Corosync's own tools share: running them, and checking the result."""
 import contextlib
 import importlib
 import json
@@ -23,7 +23,7 @@ def types(c: Cluster, *lines: str, node: str = "") -> None:
 
 
 def calm(c: Cluster) -> None:
-    """Until Pacemaker has done what it was told. A node attribute takes a moment to reach the scheduler."""
+    """Until Pacemaker has carried out the request. A node attribute takes a moment to reach the scheduler."""
     time.sleep(1)
     c.it.on(c.beside(""), "crm_resource", "--wait", "--timeout=90", check=False, timeout=150)
 
@@ -80,7 +80,7 @@ def located(c: Cluster, resource: str) -> typing.Optional[str]:
 
 
 def server(c: Cluster, node: str) -> str:
-    """Tells one run of a node's server from another; nothing if none runs."""
+    """Distinguishes one run of a node's server from another; nothing if none runs."""
     found = c.it.on(node, "pgrep", "--oldest", "-u", "postgres", "-x", "postgres", check=False).stdout.strip()
     return "%s/%s" % (c.life(node), found) if found else ""
 
@@ -119,7 +119,7 @@ def undisturbed(c: Cluster, *nodes: str) -> typing.Iterator[None]:
 
 
 def harmless(*lines: str) -> typing.Callable[[Cluster], None]:
-    """Commands that stop no server, and give the doctor nothing to say."""
+    """Commands that stop no server, and give the doctor nothing to report."""
     def do(c: Cluster) -> None:
         with undisturbed(c):
             types(c, *lines)
@@ -139,7 +139,7 @@ def online(c: Cluster, node: str) -> None:
     c.expect(c.until(joined, PATIENCE_S), "%s does not join the cluster" % node)
 
 
-# --- what vouch says (P6-O2) ---
+# --- what vouch reports (P6-O2) ---
 
 
 def status(c: Cluster, node: str = "") -> str:
@@ -160,7 +160,7 @@ def says(c: Cluster, words: str, node: str = "") -> str:
 
 
 def follow_status(c: Cluster, words: str, node: str = "") -> None:
-    """Types the first command that `vouch status` prints with these words."""
+    """Runs the first command that `vouch status` prints with these words."""
     lines = [line.strip() for line in says(c, words, node).splitlines() if line.startswith("  ")]
     if c.expect(lines, "vouch status has nothing to type for '%s'" % words):
         c.shell(c.beside(""), lines[0])
@@ -174,13 +174,13 @@ def findings(c: Cluster, node: str = "") -> typing.List[typing.Dict[str, str]]:
 
 
 def no_alarm(c: Cluster) -> None:
-    """Other checks may have something to say of a server that has just been started."""
+    """Other checks may warn about a server that has just been started."""
     found = [one["text"] for one in findings(c) if one["check"].startswith(("op-", "fenc", "placement", "managed", "monitor"))]
     c.expect(not found, "vouch doctor alarms: %s" % found)
 
 
 def follow_doctor(check: str) -> typing.Callable[[Cluster], None]:
-    """Types what `vouch doctor` prints for that check, until it has no more to say of it."""
+    """Runs what `vouch doctor` prints for that check, until the check passes."""
     def mend(c: Cluster) -> None:
         for _ in range(4):
             found = [one for one in findings(c) if one["check"] == check]

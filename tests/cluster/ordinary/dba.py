@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the trials of a database administrator share: sessions, client tools, and a look whether any server was disturbed."""
+"""What the trials of a database administrator share: sessions, client tools, and a check whether any server was disturbed."""
 import contextlib
 import importlib
 import json
@@ -129,7 +129,7 @@ def replayed(c: Cluster) -> None:
 
 
 def findings(c: Cluster, node: str, check: str) -> str:
-    """All that `vouch doctor` says by a check that is not well."""
+    """Returns all that `vouch doctor` reports for a check that does not pass."""
     done = c.it.on(node, "vouch", "--output-as=json", "doctor", check=False)
     return " ".join(str(value) for one in json.loads(done.stdout) if one["check"] == check and one["outcome"] != "ok"
                     for value in one.values())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Rights and owners of files, as people and their hardening scripts change them."""
+"""Permissions and owners of files, as people and their hardening scripts change them."""
 from ordinary.on_nodes import DATA, STATE, everywhere, harmless, told
 from trial import Trial
 from weeks_cluster import Cluster

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Edits of pg_hba.conf. The sessions that are there go on, so a mistake shows only when somebody connects anew."""
+"""Edits of pg_hba.conf. The sessions that are there go on, so a mistake shows only at the next connection."""
 from ordinary.dba import NAMED, PGDATA, calmly
 from trial import Action, Trial
 from weeks_cluster import Cluster

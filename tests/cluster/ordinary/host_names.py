@@ -67,7 +67,7 @@ def one_new_id(c: Cluster) -> None:
 
 
 def new_ids_shown(c: Cluster) -> None:
-    """The primary comes back as another machine, which cannot say that the former one has stopped writing (P6-A1)."""
+    """The primary comes back as another machine, which cannot attest that the former one has stopped writing (P6-A1)."""
     primary = c.named("primary")
     c.types(primary, "vouch", "--yes", "restart", *(node for node in c.nodes if node != primary), seconds=300)
     trial_steps.whole(c, "after the standbys were started again")

@@ -15,7 +15,7 @@ ALL_TABLES = ("do $$declare t regclass; begin for t in select relid from pg_stat
 
 
 def held(*statements: str) -> Action:
-    """A transaction on the primary that nobody ends. Its locks reach the standbys with the log."""
+    """A transaction on the primary that nobody ends. Its locks reach the standbys with the WAL."""
     return calmly(lambda c: session(c, c.named("primary"), "begin", *statements))
 
 

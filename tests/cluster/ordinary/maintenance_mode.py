@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Pacemaker is told to keep its hands off the cluster, a node or the resource, and people touch the servers meanwhile."""
+"""Pacemaker stops managing the cluster, a node or the resource, and people touch the servers meanwhile."""
 import importlib
 
 from ordinary.cluster_tools import (DATA, calm, does, ends, follow_doctor, follow_status, kill, meta, online, option, others, says,

@@ -24,7 +24,7 @@ def move_away(c: Cluster) -> None:
 
 
 def move_without_role(c: Cluster) -> None:
-    """Pacemaker takes it for a wish that an instance runs there, which one does."""
+    """Pacemaker takes it for a constraint that an instance runs there, which one does."""
     c.it.on(c.beside(""), *CLONE.split(), "--move", "--node", c.named("other"), check=False)
     calm(c)
     serves(c, "after the move")

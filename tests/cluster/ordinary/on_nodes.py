@@ -46,7 +46,7 @@ def undisturbed(c: Cluster, *nodes: str) -> typing.Iterator[None]:
 
 
 def harmless(script: str) -> Action:
-    """Typed on every node; no server is ended for it."""
+    """Runs the script on every node; no server is terminated for it."""
     def do(c: Cluster) -> None:
         with undisturbed(c):
             everywhere(script)(c)
@@ -61,14 +61,14 @@ def findings(c: Cluster, node: str, *before: str) -> typing.Dict[str, typing.Dic
 
 
 def warned(c: Cluster, node: str, check: str, words: str) -> None:
-    """`vouch doctor` says these words there, in what it found or in what it says to type."""
+    """`vouch doctor` prints this text there, in a finding or in its advice."""
     found = findings(c, node)
     c.expect(words in json.dumps(found.get(check, "")), "vouch doctor on %s does not say '%s' by its check '%s': %s" % (
         node, words, check, found))
 
 
 def told(script: str, check: str, words: str) -> Action:
-    """No server is ended for it, and doctor says what is wrong."""
+    """No server is terminated for it, and `vouch doctor` reports what is wrong."""
     def do(c: Cluster) -> None:
         harmless(script)(c)
         warned(c, c.named("standby"), check, words)
@@ -76,7 +76,7 @@ def told(script: str, check: str, words: str) -> Action:
 
 
 def tools_agree(c: Cluster, *before: str) -> None:
-    """With these words before the command, doctor finds nothing more, status tells the same, and a switchover works."""
+    """With these words before the command, doctor finds nothing more, status reports the same, and a switchover works."""
     node = c.named("standby")
     more = findings(c, node, *before)
     for check in findings(c, node) if more else ():

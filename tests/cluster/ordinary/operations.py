@@ -55,7 +55,7 @@ def without_default(name: str) -> typing.Callable[[Cluster], None]:
 
 
 def switch_unrecorded(c: Cluster) -> None:
-    """Nothing would say that the former primary is not being started, so no node would be promoted (P6-A1)."""
+    """Nothing would show that the former primary is not being started, so no node would be promoted (P6-A1)."""
     before, node = c.sql("select pg_postmaster_start_time()"), c.named("other")
     does(c, option("record-pending", "false", "op_defaults"))
     done = c.it.on(node, "vouch", "--yes", "switchover", node, check=False, timeout=150)

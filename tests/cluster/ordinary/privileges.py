@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Grants, owners, and what guides to hardening tell people to type."""
+"""Grants, owners, and the commands that hardening guides recommend."""
 import time
 
 from ordinary.dba import PATIENCE_S, harmless, in_turn, replayed, typed
@@ -14,7 +14,7 @@ STRUCTURE = "pg_class, pg_namespace, pg_attribute, pg_proc, pg_index, pg_collati
 
 
 def granted(relation: str) -> Action:
-    """The primary looks once a minute."""
+    """The primary checks once a minute."""
     question = "select has_table_privilege('vouch', '%s', 'select')" % relation
 
     def is_so(c: Cluster) -> bool:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""PostgreSQL's own commands for replication, typed beside vouch."""
+"""PostgreSQL's own commands for replication, run beside vouch."""
 import trial_steps
 from ordinary.dba import PATIENCE_S, calmly, harmless, lives, psql, standbys, typed
 from trial import Trial

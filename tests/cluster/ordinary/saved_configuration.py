@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Pacemaker's configuration as a whole: saved and restored, edited as a shadow, upgraded, and its resource made anew."""
+"""Pacemaker's configuration as a whole: saved and restored, edited as a shadow, upgraded, and its resource re-created."""
 from ordinary.cluster_tools import (calm, create, delete, does, element, ends, harmless, meta, option, says, serves, types,
                                     typing_of, undisturbed)
 from trial import Trial

@@ -70,7 +70,7 @@ def everybody(c: Cluster) -> None:
 
 
 def kept_down(line: str, words: str) -> typing.Callable[[Cluster], None]:
-    """`vouch status` has to say why, and what it prints has to end it."""
+    """`vouch status` must report the cause, and its command must fix it."""
     def do(c: Cluster) -> None:
         with c.on_purpose():
             does(c, line)

@@ -65,7 +65,7 @@ def accepted(*checks: str) -> Action:
 
 
 def advice_types(check: str) -> Action:
-    """The administrator types what `vouch doctor` says, and that is the end of its warning."""
+    """The administrator runs what `vouch doctor` advises, and the warning disappears."""
     def types(c: Cluster) -> None:
         c.shell(c.named("primary"), findings(c)[check]["mend"])
         c.expect(c.until(lambda: check not in findings(c), 60), "vouch doctor goes on warning by its check " + check)

@@ -39,7 +39,7 @@ def remove_address(c: Cluster) -> None:
 
 
 def dangling(c: Cluster) -> None:
-    """The sessions' packets go nowhere once the address has left, and nobody tells the server."""
+    """The sessions' packets go nowhere once the address has left, and the server is not notified."""
     add_address(c)
     node = c.named("other")
     target = "'host=%s user=vouch dbname=postgres application_name=dangling" % ADDRESS
@@ -79,7 +79,7 @@ def remove_interfaces(c: Cluster) -> None:
 
 
 def link_down(c: Cluster) -> None:
-    """The address's own agent does not look at the link. A watcher tells the cluster of it, and a rule moves the primary."""
+    """The address's own agent does not check the link. A watcher reports it to the cluster, and a rule moves the primary."""
     add_interfaces(c)
     on.create(c, "constraints", '<rsc_location id="needs-link" rsc="pgsql-clone"><rule id="needs-link-rule" role="Promoted" '
               'score="-INFINITY"><expression id="needs-link-is" attribute="carrier" operation="eq" value="0"/>'

@@ -57,7 +57,7 @@ def all_start_again(c: Cluster) -> None:
 def stray_meets_failover(c: Cluster) -> None:
     stray_history(c)
     trial_steps.failover(c)
-    # The standbys have passed over the stray timeline, with words that the lab takes for those of a node that went another way.
+    # The standbys have passed over the stray timeline, with messages that the lab takes for those of a diverged node.
     for node in c.members:
         if c.state(node) == "up":
             c.shell(node, ": >/var/log/postgresql/vouch.log")

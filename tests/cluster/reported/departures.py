@@ -27,7 +27,7 @@ def switchover_without_third(c: Cluster) -> None:
 
 
 def stopped_by_hand(c: Cluster) -> None:
-    """A service manager starts it again as it found it, when the cluster has moved on."""
+    """A service manager restarts it as it found it, when the cluster has moved on."""
     node = c.named("primary")
     control = "cd /; runuser -u postgres -- %spg_ctl -D %s " % (on.labtest.PG_BIN, on.DATA)
     c.shell(node, control + "-m fast stop")

@@ -22,7 +22,7 @@ def write_hangs(c: Cluster) -> None:
         c.shell(node, "kill -CONT %s; sleep 0.35; kill -STOP %s; sleep 3" % (writer, writer))
         return c.records.last_write() < time.monotonic() - 2
 
-    # No agent can end a write that the disk holds, so the time until a person reads of it is not vouch's.
+    # No agent can end a write that the disk holds, so the time until an operator reads of it is not vouch's.
     with c.on_purpose():
         c.expect(c.until(wedges, pg.PATIENCE_S), "the commits do not hang")
         pg.status_says(c, "commits are blocked", "disk", seconds=60)

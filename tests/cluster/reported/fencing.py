@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Fence devices that take their time, or do less than they say."""
+"""Fence devices that take their time, or do less than they report."""
 from reported import onlooker as on
 from trial import Trial
 from weeks_cluster import Cluster

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the trials from reports about Pacemaker, Corosync and their agents share: they look on while the cluster helps itself."""
+"""What the trials from reports about Pacemaker, Corosync and their agents share: they observe while the cluster helps itself."""
 import contextlib
 import importlib
 import json
@@ -104,7 +104,7 @@ def standby_mode(c: Cluster, node: str, on: bool) -> None:
 
 
 def leave(c: Cluster, node: str) -> None:
-    """Pacemaker and Corosync are stopped in order."""
+    """Pacemaker and Corosync are shut down cleanly."""
     c.away[node] = "stopped"
     c.types(node, "sh", "-c", commands.STOP)
 

@@ -55,7 +55,7 @@ def everywhere(c: Cluster, script: str) -> None:
 
 
 def equip(c: Cluster) -> None:
-    """All servers can archive, decode their logs, and prepare transactions."""
+    """All servers can archive, decode their WAL, and prepare transactions."""
     asked = ("select current_setting('archive_mode') <> 'off' and current_setting('wal_level') = 'logical' and "
              "current_setting('max_prepared_transactions') <> '0'")
     if all(psql(c, node, asked) == "t" for node in c.members):
@@ -99,7 +99,7 @@ def archive_end(c: Cluster) -> None:
 
 
 def next_segment(c: Cluster) -> str:
-    """Has the primary go on in another file of the log; gives the name of the one that it left."""
+    """Switches the primary to a new WAL segment, and returns the name of the previous one."""
     return psql(c, c.named("primary"), "select from pg_logical_emit_message(true, 'trial', '')",
                 "select pg_walfile_name(pg_switch_wal())")
 
@@ -120,7 +120,7 @@ def status_says(c: Cluster, *words: str, node: str = "", seconds: float = 60) ->
 
 
 def doctor(c: Cluster, node: str) -> typing.Dict[str, str]:
-    """What each check says that is not well."""
+    """Returns the message of each check that does not pass."""
     found = json.loads(c.it.on(node, "vouch", "--output-as=json", "doctor", check=False).stdout)
     return {finding["check"]: json.dumps(finding) for finding in found if finding["outcome"] != "ok"}
 
@@ -158,7 +158,7 @@ def background_end(c: Cluster, name: str) -> None:
 
 
 def recovers(c: Cluster, node: str, since: str) -> None:
-    """The server that ran there since then is gone, and the cluster is whole without anything typed."""
+    """The server that ran there since then is gone, and the cluster is whole without an operator's action."""
     if not c.until(lambda: c.primary() and started(c, node) not in ("", since), PATIENCE_S):
         raise labtest.Failed("the server of %s did not come back: %s" % (node, status(c, node)))
     trial_steps.whole(c, "after the server of %s came back" % node)

@@ -28,7 +28,7 @@ def pile_up(c: Cluster) -> None:
 
 
 def rebuilt(c: Cluster) -> None:
-    """Its owner copies the database as PostgreSQL's manual says, and forgets the option that makes it a standby."""
+    """Its owner copies the database as PostgreSQL's manual describes, and forgets the option that makes it a standby."""
     primary, node, _ = on.roles(c)
     with on.undisturbed(c):
         on.leave(c, node)

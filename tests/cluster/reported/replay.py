@@ -7,7 +7,7 @@ from weeks_cluster import Cluster
 
 
 def replay_behind(c: Cluster) -> None:
-    """A process that is stopped stands for one that needs an hour: it has the log, and confirms it."""
+    """A process that is stopped stands for one that needs an hour: it has the WAL, and confirms it."""
     primary, node = c.named("primary"), c.named("standby")
     since = pg.started(c, primary)
     c.it.replay_halt(node)
@@ -54,7 +54,7 @@ def parted(c: Cluster) -> str:
 
 
 def rewind_lacks_log(c: Cluster) -> None:
-    """The checkpoint that a rewind begins at is in a file of the log that is gone."""
+    """The checkpoint that a rewind begins at is in a WAL segment that is gone."""
     first = pg.psql(c, c.named("primary"), "checkpoint", "select redo_wal_file from pg_control_checkpoint()")
     pg.next_segment(c)
     node = parted(c)

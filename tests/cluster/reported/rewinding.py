@@ -9,7 +9,7 @@ ALLOW_REWIND = ("grant execute on function pg_ls_dir(text, boolean, boolean), pg
 
 
 def is_rewound(db: Database) -> Story:
-    """A rewind keeps the files of a table that did not change. A base backup writes them anew."""
+    """A rewind keeps the files of a table that did not change. A base backup rewrites them."""
     def written() -> str:
         return db.shell(db.standby, "stat -c '%%i %%y' %s/%s" % (db.data, path))
 

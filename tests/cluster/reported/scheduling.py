@@ -12,7 +12,7 @@ def stickiness(c: Cluster, value: int) -> None:
 
 
 def shuffled(c: Cluster) -> None:
-    """The scheduler numbers a clone's instances anew when one was stopped, and may move a running one for that."""
+    """The scheduler renumbers a clone's instances when one was stopped, and may move a running one for that."""
     stickiness(c, 0)
     trial_steps.switchover(c)
     with on.undisturbed(c):

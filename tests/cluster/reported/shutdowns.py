@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Servers that do not end when they are told to, and those that end when nobody told them."""
+"""Servers that ignore a shutdown request, and servers that terminate without one."""
 import trial_steps
 from reported import postgres_hands as pg
 from trial import Trial

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The operator's commands. Each is cut off where goes_on() says so, and reads
- * from the disks and the CIB how far it had come. */
+/* The operator's commands. Each is cut off where goes_on() returns false, and
+ * reads from the disks and the CIB how far it had come. */
 #include <string.h>
 
 #include "tests/model/histories/world.h"
@@ -136,7 +136,7 @@ int run_setup(struct world *world, uint8_t node, int by_hand)
 	STEP(world);
 	cib->has_resource = cib->is_enabled = 1;
 	cib->place = self->place;
-	/* Nothing tells two set-ups by the earlier release apart. */
+	/* Two set-ups by the earlier release are indistinguishable. */
 	cib->unjoined = by_hand && (world->grants[grant].history.id ||
 				    SEEDED(BUG_NO_IDS))
 				? 0

@@ -59,7 +59,7 @@ static void probe(struct world *world, uint8_t node)
 		       self->files.is_stopped_standby;
 }
 
-/* As the manual says, the operator refreshes the resource afterwards. */
+/* As the manual advises, the operator refreshes the resource afterwards. */
 void release_install(struct world *world)
 {
 	if (!world->is_earlier_release)
@@ -201,7 +201,7 @@ static int is_possible_with_quorum(const struct world *world, struct step step)
 	case ENABLE:
 		return cib->has_resource && !cib->is_enabled;
 	case PUSH:
-		/* Nothing tells two set-ups by the earlier release apart. */
+		/* Two set-ups by the earlier release are indistinguishable. */
 		return world->saved[step.c].written &&
 		       !world->is_earlier_release &&
 		       (world->saved[step.c].setup == world->right.setup ||

@@ -145,7 +145,7 @@ static void failover_expect(struct world *world)
 			    "no failover in a healthy cluster");
 }
 
-/* Ends every fault. README.md says what is expected then. */
+/* Ends every fault. README.md describes what is expected then. */
 void oracle_end(void *state)
 {
 	struct world *world = state;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Grants in journals and in the CIB. lib/records/history/histories.c itself
- * says which of them count. */
+ * decides which of them count. */
 #include <string.h>
 
 #include "tests/model/histories/world.h"

@@ -115,7 +115,7 @@ struct node {
 	struct vouch_site_state heard;
 	uint8_t heard_added, generation;
 	struct notice notice;
-	/* For the oracle: what it has been told of the other site. */
+	/* For the oracle: what this node has learned about the other site. */
 	uint64_t told_epoch;
 	uint8_t told_confirmations;
 	/* The last result of standing_of(), and what it was made from. */

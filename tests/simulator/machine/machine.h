@@ -94,7 +94,7 @@ enum { SIM_KILLED = -1 };
 /* The process starts as root, after the caller has returned or waits. */
 pid_t sim_process_start(const struct sim_program *program);
 /* Also kills the children without a session of their own. Does nothing if the
- * process has ended. No id is used twice. */
+ * process has terminated. No id is used twice. */
 void sim_process_kill(pid_t pid);
 int sim_process_exists(pid_t pid);
 
