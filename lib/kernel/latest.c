@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Was anybody granted a later epoch (P6-S1)? Servers that do not answer cannot
- * be asked, but each claim changes the cluster's configuration, in a partition
- * that has quorum, and the change stays when partitions join. So a
- * configuration shows that there is none:
+ * This file decides whether any node was granted a later epoch (P6-S1). Servers
+ * that do not respond cannot be queried. But each claim changes the CIB in a
+ * partition with quorum, and the change survives when partitions join. So the
+ * CIB shows that there is no later grant in these cases:
  *
- * - in the ring in which the last primary's server ended. Whoever is in that
- * ring shares the configuration. Whoever is not had to have the last primary
- * fenced first, which would have ended the ring.
- * - where the members are more than half of all nodes, and quorum always takes
- * as many: one of them was there at each claim.
- * - where every node is a member: whoever claimed brought its configuration
- * along.
+ * - The ring is the one in which the last primary's server terminated. Its
+ *   nodes share the CIB. Any other node would have had to fence the last
+ *   primary first, which would have ended the ring.
+ * - The members are more than half of all nodes, and quorum always needs as
+ *   many. One of them was then present at each claim.
+ * - Every node is a member, so each claimant has brought its CIB along.
  */
 #include "kernel/rules.h"
 #include "kernel/contracts/latest.h"
