@@ -59,7 +59,7 @@ static enum cli_status run(struct cli *cli, enum vouch_word_kind kind, int argc,
 						  .revoke = cli->revoke };
 	struct vouch_error error = { 0 };
 	enum cli_status status =
-		arguments_check(cli, vouch__word_name(kind), argc, argv);
+		arguments_check(cli, vouch__override_name(kind), argc, argv);
 
 	if (status == CLI_DONE)
 		status = cli_configure(cli);
@@ -74,7 +74,7 @@ static enum cli_status run(struct cli *cli, enum vouch_word_kind kind, int argc,
 	if (cli->revoke)
 		return status;
 	(void)printf("\nTo revoke this, run: vouch %s --revoke %s\n",
-		     vouch__word_name(kind), options.node);
+		     vouch__override_name(kind), options.node);
 	if (kind == VOUCH_WORD_AUTHORIZE &&
 	    config->authorization != VOUCH_AUTHORIZATION_OPERATOR)
 		(void)printf("%s does not need authorizations, because it is "

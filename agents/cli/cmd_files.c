@@ -26,8 +26,8 @@ static int row_compare(const struct dirent **a, const struct dirent **b)
 	return row != other ? row - other : strcmp((*a)->d_name, (*b)->d_name);
 }
 
-static void file_tell(const struct cli *cli, const char *name, time_t written,
-		      enum vouch_state_file file, struct json_object *list)
+static void file_print(const struct cli *cli, const char *name, time_t written,
+		       enum vouch_state_file file, struct json_object *list)
 {
 	const char *purpose = file == VOUCH_FILE_COUNT
 				      ? "unknown to this release of vouch"
@@ -82,19 +82,20 @@ static void advisory_entries_print(const struct cli *cli,
 		VOUCH_PRINT(name, "%s%s", cli->json ? "" : "  ",
 			    vouch__state_files[entry].name);
 		if (written != 0)
-			file_tell(cli, name, (time_t)written, entry, list);
+			file_print(cli, name, (time_t)written, entry, list);
 	}
 }
 
 /* The parameters of the last start are beside the directory. */
-static void started_tell(const struct cli *cli, struct json_object *list)
+static void started_print(const struct cli *cli, struct json_object *list)
 {
 	char path[VOUCH_PATH_SIZE + 16];
 	struct stat status;
 
 	if (VOUCH_FITS(path, "%s.started", cli->call.config.state_dir) &&
 	    stat(path, &status) == 0)
-		file_tell(cli, path, status.st_mtime, VOUCH_FILE_STARTED, list);
+		file_print(cli, path, status.st_mtime, VOUCH_FILE_STARTED,
+			   list);
 }
 
 enum cli_status cmd_files(struct cli *cli, int argc, char **argv)
@@ -128,7 +129,7 @@ enum cli_status cmd_files(struct cli *cli, int argc, char **argv)
 
 		if (fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW) ==
 		    0) {
-			file_tell(cli, name, status.st_mtime, file, list);
+			file_print(cli, name, status.st_mtime, file, list);
 			if (file == VOUCH_FILE_ADVISORY)
 				advisory_entries_print(cli, list);
 		}
@@ -136,7 +137,7 @@ enum cli_status cmd_files(struct cli *cli, int argc, char **argv)
 	}
 	free(found);
 	(void)close(directory);
-	started_tell(cli, list);
+	started_print(cli, list);
 	if (cli->json)
 		(void)printf("%s\n", vouch__json_line_unescaped(list));
 	json_object_put(list);

@@ -111,7 +111,7 @@ enum cli_status cmd_health(struct cli *cli, int argc, char **argv)
 
 struct textfile {
 	const struct cli *cli;
-	const struct look *look;
+	const struct look *snapshot;
 };
 
 static enum vouch_error_code unwritten(const char *path,
@@ -145,7 +145,7 @@ static enum vouch_error_code file_write(void *data, struct vouch_error *error)
 			(void)close(fd);
 		return code;
 	}
-	vouch__metrics_write(file->look, out);
+	vouch__metrics_write(file->snapshot, out);
 	/* The exporter that reads it is another user. */
 	if (ferror(out) || fflush(out) != 0 || fchmod(fd, 0644) != 0 ||
 	    rename(path, name) != 0) {
@@ -159,8 +159,8 @@ static enum vouch_error_code file_write(void *data, struct vouch_error *error)
 
 enum cli_status cmd_metrics(struct cli *cli, int argc, char **argv)
 {
-	VOUCH_LOCAL(struct look, look);
-	struct textfile file = { cli, look };
+	VOUCH_LOCAL(struct look, snapshot);
+	struct textfile file = { cli, snapshot };
 	struct vouch_error error = { 0 };
 	enum cli_status decision;
 
@@ -174,10 +174,10 @@ enum cli_status cmd_metrics(struct cli *cli, int argc, char **argv)
 	decision = cli_configure(cli);
 	if (decision != CLI_DONE)
 		return decision;
-	if (vouch__metrics_take(&cli->call, look, &error) != VOUCH_OK)
+	if (vouch__metrics_take(&cli->call, snapshot, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	if (!cli->textfile) {
-		vouch__metrics_write(look, stdout);
+		vouch__metrics_write(snapshot, stdout);
 		return CLI_DONE;
 	}
 	/* The directory is the caller's, not the database user's. */

@@ -202,7 +202,7 @@ static enum vouch_error_code listing_fill(struct listing *listing,
 					  record_visit, listing, error);
 }
 
-static void nothing_tell(const struct history_filter *filter)
+static void nothing_print(const struct history_filter *filter)
 {
 	(void)puts(vouch__history_filter_is_set(filter)
 			   ? "no recorded event matches the filter"
@@ -234,7 +234,7 @@ static enum cli_status records_show(struct cli *cli, struct listing *listing,
 		history_events_add(cli, events, listing->all);
 		json_print(listing->all);
 	} else if (code == VOUCH_OK && listing->count == 0) {
-		nothing_tell(&listing->filter);
+		nothing_print(&listing->filter);
 	}
 	json_object_put(listing->all);
 	json_object_put(listing->seen);
@@ -271,8 +271,8 @@ static enum vouch_error_code alerts_read(struct listing *listing,
 	return code;
 }
 
-static enum cli_status told_show(struct cli *cli, struct listing *listing,
-				 const struct vouch_happenings *events)
+static enum cli_status shared_show(struct cli *cli, struct listing *listing,
+				   const struct vouch_happenings *events)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code = VOUCH_OK;
@@ -281,7 +281,7 @@ static enum cli_status told_show(struct cli *cli, struct listing *listing,
 		code = alerts_read(listing, &error);
 	if (events->count == 0 &&
 	    (!listing->all || json_object_array_length(listing->all) == 0))
-		nothing_tell(&listing->filter);
+		nothing_print(&listing->filter);
 	else
 		history_lines_write(cli, events, listing->all);
 	json_object_put(listing->all);
@@ -304,7 +304,7 @@ static enum cli_status history_show(struct cli *cli, struct listing *listing)
 		code = vouch__history_gather(&cli->call, &listing->filter,
 					     &events, &error);
 	decision = is_long || cli->json ? records_show(cli, listing, &events)
-					: told_show(cli, listing, &events);
+					: shared_show(cli, listing, &events);
 	vouch__happenings_release(&events);
 	return decision != CLI_DONE || code == VOUCH_OK ? decision
 							: cli_fail(cli, &error);
@@ -393,7 +393,7 @@ static void alert_line_write(const struct lines *lines,
 {
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 
-	vouch__alert_words(alert, title, details);
+	vouch__alert_describe(alert, title, details);
 	event_line_write(lines, vouch__json_text(alert, "time"), title,
 			 details);
 }
@@ -413,7 +413,7 @@ static void lines_begin(struct lines *lines,
 		line_measure(lines, list->items[i].at, title);
 	}
 	VOUCH_EACH_ELEMENT (alert, alerts) {
-		vouch__alert_words(alert, title, details);
+		vouch__alert_describe(alert, title, details);
 		line_measure(lines, vouch__json_text(alert, "time"), title);
 	}
 }

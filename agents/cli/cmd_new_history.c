@@ -26,11 +26,11 @@ static enum cli_status run(struct cli *cli, command_function *command,
 								: status;
 }
 
-static enum cli_status begin_anew(struct cli *cli, int argc,
-				  const char *command)
+static enum cli_status new_history_begin(struct cli *cli, int argc,
+					 const char *command)
 {
 	if (argc == 0)
-		return run(cli, vouch__begin_anew, command);
+		return run(cli, vouch__new_history_begin, command);
 	(void)fputs("vouch: this command takes no argument. Run it on the node "
 		    "whose data you want to keep\n",
 		    stderr);
@@ -40,19 +40,19 @@ static enum cli_status begin_anew(struct cli *cli, int argc,
 enum cli_status cmd_accept_loss(struct cli *cli, int argc, char **argv)
 {
 	(void)argv;
-	return begin_anew(cli, argc, "vouch accept-loss");
+	return new_history_begin(cli, argc, "vouch accept-loss");
 }
 
 enum cli_status cmd_bootstrap(struct cli *cli, int argc, char **argv)
 {
 	(void)argv;
-	return begin_anew(cli, argc, "vouch bootstrap");
+	return new_history_begin(cli, argc, "vouch bootstrap");
 }
 
 enum cli_status cmd_begin_anew(struct cli *cli, int argc, char **argv)
 {
 	(void)argv;
-	return begin_anew(cli, argc, NULL);
+	return new_history_begin(cli, argc, NULL);
 }
 
 enum cli_status cmd_upgrade_postgresql(struct cli *cli, int argc, char **argv)

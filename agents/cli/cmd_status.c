@@ -14,37 +14,40 @@ static void json_print(struct json_object *json)
 	json_object_put(json);
 }
 
-static void status_print(const struct cli *cli, const struct look *look)
+static void status_print(const struct cli *cli, const struct look *snapshot)
 {
-	for (size_t i = 0; i < VOUCH_COUNT(look->troubles); i++) {
-		if ((cli->json || cli->proof) && look->troubles[i][0] != '\0')
-			(void)fprintf(stderr, "vouch: %s\n", look->troubles[i]);
+	for (size_t i = 0; i < VOUCH_COUNT(snapshot->troubles); i++) {
+		if ((cli->json || cli->proof) &&
+		    snapshot->troubles[i][0] != '\0')
+			(void)fprintf(stderr, "vouch: %s\n",
+				      snapshot->troubles[i]);
 	}
 	if (cli->json)
-		json_print(vouch__status_document(look));
+		json_print(vouch__status_document(snapshot));
 	else
-		vouch__status_write(look, cli->proof, cli_is_terminal(),
+		vouch__status_write(snapshot, cli->proof, cli_is_terminal(),
 				    stdout);
 }
 
 static enum cli_status status_once(struct cli *cli)
 {
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 	struct vouch_error error = { 0 };
 	const enum cli_status status = cli_configure(cli);
 	enum vouch_error_code code;
 
 	if (status != CLI_DONE)
 		return status;
-	code = vouch__status_take(&cli->call, look, &error);
-	if (code == VOUCH_OK || look->summary.count > 0)
-		status_print(cli, look);
-	vouch__look_release(look);
+	code = vouch__status_take(&cli->call, snapshot, &error);
+	if (code == VOUCH_OK || snapshot->summary.count > 0)
+		status_print(cli, snapshot);
+	vouch__cluster_snapshot_release(snapshot);
 	if (code == VOUCH_OK)
 		return CLI_DONE;
 	/* The summary has already explained the error to the user. */
-	return look->summary.count > 0 && !cli->json ? CLI_FAILED
-						     : cli_fail(cli, &error);
+	return snapshot->summary.count > 0 && !cli->json
+		       ? CLI_FAILED
+		       : cli_fail(cli, &error);
 }
 
 /* Each redraw has a process of its own, because a status drops privileges. */
@@ -111,7 +114,7 @@ enum cli_status cmd_status(struct cli *cli, int argc, char **argv)
 
 enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 {
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 	VOUCH_LOCAL(struct doctor_findings, findings);
 	struct vouch_error error = { 0 };
 	enum cli_status status;
@@ -124,7 +127,7 @@ enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 	status = cli_configure(cli);
 	if (status != CLI_DONE)
 		return status;
-	if (vouch__doctor(&cli->call, look, findings, &error) != VOUCH_OK) {
+	if (vouch__doctor(&cli->call, snapshot, findings, &error) != VOUCH_OK) {
 		if (findings->count == 0)
 			return cli_fail(cli, &error);
 		/* Programs find the error where every command prints it. */
@@ -134,7 +137,7 @@ enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 	if (cli->json)
 		json_print(vouch__doctor_json(findings));
 	else
-		vouch__doctor_write(look, findings, cli->proof,
+		vouch__doctor_write(snapshot, findings, cli->proof,
 				    cli_is_terminal(), stdout);
 	if (vouch__doctor_count(findings, DOCTOR_UNKNOWN) > 0)
 		return CLI_FAILED;

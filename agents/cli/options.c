@@ -197,7 +197,7 @@ static enum cli_status refuse(const struct cli *cli, int read,
 }
 
 /* --help is about the command beside it, on whichever side. */
-static void help_tell(int argc, char **argv, const struct readable *readable)
+static void help_print(int argc, char **argv, const struct readable *readable)
 {
 	const struct cli_command *command = NULL;
 
@@ -252,7 +252,7 @@ enum cli_status cli_options(struct cli *cli, int argc, char **argv, int *first,
 		option = &cli_table[row_of(read)];
 		*done = !option->take;
 		if (*done && option->letter == 'h')
-			help_tell(argc, argv, &readable);
+			help_print(argc, argv, &readable);
 		else if (*done)
 			(void)printf("%s %s%s\n", cli->program, vouch_version(),
 				     VOUCH_COMMIT_SUFFIX);
@@ -265,7 +265,7 @@ enum cli_status cli_options(struct cli *cli, int argc, char **argv, int *first,
 	return decision;
 }
 
-static void refusal_tell(const struct cli *cli, const char *name)
+static void refusal_print(const struct cli *cli, const char *name)
 {
 	const struct cli_command *taker;
 	const char *before = "It is an option of:";
@@ -319,7 +319,7 @@ int cli_options_fit(const struct cli *cli, const char *command)
 		if (cli_table[row].take == take_reason &&
 		    cli->call.reason[0] == '\0')
 			continue;
-		refusal_tell(cli, name);
+		refusal_print(cli, name);
 		return 0;
 	}
 	return format_fits(cli, command);

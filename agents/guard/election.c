@@ -72,18 +72,18 @@ void guard_election_prefer(struct vouch_deadline deadline)
 	const char *const asked[] = { SCORE_TOOL,	    resource,
 				      "--lifetime=forever", "--quiet",
 				      "--get-value",	    NULL };
-	const char *const told[] = { SCORE_TOOL,
-				     resource,
-				     "--lifetime=forever",
-				     "--quiet",
-				     "--update=" SCORE_OF_PRIMARY,
-				     NULL };
+	const char *const command[] = { SCORE_TOOL,
+					resource,
+					"--lifetime=forever",
+					"--quiet",
+					"--update=" SCORE_OF_PRIMARY,
+					NULL };
 
 	if (!VOUCH_FITS(resource, "--resource=%.*s",
 			instance ? (int)strcspn(instance, ":") : 0,
 			instance ? instance : "") ||
 	    (!says(asked, SCORE_OF_PRIMARY, deadline) &&
-	     !tool_run(told, 0, deadline)))
+	     !tool_run(command, 0, deadline)))
 		agent_log("could not set the wrapped agent's promotion score "
 			  "for this node, which was the last primary. "
 			  "Pacemaker may try to promote another node first");

@@ -196,29 +196,28 @@ static enum vouch_error_code start_by_wrapped(const struct vouch_config *config,
 /* The wrapped agent was terminated without a result. Only the server can show
  * whether it was promoted, and it may still be leaving recovery. A completed
  * promotion must not be reported as failed. */
-static enum vouch_error_code look_again(const struct vouch_config *config,
-					uint32_t from_timeline,
-					struct vouch_deadline deadline,
-					uint32_t *timeline, uint64_t *start_lsn,
-					struct vouch_error *error)
+static enum vouch_error_code
+promotion_recheck(const struct vouch_config *config, uint32_t from_timeline,
+		  struct vouch_deadline deadline, uint32_t *timeline,
+		  uint64_t *start_lsn, struct vouch_error *error)
 {
-	const struct vouch_deadline look = vouch__deadline_within(
+	const struct vouch_deadline patience = vouch__deadline_within(
 		deadline, vouch__deadline_left_ms(deadline) / 2);
 	enum vouch_error_code code;
 
 	for (;;) {
-		code = vouch__pg_promote_finish(config, from_timeline, look,
+		code = vouch__pg_promote_finish(config, from_timeline, patience,
 						timeline, start_lsn, error);
-		if (code == VOUCH_OK || !vouch__wait(look, POLL_MS))
+		if (code == VOUCH_OK || !vouch__wait(patience, POLL_MS))
 			return code;
 	}
 }
 
 /* The next attempt restarts this standby, which settles this promotion (P6-F2).
  * If the failure blocks the resource, that attempt needs a cleanup. */
-static enum vouch_error_code late_tell(const struct vouch_config *config,
-				       enum vouch_error_code code,
-				       struct vouch_error *error)
+static enum vouch_error_code late_report(const struct vouch_config *config,
+					 enum vouch_error_code code,
+					 struct vouch_error *error)
 {
 	struct wrapped *wrapped = guarded.wrapped;
 	char more[VOUCH_TEXT_SIZE];
@@ -267,9 +266,9 @@ finish_when_left(const struct vouch_config *config, uint32_t from_timeline,
 		return code == VOUCH_E_STATE ? refused("promote", error) : code;
 	wrapped_kill(guarded.wrapped, run);
 	if (code != VOUCH_OK)
-		code = look_again(config, from_timeline, deadline, timeline,
-				  start_lsn, error);
-	return late_tell(config, code, error);
+		code = promotion_recheck(config, from_timeline, deadline,
+					 timeline, start_lsn, error);
+	return late_report(config, code, error);
 }
 
 static enum vouch_error_code

@@ -13,7 +13,7 @@
 #include "resource/worker/worker.h"
 #include "standby/standby.h"
 
-enum { LOOK_MS = 4000, SHARE_MS = 3000 };
+enum { CHECK_MS = 4000, SHARE_MS = 3000 };
 
 /* A guard process runs one action, in one thread. These are process-wide
  * because the actions' and the cluster's functions take no pointer to them. */
@@ -147,7 +147,7 @@ static enum vouch_error_code notified_start_prepare(struct agent *agent,
 	if (code == VOUCH_OK)
 		code = agent->engine->local_observe(
 			&agent->config,
-			vouch__deadline_within(agent->deadline, LOOK_MS),
+			vouch__deadline_within(agent->deadline, CHECK_MS),
 			&local, error);
 	if (code == VOUCH_OK && (local.state == VOUCH_RUN_STOPPED ||
 				 local.state == VOUCH_RUN_CRASHED)) {
@@ -347,7 +347,7 @@ static void directory_give(const struct vouch_config *config,
 {
 	const char *data = getenv("OCF_RESKEY_datadir");
 
-	if (agent_only_ends_or_looks(action))
+	if (agent_only_stops_or_checks(action))
 		(void)setenv(data && data[0] ? "OCF_RESKEY_datadir"
 					     : "OCF_RESKEY_pgdata",
 			     config->pgdata, 1);

@@ -290,7 +290,7 @@ const char *guard_agent_name(const struct vouch_config *config,
 	const char *given = getenv(GUARD_PARAMETER_AGENT);
 	VOUCH_OWNED_JSON(json) = NULL;
 
-	if ((given && given[0] != '\0') || !agent_only_ends_or_looks(action))
+	if ((given && given[0] != '\0') || !agent_only_stops_or_checks(action))
 		return given;
 	if (vouch__state_read(config, VOUCH_FILE_GUARDED, &json,
 			      VOUCH_IGNORED) == VOUCH_OK &&

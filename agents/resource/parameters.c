@@ -188,11 +188,11 @@ static const struct at_reload *reload_find(const char *key)
 static int has_records(const struct agent *agent, const char *before,
 		       struct vouch_error *error)
 {
-	char life[VOUCH_NAME_SIZE];
+	char incarnation[VOUCH_NAME_SIZE];
 
 	if (strcmp(agent->config.state_dir, before) == 0 ||
-	    vouch__incarnation_read(&agent->config, life, VOUCH_IGNORED) ==
-		    VOUCH_OK)
+	    vouch__incarnation_read(&agent->config, incarnation,
+				    VOUCH_IGNORED) == VOUCH_OK)
 		return 1;
 	(void)vouch__error_set(
 		error, VOUCH_E_CONFIG,

@@ -55,9 +55,9 @@ struct vouch_branching {
 	enum vouch_claim_kind kind;
 	const struct vouch_upgrade *upgrade; /* NULL: there is none yet */
 	struct vouch_deadline work; /* for steps that grow with the database */
-	vouch_tell *tell;	    /* may be NULL */
+	vouch_tell *report;	    /* may be NULL */
 
-	struct vouch_anew_progress progress;
+	struct vouch_new_history_progress progress;
 	struct vouch_evidence evidence;
 	struct vouch_clean_end end;
 	/* The attempt has ended with an error, and the old history stands. */
@@ -106,7 +106,8 @@ vouch__branch_kept_publish(struct vouch_branching *it);
 /* The claim and its records. */
 
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__branch_step_note(struct vouch_branching *it, enum vouch_anew_step step);
+vouch__branch_step_note(struct vouch_branching *it,
+			enum vouch_new_history_step step);
 /* Claims the epoch, and writes it on a new timeline. The caller holds the
  * node's lock, and has had the database stopped. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -26,7 +26,7 @@ enum vouch_error_code vouch__contract_load(struct vouch_config *config,
 	if (code == VOUCH_OK)
 		vouch__terms_apply(config, &terms);
 	else if (vouch__contract_file_names(config, &terms))
-		vouch__members_unfit_tell(config, &terms, error);
+		vouch__members_unfit_report(config, &terms, error);
 	return code;
 }
 
@@ -59,9 +59,9 @@ static void contract_of_grant(const struct vouch_config *config,
 
 /* What a grant asks for may be more than the listed nodes can give: which one
  * is missing? */
-static void grant_unfit_tell(const struct vouch_config *config,
-			     const struct vouch_cluster_grant *grant,
-			     struct vouch_error *error)
+static void grant_unfit_report(const struct vouch_config *config,
+			       const struct vouch_cluster_grant *grant,
+			       struct vouch_error *error)
 {
 	struct vouch_terms named = { .member_count = 0 };
 
@@ -70,7 +70,7 @@ static void grant_unfit_tell(const struct vouch_config *config,
 			(void)vouch__terms_add(&named, grant->members[i]);
 	if (strcmp(grant->holder, config->node) != 0)
 		(void)vouch__terms_add(&named, grant->holder);
-	vouch__members_unfit_tell(config, &named, error);
+	vouch__members_unfit_report(config, &named, error);
 }
 
 /* A pending change is valid only in the epoch in which it was requested, and
@@ -156,7 +156,7 @@ enum vouch_error_code vouch__contract_settle(struct vouch_context *context,
 		     &terms, why);
 	code = vouch__terms_check(config, &terms, error);
 	if (code != VOUCH_OK && newest)
-		grant_unfit_tell(config, newest, error);
+		grant_unfit_report(config, newest, error);
 	if (code == VOUCH_OK)
 		code = vouch__contract_file_write(config, VOUCH_FILE_CONTRACT,
 						  &terms, 0, "", error);

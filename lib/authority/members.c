@@ -304,10 +304,10 @@ address_find(const struct vouch_config *config, const struct vouch_member *of)
 }
 
 /* Pacemaker shows the beginning of it: both names stand there. */
-static void address_tell(const struct vouch_config *config,
-			 const struct vouch_member *former,
-			 const struct vouch_member *now,
-			 struct vouch_error *error)
+static void address_report(const struct vouch_config *config,
+			   const struct vouch_member *former,
+			   const struct vouch_member *now,
+			   struct vouch_error *error)
 {
 	char back[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10];
 	char added[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10];
@@ -334,8 +334,8 @@ static void address_tell(const struct vouch_config *config,
 			former->name, back, now->name, former->name, added);
 }
 
-static void name_tell(const struct vouch_config *config, const char *name,
-		      struct vouch_error *error)
+static void name_report(const struct vouch_config *config, const char *name,
+			struct vouch_error *error)
 {
 	const struct vouch_member *now;
 	struct vouch_member former;
@@ -343,7 +343,7 @@ static void name_tell(const struct vouch_config *config, const char *name,
 	now = former_find(config, name, &former) ? address_find(config, &former)
 						 : NULL;
 	if (now)
-		address_tell(config, &former, now, error);
+		address_report(config, &former, now, error);
 	else if (strcmp(config->manager, "none") == 0)
 		(void)vouch__error_set(
 			error, error->code,
@@ -360,9 +360,9 @@ static void name_tell(const struct vouch_config *config, const char *name,
 			name, name);
 }
 
-void vouch__members_unfit_tell(const struct vouch_config *config,
-			       const struct vouch_terms *terms,
-			       struct vouch_error *error)
+void vouch__members_unfit_report(const struct vouch_config *config,
+				 const struct vouch_terms *terms,
+				 struct vouch_error *error)
 {
 	if (!error)
 		return;
@@ -379,7 +379,7 @@ void vouch__members_unfit_tell(const struct vouch_config *config,
 	}
 	for (uint32_t i = 0; i < terms->member_count; i++) {
 		if (!vouch__config_member(config, terms->members[i])) {
-			name_tell(config, terms->members[i], error);
+			name_report(config, terms->members[i], error);
 			return;
 		}
 	}

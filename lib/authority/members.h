@@ -26,9 +26,9 @@ int vouch__members_add_self(struct vouch_config *config);
 /* Reports which name in a recorded contract does not match the list, and which
  * command to run. `error` keeps its code, and also its text if all names
  * match. */
-void vouch__members_unfit_tell(const struct vouch_config *config,
-			       const struct vouch_terms *terms,
-			       struct vouch_error *error);
+void vouch__members_unfit_report(const struct vouch_config *config,
+				 const struct vouch_terms *terms,
+				 struct vouch_error *error);
 /* By the tools: takes the list that Pacemaker gave the agent, and the same
  * members. Not 0: it is another list than their file has. */
 int vouch__members_take(struct vouch_config *config);

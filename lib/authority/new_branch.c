@@ -70,7 +70,8 @@ static enum vouch_error_code veto_report(struct vouch_branching *it,
 				remedy[0] >= 'a' ? "Required: " : "", remedy);
 }
 
-/* An unrelated history in the records, which `begin-anew` gives up as well. */
+/* An unrelated history in the records, which `begin-new_history` gives up as
+ * well. */
 static uint64_t other_history(const struct vouch_branching *it)
 {
 	return it->kind == VOUCH_KIND_ACCEPTED_LOSS ||
@@ -187,7 +188,7 @@ void vouch__branch_plan(struct vouch_branching *it, const char *command,
 {
 	const struct vouch_evidence *evidence = &it->evidence;
 	const struct vouch_config *config = it->config;
-	struct vouch_anew_progress *progress = &it->progress;
+	struct vouch_new_history_progress *progress = &it->progress;
 	struct vouch_new_history *history = &progress->history;
 
 	memset(progress, 0, sizeof(*progress));
@@ -302,10 +303,11 @@ enum vouch_error_code vouch__branch_kept_publish(struct vouch_branching *it)
  */
 
 enum vouch_error_code vouch__branch_step_note(struct vouch_branching *it,
-					      enum vouch_anew_step step)
+					      enum vouch_new_history_step step)
 {
 	it->progress.step = (int)step;
-	return vouch__anew_progress_write(it->config, &it->progress, it->error);
+	return vouch__new_history_progress_write(it->config, &it->progress,
+						 it->error);
 }
 
 enum vouch_error_code vouch__branch_overtaken(struct vouch_branching *it)
@@ -375,20 +377,20 @@ static enum vouch_error_code backup_recover(struct vouch_branching *it)
 
 	directory_read(it, &found);
 	VOUCH_TRY(it->context->engine->backup_recover(it->config, it->work,
-						      it->tell, it->error));
+						      it->report, it->error));
 	if (found.system_id != named->system_id ||
 	    (named->runs != VOUCH_YES && (found.timeline != named->timeline ||
 					  found.end_lsn != named->end_lsn)))
 		return VOUCH_OK;
 	directory_read(it, named);
-	return vouch__branch_step_note(it, VOUCH_ANEW_AGREED);
+	return vouch__branch_step_note(it, VOUCH_NEW_HISTORY_AGREED);
 }
 
 /* What an agent settles before a start. */
 static enum vouch_error_code directory_settle(struct vouch_branching *it)
 {
 	struct vouch_context *context = it->context;
-	struct vouch_anew_progress *progress = &it->progress;
+	struct vouch_new_history_progress *progress = &it->progress;
 	char *named = progress->confirmation.directory.incarnation;
 	struct vouch_directory directory;
 	char why[VOUCH_TEXT_SIZE];
@@ -416,10 +418,10 @@ static enum vouch_error_code permit_get(struct vouch_branching *it,
 					struct vouch_permit *permit)
 {
 	const struct vouch_branch_facts *facts = &it->evidence.branch;
-	struct vouch_anew_progress *progress = &it->progress;
+	struct vouch_new_history_progress *progress = &it->progress;
 
 	VOUCH_TRY(directory_settle(it));
-	VOUCH_TRY(vouch__change_announce(it->context, it->tell, it->error));
+	VOUCH_TRY(vouch__change_announce(it->context, it->report, it->error));
 	VOUCH_TRY(vouch__branch_collect(it));
 	VOUCH_TRY(vouch__gate_pass(it->context, &it->evidence, permit,
 				   it->error));
@@ -446,7 +448,7 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 	vouch__decided_note(&it->evidence, &decided);
 	decided.disowned = permit.epoch; /* no contract is relied on */
 	grant_fill(it, VOUCH_GRANT_OPEN, &grant);
-	VOUCH_TRY(vouch__branch_step_note(it, VOUCH_ANEW_CLAIMING));
+	VOUCH_TRY(vouch__branch_step_note(it, VOUCH_NEW_HISTORY_CLAIMING));
 	VOUCH_TRY(vouch__precheck(context, &decided, vouch__branch_soon(),
 				  it->error));
 	VOUCH_TRY(vouch__gate_claim(context, &permit, &grant,
@@ -522,7 +524,7 @@ static enum vouch_error_code source_removed_check(struct vouch_branching *it)
 /* An operator may have run the old version since rule 754 held. The new version
  * would lack those commits (P6-S1). */
 static enum vouch_error_code source_recheck(struct vouch_branching *it,
-					    enum vouch_anew_claim state)
+					    enum vouch_new_history_claim state)
 {
 	const struct vouch_branch_directory *source =
 		&it->evidence.branch.source;
@@ -570,14 +572,15 @@ static enum vouch_error_code grant_restore(struct vouch_branching *it)
 /* The command was cut off after its claim, perhaps long ago. The grant is
  * voided and decided again for as long as that is possible. */
 static enum vouch_error_code claim_resume(struct vouch_branching *it,
-					  enum vouch_anew_claim state)
+					  enum vouch_new_history_claim state)
 {
 	struct vouch_branch_directory found;
 
 	if (state == VOUCH_CLAIM_OPEN && is_untouched(it)) {
 		VOUCH_TRY(grant_close(it, VOUCH_GRANT_VOID));
 		it->progress.history.epoch++;
-		VOUCH_TRY(vouch__branch_step_note(it, VOUCH_ANEW_AGREED));
+		VOUCH_TRY(
+			vouch__branch_step_note(it, VOUCH_NEW_HISTORY_AGREED));
 		return claim(it);
 	}
 	if (state == VOUCH_CLAIM_OPEN)
@@ -616,10 +619,10 @@ static enum vouch_error_code wal_write(struct vouch_branching *it)
 
 /* Returns an error unless the claim is yet to be made, or still stands. */
 static enum vouch_error_code claim_read(struct vouch_branching *it,
-					enum vouch_anew_claim *state)
+					enum vouch_new_history_claim *state)
 {
-	*state = vouch__anew_claim_look(it->context, &it->progress,
-					vouch__branch_soon(), it->error);
+	*state = vouch__new_history_claim_check(
+		it->context, &it->progress, vouch__branch_soon(), it->error);
 	if (*state == VOUCH_CLAIM_UNKNOWN)
 		return it->error->code;
 	return *state == VOUCH_CLAIM_OVER ? vouch__branch_overtaken(it)
@@ -628,7 +631,7 @@ static enum vouch_error_code claim_read(struct vouch_branching *it,
 
 enum vouch_error_code vouch__branch_begin(struct vouch_branching *it)
 {
-	enum vouch_anew_claim state;
+	enum vouch_new_history_claim state;
 	enum vouch_error_code code = claim_read(it, &state);
 
 	it->is_given_up = state == VOUCH_CLAIM_OVER;
@@ -638,8 +641,8 @@ enum vouch_error_code vouch__branch_begin(struct vouch_branching *it)
 	vouch__context_look_end(it->context);
 	if (code != VOUCH_OK)
 		return code;
-	if (it->tell)
-		it->tell("recording the new history");
+	if (it->report)
+		it->report("recording the new history");
 	code = wal_write(it);
 	if (code != VOUCH_OK)
 		return is_untouched(it) ? claim_give_up(it) : code;
@@ -699,20 +702,20 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 enum vouch_error_code vouch__branch_authorize(struct vouch_branching *it)
 {
 	const struct vouch_config *config = it->config;
-	struct vouch_word word = { .condition = VOUCH_PRESENT,
-				   .kind = VOUCH_WORD_AUTHORIZE,
-				   .epoch = it->progress.history.epoch + 1,
-				   .uid = config->operator_uid };
+	struct vouch_word override = { .condition = VOUCH_PRESENT,
+				       .kind = VOUCH_WORD_AUTHORIZE,
+				       .epoch = it->progress.history.epoch + 1,
+				       .uid = config->operator_uid };
 
 	if (config->authorization != VOUCH_AUTHORIZATION_OPERATOR)
 		return VOUCH_OK;
-	memcpy(word.cluster, config->name, VOUCH_NAME_SIZE);
-	memcpy(word.node, config->node, VOUCH_NAME_SIZE);
-	memcpy(word.id, it->progress.request_id, VOUCH_NAME_SIZE);
-	memcpy(word.operator_name, config->operator_name, VOUCH_NAME_SIZE);
-	VOUCH_PRINT(word.reason, "%s",
-		    vouch__anew_progress_command(&it->progress));
-	vouch__clock_utc(word.said_at);
-	return vouch__word_say(it->context, &word, vouch__branch_soon(),
+	memcpy(override.cluster, config->name, VOUCH_NAME_SIZE);
+	memcpy(override.node, config->node, VOUCH_NAME_SIZE);
+	memcpy(override.id, it->progress.request_id, VOUCH_NAME_SIZE);
+	memcpy(override.operator_name, config->operator_name, VOUCH_NAME_SIZE);
+	VOUCH_PRINT(override.reason, "%s",
+		    vouch__new_history_progress_command(&it->progress));
+	vouch__clock_utc(override.said_at);
+	return vouch__word_say(it->context, &override, vouch__branch_soon(),
 			       it->error);
 }

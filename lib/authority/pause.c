@@ -19,7 +19,7 @@ static const struct vouch_field fields[] = {
 static const struct vouch_shape shape = VOUCH_SHAPE(notice, fields);
 
 /* A file's time lags behind the clock by less than TICK_MS. */
-enum { TICK_MS = 100, LOOK_MS = 500, PAUSE_MS = 100 };
+enum { TICK_MS = 100, CHECK_MS = 500, PAUSE_MS = 100 };
 
 /* Of the primary that is lost, or 0. */
 static uint64_t epoch_find(struct vouch_context *context)
@@ -61,10 +61,10 @@ void vouch__pause_notice(struct vouch_context *context)
 		context->progress(error.text);
 }
 
-void vouch__pause_look(struct vouch_context *context, uint64_t epoch,
-		       const struct vouch_probe *own,
-		       struct vouch_deadline deadline,
-		       struct vouch_pause *pause)
+void vouch__pause_observe(struct vouch_context *context, uint64_t epoch,
+			  const struct vouch_probe *own,
+			  struct vouch_deadline deadline,
+			  struct vouch_pause *pause)
 {
 	const struct vouch_engine *engine = context->engine;
 
@@ -72,7 +72,7 @@ void vouch__pause_look(struct vouch_context *context, uint64_t epoch,
 	if (!engine->log_written ||
 	    engine->log_written(context->config, own->timeline,
 				vouch__probe_end(own),
-				vouch__deadline_within(deadline, LOOK_MS),
+				vouch__deadline_within(deadline, CHECK_MS),
 				&pause->wal, VOUCH_IGNORED) != VOUCH_OK)
 		pause->wal = (struct vouch_wal_times){ 0 };
 }

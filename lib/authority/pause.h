@@ -26,10 +26,10 @@ int64_t vouch__pause_noticed_ms(const struct vouch_config *config,
 				uint64_t epoch);
 /* Before this node, whose server answered as `own`, is promoted after that
  * epoch. */
-void vouch__pause_look(struct vouch_context *context, uint64_t epoch,
-		       const struct vouch_probe *own,
-		       struct vouch_deadline deadline,
-		       struct vouch_pause *pause);
+void vouch__pause_observe(struct vouch_context *context, uint64_t epoch,
+			  const struct vouch_probe *own,
+			  struct vouch_deadline deadline,
+			  struct vouch_pause *pause);
 /* Where commits wait for standbys it goes on until enough of them follow this
  * new primary: waits for them, and journals how long it was in all. */
 void vouch__pause_finish(struct vouch_context *context,

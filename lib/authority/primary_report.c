@@ -25,9 +25,9 @@ static int is_adopted(const char *name, const struct vouch_probe *probe,
 	       strcmp(name, grant->holder) == 0;
 }
 
-static void held_tell(const char *name, const struct vouch_probe *probe,
-		      const struct vouch_cluster_grant *grant,
-		      struct vouch_holding *holding)
+static void held_describe(const char *name, const struct vouch_probe *probe,
+			  const struct vouch_cluster_grant *grant,
+			  struct vouch_holding *holding)
 {
 	if (is_adopted(name, probe, grant)) {
 		holding->kind = VOUCH_HOLDING_HELD;
@@ -62,9 +62,9 @@ static void held_tell(const char *name, const struct vouch_probe *probe,
 			      "yet");
 }
 
-static void none_writable_tell(const struct vouch_cluster_grant *grant,
-			       const struct vouch_probe *holder,
-			       struct vouch_holding *holding)
+static void none_writable_describe(const struct vouch_cluster_grant *grant,
+				   const struct vouch_probe *holder,
+				   struct vouch_holding *holding)
 {
 	const char *how = vouch__cluster_grant_happened(grant)
 				  ? "is recorded as the primary"
@@ -128,12 +128,12 @@ void vouch__holding_tell(const struct vouch_config *config,
 			    "so stop the other servers",
 			    writable, grant->epoch, grant->holder);
 	} else if (writable == 1) {
-		held_tell(config->members[at].name, &probes[at], grant,
-			  holding);
+		held_describe(config->members[at].name, &probes[at], grant,
+			      holding);
 	} else {
-		none_writable_tell(grant,
-				   probe_of(config, probes, grant->holder),
-				   holding);
+		none_writable_describe(grant,
+				       probe_of(config, probes, grant->holder),
+				       holding);
 	}
 }
 

@@ -380,7 +380,7 @@ static void failure_leave(struct vouch_promotion *run)
 
 /* Ends an attempt after an error. What cannot be journalled now is reported by
  * the next start. */
-static void failure_tell(struct vouch_promotion *run, const char *outcome)
+static void failure_report(struct vouch_promotion *run, const char *outcome)
 {
 	struct vouch_error ignored = { 0 };
 	struct vouch_error *kept = run->error;
@@ -401,7 +401,7 @@ static enum vouch_decision failed(struct vouch_promotion *run,
 				  const char *where)
 {
 	(void)vouch__error_prefix(run->error, "%s", where);
-	failure_tell(run, "failed");
+	failure_report(run, "failed");
 	return VOUCH_UNDECIDED;
 }
 
@@ -423,7 +423,7 @@ static enum vouch_decision rejected(struct vouch_promotion *run,
 	/* Also where nothing can be written. */
 	run->state = VOUCH_STATE_REQUESTED;
 	vouch__promotion_emit(run, "requested", attempt->reason);
-	failure_tell(run, "rejected");
+	failure_report(run, "rejected");
 	return VOUCH_UNDECIDED;
 }
 
@@ -452,7 +452,7 @@ static enum vouch_decision permitted(struct vouch_promotion *run)
 	    vouch__promotion_step(run, VOUCH_STATE_STEADY) != VOUCH_OK)
 		return failed(run, "the server was promoted, but the result "
 				   "could not be written to the journal");
-	vouch__words_clear(run->context, run->deadline);
+	vouch__overrides_clear(run->context, run->deadline);
 	vouch__promotion_emit(run, "transition_completed", run->config->node);
 	return VOUCH_PERMITTED;
 }

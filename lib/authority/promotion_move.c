@@ -234,10 +234,10 @@ vouch__promotion_authority_move(struct vouch_promotion *run,
 	enum vouch_answer pinned;
 	enum vouch_error_code code;
 
-	vouch__pause_look(run->context,
-			  run->permit.follows ? run->permit.follows
-					      : run->newest_epoch,
-			  &run->own, run->deadline, &run->pause);
+	vouch__pause_observe(run->context,
+			     run->permit.follows ? run->permit.follows
+						 : run->newest_epoch,
+			     &run->own, run->deadline, &run->pause);
 	vouch__promotion_progress(run, "promoting");
 	VOUCH_TRY(run->context->engine->promote(run->config, run->own.timeline,
 						run->deadline, &timeline,

@@ -18,22 +18,22 @@ void vouch__promotion_progress(struct vouch_promotion *run, const char *text)
 /* With synchronous replication the outage lasts until vouch__pause_finish(). */
 static void pause_put(const struct vouch_promotion *run,
 		      struct vouch_attempt_record *record,
-		      struct vouch_happening *told)
+		      struct vouch_happening *happening)
 {
-	const int is_sealed = strstr(told->cause_from, " SEAL") != NULL;
+	const int is_sealed = strstr(happening->cause_from, " SEAL") != NULL;
 	const int64_t earliest_ms =
 		vouch__pause_earliest_ms(&run->pause, is_sealed);
 
 	record->last_commit_ms = (uint64_t)earliest_ms;
-	told->pause_ms =
+	happening->pause_ms =
 		vouch__pause_least_ms(&run->pause, is_sealed, run->writes_ms);
 	if (run->config->k == 0)
-		vouch__pause_close(told, earliest_ms, run->writes_ms);
+		vouch__pause_close(happening, earliest_ms, run->writes_ms);
 }
 
 /* The kernel took this site's record of the other one's WAL for a primary's. */
-static void arrival_tell(const struct vouch_promotion *run,
-			 struct vouch_happening *told)
+static void arrival_describe(const struct vouch_promotion *run,
+			     struct vouch_happening *happening)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_cluster_grant *before = NULL;
@@ -52,13 +52,13 @@ static void arrival_tell(const struct vouch_promotion *run,
 			before = &granted->grants[i];
 	if (!before || !vouch__grant_is_taken(before))
 		return;
-	told->is_whole = strstr(before->request_id, VOUCH_TAKEN_BY_SEAL)
-				 ? VOUCH_YES
-				 : VOUCH_UNKNOWN;
-	(void)snprintf(told->last_primary, VOUCH_NAME_SIZE,
+	happening->is_whole = strstr(before->request_id, VOUCH_TAKEN_BY_SEAL)
+				      ? VOUCH_YES
+				      : VOUCH_UNKNOWN;
+	(void)snprintf(happening->last_primary, VOUCH_NAME_SIZE,
 		       VOUCH_SITE_HOLDER "%.32s", sites.other);
-	VOUCH_PRINT(told->cause,
-		    told->is_whole == VOUCH_YES
+	VOUCH_PRINT(happening->cause,
+		    happening->is_whole == VOUCH_YES
 			    ? "the database moved here from site %s"
 			    : "the loss of site %s was accepted",
 		    sites.other);
@@ -67,29 +67,29 @@ static void arrival_tell(const struct vouch_promotion *run,
 /* Writes an outcome, with what every node reports about the attempt
  * (records/events/cluster_history.h).
  */
-static enum vouch_error_code told_put(const struct vouch_promotion *run,
-				      struct vouch_attempt_record *record,
-				      struct json_object *json)
+static enum vouch_error_code happening_put(const struct vouch_promotion *run,
+					   struct vouch_attempt_record *record,
+					   struct json_object *json)
 {
-	struct vouch_happening told;
+	struct vouch_happening happening;
 
-	vouch__happening_begin(&told);
-	VOUCH_COPY(told.node, run->config->node);
+	vouch__happening_begin(&happening);
+	VOUCH_COPY(happening.node, run->config->node);
 	if (run->ended_in)
-		VOUCH_PRINT(told.cause, "%.*s", (int)sizeof(told.cause) - 1,
-			    record->why);
+		VOUCH_PRINT(happening.cause, "%.*s",
+			    (int)sizeof(happening.cause) - 1, record->why);
 	else if (run->result->epoch != 0)
-		vouch__happening_permitted(run->result->verdict, &told);
+		vouch__happening_permitted(run->result->verdict, &happening);
 	else
-		vouch__happening_refused(run->result->evidence, &told);
+		vouch__happening_refused(run->result->evidence, &happening);
 	if (run->newest_epoch != 0)
-		told.after = run->newest_epoch;
+		happening.after = run->newest_epoch;
 	if (run->writes_ms != 0)
-		pause_put(run, record, &told);
+		pause_put(run, record, &happening);
 	if (!run->ended_in && run->result->epoch != 0)
-		arrival_tell(run, &told);
+		arrival_describe(run, &happening);
 	VOUCH_TRY(vouch__shape_put(&vouch__attempt_record_shape, record, json));
-	return vouch__happening_put_more(json, &told);
+	return vouch__happening_put_more(json, &happening);
 }
 
 enum vouch_error_code
@@ -105,7 +105,7 @@ vouch__promotion_record(struct vouch_promotion *run, const char *type,
 	record.rule = run->rule;
 	record.ended_by = run->ended_in ? "error" : NULL;
 	record.aside = run->aside;
-	code = record.outcome ? told_put(run, &record, json)
+	code = record.outcome ? happening_put(run, &record, json)
 			      : vouch__shape_put(&vouch__attempt_record_shape,
 						 &record, json);
 	return vouch__journal_keep(run->context->journal, type, json, code,

@@ -157,8 +157,8 @@ outcome_find(struct vouch_context *context, struct vouch_cluster_grant *grant,
 	return VOUCH_OK;
 }
 
-static void tell(const struct vouch_context *context, uint64_t epoch,
-		 const char *what, const char *why)
+static void event_report(const struct vouch_context *context, uint64_t epoch,
+			 const char *what, const char *why)
 {
 	char text[2 * VOUCH_TEXT_SIZE];
 
@@ -191,10 +191,11 @@ static void grant_restore(struct vouch_context *context,
 		code = context->cluster_ops->grant_close(
 			context->cluster, deadline, grant->epoch,
 			grant->outcome, 0, &error);
-	tell(context, grant->epoch,
-	     code == VOUCH_OK ? "the record was restored from the journal"
-			      : "could not restore the record: ",
-	     code == VOUCH_OK ? "" : error.text);
+	event_report(context, grant->epoch,
+		     code == VOUCH_OK
+			     ? "the record was restored from the journal"
+			     : "could not restore the record: ",
+		     code == VOUCH_OK ? "" : error.text);
 }
 
 /* Returns true if the CIB's record of this node's grant lacks an amendment. */
@@ -250,10 +251,11 @@ static void own_newest_restore(struct vouch_context *context,
 	else if (newest->epoch == own->epoch &&
 		 (strcmp(newest->holder, own->holder) != 0 ||
 		  strcmp(newest->request_id, own->request_id) != 0))
-		tell(context, own->epoch,
-		     "the record is not restored, because the CIB assigns that "
-		     "epoch to ",
-		     newest->holder);
+		event_report(context, own->epoch,
+			     "the record is not restored, because the CIB "
+			     "assigns that "
+			     "epoch to ",
+			     newest->holder);
 	else if (lacks_amendment(seen->grants, seen->count, own))
 		amendment_restore(context, deadline, own);
 }

@@ -32,8 +32,8 @@ struct vouch_ending {
 
 /* --- the explanation (P6-O2) ---------------------------------------------- */
 
-static void marker_tell(const struct vouch_durable *durable, int has_moved,
-			struct vouch_account *account)
+static void marker_describe(const struct vouch_durable *durable, int has_moved,
+			    struct vouch_account *account)
 {
 	const struct vouch_marker *marker = durable->marker;
 
@@ -51,8 +51,8 @@ static void marker_tell(const struct vouch_durable *durable, int has_moved,
 			"requested");
 }
 
-static void log_tell(const struct vouch_durable *durable,
-		     struct vouch_account *account)
+static void wal_describe(const struct vouch_durable *durable,
+			 struct vouch_account *account)
 {
 	const struct vouch_directory *directory = durable->directory;
 	uint64_t began;
@@ -69,8 +69,8 @@ static void log_tell(const struct vouch_durable *durable,
 			   directory->timeline, VOUCH_LSN(began));
 }
 
-static void cluster_tell(const struct vouch_durable *durable, uint64_t epoch,
-			 struct vouch_account *account)
+static void cluster_describe(const struct vouch_durable *durable,
+			     uint64_t epoch, struct vouch_account *account)
 {
 	const struct vouch_grants_seen *seen = durable->seen;
 	uint32_t i = 0;
@@ -90,8 +90,8 @@ static void cluster_tell(const struct vouch_durable *durable, uint64_t epoch,
 					   : "has no record of such a grant");
 }
 
-static void concluded_tell(const struct vouch_ending *ending,
-			   struct vouch_account *account)
+static void conclusion_describe(const struct vouch_ending *ending,
+				struct vouch_account *account)
 {
 	char *text = account->concluded;
 	size_t size = sizeof(account->concluded);
@@ -141,12 +141,12 @@ static void ending_account(const struct vouch_config *config,
 		vouch__account_add(&account, "the journal",
 				   "that request received no grant");
 	if (durable->directory) {
-		marker_tell(durable, ending->epoch != 0, &account);
-		log_tell(durable, &account);
+		marker_describe(durable, ending->epoch != 0, &account);
+		wal_describe(durable, &account);
 	}
 	if (durable->seen && durable->seen->asked && ending->granted)
-		cluster_tell(durable, ending->granted, &account);
-	concluded_tell(ending, &account);
+		cluster_describe(durable, ending->granted, &account);
+	conclusion_describe(ending, &account);
 	ending->account = vouch__account_encode(&account);
 }
 
@@ -255,9 +255,9 @@ static enum vouch_error_code epoch_find(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code ending_tell(struct vouch_context *context,
-					 const struct vouch_ending *ending,
-					 struct vouch_error *error)
+static enum vouch_error_code ending_report(struct vouch_context *context,
+					   const struct vouch_ending *ending,
+					   struct vouch_error *error)
 {
 	const char *node = context->config->node;
 	char why[VOUCH_TEXT_SIZE];
@@ -287,7 +287,7 @@ static enum vouch_error_code ending_tell(struct vouch_context *context,
 
 /* Returns true if the outcome has yet to be recorded. An error after the server
  * was asked to promote does not show what the server then did. */
-static int is_untold(const struct vouch_ending *ending)
+static int is_unreported(const struct vouch_ending *ending)
 {
 	return ending->outcome[0] == '\0' ||
 	       (strcmp(ending->outcome, "failed") == 0 && ending->epoch);
@@ -332,9 +332,9 @@ vouch__attempt_recover(struct vouch_context *context,
 	if (code == VOUCH_OK && strcmp(ending.outcome, "succeeded") != 0)
 		code = epoch_find(context, &ending, error);
 	result_read(&ending, durable);
-	if (code == VOUCH_OK && is_untold(&ending)) {
+	if (code == VOUCH_OK && is_unreported(&ending)) {
 		ending_account(context->config, durable, &ending);
-		code = ending_tell(context, &ending, error);
+		code = ending_report(context, &ending, error);
 	}
 	json_object_put(ending.account);
 	json_object_put(ending.request);

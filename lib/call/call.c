@@ -32,7 +32,7 @@ void vouch__call_changed(struct vouch_call *call, const char *format, ...)
 }
 
 __attribute__((format(printf, 2, 0))) static void
-line_tell(vouch_tell *channel, const char *format, va_list values)
+line_report(vouch_tell *channel, const char *format, va_list values)
 {
 	char text[2 * VOUCH_PATH_SIZE];
 
@@ -68,7 +68,7 @@ void vouch__call_progress(const struct vouch_call *call, const char *format,
 	va_list values;
 
 	va_start(values, format);
-	line_tell(call->progress, format, values);
+	line_report(call->progress, format, values);
 	va_end(values);
 }
 
@@ -77,7 +77,7 @@ void vouch__call_warn(const struct vouch_call *call, const char *format, ...)
 	va_list values;
 
 	va_start(values, format);
-	line_tell(call->warn, format, values);
+	line_report(call->warn, format, values);
 	va_end(values);
 }
 

@@ -9,7 +9,7 @@ struct override {
 	int revoke;
 	struct vouch_context context;
 	struct vouch_deadline deadline;
-	struct vouch_word word;
+	struct vouch_word override;
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX];
 	struct vouch_error error;
@@ -21,22 +21,23 @@ record_begin(struct override *it, const struct vouch_override_options *options)
 	const struct vouch_config *config = &it->call->config;
 	const struct vouch_member *member =
 		vouch__config_member(config, options->node);
-	struct vouch_word *word = &it->word;
+	struct vouch_word *override = &it->override;
 	char now[VOUCH_CLOCK_SIZE];
 
 	if (!member)
 		return member_unknown(config, options->node, &it->error);
-	word->condition = VOUCH_PRESENT;
-	word->kind = options->kind;
+	override->condition = VOUCH_PRESENT;
+	override->kind = options->kind;
 	vouch__clock_utc(now);
-	VOUCH_COPY(word->cluster, config->name);
-	VOUCH_COPY(word->node, member->name);
-	VOUCH_COPY(word->operator_name, config->operator_name);
-	VOUCH_COPY(word->said_at, now);
-	word->uid = config->operator_uid;
-	VOUCH_TRY(
-		VOUCH_BUILD(word->reason, &it->error, "%s", it->call->reason));
-	return random_id_make("", word->id, sizeof(word->id), &it->error);
+	VOUCH_COPY(override->cluster, config->name);
+	VOUCH_COPY(override->node, member->name);
+	VOUCH_COPY(override->operator_name, config->operator_name);
+	VOUCH_COPY(override->said_at, now);
+	override->uid = config->operator_uid;
+	VOUCH_TRY(VOUCH_BUILD(override->reason, &it->error, "%s",
+			      it->call->reason));
+	return random_id_make("", override->id, sizeof(override->id),
+			      &it->error);
 }
 
 static enum vouch_error_code epoch_find(struct override *it, uint64_t *newest)
@@ -45,8 +46,8 @@ static enum vouch_error_code epoch_find(struct override *it, uint64_t *newest)
 
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
 	vouch__probe_all(&it->context, wanted, it->deadline, it->probes);
-	VOUCH_TRY(words_newest_epoch(&it->context, it->probes, it->deadline,
-				     newest, &it->error));
+	VOUCH_TRY(overrides_newest_epoch(&it->context, it->probes, it->deadline,
+					 newest, &it->error));
 	if (*newest == 0)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -60,7 +61,7 @@ static enum vouch_error_code epoch_find(struct override *it, uint64_t *newest)
 static enum vouch_error_code absence_check(struct override *it)
 {
 	const struct vouch_config *config = &it->call->config;
-	const char *name = it->word.node;
+	const char *name = it->override.node;
 	const size_t at =
 		(size_t)(vouch__config_member(config, name) - config->members);
 	struct vouch_cluster_node node;
@@ -87,8 +88,8 @@ static enum vouch_error_code ring_fill(struct override *it)
 	enum vouch_error_code code = context->cluster_ops->view_observe(
 		context->cluster, it->deadline, &view, &it->error);
 
-	it->word.ring_leader = view.ring_leader;
-	it->word.ring_seq = view.ring_seq;
+	it->override.ring_leader = view.ring_leader;
+	it->override.ring_seq = view.ring_seq;
 	return code;
 }
 
@@ -103,7 +104,7 @@ static enum vouch_error_code down_check(struct override *it)
 			"restarted, so the override must be part of the "
 			"promotion request. On the standby, run: vouch promote "
 			"--assert-down=%s --reason=TEXT",
-			it->word.node, it->word.node);
+			it->override.node, it->override.node);
 	if (!context->cluster)
 		return cluster_is_silent(context->config, &it->error);
 	VOUCH_TRY(cluster_is_quorate(context, it->deadline, &it->error));
@@ -113,14 +114,16 @@ static enum vouch_error_code down_check(struct override *it)
 
 static enum vouch_error_code record_write(struct override *it)
 {
-	struct vouch_word *word = &it->word;
+	struct vouch_word *override = &it->override;
 	uint64_t newest = 0;
 
 	VOUCH_TRY(epoch_find(it, &newest));
-	word->epoch = word->kind == VOUCH_WORD_AUTHORIZE ? newest + 1 : newest;
-	if (word->kind == VOUCH_WORD_ASSERT_DOWN)
+	override->epoch =
+		override->kind == VOUCH_WORD_AUTHORIZE ? newest + 1 : newest;
+	if (override->kind == VOUCH_WORD_ASSERT_DOWN)
 		VOUCH_TRY(down_check(it));
-	return vouch__word_say(&it->context, word, it->deadline, &it->error);
+	return vouch__word_say(&it->context, override, it->deadline,
+			       &it->error);
 }
 
 /* Returns the node that is authorized, or else the standby whose promotion
@@ -131,8 +134,8 @@ static const char *candidate_find(struct override *it)
 	const struct vouch_context *context = &it->context;
 	uint32_t count = VOUCH_NODES_MAX;
 
-	if (it->word.kind == VOUCH_WORD_AUTHORIZE)
-		return it->word.node;
+	if (it->override.kind == VOUCH_WORD_AUTHORIZE)
+		return it->override.node;
 	if (context->cluster_ops->nodes_observe(context->cluster, it->deadline,
 						nodes, &count,
 						VOUCH_IGNORED) != VOUCH_OK)
@@ -170,28 +173,28 @@ static void next_say(struct override *it, struct vouch_summary *summary)
 
 static void done_say(struct override *it, struct vouch_summary *summary)
 {
-	const struct vouch_word *word = &it->word;
+	const struct vouch_word *override = &it->override;
 
 	if (it->revoke) {
 		vouch__summary_say(summary, "", "The %s for %s was revoked.",
-				   word->kind == VOUCH_WORD_AUTHORIZE
+				   override->kind == VOUCH_WORD_AUTHORIZE
 					   ? "authorization"
 					   : "operator override",
-				   word->node);
+				   override->node);
 		vouch__summary_say(
 			summary, "",
 			"A promotion that has already happened is not undone.");
-	} else if (word->kind == VOUCH_WORD_AUTHORIZE) {
+	} else if (override->kind == VOUCH_WORD_AUTHORIZE) {
 		vouch__summary_say(summary, "",
 				   "%s is authorized for one promotion, if "
 				   "that promotion is proven safe.",
-				   word->node);
+				   override->node);
 		next_say(it, summary);
 	} else {
 		vouch__summary_say(summary, "",
 				   "Operator override recorded: you declared "
 				   "that %s is powered off.",
-				   word->node);
+				   override->node);
 		vouch__summary_say(summary, "",
 				   "The override expires when a node joins or "
 				   "leaves the cluster, or is promoted.");
@@ -216,9 +219,10 @@ vouch__override(struct vouch_call *call,
 		code = vouch__context_open(&it->context, &call->config, 1,
 					   it->deadline, &it->error);
 	if (code == VOUCH_OK)
-		code = it->revoke ? vouch__word_revoke(&it->context, &it->word,
-						       it->deadline, &it->error)
-				  : record_write(it);
+		code = it->revoke
+			       ? vouch__word_revoke(&it->context, &it->override,
+						    it->deadline, &it->error)
+			       : record_write(it);
 	if (code == VOUCH_OK)
 		done_say(it, &call->summary);
 	vouch__context_close(&it->context);

@@ -121,8 +121,8 @@ vouch__rejoin(struct vouch_call *call,
  * or "vouch bootstrap", which continues with a restored backup. With NULL the
  * command does whichever of them fits the data directory. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__begin_anew(struct vouch_call *call, const char *command,
-		  struct vouch_error *error);
+vouch__new_history_begin(struct vouch_call *call, const char *command,
+			 struct vouch_error *error);
 
 /* vouch upgrade-postgresql. `argument` is a major version, "back" or "accept".
  */

@@ -51,12 +51,12 @@ const struct vouch_loss_offer *
 vouch__loss_offer_observe(struct vouch_call *call,
 			  struct vouch_loss_offer *offer)
 {
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 
 	/* Without a snapshot there is no offer. */
-	(void)!look_take(call, LOOK_CONTRACT | LOOK_SITUATION, look,
-			 VOUCH_IGNORED);
-	*offer = look->offer;
+	(void)!snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
+			     snapshot, VOUCH_IGNORED);
+	*offer = snapshot->offer;
 	return offer;
 }
 
@@ -69,7 +69,7 @@ void loss_show(const struct vouch_loss *loss, FILE *out)
 		"The data on %s may lack commits that %s acknowledged. If you "
 		"continue, those commits are lost.",
 		loss->node, loss->lost);
-	vouch__loss_bound_tell(loss, &words);
+	vouch__loss_bound_describe(loss, &words);
 	if (loss->ahead[0] != '\0')
 		vouch__summary_say(
 			&words, "",

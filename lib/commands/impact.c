@@ -239,7 +239,7 @@ struct json_object *impact_json(const struct impact *impact)
 		text_add(json, "kind",
 			 entry->effect == IMPACT_WARNING
 				 ? NULL
-				 : vouch__item_kind_word(entry->kind));
+				 : vouch__item_kind_name(entry->kind));
 		text_add(json, "name", entry->name);
 		text_add(json, "text", entry->text);
 		(void)json_object_array_add(list, json);
@@ -264,7 +264,7 @@ static int lacks_confirmation(const struct impact *impact, const char *given,
 	int lacks = 0;
 
 	for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++) {
-		const char *word = vouch__item_kind_word(kind);
+		const char *word = vouch__item_kind_name(kind);
 
 		if (!destroys(impact, kind))
 			continue;

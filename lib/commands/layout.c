@@ -17,7 +17,7 @@ enum { STATE_PATH_SIZE = VOUCH_PATH_SIZE + 96 };
 
 void item_encode(struct json_object *list, const struct vouch_item *item)
 {
-	const char *const texts[] = { vouch__item_kind_word(item->kind),
+	const char *const texts[] = { vouch__item_kind_name(item->kind),
 				      item->name, item->value, item->detail };
 	struct json_object *json = json_object_new_array();
 
@@ -45,7 +45,7 @@ void items_decode(struct json_object *list, struct vouch_inventory *inventory)
 	VOUCH_EACH_ELEMENT (json, list) {
 		for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++)
 			if (!strcmp(text_at(json, 0),
-				    vouch__item_kind_word(kind)))
+				    vouch__item_kind_name(kind)))
 				vouch__inventory_add(
 					inventory, kind, text_at(json, 1),
 					text_at(json, 2), text_at(json, 3));

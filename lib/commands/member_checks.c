@@ -167,8 +167,8 @@ enum vouch_error_code authorized_check(struct vouch_context *context,
 	VOUCH_TRY(entry_check(context, deadline, node, error));
 	if (config->authorization != VOUCH_AUTHORIZATION_OPERATOR)
 		return VOUCH_OK;
-	VOUCH_TRY(
-		words_newest_epoch(context, probes, deadline, &newest, error));
+	VOUCH_TRY(overrides_newest_epoch(context, probes, deadline, &newest,
+					 error));
 	VOUCH_TRY(vouch__words_observe(context, deadline, list, error));
 	for (uint32_t i = 0; i < list->count; i++) {
 		if (vouch__word_authorizes(&list->words[i], config->name, node,

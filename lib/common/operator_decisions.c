@@ -12,7 +12,7 @@
 
 /* --- authorizations and overrides ----------------------------------------- */
 
-static const struct vouch_field word_fields[] = {
+static const struct vouch_field override_fields[] = {
 	VOUCH_FIELD_WORD(vouch_word, kind, "word", word),
 	VOUCH_FIELD(vouch_word, cluster, "cluster", NAME),
 	VOUCH_FIELD(vouch_word, node, "node", NAME),
@@ -25,10 +25,10 @@ static const struct vouch_field word_fields[] = {
 	VOUCH_FIELD(vouch_word, said_at, "said", NAME),
 	VOUCH_FIELD(vouch_word, reason, "reason", NAME),
 };
-static const struct vouch_shape word_shape =
-	VOUCH_SHAPE(vouch_word, word_fields);
+static const struct vouch_shape override_shape =
+	VOUCH_SHAPE(vouch_word, override_fields);
 
-const char *vouch__word_name(enum vouch_word_kind kind)
+const char *vouch__override_name(enum vouch_word_kind kind)
 {
 	return vouch__name_of(&vouch__names_word, kind < VOUCH_WORD_KINDS
 							  ? kind
@@ -70,41 +70,42 @@ int vouch__text_is_plain(const char *text)
 }
 
 /* An override is bound to the cluster membership in which it was given. */
-static int ring_is_valid(const struct vouch_word *word)
+static int ring_is_valid(const struct vouch_word *override)
 {
-	if (word->kind == VOUCH_WORD_AUTHORIZE)
-		return word->ring_leader == 0 && word->ring_seq == 0;
-	return word->ring_seq > 0 && word->ring_leader < UINT64_MAX &&
-	       word->ring_seq < UINT64_MAX;
+	if (override->kind == VOUCH_WORD_AUTHORIZE)
+		return override->ring_leader == 0 && override->ring_seq == 0;
+	return override->ring_seq > 0 && override->ring_leader < UINT64_MAX &&
+	       override->ring_seq < UINT64_MAX;
 }
 
-static int is_valid(const struct vouch_word *word)
+static int is_valid(const struct vouch_word *override)
 {
-	return word->kind > VOUCH_WORD_UNKNOWN &&
-	       word->kind < VOUCH_WORD_KINDS &&
-	       vouch__text_is_plain(word->cluster) &&
-	       vouch__text_is_plain(word->node) && word->epoch > 0 &&
-	       word->epoch <= INT64_MAX && ring_is_valid(word) &&
-	       vouch__text_is_plain(word->id) &&
-	       vouch__text_is_plain(word->operator_name) &&
-	       word->uid <= UINT32_MAX && vouch__text_is_plain(word->said_at) &&
-	       vouch__word_reason_is_valid(word->reason);
+	return override->kind > VOUCH_WORD_UNKNOWN &&
+	       override->kind < VOUCH_WORD_KINDS &&
+	       vouch__text_is_plain(override->cluster) &&
+	       vouch__text_is_plain(override->node) && override->epoch > 0 &&
+	       override->epoch <= INT64_MAX && ring_is_valid(override) &&
+	       vouch__text_is_plain(override->id) &&
+	       vouch__text_is_plain(override->operator_name) &&
+	       override->uid <= UINT32_MAX &&
+	       vouch__text_is_plain(override->said_at) &&
+	       vouch__word_reason_is_valid(override->reason);
 }
 
-enum vouch_error_code vouch__word_encode(const struct vouch_word *word,
+enum vouch_error_code vouch__word_encode(const struct vouch_word *override,
 					 char *text, struct vouch_error *error)
 {
-	if (!is_valid(word))
+	if (!is_valid(override))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the operator override or "
 					"authorization is incomplete or out of "
 					"range; nothing was recorded");
-	return vouch__shape_write(&word_shape, word, text, VOUCH_WORD_SIZE,
-				  error);
+	return vouch__shape_write(&override_shape, override, text,
+				  VOUCH_WORD_SIZE, error);
 }
 
 enum vouch_error_code vouch__word_decode(const char *text,
-					 struct vouch_word *word,
+					 struct vouch_word *override,
 					 struct vouch_error *error)
 {
 	char again[VOUCH_WORD_SIZE];
@@ -112,7 +113,7 @@ enum vouch_error_code vouch__word_decode(const char *text,
 	enum vouch_error_code code;
 	int ok;
 
-	memset(word, 0, sizeof(*word));
+	memset(override, 0, sizeof(*override));
 	if (strnlen(text, VOUCH_WORD_SIZE) >= VOUCH_WORD_SIZE ||
 	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK)
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
@@ -123,9 +124,10 @@ enum vouch_error_code vouch__word_decode(const char *text,
 				   "authorization",
 				   error);
 	ok = code == VOUCH_OK &&
-	     vouch__shape_get(&word_shape, json, word, error) == VOUCH_OK &&
-	     vouch__word_encode(word, again, error) == VOUCH_OK &&
-	     vouch__shape_is_exact(&word_shape, text, json, again);
+	     vouch__shape_get(&override_shape, json, override, error) ==
+		     VOUCH_OK &&
+	     vouch__word_encode(override, again, error) == VOUCH_OK &&
+	     vouch__shape_is_exact(&override_shape, text, json, again);
 	json_object_put(json);
 	if (code != VOUCH_OK)
 		return code;
@@ -133,23 +135,25 @@ enum vouch_error_code vouch__word_decode(const char *text,
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the record is not a valid operator "
 					"override or authorization");
-	word->condition = VOUCH_PRESENT;
+	override->condition = VOUCH_PRESENT;
 	return VOUCH_OK;
 }
 
-void vouch__word_place(const char *text, enum vouch_word_kind kind,
-		       const char *cluster, const char *node,
-		       struct vouch_word *word)
+void vouch__override_place(const char *text, enum vouch_word_kind kind,
+			   const char *cluster, const char *node,
+			   struct vouch_word *override)
 {
-	if (text && vouch__word_decode(text, word, VOUCH_IGNORED) == VOUCH_OK &&
-	    word->kind == kind && strcmp(word->cluster, cluster) == 0 &&
-	    strcmp(word->node, node) == 0)
+	if (text &&
+	    vouch__word_decode(text, override, VOUCH_IGNORED) == VOUCH_OK &&
+	    override->kind == kind && strcmp(override->cluster, cluster) == 0 &&
+	    strcmp(override->node, node) == 0)
 		return;
-	memset(word, 0, sizeof(*word));
-	word->condition = VOUCH_MALFORMED;
-	word->kind = kind;
-	memcpy(word->cluster, cluster, strnlen(cluster, VOUCH_NAME_SIZE - 1));
-	memcpy(word->node, node, strnlen(node, VOUCH_NAME_SIZE - 1));
+	memset(override, 0, sizeof(*override));
+	override->condition = VOUCH_MALFORMED;
+	override->kind = kind;
+	memcpy(override->cluster, cluster,
+	       strnlen(cluster, VOUCH_NAME_SIZE - 1));
+	memcpy(override->node, node, strnlen(node, VOUCH_NAME_SIZE - 1));
 }
 
 /* --- accepted data losses ------------------------------------------------- */

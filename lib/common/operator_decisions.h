@@ -30,7 +30,7 @@ enum vouch_word_kind {
 	VOUCH_WORD_KINDS,
 };
 
-enum { VOUCH_WORD_SIZE = 4096, VOUCH_WORDS_MAX = 16 };
+enum { VOUCH_WORD_SIZE = 4096, VOUCH_OVERRIDES_MAX = 16 };
 
 struct vouch_word {
 	/* MALFORMED: something else stands in the place of this kind and node.
@@ -52,11 +52,11 @@ struct vouch_word {
 
 struct vouch_word_list {
 	uint32_t count;
-	struct vouch_word words[VOUCH_WORDS_MAX];
+	struct vouch_word words[VOUCH_OVERRIDES_MAX];
 };
 
 /* "authorize", "assert-down"; never NULL. */
-const char *vouch__word_name(enum vouch_word_kind kind);
+const char *vouch__override_name(enum vouch_word_kind kind);
 /* Not empty, UTF-8, short enough, and nothing in it that a terminal obeys. */
 int vouch__word_reason_is_valid(const char *reason);
 /* Printable, not empty, and without anything that XML or JSON would write
@@ -64,16 +64,16 @@ int vouch__word_reason_is_valid(const char *reason);
 int vouch__text_is_plain(const char *text);
 /* text has room for VOUCH_WORD_SIZE bytes. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__word_encode(const struct vouch_word *word, char *text,
+vouch__word_encode(const struct vouch_word *override, char *text,
 		   struct vouch_error *error);
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__word_decode(const char *text, struct vouch_word *word,
+vouch__word_decode(const char *text, struct vouch_word *override,
 		   struct vouch_error *error);
 /* Decodes the record that is stored for `kind` and `node` of `cluster`. A
  * record of another database, kind or node is malformed there. */
-void vouch__word_place(const char *text, enum vouch_word_kind kind,
-		       const char *cluster, const char *node,
-		       struct vouch_word *word);
+void vouch__override_place(const char *text, enum vouch_word_kind kind,
+			   const char *cluster, const char *node,
+			   struct vouch_word *override);
 
 /* --- accepted data losses ------------------------------------------------- */
 

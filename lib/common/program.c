@@ -97,7 +97,7 @@ static void signals_take(const struct vouch_program *program)
 }
 
 /* A change of identity forgets it, so that it comes after that. */
-static int life_bind(const struct vouch_program *program, pid_t caller)
+static int parent_death_bind(const struct vouch_program *program, pid_t caller)
 {
 	return program->dies_by == 0 ||
 	       (prctl(PR_SET_PDEATHSIG, program->dies_by) == 0 &&
@@ -145,7 +145,7 @@ _Noreturn static void become(const struct vouch_program *program, int report,
 	    (close_range(REPORT + 1, ~0u, 0) == 0 || errno == ENOSYS)) {
 		report = REPORT;
 		signals_take(program);
-		if (life_bind(program, caller) &&
+		if (parent_death_bind(program, caller) &&
 		    (!program->prepare || is_awaited(report)))
 			(void)execve(path,
 				     (char *const *)(uintptr_t)program->argv,

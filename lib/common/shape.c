@@ -143,7 +143,7 @@ static enum vouch_error_code senseless(const struct vouch_field *field,
 				field->name);
 }
 
-static enum vouch_error_code word_get(const struct vouch_field *field,
+static enum vouch_error_code enum_get(const struct vouch_field *field,
 				      struct json_object *json, uint32_t *value,
 				      struct vouch_error *error)
 {
@@ -235,7 +235,7 @@ static enum vouch_error_code field_get(const struct vouch_field *field,
 		return vouch__json_get_text(json, field->name, at, field->size,
 					    error);
 	case VOUCH_FIELD_ENUM:
-		return word_get(field, json, at, error);
+		return enum_get(field, json, at, error);
 	case VOUCH_FIELD_FLAG:
 		return vouch__json_get_int(json, field->name, 0, 1, at, error);
 	case VOUCH_FIELD_COUNT:

@@ -2,10 +2,10 @@
 /*
  * A snapshot is the cluster's state as this node sees it. `vouch status`,
  * `doctor`, `contract show`, `health` and `metrics` are views of one snapshot
- * (P6-O2): look_take() makes each query once, under one deadline, and no view
- * makes a query of its own. What nobody answered is zero, which means unknown
- * and never healthy (P6-F1). No decision uses a snapshot. The structure has
- * megabytes, so declare it with VOUCH_LOCAL.
+ * (P6-O2): snapshot_take() makes each query once, under one deadline, and no
+ * view makes a query of its own. What nobody answered is zero, which means
+ * unknown and never healthy (P6-F1). No decision uses a snapshot. The structure
+ * has megabytes, so declare it with VOUCH_LOCAL.
  */
 #ifndef VOUCH_DIAGNOSIS_CLUSTER_SNAPSHOT_H
 #define VOUCH_DIAGNOSIS_CLUSTER_SNAPSHOT_H
@@ -29,19 +29,20 @@
 #include "summary/loss_text.h"
 
 /* A caller names what it needs besides this node's server. */
-enum look_wish {
-	LOOK_LAG = 1,	    /* how far this node's standby is behind */
-	LOOK_ATTEMPTS = 2,  /* what the journal counts; who answers at once */
-	LOOK_CONTRACT = 4,  /* the CIB's records, the WAL's, the members */
-	LOOK_SITUATION = 8, /* the same as evidence, and the first lines */
-	LOOK_FITNESS = 16,  /* what the doctor examines */
-	LOOK_WRITERS = 32,  /* writers that do not wait for a standby */
-	LOOK_READERS = 64,  /* whether a standby is fit for readers */
+enum snapshot_part {
+	SNAPSHOT_LAG = 1, /* how far this node's standby is behind */
+	SNAPSHOT_ATTEMPTS =
+		2, /* what the journal counts; who answers at once */
+	SNAPSHOT_CONTRACT = 4,	/* the CIB's records, the WAL's, the members */
+	SNAPSHOT_SITUATION = 8, /* the same as evidence, and the first lines */
+	SNAPSHOT_FITNESS = 16,	/* what the doctor examines */
+	SNAPSHOT_WRITERS = 32,	/* writers that do not wait for a standby */
+	SNAPSHOT_READERS = 64,	/* whether a standby is fit for readers */
 };
 
 enum { LOOK_DAYS = 14 }; /* warn so long before credentials expire */
 /* Of this node's journal, the CIB and the WAL. */
-enum { LOOK_GRANTS_MAX = 3 * VOUCH_GRANTS_MAX };
+enum { SNAPSHOT_GRANTS_MAX = 3 * VOUCH_GRANTS_MAX };
 
 /* Whether the CIB still has every grant (P6-A1). */
 enum records_state {
@@ -108,11 +109,12 @@ struct look {
 	/* An epoch may occur several times. The grants of the CIB and the
 	 * journal come first, then those of the WAL. */
 	uint32_t grant_count, recorded_count;
-	struct vouch_cluster_grant grants[LOOK_GRANTS_MAX];
+	struct vouch_cluster_grant grants[SNAPSHOT_GRANTS_MAX];
 	struct vouch_witness witness;
 	struct vouch_standing standing; /* of this node's marker */
-	struct vouch_word_list words;
-	uint64_t words_epoch; /* the newest; overrides are checked against it */
+	struct vouch_word_list overrides;
+	uint64_t overrides_epoch; /* the newest; overrides are checked against
+				     it */
 	struct lost_records records;
 	struct vouch_attempt_counts attempts;
 	struct vouch_policy_state policy;
@@ -198,36 +200,41 @@ struct look {
 
 struct vouch_call;
 
-/* Takes a snapshot into a zeroed `look`. The configuration then has the
- * contract in force, and without LOOK_CONTRACT no cluster manager. An error
+/* Takes a snapshot into a zeroed `snapshot`. The configuration then has the
+ * contract in force, and without SNAPSHOT_CONTRACT no cluster manager. An error
  * means that nothing could be queried. */
-VOUCH_MUST_CHECK enum vouch_error_code look_take(struct vouch_call *call,
-						 unsigned int wanted,
-						 struct look *look,
-						 struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code snapshot_take(struct vouch_call *call,
+						     unsigned int wanted,
+						     struct look *snapshot,
+						     struct vouch_error *error);
 
-/* Frees what LOOK_WRITERS and LOOK_FITNESS have allocated. */
-void vouch__look_release(struct look *look);
+/* Frees what SNAPSHOT_WRITERS and SNAPSHOT_FITNESS have allocated. */
+void vouch__cluster_snapshot_release(struct look *snapshot);
 
 /* Reads only this node's server and its records again, for a command that waits
  * for a change. A server that is not running is an error. */
 VOUCH_MUST_CHECK enum vouch_error_code
-look_at_log(struct vouch_context *context, struct vouch_deadline deadline,
-	    struct look *look, struct vouch_error *error);
+snapshot_local_read(struct vouch_context *context,
+		    struct vouch_deadline deadline, struct look *snapshot,
+		    struct vouch_error *error);
 
 /* Returns a member's lag, also if the primary is at the other site. */
-struct vouch_lag look_lag(const struct look *look, uint32_t member);
+struct vouch_lag snapshot_lag(const struct look *snapshot, uint32_t member);
 
-/* These are the parts of look_take(). */
-void look_on_record(struct vouch_context *context,
-		    struct vouch_deadline deadline, void *look);
-void look_at_evidence(struct vouch_context *context,
-		      struct vouch_deadline deadline, struct look *look);
-void look_at_commits(const struct vouch_engine *engine,
-		     struct vouch_deadline deadline, struct look *look);
-void look_at_divergence(struct look *look);
-void look_first_lines(const struct look *look, struct vouch_summary *summary);
-void look_at_situation(struct vouch_context *context,
-		       struct vouch_deadline deadline, struct look *look);
+/* These are the parts of snapshot_take(). */
+void snapshot_records_read(struct vouch_context *context,
+			   struct vouch_deadline deadline, void *snapshot);
+void snapshot_evidence_collect(struct vouch_context *context,
+			       struct vouch_deadline deadline,
+			       struct look *snapshot);
+void snapshot_commits_check(const struct vouch_engine *engine,
+			    struct vouch_deadline deadline,
+			    struct look *snapshot);
+void look_at_divergence(struct look *snapshot);
+void snapshot_first_lines(const struct look *snapshot,
+			  struct vouch_summary *summary);
+void snapshot_situation_find(struct vouch_context *context,
+			     struct vouch_deadline deadline,
+			     struct look *snapshot);
 
 #endif

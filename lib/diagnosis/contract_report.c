@@ -14,21 +14,21 @@
 
 /* Returns true if the agent shut member i down cleanly. Such a member proves a
  * failover although it does not respond. */
-static int contract_is_stopped(const struct look *look, uint32_t i)
+static int contract_is_stopped(const struct look *snapshot, uint32_t i)
 {
-	const struct vouch_stopped *stopped = &look->stopped[i];
+	const struct vouch_stopped *stopped = &snapshot->stopped[i];
 
-	return look->probes[i].condition == VOUCH_ABSENT &&
+	return snapshot->probes[i].condition == VOUCH_ABSENT &&
 	       stopped->condition == VOUCH_PRESENT && stopped->epoch != 0 &&
-	       stopped->epoch <= look->contract.epoch &&
-	       strcmp(stopped->incarnation, look->admitted[i]) == 0;
+	       stopped->epoch <= snapshot->contract.epoch &&
+	       strcmp(stopped->incarnation, snapshot->admitted[i]) == 0;
 }
 
-const char *contract_doubt(const struct look *look, uint32_t i)
+const char *contract_doubt(const struct look *snapshot, uint32_t i)
 {
-	const struct vouch_probe *probe = &look->probes[i];
+	const struct vouch_probe *probe = &snapshot->probes[i];
 
-	if (contract_is_stopped(look, i))
+	if (contract_is_stopped(snapshot, i))
 		return NULL;
 	if (probe->condition == VOUCH_MALFORMED)
 		return "bad answer";
@@ -36,11 +36,11 @@ const char *contract_doubt(const struct look *look, uint32_t i)
 		return "no answer";
 	if (probe->in_recovery != VOUCH_YES)
 		return "no standby";
-	if (probe->system_id != look->local.system_id)
+	if (probe->system_id != snapshot->local.system_id)
 		return "of another database";
 	if (probe->incarnation[0] == '\0')
 		return "not started by its agent";
-	if (strcmp(probe->incarnation, look->admitted[i]) != 0)
+	if (strcmp(probe->incarnation, snapshot->admitted[i]) != 0)
 		return "not admitted yet";
 	return NULL;
 }
@@ -63,31 +63,32 @@ const char *contract_doubt_phrase(const char *doubt)
 	return doubt;
 }
 
-static uint32_t contract_counting(const struct look *look,
+static uint32_t contract_counting(const struct look *snapshot,
 				  const struct vouch_terms *terms)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < look->config->member_count; i++)
-		if (vouch__terms_has(terms, look->config->members[i].name) &&
-		    !contract_doubt(look, i))
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++)
+		if (vouch__terms_has(terms,
+				     snapshot->config->members[i].name) &&
+		    !contract_doubt(snapshot, i))
 			count++;
 	return count;
 }
 
-uint32_t contract_streaming(const struct look *look,
+uint32_t contract_streaming(const struct look *snapshot,
 			    const struct vouch_terms *terms)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < look->local.stream_count; i++)
-		if (look->local.streams[i].streaming == VOUCH_YES &&
-		    vouch__terms_has(terms, look->local.streams[i].name))
+	for (uint32_t i = 0; i < snapshot->local.stream_count; i++)
+		if (snapshot->local.streams[i].streaming == VOUCH_YES &&
+		    vouch__terms_has(terms, snapshot->local.streams[i].name))
 			count++;
 	return count;
 }
 
-static const char *answer_word(enum vouch_answer answer)
+static const char *answer_name(enum vouch_answer answer)
 {
 	return answer == VOUCH_YES  ? "yes"
 	       : answer == VOUCH_NO ? "no"
@@ -137,13 +138,13 @@ static void losses_text(const struct vouch_terms *terms, int count, char *text,
 			       count);
 }
 
-static uint32_t lost_now(const struct look *look)
+static uint32_t lost_now(const struct look *snapshot)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < look->config->member_count; i++)
-		if (look->probes[i].condition != VOUCH_PRESENT &&
-		    !contract_is_stopped(look, i))
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++)
+		if (snapshot->probes[i].condition != VOUCH_PRESENT &&
+		    !contract_is_stopped(snapshot, i))
 			count++;
 	return count;
 }
@@ -154,72 +155,73 @@ struct summary {
 };
 
 /* The record decides, and on the primary also the running server. */
-enum vouch_answer contract_pinned(const struct look *look)
+enum vouch_answer contract_pinned(const struct look *snapshot)
 {
-	if (look->contract.pinned != VOUCH_YES ||
-	    look->local.state != VOUCH_RUN_WRITABLE)
-		return look->contract.pinned;
-	return look->local.contract_pinned;
+	if (snapshot->contract.pinned != VOUCH_YES ||
+	    snapshot->local.state != VOUCH_RUN_WRITABLE)
+		return snapshot->contract.pinned;
+	return snapshot->local.contract_pinned;
 }
 
 /* An announced contract applies as well, so the smaller number counts. */
-static struct summary summarize(const struct look *look)
+static struct summary summarize(const struct look *snapshot)
 {
-	const struct vouch_terms *both[] = { &look->contract.in_force,
-					     &look->contract.announced };
+	const struct vouch_terms *both[] = { &snapshot->contract.in_force,
+					     &snapshot->contract.announced };
 	struct summary result = { 0, 0 };
 	struct vouch_terms transitional;
 
 	/* A live change has a transitional contract, which the WAL may lack. */
-	if (is_contract_changing(look)) {
-		vouch__grant_terms(vouch__granted_last(look->grants,
-						       look->recorded_count,
+	if (is_contract_changing(snapshot)) {
+		vouch__grant_terms(vouch__granted_last(snapshot->grants,
+						       snapshot->recorded_count,
 						       VOUCH_GRANTED_STANDING),
 				   &transitional);
 		both[0] = &transitional;
 	}
-	for (uint32_t i = 0; i < (look->contract.is_announced ? 2u : 1u); i++) {
-		int by =
-			losses(look->config, both[i], both[i]->member_count, 0);
-		int now = losses(look->config, both[i],
-				 contract_counting(look, both[i]),
-				 lost_now(look));
+	for (uint32_t i = 0; i < (snapshot->contract.is_announced ? 2u : 1u);
+	     i++) {
+		int by = losses(snapshot->config, both[i],
+				both[i]->member_count, 0);
+		int now = losses(snapshot->config, both[i],
+				 contract_counting(snapshot, both[i]),
+				 lost_now(snapshot));
 
 		if (i == 0 || by < result.by_contract)
 			result.by_contract = by;
 		if (i == 0 || now < result.now)
 			result.now = now;
 	}
-	if (contract_pinned(look) != VOUCH_YES || look->fences != VOUCH_YES ||
-	    look->disowned != 0)
+	if (contract_pinned(snapshot) != VOUCH_YES ||
+	    snapshot->fences != VOUCH_YES || snapshot->disowned != 0)
 		result.now = 0;
 	return result;
 }
 
 /* The contract can be read even while the schema vouch is missing. Only that
  * schema names a former member. */
-static const char *holder_of(const struct look *look)
+static const char *holder_of(const struct look *snapshot)
 {
-	return look->contract.holder[0] ? look->contract.holder
-					: look->local.epoch_holder;
+	return snapshot->contract.holder[0] ? snapshot->contract.holder
+					    : snapshot->local.epoch_holder;
 }
 
 /* A node must satisfy both contracts to have every acknowledged commit. */
-static void announced_write(const struct look *look, FILE *out)
+static void announced_write(const struct look *snapshot, FILE *out)
 {
 	char text[VOUCH_TERMS_TEXT_SIZE];
 
-	if (!look->contract.is_announced)
+	if (!snapshot->contract.is_announced)
 		return;
-	vouch__terms_text(&look->contract.announced, text);
-	(void)fputs(is_contract_changing(look)
+	vouch__terms_text(&snapshot->contract.announced, text);
+	(void)fputs(is_contract_changing(snapshot)
 			    ? "transitional contract of a live change: "
 			    : "announced, not confirmed: ",
 		    out);
 	vouch__text_write(out, text);
 	(void)fputs("; until the change is confirmed, both contracts apply\n",
 		    out);
-	if (look->contract.announced.k == 0)
+	if (snapshot->contract.announced.k == 0)
 		(void)fprintf(
 			out, "  k = 0 is asynchronous replication: while it is "
 			     "announced, no failover is possible (P6-S1)\n");
@@ -227,69 +229,72 @@ static void announced_write(const struct look *look, FILE *out)
 		      "  To complete the change, repeat the command on %s. To "
 		      "cancel it, on that node, run: vouch contract set "
 		      "--abort\n",
-		      holder_of(look));
+		      holder_of(snapshot));
 }
 
-void contract_write(const struct look *look, FILE *out)
+void contract_write(const struct look *snapshot, FILE *out)
 {
-	struct summary summary = summarize(look);
+	struct summary summary = summarize(snapshot);
 	char text[VOUCH_TERMS_TEXT_SIZE];
 
-	if (look->contract.epoch == 0) {
+	if (snapshot->contract.epoch == 0) {
 		(void)fprintf(
 			out,
 			"contract: none on record. On the primary, run: vouch "
 			"adopt\n");
 		return;
 	}
-	vouch__terms_text(&look->contract.in_force, text);
+	vouch__terms_text(&snapshot->contract.in_force, text);
 	(void)fputs("contract in force: ", out);
 	vouch__text_write(out,
-			  look->contract.in_force_known ? text : "unknown");
-	(void)fprintf(out, " (epoch %" PRIu64 " of %s)\n", look->contract.epoch,
-		      VOUCH_HARMLESS(holder_of(look)));
+			  snapshot->contract.in_force_known ? text : "unknown");
+	(void)fprintf(out, " (epoch %" PRIu64 " of %s)\n",
+		      snapshot->contract.epoch,
+		      VOUCH_HARMLESS(holder_of(snapshot)));
 	(void)fprintf(out, "enforced on the server's command line: %s\n",
-		      answer_word(contract_pinned(look)));
-	if (contract_pinned(look) == VOUCH_NO && !is_contract_changing(look))
+		      answer_name(contract_pinned(snapshot)));
+	if (contract_pinned(snapshot) == VOUCH_NO &&
+	    !is_contract_changing(snapshot))
 		(void)fprintf(out,
 			      "  Acknowledged commits may be lost if the "
 			      "primary fails (P6-S1). To restart the primary, "
 			      "run: vouch restart %s\n",
-			      VOUCH_HARMLESS(holder_of(look)));
-	if (look->disowned != 0)
+			      VOUCH_HARMLESS(holder_of(snapshot)));
+	if (snapshot->disowned != 0)
 		(void)fprintf(
 			out,
 			"epoch %" PRIu64 " ran without its contract: only "
 			"the primary of that epoch is certain to have its "
 			"commits (P6-S1, rule 565)\n",
-			look->disowned);
-	if (look->local.unpinned[0] != '\0')
+			snapshot->disowned);
+	if (snapshot->local.unpinned[0] != '\0')
 		(void)fprintf(out,
 			      "settings on this node that differ from the "
 			      "agent's: %s\n",
-			      VOUCH_HARMLESS(look->local.unpinned));
-	if (look->local.remarks[0] != '\0')
+			      VOUCH_HARMLESS(snapshot->local.unpinned));
+	if (snapshot->local.remarks[0] != '\0')
 		(void)fprintf(out, "settings of this node's server: %s\n",
-			      VOUCH_HARMLESS(look->local.remarks));
-	announced_write(look, out);
-	losses_text(&look->contract.in_force, summary.by_contract, text,
+			      VOUCH_HARMLESS(snapshot->local.remarks));
+	announced_write(snapshot, out);
+	losses_text(&snapshot->contract.in_force, summary.by_contract, text,
 		    sizeof(text));
 	(void)fprintf(out, "survives, by contract: %s\n", text);
-	losses_text(&look->contract.in_force, summary.now, text, sizeof(text));
+	losses_text(&snapshot->contract.in_force, summary.now, text,
+		    sizeof(text));
 	(void)fprintf(out, "survives, in the current state: %s%s\n", text,
-		      look->fences == VOUCH_NO
+		      snapshot->fences == VOUCH_NO
 			      ? ", because fencing is disabled (P6-A1)"
-		      : look->fences == VOUCH_YES
+		      : snapshot->fences == VOUCH_YES
 			      ? ""
 			      : ", because this node could not determine "
 				"whether fencing is enabled (P6-A1)");
-	if (look->contract.in_force.k > 0)
+	if (snapshot->contract.in_force.k > 0)
 		(void)fprintf(
 			out,
 			"commits complete while at least %d of %u standbys are "
 			"connected\n",
-			look->contract.in_force.k,
-			look->contract.in_force.member_count);
+			snapshot->contract.in_force.k,
+			snapshot->contract.in_force.member_count);
 }
 
 void contract_granted_show(const struct vouch_config *config,
@@ -335,15 +340,15 @@ static struct json_object *terms_json(const struct vouch_terms *terms)
 	return json;
 }
 
-static struct json_object *members_json(const struct look *look)
+static struct json_object *members_json(const struct look *snapshot)
 {
 	struct json_object *list = json_object_new_array();
 
-	for (uint32_t i = 0; i < look->config->member_count; i++) {
-		const char *name = look->config->members[i].name;
-		const char *doubt = contract_doubt(look, i);
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
+		const char *name = snapshot->config->members[i].name;
+		const char *doubt = contract_doubt(snapshot, i);
 		struct json_object *json = json_object_new_object();
-		int part = vouch__terms_has(&look->contract.in_force, name);
+		int part = vouch__terms_has(&snapshot->contract.in_force, name);
 
 		field_text(json, "name", name);
 		field_flag(json, "may_acknowledge", part);
@@ -355,31 +360,31 @@ static struct json_object *members_json(const struct look *look)
 	return list;
 }
 
-struct json_object *contract_json(const struct look *look)
+struct json_object *contract_json(const struct look *snapshot)
 {
-	struct summary summary = summarize(look);
+	struct summary summary = summarize(snapshot);
 	struct json_object *json = json_object_new_object();
 
-	field_text(json, "database", look->config->name);
-	field_number(json, "epoch", (int64_t)look->contract.epoch);
-	field_text(json, "holder", holder_of(look));
+	field_text(json, "database", snapshot->config->name);
+	field_number(json, "epoch", (int64_t)snapshot->contract.epoch);
+	field_text(json, "holder", holder_of(snapshot));
 	field_json(json, "in_force",
-		   look->contract.in_force_known
-			   ? terms_json(&look->contract.in_force)
+		   snapshot->contract.in_force_known
+			   ? terms_json(&snapshot->contract.in_force)
 			   : NULL);
 	field_json(json, "announced",
-		   look->contract.is_announced
-			   ? terms_json(&look->contract.announced)
+		   snapshot->contract.is_announced
+			   ? terms_json(&snapshot->contract.announced)
 			   : NULL);
-	field_text(json, "pinned", answer_word(contract_pinned(look)));
-	field_text(json, "unpinned", look->local.unpinned);
-	field_text(json, "remarks", look->local.remarks);
-	field_json(json, "members", members_json(look));
+	field_text(json, "pinned", answer_name(contract_pinned(snapshot)));
+	field_text(json, "unpinned", snapshot->local.unpinned);
+	field_text(json, "remarks", snapshot->local.remarks);
+	field_json(json, "members", members_json(snapshot));
 	field_json(json, "disowned",
-		   look->disowned
-			   ? json_object_new_int64((int64_t)look->disowned)
+		   snapshot->disowned
+			   ? json_object_new_int64((int64_t)snapshot->disowned)
 			   : NULL);
-	field_text(json, "fencing", answer_word(look->fences));
+	field_text(json, "fencing", answer_name(snapshot->fences));
 	/* Nodes lost at once, the primary included. */
 	field_number(json, "survives_by_contract", summary.by_contract);
 	field_number(json, "survives_now", summary.now);
@@ -387,20 +392,20 @@ struct json_object *contract_json(const struct look *look)
 }
 
 struct saying {
-	const struct look *look;
+	const struct look *snapshot;
 	int losses;	     /* that are survived now, the primary's included */
 	const char *primary; /* who takes writes; NULL: nobody that answers */
 	struct vouch_summary *summary;
 };
 
-static const char *primary_find(const struct look *look)
+static const char *primary_find(const struct look *snapshot)
 {
-	uint32_t found = members_primary(look->config, look->probes);
+	uint32_t found = members_primary(snapshot->config, snapshot->probes);
 
-	if (look->local.state == VOUCH_RUN_WRITABLE)
-		return look->config->node;
-	return found < look->config->member_count
-		       ? look->config->members[found].name
+	if (snapshot->local.state == VOUCH_RUN_WRITABLE)
+		return snapshot->config->node;
+	return found < snapshot->config->member_count
+		       ? snapshot->config->members[found].name
 		       : NULL;
 }
 
@@ -410,27 +415,27 @@ static void quorum_say(struct saying *it)
 	struct vouch_name_list others = { 0 };
 	char text[VOUCH_PHRASE_SIZE];
 
-	for (uint32_t i = 0; i < it->look->config->member_count; i++) {
-		if (strcmp(it->look->config->members[i].name,
-			   it->look->config->node) != 0)
-			vouch__name_list_add(&others,
-					     it->look->config->members[i].name);
+	for (uint32_t i = 0; i < it->snapshot->config->member_count; i++) {
+		if (strcmp(it->snapshot->config->members[i].name,
+			   it->snapshot->config->node) != 0)
+			vouch__name_list_add(
+				&others, it->snapshot->config->members[i].name);
 	}
 	vouch__name_list_join(&others, "or", text);
 	vouch__summary_say(it->summary, "quorum",
 			   "%s has no quorum, so its information may be out of "
 			   "date. Run this command on %s.",
-			   it->look->config->node, text);
+			   it->snapshot->config->node, text);
 }
 
 static void commits_say(struct saying *it)
 {
-	const struct vouch_terms *terms = &it->look->contract.in_force;
-	uint32_t streaming = contract_streaming(it->look, terms);
+	const struct vouch_terms *terms = &it->snapshot->contract.in_force;
+	uint32_t streaming = contract_streaming(it->snapshot, terms);
 	char phrase[VOUCH_PHRASE_SIZE];
 
 	vouch__terms_phrase(terms, phrase);
-	if (it->look->local.state == VOUCH_RUN_WRITABLE &&
+	if (it->snapshot->local.state == VOUCH_RUN_WRITABLE &&
 	    (int64_t)streaming < terms->k)
 		vouch__summary_say(it->summary, "contract in force",
 				   "Commits are blocked: each commit waits for "
@@ -454,11 +459,11 @@ static void missing_say(struct saying *it)
 	struct vouch_name_list missing = { 0 };
 	char text[VOUCH_PHRASE_SIZE];
 
-	for (uint32_t i = 0; i < it->look->config->member_count; i++) {
-		const char *name = it->look->config->members[i].name;
+	for (uint32_t i = 0; i < it->snapshot->config->member_count; i++) {
+		const char *name = it->snapshot->config->members[i].name;
 
-		if (vouch__terms_has(&it->look->contract.in_force, name) &&
-		    contract_doubt(it->look, i))
+		if (vouch__terms_has(&it->snapshot->contract.in_force, name) &&
+		    contract_doubt(it->snapshot, i))
 			vouch__name_list_add(&missing, name);
 	}
 	if (missing.count == 0)
@@ -474,23 +479,23 @@ static void missing_say(struct saying *it)
 /* Names the first obstacle to a failover that has to be fixed. */
 static void obstacle_say(struct saying *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	char command[VOUCH_COMMAND_SIZE];
 
 	/* If the command does not fit, none is advised. */
 	(void)!VOUCH_BUILD(command, NULL, "vouch restart %s", it->primary);
-	if (look->fences == VOUCH_NO)
+	if (snapshot->fences == VOUCH_NO)
 		type_say(it,
 			 "Fencing is disabled. To see how to fix that, run:",
 			 "vouch doctor");
-	else if (is_contract_changing(look))
+	else if (is_contract_changing(snapshot))
 		type_say(it, "To see the fix, run:", "vouch status");
-	else if (contract_pinned(look) != VOUCH_YES)
+	else if (contract_pinned(snapshot) != VOUCH_YES)
 		type_say(it,
 			 "The primary is not running with the settings that "
 			 "vouch requires. To fix that, run:",
 			 command);
-	else if (look->disowned != 0)
+	else if (snapshot->disowned != 0)
 		type_say(it,
 			 "For some time, the primary acknowledged commits "
 			 "without synchronous replication. For details, run:",
@@ -506,7 +511,7 @@ static void losses_say(struct saying *it)
 	if (!primary) {
 		type_say(it, "No member accepts writes now. To see why, run:",
 			 "vouch status");
-	} else if (it->look->contract.in_force.k == 0) {
+	} else if (it->snapshot->contract.in_force.k == 0) {
 		vouch__summary_say(it->summary, "k = 0",
 				   "Replication is asynchronous. If %s fails, "
 				   "no failover is possible until it is back.",
@@ -518,7 +523,7 @@ static void losses_say(struct saying *it)
 			"any %d nodes, including %s, " VOUCH_NONE_WILL_MISS,
 			it->losses, primary);
 	} else if (it->losses == 1 &&
-		   strcmp(it->look->config->manager, "none") == 0) {
+		   strcmp(it->snapshot->config->manager, "none") == 0) {
 		vouch__summary_say(it->summary, "survives_now",
 				   "If %s fails now, an operator can promote "
 				   "a standby, " VOUCH_NONE_WILL_MISS,
@@ -528,7 +533,7 @@ static void losses_say(struct saying *it)
 				   "If %s fails now, a standby is "
 				   "promoted, " VOUCH_NONE_WILL_MISS,
 				   primary);
-	} else if (it->look->fences == VOUCH_UNKNOWN) {
+	} else if (it->snapshot->fences == VOUCH_UNKNOWN) {
 		vouch__summary_say(
 			it->summary, "fencing",
 			"vouch could not determine whether a failover is "
@@ -552,33 +557,34 @@ static void unknown_say(struct saying *it)
 	vouch__summary_type(it->summary, it->primary, "vouch adopt");
 }
 
-static void contract_answer(const struct look *look, int losses,
+static void contract_answer(const struct look *snapshot, int losses,
 			    struct vouch_summary *summary)
 {
-	struct saying it = { look, losses, primary_find(look), summary };
+	struct saying it = { snapshot, losses, primary_find(snapshot),
+			     summary };
 	char phrase[VOUCH_PHRASE_SIZE];
 
 	memset(summary, 0, sizeof(*summary));
 	VOUCH_PRINT(summary->situation, "contract");
-	if (look->view.quorate == VOUCH_NO)
+	if (snapshot->view.quorate == VOUCH_NO)
 		quorum_say(&it);
-	if (look->contract.epoch == 0) {
+	if (snapshot->contract.epoch == 0) {
 		unknown_say(&it);
 		return;
 	}
 	commits_say(&it);
-	if (look->view.quorate != VOUCH_NO)
+	if (snapshot->view.quorate != VOUCH_NO)
 		losses_say(&it);
-	(void)vouch__writers_qualify(&look->writers, NULL, summary);
+	(void)vouch__writers_qualify(&snapshot->writers, NULL, summary);
 	/* A live change announces only its transitional contract. */
-	if (is_contract_changing(look))
+	if (is_contract_changing(snapshot))
 		vouch__summary_also(summary, "amendment",
 				    "a change of the contract is incomplete. "
 				    "Repeat its command, or run on the "
 				    "primary: vouch contract set --abort");
-	if (is_contract_changing(look) || !look->contract.is_announced)
+	if (is_contract_changing(snapshot) || !snapshot->contract.is_announced)
 		return;
-	vouch__terms_phrase(&look->contract.announced, phrase);
+	vouch__terms_phrase(&snapshot->contract.announced, phrase);
 	vouch__summary_also(summary, "announced",
 			    "a change of the contract is incomplete. Under the "
 			    "new contract, each commit waits for %s.",
@@ -586,33 +592,35 @@ static void contract_answer(const struct look *look, int losses,
 }
 
 /* Returns whether the member could prove a failover, or why not. */
-static const char *counts_text(const struct look *look, const char *name,
+static const char *counts_text(const struct look *snapshot, const char *name,
 			       uint32_t i)
 {
-	const char *doubt = contract_doubt(look, i);
+	const char *doubt = contract_doubt(snapshot, i);
 
-	if (look->contract.in_force.k == 0)
+	if (snapshot->contract.in_force.k == 0)
 		return "no: replication is asynchronous";
-	if (!vouch__terms_has(&look->contract.in_force, name))
+	if (!vouch__terms_has(&snapshot->contract.in_force, name))
 		return "no: not a synchronous standby";
 	if (!doubt)
-		return contract_is_stopped(look, i) ? "yes: shut down cleanly"
-						    : "yes";
+		return contract_is_stopped(snapshot, i)
+			       ? "yes: shut down cleanly"
+			       : "yes";
 	return contract_doubt_phrase(doubt);
 }
 
-static void members_write(const struct look *look, int on_terminal, FILE *out)
+static void members_write(const struct look *snapshot, int on_terminal,
+			  FILE *out)
 {
 	VOUCH_LOCAL(struct vouch_table, table);
-	const struct vouch_terms *terms = &look->contract.in_force;
+	const struct vouch_terms *terms = &snapshot->contract.in_force;
 
 	vouch__table_row(table, VOUCH_TONE_PLAIN);
 	vouch__table_cell(table, 0, "node");
 	vouch__table_cell(table, 1, "synchronous standby");
 	vouch__table_cell(table, 2, "used to prove a failover");
-	for (uint32_t i = 0; i < look->config->member_count; i++) {
-		const char *name = look->config->members[i].name;
-		int is_last = strcmp(name, holder_of(look)) == 0;
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
+		const char *name = snapshot->config->members[i].name;
+		int is_last = strcmp(name, holder_of(snapshot)) == 0;
 		int waits = terms->k > 0 && vouch__terms_has(terms, name);
 
 		vouch__table_row(table, VOUCH_TONE_PLAIN);
@@ -623,47 +631,48 @@ static void members_write(const struct look *look, int on_terminal, FILE *out)
 					  : "no");
 		vouch__table_cell(table, 2,
 				  is_last ? "last primary"
-					  : counts_text(look, name, i));
+					  : counts_text(snapshot, name, i));
 	}
 	(void)fputc('\n', out);
 	vouch__table_write(table, on_terminal, out);
 }
 
-static void text_write(const struct look *look,
+static void text_write(const struct look *snapshot,
 		       const struct vouch_summary *summary, int on_terminal,
 		       FILE *out)
 {
 	vouch__summary_write(summary, on_terminal, out);
-	if (look->contract.epoch == 0)
+	if (snapshot->contract.epoch == 0)
 		return;
-	members_write(look, on_terminal, out);
-	vouch__writers_write(&look->writers, NULL, out);
+	members_write(snapshot, on_terminal, out);
+	vouch__writers_write(&snapshot->writers, NULL, out);
 	(void)fputc('\n', out);
-	contract_write(look, out);
+	contract_write(snapshot, out);
 }
 
 enum vouch_error_code vouch__contract_show(struct vouch_call *call, FILE *out,
 					   int on_terminal,
 					   struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct look, look);
-	enum vouch_error_code code =
-		look_take(call, LOOK_CONTRACT | LOOK_WRITERS, look, error);
+	VOUCH_LOCAL(struct look, snapshot);
+	enum vouch_error_code code = snapshot_take(
+		call, SNAPSHOT_CONTRACT | SNAPSHOT_WRITERS, snapshot, error);
 
 	if (code == VOUCH_OK) {
-		*error = look->unread;
+		*error = snapshot->unread;
 		code = error->code;
 	}
 	if (code == VOUCH_OK)
-		contract_answer(look, summarize(look).now, &call->summary);
+		contract_answer(snapshot, summarize(snapshot).now,
+				&call->summary);
 	if (code == VOUCH_OK && out) {
-		text_write(look, &call->summary, on_terminal, out);
+		text_write(snapshot, &call->summary, on_terminal, out);
 	} else if (code == VOUCH_OK) {
-		call->result = contract_json(look);
+		call->result = contract_json(snapshot);
 		field_json(call->result, "summary",
 			   vouch__summary_json(&call->summary));
-		vouch__writers_put(&look->writers, NULL, call->result);
+		vouch__writers_put(&snapshot->writers, NULL, call->result);
 	}
-	vouch__look_release(look);
+	vouch__cluster_snapshot_release(snapshot);
 	return code;
 }

@@ -8,19 +8,21 @@
 #include "common/json.h"
 #include "summary/report.h"
 
-enum vouch_error_code vouch__doctor(struct vouch_call *call, struct look *look,
+enum vouch_error_code vouch__doctor(struct vouch_call *call,
+				    struct look *snapshot,
 				    struct doctor_findings *findings,
 				    struct vouch_error *error)
 {
-	const enum vouch_error_code code = look_take(
-		call,
-		LOOK_CONTRACT | LOOK_SITUATION | LOOK_FITNESS | LOOK_WRITERS,
-		look, error);
+	const enum vouch_error_code code =
+		snapshot_take(call,
+			      SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION |
+				      SNAPSHOT_FITNESS | SNAPSHOT_WRITERS,
+			      snapshot, error);
 
 	findings->count = 0;
-	if (code == VOUCH_OK || look->refusal.code != VOUCH_OK)
-		vouch__doctor_examine(look, findings);
-	vouch__look_release(look);
+	if (code == VOUCH_OK || snapshot->refusal.code != VOUCH_OK)
+		vouch__doctor_examine(snapshot, findings);
+	vouch__cluster_snapshot_release(snapshot);
 	return code;
 }
 
@@ -129,14 +131,15 @@ uint32_t vouch__doctor_count(const struct doctor_findings *findings,
 	return count;
 }
 
-void vouch__doctor_write(const struct look *look,
+void vouch__doctor_write(const struct look *snapshot,
 			 const struct doctor_findings *findings, int with_proof,
 			 int on_terminal, FILE *out)
 {
 	const uint32_t trouble =
 		findings->count - vouch__doctor_count(findings, DOCTOR_WELL);
-	struct vouch_summary shown = look->summary;
-	const int needs_cause = self_advice_drop(look->config->node, &shown);
+	struct vouch_summary shown = snapshot->summary;
+	const int needs_cause =
+		self_advice_drop(snapshot->config->node, &shown);
 
 	vouch__summary_write(&shown, on_terminal, out);
 	if (trouble > 0)

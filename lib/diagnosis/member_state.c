@@ -184,9 +184,9 @@ static void state_read(struct vouch_context *context,
 }
 
 /* Explains why Pacemaker, which is running, leaves the database alone. */
-static enum vouch_error_code idle_tell(struct vouch_context *context,
-				       struct vouch_deadline deadline,
-				       struct vouch_error *error)
+static enum vouch_error_code idle_report(struct vouch_context *context,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
 	const char *name = context->config->name;
@@ -210,8 +210,9 @@ static enum vouch_error_code idle_tell(struct vouch_context *context,
 			error, VOUCH_E_STATE,
 			"Pacemaker is not managing %s: %s. To fix this, run: "
 			"%s",
-			name, vouch__obstacle_words(&state->obstacle, "").what,
-			vouch__obstacle_words(&state->obstacle, "").type);
+			name,
+			vouch__obstacle_describe(&state->obstacle, "").what,
+			vouch__obstacle_describe(&state->obstacle, "").type);
 	return vouch__error_set(
 		error, VOUCH_E_STATE,
 		"Pacemaker is not managing %s. To see why, run: vouch doctor",
@@ -296,15 +297,15 @@ enum vouch_error_code cluster_is_acting(struct vouch_context *context,
 	VOUCH_TRY(cluster_is_quorate(context, deadline, error));
 	VOUCH_TRY(context->cluster_ops->managed_observe(
 		context->cluster, deadline, &managed, error));
-	return managed != VOUCH_YES ? idle_tell(context, deadline, error)
+	return managed != VOUCH_YES ? idle_report(context, deadline, error)
 				    : VOUCH_OK;
 }
 
-enum vouch_error_code words_newest_epoch(struct vouch_context *context,
-					 const struct vouch_probe *probes,
-					 struct vouch_deadline deadline,
-					 uint64_t *newest,
-					 struct vouch_error *error)
+enum vouch_error_code overrides_newest_epoch(struct vouch_context *context,
+					     const struct vouch_probe *probes,
+					     struct vouch_deadline deadline,
+					     uint64_t *newest,
+					     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	enum vouch_error_code code =
@@ -382,8 +383,8 @@ int divergence_find(const struct vouch_probe *probes, uint32_t count,
 	return 1;
 }
 
-int divergence_is_told(const struct vouch_probe *probe,
-		       const struct vouch_error *silence)
+int divergence_is_reported(const struct vouch_probe *probe,
+			   const struct vouch_error *silence)
 {
 	return probe->condition == VOUCH_ABSENT &&
 	       strstr(silence->text, VOUCH_SAYS_CLOSED) != NULL;

@@ -63,10 +63,10 @@ cluster_is_acting(struct vouch_context *context, struct vouch_deadline deadline,
 
 /* Finds the newest epoch that the journal, the CIB or a member knows. */
 VOUCH_MUST_CHECK enum vouch_error_code
-words_newest_epoch(struct vouch_context *context,
-		   const struct vouch_probe *probes,
-		   struct vouch_deadline deadline, uint64_t *newest,
-		   struct vouch_error *error);
+overrides_newest_epoch(struct vouch_context *context,
+		       const struct vouch_probe *probes,
+		       struct vouch_deadline deadline, uint64_t *newest,
+		       struct vouch_error *error);
 
 struct divergence {
 	uint32_t from; /* the index of the primary */
@@ -80,8 +80,8 @@ int divergence_find(const struct vouch_probe *probes, uint32_t count,
 		    uint32_t i, struct divergence *divergence);
 /* Returns true if a member rejects connections because its agent has proven
  * the divergence (P6-S3). */
-int divergence_is_told(const struct vouch_probe *probe,
-		       const struct vouch_error *silence);
+int divergence_is_reported(const struct vouch_probe *probe,
+			   const struct vouch_error *silence);
 
 enum { VOUCH_LAG_UNKNOWN = -1 }; /* never taken for none (P6-F1) */
 

@@ -77,42 +77,42 @@ int vouch__health_meets(const struct vouch_health *health,
 		 health->lag.not_replayed <= query->lag_max));
 }
 
-static unsigned int traits_of(const struct look *look,
+static unsigned int traits_of(const struct look *snapshot,
 			      const struct finding_row *row)
 {
-	const struct vouch_receiver *receiver = &look->receiver;
+	const struct vouch_receiver *receiver = &snapshot->receiver;
 	unsigned int traits = IS_CHECKED;
 
-	if (look->local.state == VOUCH_RUN_STANDBY ||
-	    look->local.state == VOUCH_RUN_WRITABLE)
+	if (snapshot->local.state == VOUCH_RUN_STANDBY ||
+	    snapshot->local.state == VOUCH_RUN_WRITABLE)
 		traits |= IS_RUNNING;
 	if (row->severity == SEVERITY_NOTICE)
 		traits |= strcmp(row->role, "standby") == 0 ? IS_STREAMING
 							    : IS_PRIMARY;
-	if (look->awaits_primary)
+	if (snapshot->awaits_primary)
 		traits |= IS_WAITING;
 	if (receiver->is_synchronous != VOUCH_UNKNOWN)
 		traits |= receiver->is_synchronous == VOUCH_YES ? IS_SYNC
 								: IS_ASYNC;
 	if (receiver->follows_member == VOUCH_NO &&
-	    vouch__sites_are_known(look->config))
+	    vouch__sites_are_known(snapshot->config))
 		traits |= IS_SITE_LEADER;
 	return traits;
 }
 
-void health_judge(const struct look *look,
+void health_judge(const struct look *snapshot,
 		  const struct vouch_health_query *query,
 		  struct vouch_health *health)
 {
 	const struct finding_row *row = finding_rows;
 
 	/* The last row with a role is always found. */
-	while (!row->role || !finding_is_local(row, look, health->reason))
+	while (!row->role || !finding_is_local(row, snapshot, health->reason))
 		row++;
 	health->role = row->role;
-	health->traits = traits_of(look, row);
+	health->traits = traits_of(snapshot, row);
 	if (health->traits & IS_STREAMING && query->lag_max != VOUCH_LAG_ANY)
-		health->lag = look_lag(look, look->here);
+		health->lag = snapshot_lag(snapshot, snapshot->here);
 	health->is_healthy = vouch__health_meets(health, query);
 }
 
@@ -121,20 +121,21 @@ enum vouch_error_code vouch__health(struct vouch_call *call,
 				    struct vouch_health *health,
 				    struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct look, look);
-	const enum vouch_error_code code = look_take(
+	VOUCH_LOCAL(struct look, snapshot);
+	const enum vouch_error_code code = snapshot_take(
 		call,
-		LOOK_READERS | (query->lag_max != VOUCH_LAG_ANY ? LOOK_LAG : 0),
-		look, error);
+		SNAPSHOT_READERS |
+			(query->lag_max != VOUCH_LAG_ANY ? SNAPSHOT_LAG : 0),
+		snapshot, error);
 
 	*health = (struct vouch_health){ .lag = { VOUCH_LAG_UNKNOWN,
 						  VOUCH_LAG_UNKNOWN } };
 	VOUCH_COPY(health->node, call->config.node);
 	if (code != VOUCH_OK)
 		return code;
-	*error = look->unseen;
+	*error = snapshot->unseen;
 	if (error->code == VOUCH_OK)
-		health_judge(look, query, health);
+		health_judge(snapshot, query, health);
 	return error->code;
 }
 
@@ -154,10 +155,10 @@ struct json_object *vouch__health_json(const struct vouch_health *health)
 }
 
 enum vouch_error_code vouch__metrics_take(struct vouch_call *call,
-					  struct look *look,
+					  struct look *snapshot,
 					  struct vouch_error *error)
 {
-	return look_take(call, LOOK_ATTEMPTS, look, error);
+	return snapshot_take(call, SNAPSHOT_ATTEMPTS, snapshot, error);
 }
 
 static void head(FILE *out, const char *name, const char *type,
@@ -168,7 +169,7 @@ static void head(FILE *out, const char *name, const char *type,
 		      name, help, name, type);
 }
 
-static void one(FILE *out, const struct look *look, const char *name,
+static void one(FILE *out, const struct look *snapshot, const char *name,
 		const char *type, const char *help, int64_t value)
 {
 	head(out, name, type, help);
@@ -176,7 +177,7 @@ static void one(FILE *out, const struct look *look, const char *name,
 	if (value >= 0)
 		(void)fprintf(out,
 			      "replication_%s{cluster=\"%s\"} %" PRId64 "\n",
-			      name, look->config->name, value);
+			      name, snapshot->config->name, value);
 }
 
 static uint64_t denied_by(const struct vouch_attempt_counts *tally,
@@ -190,7 +191,7 @@ static uint64_t denied_by(const struct vouch_attempt_counts *tally,
 
 /* Every rule is listed from the start, so that its first veto is an increase.
  */
-static void denied_write(FILE *out, const struct look *look,
+static void denied_write(FILE *out, const struct look *snapshot,
 			 const struct vouch_attempt_counts *tally)
 {
 	uint64_t rest = tally->denied;
@@ -208,18 +209,19 @@ static void denied_write(FILE *out, const struct look *look,
 			out,
 			"replication_promotion_denied_total{cluster=\"%s\","
 			"rule=\"%d\",invariant=\"%s\"} %" PRIu64 "\n",
-			look->config->name, rule->id, rule->invariant, count);
+			snapshot->config->name, rule->id, rule->invariant,
+			count);
 	}
 	(void)fprintf(out,
 		      "replication_promotion_denied_total{cluster=\"%s\","
 		      "rule=\"unknown\",invariant=\"unknown\"} %" PRIu64 "\n",
-		      look->config->name, rest);
+		      snapshot->config->name, rest);
 }
 
-static void primary_write(FILE *out, const struct look *look,
+static void primary_write(FILE *out, const struct look *snapshot,
 			  const struct vouch_holding *holding)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 
 	head(out, "current_primary", "gauge",
 	     "1 for the node that is the primary, as seen from this node.");
@@ -233,18 +235,18 @@ static void primary_write(FILE *out, const struct look *look,
 }
 
 /* Only standbys that respond are listed, and an unknown lag is left out. */
-static void lag_write(FILE *out, const struct look *look, const char *name,
+static void lag_write(FILE *out, const struct look *snapshot, const char *name,
 		      const char *help, int is_replayed)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 
 	head(out, name, "gauge", help);
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		struct vouch_lag lag = look_lag(look, i);
+		struct vouch_lag lag = snapshot_lag(snapshot, i);
 		int64_t bytes =
 			is_replayed ? lag.not_replayed : lag.not_received;
 
-		if (look->probes[i].in_recovery == VOUCH_YES && bytes >= 0)
+		if (snapshot->probes[i].in_recovery == VOUCH_YES && bytes >= 0)
 			(void)fprintf(
 				out,
 				"replication_%s{cluster=\"%s\",node=\"%s\"} "
@@ -254,20 +256,20 @@ static void lag_write(FILE *out, const struct look *look, const char *name,
 	}
 }
 
-static void losses_write(FILE *out, const struct look *look)
+static void losses_write(FILE *out, const struct look *snapshot)
 {
-	const struct vouch_loss *last = &look->last_loss;
+	const struct vouch_loss *last = &snapshot->last_loss;
 	struct tm at = { 0 };
 
-	one(out, look, "signed_loss_total", "counter",
+	one(out, snapshot, "signed_loss_total", "counter",
 	    "Number of times that an operator accepted data loss, on any "
 	    "node.",
-	    look->loss_count);
-	one(out, look, "signed_loss_timestamp_seconds", "gauge",
+	    snapshot->loss_count);
+	one(out, snapshot, "signed_loss_timestamp_seconds", "gauge",
 	    "Unix time at which data loss was last accepted.",
 	    strptime(last->signed_at, "%Y-%m-%dT%H:%M:%SZ", &at) ? timegm(&at)
 								 : -1);
-	one(out, look, "signed_loss_bound_seconds", "gauge",
+	one(out, snapshot, "signed_loss_bound_seconds", "gauge",
 	    "Upper bound of the last accepted data loss, in seconds of "
 	    "commits.",
 	    last->bound == VOUCH_BOUND_PROVEN
@@ -276,124 +278,125 @@ static void losses_write(FILE *out, const struct look *look)
 }
 
 /* The crashing statement is left out, because it may contain users' data. */
-static void findings_write(FILE *out, const struct look *look)
+static void findings_write(FILE *out, const struct look *snapshot)
 {
-	one(out, look, "primary_crashes_total", "counter",
+	one(out, snapshot, "primary_crashes_total", "counter",
 	    "Crashes of PostgreSQL on this node while it was the primary.",
-	    (int64_t)look->crashes[look->here].total);
+	    (int64_t)snapshot->crashes[snapshot->here].total);
 	for (size_t i = 0; i < finding_row_count; i++) {
 		const struct finding_row *row = &finding_rows[i];
 
 		if (row->metric)
-			one(out, look, row->metric, "gauge", row->help,
-			    finding_is_local(row, look, NULL));
+			one(out, snapshot, row->metric, "gauge", row->help,
+			    finding_is_local(row, snapshot, NULL));
 	}
 }
 
-static void wraparound_write(FILE *out, const struct look *look)
+static void wraparound_write(FILE *out, const struct look *snapshot)
 {
-	one(out, look, "transaction_ids_left", "gauge",
+	one(out, snapshot, "transaction_ids_left", "gauge",
 	    "Transaction IDs that the primary can assign before it rejects "
 	    "writes.",
-	    vouch__pg_ids_left(&look->wraparound, VOUCH_PG_XIDS));
-	one(out, look, "multixact_ids_left", "gauge",
+	    vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_XIDS));
+	one(out, snapshot, "multixact_ids_left", "gauge",
 	    "Multixact IDs that the primary can still assign.",
-	    vouch__pg_ids_left(&look->wraparound, VOUCH_PG_MULTIXACTS));
+	    vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_MULTIXACTS));
 	head(out, "wraparound_cause", "gauge",
 	     "1 for the kind of object that holds VACUUM back on the primary.");
-	if (look->wraparound.primary)
+	if (snapshot->wraparound.primary)
 		(void)fprintf(out,
 			      "replication_wraparound_cause{cluster=\"%s\","
 			      "cause=\"%s\"} 1\n",
-			      look->config->name, wraparound_cause(look));
+			      snapshot->config->name,
+			      wraparound_cause(snapshot));
 }
 
-static void policies_write(FILE *out, const struct look *look)
+static void policies_write(FILE *out, const struct look *snapshot)
 {
-	one(out, look, "policy_lowered_total", "counter",
+	one(out, snapshot, "policy_lowered_total", "counter",
 	    "Times that the policy lowered the contract on this node.",
-	    (int64_t)look->policy.lowered);
-	one(out, look, "policy_raised_total", "counter",
+	    (int64_t)snapshot->policy.lowered);
+	one(out, snapshot, "policy_raised_total", "counter",
 	    "Times that the policy raised the contract on this node.",
-	    (int64_t)look->policy.raised);
-	one(out, look, "policy_rejoined_total", "counter",
+	    (int64_t)snapshot->policy.raised);
+	one(out, snapshot, "policy_rejoined_total", "counter",
 	    "Times that the policy rejoined this node.",
-	    (int64_t)look->policy.rejoined);
-	one(out, look, "policy_revoked_total", "counter",
+	    (int64_t)snapshot->policy.rejoined);
+	one(out, snapshot, "policy_revoked_total", "counter",
 	    "Times that the policy narrowed the synchronous set on this node.",
-	    (int64_t)look->policy.revoked);
-	one(out, look, "policy_returned_total", "counter",
+	    (int64_t)snapshot->policy.revoked);
+	one(out, snapshot, "policy_returned_total", "counter",
 	    "Times that the policy restored a synchronous standby on this "
 	    "node.",
-	    (int64_t)look->policy.returned);
+	    (int64_t)snapshot->policy.returned);
 }
 
-static void sites_write(FILE *out, const struct look *look,
+static void sites_write(FILE *out, const struct look *snapshot,
 			const struct site_view *view)
 {
-	one(out, look, "site_follows", "gauge",
+	one(out, snapshot, "site_follows", "gauge",
 	    "1 if this node is at the standby site.",
 	    view ? site_follows(view) : -1);
-	one(out, look, "site_other_nodes", "gauge",
+	one(out, snapshot, "site_other_nodes", "gauge",
 	    "Number of nodes at the other site that respond.",
 	    view ? (int64_t)site_others_answering(view) : -1);
-	one(out, look, "site_other_primary", "gauge",
+	one(out, snapshot, "site_other_primary", "gauge",
 	    "1 if a node at the other site accepts writes.",
 	    view ? site_other_primary(view) < view->both.member_count : -1);
-	one(out, look, "site_lag_bytes", "gauge",
+	one(out, snapshot, "site_lag_bytes", "gauge",
 	    "Bytes of the primary's WAL that the standby site has not "
 	    "received.",
 	    view ? site_lag(view) : -1);
 }
 
-void vouch__metrics_write(const struct look *look, FILE *out)
+void vouch__metrics_write(const struct look *snapshot, FILE *out)
 {
-	const struct vouch_attempt_counts *tally = &look->attempts;
+	const struct vouch_attempt_counts *tally = &snapshot->attempts;
 	struct vouch_holding holding;
 
-	vouch__holding_tell(look->config, look->grants, look->grant_count,
-			    look->probes, &holding);
+	vouch__holding_tell(snapshot->config, snapshot->grants,
+			    snapshot->grant_count, snapshot->probes, &holding);
 
-	one(out, look, "promotion_requests_total", "counter",
+	one(out, snapshot, "promotion_requests_total", "counter",
 	    "Promotions requested on this node.", (int64_t)tally->requests);
-	one(out, look, "promotion_success_total", "counter",
+	one(out, snapshot, "promotion_success_total", "counter",
 	    "Promotions that succeeded on this node.",
 	    (int64_t)tally->succeeded);
-	denied_write(out, look, tally);
-	one(out, look, "promotion_crash_abort_total", "counter",
+	denied_write(out, snapshot, tally);
+	one(out, snapshot, "promotion_crash_abort_total", "counter",
 	    "Promotions on this node that a crash interrupted.",
 	    (int64_t)tally->crash_aborted);
-	one(out, look, "promotion_failed_total", "counter",
+	one(out, snapshot, "promotion_failed_total", "counter",
 	    "Promotions on this node that failed with an error.",
 	    (int64_t)tally->failed);
-	one(out, look, "promotion_rejected_total", "counter",
+	one(out, snapshot, "promotion_rejected_total", "counter",
 	    "Promotion requests on this node that were rejected without a "
 	    "decision.",
 	    (int64_t)tally->rejected);
-	findings_write(out, look);
-	wraparound_write(out, look);
-	policies_write(out, look);
-	losses_write(out, look);
-	sites_write(out, look, look->sites);
-	primary_write(out, look, &holding);
-	lag_write(out, look, "lag_bytes",
+	findings_write(out, snapshot);
+	wraparound_write(out, snapshot);
+	policies_write(out, snapshot);
+	losses_write(out, snapshot);
+	sites_write(out, snapshot, snapshot->sites);
+	primary_write(out, snapshot, &holding);
+	lag_write(out, snapshot, "lag_bytes",
 		  "Bytes of the primary's WAL that a standby has not "
 		  "replayed yet.",
 		  1);
-	lag_write(out, look, "not_received_bytes",
+	lag_write(out, snapshot, "not_received_bytes",
 		  "Bytes of WAL that a standby has not received yet.", 0);
-	one(out, look, "current_epoch", "gauge",
+	one(out, snapshot, "current_epoch", "gauge",
 	    "Epoch of the primary. Each promotion raises the epoch.",
 	    holding.epoch ? (int64_t)holding.epoch : -1);
-	one(out, look, "promotion_in_progress", "gauge",
+	one(out, snapshot, "promotion_in_progress", "gauge",
 	    "1 while the last promotion request on this node has no outcome "
 	    "yet.",
 	    tally->in_progress);
-	one(out, look, "promotion_validation_duration_ms", "gauge",
+	one(out, snapshot, "promotion_validation_duration_ms", "gauge",
 	    "Duration of the last promotion decision on this node, including "
 	    "the collection of evidence.",
 	    tally->validation_ms);
-	one(out, look, "promotion_transition_duration_ms", "gauge",
+	one(out, snapshot, "promotion_transition_duration_ms", "gauge",
 	    "Duration of the last promotion of this node, after the decision.",
 	    tally->transition_ms);
 }

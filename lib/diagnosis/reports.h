@@ -21,25 +21,25 @@ vouch__status_json(struct vouch_call *call, struct json_object **json,
 		   struct vouch_error *error);
 
 /* Takes the snapshot for the next two functions. After an error, only
- * look->summary may be reported, and only if it has a sentence. */
+ * snapshot->summary may be reported, and only if it has a sentence. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__status_take(struct vouch_call *call, struct look *look,
+vouch__status_take(struct vouch_call *call, struct look *snapshot,
 		   struct vouch_error *error);
-struct json_object *vouch__status_document(const struct look *look);
-void vouch__status_write(const struct look *look, int with_proof,
+struct json_object *vouch__status_document(const struct look *snapshot);
+void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out);
 
 /* These add fields to the document. */
-void status_details_put(const struct look *look, struct json_object *json);
-void status_verdicts_put(const struct look *look, struct json_object *json);
+void status_details_put(const struct look *snapshot, struct json_object *json);
+void status_verdicts_put(const struct look *snapshot, struct json_object *json);
 /* It writes to `out` if `json` is NULL. */
-void status_contract_show(const struct look *look, struct json_object *json,
+void status_contract_show(const struct look *snapshot, struct json_object *json,
 			  FILE *out);
-void status_details_write(const struct look *look, FILE *out);
+void status_details_write(const struct look *snapshot, FILE *out);
 
 /* The text is empty unless the primary's server module is active. */
-void status_module_write(const struct look *look, FILE *out);
-struct json_object *status_module_json(const struct look *look);
+void status_module_write(const struct look *snapshot, FILE *out);
+struct json_object *status_module_json(const struct look *snapshot);
 
 /* --- vouch doctor --------------------------------------------------------- */
 
@@ -51,12 +51,12 @@ struct json_object *status_module_json(const struct look *look);
 /* Takes a snapshot and checks it. After an error there are no findings, unless
  * root was refused the state directory. Nothing has to be released. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__doctor(struct vouch_call *call, struct look *look,
+vouch__doctor(struct vouch_call *call, struct look *snapshot,
 	      struct doctor_findings *findings, struct vouch_error *error);
 uint32_t vouch__doctor_count(const struct doctor_findings *findings,
 			     enum doctor_outcome outcome);
 struct json_object *vouch__doctor_json(const struct doctor_findings *findings);
-void vouch__doctor_write(const struct look *look,
+void vouch__doctor_write(const struct look *snapshot,
 			 const struct doctor_findings *findings, int with_proof,
 			 int on_terminal, FILE *out);
 
@@ -68,19 +68,19 @@ void vouch__doctor_write(const struct look *look,
  */
 
 /* Returns why member i could not prove a failover now (P6-S1), or NULL. */
-const char *contract_doubt(const struct look *look, uint32_t i);
+const char *contract_doubt(const struct look *snapshot, uint32_t i);
 /* Returns the text for people. The doubt itself is a value of the JSON field
  * "why_not", which programs compare. */
 const char *contract_doubt_phrase(const char *doubt);
 /* Returns how many members of the terms stream from this node's server. */
-uint32_t contract_streaming(const struct look *look,
+uint32_t contract_streaming(const struct look *snapshot,
 			    const struct vouch_terms *terms);
 /* Returns whether the primary runs with the recorded contract. */
-enum vouch_answer contract_pinned(const struct look *look);
+enum vouch_answer contract_pinned(const struct look *snapshot);
 
 /* These two report the contract, and which failures it survives. */
-void contract_write(const struct look *look, FILE *out);
-struct json_object *contract_json(const struct look *look);
+void contract_write(const struct look *snapshot, FILE *out);
+struct json_object *contract_json(const struct look *snapshot);
 /* Reports what the contract of a grant survives, for a node that cannot read
  * the database. It writes to `out` if `json` is NULL. */
 void contract_granted_show(const struct vouch_config *config,
@@ -118,7 +118,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__health(struct vouch_call *call, const struct vouch_health_query *query,
 	      struct vouch_health *health, struct vouch_error *error);
 /* This is the part of vouch__health() that makes no query. */
-void health_judge(const struct look *look,
+void health_judge(const struct look *snapshot,
 		  const struct vouch_health_query *query,
 		  struct vouch_health *health);
 /* Returns a constant that equals `name`, or NULL if there is no such role. */
@@ -129,9 +129,9 @@ int vouch__health_meets(const struct vouch_health *health,
 struct json_object *vouch__health_json(const struct vouch_health *health);
 
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__metrics_take(struct vouch_call *call, struct look *look,
+vouch__metrics_take(struct vouch_call *call, struct look *snapshot,
 		    struct vouch_error *error);
 /* Writes Prometheus' text format. */
-void vouch__metrics_write(const struct look *look, FILE *out);
+void vouch__metrics_write(const struct look *snapshot, FILE *out);
 
 #endif

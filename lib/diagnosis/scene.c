@@ -248,7 +248,7 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	successor->ready = verdict->permitted == 1 ? VOUCH_YES : VOUCH_NO;
 	if (successor->ready == VOUCH_YES)
 		return;
-	vouch__refused_tell(changed, verdict, NULL, &why);
+	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&
 	    scene->wal_retained[source] != UINT64_MAX)

@@ -8,11 +8,11 @@ enum { STANDS_MS = 2000, PAUSE_MS = 50 };
 static enum vouch_block_cause standstill_find(const struct vouch_engine *engine,
 					      uint32_t primary,
 					      struct vouch_deadline deadline,
-					      struct look *look)
+					      struct look *snapshot)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 	const struct vouch_member *member =
-		primary == look->here ? NULL : &config->members[primary];
+		primary == snapshot->here ? NULL : &config->members[primary];
 	struct vouch_commits first, now;
 	enum vouch_block_cause cause;
 	struct vouch_deadline end;
@@ -29,47 +29,49 @@ static enum vouch_block_cause standstill_find(const struct vouch_engine *engine,
 				? vouch__block_between(&first, &now)
 				: VOUCH_BLOCK_NONE;
 	if (cause == VOUCH_BLOCK_UNACKNOWLEDGED && first.acknowledged != 0)
-		look->scene.waits = 1;
+		snapshot->scene.waits = 1;
 	return cause;
 }
 
 /* Returns true if the last primary does not respond, but may be running. The
  * metrics have no word of Pacemaker, so they miss a lowered contract. */
-static int is_hidden(const struct look *look)
+static int is_hidden(const struct look *snapshot)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 	const struct vouch_member *last =
-		vouch__config_member(config, look->holder);
+		vouch__config_member(config, snapshot->holder);
 	const struct vouch_node *node;
 
 	if (!last ||
-	    look->probes[last - config->members].condition != VOUCH_ABSENT)
+	    snapshot->probes[last - config->members].condition != VOUCH_ABSENT)
 		return 0;
-	if (!look->scene.evidence)
+	if (!snapshot->scene.evidence)
 		return !config->continues_alone;
-	node = &look->evidence.nodes[last - config->members];
+	node = &snapshot->evidence.nodes[last - config->members];
 	return node->online == VOUCH_YES && node->unclean == VOUCH_NO &&
 	       vouch__operations_show_primary(&node->operations);
 }
 
-void look_at_commits(const struct vouch_engine *engine,
-		     struct vouch_deadline deadline, struct look *look)
+void snapshot_commits_check(const struct vouch_engine *engine,
+			    struct vouch_deadline deadline,
+			    struct look *snapshot)
 {
-	const struct vouch_config *config = look->config;
-	const uint32_t primary = members_primary(config, look->probes);
-	struct vouch_scene *scene = &look->scene;
+	const struct vouch_config *config = snapshot->config;
+	const uint32_t primary = members_primary(config, snapshot->probes);
+	struct vouch_scene *scene = &snapshot->scene;
 
 	vouch__questions_begin(engine);
 	if (primary < config->member_count)
-		scene->block = standstill_find(engine, primary, deadline, look);
+		scene->block =
+			standstill_find(engine, primary, deadline, snapshot);
 	if (scene->block == VOUCH_BLOCK_UNACKNOWLEDGED ||
-	    (primary == config->member_count && is_hidden(look))) {
+	    (primary == config->member_count && is_hidden(snapshot))) {
 		for (uint32_t i = 0; i < config->member_count; i++)
-			if (look->probes[i].in_recovery == VOUCH_YES)
+			if (snapshot->probes[i].in_recovery == VOUCH_YES)
 				scene->links[i] = engine->link_observe(
 					config, &config->members[i], 0,
 					deadline);
-		if (vouch__is_unreached(config, look->k, scene->links))
+		if (vouch__is_unreached(config, snapshot->k, scene->links))
 			scene->block = VOUCH_BLOCK_UNREACHED;
 	}
 	vouch__questions_end(engine);

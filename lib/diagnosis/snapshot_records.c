@@ -20,7 +20,7 @@ static void newest_take(const struct vouch_testimony *from,
 }
 
 static void witnesses_ask(struct vouch_context *context,
-			  const struct vouch_notes_told *told,
+			  const struct vouch_notes_told *published,
 			  struct vouch_witnesses *witnesses,
 			  struct vouch_cluster_grant *newest)
 {
@@ -31,19 +31,20 @@ static void witnesses_ask(struct vouch_context *context,
 		vouch__witnesses_add(witnesses, testimony);
 		newest_take(testimony, newest);
 	}
-	for (uint32_t i = 0; i < told->count; i++) {
-		if (strcmp(told->by[i].node, context->config->node) == 0 ||
-		    !vouch__config_member(context->config, told->by[i].node))
+	for (uint32_t i = 0; i < published->count; i++) {
+		if (strcmp(published->by[i].node, context->config->node) == 0 ||
+		    !vouch__config_member(context->config,
+					  published->by[i].node))
 			continue;
-		vouch__testimony_read(told->by[i].text, testimony);
+		vouch__testimony_read(published->by[i].text, testimony);
 		vouch__witnesses_add(witnesses, testimony);
 		newest_take(testimony, newest);
 	}
 }
 
-static void doubt_tell(const struct vouch_config *config,
-		       const struct vouch_generation *generation,
-		       struct lost_records *lost)
+static void doubt_describe(const struct vouch_config *config,
+			   const struct vouch_generation *generation,
+			   struct lost_records *lost)
 {
 	lost->state = RECORDS_DOUBTED;
 	VOUCH_PRINT(
@@ -72,8 +73,8 @@ static void doubt_tell(const struct vouch_config *config,
 			    config->name);
 }
 
-static void lacking_tell(const struct vouch_cluster_grant *newest,
-			 struct lost_records *lost)
+static void lacking_describe(const struct vouch_cluster_grant *newest,
+			     struct lost_records *lost)
 {
 	lost->state = RECORDS_LACKING;
 	VOUCH_PRINT(
@@ -91,8 +92,8 @@ static void lacking_tell(const struct vouch_cluster_grant *newest,
 }
 
 /* No primary must be started at a standby site. */
-static void following_tell(const struct vouch_granted *granted,
-			   struct lost_records *lost)
+static void following_describe(const struct vouch_granted *granted,
+			       struct lost_records *lost)
 {
 	const struct vouch_cluster_grant *last = vouch__granted_last(
 		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
@@ -108,7 +109,7 @@ static void following_tell(const struct vouch_granted *granted,
  * reading the grants or the node attributes. */
 static void lost_records_find(struct vouch_context *context,
 			      const struct vouch_granted *granted,
-			      const struct vouch_notes_told *told,
+			      const struct vouch_notes_told *published,
 			      const struct vouch_error *unread,
 			      struct lost_records *lost)
 {
@@ -133,72 +134,75 @@ static void lost_records_find(struct vouch_context *context,
 		return;
 	}
 	context->cluster_ops->generation_seen(context->cluster, generation);
-	witnesses_ask(context, told, &witnesses, &newest);
+	witnesses_ask(context, published, &witnesses, &newest);
 	lost->may_predate_leave = granted->from_cluster > 0 &&
 				  witnesses.generation < generation->doubted;
 	lost->is_only_in_journal =
 		granted->from_cluster == 0 && granted->count > 0;
 	if (vouch__grants_are_doubted(context->config, generation,
 				      &witnesses) != VOUCH_NO)
-		doubt_tell(context->config, generation, lost);
+		doubt_describe(context->config, generation, lost);
 	else if (newest.epoch != 0 &&
 		 vouch__granted_epoch(granted->grants, granted->from_cluster,
 				      VOUCH_GRANTED_AT_ALL) < newest.epoch)
-		lacking_tell(&newest, lost);
+		lacking_describe(&newest, lost);
 	else
 		lost->state = RECORDS_WHOLE;
-	following_tell(granted, lost);
+	following_describe(granted, lost);
 }
 
 /* Reads quorum, fencing and the nodes. */
 static enum vouch_error_code cluster_read(struct vouch_context *context,
 					  struct vouch_deadline deadline,
-					  struct look *look,
+					  struct look *snapshot,
 					  struct vouch_error *error)
 {
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	uint32_t count = VOUCH_NODES_MAX;
 
-	look->fences = ops ? VOUCH_UNKNOWN : VOUCH_YES;
-	look->node_count = 0;
-	memset(&look->view, 0, sizeof(look->view));
+	snapshot->fences = ops ? VOUCH_UNKNOWN : VOUCH_YES;
+	snapshot->node_count = 0;
+	memset(&snapshot->view, 0, sizeof(snapshot->view));
 	if (!ops)
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"no connection");
-	VOUCH_TRY(ops->view_observe(context->cluster, deadline, &look->view,
+	VOUCH_TRY(ops->view_observe(context->cluster, deadline, &snapshot->view,
 				    error));
-	look->fences = look->view.fencing_enabled;
-	VOUCH_TRY(ops->nodes_observe(context->cluster, deadline, look->nodes,
-				     &count, error));
-	look->node_count = count;
-	return ops->fencing_observe(context->cluster, deadline, &look->fencing,
-				    error);
+	snapshot->fences = snapshot->view.fencing_enabled;
+	VOUCH_TRY(ops->nodes_observe(context->cluster, deadline,
+				     snapshot->nodes, &count, error));
+	snapshot->node_count = count;
+	return ops->fencing_observe(context->cluster, deadline,
+				    &snapshot->fencing, error);
 }
 
 /* Reads what the agents publish about the servers that are not running. */
-static void ends_read(const struct vouch_notes_told *told, struct look *look)
+static void ends_read(const struct vouch_notes_told *published,
+		      struct look *snapshot)
 {
-	for (uint32_t i = 0; i < look->config->member_count; i++) {
-		memset(&look->down[i], 0, sizeof(look->down[i]));
-		memset(&look->stopped[i], 0, sizeof(look->stopped[i]));
-		for (uint32_t j = 0; j < told->count; j++) {
-			if (strcmp(told->by[j].node,
-				   look->config->members[i].name) != 0)
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
+		memset(&snapshot->down[i], 0, sizeof(snapshot->down[i]));
+		memset(&snapshot->stopped[i], 0, sizeof(snapshot->stopped[i]));
+		for (uint32_t j = 0; j < published->count; j++) {
+			if (strcmp(published->by[j].node,
+				   snapshot->config->members[i].name) != 0)
 				continue;
-			vouch__down_told(told->by[j].text, &look->down[i]);
-			vouch__crashes_told(told->by[j].text,
-					    &look->crashes[i]);
-			vouch__stopped_told(told->by[j].text,
-					    &look->stopped[i]);
+			vouch__down_parse(published->by[j].text,
+					  &snapshot->down[i]);
+			vouch__crashes_parse(published->by[j].text,
+					     &snapshot->crashes[i]);
+			vouch__stopped_told(published->by[j].text,
+					    &snapshot->stopped[i]);
 		}
 	}
 }
 
 /* This node's journal may be behind. Until the agent has run here, only the CIB
  * shows an adoption on another node. */
-static void grants_count(const struct vouch_granted *granted, struct look *look)
+static void grants_count(const struct vouch_granted *granted,
+			 struct look *snapshot)
 {
 	const struct vouch_cluster_grant *journal =
 		&granted->grants[granted->from_cluster];
@@ -206,23 +210,24 @@ static void grants_count(const struct vouch_granted *granted, struct look *look)
 	const struct vouch_cluster_grant *last =
 		vouch__granted_last(journal, count, VOUCH_GRANTED_STANDING);
 
-	look->witness.journal_epoch = last ? last->epoch : 0;
-	look->witness.cluster_epoch = vouch__granted_epoch(
+	snapshot->witness.journal_epoch = last ? last->epoch : 0;
+	snapshot->witness.cluster_epoch = vouch__granted_epoch(
 		granted->grants, granted->from_cluster, VOUCH_GRANTED_STANDING);
-	look->words_epoch = vouch__granted_epoch(
+	snapshot->overrides_epoch = vouch__granted_epoch(
 		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
-	look->is_hearsay = !last;
+	snapshot->is_hearsay = !last;
 	if (!last)
 		last = vouch__granted_last(granted->grants, granted->count,
 					   VOUCH_GRANTED_STANDING);
 	if (last) {
-		look->newest_epoch = last->epoch;
-		look->k = vouch__grant_is_ceded(last) ? look->k : last->k;
-		memcpy(look->holder, last->holder, VOUCH_NAME_SIZE);
+		snapshot->newest_epoch = last->epoch;
+		snapshot->k =
+			vouch__grant_is_ceded(last) ? snapshot->k : last->k;
+		memcpy(snapshot->holder, last->holder, VOUCH_NAME_SIZE);
 	}
-	look->recorded_count = look->grant_count = granted->count;
-	memcpy(look->grants, granted->grants,
-	       granted->count * sizeof(*look->grants));
+	snapshot->recorded_count = snapshot->grant_count = granted->count;
+	memcpy(snapshot->grants, granted->grants,
+	       granted->count * sizeof(*snapshot->grants));
 }
 
 /* Keeps an error only if the read has failed in the end. */
@@ -233,50 +238,54 @@ static void trouble_keep(enum vouch_error_code code, struct vouch_error *error)
 }
 
 /* A collection that is repeated reads all of it again. */
-void look_on_record(struct vouch_context *context,
-		    struct vouch_deadline deadline, void *into)
+void snapshot_records_read(struct vouch_context *context,
+			   struct vouch_deadline deadline, void *into)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	struct vouch_error cluster = { 0 }, notes = { 0 }, grants = { 0 },
-			   words = { 0 };
-	struct look *look = into;
+			   overrides = { 0 };
+	struct look *snapshot = into;
 	enum vouch_error_code code;
 
-	vouch__clock_utc(look->when);
-	trouble_keep(cluster_read(context, deadline, look, &cluster), &cluster);
-	VOUCH_PRINT(look->cluster_error, "%.200s", cluster.text);
+	vouch__clock_utc(snapshot->when);
+	trouble_keep(cluster_read(context, deadline, snapshot, &cluster),
+		     &cluster);
+	VOUCH_PRINT(snapshot->cluster_error, "%.200s", cluster.text);
 	code = context->cluster && ops->notes_observe
-		       ? ops->notes_observe(context->cluster, deadline, told,
-					    &notes)
+		       ? ops->notes_observe(context->cluster, deadline,
+					    published, &notes)
 		       : VOUCH_E_NOT_FOUND;
 	trouble_keep(code, &notes);
 	if (code != VOUCH_OK)
-		told->count = 0;
-	ends_read(told, look);
+		published->count = 0;
+	ends_read(published, snapshot);
 	if (code == VOUCH_OK)
-		vouch__earlier_releases_find(look->config, told,
-					     look->scene.runs_earlier_release);
-	vouch__crashes_read(look->config, &look->crashes[look->here]);
-	vouch__policy_state_read(look->config, &look->policy);
+		vouch__earlier_releases_find(
+			snapshot->config, published,
+			snapshot->scene.runs_earlier_release);
+	vouch__crashes_read(snapshot->config,
+			    &snapshot->crashes[snapshot->here]);
+	vouch__policy_state_read(snapshot->config, &snapshot->policy);
 	code = vouch__granted_read(context, deadline, granted, &grants);
-	look->records_error = grants;
-	trouble_keep(code, &look->records_error);
+	snapshot->records_error = grants;
+	trouble_keep(code, &snapshot->records_error);
 	/* A silent cluster is reported once, with the operator overrides. */
 	if (code == VOUCH_OK &&
 	    (granted->cluster == VOUCH_OK || !context->cluster))
 		trouble_keep(code, &grants);
-	grants_count(granted, look);
-	lost_records_find(context, granted, told,
+	grants_count(granted, snapshot);
+	lost_records_find(context, granted, published,
 			  granted->cluster == VOUCH_OK ? &notes : &grants,
-			  &look->records);
-	code = vouch__words_observe(context, deadline, &look->words, &words);
-	trouble_keep(code, &words);
+			  &snapshot->records);
+	code = vouch__words_observe(context, deadline, &snapshot->overrides,
+				    &overrides);
+	trouble_keep(code, &overrides);
 	/* If a grant may be missing, no override is certain to be valid
 	 * (P6-A1). */
 	if (code != VOUCH_OK || grants.text[0] != '\0')
-		look->words.count = 0;
-	memcpy(look->troubles[0], grants.text, sizeof(grants.text));
-	memcpy(look->troubles[1], words.text, sizeof(words.text));
+		snapshot->overrides.count = 0;
+	memcpy(snapshot->troubles[0], grants.text, sizeof(grants.text));
+	memcpy(snapshot->troubles[1], overrides.text, sizeof(overrides.text));
 }

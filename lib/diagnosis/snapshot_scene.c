@@ -40,8 +40,9 @@ static void time_text(uint64_t when_s, char text[VOUCH_SINCE_SIZE])
 
 /* Collects as for a request by Pacemaker. An operator's own request would hide
  * that an authorization is needed. */
-void look_at_evidence(struct vouch_context *context,
-		      struct vouch_deadline deadline, struct look *look)
+void snapshot_evidence_collect(struct vouch_context *context,
+			       struct vouch_deadline deadline,
+			       struct look *snapshot)
 {
 	const struct vouch_request request = { .id = "status",
 					       .origin = VOUCH_ORIGIN_PACEMAKER,
@@ -49,27 +50,27 @@ void look_at_evidence(struct vouch_context *context,
 					       .authorized = VOUCH_NO };
 	struct vouch_error error = { 0 };
 
-	context->read_beside = look_on_record;
-	context->beside = look;
+	context->read_beside = snapshot_records_read;
+	context->beside = snapshot;
 	if (vouch__collect_whole(context, &request, NULL, 0, deadline,
-				 &look->evidence, &error) == VOUCH_OK) {
-		vouch__decide(&look->evidence, &look->verdict);
+				 &snapshot->evidence, &error) == VOUCH_OK) {
+		vouch__decide(&snapshot->evidence, &snapshot->verdict);
 		/* Only evidence that passes rule 100 is safe to modify. */
-		look->is_evidence_known =
-			look->verdict.findings[0].outcome == VOUCH_HOLDS;
+		snapshot->is_evidence_known =
+			snapshot->verdict.findings[0].outcome == VOUCH_HOLDS;
 		(void)vouch__error_set(&error, VOUCH_E_MALFORMED,
 				       "the collected evidence is malformed "
 				       "(rule 100)");
 	}
-	look->evidence_error = error;
+	snapshot->evidence_error = error;
 }
 
 /* No evidence can be collected if the cluster manager does not respond. The
  * responses of the members' servers are still known. */
-static void evidence_make(struct look *look)
+static void evidence_make(struct look *snapshot)
 {
-	const struct vouch_config *config = look->config;
-	struct vouch_evidence *evidence = &look->evidence;
+	const struct vouch_config *config = snapshot->config;
+	struct vouch_evidence *evidence = &snapshot->evidence;
 
 	memset(evidence, 0, sizeof(*evidence));
 	evidence->manager = strcmp(config->manager, "none") == 0
@@ -77,17 +78,17 @@ static void evidence_make(struct look *look)
 				    : VOUCH_MANAGER_PACEMAKER;
 	memcpy(evidence->cluster, config->name, VOUCH_NAME_SIZE);
 	evidence->node_count = config->member_count;
-	evidence->request.candidate = (uint8_t)look->here;
+	evidence->request.candidate = (uint8_t)snapshot->here;
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		memcpy(evidence->nodes[i].name, config->members[i].name,
 		       VOUCH_NAME_SIZE);
-		evidence->nodes[i].probe = look->probes[i];
+		evidence->nodes[i].probe = snapshot->probes[i];
 	}
-	vouch__decide(evidence, &look->verdict);
+	vouch__decide(evidence, &snapshot->verdict);
 }
 
 static void resource_read(struct vouch_context *context,
-			  struct vouch_deadline deadline, struct look *look)
+			  struct vouch_deadline deadline, struct look *snapshot)
 {
 	struct vouch_error error = { 0 };
 	uint64_t stopped = 0;
@@ -95,50 +96,51 @@ static void resource_read(struct vouch_context *context,
 	if (!context->cluster || !context->cluster_ops->resource_observe)
 		return;
 	if (context->cluster_ops->resource_observe(context->cluster, deadline,
-						   &look->resource,
+						   &snapshot->resource,
 						   &error) != VOUCH_OK) {
-		memset(&look->resource, 0, sizeof(look->resource));
-		if (look->cluster_error[0] == '\0')
-			(void)snprintf(look->cluster_error, VOUCH_TEXT_SIZE,
+		memset(&snapshot->resource, 0, sizeof(snapshot->resource));
+		if (snapshot->cluster_error[0] == '\0')
+			(void)snprintf(snapshot->cluster_error, VOUCH_TEXT_SIZE,
 				       "%.200s", error.text);
 	}
-	for (uint32_t i = 0; i < look->resource.count; i++) {
-		if (look->resource.nodes[i].stopped_s > stopped)
-			stopped = look->resource.nodes[i].stopped_s;
+	for (uint32_t i = 0; i < snapshot->resource.count; i++) {
+		if (snapshot->resource.nodes[i].stopped_s > stopped)
+			stopped = snapshot->resource.nodes[i].stopped_s;
 	}
-	time_text(stopped, look->scene.stopped_since);
+	time_text(stopped, snapshot->scene.stopped_since);
 }
 
-static void unfinished_tell(struct look *look)
+static void unfinished_describe(struct look *snapshot)
 {
-	VOUCH_LOCAL(struct vouch_anew_progress, progress);
+	VOUCH_LOCAL(struct vouch_new_history_progress, progress);
 
-	if (vouch__anew_progress_read(look->config, progress, VOUCH_IGNORED) ==
-		    VOUCH_OK &&
-	    (progress->step == VOUCH_ANEW_AGREED ||
-	     progress->step == VOUCH_ANEW_CLAIMING))
+	if (vouch__new_history_progress_read(snapshot->config, progress,
+					     VOUCH_IGNORED) == VOUCH_OK &&
+	    (progress->step == VOUCH_NEW_HISTORY_AGREED ||
+	     progress->step == VOUCH_NEW_HISTORY_CLAIMING))
 		/* If the command does not fit, none is advised. */
-		(void)!VOUCH_BUILD(look->scene.unfinished, NULL, "%s",
-				   vouch__anew_progress_command(progress));
+		(void)!VOUCH_BUILD(
+			snapshot->scene.unfinished, NULL, "%s",
+			vouch__new_history_progress_command(progress));
 }
 
-static void replay_tell(struct look *look)
+static void replay_describe(struct look *snapshot)
 {
-	char *text = look->scene.replay_left;
+	char *text = snapshot->scene.replay_left;
 	struct vouch_replay_left left;
 	struct vouch_error why = { 0 };
 
-	if (look->local.state != VOUCH_RUN_STARTING)
+	if (snapshot->local.state != VOUCH_RUN_STARTING)
 		return;
-	if (!vouch__engine_of(look->config)
-		     ->replay_advances(look->config, &why)) {
-		VOUCH_PRINT(look->scene.rejection, "%.200s", why.text);
-		vouch__append(look->server, sizeof(look->server), ": ", "%s",
-			      look->scene.rejection);
+	if (!vouch__engine_of(snapshot->config)
+		     ->replay_advances(snapshot->config, &why)) {
+		VOUCH_PRINT(snapshot->scene.rejection, "%.200s", why.text);
+		vouch__append(snapshot->server, sizeof(snapshot->server), ": ",
+			      "%s", snapshot->scene.rejection);
 		return;
 	}
-	vouch__long_replay_text(look->config, look->server);
-	if (!vouch__replay_left(look->config, &left) || left.mb == 0)
+	vouch__long_replay_text(snapshot->config, snapshot->server);
+	if (!vouch__replay_left(snapshot->config, &left) || left.mb == 0)
 		return;
 	(void)snprintf(text, VOUCH_NAMES_SIZE,
 		       "This node has %llu MB of WAL left to replay",
@@ -154,11 +156,12 @@ static void replay_tell(struct look *look)
 
 /* Since when the primary is gone, where this node's server ran before and saw
  * it go; and since when commits wait. */
-static void server_tell(struct look *look)
+static void server_describe(struct look *snapshot)
 {
-	const struct vouch_local *local = &look->local;
-	struct vouch_scene *scene = &look->scene;
-	uint64_t left = vouch__state_written_s(look->config, VOUCH_FILE_LEFT);
+	const struct vouch_local *local = &snapshot->local;
+	struct vouch_scene *scene = &snapshot->scene;
+	uint64_t left =
+		vouch__state_written_s(snapshot->config, VOUCH_FILE_LEFT);
 	struct tm since = { 0 };
 
 	if (local->state == VOUCH_RUN_STANDBY &&
@@ -170,11 +173,11 @@ static void server_tell(struct look *look)
 		   local->receiving != VOUCH_YES) {
 		/* Pacemaker may report the loss before a monitor has seen the
 		 * primary. */
-		uint64_t told_ms = (uint64_t)vouch__pause_noticed_ms(
-			look->config, look->witness.journal_epoch);
+		uint64_t noticed_ms = (uint64_t)vouch__pause_noticed_ms(
+			snapshot->config, snapshot->witness.journal_epoch);
 
-		if (told_ms >= local->start_generation / 1000)
-			time_text(told_ms / 1000, scene->gone_since);
+		if (noticed_ms >= local->start_generation / 1000)
+			time_text(noticed_ms / 1000, scene->gone_since);
 	}
 	if (local->waiting == 0)
 		return;
@@ -184,7 +187,7 @@ static void server_tell(struct look *look)
 }
 
 /* "password authentication failed for user "vouch"." of all that was tried. */
-static void silence_tell(const char *why, char text[VOUCH_TEXT_SIZE])
+static void silence_describe(const char *why, char text[VOUCH_TEXT_SIZE])
 {
 	static const char sign[] = "FATAL:  ";
 	const char *said = strstr(why, sign);
@@ -202,68 +205,70 @@ static void silence_tell(const char *why, char text[VOUCH_TEXT_SIZE])
  * may be the primary. One that is just being stopped errs only once. */
 static int refuses_questions(struct vouch_context *context,
 			     struct vouch_deadline deadline,
-			     const struct look *look, uint32_t i)
+			     const struct look *snapshot, uint32_t i)
 {
 	static const char answered[] = "PostgreSQL reported: ";
 	VOUCH_LOCAL(struct vouch_probe, probe);
 	struct vouch_error again = { 0 };
 
-	return strstr(look->silences[i].text, answered) &&
+	return strstr(snapshot->silences[i].text, answered) &&
 	       context->engine->probe(
-		       look->config, &look->config->members[i],
+		       snapshot->config, &snapshot->config->members[i],
 		       vouch__deadline_within(deadline, REFUSAL_MS), probe,
 		       &again) == VOUCH_E_ENGINE &&
 	       strstr(again.text, answered);
 }
 
-void look_at_divergence(struct look *look)
+void look_at_divergence(struct look *snapshot)
 {
-	const uint32_t count = look->config->member_count;
+	const uint32_t count = snapshot->config->member_count;
 	struct divergence ignored;
 
 	for (uint32_t i = 0; i < count; i++) {
-		if (divergence_find(look->probes, count, i, &ignored) ||
-		    divergence_is_told(&look->probes[i], &look->silences[i]))
-			look->scene.parted[i] = 1;
+		if (divergence_find(snapshot->probes, count, i, &ignored) ||
+		    divergence_is_reported(&snapshot->probes[i],
+					   &snapshot->silences[i]))
+			snapshot->scene.parted[i] = 1;
 	}
 }
 
-static void start_advise(struct look *look)
+static void start_advise(struct look *snapshot)
 {
-	const char *name = look->config->name;
+	const char *name = snapshot->config->name;
 	char link[VOUCH_PATH_SIZE];
 
-	look->scene.awaits_start = strcmp(look->config->manager, "none") == 0 &&
-				   (look->local.state == VOUCH_RUN_STOPPED ||
-				    look->local.state == VOUCH_RUN_CRASHED);
-	if (!look->scene.awaits_start ||
-	    look->scene.mend[look->here][0] != '\0')
+	snapshot->scene.awaits_start =
+		strcmp(snapshot->config->manager, "none") == 0 &&
+		(snapshot->local.state == VOUCH_RUN_STOPPED ||
+		 snapshot->local.state == VOUCH_RUN_CRASHED);
+	if (!snapshot->scene.awaits_start ||
+	    snapshot->scene.mend[snapshot->here][0] != '\0')
 		return;
 	if (VOUCH_BUILD(link, NULL,
 			"/etc/systemd/system/multi-user.target.wants/"
 			"vouch-server@%s.service",
 			name) != VOUCH_OK ||
 	    access(link, F_OK) != 0 ||
-	    VOUCH_BUILD(look->scene.mend[look->here], NULL,
+	    VOUCH_BUILD(snapshot->scene.mend[snapshot->here], NULL,
 			"systemctl restart vouch-server@%s", name) != VOUCH_OK)
-		VOUCH_COPY(look->scene.mend[look->here], "vouch start");
+		VOUCH_COPY(snapshot->scene.mend[snapshot->here], "vouch start");
 }
 
 /* Only a standby that could be reported as replaying is queried twice. */
 static int replay_stands(struct vouch_context *context,
 			 struct vouch_deadline deadline,
-			 const struct look *look, uint32_t i)
+			 const struct look *snapshot, uint32_t i)
 {
 	enum { STANDS_MS = 500, PAUSE_MS = 100 };
-	const struct vouch_config *config = look->config;
-	const struct vouch_probe *before = &look->probes[i];
+	const struct vouch_config *config = snapshot->config;
+	const struct vouch_probe *before = &snapshot->probes[i];
 	const struct vouch_deadline end =
 		vouch__deadline_within(deadline, STANDS_MS);
 	VOUCH_LOCAL(struct vouch_probe, now);
 
 	if (before->received_lsn <= before->replayed_lsn ||
-	    (i != look->here &&
-	     members_primary(config, look->probes) < config->member_count))
+	    (i != snapshot->here &&
+	     members_primary(config, snapshot->probes) < config->member_count))
 		return 0;
 	while (context->engine->probe(config, &config->members[i], deadline,
 				      now, VOUCH_IGNORED) == VOUCH_OK &&
@@ -274,23 +279,24 @@ static int replay_stands(struct vouch_context *context,
 }
 
 /* The members are the first of the evidence's nodes. */
-static void members_tell(struct vouch_context *context,
-			 struct vouch_deadline deadline, struct look *look)
+static void members_describe(struct vouch_context *context,
+			     struct vouch_deadline deadline,
+			     struct look *snapshot)
 {
-	const uint32_t count = look->config->member_count;
-	struct vouch_scene *scene = &look->scene;
+	const uint32_t count = snapshot->config->member_count;
+	struct vouch_scene *scene = &snapshot->scene;
 
-	for (uint32_t i = count; i < look->evidence.node_count; i++)
+	for (uint32_t i = count; i < snapshot->evidence.node_count; i++)
 		scene->is_no_member[i] = 1;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct vouch_down *down = &look->down[i];
+		const struct vouch_down *down = &snapshot->down[i];
 
-		silence_tell(down->condition == VOUCH_PRESENT
-				     ? down->why
-				     : look->silences[i].text,
-			     scene->silence[i]);
+		silence_describe(down->condition == VOUCH_PRESENT
+					 ? down->why
+					 : snapshot->silences[i].text,
+				 scene->silence[i]);
 		scene->replay_stands[i] =
-			(uint8_t)replay_stands(context, deadline, look, i);
+			(uint8_t)replay_stands(context, deadline, snapshot, i);
 		scene->awaits_mending[i] = down->condition == VOUCH_PRESENT &&
 					   !vouch__down_gives_way(down);
 		scene->is_unfinished[i] =
@@ -298,24 +304,24 @@ static void members_tell(struct vouch_context *context,
 			strcmp(down->why, VOUCH_DOWN_UNFINISHED) == 0;
 		if (vouch__down_gives_way(down))
 			scene->refusals[i] = VOUCH_REFUSAL_STARTING;
-		if (look->probes[i].condition == VOUCH_ABSENT &&
+		if (snapshot->probes[i].condition == VOUCH_ABSENT &&
 		    down->condition != VOUCH_PRESENT &&
-		    look->silences[i].code == VOUCH_E_ENGINE)
+		    snapshot->silences[i].code == VOUCH_E_ENGINE)
 			scene->refusals[i] =
-				vouch__engine_of(look->config)
+				vouch__engine_of(snapshot->config)
 					->refusal_observe(
-						look->config,
-						&look->config->members[i],
+						snapshot->config,
+						&snapshot->config->members[i],
 						vouch__deadline_within(
 							deadline, REFUSAL_MS));
 		if (scene->refusals[i] == VOUCH_REFUSAL_NONE &&
-		    refuses_questions(context, deadline, look, i))
+		    refuses_questions(context, deadline, snapshot, i))
 			scene->refusals[i] = VOUCH_REFUSAL_ENTRY;
 		if (down->condition == VOUCH_PRESENT)
 			VOUCH_COPY(scene->mend[i], down->mend);
 	}
-	start_advise(look);
-	look_at_divergence(look);
+	start_advise(snapshot);
+	look_at_divergence(snapshot);
 }
 
 /* A standby that the primary does not hear may stream from another one. */
@@ -396,76 +402,79 @@ static void followers_ask(struct vouch_context *context,
 	vouch__questions_end(context->engine);
 }
 
-static void loss_measure(struct vouch_context *context, struct look *look)
+static void loss_measure(struct vouch_context *context, struct look *snapshot)
 {
-	const struct vouch_candidate *candidate = &look->scene.candidate;
-	struct vouch_loss_offer *offer = &look->offer;
+	const struct vouch_candidate *candidate = &snapshot->scene.candidate;
+	struct vouch_loss_offer *offer = &snapshot->offer;
 	struct vouch_summary refusal = { .count = 0 };
 
-	if (!look->is_evidence_known || !candidate->verdict)
+	if (!snapshot->is_evidence_known || !candidate->verdict)
 		return;
-	vouch__refused_tell(candidate->evidence, candidate->verdict,
-			    candidate->remedies, &refusal);
+	vouch__refused_summarize(candidate->evidence, candidate->verdict,
+				 candidate->remedies, &refusal);
 	*offer = refusal.offer;
 	if (offer->count == 0)
 		return;
 	vouch__loss_measure(context, candidate->evidence, candidate->verdict,
 			    &offer->loss);
 	offer->is_measured = 1;
-	vouch__loss_offer_tell(offer);
-	if (look->summary.offer.count > 0)
-		look->summary.offer = *offer;
+	vouch__loss_offer_describe(offer);
+	if (snapshot->summary.offer.count > 0)
+		snapshot->summary.offer = *offer;
 }
 
-void look_at_situation(struct vouch_context *context,
-		       struct vouch_deadline deadline, struct look *look)
+void snapshot_situation_find(struct vouch_context *context,
+			     struct vouch_deadline deadline,
+			     struct look *snapshot)
 {
-	struct vouch_scene *scene = &look->scene;
+	struct vouch_scene *scene = &snapshot->scene;
 	struct vouch_node_set writable;
 
-	if (!look->is_evidence_known)
-		evidence_make(look);
-	scene->evidence = &look->evidence;
-	scene->verdict = &look->verdict;
-	scene->resource = &look->resource;
-	scene->here = look->evidence.request.candidate;
+	if (!snapshot->is_evidence_known)
+		evidence_make(snapshot);
+	scene->evidence = &snapshot->evidence;
+	scene->verdict = &snapshot->verdict;
+	scene->resource = &snapshot->resource;
+	scene->here = snapshot->evidence.request.candidate;
 	scene->now_s = (uint64_t)time(NULL);
 	scene->lacks_root = vouch__privilege_was_root(NULL) != VOUCH_OK;
 	scene->has_unreadable_record =
-		!look->is_evidence_known &&
-		(look->evidence_error.code == VOUCH_E_MALFORMED ||
-		 look->evidence_error.code == VOUCH_E_CORRUPT);
-	resource_read(context, deadline, look);
-	server_tell(look);
-	look_at_commits(context->engine, deadline, look);
-	unfinished_tell(look);
-	replay_tell(look);
-	members_tell(context, deadline, look);
+		!snapshot->is_evidence_known &&
+		(snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
+		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
+	resource_read(context, deadline, snapshot);
+	server_describe(snapshot);
+	snapshot_commits_check(context->engine, deadline, snapshot);
+	unfinished_describe(snapshot);
+	replay_describe(snapshot);
+	members_describe(context, deadline, snapshot);
 	vouch__scene_writable(scene, &writable);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
 			      vouch__scene_name(scene, writable.nodes[0]),
 			      scene);
-		vouch__successors_find(scene, writable.nodes[0], &look->asked,
-				       &look->answer);
+		vouch__successors_find(scene, writable.nodes[0],
+				       &snapshot->asked, &snapshot->answer);
 	} else {
 		if (scene->block == VOUCH_BLOCK_UNREACHED &&
 		    vouch__scene_last_primary(scene) != VOUCH_NO_NODE)
-			vouch__successors_find(scene,
-					       vouch__scene_last_primary(scene),
-					       &look->asked, &look->answer);
-		vouch__candidate_find(scene, &look->asked, &look->spare,
-				      &look->answer, &look->remedies);
+			vouch__successors_find(
+				scene, vouch__scene_last_primary(scene),
+				&snapshot->asked, &snapshot->answer);
+		vouch__candidate_find(scene, &snapshot->asked, &snapshot->spare,
+				      &snapshot->answer, &snapshot->remedies);
 	}
-	look_first_lines(look, &look->summary);
-	loss_measure(context, look);
+	snapshot_first_lines(snapshot, &snapshot->summary);
+	loss_measure(context, snapshot);
 	/* What is wrong with this very node comes first. */
-	if (look->sites && look->view.quorate == VOUCH_YES) {
-		site_situation_tell(look->sites, scene->parted, &look->summary);
-		if (look->summary.offer.count == 0 && site_follows(look->sites))
-			look->offer.count = 0;
+	if (snapshot->sites && snapshot->view.quorate == VOUCH_YES) {
+		site_situation_describe(snapshot->sites, scene->parted,
+					&snapshot->summary);
+		if (snapshot->summary.offer.count == 0 &&
+		    site_follows(snapshot->sites))
+			snapshot->offer.count = 0;
 	}
-	if (!look->is_evidence_known)
-		vouch__summary_also(&look->summary, "error", "%.300s",
-				    look->evidence_error.text);
+	if (!snapshot->is_evidence_known)
+		vouch__summary_also(&snapshot->summary, "error", "%.300s",
+				    snapshot->evidence_error.text);
 }

@@ -65,39 +65,39 @@ static void summary_make(const struct vouch_config *config,
 }
 
 enum vouch_error_code vouch__status_take(struct vouch_call *call,
-					 struct look *look,
+					 struct look *snapshot,
 					 struct vouch_error *error)
 {
-	const enum vouch_error_code code =
-		look_take(call, LOOK_CONTRACT | LOOK_SITUATION | LOOK_WRITERS,
-			  look, error);
+	const enum vouch_error_code code = snapshot_take(
+		call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION | SNAPSHOT_WRITERS,
+		snapshot, error);
 
-	if (look->refusal.code != VOUCH_OK)
-		summary_make(look->config, error, &look->summary);
+	if (snapshot->refusal.code != VOUCH_OK)
+		summary_make(snapshot->config, error, &snapshot->summary);
 	return code;
 }
 
-struct json_object *vouch__status_document(const struct look *look)
+struct json_object *vouch__status_document(const struct look *snapshot)
 {
 	struct json_object *json = json_object_new_object();
 
 	if (!json)
 		return NULL;
-	field_json(json, "summary", vouch__summary_json(&look->summary));
-	if (look->refusal.code != VOUCH_OK)
+	field_json(json, "summary", vouch__summary_json(&snapshot->summary));
+	if (snapshot->refusal.code != VOUCH_OK)
 		return json;
-	field_text(json, "database", look->config->name);
-	field_text(json, "node", look->config->node);
-	field_text(json, "looked_at", look->when);
-	if (look->offer.count > 0)
+	field_text(json, "database", snapshot->config->name);
+	field_text(json, "node", snapshot->config->node);
+	field_text(json, "looked_at", snapshot->when);
+	if (snapshot->offer.count > 0)
 		field_json(json, "loss",
 			   vouch__shape_json(&vouch__loss_shape,
-					     &look->offer.loss));
-	if (look->sites)
-		field_json(json, "site", site_json(look->sites));
-	vouch__writers_put(&look->writers, NULL, json);
-	field_json(json, "server_module", status_module_json(look));
-	status_details_put(look, json);
+					     &snapshot->offer.loss));
+	if (snapshot->sites)
+		field_json(json, "site", site_json(snapshot->sites));
+	vouch__writers_put(&snapshot->writers, NULL, json);
+	field_json(json, "server_module", status_module_json(snapshot));
+	status_details_put(snapshot, json);
 	return json;
 }
 
@@ -105,13 +105,14 @@ enum vouch_error_code vouch__status_json(struct vouch_call *call,
 					 struct json_object **json,
 					 struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct look, look);
-	enum vouch_error_code code = vouch__status_take(call, look, error);
+	VOUCH_LOCAL(struct look, snapshot);
+	enum vouch_error_code code = vouch__status_take(call, snapshot, error);
 
-	*json = look->summary.count > 0 ? vouch__status_document(look) : NULL;
+	*json = snapshot->summary.count > 0 ? vouch__status_document(snapshot)
+					    : NULL;
 	if (code == VOUCH_OK && !*json)
 		code = VOUCH_NO_MEMORY(error);
-	vouch__look_release(look);
+	vouch__cluster_snapshot_release(snapshot);
 	return code;
 }
 
@@ -246,35 +247,36 @@ static void members_table(const struct vouch_scene *scene,
 	}
 }
 
-static void tables_write(const struct look *look, int on_terminal, FILE *out)
+static void tables_write(const struct look *snapshot, int on_terminal,
+			 FILE *out)
 {
 	VOUCH_LOCAL(struct vouch_table, table);
 
-	if (!look->sites || !site_follows(look->sites)) {
-		members_table(&look->scene, look->probes, table);
-		if (look->sites)
-			table->rows = look->config->member_count + 1;
+	if (!snapshot->sites || !site_follows(snapshot->sites)) {
+		members_table(&snapshot->scene, snapshot->probes, table);
+		if (snapshot->sites)
+			table->rows = snapshot->config->member_count + 1;
 		vouch__table_write(table, on_terminal, out);
-		(void)fputs(look->sites ? "\n" : "", out);
+		(void)fputs(snapshot->sites ? "\n" : "", out);
 	}
-	if (look->sites) {
-		site_table(look->sites, look->scene.parted, table);
+	if (snapshot->sites) {
+		site_table(snapshot->sites, snapshot->scene.parted, table);
 		vouch__table_write(table, on_terminal, out);
 	}
 }
 
-void vouch__status_write(const struct look *look, int with_proof,
+void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out)
 {
-	vouch__summary_write(&look->summary, on_terminal, out);
-	if (look->refusal.code != VOUCH_OK)
+	vouch__summary_write(&snapshot->summary, on_terminal, out);
+	if (snapshot->refusal.code != VOUCH_OK)
 		return;
 	(void)fputc('\n', out);
-	tables_write(look, on_terminal, out);
-	status_module_write(look, out);
-	vouch__writers_write(&look->writers, NULL, out);
+	tables_write(snapshot, on_terminal, out);
+	status_module_write(snapshot, out);
+	vouch__writers_write(&snapshot->writers, NULL, out);
 	if (with_proof)
-		status_details_write(look, out);
+		status_details_write(snapshot, out);
 	else
 		(void)fputs("\nFor details, run: vouch status --proof\n", out);
 }

@@ -6,36 +6,37 @@
 #include "summary/decision.h"
 
 /* Without a running server, this node cannot read the contract's members. */
-static int may_acknowledge(const struct look *look, uint32_t member)
+static int may_acknowledge(const struct look *snapshot, uint32_t member)
 {
-	const struct vouch_terms *terms = &look->contract.in_force;
+	const struct vouch_terms *terms = &snapshot->contract.in_force;
 
 	for (uint32_t i = 0; i < terms->member_count; i++)
 		if (strcmp(terms->members[i],
-			   look->config->members[member].name) == 0)
+			   snapshot->config->members[member].name) == 0)
 			return 1;
-	return !look->contract.in_force_known &&
-	       !member_is_writable(&look->probes[member]);
+	return !snapshot->contract.in_force_known &&
+	       !member_is_writable(&snapshot->probes[member]);
 }
 
 /* Finds the standbys that the commits wait for, and returns how many of them
  * must still acknowledge. If enough standbys seem to have caught up, the
  * commits are newer than their positions, and wait for any of them. */
-static int awaited_find(const struct look *look, struct vouch_node_set *awaited)
+static int awaited_find(const struct look *snapshot,
+			struct vouch_node_set *awaited)
 {
 	struct vouch_node_set all = { .count = 0 };
-	int missing = synchronous_standbys(look);
+	int missing = synchronous_standbys(snapshot);
 
 	awaited->count = 0;
-	if (primary_module(look)->waiting_commits == 0)
+	if (primary_module(snapshot)->waiting_commits == 0)
 		return 0;
-	for (uint8_t i = 0; i < look->config->member_count; i++) {
-		if (!may_acknowledge(look, i))
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++) {
+		if (!may_acknowledge(snapshot, i))
 			continue;
 		all.nodes[all.count++] = i;
-		if (look->scene.heard[i] == VOUCH_YES &&
-		    look->scene.relayed_by[i][0] == '\0' &&
-		    look_lag(look, i).not_received == 0)
+		if (snapshot->scene.heard[i] == VOUCH_YES &&
+		    snapshot->scene.relayed_by[i][0] == '\0' &&
+		    snapshot_lag(snapshot, i).not_received == 0)
 			missing--;
 		else
 			awaited->nodes[awaited->count++] = i;
@@ -43,20 +44,20 @@ static int awaited_find(const struct look *look, struct vouch_node_set *awaited)
 	if (missing > 0)
 		return missing;
 	*awaited = all;
-	return synchronous_standbys(look);
+	return synchronous_standbys(snapshot);
 }
 
-void status_module_write(const struct look *look, FILE *out)
+void status_module_write(const struct look *snapshot, FILE *out)
 {
-	const struct vouch_module_state *module = primary_module(look);
+	const struct vouch_module_state *module = primary_module(snapshot);
 	struct vouch_node_set awaited;
-	const int missing = awaited_find(look, &awaited);
+	const int missing = awaited_find(snapshot, &awaited);
 	char names[VOUCH_NAMES_SIZE];
 
 	if (module->status != VOUCH_MODULE_ACTIVE)
 		return;
 	(void)fputs("\nThe server module is active on the primary", out);
-	if (synchronous_standbys(look) > 0 && look->disowned == 0)
+	if (synchronous_standbys(snapshot) > 0 && snapshot->disowned == 0)
 		(void)fprintf(out,
 			      ": a failover keeps every %scommit that a client "
 			      "has seen there",
@@ -66,8 +67,8 @@ void status_module_write(const struct look *look, FILE *out)
 	(void)fputs(".\n", out);
 	if (awaited.count == 0)
 		return;
-	vouch__scene_names(&look->scene, &awaited, missing > 1 ? "and" : "or",
-			   names);
+	vouch__scene_names(&snapshot->scene, &awaited,
+			   missing > 1 ? "and" : "or", names);
 	(void)fprintf(out, "%u %s waiting for ", module->waiting_commits,
 		      module->waiting_commits == 1 ? "commit is"
 						   : "commits are");
@@ -76,12 +77,12 @@ void status_module_write(const struct look *look, FILE *out)
 	vouch__text_show(out, "", names, ".\n");
 }
 
-static struct json_object *member_json(const struct look *look, uint32_t i)
+static struct json_object *member_json(const struct look *snapshot, uint32_t i)
 {
-	const struct vouch_module_state *module = &look->modules[i];
+	const struct vouch_module_state *module = &snapshot->modules[i];
 	struct json_object *json = json_object_new_object();
 
-	field_text(json, "name", look->config->members[i].name);
+	field_text(json, "name", snapshot->config->members[i].name);
 	field_text(json, "state", vouch__module_status_name(module->status));
 	if (module->status == VOUCH_MODULE_DEGRADED)
 		field_text(json, "reason", module->problem);
@@ -90,17 +91,17 @@ static struct json_object *member_json(const struct look *look, uint32_t i)
 	return json;
 }
 
-static void commits_put(const struct look *look, struct json_object *json)
+static void commits_put(const struct look *snapshot, struct json_object *json)
 {
-	const struct vouch_module_state *module = primary_module(look);
+	const struct vouch_module_state *module = primary_module(snapshot);
 	struct json_object *names = json_object_new_array();
 	struct vouch_node_set awaited;
 
-	(void)awaited_find(look, &awaited);
+	(void)awaited_find(snapshot, &awaited);
 	for (uint32_t i = 0; names && i < awaited.count; i++)
 		(void)json_object_array_add(
 			names, json_object_new_string(vouch__scene_name(
-				       &look->scene, awaited.nodes[i])));
+				       &snapshot->scene, awaited.nodes[i])));
 	field_number(json, "waiting_commits", module->waiting_commits);
 	field_json(json, "waiting_for", names);
 	field_number(json, "asynchronous_commits",
@@ -109,18 +110,18 @@ static void commits_put(const struct look *look, struct json_object *json)
 		   module->forces_synchronous_commit ? "wait" : "allow");
 }
 
-struct json_object *status_module_json(const struct look *look)
+struct json_object *status_module_json(const struct look *snapshot)
 {
-	const enum vouch_answer requested = module_is_requested(look);
+	const enum vouch_answer requested = module_is_requested(snapshot);
 	struct json_object *json = json_object_new_object();
 	struct json_object *members = json_object_new_array();
 
 	if (requested != VOUCH_UNKNOWN)
 		field_flag(json, "requested", requested == VOUCH_YES);
-	if (primary_module(look)->status == VOUCH_MODULE_ACTIVE)
-		commits_put(look, json);
-	for (uint32_t i = 0; members && i < look->config->member_count; i++)
-		(void)json_object_array_add(members, member_json(look, i));
+	if (primary_module(snapshot)->status == VOUCH_MODULE_ACTIVE)
+		commits_put(snapshot, json);
+	for (uint32_t i = 0; members && i < snapshot->config->member_count; i++)
+		(void)json_object_array_add(members, member_json(snapshot, i));
 	field_json(json, "members", members);
 	return json;
 }

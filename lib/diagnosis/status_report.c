@@ -21,7 +21,7 @@ static const char *state_name(const struct vouch_probe *probe,
 		return "another server";
 	if (probe->condition == VOUCH_MALFORMED)
 		return "bad answer";
-	if (divergence_is_told(probe, silence))
+	if (divergence_is_reported(probe, silence))
 		return VOUCH_SAYS_CLOSED;
 	if (probe->condition != VOUCH_PRESENT)
 		return "no answer";
@@ -31,12 +31,12 @@ static const char *state_name(const struct vouch_probe *probe,
 }
 
 /* Lists the servers that stay down until an operator fixes the cause. */
-static void down_show(const struct look *look, struct json_object *json)
+static void down_show(const struct look *snapshot, struct json_object *json)
 {
 	struct json_object *list = NULL;
 
-	for (uint32_t i = 0; i < look->config->member_count; i++) {
-		const struct vouch_down *down = &look->down[i];
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
+		const struct vouch_down *down = &snapshot->down[i];
 		struct json_object *one;
 
 		if (down->condition != VOUCH_PRESENT)
@@ -44,7 +44,7 @@ static void down_show(const struct look *look, struct json_object *json)
 		if (!list)
 			list = json_object_new_array();
 		one = json_object_new_object();
-		field_text(one, "node", look->config->members[i].name);
+		field_text(one, "node", snapshot->config->members[i].name);
 		field_text(one, "why", down->why);
 		field_text(one, "type", down->mend);
 		(void)json_object_array_add(list, one);
@@ -53,13 +53,13 @@ static void down_show(const struct look *look, struct json_object *json)
 		field_json(json, "down", list);
 }
 
-static void holding_show(const struct look *look, struct json_object *json)
+static void holding_show(const struct look *snapshot, struct json_object *json)
 {
 	struct vouch_holding holding;
 	struct json_object *one;
 
-	vouch__holding_tell(look->config, look->grants, look->grant_count,
-			    look->probes, &holding);
+	vouch__holding_tell(snapshot->config, snapshot->grants,
+			    snapshot->grant_count, snapshot->probes, &holding);
 	one = json_object_new_object();
 	field_json(one, "holder",
 		   holding.holder[0] ? json_object_new_string(holding.holder)
@@ -71,11 +71,11 @@ static void holding_show(const struct look *look, struct json_object *json)
 	field_json(json, "authority", one);
 }
 
-static void grant_show(const struct look *look, struct json_object *json)
+static void grant_show(const struct look *snapshot, struct json_object *json)
 {
 	/* A void grant is printed too, with its outcome. */
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
-		look->grants, look->grant_count, VOUCH_GRANTED_AT_ALL);
+		snapshot->grants, snapshot->grant_count, VOUCH_GRANTED_AT_ALL);
 	char text[VOUCH_TEXT_SIZE];
 
 	if (!newest)
@@ -93,15 +93,15 @@ static void grant_show(const struct look *look, struct json_object *json)
 
 /* Returns whether the WAL records this incarnation as admitted. Only standbys
  * are admitted; a primary is identified by its grant. */
-static const char *admitted_text(const struct look *look, uint32_t i)
+static const char *admitted_text(const struct look *snapshot, uint32_t i)
 {
-	const struct vouch_evidence *evidence = &look->evidence;
-	const struct vouch_probe *probe = &look->probes[i];
+	const struct vouch_evidence *evidence = &snapshot->evidence;
+	const struct vouch_probe *probe = &snapshot->probes[i];
 	const struct vouch_admission *latest = NULL;
 
 	if (probe->condition == VOUCH_PRESENT && probe->in_recovery == VOUCH_NO)
 		return "-";
-	if (!look->is_evidence_known ||
+	if (!snapshot->is_evidence_known ||
 	    evidence->rows.condition != VOUCH_PRESENT ||
 	    probe->incarnation[0] == '\0')
 		return "?";
@@ -184,43 +184,44 @@ static void member_json(struct json_object *members,
 
 /* Finds the primary from which a member has diverged, by the member's response
  * or by its refusal. */
-static void parted_find(const struct look *look, uint32_t i,
+static void parted_find(const struct look *snapshot, uint32_t i,
 			struct member *member)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 	uint32_t from;
 
-	if (divergence_find(look->probes, config->member_count, i,
+	if (divergence_find(snapshot->probes, config->member_count, i,
 			    &member->parted))
 		member->parted_from = config->members[member->parted.from].name;
-	else if (divergence_is_told(&look->probes[i], member->silence) &&
-		 vouch__primaries_find(look->probes, config->member_count, i,
-				       &from) == 1)
+	else if (divergence_is_reported(&snapshot->probes[i],
+					member->silence) &&
+		 vouch__primaries_find(snapshot->probes, config->member_count,
+				       i, &from) == 1)
 		member->parted_from = config->members[from].name;
 }
 
-static void members_show(const struct look *look, struct json_object *json)
+static void members_show(const struct look *snapshot, struct json_object *json)
 {
-	const struct vouch_config *config = look->config;
+	const struct vouch_config *config = snapshot->config;
 	struct json_object *members = json_object_new_array();
 
 	for (uint32_t i = 0; members && i < config->member_count; i++) {
-		const struct vouch_probe *probe = &look->probes[i];
+		const struct vouch_probe *probe = &snapshot->probes[i];
 		struct member member = {
 			.name = config->members[i].name,
 			.probe = probe,
-			.silence = &look->silences[i],
-			.lag = vouch__lag_of(look->probes, config->member_count,
-					     i),
-			.admitted = admitted_text(look, i),
-			.holds_reads = look->modules[i].holds_reads,
+			.silence = &snapshot->silences[i],
+			.lag = vouch__lag_of(snapshot->probes,
+					     config->member_count, i),
+			.admitted = admitted_text(snapshot, i),
+			.holds_reads = snapshot->modules[i].holds_reads,
 		};
 
 		vouch__lsn_text(probe->condition == VOUCH_PRESENT
 					? vouch__probe_end(probe)
 					: 0,
 				member.position, sizeof(member.position));
-		parted_find(look, i, &member);
+		parted_find(snapshot, i, &member);
 		member_json(members, &member);
 	}
 	field_json(json, "members", members);
@@ -228,49 +229,51 @@ static void members_show(const struct look *look, struct json_object *json)
 
 /* Without a running server here, the contract cannot be read. The contract of
  * the newest known grant is then reported. */
-void status_contract_show(const struct look *look, struct json_object *json,
+void status_contract_show(const struct look *snapshot, struct json_object *json,
 			  FILE *out)
 {
-	const struct vouch_cluster_grant *newest = vouch__granted_last(
-		look->grants, look->grant_count, VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *newest =
+		vouch__granted_last(snapshot->grants, snapshot->grant_count,
+				    VOUCH_GRANTED_STANDING);
 
-	if (look->unread.code == VOUCH_OK && json) {
-		field_json(json, "contract", contract_json(look));
+	if (snapshot->unread.code == VOUCH_OK && json) {
+		field_json(json, "contract", contract_json(snapshot));
 		return;
 	}
-	if (look->unread.code == VOUCH_OK) {
-		contract_write(look, out);
+	if (snapshot->unread.code == VOUCH_OK) {
+		contract_write(snapshot, out);
 		return;
 	}
 	if (!json)
 		(void)fprintf(out, "contract: unknown on this node: %s\n",
-			      look->unread.text);
+			      snapshot->unread.text);
 	if (newest)
-		contract_granted_show(look->config, newest, json, out);
+		contract_granted_show(snapshot->config, newest, json, out);
 }
 
 /* Reports a replay or blocked commits on this node, which no member's response
  * shows. */
-static void server_say(const struct look *look, struct json_object *json)
+static void server_say(const struct look *snapshot, struct json_object *json)
 {
-	const struct vouch_probe *own = &look->probes[look->here];
-	const char *said = look->server[0] ? look->server : look->waiting;
+	const struct vouch_probe *own = &snapshot->probes[snapshot->here];
+	const char *said =
+		snapshot->server[0] ? snapshot->server : snapshot->waiting;
 	char text[VOUCH_TEXT_SIZE];
-	uint64_t left = look->local.state == VOUCH_RUN_STANDBY &&
+	uint64_t left = snapshot->local.state == VOUCH_RUN_STANDBY &&
 					own->condition == VOUCH_PRESENT
 				? vouch__probe_end(own) - own->replayed_lsn
 				: 0;
 
 	VOUCH_PRINT(text, "%s", said);
-	if (look->delay[0] != '\0')
+	if (snapshot->delay[0] != '\0')
 		VOUCH_PRINT(
 			text,
 			"delayed standby (recovery_min_apply_delay = %s); it "
 			"replays the remaining WAL before a promotion",
-			look->delay);
+			snapshot->delay);
 	else if (left >> 20 > REPLAY_WORTH_MB)
 		VOUCH_PRINT(text, "%s, %" PRIu64 " MB left",
-			    look->scene.replay_stands[look->here]
+			    snapshot->scene.replay_stands[snapshot->here]
 				    ? "WAL replay does not advance"
 				    : "replaying WAL",
 			    left >> 20);
@@ -283,63 +286,68 @@ struct validity {
 	const char *json, *text;
 };
 
-static struct validity validity_of(const struct vouch_word *word,
+static struct validity validity_of(const struct vouch_word *override,
 				   const struct vouch_config *config,
 				   uint64_t newest,
 				   const struct vouch_view *view)
 {
-	if (word->condition != VOUCH_PRESENT)
+	if (override->condition != VOUCH_PRESENT)
 		return (struct validity){
 			"malformed, counts for nothing; revoke it",
 			"malformed and ignored; revoke it"
 		};
-	if (vouch__word_authorizes(word, config->name, word->node, newest) ||
-	    vouch__word_asserts(word, config->name, newest, view))
+	if (vouch__word_authorizes(override, config->name, override->node,
+				   newest) ||
+	    vouch__word_asserts(override, config->name, newest, view))
 		return (struct validity){ "counts", "valid" };
-	if (word->kind == VOUCH_WORD_ASSERT_DOWN && word->epoch == newest)
+	if (override->kind == VOUCH_WORD_ASSERT_DOWN &&
+	    override->epoch == newest)
 		return (struct validity){ "void: the membership changed since",
 					  "expired: a node joined or left" };
 	return (struct validity){ "void: the epoch moved on",
 				  "expired: a later promotion was granted" };
 }
 
-static void word_json(struct json_object *list, const struct vouch_word *word,
-		      struct validity validity)
+static void override_json(struct json_object *list,
+			  const struct vouch_word *override,
+			  struct validity validity)
 {
 	struct json_object *json = json_object_new_object();
 
-	field_text(json, "word", vouch__word_name(word->kind));
-	field_text(json, "node", word->node);
-	field_number(json, "epoch", (int64_t)word->epoch);
+	field_text(json, "word", vouch__override_name(override->kind));
+	field_text(json, "node", override->node);
+	field_number(json, "epoch", (int64_t) override->epoch);
 	field_text(json, "counts", validity.json);
 	field_text(json, "validity", validity.text);
-	field_text(json, "operator", word->operator_name);
-	field_number(json, "uid", (int64_t)word->uid);
-	field_text(json, "said", word->said_at);
-	field_text(json, "reason", word->reason);
+	field_text(json, "operator", override->operator_name);
+	field_number(json, "uid", (int64_t) override->uid);
+	field_text(json, "said", override->said_at);
+	field_text(json, "reason", override->reason);
 	(void)json_object_array_add(list, json);
 }
 
-void status_details_put(const struct look *look, struct json_object *json)
+void status_details_put(const struct look *snapshot, struct json_object *json)
 {
-	struct json_object *hooks = vouch__hook_failures_json(&look->hooks);
+	struct json_object *hooks = vouch__hook_failures_json(&snapshot->hooks);
 	struct json_object *overrides = json_object_new_array();
 
-	down_show(look, json);
+	down_show(snapshot, json);
 	if (hooks)
 		field_json(json, "failed_hooks", hooks);
-	holding_show(look, json);
-	field_text(json, "marker", look->standing.text);
-	grant_show(look, json);
-	if (look->records.text[0] != '\0')
-		field_text(json, "records", look->records.text);
-	for (uint32_t i = 0; overrides && i < look->words.count; i++)
-		word_json(overrides, &look->words.words[i],
-			  validity_of(&look->words.words[i], look->config,
-				      look->words_epoch, &look->view));
+	holding_show(snapshot, json);
+	field_text(json, "marker", snapshot->standing.text);
+	grant_show(snapshot, json);
+	if (snapshot->records.text[0] != '\0')
+		field_text(json, "records", snapshot->records.text);
+	for (uint32_t i = 0; overrides && i < snapshot->overrides.count; i++)
+		override_json(overrides, &snapshot->overrides.words[i],
+			      validity_of(&snapshot->overrides.words[i],
+					  snapshot->config,
+					  snapshot->overrides_epoch,
+					  &snapshot->view));
 	field_json(json, "words", overrides);
-	status_contract_show(look, json, NULL);
-	server_say(look, json);
-	members_show(look, json);
-	status_verdicts_put(look, json);
+	status_contract_show(snapshot, json, NULL);
+	server_say(snapshot, json);
+	members_show(snapshot, json);
+	status_verdicts_put(snapshot, json);
 }

@@ -66,9 +66,9 @@ static void verdicts_write(struct json_object *json, FILE *out)
 	}
 }
 
-void status_details_write(const struct look *look, FILE *out)
+void status_details_write(const struct look *snapshot, FILE *out)
 {
-	VOUCH_OWNED_JSON(json) = vouch__status_document(look);
+	VOUCH_OWNED_JSON(json) = vouch__status_document(snapshot);
 
 	LINE(json, "\ndatabase: {database}\nchecked at: {looked_at}\n");
 	LINE(PART("authority"), "authority: {text}\n");
@@ -78,7 +78,7 @@ void status_details_write(const struct look *look, FILE *out)
 		   "doctor\n");
 	VOUCH_EACH_ELEMENT (override, PART("words"))
 		override_write(override, out);
-	status_contract_show(look, NULL, out);
+	status_contract_show(snapshot, NULL, out);
 	LINE(json, "PostgreSQL on {node}: {server}\n");
 	(void)fprintf(out, "\n%-12s %-14s %8s %18s %12s %6s %8s  %s\n",
 		      "member", "state", "timeline", "WAL position",

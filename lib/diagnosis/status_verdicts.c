@@ -90,7 +90,7 @@ static void answer_text(const char *answer, int own, const char *name,
 			       answer);
 }
 
-static const char *answer_word(const char *answer, int own)
+static const char *answer_name(const char *answer, int own)
 {
 	if (!answer)
 		return "unknown";
@@ -121,10 +121,10 @@ static void supposition_put(const struct vouch_evidence *evidence,
 	field_text(json, "what_if", text);
 }
 
-static struct json_object *standby_json(const struct look *look, uint8_t i)
+static struct json_object *standby_json(const struct look *snapshot, uint8_t i)
 {
-	const struct vouch_evidence *evidence = &look->evidence;
-	const uint8_t holder = vouch__scene_last_primary(&look->scene);
+	const struct vouch_evidence *evidence = &snapshot->evidence;
+	const uint8_t holder = vouch__scene_last_primary(&snapshot->scene);
 	const int own = i == evidence->request.candidate;
 	VOUCH_OWNED_TEXT(now) =
 		answer_of(verdict_on(evidence, i, VOUCH_NO_NODE));
@@ -132,14 +132,14 @@ static struct json_object *standby_json(const struct look *look, uint8_t i)
 	char text[DOCTOR_TEXT_SIZE];
 
 	field_text(json, "candidate", evidence->nodes[i].name);
-	field_text(json, "now", answer_word(now, own));
+	field_text(json, "now", answer_name(now, own));
 	answer_text(now, own, evidence->nodes[i].name, text, sizeof(text));
 	field_text(json, "text", text);
-	if (strcmp(answer_word(now, own), "permit") == 0) {
-		finding_advice(finding_row_of(is_alone(look)
+	if (strcmp(answer_name(now, own), "permit") == 0) {
+		finding_advice(finding_row_of(is_alone(snapshot)
 						      ? detect_permitted_alone
 						      : detect_permitted),
-			       look, i, COMMAND_ONLY, text);
+			       snapshot, i, COMMAND_ONLY, text);
 		field_text(json, "command", text);
 	}
 	if (holder < evidence->node_count && holder != i)
@@ -176,19 +176,20 @@ static void fencing_show(const struct vouch_evidence *evidence,
 	field_text(json, "fencing_history", history);
 }
 
-void status_verdicts_put(const struct look *look, struct json_object *json)
+void status_verdicts_put(const struct look *snapshot, struct json_object *json)
 {
 	struct json_object *list;
 
-	if (!look->is_evidence_known) {
-		field_text(json, "verdicts_unknown", look->evidence_error.text);
+	if (!snapshot->is_evidence_known) {
+		field_text(json, "verdicts_unknown",
+			   snapshot->evidence_error.text);
 		return;
 	}
-	fencing_show(&look->evidence, json);
+	fencing_show(&snapshot->evidence, json);
 	list = json_object_new_array();
-	for (uint8_t i = 0; list && i < look->evidence.node_count; i++)
-		if (vouch__scene_is_standby(&look->scene, i))
+	for (uint8_t i = 0; list && i < snapshot->evidence.node_count; i++)
+		if (vouch__scene_is_standby(&snapshot->scene, i))
 			(void)json_object_array_add(list,
-						    standby_json(look, i));
+						    standby_json(snapshot, i));
 	field_json(json, "verdicts", list);
 }

@@ -60,23 +60,23 @@ members_collect(struct vouch_collection *collection)
 static enum vouch_error_code
 known_collect(struct vouch_collection *collection,
 	      const struct vouch_assertion_text *assertions,
-	      uint32_t assertion_count, struct vouch_notes_told *told)
+	      uint32_t assertion_count, struct vouch_notes_told *published)
 {
 	enum vouch_error_code code = vouch__collect_log(collection);
 
-	vouch__collect_told(collection, told);
+	vouch__collect_published(collection, published);
 	if (code == VOUCH_OK)
-		code = vouch__collect_history(collection, told);
+		code = vouch__collect_history(collection, published);
 	if (code == VOUCH_OK)
 		code = vouch__collect_cluster_grants(collection);
 	if (code == VOUCH_OK)
 		code = vouch__collect_journal(collection);
-	vouch__collect_down(collection, told);
-	vouch__collect_disconnections(collection, told);
+	vouch__collect_down(collection, published);
+	vouch__collect_disconnections(collection, published);
 	if (code == VOUCH_OK)
-		code = vouch__collect_testimony(collection, told);
+		code = vouch__collect_testimony(collection, published);
 	if (code == VOUCH_OK)
-		vouch__collect_peer_snapshots(collection, told);
+		vouch__collect_peer_snapshots(collection, published);
 	if (code == VOUCH_OK)
 		code = vouch__collect_site(collection);
 	if (code == VOUCH_OK)
@@ -85,7 +85,7 @@ known_collect(struct vouch_collection *collection,
 		code = vouch__collect_assertions(collection, assertions,
 						 assertion_count);
 	if (code == VOUCH_OK)
-		vouch__collect_words(collection);
+		vouch__collect_overrides(collection);
 	return code;
 }
 
@@ -249,10 +249,10 @@ collect_once(struct vouch_collection *collection,
 	     const struct vouch_assertion_text *assertions,
 	     uint32_t assertion_count, struct vouch_probing *lost)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	VOUCH_LOCAL(struct vouch_notes_told, fetched);
 	struct vouch_notes_told *reports =
-		collection->context->cluster_ops ? told : fetched;
+		collection->context->cluster_ops ? published : fetched;
 	struct vouch_evidence *evidence = collection->evidence;
 	enum vouch_error_code code;
 
@@ -262,7 +262,7 @@ collect_once(struct vouch_collection *collection,
 	vouch__collect_lost_begin(collection, lost);
 	if (code == VOUCH_OK)
 		code = known_collect(collection, assertions, assertion_count,
-				     told);
+				     published);
 	if (collection->context->read_beside)
 		collection->context->read_beside(collection->context,
 						 collection->deadline,
@@ -282,12 +282,12 @@ collect_once(struct vouch_collection *collection,
 		overtaken_claims_void(evidence);
 		superseded_claims_remove(evidence);
 		if (!collection->context->cluster_ops)
-			vouch__collect_told_seal(collection);
-		vouch__collect_stopped(collection, told);
-		vouch__collect_unpublished(collection, told);
+			vouch__collect_published_seal(collection);
+		vouch__collect_stopped(collection, published);
+		vouch__collect_unpublished(collection, published);
 		vouch__collect_tail(collection);
-		vouch__collect_notes(collection, told);
-		vouch__collect_lost_journals(collection, told);
+		vouch__collect_notes(collection, published);
+		vouch__collect_lost_journals(collection, published);
 		vouch__collect_divergence(collection, reports);
 		vouch__collect_text_order(collection);
 	}

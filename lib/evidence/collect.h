@@ -62,7 +62,7 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__collect_cluster(
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 		      const struct vouch_upgrade *upgrade,
-		      const struct vouch_anew_progress *progress,
+		      const struct vouch_new_history_progress *progress,
 		      struct vouch_deadline deadline,
 		      struct vouch_evidence *evidence,
 		      struct vouch_error *error);
@@ -95,10 +95,11 @@ void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
 		      struct vouch_probe *probes);
 /* The same, and for people why one does not answer, by configuration as well.
  */
-void vouch__probe_all_told(struct vouch_context *context, const uint8_t *wanted,
-			   struct vouch_deadline deadline,
-			   struct vouch_probe *probes,
-			   struct vouch_error reasons[VOUCH_NODES_MAX]);
+void vouch__probe_all_with_errors(struct vouch_context *context,
+				  const uint8_t *wanted,
+				  struct vouch_deadline deadline,
+				  struct vouch_probe *probes,
+				  struct vouch_error reasons[VOUCH_NODES_MAX]);
 
 /* The same in two steps, so that something else can be done meanwhile, but for
  * starting a process: a thread may hold what the child would wait for. */

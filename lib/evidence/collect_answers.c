@@ -279,8 +279,8 @@ last_grant(const struct vouch_evidence *evidence)
 
 /* Returns true if the holder's server responded as a standby, in the
  * incarnation that was granted the epoch. */
-static int may_tell(const struct vouch_evidence *evidence,
-		    const struct vouch_grant *grant)
+static int may_report_seal(const struct vouch_evidence *evidence,
+			   const struct vouch_grant *grant)
 {
 	const struct vouch_probe *probe = &evidence->nodes[grant->holder].probe;
 
@@ -291,17 +291,18 @@ static int may_tell(const struct vouch_evidence *evidence,
 	       strcmp(probe->incarnation, grant->incarnation) == 0;
 }
 
-void vouch__collect_told_seal(struct vouch_collection *collection)
+void vouch__collect_published_seal(struct vouch_collection *collection)
 {
 	struct vouch_context *context = collection->context;
 	struct vouch_evidence *evidence = collection->evidence;
 	const uint64_t order = ++collection->order;
 	const struct vouch_grant *grant = last_grant(evidence);
 	char text[VOUCH_SEAL_TEXT_SIZE];
-	struct vouch_cluster_seal told;
+	struct vouch_cluster_seal published;
 	const struct vouch_member *member;
 
-	if (!context->engine->sealed || !grant || !may_tell(evidence, grant))
+	if (!context->engine->sealed || !grant ||
+	    !may_report_seal(evidence, grant))
 		return;
 	member = vouch__config_member(context->config,
 				      evidence->nodes[grant->holder].name);
@@ -309,21 +310,22 @@ void vouch__collect_told_seal(struct vouch_collection *collection)
 	    context->engine->sealed(context->config, member,
 				    collection->deadline, text,
 				    VOUCH_IGNORED) != VOUCH_OK ||
-	    !vouch__seal_read(text, &told) ||
-	    strcmp(told.node, member->name) != 0 ||
-	    strcmp(told.incarnation, grant->incarnation) != 0 ||
-	    told.epoch != grant->epoch)
+	    !vouch__seal_read(text, &published) ||
+	    strcmp(published.node, member->name) != 0 ||
+	    strcmp(published.incarnation, grant->incarnation) != 0 ||
+	    published.epoch != grant->epoch)
 		return;
 	memset(&evidence->seal, 0, sizeof(evidence->seal));
 	evidence->seal.condition = VOUCH_PRESENT;
 	evidence->seal.order = order;
 	evidence->seal.node = grant->holder;
-	evidence->seal.epoch = told.epoch;
-	memcpy(evidence->seal.incarnation, told.incarnation, VOUCH_NAME_SIZE);
-	evidence->seal.timeline = told.timeline;
-	evidence->seal.record_lsn = told.record_lsn;
-	evidence->seal.record_crc = told.record_crc;
-	evidence->seal.unbroken = told.unbroken;
+	evidence->seal.epoch = published.epoch;
+	memcpy(evidence->seal.incarnation, published.incarnation,
+	       VOUCH_NAME_SIZE);
+	evidence->seal.timeline = published.timeline;
+	evidence->seal.record_lsn = published.record_lsn;
+	evidence->seal.record_crc = published.record_crc;
+	evidence->seal.unbroken = published.unbroken;
 }
 
 /* --- the probes' threads -------------------------------------------------- */
@@ -430,13 +432,14 @@ void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
 		      struct vouch_deadline deadline,
 		      struct vouch_probe *probes)
 {
-	vouch__probe_all_told(context, wanted, deadline, probes, NULL);
+	vouch__probe_all_with_errors(context, wanted, deadline, probes, NULL);
 }
 
-void vouch__probe_all_told(struct vouch_context *context, const uint8_t *wanted,
-			   struct vouch_deadline deadline,
-			   struct vouch_probe *probes,
-			   struct vouch_error reasons[VOUCH_NODES_MAX])
+void vouch__probe_all_with_errors(struct vouch_context *context,
+				  const uint8_t *wanted,
+				  struct vouch_deadline deadline,
+				  struct vouch_probe *probes,
+				  struct vouch_error reasons[VOUCH_NODES_MAX])
 {
 	struct vouch_probing *probing = malloc(sizeof(*probing));
 

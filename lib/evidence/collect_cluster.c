@@ -167,7 +167,7 @@ static void doubts_add(struct vouch_collection *collection,
 }
 
 static void snapshots_borrow(struct vouch_collection *collection,
-			     const struct vouch_notes_told *told,
+			     const struct vouch_notes_told *published,
 			     const struct vouch_grant *last)
 {
 	VOUCH_LOCAL(struct vouch_fencing_list, list);
@@ -180,7 +180,7 @@ static void snapshots_borrow(struct vouch_collection *collection,
 		struct vouch_snapshot *one = &snapshots[count];
 
 		vouch__peer_snapshot_read(
-			vouch__published_by(told, evidence->nodes[i].name),
+			vouch__published_by(published, evidence->nodes[i].name),
 			one);
 		if (one->epoch == last->epoch &&
 		    !collection->is_of_former_setup[i] &&
@@ -204,12 +204,12 @@ static void snapshots_borrow(struct vouch_collection *collection,
 }
 
 void vouch__collect_peer_snapshots(struct vouch_collection *collection,
-				   const struct vouch_notes_told *told)
+				   const struct vouch_notes_told *published)
 {
 	const struct vouch_grant *last = unobserved_grant(collection->evidence);
 
 	if (last)
-		snapshots_borrow(collection, told, last);
+		snapshots_borrow(collection, published, last);
 }
 
 enum vouch_error_code
@@ -292,20 +292,20 @@ enum vouch_error_code vouch__collect_seal(struct vouch_collection *collection)
 /* What the nodes publish in node attributes: which servers their agents
  * stopped, and the WAL positions that they saw on their peers. */
 
-void vouch__collect_told(struct vouch_collection *collection,
-			 struct vouch_notes_told *told)
+void vouch__collect_published(struct vouch_collection *collection,
+			      struct vouch_notes_told *published)
 {
 	struct vouch_context *context = collection->context;
 
-	told->count = 0;
+	published->count = 0;
 	if (!context->cluster || !context->cluster_ops->notes_observe ||
 	    context->cluster_ops->notes_observe(context->cluster,
-						collection->deadline, told,
+						collection->deadline, published,
 						collection->error) == VOUCH_OK)
 		return;
 	vouch__collection_missed(collection,
 				 "node attributes of the other nodes");
-	told->count = 0;
+	published->count = 0;
 	collection->notes_unread = 1;
 }
 
@@ -321,21 +321,22 @@ static int is_said_to_run(const struct vouch_operations *operations)
 }
 
 void vouch__collect_down(struct vouch_collection *collection,
-			 const struct vouch_notes_told *told)
+			 const struct vouch_notes_told *published)
 {
 	struct vouch_down down;
 
-	for (uint32_t i = 0; i < told->count; i++) {
+	for (uint32_t i = 0; i < published->count; i++) {
 		struct vouch_operations *operations;
 
-		vouch__down_told(told->by[i].text, &down);
+		vouch__down_parse(published->by[i].text, &down);
 		if (down.condition != VOUCH_PRESENT ||
-		    !vouch__config_member(collection->config, told->by[i].node))
+		    !vouch__config_member(collection->config,
+					  published->by[i].node))
 			continue;
 		operations = &collection->evidence
 				      ->nodes[vouch__collection_node(
 					      collection->evidence,
-					      told->by[i].node)]
+					      published->by[i].node)]
 				      .operations;
 		if (is_said_to_run(operations)) {
 			operations->last = VOUCH_OP_MONITOR;
@@ -345,14 +346,15 @@ void vouch__collect_down(struct vouch_collection *collection,
 }
 
 static int is_any_stopped(const struct vouch_collection *collection,
-			  const struct vouch_notes_told *told)
+			  const struct vouch_notes_told *published)
 {
 	struct vouch_stopped stopped;
 
-	for (uint32_t i = 0; i < told->count; i++) {
-		vouch__stopped_told(told->by[i].text, &stopped);
+	for (uint32_t i = 0; i < published->count; i++) {
+		vouch__stopped_told(published->by[i].text, &stopped);
 		if (stopped.condition != VOUCH_ABSENT &&
-		    vouch__config_member(collection->config, told->by[i].node))
+		    vouch__config_member(collection->config,
+					 published->by[i].node))
 			return 1;
 	}
 	return 0;
@@ -361,23 +363,24 @@ static int is_any_stopped(const struct vouch_collection *collection,
 /* Reads the node attributes again, after the evidence of exclusion. The first
  * reading does not cover the commits that were acknowledged since (P6-S1). */
 void vouch__collect_stopped(struct vouch_collection *collection,
-			    struct vouch_notes_told *told)
+			    struct vouch_notes_told *published)
 {
 	struct vouch_context *context = collection->context;
 	const uint64_t order = ++collection->order;
 
-	if (!context->cluster || !is_any_stopped(collection, told))
+	if (!context->cluster || !is_any_stopped(collection, published))
 		return;
 	/* When that fails, it is unknown as well what the members noted. */
-	vouch__collect_told(collection, told);
-	for (uint32_t i = 0; i < told->count; i++) {
+	vouch__collect_published(collection, published);
+	for (uint32_t i = 0; i < published->count; i++) {
 		uint8_t at;
 
-		if (!vouch__config_member(collection->config, told->by[i].node))
+		if (!vouch__config_member(collection->config,
+					  published->by[i].node))
 			continue;
 		at = vouch__collection_node(collection->evidence,
-					    told->by[i].node);
-		vouch__stopped_told(told->by[i].text,
+					    published->by[i].node);
+		vouch__stopped_told(published->by[i].text,
 				    &collection->evidence->nodes[at].stopped);
 		if (collection->evidence->nodes[at].stopped.condition !=
 		    VOUCH_ABSENT)
@@ -439,18 +442,18 @@ vouch__collect_assertions(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
-static void word_count(struct vouch_collection *collection,
-		       const struct vouch_word *word)
+static void override_count(struct vouch_collection *collection,
+			   const struct vouch_word *override)
 {
 	struct vouch_word_list *counted = &collection->context->words;
 
-	counted->words[counted->count++] = *word;
+	counted->words[counted->count++] = *override;
 }
 
 /* If the configuration requires no authorization, vouch does not use the
  * record, so its revocation has no effect. */
-static void word_authorize(struct vouch_collection *collection,
-			   const struct vouch_word *word)
+static void authorization_apply(struct vouch_collection *collection,
+				const struct vouch_word *override)
 {
 	struct vouch_request *request = &collection->evidence->request;
 
@@ -458,28 +461,29 @@ static void word_authorize(struct vouch_collection *collection,
 	    request->authorized == VOUCH_YES)
 		return;
 	request->authorized = VOUCH_YES;
-	word_count(collection, word);
+	override_count(collection, override);
 }
 
 /* Counts like an assertion that comes with the request. When there is no room
  * for it, it does not count, which never permits anything. */
-static void word_assert(struct vouch_collection *collection,
-			const struct vouch_word *word, uint64_t newest)
+static void override_apply(struct vouch_collection *collection,
+			   const struct vouch_word *override, uint64_t newest)
 {
 	struct vouch_evidence *evidence = collection->evidence;
-	struct vouch_assertion_text text = { word->node, word->operator_name,
-					     word->reason };
+	struct vouch_assertion_text text = { override->node,
+					     override->operator_name,
+					     override->reason };
 
 	if (evidence->assertion_count + 2 > VOUCH_ASSERTIONS_MAX)
 		return;
 	if (vouch__collect_assertions(collection, &text, 1) == VOUCH_OK &&
-	    newest == word->epoch)
-		word_count(collection, word);
+	    newest == override->epoch)
+		override_count(collection, override);
 }
 
 /* An override or authorization for another epoch or view is ignored. So is an
  * unreadable one, which is reported (P6-F1). */
-void vouch__collect_words(struct vouch_collection *collection)
+void vouch__collect_overrides(struct vouch_collection *collection)
 {
 	struct vouch_word_list list = { 0 };
 	struct vouch_evidence *evidence = collection->evidence;
@@ -495,14 +499,14 @@ void vouch__collect_words(struct vouch_collection *collection)
 		vouch__collection_say(collection, collection->error->text);
 		return;
 	}
-	VOUCH_EACH (word, list.words, list.count) {
-		if (vouch__word_authorizes(word, cluster,
+	VOUCH_EACH (override, list.words, list.count) {
+		if (vouch__word_authorizes(override, cluster,
 					   collection->config->node, newest)) {
-			word_authorize(collection, word);
-		} else if (vouch__word_asserts(word, cluster, newest,
+			authorization_apply(collection, override);
+		} else if (vouch__word_asserts(override, cluster, newest,
 					       &evidence->before)) {
-			word_assert(collection, word, newest);
-		} else if (word->condition != VOUCH_PRESENT) {
+			override_apply(collection, override, newest);
+		} else if (override->condition != VOUCH_PRESENT) {
 			vouch__collection_say(
 				collection,
 				"a stored operator override or authorization "

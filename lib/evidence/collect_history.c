@@ -17,7 +17,7 @@ struct reading {
 };
 
 static void members_hear(struct vouch_collection *collection,
-			 const struct vouch_notes_told *told,
+			 const struct vouch_notes_told *published,
 			 struct reading *reading)
 {
 	const struct vouch_config *config = collection->config;
@@ -25,15 +25,16 @@ static void members_hear(struct vouch_collection *collection,
 	struct vouch_down down;
 	int is_former;
 
-	for (uint32_t i = 0; i < told->count; i++) {
+	for (uint32_t i = 0; i < published->count; i++) {
 		const struct vouch_member *member =
-			vouch__config_member(config, told->by[i].node);
+			vouch__config_member(config, published->by[i].node);
 		struct vouch_grant_list list = { reading->testimony.grants, 0,
 						 0 };
 
 		if (!member || strcmp(member->name, config->node) == 0)
 			continue;
-		vouch__testimony_read(told->by[i].text, &reading->testimony);
+		vouch__testimony_read(published->by[i].text,
+				      &reading->testimony);
 		list.count = reading->testimony.count;
 		is_former = vouch__history_is_of_former_setup(
 			&reading->granted.journal, &list);
@@ -44,7 +45,7 @@ static void members_hear(struct vouch_collection *collection,
 		vouch__collection_amendments(collection, list.grants,
 					     list.count);
 		/* Grants without an id do not name their history. */
-		vouch__down_told(told->by[i].text, &down);
+		vouch__down_parse(published->by[i].text, &down);
 		if (strcmp(down.why, VOUCH_DOWN_OTHER_HISTORY) == 0)
 			list.unnamed = VOUCH_HISTORY_UNNAMED;
 		collection->unnamed[member - config->members] =
@@ -58,7 +59,7 @@ static void members_hear(struct vouch_collection *collection,
 
 enum vouch_error_code
 vouch__collect_history(struct vouch_collection *collection,
-		       const struct vouch_notes_told *told)
+		       const struct vouch_notes_told *published)
 {
 	struct vouch_evidence *evidence = collection->evidence;
 	struct reading *reading = malloc(sizeof(*reading));
@@ -82,8 +83,8 @@ vouch__collect_history(struct vouch_collection *collection,
 	collection->cib_unnamed = reading->granted.cib.unnamed;
 	collection->unnamed[evidence->request.candidate] =
 		(uint8_t)reading->granted.journal.unnamed;
-	if (told)
-		members_hear(collection, told, reading);
+	if (published)
+		members_hear(collection, published, reading);
 	free(reading);
 	return code;
 }
@@ -257,7 +258,7 @@ static enum vouch_error_code own_add(struct vouch_collection *collection,
  * what vouch wrote into it, and vouch must not decide from it (P6-A1). */
 enum vouch_error_code
 vouch__collect_testimony(struct vouch_collection *collection,
-			 const struct vouch_notes_told *told)
+			 const struct vouch_notes_told *published)
 {
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_generation generation = { 0 };
@@ -278,15 +279,17 @@ vouch__collect_testimony(struct vouch_collection *collection,
 	code = own_add(collection, testimony);
 	if (code == VOUCH_OK)
 		vouch__witnesses_add(&witnesses, testimony);
-	for (uint32_t i = 0; code == VOUCH_OK && i < told->count; i++) {
-		if (strcmp(told->by[i].node, collection->config->node) == 0 ||
-		    !vouch__config_member(collection->config, told->by[i].node))
+	for (uint32_t i = 0; code == VOUCH_OK && i < published->count; i++) {
+		if (strcmp(published->by[i].node, collection->config->node) ==
+			    0 ||
+		    !vouch__config_member(collection->config,
+					  published->by[i].node))
 			continue;
-		vouch__testimony_read(told->by[i].text, testimony);
-		testimony_sift(collection, told->by[i].node, testimony);
+		vouch__testimony_read(published->by[i].text, testimony);
+		testimony_sift(collection, published->by[i].node, testimony);
 		vouch__witnesses_add(&witnesses, testimony);
 		code = testimony_add(collection, &own, testimony);
-		witness_add(collection, told->by[i].node, testimony);
+		witness_add(collection, published->by[i].node, testimony);
 	}
 	if (code == VOUCH_OK &&
 	    vouch__grants_are_doubted(collection->config, &generation,
@@ -296,7 +299,7 @@ vouch__collect_testimony(struct vouch_collection *collection,
 }
 
 void vouch__collect_unpublished(struct vouch_collection *collection,
-				const struct vouch_notes_told *told)
+				const struct vouch_notes_told *published)
 {
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = collection->config;
@@ -312,8 +315,9 @@ void vouch__collect_unpublished(struct vouch_collection *collection,
 		    evidence->nodes[i].probe.condition != VOUCH_PRESENT ||
 		    evidence->witnesses.nodes[i].journal != VOUCH_UNKNOWN)
 			continue;
-		vouch__testimony_of(told, config->members[i].name, testimony);
-		vouch__earlier_releases_find(config, told, earlier);
+		vouch__testimony_of(published, config->members[i].name,
+				    testimony);
+		vouch__earlier_releases_find(config, published, earlier);
 		if (!testimony->told && !earlier[i])
 			vouch__announcement_add(config,
 						&vouch__announcement_unknown,

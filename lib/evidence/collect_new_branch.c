@@ -98,7 +98,7 @@ static int is_other_cluster(struct vouch_context *context,
 static enum vouch_error_code
 old_timeline_find(struct vouch_context *context,
 		  const struct vouch_upgrade *upgrade,
-		  const struct vouch_anew_progress *progress,
+		  const struct vouch_new_history_progress *progress,
 		  struct vouch_evidence *evidence, struct vouch_error *error)
 {
 	struct reach reach = { highest_timeline(evidence), 0 };
@@ -217,7 +217,7 @@ static void earlier_grants_omit(struct vouch_evidence *evidence)
 enum vouch_error_code
 vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 		      const struct vouch_upgrade *upgrade,
-		      const struct vouch_anew_progress *progress,
+		      const struct vouch_new_history_progress *progress,
 		      struct vouch_deadline deadline,
 		      struct vouch_evidence *evidence,
 		      struct vouch_error *error)
@@ -229,7 +229,7 @@ vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 	if (progress->request_id[0] != '\0')
 		memcpy(request.id, progress->request_id, VOUCH_NAME_SIZE);
 	VOUCH_PRINT(request.reason, "%s",
-		    vouch__anew_progress_command(progress));
+		    vouch__new_history_progress_command(progress));
 	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0, deadline,
 				       evidence, error));
 	earlier_grants_omit(evidence);

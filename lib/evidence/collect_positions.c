@@ -112,7 +112,7 @@ static void periodic_collect(struct vouch_collection *collection)
  * The kernel decides whether it applies (P6-S1). The members are the first of
  * the evidence's nodes, in the order of the configuration. */
 void vouch__collect_notes(struct vouch_collection *collection,
-			  const struct vouch_notes_told *told)
+			  const struct vouch_notes_told *published)
 {
 	struct vouch_noted noted[VOUCH_NODES_MAX];
 	const struct vouch_config *config = collection->config;
@@ -129,12 +129,13 @@ void vouch__collect_notes(struct vouch_collection *collection,
 	     collection->notes_unread && i < config->member_count; i++)
 		collection->evidence->nodes[i].noted.condition =
 			VOUCH_MALFORMED;
-	for (uint32_t i = 0; i < told->count; i++) {
+	for (uint32_t i = 0; i < published->count; i++) {
 		/* What this node noted is on its disk. */
-		if (strcmp(told->by[i].node, config->node) == 0 ||
-		    !vouch__config_member(config, told->by[i].node))
+		if (strcmp(published->by[i].node, config->node) == 0 ||
+		    !vouch__config_member(config, published->by[i].node))
 			continue;
-		if (vouch__peer_positions_told(config, told->by[i].text, noted,
+		if (vouch__peer_positions_told(config, published->by[i].text,
+					       noted,
 					       collection->error) != VOUCH_OK)
 			vouch__collection_say(collection,
 					      collection->error->text);
@@ -146,7 +147,8 @@ void vouch__collect_notes(struct vouch_collection *collection,
  * with more WAL than the node's own records show. An earlier release publishes
  * no such record. */
 static int has_older_records(const struct vouch_collection *collection,
-			     const struct vouch_notes_told *told, uint8_t node)
+			     const struct vouch_notes_told *published,
+			     uint8_t node)
 {
 	VOUCH_LOCAL_ARRAY(char, local, VOUCH_PEER_POSITIONS_SIZE);
 	const struct vouch_config *config = collection->config;
@@ -161,7 +163,7 @@ static int has_older_records(const struct vouch_collection *collection,
 			config,
 			i == evidence->request.candidate
 				? local
-				: vouch__published_by(told,
+				: vouch__published_by(published,
 						      config->members[i].name),
 			node, evidence->nodes[node].probe.incarnation);
 
@@ -176,7 +178,7 @@ static int has_older_records(const struct vouch_collection *collection,
 /* A node that has seen a primary since its boot, or whose new incarnation a
  * primary has admitted, has had every grant again. */
 void vouch__collect_lost_journals(struct vouch_collection *collection,
-				  const struct vouch_notes_told *told)
+				  const struct vouch_notes_told *published)
 {
 	struct vouch_evidence *evidence = collection->evidence;
 
@@ -189,7 +191,7 @@ void vouch__collect_lost_journals(struct vouch_collection *collection,
 		    witness->uninterrupted != VOUCH_YES &&
 		    incarnation[0] != '\0' &&
 		    !vouch__is_admitted(evidence, i, incarnation) &&
-		    has_older_records(collection, told, i))
+		    has_older_records(collection, published, i))
 			witness->journal = VOUCH_NO;
 	}
 }

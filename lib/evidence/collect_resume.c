@@ -67,7 +67,7 @@ static int is_lost_beside_maintenance(const struct vouch_collection *collection)
  * failover has begun beside a node in maintenance mode. A promotion reads the
  * reports only if the candidate itself has disconnected. */
 void vouch__collect_disconnections(struct vouch_collection *collection,
-				   const struct vouch_notes_told *told)
+				   const struct vouch_notes_told *published)
 {
 	const struct vouch_context *context = collection->context;
 	const struct vouch_disconnection own =
@@ -82,7 +82,7 @@ void vouch__collect_disconnections(struct vouch_collection *collection,
 	facts.count = collection->config->member_count;
 	for (uint32_t i = 0; i < facts.count; i++)
 		facts.nodes[i].supported = vouch__reports_disconnection(
-			told, evidence->nodes[i].name);
+			published, evidence->nodes[i].name);
 	if (!context->is_promoting && !reports_collect(collection, &facts))
 		return;
 	if (context->is_promoting && own.epoch != 0 &&

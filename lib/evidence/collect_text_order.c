@@ -89,9 +89,9 @@ static int is_other(const struct vouch_text_order *a,
 }
 
 /* Only what is known to do damage objects. */
-static enum vouch_answer difference_look(struct vouch_collection *collection,
-					 const struct vouch_text_order *own,
-					 struct vouch_text_order *primary)
+static enum vouch_answer difference_check(struct vouch_collection *collection,
+					  const struct vouch_text_order *own,
+					  struct vouch_text_order *primary)
 {
 	const struct vouch_config *config = collection->config;
 	struct vouch_databases users;
@@ -140,6 +140,6 @@ void vouch__collect_text_order(struct vouch_collection *collection)
 		return;
 	record->text_order =
 		is_other(&own, &primary)
-			? difference_look(collection, &own, &primary)
+			? difference_check(collection, &own, &primary)
 			: VOUCH_YES;
 }

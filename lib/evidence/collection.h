@@ -108,7 +108,7 @@ vouch__collect_fencing(struct vouch_collection *collection);
 /* Reads the fencing history again with the other members' snapshots, if this
  * node has none of the lost primary's epoch. The grants must be complete. */
 void vouch__collect_peer_snapshots(struct vouch_collection *collection,
-				   const struct vouch_notes_told *told);
+				   const struct vouch_notes_told *published);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_cluster_grants(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -116,10 +116,10 @@ vouch__collect_seal(struct vouch_collection *collection);
 
 /* --- collect_history.c: which history the records are of ------------------ */
 
-/* Comes before any grant is collected. `told` may be NULL. */
+/* Comes before any grant is collected. `published` may be NULL. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_history(struct vouch_collection *collection,
-		       const struct vouch_notes_told *told);
+		       const struct vouch_notes_told *published);
 /* Takes the epochs of an earlier set-up out of the servers' answers. */
 void vouch__collect_void_epochs(struct vouch_collection *collection);
 /* Notes the histories of the grants that one place has, and removes those that
@@ -133,11 +133,11 @@ uint32_t vouch__collection_sift(struct vouch_collection *collection,
 /* Adds the grants that the CIB may have lost. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_testimony(struct vouch_collection *collection,
-			 const struct vouch_notes_told *told);
+			 const struct vouch_notes_told *published);
 /* A responding server can make its node a witness before the node's testimony
  * has arrived. The announcement on that node's disk is then unknown (P6-S1). */
 void vouch__collect_unpublished(struct vouch_collection *collection,
-				const struct vouch_notes_told *told);
+				const struct vouch_notes_told *published);
 
 /* --- collect_local.c: what this node has itself --------------------------- */
 
@@ -172,7 +172,7 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 
 /* Comes before the members' positions are read. */
 void vouch__collect_disconnections(struct vouch_collection *collection,
-				   const struct vouch_notes_told *told);
+				   const struct vouch_notes_told *published);
 void vouch__collect_suspension(struct vouch_collection *collection);
 
 /* --- collect_text_order.c: collation versions ----------------------------- */
@@ -186,22 +186,22 @@ void vouch__collect_text_order(struct vouch_collection *collection);
 /* --- collect_cluster.c: the node attributes of the agents --------------------
  */
 
-void vouch__collect_told(struct vouch_collection *collection,
-			 struct vouch_notes_told *told);
+void vouch__collect_published(struct vouch_collection *collection,
+			      struct vouch_notes_told *published);
 /* Finds servers that do not run, although their agents reported success so that
  * Pacemaker keeps monitoring them (records/peers/server_states.h). */
 void vouch__collect_down(struct vouch_collection *collection,
-			 const struct vouch_notes_told *told);
+			 const struct vouch_notes_told *published);
 /* Servers that their agents stopped. It has the nodes' notes read once more. */
 void vouch__collect_stopped(struct vouch_collection *collection,
-			    struct vouch_notes_told *told);
+			    struct vouch_notes_told *published);
 /* How far the members saw each other's servers. */
 void vouch__collect_notes(struct vouch_collection *collection,
-			  const struct vouch_notes_told *told);
+			  const struct vouch_notes_told *published);
 /* Finds the journals that a rollback has truncated, on nodes whose data
  * directory was replaced since. Their servers no longer show that (P6-S1). */
 void vouch__collect_lost_journals(struct vouch_collection *collection,
-				  const struct vouch_notes_told *told);
+				  const struct vouch_notes_told *published);
 
 /* --- collect_cluster.c: operator overrides ----------------------------------
  */
@@ -212,7 +212,7 @@ vouch__collect_assertions(struct vouch_collection *collection,
 			  const struct vouch_assertion_text *assertions,
 			  uint32_t count);
 /* On record. */
-void vouch__collect_words(struct vouch_collection *collection);
+void vouch__collect_overrides(struct vouch_collection *collection);
 
 /* --- collect_answers.c: what the members' servers answer ------------------ */
 
@@ -236,7 +236,7 @@ void vouch__collect_reports(struct vouch_collection *collection,
 			    uint64_t order);
 /* Afterwards, and without a cluster manager, asks the last holder for its seal.
  */
-void vouch__collect_told_seal(struct vouch_collection *collection);
+void vouch__collect_published_seal(struct vouch_collection *collection);
 
 /* --- long timeline histories ---------------------------------------------- */
 

@@ -42,7 +42,7 @@ static enum vouch_error_code refuse(struct decoder *decoder, const char *where,
 static const char *string_parse(struct json_object *json, size_t size);
 
 /* Names what stands there, where it can be shown, and what may. */
-static enum vouch_error_code word_refuse(struct decoder *decoder,
+static enum vouch_error_code enum_refuse(struct decoder *decoder,
 					 const struct vouch_field *field,
 					 struct json_object *json)
 {
@@ -243,7 +243,7 @@ static enum vouch_error_code field_decode(struct decoder *decoder,
 		text = string_parse(json, VOUCH_NAME_SIZE);
 		if (!text ||
 		    !vouch__name_parse(field->names, text, (uint32_t *)at))
-			return word_refuse(decoder, field, json);
+			return enum_refuse(decoder, field, json);
 		return VOUCH_OK;
 	case VOUCH_FIELD_NODE:
 		if (!node_parse(decoder, json, (uint8_t *)at))

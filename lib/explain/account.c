@@ -214,7 +214,7 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 {
 	size_t size;
 	FILE *out = open_memstream(text, &size);
-	int failed = 1, told = 1;
+	int failed = 1, is_written = 1;
 
 	if (out && story->moment_count > 0) {
 		(void)fputs("\nThe attempt, as recorded in the journal:\n",
@@ -224,10 +224,10 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 				  story->facts[i].value);
 		for (uint32_t i = 0; i < story->moment_count; i++)
 			moment_write(out, &story->moments[i]);
-		told = recovery_write(out, story->recovery);
+		is_written = recovery_write(out, story->recovery);
 	}
 	if (out) {
-		failed = ferror(out) || !told;
+		failed = ferror(out) || !is_written;
 		failed = fclose(out) != 0 || failed || !*text;
 	}
 	if (!failed)

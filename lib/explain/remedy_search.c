@@ -230,7 +230,7 @@ static const struct {
 static const char fence_by_another[] =
 	"@n is fenced by a device that is known to cut the power, or "
 	"power_fencing lists its fence agent";
-static const char look_at_devices[] = "to check the devices, run: vouch doctor";
+static const char check_devices[] = "to check the devices, run: vouch doctor";
 
 static int fencing_is_unsure(const struct vouch_evidence *evidence,
 			     const struct vouch_change *change)
@@ -339,7 +339,7 @@ void vouch__phrase_change(const struct vouch_evidence *evidence,
 		   0, text, size);
 	if (!fill(&names,
 		  lacks			     ? replaced.command
-		  : unsure		     ? look_at_devices
+		  : unsure		     ? check_devices
 		  : vouch__managed(evidence) ? words[change->kind].managed
 					     : words[change->kind].alone,
 		  1, command, sizeof(command)))

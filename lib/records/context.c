@@ -94,8 +94,8 @@ void vouch__context_look(struct vouch_context *context,
 		context->cluster_ops->look(context->cluster, deadline);
 }
 
-void vouch__context_look_ahead(struct vouch_context *context,
-			       struct vouch_deadline deadline)
+void vouch__context_prefetch(struct vouch_context *context,
+			     struct vouch_deadline deadline)
 {
 	if (context->cluster && context->cluster_ops->look_ahead)
 		context->cluster_ops->look_ahead(context->cluster, deadline);

@@ -67,8 +67,8 @@ void vouch__context_close(struct vouch_context *context);
 void vouch__context_look(struct vouch_context *context,
 			 struct vouch_deadline deadline);
 /* Begins to read the cluster's state while this process does something else. */
-void vouch__context_look_ahead(struct vouch_context *context,
-			       struct vouch_deadline deadline);
+void vouch__context_prefetch(struct vouch_context *context,
+			     struct vouch_deadline deadline);
 /* Only at what may change after a decision. */
 void vouch__context_look_again(struct vouch_context *context,
 			       struct vouch_deadline deadline);

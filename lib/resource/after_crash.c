@@ -111,7 +111,7 @@ int fact_was_last_primary(struct agent_run *run)
 	if (run->agent->guards || !run->context.cluster ||
 	    !log_read(run->agent, &log) || !agent_has_no_marker(run->agent))
 		return 0;
-	vouch__context_look_ahead(&run->context, run->agent->deadline);
+	vouch__context_prefetch(&run->context, run->agent->deadline);
 	return last_promotion(run->agent, &run->context, &run->last_grant) &&
 	       strcmp(run->last_grant.holder, run->config->node) == 0;
 }
@@ -188,7 +188,7 @@ enum vouch_error_code agent_start_scan(const struct agent *agent,
 /* A restart that takes longer gains nothing from this preparation. */
 enum { RETURN_MS = 5000, PAUSE_MS = 15, PREPARED_S = 5 };
 /* Repeating the preparation would take about as long. */
-enum { PREPARING_MS = 300, LOOK_MS = 4 };
+enum { PREPARING_MS = 300, POLL_MS = 4 };
 
 void step_pause_record(struct agent_run *run)
 {
@@ -236,7 +236,7 @@ int agent_return_await(const struct agent *agent,
 	const struct vouch_deadline deadline = vouch__deadline_in(PREPARING_MS);
 
 	while (!agent_return_is_prepared(agent, candidate))
-		if (!vouch__wait(deadline, LOOK_MS))
+		if (!vouch__wait(deadline, POLL_MS))
 			return 0;
 	return 1;
 }

@@ -195,7 +195,7 @@ int fact_must_step_back(struct agent_run *run)
 	return (run->veto.steps & VOUCH_NEXT_HAND_ON) != 0;
 }
 
-enum { PAUSE_S = 2, PATIENCE_MS = 60000, TELL_MS = 30000 };
+enum { PAUSE_S = 2, PATIENCE_MS = 60000, PUBLISH_MS = 30000 };
 
 /* Returns true if Pacemaker is running an operation of this database, or if
  * that is unknown. */
@@ -206,7 +206,7 @@ static int is_at_work(struct vouch_context *context)
 	int busy = 0;
 
 	if (context->cluster_ops->nodes_observe(
-		    context->cluster, vouch__deadline_in(TELL_MS), nodes,
+		    context->cluster, vouch__deadline_in(PUBLISH_MS), nodes,
 		    &count, VOUCH_IGNORED) != VOUCH_OK)
 		return 1;
 	for (uint32_t i = 0; i < count; i++)
@@ -238,7 +238,7 @@ enum ocf_exitcode agent_outcome_publish(struct agent *agent)
 		vouch__pause_finish(&context, agent->deadline);
 		quiet_await(&context);
 		vouch__peer_positions_tell(&context,
-					   vouch__deadline_in(TELL_MS));
+					   vouch__deadline_in(PUBLISH_MS));
 	}
 	vouch__context_close(&context);
 	return PCMK_OCF_OK;

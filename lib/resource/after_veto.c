@@ -55,9 +55,9 @@ static int setup_read(struct vouch_context *context, struct agent *agent,
 /* An operator can confirm a fence agent that vouch does not know, even
  * afterwards. Nothing confirms a device that leaves a machine running
  * (P6-A1). */
-static int device_tell(struct vouch_context *context, struct agent *agent,
-		       const char *node, char shown[VOUCH_REASON_SIZE],
-		       char *text, size_t size)
+static int device_describe(struct vouch_context *context, struct agent *agent,
+			   const char *node, char shown[VOUCH_REASON_SIZE],
+			   char *text, size_t size)
 {
 	struct vouch_setup setup = { 0 };
 	const struct vouch_fence_doubt *doubt;
@@ -107,8 +107,8 @@ void agent_veto_say(struct vouch_context *context, struct agent *agent,
 		agent_reason("not promoted: no verdict was recorded. Run: "
 			     "vouch check (P6-F1)");
 	} else {
-		if (!node || !device_tell(context, agent, node, shown, device,
-					  sizeof(device)))
+		if (!node || !device_describe(context, agent, node, shown,
+					      device, sizeof(device)))
 			vouch__decision_reason(result->evidence, shown);
 		VOUCH_PRINT(text, "%s (%s)%s%s", shown, why,
 			    device[0] ? " " : "", device);
@@ -116,7 +116,7 @@ void agent_veto_say(struct vouch_context *context, struct agent *agent,
 	}
 }
 
-enum { LOOK_MS = 1000 };
+enum { CHECK_MS = 1000 };
 
 /* --- passing the request on --- */
 
@@ -135,7 +135,7 @@ int fact_member_is_starting(struct agent_run *run)
 		    strcmp(config->members[i].name, config->node) != 0 &&
 		    agent->engine->refusal_observe(
 			    config, &config->members[i],
-			    agent_within(agent, LOOK_MS)) ==
+			    agent_within(agent, CHECK_MS)) ==
 			    VOUCH_REFUSAL_STARTING)
 			return 1;
 	}

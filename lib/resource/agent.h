@@ -128,7 +128,7 @@ int agent_is_before_return(void);
 /* Returns true for that notification. A NULL `operation` matches any. */
 int agent_notify_is(const char *type, const char *operation);
 /* Returns true if the action neither starts nor promotes a server. */
-int agent_only_ends_or_looks(const char *action);
+int agent_only_stops_or_checks(const char *action);
 /* A node that was removed from `members` is neither started nor promoted.
  * Returns true for the other actions, which its server gets until it is
  * stopped. */

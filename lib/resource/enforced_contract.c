@@ -21,7 +21,7 @@
 #include "records/history/major_upgrade.h"
 
 /* A blocked write must not keep the monitor from reporting its result. */
-enum { DISOWN_MS = 5000, LOOK_MS = 4000 };
+enum { DISOWN_MS = 5000, CHECK_MS = 4000 };
 
 #define WAL_AFTER_SEAL                                                         \
 	"P6-A1: this node has WAL after its recorded final position (seal), "  \
@@ -67,13 +67,13 @@ static int seal_give_up(struct agent *agent, struct vouch_context *context,
 			uint64_t epoch)
 {
 	struct vouch_error error = { 0 };
-	char life[VOUCH_NAME_SIZE];
+	char incarnation[VOUCH_NAME_SIZE];
 	int sealed = 0;
 	enum vouch_error_code code =
-		vouch__incarnation_read(&agent->config, life, &error);
+		vouch__incarnation_read(&agent->config, incarnation, &error);
 
 	if (code == VOUCH_OK)
-		code = vouch__seal_break(context, epoch, life,
+		code = vouch__seal_break(context, epoch, incarnation,
 					 agent_within(agent, DISOWN_MS),
 					 &sealed, &error);
 	if (code != VOUCH_OK)
@@ -85,7 +85,7 @@ static int seal_give_up(struct agent *agent, struct vouch_context *context,
 	return sealed;
 }
 
-static void untold(uint64_t epoch, const struct vouch_error *error)
+static void unpublished_report(uint64_t epoch, const struct vouch_error *error)
 {
 	agent_reason("could not report to the other nodes that commits here "
 		     "were not replicated synchronously. The agent retries "
@@ -100,7 +100,7 @@ static void epoch_give_up(struct agent *agent, struct vouch_context *context,
 
 	if (vouch__epoch_disown(context, epoch, agent_within(agent, DISOWN_MS),
 				&error) != VOUCH_OK)
-		untold(epoch, &error);
+		unpublished_report(epoch, &error);
 }
 
 /* A setting of a role or a database overrides the command line only in its own
@@ -138,7 +138,7 @@ void agent_contract_disown(struct agent *agent, const struct vouch_local *local,
 		(void)seal_give_up(agent, &context, epoch);
 		epoch_give_up(agent, &context, epoch);
 	} else {
-		untold(epoch, &error);
+		unpublished_report(epoch, &error);
 	}
 	vouch__context_close(&context);
 	agent_reason("this server was not started by its agent, and "
@@ -166,7 +166,7 @@ static int is_still_unheld(struct agent *agent,
 	struct vouch_marker marker;
 
 	return agent->engine->local_observe(
-		       &agent->config, agent_within(agent, LOOK_MS), &local,
+		       &agent->config, agent_within(agent, CHECK_MS), &local,
 		       VOUCH_IGNORED) == VOUCH_OK &&
 	       local.state == VOUCH_RUN_WRITABLE &&
 	       local.start_generation == before->start_generation &&
@@ -290,7 +290,7 @@ void agent_converted_revoke(struct agent *agent, struct vouch_context *context)
 	    vouch__seal_break(context, upgrade->epoch, seal.incarnation,
 			      agent_within(agent, DISOWN_MS), &sealed,
 			      &error) != VOUCH_OK)
-		untold(upgrade->epoch, &error);
+		unpublished_report(upgrade->epoch, &error);
 	else
 		epoch_give_up(agent, context, upgrade->epoch);
 }
@@ -376,7 +376,7 @@ void agent_unenforced_disown(struct agent *agent, struct vouch_context *context)
 	*seen = *agent;
 	comparable = vouch__contract_load(&seen->config, &error) == VOUCH_OK;
 	code = seen->engine->local_observe(&seen->config,
-					   agent_query_deadline(seen, LOOK_MS),
+					   agent_query_deadline(seen, CHECK_MS),
 					   &local, &error);
 	if (code == VOUCH_OK && local.state == VOUCH_RUN_WRITABLE)
 		writable_disown(seen, context, &local, comparable);

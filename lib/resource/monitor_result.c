@@ -103,7 +103,7 @@ int agent_is_shown(const struct agent *agent, unsigned int causes)
 }
 
 /* A degraded state without a record is never cleaned up. */
-static void untold(const struct agent *agent, const char *why)
+static void unrecorded_report(const struct agent *agent, const char *why)
 {
 	char text[1024];
 
@@ -131,7 +131,7 @@ void agent_shown_keep(const struct agent *agent,
 	shown.causes |= cause;
 	if (vouch__state_store(&agent->config, VOUCH_FILE_DEGRADED, &shape,
 			       &shown, &error) != VOUCH_OK)
-		untold(agent, error.text);
+		unrecorded_report(agent, error.text);
 }
 
 int fact_shows_past_cause(struct agent_run *run)

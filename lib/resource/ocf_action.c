@@ -139,7 +139,7 @@ enum vouch_error_code agent_context_open(struct agent *agent,
 	return VOUCH_OK;
 }
 
-int agent_only_ends_or_looks(const char *action)
+int agent_only_stops_or_checks(const char *action)
 {
 	return strcmp(action, "monitor") == 0 ||
 	       strcmp(action, "notify") == 0 || strcmp(action, "demote") == 0 ||

@@ -151,7 +151,8 @@ static const struct vouch_field fields[] = {
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(joined, fields);
 
-static int error_tell(const struct vouch_error *error, struct vouch_down *down)
+static int error_describe(const struct vouch_error *error,
+			  struct vouch_down *down)
 {
 	VOUCH_PRINT(down->why, "%.255s", error->text);
 	return 1;
@@ -162,8 +163,8 @@ static uint64_t joined_epoch(const struct agent *agent)
 {
 	struct joined joined;
 
-	return vouch__state_load(&agent->config, VOUCH_FILE_ANEW_JOINED, &shape,
-				 &joined, VOUCH_IGNORED) == VOUCH_OK
+	return vouch__state_load(&agent->config, VOUCH_FILE_HISTORY_JOINED,
+				 &shape, &joined, VOUCH_IGNORED) == VOUCH_OK
 		       ? joined.epoch
 		       : 0;
 }
@@ -174,8 +175,8 @@ static void joined_note(const struct agent *agent, uint64_t epoch)
 	const struct joined joined = { epoch };
 	struct vouch_error error = { 0 };
 
-	if (vouch__state_store(&agent->config, VOUCH_FILE_ANEW_JOINED, &shape,
-			       &joined, &error) != VOUCH_OK)
+	if (vouch__state_store(&agent->config, VOUCH_FILE_HISTORY_JOINED,
+			       &shape, &joined, &error) != VOUCH_OK)
 		agent_log(error.text);
 }
 
@@ -184,29 +185,30 @@ static void joined_note(const struct agent *agent, uint64_t epoch)
 static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 			     struct vouch_down *down)
 {
-	struct vouch_anew_progress progress = { 0 };
+	struct vouch_new_history_progress progress = { 0 };
 	struct vouch_error error = { 0 };
-	enum vouch_anew_claim claim;
+	enum vouch_new_history_claim claim;
 
-	if (vouch__anew_progress_read(&agent->config, &progress, &error) !=
-	    VOUCH_OK) {
-		return error_tell(&error, down);
+	if (vouch__new_history_progress_read(&agent->config, &progress,
+					     &error) != VOUCH_OK) {
+		return error_describe(&error, down);
 	}
-	if (progress.step == VOUCH_ANEW_NONE)
+	if (progress.step == VOUCH_NEW_HISTORY_NONE)
 		return 0;
-	claim = vouch__anew_claim_look(context, &progress, agent->deadline,
-				       &error);
+	claim = vouch__new_history_claim_check(context, &progress,
+					       agent->deadline, &error);
 	if (claim == VOUCH_CLAIM_NOT_MADE || claim == VOUCH_CLAIM_OVER) {
-		if (vouch__state_forget(&agent->config, VOUCH_FILE_ANEW,
+		if (vouch__state_forget(&agent->config, VOUCH_FILE_NEW_HISTORY,
 					&error) != VOUCH_OK)
 			agent_log(error.text);
 		return 0;
 	}
 	VOUCH_PRINT(down->why, VOUCH_DOWN_UNFINISHED);
 	if (VOUCH_BUILD(down->mend, &error, "%s",
-			vouch__anew_progress_command(&progress)) != VOUCH_OK)
+			vouch__new_history_progress_command(&progress)) !=
+	    VOUCH_OK)
 		agent_log(error.text);
-	return progress.step != VOUCH_ANEW_RECORDED;
+	return progress.step != VOUCH_NEW_HISTORY_RECORDED;
 }
 
 /* Returns true if an interrupted re-clone has saved this data directory. An
@@ -359,14 +361,14 @@ static int new_history_join(struct agent *agent, struct vouch_context *context,
 
 	if (upgrade_follow(agent, context, history->system_id, &error) !=
 	    VOUCH_OK)
-		return error_tell(&error, down);
+		return error_describe(&error, down);
 	if (agent->engine->version_check(config, &error) == VOUCH_E_NOT_FOUND)
 		return !vouch__mount_missing(config->pgdata, "/etc/fstab",
 					     "/proc/self/mounts", where) &&
 		       old_one_settle(agent, context, history, NULL, down);
 	/* A backup may be of the old history, too (P6-S3). */
 	if (agent_backup_complete(agent, &error) != VOUCH_OK)
-		return error_tell(&error, down);
+		return error_describe(&error, down);
 	if (agent->engine->directory_observe(config, directory, &error) !=
 	    VOUCH_OK)
 		return 0; /* the start fails for the same reason */

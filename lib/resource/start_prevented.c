@@ -49,7 +49,7 @@ static void command_put(struct vouch_down *down, const char *before,
 			   quote);
 }
 
-static void mount_tell(const char *path, struct vouch_down *down)
+static void mount_describe(const char *path, struct vouch_down *down)
 {
 	char where[VOUCH_PATH_SIZE];
 
@@ -58,7 +58,7 @@ static void mount_tell(const char *path, struct vouch_down *down)
 		command_put(down, "mount", where);
 }
 
-static void lack_tell(const struct agent *agent, struct vouch_down *down)
+static void lack_describe(const struct agent *agent, struct vouch_down *down)
 {
 	char before[sizeof(agent->config.system_user) + 32];
 	struct vouch_error error = { 0 };
@@ -66,7 +66,7 @@ static void lack_tell(const struct agent *agent, struct vouch_down *down)
 	if (agent->engine->version_check(&agent->config, &error) ==
 	    VOUCH_E_NOT_FOUND) {
 		VOUCH_PRINT(down->why, "%.255s", error.text);
-		mount_tell(agent->config.pgdata, down);
+		mount_describe(agent->config.pgdata, down);
 		return;
 	}
 	VOUCH_PRINT(down->why, "the directory %.200s is missing%s",
@@ -77,7 +77,7 @@ static void lack_tell(const struct agent *agent, struct vouch_down *down)
 	if (down->lack.is_new)
 		command_put(down, before, down->lack.place);
 	else
-		mount_tell(down->lack.place, down);
+		mount_describe(down->lack.place, down);
 }
 
 static void reason_say(const struct vouch_down *down)
@@ -161,7 +161,7 @@ int fact_has_begun_hold(struct agent_run *run)
 
 void step_lack_hold(struct agent_run *run)
 {
-	lack_tell(run->agent, &run->down);
+	lack_describe(run->agent, &run->down);
 	hold_begin(run, &run->down);
 }
 

@@ -202,7 +202,7 @@ static int recall(struct vouch_config *config, const char *name)
 int agent_started_recall(struct vouch_config *config, const char *name,
 			 const char *action, const struct vouch_error *why)
 {
-	if ((!agent_only_ends_or_looks(action) &&
+	if ((!agent_only_stops_or_checks(action) &&
 	     strcmp(action, "start") != 0) ||
 	    !recall(config, name))
 		return 0;
@@ -275,7 +275,7 @@ void agent_started_prefer(struct vouch_config *config, const char *action)
 {
 	VOUCH_LOCAL(struct vouch_config, started);
 
-	if (!agent_only_ends_or_looks(action) || is_noted(config) ||
+	if (!agent_only_stops_or_checks(action) || is_noted(config) ||
 	    !recall(started, config->name) ||
 	    (strcmp(started->pgdata, config->pgdata) == 0
 		     ? strcmp(started->system_user, config->system_user) == 0
@@ -348,7 +348,7 @@ static pid_t own_end(const char *name)
 	const struct vouch_deadline deadline = agent_deadline();
 	const int whole = vouch__deadline_left_ms(deadline);
 	pid_t own, heard = 0;
-	int told = 0;
+	int signalled = 0;
 
 	while ((own = own_find(name)) != 0) {
 		int left = vouch__deadline_left_ms(deadline);
@@ -356,10 +356,10 @@ static pid_t own_end(const char *name)
 
 		if (left <= 0)
 			break;
-		if (own != heard || number != told)
+		if (own != heard || number != signalled)
 			vouch__process_signal(own, number);
 		heard = own;
-		told = number;
+		signalled = number;
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
 	return own;

@@ -242,9 +242,9 @@ void veto_past_forget(struct vouch_context *context, struct agent *agent)
 	}
 }
 
-static enum vouch_decision look(struct vouch_context *context,
-				struct agent *agent,
-				struct vouch_attempt_result *result)
+static enum vouch_decision promotion_check(struct vouch_context *context,
+					   struct agent *agent,
+					   struct vouch_attempt_result *result)
 {
 	const struct vouch_attempt attempt = {
 		.origin = VOUCH_ORIGIN_PACEMAKER,
@@ -270,7 +270,7 @@ void veto_end_record(struct vouch_context *context, struct agent *agent)
 {
 	struct vouch_attempt_result result = { 0 };
 
-	if (look(context, agent, &result) == VOUCH_VETOED)
+	if (promotion_check(context, agent, &result) == VOUCH_VETOED)
 		veto_end_note(context, result.evidence);
 	vouch__attempt_release(&result);
 }
@@ -279,7 +279,7 @@ int veto_stands(struct vouch_context *context, struct agent *agent,
 		const struct vouch_local *local)
 {
 	struct vouch_attempt_result result = { 0 };
-	int vetoed = look(context, agent, &result) == VOUCH_VETOED;
+	int vetoed = promotion_check(context, agent, &result) == VOUCH_VETOED;
 	enum vouch_leads leads =
 		vouch__veto_leads(result.verdict, VOUCH_NEXT_YIELD);
 	/* This node may not even be able to follow that primary. */
@@ -296,7 +296,7 @@ int veto_reassess(struct vouch_context *context, struct agent *agent,
 		  char better[VOUCH_NAME_SIZE])
 {
 	struct vouch_attempt_result result = { 0 };
-	enum vouch_decision decision = look(context, agent, &result);
+	enum vouch_decision decision = promotion_check(context, agent, &result);
 
 	better[0] = '\0';
 	/* The standby that is ahead may be one that Pacemaker never promotes.
@@ -304,7 +304,7 @@ int veto_reassess(struct vouch_context *context, struct agent *agent,
 	if (decision == VOUCH_VETOED &&
 	    vouch__catch_up(context, result.evidence, agent->deadline)) {
 		vouch__attempt_release(&result);
-		decision = look(context, agent, &result);
+		decision = promotion_check(context, agent, &result);
 	}
 	if (decision == VOUCH_VETOED)
 		veto_better_find(result.evidence, better);

@@ -430,8 +430,9 @@ static enum vouch_answer compare(struct vouch_context *context,
 	}
 }
 
-static enum vouch_error_code parted_tell(const struct vouch_divergence *parted,
-					 struct vouch_error *error)
+static enum vouch_error_code
+divergence_report(const struct vouch_divergence *parted,
+		  struct vouch_error *error)
 {
 	char text[VOUCH_TEXT_SIZE];
 
@@ -463,7 +464,7 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 	/* A server that refuses reads also refuses its agent. Its next start
 	 * compares the WAL again. */
 	if (vouch__divergence_read(config, &parted, &why) == VOUCH_OK)
-		return parted_tell(&parted, error);
+		return divergence_report(&parted, error);
 	if (vouch__cascade_follow(context, member, deadline))
 		return VOUCH_OK;
 	/* The WAL was compared when the standby began to follow this member. */
@@ -516,7 +517,7 @@ enum vouch_error_code vouch__primary_keep(struct vouch_context *context,
 
 	if (vouch__config_upstream(config, config->node) ||
 	    context->engine->is_relayed(config, NULL))
-		return vouch__primary_look(context, deadline, error);
+		return vouch__primary_check(context, deadline, error);
 	while (member < last &&
 	       context->engine->follows(config, member->name) != VOUCH_YES)
 		member++;
@@ -551,9 +552,9 @@ static enum vouch_error_code delay_review(struct vouch_context *context,
 				       context->progress, error);
 }
 
-enum vouch_error_code vouch__primary_look(struct vouch_context *context,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
+enum vouch_error_code vouch__primary_check(struct vouch_context *context,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	const struct vouch_config *config = context->config;

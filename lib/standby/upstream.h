@@ -58,8 +58,8 @@ vouch__primary_keep(struct vouch_context *context,
 		    struct vouch_deadline deadline, struct vouch_error *error);
 /* Calls vouch__primary_follow() if exactly one member responds as a primary. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__primary_look(struct vouch_context *context,
-		    struct vouch_deadline deadline, struct vouch_error *error);
+vouch__primary_check(struct vouch_context *context,
+		     struct vouch_deadline deadline, struct vouch_error *error);
 
 /* Returns true if this node is configured to stream from a standby or from
  * another site. */

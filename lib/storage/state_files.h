@@ -56,7 +56,7 @@
 	  "the synchronous replication contract for the "                      \
 	  "next start",                                                        \
 	  "after a later promotion, or with --abort")                          \
-	X(WORD, "word-authorize", 1,                                           \
+	X(AUTHORIZATION, "word-authorize", 1,                                  \
 	  "vouch authorize without a cluster manager", "every decision",       \
 	  "an operator's authorization to promote this node once",             \
 	  "at the next promotion, or with --revoke")                           \
@@ -140,11 +140,11 @@
 	X(CLOCK_LOCK, "clock-lock", 0, "the monitor", "the clock watcher",     \
 	  "locked while a process watches for a suspension of this machine",   \
 	  "when the cluster no longer has two members")                        \
-	X(ANEW, "anew", 1, "vouch accept-loss or bootstrap",                   \
+	X(NEW_HISTORY, "anew", 1, "vouch accept-loss or bootstrap",            \
 	  "every start, vouch accept-loss and bootstrap",                      \
 	  "the progress of the switch to a new history",                       \
 	  "when the switch is complete")                                       \
-	X(ANEW_JOINED, "anew-joined", 1, "a start", "every start",             \
+	X(HISTORY_JOINED, "anew-joined", 1, "a start", "every start",          \
 	  "this node has the data of the latest new history", "never")         \
 	X(MEMBERS, "members", 1, "the agent", "the agent and every command",   \
 	  "the members according to Pacemaker, and former members", "never")   \

@@ -71,10 +71,10 @@ static const struct {
 	  " is down." },
 };
 
-static void way_tell(const struct vouch_evidence *evidence,
-		     const struct vouch_finding *finding,
-		     uint8_t told[VOUCH_NODES_MAX],
-		     struct vouch_summary *summary)
+static void way_describe(const struct vouch_evidence *evidence,
+			 const struct vouch_finding *finding,
+			 uint8_t described[VOUCH_NODES_MAX],
+			 struct vouch_summary *summary)
 {
 	char from[VOUCH_FROM_SIZE];
 	size_t i = 0;
@@ -83,9 +83,9 @@ static void way_tell(const struct vouch_evidence *evidence,
 	       excluded[i].reason != finding->reason)
 		i++;
 	if (i == VOUCH_COUNT(excluded) ||
-	    finding->node >= evidence->node_count || told[finding->node])
+	    finding->node >= evidence->node_count || described[finding->node])
 		return;
-	told[finding->node] = 1;
+	described[finding->node] = 1;
 	VOUCH_PRINT(from, "rule %u %s", finding->rule,
 		    vouch__phrase_code(finding->reason));
 	vouch__summary_say(summary, from, "%s%s%s", excluded[i].before,
@@ -94,16 +94,16 @@ static void way_tell(const struct vouch_evidence *evidence,
 }
 
 /* Once for each node: the first way in the order of the rules. */
-static void permit_tell(const struct vouch_evidence *evidence,
-			const struct vouch_verdict *verdict,
-			struct vouch_summary *summary)
+static void permit_describe(const struct vouch_evidence *evidence,
+			    const struct vouch_verdict *verdict,
+			    struct vouch_summary *summary)
 {
-	uint8_t told[VOUCH_NODES_MAX] = { 0 };
+	uint8_t described[VOUCH_NODES_MAX] = { 0 };
 
 	for (int i = 0; i < verdict->finding_count && summary->count < 4; i++) {
 		if (verdict->findings[i].outcome == VOUCH_HOLDS)
-			way_tell(evidence, &verdict->findings[i], told,
-				 summary);
+			way_describe(evidence, &verdict->findings[i], described,
+				     summary);
 	}
 	vouch__summary_say(summary, "rule 540 COVERED", VOUCH_NONE_MISSING);
 }
@@ -149,28 +149,29 @@ static int permitted_begin(const struct vouch_story *story, const char *name,
 	return 0;
 }
 
-static void proof_tell(struct vouch_summary *summary)
+static void proof_advise(struct vouch_summary *summary)
 {
 	vouch__summary_say(summary, "verdict", "To see the reason, run:");
 	vouch__summary_type(summary, "", "vouch explain --proof");
 }
 
-static void veto_tell(const struct vouch_evidence *evidence,
-		      const struct again *again, struct vouch_summary *summary)
+static void veto_describe(const struct vouch_evidence *evidence,
+			  const struct again *again,
+			  struct vouch_summary *summary)
 {
 	if (is_readable(&again->verdict)) {
-		vouch__refused_tell(evidence, &again->verdict, &again->remedies,
-				    summary);
+		vouch__refused_summarize(evidence, &again->verdict,
+					 &again->remedies, summary);
 		return;
 	}
 	vouch__summary_say(
 		summary, "rule 100 FORM_BAD",
 		"The cluster state that vouch collected is inconsistent.");
-	proof_tell(summary);
+	proof_advise(summary);
 }
 
-void vouch__decision_tell(const struct vouch_story *story, int happened,
-			  const char *when, struct vouch_summary *summary)
+void vouch__decision_summarize(const struct vouch_story *story, int happened,
+			       const char *when, struct vouch_summary *summary)
 {
 	const char *name = vouch__json_text(story->verdict, "candidate");
 	struct again *again = calloc(1, sizeof(*again));
@@ -190,11 +191,11 @@ void vouch__decision_tell(const struct vouch_story *story, int happened,
 	if (again && story->evidence)
 		decide_again(story->evidence, again);
 	if (!again || !story->evidence || !is_same(story, &again->verdict))
-		proof_tell(summary);
+		proof_advise(summary);
 	else if (!story->permitted)
-		veto_tell(story->evidence, again, summary);
+		veto_describe(story->evidence, again, summary);
 	else if (goes_on)
-		permit_tell(story->evidence, &again->verdict, summary);
+		permit_describe(story->evidence, &again->verdict, summary);
 	free(again);
 }
 
@@ -553,8 +554,9 @@ static const char *alert_form(struct json_object *alert)
 	return strcmp(task, "on") == 0 ? "@ was powered on" : "@ was fenced";
 }
 
-void vouch__alert_words(struct json_object *alert, char title[VOUCH_TITLE_SIZE],
-			char details[VOUCH_DETAILS_SIZE])
+void vouch__alert_describe(struct json_object *alert,
+			   char title[VOUCH_TITLE_SIZE],
+			   char details[VOUCH_DETAILS_SIZE])
 {
 	const char *form = alert_form(alert);
 

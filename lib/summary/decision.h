@@ -24,10 +24,10 @@ enum { VOUCH_REASON_SIZE = 128 };
 /* Adds the sentence that says why, one that says what to do, and the command.
  * The evidence must have been found good in form; remedies may be NULL. Returns
  * one bit for each node whose server might help if it responded. */
-uint64_t vouch__refused_tell(const struct vouch_evidence *evidence,
-			     const struct vouch_verdict *verdict,
-			     const struct vouch_remedies *remedies,
-			     struct vouch_summary *summary);
+uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,
+				  const struct vouch_verdict *verdict,
+				  const struct vouch_remedies *remedies,
+				  struct vouch_summary *summary);
 /* The same for `crm_mon`: whole sentences, the cause and the action first. */
 void vouch__refused_reason(const struct vouch_evidence *evidence,
 			   const struct vouch_verdict *verdict,
@@ -51,8 +51,8 @@ void vouch__refused_cause(const struct vouch_evidence *evidence,
 
 /* Fills *summary. happened: somebody was to be promoted; 0: it was only asked.
  * when: " at 01:36:14", " now", or "". */
-void vouch__decision_tell(const struct vouch_story *story, int happened,
-			  const char *when, struct vouch_summary *summary);
+void vouch__decision_summarize(const struct vouch_story *story, int happened,
+			       const char *when, struct vouch_summary *summary);
 /* Of a veto on that evidence document, as Pacemaker shows it: see decision.h.
  */
 void vouch__decision_reason(const char *evidence, char text[VOUCH_REASON_SIZE]);
@@ -80,8 +80,9 @@ void vouch__happening_details(
 	char details[VOUCH_DETAILS_SIZE]);
 /* Describes an alert from Pacemaker (records/events/alert_spool.h), such as "n1
  * left the cluster". */
-void vouch__alert_words(struct json_object *alert, char title[VOUCH_TITLE_SIZE],
-			char details[VOUCH_DETAILS_SIZE]);
+void vouch__alert_describe(struct json_object *alert,
+			   char title[VOUCH_TITLE_SIZE],
+			   char details[VOUCH_DETAILS_SIZE]);
 
 /* Returns the value for JSON, such as "active". */
 const char *vouch__module_status_name(enum vouch_module_status status);

@@ -55,8 +55,8 @@ static const char *size_text(uint64_t bytes, char text[PART_SIZE])
 	return text;
 }
 
-static void span_tell(const struct vouch_loss *loss,
-		      struct vouch_summary *summary)
+static void span_describe(const struct vouch_loss *loss,
+			  struct vouch_summary *summary)
 {
 	static const char from[] = "loss: bound";
 	char part[PART_SIZE];
@@ -88,8 +88,8 @@ static void span_tell(const struct vouch_loss *loss,
 	}
 }
 
-void vouch__loss_bound_tell(const struct vouch_loss *loss,
-			    struct vouch_summary *summary)
+void vouch__loss_bound_describe(const struct vouch_loss *loss,
+				struct vouch_summary *summary)
 {
 	const int is_proven = loss->bound == VOUCH_BOUND_PROVEN;
 	char part[PART_SIZE];
@@ -109,10 +109,10 @@ void vouch__loss_bound_tell(const struct vouch_loss *loss,
 					  "WAL, and may have written more "
 					  "since.",
 			loss->lost, size_text(loss->further_bytes, part));
-	span_tell(loss, summary);
+	span_describe(loss, summary);
 }
 
-void vouch__loss_offer_tell(struct vouch_loss_offer *offer)
+void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 {
 	static const char from[] = "no remedy without the last primary";
 	const struct vouch_loss *loss = &offer->loss;
@@ -134,7 +134,7 @@ void vouch__loss_offer_tell(struct vouch_loss_offer *offer)
 			   "be lost.",
 			   condition, best);
 	if (has_bound)
-		vouch__loss_bound_tell(loss, &words);
+		vouch__loss_bound_describe(loss, &words);
 	if (offer->first.text[0] != '\0') {
 		vouch__summary_say(
 			&words, "rule 360",
@@ -168,7 +168,7 @@ void vouch__loss_signed_tell(const struct vouch_loss *loss,
 			   "%s was promoted with data loss, which %s "
 			   "accepted at %s.",
 			   loss->node, loss->signed_by, loss->signed_at);
-	vouch__loss_bound_tell(loss, summary);
+	vouch__loss_bound_describe(loss, summary);
 	vouch__summary_say(summary, "loss: reason", "Reason: %s", loss->reason);
 	vouch__summary_also(summary, "loss: lost",
 			    "this was not a failover. Acknowledged commits "

@@ -10,11 +10,11 @@
 #include "summary/summary.h"
 
 /* Adds the bound, or that there is none: three sentences at most. */
-void vouch__loss_bound_tell(const struct vouch_loss *loss,
-			    struct vouch_summary *summary);
+void vouch__loss_bound_describe(const struct vouch_loss *loss,
+				struct vouch_summary *summary);
 /* Writes the offer's sentences and command from offer->loss, with the bound if
  * offer->is_measured. */
-void vouch__loss_offer_tell(struct vouch_loss_offer *offer);
+void vouch__loss_offer_describe(struct vouch_loss_offer *offer);
 /* Describes all that is recorded about an accepted data loss. */
 void vouch__loss_signed_tell(const struct vouch_loss *loss,
 			     struct vouch_summary *summary);

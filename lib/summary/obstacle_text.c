@@ -27,12 +27,13 @@ static void meta_delete(const char *place, const char *name,
 			name);
 }
 
-struct vouch_obstacle_words
-vouch__obstacle_words(const struct vouch_obstacle *obstacle, const char *node)
+struct vouch_obstacle_description
+vouch__obstacle_describe(const struct vouch_obstacle *obstacle,
+			 const char *node)
 {
 	const char *name = obstacle->name, *place = obstacle->place;
 	const char *owner = place[0] ? place : "rsc_defaults";
-	struct vouch_obstacle_words words = { "", "" };
+	struct vouch_obstacle_description words = { "", "" };
 
 	switch (obstacle->kind) {
 	case VOUCH_OBSTACLE_MAINTENANCE:

@@ -10,14 +10,15 @@
 #include "cluster/cluster.h"
 #include "summary/summary.h"
 
-struct vouch_obstacle_words {
+struct vouch_obstacle_description {
 	char what[VOUCH_SENTENCE_SIZE]; /* no capital first, no full stop */
 	char type[VOUCH_COMMAND_SIZE];
 };
 
 /* `node`: whose obstacle it is; "" for that of the whole resource. */
-struct vouch_obstacle_words
-vouch__obstacle_words(const struct vouch_obstacle *obstacle, const char *node);
+struct vouch_obstacle_description
+vouch__obstacle_describe(const struct vouch_obstacle *obstacle,
+			 const char *node);
 
 /* Does Pacemaker start no server for it? */
 int vouch__obstacle_stops(const struct vouch_obstacle *obstacle);

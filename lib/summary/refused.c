@@ -214,8 +214,8 @@ lead_find(const struct vouch_refused *refused)
 /* Returns true if this finding is reported besides the main cause. A finding
  * that the advice also fixes is left out, unless another node may be
  * writing. */
-static int is_told_too(const struct vouch_refused *refused,
-		       const struct vouch_finding *finding)
+static int is_reported_too(const struct vouch_refused *refused,
+			   const struct vouch_finding *finding)
 {
 	int writes = finding->rule == VOUCH_RULE_NONE_WRITABLE ||
 		     finding->rule == VOUCH_RULE_EXCLUSION ||
@@ -229,7 +229,7 @@ static int is_told_too(const struct vouch_refused *refused,
 }
 
 /* Adds the findings that do not follow from those already reported. */
-static void others_tell(struct vouch_refused *refused)
+static void others_describe(struct vouch_refused *refused)
 {
 	const struct vouch_verdict *verdict = refused->verdict;
 	const struct vouch_finding *said[VOUCH_SUMMARY_ALSO + 1] = {
@@ -242,7 +242,7 @@ static void others_tell(struct vouch_refused *refused)
 		const struct vouch_finding *finding = &verdict->findings[i];
 
 		if (count > VOUCH_SUMMARY_ALSO ||
-		    !is_told_too(refused, finding))
+		    !is_reported_too(refused, finding))
 			continue;
 		for (j = 0; j < count && !follows(said[j], finding); j++)
 			;
@@ -277,7 +277,7 @@ static const char *other_site(const struct vouch_evidence *evidence)
 
 #define OTHER_SITE "site %.32s is or may be the primary site"
 
-static void tell(struct vouch_refused *refused)
+static void veto_describe(struct vouch_refused *refused)
 {
 	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
 	const char *site = other_site(refused->evidence);
@@ -304,7 +304,7 @@ static void tell(struct vouch_refused *refused)
 			   vouch__refused_finding(refused->lead, from), "%s",
 			   text);
 	vouch__refused_advise(refused);
-	others_tell(refused);
+	others_describe(refused);
 }
 
 static uint64_t servers_needed(const struct vouch_refused *refused)
@@ -333,17 +333,17 @@ static uint64_t servers_needed(const struct vouch_refused *refused)
 	return nodes;
 }
 
-uint64_t vouch__refused_tell(const struct vouch_evidence *evidence,
-			     const struct vouch_verdict *verdict,
-			     const struct vouch_remedies *remedies,
-			     struct vouch_summary *summary)
+uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,
+				  const struct vouch_verdict *verdict,
+				  const struct vouch_remedies *remedies,
+				  struct vouch_summary *summary)
 {
 	struct vouch_refused refused = { .evidence = evidence,
 					 .verdict = verdict,
 					 .remedies = remedies,
 					 .summary = summary };
 
-	tell(&refused);
+	veto_describe(&refused);
 	return servers_needed(&refused);
 }
 
@@ -392,7 +392,7 @@ void vouch__refused_reason(const struct vouch_evidence *evidence,
 	char cause[2 * VOUCH_SENTENCE_SIZE];
 	int length = VOUCH_REASON_SIZE;
 
-	tell(&refused);
+	veto_describe(&refused);
 	if (other_site(evidence)) {
 		(void)snprintf(text, VOUCH_REASON_SIZE,
 			       "not promoted: " OTHER_SITE
@@ -437,7 +437,7 @@ void vouch__refused_cause(const struct vouch_evidence *evidence,
 
 	text[0] = '\0';
 	from[0] = '\0';
-	tell(&refused);
+	veto_describe(&refused);
 	if (other_site(evidence))
 		(void)snprintf(text, size, OTHER_SITE, other_site(evidence));
 	if (!refused.lead)

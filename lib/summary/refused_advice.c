@@ -103,7 +103,7 @@ static const char *awaited(const struct vouch_refused *refused)
 	}
 }
 
-static void wait_tell(struct vouch_refused *refused, const char *from)
+static void wait_advise(struct vouch_refused *refused, const char *from)
 {
 	const char *asked = vouch__refused_asked(refused);
 
@@ -122,8 +122,8 @@ static void wait_tell(struct vouch_refused *refused, const char *from)
 
 /* --- another node --- */
 
-static void another_tell(struct vouch_refused *refused, uint8_t node,
-			 const char *from)
+static void another_advise(struct vouch_refused *refused, uint8_t node,
+			   const char *from)
 {
 	const char *name = vouch__refused_name(refused, node);
 
@@ -498,7 +498,7 @@ static void loss_offer(struct vouch_refused *refused)
 	    strcmp(offer->loss.ahead,
 		   vouch__refused_name(refused, refused->last)) != 0)
 		exclusion_first(*refused, offer);
-	vouch__loss_offer_tell(offer);
+	vouch__loss_offer_describe(offer);
 }
 
 /* The offer that follows has the only command that helps. */
@@ -543,12 +543,12 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	if (refused->lead->reason == VOUCH_R_WRITABLE)
 		writes_already(refused);
 	else if (refused->lead->reason == VOUCH_R_FENCING_PENDING)
-		wait_tell(refused, "rule 330 FENCING_PENDING");
+		wait_advise(refused, "rule 330 FENCING_PENDING");
 	else if (set && vouch__refused_is_wait(set))
-		wait_tell(refused, from);
+		wait_advise(refused, from);
 	else if (set && set->count == 1 &&
 		 set->changes[0].kind == VOUCH_CHANGE_PROMOTE)
-		another_tell(refused, set->changes[0].node, from);
+		another_advise(refused, set->changes[0].node, from);
 	else if (lacks_witness(refused->lead) &&
 		 !(offer->count > 0 && offer->has_lost_wal))
 		witness_returns(refused);

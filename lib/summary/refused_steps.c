@@ -412,7 +412,7 @@ static void step_fill(const struct vouch_refused *refused, const char *template,
 }
 
 /* The others may have elected a primary; nobody here can know. */
-static void quorum_tell(struct vouch_refused *refused, const char *from)
+static void quorum_advise(struct vouch_refused *refused, const char *from)
 {
 	char names[VOUCH_SENTENCE_SIZE / 2];
 
@@ -428,8 +428,8 @@ static void quorum_tell(struct vouch_refused *refused, const char *from)
 }
 
 /* A node that has to come back before anything else. */
-static void answer_tell(struct vouch_refused *refused, uint8_t node,
-			const char *from)
+static void answer_advise(struct vouch_refused *refused, uint8_t node,
+			  const char *from)
 {
 	const struct vouch_node *of = &refused->evidence->nodes[node];
 	char text[VOUCH_SENTENCE_SIZE / 2];
@@ -444,7 +444,7 @@ static void answer_tell(struct vouch_refused *refused, uint8_t node,
 }
 
 /* Only the last primary knows what the configuration lacks. */
-static void replaced_tell(struct vouch_refused *refused, const char *from)
+static void replaced_advise(struct vouch_refused *refused, const char *from)
 {
 	const char *asked = vouch__refused_asked(refused);
 
@@ -463,13 +463,14 @@ static int is_replaced_cib(const struct vouch_refused *refused,
 	       refused->evidence->after.condition == VOUCH_CONTRADICTORY;
 }
 
-static int is_told_here(struct vouch_refused *refused,
-			const struct vouch_change *change, const char *from)
+static int is_described_here(struct vouch_refused *refused,
+			     const struct vouch_change *change,
+			     const char *from)
 {
 	if (change->kind == VOUCH_CHANGE_QUORUM)
-		quorum_tell(refused, from);
+		quorum_advise(refused, from);
 	else if (change->kind == VOUCH_CHANGE_ANSWER)
-		answer_tell(refused, change->node, from);
+		answer_advise(refused, change->node, from);
 	else
 		return is_replaced_cib(refused, change);
 	return 1;
@@ -499,8 +500,8 @@ static void step_type(struct vouch_refused *refused,
 		vouch__summary_type(refused->summary, where, "%s", command);
 }
 
-static void off_tell(struct vouch_refused *refused, uint8_t node,
-		     const char *from)
+static void off_advise(struct vouch_refused *refused, uint8_t node,
+		       const char *from)
 {
 	vouch__summary_say(
 		refused->summary, from,
@@ -512,9 +513,9 @@ static void off_tell(struct vouch_refused *refused, uint8_t node,
 
 /* Describes the changes. Returns the change that has a command, which must come
  * last. */
-static const struct vouch_change *words_tell(struct vouch_refused *refused,
-					     const struct vouch_remedy *set,
-					     const char *from)
+static const struct vouch_change *
+changes_describe(struct vouch_refused *refused, const struct vouch_remedy *set,
+		 const char *from)
 {
 	char text[VOUCH_SENTENCE_SIZE / 2];
 	const struct vouch_change *typed = NULL;
@@ -523,7 +524,7 @@ static const struct vouch_change *words_tell(struct vouch_refused *refused,
 		const struct vouch_change *change = &set->changes[i];
 		const struct step *step = &steps[change->kind];
 
-		if (is_told_here(refused, change, from))
+		if (is_described_here(refused, change, from))
 			continue;
 		if (step->command || change->kind == VOUCH_CHANGE_CONFIRM ||
 		    change->kind == VOUCH_CHANGE_ASSERT) {
@@ -539,7 +540,7 @@ static const struct vouch_change *words_tell(struct vouch_refused *refused,
 	/* This sentence introduces the command, so it comes last. */
 	VOUCH_EACH (change, set->changes, set->count)
 		if (is_replaced_cib(refused, change))
-			replaced_tell(refused, from);
+			replaced_advise(refused, from);
 	return typed;
 }
 
@@ -549,13 +550,13 @@ void vouch__refused_steps(struct vouch_refused *refused,
 	const char *asked = vouch__refused_asked(refused);
 	uint32_t said = refused->summary->count;
 	char from[VOUCH_FROM_SIZE];
-	const struct vouch_change *typed = words_tell(
+	const struct vouch_change *typed = changes_describe(
 		refused, set, vouch__refused_from(refused, set, from));
 
 	if (typed && steps[typed->kind].command) {
 		step_type(refused, typed, from);
 	} else if (typed) {
-		off_tell(refused, typed->node, from);
+		off_advise(refused, typed->node, from);
 	} else if (set->changes[0].kind != VOUCH_CHANGE_QUORUM &&
 		   refused->summary->command.text[0] == '\0') {
 		vouch__summary_say(refused->summary, from, "%s on %s:",

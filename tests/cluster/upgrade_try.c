@@ -115,9 +115,9 @@ int main(int argc, char **argv)
 		.probe_timeout_ms = 1000,
 		.slot_keep_mb = 4096,
 	};
-	call.progress = call.warn = job->tell = line_print;
-	it.anew.call = &call;
-	it.anew.config = &call.config;
+	call.progress = call.warn = job->report = line_print;
+	it.new_history.call = &call;
+	it.new_history.config = &call.config;
 	it.error = &error;
 	job->needs.to_major = (uint32_t)atoi(argv[5]);
 	job->deadline = vouch__deadline_in(600000);

@@ -20,7 +20,7 @@ static const char members[][VOUCH_NAME_SIZE] = { "n1", "n2", "n3" };
 static void records_read(const xmlNode *cib)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	VOUCH_LOCAL(struct vouch_word_list, words);
+	VOUCH_LOCAL(struct vouch_word_list, overrides);
 	struct vouch_error error = { 0 };
 	struct vouch_generation generation;
 	struct vouch_cluster_seal seal;
@@ -35,7 +35,7 @@ static void records_read(const xmlNode *cib)
 	if (accepted(vouch__cib_seal_read(cib, NAME, &seal, &error), &error))
 		must(vouch__seal_encode(&seal, text, &error) == VOUCH_OK);
 	(void)accepted(vouch__cib_words_read(cib, NAME, members,
-					     VOUCH_COUNT(members), words,
+					     VOUCH_COUNT(members), overrides,
 					     &error),
 		       &error);
 	vouch__cib_generation_read(cib, NAME, &generation);

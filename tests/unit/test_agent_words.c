@@ -237,7 +237,8 @@ static void says(const char *words)
 		fail_msg("no '%s' in: %s", words, said);
 }
 
-static void marker_put(struct agent *agent, uint32_t timeline, const char *life)
+static void marker_put(struct agent *agent, uint32_t timeline,
+		       const char *incarnation)
 {
 	struct vouch_marker marker = { .system_id = 7,
 				       .epoch = 4,
@@ -248,7 +249,7 @@ static void marker_put(struct agent *agent, uint32_t timeline, const char *life)
 
 	(void)snprintf(marker.cluster, VOUCH_NAME_SIZE, "pgsql");
 	(void)snprintf(marker.node, VOUCH_NAME_SIZE, "n1");
-	(void)snprintf(marker.incarnation, VOUCH_NAME_SIZE, "%s", life);
+	(void)snprintf(marker.incarnation, VOUCH_NAME_SIZE, "%s", incarnation);
 	(void)snprintf(marker.request_id, VOUCH_NAME_SIZE, "r");
 	assert_int_equal(vouch__marker_write(&agent->config, &marker, &error),
 			 VOUCH_OK);
@@ -483,18 +484,18 @@ static void a_server_that_refuses_its_agent_unpromoted(void **state)
 						    .timeline = 3,
 						    .log_end = 0x8000 };
 	struct agent *agent = agent_of(state);
-	char life[VOUCH_NAME_SIZE], why[VOUCH_TEXT_SIZE];
+	char incarnation[VOUCH_NAME_SIZE], why[VOUCH_TEXT_SIZE];
 	struct vouch_error error = { 0 };
 
 	assert_int_equal(vouch__incarnation_settle(&agent->config, &directory,
-						   life, why, &error),
+						   incarnation, why, &error),
 			 VOUCH_OK);
 	refused = "sorry, too many clients already";
 	own.condition = VOUCH_PRESENT;
 	own.in_recovery = VOUCH_NO;
 	own.epoch = 4;
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_FAILED_PROMOTED);
-	marker_put(agent, 3, life);
+	marker_put(agent, 3, incarnation);
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_DEGRADED_PROMOTED);
 }
 
@@ -587,7 +588,7 @@ static void what_stays_shown(void **state)
 	says("crm_resource --cleanup --resource pgsql --node n1");
 }
 
-static void an_agent_that_fails_without_a_word(void **state)
+static void an_agent_that_fails_silently(void **state)
 {
 	static struct wrapped wrapped = { .provider = "heartbeat",
 					  .type = "pgsqlms" };
@@ -631,7 +632,7 @@ int main(int argc, char **argv)
 		fixture_test(another_server_at_its_address),
 		fixture_test(a_failed_assertion_prevents_only_a_promotion),
 		fixture_test(what_stays_shown),
-		fixture_test(an_agent_that_fails_without_a_word),
+		fixture_test(an_agent_that_fails_silently),
 	};
 
 	/* Started by an agent for an action: never by the test itself. */

@@ -60,7 +60,7 @@ static void what_is_so_comes_first_and_the_command_last(void **state)
 			    "pgsql has no primary yet.\nIt took too long.\n");
 }
 
-static void a_library_s_words_become_sentences(void **state)
+static void a_library_s_messages_become_sentences(void **state)
 {
 	(void)state;
 	fresh();
@@ -153,7 +153,7 @@ static void what_is_too_long_loses_its_command(void **state)
 	assert_int_equal(summary.count, 3);
 }
 
-static void a_contract_is_said_in_words(void **state)
+static void a_contract_is_described(void **state)
 {
 	struct vouch_terms terms = { .method = VOUCH_METHOD_ANY };
 	char text[VOUCH_PHRASE_SIZE];
@@ -185,12 +185,12 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_is_so_comes_first_and_the_command_last),
-		cmocka_unit_test(a_library_s_words_become_sentences),
+		cmocka_unit_test(a_library_s_messages_become_sentences),
 		cmocka_unit_test(
 			each_form_of_advice_yields_its_command_and_node),
 		cmocka_unit_test(an_invariant_is_no_part_of_the_sentence),
 		cmocka_unit_test(what_is_too_long_loses_its_command),
-		cmocka_unit_test(a_contract_is_said_in_words),
+		cmocka_unit_test(a_contract_is_described),
 	};
 
 	return cmocka_run_group_tests_name("answer", tests, NULL, NULL);

@@ -60,7 +60,7 @@ static enum outcome published_check(struct fixture *it)
 							     ? VOUCH_PRESENT
 							     : VOUCH_MALFORMED);
 	assert_int_equal(!strstr(messages, "WAL positions"), has_positions);
-	vouch__down_told(published, &down);
+	vouch__down_parse(published, &down);
 	assert_int_equal(!strstr(messages, "is down"),
 			 down.condition == VOUCH_PRESENT);
 	if (!has_positions)

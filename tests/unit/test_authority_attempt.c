@@ -63,7 +63,7 @@ static enum vouch_decision asked(void)
 	return decision;
 }
 
-static const struct world_telling *told(const char *name)
+static const struct world_telling *event_find(const char *name)
 {
 	unsigned int i;
 
@@ -83,7 +83,7 @@ static void the_request_names_the_current_primary(void **state)
 	(void)state;
 	assert_int_equal(asked(), VOUCH_PERMITTED);
 	assert_string_equal(world_tellings[0].name, "requested");
-	assert_string_equal(told("requested")->current_primary, "n1");
+	assert_string_equal(event_find("requested")->current_primary, "n1");
 }
 
 /* A promotion that came to nothing made no primary. */
@@ -96,7 +96,7 @@ static void a_void_grant_names_no_primary(void **state)
 	assert_int_equal(vouch__record_grant(context.journal, &grant, &error),
 			 VOUCH_OK);
 	(void)!asked();
-	assert_string_equal(told("requested")->current_primary, "n1");
+	assert_string_equal(event_find("requested")->current_primary, "n1");
 }
 
 /* --- an attempt that an error ended
@@ -178,7 +178,7 @@ static void only_listed_steps_are_journalled(void)
 	}
 }
 
-static void only_listed_events_are_told(void)
+static void only_listed_events_are_reported(void)
 {
 	static const char *const listed[] = {
 		"requested",	      "validation_started",
@@ -226,7 +226,7 @@ static void ends_with(const char *name, const char *state)
 	const struct world_telling *last =
 		&world_tellings[world_telling_count - 1];
 
-	only_listed_events_are_told();
+	only_listed_events_are_reported();
 	only_listed_steps_are_journalled();
 	assert_string_equal(last->name, name);
 	assert_string_equal(last->last_state, state);
@@ -251,7 +251,8 @@ static void an_error_while_validating_denies(void **state)
 	vouch__attempt_release(&result);
 	outcome_is("failed", "no grant was requested");
 	ends_with("validation_failed", "PromotionValidating");
-	assert_string_equal(told("validation_failed")->invariant, "P6-F1");
+	assert_string_equal(event_find("validation_failed")->invariant,
+			    "P6-F1");
 }
 
 static void an_error_after_the_approval_is_an_attempt_cut_off(void **state)
@@ -261,7 +262,7 @@ static void an_error_after_the_approval_is_an_attempt_cut_off(void **state)
 	assert_int_equal(asked(), VOUCH_UNDECIDED);
 	outcome_is("failed", "could not record the grant");
 	ends_with("aborted_on_crash", "PromotionApproved");
-	assert_string_equal(told("aborted_on_crash")->invariant, "");
+	assert_string_equal(event_find("aborted_on_crash")->invariant, "");
 }
 
 static void recovered(void)
@@ -290,7 +291,7 @@ static void a_server_that_did_not_promote_is_an_attempt_cut_off(void **state)
 
 /* The server was promoted, and what follows failed: only the next start knows.
  */
-static void a_promotion_that_happened_all_the_same_is_told(void **state)
+static void a_promotion_that_happened_all_the_same_is_reported(void **state)
 {
 	(void)state;
 	world_now.no_row = 1;
@@ -462,7 +463,7 @@ static void a_success_is_explained_with_request_and_result(void **state)
 					       .authorized = VOUCH_YES };
 	struct vouch_attempt_result result = { 0 };
 	struct vouch_story *story;
-	char *told;
+	char *event_find;
 
 	(void)state;
 	assert_int_equal(vouch__promote(&context, &attempt,
@@ -470,13 +471,14 @@ static void a_success_is_explained_with_request_and_result(void **state)
 					&error),
 			 VOUCH_PERMITTED);
 	story = story_of(&result);
-	assert_int_equal(vouch__story_attempt_text(story, &told, &error),
+	assert_int_equal(vouch__story_attempt_text(story, &event_find, &error),
 			 VOUCH_OK);
-	says(told, text, sizeof(text) / sizeof(text[0]));
-	free(told);
-	assert_int_equal(vouch__story_json(story, &told, &error), VOUCH_OK);
-	says(told, json, sizeof(json) / sizeof(json[0]));
-	free(told);
+	says(event_find, text, sizeof(text) / sizeof(text[0]));
+	free(event_find);
+	assert_int_equal(vouch__story_json(story, &event_find, &error),
+			 VOUCH_OK);
+	says(event_find, json, sizeof(json) / sizeof(json[0]));
+	free(event_find);
 	vouch__story_free(story);
 	vouch__attempt_release(&result);
 }
@@ -518,7 +520,7 @@ static void the_operator_who_asked_is_on_record(void **state)
 					       .authorized = VOUCH_YES };
 	struct vouch_attempt_result result = { 0 };
 	struct vouch_story *story;
-	char *told;
+	char *event_find;
 
 	(void)state;
 	typed_by("alice", 1000);
@@ -531,10 +533,10 @@ static void the_operator_who_asked_is_on_record(void **state)
 	/* What the program found on its way was not asked for. */
 	was_asked_by(VOUCH_RECORD_GRANT, "", 0);
 	story = story_of(&result);
-	assert_int_equal(vouch__story_attempt_text(story, &told, &error),
+	assert_int_equal(vouch__story_attempt_text(story, &event_find, &error),
 			 VOUCH_OK);
-	says(told, words, 2);
-	free(told);
+	says(event_find, words, 2);
+	free(event_find);
 	vouch__story_free(story);
 	vouch__attempt_release(&result);
 }
@@ -631,8 +633,8 @@ int main(void)
 			a_server_that_did_not_promote_is_an_attempt_cut_off,
 			begin, end),
 		cmocka_unit_test_setup_teardown(
-			a_promotion_that_happened_all_the_same_is_told, begin,
-			end),
+			a_promotion_that_happened_all_the_same_is_reported,
+			begin, end),
 		cmocka_unit_test_setup_teardown(
 			a_journal_of_an_aborted_attempt_goes_on, begin, end),
 		cmocka_unit_test_setup_teardown(

@@ -9,20 +9,21 @@
 #include "records/peers/server_states.h"
 #include "records/peers/peer_positions.h"
 
-static char told[VOUCH_NOTES_SIZE];
+static char published[VOUCH_NOTES_SIZE];
 
-static enum vouch_error_code tell(struct vouch_cluster *of,
-				  struct vouch_deadline deadline,
-				  const char *text, struct vouch_error *error)
+static enum vouch_error_code publish(struct vouch_cluster *of,
+				     struct vouch_deadline deadline,
+				     const char *text,
+				     struct vouch_error *error)
 {
 	(void)of;
 	(void)deadline;
 	(void)error;
-	(void)snprintf(told, sizeof(told), "%s", text);
+	(void)snprintf(published, sizeof(published), "%s", text);
 	return VOUCH_OK;
 }
 
-static const struct vouch_cluster_ops ops = { .notes_tell = tell };
+static const struct vouch_cluster_ops ops = { .notes_tell = publish };
 
 static void leave_down(struct fixture *it)
 {
@@ -60,7 +61,7 @@ static void a_start_takes_it_back(void **state)
 		.config = &it->config,
 		.engine = vouch__engine_find("postgresql"),
 		.cluster_ops = &ops,
-		.cluster = (struct vouch_cluster *)(void *)told,
+		.cluster = (struct vouch_cluster *)(void *)published,
 	};
 	struct vouch_down down;
 
@@ -70,7 +71,7 @@ static void a_start_takes_it_back(void **state)
 			 VOUCH_OK);
 	vouch__down_read(&it->config, &down);
 	assert_int_equal(down.condition, VOUCH_ABSENT);
-	vouch__down_told(told, &down);
+	vouch__down_parse(published, &down);
 	assert_int_equal(down.condition, VOUCH_ABSENT);
 }
 

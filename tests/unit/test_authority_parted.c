@@ -206,7 +206,7 @@ static void a_log_that_is_common_again_is_served(void **state)
 	assert_false(is_proven(it, &primary, &parted));
 }
 
-static const char told[] =
+static const char expected[] =
 	"The server on n1 accepts no connections (P6-S3):\n"
 	"  began:      2031-01-31T23:59:59Z, when the WAL of n1 was compared "
 	"with the WAL of n2\n"
@@ -235,7 +235,7 @@ static void it_is_explained(void **state)
 	account = vouch__divergence_account(&it->config, &parted);
 	assert_non_null(account);
 	text = vouch__account_text(account);
-	assert_string_equal(text, told);
+	assert_string_equal(text, expected);
 	free(text);
 	json_object_put(account);
 }

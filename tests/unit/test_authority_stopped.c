@@ -9,24 +9,26 @@
 #include "records/peers/server_states.h"
 
 static struct cluster {
-	char told[VOUCH_NOTES_SIZE];
+	char published[VOUCH_NOTES_SIZE];
 	int deaf;
 } cluster;
 
-static enum vouch_error_code tell(struct vouch_cluster *of,
-				  struct vouch_deadline deadline,
-				  const char *text, struct vouch_error *error)
+static enum vouch_error_code publish(struct vouch_cluster *of,
+				     struct vouch_deadline deadline,
+				     const char *text,
+				     struct vouch_error *error)
 {
 	(void)of;
 	(void)deadline;
 	if (cluster.deaf)
 		return vouch__error_set(error, VOUCH_E_TIMEOUT,
 					"nobody listens");
-	(void)snprintf(cluster.told, sizeof(cluster.told), "%s", text);
+	(void)snprintf(cluster.published, sizeof(cluster.published), "%s",
+		       text);
 	return VOUCH_OK;
 }
 
-static const struct vouch_cluster_ops ops = { .notes_tell = tell };
+static const struct vouch_cluster_ops ops = { .notes_tell = publish };
 
 static struct vouch_stopped ended(void)
 {
@@ -126,8 +128,8 @@ static void a_start_takes_it_back(void **state)
 					    &it->error),
 			 VOUCH_OK);
 	assert_int_equal(recorded(it), VOUCH_ABSENT);
-	assert_string_not_equal(cluster.told, "");
-	vouch__stopped_told(cluster.told, &stopped);
+	assert_string_not_equal(cluster.published, "");
+	vouch__stopped_told(cluster.published, &stopped);
 	assert_int_equal(stopped.condition, VOUCH_ABSENT);
 	/* Nothing was published since, so the cluster is not contacted. */
 	cluster.deaf = 1;

@@ -22,7 +22,7 @@ static struct trial trial;
 static struct vouch_context context;
 static struct vouch_cluster_ops ops;
 static struct vouch_notes_told notes;
-static const char *life;
+static const char *run_id;
 
 static enum vouch_error_code fencing_observe(struct vouch_cluster *cluster,
 					     struct vouch_deadline deadline,
@@ -35,20 +35,20 @@ static enum vouch_error_code fencing_observe(struct vouch_cluster *cluster,
 	memset(list, 0, sizeof(*list));
 	list->condition = VOUCH_PRESENT;
 	list->watchdog = VOUCH_NO;
-	strcpy(list->life, life);
-	strcpy(list->fencer, life);
+	strcpy(list->life, run_id);
+	strcpy(list->fencer, run_id);
 	return VOUCH_OK;
 }
 
 static enum vouch_error_code notes_observe(struct vouch_cluster *cluster,
 					   struct vouch_deadline deadline,
-					   struct vouch_notes_told *told,
+					   struct vouch_notes_told *published,
 					   struct vouch_error *error)
 {
 	(void)cluster;
 	(void)deadline;
 	(void)error;
-	*told = notes;
+	*published = notes;
 	return VOUCH_OK;
 }
 
@@ -67,7 +67,7 @@ static int begin(void **state)
 	(void)state;
 	memset(&trial, 0, sizeof(trial));
 	notes.count = 0;
-	life = "first";
+	run_id = "first";
 	if (!trial_prepare(&trial, operation_named("promotion, permitted")))
 		return -1;
 	world_context(&context, &trial.config);
@@ -152,17 +152,17 @@ static void a_restart_of_pacemaker_interrupts(void **state)
 	agent_checks(1);
 	agent_checks(0);
 	testimony_is(VOUCH_YES, VOUCH_YES);
-	life = "second";
+	run_id = "second";
 	agent_checks(0);
 	testimony_is(VOUCH_YES, VOUCH_NO);
 	agent_checks(1);
 	testimony_is(VOUCH_YES, VOUCH_YES);
 }
 
-static void an_unknown_life_equals_none(void **state)
+static void an_unknown_run_equals_none(void **state)
 {
 	(void)state;
-	life = "";
+	run_id = "";
 	agent_checks(1);
 	testimony_is(VOUCH_YES, VOUCH_NO);
 }
@@ -183,7 +183,7 @@ static void an_upgrade_of_the_package_keeps_the_witness(void **state)
 	agent_checks(1);
 	seen_is("{\"generation\":1}");
 	testimony_is(VOUCH_YES, VOUCH_YES);
-	life = "second";
+	run_id = "second";
 	testimony_is(VOUCH_YES, VOUCH_NO);
 }
 
@@ -209,7 +209,7 @@ static uint64_t generation_after(uint32_t count, uint64_t history)
 	struct vouch_cluster_grant grant =
 		world_grant(1, "n1", VOUCH_GRANT_DONE);
 	const struct vouch_sighted sighted = {
-		.grants = &grant, .count = count, .life = life, .told = &notes
+		.grants = &grant, .count = count, .life = run_id, .told = &notes
 	};
 	struct vouch_testimony own;
 
@@ -433,7 +433,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(the_cib_alone_makes_no_witness),
 		TEST(a_restart_of_pacemaker_interrupts),
-		TEST(an_unknown_life_equals_none),
+		TEST(an_unknown_run_equals_none),
 		TEST(a_journal_that_lost_grants_is_no_witness),
 		TEST(an_upgrade_of_the_package_keeps_the_witness),
 		TEST(an_earlier_release_is_remembered),

@@ -20,13 +20,13 @@ static void what_was_not_read_is_an_error(void **state)
 	struct vouch_cluster cluster = { .name = "pgsql", .node = "nobody" };
 	struct vouch_cluster_grant grants[VOUCH_GRANTS_MAX];
 	struct vouch_cluster_seal seal;
-	struct vouch_word_list words;
+	struct vouch_word_list overrides;
 	struct vouch_error error = { 0 };
 	struct vouch_deadline deadline = vouch__deadline_in(20000);
 	uint32_t count = VOUCH_GRANTS_MAX;
 
 	(void)state;
-	vouch__pacemaker_look(&cluster, deadline);
+	vouch__pacemaker_snapshot(&cluster, deadline);
 	assert_int_not_equal(vouch__pacemaker_grants(&cluster, deadline, grants,
 						     &count, &error),
 			     VOUCH_OK);
@@ -34,11 +34,11 @@ static void what_was_not_read_is_an_error(void **state)
 	assert_int_not_equal(
 		vouch__pacemaker_seal(&cluster, deadline, &seal, &error),
 		VOUCH_OK);
-	assert_int_not_equal(
-		vouch__pacemaker_words(&cluster, deadline, &words, &error),
-		VOUCH_OK);
-	vouch__pacemaker_look_end(&cluster);
-	assert_null(cluster.look);
+	assert_int_not_equal(vouch__pacemaker_overrides(&cluster, deadline,
+							&overrides, &error),
+			     VOUCH_OK);
+	vouch__pacemaker_snapshot_end(&cluster);
+	assert_null(cluster.snapshot);
 	vouch__stay_leave(&cluster);
 }
 
@@ -59,13 +59,13 @@ static void an_old_snapshot_is_not_recent(void **state)
 	static const struct vouch_job job = { "counting", sizeof(int),
 					      .work = count_work };
 	static const struct vouch_job *const parts[] = { &job, NULL };
-	struct vouch_cluster cluster = { .looked = parts };
+	struct vouch_cluster cluster = { .snapshot_parts = parts };
 	const uint64_t now = vouch__clock_steady_ms();
 	const uint64_t taken[] = { now, now - 2000, 0 };
 	int seen;
 
 	(void)state;
-	cluster.look = calloc(1, vouch__look_again_size());
+	cluster.snapshot = calloc(1, vouch__snapshot_again_size());
 	for (size_t i = 0; i < VOUCH_COUNT(taken); i++) {
 		cluster.ahead_ms = taken[i];
 		assert_int_equal(
@@ -75,7 +75,7 @@ static void an_old_snapshot_is_not_recent(void **state)
 			VOUCH_OK);
 		assert_int_equal(seen, i > 0);
 	}
-	vouch__pacemaker_look_end(&cluster);
+	vouch__pacemaker_snapshot_end(&cluster);
 	vouch__stay_leave(&cluster);
 }
 

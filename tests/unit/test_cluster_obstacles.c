@@ -32,7 +32,7 @@
 /* The server runs on n2 alone. */
 struct parts {
 	const char *properties, *meta, *operations, *device, *constraints;
-	const char *more, *told;
+	const char *more, *attributes;
 };
 
 static struct vouch_resource_state state;
@@ -72,7 +72,7 @@ static void parts_read(struct parts parts)
 		or_nothing(parts.properties), or_nothing(parts.meta),
 		or_nothing(parts.operations), or_nothing(parts.device),
 		or_nothing(parts.constraints), or_nothing(parts.more),
-		or_nothing(parts.told));
+		or_nothing(parts.attributes));
 	document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
 	assert_non_null(document);
 	vouch__cib_resource_read(xmlDocGetRootElement(document), "pgsql",
@@ -110,23 +110,25 @@ static void a_ban_counts_for_its_node_its_role_and_its_time(void **unused)
 static void other_things_keep_a_server_off_a_node(void **unused)
 {
 	(void)unused;
-	FINDS(nodes[0].obstacle, NONE, .told = PAIR("#health-disk", "red"));
-	FINDS(nodes[0].obstacle, UNHEALTHY, .told = PAIR("#health-disk", "red"),
+	FINDS(nodes[0].obstacle, NONE,
+	      .attributes = PAIR("#health-disk", "red"));
+	FINDS(nodes[0].obstacle, UNHEALTHY,
+	      .attributes = PAIR("#health-disk", "red"),
 	      .properties = PAIR("node-health-strategy", "migrate-on-red"));
 	FINDS(nodes[0].obstacle, INSTANCES, .meta = PAIR("clone-max", "1"));
 	assert_int_equal(state.nodes[1].obstacle.kind, VOUCH_OBSTACLE_NONE);
 	FINDS(nodes[0].obstacle, NONE, .meta = PAIR("clone-max", "2"));
 	FINDS(nodes[0].obstacle, FAILURES,
 	      .meta = PAIR("migration-threshold", "2"),
-	      .told = PAIR("fail-count-pgsql#monitor_10000", "2"));
+	      .attributes = PAIR("fail-count-pgsql#monitor_10000", "2"));
 	FINDS(nodes[0].obstacle, NONE, .meta = PAIR("migration-threshold", "3"),
-	      .told = PAIR("fail-count-pgsql#monitor_10000", "2"));
+	      .attributes = PAIR("fail-count-pgsql#monitor_10000", "2"));
 	FINDS(nodes[0].obstacle, NODE_MAINTENANCE,
-	      .told = PAIR("maintenance", "on"));
+	      .attributes = PAIR("maintenance", "on"));
 	assert_string_equal(state.nodes[0].obstacle.place, "reboot");
 }
 
-static void a_meta_attribute_is_told_with_its_place(void **unused)
+static void a_meta_attribute_is_reported_with_its_place(void **unused)
 {
 	(void)unused;
 	FINDS(obstacle, MAINTENANCE, .meta = PAIR("maintenance", "yes"));
@@ -213,7 +215,7 @@ int main(void)
 		cmocka_unit_test(
 			a_ban_counts_for_its_node_its_role_and_its_time),
 		cmocka_unit_test(other_things_keep_a_server_off_a_node),
-		cmocka_unit_test(a_meta_attribute_is_told_with_its_place),
+		cmocka_unit_test(a_meta_attribute_is_reported_with_its_place),
 		cmocka_unit_test(one_way_to_fence_a_node_is_enough),
 		cmocka_unit_test(a_monitor_that_stands_there_may_not_run),
 		cmocka_unit_test(the_defaults_of_operations_count),

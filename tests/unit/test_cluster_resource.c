@@ -50,7 +50,7 @@ static struct vouch_resource_state state_of(const char *text)
 	return state;
 }
 
-static void an_ordinary_resource_has_nothing_to_tell(void **unused)
+static void an_ordinary_resource_has_nothing_to_report(void **unused)
 {
 	struct vouch_resource_state state =
 		state_of(CIB("", NODES, "", STATE("1", "", "")));
@@ -68,7 +68,7 @@ static void an_ordinary_resource_has_nothing_to_tell(void **unused)
 	assert_string_equal(state.nodes[1].fence_device, "");
 }
 
-static void what_an_administrator_set_is_told_with_its_place(void **unused)
+static void what_an_administrator_set_is_reported_with_its_place(void **unused)
 {
 	struct vouch_resource_state state = state_of(CIB(
 		PAIR("maintenance-mode", "True")
@@ -119,7 +119,7 @@ static void standby_mode_may_end_with_the_nodes_next_start(void **unused)
 	assert_int_equal(state.nodes[1].standby_ends, 1);
 }
 
-static void the_newest_failure_is_told_with_the_agents_words(void **unused)
+static void the_newest_failure_has_its_exit_reason(void **unused)
 {
 	struct vouch_resource_state state = state_of(
 		CIB("", NODES, "",
@@ -141,7 +141,8 @@ static void the_newest_failure_is_told_with_the_agents_words(void **unused)
 	assert_int_equal(state.nodes[1].is_warning, 1);
 }
 
-static void a_stop_that_nothing_followed_is_told_with_its_time(void **unused)
+static void
+a_stop_that_nothing_followed_is_reported_with_its_time(void **unused)
 {
 	struct vouch_resource_state state = state_of(CIB(
 		"", NODES, "",
@@ -168,16 +169,15 @@ static void a_resource_that_is_not_there_is_absent(void **unused)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(an_ordinary_resource_has_nothing_to_tell),
+		cmocka_unit_test(an_ordinary_resource_has_nothing_to_report),
 		cmocka_unit_test(
-			what_an_administrator_set_is_told_with_its_place),
+			what_an_administrator_set_is_reported_with_its_place),
 		cmocka_unit_test(a_role_that_stops_nothing_is_none),
 		cmocka_unit_test(
 			standby_mode_may_end_with_the_nodes_next_start),
+		cmocka_unit_test(the_newest_failure_has_its_exit_reason),
 		cmocka_unit_test(
-			the_newest_failure_is_told_with_the_agents_words),
-		cmocka_unit_test(
-			a_stop_that_nothing_followed_is_told_with_its_time),
+			a_stop_that_nothing_followed_is_reported_with_its_time),
 		cmocka_unit_test(a_resource_that_is_not_there_is_absent),
 	};
 

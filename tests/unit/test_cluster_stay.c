@@ -21,9 +21,9 @@ struct seen {
 	char name[VOUCH_NAME_SIZE];
 };
 
-static enum vouch_error_code looks(const void *input, void *output,
-				   struct vouch_deadline deadline,
-				   struct vouch_error *error)
+static enum vouch_error_code inspects(const void *input, void *output,
+				      struct vouch_deadline deadline,
+				      struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = input;
 	struct seen *seen = output;
@@ -49,16 +49,16 @@ static enum vouch_error_code counts(const void *input, void *output,
 				: VOUCH_OK;
 }
 
-static const struct vouch_stay_work look = { .work = looks,
-					     .what = "the test",
-					     .size = sizeof(struct seen) };
+static const struct vouch_stay_work inspection = {
+	.work = inspects, .what = "the test", .size = sizeof(struct seen)
+};
 
 static struct seen ask(struct vouch_cluster *cluster)
 {
 	struct vouch_error error = { 0 };
 	struct seen seen = { 0 };
 
-	assert_int_equal(vouch__stay_run(cluster, &look, &seen,
+	assert_int_equal(vouch__stay_run(cluster, &inspection, &seen,
 					 vouch__deadline_in(5000), &error),
 			 VOUCH_OK);
 	assert_string_equal(seen.name, "pgsql");
@@ -103,7 +103,7 @@ static void another_one_does_it_while_it_is_at_work(void **state)
 	struct seen slow = { 0 }, quick;
 
 	(void)state;
-	assert_int_equal(vouch__stay_begin(&cluster, &look,
+	assert_int_equal(vouch__stay_begin(&cluster, &inspection,
 					   vouch__deadline_in(5000), &worker,
 					   &error),
 			 VOUCH_OK);

@@ -82,7 +82,7 @@ static void a_caller_may_have_no_standard_streams(void **state)
 	assert_int_equal(vouch__program_await(child), 0);
 }
 
-static void what_cannot_be_executed_is_told(void **state)
+static void what_cannot_be_executed_is_reported(void **state)
 {
 	const char *const argv[] = { "/nowhere/to/be/found", NULL };
 	struct vouch_program program = { .argv = argv };
@@ -123,7 +123,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_of_the_callers_is_handed_on),
 		cmocka_unit_test(a_caller_may_have_no_standard_streams),
-		cmocka_unit_test(what_cannot_be_executed_is_told),
+		cmocka_unit_test(what_cannot_be_executed_is_reported),
 		cmocka_unit_test(one_that_is_late_is_ended_with_its_group),
 	};
 

@@ -25,7 +25,7 @@
 
 static const char then[] = VETO("360", "it is lost", HOLDS("100") "," SILENT);
 
-static void words_make_no_other_decision(void **state)
+static void wording_makes_no_other_decision(void **state)
 {
 	(void)state;
 	assert_true(decision_is_same(then, then));
@@ -50,7 +50,7 @@ static void words_make_no_other_decision(void **state)
 					      FACT("yes") "," FACT("no")))));
 }
 
-static void what_differs_is_told(void **state)
+static void what_differs_is_reported(void **state)
 {
 	static const char *const others[] = {
 		"",
@@ -86,8 +86,8 @@ static void what_differs_is_told(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(words_make_no_other_decision),
-		cmocka_unit_test(what_differs_is_told),
+		cmocka_unit_test(wording_makes_no_other_decision),
+		cmocka_unit_test(what_differs_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

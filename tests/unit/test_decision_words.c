@@ -71,7 +71,7 @@ static void a_permit_says_why_nobody_else_writes(void **state)
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct vouch_story *story = story_of(cases[i].name);
 
-		vouch__decision_tell(story, 0, " now", &summary);
+		vouch__decision_summarize(story, 0, " now", &summary);
 		assert_string_equal(summary.situation, "permitted");
 		assert_int_equal(summary.count, 3);
 		says(0, cases[i].first);
@@ -97,19 +97,19 @@ static void a_permit_is_no_promotion_yet(void **state)
 	struct vouch_story *story = story_of("fenced-in-sync");
 
 	(void)state;
-	vouch__decision_tell(story, 1, " at 01:36:14", &summary);
+	vouch__decision_summarize(story, 1, " at 01:36:14", &summary);
 	says(0, "The promotion of n2 was permitted at 01:36:14, but its "
 		"outcome is not "
 		"recorded.");
 	assert_int_equal(summary.count, 1);
 	fact_set(story, "outcome", "failed");
 	fact_set(story, "why", "no space left on device");
-	vouch__decision_tell(story, 1, " at 01:36:14", &summary);
+	vouch__decision_summarize(story, 1, " at 01:36:14", &summary);
 	says(0, "The promotion of n2 was permitted at 01:36:14, but failed:");
 	says(1, "no space left on device");
 	story->fact_count = 0;
 	fact_set(story, "outcome", "succeeded");
-	vouch__decision_tell(story, 1, " at 01:36:14", &summary);
+	vouch__decision_summarize(story, 1, " at 01:36:14", &summary);
 	says(0, "n2 was promoted at 01:36:14.");
 	says(1, "n1 was fenced.");
 	story_end(story);
@@ -120,7 +120,7 @@ static void a_refusal_says_when_and_why(void **state)
 	struct vouch_story *story = story_of("asynchronous");
 
 	(void)state;
-	vouch__decision_tell(story, 1, " at 01:36:14", &summary);
+	vouch__decision_summarize(story, 1, " at 01:36:14", &summary);
 	assert_string_equal(summary.situation, "refused");
 	says(0, "n2 was not promoted at 01:36:14.");
 	assert_memory_equal(summary.sentences[1].text,
@@ -139,13 +139,13 @@ static void another_reason_is_left_to_the_proof(void **state)
 	assert_int_equal(json_object_object_add(story->verdict, "rule",
 						json_object_new_int(360)),
 			 0);
-	vouch__decision_tell(story, 1, "", &summary);
+	vouch__decision_summarize(story, 1, "", &summary);
 	says(0, "n2 was not promoted.");
 	says(1, "To see the reason, run:");
 	assert_string_equal(summary.command.text, "vouch explain --proof");
 	story_end(story);
 	story = story_of("form-zero-bytes-of-evidence");
-	vouch__decision_tell(story, 0, " now", &summary);
+	vouch__decision_summarize(story, 0, " now", &summary);
 	says(0, "The node would not be promoted now.");
 	says(1, "The cluster state that vouch collected is inconsistent.");
 	story_end(story);

@@ -87,7 +87,7 @@ static void contradiction_expect(void)
 	assert_true(heard->order < evidence.after.order);
 }
 
-static void one_that_lives_is_asked_like_the_others(void **state)
+static void a_running_member_is_queried_like_the_others(void **state)
 {
 	(void)state;
 	collect_while_it_answers(100);
@@ -107,7 +107,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_silent_one_is_asked_once),
-		cmocka_unit_test(one_that_lives_is_asked_like_the_others),
+		cmocka_unit_test(a_running_member_is_queried_like_the_others),
 		cmocka_unit_test(what_it_said_once_is_kept),
 	};
 

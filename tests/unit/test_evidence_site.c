@@ -52,7 +52,7 @@ static enum vouch_decision promoted(int number, int is_sure)
 	return operation_promote(&trial.config, &error);
 }
 
-static void one_site_needs_no_word(void **state)
+static void one_site_needs_no_confirmation(void **state)
 {
 	(void)state;
 	assert_int_equal(promoted(ENOENT, 0), VOUCH_PERMITTED);
@@ -75,7 +75,7 @@ static void an_error_does_not_mean_one_site(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(one_site_needs_no_word),
+		cmocka_unit_test(one_site_needs_no_confirmation),
 		cmocka_unit_test(of_two_sites_only_a_sure_one_is_promoted),
 		cmocka_unit_test(an_error_does_not_mean_one_site),
 	};

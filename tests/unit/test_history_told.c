@@ -47,7 +47,7 @@ static void says(const struct vouch_happening *one, const char *title,
 
 /* --- several sources ------------------------------------------------------ */
 
-static void one_promotion_is_told_once(void **state)
+static void one_promotion_is_reported_once(void **state)
 {
 	struct vouch_happenings list = { 0 };
 	struct vouch_happening grant = promoted("n2", 5, "09:00:00"),
@@ -80,7 +80,7 @@ static void one_promotion_is_told_once(void **state)
 	vouch__happenings_release(&list);
 }
 
-static void no_pause_is_told_of_a_new_beginning(void **state)
+static void no_pause_is_reported_for_a_new_history(void **state)
 {
 	static const struct vouch_losses none;
 	struct vouch_happenings list = { 0 };
@@ -143,13 +143,13 @@ static void the_later_end_counts(void **state)
 
 /* --- from node to node ---------------------------------------------------- */
 
-static void tell(const char *node, struct json_object *notes,
-		 struct vouch_notes_told *told)
+static void publish(const char *node, struct json_object *notes,
+		    struct vouch_notes_told *published)
 {
-	told->count = 1;
-	(void)snprintf(told->by[0].node, VOUCH_NAME_SIZE, "%s", node);
+	published->count = 1;
+	(void)snprintf(published->by[0].node, VOUCH_NAME_SIZE, "%s", node);
 	(void)snprintf(
-		told->by[0].text, VOUCH_NOTES_SIZE, "%s",
+		published->by[0].text, VOUCH_NOTES_SIZE, "%s",
 		json_object_to_json_string_ext(notes, JSON_C_TO_STRING_PLAIN));
 }
 
@@ -168,14 +168,15 @@ static uint32_t known(struct fixture *it, struct vouch_happenings *list)
 	return list->count;
 }
 
-static void hear(struct fixture *it, const struct vouch_notes_told *told)
+static void hear(struct fixture *it, const struct vouch_notes_told *published)
 {
 	struct vouch_journal *journal = NULL;
 
 	assert_int_equal(vouch__journal_open(&it->config, 1, &journal, NULL),
 			 VOUCH_OK);
-	assert_int_equal(vouch__shared_history_keep(journal, "n1", told, NULL),
-			 VOUCH_OK);
+	assert_int_equal(
+		vouch__shared_history_keep(journal, "n1", published, NULL),
+		VOUCH_OK);
 	vouch__journal_close(journal);
 }
 
@@ -191,7 +192,7 @@ static long long journal_size(struct fixture *it)
 
 static void what_is_heard_is_kept_once(void **state)
 {
-	static struct vouch_notes_told told;
+	static struct vouch_notes_told published;
 	struct fixture *it = *state;
 	struct vouch_happenings list = { 0 };
 	struct vouch_happening one = refused("n3", 5, "01:36:16");
@@ -205,11 +206,11 @@ static void what_is_heard_is_kept_once(void **state)
 	json_object_array_add(all,
 			      json_object_new_string("of a newer release"));
 	json_object_object_add(notes, "happened", all);
-	tell("n3", notes, &told);
+	publish("n3", notes, &published);
 	json_object_put(notes);
-	hear(it, &told);
+	hear(it, &published);
 	size = journal_size(it);
-	hear(it, &told);
+	hear(it, &published);
 	assert_int_equal(journal_size(it), size);
 	assert_int_equal(known(it, &list), 1);
 	assert_int_equal(list.items[0].rule, 540);
@@ -231,7 +232,7 @@ static struct json_object *notes_make(struct fixture *it, size_t size)
 	return notes;
 }
 
-static size_t told_count(struct json_object *notes)
+static size_t published_count(struct json_object *notes)
 {
 	struct json_object *all;
 
@@ -261,10 +262,11 @@ static void notes_stay_within_their_size(void **state)
 			VOUCH_OK);
 	}
 	notes = notes_make(it, VOUCH_NOTES_SIZE);
-	assert_int_equal(told_count(notes), VOUCH_SHARED_HISTORY_MAX);
+	assert_int_equal(published_count(notes), VOUCH_SHARED_HISTORY_MAX);
 	json_object_put(notes);
 	notes = notes_make(it, SIZE);
-	assert_in_range(told_count(notes), 1, VOUCH_SHARED_HISTORY_MAX - 1);
+	assert_in_range(published_count(notes), 1,
+			VOUCH_SHARED_HISTORY_MAX - 1);
 	text = json_object_to_json_string_ext(notes, JSON_C_TO_STRING_PLAIN);
 	assert_true(strlen(text) < SIZE);
 	assert_int_equal(
@@ -295,17 +297,17 @@ static void end_record(struct fixture *it, const char *outcome,
 }
 
 /* Another node may be about to be promoted in its place. */
-static void a_refusal_is_told_afterwards(void **state)
+static void a_refusal_is_reported_afterwards(void **state)
 {
 	struct json_object *notes;
 
 	end_record(*state, "denied", "cc7b", "after", 5);
 	notes = notes_make(*state, VOUCH_NOTES_SIZE);
-	assert_int_equal(told_count(notes), 0);
+	assert_int_equal(published_count(notes), 0);
 	json_object_put(notes);
 	end_record(*state, "succeeded", "cc7c", "epoch", 6);
 	notes = notes_make(*state, VOUCH_NOTES_SIZE);
-	assert_int_equal(told_count(notes), 2);
+	assert_int_equal(published_count(notes), 2);
 	json_object_put(notes);
 }
 
@@ -472,13 +474,13 @@ static void an_unproven_past_is_called_so(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(one_promotion_is_told_once),
-		cmocka_unit_test(no_pause_is_told_of_a_new_beginning),
+		cmocka_unit_test(one_promotion_is_reported_once),
+		cmocka_unit_test(no_pause_is_reported_for_a_new_history),
 		cmocka_unit_test(clocks_do_not_order_promotions),
 		cmocka_unit_test(the_later_end_counts),
 		fixture_test(what_is_heard_is_kept_once),
 		fixture_test(notes_stay_within_their_size),
-		fixture_test(a_refusal_is_told_afterwards),
+		fixture_test(a_refusal_is_reported_afterwards),
 		cmocka_unit_test(a_pause_is_known_or_left_out),
 		cmocka_unit_test(the_permit_says_why),
 		cmocka_unit_test(the_last_primary_may_be_the_next),

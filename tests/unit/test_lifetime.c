@@ -281,7 +281,7 @@ static void the_statement_is_found_in_each_log_format(void **state)
 static void a_crash_loop_begins_and_ends(void **state)
 {
 	struct fixture *it = *state;
-	struct vouch_crashes crashes = { .statement = "secret" }, told;
+	struct vouch_crashes crashes = { .statement = "secret" }, published;
 	struct json_object *notes = json_object_new_object();
 	const uint64_t now = (uint64_t)time(NULL);
 
@@ -299,9 +299,9 @@ static void a_crash_loop_begins_and_ends(void **state)
 		VOUCH_OK);
 	vouch__crashes_put(&it->config, notes);
 	assert_null(strstr(json_object_to_json_string(notes), "secret"));
-	vouch__crashes_told(json_object_to_json_string(notes), &told);
-	assert_int_equal(told.in_a_row, 3);
-	assert_int_equal(told.first_s, now - 1000);
+	vouch__crashes_parse(json_object_to_json_string(notes), &published);
+	assert_int_equal(published.in_a_row, 3);
+	assert_int_equal(published.first_s, now - 1000);
 	json_object_put(notes);
 }
 

@@ -9,14 +9,14 @@
 #include "call/call.h"
 #include "diagnosis/cluster_snapshot.h"
 
-static int is_looking, is_silent;
+static int is_in_snapshot, is_silent;
 static struct {
 	int view, nodes, fencing, grants, notes, seal, words, resource;
 } apart; /* how often each was queried outside a snapshot */
 
 static enum vouch_error_code answer(int *count, struct vouch_error *error)
 {
-	*count += !is_looking;
+	*count += !is_in_snapshot;
 	return is_silent ? vouch__error_set(error, VOUCH_E_TIMEOUT,
 					    "it does not answer")
 			 : VOUCH_OK;
@@ -34,7 +34,7 @@ static enum vouch_error_code answer(int *count, struct vouch_error *error)
 	}
 #define UNUSED __attribute__((unused))
 ASKED(fencing, UNUSED struct vouch_fencing_list *list)
-ASKED(notes, UNUSED struct vouch_notes_told *told)
+ASKED(notes, UNUSED struct vouch_notes_told *published)
 ASKED(words, UNUSED struct vouch_word_list *list)
 ASKED(resource, UNUSED struct vouch_resource_state *state)
 
@@ -117,18 +117,18 @@ static void cluster_close(struct vouch_cluster *cluster)
 	(void)cluster;
 }
 
-static void look_begin(struct vouch_cluster *cluster,
-		       struct vouch_deadline deadline)
+static void snapshot_begin(struct vouch_cluster *cluster,
+			   struct vouch_deadline deadline)
 {
 	(void)cluster;
 	(void)deadline;
-	is_looking = 1;
+	is_in_snapshot = 1;
 }
 
-static void look_end(struct vouch_cluster *cluster)
+static void snapshot_end(struct vouch_cluster *cluster)
 {
 	(void)cluster;
-	is_looking = 0;
+	is_in_snapshot = 0;
 }
 
 /* Not 0: the CIB is doubted, and the record that ends the doubt is so long. */
@@ -151,8 +151,8 @@ __wrap_vouch__cluster_find(const char *name, struct vouch_error *error)
 	static struct vouch_cluster_ops ops = {
 		.open = cluster_open,
 		.close = cluster_close,
-		.look = look_begin,
-		.look_end = look_end,
+		.look = snapshot_begin,
+		.look_end = snapshot_end,
 		.view_observe = view_observe,
 		.nodes_observe = nodes_observe,
 		.fencing_observe = fencing_observe,
@@ -195,9 +195,9 @@ static const struct look *taken(struct fixture *it, unsigned int wanted,
 {
 	static const char *const names[] = { "n1", "n2" };
 	static struct vouch_call cli;
-	static struct look look;
+	static struct look snapshot;
 
-	memset(&look, 0, sizeof(look));
+	memset(&snapshot, 0, sizeof(snapshot));
 	memset(&apart, 0, sizeof(apart));
 	is_silent = silent;
 	cli = (struct vouch_call){ .timeout_ms = 10000, .config = it->config };
@@ -212,14 +212,15 @@ static const struct look *taken(struct fixture *it, unsigned int wanted,
 		strcpy(cli.config.members[i].host, "127.0.0.1");
 		cli.config.members[i].port = (uint16_t)(i + 1);
 	}
-	assert_int_equal(look_take(&cli, wanted, &look, &it->error), VOUCH_OK);
-	return &look;
+	assert_int_equal(snapshot_take(&cli, wanted, &snapshot, &it->error),
+			 VOUCH_OK);
+	return &snapshot;
 }
 
 static void each_thing_is_asked_once(void **state)
 {
-	const struct look *look =
-		taken(*state, LOOK_CONTRACT | LOOK_SITUATION, 0);
+	const struct look *snapshot =
+		taken(*state, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION, 0);
 
 	/* The evidence has a second view, to see whether anything moved. */
 	assert_int_equal(apart.view, 1);
@@ -227,55 +228,57 @@ static void each_thing_is_asked_once(void **state)
 	assert_int_equal(apart.nodes + apart.fencing + apart.grants +
 				 apart.notes + apart.seal + apart.words,
 			 0);
-	assert_true(look->is_evidence_known);
-	assert_int_equal(look->fences, VOUCH_YES);
-	assert_int_equal(look->newest_epoch, 7);
-	assert_string_equal(look->holder, "n2");
-	assert_string_not_equal(look->summary.situation, "well");
-	(void)taken(*state, LOOK_CONTRACT, 0);
+	assert_true(snapshot->is_evidence_known);
+	assert_int_equal(snapshot->fences, VOUCH_YES);
+	assert_int_equal(snapshot->newest_epoch, 7);
+	assert_string_equal(snapshot->holder, "n2");
+	assert_string_not_equal(snapshot->summary.situation, "well");
+	(void)taken(*state, SNAPSHOT_CONTRACT, 0);
 	assert_int_equal(apart.view + apart.grants + apart.notes + apart.words,
 			 0);
 }
 
 static void a_silent_cluster_is_unknown(void **state)
 {
-	const struct look *look =
-		taken(*state, LOOK_CONTRACT | LOOK_SITUATION, 1);
+	const struct look *snapshot =
+		taken(*state, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION, 1);
 
-	assert_int_equal(look->fences, VOUCH_UNKNOWN);
-	assert_int_equal(look->view.quorate, VOUCH_UNKNOWN);
-	assert_int_equal(look->words.count, 0);
-	assert_int_equal(look->grant_count, 0);
-	assert_string_equal(look->cluster_error, "it does not answer");
-	assert_string_equal(look->troubles[0], "it does not answer");
-	assert_int_equal(look->records.state, RECORDS_UNASKED);
-	assert_false(look->is_evidence_known);
-	assert_string_not_equal(look->summary.situation, "well");
-	assert_int_equal(look->summary.also_count, 1);
+	assert_int_equal(snapshot->fences, VOUCH_UNKNOWN);
+	assert_int_equal(snapshot->view.quorate, VOUCH_UNKNOWN);
+	assert_int_equal(snapshot->overrides.count, 0);
+	assert_int_equal(snapshot->grant_count, 0);
+	assert_string_equal(snapshot->cluster_error, "it does not answer");
+	assert_string_equal(snapshot->troubles[0], "it does not answer");
+	assert_int_equal(snapshot->records.state, RECORDS_UNASKED);
+	assert_false(snapshot->is_evidence_known);
+	assert_string_not_equal(snapshot->summary.situation, "well");
+	assert_int_equal(snapshot->summary.also_count, 1);
 }
 
 /* vouch health, which a load balancer asks for every second or two. */
 static void health_asks_no_cluster(void **state)
 {
-	const struct look *look = taken(*state, LOOK_LAG, 0);
+	const struct look *snapshot = taken(*state, SNAPSHOT_LAG, 0);
 	static const int none[sizeof(apart) / sizeof(int)];
 
 	assert_memory_equal(&apart, none, sizeof(apart));
-	assert_int_equal(look->holds_authority, 0);
+	assert_int_equal(snapshot->holds_authority, 0);
 }
 
 static void a_command_is_whole_or_not_advised(void **state)
 {
-	const struct look *look;
+	const struct look *snapshot;
 
 	repair_length = 300;
-	look = taken(*state, LOOK_CONTRACT, 0);
-	assert_int_equal(look->records.state, RECORDS_DOUBTED);
-	assert_int_equal(strspn(strstr(look->records.mend, "xxx"), "x"), 300);
+	snapshot = taken(*state, SNAPSHOT_CONTRACT, 0);
+	assert_int_equal(snapshot->records.state, RECORDS_DOUBTED);
+	assert_int_equal(strspn(strstr(snapshot->records.mend, "xxx"), "x"),
+			 300);
 	repair_length = 1000;
-	look = taken(*state, LOOK_CONTRACT, 0);
-	assert_null(strstr(look->records.mend, "cibadmin"));
-	assert_non_null(strstr(look->records.mend, "crm_resource --cleanup"));
+	snapshot = taken(*state, SNAPSHOT_CONTRACT, 0);
+	assert_null(strstr(snapshot->records.mend, "cibadmin"));
+	assert_non_null(
+		strstr(snapshot->records.mend, "crm_resource --cleanup"));
 	repair_length = 0;
 }
 

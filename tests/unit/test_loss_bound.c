@@ -81,7 +81,7 @@ static void says(uint32_t place, const char *text)
 {
 	struct vouch_summary words = { .count = 0 };
 
-	vouch__loss_bound_tell(&loss, &words);
+	vouch__loss_bound_describe(&loss, &words);
 	assert_string_equal(words.sentences[place].text, text);
 }
 

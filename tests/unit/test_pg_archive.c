@@ -42,7 +42,7 @@ static enum vouch_archive_state asked(const char *command, long ms)
 				     vouch__deadline_in(ms));
 }
 
-static void each_answer_is_told_apart(void **state)
+static void each_answer_is_distinguished(void **state)
 {
 	(void)state;
 	assert_int_equal(asked("cp /nowhere/%f %p", 60000),
@@ -64,7 +64,7 @@ static void each_answer_is_told_apart(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_answer_is_told_apart),
+		cmocka_unit_test(each_answer_is_distinguished),
 	};
 
 	return cmocka_run_group_tests(tests, setup, NULL);

@@ -212,7 +212,7 @@ static void case_check(const char *name, const struct vouch_summary *summary)
 
 /* --- one case of each reason, to be read --- */
 
-static char *told[VOUCH_REASON_COUNT];
+static char *described[VOUCH_REASON_COUNT];
 static uint32_t open_count[VOUCH_REASON_COUNT];
 
 static uint32_t reason_of(const struct vouch_summary *summary)
@@ -238,7 +238,7 @@ static void case_keep(const char *name, const struct vouch_summary *summary)
 
 	for (i = 0; i < verdict.finding_count; i++)
 		open += verdict.findings[i].outcome == VOUCH_UNPROVEN;
-	if (told[reason] && open_count[reason] <= open)
+	if (described[reason] && open_count[reason] <= open)
 		return;
 	out = open_memstream(&text, &size);
 	if (!out)
@@ -250,8 +250,8 @@ static void case_keep(const char *name, const struct vouch_summary *summary)
 	vouch__summary_write(summary, 0, out);
 	(void)fprintf(out, "\ncrm_mon: %s\n\n", brief);
 	(void)fclose(out);
-	free(told[reason]);
-	told[reason] = text;
+	free(described[reason]);
+	described[reason] = text;
 	open_count[reason] = open;
 }
 
@@ -265,7 +265,7 @@ static void file_write(FILE *out)
 		"--rewrite.\n\n",
 		out);
 	for (i = 0; i < VOUCH_REASON_COUNT; i++)
-		(void)fputs(told[i] ? told[i] : "", out);
+		(void)fputs(described[i] ? described[i] : "", out);
 }
 
 static void file_check(int rewrite)
@@ -326,8 +326,8 @@ int main(int argc, char **argv)
 		struct vouch_summary summary = { .count = 0 };
 
 		if (case_decide(names[i])) {
-			vouch__refused_tell(&evidence, &verdict, &remedies,
-					    &summary);
+			vouch__refused_summarize(&evidence, &verdict, &remedies,
+						 &summary);
 			case_check(names[i], &summary);
 			case_keep(names[i], &summary);
 			reason_check(names[i]);
@@ -340,7 +340,7 @@ int main(int argc, char **argv)
 	assertion_check("device-or-a-timer");
 	file_check(argc > 1 && strcmp(argv[1], "--rewrite") == 0);
 	for (i = 0; i < VOUCH_REASON_COUNT; i++)
-		free(told[i]);
+		free(described[i]);
 	if (!failed)
 		(void)printf("ok refused words: %u refusals\n", vetoes);
 	return failed;

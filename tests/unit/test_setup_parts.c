@@ -29,39 +29,39 @@ static void file_put(const char *text)
 	assert_int_equal(vouch__whole_write(&file, &error), VOUCH_OK);
 }
 
-static void a_word_is_read_as_people_type_it(void **state)
+static void a_token_is_read_as_users_enter_it(void **state)
 {
 	static const char *const wrong[] = { "", "abcde-12345-fghjk-6789",
 					     "abcde-12345-fghjk-678900",
 					     "abcde-12345-fghjk-6789!" };
-	struct join_token word;
+	struct join_token token;
 
 	(void)state;
-	assert_true(join_token_parse(&word, " ABCDE 12345fghjk-67890\t"));
-	assert_string_equal(word.text, "abcde-12345-fghjk-67890");
+	assert_true(join_token_parse(&token, " ABCDE 12345fghjk-67890\t"));
+	assert_string_equal(token.text, "abcde-12345-fghjk-67890");
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
-		assert_false(join_token_parse(&word, wrong[i]));
+		assert_false(join_token_parse(&token, wrong[i]));
 }
 
-static void only_the_word_opens_an_unchanged_invitation(void **state)
+static void only_the_token_opens_an_unchanged_invitation(void **state)
 {
-	struct join_token word, other;
+	struct join_token token, other;
 	char *box, *text;
 
 	(void)state;
-	assert_true(join_token_draw(&word) && join_token_draw(&other));
-	box = join_token_encrypt(&word, "secret");
+	assert_true(join_token_draw(&token) && join_token_draw(&other));
+	box = join_token_encrypt(&token, "secret");
 	assert_null(strstr(box, "736563726574"));
-	text = join_token_decrypt(&word, box);
+	text = join_token_decrypt(&token, box);
 	assert_string_equal(text, "secret");
 	assert_null(join_token_decrypt(&other, box));
 	for (char *at = box; *at != '\0'; at++) {
 		const char before = *at;
 
 		*at = before == '0' ? '1' : '0';
-		assert_null(join_token_decrypt(&word, box));
+		assert_null(join_token_decrypt(&token, box));
 		*at = '\0';
-		assert_null(join_token_decrypt(&word, box));
+		assert_null(join_token_decrypt(&token, box));
 		*at = before;
 	}
 	free(box);
@@ -150,8 +150,8 @@ static void parameters_come_back_from_their_file(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_word_is_read_as_people_type_it),
-		cmocka_unit_test(only_the_word_opens_an_unchanged_invitation),
+		cmocka_unit_test(a_token_is_read_as_users_enter_it),
+		cmocka_unit_test(only_the_token_opens_an_unchanged_invitation),
 		cmocka_unit_test(libpq_reads_back_every_character),
 		cmocka_unit_test(a_secret_is_one_line),
 		cmocka_unit_test(a_block_leaves_other_lines_alone),

@@ -25,7 +25,7 @@
 enum { WORDS_MAX = 20, N1 = 0, N2 = 1, N3 = 2 };
 
 static struct vouch_config config;
-static struct look look;
+static struct look snapshot;
 static struct vouch_evidence evidence, changed, spare;
 static struct vouch_verdict verdict, answer;
 static struct vouch_remedies remedies;
@@ -74,38 +74,38 @@ static void scene_begin(const char *name)
 }
 
 /* Makes the snapshot that has this evidence and this scene. */
-static void look_make(void)
+static void snapshot_make(void)
 {
-	memset(&look, 0, sizeof(look));
+	memset(&snapshot, 0, sizeof(snapshot));
 	(void)strcpy(config.manager, evidence.manager == VOUCH_MANAGER_PACEMAKER
 					     ? "pacemaker"
 					     : "none");
 	(void)strcpy(config.name, evidence.cluster);
 	(void)strcpy(config.node, evidence.nodes[scene.here].name);
-	look.node_count = config.member_count = evidence.node_count;
+	snapshot.node_count = config.member_count = evidence.node_count;
 	for (uint32_t i = 0; i < evidence.node_count; i++) {
 		(void)strcpy(config.members[i].name, evidence.nodes[i].name);
-		(void)strcpy(look.nodes[i].name, evidence.nodes[i].name);
-		look.nodes[i].node_class = VOUCH_CLASS_MEMBER;
-		look.probes[i] = evidence.nodes[i].probe;
+		(void)strcpy(snapshot.nodes[i].name, evidence.nodes[i].name);
+		snapshot.nodes[i].node_class = VOUCH_CLASS_MEMBER;
+		snapshot.probes[i] = evidence.nodes[i].probe;
 	}
-	look.config = &config;
-	look.here = scene.here;
-	look.is_evidence_known = 1;
-	look.evidence = evidence;
-	look.resource = resource;
-	look.scene = scene;
-	look.wraparound = wraparound;
-	look.modules[N1].status = module;
-	look.grants[0] = recorded;
-	look.recorded_count = recorded.epoch != 0;
-	look.newest_epoch = look.snapshot_epoch = 1;
-	look.setup.condition = VOUCH_PRESENT;
-	(void)strcpy(look.setup.agent, POSTGRESQL_AGENT);
-	look.managed = VOUCH_YES;
+	snapshot.config = &config;
+	snapshot.here = scene.here;
+	snapshot.is_evidence_known = 1;
+	snapshot.evidence = evidence;
+	snapshot.resource = resource;
+	snapshot.scene = scene;
+	snapshot.wraparound = wraparound;
+	snapshot.modules[N1].status = module;
+	snapshot.grants[0] = recorded;
+	snapshot.recorded_count = recorded.epoch != 0;
+	snapshot.newest_epoch = snapshot.snapshot_epoch = 1;
+	snapshot.setup.condition = VOUCH_PRESENT;
+	(void)strcpy(snapshot.setup.agent, POSTGRESQL_AGENT);
+	snapshot.managed = VOUCH_YES;
 }
 
-static const char *told(void)
+static const char *summary_text(void)
 {
 	struct vouch_node_set writable;
 
@@ -117,8 +117,8 @@ static const char *told(void)
 	else
 		vouch__candidate_find(&scene, &changed, &spare, &answer,
 				      &remedies);
-	look_make();
-	look_first_lines(&look, &summary);
+	snapshot_make();
+	snapshot_first_lines(&snapshot, &summary);
 	return summary.situation;
 }
 
@@ -157,7 +157,7 @@ static int mentions(const char *text)
 static void all_is_well(void **state)
 {
 	(void)state;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 	assert_string_equal(printed(),
 			    "n1 is the primary. n2 and n3 are streaming, and "
 			    "either can take over without data loss.\n");
@@ -170,13 +170,13 @@ static void nodes_are_still_to_join(void **state)
 	(void)state;
 	resource.nodes[N3].is_unjoined = 1;
 	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.command.text, "vouch join n1");
 	assert_string_equal(summary.command.node, "n3");
 	resource.is_waiting = 1;
-	assert_string_equal(told(), "waiting-for-joins");
+	assert_string_equal(summary_text(), "waiting-for-joins");
 	resource.nodes[N1].is_unjoined = 1;
-	assert_string_equal(told(), "setup-unfinished");
+	assert_string_equal(summary_text(), "setup-unfinished");
 	assert_string_equal(summary.command.node, "n1");
 }
 
@@ -184,12 +184,12 @@ static void nobody_follows_without_a_resource(void **state)
 {
 	(void)state;
 	resource.condition = VOUCH_ABSENT;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(summary.command.text, "vouch setup");
 	assert_string_equal(summary.command.node, "n1");
 	/* A Pacemaker that did not answer may well have one (P6-F1). */
 	resource.count = 0;
-	(void)told();
+	(void)summary_text();
 	assert_string_not_equal(summary.command.text, "vouch setup");
 }
 
@@ -197,7 +197,7 @@ static void streaming_is_claimed_only_if_known(void **state)
 {
 	(void)state;
 	scene.heard[N3] = VOUCH_UNKNOWN;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 	assert_false(mentions("streaming"));
 }
 
@@ -206,7 +206,7 @@ static void the_first_line_names_what_prevents_a_failover(void **state)
 	(void)state;
 	evidence.nodes[N3].online = VOUCH_NO;
 	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(summary.sentences[0].text,
 			    "n1 is the primary, but no failover is possible "
 			    "now: n3 is offline.");
@@ -214,7 +214,7 @@ static void the_first_line_names_what_prevents_a_failover(void **state)
 	/* With k = 0, starting n3 would not make a failover possible. */
 	for (uint32_t i = 0; i < evidence.grant_count; i++)
 		evidence.grants[i].contract.k = 0;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_true(mentions("possible now.\nn3 is offline.\n"));
 	assert_true(mentions("replication is asynchronous"));
 }
@@ -224,10 +224,10 @@ static void a_diverged_standby_is_rejoined(void **state)
 	(void)state;
 	scene.parted[N3] = 1;
 	evidence.nodes[N3].online = VOUCH_YES;
-	(void)told();
+	(void)summary_text();
 	assert_true(mentions("n3 has diverged, and cannot follow"));
 	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
-	(void)told();
+	(void)summary_text();
 	assert_true(mentions("n3 has diverged, and accepts no connections."));
 	assert_string_equal(summary.command.text, "vouch rejoin");
 	assert_string_equal(summary.command.node, "n3");
@@ -236,16 +236,16 @@ static void a_diverged_standby_is_rejoined(void **state)
 static void an_exposed_cluster_is_reported(void **state)
 {
 	(void)state;
-	(void)told();
+	(void)summary_text();
 	assert_false(mentions("earlier release"));
 	scene.runs_earlier_release[N3] = 1;
-	(void)told();
+	(void)summary_text();
 	assert_true(mentions("n3 has an earlier release"));
 	evidence.nodes[N3].online = VOUCH_NO;
-	(void)told();
+	(void)summary_text();
 	assert_false(mentions("may not know"));
 	evidence.nodes[N2].online = VOUCH_NO;
-	(void)told();
+	(void)summary_text();
 	assert_true(mentions("may not know of the newest promotion"));
 }
 
@@ -253,10 +253,10 @@ static void a_long_replay_is_foretold(void **state)
 {
 	(void)state;
 	scene.replay_due_mb = 256;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 	assert_int_equal(summary.count, 2);
 	scene.replay_due_mb = 900;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 	assert_string_equal(
 		summary.sentences[2].text,
 		"A crash of PostgreSQL on n1 also causes a failover to n2 or "
@@ -268,13 +268,13 @@ static void commits_hang_for_the_disk(void **state)
 	(void)state;
 	scene.block = VOUCH_BLOCK_WAL;
 	scene.here = N1;
-	assert_string_equal(told(), "commits-hang");
+	assert_string_equal(summary_text(), "commits-hang");
 	assert_non_null(strstr(summary.sentences[0].text, "a WAL write on n1"));
 	scene.here = N2;
-	assert_string_equal(told(), "commits-hang");
+	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("n2 or n3 takes over after commit_timeout"));
 	resource.maintenance = VOUCH_YES;
-	assert_string_equal(told(), "commits-hang");
+	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("No standby takes over"));
 }
 
@@ -304,7 +304,7 @@ static void commits_hang_without_a_standby(void **state)
 	(void)state;
 	scene.heard[N2] = scene.heard[N3] = VOUCH_NO;
 	resource.nodes[N2].standby = resource.nodes[N3].standby = VOUCH_YES;
-	assert_string_equal(told(), "commits-hang");
+	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions(
 		"commits are blocked: no synchronous standby is connected.\n"));
 	assert_non_null(strstr(summary.sentences[1].text, "standby mode"));
@@ -313,7 +313,7 @@ static void commits_hang_without_a_standby(void **state)
 	scene.heard[N2] = VOUCH_YES;
 	scene.waits = 1;
 	(void)strcpy(scene.waiting_since, "02:10");
-	assert_string_equal(told(), "commits-hang");
+	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("commits have been blocked since 02:10: each"));
 }
 
@@ -321,7 +321,7 @@ static void nobody_follows_in_maintenance_mode(void **state)
 {
 	(void)state;
 	resource.maintenance = VOUCH_YES;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_non_null(strstr(summary.command.text, "maintenance-mode"));
 }
 
@@ -330,7 +330,7 @@ static void two_that_write_come_before_everything(void **state)
 	(void)state;
 	evidence.nodes[N3].probe.in_recovery = VOUCH_NO;
 	resource.maintenance = VOUCH_YES;
-	assert_string_equal(told(), "two-primaries");
+	assert_string_equal(summary_text(), "two-primaries");
 	assert_string_equal(summary.command.node, "n3");
 }
 
@@ -339,7 +339,7 @@ static void who_was_not_promoted_is_no_primary(void **state)
 	(void)state;
 	evidence.nodes[N1].probe.in_recovery = VOUCH_YES;
 	evidence.nodes[N3].probe.in_recovery = VOUCH_NO;
-	assert_string_equal(told(), "unpromoted-primary");
+	assert_string_equal(summary_text(), "unpromoted-primary");
 }
 
 static void who_is_cut_off_fences_nobody(void **state)
@@ -356,7 +356,7 @@ static void who_is_cut_off_fences_nobody(void **state)
 		memset(&evidence.nodes[i].probe, 0,
 		       sizeof(evidence.nodes[i].probe));
 	}
-	assert_string_equal(told(), "cut-off");
+	assert_string_equal(summary_text(), "cut-off");
 	assert_non_null(strstr(summary.sentences[1].text, "Do not fence"));
 	assert_non_null(strstr(summary.sentences[0].text,
 			       "A primary may be running there"));
@@ -364,27 +364,27 @@ static void who_is_cut_off_fences_nobody(void **state)
 	/* Those that left cleanly are known to run nothing. */
 	for (i = 0; i < evidence.node_count; i++)
 		evidence.nodes[i].unclean = VOUCH_NO;
-	assert_string_equal(told(), "too-few-nodes");
+	assert_string_equal(summary_text(), "too-few-nodes");
 	assert_string_equal(summary.command.text, "systemctl start pacemaker");
 	evidence.nodes[scene.here].probe.in_recovery = VOUCH_NO;
-	assert_string_equal(told(), "cut-off-primary");
+	assert_string_equal(summary_text(), "cut-off-primary");
 }
 
 static void a_silent_cluster_manager_is_started(void **state)
 {
 	(void)state;
 	memset(&evidence.after, 0, sizeof(evidence.after));
-	assert_string_equal(told(), "outside");
+	assert_string_equal(summary_text(), "outside");
 	assert_string_equal(summary.command.node, "n2");
 	scene.has_unreadable_record = 1;
-	assert_string_equal(told(), "unreadable-record");
+	assert_string_equal(summary_text(), "unreadable-record");
 	assert_string_equal(summary.command.text, "vouch doctor");
 	/* It may run: nobody but root can ask it. */
 	scene.lacks_root = 1;
-	assert_string_equal(told(), "not-root");
+	assert_string_equal(summary_text(), "not-root");
 	evidence.nodes[N1].probe.condition = VOUCH_PRESENT;
 	evidence.nodes[N1].probe.in_recovery = VOUCH_NO;
-	assert_string_equal(told(), "not-root");
+	assert_string_equal(summary_text(), "not-root");
 	assert_string_equal(summary.sentences[0].text, "n1 is the primary.");
 }
 
@@ -395,7 +395,7 @@ static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 	evidence.nodes[N1].probe.condition = VOUCH_ABSENT;
 	scene.refusals[N1] = VOUCH_REFUSAL_ENTRY;
 	(void)snprintf(scene.silence[N1], VOUCH_TEXT_SIZE, "no password.");
-	assert_string_equal(told(), "shut-out");
+	assert_string_equal(summary_text(), "shut-out");
 	assert_string_equal(summary.sentences[1].text, "The error is: no "
 						       "password.");
 	assert_string_equal(summary.command.node, "n1");
@@ -414,17 +414,17 @@ static void a_primary_that_cannot_be_reached_is_not_lost(void **state)
 	n1->operations.condition = VOUCH_PRESENT;
 	n1->operations.last = VOUCH_OP_PROMOTE;
 	n1->operations.last_result = VOUCH_RESULT_OK;
-	assert_string_equal(told(), "unreachable-primary");
+	assert_string_equal(summary_text(), "unreachable-primary");
 	n1->operations.last = VOUCH_OP_MONITOR;
-	assert_string_not_equal(told(), "unreachable-primary");
+	assert_string_not_equal(summary_text(), "unreachable-primary");
 	n1->operations.last_result = VOUCH_RESULT_PROMOTED;
-	assert_string_equal(told(), "unreachable-primary");
+	assert_string_equal(summary_text(), "unreachable-primary");
 	scene.here = N1;
-	assert_string_equal(told(), "unreachable-primary");
+	assert_string_equal(summary_text(), "unreachable-primary");
 	assert_string_equal(summary.command.text, "vouch doctor");
 	scene.here = N2;
 	n1->operations.last = VOUCH_OP_STOP;
-	assert_string_not_equal(told(), "unreachable-primary");
+	assert_string_not_equal(summary_text(), "unreachable-primary");
 }
 
 /* A problem that only an operator can fix gets no command that leads in a
@@ -436,11 +436,11 @@ static void a_server_that_waits_for_its_disk_starts_by_itself(void **state)
 	evidence.nodes[N3].online = VOUCH_YES;
 	scene.awaits_mending[N3] = 1;
 	(void)snprintf(scene.silence[N3], VOUCH_TEXT_SIZE, "no disk.");
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 	assert_non_null(strstr(summary.sentences[1].text, "no disk."));
 	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "mount /data");
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.command.text, "mount /data");
 }
 
@@ -453,14 +453,14 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 		scene.awaits_mending[i] = 1;
 		(void)snprintf(scene.silence[i], VOUCH_TEXT_SIZE, "no disk.");
 	}
-	assert_string_equal(told(), "kept-down");
+	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "mount /data");
-	assert_string_equal(told(), "kept-down");
+	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "mount /data");
 	/* A rejoin would be refused, because there is no primary. */
 	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
-	assert_string_equal(told(), "kept-down");
+	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
 }
@@ -474,14 +474,14 @@ static void all_that_replay_are_waited_for(void **state)
 		evidence.nodes[i].probe.condition = VOUCH_ABSENT;
 		scene.refusals[i] = VOUCH_REFUSAL_STARTING;
 	}
-	assert_string_equal(told(), "replaying");
+	assert_string_equal(summary_text(), "replaying");
 	assert_int_equal(summary.count, 2);
 	(void)snprintf(scene.replay_left, sizeof(scene.replay_left),
 		       "9 MB are left.");
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.sentences[1].text, "9 MB are left.");
 	VOUCH_COPY(scene.rejection, "WAL replay waits for the storage");
-	assert_string_equal(told(), "not-replaying");
+	assert_string_equal(summary_text(), "not-replaying");
 	assert_true(mentions("WAL replay waits for the storage."));
 	assert_false(mentions("No action"));
 }
@@ -492,7 +492,7 @@ static void a_server_that_starts_needs_nothing(void **state)
 	evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
 	evidence.nodes[N3].online = VOUCH_YES;
 	scene.refusals[N3] = VOUCH_REFUSAL_STARTING;
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 	assert_true(
 		mentions("PostgreSQL is starting on n3.\nIf this persists"));
@@ -514,7 +514,7 @@ static void a_standby_that_is_banned_is_not_ready(void **state)
 		     "ban", "");
 	obstacle_set(&resource.nodes[N3].obstacle, VOUCH_OBSTACLE_BAN, "off",
 		     "");
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(
 		summary.sentences[0].text,
 		"n1 is the primary, but no failover is possible now: "
@@ -524,10 +524,10 @@ static void a_standby_that_is_banned_is_not_ready(void **state)
 		summary.command.text,
 		"cibadmin --delete --xpath \"//rsc_location[@id='ban']\"");
 	resource.nodes[N2].obstacle.kind = VOUCH_OBSTACLE_NONE;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 	assert_non_null(strstr(summary.command.text, "'off'"));
 	scene.is_no_member[N3] = 1;
-	(void)told();
+	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 }
 
@@ -536,13 +536,13 @@ static void nobody_follows_a_primary_that_pacemaker_leaves(void **state)
 	(void)state;
 	obstacle_set(&resource.nodes[N1].unfenced,
 		     VOUCH_OBSTACLE_DEVICE_STOPPED, "power", "devices");
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource devices --meta "
 			    "--delete-parameter target-role");
 	obstacle_set(&resource.nodes[N1].obstacle,
 		     VOUCH_OBSTACLE_NODE_MAINTENANCE, "", "forever");
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(summary.command.text,
 			    "crm_attribute --node n1 --name maintenance "
 			    "--lifetime forever --delete");
@@ -552,13 +552,13 @@ static void nobody_is_ready_where_no_fencing_would_count(void **state)
 {
 	(void)state;
 	evidence.fencing.power = VOUCH_NO;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_string_equal(summary.command.text, "vouch doctor");
 	evidence.fencing.power = VOUCH_YES;
 	evidence.fencing.timer = VOUCH_YES;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	evidence.request.watchdog_accepted = VOUCH_YES;
-	assert_string_equal(told(), "well");
+	assert_string_equal(summary_text(), "well");
 }
 
 static void nobody_waits_for_what_pacemaker_must_not_do(void **state)
@@ -568,15 +568,15 @@ static void nobody_waits_for_what_pacemaker_must_not_do(void **state)
 	for (int i = N1; i <= N3; i++)
 		obstacle_set(&resource.nodes[i].obstacle,
 			     VOUCH_OBSTACLE_PROMOTION_BAN, "ban", "");
-	assert_string_equal(told(), "barred");
+	assert_string_equal(summary_text(), "barred");
 	assert_non_null(strstr(summary.command.text, "'ban'"));
 	obstacle_set(&resource.obstacle, VOUCH_OBSTACLE_UNMANAGED, "", "");
-	assert_string_equal(told(), "maintenance-without-primary");
+	assert_string_equal(summary_text(), "maintenance-without-primary");
 	assert_string_equal(summary.command.text,
 			    "crm_attribute --type rsc_defaults --name "
 			    "is-managed --delete");
 	resource.obstacle.kind = VOUCH_OBSTACLE_STOPPED;
-	assert_string_equal(told(), "stopped");
+	assert_string_equal(summary_text(), "stopped");
 }
 
 static void nobody_was_ever_promoted(void **state)
@@ -584,7 +584,7 @@ static void nobody_was_ever_promoted(void **state)
 	(void)state;
 	evidence.grant_count = 0;
 	evidence.own.adopted = VOUCH_NO;
-	assert_string_equal(told(), "not-adopted");
+	assert_string_equal(summary_text(), "not-adopted");
 	assert_string_equal(summary.command.text, "vouch adopt");
 }
 
@@ -596,7 +596,7 @@ static void a_crashed_standby_is_not_taken_for_unadopted(void **state)
 	evidence.own.adopted = VOUCH_NO;
 	scene.awaits_start = 1;
 	(void)strcpy(scene.mend[scene.here], "vouch start");
-	assert_string_equal(told(), "down-here");
+	assert_string_equal(summary_text(), "down-here");
 	assert_string_equal(summary.command.text, "vouch start");
 	assert_false(mentions("adopt"));
 }
@@ -606,43 +606,43 @@ static void what_an_administrator_stopped_is_started_by_him(void **state)
 	(void)state;
 	(void)snprintf(resource.role, VOUCH_NAME_SIZE, "stopped");
 	(void)snprintf(resource.role_at, VOUCH_NAME_SIZE, "pgsql-clone");
-	assert_string_equal(told(), "stopped");
+	assert_string_equal(summary_text(), "stopped");
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource pgsql-clone --meta "
 			    "--delete-parameter target-role");
 	(void)snprintf(scene.unfinished, VOUCH_NAME_SIZE, "vouch accept-loss");
-	assert_string_equal(told(), "beginning-anew");
+	assert_string_equal(summary_text(), "beginning-anew");
 	assert_string_equal(summary.command.text, "vouch accept-loss");
 	(void)snprintf(resource.role, VOUCH_NAME_SIZE, "unpromoted");
-	assert_string_equal(told(), "kept-standby");
+	assert_string_equal(summary_text(), "kept-standby");
 	resource.role[0] = '\0';
 	resource.maintenance = VOUCH_YES;
-	assert_string_equal(told(), "maintenance-without-primary");
+	assert_string_equal(summary_text(), "maintenance-without-primary");
 	resource.all_stopped = VOUCH_YES;
-	assert_string_equal(told(), "all-stopped");
+	assert_string_equal(summary_text(), "all-stopped");
 }
 
 static void a_failover_needs_patience_only(void **state)
 {
 	(void)state;
 	scene.gone_s = 4;
-	assert_string_equal(told(), "lost");
+	assert_string_equal(summary_text(), "lost");
 	evidence.nodes[N2].probe.promoting = VOUCH_YES;
-	assert_string_equal(told(), "failover");
+	assert_string_equal(summary_text(), "failover");
 	assert_string_equal(summary.sentences[0].text,
 			    "No primary for at least 4 s: n1 was fenced, and "
 			    "n2 is being promoted.");
 	evidence.fencing.count = 0;
-	assert_string_equal(told(), "failover");
+	assert_string_equal(summary_text(), "failover");
 	assert_false(mentions("was fenced"));
 	evidence.seal.condition = VOUCH_PRESENT;
 	evidence.seal.unbroken = VOUCH_YES;
 	evidence.seal.node = N1;
-	assert_string_equal(told(), "switchover");
+	assert_string_equal(summary_text(), "switchover");
 	evidence.nodes[N2].probe.promoting = VOUCH_NO;
 	evidence.nodes[N1].probe = evidence.nodes[N2].probe;
 	evidence.nodes[N1].probe.promoting = VOUCH_YES;
-	assert_string_equal(told(), "returning");
+	assert_string_equal(summary_text(), "returning");
 	assert_string_equal(summary.command.text, "");
 }
 
@@ -652,17 +652,17 @@ static void a_lost_primary_is_being_switched_off(void **state)
 	evidence.nodes[N1].unclean = VOUCH_YES;
 	(void)snprintf(resource.nodes[N1].fence_device, VOUCH_NAME_SIZE,
 		       "power");
-	assert_string_equal(told(), "fencing");
+	assert_string_equal(summary_text(), "fencing");
 	evidence.nodes[N1].unclean = VOUCH_NO;
 	evidence.fencing.entries[0].state = VOUCH_FENCING_PENDING;
-	assert_string_equal(told(), "fencing");
+	assert_string_equal(summary_text(), "fencing");
 	evidence.fencing.count = 0;
 	resource.is_pending = 1;
 	resource.done_s = scene.now_s - 100;
-	assert_string_equal(told(), "at-work");
+	assert_string_equal(summary_text(), "at-work");
 	assert_true(mentions("No action is needed"));
 	resource.done_s = scene.now_s - 200;
-	assert_string_equal(told(), "at-work");
+	assert_string_equal(summary_text(), "at-work");
 	assert_false(mentions("No action is needed"));
 }
 
@@ -672,7 +672,7 @@ static void a_removed_member_is_not_called_unclean(void **state)
 	(void)state;
 	evidence.nodes[N3] = (struct vouch_node){ .name = "n3" };
 	scene.is_no_member[N3] = 1;
-	assert_string_equal(told(), "refused");
+	assert_string_equal(summary_text(), "refused");
 	assert_true(mentions("n3 is no longer a member"));
 	assert_false(mentions("unclean"));
 }
@@ -680,23 +680,23 @@ static void a_removed_member_is_not_called_unclean(void **state)
 static void a_promotion_that_nobody_asks_for_is_asked_for(void **state)
 {
 	(void)state;
-	assert_string_equal(told(), "not-asked");
+	assert_string_equal(summary_text(), "not-asked");
 	assert_string_equal(summary.command.text,
 			    "crm_resource --refresh --resource pgsql");
 	VOUCH_COPY(resource.nodes[1].action, "promote");
-	assert_string_equal(told(), "not-asked");
+	assert_string_equal(summary_text(), "not-asked");
 	assert_string_equal(summary.command.text,
 			    "crm_resource --cleanup --resource pgsql");
 	resource.nodes[1].action[0] = '\0';
 	resource.done_s = scene.now_s - 30;
-	assert_string_equal(told(), "next");
+	assert_string_equal(summary_text(), "next");
 }
 
-static void a_refusal_is_told_with_its_reason(void **state)
+static void a_refusal_is_reported_with_its_reason(void **state)
 {
 	(void)state;
 	evidence.fencing.count = 0;
-	assert_string_equal(told(), "refused");
+	assert_string_equal(summary_text(), "refused");
 	assert_non_null(strstr(summary.sentences[1].text, "n1"));
 	assert_true(summary.count > 2);
 }
@@ -707,11 +707,11 @@ static void an_interrupted_new_history_is_resumed(void **state)
 	evidence.fencing.count = 0;
 	scene.is_unfinished[N3] = 1;
 	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
-	assert_string_equal(told(), "beginning-anew");
+	assert_string_equal(summary_text(), "beginning-anew");
 	assert_string_equal(summary.command.text, "vouch bootstrap");
 	assert_string_equal(summary.command.node, "n3");
 	evidence.nodes[N3].online = VOUCH_NO;
-	assert_string_not_equal(told(), "beginning-anew");
+	assert_string_not_equal(summary_text(), "beginning-anew");
 }
 
 /* The nodes notice the loss of the primary at different times. */
@@ -724,15 +724,15 @@ static void every_node_reports_a_veto_at_once(void **state)
 	(void)strcpy(resource.nodes[N3].action, "promote");
 	for (size_t i = 0; i < sizeof(gone_s) / sizeof(gone_s[0]); i++) {
 		scene.gone_s = gone_s[i];
-		assert_string_equal(told(), "refused");
+		assert_string_equal(summary_text(), "refused");
 		assert_memory_equal(printed(), "No primary. ", 12);
 	}
 	/* Pacemaker has restarted the vetoed standby. */
 	resource.nodes[N3].when_s = scene.now_s - 8;
 	resource.done_s = scene.now_s - 2;
-	assert_string_equal(told(), "refused");
+	assert_string_equal(summary_text(), "refused");
 	evidence.nodes[N1].online = VOUCH_YES;
-	assert_string_equal(told(), "at-work");
+	assert_string_equal(summary_text(), "at-work");
 }
 
 static void no_server_answers(void **state)
@@ -743,15 +743,15 @@ static void no_server_answers(void **state)
 	for (i = 0; i < evidence.node_count; i++)
 		memset(&evidence.nodes[i].probe, 0,
 		       sizeof(evidence.nodes[i].probe));
-	assert_string_equal(told(), "silent");
+	assert_string_equal(summary_text(), "silent");
 	assert_true(summary.count > 1);
 	assert_null(strstr(summary.sentences[0].text, "Corosync"));
 	resource.nodes[N3].only_votes = 1;
-	assert_string_equal(told(), "silent");
+	assert_string_equal(summary_text(), "silent");
 	assert_string_equal(summary.command.text, "systemctl start pacemaker");
 	assert_string_equal(summary.command.node, "n3");
 	resource.condition = VOUCH_ABSENT;
-	assert_string_equal(told(), "silent");
+	assert_string_equal(summary_text(), "silent");
 	assert_non_null(
 		strstr(summary.sentences[0].text, "the CIB has no resource"));
 }
@@ -781,7 +781,7 @@ static void case_check(const char *name)
 	vouch__decide(&evidence, &verdict);
 	if (verdict.findings[0].outcome != VOUCH_HOLDS)
 		return;
-	(void)told();
+	(void)summary_text();
 	if (summary.situation[0] == '\0' || summary.count == 0)
 		fail_msg("%s: nothing is said", name);
 	for (i = 0; i < summary.count; i++)
@@ -839,7 +839,7 @@ static int doctor_objects(const char *check)
 {
 	static struct doctor_findings findings;
 
-	vouch__doctor_examine(&look, &findings);
+	vouch__doctor_examine(&snapshot, &findings);
 	for (uint32_t i = 0; i < findings.count; i++) {
 		if (strcmp(findings.list[i].id, check) == 0 &&
 		    findings.list[i].outcome != DOCTOR_WELL)
@@ -928,13 +928,13 @@ static void the_doctor_objects_to_what_the_status_reports(void **state)
 		if (!row->check || !row->situation)
 			continue;
 		(void)with_primary(state);
-		assert_string_equal(told(), "well");
-		assert_false(finding_is_shown(row, &look, &about));
+		assert_string_equal(summary_text(), "well");
+		assert_false(finding_is_shown(row, &snapshot, &about));
 		assert_false(doctor_objects(row->check));
 		for (int fault = 0;
 		     with_primary(state) == 0 && fault_apply(fault); fault++) {
-			(void)told();
-			if (!finding_is_shown(row, &look, &about))
+			(void)summary_text();
+			if (!finding_is_shown(row, &snapshot, &about))
 				continue;
 			shown++;
 			assert_true(doctor_objects(row->check));
@@ -953,9 +953,9 @@ static int report_has(int is_metrics, const char *text)
 
 	assert_non_null(out);
 	if (is_metrics)
-		vouch__metrics_write(&look, out);
+		vouch__metrics_write(&snapshot, out);
 	else
-		vouch__status_write(&look, 0, 0, out);
+		vouch__status_write(&snapshot, 0, 0, out);
 	(void)fclose(out);
 	has = strstr(all, text) != NULL;
 	free(all);
@@ -966,10 +966,10 @@ static void every_reader_sees_a_crash_loop(void **state)
 {
 	(void)state;
 	for (int loops = 0; loops <= 1; loops++) {
-		(void)told();
-		look.crashes[N2].in_a_row = VOUCH_CRASH_LOOP_COUNT - !loops;
-		look.crashes[N2].last_s = (uint64_t)time(NULL);
-		findings_remark(&look, &look.summary);
+		(void)summary_text();
+		snapshot.crashes[N2].in_a_row = VOUCH_CRASH_LOOP_COUNT - !loops;
+		snapshot.crashes[N2].last_s = (uint64_t)time(NULL);
+		findings_remark(&snapshot, &snapshot.summary);
 		assert_int_equal(report_has(0, "n2 is in a crash loop"), loops);
 		assert_int_equal(doctor_objects("crash-loop"), loops);
 		assert_int_equal(
@@ -982,9 +982,9 @@ static void every_reader_sees_an_archive_gap(void **state)
 {
 	(void)state;
 	for (int files = 0; files <= 1; files++) {
-		(void)told();
-		look.archive_gap.files = (uint64_t)files;
-		findings_remark(&look, &look.summary);
+		(void)summary_text();
+		snapshot.archive_gap.files = (uint64_t)files;
+		findings_remark(&snapshot, &snapshot.summary);
 		assert_int_equal(report_has(0, "archive has a gap"), files);
 		assert_int_equal(doctor_objects("archive-gap"), files);
 		assert_int_equal(
@@ -995,14 +995,15 @@ static void every_reader_sees_an_archive_gap(void **state)
 
 static void status_reports_a_failed_hook(void **state)
 {
-	struct vouch_hook_result *result = &look.hooks.of[VOUCH_AFTER_PROMOTE];
+	struct vouch_hook_result *result =
+		&snapshot.hooks.of[VOUCH_AFTER_PROMOTE];
 
 	(void)state;
 	for (uint32_t fails = 0; fails <= 1; fails++) {
-		(void)told();
+		(void)summary_text();
 		result->count = fails;
 		(void)strcpy(result->failed[0], "pgbouncer");
-		findings_remark(&look, &look.summary);
+		findings_remark(&snapshot, &snapshot.summary);
 		assert_int_equal(report_has(0, "pgbouncer after-promote"),
 				 fails);
 		assert_false(doctor_objects("hooks")); /* it only warns */
@@ -1017,10 +1018,10 @@ static void every_reader_sees_a_divergence(void **state)
 	(void)state;
 	scene.parted[N2] = 1;
 	evidence.nodes[N2].probe.condition = VOUCH_ABSENT;
-	(void)told();
-	look.local.state = VOUCH_RUN_CLOSED;
-	(void)strcpy(look.server, "has diverged");
-	health_judge(&look, &query, &health);
+	(void)summary_text();
+	snapshot.local.state = VOUCH_RUN_CLOSED;
+	(void)strcpy(snapshot.server, "has diverged");
+	health_judge(&snapshot, &query, &health);
 	assert_true(mentions("n2 has diverged"));
 	assert_true(doctor_objects("diverged"));
 	assert_false(health.is_healthy);
@@ -1032,10 +1033,10 @@ static void every_reader_sees_a_divergence(void **state)
 static void no_node_could_take_over_without_a_resource(void **state)
 {
 	(void)state;
-	(void)told();
+	(void)summary_text();
 	assert_true(report_has(0, "yes\n"));
 	resource.condition = VOUCH_ABSENT;
-	assert_string_equal(told(), "no-successor");
+	assert_string_equal(summary_text(), "no-successor");
 	assert_false(report_has(0, "yes\n"));
 }
 
@@ -1078,7 +1079,7 @@ int main(void)
 		WITHOUT(a_failover_needs_patience_only),
 		WITHOUT(a_lost_primary_is_being_switched_off),
 		WITHOUT(a_promotion_that_nobody_asks_for_is_asked_for),
-		WITHOUT(a_refusal_is_told_with_its_reason),
+		WITHOUT(a_refusal_is_reported_with_its_reason),
 		WITHOUT(no_server_answers),
 		WITHOUT(a_removed_member_is_not_called_unclean),
 		cmocka_unit_test(every_golden_case_has_an_answer),

@@ -45,10 +45,10 @@ static void coloured_write(const char *text)
 static void json_show(const struct cli *cli, const char *verdict,
 		      const char *evidence)
 {
-	VOUCH_OWNED_TEXT(told) = vouch__attempt_describe(
+	VOUCH_OWNED_TEXT(description) = vouch__attempt_describe(
 		&cli->call, verdict, evidence, vouch__story_json);
 
-	(void)fputs(told ? told : verdict, stdout);
+	(void)fputs(description ? description : verdict, stdout);
 }
 
 static enum vouch_error_code decision_proof_write(const char *verdict,
@@ -97,7 +97,7 @@ static void summary_add(struct vouch_story *story)
 {
 	struct vouch_summary summary;
 
-	vouch__decision_tell(story, 0, "", &summary);
+	vouch__decision_summarize(story, 0, "", &summary);
 	story->summary = vouch__summary_json(&summary);
 }
 
@@ -363,7 +363,8 @@ int decision_tell(const struct cli *cli, const char *verdict,
 		if (time_utc)
 			vouch__attempt_steps_add(&cli->call, story);
 		when_text(time_utc, when);
-		vouch__decision_tell(story, time_utc != NULL, when, &summary);
+		vouch__decision_summarize(story, time_utc != NULL, when,
+					  &summary);
 		if (offer && offer->loss.epoch == summary.offer.loss.epoch)
 			summary.offer = *offer;
 		promise_qualify(cli, verdict, story, time_utc, &summary,

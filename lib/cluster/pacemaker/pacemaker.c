@@ -63,7 +63,7 @@ static void pacemaker_close(struct vouch_cluster *cluster)
 	/* A caller that needs the seal has waited for it, and has seen its
 	 * error. */
 	(void)vouch__pacemaker_seal_end(cluster, VOUCH_IGNORED);
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	vouch__stay_leave(cluster);
 	free(cluster);
 }
@@ -171,10 +171,10 @@ static const struct vouch_cluster_ops ops = {
 	.name = "pacemaker",
 	.open = pacemaker_open,
 	.close = pacemaker_close,
-	.look = vouch__pacemaker_look,
-	.look_ahead = vouch__pacemaker_look_ahead,
-	.look_again = vouch__pacemaker_look_again,
-	.look_end = vouch__pacemaker_look_end,
+	.look = vouch__pacemaker_snapshot,
+	.look_ahead = vouch__pacemaker_prefetch,
+	.look_again = vouch__pacemaker_snapshot_again,
+	.look_end = vouch__pacemaker_snapshot_end,
 	.ring_observe = vouch__pacemaker_ring,
 	.view_observe = vouch__pacemaker_view,
 	.nodes_observe = vouch__pacemaker_nodes,
@@ -195,13 +195,13 @@ static const struct vouch_cluster_ops ops = {
 	.seal_record = vouch__pacemaker_seal_record,
 	.seal_begin = vouch__pacemaker_seal_begin,
 	.seal_end = vouch__pacemaker_seal_end,
-	.words_observe = vouch__pacemaker_words,
+	.words_observe = vouch__pacemaker_overrides,
 	.word_record = vouch__pacemaker_word_record,
 	.word_remove = vouch__pacemaker_word_remove,
 	.losses_observe = vouch__pacemaker_losses,
 	.loss_record = vouch__pacemaker_loss_record,
 	.score_set = vouch__pacemaker_score_set,
-	.notes_tell = vouch__pacemaker_notes_tell,
+	.notes_tell = vouch__pacemaker_notes_publish,
 	.notes_observe = vouch__pacemaker_notes,
 	.managed_observe = managed_observe,
 	.stickiness_observe = vouch__pacemaker_stickiness,

@@ -25,11 +25,12 @@ struct vouch_cluster {
 	struct vouch_worker *recording; /* is writing a seal */
 
 	/* The snapshot (ipc/cluster_job.h). */
-	struct vouch_worker *looking;	       /* is taking it */
-	unsigned char *look;		       /* its results */
-	const struct vouch_job *const *looked; /* its parts; NULL ends them */
-	uint64_t ahead_ms;	/* when it was begun in advance */
-	unsigned char *claimed; /* the snapshot that a claim took */
+	struct vouch_worker *snapshot_worker; /* is taking it */
+	unsigned char *snapshot;	      /* its results */
+	const struct vouch_job *const
+		*snapshot_parts; /* its parts; NULL ends them */
+	uint64_t ahead_ms;	 /* when it was begun in advance */
+	unsigned char *claimed;	 /* the snapshot that a claim took */
 	uint64_t claimed_ms;
 
 	/* The last view, when it was read, and the digest of its CIB. */
@@ -62,13 +63,13 @@ VOUCH_IMPLEMENTS(seal_observe) vouch__pacemaker_seal;
 VOUCH_IMPLEMENTS(seal_record) vouch__pacemaker_seal_record;
 VOUCH_IMPLEMENTS(seal_begin) vouch__pacemaker_seal_begin;
 VOUCH_IMPLEMENTS(seal_end) vouch__pacemaker_seal_end;
-VOUCH_IMPLEMENTS(words_observe) vouch__pacemaker_words;
+VOUCH_IMPLEMENTS(words_observe) vouch__pacemaker_overrides;
 VOUCH_IMPLEMENTS(word_record) vouch__pacemaker_word_record;
 VOUCH_IMPLEMENTS(word_remove) vouch__pacemaker_word_remove;
 VOUCH_IMPLEMENTS(losses_observe) vouch__pacemaker_losses;
 VOUCH_IMPLEMENTS(loss_record) vouch__pacemaker_loss_record;
 VOUCH_IMPLEMENTS(score_set) vouch__pacemaker_score_set;
-VOUCH_IMPLEMENTS(notes_tell) vouch__pacemaker_notes_tell;
+VOUCH_IMPLEMENTS(notes_tell) vouch__pacemaker_notes_publish;
 VOUCH_IMPLEMENTS(notes_observe) vouch__pacemaker_notes;
 VOUCH_IMPLEMENTS(stickiness_observe) vouch__pacemaker_stickiness;
 VOUCH_IMPLEMENTS(site_observe) vouch__pacemaker_site;

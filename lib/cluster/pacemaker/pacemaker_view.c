@@ -31,7 +31,8 @@ const struct vouch_job vouch__observation_ring = { "reading the Corosync ring",
 
 static int is_just_viewed(const struct vouch_cluster *cluster)
 {
-	return !cluster->look && !cluster->looking && cluster->viewed_ms != 0 &&
+	return !cluster->snapshot && !cluster->snapshot_worker &&
+	       cluster->viewed_ms != 0 &&
 	       vouch__clock_steady_ms() - cluster->viewed_ms <= JUST_NOW_MS;
 }
 

@@ -10,18 +10,19 @@
 #include "standby/rejoin.h"
 #include "storage/state_file.h"
 
-#define COMMAND VOUCH_ANEW_STORED_COMMAND
+#define COMMAND VOUCH_NEW_HISTORY_STORED_COMMAND
 
 enum { OTHER_SITE_MS = 5000 };
 
 /* --- the checks ----------------------------------------------------------- */
 
 /* Refuses the planned or interrupted attempt if it is the other command's. */
-static enum vouch_error_code choice_check(struct anew *it, const char *chosen,
-					  int is_resumed)
+static enum vouch_error_code choice_check(struct new_history *it,
+					  const char *chosen, int is_resumed)
 {
-	const struct vouch_anew_progress *progress = &it->branch.progress;
-	const char *right = vouch__anew_progress_command(progress);
+	const struct vouch_new_history_progress *progress =
+		&it->branch.progress;
+	const char *right = vouch__new_history_progress_command(progress);
 
 	if (!chosen || strcmp(chosen, right) == 0)
 		return VOUCH_OK;
@@ -50,7 +51,8 @@ static enum vouch_error_code choice_check(struct anew *it, const char *chosen,
 
 /* A server that was started manually on this node, while the resource is
  * disabled, is no primary. */
-static enum vouch_error_code primary_check(struct anew *it, const char *chosen)
+static enum vouch_error_code primary_check(struct new_history *it,
+					   const char *chosen)
 {
 	for (uint32_t i = 0; i < it->branch.evidence.node_count; i++) {
 		const struct vouch_node *node = &it->branch.evidence.nodes[i];
@@ -76,7 +78,8 @@ static enum vouch_error_code primary_check(struct anew *it, const char *chosen)
 
 /* Checks a data directory without a server of the agent. Sets is_replaced if
  * an operator has put the directory in place. */
-static enum vouch_error_code directory_check(struct anew *it, int *is_replaced)
+static enum vouch_error_code directory_check(struct new_history *it,
+					     int *is_replaced)
 {
 	VOUCH_LOCAL(struct vouch_new_history, history);
 	const struct vouch_config *config = it->config;
@@ -135,7 +138,7 @@ static enum vouch_error_code directory_check(struct anew *it, int *is_replaced)
 		config->node);
 }
 
-static enum vouch_error_code loss_prepare(struct anew *it)
+static enum vouch_error_code loss_prepare(struct new_history *it)
 {
 	it->branch.kind = VOUCH_KIND_ACCEPTED_LOSS;
 	VOUCH_TRY(vouch__branch_collect(&it->branch));
@@ -145,7 +148,7 @@ static enum vouch_error_code loss_prepare(struct anew *it)
 
 /* A standby of the agent makes the attempt an accepted loss. Any other data
  * makes it a restore. */
-static enum vouch_error_code prepare(struct anew *it, const char *chosen)
+static enum vouch_error_code prepare(struct new_history *it, const char *chosen)
 {
 	const struct vouch_evidence *evidence = &it->branch.evidence;
 	const struct vouch_probe *own;
@@ -168,23 +171,24 @@ static enum vouch_error_code prepare(struct anew *it, const char *chosen)
 			it->config->node, it->config->system_user);
 	else
 		VOUCH_TRY(directory_check(it, &is_replaced));
-	VOUCH_TRY(anew_plan(it, COMMAND, is_replaced));
+	VOUCH_TRY(new_history_plan(it, COMMAND, is_replaced));
 	VOUCH_TRY(choice_check(it, chosen, 0));
-	return anew_loss_find(it);
+	return new_history_loss_find(it);
 }
 
 /* Returns true if the interrupted attempt is still the case that the
  * operator has accepted. */
-static int is_to_go_on(struct anew *it)
+static int is_to_go_on(struct new_history *it)
 {
-	if (it->branch.progress.step == VOUCH_ANEW_NONE ||
-	    (it->branch.progress.step == VOUCH_ANEW_AGREED && !it->is_disabled))
+	if (it->branch.progress.step == VOUCH_NEW_HISTORY_NONE ||
+	    (it->branch.progress.step == VOUCH_NEW_HISTORY_AGREED &&
+	     !it->is_disabled))
 		return 0;
-	if (it->branch.progress.step == VOUCH_ANEW_RECORDED &&
-	    anew_primary_check(it) != VOUCH_OK &&
-	    vouch__anew_claim_look(&it->context, &it->branch.progress,
-				   vouch__branch_soon(),
-				   VOUCH_IGNORED) == VOUCH_CLAIM_OVER)
+	if (it->branch.progress.step == VOUCH_NEW_HISTORY_RECORDED &&
+	    new_history_primary_check(it) != VOUCH_OK &&
+	    vouch__new_history_claim_check(&it->context, &it->branch.progress,
+					   vouch__branch_soon(),
+					   VOUCH_IGNORED) == VOUCH_CLAIM_OVER)
 		return 0;
 	return it->context.engine->directory_observe(
 		       it->config, &it->directory, VOUCH_IGNORED) == VOUCH_OK &&
@@ -195,7 +199,7 @@ static int is_to_go_on(struct anew *it)
 /* --- the steps ------------------------------------------------------------ */
 
 /* Rule 744 compares only the nodes of this site. */
-static void other_site_compare(const struct anew *it, FILE *plan)
+static void other_site_compare(const struct new_history *it, FILE *plan)
 {
 	VOUCH_LOCAL(struct site_view, view);
 	uint32_t best;
@@ -220,10 +224,10 @@ static void other_site_compare(const struct anew *it, FILE *plan)
 
 static void introduce(void *state, FILE *plan)
 {
-	const struct anew *it = state;
+	const struct new_history *it = state;
 	const struct vouch_loss *loss = &it->branch.progress.loss;
 
-	anew_introduce(state, plan);
+	new_history_introduce(state, plan);
 	if (it->branch.kind != VOUCH_KIND_ACCEPTED_LOSS ||
 	    it->steps.is_confirmed)
 		return;
@@ -240,7 +244,7 @@ static void introduce(void *state, FILE *plan)
 
 static void conclude(void *state, FILE *plan)
 {
-	const struct anew *it = state;
+	const struct new_history *it = state;
 	struct impact impact = { 0 };
 
 	impact_warn_of_statistics(&impact, it->config, NULL);
@@ -253,22 +257,22 @@ static void conclude(void *state, FILE *plan)
 
 static enum vouch_error_code confirm(void *state)
 {
-	return anew_loss_accept(state);
+	return new_history_loss_accept(state);
 }
 
 static const struct vouch_step steps[] = {
 	{ .name = "stop",
-	  .is_due = anew_is_unrecorded,
-	  .run = anew_stop,
+	  .is_due = new_history_is_unrecorded,
+	  .run = new_history_stop,
 	  .label = "stopping the database on all nodes",
 	  .text = "Stop the database on all nodes." },
 	{ .name = "claim",
-	  .is_due = anew_is_unrecorded,
-	  .run = anew_claim,
+	  .is_due = new_history_is_unrecorded,
+	  .run = new_history_claim,
 	  .label = "recording the new history",
 	  .text = "Record the new history and the accepted loss." },
-	ANEW_STEP_START,
-	ANEW_STEP_AWAIT,
+	NEW_HISTORY_STEP_START,
+	NEW_HISTORY_STEP_AWAIT,
 	{ 0 },
 };
 
@@ -282,14 +286,15 @@ static const struct vouch_procedure procedure = {
 
 /* --- the command ---------------------------------------------------------- */
 
-static enum vouch_error_code run(struct anew *it, const char *chosen)
+static enum vouch_error_code run(struct new_history *it, const char *chosen)
 {
-	const struct vouch_anew_progress *progress = &it->branch.progress;
+	const struct vouch_new_history_progress *progress =
+		&it->branch.progress;
 	const int is_own = strcmp(progress->command, COMMAND) == 0;
 	enum vouch_error_code code;
 	int is_resumed;
 
-	if (progress->step == VOUCH_ANEW_CLAIMING && !is_own)
+	if (progress->step == VOUCH_NEW_HISTORY_CLAIMING && !is_own)
 		return vouch__error_set(&it->error, VOUCH_E_STATE,
 					"a major upgrade was interrupted. To "
 					"resume, run on this node: %s",
@@ -302,25 +307,27 @@ static enum vouch_error_code run(struct anew *it, const char *chosen)
 	if (is_resumed && !it->call->dry_run)
 		vouch__call_progress(it->call,
 				     "resuming the interrupted command");
-	it->is_recorded = progress->step == VOUCH_ANEW_RECORDED;
+	it->is_recorded = progress->step == VOUCH_NEW_HISTORY_RECORDED;
 	it->steps.is_confirmed = is_resumed;
 	it->steps.is_always_shown = !is_resumed;
 	code = vouch__steps_run(&it->steps, &procedure, it);
 	return code != VOUCH_OK && it->is_claiming &&
-			       progress->step != VOUCH_ANEW_NONE
-		       ? anew_again(it, vouch__anew_progress_command(progress))
+			       progress->step != VOUCH_NEW_HISTORY_NONE
+		       ? new_history_again(
+				 it,
+				 vouch__new_history_progress_command(progress))
 		       : code;
 }
 
-enum vouch_error_code vouch__begin_anew(struct vouch_call *call,
-					const char *command,
-					struct vouch_error *error)
+enum vouch_error_code vouch__new_history_begin(struct vouch_call *call,
+					       const char *command,
+					       struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct anew, it);
-	enum vouch_error_code code = anew_open(it, call);
+	VOUCH_LOCAL(struct new_history, it);
+	enum vouch_error_code code = new_history_open(it, call);
 
 	if (code == VOUCH_OK)
-		code = anew_resource_observe(it);
+		code = new_history_resource_observe(it);
 	if (code == VOUCH_OK)
 		code = run(it, command);
 	if (code == VOUCH_OK && !call->dry_run) {
@@ -328,7 +335,7 @@ enum vouch_error_code vouch__begin_anew(struct vouch_call *call,
 				   "%s is the primary, and %s continues with "
 				   "that node's data in a new history.",
 				   it->config->node, it->config->name);
-		anew_done_say(it, &call->summary);
+		new_history_done_say(it, &call->summary);
 	}
-	return anew_close(it, code, error);
+	return new_history_close(it, code, error);
 }

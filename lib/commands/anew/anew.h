@@ -13,11 +13,11 @@
 #include "commands/members.h"
 #include "commands/steps.h"
 
-#define ANEW_ID "anew-" /* begins the request id of each such claim */
+#define NEW_HISTORY_ID "anew-" /* begins the request id of each such claim */
 
 /* A command's state begins with this structure, so that the steps below can be
  * rows of its procedure. */
-struct anew {
+struct new_history {
 	struct vouch_call *call;
 	struct vouch_config *config;
 	struct vouch_steps steps;
@@ -35,54 +35,64 @@ struct anew {
 };
 
 /* Opens the cluster, and reads how far an earlier run has come. The caller
- * calls anew_close() after an error too, which returns `code`. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_open(struct anew *it,
-						 struct vouch_call *call);
-enum vouch_error_code anew_close(struct anew *it, enum vouch_error_code code,
-				 struct vouch_error *error);
+ * calls new_history_close() after an error too, which returns `code`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_open(struct new_history *it, struct vouch_call *call);
+enum vouch_error_code new_history_close(struct new_history *it,
+					enum vouch_error_code code,
+					struct vouch_error *error);
 /* Sets is_disabled. Refuses a node in Pacemaker's standby mode. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_resource_observe(struct anew *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_resource_observe(struct new_history *it);
 /* Takes the lock of this node's promotions, unless this command has it. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_lock(struct anew *it);
+VOUCH_MUST_CHECK enum vouch_error_code new_history_lock(struct new_history *it);
 /* Adds to the error that the command must be repeated. */
-enum vouch_error_code anew_again(struct anew *it, const char *command);
+enum vouch_error_code new_history_again(struct new_history *it,
+					const char *command);
 
-VOUCH_MUST_CHECK enum vouch_error_code anew_stop_everywhere(struct anew *it);
-VOUCH_MUST_CHECK enum vouch_error_code anew_start_everywhere(struct anew *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_stop_everywhere(struct new_history *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_start_everywhere(struct new_history *it);
 /* Succeeds if this node is the primary of the new history. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_primary_check(struct anew *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_primary_check(struct new_history *it);
 
 /* Fills branch.progress from the evidence, and writes nothing. */
 VOUCH_MUST_CHECK enum vouch_error_code
-anew_plan(struct anew *it, const char *command, int discards);
+new_history_plan(struct new_history *it, const char *command, int discards);
 /* Measures the loss, describes the plan, and has the operator accept the loss.
  */
-VOUCH_MUST_CHECK enum vouch_error_code anew_loss_find(struct anew *it);
-void anew_introduce(void *state, FILE *plan);
-VOUCH_MUST_CHECK enum vouch_error_code anew_loss_accept(struct anew *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_loss_find(struct new_history *it);
+void new_history_introduce(void *state, FILE *plan);
+VOUCH_MUST_CHECK enum vouch_error_code
+new_history_loss_accept(struct new_history *it);
 /* Describes what becomes of the other nodes. */
-void anew_done_say(struct anew *it, struct vouch_summary *summary);
+void new_history_done_say(struct new_history *it,
+			  struct vouch_summary *summary);
 
 /* --- the steps ------------------------------------------------------------ */
 
-int anew_is_unrecorded(void *state, char *text);
+int new_history_is_unrecorded(void *state, char *text);
 /* Stops the database, and records the new history. After an error, the progress
- * is VOUCH_ANEW_NONE if the attempt is over and the old history stands. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_stop(void *state);
-VOUCH_MUST_CHECK enum vouch_error_code anew_claim(void *state);
+ * is VOUCH_NEW_HISTORY_NONE if the attempt is over and the old history stands.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code new_history_stop(void *state);
+VOUCH_MUST_CHECK enum vouch_error_code new_history_claim(void *state);
 /* Returns the database to Pacemaker, and waits for the primary. */
-VOUCH_MUST_CHECK enum vouch_error_code anew_start(void *state);
-VOUCH_MUST_CHECK enum vouch_error_code anew_await(void *state);
+VOUCH_MUST_CHECK enum vouch_error_code new_history_start(void *state);
+VOUCH_MUST_CHECK enum vouch_error_code new_history_await(void *state);
 
-#define ANEW_STEP_START                                                        \
+#define NEW_HISTORY_STEP_START                                                 \
 	{                                                                      \
-		.name = "start", .run = anew_start,                            \
+		.name = "start", .run = new_history_start,                     \
 		.label = "starting the database",                              \
 		.text = "Let Pacemaker start the database."                    \
 	}
-#define ANEW_STEP_AWAIT                                                        \
+#define NEW_HISTORY_STEP_AWAIT                                                 \
 	{                                                                      \
-		.name = "await", .run = anew_await,                            \
+		.name = "await", .run = new_history_await,                     \
 		.label = "waiting for the promotion",                          \
 		.text = "Wait until Pacemaker has promoted this node.",        \
 		.only_waits = 1                                                \

@@ -18,7 +18,7 @@ enum { LOCK_MS = 5000, WAIT_MS = 300000, WORK_MS = 7 * 24 * 3600 * 1000 };
 /* --- the beginning and the end of a command ------------------------------- */
 
 /* A monitor holds the lock for a moment now and then. */
-enum vouch_error_code anew_lock(struct anew *it)
+enum vouch_error_code new_history_lock(struct new_history *it)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(LOCK_MS);
 	enum vouch_error_code code = VOUCH_OK;
@@ -37,12 +37,13 @@ static void unlock(int *lock)
 	*lock = -1;
 }
 
-enum vouch_error_code anew_again(struct anew *it, const char *command)
+enum vouch_error_code new_history_again(struct new_history *it,
+					const char *command)
 {
 	return vouch__steps_resume_advise(&it->steps, it->error.code, command);
 }
 
-static enum vouch_error_code cluster_check(struct anew *it)
+static enum vouch_error_code cluster_check(struct new_history *it)
 {
 	VOUCH_LOCAL(struct vouch_setup, setup);
 	struct vouch_context *context = &it->context;
@@ -71,7 +72,7 @@ static enum vouch_error_code cluster_check(struct anew *it)
 
 /* Only one such command runs at a time. The lock of promotions cannot ensure
  * that, because it would block the agent while the operator reads the plan. */
-static enum vouch_error_code alone_check(struct anew *it)
+static enum vouch_error_code alone_check(struct new_history *it)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(LOCK_MS);
 
@@ -88,7 +89,8 @@ static enum vouch_error_code alone_check(struct anew *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code anew_open(struct anew *it, struct vouch_call *call)
+enum vouch_error_code new_history_open(struct new_history *it,
+				       struct vouch_call *call)
 {
 	it->call = call;
 	it->config = &call->config;
@@ -97,7 +99,7 @@ enum vouch_error_code anew_open(struct anew *it, struct vouch_call *call)
 	it->branch.context = &it->context;
 	it->branch.config = it->config;
 	it->branch.error = &it->error;
-	it->branch.tell = call->progress;
+	it->branch.report = call->progress;
 	it->branch.work = vouch__call_deadline(call, WORK_MS);
 	vouch__call_unchanged(call, "%s", "");
 	VOUCH_TRY(alone_check(it));
@@ -105,12 +107,13 @@ enum vouch_error_code anew_open(struct anew *it, struct vouch_call *call)
 				      vouch__branch_soon(), &it->error));
 	VOUCH_TRY(cluster_check(it));
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
-	return vouch__anew_progress_read(it->config, &it->branch.progress,
-					 &it->error);
+	return vouch__new_history_progress_read(
+		it->config, &it->branch.progress, &it->error);
 }
 
-enum vouch_error_code anew_close(struct anew *it, enum vouch_error_code code,
-				 struct vouch_error *error)
+enum vouch_error_code new_history_close(struct new_history *it,
+					enum vouch_error_code code,
+					struct vouch_error *error)
 {
 	unlock(&it->lock);
 	vouch__context_close(&it->context);
@@ -121,7 +124,7 @@ enum vouch_error_code anew_close(struct anew *it, enum vouch_error_code code,
 
 /* --- stopping and starting on all nodes ----------------------------------- */
 
-enum vouch_error_code anew_resource_observe(struct anew *it)
+enum vouch_error_code new_history_resource_observe(struct new_history *it)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
 	enum vouch_error_code code = it->context.cluster_ops->resource_observe(
@@ -146,7 +149,7 @@ enum vouch_error_code anew_resource_observe(struct anew *it)
 
 /* The command holds this node's lock, so it must not wait for a stop that
  * Pacemaker no longer plans. */
-static enum vouch_error_code disabled_check(struct anew *it)
+static enum vouch_error_code disabled_check(struct new_history *it)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
 
@@ -163,7 +166,7 @@ static enum vouch_error_code disabled_check(struct anew *it)
 
 /* Returns VOUCH_E_TIMEOUT while a server runs. A vetoed standby is blocked,
  * and stops only after its failure is cleaned up. */
-static enum vouch_error_code stopped_check(struct anew *it)
+static enum vouch_error_code stopped_check(struct new_history *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
 	VOUCH_LOCAL(struct vouch_node, node);
@@ -198,7 +201,8 @@ static enum vouch_error_code stopped_check(struct anew *it)
 }
 
 static enum vouch_error_code
-await(struct anew *it, enum vouch_error_code (*check)(struct anew *))
+await(struct new_history *it,
+      enum vouch_error_code (*check)(struct new_history *))
 {
 	struct vouch_progress_wait wait =
 		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
@@ -213,7 +217,7 @@ await(struct anew *it, enum vouch_error_code (*check)(struct anew *))
 
 /* A server that was started manually on this node is stopped too. Failures
  * are cleared, because a failed start would ban its node afterwards. */
-enum vouch_error_code anew_stop_everywhere(struct anew *it)
+enum vouch_error_code new_history_stop_everywhere(struct new_history *it)
 {
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
 	struct vouch_clean_end end;
@@ -229,14 +233,14 @@ enum vouch_error_code anew_stop_everywhere(struct anew *it)
 	return await(it, stopped_check);
 }
 
-enum vouch_error_code anew_start_everywhere(struct anew *it)
+enum vouch_error_code new_history_start_everywhere(struct new_history *it)
 {
 	unlock(&it->lock);
 	return it->context.cluster_ops->run_set(
 		it->context.cluster, vouch__branch_soon(), 1, &it->error);
 }
 
-enum vouch_error_code anew_primary_check(struct anew *it)
+enum vouch_error_code new_history_primary_check(struct new_history *it)
 {
 	struct vouch_probe probe = { 0 };
 	const struct vouch_config *config = it->config;
@@ -256,17 +260,17 @@ enum vouch_error_code anew_primary_check(struct anew *it)
 
 /* --- the plan and the result ---------------------------------------------- */
 
-enum vouch_error_code anew_plan(struct anew *it, const char *command,
-				int discards)
+enum vouch_error_code new_history_plan(struct new_history *it,
+				       const char *command, int discards)
 {
 	char id[VOUCH_NAME_SIZE] = "";
 
-	VOUCH_TRY(random_id_make(ANEW_ID, id, sizeof(id), &it->error));
+	VOUCH_TRY(random_id_make(NEW_HISTORY_ID, id, sizeof(id), &it->error));
 	vouch__branch_plan(&it->branch, command, id, discards);
 	return VOUCH_OK;
 }
 
-enum vouch_error_code anew_loss_find(struct anew *it)
+enum vouch_error_code new_history_loss_find(struct new_history *it)
 {
 	struct vouch_loss *loss = &it->branch.progress.loss;
 
@@ -279,9 +283,9 @@ enum vouch_error_code anew_loss_find(struct anew *it)
 				it->config->node);
 }
 
-enum vouch_error_code anew_loss_accept(struct anew *it)
+enum vouch_error_code new_history_loss_accept(struct new_history *it)
 {
-	struct vouch_anew_progress *progress = &it->branch.progress;
+	struct vouch_new_history_progress *progress = &it->branch.progress;
 
 	VOUCH_TRY(
 		loss_sign(it->call, &it->context, &progress->loss, &it->error));
@@ -291,7 +295,7 @@ enum vouch_error_code anew_loss_accept(struct anew *it)
 }
 
 /* Lists the other members that were online, or those that were not. */
-static int others_list(const struct anew *it, int were_there,
+static int others_list(const struct new_history *it, int were_there,
 		       char text[VOUCH_TEXT_SIZE])
 {
 	text[0] = '\0';
@@ -306,9 +310,9 @@ static int others_list(const struct anew *it, int were_there,
 	return text[0] != '\0';
 }
 
-void anew_introduce(void *state, FILE *out)
+void new_history_introduce(void *state, FILE *out)
 {
-	const struct anew *it = state;
+	const struct new_history *it = state;
 	char names[VOUCH_TEXT_SIZE];
 
 	(void)fprintf(out,
@@ -355,7 +359,7 @@ void anew_introduce(void *state, FILE *out)
 			"well. Your confirmation accepts that.\n");
 }
 
-void anew_done_say(struct anew *it, struct vouch_summary *summary)
+void new_history_done_say(struct new_history *it, struct vouch_summary *summary)
 {
 	char names[VOUCH_TEXT_SIZE];
 
@@ -378,23 +382,25 @@ void anew_done_say(struct anew *it, struct vouch_summary *summary)
 
 /* --- the steps ------------------------------------------------------------ */
 
-static enum vouch_error_code forget(struct anew *it)
+static enum vouch_error_code forget(struct new_history *it)
 {
-	it->branch.progress.step = VOUCH_ANEW_NONE;
-	return vouch__state_forget(it->config, VOUCH_FILE_ANEW, &it->error);
+	it->branch.progress.step = VOUCH_NEW_HISTORY_NONE;
+	return vouch__state_forget(it->config, VOUCH_FILE_NEW_HISTORY,
+				   &it->error);
 }
 
 /* Ends the attempt with its error. The old history stands. */
-static enum vouch_error_code give_up(struct anew *it)
+static enum vouch_error_code give_up(struct new_history *it)
 {
-	const struct vouch_anew_progress *progress = &it->branch.progress;
+	const struct vouch_new_history_progress *progress =
+		&it->branch.progress;
 	const struct vouch_error why = it->error;
 
 	/* A restored backup has to look new to the next attempt, too. */
 	if (it->branch.kind == VOUCH_KIND_RESTORE && progress->history.discards)
 		VOUCH_TRY(vouch__incarnation_end(it->config, &it->error));
 	if (progress->was_standby)
-		VOUCH_TRY(anew_start_everywhere(it));
+		VOUCH_TRY(new_history_start_everywhere(it));
 	VOUCH_TRY(forget(it));
 	vouch__call_changed(
 		it->call,
@@ -404,45 +410,47 @@ static enum vouch_error_code give_up(struct anew *it)
 	return why.code;
 }
 
-int anew_is_unrecorded(void *state, char *text)
+int new_history_is_unrecorded(void *state, char *text)
 {
-	const struct anew *it = state;
+	const struct new_history *it = state;
 
 	(void)text;
 	return !it->is_recorded;
 }
 
-enum vouch_error_code anew_stop(void *state)
+enum vouch_error_code new_history_stop(void *state)
 {
-	struct anew *it = state;
+	struct new_history *it = state;
 	struct vouch_branching *branch = &it->branch;
-	enum vouch_anew_claim claim;
+	enum vouch_new_history_claim claim;
 
 	it->is_claiming = 1;
-	VOUCH_TRY(anew_lock(it));
+	VOUCH_TRY(new_history_lock(it));
 	/* The primary of a later grant must not be stopped. */
-	claim = vouch__anew_claim_look(&it->context, &branch->progress,
-				       vouch__branch_soon(), &it->error);
+	claim = vouch__new_history_claim_check(&it->context, &branch->progress,
+					       vouch__branch_soon(),
+					       &it->error);
 	if (claim == VOUCH_CLAIM_UNKNOWN)
 		return it->error.code;
 	if (claim == VOUCH_CLAIM_OVER)
 		return forget(it) == VOUCH_OK ? vouch__branch_overtaken(branch)
 					      : it->error.code;
-	if (branch->progress.step == VOUCH_ANEW_NONE &&
-	    vouch__branch_step_note(branch, VOUCH_ANEW_AGREED) != VOUCH_OK)
+	if (branch->progress.step == VOUCH_NEW_HISTORY_NONE &&
+	    vouch__branch_step_note(branch, VOUCH_NEW_HISTORY_AGREED) !=
+		    VOUCH_OK)
 		return it->error.code;
 	vouch__call_changed(
 		it->call,
 		"The new history is not recorded yet, and %s is stopped.",
 		it->config->name);
-	return anew_stop_everywhere(it);
+	return new_history_stop_everywhere(it);
 }
 
-enum vouch_error_code anew_claim(void *state)
+enum vouch_error_code new_history_claim(void *state)
 {
-	struct anew *it = state;
+	struct new_history *it = state;
 	struct vouch_branching *branch = &it->branch;
-	struct vouch_anew_progress *progress = &branch->progress;
+	struct vouch_new_history_progress *progress = &branch->progress;
 	enum vouch_error_code code = vouch__branch_begin(branch);
 
 	if (code != VOUCH_OK)
@@ -455,9 +463,9 @@ enum vouch_error_code anew_claim(void *state)
 	return code == VOUCH_OK ? vouch__branch_publish(branch) : code;
 }
 
-enum vouch_error_code anew_start(void *state)
+enum vouch_error_code new_history_start(void *state)
 {
-	struct anew *it = state;
+	struct new_history *it = state;
 	enum vouch_error_code code =
 		vouch__refusal_remove(it->config, &it->error);
 
@@ -467,14 +475,15 @@ enum vouch_error_code anew_start(void *state)
 					   &it->error);
 	if (code == VOUCH_OK)
 		code = vouch__branch_step_note(&it->branch,
-					       VOUCH_ANEW_RECORDED);
+					       VOUCH_NEW_HISTORY_RECORDED);
 	if (code == VOUCH_OK)
 		code = vouch__branch_authorize(&it->branch);
 	if (code == VOUCH_OK)
-		code = anew_start_everywhere(it);
+		code = new_history_start_everywhere(it);
 	if (code != VOUCH_OK)
-		return anew_again(
-			it, vouch__anew_progress_command(&it->branch.progress));
+		return new_history_again(it,
+					 vouch__new_history_progress_command(
+						 &it->branch.progress));
 	vouch__call_changed(
 		it->call,
 		"The new history is recorded, but %s has no primary yet.",
@@ -482,11 +491,11 @@ enum vouch_error_code anew_start(void *state)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code anew_await(void *state)
+enum vouch_error_code new_history_await(void *state)
 {
-	struct anew *it = state;
+	struct new_history *it = state;
 
-	VOUCH_TRY(await(it, anew_primary_check));
+	VOUCH_TRY(await(it, new_history_primary_check));
 	members_stopped_inform(&it->context, vouch__branch_soon());
 	return forget(it);
 }

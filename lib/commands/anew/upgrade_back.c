@@ -14,7 +14,7 @@
 static enum vouch_error_code can_call_off(struct upgrading *it, int *can)
 {
 	const struct vouch_branch_facts *facts =
-		&it->anew.branch.evidence.branch;
+		&it->new_history.branch.evidence.branch;
 	struct vouch_cluster_grant last;
 	enum vouch_error_code code;
 
@@ -33,14 +33,14 @@ static int restart_is_due(void *state, char *text)
 	const struct upgrading *it = state;
 
 	(void)text;
-	return it->anew.is_disabled &&
+	return it->new_history.is_disabled &&
 	       it->record.phase == VOUCH_UPGRADE_CONVERTING;
 }
 
 static enum vouch_error_code old_restart(void *state)
 {
-	VOUCH_TRY(anew_stop_everywhere(state));
-	return anew_start_everywhere(state);
+	VOUCH_TRY(new_history_stop_everywhere(state));
+	return new_history_start_everywhere(state);
 }
 
 static enum vouch_error_code abandon(void *state)
@@ -52,7 +52,8 @@ static enum vouch_error_code abandon(void *state)
 static enum vouch_error_code place_check(void *state)
 {
 	struct upgrading *it = state;
-	const struct vouch_evidence *evidence = &it->anew.branch.evidence;
+	const struct vouch_evidence *evidence =
+		&it->new_history.branch.evidence;
 
 	for (uint32_t i = 0; i < evidence->branch.node_count; i++)
 		if (i != evidence->request.candidate &&
@@ -70,7 +71,7 @@ static void cancelling(void *state, const struct vouch_step *step)
 	struct upgrading *it = state;
 
 	(void)step;
-	vouch__call_changed(it->anew.call,
+	vouch__call_changed(it->new_history.call,
 			    "The upgrade has not been cancelled yet.");
 }
 
@@ -161,9 +162,9 @@ static enum vouch_error_code back_prepare(void *state)
 	if (it->is_claimed)
 		return VOUCH_OK;
 	VOUCH_TRY(upgrade_sites_check(it));
-	VOUCH_TRY(
-		vouch__branch_preview(&it->anew.branch, VOUCH_BESIDE_PRIMARY));
-	if (!it->anew.call->ask_afresh && !it->anew.call->dry_run)
+	VOUCH_TRY(vouch__branch_preview(&it->new_history.branch,
+					VOUCH_BESIDE_PRIMARY));
+	if (!it->new_history.call->ask_afresh && !it->new_history.call->dry_run)
 		return vouch__error_set(
 			it->error, VOUCH_E_ARGUMENT,
 			"going back loses all commits since the upgrade "
@@ -173,15 +174,16 @@ static enum vouch_error_code back_prepare(void *state)
 	return VOUCH_OK;
 }
 
-static void old_loss_tell(const struct upgrading *it, FILE *plan)
+static void old_loss_describe(const struct upgrading *it, FILE *plan)
 {
-	const struct vouch_evidence *evidence = &it->anew.branch.evidence;
+	const struct vouch_evidence *evidence =
+		&it->new_history.branch.evidence;
 
 	(void)fprintf(plan,
 		      "Commits from BEFORE the upgrade may be lost as well: "
 		      "vouch cannot prove that the old data directory on %s "
 		      "has all of them.\n",
-		      it->anew.config->node);
+		      it->new_history.config->node);
 	for (uint32_t i = 0; i < evidence->branch.node_count; i++)
 		if (evidence->nodes[i].online != VOUCH_YES &&
 		    evidence->branch.nodes[i].keeps != VOUCH_NO)
@@ -204,44 +206,45 @@ static void back_introduce(void *state, FILE *plan)
 		      "Pacemaker stops the database first. You are then asked "
 		      "to accept the data loss.\n",
 		      it->record.needs.from_major);
-	if (vouch__branch_lacks_old(&it->anew.branch))
-		old_loss_tell(it, plan);
+	if (vouch__branch_lacks_old(&it->new_history.branch))
+		old_loss_describe(it, plan);
 }
 
 /* The loss can be measured only when the database is stopped. */
 static enum vouch_error_code stop_and_accept(void *state)
 {
 	struct upgrading *it = state;
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 	struct vouch_error why;
 	enum vouch_error_code code;
 
 	vouch__call_changed(
-		anew->call,
+		new_history->call,
 		"%s is stopped, and is not back on the old version yet.",
-		anew->config->name);
-	vouch__place_put(&it->record.to, anew->config);
-	code = anew_stop_everywhere(anew);
-	vouch__place_put(&it->record.from, anew->config);
+		new_history->config->name);
+	vouch__place_put(&it->record.to, new_history->config);
+	code = new_history_stop_everywhere(new_history);
+	vouch__place_put(&it->record.from, new_history->config);
 	if (code == VOUCH_OK)
-		code = vouch__branch_collect(&anew->branch);
+		code = vouch__branch_collect(&new_history->branch);
 	if (code == VOUCH_OK)
-		code = vouch__branch_preview(&anew->branch, VOUCH_BEFORE_STOP);
+		code = vouch__branch_preview(&new_history->branch,
+					     VOUCH_BEFORE_STOP);
 	if (code == VOUCH_OK)
-		code = anew_plan(anew, it->command, 1);
+		code = new_history_plan(new_history, it->command, 1);
 	if (code == VOUCH_OK)
-		code = anew_loss_find(anew);
-	if (code == VOUCH_OK && anew->call->terminal)
-		anew_introduce(anew, anew->call->terminal);
+		code = new_history_loss_find(new_history);
+	if (code == VOUCH_OK && new_history->call->terminal)
+		new_history_introduce(new_history, new_history->call->terminal);
 	if (code == VOUCH_OK)
-		code = anew_loss_accept(anew);
+		code = new_history_loss_accept(new_history);
 	why = *it->error;
-	if (code != VOUCH_OK && !anew->is_disabled &&
-	    anew_start_everywhere(anew) == VOUCH_OK)
-		vouch__call_changed(anew->call,
+	if (code != VOUCH_OK && !new_history->is_disabled &&
+	    new_history_start_everywhere(new_history) == VOUCH_OK)
+		vouch__call_changed(new_history->call,
 				    "%s stays on the new version, and "
 				    "Pacemaker is restarting it.",
-				    anew->config->name);
+				    new_history->config->name);
 	*it->error = why;
 	return code;
 }
@@ -254,8 +257,8 @@ static const struct vouch_step back_steps[] = {
 	  .text = "Stop the database on all nodes, and measure the data "
 		  "loss." },
 	UPGRADE_STEP_SWITCH,
-	ANEW_STEP_START,
-	ANEW_STEP_AWAIT,
+	NEW_HISTORY_STEP_START,
+	NEW_HISTORY_STEP_AWAIT,
 	{ 0 },
 };
 
@@ -268,7 +271,7 @@ static const struct vouch_procedure going_back = {
 
 static enum vouch_error_code old_one_check(struct upgrading *it)
 {
-	struct vouch_branching *branch = &it->anew.branch;
+	struct vouch_branching *branch = &it->new_history.branch;
 
 	if (it->record.phase == VOUCH_UPGRADE_NONE || it->record.is_accepted)
 		return vouch__error_set(
@@ -300,21 +303,23 @@ static enum vouch_error_code verify(struct upgrading *it)
 
 	if (!upgrade_inventory_load(it))
 		return VOUCH_OK;
-	vouch__call_changed(it->anew.call, "%s is back on PostgreSQL %u.",
-			    it->anew.config->name, it->record.needs.from_major);
+	vouch__call_changed(
+		it->new_history.call, "%s is back on PostgreSQL %u.",
+		it->new_history.config->name, it->record.needs.from_major);
 	is_listed[VOUCH_ITEM_SETTING] = is_listed[VOUCH_ITEM_FILE_SETTING] = 0;
 	is_listed[VOUCH_ITEM_FILE] = is_listed[VOUCH_ITEM_AUTH_RULE] = 0;
 	VOUCH_TRY(upgrade_inventory_forget(it));
-	return impact_verify(it->anew.call, &it->impact, &it->job.from,
+	return impact_verify(it->new_history.call, &it->impact, &it->job.from,
 			     it->error);
 }
 
 static void done_say(struct upgrading *it)
 {
-	struct vouch_summary *summary = &it->anew.call->summary;
+	struct vouch_summary *summary = &it->new_history.call->summary;
 
 	vouch__summary_say(summary, "", "%s is back on PostgreSQL %u.",
-			   it->anew.config->name, it->record.needs.from_major);
+			   it->new_history.config->name,
+			   it->record.needs.from_major);
 	if (it->record.phase == VOUCH_UPGRADE_BACK) {
 		vouch__summary_say(summary, "",
 				   "%.200s still contains the data that was "
@@ -327,7 +332,7 @@ static void done_say(struct upgrading *it)
 
 enum vouch_error_code upgrade_back(struct upgrading *it)
 {
-	struct vouch_steps *steps = &it->anew.steps;
+	struct vouch_steps *steps = &it->new_history.steps;
 	int can_cancel = 0;
 
 	VOUCH_TRY(old_one_check(it));
@@ -341,7 +346,7 @@ enum vouch_error_code upgrade_back(struct upgrading *it)
 		VOUCH_TRY(vouch__steps_run(steps, &cancellation, it));
 	else if (it->is_claimed || it->record.phase != VOUCH_UPGRADE_BACK)
 		VOUCH_TRY(upgrade_steps_run(it, &going_back));
-	if (it->anew.call->dry_run)
+	if (it->new_history.call->dry_run)
 		return VOUCH_OK;
 	VOUCH_TRY(verify(it));
 	done_say(it);
@@ -355,15 +360,15 @@ enum vouch_error_code upgrade_back(struct upgrading *it)
 static enum vouch_error_code parameter_check(struct upgrading *it)
 {
 	VOUCH_LOCAL(struct vouch_site, site);
-	const struct vouch_context *context = &it->anew.context;
+	const struct vouch_context *context = &it->new_history.context;
 	const char *used = vouch__upgrade_used(&it->record)->pgdata;
 	char argument[16] = "back";
 
 	VOUCH_TRY(context->cluster_ops->site_observe(
 		context->cluster, vouch__branch_soon(), site, it->error));
 	for (uint32_t i = 0; i < site->database_count; i++)
-		if (strcmp(site->databases[i].name, it->anew.config->name) ==
-			    0 &&
+		if (strcmp(site->databases[i].name,
+			   it->new_history.config->name) == 0 &&
 		    strcmp(site->databases[i].pgdata, used) == 0)
 			return VOUCH_OK;
 	if (it->record.phase == VOUCH_UPGRADE_NEW)
@@ -380,8 +385,8 @@ static enum vouch_error_code parameter_check(struct upgrading *it)
  * an older CIB, standbys of the abandoned version may be running instead. */
 static enum vouch_error_code primary_check(struct upgrading *it)
 {
-	VOUCH_EACH (node, it->anew.branch.evidence.nodes,
-		    it->anew.config->member_count)
+	VOUCH_EACH (node, it->new_history.branch.evidence.nodes,
+		    it->new_history.config->member_count)
 		if (node->probe.in_recovery == VOUCH_NO)
 			return VOUCH_OK;
 	return vouch__error_set(
@@ -397,7 +402,8 @@ static int has_old_run(const struct upgrading *it)
 {
 	struct vouch_branch_directory old;
 
-	vouch__collect_directory(it->anew.context.engine, &it->job.from, &old);
+	vouch__collect_directory(it->new_history.context.engine, &it->job.from,
+				 &old);
 	return it->record.phase == VOUCH_UPGRADE_NEW &&
 	       it->record.old_end != 0 && old.end_lsn > it->record.old_end;
 }
@@ -412,7 +418,7 @@ static void accept_introduce(void *state, FILE *plan)
 			"The old version has run on %s since the upgrade, "
 			"and may have commits that the new version "
 			"lacks.\n",
-			it->anew.config->node);
+			it->new_history.config->node);
 	(void)fprintf(plan,
 		      "The database cluster in %s will be removed on "
 		      "every node, including its WAL and its "
@@ -431,7 +437,7 @@ static enum vouch_error_code acceptance_record(void *state)
 {
 	struct upgrading *it = state;
 
-	vouch__call_changed(it->anew.call,
+	vouch__call_changed(it->new_history.call,
 			    "%.200s has not been removed on every node yet.",
 			    vouch__upgrade_kept(&it->record)->pgdata);
 	it->record.is_accepted = 1;
@@ -442,8 +448,9 @@ static enum vouch_error_code kept_remove(void *state)
 {
 	struct upgrading *it = state;
 
-	return vouch__upgrade_kept_remove(&it->anew.context, &it->record,
-					  it->anew.branch.work, it->error);
+	return vouch__upgrade_kept_remove(&it->new_history.context, &it->record,
+					  it->new_history.branch.work,
+					  it->error);
 }
 
 static const struct vouch_step accept_steps[] = {
@@ -478,12 +485,12 @@ static void unarchived_name(struct upgrading *it)
 	VOUCH_LOCAL(struct vouch_config, old);
 	struct vouch_archive_gap gap;
 
-	*old = *it->anew.config;
+	*old = *it->new_history.config;
 	vouch__place_put(vouch__upgrade_kept(&it->record), old);
-	vouch__pg_gap_observe(old, NULL, it->anew.branch.work, &gap);
+	vouch__pg_gap_observe(old, NULL, it->new_history.branch.work, &gap);
 	if (gap.set_aside == 0 || it->record.phase == VOUCH_UPGRADE_BACK)
 		return;
-	it->anew.steps.impact = &it->impact;
+	it->new_history.steps.impact = &it->impact;
 	impact_destroys(
 		&it->impact, VOUCH_ITEM_UNARCHIVED, NULL,
 		"%" PRIu64
@@ -495,12 +502,12 @@ static void unarchived_name(struct upgrading *it)
 enum vouch_error_code upgrade_accept(struct upgrading *it)
 {
 	const char *kept = vouch__upgrade_kept(&it->record)->pgdata;
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 	enum vouch_error_code code;
 
 	if (it->record.phase == VOUCH_UPGRADE_NONE) {
 		vouch__summary_say(
-			&anew->call->summary, "",
+			&new_history->call->summary, "",
 			"Nothing was changed: there is no upgrade to accept.");
 		return VOUCH_OK;
 	}
@@ -512,23 +519,24 @@ enum vouch_error_code upgrade_accept(struct upgrading *it)
 					it->record.needs.to_major);
 	code = parameter_check(it);
 	if (code == VOUCH_OK)
-		code = vouch__branch_collect(&anew->branch);
+		code = vouch__branch_collect(&new_history->branch);
 	if (code == VOUCH_OK)
 		code = upgrade_members_check(
 			it, vouch__upgrade_used(&it->record)->system_id);
 	if (code == VOUCH_OK)
 		code = primary_check(it);
 	unarchived_name(it);
-	anew->steps.is_confirmed = it->record.is_accepted;
+	new_history->steps.is_confirmed = it->record.is_accepted;
 	if (code == VOUCH_OK)
-		code = vouch__steps_run(&anew->steps, &acceptance, it);
+		code = vouch__steps_run(&new_history->steps, &acceptance, it);
 	if (code != VOUCH_OK)
-		return anew->call->has_changed ? anew_again(anew, it->command)
-					       : code;
-	if (!anew->call->dry_run)
-		vouch__summary_say(&anew->call->summary, "",
+		return new_history->call->has_changed
+			       ? new_history_again(new_history, it->command)
+			       : code;
+	if (!new_history->call->dry_run)
+		vouch__summary_say(&new_history->call->summary, "",
 				   "%s keeps its current version. The data in "
 				   "%.240s was removed on every node.",
-				   anew->config->name, kept);
+				   new_history->config->name, kept);
 	return VOUCH_OK;
 }

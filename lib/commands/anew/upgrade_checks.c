@@ -13,7 +13,8 @@
 /* The primary alone is sure to have every commit (P6-S1). */
 static enum vouch_error_code primary_check(struct upgrading *it)
 {
-	const struct vouch_evidence *evidence = &it->anew.branch.evidence;
+	const struct vouch_evidence *evidence =
+		&it->new_history.branch.evidence;
 
 	for (uint32_t i = 0; i < evidence->node_count; i++) {
 		const struct vouch_node *node = &evidence->nodes[i];
@@ -47,7 +48,7 @@ static void place_take(const struct vouch_config *config,
 
 static enum vouch_error_code plan(struct upgrading *it)
 {
-	const struct vouch_config *config = it->anew.config;
+	const struct vouch_config *config = it->new_history.config;
 	char usual[VOUCH_PATH_SIZE];
 	enum vouch_error_code code;
 
@@ -94,13 +95,14 @@ static enum vouch_error_code impact_find(struct upgrading *it)
 
 enum vouch_error_code upgrade_check(struct upgrading *it)
 {
-	enum vouch_error_code code = vouch__branch_collect(&it->anew.branch);
+	enum vouch_error_code code =
+		vouch__branch_collect(&it->new_history.branch);
 
 	memset(&it->record, 0, sizeof(it->record));
 	if (code == VOUCH_OK)
 		code = primary_check(it);
 	if (code == VOUCH_OK)
-		code = vouch__branch_preview(&it->anew.branch,
+		code = vouch__branch_preview(&it->new_history.branch,
 					     VOUCH_BEFORE_STOP);
 	if (code == VOUCH_OK)
 		code = plan(it);
@@ -177,7 +179,7 @@ static enum vouch_error_code old_visit(struct conversion *work)
 
 	VOUCH_TRY(vouch__pg_upgrade_archive_complete(&it->job, settings,
 						     it->error));
-	vouch__call_progress(it->anew.call,
+	vouch__call_progress(it->new_history.call,
 			     "reading subscriptions and replication slots");
 	return vouch__pg_isolated_run(&it->job.from, settings, it->job.deadline,
 				      old_read, work, it->error);
@@ -190,7 +192,7 @@ static enum vouch_error_code new_visit(struct conversion *work)
 	struct vouch_error ignored;
 	enum vouch_error_code code;
 
-	vouch__call_progress(it->anew.call, "checking the new cluster");
+	vouch__call_progress(it->new_history.call, "checking the new cluster");
 	code = vouch__pg_upgrade_draft_of(&it->job, draft, it->error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_isolated_run(
@@ -200,7 +202,7 @@ static enum vouch_error_code new_visit(struct conversion *work)
 			it->job.deadline, new_complete, work, it->error);
 	if (code != VOUCH_OK &&
 	    vouch__pg_upgrade_tidy(&it->job, &ignored) != VOUCH_OK)
-		vouch__call_progress(it->anew.call, "%s", ignored.text);
+		vouch__call_progress(it->new_history.call, "%s", ignored.text);
 	return code;
 }
 

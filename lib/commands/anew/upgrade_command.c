@@ -14,8 +14,8 @@ enum { ANSWER_MS = 300000 };
 enum vouch_error_code upgrade_members_check(struct upgrading *it,
 					    uint64_t system_id)
 {
-	VOUCH_EACH (node, it->anew.branch.evidence.nodes,
-		    it->anew.config->member_count) {
+	VOUCH_EACH (node, it->new_history.branch.evidence.nodes,
+		    it->new_history.config->member_count) {
 		if (node->online != VOUCH_YES ||
 		    node->probe.condition != VOUCH_PRESENT ||
 		    node->probe.system_id != system_id)
@@ -32,11 +32,11 @@ enum vouch_error_code upgrade_members_check(struct upgrading *it,
 enum vouch_error_code upgrade_ask(struct upgrading *it)
 {
 	enum vouch_error_code code =
-		random_id_make(ANEW_ID, it->record.question,
+		random_id_make(NEW_HISTORY_ID, it->record.question,
 			       sizeof(it->record.question), it->error);
 
-	memcpy(it->record.node, it->anew.config->node, VOUCH_NAME_SIZE);
-	return code == VOUCH_OK ? vouch__upgrade_write(&it->anew.context,
+	memcpy(it->record.node, it->new_history.config->node, VOUCH_NAME_SIZE);
+	return code == VOUCH_OK ? vouch__upgrade_write(&it->new_history.context,
 						       &it->record, it->error)
 				: code;
 }
@@ -45,12 +45,12 @@ static enum vouch_error_code answer_await(struct upgrading *it,
 					  const char *node)
 {
 	const struct vouch_deadline patience =
-		vouch__deadline_within(it->anew.branch.work, ANSWER_MS);
+		vouch__deadline_within(it->new_history.branch.work, ANSWER_MS);
 	struct vouch_upgrade_answer answer;
 
 	while (vouch__deadline_left_ms(patience) > 0) {
-		VOUCH_TRY(vouch__upgrade_answer_read(&it->anew.context, node,
-						     &answer, it->error));
+		VOUCH_TRY(vouch__upgrade_answer_read(&it->new_history.context,
+						     node, &answer, it->error));
 		if (strcmp(answer.question, it->record.question) == 0)
 			return answer.is_good
 				       ? VOUCH_OK
@@ -69,9 +69,9 @@ static enum vouch_error_code answer_await(struct upgrading *it,
 enum vouch_error_code upgrade_answers_await(void *state)
 {
 	struct upgrading *it = state;
-	const struct vouch_config *config = it->anew.config;
+	const struct vouch_config *config = it->new_history.config;
 
-	vouch__call_progress(it->anew.call,
+	vouch__call_progress(it->new_history.call,
 			     "waiting up to a minute for the other nodes");
 	for (uint32_t i = 0; i < config->member_count; i++)
 		if (strcmp(config->members[i].name, config->node) != 0)
@@ -82,7 +82,7 @@ enum vouch_error_code upgrade_answers_await(void *state)
 enum vouch_error_code upgrade_records_remove(void *state)
 {
 	struct upgrading *it = state;
-	struct vouch_context *context = &it->anew.context;
+	struct vouch_context *context = &it->new_history.context;
 	enum vouch_error_code code =
 		vouch__upgrade_write(context, NULL, it->error);
 
@@ -104,10 +104,11 @@ parameters_set(struct upgrading *it, const struct vouch_version_place *place)
 					 { "bindir", place->bindir },
 					 { "config_file",
 					   place->config_file } };
-	struct vouch_context *context = &it->anew.context;
+	struct vouch_context *context = &it->new_history.context;
 
 	VOUCH_TRY(vouch__place_write(place, context->config,
-				     it->anew.call->config_used, it->error));
+				     it->new_history.call->config_used,
+				     it->error));
 	for (size_t i = 0; i < 3 && pairs[i][1][0] != '\0'; i++)
 		VOUCH_TRY(context->cluster_ops->parameter_set(
 			context->cluster, vouch__branch_soon(), pairs[i][0],
@@ -119,8 +120,9 @@ enum vouch_error_code upgrade_last_grant(struct upgrading *it,
 					 struct vouch_cluster_grant *grant)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
-	const enum vouch_error_code code = vouch__granted_read(
-		&it->anew.context, vouch__branch_soon(), granted, it->error);
+	const enum vouch_error_code code =
+		vouch__granted_read(&it->new_history.context,
+				    vouch__branch_soon(), granted, it->error);
 	const struct vouch_cluster_grant *last = vouch__granted_last(
 		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
 
@@ -132,19 +134,20 @@ enum vouch_error_code upgrade_last_grant(struct upgrading *it,
 
 int upgrade_begins_branch(const struct vouch_cluster_grant *grant)
 {
-	return vouch__starts_with(grant->request_id, ANEW_ID);
+	return vouch__starts_with(grant->request_id, NEW_HISTORY_ID);
 }
 
 enum vouch_error_code upgrade_claim_observe(struct upgrading *it)
 {
-	struct anew *anew = &it->anew;
-	enum vouch_anew_claim claim;
+	struct new_history *new_history = &it->new_history;
+	enum vouch_new_history_claim claim;
 
-	if (anew->branch.progress.step == VOUCH_ANEW_NONE ||
-	    strcmp(anew->branch.progress.command, it->command) != 0)
+	if (new_history->branch.progress.step == VOUCH_NEW_HISTORY_NONE ||
+	    strcmp(new_history->branch.progress.command, it->command) != 0)
 		return VOUCH_OK;
-	claim = vouch__anew_claim_look(&anew->context, &anew->branch.progress,
-				       vouch__branch_soon(), it->error);
+	claim = vouch__new_history_claim_check(&new_history->context,
+					       &new_history->branch.progress,
+					       vouch__branch_soon(), it->error);
 	it->is_claimed =
 		claim == VOUCH_CLAIM_OPEN || claim == VOUCH_CLAIM_CLOSED;
 	return claim == VOUCH_CLAIM_UNKNOWN ? it->error->code : VOUCH_OK;
@@ -160,9 +163,10 @@ int upgrade_is_unclaimed(void *state, char *text)
 
 static void goal_select(struct upgrading *it)
 {
-	it->anew.branch.upgrade = &it->record;
+	it->new_history.branch.upgrade = &it->record;
 	it->record.phase = (int)it->goal;
-	vouch__place_put(vouch__upgrade_used(&it->record), it->anew.config);
+	vouch__place_put(vouch__upgrade_used(&it->record),
+			 it->new_history.config);
 }
 
 /* The paths change only when the other history cannot continue (P6-S1). */
@@ -170,40 +174,43 @@ enum vouch_error_code upgrade_switch(void *state)
 {
 	struct upgrading *it = state;
 	/* A resumed command needs the record, also under an older CIB. */
-	enum vouch_error_code code =
-		vouch__upgrade_copy(it->anew.config, &it->record, it->error);
+	enum vouch_error_code code = vouch__upgrade_copy(
+		it->new_history.config, &it->record, it->error);
 
 	if (code == VOUCH_OK)
-		code = vouch__upgrade_write(&it->anew.context, &it->record,
-					    it->error);
+		code = vouch__upgrade_write(&it->new_history.context,
+					    &it->record, it->error);
 	goal_select(it);
 	if (code == VOUCH_OK)
-		code = anew_stop(&it->anew);
+		code = new_history_stop(&it->new_history);
 	if (code == VOUCH_OK)
-		code = anew_claim(&it->anew);
+		code = new_history_claim(&it->new_history);
 	if (code == VOUCH_OK && it->goal == VOUCH_UPGRADE_BACK)
-		code = vouch__pg_timelines_bridge(
-			it->anew.config, it->record.needs.timeline, it->error);
+		code = vouch__pg_timelines_bridge(it->new_history.config,
+						  it->record.needs.timeline,
+						  it->error);
 	if (code == VOUCH_OK)
-		code = vouch__upgrade_write(&it->anew.context, &it->record,
-					    it->error);
+		code = vouch__upgrade_write(&it->new_history.context,
+					    &it->record, it->error);
 	if (code == VOUCH_OK)
 		code = parameters_set(it, vouch__upgrade_used(&it->record));
-	return code == VOUCH_OK ? code : anew_again(&it->anew, it->command);
+	return code == VOUCH_OK
+		       ? code
+		       : new_history_again(&it->new_history, it->command);
 }
 
 enum vouch_error_code upgrade_steps_run(struct upgrading *it,
 					const struct vouch_procedure *procedure)
 {
-	it->anew.is_recorded =
-		it->is_claimed &&
-		it->anew.branch.progress.step == VOUCH_ANEW_RECORDED &&
-		it->record.phase == (int)it->goal;
-	if (it->anew.is_recorded)
+	it->new_history.is_recorded = it->is_claimed &&
+				      it->new_history.branch.progress.step ==
+					      VOUCH_NEW_HISTORY_RECORDED &&
+				      it->record.phase == (int)it->goal;
+	if (it->new_history.is_recorded)
 		goal_select(it);
-	if (it->anew.is_recorded && it->goal == VOUCH_UPGRADE_NEW)
-		VOUCH_TRY(vouch__branch_source_check(&it->anew.branch));
-	return vouch__steps_run(&it->anew.steps, procedure, it);
+	if (it->new_history.is_recorded && it->goal == VOUCH_UPGRADE_NEW)
+		VOUCH_TRY(vouch__branch_source_check(&it->new_history.branch));
+	return vouch__steps_run(&it->new_history.steps, procedure, it);
 }
 
 /* --- the command ---------------------------------------------------------- */
@@ -213,18 +220,19 @@ enum vouch_error_code upgrade_steps_run(struct upgrading *it,
 static enum vouch_error_code parameters_restore(struct upgrading *it,
 						enum vouch_upgrade_phase phase)
 {
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 	struct vouch_history own;
 
-	if (it->record.phase != (int)phase || anew->call->dry_run ||
-	    anew->branch.progress.step != VOUCH_ANEW_NONE)
+	if (it->record.phase != (int)phase || new_history->call->dry_run ||
+	    new_history->branch.progress.step != VOUCH_NEW_HISTORY_NONE)
 		return VOUCH_OK;
 	/* The other version may have begun a new branch since (P6-S1). */
-	vouch__history_own(&anew->context, &own);
+	vouch__history_own(&new_history->context, &own);
 	if (own.first_epoch > 1 &&
 	    own.system_id != vouch__upgrade_used(&it->record)->system_id)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__upgrade_write(&anew->context, &it->record, it->error));
+	VOUCH_TRY(vouch__upgrade_write(&new_history->context, &it->record,
+				       it->error));
 	return parameters_set(it, vouch__upgrade_used(&it->record));
 }
 
@@ -232,7 +240,7 @@ enum vouch_error_code upgrade_sites_check(struct upgrading *it)
 {
 	struct vouch_sites sites;
 
-	if (vouch__sites_read(it->anew.config, &sites, VOUCH_IGNORED) !=
+	if (vouch__sites_read(it->new_history.config, &sites, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_set(
@@ -246,26 +254,26 @@ enum vouch_error_code upgrade_sites_check(struct upgrading *it)
 
 static enum vouch_error_code run(struct upgrading *it, const char *argument)
 {
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 	const int is_back = strcmp(argument, "back") == 0;
 	const int is_accept = strcmp(argument, "accept") == 0;
-	enum vouch_error_code code =
-		vouch__upgrade_read(&anew->context, &it->record, it->error);
+	enum vouch_error_code code = vouch__upgrade_read(
+		&new_history->context, &it->record, it->error);
 
 	if (!is_back && !is_accept && upgrade_sites_check(it) != VOUCH_OK)
 		return it->error->code;
 	it->major = (uint32_t)strtoul(argument, NULL, 10);
 	it->goal = is_back ? VOUCH_UPGRADE_BACK : VOUCH_UPGRADE_NEW;
-	anew->branch.kind =
+	new_history->branch.kind =
 		is_back ? VOUCH_KIND_UPGRADE_BACK : VOUCH_KIND_UPGRADE;
-	it->job.tell = anew->call->progress;
-	vouch__upgrade_job(&it->record, anew->config, anew->branch.work,
-			   &it->job);
+	it->job.report = new_history->call->progress;
+	vouch__upgrade_job(&it->record, new_history->config,
+			   new_history->branch.work, &it->job);
 	if (code == VOUCH_OK)
 		code = VOUCH_BUILD(it->command, it->error, UPGRADE " %s",
 				   argument);
 	if (code == VOUCH_OK)
-		code = anew_resource_observe(anew);
+		code = new_history_resource_observe(new_history);
 	if (code == VOUCH_OK &&
 	    (is_back || it->major == it->record.needs.to_major))
 		code = parameters_restore(it, it->goal);
@@ -281,11 +289,11 @@ enum vouch_error_code vouch__upgrade_postgresql(struct vouch_call *call,
 						struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct upgrading, it);
-	enum vouch_error_code code = anew_open(&it->anew, call);
+	enum vouch_error_code code = new_history_open(&it->new_history, call);
 
-	it->error = &it->anew.error;
+	it->error = &it->new_history.error;
 	if (code == VOUCH_OK)
 		code = run(it, argument);
 	impact_free(&it->impact);
-	return anew_close(&it->anew, code, error);
+	return new_history_close(&it->new_history, code, error);
 }

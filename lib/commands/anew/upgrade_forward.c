@@ -17,7 +17,7 @@ static int has_run(const struct upgrading *it)
 	    vouch__pg_version_check(&it->job.to, VOUCH_IGNORED) ==
 		    VOUCH_E_NOT_FOUND)
 		return 0;
-	if (it->anew.context.engine->directory_observe(
+	if (it->new_history.context.engine->directory_observe(
 		    &it->job.to, &found, VOUCH_IGNORED) != VOUCH_OK)
 		return 1;
 	return it->record.new_end != 0 ? found.log_end != it->record.new_end
@@ -30,18 +30,18 @@ static enum vouch_error_code converted_remove(struct upgrading *it)
 {
 	VOUCH_LOCAL(struct vouch_new_history, history);
 	const uint64_t system_id = it->record.to.system_id;
-	enum vouch_error_code code =
-		vouch__new_history_read(&it->anew.context, history, it->error);
+	enum vouch_error_code code = vouch__new_history_read(
+		&it->new_history.context, history, it->error);
 	struct vouch_history own;
 
 	/* The CIB may be an older one. */
-	vouch__history_own(&it->anew.context, &own);
+	vouch__history_own(&it->new_history.context, &own);
 	if (code != VOUCH_OK || system_id == 0 || own.system_id == system_id ||
 	    history->system_id == system_id)
 		return code;
 	return vouch__pg_upgrade_remove(&it->job.to, system_id,
 					it->job.from.pgdata,
-					it->anew.branch.work, it->error);
+					it->new_history.branch.work, it->error);
 }
 
 /* A CIB that was replaced may predate the first start of the new cluster, and
@@ -53,9 +53,9 @@ static enum vouch_error_code unused_remove(struct upgrading *it)
 	/* The CIB's generation is read with its grants. */
 	VOUCH_TRY(upgrade_last_grant(it, &last));
 	if (it->record.to.system_id == 0 ||
-	    (vouch__cib_is_whole(&it->anew.context) && !has_run(it)))
+	    (vouch__cib_is_whole(&it->new_history.context) && !has_run(it)))
 		return converted_remove(it);
-	vouch__call_progress(it->anew.call,
+	vouch__call_progress(it->new_history.call,
 			     "keeping the new data directory, because it may "
 			     "have commits");
 	return VOUCH_OK;
@@ -73,7 +73,7 @@ enum vouch_error_code upgrade_abandon(struct upgrading *it)
 static int is_converted(const struct upgrading *it)
 {
 	const struct vouch_branch_facts *facts =
-		&it->anew.branch.evidence.branch;
+		&it->new_history.branch.evidence.branch;
 
 	return facts->directory.system_id != 0 &&
 	       facts->directory.system_id == it->record.to.system_id &&
@@ -83,8 +83,8 @@ static int is_converted(const struct upgrading *it)
 static enum vouch_error_code convert(struct upgrading *it)
 {
 	VOUCH_LOCAL(struct vouch_config, draft);
-	struct anew *anew = &it->anew;
-	const struct vouch_engine *engine = anew->context.engine;
+	struct new_history *new_history = &it->new_history;
+	const struct vouch_engine *engine = new_history->context.engine;
 	enum vouch_error_code code = converted_remove(it);
 
 	if (code == VOUCH_OK)
@@ -92,15 +92,15 @@ static enum vouch_error_code convert(struct upgrading *it)
 	if (code == VOUCH_OK)
 		code = vouch__pg_upgrade_draft_of(&it->job, draft, it->error);
 	if (code == VOUCH_OK)
-		code = engine->directory_observe(draft, &anew->directory,
+		code = engine->directory_observe(draft, &new_history->directory,
 						 it->error);
-	it->record.new_end = anew->directory.log_end;
+	it->record.new_end = new_history->directory.log_end;
 	if (code == VOUCH_OK)
-		code = engine->directory_observe(&it->job.from,
-						 &anew->directory, it->error);
-	it->record.old_end = anew->directory.log_end;
+		code = engine->directory_observe(
+			&it->job.from, &new_history->directory, it->error);
+	it->record.old_end = new_history->directory.log_end;
 	if (code == VOUCH_OK)
-		code = vouch__upgrade_write(&anew->context, &it->record,
+		code = vouch__upgrade_write(&new_history->context, &it->record,
 					    it->error);
 	return code == VOUCH_OK ? vouch__pg_upgrade_install(&it->job, it->error)
 				: code;
@@ -111,15 +111,15 @@ static enum vouch_error_code fall_back(struct upgrading *it)
 {
 	const struct vouch_error why = *it->error;
 
-	if (anew_stop_everywhere(&it->anew) == VOUCH_OK &&
-	    anew_start_everywhere(&it->anew) == VOUCH_OK &&
+	if (new_history_stop_everywhere(&it->new_history) == VOUCH_OK &&
+	    new_history_start_everywhere(&it->new_history) == VOUCH_OK &&
 	    unused_remove(it) == VOUCH_OK &&
 	    upgrade_inventory_forget(it) == VOUCH_OK &&
 	    upgrade_records_remove(it) == VOUCH_OK)
-		vouch__call_changed(it->anew.call,
+		vouch__call_changed(it->new_history.call,
 				    "%s was not upgraded, and Pacemaker is "
 				    "restarting PostgreSQL %u.",
-				    it->anew.config->name,
+				    it->new_history.config->name,
 				    it->record.needs.from_major);
 	*it->error = why;
 	return why.code;
@@ -130,12 +130,12 @@ static enum vouch_error_code fall_back(struct upgrading *it)
 static int is_handed_over(const struct upgrading *it)
 {
 	return is_converted(it) &&
-	       it->anew.branch.evidence.branch.directory.incarnation[0];
+	       it->new_history.branch.evidence.branch.directory.incarnation[0];
 }
 
 static enum vouch_error_code source_check(struct upgrading *it)
 {
-	struct vouch_branching *branch = &it->anew.branch;
+	struct vouch_branching *branch = &it->new_history.branch;
 
 	VOUCH_TRY(vouch__branch_collect(branch));
 	return vouch__branch_preview(branch, VOUCH_BEFORE_CONVERSION);
@@ -146,18 +146,19 @@ static enum vouch_error_code source_check(struct upgrading *it)
 static enum vouch_error_code stop(void *state)
 {
 	struct upgrading *it = state;
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 
 	it->record.phase = VOUCH_UPGRADE_CONVERTING;
-	VOUCH_TRY(vouch__upgrade_write(&anew->context, &it->record, it->error));
-	vouch__call_changed(anew->call,
+	VOUCH_TRY(vouch__upgrade_write(&new_history->context, &it->record,
+				       it->error));
+	vouch__call_changed(new_history->call,
 			    "The upgrade is not complete, and %s is stopped.",
-			    anew->config->name);
-	vouch__call_progress(anew->call,
+			    new_history->config->name);
+	vouch__call_progress(new_history->call,
 			     "stopping the old version on all nodes");
-	if (anew_stop_everywhere(anew) != VOUCH_OK ||
-	    anew_lock(anew) != VOUCH_OK)
-		return anew_again(anew, it->command);
+	if (new_history_stop_everywhere(new_history) != VOUCH_OK ||
+	    new_history_lock(new_history) != VOUCH_OK)
+		return new_history_again(new_history, it->command);
 	return VOUCH_OK;
 }
 
@@ -174,15 +175,16 @@ static int convert_is_due(void *state, char *text)
 static enum vouch_error_code convert_step(void *state)
 {
 	struct upgrading *it = state;
-	struct anew *anew = &it->anew;
+	struct new_history *new_history = &it->new_history;
 	enum vouch_error_code code;
 
-	anew->branch.upgrade = &it->record;
+	new_history->branch.upgrade = &it->record;
 	code = source_check(it);
 	if (code == VOUCH_OK)
-		code = vouch__branch_ends_record(&anew->branch, &it->record);
+		code = vouch__branch_ends_record(&new_history->branch,
+						 &it->record);
 	if (code == VOUCH_OK)
-		code = anew_plan(anew, it->command, 1);
+		code = new_history_plan(new_history, it->command, 1);
 	if (code == VOUCH_OK && !is_converted(it) && has_run(it)) {
 		(void)vouch__error_set(
 			it->error, VOUCH_E_STATE,
@@ -190,17 +192,19 @@ static enum vouch_error_code convert_step(void *state)
 			"changed since, and may have commits (P6-S1). Check "
 			"that directory, and remove it",
 			it->record.to.pgdata);
-		return anew_again(anew, it->command);
+		return new_history_again(new_history, it->command);
 	}
 	if (code == VOUCH_OK && !is_converted(it))
 		code = convert(it);
 	if (code != VOUCH_OK)
-		return is_handed_over(it) ? anew_again(anew, it->command)
-					  : fall_back(it);
+		return is_handed_over(it)
+			       ? new_history_again(new_history, it->command)
+			       : fall_back(it);
 	/* The conversion may have taken hours. A veto does the least harm while
 	 * the old directory still has its incarnation. */
-	return source_check(it) == VOUCH_OK ? VOUCH_OK
-					    : anew_again(anew, it->command);
+	return source_check(it) == VOUCH_OK
+		       ? VOUCH_OK
+		       : new_history_again(new_history, it->command);
 }
 
 static void introduce(void *state, FILE *plan)
@@ -222,9 +226,9 @@ static void introduce(void *state, FILE *plan)
 		"  - %s is promoted again.\n"
 		"  - The other nodes take a base backup.%s\n"
 		"  - %s is kept on every node until you accept the upgrade.\n",
-		it->anew.config->name, record->needs.from_major,
+		it->new_history.config->name, record->needs.from_major,
 		record->needs.to_major, record->node,
-		it->anew.config->k > 0
+		it->new_history.config->k > 0
 			? " Commits block until enough standbys are connected."
 			: "",
 		record->from.pgdata);
@@ -242,8 +246,8 @@ static enum vouch_error_code confirm(void *state)
 {
 	struct upgrading *it = state;
 
-	VOUCH_TRY(impact_confirm(&it->impact, it->anew.call, it->error));
-	return vouch__call_confirm(it->anew.call, "yes", it->error);
+	VOUCH_TRY(impact_confirm(&it->impact, it->new_history.call, it->error));
+	return vouch__call_confirm(it->new_history.call, "yes", it->error);
 }
 
 /* The confirmation may have taken long, and clients went on meanwhile. */
@@ -261,8 +265,8 @@ static enum vouch_error_code begin(void *state)
 static enum vouch_error_code verify(void *state)
 {
 	struct upgrading *it = state;
-	vouch__call_changed(it->anew.call, "%s runs on PostgreSQL %u.",
-			    it->anew.config->name, it->major);
+	vouch__call_changed(it->new_history.call, "%s runs on PostgreSQL %u.",
+			    it->new_history.config->name, it->major);
 	return upgrade_inventory_load(it)
 		       ? upgrade_compare(it, &it->impact, &it->job.to)
 		       : VOUCH_OK;
@@ -279,8 +283,8 @@ static const struct vouch_step steps[] = {
 	  .run = convert_step,
 	  .label = "converting the data directory" },
 	UPGRADE_STEP_SWITCH,
-	ANEW_STEP_START,
-	ANEW_STEP_AWAIT,
+	NEW_HISTORY_STEP_START,
+	NEW_HISTORY_STEP_AWAIT,
 	{ 0 },
 };
 
@@ -299,14 +303,15 @@ static const struct vouch_procedure procedure = {
 /* An unfinished `back` still needs the record of the upgrade. */
 static enum vouch_error_code other_claim_check(struct upgrading *it)
 {
-	const struct vouch_anew_progress *own = &it->anew.branch.progress;
-	const int is_this = own->step == VOUCH_ANEW_NONE ||
+	const struct vouch_new_history_progress *own =
+		&it->new_history.branch.progress;
+	const int is_this = own->step == VOUCH_NEW_HISTORY_NONE ||
 			    strcmp(own->command, it->command) == 0;
 	struct vouch_cluster_grant last;
 
 	VOUCH_TRY(upgrade_last_grant(it, &last));
 	if (!upgrade_begins_branch(&last) ||
-	    (is_this && strcmp(last.holder, it->anew.config->node) == 0))
+	    (is_this && strcmp(last.holder, it->new_history.config->node) == 0))
 		return VOUCH_OK;
 	return vouch__error_set(
 		it->error, VOUCH_E_STATE,
@@ -352,13 +357,13 @@ static void analysis_advise(const struct upgrading *it,
 
 static void done_say(struct upgrading *it, int was_done)
 {
-	struct vouch_summary *summary = &it->anew.call->summary;
+	struct vouch_summary *summary = &it->new_history.call->summary;
 
 	vouch__summary_say(summary, "", "%s runs on PostgreSQL %u%s.",
-			   it->anew.config->name, it->major,
+			   it->new_history.config->name, it->major,
 			   was_done ? " already" : "");
 	if (!was_done)
-		anew_done_say(&it->anew, summary);
+		new_history_done_say(&it->new_history, summary);
 	analysis_advise(it, summary);
 	vouch__summary_say(summary, "",
 			   "'" UPGRADE
@@ -376,7 +381,7 @@ static enum vouch_error_code run(struct upgrading *it)
 					     : VOUCH_OK;
 	struct vouch_error why;
 
-	it->anew.steps.is_confirmed = !it->is_checking;
+	it->new_history.steps.is_confirmed = !it->is_checking;
 	if (code == VOUCH_OK)
 		code = upgrade_steps_run(it, &procedure);
 	if (!it->is_checking)
@@ -392,7 +397,8 @@ static enum vouch_error_code run(struct upgrading *it)
 
 enum vouch_error_code upgrade_forward(struct upgrading *it)
 {
-	const int dry_run = it->anew.call->dry_run, phase = it->record.phase;
+	const int dry_run = it->new_history.call->dry_run,
+		  phase = it->record.phase;
 
 	VOUCH_TRY(upgrade_claim_observe(it));
 	if (phase == VOUCH_UPGRADE_NEW &&
@@ -403,14 +409,14 @@ enum vouch_error_code upgrade_forward(struct upgrading *it)
 	if (phase > VOUCH_UPGRADE_CHECKING &&
 	    (dry_run || phase == VOUCH_UPGRADE_BACK ||
 	     it->record.needs.to_major != it->major ||
-	     strcmp(it->record.node, it->anew.config->node) != 0))
+	     strcmp(it->record.node, it->new_history.config->node) != 0))
 		return other_one(it);
 	it->is_claimed &= phase > VOUCH_UPGRADE_CHECKING;
 	if (phase == VOUCH_UPGRADE_CONVERTING)
 		VOUCH_TRY(other_claim_check(it));
 	/* The old version was not stopped yet, or somebody has restarted it. */
 	if (phase == VOUCH_UPGRADE_CONVERTING && !it->is_claimed &&
-	    !it->anew.is_disabled)
+	    !it->new_history.is_disabled)
 		VOUCH_TRY(upgrade_abandon(it));
 	VOUCH_TRY(run(it));
 	if (!dry_run)

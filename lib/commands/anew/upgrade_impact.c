@@ -171,7 +171,8 @@ enum vouch_error_code upgrade_changes_check(struct upgrading *it)
 		     "timeline. WAL piles up in pg_wal until the "
 		     "archive accepts it, for example after "
 		     "'pgbackrest stanza-upgrade'.");
-	vouch__call_progress(it->anew.call, "waiting for the WAL archiver");
+	vouch__call_progress(it->new_history.call,
+			     "waiting for the WAL archiver");
 	return vouch__pg_upgrade_archiver_await(&it->job.from, it->job.deadline,
 						it->error);
 }
@@ -236,7 +237,8 @@ enum vouch_error_code upgrade_compare(struct upgrading *it,
 		if (strcmp(item->detail, "command line") == 0)
 			impact_expects(impact, VOUCH_ITEM_SETTING, item->name);
 	if (code == VOUCH_OK)
-		code = impact_compare(it->anew.call, impact, &after, it->error);
+		code = impact_compare(it->new_history.call, impact, &after,
+				      it->error);
 	vouch__inventory_free(&after);
 	return code;
 }

@@ -87,13 +87,13 @@ static enum vouch_error_code logical_survey(struct upgrading *it,
 					    int is_agreed,
 					    char note[VOUCH_NAME_SIZE])
 {
-	const char *discard = it->anew.call->discard;
+	const char *discard = it->new_history.call->discard;
 	const int may_lose = it->job.needs.from_major < MIGRATES_SINCE;
 
 	if (strcmp(note, DISCARD) == 0)
 		return VOUCH_OK;
 	if (may_lose && discard &&
-	    strstr(discard, vouch__item_kind_word(VOUCH_ITEM_SLOT))) {
+	    strstr(discard, vouch__item_kind_name(VOUCH_ITEM_SLOT))) {
 		impact_destroys(&it->impact, VOUCH_ITEM_SLOT, slot->name,
 				"Replication slot %s is re-created. Changes "
 				"that its consumer has not confirmed at "

@@ -13,7 +13,7 @@
 #define UPGRADE "vouch upgrade-postgresql"
 
 struct upgrading {
-	struct anew anew; /* first, for the shared steps */
+	struct new_history new_history; /* first, for the shared steps */
 	struct vouch_error *error;
 	uint32_t major;		       /* from the command line */
 	char command[VOUCH_NAME_SIZE]; /* as the user ran it */
@@ -69,7 +69,7 @@ int upgrade_is_unclaimed(void *state, char *text);
 VOUCH_MUST_CHECK enum vouch_error_code upgrade_switch(void *state);
 #define UPGRADE_STEP_SWITCH                                                    \
 	{                                                                      \
-		.name = "switch", .is_due = anew_is_unrecorded,                \
+		.name = "switch", .is_due = new_history_is_unrecorded,         \
 		.run = upgrade_switch, .label = "recording the new history",   \
 		.text = "Record a new history, and set the resource's paths."  \
 	}

@@ -28,7 +28,7 @@ static enum vouch_error_code plan_make(struct contract_setting *it)
 	it->live.error = &it->error;
 	it->live.deadline = it->deadline;
 	it->live.wanted = it->facts.wanted;
-	it->live.module = it->look.local.module;
+	it->live.module = it->snapshot.local.module;
 	it->live.reason = it->call->reason;
 	it->live.keeps_full_k = it->live.policy || it->facts.abort;
 	return vouch__live_change_plan(&it->live);
@@ -40,7 +40,7 @@ static int is_amending(const struct contract_setting *it)
 {
 	struct vouch_live_contract live;
 
-	return it->look.local.module.status == VOUCH_MODULE_ACTIVE &&
+	return it->snapshot.local.module.status == VOUCH_MODULE_ACTIVE &&
 	       vouch__live_contract_read(it->config, &live, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
 	       live.is_pending;
@@ -52,7 +52,7 @@ static int awaits_restart(const struct contract_setting *it)
 
 	return vouch__contract_change_read(it->config, &change,
 					   VOUCH_IGNORED) == VOUCH_OK &&
-	       change.epoch == it->look.contract.epoch;
+	       change.epoch == it->snapshot.contract.epoch;
 }
 
 /* An unfinished change has already amended the grant, which an earlier release
@@ -100,12 +100,12 @@ const char *contract_restart_cause(struct contract_setting *it)
 {
 	const char *cause = NULL;
 
-	if (it->look.local.module.status != VOUCH_MODULE_ACTIVE)
+	if (it->snapshot.local.module.status != VOUCH_MODULE_ACTIVE)
 		cause = "the server module is not active";
-	else if (it->look.contract.pinned != VOUCH_YES)
+	else if (it->snapshot.contract.pinned != VOUCH_YES)
 		cause = "the server was started without its contract";
 	else if (awaits_restart(it) ||
-		 (it->look.contract.is_announced && !is_amending(it)))
+		 (it->snapshot.contract.is_announced && !is_amending(it)))
 		cause = "the change was begun with a restart";
 	else if (cluster_check(it) == VOUCH_E_CONFLICT)
 		cause = it->error.text;
@@ -125,12 +125,12 @@ void contract_live_facts_read(struct contract_setting *it)
 	facts->is_amending =
 		is_amending(it) || vouch__amendment_is_pending(grant);
 	if (facts->is_amending && facts->abort)
-		facts->wanted = it->look.contract.in_force;
+		facts->wanted = it->snapshot.contract.in_force;
 	/* The server may enforce any k and any members of that change. */
 	vouch__grant_terms(grant, &terms);
 	facts->is_starved =
 		facts->is_amending &&
-		contract_streaming(&it->look, &terms) < terms.member_count;
+		contract_streaming(&it->snapshot, &terms) < terms.member_count;
 }
 
 /* --- the steps ------------------------------------------------------------ */
@@ -154,7 +154,7 @@ static enum vouch_error_code row_commit(struct contract_setting *it,
 /* The row of an interrupted run may still wait, and is invisible until then. */
 static enum vouch_error_code transition_commit(struct contract_setting *it)
 {
-	const struct vouch_contract_state *wal = &it->look.contract;
+	const struct vouch_contract_state *wal = &it->snapshot.contract;
 	struct vouch_terms before, transitional;
 
 	vouch__grant_terms(&it->live.before, &before);
@@ -164,8 +164,8 @@ static enum vouch_error_code transition_commit(struct contract_setting *it)
 				  ->contract_await(it->config, wal->epoch,
 						   commit_deadline(it),
 						   &it->error));
-		VOUCH_TRY(look_at_log(&it->context, it->deadline, &it->look,
-				      &it->error));
+		VOUCH_TRY(snapshot_local_read(&it->context, it->deadline,
+					      &it->snapshot, &it->error));
 		/* That run's row may not be replicated under the old contract.
 		 */
 		before.k = (int)before.member_count;
@@ -204,12 +204,13 @@ static int changes_set(const struct vouch_policy_step *policy)
 static enum vouch_error_code transition_record(void *state)
 {
 	struct contract_setting *it = state;
-	const int must_tell = !it->live.policy || changes_set(it->live.policy);
+	const int must_announce =
+		!it->live.policy || changes_set(it->live.policy);
 	const int is_alone = vouch__change_is_alone(&it->facts);
 	enum vouch_error_code code;
 
 	VOUCH_TRY(cluster_check(it));
-	if (must_tell && is_alone)
+	if (must_announce && is_alone)
 		VOUCH_TRY(vouch__amendment_announce(
 			&it->context, it->live.pending.amendment.number,
 			it->call->progress, &it->error));
@@ -221,7 +222,7 @@ static enum vouch_error_code transition_record(void *state)
 			"this command, or run: vouch contract set --abort");
 	VOUCH_TRY(code);
 	VOUCH_TRY(receipts_gather(it));
-	return must_tell && !is_alone ? transition_commit(it) : VOUCH_OK;
+	return must_announce && !is_alone ? transition_commit(it) : VOUCH_OK;
 }
 
 static enum vouch_error_code server_change(void *state)
@@ -318,23 +319,25 @@ static void set_facts_read(struct contract_setting *it)
 		(void)vouch__terms_add(&facts->wanted,
 				       it->config->members[*member].name);
 	contract_live_facts_read(it);
-	facts->log = it->look.contract;
-	facts->keeping = contract_streaming(&it->look, &facts->log.in_force);
+	facts->log = it->snapshot.contract;
+	facts->keeping =
+		contract_streaming(&it->snapshot, &facts->log.in_force);
 }
 
 /* An operator's change comes first, even if it has just been completed. */
 static enum vouch_error_code policy_steps_run(struct contract_setting *it)
 {
-	const struct vouch_terms planned_for = it->look.contract.in_force;
+	const struct vouch_terms planned_for = it->snapshot.contract.in_force;
 	const int k = it->config->k;
 
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
-	VOUCH_TRY(
-		look_at_log(&it->context, it->deadline, &it->look, &it->error));
+	VOUCH_TRY(snapshot_local_read(&it->context, it->deadline, &it->snapshot,
+				      &it->error));
 	if (it->config->k != k || awaits_restart(it) ||
 	    (changes_set(it->live.policy) &&
-	     !vouch__terms_equal(&planned_for, &it->look.contract.in_force)) ||
-	    ((it->look.contract.is_announced || is_amending(it)) &&
+	     !vouch__terms_equal(&planned_for,
+				 &it->snapshot.contract.in_force)) ||
+	    ((it->snapshot.contract.is_announced || is_amending(it)) &&
 	     !vouch__policy_is_amending(it->config)))
 		return vouch__error_set(
 			&it->error, VOUCH_E_BUSY,

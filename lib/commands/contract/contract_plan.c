@@ -81,11 +81,12 @@ enum vouch_error_code contract_wanted_parse(struct contract_setting *it)
 
 /* --- the facts ------------------------------------------------------------ */
 
-int contract_receives(const struct look *look, const char *name)
+int contract_receives(const struct look *snapshot, const char *name)
 {
-	for (uint32_t i = 0; i < look->local.stream_count; i++)
-		if (strcmp(look->local.streams[i].name, name) == 0)
-			return look->local.streams[i].streaming == VOUCH_YES;
+	for (uint32_t i = 0; i < snapshot->local.stream_count; i++)
+		if (strcmp(snapshot->local.streams[i].name, name) == 0)
+			return snapshot->local.streams[i].streaming ==
+			       VOUCH_YES;
 	return 0;
 }
 
@@ -108,20 +109,20 @@ static uint32_t missing_find(struct contract_setting *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_error, reasons, VOUCH_NODES_MAX);
 	const struct vouch_config *config = it->config;
-	struct vouch_probe *probes = it->look.probes;
+	struct vouch_probe *probes = it->snapshot.probes;
 	uint8_t wanted[VOUCH_NODES_MAX];
 	struct divergence parted;
 	uint32_t coming = 0;
 
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
-	vouch__probe_all_told(&it->context, wanted, it->deadline, probes,
-			      reasons);
+	vouch__probe_all_with_errors(&it->context, wanted, it->deadline, probes,
+				     reasons);
 	it->missing[0] = '\0';
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		const char *name = config->members[i].name;
 
 		if (!vouch__terms_has(&it->facts.wanted, name) ||
-		    contract_receives(&it->look, name))
+		    contract_receives(&it->snapshot, name))
 			continue;
 		if (probes[i].condition != VOUCH_PRESENT) {
 			missing_add(it, name, reasons[i].text);
@@ -153,7 +154,7 @@ static enum vouch_error_code standbys_await(struct contract_setting *it)
 	enum vouch_error_code code = VOUCH_OK;
 
 	for (int round = 0; code == VOUCH_OK; round++) {
-		const int64_t now = contract_streaming(&it->look, wanted);
+		const int64_t now = contract_streaming(&it->snapshot, wanted);
 
 		it->missing[0] = '\0';
 		if (now >= wanted->k || now + missing_find(it) < wanted->k ||
@@ -163,8 +164,8 @@ static enum vouch_error_code standbys_await(struct contract_setting *it)
 			vouch__call_progress(
 				it->call,
 				"waiting for the standbys to reconnect");
-		code = look_at_log(&it->context, it->deadline, &it->look,
-				   &it->error);
+		code = snapshot_local_read(&it->context, it->deadline,
+					   &it->snapshot, &it->error);
 	}
 	return code;
 }
@@ -241,25 +242,27 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	struct vouch_change_facts *facts = &it->facts;
 
 	VOUCH_TRY(cluster_observe(it));
-	VOUCH_TRY(
-		look_at_log(&it->context, it->deadline, &it->look, &it->error));
-	if (!facts->abort && it->look.local.state == VOUCH_RUN_WRITABLE &&
-	    !vouch__terms_equal(&it->look.contract.in_force, &facts->wanted))
+	VOUCH_TRY(snapshot_local_read(&it->context, it->deadline, &it->snapshot,
+				      &it->error));
+	if (!facts->abort && it->snapshot.local.state == VOUCH_RUN_WRITABLE &&
+	    !vouch__terms_equal(&it->snapshot.contract.in_force,
+				&facts->wanted))
 		VOUCH_TRY(standbys_await(it));
 	contract_live_facts_read(it);
 	facts->missing = it->missing;
 	facts->config = it->config;
-	facts->state = it->look.local.state;
+	facts->state = it->snapshot.local.state;
 	facts->holds_authority =
-		vouch__holds_authority(facts->config, &it->look.local);
-	facts->holder = it->look.local.epoch_holder;
-	facts->pinned = it->look.local.contract_pinned;
-	facts->unpinned = it->look.local.unpinned;
+		vouch__holds_authority(facts->config, &it->snapshot.local);
+	facts->holder = it->snapshot.local.epoch_holder;
+	facts->pinned = it->snapshot.local.contract_pinned;
+	facts->unpinned = it->snapshot.local.unpinned;
 	facts->is_lowered = vouch__policy_has_lowered(it->config) ||
 			    vouch__policy_has_revoked(it->config, NULL);
-	facts->log = it->look.contract;
-	facts->streaming = contract_streaming(&it->look, &facts->wanted);
-	facts->keeping = contract_streaming(&it->look, &facts->log.in_force);
+	facts->log = it->snapshot.contract;
+	facts->streaming = contract_streaming(&it->snapshot, &facts->wanted);
+	facts->keeping =
+		contract_streaming(&it->snapshot, &facts->log.in_force);
 	VOUCH_TRY(vouch__change_check(facts, &it->step, &it->error));
 	return facts->abort || it->step == VOUCH_CHANGE_NOTHING
 		       ? VOUCH_OK
@@ -315,7 +318,7 @@ static void way_introduce(const struct contract_setting *it, FILE *plan)
 			    plan);
 		return;
 	}
-	if (it->look.local.module.status >= VOUCH_MODULE_DEGRADED)
+	if (it->snapshot.local.module.status >= VOUCH_MODULE_DEGRADED)
 		(void)fprintf(plan, "The change needs a restart, because %s.\n",
 			      it->restart_cause);
 	(void)fprintf(plan,

@@ -47,7 +47,7 @@ static enum vouch_error_code operator_check(struct contract_setting *it,
 {
 	struct vouch_contract_change change;
 
-	it->facts.log = it->look.contract;
+	it->facts.log = it->snapshot.contract;
 	if (it->facts.log.epoch != epoch || it->facts.log.is_announced ||
 	    (vouch__contract_change_read(it->config, &change, VOUCH_IGNORED) ==
 		     VOUCH_OK &&
@@ -66,11 +66,11 @@ static enum vouch_error_code change_write(struct contract_setting *it,
 						.terms = it->facts.log.in_force,
 						.is_by_policy = 1 };
 
-	VOUCH_TRY(
-		look_at_log(&it->context, it->deadline, &it->look, &it->error));
+	VOUCH_TRY(snapshot_local_read(&it->context, it->deadline, &it->snapshot,
+				      &it->error));
 	VOUCH_TRY(operator_check(it, epoch));
 	change.terms.k = (int)k;
-	VOUCH_COPY(change.incarnation, it->look.local.incarnation);
+	VOUCH_COPY(change.incarnation, it->snapshot.local.incarnation);
 	return vouch__contract_change_write(it->config, &change, &it->error);
 }
 
@@ -117,12 +117,12 @@ static enum vouch_error_code restart_check(struct contract_setting *it)
 
 static enum vouch_error_code releases_check(struct contract_setting *it)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	uint8_t is_earlier[VOUCH_NODES_MAX];
 
 	VOUCH_TRY(it->context.cluster_ops->notes_observe(
-		it->context.cluster, it->deadline, told, &it->error));
-	vouch__earlier_releases_find(it->config, told, is_earlier);
+		it->context.cluster, it->deadline, published, &it->error));
+	vouch__earlier_releases_find(it->config, published, is_earlier);
 	return vouch__policy_releases_check(it->config, is_earlier, &it->error);
 }
 
@@ -168,7 +168,7 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 	vouch__context_look_end(&it->context);
 	VOUCH_TRY(code);
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
-	VOUCH_TRY(operator_check(it, it->look.contract.epoch));
+	VOUCH_TRY(operator_check(it, it->snapshot.contract.epoch));
 	VOUCH_TRY(vouch__policy_request(&it->context, &step, 0, &it->error));
 	VOUCH_TRY(
 		vouch__lock_take(it->config, step.request, &lock, &it->error));
@@ -205,19 +205,19 @@ static enum vouch_error_code step_take(struct contract_setting *it,
 
 static int is_amending(const struct contract_setting *it)
 {
-	return it->look.local.module.status == VOUCH_MODULE_ACTIVE &&
+	return it->snapshot.local.module.status == VOUCH_MODULE_ACTIVE &&
 	       vouch__policy_is_amending(it->config);
 }
 
 static int is_primary(struct contract_setting *it)
 {
 	return vouch__contract_load(it->config, &it->error) == VOUCH_OK &&
-	       look_at_log(&it->context, it->deadline, &it->look, &it->error) ==
-		       VOUCH_OK &&
-	       it->look.local.state == VOUCH_RUN_WRITABLE &&
-	       (it->look.local.contract_pinned == VOUCH_YES ||
+	       snapshot_local_read(&it->context, it->deadline, &it->snapshot,
+				   &it->error) == VOUCH_OK &&
+	       it->snapshot.local.state == VOUCH_RUN_WRITABLE &&
+	       (it->snapshot.local.contract_pinned == VOUCH_YES ||
 		is_amending(it)) &&
-	       vouch__holds_authority(it->config, &it->look.local);
+	       vouch__holds_authority(it->config, &it->snapshot.local);
 }
 
 /* The members of the contract. Each k is the highest that they could serve. */
@@ -238,7 +238,7 @@ static void standby_add(struct vouch_contract *contract, uint8_t member,
 /* A standby that has been restarted has another session. */
 static int is_stopping(const struct contract_setting *it, const char *name)
 {
-	const struct vouch_local *local = &it->look.local;
+	const struct vouch_local *local = &it->snapshot.local;
 
 	if (local->module.status != VOUCH_MODULE_ACTIVE)
 		return 0;
@@ -263,9 +263,9 @@ static int acknowledges(struct contract_setting *it, const char *name)
 {
 	VOUCH_LOCAL(struct vouch_local, local);
 	const struct vouch_deadline patience = vouch__deadline_in(FLUSH_MS);
-	const uint64_t before = flushed_by(&it->look.local, name);
+	const uint64_t before = flushed_by(&it->snapshot.local, name);
 
-	if (before >= it->look.local.position)
+	if (before >= it->snapshot.local.position)
 		return 1;
 	do {
 		if (it->context.engine->local_observe(it->config, it->deadline,
@@ -279,7 +279,7 @@ static int acknowledges(struct contract_setting *it, const char *name)
 
 static void standbys_count(struct contract_setting *it, struct standbys *found)
 {
-	const struct vouch_terms *terms = &it->look.contract.in_force;
+	const struct vouch_terms *terms = &it->snapshot.contract.in_force;
 	const int full_k = vouch__policy_full_k(it->config);
 
 	*found = (struct standbys){ .present.method = terms->method,
@@ -297,10 +297,10 @@ static void standbys_count(struct contract_setting *it, struct standbys *found)
 			continue;
 		standby_add(&found->present, i, full_k);
 		found->is_unfenced |= node.unclean == VOUCH_YES;
-		found->is_connected |= contract_receives(&it->look, name);
+		found->is_connected |= contract_receives(&it->snapshot, name);
 		found->is_busy |= node.operations.in_flight == VOUCH_YES;
 		if (node.online == VOUCH_YES &&
-		    contract_receives(&it->look, name) &&
+		    contract_receives(&it->snapshot, name) &&
 		    acknowledges(it, name))
 			standby_add(&found->streaming, i, full_k);
 	}
@@ -334,9 +334,9 @@ static int set_round_run(struct contract_setting *it,
 			 struct vouch_deadline *grace)
 {
 	struct vouch_contract wanted;
-	const enum vouch_claim_kind kind =
-		vouch__policy_set_plan(it->config, &it->look.local,
-				       &it->look.contract.in_force, &wanted);
+	const enum vouch_claim_kind kind = vouch__policy_set_plan(
+		it->config, &it->snapshot.local,
+		&it->snapshot.contract.in_force, &wanted);
 
 	if (wanted.member_count != last->member_count ||
 	    memcmp(wanted.members, last->members, wanted.member_count) != 0)

@@ -41,7 +41,8 @@ enum vouch_error_code contract_journal(struct contract_setting *it,
 				       const struct vouch_terms *terms)
 {
 	char text[VOUCH_TERMS_TEXT_SIZE];
-	const struct step_record record = { step, text, it->look.contract.epoch,
+	const struct step_record record = { step, text,
+					    it->snapshot.contract.epoch,
 					    it->call->reason };
 
 	vouch__terms_text(terms, text);
@@ -116,21 +117,21 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 		vouch__progress_wait_begin(it->call, &it->context, WAIT_MS);
 	struct vouch_deadline clearing = vouch__deadline_within(
 		it->deadline, vouch__deadline_left_ms(it->deadline) / 2);
-	uint32_t told_already = 0;
+	uint32_t reported_count = 0;
 
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
-		struct vouch_local *local = &it->look.local;
+		struct vouch_local *local = &it->snapshot.local;
 
 		if (it->context.engine->local_observe(it->config, it->deadline,
 						      local,
 						      &it->error) == VOUCH_OK) {
 			if (local->epoch > it->facts.log.epoch)
 				return VOUCH_OK;
-			if ((told_already & 1u << local->state) == 0 &&
+			if ((reported_count & 1u << local->state) == 0 &&
 			    state_text(local->state))
 				vouch__call_progress(it->call, "%s",
 						     state_text(local->state));
-			told_already |= 1u << local->state;
+			reported_count |= 1u << local->state;
 		}
 		if (vouch__deadline_left_ms(clearing) == 0) {
 			contract_restart_forget(it);
@@ -154,10 +155,10 @@ static enum vouch_error_code authority_await(struct contract_setting *it)
 
 	while (vouch__deadline_left_ms(it->deadline) > 0) {
 		if (it->context.engine->local_observe(it->config, it->deadline,
-						      &it->look.local,
+						      &it->snapshot.local,
 						      &it->error) == VOUCH_OK &&
-		    it->look.local.state == VOUCH_RUN_WRITABLE &&
-		    vouch__holds_authority(it->config, &it->look.local))
+		    it->snapshot.local.state == VOUCH_RUN_WRITABLE &&
+		    vouch__holds_authority(it->config, &it->snapshot.local))
 			return VOUCH_OK;
 		pause_for_pacemaker(it, &wait);
 	}
@@ -215,7 +216,8 @@ static enum vouch_error_code announce(void *state)
 				   &it->facts.wanted));
 	memset(&change, 0, sizeof(change));
 	change.epoch = it->facts.log.epoch;
-	memcpy(change.incarnation, it->look.local.incarnation, VOUCH_NAME_SIZE);
+	memcpy(change.incarnation, it->snapshot.local.incarnation,
+	       VOUCH_NAME_SIZE);
 	change.terms = it->facts.wanted;
 	return vouch__contract_change_write(it->config, &change, &it->error);
 }
@@ -223,7 +225,7 @@ static enum vouch_error_code announce(void *state)
 enum vouch_error_code contract_apply(void *state)
 {
 	struct contract_setting *it = state;
-	const char *holder = it->look.local.epoch_holder;
+	const char *holder = it->snapshot.local.epoch_holder;
 	enum vouch_error_code code;
 
 	unlock(it);
@@ -257,11 +259,11 @@ static enum vouch_error_code commit_test(void *state)
 
 	code = vouch__contract_load(it->config, &it->error);
 	if (code == VOUCH_OK)
-		code = look_at_log(&it->context, it->deadline, &it->look,
-				   &it->error);
+		code = snapshot_local_read(&it->context, it->deadline,
+					   &it->snapshot, &it->error);
 	if (code == VOUCH_OK &&
-	    (it->look.local.contract_pinned != VOUCH_YES ||
-	     !vouch__terms_equal(&it->look.contract.in_force,
+	    (it->snapshot.local.contract_pinned != VOUCH_YES ||
+	     !vouch__terms_equal(&it->snapshot.contract.in_force,
 				 &it->facts.wanted)))
 		code = vouch__error_set(&it->error, VOUCH_E_STATE,
 					"PostgreSQL was started with a "
@@ -270,7 +272,7 @@ static enum vouch_error_code commit_test(void *state)
 	if (code == VOUCH_OK)
 		code = vouch__admin_of(it->config)
 			       ->contract_write(
-				       it->config, it->look.contract.epoch,
+				       it->config, it->snapshot.contract.epoch,
 				       VOUCH_PHASE_IN_FORCE, &it->facts.wanted,
 				       it->deadline, &it->error);
 	if (code == VOUCH_E_TIMEOUT)
@@ -323,8 +325,8 @@ static enum vouch_error_code prepare(void *state)
 	struct contract_setting *it = state;
 	/* The restart ends in a promotion of this node. */
 	enum vouch_error_code code =
-		authorized_check(&it->context, it->look.probes, it->deadline,
-				 it->config->node, &it->error);
+		authorized_check(&it->context, it->snapshot.probes,
+				 it->deadline, it->config->node, &it->error);
 	int left_ms;
 
 	if (code == VOUCH_OK)

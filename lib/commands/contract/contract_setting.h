@@ -20,7 +20,7 @@ struct contract_setting {
 	int lock;
 	char aware_by[VOUCH_NAME_SIZE + 64];
 	char missing[VOUCH_TEXT_SIZE];
-	struct look look;
+	struct look snapshot;
 	struct vouch_change_facts facts;
 	struct vouch_recovery recovery;
 	enum vouch_change_step step;
@@ -57,7 +57,8 @@ contract_journal(struct contract_setting *it, const char *step,
 
 /* --- contract_live.c ------------------------------------------------------ */
 
-/* Returns why a change needs a restart, or NULL. It needs look_at_log(). */
+/* Returns why a change needs a restart, or NULL. It needs
+ * snapshot_local_read(). */
 const char *contract_restart_cause(struct contract_setting *it);
 /* Fills the facts about live changes. */
 void contract_live_facts_read(struct contract_setting *it);
@@ -78,7 +79,7 @@ contract_wanted_parse(struct contract_setting *it);
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_facts_read(struct contract_setting *it);
 /* Returns true if that member streams from this primary. */
-int contract_receives(const struct look *look, const char *name);
+int contract_receives(const struct look *snapshot, const char *name);
 /* Writes the plan's warnings and its first lines. */
 void contract_introduce(void *state, FILE *plan);
 /* Adds the sentences about the contract that is now in force. */

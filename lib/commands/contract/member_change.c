@@ -214,8 +214,9 @@ static int can_be_live(const struct change *it)
 					   setting->deadline,
 					   &setting->error) == VOUCH_OK &&
 		  setting->context.cluster &&
-		  look_at_log(&setting->context, setting->deadline,
-			      &setting->look, &setting->error) == VOUCH_OK &&
+		  snapshot_local_read(&setting->context, setting->deadline,
+				      &setting->snapshot,
+				      &setting->error) == VOUCH_OK &&
 		  !contract_restart_cause(setting);
 	vouch__context_close(&setting->context);
 	return is_live;

@@ -45,7 +45,7 @@ static enum vouch_error_code grant_read(struct leave *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code leave_look(struct leave *it)
+enum vouch_error_code leave_inspect(struct leave *it)
 {
 	struct vouch_context *context = &it->context;
 
@@ -112,7 +112,7 @@ int leave_has_stopped_standbys(const struct leave *it)
  * acknowledged commit (P6-S1). */
 static int was_seen_as_primary(const struct leave *it)
 {
-	char life[VOUCH_NAME_SIZE];
+	char incarnation[VOUCH_NAME_SIZE];
 	struct note note;
 
 	if (it->local.state == VOUCH_RUN_WRITABLE)
@@ -120,9 +120,9 @@ static int was_seen_as_primary(const struct leave *it)
 	return vouch__state_load(it->config, VOUCH_FILE_LEAVE, &note_shape,
 				 &note, VOUCH_IGNORED) == VOUCH_OK &&
 	       note.epoch == it->grant.epoch &&
-	       vouch__incarnation_read(it->config, life, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
-	       strcmp(life, it->grant.incarnation) == 0;
+	       vouch__incarnation_read(it->config, incarnation,
+				       VOUCH_IGNORED) == VOUCH_OK &&
+	       strcmp(incarnation, it->grant.incarnation) == 0;
 }
 
 enum vouch_error_code leave_primary_check(struct leave *it)
@@ -225,7 +225,7 @@ leave_nodes_read(struct leave *it,
 {
 	*count = VOUCH_NODES_MAX;
 	return it->context.cluster_ops->nodes_observe(
-		it->context.cluster, vouch__deadline_in(LEAVE_LOOK_MS), nodes,
+		it->context.cluster, vouch__deadline_in(LEAVE_CHECK_MS), nodes,
 		count, &it->error);
 }
 

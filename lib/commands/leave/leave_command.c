@@ -91,8 +91,8 @@ static enum vouch_error_code observe(void *state)
 {
 	struct leave *it = state;
 
-	it->deadline = vouch__deadline_in(LEAVE_LOOK_MS);
-	VOUCH_TRY(leave_look(it));
+	it->deadline = vouch__deadline_in(LEAVE_CHECK_MS);
+	VOUCH_TRY(leave_inspect(it));
 	VOUCH_TRY(leave_plan(it));
 	return vouch__losses_read(&it->context, it->deadline, &it->losses,
 				  &it->error);
@@ -212,7 +212,7 @@ enum vouch_error_code vouch__leave(struct vouch_call *call,
 	code = options_check(it, options);
 	if (code == VOUCH_OK)
 		code = vouch__context_open(&it->context, it->config, 0,
-					   vouch__deadline_in(LEAVE_LOOK_MS),
+					   vouch__deadline_in(LEAVE_CHECK_MS),
 					   &it->error);
 	if (code == VOUCH_OK)
 		code = observe(it);

@@ -12,7 +12,7 @@
 
 #define LEAVE_LOSSES "losses.txt"
 
-enum { LEAVE_LOOK_MS = 60000 };
+enum { LEAVE_CHECK_MS = 60000 };
 
 struct leave {
 	struct vouch_call *call;
@@ -21,7 +21,7 @@ struct leave {
 	struct vouch_deadline deadline; /* of the current step */
 	struct vouch_error error;
 	int is_alone; /* --node: the other nodes stay under vouch */
-	/* leave_look() has observed these. */
+	/* leave_inspect() has observed these. */
 	struct vouch_removal cluster;
 	struct vouch_cluster_grant grant; /* the last one; epoch 0: none */
 	struct vouch_local local;
@@ -36,7 +36,7 @@ struct leave {
 
 /* --- leave_checks.c: VOUCH_E_STATE is a refusal --- */
 
-enum vouch_error_code leave_look(struct leave *it);
+enum vouch_error_code leave_inspect(struct leave *it);
 enum vouch_error_code leave_plan(struct leave *it);
 enum vouch_error_code
 leave_nodes_read(struct leave *it,

@@ -112,7 +112,7 @@ static enum vouch_error_code run_set(struct leave *it, int runs,
 				     struct vouch_error *error)
 {
 	return it->context.cluster_ops->run_set(
-		it->context.cluster, vouch__deadline_in(LEAVE_LOOK_MS), runs,
+		it->context.cluster, vouch__deadline_in(LEAVE_CHECK_MS), runs,
 		error);
 }
 
@@ -141,7 +141,7 @@ static enum vouch_error_code resource_stop(void *state)
 					 &it->error));
 	VOUCH_TRY(run_set(it, 0, &it->error));
 	VOUCH_TRY(stop_await(it));
-	VOUCH_TRY(leave_look(it));
+	VOUCH_TRY(leave_inspect(it));
 	if (!it->is_primary && it->grant.epoch == 0)
 		return VOUCH_OK;
 	/* Another node may have taken over just before the stop. */
@@ -358,7 +358,7 @@ static enum vouch_error_code server_release(void *state)
 	struct leave *it = state;
 	struct vouch_clean_end end;
 
-	VOUCH_TRY(leave_look(it));
+	VOUCH_TRY(leave_inspect(it));
 	if (is_to_stop(it))
 		VOUCH_TRY(it->context.engine->stop(it->config, it->deadline,
 						   &end, &it->error));
@@ -418,7 +418,7 @@ static enum vouch_error_code server_start(void *state)
 {
 	struct leave *it = state;
 
-	VOUCH_TRY(leave_look(it));
+	VOUCH_TRY(leave_inspect(it));
 	if (it->cluster.has_resource)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,

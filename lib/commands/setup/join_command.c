@@ -150,7 +150,7 @@ static enum vouch_error_code own_parameters_keep(struct setup_run *it)
 			VOUCH_TRY(vouch__parameter_put(&it->parameters,
 						       one->key, one->value,
 						       &it->error));
-	return setup_look(it);
+	return setup_inspect(it);
 }
 
 enum vouch_error_code join_invitation_take(struct setup_run *it,
@@ -177,7 +177,7 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 		return it->error.code;
 	if (access(program, X_OK) != 0)
 		return version_refuse(it);
-	VOUCH_TRY(setup_look(it));
+	VOUCH_TRY(setup_inspect(it));
 	if (is_resumed(it))
 		VOUCH_TRY(own_parameters_keep(it));
 	return has_other_version(it) ? version_refuse(it) : VOUCH_OK;
@@ -201,7 +201,7 @@ static enum vouch_error_code parameters_take(struct setup_run *it,
 		return join_invitation_take(it, source);
 	code = setup_parameters_load(it);
 	if (code == VOUCH_OK)
-		code = setup_look(it);
+		code = setup_inspect(it);
 	if (code == VOUCH_OK && it->primary < it->config->member_count)
 		it->system_id = it->probes[it->primary].system_id;
 	else if (code == VOUCH_OK && it->has_joined)

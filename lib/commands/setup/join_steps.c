@@ -61,7 +61,7 @@ static enum vouch_error_code primary_await(struct setup_run *it)
 				"no member responds as the primary. To see "
 				"why, run on %s: vouch status",
 				it->holder);
-		VOUCH_TRY(setup_look(it));
+		VOUCH_TRY(setup_inspect(it));
 	}
 	return VOUCH_OK;
 }
@@ -79,7 +79,7 @@ with_primary(struct setup_run *it,
 	if (code == VOUCH_OK || it->is_managed)
 		return code;
 	first = it->error;
-	if (setup_look(it) == VOUCH_OK && it->is_managed)
+	if (setup_inspect(it) == VOUCH_OK && it->is_managed)
 		return with_primary(it, work);
 	it->error = first;
 	return code;
@@ -428,7 +428,7 @@ static enum vouch_error_code catch_up(void *state)
 				"repeat this command",
 				it->holder, it->config->pgdata);
 		before = has;
-		code = setup_look(it);
+		code = setup_inspect(it);
 	}
 	return code;
 }

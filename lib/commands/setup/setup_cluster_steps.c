@@ -226,7 +226,7 @@ enum vouch_error_code setup_hand_over(void *state)
 
 	/* Another node's join may have done the handover since the last survey.
 	 */
-	if (code != VOUCH_OK && setup_cluster_look(it) == VOUCH_OK &&
+	if (code != VOUCH_OK && setup_cluster_inspect(it) == VOUCH_OK &&
 	    it->database && !it->database->is_held_back)
 		return VOUCH_OK;
 	it->error = refusal;
@@ -250,16 +250,17 @@ int setup_eligibility_is_due(void *state, char *text)
 /* Returns why this node is not eligible, or NULL. The command that did the
  * handover waits for all standbys, because it had them restarted. */
 static const char *doubt_find(struct setup_run *it, struct vouch_call *nested,
-			      struct look *look)
+			      struct look *snapshot)
 {
 	setup_call_nest(it, nested);
-	memset(look, 0, sizeof(*look));
-	if (look_take(nested, LOOK_CONTRACT, look, &it->error) != VOUCH_OK ||
-	    look->probes[it->here].condition != VOUCH_PRESENT)
+	memset(snapshot, 0, sizeof(*snapshot));
+	if (snapshot_take(nested, SNAPSHOT_CONTRACT, snapshot, &it->error) !=
+		    VOUCH_OK ||
+	    snapshot->probes[it->here].condition != VOUCH_PRESENT)
 		return "PostgreSQL on this node does not respond";
-	if (members_primary(it->config, look->probes) ==
+	if (members_primary(it->config, snapshot->probes) ==
 		    it->config->member_count ||
-	    contract_pinned(look) != VOUCH_YES)
+	    contract_pinned(snapshot) != VOUCH_YES)
 		return "no primary that Pacemaker started is running";
 	for (uint32_t i = 0; i < it->config->member_count; i++) {
 		const char *name = it->config->members[i].name;
@@ -267,44 +268,46 @@ static const char *doubt_find(struct setup_run *it, struct vouch_call *nested,
 			i == it->here ||
 			(it->has_handed_over && setup_has_joined(it, name));
 
-		if (is_awaited && strcmp(name, look->local.epoch_holder) != 0 &&
-		    contract_doubt(look, i))
-			return i == it->here ? contract_doubt_phrase(
-						       contract_doubt(look, i))
-					     : "another standby is not ready "
-					       "after its restart";
+		if (is_awaited &&
+		    strcmp(name, snapshot->local.epoch_holder) != 0 &&
+		    contract_doubt(snapshot, i))
+			return i == it->here
+				       ? contract_doubt_phrase(
+						 contract_doubt(snapshot, i))
+				       : "another standby is not ready "
+					 "after its restart";
 	}
 	return NULL;
 }
 
 /* The agents restart the running standbys after a promotion. They miss a
  * standby that joined just after it, during another node's handover. */
-static int is_overlooked(const struct look *look)
+static int is_overlooked(const struct look *snapshot)
 {
-	return look->local.state == VOUCH_RUN_STANDBY &&
-	       look->local.incarnation[0] == '\0' &&
-	       look->local.epoch >= FIRST_PROMOTION;
+	return snapshot->local.state == VOUCH_RUN_STANDBY &&
+	       snapshot->local.incarnation[0] == '\0' &&
+	       snapshot->local.epoch >= FIRST_PROMOTION;
 }
 
 enum vouch_error_code setup_eligibility_await(void *state)
 {
 	struct setup_run *it = state;
 	VOUCH_LOCAL(struct vouch_call, nested);
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
 	struct vouch_progress_wait wait = setup_wait(it, ELIGIBILITY_MINUTES);
 	struct vouch_deadline turn = vouch__deadline_in(OVERLOOKED_MS);
 	const char *doubt, *node = it->config->node;
-	int is_restarted = 0, is_told = 0;
+	int is_restarted = 0, is_reported = 0;
 
-	while ((doubt = doubt_find(it, nested, look)) != NULL &&
+	while ((doubt = doubt_find(it, nested, snapshot)) != NULL &&
 	       vouch__deadline_left_ms(wait.deadline) > 0) {
-		if (!is_told++ && !it->call->has_changed)
+		if (!is_reported++ && !it->call->has_changed)
 			vouch__call_progress(it->call,
 					     "waiting until %s is eligible for "
 					     "promotion: %s",
 					     node, doubt);
-		if (!is_overlooked(look))
+		if (!is_overlooked(snapshot))
 			turn = vouch__deadline_in(OVERLOOKED_MS);
 		else if (!is_restarted && vouch__deadline_left_ms(turn) == 0)
 			is_restarted =

@@ -306,7 +306,7 @@ static enum vouch_error_code inventory_await(struct setup_run *it)
 	       vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS)) {
 		const struct vouch_error why = it->error;
 
-		VOUCH_TRY(setup_look(it));
+		VOUCH_TRY(setup_inspect(it));
 		it->error = why;
 		if (!it->is_begun || it->database->is_held_back)
 			break;

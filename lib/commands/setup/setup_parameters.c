@@ -336,7 +336,7 @@ static enum vouch_error_code role_choose(struct setup_run *it)
 			it->config->repl_user);
 	VOUCH_TRY(vouch__parameter_put(&it->parameters, "repl_user",
 				       "vouch_member", &it->error));
-	VOUCH_TRY(setup_look(it));
+	VOUCH_TRY(setup_inspect(it));
 	return role_choose(it);
 }
 

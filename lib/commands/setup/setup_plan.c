@@ -154,7 +154,7 @@ static enum vouch_error_code refresh(void *state)
 {
 	struct setup_run *it = state;
 
-	VOUCH_TRY(setup_look(it));
+	VOUCH_TRY(setup_inspect(it));
 	return it->review(it);
 }
 
@@ -184,7 +184,7 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 	};
 
 	VOUCH_TRY(vouch__steps_run(&it->steps, &procedure, it));
-	return it->has_begun_steps ? setup_cluster_look(it) : VOUCH_OK;
+	return it->has_begun_steps ? setup_cluster_inspect(it) : VOUCH_OK;
 }
 
 enum vouch_error_code setup_plan_complete(struct setup_run *it)

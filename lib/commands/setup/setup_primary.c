@@ -494,7 +494,7 @@ enum vouch_error_code vouch__setup(struct vouch_call *call,
 	if (code == VOUCH_OK)
 		code = setup_choose(it);
 	if (code == VOUCH_OK)
-		code = setup_look(it);
+		code = setup_inspect(it);
 	if (code == VOUCH_OK)
 		code = review(it);
 	if (code == VOUCH_OK)

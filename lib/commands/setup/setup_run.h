@@ -113,8 +113,8 @@ typedef int setup_due(void *state, char *text);
 enum vouch_error_code setup_open(struct setup_run *it, struct vouch_call *call,
 				 const struct vouch_setup_options *options);
 void setup_close(struct setup_run *it);
-enum vouch_error_code setup_cluster_look(struct setup_run *it);
-enum vouch_error_code setup_look(struct setup_run *it);
+enum vouch_error_code setup_cluster_inspect(struct setup_run *it);
+enum vouch_error_code setup_inspect(struct setup_run *it);
 /* An interrupted command may have left a server that is starting or stopping.
  */
 void setup_start_await(struct setup_run *it);

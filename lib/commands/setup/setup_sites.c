@@ -272,7 +272,7 @@ enum vouch_error_code vouch__site_add(struct vouch_call *call,
 	if (code == VOUCH_OK)
 		code = setup_parameters_load(it);
 	if (code == VOUCH_OK)
-		code = setup_look(it);
+		code = setup_inspect(it);
 	if (code == VOUCH_OK)
 		code = typed_take(it, options->argument_count,
 				  options->arguments);
@@ -436,7 +436,7 @@ static enum vouch_error_code following_await(void *state)
 
 	VOUCH_COPY(it->call->config_used, it->path);
 	for (;;) {
-		vouch__pg_setup_look(it->config, setup_soon(), &it->seen);
+		vouch__pg_setup_inspect(it->config, setup_soon(), &it->seen);
 		if (it->seen.receives)
 			return VOUCH_OK;
 		if (vouch__deadline_left_ms(wait.deadline) == 0)
@@ -481,7 +481,7 @@ static enum vouch_error_code parameters_take(struct setup_run *it)
 	    !join_has_parameters(it))
 		return code;
 	if (setup_parameters_load(it) == VOUCH_OK &&
-	    setup_look(it) == VOUCH_OK &&
+	    setup_inspect(it) == VOUCH_OK &&
 	    vouch__sites_read(it->config, &it->sites, &it->error) == VOUCH_OK &&
 	    it->seen.system_id != 0 && it->seen.starts_in_recovery &&
 	    vouch__rejoin_was_cut_off(it->config) == VOUCH_NO)

@@ -81,7 +81,7 @@ static enum vouch_error_code cluster_open(struct setup_run *it)
 					     &it->context.cluster, &it->error);
 }
 
-static enum vouch_error_code holder_look(struct setup_run *it)
+static enum vouch_error_code last_primary_query(struct setup_run *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	const struct vouch_cluster_grant *last;
@@ -97,14 +97,14 @@ static enum vouch_error_code holder_look(struct setup_run *it)
 					   : "");
 }
 
-enum vouch_error_code setup_cluster_look(struct setup_run *it)
+enum vouch_error_code setup_cluster_inspect(struct setup_run *it)
 {
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
 
 	VOUCH_TRY(cluster_open(it));
 	/* The grant is read first. If it is later than the adoption, the
 	 * handover to Pacemaker is then visible too. */
-	VOUCH_TRY(holder_look(it));
+	VOUCH_TRY(last_primary_query(it));
 	VOUCH_TRY(ops->site_observe(it->context.cluster, setup_soon(),
 				    &it->site, &it->error));
 	VOUCH_TRY(ops->setup_observe(it->context.cluster, setup_soon(),
@@ -129,17 +129,17 @@ enum vouch_error_code setup_cluster_look(struct setup_run *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code setup_look(struct setup_run *it)
+enum vouch_error_code setup_inspect(struct setup_run *it)
 {
 	VOUCH_TRY(setup_configure(it));
-	vouch__pg_setup_look(it->config, setup_soon(), &it->seen);
+	vouch__pg_setup_inspect(it->config, setup_soon(), &it->seen);
 	members_ask(&it->context, setup_soon(), it->probes);
 	/* A server that vouch never adopted is not the primary (P6-A3). */
 	it->primary = members_primary(it->config, it->probes);
 	if (it->primary < it->config->member_count &&
 	    it->probes[it->primary].epoch == 0)
 		it->primary = it->config->member_count;
-	return setup_cluster_look(it);
+	return setup_cluster_inspect(it);
 }
 
 void setup_start_await(struct setup_run *it)
@@ -148,7 +148,7 @@ void setup_start_await(struct setup_run *it)
 
 	while (it->seen.is_changing &&
 	       vouch__progress_wait(&wait, VOUCH_POLL_MS))
-		vouch__pg_setup_look(it->config, setup_soon(), &it->seen);
+		vouch__pg_setup_inspect(it->config, setup_soon(), &it->seen);
 }
 
 enum vouch_error_code setup_parameters_load(struct setup_run *it)
@@ -287,7 +287,7 @@ enum vouch_error_code setup_open(struct setup_run *it, struct vouch_call *call,
 		it->context.cluster, setup_soon(), &it->site, &it->error));
 	VOUCH_TRY(name_choose(it));
 	VOUCH_TRY(lock_take(it));
-	return setup_cluster_look(it);
+	return setup_cluster_inspect(it);
 }
 
 void setup_close(struct setup_run *it)
@@ -352,8 +352,8 @@ static void unfenced_find(const struct setup_run *it,
 	}
 }
 
-static void gap_tell(const struct setup_run *it, const char *gap,
-		     const char *node, FILE *out)
+static void gap_print(const struct setup_run *it, const char *gap,
+		      const char *node, FILE *out)
 {
 	(void)fprintf(out, "Warning: %s.\n%s\n", gap,
 		      setup_can_fence(it)
@@ -396,10 +396,10 @@ enum vouch_error_code setup_fencing_check(struct setup_run *it)
 		return VOUCH_OK;
 	/* A program that reads JSON has no such channel, and gets the error. */
 	if (it->call->refused_plan)
-		gap_tell(it, gap,
-			 unfenced.count > 0 ? unfenced.list[0]
-					    : it->config->node,
-			 it->call->refused_plan);
+		gap_print(it, gap,
+			  unfenced.count > 0 ? unfenced.list[0]
+					     : it->config->node,
+			  it->call->refused_plan);
 	if (it->options.without_fencing)
 		return VOUCH_OK;
 	return setup_refuse(

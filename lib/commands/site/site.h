@@ -79,7 +79,7 @@ void site_unlock(struct site_run *it);
  * without quorum. */
 VOUCH_MUST_CHECK enum vouch_error_code site_open(struct site_run *it);
 /* Calls site_open(), and queries both sites. */
-VOUCH_MUST_CHECK enum vouch_error_code site_look(struct site_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code site_query(struct site_run *it);
 /* Stores the results of the query, and takes the step that the kernel names.
  * The caller holds the lock. After VOUCH_SITE_YIELD, the view is out of
  * date. */

@@ -77,7 +77,7 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 	if (verb && verb->run == site_forget)
 		code = site_open(it);
 	else
-		code = verb ? site_look(it) : site_tend(it);
+		code = verb ? site_query(it) : site_tend(it);
 	if (code == VOUCH_OK && verb)
 		code = verb->run(it);
 	site_unlock(it);

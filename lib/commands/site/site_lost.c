@@ -107,7 +107,7 @@ void site_intent_keep(struct site_run *it)
 	}
 }
 
-enum { LOCK_MS = 90000, ECHO_MS = 70000, LOOK_MS = 500 };
+enum { LOCK_MS = 90000, ECHO_MS = 70000, POLL_MS = 500 };
 
 static int awaits_echo(const struct vouch_sites_facts *facts)
 {
@@ -135,9 +135,9 @@ static enum vouch_error_code echoes_await(struct site_run *it, int of_intent)
 			it->view.facts.wal_epoch = it->local.epoch;
 		}
 		if (!awaits_echo(&it->view.facts) ||
-		    !vouch__wait(patience, LOOK_MS))
+		    !vouch__wait(patience, POLL_MS))
 			break;
-		code = site_look(it);
+		code = site_query(it);
 	}
 	return code;
 }
@@ -223,7 +223,7 @@ static void case_show(void *state, FILE *out)
 			"only site %s has will be lost.",
 			other, other);
 	else if (site_follows(view))
-		site_known_tell(view, loss->complete_ms, &words);
+		site_known_describe(view, loss->complete_ms, &words);
 	else
 		vouch__summary_say(
 			&words, "",
@@ -253,9 +253,9 @@ static enum vouch_error_code recheck(struct site_run *it,
 	const uint64_t epoch = it->view.standing.epoch;
 
 	VOUCH_TRY(site_lock(it, LOCK_MS));
-	VOUCH_TRY(site_look(it));
+	VOUCH_TRY(site_query(it));
 	VOUCH_TRY(site_notice_put(it));
-	VOUCH_TRY(site_look(it));
+	VOUCH_TRY(site_query(it));
 	VOUCH_TRY(echoes_await(it, 1));
 	if (epoch != it->view.standing.epoch || !site_intent_is_own(it) ||
 	    (site_follows(&it->view) &&

@@ -12,7 +12,7 @@
 #include "common/privilege.h"
 #include "records/sites/site_state.h"
 
-enum { WAIT_MS = 180000, LOOK_MS = 500, HINDERED_MS = 15000 };
+enum { WAIT_MS = 180000, POLL_MS = 500, HINDERED_MS = 15000 };
 
 static uint32_t primary_at(const struct site_view *view, int at_other)
 {
@@ -39,7 +39,7 @@ enum vouch_error_code site_primary_await(void *state)
 	vouch__call_changed(it->call, "%s has no primary yet.",
 			    it->config->name);
 	while (site_own_primary(view) == view->both.member_count) {
-		if (!vouch__progress_wait(&wait, LOOK_MS))
+		if (!vouch__progress_wait(&wait, POLL_MS))
 			return vouch__error_set(
 				&it->error, VOUCH_E_TIMEOUT,
 				"site %s has not promoted a node yet. To see "
@@ -149,7 +149,7 @@ static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 		else if (vouch__deadline_left_ms(hindered) == 0)
 			return site_refuse(it, "site %s cannot take over: %s",
 					   to, hindrance);
-		if (!vouch__wait(patience, LOOK_MS))
+		if (!vouch__wait(patience, POLL_MS))
 			return code != VOUCH_OK
 				       ? code
 				       : vouch__error_set(
@@ -158,7 +158,7 @@ static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 						 "yet. To see the progress of "
 						 "the move, run: vouch status",
 						 to);
-		code = site_look(it);
+		code = site_query(it);
 	}
 	return VOUCH_OK;
 }
@@ -437,7 +437,7 @@ static enum vouch_error_code primary_demote(void *state)
 	vouch__call_changed(it->call, "%s may have no primary now.",
 			    it->config->name);
 	VOUCH_TRY(site_leave(it, VOUCH_CEDED_BY_FILE));
-	VOUCH_TRY(site_look(it));
+	VOUCH_TRY(site_query(it));
 	if (!site_follows(&it->view))
 		return site_refuse(
 			it,
@@ -553,7 +553,7 @@ static enum vouch_error_code seal_use(struct site_run *it)
 	enum vouch_site_step step;
 	enum vouch_error_code code;
 
-	while ((code = site_look(it)) == VOUCH_OK &&
+	while ((code = site_query(it)) == VOUCH_OK &&
 	       (code = site_settle(it, &step)) == VOUCH_OK &&
 	       (code = step == VOUCH_SITE_YIELD
 			       ? VOUCH_E_NOT_FOUND
@@ -563,7 +563,7 @@ static enum vouch_error_code seal_use(struct site_run *it)
 		vouch__site_hear(&it->view.facts, &seal->state);
 		if (site_others_answering(&it->view) > 0)
 			site_source_keep(it);
-		vouch__pause(LOOK_MS);
+		vouch__pause(POLL_MS);
 	}
 	return code == VOUCH_E_NOT_FOUND ? it->error.code = VOUCH_E_STATE
 					 : code;

@@ -55,7 +55,7 @@ static enum vouch_error_code record_remove(void *state)
 	struct vouch_sites sites;
 
 	VOUCH_TRY(site_lock(it, LOCK_MS));
-	VOUCH_TRY(site_look(it));
+	VOUCH_TRY(site_query(it));
 	VOUCH_TRY(removal_check(it));
 	sites = it->view.sites;
 	memcpy(sites.removed, sites.other, VOUCH_NAME_SIZE);
@@ -108,8 +108,8 @@ enum vouch_error_code site_remove(struct site_run *it)
 }
 
 /* Queries both sites, by the record that they had before the removal. */
-static enum vouch_error_code removed_look(struct site_run *it,
-					  struct site_view *view)
+static enum vouch_error_code removed_query(struct site_run *it,
+					   struct site_view *view)
 {
 	memcpy(view->sites.other, view->sites.removed, VOUCH_NAME_SIZE);
 	view->sites.removed[0] = '\0';
@@ -128,7 +128,7 @@ enum vouch_error_code site_removed_check(struct site_run *it)
 	/* A node of the removed site may be a member of this site by now. */
 	if (vouch__sites_both(it->config, &view->sites, &view->both,
 			      VOUCH_IGNORED) == VOUCH_OK)
-		VOUCH_TRY(removed_look(it, view));
+		VOUCH_TRY(removed_query(it, view));
 	if (!vouch__site_has_claim(&view->facts))
 		return vouch__site_make_sure(it->config, &it->error);
 	site_log("P6-A1: the removed site may have taken over, so its removal "

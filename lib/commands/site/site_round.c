@@ -243,7 +243,7 @@ enum vouch_error_code site_open(struct site_run *it)
 	return sites_share(it);
 }
 
-static enum vouch_error_code sites_look(struct site_run *it)
+static enum vouch_error_code sites_query(struct site_run *it)
 {
 	struct site_wish wish = { .epoch = 0 };
 
@@ -268,10 +268,10 @@ static enum vouch_error_code sites_look(struct site_run *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code site_look(struct site_run *it)
+enum vouch_error_code site_query(struct site_run *it)
 {
 	VOUCH_TRY(site_open(it));
-	return sites_look(it);
+	return sites_query(it);
 }
 
 enum vouch_error_code site_takeovers_journal(struct site_run *it,
@@ -363,7 +363,7 @@ enum vouch_site_move_step site_move_step(const struct site_run *it)
 		.is_wished = it->is_wished || site_is_wished_there(view),
 		.is_for_file = strcmp(view->standing.last.request_id,
 				      VOUCH_CEDED_BY_FILE) == 0,
-		.has_offer = site_seal_teller(view) < view->both.member_count,
+		.has_offer = site_seal_reporter(view) < view->both.member_count,
 	};
 
 	for (uint32_t i = view->own_count; i < view->both.member_count; i++)
@@ -405,21 +405,22 @@ static void members_keep(struct site_run *it)
 	VOUCH_LOCAL(struct vouch_config, both);
 	struct vouch_sites sites = it->view.sites;
 	struct vouch_error error = { 0 };
-	const char *told = NULL;
+	const char *published = NULL;
 
 	for (uint32_t i = it->view.own_count; i < it->view.both.member_count;
 	     i++) {
 		const struct vouch_site_answer *answer = &it->view.answers[i];
 
-		if (answer->is_recent && told &&
-		    strcmp(told, answer->notice.members) != 0)
+		if (answer->is_recent && published &&
+		    strcmp(published, answer->notice.members) != 0)
 			return;
 		if (answer->is_recent)
-			told = answer->notice.members;
+			published = answer->notice.members;
 	}
-	if (!told || told[0] == '\0' || strcmp(told, sites.members) == 0)
+	if (!published || published[0] == '\0' ||
+	    strcmp(published, sites.members) == 0)
 		return;
-	memcpy(sites.members, told, sizeof(sites.members));
+	memcpy(sites.members, published, sizeof(sites.members));
 	if (vouch__sites_both(it->config, &sites, both, &error) != VOUCH_OK ||
 	    vouch__sites_write(&it->context, &sites, &error) != VOUCH_OK)
 		site_log(error.text);
@@ -498,7 +499,7 @@ static enum vouch_error_code round_run(struct site_run *it)
 	it->again_ms = 0;
 	if (code != VOUCH_OK || vouch__site_is_watched(it->config, NULL))
 		return code;
-	VOUCH_TRY(sites_look(it));
+	VOUCH_TRY(sites_query(it));
 	/* The grant of a killed command is journalled before its prompt goes.
 	 */
 	if (site_settle(it, &step) != VOUCH_OK)
@@ -588,7 +589,7 @@ static enum vouch_error_code entry_keep(struct site_run *it,
 	const uint32_t sum = lines ? vouch__crc32c(0, lines, strlen(lines)) : 0;
 
 	if (lines && sum != it->view.seen.access) {
-		vouch__pg_setup_look(it->config, site_soon(), server);
+		vouch__pg_setup_inspect(it->config, site_soon(), server);
 		code = server->answers
 			       ? vouch__block_write(server->hba_file, lines, 1,
 						    error)
@@ -660,7 +661,7 @@ void site_access_end(struct site_run *it)
 
 /* --- A round at the primary site, which may have to hand over. --- */
 
-enum { DEMOTION_MS = 150000, LOOK_MS = 10, WISH_MS = 500, UNSURE_MS = 2000 };
+enum { DEMOTION_MS = 150000, CHECK_MS = 10, WISH_MS = 500, UNSURE_MS = 2000 };
 
 /* Without a score Pacemaker demotes it. Where the demotion does not cede, a
  * standby here takes over as after any other. */
@@ -681,7 +682,7 @@ enum vouch_error_code site_leave(struct site_run *it, const char *request)
 	site_log("demoting this primary, so that the other site can take over");
 	vouch__score_bar(&it->context, site_soon());
 	while (vouch__site_is_leaving(it->config, &leaving) &&
-	       vouch__wait(patience, LOOK_MS))
+	       vouch__wait(patience, CHECK_MS))
 		continue;
 	return vouch__state_forget(it->config, VOUCH_FILE_SITE_LEAVING,
 				   &it->error);
@@ -694,7 +695,7 @@ static void standby_lead(struct site_run *it)
 
 	if (it->local.state == VOUCH_RUN_STANDBY &&
 	    vouch__pg_is_relayed(it->config, NULL) &&
-	    vouch__primary_look(&it->context, site_soon(), &error) != VOUCH_OK)
+	    vouch__primary_check(&it->context, site_soon(), &error) != VOUCH_OK)
 		site_log(error.text);
 }
 

@@ -98,7 +98,7 @@ static void source_choose(struct site_run *it)
 	    view->answers[primary].notice.state.role == VOUCH_SITE_HOLDS) {
 		if (!lead_among(it, view->own_count, none, 1))
 			(void)lead(it, primary);
-	} else if (site_seal_teller(view) < none &&
+	} else if (site_seal_reporter(view) < none &&
 		   view->answers[best].position >
 			   view->answers[view->here].position) {
 		(void)lead(it, best); /* for the rest of the sealed WAL */
@@ -301,7 +301,7 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 
 /* --- The round. --- */
 
-enum { AWAIT_MS = 25000, SILENT_MS = 5000, LOOK_MS = 50, MOVING_MS = 1000 };
+enum { AWAIT_MS = 25000, SILENT_MS = 5000, POLL_MS = 50, MOVING_MS = 1000 };
 
 static enum vouch_error_code cession_put_back(struct site_run *it)
 {
@@ -399,18 +399,21 @@ enum vouch_error_code site_seal_add(struct site_run *it)
  * promotion. */
 static enum vouch_error_code promotion_authorize(struct site_run *it)
 {
-	struct vouch_word word = { .condition = VOUCH_PRESENT,
-				   .kind = VOUCH_WORD_AUTHORIZE,
-				   .epoch = it->view.standing.epoch + 1,
-				   .uid = it->config->operator_uid,
-				   .reason = "vouch site" };
+	struct vouch_word override = { .condition = VOUCH_PRESENT,
+				       .kind = VOUCH_WORD_AUTHORIZE,
+				       .epoch = it->view.standing.epoch + 1,
+				       .uid = it->config->operator_uid,
+				       .reason = "vouch site" };
 
-	memcpy(word.cluster, it->config->name, VOUCH_NAME_SIZE);
-	memcpy(word.node, it->config->node, VOUCH_NAME_SIZE);
-	memcpy(word.operator_name, it->config->operator_name, VOUCH_NAME_SIZE);
-	VOUCH_PRINT(word.id, "site-%llu", (unsigned long long)word.epoch);
-	vouch__clock_utc(word.said_at);
-	return vouch__word_say(&it->context, &word, site_soon(), &it->error);
+	memcpy(override.cluster, it->config->name, VOUCH_NAME_SIZE);
+	memcpy(override.node, it->config->node, VOUCH_NAME_SIZE);
+	memcpy(override.operator_name, it->config->operator_name,
+	       VOUCH_NAME_SIZE);
+	VOUCH_PRINT(override.id, "site-%llu",
+		    (unsigned long long) override.epoch);
+	vouch__clock_utc(override.said_at);
+	return vouch__word_say(&it->context, &override, site_soon(),
+			       &it->error);
 }
 
 enum vouch_error_code site_arrive(struct site_run *it)
@@ -440,7 +443,7 @@ enum vouch_error_code site_take(struct site_run *it,
 	VOUCH_TRY(site_arrive(it));
 	site_log("P6-A1: this site has become the primary site, with the seal "
 		 "of the other site");
-	VOUCH_TRY(site_look(it));
+	VOUCH_TRY(site_query(it));
 	return site_notice_put(it);
 }
 
@@ -477,10 +480,10 @@ static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 	it->again_ms = 1;
 	while (vouch__deadline_left_ms(end) > 0 &&
 	       vouch__deadline_left_ms(silent) > 0) {
-		vouch__pause(LOOK_MS);
+		vouch__pause(POLL_MS);
 		site_view_ask(&it->view, speaker, speaker + 1, site_soon());
 		site_view_facts(&it->view);
-		if (site_seal_teller(&it->view) == speaker)
+		if (site_seal_reporter(&it->view) == speaker)
 			return site_settle(it, &step) == VOUCH_OK
 				       ? site_take(it, &answer->notice)
 				       : it->error.code;
@@ -495,7 +498,7 @@ static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 
 /* The node that streams from the other site answers a request for a move. Every
  * node reports a failed promotion, after which that node may run no monitor. */
-static int readiness_tell(struct site_run *it, uint32_t speaker)
+static int readiness_publish(struct site_run *it, uint32_t speaker)
 {
 	const int is_first =
 		!vouch__config_member(it->config, it->notice.source);
@@ -514,7 +517,7 @@ static int readiness_tell(struct site_run *it, uint32_t speaker)
 	return 1;
 }
 
-static int seal_tell(struct site_run *it)
+static int seal_publish(struct site_run *it)
 {
 	const enum vouch_error_code code = site_seal_add(it);
 
@@ -570,26 +573,26 @@ static void failures_clean_up(struct site_run *it)
 
 enum vouch_error_code site_follow(struct site_run *it)
 {
-	const uint32_t teller = site_seal_teller(&it->view),
+	const uint32_t reporter = site_seal_reporter(&it->view),
 		       speaker = speaker_find(&it->view);
 	const enum vouch_site_move_step step = site_move_step(it);
 	enum vouch_error_code code;
 	int is_ready;
 
 	if (step == VOUCH_MOVE_TAKE) {
-		code = site_take(it, &it->view.answers[teller].notice);
+		code = site_take(it, &it->view.answers[reporter].notice);
 		if (code == VOUCH_OK || code == VOUCH_E_CONFLICT)
 			return code;
 		VOUCH_PRINT(it->notice.hindrance, "%.255s", it->error.text);
 		it->again_ms = MOVING_MS;
-	} else if (step == VOUCH_MOVE_OFFER && seal_tell(it)) {
+	} else if (step == VOUCH_MOVE_OFFER && seal_publish(it)) {
 		it->again_ms = MOVING_MS;
 	}
 	site_source_keep(it);
 	cession_keep(it);
 	seal_forget(it);
 	failures_clean_up(it);
-	is_ready = readiness_tell(it, speaker);
+	is_ready = readiness_publish(it, speaker);
 	VOUCH_TRY(site_notice_put(it));
 	return is_ready ? seal_await(it, speaker) : VOUCH_OK;
 }

@@ -20,57 +20,58 @@ enum {
 
 /* Returns the successor with the most WAL that k standbys can reach, or
  * VOUCH_NO_NODE. No WAL arrives, so all standbys choose the same node. */
-static uint8_t reachable_choose(const struct look *look,
+static uint8_t reachable_choose(const struct look *snapshot,
 				const struct vouch_node_set *successors)
 {
 	uint8_t best = VOUCH_NO_NODE;
 
 	VOUCH_EACH (node, successors->nodes, successors->count)
-		if ((int)look->scene.links[*node].visitors >= look->k &&
+		if ((int)snapshot->scene.links[*node].visitors >= snapshot->k &&
 		    (best == VOUCH_NO_NODE ||
-		     vouch__probe_end(&look->probes[*node]) >
-			     vouch__probe_end(&look->probes[best])))
+		     vouch__probe_end(&snapshot->probes[*node]) >
+			     vouch__probe_end(&snapshot->probes[best])))
 			best = *node;
 	return best;
 }
 
-static int is_due(const struct look *look)
+static int is_due(const struct look *snapshot)
 {
 	struct vouch_node_set successors;
 
-	vouch__scene_successors(&look->scene, &successors);
+	vouch__scene_successors(&snapshot->scene, &successors);
 	if (successors.count == 0 ||
-	    !vouch__block_is_overdue(look->config, look->scene.block))
+	    !vouch__block_is_overdue(snapshot->config, snapshot->scene.block))
 		return 0;
-	return look->scene.block == VOUCH_BLOCK_WAL
-		       ? look->holds_authority
-		       : reachable_choose(look, &successors) == look->here;
+	return snapshot->scene.block == VOUCH_BLOCK_WAL
+		       ? snapshot->holds_authority
+		       : reachable_choose(snapshot, &successors) ==
+				 snapshot->here;
 }
 
 /* With `lasts_ms` 0, this withdraws the request. A standby asks for its own
  * promotion, and the primary leaves the choice to Pacemaker. */
 static enum vouch_error_code request(struct vouch_context *context,
-				     const struct look *look, long lasts_ms,
+				     const struct look *snapshot, long lasts_ms,
 				     struct vouch_error *error)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
 
 	VOUCH_TRY(context->cluster_ops->primary_ban(
-		context->cluster, deadline, look->holder, lasts_ms, error));
-	if (look->holds_authority)
+		context->cluster, deadline, snapshot->holder, lasts_ms, error));
+	if (snapshot->holds_authority)
 		return VOUCH_OK;
 	return context->cluster_ops->primary_want(context->cluster, deadline,
-						  look->config->node, lasts_ms,
-						  error);
+						  snapshot->config->node,
+						  lasts_ms, error);
 }
 
 static enum vouch_error_code replace(const struct vouch_call *call,
 				     struct vouch_context *context,
-				     struct look *look,
+				     struct look *snapshot,
 				     struct vouch_error *error)
 {
-	const struct vouch_config *config = look->config;
-	const long lasts_ms = look->holds_authority ? OWN_BAN_MS : BAN_MS;
+	const struct vouch_config *config = snapshot->config;
+	const long lasts_ms = snapshot->holds_authority ? OWN_BAN_MS : BAN_MS;
 
 	VOUCH_TRY(vouch__call_context_open(
 		call, context, 0, vouch__deadline_in(QUERY_MS), error));
@@ -79,27 +80,27 @@ static enum vouch_error_code replace(const struct vouch_call *call,
 	vouch__call_progress(call,
 			     "%s gives way to a standby: %s for %d seconds "
 			     "(P6-F3)",
-			     look->holder,
-			     look->holds_authority
+			     snapshot->holder,
+			     snapshot->holds_authority
 				     ? "its WAL writes have been blocked"
 				     : "its standbys have received no WAL",
 			     config->commit_timeout_s);
-	if (look->holds_authority)
+	if (snapshot->holds_authority)
 		VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_STUCK, "ended",
 					    config->node, error));
-	if (request(context, look, lasts_ms, error) == VOUCH_OK)
-		(void)vouch__primary_await(context,
-					   vouch__deadline_in(lasts_ms),
-					   look->newest_epoch, look->probes);
+	if (request(context, snapshot, lasts_ms, error) == VOUCH_OK)
+		(void)vouch__primary_await(
+			context, vouch__deadline_in(lasts_ms),
+			snapshot->newest_epoch, snapshot->probes);
 	else
 		vouch__call_progress(call, "%s", error->text);
-	return request(context, look, 0, error);
+	return request(context, snapshot, 0, error);
 }
 
 void vouch__give_way(const struct vouch_config *config, vouch_tell *log)
 {
 	VOUCH_LOCAL(struct vouch_call, call);
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 	struct vouch_context context = { .progress = log };
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
@@ -107,9 +108,10 @@ void vouch__give_way(const struct vouch_config *config, vouch_tell *log)
 	call->config = *config;
 	call->timeout_ms = QUERY_MS;
 	call->progress = log;
-	code = look_take(call, LOOK_CONTRACT | LOOK_SITUATION, look, &error);
-	if (code == VOUCH_OK && is_due(look))
-		code = replace(call, &context, look, &error);
+	code = snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
+			     snapshot, &error);
+	if (code == VOUCH_OK && is_due(snapshot))
+		code = replace(call, &context, snapshot, &error);
 	if (code != VOUCH_OK)
 		log(error.text);
 	vouch__context_close(&context);

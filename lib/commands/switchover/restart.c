@@ -92,7 +92,8 @@ static uint32_t missing_find(const struct restart *it)
 }
 
 /* Advises the command that leaves the missing server out. */
-static enum vouch_error_code missing_tell(struct restart *it, uint32_t missing)
+static enum vouch_error_code missing_report(struct restart *it,
+					    uint32_t missing)
 {
 	char command[VOUCH_TEXT_SIZE] = "vouch restart";
 	enum vouch_error_code code = VOUCH_E_NOT_FOUND;
@@ -138,8 +139,9 @@ static enum vouch_error_code standbys_await(struct restart *it)
 			    it->probes);
 		missing = missing_find(it);
 	}
-	return missing == it->config->member_count ? VOUCH_OK
-						   : missing_tell(it, missing);
+	return missing == it->config->member_count
+		       ? VOUCH_OK
+		       : missing_report(it, missing);
 }
 
 /* Chooses the standby with the most WAL among those that may be promoted. */
@@ -199,8 +201,8 @@ static enum vouch_error_code cluster_check(struct restart *it)
 
 /* --- the plan ------------------------------------------------------------- */
 
-static void commits_tell(const struct restart *it, uint32_t standbys,
-			 FILE *plan)
+static void commits_describe(const struct restart *it, uint32_t standbys,
+			     FILE *plan)
 {
 	if (it->config->k < (int)standbys)
 		(void)fputs(
@@ -233,7 +235,7 @@ static void introduce(void *state, FILE *plan)
 	(void)fprintf(plan, "%s%s.\n", it->chosen[it->primary] ? " " : "",
 		      it->chosen[it->primary] ? primary : "");
 	if (away > 0)
-		commits_tell(it, standbys, plan);
+		commits_describe(it, standbys, plan);
 	if (it->chosen[it->primary] && it->next != it->primary)
 		(void)fprintf(
 			plan,
@@ -378,8 +380,8 @@ static enum vouch_error_code record_await(struct restart *it, uint32_t i)
 	return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
 }
 
-static enum vouch_error_code down_tell(struct restart *it, uint32_t i,
-				       const struct vouch_down *down)
+static enum vouch_error_code down_report(struct restart *it, uint32_t i,
+					 const struct vouch_down *down)
 {
 	return down->mend[0] != '\0'
 		       ? vouch__error_set(&it->error, VOUCH_E_STATE,
@@ -396,21 +398,21 @@ static enum vouch_error_code down_tell(struct restart *it, uint32_t i,
 
 /* Fails at once if the server cannot start, for example because of its
  * configuration. */
-static enum vouch_error_code start_look(struct restart *it, uint32_t i)
+static enum vouch_error_code start_check(struct restart *it, uint32_t i)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	struct vouch_cluster_node node;
 	struct vouch_down down;
 
 	if (it->context.cluster_ops->notes_observe(it->context.cluster,
-						   it->wait.deadline, told,
+						   it->wait.deadline, published,
 						   VOUCH_IGNORED) != VOUCH_OK)
-		told->count = 0;
-	for (uint32_t j = 0; j < told->count; j++) {
-		vouch__down_told(told->by[j].text, &down);
-		if (strcmp(told->by[j].node, name_of(it, i)) == 0 &&
+		published->count = 0;
+	for (uint32_t j = 0; j < published->count; j++) {
+		vouch__down_parse(published->by[j].text, &down);
+		if (strcmp(published->by[j].node, name_of(it, i)) == 0 &&
 		    down.condition == VOUCH_PRESENT)
-			return down_tell(it, i, &down);
+			return down_report(it, i, &down);
 	}
 	if (member_node(&it->context, it->wait.deadline, name_of(it, i), &node,
 			&it->error) == VOUCH_OK &&
@@ -437,7 +439,7 @@ static enum vouch_error_code new_run_await(struct restart *it, uint32_t i,
 			    VOUCH_IGNORED) == VOUCH_OK &&
 		    run.began != before)
 			return VOUCH_OK;
-		VOUCH_TRY(start_look(it, i));
+		VOUCH_TRY(start_check(it, i));
 		(void)vouch__progress_wait(&it->wait, VOUCH_POLL_MS);
 	}
 	return too_late(it, i, "did not restart in time");

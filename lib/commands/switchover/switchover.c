@@ -178,22 +178,22 @@ static int target_stays_cut_off(struct switchover *it)
 static enum vouch_error_code unreached_check(struct switchover *it)
 {
 	VOUCH_LOCAL(struct vouch_call, call);
-	VOUCH_LOCAL(struct look, look);
+	VOUCH_LOCAL(struct look, snapshot);
 	const struct vouch_successor *target =
-		&look->scene.successors[it->to_at];
+		&snapshot->scene.successors[it->to_at];
 	const struct vouch_member *primary;
 
 	call->config = *it->config;
 	call->timeout_ms = REFUSED_MS;
-	VOUCH_TRY(look_take(call, LOOK_CONTRACT | LOOK_SITUATION, look,
-			    &it->error));
-	primary = vouch__config_member(it->config, look->holder);
-	if (look->scene.block != VOUCH_BLOCK_UNREACHED || !primary)
+	VOUCH_TRY(snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
+				snapshot, &it->error));
+	primary = vouch__config_member(it->config, snapshot->holder);
+	if (snapshot->scene.block != VOUCH_BLOCK_UNREACHED || !primary)
 		return VOUCH_OK;
 	it->is_unreached = 1;
 	it->from_at = (uint32_t)(primary - it->config->members);
 	it->from = primary->name;
-	it->epoch = look->newest_epoch;
+	it->epoch = snapshot->newest_epoch;
 	vouch__call_unchanged(it->call, "%s is the primary.", it->from);
 	if (target->ready == VOUCH_YES)
 		return VOUCH_OK;
@@ -601,7 +601,7 @@ static enum vouch_error_code silence_end(struct switchover *it)
 }
 
 /* Describes the database if another node than the target was promoted. */
-static void primary_tell(struct switchover *it, uint32_t primary)
+static void primary_report(struct switchover *it, uint32_t primary)
 {
 	vouch__call_changed(it->call,
 			    primary == it->from_at ? "%s is the primary again."
@@ -635,7 +635,7 @@ static int has_outcome(struct switchover *it, enum vouch_error_code *code)
 	    it->probes[primary].epoch > it->epoch) {
 		/* After a veto, the former primary may already be back. */
 		if (primary != it->to_at) {
-			primary_tell(it, primary);
+			primary_report(it, primary);
 			*code = not_promoted(it);
 		}
 		return 1;
@@ -705,7 +705,7 @@ static int primary_restore(struct switchover *it)
 	primary = vouch__primary_await(&it->context, it->end, it->epoch,
 				       it->probes);
 	if (primary < it->config->member_count)
-		primary_tell(it, primary);
+		primary_report(it, primary);
 	return primary == it->to_at;
 }
 
@@ -743,17 +743,19 @@ static enum vouch_error_code outcome_await(void *state)
 /* Only this node knows who asked, and every node's history shows it (P6-O2). */
 static void history_add(struct switchover *it)
 {
-	struct vouch_happening told;
+	struct vouch_happening happening;
 	struct vouch_error error = { 0 };
 
-	vouch__happening_begin(&told);
-	told.end = VOUCH_END_SUCCEEDED;
-	told.epoch = it->probes[it->to_at].epoch;
-	told.is_switchover = 1;
-	VOUCH_COPY(told.node, it->config->members[it->to_at].name);
-	VOUCH_COPY(told.last_primary, it->config->members[it->from_at].name);
-	VOUCH_COPY(told.asked_by, it->config->operator_name);
-	if (vouch__shared_history_add(it->config, &told, &error) == VOUCH_OK)
+	vouch__happening_begin(&happening);
+	happening.end = VOUCH_END_SUCCEEDED;
+	happening.epoch = it->probes[it->to_at].epoch;
+	happening.is_switchover = 1;
+	VOUCH_COPY(happening.node, it->config->members[it->to_at].name);
+	VOUCH_COPY(happening.last_primary,
+		   it->config->members[it->from_at].name);
+	VOUCH_COPY(happening.asked_by, it->config->operator_name);
+	if (vouch__shared_history_add(it->config, &happening, &error) ==
+	    VOUCH_OK)
 		vouch__peer_positions_tell(&it->context, it->end);
 	else
 		vouch__call_progress(it->call, "%s", error.text);

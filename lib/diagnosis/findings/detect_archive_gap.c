@@ -4,7 +4,7 @@
 
 int detect_archive_gap(struct detection *it)
 {
-	const struct vouch_archive_gap *gap = &it->look->archive_gap;
+	const struct vouch_archive_gap *gap = &it->snapshot->archive_gap;
 	const char *advice =
 		gap->is_refused
 			? "Or remove a damaged copy from the archive, and set "

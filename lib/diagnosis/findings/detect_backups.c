@@ -7,8 +7,8 @@
 /* After a failover, only the former primary may have the tool's slot. */
 static int is_in_use(const struct detection *it, unsigned int tool)
 {
-	for (uint32_t i = 0; i < it->look->config->member_count; i++)
-		if (it->look->servers[i].backup_tools & tool)
+	for (uint32_t i = 0; i < it->snapshot->config->member_count; i++)
+		if (it->snapshot->servers[i].backup_tools & tool)
 			return 1;
 	return 0;
 }

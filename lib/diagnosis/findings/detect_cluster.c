@@ -9,7 +9,7 @@
 
 int detect_no_manager(struct detection *it)
 {
-	if (!is_alone(it->look))
+	if (!is_alone(it->snapshot))
 		return NOT_FOUND;
 	say(it,
 	    "there is no cluster manager, so there is no quorum and no "
@@ -20,11 +20,11 @@ int detect_no_manager(struct detection *it)
 
 int detect_silent_manager(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (is_alone(look) || !look->cluster_error[0])
+	if (is_alone(snapshot) || !snapshot->cluster_error[0])
 		return NOT_FOUND;
-	say(it, "could not query Pacemaker: %.200s", look->cluster_error);
+	say(it, "could not query Pacemaker: %.200s", snapshot->cluster_error);
 	fix(it,
 	    "As root, on a node where Pacemaker is running, run: crm_mon -1");
 	return UNDETERMINED;
@@ -32,11 +32,11 @@ int detect_silent_manager(struct detection *it)
 
 int detect_no_quorum(struct detection *it)
 {
-	const struct look *look = it->look;
-	const enum vouch_answer quorate = cluster_view(look)->quorate;
+	const struct look *snapshot = it->snapshot;
+	const enum vouch_answer quorate = cluster_view(snapshot)->quorate;
 
 	unreached_nodes(it);
-	omit_from_status(it, is_alone(look) || it->about->count == 0);
+	omit_from_status(it, is_alone(snapshot) || it->about->count == 0);
 	say(it, quorate == VOUCH_YES ? "this partition has quorum"
 				     : "this partition has no quorum, so none "
 				       "of its nodes can be promoted");
@@ -48,10 +48,10 @@ int detect_no_quorum(struct detection *it)
 
 int detect_fencing_off(struct detection *it)
 {
-	const struct look *look = it->look;
-	const struct vouch_view *view = cluster_view(look);
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_view *view = cluster_view(snapshot);
 
-	omit_from_status(it, is_alone(look) ||
+	omit_from_status(it, is_alone(snapshot) ||
 				     view->condition != VOUCH_PRESENT ||
 				     view->fencing_enabled != VOUCH_NO);
 	say(it, view->fencing_enabled == VOUCH_YES
@@ -59,21 +59,21 @@ int detect_fencing_off(struct detection *it)
 			: "fencing is disabled, so vouch cannot prove that a "
 			  "failed primary is down, and vetoes every failover");
 	fix(it, "crm_attribute --type crm_config --name %s --update true",
-	    look->setup.fencing_enabled_name);
+	    snapshot->setup.fencing_enabled_name);
 	return found_unless(view->fencing_enabled);
 }
 
 int detect_no_fence_device(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	say(it, "%u fence device%s configured", look->setup.fence_devices,
-	    look->setup.fence_devices == 1 ? " is" : "s are");
+	say(it, "%u fence device%s configured", snapshot->setup.fence_devices,
+	    snapshot->setup.fence_devices == 1 ? " is" : "s are");
 	fix(it,
 	    "pcs stonith create fence-%s fence_ipmilan pcmk_host_list=%s "
 	    "ip=... username=... password_script=...",
-	    look->config->node, look->config->node);
-	return look->setup.fence_devices == 0;
+	    snapshot->config->node, snapshot->config->node);
+	return snapshot->setup.fence_devices == 0;
 }
 
 static int is_fenced_by_name(const struct vouch_setup *setup, const char *name)
@@ -88,12 +88,12 @@ static int is_fenced_by_name(const struct vouch_setup *setup, const char *name)
 /* The failure of a member that no device can fence is never proven. */
 int detect_unlisted_member(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	const char *name = it->name;
 
-	if (look->setup.fence_devices == 0 ||
-	    look->setup.fence_hosts_told != VOUCH_YES ||
-	    is_fenced_by_name(&look->setup, name))
+	if (snapshot->setup.fence_devices == 0 ||
+	    snapshot->setup.fence_hosts_told != VOUCH_YES ||
+	    is_fenced_by_name(&snapshot->setup, name))
 		return NOT_FOUND;
 	say(it,
 	    "no fence device lists %s, so vouch could not prove that this "
@@ -110,19 +110,20 @@ int detect_unlisted_member(struct detection *it)
  * a node running is enough. */
 int detect_doubtful_device(struct detection *it)
 {
-	const struct look *look = it->look;
-	const struct vouch_fence_devices *devices = &look->setup.devices;
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_fence_devices *devices = &snapshot->setup.devices;
 	const struct vouch_fence_doubt *doubt;
 	char text[2 * VOUCH_TEXT_SIZE];
 	uint32_t at = 0;
 
-	while ((doubt = vouch__fence_doubt_next(look->config, devices, &at))) {
+	while ((doubt = vouch__fence_doubt_next(snapshot->config, devices,
+						&at))) {
 		vouch__fence_doubt_say(doubt, text, sizeof(text));
 		say(it,
 		    "%s, so vouch accepts no fencing in this cluster as proof",
 		    text);
-		vouch__fence_doubt_mend(look->config, &look->setup, doubt, text,
-					sizeof(text));
+		vouch__fence_doubt_mend(snapshot->config, &snapshot->setup,
+					doubt, text, sizeof(text));
 		fix(it, "%s", text);
 	}
 	if (reported(it))
@@ -137,9 +138,10 @@ int detect_doubtful_device(struct detection *it)
 /* A device that is a timer, such as SBD's, needs watchdog=accept as well. */
 int detect_timer_device(struct detection *it)
 {
-	const int accepted = it->look->config->watchdog_accepted == VOUCH_YES;
+	const int accepted =
+		it->snapshot->config->watchdog_accepted == VOUCH_YES;
 
-	if (it->look->setup.devices.timer != VOUCH_YES)
+	if (it->snapshot->setup.devices.timer != VOUCH_YES)
 		return NOT_FOUND;
 	say(it, accepted ? "a fence device is a watchdog timer, which "
 			   "watchdog=accept allows as proof of fencing"
@@ -149,7 +151,7 @@ int detect_timer_device(struct detection *it)
 	    "Use only fence devices that cut the power. Or, to accept the "
 	    "watchdog as proof of fencing, run: crm_resource --resource %s "
 	    "--set-parameter watchdog --parameter-value accept",
-	    it->look->config->name);
+	    it->snapshot->config->name);
 	return !accepted;
 }
 
@@ -157,11 +159,11 @@ int detect_timer_device(struct detection *it)
  * every success counts as a watchdog timeout. */
 int detect_watchdog(struct detection *it)
 {
-	const struct look *look = it->look;
-	const int accepted = look->config->watchdog_accepted == VOUCH_YES;
-	const char *name = look->setup.watchdog_name;
+	const struct look *snapshot = it->snapshot;
+	const int accepted = snapshot->config->watchdog_accepted == VOUCH_YES;
+	const char *name = snapshot->setup.watchdog_name;
 
-	if (look->setup.watchdog == VOUCH_NO)
+	if (snapshot->setup.watchdog == VOUCH_NO)
 		return NOT_FOUND;
 	say(it,
 	    accepted ? "watchdog=accept allows a watchdog timer as proof of "
@@ -177,26 +179,27 @@ int detect_watchdog(struct detection *it)
 	    "after one minute. Or, to accept the watchdog as proof of fencing, "
 	    "run: crm_resource --resource %s --set-parameter watchdog "
 	    "--parameter-value accept",
-	    name, look->config->name);
-	return look->setup.watchdog == VOUCH_UNKNOWN ? UNDETERMINED : !accepted;
+	    name, snapshot->config->name);
+	return snapshot->setup.watchdog == VOUCH_UNKNOWN ? UNDETERMINED
+							 : !accepted;
 }
 
 int detect_no_startup_fencing(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->setup.startup_fencing == VOUCH_YES)
+	if (snapshot->setup.startup_fencing == VOUCH_YES)
 		return NOT_FOUND;
 	say(it, "startup-fencing is not true, so a node that was not seen "
 		"since the cluster started may still be running");
 	fix(it,
 	    "crm_attribute --type crm_config --name startup-fencing --delete");
-	return found_unless(look->setup.startup_fencing);
+	return found_unless(snapshot->setup.startup_fencing);
 }
 
 int detect_ignored_quorum(struct detection *it)
 {
-	const char *policy = it->look->setup.no_quorum_policy;
+	const char *policy = it->snapshot->setup.no_quorum_policy;
 
 	say(it, "no-quorum-policy is %s", policy[0] ? policy : "the default");
 	fix(it, "crm_attribute --type crm_config --name no-quorum-policy "
@@ -206,7 +209,7 @@ int detect_ignored_quorum(struct detection *it)
 
 int detect_two_node(struct detection *it)
 {
-	const struct vouch_view *view = cluster_view(it->look);
+	const struct vouch_view *view = cluster_view(it->snapshot);
 
 	if (view->two_node == VOUCH_NO)
 		return NOT_FOUND;
@@ -225,7 +228,7 @@ int detect_unknown_member(struct detection *it)
 {
 	const char *name = it->name;
 
-	if (cluster_node(it->look, name))
+	if (cluster_node(it->snapshot, name))
 		return NOT_FOUND;
 	say(it,
 	    "the parameter members lists %s, but Pacemaker has no node of that "
@@ -258,7 +261,8 @@ static const char *class_name(enum vouch_node_class node_class)
 int detect_partial_member(struct detection *it)
 {
 	const char *name = it->name;
-	const struct vouch_cluster_node *node = cluster_node(it->look, name);
+	const struct vouch_cluster_node *node =
+		cluster_node(it->snapshot, name);
 
 	if (!node || node->node_class == VOUCH_CLASS_MEMBER)
 		return NOT_FOUND;
@@ -273,7 +277,7 @@ int detect_partial_member(struct detection *it)
 int detect_unrecorded_pending(struct detection *it)
 {
 	const struct vouch_cluster_node *node =
-		cluster_node(it->look, it->name);
+		cluster_node(it->snapshot, it->name);
 
 	if (node->operations.condition != VOUCH_PRESENT ||
 	    node->operations.in_flight != VOUCH_UNKNOWN)
@@ -287,7 +291,7 @@ int detect_unrecorded_pending(struct detection *it)
 	    "Remove record-pending=false from the operations of %s. Then run: "
 	    "crm_attribute --type op_defaults --name record-pending --update "
 	    "true",
-	    it->look->config->name);
+	    it->snapshot->config->name);
 	return FOUND;
 }
 
@@ -295,20 +299,21 @@ int detect_unrecorded_pending(struct detection *it)
  */
 int detect_offline(struct detection *it)
 {
-	const struct look *look = it->look;
-	const struct vouch_cluster_node *node = cluster_node(look, it->name);
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_cluster_node *node =
+		cluster_node(snapshot, it->name);
 	enum vouch_answer online = node ? node->online : VOUCH_UNKNOWN;
 	enum vouch_answer unclean = node ? node->unclean : VOUCH_UNKNOWN;
 
-	if (look->is_evidence_known) {
-		online = look->evidence.nodes[it->node].online;
-		unclean = look->evidence.nodes[it->node].unclean;
+	if (snapshot->is_evidence_known) {
+		online = snapshot->evidence.nodes[it->node].online;
+		unclean = snapshot->evidence.nodes[it->node].unclean;
 	}
-	omit_from_status(it, is_alone(look) || online != VOUCH_NO);
+	omit_from_status(it, is_alone(snapshot) || online != VOUCH_NO);
 	say(it, "%s is %s%s", it->name,
 	    online == VOUCH_YES ? "online" : "offline",
 	    unclean == VOUCH_NO ? "" : " and unclean");
-	if (cluster_view(look)->quorate != VOUCH_YES)
+	if (cluster_view(snapshot)->quorate != VOUCH_YES)
 		fix(it, "If %s is up, run on that node: vouch status",
 		    it->name);
 	else if (unclean != VOUCH_NO)
@@ -322,7 +327,7 @@ int detect_offline(struct detection *it)
 static int standby_mode_report(struct detection *it, int ends_at_reboot)
 {
 	const char *name = it->name;
-	const struct vouch_node_state *state = node_state(it->look, name);
+	const struct vouch_node_state *state = node_state(it->snapshot, name);
 
 	if (state->standby != VOUCH_YES ||
 	    state->standby_ends != ends_at_reboot)
@@ -349,8 +354,8 @@ int detect_standby_mode_until_reboot(struct detection *it)
 int detect_failed_fencing(struct detection *it)
 {
 	const char *name = it->name;
-	const struct vouch_fencing_list *history = &it->look->fencing;
-	const char *device = node_state(it->look, name)->fence_device;
+	const struct vouch_fencing_list *history = &it->snapshot->fencing;
+	const char *device = node_state(it->snapshot, name)->fence_device;
 	uint64_t succeeded = 0;
 	uint32_t failed = 0;
 

@@ -10,8 +10,8 @@ int detect_blocked_commits(struct detection *it)
 
 int detect_stuck_wal(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const uint32_t primary = members_primary(config, it->look->probes);
+	const struct vouch_config *config = it->snapshot->config;
+	const uint32_t primary = members_primary(config, it->snapshot->probes);
 	const char *node = primary < config->member_count
 				   ? config->members[primary].name
 				   : config->node;

@@ -24,9 +24,9 @@ static int is_on(const char *list, const char *name)
 int detect_missing_slots(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const struct vouch_server *there = &it->look->servers[it->primary];
-	const struct vouch_server *here = &it->look->servers[i];
-	const char *node = it->look->config->members[i].name;
+	const struct vouch_server *there = &it->snapshot->servers[it->primary];
+	const struct vouch_server *here = &it->snapshot->servers[i];
+	const char *node = it->snapshot->config->members[i].name;
 	const char *rest;
 	char name[VOUCH_LIST_SIZE];
 
@@ -65,9 +65,9 @@ int detect_missing_slots(struct detection *it)
 }
 
 /* A slot that is in use on another node was created here in advance. */
-static int has_client(const struct look *look, const char *slot)
+static int has_client(const struct look *snapshot, const char *slot)
 {
-	VOUCH_EACH (server, look->servers, look->config->member_count)
+	VOUCH_EACH (server, snapshot->servers, snapshot->config->member_count)
 		if (is_on(server->physical_slots, slot) &&
 		    !is_on(server->inactive_slots, slot))
 			return 1;
@@ -76,11 +76,11 @@ static int has_client(const struct look *look, const char *slot)
 
 int detect_former_slots(struct detection *it)
 {
-	const char *rest = it->look->servers[it->node].former_slots;
+	const char *rest = it->snapshot->servers[it->node].former_slots;
 	char name[VOUCH_LIST_SIZE], names[VOUCH_LIST_SIZE] = "";
 
 	while (name_take(&rest, name))
-		if (!has_client(it->look, name))
+		if (!has_client(it->snapshot, name))
 			vouch__append(names, sizeof(names), ", ", "%s", name);
 	if (names[0] == '\0')
 		return NOT_FOUND;
@@ -92,15 +92,15 @@ int detect_former_slots(struct detection *it)
 	fix(it,
 	    "On %s, run: psql -p %u -c \"SELECT "
 	    "pg_drop_replication_slot(unnest('{%s}'::name[]))\"",
-	    it->name, it->look->config->members[it->node].port, names);
+	    it->name, it->snapshot->config->members[it->node].port, names);
 	return FOUND;
 }
 
 int detect_published_records(struct detection *it)
 {
 	const struct vouch_publications *found =
-		&it->look->machine.publications;
-	const char *database = it->look->config->database;
+		&it->snapshot->machine.publications;
+	const char *database = it->snapshot->config->database;
 
 	if (found->names[0] == '\0')
 		return NOT_FOUND;

@@ -5,7 +5,7 @@
 
 int detect_other_settings(struct detection *it)
 {
-	const struct vouch_drift *drift = &it->look->drift[it->node];
+	const struct vouch_drift *drift = &it->snapshot->drift[it->node];
 	char more[32] = "";
 
 	if (drift->unread.code != VOUCH_OK) {
@@ -37,7 +37,7 @@ int detect_other_settings(struct detection *it)
 
 int detect_other_rules(struct detection *it)
 {
-	const struct vouch_drift *drift = &it->look->drift[it->node];
+	const struct vouch_drift *drift = &it->snapshot->drift[it->node];
 
 	if (drift->rule[0] == '\0')
 		return NOT_FOUND;
@@ -57,13 +57,13 @@ int detect_other_rules(struct detection *it)
 
 int detect_pending_restart(struct detection *it)
 {
-	const char *pending = it->look->drift[it->node].pending;
+	const char *pending = it->snapshot->drift[it->node].pending;
 
 	if (pending[0] == '\0')
 		return NOT_FOUND;
 	say(it, "PostgreSQL on %s needs a restart to apply: %s", it->name,
 	    pending);
-	fix(it, is_alone(it->look) ? "Restart PostgreSQL on that node."
-				   : "vouch restart");
+	fix(it, is_alone(it->snapshot) ? "Restart PostgreSQL on that node."
+				       : "vouch restart");
 	return FOUND;
 }

@@ -4,45 +4,48 @@
 #include "engines/postgresql/admin/setup.h"
 
 /* A cluster that only tries the guard gets no such recommendation. */
-static int can_load(const struct look *look)
+static int can_load(const struct look *snapshot)
 {
-	if (look->servers[look->here].release.major >
+	if (snapshot->servers[snapshot->here].release.major >
 	    VOUCH_PG_MODULE_NEWEST_MAJOR)
 		return 0;
-	return is_alone(look) ||
-	       (is_own_resource(look) &&
-		strcmp(look->setup.agent, POSTGRESQL_AGENT) == 0);
+	return is_alone(snapshot) ||
+	       (is_own_resource(snapshot) &&
+		strcmp(snapshot->setup.agent, POSTGRESQL_AGENT) == 0);
 }
 
-enum vouch_answer module_is_requested(const struct look *look)
+enum vouch_answer module_is_requested(const struct look *snapshot)
 {
-	if (is_alone(look))
-		return look->config->loads_module ? VOUCH_YES : VOUCH_NO;
-	if (look->resource.condition != VOUCH_PRESENT)
+	if (is_alone(snapshot))
+		return snapshot->config->loads_module ? VOUCH_YES : VOUCH_NO;
+	if (snapshot->resource.condition != VOUCH_PRESENT)
 		return VOUCH_UNKNOWN;
-	return look->resource.loads_module ? VOUCH_YES : VOUCH_NO;
+	return snapshot->resource.loads_module ? VOUCH_YES : VOUCH_NO;
 }
 
-static int is_waiting_requested(const struct look *look)
+static int is_waiting_requested(const struct look *snapshot)
 {
-	return is_alone(look) ? look->config->forces_synchronous_commit
-			      : look->resource.forces_synchronous_commit;
+	return is_alone(snapshot)
+		       ? snapshot->config->forces_synchronous_commit
+		       : snapshot->resource.forces_synchronous_commit;
 }
 
-const struct vouch_module_state *primary_module(const struct look *look)
+const struct vouch_module_state *primary_module(const struct look *snapshot)
 {
 	static const struct vouch_module_state unknown;
-	const uint32_t primary = members_primary(look->config, look->probes);
+	const uint32_t primary =
+		members_primary(snapshot->config, snapshot->probes);
 
-	return primary < look->config->member_count ? &look->modules[primary]
-						    : &unknown;
+	return primary < snapshot->config->member_count
+		       ? &snapshot->modules[primary]
+		       : &unknown;
 }
 
 /* The advice continues a sentence. */
-static void parameter_advise(const struct look *look, const char *key,
+static void parameter_advise(const struct look *snapshot, const char *key,
 			     const char *value, char text[VOUCH_TEXT_SIZE])
 {
-	if (is_alone(look))
+	if (is_alone(snapshot))
 		(void)snprintf(text, VOUCH_TEXT_SIZE,
 			       "set %s=%s in vouch's configuration file on "
 			       "each node, and restart the servers.",
@@ -52,121 +55,126 @@ static void parameter_advise(const struct look *look, const char *key,
 			       "run: crm_resource --resource %s "
 			       "--set-parameter %s --parameter-value %s && "
 			       "vouch restart",
-			       look->config->name, key, value);
+			       snapshot->config->name, key, value);
 }
 
 /* Without a cluster manager, nothing promotes a restarted primary. */
-static void restart_advise(const struct look *look, uint32_t member,
+static void restart_advise(const struct look *snapshot, uint32_t member,
 			   char command[VOUCH_TEXT_SIZE])
 {
-	if (is_alone(look))
+	if (is_alone(snapshot))
 		(void)snprintf(
 			command, VOUCH_TEXT_SIZE, "vouch stop && vouch start%s",
-			is_standby(look, member) ? "" : " && vouch promote");
+			is_standby(snapshot, member) ? ""
+						     : " && vouch promote");
 	else
 		(void)snprintf(command, VOUCH_TEXT_SIZE, "vouch restart %s",
-			       look->config->members[member].name);
+			       snapshot->config->members[member].name);
 }
 
 int detect_module_off(struct detection *it)
 {
 	char advice[VOUCH_TEXT_SIZE];
 
-	if (!can_load(it->look) || module_is_requested(it->look) != VOUCH_NO)
+	if (!can_load(it->snapshot) ||
+	    module_is_requested(it->snapshot) != VOUCH_NO)
 		return NOT_FOUND;
-	parameter_advise(it->look, "server_module", "on", advice);
+	parameter_advise(it->snapshot, "server_module", "on", advice);
 	say(it, "the server module is off, so a query timeout can confirm a "
 		"commit that a failover then loses. With the module, a waiting "
 		"commit can no longer be cancelled");
 	fix(it,
 	    "Make sure that every node has this release of vouch and the "
 	    "package %s. Then %s",
-	    it->look->module_package, advice);
+	    it->snapshot->module_package, advice);
 	return FOUND;
 }
 
 int detect_module_degraded(struct detection *it)
 {
-	const struct vouch_module_state *module = &it->look->modules[it->node];
+	const struct vouch_module_state *module =
+		&it->snapshot->modules[it->node];
 	char command[VOUCH_TEXT_SIZE];
 
 	if (module->status == VOUCH_MODULE_ACTIVE)
 		say(it, "the server module is active on %s", it->name);
 	if (module->status != VOUCH_MODULE_DEGRADED)
 		return NOT_FOUND;
-	restart_advise(it->look, it->node, command);
+	restart_advise(it->snapshot, it->node, command);
 	say(it, "PostgreSQL on %s runs without the server module: %s", it->name,
 	    module->problem);
 	fix(it, "Install or upgrade the package %s. Then, on %s, run: %s",
-	    it->look->module_package, it->name, command);
+	    it->snapshot->module_package, it->name, command);
 	return FOUND;
 }
 
 /* A restart of the primary is a switchover, so a standby is repaired first. */
-void module_advise(const struct look *look, const char *from,
+void module_advise(const struct look *snapshot, const char *from,
 		   struct vouch_summary *summary)
 {
-	uint32_t first = members_primary(look->config, look->probes);
+	uint32_t first = members_primary(snapshot->config, snapshot->probes);
 	char command[VOUCH_TEXT_SIZE];
 	const char *name;
 
-	for (uint32_t i = look->config->member_count; i-- > 0;)
-		if (look->modules[i].status == VOUCH_MODULE_DEGRADED &&
-		    is_standby(look, i))
+	for (uint32_t i = snapshot->config->member_count; i-- > 0;)
+		if (snapshot->modules[i].status == VOUCH_MODULE_DEGRADED &&
+		    is_standby(snapshot, i))
 			first = i;
-	if (first == look->config->member_count)
+	if (first == snapshot->config->member_count)
 		return;
-	name = look->config->members[first].name;
-	restart_advise(look, first, command);
+	name = snapshot->config->members[first].name;
+	restart_advise(snapshot, first, command);
 	vouch__summary_say(summary, from, "Cause on %s: %s.", name,
-			   look->modules[first].problem);
+			   snapshot->modules[first].problem);
 	vouch__summary_say(summary, from,
 			   "Install or upgrade the package %s. Then, on %s, "
 			   "run:",
-			   look->module_package, name);
+			   snapshot->module_package, name);
 	vouch__summary_type(summary, name, "%s", command);
 }
 
 /* Returns the parameter that a restart of that server would apply, or NULL. */
-static const char *pending_parameter(const struct look *look, uint32_t member)
+static const char *pending_parameter(const struct look *snapshot,
+				     uint32_t member)
 {
-	const struct vouch_module_state *module = &look->modules[member];
-	const enum vouch_answer requested = module_is_requested(look);
+	const struct vouch_module_state *module = &snapshot->modules[member];
+	const enum vouch_answer requested = module_is_requested(snapshot);
 
 	/* Other rows report a server that the agent has not started. */
 	if (requested == VOUCH_UNKNOWN ||
 	    module->status == VOUCH_MODULE_UNKNOWN ||
-	    look->probes[member].incarnation[0] == '\0')
+	    snapshot->probes[member].incarnation[0] == '\0')
 		return NULL;
 	if (module->status == VOUCH_MODULE_OFF)
 		return requested == VOUCH_YES ? "server_module=on" : NULL;
 	if (requested == VOUCH_NO)
 		return "server_module=off";
 	if (module->status != VOUCH_MODULE_ACTIVE ||
-	    !module->forces_synchronous_commit == !is_waiting_requested(look))
+	    !module->forces_synchronous_commit ==
+		    !is_waiting_requested(snapshot))
 		return NULL;
-	return is_waiting_requested(look) ? "asynchronous_writers=wait"
-					  : "asynchronous_writers=allow";
+	return is_waiting_requested(snapshot) ? "asynchronous_writers=wait"
+					      : "asynchronous_writers=allow";
 }
 
 int detect_module_pending(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	char names[VOUCH_NAMES_SIZE], text[DOCTOR_TEXT_SIZE];
 	char command[VOUCH_TEXT_SIZE] = "vouch restart";
 	const char *parameter = NULL, *first;
 
-	for (uint8_t i = 0; i < look->config->member_count; i++) {
-		if (!pending_parameter(look, i))
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++) {
+		if (!pending_parameter(snapshot, i))
 			continue;
-		parameter = pending_parameter(look, i);
+		parameter = pending_parameter(snapshot, i);
 		it->about->nodes[it->about->count++] = i;
 	}
 	if (!parameter)
 		return NOT_FOUND;
-	first = look->config->members[it->about->nodes[0]].name;
-	if (is_alone(look) || it->about->count == 1)
-		restart_advise(look, it->about->nodes[0], command);
+	first = snapshot->config->members[it->about->nodes[0]].name;
+	if (is_alone(snapshot) || it->about->count == 1)
+		restart_advise(snapshot, it->about->nodes[0], command);
 	vouch__scene_names(it->scene, it->about, "and", names);
 	VOUCH_PRINT(text, "PostgreSQL on %s needs a restart to apply %s", names,
 		    parameter);
@@ -182,13 +190,13 @@ int detect_held_reads(struct detection *it)
 {
 	char text[VOUCH_SENTENCE_SIZE];
 
-	if (!it->look->modules[it->node].holds_reads)
+	if (!it->snapshot->modules[it->node].holds_reads)
 		return NOT_FOUND;
 	VOUCH_PRINT(text,
 		    "clients cannot read on %s, because it may have commits "
 		    "that are not replicated. Reads resume when %s.",
 		    it->name,
-		    is_standby(it->look, it->node)
+		    is_standby(it->snapshot, it->node)
 			    ? "that node streams from a primary"
 			    : "enough standbys have those commits");
 	remark(it, text);
@@ -198,13 +206,13 @@ int detect_held_reads(struct detection *it)
 /* Only a restart resets the count, so the doctor only warns. */
 int detect_asynchronous_commits(struct detection *it)
 {
-	const struct vouch_module_state *module = primary_module(it->look);
+	const struct vouch_module_state *module = primary_module(it->snapshot);
 	char text[DOCTOR_TEXT_SIZE], advice[VOUCH_TEXT_SIZE];
 
 	if (module->asynchronous_commits == 0 ||
 	    module->forces_synchronous_commit)
 		return NOT_FOUND;
-	parameter_advise(it->look, "asynchronous_writers", "wait", advice);
+	parameter_advise(it->snapshot, "asynchronous_writers", "wait", advice);
 	VOUCH_PRINT(text,
 		    "%" PRIu64 " commit%s since the start of the primary did "
 		    "not wait for a standby",

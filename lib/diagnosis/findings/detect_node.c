@@ -14,8 +14,8 @@
  * next failover would show it. */
 int detect_rejected_agent(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_entry *entry = &it->look->machine.entry;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_entry *entry = &it->snapshot->machine.entry;
 
 	if (!entry->own_refusal[0])
 		return NOT_FOUND;
@@ -33,7 +33,7 @@ int detect_rejected_agent(struct detection *it)
 
 int detect_failed_hook(struct detection *it)
 {
-	const struct vouch_hook_results *results = &it->look->hooks;
+	const struct vouch_hook_results *results = &it->snapshot->hooks;
 	char text[VOUCH_HOOK_TEXT_SIZE] = "";
 
 	/* Status has room for few remarks, and after-promote matters most. */
@@ -50,13 +50,13 @@ int detect_failed_hook(struct detection *it)
 
 int detect_ignored_hook(struct detection *it)
 {
-	if (it->look->ignored_hook.code == VOUCH_OK)
+	if (it->snapshot->ignored_hook.code == VOUCH_OK)
 		return NOT_FOUND;
-	say(it, "%s", it->look->ignored_hook.text);
+	say(it, "%s", it->snapshot->ignored_hook.text);
 	fix(it,
 	    "On %s, give each hook and its directories the owner root and the "
 	    "mode 755",
-	    it->look->config->node);
+	    it->snapshot->config->node);
 	return FOUND;
 }
 
@@ -64,7 +64,7 @@ static void attribute_examine(struct detection *it, enum vouch_answer has,
 			      const char *lack, const char *verb,
 			      const char *attribute)
 {
-	const char *role = it->look->config->repl_user;
+	const char *role = it->snapshot->config->repl_user;
 
 	if (has == VOUCH_NO) {
 		say(it,
@@ -78,8 +78,8 @@ static void attribute_examine(struct detection *it, enum vouch_answer has,
 
 static void password_examine(struct detection *it)
 {
-	const char *role = it->look->config->repl_user;
-	const struct vouch_entry *entry = &it->look->machine.entry;
+	const char *role = it->snapshot->config->repl_user;
+	const struct vouch_entry *entry = &it->snapshot->machine.entry;
 	const int days = entry->password_days;
 
 	if (entry->password_ends != VOUCH_YES || days >= LOOK_DAYS)
@@ -102,8 +102,8 @@ static void password_examine(struct detection *it)
 
 int detect_unusable_role(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_entry *entry = &it->look->machine.entry;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_entry *entry = &it->snapshot->machine.entry;
 
 	attribute_examine(it, entry->role_exists, "does not exist", "CREATE",
 			  "LOGIN REPLICATION");
@@ -129,11 +129,12 @@ int detect_unusable_role(struct detection *it)
 
 int detect_long_names(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->names.text[0])
+	if (!snapshot->names.text[0])
 		return NOT_FOUND;
-	say(it, "PostgreSQL cannot start on any node: %s", look->names.text);
+	say(it, "PostgreSQL cannot start on any node: %s",
+	    snapshot->names.text);
 	fix(it, "Give the node a shorter name, both in the cluster and in the "
 		"parameter members.");
 	return FOUND;
@@ -141,50 +142,50 @@ int detect_long_names(struct detection *it)
 
 int detect_bad_credentials(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->access.text[0])
+	if (!snapshot->access.text[0])
 		return NOT_FOUND;
 	say(it,
 	    "this node's credentials for the other members have a problem: %s",
-	    look->access.text);
+	    snapshot->access.text);
 	fix(it,
 	    "Fix the problem. To check the result, run on this node: "
 	    "OCF_CHECK_LEVEL=10 crm_resource --validate --resource %s",
-	    look->config->name);
+	    snapshot->config->name);
 	return FOUND;
 }
 
 int detect_failing_start(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->start.text[0])
+	if (!snapshot->start.text[0])
 		return NOT_FOUND;
 	say(it, "PostgreSQL on this node would fail to restart: %s",
-	    look->start.text);
+	    snapshot->start.text);
 	fix(it,
 	    "Fix the cause. Then run: crm_resource --restart --resource %s "
 	    "--node %s",
-	    look->config->name, look->config->node);
+	    snapshot->config->name, snapshot->config->node);
 	return FOUND;
 }
 
-static int lacks_slots(const struct look *look)
+static int lacks_slots(const struct look *snapshot)
 {
-	return strstr(look->start_remark, "max_replication_slots") != NULL;
+	return strstr(snapshot->start_remark, "max_replication_slots") != NULL;
 }
 
 int detect_few_slots(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!lacks_slots(look))
+	if (!lacks_slots(snapshot))
 		return NOT_FOUND;
 	say(it,
 	    "this node needs a replication slot for each other member, so "
 	    "vouch will start PostgreSQL with %s",
-	    look->start_remark);
+	    snapshot->start_remark);
 	fix(it, "On every node, set max_replication_slots = 10 in "
 		"postgresql.conf.");
 	return FOUND;
@@ -192,43 +193,43 @@ int detect_few_slots(struct detection *it)
 
 int detect_raised_settings(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->start_remark[0] || lacks_slots(look))
+	if (!snapshot->start_remark[0] || lacks_slots(snapshot))
 		return NOT_FOUND;
 	say(it,
 	    "WAL replay requires higher settings than are configured, so vouch "
 	    "will start PostgreSQL with %s",
-	    look->start_remark);
+	    snapshot->start_remark);
 	return FOUND;
 }
 
 int detect_few_senders(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->room.text[0])
+	if (!snapshot->room.text[0])
 		return NOT_FOUND;
-	say(it, "%s", look->room.text);
+	say(it, "%s", snapshot->room.text);
 	fix(it,
 	    "On every node, set max_wal_senders = %u in postgresql.conf. Then "
 	    "%s",
-	    look->room_needed,
-	    is_alone(it->look) ? "restart PostgreSQL on each node."
-			       : "run: vouch restart");
+	    snapshot->room_needed,
+	    is_alone(it->snapshot) ? "restart PostgreSQL on each node."
+				   : "run: vouch restart");
 	return FOUND;
 }
 
 int detect_delayed_standby(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->delay[0])
+	if (!snapshot->delay[0])
 		return NOT_FOUND;
 	say(it,
 	    "this node is a delayed standby (recovery_min_apply_delay = %s), "
 	    "and replays the remaining WAL before a promotion",
-	    look->delay);
+	    snapshot->delay);
 	return FOUND;
 }
 
@@ -237,12 +238,12 @@ int detect_delayed_standby(struct detection *it)
 static void setting_fix(struct detection *it, const char *setting)
 {
 	fix(it, "On %s, run: psql -c \"ALTER SYSTEM SET %s\"",
-	    it->look->config->node, setting);
+	    it->snapshot->config->node, setting);
 }
 
 static void memory_examine(struct detection *it)
 {
-	const struct vouch_next_start *next = &it->look->machine.next_start;
+	const struct vouch_next_start *next = &it->snapshot->machine.next_start;
 
 	if (next->memory_mb > 0 && next->buffers_mb > next->memory_mb) {
 		say(it,
@@ -266,8 +267,8 @@ static void memory_examine(struct detection *it)
 /* PostgreSQL accepts these settings, and fails at the next start. */
 int detect_fatal_settings(struct detection *it)
 {
-	const struct vouch_next_start *next = &it->look->machine.next_start;
-	const char *node = it->look->config->node;
+	const struct vouch_next_start *next = &it->snapshot->machine.next_start;
+	const char *node = it->snapshot->config->node;
 
 	if (next->log_is_minimal == VOUCH_YES) {
 		say(it, WOULD_NOT "wal_level is minimal, but standbys need "
@@ -308,10 +309,10 @@ static int is_asked_from_afar(const struct vouch_config *config)
 
 int detect_local_listener(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->machine.next_start.listens_alone != VOUCH_YES ||
-	    !is_asked_from_afar(look->config))
+	if (snapshot->machine.next_start.listens_alone != VOUCH_YES ||
+	    !is_asked_from_afar(snapshot->config))
 		return NOT_FOUND;
 	say(it, "after the next restart, other nodes cannot connect to "
 		"PostgreSQL on this node: listen_addresses has no address that "
@@ -322,11 +323,11 @@ int detect_local_listener(struct detection *it)
 
 int detect_read_only(struct detection *it)
 {
-	const struct look *look = it->look;
-	const char *node = look->config->node;
+	const struct look *snapshot = it->snapshot;
+	const char *node = snapshot->config->node;
 
-	if (look->machine.next_start.read_only != VOUCH_YES ||
-	    look->probes[look->here].in_recovery != VOUCH_YES)
+	if (snapshot->machine.next_start.read_only != VOUCH_YES ||
+	    snapshot->probes[snapshot->here].in_recovery != VOUCH_YES)
 		return NOT_FOUND;
 	say(it,
 	    "default_transaction_read_only is enabled on %s, so clients cannot "
@@ -343,7 +344,7 @@ int detect_read_only(struct detection *it)
 static void file_examine(struct detection *it, const char *path,
 			 const char *verb)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 
 	if (path[0]) {
 		say(it,
@@ -358,8 +359,8 @@ static void file_examine(struct detection *it, const char *path,
 /* A running server does not notice these changes before its next start. */
 int detect_fatal_permissions(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_rights *rights = &it->look->machine.rights;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_rights *rights = &it->snapshot->machine.rights;
 
 	file_examine(it, rights->unreadable, "read");
 	file_examine(it, rights->unwritable, "write");
@@ -385,17 +386,18 @@ int detect_fatal_permissions(struct detection *it)
 
 static void restart_fix(struct detection *it, const char *before)
 {
-	if (is_alone(it->look))
+	if (is_alone(it->snapshot))
 		fix(it, "%svouch stop && vouch start", before);
 	else
-		fix(it, "%svouch restart %s", before, it->look->config->node);
+		fix(it, "%svouch restart %s", before,
+		    it->snapshot->config->node);
 }
 
 int detect_missing_socket(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 
-	if (!it->look->machine.rights.has_no_socket)
+	if (!it->snapshot->machine.rights.has_no_socket)
 		return NOT_FOUND;
 	say(it,
 	    "the socket of PostgreSQL on %s is missing from %s, so the "
@@ -407,8 +409,8 @@ int detect_missing_socket(struct detection *it)
 
 int detect_stray_file(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_rights *rights = &it->look->machine.rights;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_rights *rights = &it->snapshot->machine.rights;
 
 	if (!rights->stray[0] || strcmp(rights->stray, rights->unreadable) == 0)
 		return NOT_FOUND;
@@ -423,8 +425,8 @@ int detect_stray_file(struct detection *it)
 
 int detect_missing_locale(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_rights *rights = &it->look->machine.rights;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_rights *rights = &it->snapshot->machine.rights;
 
 	if (!rights->locale[0])
 		return NOT_FOUND;
@@ -443,7 +445,7 @@ int detect_missing_locale(struct detection *it)
  * eligible for promotion (P6-S1). */
 int detect_other_machine(struct detection *it)
 {
-	const struct vouch_error *identity = &it->look->identity;
+	const struct vouch_error *identity = &it->snapshot->identity;
 
 	if (identity->code == VOUCH_E_CONFLICT) {
 		say(it,
@@ -461,8 +463,8 @@ int detect_other_machine(struct detection *it)
 
 int detect_missing_tablespace(struct detection *it)
 {
-	const struct vouch_machine *machine = &it->look->machine;
-	const char *node = it->look->config->node;
+	const struct vouch_machine *machine = &it->snapshot->machine;
+	const char *node = it->snapshot->config->node;
 
 	if (!machine->lacking[0])
 		return NOT_FOUND;
@@ -471,14 +473,14 @@ int detect_missing_tablespace(struct detection *it)
 	    "has a tablespace there, so PostgreSQL on this node will terminate",
 	    node, machine->lacking);
 	fix(it, "On %s, run: install -d -m 700 -o %s %s", node,
-	    it->look->config->system_user, machine->lacking);
+	    it->snapshot->config->system_user, machine->lacking);
 	return FOUND;
 }
 
 int detect_missing_libraries(struct detection *it)
 {
-	const struct vouch_machine *machine = &it->look->machine;
-	const char *node = it->look->config->node;
+	const struct vouch_machine *machine = &it->snapshot->machine;
+	const char *node = it->snapshot->config->node;
 
 	if (!machine->libraries[0])
 		return NOT_FOUND;
@@ -494,8 +496,8 @@ int detect_missing_libraries(struct detection *it)
 
 int detect_missing_preload(struct detection *it)
 {
-	const struct vouch_machine *machine = &it->look->machine;
-	const char *node = it->look->config->node;
+	const struct vouch_machine *machine = &it->snapshot->machine;
+	const char *node = it->snapshot->config->node;
 
 	if (!machine->preloaded[0])
 		return NOT_FOUND;
@@ -514,13 +516,15 @@ int detect_missing_preload(struct detection *it)
 /* Two programs that manage one server undo each other's work. */
 int detect_competing_service(struct detection *it)
 {
-	const char *service = it->look->machine.service;
+	const char *service = it->snapshot->machine.service;
 
-	if (service[0] && !awaits_setup(it->look, it->look->config->node)) {
+	if (service[0] &&
+	    !awaits_setup(it->snapshot, it->snapshot->config->node)) {
 		say(it,
 		    "the systemd service %s also starts PostgreSQL in %s when "
 		    "%s boots",
-		    service, it->look->config->pgdata, it->look->config->node);
+		    service, it->snapshot->config->pgdata,
+		    it->snapshot->config->node);
 		fix(it, "systemctl disable %s", service);
 	}
 	return reported(it);
@@ -529,16 +533,16 @@ int detect_competing_service(struct detection *it)
 /* An earlier release has started the server, or systemd did not respond. */
 int detect_missing_scope(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->machine.is_in_scope != VOUCH_NO ||
-	    look->local.incarnation[0] == '\0' ||
-	    strcmp(look->setup.agent, GUARD_AGENT) == 0)
+	if (snapshot->machine.is_in_scope != VOUCH_NO ||
+	    snapshot->local.incarnation[0] == '\0' ||
+	    strcmp(snapshot->setup.agent, GUARD_AGENT) == 0)
 		return NOT_FOUND;
 	say(it,
 	    "PostgreSQL on %s runs outside its systemd scope, and may lack the "
 	    "environment and the limits of its service",
-	    look->config->node);
+	    snapshot->config->node);
 	restart_fix(it, "");
 	return FOUND;
 }
@@ -546,7 +550,7 @@ int detect_missing_scope(struct detection *it)
 /* Several places may be on one disk. */
 int detect_full_disk(struct detection *it)
 {
-	const struct vouch_machine *machine = &it->look->machine;
+	const struct vouch_machine *machine = &it->snapshot->machine;
 
 	for (uint32_t i = 0; i < machine->place_count; i++) {
 		const struct vouch_place *place = &machine->places[i];
@@ -558,34 +562,34 @@ int detect_full_disk(struct detection *it)
 		 * needs. */
 		if (place->free_mb == 0) {
 			say(it, "the file system of %s on %s is full",
-			    place->path, it->look->config->node);
+			    place->path, it->snapshot->config->node);
 			fix(it,
 			    "Free some disk space. To see what uses it, run on "
 			    "%s: du -xh --max-depth=2 %s | sort -h",
-			    it->look->config->node, place->path);
+			    it->snapshot->config->node, place->path);
 			continue;
 		}
 		say(it,
 		    "the file system of %s on %s has %" PRIu64
 		    " MB free, but WAL alone may grow by %" PRIu64 " MB",
-		    place->path, it->look->config->node, place->free_mb,
+		    place->path, it->snapshot->config->node, place->free_mb,
 		    machine->log_mb);
 		fix(it,
 		    "Free some disk space. To check it, run on %s: df -h %s",
-		    it->look->config->node, place->path);
+		    it->snapshot->config->node, place->path);
 	}
 	return reported(it);
 }
 
 int detect_other_manager(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	VOUCH_EACH_ITEM (manager, &look->managers, VOUCH_ITEM_MANAGER) {
+	VOUCH_EACH_ITEM (manager, &snapshot->managers, VOUCH_ITEM_MANAGER) {
 		say(it,
 		    "%s (%s) also manages PostgreSQL on %s, which can cause "
 		    "split brain",
-		    manager->name, manager->detail, look->config->node);
+		    manager->name, manager->detail, snapshot->config->node);
 		fix(it, "%s", vouch__manager_fix(manager));
 	}
 	return reported(it);
@@ -611,9 +615,9 @@ static double limit_mb(const char *text)
 
 int detect_pending_slot_limit(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const char *own = it->look->slot_limit,
-		   *pinned = it->look->running_slot_limit;
+	const struct vouch_config *config = it->snapshot->config;
+	const char *own = it->snapshot->slot_limit,
+		   *pinned = it->snapshot->running_slot_limit;
 
 	if (!(limit_mb(own) > limit_mb(pinned) ||
 	      limit_mb(own) < limit_mb(pinned)))

@@ -4,10 +4,11 @@
 #include "records/authority/cluster_records.h"
 #include "records/events/cluster_history.h"
 
-int is_lowered(const struct look *look)
+int is_lowered(const struct look *snapshot)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *last =
+		vouch__granted_last(snapshot->grants, snapshot->recorded_count,
+				    VOUCH_GRANTED_STANDING);
 
 	if (last && last->amendment.number != 0)
 		return last->k < last->amendment.full_k;
@@ -16,7 +17,7 @@ int is_lowered(const struct look *look)
 
 int detect_lowered_contract(struct detection *it)
 {
-	if (!is_lowered(it->look))
+	if (!is_lowered(it->snapshot))
 		return NOT_FOUND;
 	say(it,
 	    "the policy has lowered the contract, so a failover may be vetoed");
@@ -28,17 +29,18 @@ int detect_lowered_contract(struct detection *it)
 static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 		      const char *policy)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	struct vouch_error error = { 0 };
 
-	if (!look->is_evidence_known)
+	if (!snapshot->is_evidence_known)
 		return NOT_FOUND;
-	if (vouch__policy_check(&look->evidence, kind, &error) == VOUCH_OK &&
+	if (vouch__policy_check(&snapshot->evidence, kind, &error) ==
+		    VOUCH_OK &&
 	    (kind != VOUCH_KIND_LOWER ||
-	     (vouch__policy_releases_check(look->config,
-					   look->scene.runs_earlier_release,
+	     (vouch__policy_releases_check(snapshot->config,
+					   snapshot->scene.runs_earlier_release,
 					   &error) == VOUCH_OK &&
-	      vouch__policy_restart_check(&look->recovery, &error) ==
+	      vouch__policy_restart_check(&snapshot->recovery, &error) ==
 		      VOUCH_OK))) {
 		say(it, "the policy %s applies to this cluster", policy);
 		return NOT_FOUND;
@@ -51,23 +53,24 @@ static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 
 int detect_unprovable_lowering(struct detection *it)
 {
-	return it->look->setup.continues_alone &&
+	return it->snapshot->setup.continues_alone &&
 	       unprovable(it, VOUCH_KIND_LOWER, "without_standby=continue");
 }
 
 int detect_unprovable_rejoin(struct detection *it)
 {
-	return it->look->setup.rejoins_itself &&
+	return it->snapshot->setup.rejoins_itself &&
 	       unprovable(it, VOUCH_KIND_REJOIN, "rejoin=automatic");
 }
 
 int detect_unprovable_revocation(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->setup.revokes_absent)
+	if (!snapshot->setup.revokes_absent)
 		return NOT_FOUND;
-	if (look->config->loads_module && look->config->member_count > 2)
+	if (snapshot->config->loads_module &&
+	    snapshot->config->member_count > 2)
 		return unprovable(it, VOUCH_KIND_REVOKE,
 				  "absent_standby=revoke");
 	say(it, "the policy absent_standby=revoke is refused: it needs "
@@ -79,9 +82,10 @@ int detect_unprovable_revocation(struct detection *it)
 
 int detect_revoked_standby(struct detection *it)
 {
-	const struct look *look = it->look;
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_cluster_grant *last =
+		vouch__granted_last(snapshot->grants, snapshot->recorded_count,
+				    VOUCH_GRANTED_STANDING);
 	char text[DOCTOR_TEXT_SIZE];
 
 	if (!last || last->amendment.revoked[0] == '\0' ||
@@ -97,13 +101,13 @@ int detect_revoked_standby(struct detection *it)
 
 int detect_refused_policy(struct detection *it)
 {
-	const char *refusal = it->look->policy.refusal;
+	const char *refusal = it->snapshot->policy.refusal;
 	char text[DOCTOR_TEXT_SIZE];
 
 	if (refusal[0] == '\0')
 		return NOT_FOUND;
 	VOUCH_PRINT(text, "the policy on %s cannot act: %.800s",
-		    it->look->config->node, refusal);
+		    it->snapshot->config->node, refusal);
 	say(it, "%s", text);
 	fix(it, "To see how to take the step manually, run: vouch status");
 	remark(it, text);

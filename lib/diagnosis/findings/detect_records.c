@@ -11,14 +11,14 @@
 
 int detect_other_members(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 
-	if (!it->look->other_members)
+	if (!it->snapshot->other_members)
 		return NOT_FOUND;
 	say(it,
 	    "%s lists other members than the Pacemaker resource. vouch uses "
 	    "the list of the resource",
-	    it->look->other_members);
+	    it->snapshot->other_members);
 	fix(it,
 	    "Copy the resource's list into the line members= of that file. To "
 	    "print the list, run: crm_resource --resource %s --get-parameter "
@@ -29,7 +29,7 @@ int detect_other_members(struct detection *it)
 
 int detect_kept_member(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 	const struct vouch_member *last =
 		&config->members[config->member_count - 1];
 
@@ -48,92 +48,93 @@ int detect_kept_member(struct detection *it)
 
 int detect_unread_records(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!look->records_error.text[0])
+	if (!snapshot->records_error.text[0])
 		return NOT_FOUND;
 	say(it, "could not read this node's state directory: %.200s",
-	    look->records_error.text);
-	fix(it, "ls -la %s", look->config->state_dir);
+	    snapshot->records_error.text);
+	fix(it, "ls -la %s", snapshot->config->state_dir);
 	return UNDETERMINED;
 }
 
 int detect_refused_records(struct detection *it)
 {
-	const struct look *look = it->look;
-	const char *cause = look->refusal.text;
+	const struct look *snapshot = it->snapshot;
+	const char *cause = snapshot->refusal.text;
 	int length;
 	const char *command = vouch__advised_command(cause, &length);
 
 	say(it,
 	    "%s can be neither promoted nor restarted, and all other checks "
 	    "were skipped: %.*s",
-	    look->config->node, length, cause);
-	fix(it, "On %s, run: %s%s", look->config->node,
+	    snapshot->config->node, length, cause);
+	fix(it, "On %s, run: %s%s", snapshot->config->node,
 	    command ? "" : "ls -la ",
-	    command ? command : look->config->state_dir);
+	    command ? command : snapshot->config->state_dir);
 	return UNDETERMINED;
 }
 
 int detect_not_adopted(struct detection *it)
 {
-	const struct look *look = it->look;
-	const int lacks_evidence = look->evidence.grant_count == 0 &&
-				   look->evidence.own.adopted != VOUCH_YES;
-	const int is_adopted = look->newest_epoch != 0 &&
-			       !(look->is_evidence_known && lacks_evidence);
+	const struct look *snapshot = it->snapshot;
+	const int lacks_evidence = snapshot->evidence.grant_count == 0 &&
+				   snapshot->evidence.own.adopted != VOUCH_YES;
+	const int is_adopted = snapshot->newest_epoch != 0 &&
+			       !(snapshot->is_evidence_known && lacks_evidence);
 
 	vouch__scene_writable(it->scene, it->about);
 	/* A standby without a cluster manager has the epoch only in its
 	 * database. */
-	if (look->scene.awaits_start && !is_adopted) {
+	if (snapshot->scene.awaits_start && !is_adopted) {
 		omit_from_status(it, 1);
 		say(it,
 		    "it is unknown whether the database is adopted, because "
 		    "PostgreSQL is not running on %s",
-		    look->config->node);
+		    snapshot->config->node);
 		return UNDETERMINED;
 	}
 	omit_from_status(it, !lacks_evidence);
 	if (is_adopted)
 		say(it, "the database is adopted: epoch %" PRIu64 "%s%s",
-		    look->newest_epoch, look->holder[0] ? ", " : "",
-		    look->holder);
+		    snapshot->newest_epoch, snapshot->holder[0] ? ", " : "",
+		    snapshot->holder);
 	else
 		say(it,
 		    "the database has not been adopted (epoch %" PRIu64
 		    "), so no node can be promoted",
-		    look->newest_epoch);
+		    snapshot->newest_epoch);
 	return !is_adopted;
 }
 
 int detect_old_fencing_snapshot(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->newest_epoch == 0 || look->is_hearsay ||
-	    (look->sites && site_follows(look->sites)) || is_alone(look) ||
-	    strcmp(look->holder, look->config->node) == 0)
+	if (snapshot->newest_epoch == 0 || snapshot->is_hearsay ||
+	    (snapshot->sites && site_follows(snapshot->sites)) ||
+	    is_alone(snapshot) ||
+	    strcmp(snapshot->holder, snapshot->config->node) == 0)
 		return NOT_FOUND;
 	say(it,
-	    look->snapshot_epoch == look->newest_epoch
+	    snapshot->snapshot_epoch == snapshot->newest_epoch
 		    ? "this node has recorded the fencing history for epoch "
 		      "%" PRIu64
 		    : "this node has not recorded the fencing history since "
 		      "epoch %" PRIu64 " began, so it cannot distinguish a new "
 		      "fencing of the primary from an old one",
-	    look->newest_epoch);
+	    snapshot->newest_epoch);
 	fix(it,
 	    "While %s is the primary, run: crm_resource --restart --resource "
 	    "%s --node %s",
-	    look->holder, look->config->name, look->config->node);
-	return look->snapshot_epoch != look->newest_epoch;
+	    snapshot->holder, snapshot->config->name, snapshot->config->node);
+	return snapshot->snapshot_epoch != snapshot->newest_epoch;
 }
 
 /* An older CIB was pushed, or a newer release has written a record. */
 int detect_lost_grants(struct detection *it)
 {
-	const struct lost_records *lost = &it->look->records;
+	const struct lost_records *lost = &it->snapshot->records;
 
 	if (lost->state == RECORDS_UNASKED)
 		return NOT_FOUND;
@@ -142,7 +143,7 @@ int detect_lost_grants(struct detection *it)
 		    ? "the CIB has the record of every promotion"
 		    : lost->text);
 	fix(it, "%s", lost->mend);
-	if (lost->may_predate_leave && !it->look->sites)
+	if (lost->may_predate_leave && !it->snapshot->sites)
 		remark(it, "this CIB may be an old one. If it predates 'vouch "
 			   "leave', commits can be lost without mention: push "
 			   "the correct CIB before you accept a loss.");
@@ -153,11 +154,11 @@ int detect_lost_grants(struct detection *it)
  * CIB (P6-S1). */
 int detect_left_over(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->resource.count == 0 ||
-	    look->resource.condition != VOUCH_ABSENT ||
-	    !look->records.is_only_in_journal)
+	if (snapshot->resource.count == 0 ||
+	    snapshot->resource.condition != VOUCH_ABSENT ||
+	    !snapshot->records.is_only_in_journal)
 		return NOT_FOUND;
 	remark(it, "the CIB no longer has this database, but an old CIB could "
 		   "have this node promoted without the later commits.");
@@ -167,28 +168,29 @@ int detect_left_over(struct detection *it)
 
 int detect_asynchronous(struct detection *it)
 {
-	const int k = synchronous_standbys(it->look);
+	const int k = synchronous_standbys(it->snapshot);
 
-	if (is_lowered(it->look))
+	if (is_lowered(it->snapshot))
 		return NOT_FOUND;
-	omit_from_status(it, !is_asynchronous(it->look));
+	omit_from_status(it, !is_asynchronous(it->snapshot));
 	say(it,
 	    k > 0 ? "each commit is acknowledged by %d synchronous standby%s"
 		  : "replication is asynchronous (k = %d), so a switchover is "
 		    "possible, but every failover is vetoed%s",
 	    k, k > 1 ? "s" : "");
 	fix(it, "%s",
-	    is_alone(it->look)
+	    is_alone(it->snapshot)
 		    ? "Without a cluster manager, k keeps the value that it "
 		      "had when the database was adopted."
 		    : "On the primary, run: vouch contract set --k=1");
 	return k <= 0;
 }
 
-int is_contract_changing(const struct look *look)
+int is_contract_changing(const struct look *snapshot)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		look->grants, look->recorded_count, VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *last =
+		vouch__granted_last(snapshot->grants, snapshot->recorded_count,
+				    VOUCH_GRANTED_STANDING);
 
 	return last && vouch__amendment_is_pending(last);
 }
@@ -196,11 +198,11 @@ int is_contract_changing(const struct look *look)
 /* Without a primary, the next promotion ends the change. */
 int detect_unfinished_change(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (!is_contract_changing(look) ||
-	    members_primary(look->config, look->probes) ==
-		    look->config->member_count)
+	if (!is_contract_changing(snapshot) ||
+	    members_primary(snapshot->config, snapshot->probes) ==
+		    snapshot->config->member_count)
 		return NOT_FOUND;
 	say(it, "a change of the contract is incomplete");
 	return FOUND;
@@ -208,7 +210,7 @@ int detect_unfinished_change(struct detection *it)
 
 int detect_unguarded_resume(struct detection *it)
 {
-	if (synchronous_standbys(it->look) > 0 && !is_lowered(it->look))
+	if (synchronous_standbys(it->snapshot) > 0 && !is_lowered(it->snapshot))
 		return NOT_FOUND;
 	say(it, "with k = 0, a suspended primary acknowledges commits when it "
 		"resumes, even if it was reported as fenced");
@@ -239,7 +241,7 @@ static void writer_say(struct detection *it, struct json_object *writer)
 
 int detect_asynchronous_writers(struct detection *it)
 {
-	const struct vouch_writers *writers = &it->look->writers;
+	const struct vouch_writers *writers = &it->snapshot->writers;
 	struct json_object *list = vouch__writers_at(writers, NULL);
 	const size_t count = list ? json_object_array_length(list) : 0;
 
@@ -255,7 +257,7 @@ int detect_asynchronous_writers(struct detection *it)
 	}
 	if (reported(it))
 		return FOUND;
-	if (primary_module(it->look)->forces_synchronous_commit)
+	if (primary_module(it->snapshot)->forces_synchronous_commit)
 		say(it, "the server module makes asynchronous writers wait");
 	else if (vouch__writers_are_complete(writers, NULL))
 		say(it, "no role, database, subscription or function lowers "
@@ -266,7 +268,7 @@ int detect_asynchronous_writers(struct detection *it)
 /* A server that does not respond has a finding of its own. */
 int detect_unchecked_writers(struct detection *it)
 {
-	const struct vouch_writers *writers = &it->look->writers;
+	const struct vouch_writers *writers = &it->snapshot->writers;
 
 	if (writers->error.code == VOUCH_OK ||
 	    writers->error.code == VOUCH_E_STATE)

@@ -13,8 +13,8 @@
 int detect_foreign_resource(struct detection *it)
 {
 	static const char agent[] = POSTGRESQL_AGENT;
-	const struct vouch_setup *setup = &it->look->setup;
-	const char *name = it->look->config->name;
+	const struct vouch_setup *setup = &it->snapshot->setup;
+	const char *name = it->snapshot->config->name;
 
 	omit_from_status(it, !vouch__scene_lacks_resource(it->scene));
 	if (setup->condition == VOUCH_PRESENT &&
@@ -32,21 +32,21 @@ int detect_foreign_resource(struct detection *it)
 		fix(it,
 		    "Put " GUARD_AGENT " in front of %s, and keep that agent. "
 		    "See contrib/doc/migrate-from-paf.md.",
-		    it->look->setup.agent);
+		    it->snapshot->setup.agent);
 	else
 		fix(it,
 		    "Create the resource by hand (pcs resource create %s %s "
 		    "...). Or, on the primary, run: vouch setup",
 		    name, agent);
-	return !is_own_resource(it->look);
+	return !is_own_resource(it->snapshot);
 }
 
 /* With on-fail=block, one failed promotion prevents every other promotion. */
 int detect_failed_promotion(struct detection *it)
 {
-	const char *resource = it->look->config->name;
+	const char *resource = it->snapshot->config->name;
 
-	VOUCH_EACH (node, it->look->nodes, it->look->node_count) {
+	VOUCH_EACH (node, it->snapshot->nodes, it->snapshot->node_count) {
 		if (node->operations.condition != VOUCH_PRESENT ||
 		    node->operations.last != VOUCH_OP_PROMOTE ||
 		    node->operations.last_result != VOUCH_RESULT_FAILED)
@@ -65,7 +65,7 @@ int detect_failed_promotion(struct detection *it)
 
 int detect_unpromotable(struct detection *it)
 {
-	const struct vouch_setup *setup = &it->look->setup;
+	const struct vouch_setup *setup = &it->snapshot->setup;
 	const int promotable = strcmp(setup->promotable, "true") == 0;
 	const char *most = setup->promoted_max[0] ? setup->promoted_max : "1";
 
@@ -78,13 +78,13 @@ int detect_unpromotable(struct detection *it)
 		    setup->clone);
 	else
 		fix(it, "pcs resource promotable %s promoted-max=1 notify=true",
-		    it->look->config->name);
+		    it->snapshot->config->name);
 	return !promotable || strcmp(most, "1") != 0;
 }
 
 int detect_no_notifications(struct detection *it)
 {
-	const struct vouch_setup *setup = &it->look->setup;
+	const struct vouch_setup *setup = &it->snapshot->setup;
 
 	say(it, strcmp(setup->notify, "true") == 0
 			? "clone notifications are enabled"
@@ -103,7 +103,7 @@ int detect_no_notifications(struct detection *it)
 /* `vouch status` has a row of its own for the resource's is-managed. */
 int detect_left_alone(struct detection *it)
 {
-	const struct vouch_resource_state *resource = &it->look->resource;
+	const struct vouch_resource_state *resource = &it->snapshot->resource;
 
 	if (!vouch__obstacle_suspends(&resource->obstacle))
 		return NOT_FOUND;
@@ -115,14 +115,14 @@ int detect_left_alone(struct detection *it)
 
 int detect_maintenance(struct detection *it)
 {
-	const struct look *look = it->look;
-	const int in_maintenance = look->resource.maintenance == VOUCH_YES;
+	const struct look *snapshot = it->snapshot;
+	const int in_maintenance = snapshot->resource.maintenance == VOUCH_YES;
 	const enum vouch_answer managed =
-		in_maintenance ? VOUCH_NO : look->managed;
+		in_maintenance ? VOUCH_NO : snapshot->managed;
 
 	/* Other rows report the settings of the resource and of single nodes.
 	 */
-	if (is_manager_idle(look) && !in_maintenance)
+	if (is_manager_idle(snapshot) && !in_maintenance)
 		return NOT_FOUND;
 	omit_from_status(it, !in_maintenance);
 	say(it, managed == VOUCH_YES
@@ -132,7 +132,7 @@ int detect_maintenance(struct detection *it)
 	fix(it,
 	    "crm_attribute --type crm_config --name maintenance-mode --delete; "
 	    "crm_resource --resource %s --meta --delete-parameter is-managed",
-	    look->config->name);
+	    snapshot->config->name);
 	return found_unless(managed);
 }
 
@@ -140,17 +140,18 @@ int detect_maintenance(struct detection *it)
  * `vouch status` reports this with detect_barred(). */
 int detect_node_maintenance(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	const struct vouch_obstacle *obstacle =
-		&node_state(look, it->name)->obstacle;
+		&node_state(snapshot, it->name)->obstacle;
 
 	if (obstacle->kind != VOUCH_OBSTACLE_NODE_MAINTENANCE)
 		return NOT_FOUND;
 	omit_from_status(
-		it, it->node != vouch__scene_last_primary(it->scene) ||
-			    it->scene->is_no_member[it->node] ||
-			    look->resource.unmanaged_at[0] != '\0' ||
-			    vouch__obstacle_suspends(&look->resource.obstacle));
+		it,
+		it->node != vouch__scene_last_primary(it->scene) ||
+			it->scene->is_no_member[it->node] ||
+			snapshot->resource.unmanaged_at[0] != '\0' ||
+			vouch__obstacle_suspends(&snapshot->resource.obstacle));
 	return obstacle_report(
 		it, "Pacemaker neither monitors nor moves PostgreSQL on ",
 		obstacle, it->name);
@@ -159,12 +160,12 @@ int detect_node_maintenance(struct detection *it)
 /* If the scheduler has named a cause, detect_unplaceable() reports that. */
 int detect_promotion_ban(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	const struct vouch_obstacle *obstacle =
-		&node_state(look, it->name)->obstacle;
+		&node_state(snapshot, it->name)->obstacle;
 
 	if (obstacle->kind != VOUCH_OBSTACLE_PROMOTION_BAN ||
-	    look->kept_away[it->node].code != VOUCH_OK)
+	    snapshot->kept_away[it->node].code != VOUCH_OK)
 		return NOT_FOUND;
 	return obstacle_report(it, "Pacemaker will not promote ", obstacle,
 			       it->name);
@@ -174,7 +175,7 @@ int detect_promotion_ban(struct detection *it)
 int detect_unfenceable(struct detection *it)
 {
 	const struct vouch_obstacle *obstacle =
-		&node_state(it->look, it->name)->unfenced;
+		&node_state(it->snapshot, it->name)->unfenced;
 
 	if (obstacle->kind == VOUCH_OBSTACLE_NONE)
 		return NOT_FOUND;
@@ -189,8 +190,8 @@ static const char modify[] = "cibadmin --modify --xml-text";
 static const struct vouch_monitor *monitor_of(const struct detection *it,
 					      uint32_t which)
 {
-	return which ? &it->look->setup.promoted_monitor
-		     : &it->look->setup.unpromoted_monitor;
+	return which ? &it->snapshot->setup.promoted_monitor
+		     : &it->snapshot->setup.unpromoted_monitor;
 }
 
 int detect_idle_monitor(struct detection *it)
@@ -246,8 +247,8 @@ int detect_ignored_monitor(struct detection *it)
  * recovers the standby, and only its score prevents another request. */
 int detect_restart_after_veto(struct detection *it)
 {
-	const struct vouch_recovery *recovery = &it->look->recovery;
-	const char *name = it->look->config->name;
+	const struct vouch_recovery *recovery = &it->snapshot->recovery;
+	const char *name = it->snapshot->config->name;
 	const char *on_fail = recovery->promote_on_fail[0]
 				      ? recovery->promote_on_fail
 				      : recovery->default_on_fail;
@@ -266,8 +267,8 @@ int detect_restart_after_veto(struct detection *it)
 
 int detect_ban_after_failure(struct detection *it)
 {
-	const struct vouch_recovery *recovery = &it->look->recovery;
-	const char *name = it->look->config->name;
+	const struct vouch_recovery *recovery = &it->snapshot->recovery;
+	const char *name = it->snapshot->config->name;
 
 	say(it,
 	    strcmp(recovery->migration_threshold, "1") != 0
@@ -309,7 +310,7 @@ int detect_short_timeout(struct detection *it)
 						     "role=Unpromoted",
 						     20 },
 	};
-	const struct vouch_setup *setup = &it->look->setup;
+	const struct vouch_setup *setup = &it->snapshot->setup;
 	char text[64] = "the cluster's default";
 	uint64_t has, seconds;
 	size_t i = 0;
@@ -329,14 +330,15 @@ int detect_short_timeout(struct detection *it)
 				 : "%s is not configured",
 	    wanted[i].what, text);
 	fix(it, "pcs resource update %s op %s timeout=%" PRIu64 "s%s",
-	    it->look->config->name, wanted[i].pcs, seconds,
+	    it->snapshot->config->name, wanted[i].pcs, seconds,
 	    i == VOUCH_SETUP_PROMOTE ? " on-fail=block" : "");
 	return !setup->configured[i] || has < seconds;
 }
 
 int detect_low_action_limit(struct detection *it)
 {
-	const struct vouch_action_limit *limit = &it->look->setup.action_limit;
+	const struct vouch_action_limit *limit =
+		&it->snapshot->setup.action_limit;
 
 	if (limit->needed == 0)
 		return NOT_FOUND;
@@ -352,9 +354,9 @@ int detect_low_action_limit(struct detection *it)
 /* Without the alert, the order of events is only in the system logs. */
 int detect_no_alert(struct detection *it)
 {
-	const char *name = it->look->config->name;
+	const char *name = it->snapshot->config->name;
 
-	say(it, it->look->setup.alert
+	say(it, it->snapshot->setup.alert
 			? "an alert records fencing and membership events"
 			: "no alert is configured, so vouch history --alerts "
 			  "cannot show fencing and membership events");
@@ -365,5 +367,5 @@ int detect_no_alert(struct detection *it)
 	    "select><recipient id=\"vouch-%s-to\" "
 	    "value=\"%s\"/></alert></alerts>'",
 	    name, name, name);
-	return !it->look->setup.alert;
+	return !it->snapshot->setup.alert;
 }

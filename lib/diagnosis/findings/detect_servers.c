@@ -13,22 +13,25 @@
 
 int detect_unknown_version(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->version_known == VOUCH_UNKNOWN && !look->version_error[0])
+	if (snapshot->version_known == VOUCH_UNKNOWN &&
+	    !snapshot->version_error[0])
 		return NOT_FOUND;
 	say(it, "%s",
-	    look->version_known == VOUCH_YES ? "vouch supports the PostgreSQL "
-					       "version of the data directory"
-					     : look->version_error);
-	fix(it, "On this node, run: cat %s/PG_VERSION", look->config->pgdata);
-	return found_unless(look->version_known);
+	    snapshot->version_known == VOUCH_YES
+		    ? "vouch supports the PostgreSQL "
+		      "version of the data directory"
+		    : snapshot->version_error);
+	fix(it, "On this node, run: cat %s/PG_VERSION",
+	    snapshot->config->pgdata);
+	return found_unless(snapshot->version_known);
 }
 
 int detect_known_bug(struct detection *it)
 {
 	const struct vouch_pg_release *release =
-		&it->look->servers[it->node].release;
+		&it->snapshot->servers[it->node].release;
 	const struct vouch_pg_bug *bug = NULL;
 
 	while ((bug = vouch__pg_bug_next(release, bug)) != NULL) {
@@ -46,11 +49,11 @@ int detect_known_bug(struct detection *it)
 static void silence_report(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const struct look *look = it->look;
-	const struct vouch_config *config = look->config;
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_config *config = snapshot->config;
 	const char *name = config->members[i].name;
-	const char *why = look->silences[i].text;
-	const struct vouch_down *down = &look->down[i];
+	const char *why = snapshot->silences[i].text;
+	const struct vouch_down *down = &snapshot->down[i];
 
 	say(it,
 	    "PostgreSQL on %s does not respond to user %s, so that node cannot "
@@ -66,19 +69,19 @@ static void silence_report(struct detection *it)
 		    "Fix the cause on %s. PostgreSQL then starts "
 		    "automatically.",
 		    name);
-	else if (look->scene.refusals[i] == VOUCH_REFUSAL_STARTING)
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_STARTING)
 		fix(it,
 		    "That server has not finished its start. For the cause, "
 		    "run "
 		    "on %s: vouch status",
 		    name);
-	else if (look->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
 		 strstr(why, "pg_hba.conf"))
 		fix(it,
 		    "Add that line to pg_hba.conf. Then, on %s, run: runuser "
 		    "-u %s -- psql -c 'select pg_reload_conf()'",
 		    name, config->system_user);
-	else if (look->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
 		 config->passfile[0] && strstr(why, config->passfile))
 		fix(it,
 		    "On every node, write the current password of user %s into "
@@ -95,13 +98,14 @@ static void silence_report(struct detection *it)
 
 int detect_unusable_server(struct detection *it)
 {
-	const struct look *look = it->look;
-	const struct vouch_probe *probe = &look->probes[it->node];
-	const struct vouch_obstacle *obstacle = &look->resource.obstacle;
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_probe *probe = &snapshot->probes[it->node];
+	const struct vouch_obstacle *obstacle = &snapshot->resource.obstacle;
 	const char *name = it->name;
-	const int alone = is_alone(look);
+	const int alone = is_alone(snapshot);
 	/* Without a resource there is nothing to clean up. */
-	const int unmanaged = alone || look->setup.condition == VOUCH_ABSENT;
+	const int unmanaged =
+		alone || snapshot->setup.condition == VOUCH_ABSENT;
 
 	if (probe->condition == VOUCH_MALFORMED) {
 		say(it,
@@ -132,9 +136,9 @@ int detect_unusable_server(struct detection *it)
 				  "then restarts PostgreSQL."
 				: "To make Pacemaker start PostgreSQL, run: "
 				  "crm_resource --cleanup --resource ",
-		    unmanaged ? "" : it->look->config->name,
+		    unmanaged ? "" : it->snapshot->config->name,
 		    unmanaged ? "" : " --node ", unmanaged ? "" : name);
-		if (awaits_setup(look, name))
+		if (awaits_setup(snapshot, name))
 			fix(it,
 			    "The setup is not finished. When fencing works, "
 			    "repeat 'vouch setup' on the primary, and "
@@ -144,7 +148,7 @@ int detect_unusable_server(struct detection *it)
 	if (it->scene->parted[it->node])
 		return NOT_FOUND;
 	if (!vouch__obstacle_stops(obstacle))
-		obstacle = &node_state(look, name)->obstacle;
+		obstacle = &node_state(snapshot, name)->obstacle;
 	if (vouch__obstacle_stops(obstacle))
 		return obstacle_report(
 			it, "Pacemaker will not start PostgreSQL on ", obstacle,
@@ -156,31 +160,31 @@ int detect_unusable_server(struct detection *it)
 
 int detect_diverged_and_closed(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	const char *name = it->name;
 
 	if (!it->scene->parted[it->node] ||
-	    look->probes[it->node].condition == VOUCH_PRESENT)
+	    snapshot->probes[it->node].condition == VOUCH_PRESENT)
 		return NOT_FOUND;
 	say(it,
 	    "%s has diverged, so it accepts no connections, cannot follow the "
 	    "primary, and is not eligible for promotion",
 	    name);
-	health_reason(it, "%s", look->server);
+	health_reason(it, "%s", snapshot->server);
 	return FOUND;
 }
 
 /* The agent has not closed the diverged server to clients yet. */
 int detect_diverged_and_open(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 	const uint32_t i = it->node;
 	struct divergence parted = { 0 };
 
 	if (!it->scene->parted[i] ||
-	    it->look->probes[i].condition != VOUCH_PRESENT)
+	    it->snapshot->probes[i].condition != VOUCH_PRESENT)
 		return NOT_FOUND;
-	(void)divergence_find(it->look->probes, config->member_count, i,
+	(void)divergence_find(it->snapshot->probes, config->member_count, i,
 			      &parted);
 	say(it,
 	    "%s has diverged from %s at %" PRIX64 "/%" PRIX64
@@ -204,10 +208,10 @@ static void time_text(uint64_t seconds, char text[VOUCH_SINCE_SIZE])
 static void crash_cause(const struct detection *it,
 			char cause[VOUCH_SENTENCE_SIZE])
 {
-	const struct vouch_crashes *crashes = &it->look->crashes[it->node];
+	const struct vouch_crashes *crashes = &it->snapshot->crashes[it->node];
 	const char *node = it->name;
 
-	if (it->node != it->look->here)
+	if (it->node != it->snapshot->here)
 		(void)snprintf(cause, VOUCH_SENTENCE_SIZE,
 			       "To see the cause, run on %s: vouch status",
 			       node);
@@ -227,7 +231,7 @@ static void crash_cause(const struct detection *it,
 
 int detect_crash_loop(struct detection *it)
 {
-	const struct vouch_crashes *crashes = &it->look->crashes[it->node];
+	const struct vouch_crashes *crashes = &it->snapshot->crashes[it->node];
 	char first[VOUCH_SINCE_SIZE], last[VOUCH_SINCE_SIZE];
 	char loop[VOUCH_SENTENCE_SIZE], cause[VOUCH_SENTENCE_SIZE];
 
@@ -252,14 +256,15 @@ int detect_crash_loop(struct detection *it)
 
 int detect_waiting_commits(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
 	if (!it->scene->waits)
 		return NOT_FOUND;
 	say(it, "%s",
-	    look->waiting[0] ? look->waiting
-			     : "commits are blocked, because too few standbys "
-			       "acknowledge them");
+	    snapshot->waiting[0]
+		    ? snapshot->waiting
+		    : "commits are blocked, because too few standbys "
+		      "acknowledge them");
 	fix(it, "Start the missing standbys, or check vouch status and their "
 		"server logs. Asynchronous replication would unblock commits, "
 		"but makes a failover impossible. To switch to it, run on the "
@@ -274,8 +279,8 @@ int detect_waiting_commits(struct detection *it)
 
 int detect_broken_archive(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const struct vouch_archive *archive = &it->look->archive;
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_archive *archive = &it->snapshot->archive;
 
 	if (archive->state == VOUCH_ARCHIVE_COLLISION) {
 		say(it,
@@ -337,7 +342,8 @@ int detect_not_streaming(struct detection *it)
 {
 	const char *name = it->name;
 
-	if (!is_standby(it->look, it->node) || it->scene->parted[it->node] ||
+	if (!is_standby(it->snapshot, it->node) ||
+	    it->scene->parted[it->node] ||
 	    it->scene->heard[it->node] != VOUCH_NO)
 		return NOT_FOUND;
 	say(it,
@@ -355,8 +361,8 @@ int detect_not_streaming(struct detection *it)
 int detect_idle_slot(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const char *slot = it->look->servers[i].idle_slot;
-	const char *name = it->look->config->members[i].name;
+	const char *slot = it->snapshot->servers[i].idle_slot;
+	const char *name = it->snapshot->config->members[i].name;
 
 	if (slot[0]) {
 		say(it,
@@ -373,23 +379,24 @@ int detect_idle_slot(struct detection *it)
 
 int detect_unseen_sites(struct detection *it)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 
-	if (look->sites || look->sites_unseen.text[0] == '\0')
+	if (snapshot->sites || snapshot->sites_unseen.text[0] == '\0')
 		return NOT_FOUND;
-	say(it, "could not check the two sites: %s", look->sites_unseen.text);
+	say(it, "could not check the two sites: %s",
+	    snapshot->sites_unseen.text);
 	fix(it, "On this node, run: vouch site tend");
 	return UNDETERMINED;
 }
 
 int detect_site_trouble(struct detection *it)
 {
-	const struct site_view *view = it->look->sites;
+	const struct site_view *view = it->snapshot->sites;
 	char trouble[VOUCH_SENTENCE_SIZE];
 
 	if (!view)
 		return NOT_FOUND;
-	if (site_trouble_tell(view, trouble)) {
+	if (site_trouble_describe(view, trouble)) {
 		say(it, "%.*s", (int)strlen(trouble) - 1, trouble);
 		fix(it,
 		    "A node that was offline for too long must be re-cloned "
@@ -409,7 +416,7 @@ int detect_removed_site(struct detection *it)
 	char risk[VOUCH_SENTENCE_SIZE], advice[VOUCH_SENTENCE_SIZE];
 	struct vouch_sites sites;
 
-	if (!vouch__site_is_watched(it->look->config, &sites))
+	if (!vouch__site_is_watched(it->snapshot->config, &sites))
 		return NOT_FOUND;
 	VOUCH_PRINT(risk,
 		    "site %s was removed, but 'vouch site lost' there can "
@@ -428,7 +435,7 @@ int detect_removed_site(struct detection *it)
 
 int detect_absent_site_node(struct detection *it)
 {
-	const struct site_view *view = it->look->sites;
+	const struct site_view *view = it->snapshot->sites;
 
 	for (uint32_t i = 0; view && i < view->both.member_count; i++) {
 		const struct vouch_member *member = &view->both.members[i];
@@ -441,7 +448,7 @@ int detect_absent_site_node(struct detection *it)
 		    "%s",
 		    member->name, view->answers[i].why.text);
 		fix(it, "On %s, run: %s", member->name,
-		    strcmp(member->name, it->look->config->node) == 0
+		    strcmp(member->name, it->snapshot->config->node) == 0
 			    ? "journalctl -t vouch"
 			    : "vouch doctor");
 	}
@@ -452,38 +459,38 @@ int detect_absent_site_node(struct detection *it)
  * only the local server, because a load balancer asks often. */
 int detect_local_primary(struct detection *it)
 {
-	return it->look->holds_authority != 0;
+	return it->snapshot->holds_authority != 0;
 }
 
 int detect_local_replica(struct detection *it)
 {
-	return it->look->local.state == VOUCH_RUN_STANDBY &&
-	       it->look->local.receiving == VOUCH_YES &&
-	       !it->look->local.module.holds_reads;
+	return it->snapshot->local.state == VOUCH_RUN_STANDBY &&
+	       it->snapshot->local.receiving == VOUCH_YES &&
+	       !it->snapshot->local.module.holds_reads;
 }
 
 int detect_local_standby(struct detection *it)
 {
-	if (it->look->local.module.holds_reads)
+	if (it->snapshot->local.module.holds_reads)
 		health_reason(it, "queries wait, because this node may have "
 				  "commits that are not replicated");
-	return it->look->local.state == VOUCH_RUN_STANDBY;
+	return it->snapshot->local.state == VOUCH_RUN_STANDBY;
 }
 
 int detect_local_writable(struct detection *it)
 {
-	return it->look->local.state == VOUCH_RUN_WRITABLE;
+	return it->snapshot->local.state == VOUCH_RUN_WRITABLE;
 }
 
 int detect_local_closed(struct detection *it)
 {
-	return it->look->local.state == VOUCH_RUN_CLOSED;
+	return it->snapshot->local.state == VOUCH_RUN_CLOSED;
 }
 
 int detect_local_down(struct detection *it)
 {
-	const struct vouch_down *down = &it->look->down[it->node];
-	const enum vouch_run_state state = it->look->local.state;
+	const struct vouch_down *down = &it->snapshot->down[it->node];
+	const enum vouch_run_state state = it->snapshot->local.state;
 
 	if (down->condition == VOUCH_PRESENT &&
 	    (state == VOUCH_RUN_STOPPED || state == VOUCH_RUN_CRASHED))

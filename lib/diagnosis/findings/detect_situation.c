@@ -181,7 +181,7 @@ int detect_setup_unfinished(struct detection *it)
 	return it->about->count > 0;
 }
 
-int detect_beginning_anew(struct detection *it)
+int detect_stopped_for_new_history(struct detection *it)
 {
 	return it->scene->unfinished[0] != '\0' && detect_kept_stopped(it);
 }
@@ -880,7 +880,7 @@ int detect_unready(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 
-	if (is_asynchronous(it->look) || vouch__scene_lacks_resource(scene))
+	if (is_asynchronous(it->snapshot) || vouch__scene_lacks_resource(scene))
 		return NOT_FOUND;
 	for (uint8_t i = 0;
 	     i < scene->evidence->node_count && it->about->count == 0; i++) {

@@ -12,13 +12,13 @@ enum { ARCHIVE_WAITS = 8 }; /* fewer WAL files are only a queue */
 int detect_missing_extensions(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const char *name = it->look->config->members[i].name;
+	const char *name = it->snapshot->config->members[i].name;
 
-	if (it->look->servers[i].extensions[0]) {
+	if (it->snapshot->servers[i].extensions[0]) {
 		say(it,
 		    "%s lacks the files of extensions that databases use, so "
 		    "these extensions fail there: %s",
-		    name, it->look->servers[i].extensions);
+		    name, it->snapshot->servers[i].extensions);
 		fix(it,
 		    "Install the same extension packages on %s as on the "
 		    "primary. To list the installed extensions, run there: "
@@ -33,14 +33,14 @@ int detect_missing_extensions(struct detection *it)
 int detect_unplaceable(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const struct vouch_error *why = &it->look->kept_away[i];
+	const struct vouch_error *why = &it->snapshot->kept_away[i];
 	const char *unchanged = strcasestr(why->text, "nothing was changed");
 	int length;
 	const char *command = vouch__advised_command(why->text, &length);
 
 	/* Under maintenance the scheduler moves nothing, and names no cause. */
-	if (why->code == VOUCH_OK || awaits_setup(it->look, it->name) ||
-	    (is_manager_idle(it->look) &&
+	if (why->code == VOUCH_OK || awaits_setup(it->snapshot, it->name) ||
+	    (is_manager_idle(it->snapshot) &&
 	     (!command || strstr(command, "crm_resource --why") == command ||
 	      strstr(command, "crm_simulate") == command)))
 		return NOT_FOUND;
@@ -58,8 +58,8 @@ int detect_unplaceable(struct detection *it)
  * all nodes. */
 int detect_outdated_indexes(struct detection *it)
 {
-	const struct vouch_config *config = it->look->config;
-	const char *databases = it->look->machine.outdated;
+	const struct vouch_config *config = it->snapshot->config;
+	const char *databases = it->snapshot->machine.outdated;
 
 	if (databases[0] == '\0' ||
 	    strcmp(config->members[it->primary].name, config->node) != 0)
@@ -80,8 +80,8 @@ int detect_outdated_indexes(struct detection *it)
 
 int detect_failing_archiver(struct detection *it)
 {
-	const struct vouch_server *there = &it->look->servers[it->primary];
-	const char *node = it->look->config->members[it->primary].name;
+	const struct vouch_server *there = &it->snapshot->servers[it->primary];
+	const char *node = it->snapshot->config->members[it->primary].name;
 
 	if (there->archive_failed[0])
 		say(it,
@@ -105,14 +105,14 @@ int detect_failing_archiver(struct detection *it)
 
 int detect_logical_slots(struct detection *it)
 {
-	const struct vouch_server *there = &it->look->servers[it->primary];
+	const struct vouch_server *there = &it->snapshot->servers[it->primary];
 
 	if (there->logical_slots[0]) {
 		say(it,
 		    "some logical slots exist only on %s. A promotion loses "
 		    "these slots, and the changes that their subscribers have "
 		    "not received: %s",
-		    it->look->config->members[it->primary].name,
+		    it->snapshot->config->members[it->primary].name,
 		    there->logical_slots);
 		fix(it, "Before PostgreSQL 17, resynchronize the subscribed "
 			"tables after each promotion. With PostgreSQL 17 or "
@@ -131,22 +131,22 @@ static const char *or_none(const char *version)
 int detect_other_collation(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const struct look *look = it->look;
-	const struct vouch_config *config = look->config;
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_config *config = snapshot->config;
 	const struct vouch_text_order *there =
-		&look->servers[it->primary].text_order;
-	const struct vouch_text_order *here = &look->servers[i].text_order;
+		&snapshot->servers[it->primary].text_order;
+	const struct vouch_text_order *here = &snapshot->servers[i].text_order;
 	const char *name = config->members[i].name;
 	int accepted = config->text_order_accepted == VOUCH_YES;
 
-	if (look->sorted_otherwise[i].count == 0)
+	if (snapshot->sorted_otherwise[i].count == 0)
 		return NOT_FOUND;
 	say(it,
 	    "%s has other collation versions (glibc %s, ICU %s) than %s (%s, "
 	    "%s), and indexes in the database %s depend on them. %s",
 	    name, or_none(here->libc), or_none(here->icu),
 	    config->members[it->primary].name, or_none(there->libc),
-	    or_none(there->icu), look->sorted_otherwise[i].names[0],
+	    or_none(there->icu), snapshot->sorted_otherwise[i].names[0],
 	    accepted ? "text_order=accept allows the promotion of this standby"
 		     : "A promotion of this standby is vetoed, because unique "
 		       "indexes could accept duplicates");
@@ -165,7 +165,7 @@ static void setting_examine(struct detection *it, uint32_t i,
 			    const char *setting, const char *value,
 			    const char *consequence)
 {
-	const struct vouch_config *config = it->look->config;
+	const struct vouch_config *config = it->snapshot->config;
 
 	say(it,
 	    "%s is %s on the primary, but not on %s. After a promotion of %s, "
@@ -174,15 +174,15 @@ static void setting_examine(struct detection *it, uint32_t i,
 	    consequence);
 	fix(it, "Set %s = %s in postgresql.conf on %s. Then %s", setting, value,
 	    config->members[i].name,
-	    is_alone(it->look) ? "restart PostgreSQL on that node."
-			       : "run: vouch restart");
+	    is_alone(it->snapshot) ? "restart PostgreSQL on that node."
+				   : "run: vouch restart");
 }
 
 int detect_lesser_settings(struct detection *it)
 {
 	const uint32_t i = it->node;
-	const struct vouch_server *there = &it->look->servers[it->primary];
-	const struct vouch_server *here = &it->look->servers[i];
+	const struct vouch_server *there = &it->snapshot->servers[it->primary];
+	const struct vouch_server *here = &it->snapshot->servers[i];
 
 	if (strcmp(here->archive_mode, "off") == 0 &&
 	    strcmp(there->archive_mode, "off") != 0)

@@ -29,32 +29,34 @@ struct repair {
 	char command[VOUCH_COMMAND_SIZE];
 };
 
-static enum vouch_pg_oldest_kind scarcer(const struct look *look)
+static enum vouch_pg_oldest_kind scarcer(const struct look *snapshot)
 {
-	const struct vouch_pg_oldest *oldest = look->wraparound.oldest;
+	const struct vouch_pg_oldest *oldest = snapshot->wraparound.oldest;
 
 	return oldest[VOUCH_PG_MULTIXACTS].age > oldest[VOUCH_PG_XIDS].age
 		       ? VOUCH_PG_MULTIXACTS
 		       : VOUCH_PG_XIDS;
 }
 
-static int64_t ids_left(const struct look *look)
+static int64_t ids_left(const struct look *snapshot)
 {
-	return vouch__pg_ids_left(&look->wraparound, scarcer(look));
+	return vouch__pg_ids_left(&snapshot->wraparound, scarcer(snapshot));
 }
 
-static const char *ids_name(const struct look *look)
+static const char *ids_name(const struct look *snapshot)
 {
-	return scarcer(look) == VOUCH_PG_XIDS ? "transaction IDs"
-					      : "multixact IDs";
+	return scarcer(snapshot) == VOUCH_PG_XIDS ? "transaction IDs"
+						  : "multixact IDs";
 }
 
-static int is_forgotten(const struct look *look, enum vouch_pg_oldest_kind kind)
+static int is_forgotten(const struct look *snapshot,
+			enum vouch_pg_oldest_kind kind)
 {
-	const struct vouch_pg_oldest *prepared = &look->wraparound.oldest[kind];
+	const struct vouch_pg_oldest *prepared =
+		&snapshot->wraparound.oldest[kind];
 
 	return prepared->exists &&
-	       (prepared->prepared_s >= FORGOTTEN_S || ids_left(look) == 0);
+	       (prepared->prepared_s >= FORGOTTEN_S || ids_left(snapshot) == 0);
 }
 
 /*
@@ -63,10 +65,10 @@ static int is_forgotten(const struct look *look, enum vouch_pg_oldest_kind kind)
  * tie. PostgreSQL does not show which transaction retains a multixact, and
  * slots and snapshots retain none.
  */
-static enum vouch_pg_oldest_kind cause_find(const struct look *look)
+static enum vouch_pg_oldest_kind cause_find(const struct look *snapshot)
 {
-	const struct vouch_pg_oldest *oldest = look->wraparound.oldest;
-	const int is_xids = scarcer(look) == VOUCH_PG_XIDS;
+	const struct vouch_pg_oldest *oldest = snapshot->wraparound.oldest;
+	const int is_xids = scarcer(snapshot) == VOUCH_PG_XIDS;
 	enum vouch_pg_oldest_kind cause = VOUCH_PG_XIDS;
 	uint32_t age = OLD_AGE - 1;
 
@@ -80,14 +82,14 @@ static enum vouch_pg_oldest_kind cause_find(const struct look *look)
 	}
 	if (cause != VOUCH_PG_XIDS)
 		return cause;
-	if (is_forgotten(look, VOUCH_PG_LOCKER))
+	if (is_forgotten(snapshot, VOUCH_PG_LOCKER))
 		return VOUCH_PG_LOCKER;
-	return !is_xids && is_forgotten(look, VOUCH_PG_PREPARED)
+	return !is_xids && is_forgotten(snapshot, VOUCH_PG_PREPARED)
 		       ? VOUCH_PG_PREPARED
 		       : cause;
 }
 
-const char *wraparound_cause(const struct look *look)
+const char *wraparound_cause(const struct look *snapshot)
 {
 	static const char *const labels[VOUCH_PG_OLDEST_KINDS] = {
 		[VOUCH_PG_XIDS] = "unknown",
@@ -101,7 +103,7 @@ const char *wraparound_cause(const struct look *look)
 		[VOUCH_PG_FEEDBACK] = "standby feedback",
 	};
 
-	return labels[cause_find(look)];
+	return labels[cause_find(snapshot)];
 }
 
 /* Returns true if a shell, an SQL literal and libpq all take the text as it is.
@@ -240,19 +242,19 @@ static void vacuum_repair(const struct vouch_pg_oldest *oldest,
 }
 
 /* Returns false if there is no whole command. */
-static int repair_make(const struct look *look, struct repair *repair)
+static int repair_make(const struct look *snapshot, struct repair *repair)
 {
-	const enum vouch_pg_oldest_kind kind = cause_find(look);
-	const struct vouch_pg_oldest *all = look->wraparound.oldest;
+	const enum vouch_pg_oldest_kind kind = cause_find(snapshot);
+	const struct vouch_pg_oldest *all = snapshot->wraparound.oldest;
 	FILE *out;
 
-	*repair = (struct repair){ .config = look->config,
-				   .node = look->wraparound.primary };
+	*repair = (struct repair){ .config = snapshot->config,
+				   .node = snapshot->wraparound.primary };
 	out = fmemopen(repair->command, sizeof(repair->command) - 1, "w");
 	if (!out)
 		return 0;
 	if (kind == VOUCH_PG_XIDS)
-		vacuum_repair(&all[scarcer(look)], repair, out);
+		vacuum_repair(&all[scarcer(snapshot)], repair, out);
 	else if (kind == VOUCH_PG_PREPARED || kind == VOUCH_PG_LOCKER)
 		prepared_repair(&all[kind], repair, out);
 	else if (kind == VOUCH_PG_SLOT)
@@ -267,11 +269,11 @@ static int repair_make(const struct look *look, struct repair *repair)
 	       strlen(repair->command) + 2 < sizeof(repair->command);
 }
 
-void wraparound_advise(const struct look *look, const char *from,
+void wraparound_advise(const struct look *snapshot, const char *from,
 		       struct vouch_summary *summary)
 {
 	struct repair repair;
-	const int has_command = repair_make(look, &repair);
+	const int has_command = repair_make(snapshot, &repair);
 
 	vouch__summary_say(summary, from, "%s", repair.cause);
 	if (!has_command)
@@ -285,16 +287,17 @@ void wraparound_advise(const struct look *look, const char *from,
  */
 static int range_report(struct detection *it, int64_t least, int64_t end)
 {
-	const int64_t left = ids_left(it->look);
+	const int64_t left = ids_left(it->snapshot);
 	struct repair repair;
 	int has_command;
 
 	if (left < least || left >= end)
 		return NOT_FOUND;
-	has_command = repair_make(it->look, &repair);
+	has_command = repair_make(it->snapshot, &repair);
 	say(it, "%s has %" PRId64 " %s left, and %s writes that need one. %s",
-	    it->look->wraparound.primary->name, left, ids_name(it->look),
-	    left > 0 ? "will then reject" : "rejects", repair.cause);
+	    it->snapshot->wraparound.primary->name, left,
+	    ids_name(it->snapshot), left > 0 ? "will then reject" : "rejects",
+	    repair.cause);
 	if (has_command)
 		fix(it, "%s, run on %s: %s", repair.purpose, repair.node->name,
 		    repair.command);
@@ -303,12 +306,12 @@ static int range_report(struct detection *it, int64_t least, int64_t end)
 
 int detect_no_xids(struct detection *it)
 {
-	return scarcer(it->look) == VOUCH_PG_XIDS && range_report(it, 0, 1);
+	return scarcer(it->snapshot) == VOUCH_PG_XIDS && range_report(it, 0, 1);
 }
 
 int detect_no_multixacts(struct detection *it)
 {
-	return scarcer(it->look) != VOUCH_PG_XIDS && range_report(it, 0, 1);
+	return scarcer(it->snapshot) != VOUCH_PG_XIDS && range_report(it, 0, 1);
 }
 
 int detect_few_ids(struct detection *it)

@@ -60,7 +60,7 @@ enum { NOT_FOUND = 0, FOUND = 1, UNDETERMINED = 2 };
 
 struct detection;
 typedef int finding_detect(struct detection *it);
-typedef void finding_advise(const struct look *look, const char *from,
+typedef void finding_advise(const struct look *snapshot, const char *from,
 			    struct vouch_summary *summary);
 
 struct finding_row {
@@ -90,7 +90,7 @@ struct finding_row {
 /* This is one call of a row's function. */
 struct detection {
 	const struct finding_row *row;
-	const struct look *look;
+	const struct look *snapshot;
 	const struct vouch_scene *scene; /* the snapshot's */
 	uint8_t node;			 /* in the scopes EACH_... */
 	const char *name;		 /* the name of that node */
@@ -113,7 +113,7 @@ struct detection {
 #undef ROW
 finding_advise wraparound_advise, module_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
-const char *wraparound_cause(const struct look *look);
+const char *wraparound_cause(const struct look *snapshot);
 
 #define DETECTION_PRINTF __attribute__((format(printf, 2, 3)))
 
@@ -152,37 +152,37 @@ static inline void omit_from_status(struct detection *it, int is_omitted)
 }
 
 /* Returns true if there is no cluster manager. */
-int is_alone(const struct look *look);
-int is_own_resource(const struct look *look);
+int is_alone(const struct look *snapshot);
+int is_own_resource(const struct look *snapshot);
 /* Returns true if Pacemaker must leave the resource or an instance alone. */
-int is_manager_idle(const struct look *look);
-int is_standby(const struct look *look, uint32_t member);
+int is_manager_idle(const struct look *snapshot);
+int is_standby(const struct look *snapshot, uint32_t member);
 /* Returns the view on which a promotion would be decided, if there is one. */
-const struct vouch_view *cluster_view(const struct look *look);
+const struct vouch_view *cluster_view(const struct look *snapshot);
 /* Returns NULL if Pacemaker has no node of that name. */
-const struct vouch_cluster_node *cluster_node(const struct look *look,
+const struct vouch_cluster_node *cluster_node(const struct look *snapshot,
 					      const char *name);
 /* Returns a state of zeros if Pacemaker has no node of that name. */
-const struct vouch_node_state *node_state(const struct look *look,
+const struct vouch_node_state *node_state(const struct look *snapshot,
 					  const char *name);
 /* Returns true while vouch setup keeps the resource agent off that node. */
-int awaits_setup(const struct look *look, const char *name);
+int awaits_setup(const struct look *snapshot, const char *name);
 /* If it does so for it->node, replaces the fix with the command that resumes.
  */
 void setup_advise(struct detection *it);
 /* Sets it->about to the nodes outside of this node's partition. */
 void unreached_nodes(struct detection *it);
 /* Returns how many standbys must acknowledge each commit. */
-int synchronous_standbys(const struct look *look);
+int synchronous_standbys(const struct look *snapshot);
 /* Returns true if a database with standbys has a contract with k = 0. */
-int is_asynchronous(const struct look *look);
+int is_asynchronous(const struct look *snapshot);
 /* Returns true if a live change of the contract is unfinished. */
-int is_contract_changing(const struct look *look);
+int is_contract_changing(const struct look *snapshot);
 /* Returns true if the policy chose that contract. */
-int is_lowered(const struct look *look);
+int is_lowered(const struct look *snapshot);
 /* Returns whether the next start of a server would load the module. */
-enum vouch_answer module_is_requested(const struct look *look);
+enum vouch_answer module_is_requested(const struct look *snapshot);
 /* Returns a state of zeros if no primary has reported its module. */
-const struct vouch_module_state *primary_module(const struct look *look);
+const struct vouch_module_state *primary_module(const struct look *snapshot);
 
 #endif

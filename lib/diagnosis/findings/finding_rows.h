@@ -477,7 +477,7 @@ ROW(detect_all_stopped, ONCE, FIRST_LINE(140, "all-stopped"),
     .command = "crm_attribute --type crm_config --name stop-all-resources "
 	       "--delete",
     .from = "cluster: stop-all-resources")
-ROW(detect_beginning_anew, ONCE, FIRST_LINE(150, "beginning-anew"),
+ROW(detect_stopped_for_new_history, ONCE, FIRST_LINE(150, "beginning-anew"),
     .says = { "No primary@t: the database is stopped on all nodes, because '@a'"
 	      " has not finished.",
 	      "If that command is no longer running, resume it. On @h, run:" },

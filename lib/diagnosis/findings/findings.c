@@ -37,16 +37,16 @@ static const struct finding_row *const rows_end =
 /* The members are the first of the evidence's nodes. */
 static int detect(struct detection *it, uint32_t node)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	struct vouch_node_set ignored = { .count = 0 };
 	struct vouch_node_set *const about = it->about;
 	int result;
 
-	it->scene = &look->scene;
+	it->scene = &snapshot->scene;
 	it->node = (uint8_t)node;
-	it->name = node < look->config->member_count
-			   ? look->config->members[node].name
-			   : look->evidence.nodes[node].name;
+	it->name = node < snapshot->config->member_count
+			   ? snapshot->config->members[node].name
+			   : snapshot->evidence.nodes[node].name;
 	it->about = about ? about : &ignored;
 	it->is_omitted = 0;
 	it->said = 0;
@@ -56,26 +56,27 @@ static int detect(struct detection *it, uint32_t node)
 }
 
 /* Returns the number of members if the settings of no primary were read. */
-static uint32_t examined_primary(const struct look *look)
+static uint32_t examined_primary(const struct look *snapshot)
 {
 	uint32_t i = 0;
 
-	while (i < look->config->member_count &&
-	       (look->servers[i].condition != VOUCH_PRESENT ||
-		look->probes[i].in_recovery != VOUCH_NO))
+	while (i < snapshot->config->member_count &&
+	       (snapshot->servers[i].condition != VOUCH_PRESENT ||
+		snapshot->probes[i].in_recovery != VOUCH_NO))
 		i++;
 	return i;
 }
 
 static int is_in_scope(const struct detection *it, uint32_t i)
 {
-	const struct look *look = it->look;
+	const struct look *snapshot = it->snapshot;
 	const enum finding_scope scope = it->row->scope;
-	const uint32_t members = look->config->member_count;
-	const int has_cluster = !is_alone(look) && !look->cluster_error[0];
+	const uint32_t members = snapshot->config->member_count;
+	const int has_cluster =
+		!is_alone(snapshot) && !snapshot->cluster_error[0];
 	const struct vouch_cluster_node *node;
 
-	if (look->refusal.code != VOUCH_OK)
+	if (snapshot->refusal.code != VOUCH_OK)
 		return scope == REFUSAL && i == 0;
 	if (i >= (scope >= EACH_NODE ? members : scope == EACH_MONITOR ? 2 : 1))
 		return 0;
@@ -87,24 +88,25 @@ static int is_in_scope(const struct detection *it, uint32_t i)
 	case EACH_IN_CLUSTER:
 		return has_cluster;
 	case EACH_FULL_NODE:
-		node = cluster_node(look, look->config->members[i].name);
+		node = cluster_node(snapshot,
+				    snapshot->config->members[i].name);
 		return has_cluster && node &&
 		       node->node_class == VOUCH_CLASS_MEMBER;
 	case RESOURCE:
 	case EACH_MONITOR:
 	case EACH_INSTANCE:
-		return has_cluster && is_own_resource(look);
+		return has_cluster && is_own_resource(snapshot);
 	case RECORDS:
-		return !look->records_error.text[0];
+		return !snapshot->records_error.text[0];
 	case NEXT_START:
-		return !look->start.text[0];
+		return !snapshot->start.text[0];
 	case EACH_STANDBY:
-		return is_standby(look, i);
+		return is_standby(snapshot, i);
 	case PRIMARY:
 		return it->primary < members;
 	case EACH_SUCCESSOR:
 		return it->primary < members && i != it->primary &&
-		       look->servers[i].condition == VOUCH_PRESENT;
+		       snapshot->servers[i].condition == VOUCH_PRESENT;
 	case REFUSAL:
 		break;
 	}
@@ -127,7 +129,7 @@ static void check(struct detection *it, uint32_t node)
 				: passes	       ? DOCTOR_WELL
 						       : DOCTOR_BAD;
 		if (!passes && line->mend[0] == '\0' && it->row->says[1])
-			finding_advice(it->row, it->look, it->node,
+			finding_advice(it->row, it->snapshot, it->node,
 				       it->row->on || !it->row->command
 					       ? WHOLE_ADVICE
 					       : COMMAND_ONLY,
@@ -141,11 +143,11 @@ static void check(struct detection *it, uint32_t node)
 	}
 }
 
-void vouch__doctor_examine(const struct look *look,
+void vouch__doctor_examine(const struct look *snapshot,
 			   struct doctor_findings *findings)
 {
-	struct detection it = { .look = look,
-				.primary = examined_primary(look),
+	struct detection it = { .snapshot = snapshot,
+				.primary = examined_primary(snapshot),
 				.findings = findings };
 
 	findings->count = 0;
@@ -166,7 +168,7 @@ void vouch__doctor_examine(const struct look *look,
 void doctor_successor_examine(struct doctor_examination *examination,
 			      uint32_t primary, uint32_t i)
 {
-	struct detection it = { .look = examination->facts,
+	struct detection it = { .snapshot = examination->facts,
 				.primary = primary,
 				.findings = examination->findings };
 
@@ -178,22 +180,24 @@ void doctor_successor_examine(struct doctor_examination *examination,
 	}
 }
 
-int finding_is_shown(const struct finding_row *row, const struct look *look,
+int finding_is_shown(const struct finding_row *row, const struct look *snapshot,
 		     struct vouch_node_set *about)
 {
-	struct detection it = { .row = row, .look = look, .about = about };
+	struct detection it = { .row = row,
+				.snapshot = snapshot,
+				.about = about };
 
 	about->count = 0;
 	if (row->scope < EACH_NODE)
 		return detect(&it, 0) != NOT_FOUND && !it.is_omitted;
-	for (uint8_t i = 0; i < look->evidence.node_count; i++) {
+	for (uint8_t i = 0; i < snapshot->evidence.node_count; i++) {
 		if (detect(&it, i) != NOT_FOUND && !it.is_omitted)
 			about->nodes[about->count++] = i;
 	}
 	return about->count > 0;
 }
 
-const struct finding_row *finding_next(const struct look *look,
+const struct finding_row *finding_next(const struct look *snapshot,
 				       enum finding_place place, int after,
 				       struct vouch_node_set *about)
 {
@@ -206,7 +210,7 @@ const struct finding_row *finding_next(const struct look *look,
 			    (!next || row->order < next->order))
 				next = row;
 		}
-		if (!next || finding_is_shown(next, look, about))
+		if (!next || finding_is_shown(next, snapshot, about))
 			return next;
 		after = next->order;
 	}
@@ -221,14 +225,15 @@ const struct finding_row *finding_row_of(finding_detect *function)
 	return row;
 }
 
-void findings_remark(const struct look *look, struct vouch_summary *summary)
+void findings_remark(const struct look *snapshot, struct vouch_summary *summary)
 {
-	struct detection it = { .look = look, .remarks = summary };
+	struct detection it = { .snapshot = snapshot, .remarks = summary };
 
 	for (const struct finding_row *row = finding_rows; row < rows_end;
 	     row++) {
-		const uint32_t count =
-			row->scope < EACH_NODE ? 1 : look->config->member_count;
+		const uint32_t count = row->scope < EACH_NODE
+					       ? 1
+					       : snapshot->config->member_count;
 
 		it.row = row;
 		for (uint32_t i = 0; row->place == IN_REMARKS && i < count; i++)
@@ -236,12 +241,14 @@ void findings_remark(const struct look *look, struct vouch_summary *summary)
 	}
 }
 
-int finding_is_local(const struct finding_row *row, const struct look *look,
+int finding_is_local(const struct finding_row *row, const struct look *snapshot,
 		     char *reason)
 {
-	struct detection it = { .row = row, .look = look, .reason = reason };
+	struct detection it = { .row = row,
+				.snapshot = snapshot,
+				.reason = reason };
 
-	return detect(&it, look->here) == FOUND;
+	return detect(&it, snapshot->here) == FOUND;
 }
 
 /* --- what the rows' functions share --------------------------------------- */
@@ -303,108 +310,110 @@ void health_reason(struct detection *it, const char *format, ...)
 int obstacle_report(struct detection *it, const char *consequence,
 		    const struct vouch_obstacle *obstacle, const char *node)
 {
-	const struct vouch_obstacle_words words =
-		vouch__obstacle_words(obstacle, node);
+	const struct vouch_obstacle_description words =
+		vouch__obstacle_describe(obstacle, node);
 
 	say(it, "%s%s: %s", consequence, node, words.what);
 	fix(it, "%s", words.type);
 	return FOUND;
 }
 
-int is_alone(const struct look *look)
+int is_alone(const struct look *snapshot)
 {
-	return strcmp(look->config->manager, "none") == 0;
+	return strcmp(snapshot->config->manager, "none") == 0;
 }
 
-int is_own_resource(const struct look *look)
+int is_own_resource(const struct look *snapshot)
 {
-	return look->setup.condition == VOUCH_PRESENT &&
-	       !vouch__scene_lacks_resource(&look->scene) &&
-	       (strcmp(look->setup.agent, POSTGRESQL_AGENT) == 0 ||
-		strcmp(look->setup.agent, GUARD_AGENT) == 0);
+	return snapshot->setup.condition == VOUCH_PRESENT &&
+	       !vouch__scene_lacks_resource(&snapshot->scene) &&
+	       (strcmp(snapshot->setup.agent, POSTGRESQL_AGENT) == 0 ||
+		strcmp(snapshot->setup.agent, GUARD_AGENT) == 0);
 }
 
-int is_manager_idle(const struct look *look)
+int is_manager_idle(const struct look *snapshot)
 {
-	int idle = look->resource.maintenance == VOUCH_YES ||
-		   vouch__obstacle_suspends(&look->resource.obstacle);
+	int idle = snapshot->resource.maintenance == VOUCH_YES ||
+		   vouch__obstacle_suspends(&snapshot->resource.obstacle);
 
-	for (uint32_t i = 0; i < look->config->member_count; i++)
-		idle |= node_state(look, look->config->members[i].name)
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++)
+		idle |= node_state(snapshot, snapshot->config->members[i].name)
 				->obstacle.kind ==
 			VOUCH_OBSTACLE_NODE_MAINTENANCE;
 	return idle;
 }
 
-int is_standby(const struct look *look, uint32_t member)
+int is_standby(const struct look *snapshot, uint32_t member)
 {
-	return look->probes[member].condition == VOUCH_PRESENT &&
-	       look->probes[member].in_recovery == VOUCH_YES;
+	return snapshot->probes[member].condition == VOUCH_PRESENT &&
+	       snapshot->probes[member].in_recovery == VOUCH_YES;
 }
 
-const struct vouch_view *cluster_view(const struct look *look)
+const struct vouch_view *cluster_view(const struct look *snapshot)
 {
-	return look->is_evidence_known ? &look->evidence.after : &look->view;
+	return snapshot->is_evidence_known ? &snapshot->evidence.after
+					   : &snapshot->view;
 }
 
-const struct vouch_cluster_node *cluster_node(const struct look *look,
+const struct vouch_cluster_node *cluster_node(const struct look *snapshot,
 					      const char *name)
 {
-	for (uint32_t i = 0; i < look->node_count; i++) {
-		if (strcmp(look->nodes[i].name, name) == 0)
-			return &look->nodes[i];
+	for (uint32_t i = 0; i < snapshot->node_count; i++) {
+		if (strcmp(snapshot->nodes[i].name, name) == 0)
+			return &snapshot->nodes[i];
 	}
 	return NULL;
 }
 
-const struct vouch_node_state *node_state(const struct look *look,
+const struct vouch_node_state *node_state(const struct look *snapshot,
 					  const char *name)
 {
-	return vouch__resource_node(&look->resource, name);
+	return vouch__resource_node(&snapshot->resource, name);
 }
 
 void unreached_nodes(struct detection *it)
 {
-	for (uint8_t i = 0; i < it->look->evidence.node_count; i++) {
+	for (uint8_t i = 0; i < it->snapshot->evidence.node_count; i++) {
 		if (i != it->scene->here &&
-		    it->look->evidence.nodes[i].online != VOUCH_YES)
+		    it->snapshot->evidence.nodes[i].online != VOUCH_YES)
 			it->about->nodes[it->about->count++] = i;
 	}
 }
 
 /* The evidence has the newest grant, which this node's journal may lack. A
  * grant to the other site has no contract. */
-int synchronous_standbys(const struct look *look)
+int synchronous_standbys(const struct look *snapshot)
 {
-	const uint8_t last = vouch__scene_last_primary(&look->scene);
+	const uint8_t last = vouch__scene_last_primary(&snapshot->scene);
 
 	if (last == VOUCH_NO_NODE ||
-	    vouch__starts_with(vouch__scene_name(&look->scene, last),
+	    vouch__starts_with(vouch__scene_name(&snapshot->scene, last),
 			       VOUCH_SITE_HOLDER))
-		return look->k;
-	return (int)vouch__scene_confirmations(&look->scene);
+		return snapshot->k;
+	return (int)vouch__scene_confirmations(&snapshot->scene);
 }
 
-int is_asynchronous(const struct look *look)
+int is_asynchronous(const struct look *snapshot)
 {
-	return look->evidence.node_count > 1 &&
-	       vouch__scene_last_primary(&look->scene) != VOUCH_NO_NODE &&
-	       synchronous_standbys(look) == 0;
+	return snapshot->evidence.node_count > 1 &&
+	       vouch__scene_last_primary(&snapshot->scene) != VOUCH_NO_NODE &&
+	       synchronous_standbys(snapshot) == 0;
 }
 
-int awaits_setup(const struct look *look, const char *name)
+int awaits_setup(const struct look *snapshot, const char *name)
 {
-	return look->resource.is_waiting || node_state(look, name)->is_unjoined;
+	return snapshot->resource.is_waiting ||
+	       node_state(snapshot, name)->is_unjoined;
 }
 
 void setup_advise(struct detection *it)
 {
 	const uint8_t last = vouch__scene_last_primary(it->scene);
 
-	if (!awaits_setup(it->look, it->name) || last == VOUCH_NO_NODE)
+	if (!awaits_setup(it->snapshot, it->name) || last == VOUCH_NO_NODE)
 		return;
 	fix(it, "On %s, run: vouch %s%s --name=%s", it->name,
 	    last == it->node ? "setup" : "join ",
 	    last == it->node ? "" : it->scene->evidence->nodes[last].name,
-	    it->look->config->name);
+	    it->snapshot->config->name);
 }

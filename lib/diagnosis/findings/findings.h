@@ -12,7 +12,7 @@ extern const struct finding_row finding_rows[];
 extern const size_t finding_row_count;
 
 /* Makes the lines of `vouch doctor`. */
-void vouch__doctor_examine(const struct look *look,
+void vouch__doctor_examine(const struct look *snapshot,
 			   struct doctor_findings *findings);
 
 struct doctor_examination {
@@ -27,23 +27,24 @@ void doctor_successor_examine(struct doctor_examination *it, uint32_t primary,
 
 /* Returns the first row of that place whose order is above `after` and which
  * `vouch status` shows, with the nodes that it is about. Otherwise NULL. */
-const struct finding_row *finding_next(const struct look *look,
+const struct finding_row *finding_next(const struct look *snapshot,
 				       enum finding_place place, int after,
 				       struct vouch_node_set *about);
 /* Returns true if `vouch status` would show that row. */
-int finding_is_shown(const struct finding_row *row, const struct look *look,
+int finding_is_shown(const struct finding_row *row, const struct look *snapshot,
 		     struct vouch_node_set *about);
 /* Returns the first row with that function. */
 const struct finding_row *finding_row_of(finding_detect *function);
 enum advice_form { COMMAND_ONLY, WHOLE_ADVICE };
 /* Writes what `vouch status` advises for that row and node, as one line. */
-void finding_advice(const struct finding_row *row, const struct look *look,
+void finding_advice(const struct finding_row *row, const struct look *snapshot,
 		    uint8_t node, enum advice_form form,
 		    char text[DOCTOR_TEXT_SIZE]);
-void findings_remark(const struct look *look, struct vouch_summary *summary);
+void findings_remark(const struct look *snapshot,
+		     struct vouch_summary *summary);
 
 /* Returns true if this node has that finding. `reason` may be NULL. */
-int finding_is_local(const struct finding_row *row, const struct look *look,
+int finding_is_local(const struct finding_row *row, const struct look *snapshot,
 		     char *reason);
 
 #endif

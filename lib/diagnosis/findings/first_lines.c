@@ -10,7 +10,7 @@
 #include "summary/obstacle_text.h"
 
 struct filling {
-	const struct look *look;
+	const struct look *snapshot;
 	const struct vouch_scene *scene;
 	const struct vouch_node_set *about;
 	uint8_t primary;
@@ -96,7 +96,7 @@ static void obstacle_text(const struct filling *filling, char letter,
 {
 	const struct vouch_obstacle *obstacle =
 		&filling->scene->resource->obstacle;
-	struct vouch_obstacle_words words;
+	struct vouch_obstacle_description words;
 
 	if (filling->about->count > 0) {
 		const struct vouch_node_state *state = vouch__scene_state(
@@ -105,7 +105,7 @@ static void obstacle_text(const struct filling *filling, char letter,
 		obstacle = letter == 'd' || letter == 'D' ? &state->unfenced
 							  : &state->obstacle;
 	}
-	words = vouch__obstacle_words(obstacle, first_of(filling));
+	words = vouch__obstacle_describe(obstacle, first_of(filling));
 	(void)snprintf(text, VOUCH_NAMES_SIZE, "%.*s", VOUCH_NAMES_SIZE - 1,
 		       letter == 'b' || letter == 'd' ? words.what
 						      : words.type);
@@ -223,9 +223,9 @@ static int fill(const struct filling *filling, const char *template, char *text,
 	return used + 1 < size;
 }
 
-static void type_tell(const struct filling *filling,
-		      const struct finding_row *row,
-		      struct vouch_summary *summary)
+static void command_add(const struct filling *filling,
+			const struct finding_row *row,
+			struct vouch_summary *summary)
 {
 	char text[VOUCH_COMMAND_SIZE], on[VOUCH_NAMES_SIZE] = "";
 
@@ -238,9 +238,9 @@ static void type_tell(const struct filling *filling,
 	vouch__summary_type(summary, on, "%s", text);
 }
 
-static void row_tell_from(const struct filling *filling,
-			  const struct finding_row *row, size_t first,
-			  struct vouch_summary *summary)
+static void row_describe_from(const struct filling *filling,
+			      const struct finding_row *row, size_t first,
+			      struct vouch_summary *summary)
 {
 	char text[VOUCH_SENTENCE_SIZE];
 
@@ -250,28 +250,29 @@ static void row_tell_from(const struct filling *filling,
 			vouch__summary_say(summary, row->from, "%s", text);
 	}
 	if (row->advise)
-		row->advise(filling->look, row->from, summary);
-	type_tell(filling, row, summary);
+		row->advise(filling->snapshot, row->from, summary);
+	command_add(filling, row, summary);
 }
 
-static void row_tell(const struct filling *filling,
-		     const struct finding_row *row,
-		     struct vouch_summary *summary)
+static void row_describe(const struct filling *filling,
+			 const struct finding_row *row,
+			 struct vouch_summary *summary)
 {
-	row_tell_from(filling, row, 0, summary);
+	row_describe_from(filling, row, 0, summary);
 }
 
-void finding_advice(const struct finding_row *row, const struct look *look,
+void finding_advice(const struct finding_row *row, const struct look *snapshot,
 		    uint8_t node, enum advice_form form,
 		    char text[DOCTOR_TEXT_SIZE])
 {
 	const struct vouch_node_set about = { 1, { node } };
-	const struct filling filling = { look, &look->scene, &about,
-					 vouch__scene_primary(&look->scene) };
+	const struct filling filling = { snapshot, &snapshot->scene, &about,
+					 vouch__scene_primary(
+						 &snapshot->scene) };
 	struct vouch_summary advice = { .count = 0 };
 
-	row_tell_from(&filling, row, form == WHOLE_ADVICE ? 1 : ROW_SENTENCES,
-		      &advice);
+	row_describe_from(&filling, row,
+			  form == WHOLE_ADVICE ? 1 : ROW_SENTENCES, &advice);
 	text[0] = '\0';
 	VOUCH_EACH (sentence, advice.sentences, advice.count)
 		vouch__append(text, DOCTOR_TEXT_SIZE, " ", "%s",
@@ -281,9 +282,9 @@ void finding_advice(const struct finding_row *row, const struct look *look,
 			      advice.command.text);
 }
 
-static void also_tell(const struct filling *filling,
-		      const struct finding_row *row,
-		      struct vouch_summary *summary)
+static void also_add(const struct filling *filling,
+		     const struct finding_row *row,
+		     struct vouch_summary *summary)
 {
 	char text[VOUCH_SENTENCE_SIZE];
 
@@ -305,7 +306,7 @@ static int cause_append(const struct filling *filling,
 
 	if (!row->also || strchr(row->also, ':') ||
 	    (row->detect != detect_asynchronous &&
-	     is_asynchronous(filling->look)))
+	     is_asynchronous(filling->snapshot)))
 		return 0;
 	(void)fill(filling, row->also, cause, sizeof(cause));
 	if (stop + 2 + strlen(cause) >= sizeof(first->text))
@@ -315,8 +316,8 @@ static int cause_append(const struct filling *filling,
 	return 1;
 }
 
-static void troubles_tell(struct filling *filling, int wants_cause,
-			  struct vouch_summary *summary)
+static void troubles_describe(struct filling *filling, int wants_cause,
+			      struct vouch_summary *summary)
 {
 	const struct vouch_node_set *before = filling->about;
 	struct vouch_node_set about;
@@ -324,15 +325,15 @@ static void troubles_tell(struct filling *filling, int wants_cause,
 	int after = 0;
 
 	filling->about = &about;
-	while ((row = finding_next(filling->look, IN_TROUBLES, after,
+	while ((row = finding_next(filling->snapshot, IN_TROUBLES, after,
 				   &about))) {
 		if (after != 0)
-			also_tell(filling, row, summary);
+			also_add(filling, row, summary);
 		else if (wants_cause &&
 			 cause_append(filling, row, &summary->sentences[0]))
-			row_tell_from(filling, row, 1, summary);
+			row_describe_from(filling, row, 1, summary);
 		else
-			row_tell(filling, row, summary);
+			row_describe(filling, row, summary);
 		after = row->order;
 	}
 	filling->about = before;
@@ -355,8 +356,8 @@ static const char *promise_of(const struct filling *filling)
 }
 
 /* The promise replaces the first sentence only if nothing is wrong. */
-static void promise_tell(const struct filling *filling,
-			 struct vouch_summary *summary)
+static void promise_describe(const struct filling *filling,
+			     struct vouch_summary *summary)
 {
 	struct vouch_sentence *first = &summary->sentences[0];
 	char text[VOUCH_SENTENCE_SIZE];
@@ -370,8 +371,8 @@ static void promise_tell(const struct filling *filling,
 }
 
 /* The forecast of a failover is printed only if nothing is wrong. */
-static void forecast_tell(struct filling *filling,
-			  struct vouch_summary *summary)
+static void forecast_describe(struct filling *filling,
+			      struct vouch_summary *summary)
 {
 	static const struct finding_row after_crash = {
 		.says = { "A crash of PostgreSQL on @p also causes a failover "
@@ -389,12 +390,12 @@ static void forecast_tell(struct filling *filling,
 	};
 
 	if (!vouch__scene_is_managed(filling->scene)) {
-		row_tell(filling, &by_hand, summary);
+		row_describe(filling, &by_hand, summary);
 		return;
 	}
-	promise_tell(filling, summary);
+	promise_describe(filling, summary);
 	if (filling->scene->replay_due_mb > VOUCH_LONG_REPLAY_MB)
-		row_tell(filling, &after_crash, summary);
+		row_describe(filling, &after_crash, summary);
 }
 
 /* Replaces the advice, which follows "No primary" and the cause of the veto. */
@@ -406,14 +407,14 @@ static void advice_replace(const struct filling *filling,
 	char names[VOUCH_NAMES_SIZE];
 
 	summary->count = 2;
-	if (finding_is_shown(finding_row_of(detect_offline), filling->look,
+	if (finding_is_shown(finding_row_of(detect_offline), filling->snapshot,
 			     &offline)) {
 		vouch__scene_names(filling->scene, &offline, "or", names);
 		vouch__summary_say(summary, "rule 370: offline",
 				   "Start %s, if possible.", names);
 	}
 	summary->command = (struct vouch_command){ "", "" };
-	row_tell_from(filling, row, first, summary);
+	row_describe_from(filling, row, first, summary);
 }
 
 /* The evidence shows that a server is needed, but not what keeps it down. */
@@ -425,21 +426,21 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		detect_down_and_blocked, detect_mending_is_awaited,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
-	const uint64_t needed =
-		vouch__refused_tell(candidate->evidence, candidate->verdict,
-				    candidate->remedies, summary);
+	const uint64_t needed = vouch__refused_summarize(
+		candidate->evidence, candidate->verdict, candidate->remedies,
+		summary);
 	const struct finding_row *row = finding_row_of(detect_fencing_off);
 	struct vouch_node_set found, one = { .count = 1 };
 
 	summary->has_long_first_line = 1;
 	filling.about = &one;
-	if (finding_is_shown(row, filling.look, &found)) {
+	if (finding_is_shown(row, filling.snapshot, &found)) {
 		advice_replace(&filling, row, 1, summary);
 		return;
 	}
 	for (size_t i = 0; i < VOUCH_COUNT(causes); i++) {
 		row = finding_row_of(causes[i]);
-		(void)finding_is_shown(row, filling.look, &found);
+		(void)finding_is_shown(row, filling.snapshot, &found);
 		VOUCH_EACH (node, found.nodes, found.count) {
 			if (!(needed >> *node & 1))
 				continue;
@@ -455,28 +456,29 @@ static int is_complete(const struct finding_row *row)
 	return row->says[1] != NULL;
 }
 
-void look_first_lines(const struct look *look, struct vouch_summary *summary)
+void snapshot_first_lines(const struct look *snapshot,
+			  struct vouch_summary *summary)
 {
-	const struct vouch_scene *scene = &look->scene;
+	const struct vouch_scene *scene = &snapshot->scene;
 	struct vouch_node_set about;
-	struct filling filling = { look, scene, &about,
+	struct filling filling = { snapshot, scene, &about,
 				   vouch__scene_primary(scene) };
 	/* One of "two-primaries", "silent" and "primary" is always found. */
 	const struct finding_row *row =
-		finding_next(look, IN_FIRST_LINE, 0, &about);
+		finding_next(snapshot, IN_FIRST_LINE, 0, &about);
 
 	memset(summary, 0, sizeof(*summary));
 	VOUCH_PRINT(summary->situation, "%s", row->situation);
-	row_tell(&filling, row, summary);
+	row_describe(&filling, row, summary);
 	if (is_complete(row))
 		return;
 	if (row->detect == detect_refused)
 		veto_describe(filling, summary);
 	else
-		troubles_tell(&filling, row->detect == detect_no_successor,
-			      summary);
-	also_tell(&filling, row, summary);
+		troubles_describe(&filling, row->detect == detect_no_successor,
+				  summary);
+	also_add(&filling, row, summary);
 	if (summary->count == 1 && row->detect != detect_followed &&
 	    about.count > 0)
-		forecast_tell(&filling, summary);
+		forecast_describe(&filling, summary);
 }

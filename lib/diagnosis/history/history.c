@@ -333,8 +333,8 @@ static time_t seconds_of(const char *utc)
 
 /* Returns true if the list already has this node's veto, from any node's
  * report. */
-static int is_told(const struct vouch_happenings *list,
-		   const struct vouch_node_state *node)
+static int is_reported(const struct vouch_happenings *list,
+		       const struct vouch_node_state *node)
 {
 	for (uint32_t i = 0; i < list->count; i++) {
 		const struct vouch_happening *one = &list->items[i];
@@ -381,7 +381,8 @@ static void shown_gather(struct vouch_context *context,
 		time_t when = (time_t)node->when_s;
 
 		if (strcmp(node->action, "promote") != 0 || node->is_warning ||
-		    when == 0 || is_told(list, node) || !gmtime_r(&when, &utc))
+		    when == 0 || is_reported(list, node) ||
+		    !gmtime_r(&when, &utc))
 			continue;
 		vouch__happening_begin(&happening);
 		happening.end = VOUCH_END_DENIED;

@@ -38,8 +38,8 @@ static const char *name_of(const struct site_view *view, uint32_t node)
 	return view->both.members[node].name;
 }
 
-void site_known_tell(const struct site_view *view, uint64_t written_ms,
-		     struct vouch_summary *summary)
+void site_known_describe(const struct site_view *view, uint64_t written_ms,
+			 struct vouch_summary *summary)
 {
 	const uint32_t best = site_furthest(view, 0);
 	const uint64_t own =
@@ -83,8 +83,8 @@ static void idle_find(const struct site_view *view,
 			vouch__name_list_add(idle, name_of(view, i));
 }
 
-int site_trouble_tell(const struct site_view *view,
-		      char text[VOUCH_SENTENCE_SIZE])
+int site_trouble_describe(const struct site_view *view,
+			  char text[VOUCH_SENTENCE_SIZE])
 {
 	const char *follower =
 		site_follows(view) ? view->sites.own : view->sites.other;
@@ -116,8 +116,9 @@ int site_trouble_tell(const struct site_view *view,
 	return text[0] != '\0';
 }
 
-static void following_tell(const struct site_view *view, const uint8_t *parted,
-			   struct vouch_summary *summary)
+static void following_describe(const struct site_view *view,
+			       const uint8_t *parted,
+			       struct vouch_summary *summary)
 {
 	char trouble[VOUCH_SENTENCE_SIZE];
 
@@ -138,7 +139,7 @@ static void following_tell(const struct site_view *view, const uint8_t *parted,
 		vouch__summary_type(summary, name_of(view, i), "vouch rejoin");
 		return;
 	}
-	if (!site_trouble_tell(view, trouble)) {
+	if (!site_trouble_describe(view, trouble)) {
 		say("No node of this site is promoted unless an operator moves "
 		    "the primary here or accepts data loss.");
 		return;
@@ -150,8 +151,8 @@ static void following_tell(const struct site_view *view, const uint8_t *parted,
 }
 
 /* Returns false if no server of the other site refuses. */
-static int refusal_tell(const struct site_view *view,
-			struct vouch_summary *summary)
+static int refusal_describe(const struct site_view *view,
+			    struct vouch_summary *summary)
 {
 	const uint32_t node = site_other_refusing(view);
 
@@ -167,20 +168,20 @@ static int refusal_tell(const struct site_view *view,
 	return 1;
 }
 
-static void silent_tell(const struct site_view *view,
-			struct vouch_summary *summary)
+static void silent_describe(const struct site_view *view,
+			    struct vouch_summary *summary)
 {
 	const uint32_t best = site_furthest(view, 0);
 	const char *node =
 		best < view->own_count ? name_of(view, best) : view->both.node;
 
 	situation_begin(summary, "site-silent");
-	if (refusal_tell(view, summary))
+	if (refusal_describe(view, summary))
 		return;
 	say("This site (%s) has no primary, and site %s is unreachable. The "
 	    "primary may still be running there.",
 	    view->sites.own, view->sites.other);
-	site_known_tell(view, 0, summary);
+	site_known_describe(view, 0, summary);
 	say("Check site %s first. If that site is powered off and will stay "
 	    "off, run on %s:",
 	    view->sites.other, node);
@@ -189,8 +190,8 @@ static void silent_tell(const struct site_view *view,
 }
 
 /* No confirmation names the other site's branch. */
-static void dispute_tell(const struct site_view *view,
-			 struct vouch_summary *summary)
+static void dispute_describe(const struct site_view *view,
+			     struct vouch_summary *summary)
 {
 	const uint32_t none = view->both.member_count,
 		       own = site_own_primary(view),
@@ -226,34 +227,34 @@ static void dispute_tell(const struct site_view *view,
 }
 
 /* Returns true if a pushed CIB has removed the seal, and no node offers it. */
-static int lost_seal_tell(const struct site_view *view,
-			  struct vouch_summary *summary)
+static int lost_seal_describe(const struct site_view *view,
+			      struct vouch_summary *summary)
 {
-	const struct vouch_site_notice *told = NULL;
+	const struct vouch_site_notice *published = NULL;
 
 	VOUCH_EACH (answer, view->answers, view->both.member_count) {
 		if (answer->notice.seal_epoch != 0)
 			return 0;
 		if (answer->notice.lacks_seal)
-			told = &answer->notice;
+			published = &answer->notice;
 	}
-	if (!told)
+	if (!published)
 		return 0;
 	say("Only the last primary of site %s can still have the seal. To "
 	    "continue the move, have Pacemaker start PostgreSQL on all nodes "
 	    "of that site.",
-	    told->site);
+	    published->site);
 	say("If that is impossible or does not help, power off site %s. Then "
 	    "run on %s:",
-	    told->other, told->node);
-	vouch__summary_type(summary, told->node, "vouch site lost %s",
-			    told->other);
+	    published->other, published->node);
+	vouch__summary_type(summary, published->node, "vouch site lost %s",
+			    published->other);
 	return 1;
 }
 
 /* Both sites follow: the seal is on its way, or in a file. */
-static void between_tell(const struct site_view *view,
-			 struct vouch_summary *summary)
+static void between_describe(const struct site_view *view,
+			     struct vouch_summary *summary)
 {
 	const int is_ours = !vouch__site_seal_is_due(&view->facts);
 
@@ -262,7 +263,7 @@ static void between_tell(const struct site_view *view,
 	    "site %s has not taken over yet.",
 	    is_ours ? view->sites.own : view->sites.other,
 	    is_ours ? view->sites.other : view->sites.own);
-	if (lost_seal_tell(view, summary))
+	if (lost_seal_describe(view, summary))
 		return;
 	for (uint32_t i = 0; i < view->both.member_count && summary->count == 1;
 	     i++)
@@ -281,8 +282,8 @@ static void between_tell(const struct site_view *view,
 			    is_ours ? view->sites.other : view->sites.own);
 }
 
-static void unsure_tell(const struct site_view *view,
-			struct vouch_summary *summary)
+static void unsure_describe(const struct site_view *view,
+			    struct vouch_summary *summary)
 {
 	situation_begin(summary, "site-unsure");
 	say("This site (%s) has no primary: it was down, and site %s may have "
@@ -294,7 +295,7 @@ static void unsure_tell(const struct site_view *view,
 		    view->sites.other);
 		return;
 	}
-	if (refusal_tell(view, summary))
+	if (refusal_describe(view, summary))
 		return;
 	say("Site %s is unreachable. When that site responds, vouch continues "
 	    "automatically.",
@@ -306,8 +307,8 @@ static void unsure_tell(const struct site_view *view,
 }
 
 /* Rule 763. */
-static void forgetful_tell(const struct site_view *view,
-			   struct vouch_summary *summary)
+static void forgetful_describe(const struct site_view *view,
+			       struct vouch_summary *summary)
 {
 	vouch__summary_also(summary, FROM,
 			    "an offline or reinstalled node of this site may "
@@ -323,8 +324,9 @@ static void forgetful_tell(const struct site_view *view,
 				    "run 'vouch site lost' at the other site.");
 }
 
-void site_situation_tell(const struct site_view *view, const uint8_t *parted,
-			 struct vouch_summary *summary)
+void site_situation_describe(const struct site_view *view,
+			     const uint8_t *parted,
+			     struct vouch_summary *summary)
 {
 	const uint32_t none = view->both.member_count,
 		       own = site_own_primary(view),
@@ -341,13 +343,13 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 		say("At least one of the two primaries is demoted within one "
 		    "monitor interval. Keep clients away from both.");
 	} else if (vouch__site_is_disputed(facts)) {
-		dispute_tell(view, summary);
+		dispute_describe(view, summary);
 	} else if (!site_follows(view) && own == none &&
 		   facts->sure != VOUCH_YES &&
 		   facts->sure_nearby != VOUCH_YES) {
-		unsure_tell(view, summary);
+		unsure_describe(view, summary);
 	} else if (!site_follows(view)) {
-		if (own < none && site_trouble_tell(view, trouble))
+		if (own < none && site_trouble_describe(view, trouble))
 			vouch__summary_also(summary, FROM, "%s", trouble);
 	} else if (own < none) {
 		situation_begin(summary, "site-writes");
@@ -357,9 +359,9 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 		say("Pacemaker demotes that server automatically. Anything "
 		    "that clients write to it now may be lost.");
 	} else if (other < none) {
-		following_tell(view, parted, summary);
+		following_describe(view, parted, summary);
 	} else if (site_others_answering(view) == 0) {
-		silent_tell(view, summary);
+		silent_describe(view, summary);
 	} else if (facts->other.role == VOUCH_SITE_UNKNOWN ||
 		   (facts->other.role == VOUCH_SITE_HOLDS &&
 		    vouch__site_supersedes(&facts->other, &facts->own))) {
@@ -373,7 +375,7 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 				    name_of(view, site_furthest(view, 1)),
 				    "vouch status");
 	} else {
-		between_tell(view, summary);
+		between_describe(view, summary);
 	}
 	for (uint32_t i = 0; i < view->own_count; i++) {
 		if (!view->answers[i].is_recent ||
@@ -385,7 +387,7 @@ void site_situation_tell(const struct site_view *view, const uint8_t *parted,
 		break;
 	}
 	if (!vouch__site_remembers(facts))
-		forgetful_tell(view, summary);
+		forgetful_describe(view, summary);
 	if (site_earlier_release(view) < none)
 		vouch__summary_also(summary, FROM,
 				    "%s runs an earlier release of vouch. "

@@ -98,19 +98,19 @@ enum vouch_error_code site_notice_read(const struct vouch_config *config,
 {
 	const char *begin = text + strspn(text, BLANKS);
 	size_t length = strcspn(begin, "\r\n");
-	const char *told = begin + length + strspn(begin + length, BLANKS);
+	const char *signature = begin + length + strspn(begin + length, BLANKS);
 	VOUCH_OWNED_JSON(json) = NULL;
 	char digits[DIGITS + 1];
 
 	memset(notice, 0, sizeof(*notice));
 	while (length > 0 && strchr(BLANKS, begin[length - 1]))
 		length--;
-	if (begin[0] != '{' || strcspn(told, BLANKS) != DIGITS)
+	if (begin[0] != '{' || strcspn(signature, BLANKS) != DIGITS)
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the content was not written by 'vouch "
 					"site', or is truncated");
 	VOUCH_TRY(digest_make(config, begin, length, digits, error));
-	if (CRYPTO_memcmp(digits, told, DIGITS) != 0)
+	if (CRYPTO_memcmp(digits, signature, DIGITS) != 0)
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,
 			"the signature is invalid (P6-A1): the content was "

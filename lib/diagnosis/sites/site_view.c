@@ -65,7 +65,7 @@ struct asker {
 	struct site_view *view;
 	uint32_t node;
 	struct vouch_deadline deadline;
-	struct vouch_pg_site_answer told;
+	struct vouch_pg_site_answer response;
 	pthread_t thread;
 	int is_started;
 };
@@ -77,11 +77,11 @@ static void *ask(void *data)
 
 	answer->answers = vouch__pg_site_ask(&it->view->both,
 					     &it->view->both.members[it->node],
-					     it->deadline, &it->told,
+					     it->deadline, &it->response,
 					     &answer->why) == VOUCH_OK;
-	answer->reach = answer->answers	     ? VOUCH_REACH_ANSWERS
-			: it->told.is_silent ? VOUCH_REACH_SILENT
-					     : VOUCH_REACH_REFUSES;
+	answer->reach = answer->answers		 ? VOUCH_REACH_ANSWERS
+			: it->response.is_silent ? VOUCH_REACH_SILENT
+						 : VOUCH_REACH_REFUSES;
 	return NULL;
 }
 
@@ -94,12 +94,12 @@ static enum vouch_error_code notice_take(const struct asker *it,
 	const char *site = it->node < view->own_count ? view->sites.own
 						      : view->sites.other;
 
-	if (it->told.notice[0] == '\0')
+	if (it->response.notice[0] == '\0')
 		return vouch__error_set(
 			&answer->why, VOUCH_E_NOT_FOUND,
 			"the node has no record of the two sites yet, or runs "
 			"an earlier release of vouch");
-	if (site_notice_read(&view->both, it->told.notice, &answer->notice,
+	if (site_notice_read(&view->both, it->response.notice, &answer->notice,
 			     &answer->why) != VOUCH_OK)
 		return vouch__error_prefix(&answer->why,
 					   "the node's site notice is invalid");
@@ -118,10 +118,10 @@ static void answer_take(const struct asker *it,
 {
 	struct vouch_site_notice *notice = &answer->notice;
 
-	answer->is_writable = it->told.is_writable;
-	answer->position = it->told.position;
-	answer->replayed = it->told.replayed;
-	answer->run = it->told.started_ms;
+	answer->is_writable = it->response.is_writable;
+	answer->position = it->response.position;
+	answer->replayed = it->response.replayed;
+	answer->run = it->response.started_ms;
 	answer->has_notice = notice_take(it, answer) == VOUCH_OK;
 	if (!answer->has_notice) {
 		memset(notice, 0, sizeof(*notice));
@@ -131,8 +131,8 @@ static void answer_take(const struct asker *it,
 		notice->state.has_branch == VOUCH_YES
 			? notice->run != 0 && notice->run == answer->run
 			: notice->at_ms >= answer->run;
-	answer->is_recent = notice->at_ms + RECENT_MS >= it->told.now_ms &&
-			    notice->at_ms <= it->told.now_ms + RECENT_MS;
+	answer->is_recent = notice->at_ms + RECENT_MS >= it->response.now_ms &&
+			    notice->at_ms <= it->response.now_ms + RECENT_MS;
 	if (answer->is_recent)
 		return;
 	notice->streams = notice->wishes_move = 0;
@@ -358,7 +358,7 @@ uint32_t site_furthest(const struct site_view *view, int of_other)
 	return best;
 }
 
-uint32_t site_seal_teller(const struct site_view *view)
+uint32_t site_seal_reporter(const struct site_view *view)
 {
 	uint32_t i = vouch__site_seal_is_due(&view->facts)
 			     ? view->own_count

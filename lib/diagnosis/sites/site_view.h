@@ -64,7 +64,7 @@ uint32_t site_own_primary(const struct site_view *view);
 uint32_t site_other_primary(const struct site_view *view);
 uint32_t site_furthest(const struct site_view *view, int of_other);
 /* The node of the other site that offers a seal which this site could take. */
-uint32_t site_seal_teller(const struct site_view *view);
+uint32_t site_seal_reporter(const struct site_view *view);
 /* A node of the other site whose server runs, and answers no query. */
 uint32_t site_other_refusing(const struct site_view *view);
 /* A node of either site that runs an earlier release. */
@@ -108,16 +108,17 @@ site_notice_read(const struct vouch_config *config, const char *text,
 
 /* How far behind this site was, and when. `written_ms`: its last commit; 0: not
  * known. */
-void site_known_tell(const struct site_view *view, uint64_t written_ms,
-		     struct vouch_summary *summary);
+void site_known_describe(const struct site_view *view, uint64_t written_ms,
+			 struct vouch_summary *summary);
 /* Takes the place of the first lines where this site follows, or may have been
  * replaced. Else it adds what is wrong with the other site. `parted`: by this
  * site's members. */
-void site_situation_tell(const struct site_view *view, const uint8_t *parted,
-			 struct vouch_summary *summary);
+void site_situation_describe(const struct site_view *view,
+			     const uint8_t *parted,
+			     struct vouch_summary *summary);
 /* What is wrong between the sites, in one sentence; 0: nothing. */
-int site_trouble_tell(const struct site_view *view,
-		      char text[VOUCH_SENTENCE_SIZE]);
+int site_trouble_describe(const struct site_view *view,
+			  char text[VOUCH_SENTENCE_SIZE]);
 /* The nodes of both sites where this one follows, else those of the other one.
  */
 void site_table(const struct site_view *view, const uint8_t *parted,

@@ -231,9 +231,9 @@ static uint64_t newer_epoch(const struct vouch_witness *witness,
 	return 0;
 }
 
-static void refused_tell(const struct vouch_marker *marker,
-			 const struct vouch_witness *witness,
-			 struct vouch_standing *standing)
+static void refused_describe(const struct vouch_marker *marker,
+			     const struct vouch_witness *witness,
+			     struct vouch_standing *standing)
 {
 	const char *who = "";
 	uint64_t epoch = newer_epoch(witness, standing->verdict, &who);
@@ -248,9 +248,9 @@ static void refused_tell(const struct vouch_marker *marker,
 			      "%s shows epoch %" PRIu64, who, epoch);
 }
 
-static void held_tell(const struct vouch_config *config,
-		      const struct vouch_marker *marker,
-		      struct vouch_standing *standing)
+static void held_describe(const struct vouch_config *config,
+			  const struct vouch_marker *marker,
+			  struct vouch_standing *standing)
 {
 	standing->epoch = marker->epoch;
 	standing->timeline = marker->timeline;
@@ -271,9 +271,9 @@ static void held_tell(const struct vouch_config *config,
 		    VOUCH_LSN(marker->start_lsn));
 }
 
-static void unread_tell(const struct vouch_config *config,
-			const struct vouch_error *error,
-			struct vouch_standing *standing)
+static void unread_describe(const struct vouch_config *config,
+			    const struct vouch_error *error,
+			    struct vouch_standing *standing)
 {
 	if (error->code == VOUCH_E_NOT_FOUND) {
 		standing->hold = VOUCH_HOLD_NOT;
@@ -301,17 +301,17 @@ void vouch__standing_read(const struct vouch_config *config,
 
 	memset(standing, 0, sizeof(*standing));
 	if (vouch__marker_read(config, &marker, &error) != VOUCH_OK) {
-		unread_tell(config, &error, standing);
+		unread_describe(config, &error, standing);
 		return;
 	}
 	standing->verdict = vouch__marker_judge(config, &marker, witness);
 	if (standing->verdict == VOUCH_MARKER_ACCEPTED) {
-		held_tell(config, &marker, standing);
+		held_describe(config, &marker, standing);
 		return;
 	}
 	standing->hold = VOUCH_HOLD_REFUSED;
 	standing->epoch = marker.epoch;
-	refused_tell(&marker, witness, standing);
+	refused_describe(&marker, witness, standing);
 }
 
 /* --- a crashed primary ---------------------------------------------------- */

@@ -18,37 +18,37 @@ static enum vouch_error_code file_observe(struct vouch_context *context,
 {
 	const struct vouch_config *config = context->config;
 	struct json_object *json = NULL;
-	enum vouch_error_code code =
-		vouch__state_read(config, VOUCH_FILE_WORD, &json, error);
+	enum vouch_error_code code = vouch__state_read(
+		config, VOUCH_FILE_AUTHORIZATION, &json, error);
 
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
 	if (code != VOUCH_OK && code != VOUCH_E_CORRUPT &&
 	    code != VOUCH_E_MALFORMED)
 		return code;
-	vouch__word_place(code == VOUCH_OK ? vouch__json_line(json) : NULL,
-			  VOUCH_WORD_AUTHORIZE, config->name, config->node,
-			  &list->words[list->count++]);
+	vouch__override_place(code == VOUCH_OK ? vouch__json_line(json) : NULL,
+			      VOUCH_WORD_AUTHORIZE, config->name, config->node,
+			      &list->words[list->count++]);
 	json_object_put(json);
 	return VOUCH_OK;
 }
 
 static enum vouch_error_code file_record(struct vouch_context *context,
-					 const struct vouch_word *word,
+					 const struct vouch_word *override,
 					 struct vouch_error *error)
 {
 	char text[VOUCH_WORD_SIZE];
 	VOUCH_OWNED_JSON(json) = NULL;
 
-	if (word->kind != VOUCH_WORD_AUTHORIZE ||
-	    strcmp(word->node, context->config->node) != 0)
+	if (override->kind != VOUCH_WORD_AUTHORIZE ||
+	    strcmp(override->node, context->config->node) != 0)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"without a cluster manager, a node can "
 					"authorize only its own promotion");
-	VOUCH_TRY(vouch__word_encode(word, text, error));
+	VOUCH_TRY(vouch__word_encode(override, text, error));
 	VOUCH_TRY(vouch__json_parse(text, strlen(text), &json, error));
-	return vouch__state_write(context->config, VOUCH_FILE_WORD, json,
-				  error);
+	return vouch__state_write(context->config, VOUCH_FILE_AUTHORIZATION,
+				  json, error);
 }
 
 static enum vouch_error_code no_cluster(struct vouch_error *error)
@@ -75,29 +75,29 @@ enum vouch_error_code vouch__words_observe(struct vouch_context *context,
 	return ops->words_observe(context->cluster, deadline, list, error);
 }
 
-static enum vouch_error_code word_put(struct vouch_context *context,
-				      const struct vouch_word *word,
-				      struct vouch_deadline deadline,
-				      struct vouch_error *error)
+static enum vouch_error_code override_put(struct vouch_context *context,
+					  const struct vouch_word *override,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
 {
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 
 	if (!ops)
-		return file_record(context, word, error);
-	return ops->word_record(context->cluster, deadline, word, error);
+		return file_record(context, override, error);
+	return ops->word_record(context->cluster, deadline, override, error);
 }
 
-static enum vouch_error_code word_take_back(struct vouch_context *context,
-					    enum vouch_word_kind kind,
-					    const char *node,
-					    struct vouch_deadline deadline,
-					    struct vouch_error *error)
+static enum vouch_error_code override_withdraw(struct vouch_context *context,
+					       enum vouch_word_kind kind,
+					       const char *node,
+					       struct vouch_deadline deadline,
+					       struct vouch_error *error)
 {
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 
 	if (!ops)
-		return vouch__state_remove(context->config, VOUCH_FILE_WORD,
-					   error);
+		return vouch__state_remove(context->config,
+					   VOUCH_FILE_AUTHORIZATION, error);
 	return ops->word_remove(context->cluster, deadline, kind, node, error);
 }
 
@@ -115,17 +115,17 @@ static const struct vouch_field fields[] = {
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_word, fields);
 
-static enum vouch_error_code word_journal(struct vouch_context *context,
-					  const char *step,
-					  const struct vouch_word *word,
-					  const char *request_id,
-					  struct vouch_error *error)
+static enum vouch_error_code override_journal(struct vouch_context *context,
+					      const char *step,
+					      const struct vouch_word *override,
+					      const char *request_id,
+					      struct vouch_error *error)
 {
 	struct json_object *json = json_object_new_object();
 	enum vouch_error_code code = vouch__json_put_text(json, "step", step);
 
 	if (code == VOUCH_OK)
-		code = vouch__shape_put(&shape, word, json);
+		code = vouch__shape_put(&shape, override, json);
 	if (code == VOUCH_OK && request_id)
 		code = vouch__json_put_text(json, "request", request_id);
 	return vouch__journal_keep(context->journal, VOUCH_RECORD_WORD, json,
@@ -135,18 +135,18 @@ static enum vouch_error_code word_journal(struct vouch_context *context,
 /* Journals a failure as well, so that no reader takes the first record for
  * the outcome. */
 static enum vouch_error_code failed(struct vouch_context *context,
-				    const struct vouch_word *word,
+				    const struct vouch_word *override,
 				    enum vouch_error_code code)
 {
 	if (code != VOUCH_OK)
 		/* The caller gets the first error, which matters more. */
-		(void)!word_journal(context, "failed", word, NULL,
-				    VOUCH_IGNORED);
+		(void)!override_journal(context, "failed", override, NULL,
+					VOUCH_IGNORED);
 	return code;
 }
 
 enum vouch_error_code vouch__word_say(struct vouch_context *context,
-				      const struct vouch_word *word,
+				      const struct vouch_word *override,
 				      struct vouch_deadline deadline,
 				      struct vouch_error *error)
 {
@@ -154,14 +154,15 @@ enum vouch_error_code vouch__word_say(struct vouch_context *context,
 
 	if (context->cluster_ops && !context->cluster)
 		return no_cluster(error);
-	VOUCH_TRY(vouch__word_encode(word, text, error));
-	VOUCH_TRY(word_journal(context, "said", word, NULL, error));
-	return failed(context, word, word_put(context, word, deadline, error));
+	VOUCH_TRY(vouch__word_encode(override, text, error));
+	VOUCH_TRY(override_journal(context, "said", override, NULL, error));
+	return failed(context, override,
+		      override_put(context, override, deadline, error));
 }
 
-static const struct vouch_word *word_find(const struct vouch_word_list *list,
-					  enum vouch_word_kind kind,
-					  const char *node)
+static const struct vouch_word *
+override_find(const struct vouch_word_list *list, enum vouch_word_kind kind,
+	      const char *node)
 {
 	for (uint32_t i = 0; i < list->count; i++) {
 		if (list->words[i].kind == kind &&
@@ -174,7 +175,7 @@ static const struct vouch_word *word_find(const struct vouch_word_list *list,
 /* A malformed record, or one beyond the limit, can be revoked like any
  * other. */
 enum vouch_error_code vouch__word_revoke(struct vouch_context *context,
-					 const struct vouch_word *word,
+					 const struct vouch_word *override,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
@@ -184,39 +185,41 @@ enum vouch_error_code vouch__word_revoke(struct vouch_context *context,
 
 	if (code != VOUCH_OK && code != VOUCH_E_LIMIT)
 		return code;
-	if (code == VOUCH_OK && !word_find(&list, word->kind, word->node))
+	if (code == VOUCH_OK &&
+	    !override_find(&list, override->kind, override->node))
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"no such override or authorization is "
 					"recorded for %s. To list the recorded "
 					"ones, run: vouch status --proof",
-					word->node);
-	VOUCH_TRY(word_journal(context, "revoked", word, NULL, error));
-	return failed(context, word,
-		      word_take_back(context, word->kind, word->node, deadline,
-				     error));
+					override->node);
+	VOUCH_TRY(override_journal(context, "revoked", override, NULL, error));
+	return failed(context, override,
+		      override_withdraw(context, override->kind, override->node,
+					deadline, error));
 }
 
 /* --- whether they apply --------------------------------------------------- */
 
-int vouch__word_authorizes(const struct vouch_word *word, const char *cluster,
-			   const char *candidate, uint64_t newest)
+int vouch__word_authorizes(const struct vouch_word *override,
+			   const char *cluster, const char *candidate,
+			   uint64_t newest)
 {
-	return word->condition == VOUCH_PRESENT &&
-	       word->kind == VOUCH_WORD_AUTHORIZE &&
-	       strcmp(word->cluster, cluster) == 0 &&
-	       strcmp(word->node, candidate) == 0 && newest < INT64_MAX &&
-	       word->epoch == newest + 1;
+	return override->condition == VOUCH_PRESENT &&
+	       override->kind == VOUCH_WORD_AUTHORIZE &&
+	       strcmp(override->cluster, cluster) == 0 &&
+	       strcmp(override->node, candidate) == 0 && newest < INT64_MAX &&
+	       override->epoch == newest + 1;
 }
 
-int vouch__word_asserts(const struct vouch_word *word, const char *cluster,
+int vouch__word_asserts(const struct vouch_word *override, const char *cluster,
 			uint64_t newest, const struct vouch_view *view)
 {
-	return word->condition == VOUCH_PRESENT &&
-	       word->kind == VOUCH_WORD_ASSERT_DOWN &&
-	       strcmp(word->cluster, cluster) == 0 && newest != 0 &&
-	       word->epoch == newest && view->condition == VOUCH_PRESENT &&
-	       word->ring_leader == view->ring_leader &&
-	       word->ring_seq == view->ring_seq;
+	return override->condition == VOUCH_PRESENT &&
+	       override->kind == VOUCH_WORD_ASSERT_DOWN &&
+	       strcmp(override->cluster, cluster) == 0 && newest != 0 &&
+	       override->epoch == newest && view->condition == VOUCH_PRESENT &&
+	       override->ring_leader == view->ring_leader &&
+	       override->ring_seq == view->ring_seq;
 }
 
 /* --- using them ----------------------------------------------------------- */
@@ -233,32 +236,32 @@ enum vouch_error_code vouch__words_use(struct vouch_context *context,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__words_observe(context, deadline, &now, error));
 	for (uint32_t i = 0; i < used->count; i++) {
-		const struct vouch_word *word = &used->words[i];
+		const struct vouch_word *override = &used->words[i];
 		const struct vouch_word *found =
-			word_find(&now, word->kind, word->node);
+			override_find(&now, override->kind, override->node);
 
 		if (!found || found->condition != VOUCH_PRESENT ||
-		    strcmp(found->id, word->id) != 0)
+		    strcmp(found->id, override->id) != 0)
 			return vouch__error_set(
 				error, VOUCH_E_STATE,
 				"the override or authorization for %s was "
 				"revoked after the decision (P6-A1a); no node "
 				"was promoted",
-				word->node);
-		VOUCH_TRY(
-			word_journal(context, "used", word, request_id, error));
+				override->node);
+		VOUCH_TRY(override_journal(context, "used", override,
+					   request_id, error));
 	}
 	return VOUCH_OK;
 }
 
-void vouch__words_clear(struct vouch_context *context,
-			struct vouch_deadline deadline)
+void vouch__overrides_clear(struct vouch_context *context,
+			    struct vouch_deadline deadline)
 {
 	struct vouch_error error = { 0 };
 
-	VOUCH_EACH (word, context->words.words, context->words.count) {
-		if (word_take_back(context, word->kind, word->node, deadline,
-				   &error) != VOUCH_OK &&
+	VOUCH_EACH (override, context->words.words, context->words.count) {
+		if (override_withdraw(context, override->kind, override->node,
+				      deadline, &error) != VOUCH_OK &&
 		    context->progress)
 			context->progress(error.text);
 	}

@@ -27,21 +27,24 @@ vouch__words_observe(struct vouch_context *context,
 		     struct vouch_word_list *list, struct vouch_error *error);
 /* Journals the record, stores it, and waits for the confirmation. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__word_say(struct vouch_context *context, const struct vouch_word *word,
+vouch__word_say(struct vouch_context *context,
+		const struct vouch_word *override,
 		struct vouch_deadline deadline, struct vouch_error *error);
-/* Revokes the record of word->kind and word->node in the same way.
+/* Revokes the record of override->kind and override->node in the same way.
  * VOUCH_E_NOT_FOUND: there is none. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__word_revoke(struct vouch_context *context, const struct vouch_word *word,
+vouch__word_revoke(struct vouch_context *context,
+		   const struct vouch_word *override,
 		   struct vouch_deadline deadline, struct vouch_error *error);
 
 /* Pure. May `candidate` be promoted now, `newest` being the newest epoch
  * granted? */
-int vouch__word_authorizes(const struct vouch_word *word, const char *cluster,
-			   const char *candidate, uint64_t newest);
+int vouch__word_authorizes(const struct vouch_word *override,
+			   const char *cluster, const char *candidate,
+			   uint64_t newest);
 /* Pure. Returns true if the override is for this epoch and this very
  * membership. */
-int vouch__word_asserts(const struct vouch_word *word, const char *cluster,
+int vouch__word_asserts(const struct vouch_word *override, const char *cluster,
 			uint64_t newest, const struct vouch_view *view);
 
 /* Checks between the claim and the promotion that each record that the
@@ -51,8 +54,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__words_use(struct vouch_context *context, const char *request_id,
 		 struct vouch_deadline deadline, struct vouch_error *error);
 /* Housekeeping: what was used is void by its epoch, and need not lie around. */
-void vouch__words_clear(struct vouch_context *context,
-			struct vouch_deadline deadline);
+void vouch__overrides_clear(struct vouch_context *context,
+			    struct vouch_deadline deadline);
 
 /* --- accepted data losses ------------------------------------------------- */
 

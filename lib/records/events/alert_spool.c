@@ -166,14 +166,14 @@ static uint32_t spool_list(int spool, uint64_t numbers[VOUCH_ALERTS_WAITING])
 	int fd = open_directory(spool, ".");
 	DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
 	const struct dirent *entry;
-	uint32_t count = 0, looked = 0;
+	uint32_t count = 0, examined = 0;
 
 	if (!directory) {
 		if (fd >= 0)
 			(void)close(fd);
 		return 0;
 	}
-	while (count < VOUCH_ALERTS_WAITING && looked++ < ENTRIES_MAX &&
+	while (count < VOUCH_ALERTS_WAITING && examined++ < ENTRIES_MAX &&
 	       (entry = readdir(directory)) != NULL) {
 		uint64_t number = number_of(entry->d_name);
 

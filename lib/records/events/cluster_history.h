@@ -90,7 +90,7 @@ vouch__happening_put_more(struct json_object *json,
 struct json_object *
 vouch__happening_write(const struct vouch_happening *happening);
 
-/* Is it the grant with which `vouch begin-anew` began a new history? */
+/* Is it the grant with which `vouch begin-new_history` began a new history? */
 int vouch__happening_is_beginning(const struct vouch_happening *happening);
 /* Are the two one? */
 int vouch__happening_is_same(const struct vouch_happening *a,

@@ -6,7 +6,7 @@
 #include "records/events/cluster_history.h"
 #include "records/sites/sites.h"
 
-#define TOLD_KEY "happened"
+#define EVENTS_KEY "happened"
 
 /* --- this node's journal -------------------------------------------------- */
 
@@ -101,8 +101,8 @@ static void past_write(char text[VOUCH_CLOCK_SIZE])
 		text[0] = '\0';
 }
 
-static int is_to_be_told(const struct vouch_happenings *list, uint32_t at,
-			 const char *past)
+static int is_to_be_published(const struct vouch_happenings *list, uint32_t at,
+			      const char *past)
 {
 	const struct vouch_happening *one = &list->items[at];
 	const struct vouch_happening *last = &list->items[list->count - 1];
@@ -126,25 +126,25 @@ static void plain_make(char *text)
 }
 
 /* 0: there is no room for it. */
-static int one_add(struct json_object *notes, struct json_object *told,
+static int one_add(struct json_object *notes, struct json_object *published,
 		   const struct vouch_happening *one, size_t size)
 {
 	struct vouch_happening plain = *one;
 	struct json_object *json;
-	size_t count = json_object_array_length(told);
+	size_t count = json_object_array_length(published);
 	const char *text;
 
 	plain_make(plain.cause);
 	plain_make(plain.asked_by);
 	json = vouch__happening_write(&plain);
-	if (!json || json_object_array_add(told, json) != 0) {
+	if (!json || json_object_array_add(published, json) != 0) {
 		json_object_put(json);
 		return 0;
 	}
 	text = vouch__json_line(notes);
 	if (text && strlen(text) < size)
 		return 1;
-	(void)json_object_array_del_idx(told, count, 1);
+	(void)json_object_array_del_idx(published, count, 1);
 	return 0;
 }
 
@@ -156,25 +156,25 @@ void vouch__shared_history_put(struct json_object *notes,
 		.limit = VOUCH_SHARED_HISTORY_MAX, .standing = 1
 	};
 	struct vouch_happenings list = { 0 };
-	struct json_object *told = json_object_new_array();
+	struct json_object *published = json_object_new_array();
 	char past[VOUCH_CLOCK_SIZE];
 	uint32_t count = 0;
 
 	past_write(past);
-	if (vouch__json_put(notes, TOLD_KEY, told) == VOUCH_OK &&
+	if (vouch__json_put(notes, EVENTS_KEY, published) == VOUCH_OK &&
 	    vouch__happenings_recall(journal, node, &newest, &list,
 				     VOUCH_IGNORED) == VOUCH_OK)
 		vouch__happenings_settle(&list);
 	for (uint32_t i = list.count; i > 0 && count < VOUCH_SHARED_HISTORY_MAX;
 	     i--) {
-		if (!is_to_be_told(&list, i - 1, past))
+		if (!is_to_be_published(&list, i - 1, past))
 			continue;
-		if (!one_add(notes, told, &list.items[i - 1], size))
+		if (!one_add(notes, published, &list.items[i - 1], size))
 			break;
 		count++;
 	}
 	if (count == 0)
-		json_object_object_del(notes, TOLD_KEY);
+		json_object_object_del(notes, EVENTS_KEY);
 	vouch__happenings_release(&list);
 }
 
@@ -182,18 +182,18 @@ void vouch__shared_history_put(struct json_object *notes,
 
 static void notes_read(const char *notes, struct vouch_happenings *list)
 {
-	struct json_object *json = NULL, *told;
+	struct json_object *json = NULL, *published;
 	struct vouch_happening happening;
 
 	if (vouch__json_parse(notes, strlen(notes), &json, NULL) != VOUCH_OK)
 		return;
-	if (json_object_object_get_ex(json, TOLD_KEY, &told) &&
-	    json_object_is_type(told, json_type_array)) {
-		for (size_t i = 0; i < json_object_array_length(told) &&
+	if (json_object_object_get_ex(json, EVENTS_KEY, &published) &&
+	    json_object_is_type(published, json_type_array)) {
+		for (size_t i = 0; i < json_object_array_length(published) &&
 				   i < VOUCH_SHARED_HISTORY_MAX;
 		     i++) {
 			if (vouch__happening_read(
-				    json_object_array_get_idx(told, i), "",
+				    json_object_array_get_idx(published, i), "",
 				    &happening) &&
 			    happening.at[0] != '\0')
 				vouch__happenings_add(list, &happening);
@@ -241,18 +241,18 @@ vouch__shared_history_add(const struct vouch_config *config,
 
 static enum vouch_error_code one_keep(struct vouch_journal *journal,
 				      struct vouch_happenings *known,
-				      const struct vouch_happening *told,
+				      const struct vouch_happening *published,
 				      struct vouch_error *error)
 {
 	for (uint32_t i = 0; i < known->count; i++) {
-		if (!vouch__happening_is_same(&known->items[i], told))
+		if (!vouch__happening_is_same(&known->items[i], published))
 			continue;
-		return vouch__happening_learn(&known->items[i], told)
+		return vouch__happening_learn(&known->items[i], published)
 			       ? record(journal, &known->items[i], error)
 			       : VOUCH_OK;
 	}
-	vouch__happenings_add(known, told);
-	return record(journal, told, error);
+	vouch__happenings_add(known, published);
+	return record(journal, published, error);
 }
 
 enum vouch_error_code
@@ -263,18 +263,18 @@ vouch__shared_history_keep(struct vouch_journal *journal, const char *node,
 	static const struct vouch_recall all = { .limit =
 							 VOUCH_OUTCOMES_CARRIED,
 						 .standing = 1 };
-	struct vouch_happenings told = { 0 }, known = { 0 };
+	struct vouch_happenings published = { 0 }, known = { 0 };
 	enum vouch_error_code code = VOUCH_OK;
 
-	vouch__shared_history_read(notes, &told);
-	vouch__happenings_settle(&told);
-	if (told.count > 0)
+	vouch__shared_history_read(notes, &published);
+	vouch__happenings_settle(&published);
+	if (published.count > 0)
 		code = vouch__happenings_recall(journal, node, &all, &known,
 						error);
 	vouch__happenings_settle(&known);
-	for (uint32_t i = 0; code == VOUCH_OK && i < told.count; i++)
-		code = one_keep(journal, &known, &told.items[i], error);
-	vouch__happenings_release(&told);
+	for (uint32_t i = 0; code == VOUCH_OK && i < published.count; i++)
+		code = one_keep(journal, &known, &published.items[i], error);
+	vouch__happenings_release(&published);
 	vouch__happenings_release(&known);
 	return code;
 }

@@ -104,16 +104,16 @@ void vouch__history_hear(const struct vouch_grant_list *journal,
 			 const struct vouch_grant_list *testimony,
 			 struct vouch_history *present)
 {
-	const struct vouch_history *told = nearest(testimony, UINT64_MAX);
+	const struct vouch_history *reported = nearest(testimony, UINT64_MAX);
 
-	if (!told)
+	if (!reported)
 		return;
-	if (present->id != 0 ? abandons(told, present->id)
+	if (present->id != 0 ? abandons(reported, present->id)
 			     : journal->count == 0 ||
-				       (told->first_epoch > 1 &&
-					told->abandoned[0] == 0) ||
+				       (reported->first_epoch > 1 &&
+					reported->abandoned[0] == 0) ||
 				       overlap_of(journal, testimony).shares)
-		*present = *told;
+		*present = *reported;
 }
 
 int vouch__history_is_of_former_setup(const struct vouch_grant_list *journal,

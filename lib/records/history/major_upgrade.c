@@ -94,12 +94,12 @@ static int has_led_to(const struct vouch_upgrade *upgrade, uint64_t system_id)
  */
 static int is_switching(const struct vouch_config *config)
 {
-	VOUCH_LOCAL(struct vouch_anew_progress, progress);
+	VOUCH_LOCAL(struct vouch_new_history_progress, progress);
 
-	return vouch__anew_progress_read(config, progress, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
-	       progress->step >= VOUCH_ANEW_CLAIMING &&
-	       strcmp(progress->command, VOUCH_ANEW_STORED_COMMAND) != 0;
+	return vouch__new_history_progress_read(config, progress,
+						VOUCH_IGNORED) == VOUCH_OK &&
+	       progress->step >= VOUCH_NEW_HISTORY_CLAIMING &&
+	       strcmp(progress->command, VOUCH_NEW_HISTORY_STORED_COMMAND) != 0;
 }
 
 /* A later setup numbers its epochs from 1 again. Rule 745 would take its

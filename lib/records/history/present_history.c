@@ -29,17 +29,20 @@ static const struct vouch_shape history_shape =
 
 /* An earlier release wrote no confirmation. */
 #define CONFIRMED(f, key, kind)                                                \
-	VOUCH_FIELD_MAY(vouch_anew_progress, confirmation.f, "confirmed_" key, \
-			kind, VOUCH_MAY_LACK)
+	VOUCH_FIELD_MAY(vouch_new_history_progress, confirmation.f,            \
+			"confirmed_" key, kind, VOUCH_MAY_LACK)
 
 static const struct vouch_field progress_fields[] = {
-	VOUCH_FIELD(vouch_anew_progress, step, "step", COUNT),
-	VOUCH_FIELD(vouch_anew_progress, command, "command", NAME),
-	VOUCH_FIELD(vouch_anew_progress, request_id, "request", NAME),
-	VOUCH_FIELD(vouch_anew_progress, incarnation, "incarnation", NAME),
-	VOUCH_FIELD(vouch_anew_progress, follows, "follows", U64),
-	VOUCH_FIELD(vouch_anew_progress, old_timeline, "old_timeline", U32),
-	VOUCH_FIELD(vouch_anew_progress, was_standby, "was_standby", FLAG),
+	VOUCH_FIELD(vouch_new_history_progress, step, "step", COUNT),
+	VOUCH_FIELD(vouch_new_history_progress, command, "command", NAME),
+	VOUCH_FIELD(vouch_new_history_progress, request_id, "request", NAME),
+	VOUCH_FIELD(vouch_new_history_progress, incarnation, "incarnation",
+		    NAME),
+	VOUCH_FIELD(vouch_new_history_progress, follows, "follows", U64),
+	VOUCH_FIELD(vouch_new_history_progress, old_timeline, "old_timeline",
+		    U32),
+	VOUCH_FIELD(vouch_new_history_progress, was_standby, "was_standby",
+		    FLAG),
 	CONFIRMED(kind, "kind", U32),
 	CONFIRMED(operator_name, "operator_name", NAME),
 	CONFIRMED(history, "history", WIDE),
@@ -52,7 +55,7 @@ static const struct vouch_field progress_fields[] = {
 	CONFIRMED(before_upgrade, "before_upgrade", U32),
 };
 static const struct vouch_shape progress_shape =
-	VOUCH_SHAPE(vouch_anew_progress, progress_fields);
+	VOUCH_SHAPE(vouch_new_history_progress, progress_fields);
 
 enum vouch_error_code vouch__new_history_read(struct vouch_context *context,
 					      struct vouch_new_history *history,
@@ -98,23 +101,23 @@ int vouch__new_history_orders_copy(const struct vouch_new_history *history,
 	return 0;
 }
 
-const char *
-vouch__anew_progress_command(const struct vouch_anew_progress *progress)
+const char *vouch__new_history_progress_command(
+	const struct vouch_new_history_progress *progress)
 {
-	if (strcmp(progress->command, VOUCH_ANEW_STORED_COMMAND) != 0)
+	if (strcmp(progress->command, VOUCH_NEW_HISTORY_STORED_COMMAND) != 0)
 		return progress->command;
 	return progress->history.discards ? "vouch bootstrap"
 					  : "vouch accept-loss";
 }
 
 enum vouch_error_code
-vouch__anew_progress_read(const struct vouch_config *config,
-			  struct vouch_anew_progress *progress,
-			  struct vouch_error *error)
+vouch__new_history_progress_read(const struct vouch_config *config,
+				 struct vouch_new_history_progress *progress,
+				 struct vouch_error *error)
 {
 	struct json_object *json = NULL, *loss;
 	enum vouch_error_code code =
-		vouch__state_read(config, VOUCH_FILE_ANEW, &json, error);
+		vouch__state_read(config, VOUCH_FILE_NEW_HISTORY, &json, error);
 
 	memset(progress, 0, sizeof(*progress));
 	if (code != VOUCH_OK)
@@ -130,10 +133,10 @@ vouch__anew_progress_read(const struct vouch_config *config,
 	return code;
 }
 
-enum vouch_error_code
-vouch__anew_progress_write(const struct vouch_config *config,
-			   const struct vouch_anew_progress *progress,
-			   struct vouch_error *error)
+enum vouch_error_code vouch__new_history_progress_write(
+	const struct vouch_config *config,
+	const struct vouch_new_history_progress *progress,
+	struct vouch_error *error)
 {
 	struct json_object *json = vouch__shape_json(&progress_shape, progress);
 	enum vouch_error_code code =
@@ -145,14 +148,14 @@ vouch__anew_progress_write(const struct vouch_config *config,
 		code = vouch__json_put(
 			json, "loss",
 			vouch__shape_json(&vouch__loss_shape, &progress->loss));
-	return vouch__state_keep(config, VOUCH_FILE_ANEW, json, code, error);
+	return vouch__state_keep(config, VOUCH_FILE_NEW_HISTORY, json, code,
+				 error);
 }
 
-enum vouch_anew_claim
-vouch__anew_claim_look(struct vouch_context *context,
-		       const struct vouch_anew_progress *progress,
-		       struct vouch_deadline deadline,
-		       struct vouch_error *error)
+enum vouch_new_history_claim vouch__new_history_claim_check(
+	struct vouch_context *context,
+	const struct vouch_new_history_progress *progress,
+	struct vouch_deadline deadline, struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_cluster_grant *last;

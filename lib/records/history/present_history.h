@@ -55,14 +55,15 @@ int vouch__new_history_continues(const struct vouch_new_history *history,
 int vouch__new_history_orders_copy(const struct vouch_new_history *history,
 				   const char *node, int has_database);
 
-enum vouch_anew_step {
-	VOUCH_ANEW_NONE = 0,
-	VOUCH_ANEW_AGREED,   /* the old history may still go on */
-	VOUCH_ANEW_CLAIMING, /* no agent starts a server on the directory */
-	VOUCH_ANEW_RECORDED, /* Pacemaker is to start the database */
+enum vouch_new_history_step {
+	VOUCH_NEW_HISTORY_NONE = 0,
+	VOUCH_NEW_HISTORY_AGREED,   /* the old history may still go on */
+	VOUCH_NEW_HISTORY_CLAIMING, /* no agent starts a server on the directory
+				     */
+	VOUCH_NEW_HISTORY_RECORDED, /* Pacemaker is to start the database */
 };
 
-struct vouch_anew_progress {
+struct vouch_new_history_progress {
 	int step;
 	char command[VOUCH_NAME_SIZE]; /* that completes it */
 	char request_id[VOUCH_NAME_SIZE];
@@ -77,35 +78,34 @@ struct vouch_anew_progress {
 
 /* What `vouch accept-loss` and `vouch bootstrap` store as their command. An
  * earlier release resumes only a record with this name. */
-#define VOUCH_ANEW_STORED_COMMAND "vouch begin-anew"
+#define VOUCH_NEW_HISTORY_STORED_COMMAND "vouch begin-anew"
 
 /* Returns the command that resumes this attempt, for messages. */
-const char *
-vouch__anew_progress_command(const struct vouch_anew_progress *progress);
+const char *vouch__new_history_progress_command(
+	const struct vouch_new_history_progress *progress);
 
 /* All zero where there is no such file. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__anew_progress_read(const struct vouch_config *config,
-			  struct vouch_anew_progress *progress,
-			  struct vouch_error *error);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__anew_progress_write(const struct vouch_config *config,
-			   const struct vouch_anew_progress *progress,
-			   struct vouch_error *error);
+vouch__new_history_progress_read(const struct vouch_config *config,
+				 struct vouch_new_history_progress *progress,
+				 struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code vouch__new_history_progress_write(
+	const struct vouch_config *config,
+	const struct vouch_new_history_progress *progress,
+	struct vouch_error *error);
 
 /* What became of its claim. */
-enum vouch_anew_claim {
+enum vouch_new_history_claim {
 	VOUCH_CLAIM_UNKNOWN = 0, /* the error has the cause */
 	VOUCH_CLAIM_NOT_MADE,
 	VOUCH_CLAIM_OPEN,
 	VOUCH_CLAIM_CLOSED,
 	VOUCH_CLAIM_OVER, /* it is void, or another grant came since */
 };
-enum vouch_anew_claim
-vouch__anew_claim_look(struct vouch_context *context,
-		       const struct vouch_anew_progress *progress,
-		       struct vouch_deadline deadline,
-		       struct vouch_error *error);
+enum vouch_new_history_claim vouch__new_history_claim_check(
+	struct vouch_context *context,
+	const struct vouch_new_history_progress *progress,
+	struct vouch_deadline deadline, struct vouch_error *error);
 
 /* --- records of other histories ------------------------------------------- */
 

@@ -100,12 +100,12 @@ static enum vouch_answer mark_read(const char *text)
 }
 
 enum vouch_answer
-vouch__reports_disconnection(const struct vouch_notes_told *told,
+vouch__reports_disconnection(const struct vouch_notes_told *published,
 			     const char *node)
 {
-	for (uint32_t i = 0; i < told->count; i++) {
-		if (strcmp(told->by[i].node, node) == 0)
-			return mark_read(told->by[i].text);
+	for (uint32_t i = 0; i < published->count; i++) {
+		if (strcmp(published->by[i].node, node) == 0)
+			return mark_read(published->by[i].text);
 	}
 	return VOUCH_UNKNOWN;
 }

@@ -30,7 +30,7 @@ vouch__disconnection_put(const struct vouch_context *context,
 			 struct json_object *notes);
 /* Reads that mark from a node's testimony. */
 enum vouch_answer
-vouch__reports_disconnection(const struct vouch_notes_told *told,
+vouch__reports_disconnection(const struct vouch_notes_told *published,
 			     const char *node);
 
 /* Reports that this standby has disconnected from the primary of `grant`. NULL

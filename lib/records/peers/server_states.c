@@ -138,7 +138,7 @@ enum vouch_error_code vouch__down_put(struct json_object *notes,
 			       vouch__shape_json(&down_published, down));
 }
 
-void vouch__down_told(const char *text, struct vouch_down *down)
+void vouch__down_parse(const char *text, struct vouch_down *down)
 {
 	struct json_object *notes,
 		*json = vouch__json_find(text, "down", &notes);
@@ -233,7 +233,7 @@ void vouch__crashes_put(const struct vouch_config *config,
 		json_object_put(json);
 }
 
-void vouch__crashes_told(const char *notes, struct vouch_crashes *crashes)
+void vouch__crashes_parse(const char *notes, struct vouch_crashes *crashes)
 {
 	struct json_object *all,
 		*json = vouch__json_find(notes, "crashes", &all);

@@ -89,7 +89,7 @@ vouch__down_remove(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__down_put(struct json_object *notes, const struct vouch_down *down);
 /* Reads what a member has published. An invalid record reads as absent. */
-void vouch__down_told(const char *text, struct vouch_down *down);
+void vouch__down_parse(const char *text, struct vouch_down *down);
 
 /* --- a crash loop --------------------------------------------------------- */
 
@@ -135,6 +135,6 @@ vouch__crashes_write(const struct vouch_config *config,
  * member's notes: {"crashes": {"in_a_row", "first", "last"}}. */
 void vouch__crashes_put(const struct vouch_config *config,
 			struct json_object *notes);
-void vouch__crashes_told(const char *notes, struct vouch_crashes *crashes);
+void vouch__crashes_parse(const char *notes, struct vouch_crashes *crashes);
 
 #endif

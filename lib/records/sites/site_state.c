@@ -281,14 +281,14 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 }
 
 void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
-			     const struct vouch_node_witness *told,
+			     const struct vouch_node_witness *reported,
 			     uint64_t epoch)
 {
 	witnesses->online++;
-	if (told->journal != VOUCH_YES || told->epoch > epoch)
+	if (reported->journal != VOUCH_YES || reported->epoch > epoch)
 		return;
 	witnesses->count++;
-	if (told->uninterrupted == VOUCH_YES)
+	if (reported->uninterrupted == VOUCH_YES)
 		witnesses->uninterrupted = VOUCH_YES;
 }
 

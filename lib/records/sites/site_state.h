@@ -80,7 +80,7 @@ extern const struct vouch_shape vouch__site_notice_shape;
 
 /* clang-format off */
 #define VOUCH_SITE_FIELD(s, f, key) VOUCH_FIELD_MAY(s, f, key, U64, VOUCH_MAY_LACK)
-#define VOUCH_SITE_WORD(s, f, key, table)                                      \
+#define VOUCH_SITE_ENUM(s, f, key, table)                                      \
 	{ .name = key, .type = VOUCH_FIELD_ENUM, .may = VOUCH_MAY_LACK,        \
 	  .offset = offsetof(struct s, f), .names = &vouch__names_##table }
 #define VOUCH_SITE_BRANCH_FIELDS(s, f)                                         \
@@ -91,9 +91,9 @@ extern const struct vouch_shape vouch__site_notice_shape;
 	VOUCH_SITE_FIELD(s, f.since, "since")
 /* All but the role and the epoch, which an earlier release has too. */
 #define VOUCH_SITE_STATE_FIELDS(s, f)                                          \
-	VOUCH_SITE_WORD(s, f.cession, "cession", site_cession),                \
+	VOUCH_SITE_ENUM(s, f.cession, "cession", site_cession),                \
 	VOUCH_SITE_FIELD(s, f.held, "held"),                                   \
-	VOUCH_SITE_WORD(s, f.has_branch, "has_branch", answer),                \
+	VOUCH_SITE_ENUM(s, f.has_branch, "has_branch", answer),                \
 	VOUCH_SITE_BRANCH_FIELDS(s, f.branch)
 /* clang-format on */
 
@@ -163,7 +163,7 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 
 /* Adds an online member of this site, whose records end with that epoch. */
 void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
-			     const struct vouch_node_witness *told,
+			     const struct vouch_node_witness *reported,
 			     uint64_t epoch);
 
 /* Has a removed site taken over, or may it be about to? */

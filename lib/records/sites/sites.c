@@ -110,17 +110,17 @@ enum vouch_error_code vouch__sites_write(struct vouch_context *context,
 					 const struct vouch_sites *sites,
 					 struct vouch_error *error)
 {
-	struct vouch_sites next = *sites, told;
+	struct vouch_sites next = *sites, published;
 
-	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_SITES, &shape, &told,
-				    error));
-	next.serial =
-		1 + (told.serial > next.serial ? told.serial : next.serial);
-	next.added = told.other[0] != '\0' || next.other[0] == '\0'
-			     ? told.added
+	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_SITES, &shape,
+				    &published, error));
+	next.serial = 1 + (published.serial > next.serial ? published.serial
+							  : next.serial);
+	next.added = published.other[0] != '\0' || next.other[0] == '\0'
+			     ? published.added
 			     : next.serial;
-	if (told.branch.since > next.branch.since)
-		next.branch = told.branch;
+	if (published.branch.since > next.branch.since)
+		next.branch = published.branch;
 	return both_write(context, &next, error);
 }
 
@@ -143,7 +143,7 @@ vouch__sites_branch_keep(struct vouch_context *context,
  * returned. It could then never take over again, so that record is void. */
 static enum vouch_error_code removal_apply(struct vouch_context *context,
 					   const struct vouch_sites *own,
-					   const struct vouch_sites *told,
+					   const struct vouch_sites *published,
 					   struct vouch_error *error)
 {
 	struct vouch_site_standing standing;
@@ -154,48 +154,48 @@ static enum vouch_error_code removal_apply(struct vouch_context *context,
 		return code;
 	return standing.role == VOUCH_SITE_FOLLOWS
 		       ? vouch__sites_write(context, own, error)
-		       : copy_write(context->config, told, error);
+		       : copy_write(context->config, published, error);
 }
 
 /* A removal does not apply to a site that was added on another occasion. */
 static int is_later(const struct vouch_sites *own,
-		    const struct vouch_sites *told)
+		    const struct vouch_sites *published)
 {
-	return own->serial > told->serial &&
-	       (own->other[0] != '\0' || told->other[0] == '\0' ||
-		(own->added == told->added && told->serial != 0));
+	return own->serial > published->serial &&
+	       (own->other[0] != '\0' || published->other[0] == '\0' ||
+		(own->added == published->added && published->serial != 0));
 }
 
 /* The higher serial wins, and the later branch. */
 enum vouch_error_code vouch__sites_share(struct vouch_context *context,
 					 struct vouch_error *error)
 {
-	struct vouch_sites told, own;
+	struct vouch_sites published, own;
 	enum vouch_error_code code = vouch__named_load(
-		context, VOUCH_NAMED_SITES, &shape, &told, error);
+		context, VOUCH_NAMED_SITES, &shape, &published, error);
 	const int has_own = copy_read(context->config, &own);
 
 	if (code != VOUCH_OK)
 		return code;
 	if (!has_own)
-		return told.own[0] != '\0'
-			       ? copy_write(context->config, &told, error)
+		return published.own[0] != '\0'
+			       ? copy_write(context->config, &published, error)
 			       : VOUCH_OK;
-	if (told.own[0] == '\0' || is_later(&own, &told))
+	if (published.own[0] == '\0' || is_later(&own, &published))
 		return both_write(context, &own, error);
-	if (told.other[0] == '\0' && own.other[0] != '\0')
-		return removal_apply(context, &own, &told, error);
-	if (own.branch.since > told.branch.since) {
-		told.branch = own.branch;
-		return both_write(context, &told, error);
+	if (published.other[0] == '\0' && own.other[0] != '\0')
+		return removal_apply(context, &own, &published, error);
+	if (own.branch.since > published.branch.since) {
+		published.branch = own.branch;
+		return both_write(context, &published, error);
 	}
-	if (own.serial == told.serial &&
-	    own.branch.since == told.branch.since &&
-	    strcmp(own.own, told.own) == 0 &&
-	    strcmp(own.other, told.other) == 0 &&
-	    strcmp(own.members, told.members) == 0)
+	if (own.serial == published.serial &&
+	    own.branch.since == published.branch.since &&
+	    strcmp(own.own, published.own) == 0 &&
+	    strcmp(own.other, published.other) == 0 &&
+	    strcmp(own.members, published.members) == 0)
 		return VOUCH_OK;
-	return copy_write(context->config, &told, error);
+	return copy_write(context->config, &published, error);
 }
 
 enum vouch_error_code vouch__sites_both(const struct vouch_config *config,
@@ -287,18 +287,18 @@ enum vouch_error_code vouch__site_grants_learn(struct vouch_context *context,
 					       struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_granted, own);
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_grant_list list = { testimony->grants, 0, 0 };
 	enum vouch_error_code code = context->cluster_ops->notes_observe(
-		context->cluster, deadline, told, error);
+		context->cluster, deadline, published, error);
 	uint64_t newest;
 
 	if (code == VOUCH_OK)
 		code = vouch__granted_read(context, deadline, own, error);
 	if (code != VOUCH_OK || own->cluster != VOUCH_OK)
 		return code != VOUCH_OK ? code : own->cluster;
-	vouch__testimony_of(told, member, testimony);
+	vouch__testimony_of(published, member, testimony);
 	list.count = testimony->count;
 	/* A member that is in another history is no witness of this one. */
 	if (vouch__history_is_of_former_setup(&own->journal, &list) ||
@@ -419,10 +419,10 @@ void vouch__site_facts_read(const struct vouch_config *config,
 /* --- was this site off? --- */
 
 struct sure {
-	char life[VOUCH_TEXT_SIZE];
+	char run_id[VOUCH_TEXT_SIZE];
 };
 static const struct vouch_field sure_fields[] = {
-	VOUCH_FIELD(sure, life, "life", NAME),
+	VOUCH_FIELD(sure, run_id, "life", NAME),
 };
 static const struct vouch_shape sure_shape = VOUCH_SHAPE(sure, sure_fields);
 
@@ -431,32 +431,32 @@ static const struct vouch_shape sure_shape = VOUCH_SHAPE(sure, sure_fields);
 /* Corosync writes its lock file at each start. The file's time is only compared
  * for equality. Returns false if this run of Corosync cannot be distinguished
  * from another one. */
-static int life_read(struct sure *now)
+static int run_id_read(struct sure *now)
 {
 	char boot[VOUCH_NAME_SIZE] = "";
 	struct stat lock = { .st_ino = 0 };
 
 	(void)vouch__short_line(BOOT_ID, boot, sizeof(boot));
 	(void)stat(COROSYNC_LOCK, &lock);
-	VOUCH_PRINT(now->life, "%s %lld.%ld", boot,
+	VOUCH_PRINT(now->run_id, "%s %lld.%ld", boot,
 		    (long long)lock.st_mtim.tv_sec, lock.st_mtim.tv_nsec);
 	return boot[0] != '\0';
 }
 
-static int is_noted(const struct vouch_config *config, const char *life)
+static int is_noted(const struct vouch_config *config, const char *run_id)
 {
 	struct sure noted;
 
 	return vouch__state_load(config, VOUCH_FILE_SITE_SURE, &sure_shape,
 				 &noted, VOUCH_IGNORED) == VOUCH_OK &&
-	       strcmp(life, noted.life) == 0;
+	       strcmp(run_id, noted.run_id) == 0;
 }
 
 int vouch__site_is_sure(const struct vouch_config *config)
 {
 	struct sure now;
 
-	return life_read(&now) && is_noted(config, now.life);
+	return run_id_read(&now) && is_noted(config, now.run_id);
 }
 
 enum vouch_error_code vouch__site_pause(const struct vouch_config *config,
@@ -475,10 +475,10 @@ enum vouch_error_code vouch__site_make_sure(const struct vouch_config *config,
 {
 	struct sure now;
 
-	if (!life_read(&now))
+	if (!run_id_read(&now))
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not read " BOOT_ID);
-	return is_noted(config, now.life)
+	return is_noted(config, now.run_id)
 		       ? VOUCH_OK
 		       : vouch__state_store(config, VOUCH_FILE_SITE_SURE,
 					    &sure_shape, &now, error);

@@ -16,7 +16,7 @@
 void step_cluster_read(struct agent_run *run)
 {
 	if (agent_run_open(run))
-		vouch__context_look_ahead(&run->context, run->agent->deadline);
+		vouch__context_prefetch(&run->context, run->agent->deadline);
 }
 
 void step_request_reject(struct agent_run *run)

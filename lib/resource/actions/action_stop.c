@@ -327,7 +327,7 @@ void step_server_stop(struct agent_run *run)
 				     : agent->deadline;
 	agent_marker_observe(run);
 	if (fact_has_marker(run)) /* the cluster is read during the shutdown */
-		vouch__context_look_ahead(&run->context, run->stop_deadline);
+		vouch__context_prefetch(&run->context, run->stop_deadline);
 	run->code = agent_server_stop(agent, run->stop_deadline, &run->end,
 				      &run->error);
 	if (run->code != VOUCH_OK)

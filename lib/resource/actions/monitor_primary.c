@@ -83,12 +83,12 @@ static int is_promoted_by_log(const struct agent *agent,
 static int are_records_lost(const struct agent *agent,
 			    const struct vouch_error *unread)
 {
-	char life[VOUCH_NAME_SIZE];
+	char incarnation[VOUCH_NAME_SIZE];
 
 	return unread->code != VOUCH_E_CONFLICT &&
 	       (unread->code != VOUCH_E_NOT_FOUND ||
-		vouch__incarnation_read(&agent->config, life, VOUCH_IGNORED) !=
-			VOUCH_OK);
+		vouch__incarnation_read(&agent->config, incarnation,
+					VOUCH_IGNORED) != VOUCH_OK);
 }
 
 int fact_has_lost_records(struct agent_run *run)

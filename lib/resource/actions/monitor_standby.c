@@ -243,7 +243,7 @@ void step_primary_follow(struct agent_run *run)
 					 .progress = agent_log };
 
 	if ((fact_is_streaming(run) ? vouch__primary_keep
-				    : vouch__primary_look)(
+				    : vouch__primary_check)(
 		    &context, run->agent->deadline, &run->warning) != VOUCH_OK)
 		agent_reason("%s", run->warning.text);
 }

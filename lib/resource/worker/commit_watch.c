@@ -18,7 +18,7 @@ enum {
 	HEALTHY_MS = 1500, /* otherwise */
 	LINK_MS = 1000,
 	SHORT_TIMEOUT_S = 30,
-	LIFE_S = 60, /* beyond commit_timeout, if no monitor follows */
+	LINGER_S = 60, /* beyond commit_timeout, if no monitor follows */
 };
 
 struct watch {
@@ -157,7 +157,7 @@ enum ocf_exitcode agent_commits_watch(struct agent *agent)
 		.engine = agent->engine,
 		.guards = agent->guards,
 		.end = vouch__deadline_in(
-			(agent->config.commit_timeout_s + LIFE_S) * 1000),
+			(agent->config.commit_timeout_s + LINGER_S) * 1000),
 	};
 	struct vouch_error error = { 0 };
 

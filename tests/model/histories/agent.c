@@ -25,21 +25,21 @@ static int is_seen_writing(const struct world *world, uint8_t grant)
 	return grant && holder->server == PRIMARY && holder->marker == grant;
 }
 
-void life_settle(struct world *world, uint8_t node, uint8_t place)
+void incarnation_settle(struct world *world, uint8_t node, uint8_t place)
 {
 	const struct directory own = world->nodes[node].directories[place];
-	struct life *life = &world->nodes[node].files.life;
+	struct instance *instance = &world->nodes[node].files.instance;
 
-	if (life->identity == own.identity) {
-		life->has_path |= !world->is_earlier_release;
+	if (instance->identity == own.identity) {
+		instance->has_path |= !world->is_earlier_release;
 		return;
 	}
 	SHOW("    n%d begins an incarnation in its %s version's directory",
 	     node + 1, place ? "new" : "old");
-	if (life->incarnation && life->place != place)
-		world->nodes[node].files.previous = *life;
-	*life = (struct life){ name_draw(world), place, own.identity, own.head,
-			       !world->is_earlier_release };
+	if (instance->incarnation && instance->place != place)
+		world->nodes[node].files.previous = *instance;
+	*instance = (struct instance){ name_draw(world), place, own.identity,
+				       own.head, !world->is_earlier_release };
 }
 
 /* Puts this node's newest grant back into a CIB that has lost it. */
@@ -86,7 +86,7 @@ void grants_recover(struct world *world, uint8_t node)
 			continue;
 		held.outcome = own > VOUCH_GRANT_OPEN ? own : VOUCH_GRANT_VOID;
 		if (own <= VOUCH_GRANT_OPEN &&
-		    grant->incarnation != self->files.life.incarnation)
+		    grant->incarnation != self->files.instance.incarnation)
 			continue;
 		grants_put(world, &self->files.journal, held.number,
 			   held.outcome);
@@ -207,8 +207,8 @@ void agent_stop(struct world *world, uint8_t node)
 static int joining_objects(struct world *world, uint8_t node, uint8_t *place)
 {
 	struct node *self = &world->nodes[node];
-	const struct anew *anew = &world->cib.is.anew;
-	const struct record *first = &world->records[anew->first], *own;
+	const struct new_history *new_history = &world->cib.is.new_history;
+	const struct record *first = &world->records[new_history->first], *own;
 	const struct upgrade upgrade = upgrade_read(world, node);
 	const int primary = writer_find(world);
 	struct directory *directory;
@@ -222,37 +222,39 @@ static int joining_objects(struct world *world, uint8_t node, uint8_t *place)
 	directory = &self->directories[*place];
 	own = &world->records[directory->head];
 	if (own->system == first->system && own->timeline >= first->timeline) {
-		self->files.joined = epoch_of(world, anew->first);
+		self->files.joined = epoch_of(world, new_history->first);
 		return 0;
 	}
-	if (!anew->discards && wal_contains(world, anew->from, directory->head))
+	if (!new_history->discards &&
+	    wal_contains(world, new_history->from, directory->head))
 		return 0;
 	if (primary < 0 ||
-	    !wal_contains(world, head_of(world, primary), anew->first))
+	    !wal_contains(world, head_of(world, primary), new_history->first))
 		return 1;
 	if (!wal_contains(world, head_of(world, primary), directory->head)) {
-		if (!(anew->copiers >> node & 1) ||
-		    (directory->head && !anew->discards))
+		if (!(new_history->copiers >> node & 1) ||
+		    (directory->head && !new_history->discards))
 			return 1;
 		directory_put(world, directory, head_of(world, primary));
-		life_settle(world, node, *place);
+		incarnation_settle(world, node, *place);
 	}
-	self->files.joined = epoch_of(world, anew->first);
+	self->files.joined = epoch_of(world, new_history->first);
 	return 0;
 }
 
 static int directory_objects(const struct world *world, const struct node *self,
 			     uint8_t place, uint64_t wanted_system)
 {
-	const struct life *life = &self->files.life;
+	const struct instance *instance = &self->files.instance;
 	const uint8_t head = self->directories[place].head;
 	const struct vouch_directory_choice choice = {
 		.system_id = world->records[head].system,
 		.wanted_system_id = wanted_system,
-		.is_elsewhere = life->has_path && life->place != place &&
-				self->directories[life->place].head,
-		.incarnation_system_id = world->records[life->mark].system,
-		.reaches_mark = wal_contains(world, head, life->mark),
+		.is_elsewhere = instance->has_path &&
+				instance->place != place &&
+				self->directories[instance->place].head,
+		.incarnation_system_id = world->records[instance->mark].system,
+		.reaches_mark = wal_contains(world, head, instance->mark),
 	};
 
 	return !is_seeded(world, BUG_ONE_INCARNATION) &&
@@ -273,17 +275,17 @@ int agent_start(struct world *world, uint8_t node)
 	struct node *self = &world->nodes[node];
 	const struct configuration *cib = &world->cib.is;
 	struct vouch_history own;
-	const uint8_t begun = epoch_of(world, cib->anew.first);
+	const uint8_t begun = epoch_of(world, cib->new_history.first);
 	uint8_t place = cib->place;
 	struct granted granted;
 	uint64_t wanted = 0;
 
 	if (!runs_resource(world, node) || self->server != DOWN)
 		return 0;
-	self->tells = 1;
+	self->publishes = 1;
 	self->waits = 0;
 	if (self->files.progress.step != IDLE) {
-		const enum claim_state state = claim_look(world, node);
+		const enum claim_state state = claim_check(world, node);
 
 		if (state == NOT_MADE || state == OVER)
 			self->files.progress = (struct progress){ 0 };
@@ -295,13 +297,14 @@ int agent_start(struct world *world, uint8_t node)
 	if (own.first_epoch > 1)
 		wanted = own.system_id;
 	else if (self->files.joined)
-		wanted = world->records[self->files.life.mark].system;
+		wanted = world->records[self->files.instance.mark].system;
 	if (begun &&
-	    !vouch__beginning_is_void(&own, self->files.joined, begun,
-				      world->records[cib->anew.first].system) &&
+	    !vouch__beginning_is_void(
+		    &own, self->files.joined, begun,
+		    world->records[cib->new_history.first].system) &&
 	    (self->files.joined == begun ||
 	     granted.cib.count == cib->grants.count)) {
-		wanted = world->records[cib->anew.first].system;
+		wanted = world->records[cib->new_history.first].system;
 		if (self->files.joined != begun &&
 		    joining_objects(world, node, &place))
 			return 1;
@@ -313,7 +316,7 @@ int agent_start(struct world *world, uint8_t node)
 	self->waits = history_settle(world, node) == VOUCH_HISTORY_WAIT;
 	if (self->waits)
 		return 1;
-	life_settle(world, node, place);
+	incarnation_settle(world, node, place);
 	grants_recover(world, node);
 	self->server = STANDBY;
 	self->place = place;
@@ -339,7 +342,8 @@ static void attempt_settle(struct world *world, uint8_t node)
 	const struct grant *grant = &world->grants[last.number];
 
 	if (world->nodes[node].server != STANDBY || grant->holder != node ||
-	    grant->incarnation != world->nodes[node].files.life.incarnation ||
+	    grant->incarnation !=
+		    world->nodes[node].files.instance.incarnation ||
 	    grants_outcome(&world->cib.is.grants, last.number) !=
 		    VOUCH_GRANT_OPEN)
 		return;
@@ -354,7 +358,8 @@ void agent_monitor(struct world *world, uint8_t node)
 	const uint8_t marker = self->marker;
 	struct granted granted;
 
-	if (self->server == DOWN && self->tells && runs_resource(world, node))
+	if (self->server == DOWN && self->publishes &&
+	    runs_resource(world, node))
 		grants_follow(world, node);
 	if (self->server != STANDBY && self->server != PRIMARY)
 		return;
@@ -373,14 +378,15 @@ void agent_monitor(struct world *world, uint8_t node)
 
 		if (!needs_rejoin(world, node) && !self->lags &&
 		    world->records[head].admitted[node] !=
-			    self->files.life.incarnation)
+			    self->files.instance.incarnation)
 			world
 				->records[wal_append(
 					world, &from->directories[from->place])]
-				.admitted[node] = self->files.life.incarnation;
+				.admitted[node] =
+				self->files.instance.incarnation;
 		wal_stream(world, (uint8_t)primary);
 	}
-	self->files.life.mark = head_of(world, node);
+	self->files.instance.mark = head_of(world, node);
 	grants_follow(world, node);
 }
 
@@ -410,7 +416,7 @@ int agent_promote(struct world *world, uint8_t node)
 	SHOW("    n%d is the primary", node + 1);
 	driver_promoted();
 	EACH_NODE (n)
-		if (world->nodes[n].tells)
+		if (world->nodes[n].publishes)
 			grants_follow(world, n);
 	return 1;
 }

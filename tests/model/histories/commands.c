@@ -31,7 +31,7 @@ static void resource_disable(struct world *world)
 static void files_remove(struct node *node)
 {
 	node->files = (struct files){ 0 };
-	node->tells = node->marker = 0;
+	node->publishes = node->marker = 0;
 }
 
 /* As grant_read(): the journal counts beside a CIB of its own history. */
@@ -63,7 +63,8 @@ int run_leave(struct world *world, uint8_t node)
 		if (grant->holder != node || last.outcome == VOUCH_GRANT_OPEN ||
 		    (self->server != PRIMARY &&
 		     (self->files.leaving != grant->epoch ||
-		      self->files.life.incarnation != grant->incarnation)) ||
+		      self->files.instance.incarnation !=
+			      grant->incarnation)) ||
 		    (writer_find(world) >= 0 && writer_find(world) != node))
 			return 0;
 		self->files.leaving = grant->epoch;
@@ -72,7 +73,7 @@ int run_leave(struct world *world, uint8_t node)
 		cib->has_resource = cib->seal.grant = 0;
 		world->has_left = 1;
 		EACH_NODE (n)
-			world->nodes[n].tells = 0;
+			world->nodes[n].publishes = 0;
 		STEP(world);
 		cib_raise(world, 0);
 		/* The earlier release did not raise admin_epoch. */
@@ -116,7 +117,7 @@ int run_setup(struct world *world, uint8_t node, int by_hand)
 		if (!is_seeded(world, BUG_NO_IDS))
 			self->files = (struct files){ 0 };
 		self->marker = 0;
-		life_settle(world, node, self->place);
+		incarnation_settle(world, node, self->place);
 		if (!decide(world, node, VOUCH_KIND_ADOPTION) ||
 		    !(grant = grant_claim(world, node)))
 			return 1;
@@ -166,7 +167,7 @@ int run_join(struct world *world, uint8_t node)
 	agent_stop(world, node);
 	directory_put(world, &self->directories[place],
 		      head_of(world, primary));
-	life_settle(world, node, place);
+	incarnation_settle(world, node, place);
 	STEP(world);
 	world->cib.is.unjoined &= (uint8_t) ~(1 << node);
 	return 1;
@@ -174,7 +175,7 @@ int run_join(struct world *world, uint8_t node)
 
 /* --- new branches, as lib/authority/new_branch.c -------------------------- */
 
-enum claim_state claim_look(const struct world *world, uint8_t node)
+enum claim_state claim_check(const struct world *world, uint8_t node)
 {
 	const struct progress *progress = &world->nodes[node].files.progress;
 	const struct held last = granted_last(world, node, AT_ALL);
@@ -191,8 +192,8 @@ static int is_claimed(const struct world *world, uint8_t node, uint8_t kind)
 	const struct progress *progress = &world->nodes[node].files.progress;
 
 	return progress->step != IDLE && progress->kind == kind &&
-	       (claim_look(world, node) == OPEN ||
-		claim_look(world, node) == CLOSED);
+	       (claim_check(world, node) == OPEN ||
+		claim_check(world, node) == CLOSED);
 }
 
 /* The operator confirms what the last decision showed. */
@@ -249,16 +250,16 @@ static int branch_claim(struct world *world, uint8_t node, uint8_t place)
 	struct progress *progress = &files->progress;
 	char *named = progress->confirmation.directory.incarnation;
 
-	life_settle(world, node, place);
+	incarnation_settle(world, node, place);
 	if (!named[0])
-		name_show(files->life.incarnation, named);
+		name_show(files->instance.incarnation, named);
 	grants_recover(world, node);
 	if (!decide(world, node, progress->kind)) {
 		SHOW("    rule %d vetoes the claim", verdict.deciding_rule);
 		/* An upgrade and its way back ask to be run again. */
 		world->is_cut_off = progress->kind >= VOUCH_KIND_UPGRADE;
 		if (progress->kind == VOUCH_KIND_RESTORE && progress->discards)
-			files->life = (struct life){ 0 };
+			files->instance = (struct instance){ 0 };
 		world->cib.is.is_enabled |=
 			progress->kind == VOUCH_KIND_ACCEPTED_LOSS;
 		*progress = (struct progress){ 0 };
@@ -287,7 +288,7 @@ static int branch_record(struct world *world, uint8_t node, uint8_t place)
 	struct files *files = &world->nodes[node].files;
 	struct directory *directory = &world->nodes[node].directories[place];
 	struct progress *progress = &files->progress;
-	enum claim_state state = claim_look(world, node);
+	enum claim_state state = claim_check(world, node);
 
 	if (state == OVER) {
 		*progress = (struct progress){ 0 };
@@ -308,8 +309,8 @@ static int branch_record(struct world *world, uint8_t node, uint8_t place)
 	}
 	if (!goes_on(world) ||
 	    (state == NOT_MADE && !branch_claim(world, node, place)) ||
-	    files->life.identity != directory->identity ||
-	    files->life.incarnation !=
+	    files->instance.identity != directory->identity ||
+	    files->instance.incarnation !=
 		    world->grants[progress->grant].incarnation)
 		return 0;
 	if (state == CLOSED && cib_doubted(world))
@@ -321,9 +322,9 @@ static int branch_record(struct world *world, uint8_t node, uint8_t place)
 	}
 	if (!goes_on(world))
 		return 0;
-	world->cib.is.anew =
-		(struct anew){ directory->head, progress->from,
-			       progress->discards, progress->copiers };
+	world->cib.is.new_history =
+		(struct new_history){ directory->head, progress->from,
+				      progress->discards, progress->copiers };
 	if (!goes_on(world))
 		return 0;
 	grant_close(world, node, VOUCH_GRANT_DISOWNED);
@@ -350,13 +351,14 @@ static int branch_finish(struct world *world, uint8_t node)
 	return 1;
 }
 
-static int prepare_anew(struct world *world, uint8_t node)
+static int prepare_accept_loss(struct world *world, uint8_t node)
 {
 	const struct node *self = &world->nodes[node];
 	const struct directory *own = &self->directories[world->cib.is.place];
-	const struct record *first = &world->records[world->cib.is.anew.first];
+	const struct record *first =
+		&world->records[world->cib.is.new_history.first];
 	const int is_loss = self->server == STANDBY;
-	const int is_replaced = self->files.life.identity != own->identity;
+	const int is_replaced = self->files.instance.identity != own->identity;
 
 	if (writer_find(world) >= 0 || !own->head ||
 	    (!is_loss && (world->cib.is.is_enabled ||
@@ -375,7 +377,7 @@ static int prepare_anew(struct world *world, uint8_t node)
 	return 1;
 }
 
-int run_begin_anew(struct world *world, uint8_t node)
+int run_accept_loss(struct world *world, uint8_t node)
 {
 	const struct node *self = &world->nodes[node];
 	const struct progress *progress = &self->files.progress;
@@ -387,9 +389,10 @@ int run_begin_anew(struct world *world, uint8_t node)
 		return 0;
 	if ((is_upgrade || progress->step == IDLE ||
 	     (progress->step == AGREED && world->cib.is.is_enabled) ||
-	     (progress->step == RECORDED && claim_look(world, node) == OVER) ||
-	     self->files.life.identity != self->directories[place].identity) &&
-	    !prepare_anew(world, node))
+	     (progress->step == RECORDED && claim_check(world, node) == OVER) ||
+	     self->files.instance.identity !=
+		     self->directories[place].identity) &&
+	    !prepare_accept_loss(world, node))
 		return 0;
 	if (progress->step == RECORDED || branch_record(world, node, place))
 		branch_finish(world, node);
@@ -455,7 +458,7 @@ static int upgrade_abandon(struct world *world, uint8_t node)
 	if (system && world->records[head].system == system &&
 	    !cib_doubted(world) &&
 	    history_own(world, node).system_id != system &&
-	    world->records[world->cib.is.anew.first].system != system)
+	    world->records[world->cib.is.new_history.first].system != system)
 		directory_remove(world, node, NEW_VERSION);
 	world->cib.is.upgrade = (struct upgrade){ 0 };
 	world->cib.is.is_enabled = 1;
@@ -483,7 +486,8 @@ static void convert(struct world *world, uint8_t node)
 	    world->grants[world->cib.is.seal.grant].epoch == upgrade->epoch)
 		upgrade->sealed = world->cib.is.seal.record;
 	EACH_NODE (n) {
-		upgrade->has_answered[n] = n != node && world->nodes[n].tells;
+		upgrade->has_answered[n] =
+			n != node && world->nodes[n].publishes;
 		upgrade->kept[n] =
 			world->nodes[n].directories[OLD_VERSION].head;
 	}
@@ -563,7 +567,7 @@ int run_upgrade(struct world *world, uint8_t node)
 	if (!previews(world, node, VOUCH_KIND_UPGRADE,
 		      VOUCH_RULE_BRANCH_LINEAGE)) {
 		world->is_cut_off =
-			made && self->files.life.identity ==
+			made && self->files.instance.identity ==
 					self->directories[NEW_VERSION].identity;
 		return world->is_cut_off || upgrade_abandon(world, node);
 	}
@@ -594,7 +598,7 @@ int run_back(struct world *world, uint8_t node)
 		return version_switch(world, node, WENT_BACK);
 	if (upgrade.phase == CONVERTING && !begins_branch(last) &&
 	    (last->epoch > upgrade.epoch ||
-	     self->files.life.identity == old->identity))
+	     self->files.instance.identity == old->identity))
 		return node != upgrade.node && world->nodes[upgrade.node].is_up
 			       ? 1
 			       : upgrade_abandon(world, node);

@@ -25,7 +25,7 @@
 	X(LEAVE, 4, "vouch leave on n%d")                                      \
 	X(SETUP, 12, "vouch is set up on n%d")                                 \
 	X(JOIN, 6, "vouch join or rejoin on n%d")                              \
-	X(ANEW, 8, "vouch begin-anew on n%d")                                  \
+	X(ACCEPT_LOSS, 8, "vouch begin-anew on n%d")                           \
 	X(UPGRADE, 8, "vouch upgrade-postgresql on n%d")                       \
 	X(BACK, 3, "vouch upgrade-postgresql back on n%d")                     \
 	X(ACCEPT, 2, "vouch upgrade-postgresql accept on n%d")
@@ -42,7 +42,7 @@ void power_off(struct world *world, uint8_t node)
 	struct node *self = &world->nodes[node];
 
 	self->cib = world->cib;
-	self->is_up = self->lags = self->tells = self->marker = 0;
+	self->is_up = self->lags = self->publishes = self->marker = 0;
 	self->server = DOWN;
 	self->files.is_uninterrupted = 0;
 }
@@ -53,10 +53,10 @@ static void probe(struct world *world, uint8_t node)
 {
 	struct node *self = &world->nodes[node];
 
-	self->tells |= self->is_up && !world->is_earlier_release &&
-		       world->cib.is.has_resource &&
-		       !(world->cib.is.unjoined >> node & 1) &&
-		       self->files.is_stopped_standby;
+	self->publishes |= self->is_up && !world->is_earlier_release &&
+			   world->cib.is.has_resource &&
+			   !(world->cib.is.unjoined >> node & 1) &&
+			   self->files.is_stopped_standby;
 }
 
 /* As the manual advises, the operator refreshes the resource afterwards. */
@@ -114,9 +114,9 @@ static int has_stray_directory(const struct world *world)
 		const uint8_t own = world->nodes[n].directories[place].head;
 
 		if (!wal_contains(world, head, own) ||
-		    world->nodes[n].files.life.place != place ||
-		    (world->right.anew.discards &&
-		     !wal_contains(world, own, world->right.anew.first)))
+		    world->nodes[n].files.instance.place != place ||
+		    (world->right.new_history.discards &&
+		     !wal_contains(world, own, world->right.new_history.first)))
 			return 1;
 	}
 	return 0;
@@ -219,12 +219,12 @@ static int is_possible_with_quorum(const struct world *world, struct step step)
 		       (world->records[world->backup].system > 1) == cib->place;
 	case LEAVE:
 		return self->server != STANDBY &&
-		       self->files.life.incarnation && !world->is_cib_wrong;
+		       self->files.instance.incarnation && !world->is_cib_wrong;
 	case SETUP:
 		return self->server == ORDINARY;
 	case JOIN:
 		return writer >= 0 && needs_rejoin(world, step.a);
-	case ANEW:
+	case ACCEPT_LOSS:
 		return writer < 0 && cib->has_resource &&
 		       !has_former_cib(world);
 	case UPGRADE:
@@ -265,10 +265,14 @@ static int is_possible(const struct world *world, struct step step)
 void carry_out(struct world *world, struct step step)
 {
 	static int (*const commands[KINDS])(struct world *, uint8_t) = {
-		[START] = agent_start,	 [PROMOTE] = agent_promote,
-		[LEAVE] = run_leave,	 [JOIN] = run_join,
-		[ANEW] = run_begin_anew, [UPGRADE] = run_upgrade,
-		[BACK] = run_back,	 [ACCEPT] = run_accept,
+		[START] = agent_start,
+		[PROMOTE] = agent_promote,
+		[LEAVE] = run_leave,
+		[JOIN] = run_join,
+		[ACCEPT_LOSS] = run_accept_loss,
+		[UPGRADE] = run_upgrade,
+		[BACK] = run_back,
+		[ACCEPT] = run_accept,
 	};
 	struct node *self = &world->nodes[step.a];
 

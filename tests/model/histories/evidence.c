@@ -75,7 +75,7 @@ static void node_show(const struct world *world, uint8_t n)
 	probe->epoch = probe->epoch_timeline = 0;
 	node->stopped = (struct vouch_stopped){ 0 };
 	/* The world in `..` has these records for a promotion. */
-	if (evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK && from->tells &&
+	if (evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK && from->publishes &&
 	    from->server == DOWN && from->files.is_stopped_standby)
 		node->stopped = (struct vouch_stopped){
 			.condition = VOUCH_PRESENT,
@@ -90,7 +90,8 @@ static void node_show(const struct world *world, uint8_t n)
 	probe->order = PROBED;
 	probe->in_recovery = answer(from->server == STANDBY);
 	probe->system_id = head->system;
-	name_show(from->server == ORDINARY ? 0 : from->files.life.incarnation,
+	name_show(from->server == ORDINARY ? 0
+					   : from->files.instance.incarnation,
 		  probe->incarnation);
 	probe->timeline = head->timeline;
 	probe->received_lsn = probe->replayed_lsn =
@@ -175,16 +176,16 @@ static void rows_show(const struct world *world, uint8_t node)
 static struct grants testimony_of(const struct node *node)
 {
 	const struct grants *journal = &node->files.journal;
-	struct grants told = { 0 };
+	struct grants reported = { 0 };
 
 	for (uint8_t i = journal->count;
-	     node->tells && i-- && told.count < 4;) {
-		told.at[told.count++] = journal->at[i];
+	     node->publishes && i-- && reported.count < 4;) {
+		reported.at[reported.count++] = journal->at[i];
 		if (journal->at[i].outcome != VOUCH_GRANT_OPEN &&
 		    journal->at[i].outcome != VOUCH_GRANT_VOID)
 			break;
 	}
-	return told;
+	return reported;
 }
 
 static void witness_show(const struct world *world, uint8_t n,
@@ -212,27 +213,28 @@ static void testimony_show(const struct world *world, uint8_t self,
 	uint8_t members = 1, generation = world->nodes[self].files.generation;
 
 	EACH_NODE (n) {
-		struct grants told;
+		struct grants reported;
 
-		if (n == self || !world->nodes[n].tells ||
+		if (n == self || !world->nodes[n].publishes ||
 		    (lists[n].count == 0 &&
 		     world->nodes[n].files.journal.count > 0))
 			continue;
-		told = grants_sift(&evidence.history.present, &lists[n],
-				   &evidence.history, VOUCH_SOURCE_JOURNAL, n);
-		witness_show(world, n, &told);
+		reported =
+			grants_sift(&evidence.history.present, &lists[n],
+				    &evidence.history, VOUCH_SOURCE_JOURNAL, n);
+		witness_show(world, n, &reported);
 		members++;
 		if (world->nodes[n].files.generation > generation)
 			generation = world->nodes[n].files.generation;
-		for (uint8_t i = 0; i < told.count; i++)
-			if (world->grants[told.at[i].number].epoch +
-					    (told.at[i].outcome ==
+		for (uint8_t i = 0; i < reported.count; i++)
+			if (world->grants[reported.at[i].number].epoch +
+					    (reported.at[i].outcome ==
 					     VOUCH_GRANT_DISOWNED) >
 				    (int)newest ||
 			    vouch__history_fills_gap(
 				    evidence.grants, own_count,
-				    world->grants[told.at[i].number].epoch))
-				grant_show(world, told.at[i],
+				    world->grants[reported.at[i].number].epoch))
+				grant_show(world, reported.at[i],
 					   VOUCH_SOURCE_JOURNAL);
 	}
 	if (members < NODES && generation < cib_doubted(world))
@@ -278,10 +280,10 @@ static void records_show(const struct world *world, uint8_t self, int hears)
 	facts->given_up =
 		world->nodes[self].files.progress.confirmation.other_history;
 	EACH_NODE (n) {
-		const struct grants told = testimony_of(&world->nodes[n]);
+		const struct grants reported = testimony_of(&world->nodes[n]);
 
 		lists[n] = n == self ? granted.all_of_journal
-				     : grants_show(world, &told, n);
+				     : grants_show(world, &reported, n);
 		if (n != self && vouch__history_is_of_former_setup(
 					 &granted.all_of_journal, &lists[n]))
 			lists[n].count = 0;
@@ -330,8 +332,8 @@ directory_of(const struct world *world, const struct node *node, uint8_t place)
 		answer(node->server != DOWN && node->place == place)
 	};
 
-	if (node->files.life.identity == directory->identity)
-		name_show(node->files.life.incarnation, facts.incarnation);
+	if (node->files.instance.identity == directory->identity)
+		name_show(node->files.instance.incarnation, facts.incarnation);
 	else if (node->files.previous.identity == directory->identity &&
 		 evidence.claim.kind == VOUCH_KIND_UPGRADE)
 		name_show(node->files.previous.incarnation, facts.incarnation);
@@ -361,7 +363,7 @@ static uint8_t branch_show(const struct world *world, const struct node *self)
 	const struct vouch_tail sealed = tail_of(world, upgrade->sealed);
 	struct vouch_branch_facts *facts = &evidence.branch;
 	struct vouch_history *present = &evidence.history.present;
-	const uint8_t begun = world->cib.is.anew.first;
+	const uint8_t begun = world->cib.is.new_history.first;
 	const uint8_t place = evidence.claim.kind == VOUCH_KIND_UPGRADE
 				      ? NEW_VERSION
 			      : evidence.claim.kind == VOUCH_KIND_UPGRADE_BACK
@@ -408,7 +410,7 @@ static uint8_t branch_show(const struct world *world, const struct node *self)
 static void own_show(const struct world *world, uint8_t node)
 {
 	const struct node *self = &world->nodes[node];
-	const uint8_t mark = self->files.life.mark;
+	const uint8_t mark = self->files.instance.mark;
 	struct vouch_adoption_facts *adoption = &evidence.history.adoption;
 
 	evidence.own.condition = mark ? VOUCH_PRESENT : VOUCH_ABSENT;
@@ -426,7 +428,7 @@ static void own_show(const struct world *world, uint8_t node)
 	adoption->writable = answer(self->server >= PRIMARY);
 	adoption->has_marker = answer(self->marker);
 	adoption->epoch = evidence.nodes[node].probe.epoch;
-	name_show(self->files.life.incarnation, adoption->incarnation);
+	name_show(self->files.instance.incarnation, adoption->incarnation);
 }
 
 /* Returns true if a rule below this one did not hold in the last decision. The
@@ -518,7 +520,7 @@ void evidence_print(void)
 		     outcomes[grant->outcome]);
 }
 
-/* Only `vouch begin-anew` gives up an unrelated history. */
+/* Only `vouch begin-new_history` gives up an unrelated history. */
 uint64_t other_history(void)
 {
 	return evidence.claim.kind < VOUCH_KIND_UPGRADE

@@ -42,7 +42,7 @@ static void commands_complete(struct world *world)
 		else if (kind == VOUCH_KIND_UPGRADE)
 			run_upgrade(world, n);
 		else if (kind)
-			run_begin_anew(world, n);
+			run_accept_loss(world, n);
 	}
 	if (world->cib.is.has_resource)
 		return;
@@ -103,7 +103,7 @@ static int has_way_out(struct world *world)
 			world,
 			&world->nodes[node].directories[world->cib.is.place],
 			world->last.mark);
-		if (run_begin_anew(world, node) && has_primary(world)) {
+		if (run_accept_loss(world, node) && has_primary(world)) {
 			power_on(world, stopped);
 			return 1;
 		}

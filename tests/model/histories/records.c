@@ -225,9 +225,9 @@ void cib_clear(struct world *world, uint8_t node,
 	SHOW("    n%d removes the grants of another history from the CIB",
 	     node + 1);
 	cib->grants = kept;
-	if (cib->anew.first &&
-	    epoch_of(world, cib->anew.first) != present->first_epoch) {
-		cib->anew = (struct anew){ 0 };
+	if (cib->new_history.first &&
+	    epoch_of(world, cib->new_history.first) != present->first_epoch) {
+		cib->new_history = (struct new_history){ 0 };
 		cib->upgrade = (struct upgrade){ 0 };
 	}
 	if (world->grants[cib->seal.grant].history.id != present->id)
@@ -241,7 +241,7 @@ uint8_t grant_claim(struct world *world, uint8_t node)
 	const struct vouch_history *present = &evidence.history.present;
 	const uint8_t number = world->grant_count + 1;
 	const struct node *self = &world->nodes[node];
-	const uint8_t head = self->directories[self->files.life.place].head;
+	const uint8_t head = self->directories[self->files.instance.place].head;
 	struct grant *grant = &world->grants[number];
 	struct grants *grants = &world->cib.is.grants;
 
@@ -258,7 +258,7 @@ uint8_t grant_claim(struct world *world, uint8_t node)
 				   ? 0
 				   : (uint8_t)vouch__epoch_followed(&evidence),
 		.holder = node,
-		.incarnation = world->nodes[node].files.life.incarnation,
+		.incarnation = world->nodes[node].files.instance.incarnation,
 		.is_promotion = evidence.claim.kind == VOUCH_KIND_PROMOTION,
 		.history = *present,
 		.acknowledged = world->acknowledged,

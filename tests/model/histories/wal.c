@@ -34,8 +34,8 @@ void wal_row(struct world *world, uint8_t node, uint8_t place, uint8_t grant)
 
 	record->row = grant;
 	record->admitted[node] = world->grants[grant].incarnation;
-	self->files.life.mark = self->directories[place].head;
-	world->last = self->files.life;
+	self->files.instance.mark = self->directories[place].head;
+	world->last = self->files.instance;
 	world->last_node = node;
 }
 

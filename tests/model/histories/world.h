@@ -59,9 +59,9 @@ struct configuration {
 		uint8_t phase, is_accepted, node, epoch, system;
 		uint8_t sealed, converted, has_answered[NODES], kept[NODES];
 	} upgrade;
-	struct anew {
+	struct new_history {
 		uint8_t first, from, discards, copiers; /* two records */
-	} anew;
+	} new_history;
 };
 
 struct cib {
@@ -77,10 +77,10 @@ struct directory {
 /* The state directory. */
 struct files {
 	struct grants journal;
-	struct life {
+	struct instance {
 		uint8_t incarnation, place, identity, mark;
 		uint8_t has_path; /* the earlier release recorded none */
-	} life, previous;
+	} instance, previous;
 	uint8_t generation, witnessed, is_uninterrupted;
 	struct seal seal;
 	uint8_t joined, leaving;    /* epochs */
@@ -96,7 +96,7 @@ struct files {
 
 struct node {
 	uint8_t is_up, server, lags;
-	uint8_t tells,
+	uint8_t publishes,
 		waits; /* its agent publishes its grants; for a primary */
 	uint8_t place,
 		parameter; /* where its server runs; pgdata at its start */
@@ -120,7 +120,8 @@ struct world {
 	/* Only the oracle and the operator know the rest. */
 	struct configuration right;
 	uint8_t is_cib_wrong;
-	struct life last; /* the directory that was last made the primary's */
+	struct instance
+		last; /* the directory that was last made the primary's */
 	uint8_t last_node, has_left;
 	uint8_t last_setup;		/* the grant of the newest adoption */
 	uint8_t is_cut_off, is_tangled; /* see README.md */
@@ -184,7 +185,7 @@ uint64_t shown_commits(const struct world *world, uint64_t epoch);
 /* agent.c */
 int is_quorate(const struct world *world);
 int writer_find(const struct world *world);
-void life_settle(struct world *world, uint8_t node, uint8_t place);
+void incarnation_settle(struct world *world, uint8_t node, uint8_t place);
 void grants_recover(struct world *world, uint8_t node);
 void files_set_aside(struct world *world, uint8_t node);
 void agent_stop(struct world *world, uint8_t node);
@@ -198,11 +199,11 @@ void pacemaker_act(struct world *world, uint8_t first);
 /* commands.c. Each returns 0 if it is refused before it changes anything. */
 enum claim_state { NOT_MADE, OPEN, CLOSED, OVER };
 int goes_on(struct world *world);
-enum claim_state claim_look(const struct world *world, uint8_t node);
+enum claim_state claim_check(const struct world *world, uint8_t node);
 int run_leave(struct world *world, uint8_t node);
 int run_setup(struct world *world, uint8_t node, int by_hand);
 int run_join(struct world *world, uint8_t node);
-int run_begin_anew(struct world *world, uint8_t node);
+int run_accept_loss(struct world *world, uint8_t node);
 struct upgrade upgrade_read(const struct world *world, uint8_t node);
 int all_answer(const struct world *world, uint8_t system);
 int run_upgrade(struct world *world, uint8_t node);

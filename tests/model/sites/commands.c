@@ -15,7 +15,7 @@ static int command_begin(struct world *w, struct node *node, struct view *view)
 	    OWN(node)->lost.stage != NO_COMMAND ||
 	    (w->slow_site == node->site && w->slow_node == node->index))
 		return 0;
-	look(w, node, view);
+	view_take(w, node, view);
 	return 1;
 }
 
@@ -151,7 +151,7 @@ int site_seal(struct world *w, struct node *node, int file, int steps)
 		leave(w, node, &view, VOUCH_CEDED_BY_FILE, steps);
 	if (steps < WHOLE || role_of(w, node) != VOUCH_SITE_FOLLOWS)
 		return 1;
-	look(w, node, &view);
+	view_take(w, node, &view);
 	notice_put(w, node, &view);
 	if (seal_add(w, node, &view))
 		w->files[node->site][file] = node->notice;
@@ -307,12 +307,12 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 	    (lost->is_truthful || is_in_sight(w, node)) &&
 	    is_prompt_on_record(site) && lost->head == site->head) {
 		SHOW("on %s the command checks again", NAME(node));
-		look(w, node, &lost->view);
+		view_take(w, node, &lost->view);
 		notice_put(w, node, &lost->view);
 		/* The command waits for the echoes of its question. */
 		if (!site->is_earlier && !lost->is_truthful && steps == WHOLE)
 			rounds_run(w, OTHER(node));
-		look(w, node, &lost->view);
+		view_take(w, node, &lost->view);
 		lost->view.intent = site->cib.intent;
 		lost->view.doubted = site->doubted;
 		if (site->is_earlier && role_of(w, node) == VOUCH_SITE_FOLLOWS)

@@ -69,9 +69,9 @@ static int has_seal_to_give(struct world *w, struct node *node)
 	for (int i = 0; i < site->grant_count; i++)
 		if (site->grants[i].epoch == standing_of(w, node)->last &&
 		    strcmp(site->grants[i].request, VOUCH_CEDED_BY_MOVE) == 0)
-			return node->told_epoch <= epoch_of(w, node);
+			return node->reported_epoch <= epoch_of(w, node);
 	return standing_of(w, node)->is_for_file &&
-	       node->told_epoch <= epoch_of(w, node);
+	       node->reported_epoch <= epoch_of(w, node);
 }
 
 int earlier_may_lose(struct world *w, struct node *node,
@@ -131,7 +131,7 @@ void earlier_cede(struct world *w, struct node *node, const char *request,
 		1 + higher(epoch_of(w, node),
 			   strcmp(request, VOUCH_CEDED_REPLACED) == 0
 				   ? 0
-				   : node->told_epoch);
+				   : node->reported_epoch);
 	uint64_t grant;
 
 	if (steps < 1)
@@ -175,16 +175,16 @@ void earlier_round(struct world *w, struct node *node, const struct view *view,
 	node->sure = 1;
 	is_wished = notice_put(w, node, view)->wishes;
 	EACH_PEER (peer) {
-		const struct notice *told = &peer->notice;
+		const struct notice *reported = &peer->notice;
 
-		if (told->seal.epoch &&
-		    earlier_take(w, node, view, told, steps))
+		if (reported->seal.epoch &&
+		    earlier_take(w, node, view, reported, steps))
 			return;
-		is_wished |=
-			told->wishes && told->state.epoch >= epoch_of(w, node);
+		is_wished |= reported->wishes &&
+			     reported->state.epoch >= epoch_of(w, node);
 		writes |= peer->writable;
-		if (told->state.role == VOUCH_SITE_HOLDS && peer->writable)
-			ready_for = told->state.epoch;
+		if (reported->state.role == VOUCH_SITE_HOLDS && peer->writable)
+			ready_for = reported->state.epoch;
 	}
 	if (is_wished && wal_contains(w, OTHER(node)->head, OWN(node)->head))
 		node->notice.ready_for = ready_for;

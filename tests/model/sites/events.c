@@ -192,7 +192,7 @@ static int slow_round(struct world *w, struct node *node, int steps)
 	SHOW("a round on %s asks the servers, and stalls", NAME(node));
 	listing_share(w, node);
 	removed_check(w, node);
-	look(w, node, &w->slow);
+	view_take(w, node, &w->slow);
 	w->slow_site = node->site;
 	w->slow_node = node->index;
 	return 1;
@@ -305,12 +305,13 @@ static int lost(struct world *w, struct node *node, struct step step)
  */
 static int promotion(struct world *w, struct node *node)
 {
-	const struct listing own = node->listing, told = OWN(node)->cib.listing;
+	const struct listing own = node->listing,
+			     reported = OWN(node)->cib.listing;
 
 	if (promote(w, node))
 		return 1;
 	if (memcmp(&own, &node->listing, sizeof(own)) == 0 &&
-	    memcmp(&told, &OWN(node)->cib.listing, sizeof(told)) == 0)
+	    memcmp(&reported, &OWN(node)->cib.listing, sizeof(reported)) == 0)
 		return 0;
 	SHOW("the promotion of %s is vetoed", NAME(node));
 	return 1;

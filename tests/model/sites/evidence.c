@@ -107,10 +107,11 @@ static void answers_show(struct world *w, const struct node *node,
 	const uint64_t run = view->of[node->site][node->index].run;
 
 	for (uint8_t i = 0; i < NODES; i++) {
-		const struct notice *told = &view->of[!node->site][i].notice;
+		const struct notice *reported =
+			&view->of[!node->site][i].notice;
 		const uint64_t echo =
-			(view->intent ? told->intents
-				      : told->reached)[node->index];
+			(view->intent ? reported->intents
+				      : reported->reached)[node->index];
 
 		answer_show(&view->of[node->site][i], &near[i]);
 		vouch__site_neighbour_add(facts, &near[i], i, 0);
@@ -139,7 +140,7 @@ static void witnesses_show(struct site *site, const struct node *node,
 		return;
 	}
 	EACH_NODE (each, site) {
-		struct vouch_node_witness told = {
+		struct vouch_node_witness reported = {
 			.journal = answer_of(each->is_witness),
 			.uninterrupted = answer_of(each->uninterrupted)
 		};
@@ -150,11 +151,11 @@ static void witnesses_show(struct site *site, const struct node *node,
 				&site->grants[__builtin_ctzll(set)];
 
 			if (grant->outcome != VOUCH_GRANT_VOID &&
-			    grant->epoch > told.epoch)
-				told.epoch = grant->epoch;
+			    grant->epoch > reported.epoch)
+				reported.epoch = grant->epoch;
 		}
 		if (each->on)
-			vouch__site_witness_add(&facts->witnesses, &told,
+			vouch__site_witness_add(&facts->witnesses, &reported,
 						facts->own.epoch);
 	}
 }
@@ -380,14 +381,14 @@ static void grants_show(struct world *w, struct node *node)
 	const struct record *end = &w->records[site->head];
 	const uint64_t last = standing_of(w, node)->last;
 	const uint64_t newest = standing_of(w, node)->state.epoch;
-	uint64_t known = site->cib.grants | node->journal, told = 0, set;
+	uint64_t known = site->cib.grants | node->journal, reported = 0, set;
 	uint64_t oldest =
 		end->site == node->site ? wal_epoch(w, site->head) : 0;
 
 	EACH_NODE (witness, site)
-		told |= witness->on ? witness->journal : 0;
+		reported |= witness->on ? witness->journal : 0;
 	/* As in vouch__collect_testimony(). */
-	for (set = told; set; set &= set - 1) {
+	for (set = reported; set; set &= set - 1) {
 		const struct grant *grant = &site->grants[__builtin_ctzll(set)];
 
 		if (grant->epoch > newest ||

@@ -29,19 +29,19 @@ void oracle_confirmed(struct world *w, struct node *node, uint64_t epoch)
 	site->accepted |= site->lost.accepts & ~w->records[site->head].commits;
 	EACH_NODE (far, OTHER(node))
 		w->is_ambiguous |=
-			far->told_confirmations < site->confirmations;
+			far->reported_confirmations < site->confirmations;
 	site->confirmations++;
 	w->is_ambiguous |=
 		site->is_earlier ||
-		node->told_confirmations < OTHER(node)->confirmations;
+		node->reported_confirmations < OTHER(node)->confirmations;
 	w->is_unsettled = 1;
-	if (epoch && epoch <= node->told_epoch && !site->is_earlier &&
+	if (epoch && epoch <= node->reported_epoch && !site->is_earlier &&
 	    node->heard_added == node->listing.added)
 		driver_found(FOUND_MISNAMED,
 			     "%s takes over with epoch %llu, and has heard of "
 			     "epoch %llu",
 			     NAME(node), (unsigned long long)epoch,
-			     (unsigned long long)node->told_epoch);
+			     (unsigned long long)node->reported_epoch);
 }
 
 void rounds_run(struct world *w, struct site *site)

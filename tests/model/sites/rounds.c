@@ -21,39 +21,41 @@ static void copy_write(struct node *node, struct listing listing)
 
 void listing_write(struct world *w, struct node *node, struct listing listing)
 {
-	struct listing *told = &OWN(node)->cib.listing;
+	struct listing *reported = &OWN(node)->cib.listing;
 
-	listing.serial =
-		(uint8_t)(1 + (told->serial > listing.serial ? told->serial
-							     : listing.serial));
-	listing.added = told->state == PAIRED || listing.state == REMOVED
-				? told->added
+	listing.serial = (uint8_t)(1 + (reported->serial > listing.serial
+						? reported->serial
+						: listing.serial));
+	listing.added = reported->state == PAIRED || listing.state == REMOVED
+				? reported->added
 				: listing.serial;
-	if (told->branch.since > listing.branch.since)
-		listing.branch = told->branch;
+	if (reported->branch.since > listing.branch.since)
+		listing.branch = reported->branch;
 	if (OWN(node)->is_earlier)
 		listing = (struct listing){ .state = listing.state };
-	*told = listing;
+	*reported = listing;
 	OWN(node)->cib_epoch++;
 	copy_write(node, listing);
 }
 
 void listing_share(struct world *w, struct node *node)
 {
-	struct listing *told = &OWN(node)->cib.listing, *own = &node->listing;
+	struct listing *reported = &OWN(node)->cib.listing,
+		       *own = &node->listing;
 
 	if (own->state &&
-	    (!told->state || (own->serial > told->serial &&
-			      (own->state == PAIRED || told->state == REMOVED ||
-			       (own->added == told->added && told->serial)))))
-		*told = *own;
-	else if (own->state == PAIRED && told->state == REMOVED &&
+	    (!reported->state ||
+	     (own->serial > reported->serial &&
+	      (own->state == PAIRED || reported->state == REMOVED ||
+	       (own->added == reported->added && reported->serial)))))
+		*reported = *own;
+	else if (own->state == PAIRED && reported->state == REMOVED &&
 		 standing_of(w, node)->state.role == VOUCH_SITE_FOLLOWS)
 		listing_write(w, node, *own);
-	else if ((told->state == PAIRED || own->state == REMOVED) &&
-		 own->branch.since > told->branch.since)
-		told->branch = own->branch;
-	copy_write(node, *told);
+	else if ((reported->state == PAIRED || own->state == REMOVED) &&
+		 own->branch.since > reported->branch.since)
+		reported->branch = own->branch;
+	copy_write(node, *reported);
 }
 
 void branch_keep(struct world *w, struct node *node,
@@ -159,7 +161,7 @@ void removed_check(struct world *w, struct node *node)
 	listing = node->listing;
 	if (listing.state != REMOVED)
 		return;
-	look(w, node, &view);
+	view_take(w, node, &view);
 	if (vouch__site_has_claim(facts_of(w, node, &view)) &&
 	    !SEEDED(BUG_REMOVED_UNCHECKED)) {
 		SHOW("    %s undoes the removal", NAME(node));
@@ -175,7 +177,7 @@ void removed_check(struct world *w, struct node *node)
 	node->sure = 1;
 }
 
-void look(struct world *w, struct node *node, struct view *view)
+void view_take(struct world *w, struct node *node, struct view *view)
 {
 	request_settle(OWN(node), node);
 	view->intent = 0;
@@ -294,10 +296,11 @@ int settle(struct world *w, struct node *node, const struct view *view,
 	node->heard = facts->other;
 	node->heard_added = node->listing.added;
 	for (int i = 0; i < NODES; i++) {
-		const struct notice *told = &view->of[!node->site][i].notice;
+		const struct notice *reported =
+			&view->of[!node->site][i].notice;
 
-		if (told->confirmations > node->told_confirmations)
-			node->told_confirmations = told->confirmations;
+		if (reported->confirmations > node->reported_confirmations)
+			node->reported_confirmations = reported->confirmations;
 	}
 	if ((facts->own.branch.id != 0 || facts->writable == VOUCH_YES) &&
 	    node->listing.branch.since < facts->own.branch.since) {
@@ -455,15 +458,16 @@ static void move_on(struct world *w, struct node *node, const struct view *view,
 
 	for (int i = 0; i < NODES; i++) {
 		const struct answer *answer = &view->of[!node->site][i];
-		const struct notice *told = &answer->notice;
+		const struct notice *reported = &answer->notice;
 
-		move.is_wished |=
-			told->wishes && told->state.epoch == facts->other.epoch;
+		move.is_wished |= reported->wishes &&
+				  reported->state.epoch == facts->other.epoch;
 		move.is_ready |= answer->recent &&
-				 told->state.role == VOUCH_SITE_FOLLOWS &&
-				 told->ready_for == standing->state.epoch;
-		if (told->seal.epoch && told->state.epoch == facts->other.epoch)
-			offer = told;
+				 reported->state.role == VOUCH_SITE_FOLLOWS &&
+				 reported->ready_for == standing->state.epoch;
+		if (reported->seal.epoch &&
+		    reported->state.epoch == facts->other.epoch)
+			offer = reported;
 	}
 	move.has_offer = offer != NULL;
 	if (move.is_wished && facts->own.role == VOUCH_SITE_FOLLOWS &&
@@ -526,7 +530,7 @@ static uint64_t newest_grants(uint64_t set)
 /* The newest grants of a journal, down to one that took place. */
 static uint64_t testimony_of(const struct site *site, uint64_t journal)
 {
-	uint64_t last = 0, told = 0;
+	uint64_t last = 0, reported = 0;
 
 	for (int i = 0; i < site->grant_count; i++)
 		if ((journal >> i & 1) && site->grants[i].epoch > last &&
@@ -534,20 +538,22 @@ static uint64_t testimony_of(const struct site *site, uint64_t journal)
 		     site->grants[i].outcome == VOUCH_GRANT_DISOWNED))
 			last = site->grants[i].epoch;
 	for (int i = 0; i < site->grant_count; i++)
-		told |= (uint64_t)(site->grants[i].epoch >= last) << i;
-	return newest_grants(told & journal);
+		reported |= (uint64_t)(site->grants[i].epoch >= last) << i;
+	return newest_grants(reported & journal);
 }
 
 static void passed_correct(const struct site *site, struct grant *own,
 			   uint64_t grants)
 {
 	for (int i = 0; i < site->grant_count; i++) {
-		const struct grant *told = &site->grants[i];
+		const struct grant *reported = &site->grants[i];
 
-		if ((grants >> i & 1) && told->outcome == VOUCH_GRANT_DONE &&
+		if ((grants >> i & 1) &&
+		    reported->outcome == VOUCH_GRANT_DONE &&
 		    own->outcome == VOUCH_GRANT_VOID && own->follows != 0 &&
-		    own->follows < told->epoch && told->epoch < own->epoch)
-			own->follows = told->epoch;
+		    own->follows < reported->epoch &&
+		    reported->epoch < own->epoch)
+			own->follows = reported->epoch;
 	}
 }
 
@@ -573,7 +579,7 @@ void journal_follow(struct site *site, struct node *node, uint64_t grants)
 
 /* As vouch__site_grants_learn(). */
 static void grants_learn(struct world *w, struct node *node,
-			 const struct node *teller)
+			 const struct node *reporter)
 {
 	struct site *site = OWN(node);
 	const uint64_t newest = standing_of(w, node)->state.epoch;
@@ -581,7 +587,7 @@ static void grants_learn(struct world *w, struct node *node,
 
 	for (int i = 0; i < site->grant_count; i++)
 		later |= (uint64_t)(site->grants[i].epoch > newest) << i;
-	journal_follow(site, node, teller->testified & later);
+	journal_follow(site, node, reporter->testified & later);
 }
 
 void round_finish(struct world *w, struct node *node, const struct view *view,
@@ -600,8 +606,8 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 		return;
 	for (int i = 0; i < NODES; i++)
 		if (view->of[!node->site][i].notice.state.epoch >
-		    node->told_epoch)
-			node->told_epoch =
+		    node->reported_epoch)
+			node->reported_epoch =
 				view->of[!node->site][i].notice.state.epoch;
 	if (site->is_earlier)
 		earlier_round(w, node, view, steps);
@@ -645,7 +651,7 @@ int round_run(struct world *w, struct node *node, int steps)
 		return 0;
 	listing_share(w, node);
 	removed_check(w, node);
-	look(w, node, &view);
+	view_take(w, node, &view);
 	round_finish(w, node, &view, steps);
 	return 1;
 }

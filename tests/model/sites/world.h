@@ -116,8 +116,8 @@ struct node {
 	uint8_t heard_added, generation;
 	struct notice notice;
 	/* For the oracle: what this node has learned about the other site. */
-	uint64_t told_epoch;
-	uint8_t told_confirmations;
+	uint64_t reported_epoch;
+	uint8_t reported_confirmations;
 	/* The last result of standing_of(), and what it was made from. */
 	struct standing standing;
 	uint64_t standing_key[3];
@@ -215,7 +215,7 @@ void removed_check(struct world *w, struct node *node);
 int is_revived(const struct site *site);
 void takeovers_journal(struct site *site, struct node *node);
 void prompt_remove(struct site *site, struct node *node);
-void look(struct world *w, struct node *node, struct view *view);
+void view_take(struct world *w, struct node *node, struct view *view);
 struct notice *notice_put(struct world *w, struct node *node,
 			  const struct view *view);
 int settle(struct world *w, struct node *node, const struct view *view,

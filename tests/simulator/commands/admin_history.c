@@ -8,10 +8,10 @@
 /* The model's backups need no recovery by a tool. */
 static enum vouch_error_code backup_recover(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
-					    vouch_tell *tell,
+					    vouch_tell *report,
 					    struct vouch_error *error)
 {
-	(void)deadline, (void)tell;
+	(void)deadline, (void)report;
 	return pg_writable_check(pg_enter("engine.backup_recover", config),
 				 error);
 }

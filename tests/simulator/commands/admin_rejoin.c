@@ -93,9 +93,9 @@ static void branch_release(struct vouch_diverged *branch)
 static enum vouch_error_code keep(const struct vouch_config *config,
 				  const char *path,
 				  struct vouch_deadline deadline,
-				  vouch_tell *tell, struct vouch_error *error)
+				  vouch_tell *report, struct vouch_error *error)
 {
-	(void)config, (void)deadline, (void)tell;
+	(void)config, (void)deadline, (void)report;
 	VOUCH_TRY(write_begin("engine.keep", error));
 	sim_directory_make(sim_here(), path);
 	return pg_leave("engine.keep done", VOUCH_OK);
@@ -190,10 +190,10 @@ static enum vouch_error_code draft_make(const struct vouch_member *member,
 static enum vouch_error_code
 copy_draft(const struct vouch_config *config, const struct vouch_member *member,
 	   struct vouch_pg_places *places, int makes_room,
-	   struct vouch_deadline deadline, vouch_tell *tell,
+	   struct vouch_deadline deadline, vouch_tell *report,
 	   struct vouch_error *error)
 {
-	(void)places, (void)tell;
+	(void)places, (void)report;
 	if (makes_room)
 		VOUCH_TRY(old_remove(config, error));
 	return draft_make(member, deadline, error);
@@ -204,10 +204,10 @@ static enum vouch_error_code rewind_draft(const struct vouch_config *config,
 					  const struct vouch_pg_places *places,
 					  uint64_t fork_lsn,
 					  struct vouch_deadline deadline,
-					  vouch_tell *tell,
+					  vouch_tell *report,
 					  struct vouch_error *error)
 {
-	(void)places, (void)fork_lsn, (void)tell;
+	(void)places, (void)fork_lsn, (void)report;
 	VOUCH_TRY(admin_vacancy_check(config, error));
 	return draft_make(member, deadline, error);
 }
@@ -217,12 +217,12 @@ static enum vouch_error_code rewind_in_place(const struct vouch_config *config,
 					     const struct vouch_member *member,
 					     uint64_t fork_lsn,
 					     struct vouch_deadline deadline,
-					     vouch_tell *tell,
+					     vouch_tell *report,
 					     struct vouch_error *error)
 {
 	struct pg_directory copy;
 
-	(void)fork_lsn, (void)tell;
+	(void)fork_lsn, (void)report;
 	VOUCH_TRY(old_remove(config, error));
 	VOUCH_TRY(transfer(member, deadline, &copy, error));
 	pg_directory_install(&pg_servers[sim_here()], &copy);

@@ -19,10 +19,10 @@ static unsigned excluded; /* on advice */
 static const char *advice;
 
 SIM_REPLACE(void, vouch__status_write)
-(const struct look *look, int with_proof, int on_terminal, FILE *out)
+(const struct look *snapshot, int with_proof, int on_terminal, FILE *out)
 {
-	summaries[sim_here()] = look->summary;
-	__real_vouch__status_write(look, with_proof, on_terminal, out);
+	summaries[sim_here()] = snapshot->summary;
+	__real_vouch__status_write(snapshot, with_proof, on_terminal, out);
 }
 
 static void vouch_run(int node, const char *line)

@@ -18,9 +18,9 @@ HARMFUL = {
     "a standby follows the lost primary again": (
         "followed-again", [returns("lib/standby/disconnect.c", "vouch__former_primary_check", "VOUCH_OK")]),
     "positions are read before the disconnections": ("resumed-during-collection", [
-        Change("lib/evidence/collect.c", "known_collect", "vouch__collect_disconnections(collection, told);", ""),
+        Change("lib/evidence/collect.c", "known_collect", "vouch__collect_disconnections(collection, published);", ""),
         Change("lib/evidence/collect.c", "collect_once", "vouch__collect_text_order(collection);",
-               "vouch__collect_text_order(collection); vouch__collect_disconnections(collection, told);"),
+               "vouch__collect_text_order(collection); vouch__collect_disconnections(collection, published);"),
         Change("lib/kernel/resume.c", "is_detached", "facts->order < evidence->nodes[node].probe.order", "1")]),
     "a lower k needs no receipts": ("missed-lowering", [Change(RECEIPT, "keeps_contract", "k <= offered->k &&", "")]),
     "a switchover needs no receipts": ("missed-after-seal", [Change(RECEIPT, "is_foreseeable", "!vouch__has_seal(evidence, grant) &&", "")]),

@@ -417,7 +417,8 @@ static enum vouch_error_code override_record(struct vouch_cluster *cluster,
 
 	client_snapshot_end(cluster);
 	VOUCH_TRY(vouch__word_encode(given, text, error));
-	vouch__word_place(text, given->kind, SIM_RESOURCE, given->node, stored);
+	vouch__override_place(text, given->kind, SIM_RESOURCE, given->node,
+			      stored);
 	return override_write(given->kind, sim_node_find(given->node), stored,
 			      deadline, error);
 }

@@ -43,7 +43,7 @@ static int action_of(const xmlNode *operation)
 	}
 	if (!name || strcmp(name, "monitor") != 0)
 		return VOUCH_SETUP_ACTIONS;
-	return vouch__word_is_promoted(vouch__xml_text(operation, "role"))
+	return vouch__value_is_promoted(vouch__xml_text(operation, "role"))
 		       ? VOUCH_SETUP_MONITOR_PROMOTED
 		       : VOUCH_SETUP_MONITOR_UNPROMOTED;
 }
@@ -117,8 +117,9 @@ static int monitor_read(const xmlNode *cib, const xmlNode *operation,
 	vouch__word_copy(monitor->id, vouch__xml_text(operation, "id"));
 	monitor->state = state;
 	monitor->interval_ms = interval_of(operation);
-	vouch__word_small(monitor->on_fail,
-			  on_fail ? on_fail : default_text(cib, "on-fail"));
+	vouch__value_lowercase(monitor->on_fail,
+			       on_fail ? on_fail
+				       : default_text(cib, "on-fail"));
 	return 1;
 }
 
@@ -162,13 +163,13 @@ static void fence_device_read(const xmlNode *cib, const xmlNode *device,
 					     "pcmk_host_map" };
 	uint32_t *count = &setup->fence_host_count;
 	char name[VOUCH_NAME_SIZE];
-	int told = 0;
+	int is_set = 0;
 
 	for (int i = 0; i < 2; i++) {
 		const char *text = vouch__setting_text(
 			cib, device, "instance_attributes", lists[i]);
 
-		told |= text != NULL;
+		is_set |= text != NULL;
 		while (*count < VOUCH_NODES_MAX &&
 		       vouch__fence_host_next(&text, name)) {
 			if (vouch__text_name(vouch__cib_name(name),
@@ -177,7 +178,7 @@ static void fence_device_read(const xmlNode *cib, const xmlNode *device,
 		}
 	}
 	setup->fence_devices++;
-	if (!told)
+	if (!is_set)
 		setup->fence_hosts_told = VOUCH_NO;
 }
 
@@ -248,7 +249,7 @@ static void action_limit_read(const xmlNode *cib, const char *resource,
 		own += vouch__cib_is_own_limit(at);
 	limit->is_chosen = setting.found > own;
 	limit->needed = others > 0 ? 2 * (others + 1) : 0;
-	if (!setting.text || !vouch__word_score(setting.text, &limit->now) ||
+	if (!setting.text || !vouch__value_score(setting.text, &limit->now) ||
 	    limit->now <= 0)
 		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
 }
@@ -289,8 +290,8 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 		vouch__property(cib, "startup-fencing"), VOUCH_YES);
 	setup->alert = alert_find(cib, resource);
 	action_limit_read(cib, resource, &setup->action_limit);
-	vouch__word_small(setup->no_quorum_policy,
-			  vouch__property(cib, "no-quorum-policy").text);
+	vouch__value_lowercase(setup->no_quorum_policy,
+			       vouch__property(cib, "no-quorum-policy").text);
 	if (!primitive)
 		return;
 	setup->condition = VOUCH_PRESENT;
@@ -298,17 +299,17 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 	vouch__word_copy(
 		setup->clone,
 		vouch__xml_text(vouch__resource_whole(primitive), "id"));
-	vouch__word_boolean(
+	vouch__value_boolean(
 		setup->promotable,
 		vouch__xml_is(vouch__resource_whole(primitive), "master")
 			? "true"
 			: vouch__resource_setting(cib, primitive, "promotable")
 				  .text);
-	vouch__word_boolean(
+	vouch__value_boolean(
 		setup->notify,
 		vouch__resource_setting(cib, primitive, "notify").text);
 	text = vouch__resource_setting(cib, primitive, "promoted-max").text;
-	vouch__word_number(
+	vouch__value_number(
 		setup->promoted_max,
 		text ? text
 		     : vouch__resource_setting(cib, primitive, "master-max")
@@ -334,20 +335,22 @@ void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
 	if (!primitive)
 		return;
 	recovery->condition = VOUCH_PRESENT;
-	vouch__word_number(
+	vouch__value_number(
 		recovery->migration_threshold,
 		vouch__resource_setting(cib, primitive, "migration-threshold")
 			.text);
 	while ((operation = vouch__operation_next(cib, primitive, operation)) !=
 	       NULL) {
 		if (action_of(operation) == VOUCH_SETUP_PROMOTE)
-			vouch__word_small(recovery->promote_on_fail,
-					  vouch__operation_text(cib, operation,
-								"on-fail"));
+			vouch__value_lowercase(
+				recovery->promote_on_fail,
+				vouch__operation_text(cib, operation,
+						      "on-fail"));
 	}
-	vouch__word_small(recovery->default_on_fail,
-			  vouch__setting_text(cib, defaults, "meta_attributes",
-					      "on-fail"));
+	vouch__value_lowercase(recovery->default_on_fail,
+			       vouch__setting_text(cib, defaults,
+						   "meta_attributes",
+						   "on-fail"));
 }
 
 /* --- the state ------------------------------------------------------------ */
@@ -355,8 +358,8 @@ void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
 /* Returns the resource's setting, and the element that has it. A template or
  * the defaults are not reported, since changing them would change other
  * resources. */
-static const char *told_at(const xmlNode *cib, const xmlNode *resource,
-			   const char *name, char at[VOUCH_NAME_SIZE])
+static const char *setting_locate(const xmlNode *cib, const xmlNode *resource,
+				  const char *name, char at[VOUCH_NAME_SIZE])
 {
 	const struct vouch_setting setting =
 		vouch__resource_setting(cib, resource, name);
@@ -371,8 +374,9 @@ static const char *told_at(const xmlNode *cib, const xmlNode *resource,
 static void role_read(const xmlNode *cib, const xmlNode *primitive,
 		      struct vouch_resource_state *state)
 {
-	vouch__word_small(state->role, told_at(cib, primitive, "target-role",
-					       state->role_at));
+	vouch__value_lowercase(
+		state->role,
+		setting_locate(cib, primitive, "target-role", state->role_at));
 	if (strcmp(state->role, "slave") == 0)
 		vouch__word_copy(state->role, "unpromoted");
 	if (strcmp(state->role, "stopped") != 0 &&
@@ -493,7 +497,8 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 	joins_read(cib, resource, state);
 	role_read(cib, primitive, state);
 	vouch__obstacle_of_resource(cib, primitive, &state->obstacle);
-	managed = told_at(cib, primitive, "is-managed", state->unmanaged_at);
+	managed = setting_locate(cib, primitive, "is-managed",
+				 state->unmanaged_at);
 	if (vouch__text_answer(managed) != VOUCH_NO)
 		state->unmanaged_at[0] = '\0';
 }

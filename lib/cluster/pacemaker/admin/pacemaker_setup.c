@@ -507,8 +507,8 @@ static enum vouch_error_code clean_up(const struct edit *it,
 				       error);
 }
 
-static enum vouch_error_code resource_look(struct edit *it,
-					   struct vouch_error *error)
+static enum vouch_error_code resource_inspect(struct edit *it,
+					      struct vouch_error *error)
 {
 	const char *provider;
 
@@ -550,7 +550,7 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 
 	(void)answer;
 	it.cib = cib;
-	code = resource_look(&it, error);
+	code = resource_inspect(&it, error);
 	if (code != VOUCH_OK)
 		return code;
 	switch (it.change->verb) {

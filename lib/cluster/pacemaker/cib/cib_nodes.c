@@ -342,22 +342,22 @@ enum vouch_error_code vouch__cib_nodes_read(const xmlNode *cib,
 int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 			  const char *node, int *score)
 {
-	const struct vouch_setting told = vouch__node_told(
+	const struct vouch_setting published = vouch__node_told(
 		cib, vouch__node_state(cib, node), "master-", resource);
 
-	if (!told.found || (told.text && !*told.text))
+	if (!published.found || (published.text && !*published.text))
 		return 0; /* or it was deleted */
-	return vouch__word_score(told.text, score) ? 1 : -1;
+	return vouch__value_score(published.text, score) ? 1 : -1;
 }
 
 void vouch__cib_notes_read(const xmlNode *cib, const char *resource,
-			   struct vouch_notes_told *told)
+			   struct vouch_notes_told *published)
 {
 	const xmlNode *state =
 		vouch__xml_first(vouch__xml_first(cib, "status"), "node_state");
 
-	told->count = 0;
-	for (; state && told->count < VOUCH_NODES_MAX;
+	published->count = 0;
+	for (; state && published->count < VOUCH_NODES_MAX;
 	     state = vouch__xml_next(state, "node_state")) {
 		const char *node = vouch__xml_text(state, "uname");
 		const struct vouch_setting note = vouch__node_told(
@@ -368,11 +368,11 @@ void vouch__cib_notes_read(const xmlNode *cib, const char *resource,
 		if (!node || !note.found || text[0] == '\0' ||
 		    strlen(node) >= VOUCH_NAME_SIZE)
 			continue;
-		(void)snprintf(told->by[told->count].node, VOUCH_NAME_SIZE,
-			       "%s", node);
-		if (snprintf(told->by[told->count].text, VOUCH_NOTES_SIZE, "%s",
-			     text) >= VOUCH_NOTES_SIZE)
-			told->by[told->count].text[0] = '\0';
-		told->count++;
+		(void)snprintf(published->by[published->count].node,
+			       VOUCH_NAME_SIZE, "%s", node);
+		if (snprintf(published->by[published->count].text,
+			     VOUCH_NOTES_SIZE, "%s", text) >= VOUCH_NOTES_SIZE)
+			published->by[published->count].text[0] = '\0';
+		published->count++;
 	}
 }

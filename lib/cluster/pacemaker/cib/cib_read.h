@@ -62,7 +62,7 @@ int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 /* Reads the observations that each node has published, in the document's order.
  */
 void vouch__cib_notes_read(const xmlNode *cib, const char *resource,
-			   struct vouch_notes_told *told);
+			   struct vouch_notes_told *published);
 
 /* May the fencer fall back to a watchdog's timer, by a cluster property? */
 enum vouch_answer vouch__cib_watchdog_read(const xmlNode *cib);

@@ -228,7 +228,7 @@ void vouch__word_copy(char to[VOUCH_NAME_SIZE], const char *text)
 		memcpy(to, "unclear", sizeof("unclear"));
 }
 
-void vouch__word_small(char to[VOUCH_NAME_SIZE], const char *text)
+void vouch__value_lowercase(char to[VOUCH_NAME_SIZE], const char *text)
 {
 	vouch__word_copy(to, text);
 	for (; *to; to++) {
@@ -237,7 +237,7 @@ void vouch__word_small(char to[VOUCH_NAME_SIZE], const char *text)
 	}
 }
 
-void vouch__word_boolean(char to[VOUCH_NAME_SIZE], const char *text)
+void vouch__value_boolean(char to[VOUCH_NAME_SIZE], const char *text)
 {
 	enum vouch_answer answer = vouch__text_answer(text);
 
@@ -254,13 +254,13 @@ int vouch__cib_has_old_roles(const xmlNode *cib)
 	       strverscmp(schema, "pacemaker-3.7") < 0;
 }
 
-int vouch__word_is_promoted(const char *text)
+int vouch__value_is_promoted(const char *text)
 {
 	return text && (strcasecmp(text, "Promoted") == 0 ||
 			strcasecmp(text, "Master") == 0);
 }
 
-int vouch__word_score(const char *text, int *score)
+int vouch__value_score(const char *text, int *score)
 {
 	int negative = text && *text == '-';
 	int number;
@@ -278,11 +278,11 @@ int vouch__word_score(const char *text, int *score)
 	return 1;
 }
 
-void vouch__word_number(char to[VOUCH_NAME_SIZE], const char *text)
+void vouch__value_number(char to[VOUCH_NAME_SIZE], const char *text)
 {
 	int number;
 
-	if (!vouch__word_score(text, &number))
+	if (!vouch__value_score(text, &number))
 		vouch__word_copy(to, text);
 	else if (number == INFINITE || number == -INFINITE)
 		vouch__word_copy(to, number > 0 ? "INFINITY" : "-INFINITY");

@@ -64,19 +64,19 @@ xmlNode *vouch__cib_records_build(const xmlNode *found);
 
 void vouch__word_copy(char to[VOUCH_NAME_SIZE], const char *text);
 /* "block" */
-void vouch__word_small(char to[VOUCH_NAME_SIZE], const char *text);
+void vouch__value_lowercase(char to[VOUCH_NAME_SIZE], const char *text);
 /* "true" and "false" */
-void vouch__word_boolean(char to[VOUCH_NAME_SIZE], const char *text);
+void vouch__value_boolean(char to[VOUCH_NAME_SIZE], const char *text);
 /* "1"; a million and more is "INFINITY" */
-void vouch__word_number(char to[VOUCH_NAME_SIZE], const char *text);
+void vouch__value_number(char to[VOUCH_NAME_SIZE], const char *text);
 
 /* Returns true if the CIB's schema knows only the roles Master and Slave. */
 int vouch__cib_has_old_roles(const xmlNode *cib);
 /* "Promoted", or "Master" as it was called. */
-int vouch__word_is_promoted(const char *text);
+int vouch__value_is_promoted(const char *text);
 
 /* The same of a score as a number. 0: it is none. */
-int vouch__word_score(const char *text, int *score);
+int vouch__value_score(const char *text, int *score);
 
 /* --- node names ----------------------------------------------------------- */
 

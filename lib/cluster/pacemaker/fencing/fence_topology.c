@@ -191,9 +191,9 @@ static uint32_t level_best(const xmlNode *cib, const xmlNode *node,
 	return count;
 }
 
-static void level_look(const xmlNode *cib, const xmlNode *node,
-		       const xmlNode *level,
-		       struct vouch_fence_devices *devices)
+static void level_inspect(const xmlNode *cib, const xmlNode *node,
+			  const xmlNode *level,
+			  struct vouch_fence_devices *devices)
 {
 	struct vouch_fence_device best = { 0 };
 	uint32_t count = level_best(cib, node, level, 1, &best);
@@ -219,8 +219,8 @@ static int is_disabled(const xmlNode *cib,
 }
 
 /* Any one of them may be the one that is used. */
-static void resources_look(const xmlNode *cib, const char *name,
-			   struct vouch_fence_devices *devices)
+static void resources_inspect(const xmlNode *cib, const char *name,
+			      struct vouch_fence_devices *devices)
 {
 	const xmlNode *element = NULL;
 	struct vouch_fence_device device;
@@ -233,15 +233,15 @@ static void resources_look(const xmlNode *cib, const char *name,
 	}
 }
 
-static void node_look(const xmlNode *cib, const xmlNode *node,
-		      struct vouch_fence_devices *devices)
+static void node_inspect(const xmlNode *cib, const xmlNode *node,
+			 struct vouch_fence_devices *devices)
 {
 	const xmlNode *level = vouch__level_first(cib, node);
 
 	if (!level)
-		resources_look(cib, vouch__xml_text(node, "uname"), devices);
+		resources_inspect(cib, vouch__xml_text(node, "uname"), devices);
 	for (; level; level = vouch__level_next(cib, level, node))
-		level_look(cib, node, level, devices);
+		level_inspect(cib, node, level, devices);
 }
 
 void vouch__cib_devices_read(const xmlNode *cib,
@@ -253,13 +253,13 @@ void vouch__cib_devices_read(const xmlNode *cib,
 	memset(devices, 0, sizeof(*devices));
 	devices->timer = VOUCH_NO;
 	if (!node)
-		resources_look(cib, NULL, devices);
+		resources_inspect(cib, NULL, devices);
 	for (; node; node = vouch__xml_next(node, "node")) {
 		const char *type = vouch__xml_text(node, "type");
 
 		/* No database runs there: other devices may be for those. */
 		if (!type || strcmp(type, "remote") != 0)
-			node_look(cib, node, devices);
+			node_inspect(cib, node, devices);
 	}
 }
 

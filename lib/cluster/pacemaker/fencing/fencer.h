@@ -191,6 +191,6 @@ enum { VOUCH_FENCER_SETTLED_S = 40 };
 /* Identifies the process at the other end of `connection`. The text is empty if
  * that process is unknown, or started less than `settled_s` ago. */
 void vouch__fencer_life(int connection, int settled_s,
-			char life[VOUCH_NAME_SIZE]);
+			char run_id[VOUCH_NAME_SIZE]);
 
 #endif

@@ -47,14 +47,14 @@ static uint64_t ticks_now(void)
 }
 
 void vouch__fencer_life(int connection, int settled_s,
-			char life[VOUCH_NAME_SIZE])
+			char run_id[VOUCH_NAME_SIZE])
 {
 	struct ucred peer = { 0 };
 	socklen_t size = sizeof(peer);
 	char boot[LINE_SIZE];
 	uint64_t start, least;
 
-	life[0] = '\0';
+	run_id[0] = '\0';
 	if (getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) !=
 		    0 ||
 	    peer.pid <= 0)
@@ -65,7 +65,7 @@ void vouch__fencer_life(int connection, int settled_s,
 	least = (uint64_t)settled_s * (uint64_t)sysconf(_SC_CLK_TCK);
 	if (boot[0] == '\0' || start == 0 || ticks_now() < start + least)
 		return;
-	(void)snprintf(life, VOUCH_NAME_SIZE, "%.16s %d %" PRIu64, boot,
+	(void)snprintf(run_id, VOUCH_NAME_SIZE, "%.16s %d %" PRIu64, boot,
 		       (int)peer.pid, start);
 }
 
@@ -222,8 +222,8 @@ static void ordinals_fill(struct entry *entries, size_t count)
 	}
 }
 
-static void entry_tell(const struct entry *entry,
-		       struct vouch_fencing_list *list)
+static void entry_export(const struct entry *entry,
+			 struct vouch_fencing_list *list)
 {
 	uint32_t at = list->count++;
 
@@ -238,7 +238,8 @@ static void entry_tell(const struct entry *entry,
 	(void)vouch__text_name(entry->client, list->ids[at].client);
 }
 
-static int is_told(const struct vouch_fencing_list *list, const char *target)
+static int is_reported(const struct vouch_fencing_list *list,
+		       const char *target)
 {
 	for (uint32_t i = 0; i < list->count; i++) {
 		if (strcmp(list->targets[i], target) == 0)
@@ -252,9 +253,9 @@ static void list_fill(const struct entry *entries, size_t count,
 {
 	for (size_t i = 0; i < count; i++) {
 		if (list->count < VOUCH_FENCINGS_MAX)
-			entry_tell(&entries[i], list);
+			entry_export(&entries[i], list);
 		else if (is_pending(&entries[i]) ||
-			 !is_told(list, entries[i].target))
+			 !is_reported(list, entries[i].target))
 			list->condition = VOUCH_MALFORMED;
 	}
 }

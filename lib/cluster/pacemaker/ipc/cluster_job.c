@@ -147,7 +147,7 @@ static const struct vouch_job *const all[] = {
 	&vouch__observation_view,	 &vouch__observation_nodes,
 	&vouch__observation_fencing,	 &vouch__observation_grants,
 	&vouch__observation_notes,	 &vouch__observation_seal,
-	&vouch__observation_words,	 &vouch__observation_score,
+	&vouch__observation_overrides,	 &vouch__observation_score,
 	&vouch__observation_stickiness,	 &vouch__observation_sites,
 	&vouch__observation_new_history, NULL,
 };
@@ -208,87 +208,90 @@ static void parts_read(const struct vouch_cluster *cluster,
 	}
 }
 
-struct looking {
+struct snapshot_input {
 	const struct vouch_cluster *cluster;
 	const struct vouch_job *const *parts;
 };
 
-static enum vouch_error_code look_work(const void *input, void *output,
-				       struct vouch_deadline deadline,
-				       struct vouch_error *error)
+static enum vouch_error_code snapshot_work(const void *input, void *output,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
-	const struct looking *looking = input;
+	const struct snapshot_input *snapshot_input = input;
 
 	(void)error;
 	vouch__cib_keep();
-	parts_read(looking->cluster, looking->parts, output, deadline);
+	parts_read(snapshot_input->cluster, snapshot_input->parts, output,
+		   deadline);
 	return VOUCH_OK;
 }
 
 /* If the snapshot fails, each observer queries by itself, and reports its
  * error. */
-static void look(struct vouch_cluster *cluster,
-		 const struct vouch_job *const *parts,
-		 struct vouch_deadline deadline)
+static void snapshot_begin(struct vouch_cluster *cluster,
+			   const struct vouch_job *const *parts,
+			   struct vouch_deadline deadline)
 {
-	const struct looking looking = { cluster, parts };
+	const struct snapshot_input snapshot_input = { cluster, parts };
 	const struct vouch_stay_work work = {
-		.work = look_work,
+		.work = snapshot_work,
 		.what = "reading the cluster state",
-		.input = &looking,
-		.input_size = sizeof(looking),
+		.input = &snapshot_input,
+		.input_size = sizeof(snapshot_input),
 		.size = answer_at(parts, NULL),
 	};
 
-	vouch__pacemaker_look_end(cluster);
-	cluster->looked = parts;
-	if (vouch__stay_begin(cluster, &work, deadline, &cluster->looking,
+	vouch__pacemaker_snapshot_end(cluster);
+	cluster->snapshot_parts = parts;
+	if (vouch__stay_begin(cluster, &work, deadline,
+			      &cluster->snapshot_worker,
 			      VOUCH_IGNORED) != VOUCH_OK)
-		cluster->looking = NULL;
+		cluster->snapshot_worker = NULL;
 }
 
-int vouch__pacemaker_has_looked(struct vouch_cluster *cluster)
+int vouch__pacemaker_has_snapshot(struct vouch_cluster *cluster)
 {
-	struct vouch_worker *worker = cluster->looking;
+	struct vouch_worker *worker = cluster->snapshot_worker;
 
 	if (!worker)
-		return cluster->look != NULL;
-	cluster->looking = NULL;
-	cluster->look = calloc(1, answer_at(cluster->looked, NULL));
-	if (!cluster->look) {
+		return cluster->snapshot != NULL;
+	cluster->snapshot_worker = NULL;
+	cluster->snapshot = calloc(1, answer_at(cluster->snapshot_parts, NULL));
+	if (!cluster->snapshot) {
 		vouch__worker_drop(worker);
-	} else if (vouch__stay_end(cluster, worker, cluster->look,
+	} else if (vouch__stay_end(cluster, worker, cluster->snapshot,
 				   VOUCH_IGNORED) != VOUCH_OK) {
-		free(cluster->look);
-		cluster->look = NULL;
+		free(cluster->snapshot);
+		cluster->snapshot = NULL;
 	}
-	return cluster->look != NULL;
+	return cluster->snapshot != NULL;
 }
 
 /* Returns true if a snapshot was prefetched, and is still recent. */
 static int is_ahead(const struct vouch_cluster *cluster)
 {
-	return (cluster->looking || cluster->look) && cluster->ahead_ms != 0 &&
+	return (cluster->snapshot_worker || cluster->snapshot) &&
+	       cluster->ahead_ms != 0 &&
 	       vouch__clock_steady_ms() - cluster->ahead_ms <= AHEAD_MS;
 }
 
-void vouch__pacemaker_look(struct vouch_cluster *cluster,
-			   struct vouch_deadline deadline)
+void vouch__pacemaker_snapshot(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline)
 {
 	if (!is_ahead(cluster))
-		look(cluster, all, deadline);
+		snapshot_begin(cluster, all, deadline);
 	cluster->ahead_ms = 0;
 }
 
-void vouch__pacemaker_look_ahead(struct vouch_cluster *cluster,
-				 struct vouch_deadline deadline)
+void vouch__pacemaker_prefetch(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline)
 {
-	look(cluster, all, deadline);
+	snapshot_begin(cluster, all, deadline);
 	cluster->ahead_ms = vouch__clock_steady_ms();
 }
 
-void vouch__pacemaker_look_again(struct vouch_cluster *cluster,
-				 struct vouch_deadline deadline)
+void vouch__pacemaker_snapshot_again(struct vouch_cluster *cluster,
+				     struct vouch_deadline deadline)
 {
 	unsigned char *claimed = cluster->claimed;
 
@@ -296,39 +299,39 @@ void vouch__pacemaker_look_again(struct vouch_cluster *cluster,
 	if (!claimed ||
 	    vouch__clock_steady_ms() - cluster->claimed_ms > CLAIMED_MS) {
 		free(claimed);
-		look(cluster, changing, deadline);
+		snapshot_begin(cluster, changing, deadline);
 		return;
 	}
-	vouch__pacemaker_look_end(cluster);
-	cluster->looked = changing;
-	cluster->look = claimed;
+	vouch__pacemaker_snapshot_end(cluster);
+	cluster->snapshot_parts = changing;
+	cluster->snapshot = claimed;
 }
 
-size_t vouch__look_again_size(void)
+size_t vouch__snapshot_again_size(void)
 {
 	return answer_at(changing, NULL);
 }
 
-void vouch__look_again_take(const struct vouch_cluster *cluster, void *output,
-			    struct vouch_deadline deadline)
+void vouch__snapshot_again_take(const struct vouch_cluster *cluster,
+				void *output, struct vouch_deadline deadline)
 {
 	parts_read(cluster, changing, output, deadline);
 }
 
-void vouch__look_again_keep(struct vouch_cluster *cluster, void *output)
+void vouch__snapshot_again_keep(struct vouch_cluster *cluster, void *output)
 {
 	free(cluster->claimed);
 	cluster->claimed = output;
 	cluster->claimed_ms = vouch__clock_steady_ms();
 }
 
-void vouch__pacemaker_look_end(struct vouch_cluster *cluster)
+void vouch__pacemaker_snapshot_end(struct vouch_cluster *cluster)
 {
-	vouch__worker_drop(cluster->looking);
-	cluster->looking = NULL;
+	vouch__worker_drop(cluster->snapshot_worker);
+	cluster->snapshot_worker = NULL;
 	cluster->ahead_ms = 0;
-	free(cluster->look);
-	cluster->look = NULL;
+	free(cluster->snapshot);
+	cluster->snapshot = NULL;
 	free(cluster->claimed);
 	cluster->claimed = NULL;
 }
@@ -364,11 +367,12 @@ enum vouch_error_code vouch__observe(struct vouch_cluster *cluster,
 	const struct answer *seen;
 
 	memset(output, 0, observation->size);
-	if (!vouch__pacemaker_has_looked(cluster) ||
-	    !is_among(cluster->looked, observation))
+	if (!vouch__pacemaker_has_snapshot(cluster) ||
+	    !is_among(cluster->snapshot_parts, observation))
 		return vouch__stay_run(cluster, &work, output, deadline, error);
-	seen = (const struct answer *)(cluster->look +
-				       answer_at(cluster->looked, observation));
+	seen = (const struct answer *)(cluster->snapshot +
+				       answer_at(cluster->snapshot_parts,
+						 observation));
 	if (seen->code != VOUCH_OK)
 		return vouch__error_set(error, seen->code, "%.500s",
 					seen->error.text);
@@ -383,7 +387,8 @@ enum vouch_error_code vouch__observe_recent(struct vouch_cluster *cluster,
 					    struct vouch_error *error)
 {
 	/* Without a snapshot, the worker stays for the next observation. */
-	if (is_ahead(cluster) || (!cluster->looking && !cluster->look))
+	if (is_ahead(cluster) ||
+	    (!cluster->snapshot_worker && !cluster->snapshot))
 		return vouch__observe(cluster, observation, output, deadline,
 				      error);
 	return vouch__job_run(cluster, observation, cluster, output, deadline,

@@ -83,7 +83,7 @@ extern const struct vouch_job vouch__observation_fencing;
 extern const struct vouch_job vouch__observation_grants;
 extern const struct vouch_job vouch__observation_notes;
 extern const struct vouch_job vouch__observation_seal;
-extern const struct vouch_job vouch__observation_words;
+extern const struct vouch_job vouch__observation_overrides;
 extern const struct vouch_job vouch__observation_score;
 extern const struct vouch_job vouch__observation_stickiness;
 extern const struct vouch_job vouch__observation_sites;
@@ -96,8 +96,8 @@ vouch__observe(struct vouch_cluster *cluster,
 	       const struct vouch_job *observation, void *output,
 	       struct vouch_deadline deadline, struct vouch_error *error);
 
-/* Does the same, but uses a snapshot only if vouch__pacemaker_look() would. A
- * snapshot from before a long shutdown is too old. */
+/* Does the same, but uses a snapshot only if vouch__pacemaker_snapshot() would.
+ * A snapshot from before a long shutdown is too old. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__observe_recent(struct vouch_cluster *cluster,
 		      const struct vouch_job *observation, void *output,
@@ -105,24 +105,24 @@ vouch__observe_recent(struct vouch_cluster *cluster,
 		      struct vouch_error *error);
 
 /* Begins it: the first observer waits for what it saw. */
-void vouch__pacemaker_look(struct vouch_cluster *cluster,
-			   struct vouch_deadline deadline);
-/* The next vouch__pacemaker_look() takes this one, if it comes soon and nothing
- * was recorded in between. */
-void vouch__pacemaker_look_ahead(struct vouch_cluster *cluster,
-				 struct vouch_deadline deadline);
-void vouch__pacemaker_look_again(struct vouch_cluster *cluster,
-				 struct vouch_deadline deadline);
-void vouch__pacemaker_look_end(struct vouch_cluster *cluster);
+void vouch__pacemaker_snapshot(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline);
+/* The next vouch__pacemaker_snapshot() takes this one, if it comes soon and
+ * nothing was recorded in between. */
+void vouch__pacemaker_prefetch(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline);
+void vouch__pacemaker_snapshot_again(struct vouch_cluster *cluster,
+				     struct vouch_deadline deadline);
+void vouch__pacemaker_snapshot_end(struct vouch_cluster *cluster);
 
-/* The next vouch__pacemaker_look_again(), by a worker that is at the cluster
- * anyway: how much room it takes, what the worker does, and what its caller
- * does with the output, which it then owns. */
-size_t vouch__look_again_size(void);
-void vouch__look_again_take(const struct vouch_cluster *cluster, void *output,
-			    struct vouch_deadline deadline);
-void vouch__look_again_keep(struct vouch_cluster *cluster, void *output);
+/* The next vouch__pacemaker_snapshot_again(), by a worker that is at the
+ * cluster anyway: how much room it takes, what the worker does, and what its
+ * caller does with the output, which it then owns. */
+size_t vouch__snapshot_again_size(void);
+void vouch__snapshot_again_take(const struct vouch_cluster *cluster,
+				void *output, struct vouch_deadline deadline);
+void vouch__snapshot_again_keep(struct vouch_cluster *cluster, void *output);
 /* Did one see it? Waits for it. */
-int vouch__pacemaker_has_looked(struct vouch_cluster *cluster);
+int vouch__pacemaker_has_snapshot(struct vouch_cluster *cluster);
 
 #endif

@@ -82,7 +82,7 @@ static int is_never(const xmlNode *element)
 {
 	int score;
 
-	return vouch__word_score(vouch__xml_text(element, "score"), &score) &&
+	return vouch__value_score(vouch__xml_text(element, "score"), &score) &&
 	       score == -INFINITE;
 }
 
@@ -152,7 +152,7 @@ static const char *ban_find(const xmlNode *cib, const xmlNode *resource,
 			role = vouch__xml_text(ban, "role");
 		if (!is_about(ban, resource) ||
 		    vouch__text_behind(id_of(ban), "vouch-") ||
-		    vouch__word_is_promoted(role) != of_promotion)
+		    vouch__value_is_promoted(role) != of_promotion)
 			continue;
 		if (rule ? rule_bans(cib, rule, node)
 			 : is_never(ban) &&
@@ -170,7 +170,7 @@ static const xmlNode *state_of(const xmlNode *cib, const xmlNode *node)
 	return vouch__node_state(cib, vouch__xml_text(node, "uname"));
 }
 
-static const xmlNode *told_first(const xmlNode *cib, const xmlNode *node)
+static const xmlNode *transient_first(const xmlNode *cib, const xmlNode *node)
 {
 	return vouch__xml_descend(state_of(cib, node), "transient_attributes",
 				  "instance_attributes", "nvpair", NULL);
@@ -197,7 +197,7 @@ static int health_find(const xmlNode *cib, const xmlNode *primitive,
 	const char *strategy =
 		vouch__property(cib, "node-health-strategy").text;
 	const int only_green = is_word(strategy, "only-green");
-	const xmlNode *pair = told_first(cib, node);
+	const xmlNode *pair = transient_first(cib, node);
 
 	if ((!only_green && !is_word(strategy, "migrate-on-red")) ||
 	    vouch__resource_setting(cib, primitive, "allow-unhealthy-nodes")
@@ -222,18 +222,19 @@ static int failures_find(const xmlNode *cib, const xmlNode *primitive,
 {
 	const struct vouch_setting setting =
 		vouch__resource_setting(cib, primitive, "migration-threshold");
-	const xmlNode *pair = told_first(cib, node);
+	const xmlNode *pair = transient_first(cib, node);
 	char start[2 * VOUCH_NAME_SIZE];
 	int threshold, count, sum = 0;
 
 	if (setting.conditional ||
-	    !vouch__word_score(setting.text, &threshold) || threshold <= 0)
+	    !vouch__value_score(setting.text, &threshold) || threshold <= 0)
 		return 0;
 	if (!VOUCH_FITS(start, "fail-count-%s#", id_of(primitive)))
 		return 0;
 	for (; pair && sum < INFINITE; pair = vouch__xml_next(pair, "nvpair")) {
 		if (vouch__text_behind(vouch__xml_text(pair, "name"), start) &&
-		    vouch__word_score(vouch__xml_text(pair, "value"), &count) &&
+		    vouch__value_score(vouch__xml_text(pair, "value"),
+				       &count) &&
 		    count > 0)
 			sum += count;
 	}
@@ -267,7 +268,7 @@ static int instances_find(const xmlNode *cib, const xmlNode *primitive,
 	const xmlNode *other = node_first(cib);
 	int left;
 
-	if (!is_plain(setting) || !vouch__word_score(setting.text, &left) ||
+	if (!is_plain(setting) || !vouch__value_score(setting.text, &left) ||
 	    runs_there(cib, primitive, node))
 		return 0;
 	for (; other; other = vouch__xml_next(other, "node"))
@@ -384,9 +385,10 @@ static int is_stuck(const xmlNode *cib, const xmlNode *resource)
 {
 	char number[VOUCH_NAME_SIZE];
 
-	vouch__word_number(number, vouch__resource_setting(
-					   cib, resource, "resource-stickiness")
-					   .text);
+	vouch__value_number(
+		number,
+		vouch__resource_setting(cib, resource, "resource-stickiness")
+			.text);
 	return strcmp(number, "INFINITY") == 0 &&
 	       (is_colocated(cib, resource) ||
 		is_colocated(cib, vouch__resource_whole(resource)));
@@ -446,7 +448,7 @@ int vouch__cib_stickiness_read(const xmlNode *cib, const char *resource)
 	setting =
 		vouch__resource_setting(cib, primitive, "resource-stickiness");
 	return setting.found == 1 && !setting.conditional &&
-			       vouch__word_score(setting.text, &stickiness)
+			       vouch__value_score(setting.text, &stickiness)
 		       ? stickiness
 		       : 0;
 }

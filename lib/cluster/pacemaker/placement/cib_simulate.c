@@ -121,7 +121,7 @@ static int is_promoted_there(const xmlNode *action, const char *resource,
 	if (!where)
 		where = vouch__xml_text(action, "node");
 	return is_instance(vouch__xml_text(action, "resource"), resource) &&
-	       vouch__word_is_promoted(vouch__xml_text(action, "next-role")) &&
+	       vouch__value_is_promoted(vouch__xml_text(action, "next-role")) &&
 	       where && strcmp(where, node) == 0;
 }
 

@@ -184,12 +184,12 @@ enum vouch_error_code vouch__pacemaker_score_set(struct vouch_cluster *cluster,
 					"a promotion score must not exceed %d",
 					SCORE_MAX);
 	/* The score rarely changes, and a snapshot may show that already. */
-	if (vouch__pacemaker_has_looked(cluster) &&
+	if (vouch__pacemaker_has_snapshot(cluster) &&
 	    vouch__observe(cluster, &vouch__observation_score, &seen, deadline,
 			   VOUCH_IGNORED) == VOUCH_OK &&
 	    is_same_score(&change.score, &seen))
 		return VOUCH_OK;
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	if (VOUCH_BUILD(change.name, error, "--promotion=%s", cluster->name) !=
 		    VOUCH_OK ||
 	    (!remove && VOUCH_BUILD(change.update, error, "--update=%d",
@@ -225,27 +225,28 @@ vouch__pacemaker_stickiness(struct vouch_cluster *cluster,
 
 /* --- the observations ----------------------------------------------------- */
 
-static enum vouch_error_code told_read(const xmlNode *cib, const void *about,
-				       void *told, struct vouch_error *error)
+static enum vouch_error_code published_read(const xmlNode *cib,
+					    const void *about, void *published,
+					    struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
 
 	(void)error;
-	vouch__cib_notes_read(cib, cluster->name, told);
+	vouch__cib_notes_read(cib, cluster->name, published);
 	return VOUCH_OK;
 }
 
 const struct vouch_job vouch__observation_notes = {
 	"reading the observations of the nodes",
-	sizeof(struct vouch_notes_told), .read = told_read
+	sizeof(struct vouch_notes_told), .read = published_read
 };
 
 enum vouch_error_code vouch__pacemaker_notes(struct vouch_cluster *cluster,
 					     struct vouch_deadline deadline,
-					     struct vouch_notes_told *told,
+					     struct vouch_notes_told *published,
 					     struct vouch_error *error)
 {
-	return vouch__observe(cluster, &vouch__observation_notes, told,
+	return vouch__observe(cluster, &vouch__observation_notes, published,
 			      deadline, error);
 }
 
@@ -253,25 +254,25 @@ static enum vouch_error_code notes_compare(const xmlNode *cib,
 					   const void *about, void *answer,
 					   struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct change *change = about;
 	struct shown *shown = answer;
 	const enum vouch_error_code code =
-		told_read(cib, change->cluster, told, error);
+		published_read(cib, change->cluster, published, error);
 	uint32_t i = 0;
 
-	while (i < told->count &&
-	       strcmp(told->by[i].node, change->cluster->node) != 0)
+	while (i < published->count &&
+	       strcmp(published->by[i].node, change->cluster->node) != 0)
 		i++;
-	shown->is_wanted =
-		i < told->count && strcmp(told->by[i].text, change->notes) == 0;
+	shown->is_wanted = i < published->count &&
+			   strcmp(published->by[i].text, change->notes) == 0;
 	return code;
 }
 
 enum vouch_error_code
-vouch__pacemaker_notes_tell(struct vouch_cluster *cluster,
-			    struct vouch_deadline deadline, const char *text,
-			    struct vouch_error *error)
+vouch__pacemaker_notes_publish(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline, const char *text,
+			       struct vouch_error *error)
 {
 	struct change change = {
 		.cluster = cluster,

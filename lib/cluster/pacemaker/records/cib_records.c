@@ -19,8 +19,8 @@ void vouch__word_id(const char *name, enum vouch_word_kind kind,
 		    const char *node, char id[VOUCH_RECORD_ID_SIZE])
 {
 	(void)snprintf(id, VOUCH_RECORD_ID_SIZE,
-		       "vouch-%.63s-" VOUCH_STEM_WORD "%s-%.63s", name,
-		       vouch__word_name(kind), node);
+		       "vouch-%.63s-" VOUCH_STEM_OVERRIDE "%s-%.63s", name,
+		       vouch__override_name(kind), node);
 }
 
 static int attribute_set(xmlNode *element, const char *name, const char *value)
@@ -342,8 +342,8 @@ int vouch__cib_record_find(const xmlNode *cib, const char *id,
 	return places;
 }
 
-enum vouch_error_code vouch__cib_word_text(const xmlNode *cib, const char *id,
-					   char *text)
+enum vouch_error_code vouch__cib_override_text(const xmlNode *cib,
+					       const char *id, char *text)
 {
 	const char *found;
 	int places;
@@ -376,18 +376,18 @@ vouch__cib_words_read(const xmlNode *cib, const char *name,
 		enum vouch_error_code code;
 
 		vouch__word_id(name, kind, node, id);
-		code = vouch__cib_word_text(cib, id, text);
+		code = vouch__cib_override_text(cib, id, text);
 		if (code == VOUCH_E_NOT_FOUND)
 			continue;
-		if (list->count >= VOUCH_WORDS_MAX)
+		if (list->count >= VOUCH_OVERRIDES_MAX)
 			return vouch__error_set(error, VOUCH_E_LIMIT,
 						"more than %d operator "
 						"overrides and authorizations "
 						"are recorded; revoke some of "
 						"them",
-						VOUCH_WORDS_MAX);
-		vouch__word_place(code == VOUCH_OK ? text : NULL, kind, name,
-				  node, &list->words[list->count++]);
+						VOUCH_OVERRIDES_MAX);
+		vouch__override_place(code == VOUCH_OK ? text : NULL, kind,
+				      name, node, &list->words[list->count++]);
 	}
 	return VOUCH_OK;
 }

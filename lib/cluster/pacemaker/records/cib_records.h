@@ -36,7 +36,7 @@ enum { VOUCH_RECORD_SIZE = 8192, VOUCH_RECORD_ID_SIZE = 192 };
 /* The id of a record is "vouch-NAME-", its stem, and its key. */
 #define VOUCH_STEM_GRANT "grant-"
 #define VOUCH_STEM_SEAL "seal"
-#define VOUCH_STEM_WORD "word-"
+#define VOUCH_STEM_OVERRIDE "word-"
 #define VOUCH_STEM_LOSS "loss-"
 
 /* Text of the record, at most VOUCH_RECORD_SIZE bytes with its NUL. */
@@ -86,7 +86,7 @@ vouch__cib_words_read(const xmlNode *cib, const char *name,
 /* The text in one place, unread; text has room for VOUCH_WORD_SIZE.
  * VOUCH_E_NOT_FOUND: none. VOUCH_E_MALFORMED: not exactly one, or too long. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__cib_word_text(const xmlNode *cib, const char *id, char *text);
+vouch__cib_override_text(const xmlNode *cib, const char *id, char *text);
 
 /* The ids of the property sets. They always fit, since a name has at most 63
  * bytes. */

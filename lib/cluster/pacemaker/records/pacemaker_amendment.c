@@ -156,7 +156,7 @@ vouch__pacemaker_grant_amend(struct vouch_cluster *cluster,
 		.input_size = sizeof(amending),
 	};
 
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	cluster->viewed_ms = 0; /* The next view is read again. */
 	return vouch__stay_run(cluster, &work, NULL, deadline, error);
 }

@@ -157,7 +157,7 @@ enum vouch_error_code vouch__pacemaker_grants_create(
 					      .work = create_work };
 	const struct arrival it = { cluster, takeover };
 
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	return vouch__job_run(cluster, &job, &it, NULL, deadline, error);
 }
 
@@ -251,6 +251,6 @@ enum vouch_error_code vouch__pacemaker_site_request(
 		.needs_raise = outdates
 	};
 
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	return vouch__job_run(cluster, &job, &it, text, deadline, error);
 }

@@ -229,9 +229,9 @@ static enum vouch_error_code claim_confirm(const xmlNode *cib, const void *what,
 }
 
 /* Who was first, for people; the answer is the same without it. */
-static enum vouch_error_code conflict_tell(const struct claim *claim,
-					   struct vouch_cib_link *link,
-					   struct vouch_error *error)
+static enum vouch_error_code conflict_report(const struct claim *claim,
+					     struct vouch_cib_link *link,
+					     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct grants_slip, slip);
 	const struct vouch_cluster_grant *found;
@@ -260,7 +260,7 @@ static enum vouch_error_code claim_create(const struct claim *claim,
 	const enum vouch_error_code code = grant_send(
 		claim->cluster, link, VOUCH_CIB_CREATE, &claim->grant, error);
 
-	return code == VOUCH_E_CONFLICT ? conflict_tell(claim, link, error)
+	return code == VOUCH_E_CONFLICT ? conflict_report(claim, link, error)
 					: code;
 }
 
@@ -339,7 +339,7 @@ static enum vouch_error_code claim_work(const void *input, void *output,
 		/* The caller next checks that the cluster is still as it was
 		 * for the decision. */
 		vouch__cib_keep_records(link);
-		vouch__look_again_take(claim->cluster, output, deadline);
+		vouch__snapshot_again_take(claim->cluster, output, deadline);
 	}
 	vouch__cib_disconnect(link);
 	return code;
@@ -355,7 +355,7 @@ static enum vouch_error_code claim_run(struct vouch_cluster *cluster,
 		.what = "claiming the epoch",
 		.input = claim,
 		.input_size = sizeof(*claim),
-		.size = vouch__look_again_size(),
+		.size = vouch__snapshot_again_size(),
 	};
 	void *seen = calloc(1, work.size);
 	enum vouch_error_code code;
@@ -364,7 +364,7 @@ static enum vouch_error_code claim_run(struct vouch_cluster *cluster,
 		return VOUCH_NO_MEMORY(error);
 	code = vouch__stay_run(cluster, &work, seen, deadline, error);
 	if (code == VOUCH_OK)
-		vouch__look_again_keep(cluster, seen);
+		vouch__snapshot_again_keep(cluster, seen);
 	else
 		free(seen);
 	if (code == VOUCH_E_TIMEOUT)
@@ -379,7 +379,7 @@ enum vouch_error_code vouch__pacemaker_grant_claim(
 	struct claim claim = { .cluster = cluster, .grant = *grant };
 	char text[VOUCH_RECORD_SIZE];
 
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	cluster->viewed_ms = 0; /* The next view is read again. */
 	claim.settles =
 		grant->outcome == VOUCH_GRANT_OPEN ? cluster->name : NULL;
@@ -565,7 +565,7 @@ vouch__pacemaker_grant_close(struct vouch_cluster *cluster,
 		.input_size = sizeof(closing),
 	};
 
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	if (outcome != VOUCH_GRANT_DONE && outcome != VOUCH_GRANT_VOID &&
 	    outcome != VOUCH_GRANT_DISOWNED)
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,

@@ -28,7 +28,7 @@ static const struct vouch_record_type broken_seal_type = {
 };
 /* Each kind of override has one record for each node. */
 static const struct vouch_record_type override_type = {
-	.stem = VOUCH_STEM_WORD,
+	.stem = VOUCH_STEM_OVERRIDE,
 	.needs_quorum = 1,
 	.check = override_check,
 };
@@ -109,32 +109,33 @@ enum vouch_error_code vouch__pacemaker_seal_record(
 	struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	const struct vouch_cluster_seal *seal, struct vouch_error *error)
 {
-	vouch__pacemaker_look_end(cluster);
+	vouch__pacemaker_snapshot_end(cluster);
 	VOUCH_TRY(vouch__pacemaker_seal_begin(cluster, deadline, seal, error));
 	return vouch__pacemaker_seal_end(cluster, error);
 }
 /* --- operator overrides --------------------------------------------------- */
 
-static enum vouch_error_code words_read(const xmlNode *cib, const void *about,
-					void *words, struct vouch_error *error)
+static enum vouch_error_code overrides_read(const xmlNode *cib,
+					    const void *about, void *overrides,
+					    struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
 
 	return vouch__cib_words_read(cib, cluster->name, cluster->members,
-				     cluster->member_count, words, error);
+				     cluster->member_count, overrides, error);
 }
 
-const struct vouch_job vouch__observation_words = {
+const struct vouch_job vouch__observation_overrides = {
 	"reading the operator overrides and authorizations",
-	sizeof(struct vouch_word_list), .read = words_read
+	sizeof(struct vouch_word_list), .read = overrides_read
 };
 
-enum vouch_error_code vouch__pacemaker_words(struct vouch_cluster *cluster,
-					     struct vouch_deadline deadline,
-					     struct vouch_word_list *list,
-					     struct vouch_error *error)
+enum vouch_error_code vouch__pacemaker_overrides(struct vouch_cluster *cluster,
+						 struct vouch_deadline deadline,
+						 struct vouch_word_list *list,
+						 struct vouch_error *error)
 {
-	return vouch__observe(cluster, &vouch__observation_words, list,
+	return vouch__observe(cluster, &vouch__observation_overrides, list,
 			      deadline, error);
 }
 
@@ -147,7 +148,7 @@ static enum vouch_error_code override_check(const xmlNode *cib,
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__record_id(record, id, error));
-	code = vouch__cib_word_text(cib, id, found);
+	code = vouch__cib_override_text(cib, id, found);
 	if ((code == VOUCH_OK || code == VOUCH_E_NOT_FOUND) &&
 	    strcmp(found, record->text ? record->text : "") == 0)
 		return VOUCH_OK;
@@ -173,8 +174,8 @@ static enum vouch_error_code override_write(struct vouch_cluster *cluster,
 	};
 
 	if (strnlen(node, VOUCH_NAME_SIZE) == VOUCH_NAME_SIZE ||
-	    VOUCH_BUILD(key, error, "%s-%s", vouch__word_name(kind), node) !=
-		    VOUCH_OK)
+	    VOUCH_BUILD(key, error, "%s-%s", vouch__override_name(kind),
+			node) != VOUCH_OK)
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the node name is too long");
 	return vouch__record_write(&record, deadline, error);
@@ -182,13 +183,13 @@ static enum vouch_error_code override_write(struct vouch_cluster *cluster,
 
 enum vouch_error_code vouch__pacemaker_word_record(
 	struct vouch_cluster *cluster, struct vouch_deadline deadline,
-	const struct vouch_word *word, struct vouch_error *error)
+	const struct vouch_word *override, struct vouch_error *error)
 {
 	char text[VOUCH_WORD_SIZE];
 
-	VOUCH_TRY(vouch__word_encode(word, text, error));
-	return override_write(cluster, deadline, word->kind, word->node, text,
-			      error);
+	VOUCH_TRY(vouch__word_encode(override, text, error));
+	return override_write(cluster, deadline, override->kind, override->node,
+			      text, error);
 }
 
 enum vouch_error_code vouch__pacemaker_word_remove(

@@ -269,7 +269,7 @@ enum vouch_error_code vouch__record_write(const struct vouch_record *record,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	vouch__pacemaker_look_end(record->cluster);
+	vouch__pacemaker_snapshot_end(record->cluster);
 	return vouch__worker_run(write_work, record->what, record, NULL, 0,
 				 deadline, error);
 }

@@ -186,7 +186,7 @@ enum vouch_error_code vouch__pg_archiving_run(const struct vouch_config *config,
 
 enum vouch_error_code
 vouch__pg_backup_recover(const struct vouch_config *config,
-			 struct vouch_deadline deadline, vouch_tell *tell,
+			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error)
 {
 	static const char *const as_configured[] = { NULL };
@@ -201,8 +201,8 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 			vouch__pg_file_remove(config, VOUCH_PG_BACKLOG, error));
 	if (vouch__pg_file_is_missing(config, "recovery.signal"))
 		return VOUCH_OK;
-	if (tell)
-		tell("recovering the backup with its recovery settings");
+	if (report)
+		report("recovering the backup with its recovery settings");
 	/* The agent's file came with the backup, and would undo the target. */
 	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
 	if (code == VOUCH_OK)

@@ -172,7 +172,7 @@ static enum vouch_error_code waiting_ask(PGconn *connection,
  * every commit would block. */
 static enum vouch_error_code waiting_end(PGconn *connection, int patience_ms,
 					 struct vouch_deadline deadline,
-					 vouch_tell *tell,
+					 vouch_tell *report,
 					 struct vouch_error *error)
 {
 	const struct vouch_deadline patience =
@@ -185,8 +185,8 @@ static enum vouch_error_code waiting_end(PGconn *connection, int patience_ms,
 	while (waits && vouch__wait(patience, PAUSE_MS));
 	if (!waits)
 		return code;
-	tell("too few standbys are connected, so vouch clears "
-	     "synchronous_standby_names with ALTER SYSTEM");
+	report("too few standbys are connected, so vouch clears "
+	       "synchronous_standby_names with ALTER SYSTEM");
 	return vouch__pg_command(
 		connection, "ALTER SYSTEM SET synchronous_standby_names = ''",
 		deadline, error);
@@ -194,7 +194,7 @@ static enum vouch_error_code waiting_end(PGconn *connection, int patience_ms,
 
 static enum vouch_error_code roles_drop(PGconn *connection,
 					struct vouch_deadline deadline,
-					vouch_tell *tell,
+					vouch_tell *report,
 					struct vouch_error *error)
 {
 	char state[VOUCH_PG_STATE_SIZE] = "";
@@ -205,7 +205,7 @@ static enum vouch_error_code roles_drop(PGconn *connection,
 	if (strcmp(state, "2BP01") != 0)
 		return code;
 	(void)vouch__error_prefix(error, "vouch's roles were not dropped");
-	tell(error->text);
+	report(error->text);
 	return VOUCH_OK;
 }
 
@@ -213,7 +213,7 @@ static enum vouch_error_code roles_drop(PGconn *connection,
 static enum vouch_error_code
 schema_drop(const struct vouch_config *config, PGconn *connection,
 	    const struct vouch_inventory *confirmed,
-	    struct vouch_deadline deadline, vouch_tell *tell,
+	    struct vouch_deadline deadline, vouch_tell *report,
 	    struct vouch_error *error)
 {
 	struct vouch_inventory found = { 0 };
@@ -232,19 +232,19 @@ schema_drop(const struct vouch_config *config, PGconn *connection,
 		(void)vouch__error_prefix(error,
 					  "vouch's schema and roles were not "
 					  "dropped");
-		tell(error->text);
+		report(error->text);
 		return VOUCH_OK;
 	}
 	VOUCH_TRY(vouch__pg_ddl(connection,
 				"DROP SCHEMA IF EXISTS vouch CASCADE", deadline,
 				NULL, error));
-	return roles_drop(connection, deadline, tell, error);
+	return roles_drop(connection, deadline, report, error);
 }
 
 enum vouch_error_code
 vouch__pg_leave_database(const struct vouch_config *config,
 			 const struct vouch_pg_cleaning *cleaning,
-			 struct vouch_deadline deadline, vouch_tell *tell,
+			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
@@ -254,7 +254,7 @@ vouch__pg_leave_database(const struct vouch_config *config,
 	if (cleaning->is_alone)
 		VOUCH_TRY(waiting_end(
 			connection, cleaning->awaits_standbys ? STANDBYS_MS : 0,
-			deadline, tell, error));
+			deadline, report, error));
 	for (size_t i = 0; i < VOUCH_COUNT(statements); i++)
 		VOUCH_TRY(vouch__pg_ddl(connection, statements[i], deadline,
 					NULL, error));
@@ -262,7 +262,7 @@ vouch__pg_leave_database(const struct vouch_config *config,
 		VOUCH_TRY(vouch__pg_slot_forget(config, config->members[i].name,
 						deadline, error));
 	return schema_drop(config, connection, &cleaning->confirmed, deadline,
-			   tell, error);
+			   report, error);
 }
 
 /* --- What depends on vouch --- */

@@ -244,10 +244,10 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 #define TEXT(column, to) vouch__pg_value_text(result, 0, column, to, sizeof(to))
 
 /* Fills in seen's lacking, carried, given, overruled and needs_restart. */
-static enum vouch_error_code needs_look(const struct vouch_config *config,
-					PGconn *connection,
-					struct vouch_deadline deadline,
-					struct vouch_pg_seen *seen)
+static enum vouch_error_code needs_query(const struct vouch_config *config,
+					 PGconn *connection,
+					 struct vouch_deadline deadline,
+					 struct vouch_pg_seen *seen)
 {
 	PGresult *result;
 	enum vouch_error_code code = ask(config, connection, needs_question,
@@ -403,9 +403,9 @@ static void answer_take(const struct vouch_config *config,
 	(void)TEXT(SLOT, seen->slot);
 }
 
-void vouch__pg_setup_look(const struct vouch_config *config,
-			  struct vouch_deadline deadline,
-			  struct vouch_pg_seen *seen)
+void vouch__pg_setup_inspect(const struct vouch_config *config,
+			     struct vouch_deadline deadline,
+			     struct vouch_pg_seen *seen)
 {
 	const char *const values[] = { config->repl_user, config->database };
 	struct vouch_pg_control control;
@@ -432,7 +432,7 @@ void vouch__pg_setup_look(const struct vouch_config *config,
 				    seen->refused_with,
 				    &seen->silence) != VOUCH_OK)
 		return;
-	if (needs_look(config, connection, deadline, seen) == VOUCH_OK &&
+	if (needs_query(config, connection, deadline, seen) == VOUCH_OK &&
 	    vouch__pg_query(connection, question, values, 2, deadline, &result,
 			    NULL, &seen->silence) == VOUCH_OK)
 		answer_take(config, result, seen);

@@ -296,7 +296,7 @@ static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 			   "-O", new, "-p", port, "-s", job->from.state_dir,
 			   "-U", job->needs.superuser,
 			   only_checks ? "--check" : NULL),
-		job->deadline, job->tell, error);
+		job->deadline, job->report, error);
 	if (code != VOUCH_E_ENGINE)
 		return code;
 	/* Its reports stay until the next attempt, and the data does not. */

@@ -98,8 +98,8 @@ vouch__pg_upgrade_archive_complete(const struct vouch_upgrade_job *job,
 
 	if (!may_have_backlog(&job->from))
 		return VOUCH_OK;
-	if (job->tell)
-		job->tell("archiving the rest of the old version's WAL");
+	if (job->report)
+		job->report("archiving the rest of the old version's WAL");
 	return vouch__pg_archiving_run(&job->from, settings, deadline,
 				       rest_await, &deadline, error);
 }

@@ -267,14 +267,14 @@ static enum vouch_error_code files_check(const struct vouch_upgrade_job *job,
 					 const char *list,
 					 struct vouch_error *error)
 {
-	char program[ROOM], names[ROOM], file[ROOM], told[VOUCH_PATH_SIZE],
+	char program[ROOM], names[ROOM], file[ROOM], output[VOUCH_PATH_SIZE],
 		*rest = names, *name;
 	const char *const argv[] = { program, kind->option, NULL };
 
 	VOUCH_PG_JOIN(program, job->to.bindir, "/pg_config");
 	VOUCH_TRY(VOUCH_BUILD(names, error, "%s", list));
-	VOUCH_TRY(
-		vouch__pg_tool_ask(&job->to, argv, job->deadline, told, error));
+	VOUCH_TRY(vouch__pg_tool_ask(&job->to, argv, job->deadline, output,
+				     error));
 	while ((name = strsep(&rest, " ,\"")) != NULL) {
 		if (vouch__starts_with(name, "$libdir/"))
 			name += strlen("$libdir/");
@@ -282,7 +282,7 @@ static enum vouch_error_code files_check(const struct vouch_upgrade_job *job,
 				      strstr(name, kind->after) ? ""
 								: kind->after));
 		if (name[0] != '\0' && !strchr(name, '/') &&
-		    !vouch__pg_upgrade_has(told, file))
+		    !vouch__pg_upgrade_has(output, file))
 			return vouch__error_set(
 				error, VOUCH_E_STATE,
 				"%s lacks the %s %s for PostgreSQL %u. Install "
@@ -300,15 +300,16 @@ int vouch__pg_upgrade_extension(const struct vouch_upgrade_job *job,
 		"sed -En \"s/^\\s*default_version[ \t=]+'?([^' "
 		"\t\r#]+).*/\\1/p\" "
 		"\"$(\"$1/pg_config\" --sharedir)/extension/$2.control\"";
-	char told[VOUCH_PATH_SIZE];
+	char output[VOUCH_PATH_SIZE];
 
 	return vouch__pg_tool_ask(&job->to,
 				  VOUCH_LIST("/bin/sh", "-c", script, "sh",
 					     job->to.bindir, name),
-				  job->deadline, told,
+				  job->deadline, output,
 				  VOUCH_IGNORED) == VOUCH_OK &&
-	       told[0] != '\0' &&
-	       snprintf(version, VOUCH_NAME_SIZE, "%s", told) < VOUCH_NAME_SIZE;
+	       output[0] != '\0' &&
+	       snprintf(version, VOUCH_NAME_SIZE, "%s", output) <
+		       VOUCH_NAME_SIZE;
 }
 
 static enum vouch_error_code amcheck_check(const struct vouch_upgrade_job *job,
@@ -494,7 +495,7 @@ static enum vouch_error_code readable_check(const struct vouch_upgrade_job *job,
 {
 	char settings[VOUCH_PATH_SIZE];
 	const int is_apart = vouch__pg_upgrade_settings(&job->from, settings);
-	char told[VOUCH_PATH_SIZE];
+	char output[VOUCH_PATH_SIZE];
 	const enum vouch_error_code code = vouch__pg_tool_ask(
 		&job->to,
 		VOUCH_LIST("/usr/bin/find", "-H", job->from.pgdata,
@@ -504,17 +505,17 @@ static enum vouch_error_code readable_check(const struct vouch_upgrade_job *job,
 			   "pg_wal", ")", "-prune", "-o", "!", "-type", "l",
 			   "!", "-user", job->to.system_user, "!", "-readable",
 			   "-print", "-quit"),
-		job->deadline, told, error);
+		job->deadline, output, error);
 
 	if (code == VOUCH_E_TIMEOUT || code == VOUCH_E_LIMIT)
 		return code;
-	if (told[0] != '/')
+	if (output[0] != '/')
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
 				"user %s cannot read %s on %s, so vouch cannot "
 				"copy it for the new version. Make the file "
 				"readable, or move it elsewhere",
-				job->to.system_user, told, job->to.node);
+				job->to.system_user, output, job->to.node);
 }
 
 enum vouch_error_code

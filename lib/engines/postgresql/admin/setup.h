@@ -98,9 +98,9 @@ struct vouch_pg_seen {
 	char slot[VOUCH_NAME_SIZE]; /* its own on the primary */
 };
 
-void vouch__pg_setup_look(const struct vouch_config *config,
-			  struct vouch_deadline deadline,
-			  struct vouch_pg_seen *seen);
+void vouch__pg_setup_inspect(const struct vouch_config *config,
+			     struct vouch_deadline deadline,
+			     struct vouch_pg_seen *seen);
 
 /* --- Creating and starting a server --- */
 
@@ -261,7 +261,7 @@ struct vouch_pg_cleaning {
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_leave_database(const struct vouch_config *config,
 			 const struct vouch_pg_cleaning *cleaning,
-			 struct vouch_deadline deadline, vouch_tell *tell,
+			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error);
 /* Takes vouch setup's lines out of pg_hba.conf. Its settings stay, without
  * their marks: clients may rely on them. `starts`: re-enables Debian's

@@ -37,7 +37,7 @@ struct vouch_upgrade_job {
 	struct vouch_config to;
 	struct vouch_upgrade_needs needs;
 	struct vouch_deadline deadline;
-	vouch_tell *tell; /* may be NULL */
+	vouch_tell *report; /* may be NULL */
 };
 
 /* Asks the running primary. needs.to_major is given; the rest of
@@ -267,7 +267,7 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
  * left as it is. */
 enum vouch_error_code
 vouch__pg_backup_recover(const struct vouch_config *config,
-			 struct vouch_deadline deadline, vouch_tell *tell,
+			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error);
 
 /* Replays all WAL, begins a timeline above `old_timeline`, and writes the

@@ -168,8 +168,8 @@ void vouch__pg_streams_try(const struct vouch_config *config,
  * shows at the next start, promotion or copy. Asked as the database's user. */
 
 /* The sockets' directory, the socket, and files in the data directory. */
-void vouch__pg_rights_look(const struct vouch_config *config,
-			   struct vouch_rights *rights);
+void vouch__pg_permissions_inspect(const struct vouch_config *config,
+				   struct vouch_rights *rights);
 /* The files that the server's settings name, and its databases' locales. */
 void vouch__pg_rights_ask(const struct vouch_config *config, PGconn *connection,
 			  struct vouch_deadline deadline,

@@ -22,7 +22,7 @@
  * Each database is queried, because each has its own extensions.
  */
 
-enum { DATABASES_ASKED = 64, DATABASES_TELL = 150000 };
+enum { DATABASES_ASKED = 64, LOCALE_PROVIDER_SINCE = 150000 };
 
 #define LIST(what)                                                             \
 	"coalesce(left(string_agg(DISTINCT " what ", ', '), 500), '')"
@@ -122,7 +122,7 @@ static void database_ask(const struct vouch_config *config, const char *name,
 					 VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	if (vouch__pg_select(connection,
-			     PQserverVersion(connection) < DATABASES_TELL
+			     PQserverVersion(connection) < LOCALE_PROVIDER_SINCE
 				     ? database_question_of_14
 				     : database_question,
 			     deadline, &result, VOUCH_IGNORED) == VOUCH_OK) {
@@ -168,7 +168,7 @@ static int server_ask(const struct vouch_config *config,
 }
 
 /* Records the free space of a directory. */
-static void place_look(const char *path, struct vouch_machine *machine)
+static void place_inspect(const char *path, struct vouch_machine *machine)
 {
 	struct vouch_place *place = &machine->places[machine->place_count];
 	struct statvfs disk;
@@ -193,10 +193,10 @@ static int is_usable(const struct vouch_config *config, const char *path)
 }
 
 /* A tablespace that has no link here is expected at the primary's path. */
-static void tablespaces_look(const struct vouch_config *config,
-			     const struct vouch_member *primary,
-			     struct vouch_deadline deadline,
-			     struct vouch_machine *machine)
+static void tablespaces_inspect(const struct vouch_config *config,
+				const struct vouch_member *primary,
+				struct vouch_deadline deadline,
+				struct vouch_machine *machine)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
 
@@ -207,7 +207,7 @@ static void tablespaces_look(const struct vouch_config *config,
 				 VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	for (uint32_t i = 0; i < places->count; i++) {
-		place_look(places->spaces[i].here, machine);
+		place_inspect(places->spaces[i].here, machine);
 		if (!is_usable(config, places->spaces[i].here))
 			VOUCH_COPY(machine->lacking, places->spaces[i].here);
 	}
@@ -226,10 +226,10 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 	VOUCH_PG_JOIN(log, config->pgdata, "/pg_wal");
 	vouch__pg_boot_service("", config->pgdata, machine->service);
 	machine->is_in_scope = vouch__pg_is_in_scope(config);
-	place_look(config->pgdata, machine);
-	place_look(log, machine);
-	vouch__pg_rights_look(config, &machine->rights);
-	tablespaces_look(config, primary, deadline, machine);
+	place_inspect(config->pgdata, machine);
+	place_inspect(log, machine);
+	vouch__pg_permissions_inspect(config, &machine->rights);
+	tablespaces_inspect(config, primary, deadline, machine);
 	vouch__pg_next_start_observe(config, deadline, &machine->next_start);
 	vouch__pg_entry_observe(config, deadline, &machine->entry);
 	/* Another check reports a server that does not answer. */
@@ -288,8 +288,8 @@ static void stray_find(const struct vouch_config *config,
 			memcpy(stray, path, sizeof(path));
 }
 
-static void socket_look(const struct vouch_config *config,
-			struct vouch_rights *rights)
+static void socket_inspect(const struct vouch_config *config,
+			   struct vouch_rights *rights)
 {
 	const struct vouch_member *self =
 		vouch__config_member(config, config->node);
@@ -310,10 +310,10 @@ static void socket_look(const struct vouch_config *config,
 		access(path, F_OK) != 0;
 }
 
-void vouch__pg_rights_look(const struct vouch_config *config,
-			   struct vouch_rights *rights)
+void vouch__pg_permissions_inspect(const struct vouch_config *config,
+				   struct vouch_rights *rights)
 {
-	socket_look(config, rights);
+	socket_inspect(config, rights);
 	stray_find(config, rights->stray);
 }
 

@@ -80,7 +80,7 @@ struct found {
 	int is_empty, is_cut, has_backslash;
 };
 
-static void password_look(const char *password, struct found *found)
+static void password_inspect(const char *password, struct found *found)
 {
 	found->is_empty = *password == '\0';
 	for (; *password != '\0'; password++) {
@@ -98,9 +98,9 @@ static void password_look(const char *password, struct found *found)
 }
 
 /* Returns 0 if the file cannot be read, which another check reports. */
-static int file_look(const struct vouch_config *config,
-		     const struct vouch_member *member, const char *database,
-		     struct found *found)
+static int file_inspect(const struct vouch_config *config,
+			const struct vouch_member *member, const char *database,
+			struct found *found)
 {
 	FILE *file = fopen(config->passfile, "re");
 	char *line = NULL;
@@ -117,7 +117,7 @@ static int file_look(const struct vouch_config *config,
 		if (!password)
 			continue;
 		found->line = at;
-		password_look(password, found);
+		password_inspect(password, found);
 		break;
 	}
 	if (line)
@@ -200,8 +200,8 @@ static enum vouch_error_code member_check(const struct vouch_config *config,
 	char wanted[VOUCH_PG_PASSLINE_SIZE];
 	struct found asked, followed;
 
-	if (!file_look(config, member, config->database, &asked) ||
-	    !file_look(config, member, REPLICATION, &followed))
+	if (!file_inspect(config, member, config->database, &asked) ||
+	    !file_inspect(config, member, REPLICATION, &followed))
 		return VOUCH_OK;
 	VOUCH_TRY(line_check(config, member, &asked, error));
 	VOUCH_TRY(line_check(config, member, &followed, error));
@@ -233,7 +233,7 @@ const char *vouch__pg_passfile_misread(const struct vouch_config *config,
 {
 	struct found found;
 
-	return file_look(config, member, config->database, &found) &&
+	return file_inspect(config, member, config->database, &found) &&
 			       (found.is_cut || found.has_backslash)
 		       ? HOW_TO_WRITE
 		       : NULL;

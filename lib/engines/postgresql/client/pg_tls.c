@@ -316,7 +316,7 @@ static int tls_wait(PGconn *connection, struct vouch_deadline deadline)
 
 /* Accepts any certificate, and shows none: files that do not exist are taken
  * for none with this sslmode. */
-static PGconn *look_begin(const struct vouch_member *member)
+static PGconn *handshake_begin(const struct vouch_member *member)
 {
 	static const char nothing[] = "/nonexistent/vouch";
 	char port[8];
@@ -407,7 +407,7 @@ int vouch__pg_certificate_days_of(const struct vouch_member *member,
 
 	if (!openssl_find(&ssl))
 		return days;
-	connection = look_begin(member);
+	connection = handshake_begin(member);
 	x509 = certificate_take(&ssl, connection, deadline, &session);
 	if (x509 != NULL) {
 		days = days_until(&ssl, ssl.not_after(x509));
@@ -429,7 +429,7 @@ void vouch__pg_certificate_explain(const struct vouch_config *config,
 	why[0] = '\0';
 	if (!openssl_find(&ssl))
 		return;
-	connection = look_begin(member);
+	connection = handshake_begin(member);
 	x509 = certificate_take(&ssl, connection, deadline, &session);
 	if (x509 != NULL) {
 		certificate_judge(&ssl, x509, ssl.peer_chain(session), config,

@@ -21,7 +21,7 @@ enum {
 	DATA_TRANSACTION = 252,
 	HEADER = 24,
 	OID = 4,
-	RECORDS_PER_LOOK = 4096, /* at the clock */
+	RECORDS_PER_CHECK = 4096, /* at the clock */
 	CONTENT_MAX = HEADER + 16 + OID + VOUCH_PATH_SIZE,
 };
 
@@ -114,7 +114,7 @@ static int walk(const struct vouch_config *config, struct vouch_pg_wal *wal,
 	while (code == VOUCH_OK) {
 		if (is_lacking(config, wal, &record, place))
 			return 1;
-		if (++count % RECORDS_PER_LOOK == 0 &&
+		if (++count % RECORDS_PER_CHECK == 0 &&
 		    vouch__deadline_left_ms(deadline) == 0)
 			return 0;
 		code = vouch__pg_wal_record(wal, record.end, record.lsn,

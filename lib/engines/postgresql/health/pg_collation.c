@@ -14,7 +14,7 @@
 
 /* Until then a database's own collation has no version, and is always libc's.
  */
-enum { DATABASES_TELL = 150000 };
+enum { LOCALE_PROVIDER_SINCE = 150000 };
 
 #define LIBC                                                                   \
 	"(SELECT v.version FROM pg_collation c,"                               \
@@ -76,7 +76,8 @@ enum vouch_error_code vouch__pg_text_order_observe(
 			   : vouch__pg_ask_member(config, member, deadline,
 						  &connection, error));
 	code = vouch__pg_select(connection,
-				PQserverVersion(connection) < DATABASES_TELL
+				PQserverVersion(connection) <
+						LOCALE_PROVIDER_SINCE
 					? question_of_14
 					: question,
 				deadline, &result, error);
@@ -96,11 +97,11 @@ enum vouch_error_code vouch__pg_text_order_observe(
 }
 
 /* Adds the database where it depends on a library whose rules differ. */
-static enum vouch_error_code database_look(const struct vouch_config *config,
-					   const char *name, int libc, int icu,
-					   struct vouch_deadline deadline,
-					   struct vouch_databases *found,
-					   struct vouch_error *error)
+static enum vouch_error_code database_check(const struct vouch_config *config,
+					    const char *name, int libc, int icu,
+					    struct vouch_deadline deadline,
+					    struct vouch_databases *found,
+					    struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
 	VOUCH_PG_RESULT(result);
@@ -109,7 +110,8 @@ static enum vouch_error_code database_look(const struct vouch_config *config,
 					       &connection, error));
 	VOUCH_TRY(vouch__pg_select(
 		connection,
-		PQserverVersion(connection) < DATABASES_TELL ? use_of_14 : use,
+		PQserverVersion(connection) < LOCALE_PROVIDER_SINCE ? use_of_14
+								    : use,
 		deadline, &result, error));
 	if ((libc && vouch__pg_value_answer(result, 0, 0) == VOUCH_YES) ||
 	    (icu && vouch__pg_value_answer(result, 0, 1) == VOUCH_YES)) {
@@ -138,7 +140,7 @@ enum vouch_error_code vouch__pg_text_order_users(
 				"datallowconn ORDER BY datname",
 				deadline, &result, error));
 	for (int i = 0; i < PQntuples(result); i++)
-		VOUCH_TRY(database_look(config, PQgetvalue(result, i, 0), libc,
-					icu, deadline, found, error));
+		VOUCH_TRY(database_check(config, PQgetvalue(result, i, 0), libc,
+					 icu, deadline, found, error));
 	return VOUCH_OK;
 }

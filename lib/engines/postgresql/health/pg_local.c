@@ -449,9 +449,9 @@ enum { OWN_TABLE_COUNT = 3 };
 
 /* Checks the records in the database of this connection. */
 static enum vouch_error_code
-records_look(const struct vouch_config *config, PGconn *connection,
-	     const PGresult *answer, struct vouch_deadline deadline,
-	     struct vouch_local *local, struct vouch_error *error)
+records_query(const struct vouch_config *config, PGconn *connection,
+	      const PGresult *answer, struct vouch_deadline deadline,
+	      struct vouch_local *local, struct vouch_error *error)
 {
 	uint32_t tables = 0;
 
@@ -500,9 +500,9 @@ static void starved_find(const struct vouch_config *config, PGconn *connection,
 /* Finds out whether a server that does not run was shut down cleanly.
  * Without a data directory it counts as stopped, and its next start reports
  * that. */
-static enum vouch_error_code ending_look(const struct vouch_config *config,
-					 struct vouch_local *local,
-					 struct vouch_error *error)
+static enum vouch_error_code ending_inspect(const struct vouch_config *config,
+					    struct vouch_local *local,
+					    struct vouch_error *error)
 {
 	struct vouch_pg_control control;
 	enum vouch_error_code code =
@@ -606,7 +606,7 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 	}
 	if (processes.count > 0)
 		return code; /* it runs but is silent: unknown */
-	return ending_look(config, local, error);
+	return ending_inspect(config, local, error);
 }
 
 static enum vouch_error_code observe(const struct vouch_config *config,
@@ -636,8 +636,8 @@ static enum vouch_error_code observe(const struct vouch_config *config,
 	    vouch__pg_value_answer(result, 0, PAUSED) == VOUCH_YES)
 		starved_find(config, connection, deadline, local);
 	if (code == VOUCH_OK && with_health)
-		code = records_look(config, connection, result, deadline, local,
-				    error);
+		code = records_query(config, connection, result, deadline,
+				     local, error);
 	PQclear(result);
 	vouch__pg_asked(config, NULL, connection);
 	/* A standby shows its new timeline before recovery_end_command has

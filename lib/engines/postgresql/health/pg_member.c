@@ -29,9 +29,9 @@ static uint64_t number_ask(const struct vouch_config *config,
 }
 
 /* Nobody else's table of that name is read. */
-static enum vouch_error_code table_look(PGconn *connection,
-					struct vouch_deadline deadline,
-					struct vouch_error *error)
+static enum vouch_error_code table_check(PGconn *connection,
+					 struct vouch_deadline deadline,
+					 struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
 	uint64_t count = 0;
@@ -83,7 +83,7 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 	*count = 0;
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
-	VOUCH_TRY(table_look(connection, deadline, error));
+	VOUCH_TRY(table_check(connection, deadline, error));
 	code = vouch__pg_select(
 		connection,
 		"SELECT epoch, holder, request_id,"

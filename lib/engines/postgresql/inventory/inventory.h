@@ -101,7 +101,7 @@ struct vouch_inventory {
 	int is_out_of_memory;
 };
 
-const char *vouch__item_kind_word(enum vouch_item_kind kind);
+const char *vouch__item_kind_name(enum vouch_item_kind kind);
 const char *vouch__item_kind_noun(enum vouch_item_kind kind);
 
 /* Copies the texts; NULL stands for "". Returns NULL if memory ran out, which

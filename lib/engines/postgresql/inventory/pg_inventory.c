@@ -213,7 +213,7 @@ enum vouch_error_code vouch__list_rows(struct vouch_collection *collection,
 		return vouch__error_prefix(collection->error,
 					   "could not list the %s of database "
 					   "%s",
-					   vouch__item_kind_word(kind),
+					   vouch__item_kind_name(kind),
 					   PQdb(collection->connection));
 	for (int row = 0; row < PQntuples(result); row++) {
 		struct vouch_item *item = vouch__inventory_add(
@@ -303,7 +303,7 @@ static const struct {
 #undef KIND
 };
 
-const char *vouch__item_kind_word(enum vouch_item_kind kind)
+const char *vouch__item_kind_name(enum vouch_item_kind kind)
 {
 	return kinds[kind].word;
 }

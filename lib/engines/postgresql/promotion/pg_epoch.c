@@ -150,10 +150,10 @@ static void others_let_in(const struct vouch_config *config, PGconn *connection,
 /* How much of the schema is there: nothing, all of it ours, or else. */
 enum schema { SCHEMA_NONE, SCHEMA_OURS, SCHEMA_OTHER };
 
-static enum vouch_error_code schema_look(PGconn *connection,
-					 struct vouch_deadline deadline,
-					 enum schema *is,
-					 struct vouch_error *error)
+static enum vouch_error_code schema_check(PGconn *connection,
+					  struct vouch_deadline deadline,
+					  enum schema *is,
+					  struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
 	uint64_t schemas = 0, tables = 0, format = 0;
@@ -221,7 +221,7 @@ static enum vouch_error_code schema_ensure(PGconn *connection,
 {
 	enum schema is;
 	enum vouch_error_code code =
-		schema_look(connection, deadline, &is, error);
+		schema_check(connection, deadline, &is, error);
 
 	*is_new = is != SCHEMA_OURS || why == VOUCH_EPOCH_AGAIN;
 	if (code != VOUCH_OK || !*is_new)
@@ -569,10 +569,10 @@ single_user_write(const struct vouch_config *config, PGconn *connection,
 }
 
 static enum vouch_error_code
-write_or_begin_anew(const struct vouch_config *config, PGconn *connection,
-		    const struct vouch_epoch *epoch, const char *members,
-		    enum vouch_epoch_why why, struct vouch_deadline deadline,
-		    struct vouch_error *error)
+write_or_recreate(const struct vouch_config *config, PGconn *connection,
+		  const struct vouch_epoch *epoch, const char *members,
+		  enum vouch_epoch_why why, struct vouch_deadline deadline,
+		  struct vouch_error *error)
 {
 	int is_new = 0;
 	enum vouch_error_code code;
@@ -639,8 +639,8 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	if (members == NULL)
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_TRY(reach(config, deadline, &connection, error));
-	code = write_or_begin_anew(config, connection, epoch, members, why,
-				   deadline, error);
+	code = write_or_recreate(config, connection, epoch, members, why,
+				 deadline, error);
 	vouch__pg_asked(config, NULL, connection); /* undoes what is open */
 	return code;
 }

@@ -301,9 +301,9 @@ admissions_read(const struct vouch_config *config, PGconn *connection,
 /* A release that changes the meaning of a row runs COMMENT ON SCHEMA vouch
  * IS 'format 2'. Without a comment the format is 1. Additional columns
  * change nothing. */
-static enum vouch_error_code tables_look(PGconn *connection,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
+static enum vouch_error_code tables_check(PGconn *connection,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
 	uint64_t count = 0, format = 0;
@@ -348,7 +348,7 @@ source_read(const struct vouch_config *config, PGconn *connection,
 				 "READ ONLY",
 				 deadline, error);
 	if (code == VOUCH_OK && from == &tables)
-		code = tables_look(connection, deadline, error);
+		code = tables_check(connection, deadline, error);
 	if (code == VOUCH_OK)
 		code = epochs_read(config, connection, from, deadline, record,
 				   newest, error);

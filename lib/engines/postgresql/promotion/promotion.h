@@ -10,7 +10,7 @@
 
 enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
 				      struct vouch_deadline deadline,
-				      vouch_tell *tell, void **claim,
+				      vouch_tell *report, void **claim,
 				      struct vouch_error *error);
 
 void vouch__pg_claim_release(void *claim);

@@ -115,7 +115,7 @@ static void mapping_make(const char *there, const char *here,
 
 static enum vouch_error_code
 directory_fetch(const struct vouch_files *files, const char *source,
-		const struct vouch_pg_places *places, vouch_tell *tell)
+		const struct vouch_pg_places *places, vouch_tell *report)
 {
 	const struct vouch_config *config = files->config;
 	VOUCH_TREE_PATH(draft, files, config->pgdata, VOUCH_PG_DRAFT);
@@ -155,7 +155,7 @@ directory_fetch(const struct vouch_files *files, const char *source,
 		argv[count++] = "--tablespace-mapping";
 		argv[count++] = (*mappings)[i];
 	}
-	return vouch__pg_tool_run(config, argv, files->deadline, tell,
+	return vouch__pg_tool_run(config, argv, files->deadline, report,
 				  files->error);
 }
 
@@ -164,7 +164,7 @@ enum vouch_error_code vouch__pg_copy_draft(const struct vouch_config *config,
 					   struct vouch_pg_places *places,
 					   int makes_room,
 					   struct vouch_deadline deadline,
-					   vouch_tell *tell,
+					   vouch_tell *report,
 					   struct vouch_error *error)
 {
 	const struct vouch_files files = { config, deadline, error };
@@ -177,12 +177,12 @@ enum vouch_error_code vouch__pg_copy_draft(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
 	VOUCH_TRY(vouch__pg_source_make(config, member, source, error));
 	strcat(source, VOUCH_PG_KEEPALIVES);
-	VOUCH_TRY(
-		vouch__pg_slot_reserve(config, member, deadline, tell, error));
+	VOUCH_TRY(vouch__pg_slot_reserve(config, member, deadline, report,
+					 error));
 	if (makes_room)
 		VOUCH_TRY(vouch__pg_old_remove(&files, places));
 	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
-	VOUCH_TRY(directory_fetch(&files, source, places, tell));
+	VOUCH_TRY(directory_fetch(&files, source, places, report));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
 }
@@ -191,7 +191,7 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 				     const struct vouch_member *member,
 				     struct json_object *known,
 				     struct vouch_deadline deadline,
-				     vouch_tell *tell,
+				     vouch_tell *report,
 				     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
@@ -199,7 +199,7 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 
 	VOUCH_TRY(vouch__pg_places_decode(known, places, error));
 	VOUCH_TRY(vouch__pg_copy_draft(config, member, places, 1, deadline,
-				       tell, error));
+				       report, error));
 	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
 	return vouch__pg_draft_remove(&files, places);
 }
@@ -284,7 +284,7 @@ enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
 enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     const char *path,
 				     struct vouch_deadline deadline,
-				     vouch_tell *tell,
+				     vouch_tell *report,
 				     struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, places);
@@ -296,8 +296,9 @@ enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
 	VOUCH_TRY(vouch__pg_keep_draft(path, draft, sizeof(draft), error));
 	VOUCH_TRY(vouch__tree_remove(&files, draft));
-	if (tell)
-		tell("copying the data directory, its WAL and its tablespaces");
+	if (report)
+		report("copying the data directory, its WAL and its "
+		       "tablespaces");
 	if (kept_fill(&files, draft, places) != VOUCH_OK) {
 		/* An incomplete copy is useless, and may have filled the disk.
 		 */

@@ -134,7 +134,7 @@ static const char checkpoint_sql[] =
 static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 					      const struct vouch_member *member,
 					      struct vouch_deadline deadline,
-					      vouch_tell *tell,
+					      vouch_tell *report,
 					      struct vouch_error *error)
 {
 	enum vouch_answer is_done = VOUCH_UNKNOWN;
@@ -148,11 +148,13 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 					&result, error);
 		if (code != VOUCH_OK)
 			break;
-		if (is_done == VOUCH_UNKNOWN && tell != NULL &&
+		if (is_done == VOUCH_UNKNOWN && report != NULL &&
 		    vouch__pg_value_answer(result, 0, 0) == VOUCH_NO)
-			tell("waiting for the primary's first checkpoint since "
-			     "its promotion. To speed this up, run in psql on "
-			     "the primary: CHECKPOINT");
+			report("waiting for the primary's first checkpoint "
+			       "since "
+			       "its promotion. To speed this up, run in psql "
+			       "on "
+			       "the primary: CHECKPOINT");
 		is_done = vouch__pg_value_answer(result, 0, 0);
 		PQclear(result);
 		if (is_done != VOUCH_NO)
@@ -226,7 +228,7 @@ static enum vouch_error_code result_check(const struct vouch_config *config,
 static enum vouch_error_code program_run(const struct vouch_config *config,
 					 const struct vouch_member *member,
 					 struct vouch_deadline deadline,
-					 vouch_tell *tell,
+					 vouch_tell *report,
 					 struct vouch_error *error)
 {
 	static const char no_triggers[] = " options='-c event_triggers=off'";
@@ -250,7 +252,7 @@ static enum vouch_error_code program_run(const struct vouch_config *config,
 	if (vouch__pg_major_is_at_least(config, 17))
 		strcat(source, no_triggers);
 	VOUCH_TRY(vouch__pg_flushed_query(config, member, &flushed, error));
-	VOUCH_TRY(vouch__pg_tool_run(config, argv, deadline, tell, error));
+	VOUCH_TRY(vouch__pg_tool_run(config, argv, deadline, report, error));
 	VOUCH_TRY(result_check(config, deadline, error));
 	return vouch__pg_rewind_wal_fetch(config, member, flushed, deadline,
 					  error);
@@ -259,33 +261,33 @@ static enum vouch_error_code program_run(const struct vouch_config *config,
 static enum vouch_error_code prepare(const struct vouch_config *config,
 				     const struct vouch_member *member,
 				     struct vouch_deadline deadline,
-				     vouch_tell *tell,
+				     vouch_tell *report,
 				     struct vouch_error *error)
 {
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	VOUCH_TRY(
-		vouch__pg_slot_reserve(config, member, deadline, tell, error));
-	return checkpoint_await(config, member, deadline, tell, error);
+	VOUCH_TRY(vouch__pg_slot_reserve(config, member, deadline, report,
+					 error));
+	return checkpoint_await(config, member, deadline, report, error);
 }
 
 enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
 		       const struct vouch_pg_places *places, uint64_t fork_lsn,
-		       struct vouch_deadline deadline, vouch_tell *tell,
+		       struct vouch_deadline deadline, vouch_tell *report,
 		       struct vouch_error *error)
 {
 	const struct vouch_files files = { config, deadline, error };
 	VOUCH_LOCAL(struct vouch_config, draft);
 
 	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
-	VOUCH_TRY(prepare(config, member, deadline, tell, error));
+	VOUCH_TRY(prepare(config, member, deadline, report, error));
 	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
 	VOUCH_TRY(vouch__pg_draft_fill(&files, places));
 	VOUCH_TRY(recover_alone(draft, fork_lsn, deadline, error));
 	/* Replaying CREATE TABLESPACE points the link at the old files. */
 	VOUCH_TRY(vouch__pg_draft_check(&files, places));
-	VOUCH_TRY(program_run(draft, member, deadline, tell, error));
+	VOUCH_TRY(program_run(draft, member, deadline, report, error));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
 }
@@ -294,16 +296,16 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
 				       uint64_t fork_lsn,
 				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
+				       vouch_tell *report,
 				       struct vouch_error *error)
 {
 	enum vouch_error_code code =
-		prepare(config, member, deadline, tell, error);
+		prepare(config, member, deadline, report, error);
 
 	if (code == VOUCH_OK)
 		code = recover_alone(config, fork_lsn, deadline, error);
 	if (code == VOUCH_OK)
-		code = program_run(config, member, deadline, tell, error);
+		code = program_run(config, member, deadline, report, error);
 	/* Whatever the outcome, no start by anybody may be a primary's
 	 * (P6-A3). */
 	if (code == VOUCH_OK)

@@ -47,7 +47,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
 		       const struct vouch_pg_places *places, uint64_t fork_lsn,
-		       struct vouch_deadline deadline, vouch_tell *tell,
+		       struct vouch_deadline deadline, vouch_tell *report,
 		       struct vouch_error *error);
 
 /* Queries the position up to which the primary has flushed its WAL. */
@@ -82,7 +82,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_copy_draft(const struct vouch_config *config,
 		     const struct vouch_member *member,
 		     struct vouch_pg_places *places, int makes_room,
-		     struct vouch_deadline deadline, vouch_tell *tell,
+		     struct vouch_deadline deadline, vouch_tell *report,
 		     struct vouch_error *error);
 
 /* Checks that vouch__pg_copy() can replace this data directory by a base
@@ -101,7 +101,7 @@ enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
 				     const struct vouch_member *member,
 				     struct json_object *known,
 				     struct vouch_deadline deadline,
-				     vouch_tell *tell,
+				     vouch_tell *report,
 				     struct vouch_error *error);
 
 /* Writes the name that a copy to `path` has until it is complete. */
@@ -115,7 +115,7 @@ enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
 enum vouch_error_code vouch__pg_keep(const struct vouch_config *config,
 				     const char *path,
 				     struct vouch_deadline deadline,
-				     vouch_tell *tell,
+				     vouch_tell *report,
 				     struct vouch_error *error);
 
 /* Counts the unlogged tables that have rows here, or may have had them. */

@@ -104,9 +104,9 @@ static enum vouch_error_code name_ask(const struct vouch_member *server,
  * 13 reports neither. */
 static int is_standby(const PGconn *connection)
 {
-	const char *told = PQparameterStatus(connection, "in_hot_standby");
+	const char *reported = PQparameterStatus(connection, "in_hot_standby");
 
-	return told != NULL && strcmp(told, "on") == 0;
+	return reported != NULL && strcmp(reported, "on") == 0;
 }
 
 /* Finds this node's standby name on that member, and creates its slot there. */
@@ -443,7 +443,7 @@ static enum vouch_error_code receiver_renew(const struct vouch_config *config,
 					    const struct vouch_member *primary,
 					    int is_primary,
 					    struct vouch_deadline deadline,
-					    vouch_tell *tell,
+					    vouch_tell *report,
 					    struct vouch_error *error)
 {
 	struct receiving found;
@@ -464,11 +464,11 @@ static enum vouch_error_code receiver_renew(const struct vouch_config *config,
 			       : vouch__pg_unopened_delay_end(config, deadline,
 							      error);
 	if (primary == NULL)
-		vouch__pg_late_end(config, connection, deadline, tell);
+		vouch__pg_late_end(config, connection, deadline, report);
 	if (primary == NULL)
 		VOUCH_TRY(vouch__pg_replay_conflict_end(
 			connection,
-			vouch__deadline_within(deadline, HELD_UP_MS), tell,
+			vouch__deadline_within(deadline, HELD_UP_MS), report,
 			error));
 	/* In a following site other members stream from this one. */
 	if (primary != NULL &&
@@ -480,7 +480,7 @@ static enum vouch_error_code receiver_renew(const struct vouch_config *config,
 enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 				       const char *holder,
 				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
+				       vouch_tell *report,
 				       struct vouch_error *error)
 {
 	const struct vouch_member *member =
@@ -496,7 +496,7 @@ enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 	if (is_primary)
 		vouch__pg_unlogged_cancel(config);
 	VOUCH_TRY(service_write(config, member, name, error));
-	return receiver_renew(config, member, is_primary, deadline, tell,
+	return receiver_renew(config, member, is_primary, deadline, report,
 			      error);
 }
 
@@ -547,7 +547,7 @@ static enum vouch_error_code follow_as(const struct vouch_config *config,
  * acknowledged (P6-S1).
  */
 
-enum { LOOK_MS = 5, WAKE_MS = 100, WAKES = 3 };
+enum { CHECK_MS = 5, WAKE_MS = 100, WAKES = 3 };
 
 static enum vouch_error_code primary_await(const struct vouch_member *member,
 					   PGconn *candidate,
@@ -565,11 +565,11 @@ static enum vouch_error_code primary_await(const struct vouch_member *member,
 		PQclear(result);
 		if (recovery == VOUCH_NO)
 			return VOUCH_OK;
-		if (vouch__deadline_left_ms(deadline) <= LOOK_MS)
+		if (vouch__deadline_left_ms(deadline) <= CHECK_MS)
 			return vouch__error_set(error, VOUCH_E_TIMEOUT,
 						"%s was not promoted",
 						member->name);
-		(void)vouch__wait(deadline, LOOK_MS);
+		(void)vouch__wait(deadline, CHECK_MS);
 	}
 }
 

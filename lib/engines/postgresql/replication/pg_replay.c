@@ -129,7 +129,7 @@ static int lacks_last_segment(PGconn *connection,
 }
 
 static void delay_end(const struct vouch_config *config, PGconn *connection,
-		      struct vouch_deadline deadline, vouch_tell *tell)
+		      struct vouch_deadline deadline, vouch_tell *report)
 {
 	char delay[VALUE_SIZE], text[VOUCH_TEXT_SIZE * 4];
 	struct vouch_error error = { 0 };
@@ -154,8 +154,8 @@ static void delay_end(const struct vouch_config *config, PGconn *connection,
 			  "delay to 0 manually, because the agent could not: "
 			  "%s",
 		delay, code == VOUCH_OK ? "" : error.text);
-	if (tell)
-		tell(text);
+	if (report)
+		report(text);
 }
 
 static void delay_found(void *before, const char *name, const char *value)
@@ -246,7 +246,7 @@ static int is_starved(const struct vouch_config *config, PGconn *connection,
 }
 
 static void pause_end(const struct vouch_config *config, PGconn *connection,
-		      struct vouch_deadline deadline, vouch_tell *tell)
+		      struct vouch_deadline deadline, vouch_tell *report)
 {
 	char state[VALUE_SIZE];
 	struct vouch_error error = { 0 };
@@ -261,17 +261,18 @@ static void pause_end(const struct vouch_config *config, PGconn *connection,
 		return;
 	if (vouch__pg_command(connection, "SELECT pg_wal_replay_resume()",
 			      deadline, &error) == VOUCH_OK &&
-	    tell)
-		tell("P6-S3: WAL replay was paused on this standby. The agent "
-		     "resumed replay, so that the standby can be promoted or "
-		     "follow a new primary");
+	    report)
+		report("P6-S3: WAL replay was paused on this standby. The "
+		       "agent "
+		       "resumed replay, so that the standby can be promoted or "
+		       "follow a new primary");
 }
 
 void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
-			struct vouch_deadline deadline, vouch_tell *tell)
+			struct vouch_deadline deadline, vouch_tell *report)
 {
-	delay_end(config, connection, deadline, tell);
-	pause_end(config, connection, deadline, tell);
+	delay_end(config, connection, deadline, report);
+	pause_end(config, connection, deadline, report);
 }
 
 /* --- later -------------------------------------------------------------------
@@ -354,11 +355,11 @@ int vouch__pg_is_delayed(const struct vouch_config *config,
  * then waits for replay to catch up.
  */
 
-enum { PAUSE_MS = 100, GRACE_LOOKS = 5, STILL_LOOKS = 20 };
+enum { PAUSE_MS = 100, GRACE_POLLS = 5, STILL_POLLS = 20 };
 
 enum column { POSITION, HELD_UP, BEHIND };
 
-struct looks {
+struct polls {
 	uint64_t position;
 	unsigned int still;
 	unsigned int held_up;
@@ -374,10 +375,10 @@ struct looks {
 	" 'RecoveryConflict%' OR s.wait_event IN ('BufferPin', 'BufferCleanup')))"
 /* clang-format on */
 
-static enum vouch_error_code look(PGconn *connection,
-				  struct vouch_deadline deadline,
-				  struct looks *looks, int *goes_on,
-				  struct vouch_error *error)
+static enum vouch_error_code replay_check(PGconn *connection,
+					  struct vouch_deadline deadline,
+					  struct polls *polls, int *goes_on,
+					  struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
 	uint64_t position = 0;
@@ -399,13 +400,13 @@ static enum vouch_error_code look(PGconn *connection,
 	(void)vouch__pg_value_u64(result, 0, POSITION, &position);
 	held_up = vouch__pg_value_answer(result, 0, HELD_UP);
 	behind = vouch__pg_value_answer(result, 0, BEHIND);
-	looks->still = position == looks->position ? looks->still + 1 : 0;
-	looks->held_up = held_up == VOUCH_YES && looks->still > 0
-				 ? looks->held_up + 1
+	polls->still = position == polls->position ? polls->still + 1 : 0;
+	polls->held_up = held_up == VOUCH_YES && polls->still > 0
+				 ? polls->held_up + 1
 				 : 0;
-	looks->position = position;
+	polls->position = position;
 	*goes_on = behind == VOUCH_YES &&
-		   (looks->held_up > 0 || looks->still < STILL_LOOKS);
+		   (polls->held_up > 0 || polls->still < STILL_POLLS);
 	return code;
 }
 
@@ -414,7 +415,7 @@ static enum vouch_error_code look(PGconn *connection,
  * way. */
 static enum vouch_error_code readers_end(PGconn *connection,
 					 struct vouch_deadline deadline,
-					 vouch_tell *tell,
+					 vouch_tell *report,
 					 struct vouch_error *error)
 {
 	char who[VOUCH_PG_HOLDER_NAMES_SIZE] = "";
@@ -452,8 +453,8 @@ static enum vouch_error_code readers_end(PGconn *connection,
 		    "finish before it can be promoted or follow a new "
 		    "primary",
 		    who);
-	if (who[0] != '\0' && tell)
-		tell(text);
+	if (who[0] != '\0' && report)
+		report(text);
 	return code;
 }
 
@@ -474,22 +475,23 @@ static enum vouch_error_code is_behind(PGconn *connection,
 
 enum vouch_error_code
 vouch__pg_replay_conflict_end(PGconn *connection,
-			      struct vouch_deadline deadline, vouch_tell *tell,
-			      struct vouch_error *error)
+			      struct vouch_deadline deadline,
+			      vouch_tell *report, struct vouch_error *error)
 {
 	const struct vouch_deadline end = vouch__deadline_within(
 		deadline, vouch__deadline_left_ms(deadline) / 3);
-	struct looks looks = { 0 };
+	struct polls polls = { 0 };
 	int goes_on;
 	enum vouch_error_code code =
 		is_behind(connection, deadline, &goes_on, error);
 
 	while (code == VOUCH_OK && goes_on &&
 	       vouch__deadline_left_ms(end) > 0) {
-		code = look(connection, deadline, &looks, &goes_on, error);
-		if (code == VOUCH_OK && looks.held_up >= GRACE_LOOKS) {
-			code = readers_end(connection, deadline, tell, error);
-			looks.held_up = 0;
+		code = replay_check(connection, deadline, &polls, &goes_on,
+				    error);
+		if (code == VOUCH_OK && polls.held_up >= GRACE_POLLS) {
+			code = readers_end(connection, deadline, report, error);
+			polls.held_up = 0;
 		}
 		if (code == VOUCH_OK && goes_on)
 			(void)vouch__wait(end, PAUSE_MS);

@@ -171,13 +171,13 @@ enum vouch_error_code vouch__pg_slot_ensure(const struct vouch_config *config,
 static enum vouch_error_code slot_await(const struct vouch_config *config,
 					PGconn *connection,
 					struct vouch_deadline deadline,
-					vouch_tell *tell,
+					vouch_tell *report,
 					struct vouch_error *error)
 {
 	char slot[VOUCH_NAME_SIZE], sql[VOUCH_NAME_SIZE + 80];
 	enum vouch_error_code code;
 	PGresult *result;
-	int is_told = 0, is_free;
+	int is_reported = 0, is_free;
 
 	vouch__pg_slot_name(config, config->node, slot);
 	VOUCH_PG_JOIN3(
@@ -190,10 +190,10 @@ static enum vouch_error_code slot_await(const struct vouch_config *config,
 		PQclear(result);
 		if (is_free)
 			break;
-		if (!is_told && tell != NULL)
-			tell("waiting for the primary to close this node's "
-			     "previous replication connection");
-		is_told = 1;
+		if (!is_reported && report != NULL)
+			report("waiting for the primary to close this node's "
+			       "previous replication connection");
+		is_reported = 1;
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
 	return code;
@@ -202,14 +202,14 @@ static enum vouch_error_code slot_await(const struct vouch_config *config,
 enum vouch_error_code vouch__pg_slot_reserve(const struct vouch_config *config,
 					     const struct vouch_member *member,
 					     struct vouch_deadline deadline,
-					     vouch_tell *tell,
+					     vouch_tell *report,
 					     struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
 
 	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
 					   &connection, error));
-	VOUCH_TRY(slot_await(config, connection, deadline, tell, error));
+	VOUCH_TRY(slot_await(config, connection, deadline, report, error));
 	return vouch__pg_slot_ensure(config, connection, deadline, error);
 }
 

@@ -64,7 +64,7 @@ int vouch__pg_names_match(const char *drawn, const char *plain);
 enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 				       const char *holder,
 				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
+				       vouch_tell *report,
 				       struct vouch_error *error);
 
 /* Makes the standby follow nobody, without waiting for its replay. After
@@ -196,7 +196,7 @@ vouch__pg_slot_ensure(const struct vouch_config *config, PGconn *connection,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_slot_reserve(const struct vouch_config *config,
 		       const struct vouch_member *member,
-		       struct vouch_deadline deadline, vouch_tell *tell,
+		       struct vouch_deadline deadline, vouch_tell *report,
 		       struct vouch_error *error);
 /* Drops the slot of a node that is no member any more, if nothing uses it. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -268,7 +268,7 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_failover_slots_missing(
  * delay or a pause, a standby that lost its primary follows no other one, so
  * commits may wait for it (P6-F3). */
 void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
-			struct vouch_deadline deadline, vouch_tell *tell);
+			struct vouch_deadline deadline, vouch_tell *report);
 
 /* The first function reads the apply delay of this node's standby for
  * people, such as "1h", or "" if there is none. The second restores a delay
@@ -293,8 +293,8 @@ int vouch__pg_is_delayed(const struct vouch_config *config,
  * evidence then shows. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_replay_conflict_end(PGconn *connection,
-			      struct vouch_deadline deadline, vouch_tell *tell,
-			      struct vouch_error *error);
+			      struct vouch_deadline deadline,
+			      vouch_tell *report, struct vouch_error *error);
 
 /* --- two sites ------------------------------------------------------------ */
 

@@ -209,8 +209,8 @@ enum vouch_pg_words vouch__pg_words_read(const char *arguments, size_t length,
 	return VOUCH_PG_SAYS_DIRECTORY;
 }
 
-enum vouch_pg_words vouch__pg_words_of(pid_t process, char *directory,
-				       size_t size)
+enum vouch_pg_words vouch__pg_cmdline_of(pid_t process, char *directory,
+					 size_t size)
 {
 	enum vouch_pg_words words = VOUCH_PG_SAYS_NOTHING;
 	const char *named = NULL;

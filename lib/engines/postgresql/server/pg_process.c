@@ -12,11 +12,11 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/process.h"
 
-enum { LOOKS = 10, LOOK_PAUSE_MS = 20, RETURN_POLL_MS = 500 };
+enum { CHECKS = 10, CHECK_PAUSE_MS = 20, RETURN_POLL_MS = 500 };
 
-enum belongs { NOT_OURS, OURS, OURS_BY_NAME, CANNOT_TELL };
+enum belongs { NOT_OURS, OURS, OURS_BY_NAME, UNDETERMINED };
 
-struct look {
+struct search {
 	const struct vouch_config *config;
 	const struct stat *home; /* NULL: the directory is not there */
 	int proc;
@@ -30,7 +30,7 @@ static int is_gone(int code)
 /* Judges a process by what every user may read: it must be a server program,
  * and no zombie, which writes nothing any more. Other processes of the same
  * user, such as an agent, may hide everything else. */
-static enum belongs stat_look(int proc, long pid, long *parent)
+static enum belongs stat_inspect(int proc, long pid, long *parent)
 {
 	char path[64], text[512];
 	const char *name, *state;
@@ -40,16 +40,16 @@ static enum belongs stat_look(int proc, long pid, long *parent)
 	VOUCH_PRINT(path, "%ld/stat", pid);
 	fd = openat(proc, path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
-		return is_gone(errno) ? NOT_OURS : CANNOT_TELL;
+		return is_gone(errno) ? NOT_OURS : UNDETERMINED;
 	got = read(fd, text, sizeof(text) - 1);
 	close(fd);
 	if (got <= 0)
-		return got < 0 && is_gone(errno) ? NOT_OURS : CANNOT_TELL;
+		return got < 0 && is_gone(errno) ? NOT_OURS : UNDETERMINED;
 	text[got] = '\0';
 	name = strchr(text, '(');
 	state = strrchr(text, ')'); /* the name itself may hold anything */
 	if (name == NULL || state == NULL || state < name)
-		return CANNOT_TELL;
+		return UNDETERMINED;
 	if (!vouch__starts_with(name, "(postgres)") &&
 	    !vouch__starts_with(name, "(postmaster)"))
 		return NOT_OURS;
@@ -97,9 +97,10 @@ static int names_our_paths(int proc, long pid)
 }
 
 /* Its directory by the name that it was started with. */
-static enum belongs name_judge(const struct look *look, const char *directory)
+static enum belongs name_judge(const struct search *search,
+			       const char *directory)
 {
-	const char *pgdata = look->config->pgdata;
+	const char *pgdata = search->config->pgdata;
 	size_t length = strlen(pgdata);
 	struct stat seen;
 
@@ -107,9 +108,9 @@ static enum belongs name_judge(const struct look *look, const char *directory)
 	    directory[length + strspn(directory + length, "/")] == '\0')
 		return OURS_BY_NAME;
 	if (stat(directory, &seen) != 0)
-		return CANNOT_TELL; /* another name of ours, perhaps */
-	return look->home != NULL && seen.st_dev == look->home->st_dev &&
-			       seen.st_ino == look->home->st_ino
+		return UNDETERMINED; /* another name of ours, perhaps */
+	return search->home != NULL && seen.st_dev == search->home->st_dev &&
+			       seen.st_ino == search->home->st_ino
 		       ? OURS_BY_NAME
 		       : NOT_OURS;
 }
@@ -118,35 +119,37 @@ static enum belongs name_judge(const struct look *look, const char *directory)
  * because it runs with another group, or may have been moved or unmounted. A
  * child belongs where its postmaster does. Without a postmaster it exits by
  * itself, and counts until then. */
-static enum belongs words_look(const struct look *look, long pid, long parent)
+static enum belongs cmdline_inspect(const struct search *search, long pid,
+				    long parent)
 {
 	char directory[VOUCH_PATH_SIZE];
 	long grandparent = 0;
 
-	if (!names_our_paths(look->proc, pid))
+	if (!names_our_paths(search->proc, pid))
 		return NOT_OURS;
-	switch (vouch__pg_words_of((pid_t)pid, directory, sizeof(directory))) {
+	switch (vouch__pg_cmdline_of((pid_t)pid, directory,
+				     sizeof(directory))) {
 	case VOUCH_PG_SAYS_DIRECTORY:
-		return name_judge(look, directory);
+		return name_judge(search, directory);
 	case VOUCH_PG_SAYS_CHILD:
-		if (stat_look(look->proc, parent, &grandparent) != OURS)
+		if (stat_inspect(search->proc, parent, &grandparent) != OURS)
 			return OURS;
-		return vouch__pg_words_of((pid_t)parent, directory,
-					  sizeof(directory)) ==
+		return vouch__pg_cmdline_of((pid_t)parent, directory,
+					    sizeof(directory)) ==
 				       VOUCH_PG_SAYS_DIRECTORY
-			       ? name_judge(look, directory)
-			       : CANNOT_TELL;
+			       ? name_judge(search, directory)
+			       : UNDETERMINED;
 	case VOUCH_PG_SAYS_QUESTION:
 		return NOT_OURS;
 	case VOUCH_PG_SAYS_NOTHING:
 	default:
-		return CANNOT_TELL;
+		return UNDETERMINED;
 	}
 }
 
 /* Returns true if the path of the process's working directory still leads
  * there. */
-static int is_there_still(const struct look *look, long pid,
+static int is_there_still(const struct search *search, long pid,
 			  const struct stat *stands)
 {
 	char path[64], text[VOUCH_PATH_SIZE];
@@ -154,7 +157,7 @@ static int is_there_still(const struct look *look, long pid,
 	ssize_t length;
 
 	VOUCH_PRINT(path, "%ld/cwd", pid);
-	length = readlinkat(look->proc, path, text, sizeof(text) - 1);
+	length = readlinkat(search->proc, path, text, sizeof(text) - 1);
 	if (length <= 0)
 		return 0;
 	text[length] = '\0';
@@ -164,16 +167,16 @@ static int is_there_still(const struct look *look, long pid,
 
 /* A shell that stands there is no server. A deleted program is one: it was
  * upgraded under its feet. */
-static enum belongs program_look(const struct look *look, long pid)
+static enum belongs program_inspect(const struct search *search, long pid)
 {
 	char path[64], program[VOUCH_PATH_SIZE];
 	const char *base;
 	ssize_t length;
 
 	VOUCH_PRINT(path, "%ld/exe", pid);
-	length = readlinkat(look->proc, path, program, sizeof(program) - 1);
+	length = readlinkat(search->proc, path, program, sizeof(program) - 1);
 	if (length < 0)
-		return is_gone(errno) ? NOT_OURS : CANNOT_TELL;
+		return is_gone(errno) ? NOT_OURS : UNDETERMINED;
 	program[length] = '\0';
 	base = strrchr(program, '/');
 	return base != NULL && (strcmp(base, "/postgres") == 0 ||
@@ -182,7 +185,7 @@ static enum belongs program_look(const struct look *look, long pid)
 		       : NOT_OURS;
 }
 
-static enum belongs process_look(const struct look *look, long pid)
+static enum belongs process_inspect(const struct search *search, long pid)
 {
 	char path[64];
 	enum belongs belongs;
@@ -190,35 +193,35 @@ static enum belongs process_look(const struct look *look, long pid)
 	long parent = 0;
 
 	VOUCH_PRINT(path, "%ld", pid);
-	if (fstatat(look->proc, path, &seen, 0) != 0)
-		return is_gone(errno) ? NOT_OURS : CANNOT_TELL;
-	if (seen.st_uid != look->config->uid)
+	if (fstatat(search->proc, path, &seen, 0) != 0)
+		return is_gone(errno) ? NOT_OURS : UNDETERMINED;
+	if (seen.st_uid != search->config->uid)
 		return NOT_OURS;
-	belongs = stat_look(look->proc, pid, &parent);
+	belongs = stat_inspect(search->proc, pid, &parent);
 	if (belongs != OURS)
 		return belongs;
 	VOUCH_PRINT(path, "%ld/cwd", pid);
-	if (fstatat(look->proc, path, &seen, 0) != 0)
+	if (fstatat(search->proc, path, &seen, 0) != 0)
 		return is_gone(errno) ? NOT_OURS
-				      : words_look(look, pid, parent);
-	if (look->home != NULL && seen.st_dev == look->home->st_dev &&
-	    seen.st_ino == look->home->st_ino)
-		return program_look(look, pid);
-	belongs = words_look(look, pid, parent);
-	return belongs != OURS_BY_NAME && is_there_still(look, pid, &seen)
+				      : cmdline_inspect(search, pid, parent);
+	if (search->home != NULL && seen.st_dev == search->home->st_dev &&
+	    seen.st_ino == search->home->st_ino)
+		return program_inspect(search, pid);
+	belongs = cmdline_inspect(search, pid, parent);
+	return belongs != OURS_BY_NAME && is_there_still(search, pid, &seen)
 		       ? NOT_OURS
 		       : belongs;
 }
 
 /* A process between two identities, or in the middle of an exec, hides for a
  * moment; only one that keeps hiding leaves the question open. */
-static enum belongs process_look_again(const struct look *look, long pid)
+static enum belongs process_inspect_again(const struct search *search, long pid)
 {
-	enum belongs belongs = process_look(look, pid);
+	enum belongs belongs = process_inspect(search, pid);
 
-	for (int i = 1; belongs == CANNOT_TELL && i < LOOKS; i++) {
-		vouch__pause(LOOK_PAUSE_MS);
-		belongs = process_look(look, pid);
+	for (int i = 1; belongs == UNDETERMINED && i < CHECKS; i++) {
+		vouch__pause(CHECK_PAUSE_MS);
+		belongs = process_inspect(search, pid);
 	}
 	return belongs;
 }
@@ -241,7 +244,7 @@ static int is_postmaster(long pid)
 {
 	char directory[VOUCH_PATH_SIZE];
 
-	return vouch__pg_words_of((pid_t)pid, directory, sizeof(directory)) ==
+	return vouch__pg_cmdline_of((pid_t)pid, directory, sizeof(directory)) ==
 	       VOUCH_PG_SAYS_DIRECTORY;
 }
 
@@ -256,12 +259,12 @@ static void process_add(long pid, enum belongs belongs, int number,
 		processes->postmaster = (pid_t)pid;
 }
 
-static enum vouch_error_code scan(const struct look *look, DIR *proc,
+static enum vouch_error_code scan(const struct search *search, DIR *proc,
 				  int number,
 				  struct vouch_pg_processes *processes,
 				  struct vouch_error *error)
 {
-	pid_t postmaster = vouch__pg_pid_written(look->config);
+	pid_t postmaster = vouch__pg_pid_written(search->config);
 	const struct dirent *entry;
 
 	for (errno = 0; (entry = readdir(proc)) != NULL; errno = 0) {
@@ -269,13 +272,13 @@ static enum vouch_error_code scan(const struct look *look, DIR *proc,
 
 		if (!isdigit((unsigned char)entry->d_name[0]))
 			continue;
-		belongs = process_look_again(look, atol(entry->d_name));
-		if (belongs == CANNOT_TELL)
+		belongs = process_inspect_again(search, atol(entry->d_name));
+		if (belongs == UNDETERMINED)
 			return vouch__error_set(
 				error, VOUCH_E_PERMISSION,
 				"could not determine whether process %s is a "
 				"PostgreSQL server for %s",
-				entry->d_name, look->config->pgdata);
+				entry->d_name, search->config->pgdata);
 		if (belongs != NOT_OURS)
 			process_add(atol(entry->d_name), belongs, number,
 				    postmaster, processes);
@@ -288,12 +291,12 @@ static enum vouch_error_code scan(const struct look *look, DIR *proc,
 }
 
 enum vouch_error_code
-vouch__pg_processes_tell(const struct vouch_config *config, int number,
-			 struct vouch_pg_processes *processes,
-			 struct vouch_error *error)
+vouch__pg_processes_signal(const struct vouch_config *config, int number,
+			   struct vouch_pg_processes *processes,
+			   struct vouch_error *error)
 {
 	struct stat home, self;
-	struct look look = { .config = config, .home = &home };
+	struct search search = { .config = config, .home = &home };
 	enum vouch_error_code code;
 	DIR *proc;
 
@@ -304,7 +307,7 @@ vouch__pg_processes_tell(const struct vouch_config *config, int number,
 			return vouch__error_set(
 				error, VOUCH_E_IO, "could not stat %s: %s",
 				config->pgdata, strerror(errno));
-		look.home = NULL;
+		search.home = NULL;
 	}
 	proc = opendir("/proc");
 	if (proc == NULL || fstatat(dirfd(proc), "self/cwd", &self, 0) != 0) {
@@ -312,8 +315,8 @@ vouch__pg_processes_tell(const struct vouch_config *config, int number,
 					"could not list the processes in "
 					"/proc");
 	} else {
-		look.proc = dirfd(proc);
-		code = scan(&look, proc, number, processes, error);
+		search.proc = dirfd(proc);
+		code = scan(&search, proc, number, processes, error);
 	}
 	if (proc != NULL)
 		closedir(proc);
@@ -327,7 +330,7 @@ vouch__pg_processes_observe(const struct vouch_config *config,
 			    struct vouch_pg_processes *processes,
 			    struct vouch_error *error)
 {
-	return vouch__pg_processes_tell(config, 0, processes, error);
+	return vouch__pg_processes_signal(config, 0, processes, error);
 }
 
 enum vouch_answer vouch__pg_runs(const struct vouch_config *config)

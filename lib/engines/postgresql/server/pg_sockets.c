@@ -181,16 +181,17 @@ char *vouch__pg_sockets_join(const struct vouch_config *config,
 
 char *vouch__pg_sockets_make(const struct vouch_config *config)
 {
-	char told[VOUCH_PATH_SIZE];
+	char configured[VOUCH_PATH_SIZE];
 
 	/* Running the program takes a fifth of the server's start. If it fails,
 	 * the server reports the same error. */
-	if (!vouch__pg_own_value(config, "unix_socket_directories", told) &&
+	if (!vouch__pg_own_value(config, "unix_socket_directories",
+				 configured) &&
 	    vouch__pg_configured_ask(config, "unix_socket_directories",
-				     vouch__deadline_in(ASK_MS), told,
+				     vouch__deadline_in(ASK_MS), configured,
 				     NULL) != VOUCH_OK)
-		told[0] = '\0';
-	return vouch__pg_sockets_join(config, told);
+		configured[0] = '\0';
+	return vouch__pg_sockets_join(config, configured);
 }
 
 /* Only a refused connection or a missing socket proves that no process

@@ -88,8 +88,8 @@ static enum vouch_error_code gone_wait(const struct vouch_config *config,
 	}
 }
 
-static enum vouch_error_code tell(pid_t postmaster, int number,
-				  struct vouch_error *error)
+static enum vouch_error_code signal_send(pid_t postmaster, int number,
+					 struct vouch_error *error)
 {
 	if (kill(postmaster, number) != 0 && errno != ESRCH)
 		return vouch__error_set(
@@ -107,7 +107,7 @@ static enum vouch_error_code let_go_on(const struct vouch_config *config,
 {
 	struct vouch_pg_processes processes;
 
-	return vouch__pg_processes_tell(config, SIGCONT, &processes, error);
+	return vouch__pg_processes_signal(config, SIGCONT, &processes, error);
 }
 
 /* The workers that are suspended here must not be continued. That is possible
@@ -125,15 +125,15 @@ static enum vouch_error_code fast_request(const struct vouch_config *config,
 		    VOUCH_OK &&
 	    control.state == VOUCH_PG_IN_PRODUCTION)
 		suspended = vouch__pg_waiters_suspend(postmaster, deadline);
-	VOUCH_TRY(tell(postmaster, SIGINT, error));
+	VOUCH_TRY(signal_send(postmaster, SIGINT, error));
 	return suspended > 0 ? VOUCH_OK : let_go_on(config, error);
 }
 
 static enum vouch_error_code immediate_request(pid_t postmaster,
 					       struct vouch_error *error)
 {
-	VOUCH_TRY(tell(postmaster, SIGQUIT, error));
-	return tell(postmaster, SIGCONT, error);
+	VOUCH_TRY(signal_send(postmaster, SIGQUIT, error));
+	return signal_send(postmaster, SIGCONT, error);
 }
 
 /* Kills the processes that ignore an immediate shutdown too, for example on
@@ -145,7 +145,8 @@ static enum vouch_error_code kill_all(const struct vouch_config *config,
 {
 	struct vouch_pg_processes processes;
 
-	VOUCH_TRY(vouch__pg_processes_tell(config, SIGKILL, &processes, error));
+	VOUCH_TRY(
+		vouch__pg_processes_signal(config, SIGKILL, &processes, error));
 	return gone_wait(config, deadline, helped, error);
 }
 
@@ -450,7 +451,7 @@ void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 	uint64_t now = vouch__clock_steady_ms();
 	struct vouch_pg_control control;
 	unsigned int kinds;
-	int told;
+	int signalled;
 
 	if (postmaster <= 0 ||
 	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) != VOUCH_OK)
@@ -458,22 +459,23 @@ void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 	vouch__pg_waiters_bypass(postmaster, &control, &helped->waiters);
 	if (helped->final_ms == 0 && vouch__pg_is_shut_down(control.state))
 		helped->final_ms = now;
-	if (helped->told_ms != 0 && !has_passed(helped->told_ms, now, AGAIN_MS))
+	if (helped->signalled_ms != 0 &&
+	    !has_passed(helped->signalled_ms, now, AGAIN_MS))
 		return;
 	kinds = commands_in_the_way(config, postmaster, control.state, helped,
 				    now);
-	told = has_passed(helped->asked_ms, now, PATIENCE_MS)
-		       ? strangers_end(helped, postmaster)
-		       : 0;
+	signalled = has_passed(helped->asked_ms, now, PATIENCE_MS)
+			    ? strangers_end(helped, postmaster)
+			    : 0;
 	/* A command that ignored SIGTERM is killed. */
 	if (kinds != 0)
-		told += vouch__pg_commands_tell(postmaster, kinds,
-						helped->told_ms == 0 ? SIGTERM
-								     : SIGKILL);
+		signalled += vouch__pg_commands_tell(
+			postmaster, kinds,
+			helped->signalled_ms == 0 ? SIGTERM : SIGKILL);
 	helped->archive_left |=
 		helped->final_ms != 0 && (kinds & VOUCH_PG_ARCHIVES) != 0;
-	if (told > 0)
-		helped->told_ms = now;
+	if (signalled > 0)
+		helped->signalled_ms = now;
 	else if (has_passed(helped->final_ms, now, PATIENCE_MS) &&
 		 (kinds & VOUCH_PG_ARCHIVES) != 0 &&
 		 !members_read(helped, postmaster))

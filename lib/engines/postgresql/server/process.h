@@ -27,9 +27,9 @@ vouch__pg_processes_observe(const struct vouch_config *config,
 			    struct vouch_error *error);
 /* The same, with a signal to each of them. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_processes_tell(const struct vouch_config *config, int number,
-			 struct vouch_pg_processes *processes,
-			 struct vouch_error *error);
+vouch__pg_processes_signal(const struct vouch_config *config, int number,
+			   struct vouch_pg_processes *processes,
+			   struct vouch_error *error);
 
 enum vouch_answer vouch__pg_runs(const struct vouch_config *config);
 
@@ -55,7 +55,7 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 				       const struct vouch_member *member,
 				       uint64_t fork_lsn,
 				       struct vouch_deadline deadline,
-				       vouch_tell *tell,
+				       vouch_tell *report,
 				       struct vouch_error *error);
 
 /* The server writes the progress of its start into postmaster.pid. Reading
@@ -88,8 +88,8 @@ enum vouch_pg_words {
 enum vouch_pg_words vouch__pg_words_read(const char *arguments, size_t length,
 					 const char **directory);
 /* Of a process; `directory` gets the path. */
-enum vouch_pg_words vouch__pg_words_of(pid_t process, char *directory,
-				       size_t size);
+enum vouch_pg_words vouch__pg_cmdline_of(pid_t process, char *directory,
+					 size_t size);
 
 /*
  * What a postmaster was started with, as the kernel knows it: for when the

@@ -96,11 +96,11 @@ enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
 enum { VOUCH_PG_READERS_MAX = 64 };
 
 struct vouch_pg_stop_helped {
-	uint64_t asked_ms; /* when the shutdown was requested */
-	uint64_t final_ms; /* when the WAL was seen to be complete, or 0 */
-	uint64_t told_ms;  /* when a process was last terminated */
-	int archive_left;  /* what was to be archived still is */
-	int readers_known; /* and that is all of them */
+	uint64_t asked_ms;     /* when the shutdown was requested */
+	uint64_t final_ms;     /* when the WAL was seen to be complete, or 0 */
+	uint64_t signalled_ms; /* when a process was last terminated */
+	int archive_left;      /* what was to be archived still is */
+	int readers_known;     /* and that is all of them */
 	uint32_t reader_count;
 	struct {
 		pid_t process;
@@ -246,10 +246,11 @@ int vouch__pg_crash_find(const char *text, char cause[VOUCH_TEXT_SIZE],
  * terminates the caller terminates the program first. */
 
 /* Fails with VOUCH_E_ENGINE and the program's last line, or with
- * VOUCH_E_TIMEOUT if it was terminated at the deadline. `tell` may be NULL. */
+ * VOUCH_E_TIMEOUT if it was terminated at the deadline. `report` may be NULL.
+ */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_tool_run(const struct vouch_config *config, const char *const *argv,
-		   struct vouch_deadline deadline, vouch_tell *tell,
+		   struct vouch_deadline deadline, vouch_tell *report,
 		   struct vouch_error *error);
 
 /* The same, but calls `hear` with `data` for each line that is not blank. */

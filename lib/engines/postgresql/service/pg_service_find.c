@@ -69,8 +69,9 @@ static int has_data(const char *configuration, const char *pgdata)
 }
 
 /* `path` is ROOT/etc/postgresql/MAJOR/NAME/postgresql.conf. */
-static void cluster_look(const char *root, char *path, const char *pgdata,
-			 char service[VOUCH_NAME_SIZE])
+static void debian_cluster_check(const char *root, char *path,
+				 const char *pgdata,
+				 char service[VOUCH_NAME_SIZE])
 {
 	char own[VOUCH_NAME_SIZE], target[VOUCH_PATH_SIZE];
 	char *name, *major;
@@ -189,8 +190,8 @@ static int is_about(const char *root, const char *service, const char *target,
 	return says > 0;
 }
 
-static void package_look(const char *root, const char *path, const char *pgdata,
-			 char service[VOUCH_NAME_SIZE])
+static void package_inspect(const char *root, const char *path,
+			    const char *pgdata, char service[VOUCH_NAME_SIZE])
 {
 	const char *file = strrchr(path, '/') + 1;
 	char name[VOUCH_NAME_SIZE], target[VOUCH_PATH_SIZE];
@@ -213,14 +214,16 @@ void vouch__pg_boot_service(const char *root, const char *pgdata,
 		       root) &&
 	    glob(pattern, 0, NULL, &found) == 0) {
 		for (size_t i = 0; i < found.gl_pathc && !service[0]; i++)
-			cluster_look(root, found.gl_pathv[i], pgdata, service);
+			debian_cluster_check(root, found.gl_pathv[i], pgdata,
+					     service);
 		globfree(&found);
 	}
 	if (!service[0] &&
 	    VOUCH_FITS(pattern, "%s" ENABLED "postgresql*.service", root) &&
 	    glob(pattern, 0, NULL, &found) == 0) {
 		for (size_t i = 0; i < found.gl_pathc && !service[0]; i++)
-			package_look(root, found.gl_pathv[i], pgdata, service);
+			package_inspect(root, found.gl_pathv[i], pgdata,
+					service);
 		globfree(&found);
 	}
 }

@@ -196,13 +196,13 @@ enum { COMMAND_SIZE = 8192, WAL_NAME_SIZE = VOUCH_PG_SEGMENT_NAME_SIZE };
 struct backup {
 	const struct vouch_config *config;
 	struct vouch_deadline deadline;
-	vouch_tell *tell;
+	vouch_tell *report;
 	struct vouch_pg_control control;
 	struct vouch_timelines history;
 	char file[WAL_NAME_SIZE]; /* the file that is needed next */
 };
 
-static void taken_tell(const struct backup *it, const char *source)
+static void taken_report(const struct backup *it, const char *source)
 {
 	char text[VOUCH_TEXT_SIZE];
 
@@ -210,7 +210,7 @@ static void taken_tell(const struct backup *it, const char *source)
 		    "the data directory is a base backup without WAL, so %s "
 		    "was fetched from %s",
 		    it->file, source);
-	it->tell(text);
+	it->report(text);
 }
 
 static int archive_take(const struct backup *it)
@@ -224,7 +224,7 @@ static int archive_take(const struct backup *it)
 	    !vouch__pg_archive_fetch(it->config, command, it->file,
 				     it->deadline))
 		return 0;
-	taken_tell(it, "the WAL archive");
+	taken_report(it, "the WAL archive");
 	return 1;
 }
 
@@ -283,7 +283,7 @@ static int member_take(struct backup *it, const struct vouch_member *member,
 	PQclear(result);
 	PQfinish(connection);
 	if (is_taken)
-		taken_tell(it, member->name);
+		taken_report(it, member->name);
 	return is_taken;
 }
 
@@ -349,12 +349,12 @@ static enum vouch_error_code checkpoint_complete(struct backup *it,
 
 enum vouch_error_code
 vouch__pg_backup_complete(const struct vouch_config *config,
-			  struct vouch_deadline deadline, vouch_tell *tell,
+			  struct vouch_deadline deadline, vouch_tell *report,
 			  struct vouch_error *error)
 {
 	struct backup it = { .config = config,
 			     .deadline = deadline,
-			     .tell = tell };
+			     .report = report };
 	struct vouch_error found = { 0 };
 	enum vouch_error_code code;
 

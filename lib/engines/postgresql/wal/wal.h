@@ -166,7 +166,7 @@ int vouch__pg_archive_fetch(const struct vouch_config *config,
  * means that nobody has that WAL, and the error has the fix. */
 enum vouch_error_code
 vouch__pg_backup_complete(const struct vouch_config *config,
-			  struct vouch_deadline deadline, vouch_tell *tell,
+			  struct vouch_deadline deadline, vouch_tell *report,
 			  struct vouch_error *error);
 
 /* A timeline history file lists the timelines that the WAL went through, and
