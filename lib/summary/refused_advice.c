@@ -476,8 +476,9 @@ static void loss_offer(struct vouch_refused *refused)
 		 refused->lead->reason == VOUCH_R_LINEAGE_ROGUE ||
 		 refused->lead->reason == VOUCH_R_ATTEST_INCARNATION) &&
 		has_last_lost_wal(refused);
-	/* A witness that responds cannot regain its records. */
-	if (lacks_witness(refused->lead))
+	/* An online witness that responds cannot regain its records. Any other
+	 * witness may still bring them. */
+	if (refused->lead->reason == VOUCH_R_WITNESS_FORGETFUL)
 		offer->has_lost_wal =
 			refused->evidence->nodes[refused->lead->node]
 				.probe.condition == VOUCH_PRESENT;
