@@ -83,7 +83,7 @@ struct vouch_commits {
 
 /* A standby's connections. Both fields are 0 without a response. */
 struct vouch_link {
-	int is_cut_off;	   /* its WAL receiver is not connected */
+	int is_cut_off;	   /* it has no stream from a primary */
 	uint32_t visitors; /* other cut-off standbys that have a session here */
 };
 

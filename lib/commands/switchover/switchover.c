@@ -155,8 +155,12 @@ static enum vouch_error_code target_check(struct switchover *it)
 		it->to, behind(it) >> 20);
 }
 
+/* A cascading standby is cut off together with its upstream standby. */
 static int target_stays_cut_off(struct switchover *it)
 {
+	const struct vouch_member *members = it->config->members;
+	const struct vouch_member *receiver =
+		vouch__config_upstream(it->config, it->to);
 	const struct vouch_deadline patience = vouch__deadline_within(
 		it->deadline,
 		it->from_at < it->config->member_count ? CONNECT_MS : 0);
@@ -164,8 +168,11 @@ static int target_stays_cut_off(struct switchover *it)
 	if (it->steps.is_part ||
 	    !vouch__probe_is_standby(&it->probes[it->to_at]))
 		return 0;
+	if (!receiver ||
+	    !vouch__probe_is_standby(&it->probes[receiver - members]))
+		receiver = &members[it->to_at];
 	while (it->context.engine->receives(
-		       it->config, &it->config->members[it->to_at],
+		       it->config, receiver,
 		       vouch__deadline_within(it->deadline, CONNECT_MS),
 		       VOUCH_IGNORED) == VOUCH_NO)
 		if (!vouch__wait(patience, VOUCH_SLOW_POLL_MS))
@@ -382,14 +389,13 @@ static enum vouch_error_code prepare(void *state)
 	struct switchover *it = state;
 
 	VOUCH_TRY(cluster_check(it));
-	/* The other checks query the primary. */
-	if (it->probes[it->from_at].condition != VOUCH_PRESENT)
-		return VOUCH_OK;
-	VOUCH_TRY(text_order_check(&it->context, it->deadline, it->from, it->to,
-				   &it->error));
-	successor_examine(it);
-	slots_await(it);
-	if (it->steps.is_part || it->is_unreached)
+	if (it->probes[it->from_at].condition == VOUCH_PRESENT) {
+		VOUCH_TRY(text_order_check(&it->context, it->deadline, it->from,
+					   it->to, &it->error));
+		successor_examine(it);
+		slots_await(it);
+	}
+	if (it->steps.is_part)
 		return VOUCH_OK;
 	impact_begin_running(&it->impact, it->config);
 	(void)impact_name_takeover(&it->impact, it->config,
@@ -419,17 +425,16 @@ static void introduce(void *state, FILE *plan)
 	if (it->steps.is_part)
 		return;
 	if (it->is_unreached) {
-		(void)fprintf(plan,
-			      "%s becomes the primary of %s. The standbys "
-			      "cannot reach %s, "
-			      "so %s stays stopped until then.\n"
-			      "No commit is lost that a standby has "
-			      "acknowledged. Any "
-			      "other WAL stays on %s, and unlogged tables "
-			      "become empty.\n"
-			      "%s then needs vouch rejoin.\n",
-			      it->to, it->config->name, it->from, it->from,
-			      it->from, it->from);
+		(void)fprintf(
+			plan,
+			"%s becomes the primary of %s. The standbys "
+			"cannot reach %s, "
+			"so %s stays stopped until then.\n"
+			"No commit is lost that a standby has acknowledged.\n"
+			"Any other WAL stays on %s, so %s then needs vouch "
+			"rejoin.\n",
+			it->to, it->config->name, it->from, it->from, it->from,
+			it->from);
 		hooks_introduce(it->config, plan);
 		return;
 	}
@@ -777,6 +782,9 @@ static enum vouch_error_code verify(void *state)
 {
 	struct switchover *it = state;
 
+	/* A diverged server accepts no connections. */
+	if (it->is_unreached && strcmp(it->from, it->config->node) == 0)
+		return VOUCH_OK;
 	return impact_verify_running(it->call, &it->impact, it->config,
 				     &it->error);
 }

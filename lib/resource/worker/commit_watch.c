@@ -31,8 +31,8 @@ struct watch {
 /* Returns true if the next monitor would find a block too late. */
 static int is_permanent(const struct vouch_config *config)
 {
-	return config->k > 0 && (config->commit_timeout_s < SHORT_TIMEOUT_S ||
-				 config->continues_alone);
+	return config->continues_alone ||
+	       (config->k > 0 && config->commit_timeout_s < SHORT_TIMEOUT_S);
 }
 
 int fact_wants_commit_watch(struct agent_run *run)
@@ -42,7 +42,8 @@ int fact_wants_commit_watch(struct agent_run *run)
 	if (run->local.state == VOUCH_RUN_WRITABLE)
 		return run->local.waits_for_log || is_permanent(run->config);
 	return run->config->yields_when_unreachable && !run->agent->guards &&
-	       run->local.receiving == VOUCH_NO;
+	       (run->local.receiving == VOUCH_NO ||
+		vouch__config_upstream(run->config, run->config->node));
 }
 
 void step_commit_watch_request(struct agent_run *run)

@@ -239,7 +239,9 @@ static struct vouch_link link_observe(const struct vouch_config *config,
 		run->visitors[sim_here()] = sim_self();
 	VOUCH_EACH (visitor, run->visitors, sim_node_count)
 		link.visitors += *visitor && sim_process_exists(*visitor);
-	link.is_cut_off = run->phase == PG_STANDBY && !run->receiver.session;
+	link.is_cut_off = run->phase == PG_STANDBY &&
+			  (!run->receiver.session ||
+			   session.server->data.name == PG_RELAYED);
 	return link;
 }
 

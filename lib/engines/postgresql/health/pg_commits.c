@@ -6,6 +6,7 @@
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/replication/replication.h"
 
 /* clang-format off */
 #define COMMITS \
@@ -86,6 +87,8 @@ struct vouch_link vouch__pg_link_observe(const struct vouch_config *config,
 					 int visits,
 					 struct vouch_deadline deadline)
 {
+	const struct vouch_member *upstream =
+		vouch__config_upstream(config, member->name);
 	char visit[sizeof(VISIT) + VOUCH_NAME_SIZE];
 	VOUCH_PG_POOLED(connection, config, member);
 	VOUCH_PG_RESULT(result);
@@ -99,6 +102,10 @@ struct vouch_link vouch__pg_link_observe(const struct vouch_config *config,
 			     &result, VOUCH_IGNORED) == VOUCH_OK &&
 	    vouch__pg_value_u32(result, 0, 1, &link.visitors))
 		link.is_cut_off =
-			vouch__pg_value_answer(result, 0, 0) == VOUCH_YES;
+			vouch__pg_value_answer(result, 0, 0) == VOUCH_YES ||
+			(upstream &&
+			 vouch__pg_relays(config, upstream, member->name,
+					  deadline,
+					  VOUCH_IGNORED) == VOUCH_YES);
 	return link;
 }

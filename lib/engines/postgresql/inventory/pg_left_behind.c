@@ -63,14 +63,16 @@ static PGresult *ask(const struct listing *it, PGconn *connection,
 		       : NULL;
 }
 
+/* An unreachable primary must leave time to read this node's catalogs. */
 static PGconn *member_connect(const struct listing *it,
 			      const struct vouch_member *member)
 {
+	const struct vouch_deadline deadline = vouch__deadline_in(
+		vouch__deadline_left_ms(it->handover->deadline) / 5);
 	PGconn *connection = NULL;
 
 	return member && vouch__pg_connect_member(it->handover->config, member,
-						  it->handover->deadline,
-						  &connection,
+						  deadline, &connection,
 						  VOUCH_IGNORED) == VOUCH_OK
 		       ? connection
 		       : NULL;
