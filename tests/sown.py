@@ -22,6 +22,8 @@ OF_A_CONTRACT = "count - i;\n\t*/\n\tfor (i = 0; i < contract->member_count; i++
 
 # What the simulator's judge must find: a permit without a proof, or a veto in spite of one.
 JUDGED: dict[str, list[Change]] = {
+    "follower cuts off other WAL": [("lineage.c", "if (!is_on_history(evidence, i))", "if (!is_on_history(evidence, i) && 0)")],
+    "former primary counts without a later grant": [("intersection.c", " vouch__later_grants(evidence) == 0 ||", "")],
     "a promotion forgets a live raise": [("amendment.c", "if (offered < k)", "if (0)")],
     "intersection off by one": [("intersection.c", SUM, "result.counted + result.required >= result.members", 2)],
     "asynchronous taken for proven": [
@@ -212,7 +214,7 @@ VARIED: dict[str, list[Change]] = {
         ("scratch.c", "(!latest || admission->serial > latest->serial)",
          "(!latest || vouch__name_equal(admission->incarnation, incarnation))")],
     "timeline without an epoch row covered": [
-        ("coverage.c", "if (candidate->timeline != candidate->epoch_timeline) {", "if (0) {")],
+        ("coverage.c", "if (!timeline_is_known(scratch)) {", "if (0) {")],
     "only the last writer's grant satisfied": [
         ("ahead.c", "found.ahead != VOUCH_NO_NODE)\n\t\t\tcount++;",
          "found.ahead != VOUCH_NO_NODE)\n\t\t\tcount++;\n\t\tif (view.outcome == VOUCH_GRANT_DONE)\n\t\t\tepoch = 0;")],

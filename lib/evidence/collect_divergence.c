@@ -75,19 +75,17 @@ report_compare(const struct vouch_collection *collection,
 	return checksum == report.wal_crc ? VOUCH_YES : VOUCH_NO;
 }
 
-/* Compares the candidate's WAL up to `end` with that member's. */
+/* Compares that member's last timeline, up to `end`, with the candidate's. */
 static enum vouch_answer compare(struct vouch_collection *collection,
 				 const struct vouch_notes_told *attributes,
 				 uint32_t node, uint64_t end)
 {
-	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
-	struct vouch_stretch stretch = { own->timeline, 0, end };
+	const struct vouch_probe *it = &collection->evidence->nodes[node].probe;
+	struct vouch_stretch stretch = { it->timeline, 0, end };
 	struct vouch_error error = { 0 };
 
-	if (own->history_count > 0)
-		stretch.begin = own->history[own->history_count - 1].end_lsn;
+	if (it->history_count > 0)
+		stretch.begin = it->history[it->history_count - 1].end_lsn;
 	if (end <= stretch.begin)
 		return VOUCH_YES;
 	if (collection->context->reported_lsn[node] != 0)
@@ -128,6 +126,40 @@ static int may_have_diverged(struct vouch_collection *collection,
 		       VOUCH_NO;
 }
 
+/* Returns true if the candidate's timeline has no epoch row, and may be that of
+ * another node's grant. */
+static int may_be_follower(const struct vouch_evidence *evidence)
+{
+	const uint8_t self = evidence->request.candidate;
+	const struct vouch_probe *own = &evidence->nodes[self].probe;
+	const uint64_t last =
+		vouch__last_epoch(evidence, vouch__newest_epoch(evidence) + 1);
+
+	return own->timeline != own->epoch_timeline && last > own->epoch &&
+	       vouch__grant_of(evidence, last).holder != self;
+}
+
+/* Without an epoch row, only the bytes show that two timelines with one number
+ * are the same. */
+static int differs_from_follower(struct vouch_collection *collection,
+				 const struct vouch_notes_told *attributes,
+				 uint32_t node)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *other = &evidence->nodes[node].probe;
+	const uint64_t end = MIN(vouch__probe_end(other), own->replayed_lsn);
+
+	/* Rule 420 vetoes for a member that has left the candidate's history.
+	 */
+	if (!vouch__position_is_reached(own, other->timeline, end))
+		return 0;
+	if (other->timeline == other->epoch_timeline)
+		return compare(collection, attributes, node, end) == VOUCH_NO;
+	return compare(collection, attributes, node, end) != VOUCH_YES;
+}
+
 void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes)
 {
@@ -141,11 +173,15 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 	for (uint32_t i = 0; i < collection->config->member_count; i++) {
 		const struct vouch_probe *other = &evidence->nodes[i].probe;
 
-		if (other != own && other->condition == VOUCH_PRESENT &&
-		    other->in_recovery == VOUCH_YES &&
-		    other->system_id == own->system_id &&
-		    other->timeline == own->timeline &&
-		    may_have_diverged(collection, attributes, i))
+		if (other == own || other->condition != VOUCH_PRESENT ||
+		    other->in_recovery != VOUCH_YES ||
+		    other->system_id != own->system_id)
+			continue;
+		if (may_be_follower(evidence)
+			    ? differs_from_follower(collection, attributes, i)
+			    : other->timeline == own->timeline &&
+				      may_have_diverged(collection, attributes,
+							i))
 			evidence->tail.condition = VOUCH_CONTRADICTORY;
 	}
 }

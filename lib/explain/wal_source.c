@@ -38,9 +38,9 @@ static int is_safe_to_follow(const struct vouch_probe *source,
 			     const struct vouch_probe *own)
 {
 	return source->in_recovery == VOUCH_YES &&
-	       source->timeline == source->epoch_timeline &&
 	       (source->timeline == own->timeline ||
-		source->epoch > own->epoch);
+		(source->timeline == source->epoch_timeline &&
+		 source->epoch > own->epoch));
 }
 
 int vouch__is_further(const struct vouch_probe *a, const struct vouch_probe *b)

@@ -12,13 +12,31 @@ static int newer_grant_may_have_happened(const struct vouch_scratch *scratch)
 	       vouch__newest_written(scratch) > scratch->candidate->epoch;
 }
 
+/* The candidate has missed that node's epoch, and its own later promotion was
+ * interrupted before the row. The permit of that promotion has shown that the
+ * candidate has every commit that was acknowledged before (P6-S1). */
+static int is_overtaken(const struct vouch_scratch *scratch, uint8_t i)
+{
+	const struct vouch_probe *probe = &scratch->evidence->nodes[i].probe;
+	const struct vouch_grant_view missed =
+		vouch__grant_of(scratch->evidence, probe->epoch);
+
+	return vouch__managed(scratch->evidence) && scratch->holder_count > 0 &&
+	       scratch->holders[0].happened &&
+	       vouch__grant_is_candidates(scratch, vouch__held(scratch, 0)) &&
+	       probe->epoch < vouch__held(scratch, 0)->epoch &&
+	       probe->timeline < scratch->candidate->timeline && missed.known &&
+	       missed.outcome != VOUCH_GRANT_VOID &&
+	       missed.holder != scratch->candidate_node;
+}
+
 static enum vouch_reason ahead_reason(const struct vouch_scratch *scratch,
 				      uint8_t i)
 {
 	const struct vouch_probe *probe = &scratch->evidence->nodes[i].probe;
 	const struct vouch_branch *branch = &scratch->branches[i];
 
-	if (probe->epoch > scratch->candidate->epoch)
+	if (probe->epoch > scratch->candidate->epoch && !is_overtaken(scratch, i))
 		return VOUCH_R_AHEAD_EPOCH;
 	/* Whoever does not say which epoch it knows may know a newer one. */
 	if (probe->epoch == 0)

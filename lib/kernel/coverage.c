@@ -340,9 +340,16 @@ static int binds_after(const struct vouch_contract_row *row,
 	return row->epoch == force->epoch && row->serial > force->serial;
 }
 
-/* Rule 520, route W2. All are judged before the first finding is written: what
- * is proven holds of one and the same evidence. */
-void vouch__intersection_is_proven(struct vouch_scratch *scratch)
+/* Returns true if a row or a grant names the contract of that timeline. */
+static int timeline_is_known(const struct vouch_scratch *scratch)
+{
+	return scratch->candidate->timeline == scratch->candidate->epoch_timeline ||
+	       vouch__candidate_is_follower(scratch);
+}
+
+/* All contracts are judged before the first finding is written: what is proven
+ * holds of one and the same evidence. */
+static void contracts_try(struct vouch_scratch *scratch)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
 	const struct vouch_probe *candidate = scratch->candidate;
@@ -359,7 +366,7 @@ void vouch__intersection_is_proven(struct vouch_scratch *scratch)
 			     scratch->candidate_node, 1);
 		return;
 	}
-	if (candidate->timeline != candidate->epoch_timeline) {
+	if (!timeline_is_known(scratch)) {
 		finding = closed(scratch, VOUCH_R_CONTRACT_NO_ROW,
 				 scratch->candidate_node, 1);
 		vouch__show(finding, 0, candidate->timeline);
@@ -389,6 +396,7 @@ void vouch__intersection_is_proven(struct vouch_scratch *scratch)
 		covered = covered &&
 			  contract_is_kept(&evidence->contracts[i], later[i]);
 	}
+	/*@ assert covered != 0 ==> AllKept(scratch->evidence, Since(scratch)); */
 	/*@ assert covered != 0 ==>
 	    Contracts(scratch->evidence, Since(scratch)); */
 	if (covered)
@@ -406,6 +414,65 @@ void vouch__intersection_is_proven(struct vouch_scratch *scratch)
 		if (binds_after(&evidence->contracts[i], force))
 			say_contract(scratch, &evidence->contracts[i], later[i]);
 	}
+}
+
+/* A later grant closes route W1, but the seal still covers its own epoch. Rule
+ * 560 covers the later grant (P6-S1). */
+static int ends_sealed_epoch(const struct vouch_scratch *scratch)
+{
+	const struct vouch_evidence *evidence = scratch->evidence;
+	const struct vouch_seal *seal = &evidence->seal;
+	const struct vouch_grant_view own = vouch__grant_of(evidence, seal->epoch);
+
+	if (!vouch__managed(evidence) || vouch__later_grants(evidence) == 0 ||
+	    seal->condition != VOUCH_PRESENT || seal->unbroken != VOUCH_YES ||
+	    seal->epoch != scratch->candidate->epoch || !own.known)
+		return 0;
+	return seal->node == own.holder &&
+	       vouch__name_equal(seal->incarnation, own.grant->incarnation) &&
+	       has_sealed_record(scratch) &&
+	       evidence->tail.end_lsn > evidence->tail.record_lsn &&
+	       evidence->tail.end_lsn == vouch__probe_end(scratch->candidate);
+}
+
+/* After an interrupted promotion, returns true if the candidate has all WAL of
+ * its own epoch. */
+static int has_whole_epoch(const struct vouch_scratch *scratch)
+{
+	const struct vouch_probe *candidate = scratch->candidate;
+	const struct vouch_contract_row *force =
+		vouch__contract_in_force(scratch->evidence, candidate->epoch);
+
+	if (candidate->condition != VOUCH_PRESENT || candidate->epoch == 0 ||
+	    !force || !timeline_is_known(scratch))
+		return 0;
+	return ends_sealed_epoch(scratch) ||
+	       (force->pinned == VOUCH_YES &&
+		vouch__holder_within(scratch) != VOUCH_NO_NODE);
+}
+
+static void say_whole_epoch(struct vouch_scratch *scratch, int holder)
+{
+	if (holder == VOUCH_NO_NODE)
+		say_sealed(scratch);
+	else
+		vouch__show(vouch__find(scratch, VOUCH_HOLDS,
+					VOUCH_R_SAME_HOLDER, holder),
+			    0, scratch->candidate->epoch);
+}
+
+/* Rule 520, route W2. */
+void vouch__intersection_is_proven(struct vouch_scratch *scratch)
+{
+	int holder;
+
+	if (!has_whole_epoch(scratch)) {
+		contracts_try(scratch);
+		return;
+	}
+	holder = vouch__holder_within(scratch);
+	scratch->covered = true;
+	say_whole_epoch(scratch, holder);
 }
 
 /* How many nodes answered and know of no epoch after `epoch`. */

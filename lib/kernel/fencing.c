@@ -79,13 +79,24 @@ success_is_spoilt(const struct vouch_fencing_history *history,
 	return VOUCH_R_NONE;
 }
 
-static enum vouch_reason snapshot_fits(const struct vouch_fencing_history *history,
+/* A node keeps one snapshot. That of an interrupted promotion also serves for
+ * the holders before it, which the permit of that promotion excluded (P6-A1). */
+static enum vouch_reason snapshot_fits(const struct vouch_evidence *evidence,
 				       const struct vouch_grant *grant)
 {
+	const struct vouch_fencing_history *history = &evidence->fencing;
+	const struct vouch_grant_view seen =
+		vouch__grant_of(evidence, history->snapshot_epoch);
+
 	if (history->condition != VOUCH_PRESENT)
 		return VOUCH_R_FENCING_UNREAD;
-	if (history->snapshot != VOUCH_PRESENT ||
-	    history->snapshot_epoch != grant->epoch ||
+	if (history->snapshot != VOUCH_PRESENT)
+		return VOUCH_R_FENCING_NO_SNAPSHOT;
+	if (history->snapshot_epoch > grant->epoch && seen.known &&
+	    seen.outcome != VOUCH_GRANT_VOID &&
+	    seen.holder == history->snapshot_holder)
+		return VOUCH_R_NONE;
+	if (history->snapshot_epoch != grant->epoch ||
 	    history->snapshot_holder != grant->holder)
 		return VOUCH_R_FENCING_NO_SNAPSHOT;
 	return VOUCH_R_NONE;
@@ -164,7 +175,7 @@ static struct fencing_answer fencing_find(const struct vouch_evidence *evidence,
 					  int human)
 {
 	const struct vouch_fencing_history *history = &evidence->fencing;
-	struct fencing_answer answer = { 0, snapshot_fits(history, grant) };
+	struct fencing_answer answer = { 0, snapshot_fits(evidence, grant) };
 	uint32_t i;
 
 	if (answer.reason != VOUCH_R_NONE)

@@ -273,3 +273,45 @@ vouch__intersect_others(const struct vouch_scratch *scratch, uint8_t node,
 	    scratch->evidence->node_count - 1 < k + result.counted; */
 	return result;
 }
+
+/* A holder with less WAL of its epoch than the candidate was rolled back. */
+static int lacks_own_wal(const struct vouch_scratch *scratch, uint8_t holder)
+{
+	const struct vouch_node *node = &scratch->evidence->nodes[holder];
+	const struct vouch_probe *own = scratch->candidate;
+
+	if (node->probe.condition != VOUCH_PRESENT)
+		return node->stopped.epoch != own->epoch ||
+		       node->stopped.end_lsn < own->replayed_lsn;
+	if (node->probe.epoch != own->epoch)
+		return 1;
+	return node->probe.timeline == own->epoch_timeline &&
+	       vouch__probe_end(&node->probe) <
+		       (own->timeline == own->epoch_timeline ?
+				own->replayed_lsn :
+				scratch->branches[holder].parted);
+}
+
+/* A primary flushes each commit before it sends it, so the holder's WAL replaces
+ * the responses of its standbys (P6-S1). Rules 700 and 855 rely on it that no
+ * failover follows an epoch with k = 0. */
+int vouch__holder_within(const struct vouch_scratch *scratch)
+{
+	const struct vouch_evidence *evidence = scratch->evidence;
+	const struct vouch_grant_view own =
+		vouch__grant_of(evidence, scratch->candidate->epoch);
+	struct vouch_intersection found = { .ahead = VOUCH_NO_NODE };
+	uint8_t holder;
+
+	if (!vouch__managed(evidence) || vouch__later_grants(evidence) == 0 ||
+	    !own.known || own.grant->contract.k == 0)
+		return VOUCH_NO_NODE;
+	holder = own.grant->holder;
+	if (!vouch__is_admitted(evidence, holder, own.grant->incarnation) ||
+	    lacks_own_wal(scratch, holder))
+		return VOUCH_NO_NODE;
+	found = counted_in(scratch, holder, found);
+	if (found.counted != 1 || found.ahead != VOUCH_NO_NODE)
+		return VOUCH_NO_NODE;
+	return holder;
+}

@@ -292,32 +292,109 @@ static int is_disowned(const struct vouch_evidence *evidence, uint64_t epoch)
 	return 0;
 }
 
+uint32_t vouch__later_grants(const struct vouch_evidence *evidence)
+{
+	const uint64_t own =
+		evidence->nodes[evidence->request.candidate].probe.epoch;
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= evidence->grant_count;
+	  loop invariant count != 0 ==> LacksRow(evidence);
+	  loop assigns i, count;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		const struct vouch_grant_view view =
+			vouch__grant_of(evidence, evidence->grants[i].epoch);
+
+		if (evidence->grants[i].epoch > own && view.index == (int)i &&
+		    view.outcome != VOUCH_GRANT_VOID)
+			count++;
+	}
+	return count;
+}
+
+/* Returns true if 1 to `most` timelines have begun since the newest row. */
+static int has_forked_at_most(const struct vouch_probe *probe, uint32_t most)
+{
+	/*@
+	  loop invariant 0 <= i <= probe->history_count;
+	  loop assigns i;
+	  loop variant probe->history_count - i;
+	*/
+	for (uint32_t i = 0; i < probe->history_count; i++) {
+		if (probe->history[i].timeline == probe->epoch_timeline)
+			return probe->history_count - i <= most;
+	}
+	return 0;
+}
+
+static int is_on_history(const struct vouch_evidence *evidence, uint32_t node)
+{
+	const struct vouch_probe *probe = &evidence->nodes[node].probe;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+
+	return probe->condition != VOUCH_PRESENT ||
+	       probe->timeline == own->timeline ||
+	       vouch__position_is_reached(own, probe->timeline,
+					  vouch__probe_end(probe));
+}
+
+/* No evidence distinguishes that timeline from one of a manual promotion. So
+ * its switch point proves nothing, and must cut off no node's WAL (P6-S1). */
+int vouch__candidate_is_follower(const struct vouch_scratch *scratch)
+{
+	const struct vouch_evidence *evidence = scratch->evidence;
+
+	if (!vouch__managed(evidence) ||
+	    evidence->tail.condition == VOUCH_CONTRADICTORY ||
+	    !vouch__is_admitted(evidence, evidence->request.candidate,
+				scratch->candidate->incarnation) ||
+	    !has_forked_at_most(scratch->candidate,
+				vouch__later_grants(evidence)))
+		return 0;
+	/*@
+	  loop invariant 0 <= i <= evidence->node_count;
+	  loop invariant \forall integer j; 0 <= j < i ==> OnHistory(evidence, j);
+	  loop assigns i;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		if (!is_on_history(evidence, i))
+			return 0;
+	}
+	return 1;
+}
+
 int vouch__candidate_is_authorised(const struct vouch_scratch *scratch)
 {
 	const struct vouch_probe *candidate = scratch->candidate;
 	struct vouch_grant_view newest;
+	uint32_t forks;
 	uint64_t last;
 
 	if (candidate->epoch != 0 &&
 	    candidate->timeline == candidate->epoch_timeline)
 		return 1;
-	/* Its own promotion, cut off before the epoch's row: it is the holder
-	 * that the newest grant names, the same incarnation, one fork on. What
-	 * came to nothing, before it or since, made no fork.
-	 * Or a person promoted the last primary by hand, and its agent has recorded
-	 * the epoch as disowned: then only W3 can prove coverage. */
 	last = vouch__last_epoch(scratch->evidence, vouch__newest(scratch) + 1);
 	newest = vouch__grant_of(scratch->evidence, last);
-	return newest.known && newest.holder == scratch->candidate_node &&
-	       candidate->incarnation[0] != '\0' &&
+	if (!newest.known)
+		return 0;
+	if (newest.holder != scratch->candidate_node)
+		return vouch__candidate_is_follower(scratch);
+	/* Its own promotion was interrupted before the epoch's row. Each grant
+	 * since its newest row may have begun one timeline.
+	 * Or a person promoted the last primary by hand, and its agent has recorded
+	 * the epoch as disowned: then only W3 can prove coverage. */
+	forks = vouch__later_grants(scratch->evidence);
+	if (last == candidate->epoch && is_disowned(scratch->evidence, last))
+		forks = 1;
+	return candidate->incarnation[0] != '\0' &&
 	       vouch__name_equal(newest.grant->incarnation,
 				 candidate->incarnation) &&
-	       (vouch__last_epoch(scratch->evidence, last) == candidate->epoch ||
-		(last == candidate->epoch &&
-		 is_disowned(scratch->evidence, last))) &&
-	       candidate->history_count > 0 &&
-	       candidate->history[candidate->history_count - 1].timeline ==
-		       candidate->epoch_timeline;
+	       has_forked_at_most(candidate, forks);
 }
 
 /* Rule 420. A member forked by a promotion that nobody authorised cannot be

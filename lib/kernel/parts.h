@@ -54,6 +54,23 @@ int vouch__history_is_valid(const struct vouch_probe *probe);
 */
 int vouch__position_is_reached(const struct vouch_probe *probe,
 			       uint32_t timeline, uint64_t lsn);
+/* Returns true if the candidate has followed a promotion that was interrupted
+ * before its epoch row. */
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch);
+  assigns \nothing;
+  ensures \result != 0 ==> Follower(scratch->evidence);
+*/
+int vouch__candidate_is_follower(const struct vouch_scratch *scratch);
+/* Counts the grants after the candidate's epoch that are not void. */
+/*@
+  requires \valid_read(evidence) && Bounds(evidence);
+  assigns \nothing;
+  ensures \result <= VOUCH_GRANTS_MAX;
+  ensures \result != 0 ==> LacksRow(evidence);
+*/
+uint32_t vouch__later_grants(const struct vouch_evidence *evidence);
 /* The candidate's newest timeline was started by a grant. */
 /*@
   requires Ready(scratch) && NewestOf(scratch) < 18446744073709551615;
@@ -284,6 +301,17 @@ int vouch__is_latest_on_record(const struct vouch_evidence *evidence, uint64_t e
     Counts(scratch->evidence, i, Since(scratch));
 */
 int vouch__remembers(const struct vouch_scratch *scratch, uint8_t i);
+
+/* After an interrupted promotion, returns the holder of the candidate's epoch
+ * if the candidate has all its WAL. Otherwise returns VOUCH_NO_NODE. */
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch) && Branches(scratch);
+  assigns \nothing;
+  ensures \result != VOUCH_NO_NODE ==>
+    HolderWithin(scratch->evidence, Since(scratch));
+*/
+int vouch__holder_within(const struct vouch_scratch *scratch);
 
 /* coverage.c */
 /* The newest row of an epoch whose barrier was passed; 0 when there is none.

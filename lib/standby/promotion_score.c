@@ -72,8 +72,7 @@ int vouch__score_resign(struct vouch_context *context,
 }
 
 /* Returns the newest valid epoch, and names its node. A promotion that was
- * interrupted before its epoch row left WAL from which no other node may be
- * promoted (rule 420). */
+ * interrupted before its epoch row counts too. */
 static uint64_t newest_grant(struct vouch_context *context,
 			     struct vouch_deadline deadline,
 			     const struct vouch_local *local,

@@ -728,7 +728,7 @@ def _(d):
     d["grants"][-1]["outcome"] = "done"
 
 
-@case("own-promotion-by-the-grant-of-another", "veto 420", cut_short)
+@case("own-promotion-by-the-grant-of-another", "veto 540", cut_short)
 def _(d):
     d["grants"][-1]["holder"] = "n3"
 

@@ -23,8 +23,6 @@ static const struct {
 	/* status-messages.md, "The nodes have different data or records" */
 	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
 				     { 410, 420 } },
-	/* limits.md, "A failure during a promotion" */
-	[CAUSE_INTERRUPTIONS] = { "promotions were interrupted", { 420 } },
 	/* without-pacemaker.md, on reused epochs */
 	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
 	[CAUSE_TIMELINE_REUSED] = { "manager=none has reused a timeline",
@@ -57,42 +55,6 @@ void outage_cause_add(enum outage_cause cause)
 	streaming_since = sim_now();
 }
 
-static int has_missed_epoch(const struct pg_record *wal, uint64_t epoch)
-{
-	VOUCH_EACH (server, pg_servers, sim_node_count) {
-		const struct pg_record *other = server->data.written;
-		const struct pg_row *row =
-			other ? pg_row_find(other, PG_EPOCHS, SIM_NO_NODE)
-			      : NULL;
-
-		if (row && row->epoch > epoch &&
-		    row->timeline < wal->timeline->number)
-			return 1;
-	}
-	return 0;
-}
-
-/* Rule 420 accepts one timeline after the newest row in vouch's tables. */
-static int has_unrecorded_timelines(void)
-{
-	uint32_t unrecorded = 0;
-
-	VOUCH_EACH (server, pg_servers, sim_node_count) {
-		const struct pg_record *wal = server->data.written;
-		const struct pg_row *row =
-			wal ? pg_row_find(wal, PG_EPOCHS, SIM_NO_NODE) : NULL;
-
-		if (!row || row->timeline == wal->timeline->number)
-			continue;
-		if (wal->lacks_tables || has_missed_epoch(wal, row->epoch) ||
-		    row->timeline != wal->timeline->parent->number ||
-		    (unrecorded && unrecorded != wal->timeline->number))
-			return 1;
-		unrecorded = wal->timeline->number;
-	}
-	return 0;
-}
-
 static int has_reused_timeline(void)
 {
 	VOUCH_EACH (one, pg_servers, sim_node_count) {
@@ -110,8 +72,6 @@ static int has_reused_timeline(void)
 
 static int is_present(enum outage_cause cause)
 {
-	if (cause == CAUSE_INTERRUPTIONS)
-		return has_unrecorded_timelines();
 	if (cause == CAUSE_NO_MANAGER)
 		return sim_is_standalone;
 	if (cause == CAUSE_TIMELINE_REUSED)

@@ -76,4 +76,13 @@ static void say_whether_ahead(struct vouch_scratch *scratch, uint8_t i,
 */
 static void say_lacking(struct vouch_scratch *scratch, struct lacking lacking);
 
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch) && FirstHolder(scratch);
+  requires i < scratch->evidence->node_count;
+  assigns \nothing;
+  ensures \result != 0 ==> Overtaken(scratch->evidence, i);
+*/
+static int is_overtaken(const struct vouch_scratch *scratch, uint8_t i);
+
 #endif /* VOUCH_KERNEL_CONTRACTS_AHEAD_H */

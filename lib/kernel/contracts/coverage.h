@@ -268,4 +268,53 @@ static void say_covered(struct vouch_scratch *scratch);
 */
 static void say_nothing_covers(struct vouch_scratch *scratch);
 
+/*@
+  requires Memory(scratch) && Findings(scratch->verdict);
+  requires \valid_read(scratch->candidate);
+  requires 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
+  assigns SAID(scratch), scratch->coverage_best;
+  ensures Findings(scratch->verdict);
+  ensures SAYS_MORE(scratch);
+  ensures 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
+*/
+static void say_whole_epoch(struct vouch_scratch *scratch, int holder);
+
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Bounds(scratch->evidence) && Derived(scratch);
+  assigns \nothing;
+  ensures \result != 0 ==> SealedEpoch(scratch->evidence);
+*/
+static int ends_sealed_epoch(const struct vouch_scratch *scratch);
+
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch);
+  assigns \nothing;
+  ensures \result != 0 ==> Follower(scratch->evidence) ||
+    scratch->candidate->timeline == scratch->candidate->epoch_timeline;
+*/
+static int timeline_is_known(const struct vouch_scratch *scratch);
+
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch) && Branches(scratch);
+  assigns \nothing;
+  ensures \result != 0 ==> Contracts(scratch->evidence, Since(scratch));
+*/
+static int has_whole_epoch(const struct vouch_scratch *scratch);
+
+/*@
+  requires Ready(scratch) && Branches(scratch) && Holders(scratch);
+  requires Routes(scratch);
+  assigns SAID(scratch), scratch->coverage_best, scratch->covered;
+  ensures Ready(scratch);
+  ensures Routes(scratch);
+  ensures SAYS_MORE(scratch);
+  ensures 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
+  ensures scratch->covered == \old(scratch->covered) ||
+    \old(Contracts(scratch->evidence, Since(scratch)));
+*/
+static void contracts_try(struct vouch_scratch *scratch);
+
 #endif /* VOUCH_KERNEL_CONTRACTS_COVERAGE_H */

@@ -45,12 +45,13 @@ success_is_spoilt(const struct vouch_fencing_history *history,
 		  const struct vouch_fencing *success);
 
 /*@
-  requires \valid_read(history) && \valid_read(grant);
+  requires \valid_read(evidence) && \valid_read(grant);
+  requires evidence->grant_count <= VOUCH_GRANTS_MAX;
   assigns \nothing;
   ensures \result == VOUCH_R_NONE ==>
-    Snapshot(history, grant->holder, grant->epoch);
+    Snapshot(evidence, grant->holder, grant->epoch);
 */
-static enum vouch_reason snapshot_fits(const struct vouch_fencing_history *history,
+static enum vouch_reason snapshot_fits(const struct vouch_evidence *evidence,
 				       const struct vouch_grant *grant);
 
 /*@
@@ -84,10 +85,11 @@ static enum vouch_reason entry_reason(const struct vouch_evidence *evidence,
 /*@
   requires \valid_read(evidence) && \valid_read(grant);
   requires evidence->fencing.count <= VOUCH_FENCINGS_MAX;
+  requires evidence->grant_count <= VOUCH_GRANTS_MAX;
   assigns \nothing;
   ensures \result.entry == \null ==> \result.reason != VOUCH_R_NONE;
   ensures \result.entry != \null ==>
-    Snapshot(&evidence->fencing, grant->holder, grant->epoch);
+    Snapshot(evidence, grant->holder, grant->epoch);
   ensures \result.entry != \null ==> \exists integer j;
     0 <= j < evidence->fencing.count &&
     \result.entry == &evidence->fencing.entries[j] &&

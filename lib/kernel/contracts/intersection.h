@@ -92,4 +92,12 @@ static struct vouch_intersection counted_in(const struct vouch_scratch *scratch,
 					    uint8_t node,
 					    struct vouch_intersection found);
 
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Form(scratch->evidence) && Derived(scratch);
+  requires holder < scratch->evidence->node_count;
+  assigns \nothing;
+*/
+static int lacks_own_wal(const struct vouch_scratch *scratch, uint8_t holder);
+
 #endif /* VOUCH_KERNEL_CONTRACTS_INTERSECTION_H */

@@ -59,4 +59,19 @@ static enum vouch_reason history_reason(const struct vouch_scratch *scratch,
 */
 static int is_disowned(const struct vouch_evidence *evidence, uint64_t epoch);
 
+/*@
+  requires \valid_read(probe) && probe->history_count <= VOUCH_HISTORY_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> most != 0 && AfterRow(probe);
+*/
+static int has_forked_at_most(const struct vouch_probe *probe, uint32_t most);
+
+/*@
+  requires \valid_read(evidence) && Form(evidence);
+  requires node < evidence->node_count;
+  assigns \nothing;
+  ensures \result != 0 ==> OnHistory(evidence, node);
+*/
+static int is_on_history(const struct vouch_evidence *evidence, uint32_t node);
+
 #endif /* VOUCH_KERNEL_CONTRACTS_LINEAGE_H */

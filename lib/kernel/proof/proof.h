@@ -351,10 +351,14 @@
     (Managed(e) ==> OfflineClean(&e->nodes[node]) || SaysStopped(&e->nodes[node]));
 
   // The history's snapshot was made while this holder held this epoch.
-  predicate Snapshot{L}(struct vouch_fencing_history *h, integer node,
-                        integer epoch) =
-    h->condition == VOUCH_PRESENT && h->snapshot == VOUCH_PRESENT &&
-    h->snapshot_epoch == epoch && h->snapshot_holder == node;
+  // The snapshot of a later grant serves too: its permit excluded this holder.
+  predicate Snapshot{L}(struct vouch_evidence *e, integer node, integer epoch) =
+    e->fencing.condition == VOUCH_PRESENT &&
+    e->fencing.snapshot == VOUCH_PRESENT &&
+    (e->fencing.snapshot_epoch == epoch && e->fencing.snapshot_holder == node ||
+     epoch < e->fencing.snapshot_epoch &&
+       Granted(e, e->fencing.snapshot_epoch) &&
+       !Void(e, e->fencing.snapshot_epoch));
 
   // Cut off, and not yet so in the snapshot: order is by observation.
   predicate Fresh{L}(struct vouch_fencing *f, integer node) =
@@ -440,7 +444,7 @@
   // E2: a machine cut it off after it last held the epoch, and it is gone, or came
   // back and runs nothing.
   predicate Fenced{L}(struct vouch_evidence *e, integer node, integer epoch) =
-    Managed(e) && Snapshot(&e->fencing, node, epoch) &&
+    Managed(e) && Snapshot(e, node, epoch) &&
     (\exists integer i; 0 <= i < e->fencing.count &&
       Fresh(&e->fencing.entries[i], node) &&
       Machine(e, &e->fencing.entries[i]) &&
@@ -476,7 +480,7 @@
 
   // ... to the fencer; a node that was back since is unclean when it is lost.
   predicate Confirmed{L}(struct vouch_evidence *e, integer node, integer epoch) =
-    Managed(e) && Snapshot(&e->fencing, node, epoch) && Elsewhere(e, node) &&
+    Managed(e) && Snapshot(e, node, epoch) && Elsewhere(e, node) &&
     OfflineClean(&e->nodes[node]) &&
     \exists integer i; 0 <= i < e->fencing.count &&
       Fresh(&e->fencing.entries[i], node) &&

@@ -62,6 +62,51 @@
     e->tail.end_lsn == End(Candidate(e));
 */
 
+/* --- after an interrupted promotion --- */
+
+/*@
+  // The candidate lacks the row of a grant that may have taken place.
+  predicate LacksRow{L}(struct vouch_evidence *e) =
+    \exists integer epoch; Candidate(e)->epoch < epoch &&
+      Granted(e, epoch) && !Void(e, epoch);
+
+  // The timeline of the candidate's newest row is one of its ancestors.
+  predicate AfterRow{L}(struct vouch_probe *p) =
+    \exists integer i; 0 <= i < p->history_count &&
+      p->history[i].timeline == p->epoch_timeline;
+
+  // The WAL of this node does not leave the candidate's history.
+  predicate OnHistory{L}(struct vouch_evidence *e, integer i) =
+    Server(e, i)->condition != VOUCH_PRESENT ||
+    Server(e, i)->timeline == Candidate(e)->timeline ||
+    Reached(Candidate(e), Server(e, i)->timeline, End(Server(e, i)));
+
+  // The candidate's timeline has no row, but discards no responding node's WAL.
+  predicate Follower{L}(struct vouch_evidence *e) =
+    Managed(e) && LacksRow(e) && AfterRow(Candidate(e)) &&
+    e->tail.condition != VOUCH_CONTRADICTORY &&
+    \forall integer i; 0 <= i < e->node_count ==> OnHistory(e, i);
+
+  // The candidate has all WAL of the incarnation that held its epoch.
+  predicate HolderWithin{L}(struct vouch_evidence *e, integer since) =
+    Managed(e) && LacksRow(e) &&
+    \exists integer g; 0 <= g < e->grant_count &&
+      e->grants[g].epoch == Candidate(e)->epoch &&
+      0 < e->grants[g].contract.k &&
+      Admitted(e, e->grants[g].holder, &e->grants[g].incarnation[0]) &&
+      Within(e, e->grants[g].holder, since);
+
+  // The candidate's WAL ends with the record that sealed its epoch.
+  predicate SealedEpoch{L}(struct vouch_evidence *e) =
+    Managed(e) && LacksRow(e) && e->seal.condition == VOUCH_PRESENT &&
+    e->seal.unbroken == VOUCH_YES && e->seal.epoch == Candidate(e)->epoch &&
+    SameRecord(e) && e->tail.end_lsn == End(Candidate(e)) &&
+    \exists integer g; 0 <= g < e->grant_count &&
+      e->seal.epoch == e->grants[g].epoch &&
+      e->seal.node == e->grants[g].holder &&
+      Equal(&e->seal.incarnation[0], &e->grants[g].incarnation[0]);
+*/
+
 /* --- W2: the contracts in the candidate's log --- */
 
 /*@
@@ -87,12 +132,15 @@
     Intersects(e, &e->contracts[r].contract, since);
 
   // The one in force, and each one that was announced since.
-  predicate Contracts{L}(struct vouch_evidence *e, integer since) =
-    Candidate(e)->condition == VOUCH_PRESENT && Candidate(e)->epoch != 0 &&
-    Candidate(e)->timeline == Candidate(e)->epoch_timeline &&
+  predicate AllKept{L}(struct vouch_evidence *e, integer since) =
     \exists integer f; InForce(e, f, Candidate(e)->epoch) && Kept(e, f, since) &&
       \forall integer r; 0 <= r < e->contract_count &&
         BindsAfter(&e->contracts[r], &e->contracts[f]) ==> Kept(e, r, since);
+
+  predicate Contracts{L}(struct vouch_evidence *e, integer since) =
+    Candidate(e)->condition == VOUCH_PRESENT && Candidate(e)->epoch != 0 &&
+    (Candidate(e)->timeline == Candidate(e)->epoch_timeline || Follower(e)) &&
+    (AllKept(e, since) || HolderWithin(e, since) || SealedEpoch(e));
 */
 
 /* --- W3: the same holder --- */
@@ -167,6 +215,13 @@
 /*@
   predicate Covered{L}(struct vouch_evidence *e, integer since) =
     SealedLog(e) || Contracts(e, since) || SameHolder(e);
+
+  // The candidate was promoted after this node's epoch, and so has every commit
+  // that was acknowledged in it.
+  predicate Overtaken{L}(struct vouch_evidence *e, integer i) =
+    Managed(e) && Server(e, i)->timeline < Candidate(e)->timeline &&
+    \exists integer g; LastWriter(e, g) && Itself(e, g) &&
+      Done(e, e->grants[g].epoch) && Server(e, i)->epoch < e->grants[g].epoch;
 
   // All that was acknowledged under one grant is in the candidate's log, if
   // anything was.

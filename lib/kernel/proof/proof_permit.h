@@ -48,11 +48,9 @@
        Server(e, i)->condition == VOUCH_PRESENT) ==> Related(e, i);
 
   // The candidate is the one whom a grant names that was not void, in the same
-  // life, one fork on from the newest row that it has.
+  // life, on a timeline after that of the newest row that it has.
   predicate OwnFork{L}(struct vouch_evidence *e) =
-    Candidate(e)->history_count > 0 &&
-    Candidate(e)->history[Candidate(e)->history_count - 1].timeline ==
-      Candidate(e)->epoch_timeline &&
+    AfterRow(Candidate(e)) &&
     Named(&Candidate(e)->incarnation[0]) &&
     \exists integer g; 0 <= g < e->grant_count &&
       !Void(e, e->grants[g].epoch) &&
@@ -63,7 +61,7 @@
     Candidate(e)->condition == VOUCH_PRESENT &&
     (Candidate(e)->epoch != 0 &&
        Candidate(e)->timeline == Candidate(e)->epoch_timeline ||
-     OwnFork(e));
+     OwnFork(e) || Follower(e));
 
   predicate Lineage{L}(struct vouch_evidence *e) =
     OneSystem(e) && Histories(e) && GrantedFork(e);
@@ -71,7 +69,8 @@
   // It answers, and has nothing that the candidate lacks (P6-S1): no newer
   // epoch, and no later position where positions can be compared.
   predicate Behind{L}(struct vouch_evidence *e, integer i) =
-    0 < Server(e, i)->epoch <= Candidate(e)->epoch &&
+    0 < Server(e, i)->epoch &&
+    (Server(e, i)->epoch <= Candidate(e)->epoch || Overtaken(e, i)) &&
     Server(e, i)->log_exhausted == VOUCH_YES && 0 < End(Server(e, i)) &&
     (Server(e, i)->epoch == Candidate(e)->epoch ||
      SameTimeline(Candidate(e), Server(e, i)) ==>

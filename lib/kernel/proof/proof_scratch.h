@@ -197,7 +197,9 @@
   // A reachable node that has nothing which the candidate lacks: in epoch
   // first, and in position second. Rule 410 refuses an unknown relation.
   predicate NotAhead{L}(struct vouch_scratch *s, integer i) =
-    0 < Server(s->evidence, i)->epoch <= Candidate(s->evidence)->epoch &&
+    0 < Server(s->evidence, i)->epoch &&
+    (Server(s->evidence, i)->epoch <= Candidate(s->evidence)->epoch ||
+     Overtaken(s->evidence, i)) &&
     Server(s->evidence, i)->log_exhausted == VOUCH_YES &&
     0 < End(Server(s->evidence, i)) &&
     (s->branches[i].relation == VOUCH_RELATION_DESCENDANT &&

@@ -303,13 +303,14 @@ static int was_fenced(evidence_t *e, const struct epoch *held,
 		      enum vouch_executor by)
 {
 	const struct vouch_fencing_history *h = &e->fencing;
+	const struct epoch seen = epoch_of(e, h->snapshot_epoch);
 	int success = 0;
 	uint32_t i, j;
 
 	if (!managed(e) || h->condition != VOUCH_PRESENT ||
 	    h->snapshot != VOUCH_PRESENT ||
-	    h->snapshot_epoch != held->grant->epoch ||
-	    h->snapshot_holder != held->grant->holder)
+	    h->snapshot_epoch < held->grant->epoch || !seen.known || seen.voided ||
+	    h->snapshot_holder != seen.grant->holder)
 		return 0;
 	for (i = 0; i < h->count; i++) {
 		const struct vouch_fencing *a = &h->entries[i];
@@ -510,18 +511,94 @@ static int has_all_acknowledged(evidence_t *e, const struct vouch_contract *c,
 	return c->k > 0 && answers + c->k > c->member_count;
 }
 
+/* The promotions that may have begun a timeline since the candidate's newest row. */
+static uint32_t unrecorded_promotions(evidence_t *e)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < e->grant_count; i++) {
+		const struct epoch epoch = epoch_of(e, e->grants[i].epoch);
+
+		count += epoch.grant == &e->grants[i] && !epoch.voided &&
+			 epoch.grant->epoch > candidate_of(e)->epoch;
+	}
+	return count;
+}
+
+static int row_is_within(const struct vouch_probe *p, uint32_t timelines)
+{
+	for (uint32_t back = 1; back <= lesser(timelines, p->history_count); back++) {
+		if (p->history[p->history_count - back].timeline == p->epoch_timeline)
+			return 1;
+	}
+	return 0;
+}
+
+/* Grants explain its timelines, and whoever began them, they cut off nobody's WAL. */
+static int has_followed(evidence_t *e)
+{
+	const struct vouch_probe *c = candidate_of(e);
+
+	for (uint32_t i = 0; i < e->node_count; i++) {
+		const struct vouch_probe *x = &e->nodes[i].probe;
+
+		if (answered(x) && x->timeline != c->timeline && !has_position(c, x->timeline, end_of(x)))
+			return 0;
+	}
+	return managed(e) && e->tail.condition != VOUCH_CONTRADICTORY &&
+	       is_admitted(e, e->request.candidate, c->incarnation) &&
+	       row_is_within(c, unrecorded_promotions(e));
+}
+
+/* Each commit of the candidate's epoch is on that epoch's primary, unless that node has less
+ * of its own timeline than the candidate. */
+static int has_all_of_former_primary(evidence_t *e, uint64_t since)
+{
+	const struct vouch_probe *c = candidate_of(e);
+	const struct epoch own = epoch_of(e, c->epoch);
+	struct vouch_contract itself = { VOUCH_METHOD_ANY, 1, 1, { 0 } };
+	const struct vouch_node *n;
+	uint64_t sent = c->replayed_lsn;
+
+	if (!managed(e) || !own.known || own.grant->contract.k == 0 || !unrecorded_promotions(e))
+		return 0;
+	itself.members[0] = own.grant->holder;
+	n = &e->nodes[own.grant->holder];
+	for (uint32_t i = 0; i < c->history_count; i++) {
+		if (c->history[i].timeline == c->epoch_timeline)
+			sent = c->history[i].end_lsn;
+	}
+	if (!is_admitted(e, own.grant->holder, own.grant->incarnation) ||
+	    !has_all_acknowledged(e, &itself, since))
+		return 0;
+	if (!answered(&n->probe))
+		return n->stopped.epoch == c->epoch && n->stopped.end_lsn >= sent;
+	return n->probe.epoch == c->epoch &&
+	       (n->probe.timeline != c->epoch_timeline || end_of(&n->probe) >= sent);
+}
+
+static int ends_in_seal(evidence_t *e, const struct epoch *held);
+
 static int covers_by_contract(evidence_t *e, uint64_t since)
 {
 	const struct vouch_probe *c = candidate_of(e);
+	const struct epoch own = epoch_of(e, c->epoch);
 	uint64_t force = 0;
 	uint32_t i;
 
-	if (c->epoch == 0 || c->timeline != c->epoch_timeline)
+	if (c->epoch == 0 || (c->timeline != c->epoch_timeline && !has_followed(e)))
 		return 0;
 	for (i = 0; i < e->contract_count; i++) {
 		if (e->contracts[i].epoch == c->epoch &&
 		    e->contracts[i].phase == VOUCH_PHASE_IN_FORCE)
 			force = greater(force, e->contracts[i].serial);
+	}
+	if (force && managed(e) && unrecorded_promotions(e) && own.known && ends_in_seal(e, &own))
+		return 1;
+	for (i = 0; i < e->contract_count && force; i++) {
+		if (e->contracts[i].serial == force && yes(e->contracts[i].pinned) &&
+		    has_all_of_former_primary(e, since))
+			return 1;
 	}
 	for (i = 0; i < e->contract_count; i++) {
 		if (e->contracts[i].epoch == c->epoch &&
@@ -609,6 +686,16 @@ static int goes_on_from(const struct vouch_probe *c, const struct vouch_probe *x
 	return x->history_count > c->history_count && has_timeline_of(c, x);
 }
 
+/* The candidate's own promotion came after another node's epoch, whose row x has. */
+static int was_succeeded(evidence_t *e, const struct vouch_probe *x, uint64_t written)
+{
+	const struct epoch own = epoch_of(e, written), theirs = epoch_of(e, x->epoch);
+
+	return managed(e) && own.done && is_holder_itself(e, &own) && x->epoch < written &&
+	       x->timeline < candidate_of(e)->timeline && theirs.known && !theirs.voided &&
+	       theirs.grant->holder != e->request.candidate;
+}
+
 /* Epoch first, position second. `written`: the newest epoch that may have been. */
 static int is_ahead(evidence_t *e, const struct vouch_probe *x, uint64_t written)
 {
@@ -620,7 +707,7 @@ static int is_ahead(evidence_t *e, const struct vouch_probe *x, uint64_t written
 	if (!managed(e) && x->epoch < c->epoch && has_timeline_of(c, x))
 		return 1;
 	if (x->epoch != c->epoch)
-		return x->epoch > c->epoch ||
+		return (x->epoch > c->epoch && !was_succeeded(e, x, written)) ||
 		       /* on the same timeline a newer row is a later record */
 		       (x->timeline == c->timeline &&
 			shared(c, x) > end_of(c));
@@ -790,7 +877,7 @@ static int is_ready(evidence_t *e)
 	       yes(c->checksums_clean) && !no(e->own.text_order);
 }
 
-/* Its timeline was begun by a grant: it has the row, or it is the holder of the
+/* Its timeline was begun by a grant: it has the row, or has followed, or it is the holder of the
  * newest grant, cut off before the row, or promoted by hand in a disowned epoch. */
 static int is_authorised(evidence_t *e)
 {
@@ -804,11 +891,10 @@ static int is_authorised(evidence_t *e)
 	for (uint32_t i = 0; i < e->grant_count; i++)
 		by_hand |= e->grants[i].epoch == number && c->epoch == number &&
 			   e->grants[i].outcome == VOUCH_GRANT_DISOWNED;
-	return newest.known && newest.grant->holder == e->request.candidate &&
-	       same(newest.grant->incarnation, c->incarnation) &&
-	       (by_hand || c->epoch == previous_epoch(e, number)) &&
-	       c->history_count > 0 &&
-	       c->history[c->history_count - 1].timeline == c->epoch_timeline;
+	if (newest.known && newest.grant->holder != e->request.candidate)
+		return has_followed(e);
+	return newest.known && same(newest.grant->incarnation, c->incarnation) &&
+	       row_is_within(c, by_hand ? 1 : unrecorded_promotions(e));
 }
 
 /* What was acknowledged without a contract is in a log that goes on from it, in one

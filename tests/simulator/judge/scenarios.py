@@ -47,6 +47,9 @@ FOR_THE_JUDGE = {
     "confirmed": THREE + FROZEN + """after 500 power-off n1; after 9000 fencing-confirm n2; after 3000 power-on n1; after 20000 isolate n1""",
     "two-of-five-lost": FIVE + "after 0 power-off n1; after 0 power-off n5",
     "interrupted": THREE + "after 0 power-off n1 for=20000; at promote epoch_write 1 power-off here for=60000",
+    "followed-past-other-wal": FIVE + """after 45000 isolate n1 value=2 for=5000; after 0 bulk-load n1; after 500 power-off n1 for=40000
+        at promote epoch_write 1 stall here value=300; after 4000 maintenance n3; after 0 power-off here; after 9000 fence here n5
+        after 40000 request-action n1 value=2; after 9000 check n4""",
     "replaying": THREE + "after 0 replay-lag n2 value=900; after 5000 server-crash-in-record n1; after 100 power-off n1",
     "beside-voters": THREE + "after 0 pacemaker-stop n2; after 0 pacemaker-stop n3; after 20000 server-crash n1",
     "fenced-and-back": THREE + FROZEN + """after 500 power-off n1; after 9000 fence n1 n2; after 3000 assert-down n2; after 2000 power-on n1

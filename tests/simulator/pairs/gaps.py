@@ -22,9 +22,7 @@ ROWS = {
     "A member runs Corosync without Pacemaker": "Rule 710 prevents a later reuse of the epoch, not a loss in this promotion.",
     "A node has diverged and has not been rejoined": "Its recorded position shows the divergence. The veto ends without an operator.",
 
-    "The candidate fails during its promotion": "No history is known that loses a commit.",
     "The new primary fails between its promotion and": "No history is known that loses a commit.",
-    "Two consecutive promotions are interrupted": "No history is known that loses a commit.",
 
     "The machine id changed": "No history is known that loses a commit. A primary returns without an operator.",
     "The CIB is replaced, or the resource is enabled": "No history is known that loses a commit.",

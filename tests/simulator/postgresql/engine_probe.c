@@ -48,7 +48,7 @@ static void probe_fill(const struct pg_server *server,
 		run->claim || (sim_is_standalone && run->promote_at &&
 			       !run->is_manual && run->phase == PG_STANDBY));
 	if (epoch && (!last->lacks_tables || epoch->timeline == it->timeline ||
-		      run->phase == PG_STARTING)) {
+		      run->phase != PG_PRIMARY)) {
 		it->epoch = epoch->epoch;
 		it->epoch_timeline = epoch->timeline;
 	}

@@ -326,9 +326,12 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 		code = system_ask(member, connection, deadline, probe, error);
 	if (code == VOUCH_OK && epoch.spare != 0 &&
 	    epoch.spare_system == probe->system_id &&
-	    epoch.spare_timeline == probe->timeline) {
+	    (epoch.spare_timeline == probe->timeline ||
+	     (epoch.spare_timeline < probe->timeline && probe->epoch == 0 &&
+	      told == VOUCH_OK && probe->in_recovery == VOUCH_YES))) {
 		/* Each epoch begins a timeline: no later one is in this log, whatever
-		 * users restored into the tables. */
+		 * users restored into the tables. Without the tables, a later timeline
+		 * counts as one without an epoch row. */
 		probe->epoch = epoch.spare;
 		probe->epoch_timeline = epoch.spare_timeline;
 	} else if (told != VOUCH_OK) {

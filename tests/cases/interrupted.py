@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Golden cases of a promotion that was interrupted before its epoch row."""
+from typing import Any, Callable
+
+from witnesses import Change, Evidence, claimed, old
+
+FORK = [{"timeline": 1, "end_lsn": old.LSN}]
+
+
+def candidate_lost() -> Evidence:
+    """n1 held epoch 1, and is a standby. n3 was granted epoch 2, and was fenced. n2 is the candidate."""
+    d = claimed(old.fenced())
+    d["nodes"][0] = old.node("n1", 1, probe=old.probe(5, inc="i1"))
+    d["nodes"][2] = old.node("n3", 3, online="no")
+    d["before"]["members"] = d["after"]["members"] = [1, 2]
+    d["grants"].append(old.grant(2, "n3", outcome="open", members=("n1", "n2"), inc="i3"))
+    d["fencing"].update(snapshot_epoch=2, snapshot_holder="n3")
+    d["fencing"]["entries"][0]["node"] = "n3"
+    d["witnesses"]["nodes"][1]["uninterrupted"] = "yes"
+    return d
+
+
+def move(d: Evidence, node: int, lsn: str, **more: Any) -> None:
+    d["nodes"][node]["probe"].update(received_lsn=lsn, replayed_lsn=lsn, **more)
+
+
+def followed() -> Evidence:
+    """n2 has received WAL of the timeline of n3."""
+    d = candidate_lost()
+    move(d, 1, old.LSN_AHEAD, timeline=2, history=FORK)
+    return d
+
+
+def missed_epoch() -> Evidence:
+    """n2 has missed epoch 2 of n1, and has then begun timeline 3 under its own grant."""
+    d = claimed(old.joined(old.fenced()))
+    d["grants"] += [old.grant(2), old.grant(3, "n2", members=("n1", "n3"), inc="i2")]
+    move(d, 0, old.LSN_AHEAD, timeline=2, history=FORK, epoch=2, epoch_timeline=2)
+    move(d, 1, old.LSN_AHEAD, timeline=3, history=FORK)
+    return d
+
+
+def lost_twice() -> Evidence:
+    """n1 was fenced during its own next promotion, and the snapshot is of that promotion."""
+    d = claimed(old.fenced())
+    d["grants"].append(old.grant(2, outcome="open"))
+    d["fencing"]["snapshot_epoch"] = 2
+    return d
+
+
+def case(name: str, expect: str, base: Callable[[], Evidence] = candidate_lost) -> Any:
+    def keep(change: Change) -> None:
+        old.case("interrupted-" + name, expect, base)(change)
+    return keep
+
+
+@case("beside-the-former-primary", "permit")
+def _(d: Evidence) -> None:
+    """Each commit of epoch 1 is on n1, and each commit of epoch 2 would be on n1 or n2."""
+
+
+@case("behind-the-former-primary", "veto 540")
+def _(d: Evidence) -> None:
+    """n3 may have acknowledged the rest."""
+    move(d, 0, old.LSN_AHEAD)
+
+
+@case("ahead-of-the-former-primary", "veto 540")
+def _(d: Evidence) -> None:
+    """n1 has lost WAL that it had sent."""
+    move(d, 0, old.LSN_OLD)
+
+
+@case("beside-a-recloned-primary", "veto 540")
+def _(d: Evidence) -> None:
+    """The new data directory of n1 does not show what the old one wrote."""
+    d["nodes"][0]["probe"]["incarnation"] = d["admissions"][0]["incarnation"] = "x1"
+
+
+@case("with-an-asynchronous-grant", "veto 560")
+def _(d: Evidence) -> None:
+    """n3 may have acknowledged commits alone."""
+    d["grants"][-1]["contract"] = old.contract(0, ("n1", "n2"))
+
+
+def sealed(d: Evidence) -> None:
+    for item in (*d["grants"][:3], d["contracts"][0]):
+        item["contract"] = old.contract(0)
+    d.update({name: old.sealed()[name] for name in ("seal", "tail")})
+
+
+@case("after-a-seal", "permit")
+def _(d: Evidence) -> None:
+    """The seal covers the asynchronous epoch 1, and epoch 2 was synchronous."""
+    sealed(d)
+
+
+@case("after-a-broken-seal", "veto 540")
+def _(d: Evidence) -> None:
+    """No failover follows an asynchronous epoch."""
+    sealed(d)
+    d["seal"]["unbroken"] = "no"
+
+
+@case("and-followed", "permit", followed)
+def _(d: Evidence) -> None:
+    """n2 has all WAL of n1."""
+
+
+@case("and-followed-past-other-wal", "veto 420", followed)
+def _(d: Evidence) -> None:
+    """A manual promotion of n2 looks the same, and n3 may have acknowledged the rest of the WAL of n1."""
+    move(d, 0, old.LSN_AHEAD)
+
+
+@case("and-followed-by-two-timelines", "veto 420", followed)
+def _(d: Evidence) -> None:
+    """One grant explains only one timeline."""
+    move(d, 1, old.LSN_AHEAD, timeline=3, history=FORK + [{"timeline": 2, "end_lsn": old.LSN}])
+
+
+@case("after-a-missed-epoch", "permit", missed_epoch)
+def _(d: Evidence) -> None:
+    """The permit of epoch 3 has shown that epoch 2 acknowledged nothing."""
+
+
+@case("after-a-missed-epoch-and-open", "veto 550", missed_epoch)
+def _(d: Evidence) -> None:
+    """No record says that the promotion of n2 took place."""
+    d["grants"][-1]["outcome"] = "open"
+
+
+@case("with-the-later-snapshot", "permit", lost_twice)
+def _(d: Evidence) -> None:
+    """One fencing excludes n1 for both epochs."""
+
+
+@case("with-the-snapshot-of-a-void-grant", "veto 360", lost_twice)
+def _(d: Evidence) -> None:
+    """The former primary may continue after a void grant."""
+    d["grants"][-1]["outcome"] = "void"
+    d["grants"].append(dict(d["grants"][-1], source="journal"))
