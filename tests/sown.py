@@ -140,7 +140,7 @@ JUDGED: dict[str, list[Change]] = {
     "half that lost the other counts": [
         ("view.c", "node = other_half(evidence);", "(void)other_half;")],
     "a reinstalled node testifies": [("witness.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")],
-    "a witness that Pacemaker left for a while": [("witness.c", " && told->uninterrupted == VOUCH_YES", "")],
+    "a witness that Pacemaker left for a while": [("witness.c", " && fact->uninterrupted == VOUCH_YES", "")],
     "half of the members are enough witnesses": [("witness.c", "if (2 * count > members &&", "if (2 * count >= members &&")],
     "one WAL too few": [("witness.c", "wal_witness_count(evidence) + k < ", "wal_witness_count(evidence) + k + 1 < ")],
     "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
@@ -240,7 +240,7 @@ VARIED: dict[str, list[Change]] = {
         ("disowned.c", "if (!scratch->sealed_log)", "if (!scratch->same_holder && !scratch->sealed_log)")],
     "half that never saw the other counts": [
         ("view.c", "uint8_t node = never_seen(evidence);", "uint8_t node = VOUCH_NO_NODE;\n\t\t(void)never_seen;")],
-    "a witness of another grant": [("witness.c", "evidence->grants[i].holder != told->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
+    "a witness of another grant": [("witness.c", "evidence->grants[i].holder != fact->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
     "a WAL without its epoch row testifies": [("witness.c", "probe->timeline == probe->epoch_timeline)", "1)")],
     "a voter misses a lowered contract": [("witness.c", " || is_unforeseen(evidence));", ");")],
     "a successor that was never admitted": [("witness.c", "if (evidence->admission_count == 0 || first == self)", "if (1)")],

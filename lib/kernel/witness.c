@@ -10,24 +10,24 @@
 
 static int concurs(const struct vouch_evidence *evidence, uint8_t node)
 {
-	const struct vouch_node_witness *told =
+	const struct vouch_node_witness *fact =
 		&evidence->witnesses.nodes[node];
 
 	if (evidence->nodes[node].online != VOUCH_YES ||
 	    !vouch__is_seen(evidence, node) ||
-	    told->epoch > vouch__newest_epoch(evidence))
+	    fact->epoch > vouch__newest_epoch(evidence))
 		return 0;
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
 	  loop invariant \forall integer g; 0 <= g < i &&
-	    evidence->grants[g].epoch == told->epoch ==>
-	    evidence->grants[g].holder == told->holder;
+	    evidence->grants[g].epoch == fact->epoch ==>
+	    evidence->grants[g].holder == fact->holder;
 	  loop assigns i;
 	  loop variant evidence->grant_count - i;
 	*/
 	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (evidence->grants[i].epoch == told->epoch &&
-		    evidence->grants[i].holder != told->holder)
+		if (evidence->grants[i].epoch == fact->epoch &&
+		    evidence->grants[i].holder != fact->holder)
 			return 0;
 	}
 	return 1;
@@ -124,10 +124,10 @@ static int is_none_cut_off(const struct vouch_evidence *evidence)
 
 static int saw_every_claim(const struct vouch_evidence *evidence, uint8_t node)
 {
-	const struct vouch_node_witness *told =
+	const struct vouch_node_witness *fact =
 		&evidence->witnesses.nodes[node];
 
-	return told->journal == VOUCH_YES && told->uninterrupted == VOUCH_YES &&
+	return fact->journal == VOUCH_YES && fact->uninterrupted == VOUCH_YES &&
 	       cib_is_intact(evidence, node) && is_none_cut_off(evidence) &&
 	       concurs(evidence, node);
 }

@@ -27,7 +27,7 @@ HARMFUL = {
     "the former primary gives no receipt": (
         "missed-by-former-primary", [Change(RECEIPT, "is_foreseeable", "evidence->grants[grant].holder != node &&", "")]),
     "an uninterrupted witness misses no failover": ("missed-failover", [returns(WITNESS, "misses_no_failover", "1")]),
-    "the missing node goes on alone": ("absent-at-lowering", [Change(WITNESS, "saw_every_claim", "&& told->uninterrupted == VOUCH_YES", "")]),
+    "the missing node goes on alone": ("absent-at-lowering", [Change(WITNESS, "saw_every_claim", "&& fact->uninterrupted == VOUCH_YES", "")]),
     "a witness outlasts its Pacemaker": ("absent-at-lowering", [Change(TESTIMONY, "is_uninterrupted", "strcmp(seen->life, life) == 0", "seen->life[0]")]),
     "a witness without seeing the primary": ("absent-at-lowering", [returns(TESTIMONY, "holder_writes", "1")]),
     "a minority lowers the contract": ("lowered-by-minority", [Change("lib/kernel/policy.c", "paired", "evidence->node_count > 2", "0")]),
