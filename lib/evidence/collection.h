@@ -154,6 +154,10 @@ vouch__collect_rows(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_other_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports);
+/* Adds an older epoch row of another member that contradicts a known grant. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__collect_older_rows(struct vouch_collection *collection,
+			  const struct vouch_notes_told *reports);
 /* The WAL beyond the position that its server has replayed. */
 void vouch__collect_tail(struct vouch_collection *collection);
 /* The contract that a permit would lead to. */
