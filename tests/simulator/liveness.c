@@ -159,8 +159,10 @@ void cluster_recover(void)
 				round);
 			return;
 		}
-		if (round > REPAIRS_MIN && sim_primary() != SIM_NO_NODE)
+		if (round > REPAIRS_MIN && sim_primary() != SIM_NO_NODE) {
 			delays_remove(&pg_servers[sim_primary()]);
+			state_files_repair();
+		}
 		if (round < REPAIRS_MIN || sim_primary() != SIM_NO_NODE)
 			continue;
 		(void)provable_find();

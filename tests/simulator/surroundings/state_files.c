@@ -105,7 +105,7 @@ void state_files_repair(void)
 	for (int node = 0; node < sim_node_count && removals > 0; node++)
 		(void)event_find("refresh")->apply(
 			(struct sim_target){ .node = node });
-	if (removals > 0 || !lacks_proof)
+	if (removals > 0 || !lacks_proof || sim_primary() != SIM_NO_NODE)
 		return;
 	if (++attempts > 2)
 		candidate_exclude();
