@@ -242,7 +242,7 @@ VARIED: dict[str, list[Change]] = {
         ("view.c", "uint8_t node = never_seen(evidence);", "uint8_t node = VOUCH_NO_NODE;\n\t\t(void)never_seen;")],
     "a witness of another grant": [("witness.c", "evidence->grants[i].holder != fact->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
     "a WAL without its epoch row testifies": [("witness.c", "probe->timeline == probe->epoch_timeline)", "1)")],
-    "a voter misses a lowered contract": [("witness.c", " || is_unforeseen(evidence));", ");")],
+    "a voter misses a lowered contract": [("witness.c", " ||\n\t\tis_unforeseen(evidence));", ");")],
     "a successor that was never admitted": [("witness.c", "if (evidence->admission_count == 0 || first == self)", "if (1)")],
     "a timeline without its epoch row is the candidate's": [("witness.c", "if (!lacks_a_grant(evidence))", "if (1)")],
     "FALSE VETO: note of another life objects": [

@@ -362,7 +362,7 @@ ROW(POLICY_FAR) = {
 	"too few standbys have caught up", NULL, NULL
 },
 ROW(SET_LOWERS_K) = {
-	"The new contract has too few synchronous standbys.",
+	"The change would leave too few synchronous standbys.",
 	"too few synchronous standbys", NULL, NULL
 },
 ROW(SET_MEMBER_FAR) = {

@@ -48,7 +48,7 @@ def lost_twice() -> Evidence:
     return d
 
 
-def case(name: str, expect: str, base: Callable[[], Evidence] = candidate_lost) -> Any:
+def case(name: str, expect: str, base: Callable[[], Evidence] = candidate_lost) -> Callable[[Change], None]:
     def keep(change: Change) -> None:
         old.case("interrupted-" + name, expect, base)(change)
     return keep

@@ -294,7 +294,8 @@ static struct allowed whole_objections[] = {
 	{ "grants.contract.members", "del", NULL, 0 },
 	{ "offer.contract.members", "del", NULL, 0 },
 	{ "offer.contract.k", "zero", "offer-asks-for-too-many", 0 },
-	{ "contracts.contract.k", "zero", "without-restart-omits-the-old-k", 0 },
+	{ "contracts.contract.k", "zero",
+	  "without-restart-omits-the-old-k policy-revoke-with-a-lower-k", 0 },
 	/* Of an earlier release's node nobody knows it, and a false veto is a fault. */
 	{ "own.text_order", "unknown", NULL, 0 },
 	/* An answer of its own, as above. */
