@@ -89,6 +89,7 @@ static const struct key {
 	TLS_PATH(sslcert),
 	TLS_PATH(sslkey),
 };
+_Static_assert(VOUCH_COUNT(keys) <= 64, "each key has a bit in `seen`");
 
 static enum vouch_error_code bad(struct vouch_error *error, const char *key,
 				 const char *what)
@@ -731,7 +732,7 @@ static enum vouch_error_code value_set(struct vouch_config *config,
 
 /* "key=value", as it stands in the environment after the prefix. */
 static enum vouch_error_code variable_set(struct vouch_config *config,
-					  const char *variable, uint32_t *seen,
+					  const char *variable, uint64_t *seen,
 					  struct vouch_error *error)
 {
 	const char *value = strchr(variable, '=');
@@ -754,9 +755,9 @@ static enum vouch_error_code variable_set(struct vouch_config *config,
 	if (!key || key == &keys[0])
 		return vouch__error_set(error, VOUCH_E_CONFIG,
 					"unknown parameter '%.40s'", name);
-	if ((*seen & 1u << (key - keys)) != 0)
+	if ((*seen & UINT64_C(1) << (key - keys)) != 0)
 		return bad(error, key->name, "is specified twice");
-	*seen |= 1u << (key - keys);
+	*seen |= UINT64_C(1) << (key - keys);
 	return value[1] == '\0' ? VOUCH_OK :
 				  value_set(config, key, value + 1, error);
 }
@@ -776,7 +777,7 @@ enum vouch_error_code vouch__config_from_variables(struct vouch_config *config,
 						   struct vouch_error *error)
 {
 	const size_t prefix = strlen(ENVIRONMENT_PREFIX);
-	uint32_t seen = 0;
+	uint64_t seen = 0;
 	char **variable;
 
 	defaults_set(config);
@@ -840,7 +841,7 @@ static enum vouch_error_code path_doubt(const struct vouch_saved_line *line,
 }
 
 static enum vouch_error_code line_parse(struct vouch_config *config, char *text,
-					unsigned int number, uint32_t *seen,
+					unsigned int number, uint64_t *seen,
 					struct vouch_error *error)
 {
 	struct vouch_saved_line line;
@@ -852,9 +853,9 @@ static enum vouch_error_code line_parse(struct vouch_config *config, char *text,
 	key = key_find(line.key);
 	if (!key)
 		return key_unknown(number, line.key, error);
-	if ((*seen & 1u << (key - keys)) != 0)
+	if ((*seen & UINT64_C(1) << (key - keys)) != 0)
 		return bad(error, key->name, "is specified twice");
-	*seen |= 1u << (key - keys);
+	*seen |= UINT64_C(1) << (key - keys);
 	if (key->type == VALUE_PATH && line.comment != line.value)
 		VOUCH_TRY(path_doubt(&line, number, error));
 	else if (line.comment)
@@ -868,7 +869,7 @@ enum vouch_error_code vouch__config_from_file(struct vouch_config *config,
 {
 	enum vouch_error_code code = VOUCH_OK;
 	unsigned int number = 0;
-	uint32_t seen = 0;
+	uint64_t seen = 0;
 	char *text, *rest, *line;
 
 	text = vouch__saved_text_read(path, error);
