@@ -158,6 +158,7 @@ static const struct row rows[VOUCH_REASON_COUNT] = {
 	ROWS(SUSPENDED_ALONE, SUSPENDED_ALONE, RECHECK, 0),
 	ROWS(AMENDABLE, RAISE_KEPT, STAY, 0),
 	ROWS(RAISE_LOST, RAISE_LOST, RECHECK, 0),
+	ROWS(SET_KEEPS_K, SET_MEMBER_FAR, STAY, 0),
 };
 
 static struct row row_of(struct json_object *finding)
