@@ -261,7 +261,7 @@ def resumed_under_older_cib(report):
             it.on("n1", "timeout", "30", *command.split(), "--yes", check=False)
             # The replaced CIB may hide another history, and the stopped standbys cannot rule that out.
             if not report.check("resumed: %s leads to a veto with a way out" % command,
-                                soon(lambda: "'vouch accept-loss' on n1" in status(it, "n1"), 30), status(it, "n1")):
+                                soon(lambda: "on n1: vouch accept-loss" in " ".join(status(it, "n1").split()), 30), status(it, "n1")):
                 return
             anew.succeeded(report, "resumed: the loss is accepted", sign(it, "n1", "vouch accept-loss --reason=test", "n2"))
             report.check("resumed: version %s has the commit" % version, major.all_run(it, version) and has(it, "old"))
