@@ -49,8 +49,9 @@ def losing_schedule(it, report, old):
     report.check("guard: exactly one attempt, and it was denied", it.attempts(others) == before + 1 and len(asked) == 1,
                  [it.decisions(n) for n in others])
     verdict = it.verdict(asked[0])
+    # If the stall came before a standby had the new epoch row, the seal covers its epoch, and a later rule vetoes.
     report.check("guard: the schedule on which PAF alone loses writes is vetoed with P6-S1",
-                 verdict["decision"] == "veto" and verdict["invariant"] == "P6-S1" and verdict["rule"] == 540,
+                 verdict["decision"] == "veto" and verdict["invariant"] == "P6-S1" and verdict["rule"] in (540, 550, 560),
                  verdict["why"])
     shown = it.run("crm_mon").stdout
     report.check("guard: crm_mon shows the reason", "not promoted: " in shown and "vouch explain" in shown, shown)
