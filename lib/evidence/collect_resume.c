@@ -40,9 +40,10 @@ static int reports_collect(const struct vouch_collection *collection,
 	return is_any;
 }
 
-/* Returns true if the last primary is offline, and a node in maintenance mode
- * gets no notification of that. */
-static int is_lost_beside_maintenance(const struct vouch_collection *collection)
+/* Returns true if the last primary is offline, and no notification is going to
+ * disconnect a standby. Those before this node's veto have already run, and a
+ * node in maintenance mode gets none. */
+static int expects_no_notification(const struct vouch_collection *collection)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
 	const struct vouch_context *context = collection->context;
@@ -52,8 +53,11 @@ static int is_lost_beside_maintenance(const struct vouch_collection *collection)
 
 	if (!context->cluster || !last ||
 	    collection->evidence->nodes[last - config->members].online !=
-		    VOUCH_NO ||
-	    context->cluster_ops->resource_observe(context->cluster,
+		    VOUCH_NO)
+		return 0;
+	if (vouch__state_is_there(config, VOUCH_FILE_REFUSAL) == VOUCH_YES)
+		return 1;
+	if (context->cluster_ops->resource_observe(context->cluster,
 						   collection->deadline, state,
 						   VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
@@ -64,8 +68,8 @@ static int is_lost_beside_maintenance(const struct vouch_collection *collection)
 }
 
 /* No standby disconnects for a check, so a check has these facts only once a
- * failover has begun beside a node in maintenance mode. A promotion reads the
- * reports only if the candidate itself has disconnected. */
+ * failover has begun. A promotion reads the reports only if the candidate
+ * itself has disconnected. */
 void vouch__collect_disconnections(struct vouch_collection *collection,
 				   const struct vouch_notes_told *published)
 {
@@ -77,7 +81,7 @@ void vouch__collect_disconnections(struct vouch_collection *collection,
 
 	/* vouch cannot disconnect the standbys of another agent. */
 	if (!context->cluster_ops || own.supported == VOUCH_NO ||
-	    (!context->is_promoting && !is_lost_beside_maintenance(collection)))
+	    (!context->is_promoting && !expects_no_notification(collection)))
 		return;
 	facts.count = collection->config->member_count;
 	for (uint32_t i = 0; i < facts.count; i++)

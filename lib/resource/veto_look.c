@@ -9,6 +9,7 @@
 #include "authority/promotion.h"
 #include "evidence/evidence_json.h"
 #include "explain/remedy.h"
+#include "kernel/decide.h"
 #include "records/authority/veto_records.h"
 
 enum { PROBE_MS = 2000 };
@@ -292,24 +293,67 @@ int veto_stands(struct vouch_context *context, struct agent *agent,
 	return stands;
 }
 
+/* The standby that is ahead may be one that Pacemaker never promotes. */
+static enum vouch_decision caught_up_check(struct vouch_context *context,
+					   struct agent *agent,
+					   struct vouch_attempt_result *result)
+{
+	const enum vouch_decision decision =
+		promotion_check(context, agent, result);
+
+	if (decision != VOUCH_VETOED ||
+	    !vouch__catch_up(context, result->evidence, agent->deadline))
+		return decision;
+	vouch__attempt_release(result);
+	return promotion_check(context, agent, result);
+}
+
 int veto_reassess(struct vouch_context *context, struct agent *agent,
 		  char better[VOUCH_NAME_SIZE])
 {
 	struct vouch_attempt_result result = { 0 };
-	enum vouch_decision decision = promotion_check(context, agent, &result);
+	enum vouch_decision decision = caught_up_check(context, agent, &result);
 
 	better[0] = '\0';
-	/* The standby that is ahead may be one that Pacemaker never promotes.
-	 */
-	if (decision == VOUCH_VETOED &&
-	    vouch__catch_up(context, result.evidence, agent->deadline)) {
-		vouch__attempt_release(&result);
-		decision = promotion_check(context, agent, &result);
-	}
 	if (decision == VOUCH_VETOED)
 		veto_better_find(result.evidence, better);
 	vouch__attempt_release(&result);
 	return decision == VOUCH_PERMITTED;
+}
+
+/* Pacemaker neither monitors nor stops a server after its failed promotion. If
+ * that server does not respond either, only the probe after a cleanup can show
+ * that it accepts no writes. The promotion uses that probe's real result. */
+static int is_permitted_after_probe(const char *document)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	struct vouch_evidence *evidence = veto_evidence(document);
+
+	if (!evidence)
+		return 0;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		if (node->probe.condition != VOUCH_ABSENT ||
+		    node->operations.last != VOUCH_OP_PROMOTE ||
+		    node->operations.last_result != VOUCH_RESULT_FAILED)
+			continue;
+		node->operations.last = VOUCH_OP_MONITOR;
+		node->operations.last_result = VOUCH_RESULT_NOT_RUNNING;
+	}
+	vouch__decide(evidence, verdict);
+	free(evidence);
+	return verdict->permitted == 1;
+}
+
+int veto_could_replace(struct vouch_context *context, struct agent *agent)
+{
+	struct vouch_attempt_result result = { 0 };
+	enum vouch_decision decision = caught_up_check(context, agent, &result);
+	const int could = decision == VOUCH_PERMITTED ||
+			  (decision == VOUCH_VETOED &&
+			   is_permitted_after_probe(result.evidence));
+
+	vouch__attempt_release(&result);
+	return could;
 }
 
 void veto_again_say(const struct agent *agent)

@@ -15,6 +15,9 @@ void veto_better_find(const char *document, char name[VOUCH_NAME_SIZE]);
  * empty. This node first fetches the WAL that only another standby has. */
 int veto_reassess(struct vouch_context *context, struct agent *agent,
 		  char better[VOUCH_NAME_SIZE]);
+/* Returns true if this node would be permitted once another node's failed
+ * promotion is cleaned up. It fetches WAL in the same way. */
+int veto_could_replace(struct vouch_context *context, struct agent *agent);
 /* Logs that this vetoed standby would be permitted now, and why the agent
  * checked. */
 void veto_again_say(const struct agent *agent);

@@ -111,9 +111,21 @@ int fact_veto_may_end(struct agent_run *run)
 	       (run->config->retry_after_veto || refusal.in_passing);
 }
 
+/* This node gets its turn back, because a candidate that cannot record its own
+ * failure keeps its score. */
 void step_retry_offer(struct agent_run *run)
 {
+	struct vouch_refusal refusal;
+
 	veto_again_say(run->agent);
+	if (vouch__refusal_read(run->config, &refusal, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    vouch__next_candidate_read(run->config, refusal.epoch) ==
+		    VOUCH_CANDIDATE_SPENT)
+		agent_run_warn(run,
+			       vouch__next_candidate_write(
+				       run->config, refusal.epoch,
+				       VOUCH_CANDIDATE_FIRST, &run->warning));
 	step_score_restore(run);
 }
 
@@ -142,6 +154,12 @@ int fact_other_was_not_promoted(struct agent_run *run)
 	       !veto_was_promoted(&run->context, run->agent, candidate->name);
 }
 
+void step_replacement_assess(struct agent_run *run)
+{
+	run->veto.would_be_permitted =
+		veto_could_replace(&run->context, run->agent);
+}
+
 /* Pacemaker would otherwise prefer the vetoed node again. If several nodes
  * offer themselves, it tries the last primary first. */
 void step_instead_offer(struct agent_run *run)
@@ -155,10 +173,13 @@ int fact_is_offered_instead(struct agent_run *run)
 	return run->veto.is_offered_instead;
 }
 
-/* The last primary's absence was a temporary cause. */
+/* The last primary's absence was a temporary cause. Another failure also must
+ * not block the node whose turn it is. */
 int fact_may_replace_candidate(struct agent_run *run)
 {
 	return run->config->retry_after_veto ||
+	       vouch__next_candidate_read(run->config, run->local.epoch) ==
+		       VOUCH_CANDIDATE_FIRST ||
 	       vouch__is_last_holder(&run->context, run->agent->deadline,
 				     &run->local);
 }

@@ -150,7 +150,7 @@ ROW(368, MONITORS, STANDBYS, ALWAYS, none, 450)
 /* --- monitors and jobs: after a veto --- */
 
 /* Pacemaker does not monitor a vetoed node, so another standby offers itself. */
-ROW(370, MONITOR, STANDBYS, IF(other_has_failed, may_replace_candidate), verdict_reassess, NEXT)
+ROW(370, MONITOR, STANDBYS, IF(other_has_failed, may_replace_candidate), replacement_assess, NEXT)
 ROW(371, MONITOR, STANDBYS, IF(-would_be_permitted), lost_score_restore, 450)
 LOG(372, MONITOR, STANDBYS, ALWAYS, instead_offer, NEXT,
     SAME, "another node was not promoted. This node is eligible, and Pacemaker may now try it (P6-F3)")
@@ -406,7 +406,7 @@ LOG(862, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_diverged, accepts_reads)
 LOG(863, AFTER_CHANGE, UNOBSERVED, IF(has_followed, loads_module, -may_be_primary, contract_is_outdated, has_active_module), contract_adopt, 870,
     SAME, "the contract has changed, so this standby applies the new contract without a restart (P6-S1)")
 ROW(864, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_old_settings), settings_restart, NEXT)
-ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_promoted), verdict_reassess, NEXT)
+ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_promoted), replacement_assess, NEXT)
 /* The score comes first, because the vetoed node is eligible again without its failure. */
 ROW(871, AFTER_CHANGE, UNOBSERVED, IF(would_be_permitted), instead_offer, NEXT)
 LOG(872, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead), none, NEXT,
