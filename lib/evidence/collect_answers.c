@@ -21,17 +21,20 @@ static int is_named_holder(const struct vouch_evidence *evidence, uint8_t node)
 	return 0;
 }
 
+/* The primary of two members restarts to lower the contract. */
+static int is_left_alone(const struct vouch_evidence *evidence)
+{
+	return evidence->node_count == 2 &&
+	       evidence->fencing.snapshot == VOUCH_PRESENT &&
+	       evidence->fencing.snapshot_holder == evidence->request.candidate;
+}
+
 /* This only sets how long a response is awaited. The kernel decides whether
  * that fencing counts (rule 330). */
 static uint8_t patience_with(const struct vouch_evidence *evidence,
 			     uint8_t node)
 {
 	const struct vouch_fencing_history *history = &evidence->fencing;
-	/* The primary of two members restarts to lower the contract. */
-	const int is_left_alone =
-		evidence->node_count == 2 &&
-		history->snapshot == VOUCH_PRESENT &&
-		history->snapshot_holder == evidence->request.candidate;
 
 	if (evidence->nodes[node].online != VOUCH_NO)
 		return VOUCH_PROBE_FULLY;
@@ -44,7 +47,8 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 		     entry->action == VOUCH_FENCE_REBOOT) &&
 		    vouch__fencing_executor(evidence, entry) ==
 			    VOUCH_EXECUTOR_MACHINE &&
-		    (entry->in_snapshot != VOUCH_YES || is_left_alone))
+		    (entry->in_snapshot != VOUCH_YES ||
+		     is_left_alone(evidence)))
 			return VOUCH_PROBE_SHORTLY;
 	}
 	return VOUCH_PROBE_BRIEFLY;
@@ -162,15 +166,20 @@ static void first_round(struct vouch_collection *collection)
 	const struct vouch_config *config = collection->config;
 	uint8_t wanted[VOUCH_NODES_MAX] = { 0 };
 	uint8_t self = evidence->request.candidate;
+	/* Commits block while the policy waits for an unreachable standby. */
+	const int may_be_cut_off =
+		config->continues_alone && is_left_alone(evidence);
 
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		uint8_t patience = patience_with(evidence, (uint8_t)i);
 
 		/* The candidate's own answer counts later; it then has a
 		 * session. */
-		if (i == self || collection->surprise ||
-		    patience == VOUCH_PROBE_FULLY)
+		if (i == self || collection->surprise)
 			wanted[i] = VOUCH_PROBE_FULLY;
+		else if (patience == VOUCH_PROBE_FULLY)
+			wanted[i] = may_be_cut_off ? VOUCH_PROBE_BRIEFLY
+						   : VOUCH_PROBE_FULLY;
 	}
 	vouch__probing_start(first, collection->context, wanted,
 			     collection->deadline);

@@ -82,11 +82,14 @@ void vouch__peers_probe(struct vouch_context *context,
 
 /* The list of offline nodes may still be on its way from the cluster. So all
  * members are probed at once, and slow members that are online are probed
- * again. */
+ * again. The policy's restart must not wait long for a cut link. */
 void vouch__positions_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline,
 			  struct vouch_probe probes[VOUCH_NODES_MAX])
 {
+	const uint8_t again = context->config->continues_alone
+				      ? VOUCH_PROBE_BRIEFLY
+				      : VOUCH_PROBE_FULLY;
 	uint8_t wanted[VOUCH_NODES_MAX];
 	uint32_t missing = 0;
 
@@ -95,7 +98,7 @@ void vouch__positions_ask(struct vouch_context *context,
 	vouch__probe_all(context, wanted, deadline, probes);
 	for (uint32_t i = 0; i < context->config->member_count; i++) {
 		wanted[i] = probes[i].condition == VOUCH_ABSENT
-				    ? VOUCH_PROBE_FULLY
+				    ? again
 				    : VOUCH_PROBE_NOT;
 		missing += wanted[i] != VOUCH_PROBE_NOT;
 	}
@@ -103,7 +106,7 @@ void vouch__positions_ask(struct vouch_context *context,
 		return;
 	vouch__probe_not_lost(context, deadline, wanted);
 	vouch__probe_all(context, wanted, deadline, probes);
-	if (memchr(wanted, VOUCH_PROBE_FULLY, context->config->member_count))
+	if (memchr(wanted, again, context->config->member_count))
 		vouch__reports_add(context, deadline, probes);
 }
 

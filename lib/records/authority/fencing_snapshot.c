@@ -493,6 +493,20 @@ void vouch__snapshot_release(struct vouch_snapshot *snapshot)
 
 /* --- the running primary -------------------------------------------------- */
 
+/* The policy's restart waits for the standby's notifications, even if the link
+ * between the two servers is cut. */
+static int is_cut_off(const struct vouch_context *context,
+		      const struct vouch_member *member,
+		      struct vouch_deadline deadline)
+{
+	enum { CONNECT_MS = 1000 };
+
+	return context->config->continues_alone && context->engine->listens &&
+	       !context->engine->listens(
+		       context->config, member,
+		       vouch__deadline_within(deadline, CONNECT_MS), deadline);
+}
+
 int vouch__holder_is_seen(struct vouch_context *context,
 			  const struct vouch_cluster_grant *grant,
 			  struct vouch_deadline deadline)
@@ -501,12 +515,11 @@ int vouch__holder_is_seen(struct vouch_context *context,
 		vouch__config_member(context->config, grant->holder);
 	VOUCH_LOCAL(struct vouch_probe, probe);
 
-	return member &&
-	       context->engine->probe(
-		       context->config, member,
-		       vouch__deadline_within(
-			       deadline, context->config->probe_timeout_ms),
-		       probe, VOUCH_IGNORED) == VOUCH_OK &&
+	deadline = vouch__deadline_within(deadline,
+					  context->config->probe_timeout_ms);
+	return member && !is_cut_off(context, member, deadline) &&
+	       context->engine->probe(context->config, member, deadline, probe,
+				      VOUCH_IGNORED) == VOUCH_OK &&
 	       probe->condition == VOUCH_PRESENT &&
 	       probe->in_recovery == VOUCH_NO && probe->epoch == grant->epoch &&
 	       probe->timeline == probe->epoch_timeline &&
