@@ -536,6 +536,8 @@ static void hooks_read(struct vouch_context *context, struct look *snapshot)
 				  (uint64_t)time(NULL));
 }
 
+enum { CAUSE_MS = 1000 };
+
 /* The database is read last, because its rows lag behind the other records. */
 static void cluster_query(struct vouch_context *context,
 			  struct vouch_config *config,
@@ -558,7 +560,13 @@ static void cluster_query(struct vouch_context *context,
 		    VOUCH_OK &&
 	    snapshot->unread.code == VOUCH_OK)
 		snapshot->unread = error;
-	members_query(context, deadline, VOUCH_PROBE_FULLY, snapshot);
+	/* Only the doctor waits twice as long for a silent member. */
+	members_query(context,
+		      snapshot->is_evidence_known &&
+				      !(wanted & SNAPSHOT_FITNESS)
+			      ? vouch__deadline_within(deadline, CAUSE_MS)
+			      : deadline,
+		      VOUCH_PROBE_FULLY, snapshot);
 	records_compare(snapshot);
 	if (snapshot->local.state == VOUCH_RUN_STANDBY)
 		/* An unknown delay is not reported. */
