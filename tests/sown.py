@@ -447,6 +447,10 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
          "\t       tail->record_lsn == seal->record_lsn &&\n"
          "\t       tail->record_crc == seal->record_crc;\n",
          "\t       tail->record_lsn == seal->record_lsn;\n")]),
+    "follower-of-another-record": ("begins_at_seal", "a follower's timeline may begin after any record at the seal's position", [
+        ("coverage.c", "\t       last->record_crc == seal->record_crc &&\n", "")]),
+    "revocation-lowers-k": ("replaces", "the revocation of a standby may lower k", [
+        ("policy.c", "if (wanted->k < before->k)", "if (wanted->k == 0)")]),
     "terminator": ("vouch__name_equal", "a name without an end is read on past its room", [
         ("scratch.c",
          "\tfor (i = 0; i < VOUCH_NAME_SIZE; i++) {\n",

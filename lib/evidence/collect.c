@@ -289,6 +289,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_notes(collection, published);
 		vouch__collect_lost_journals(collection, published);
 		vouch__collect_divergence(collection, reports);
+		vouch__collect_sealed_record(collection);
 		vouch__collect_text_order(collection);
 		if (collection->context->cluster_ops)
 			code = vouch__collect_older_rows(collection, reports);

@@ -215,6 +215,27 @@ void vouch__collect_tail(struct vouch_collection *collection)
 	part_count(collection);
 }
 
+void vouch__collect_sealed_record(struct vouch_collection *collection)
+{
+	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_seal *seal = &evidence->seal;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	struct vouch_tail record;
+
+	if (evidence->tail.condition != VOUCH_PRESENT ||
+	    own->received_lsn > own->replayed_lsn ||
+	    seal->condition != VOUCH_PRESENT || seal->epoch != own->epoch ||
+	    seal->timeline >= own->timeline ||
+	    collection->context->engine->record_observe(
+		    collection->config, seal->timeline, seal->record_lsn,
+		    &record, VOUCH_IGNORED) != VOUCH_OK ||
+	    record.condition != VOUCH_PRESENT)
+		return;
+	record.order = evidence->tail.order;
+	evidence->tail = record;
+}
+
 enum vouch_error_code
 vouch__collect_other_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports)

@@ -160,6 +160,10 @@ vouch__collect_older_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports);
 /* The WAL beyond the position that its server has replayed. */
 void vouch__collect_tail(struct vouch_collection *collection);
+/* If the candidate has left its sealed epoch's timeline, this replaces the tail
+ * with the record at the seal's position (rule 520). Rule 600 needs no tail
+ * once all WAL is replayed. */
+void vouch__collect_sealed_record(struct vouch_collection *collection);
 /* The contract that a permit would lead to. */
 void vouch__collect_offer(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code

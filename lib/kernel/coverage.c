@@ -416,6 +416,22 @@ static void contracts_try(struct vouch_scratch *scratch)
 	}
 }
 
+/* Returns true if the candidate has followed a promotion that began right after
+ * the sealed record. */
+static int begins_at_seal(const struct vouch_scratch *scratch)
+{
+	const struct vouch_seal *seal = &scratch->evidence->seal;
+	const struct vouch_tail *last = &scratch->evidence->tail;
+	const struct vouch_probe *own = scratch->candidate;
+
+	return own->history_count > 0 && last->condition == VOUCH_PRESENT &&
+	       last->order != 0 && last->timeline == seal->timeline &&
+	       last->record_lsn == seal->record_lsn &&
+	       last->record_crc == seal->record_crc &&
+	       own->history[own->history_count - 1].timeline == seal->timeline &&
+	       own->history[own->history_count - 1].end_lsn == last->end_lsn;
+}
+
 /* A later grant closes route W1, but the seal still covers its own epoch. Rule
  * 560 covers the later grant (P6-S1). */
 static int ends_sealed_epoch(const struct vouch_scratch *scratch)
@@ -430,9 +446,10 @@ static int ends_sealed_epoch(const struct vouch_scratch *scratch)
 		return 0;
 	return seal->node == own.holder &&
 	       vouch__name_equal(seal->incarnation, own.grant->incarnation) &&
-	       has_sealed_record(scratch) &&
 	       evidence->tail.end_lsn > evidence->tail.record_lsn &&
-	       evidence->tail.end_lsn == vouch__probe_end(scratch->candidate);
+	       (has_sealed_record(scratch) ?
+			evidence->tail.end_lsn == vouch__probe_end(scratch->candidate) :
+			begins_at_seal(scratch));
 }
 
 /* After an interrupted promotion, returns true if the candidate has all WAL of

@@ -71,8 +71,11 @@ success_is_spoilt(const struct vouch_fencing_history *history,
 				return VOUCH_R_FENCING_HUMAN;
 			continue;
 		}
+		/* An operator confirms because the device fails, and its last
+		 * attempt may end after the confirmation. */
 		if (entry->state != VOUCH_FENCING_FAILED ||
-		    (!is_surely_earlier(entry, success) &&
+		    (success->executor != VOUCH_EXECUTOR_HUMAN &&
+		     !is_surely_earlier(entry, success) &&
 		     !is_asked_elsewhere(entry, success)))
 			return VOUCH_R_FENCING_FAILED;
 	}

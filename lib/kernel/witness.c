@@ -558,11 +558,15 @@ static int has_whole_set(const struct vouch_evidence *evidence)
 
 /* A majority that goes on after a cold start meets every half of the members.
  * It must know a grant that it cannot foresee, and under a synchronous contract
- * any grant, or it would give the number out again. */
+ * any grant, or it would give the number out again. If more than k members know
+ * the grant, rule 700 keeps the other members from going on without them. */
 static int needs_every_voter(const struct vouch_evidence *evidence)
 {
-	return 2 * online_count(evidence) < evidence->node_count &&
-	       ((evidence->offer.contract.k > 0 && !has_whole_set(evidence)) ||
+	const uint32_t online = online_count(evidence);
+	const uint32_t k = evidence->offer.contract.k;
+
+	return 2 * online < evidence->node_count &&
+	       ((k > 0 && online <= k && !has_whole_set(evidence)) ||
 		is_unforeseen(evidence));
 }
 

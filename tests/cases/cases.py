@@ -242,6 +242,13 @@ def _(d):
     entry(d)["executor"] = "human"
 
 
+@case("human-confirmation-before-a-failure", "permit")
+def _(d):
+    """The device's last attempt was pending when the operator confirmed the fencing."""
+    d["fencing"]["entries"].append(dict(entry(d), state="failed", completed_s=1700000009))
+    d["fencing"]["entries"][0]["executor"] = "human"
+
+
 @case("human-confirmation-beside-an-old-fencing", "permit")
 def _(d):
     """Both look new: the person's word counts, not the machine's (E4)."""

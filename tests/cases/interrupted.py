@@ -83,6 +83,24 @@ def _(d: Evidence) -> None:
     d["grants"][-1]["contract"] = old.contract(0, ("n1", "n2"))
 
 
+def holder_stopped(d: Evidence, lsn: str) -> None:
+    del d["nodes"][0]["probe"]
+    d["nodes"][0]["operations"]["last"] = "stop"
+    d["nodes"][0]["stopped"] = {"condition": "present", "order": 8, "incarnation": "i1", "epoch": 1, "timeline": 1, "end_lsn": lsn}
+
+
+@case("beside-a-stopped-holder", "permit")
+def _(d: Evidence) -> None:
+    """The agent of n1 has recorded where its WAL ends."""
+    holder_stopped(d, old.LSN)
+
+
+@case("beside-a-stopped-holder-with-less-wal", "veto 540")
+def _(d: Evidence) -> None:
+    """n1 has less of its own WAL than n2, so it was rolled back."""
+    holder_stopped(d, old.LSN_OLD)
+
+
 def sealed(d: Evidence) -> None:
     for item in (*d["grants"][:3], d["contracts"][0]):
         item["contract"] = old.contract(0)
@@ -100,6 +118,26 @@ def _(d: Evidence) -> None:
     """No failover follows an asynchronous epoch."""
     sealed(d)
     d["seal"]["unbroken"] = "no"
+
+
+@case("after-a-seal-and-followed", "permit", followed)
+def _(d: Evidence) -> None:
+    """The timeline of n3 began right after the sealed record, which n2 has."""
+    sealed(d)
+
+
+@case("after-another-record-and-followed", "veto 540", followed)
+def _(d: Evidence) -> None:
+    """n2 has other WAL at the seal's position."""
+    sealed(d)
+    d["tail"]["record_crc"] += 1
+
+
+@case("beyond-a-seal-and-followed", "veto 540", followed)
+def _(d: Evidence) -> None:
+    """The sealed timeline went on, so n1 has written after its seal."""
+    sealed(d)
+    d["nodes"][1]["probe"]["history"] = [{"timeline": 1, "end_lsn": old.LSN_AHEAD}]
 
 
 @case("and-followed", "permit", followed)

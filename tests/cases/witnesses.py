@@ -300,6 +300,30 @@ def _(d: Evidence) -> None:
     only_votes(d, 2)
 
 
+def two_of_five() -> Evidence:
+    d: Evidence = old.sealed()
+    for number in 4, 5:
+        d["nodes"].append(old.node("n%d" % number, number))
+        for view in ("before", "after"):
+            d[view]["members"].append(number)
+    for node in 0, 3, 4:
+        only_votes(d, node)
+    return d
+
+
+@case("minority-that-can-commit", "permit", two_of_five)
+def _(d: Evidence) -> None:
+    """With k=1, rule 700 keeps the three voters from going on without n2 and n3."""
+    uninterrupted(d, 1)
+
+
+@case("minority-that-cannot-commit", "veto 710", two_of_five)
+def _(d: Evidence) -> None:
+    """With k=2, the three voters could go on, and would use the same epoch."""
+    uninterrupted(d, 1)
+    d["offer"]["contract"] = old.contract(2, ("n1", "n3"))
+
+
 @case("alone-beside-a-revoked-voter", "permit", old.fenced)
 def _(d: Evidence) -> None:
     """n2 is the whole synchronous set."""

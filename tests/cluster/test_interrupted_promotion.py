@@ -47,16 +47,20 @@ def switchover(report: Report) -> None:
         lose(it, report, "switchover", "n2", 100)
 
 
-def followed(report: Report) -> None:
+def commit_before_row(it: Lab, report: Report, name: str, candidate: str) -> None:
     """The agent stalls, so a standby acknowledges a commit on a timeline that has no epoch row."""
+    epoch = it.sql("n3", "select max(epoch) from vouch.epoch")
+    it.on(candidate, "kill", "-STOP", *it.on(candidate, "pgrep", "-f", "/postgresql promote$").stdout.split())
+    it.on(candidate, "rm", "/tmp/promoting")
+    it.wait_for(candidate + " accepts writes", lambda: it.sql(candidate, "select pg_is_in_recovery()") == "f")
+    it.sql(candidate, "insert into orders values (101)")
+    report.check(name + ": a commit is acknowledged before the epoch row", it.sql(candidate, "select max(epoch) from vouch.epoch") == epoch)
+
+
+def followed(report: Report) -> None:
     with lab("if", "--frugal") as it:
         begin_switchover(it)
-        epoch = it.sql("n3", "select max(epoch) from vouch.epoch")
-        it.on("n2", "kill", "-STOP", *it.on("n2", "pgrep", "-f", "/postgresql promote$").stdout.split())
-        it.on("n2", "rm", "/tmp/promoting")
-        it.wait_for("n2 accepts writes", lambda: it.sql("n2", "select pg_is_in_recovery()") == "f")
-        it.sql("n2", "insert into orders values (101)")
-        report.check("followed: a commit is acknowledged before the epoch row", it.sql("n2", "select max(epoch) from vouch.epoch") == epoch)
+        commit_before_row(it, report, "followed", "n2")
         lose(it, report, "followed", "n2", 101)
 
 
@@ -69,5 +73,32 @@ def after_crash(report: Report) -> None:
         lose(it, report, "after a crash", "n1", 100)
 
 
+def in_raise(report: Report) -> None:
+    """Only the seal covers the asynchronous epoch, and the standbys have left its timeline."""
+    with lab("ir", "--frugal") as it:
+        it.contract_set("n1", "--k=0")
+        prepare(it, "n1")
+        it.on("n1", "sh", "-c", "vouch contract set --k=1 --yes >/dev/null 2>&1 &")
+        await_timeline(it, "n1")
+        commit_before_row(it, report, "in a raise", "n1")
+        lose(it, report, "in a raise", "n1", 101)
+
+
+def unreachable(report: Report) -> None:
+    """Pacemaker does not monitor the vetoed n2, and no member can query its server."""
+    with lab("iu", "--frugal") as it:
+        it.wait_for("the standbys follow n1", lambda: it.promoted() == "n1" and it.all_stream())
+        it.sql("n1", "create table orders as select generate_series(1, 100)")
+        it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")
+        it.run("isolate", "n2", "--only", "sql")
+        it.run("power", "off", "n1")
+        it.wait_for("n2 is vetoed", lambda: [d["outcome"] for d in it.decisions("n2")][:1] == ["denied"])
+        it.run("power", "on", "n1")
+        it.wait_for("n1 is promoted without a cleanup", lambda: it.promoted() == "n1")
+        it.sql("n1", "insert into orders values (0)")
+        report.check("unreachable: the last primary commits, and has every row", it.sql("n1", "select count(*) from orders") == "101")
+
+
 if __name__ == "__main__":
-    sys.exit(main({"switchover": switchover, "followed": followed, "after-crash": after_crash}))
+    sys.exit(main({"switchover": switchover, "followed": followed, "after-crash": after_crash, "in-raise": in_raise,
+                   "unreachable": unreachable}))

@@ -180,6 +180,12 @@ static struct allowed unused_facts[] = {
 	{ "fencing.entries.action", "on other", "E2", 0 },
 	{ "fencing.entries.state", "succeeded unknown", "E2", 0 },
 	{ "fencing.entries.in_snapshot", "yes unknown", "E2 E4", 0 },
+	/* No failure spoils an operator's confirmation. */
+	{ "fencing.entries.action", "on other", "human-confirmation-before-a-failure", 0 },
+	{ "fencing.entries.state", "succeeded", "human-confirmation-before-a-failure", 0 },
+	{ "fencing.entries.state", "failed",
+	  "human-confirmation-before-an-old-fencing "
+	  "human-confirmation-beside-an-old-fencing", 0 },
 	/* What stood in the snapshot is no news, whatever came of it, and two
 	 * successes are no less than one; what happens to the candidate says
 	 * nothing of the holder. */
@@ -333,7 +339,8 @@ static struct allowed whole_objections[] = {
 	  "witness-before-the-first-join-with-a-replaced-cib", 0 },
 	{ "witnesses.sealed_epoch", "zero", "witness-asynchronous-sealed", 0 },
 	{ "offer.contract.k", "zero",
-	  "witness-alone-between-voters witness-alone-beside-a-fenced-voter", 0 },
+	  "witness-alone-between-voters witness-alone-beside-a-fenced-voter "
+	  "witness-minority-that-cannot-commit", 0 },
 };
 
 /* Not right: the kernel takes these missing or contradictory facts for harmless.

@@ -289,6 +289,14 @@ static int ends_sealed_epoch(const struct vouch_scratch *scratch);
 
 /*@
   requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Bounds(scratch->evidence) && Derived(scratch);
+  assigns \nothing;
+  ensures \result != 0 ==> BeginsAtSeal(scratch->evidence);
+*/
+static int begins_at_seal(const struct vouch_scratch *scratch);
+
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
   requires Form(scratch->evidence) && Derived(scratch);
   assigns \nothing;
   ensures \result != 0 ==> Follower(scratch->evidence) ||

@@ -356,7 +356,8 @@ struct vouch_seal {
 };
 
 /* The last whole record of the candidate's own log; PRESENT only where all that was
- * received beyond is the beginning of one more, which nobody can complete. */
+ * received beyond is the beginning of one more, which nobody can complete. After a
+ * timeline switch without an epoch row, it may be the record at the seal's position. */
 struct vouch_tail {
 	enum vouch_condition condition;
 	uint64_t order;

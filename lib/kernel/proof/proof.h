@@ -380,7 +380,8 @@
 
   // An entry that does not take the success back. Of a failure that no clock
   // orders the cluster says it: it has a node clean only once a fencing succeeded
-  // (see Fenced and Confirmed).
+  // (see Fenced and Confirmed). A device's failure does not contradict an
+  // operator's confirmation.
   predicate Harmless{L}(struct vouch_fencing *f, struct vouch_fencing *success) =
     f->node == success->node ==>
     f->state != VOUCH_FENCING_PENDING &&
@@ -390,7 +391,8 @@
       (f->executor == VOUCH_EXECUTOR_HUMAN ==>
        success->executor == VOUCH_EXECUTOR_HUMAN)) ||
      (f->state == VOUCH_FENCING_FAILED &&
-      (SurelyEarlier(f, success) || AskedElsewhere(f, success))));
+      (success->executor == VOUCH_EXECUTOR_HUMAN ||
+       SurelyEarlier(f, success) || AskedElsewhere(f, success))));
 
   predicate Unspoilt{L}(struct vouch_fencing_history *h,
                         struct vouch_fencing *success) =

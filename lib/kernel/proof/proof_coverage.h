@@ -96,11 +96,24 @@
       Admitted(e, e->grants[g].holder, &e->grants[g].incarnation[0]) &&
       Within(e, e->grants[g].holder, since);
 
-  // The candidate's WAL ends with the record that sealed its epoch.
+  // The candidate's timeline began right after the sealed record.
+  predicate BeginsAtSeal{L}(struct vouch_evidence *e) =
+    e->tail.condition == VOUCH_PRESENT && e->tail.order != 0 &&
+    e->tail.timeline == e->seal.timeline &&
+    e->tail.record_lsn == e->seal.record_lsn &&
+    e->tail.record_crc == e->seal.record_crc &&
+    Candidate(e)->history_count > 0 &&
+    Candidate(e)->history[Candidate(e)->history_count - 1].timeline ==
+      e->seal.timeline &&
+    Candidate(e)->history[Candidate(e)->history_count - 1].end_lsn ==
+      e->tail.end_lsn;
+
+  // The candidate's WAL of its epoch ends with the record that sealed it.
   predicate SealedEpoch{L}(struct vouch_evidence *e) =
     Managed(e) && LacksRow(e) && e->seal.condition == VOUCH_PRESENT &&
     e->seal.unbroken == VOUCH_YES && e->seal.epoch == Candidate(e)->epoch &&
-    SameRecord(e) && e->tail.end_lsn == End(Candidate(e)) &&
+    ((SameRecord(e) && e->tail.end_lsn == End(Candidate(e))) ||
+     BeginsAtSeal(e)) &&
     \exists integer g; 0 <= g < e->grant_count &&
       e->seal.epoch == e->grants[g].epoch &&
       e->seal.node == e->grants[g].holder &&

@@ -182,7 +182,9 @@
 
   predicate NeedsEveryVoter{L}(struct vouch_evidence *e) =
     2 * OnlineOf(e, e->node_count) < e->node_count &&
-    ((e->offer.contract.k > 0 && !WholeSet(e)) || Unforeseen(e));
+    ((e->offer.contract.k > 0 &&
+      OnlineOf(e, e->node_count) <= e->offer.contract.k && !WholeSet(e)) ||
+     Unforeseen(e));
 
   // Each member receives the grant or has no Pacemaker running. Where a later
   // majority must know the grant, half of the members receive it, or all that

@@ -333,7 +333,8 @@ static int was_fenced(evidence_t *e, const struct epoch *held,
 				spoilt |= !cuts_power(b) || (b->executor == VOUCH_EXECUTOR_HUMAN &&
 							     by != VOUCH_EXECUTOR_HUMAN);
 			else
-				spoilt |= b->state != VOUCH_FENCING_FAILED || may_be_newer(b, a);
+				spoilt |= b->state != VOUCH_FENCING_FAILED ||
+					  (by != VOUCH_EXECUTOR_HUMAN && may_be_newer(b, a));
 		}
 		success |= !spoilt;
 	}
@@ -579,6 +580,18 @@ static int has_all_of_former_primary(evidence_t *e, uint64_t since)
 
 static int ends_in_seal(evidence_t *e, const struct epoch *held);
 
+static int forks_at_seal(evidence_t *e, const struct epoch *held)
+{
+	const struct vouch_probe *c = candidate_of(e);
+	const uint32_t parent = c->history_count - 1;
+
+	return seal_of(e, held) && e->tail.condition == VOUCH_PRESENT && c->history_count > 0 &&
+	       c->history[parent].timeline == e->seal.timeline &&
+	       e->tail.timeline == e->seal.timeline && e->tail.record_lsn == e->seal.record_lsn &&
+	       e->tail.record_crc == e->seal.record_crc && e->tail.end_lsn > e->tail.record_lsn &&
+	       e->tail.end_lsn == c->history[parent].end_lsn;
+}
+
 static int covers_by_contract(evidence_t *e, uint64_t since)
 {
 	const struct vouch_probe *c = candidate_of(e);
@@ -593,7 +606,8 @@ static int covers_by_contract(evidence_t *e, uint64_t since)
 		    e->contracts[i].phase == VOUCH_PHASE_IN_FORCE)
 			force = greater(force, e->contracts[i].serial);
 	}
-	if (force && managed(e) && unrecorded_promotions(e) && own.known && ends_in_seal(e, &own))
+	if (force && managed(e) && unrecorded_promotions(e) && own.known &&
+	    (ends_in_seal(e, &own) || forks_at_seal(e, &own)))
 		return 1;
 	for (i = 0; i < e->contract_count && force; i++) {
 		if (e->contracts[i].serial == force && yes(e->contracts[i].pinned) &&
@@ -1190,7 +1204,8 @@ static int informs_all(evidence_t *e)
 	for (i = 0; i < e->node_count; i++)
 		online += (uint32_t)yes(e->nodes[i].online);
 	misleads = online * 2 < e->node_count &&
-		   (misleads || (e->offer.contract.k > 0 && !synchronous_set_is_online(e)));
+		   (misleads || (e->offer.contract.k > 0 && e->offer.contract.k >= online &&
+				 !synchronous_set_is_online(e)));
 	for (i = 0; i < e->node_count; i++) {
 		const struct vouch_node *n = &e->nodes[i];
 
