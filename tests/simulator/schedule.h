@@ -90,6 +90,8 @@ void script_write(const struct schedule *schedule, FILE *out);
 
 /* Leaves a healthy cluster with n1 as its primary. */
 void cluster_set_up(const struct schedule *schedule);
+/* Adopts n1. The process is killed at the breakpoint, which may be NULL. */
+void adoption_run(const struct sim_breakpoint *breakpoint);
 /* Installs the system and vouch's configuration on an empty disk. */
 void node_install(int node);
 /* Runs until Pacemaker and the commands have been idle for `quiet_ms`. Returns

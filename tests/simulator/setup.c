@@ -65,8 +65,7 @@ static int adoption_main(int argc, char **argv)
 	return 0;
 }
 
-/* The process is killed at the breakpoint, which may be NULL. */
-static void adoption_run(const struct sim_breakpoint *breakpoint)
+void adoption_run(const struct sim_breakpoint *breakpoint)
 {
 	const pid_t adoption = sim_process_start(&(struct sim_program){
 		.name = "adopt", .main = adoption_main });

@@ -34,6 +34,7 @@ HARMFUL = {
     "a witness is any online node": ("missed-failover", [returns(WITNESS, "lacks_later_wal", "1")]),
     "a claim needs only Corosync's quorum": (
         "missed-failover", [returns(WITNESS, "needs_every_voter", "0"), returns(WITNESS, "meets_every_commit", "1")]),
+    "a node claims an epoch that no other node learns": ("alone-beside-a-voter", [returns(WITNESS, "needs_every_voter", "0")]),
     "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
     "compared while the old receiver may write": (
         "late-wal", [Change(UPSTREAM, "running_compare", "context->engine->follow(", "0 && context->engine->follow(")]),

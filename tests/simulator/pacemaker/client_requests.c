@@ -50,6 +50,14 @@ static enum vouch_error_code score_set(struct vouch_cluster *cluster,
 					  "the CIB shows another score");
 }
 
+static enum vouch_error_code attrd_check(struct vouch_error *error)
+{
+	if (cluster_faults.without_attrd & NODE(sim_here()))
+		return vouch__error_set(error, VOUCH_E_CLUSTER,
+					"attrd_updater --update failed");
+	return VOUCH_OK;
+}
+
 static int shows_testimony(const char *text)
 {
 	const char *shown = local_cib()->nodes[sim_here()].attributes.testimony;
@@ -69,6 +77,7 @@ static enum vouch_error_code testimony_publish(struct vouch_cluster *cluster,
 	VOUCH_TRY(client_connect("cluster.notes_tell", deadline, error));
 	if (shows_testimony(text))
 		return VOUCH_OK;
+	VOUCH_TRY(attrd_check(error));
 	daemons[sim_here()].attributes.testimony =
 		copy_of(text, strlen(text) + 1);
 	sim_detail(sim_here(), "publishes %s", text);
@@ -101,6 +110,7 @@ static enum vouch_error_code positions_set(struct vouch_cluster *cluster,
 {
 	(void)cluster;
 	VOUCH_TRY(client_connect("cluster.positions_set", deadline, error));
+	VOUCH_TRY(attrd_check(error));
 	daemons[sim_here()].attributes.positions =
 		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;

@@ -3,7 +3,7 @@
 """Runs every pair of faults on three nodes with k=1, and repairs nothing.
 
 It lists each pair after which a majority is running, one of its servers has every commit, and no primary returns. It fails if
-the veto of such a pair has no two histories, unless gaps.py lists that kind."""
+the veto of such a pair has no two histories."""
 import argparse
 import collections
 import itertools
@@ -11,7 +11,6 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
-import gaps  # noqa: E402
 import histories  # noqa: E402
 from simulation import Run, simulate, vetoes  # noqa: E402
 
@@ -39,8 +38,7 @@ def result_of(run: Run) -> str:
     if run.checks and all(map(histories.find, run.checks)):
         return "no primary, with the two histories " + histories.find(run.checks[0])
     unexplained = min((vetoes(check) for check in run.checks if not histories.find(check)), key=len, default=["no evidence"])
-    kind = ", ".join(unexplained) or "a permit after " + run.last_verdict
-    return ("no primary, in the known gap " if kind.startswith(tuple(gaps.OUTAGES)) else "FAILED: no two histories for ") + kind
+    return "FAILED: no two histories for " + (", ".join(unexplained) or "a permit after " + run.last_verdict)
 
 
 def main() -> int:

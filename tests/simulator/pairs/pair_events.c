@@ -50,6 +50,30 @@ static int receipts_skip(struct sim_target target)
 	return 1;
 }
 
+static int reclone(struct sim_target target)
+{
+	return sim_server_clone(target.node, target.other);
+}
+
+/* vouch is removed from n1 and from the CIB, and then adopts n1 again. */
+static int setup_repeat(struct sim_target target)
+{
+	struct configuration *cib = cib_edit(0);
+
+	target.node = 0;
+	*cib = (struct configuration){ .parameters = cib->parameters,
+				       .is_stopped = 1 };
+	cib_deliver();
+	sim_file_remove(0, VOUCH_STATEDIR "/" SIM_RESOURCE "/journal");
+	sim_file_remove(0, VOUCH_STATEDIR "/" SIM_RESOURCE "/incarnation");
+	(void)event_find("manual-primary")->apply(target);
+	(void)sim_run(DETECTION_MS);
+	pg_write_commit(&pg_servers[0])->rows = NULL;
+	(void)sim_run(DETECTION_MS);
+	adoption_run(NULL);
+	return 1;
+}
+
 static int evidence_main(int argc, char **argv)
 {
 	VOUCH_LOCAL(struct vouch_evidence, evidence);
@@ -107,7 +131,7 @@ static unsigned majority_find(void)
 static const char *outage_examine(void)
 {
 	const int64_t end = sim_now() + OUTAGE_MS;
-	const char *result = "no responding server has every commit";
+	const char *result = "no working server has every commit";
 
 	(void)sim_run(DETECTION_MS);
 	while (sim_now() < end)
@@ -124,6 +148,8 @@ static const char *outage_examine(void)
 	EACH_NODE (node, majority_find()) {
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
 		    !pg_servers[node].faults.rejects_members &&
+		    !pg_servers[node].faults.blocks_wal &&
+		    !sim_disk_error(node) &&
 		    oracle_missing_count(node) == 0) {
 			(void)evidence_print(
 				(struct sim_target){ .node = node });
@@ -148,6 +174,8 @@ static const struct sim_event events[] = {
 	{ "clients-stop", 0, clients_stop, NULL, 1 },
 	{ "commit", 0, one_commit, NULL, 1 },
 	{ "receipts-skipped", 0, receipts_skip, NULL, 1 },
+	{ "reclone", 0, reclone, NULL, 1 },
+	{ "setup-repeated", 0, setup_repeat, NULL, 1 },
 	{ "evidence", 0, evidence_print, NULL, 1 },
 	{ "print-loss", 0, loss_print, NULL, 1 },
 	{ "print-outage", 0, outage_print, NULL, 1 },
