@@ -2,6 +2,7 @@
 /* Collects the cluster manager's facts: its view, its nodes, the fencing
  * history, and the records that it keeps for vouch. */
 #include "evidence/collect.h"
+#include "evidence/assertion.h"
 #include "evidence/collection.h"
 #include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
@@ -409,8 +410,8 @@ assertion_add(struct vouch_collection *collection,
 			   from->operator_name);
 }
 
-/* An override asserts that the node holds neither the newest epoch nor the last
- * one that it was granted. It does not apply to any later epoch. */
+/* An override asserts that the node holds neither the newest epoch nor any
+ * that it was granted. It does not apply to any later epoch. */
 enum vouch_error_code
 vouch__collect_assertions(struct vouch_collection *collection,
 			  const struct vouch_assertion_text *assertions,
@@ -438,6 +439,7 @@ vouch__collect_assertions(struct vouch_collection *collection,
 			code = assertion_add(collection, &assertions[i], own);
 		if (code != VOUCH_OK)
 			return code;
+		vouch__assertion_extend(evidence);
 	}
 	return VOUCH_OK;
 }
