@@ -14,12 +14,15 @@
 #include "engines/postgresql/admin/upgrade.h"
 #include "explain/phrase.h"
 #include "explain/remedy.h"
+#include "explain/stop.h"
 #include "kernel/decide.h"
+#include "kernel/proof/proof_receipt.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
 #include "records/history/histories.h"
 #include "records/peers/peer_positions.h"
+#include "records/sites/sites.h"
 #include "storage/state_file.h"
 
 /* --- the plan, which permits nothing -------------------------------------- */
@@ -29,13 +32,6 @@ enum { ASK_MS = 60000 };
 struct vouch_deadline vouch__branch_soon(void)
 {
 	return vouch__deadline_in(ASK_MS);
-}
-
-enum vouch_error_code vouch__branch_collect(struct vouch_branching *it)
-{
-	return vouch__collect_branch(it->context, it->kind, it->upgrade,
-				     &it->progress, vouch__branch_soon(),
-				     &it->evidence, it->error);
 }
 
 static const struct vouch_finding *unproven(const struct vouch_verdict *verdict,
@@ -49,6 +45,66 @@ static const struct vouch_finding *unproven(const struct vouch_verdict *verdict,
 			return finding;
 	}
 	return NULL;
+}
+
+/* Omits the former members, unless a grant still names one of them. */
+static void former_members_omit(struct vouch_evidence *evidence,
+				uint32_t members)
+{
+	struct vouch_fencing_history *fencing = &evidence->fencing;
+	uint32_t kept = 0;
+
+	for (uint32_t node = members; node < evidence->node_count; node++)
+		for (uint32_t i = 0; i < evidence->grant_count; i++)
+			if (vouch__takes_part(evidence, i, (uint8_t)node))
+				return;
+	VOUCH_EACH (entry, fencing->entries, fencing->count)
+		if (entry->node < members)
+			fencing->entries[kept++] = *entry;
+	fencing->count = kept;
+	evidence->node_count = members;
+}
+
+/* The evidence of a running candidate omits the grants before its epoch. After
+ * the stop, such grants must not veto for a removed member or a reused epoch.
+ * Rule 310 reads no grant before the last one that happened (P6-A1). */
+static void older_grants_omit(struct vouch_evidence *evidence, uint32_t members)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	uint64_t last = 0;
+	uint32_t kept = 0;
+
+	vouch__decide(evidence, verdict);
+	if (!unproven(verdict, VOUCH_RULE_CLASS, VOUCH_RULE_GRANTS_AGREE))
+		return;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (vouch__grant_happened(grant) && grant->epoch > last)
+			last = grant->epoch;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->epoch >= last)
+			evidence->grants[kept++] = *grant;
+	evidence->grant_count = kept;
+	former_members_omit(evidence, members);
+}
+
+static int is_loss_or_restore(const struct vouch_branching *it)
+{
+	return it->kind == VOUCH_KIND_ACCEPTED_LOSS ||
+	       it->kind == VOUCH_KIND_RESTORE;
+}
+
+enum vouch_error_code vouch__branch_collect(struct vouch_branching *it)
+{
+	struct vouch_evidence *evidence = &it->evidence;
+
+	VOUCH_TRY(vouch__collect_branch(it->context, it->kind, it->upgrade,
+					&it->progress, vouch__branch_soon(),
+					evidence, it->error));
+	if (is_loss_or_restore(it) && !vouch__sites_are_known(it->config) &&
+	    evidence->nodes[evidence->request.candidate].probe.condition ==
+		    VOUCH_ABSENT)
+		older_grants_omit(evidence, it->config->member_count);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code veto_report(struct vouch_branching *it,
@@ -74,10 +130,26 @@ static enum vouch_error_code veto_report(struct vouch_branching *it,
  * well. */
 static uint64_t other_history(const struct vouch_branching *it)
 {
-	return it->kind == VOUCH_KIND_ACCEPTED_LOSS ||
-			       it->kind == VOUCH_KIND_RESTORE
+	return is_loss_or_restore(it)
 		       ? vouch__history_other(&it->evidence.history)
 		       : 0;
+}
+
+/* Returns true if the stop of the database ends that veto. The claim is decided
+ * after the real stop (P6-A1). */
+static int ends_with_stop(const struct vouch_branching *it,
+			  const struct vouch_finding *finding)
+{
+	VOUCH_LOCAL(struct vouch_evidence, stopped);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+
+	if (!is_loss_or_restore(it) ||
+	    (finding->rule != VOUCH_RULE_GRANTS_AGREE &&
+	     finding->rule != VOUCH_RULE_EXCLUSION))
+		return 0;
+	vouch__stop_suppose(&it->evidence, stopped);
+	vouch__decide(stopped, verdict);
+	return !unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_OTHERS);
 }
 
 enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
@@ -101,6 +173,8 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	finding = unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_FORM);
 	if (!finding)
 		finding = unproven(verdict, first, pending - 1);
+	if (finding && ends_with_stop(it, finding))
+		finding = unproven(verdict, VOUCH_RULE_OTHERS + 1, pending - 1);
 	if (!finding)
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);
@@ -140,6 +214,10 @@ static uint8_t promotable_find(struct promotion_trial *trial)
 
 static int may_lack_commits(const struct vouch_verdict *verdict)
 {
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->reason == VOUCH_R_GRANTS_DISAGREE ||
+		    finding->reason == VOUCH_R_LINEAGE_NUMBER)
+			return 1;
 	return unproven(verdict, VOUCH_RULE_AUTHORISED_FORK,
 			VOUCH_RULE_AUTHORISED_FORK) ||
 	       unproven(verdict, VOUCH_RULE_COVERAGE,

@@ -3,7 +3,6 @@
 #include "commands/data_loss.h"
 
 #include "commands/members.h"
-#include "diagnosis/cluster_snapshot.h"
 #include "evidence/collect.h"
 #include "kernel/decide.h"
 #include "records/authority/operator_records.h"
@@ -45,19 +44,6 @@ enum vouch_error_code loss_find(const struct vouch_call *call,
 	if (vouch__loss_case(evidence, verdict, loss))
 		vouch__loss_measure(context, evidence, verdict, loss);
 	return VOUCH_OK;
-}
-
-const struct vouch_loss_offer *
-vouch__loss_offer_observe(struct vouch_call *call,
-			  struct vouch_loss_offer *offer)
-{
-	VOUCH_LOCAL(struct look, snapshot);
-
-	/* Without a snapshot there is no offer. */
-	(void)!snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
-			     snapshot, VOUCH_IGNORED);
-	*offer = snapshot->offer;
-	return offer;
 }
 
 void loss_show(const struct vouch_loss *loss, FILE *out)

@@ -18,11 +18,6 @@ VOUCH_MUST_CHECK enum vouch_error_code loss_find(const struct vouch_call *call,
 						 struct vouch_loss *loss,
 						 struct vouch_error *error);
 
-/* Fills in and returns the loss that vouch status would offer to accept. */
-const struct vouch_loss_offer *
-vouch__loss_offer_observe(struct vouch_call *call,
-			  struct vouch_loss_offer *offer);
-
 /* Describes the loss, and the invariant that is waived. */
 void loss_show(const struct vouch_loss *loss, FILE *out);
 

@@ -29,6 +29,11 @@ struct json_object *vouch__status_document(const struct look *snapshot);
 void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out);
 
+/* For `vouch check` and `vouch explain`: gets the advice of `vouch status` on
+ * the present outage, without its cause. It is empty if there is none. */
+void vouch__advice_observe(struct vouch_call *call,
+			   struct vouch_summary *advice);
+
 /* These add fields to the document. */
 void status_details_put(const struct look *snapshot, struct json_object *json);
 void status_verdicts_put(const struct look *snapshot, struct json_object *json);

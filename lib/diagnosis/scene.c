@@ -87,11 +87,32 @@ static const struct vouch_grant *last_grant(const struct vouch_scene *scene)
 	return last;
 }
 
+/* Without the grants, only their WAL shows which of two primaries is newer. */
+static uint8_t newest_of_primaries(const struct vouch_scene *scene)
+{
+	const struct vouch_node *nodes = scene->evidence->nodes;
+	struct vouch_node_set writable;
+	uint8_t newest = VOUCH_NO_NODE;
+	uint64_t epoch = 0;
+
+	vouch__scene_writable(scene, &writable);
+	VOUCH_EACH (node, writable.nodes, writable.count) {
+		const struct vouch_probe *probe = &nodes[*node].probe;
+
+		if (probe->epoch > epoch &&
+		    probe->timeline == probe->epoch_timeline) {
+			epoch = probe->epoch;
+			newest = *node;
+		}
+	}
+	return writable.count > 1 ? newest : VOUCH_NO_NODE;
+}
+
 uint8_t vouch__scene_last_primary(const struct vouch_scene *scene)
 {
 	const struct vouch_grant *last = last_grant(scene);
 
-	return last ? last->holder : VOUCH_NO_NODE;
+	return last ? last->holder : newest_of_primaries(scene);
 }
 
 uint32_t vouch__scene_confirmations(const struct vouch_scene *scene)
@@ -359,6 +380,18 @@ static void retries_forget(struct vouch_fencing_history *history)
 	history->count = kept;
 }
 
+static int replacement_find(const struct vouch_remedies *remedies,
+			    struct vouch_change *promote)
+{
+	VOUCH_EACH (set, remedies->sets, remedies->count) {
+		if (set->changes[0].kind == VOUCH_CHANGE_PROMOTE) {
+			*promote = set->changes[0];
+			return 1;
+		}
+	}
+	return 0;
+}
+
 void vouch__candidate_find(struct vouch_scene *scene,
 			   struct vouch_evidence *changed,
 			   struct vouch_evidence *spare,
@@ -381,10 +414,9 @@ void vouch__candidate_find(struct vouch_scene *scene,
 		retries_forget(&changed->fencing);
 		vouch__remedies_find(changed, spare, verdict, remedies);
 		vouch__decide(changed, verdict);
-		if (verdict->permitted == 1 || remedies->count == 0 ||
-		    remedies->sets[0].changes[0].kind != VOUCH_CHANGE_PROMOTE)
+		if (verdict->permitted == 1 ||
+		    !replacement_find(remedies, &promote))
 			break;
-		promote = remedies->sets[0].changes[0];
 	}
 	candidate->evidence = changed;
 	candidate->verdict = verdict;

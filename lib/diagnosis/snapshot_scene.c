@@ -254,6 +254,39 @@ static void start_advise(struct look *snapshot)
 		VOUCH_COPY(snapshot->scene.mend[snapshot->here], "vouch start");
 }
 
+/* Each of these files can prevent a promotion, and the agent recreates it. A
+ * node without its marker must also give up its incarnation (P6-A1). */
+static void damage_advise(struct look *snapshot)
+{
+	static const enum vouch_state_file files[] = { VOUCH_FILE_CONTRACT,
+						       VOUCH_FILE_MEMBERS,
+						       VOUCH_FILE_NOTED,
+						       VOUCH_FILE_MARKER };
+	const char *directory = snapshot->config->state_dir;
+	char *mend = snapshot->scene.mend[snapshot->here];
+
+	if (strspn(directory, VOUCH_ALPHANUMERIC "/._-") < strlen(directory))
+		return;
+	VOUCH_EACH (file, files, VOUCH_COUNT(files)) {
+		VOUCH_OWNED_JSON(content) = NULL;
+		const int is_marker = *file == VOUCH_FILE_MARKER;
+		struct vouch_error why = { 0 };
+
+		if ((is_marker && snapshot->probes[snapshot->here].condition !=
+					  VOUCH_ABSENT) ||
+		    vouch__state_read(snapshot->config, *file, &content,
+				      &why) != VOUCH_E_CORRUPT ||
+		    !strstr(why.text, " is corrupt"))
+			continue;
+		if (vouch__build(mend, VOUCH_TEXT_SIZE, NULL, "rm -f %s%s%s/%s",
+				 is_marker ? directory : "",
+				 is_marker ? "/incarnation " : "", directory,
+				 vouch__state_files[*file].name) != VOUCH_OK)
+			mend[0] = '\0';
+		return;
+	}
+}
+
 /* Only a standby that could be reported as replaying is queried twice. */
 static int replay_stands(struct vouch_context *context,
 			 struct vouch_deadline deadline,
@@ -449,6 +482,8 @@ void snapshot_situation_find(struct vouch_context *context,
 	replay_describe(snapshot);
 	members_describe(context, deadline, snapshot);
 	vouch__scene_writable(scene, &writable);
+	if (writable.count == 0 && vouch__scene_is_managed(scene))
+		damage_advise(snapshot);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
 			      vouch__scene_name(scene, writable.nodes[0]),

@@ -5,6 +5,7 @@
  */
 #include "diagnosis/reports.h"
 
+#include "call/call.h"
 #include "common/json.h"
 #include "common/privilege.h"
 #include "diagnosis/sites/site_view.h"
@@ -114,6 +115,32 @@ enum vouch_error_code vouch__status_json(struct vouch_call *call,
 		code = VOUCH_NO_MEMORY(error);
 	vouch__cluster_snapshot_release(snapshot);
 	return code;
+}
+
+void vouch__advice_observe(struct vouch_call *call,
+			   struct vouch_summary *advice)
+{
+	/* A veto and its cause take two sentences. */
+	enum { CAUSE = 2, ROOM = VOUCH_SUMMARY_SENTENCES - CAUSE };
+	VOUCH_LOCAL(struct look, snapshot);
+	const struct vouch_summary *status = &snapshot->summary;
+	uint32_t first;
+
+	memset(advice, 0, sizeof(*advice));
+	/* Without Pacemaker, the operator chooses the candidate. */
+	if (strcmp(call->config.manager, "none") == 0 ||
+	    snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
+			  snapshot, VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__scene_primary(&snapshot->scene) != VOUCH_NO_NODE)
+		return;
+	advice->offer =
+		status->offer.count > 0 ? status->offer : snapshot->offer;
+	advice->command = status->command;
+	first = status->has_long_first_line ? CAUSE
+		: status->count > ROOM	    ? status->count - ROOM
+					    : 0;
+	while (first < status->count)
+		advice->sentences[advice->count++] = status->sentences[first++];
 }
 
 enum { NODE, ROLE, STATE, BEHIND, NEXT };

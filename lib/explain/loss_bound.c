@@ -56,7 +56,8 @@ static int may_lack_grants(const struct vouch_verdict *verdict)
 {
 	for (int i = 0; i < verdict->finding_count; i++)
 		if (verdict->findings[i].outcome == VOUCH_UNPROVEN &&
-		    (verdict->findings[i].rule == VOUCH_RULE_SUSPENDED ||
+		    (verdict->findings[i].rule == VOUCH_RULE_GRANTS_AGREE ||
+		     verdict->findings[i].rule == VOUCH_RULE_SUSPENDED ||
 		     verdict->findings[i].rule == VOUCH_RULE_RAISE_KEPT ||
 		     (verdict->findings[i].rule > VOUCH_RULE_READY &&
 		      verdict->findings[i].rule < VOUCH_RULE_BRANCH_CLEAN)))
@@ -85,7 +86,7 @@ static int is_excluded(const struct vouch_verdict *verdict)
 
 /* --- the case --- */
 
-/* Under a veto of rule 700 or 855, what may be lost is not the last known
+/* Under a veto of rule 150, 700 or 855, what may be lost is not the last known
  * primary's. */
 static void missing_witness_name(const struct vouch_evidence *evidence,
 				 const struct vouch_verdict *verdict,
@@ -93,7 +94,13 @@ static void missing_witness_name(const struct vouch_evidence *evidence,
 {
 	for (int i = 0; i < verdict->finding_count; i++) {
 		const struct vouch_finding *finding = &verdict->findings[i];
+		const uint16_t other =
+			finding->node == evidence->request.candidate
+				? finding->node_b
+				: finding->node;
 
+		if (finding->reason == VOUCH_R_GRANTS_DISAGREE)
+			VOUCH_COPY(loss->lost, evidence->nodes[other].name);
 		if ((finding->rule == VOUCH_RULE_WITNESSED ||
 		     finding->rule == VOUCH_RULE_SUSPENDED) &&
 		    finding->outcome == VOUCH_UNPROVEN)

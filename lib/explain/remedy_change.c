@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The elementary changes: which mean something here, and what each does to the
  * evidence. */
+#include "evidence/assertion.h"
 #include "explain/remedy.h"
+#include "explain/stop.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
 
@@ -61,6 +63,16 @@ static int is_member_of_both(const struct vouch_evidence *evidence,
 	return vouch__is_member(&evidence->before, node->cluster_id) &&
 	       vouch__is_member(&evidence->after, node->cluster_id) &&
 	       node->online == VOUCH_YES && node->unclean == VOUCH_NO;
+}
+
+int vouch__is_stoppable(const struct vouch_evidence *evidence, uint8_t node)
+{
+	const struct vouch_node *of = &evidence->nodes[node];
+
+	return vouch__managed(evidence) && is_member_of_both(evidence, of) &&
+	       is_standby(of) && of->probe.promoting == VOUCH_NO &&
+	       of->probe.incarnation[0] != '\0' &&
+	       of->operations.in_flight == VOUCH_NO;
 }
 
 static int grant_is_open(const struct vouch_evidence *evidence, uint8_t node)
@@ -171,7 +183,9 @@ static int node_change_applies(const struct vouch_evidence *evidence,
 	case VOUCH_CHANGE_ASSERT:
 		return is_silent(node) && !candidate;
 	case VOUCH_CHANGE_VOID:
-		return grant_is_open(evidence, i);
+		/* A running standby has reported all that it knows. */
+		return grant_is_open(evidence, i) &&
+		       !vouch__is_stoppable(evidence, i);
 	case VOUCH_CHANGE_CLASS:
 		return managed && node->node_class != VOUCH_CLASS_MEMBER;
 	case VOUCH_CHANGE_PROMOTE:
@@ -469,6 +483,7 @@ static void node_assert(struct vouch_evidence *evidence, uint8_t i)
 	assertion->epoch = vouch__newest_epoch(evidence);
 	assertion->operator_name[0] = '?';
 	assertion->reason[0] = '?';
+	vouch__assertion_extend(evidence);
 }
 
 static void grants_void(struct vouch_evidence *evidence, uint8_t node)
@@ -721,6 +736,21 @@ void vouch__changes_apply(const struct vouch_evidence *evidence,
 				change_apply(changed, &changes[i]);
 		}
 	}
+	orders_renew(changed);
+}
+
+void vouch__stop_suppose(const struct vouch_evidence *evidence,
+			 struct vouch_evidence *changed)
+{
+	evidence_copy(changed, evidence);
+	for (uint8_t i = 0; i < evidence->node_count; i++)
+		if (vouch__is_stoppable(evidence, i))
+			node_stop(changed, &changed->nodes[i]);
+	/* Only a running server reports the grants in its WAL. */
+	changed->grant_count = 0;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->source != VOUCH_SOURCE_LOG)
+			changed->grants[changed->grant_count++] = *grant;
 	orders_renew(changed);
 }
 

@@ -4,6 +4,8 @@
 #include <ctype.h>
 
 #include "explain/loss_bound.h"
+#include "explain/stop.h"
+#include "kernel/decide.h"
 #include "kernel/rules.h"
 #include "summary/loss_text.h"
 #include "summary/refused_part.h"
@@ -151,6 +153,17 @@ static int is_here(const struct vouch_refused *refused)
 	       refused->evidence->nodes[refused->last].online == VOUCH_YES;
 }
 
+/* Returns the first change that starts or excludes a node, or NULL. The next
+ * `vouch status` advises the rest. */
+static const struct vouch_change *first_step(const struct vouch_remedy *set)
+{
+	VOUCH_EACH (change, set->changes, set->count)
+		if (change->kind >= VOUCH_CHANGE_ANSWER &&
+		    change->kind <= VOUCH_CHANGE_ASSERT)
+			return change;
+	return NULL;
+}
+
 /* What is left where it never does. */
 static void last_gone(struct vouch_refused *refused)
 {
@@ -160,9 +173,9 @@ static void last_gone(struct vouch_refused *refused)
 	const char *asked = vouch__refused_asked(refused);
 	char from[VOUCH_FROM_SIZE], text[VOUCH_SENTENCE_SIZE / 2];
 	char never[VOUCH_NAME_SIZE + 32];
-	enum vouch_change_kind kind = other && other->count == 1
-					      ? other->changes[0].kind
-					      : VOUCH_CHANGE_COLLECT;
+	const struct vouch_change *first = other ? first_step(other) : NULL;
+	const enum vouch_change_kind kind =
+		first ? first->kind : VOUCH_CHANGE_COLLECT;
 
 	if (other)
 		(void)vouch__refused_from(refused, other, from);
@@ -171,13 +184,14 @@ static void last_gone(struct vouch_refused *refused)
 	else
 		VOUCH_PRINT(never, "%s cannot come back", last);
 	if (kind == VOUCH_CHANGE_ANSWER) {
-		vouch__refused_back(refused, other->changes[0].node, text,
-				    sizeof(text));
+		vouch__refused_back(refused, first->node, text, sizeof(text));
 		text[0] = (char)tolower((unsigned char)text[0]);
 		vouch__summary_say(refused->summary, from,
 				   "If %s, %s. Then, on %s, run:", never, text,
 				   asked);
 		vouch__refused_again(refused, "");
+	} else if (kind == VOUCH_CHANGE_FENCE && first->node != refused->last) {
+		vouch__refused_step(refused, first, from);
 	} else if (kind == VOUCH_CHANGE_FENCE) {
 		vouch__summary_say(refused->summary, from,
 				   "If %s, fence %s. On %s, run:", never, last,
@@ -190,10 +204,16 @@ static void last_gone(struct vouch_refused *refused)
 			refused->summary, from,
 			"If %s, power %s off by hand. Once it is off, run on "
 			"%s:",
-			never,
-			vouch__refused_name(refused, other->changes[0].node),
+			never, vouch__refused_name(refused, first->node),
 			asked);
-		vouch__refused_off(refused, other->changes[0].node);
+		vouch__refused_off(refused, first->node);
+	} else if (is_here(refused)) {
+		vouch__summary_say(
+			refused->summary, "cluster: operations",
+			"If Pacemaker does not start that server, run:");
+		vouch__summary_type(refused->summary, "",
+				    "crm_resource --refresh --resource %s",
+				    refused->evidence->cluster);
 	} else if (refused->lead->rule >= VOUCH_RULE_ORDER &&
 		   !vouch__managed(refused->evidence)) {
 		vouch__summary_say(refused->summary, "no remedy without it",
@@ -289,52 +309,6 @@ static void witness_returns(struct vouch_refused *refused)
 
 /* --- no change would help --- */
 
-/* Returns the finding of a disowned epoch whose primary runs as another
- * incarnation, or NULL. */
-static const struct vouch_finding *
-replaced_holder_find(const struct vouch_refused *refused)
-{
-	const struct vouch_evidence *evidence = refused->evidence;
-
-	if (!vouch__managed(evidence) ||
-	    (refused->lead->reason != VOUCH_R_DISOWNED &&
-	     refused->lead->reason != VOUCH_R_LINEAGE_ROGUE))
-		return NULL;
-	VOUCH_EACH (finding, refused->verdict->findings,
-		    refused->verdict->finding_count) {
-		const struct vouch_probe *probe;
-		struct vouch_grant_view view;
-
-		if (finding->reason != VOUCH_R_DISOWNED)
-			continue;
-		probe = &evidence->nodes[finding->node_b].probe;
-		view = vouch__grant_of(evidence, (uint64_t)finding->value[0]);
-		if (view.known && probe->in_recovery == VOUCH_YES &&
-		    strcmp(probe->incarnation, view.grant->incarnation) != 0)
-			return finding;
-	}
-	return NULL;
-}
-
-static void holder_replaced(struct vouch_refused *refused,
-			    const struct vouch_finding *finding)
-{
-	const char *name = vouch__refused_name(refused, finding->node_b);
-	char from[VOUCH_FROM_SIZE];
-
-	(void)vouch__refused_finding(finding, from);
-	vouch__summary_say(refused->summary, from,
-			   "The data directory or the state directory on %s "
-			   "was replaced, so vouch cannot prove that %s still "
-			   "has every commit.",
-			   name, name);
-	vouch__summary_say(refused->summary, from,
-			   "To continue with the data on %s, run on %s:", name,
-			   name);
-	vouch__summary_type(refused->summary, name, "vouch accept-loss");
-	brief_set(refused, "Check ", name, "");
-}
-
 static void reason_mend(struct vouch_refused *refused)
 {
 	const struct vouch_refused_reason *row =
@@ -361,28 +335,32 @@ static void reason_mend(struct vouch_refused *refused)
 	vouch__summary_type(refused->summary, asked, "vouch check --proof");
 }
 
-/* --- going on with a loss --- */
+/* --- the last resort --- */
 
-/* The node may decide, its standby runs, nobody writes or is being fenced, the
- * copies have one history, and commits may be missing. */
+static int has_two_sides(const struct vouch_finding *finding)
+{
+	return finding->reason == VOUCH_R_GRANTS_DISAGREE ||
+	       finding->reason == VOUCH_R_LINEAGE_NUMBER;
+}
+
+/* The node may decide, its standby runs, nobody writes or is being fenced, all
+ * nodes have the same database, and commits may be missing. */
 static int lacks_commits(const struct vouch_verdict *verdict)
 {
 	int lacks = 0;
 
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		if (finding->outcome != VOUCH_UNPROVEN ||
 		    finding->rule == VOUCH_RULE_AUTHORIZED)
 			continue;
-		if (finding->reason == VOUCH_R_LINEAGE_ROGUE) {
+		if (finding->reason == VOUCH_R_LINEAGE_ROGUE ||
+		    has_two_sides(finding)) {
 			lacks = 1;
 			continue;
 		}
 		if (finding->rule < VOUCH_RULE_EXCLUSION ||
 		    (finding->rule >= VOUCH_RULE_SYSTEM &&
 		     finding->rule < VOUCH_RULE_ORDER) ||
-		    finding->reason == VOUCH_R_AHEAD_EPOCH ||
 		    finding->reason == VOUCH_R_FENCING_PENDING ||
 		    finding->reason == VOUCH_R_READY_ABSENT)
 			return 0;
@@ -396,143 +374,198 @@ static int lacks_commits(const struct vouch_verdict *verdict)
 	return lacks;
 }
 
-static int needs_a_return(const struct vouch_remedy *set)
+static int needs_a_return(const struct vouch_evidence *evidence,
+			  const struct vouch_remedy *set)
 {
-	for (uint32_t i = 0; i < set->count; i++) {
-		if (set->changes[i].kind == VOUCH_CHANGE_ANSWER)
+	VOUCH_EACH (change, set->changes, set->count)
+		if (change->kind == VOUCH_CHANGE_ANSWER ||
+		    (change->kind == VOUCH_CHANGE_VOID &&
+		     evidence->nodes[change->node].probe.condition ==
+			     VOUCH_ABSENT))
 			return 1;
-	}
 	return 0;
 }
 
-static int last_may_write(const struct vouch_refused *refused)
+/* Returns a former primary that may still write, or VOUCH_NO_NODE. */
+static uint8_t unexcluded_find(const struct vouch_refused *refused,
+			       int is_stoppable)
 {
-	for (int i = 0; i < refused->verdict->finding_count; i++) {
-		const struct vouch_finding *finding =
-			&refused->verdict->findings[i];
+	const struct vouch_evidence *evidence = refused->evidence;
 
+	VOUCH_EACH (finding, refused->verdict->findings,
+		    refused->verdict->finding_count)
 		if (finding->rule == VOUCH_RULE_EXCLUSION &&
 		    finding->outcome == VOUCH_UNPROVEN &&
-		    finding->node == refused->last)
-			return 1;
-	}
-	return 0;
+		    finding->reason != VOUCH_R_FENCING_PENDING &&
+		    finding->node < evidence->node_count &&
+		    finding->node != evidence->request.candidate &&
+		    vouch__is_stoppable(evidence, (uint8_t)finding->node) ==
+			    is_stoppable)
+			return (uint8_t)finding->node;
+	return VOUCH_NO_NODE;
 }
 
 /* Accepting data loss is no exclusion (P6-A1). Never advise asserting that a
  * node is off while it is running. */
-static void exclusion_first(struct vouch_refused refused,
+static void exclusion_first(struct vouch_refused refused, uint8_t node,
 			    struct vouch_loss_offer *offer)
 {
-	const struct vouch_node *last = &refused.evidence->nodes[refused.last];
+	const struct vouch_node *of = &refused.evidence->nodes[node];
 	struct vouch_summary step = { .count = 0 };
 
 	refused.summary = &step;
-	offer->is_by_hand = last->online == VOUCH_NO &&
-			    last->probe.condition == VOUCH_ABSENT &&
-			    !vouch__is_present(refused.evidence, refused.last);
+	VOUCH_COPY(offer->loss.lost, of->name);
+	offer->is_by_hand = of->online == VOUCH_NO &&
+			    of->probe.condition == VOUCH_ABSENT &&
+			    !vouch__is_present(refused.evidence, node);
 	if (offer->is_by_hand)
-		vouch__refused_off(&refused, refused.last);
+		vouch__refused_off(&refused, node);
 	else
 		vouch__summary_type(&step, vouch__refused_asked(&refused),
-				    "stonith_admin --fence %s", last->name);
+				    "stonith_admin --fence %s", of->name);
 	offer->first = step.command;
 }
 
-/* Returns true if the last primary runs as a standby, and cannot prove that it
- * still has its WAL. Waiting for that node is then no remedy. */
-static int has_last_lost_wal(const struct vouch_refused *refused)
+/* A verdict ends before rule 700 while `writer` is not excluded. */
+static int loss_case_find(const struct vouch_refused *refused, uint8_t writer,
+			  struct vouch_loss *loss)
 {
-	const struct vouch_evidence *evidence = refused->evidence;
-	const struct vouch_grant_view view = vouch__grant_of(
-		evidence,
-		vouch__last_epoch(evidence, vouch__newest_epoch(evidence) + 1));
-	const struct vouch_node *last;
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, tried);
+	const struct vouch_change off[] = { { VOUCH_CHANGE_CONFIRM, writer },
+					    { VOUCH_CHANGE_ASSERT, writer } };
 
-	if (!view.known || view.holder >= evidence->node_count)
+	if (lacks_commits(refused->verdict))
+		return vouch__loss_case(refused->evidence, refused->verdict,
+					loss);
+	if (writer == VOUCH_NO_NODE ||
+	    refused->verdict->deciding_rule != VOUCH_RULE_EXCLUSION)
 		return 0;
-	last = &evidence->nodes[view.holder];
-	if (last->probe.condition != VOUCH_PRESENT ||
-	    last->probe.in_recovery != VOUCH_YES ||
-	    last->probe.log_exhausted != VOUCH_YES ||
-	    last->probe.incarnation[0] == '\0')
-		return 0;
-	return strcmp(last->probe.incarnation, view.grant->incarnation) != 0 ||
-	       refused->lead->reason == VOUCH_R_HOLDER_SHORT ||
-	       (last->noted.condition == VOUCH_PRESENT &&
-		!vouch__keeps_noted(last));
+	vouch__changes_apply(refused->evidence, off, 2, changed);
+	vouch__decide(changed, tried);
+	return lacks_commits(tried) && vouch__loss_case(changed, tried, loss);
 }
 
-/* Only where each way without a loss needs a node that may never come back. */
+/* Returns the running node that rule 744 prefers to `node`, or VOUCH_NO_NODE.
+ */
+static uint8_t further_find(const struct vouch_evidence *evidence, uint8_t node)
+{
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, tried);
+	const struct vouch_change move = { VOUCH_CHANGE_PROMOTE, node };
+
+	vouch__changes_apply(evidence, &move,
+			     node != evidence->request.candidate, changed);
+	VOUCH_EACH (other, changed->nodes, changed->node_count)
+		memset(&other->stopped, 0, sizeof(other->stopped));
+	changed->claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
+	changed->branch.directory.timeline =
+		evidence->nodes[node].probe.timeline;
+	vouch__decide(changed, tried);
+	VOUCH_EACH (finding, tried->findings, tried->finding_count)
+		if (finding->reason == VOUCH_R_BRANCH_BEHIND)
+			return (uint8_t)finding->node_b;
+	return VOUCH_NO_NODE;
+}
+
+/* Names the node on which the kernel would permit `vouch accept-loss`. */
+static void furthest_name(const struct vouch_evidence *evidence,
+			  struct vouch_loss *loss)
+{
+	uint8_t best = evidence->request.candidate;
+
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		const uint8_t further = further_find(evidence, best);
+
+		if (further == VOUCH_NO_NODE)
+			break;
+		best = further;
+	}
+	VOUCH_PRINT(loss->ahead, "%s",
+		    best == evidence->request.candidate
+			    ? ""
+			    : evidence->nodes[best].name);
+}
+
+/* Returns a standby whose restart may settle its open grant, or VOUCH_NO_NODE.
+ */
+static uint8_t unsettled_find(const struct vouch_evidence *evidence)
+{
+	const struct vouch_grant_view view =
+		vouch__grant_of(evidence, vouch__newest_epoch(evidence));
+
+	return view.known && view.outcome == VOUCH_GRANT_OPEN &&
+			       vouch__is_stoppable(evidence, view.holder)
+		       ? view.holder
+		       : VOUCH_NO_NODE;
+}
+
+/* Whatever the veto, a loss is offered if commits may be missing, and each
+ * remedy needs a node that may never come back. */
 static void loss_offer(struct vouch_refused *refused)
 {
+	const struct vouch_evidence *evidence = refused->evidence;
 	struct vouch_loss_offer *offer = &refused->summary->offer;
+	/* The command itself stops the standbys. */
+	const uint8_t writer = unexcluded_find(refused, 0);
 
-	if (!vouch__managed(refused->evidence) || !refused->remedies ||
-	    !lacks_commits(refused->verdict))
+	if (!vouch__managed(evidence) || !refused->remedies)
 		return;
-	offer->has_lost_wal =
-		(refused->lead->rule == VOUCH_RULE_COVERAGE ||
-		 refused->lead->reason == VOUCH_R_LINEAGE_ROGUE ||
-		 refused->lead->reason == VOUCH_R_ATTEST_INCARNATION) &&
-		has_last_lost_wal(refused);
-	/* An online witness that responds cannot regain its records. Any other
-	 * witness may still bring them. */
-	if (refused->lead->reason == VOUCH_R_WITNESS_FORGETFUL)
-		offer->has_lost_wal =
-			refused->evidence->nodes[refused->lead->node]
-				.probe.condition == VOUCH_PRESENT;
-	if (refused->last == VOUCH_NO_NODE && !offer->has_lost_wal &&
-	    refused->lead->rule < VOUCH_RULE_WITNESSED)
-		return;
-	for (uint32_t i = 0; i < refused->remedies->count; i++) {
-		if (!needs_a_return(&refused->remedies->sets[i]))
+	VOUCH_EACH (set, refused->remedies->sets, refused->remedies->count)
+		if (!needs_a_return(evidence, set))
 			return;
-	}
-	offer->has_other_way =
-		vouch__refused_without(refused, refused->last) != NULL;
-	if (!vouch__loss_case(refused->evidence, refused->verdict,
-			      &offer->loss))
+	if (!loss_case_find(refused, writer, &offer->loss))
 		return;
+	furthest_name(evidence, &offer->loss);
 	/* The node that is to continue must not be fenced first. */
-	if (refused->last != VOUCH_NO_NODE && last_may_write(refused) &&
-	    strcmp(offer->loss.ahead,
-		   vouch__refused_name(refused, refused->last)) != 0)
-		exclusion_first(*refused, offer);
+	if (writer != VOUCH_NO_NODE &&
+	    strcmp(offer->loss.ahead, evidence->nodes[writer].name) != 0)
+		exclusion_first(*refused, writer, offer);
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if (strcmp(node->name, offer->loss.lost) == 0)
+			offer->has_lost_wal =
+				node->probe.condition == VOUCH_PRESENT;
+	offer->has_other_way = has_two_sides(refused->lead) ||
+			       unsettled_find(evidence) != VOUCH_NO_NODE ||
+			       vouch__refused_without(refused, refused->last);
 	vouch__loss_offer_describe(offer);
 }
 
-/* The offer that follows has the only command that helps. */
-static void only_loss_remains(struct vouch_refused *refused)
+/* No small change leads to a permit. */
+static void last_resort_advise(struct vouch_refused *refused)
 {
 	static const char from[] = "no remedy without the last primary";
-	const struct vouch_evidence *evidence = refused->evidence;
+	const struct vouch_loss_offer *offer = &refused->summary->offer;
+	const struct vouch_change stop = { VOUCH_CHANGE_STOP,
+					   unexcluded_find(refused, 1) };
+	const struct vouch_change restart = {
+		VOUCH_CHANGE_RESTART, unsettled_find(refused->evidence)
+	};
 
-	vouch__summary_say(refused->summary, from,
-			   "No node can prove that it has every acknowledged "
-			   "commit. Waiting or restarting does not change "
-			   "that.");
-	VOUCH_EACH (row, evidence->admissions, evidence->admission_count) {
-		if (row->node >= evidence->node_count ||
-		    evidence->nodes[row->node].probe.condition != VOUCH_ABSENT)
-			continue;
+	if (offer->count == 0 && stop.node != VOUCH_NO_NODE &&
+	    refused->lead->rule == VOUCH_RULE_EXCLUSION)
+		vouch__refused_step(refused, &stop, from);
+	else if (offer->count == 0 || has_two_sides(refused->lead))
+		reason_mend(refused);
+	else if (restart.node != VOUCH_NO_NODE)
+		vouch__refused_step(refused, &restart, from);
+	else if (offer->has_lost_wal)
 		vouch__summary_say(refused->summary, from,
-				   "If possible, start %s first, because it "
-				   "may have more WAL.",
-				   evidence->nodes[row->node].name);
-		return;
-	}
+				   "No node can prove that it has every "
+				   "acknowledged commit.");
+	else
+		vouch__summary_say(refused->summary, from,
+				   "Start %s and its PostgreSQL server.",
+				   offer->loss.lost);
 }
 
 void vouch__refused_advise(struct vouch_refused *refused)
 {
-	const struct vouch_finding *replaced = replaced_holder_find(refused);
 	const struct vouch_remedy *set = refused->easiest;
 	const struct vouch_loss_offer *offer = &refused->summary->offer;
 	char from[VOUCH_FROM_SIZE] = "";
 
-	if (!replaced || refused->lead->reason != VOUCH_R_LINEAGE_ROGUE)
-		loss_offer(refused);
+	loss_offer(refused);
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
 	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)
@@ -553,18 +586,10 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	else if (lacks_witness(refused->lead) &&
 		 !(offer->count > 0 && offer->has_lost_wal))
 		witness_returns(refused);
-	else if (replaced)
-		holder_replaced(refused, replaced);
 	else if (refused->last_returns)
 		last_returns(refused);
 	else if (set)
 		vouch__refused_steps(refused, set);
-	else if (offer->count > 0 && offer->has_lost_wal)
-		only_loss_remains(refused);
-	else if (offer->count > 0 &&
-		 refused->lead->reason == VOUCH_R_LINEAGE_ROGUE &&
-		 !is_here(refused))
-		last_alone(refused);
 	else
-		reason_mend(refused);
+		last_resort_advise(refused);
 }

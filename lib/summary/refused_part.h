@@ -64,6 +64,9 @@ void vouch__refused_back(const struct vouch_refused *refused, uint8_t node,
 void vouch__refused_again(struct vouch_refused *refused, const char *first);
 /* The same, after the operator's confirmation that a node is off. */
 void vouch__refused_off(struct vouch_refused *refused, uint8_t node);
+/* Adds the command of one change. */
+void vouch__refused_step(struct vouch_refused *refused,
+			 const struct vouch_change *change, const char *from);
 /* Adds what the changes of a remedy take. */
 void vouch__refused_steps(struct vouch_refused *refused,
 			  const struct vouch_remedy *set);

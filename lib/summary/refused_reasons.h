@@ -44,7 +44,8 @@ ROW(CLASS_BAD) = { "@n is a remote node, a guest node or a bundle. vouch support
 ROW(CLASS_UNKNOWN) = { "@n is no longer a member of this database, or is not a node of the Pacemaker cluster.",
 		       "@n is not a cluster node", NULL, NULL },
 ROW(GRANTS_DISAGREE) = { "Two records of the same promotion contradict each other.",
-			 "two records of one promotion disagree", NULL, NULL },
+			 "two records of one promotion disagree",
+			 "Decide whose commits to keep. The manual has the steps under \"contradict each other\".", NULL },
 ROW(TOO_MANY) = { "This cluster has more nodes than vouch supports.",
 		  "the cluster has too many nodes", NULL, NULL },
 

@@ -6,6 +6,7 @@
  */
 #include "summary/refused_part.h"
 
+#include "explain/stop.h"
 #include "kernel/decide.h"
 #include "kernel/parts.h"
 #include "kernel/rules.h"
@@ -477,10 +478,25 @@ static int is_described_here(struct vouch_refused *refused,
 }
 
 /* A command for another node does not include the candidate's cleanup. */
-static void step_type(struct vouch_refused *refused,
-		      const struct vouch_change *change, const char *from)
+void vouch__refused_step(struct vouch_refused *refused,
+			 const struct vouch_change *change, const char *from)
 {
-	const struct step *step = &steps[change->kind];
+	/* Unlike a fenced node, a node in standby mode keeps its vote.
+	 * Pacemaker stops a vetoed server only after a cleanup. */
+	static const struct step stop = {
+		"PostgreSQL must stay stopped on @n until there is a primary. "
+		"To stop that server,",
+		"crm_standby --node @n --update on && crm_resource --cleanup "
+		"--resource @r --node @n",
+		0, 0
+	};
+	const struct step *step =
+		(change->kind == VOUCH_CHANGE_FENCE ||
+		 change->kind == VOUCH_CHANGE_STOP) &&
+				vouch__is_stoppable(refused->evidence,
+						    change->node)
+			? &stop
+			: &steps[change->kind];
 	const char *asked = vouch__refused_asked(refused);
 	const char *where = step->on_node
 				    ? vouch__refused_name(refused, change->node)
@@ -531,7 +547,9 @@ changes_describe(struct vouch_refused *refused, const struct vouch_remedy *set,
 			typed = change;
 			continue;
 		}
-		if (!step->what)
+		/* The last sentence introduces the command. */
+		if (!step->what ||
+		    refused->summary->count + 1 >= VOUCH_SUMMARY_SENTENCES)
 			continue;
 		step_fill(refused, step->what, change->node, text,
 			  sizeof(text));
@@ -554,7 +572,7 @@ void vouch__refused_steps(struct vouch_refused *refused,
 		refused, set, vouch__refused_from(refused, set, from));
 
 	if (typed && steps[typed->kind].command) {
-		step_type(refused, typed, from);
+		vouch__refused_step(refused, typed, from);
 	} else if (typed) {
 		off_advise(refused, typed->node, from);
 	} else if (set->changes[0].kind != VOUCH_CHANGE_QUORUM &&

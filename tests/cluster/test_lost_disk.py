@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The disk of a k=0 cluster's primary is gone, and its machine stays in the cluster. From the refusal to writing again by what the
 refusal prints, and nothing else (P6-S1, P6-O2)."""
+import json
 import os
 import re
 import sys
@@ -23,6 +24,29 @@ def record_check(report, it, node):
                  page[-900:])
 
 
+def advice_on(it, node):
+    """Returns the command that each report advises, in text and in JSON."""
+    found = {}
+    for command in ("status", "doctor", "check", "explain"):
+        text = it.on(node, "vouch", command, check=False).stdout.split("\n\n")[0]
+        found[command] = text.partition("\n    ")[2].partition("\n")[0]
+        document = json.loads(it.on(node, "vouch", "--output-as=json", command, check=False).stdout)
+        if command == "doctor":
+            found["doctor, JSON"] = "".join([one["mend"] for one in document if one["check"] == "promotion"][:1]).rpartition(": ")[2]
+        else:
+            found[command + ", JSON"] = document["summary"].get("type", "")
+    return found
+
+
+def advice_check(report, it):
+    """Only the CIB shows that n1 is in standby mode, so the evidence of the veto cannot lead to this advice."""
+    node = "n2" if it.decisions("n2") else "n3"
+    it.on(node, "crm_standby", "--node", "n1", "--update", "on")
+    agrees = it.becomes(lambda: set(advice_on(it, node).values()) == {"crm_standby --node n1 --delete"})
+    report.check("status, doctor, check and explain advise the same command", agrees, agrees or advice_on(it, node))
+    it.on(node, "crm_standby", "--node", "n1", "--delete")
+
+
 def disk(report):
     with lab("sd", "--sync-k", "0") as it:
         commits_strand(it)
@@ -37,6 +61,7 @@ def disk(report):
             for command in ("status", "explain"):
                 report.check("%s on %s states the bound" % (command, node), it.becomes(
                     lambda at=node, word=command: BOUND.search(it.on(at, "vouch", word, check=False).stdout)))
+        advice_check(report, it)
         node = goes_on(report, it, "n1")
         missing, (loss,) = missing_on(it, node), losses(it, node)
         report.check("the bound holds for the %d lost commits" % len(missing), missing and not outside(loss, missing), loss)

@@ -73,7 +73,7 @@ def no_quorum(it, report):
     code, verdict = it.asked("n2")
     report.check("no quorum, no-quorum-policy=ignore: vetoed by rule 220", code == 1 and failing(verdict, 220),
                  verdict["why"])
-    prints(it, report, "no quorum: check warns of the other partition", "n2", "check", 1, "check n1 or n3 first")
+    prints(it, report, "no quorum: check warns of the other partition", "n2", "check", 1, "n1 or n3", "Do not fence any node")
     prints(it, report, "no quorum: contract show names the other nodes", "n2", "contract show", 0, "n2 has no quorum", "n1 or n3")
     report.check("no quorum: n2 is still a standby", it.sql("n2", "select pg_is_in_recovery()") == "t", "it writes")
 

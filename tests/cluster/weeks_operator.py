@@ -16,7 +16,7 @@ commands: typing.Any = importlib.import_module("commands_campaign")
 CALM = "No action is needed"
 LIMIT_S, EFFECT_S, REPEATS = 400, 30, 3
 NODE = r"(n[0-9])[\w.-]*"
-STARTS = re.compile(r"(?:[Ss]tart|[Bb]ring|services on) {0}(?: or {0})?|[Pp]ower {0} on|If {0} is powered off".format(NODE))
+STARTS = re.compile(r"(?:[Ss]tart|[Bb]ring|services on) {0}(?: (?:or|and) {0})?|[Pp]ower {0} on|If {0} is powered off".format(NODE))
 STOPS = re.compile(r"[Pp]ower {0} off|that {0} is powered off".format(NODE))
 
 

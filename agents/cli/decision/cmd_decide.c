@@ -6,6 +6,7 @@
 #include "agents/cli/decision/decision.h"
 #include "api/database.h"
 #include "common/json.h"
+#include "diagnosis/reports.h"
 #include "kernel/rules.h"
 
 static enum cli_status no_arguments(const char *command, int argc, char **argv)
@@ -47,18 +48,24 @@ static enum cli_status already_write(const struct cli *cli, const char *document
 	return is_read ? CLI_DONE : CLI_FAILED;
 }
 
-static enum cli_status attempt_write(const struct cli *cli,
+static enum cli_status attempt_write(struct cli *cli,
 				     const struct vouch_attempt_result *result,
 				     enum cli_status status)
 {
 	const int dry_run = cli->call.dry_run;
+	/* vouch status does not know the assertions on this command line. */
+	const int needs_advice = dry_run && status == CLI_REFUSED &&
+				 cli->call.assert_down_count == 0;
+	struct vouch_summary advice;
 	char now[VOUCH_CLOCK_SIZE];
 
+	if (needs_advice)
+		vouch__advice_observe(&cli->call, &advice);
 	vouch__clock_utc(now);
 	/* A promotion has happened even if nobody reads of it. A check has not. */
 	if (result->verdict &&
 	    !decision_tell(cli, result->verdict, result->evidence,
-			   dry_run ? NULL : now, NULL) &&
+			   dry_run ? NULL : now, needs_advice ? &advice : NULL) &&
 	    dry_run && status == CLI_DONE)
 		return CLI_FAILED;
 	if (status != CLI_DONE || dry_run)

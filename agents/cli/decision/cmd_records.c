@@ -3,10 +3,10 @@
 #include <json-c/json.h>
 
 #include "agents/cli/decision/decision.h"
-#include "commands/data_loss.h"
 #include "common/json.h"
 #include "common/privilege.h"
 #include "diagnosis/history/history.h"
+#include "diagnosis/reports.h"
 #include "standby/divergence.h"
 #include "summary/loss_text.h"
 
@@ -301,7 +301,7 @@ static int reads_explain(const struct cli *cli)
 
 static enum cli_status
 decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
-		 const struct vouch_loss_offer *offer)
+		 const struct vouch_summary *advice)
 {
 	struct json_object *record = NULL;
 	enum cli_status decision = decision_find(cli, journal, id, &record);
@@ -310,7 +310,7 @@ decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 		return decision;
 	if (!decision_tell(cli, vouch__json_text(record, "verdict"),
 			   vouch__json_text(record, "evidence"),
-			   vouch__json_text(record, "time"), offer))
+			   vouch__json_text(record, "time"), advice))
 		decision = CLI_FAILED;
 	json_object_put(record);
 	return decision;
@@ -318,7 +318,7 @@ decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 
 static enum cli_status
 explain(struct cli *cli, struct vouch_journal *journal, const char *id,
-	const struct vouch_loss_offer *offer)
+	const struct vouch_summary *advice)
 {
 	if (id && strcmp(id, "reads") == 0) {
 		if (reads_explain(cli))
@@ -337,18 +337,18 @@ explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 	if ((cli->format == CLI_TEXT || (id && cli->format == CLI_JSON)) &&
 	    recovery_explain(cli, journal, id))
 		return CLI_DONE;
-	return decision_explain(cli, journal, id, offer);
+	return decision_explain(cli, journal, id, advice);
 }
 
 static enum cli_status journal_explain(struct cli *cli, const char *id,
-					   const struct vouch_loss_offer *offer)
+					   const struct vouch_summary *advice)
 {
 	struct vouch_journal *journal = NULL;
 	enum cli_status decision = record_journal_open(cli, &journal);
 
 	if (decision != CLI_DONE)
 		return decision;
-	decision = explain(cli, journal, id, offer);
+	decision = explain(cli, journal, id, advice);
 	vouch__journal_close(journal);
 	return decision;
 }
@@ -357,24 +357,20 @@ static enum cli_status journal_explain(struct cli *cli, const char *id,
  * program gets this node's last decision, whatever came after it. */
 static enum cli_status last_explain(struct cli *cli)
 {
-	struct vouch_loss_offer offer = { .count = 0 };
+	struct vouch_summary advice = { .count = 0 };
 	struct vouch_happening last;
 
-	if (cli->format != CLI_TEXT && cli->format != CLI_HTML)
-		return journal_explain(cli, NULL, NULL);
 	history_last_find(cli, &last);
-	if (last.loss)
+	if (last.loss && (cli->format == CLI_TEXT || cli->format == CLI_HTML))
 		return loss_explain(cli, last.loss);
-	if (last.end == VOUCH_END_DENIED &&
-	    strcmp(cli->call.config.manager, "none") != 0)
-		offer = *vouch__loss_offer_observe(
-			&cli->call, &(struct vouch_loss_offer){ 0 });
+	if (last.end != VOUCH_END_SUCCEEDED)
+		vouch__advice_observe(&cli->call, &advice);
 	if (cli->format == CLI_TEXT && history_last_write(cli, &last)) {
-		vouch__loss_offer_write(&offer, stdout);
-		offer.count = 0; /* once is enough */
+		vouch__summary_write(&advice, 0, stdout);
+		advice.offer.count = 0; /* once is enough */
 		(void)putchar('\n');
 	}
-	return journal_explain(cli, NULL, &offer);
+	return journal_explain(cli, NULL, &advice);
 }
 
 enum cli_status cmd_explain(struct cli *cli, int argc, char **argv)

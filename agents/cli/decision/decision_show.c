@@ -341,9 +341,23 @@ static enum vouch_error_code claim_write(const struct cli *cli,
 	return VOUCH_OK;
 }
 
+/* The veto and its cause stay. No loss is offered once the outage is over. */
+static void advice_replace(const struct vouch_summary *advice,
+			   struct vouch_summary *summary)
+{
+	summary->offer = advice->offer;
+	if (advice->count == 0 || summary->count <= 2)
+		return;
+	summary->count = 2;
+	VOUCH_EACH (sentence, advice->sentences, advice->count)
+		vouch__summary_say(summary, sentence->from, "%s",
+				   sentence->text);
+	summary->command = advice->command;
+}
+
 int decision_tell(const struct cli *cli, const char *verdict,
 		  const char *evidence, const char *time_utc,
-		  const struct vouch_loss_offer *offer)
+		  const struct vouch_summary *advice)
 {
 	struct vouch_error error = { 0 };
 	struct vouch_writers writers = { 0 };
@@ -365,8 +379,8 @@ int decision_tell(const struct cli *cli, const char *verdict,
 		when_text(time_utc, when);
 		vouch__decision_summarize(story, time_utc != NULL, when,
 					  &summary);
-		if (offer && offer->loss.epoch == summary.offer.loss.epoch)
-			summary.offer = *offer;
+		if (advice && !story->permitted)
+			advice_replace(advice, &summary);
 		promise_qualify(cli, verdict, story, time_utc, &summary,
 				&writers);
 		story->summary = vouch__summary_json(&summary);

@@ -196,6 +196,24 @@ static int is_to_go_on(struct new_history *it)
 		       VOUCH_YES;
 }
 
+/* A power failure can cost a recorded history its witnesses. Waiting for its
+ * promotion is then futile, and the loss must be accepted again. */
+static int is_vetoed_again(struct new_history *it)
+{
+	const struct vouch_evidence *evidence = &it->branch.evidence;
+	const enum vouch_claim_kind kind = it->branch.kind;
+	const int is_vetoed =
+		it->branch.progress.step == VOUCH_NEW_HISTORY_RECORDED &&
+		!it->is_disabled && loss_prepare(it) == VOUCH_OK &&
+		evidence->nodes[evidence->request.candidate]
+				.probe.in_recovery == VOUCH_YES &&
+		evidence->nodes[evidence->request.candidate]
+				.operations.in_flight == VOUCH_NO;
+
+	it->branch.kind = kind;
+	return is_vetoed;
+}
+
 /* --- the steps ------------------------------------------------------------ */
 
 /* Rule 744 compares only the nodes of this site. */
@@ -301,7 +319,7 @@ static enum vouch_error_code run(struct new_history *it, const char *chosen)
 					progress->command);
 	it->branch.kind = progress->was_standby ? VOUCH_KIND_ACCEPTED_LOSS
 						: VOUCH_KIND_RESTORE;
-	is_resumed = is_own && is_to_go_on(it);
+	is_resumed = is_own && is_to_go_on(it) && !is_vetoed_again(it);
 	VOUCH_TRY(is_resumed ? choice_check(it, chosen, 1)
 			     : prepare(it, chosen));
 	if (is_resumed && !it->call->dry_run)

@@ -41,6 +41,20 @@ int detect_foreign_resource(struct detection *it)
 	return !is_own_resource(it->snapshot);
 }
 
+/* The doctor's JSON has no summary, so this check carries its advice. */
+static void status_advice_repeat(struct detection *it)
+{
+	const struct vouch_summary *status = &it->snapshot->summary;
+	char text[2 * DOCTOR_TEXT_SIZE] = "";
+
+	if (strcmp(status->command.text, "vouch doctor") == 0)
+		return;
+	VOUCH_EACH (sentence, status->sentences + 1, status->count - 1)
+		vouch__append(text, sizeof(text), " ", "%s", sentence->text);
+	fix(it, "%s%s%s", text, status->command.text[0] ? " " : "",
+	    status->command.text);
+}
+
 /* With on-fail=block, one failed promotion prevents every other promotion. */
 int detect_failed_promotion(struct detection *it)
 {
@@ -59,6 +73,9 @@ int detect_failed_promotion(struct detection *it)
 		    "vouch explain on %s shows the cause. Fix the cause. Then "
 		    "run: crm_resource --cleanup --resource %s --node %s",
 		    node->name, resource, node->name);
+		if (it->snapshot->summary.count > 0 &&
+		    vouch__scene_primary(it->scene) == VOUCH_NO_NODE)
+			status_advice_repeat(it);
 	}
 	return reported(it);
 }

@@ -233,17 +233,22 @@ int detect_left_alone_without(struct detection *it)
 
 /* This node's own verdict may end before rule 850, which is the same for every
  * candidate. */
-int detect_unmanaged_standby(struct detection *it)
+static int is_still_connected(const struct detection *it)
 {
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
 	const struct vouch_scene *scene = it->scene;
 
 	return is_without(scene) && scene->evidence->resume.order != 0 &&
-	       vouch__scene_obstacle(scene, it->node)->kind ==
-		       VOUCH_OBSTACLE_NODE_MAINTENANCE &&
 	       !vouch__resume_rules(scene->evidence, verdict) &&
 	       verdict->findings[0].reason == VOUCH_R_STILL_CONNECTED &&
 	       verdict->findings[0].node == it->node;
+}
+
+int detect_unmanaged_standby(struct detection *it)
+{
+	return vouch__scene_obstacle(it->scene, it->node)->kind ==
+		       VOUCH_OBSTACLE_NODE_MAINTENANCE &&
+	       is_still_connected(it);
 }
 
 /* Other rows report the nodes that are offline or in standby mode. */
@@ -484,6 +489,15 @@ int detect_next(struct detection *it)
 	       scene->now_s < last_event_s(scene) + PATIENCE_S;
 }
 
+int detect_still_connected(struct detection *it)
+{
+	const struct vouch_candidate *candidate = &it->scene->candidate;
+
+	return is_still_connected(it) && candidate->node != VOUCH_NO_NODE &&
+	       candidate->verdict->permitted == 1 &&
+	       has_failed_promotion(it->scene->resource);
+}
+
 int detect_permitted_alone(struct detection *it)
 {
 	return !vouch__scene_is_managed(it->scene) && detect_permitted(it);
@@ -557,6 +571,13 @@ int detect_down_alone(struct detection *it)
 {
 	add(it->about, it->scene->here);
 	return is_without(it->scene) && it->scene->awaits_start;
+}
+
+int detect_damaged_file(struct detection *it)
+{
+	add(it->about, it->scene->here);
+	return is_without(it->scene) &&
+	       vouch__starts_with(it->scene->mend[it->scene->here], "rm -f ");
 }
 
 int detect_silent(struct detection *it)

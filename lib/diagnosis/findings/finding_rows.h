@@ -621,6 +621,11 @@ ROW(detect_just_lost, ONCE, FIRST_LINE(330, "lost"),
     .says = { "No primary@f: @l has stopped or failed.",
 	      WAIT },
     .from = "agent: no primary")
+ROW(detect_damaged_file, ONCE, FIRST_LINE(335, "damaged-file"),
+    .says = { "No primary@s, and a state file is damaged on this node (@h).",
+	      "To have the resource agent recreate that file, run on @h:" },
+    .command = "@m && crm_resource --refresh --resource @r", .on = 'h',
+    .from = "the state directory")
 ROW(detect_replay_stands, EACH_NODE, FIRST_LINE(338, "not-replaying"),
     .says = { "No primary yet: WAL replay does not advance on @n.",
 	      "Check the startup process and the server log on @n." },
@@ -634,6 +639,12 @@ ROW(detect_candidate_barred, ONCE, FIRST_LINE(350, "barred"),
 	      "To allow the promotion, run:" },
     .command = "@B",
     .from = "cluster: constraints")
+ROW(detect_still_connected, EACH_NODE, FIRST_LINE(355, "refused"),
+    .says = { "No primary@s: @1 has not confirmed that it has disconnected from "
+	      "the former primary.",
+	      "Check the free disk space and the system log on @1. Then run:" },
+    .command = ASK_AGAIN,
+    .from = "rule 850 STILL_CONNECTED")
 ROW(detect_next, ONCE, FIRST_LINE(360, "next"),
     .says = { "No primary@f: @n is about to be promoted.",
 	      WAIT },

@@ -5,6 +5,7 @@
  */
 #include "diagnosis/findings/findings.h"
 
+#include "kernel/decide.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
@@ -316,25 +317,49 @@ static int cause_append(const struct filling *filling,
 	return 1;
 }
 
+/* An offline node may never return, so it must not hide the command that starts
+ * a server on another node. */
+static int hides_a_start(const struct filling *filling,
+			 const struct finding_row *row)
+{
+	struct vouch_node_set others;
+
+	return filling->primary == VOUCH_NO_NODE &&
+	       row->detect == detect_offline &&
+	       (finding_is_shown(finding_row_of(detect_kept_off),
+				 filling->snapshot, &others) ||
+		finding_is_shown(finding_row_of(detect_down_and_blocked),
+				 filling->snapshot, &others));
+}
+
 static void troubles_describe(struct filling *filling, int wants_cause,
 			      struct vouch_summary *summary)
 {
 	const struct vouch_node_set *before = filling->about;
 	struct vouch_node_set about;
 	const struct finding_row *row;
-	int after = 0;
+	static const struct finding_row start = {
+		.says = { "Start @n, if possible." },
+		.from = "rule 370: offline",
+	};
+	int after = 0, has_advice = 0;
 
 	filling->about = &about;
 	while ((row = finding_next(filling->snapshot, IN_TROUBLES, after,
 				   &about))) {
-		if (after != 0)
+		after = row->order;
+		if (!has_advice && hides_a_start(filling, row)) {
+			row_describe(filling, &start, summary);
+			continue;
+		}
+		if (has_advice)
 			also_add(filling, row, summary);
 		else if (wants_cause &&
 			 cause_append(filling, row, &summary->sentences[0]))
 			row_describe_from(filling, row, 1, summary);
 		else
 			row_describe(filling, row, summary);
-		after = row->order;
+		has_advice = 1;
 	}
 	filling->about = before;
 }
@@ -398,23 +423,72 @@ static void forecast_describe(struct filling *filling,
 		row_describe(filling, &after_crash, summary);
 }
 
+/* Any absent node may complete a proof, also one that no smallest remedy names.
+ * The summary may be full, so its first advice gets longer. */
+static void absent_nodes_name(const struct vouch_scene *scene,
+			      struct vouch_summary *summary)
+{
+	struct vouch_node_set absent = { .count = 0 };
+	char names[VOUCH_NAMES_SIZE], text[VOUCH_SENTENCE_SIZE];
+
+	if (summary->count < 3 || !vouch__scene_is_managed(scene))
+		return;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
+		int is_named = scene->is_no_member[i];
+
+		VOUCH_PRINT(text, " %s ", vouch__scene_name(scene, i));
+		VOUCH_EACH (said, summary->sentences + 2, summary->count - 2)
+			is_named |= strstr(said->text, text) != NULL;
+		if (!is_named && scene->evidence->nodes[i].online != VOUCH_YES)
+			absent.nodes[absent.count++] = i;
+	}
+	vouch__scene_names(scene, &absent, "and", names);
+	if (absent.count > 0 && VOUCH_FITS(text, "Start %s, if possible. %s",
+					   names, summary->sentences[2].text))
+		VOUCH_COPY(summary->sentences[2].text, text);
+}
+
 /* Replaces the advice, which follows "No primary" and the cause of the veto. */
 static void advice_replace(const struct filling *filling,
 			   const struct finding_row *row, size_t first,
 			   struct vouch_summary *summary)
 {
-	struct vouch_node_set offline;
-	char names[VOUCH_NAMES_SIZE];
-
 	summary->count = 2;
-	if (finding_is_shown(finding_row_of(detect_offline), filling->snapshot,
-			     &offline)) {
-		vouch__scene_names(filling->scene, &offline, "or", names);
-		vouch__summary_say(summary, "rule 370: offline",
-				   "Start %s, if possible.", names);
-	}
 	summary->command = (struct vouch_command){ "", "" };
 	row_describe_from(filling, row, first, summary);
+	absent_nodes_name(filling->scene, summary);
+}
+
+/* A replaced CIB also vetoes `vouch accept-loss`. Its override is offered only
+ * if a veto would remain, so that the override alone loses nothing (P6-S1). */
+static void override_offer(const struct look *snapshot,
+			   struct vouch_loss_offer *offer)
+{
+	VOUCH_LOCAL(struct vouch_evidence, trusted);
+	VOUCH_LOCAL(struct vouch_evidence, spare);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	VOUCH_LOCAL(struct vouch_summary, then);
+	const struct vouch_change view = { VOUCH_CHANGE_VIEW, VOUCH_NO_NODE };
+	const char *command = strstr(snapshot->records.mend, "cibadmin ");
+	struct vouch_remedies remedies;
+
+	vouch__changes_apply(snapshot->scene.candidate.evidence, &view, 1,
+			     trusted);
+	trusted->witnesses.doubted = 0;
+	vouch__remedies_find(trusted, spare, verdict, &remedies);
+	vouch__decide(trusted, verdict);
+	(void)vouch__refused_summarize(trusted, verdict, &remedies, then);
+	if (then->offer.count == 0 || !command ||
+	    !VOUCH_FITS(then->offer.command.text, "%s", command))
+		return;
+	*offer = then->offer;
+	offer->count = 2;
+	VOUCH_COPY(offer->sentences[1].from, "rule 200 VIEW_REPLACED");
+	VOUCH_PRINT(
+		offer->sentences[1].text,
+		"First give up the records that the CIB may lack. After the "
+		"next command, check vouch status again. On %s, run:",
+		offer->command.node);
 }
 
 /* The evidence shows that a server is needed, but not what keeps it down. */
@@ -424,6 +498,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		detect_standby_mode,	 detect_standby_mode_until_reboot,
 		detect_kept_off,	 detect_barred,
 		detect_down_and_blocked, detect_mending_is_awaited,
+		detect_starting,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
 	const uint64_t needed = vouch__refused_summarize(
@@ -434,6 +509,12 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 
 	summary->has_long_first_line = 1;
 	filling.about = &one;
+	if (filling.snapshot->records.state == RECORDS_DOUBTED &&
+	    candidate->evidence->after.condition == VOUCH_CONTRADICTORY)
+		override_offer(filling.snapshot, &summary->offer);
+	if (summary->offer.count > 0 || summary->command.text[0] == '\0' ||
+	    (candidate->remedies && candidate->remedies->count == 0))
+		absent_nodes_name(filling.scene, summary);
 	if (finding_is_shown(row, filling.snapshot, &found)) {
 		advice_replace(&filling, row, 1, summary);
 		return;

@@ -15,7 +15,6 @@ enum { ROUND_MS = 40000, PATIENCE_MS = 150000 };
 int follows_advice;
 static struct vouch_summary summaries[SIM_NODES_MAX];
 static int destroyed = SIM_NO_NODE;
-static unsigned excluded; /* on advice */
 static const char *advice;
 
 SIM_REPLACE(void, vouch__status_write)
@@ -77,8 +76,7 @@ static unsigned nodes_in(const char *text, const char *const *phrases)
 /* Returns false if there was nothing to start. */
 static int node_start(int node)
 {
-	if (node == destroyed || excluded & NODE(node) ||
-	    sim_pacemaker_runs(node))
+	if (node == destroyed || sim_pacemaker_runs(node))
 		return 0;
 	if (sim_nodes[node].is_on)
 		event_find("pacemaker-stop")
@@ -94,6 +92,7 @@ static void pacemaker_command_run(int node, const char *line)
 		int ends;
 	} tools[] = {
 		{ "--refresh", "refresh", 0 },
+		{ "--restart", "server-crash", 0 },
 		{ "--update on", "node-standby", 0 },
 		{ "crm_standby", "node-standby", 1 },
 		{ "maintenance-mode --delete", "maintenance", 1 },
@@ -104,14 +103,22 @@ static void pacemaker_command_run(int node, const char *line)
 	};
 	const unsigned named = nodes_in(line, VOUCH_LIST(" n#", "-on-n#"));
 
+	if (strstr(line, "vouch-generation")) {
+		struct vouch_generation generation;
+		struct configuration *edited;
+
+		cib_generation(&daemons[node].cib, &generation);
+		edited = cib_edit(node);
+		edited->raised_to = generation.now;
+		edited->doubted_until = generation.since;
+		edited->is_settled = 1;
+		cib_deliver();
+	}
 	EACH_NODE (other, named ? named : ALL_NODES) {
 		const struct sim_target target = { other, node, 0 };
 
 		if (strstr(line, "--cleanup") && cib_is_current(other))
 			executor_cleanup(other, NO_ACTION, 0);
-		if (strstr(line, "--fence") || strstr(line, "--update on"))
-			excluded |= NODE(other);
-		cluster_faults.left_off |= excluded;
 		if (strstr(line, "--confirm"))
 			fencer_confirm(node, other);
 		if (strstr(line, "rsc_location")) {
@@ -134,7 +141,7 @@ static void pacemaker_command_run(int node, const char *line)
 static void need_check(void)
 {
 	sim_count("advice: a loss is accepted");
-	EACH_NODE (node, ALL_NODES & ~excluded) {
+	EACH_NODE (node, ALL_NODES) {
 		(void)node_start(node);
 		event_find("node-standby")
 			->undo((struct sim_target){ .node = node });
@@ -155,10 +162,17 @@ static void command_run(int node, const char *line)
 		need_check();
 	if (strcmp(line, "systemctl start pacemaker") == 0) {
 		(void)node_start(node);
+	} else if (vouch__starts_with(line, "rm -f ")) {
+		VOUCH_PRINT(words, "%s", line + strlen("rm -f "));
+		for (char *rest = words; rest;)
+			sim_file_remove(node, strsep(&rest, " "));
+	} else if (strstr(line, "--force-stop")) {
+		(void)event_find("server-crash")
+			->apply((struct sim_target){ .node = node });
 	} else if (!vouch__starts_with(line, "vouch ")) {
 		if (cib_is_current(node))
 			pacemaker_command_run(node, line);
-	} else if (strcmp(line, "vouch doctor") != 0) {
+	} else {
 		VOUCH_PRINT(words, "%s%s", line + strlen("vouch "),
 			    strstr(line, "accept-loss") ||
 					    strstr(line, "bootstrap")
@@ -180,7 +194,8 @@ static int advice_take(int here, const char *text, int has_failed)
 
 	EACH_NODE (node,
 		   nodes_in(text,
-			    VOUCH_LIST("start n#", " or n#", "power n# on",
+			    VOUCH_LIST("start n#", " or n#", " n#, if possible",
+				       ", n# and", "power n# on",
 				       "bring n# back", "if n# is powered off",
 				       "cluster services on n#")))
 		started |= node_start(node);
@@ -196,8 +211,9 @@ static int advice_take(int here, const char *text, int has_failed)
 						   "that n# is powered off")))
 		sim_node_power(node, 0);
 	place = command.node[0] ? sim_node_find(command.node) : here;
-	if (strcmp(command.text, "vouch status") == 0 ||
-	    strcmp(command.text, "vouch check") == 0)
+	if (vouch__is_one_of(
+		    command.text,
+		    VOUCH_LIST("vouch status", "vouch check", "vouch doctor")))
 		return place;
 	for (char *rest = command.text, *end; *rest; rest = end) {
 		end = strstr(rest, " && ");
@@ -206,7 +222,8 @@ static int advice_take(int here, const char *text, int has_failed)
 		end = end ? end + strlen(" && ") : strchr(rest, '\0');
 		command_run(place, rest);
 	}
-	return here;
+	/* If that command refuses, it advises vouch status. */
+	return strcmp(command.text, "vouch accept-loss") == 0 ? place : here;
 }
 
 static int has_primary(void)
@@ -253,6 +270,7 @@ static void reassurance_check(void)
 static void hardware_repair(void)
 {
 	extern const struct sim_model sim_parameters;
+	int off = SIM_NO_NODE;
 
 	runbook_abandon();
 	sim_postgresql.heal();
@@ -266,10 +284,10 @@ static void hardware_repair(void)
 		sim_disk_fail(node, 0);
 		sim_node_pause(node, 0);
 		if (!sim_nodes[node].is_on && sim_node_count > 2)
-			destroyed = node;
+			off = node;
 	}
-	if (sim_chance(50))
-		destroyed = SIM_NO_NODE;
+	if (!sim_chance(50) && destroyed == SIM_NO_NODE)
+		destroyed = off;
 	if (destroyed != SIM_NO_NODE) {
 		sim_trace(destroyed, "* is destroyed");
 		cluster_faults.left_off = NODE(destroyed);
@@ -300,10 +318,27 @@ void advice_follow(void)
 		advice = texts[round] = status_read(here);
 		for (int i = 0; i < round; i++)
 			repeats += strcmp(texts[i], texts[round]) == 0;
-		if (repeats == REPEATS || round + 1 == ROUNDS)
+		if (repeats == REPEATS || round + 1 == ROUNDS) {
+			vouch_run(here, "check --proof"); /* for the trace */
 			sim_fail("advice loops", "%s%s", texts[round],
 				 summaries[here].offer.count ? " (or a loss)"
 							     : "");
+		}
 		here = advice_take(here, texts[round], repeats > 0);
 	}
 }
+
+static int node_destroy(struct sim_target target)
+{
+	destroyed = target.node;
+	cluster_faults.left_off |= NODE(destroyed);
+	sim_node_power(destroyed, 0);
+	return 1;
+}
+
+static const struct sim_event events[] = {
+	{ "destroy", 0, node_destroy, NULL, 0 },
+	{ 0 },
+};
+
+const struct sim_model sim_advice = { .events = events };
