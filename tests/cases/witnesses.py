@@ -333,6 +333,16 @@ def _(d: Evidence) -> None:
         record["contract"] = old.contract(1, ("n2",))
 
 
+@case("alone-again-beside-a-revoked-voter", "veto 710", old.fenced)
+def _(d: Evidence) -> None:
+    """Epoch 3 of n2 would seem newer than an epoch 2 of n1 and n3."""
+    uninterrupted(d, 1)
+    only_votes(d, 2)
+    for record in d["grants"] + d["contracts"]:
+        record["contract"] = old.contract(1, ("n2",))
+    d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
+
+
 def unknown_epoch(d: Evidence) -> None:
     """Epochs 2 and 3 both began timeline 2 at the same point. n2 may have the commits of either."""
     uninterrupted(d)

@@ -340,7 +340,7 @@ static struct allowed whole_objections[] = {
 	{ "witnesses.sealed_epoch", "zero", "witness-asynchronous-sealed", 0 },
 	{ "offer.contract.k", "zero",
 	  "witness-alone-between-voters witness-alone-beside-a-fenced-voter "
-	  "witness-minority-that-cannot-commit", 0 },
+	  "witness-minority-that-cannot-commit witness-alone-again-beside-a-revoked-voter", 0 },
 };
 
 /* Not right: the kernel takes these missing or contradictory facts for harmless.

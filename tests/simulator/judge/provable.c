@@ -1189,7 +1189,8 @@ static int synchronous_set_is_online(evidence_t *e)
 			last = row;
 	for (i = 0; last && i < last->contract.member_count; i++)
 		online += (uint32_t)yes(e->nodes[last->contract.members[i]].online);
-	return last && last->contract.k > 0 && online == last->contract.member_count;
+	return last && last->epoch == newest_epoch(e) && last->contract.k > 0 &&
+	       online == last->contract.member_count;
 }
 
 /* Would every member that goes on running hear of this claim? One that only votes may
