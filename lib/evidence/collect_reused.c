@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file collects the epoch rows of members that seem to be behind. If a
+ * This file collects the last epochs of members that seem to be behind. If a
  * grant is lost with the only node that stored it, the others use its number
  * again. That node may return with a higher epoch, although the others have
  * acknowledged commits since. Rule 150 must then see both grants (P6-S1).
@@ -8,6 +8,9 @@
 #include "evidence/collection.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/file_report.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/peer_snapshots.h"
+#include "records/peers/testimony.h"
 #include "records/sites/sites.h"
 
 /* Finds what the candidate's WAL, or else its journal, has in the place of that
@@ -51,14 +54,21 @@ static enum vouch_error_code own_find(struct vouch_collection *collection,
 	return VOUCH_E_NOT_FOUND;
 }
 
-/* Returns true if a silent member may have acknowledged commits of that epoch.
- * The holder of a later epoch has not, because it has the candidate's WAL. */
+static int shows_row(const struct vouch_probe *probe)
+{
+	return probe->condition == VOUCH_PRESENT &&
+	       probe->timeline == probe->epoch_timeline;
+}
+
+/* Returns true if a member may have acknowledged commits of that epoch unseen.
+ * A member with a later epoch has not, because it has the candidate's WAL. */
 static int may_have_standby(const struct vouch_evidence *evidence,
-			    uint64_t epoch)
+			    uint64_t epoch, uint8_t writer)
 {
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_probe *probe = &evidence->nodes[i].probe;
 		int is_known =
-			evidence->nodes[i].probe.condition == VOUCH_PRESENT;
+			i == writer || shows_row(probe) || probe->epoch > epoch;
 
 		VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
 			is_known |= grant->holder == i && grant->epoch > epoch;
@@ -109,6 +119,102 @@ static enum vouch_error_code row_add(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
+/* A node of an earlier history stands at epoch 1. */
+static int is_older(const struct vouch_evidence *evidence, uint64_t epoch)
+{
+	return epoch > 1 &&
+	       epoch < evidence->nodes[evidence->request.candidate].probe.epoch;
+}
+
+/* Two records of one epoch. */
+struct conflict {
+	struct vouch_epoch own, theirs;
+	int is_found;
+};
+
+static enum vouch_error_code row_compare(struct vouch_collection *collection,
+					 const struct vouch_notes_told *reports,
+					 uint8_t node, struct conflict *it,
+					 struct vouch_error *error)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *probe = &evidence->nodes[node].probe;
+	enum vouch_error_code code;
+
+	if (probe->condition != VOUCH_PRESENT ||
+	    !is_older(evidence, probe->epoch))
+		return VOUCH_OK;
+	it->own = it->theirs = (struct vouch_epoch){ .epoch = probe->epoch };
+	code = own_find(collection, &it->own, error);
+	if (code != VOUCH_OK)
+		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+	VOUCH_TRY(row_read(collection, reports, node, &it->theirs, error));
+	/* A row that only its own writer has was never acknowledged. */
+	it->is_found =
+		it->theirs.epoch == it->own.epoch &&
+		strcmp(it->theirs.incarnation, it->own.incarnation) != 0 &&
+		(strcmp(it->theirs.incarnation, probe->incarnation) != 0 ||
+		 may_have_standby(evidence, it->own.epoch, node));
+	return VOUCH_OK;
+}
+
+/* Compares `theirs`, which that member has published. Without an incarnation,
+ * that promotion may have been void. */
+static enum vouch_error_code record_compare(struct vouch_collection *collection,
+					    uint8_t node, struct conflict *it,
+					    struct vouch_error *error)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const uint64_t epoch = it->theirs.epoch;
+	enum vouch_error_code code;
+
+	if (!is_older(evidence, epoch) ||
+	    epoch < evidence->history.present.first_epoch ||
+	    epoch <= evidence->nodes[node].probe.epoch)
+		return VOUCH_OK;
+	it->own = (struct vouch_epoch){ .epoch = epoch };
+	code = own_find(collection, &it->own, error);
+	if (code != VOUCH_OK)
+		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+	it->is_found =
+		(it->own.incarnation[0]
+			 ? strcmp(it->theirs.holder, it->own.holder) != 0
+			 : it->theirs.incarnation[0] != '\0') &&
+		(strcmp(it->theirs.holder, evidence->nodes[node].name) != 0 ||
+		 may_have_standby(evidence, epoch, node));
+	return VOUCH_OK;
+}
+
+/* A member's journal takes over the higher epoch from the CIB. Its fencing
+ * snapshot still names the last primary that it has seen. */
+static enum vouch_error_code
+attribute_compare(struct vouch_collection *collection,
+		  const struct vouch_notes_told *reports, uint8_t node,
+		  struct conflict *it, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const char *name = collection->evidence->nodes[node].name;
+	const struct vouch_cluster_grant *last;
+	struct vouch_snapshot seen;
+
+	vouch__testimony_of(reports, name, testimony);
+	last = vouch__granted_last(testimony->grants, testimony->count,
+				   VOUCH_GRANTED_HAPPENED);
+	if (!last || collection->evidence->witnesses.nodes[node].epoch == 0)
+		return VOUCH_OK;
+	it->theirs = (struct vouch_epoch){ .epoch = last->epoch };
+	VOUCH_COPY(it->theirs.holder, last->holder);
+	VOUCH_COPY(it->theirs.incarnation, last->incarnation);
+	VOUCH_TRY(record_compare(collection, node, it, error));
+	if (it->is_found)
+		return VOUCH_OK;
+	vouch__peer_snapshot_read(vouch__published_by(reports, name), &seen);
+	it->theirs = (struct vouch_epoch){ .epoch = seen.epoch };
+	VOUCH_COPY(it->theirs.holder, seen.holder);
+	vouch__snapshot_release(&seen);
+	return record_compare(collection, node, it, error);
+}
+
 enum vouch_error_code
 vouch__collect_older_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports)
@@ -116,38 +222,27 @@ vouch__collect_older_rows(struct vouch_collection *collection,
 	struct vouch_evidence *evidence = collection->evidence;
 	const uint8_t self = evidence->request.candidate;
 
+	/* The rules for two sites compare their own branches. */
+	if (!collection->context->engine->epoch_observe ||
+	    vouch__sites_are_known(collection->config))
+		return VOUCH_OK;
 	for (uint8_t i = 0; i < collection->config->member_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;
-		struct vouch_epoch own = { .epoch = probe->epoch },
-				   theirs = own;
+		struct conflict it = { 0 };
 		struct vouch_error why = { 0 };
-		enum vouch_error_code code;
+		enum vouch_error_code code =
+			row_compare(collection, reports, i, &it, &why);
 
-		/* A node of an earlier history stands at epoch 1. The rules for
-		 * two sites compare their own branches. */
-		if (probe->condition != VOUCH_PRESENT || probe->epoch <= 1 ||
-		    probe->epoch >= evidence->nodes[self].probe.epoch ||
-		    !collection->context->engine->epoch_observe ||
-		    vouch__sites_are_known(collection->config))
-			continue;
-		code = own_find(collection, &own, &why);
-		if (code == VOUCH_E_NOT_FOUND)
-			continue;
-		if (code != VOUCH_OK || row_read(collection, reports, i,
-						 &theirs, &why) != VOUCH_OK) {
+		if (code == VOUCH_OK && !it.is_found && !shows_row(probe))
+			code = attribute_compare(collection, reports, i, &it,
+						 &why);
+		if (code != VOUCH_OK) {
 			vouch__collection_say(collection, why.text);
 			probe->condition = VOUCH_MALFORMED;
-			continue;
+		} else if (it.is_found) {
+			VOUCH_TRY(row_add(collection, &it.own, self));
+			return row_add(collection, &it.theirs, i);
 		}
-		if (theirs.epoch != own.epoch ||
-		    strcmp(theirs.incarnation, own.incarnation) == 0)
-			continue;
-		/* A row that only its own writer has was never acknowledged. */
-		if (strcmp(theirs.incarnation, probe->incarnation) == 0 &&
-		    !may_have_standby(evidence, own.epoch))
-			continue;
-		VOUCH_TRY(row_add(collection, &own, self));
-		return row_add(collection, &theirs, i);
 	}
 	return VOUCH_OK;
 }

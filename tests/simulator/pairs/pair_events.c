@@ -149,8 +149,7 @@ static const char *outage_examine(void)
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
 		    !pg_servers[node].faults.rejects_members &&
 		    !pg_servers[node].faults.blocks_wal &&
-		    !sim_disk_error(node) &&
-		    oracle_missing_count(node) == 0) {
+		    !sim_disk_error(node) && oracle_missing_count(node) == 0) {
 			(void)evidence_print(
 				(struct sim_target){ .node = node });
 			result = "no primary";
