@@ -425,27 +425,29 @@ static void forecast_describe(struct filling *filling,
 
 /* Any absent node may complete a proof, also one that no smallest remedy names.
  * The summary may be full, so its first advice gets longer. */
-static void absent_nodes_name(const struct vouch_scene *scene,
+static void absent_nodes_name(const struct vouch_scene *scene, uint32_t first,
 			      struct vouch_summary *summary)
 {
 	struct vouch_node_set absent = { .count = 0 };
 	char names[VOUCH_NAMES_SIZE], text[VOUCH_SENTENCE_SIZE];
 
-	if (summary->count < 3 || !vouch__scene_is_managed(scene))
+	if (summary->count <= first || !vouch__scene_is_managed(scene))
 		return;
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
 		int is_named = scene->is_no_member[i];
 
 		VOUCH_PRINT(text, " %s ", vouch__scene_name(scene, i));
-		VOUCH_EACH (said, summary->sentences + 2, summary->count - 2)
+		VOUCH_EACH (said, summary->sentences + first,
+			    summary->count - first)
 			is_named |= strstr(said->text, text) != NULL;
 		if (!is_named && scene->evidence->nodes[i].online != VOUCH_YES)
 			absent.nodes[absent.count++] = i;
 	}
 	vouch__scene_names(scene, &absent, "and", names);
-	if (absent.count > 0 && VOUCH_FITS(text, "Start %s, if possible. %s",
-					   names, summary->sentences[2].text))
-		VOUCH_COPY(summary->sentences[2].text, text);
+	if (absent.count > 0 &&
+	    VOUCH_FITS(text, "Start %s, if possible. %s", names,
+		       summary->sentences[first].text))
+		VOUCH_COPY(summary->sentences[first].text, text);
 }
 
 /* Replaces the advice, which follows "No primary" and the cause of the veto. */
@@ -456,7 +458,7 @@ static void advice_replace(const struct filling *filling,
 	summary->count = 2;
 	summary->command = (struct vouch_command){ "", "" };
 	row_describe_from(filling, row, first, summary);
-	absent_nodes_name(filling->scene, summary);
+	absent_nodes_name(filling->scene, 2, summary);
 }
 
 /* A replaced CIB also vetoes `vouch accept-loss`. Its override is offered only
@@ -514,7 +516,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		override_offer(filling.snapshot, &summary->offer);
 	if (summary->offer.count > 0 || summary->command.text[0] == '\0' ||
 	    (candidate->remedies && candidate->remedies->count == 0))
-		absent_nodes_name(filling.scene, summary);
+		absent_nodes_name(filling.scene, 2, summary);
 	if (finding_is_shown(row, filling.snapshot, &found)) {
 		advice_replace(&filling, row, 1, summary);
 		return;
@@ -551,6 +553,9 @@ void snapshot_first_lines(const struct look *snapshot,
 	memset(summary, 0, sizeof(*summary));
 	VOUCH_PRINT(summary->situation, "%s", row->situation);
 	row_describe(&filling, row, summary);
+	/* A reinstalled node gets the records from the other nodes. */
+	if (row->detect == detect_not_adopted && about.count == 0)
+		absent_nodes_name(scene, 1, summary);
 	if (is_complete(row))
 		return;
 	if (row->detect == detect_refused)
