@@ -343,6 +343,40 @@ static int has_two_sides(const struct vouch_finding *finding)
 	       finding->reason == VOUCH_R_LINEAGE_NUMBER;
 }
 
+/* Returns true if another member has that node's epoch, and names that node as
+ * its primary. A member that does not respond may do so. */
+static int has_follower(const struct vouch_evidence *evidence, uint8_t node)
+{
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_probe *probe = &evidence->nodes[i].probe;
+
+		if (i != node &&
+		    (probe->condition != VOUCH_PRESENT ||
+		     (probe->epoch >= evidence->nodes[node].probe.epoch &&
+		      evidence->witnesses.nodes[i].holder == node)))
+			return 1;
+	}
+	return 0;
+}
+
+/* Of two promotions with one epoch, the one without a standby has acknowledged
+ * nothing, however much WAL it has. Returns its node, or VOUCH_NO_NODE. */
+static uint8_t lone_side_find(const struct vouch_refused *refused)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+	const uint16_t sides[] = { refused->lead->node, refused->lead->node_b };
+
+	if (refused->lead->reason != VOUCH_R_GRANTS_DISAGREE ||
+	    evidence->node_count <= 2 || evidence->offer.contract.k == 0)
+		return VOUCH_NO_NODE;
+	VOUCH_EACH (side, sides, VOUCH_COUNT(sides))
+		if (*side < evidence->node_count &&
+		    vouch__is_stoppable(evidence, (uint8_t)*side) &&
+		    !has_follower(evidence, (uint8_t)*side))
+			return (uint8_t)*side;
+	return VOUCH_NO_NODE;
+}
+
 /* The node may decide, its standby runs, nobody writes or is being fenced, all
  * nodes have the same database, and commits may be missing. */
 static int lacks_commits(const struct vouch_verdict *verdict)
@@ -563,8 +597,14 @@ void vouch__refused_advise(struct vouch_refused *refused)
 {
 	const struct vouch_remedy *set = refused->easiest;
 	const struct vouch_loss_offer *offer = &refused->summary->offer;
+	const struct vouch_change stop = { VOUCH_CHANGE_STOP,
+					   lone_side_find(refused) };
 	char from[VOUCH_FROM_SIZE] = "";
 
+	if (stop.node != VOUCH_NO_NODE) {
+		vouch__refused_step(refused, &stop, "rule 150 GRANTS_DISAGREE");
+		return;
+	}
 	loss_offer(refused);
 	if (set)
 		(void)vouch__refused_from(refused, set, from);

@@ -45,7 +45,7 @@ ROW(CLASS_UNKNOWN) = { "@n is no longer a member of this database, or is not a n
 		       "@n is not a cluster node", NULL, NULL },
 ROW(GRANTS_DISAGREE) = { "Two records of the same promotion contradict each other.",
 			 "two records of one promotion disagree",
-			 "Decide whose commits to keep. The manual has the steps under \"contradict each other\".", NULL },
+			 "The node with the most WAL may lack the newest commits. First read the manual under \"contradict each other\".", NULL },
 ROW(TOO_MANY) = { "This cluster has more nodes than vouch supports.",
 		  "the cluster has too many nodes", NULL, NULL },
 
@@ -243,7 +243,7 @@ ROW(LINEAGE_FULL) = { "@n ran an earlier release of vouch, which stops after 512
 		      "Upgrade vouch on every node.", NULL },
 ROW(LINEAGE_NUMBER) = { "@n and @m have diverged, or their WAL could not be compared. Each node may have commits that the other node lacks.",
 			"@n and @m may have diverged",
-			"Decide whose commits to keep. The manual has the steps under \"have diverged\".", NULL },
+			"The node with the most WAL may lack the newest commits. First read the manual under \"have diverged\".", NULL },
 ROW(LINEAGE_UNRELATED) = { "The databases on @n and @m have no common timeline history.",
 			   "@n and @m have no common history", NULL, NULL },
 ROW(LINEAGE_ROGUE) = { "@n is on a timeline that began with a promotion outside vouch.",

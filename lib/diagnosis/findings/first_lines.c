@@ -461,8 +461,30 @@ static void advice_replace(const struct filling *filling,
 	absent_nodes_name(filling->scene, 2, summary);
 }
 
-/* A replaced CIB also vetoes `vouch accept-loss`. Its override is offered only
- * if a veto would remain, so that the override alone loses nothing (P6-S1). */
+/* The override alone would lead to a permit, so it is the acceptance of the
+ * loss. Only an offline member can still have the missing records. */
+static void override_warn(const struct look *snapshot,
+			  struct vouch_loss_offer *offer)
+{
+	const struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_node_set offline;
+	char names[VOUCH_NAMES_SIZE];
+
+	if (!finding_is_shown(finding_row_of(detect_offline), snapshot,
+			      &offline))
+		return;
+	vouch__scene_names(scene, &offline, "and", names);
+	offer->count = 1;
+	VOUCH_COPY(offer->command.node, snapshot->config->node);
+	VOUCH_COPY(offer->sentences[0].from, "rule 200 VIEW_REPLACED");
+	VOUCH_PRINT(offer->sentences[0].text,
+		    "If %.100s cannot come back, you can accept data loss: "
+		    "every commit of an unrecorded primary is then lost.",
+		    names);
+}
+
+/* A replaced CIB also vetoes `vouch accept-loss`, so its override is offered as
+ * a data loss (P6-S1). */
 static void override_offer(const struct look *snapshot,
 			   struct vouch_loss_offer *offer)
 {
@@ -480,6 +502,8 @@ static void override_offer(const struct look *snapshot,
 	vouch__remedies_find(trusted, spare, verdict, &remedies);
 	vouch__decide(trusted, verdict);
 	(void)vouch__refused_summarize(trusted, verdict, &remedies, then);
+	if (verdict->permitted == 1)
+		override_warn(snapshot, &then->offer);
 	if (then->offer.count == 0 || !command ||
 	    !VOUCH_FITS(then->offer.command.text, "%s", command))
 		return;
