@@ -546,8 +546,8 @@ static int is_all_online(const struct vouch_evidence *evidence,
 }
 
 /* The synchronous set was narrowed so that it can take over by itself. Rule 700
- * finds the new epoch's commits in the WAL, even if its grant is unknown. A second
- * unknown grant would outnumber the next epoch of the other members. */
+ * finds the new epoch's commits in the WAL, even if its grant is unknown. A
+ * second unknown grant would outnumber the next epoch of the other members. */
 static int has_whole_set(const struct vouch_evidence *evidence)
 {
 	const struct vouch_contract_row *barrier = vouch__contract_in_force(
