@@ -558,6 +558,41 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 	}
 }
 
+/* An unfinished command goes on only once Pacemaker has stopped each server. */
+static void resumption_describe(struct filling filling,
+				struct vouch_summary *summary)
+{
+	static const struct finding_row unmanaged = {
+		.says = { "That command cannot continue, because @b.",
+			  "If the maintenance is finished, run:" },
+		.command = "@B",
+		.from = "cluster: is-managed",
+	};
+	const struct vouch_scene *scene = filling.scene;
+	const struct finding_row *row = finding_row_of(detect_maintenance);
+	struct vouch_node_set about;
+	int is_any_unknown = 0;
+
+	if (!finding_is_shown(row, filling.snapshot, &about))
+		row = NULL;
+	for (uint8_t i = 0; !row && i < scene->evidence->node_count; i++) {
+		about = (struct vouch_node_set){ .count = 1, .nodes = { i } };
+		if (vouch__scene_obstacle(scene, i)->kind ==
+		    VOUCH_OBSTACLE_NODE_MAINTENANCE)
+			row = &unmanaged;
+		is_any_unknown |=
+			scene->evidence->nodes[i].online == VOUCH_UNKNOWN;
+	}
+	filling.about = &about;
+	if (row) {
+		summary->count = 1;
+		summary->command = (struct vouch_command){ "", "" };
+		row_describe(&filling, row, summary);
+	} else if (is_any_unknown) {
+		absent_nodes_name(scene, 1, summary);
+	}
+}
+
 static int is_complete(const struct finding_row *row)
 {
 	return row->says[1] != NULL;
@@ -580,6 +615,8 @@ void snapshot_first_lines(const struct look *snapshot,
 	/* A reinstalled node gets the records from the other nodes. */
 	if (row->detect == detect_not_adopted && about.count == 0)
 		absent_nodes_name(scene, 1, summary);
+	if (row->detect == detect_stopped_for_new_history)
+		resumption_describe(filling, summary);
 	if (is_complete(row))
 		return;
 	if (row->detect == detect_refused)
