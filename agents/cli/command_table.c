@@ -165,6 +165,8 @@ const struct cli_command cli_commands[] = {
 			"- disowned: an epoch that ran without its contract.\n"
 			"- read_safety: whether a member may serve reads (yes, "
 			"no or unknown). See also blocking_reason.\n"
+			"- tables: the tables of the text output. Their cells "
+			"are text for people, which may change.\n"
 			"- down: the servers that are down until you fix "
 			"something.\n"
 			"- command: the command that makes Pacemaker retry the "

@@ -10,7 +10,7 @@
 #include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
-#include "summary/summary.h"
+#include "summary/report.h"
 
 /* Returns true if the agent shut member i down cleanly. Such a member proves a
  * failover although it does not respond. */
@@ -120,24 +120,6 @@ static int losses(const struct vouch_config *config,
 	return spare + 1 < bound ? spare + 1 : bound;
 }
 
-static void losses_text(const struct vouch_terms *terms, int count, char *text,
-			size_t size)
-{
-	if (terms->k == 0)
-		(void)snprintf(
-			text, size,
-			"no failure of the primary; planned switchovers only");
-	else if (count == 0)
-		(void)snprintf(text, size, "no failure of the primary");
-	else if (count == 1)
-		(void)snprintf(text, size, "a failure of the primary alone");
-	else
-		(void)snprintf(text, size,
-			       "a failure of any %d nodes, including the "
-			       "primary",
-			       count);
-}
-
 static uint32_t lost_now(const struct look *snapshot)
 {
 	uint32_t count = 0;
@@ -206,120 +188,23 @@ static const char *holder_of(const struct look *snapshot)
 					    : snapshot->local.epoch_holder;
 }
 
-/* A node must satisfy both contracts to have every acknowledged commit. */
-static void announced_write(const struct look *snapshot, FILE *out)
+void contract_granted_put(const struct vouch_config *config,
+			  const struct vouch_cluster_grant *grant,
+			  struct json_object *json)
 {
-	char text[VOUCH_TERMS_TEXT_SIZE];
+	const struct vouch_terms terms = { .method = grant->method,
+					   .k = grant->k,
+					   .member_count =
+						   grant->member_count };
+	const int is_kept =
+		terms.k > 0 && grant->outcome != VOUCH_GRANT_DISOWNED;
 
-	if (!snapshot->contract.is_announced)
-		return;
-	vouch__terms_text(&snapshot->contract.announced, text);
-	(void)fputs(is_contract_changing(snapshot)
-			    ? "transitional contract of a live change: "
-			    : "announced, not confirmed: ",
-		    out);
-	vouch__text_write(out, text);
-	(void)fputs("; until the change is confirmed, both contracts apply\n",
-		    out);
-	if (snapshot->contract.announced.k == 0)
-		(void)fprintf(
-			out, "  k = 0 is asynchronous replication: while it is "
-			     "announced, no failover is possible (P6-S1)\n");
-	(void)fprintf(out,
-		      "  To complete the change, repeat the command on %s. To "
-		      "cancel it, on that node, run: vouch contract set "
-		      "--abort\n",
-		      holder_of(snapshot));
-}
-
-void contract_write(const struct look *snapshot, FILE *out)
-{
-	struct summary summary = summarize(snapshot);
-	char text[VOUCH_TERMS_TEXT_SIZE];
-
-	if (snapshot->contract.epoch == 0) {
-		(void)fprintf(
-			out,
-			"contract: none on record. On the primary, run: vouch "
-			"adopt\n");
-		return;
-	}
-	vouch__terms_text(&snapshot->contract.in_force, text);
-	(void)fputs("contract in force: ", out);
-	vouch__text_write(out,
-			  snapshot->contract.in_force_known ? text : "unknown");
-	(void)fprintf(out, " (epoch %" PRIu64 " of %s)\n",
-		      snapshot->contract.epoch,
-		      VOUCH_HARMLESS(holder_of(snapshot)));
-	(void)fprintf(out, "enforced on the server's command line: %s\n",
-		      answer_name(contract_pinned(snapshot)));
-	if (contract_pinned(snapshot) == VOUCH_NO &&
-	    !is_contract_changing(snapshot))
-		(void)fprintf(out,
-			      "  Acknowledged commits may be lost if the "
-			      "primary fails (P6-S1). To restart the primary, "
-			      "run: vouch restart %s\n",
-			      VOUCH_HARMLESS(holder_of(snapshot)));
-	if (snapshot->disowned != 0)
-		(void)fprintf(
-			out,
-			"epoch %" PRIu64 " ran without its contract: only "
-			"the primary of that epoch is certain to have its "
-			"commits (P6-S1, rule 565)\n",
-			snapshot->disowned);
-	if (snapshot->local.unpinned[0] != '\0')
-		(void)fprintf(out,
-			      "settings on this node that differ from the "
-			      "agent's: %s\n",
-			      VOUCH_HARMLESS(snapshot->local.unpinned));
-	if (snapshot->local.remarks[0] != '\0')
-		(void)fprintf(out, "settings of this node's server: %s\n",
-			      VOUCH_HARMLESS(snapshot->local.remarks));
-	announced_write(snapshot, out);
-	losses_text(&snapshot->contract.in_force, summary.by_contract, text,
-		    sizeof(text));
-	(void)fprintf(out, "survives, by contract: %s\n", text);
-	losses_text(&snapshot->contract.in_force, summary.now, text,
-		    sizeof(text));
-	(void)fprintf(out, "survives, in the current state: %s%s\n", text,
-		      snapshot->fences == VOUCH_NO
-			      ? ", because fencing is disabled (P6-A1)"
-		      : snapshot->fences == VOUCH_YES
-			      ? ""
-			      : ", because this node could not determine "
-				"whether fencing is enabled (P6-A1)");
-	if (snapshot->contract.in_force.k > 0)
-		(void)fprintf(
-			out,
-			"commits complete while at least %d of %u standbys are "
-			"connected\n",
-			snapshot->contract.in_force.k,
-			snapshot->contract.in_force.member_count);
-}
-
-void contract_granted_show(const struct vouch_config *config,
-			   const struct vouch_cluster_grant *grant,
-			   struct json_object *json, FILE *out)
-{
-	struct vouch_terms terms = { .method = grant->method,
-				     .k = grant->k,
-				     .member_count = grant->member_count };
-	int count = grant->outcome == VOUCH_GRANT_DISOWNED
-			    ? 0
-			    : losses(config, &terms, grant->member_count, 0);
-	char text[VOUCH_TEXT_SIZE];
-
-	if (json) {
-		field_number(json, "granted_survives",
-			     terms.k == 0 ? 0 : count);
-		return;
-	}
-	losses_text(&terms, count, text, sizeof(text));
-	(void)fprintf(
-		out,
-		"survives, by the contract of the newest grant (epoch %" PRIu64
-		" to %s): %s\n",
-		grant->epoch, VOUCH_HARMLESS(grant->holder), text);
+	field_number(json, "granted_epoch", (int64_t)grant->epoch);
+	field_text(json, "granted_to", grant->holder);
+	field_number(json, "granted_k", terms.k);
+	field_number(json, "granted_survives",
+		     is_kept ? losses(config, &terms, grant->member_count, 0)
+			     : 0);
 }
 
 static struct json_object *terms_json(const struct vouch_terms *terms)
@@ -376,6 +261,7 @@ struct json_object *contract_json(const struct look *snapshot)
 		   snapshot->contract.is_announced
 			   ? terms_json(&snapshot->contract.announced)
 			   : NULL);
+	field_flag(json, "live_change", is_contract_changing(snapshot));
 	field_text(json, "pinned", answer_name(contract_pinned(snapshot)));
 	field_text(json, "unpinned", snapshot->local.unpinned);
 	field_text(json, "remarks", snapshot->local.remarks);
@@ -608,46 +494,48 @@ static const char *counts_text(const struct look *snapshot, const char *name,
 	return contract_doubt_phrase(doubt);
 }
 
-static void members_write(const struct look *snapshot, int on_terminal,
-			  FILE *out)
+static void members_table(const struct look *snapshot,
+			  struct json_object *table)
 {
-	VOUCH_LOCAL(struct vouch_table, table);
 	const struct vouch_terms *terms = &snapshot->contract.in_force;
 
-	vouch__table_row(table, VOUCH_TONE_PLAIN);
-	vouch__table_cell(table, 0, "node");
-	vouch__table_cell(table, 1, "synchronous standby");
-	vouch__table_cell(table, 2, "used to prove a failover");
+	VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, "node", "synchronous standby",
+			"used to prove a failover");
 	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
 		const char *name = snapshot->config->members[i].name;
-		int is_last = strcmp(name, holder_of(snapshot)) == 0;
-		int waits = terms->k > 0 && vouch__terms_has(terms, name);
+		const int waits = terms->k > 0 && vouch__terms_has(terms, name);
 
-		vouch__table_row(table, VOUCH_TONE_PLAIN);
-		vouch__table_cell(table, 0, name);
-		vouch__table_cell(table, 1,
-				  is_last ? "-"
-				  : waits ? "yes"
-					  : "no");
-		vouch__table_cell(table, 2,
-				  is_last ? "last primary"
-					  : counts_text(snapshot, name, i));
+		if (strcmp(name, holder_of(snapshot)) == 0)
+			VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, name, "-",
+					"last primary");
+		else
+			VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, name,
+					waits ? "yes" : "no",
+					counts_text(snapshot, name, i));
 	}
-	(void)fputc('\n', out);
-	vouch__table_write(table, on_terminal, out);
 }
 
-static void text_write(const struct look *snapshot,
-		       const struct vouch_summary *summary, int on_terminal,
-		       FILE *out)
+static void report_make(const struct look *snapshot, struct vouch_call *call,
+			int on_terminal, FILE *out)
 {
-	vouch__summary_write(summary, on_terminal, out);
+	VOUCH_OWNED_JSON(json) = contract_json(snapshot);
+
+	contract_answer(snapshot, summarize(snapshot).now, &call->summary);
+	field_json(json, "summary", vouch__summary_json(&call->summary));
+	vouch__writers_put(&snapshot->writers, NULL, json);
+	if (snapshot->contract.epoch != 0)
+		members_table(snapshot, vouch__table_add(json, NULL));
+	if (!out) {
+		call->result = json_object_get(json);
+		return;
+	}
+	vouch__summary_write(&call->summary, on_terminal, out);
 	if (snapshot->contract.epoch == 0)
 		return;
-	members_write(snapshot, on_terminal, out);
-	vouch__writers_write(&snapshot->writers, NULL, out);
+	vouch__tables_write(json, on_terminal, out);
+	vouch__writers_write(json, 0, out);
 	(void)fputc('\n', out);
-	contract_write(snapshot, out);
+	contract_write(json, out);
 }
 
 enum vouch_error_code vouch__contract_show(struct vouch_call *call, FILE *out,
@@ -663,16 +551,7 @@ enum vouch_error_code vouch__contract_show(struct vouch_call *call, FILE *out,
 		code = error->code;
 	}
 	if (code == VOUCH_OK)
-		contract_answer(snapshot, summarize(snapshot).now,
-				&call->summary);
-	if (code == VOUCH_OK && out) {
-		text_write(snapshot, &call->summary, on_terminal, out);
-	} else if (code == VOUCH_OK) {
-		call->result = contract_json(snapshot);
-		field_json(call->result, "summary",
-			   vouch__summary_json(&call->summary));
-		vouch__writers_put(&snapshot->writers, NULL, call->result);
-	}
+		report_make(snapshot, call, on_terminal, out);
 	vouch__cluster_snapshot_release(snapshot);
 	return code;
 }

@@ -30,21 +30,21 @@ void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out);
 
 /* For `vouch check` and `vouch explain`: gets the advice of `vouch status` on
- * the present outage, without its cause. It is empty if there is none. */
-void vouch__advice_observe(struct vouch_call *call,
+ * the present outage, without its cause. It is empty if there is none. If the
+ * caller has just collected `evidence` with a primary, no server is queried
+ * again. */
+void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 			   struct vouch_summary *advice);
 
 /* These add fields to the document. */
 void status_details_put(const struct look *snapshot, struct json_object *json);
 void status_verdicts_put(const struct look *snapshot, struct json_object *json);
-/* It writes to `out` if `json` is NULL. */
-void status_contract_show(const struct look *snapshot, struct json_object *json,
-			  FILE *out);
-void status_details_write(const struct look *snapshot, FILE *out);
-
-/* The text is empty unless the primary's server module is active. */
-void status_module_write(const struct look *snapshot, FILE *out);
 struct json_object *status_module_json(const struct look *snapshot);
+
+/* These write the document, its "server_module" and its "contract" as text. */
+void status_details_write(struct json_object *json, FILE *out);
+void status_module_write(struct json_object *json, FILE *out);
+void contract_write(struct json_object *json, FILE *out);
 
 /* --- vouch doctor --------------------------------------------------------- */
 
@@ -83,14 +83,13 @@ uint32_t contract_streaming(const struct look *snapshot,
 /* Returns whether the primary runs with the recorded contract. */
 enum vouch_answer contract_pinned(const struct look *snapshot);
 
-/* These two report the contract, and which failures it survives. */
-void contract_write(const struct look *snapshot, FILE *out);
+/* Reports the contract, and which failures it survives. */
 struct json_object *contract_json(const struct look *snapshot);
-/* Reports what the contract of a grant survives, for a node that cannot read
- * the database. It writes to `out` if `json` is NULL. */
-void contract_granted_show(const struct vouch_config *config,
-			   const struct vouch_cluster_grant *grant,
-			   struct json_object *json, FILE *out);
+/* Adds what the contract of a grant survives, for a node that cannot read the
+ * database. */
+void contract_granted_put(const struct vouch_config *config,
+			  const struct vouch_cluster_grant *grant,
+			  struct json_object *json);
 
 /* This is `vouch contract show`. If `out` is NULL, it sets call->result. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -9,6 +9,7 @@
 #include "common/json.h"
 #include "common/privilege.h"
 #include "diagnosis/sites/site_view.h"
+#include "evidence/evidence_json.h"
 #include "summary/phrases.h"
 
 static const char from[] = "the state directory";
@@ -78,30 +79,6 @@ enum vouch_error_code vouch__status_take(struct vouch_call *call,
 	return code;
 }
 
-struct json_object *vouch__status_document(const struct look *snapshot)
-{
-	struct json_object *json = json_object_new_object();
-
-	if (!json)
-		return NULL;
-	field_json(json, "summary", vouch__summary_json(&snapshot->summary));
-	if (snapshot->refusal.code != VOUCH_OK)
-		return json;
-	field_text(json, "database", snapshot->config->name);
-	field_text(json, "node", snapshot->config->node);
-	field_text(json, "looked_at", snapshot->when);
-	if (snapshot->offer.count > 0)
-		field_json(json, "loss",
-			   vouch__shape_json(&vouch__loss_shape,
-					     &snapshot->offer.loss));
-	if (snapshot->sites)
-		field_json(json, "site", site_json(snapshot->sites));
-	vouch__writers_put(&snapshot->writers, NULL, json);
-	field_json(json, "server_module", status_module_json(snapshot));
-	status_details_put(snapshot, json);
-	return json;
-}
-
 enum vouch_error_code vouch__status_json(struct vouch_call *call,
 					 struct json_object **json,
 					 struct vouch_error *error)
@@ -117,7 +94,21 @@ enum vouch_error_code vouch__status_json(struct vouch_call *call,
 	return code;
 }
 
-void vouch__advice_observe(struct vouch_call *call,
+static int shows_one_primary(const char *document)
+{
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
+	int count = 0;
+
+	if (!document ||
+	    vouch__evidence_decode(document, strlen(document), evidence,
+				   VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		count += member_is_writable(&node->probe);
+	return count == 1;
+}
+
+void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 			   struct vouch_summary *advice)
 {
 	/* A veto and its cause take two sentences. */
@@ -129,6 +120,7 @@ void vouch__advice_observe(struct vouch_call *call,
 	memset(advice, 0, sizeof(*advice));
 	/* Without Pacemaker, the operator chooses the candidate. */
 	if (strcmp(call->config.manager, "none") == 0 ||
+	    shows_one_primary(evidence) ||
 	    snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
 			  snapshot, VOUCH_IGNORED) != VOUCH_OK ||
 	    vouch__scene_primary(&snapshot->scene) != VOUCH_NO_NODE)
@@ -142,8 +134,6 @@ void vouch__advice_observe(struct vouch_call *call,
 	while (first < status->count)
 		advice->sentences[advice->count++] = status->sentences[first++];
 }
-
-enum { NODE, ROLE, STATE, BEHIND, NEXT };
 
 static int is_primary_seen(const struct vouch_scene *scene)
 {
@@ -244,66 +234,84 @@ static enum vouch_tone tone_of(const struct vouch_scene *scene, uint8_t node)
 	return strcmp(next, "yes") == 0 ? VOUCH_TONE_GOOD : VOUCH_TONE_PLAIN;
 }
 
-/* The table has a row for each node. */
-static void members_table(const struct vouch_scene *scene,
-			  const struct vouch_probe *probes,
-			  struct vouch_table *table)
+static void members_table(const struct look *snapshot,
+			  struct json_object *table)
 {
-	char behind[VOUCH_CELL_SIZE];
+	const struct vouch_scene *scene = &snapshot->scene;
+	const uint32_t count = snapshot->sites ? snapshot->config->member_count
+					       : scene->evidence->node_count;
 
-	memset(table, 0, sizeof(*table));
-	vouch__table_row(table, VOUCH_TONE_PLAIN);
-	vouch__table_cell(table, NODE, "node");
-	vouch__table_cell(table, ROLE, "role");
-	vouch__table_cell(table, STATE, "state");
-	vouch__table_cell(table, BEHIND, "behind");
-	vouch__table_cell(table, NEXT, "could take over");
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		vouch__table_row(table, tone_of(scene, i));
-		vouch__table_cell(table, NODE, vouch__scene_name(scene, i));
-		vouch__table_cell(table, ROLE, role_of(scene, i));
-		vouch__table_cell(table, STATE, state_of(scene, i));
-		if (scene->relayed_by[i][0] != '\0') {
-			VOUCH_PRINT(behind, "cascading from %s, asynchronous",
-				    scene->relayed_by[i]);
-			vouch__table_cell(table, STATE, behind);
-		}
-		behind_text(scene, probes, i, behind);
-		vouch__table_cell(table, BEHIND, behind);
-		vouch__table_cell(table, NEXT, next_of(scene, i));
+	VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, "node", "role", "state",
+			"behind", "could take over");
+	for (uint8_t i = 0; i < count; i++) {
+		char behind[VOUCH_CELL_SIZE], cascading[VOUCH_CELL_SIZE];
+
+		behind_text(scene, snapshot->probes, i, behind);
+		VOUCH_PRINT(cascading, "cascading from %s, asynchronous",
+			    scene->relayed_by[i]);
+		VOUCH_TABLE_ROW(table, tone_of(scene, i),
+				vouch__scene_name(scene, i), role_of(scene, i),
+				scene->relayed_by[i][0] ? cascading
+							: state_of(scene, i),
+				behind, next_of(scene, i));
 	}
 }
 
-static void tables_write(const struct look *snapshot, int on_terminal,
-			 FILE *out)
+static void tables_put(const struct look *snapshot, struct json_object *json)
 {
-	VOUCH_LOCAL(struct vouch_table, table);
+	if (!snapshot->sites || !site_follows(snapshot->sites))
+		members_table(snapshot, vouch__table_add(json, NULL));
+	if (snapshot->sites)
+		site_table(snapshot->sites, snapshot->scene.parted,
+			   vouch__table_add(json, NULL));
+}
 
-	if (!snapshot->sites || !site_follows(snapshot->sites)) {
-		members_table(&snapshot->scene, snapshot->probes, table);
-		if (snapshot->sites)
-			table->rows = snapshot->config->member_count + 1;
-		vouch__table_write(table, on_terminal, out);
-		(void)fputs(snapshot->sites ? "\n" : "", out);
-	}
-	if (snapshot->sites) {
-		site_table(snapshot->sites, snapshot->scene.parted, table);
-		vouch__table_write(table, on_terminal, out);
-	}
+/* The details take longer, because they include a verdict on each standby. */
+static struct json_object *document_make(const struct look *snapshot,
+					 int with_details)
+{
+	struct json_object *json = json_object_new_object();
+
+	if (!json)
+		return NULL;
+	field_json(json, "summary", vouch__summary_json(&snapshot->summary));
+	if (snapshot->refusal.code != VOUCH_OK)
+		return json;
+	field_text(json, "database", snapshot->config->name);
+	field_text(json, "node", snapshot->config->node);
+	field_text(json, "looked_at", snapshot->when);
+	if (snapshot->offer.count > 0)
+		field_json(json, "loss",
+			   vouch__shape_json(&vouch__loss_shape,
+					     &snapshot->offer.loss));
+	if (snapshot->sites)
+		field_json(json, "site", site_json(snapshot->sites));
+	vouch__writers_put(&snapshot->writers, NULL, json);
+	field_json(json, "server_module", status_module_json(snapshot));
+	tables_put(snapshot, json);
+	if (with_details)
+		status_details_put(snapshot, json);
+	return json;
+}
+
+struct json_object *vouch__status_document(const struct look *snapshot)
+{
+	return document_make(snapshot, 1);
 }
 
 void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out)
 {
+	VOUCH_OWNED_JSON(json) = document_make(snapshot, with_proof);
+
 	vouch__summary_write(&snapshot->summary, on_terminal, out);
 	if (snapshot->refusal.code != VOUCH_OK)
 		return;
-	(void)fputc('\n', out);
-	tables_write(snapshot, on_terminal, out);
-	status_module_write(snapshot, out);
-	vouch__writers_write(&snapshot->writers, NULL, out);
+	vouch__tables_write(json, on_terminal, out);
+	status_module_write(json_object_object_get(json, "server_module"), out);
+	vouch__writers_write(json, 0, out);
 	if (with_proof)
-		status_details_write(snapshot, out);
+		status_details_write(json, out);
 	else
 		(void)fputs("\nFor details, run: vouch status --proof\n", out);
 }

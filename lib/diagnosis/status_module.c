@@ -47,36 +47,6 @@ static int awaited_find(const struct look *snapshot,
 	return synchronous_standbys(snapshot);
 }
 
-void status_module_write(const struct look *snapshot, FILE *out)
-{
-	const struct vouch_module_state *module = primary_module(snapshot);
-	struct vouch_node_set awaited;
-	const int missing = awaited_find(snapshot, &awaited);
-	char names[VOUCH_NAMES_SIZE];
-
-	if (module->status != VOUCH_MODULE_ACTIVE)
-		return;
-	(void)fputs("\nThe server module is active on the primary", out);
-	if (synchronous_standbys(snapshot) > 0 && snapshot->disowned == 0)
-		(void)fprintf(out,
-			      ": a failover keeps every %scommit that a client "
-			      "has seen there",
-			      module->forces_synchronous_commit
-				      ? ""
-				      : "synchronous ");
-	(void)fputs(".\n", out);
-	if (awaited.count == 0)
-		return;
-	vouch__scene_names(&snapshot->scene, &awaited,
-			   missing > 1 ? "and" : "or", names);
-	(void)fprintf(out, "%u %s waiting for ", module->waiting_commits,
-		      module->waiting_commits == 1 ? "commit is"
-						   : "commits are");
-	if (missing > 1 && (uint32_t)missing < awaited.count)
-		(void)fprintf(out, "%d of ", missing);
-	vouch__text_show(out, "", names, ".\n");
-}
-
 static struct json_object *member_json(const struct look *snapshot, uint32_t i)
 {
 	const struct vouch_module_state *module = &snapshot->modules[i];
@@ -96,14 +66,18 @@ static void commits_put(const struct look *snapshot, struct json_object *json)
 	const struct vouch_module_state *module = primary_module(snapshot);
 	struct json_object *names = json_object_new_array();
 	struct vouch_node_set awaited;
+	const int missing = awaited_find(snapshot, &awaited);
 
-	(void)awaited_find(snapshot, &awaited);
 	for (uint32_t i = 0; names && i < awaited.count; i++)
 		(void)json_object_array_add(
 			names, json_object_new_string(vouch__scene_name(
 				       &snapshot->scene, awaited.nodes[i])));
 	field_number(json, "waiting_commits", module->waiting_commits);
 	field_json(json, "waiting_for", names);
+	field_number(json, "missing_acknowledgements", missing);
+	field_flag(json, "keeps_seen_commits",
+		   synchronous_standbys(snapshot) > 0 &&
+			   snapshot->disowned == 0);
 	field_number(json, "asynchronous_commits",
 		     (int64_t)module->asynchronous_commits);
 	field_text(json, "asynchronous_writers",

@@ -229,26 +229,19 @@ static void members_show(const struct look *snapshot, struct json_object *json)
 
 /* Without a running server here, the contract cannot be read. The contract of
  * the newest known grant is then reported. */
-void status_contract_show(const struct look *snapshot, struct json_object *json,
-			  FILE *out)
+static void contract_put(const struct look *snapshot, struct json_object *json)
 {
 	const struct vouch_cluster_grant *newest =
 		vouch__granted_last(snapshot->grants, snapshot->grant_count,
 				    VOUCH_GRANTED_STANDING);
 
-	if (snapshot->unread.code == VOUCH_OK && json) {
+	if (snapshot->unread.code == VOUCH_OK) {
 		field_json(json, "contract", contract_json(snapshot));
 		return;
 	}
-	if (snapshot->unread.code == VOUCH_OK) {
-		contract_write(snapshot, out);
-		return;
-	}
-	if (!json)
-		(void)fprintf(out, "contract: unknown on this node: %s\n",
-			      snapshot->unread.text);
+	field_text(json, "contract_unknown", snapshot->unread.text);
 	if (newest)
-		contract_granted_show(snapshot->config, newest, json, out);
+		contract_granted_put(snapshot->config, newest, json);
 }
 
 /* Reports a replay or blocked commits on this node, which no member's response
@@ -346,7 +339,7 @@ void status_details_put(const struct look *snapshot, struct json_object *json)
 					  snapshot->overrides_epoch,
 					  &snapshot->view));
 	field_json(json, "words", overrides);
-	status_contract_show(snapshot, json, NULL);
+	contract_put(snapshot, json);
 	server_say(snapshot, json);
 	members_show(snapshot, json);
 	status_verdicts_put(snapshot, json);

@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "common/json.h"
+#include "summary/report.h"
 
 enum { PART_SIZE = 48, HALF_DAY_S = 43200, KB = 1024, MB = KB * KB };
 
@@ -267,10 +268,11 @@ int vouch__writers_qualify(const struct vouch_writers *writers, const char *utc,
 	return has_promise;
 }
 
-void vouch__writers_write(const struct vouch_writers *writers, const char *utc,
-			  FILE *out)
+void vouch__writers_write(struct json_object *json, int is_past, FILE *out)
 {
-	struct json_object *list = vouch__writers_at(writers, utc);
+	struct json_object *part =
+		json_object_object_get(json, "asynchronous_writers");
+	struct json_object *list = vouch__json_array(part, "writers");
 
 	if (vouch__json_length(list) > 0)
 		(void)fprintf(
@@ -278,23 +280,15 @@ void vouch__writers_write(const struct vouch_writers *writers, const char *utc,
 			"\nThese writers %s not wait for a standby, so a "
 			"failover can lose their commits. To fix one, run "
 			"its statement on the primary:\n",
-			utc ? "did" : "do");
-	for (size_t i = 0; i < vouch__json_length(list); i++) {
-		vouch__text_show(out, "- ", field(list, i, "name"), "\n    ");
-		vouch__text_write(out, field(list, i, "fix"));
-		(void)fputc('\n', out);
-	}
-	json_object_put(list);
-	if (!writers->found || vouch__writers_are_complete(writers, utc))
+			is_past ? "did" : "do");
+	VOUCH_EACH_ELEMENT (writer, list)
+		vouch__report_line(out, writer, "- {name}\n    {fix}\n");
+	if (!vouch__report_line(out, part,
+				"\nCould not check for writers that do not "
+				"wait for a standby: {reason}."))
 		return;
-	(void)fputs("\nCould not check for writers that do not wait for a "
-		    "standby: ",
-		    out);
-	vouch__text_write(out, writers->error.text);
-	(void)fputs(writers->error.code == VOUCH_E_TIMEOUT
-			    ? ". For a longer check, run: vouch doctor\n"
-			    : ".\n",
-		    out);
+	vouch__report_line(out, part, " For a longer check, run: {command}");
+	(void)fputc('\n', out);
 }
 
 void vouch__writers_put(const struct vouch_writers *writers, const char *utc,
@@ -308,6 +302,8 @@ void vouch__writers_put(const struct vouch_writers *writers, const char *utc,
 	field_flag(part, "complete", is_complete);
 	if (!is_complete)
 		field_text(part, "reason", writers->error.text);
+	if (!is_complete && writers->error.code == VOUCH_E_TIMEOUT)
+		field_text(part, "command", "vouch doctor");
 	field_json(part, "writers", vouch__writers_at(writers, utc));
 	field_json(json, "asynchronous_writers", part);
 }

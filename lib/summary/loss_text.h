@@ -41,14 +41,13 @@ int vouch__writers_qualify(const struct vouch_writers *writers, const char *utc,
  * "role app and 2 more asynchronous writers". */
 size_t vouch__writers_phrase(const struct vouch_writers *writers,
 			     const char *utc, char *text, size_t size);
-/* A paragraph with each writer and its fix, and why the check was incomplete.
- * Nothing is written if a complete check found no writer. */
-void vouch__writers_write(const struct vouch_writers *writers, const char *utc,
-			  FILE *out);
 /* Adds the field "asynchronous_writers": {"complete", "writers": [{"name",
  * "fix"}]}, with "reason" if the check was incomplete. */
 void vouch__writers_put(const struct vouch_writers *writers, const char *utc,
 			struct json_object *json);
+/* Writes that field: each writer with its fix, and why the check was
+ * incomplete. Nothing is written if a complete check found no writer. */
+void vouch__writers_write(struct json_object *json, int is_past, FILE *out);
 /* Adds a sentence for each writer to "also" of vouch__summary_json(). */
 void vouch__writers_also(const struct vouch_writers *writers, const char *utc,
 			 struct json_object *summary);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "summary/report.h"
 
-#include "common/base.h"
+#include "common/json.h"
 
 static const char *field_at(struct json_object *document, const char *brace)
 {
@@ -36,4 +36,15 @@ int vouch__report_line(FILE *out, struct json_object *document,
 	}
 	(void)fputs(form, out);
 	return 1;
+}
+
+int vouch__report_is(struct json_object *document, const char *name,
+		     const char *value)
+{
+	return strcmp(vouch__json_text(document, name), value) == 0;
+}
+
+int64_t vouch__report_number(struct json_object *document, const char *name)
+{
+	return json_object_get_int64(json_object_object_get(document, name));
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This file builds and writes text for people: a summary, and a table. */
+/* This file builds a summary, and writes it as text or as JSON. */
 #include "summary/summary.h"
 
 #include "common/json.h"
@@ -151,93 +151,4 @@ struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 		return json;
 	json_object_put(json);
 	return NULL;
-}
-
-void vouch__table_row(struct vouch_table *table, enum vouch_tone tone)
-{
-	if (table->rows == VOUCH_TABLE_ROWS)
-		return;
-	memset(table->cells[table->rows], 0, sizeof(table->cells[table->rows]));
-	table->tones[table->rows++] = tone;
-}
-
-void vouch__table_cell(struct vouch_table *table, uint32_t column,
-		       const char *text)
-{
-	if (table->rows == 0 || column >= VOUCH_TABLE_COLUMNS)
-		return;
-	(void)snprintf(table->cells[table->rows - 1][column], VOUCH_CELL_SIZE,
-		       "%s", text);
-	if (table->columns <= column)
-		table->columns = column + 1;
-}
-
-/* Characters, of which some take several bytes. */
-static size_t width_of(const char *text)
-{
-	size_t width = 0;
-
-	for (; *text != '\0'; text++)
-		width += ((unsigned char)*text & 0xc0) != 0x80;
-	return width;
-}
-
-static size_t column_width(const struct vouch_table *table, uint32_t column)
-{
-	size_t widest = 0;
-
-	for (uint32_t row = 0; row < table->rows; row++) {
-		size_t width = width_of(table->cells[row][column]);
-
-		if (width > widest)
-			widest = width;
-	}
-	return widest;
-}
-
-static void repeat(FILE *out, char letter, size_t count)
-{
-	while (count-- > 0)
-		(void)fputc(letter, out);
-}
-
-static void border_write(const struct vouch_table *table, FILE *out)
-{
-	for (uint32_t column = 0; column < table->columns; column++) {
-		(void)fputc('+', out);
-		repeat(out, '-', column_width(table, column) + 2);
-	}
-	(void)fputs("+\n", out);
-}
-
-static void row_write(const struct vouch_table *table, uint32_t row,
-		      int on_terminal, FILE *out)
-{
-	static const char *const colours[] = { "", "\033[32m", "\033[31m" };
-	int coloured = on_terminal && table->tones[row] != VOUCH_TONE_PLAIN;
-
-	for (uint32_t column = 0; column < table->columns; column++) {
-		const char *text = table->cells[row][column];
-		size_t blanks = column_width(table, column) - width_of(text);
-
-		(void)fputs(on_terminal ? "| " : column > 0 ? "  " : "", out);
-		vouch__text_show(out,
-				 coloured ? colours[table->tones[row]] : "",
-				 text, coloured ? "\033[0m" : "");
-		if (on_terminal || column + 1 < table->columns)
-			repeat(out, ' ', blanks + (on_terminal ? 1 : 0));
-	}
-	(void)fputs(on_terminal ? "|\n" : "\n", out);
-}
-
-void vouch__table_write(const struct vouch_table *table, int on_terminal,
-			FILE *out)
-{
-	if (on_terminal)
-		border_write(table, out);
-	for (uint32_t row = 0; row < table->rows; row++) {
-		row_write(table, row, on_terminal, out);
-		if (on_terminal && (row == 0 || row + 1 == table->rows))
-			border_write(table, out);
-	}
 }

@@ -67,7 +67,7 @@ static int status_has(const char *text)
 	assert_non_null(out);
 	findings_remark(&cluster, &summary);
 	vouch__summary_write(&summary, 0, out);
-	status_module_write(&cluster, out);
+	status_module_write(json, out);
 	(void)fputs(json_object_to_json_string_ext(json, 0), out);
 	(void)fclose(out);
 	json_object_put(json);

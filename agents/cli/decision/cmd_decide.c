@@ -60,7 +60,7 @@ static enum cli_status attempt_write(struct cli *cli,
 	char now[VOUCH_CLOCK_SIZE];
 
 	if (needs_advice)
-		vouch__advice_observe(&cli->call, &advice);
+		vouch__advice_observe(&cli->call, result->evidence, &advice);
 	vouch__clock_utc(now);
 	/* A promotion has happened even if nobody reads of it. A check has not. */
 	if (result->verdict &&

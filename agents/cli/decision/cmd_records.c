@@ -364,7 +364,7 @@ static enum cli_status last_explain(struct cli *cli)
 	if (last.loss && (cli->format == CLI_TEXT || cli->format == CLI_HTML))
 		return loss_explain(cli, last.loss);
 	if (last.end != VOUCH_END_SUCCEEDED)
-		vouch__advice_observe(&cli->call, &advice);
+		vouch__advice_observe(&cli->call, NULL, &advice);
 	if (cli->format == CLI_TEXT && history_last_write(cli, &last)) {
 		vouch__summary_write(&advice, 0, stdout);
 		advice.offer.count = 0; /* once is enough */

@@ -10,7 +10,7 @@
 #include "records/sites/sites.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
-#include "summary/summary.h"
+#include "summary/report.h"
 
 /* --- the proof --- */
 
@@ -190,18 +190,18 @@ static const char *role_of(const struct vouch_probe *probe)
 	return probe->in_recovery == VOUCH_NO ? "primary" : "unknown";
 }
 
-static void members_write(const struct vouch_story *story)
+/* The verdict's schema allows new fields only inside the summary. */
+static void members_put(const struct vouch_story *story)
 {
-	VOUCH_LOCAL(struct vouch_table, table);
+	struct json_object *table;
 	char text[VOUCH_CELL_SIZE];
 
 	if (!story->evidence)
 		return;
-	vouch__table_row(table, VOUCH_TONE_PLAIN);
-	vouch__table_cell(table, 0, "node");
-	vouch__table_cell(table, 1, "role");
-	vouch__table_cell(table, 2, "timeline");
-	vouch__table_cell(table, 3, "WAL position");
+	table = vouch__table_add(story->summary,
+				 "State of the nodes before the decision");
+	VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, "node", "role", "timeline",
+			"WAL position");
 	for (uint32_t i = 0; i < story->member_count; i++) {
 		const struct vouch_probe *probe =
 			&story->evidence->nodes[i].probe;
@@ -211,16 +211,11 @@ static void members_write(const struct vouch_story *story)
 		    strstr(story->members[i].name, VOUCH_SITE_HOLDER) ==
 			    story->members[i].name)
 			continue;
-		vouch__table_row(table, VOUCH_TONE_PLAIN);
-		vouch__table_cell(table, 0, story->members[i].name);
-		vouch__table_cell(table, 1, role_of(probe));
 		VOUCH_PRINT(text, "%" PRIu32, probe->timeline);
-		vouch__table_cell(table, 2, known ? text : "-");
-		vouch__table_cell(table, 3,
-				  known ? story->members[i].position : "-");
+		VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, story->members[i].name,
+				role_of(probe), known ? text : "-",
+				known ? story->members[i].position : "-");
 	}
-	(void)puts("\nState of the nodes before the decision:");
-	vouch__table_write(table, cli_is_terminal(), stdout);
 }
 
 /* --- text --- */
@@ -248,12 +243,11 @@ static enum vouch_error_code proof_write(const char *verdict,
 static enum vouch_error_code
 text_write(const struct cli *cli, const char *verdict,
 	   const struct vouch_story *story, const struct vouch_summary *summary,
-	   const struct vouch_writers *writers, const char *time_utc,
-	   struct vouch_error *error)
+	   const char *time_utc, struct vouch_error *error)
 {
 	vouch__summary_write(summary, cli_is_terminal(), stdout);
-	members_write(story);
-	vouch__writers_write(writers, time_utc, stdout);
+	vouch__tables_write(story->summary, cli_is_terminal(), stdout);
+	vouch__writers_write(story->summary, time_utc != NULL, stdout);
 	if (cli->proof)
 		return proof_write(verdict, story, time_utc, error);
 	(void)printf("\nTo see the full proof, run: vouch %s --proof%s%s\n",
@@ -385,9 +379,12 @@ int decision_tell(const struct cli *cli, const char *verdict,
 				&writers);
 		story->summary = vouch__summary_json(&summary);
 		vouch__writers_also(&writers, time_utc, story->summary);
+		if (story->summary && writers.found)
+			vouch__writers_put(&writers, time_utc, story->summary);
+		members_put(story);
 		if (cli->format == CLI_TEXT)
 			code = text_write(cli, verdict, story, &summary,
-					  &writers, time_utc, &error);
+					  time_utc, &error);
 		else if (cli->format == CLI_JSON)
 			code = json_write(story, &error);
 		else

@@ -430,42 +430,32 @@ static int64_t behind(const struct site_view *view, uint32_t node)
 }
 
 void site_table(const struct site_view *view, const uint8_t *parted,
-		struct vouch_table *table)
+		struct json_object *table)
 {
-	static const char *const heading[] = { "node", "site", "role", "state",
-					       "behind" };
-	char text[VOUCH_CELL_SIZE];
-
-	memset(table, 0, sizeof(*table));
-	vouch__table_row(table, VOUCH_TONE_PLAIN);
-	for (uint32_t i = 0; i < VOUCH_COUNT(heading); i++)
-		vouch__table_cell(table, i, heading[i]);
+	VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, "node", "site", "role",
+			"state", "behind");
 	for (uint32_t i = site_follows(view) ? 0 : view->own_count;
 	     i < view->both.member_count; i++) {
 		const struct vouch_site_answer *answer = &view->answers[i];
+		const int is_own = i < view->own_count;
+		const char *role = answer->is_writable ? "primary"
+				   : answer->answers   ? "standby"
+						       : "-";
+		char state[VOUCH_CELL_SIZE], lag[VOUCH_CELL_SIZE];
 
-		vouch__table_row(table,
-				 answer->is_writable || answer->notice.streams
-					 ? VOUCH_TONE_GOOD
-					 : VOUCH_TONE_BAD);
-		vouch__table_cell(table, 0, name_of(view, i));
-		vouch__table_cell(table, 1,
-				  i < view->own_count ? view->sites.own
-						      : view->sites.other);
-		vouch__table_cell(table, 2,
-				  answer->is_writable ? "primary"
-				  : answer->answers   ? "standby"
-						      : "-");
-		state_text(view, i, text);
-		vouch__table_cell(table, 3,
-				  i < view->own_count && parted[i]
-					  ? "diverged, serves no reads"
-					  : text);
-		vouch__table_cell(
-			table, 4,
+		state_text(view, i, state);
+		VOUCH_TABLE_ROW(
+			table,
+			answer->is_writable || answer->notice.streams
+				? VOUCH_TONE_GOOD
+				: VOUCH_TONE_BAD,
+			name_of(view, i),
+			is_own ? view->sites.own : view->sites.other, role,
+			is_own && parted[i] ? "diverged, serves no reads"
+					    : state,
 			behind(view, i) < 0
 				? "-"
-				: size_text((uint64_t)behind(view, i), text));
+				: size_text((uint64_t)behind(view, i), lag));
 	}
 }
 

@@ -4,6 +4,7 @@
 #define VOUCH_DIAGNOSIS_SITES_SITE_VIEW_H
 
 #include "records/sites/sites.h"
+#include "summary/report.h"
 #include "summary/summary.h"
 
 /* The other site's primary, as this node saw it last. */
@@ -122,7 +123,7 @@ int site_trouble_describe(const struct site_view *view,
 /* The nodes of both sites where this one follows, else those of the other one.
  */
 void site_table(const struct site_view *view, const uint8_t *parted,
-		struct vouch_table *table);
+		struct json_object *table);
 /* {"name", "follows", "other", "lag_bytes", "nodes": [...]}; the caller's. */
 struct json_object *site_json(const struct site_view *view);
 
