@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Earlier releases, built from this repository's own history, for tests with nodes of two releases."""
+import fcntl
 import os
 import subprocess
 import tempfile
@@ -43,12 +44,15 @@ def stage(commit: str, is_optimized: bool = False) -> str:
     if not os.path.isdir(source):
         _unpack(commit, source)
     made = os.path.join(source, "build", "stage")
-    if not os.path.isdir(made):
-        # With -flto in CFLAGS, configure adds no link-time optimization of its own.
-        flags = [] if is_optimized else ["CFLAGS=-O0 -flto -fno-lto"]
-        done = _run("env", *flags, os.path.join(source, "contrib", "stage"), cwd=source)
-        if done.returncode != 0:
-            raise Failed("release %s does not build: %s" % (commit, done.stderr))
+    # A second build would replace the stage under the nodes of the test that built it first.
+    with open(source + ".lock", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.isdir(made):
+            # With -flto in CFLAGS, configure adds no link-time optimization of its own.
+            flags = [] if is_optimized else ["CFLAGS=-O0 -flto -fno-lto"]
+            done = _run("env", *flags, os.path.join(source, "contrib", "stage"), cwd=source)
+            if done.returncode != 0:
+                raise Failed("release %s does not build: %s" % (commit, done.stderr))
     return made
 
 
