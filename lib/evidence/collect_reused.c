@@ -2,8 +2,9 @@
 /*
  * This file collects the last epochs of members that seem to be behind. If a
  * grant is lost with the only node that stored it, the others use its number
- * again. That node may return with a higher epoch, although the others have
- * acknowledged commits since. Rule 150 must then see both grants (P6-S1).
+ * again. That node may return with the same or a higher epoch, although the
+ * others have acknowledged commits since. Rule 150 must then see both grants
+ * (P6-S1).
  */
 #include "evidence/collection.h"
 #include "records/authority/cluster_records.h"
@@ -12,6 +13,33 @@
 #include "records/peers/peer_snapshots.h"
 #include "records/peers/testimony.h"
 #include "records/sites/sites.h"
+
+/* The evidence has the grants from the candidate's epoch on. */
+static const struct vouch_grant *
+grant_find(const struct vouch_evidence *evidence, uint64_t epoch)
+{
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->epoch == epoch && grant->outcome != VOUCH_GRANT_VOID)
+			return grant;
+	return NULL;
+}
+
+/* Keeps the first promotion with that epoch. The journal takes so old an epoch
+ * from the CIB again, whichever node it names. */
+static int old_grant_visit(void *context, uint64_t sequence,
+			   struct json_object *record)
+{
+	struct vouch_epoch *own = context;
+	struct vouch_cluster_grant grant;
+
+	(void)sequence;
+	if (!vouch__grant_parse(record, &grant) || grant.epoch != own->epoch ||
+	    !vouch__cluster_grant_happened(&grant))
+		return 0;
+	VOUCH_COPY(own->holder, grant.holder);
+	VOUCH_COPY(own->incarnation, grant.incarnation);
+	return 0;
+}
 
 /* Finds what the candidate's WAL, or else its journal, has in the place of that
  * epoch. The incarnation is empty for a skipped epoch. Returns
@@ -23,8 +51,17 @@ static enum vouch_error_code own_find(struct vouch_collection *collection,
 	VOUCH_LOCAL(struct vouch_log_record, rows);
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	const struct vouch_context *context = collection->context;
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_grant *known = grant_find(evidence, own->epoch);
 	uint32_t count = VOUCH_GRANTS_MAX;
 
+	if (known &&
+	    own->epoch >=
+		    evidence->nodes[evidence->request.candidate].probe.epoch) {
+		VOUCH_COPY(own->holder, evidence->nodes[known->holder].name);
+		VOUCH_COPY(own->incarnation, known->incarnation);
+		return VOUCH_OK;
+	}
 	if (context->engine->records_observe(collection->config,
 					     collection->deadline, rows,
 					     error) != VOUCH_OK)
@@ -39,6 +76,12 @@ static enum vouch_error_code own_find(struct vouch_collection *collection,
 	}
 	VOUCH_TRY(
 		vouch__records_grants(context->journal, grants, &count, error));
+	if (count == VOUCH_GRANTS_MAX && own->epoch + count <= grants[0].epoch)
+		VOUCH_TRY(vouch__journal_visit(context->journal,
+					       VOUCH_RECORD_GRANT,
+					       old_grant_visit, own, error));
+	if (own->holder[0] != '\0')
+		return VOUCH_OK;
 	VOUCH_EACH (grant, grants, count) {
 		if (grant->outcome == VOUCH_GRANT_VOID)
 			continue;
@@ -126,6 +169,34 @@ static int is_older(const struct vouch_evidence *evidence, uint64_t epoch)
 	       epoch < evidence->nodes[evidence->request.candidate].probe.epoch;
 }
 
+/* Returns true if a standby has a row of the candidate's epoch, but has never
+ * seen that primary. Its journal then only repeats the CIB. Rule 700 does not
+ * count a member whose journal names another node. */
+static int is_unconfirmed(const struct vouch_evidence *evidence,
+			  const struct vouch_notes_told *reports, uint8_t node)
+{
+	const uint8_t self = evidence->request.candidate;
+	const struct vouch_node *it = &evidence->nodes[node];
+	const struct vouch_node_witness *witness =
+		&evidence->witnesses.nodes[node];
+	const struct vouch_grant *own = grant_find(evidence, it->probe.epoch);
+	struct vouch_snapshot seen;
+	int has_seen;
+
+	if (node == self || !own || own->epoch <= 1 ||
+	    own->epoch != evidence->nodes[self].probe.epoch ||
+	    it->probe.in_recovery != VOUCH_YES ||
+	    witness->uninterrupted == VOUCH_YES ||
+	    (witness->epoch == own->epoch && witness->holder != own->holder))
+		return 0;
+	vouch__peer_snapshot_read(vouch__published_by(reports, it->name),
+				  &seen);
+	has_seen = seen.epoch == own->epoch &&
+		   strcmp(seen.holder, evidence->nodes[own->holder].name) == 0;
+	vouch__snapshot_release(&seen);
+	return !has_seen;
+}
+
 /* Two records of one epoch. */
 struct conflict {
 	struct vouch_epoch own, theirs;
@@ -142,7 +213,8 @@ static enum vouch_error_code row_compare(struct vouch_collection *collection,
 	enum vouch_error_code code;
 
 	if (probe->condition != VOUCH_PRESENT ||
-	    !is_older(evidence, probe->epoch))
+	    (!is_older(evidence, probe->epoch) &&
+	     !is_unconfirmed(evidence, reports, node)))
 		return VOUCH_OK;
 	it->own = it->theirs = (struct vouch_epoch){ .epoch = probe->epoch };
 	code = own_find(collection, &it->own, error);
@@ -168,8 +240,7 @@ static enum vouch_error_code record_compare(struct vouch_collection *collection,
 	const uint64_t epoch = it->theirs.epoch;
 	enum vouch_error_code code;
 
-	if (!is_older(evidence, epoch) ||
-	    epoch < evidence->history.present.first_epoch ||
+	if (epoch <= 1 || epoch < evidence->history.present.first_epoch ||
 	    epoch <= evidence->nodes[node].probe.epoch)
 		return VOUCH_OK;
 	it->own = (struct vouch_epoch){ .epoch = epoch };
@@ -186,7 +257,8 @@ static enum vouch_error_code record_compare(struct vouch_collection *collection,
 }
 
 /* A member's journal takes over the higher epoch from the CIB. Its fencing
- * snapshot still names the last primary that it has seen. */
+ * snapshot still names the last primary that it has seen, and its testimony its
+ * own last claim. */
 static enum vouch_error_code
 attribute_compare(struct vouch_collection *collection,
 		  const struct vouch_notes_told *reports, uint8_t node,
@@ -202,17 +274,27 @@ attribute_compare(struct vouch_collection *collection,
 				   VOUCH_GRANTED_HAPPENED);
 	if (!last || collection->evidence->witnesses.nodes[node].epoch == 0)
 		return VOUCH_OK;
+	it->theirs = (struct vouch_epoch){ .epoch = testimony->claimed };
+	VOUCH_COPY(it->theirs.holder, collection->evidence->nodes[node].name);
+	VOUCH_COPY(it->theirs.incarnation, testimony->claimed_by);
+	if (node != collection->evidence->request.candidate)
+		VOUCH_TRY(record_compare(collection, node, it, error));
+	if (it->is_found)
+		return VOUCH_OK;
 	it->theirs = (struct vouch_epoch){ .epoch = last->epoch };
 	VOUCH_COPY(it->theirs.holder, last->holder);
 	VOUCH_COPY(it->theirs.incarnation, last->incarnation);
-	VOUCH_TRY(record_compare(collection, node, it, error));
+	if (is_older(collection->evidence, last->epoch))
+		VOUCH_TRY(record_compare(collection, node, it, error));
 	if (it->is_found)
 		return VOUCH_OK;
 	vouch__peer_snapshot_read(vouch__published_by(reports, name), &seen);
 	it->theirs = (struct vouch_epoch){ .epoch = seen.epoch };
 	VOUCH_COPY(it->theirs.holder, seen.holder);
 	vouch__snapshot_release(&seen);
-	return record_compare(collection, node, it, error);
+	return is_older(collection->evidence, it->theirs.epoch)
+		       ? record_compare(collection, node, it, error)
+		       : VOUCH_OK;
 }
 
 enum vouch_error_code
@@ -240,7 +322,9 @@ vouch__collect_older_rows(struct vouch_collection *collection,
 			vouch__collection_say(collection, why.text);
 			probe->condition = VOUCH_MALFORMED;
 		} else if (it.is_found) {
-			VOUCH_TRY(row_add(collection, &it.own, self));
+			if (is_older(evidence, it.own.epoch) ||
+			    !grant_find(evidence, it.own.epoch))
+				VOUCH_TRY(row_add(collection, &it.own, self));
 			return row_add(collection, &it.theirs, i);
 		}
 	}

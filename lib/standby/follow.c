@@ -16,6 +16,7 @@
 #include "standby/standby.h"
 #include "standby/unopened.h"
 #include "standby/upstream.h"
+#include "storage/state_file.h"
 
 int vouch__holds_authority(const struct vouch_config *config,
 			   const struct vouch_local *local)
@@ -135,6 +136,42 @@ reused_epoch_settle(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
+/* Until a start has found the outcome of this node's interrupted promotion, its
+ * open grant may be the only record of commits. So the journal takes no grant
+ * that reuses or skips that epoch (P6-S1). */
+static enum vouch_error_code
+grants_take(struct vouch_context *context,
+	    const struct vouch_cluster_grant *grants, uint32_t count,
+	    struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, taken, VOUCH_GRANTS_MAX);
+	uint32_t kept = VOUCH_GRANTS_MAX;
+	const char *self = context->config->node;
+	uint64_t open = 0;
+
+	if (vouch__state_is_there(context->config, VOUCH_FILE_MARKER) ==
+	    VOUCH_NO)
+		return vouch__records_follow(context->journal, grants, count,
+					     error);
+	VOUCH_TRY(vouch__records_grants(context->journal, taken, &kept, error));
+	VOUCH_EACH (own, taken, kept) {
+		if (strcmp(own->holder, self) != 0)
+			continue;
+		open = own->outcome == VOUCH_GRANT_OPEN ? own->epoch : 0;
+		break;
+	}
+	kept = 0;
+	VOUCH_EACH (grant, grants, count) {
+		const uint64_t first =
+			grant->follows ? grant->follows + 1 : grant->epoch;
+
+		if (open < first || open > grant->epoch ||
+		    strcmp(grant->holder, self) == 0)
+			taken[kept++] = *grant;
+	}
+	return vouch__records_follow(context->journal, taken, kept, error);
+}
+
 /* The fencing history is read before the primary is probed. An event between
  * the two is new to the snapshot, which can only cause a veto if the snapshot
  * is stale. */
@@ -153,8 +190,7 @@ static enum vouch_error_code cluster_follow(struct vouch_context *context,
 
 	VOUCH_TRY(cluster_read(context, deadline, grants, &sighted.count,
 			       history, notes, error));
-	VOUCH_TRY(vouch__records_follow(context->journal, grants, sighted.count,
-					error));
+	VOUCH_TRY(grants_take(context, grants, sighted.count, error));
 	/* This comes first: until it is done, a fencing of the new primary
 	 * proves nothing. Changing the upstream server may take seconds if the
 	 * WAL receiver hangs. */
@@ -184,7 +220,7 @@ enum vouch_error_code vouch__follow_grants(struct vouch_context *context,
 	for (uint32_t i = 0; i < count; i++)
 		if (strcmp(grants[i].holder, context->config->node) != 0)
 			grants[kept++] = grants[i];
-	return vouch__records_follow(context->journal, grants, kept, error);
+	return grants_take(context, grants, kept, error);
 }
 
 /* Grants are left to the notifications, because a running promotion of this

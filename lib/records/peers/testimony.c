@@ -87,6 +87,35 @@ static uint64_t newest_journalled(const struct vouch_testimony *own)
 				    VOUCH_GRANTED_AT_ALL);
 }
 
+/* A higher epoch from the CIB may be the earlier one, and must not hide this
+ * node's own promotion (P6-S1). */
+static enum vouch_error_code
+claim_find(struct vouch_context *context,
+	   const struct vouch_cluster_grant *grants, uint32_t count,
+	   struct vouch_testimony *testimony, struct vouch_error *error)
+{
+	const char *self = context->config->node;
+	struct vouch_snapshot seen;
+
+	VOUCH_EACH (own, grants, count) {
+		if (own->outcome == VOUCH_GRANT_VOID ||
+		    strcmp(own->holder, self) != 0)
+			continue;
+		if (vouch__cluster_grant_happened(own) &&
+		    own == &grants[testimony->count - 1])
+			break;
+		VOUCH_TRY(vouch__records_snapshot(context->journal, &seen,
+						  error));
+		if (seen.epoch < own->epoch || strcmp(seen.holder, self) == 0) {
+			testimony->claimed = own->epoch;
+			VOUCH_COPY(testimony->claimed_by, own->incarnation);
+		}
+		vouch__snapshot_release(&seen);
+		break;
+	}
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code own_read(struct vouch_context *context,
 				      struct vouch_testimony *testimony,
 				      struct seen *seen,
@@ -105,6 +134,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 		if (vouch__cluster_grant_happened(&grants[i]))
 			break;
 	}
+	VOUCH_TRY(claim_find(context, grants, count, testimony, error));
 	seen_load(context->config, seen);
 	seen_inherit(context, seen);
 	testimony->generation = seen->generation;
@@ -446,6 +476,13 @@ static const struct vouch_field witness_fields[] = {
 static const struct vouch_shape witness_shape =
 	VOUCH_SHAPE(vouch_testimony, witness_fields);
 
+static const struct vouch_field claim_fields[] = {
+	VOUCH_FIELD(vouch_testimony, claimed, "claimed", U64),
+	VOUCH_FIELD(vouch_testimony, claimed_by, "claimed_by", NAME),
+};
+static const struct vouch_shape claim_shape =
+	VOUCH_SHAPE(vouch_testimony, claim_fields);
+
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 					   const struct vouch_testimony *testimony)
 {
@@ -476,6 +513,8 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 							 &testimony->announcement));
 	if (code == VOUCH_OK && testimony->reads_amendments)
 		code = vouch__json_put_u64(granted, "amends", 1);
+	if (code == VOUCH_OK && testimony->claimed != 0)
+		code = vouch__shape_put(&claim_shape, testimony, granted);
 	return vouch__json_put_whole(notes, "granted", granted, code);
 }
 
@@ -488,6 +527,12 @@ static int granted_read(struct json_object *granted,
 	/* An earlier release has neither field. */
 	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
 		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
+	if (json_object_object_get_ex(granted, "claimed", NULL) &&
+	    (vouch__json_get_u64(granted, "claimed", INT64_MAX,
+				 &testimony->claimed, NULL) != VOUCH_OK ||
+	     vouch__json_get_text(granted, "claimed_by", testimony->claimed_by,
+				  VOUCH_NAME_SIZE, NULL) != VOUCH_OK))
+		return 0;
 	testimony->reads_amendments =
 		json_object_object_get_ex(granted, "amends", NULL);
 	testimony->stores_announcements =

@@ -11,10 +11,12 @@
 #include "resource/monitor_result.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
+#include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"
 #include "records/authority/incarnation.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
+#include "records/sites/sites.h"
 #include "resource/worker/watches.h"
 #include "storage/state_file.h"
 
@@ -69,6 +71,27 @@ static int end_is_known(struct agent *agent, const struct vouch_local *local)
 	       agent->ended_timeline == local->epoch_timeline;
 }
 
+/* The record names its epoch only by number. So it must not pass for WAL of
+ * another promotion that has used that number (P6-S1). */
+static int may_be_reused(struct vouch_context *context,
+			 const struct vouch_local *local)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	/* The journal has no grants for the epochs of another site. */
+	if (!context->journal || local->epoch_holder[0] == '\0' ||
+	    vouch__sites_are_known(context->config))
+		return 0;
+	if (vouch__records_grants(context->journal, grants, &count,
+				  VOUCH_IGNORED) != VOUCH_OK)
+		return 1;
+	VOUCH_EACH (grant, grants, count)
+		if (grant->epoch == local->epoch)
+			return strcmp(grant->holder, local->epoch_holder) != 0;
+	return count > 0 && grants[0].epoch > local->epoch;
+}
+
 /* An earlier stop's record is void if an administrator has started the server
  * since. Its WAL then ends elsewhere, or at an unknown position. */
 static void outdated_end(struct agent *agent, struct vouch_context *context)
@@ -97,7 +120,7 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 	 * Behind a guard all servers restart when the guard is added or
 	 * removed. */
 	if (agent->guards || agent_is_planned(agent, "start") ||
-	    !end_is_known(agent, local))
+	    !end_is_known(agent, local) || may_be_reused(context, local))
 		return;
 	memcpy(stopped.incarnation, local->incarnation, VOUCH_NAME_SIZE);
 	stopped.epoch = local->epoch;
