@@ -19,7 +19,9 @@ static const struct vouch_grant *
 grant_find(const struct vouch_evidence *evidence, uint64_t epoch)
 {
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
-		if (grant->epoch == epoch && grant->outcome != VOUCH_GRANT_VOID)
+		if (grant->epoch == epoch &&
+		    grant->outcome != VOUCH_GRANT_VOID &&
+		    grant->holder < evidence->node_count)
 			return grant;
 	return NULL;
 }
