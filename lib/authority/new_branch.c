@@ -148,6 +148,8 @@ static int ends_with_stop(const struct vouch_branching *it,
 	     finding->rule != VOUCH_RULE_EXCLUSION))
 		return 0;
 	vouch__stop_suppose(&it->evidence, stopped);
+	if (!vouch__sites_are_known(it->config))
+		older_grants_omit(stopped, it->config->member_count);
 	vouch__decide(stopped, verdict);
 	return !unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_OTHERS);
 }

@@ -534,6 +534,31 @@ static uint8_t unsettled_find(const struct vouch_evidence *evidence)
 		       : VOUCH_NO_NODE;
 }
 
+/* Rule 744 prefers a stopped server with a higher epoch for as long as its node
+ * is online. Returns that node if the offer gives it up, and all other members
+ * respond, so that they keep quorum. Otherwise returns VOUCH_NO_NODE. */
+static uint8_t given_up_find(const struct vouch_evidence *evidence,
+			     const struct vouch_loss *loss)
+{
+	const uint64_t own =
+		evidence->nodes[evidence->request.candidate].probe.epoch;
+	uint8_t found = VOUCH_NO_NODE;
+
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_node *node = &evidence->nodes[i];
+
+		if (node->probe.condition == VOUCH_PRESENT)
+			continue;
+		if (strcmp(node->name, loss->lost) != 0 ||
+		    node->online != VOUCH_YES ||
+		    node->stopped.condition != VOUCH_PRESENT ||
+		    node->stopped.epoch <= own)
+			return VOUCH_NO_NODE;
+		found = i;
+	}
+	return found;
+}
+
 /* Whatever the veto, a loss is offered if commits may be missing, and each
  * remedy needs a node that may never come back. */
 static void loss_offer(struct vouch_refused *refused)
@@ -541,7 +566,7 @@ static void loss_offer(struct vouch_refused *refused)
 	const struct vouch_evidence *evidence = refused->evidence;
 	struct vouch_loss_offer *offer = &refused->summary->offer;
 	/* The command itself stops the standbys. */
-	const uint8_t writer = unexcluded_find(refused, 0);
+	uint8_t writer = unexcluded_find(refused, 0);
 
 	if (!vouch__managed(evidence) || !refused->remedies)
 		return;
@@ -551,6 +576,8 @@ static void loss_offer(struct vouch_refused *refused)
 	if (!loss_case_find(refused, writer, &offer->loss))
 		return;
 	furthest_name(evidence, &offer->loss);
+	if (writer == VOUCH_NO_NODE)
+		writer = given_up_find(evidence, &offer->loss);
 	/* The node that is to continue must not be fenced first. */
 	if (writer != VOUCH_NO_NODE &&
 	    strcmp(offer->loss.ahead, evidence->nodes[writer].name) != 0)

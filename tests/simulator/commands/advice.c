@@ -190,6 +190,8 @@ static int advice_take(int here, const char *text, int has_failed)
 	struct vouch_command command = summaries[here].command;
 	const unsigned knowing =
 		nodes_in(text, VOUCH_LIST("vouch status on n#"));
+	const unsigned in_standby_mode =
+		nodes_in(text, VOUCH_LIST("n# is in Pacemaker's standby mode"));
 	int started = 0, place;
 
 	EACH_NODE (node,
@@ -206,6 +208,13 @@ static int advice_take(int here, const char *text, int has_failed)
 	if (has_failed && offer->count > 0) {
 		command = offer->command;
 		text = text_of(offer->sentences, offer->count, &command);
+		/* Ending its standby mode has not helped, so the node is given
+		 * up. */
+		EACH_NODE (node, nodes_in(text, VOUCH_LIST("first fence n#")) &
+					 in_standby_mode) {
+			destroyed = node;
+			cluster_faults.left_off |= NODE(node);
+		}
 	}
 	EACH_NODE (node, nodes_in(text, VOUCH_LIST("power n# off",
 						   "that n# is powered off")))
