@@ -22,9 +22,9 @@ FURTHER = ("health primary", "health replica --lag=1GB", "history --alerts", "ex
 SUPERSEDED = {(releases.LAST, "rejoin --dry-run", "after a refusal"): {
     (".error.invariant", "str", "P6-A1"): (".error.invariant", "str", "P6-S1")}}
 # These state files are now entries of the advisory record, so `vouch files` does not list them.
-ADVISORY = {("[].name", "str", name) for name in ("asked", "left")}
-# `vouch check` and `vouch explain` now report the bound that `vouch status` measures.
-UNMEASURED = (".summary.loss.bound", "str", "unknown")
+ADVISORY = {("[].name", "str", name) for name in ("admitted", "asked", "left")}
+# `vouch check` and `vouch explain` now offer the loss that `vouch status` offers: with its bound, and on the node that may accept it.
+AS_STATUS = {".summary.loss." + name for name in ("bound", "node", "on", "incarnation")}
 
 
 def fields(value, path=""):
@@ -79,7 +79,7 @@ def compare(report, it, node, when, release, commands):
     for command in asked[1]:
         later = SUPERSEDED.get((release, command, when), {})
         if command in ("check", "explain", "promote --dry-run"):
-            later = {UNMEASURED: one for one in asked[1]["status"] if one[0] == UNMEASURED[0]}
+            later = {old: new for old in asked[0][command] if old[0] in AS_STATUS for new in asked[1]["status"] if new[0] == old[0]}
         before = {later.get(one, one) for one in asked[0][command] & asked[2][command]} - (ADVISORY if command == "files" else set())
         report.check("json fields: vouch %s on %s %s has the %d fields of %s" % (command, node, when, len(before), release),
                      before <= asked[1][command], sorted(before - asked[1][command], key=str))
