@@ -137,36 +137,34 @@ def candidates(it, primary, *standbys):
 
 
 def beyond(report, it):
-    """Two standbys whose disks stall have written what no other node has when their primary dies. The next one begins its
-    timeline before that, and takes writes while its promotion is not finished."""
+    """A standby whose disk stalls has written what no other node has when its primary dies. The next primary begins its timeline
+    before that WAL, and takes writes while its promotion is not finished. With k such standbys, rule 850 would veto."""
     primary = ready(it)
     one, two, *rest = others(primary)
     report.check("beyond: control: a primary logs the standbys that it listens to", it.becomes(lambda: candidates(it, primary, one, two)))
     for node in (one, two):
         it.on(primary, "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", node, "--promoted")
-        stall_disk(it, node)
+    stall_disk(it, one)
+    cut(it, two, "input", "sport 5432")
     for node in rest:
         cut(it, node, "input", "sport 5432")
         arm(it, node, "pg_promote(\nstandby_names")
     # More than the next primary writes until a client's first commit.
     lsn = commit(it, primary, 903, 3000)
-    it.wait_for("both were sent the commit", lambda: it.sql(
+    it.wait_for("that standby was sent the commit", lambda: it.sql(
         primary, "select count(*) from pg_stat_replication where sent_lsn >= '%s' and split_part(application_name, '/', 1) "
-                 "in ('%s', '%s')" % (lsn, one, two)) == "2")
+                 "= '%s'" % (lsn, one)) == "1")
     time.sleep(1)
     it.wait_for("%s is off" % primary, lambda: it.run("power", "off", primary, check=False).returncode == 0)
-    for node in rest:
+    for node in (two, *rest):
         uncut(it, node)
     it.wait_for("a promotion is held where the server writes already", lambda: stopped(it, rest) is not None)
     new, _ = stopped(it, rest)
     last = next(n for n in rest if n != new)
     cut(it, last, "input", "sport 5432")
     commit(it, new, 904)
-    # At the same moment: each of them is only heard until the next primary has refused it.
-    moment = time.time_ns() + 2 * 10**9
-    for node in (one, two):
-        it.on(node, "sh", "-c", '(while [ $(date +%s%N) -lt "$1" ]; do :; done; pkill -x strace) >/dev/null 2>&1 &', "release",
-              str(moment))
+    it.wait_for("the commit lacks only one acknowledgement", lambda: has(it, two, 904))
+    it.on(one, "pkill", "-x", "strace")
     # A standby that lost its primary tries the next one after some seconds; nothing tells that it never will.
     for _ in range(40):
         if told(it, new):
@@ -176,7 +174,7 @@ def beyond(report, it):
     having = [n for n in (one, two, last) if has(it, n, 904)]
     report.check("beyond: a new primary acknowledges nothing that no standby has", not early or len(having) >= 2,
                  "it was acknowledged, and only %s have it" % having)
-    heard = candidates(it, new, one, two)
+    heard = candidates(it, new, one)
     report.check("beyond: it listens to no standby whose log has more than its own", not heard, heard)
     go_on(it, new)
 
