@@ -138,6 +138,6 @@ def main(run: Callable[[str], int]) -> int:
                       check=False).returncode != 0:
         print("not ok pg_majors: engine_try does not build", flush=True)
         return 1
-    majors = sys.argv[1:] or MAJORS
+    majors = sys.argv[1:] or ((MAJORS[0], MAJORS[-1]) if os.environ.get("VOUCH_FEW_MAJORS") else MAJORS)
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         return 1 if sum(pool.map(run, majors)) else 0
