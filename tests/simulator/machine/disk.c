@@ -169,7 +169,7 @@ static struct inode *path_make(int node, const char *path, mode_t mode)
 		path, VOUCH_LIST("/etc", "/usr", "/proc"));
 	struct place place = { .inode = disks[node].root };
 
-	while (*path) {
+	while (place.inode && *path) {
 		path = place_descend(&place, path);
 		if (!place.inode)
 			place_create(

@@ -56,7 +56,7 @@ static const char *ancestor_add(struct vouch_timelines *history, uint32_t tli,
 static const char *line_parse(struct vouch_timelines *history, const char *at,
 			      const char *end)
 {
-	char tli_text[FIELD_MAX], lsn_text[FIELD_MAX];
+	char tli_text[FIELD_MAX] = "", lsn_text[FIELD_MAX] = "";
 	uint32_t tli;
 	uint64_t lsn;
 
