@@ -171,9 +171,9 @@ static enum vouch_error_code primary_query(const struct vouch_config *config,
 	    probe->in_recovery == VOUCH_YES ||
 	    engine->module_observe(config, holder, deadline, &answer,
 				   VOUCH_IGNORED) != VOUCH_OK)
-		return vouch__error_set(error, VOUCH_E_STATE,
-					"%s does not respond as the primary",
-					holder->name);
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"the query for the primary failed on %s", holder->name);
 	*module = answer;
 	return VOUCH_OK;
 }
