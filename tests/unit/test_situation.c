@@ -708,7 +708,10 @@ static void an_interrupted_new_history_is_resumed(void **state)
 	scene.is_unfinished[N3] = 1;
 	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
 	assert_string_equal(summary_text(), "beginning-anew");
-	assert_string_equal(summary.command.text, "vouch bootstrap");
+	assert_string_equal(
+		summary.command.text,
+		"crm_resource --resource pgsql --meta --set-parameter "
+		"target-role --parameter-value Stopped && vouch bootstrap");
 	assert_string_equal(summary.command.node, "n3");
 	evidence.nodes[N3].online = VOUCH_NO;
 	assert_string_not_equal(summary_text(), "beginning-anew");

@@ -676,8 +676,10 @@ ROW(detect_unreachable_here, ONCE, FIRST_LINE(390, "unreachable-primary"),
     .from = "cluster: promoted")
 ROW(detect_unfinished_switch, ONCE, FIRST_LINE(395, "beginning-anew"),
     .says = { "No primary@s: the switch to a new history is incomplete on @1.",
-	      "To resume the switch, run on @1:" },
-    .command = "@m", .on = '1',
+	      "To disable the resource again and resume the switch, run on @1:" },
+    .command = "crm_resource --resource @r --meta --set-parameter target-role "
+	       "--parameter-value Stopped && @m",
+    .on = '1',
     .from = "state: anew")
 ROW(detect_another_knows, ONCE, FIRST_LINE(400, "refused"),
     .says = { "No primary@s.",

@@ -98,6 +98,7 @@ static void pacemaker_command_run(int node, const char *line)
 		{ "maintenance-mode --delete", "maintenance", 1 },
 		{ "--name maintenance ", "node-maintenance", 1 },
 		{ "--delete-parameter target-role", "resource-disable", 1 },
+		{ "--set-parameter target-role", "resource-disable", 0 },
 		{ "-enabled --update true", "fencing-disabled", 1 },
 		{ "stonith_admin --fence", "fence", 0 },
 	};
