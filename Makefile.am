@@ -80,7 +80,7 @@ include tests/proofs/Makemodule.am
 include tests/cluster/Makemodule.am
 include contrib/Makemodule.am
 
-# A tarball has every file of the repository, whatever the lists here say.
+# A tarball has every file of the repository, whatever the lists here contain.
 dist-hook:
 	$(top_srcdir)/contrib/export '$(distdir)'
 # The agents' directory is not below the prefix.

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # shellcheck shell=bash
 #
-# Runs test programs beside each other, and counts what they say. tests/run reads this file; it sets
+# Runs test programs beside each other, and counts their results. tests/run reads this file; it sets
 # `top` before.
 
 # --- counting ------------------------------------------------------------------

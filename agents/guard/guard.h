@@ -33,7 +33,7 @@ struct wrapped {
 	int code; /* how its last run ended; GUARD_NEVER_RAN before */
 	uint64_t
 		late_ms; /* its last run was ended after so long; 0: it ended */
-	/* Its last run's own words, or that its time had run out. */
+	/* The message of its last run, or that its time had run out. */
 	char reason[GUARD_REASON_SIZE];
 };
 

@@ -42,7 +42,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__gate_ask(const struct vouch_evidence *evidence,
 		struct vouch_error *error);
 
-/* Words the deciding rule of a veto as that error. */
+/* Describes the deciding rule of a veto as that error. */
 enum vouch_error_code vouch__gate_veto(const struct vouch_evidence *evidence,
 				       const struct vouch_verdict *verdict,
 				       struct vouch_error *error);

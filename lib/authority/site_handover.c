@@ -239,10 +239,11 @@ static enum vouch_error_code arrival_ask(struct claim *it,
 
 /*
  * At a site that followed, the first grant makes this node the holder of its
- * WAL's epoch. No contract says who has that WAL, so the grant is disowned: the
- * kernel then promotes a node with the sealed record (rule 510), or this one
- * (rules 530 and 565). At the other site it is void, and leaves the holder as
- * it is. A promotion claims the same number, so only one of the two succeeds.
+ * WAL's epoch. No contract shows who has that WAL, so the grant is disowned:
+ * the kernel then promotes a node with the sealed record (rule 510), or this
+ * one (rules 530 and 565). At the other site it is void, and leaves the holder
+ * as it is. A promotion claims the same number, so only one of the two
+ * succeeds.
  *
  * The second grant is void, and uses up the other site's numbers.
  */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Finds the smallest sets of changes that would lead to a permit, by size and
- * then in the order of the list, and puts each change into words. */
+ * then in the order of the list, and describes each change. */
 #include "explain/remedy.h"
 #include "kernel/decide.h"
 #include "kernel/parts.h"

@@ -29,7 +29,7 @@ enum vouch_error_code vouch__divergence_read(const struct vouch_config *config,
 	char own[VOUCH_NAME_SIZE];
 	struct proof proof;
 	enum vouch_error_code code = vouch__state_load(
-		config, VOUCH_FILE_PARTED, &shape, &proof, error);
+		config, VOUCH_FILE_DIVERGED, &shape, &proof, error);
 
 	if (code == VOUCH_OK)
 		code = vouch__incarnation_read(config, own, error);
@@ -55,16 +55,17 @@ vouch__divergence_write(const struct vouch_config *config,
 		vouch__incarnation_read(config, proof.incarnation, error);
 
 	vouch__clock_utc(proof.parted.since);
-	return code == VOUCH_OK ? vouch__state_store(config, VOUCH_FILE_PARTED,
-						     &shape, &proof, error)
-				: code;
+	return code == VOUCH_OK
+		       ? vouch__state_store(config, VOUCH_FILE_DIVERGED, &shape,
+					    &proof, error)
+		       : code;
 }
 
 enum vouch_error_code
 vouch__divergence_remove(const struct vouch_config *config,
 			 struct vouch_error *error)
 {
-	return vouch__state_forget(config, VOUCH_FILE_PARTED, error);
+	return vouch__state_forget(config, VOUCH_FILE_DIVERGED, error);
 }
 
 void vouch__divergence_text(const struct vouch_divergence *parted,

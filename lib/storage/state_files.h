@@ -116,7 +116,7 @@
 	  "vouch history, explain and metrics",                                \
 	  "each accepted data loss: operator, time, upper bound and reason",   \
 	  "never")                                                             \
-	X(PARTED, "parted", 1,                                                 \
+	X(DIVERGED, "parted", 1,                                               \
 	  "the agent, when it compares WAL with the "                          \
 	  "primary",                                                           \
 	  "every start and monitor",                                           \

@@ -164,7 +164,7 @@ def _(d: Evidence) -> None:
 
 @case("after-a-missed-epoch-and-open", "veto 550", missed_epoch)
 def _(d: Evidence) -> None:
-    """No record says that the promotion of n2 took place."""
+    """No record shows that the promotion of n2 took place."""
     d["grants"][-1]["outcome"] = "open"
 
 

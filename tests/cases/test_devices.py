@@ -18,7 +18,7 @@ def timer(d):
 
 @case("device-cuts-the-power", "permit", told)
 def _(d):
-    """The same as a machine, in words of an earlier release."""
+    """The same as a machine, in the terms of an earlier release."""
 
 
 @case("device-or-a-timer", "veto 360", told)

@@ -10,7 +10,7 @@ from labtest import TOP, Failed, Lab
 
 VIRTUAL_IP = "10.86.0.100"
 
-# A node has no systemd, which runs what its unit files say. So the units of PostgreSQL are Debian's own init script here, and
+# A node has no systemd, which would run its unit files. So the units of PostgreSQL are Debian's own init script here, and
 # those of vouch are read from their files: a service is run, a timer runs its service again and again, a socket starts one for
 # each connection. Answers to `vouch` are given on its command line.
 SHELL = r"""

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # mypy: allow-untyped-calls
-"""PgBouncer on n1 and n3 with vouch's hook, installed as the manual says, and pgbench through it."""
+"""PgBouncer on n1 and n3 with vouch's hook, installed as the manual describes, and pgbench through it."""
 import os
 import re
 import subprocess

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The page contrib/doc/without-pacemaker.md, word by word: from two plain servers to a proven switchover (P6-A1)."""
+"""The page contrib/doc/without-pacemaker.md, step by step: from two plain servers to a proven switchover (P6-A1)."""
 import os
 import re
 import sys

@@ -93,7 +93,7 @@ def failover(s):
 
 
 def no_way_for_the_log(s):
-    """A firewall, say, drops what the primary sends to the standbys."""
+    """A firewall, for example, drops what the primary sends to the standbys."""
     s.it.run("stall")
     s.it.on("n1", "sh", "-c", "nohup runuser -u postgres -- psql -XAtqd postgres -c 'create table waits ()' >/dev/null 2>&1 &")
     s.is_told("no standby gets the log", ("n1",), "commits-hang")

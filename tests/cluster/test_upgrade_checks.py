@@ -188,7 +188,7 @@ def recovered(it: Server, restore: Callable[[], object]) -> str:
 
 def backup_outlasts(report: Report, it: Server, tool: str, restore: Callable[[], object],
                     switched: Callable[[str], object] = str) -> None:
-    """`switched` tells the backup tool which data directory runs."""
+    """`switched` points the backup tool to the data directory that runs."""
     it.sql("create table t as select 'old'::text a")
     it.complete("upgrade")
     switched(f"n1-{it.new}")

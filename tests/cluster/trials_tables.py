@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Writes TRIALS.md, the list of what was reported, posted and typed, from the trials themselves.
+"""Writes TRIALS.md, the list of what was reported, posted and run, from the trials themselves.
 
 usage: trials_tables.py            writes that page
        trials_tables.py FILE...    prints the totals of the runs with --results=FILE instead"""
@@ -18,8 +18,8 @@ PAGE = os.path.join(HERE, "TRIALS.md")
 TITLES = {"reported": "What others have reported", "posted": "Configurations as people post them", "ordinary": "Ordinary commands"}
 HEAD = """# Trials
 
-What happens to the users of other systems, what people configure and what they type, each tried on real nodes under load. `trial.py` says
-what a trial is. `trials_tables.py` writes this page from the trials. [Figures](../../contrib/doc/figures.md) has the results.
+What happens to the users of other systems, what people configure and what they run, each tried on real nodes under load. `trial.py` defines
+a trial. `trials_tables.py` writes this page from the trials. [Figures](../../contrib/doc/figures.md) has the results.
 
 The summaries are model-labelled. They rest on excerpts of each thread, not on all of it. Where an excerpt gave only the symptom, the trial has a
 cause that leads to it. Some sources are pull requests that describe the fault. A posted configuration has the habits of its source, and the

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The soak test of real clusters under load: operations, faults and trials (trial.py), drawn from a seed. After each the cluster
 has to become whole by itself. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while an
-administrator could prove one (P6-A1, P6-S1, P6-F3), and what `vouch status` says first is true on every node (P6-O2).
+administrator could prove one (P6-A1, P6-S1, P6-F3), and what `vouch status` prints first is true on every node (P6-O2).
 What befalls a standby does not end the primary's server. Whenever no primary returns, an operator follows `vouch status`.
 
 Each week has a cluster of its own, and fencing switches off in the odd weeks and reboots in the even ones. Two weeks of four run on

@@ -100,7 +100,7 @@ static uint32_t source_check(const char *path)
 	while ((at = strstr(at, call)) != NULL) {
 		at += sizeof(call) - 1;
 		literals_read(at, text);
-		/* What is handed on has its words elsewhere. */
+		/* What is handed on has its text elsewhere. */
 		if (strchr(text, ' ') && strncmp(text, "nnn", 3) != 0) {
 			fits(text);
 			count++;

@@ -129,7 +129,7 @@ static void a_refusal_says_when_and_why(void **state)
 	story_end(story);
 }
 
-/* P6-D1: where another release decided for another reason, its own words count.
+/* P6-D1: where another release decided for another reason, its own text counts.
  */
 static void another_reason_is_left_to_the_proof(void **state)
 {

@@ -429,7 +429,7 @@ static void the_last_primary_may_be_the_next(void **state)
 	     "PostgreSQL had crashed or was stopped; no data loss");
 }
 
-/* What an earlier release recorded has the rule's words. */
+/* What an earlier release recorded has the rule's text. */
 static void old_records_are_read(void **state)
 {
 	struct json_object *json = json_object_new_object();

@@ -54,7 +54,7 @@ static struct vouch_loss signed_loss(unsigned int number)
 	return loss;
 }
 
-static void node_and_cluster_mend_each_other(void **state)
+static void node_and_cluster_repair_each_other(void **state)
 {
 	const struct vouch_deadline soon = begin(*state);
 	const struct vouch_loss loss = signed_loss(1);
@@ -149,7 +149,7 @@ int main(void)
 #define TEST(name)                                                             \
 	cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(node_and_cluster_mend_each_other),
+		TEST(node_and_cluster_repair_each_other),
 		TEST(nothing_unsigned_is_recorded),
 		TEST(a_damaged_file_is_not_written_over),
 		TEST(none_makes_room_for_another),

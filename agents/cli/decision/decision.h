@@ -29,8 +29,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 decision_xml(const struct cli *cli, const struct vouch_story *story, char **xml,
 	     struct vouch_error *error);
 /* In the format that was asked for; the sentences are in each. time: of a
- * decision that somebody asked for, as the journal has it; NULL: it was only
- * looked. evidence: NULL when it is not at hand. advice: replaces that of a
+ * decision that somebody asked for, as the journal has it; NULL: it was only a
+ * check. evidence: NULL when it is not at hand. advice: replaces that of a
  * veto, and may be NULL. 1 when all of it was written; else a message was. */
 VOUCH_MUST_CHECK int decision_tell(const struct cli *cli, const char *verdict,
 				   const char *evidence, const char *time,

@@ -471,7 +471,7 @@ enum vouch_error_code new_history_start(void *state)
 
 	it->is_claiming = 0;
 	if (code == VOUCH_OK)
-		code = vouch__state_forget(it->config, VOUCH_FILE_PARTED,
+		code = vouch__state_forget(it->config, VOUCH_FILE_DIVERGED,
 					   &it->error);
 	if (code == VOUCH_OK)
 		code = vouch__branch_step_note(&it->branch,

@@ -87,7 +87,7 @@ static enum vouch_error_code managed_check(struct contract_setting *it)
 	return VOUCH_OK;
 }
 
-/* Two nodes cannot tell whose network has failed. A lowering on a primary that
+/* Two nodes cannot know whose network has failed. A lowering on a primary that
  * no client reaches would only prevent the failover. */
 static enum vouch_error_code network_check(struct contract_setting *it,
 					   enum vouch_claim_kind kind)

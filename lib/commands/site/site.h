@@ -29,7 +29,7 @@ vouch__primary_site_check(struct vouch_call *call, const char *instead,
 
 /* An operator's request that the standby site take over. It is valid until this
  * site records another grant. */
-struct site_wish {
+struct site_request {
 	uint64_t epoch, until_s;
 	char confirming[VOUCH_NAME_SIZE]; /* see site_lost.c; "": no node */
 	uint64_t intent;
@@ -46,10 +46,10 @@ struct site_run {
 	struct vouch_context context;
 	struct site_view view;
 	struct vouch_local local;
-	int is_wished;			  /* at this site */
-	char confirming[VOUCH_NAME_SIZE]; /* as in struct site_wish */
+	int is_requested;		  /* at this site */
+	char confirming[VOUCH_NAME_SIZE]; /* as in struct site_request */
 	uint64_t intent;
-	char written[VOUCH_NAMED_SIZE];	 /* by site_wish_write() */
+	char written[VOUCH_NAMED_SIZE];	 /* by site_request_write() */
 	struct vouch_site_notice notice; /* this node's, as it is made */
 	int again_ms; /* another round is due so soon; 0: with the next monitor
 		       */
@@ -94,7 +94,7 @@ VOUCH_MUST_CHECK enum vouch_error_code site_tend(struct site_run *it);
 /* Starts the running program once more, to do that. */
 void site_tend_aside(const struct vouch_call *call);
 VOUCH_MUST_CHECK enum vouch_error_code
-site_wish_write(struct site_run *it, const struct site_wish *wish);
+site_request_write(struct site_run *it, const struct site_request *request);
 /* Journals the CIB's grants by which this site took over. */
 VOUCH_MUST_CHECK enum vouch_error_code
 site_takeovers_journal(struct site_run *it, uint64_t *newest);

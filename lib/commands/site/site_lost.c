@@ -40,27 +40,27 @@ static enum vouch_error_code prompt_remove(struct site_run *it)
 
 	VOUCH_TRY(saved_cibs_outdate(it));
 	VOUCH_TRY(site_takeovers_journal(it, &newest));
-	return site_wish_write(it, NULL);
+	return site_request_write(it, NULL);
 }
 
 static enum vouch_error_code site_intent_begin(struct site_run *it, int *lock)
 {
-	struct site_wish wish = { .epoch = 0 };
+	struct site_request request = { .epoch = 0 };
 	struct vouch_generation generation;
 
 	VOUCH_TRY(site_file_lock(it, VOUCH_FILE_SITE_ASKING, ASKING_LOCK_MS,
 				 lock));
-	VOUCH_TRY(site_takeovers_journal(it, &wish.after));
+	VOUCH_TRY(site_takeovers_journal(it, &request.after));
 	it->context.cluster_ops->generation_seen(it->context.cluster,
 						 &generation);
-	wish.generation = generation.now + 1;
-	if (getrandom(&wish.intent, sizeof(wish.intent), 0) !=
-	    (ssize_t)sizeof(wish.intent))
+	request.generation = generation.now + 1;
+	if (getrandom(&request.intent, sizeof(request.intent), 0) !=
+	    (ssize_t)sizeof(request.intent))
 		return vouch__error_set(&it->error, VOUCH_E_IO,
 					"could not generate a random number");
-	wish.intent = (wish.intent & VOUCH_SITE_ID_MASK) | 1;
-	memcpy(wish.confirming, it->config->node, VOUCH_NAME_SIZE);
-	VOUCH_TRY(site_wish_write(it, &wish));
+	request.intent = (request.intent & VOUCH_SITE_ID_MASK) | 1;
+	memcpy(request.confirming, it->config->node, VOUCH_NAME_SIZE);
+	VOUCH_TRY(site_request_write(it, &request));
 	return saved_cibs_outdate(it);
 }
 

@@ -67,10 +67,10 @@ static const char *hindrance_find(const struct site_view *view, int at_other)
 	return found;
 }
 
-static enum vouch_error_code wish_put(struct site_run *it,
-				      struct vouch_deadline patience)
+static enum vouch_error_code request_put(struct site_run *it,
+					 struct vouch_deadline patience)
 {
-	const struct site_wish wish = {
+	const struct site_request request = {
 		.epoch = it->view.standing.last.epoch,
 		.until_s = (uint64_t)time(NULL) +
 			   (uint64_t)vouch__deadline_left_ms(patience) / 1000 +
@@ -86,14 +86,14 @@ static enum vouch_error_code wish_put(struct site_run *it,
 				   "confirmation on %s (P6-A1). Finish or "
 				   "cancel that command first",
 				   it->confirming);
-	code = site_wish_write(it, &wish);
+	code = site_request_write(it, &request);
 	site_tend_aside(it->call);
 	return code;
 }
 
 /* A request at this site is for a move away from the current or last primary
  * site. */
-static int is_to_wish(const struct site_run *it, int at_other)
+static int is_to_request(const struct site_run *it, int at_other)
 {
 	const struct site_view *view = &it->view;
 
@@ -139,9 +139,9 @@ static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 
 	while (code != VOUCH_OK ||
 	       primary_at(&it->view, at_other) == it->view.both.member_count) {
-		if (code == VOUCH_OK && !it->is_wished &&
-		    is_to_wish(it, at_other))
-			code = wish_put(it, patience);
+		if (code == VOUCH_OK && !it->is_requested &&
+		    is_to_request(it, at_other))
+			code = request_put(it, patience);
 		state_note(it, at_other, &has_stopped);
 		hindrance = hindrance_find(&it->view, at_other);
 		if (!hindrance)
@@ -220,7 +220,7 @@ static enum vouch_error_code move_run(void *state)
 		"waiting until both sites are ready; clients can still write");
 	code = outcome_await(it, moves_away(it));
 	why = it->error;
-	if (it->is_wished && site_wish_write(it, NULL) != VOUCH_OK)
+	if (it->is_requested && site_request_write(it, NULL) != VOUCH_OK)
 		vouch__call_progress(it->call, "%s", it->error.text);
 	it->error = why;
 	return code;

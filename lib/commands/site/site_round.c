@@ -31,17 +31,17 @@ enum {
 	YIELDED_MS = 500
 };
 
-static const struct vouch_field wish_fields[] = {
-	VOUCH_FIELD_MAY(site_wish, intent, "intent", U64, VOUCH_MAY_LACK),
-	VOUCH_SITE_FIELD(site_wish, generation, "generation"),
-	VOUCH_SITE_FIELD(site_wish, after, "after"),
-	VOUCH_FIELD(site_wish, epoch, "epoch", U64),
-	VOUCH_FIELD(site_wish, until_s, "until", U64),
-	VOUCH_FIELD_MAY(site_wish, confirming, "confirming", NAME,
+static const struct vouch_field request_fields[] = {
+	VOUCH_FIELD_MAY(site_request, intent, "intent", U64, VOUCH_MAY_LACK),
+	VOUCH_SITE_FIELD(site_request, generation, "generation"),
+	VOUCH_SITE_FIELD(site_request, after, "after"),
+	VOUCH_FIELD(site_request, epoch, "epoch", U64),
+	VOUCH_FIELD(site_request, until_s, "until", U64),
+	VOUCH_FIELD_MAY(site_request, confirming, "confirming", NAME,
 			VOUCH_MAY_LACK),
 };
-static const struct vouch_shape wish_shape =
-	VOUCH_SHAPE(site_wish, wish_fields);
+static const struct vouch_shape request_shape =
+	VOUCH_SHAPE(site_request, request_fields);
 
 struct vouch_deadline site_soon(void)
 {
@@ -102,29 +102,29 @@ void site_unlock(struct site_run *it)
 	site_file_unlock(&it->lock);
 }
 
-enum vouch_error_code site_wish_write(struct site_run *it,
-				      const struct site_wish *wish)
+enum vouch_error_code site_request_write(struct site_run *it,
+					 const struct site_request *request)
 {
-	if (wish &&
-	    vouch__shape_write(&wish_shape, wish, it->written,
+	if (request &&
+	    vouch__shape_write(&request_shape, request, it->written,
 			       sizeof(it->written), &it->error) != VOUCH_OK)
 		return it->error.code;
 	return vouch__named_store(&it->context, VOUCH_NAMED_SITE_REQUEST,
-				  &wish_shape, wish, &it->error);
+				  &request_shape, request, &it->error);
 }
 
-static enum vouch_error_code wish_read(struct site_run *it,
-				       struct site_wish *wish)
+static enum vouch_error_code request_read(struct site_run *it,
+					  struct site_request *request)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 	char text[VOUCH_NAMED_SIZE];
 
 	VOUCH_TRY(it->context.cluster_ops->site_request_settle(
 		it->context.cluster, site_soon(), 0, text, &it->error));
-	if (text[0] == '\0' ||
-	    (vouch__json_parse(text, strlen(text), &json, &it->error) ==
-		     VOUCH_OK &&
-	     vouch__shape_get(&wish_shape, json, wish, &it->error) == VOUCH_OK))
+	if (text[0] == '\0' || (vouch__json_parse(text, strlen(text), &json,
+						  &it->error) == VOUCH_OK &&
+				vouch__shape_get(&request_shape, json, request,
+						 &it->error) == VOUCH_OK))
 		return VOUCH_OK;
 	return vouch__error_prefix(
 		&it->error,
@@ -187,7 +187,7 @@ static void notice_begin(struct site_run *it)
 			   it->local.receiving == VOUCH_YES,
 		.starts_again = it->local.state != VOUCH_RUN_WRITABLE &&
 				vouch__pg_may_relay(it->config) == VOUCH_NO,
-		.wishes_move = it->is_wished,
+		.wishes_move = it->is_requested,
 	};
 	memcpy(notice->database, it->config->name, VOUCH_NAME_SIZE);
 	memcpy(notice->site, it->view.sites.own, VOUCH_NAME_SIZE);
@@ -245,20 +245,20 @@ enum vouch_error_code site_open(struct site_run *it)
 
 static enum vouch_error_code sites_query(struct site_run *it)
 {
-	struct site_wish wish = { .epoch = 0 };
+	struct site_request request = { .epoch = 0 };
 
 	VOUCH_TRY(site_view_begin(it->config, &it->view, &it->error));
 	/* vouch site lost claims before it removes the record of its prompt. In
 	 * this order, a notice cannot miss both of them (P6-A1). */
 	site_view_ask(&it->view, 0, it->view.both.member_count, site_soon());
-	VOUCH_TRY(wish_read(it, &wish));
+	VOUCH_TRY(request_read(it, &request));
 	VOUCH_TRY(site_view_finish(&it->context, site_soon(), &it->view,
 				   &it->error));
-	it->is_wished = wish.epoch == it->view.standing.last.epoch &&
-			wish.until_s > (uint64_t)time(NULL);
+	it->is_requested = request.epoch == it->view.standing.last.epoch &&
+			   request.until_s > (uint64_t)time(NULL);
 	local_observe(it);
-	memcpy(it->confirming, wish.confirming, VOUCH_NAME_SIZE);
-	it->intent = wish.intent;
+	memcpy(it->confirming, request.confirming, VOUCH_NAME_SIZE);
+	it->intent = request.intent;
 	notice_begin(it);
 	it->view.facts.wal_epoch = it->local.epoch;
 	/* A primary was promoted while its site was sure, or before there were
@@ -360,7 +360,7 @@ enum vouch_site_move_step site_move_step(const struct site_run *it)
 	const struct site_view *view = &it->view;
 	struct vouch_site_move move = {
 		.is_primary = it->notice.is_primary,
-		.is_wished = it->is_wished || site_is_wished_there(view),
+		.is_wished = it->is_requested || site_is_wished_there(view),
 		.is_for_file = strcmp(view->standing.last.request_id,
 				      VOUCH_CEDED_BY_FILE) == 0,
 		.has_offer = site_seal_reporter(view) < view->both.member_count,
@@ -661,7 +661,12 @@ void site_access_end(struct site_run *it)
 
 /* --- A round at the primary site, which may have to hand over. --- */
 
-enum { DEMOTION_MS = 150000, CHECK_MS = 10, WISH_MS = 500, UNSURE_MS = 2000 };
+enum {
+	DEMOTION_MS = 150000,
+	CHECK_MS = 10,
+	REQUEST_MS = 500,
+	UNSURE_MS = 2000
+};
 
 /* Without a score Pacemaker demotes it. Where the demotion does not cede, a
  * standby here takes over as after any other. */
@@ -743,8 +748,8 @@ enum vouch_error_code site_hold(struct site_run *it)
 	if (code != VOUCH_OK)
 		return code;
 	if (step == VOUCH_MOVE_NOTHING) {
-		if (it->notice.is_primary && it->is_wished)
-			it->again_ms = WISH_MS;
+		if (it->notice.is_primary && it->is_requested)
+			it->again_ms = REQUEST_MS;
 		return VOUCH_OK;
 	}
 	if (step != VOUCH_MOVE_DEMOTE)

@@ -487,7 +487,7 @@ static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 			return site_settle(it, &step) == VOUCH_OK
 				       ? site_take(it, &answer->notice)
 				       : it->error.code;
-		if (answer->is_writable && !it->is_wished &&
+		if (answer->is_writable && !it->is_requested &&
 		    !answer->notice.wishes_move)
 			break;
 		if (answer->is_writable)
@@ -504,7 +504,7 @@ static int readiness_publish(struct site_run *it, uint32_t speaker)
 		!vouch__config_member(it->config, it->notice.source);
 
 	if (speaker == it->view.both.member_count ||
-	    (!it->is_wished && !site_is_wished_there(&it->view)))
+	    (!it->is_requested && !site_is_wished_there(&it->view)))
 		return 0;
 	if (failures_check(it) != VOUCH_OK ||
 	    (is_first && readiness_check(it) != VOUCH_OK)) {

@@ -56,7 +56,7 @@ TRIALS = [
           now="The tools and the agents use the passfile of vouch, and ignore both."),
     Trial("user-renumbered", "On one node, in standby mode, postgres gets another number, and its files with it.", renumbered,
           number_back),
-    Trial("typed-without-root", "postgres and an ordinary user type status and switchover; they are told to be root.",
+    Trial("typed-without-root", "postgres and an ordinary user run status and switchover, which need root.",
           typed_by_postgres,
-          now="`vouch status` names the primary, and says that only root can query Pacemaker."),
+          now="`vouch status` names the primary, and reports that only root can query Pacemaker."),
 ]

@@ -63,7 +63,7 @@ def pg_ctlcluster(c: Cluster) -> None:
 TRIALS = [
     Trial("standby-signal-removed", "`standby.signal` is deleted under the running servers.", signal_removed,
           now="The agent puts the file back before it promotes."),
-    Trial("standby-signal-of-root", "Root makes `standby.signal` anew with `touch`, on every node.", signal_of_root,
+    Trial("standby-signal-of-root", "Root makes `standby.signal` again with `touch`, on every node.", signal_of_root,
           now="The servers start, although they cannot write to that file."),
     Trial("pg-ctl-restart-standby", "`pg_ctl restart` is typed on a standby.", of_standby(pg_ctl("standby", "restart"))),
     Trial("pg-ctl-restart-primary", "`pg_ctl restart` is typed on the primary.", pg_ctl("primary", "restart")),

@@ -19,7 +19,7 @@ SCRATCH = "/var/lib/dumps"
 # Within this time each node's monitor has run.
 MONITOR_S = 11.5
 PATIENCE_S = 120.0
-NAMED = "`vouch doctor` names it, and says what to type."
+NAMED = "`vouch doctor` names it, and prints the fix."
 
 
 def standbys(c: Cluster) -> typing.List[str]:

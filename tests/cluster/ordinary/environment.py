@@ -33,7 +33,7 @@ TRIALS = [
     Trial("root-has-client-variables", "Root's profile sets `PGSERVICE`, `PGSSLMODE` and more for another database than vouch's.",
           lambda c: tools_agree(c, "env", *OF_A_SERVICE, *OF_A_CLIENT),
           now="The programs of vouch drop such variables before they connect."),
-    Trial("pacemaker-has-pg-variables", "Pacemaker is started again on all nodes with `PGSERVICE` and other `PG*` variables.",
+    Trial("pacemaker-has-pg-variables", "Pacemaker is restarted on all nodes with `PGSERVICE` and other `PG*` variables.",
           of_pacemaker(" ".join(OF_A_SERVICE + OF_A_CLIENT)), pacemaker_restart,
           now="The agent drops such variables before it connects."),
     Trial("pacemaker-hardened", "Pacemaker's service gets the umask 077, 256 open files, no core files, no `HOME`, and a `LANG` "

@@ -24,7 +24,7 @@ def as_before(c: Cluster) -> None:
 TRIALS = [
     Trial("hba-typo", "A line of pg_hba.conf lacks its mask. The reload keeps the old rules, and no server would start.",
           first_lines("host all app 10.1.2.3 scram-sha-256"), warns="start", mend=as_before, now=NAMED),
-    Trial("hba-without-replication", "New rules let the replication role into databases, and not to the log.",
+    Trial("hba-without-replication", "New rules let the replication role into databases, and not to replication.",
           first_lines("host replication all all reject"), warns="role", mend=as_before, now=NAMED),
     Trial("hba-replication-alone", "New rules let the replication role to the log, and into no database.",
           first_lines("host all vouch all reject"), warns="server", mend=as_before),

@@ -81,7 +81,7 @@ TRIALS = [
     Trial("machine-ids-renewed", "All nodes get a new `/etc/machine-id`, as machines do that were cloned from one image.",
           told(NEW_ID, "machine", "vouch restart"), warns="machine", mend=new_ids_shown,
           limit="the first switchover from a primary whose `/etc/machine-id` has changed",
-          now="Doctor says to start the servers again one by one, while a primary can admit them."),
+          now="Doctor advises restarting the servers one by one, while a primary can admit them."),
     Trial("machine-id-of-successor", "The next primary gets a new `/etc/machine-id`, and nobody restarts anything.", one_new_id,
           drawn=False),
     Trial("host-names-full-in-capitals", "Each machine calls itself by its full name in capitals from now on.",
@@ -98,5 +98,5 @@ TRIALS = [
           now="`vouch doctor` names the servers that it does not reach."),
     Trial("hosts-file-of-primary", "The same befalls the primary, whose monitor asks the other members once a minute.",
           primary_knows_no_names, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
-          now="The primary keeps running. `vouch status` there says that the server does not answer at its address."),
+          now="The primary keeps running. `vouch status` there reports that the server does not answer at its address."),
 ]

@@ -84,7 +84,7 @@ def unmanaged_by_default(c: Cluster) -> None:
 TRIALS = [
     Trial("maintenance-primary-restarted", "In maintenance mode the primary is restarted with `pg_ctl`.", restart_primary,
           lambda c: does(c, CLEANUP), limit="You run `pg_ctl restart`. | The server stops and then fails to start",
-          now="The server stays down, and `pg_ctl start` makes it a standby. Status says to end maintenance mode, which mends it."),
+          now="The server stays down, and `pg_ctl start` makes it a standby. Status advises ending maintenance mode, which fixes it."),
     Trial("maintenance-cluster-restarted", "In maintenance mode Pacemaker and Corosync are stopped on all nodes, and started.",
           restart_stack),
     Trial("maintenance-of-primary-node", "The primary's node is put into maintenance, and that is forgotten.", node_of_primary,

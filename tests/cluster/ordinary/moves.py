@@ -102,7 +102,7 @@ TRIALS = [
     Trial("ban-with-lifetime", "A standby is banned for 15 seconds, and comes back by itself.", ban_for_a_while, CLEAR),
     Trial("ban-all-successors", "Bans of the promoted role are forgotten on both standbys.", ban_successors, CLEAR,
           warns="placement", mend=follow_doctor("placement"),
-          now="`vouch status` says that no failover is possible, and names the constraint."),
+          now="`vouch status` reports that no failover is possible, and names the constraint."),
     Trial("ban-promotion-everywhere", "Bans of the promoted role pile up until no node is left.", ban_all, CLEAR,
           now="Status and doctor name it, with the command that ends it."),
     Trial("preferred-primary", "A location constraint of 50 points prefers one node as the primary.", prefer,

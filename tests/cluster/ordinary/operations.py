@@ -78,7 +78,7 @@ TRIALS = [
     Trial("on-fail-block-by-default", "`on-fail=block` in `op_defaults` would leave a crashed primary as it is.",
           block, without_default("on-fail"), warns="monitor-on-fail", mend=follow_doctor("monitor-on-fail"),
           now="`vouch doctor` warns, and prints the command that fixes it."),
-    Trial("pending-not-recorded", "`record-pending=false` in `op_defaults` hides what is under way, and a switchover is typed.",
+    Trial("pending-not-recorded", "`record-pending=false` in `op_defaults` hides what is under way, and a switchover is requested.",
           switch_unrecorded, warns="record-pending", mend=typing_of(option("record-pending", None, "op_defaults")),
           now="`vouch switchover` refuses before anything stops, and `vouch doctor` warns.",
           limit="where pending operations are not recorded"),

@@ -38,7 +38,7 @@ def slots_dropped(c: Cluster) -> None:
 
 TRIALS = [
     Trial("promote-by-hand", "`pg_promote()` is typed on a standby while the primary runs.", promoted_by_hand, drawn=False),
-    Trial("replay-paused", "`pg_wal_replay_pause()` is typed on both standbys before a risky change, and forgotten.",
+    Trial("replay-paused", "`pg_wal_replay_pause()` is run on both standbys before a risky change, and forgotten.",
           calmly(pause), resume,
           now="A standby's agent resumes the replay when the primary changes."),
     Trial("drop-all-slots", "A disk fills up, so each replication slot is freed and dropped, the members' too.",

@@ -85,6 +85,6 @@ TRIALS = [
           force_check),
     force_on_primary("force-stop"),
     force_on_primary("force-demote"),
-    Trial("force-promote-standby", "`crm_resource --force-promote` is typed on a standby while the primary runs.", force_promote,
+    Trial("force-promote-standby", "`crm_resource --force-promote` is run on a standby while the primary runs.", force_promote,
           now="The promotion is refused. After its next monitor the standby is eligible for promotion again."),
 ]

@@ -58,6 +58,6 @@ TRIALS = [
     Trial("schema-upgraded", "`cibadmin --upgrade` brings the configuration to the newest schema.",
           harmless("cibadmin --upgrade --force")),
     Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", made_anew,
-          now="While the resource is deleted, `vouch status` says that there is no such resource."),
+          now="While the resource is deleted, `vouch status` reports that there is no such resource."),
     Trial("resource-deleted-running", "The resource is deleted by mistake while it runs, and created again.", deleted_running),
 ]

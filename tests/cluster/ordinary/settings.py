@@ -44,7 +44,7 @@ def own_source(c: Cluster) -> None:
 
 
 TRIALS = [
-    Trial("read-only-for-a-while", "`default_transaction_read_only` keeps writers out of all servers; the standbys connect anew.",
+    Trial("read-only-for-a-while", "`default_transaction_read_only` keeps writers out of all servers; the standbys reconnect.",
           read_only, now="The standbys reconnect to the primary."),
     Trial("read-only-standbys", "The standbys get `default_transaction_read_only`, to be on the safe side.",
           read_only_standbys, warns="same-settings", mend=reset("default_transaction_read_only"), now=NAMED),

@@ -69,7 +69,7 @@ TRIALS = [
           lab=lab(cib=cib(clone(database()), clone(PING, "", "ping-clone"), constraints=location(
               "connected", "pgsql-clone", "score=-INFINITY boolean-op=or", "attribute=default_ping_set operation=not_defined",
               "attribute=default_ping_set operation=lt value=100"))),
-          now="The primary stops in order, a standby takes over, and the node comes back with its gateway."),
+          now="The primary shuts down cleanly, a standby takes over, and the node comes back with its gateway."),
     Trial("opt-in", "Nothing runs where no constraint allows it (`symmetric-cluster=false`), and only there is it looked for.",
           accepted("member", "fenc", "managed"), source="ClusterLabs/pacemaker 589 and 927",
           lab=lab(cib=cib(clone(database()), properties="symmetric-cluster=false", constraints="".join(

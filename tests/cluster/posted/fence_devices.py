@@ -8,7 +8,7 @@ KDUMP = primitive("kdump", "stonith:fence_kdump", "pcmk_host_list='n1 n2 n3' pcm
                   "pcmk_status_action=metadata timeout=3")
 
 TRIALS = [
-    Trial("kdump-then-power", "Two fencing levels: `fence_kdump` waits for word of a crash dump, and then IPMI cuts the power.",
+    Trial("kdump-then-power", "Two fencing levels: `fence_kdump` waits for the report of a crash dump, and then IPMI cuts the power.",
           accepted("fenc"), source="ClusterLabs/fence-agents 370",
           lab=lab(cib=cib(clone(database()), KDUMP, *(ipmi_of(number) for number in (1, 2, 3)), levels="".join(
               element("fencing-level", "id=level-%s-%d target=%s index=%d devices=%s" % (node, index, node, index, device))

@@ -117,7 +117,7 @@ def interface_back(c: Cluster) -> None:
 
 TRIALS = [
     Trial("sessions-dangle-at-the-address",
-          "The address leaves the primary before its demotion, under a reader and a log receiver.",
+          "The address leaves the primary before its demotion, under a reader and a WAL receiver.",
           dangling, remove_address, then=(), source="ClusterLabs/resource-agents#2076",
           now="The switchover ends well, and the address follows."),
     Trial("address-fails-on-every-node", "The address starts, and its monitor then fails, on one node after the other.",
@@ -126,7 +126,7 @@ TRIALS = [
     Trial("clients-link-goes-down",
           "The link of the clients' interface goes down on the primary, and a rule moves the primary for it.",
           link_down, remove_rule, drawn=False, then=(), source="ClusterLabs/resource-agents#2047",
-          now="A standby takes over with the address, and `vouch doctor` says that the first node is kept from it."),
+          now="A standby takes over with the address, and `vouch doctor` reports that the first node is kept from it."),
     Trial("address-fails-for-good",
           "The address's interface vanishes on the primary, and its agent gives an error that is not retried.",
           interface_gone, remove_interfaces, mend=interface_back, drawn=False, then=(), source="ClusterLabs/resource-agents#2113",

@@ -133,7 +133,7 @@ TRIALS = [
           stray_history, pg.archive_end, warns="archive", mend=all_start_again, then=(),
           source="cloudnative-pg/cloudnative-pg#7268",
           now="`vouch doctor` names the file beforehand, and without it all servers come back."),
-    Trial("archive-backlog", "A switchover is asked for while many files of the log wait for a slow archive.",
+    Trial("archive-backlog", "A switchover is asked for while many WAL segments wait for a slow archive.",
           backlog, pg.archive_end, then=("failover",), source="cloudnative-pg/cloudnative-pg#8846",
           now="`vouch doctor` counts the files beforehand, and the switchover leaves no gap in the archive."),
     Trial("archive-fails-throughout", "Archiving fails before, during and after a change of the primary.",

@@ -70,7 +70,7 @@ TRIALS = [
           "The private key of a running server becomes readable for its group, which only the next start minds.",
           key_open, tls_end, warns="start", mend=lambda c: pg.everywhere(c, "chmod 600 %s/node.key" % TLS), then=(),
           source="cloudnative-pg/cloudnative-pg#8838",
-          now="`vouch doctor` says beforehand that the server would not start again."),
+          now="`vouch doctor` reports beforehand that a restart would fail."),
     Trial("certificates-expire", "The certificates that the members verify expire, and are renewed under the running servers.",
           expired, verifying_ends, warns="server", mend=renewed, then=(), source="cloudnative-pg/cloudnative-pg#3705",
           now="Commits go on, `vouch status` and `vouch doctor` name the cause, and the new certificates count without a restart."),

@@ -69,14 +69,14 @@ def quick_return(c: Cluster) -> None:
 TRIALS = [
     Trial("attribute-daemon-crashes", "Pacemaker's attribute daemon crashes on each node, and forgets that node's attributes.",
           attributes_lost, then=("switchover",), source="ClusterLabs/pacemaker#3102",
-          now="There is a primary again after Pacemaker has demoted it for that, and the standbys offer their scores anew."),
+          now="There is a primary again after Pacemaker has demoted it for that, and the standbys offer their scores again."),
     Trial("controller-hangs", "A standby's controller answers no more, so that Pacemaker kills it and starts another.",
           controller_hangs, source="ClusterLabs/pacemaker#2588",
           now="The primary runs through it, and the standby has its score again and takes over."),
-    Trial("pacemakerd-killed", "The parent of Pacemaker's daemons is killed on the primary, and started again beside its children.",
+    Trial("pacemakerd-killed", "The parent of Pacemaker's daemons is killed on the primary, and restarted beside its children.",
           parent_killed, then=("switchover",), source="ClusterLabs/pacemaker#4115",
           now="The primary keeps running, and `vouch status` names it meanwhile."),
     Trial("pacemaker-back-at-once",
-          "Pacemaker is stopped on the primary and started again at once, while its attributes are erased.",
+          "Pacemaker is stopped on the primary and restarted at once, while its attributes are erased.",
           quick_return, source="ClusterLabs/pacemaker#3321", now="There is a primary with two ready standbys afterwards."),
 ]

@@ -75,20 +75,20 @@ def page_damaged(c: Cluster) -> None:
 
 
 TRIALS = [
-    Trial("log-write-hangs", "A write to the primary's log never returns, so that all commits hang while queries are answered.",
+    Trial("log-write-hangs", "A write to the primary's WAL never returns, so that all commits hang while queries are answered.",
           write_hangs, lambda c: pg.background_end(c, "wedged"), then=(), source="cloudnative-pg/cloudnative-pg#10678",
-          now="On the primary `vouch status` says that commits hang for its disk; after a minute its server is ended."),
+          now="On the primary `vouch status` reports that commits hang for its disk; after a minute its server is terminated."),
     Trial("disk-fails-senders-live",
           "The primary can open no file of its disk any more, while its senders keep the standbys connected.",
           disk_fails, then=(), source="cloudnative-pg/cloudnative-pg#10591",
-          now="The server is ended, a standby takes over, and the node follows it when its disk is back."),
+          now="The server is terminated, a standby takes over, and the node follows it when its disk is back."),
     Trial("primary-data-deleted", "The data directory is deleted under the running primary.",
           data_gone, then=(), source="cloudnative-pg/cloudnative-pg#6091",
-          now="A standby takes over, and `vouch status` says what the node lacks; `vouch rejoin` copies it anew."),
-    Trial("log-gets-own-disk", "The log of one node is moved to a disk of its own, and a link takes its place.",
+          now="A standby takes over, and `vouch status` reports what the node lacks; `vouch rejoin` re-clones it."),
+    Trial("log-gets-own-disk", "The WAL of one node is moved to a disk of its own, and a link takes its place.",
           log_moved, log_moved_back, source="cloudnative-pg/cloudnative-pg#5484",
-          now="The node counts again, and is promoted and replaced like any other."),
-    Trial("copy-of-damaged-primary", "A standby is copied anew from a primary that has a page with a wrong checksum.",
+          now="The node is a synchronous standby again, and is promoted and replaced like any other."),
+    Trial("copy-of-damaged-primary", "A standby is re-cloned from a primary that has a page with a wrong checksum.",
           page_damaged, then=(), source="patroni/patroni#3084",
-          now="`vouch rejoin` fails and names the checksum; typed again after the repair, it brings the node back."),
+          now="`vouch rejoin` fails and names the checksum; run again after the repair, it brings the node back."),
 ]

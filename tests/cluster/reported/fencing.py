@@ -37,9 +37,9 @@ TRIALS = [
     Trial("fencing-waits-long", "The fence devices wait 25 seconds before they act, and the primary is lost.",
           delayed, lambda c: everywhere(c, "pcmk_delay_base"), drawn=False,
           then=(), source="ClusterLabs/pacemaker#3082",
-          now="`vouch status` says that no action is needed, and a standby takes over after the fencing."),
+          now="`vouch status` reports that no action is needed, and a standby takes over after the fencing."),
     Trial("fencing-by-power-cycle", "The IPMI devices are set to cycle the power, and no longer to switch it off and on.",
           cycle, warns="fence-power", mend=off_again, then=(), source="ClusterLabs/fence-agents#596",
-          now="`vouch status` says at once that no failover is possible, and `vouch doctor` names the method.",
+          now="`vouch status` reports at once that no failover is possible, and `vouch doctor` names the method.",
           limit="A fence device reports success before the machine is off"),
 ]

@@ -56,7 +56,7 @@ TRIALS = [
     Trial("recovery-target-left",
           "A restore has left a recovery target with the action `promote`, and recovery.signal, on all nodes.",
           target_left, target_removed, source="pgbackrest/pgbackrest#2417",
-          now="Each server that is started again is a standby, and follows the primary."),
+          now="Each server that is restarted is a standby, and follows the primary."),
     Trial("former-upstream-left", "A restore has left the address of a primary, and a slot, in postgresql.auto.conf of all nodes.",
           upstream_left, lambda c: pg.reset(c, "primary_conninfo", "primary_slot_name"), source="pgbackrest/pgbackrest#2082",
           now="The standbys follow whichever node is the primary."),

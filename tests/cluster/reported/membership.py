@@ -57,7 +57,7 @@ def last_man_standing(c: Cluster) -> None:
 TRIALS = [
     Trial("standby-only-votes", "Pacemaker is stopped on a standby while Corosync goes on there, and then the primary is lost.",
           only_votes, then=(), source="ClusterLabs/pacemaker#3232",
-          now="Nobody is promoted while that standby cannot say what it has; `vouch status` names it, and its start is enough.",
+          now="Nobody is promoted while that standby cannot report its WAL position; `vouch status` names it, and its start is enough.",
           limit="Pacemaker is stopped on a standby, and then the primary is lost"),
     Trial("node-pending-at-the-start",
           "The cluster starts, and on one node Corosync gives its vote while Pacemaker is not there yet.",

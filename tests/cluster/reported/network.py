@@ -77,7 +77,7 @@ def small_packets(c: Cluster) -> None:
 TRIALS = [
     Trial("database-port-blocked", "A firewall blocks the primary's database port, while the cluster's own traffic passes.",
           database_port_blocked, then=(), source="EnterpriseDB/repmgr#871",
-          now="No standby is promoted; the primary says that commits hang, and a standby points to the network."),
+          now="No standby is promoted; the primary reports that commits hang, and a standby points to the network."),
     Trial("primary-and-one-standby-apart", "One standby loses its way to the primary's server, which the third node still reaches.",
           one_pair_apart, then=(), source="EnterpriseDB/repmgr#821",
           now="The primary goes on, `vouch status` names that standby, and the primary's loss then costs no commit."),

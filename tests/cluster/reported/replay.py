@@ -78,17 +78,17 @@ def rewind_from_idle(c: Cluster) -> None:
 
 TRIALS = [
     Trial("switchover-to-slow-replay",
-          "A switchover is asked for to a standby that has the log, and is far from having replayed it.",
+          "A switchover is asked for to a standby that has the WAL, and is far from having replayed it.",
           replay_behind, then=(), source="cloudnative-pg/cloudnative-pg#5092",
-          now="The command says that the node has to replay first, and the primary goes on."),
-    Trial("restart-while-replay-lags", "The primary is to be started again while the replay of all standbys is held up.",
+          now="The command reports that the node has to replay first, and the primary goes on."),
+    Trial("restart-while-replay-lags", "The primary is to be restarted while the replay of all standbys is held up.",
           readers_hold_replay, readers_gone, then=(), source="cloudnative-pg/cloudnative-pg#11110",
           now="The readers that hold the replay up are ended, and a standby takes over."),
-    Trial("rewind-lacks-log", "A former primary has to be rewound, and no longer has the log that `pg_rewind` reads.",
+    Trial("rewind-lacks-log", "A former primary has to be rewound, and no longer has the WAL that `pg_rewind` reads.",
           rewind_lacks_log, then=(), source="cloudnative-pg/cloudnative-pg#4821",
           now="`vouch rejoin` brings the node back all the same."),
     Trial("rewind-from-idle-primary",
-          "A former primary is brought back from a primary that is idle at the start of a file of its log.",
+          "A former primary is brought back from a primary that is idle at the start of a WAL segment.",
           rewind_from_idle, then=(), source="pgsql-hackers 2026-04-10, on consistency after pg_rewind",
           now="`vouch rejoin` ends with a standby that follows."),
 ]

@@ -131,10 +131,10 @@ int site_move(struct world *w, struct node *node)
 {
 	if (!is_active(w, node) || node->listing.state != PAIRED ||
 	    OWN(node)->cib.confirming != NOBODY ||
-	    OWN(node)->cib.wish == standing_of(w, node)->last)
+	    OWN(node)->cib.move_epoch == standing_of(w, node)->last)
 		return 0;
 	RUNS(node, "site move");
-	OWN(node)->cib.wish = standing_of(w, node)->last;
+	OWN(node)->cib.move_epoch = standing_of(w, node)->last;
 	return 1;
 }
 
@@ -218,7 +218,7 @@ int site_lost(struct world *w, struct node *node)
 	if (!site->is_earlier) {
 		site->cib.confirming = node->index;
 		site->cib.intent = w->tick;
-		site->cib.wish = 0;
+		site->cib.move_epoch = 0;
 		takeovers_journal(site, node);
 		site->cib.after = site->lost.epoch;
 		generation_raise(site, 0);

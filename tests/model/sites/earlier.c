@@ -158,7 +158,7 @@ static void hold(struct world *w, struct node *node, const struct view *view,
 		if (is_primary(w, node) &&
 		    peer->notice.state.role == VOUCH_SITE_FOLLOWS &&
 		    peer->notice.ready_for == epoch_of(w, node) &&
-		    (node->notice.wishes || peer->notice.wishes))
+		    (node->notice.requests_move || peer->notice.requests_move))
 			leave(w, node, view, VOUCH_CEDED_BY_MOVE, steps);
 }
 
@@ -173,14 +173,14 @@ void earlier_round(struct world *w, struct node *node, const struct view *view,
 		return;
 	}
 	node->sure = 1;
-	is_wished = notice_put(w, node, view)->wishes;
+	is_wished = notice_put(w, node, view)->requests_move;
 	EACH_PEER (peer) {
 		const struct notice *reported = &peer->notice;
 
 		if (reported->seal.epoch &&
 		    earlier_take(w, node, view, reported, steps))
 			return;
-		is_wished |= reported->wishes &&
+		is_wished |= reported->requests_move &&
 			     reported->state.epoch >= epoch_of(w, node);
 		writes |= peer->writable;
 		if (reported->state.role == VOUCH_SITE_HOLDS && peer->writable)

@@ -12,7 +12,7 @@ enum event {
 	STREAM,
 	SITE_ON,
 	NODE_ON,
-	MEND,
+	REPAIR,
 	ADD,
 	JOIN,
 	LOST_NEXT,
@@ -40,7 +40,7 @@ enum event {
 
 static const uint8_t weights[EVENTS] = {
 	[COMMIT] = 6,	[PROMOTE] = 16,	   [ROUND] = 12,     [ROUNDS] = 12,
-	[STREAM] = 8,	[SITE_ON] = 6,	   [NODE_ON] = 6,    [MEND] = 2,
+	[STREAM] = 8,	[SITE_ON] = 6,	   [NODE_ON] = 6,    [REPAIR] = 2,
 	[ADD] = 2,	[JOIN] = 2,	   [LOST_NEXT] = 12, [SITE_OFF] = 3,
 	[LOST] = 8,	[MOVE] = 2,	   [SEAL] = 3,	     [TAKE] = 3,
 	[NODE_OFF] = 3, [SERVER_STOP] = 2, [CUT] = 1,	     [REFUSE] = 1,
@@ -244,7 +244,7 @@ static int fault(struct world *w, struct node *node, struct step step)
 {
 	struct site *site = OWN(node);
 
-	if (step.kind == CUT || step.kind == MEND) {
+	if (step.kind == CUT || step.kind == REPAIR) {
 		if (w->is_cut == (step.kind == CUT))
 			return 0;
 		w->is_cut = step.kind == CUT;

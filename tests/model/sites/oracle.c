@@ -121,7 +121,7 @@ static int confirmation_helps(struct world *w)
 				 : w->kept;
 	struct site *other = &w->sites[!kept];
 
-	w->sites[0].cib.wish = w->sites[1].cib.wish = 0;
+	w->sites[0].cib.move_epoch = w->sites[1].cib.move_epoch = 0;
 	if (!confirm(w, &w->sites[kept])) {
 		SHOW("site %c is switched off for a confirmation", 'a' + !kept);
 		EACH_NODE (node, other)
@@ -179,7 +179,7 @@ void oracle_end(void *state)
 	w->slow_node = NOBODY;
 	for (int s = 0; s < 2; s++) {
 		w->sites[s].lost.stage = NO_COMMAND;
-		w->sites[s].cib.wish = 0;
+		w->sites[s].cib.move_epoch = 0;
 		switch_on(w, &w->sites[s]);
 	}
 	wrong = recovers(w, 3) ? service_check(w) : "no recovery";

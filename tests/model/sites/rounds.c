@@ -106,7 +106,7 @@ static void ask(const struct world *w, const struct node *asker,
 	if (OWN(asker)->is_earlier && !answer->recent)
 		return;
 	answer->notice = *notice;
-	answer->notice.wishes &= answer->recent;
+	answer->notice.requests_move &= answer->recent;
 	answer->current = notice->state.has_branch == VOUCH_YES &&
 					  !OWN(asker)->is_earlier &&
 					  !SEEDED(BUG_WALL_CLOCK)
@@ -202,7 +202,7 @@ struct notice *notice_put(struct world *w, struct node *node,
 		.sure = node->sure,
 		.confirming = site->cib.confirming != NOBODY,
 		.primary = (uint8_t)is_primary(w, node),
-		.wishes = site->cib.wish == standing->last,
+		.requests_move = site->cib.move_epoch == standing->last,
 		.intent = site->cib.confirming == node->index ? site->cib.intent
 							      : 0,
 		.doubted = site->doubted,
@@ -453,14 +453,14 @@ static void move_on(struct world *w, struct node *node, const struct view *view,
 	const struct standing *standing = standing_of(w, node);
 	const struct notice *offer = NULL;
 	struct notice *notice = notice_put(w, node, view);
-	struct vouch_site_move move = { notice->primary, notice->wishes,
+	struct vouch_site_move move = { notice->primary, notice->requests_move,
 					standing->is_for_file, 0, 0 };
 
 	for (int i = 0; i < NODES; i++) {
 		const struct answer *answer = &view->of[!node->site][i];
 		const struct notice *reported = &answer->notice;
 
-		move.is_wished |= reported->wishes &&
+		move.is_wished |= reported->requests_move &&
 				  reported->state.epoch == facts->other.epoch;
 		move.is_ready |= answer->recent &&
 				 reported->state.role == VOUCH_SITE_FOLLOWS &&

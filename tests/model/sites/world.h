@@ -56,8 +56,8 @@ struct cib {
 	uint64_t grants; /* one bit for each of site.grants */
 	struct seal seal;
 	struct listing listing;
-	uint64_t wish;	    /* the epoch at which a move was asked for */
-	uint8_t confirming; /* the node on which an operator is asked */
+	uint64_t move_epoch; /* the epoch at which a move was asked for */
+	uint8_t confirming;  /* the node on which an operator is asked */
 	uint64_t intent, after;
 	uint8_t begun; /* the first generation with that prompt */
 	uint8_t since;
@@ -71,7 +71,7 @@ struct notice {
 	uint64_t reached[NODES], intents[NODES]; /* the echoes */
 	uint8_t doubted, generation;
 	struct seal seal;
-	uint8_t sure, confirming, primary, wishes;
+	uint8_t sure, confirming, primary, requests_move;
 	uint8_t confirmations; /* for the oracle */
 };
 

@@ -216,7 +216,7 @@ static int health_find(const xmlNode *cib, const xmlNode *primitive,
 	return 0;
 }
 
-/* A start that failed counts as infinitely many, and has its agent's words. */
+/* A failed start counts as infinitely many, and has its agent's reason. */
 static int failures_find(const xmlNode *cib, const xmlNode *primitive,
 			 const xmlNode *node, struct vouch_obstacle *found)
 {

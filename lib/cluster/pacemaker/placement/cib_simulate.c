@@ -297,7 +297,7 @@ static int is_setup_constraint(const char *id)
 }
 
 static void constraints_find(struct causes *causes, const xmlNode *cib,
-			     const xmlNode *wish)
+			     const xmlNode *preference)
 {
 	const xmlNode *constraint = vouch__xml_descend(
 		cib, "configuration", "constraints", "rsc_location", NULL);
@@ -309,8 +309,8 @@ static void constraints_find(struct causes *causes, const xmlNode *cib,
 		struct cause *cause;
 
 		causes->has_setup_constraint |= id && is_setup_constraint(id);
-		if (!id || constraint == wish || strcmp(id, YIELD_ID) == 0 ||
-		    is_setup_constraint(id))
+		if (!id || constraint == preference ||
+		    strcmp(id, YIELD_ID) == 0 || is_setup_constraint(id))
 			continue;
 		cause = cause_new(causes);
 		(void)snprintf(cause->what, LINE_SIZE,
@@ -400,7 +400,8 @@ static xmlNode *location_add(xmlNode *constraints, const char *id,
 }
 
 /* As Pacemaker's own tool writes it, in the place of an earlier one. */
-static xmlNode *wish_add(xmlNode *cib, const char *clone, const char *node)
+static xmlNode *preference_add(xmlNode *cib, const char *clone,
+			       const char *node)
 {
 	xmlNode *constraints = (xmlNode *)vouch__xml_descend(
 		cib, "configuration", "constraints", NULL);
@@ -418,14 +419,14 @@ static xmlNode *wish_add(xmlNode *cib, const char *clone, const char *node)
 }
 
 /* Adds the ban that a switchover needs where stickiness holds the primary. */
-static void yield_add(xmlNode *cib, const xmlNode *wish, const char *resource,
-		      const char *node)
+static void yield_add(xmlNode *cib, const xmlNode *preference,
+		      const char *resource, const char *node)
 {
 	const char *held = vouch__cib_sticky_primary(cib, resource, node);
 
 	if (held)
-		(void)location_add(wish->parent, YIELD_ID,
-				   vouch__xml_text(wish, "rsc"), held,
+		(void)location_add(preference->parent, YIELD_ID,
+				   vouch__xml_text(preference, "rsc"), held,
 				   "-INFINITY");
 }
 
@@ -504,13 +505,13 @@ static void causes_narrow(xmlNode *cib, struct causes *causes,
 }
 
 static void causes_find(struct causes *causes, const xmlNode *cib,
-			const char *node, const xmlNode *wish)
+			const char *node, const xmlNode *preference)
 {
 	causes->count = 0;
 	failures_find(causes, vouch__node_state(cib, node), node);
 	standby_find(causes, cib, node);
-	constraints_find(causes, cib, wish);
-	colocations_find(causes, cib, vouch__xml_text(wish, "rsc"));
+	constraints_find(causes, cib, preference);
+	colocations_find(causes, cib, vouch__xml_text(preference, "rsc"));
 }
 
 enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
@@ -522,15 +523,17 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 		vouch__resource_whole(vouch__resource_find(cib, resource));
 	VOUCH_LOCAL(struct causes, causes);
 	struct foreseen foreseen;
-	const xmlNode *wish;
+	const xmlNode *preference;
 	enum vouch_error_code code;
 
-	wish = clone ? wish_add(cib, vouch__xml_text(clone, "id"), node) : NULL;
-	if (!wish)
+	preference =
+		clone ? preference_add(cib, vouch__xml_text(clone, "id"), node)
+		      : NULL;
+	if (!preference)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"the CIB has no resource '%s'",
 					resource);
-	yield_add(cib, wish, resource, node);
+	yield_add(cib, preference, resource, node);
 	foresee(cib, resource, node, &foreseen);
 	if (!foreseen.answered)
 		return vouch__error_set(
@@ -539,7 +542,7 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 			VOUCH_CRM_SIMULATE);
 	if (is_well(&foreseen))
 		return VOUCH_OK;
-	causes_find(causes, cib, node, wish);
+	causes_find(causes, cib, node, preference);
 	causes_narrow(cib, causes, resource, node);
 	code = refuse(causes, &foreseen, resource, node, error);
 	/* The document frees only the elements that are linked to it. */

@@ -76,7 +76,7 @@ vouch__cib_seal_read(const xmlNode *cib, const char *name,
 		     struct vouch_cluster_seal *seal,
 		     struct vouch_error *error);
 
-/* What stands in the places of the members' words, malformed ones included.
+/* Reads the members' overrides and authorizations, malformed ones included.
  * More than fit is VOUCH_E_LIMIT. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_words_read(const xmlNode *cib, const char *name,

@@ -171,9 +171,10 @@ void vouch__pg_streams_try(const struct vouch_config *config,
 void vouch__pg_permissions_inspect(const struct vouch_config *config,
 				   struct vouch_rights *rights);
 /* The files that the server's settings name, and its databases' locales. */
-void vouch__pg_rights_ask(const struct vouch_config *config, PGconn *connection,
-			  struct vouch_deadline deadline,
-			  struct vouch_rights *rights);
+void vouch__pg_privileges_query(const struct vouch_config *config,
+				PGconn *connection,
+				struct vouch_deadline deadline,
+				struct vouch_rights *rights);
 
 /*
  * Asynchronous writers: objects whose own synchronous_commit overrides the

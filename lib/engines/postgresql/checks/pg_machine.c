@@ -162,7 +162,8 @@ static int server_ask(const struct vouch_config *config,
 				     machine);
 		PQclear(result);
 	}
-	vouch__pg_rights_ask(config, connection, deadline, &machine->rights);
+	vouch__pg_privileges_query(config, connection, deadline,
+				   &machine->rights);
 	vouch__pg_asked(config, NULL, connection);
 	return answered;
 }
@@ -363,9 +364,10 @@ static void row_take(const struct vouch_config *config, const char *need,
 	}
 }
 
-void vouch__pg_rights_ask(const struct vouch_config *config, PGconn *connection,
-			  struct vouch_deadline deadline,
-			  struct vouch_rights *rights)
+void vouch__pg_privileges_query(const struct vouch_config *config,
+				PGconn *connection,
+				struct vouch_deadline deadline,
+				struct vouch_rights *rights)
 {
 	VOUCH_PG_RESULT(result);
 

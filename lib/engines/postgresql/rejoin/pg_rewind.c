@@ -321,7 +321,7 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
  * The rewound server needs that WAL to start.
  */
 
-static const char rights_sql[] =
+static const char privileges_sql[] =
 	"SELECT current_setting('data_checksums') = 'on'"
 	" OR current_setting('wal_log_hints') = 'on',"
 	" has_function_privilege('pg_catalog.pg_ls_dir(text, boolean, "
@@ -342,16 +342,16 @@ static const char rights_sql[] =
 	" f(name) WHERE length(name) = 24 AND substr(name, 1, 8) > '%08X' AND" \
 	" substr(name, 9) = substr(pg_walfile_name('%s'::pg_lsn + 1), 9))"
 
-static enum vouch_answer rights_ask(const struct vouch_config *config,
-				    PGconn *connection,
-				    struct vouch_deadline deadline,
-				    struct vouch_error *why)
+static enum vouch_answer privileges_query(const struct vouch_config *config,
+					  PGconn *connection,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *why)
 {
 	enum vouch_answer hints = VOUCH_UNKNOWN, allowed = VOUCH_UNKNOWN;
 	VOUCH_PG_RESULT(result);
 
-	if (vouch__pg_select(connection, rights_sql, deadline, &result, why) ==
-	    VOUCH_OK) {
+	if (vouch__pg_select(connection, privileges_sql, deadline, &result,
+			     why) == VOUCH_OK) {
 		hints = vouch__pg_value_answer(result, 0, 0);
 		allowed = vouch__pg_value_answer(result, 0, 1);
 	}
@@ -408,7 +408,7 @@ enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
 	if (vouch__pg_connect_member(config, member, deadline, &connection,
 				     why) != VOUCH_OK)
 		return VOUCH_NO;
-	answer = rights_ask(config, connection, deadline, why);
+	answer = privileges_query(config, connection, deadline, why);
 	if (answer == VOUCH_YES)
 		answer = log_ask(config, connection, fork_timeline, fork_lsn,
 				 deadline, why);

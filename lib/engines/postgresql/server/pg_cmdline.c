@@ -12,7 +12,7 @@
 enum { CMDLINE_MAX = 64 * 1024 };
 
 /* Of "NAME=VALUE", "-cNAME=VALUE" or "--NAME=VALUE"; NULL: of another setting,
- * or of none. PostgreSQL takes any case, and a hyphen for what joins words. */
+ * or of none. PostgreSQL takes any case, and a hyphen for an underscore. */
 static const char *value_of(const char *argument, const char *name)
 {
 	if (vouch__starts_with(argument, "-c") ||

@@ -233,8 +233,8 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 
 /* PostgreSQL refuses a directory that others may write to, or that is not its
  * own. */
-static enum vouch_error_code rights_check(const struct vouch_config *config,
-					  struct vouch_error *error)
+static enum vouch_error_code
+permissions_check(const struct vouch_config *config, struct vouch_error *error)
 {
 	struct stat seen;
 
@@ -279,7 +279,7 @@ enum vouch_error_code vouch__pg_start_check(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	struct vouch_pg_shortage list[VOUCH_PG_SHORTAGES];
-	enum vouch_error_code code = rights_check(config, error);
+	enum vouch_error_code code = permissions_check(config, error);
 	size_t count, used = 0;
 
 	if (code == VOUCH_OK)

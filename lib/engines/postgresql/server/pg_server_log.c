@@ -281,8 +281,8 @@ static int system_open(const char *system, const struct vouch_config *config)
 	return fd;
 }
 
-/* One old log is kept; a server without a log collector writes here for as long
- * as it runs. */
+/* One old log file is kept. A server without logging_collector writes here for
+ * as long as it runs. */
 static int own_open(const struct vouch_config *config,
 		    struct vouch_error *error)
 {
