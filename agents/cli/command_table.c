@@ -870,7 +870,9 @@ const struct cli_option cli_table[] = {
 		.more = "With 0, replication is asynchronous, and no failover "
 			"is possible after the primary is lost. The command "
 			"asks you to confirm that. When a member is added or "
-			"removed, the default is half of the nodes.",
+			"removed, a k of half of the nodes remains half of "
+			"them, and any other k is kept if enough standbys "
+			"remain.",
 		TEXT(k),
 	},
 	{

@@ -247,8 +247,7 @@ static const struct vouch_step add_steps[] = {
 	{ .name = "forget", .is_due = forget_is_due, .run = add_record },
 	{ .name = "sites", .is_due = site_add_is_due, .run = add_record },
 	{ .name = "nodes",
-	  .text = "wait up to two minutes until each node of this site has "
-		  "applied the change",
+	  .text = "wait until each node of this site has applied the change",
 	  .run = nodes_await,
 	  .only_waits = 1 },
 	SETUP_STEP_INVITE,

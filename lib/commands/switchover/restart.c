@@ -242,7 +242,7 @@ static void introduce(void *state, FILE *plan)
 			"The primary (%s) is restarted last, by a switchover "
 			"to %s.\n"
 			"Clients cannot write during the switchover, usually "
-			"for 5 to 10 seconds. Connections to %s are closed.\n",
+			"for a few seconds. Connections to %s are closed.\n",
 			primary, name_of(it, it->next), primary);
 	else if (it->stays)
 		(void)fprintf(
