@@ -283,8 +283,10 @@ def main(tests):
         if name not in tests:
             report.check(name, False, "there is no such test")
             continue
+        began = time.monotonic()
         try:
             tests[name](report)
         except (Failed, subprocess.TimeoutExpired, KeyError, ValueError) as error:
             report.check(name, False, error)
+        print("# %s took %.0f s" % (name, time.monotonic() - began), flush=True)
     return 1 if report.failed else 0

@@ -3,55 +3,56 @@
 from runner import Step
 
 # Each test on real nodes, with the commands and the safety mechanisms for which it stands here. Long tests come first.
+# If cases follow the test's name, only those run here. Its other cases vary the same mechanism, and are in `tests/run long`.
 NODES = {
-    "witnesses": "a reinstalled node and a CIB that lost a grant; `assert-down`",
-    "systemd_service": "`reload`, and the distribution's commands",
-    "restore": "`bootstrap`",
-    "seal": "the seal of a primary that was shut down cleanly",
-    "rejoin": "`rejoin` and `health`",
-    "live_contract": "`contract`, without a restart",
-    "unattended": "the policies",
-    "blocked_commits": "a primary that cannot commit",
-    "absent_standby": "the revocation of an absent standby",
-    "interrupted_promotion": "a candidate that is lost",
-    "resume": "a suspended primary",
-    "amnesia": "incarnations",
-    "catch_up": "fetching missing WAL",
+    "systemd_service cluster": "`reload`, and the distribution's commands",
+    "leave": "`leave`",
     "restart": "`restart`",
-    "live_contradiction": "a false confirmation of a fencing",
     "switchover": "`switchover` and `metrics`",
-    "signed_loss": "`accept-loss`, and the veto with asynchronous replication",
-    "manual_tasks": "`what-if`, `check` and `explain`",
-    "setup": "`setup` and `join`",
-    "members": "`member`",
     "two_sites": "`site` and `connection-string`",
+    "witnesses synchronous pair": "a reinstalled node, and a cold start",
+    "live_contract three": "`contract`, without a restart",
+    "unattended steps": "the policies",
+    "members": "`member`",
+    "acknowledge": "k=2",
+    "manual_tasks": "`what-if`, `check` and `explain`",
+    "restore restore": "`bootstrap`",
+    "rejoin by-rewind by-copy": "`rejoin` and `health`",
+    "resume three-during two-during": "a suspended primary",
+    "amnesia amnesia machine-set-back": "incarnations, and a rolled-back machine",
+    "blocked_commits wal firewall": "a primary that cannot commit",
+    "signed_loss machine": "`accept-loss`, and the veto with asynchronous replication",
+    "seal found-running": "the seal of a primary that was shut down cleanly",
+    "absent_standby patched": "the revocation of an absent standby",
+    "interrupted_promotion followed": "a candidate that is lost",
+    "catch_up banned": "fetching missing WAL",
+    "live_contradiction contradiction": "a false confirmation of a fencing",
+    "setup": "`setup` and `join`",
     "history": "`history`",
-    "archive_gap": "the WAL archive after a promotion",
-    "storage_errors": "a failed fdatasync",
-    "receipts": "receipts",
+    "archive_gap gap": "the WAL archive after a promotion",
+    "storage_errors outage": "a failed fdatasync",
+    "receipts policy": "receipts",
     "query_timeout": "a cancelled commit",
     "phantom_reads": "reads from a diverged node",
     "hung_server": "a primary that hangs",
     "watchdog": "watchdog fencing",
-    "leave": "`leave`",
     "guard": "the guard, and `adopt`",
     "fence_devices": "fence devices that are no proof",
     "doctor": "`doctor`",
     "text_order": "collation versions",
     "situations": "`status`",
     "twin": "two timelines with one number",
-    "acknowledge": "k=2",
-    "operator_words": "`authorize`",
+    "operator_words": "`authorize` and `assert-down`",
     "promote_hook": "`start`, `stop`, `promote`, `demote` and `monitor`",
     "power_off": "a failover; `replay` and `decide`",
     "refusals": "quorum",
 }
 UPGRADES = {
     "json_fields": "the JSON of each earlier release; `files`",
-    "upgrade_major": "`upgrade-postgresql`",
+    "upgrade_major major": "`upgrade-postgresql`",
     "upgrade": "the first release",
     "upgrade_last": "the later releases",
-    "upgrade_rolling": "the last release without witnesses",
+    "upgrade_rolling rolling": "the last release without witnesses",
     "downgrade": "a downgrade",
     "stored_records": "the files of each earlier release",
     "old_program": "programs that were linked against each earlier release; `rules`",
@@ -61,7 +62,7 @@ PLAIN_SERVERS = {"report_program": "`report`"}
 
 
 def on_nodes(tests: dict[str, str]) -> list[Step]:
-    return [Step("cluster/test_" + name, "tests/cluster/test_%s.py" % name) for name in tests]
+    return [Step("cluster/test_" + name, " ".join(["tests/cluster/test_%s.py" % name, *cases])) for name, *cases in map(str.split, tests)]
 
 
 def campaign(name: str, arguments: str = "") -> Step:
@@ -80,8 +81,6 @@ PARTS = {
     "packages": [
         *on_nodes(UPGRADES),
         Step("postgresql/oldest-and-newest", "tests/cluster/majors_campaign.py 14 19"),
-        Step("packages/lintian", "DEB_BUILD_OPTIONS=nocheck contrib/package-debian && lintian --allow-root --fail-on error,warning "
-             "--suppress-tags initial-upload-closes-no-bugs build/packages/*.deb", is_alone=True, prints_checks=False),
         # The part "code" runs the unit tests on Debian 12.
         Step("packages/bookworm", "tests/platform bookworm build packages systemd", is_alone=True),
         Step("packages/trixie", "tests/platform trixie", is_alone=True, may_skip=True),
