@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Iterator
 
 sys.dont_write_bytecode = True
@@ -46,17 +47,19 @@ class Pooler:
     def start(self, count: int) -> None:
         for _ in range(count):
             self.spawn(os.environ.get("PGBOUNCER", "/usr/sbin/pgbouncer"), "-q", str(self.home / "main.ini"))
-        wait_for("PgBouncer listens", lambda: subprocess.check_output(["ss", "-Hltn", "sport = :%d" % self.port]).count(b"\n") == count)
+        wait_for("PgBouncer listens", lambda: subprocess.check_output(["ss", "-Hltn", "src 127.0.0.1:%d" % self.port]).count(b"\n") == count)
 
     def stop(self) -> None:
         for child in self.children:
             child.kill()
             child.wait()
 
-    def hook(self, event: str, primary: str = "n1", **variables: str) -> bool:
-        child = self.spawn(str(self.home / "hook"), event, VOUCH_NODE="127.0.0.1", VOUCH_PRIMARY=primary, **variables,
+    def hook(self, event: str, primary: str = "n1", *, limit: int = 60, **variables: str) -> bool:
+        """After `limit` seconds, the hook's process group is killed, as by vouch."""
+        child = self.spawn("timeout", "--signal=KILL", str(limit), str(self.home / "hook"), event,
+                           VOUCH_NODE="127.0.0.1", VOUCH_PRIMARY=primary, **variables,
                            VOUCH_PRIMARY_HOST=primary and "127.0.0.1", VOUCH_PRIMARY_PORT=str(self.pair.ports.get(primary, "")))
-        self.output += child.communicate(timeout=60)[0]
+        self.output += child.communicate(timeout=limit + 40)[0]
         return child.returncode == 0
 
     def client(self, database: str, query: str = ROLE) -> subprocess.Popen[str]:
@@ -161,10 +164,65 @@ def lost_server(pair: Pair) -> None:
             wait_for("the query hangs", lambda: "|active|" in it.sql("pgbouncer", "SHOW SERVERS"))
             it.sql("pgbouncer", "RECONNECT")
             it.check("a query on the primary is left alone", it.hook("after-promote", "n2") and stuck.poll() is None)
-            it.check("a query on a lost server frees the pool", it.hook("after-promote") and answer(stuck) != "hangs" and
+            it.check("a query on a lost server frees the pool", it.hook("after-promote") and "database removed" in answer(stuck) and
                      it.sql("app") == "f")
         finally:
             os.kill(backend, signal.SIGCONT)
+
+
+def running_server(pair: Pair) -> None:
+    """The former server accepts queries, as a standby does when the hook is late."""
+    with pooler(pair) as it:
+        it.put("queries", "select pg_sleep(0.2 + random() / 10);\n" * 1000)
+        busy = [it.spawn("psql", "-XAtqh", "127.0.0.1", "-p", str(it.port), "-U", OWNER.pw_name, "-d", "app", "-o", "/dev/null",
+                         "-f", str(it.home / "queries")) for _ in range(8)]
+        wait_for("the queries run", lambda: it.sql("pgbouncer", "SHOW SERVERS").count("|active|") == len(busy))
+        time.sleep(2)  # The queries no longer end together.
+        it.check("short queries on a running server cause no KILL", it.hook("after-promote") and it.sql("app") == "f" and
+                 all(one.poll() is None for one in busy))
+
+
+def shared_file(pair: Pair) -> None:
+    """The hook cannot rename a file in a directory that it cannot write. A RELOAD may read that file at any time."""
+    with pooler(pair, "; a comment\n" * 1000 + "app =          @ dbname=postgres\n") as it, ThreadPoolExecutor() as pool:
+        path = it.home / "databases.ini"
+        it.home.chmod(0o500)
+        moves = pool.submit(lambda: all(it.hook("after-promote", node) for node in ("n1", "n2", "n1")))
+        endings = set()
+        while not moves.done():
+            endings.add(path.read_text().rstrip()[-16:])
+        it.home.chmod(0o700)
+        check("a file that is edited in place always has its entry", endings == {" dbname=postgres"}, endings)
+        it.check("that file has the new entry, and no padding", moves.result() and it.sql("app") == "f" and
+                 path.read_text().endswith("port=%d dbname=postgres\n" % pair.ports["n1"]))
+
+
+def slow_ssh(pair: Pair) -> None:
+    """A script stands for ssh to 127.0.0.2. Like ssh, it gives up if the handshake exceeds ConnectTimeout."""
+    def hook(event: str, primary: str, delay: float) -> bool:
+        it.put("ssh", '#!/bin/sh\nd=%g\ncase "$d $*" in [1-9]*ConnectTimeout=[1-5]*) exit 255 ;; esac\nsleep $d <&- >&- 2>&-\nexec bash\n' % delay)
+        (it.home / "ssh").chmod(0o755)
+        return it.hook(event, primary, PATH="%s:%s:/usr/bin:/bin" % (it.home, pair.bindir), limit=10)
+
+    def is_paused(one: Pooler) -> bool:
+        return one.sql("pgbouncer", "SHOW DATABASES").split("\n")[0].split("|")[-2] == "1"
+
+    with pooler(pair, settings="listen_addr = 127.0.0.1,127.0.0.2") as it, pooler(pair) as near, ThreadPoolExecutor() as pool:
+        settings = "poolers = 127.0.0.2:%d%%s\ndatabases = app\nfile = ~/databases.ini\n" % it.port
+        it.put("hook.conf", settings % "")
+        it.check("a slow ssh succeeds before the stop", hook("before-stop", "n2", 5.1) and is_paused(it))
+        it.check("a slow ssh succeeds after the promotion", hook("after-promote", "n1", 5.1) and it.sql("app") == "f")
+        it.check("so does one for which the clients no longer wait", hook("after-promote", "n2", 7.1) and it.sql("app") == "t")
+        for event, primary in (("after-promote", "n1"), ("after-stop", "n1"), ("after-stop", "")):
+            it.check("%s %s resumes the clients although ssh hangs" % (event, primary), hook("before-stop", "n2", 0) and
+                     is_paused(it) and not hook(event, primary, 30) and it.sql("app") == "t")
+        (near.home / "databases.ini").unlink()
+        (near.home / "databases.ini").symlink_to(it.home / "databases.ini")
+        it.put("hook.conf", settings % (" 127.0.0.1:%d" % near.port))
+        stop = pool.submit(hook, "before-stop", "n2", 30)
+        time.sleep(5.5)
+        it.check("nobody is paused while the hook waits for ssh", not is_paused(near))
+        it.check("then only the pooler that is ready is paused", not stop.result() and is_paused(near) and not is_paused(it))
 
 
 def slow_clients(pair: Pair) -> None:
@@ -182,5 +240,5 @@ def slow_clients(pair: Pair) -> None:
 
 if __name__ == "__main__":
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-pgbouncer"], check=True)
-    CASES = (configurations, faults, lost_server, slow_clients)
+    CASES = (configurations, faults, lost_server, running_server, shared_file, slow_ssh, slow_clients)
     sys.exit(run(*(case for case in CASES if case.__name__ in sys.argv or len(sys.argv) == 1)))
