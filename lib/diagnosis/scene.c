@@ -245,6 +245,57 @@ static void disconnection_suppose(const struct vouch_scene *scene, uint8_t lost,
 	}
 }
 
+/* Returns true if the standby would find a snapshot of the fencing history for
+ * that grant. A node that has any snapshot also uses those of its peers. */
+static int has_snapshot(const struct vouch_scene *scene,
+			const struct vouch_grant *grant, uint8_t node)
+{
+	if (node == scene->here
+		    ? scene->evidence->fencing.snapshot != VOUCH_PRESENT
+		    : scene->snapshots[node].epoch == 0)
+		return 0;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		if (i != grant->holder && vouch__scene_is_standby(scene, i) &&
+		    scene->snapshots[i].epoch == grant->epoch &&
+		    strcmp(scene->snapshots[i].holder,
+			   vouch__scene_name(scene, grant->holder)) == 0)
+			return 1;
+	return 0;
+}
+
+/* The evidence has only this node's snapshot, which is outdated for a while
+ * after a promotion. A failover uses the snapshots of the standbys. Supposes
+ * one that has every fencing so far, and returns true if the standby may lack
+ * it. The standby may still have its record from before that promotion. */
+static int snapshot_suppose(const struct vouch_scene *scene, uint8_t lost,
+			    uint8_t node, struct vouch_evidence *changed)
+{
+	const struct vouch_grant *last = last_grant(scene);
+	struct vouch_fencing_history *history = &changed->fencing;
+
+	if (!last || last->holder != lost || !vouch__scene_is_managed(scene) ||
+	    history->condition != VOUCH_PRESENT ||
+	    (history->snapshot == VOUCH_PRESENT &&
+	     history->snapshot_epoch >= last->epoch))
+		return 0;
+	history->snapshot = VOUCH_PRESENT;
+	history->snapshot_epoch = last->epoch;
+	history->snapshot_holder = lost;
+	/* The supposed fencing is the last entry. */
+	for (uint32_t i = 0; i + 1 < history->count; i++)
+		history->entries[i].in_snapshot = VOUCH_YES;
+	return !has_snapshot(scene, last, node);
+}
+
+/* This node's WAL lacks the contract of a promotion that it has missed. */
+static int knows_less(const struct vouch_scene *scene, uint8_t node)
+{
+	const struct vouch_node *nodes = scene->evidence->nodes;
+
+	return vouch__scene_is_standby(scene, scene->here) &&
+	       nodes[scene->here].probe.epoch < nodes[node].probe.epoch;
+}
+
 static void successor_find(struct vouch_scene *scene, uint8_t lost,
 			   uint8_t node, struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
@@ -259,16 +310,21 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	struct vouch_successor *successor = &scene->successors[node];
 	struct vouch_summary why = { .count = 0 };
 	uint8_t source;
+	int lacks_snapshot;
 
 	vouch__changes_apply(scene->evidence, changes,
 			     node == scene->evidence->request.candidate ? 2 : 3,
 			     changed);
 	disconnection_suppose(scene, lost, changed);
+	lacks_snapshot = snapshot_suppose(scene, lost, node, changed);
 	vouch__decide(changed, verdict);
 	source = catch_up_suppose(scene, changed, verdict);
-	successor->ready = verdict->permitted == 1 ? VOUCH_YES : VOUCH_NO;
-	if (successor->ready == VOUCH_YES)
+	successor->lacks_snapshot = verdict->permitted == 1 && lacks_snapshot;
+	if (verdict->permitted == 1) {
+		successor->ready = lacks_snapshot ? VOUCH_UNKNOWN : VOUCH_YES;
 		return;
+	}
+	successor->ready = knows_less(scene, node) ? VOUCH_UNKNOWN : VOUCH_NO;
 	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&

@@ -20,6 +20,14 @@ enum { VOUCH_SINCE_SIZE = 32, VOUCH_NAMES_SIZE = 256 };
 struct vouch_successor {
 	enum vouch_answer ready;       /* UNKNOWN: this node lacks the facts */
 	char why[VOUCH_SENTENCE_SIZE]; /* of a NO: a sentence */
+	/* The only missing fact is a snapshot of the fencing history. */
+	uint8_t lacks_snapshot;
+};
+
+/* For which promotion a node has its snapshot of the fencing history. */
+struct vouch_snapshot_subject {
+	uint64_t epoch; /* 0: the node has published no snapshot */
+	char holder[VOUCH_NAME_SIZE];
 };
 
 /* The standby that has most: what would be decided if its promotion were asked
@@ -87,10 +95,13 @@ struct vouch_scene {
 	enum vouch_server_refusal refusals[VOUCH_NODES_MAX];
 	/* The node's agent waits until the cause in `silence` is fixed. */
 	uint8_t awaits_mending[VOUCH_NODES_MAX];
+	/* The node's agent re-clones it, because a new history has begun. */
+	uint8_t awaits_reclone[VOUCH_NODES_MAX];
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
 	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
+	struct vouch_snapshot_subject snapshots[VOUCH_NODES_MAX];
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;
 };

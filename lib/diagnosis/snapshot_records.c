@@ -6,6 +6,8 @@
 #include "diagnosis/cluster_snapshot.h"
 
 #include "records/authority/operator_records.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/peer_snapshots.h"
 #include "records/peers/testimony.h"
 
 /* Keeps the newest grant that took place and that any witness knows. */
@@ -199,6 +201,23 @@ static void ends_read(const struct vouch_notes_told *published,
 	}
 }
 
+static void fencing_snapshots_read(const struct vouch_notes_told *published,
+				   struct look *snapshot)
+{
+	const struct vouch_config *config = snapshot->config;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		struct vouch_snapshot one;
+
+		vouch__peer_snapshot_read(
+			vouch__published_by(published, config->members[i].name),
+			&one);
+		snapshot->scene.snapshots[i].epoch = one.epoch;
+		VOUCH_COPY(snapshot->scene.snapshots[i].holder, one.holder);
+		vouch__snapshot_release(&one);
+	}
+}
+
 /* This node's journal may be behind. Until the agent has run here, only the CIB
  * shows an adoption on another node. */
 static void grants_count(const struct vouch_granted *granted,
@@ -261,6 +280,7 @@ void snapshot_records_read(struct vouch_context *context,
 	if (code != VOUCH_OK)
 		published->count = 0;
 	ends_read(published, snapshot);
+	fencing_snapshots_read(published, snapshot);
 	if (code == VOUCH_OK)
 		vouch__earlier_releases_find(
 			snapshot->config, published,

@@ -22,7 +22,9 @@
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
 #include "standby/divergence.h"
+#include "standby/rejoin.h"
 #include "standby/standby.h"
+#include "storage/lock_file.h"
 
 static void server_query(struct vouch_context *context,
 			 struct vouch_deadline deadline, struct look *snapshot)
@@ -137,6 +139,29 @@ enum vouch_error_code snapshot_local_read(struct vouch_context *context,
 		       : vouch__error_set(error, code, "%s", unread.text);
 }
 
+/* The agent publishes a command even if it repeats that command itself. It ends
+ * the repetitions only if a rejoin was interrupted after it took the old data
+ * directory out of service. Only that node can see the interruption. */
+static void reclone_observe(struct look *snapshot, uint32_t member)
+{
+	/* This is the text of resource/old_history.c, in every release. */
+	static const char pending[] = "; this node is not re-cloned yet";
+	const struct vouch_config *config = snapshot->config;
+	struct vouch_down *down = &snapshot->down[member];
+
+	if (down->condition != VOUCH_PRESENT ||
+	    !vouch__ends_with(down->why, pending))
+		return;
+	if (member == snapshot->here &&
+	    vouch__rejoin_was_cut_off(config) != VOUCH_NO &&
+	    !vouch__lock_file_is_held(config, VOUCH_FILE_LOCK)) {
+		VOUCH_COPY(down->why, "its automatic re-clone was interrupted");
+		return;
+	}
+	snapshot->scene.awaits_reclone[member] = 1;
+	down->mend[0] = '\0';
+}
+
 /* A member that responded while the evidence was collected is not queried
  * again. The others are queried for the cause of their silence. */
 static void members_query(struct vouch_context *context,
@@ -166,6 +191,7 @@ static void members_query(struct vouch_context *context,
 					       VOUCH_E_ENGINE,
 					       "the server did not respond "
 					       "at first, but responds now");
+		reclone_observe(snapshot, i);
 		if (down->condition == VOUCH_PRESENT &&
 		    snapshot->probes[i].condition == VOUCH_ABSENT)
 			(void)vouch__error_set(

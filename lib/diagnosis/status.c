@@ -154,6 +154,8 @@ static const char *silent_state(const struct vouch_scene *scene, uint8_t node)
 		return "running, refuses vouch's login";
 	if (scene->refusals[node] == VOUCH_REFUSAL_STARTING)
 		return "starting";
+	if (scene->awaits_reclone[node])
+		return "to be re-cloned";
 	return vouch__scene_state(scene, node)->stopped_s ? "stopped"
 							  : "not responding";
 }

@@ -463,6 +463,14 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
+	scene.mend[N2][0] = '\0';
+	scene.awaits_reclone[N2] = scene.awaits_reclone[N3] = 1;
+	assert_string_equal(summary_text(), "kept-down");
+	assert_true(mentions("n2 and n3 can be re-cloned only from a running"));
+	evidence.nodes[N1].online = VOUCH_YES;
+	(void)summary_text();
+	assert_false(mentions("No action"));
+	assert_true(mentions("automatic"));
 }
 
 static void all_that_replay_are_waited_for(void **state)
@@ -559,6 +567,39 @@ static void nobody_is_ready_where_no_fencing_would_count(void **state)
 	assert_string_equal(summary_text(), "no-successor");
 	evidence.request.watchdog_accepted = VOUCH_YES;
 	assert_string_equal(summary_text(), "well");
+}
+
+static void snapshot_publish(uint8_t node, uint64_t epoch, const char *holder)
+{
+	scene.snapshots[node].epoch = epoch;
+	VOUCH_PRINT(scene.snapshots[node].holder, "%s", holder);
+}
+
+/* This node, n2, has no snapshot of the fencing history yet (P6-A1). */
+static void a_failover_uses_the_snapshots_of_the_standbys(void **state)
+{
+	const uint64_t epoch = evidence.fencing.snapshot_epoch;
+	struct vouch_node_set ready;
+
+	(void)state;
+	evidence.fencing.snapshot = VOUCH_ABSENT;
+	evidence.fencing.snapshot_epoch = 0;
+	/* The primary's attribute is lost with it. */
+	snapshot_publish(N1, epoch, "n1");
+	snapshot_publish(N3, epoch, "n2");
+	assert_string_equal(summary_text(), "followed");
+	assert_true(mentions("may be vetoed until n2 and n3 have recorded"));
+	assert_true(mentions("over two minutes, run vouch doctor on n2"));
+	vouch__scene_successors(&scene, &ready);
+	assert_int_equal(ready.count, 0);
+	snapshot_publish(N3, epoch, "n1");
+	assert_string_equal(summary_text(), "well");
+	assert_true(mentions("and n3 can take over"));
+	assert_true(mentions("may be vetoed until n2 has recorded"));
+	/* A veto for another reason stays a veto. */
+	evidence.after.fencing_enabled = VOUCH_NO;
+	assert_string_equal(summary_text(), "no-successor");
+	assert_false(mentions("fencing history"));
 }
 
 static void nobody_waits_for_what_pacemaker_must_not_do(void **state)
@@ -1056,6 +1097,7 @@ int main(void)
 		WITH(a_standby_that_is_banned_is_not_ready),
 		WITH(nobody_follows_a_primary_that_pacemaker_leaves),
 		WITH(nobody_is_ready_where_no_fencing_would_count),
+		WITH(a_failover_uses_the_snapshots_of_the_standbys),
 		WITHOUT(nobody_waits_for_what_pacemaker_must_not_do),
 		WITH(nobody_follows_without_a_resource),
 		WITH(nodes_are_still_to_join),

@@ -62,6 +62,12 @@ static void silence_report(struct detection *it)
 	if (vouch__down_gives_way(down))
 		fix(it,
 		    "No action is needed. PostgreSQL starts automatically.");
+	else if (snapshot->scene.awaits_reclone[i])
+		fix(it,
+		    "vouch re-clones %s automatically while there is a "
+		    "primary. If the re-clone does not finish, run on %s to "
+		    "see the error: vouch rejoin --method=copy",
+		    name, name);
 	else if (down->condition == VOUCH_PRESENT && down->mend[0])
 		fix(it, "On %s, run: %s", name, down->mend);
 	else if (down->condition == VOUCH_PRESENT)

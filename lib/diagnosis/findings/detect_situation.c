@@ -828,7 +828,7 @@ static int down_alike(const struct vouch_scene *scene, int without_command,
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
 		uint8_t first = about->count > 0 ? about->nodes[0] : i;
 
-		if (is_down(scene, i) &&
+		if (is_down(scene, i) && !scene->awaits_reclone[i] &&
 		    scene->refusals[i] != VOUCH_REFUSAL_STARTING &&
 		    has_no_command(scene, i) == without_command &&
 		    strcmp(scene->silence[i], scene->silence[first]) == 0 &&
@@ -848,6 +848,24 @@ int detect_down(struct detection *it)
 	return down_alike(it->scene, 0, it->about);
 }
 
+static int reclones_find(struct detection *it)
+{
+	for (uint8_t i = 0; i < it->scene->evidence->node_count; i++)
+		if (is_down(it->scene, i) && it->scene->awaits_reclone[i])
+			add(it->about, i);
+	return it->about->count > 0;
+}
+
+int detect_reclone(struct detection *it)
+{
+	return !is_without(it->scene) && reclones_find(it);
+}
+
+int detect_reclone_without_primary(struct detection *it)
+{
+	return is_without(it->scene) && reclones_find(it);
+}
+
 static int are_all_kept_down(const struct vouch_scene *scene)
 {
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
@@ -865,9 +883,11 @@ int detect_new_history_offline(struct detection *it)
 
 	return last != VOUCH_NO_NODE &&
 	       scene->evidence->nodes[last].online == VOUCH_NO &&
-	       detect_all_kept_down(it) &&
-	       vouch__starts_with(scene->mend[it->about->nodes[0]],
-				  "vouch rejoin");
+	       are_all_kept_down(scene) &&
+	       (reclones_find(it) ||
+		(detect_all_kept_down(it) &&
+		 vouch__starts_with(scene->mend[it->about->nodes[0]],
+				    "vouch rejoin")));
 }
 
 int detect_unfinished_switch(struct detection *it)
@@ -909,6 +929,11 @@ int detect_unready(struct detection *it)
 			add(it->about, i);
 	}
 	return it->about->count > 0;
+}
+
+int detect_missing_snapshot(struct detection *it)
+{
+	return it->scene->successors[it->node].lacks_snapshot;
 }
 
 int detect_unconfirming(struct detection *it)

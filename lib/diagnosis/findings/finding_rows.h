@@ -817,6 +817,17 @@ ROW(detect_down, ONCE, TROUBLE(200, "server-down"),
     .command = "@m", .on = '1',
     .also = "PostgreSQL does not respond on @n: @q",
     .from = "rule 340 ATTEST_ABSENT")
+/* A re-clone that keeps failing looks the same, so this row promises nothing. */
+ROW(detect_reclone, ONCE, TROUBLE(205, "server-down"),
+    .says = { "vouch re-clones @n automatically, because a new history has begun.",
+	      "Wait for the base backup. If this persists, vouch doctor on @1 "
+	      "shows what to do." },
+    .also = "@n @is waiting for an automatic re-clone.",
+    .from = "agent: new history")
+ROW(detect_reclone_without_primary, ONCE, TROUBLE(206, "server-down"),
+    .says = { "vouch re-clones @n automatically, once there is a primary." },
+    .also = "@n @is waiting for an automatic re-clone.",
+    .from = "agent: new history")
 ROW(detect_unconfirming, EACH_NODE, TROUBLE(220, "not-confirming"),
     .says = { "@n @is connected, but @does not acknowledge WAL. Check the disk "
 	      "on @n.",
@@ -830,6 +841,14 @@ ROW(detect_unready, ONCE, TROUBLE(240, "not-ready"),
     .also = "if @p failed now, a promotion of @1 would be vetoed. The reason "
 	    "would be: @q",
     .from = "what-if: the primary is fenced")
+ROW(detect_missing_snapshot, EACH_NODE, TROUBLE(245, "not-ready"),
+    .says = { "A failover may be vetoed until @n @has recorded the fencing "
+	      "history under the new primary.",
+	      "That happens automatically. If this message lasts over two "
+	      "minutes, run vouch doctor on @1." },
+    .also = "a failover may be vetoed until @n @has recorded the fencing "
+	    "history under the new primary.",
+    .from = "rule 330 FENCING_NO_SNAPSHOT")
 ROW(detect_earlier_release, EACH_NODE, TROUBLE(250, "earlier-release"),
     .says = { "@n @has an earlier release of vouch, which can lose commits "
 	      "after a cold start.",
