@@ -47,7 +47,8 @@ class Pooler:
     def start(self, count: int) -> None:
         for _ in range(count):
             self.spawn(os.environ.get("PGBOUNCER", "/usr/sbin/pgbouncer"), "-q", str(self.home / "main.ini"))
-        wait_for("PgBouncer listens", lambda: subprocess.check_output(["ss", "-Hltn", "src 127.0.0.1:%d" % self.port]).count(b"\n") == count)
+        wait_for("PgBouncer listens", lambda:
+                 subprocess.check_output(["ss", "-Hltn", "src 127.0.0.1:%d" % self.port]).count(b"\n") == count)
 
     def stop(self) -> None:
         for child in self.children:
@@ -200,7 +201,8 @@ def shared_file(pair: Pair) -> None:
 def slow_ssh(pair: Pair) -> None:
     """A script stands for ssh to 127.0.0.2. Like ssh, it gives up if the handshake exceeds ConnectTimeout."""
     def hook(event: str, primary: str, delay: float) -> bool:
-        it.put("ssh", '#!/bin/sh\nd=%g\ncase "$d $*" in [1-9]*ConnectTimeout=[1-5]*) exit 255 ;; esac\nsleep $d <&- >&- 2>&-\nexec bash\n' % delay)
+        it.put("ssh", '#!/bin/sh\nd=%g\ncase "$d $*" in [1-9]*ConnectTimeout=[1-5]*) exit 255 ;; esac\n'
+               'sleep $d <&- >&- 2>&-\nexec bash\n' % delay)
         (it.home / "ssh").chmod(0o755)
         return it.hook(event, primary, PATH="%s:%s:/usr/bin:/bin" % (it.home, pair.bindir), limit=10)
 
