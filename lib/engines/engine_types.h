@@ -64,6 +64,7 @@ struct vouch_local {
 	uint64_t epoch; /* newest epoch row; 0 none */
 	uint32_t epoch_timeline;
 	char epoch_holder[VOUCH_NAME_SIZE];
+	char epoch_incarnation[VOUCH_NAME_SIZE]; /* of that node */
 	/* Empty if the records of that epoch are complete, and the other
 	 * members may read them. Otherwise it describes the damage. */
 	char damage[VOUCH_NAME_SIZE * 2];

@@ -7,12 +7,36 @@
  * (P6-S1).
  */
 #include "evidence/collection.h"
+#include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/file_report.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/peer_snapshots.h"
+#include "records/peers/server_states.h"
 #include "records/peers/testimony.h"
 #include "records/sites/sites.h"
+
+static int is_stopped(const struct vouch_node *node)
+{
+	return node->probe.condition == VOUCH_ABSENT &&
+	       node->stopped.condition == VOUCH_PRESENT;
+}
+
+/* Returns the epoch of a member's newest row, or 0 if there is none to compare.
+ * A node of another setup or an abandoned history stays stopped, and must not
+ * prevent a failover. */
+static uint64_t row_epoch(const struct vouch_evidence *evidence, uint8_t node)
+{
+	const struct vouch_node *it = &evidence->nodes[node];
+
+	if (it->probe.condition == VOUCH_PRESENT)
+		return it->probe.epoch;
+	if (!is_stopped(it) ||
+	    !vouch__is_admitted(evidence, node, it->stopped.incarnation) ||
+	    it->stopped.epoch < evidence->history.present.first_epoch)
+		return 0;
+	return it->stopped.epoch;
+}
 
 /* The evidence has the grants from the candidate's epoch on. */
 static const struct vouch_grant *
@@ -130,7 +154,18 @@ static enum vouch_error_code row_read(struct vouch_collection *collection,
 {
 	const struct vouch_member *member = &collection->config->members[node];
 	struct vouch_file_report report;
+	struct vouch_stop_record stop;
 
+	if (is_stopped(&collection->evidence->nodes[node])) {
+		vouch__stop_record_parse(
+			vouch__published_by(reports, member->name), &stop);
+		VOUCH_COPY(row->holder, stop.epoch_holder);
+		VOUCH_COPY(row->incarnation, stop.epoch_incarnation);
+		/* An earlier release does not name the promotion. */
+		if (row->incarnation[0] == '\0')
+			row->epoch = 0;
+		return VOUCH_OK;
+	}
 	if (collection->context->reported_lsn[node] == 0)
 		return collection->context->engine->epoch_observe(
 			collection->config, member, collection->deadline, row,
@@ -181,13 +216,14 @@ static int is_unconfirmed(const struct vouch_evidence *evidence,
 	const struct vouch_node *it = &evidence->nodes[node];
 	const struct vouch_node_witness *witness =
 		&evidence->witnesses.nodes[node];
-	const struct vouch_grant *own = grant_find(evidence, it->probe.epoch);
+	const struct vouch_grant *own =
+		grant_find(evidence, row_epoch(evidence, node));
 	struct vouch_snapshot seen;
 	int has_seen;
 
 	if (node == self || !own || own->epoch <= 1 ||
 	    own->epoch != evidence->nodes[self].probe.epoch ||
-	    it->probe.in_recovery != VOUCH_YES ||
+	    (it->probe.in_recovery != VOUCH_YES && !is_stopped(it)) ||
 	    witness->uninterrupted == VOUCH_YES ||
 	    (witness->epoch == own->epoch && witness->holder != own->holder))
 		return 0;
@@ -211,14 +247,16 @@ static enum vouch_error_code row_compare(struct vouch_collection *collection,
 					 struct vouch_error *error)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *probe = &evidence->nodes[node].probe;
+	const struct vouch_node *of = &evidence->nodes[node];
+	const char *incarnation = is_stopped(of) ? of->stopped.incarnation
+						 : of->probe.incarnation;
+	const uint64_t epoch = row_epoch(evidence, node);
 	enum vouch_error_code code;
 
-	if (probe->condition != VOUCH_PRESENT ||
-	    (!is_older(evidence, probe->epoch) &&
-	     !is_unconfirmed(evidence, reports, node)))
+	if (!is_older(evidence, epoch) &&
+	    !is_unconfirmed(evidence, reports, node))
 		return VOUCH_OK;
-	it->own = it->theirs = (struct vouch_epoch){ .epoch = probe->epoch };
+	it->own = it->theirs = (struct vouch_epoch){ .epoch = epoch };
 	code = own_find(collection, &it->own, error);
 	if (code != VOUCH_OK)
 		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
@@ -227,7 +265,7 @@ static enum vouch_error_code row_compare(struct vouch_collection *collection,
 	it->is_found =
 		it->theirs.epoch == it->own.epoch &&
 		strcmp(it->theirs.incarnation, it->own.incarnation) != 0 &&
-		(strcmp(it->theirs.incarnation, probe->incarnation) != 0 ||
+		(strcmp(it->theirs.incarnation, incarnation) != 0 ||
 		 may_have_standby(evidence, it->own.epoch, node));
 	return VOUCH_OK;
 }

@@ -18,7 +18,7 @@ static const char no_positions[] = "{\"nodes\":{}}";
 
 /* What this node says of its own server, which answers no query. */
 struct own {
-	struct vouch_stopped stopped;
+	struct vouch_stop_record stopped;
 	struct vouch_down down;
 	struct vouch_file_report report;
 };
@@ -98,7 +98,7 @@ static int testimony_repeat(struct vouch_context *context,
 static void server_add(struct vouch_context *context,
 		       struct json_object *attribute, const struct own *server)
 {
-	if ((server->stopped.condition == VOUCH_PRESENT &&
+	if ((server->stopped.end.condition == VOUCH_PRESENT &&
 	     vouch__stopped_put(attribute, &server->stopped) != VOUCH_OK) ||
 	    (server->down.condition == VOUCH_PRESENT &&
 	     vouch__down_put(attribute, &server->down) != VOUCH_OK) ||
@@ -367,7 +367,7 @@ enum vouch_error_code vouch__stopped_end(struct vouch_context *context,
 	enum vouch_error_code code = VOUCH_OK;
 
 	own_read(context, &server);
-	if (server.stopped.condition == VOUCH_ABSENT &&
+	if (server.stopped.end.condition == VOUCH_ABSENT &&
 	    server.down.condition == VOUCH_ABSENT && !is_reported)
 		return VOUCH_OK;
 	if (context->cluster_ops && !context->cluster)

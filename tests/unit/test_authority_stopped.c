@@ -30,16 +30,15 @@ static enum vouch_error_code publish(struct vouch_cluster *of,
 
 static const struct vouch_cluster_ops ops = { .notes_tell = publish };
 
-static struct vouch_stopped ended(void)
-{
-	struct vouch_stopped stopped = { .condition = VOUCH_PRESENT,
-					 .epoch = 4,
-					 .timeline = 3,
-					 .end_lsn = 0x5000 };
-
-	(void)snprintf(stopped.incarnation, VOUCH_NAME_SIZE, "i1");
-	return stopped;
-}
+static const struct vouch_stop_record ended = {
+	.end = { .condition = VOUCH_PRESENT,
+		 .incarnation = "i1",
+		 .epoch = 4,
+		 .timeline = 3,
+		 .end_lsn = 0x5000 },
+	.epoch_holder = "n2",
+	.epoch_incarnation = "i2",
+};
 
 static struct vouch_context context_of(struct fixture *it)
 {
@@ -56,34 +55,46 @@ static struct vouch_context context_of(struct fixture *it)
 
 static void stop(struct fixture *it)
 {
-	struct vouch_stopped stopped = ended();
-
-	assert_int_equal(
-		vouch__stopped_write(&it->config, &stopped, &it->error),
-		VOUCH_OK);
+	assert_int_equal(vouch__stopped_write(&it->config, &ended, &it->error),
+			 VOUCH_OK);
 }
 
 static enum vouch_condition recorded(struct fixture *it)
 {
-	struct vouch_stopped stopped;
+	struct vouch_stop_record record;
 
-	vouch__stopped_read(&it->config, &stopped);
-	return stopped.condition;
+	vouch__stopped_read(&it->config, &record);
+	return record.end.condition;
 }
 
 static void what_is_recorded_is_read(void **state)
 {
 	struct fixture *it = *state;
-	struct vouch_stopped stopped;
+	struct vouch_stop_record record;
 
 	assert_int_equal(recorded(it), VOUCH_ABSENT);
 	stop(it);
-	vouch__stopped_read(&it->config, &stopped);
-	assert_int_equal(stopped.condition, VOUCH_PRESENT);
-	assert_string_equal(stopped.incarnation, "i1");
-	assert_int_equal(stopped.epoch, 4);
-	assert_int_equal(stopped.timeline, 3);
-	assert_int_equal(stopped.end_lsn, 0x5000);
+	vouch__stopped_read(&it->config, &record);
+	assert_int_equal(record.end.condition, VOUCH_PRESENT);
+	assert_string_equal(record.end.incarnation, "i1");
+	assert_int_equal(record.end.epoch, 4);
+	assert_int_equal(record.end.timeline, 3);
+	assert_int_equal(record.end.end_lsn, 0x5000);
+	assert_string_equal(record.epoch_holder, "n2");
+	assert_string_equal(record.epoch_incarnation, "i2");
+}
+
+static void a_record_of_an_earlier_release_is_read(void **state)
+{
+	struct vouch_stop_record record;
+
+	(void)state;
+	vouch__stop_record_parse("{\"stopped\":{\"incarnation\":\"i1\","
+				 "\"epoch\":4,\"timeline\":3,\"lsn\":9}}",
+				 &record);
+	assert_int_equal(record.end.condition, VOUCH_PRESENT);
+	assert_int_equal(record.end.end_lsn, 9);
+	assert_string_equal(record.epoch_incarnation, "");
 }
 
 static void what_lacks_something_says_nothing(void **state)
@@ -168,6 +179,7 @@ int main(void)
 #define TEST(name)                                                             \
 	cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 		TEST(what_is_recorded_is_read),
+		TEST(a_record_of_an_earlier_release_is_read),
 		TEST(what_lacks_something_says_nothing),
 		TEST(a_start_takes_it_back),
 		TEST(what_cannot_be_taken_back_keeps_the_server_down),

@@ -13,52 +13,59 @@
 /* --- a stopped standby ---------------------------------------------------- */
 
 static const struct vouch_field stopped_fields[] = {
-	VOUCH_FIELD(vouch_stopped, incarnation, "incarnation", NAME),
-	VOUCH_FIELD(vouch_stopped, epoch, "epoch", U64),
-	VOUCH_FIELD(vouch_stopped, timeline, "timeline", U32),
-	VOUCH_FIELD(vouch_stopped, end_lsn, "lsn", WIDE),
+	VOUCH_FIELD(vouch_stop_record, end.incarnation, "incarnation", NAME),
+	VOUCH_FIELD(vouch_stop_record, end.epoch, "epoch", U64),
+	VOUCH_FIELD(vouch_stop_record, end.timeline, "timeline", U32),
+	VOUCH_FIELD(vouch_stop_record, end.end_lsn, "lsn", WIDE),
+	VOUCH_FIELD_MAY(vouch_stop_record, epoch_holder, "epoch_holder", NAME,
+			VOUCH_MAY_LACK),
+	VOUCH_FIELD_MAY(vouch_stop_record, epoch_incarnation,
+			"epoch_incarnation", NAME, VOUCH_MAY_LACK),
 };
 static const struct vouch_shape stopped_shape =
-	VOUCH_SHAPE(vouch_stopped, stopped_fields);
+	VOUCH_SHAPE(vouch_stop_record, stopped_fields);
 
 static void stopped_decode(struct json_object *json,
-			   struct vouch_stopped *stopped)
+			   struct vouch_stop_record *record)
 {
+	struct vouch_stopped *stopped = &record->end;
+
 	if (vouch__format_check(json,
 				"the final WAL position of a stopped "
 				"standby",
 				VOUCH_IGNORED) == VOUCH_OK &&
-	    vouch__shape_get(&stopped_shape, json, stopped, VOUCH_IGNORED) ==
+	    vouch__shape_get(&stopped_shape, json, record, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
 	    stopped->incarnation[0] != '\0' && stopped->epoch != 0 &&
 	    stopped->timeline != 0 && stopped->end_lsn != 0) {
 		stopped->condition = VOUCH_PRESENT;
 		return;
 	}
-	memset(stopped, 0, sizeof(*stopped));
+	memset(record, 0, sizeof(*record));
 	stopped->condition = VOUCH_MALFORMED;
 }
 
-enum vouch_error_code vouch__stopped_write(const struct vouch_config *config,
-					   const struct vouch_stopped *stopped,
-					   struct vouch_error *error)
+enum vouch_error_code
+vouch__stopped_write(const struct vouch_config *config,
+		     const struct vouch_stop_record *record,
+		     struct vouch_error *error)
 {
 	return vouch__state_store(config, VOUCH_FILE_STOPPED, &stopped_shape,
-				  stopped, error);
+				  record, error);
 }
 
 void vouch__stopped_read(const struct vouch_config *config,
-			 struct vouch_stopped *stopped)
+			 struct vouch_stop_record *record)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code = vouch__state_read(
 		config, VOUCH_FILE_STOPPED, &json, VOUCH_IGNORED);
 
-	memset(stopped, 0, sizeof(*stopped));
+	memset(record, 0, sizeof(*record));
 	if (code == VOUCH_OK)
-		stopped_decode(json, stopped);
+		stopped_decode(json, record);
 	else if (code != VOUCH_E_NOT_FOUND)
-		stopped->condition = VOUCH_MALFORMED;
+		record->end.condition = VOUCH_MALFORMED;
 }
 
 enum vouch_error_code vouch__stopped_remove(const struct vouch_config *config,
@@ -68,21 +75,30 @@ enum vouch_error_code vouch__stopped_remove(const struct vouch_config *config,
 }
 
 enum vouch_error_code vouch__stopped_put(struct json_object *notes,
-					 const struct vouch_stopped *stopped)
+					 const struct vouch_stop_record *record)
 {
 	return vouch__json_put(notes, "stopped",
-			       vouch__shape_json(&stopped_shape, stopped));
+			       vouch__shape_json(&stopped_shape, record));
 }
 
-void vouch__stopped_told(const char *text, struct vouch_stopped *stopped)
+void vouch__stop_record_parse(const char *text,
+			      struct vouch_stop_record *record)
 {
 	struct json_object *notes,
 		*json = vouch__json_find(text, "stopped", &notes);
 
-	memset(stopped, 0, sizeof(*stopped));
+	memset(record, 0, sizeof(*record));
 	if (json)
-		stopped_decode(json, stopped);
+		stopped_decode(json, record);
 	json_object_put(notes);
+}
+
+void vouch__stopped_told(const char *text, struct vouch_stopped *stopped)
+{
+	struct vouch_stop_record record;
+
+	vouch__stop_record_parse(text, &record);
+	*stopped = record.end;
 }
 
 /* --- a server that could not be started ----------------------------------- */

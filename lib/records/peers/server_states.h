@@ -21,13 +21,21 @@
 
 struct json_object;
 
+struct vouch_stop_record {
+	struct vouch_stopped end;
+	/* The promotion that wrote the row of `end.epoch`, because two promotions
+	 * may have one number. An earlier release leaves both empty. */
+	char epoch_holder[VOUCH_NAME_SIZE];
+	char epoch_incarnation[VOUCH_NAME_SIZE];
+};
+
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__stopped_write(const struct vouch_config *config,
-		     const struct vouch_stopped *stopped,
+		     const struct vouch_stop_record *record,
 		     struct vouch_error *error);
 /* VOUCH_ABSENT: there is none; VOUCH_MALFORMED: it cannot be read. */
 void vouch__stopped_read(const struct vouch_config *config,
-			 struct vouch_stopped *stopped);
+			 struct vouch_stop_record *record);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__stopped_remove(const struct vouch_config *config,
 		      struct vouch_error *error);
@@ -35,8 +43,10 @@ vouch__stopped_remove(const struct vouch_config *config,
 /* Adds {"stopped": {...}} to this node's attribute. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__stopped_put(struct json_object *notes,
-		   const struct vouch_stopped *stopped);
-/* Reads what a member has published. */
+		   const struct vouch_stop_record *record);
+/* These read what a member has published, or only the position in it. */
+void vouch__stop_record_parse(const char *text,
+			      struct vouch_stop_record *record);
 void vouch__stopped_told(const char *text, struct vouch_stopped *stopped);
 
 /* --- a server that could not be started ----------------------------------- */

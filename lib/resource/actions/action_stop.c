@@ -16,7 +16,6 @@
 #include "records/authority/incarnation.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
-#include "records/sites/sites.h"
 #include "resource/worker/watches.h"
 #include "storage/state_file.h"
 
@@ -71,38 +70,17 @@ static int end_is_known(struct agent *agent, const struct vouch_local *local)
 	       agent->ended_timeline == local->epoch_timeline;
 }
 
-/* The record names its epoch only by number. So it must not pass for WAL of
- * another promotion that has used that number (P6-S1). */
-static int may_be_reused(struct vouch_context *context,
-			 const struct vouch_local *local)
-{
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	uint32_t count = VOUCH_GRANTS_MAX;
-
-	/* The journal has no grants for the epochs of another site. */
-	if (!context->journal || local->epoch_holder[0] == '\0' ||
-	    vouch__sites_are_known(context->config))
-		return 0;
-	if (vouch__records_grants(context->journal, grants, &count,
-				  VOUCH_IGNORED) != VOUCH_OK)
-		return 1;
-	VOUCH_EACH (grant, grants, count)
-		if (grant->epoch == local->epoch)
-			return strcmp(grant->holder, local->epoch_holder) != 0;
-	return count > 0 && grants[0].epoch > local->epoch;
-}
-
 /* An earlier stop's record is void if an administrator has started the server
  * since. Its WAL then ends elsewhere, or at an unknown position. */
 static void outdated_end(struct agent *agent, struct vouch_context *context)
 {
-	struct vouch_stopped before;
+	struct vouch_stop_record before;
 	struct vouch_error error = { 0 };
 
 	vouch__stopped_read(&agent->config, &before);
-	if (before.condition == VOUCH_PRESENT &&
-	    before.timeline == agent->ended_timeline &&
-	    before.end_lsn == agent->ended_lsn)
+	if (before.end.condition == VOUCH_PRESENT &&
+	    before.end.timeline == agent->ended_timeline &&
+	    before.end.end_lsn == agent->ended_lsn)
 		return;
 	if (vouch__stopped_end(context, agent->deadline, &error) != VOUCH_OK)
 		agent_log(error.text);
@@ -111,7 +89,7 @@ static void outdated_end(struct agent *agent, struct vouch_context *context)
 static void end_publish(struct agent *agent, struct vouch_context *context,
 			const struct vouch_local *local)
 {
-	struct vouch_stopped stopped = { .condition = VOUCH_PRESENT };
+	struct vouch_stop_record record = { .end.condition = VOUCH_PRESENT };
 	struct vouch_error error = { 0 };
 
 	outdated_end(agent, context);
@@ -120,13 +98,15 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 	 * Behind a guard all servers restart when the guard is added or
 	 * removed. */
 	if (agent->guards || agent_is_planned(agent, "start") ||
-	    !end_is_known(agent, local) || may_be_reused(context, local))
+	    !end_is_known(agent, local))
 		return;
-	memcpy(stopped.incarnation, local->incarnation, VOUCH_NAME_SIZE);
-	stopped.epoch = local->epoch;
-	stopped.timeline = agent->ended_timeline;
-	stopped.end_lsn = agent->ended_lsn;
-	if (vouch__stopped_write(&agent->config, &stopped, &error) == VOUCH_OK)
+	VOUCH_COPY(record.end.incarnation, local->incarnation);
+	record.end.epoch = local->epoch;
+	record.end.timeline = agent->ended_timeline;
+	record.end.end_lsn = agent->ended_lsn;
+	VOUCH_COPY(record.epoch_holder, local->epoch_holder);
+	VOUCH_COPY(record.epoch_incarnation, local->epoch_incarnation);
+	if (vouch__stopped_write(&agent->config, &record, &error) == VOUCH_OK)
 		vouch__peer_positions_tell(context, agent->deadline);
 	else
 		agent_log(error.text);
@@ -195,10 +175,10 @@ static void probed_end_note(struct agent *agent, struct vouch_context *context)
  * the other nodes' grants into the journal. */
 void step_stopped_republish(struct agent_run *run)
 {
-	struct vouch_stopped stopped;
+	struct vouch_stop_record record;
 
-	vouch__stopped_read(run->config, &stopped);
-	if ((stopped.condition != VOUCH_PRESENT &&
+	vouch__stopped_read(run->config, &record);
+	if ((record.end.condition != VOUCH_PRESENT &&
 	     (run->agent->guards ||
 	      vouch__state_is_there(run->config, VOUCH_FILE_SEEN) !=
 		      VOUCH_YES)) ||
@@ -208,8 +188,8 @@ void step_stopped_republish(struct agent_run *run)
 	agent_run_warn(run,
 		       vouch__follow_grants(&run->context, run->agent->deadline,
 					    &run->warning));
-	if (stopped.condition == VOUCH_PRESENT)
-		end_republish(run->agent, &run->context, &stopped);
+	if (record.end.condition == VOUCH_PRESENT)
+		end_republish(run->agent, &run->context, &record.end);
 	/* A rejoin's ban prevents the start that would publish the testimony.
 	 * The rejoin needs a primary, which may need this witness (rule 700).
 	 */

@@ -45,6 +45,7 @@ static void epoch_read(const struct pg_record *last, struct vouch_local *local)
 	local->epoch = epoch->epoch;
 	local->epoch_timeline = epoch->timeline;
 	VOUCH_COPY(local->epoch_holder, sim_nodes[epoch->node].name);
+	VOUCH_COPY(local->epoch_incarnation, epoch->incarnation);
 }
 
 static enum vouch_error_code silence_read(const struct pg_server *server,

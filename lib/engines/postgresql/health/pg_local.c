@@ -405,7 +405,7 @@ static const char epoch_sql[] =
 	"  WHERE a.node = e.holder ORDER BY a.serial DESC LIMIT 1),"
 	" (SELECT string_agg(a.node || '=' || a.incarnation || ',', '') FROM"
 	"  (SELECT DISTINCT ON (node) node, incarnation FROM vouch.admission"
-	"   ORDER BY node, serial DESC) a)"
+	"   ORDER BY node, serial DESC) a), e.incarnation"
 	" FROM vouch.epoch e ORDER BY e.epoch DESC LIMIT 1";
 
 static void damage_set(struct vouch_local *local, const char *text)
@@ -436,7 +436,9 @@ static enum vouch_error_code epoch_read(PGconn *connection,
 	else if (!vouch__pg_value_u64(result, 0, 0, &local->epoch) ||
 		 !vouch__pg_value_u32(result, 0, 1, &local->epoch_timeline) ||
 		 !vouch__pg_value_text(result, 0, 2, local->epoch_holder,
-				       sizeof(local->epoch_holder)))
+				       sizeof(local->epoch_holder)) ||
+		 !vouch__pg_value_text(result, 0, 5, local->epoch_incarnation,
+				       sizeof(local->epoch_incarnation)))
 		damage_set(local, "the newest epoch record is invalid");
 	else if (vouch__pg_value_answer(result, 0, 3) != VOUCH_YES)
 		damage_set(local, "the newest epoch record is incomplete");

@@ -289,9 +289,12 @@ int vouch__pg_unopened_local(const struct vouch_config *config,
 	local->epoch = it->probe.epoch;
 	local->epoch_timeline = it->probe.epoch_timeline;
 	VOUCH_COPY(local->incarnation, it->probe.incarnation);
-	if (it->records.epoch_count > 0)
+	if (it->records.epoch_count > 0) {
 		VOUCH_COPY(local->epoch_holder,
 			   config->members[it->records.epochs[0].holder].name);
+		VOUCH_COPY(local->epoch_incarnation,
+			   it->records.epochs[0].incarnation);
+	}
 	pins_read(config, it->postmaster, local);
 	return 1;
 }
