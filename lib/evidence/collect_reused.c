@@ -50,37 +50,65 @@ grant_find(const struct vouch_evidence *evidence, uint64_t epoch)
 	return NULL;
 }
 
-/* Keeps the first promotion with that epoch. The journal takes so old an epoch
- * from the CIB again, whichever node it names. */
-static int old_grant_visit(void *context, uint64_t sequence,
-			   struct json_object *record)
-{
-	struct vouch_epoch *own = context;
-	struct vouch_cluster_grant grant;
+/* Two records of one epoch. */
+struct conflict {
+	struct vouch_epoch own, theirs;
+	int is_found;
+};
 
-	(void)sequence;
-	if (!vouch__grant_parse(record, &grant) || grant.epoch != own->epoch ||
-	    !vouch__cluster_grant_happened(&grant))
-		return 0;
-	VOUCH_COPY(own->holder, grant.holder);
-	VOUCH_COPY(own->incarnation, grant.incarnation);
-	return 0;
+/* Returns true if more than k members have the candidate's WAL after that
+ * epoch. No promotion with a reused epoch can follow such WAL (rule 700). */
+static int is_replicated(const struct vouch_evidence *evidence,
+			 const struct vouch_log_record *rows, uint64_t epoch)
+{
+	const uint8_t self = evidence->request.candidate;
+	uint32_t count = 0;
+
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		int has_wal =
+			row_epoch(evidence, i) == row_epoch(evidence, self);
+
+		VOUCH_EACH (row, rows->epochs, rows->epoch_count)
+			has_wal |= row->holder == i && row->epoch > epoch;
+		count += (uint32_t)has_wal;
+	}
+	return count > evidence->offer.contract.k;
 }
 
-/* Finds what the candidate's WAL, or else its journal, has in the place of that
- * epoch. The incarnation is empty for a skipped epoch. Returns
- * VOUCH_E_NOT_FOUND if the candidate knows nothing of the epoch. */
+/* The candidate no longer has a record of that epoch. Returns true if all of its
+ * later grants may have been lost, and another node may have used the number. */
+static int may_be_reused(const struct vouch_evidence *evidence,
+			 const struct vouch_log_record *rows,
+			 const struct vouch_epoch *theirs)
+{
+	const uint8_t self = evidence->request.candidate;
+	const struct vouch_node *own = &evidence->nodes[self];
+
+	return theirs->epoch < own->probe.epoch &&
+	       theirs->epoch >= evidence->history.present.first_epoch &&
+	       strcmp(theirs->incarnation, own->probe.incarnation) != 0 &&
+	       evidence->witnesses.nodes[self].uninterrupted != VOUCH_YES &&
+	       !is_replicated(evidence, rows, theirs->epoch);
+}
+
+/* Finds what the candidate's WAL, or else its journal, has in the place of
+ * `theirs`. The incarnation is empty for a skipped epoch, and for a forgotten
+ * epoch that may be reused. Returns VOUCH_E_NOT_FOUND if there is nothing to
+ * compare. */
 static enum vouch_error_code own_find(struct vouch_collection *collection,
-				      struct vouch_epoch *own,
+				      struct conflict *it,
 				      struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_log_record, rows);
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	const struct vouch_context *context = collection->context;
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_grant *known = grant_find(evidence, own->epoch);
+	const struct vouch_grant *known =
+		grant_find(evidence, it->theirs.epoch);
+	struct vouch_epoch *own = &it->own;
 	uint32_t count = VOUCH_GRANTS_MAX;
 
+	*own = (struct vouch_epoch){ .epoch = it->theirs.epoch };
 	if (known &&
 	    own->epoch >=
 		    evidence->nodes[evidence->request.candidate].probe.epoch) {
@@ -102,12 +130,12 @@ static enum vouch_error_code own_find(struct vouch_collection *collection,
 	}
 	VOUCH_TRY(
 		vouch__records_grants(context->journal, grants, &count, error));
+	/* The journal takes so old an epoch from the CIB again, whichever node
+	 * the CIB names. */
 	if (count == VOUCH_GRANTS_MAX && own->epoch + count <= grants[0].epoch)
-		VOUCH_TRY(vouch__journal_visit(context->journal,
-					       VOUCH_RECORD_GRANT,
-					       old_grant_visit, own, error));
-	if (own->holder[0] != '\0')
-		return VOUCH_OK;
+		return may_be_reused(evidence, rows, &it->theirs)
+			       ? VOUCH_OK
+			       : VOUCH_E_NOT_FOUND;
 	VOUCH_EACH (grant, grants, count) {
 		if (grant->outcome == VOUCH_GRANT_VOID)
 			continue;
@@ -235,12 +263,6 @@ static int is_unconfirmed(const struct vouch_evidence *evidence,
 	return !has_seen;
 }
 
-/* Two records of one epoch. */
-struct conflict {
-	struct vouch_epoch own, theirs;
-	int is_found;
-};
-
 static enum vouch_error_code row_compare(struct vouch_collection *collection,
 					 const struct vouch_notes_told *reports,
 					 uint8_t node, struct conflict *it,
@@ -256,14 +278,15 @@ static enum vouch_error_code row_compare(struct vouch_collection *collection,
 	if (!is_older(evidence, epoch) &&
 	    !is_unconfirmed(evidence, reports, node))
 		return VOUCH_OK;
-	it->own = it->theirs = (struct vouch_epoch){ .epoch = epoch };
-	code = own_find(collection, &it->own, error);
+	it->theirs = (struct vouch_epoch){ .epoch = epoch };
+	VOUCH_TRY(row_read(collection, reports, node, &it->theirs, error));
+	if (it->theirs.epoch != epoch)
+		return VOUCH_OK;
+	code = own_find(collection, it, error);
 	if (code != VOUCH_OK)
 		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
-	VOUCH_TRY(row_read(collection, reports, node, &it->theirs, error));
 	/* A row that only its own writer has was never acknowledged. */
 	it->is_found =
-		it->theirs.epoch == it->own.epoch &&
 		strcmp(it->theirs.incarnation, it->own.incarnation) != 0 &&
 		(strcmp(it->theirs.incarnation, incarnation) != 0 ||
 		 may_have_standby(evidence, it->own.epoch, node));
@@ -283,8 +306,7 @@ static enum vouch_error_code record_compare(struct vouch_collection *collection,
 	if (epoch <= 1 || epoch < evidence->history.present.first_epoch ||
 	    epoch <= evidence->nodes[node].probe.epoch)
 		return VOUCH_OK;
-	it->own = (struct vouch_epoch){ .epoch = epoch };
-	code = own_find(collection, &it->own, error);
+	code = own_find(collection, it, error);
 	if (code != VOUCH_OK)
 		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
 	it->is_found =

@@ -4,6 +4,7 @@
 #include "exceptions.h"
 #include "pacemaker/daemons.h"
 #include "schedule.h"
+#include "storage/journal.h"
 
 #define STATE VOUCH_STATEDIR "/" SIM_RESOURCE
 #define GARBAGE "{"
@@ -112,8 +113,17 @@ void state_files_repair(void)
 	loss_accept();
 }
 
+/* From now on, every node rotates its journal at that many kilobytes. */
+static int journals_limit(struct sim_target target)
+{
+	vouch__journal_limits.rotate_at = target.value * 1024LL;
+	vouch__journal_limits.summary_every = target.value * 256LL;
+	return 1;
+}
+
 static const struct sim_event events[] = {
 	{ "state-file-damaged", 6, file_damage, NULL, 0 },
+	{ "journals-limited", 0, journals_limit, NULL, 1 },
 	{ 0 },
 };
 
