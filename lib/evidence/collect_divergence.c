@@ -97,6 +97,23 @@ static enum vouch_answer compare(struct vouch_collection *collection,
 		&error);
 }
 
+enum vouch_answer
+vouch__collection_same_wal(struct vouch_collection *collection,
+			   const struct vouch_notes_told *attributes,
+			   uint8_t node)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *other = &evidence->nodes[node].probe;
+	const uint64_t end = MIN(vouch__probe_end(other), own->replayed_lsn);
+
+	if (!collection->context->engine->same_log ||
+	    !vouch__position_is_reached(own, other->timeline, end))
+		return VOUCH_UNKNOWN;
+	return compare(collection, attributes, node, end);
+}
+
 /* The node that is ahead is the one that may have written other WAL. */
 static int may_have_diverged(struct vouch_collection *collection,
 			     const struct vouch_notes_told *attributes,

@@ -7,6 +7,7 @@
  * (P6-S1).
  */
 #include "evidence/collection.h"
+#include "evidence/rival_grants.h"
 #include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/file_report.h"
@@ -75,8 +76,9 @@ static int is_replicated(const struct vouch_evidence *evidence,
 	return count > evidence->offer.contract.k;
 }
 
-/* The candidate no longer has a record of that epoch. Returns true if all of its
- * later grants may have been lost, and another node may have used the number. */
+/* The candidate no longer has a record of that epoch. Returns true if all of
+ * its later grants may have been lost, and another node may have used the
+ * number. */
 static int may_be_reused(const struct vouch_evidence *evidence,
 			 const struct vouch_log_record *rows,
 			 const struct vouch_epoch *theirs)
@@ -227,10 +229,16 @@ static enum vouch_error_code row_add(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
-/* A node of an earlier history stands at epoch 1. */
+/* A node of an earlier history stands at epoch 1. The epochs before a site's
+ * takeover may be the other site's, and have no grants here. */
+static int is_comparable(const struct vouch_evidence *evidence, uint64_t epoch)
+{
+	return epoch > 1 && epoch > evidence->site.own.branch.since;
+}
+
 static int is_older(const struct vouch_evidence *evidence, uint64_t epoch)
 {
-	return epoch > 1 &&
+	return is_comparable(evidence, epoch) &&
 	       epoch < evidence->nodes[evidence->request.candidate].probe.epoch;
 }
 
@@ -249,7 +257,7 @@ static int is_unconfirmed(const struct vouch_evidence *evidence,
 	struct vouch_snapshot seen;
 	int has_seen;
 
-	if (node == self || !own || own->epoch <= 1 ||
+	if (node == self || !own || !is_comparable(evidence, own->epoch) ||
 	    own->epoch != evidence->nodes[self].probe.epoch ||
 	    (it->probe.in_recovery != VOUCH_YES && !is_stopped(it)) ||
 	    witness->uninterrupted == VOUCH_YES ||
@@ -303,7 +311,8 @@ static enum vouch_error_code record_compare(struct vouch_collection *collection,
 	const uint64_t epoch = it->theirs.epoch;
 	enum vouch_error_code code;
 
-	if (epoch <= 1 || epoch < evidence->history.present.first_epoch ||
+	if (!is_comparable(evidence, epoch) ||
+	    epoch < evidence->history.present.first_epoch ||
 	    epoch <= evidence->nodes[node].probe.epoch)
 		return VOUCH_OK;
 	code = own_find(collection, it, error);
@@ -346,7 +355,8 @@ attribute_compare(struct vouch_collection *collection,
 	it->theirs = (struct vouch_epoch){ .epoch = last->epoch };
 	VOUCH_COPY(it->theirs.holder, last->holder);
 	VOUCH_COPY(it->theirs.incarnation, last->incarnation);
-	if (is_older(collection->evidence, last->epoch))
+	if (is_older(collection->evidence, last->epoch) ||
+	    collection->evidence->nodes[node].probe.condition == VOUCH_PRESENT)
 		VOUCH_TRY(record_compare(collection, node, it, error));
 	if (it->is_found)
 		return VOUCH_OK;
@@ -359,17 +369,13 @@ attribute_compare(struct vouch_collection *collection,
 		       : VOUCH_OK;
 }
 
-enum vouch_error_code
-vouch__collect_older_rows(struct vouch_collection *collection,
-			  const struct vouch_notes_told *reports)
+static enum vouch_error_code
+conflict_add(struct vouch_collection *collection,
+	     const struct vouch_notes_told *reports)
 {
 	struct vouch_evidence *evidence = collection->evidence;
 	const uint8_t self = evidence->request.candidate;
 
-	/* The rules for two sites compare their own branches. */
-	if (!collection->context->engine->epoch_observe ||
-	    vouch__sites_are_known(collection->config))
-		return VOUCH_OK;
 	for (uint8_t i = 0; i < collection->config->member_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;
 		struct conflict it = { 0 };
@@ -390,5 +396,60 @@ vouch__collect_older_rows(struct vouch_collection *collection,
 			return row_add(collection, &it.theirs, i);
 		}
 	}
+	return VOUCH_OK;
+}
+
+/* Replaces the promotion in a member's testimony by the one in its WAL. Only
+ * the bytes show which side has begun a timeline without a row. */
+static void witness_correct(struct vouch_collection *collection,
+			    const struct vouch_notes_told *reports,
+			    const struct vouch_grant *sides[2], uint8_t node)
+{
+	struct vouch_evidence *evidence = collection->evidence;
+	struct vouch_node_witness *witness = &evidence->witnesses.nodes[node];
+	const struct vouch_probe *probe = &evidence->nodes[node].probe;
+	const uint8_t self = evidence->request.candidate;
+	const int own = sides[1]->holder == self;
+	struct vouch_epoch row = { .epoch = probe->epoch };
+	enum vouch_answer is_same = VOUCH_UNKNOWN;
+
+	witness->epoch = witness->holder = 0;
+	if (!shows_row(probe) && sides[own]->holder == self)
+		is_same = node == self ? VOUCH_YES
+				       : vouch__collection_same_wal(
+						 collection, reports, node);
+	if (is_same != VOUCH_UNKNOWN) {
+		witness->epoch = sides[0]->epoch;
+		witness->holder =
+			sides[is_same == VOUCH_YES ? own : !own]->holder;
+	} else if (row_read(collection, reports, node, &row, VOUCH_IGNORED) ==
+			   VOUCH_OK &&
+		   vouch__config_member(collection->config, row.holder)) {
+		witness->epoch = row.epoch;
+		witness->holder = vouch__collection_node(evidence, row.holder);
+	}
+}
+
+enum vouch_error_code
+vouch__collect_older_rows(struct vouch_collection *collection,
+			  const struct vouch_notes_told *reports)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_grant *sides[2];
+
+	if (!collection->context->engine->epoch_observe)
+		return VOUCH_OK;
+	/* Until its first promotion, a site has the other site's rows. */
+	if (!vouch__sites_are_known(collection->config) ||
+	    (evidence->site.own.role == VOUCH_SITE_HOLDS &&
+	     evidence->rows.condition == VOUCH_PRESENT))
+		VOUCH_TRY(conflict_add(collection, reports));
+	/* Rule 150 then vetoes, and the advice needs each member's side. A
+	 * journal does not show that, because it repeats the CIB that won. */
+	if (!vouch__rival_grants_find(evidence, sides))
+		return VOUCH_OK;
+	for (uint8_t i = 0; i < evidence->witnesses.count; i++)
+		if (evidence->nodes[i].probe.condition == VOUCH_PRESENT)
+			witness_correct(collection, reports, sides, i);
 	return VOUCH_OK;
 }

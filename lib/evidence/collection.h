@@ -154,7 +154,8 @@ vouch__collect_rows(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_other_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports);
-/* Adds an older epoch row of another member that contradicts a known grant. */
+/* Adds a member's epoch row that contradicts the candidate's records. See also
+ * rival_grants.h. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_older_rows(struct vouch_collection *collection,
 			  const struct vouch_notes_told *reports);
@@ -175,6 +176,12 @@ vouch__collect_site(struct vouch_collection *collection);
  * to continue the WAL of the standbys on its timeline. */
 void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes);
+/* Compares a responding member's last timeline with the candidate's WAL, as far
+ * as both have it. */
+enum vouch_answer
+vouch__collection_same_wal(struct vouch_collection *collection,
+			   const struct vouch_notes_told *attributes,
+			   uint8_t node);
 
 /* --- collect_resume.c ----------------------------------------------------- */
 

@@ -118,7 +118,8 @@ void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 	static const char from[] = "no remedy without the last primary";
 	const struct vouch_loss *loss = &offer->loss;
 	const char *best = loss->ahead[0] ? loss->ahead : loss->node;
-	const int has_bound = offer->is_measured && best == loss->node;
+	const int has_bound = offer->is_measured && best == loss->node &&
+			      !offer->may_be_stale;
 	struct vouch_summary words = { .count = 0 };
 	char condition[VOUCH_NAME_SIZE + 64] = "";
 
@@ -130,10 +131,17 @@ void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 				    : "");
 	else if (offer->has_other_way)
 		VOUCH_PRINT(condition, "If the steps above do not help, ");
-	vouch__summary_say(&words, from,
-			   "%s%s can be promoted, but the newest commits may "
-			   "be lost.",
-			   condition, best);
+	vouch__summary_say(&words, from, "%s%s can be promoted, but %s.",
+			   condition, best,
+			   offer->may_be_stale
+				   ? "its WAL may be outdated, and all commits "
+				     "of a later primary would then be lost"
+				   : "the newest commits may be lost");
+	if (offer->may_be_stale)
+		vouch__summary_say(&words, from,
+				   "vouch cannot tell which node has the "
+				   "acknowledged commits. First read the "
+				   "manual under \"contradict each other\".");
 	if (has_bound)
 		vouch__loss_bound_describe(loss, &words);
 	if (offer->first.text[0] != '\0') {

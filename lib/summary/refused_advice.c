@@ -10,6 +10,7 @@
 #include "summary/loss_text.h"
 #include "summary/refused_part.h"
 #include "summary/refused_reasons.h"
+#include "summary/two_sides.h"
 
 static void brief_set(struct vouch_refused *refused, const char *what,
 		      const char *node, const char *rest)
@@ -343,38 +344,33 @@ static int has_two_sides(const struct vouch_finding *finding)
 	       finding->reason == VOUCH_R_LINEAGE_NUMBER;
 }
 
-/* Returns true if another member has that node's epoch, and names that node as
- * its primary. A member that does not respond may do so. */
-static int has_follower(const struct vouch_evidence *evidence, uint8_t node)
+/* Returns true if the veto comes from the other promotion with that epoch. */
+static int is_disputed(const struct vouch_refused *refused)
 {
-	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		const struct vouch_probe *probe = &evidence->nodes[i].probe;
-
-		if (i != node &&
-		    (probe->condition != VOUCH_PRESENT ||
-		     (probe->epoch >= evidence->nodes[node].probe.epoch &&
-		      evidence->witnesses.nodes[i].holder == node)))
-			return 1;
-	}
-	return 0;
+	return has_two_sides(refused->lead) ||
+	       refused->lead->rule == VOUCH_RULE_WITNESSED ||
+	       refused->summary->offer.count > 0;
 }
 
-/* Of two promotions with one epoch, the one without a standby has acknowledged
- * nothing, however much WAL it has. Returns its node, or VOUCH_NO_NODE. */
-static uint8_t lone_side_find(const struct vouch_refused *refused)
+/* No loss is offered while this step remains, because the stale node may have
+ * the most WAL. */
+static void stale_side_stop(struct vouch_refused *refused,
+			    const struct vouch_two_sides *sides)
 {
-	const struct vouch_evidence *evidence = refused->evidence;
-	const uint16_t sides[] = { refused->lead->node, refused->lead->node_b };
+	const struct vouch_change stop = { VOUCH_CHANGE_STOP, sides->stale };
+	char from[VOUCH_FROM_SIZE];
 
-	if (refused->lead->reason != VOUCH_R_GRANTS_DISAGREE ||
-	    evidence->node_count <= 2 || evidence->offer.contract.k == 0)
-		return VOUCH_NO_NODE;
-	VOUCH_EACH (side, sides, VOUCH_COUNT(sides))
-		if (*side < evidence->node_count &&
-		    vouch__is_stoppable(evidence, (uint8_t)*side) &&
-		    !has_follower(evidence, (uint8_t)*side))
-			return (uint8_t)*side;
-	return VOUCH_NO_NODE;
+	memset(&refused->summary->offer, 0, sizeof(refused->summary->offer));
+	vouch__summary_say(
+		refused->summary, vouch__refused_finding(refused->lead, from),
+		"Keep the data of %s and its standbys. %s was also "
+		"promoted, but none of its commits was acknowledged. "
+		"If the veto remains, read the manual under "
+		"\"contradict each other\".",
+		vouch__refused_name(refused, sides->other),
+		vouch__refused_name(refused, sides->stale));
+	if (vouch__is_stoppable(refused->evidence, sides->stale))
+		vouch__refused_step(refused, &stop, from);
 }
 
 /* The node may decide, its standby runs, nobody writes or is being fenced, all
@@ -561,7 +557,7 @@ static uint8_t given_up_find(const struct vouch_evidence *evidence,
 
 /* Whatever the veto, a loss is offered if commits may be missing, and each
  * remedy needs a node that may never come back. */
-static void loss_offer(struct vouch_refused *refused)
+static void loss_offer(struct vouch_refused *refused, int may_be_stale)
 {
 	const struct vouch_evidence *evidence = refused->evidence;
 	struct vouch_loss_offer *offer = &refused->summary->offer;
@@ -589,6 +585,7 @@ static void loss_offer(struct vouch_refused *refused)
 	offer->has_other_way = has_two_sides(refused->lead) ||
 			       unsettled_find(evidence) != VOUCH_NO_NODE ||
 			       vouch__refused_without(refused, refused->last);
+	offer->may_be_stale = may_be_stale;
 	vouch__loss_offer_describe(offer);
 }
 
@@ -624,15 +621,15 @@ void vouch__refused_advise(struct vouch_refused *refused)
 {
 	const struct vouch_remedy *set = refused->easiest;
 	const struct vouch_loss_offer *offer = &refused->summary->offer;
-	const struct vouch_change stop = { VOUCH_CHANGE_STOP,
-					   lone_side_find(refused) };
+	const struct vouch_two_sides sides =
+		vouch__two_sides_find(refused->evidence, refused->verdict);
 	char from[VOUCH_FROM_SIZE] = "";
 
-	if (stop.node != VOUCH_NO_NODE) {
-		vouch__refused_step(refused, &stop, "rule 150 GRANTS_DISAGREE");
+	loss_offer(refused, sides.is_possible);
+	if (sides.stale != VOUCH_NO_NODE && is_disputed(refused)) {
+		stale_side_stop(refused, &sides);
 		return;
 	}
-	loss_offer(refused);
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
 	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)

@@ -23,8 +23,9 @@ struct json_object;
 
 struct vouch_stop_record {
 	struct vouch_stopped end;
-	/* The promotion that wrote the row of `end.epoch`, because two promotions
-	 * may have one number. An earlier release leaves both empty. */
+	/* The promotion that wrote the row of `end.epoch`, because two
+	 * promotions may have one number. An earlier release leaves both empty.
+	 */
 	char epoch_holder[VOUCH_NAME_SIZE];
 	char epoch_incarnation[VOUCH_NAME_SIZE];
 };

@@ -54,6 +54,10 @@ static char *status_read(int node)
 	vouch_run(node, "status");
 	text = text_of(it->sentences, it->count, &it->command);
 	sim_trace(node, "status: %s", text);
+	if (it->offer.count > 0)
+		sim_trace(node, "offer: %s",
+			  text_of(it->offer.sentences, it->offer.count,
+				  &it->offer.command));
 	return text;
 }
 
