@@ -244,7 +244,8 @@ static int is_older(const struct vouch_evidence *evidence, uint64_t epoch)
 
 /* Returns true if a standby has a row of the candidate's epoch, but has never
  * seen that primary. Its journal then only repeats the CIB. Rule 700 does not
- * count a member whose journal names another node. */
+ * count a member whose journal names another node, so standby mode ends that
+ * member's objection. */
 static int is_unconfirmed(const struct vouch_evidence *evidence,
 			  const struct vouch_notes_told *reports, uint8_t node)
 {
@@ -261,7 +262,8 @@ static int is_unconfirmed(const struct vouch_evidence *evidence,
 	    own->epoch != evidence->nodes[self].probe.epoch ||
 	    (it->probe.in_recovery != VOUCH_YES && !is_stopped(it)) ||
 	    witness->uninterrupted == VOUCH_YES ||
-	    (witness->epoch == own->epoch && witness->holder != own->holder))
+	    (is_stopped(it) && witness->epoch == own->epoch &&
+	     witness->holder != own->holder))
 		return 0;
 	vouch__peer_snapshot_read(vouch__published_by(reports, it->name),
 				  &seen);

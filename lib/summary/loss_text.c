@@ -139,7 +139,7 @@ void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 				   : "the newest commits may be lost");
 	if (offer->may_be_stale)
 		vouch__summary_say(&words, from,
-				   "vouch cannot tell which node has the "
+				   "It is unknown which node has the "
 				   "acknowledged commits. First read the "
 				   "manual under \"contradict each other\".");
 	if (has_bound)

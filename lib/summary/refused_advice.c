@@ -361,14 +361,14 @@ static void stale_side_stop(struct vouch_refused *refused,
 	char from[VOUCH_FROM_SIZE];
 
 	memset(&refused->summary->offer, 0, sizeof(refused->summary->offer));
-	vouch__summary_say(
-		refused->summary, vouch__refused_finding(refused->lead, from),
-		"Keep the data of %s and its standbys. %s was also "
-		"promoted, but none of its commits was acknowledged. "
-		"If the veto remains, read the manual under "
-		"\"contradict each other\".",
-		vouch__refused_name(refused, sides->other),
-		vouch__refused_name(refused, sides->stale));
+	vouch__summary_say(refused->summary,
+			   vouch__refused_finding(refused->lead, from),
+			   "Keep the data of %s and its standbys. %s was also "
+			   "promoted, but none of its commits was "
+			   "acknowledged. If the next step does not help, read "
+			   "the manual under \"contradict each other\".",
+			   vouch__refused_name(refused, sides->other),
+			   vouch__refused_name(refused, sides->stale));
 	if (vouch__is_stoppable(refused->evidence, sides->stale))
 		vouch__refused_step(refused, &stop, from);
 }

@@ -67,22 +67,16 @@ static int may_hide_promotion(const struct vouch_evidence *evidence,
 }
 
 /* Returns true if a member's WAL is known to be of that node's promotion. A
- * journal may only repeat the CIB, but the collector has compared each row up
- * to the candidate's epoch. */
+ * journal may only repeat a CIB, unless it names its own node. */
 static int has_wal_of(const struct vouch_evidence *evidence,
 		      const struct dispute *dispute, uint8_t member,
 		      uint8_t node)
 {
 	const struct vouch_node_witness *witness =
 		&evidence->witnesses.nodes[member];
-	const struct vouch_probe *probe = &evidence->nodes[member].probe;
-	const uint8_t self = evidence->request.candidate;
 
-	if (witness->holder != node || witness->epoch < dispute->epoch)
-		return 0;
-	return dispute->is_from_wal || member == node ||
-	       (!lacks_row(probe) && witness->epoch == probe->epoch &&
-		probe->epoch <= evidence->nodes[self].probe.epoch);
+	return witness->holder == node && witness->epoch >= dispute->epoch &&
+	       (dispute->is_from_wal || member == node);
 }
 
 /* Returns true if that member may have WAL that `node` wrote as the primary. */
