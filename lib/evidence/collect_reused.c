@@ -220,6 +220,11 @@ static enum vouch_error_code row_add(struct vouch_collection *collection,
 		.contract = { .method = VOUCH_METHOD_ANY },
 	};
 
+	VOUCH_EACH (known, evidence->grants, evidence->grant_count)
+		if (known->epoch == row->epoch &&
+		    vouch__grant_happened(known) &&
+		    strcmp(known->incarnation, row->incarnation) == 0)
+			return VOUCH_OK;
 	if (evidence->grant_count >= VOUCH_GRANTS_MAX)
 		return vouch__collection_too_many(collection, "grants");
 	if (vouch__config_member(collection->config, row->holder))
