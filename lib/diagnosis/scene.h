@@ -94,7 +94,7 @@ struct vouch_scene {
 	/* Its server runs, and this is why it does not answer. */
 	enum vouch_server_refusal refusals[VOUCH_NODES_MAX];
 	/* The node's agent waits until the cause in `silence` is fixed. */
-	uint8_t awaits_mending[VOUCH_NODES_MAX];
+	uint8_t awaits_fix[VOUCH_NODES_MAX];
 	/* The node's agent re-clones it, because a new history has begun. */
 	uint8_t awaits_reclone[VOUCH_NODES_MAX];
 	/* A command that begins a new history was interrupted on that node. */

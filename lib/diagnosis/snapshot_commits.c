@@ -34,7 +34,7 @@ static enum vouch_block_cause standstill_find(const struct vouch_engine *engine,
 }
 
 /* Returns true if the last primary does not respond, but may be running. The
- * metrics have no word of Pacemaker, so they miss a lowered contract. */
+ * metrics do not query Pacemaker, so they miss a lowered contract. */
 static int is_hidden(const struct look *snapshot)
 {
 	const struct vouch_config *config = snapshot->config;

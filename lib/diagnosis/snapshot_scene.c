@@ -330,10 +330,10 @@ static void members_describe(struct vouch_context *context,
 				 scene->silence[i]);
 		scene->replay_stands[i] =
 			(uint8_t)replay_stands(context, deadline, snapshot, i);
-		scene->awaits_mending[i] = down->condition == VOUCH_PRESENT &&
-					   !vouch__down_gives_way(down);
+		scene->awaits_fix[i] = down->condition == VOUCH_PRESENT &&
+				       !vouch__down_gives_way(down);
 		scene->is_unfinished[i] =
-			scene->awaits_mending[i] &&
+			scene->awaits_fix[i] &&
 			strcmp(down->why, VOUCH_DOWN_UNFINISHED) == 0;
 		if (vouch__down_gives_way(down))
 			scene->refusals[i] = VOUCH_REFUSAL_STARTING;

@@ -184,8 +184,8 @@ static void member_json(struct json_object *members,
 
 /* Finds the primary from which a member has diverged, by the member's response
  * or by its refusal. */
-static void parted_find(const struct look *snapshot, uint32_t i,
-			struct member *member)
+static void diverged_member_fill(const struct look *snapshot, uint32_t i,
+				 struct member *member)
 {
 	const struct vouch_config *config = snapshot->config;
 	uint32_t from;
@@ -221,7 +221,7 @@ static void members_show(const struct look *snapshot, struct json_object *json)
 					? vouch__probe_end(probe)
 					: 0,
 				member.position, sizeof(member.position));
-		parted_find(snapshot, i, &member);
+		diverged_member_fill(snapshot, i, &member);
 		member_json(members, &member);
 	}
 	field_json(json, "members", members);

@@ -71,8 +71,8 @@ static int device_describe(struct vouch_context *context, struct agent *agent,
 	if (!doubt)
 		return 0;
 	vouch__fence_doubt_say(doubt, text, size);
-	vouch__fence_doubt_mend(&agent->config, &setup, doubt, type,
-				sizeof(type));
+	vouch__fence_doubt_fix(&agent->config, &setup, doubt, type,
+			       sizeof(type));
 	(void)snprintf(text + strlen(text), size - strlen(text), ". %s", type);
 	if (doubt->kind == VOUCH_FENCE_DOUBT_AGENT && doubt->agent[0])
 		length = snprintf(shown, VOUCH_REASON_SIZE,

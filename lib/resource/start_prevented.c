@@ -27,7 +27,7 @@ enum { GIVES_WAY_MS = 20000 };
 
 /* An error of the server, a disk or a file may be gone at the next attempt.
  * Wrong parameters, damaged files and contradicting records stay. */
-static int is_to_be_mended(enum vouch_error_code code)
+static int is_fixable(enum vouch_error_code code)
 {
 	return code == VOUCH_E_ENGINE || code == VOUCH_E_IO ||
 	       code == VOUCH_E_NOT_FOUND || code == VOUCH_E_PERMISSION ||
@@ -130,7 +130,7 @@ int fact_rejoin_is_incomplete(struct agent_run *run)
 
 int fact_start_can_wait(struct agent_run *run)
 {
-	return run->start_failed_ms != 0 && is_to_be_mended(run->error.code) &&
+	return run->start_failed_ms != 0 && is_fixable(run->error.code) &&
 	       may_wait(run->agent, &run->context);
 }
 

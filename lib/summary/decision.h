@@ -21,7 +21,7 @@
 /* Pacemaker shows the first 128 bytes of a reason, the end included. */
 enum { VOUCH_REASON_SIZE = 128 };
 
-/* Adds the sentence that says why, one that says what to do, and the command.
+/* Adds a sentence with the cause, one with the advice, and the command.
  * The evidence must have been found good in form; remedies may be NULL. Returns
  * one bit for each node whose server might help if it responded. */
 uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,

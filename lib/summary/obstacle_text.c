@@ -207,8 +207,8 @@ static void accept_advise(const struct vouch_config *config,
 
 /* A harmless value is set explicitly, because the harmful one may be in a
  * template. */
-static void parameter_mend(const struct vouch_fence_doubt *doubt, char *text,
-			   size_t size)
+static void parameter_fix(const struct vouch_fence_doubt *doubt, char *text,
+			  size_t size)
 {
 	static const struct {
 		const char *parameter, *value, *what;
@@ -234,10 +234,10 @@ static void parameter_mend(const struct vouch_fence_doubt *doubt, char *text,
 		doubt->device, doubt->parameter);
 }
 
-void vouch__fence_doubt_mend(const struct vouch_config *config,
-			     const struct vouch_setup *setup,
-			     const struct vouch_fence_doubt *doubt, char *text,
-			     size_t size)
+void vouch__fence_doubt_fix(const struct vouch_config *config,
+			    const struct vouch_setup *setup,
+			    const struct vouch_fence_doubt *doubt, char *text,
+			    size_t size)
 {
 	static const char *const first[] = {
 		[VOUCH_FENCE_HABIT_UNKNOWN] = "If the device powers the node "
@@ -252,7 +252,7 @@ void vouch__fence_doubt_mend(const struct vouch_config *config,
 	char accept[VOUCH_TEXT_SIZE + 128];
 
 	if (doubt->kind == VOUCH_FENCE_DOUBT_PARAMETER) {
-		parameter_mend(doubt, text, size);
+		parameter_fix(doubt, text, size);
 	} else if (doubt->kind == VOUCH_FENCE_DOUBT_AGENT && doubt->agent[0]) {
 		accept_advise(config, setup, accept, sizeof(accept));
 		COMMAND(text, size, "%s, %s", first[doubt->habit], accept);

@@ -38,9 +38,9 @@ void vouch__fence_doubt_say(const struct vouch_fence_doubt *doubt, char *text,
 			    size_t size);
 
 /* Writes the command after which this device's fencing is accepted as proof. */
-void vouch__fence_doubt_mend(const struct vouch_config *config,
-			     const struct vouch_setup *setup,
-			     const struct vouch_fence_doubt *doubt, char *text,
-			     size_t size);
+void vouch__fence_doubt_fix(const struct vouch_config *config,
+			    const struct vouch_setup *setup,
+			    const struct vouch_fence_doubt *doubt, char *text,
+			    size_t size);
 
 #endif

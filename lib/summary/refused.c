@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* Why a node was not promoted: the words for the finding that matters most.
+/* Why a node was not promoted: the text for the finding that matters most.
  * What to do about it is in refused_advice.c. */
 #include "summary/decision.h"
 

@@ -310,7 +310,7 @@ static void witness_returns(struct vouch_refused *refused)
 
 /* --- no change would help --- */
 
-static void reason_mend(struct vouch_refused *refused)
+static void reason_fix(struct vouch_refused *refused)
 {
 	const struct vouch_refused_reason *row =
 		vouch__refused_row(refused->lead->reason);
@@ -604,7 +604,7 @@ static void last_resort_advise(struct vouch_refused *refused)
 	    refused->lead->rule == VOUCH_RULE_EXCLUSION)
 		vouch__refused_step(refused, &stop, from);
 	else if (offer->count == 0 || has_two_sides(refused->lead))
-		reason_mend(refused);
+		reason_fix(refused);
 	else if (restart.node != VOUCH_NO_NODE)
 		vouch__refused_step(refused, &restart, from);
 	else if (offer->has_lost_wal)

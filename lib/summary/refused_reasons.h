@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Why a node was not promoted, in an administrator's words: a row for each
+ * Why a node was not promoted, in an administrator's terms: a row for each
  * reason that an open finding of the kernel can have (kernel/verdict.h).
  *
  * @n and @m are the finding's nodes, @c is the node that was asked, @a and @b

@@ -214,7 +214,7 @@ void vouch__refused_choose(struct vouch_refused *refused)
  * resource. */
 struct step {
 	const char *what; /* with a command, what stands before "type on n2:" */
-	const char *command; /* NULL: the words are all there is */
+	const char *command; /* NULL: the text is all there is */
 	int on_node; /* run on the affected node, not on the candidate */
 	int ends_it; /* the node may be asked again at once */
 };

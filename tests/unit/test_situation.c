@@ -434,7 +434,7 @@ static void a_server_that_waits_for_its_disk_starts_by_itself(void **state)
 	(void)state;
 	evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
 	evidence.nodes[N3].online = VOUCH_YES;
-	scene.awaits_mending[N3] = 1;
+	scene.awaits_fix[N3] = 1;
 	(void)snprintf(scene.silence[N3], VOUCH_TEXT_SIZE, "no disk.");
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
@@ -450,7 +450,7 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	(void)state;
 	for (uint8_t i = N2; i <= N3; i++) {
 		evidence.nodes[i].probe.condition = VOUCH_ABSENT;
-		scene.awaits_mending[i] = 1;
+		scene.awaits_fix[i] = 1;
 		(void)snprintf(scene.silence[i], VOUCH_TEXT_SIZE, "no disk.");
 	}
 	assert_string_equal(summary_text(), "kept-down");

@@ -360,7 +360,7 @@ enum vouch_site_move_step site_move_step(const struct site_run *it)
 	const struct site_view *view = &it->view;
 	struct vouch_site_move move = {
 		.is_primary = it->notice.is_primary,
-		.is_wished = it->is_requested || site_is_wished_there(view),
+		.is_wished = it->is_requested || site_is_requested_there(view),
 		.is_for_file = strcmp(view->standing.last.request_id,
 				      VOUCH_CEDED_BY_FILE) == 0,
 		.has_offer = site_seal_reporter(view) < view->both.member_count,

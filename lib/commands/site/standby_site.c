@@ -504,7 +504,7 @@ static int readiness_publish(struct site_run *it, uint32_t speaker)
 		!vouch__config_member(it->config, it->notice.source);
 
 	if (speaker == it->view.both.member_count ||
-	    (!it->is_requested && !site_is_wished_there(&it->view)))
+	    (!it->is_requested && !site_is_requested_there(&it->view)))
 		return 0;
 	if (failures_check(it) != VOUCH_OK ||
 	    (is_first && readiness_check(it) != VOUCH_OK)) {

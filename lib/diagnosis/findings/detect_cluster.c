@@ -122,8 +122,8 @@ int detect_doubtful_device(struct detection *it)
 		say(it,
 		    "%s, so vouch accepts no fencing in this cluster as proof",
 		    text);
-		vouch__fence_doubt_mend(snapshot->config, &snapshot->setup,
-					doubt, text, sizeof(text));
+		vouch__fence_doubt_fix(snapshot->config, &snapshot->setup,
+				       doubt, text, sizeof(text));
 		fix(it, "%s", text);
 	}
 	if (reported(it))

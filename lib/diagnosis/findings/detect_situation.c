@@ -817,7 +817,7 @@ int detect_starting(struct detection *it)
 
 static int has_no_command(const struct vouch_scene *scene, uint8_t node)
 {
-	return scene->awaits_mending[node] && scene->mend[node][0] == '\0';
+	return scene->awaits_fix[node] && scene->mend[node][0] == '\0';
 }
 
 /* Finds the servers that are down for the same cause as the first one. */
@@ -838,7 +838,7 @@ static int down_alike(const struct vouch_scene *scene, int without_command,
 	return about->count > 0;
 }
 
-int detect_mending_is_awaited(struct detection *it)
+int detect_fix_is_awaited(struct detection *it)
 {
 	return down_alike(it->scene, 1, it->about);
 }
@@ -870,7 +870,7 @@ static int are_all_kept_down(const struct vouch_scene *scene)
 {
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
 		if (scene->evidence->nodes[i].online == VOUCH_YES &&
-		    !scene->awaits_mending[i])
+		    !scene->awaits_fix[i])
 			return 0;
 	return is_without(scene);
 }
@@ -906,11 +906,11 @@ int detect_all_kept_down(struct detection *it)
 	const struct vouch_scene *scene = it->scene;
 
 	return down_alike(scene, 0, it->about) &&
-	       scene->awaits_mending[it->about->nodes[0]] &&
+	       scene->awaits_fix[it->about->nodes[0]] &&
 	       are_all_kept_down(scene);
 }
 
-int detect_all_await_mending(struct detection *it)
+int detect_all_await_fix(struct detection *it)
 {
 	return down_alike(it->scene, 1, it->about) &&
 	       are_all_kept_down(it->scene);

@@ -55,8 +55,8 @@ static const char *reason_of(const struct vouch_scene *scene,
 				       : "the cause is unknown.";
 }
 
-static const char *mend_of(const struct vouch_scene *scene,
-			   const struct vouch_node_set *about)
+static const char *fix_of(const struct vouch_scene *scene,
+			  const struct vouch_node_set *about)
 {
 	const char *mend = scene->mend[about->count > 0 ? about->nodes[0] : 0];
 
@@ -142,7 +142,7 @@ static const char *plain_value(const struct filling *filling, char letter)
 	case 'q':
 		return reason_of(scene, filling->about);
 	case 'm':
-		return mend_of(scene, filling->about);
+		return fix_of(scene, filling->about);
 	default:
 		return "";
 	}
@@ -523,7 +523,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 	static finding_detect *const causes[] = {
 		detect_standby_mode,	 detect_standby_mode_until_reboot,
 		detect_kept_off,	 detect_barred,
-		detect_down_and_blocked, detect_mending_is_awaited,
+		detect_down_and_blocked, detect_fix_is_awaited,
 		detect_starting,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;

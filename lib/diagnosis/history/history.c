@@ -32,7 +32,7 @@ int vouch__history_is_alert(struct json_object *record)
 	       0;
 }
 
-/* A grant has words of its own: "done" would pass for an attempt's end. */
+/* A grant has terms of its own: "done" would pass for an attempt's end. */
 const char *vouch__history_outcome(struct json_object *record)
 {
 	const char *outcome = vouch__json_text(record, "outcome");
@@ -347,7 +347,7 @@ static int is_reported(const struct vouch_happenings *list,
 }
 
 /* "not promoted: only n1 has every acknowledged commit. Start n1." An earlier
- * release has the rule before the words. */
+ * release has the rule before the text. */
 static void reason_read(const char *reason, struct vouch_happening *happening)
 {
 	const char *words = strstr(reason, "): ");

@@ -392,7 +392,7 @@ uint32_t site_earlier_release(const struct site_view *view)
 	return i;
 }
 
-int site_is_wished_there(const struct site_view *view)
+int site_is_requested_there(const struct site_view *view)
 {
 	for (uint32_t i = view->own_count; i < view->both.member_count; i++)
 		if (view->answers[i].notice.wishes_move &&

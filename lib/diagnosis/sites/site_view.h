@@ -70,7 +70,7 @@ uint32_t site_seal_reporter(const struct site_view *view);
 uint32_t site_other_refusing(const struct site_view *view);
 /* A node of either site that runs an earlier release. */
 uint32_t site_earlier_release(const struct site_view *view);
-int site_is_wished_there(const struct site_view *view);
+int site_is_requested_there(const struct site_view *view);
 uint32_t site_others_answering(const struct site_view *view);
 /* Returns how much of the primary's WAL the standby site has not received, or
  * -1 if that is unknown. */

@@ -80,7 +80,7 @@ static int is_time(const char *text)
 	return text[i] == '\0';
 }
 
-/* An earlier release recorded no cause, only the rule's words: "rule 540
+/* An earlier release recorded no cause, only the rule's text: "rule 540
  * coverage (P6-S1): ...". A text that is too long is cut between two
  * characters. */
 static void cause_take(const struct stored *stored,

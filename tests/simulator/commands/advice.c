@@ -258,7 +258,7 @@ static int becomes(int (*is_true)(void), int ms)
 	return is_true();
 }
 
-/* No node may keep saying that no action is needed while commits fail. */
+/* No node may keep reporting that no action is needed while commits fail. */
 static void reassurance_check(void)
 {
 	unsigned calm = ALL_NODES;
