@@ -114,6 +114,8 @@ def configurations(pair: Pair) -> None:
             it.check(name + ": the check passes, and leaves no trace", it.hook("check") and
                      (it.home / "databases.ini").read_bytes().rstrip(b"\n") == before and
                      "vouch_check" not in it.sql("pgbouncer", "SHOW DATABASES"))
+            it.check(name + ": the check prints where each entry points", it.output.count(" points at 127.0.0.1:%d. " % pair.ports["n2"]) ==
+                     len(databases.split()))
             it.check(name + ": clients start on n2", all(it.sql(one) == "t" for one in used + others))
             it.check(name + ": the pause spares other entries", it.hook("before-stop") and all(it.sql(one) == "t" for one in others))
             # The database without a client drops out of SHOW DATABASES.
