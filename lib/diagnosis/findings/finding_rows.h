@@ -532,8 +532,9 @@ ROW(detect_all_barred, ONCE, FIRST_LINE(210, "barred"),
 ROW(detect_hidden_replaceable, ONCE, FIRST_LINE(217, "unreachable-primary"),
     .says = { "Pacemaker reports @l as the primary, but commits are blocked: "
 	      "its standbys cannot connect to it.",
-	      "Check the network between @h and @l. @o can take over without "
-	      "data loss.",
+	      "If @l has just failed, Pacemaker detects that within seconds. "
+	      "Otherwise check the network between @h and @l. @o can take over "
+	      "without data loss.",
 	      "To switch over, run on @1:" },
     .command = "vouch switchover @1", .on = '1',
     .from = "cluster: promoted")
