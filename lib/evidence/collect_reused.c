@@ -93,6 +93,28 @@ static int may_be_reused(const struct vouch_evidence *evidence,
 	       !is_replicated(evidence, rows, theirs->epoch);
 }
 
+/* Keeps the oldest promotion with that epoch, unless a later epoch precedes it.
+ * The journal takes a forgotten epoch from the CIB again, whichever node the
+ * CIB names. The visit begins with the newest record. */
+static int old_grant_visit(void *context, uint64_t sequence,
+			   struct json_object *record)
+{
+	struct vouch_epoch *own = context;
+	struct vouch_cluster_grant grant;
+
+	(void)sequence;
+	if (!vouch__grant_parse(record, &grant))
+		return 0;
+	if (grant.epoch > own->epoch)
+		own->holder[0] = own->incarnation[0] = '\0';
+	if (grant.epoch == own->epoch &&
+	    vouch__cluster_grant_happened(&grant)) {
+		VOUCH_COPY(own->holder, grant.holder);
+		VOUCH_COPY(own->incarnation, grant.incarnation);
+	}
+	return 0;
+}
+
 /* Finds what the candidate's WAL, or else its journal, has in the place of
  * `theirs`. The incarnation is empty for a skipped epoch, and for a forgotten
  * epoch that may be reused. Returns VOUCH_E_NOT_FOUND if there is nothing to
@@ -132,12 +154,16 @@ static enum vouch_error_code own_find(struct vouch_collection *collection,
 	}
 	VOUCH_TRY(
 		vouch__records_grants(context->journal, grants, &count, error));
-	/* The journal takes so old an epoch from the CIB again, whichever node
-	 * the CIB names. */
-	if (count == VOUCH_GRANTS_MAX && own->epoch + count <= grants[0].epoch)
-		return may_be_reused(evidence, rows, &it->theirs)
+	if (count == VOUCH_GRANTS_MAX &&
+	    own->epoch + count <= grants[0].epoch) {
+		VOUCH_TRY(vouch__journal_visit(context->journal,
+					       VOUCH_RECORD_GRANT,
+					       old_grant_visit, own, error));
+		return own->holder[0] != '\0' || may_be_reused(evidence, rows,
+							       &it->theirs)
 			       ? VOUCH_OK
 			       : VOUCH_E_NOT_FOUND;
+	}
 	VOUCH_EACH (grant, grants, count) {
 		if (grant->outcome == VOUCH_GRANT_VOID)
 			continue;
@@ -159,11 +185,14 @@ static int shows_row(const struct vouch_probe *probe)
 	       probe->timeline == probe->epoch_timeline;
 }
 
-/* Returns true if a member may have acknowledged commits of that epoch unseen.
- * A member with a later epoch has not, because it has the candidate's WAL. */
-static int may_have_standby(const struct vouch_evidence *evidence,
+/* Returns true if commits of that epoch may have been acknowledged unseen. A
+ * member with a later epoch has acknowledged none, because it has the
+ * candidate's WAL. The writer needs no standby after it has announced k=0. */
+static int may_have_commits(const struct vouch_evidence *evidence,
 			    uint64_t epoch, uint8_t writer)
 {
+	if (evidence->witnesses.nodes[writer].announced != 0)
+		return 1;
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		const struct vouch_probe *probe = &evidence->nodes[i].probe;
 		int is_known =
@@ -304,7 +333,7 @@ static enum vouch_error_code row_compare(struct vouch_collection *collection,
 	it->is_found =
 		strcmp(it->theirs.incarnation, it->own.incarnation) != 0 &&
 		(strcmp(it->theirs.incarnation, incarnation) != 0 ||
-		 may_have_standby(evidence, it->own.epoch, node));
+		 may_have_commits(evidence, it->own.epoch, node));
 	return VOUCH_OK;
 }
 
@@ -330,13 +359,12 @@ static enum vouch_error_code record_compare(struct vouch_collection *collection,
 			 ? strcmp(it->theirs.holder, it->own.holder) != 0
 			 : it->theirs.incarnation[0] != '\0') &&
 		(strcmp(it->theirs.holder, evidence->nodes[node].name) != 0 ||
-		 may_have_standby(evidence, epoch, node));
+		 may_have_commits(evidence, epoch, node));
 	return VOUCH_OK;
 }
 
-/* A member's journal takes over the higher epoch from the CIB. Its fencing
- * snapshot still names the last primary that it has seen, and its testimony its
- * own last claim. */
+/* A member's journal takes over the higher epoch from the CIB. Its testimony
+ * still names its own last claim. */
 static enum vouch_error_code
 attribute_compare(struct vouch_collection *collection,
 		  const struct vouch_notes_told *reports, uint8_t node,
@@ -345,7 +373,6 @@ attribute_compare(struct vouch_collection *collection,
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const char *name = collection->evidence->nodes[node].name;
 	const struct vouch_cluster_grant *last;
-	struct vouch_snapshot seen;
 
 	vouch__testimony_of(reports, name, testimony);
 	last = vouch__granted_last(testimony->grants, testimony->count,
@@ -364,6 +391,30 @@ attribute_compare(struct vouch_collection *collection,
 	VOUCH_COPY(it->theirs.incarnation, last->incarnation);
 	if (is_older(collection->evidence, last->epoch) ||
 	    collection->evidence->nodes[node].probe.condition == VOUCH_PRESENT)
+		VOUCH_TRY(record_compare(collection, node, it, error));
+	return VOUCH_OK;
+}
+
+/* Compares the last primary that a member has seen, or whose announcement it
+ * has stored. With k=0, that primary has commits although the member has no
+ * WAL. */
+static enum vouch_error_code
+primary_compare(struct vouch_collection *collection,
+		const struct vouch_notes_told *reports, uint8_t node,
+		struct conflict *it, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const char *name = collection->evidence->nodes[node].name;
+	struct vouch_snapshot seen;
+
+	vouch__testimony_of(reports, name, testimony);
+	if (collection->evidence->witnesses.nodes[node].epoch == 0)
+		return VOUCH_OK;
+	it->theirs =
+		(struct vouch_epoch){ .epoch = testimony->announcement.epoch };
+	VOUCH_COPY(it->theirs.holder, testimony->announcement.node);
+	if (it->theirs.holder[0] != '\0' &&
+	    is_older(collection->evidence, it->theirs.epoch))
 		VOUCH_TRY(record_compare(collection, node, it, error));
 	if (it->is_found)
 		return VOUCH_OK;
@@ -393,6 +444,9 @@ conflict_add(struct vouch_collection *collection,
 		if (code == VOUCH_OK && !it.is_found && !shows_row(probe))
 			code = attribute_compare(collection, reports, i, &it,
 						 &why);
+		if (code == VOUCH_OK && !it.is_found)
+			code = primary_compare(collection, reports, i, &it,
+					       &why);
 		if (code != VOUCH_OK) {
 			vouch__collection_say(collection, why.text);
 			probe->condition = VOUCH_MALFORMED;

@@ -19,11 +19,17 @@ static struct dispute dispute_find(const struct vouch_evidence *evidence,
 {
 	const struct vouch_grant *rivals[2];
 
-	if (vouch__rival_grants_find(evidence, rivals))
+	if (vouch__rival_grants_find(evidence, rivals)) {
+		/* A void grant may stand for a forgotten epoch. It then names
+		 * no side. */
+		if (rivals[0]->outcome == VOUCH_GRANT_VOID ||
+		    rivals[1]->outcome == VOUCH_GRANT_VOID)
+			return (struct dispute){ .epoch = rivals[0]->epoch };
 		return (struct dispute){ rivals[0]->epoch,
 					 { rivals[0]->holder,
 					   rivals[1]->holder },
 					 1 };
+	}
 	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
 		if (finding->reason == VOUCH_R_GRANTS_DISAGREE)
 			return (struct dispute){ (uint64_t)finding->value[0],
@@ -100,7 +106,7 @@ static int may_follow(const struct vouch_evidence *evidence,
 }
 
 /* A promotion without a standby has acknowledged nothing, however much WAL it
- * has. */
+ * has, unless its node has announced k=0. */
 static int had_no_standby(const struct vouch_evidence *evidence,
 			  const struct dispute *dispute, uint8_t node,
 			  uint8_t other)
@@ -110,7 +116,8 @@ static int had_no_standby(const struct vouch_evidence *evidence,
 
 	if (probe->condition != VOUCH_PRESENT ||
 	    probe->log_exhausted != VOUCH_YES ||
-	    !vouch__history_is_valid(probe))
+	    !vouch__history_is_valid(probe) ||
+	    evidence->witnesses.nodes[node].announced != 0)
 		return 0;
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (i == node || i == other)
