@@ -871,8 +871,7 @@ const struct cli_option cli_table[] = {
 			"is possible after the primary is lost. The command "
 			"asks you to confirm that. When a member is added or "
 			"removed, a k of half of the nodes remains half of "
-			"them, and any other k is kept if enough standbys "
-			"remain.",
+			"them. Any other k is kept if enough standbys remain.",
 		TEXT(k),
 	},
 	{
