@@ -86,6 +86,8 @@ class Servers:
         self.vouch(self.primary, "start")
         self.vouch(self.primary, "promote")
         self.monitor_until("the standby streams", lambda: self.sql("select count(*) from pg_stat_replication where sync_priority > 0") == "1")
+        # If the primary crashes before the standby replays the new timeline, the promotion is vetoed for two seconds.
+        self.replicate()
 
     def standby_start(self) -> None:
         self.vouch(self.standby, "start")
