@@ -46,6 +46,15 @@ def standbys_stream(it: Lab) -> bool:
     return it.sql(str(it.promoted()), "SELECT count(*) FROM pg_stat_replication WHERE usename = 'vouch' AND state = 'streaming'") == "2"
 
 
+def sync_worker_suspend(it: Lab, node: str) -> str:
+    """PostgreSQL's worker sleeps for up to 30 seconds, so a switchover must wait that long for a slot. Returns the process ID."""
+    query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'slotsync worker'"
+    it.wait_for("the slot sync worker runs", lambda: it.sql(node, query))
+    worker = str(it.sql(node, query))
+    it.on(node, "sh", "-c", "kill -STOP " + worker)
+    return worker
+
+
 def switched(it: Lab, report: Report, node: str, number: int) -> None:
     done = it.on(node, "vouch", "--quiet", "--yes", "switchover", node, check=False, timeout=180)
     report.check("subscribers: %s becomes the primary, and has their slot" % node, done.returncode == 0 and
@@ -68,9 +77,12 @@ def subscribers(report: Report) -> None:
             "-d", "app")
         subscriber_start(it)
         subscriber(it, "CREATE TABLE t (a int PRIMARY KEY)")
+        second = next(node for node in NODES if node != first)
+        worker = sync_worker_suspend(it, second)
         subscriber(it, re.sub(r"\b10\.0\.0\.([1-9])\b", r"10.86.0.1\1", subscription))
         report.check("subscribers: they get what the primary writes", arrives(it, 1))
-        switched(it, report, next(node for node in NODES if node != first), 2)
+        it.on(second, "setsid", "--fork", "sh", "-c", "exec >/dev/null 2>&1; sleep 20; kill -CONT " + worker)
+        switched(it, report, second, 2)
         it.wait_for("both standbys stream", lambda: standbys_stream(it))
         switched(it, report, first, 3)
 

@@ -28,6 +28,7 @@ enum {
 	REFUSED_MS = 30000,    /* longer than a standby's monitor interval */
 	REPLAY_MS = 20000,     /* for a standby to replay a burst of writes */
 	ADVICE_MS = 10000,     /* for each check that can only warn */
+	SLOTS_MS = 60000,      /* PostgreSQL may synchronize only every 30 s */
 	SILENT_MS = 6000,      /* then the command reports what it waits for */
 	CONNECT_MS = 6000,     /* for a standby that has just started */
 	BEHIND_MAX = 64 << 20, /* bytes to replay while no client can write */
@@ -350,11 +351,13 @@ static void successor_examine(struct switchover *it)
 }
 
 /* A logical subscriber loses its position if the new primary lacks its slot. No
- * proof depends on these slots, so the wait is short and ends in a warning. */
+ * proof depends on these slots, so the wait ends in a warning. The wait leaves
+ * half of the remaining time to the other checks. */
 static void slots_await(struct switchover *it)
 {
+	const int half = vouch__deadline_left_ms(it->deadline) / 2;
 	const struct vouch_deadline patience =
-		vouch__deadline_within(it->deadline, ADVICE_MS);
+		vouch__deadline_in(half < SLOTS_MS ? half : SLOTS_MS);
 	const struct vouch_member *members = it->config->members;
 	char names[VOUCH_TEXT_SIZE] = "";
 	struct vouch_error why = { 0 };
