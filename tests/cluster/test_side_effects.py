@@ -55,7 +55,7 @@ def published_before(db: Database, report: Report) -> None:
     db.shell("n1", "printf '%%s\\n' name=trial manager=none 'members=n1=10.86.0.11 n2=10.86.0.12' pgdata=%s config_file=%s/postgresql.conf"
              " repl_user=postgres >/tmp/trial.conf" % (db.data, db.etc))
     done = db.it.on("n1", "vouch", "adopt", "--config=/tmp/trial.conf", check=False)
-    db.expect(done.returncode == 1 and "everything" in done.stderr and not db.sql("select to_regnamespace('vouch')"), done.stderr)
+    db.expect(done.returncode == 3 and "everything" in done.stderr and not db.sql("select to_regnamespace('vouch')"), done.stderr)
     parameter = re.findall(r"database=\w+", db.refuses("n1", "setup " + pgdata, "everything"))
     report.check("setup and adopt refuse, and name the publication", not db.wrong, db.wrong)
     db.token = fresh.scripted(db.it, "n1", "setup", pgdata, *parameter)["word"]
