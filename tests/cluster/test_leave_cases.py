@@ -90,6 +90,8 @@ def without_pacemaker(report):
         refused(report, it, "while a member is silent (P6-A1)", "n1", "--yes --node=n1", "n2 does not respond")
         it.on("n2", "vouch", "start")
         killed_at(it, "n1", "service")
+        killed_at(it, "n1", "database")
+        it.wait_for("n2 uses its slot again", lambda: it.sql("n1", "select count(*) from pg_replication_slots where not active") == "0")
         for node in ("n1", "n2"):
             leaves(report, it, node)
         report.check("leave: without Pacemaker the standby is stopped", is_stopped_standby(it, "n2"))

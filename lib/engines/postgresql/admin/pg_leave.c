@@ -192,6 +192,44 @@ static enum vouch_error_code waiting_end(PGconn *connection, int patience_ms,
 		deadline, error);
 }
 
+/* Without Pacemaker, a standby still runs and may have reconnected to its slot.
+ * A slot that stayed would retain WAL until the disk is full. */
+static enum vouch_error_code slot_drop(const struct vouch_config *config,
+				       PGconn *connection, const char *member,
+				       int may_disconnect,
+				       struct vouch_deadline deadline,
+				       vouch_tell *report,
+				       struct vouch_error *error)
+{
+	static const char sql[] =
+		"SELECT CASE WHEN $2 THEN pg_terminate_backend(active_pid) END"
+		" FROM pg_replication_slots"
+		" WHERE slot_type = 'physical' AND slot_name = $1";
+	const struct vouch_deadline patience = vouch__deadline_within(
+		deadline, may_disconnect ? STANDBYS_MS : 0);
+	char slot[VOUCH_NAME_SIZE], text[VOUCH_TEXT_SIZE];
+	const char *const values[] = { slot, may_disconnect ? "t" : "f" };
+
+	vouch__pg_slot_name(config, member, slot);
+	do {
+		VOUCH_PG_RESULT(result);
+
+		VOUCH_TRY(
+			vouch__pg_slot_forget(config, member, deadline, error));
+		VOUCH_TRY(vouch__pg_query(connection, sql, values, 2, deadline,
+					  &result, NULL, error));
+		if (PQntuples(result) == 0)
+			return VOUCH_OK;
+	} while (vouch__wait(patience, PAUSE_MS));
+	VOUCH_PRINT(text,
+		    "a replication slot is in use, and retains WAL. After "
+		    "%.63s has left, run: SELECT "
+		    "pg_drop_replication_slot('%.63s')",
+		    member, slot);
+	report(text);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code roles_drop(PGconn *connection,
 					struct vouch_deadline deadline,
 					vouch_tell *report,
@@ -251,6 +289,12 @@ vouch__pg_leave_database(const struct vouch_config *config,
 
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
+	/* A standby without its slot no longer acknowledges commits, so this
+	 * precedes the count of the standbys. */
+	for (uint32_t i = 0; i < config->member_count; i++)
+		VOUCH_TRY(slot_drop(config, connection, config->members[i].name,
+				    cleaning->is_alone, deadline, report,
+				    error));
 	if (cleaning->is_alone)
 		VOUCH_TRY(waiting_end(
 			connection, cleaning->awaits_standbys ? STANDBYS_MS : 0,
@@ -258,9 +302,6 @@ vouch__pg_leave_database(const struct vouch_config *config,
 	for (size_t i = 0; i < VOUCH_COUNT(statements); i++)
 		VOUCH_TRY(vouch__pg_ddl(connection, statements[i], deadline,
 					NULL, error));
-	for (uint32_t i = 0; i < config->member_count; i++)
-		VOUCH_TRY(vouch__pg_slot_forget(config, config->members[i].name,
-						deadline, error));
 	return schema_drop(config, connection, &cleaning->confirmed, deadline,
 			   report, error);
 }
