@@ -114,7 +114,8 @@ def ahead(report: Report) -> None:
     """The archive has 30 segments that no standby has received, and is slow."""
     with lab("hb") as it, tempfile.TemporaryDirectory(dir="/var/tmp") as archive:
         os.chmod(archive, 0o777)
-        hang_everywhere(it)
+        everybody_counts(it)
+        it.sql("n1", "create table kept as select 0 as i")
         for node in ("n2", "n3"):
             it.block(node, "n1")
         for _ in range(30):
