@@ -384,7 +384,7 @@ def cut_off_by_hand(report):
         report.check("contract: cut off by hand: without it nobody is promoted, by rule 565", it.promoted() is None and any(
             without in why for why in denials(it, others)), denials(it, others))
         for other in others:
-            it.on(other, "pkill", "-CONT", "-f", "postgres:.*walreceiver")
+            it.on(other, "pkill", "-CONT", "-f", "postgres:.*walreceiver", check=False)  # The agent may have terminated it.
         it.run("power", "on", node)
         it.wait_for("%s runs again" % node, lambda: it.sql(node, "select 1") == "1", 120)
         ask_again(it)

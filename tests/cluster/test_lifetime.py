@@ -272,7 +272,7 @@ def starved(report):
             "n1", "select count(*) from pg_stat_replication where sent_lsn >= pg_current_wal_flush_lsn()") == "2")
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "120")
-        it.on("n3", "pkill", "-CONT", "-f", "^postgres: .*walreceiver")
+        it.on("n3", "pkill", "-CONT", "-f", "^postgres: .*walreceiver", check=False)  # The agent may have terminated it.
         report.check("starved: n3 streams from the new primary", it.becomes(lambda: it.streaming("n2") == 1), it.connections("n2"))
         report.check("starved: n3 has not replayed the unread WAL", it.sql("n3", "select count(*) from kept") == "100")
 
