@@ -356,8 +356,10 @@ static void successor_examine(struct switchover *it)
 static void slots_await(struct switchover *it)
 {
 	const int half = vouch__deadline_left_ms(it->deadline) / 2;
+	/* Unreachable standbys synchronize nothing, and commits are blocked. */
+	const int limit = it->is_unreached ? 0 : SLOTS_MS;
 	const struct vouch_deadline patience =
-		vouch__deadline_in(half < SLOTS_MS ? half : SLOTS_MS);
+		vouch__deadline_in(half < limit ? half : limit);
 	const struct vouch_member *members = it->config->members;
 	char names[VOUCH_TEXT_SIZE] = "";
 	struct vouch_error why = { 0 };
