@@ -13,6 +13,12 @@ NODES = ("n1", "n2", "n3")
 DATA = "/var/lib/postgresql/vouch"
 LOG = "/var/log/pacemaker/pacemaker.log"
 MONITOR = '<op id="pgsql-monitor-10s" name="monitor" role="Promoted" timeout="20s" %s/>'
+TOOL = "/usr/sbin/crm_resource"
+# In the node's own mount namespace: each report of a failure comes right after a refresh.
+REFRESH_FIRST = """#!/bin/sh
+case "$*" in *--fail*) /run/crm_resource --refresh --resource pgsql --node %s >/dev/null 2>&1 ;; esac
+exec /run/crm_resource "$@"
+"""
 
 
 def watchers(it: Lab, node: str) -> list[str]:
@@ -79,3 +85,19 @@ def seconds_after_report(it: Lab, node: str, line: str) -> float:
     report = it.on(node, "grep", "Failing resource pgsql", LOG).stdout.splitlines()[-1]
     first, second = (datetime.strptime(text.split()[2][:8], "%H:%M:%S") for text in (report, line))
     return (second - first).total_seconds()
+
+
+def refresh_first_begin(it: Lab, node: str, failed: str) -> None:
+    """Each failure that `node` reports then meets a cleanup of the node `failed`."""
+    it.on(node, "cp", TOOL, "/run/crm_resource")
+    it.put(node, "/run/refresh-first", (REFRESH_FIRST % failed).encode(), "755")
+    it.on(node, "mount", "--bind", "/run/refresh-first", TOOL)
+
+
+def refresh_first_end(it: Lab, node: str) -> None:
+    it.on(node, "umount", "--lazy", TOOL)
+
+
+def has_outranking_failure(it: Lab, node: str) -> bool:
+    """Pacemaker gives this number to a failure that is reported while it has no result on record."""
+    return 'call-id="999999999"' in it.on(node, "cibadmin", "--query").stdout

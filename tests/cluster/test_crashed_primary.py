@@ -7,17 +7,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from crashes import (DATA, LOG, NODES, gave_way, log_lengthen, monitor_is, refusals, reports, score_lines,  # noqa: E402
-                     seconds_after_report, signal_server, started, watched, watchers)
+from crashes import (DATA, LOG, NODES, gave_way, has_outranking_failure, log_lengthen, monitor_is, refresh_first_begin,  # noqa: E402
+                     refresh_first_end, refusals, reports, score_lines, seconds_after_report, signal_server, started, watched, watchers)
 from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
-
-TOOL = "/usr/sbin/crm_resource"
-# In the node's own mount namespace: each report of a failure comes right after a refresh.
-REFRESH_FIRST = """#!/bin/sh
-case "$*" in *--fail*) /run/crm_resource --refresh --resource pgsql --node %s >/dev/null 2>&1 ;; esac
-exec /run/crm_resource "$@"
-"""
-
 
 # The agent keeps a crashed primary's score for 5 s, counted in whole seconds. A loaded machine can take longer to restart it.
 SCORE_KEPT_S = 4
@@ -129,9 +121,7 @@ def watcher_killed(report: Report, it: Lab) -> None:
 def report_meets_cleanup(report: Report, it: Lab) -> None:
     monitor_is(it, 'interval="1h"')
     node = watched(it)
-    it.on(node, "cp", TOOL, "/run/crm_resource")
-    it.put(node, "/run/refresh-first", (REFRESH_FIRST % node).encode(), "755")
-    it.on(node, "mount", "--bind", "/run/refresh-first", TOOL)
+    refresh_first_begin(it, node, node)
     before = reports(it)
     # The watcher gives its report three seconds, and the refresh may use them up. The refresh alone then finds the crash.
     for _ in range(5):
@@ -145,8 +135,8 @@ def report_meets_cleanup(report: Report, it: Lab) -> None:
         if watched(it) != node:
             break
     report.check("cleanup: a report that outranks all later operations is taken back", reports(it) > before and
-                 it.becomes(lambda: 'call-id="999999999"' not in it.on(node, "cibadmin", "--query").stdout) and watched(it))
-    it.on(node, "umount", "--lazy", TOOL)
+                 it.becomes(lambda: not has_outranking_failure(it, node)) and watched(it))
+    refresh_first_end(it, node)
 
 
 def other_answer(report: Report, it: Lab) -> None:

@@ -11,6 +11,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from anew import PGDATA  # noqa: E402
+from crashes import has_outranking_failure, refresh_first_begin, refresh_first_end  # noqa: E402
 from labtest import TOP, lab, main  # noqa: E402
 from leaving import commands  # noqa: E402
 from standbys import counted, started  # noqa: E402
@@ -109,6 +110,19 @@ def lowered(report, it):
     all_count(it)
 
 
+def meets_cleanup(report, it):
+    """P6-F3: Pacemaker restarts the server again and again, until the command has cleared the reported failure."""
+    primary = it.promoted()
+    standby = next(node for node in NODES if node != primary)
+    before = started(it, standby)
+    refresh_first_begin(it, primary, standby)
+    done = it.on(primary, "vouch", "--yes", "restart", standby, check=False, timeout=500)
+    refresh_first_end(it, primary)
+    report.check("restart: a request that meets a cleanup succeeds, and leaves no failure behind", done.returncode == 0 and
+                 started(it, standby) != before and not has_outranking_failure(it, primary), done.stdout + done.stderr)
+    all_count(it)
+
+
 def restart(report):
     with lab("rs") as it:
         all_count(it)
@@ -116,6 +130,7 @@ def restart(report):
         mistaken(report, it)
         lowered(report, it)
         cut_off(report, it)
+        meets_cleanup(report, it)
         done = it.on("n1", "vouch", "--yes", "restart", "n9", check=False)
         report.check("restart: a node that is no member is a wrong call", done.returncode == 2, done)
         done = it.run("verify", check=False)

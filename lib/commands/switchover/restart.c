@@ -364,11 +364,25 @@ static int is_on_record(const struct vouch_cluster_node *node)
 }
 
 /* A failure that is reported while Pacemaker has no result on record gets a
- * number above all later ones, and Pacemaker would recover from it for ever. */
-static enum vouch_error_code record_await(struct restart *it, uint32_t i)
+ * number above all later ones. That failure hides the result of the start, and
+ * Pacemaker restarts the server again and again until it is cleared (P6-F3). */
+static int has_start_completed(const struct vouch_cluster_node *node)
+{
+	const struct vouch_operations *newest = &node->operations;
+
+	return is_on_record(node) ||
+	       (newest->condition == VOUCH_PRESENT &&
+		newest->in_flight != VOUCH_YES &&
+		newest->last == VOUCH_OP_OTHER &&
+		newest->last_result == VOUCH_RESULT_FAILED);
+}
+
+static enum vouch_error_code
+record_await(struct restart *it, uint32_t i,
+	     int (*is_ready)(const struct vouch_cluster_node *))
 {
 	struct vouch_node_wait wait = { .name = name_of(it, i),
-					.is_ready = is_on_record,
+					.is_ready = is_ready,
 					.deadline = it->wait.deadline,
 					.patience = it->wait.deadline };
 	const enum vouch_answer answer =
@@ -515,14 +529,15 @@ static enum vouch_error_code server_restart(struct restart *it, uint32_t i)
 	vouch__call_progress(it->call, "restarting the server on %s",
 			     member->name);
 	VOUCH_TRY(answer_await(it, i, &before));
-	VOUCH_TRY(record_await(it, i));
+	/* A cleanup can still remove the record before the report arrives. */
+	VOUCH_TRY(record_await(it, i, is_on_record));
 	VOUCH_TRY(it->context.cluster_ops->restart(it->context.cluster,
 						   it->wait.deadline,
 						   member->name, &it->error));
 	code = new_run_await(it, i, before.began);
 	/* Clearing the failure would interrupt a start that is not complete. */
 	if (code == VOUCH_OK)
-		code = record_await(it, i);
+		code = record_await(it, i, has_start_completed);
 	it->done[i] = code == VOUCH_OK;
 	failure_forget(it, i);
 	return code;
@@ -532,7 +547,7 @@ static enum vouch_error_code standby_restart(struct restart *it, uint32_t i)
 {
 	VOUCH_TRY(server_restart(it, i));
 	VOUCH_TRY(follower_await(it, i));
-	return record_await(it, i);
+	return record_await(it, i, is_on_record);
 }
 
 static int was_given_more(struct restart *it, uint32_t i)
