@@ -8,6 +8,12 @@
 
 enum { LONG_PASSWORD = 6 };
 
+static enum vouch_error_code timeout_report(struct vouch_error *error)
+{
+	return vouch__error_set(error, VOUCH_E_TIMEOUT,
+				"PostgreSQL did not answer in time");
+}
+
 enum vouch_error_code vouch__pg_socket_wait(PGconn *connection, short events,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
@@ -20,9 +26,7 @@ enum vouch_error_code vouch__pg_socket_wait(PGconn *connection, short events,
 		int ready;
 
 		if (left == 0)
-			return vouch__error_set(error, VOUCH_E_TIMEOUT,
-						"PostgreSQL did not answer in "
-						"time");
+			return timeout_report(error);
 		ready = poll(&watched, 1, left);
 		if (ready > 0)
 			return VOUCH_OK;
@@ -102,6 +106,15 @@ enum vouch_error_code vouch__pg_failure_read(PGconn *connection, char *state,
 	length = location != NULL ? (int)(location - text)
 				  : (int)strcspn(text, "\n");
 	return vouch__error_set(error, VOUCH_E_ENGINE, "%.*s", length, text);
+}
+
+/* After a query has timed out, libpq only reports that it is in progress. */
+static enum vouch_error_code send_failure_read(PGconn *connection,
+					       struct vouch_error *error)
+{
+	return PQtransactionStatus(connection) == PQTRANS_ACTIVE
+		       ? timeout_report(error)
+		       : vouch__pg_failure_read(connection, NULL, error);
 }
 
 static enum vouch_error_code flush_all(PGconn *connection,
@@ -256,7 +269,7 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 		       : PQsendQueryParams(connection, sql, count, NULL,
 					   parameters, NULL, NULL, 0);
 	if (!sent)
-		return vouch__pg_failure_read(connection, NULL, error);
+		return send_failure_read(connection, error);
 	code = flush_all(connection, deadline, error);
 	if (code == VOUCH_OK)
 		code = results_collect(connection, deadline, result, sqlstate,
@@ -343,7 +356,7 @@ enum vouch_error_code vouch__pg_copy_begin(PGconn *connection,
 	VOUCH_PG_RESULT(result);
 
 	if (!PQsendQuery(connection, command))
-		return vouch__pg_failure_read(connection, NULL, error);
+		return send_failure_read(connection, error);
 	VOUCH_TRY(flush_all(connection, deadline, error));
 	VOUCH_TRY(answer_wait(connection, deadline, error));
 	result = PQgetResult(connection);
