@@ -198,7 +198,8 @@ def all_off(it, report, node):
     attempts = {n: len(it.decisions(n)) for n in ("n1", "n2", "n3")}
     for n in ("n1", "n2", "n3"):
         it.run("power", "off", n)
-    for n in ("n1", "n2", "n3"):
+    # Two nodes have quorum, and fence a third that boots too slowly. With k=0, that must not be the last primary.
+    for n in sorted(("n1", "n2", "n3"), key=lambda n: n != node):
         it.run("power", "on", n)
     it.run("wait", "promoted", "--timeout", "120", timeout=150)
     report.check("all off and on: the last holder is promoted", it.promoted() == node, it.promoted())
