@@ -37,7 +37,7 @@ dnl Its quorum tells ring, members and quorum in one notice since then.
 PKG_CHECK_MODULES([COROSYNC], [libcmap >= 3.1.0 libquorum >= 3.1.0], [],
 	[AC_MSG_ERROR([vouch needs Corosync 3.1.0 or later, with its headers: $COROSYNC_PKG_ERRORS])])
 PKG_CHECK_MODULES([XML], [libxml-2.0])
-PKG_CHECK_MODULES([PACEMAKER], [pacemaker-fencing >= 2.1 pacemaker-cib])
+PKG_CHECK_MODULES([PACEMAKER], [pacemaker-fencing >= 2.1 pacemaker-cib glib-2.0])
 dnl Only headers are used of this one: OCF codes and names.
 PKG_CHECK_MODULES([OCF], [pacemaker-service >= 2.1])
 

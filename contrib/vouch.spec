@@ -31,7 +31,7 @@ Source0: vouch-%{version}.tar.xz
 BuildRequires: autoconf automake gcc libtool make pkgconfig
 BuildRequires: pkgconfig(cmocka) pkgconfig(json-c) >= 0.14 pkgconfig(libpq) pkgconfig(libcrypto) pkgconfig(libsystemd)
 BuildRequires: pkgconfig(libcmap) >= 3.1.0 pkgconfig(libquorum) >= 3.1.0
-BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0)
+BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0) pkgconfig(glib-2.0)
 BuildRequires: pkgconfig(pacemaker-cib) pkgconfig(pacemaker-fencing) pkgconfig(pacemaker-service)
 # PGXS and the server headers, which include those of GSSAPI and ICU.
 %if 0%{?pgmajorversion}

@@ -74,6 +74,7 @@ enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 		if (vouch__may_miss(evidence, i) &&
 		    !vouch__is_amid_change(evidence, i))
 			permit->exempt |= UINT64_C(1) << i;
+	vouch__majority_facts_note(evidence, &permit->majority);
 	if (history_choose(evidence, permit, error) == VOUCH_OK)
 		return VOUCH_PERMITTED;
 	permit->kind = VOUCH_KIND_UNSTATED;

@@ -7,6 +7,7 @@
 #ifndef VOUCH_AUTHORITY_GATE_H
 #define VOUCH_AUTHORITY_GATE_H
 
+#include "authority/majority.h"
 #include "evidence/collect.h"
 #include "kernel/facts/evidence.h"
 #include "kernel/verdict.h"
@@ -21,6 +22,7 @@ struct vouch_permit {
 		history;       /* of the grant: `present`, or a new one */
 	int is_cib_of_another; /* void grants occupy epoch numbers there */
 	uint64_t exempt; /* members whose receipt is not needed (receipts.h) */
+	struct vouch_majority_facts majority;
 };
 
 /* Encodes the evidence and decides from that document. Writes nothing. The

@@ -178,6 +178,9 @@ static enum vouch_error_code permit_request(struct vouch_live_change *it)
 					" has begun in the meantime (P6-A1)",
 					permit.epoch);
 	it->view = evidence->after;
+	it->majority = permit.majority;
+	if (it->has_row)
+		it->majority.storage.is_unforeseen = VOUCH_NO;
 	return VOUCH_OK;
 }
 
@@ -267,6 +270,9 @@ enum vouch_error_code vouch__live_change_confirm(struct vouch_live_change *it)
 
 	VOUCH_TRY(vouch__receipts_await(it->context, VOUCH_NO_MEMBERS,
 					query_deadline(it), it->error));
+	VOUCH_TRY(vouch__majority_await(it->context, &it->majority,
+					&it->pending, query_deadline(it),
+					it->error));
 	vouch__context_look(it->context, query_deadline(it));
 	code = records_check(it);
 	vouch__context_look_end(it->context);

@@ -6,6 +6,7 @@
 #ifndef VOUCH_AUTHORITY_LIVE_CHANGE_H
 #define VOUCH_AUTHORITY_LIVE_CHANGE_H
 
+#include "authority/majority.h"
 #include "authority/policy.h"
 
 struct vouch_live_change {
@@ -17,9 +18,11 @@ struct vouch_live_change {
 	struct vouch_policy_step *policy; /* NULL: an operator's change */
 	const char *reason;
 	int keeps_full_k; /* a policy may still restore k or a member */
+	int has_row; /* the standbys will acknowledge a row with the change */
 	/* The steps fill these. */
 	struct vouch_cluster_grant before, pending, settled;
 	struct vouch_view view; /* of the permit */
+	struct vouch_majority_facts majority;
 };
 
 /* Reads the newest grant, and derives both amendments. It writes nothing. */
@@ -28,7 +31,8 @@ vouch__live_change_plan(struct vouch_live_change *it);
 /* Lets the kernel decide. After a permit, it records the pending amendment. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__live_change_begin(struct vouch_live_change *it);
-/* Waits until no running member can act without that amendment. */
+/* Waits until no running member can act without that amendment, and a majority
+ * has it on disk. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__live_change_confirm(struct vouch_live_change *it);
 /* Waits until k of those members have all that this server has flushed. */

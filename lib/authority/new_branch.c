@@ -539,6 +539,9 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 		code = vouch__recheck(context, &decided, vouch__branch_soon(),
 				      it->error);
 	if (code == VOUCH_OK)
+		code = vouch__majority_await(context, &permit.majority, &grant,
+					     vouch__branch_soon(), it->error);
+	if (code == VOUCH_OK)
 		code = vouch__words_use(context, it->progress.request_id,
 					vouch__branch_soon(), it->error);
 	return code == VOUCH_OK ? code : claim_give_up(it);

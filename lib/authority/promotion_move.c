@@ -140,6 +140,10 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 	if (code == VOUCH_OK)
 		code = vouch__recheck(run->context, &run->decided,
 				      run->deadline, run->error);
+	if (code == VOUCH_OK)
+		code = vouch__majority_await(run->context,
+					     &run->permit.majority, grant,
+					     run->deadline, run->error);
 	run->result->is_old = code != VOUCH_OK;
 	if (code == VOUCH_OK)
 		code = vouch__words_use(run->context, run->result->request_id,

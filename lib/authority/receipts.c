@@ -6,6 +6,7 @@
 #include "kernel/proof/proof_receipt.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
+#include "records/peers/testimony.h"
 
 enum {
 	FIRST_QUERY_MS = 1000, /* each further query gets this much longer */
@@ -21,6 +22,7 @@ struct waiting {
 	struct vouch_announcement announcement; /* has the newest epoch */
 	uint64_t probed; /* the members that were asked for a probe */
 	int awaits_fencing;
+	struct vouch_notes_told attributes;
 	int is_amended; /* an earlier announcement may still be needed */
 };
 
@@ -286,10 +288,27 @@ static void unconfirmed_report(const struct waiting *it, vouch_tell *report)
 	}
 }
 
-enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
-						uint32_t amendment,
-						vouch_tell *report,
-						struct vouch_error *error)
+/* Returns true if each running member will store the grant of the change. */
+static int all_store_grants(struct waiting *it)
+{
+	struct vouch_context *context = it->context;
+
+	if (context->cluster_ops->notes_observe(
+		    context->cluster, vouch__deadline_in(READ_MS),
+		    &it->attributes, VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	for (uint32_t i = 0; i < it->seen.facts.count; i++)
+		if (it->seen.facts.nodes[i].runs_pacemaker != VOUCH_NO &&
+		    !vouch__stores_grants(context->config, &it->attributes,
+					  name_of(it, i)))
+			return 0;
+	return 1;
+}
+
+static enum vouch_error_code announce(struct vouch_context *context,
+				      int has_grant, uint32_t amendment,
+				      vouch_tell *report,
+				      struct vouch_error *error)
 {
 	WAITING_BEGIN(it);
 	enum vouch_error_code code;
@@ -300,7 +319,7 @@ enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
 	VOUCH_TRY(online_check(it));
 	/* No member can be promoted before the first grant. */
 	if (vouch__meets_every_majority(&it->seen.facts) ||
-	    it->announcement.epoch == 0)
+	    it->announcement.epoch == 0 || (has_grant && all_store_grants(it)))
 		return VOUCH_OK;
 	it->announcement.amendment = amendment;
 	VOUCH_COPY(it->announcement.node, context->config->node);
@@ -313,9 +332,24 @@ enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
 	return code;
 }
 
+enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
+						uint32_t amendment,
+						vouch_tell *report,
+						struct vouch_error *error)
+{
+	return announce(context, 1, amendment, report, error);
+}
+
+enum vouch_error_code vouch__removal_announce(struct vouch_context *context,
+					      vouch_tell *report,
+					      struct vouch_error *error)
+{
+	return announce(context, 0, 0, report, error);
+}
+
 enum vouch_error_code vouch__change_announce(struct vouch_context *context,
 					     vouch_tell *report,
 					     struct vouch_error *error)
 {
-	return vouch__amendment_announce(context, 0, report, error);
+	return announce(context, 1, 0, report, error);
 }

@@ -3,9 +3,11 @@
  * These functions wait until no member can act without a record (P6-S1).
  *
  * A member whose Pacemaker keeps running needs the record in its own CIB. After
- * a restart it needs a majority of witnesses (rule 700), so half of the members
- * must have the record's announcement on disk. kernel/receipt.c decides on
- * both. Without a cluster manager there is no CIB, and each function succeeds.
+ * a restart it needs a majority of witnesses (rule 700), one of which has the
+ * grant on disk (majority.h). A member of an earlier release stores no grant in
+ * time, so half of the members must then have an announcement on disk.
+ * kernel/receipt.c decides on both. Without a cluster manager there is no CIB,
+ * and each function succeeds.
  */
 #ifndef VOUCH_AUTHORITY_RECEIPTS_H
 #define VOUCH_AUTHORITY_RECEIPTS_H
@@ -33,9 +35,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__announcement_check(struct vouch_context *context,
 			  struct vouch_error *error);
 
-/* Announces a change of this node (records/peers/announcement.h), and waits for
- * the receipts. Pacemaker runs a probe on the other members for that, so an
- * action of the agent must not call this function. `report` may be NULL. */
+/* Checks that enough members are online. If one of them stores no grants, this
+ * function announces a change of this node (records/peers/announcement.h), and
+ * waits for the receipts. Pacemaker runs a probe on the other members for that,
+ * so an action of the agent must not call this function. `report` may be NULL.
+ */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__change_announce(struct vouch_context *context, vouch_tell *report,
 		       struct vouch_error *error);
@@ -43,5 +47,9 @@ vouch__change_announce(struct vouch_context *context, vouch_tell *report,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__amendment_announce(struct vouch_context *context, uint32_t amendment,
 			  vouch_tell *report, struct vouch_error *error);
+/* `vouch leave` claims no grant, so it is always announced. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__removal_announce(struct vouch_context *context, vouch_tell *report,
+			struct vouch_error *error);
 
 #endif

@@ -223,21 +223,6 @@ static void amendment_restore(struct vouch_context *context,
 		context->progress(error.text);
 }
 
-/* Returns true if another node has used the epoch of one of this node's own
- * promotions. A higher epoch is then not the later one (P6-S1). */
-static int is_reused(const struct vouch_cluster_grant *grants, uint32_t count,
-		     const struct vouch_cluster_grant *own,
-		     const struct vouch_cluster_grant *shared)
-{
-	VOUCH_EACH (grant, grants, count)
-		if (grant->epoch == shared->epoch &&
-		    vouch__cluster_grant_happened(grant) &&
-		    strcmp(grant->holder, own->holder) == 0)
-			return shared->outcome != VOUCH_GRANT_VOID &&
-			       strcmp(shared->holder, own->holder) != 0;
-	return 0;
-}
-
 /* The CIB may have been replaced by one from before the grant, which is all
  * that other nodes know of an epoch whose row they lack (P6-A1). A promotion on
  * this node remains a fact, so its grant is restored. That is not done unless
@@ -261,13 +246,7 @@ static void own_newest_restore(struct vouch_context *context,
 	}
 	if (!context->cluster || !own)
 		return;
-	if (newest && newest->epoch < own->epoch &&
-	    is_reused(grants, count, own, newest))
-		event_report(context, own->epoch,
-			     "the record is not restored, because the CIB "
-			     "assigns an earlier epoch of this node to ",
-			     newest->holder);
-	else if (!newest || newest->epoch < own->epoch)
+	if (!newest || newest->epoch < own->epoch)
 		grant_restore(context, deadline, own);
 	else if (newest->epoch == own->epoch &&
 		 (strcmp(newest->holder, own->holder) != 0 ||

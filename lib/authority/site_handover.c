@@ -295,6 +295,12 @@ static enum vouch_error_code branch_keep(struct claim *it, int by_seal)
 	return vouch__sites_branch_keep(it->context, &branch, it->error);
 }
 
+static enum vouch_error_code takeover_await(struct claim *it)
+{
+	return vouch__majority_await(it->context, NULL, &it->grants[0],
+				     it->deadline, it->error);
+}
+
 static void seal_add(struct claim *it, const struct vouch_site_notice *seal,
 		     uint64_t system_id, struct vouch_sites_facts *facts)
 {
@@ -359,7 +365,7 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 		code = seal_put(it);
 	if (code == VOUCH_OK && vouch__site_branch_after(&facts, 1).id != 0)
 		code = branch_keep(it, 1);
-	return code;
+	return code == VOUCH_OK ? takeover_await(it) : code;
 }
 
 enum vouch_error_code vouch__site_lose(struct vouch_context *context,
@@ -387,5 +393,6 @@ enum vouch_error_code vouch__site_lose(struct vouch_context *context,
 						  deadline, NULL, error));
 	VOUCH_TRY(grants_make(it, arrival));
 	VOUCH_TRY(branch_keep(it, 0));
-	return vouch__site_make_sure(context->config, error);
+	VOUCH_TRY(vouch__site_make_sure(context->config, error));
+	return takeover_await(it);
 }

@@ -365,6 +365,11 @@ struct vouch_takeover {
 	const char *prompt;
 };
 
+enum vouch_cib_change {
+	VOUCH_CHANGE_GRANTS = 1,   /* of this database */
+	VOUCH_CHANGE_DELETION = 2, /* of any resource, or of a part of it */
+};
+
 struct vouch_loss; /* common/operator_decisions.h, as the next */
 struct vouch_losses;
 struct vouch_site; /* cluster/administration.h */
@@ -451,6 +456,22 @@ struct vouch_cluster_ops {
 	 * change of the CIB. A node that has published none is not listed. */
 	enum vouch_error_code (*positions_set)(struct vouch_cluster *, struct vouch_deadline, const char *text, struct vouch_error *);
 	enum vouch_error_code (*positions_observe)(struct vouch_cluster *, struct vouch_deadline, struct vouch_notes_told *, struct vouch_error *);
+	/* The same for the grants on this node's disk (records/peers/journal_report.h). */
+	enum vouch_error_code (*journal_set)(struct vouch_cluster *,
+					     struct vouch_deadline,
+					     const char *text,
+					     struct vouch_error *);
+	enum vouch_error_code (*journals_observe)(struct vouch_cluster *,
+						  struct vouch_deadline,
+						  struct vouch_notes_told *,
+						  struct vouch_error *);
+	/* Waits until this node's CIB has changed since the previous call, and
+	 * returns the bits of enum vouch_cib_change, or 0 at the deadline. A call that
+	 * cannot know the earlier CIB returns all bits at once. */
+	enum vouch_error_code (*change_await)(struct vouch_cluster *,
+					      struct vouch_deadline,
+					      unsigned int *changes,
+					      struct vouch_error *);
 	/* Succeeds if that node's own CIB has all that this node's CIB has now. */
 	enum vouch_error_code (*copy_confirm)(struct vouch_cluster *,
 					      struct vouch_deadline,

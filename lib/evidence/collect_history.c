@@ -4,6 +4,7 @@
  * which grants the members' journals know.
  */
 #include "evidence/collection.h"
+#include "kernel/parts.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "records/peers/server_states.h"
@@ -148,14 +149,21 @@ static int is_unheard_of(const struct vouch_evidence *evidence,
 			 const struct own_grants *own,
 			 const struct vouch_cluster_grant *grant)
 {
+	int is_new = grant->outcome != VOUCH_GRANT_VOID;
+
 	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
-		if (known->epoch == grant->epoch &&
-		    known->outcome == grant->outcome &&
-		    strcmp(evidence->nodes[known->holder].name,
-			   grant->holder) == 0)
+		const int is_same = known->epoch == grant->epoch &&
+				    strcmp(evidence->nodes[known->holder].name,
+					   grant->holder) == 0;
+
+		if (is_same && known->outcome == grant->outcome)
 			return 0;
+		if (is_same || (known->epoch >= grant->epoch &&
+				vouch__grant_happened(known)))
+			is_new = 0;
 	}
-	return grant->epoch > own->newest ||
+	/* A claim without a majority may have reused or skipped its epoch. */
+	return is_new || grant->epoch > own->newest ||
 	       (grant->epoch == own->newest &&
 		grant->outcome == VOUCH_GRANT_DISOWNED) ||
 	       vouch__history_fills_gap(evidence->grants, own->count,

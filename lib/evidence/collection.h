@@ -157,8 +157,8 @@ vouch__collect_other_rows(struct vouch_collection *collection,
 /* Adds a member's epoch row that contradicts the candidate's records. See also
  * rival_grants.h. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__collect_older_rows(struct vouch_collection *collection,
-			  const struct vouch_notes_told *reports);
+vouch__collect_member_rows(struct vouch_collection *collection,
+			   const struct vouch_notes_told *reports);
 /* The WAL beyond the position that its server has replayed. */
 void vouch__collect_tail(struct vouch_collection *collection);
 /* If the candidate has left its sealed epoch's timeline, this replaces the tail

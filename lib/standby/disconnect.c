@@ -3,6 +3,7 @@
 
 #include "records/authority/cluster_records.h"
 #include "records/peers/disconnection.h"
+#include "records/peers/testimony.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
@@ -84,6 +85,31 @@ static int is_due(const struct vouch_cluster_node *holder,
 	       holder->operations.last == VOUCH_OP_BLANK;
 }
 
+/* After a power failure, only a member's journal may have the last grant. The
+ * decision takes that grant from the same testimony. */
+static void later_grant_find(struct vouch_context *context,
+			     const struct vouch_history *present,
+			     struct vouch_deadline deadline, uint64_t newest,
+			     struct vouch_cluster_grant *last)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+
+	if (context->config->member_count <= 2 ||
+	    context->cluster_ops->notes_observe(context->cluster, deadline,
+						attributes,
+						VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	VOUCH_EACH (attribute, attributes->by, attributes->count) {
+		vouch__testimony_read(attribute->text, testimony);
+		VOUCH_EACH (grant, testimony->grants, testimony->count)
+			if (grant->epoch > newest && grant->epoch > last->epoch &&
+			    grant->outcome != VOUCH_GRANT_VOID &&
+			    grant->history.id == present->id)
+				*last = *grant;
+	}
+}
+
 int vouch__disconnection_review(struct vouch_context *context,
 				enum vouch_disconnect_when when,
 				struct vouch_deadline deadline)
@@ -103,6 +129,13 @@ int vouch__disconnection_review(struct vouch_context *context,
 	if (!last || vouch__grant_is_ceded(last))
 		return 0;
 	context->reviewed = *last;
+	last = &context->reviewed;
+	later_grant_find(context, &granted->present, deadline,
+			 vouch__granted_epoch(granted->grants, granted->count,
+					      VOUCH_GRANTED_AT_ALL),
+			 &context->reviewed);
+	if (vouch__grant_is_ceded(last))
+		return 0;
 	holder = vouch__peer_state(context, last->holder, deadline, NULL);
 	if (holder.online == VOUCH_YES && holder.unclean == VOUCH_NO &&
 	    vouch__operations_show_primary(&holder.operations)) {

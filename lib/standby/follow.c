@@ -16,7 +16,6 @@
 #include "standby/standby.h"
 #include "standby/unopened.h"
 #include "standby/upstream.h"
-#include "storage/state_file.h"
 
 int vouch__holds_authority(const struct vouch_config *config,
 			   const struct vouch_local *local)
@@ -136,42 +135,6 @@ reused_epoch_settle(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
-/* Until a start has found the outcome of this node's interrupted promotion, its
- * open grant may be the only record of commits. So the journal takes no grant
- * that reuses or skips that epoch (P6-S1). */
-static enum vouch_error_code
-grants_take(struct vouch_context *context,
-	    const struct vouch_cluster_grant *grants, uint32_t count,
-	    struct vouch_error *error)
-{
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, taken, VOUCH_GRANTS_MAX);
-	uint32_t kept = VOUCH_GRANTS_MAX;
-	const char *self = context->config->node;
-	uint64_t open = 0;
-
-	if (vouch__state_is_there(context->config, VOUCH_FILE_MARKER) ==
-	    VOUCH_NO)
-		return vouch__records_follow(context->journal, grants, count,
-					     error);
-	VOUCH_TRY(vouch__records_grants(context->journal, taken, &kept, error));
-	VOUCH_EACH (own, taken, kept) {
-		if (strcmp(own->holder, self) != 0)
-			continue;
-		open = own->outcome == VOUCH_GRANT_OPEN ? own->epoch : 0;
-		break;
-	}
-	kept = 0;
-	VOUCH_EACH (grant, grants, count) {
-		const uint64_t first =
-			grant->follows ? grant->follows + 1 : grant->epoch;
-
-		if (open < first || open > grant->epoch ||
-		    strcmp(grant->holder, self) == 0)
-			taken[kept++] = *grant;
-	}
-	return vouch__records_follow(context->journal, taken, kept, error);
-}
-
 /* The fencing history is read before the primary is probed. An event between
  * the two is new to the snapshot, which can only cause a veto if the snapshot
  * is stale. */
@@ -190,7 +153,7 @@ static enum vouch_error_code cluster_follow(struct vouch_context *context,
 
 	VOUCH_TRY(cluster_read(context, deadline, grants, &sighted.count,
 			       history, notes, error));
-	VOUCH_TRY(grants_take(context, grants, sighted.count, error));
+	VOUCH_TRY(vouch__grants_take(context, grants, sighted.count, error));
 	/* This comes first: until it is done, a fencing of the new primary
 	 * proves nothing. Changing the upstream server may take seconds if the
 	 * WAL receiver hangs. */
@@ -210,17 +173,11 @@ enum vouch_error_code vouch__follow_grants(struct vouch_context *context,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	uint32_t count = VOUCH_GRANTS_MAX, kept = 0;
+	VOUCH_LOCAL(struct vouch_granted, granted);
 
 	if (!context->cluster || !context->journal)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__granted_observe(context, deadline, grants, &count,
-					 error));
-	for (uint32_t i = 0; i < count; i++)
-		if (strcmp(grants[i].holder, context->config->node) != 0)
-			grants[kept++] = grants[i];
-	return grants_take(context, grants, kept, error);
+	return vouch__grants_store(context, deadline, granted, error);
 }
 
 /* Grants are left to the notifications, because a running promotion of this
@@ -254,6 +211,20 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 	vouch__grant_keep(context, grants, sighted.count, deadline);
 	past_keep(context, notes);
 	return code;
+}
+
+enum vouch_error_code vouch__follow_holder(struct vouch_context *context,
+					   const struct vouch_granted *granted,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_fencing_list, history);
+	struct vouch_sighted sighted = { .grants = granted->cib.grants,
+					 .count = granted->cib.count };
+
+	VOUCH_TRY(context->cluster_ops->fencing_observe(
+		context->cluster, deadline, history, error));
+	return holder_remember(context, &sighted, history, deadline, error);
 }
 
 void vouch__follow_watchdog(struct vouch_context *context,

@@ -37,6 +37,12 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__follow_fencing(struct vouch_context *context,
 		      struct vouch_deadline deadline,
 		      struct vouch_error *error);
+/* Records only the fencing history, if the last primary of `granted` writes. */
+struct vouch_granted;
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__follow_holder(struct vouch_context *context,
+		     const struct vouch_granted *granted,
+		     struct vouch_deadline deadline, struct vouch_error *error);
 /* Before any promotion: records whether a watchdog's timeout may count as
  * fencing. That record outlasts every repetition of the request (P6-A1). */
 void vouch__follow_watchdog(struct vouch_context *context,

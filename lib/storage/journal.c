@@ -611,6 +611,16 @@ static enum vouch_error_code may_append(const struct vouch_journal *journal,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code vouch__journal_hold(struct vouch_journal *journal,
+					  struct vouch_error *error)
+{
+	VOUCH_TRY(may_append(journal, NULL, error));
+	VOUCH_TRY(lock_current(journal, error));
+	return vouch__syscalls->fsync(journal->fd) == 0
+		       ? VOUCH_OK
+		       : failed(journal, "could not fsync", error);
+}
+
 enum vouch_error_code vouch__journal_append(struct vouch_journal *journal,
 					    const char *type,
 					    struct json_object *fields,

@@ -72,6 +72,11 @@ void vouch__journal_close(struct vouch_journal *journal);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_retire(struct vouch_journal *journal, struct vouch_error *error);
 
+/* Syncs the journal, and keeps other writers out until it is closed. So every
+ * record that is read from now on is durable, whichever process wrote it. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__journal_hold(struct vouch_journal *journal, struct vouch_error *error);
+
 /* Appends one record ("type" and "time" are put in; `fields` stays the
  * caller's) and returns only once it is durable. sequence may be NULL.
  * Requests, adoptions, rejoins and steps of a contract's change also get the

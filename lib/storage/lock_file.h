@@ -23,6 +23,9 @@ int vouch__lock_file_open(const struct vouch_config *config,
 /* Returns true if the file exists afterwards. */
 int vouch__lock_file_create(const struct vouch_config *config,
 			    enum vouch_state_file file);
+/* An error counts as an existing file. */
+int vouch__lock_file_exists(const struct vouch_config *config,
+			    enum vouch_state_file file);
 /* Returns the locked file, or -1 if it is missing, unusable or already locked.
  */
 int vouch__lock_file_take(const struct vouch_config *config,

@@ -189,6 +189,9 @@
 	X(WATCHER, "watcher", 0, "the primary's monitor", "the crash watcher", \
 	  "a crash of the primary is to be reported to Pacemaker immediately", \
 	  "when the server is demoted or stopped")                             \
+	X(GRANT_LOCK, "grant-lock", 0, "a start or the monitor", "the worker", \
+	  "locked while a process copies each new grant to the journal",       \
+	  "never")                                                             \
 	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
 	  "locked while a policy takes a step", "never")                       \
 	X(INVITATION, "invitation", 0, "vouch setup",                          \

@@ -467,6 +467,29 @@ static enum vouch_error_code copy_confirm(struct vouch_cluster *cluster,
 	return fails() ? no_answer(error, VOUCH_E_CLUSTER) : VOUCH_OK;
 }
 
+/* n3 has synced the newest grant. */
+static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
+					      struct vouch_deadline deadline,
+					      struct vouch_notes_told *list,
+					      struct vouch_error *error)
+{
+	const struct vouch_cluster_grant *last =
+		&world_now.grants[world_now.grant_count - 1];
+
+	(void)cluster;
+	(void)deadline;
+	if (fails())
+		return no_answer(error, VOUCH_E_CLUSTER);
+	list->count = 1;
+	text_put(list->by[0].node, "n3");
+	(void)snprintf(list->by[0].text, sizeof(list->by[0].text),
+		       "{\"grants\":[{\"epoch\":%llu,\"incarnation\":\"%s\","
+		       "\"request\":\"%s\"}]}",
+		       (unsigned long long)last->epoch, last->incarnation,
+		       last->request_id);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code fencing_observe(struct vouch_cluster *cluster,
 					     struct vouch_deadline deadline,
 					     struct vouch_fencing_list *list,
@@ -624,6 +647,7 @@ void world_context(struct vouch_context *context,
 		.grants_observe = grants_observe,
 		.grant_claim = grant_claim,
 		.copy_confirm = copy_confirm,
+		.journals_observe = journals_observe,
 		.grant_close = grant_close,
 		.seal_observe = seal_observe,
 		.seal_record = seal_record,

@@ -54,7 +54,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[12];
+extern const struct sim_model *const models[13];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \

@@ -105,7 +105,7 @@ static int objects(struct fixture *it)
 					     &it->error),
 			 VOUCH_OK);
 	journal_fill(context.journal);
-	assert_int_equal(vouch__collect_older_rows(&collection, &attributes),
+	assert_int_equal(vouch__collect_member_rows(&collection, &attributes),
 			 VOUCH_OK);
 	vouch__journal_close(context.journal);
 	assert_int_not_equal(evidence.nodes[N3].probe.condition,
@@ -166,23 +166,14 @@ static void a_stopped_standby_is_compared_within_its_history(void **state)
 	assert_false(objects(it));
 }
 
-static void a_forgotten_epoch_objects_only_to_unreplicated_wal(void **state)
+static void a_row_of_the_same_epoch_is_compared_after_a_restart(void **state)
 {
 	struct fixture *it = *state;
-	const uint64_t last = ROW + VOUCH_GRANTS_MAX;
 
-	cluster_make(it, last);
+	cluster_make(it, ROW);
 	assert_true(objects(it));
-	evidence.witnesses.nodes[N1].uninterrupted = VOUCH_YES;
+	evidence.witnesses.nodes[N3].uninterrupted = VOUCH_YES;
 	assert_false(objects(it));
-	cluster_make(it, last);
-	evidence.nodes[N2].probe = standby_at(last);
-	assert_false(objects(it));
-	cluster_make(it, last);
-	own_rows.epochs[0].holder = N2;
-	assert_false(objects(it));
-	evidence.offer.contract.k = 2;
-	assert_true(objects(it));
 }
 
 int main(void)
@@ -191,7 +182,7 @@ int main(void)
 		fixture_test(a_site_compares_the_epochs_since_its_takeover),
 		fixture_test(a_stopped_standby_is_compared_within_its_history),
 		fixture_test(
-			a_forgotten_epoch_objects_only_to_unreplicated_wal),
+			a_row_of_the_same_epoch_is_compared_after_a_restart),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -214,6 +214,7 @@ static enum vouch_error_code transition_record(void *state)
 		VOUCH_TRY(vouch__amendment_announce(
 			&it->context, it->live.pending.amendment.number,
 			it->call->progress, &it->error));
+	it->live.has_row = !must_announce || !is_alone;
 	code = vouch__live_change_begin(&it->live);
 	if (is_amending(it))
 		vouch__call_changed(

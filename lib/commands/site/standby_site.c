@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A round at the standby site: it leads this node's standby, offers this site's
  * seal, and takes over with the seal of the other site. */
+#include "authority/majority.h"
 #include "authority/receipts.h"
 #include "commands/members.h"
 #include "commands/site/site.h"
@@ -338,6 +339,9 @@ static enum vouch_error_code cession_confirm(struct site_run *it)
 	VOUCH_TRY(cession_put_back(it));
 	VOUCH_TRY(vouch__receipts_await(&it->context, VOUCH_NO_MEMBERS,
 					site_soon(), &it->error));
+	VOUCH_TRY(vouch__majority_await(&it->context, NULL,
+					&it->view.standing.last, site_soon(),
+					&it->error));
 	it->view.seen.confirmed = epoch;
 	return VOUCH_OK;
 }

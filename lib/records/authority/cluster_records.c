@@ -7,6 +7,8 @@
 
 #include "common/json.h"
 
+enum { VOID_SERIES = 8 };
+
 /* The gate names a grant's history when it is claimed. */
 static int history_visit(void *context, uint64_t sequence,
 			 struct json_object *record)
@@ -23,21 +25,49 @@ static int history_visit(void *context, uint64_t sequence,
 	return known.epoch == grant->epoch;
 }
 
+static enum vouch_error_code
+grant_append(struct vouch_journal *journal,
+	     const struct vouch_cluster_grant *grant, struct vouch_error *error)
+{
+	struct json_object *json = vouch__grant_write(grant);
+
+	return vouch__journal_keep(journal, VOUCH_RECORD_GRANT, json,
+				   json ? VOUCH_OK : VOUCH_E_MEMORY, error);
+}
+
+/* Readers and summaries take the grants that were written last. So the grants
+ * that may have commits are written again, before a series of void claims
+ * displaces them (P6-S1). */
+static enum vouch_error_code grants_renew(struct vouch_journal *journal,
+					  struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	VOUCH_TRY(vouch__records_grants(journal, grants, &count, error));
+	for (uint32_t i = 0; i < count; i++) {
+		if (i >= VOID_SERIES && grants[i].outcome != VOUCH_GRANT_VOID)
+			VOUCH_TRY(grant_append(journal, &grants[i], error));
+		if (vouch__cluster_grant_happened(&grants[i]))
+			break;
+	}
+	return VOUCH_OK;
+}
+
 enum vouch_error_code
 vouch__record_grant(struct vouch_journal *journal,
 		    const struct vouch_cluster_grant *grant,
 		    struct vouch_error *error)
 {
 	struct vouch_cluster_grant named = *grant;
-	struct json_object *json;
 
 	if (grant->history.id == 0 && grant->outcome != VOUCH_GRANT_OPEN)
 		VOUCH_TRY(vouch__journal_visit_standing(
 			journal, VOUCH_RECORD_GRANT, history_visit, &named,
 			error));
-	json = vouch__grant_write(&named);
-	return vouch__journal_keep(journal, VOUCH_RECORD_GRANT, json,
-				   json ? VOUCH_OK : VOUCH_E_MEMORY, error);
+	VOUCH_TRY(grant_append(journal, &named, error));
+	return grant->outcome == VOUCH_GRANT_VOID ? grants_renew(journal, error)
+						  : VOUCH_OK;
 }
 
 int vouch__grant_parse(struct json_object *json,
@@ -104,44 +134,6 @@ enum vouch_error_code vouch__records_grants(struct vouch_journal *journal,
 	return VOUCH_OK;
 }
 
-/* A promotion that took place stays on record, whatever the CIB has later.
- * If the CIB names another primary, the decision must see both (P6-A1). The
- * only later change is that the epoch of this very grant was disowned
- * (P6-S1). A void or open grant gives way to the CIB's: two nodes that did
- * not see each other's claim may have used up its number. */
-static int is_known(const struct vouch_cluster_grant *known,
-		    const struct vouch_cluster_grant *grant)
-{
-	int same;
-
-	if (known->epoch != grant->epoch)
-		return 0;
-	same = strcmp(known->holder, grant->holder) == 0 &&
-	       strcmp(known->request_id, grant->request_id) == 0;
-	if (known->outcome == VOUCH_GRANT_DONE)
-		return !same || grant->outcome != VOUCH_GRANT_DISOWNED;
-	return known->outcome == VOUCH_GRANT_DISOWNED ||
-	       (known->outcome == grant->outcome && same);
-}
-
-/* Returns true if a later grant in the CIB shows that this one came to
- * nothing. The CIB may no longer have the grant's own record. */
-static int is_passed_over(const struct vouch_cluster_grant *known,
-			  const struct vouch_cluster_grant *grants,
-			  uint32_t count)
-{
-	int passed = 0;
-
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == known->epoch)
-			return 0;
-		passed |= grants[i].follows != 0 &&
-			  grants[i].follows < known->epoch &&
-			  known->epoch < grants[i].epoch;
-	}
-	return passed && known->outcome == VOUCH_GRANT_OPEN;
-}
-
 int vouch__grant_is_ceded(const struct vouch_cluster_grant *grant)
 {
 	return vouch__starts_with(grant->request_id, VOUCH_CEDED);
@@ -150,83 +142,6 @@ int vouch__grant_is_ceded(const struct vouch_cluster_grant *grant)
 int vouch__grant_is_taken(const struct vouch_cluster_grant *grant)
 {
 	return vouch__starts_with(grant->request_id, VOUCH_TAKEN);
-}
-
-/* Journals each known grant of which the list has a later amendment. */
-static enum vouch_error_code
-amendments_take(struct vouch_journal *journal,
-		struct vouch_cluster_grant *known, uint32_t known_count,
-		const struct vouch_cluster_grant *grants, uint32_t count,
-		struct vouch_error *error)
-{
-	for (uint32_t i = 0; i < known_count; i++)
-		VOUCH_EACH (grant, grants, count)
-			if (vouch__grant_amend(&known[i], grant))
-				VOUCH_TRY(vouch__record_grant(
-					journal, &known[i], error));
-	return VOUCH_OK;
-}
-
-enum vouch_error_code
-vouch__amendments_follow(struct vouch_journal *journal,
-			 const struct vouch_cluster_grant *grants,
-			 uint32_t count, struct vouch_error *error)
-{
-	struct vouch_cluster_grant known[VOUCH_GRANTS_MAX];
-	uint32_t known_count = VOUCH_GRANTS_MAX;
-	int is_any_amended = 0;
-
-	VOUCH_EACH (grant, grants, count)
-		is_any_amended |= grant->amendment.number != 0;
-	if (!is_any_amended)
-		return VOUCH_OK;
-	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
-	return amendments_take(journal, known, known_count, grants, count,
-			       error);
-}
-
-/* A new outcome from an older CIB must not take an amendment back. */
-static enum vouch_error_code
-outcome_take(struct vouch_journal *journal,
-	     const struct vouch_cluster_grant *known, uint32_t known_count,
-	     const struct vouch_cluster_grant *grant, struct vouch_error *error)
-{
-	struct vouch_cluster_grant merged = *grant;
-
-	VOUCH_EACH (own, known, known_count)
-		(void)vouch__grant_amend(&merged, own);
-	return vouch__record_grant(journal, &merged, error);
-}
-
-enum vouch_error_code
-vouch__records_follow(struct vouch_journal *journal,
-		      const struct vouch_cluster_grant *grants, uint32_t count,
-		      struct vouch_error *error)
-{
-	struct vouch_cluster_grant known[VOUCH_GRANTS_MAX];
-	uint32_t known_count = VOUCH_GRANTS_MAX;
-	uint32_t j;
-
-	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
-	VOUCH_TRY(amendments_take(journal, known, known_count, grants, count,
-				  error));
-	for (uint32_t i = 0; i < count; i++) {
-		for (j = 0; j < known_count; j++) {
-			if (is_known(&known[j], &grants[i]))
-				break;
-		}
-		if (j == known_count)
-			VOUCH_TRY(outcome_take(journal, known, known_count,
-					       &grants[i], error));
-	}
-	for (uint32_t i = 0; i < known_count; i++) {
-		if (is_passed_over(&known[i], grants, count))
-			known[i].outcome = VOUCH_GRANT_VOID;
-		else if (!vouch__predecessor_correct(&known[i], grants, count))
-			continue;
-		VOUCH_TRY(vouch__record_grant(journal, &known[i], error));
-	}
-	return VOUCH_OK;
 }
 
 static struct json_object *seal_put(const struct vouch_cluster_seal *seal,
@@ -422,16 +337,14 @@ static int has_others(const struct vouch_history *present,
 	       vouch__history_has(present, list, VOUCH_HISTORY_FOREIGN);
 }
 
-enum vouch_error_code vouch__granted_read_all(struct vouch_context *context,
-					      struct vouch_deadline deadline,
-					      struct vouch_granted *granted,
-					      struct vouch_error *error)
+/* Adds the journal's grants to those of the CIB. */
+static enum vouch_error_code journal_read(struct vouch_context *context,
+					  struct vouch_granted *granted,
+					  struct vouch_error *error)
 {
 	uint32_t count = VOUCH_GRANTS_MAX;
 	enum vouch_error_code code;
 
-	granted->count = 0;
-	granted->cluster = cluster_read(context, deadline, granted, error);
 	code = context->journal
 		       ? vouch__records_grants(context->journal,
 					       &granted->grants[granted->count],
@@ -448,17 +361,22 @@ enum vouch_error_code vouch__granted_read_all(struct vouch_context *context,
 	return code;
 }
 
-enum vouch_error_code vouch__granted_read(struct vouch_context *context,
-					  struct vouch_deadline deadline,
-					  struct vouch_granted *granted,
-					  struct vouch_error *error)
+enum vouch_error_code vouch__granted_read_all(struct vouch_context *context,
+					      struct vouch_deadline deadline,
+					      struct vouch_granted *granted,
+					      struct vouch_error *error)
 {
-	const enum vouch_error_code code =
-		vouch__granted_read_all(context, deadline, granted, error);
+	granted->count = 0;
+	granted->cluster = cluster_read(context, deadline, granted, error);
+	return journal_read(context, granted, error);
+}
+
+static void others_remove(struct vouch_granted *granted)
+{
 	uint32_t from_cluster;
 
 	if (!granted->has_others)
-		return code;
+		return;
 	from_cluster = vouch__history_sift(&granted->present, &granted->cib,
 					   granted->grants, NULL,
 					   VOUCH_SOURCE_CLUSTER, VOUCH_NO_NODE);
@@ -466,7 +384,28 @@ enum vouch_error_code vouch__granted_read(struct vouch_context *context,
 		  vouch__history_sift(&granted->present, &granted->journal,
 				      &granted->grants[from_cluster], NULL,
 				      VOUCH_SOURCE_JOURNAL, VOUCH_NO_NODE));
+}
+
+enum vouch_error_code vouch__granted_read(struct vouch_context *context,
+					  struct vouch_deadline deadline,
+					  struct vouch_granted *granted,
+					  struct vouch_error *error)
+{
+	const enum vouch_error_code code =
+		vouch__granted_read_all(context, deadline, granted, error);
+
+	others_remove(granted);
 	return code;
+}
+
+enum vouch_error_code vouch__granted_reread(struct vouch_context *context,
+					    struct vouch_granted *granted,
+					    struct vouch_error *error)
+{
+	granted->count = granted->from_cluster;
+	VOUCH_TRY(journal_read(context, granted, error));
+	others_remove(granted);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__granted_observe(struct vouch_context *context,

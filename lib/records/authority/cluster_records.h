@@ -40,6 +40,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__records_follow(struct vouch_journal *journal,
 		      const struct vouch_cluster_grant *grants, uint32_t count,
 		      struct vouch_error *error);
+/* The same, but this node's interrupted promotion keeps its epoch. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__grants_take(struct vouch_context *context,
+		   const struct vouch_cluster_grant *grants, uint32_t count,
+		   struct vouch_error *error);
 /* Journals only the later amendments of grants that the journal has. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__amendments_follow(struct vouch_journal *journal,
@@ -184,6 +189,17 @@ vouch__granted_read(struct vouch_context *context,
 VOUCH_MUST_CHECK enum vouch_error_code vouch__granted_read_all(
 	struct vouch_context *context, struct vouch_deadline deadline,
 	struct vouch_granted *granted, struct vouch_error *error);
+
+/* Reads the journal's part of `granted` again. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__granted_reread(struct vouch_context *context,
+		      struct vouch_granted *granted, struct vouch_error *error);
+/* Reads both as above, and then journals the CIB's grants of other nodes. This
+ * node records the outcome of its own grants itself. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__grants_store(struct vouch_context *context,
+		    struct vouch_deadline deadline,
+		    struct vouch_granted *granted, struct vouch_error *error);
 
 /* As the cluster's grants_observe, without the grants of other histories. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -5,8 +5,14 @@
 #include "common/log_line.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
+#include "records/peers/peer_positions.h"
 #include "records/sites/site_state.h"
+#include "storage/lock_file.h"
 #include "storage/state_file.h"
+
+/* This mark is a field of the first grant. Every release publishes its testimony
+ * before a promotion if those grants differ, so no mark outlives a downgrade. */
+#define STORES "stores"
 
 /* --- this node's own ------------------------------------------------------ */
 
@@ -21,6 +27,8 @@ struct seen {
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	uint32_t amending_count; /* the members that read amendments */
 	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	uint32_t storing_count; /* the members that store each new grant */
+	char storing[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 };
 
 static const struct vouch_field seen_fields[] = {
@@ -39,6 +47,12 @@ static const struct vouch_field seen_fields[] = {
 	  .type = VOUCH_FIELD_NAMES,
 	  .offset = offsetof(struct seen, amending),
 	  .count_offset = offsetof(struct seen, amending_count),
+	  .max = VOUCH_NODES_MAX,
+	  .may = VOUCH_MAY_LACK },
+	{ .name = "storing",
+	  .type = VOUCH_FIELD_NAMES,
+	  .offset = offsetof(struct seen, storing),
+	  .count_offset = offsetof(struct seen, storing_count),
 	  .max = VOUCH_NODES_MAX,
 	  .may = VOUCH_MAY_LACK },
 };
@@ -87,33 +101,25 @@ static uint64_t newest_journalled(const struct vouch_testimony *own)
 				    VOUCH_GRANTED_AT_ALL);
 }
 
-/* A higher epoch from the CIB may be the earlier one, and must not hide this
- * node's own promotion (P6-S1). */
-static enum vouch_error_code
-claim_find(struct vouch_context *context,
-	   const struct vouch_cluster_grant *grants, uint32_t count,
-	   struct vouch_testimony *testimony, struct vouch_error *error)
+/* Void claims must not displace a grant that may have commits (P6-S1). The
+ * newest one stays, because its number is used up. */
+static void grants_choose(const struct vouch_cluster_grant *grants,
+			  uint32_t count, struct vouch_testimony *testimony)
 {
-	const char *self = context->config->node;
-	struct vouch_snapshot seen;
+	uint32_t wanted = 0, left;
 
-	VOUCH_EACH (own, grants, count) {
-		if (own->outcome == VOUCH_GRANT_VOID ||
-		    strcmp(own->holder, self) != 0)
-			continue;
-		if (vouch__cluster_grant_happened(own) &&
-		    own == &grants[testimony->count - 1])
-			break;
-		VOUCH_TRY(vouch__records_snapshot(context->journal, &seen,
-						  error));
-		if (seen.epoch < own->epoch || strcmp(seen.holder, self) == 0) {
-			testimony->claimed = own->epoch;
-			VOUCH_COPY(testimony->claimed_by, own->incarnation);
-		}
-		vouch__snapshot_release(&seen);
-		break;
+	while (wanted < count &&
+	       !vouch__cluster_grant_happened(&grants[wanted++]))
+		continue;
+	left = wanted;
+	for (uint32_t i = 0;
+	     i < wanted && testimony->count < VOUCH_TESTIMONY_GRANTS; i++) {
+		if (i > 0 && left > VOUCH_TESTIMONY_GRANTS &&
+		    grants[i].outcome == VOUCH_GRANT_VOID)
+			left--;
+		else
+			testimony->grants[testimony->count++] = grants[i];
 	}
-	return VOUCH_OK;
 }
 
 static enum vouch_error_code own_read(struct vouch_context *context,
@@ -129,12 +135,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 	memset(testimony, 0, sizeof(*testimony));
 	if (code != VOUCH_OK)
 		return code;
-	for (uint32_t i = 0; i < count && i < VOUCH_TESTIMONY_GRANTS; i++) {
-		testimony->grants[testimony->count++] = grants[i];
-		if (vouch__cluster_grant_happened(&grants[i]))
-			break;
-	}
-	VOUCH_TRY(claim_find(context, grants, count, testimony, error));
+	grants_choose(grants, count, testimony);
 	seen_load(context->config, seen);
 	seen_inherit(context, seen);
 	testimony->generation = seen->generation;
@@ -148,6 +149,8 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 			: VOUCH_NO;
 	testimony->stores_announcements = 1;
 	testimony->reads_amendments = 1;
+	testimony->stores_grants =
+		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
 	testimony->told = 1;
 	return VOUCH_OK;
@@ -317,6 +320,45 @@ static void amending_list(const struct vouch_config *config,
 			       member->name, strlen(member->name));
 }
 
+static int stores_grants(const struct seen *seen,
+			 const struct vouch_notes_told *told, const char *node)
+{
+	struct vouch_testimony testimony;
+
+	vouch__testimony_of(told, node, &testimony);
+	if (testimony.count > 0)
+		return testimony.stores_grants;
+	for (uint32_t i = 0; i < seen->storing_count; i++)
+		if (strcmp(seen->storing[i], node) == 0)
+			return 1;
+	return 0;
+}
+
+int vouch__stores_grants(const struct vouch_config *config,
+			 const struct vouch_notes_told *told, const char *node)
+{
+	struct seen seen;
+
+	/* A damaged file may have listed any member. */
+	if (vouch__state_is_there(config, VOUCH_FILE_SEEN) == VOUCH_UNKNOWN &&
+	    vouch__published_by(told, node)[0] == '\0')
+		return 1;
+	seen_load(config, &seen);
+	return stores_grants(&seen, told, node);
+}
+
+static void storing_list(const struct vouch_config *config,
+			 const struct seen *before,
+			 const struct vouch_notes_told *told, struct seen *seen)
+{
+	memset(seen->storing, 0, sizeof(seen->storing));
+	seen->storing_count = 0;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (stores_grants(before, told, member->name))
+			memcpy(seen->storing[seen->storing_count++],
+			       member->name, strlen(member->name));
+}
+
 /* A server that accepts writes shows its epoch, but not its amendments. A node
  * in another partition may reach that server, and has no testimony of it. */
 static int may_lack_amendment(const struct vouch_config *config,
@@ -428,6 +470,7 @@ int vouch__testimony_note(struct vouch_context *context,
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
 	releases_list(context->config, &before, sighted->told, &seen);
 	amending_list(context->config, &before, sighted->told, &seen);
+	storing_list(context->config, &before, sighted->told, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
 	vouch__testimony_of(sighted->told, context->config->node, &own);
@@ -476,13 +519,6 @@ static const struct vouch_field witness_fields[] = {
 static const struct vouch_shape witness_shape =
 	VOUCH_SHAPE(vouch_testimony, witness_fields);
 
-static const struct vouch_field claim_fields[] = {
-	VOUCH_FIELD(vouch_testimony, claimed, "claimed", U64),
-	VOUCH_FIELD(vouch_testimony, claimed_by, "claimed_by", NAME),
-};
-static const struct vouch_shape claim_shape =
-	VOUCH_SHAPE(vouch_testimony, claim_fields);
-
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 					   const struct vouch_testimony *testimony)
 {
@@ -496,7 +532,10 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		struct json_object *grant =
 			vouch__grant_write(&testimony->grants[i]);
 
-		if (!grant || json_object_array_add(grants, grant) != 0) {
+		if (!grant ||
+		    (i == 0 && testimony->stores_grants &&
+		     vouch__json_put_u64(grant, STORES, 1) != VOUCH_OK) ||
+		    json_object_array_add(grants, grant) != 0) {
 			json_object_put(grant);
 			code = VOUCH_E_MEMORY;
 		}
@@ -513,8 +552,6 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 							 &testimony->announcement));
 	if (code == VOUCH_OK && testimony->reads_amendments)
 		code = vouch__json_put_u64(granted, "amends", 1);
-	if (code == VOUCH_OK && testimony->claimed != 0)
-		code = vouch__shape_put(&claim_shape, testimony, granted);
 	return vouch__json_put_whole(notes, "granted", granted, code);
 }
 
@@ -527,12 +564,6 @@ static int granted_read(struct json_object *granted,
 	/* An earlier release has neither field. */
 	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
 		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
-	if (json_object_object_get_ex(granted, "claimed", NULL) &&
-	    (vouch__json_get_u64(granted, "claimed", INT64_MAX,
-				 &testimony->claimed, NULL) != VOUCH_OK ||
-	     vouch__json_get_text(granted, "claimed_by", testimony->claimed_by,
-				  VOUCH_NAME_SIZE, NULL) != VOUCH_OK))
-		return 0;
 	testimony->reads_amendments =
 		json_object_object_get_ex(granted, "amends", NULL);
 	testimony->stores_announcements =
@@ -549,6 +580,8 @@ static int granted_read(struct json_object *granted,
 	    !json_object_is_type(grants, json_type_array))
 		return 0;
 	count = json_object_array_length(grants);
+	testimony->stores_grants = json_object_object_get_ex(
+		json_object_array_get_idx(grants, 0), STORES, NULL);
 	for (size_t i = 0; i < count && i < VOUCH_TESTIMONY_GRANTS; i++) {
 		if (!vouch__grant_parse(json_object_array_get_idx(grants, i),
 					&testimony->grants[i]))

@@ -32,10 +32,7 @@ struct vouch_testimony {
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
 	int reads_amendments; /* 0: an earlier release */
-	/* The member's own last claim, until it has seen a later primary. It is
-	 * 0 if `grants` ends with that promotion, and for an earlier release. */
-	uint64_t claimed;
-	char claimed_by[VOUCH_NAME_SIZE]; /* the incarnation */
+	int stores_grants; /* it takes part in authority/majority.h */
 };
 
 /* What was read from the cluster at one moment. */
@@ -81,8 +78,12 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 /* Returns a member that is not known to read amendments, or NULL. */
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
+/* Returns true if that member stores each new grant, or did so when it last
+ * published a testimony. */
+int vouch__stores_grants(const struct vouch_config *config,
+			 const struct vouch_notes_told *told, const char *node);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted", "announcement", "amends", "claimed", "claimed_by"}}. */
+ * "journal", "uninterrupted", "announcement", "amends"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);

@@ -42,6 +42,7 @@
 	FACT(has_failed) \
 	FACT(has_failed_early) \
 	FACT(has_followed) \
+	FACT(has_grant_watch) \
 	FACT(has_hidden_nothing) \
 	FACT(has_just_lost) \
 	FACT(has_kept_score) \
@@ -57,6 +58,7 @@
 	ONCE(has_records) \
 	FACT(has_resigned) \
 	FACT(has_run_action) \
+	FACT(has_seen_grants) \
 	FACT(has_updated_veto) \
 	FACT(hold_lasts) \
 	FACT(holds_authority) \
@@ -138,6 +140,7 @@
 	FACT(wants_clock_watch) \
 	FACT(wants_commit_watch) \
 	FACT(wants_crash_watch) \
+	FACT(wants_grant_watch) \
 	ONCE(was_last_primary) \
 	FACT(was_replaced) \
 	FACT(was_started_by_hand) \

@@ -32,6 +32,7 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 #define AGENT_JOBS(X) \
 	X(CRASH_REPORT, "crash", agent_crash_report, REPLACES, 0, 10) \
 	X(PREPARE, "prepare", agent_promotion_prepare, REPLACES, 0, 10) \
+	X(GRANTS, "grants", agent_grants_watch, REPLACES, 0, 0) \
 	X(POLICY, "policy", agent_policy_run, WAITS, 0, 5) \
 	X(COMMITS, "commits", agent_commits_watch, REPLACES, 0, 10) \
 	X(GIVE_WAY, "give-way", agent_give_way, IS_DROPPED, 0, 5) \

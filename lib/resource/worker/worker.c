@@ -16,7 +16,7 @@
 enum {
 	TICK_MS = 250,
 	POLICY_TICK_MS = 50, /* commits may wait for a queued policy */
-	QUIET_MS = 5000,     /* the tick while only the server is watched */
+	QUIET_MS = 5000,     /* the tick beside the server's or the grants' watch */
 	WITNESS_MS = 60000,
 	RESUMES_MAX = 3,
 	WATCH_COUNT = AGENT_JOB_CLOCK_WATCH + 1,
@@ -317,7 +317,7 @@ static void job_advance(struct worker *worker, enum agent_job job,
 static int queue_serve(struct worker *worker)
 {
 	struct vouch_job_files files[AGENT_JOB_COUNT];
-	int is_busy = 0, has_children = 0;
+	int is_busy = 0, has_children = 0, stores_grants = 0;
 
 	VOUCH_EACH (child, worker->children, AGENT_JOB_COUNT) {
 		if (*child > 0 && vouch__program_has_ended(*child))
@@ -330,7 +330,10 @@ static int queue_serve(struct worker *worker)
 			     files);
 	for (enum agent_job job = 0; job < AGENT_JOB_COUNT; job++) {
 		job_advance(worker, job, &files[job]);
-		if (job != AGENT_JOB_CRASH_WATCH || worker->server < 0)
+		if (job == AGENT_JOB_GRANTS && !files[job].is_requested &&
+		    files[job].taken == VOUCH_JOB_RUNNING)
+			stores_grants = 1;
+		else if (job != AGENT_JOB_CRASH_WATCH || worker->server < 0)
 			is_busy |= files[job].is_requested ||
 				   files[job].taken != VOUCH_JOB_NONE;
 	}
@@ -342,7 +345,7 @@ static int queue_serve(struct worker *worker)
 		return POLICY_TICK_MS;
 	if (is_busy)
 		return TICK_MS;
-	return worker->server >= 0 ? QUIET_MS : 0;
+	return worker->server >= 0 || stores_grants ? QUIET_MS : 0;
 }
 
 /* The loop also ends when `vouch leave` removes the queue. */

@@ -126,6 +126,9 @@ static void updates_receive(int node)
 {
 	struct daemons *it = &daemons[node];
 
+	if (it->cib.admin_epoch != it->ring->cib.admin_epoch ||
+	    it->cib.epoch != it->ring->cib.epoch)
+		sim_wake(&it->cib);
 	it->cib = it->ring->cib;
 	if (it->awaits_write ||
 	    (memcmp(&it->cib.configuration, &cluster_disks[node].configuration,

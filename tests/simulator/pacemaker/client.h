@@ -27,6 +27,9 @@ struct vouch_cluster {
 	enum extent extent;
 	/* These are on the node's clock, and 0 if there is no such reading. */
 	uint64_t ahead_ms, claimed_ms, viewed_ms;
+	/* The configuration at the last change_await(), if there was one. */
+	int is_subscribed;
+	uint64_t admin_epoch, epoch;
 	/* The seal that seal_end() still has to write, or its result. */
 	const struct vouch_cluster_seal *seal;
 	struct vouch_deadline seal_deadline;

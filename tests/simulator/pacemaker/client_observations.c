@@ -271,6 +271,26 @@ static enum vouch_error_code disconnections_observe(
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code texts_list(const struct cib *cib, int of_journals,
+					struct vouch_notes_told *list,
+					struct vouch_error *error)
+{
+	if (cluster_faults.without_attrd & NODE(sim_here()))
+		return vouch__error_set(error, VOUCH_E_CLUSTER,
+					"attrd_updater --query failed");
+	EACH_NODE (node, ALL_NODES) {
+		const struct attributes *of = &cib->nodes[node].attributes;
+		const char *text = of_journals ? of->journal : of->positions;
+
+		if (!text)
+			continue;
+		VOUCH_COPY(list->by[list->count].node, sim_nodes[node].name);
+		VOUCH_PRINT(list->by[list->count].text, "%s", text);
+		list->count++;
+	}
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code positions_observe(struct vouch_cluster *cluster,
 					       struct vouch_deadline deadline,
 					       struct vouch_notes_told *list,
@@ -279,18 +299,42 @@ static enum vouch_error_code positions_observe(struct vouch_cluster *cluster,
 	list->count = 0;
 	CIB_READ("cluster.positions_observe", NEVER_IN_SNAPSHOT);
 
-	if (cluster_faults.without_attrd & NODE(sim_here()))
-		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"attrd_updater --query failed");
-	EACH_NODE (node, ALL_NODES) {
-		const char *text = cib->nodes[node].attributes.positions;
+	return texts_list(cib, 0, list, error);
+}
 
-		if (!text)
-			continue;
-		VOUCH_COPY(list->by[list->count].node, sim_nodes[node].name);
-		VOUCH_PRINT(list->by[list->count].text, "%s", text);
-		list->count++;
-	}
+/* The query starts a program, which takes some time. */
+static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
+					      struct vouch_deadline deadline,
+					      struct vouch_notes_told *list,
+					      struct vouch_error *error)
+{
+	list->count = 0;
+	sim_sleep(10 + sim_random(20));
+	CIB_READ("cluster.journals_observe", NEVER_IN_SNAPSHOT);
+
+	return texts_list(cib, 1, list, error);
+}
+
+/* Each change of the configuration counts as one of the grants. */
+static enum vouch_error_code change_await(struct vouch_cluster *cluster,
+					  struct vouch_deadline deadline,
+					  unsigned int *changes,
+					  struct vouch_error *error)
+{
+	const struct cib *cib = local_cib();
+
+	*changes = 0;
+	do {
+		if (!sim_pacemaker_runs(sim_here()))
+			return vouch__error_set(error, VOUCH_E_CLUSTER,
+						"Pacemaker is not running");
+		if (!cluster->is_subscribed || cluster->epoch != cib->epoch ||
+		    cluster->admin_epoch != cib->admin_epoch)
+			*changes = VOUCH_CHANGE_GRANTS;
+	} while (!*changes && sim_await(cib, deadline));
+	cluster->is_subscribed = 1;
+	cluster->admin_epoch = cib->admin_epoch;
+	cluster->epoch = cib->epoch;
 	return VOUCH_OK;
 }
 
@@ -436,6 +480,8 @@ void client_observations_enter(struct vouch_cluster_ops *ops)
 	ops->seal_observe = seal_observe;
 	ops->losses_observe = losses_observe;
 	ops->named_observe = named_observe;
+	ops->journals_observe = journals_observe;
+	ops->change_await = change_await;
 	ops->positions_observe = positions_observe;
 	ops->disconnections_observe = disconnections_observe;
 	ops->managed_observe = managed_observe;

@@ -117,6 +117,19 @@ static enum vouch_error_code positions_set(struct vouch_cluster *cluster,
 	return client_commit("cluster.positions_set done");
 }
 
+static enum vouch_error_code journal_set(struct vouch_cluster *cluster,
+					 struct vouch_deadline deadline,
+					 const char *text,
+					 struct vouch_error *error)
+{
+	(void)cluster;
+	VOUCH_TRY(client_connect("cluster.journal_set", deadline, error));
+	VOUCH_TRY(attrd_check(error));
+	daemons[sim_here()].attributes.journal = copy_of(text, strlen(text) + 1);
+	daemons[sim_here()].has_news = 1;
+	return client_commit("cluster.journal_set done");
+}
+
 /* --- the operation history ------------------------------------------------ */
 
 /* Starts a tool that sends a request to the controller of `node`. */
@@ -335,6 +348,7 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 	ops->notes_tell = testimony_publish;
 	ops->score_set = score_set;
 	ops->positions_set = positions_set;
+	ops->journal_set = journal_set;
 	ops->disconnection_set = disconnection_set;
 	ops->restart = restart;
 	ops->restart_forget = restart_forget;

@@ -66,6 +66,7 @@ void pacemaker_exit(int node)
 				.ever_seen = it->ever_seen,
 				.awaits_ring = it->awaits_ring };
 	executor_reset(node);
+	sim_wake(&it->cib);
 	cib_deliver();
 }
 

@@ -116,7 +116,7 @@ struct configuration {
 
 struct attributes {
 	int has_score, score, shuts_down;
-	const char *testimony, *disconnection, *positions;
+	const char *testimony, *disconnection, *positions, *journal;
 };
 
 enum expectation { EXPECTS_NOTHING, EXPECTS_DOWN, EXPECTS_MEMBER };

@@ -25,6 +25,10 @@ static struct {
 static struct {
 	int wanted;
 	struct vouch_cib_link *link;
+	/* These belong to vouch__cib_changes_await(). */
+	vouch_change_finder *find;
+	const char *about;
+	unsigned int changes;
 } staying;
 
 void vouch__cib_keep(void)
@@ -167,6 +171,50 @@ void vouch__cib_release(xmlNode *cib)
 {
 	if (cib != kept.cib)
 		free_xml(cib);
+}
+
+static void change_note(const char *event, xmlNode *message)
+{
+	(void)event;
+	staying.changes |= staying.find(message, staying.about);
+}
+
+static gboolean timeout_note(gpointer has_passed)
+{
+	*(int *)has_passed = 1;
+	return G_SOURCE_CONTINUE;
+}
+
+/* The library calls change_note() only from GLib's main loop. */
+enum vouch_error_code
+vouch__cib_changes_await(struct vouch_cib_link *link, vouch_change_finder *find,
+			 const char *about, struct vouch_deadline deadline,
+			 unsigned int *changes, struct vouch_error *error)
+{
+	int has_passed = 0;
+	guint timer;
+
+	if (!staying.find) {
+		const int rc = link->cib->cmds->add_notify_callback(
+			link->cib, "cib_diff_notify", change_note);
+
+		if (rc != pcmk_ok)
+			return failed(error, "subscribing to the CIB", rc);
+		staying.changes = ~0U;
+	}
+	staying.find = find;
+	staying.about = about;
+	timer = g_timeout_add((guint)vouch__deadline_left_ms(deadline),
+			      timeout_note, &has_passed);
+	while (!staying.changes && !has_passed &&
+	       link->cib->state != cib_disconnected)
+		(void)g_main_context_iteration(NULL, TRUE);
+	(void)g_source_remove(timer);
+	*changes = staying.changes;
+	staying.changes = 0;
+	return link->cib->state == cib_disconnected
+		       ? failed(error, "waiting for the CIB", -ENOTCONN)
+		       : VOUCH_OK;
 }
 
 enum vouch_error_code vouch__cib_create(struct vouch_cib_link *link,

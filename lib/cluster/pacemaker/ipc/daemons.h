@@ -45,6 +45,16 @@ void vouch__cib_keep_records(struct vouch_cib_link *link);
  * kept for the next one, and nothing is kept of what the one before read. */
 void vouch__cib_stay(void);
 
+/* Waits until `find` returns bits for a notification of a change, or until the
+ * deadline. The first call only subscribes, and returns all bits. The link must
+ * be the one that stays, and `about` must be the same in each call. */
+typedef unsigned int vouch_change_finder(const xmlNode *message,
+					 const char *about);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__cib_changes_await(struct vouch_cib_link *link, vouch_change_finder *find,
+			 const char *about, struct vouch_deadline deadline,
+			 unsigned int *changes, struct vouch_error *error);
+
 /* One element of crm_config. Create: VOUCH_E_CONFLICT when its id exists.
  * Modify: VOUCH_E_NOT_FOUND when it does not, unless may_create. Remove: an
  * element that is not there is success. After any other error it is unknown

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file sets and reads the private node attributes: a standby's
- * disconnection from a lost primary, and the recorded WAL positions. They are
- * not written to the CIB. A change of the CIB would abort a failover's
- * transition, and the DC may sleep for a second before it computes the next.
+ * disconnection from a lost primary, the recorded WAL positions, and the grants
+ * on disk. They are not written to the CIB. A change of the CIB would abort a
+ * failover's transition, and the DC may sleep for a second before it computes
+ * the next.
  */
 #include <sys/mman.h>
 
@@ -14,6 +15,7 @@
 #define NAME_OPTION "--name=vouch-%s-%s"
 #define DISCONNECTED "disconnected"
 #define POSITIONS "positions"
+#define JOURNAL "journal"
 
 enum { OPTION_SIZE = 3 * VOUCH_NAME_SIZE };
 
@@ -71,6 +73,14 @@ vouch__pacemaker_positions_set(struct vouch_cluster *cluster,
 			       struct vouch_error *error)
 {
 	return attribute_set(cluster, POSITIONS, text, deadline, error);
+}
+
+enum vouch_error_code
+vouch__pacemaker_journal_set(struct vouch_cluster *cluster,
+			     struct vouch_deadline deadline, const char *text,
+			     struct vouch_error *error)
+{
+	return attribute_set(cluster, JOURNAL, text, deadline, error);
 }
 
 /* --- reading -------------------------------------------------------------- */
@@ -178,7 +188,7 @@ enum vouch_error_code vouch__pacemaker_disconnections(
 }
 
 /* A truncated text is malformed, and so objects to a promotion. */
-static void positions_add(void *answer, const char *node, const char *value)
+static void text_add(void *answer, const char *node, const char *value)
 {
 	struct vouch_notes_told *list = answer;
 
@@ -189,17 +199,34 @@ static void positions_add(void *answer, const char *node, const char *value)
 	list->count++;
 }
 
+static enum vouch_error_code texts_read(struct vouch_cluster *cluster,
+					const char *kind,
+					struct vouch_deadline deadline,
+					struct vouch_notes_told *list,
+					struct vouch_error *error)
+{
+	static const struct vouch_job job = { "reading a private node attribute",
+					      sizeof(*list),
+					      .work = query_work };
+	struct query query = { .add = text_add };
+
+	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, kind,
+			      cluster->name));
+	return vouch__job_run(cluster, &job, &query, list, deadline, error);
+}
+
 enum vouch_error_code vouch__pacemaker_positions(struct vouch_cluster *cluster,
 						 struct vouch_deadline deadline,
 						 struct vouch_notes_told *list,
 						 struct vouch_error *error)
 {
-	static const struct vouch_job job = { "reading the recorded positions",
-					      sizeof(*list),
-					      .work = query_work };
-	struct query query = { .add = positions_add };
+	return texts_read(cluster, POSITIONS, deadline, list, error);
+}
 
-	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, POSITIONS,
-			      cluster->name));
-	return vouch__job_run(cluster, &job, &query, list, deadline, error);
+enum vouch_error_code vouch__pacemaker_journals(struct vouch_cluster *cluster,
+						struct vouch_deadline deadline,
+						struct vouch_notes_told *list,
+						struct vouch_error *error)
+{
+	return texts_read(cluster, JOURNAL, deadline, list, error);
 }

@@ -1,0 +1,322 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "authority/majority.h"
+
+#include <sys/param.h>
+
+#include "common/log_line.h"
+#include "evidence/collect_receipts.h"
+#include "kernel/decide.h"
+#include "kernel/proof/proof_majority.h"
+#include "records/authority/cluster_records.h"
+#include "records/peers/journal_report.h"
+#include "records/peers/peer_positions.h"
+#include "records/peers/testimony.h"
+
+enum {
+	/* Pacemaker fences no node while a promotion waits. */
+	PATIENCE_MS = 10000,
+	/* An ordinary failover has its majority by then, and reads no node. */
+	QUICK_MS = 200,
+	QUICK_PAUSE_MS = 2,
+	PAUSE_MS = 100,
+};
+
+struct waiting {
+	struct vouch_context *context;
+	struct vouch_error *error;
+	struct vouch_deadline deadline;
+	struct vouch_majority_facts facts;
+	struct vouch_grant_id claim;
+	struct vouch_receipt_reading nodes; /* has no member until it is read */
+	struct vouch_notes_told attributes;
+	int has_read;		   /* a query of the reports has succeeded */
+	struct vouch_error unread; /* or else why it has failed */
+};
+
+static void id_note(const struct vouch_grant *grant, struct vouch_grant_id *id)
+{
+	id->epoch = grant->epoch;
+	VOUCH_COPY(id->incarnation, grant->incarnation);
+}
+
+void vouch__majority_facts_note(const struct vouch_evidence *evidence,
+				struct vouch_majority_facts *facts)
+{
+	const enum vouch_claim_kind kind = evidence->claim.kind;
+	const uint64_t newest = vouch__newest_epoch(evidence);
+	const struct vouch_grant *previous =
+		vouch__grant_of(evidence,
+				vouch__last_epoch(evidence, newest + 1))
+			.grant;
+	struct vouch_claim_basis *basis = &facts->basis;
+
+	memset(facts, 0, sizeof(*facts));
+	basis->settled = newest;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		id_note(grant, &basis->known.ids[basis->known.count++]);
+	if (kind == VOUCH_KIND_PROMOTION && previous) {
+		const uint8_t self = evidence->request.candidate;
+
+		/* An adoption may have been repeated in epoch 1. */
+		basis->settled = MAX(evidence->nodes[self].probe.epoch, 2) - 1;
+		id_note(previous, &basis->previous);
+		facts->storage.members[self].has_previous = VOUCH_YES;
+		facts->storage.members[previous->holder].has_previous =
+			VOUCH_YES;
+	}
+	if (kind == VOUCH_KIND_PROMOTION && !vouch__lowers_k(evidence))
+		facts->storage.is_unforeseen = VOUCH_NO;
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		struct vouch_member_storage *it = &facts->storage.members[i];
+
+		it->is_witness = evidence->witnesses.nodes[i].journal;
+		it->online = evidence->nodes[i].online;
+		if (vouch__is_asserted(evidence, i, newest))
+			it->asserted = VOUCH_YES;
+	}
+}
+
+static const char *name_of(const struct waiting *it, uint32_t member)
+{
+	return it->context->config->members[member].name;
+}
+
+static int is_self(const struct waiting *it, uint32_t member)
+{
+	return strcmp(name_of(it, member), it->context->config->node) == 0;
+}
+
+static void report_add(struct waiting *it, struct vouch_member_storage *member,
+		       const struct vouch_grant_ids *report)
+{
+	const struct vouch_claim_basis *basis = &it->facts.basis;
+
+	member->journal = vouch__journal_judge(basis, &it->claim, report);
+	if (member->has_previous != VOUCH_YES && basis->previous.epoch != 0 &&
+	    report->count > 0)
+		member->has_previous =
+			vouch__lists_grant(report, &basis->previous) ? VOUCH_YES
+								     : VOUCH_NO;
+}
+
+/* A node journals its own claim before it waits, and its decision has read that
+ * journal. A report stays true, so a later query cannot take a sync back. */
+static void reports_read(struct waiting *it, struct vouch_deadline patience)
+{
+	VOUCH_LOCAL(struct vouch_grant_ids, report);
+	struct vouch_context *context = it->context;
+
+	if (context->cluster_ops->journals_observe(context->cluster, patience,
+						   &it->attributes,
+						   &it->unread) != VOUCH_OK)
+		return;
+	it->has_read = 1;
+	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
+		struct vouch_member_storage *member =
+			&it->facts.storage.members[i];
+
+		if (member->journal == VOUCH_JOURNAL_CONFIRMS ||
+		    member->stores_grants == VOUCH_NO)
+			continue;
+		vouch__journal_report_read(
+			vouch__published_by(&it->attributes, name_of(it, i)),
+			report);
+		report_add(it, member, report);
+	}
+}
+
+/* The testimony of an earlier release takes the place of its report. */
+static void testimony_add(struct waiting *it,
+			  struct vouch_member_storage *member,
+			  const struct vouch_testimony *testimony)
+{
+	VOUCH_LOCAL(struct vouch_grant_ids, report);
+	const struct vouch_grant_list grants = { testimony->grants,
+						 testimony->count, 0 };
+
+	vouch__journal_list(&grants, report);
+	report_add(it, member, report);
+}
+
+/* A member that was online for the decision stays so here, because the decision
+ * has relied on that (rule 710). */
+static enum vouch_error_code members_read(struct waiting *it)
+{
+	struct vouch_context *context = it->context;
+	const uint64_t before = it->claim.epoch - (it->claim.amendment == 0);
+
+	vouch__context_look_end(context);
+	VOUCH_TRY(vouch__collect_receipt_nodes(context, it->deadline,
+					       &it->nodes, it->error));
+	VOUCH_TRY(vouch__collect_receipt_assertions(
+		context, before, it->deadline, &it->nodes.facts, it->error));
+	it->attributes.count = 0;
+	if (context->cluster_ops->notes_observe)
+		VOUCH_TRY(context->cluster_ops->notes_observe(
+			context->cluster, it->deadline, &it->attributes,
+			it->error));
+	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
+		VOUCH_LOCAL(struct vouch_testimony, testimony);
+		const struct vouch_receipt *node = &it->nodes.facts.nodes[i];
+		struct vouch_member_storage *member =
+			&it->facts.storage.members[i];
+
+		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
+		if (member->is_witness == VOUCH_UNKNOWN)
+			member->is_witness = testimony->journal;
+		if (member->online != VOUCH_YES)
+			member->online = node->runs_pacemaker;
+		if (member->asserted != VOUCH_YES)
+			member->asserted = node->asserted;
+		member->stores_grants =
+			vouch__stores_grants(context->config, &it->attributes,
+					     name_of(it, i))
+				? VOUCH_YES
+				: VOUCH_NO;
+		if (member->stores_grants == VOUCH_NO &&
+		    member->journal != VOUCH_JOURNAL_CONFIRMS)
+			testimony_add(it, member, testimony);
+	}
+	return VOUCH_OK;
+}
+
+/* Returns true if the claim would be durable once all members that have yet to
+ * report have confirmed it. */
+static int is_possible(const struct waiting *it)
+{
+	struct vouch_storage supposed = it->facts.storage;
+
+	supposed.is_overdue = VOUCH_YES;
+	VOUCH_EACH (member, supposed.members, supposed.count)
+		if (member->journal == VOUCH_JOURNAL_LACKS &&
+		    member->online != VOUCH_NO &&
+		    member->stores_grants != VOUCH_NO)
+			member->journal = VOUCH_JOURNAL_CONFIRMS;
+	return vouch__durability_judge(&supposed) != VOUCH_NOT_DURABLE;
+}
+
+/* No monitor runs beside a stopped server. A probe restarts that member's job,
+ * and publishes the journal for the next decision. */
+static void probes_request(struct waiting *it)
+{
+	struct vouch_context *context = it->context;
+
+	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
+		const struct vouch_operations *last = &it->nodes.operations[i];
+
+		if (it->facts.storage.members[i].journal !=
+			    VOUCH_JOURNAL_CONFIRMS &&
+		    it->nodes.facts.nodes[i].runs_pacemaker == VOUCH_YES &&
+		    (last->last == VOUCH_OP_STOP ||
+		     last->last_result == VOUCH_RESULT_NOT_RUNNING))
+			/* After an error, the next attempt requests it. */
+			(void)!context->cluster_ops->probe_request(
+				context->cluster, it->deadline, name_of(it, i),
+				VOUCH_IGNORED);
+	}
+}
+
+static enum vouch_error_code failure_report(const struct waiting *it)
+{
+	const char *silent = NULL;
+
+	if (!it->has_read)
+		return vouch__error_set(
+			it->error, VOUCH_E_BUSY,
+			"could not read which members have the grant on disk "
+			"(P6-S1): %.300s",
+			it->unread.text);
+	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
+		const struct vouch_member_storage *member =
+			&it->facts.storage.members[i];
+
+		if (member->journal == VOUCH_JOURNAL_OBJECTS)
+			return vouch__error_set(
+				it->error, VOUCH_E_BUSY,
+				"the journal of %s has a grant that this "
+				"decision did not know (P6-S1)",
+				name_of(it, i));
+		if (member->journal == VOUCH_JOURNAL_LACKS &&
+		    member->online != VOUCH_NO &&
+		    (member->stores_grants != VOUCH_NO ||
+		     member->has_previous == VOUCH_NO))
+			silent = name_of(it, i);
+	}
+	if (silent)
+		return vouch__error_set(
+			it->error, VOUCH_E_BUSY,
+			"%s has not confirmed that the grant is on its disk, "
+			"and a majority must (P6-S1). On %s, run: vouch doctor",
+			silent, silent);
+	return vouch__error_set(
+		it->error, VOUCH_E_BUSY,
+		"more than half of the members are offline, and could start "
+		"without this grant (P6-S1). Start Pacemaker on those members");
+}
+
+static enum vouch_error_code reports_await(struct waiting *it,
+					   enum vouch_durability *durability)
+{
+	const struct vouch_deadline patience = vouch__deadline_within(
+		it->deadline,
+		MIN(vouch__deadline_left_ms(it->deadline) / 2, PATIENCE_MS));
+	const struct vouch_deadline quick =
+		vouch__deadline_within(patience, QUICK_MS);
+	struct vouch_storage *storage = &it->facts.storage;
+
+	do {
+		reports_read(it, patience);
+		*durability = vouch__durability_judge(storage);
+	} while (!*durability && vouch__wait(quick, QUICK_PAUSE_MS));
+	if (*durability)
+		return VOUCH_OK;
+	VOUCH_TRY(members_read(it));
+	while (!vouch__durability_judge(storage) && is_possible(it) &&
+	       vouch__wait(patience, PAUSE_MS))
+		reports_read(it, patience);
+	storage->is_overdue = VOUCH_YES;
+	*durability = vouch__durability_judge(storage);
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__majority_await(struct vouch_context *context,
+		      const struct vouch_majority_facts *decided,
+		      const struct vouch_cluster_grant *grant,
+		      struct vouch_deadline deadline, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct waiting, it);
+	struct vouch_storage *storage = &it->facts.storage;
+	enum vouch_durability durability;
+
+	if (!context->cluster_ops)
+		return VOUCH_OK;
+	it->context = context;
+	it->error = error;
+	it->deadline = deadline;
+	if (decided)
+		it->facts = *decided;
+	else
+		it->facts.basis.settled = grant->epoch - 1;
+	vouch__grant_identify(grant, &it->claim);
+	storage->count = context->config->member_count;
+	for (uint32_t i = 0; i < storage->count; i++)
+		if (is_self(it, i))
+			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
+	if (vouch__durability_judge(storage) == VOUCH_DURABLE_TWO_MEMBERS)
+		return VOUCH_OK;
+	VOUCH_TRY(reports_await(it, &durability));
+	if (durability == VOUCH_NOT_DURABLE) {
+		probes_request(it);
+		return failure_report(it);
+	}
+	if (durability != VOUCH_DURABLE_MAJORITY)
+		vouch__log(LOG_NOTICE,
+			   "no majority of witnesses can store the grant of "
+			   "epoch %" PRIu64 ", so that grant relies on %s",
+			   grant->epoch,
+			   durability == VOUCH_DURABLE_ASSERTED
+				   ? "an operator's assertion"
+				   : "the members that are online");
+	return VOUCH_OK;
+}

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This file decides whether commits may be acknowledged under a grant that has
+ * been claimed (P6-S1).
+ *
+ * Any two majorities have a member in common, and that member has journalled
+ * one of the two grants first. It confirms the second grant only if that
+ * decision has allowed for the first. A member stores each claim that the CIB
+ * has ordered, and chooses none.
+ */
+#include "kernel/contracts/majority.h"
+
+static int has_same_holder(const struct vouch_grant_id *a,
+			   const struct vouch_grant_id *b)
+{
+	return a->epoch == b->epoch &&
+	       vouch__name_equal(a->incarnation, b->incarnation);
+}
+
+int vouch__lists_grant(const struct vouch_grant_ids *list,
+		       const struct vouch_grant_id *grant)
+{
+	/*@
+	  loop invariant 0 <= i <= list->count;
+	  loop assigns i;
+	  loop variant list->count - i;
+	*/
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (has_same_holder(grant, &list->ids[i]))
+			return 1;
+	}
+	return 0;
+}
+
+enum vouch_journal_state
+vouch__journal_judge(const struct vouch_claim_basis *basis,
+		     const struct vouch_grant_id *claim,
+		     const struct vouch_grant_ids *journal)
+{
+	int has_claim = 0;
+
+	/*@
+	  loop invariant 0 <= i <= journal->count;
+	  loop invariant has_claim != 0 ==> \exists integer g; 0 <= g < i &&
+	    IsClaim(&journal->ids[g], claim) &&
+	    claim->amendment <= journal->ids[g].amendment;
+	  loop invariant \forall integer g; 0 <= g < i ==>
+	    IsClaim(&journal->ids[g], claim) ||
+	    AllowedFor(basis, &journal->ids[g]);
+	  loop assigns i, has_claim;
+	  loop variant journal->count - i;
+	*/
+	for (uint32_t i = 0; i < journal->count; i++) {
+		const struct vouch_grant_id *grant = &journal->ids[i];
+
+		if (has_same_holder(grant, claim) &&
+		    vouch__name_equal(grant->request, claim->request))
+			has_claim = claim->amendment <= grant->amendment;
+		else if (grant->epoch > basis->settled &&
+			 !vouch__lists_grant(&basis->known, grant))
+			return VOUCH_JOURNAL_OBJECTS;
+	}
+	return has_claim ? VOUCH_JOURNAL_CONFIRMS : VOUCH_JOURNAL_LACKS;
+}
+
+/* A reinstalled member may have forgotten the earlier grant. */
+static int is_on_majority(const struct vouch_storage *storage,
+			  int with_asserted)
+{
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= storage->count;
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      !Counts(&storage->members[j]) &&
+	      (with_asserted == 0 ||
+	       storage->members[j].asserted != VOUCH_YES)) ==>
+	    Size(a, i) + count <= i;
+	  loop assigns i, count;
+	  loop variant storage->count - i;
+	*/
+	for (uint32_t i = 0; i < storage->count; i++) {
+		const struct vouch_member_storage *it = &storage->members[i];
+
+		if ((it->journal == VOUCH_JOURNAL_CONFIRMS &&
+		     it->is_witness == VOUCH_YES) ||
+		    (with_asserted && it->asserted == VOUCH_YES))
+			count++;
+	}
+	return 2 * count > storage->count;
+}
+
+static int is_on_half(const struct vouch_storage *storage)
+{
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= storage->count;
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      !Keeps(&storage->members[j])) ==> Size(a, i) + count <= i;
+	  loop assigns i, count;
+	  loop variant storage->count - i;
+	*/
+	for (uint32_t i = 0; i < storage->count; i++) {
+		const struct vouch_member_storage *it = &storage->members[i];
+
+		if (it->journal == VOUCH_JOURNAL_CONFIRMS ||
+		    it->asserted == VOUCH_YES ||
+		    (it->online == VOUCH_YES && it->stores_grants == VOUCH_NO))
+			count++;
+	}
+	return 2 * count >= storage->count;
+}
+
+static int has_objection(const struct vouch_storage *storage)
+{
+	/*@
+	  loop invariant 0 <= i <= storage->count;
+	  loop invariant NoneObjects(storage, i);
+	  loop assigns i;
+	  loop variant storage->count - i;
+	*/
+	for (uint32_t i = 0; i < storage->count; i++) {
+		if (storage->members[i].journal == VOUCH_JOURNAL_OBJECTS)
+			return 1;
+	}
+	return 0;
+}
+
+static int is_on_all_online(const struct vouch_storage *storage)
+{
+	/*@
+	  loop invariant 0 <= i <= storage->count;
+	  loop invariant OnAllOnline(storage, i);
+	  loop assigns i;
+	  loop variant storage->count - i;
+	*/
+	for (uint32_t i = 0; i < storage->count; i++) {
+		const struct vouch_member_storage *it = &storage->members[i];
+
+		if (it->journal != VOUCH_JOURNAL_CONFIRMS &&
+		    it->asserted != VOUCH_YES && it->online != VOUCH_NO &&
+		    it->stores_grants != VOUCH_NO)
+			return 0;
+	}
+	return 1;
+}
+
+/* A member of an earlier release journals a grant only after the promotion. One
+ * lost grant can at most have the same epoch as its rival, which the journals
+ * then show. A second lost grant would outnumber that rival. */
+static int is_previous_shared(const struct vouch_storage *storage)
+{
+	uint32_t count = 0;
+	int lags = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= storage->count;
+	  loop invariant lags == 0 ==> \forall integer j; 0 <= j < i ==>
+	    !Lags(&storage->members[j]);
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      storage->members[j].has_previous != VOUCH_YES) ==>
+	    Size(a, i) + count <= i;
+	  loop assigns i, count, lags;
+	  loop variant storage->count - i;
+	*/
+	for (uint32_t i = 0; i < storage->count; i++) {
+		const struct vouch_member_storage *it = &storage->members[i];
+
+		if (it->has_previous == VOUCH_YES)
+			count++;
+		if (it->online == VOUCH_YES && it->has_previous == VOUCH_NO &&
+		    it->journal != VOUCH_JOURNAL_CONFIRMS)
+			lags = 1;
+	}
+	return !lags || 2 * count > storage->count;
+}
+
+/* Without a majority, the grant rests on rules 700 and 710, which the decision
+ * has applied. They do not foresee a lower k or a new branch, so every later
+ * majority must meet a member that has such a grant. */
+enum vouch_durability
+vouch__durability_judge(const struct vouch_storage *storage)
+{
+	if (storage->count == 0)
+		return VOUCH_NOT_DURABLE;
+	if (storage->count <= 2)
+		return VOUCH_DURABLE_TWO_MEMBERS;
+	if (is_on_majority(storage, 0))
+		return VOUCH_DURABLE_MAJORITY;
+	if (has_objection(storage))
+		return VOUCH_NOT_DURABLE;
+	if (is_on_all_online(storage) && is_previous_shared(storage) &&
+	    (storage->is_unforeseen == VOUCH_NO || is_on_half(storage)))
+		return VOUCH_DURABLE_ALL_ONLINE;
+	return storage->is_overdue == VOUCH_YES && is_on_majority(storage, 1)
+		       ? VOUCH_DURABLE_ASSERTED
+		       : VOUCH_NOT_DURABLE;
+}
+
+int vouch__lowers_k(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop invariant \forall integer g; 0 <= g < i &&
+	    evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
+	    evidence->grants[g].contract.k <= evidence->offer.contract.k;
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		if (evidence->grants[i].outcome != VOUCH_GRANT_VOID &&
+		    evidence->offer.contract.k < evidence->grants[i].contract.k)
+			return 1;
+	}
+	return 0;
+}

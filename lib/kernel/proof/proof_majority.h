@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* When a grant is durable, and what that proves (P6-S1). */
+#ifndef VOUCH_KERNEL_PROOF_PROOF_MAJORITY_H
+#define VOUCH_KERNEL_PROOF_PROOF_MAJORITY_H
+
+#include "kernel/facts/majority.h"
+#include "kernel/scratch.h"
+
+/*@
+  predicate SameHolder{L}(struct vouch_grant_id *a, struct vouch_grant_id *b) =
+    a->epoch == b->epoch && Equal(&a->incarnation[0], &b->incarnation[0]);
+
+  predicate IsClaim{L}(struct vouch_grant_id *a, struct vouch_grant_id *c) =
+    SameHolder(a, c) && Equal(&a->request[0], &c->request[0]);
+
+  predicate Lists{L}(struct vouch_grant_ids *l, struct vouch_grant_id *a) =
+    \exists integer g; 0 <= g < l->count && SameHolder(a, &l->ids[g]);
+
+  predicate AllowedFor{L}(struct vouch_claim_basis *b,
+			  struct vouch_grant_id *a) =
+    a->epoch <= b->settled || Lists(&b->known, a);
+
+  predicate Confirms{L}(struct vouch_member_storage *m) =
+    m->journal == VOUCH_JOURNAL_CONFIRMS;
+
+  predicate Counts{L}(struct vouch_member_storage *m) =
+    Confirms(m) && m->is_witness == VOUCH_YES;
+
+  // No answer can be expected from a member that is excused.
+  predicate Excused{L}(struct vouch_member_storage *m) =
+    m->asserted == VOUCH_YES || m->online == VOUCH_NO ||
+    m->stores_grants == VOUCH_NO;
+
+  // A running member of an earlier release has stored an announcement instead.
+  predicate Keeps{L}(struct vouch_member_storage *m) =
+    Confirms(m) || m->asserted == VOUCH_YES ||
+    (m->online == VOUCH_YES && m->stores_grants == VOUCH_NO);
+
+  predicate Lags{L}(struct vouch_member_storage *m) =
+    m->online == VOUCH_YES && !Confirms(m) && m->has_previous == VOUCH_NO;
+
+  // Each set of at least half of the members includes one that counts.
+  predicate OnMajority{L}(struct vouch_storage *s) =
+    \forall subset a; 2 * Size(a, s->count) >= s->count ==>
+      \exists integer j; 0 <= j < s->count && In(a, j) && Counts(&s->members[j]);
+
+  predicate OnMajorityOrAsserted{L}(struct vouch_storage *s) =
+    \forall subset a; 2 * Size(a, s->count) >= s->count ==>
+      \exists integer j; 0 <= j < s->count && In(a, j) &&
+	(Counts(&s->members[j]) || s->members[j].asserted == VOUCH_YES);
+
+  predicate OnHalf{L}(struct vouch_storage *s) =
+    \forall subset a; 2 * Size(a, s->count) > s->count ==>
+      \exists integer j; 0 <= j < s->count && In(a, j) && Keeps(&s->members[j]);
+
+  predicate PreviousIsShared{L}(struct vouch_storage *s) =
+    (\forall integer j; 0 <= j < s->count ==> !Lags(&s->members[j])) ||
+    \forall subset a; 2 * Size(a, s->count) >= s->count ==>
+      \exists integer j; 0 <= j < s->count && In(a, j) &&
+	s->members[j].has_previous == VOUCH_YES;
+
+  predicate NoneObjects{L}(struct vouch_storage *s, integer n) =
+    \forall integer j; 0 <= j < n ==>
+      s->members[j].journal != VOUCH_JOURNAL_OBJECTS;
+
+  predicate OnAllOnline{L}(struct vouch_storage *s, integer n) =
+    \forall integer j; 0 <= j < n ==>
+      Confirms(&s->members[j]) || Excused(&s->members[j]);
+*/
+
+/*@
+  requires \valid_read(list) && \valid_read(grant);
+  requires list->count <= VOUCH_GRANTS_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> Lists(list, grant);
+*/
+int vouch__lists_grant(const struct vouch_grant_ids *list,
+		       const struct vouch_grant_id *grant);
+
+/* `journal` has the grants that are not void, down to a completed promotion. */
+/*@
+  requires \valid_read(basis) && \valid_read(claim) && \valid_read(journal);
+  requires basis->known.count <= VOUCH_GRANTS_MAX;
+  requires journal->count <= VOUCH_GRANTS_MAX;
+  assigns \nothing;
+  ensures has_claim: \result == VOUCH_JOURNAL_CONFIRMS ==>
+    \exists integer g; 0 <= g < journal->count &&
+      IsClaim(&journal->ids[g], claim) &&
+      claim->amendment <= journal->ids[g].amendment;
+  ensures has_no_other: \result != VOUCH_JOURNAL_OBJECTS ==>
+    \forall integer g; 0 <= g < journal->count ==>
+      IsClaim(&journal->ids[g], claim) || AllowedFor(basis, &journal->ids[g]);
+*/
+enum vouch_journal_state
+vouch__journal_judge(const struct vouch_claim_basis *basis,
+		     const struct vouch_grant_id *claim,
+		     const struct vouch_grant_ids *journal);
+
+/*@
+  requires \valid_read(storage) && storage->count <= VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures majority: \result == VOUCH_DURABLE_MAJORITY ==> OnMajority(storage);
+  ensures two_members: \result == VOUCH_DURABLE_TWO_MEMBERS ==>
+    1 <= storage->count <= 2;
+  ensures all_online: \result == VOUCH_DURABLE_ALL_ONLINE ==>
+    NoneObjects(storage, storage->count) &&
+    OnAllOnline(storage, storage->count) && PreviousIsShared(storage) &&
+    (storage->is_unforeseen == VOUCH_NO || OnHalf(storage));
+  ensures asserted: \result == VOUCH_DURABLE_ASSERTED ==>
+    NoneObjects(storage, storage->count) && OnMajorityOrAsserted(storage);
+*/
+enum vouch_durability
+vouch__durability_judge(const struct vouch_storage *storage);
+
+/* Returns true if the offered contract has a lower k than an earlier grant. */
+/*@
+  requires \valid_read(evidence) && evidence->grant_count <= VOUCH_GRANTS_MAX;
+  assigns \nothing;
+  ensures \result == 0 ==> \forall integer g; 0 <= g < evidence->grant_count &&
+    evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
+      evidence->grants[g].contract.k <= evidence->offer.contract.k;
+*/
+int vouch__lowers_k(const struct vouch_evidence *evidence);
+
+#endif

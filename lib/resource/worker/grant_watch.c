@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This job is a member's part of authority/majority.h (P6-S1). It syncs each
+ * grant and amendment of the CIB to the journal, and then reports the journal.
+ *
+ * Pacemaker runs no other agent during a promotion, and none at all in standby
+ * mode. So the job lasts as long as Pacemaker runs and has the resource, even
+ * while the server is stopped. It ends earlier if its lock file is removed.
+ */
+#include "common/descriptor.h"
+#include "common/host.h"
+#include "records/authority/cluster_records.h"
+#include "records/peers/journal_report.h"
+#include "resource/machine/run.h"
+#include "resource/worker/jobs.h"
+#include "storage/lock_file.h"
+#include "storage/state_file.h"
+
+enum { IDLE_MS = 60000, RETRY_MS = 2000, STORE_MS = 10000, HOLDER_MS = 3000 };
+
+struct grant_watch {
+	struct vouch_context context;
+	struct vouch_granted granted;
+	struct vouch_grant_ids report;
+	char text[VOUCH_NOTES_SIZE], published[VOUCH_NOTES_SIZE];
+	struct vouch_resource_state resource;
+};
+
+static enum vouch_error_code journal_update(struct grant_watch *it,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	struct vouch_context *context = &it->context;
+
+	VOUCH_TRY(vouch__grants_store(context, deadline, &it->granted, error));
+	VOUCH_TRY(vouch__journal_hold(context->journal, error));
+	VOUCH_TRY(vouch__granted_reread(context, &it->granted, error));
+	vouch__journal_list(&it->granted.journal, &it->report);
+	return vouch__journal_report_write(&it->report, it->text, error);
+}
+
+/* A stopped member gets no notification of a promotion. If it knew the grant
+ * without the fencing history, no fencing of that primary would count (P6-A1).
+ */
+static void holder_record(struct grant_watch *it)
+{
+	struct vouch_context *context = &it->context;
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		it->granted.cib.grants, it->granted.cib.count,
+		VOUCH_GRANTED_STANDING);
+	struct vouch_error error = { 0 };
+
+	if (!last || !vouch__cluster_grant_happened(last) ||
+	    context->engine->runs(context->config) != VOUCH_NO ||
+	    vouch__journal_open(context->config, 1, &context->journal,
+				VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	if (vouch__follow_holder(context, &it->granted,
+				 vouch__deadline_in(HOLDER_MS),
+				 &error) != VOUCH_OK)
+		agent_log(error.text);
+	vouch__journal_close(context->journal);
+	context->journal = NULL;
+}
+
+static enum vouch_error_code change_process(struct grant_watch *it,
+					    struct vouch_error *error)
+{
+	struct vouch_context *context = &it->context;
+	const struct vouch_cluster_ops *ops = context->cluster_ops;
+	const struct vouch_deadline deadline = vouch__deadline_in(STORE_MS);
+	enum vouch_error_code code;
+	int is_first;
+
+	VOUCH_TRY(vouch__journal_open(context->config, 1, &context->journal,
+				      error));
+	code = journal_update(it, deadline, error);
+	vouch__journal_close(context->journal);
+	context->journal = NULL;
+	VOUCH_TRY(code);
+	is_first = it->published[0] == '\0';
+	if (strcmp(it->text, it->published) != 0)
+		VOUCH_TRY(ops->journal_set(context->cluster, deadline, it->text,
+					   error));
+	VOUCH_COPY(it->published, it->text);
+	if (!is_first)
+		holder_record(it);
+	return VOUCH_OK;
+}
+
+static int has_resource(struct grant_watch *it)
+{
+	struct vouch_context *context = &it->context;
+
+	return context->cluster_ops->resource_observe(
+		       context->cluster, vouch__deadline_in(STORE_MS),
+		       &it->resource, VOUCH_IGNORED) != VOUCH_OK ||
+	       it->resource.condition != VOUCH_ABSENT;
+}
+
+static void changes_process(struct grant_watch *it, int lock)
+{
+	struct vouch_context *context = &it->context;
+	char successor[VOUCH_PATH_SIZE];
+	struct vouch_error error = { 0 };
+	int has_failed = 0;
+
+	while (!vouch__program_is_replaced(successor)) {
+		const int had_failed = has_failed;
+		unsigned int changes = 0;
+
+		if (context->cluster_ops->change_await(
+			    context->cluster,
+			    vouch__deadline_in(has_failed ? RETRY_MS : IDLE_MS),
+			    &changes, VOUCH_IGNORED) != VOUCH_OK) {
+			if (!vouch__pacemaker_runs())
+				return;
+			vouch__pause(RETRY_MS);
+			it->published[0] = '\0';
+			changes = VOUCH_CHANGE_GRANTS;
+		}
+		if (!vouch__descriptor_is_named(lock) ||
+		    ((changes & VOUCH_CHANGE_DELETION) && !has_resource(it)))
+			return;
+		if (has_failed || (changes & VOUCH_CHANGE_GRANTS))
+			has_failed = change_process(it, &error) != VOUCH_OK;
+		if (has_failed && !had_failed) {
+			(void)vouch__error_prefix(
+				&error, "could not store the grants (P6-S1)");
+			agent_log(error.text);
+		}
+	}
+	/* The worker hands this request to the new program. */
+	agent_job_request(AGENT_JOB_GRANTS);
+}
+
+enum ocf_exitcode agent_grants_watch(struct agent *agent)
+{
+	VOUCH_LOCAL(struct grant_watch, it);
+	struct vouch_error error = { 0 };
+	int lock;
+
+	it->context.config = &agent->config;
+	it->context.engine = agent->engine;
+	agent->deadline = vouch__deadline_in(STORE_MS);
+	if (agent_cluster_open(agent, &it->context, &error) != VOUCH_OK)
+		return agent_fail(&error);
+	lock = vouch__lock_file_take(&agent->config, VOUCH_FILE_GRANT_LOCK);
+	if (lock >= 0)
+		changes_process(it, lock);
+	vouch__descriptor_close(lock);
+	vouch__context_close(&it->context);
+	return PCMK_OCF_OK;
+}
+
+/* Two members gain nothing, because their majority is both of them. */
+int fact_wants_grant_watch(struct agent_run *run)
+{
+	return run->config->member_count > 2 && !agent_is_embedded() &&
+	       fact_is_managed(run);
+}
+
+int fact_has_grant_watch(struct agent_run *run)
+{
+	return vouch__lock_file_is_held(run->config, VOUCH_FILE_GRANT_LOCK);
+}
+
+/* The job would create the journal of a node that has yet to join. */
+int fact_has_seen_grants(struct agent_run *run)
+{
+	return vouch__state_is_there(run->config, VOUCH_FILE_SEEN) != VOUCH_NO;
+}
+
+void step_grant_watch_begin(struct agent_run *run)
+{
+	if (vouch__lock_file_create(run->config, VOUCH_FILE_GRANT_LOCK))
+		agent_job_request(AGENT_JOB_GRANTS);
+}
