@@ -665,17 +665,20 @@ const struct cli_command cli_commands[] = {
 		.arguments = "ID|FILE",
 		.help = "repeat a recorded decision, and compare the verdicts",
 		.more = "The command decides again from the evidence (the "
-			"collected facts) in the journal. Only the wording of "
-			"the two verdicts may differ, as it can between "
-			"releases of vouch.\n\n"
+			"collected facts) in the journal. The wording may "
+			"differ between releases of vouch. If a later release "
+			"has corrected a rule, the command names that "
+			"correction. It then fails only if a permit has become "
+			"a veto, or a veto a permit.\n\n"
 			"With --output-as=json, the command prints the "
 			"decision record instead. You can save that record, "
 			"and replay it later as FILE. The output of 'vouch "
 			"explain' and 'vouch decide' cannot be replayed, "
 			"because it contains no evidence.",
 		.example = "vouch replay 7f3a0c5d11e2b496",
-		.yes = "the verdict is the same",
-		.no = "the verdict differs",
+		.yes = "the decision is the same",
+		.no = "the decision was corrected, or the verdict differs for "
+		      "an unknown reason",
 		.only_looks = 1,
 	},
 	{

@@ -132,86 +132,6 @@ static enum cli_status loss_explain_newest(struct cli *cli)
 	return decision;
 }
 
-/* --- comparing two verdicts --- */
-
-/* Also where both lack it. */
-static int are_equal(struct json_object *a, struct json_object *b,
-		     const char *const *keys)
-{
-	for (; *keys; keys++) {
-		if (!json_object_equal(json_object_object_get(a, *keys),
-				       json_object_object_get(b, *keys)))
-			return 0;
-	}
-	return 1;
-}
-
-/* One that says the same, or none that is about the same. */
-typedef int is_same(struct json_object *item, struct json_object *other);
-
-static int is_told(struct json_object *item, struct json_object *others,
-		   const char *const *about, is_same *same)
-{
-	int any = 0;
-
-	VOUCH_EACH_ELEMENT (other, others) {
-		if (!are_equal(item, other, about))
-			continue;
-		any = 1;
-		if (same(item, other))
-			return 1;
-	}
-	return !any;
-}
-
-static int are_told(struct json_object *items, struct json_object *others,
-		    const char *const *about, is_same *same)
-{
-	for (size_t i = 0; i < vouch__json_length(items); i++) {
-		if (!is_told(json_object_array_get_idx(items, i), others, about,
-			     same))
-			return 0;
-	}
-	return 1;
-}
-
-static int is_same_fact(struct json_object *fact, struct json_object *other)
-{
-	static const char *const keys[] = { "value", NULL };
-
-	return are_equal(fact, other, keys);
-}
-
-/* A fact that only one of them used is no difference: both had the same
- * evidence. */
-static int is_same_finding(struct json_object *finding,
-			   struct json_object *other)
-{
-	static const char *const keys[] = { "node", "outcome", "reason", NULL };
-	static const char *const about[] = { "fact", "node", NULL };
-
-	return are_equal(finding, other, keys) &&
-	       are_told(json_object_object_get(finding, "facts"),
-			json_object_object_get(other, "facts"), about,
-			is_same_fact);
-}
-
-int decision_is_same(const char *then, const char *now)
-{
-	static const char *const keys[] = { "decision",	 "cluster", "request",
-					    "candidate", "epoch",   "rule",
-					    NULL };
-	static const char *const about[] = { "rule", NULL };
-	VOUCH_OWNED_JSON(a) = json_tokener_parse(then);
-	VOUCH_OWNED_JSON(b) = json_tokener_parse(now);
-	struct json_object *before = json_object_object_get(a, "findings");
-	struct json_object *after = json_object_object_get(b, "findings");
-
-	return json_object_object_get(a, "decision") && are_equal(a, b, keys) &&
-	       are_told(before, after, about, is_same_finding) &&
-	       are_told(after, before, about, is_same_finding);
-}
-
 /* --- the commands --- */
 
 /* Reading needs the database user's identity, no more. */
@@ -396,27 +316,14 @@ static enum cli_status compare(struct cli *cli, const char *evidence,
 {
 	struct vouch_error error = { 0 };
 	char *verdict = NULL;
-	enum cli_status decision;
-	int same;
+	enum decision_match match;
 
 	if (vouch_decide(evidence, strlen(evidence), &verdict, &error) ==
 	    VOUCH_UNDECIDED)
 		return cli_fail(cli, &error);
-	same = strcmp(verdict, expected) == 0;
-	if (same)
-		(void)printf("the same verdict, byte for byte (%zu bytes)\n",
-			     strlen(verdict));
-	else if (decision_is_same(expected, verdict))
-		(void)printf("the same decision; only the wording differs in "
-			     "this release of vouch\n");
-	else
-		(void)printf("the verdict differs (P6-D1): now %zu bytes\n"
-			     "journalled: %snow:        %s",
-			     strlen(verdict), expected, verdict);
-	decision = same || decision_is_same(expected, verdict) ? CLI_DONE
-							       : CLI_REFUSED;
+	match = decision_compare(expected, verdict, stdout);
 	vouch_text_free(verdict);
-	return decision;
+	return match == DECISION_SAME ? CLI_DONE : CLI_REFUSED;
 }
 
 /* A file holds what 'vouch --output-as=json replay ID' printed: the journal's record

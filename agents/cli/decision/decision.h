@@ -46,13 +46,23 @@ enum cli_status record_journal_open(struct cli *cli,
  * caller's. CLI_DONE, or a message was written. */
 enum cli_status record_of_decision(struct cli *cli, const char *id,
 				   struct json_object **record);
+
+/* --- Replay (decision_compare.c) --- */
+
+enum decision_match {
+	DECISION_DIFFERS = 0, /* no correction explains the difference */
+	DECISION_CORRECTED,   /* a permit has become a veto, or the reverse */
+	DECISION_SAME,
+};
+
 /*
- * Compares two verdict documents. An earlier release may phrase a verdict
- * differently, give other advice, and lack a later rule. What must agree is the
- * decision, the candidate, the epoch, the vetoing rule, and what each rule
- * found about which node from which facts (P6-D1). Unreadable text agrees with
- * nothing.
+ * Compares a journalled verdict with today's, and prints the result. An earlier
+ * release may phrase a verdict differently, give other advice, and lack a later
+ * rule. What must agree is the decision, the candidate, the epoch, the vetoing
+ * rule, and what each rule found about which node from which facts (P6-D1). The
+ * exceptions are in corrections.h. Unreadable text agrees with nothing.
  */
-int decision_is_same(const char *then, const char *now);
+enum decision_match decision_compare(const char *then, const char *now,
+				     FILE *out);
 
 #endif
