@@ -590,6 +590,15 @@ struct vouch_cluster_ops {
 					       struct vouch_deadline,
 					       struct vouch_setup *,
 					       struct vouch_error *);
+	/* The first checks whether this node's CIB is on disk, which can take
+	 * seconds, and publishes the result. The second makes the same check,
+	 * and reads the other members' results. Both may be NULL. */
+	enum vouch_error_code (*unwritten_publish)(struct vouch_cluster *,
+						   struct vouch_deadline,
+						   struct vouch_error *);
+	enum vouch_error_code (*unwritten_observe)(
+		struct vouch_cluster *, struct vouch_deadline,
+		uint8_t is_unwritten[VOUCH_NODES_MAX], struct vouch_error *);
 	/* For vouch setup and vouch join. */
 	enum vouch_error_code (*site_observe)(struct vouch_cluster *,
 					      struct vouch_deadline,
