@@ -155,6 +155,8 @@ struct look {
 	struct vouch_setup setup;
 	enum vouch_answer managed;
 	struct vouch_fencing_list fencing;
+	/* 1: Pacemaker on that member has not written its CIB to disk. */
+	uint8_t has_unwritten_cib[VOUCH_NODES_MAX];
 	/* Is the database here of a version that vouch knows? UNKNOWN without a
 	 * reason: there is none here. */
 	enum vouch_answer version_known;

@@ -401,6 +401,19 @@ static void setup_read(struct vouch_context *context,
 		VOUCH_PRINT(snapshot->cluster_error, "%.200s", error.text);
 }
 
+static void cib_writes_check(struct vouch_context *context,
+			     struct vouch_deadline deadline,
+			     struct look *snapshot)
+{
+	if (!context->cluster || snapshot->cluster_error[0] != '\0' ||
+	    !context->cluster_ops->unwritten_observe)
+		return;
+	/* Only a CIB that was compared with its file is reported. */
+	(void)!context->cluster_ops->unwritten_observe(
+		context->cluster, deadline, snapshot->has_unwritten_cib,
+		VOUCH_IGNORED);
+}
+
 static void next_start_check(struct vouch_deadline deadline,
 			     struct look *snapshot)
 {
@@ -506,6 +519,7 @@ static void snapshot_fitness_check(struct vouch_context *context,
 	struct vouch_snapshot fencing;
 
 	setup_read(context, deadline, snapshot);
+	cib_writes_check(context, deadline, snapshot);
 	next_start_check(deadline, snapshot);
 	if (snapshot->version_known == VOUCH_YES)
 		servers_compare(context, deadline, primary, snapshot);

@@ -219,6 +219,20 @@ static void writers_record(const struct agent *agent)
 	vouch__writers_release(&writers);
 }
 
+/* vouch doctor on the other nodes reads the result. The check can take seconds,
+ * so the journal must not be locked meanwhile. */
+static void cib_writes_publish(struct agent *agent)
+{
+	struct vouch_context context = { .progress = agent_log };
+	struct vouch_error error = { 0 };
+
+	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK ||
+	    context.cluster_ops->unwritten_publish(
+		    context.cluster, agent->deadline, &error) != VOUCH_OK)
+		agent_log(error.text);
+	vouch__context_close(&context);
+}
+
 enum ocf_exitcode agent_renew(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -245,6 +259,8 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 			agent_site_request(agent);
 	}
 	vouch__context_close(&context);
+	if (context.cluster_ops && context.cluster_ops->unwritten_publish)
+		cib_writes_publish(agent);
 	if (code == VOUCH_OK) {
 		writers_record(agent);
 		return PCMK_OCF_OK;

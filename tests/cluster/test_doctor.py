@@ -8,7 +8,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import advisory  # noqa: E402
 from labtest import lab, main  # noqa: E402
+from witnessing import cib_writes_fail  # noqa: E402
 
 
 def doctor(it, node="n2"):
@@ -121,6 +123,21 @@ def fit_to_serve(report, it):
         it.sql(node, "SELECT pg_drop_replication_slot('backup')")
 
 
+def unwritten_cib(report, it):
+    it.on("n2", "cibadmin", "--bump")
+    it.on("n2", "cibadmin", "--modify", "--xml-text", '<cib admin_epoch="admin_epoch++"/>')
+    report.check("doctor: a new version of an unchanged CIB is no finding", doctor(it) == (0, {}))
+    cib_writes_fail(it, "n3")
+    it.on("n3", "crm_attribute", "--name", "write-failure", "--update", "repaired")
+    it.on("n3", "sh", "-c", advisory.MINUTE_END)
+    code, found = doctor(it, "n3")
+    report.check("doctor: Pacemaker writes no CIB after one failure, and that is found, exit 1",
+                 code == 1 and list(found) == ["cib-written"] and "on n3 " in found["cib-written"]["text"], (code, found))
+    it.wait_for("n2 reports the unwritten CIB of n3", lambda: doctor(it) == (1, found))
+    it.on("n3", "sh", "-c", found["cib-written"]["mend"].partition("on n3, run: ")[2])
+    report.check("doctor: the printed command makes Pacemaker write the CIB again", doctor(it, "n3") == doctor(it) == (0, {}))
+
+
 def examined(report):
     with lab("dr") as it:
         code, found = doctor(it)
@@ -135,6 +152,7 @@ def examined(report):
             code, found = doctor(it)
             report.check("doctor: %s is mended by what it says to type" % check, code == 0 and not found,
                          (code, found))
+        unwritten_cib(report, it)
         fit_to_serve(report, it)
         tested(report, it)
         checked_deeper(report, it)

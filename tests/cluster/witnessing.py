@@ -3,17 +3,35 @@
 """The steps that the tests of witnesses, receipts and announcements share."""
 import concurrent.futures
 import functools
+import time
 
 from labtest import PG_BIN, Failed, Lab, Report
 import vouchlab.lab
 
 NODES = ("n1", "n2", "n3")
+CIB_DIRECTORY = "/var/lib/pacemaker/cib"
+PACEMAKER_LOG = "/var/log/pacemaker/pacemaker.log"
 
 
 def power(it: Lab, verb: str, *nodes: str) -> None:
     """All at once, so that none fences another."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(functools.partial(it.run, "power", verb), nodes))
+
+
+def cib_writes_fail(it: Lab, *nodes: str) -> None:
+    """Makes one write of the CIB fail on each of those nodes. Pacemaker there then writes nothing until it is restarted, although
+    the directory is writable again. The failed write is that of an unused cluster property."""
+    def failures(node: str) -> int:
+        return int(it.on(node, "grep", "-c", "Disabling CIB disk writes after failure", PACEMAKER_LOG, check=False).stdout)
+
+    before = {node: failures(node) for node in nodes}
+    for node in nodes:
+        it.on(node, "chmod", "u-w", CIB_DIRECTORY)
+    it.on(nodes[0], "crm_attribute", "--name", "write-failure", "--update", str(time.time_ns()))
+    it.wait_for("Pacemaker has stopped writing the CIB", lambda: all(failures(node) > before[node] for node in nodes))
+    for node in nodes:
+        it.on(node, "chmod", "u+w", CIB_DIRECTORY)
 
 
 def commit(it: Lab, node: str, table: str, count: int) -> None:

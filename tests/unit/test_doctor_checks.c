@@ -295,6 +295,17 @@ static int warns(const char *id)
 	return 0;
 }
 
+static void an_unwritten_cib_names_its_node(void **state)
+{
+	(void)facts_well(state);
+	facts.has_unwritten_cib[0] = 1;
+	assert_int_equal(trouble(), 1);
+	assert_true(says("cib-written", DOCTOR_BAD));
+	VOUCH_EACH (finding, findings.list, findings.count)
+		if (finding->outcome == DOCTOR_BAD)
+			assert_non_null(strstr(finding->mend, "on n1, run: "));
+}
+
 /* Earlier releases passed these clusters, and programs read the exit code. */
 static void a_warning_fails_no_check(void **state)
 {
@@ -968,6 +979,7 @@ int main(void)
 		cmocka_unit_test_setup(nothing_known_is_not_well, facts_empty),
 		cmocka_unit_test_setup(all_well_is_well, facts_well),
 		cmocka_unit_test_setup(a_silent_cluster_is_unknown, facts_well),
+		cmocka_unit_test(an_unwritten_cib_names_its_node),
 		cmocka_unit_test(a_warning_fails_no_check),
 		cmocka_unit_test_setup(each_single_fault_is_named, facts_well),
 		cmocka_unit_test_setup(what_an_administrator_forgot_is_named, facts_well),

@@ -39,6 +39,14 @@ struct vouch_cluster {
 	uint64_t viewed_digest;
 };
 
+/* The output of the job that compares this node's CIB with its file. */
+struct vouch_cib_disk {
+	char version[VOUCH_NAME_SIZE]; /* of the CIB in memory */
+	int is_written;
+};
+
+extern const struct vouch_job vouch__cib_disk_check;
+
 /* The type of a function in the table. */
 #define VOUCH_IMPLEMENTS(member)                                               \
 	__typeof__(*((struct vouch_cluster_ops *)0)->member)
@@ -75,6 +83,8 @@ VOUCH_IMPLEMENTS(score_set) vouch__pacemaker_score_set;
 VOUCH_IMPLEMENTS(notes_tell) vouch__pacemaker_notes_publish;
 VOUCH_IMPLEMENTS(notes_observe) vouch__pacemaker_notes;
 VOUCH_IMPLEMENTS(stickiness_observe) vouch__pacemaker_stickiness;
+VOUCH_IMPLEMENTS(unwritten_publish) vouch__pacemaker_unwritten_publish;
+VOUCH_IMPLEMENTS(unwritten_observe) vouch__pacemaker_unwritten;
 VOUCH_IMPLEMENTS(site_observe) vouch__pacemaker_site;
 VOUCH_IMPLEMENTS(site_change) vouch__pacemaker_site_change;
 VOUCH_IMPLEMENTS(connections_test) vouch__pacemaker_connections_test;

@@ -380,3 +380,21 @@ int detect_failed_fencing(struct detection *it)
 	    device[0] ? device : "DEVICE", name);
 	return FOUND;
 }
+
+/* SIGPIPE enables the writes again, but only a change of the CIB causes one. */
+int detect_unwritten_cib(struct detection *it)
+{
+	if (!it->snapshot->has_unwritten_cib[it->node])
+		return NOT_FOUND;
+	say(it,
+	    "Pacemaker on %s has not written the current CIB to disk, so that "
+	    "node would start with an older CIB after a power failure",
+	    it->name);
+	fix(it,
+	    "Pacemaker stops writing the CIB after one failed write. Look for "
+	    "an error of pacemaker-based in Pacemaker's log on %s, and fix its "
+	    "cause. Then, on %s, run: kill -s PIPE $(pidof pacemaker-based) && "
+	    "crm_attribute --name last-lrm-refresh --update $(date +%%s)",
+	    it->name, it->name);
+	return FOUND;
+}

@@ -103,6 +103,7 @@ ROW(detect_standby_mode_until_reboot, EACH_FULL_NODE, CHECK("member-standby", "P
     .from = "cluster: standby")
 ROW(detect_failed_fencing, EACH_FULL_NODE, CHECK("fencing-failed", "P6-A1"),
     GROUPED)
+ROW(detect_unwritten_cib, EACH_FULL_NODE, CHECK("cib-written", "P6-A1"))
 
 /* The resource. */
 ROW(detect_foreign_resource, CLUSTER, CHECK("resource", "P6-A3"),

@@ -229,7 +229,7 @@ static uint64_t element_add(uint64_t digest, const xmlNode *element,
 						  : (const char *)part->name);
 	}
 	VOUCH_EACH_CHILD (child, element, NULL) {
-		if (!is_left_out(child, name))
+		if (!name || !is_left_out(child, name))
 			digest =
 				element_add(text_add(digest, "<"), child, name);
 	}
@@ -251,4 +251,11 @@ uint64_t vouch__cib_digest(const xmlNode *cib, const char *name)
 	if (configuration)
 		digest = element_add(digest, configuration, name);
 	return digest ? digest : 1;
+}
+
+uint64_t vouch__cib_whole_digest(const xmlNode *cib)
+{
+	const xmlNode *configuration = vouch__xml_first(cib, "configuration");
+
+	return configuration ? element_add(1, configuration, NULL) : 0;
 }

@@ -171,5 +171,7 @@ void vouch__record_unescape(char *text);
 
 /* Never 0. */
 uint64_t vouch__cib_digest(const xmlNode *cib, const char *name);
+/* Covers all of the configuration section, but not the CIB's version. */
+uint64_t vouch__cib_whole_digest(const xmlNode *cib);
 
 #endif

@@ -230,3 +230,53 @@ enum vouch_error_code vouch__pacemaker_journals(struct vouch_cluster *cluster,
 {
 	return texts_read(cluster, JOURNAL, deadline, list, error);
 }
+
+/* --- an unwritten CIB ----------------------------------------------------- */
+
+#define UNWRITTEN "unwritten"
+
+/* A report names the unwritten version, so the next change of the CIB outdates
+ * the report even if that node's agent no longer runs. */
+enum vouch_error_code
+vouch__pacemaker_unwritten_publish(struct vouch_cluster *cluster,
+				   struct vouch_deadline deadline,
+				   struct vouch_error *error)
+{
+	struct vouch_cib_disk disk;
+
+	VOUCH_TRY(vouch__job_run(cluster, &vouch__cib_disk_check, NULL, &disk,
+				 deadline, error));
+	return attribute_set(cluster, UNWRITTEN,
+			     disk.is_written ? "none" : disk.version, deadline,
+			     error);
+}
+
+enum vouch_error_code vouch__pacemaker_unwritten(
+	struct vouch_cluster *cluster, struct vouch_deadline deadline,
+	uint8_t is_unwritten[VOUCH_NODES_MAX], struct vouch_error *error)
+{
+	static const struct vouch_job job = {
+		"reading the reports of unwritten CIBs",
+		sizeof(struct vouch_disconnection_list), .work = query_work
+	};
+	struct query query = { .add = disconnection_add };
+	struct vouch_disconnection_list list;
+	struct vouch_cib_disk disk;
+
+	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, UNWRITTEN,
+			      cluster->name));
+	VOUCH_TRY(vouch__job_run(cluster, &vouch__cib_disk_check, NULL, &disk,
+				 deadline, error));
+	/* Without the reports, this node's own result still counts. */
+	(void)!vouch__job_run(cluster, &job, &query, &list, deadline,
+			      VOUCH_IGNORED);
+	for (uint32_t i = 0; i < cluster->member_count; i++) {
+		VOUCH_EACH (report, list.by, list.count)
+			if (strcasecmp(report->node, cluster->members[i]) == 0)
+				is_unwritten[i] =
+					strcmp(report->text, disk.version) == 0;
+		if (strcmp(cluster->members[i], cluster->node) == 0)
+			is_unwritten[i] = !disk.is_written;
+	}
+	return VOUCH_OK;
+}
