@@ -44,6 +44,8 @@ void cib_load(int node)
 {
 	const struct cluster_disk *disk = &cluster_disks[node];
 
+	cluster_faults.unwritten &= ~(cluster_faults.write_failed & NODE(node));
+	cluster_faults.write_failed &= ~NODE(node);
 	daemons[node].cib = (struct cib){ .admin_epoch = disk->admin_epoch,
 					  .epoch = disk->epoch,
 					  .configuration = disk->configuration,

@@ -66,6 +66,38 @@ LASTING_FAULT(fenced_late)
 LASTING_FAULT(only_paused)
 LASTING_FAULT(left_off)
 
+/* After one failed write, the CIB manager writes nothing until its restart. */
+static int cib_write_fail(struct sim_target target)
+{
+	unsigned nodes = 0;
+
+	EACH_NODE (node, struck_nodes(target) & ~cluster_faults.unwritten)
+		if (sim_pacemaker_runs(node))
+			nodes |= NODE(node);
+	cluster_faults.write_failed |= nodes;
+	return fault_begin(&cluster_faults.unwritten, nodes);
+}
+
+/* A power failure now loses each ring number that is not yet written back. */
+static int ring_unsynced_begin(struct sim_target target)
+{
+	EACH_NODE (node, struck_nodes(target))
+		corosync_write_back(node);
+	return fault_begin(&cluster_faults.ring_unsynced, struck_nodes(target));
+}
+
+static void ring_number_lose(int node)
+{
+	struct cluster_disk *disk = &cluster_disks[node];
+
+	if (!(cluster_faults.ring_unsynced & NODE(node)))
+		disk->durable_ring_sequence = disk->ring_sequence;
+	if (disk->ring_sequence != disk->durable_ring_sequence)
+		sim_trace(node, "the ring number falls from %" PRIu64 " to %" PRIu64,
+			  disk->ring_sequence, disk->durable_ring_sequence);
+	disk->ring_sequence = disk->durable_ring_sequence;
+}
+
 /* --- the daemons ---------------------------------------------------------- */
 
 static int pacemaker_kill(struct sim_target target)
@@ -309,6 +341,8 @@ static void configuration_push(struct sim_target target)
 static const struct sim_event events[] = {
 	{ "cib-lag", 12, lagging_begin, lagging_end, 0 },
 	{ "cib-unwritten", 6, unwritten_begin, unwritten_end, 0 },
+	{ "cib-write-error", 5, cib_write_fail, NULL, 0 },
+	{ "ring-unsynced", 5, ring_unsynced_begin, NULL, 0 },
 	{ "cib-unresponsive", 3, unresponsive_begin, unresponsive_end, 0 },
 	{ "attrd-fails", 0, without_attrd_begin, without_attrd_end, 0 },
 	{ "cib-save-and-push", 6, configuration_save, configuration_push, 0 },
@@ -354,6 +388,7 @@ static void power(int node, int is_on)
 		sim_timer(node, BOOT_MS + sim_random(BOOT_MS), daemons_start,
 			  0);
 	} else {
+		ring_number_lose(node);
 		executor_reset(node);
 		corosync_stop(node);
 	}

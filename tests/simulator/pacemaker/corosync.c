@@ -6,6 +6,7 @@
 #include "pacemaker/daemons.h"
 
 enum { JOIN_MS = 300, TOKEN_MS = 1000, CONSENSUS_MS = 6000 };
+enum { WRITE_BACK_MS = 35000 };
 
 const char *set_text(unsigned set)
 {
@@ -81,6 +82,15 @@ int corosync_delivers(int node)
 	       (ring->token != SIM_NO_NODE && reaches(node, NODE(ring->token)));
 }
 
+void corosync_write_back(int node)
+{
+	struct cluster_disk *disk = &cluster_disks[node];
+
+	if (sim_now() - disk->ring_ms > WRITE_BACK_MS &&
+	    !(cluster_faults.ring_unsynced & NODE(node)))
+		disk->durable_ring_sequence = disk->ring_sequence;
+}
+
 static void ring_form(unsigned members)
 {
 	struct ring *ring =
@@ -104,8 +114,11 @@ static void ring_form(unsigned members)
 		it->ever_seen |= members;
 		it->has_news = 1;
 	}
-	EACH_NODE (node, members)
+	EACH_NODE (node, members) {
+		corosync_write_back(node);
 		cluster_disks[node].ring_sequence = ring->sequence;
+		cluster_disks[node].ring_ms = sim_now();
+	}
 	/* A ring is installed only after its members have the same messages. */
 	cluster_faults.lagging &= ~members;
 	ring->cib.dc = set_draw(dcs);

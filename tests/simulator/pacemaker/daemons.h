@@ -189,6 +189,9 @@ struct daemons {
 
 struct cluster_disk {
 	uint64_t ring_sequence, admin_epoch, epoch;
+	/* Corosync does not sync the ring number that it wrote at `ring_ms`. */
+	uint64_t durable_ring_sequence;
+	int64_t ring_ms;
 	struct configuration configuration;
 };
 
@@ -196,6 +199,8 @@ struct cluster_disk {
 struct cluster_faults {
 	unsigned lagging, unwritten, unresponsive, unnotified, without_attrd;
 	unsigned unfenceable, fenced_late, only_paused, left_off;
+	unsigned write_failed; /* `unwritten`, until Pacemaker is restarted */
+	unsigned ring_unsynced;
 };
 
 extern struct daemons daemons[SIM_NODES_MAX];
@@ -205,6 +210,8 @@ extern struct cluster_faults cluster_faults;
 /* corosync.c */
 void corosync_start(int node);
 void corosync_stop(int node);
+/* Makes the ring number durable if Linux has had the time to write it back. */
+void corosync_write_back(int node);
 /* Call it whenever a node may have become reachable or unreachable. */
 void corosync_review(void);
 int corosync_has_quorum(int node);
