@@ -119,7 +119,8 @@ static void a_correction_excuses_nothing_else(void **state)
 		const char *then, *now;
 		enum decision_match match;
 	} pairs[] = {
-		{ VETO("420", "", HOLDS("100") "," ROGUE), veto, DECISION_SAME },
+		{ VETO("420", "", HOLDS("100") "," ROGUE), veto,
+		  DECISION_SAME },
 		{ VETO("420", "", ROGUE), permit, DECISION_CORRECTED },
 		{ PERMIT("2", NO_ROW), permit, DECISION_SAME },
 		{ PERMIT("3", NO_ROW), permit, DECISION_DIFFERS },
@@ -137,7 +138,8 @@ static void a_correction_excuses_nothing_else(void **state)
 		  veto, DECISION_DIFFERS },
 		/* The corrected rule has found the same. */
 		{ VETO("420", "", ROGUE "," HOLDS("540")),
-		  VETO("420", "", ROGUE "," UNPROVEN("540")), DECISION_DIFFERS },
+		  VETO("420", "", ROGUE "," UNPROVEN("540")),
+		  DECISION_DIFFERS },
 	};
 
 	(void)state;
@@ -166,7 +168,8 @@ static int has_failed_replay(const char *line)
 	has_failed = compared(journalled, verdict) !=
 		     (now == before ? DECISION_SAME : DECISION_CORRECTED);
 	if (has_failed)
-		print_error("%s: %s", vouch__json_text(record, "case"), printed);
+		print_error("%s: %s", vouch__json_text(record, "case"),
+			    printed);
 	vouch_text_free(verdict);
 	return has_failed;
 }

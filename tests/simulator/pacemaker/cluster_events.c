@@ -93,7 +93,8 @@ static void ring_number_lose(int node)
 	if (!(cluster_faults.ring_unsynced & NODE(node)))
 		disk->durable_ring_sequence = disk->ring_sequence;
 	if (disk->ring_sequence != disk->durable_ring_sequence)
-		sim_trace(node, "the ring number falls from %" PRIu64 " to %" PRIu64,
+		sim_trace(node,
+			  "the ring number falls from %" PRIu64 " to %" PRIu64,
 			  disk->ring_sequence, disk->durable_ring_sequence);
 	disk->ring_sequence = disk->durable_ring_sequence;
 }
