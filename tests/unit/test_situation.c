@@ -705,6 +705,20 @@ static void a_lost_primary_is_being_switched_off(void **state)
 	resource.done_s = scene.now_s - 200;
 	assert_string_equal(summary_text(), "at-work");
 	assert_false(mentions("No action is needed"));
+	/* n1 is back, and its server does not start. */
+	resource.done_s = scene.now_s - 10;
+	evidence.nodes[N1].online = VOUCH_YES;
+	evidence.fencing.entries[0].state = VOUCH_FENCING_SUCCEEDED;
+	evidence.fencing.entries[0].completed_s = scene.now_s - 30;
+	evidence.fencing.entries[1] = evidence.fencing.entries[0];
+	evidence.fencing.entries[1].completed_s = scene.now_s - 3600;
+	evidence.fencing.count = 2;
+	assert_string_equal(summary_text(), "at-work");
+	assert_true(mentions("No action is needed"));
+	evidence.fencing.entries[1].completed_s = scene.now_s - 200;
+	assert_string_equal(summary_text(), "at-work");
+	assert_true(mentions("n1 has been fenced repeatedly"));
+	assert_false(mentions("No action is needed"));
 }
 
 /* Only a record in an older CIB names n3, so nothing is collected about it. */
@@ -731,6 +745,10 @@ static void a_promotion_that_nobody_asks_for_is_asked_for(void **state)
 	resource.nodes[1].action[0] = '\0';
 	resource.done_s = scene.now_s - 30;
 	assert_string_equal(summary_text(), "next");
+	/* Another node's clock is an hour ahead. */
+	resource.done_s = scene.now_s + 3600;
+	evidence.fencing.entries[0].completed_s = resource.done_s;
+	assert_string_equal(summary_text(), "not-asked");
 }
 
 static void a_refusal_is_reported_with_its_reason(void **state)

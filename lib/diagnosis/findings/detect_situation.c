@@ -13,6 +13,7 @@
 enum {
 	JUST_S = 20, /* a failover takes less, and a monitor comes every 10 s */
 	AT_WORK_S = 10,	 /* between two steps of the cluster manager */
+	FENCING_LOOP_S = 1200,
 	PATIENCE_S = 60, /* until it would have begun to act */
 };
 
@@ -458,19 +459,39 @@ int detect_replay_stands(struct detection *it)
 }
 
 /* Returns the time of the last event to which Pacemaker responds with a
- * promotion. */
+ * promotion. A time far in the future is from a wrong clock. */
 static uint64_t last_event_s(const struct vouch_scene *scene)
 {
 	const struct vouch_fencing_history *history = &scene->evidence->fencing;
-	uint64_t last = scene->resource->done_s;
+	const uint64_t limit = scene->now_s + PATIENCE_S;
+	uint64_t last =
+		scene->resource->done_s < limit ? scene->resource->done_s : 0;
 
 	if (scene->gone_s > 0 && scene->now_s - scene->gone_s > last)
 		last = scene->now_s - scene->gone_s;
 	for (uint32_t i = 0; i < history->count; i++) {
-		if (history->entries[i].completed_s > last)
+		if (history->entries[i].completed_s > last &&
+		    history->entries[i].completed_s < limit)
 			last = history->entries[i].completed_s;
 	}
 	return last;
+}
+
+/* A server that can neither start nor stop has its node fenced after each boot.
+ */
+int detect_fencing_loop(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const struct vouch_fencing_history *history = &scene->evidence->fencing;
+	const struct vouch_node *node = &scene->evidence->nodes[it->node];
+	int count = 0;
+
+	VOUCH_EACH (entry, history->entries, history->count)
+		count += entry->node == it->node &&
+			 entry->state == VOUCH_FENCING_SUCCEEDED &&
+			 entry->completed_s + FENCING_LOOP_S > scene->now_s;
+	return count > 1 && node->online == VOUCH_YES &&
+	       node->probe.condition != VOUCH_PRESENT && detect_at_work(it);
 }
 
 int detect_stalled(struct detection *it)

@@ -608,6 +608,11 @@ ROW(detect_all_await_fix, ONCE, FIRST_LINE(310, "kept-down"),
 	      "On @n: @q",
 	      "Fix the cause. PostgreSQL then starts automatically." },
     .from = "rule 600 READY_ABSENT")
+ROW(detect_fencing_loop, EACH_NODE, FIRST_LINE(316, "at-work"),
+    .says = { "No primary@s: @n @has been fenced repeatedly, and Pacemaker is "
+	      "starting the database again.",
+	      "If this persists, check the storage and the server log on @n." },
+    .from = "cluster: fencing history")
 ROW(detect_stalled, ONCE, FIRST_LINE(318, "at-work"),
     .says = { "No primary@s: an operation of Pacemaker is pending, and none has "
 	      "finished for two minutes.",
