@@ -3,6 +3,32 @@
 #ifndef VOUCH_SIMULATOR_EXCEPTIONS_H
 #define VOUCH_SIMULATOR_EXCEPTIONS_H
 
+/* --- oracle.c --- */
+
+/*
+ * Each excuse for a lost commit or a split brain has its name in the summary,
+ * and the words of contrib/doc/guarantee.md that state it. test_excuses finds
+ * those words in that page, and runs a script for each excuse.
+ */
+/* clang-format off */
+#define EXCUSES(ROW) \
+	ROW(ACCEPTED_LOSS, "an operator accepted data loss", \
+	    "[accept data loss](data-loss.md)") \
+	ROW(READ_WITHOUT_MODULE, "a read without the server module", \
+	    "With synchronous replication and the [server module]") \
+	ROW(MANUAL_PRIMARY, "a manual primary that no agent reported", \
+	    "Commits on a server that you started or promoted manually") \
+	ROW(ROLLBACK, "a rollback that no recorded position shows", \
+	    "a virtual machine that you roll back to a snapshot") \
+	ROW(FALSE_FENCING, "false fencing with k=0", \
+	    "had `k=0` when it was reported as fenced") \
+	ROW(ERASED_SUCCESSOR, "false fencing, and an erased successor with k=0", \
+	    "the successor has continued with `k=0`, and then loses its disk")
+/* clang-format on */
+
+/* Returns true if there has been a primary whose grant needed no majority. */
+int oracle_has_minority_grant(void);
+
 /* --- outages.c --- */
 
 enum outage_cause {
@@ -11,6 +37,7 @@ enum outage_cause {
 	CAUSE_BACKUP,
 	CAUSE_MANUAL_START,
 	CAUSE_MANUAL_PROMOTION,
+	CAUSE_MINORITY_GRANT,
 	CAUSE_NO_MANAGER,
 	CAUSE_TIMELINE_REUSED,
 	CAUSE_STATE_FILE,

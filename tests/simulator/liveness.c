@@ -170,12 +170,10 @@ void cluster_recover(void)
 			continue;
 		if (provable == SIM_NO_NODE && outage_accept())
 			return;
-		if (provable == SIM_NO_NODE) {
+		if (provable == SIM_NO_NODE)
 			state_files_repair();
-			reused_epoch_repair();
-		} else if (round > REPAIRS_MIN) {
+		else if (round > REPAIRS_MIN)
 			refusal_end();
-		}
 	}
 	outage_report();
 }

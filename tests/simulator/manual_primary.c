@@ -9,8 +9,7 @@
 #include "postgresql/server.h"
 #include "schedule.h"
 
-/* Until then a power failure can take the record (limits.md, "Operator actions
- * and lost records"). */
+/* Until Pacemaker has written the CIB, a power failure can take the record. */
 enum { DURABLE_MS = 1000, WATCH_MS = 20 };
 
 static struct manual_run {

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The clients, and what they may expect. The safety checks use only what a
- * client can see. Each exception names its place in contrib/doc/limits.md.
+ * client can see. exceptions.h lists all that they excuse.
  */
 #include "exceptions.h"
+#include "pacemaker/daemons.h"
 #include "postgresql/server.h"
 #include "schedule.h"
 
@@ -12,25 +13,34 @@
 /* The last commits are kept for the periodic client, which proves liveness. */
 enum { COMMIT_PAUSE_MS = 4000, COMMITS_RESERVED = 600 };
 
+#define EXCUSE_ID(id, name, words) EXCUSE_##id,
+#define EXCUSE_NAME(id, name, words) [EXCUSE_##id] = name,
+enum excuse { NO_EXCUSE, EXCUSES(EXCUSE_ID) };
+static const char *const excuse_names[] = { EXCUSES(EXCUSE_NAME) };
+
 static struct commit {
 	int64_t began;
 	int node;
-	int is_acknowledged, is_read, is_exposed, is_given_up, is_rolled_back;
+	int is_acknowledged, is_read, is_exposed, is_given_up;
+	int is_asynchronous; /* a client saw it while k was 0 */
+	/* What has happened to the commit, apart from faults of vouch. */
+	int is_abandoned, is_rolled_back, is_erased, is_of_resumed;
 	/* The first later primary that lacked it, plus one. */
 	int lacked_by;
-	unsigned manual_run;   /* 0 if vouch has promoted the server */
-	const char *exception; /* why vouch does not guarantee this commit */
+	unsigned manual_run; /* 0 if vouch has promoted the server */
 } commits[SIM_COMMITS_MAX];
 static int commit_count = 1;
 static int64_t last_served = -1;
 
 static struct {
 	int promotion; /* rises with each promotion in the cluster */
-	int is_falsely_fenced;
+	/* These four describe the node since its last promotion. */
+	int has_minority_grant, is_falsely_fenced;
+	int was_fenced_with_k0, is_given_up;
 	int can_detect_rollback;
 	uint64_t recorded_lsn; /* of the rolled-back node, or 0 */
 } nodes[SIM_NODES_MAX];
-static int promotions, rolled_back, has_lost_grant;
+static int promotions, rolled_back, has_lost_grant, has_minority_grant;
 /* The latest promotion whose primary has acknowledged a commit, and when. */
 static struct {
 	int promotion, node;
@@ -102,15 +112,43 @@ int clients_are_served(int64_t since)
 
 /* --- safety --------------------------------------------------------------- */
 
-static void exception_count(const char *exception)
+static void excuse_count(enum excuse excuse)
 {
-	static const char *last;
+	static enum excuse last;
 
-	if (exception != last) {
-		sim_trace(SIM_NO_NODE, "outside the guarantee: %s", exception);
-		count_of("exception: %s", exception);
+	if (excuse != last) {
+		sim_trace(SIM_NO_NODE, "outside the guarantee: %s",
+			  excuse_names[excuse]);
+		count_of("exception: %s", excuse_names[excuse]);
 	}
-	last = exception;
+	last = excuse;
+}
+
+/* A grant needs no majority with two members, or if a minority has quorum. An
+ * operator's assertion matters only to such a minority. */
+static void majority_review(int node)
+{
+	const char *members = sim_resource_parameter(node, "members");
+	int count = 0, online = 0;
+
+	if (sim_is_standalone || !members || !daemons[node].ring)
+		return;
+	EACH_NODE (other, ALL_NODES) {
+		if (!strstr(members, sim_nodes[other].name))
+			continue;
+		count++;
+		online += daemons[other].ring == daemons[node].ring &&
+			  sim_pacemaker_runs(other);
+	}
+	if (count <= 2 ||
+	    (2 * online <= count && !daemons[node].ring->is_broken &&
+	     corosync_has_quorum(node)))
+		has_minority_grant = nodes[node].has_minority_grant = 1;
+}
+
+int oracle_has_minority_grant(void)
+{
+	return has_minority_grant;
 }
 
 static uint64_t wal_end(int node)
@@ -147,27 +185,37 @@ static int is_rollback_detectable(int candidate)
 	return 0;
 }
 
-/* See "A server that was started manually". */
-static void manual_excuse(struct commit *commit)
+/* Only these two cases excuse a split brain. */
+static enum excuse writer_excuse(const struct commit *commit)
 {
 	if (commit->manual_run && !manual_run_is_covered(commit->manual_run))
-		commit->exception = "a manual primary that no agent reported";
+		return EXCUSE_MANUAL_PRIMARY;
+	return commit->is_of_resumed ? EXCUSE_FALSE_FENCING : NO_EXCUSE;
+}
+
+static enum excuse loss_excuse(const struct commit *commit, int primary)
+{
+	if (commit->is_abandoned)
+		return EXCUSE_ACCEPTED_LOSS;
+	if (commit->is_erased)
+		return EXCUSE_ERASED_SUCCESSOR;
+	if (commit->is_rolled_back && !is_rollback_detectable(primary))
+		return EXCUSE_ROLLBACK;
+	return writer_excuse(commit);
 }
 
 static void loss_judge(struct commit *commit, int primary)
 {
-	manual_excuse(commit);
-	if (commit->is_rolled_back && !is_rollback_detectable(primary))
-		commit->exception =
-			"a rollback that no recorded position shows";
-	if (!commit->exception)
+	const enum excuse excuse = loss_excuse(commit, primary);
+
+	if (!excuse)
 		sim_fail("data loss",
 			 "%s %s commit %d of %.3f, and the primary %s lacks it",
 			 sim_nodes[commit->node].name,
 			 commit->is_read ? "showed" : "acknowledged",
 			 (int)(commit - commits), (double)commit->began / 1000,
 			 sim_nodes[primary].name);
-	exception_count(commit->exception);
+	excuse_count(excuse);
 	commit->is_given_up = 1;
 }
 
@@ -187,7 +235,8 @@ static void primary_check(int node)
 
 void sim_oracle_promoted(int node)
 {
-	nodes[node].is_falsely_fenced = 0;
+	nodes[node].is_falsely_fenced = nodes[node].was_fenced_with_k0 = 0;
+	nodes[node].has_minority_grant = nodes[node].is_given_up = 0;
 	sim_timer(SIM_NO_NODE, 0, client_wake, 0);
 	sim_timer(SIM_NO_NODE, sim_random(300), client_wake, 0);
 	if (sim_server_is_manual(node)) {
@@ -196,10 +245,24 @@ void sim_oracle_promoted(int node)
 	}
 	nodes[node].promotion = ++promotions;
 	sim_count("promotions");
+	majority_review(node);
 	primary_check(node);
-	for (int i = 1; i < commit_count; i++)
+	for (int i = 1; i < commit_count; i++) {
 		if (commits[i].is_exposed && commits[i].lacked_by)
-			exception_count("a read without the server module");
+			excuse_count(EXCUSE_READ_WITHOUT_MODULE);
+		/* A new history without this commit has not begun. */
+		if (commits[i].is_abandoned && sim_server_has_commit(node, i))
+			commits[i].is_abandoned = 0;
+	}
+}
+
+/* Only an accepted loss replaces a primary with k=0. The k that the resumed
+ * primary has later excuses nothing. */
+static void asynchronous_note(struct commit *commit, int node)
+{
+	commit->is_asynchronous = 1;
+	commit->is_of_resumed =
+		nodes[node].was_fenced_with_k0 && nodes[node].is_given_up;
 }
 
 /* A read promises as much as an acknowledgement, but only with the module. */
@@ -216,9 +279,8 @@ void sim_oracle_read(int node, int number)
 	}
 	sim_trace(node, "shows the unacknowledged commit %d", number);
 	commit->is_read = 1;
-	if (pg_copies_required(run) == 0 && run->phase == PG_PRIMARY &&
-	    nodes[node].is_falsely_fenced)
-		commit->exception = "false fencing with k=0";
+	if (pg_copies_required(run) == 0 && run->phase == PG_PRIMARY)
+		asynchronous_note(commit, node);
 	if (commit->lacked_by && nodes[node].promotion < promotions)
 		loss_judge(commit, commit->lacked_by - 1);
 }
@@ -233,8 +295,11 @@ void sim_oracle_acknowledged(int node, int number, int k)
 	commit->is_acknowledged = 1;
 	if (sim_server_is_manual(node))
 		commit->manual_run = pg_servers[node].run.id;
-	else if (k == 0 && nodes[node].is_falsely_fenced)
-		commit->exception = "false fencing with k=0";
+	else if (k == 0)
+		asynchronous_note(commit, node);
+	/* A live change of the contract makes a grant, too. */
+	if (!sim_server_is_manual(node))
+		majority_review(node);
 	if (commit->lacked_by)
 		loss_judge(commit, commit->lacked_by - 1);
 	if (nodes[node].promotion > serving.promotion) {
@@ -243,13 +308,12 @@ void sim_oracle_acknowledged(int node, int number, int k)
 		serving.since = sim_now();
 		primary_check(node);
 	} else if (node != serving.node && commit->began >= serving.since) {
-		manual_excuse(commit);
-		if (!commit->exception)
+		if (!writer_excuse(commit))
 			sim_fail("split brain",
 				 "%s and %s both acknowledge commits",
 				 sim_nodes[node].name,
 				 sim_nodes[serving.node].name);
-		exception_count(commit->exception);
+		excuse_count(writer_excuse(commit));
 	}
 	if (commit->began > last_served && !sim_server_is_manual(node))
 		last_served = commit->began;
@@ -265,17 +329,35 @@ void oracle_finish(void)
 
 /* --- what lies outside the guarantee -------------------------------------- */
 
+/* During a change, the former and the announced contract both apply. */
+static int has_k0(const struct pg_run *run)
+{
+	const struct pg_row *row =
+		run->acknowledged ? pg_row_find(run->acknowledged, PG_CONTRACTS,
+						SIM_NO_NODE)
+				  : NULL;
+
+	return run->contract.k == 0 ||
+	       (pg_has_module(run) &&
+		(run->module.checkpointer.contract.k == 0 ||
+		 (row && row->contract.k == 0)));
+}
+
+/* Once the node has a successor, a further fencing changes nothing. */
 void sim_oracle_falsely_fenced(int node)
 {
 	nodes[node].is_falsely_fenced = 1;
+	if (nodes[node].promotion == promotions)
+		nodes[node].was_fenced_with_k0 = sim_server_is_primary(node) &&
+						 has_k0(&pg_servers[node].run);
 }
 
-/* See "Operator actions and lost records". */
 void sim_oracle_loss_accepted(int node)
 {
 	for (int i = 1; i < commit_count; i++)
-		if (!sim_server_has_commit(node, i))
-			commits[i].exception = "an operator accepted data loss";
+		commits[i].is_abandoned |= !sim_server_has_commit(node, i);
+	EACH_NODE (other, ALL_NODES & ~NODE(node))
+		nodes[other].is_given_up = 1;
 }
 
 /* Returns the position that the witness has recorded, if the node has less WAL
@@ -342,9 +424,9 @@ static void successor_forget(int node)
 	for (int i = 1; i < commit_count; i++) {
 		if (commits[i].lacked_by == node + 1)
 			commits[i].lacked_by = 0;
-		if (commits[i].node == node && !sim_server_has_commit(!node, i))
-			commits[i].exception = "false fencing, and an erased "
-					       "successor with k=0";
+		commits[i].is_erased = commits[i].node == node &&
+				       commits[i].is_asynchronous &&
+				       !sim_server_has_commit(!node, i);
 	}
 	serving.promotion = 0;
 }
@@ -360,7 +442,8 @@ void oracle_roll_back(int node, int is_recent)
 {
 	const int was_missed = has_missed(!node, node);
 
-	has_lost_grant = is_only_witness(node);
+	has_lost_grant =
+		nodes[node].has_minority_grant && is_only_witness(node);
 	for (int i = 1; i < commit_count; i++)
 		commits[i].is_rolled_back = sim_server_has_commit(node, i);
 	MODELS_CALL(rollback, node);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The lasting vetoes that the manual states, and what must have caused them. */
 #include "exceptions.h"
+#include "pacemaker/daemons.h"
 #include "postgresql/server.h"
 #include "schedule.h"
 
@@ -23,6 +24,9 @@ static const struct {
 	/* status-messages.md, "The nodes have different data or records" */
 	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
 				     { 410, 420 } },
+	/* vetoed-promotion.md, "Two promotions have the same epoch" */
+	[CAUSE_MINORITY_GRANT] = { "the epoch of a minority's grant was reused",
+				   { 150, 410 } },
 	/* without-pacemaker.md, on reused epochs */
 	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
 	[CAUSE_TIMELINE_REUSED] = { "manager=none has reused a timeline",
@@ -70,8 +74,30 @@ static int has_reused_timeline(void)
 	return 0;
 }
 
+/* Returns true if a CIB grants the last epoch of a WAL to another node. */
+static int has_rival_grant(void)
+{
+	VOUCH_EACH (server, pg_servers, sim_node_count) {
+		const struct configuration *it =
+			&daemons[server->node].cib.configuration;
+		const struct pg_record *wal = server->data.written;
+		const struct pg_row *row =
+			wal ? pg_row_find(wal, PG_EPOCHS, SIM_NO_NODE) : NULL;
+
+		VOUCH_EACH (grant, it->grants, row ? it->grant_count : 0)
+			if ((*grant)->epoch == row->epoch &&
+			    (*grant)->outcome != VOUCH_GRANT_VOID &&
+			    sim_node_find((*grant)->holder) != row->node)
+				return 1;
+	}
+	return 0;
+}
+
 static int is_present(enum outage_cause cause)
 {
+	if (cause == CAUSE_MINORITY_GRANT)
+		return oracle_has_minority_grant() &&
+		       (has_reused_timeline() || has_rival_grant());
 	if (cause == CAUSE_NO_MANAGER)
 		return sim_is_standalone;
 	if (cause == CAUSE_TIMELINE_REUSED)

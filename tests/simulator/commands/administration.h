@@ -23,6 +23,8 @@ int command_start(int node, const char *format, ...) SIM_PRINTF(2);
 #define REASON " --reason=simulated"
 /* Returns true while any command runs. */
 int commands_run(void);
+/* Returns true if the command that was started last has ended with success. */
+int command_has_succeeded(void);
 /* Returns the target, or the other node if the target is the primary. */
 int standby_of(struct sim_target target);
 
@@ -31,7 +33,9 @@ int runbook_accept_loss(struct sim_target target);
 /* A backup is restored on the target, and replaces the database. */
 int runbook_bootstrap(struct sim_target target);
 void runbook_abandon(void);
-/* During an outage: does nothing unless two promotions have the same epoch. */
-void reused_epoch_repair(void);
+/* Repairs disks, links and fence devices. Nodes stay off, and every setting
+ * stays as it is. In half of the schedules, one node that is off is destroyed.
+ */
+void hardware_repair(void);
 
 #endif

@@ -15,6 +15,7 @@ int real_cli_main(int argc, char **argv);
 enum { ARGUMENTS_MAX = 16, COMMANDS_MAX = 32 };
 
 static pid_t commands[COMMANDS_MAX];
+static const char *last_started, *last_succeeded; /* their argv[1] */
 static char lost_primary[VOUCH_NAME_SIZE];
 
 int sim_cli_main(int argc, char **argv)
@@ -64,6 +65,8 @@ static void command_report(int node, intptr_t name, int status,
 	char figure[64];
 
 	(void)reason;
+	if (status == 0 && (const char *)name == last_started)
+		last_succeeded = last_started;
 	sim_verdict("command %s %d", sim_nodes[node].name, status);
 	VOUCH_PRINT(figure, "command: %s %s", (const char *)name,
 		    status == 0 ? "succeeded" : "did not succeed");
@@ -84,6 +87,7 @@ int sim_command_run(int node, const char *line)
 	rest = strdup(line);
 	for (int i = 1; rest && i < ARGUMENTS_MAX; i++)
 		argv[i] = strsep(&rest, " ");
+	last_started = argv[1];
 	*slot = sim_process_start(
 		&(struct sim_program){ .node = node,
 				       .name = "vouch",
@@ -106,6 +110,11 @@ int command_start(int node, const char *format, ...)
 		return 0;
 	sim_trace(node, "vouch %s", line);
 	return 1;
+}
+
+int command_has_succeeded(void)
+{
+	return last_started && last_succeeded == last_started;
 }
 
 int commands_run(void)

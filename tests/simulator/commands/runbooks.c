@@ -77,19 +77,24 @@ static void down_assert(void)
 	event_apply("assert-down", current.target.node);
 }
 
-/* This is also how an interrupted command is resumed. */
 static void loss_accept(void)
 {
-	if (sim_primary() == SIM_NO_NODE)
-		(void)command_start(current.target.node,
-				    "accept-loss --yes" REASON);
+	(void)command_start(current.target.node, "accept-loss --yes" REASON);
+}
+
+/* The step after this one repeats an interrupted command. */
+static void success_end(void)
+{
+	if (command_has_succeeded())
+		runbook_abandon();
 }
 
 int runbook_accept_loss(struct sim_target target)
 {
-	static runbook_step *const steps[] = { contract_lower, primary_destroy,
-					       down_assert,    loss_accept,
-					       loss_accept,    NULL };
+	static runbook_step *const steps[] = {
+		contract_lower, primary_destroy, down_assert, loss_accept,
+		success_end,	loss_accept,	 NULL
+	};
 
 	target.node = standby_of(target);
 	return runbook_begin(steps, target);
@@ -110,15 +115,14 @@ static void backup_restore(void)
 
 static void bootstrap(void)
 {
-	if (sim_primary() == SIM_NO_NODE)
-		(void)command_start(current.target.node,
-				    "bootstrap --yes" REASON);
+	(void)command_start(current.target.node, "bootstrap --yes" REASON);
 }
 
 int runbook_bootstrap(struct sim_target target)
 {
 	static runbook_step *const steps[] = { resource_disable, backup_restore,
-					       bootstrap, bootstrap, NULL };
+					       bootstrap,	 success_end,
+					       bootstrap,	 NULL };
 
 	return runbook_begin(steps, target);
 }

@@ -22,6 +22,9 @@ HARMFUL = {
         Change("lib/evidence/collect.c", "collect_once", "vouch__collect_text_order(collection);",
                "vouch__collect_text_order(collection); vouch__collect_disconnections(collection, published);"),
         Change("lib/kernel/resume.c", "is_detached", "facts->order < evidence->nodes[node].probe.order", "1")]),
+    "a live change ignores a suspension": ("false-fencing-then-lowered", [Change(
+        "lib/authority/live_change.c", "evidence_collect", "suspension_collect(it, evidence);",
+        "suspension_collect(it, evidence); evidence->resume.suspended = VOUCH_UNKNOWN;")]),
     "a lower k needs no receipts": ("missed-lowering", [Change(RECEIPT, "keeps_contract", "k <= offered->k &&", "")]),
     "a switchover needs no receipts": ("missed-after-seal", [Change(RECEIPT, "is_foreseeable", "!vouch__has_seal(evidence, grant) &&", "")]),
     "the former primary gives no receipt": (
