@@ -73,10 +73,8 @@ PARTS = {
     "code": [
         *(Step(suite, "tests/run " + suite, is_alone=True, may_skip=True) for suite in ("unit", "sanitizers")),
         *(Step(suite, "tests/run " + suite, is_alone=True) for suite in ("analyzer", "cases", "model", "bench", "proofs", "simulator")),
-        # With the suite, the simulator runs for about 20 minutes.
-        campaign("simulate", "SCHEDULES=12000 COVERED=3000 SEED=2000"),
-        Step("simulator/module", "build/tree/tests/simulator/simulate --seed 1000001000 --schedules 4000 --jobs $(nproc)",
-             is_alone=True, prints_checks=False),
+        # With the suite, the simulator runs for about 25 minutes. The empty SEED takes the seeds from the commit's hash.
+        campaign("simulate", "SCHEDULES=15000 COVERED=3000 SEED="),
     ],
     "packages": [
         *on_nodes(UPGRADES),

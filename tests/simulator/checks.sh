@@ -9,6 +9,19 @@ failed=0
 
 simulate() { "${TOP_BUILDDIR:-$here/../../build/tree}/tests/simulator/simulate" "$@" 2>&1; }
 
+# Prints SEED, or else a seed from the commit's hash. That seed lies above those of CI, and below those with the server module.
+first_seed() {
+	local hash
+	if [ -n "${SEED:-}" ]; then
+		echo "$SEED"
+	elif hash=$(git -C "$here" rev-parse HEAD); then
+		echo $((1000000 + 16#${hash:0:7}))
+	else
+		echo "There is no commit to take the first seed from. Set SEED=N." >&2
+		return 2
+	fi
+}
+
 check() { # DESCRIPTION COMMAND...
 	local output
 	if output=$("${@:2}"); then
