@@ -12,7 +12,7 @@
 
 enum {
 	JUST_S = 20, /* a failover takes less, and a monitor comes every 10 s */
-	AT_WORK_S = 10,	 /* between two steps of the cluster manager */
+	AT_WORK_S = 10, /* between two steps of the cluster manager */
 	FENCING_LOOP_S = 1200,
 	PATIENCE_S = 60, /* until it would have begun to act */
 };
