@@ -49,6 +49,14 @@ static void blackout_end(struct sim_target target)
 			sim_node_power(node, 1);
 }
 
+/* The target and the other node stay off. */
+static void pair_blackout_end(struct sim_target target)
+{
+	for (int node = 0; node < sim_node_count; node++)
+		if (node != target.node && node != target.other)
+			sim_node_power(node, 1);
+}
+
 static int machine_pause(struct sim_target target)
 {
 	if (!sim_node_runs(target.node))
@@ -298,6 +306,7 @@ static int recovery_expect(struct sim_target target)
 static const struct sim_event events[] = {
 	{ "power-off", 60, power_off, power_restore, 0 },
 	{ "blackout", 15, blackout, blackout_end, 0 },
+	{ "blackout-of-pair", 0, blackout, pair_blackout_end, 0 },
 	{ "pause", 20, machine_pause, pause_end, 0 },
 	{ "clock-step", 4, clock_step, NULL, 0 },
 	{ "isolate", 25, isolate, isolation_end, 0 },

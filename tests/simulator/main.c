@@ -18,6 +18,7 @@ static const char usage[] =
 	"  --schedules N  run N seeds, and shrink the first failure\n"
 	"  --keep-going   list all failures instead\n"
 	"  --only A,B     draw only these events\n"
+	"  --theme NAME   skip the seeds of other themes\n"
 	"  --seed N       print the trace of one seed\n"
 	"  --script FILE  run a written schedule, and print its verdicts\n"
 	"                 (with --schedules: run it with N seeds)\n"
@@ -27,6 +28,7 @@ static const char usage[] =
 	"  --advice       recover only by the advice of vouch status\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
+	"  --drop-sync KIND  omit the syncs of that kind of write\n"
 	"  --no-judge     report only what the clients see\n"
 	"  --shrink       shrink the schedule if it fails\n"
 	"  -v, --verbose  add the trace, then the logs, then each boundary "
@@ -38,14 +40,14 @@ static const char usage[] =
 
 static struct {
 	uint64_t seed, schedules, jobs;
-	const char *script, *kinds;
+	const char *script, *kinds, *theme;
 	int keeps_going, shrinks, verbosity, traces_setup, lists_events,
 		lists_themes;
 	int checks, sweeps, is_batch;
 } options = { .jobs = 1 };
 
 static struct {
-	_Atomic uint64_t clean, failed;
+	_Atomic uint64_t clean, failed, skipped;
 } * progress;
 
 static struct schedule script;
@@ -78,6 +80,12 @@ static int option_take(int letter)
 	case 'o':
 		options.kinds = optarg;
 		return kinds_exist(optarg);
+	case 't':
+		options.theme = optarg;
+		return 1;
+	case 'd':
+		dropped_sync = optarg;
+		return sim_sync_kind_exists(optarg);
 	case 'k':
 		return seeded_kernel_load(optarg);
 	case 'v':
@@ -96,6 +104,8 @@ static int options_read(int argc, char **argv)
 		{ "jobs", required_argument, NULL, 'j' },
 		{ "script", required_argument, NULL, 'f' },
 		{ "only", required_argument, NULL, 'o' },
+		{ "theme", required_argument, NULL, 't' },
+		{ "drop-sync", required_argument, NULL, 'd' },
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
@@ -116,7 +126,16 @@ static int options_read(int argc, char **argv)
 	while ((letter = getopt_long(argc, argv, "v", table, NULL)) != -1)
 		if (!option_take(letter))
 			return 0;
+	sim_durability_is_unchecked = judge_is_off;
 	return argc > 1 && (optind < argc) == options.is_batch;
+}
+
+static const char *theme_of(uint64_t seed)
+{
+	if (schedule_is_aimed(seed))
+		return "aimed";
+	return seed < MODULE_SEEDS ? schedule_theme(seed)
+				   : module_schedule_theme(seed);
 }
 
 static void schedule_choose(struct schedule *schedule, uint64_t seed)
@@ -128,6 +147,8 @@ static void schedule_choose(struct schedule *schedule, uint64_t seed)
 	else
 		schedule_generate(schedule, seed, options.kinds);
 	schedule->seed = seed;
+	if (!options.script && !options.kinds && schedule_is_aimed(seed))
+		schedule_aim(schedule);
 	if (!options.checks)
 		return;
 	memmove(schedule->steps + 1, schedule->steps,
@@ -243,6 +264,11 @@ static _Noreturn void cluster_run(uint64_t seed)
 	do {
 		struct outcome result;
 
+		if (options.theme &&
+		    strcmp(theme_of(seed), options.theme) != 0) {
+			progress->skipped++;
+			continue;
+		}
 		schedule_choose(&schedule, seed);
 		result = schedule_run(&schedule, 0);
 		if (!result.kind[0])
@@ -310,7 +336,7 @@ static int many_run(void)
 			     (double)(used.ru_utime.tv_usec +
 				      used.ru_stime.tv_usec) /
 				     1e6);
-	return progress->clean != options.schedules;
+	return progress->clean + progress->skipped != options.schedules;
 }
 
 int main(int argc, char **argv)
@@ -326,8 +352,7 @@ int main(int argc, char **argv)
 	if (options.lists_themes) {
 		for (uint64_t i = options.seed;
 		     i < options.seed + options.schedules; i++)
-			(void)puts(i < MODULE_SEEDS ? schedule_theme(i)
-						    : module_schedule_theme(i));
+			(void)puts(theme_of(i));
 		return 0;
 	}
 	if (options.script && !script_read(&script, options.script))

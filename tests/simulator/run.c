@@ -12,9 +12,11 @@ enum {
 	CPU_LIMIT_S = 20,
 };
 
+const char *dropped_sync = "";
+
 static const struct schedule *running;
 static struct sim_target targets[STEPS_MAX];
-static int faults_have_ended;
+static int faults_have_ended, last_node;
 
 static void settle(void)
 {
@@ -46,6 +48,8 @@ static int node_resolve(int node, int variant)
 
 	if (node == NODE_HERE && sim_stop.pid)
 		return sim_stop.node;
+	if (node == NODE_SAME)
+		return last_node;
 	if (node == NODE_STANDBY)
 		return (primary + 1 + variant % (sim_node_count - 1)) %
 		       sim_node_count;
@@ -83,6 +87,7 @@ static void step_take(int index)
 	target->value = step->target.value;
 	target->node = node_resolve(step->target.node, step->target.other);
 	target->other = node_resolve(step->target.other, 0);
+	last_node = target->node;
 	if (target->other == target->node)
 		target->other = (target->node + 1) % sim_node_count;
 	if (sim_stop.pid) {
@@ -111,7 +116,8 @@ static void steps_run(void)
 		outcome->steps_taken++;
 		step_take(i);
 		if (running->faults_wanted &&
-		    outcome->faults == running->faults_wanted)
+		    outcome->faults >= running->faults_wanted &&
+		    outcome->steps_taken >= running->steps_wanted)
 			break;
 	}
 	if (running->faults_wanted && outcome->faults < FAULTS_MIN)
@@ -143,6 +149,7 @@ static int request_run(void *data)
 	running = request->schedule;
 	outcome = &request->outcome;
 	sim_trace_level = request->trace_level;
+	sim_sync_drop(dropped_sync);
 	steps_run();
 	sim_exit(0);
 }

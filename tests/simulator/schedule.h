@@ -15,7 +15,7 @@ enum { SEEDS_PER_CLUSTER = 25 };
 enum { MODULE_SEEDS = 1000000000 };
 
 /* A step names a node by its index, or by its role at that moment. */
-enum { NODE_PRIMARY = SIM_NODES_MAX, NODE_STANDBY, NODE_HERE };
+enum { NODE_PRIMARY = SIM_NODES_MAX, NODE_STANDBY, NODE_HERE, NODE_SAME };
 
 struct step {
 	enum { WHEN_AFTER, WHEN_SETTLED, WHEN_AT } when;
@@ -37,7 +37,8 @@ struct schedule {
 	/* The remaining steps are skipped once so many faults have taken
 	 * effect. 0: all steps run. */
 	int faults_wanted;
-	int recovers; /* the faults end, and a primary must return */
+	int steps_wanted; /* so many steps run in any case */
+	int recovers;	  /* the faults end, and a primary must return */
 	int step_count;
 	struct step steps[STEPS_MAX];
 };
@@ -80,6 +81,12 @@ void module_schedule_generate(struct schedule *schedule, uint64_t seed,
 			      const char *kinds);
 const char *module_schedule_theme(uint64_t seed);
 
+/* --- aimed_schedules.c --- */
+
+int schedule_is_aimed(uint64_t seed);
+/* Replaces the first steps of a generated schedule, and keeps its cluster. */
+void schedule_aim(struct schedule *schedule);
+
 /* --- script.c --- */
 
 /* Returns false after it has printed an error. */
@@ -99,6 +106,9 @@ void node_install(int node);
 int cluster_settle(int quiet_ms, int limit_ms);
 
 /* --- run.c --- */
+
+/* The kind of write whose sync each schedule omits, or an empty text. */
+extern const char *dropped_sync;
 
 /* Runs the schedule on the cluster as it was set up. */
 struct outcome schedule_run(const struct schedule *schedule, int trace_level);

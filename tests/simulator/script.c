@@ -2,8 +2,9 @@
 /* A schedule as text. README.md describes the format. */
 #include "schedule.h"
 
-static const char *const node_names[] = { "n1", "n2",	   "n3",      "n4",
-					  "n5", "primary", "standby", "here" };
+static const char *const node_names[] = { "n1",	     "n2",   "n3",
+					  "n4",	     "n5",   "primary",
+					  "standby", "here", "same" };
 
 /* Returns the next token of the line, or an empty text. */
 static const char *token_take(char **line)

@@ -71,12 +71,13 @@ void schedule_shrink(struct schedule *schedule, struct outcome failure)
 	int has_shrunk = 1;
 
 	/* The failure may have happened during the wait for the next step. */
-	if (failure.faults < schedule->faults_wanted &&
+	if ((failure.faults < schedule->faults_wanted ||
+	     failure.steps_taken < schedule->steps_wanted) &&
 	    failure.steps_taken < STEPS_MAX)
 		schedule->step_count = failure.steps_taken + 1;
 	else if (schedule->faults_wanted)
 		schedule->step_count = failure.steps_taken;
-	schedule->faults_wanted = 0;
+	schedule->faults_wanted = schedule->steps_wanted = 0;
 	while (has_shrunk) {
 		has_shrunk = 0;
 		for (enum change change = REMOVE; change < CHANGES; change++)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* With these events a script requires more than every schedule can promise. */
 #include "judge/judge.h"
+#include "postgresql/server.h"
 #include "schedule.h"
 
 static int expects_copies;
@@ -31,4 +32,5 @@ SIM_REPLACE(void, sim_oracle_acknowledged)(int node, int commit, int k)
 		sim_fail("false acknowledgement",
 			 "%d of %d standbys have commit %d", copies, k, commit);
 	__real_sim_oracle_acknowledged(node, commit, k);
+	sim_milestone_acknowledged(node, pg_servers[node].run.id, k);
 }

@@ -15,11 +15,15 @@ void sim_random_seed(uint64_t seed);
 int sim_run(int64_t ms);
 
 /* A process stops at the `count`th boundary call whose name contains `call`.
- * `action` is the first argument of its program. "any" matches everything. */
+ * `action` is the first argument of its program. "any" matches everything.
+ * A call that begins with "first." names milestones instead (milestones.c). */
 struct sim_breakpoint {
 	char action[24], call[40];
 	int count;
 };
+
+/* The schedule has stopped at a milestone outside of all processes. */
+enum { SIM_NO_PROCESS = -1 };
 
 struct sim_stop {
 	int node;
@@ -50,6 +54,12 @@ void sim_disk_sync(int node);
 void sim_disk_erase(int node);
 void sim_disk_snapshot(int node);
 void sim_disk_rollback(int node);
+
+/* A thread may then act on its unsynced writes, and only the harm counts. */
+extern int sim_durability_is_unchecked;
+int sim_sync_kind_exists(const char *kind);
+/* From now on, each sync of that kind of write succeeds without an effect. */
+void sim_sync_drop(const char *kind);
 
 /* Takes over the standard streams, and forbids all system calls that could
  * reach the real machine. `sim_output` remains the real standard output. */

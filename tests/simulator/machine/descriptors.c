@@ -156,8 +156,9 @@ SIM_REPLACE(ssize_t, pwrite)
 	if (error == ENOSPC && at < end)
 		size = end - at;
 	else if (error)
-		return failure(error);
+		return durable_failure(error);
 	inode_write(file->inode, at, data, size);
+	durable_contents_change(file->inode);
 	return (ssize_t)size;
 }
 
@@ -193,7 +194,7 @@ SIM_REPLACE(int, ftruncate)(int fd, off_t size)
 		return -1;
 	boundary_cached("disk.truncate");
 	if (inode_change_error(file->inode, 0))
-		return failure(EROFS);
+		return durable_failure(EROFS);
 	inode_truncate(file->inode, (size_t)size);
 	return 0;
 }
@@ -206,14 +207,14 @@ SIM_REPLACE(int, fsync)(int fd)
 
 	if (!file)
 		return -1;
-	if (file->inode->is_volatile)
+	if (file->inode->is_volatile || durable_sync_is_dropped(file->inode))
 		return 0;
 	sim_boundary("disk.fsync");
 	if (sim_disk_error(sim_here()) == EIO) {
 		file->inode->dirty_to = 0;
-		return failure(EIO);
+		return durable_failure(EIO);
 	}
-	inode_sync(file->inode);
+	durable_sync(file->inode);
 	boundary_cached("disk.fsync done");
 	return 0;
 }

@@ -48,6 +48,7 @@ struct inode {
 	int is_volatile; /* below /run or /proc */
 	struct bytes cached, durable;
 	size_t dirty_from, dirty_to;
+	unsigned syncs; /* by processes */
 	struct entry *entries;
 	struct inode *parent;
 	int shared_locks, exclusive_locks;
@@ -115,6 +116,29 @@ int process_await(const void *one, const void *other,
 void processes_lose_power(int node);
 /* A boundary call that takes no time, because it stays in the page cache. */
 void boundary_cached(const char *call);
+
+/* --- durability.c --- */
+
+/* The system calls report each change, and each file that is opened for one. */
+void durable_contents_change(const struct inode *inode);
+void durable_name_change(const struct place *place);
+void durable_file_open(const struct place *place);
+/* Like failure(). The thread now knows that its writes may not be durable. */
+int durable_failure(int number);
+int durable_sync_is_dropped(const struct inode *inode);
+void durable_sync(struct inode *inode);
+/* Fails the schedule if the calling thread has an unsynced write. */
+void durability_check(const char *effect);
+
+/* --- milestones.c --- */
+
+void milestone_await(const struct sim_breakpoint *breakpoint);
+/* The calling process may stop here. */
+void milestone_pass(const char *name, const char *subject);
+/* The end of the process has been reported. */
+void milestone_result(const struct process *process);
+/* Call this at each boundary. It ignores a call without an effect. */
+void effect_pass(const char *call);
 
 /* --- trace.c --- */
 

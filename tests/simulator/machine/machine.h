@@ -140,6 +140,11 @@ void sim_file_remove(int node, const char *path);
 /* Returns the errno with which writes fail at present, or 0. */
 int sim_disk_error(int node);
 
+/* Returns true if this run omits the syncs of that kind, as a seeded bug. */
+int sim_sync_is_dropped(const char *kind);
+/* A schedule can stop at the first commit of each run of a server and `k`. */
+void sim_milestone_acknowledged(int node, unsigned run, int k);
+
 /* --- the trace ------------------------------------------------------------ */
 
 /* sim_trace() is for the few lines that explain a failure: actions, results,

@@ -51,6 +51,7 @@ static int create(struct place *place, mode_t mode)
 	if (change_check(place->directory) != 0)
 		return -1;
 	place_create(sim_here(), place, mode & ~(mode_t)022, self->user);
+	durable_name_change(place);
 	return 0;
 }
 
@@ -75,6 +76,8 @@ static int path_open(int directory, const char *path, int flags, mode_t mode)
 		return -1;
 	if (flags & O_TRUNC)
 		inode_truncate(place.inode, 0);
+	if ((flags & O_ACCMODE) != O_RDONLY)
+		durable_file_open(&place);
 	return descriptor_open(place.inode, flags);
 }
 
@@ -140,6 +143,7 @@ SIM_REPLACE(int, unlinkat)(int directory, const char *path, int flags)
 	if (has_entries(place.inode))
 		return failure(ENOTEMPTY);
 	place_link(&place, NULL);
+	durable_name_change(&place);
 	return 0;
 }
 
@@ -173,6 +177,7 @@ SIM_REPLACE(int, renameat2)
 	inode = from.inode;
 	place_link(&from, NULL);
 	place_link(&to, inode);
+	durable_name_change(&to);
 	return 0;
 }
 

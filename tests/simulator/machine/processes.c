@@ -84,6 +84,7 @@ static void end_report(int node, intptr_t data)
 	if (process->program.ended)
 		process->program.ended(node, process->program.data,
 				       statuses[process->pid], process->reason);
+	milestone_result(process);
 	free(process->argv);
 	free(process->variables);
 	free(process);
@@ -113,6 +114,8 @@ SIM_REPLACE(_Noreturn void, _exit)(int status)
 {
 	if (!self)
 		__real__exit(status);
+	if (status != SIM_KILLED)
+		durability_check("its end");
 	statuses[self->pid] = (int16_t)status;
 	is_exiting = 1;
 	coroutine_yield();
@@ -144,6 +147,7 @@ void processes_lose_power(int node)
 static void thread_main(void)
 {
 	current->data = current->run(current->data);
+	durability_check("the end of a thread");
 	current->has_ended = 1;
 	sim_wake(current);
 }
@@ -231,16 +235,12 @@ void sim_wake(const void *channel)
 	}
 }
 
-void sim_process_stall(pid_t pid, int64_t ms)
-{
-	process_find(pid)->stalled_until = sim_now() + ms;
-}
-
 /* --- the boundary --------------------------------------------------------- */
 
 void sim_breakpoint_set(const struct sim_breakpoint *wanted)
 {
 	breakpoint = wanted ? *wanted : (struct sim_breakpoint){ 0 };
+	milestone_await(&breakpoint);
 }
 
 static int breakpoint_matches(const char *call)
@@ -277,6 +277,12 @@ void sim_boundary(const char *call)
 		return;
 	breakpoint_pass(call);
 	thread_yield(sim_random(sim_chance(2) ? 100 : 4));
+	effect_pass(call);
+}
+
+void sim_process_stall(pid_t pid, int64_t ms)
+{
+	process_find(pid)->stalled_until = sim_now() + ms;
 }
 
 /* --- starting ------------------------------------------------------------- */

@@ -206,7 +206,7 @@ static enum vouch_error_code wal_flush(const struct vouch_config *config,
 	while (server->faults.blocks_wal)
 		(void)sim_await(pg_servers, vouch__deadline_in(60000));
 	VOUCH_TRY(pg_writable_check(server, error));
-	if (!server->run.id)
+	if (!server->run.id && !sim_sync_is_dropped("wal"))
 		data->flushed = data->written;
 	if (data->before_hole && data->before_hole->end >= durable)
 		data->before_hole = NULL;

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Draws the schedules that aim at what has just happened. A commit is lost only
+ * if few nodes have it, and if the others do not know that. So an incident
+ *
+ *   1. weakens the copies: it cuts replication, or the writes of the CIB;
+ *   2. changes something, with any event;
+ *   3. lets further events meet that change, at one of its milestones or before
+ *      the next monitor operation;
+ *   4. removes a node that knows, and leaves the others to decide.
+ *
+ * The events are grouped by their effect, and never by a bug that they show.
+ */
+#include "schedule.h"
+
+#define ONE_OF(...)                                                            \
+	((const int[]){ __VA_ARGS__ })[sim_random(                             \
+		(int)VOUCH_COUNT(((const int[]){ __VA_ARGS__ })))]
+
+/* No incident has more steps. The rest of a schedule is ordinary. */
+enum { INCIDENT_STEPS_MAX = 17, AIMED_STEPS_MAX = STEPS_MAX - 10 };
+/* After so long, a primary has noticed that its standbys are gone. */
+enum { SENDER_TIMEOUT_MS = 12000 };
+
+/* Each group has one weight as the first event of an incident, and one as the
+ * event that meets another. The latter prefers what preempts the monitor. */
+static const struct group {
+	const char *events; /* NULL: all events of random schedules */
+	int weights[2];
+} groups[] = {
+	/* clang-format off */
+	/* A node or a server fails. */
+	{ "power-off,power-off,server-crash,server-crash-unflushed,isolate,pause,fence", { 4, 3 } },
+	/* Pacemaker stops or demotes a server. */
+	{ "node-standby,pacemaker-stop,switchover,restart,resource-disable,request-action", { 3, 5 } },
+	/* The contract changes. */
+	{ "contract-set,contract-set,contract-set,contract-narrow,member-remove", { 4, 1 } },
+	/* An administrator bypasses vouch. */
+	{ "manual-primary,manual-primary,manual-promote,manual-start,manual-stop", { 3, 1 } },
+	/* A node's data or records are replaced. */
+	{ "rollback,reinstall,backup-restored,state-file-damaged,rejoin,accept-loss,bootstrap", { 2, 1 } },
+	/* Pacemaker forgets. */
+	{ "cleanup,refresh,pacemaker-kill,fencing-history-clean,cib-save-and-push", { 1, 1 } },
+	/* A step of vouch fails or is late. */
+	{ "kill,kill,stall,disk-error,disk-full,cib-lag,cib-unresponsive", { 0, 4 } },
+	{ NULL, { 2, 2 } },
+	/* clang-format on */
+};
+
+/* The count is about the number of such milestones in one change. */
+static const struct sim_breakpoint milestones[] = {
+	{ "any", "first.write", 20 },  { "any", "first.sync", 20 },
+	{ "any", "first.effect", 24 }, { "any", "first.result", 10 },
+	{ "any", "first.", 70 },       { "any", "first.acknowledgement", 1 },
+};
+
+int schedule_is_aimed(uint64_t seed)
+{
+	return seed % 5 == 0 || seed % 5 == 3;
+}
+
+/* --- steps ---------------------------------------------------------------- */
+
+/* A name that the list repeats is drawn more often. */
+static const struct sim_event *listed_draw(const char *names)
+{
+	const char *chosen = names;
+	char name[40];
+	int count = 1;
+
+	while ((names = strchr(names, ',')) && names++)
+		if (sim_random(++count) == 0)
+			chosen = names;
+	VOUCH_PRINT(name, "%.*s", (int)strcspn(chosen, ","), chosen);
+	if (!event_find(name))
+		sim_fail("simulator", "there is no event '%s'", name);
+	return event_find(name);
+}
+
+static const struct sim_event *any_draw(void)
+{
+	const struct sim_event *chosen = NULL;
+	int count = 0;
+
+	for (int i = 0; event_at(i); i++)
+		if (event_at(i)->weight && sim_random(++count) == 0)
+			chosen = event_at(i);
+	return chosen;
+}
+
+static const char *group_draw(int meets_another)
+{
+	const struct group *chosen = NULL;
+	int sum = 0;
+
+	VOUCH_EACH (group, groups, VOUCH_COUNT(groups)) {
+		sum += group->weights[meets_another];
+		if (sim_random(sum) < group->weights[meets_another])
+			chosen = group;
+	}
+	return chosen->events;
+}
+
+/* The step comes at once, and lasts until the incident ends. */
+static struct step *step_add(struct schedule *schedule, const char *names,
+			     int node)
+{
+	struct step *step = &schedule->steps[schedule->step_count++];
+
+	*step = (struct step){ .event = names ? listed_draw(names)
+					      : any_draw() };
+	step->target.node = node;
+	step->target.other = sim_random(schedule->node_count);
+	step->target.value = sim_chance(50) ? 0 : sim_random(1000);
+	return step;
+}
+
+static void milestone_aim(struct step *step)
+{
+	step->when = WHEN_AT;
+	step->breakpoint = milestones[sim_random(VOUCH_COUNT(milestones))];
+	step->breakpoint.count = 1 + sim_random(step->breakpoint.count);
+}
+
+/* Only replication is cut, so Pacemaker sees nothing. */
+static struct step *replication_cut(struct schedule *schedule, int node)
+{
+	struct step *step = step_add(schedule, "isolate", node);
+
+	step->target.value = 2;
+	return step;
+}
+
+/* --- incidents ------------------------------------------------------------ */
+
+static void copies_weaken(struct schedule *schedule)
+{
+	if (sim_chance(50))
+		(void)replication_cut(schedule, NODE_PRIMARY);
+	else if (sim_chance(50))
+		(void)step_add(schedule, "stream-lag", NODE_STANDBY);
+	else if (sim_chance(50))
+		(void)replication_cut(schedule, NODE_STANDBY);
+	/* The value chooses the primary, the other nodes, or all nodes. */
+	if (sim_chance(50))
+		step_add(schedule, "cib-unwritten", NODE_PRIMARY)
+			->target.value = ONE_OF(1, 2, 2);
+	if (sim_chance(30))
+		step_add(schedule, "fencing-leaves-off", NODE_PRIMARY)
+			->target.value = 2;
+	if (sim_chance(35))
+		(void)step_add(
+			schedule,
+			"cib-lag,notifications-lost,disk-error,snapshot,"
+			"node-standby,pacemaker-stop,fencing-pauses",
+			ONE_OF(NODE_STANDBY, NODE_STANDBY, NODE_PRIMARY));
+}
+
+static void change_add(struct schedule *schedule)
+{
+	struct step *step =
+		step_add(schedule, group_draw(0),
+			 sim_chance(80) ? NODE_PRIMARY : NODE_STANDBY);
+
+	step->after_ms = sim_chance(60) ? SENDER_TIMEOUT_MS : 0;
+	step->after_ms += sim_random(4000);
+	if (step->event->undo && sim_chance(30))
+		step->lasts_ms = 1 + sim_random(ONE_OF(2000, 20000));
+}
+
+static void follower_add(struct schedule *schedule)
+{
+	struct step *step = step_add(schedule, group_draw(1), NODE_SAME);
+
+	if (sim_chance(50)) {
+		milestone_aim(step);
+		step->target.node = ONE_OF(NODE_HERE, NODE_HERE, NODE_HERE,
+					   NODE_SAME, NODE_STANDBY);
+	} else {
+		step->after_ms = 50 + sim_random(ONE_OF(300, 1000, 5000));
+		if (sim_chance(15))
+			step->target.node = NODE_STANDBY;
+	}
+	if (step->event->undo && sim_chance(30))
+		step->lasts_ms = 1 + sim_random(ONE_OF(2000, 20000));
+}
+
+/* Just before its end, a primary gets commits that no standby receives. */
+static void power_cut(struct schedule *schedule)
+{
+	const int cuts_replication = sim_chance(50);
+	struct step *step = cuts_replication
+				    ? replication_cut(schedule, NODE_HERE)
+				    : step_add(schedule, "report", NODE_HERE);
+
+	if (sim_chance(50)) {
+		step->when = WHEN_AT;
+		step->breakpoint =
+			(struct sim_breakpoint){ "any", "first.acknowledgement",
+						 1 };
+	} else {
+		milestone_aim(step);
+	}
+	step = step_add(schedule,
+			schedule->node_count > 3
+				? "power-off,blackout,blackout-of-pair"
+				: "power-off,blackout,blackout",
+			sim_chance(60) ? NODE_SAME : NODE_PRIMARY);
+	step->after_ms = ONE_OF(0, 20, 20, 500);
+	if (step->event != event_find("power-off") || sim_chance(30))
+		step->lasts_ms = 1 + sim_random(3000);
+	/* After a blackout, the target mostly stays off. */
+	step->target.value = sim_chance(85);
+}
+
+static void incident_add(struct schedule *schedule)
+{
+	const int followers = ONE_OF(0, 0, 1, 1, 1, 2);
+
+	copies_weaken(schedule);
+	change_add(schedule);
+	for (int i = 0; i < followers; i++)
+		follower_add(schedule);
+	for (int left = followers ? ONE_OF(0, 0, 1, 1, 2) : ONE_OF(1, 1, 1, 2);
+	     left > 0; left--)
+		power_cut(schedule);
+	/* The remaining nodes decide, perhaps with a node that returns. */
+	step_add(schedule, "report", NODE_PRIMARY)->after_ms = QUIET_MS;
+	step_add(schedule, sim_chance(25) ? "power-on" : "report", NODE_STANDBY)
+		->when = WHEN_SETTLED;
+	step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
+}
+
+void schedule_aim(struct schedule *schedule)
+{
+	const struct schedule ordinary = *schedule;
+	const struct step *next = ordinary.steps;
+
+	sim_random_seed(schedule->seed);
+	schedule->step_count = 0;
+	incident_add(schedule);
+	while (schedule->step_count + INCIDENT_STEPS_MAX <= AIMED_STEPS_MAX &&
+	       sim_chance(40)) {
+		(void)step_add(schedule, "heal", NODE_PRIMARY);
+		step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
+		incident_add(schedule);
+	}
+	schedule->steps_wanted = schedule->step_count;
+	schedule->faults_wanted = FAULTS_MIN;
+	while (schedule->step_count < STEPS_MAX - 2 * FAULTS_MIN)
+		schedule->steps[schedule->step_count++] = *next++;
+	/* The other events may all be without effect. */
+	for (int i = 0; i < FAULTS_MIN; i++) {
+		(void)step_add(schedule, "power-on", 0);
+		step_add(schedule, "power-off", 0)->after_ms = 1000;
+	}
+}
