@@ -5,8 +5,8 @@
  *
  *   1. weakens the copies: it cuts replication, or the writes of the CIB;
  *   2. changes something, with any event;
- *   3. lets further events meet that change, at one of its milestones or before
- *      the next monitor operation;
+ *   3. lets a second event meet that change, at one of its milestones or
+ *      before the next monitor operation;
  *   4. removes a node that knows, and leaves the others to decide.
  *
  * The events are grouped by their effect, and never by a bug that they show.
@@ -22,28 +22,37 @@ enum { INCIDENT_STEPS_MAX = 17, AIMED_STEPS_MAX = STEPS_MAX - 10 };
 /* After so long, a primary has noticed that its standbys are gone. */
 enum { SENDER_TIMEOUT_MS = 12000 };
 
-/* Each group has one weight as the first event of an incident, and one as the
- * event that meets another. The latter prefers what preempts the monitor. */
+/* What an incident aims at. */
+enum aim {
+	WINDOW, /* the time until the next monitor operation */
+	STEP,	/* one step of vouch's reaction */
+	MEMORY, /* what the nodes know after a power failure */
+	AIMS
+};
+
+/* A group has a weight as the change of each aim, and as a second event in a
+ * WINDOW or at a STEP. A WINDOW opens with what vouch has not seen yet, and its
+ * second event takes the place of the monitor operation. */
 static const struct group {
 	const char *events; /* NULL: all events of random schedules */
-	int weights[2];
+	int weights[AIMS + MEMORY];
 } groups[] = {
 	/* clang-format off */
 	/* A node or a server fails. */
-	{ "power-off,power-off,server-crash,server-crash-unflushed,isolate,pause,fence", { 4, 3 } },
+	{ "power-off,power-off,server-crash,server-crash-unflushed,isolate,pause,fence", { 3, 5, 6,  4, 4 } },
 	/* Pacemaker stops or demotes a server. */
-	{ "node-standby,pacemaker-stop,switchover,restart,resource-disable,request-action", { 3, 5 } },
+	{ "node-standby,node-standby,pacemaker-stop,switchover,restart,resource-disable,request-action", { 1, 4, 3,  7, 1 } },
 	/* The contract changes. */
-	{ "contract-set,contract-set,contract-set,contract-narrow,member-remove", { 4, 1 } },
+	{ "contract-set,contract-set,contract-set,contract-narrow,member-remove", { 2, 4, 7,  1, 1 } },
 	/* An administrator bypasses vouch. */
-	{ "manual-primary,manual-primary,manual-promote,manual-start,manual-stop", { 3, 1 } },
+	{ "manual-primary,manual-primary,manual-promote,manual-start,manual-stop", { 6, 1, 1,  1, 1 } },
 	/* A node's data or records are replaced. */
-	{ "rollback,reinstall,backup-restored,state-file-damaged,rejoin,accept-loss,bootstrap", { 2, 1 } },
+	{ "rollback,reinstall,backup-restored,state-file-damaged,rejoin,accept-loss,bootstrap", { 2, 2, 2,  1, 2 } },
 	/* Pacemaker forgets. */
-	{ "cleanup,refresh,pacemaker-kill,fencing-history-clean,cib-save-and-push", { 1, 1 } },
+	{ "cleanup,refresh,pacemaker-kill,fencing-history-clean,cib-save-and-push", { 1, 1, 0,  1, 1 } },
 	/* A step of vouch fails or is late. */
-	{ "kill,kill,stall,disk-error,disk-full,cib-lag,cib-unresponsive", { 0, 4 } },
-	{ NULL, { 2, 2 } },
+	{ "kill,kill,stall,disk-error,disk-full,cib-lag,cib-unresponsive", { 0, 0, 0,  0, 7 } },
+	{ NULL, { 2, 2, 1,  2, 2 } },
 	/* clang-format on */
 };
 
@@ -88,14 +97,14 @@ static const struct sim_event *any_draw(void)
 	return chosen;
 }
 
-static const char *group_draw(int meets_another)
+static const char *group_draw(int column)
 {
 	const struct group *chosen = NULL;
 	int sum = 0;
 
 	VOUCH_EACH (group, groups, VOUCH_COUNT(groups)) {
-		sum += group->weights[meets_another];
-		if (sim_random(sum) < group->weights[meets_another])
+		sum += group->weights[column];
+		if (sim_random(sum) < group->weights[column])
 			chosen = group;
 	}
 	return chosen->events;
@@ -133,56 +142,56 @@ static struct step *replication_cut(struct schedule *schedule, int node)
 
 /* --- incidents ------------------------------------------------------------ */
 
-static void copies_weaken(struct schedule *schedule)
+/* Returns true if the primary has lost all of its standbys. */
+static int copies_weaken(struct schedule *schedule, enum aim aim)
 {
-	if (sim_chance(50))
+	static const int alone_percent[AIMS] = { 75, 30, 60 };
+	const int is_alone = sim_chance(alone_percent[aim]);
+
+	if (is_alone)
 		(void)replication_cut(schedule, NODE_PRIMARY);
 	else if (sim_chance(50))
 		(void)step_add(schedule, "stream-lag", NODE_STANDBY);
 	else if (sim_chance(50))
 		(void)replication_cut(schedule, NODE_STANDBY);
-	/* The value chooses the primary, the other nodes, or all nodes. */
-	if (sim_chance(50))
+	/* The value chooses the other nodes, or all nodes. */
+	if (sim_chance(aim == MEMORY ? 90 : 10))
 		step_add(schedule, "cib-unwritten", NODE_PRIMARY)
 			->target.value = ONE_OF(1, 2, 2);
 	if (sim_chance(30))
 		step_add(schedule, "fencing-leaves-off", NODE_PRIMARY)
 			->target.value = 2;
-	if (sim_chance(35))
+	if (sim_chance(25))
 		(void)step_add(
 			schedule,
 			"cib-lag,notifications-lost,disk-error,snapshot,"
 			"node-standby,pacemaker-stop,fencing-pauses",
 			ONE_OF(NODE_STANDBY, NODE_STANDBY, NODE_PRIMARY));
+	return is_alone;
 }
 
-static void change_add(struct schedule *schedule)
+static struct step *event_add(struct schedule *schedule, int column, int node)
 {
-	struct step *step =
-		step_add(schedule, group_draw(0),
-			 sim_chance(80) ? NODE_PRIMARY : NODE_STANDBY);
+	struct step *step = step_add(schedule, group_draw(column), node);
 
-	step->after_ms = sim_chance(60) ? SENDER_TIMEOUT_MS : 0;
-	step->after_ms += sim_random(4000);
-	if (step->event->undo && sim_chance(30))
+	if (step->event->undo && sim_chance(25))
 		step->lasts_ms = 1 + sim_random(ONE_OF(2000, 20000));
+	return step;
 }
 
-static void follower_add(struct schedule *schedule)
+static void second_add(struct schedule *schedule, enum aim aim)
 {
-	struct step *step = step_add(schedule, group_draw(1), NODE_SAME);
+	struct step *step = event_add(schedule, AIMS + (int)aim, NODE_SAME);
 
-	if (sim_chance(50)) {
+	if (aim == STEP) {
 		milestone_aim(step);
 		step->target.node = ONE_OF(NODE_HERE, NODE_HERE, NODE_HERE,
 					   NODE_SAME, NODE_STANDBY);
 	} else {
-		step->after_ms = 50 + sim_random(ONE_OF(300, 1000, 5000));
-		if (sim_chance(15))
+		step->after_ms = 50 + sim_random(ONE_OF(300, 1000, 4000));
+		if (sim_chance(10))
 			step->target.node = NODE_STANDBY;
 	}
-	if (step->event->undo && sim_chance(30))
-		step->lasts_ms = 1 + sim_random(ONE_OF(2000, 20000));
 }
 
 /* Just before its end, a primary gets commits that no standby receives. */
@@ -193,7 +202,7 @@ static void power_cut(struct schedule *schedule)
 				    ? replication_cut(schedule, NODE_HERE)
 				    : step_add(schedule, "report", NODE_HERE);
 
-	if (sim_chance(50)) {
+	if (sim_chance(65)) {
 		step->when = WHEN_AT;
 		step->breakpoint =
 			(struct sim_breakpoint){ "any", "first.acknowledgement",
@@ -203,8 +212,8 @@ static void power_cut(struct schedule *schedule)
 	}
 	step = step_add(schedule,
 			schedule->node_count > 3
-				? "power-off,blackout,blackout-of-pair"
-				: "power-off,blackout,blackout",
+				? "power-off,blackout,blackout,blackout-of-pair"
+				: "power-off,blackout,blackout,blackout",
 			sim_chance(60) ? NODE_SAME : NODE_PRIMARY);
 	step->after_ms = ONE_OF(0, 20, 20, 500);
 	if (step->event != event_find("power-off") || sim_chance(30))
@@ -215,13 +224,25 @@ static void power_cut(struct schedule *schedule)
 
 static void incident_add(struct schedule *schedule)
 {
-	const int followers = ONE_OF(0, 0, 1, 1, 1, 2);
+	static const int cut_percent[AIMS] = { 15, 60, 100 };
+	const enum aim aim = (enum aim)sim_random(AIMS);
+	const int is_alone = copies_weaken(schedule, aim);
+	struct step *change =
+		event_add(schedule, (int)aim,
+			  sim_chance(85) ? NODE_PRIMARY : NODE_STANDBY);
 
-	copies_weaken(schedule);
-	change_add(schedule);
-	for (int i = 0; i < followers; i++)
-		follower_add(schedule);
-	for (int left = followers ? ONE_OF(0, 0, 1, 1, 2) : ONE_OF(1, 1, 1, 2);
+	change->after_ms = sim_random(4000);
+	if (sim_chance(is_alone ? 85 : 30))
+		change->after_ms += SENDER_TIMEOUT_MS;
+	/* The window is widest just after a monitor operation. */
+	if (aim == WINDOW && sim_chance(85)) {
+		change->when = WHEN_AT;
+		change->breakpoint =
+			(struct sim_breakpoint){ "any", "first.monitor", 1 };
+	}
+	for (int left = aim == MEMORY ? 0 : ONE_OF(1, 1, 2); left > 0; left--)
+		second_add(schedule, aim);
+	for (int left = sim_chance(cut_percent[aim]) * ONE_OF(1, 1, 1, 2);
 	     left > 0; left--)
 		power_cut(schedule);
 	/* The remaining nodes decide, perhaps with a node that returns. */
@@ -240,7 +261,7 @@ void schedule_aim(struct schedule *schedule)
 	schedule->step_count = 0;
 	incident_add(schedule);
 	while (schedule->step_count + INCIDENT_STEPS_MAX <= AIMED_STEPS_MAX &&
-	       sim_chance(40)) {
+	       sim_chance(55)) {
 		(void)step_add(schedule, "heal", NODE_PRIMARY);
 		step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
 		incident_add(schedule);

@@ -28,7 +28,7 @@ static const char usage[] =
 	"  --advice       recover only by the advice of vouch status\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
-	"  --drop-sync KIND  omit the syncs of that kind of write\n"
+	"  --drop-sync K  omit the syncs of that kind of write\n"
 	"  --no-judge     report only what the clients see\n"
 	"  --shrink       shrink the schedule if it fails\n"
 	"  -v, --verbose  add the trace, then the logs, then each boundary "
@@ -300,7 +300,8 @@ static struct job *job_await(void)
 		}
 		return job;
 	}
-	return NULL;
+	/* A shell's process substitution is a child, too. */
+	return pid > 0 ? job_await() : NULL;
 }
 
 static int many_run(void)

@@ -35,7 +35,12 @@ static void moment_await(const struct step *step)
 		return;
 	}
 	sim_breakpoint_set(step->when == WHEN_AT ? &step->breakpoint : NULL);
-	settle();
+	/* An idle cluster still has its monitor operations. */
+	if (step->when != WHEN_AT ||
+	    strcmp(step->breakpoint.call, "first.monitor") != 0)
+		settle();
+	else
+		(void)sim_run(2 * QUIET_MS);
 	sim_breakpoint_set(NULL);
 	outcome->missed_breakpoints += step->when == WHEN_AT && !sim_stop.pid;
 }

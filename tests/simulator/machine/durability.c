@@ -112,9 +112,11 @@ static void last_record_kind(const struct bytes *journal, char *kind)
 
 /* --- the writes that are not durable yet ---------------------------------- */
 
+/* A file that was replaced needs no sync. */
 static int is_pending(const struct unsynced *write)
 {
-	return write->inode && write->inode->syncs == write->syncs;
+	return write->inode && write->inode->links > 0 &&
+	       write->inode->syncs == write->syncs;
 }
 
 static struct unsynced *pending_find(const struct inode *inode)

@@ -6,6 +6,7 @@
  * hit as often as a periodic one.
  */
 #include "machine/internal.h"
+#include "model.h"
 
 enum { PASSED_MAX = 256 };
 
@@ -59,7 +60,13 @@ void milestone_pass(const char *name, const char *subject)
 
 void milestone_result(const struct process *process)
 {
-	(void)stop_at(process->program.node, process->action, "first.result",
+	const int node = process->program.node;
+	const int is_primary_monitor =
+		strcmp(process->action, "monitor") == 0 &&
+		sim_server_is_primary(node);
+
+	(void)stop_at(node, process->action,
+		      is_primary_monitor ? "first.monitor" : "first.result",
 		      process->action);
 }
 
