@@ -21,7 +21,8 @@ ARGUMENTS = {
     "An alert that is lost before it reaches the journal is missing only from vouch history.": "file:ALERTS",
     "Each monitor operation writes this file again.": "file:SITE_NOTICE",
     "No code writes this record.": "record:assertion",
-    "A summary only repeats earlier records, and the sync of the record that follows it at once covers it.": "record:summary",
+    "The writer appends and syncs another record before it has any effect. The syncs of this record only keep a torn write from "
+    "passing for corruption, which the campaign 'crash' tests.": "record:summary record:request record:decision record:outcome",
     "The sync is needed, but the simulator never writes this file. One function syncs all "
     "one-line files, and the kinds 'contents' and 'directory' drop its syncs.":
         "file:UPGRADE file:JOINING file:LEAVE file:GUARDED file:SITES file:SITE_REMOVED file:SITE_SURE file:SITE_HEARD "
