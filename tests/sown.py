@@ -283,6 +283,12 @@ RARE = ("a pushed CIB revives a confirmation",)
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {
+    "abandoned-under-pacemaker": ("is_abandoned", "a standby's open claim counts as void under a cluster manager", [
+        ("claims.c", "return !vouch__managed(evidence) && self", "return self")]),
+    "rival-taken-for-void": ("is_same_claim", "the outcome of a void claim counts for its rival", [
+        ("claims.c", " &&\n\t       evidence->grants[h].holder == evidence->grants[g].holder;", ";")]),
+    "void-claim-that-happened": ("is_void", "a claim is omitted although another record says that it happened", [
+        ("claims.c", "return is_declared && is_unfinished(evidence, g);", "return is_declared;")]),
     "announced-contract-ignored": ("binds_after", "what was announced after the contract in force does not bind", [
         ("coverage.c",
          "\treturn row->epoch == force->epoch && row->serial > force->serial;\n",

@@ -9,6 +9,7 @@
 #include "evidence/collection.h"
 #include "kernel/rules.h"
 #include "evidence/evidence_json.h"
+#include "evidence/judged_records.h"
 #include "records/sites/sites.h"
 
 static struct vouch_collection collection_of(struct vouch_context *context,
@@ -75,6 +76,8 @@ known_collect(struct vouch_collection *collection,
 	vouch__collect_disconnections(collection, published);
 	if (code == VOUCH_OK)
 		code = vouch__collect_testimony(collection, published);
+	/* The next steps look for the holder of the last grant. */
+	vouch__claims_judge(collection->evidence);
 	if (code == VOUCH_OK)
 		vouch__collect_peer_snapshots(collection, published);
 	if (code == VOUCH_OK)
@@ -146,101 +149,6 @@ enum vouch_error_code vouch__collect_cluster(
 	return code;
 }
 
-static int is_own_claim(const struct vouch_evidence *evidence,
-			const struct vouch_grant *grant)
-{
-	return grant->source == VOUCH_SOURCE_JOURNAL &&
-	       grant->holder == evidence->request.candidate;
-}
-
-/* Returns true if the candidate is an admitted standby of a promotion that has
- * used the epoch of its own claim. An incarnation never discards WAL, so its
- * later claims have begun no timeline either. */
-static int follows_reused_epoch(const struct vouch_evidence *evidence)
-{
-	const uint8_t self = evidence->request.candidate;
-	const struct vouch_probe *own = &evidence->nodes[self].probe;
-	int has_row = 0, has_claim = 0;
-
-	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
-		if (!is_own_claim(evidence, grant))
-			has_row |= grant->source == VOUCH_SOURCE_LOG &&
-				   grant->epoch == own->epoch &&
-				   grant->holder != self;
-		else if (grant->outcome == VOUCH_GRANT_DISOWNED ||
-			 (grant->epoch > own->epoch &&
-			  strcmp(grant->incarnation, own->incarnation) != 0))
-			return 0;
-		else
-			has_claim |= grant->epoch == own->epoch;
-	}
-	return has_row && has_claim && own->timeline == own->epoch_timeline &&
-	       vouch__is_admitted(evidence, self, own->incarnation);
-}
-
-/* Without a cluster manager, nothing restarts the server of an interrupted
- * attempt, so its claim stays open. The candidate is judged like any other
- * standby of the promotion that it follows (P6-A1). */
-static void overtaken_claims_void(struct vouch_evidence *evidence)
-{
-	const uint64_t epoch =
-		evidence->nodes[evidence->request.candidate].probe.epoch;
-
-	if (vouch__managed(evidence) || !follows_reused_epoch(evidence))
-		return;
-	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
-		if (is_own_claim(evidence, grant) && grant->epoch >= epoch)
-			grant->outcome = VOUCH_GRANT_VOID;
-}
-
-/* Returns true if the claim is void, and another node has the same epoch. */
-static int is_superseded(const struct vouch_evidence *evidence,
-			 const struct vouch_grant *claim)
-{
-	int is_reused = 0;
-
-	if (claim->outcome != VOUCH_GRANT_VOID)
-		return 0;
-	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
-		if (grant->epoch != claim->epoch)
-			continue;
-		if (grant->holder != claim->holder)
-			is_reused = 1;
-		else if (vouch__grant_happened(grant) ||
-			 strcmp(grant->incarnation, claim->incarnation) != 0)
-			return 0;
-	}
-	return is_reused;
-}
-
-/* A node that is cut off during its claim gets no receipts, and declares the
- * claim void. The others never saw it, and use its epoch. Without a cluster
- * manager, they see no interrupted claim at all. That claim gave no authority,
- * but rule 150 would veto every promotion for it (P6-A1). */
-static void superseded_claims_remove(struct vouch_evidence *evidence)
-{
-	for (uint32_t i = 0; i < evidence->grant_count;) {
-		const struct vouch_grant claim = evidence->grants[i++];
-		uint32_t kept = 0;
-
-		if (!is_superseded(evidence, &claim))
-			continue;
-		VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
-			/* That node's next attempts took the epoch for void. */
-			if (grant->holder == claim.holder &&
-			    grant->outcome == VOUCH_GRANT_VOID &&
-			    grant->follows < claim.epoch &&
-			    claim.epoch < grant->epoch)
-				grant->follows = 0;
-			if (grant->epoch != claim.epoch ||
-			    grant->holder != claim.holder)
-				evidence->grants[kept++] = *grant;
-		}
-		evidence->grant_count = kept;
-		i = 0;
-	}
-}
-
 /* Afterwards, `lost` shows which members responded although the cluster has
  * lost them. */
 static enum vouch_error_code
@@ -271,7 +179,8 @@ collect_once(struct vouch_collection *collection,
 	if (code == VOUCH_OK) {
 		vouch__collection_say(collection, "querying every member");
 		vouch__collect_answers(collection, reports);
-		vouch__collect_void_epochs(collection);
+		vouch__claims_restore(evidence);
+		collection->has_void_rows = vouch__rows_judge(evidence);
 		code = vouch__collect_rows(collection);
 	}
 	if (code == VOUCH_OK)
@@ -279,8 +188,7 @@ collect_once(struct vouch_collection *collection,
 	if (code == VOUCH_OK && !collection->context->cluster_ops)
 		code = vouch__collect_other_rows(collection, reports);
 	if (code == VOUCH_OK) {
-		overtaken_claims_void(evidence);
-		superseded_claims_remove(evidence);
+		vouch__claims_judge(evidence);
 		if (!collection->context->cluster_ops)
 			vouch__collect_published_seal(collection);
 		vouch__collect_stopped(collection, published);

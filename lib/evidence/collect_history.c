@@ -108,26 +108,6 @@ uint32_t vouch__collection_sift(struct vouch_collection *collection,
 				   &evidence->history, source, at);
 }
 
-void vouch__collect_void_epochs(struct vouch_collection *collection)
-{
-	struct vouch_evidence *evidence = collection->evidence;
-
-	for (uint32_t i = 0; i < evidence->node_count; i++) {
-		struct vouch_probe *probe = &evidence->nodes[i].probe;
-		const int is_void = probe->epoch != 0 &&
-				    vouch__history_is_ahead_of(
-					    &evidence->history.present, probe);
-
-		if (i == evidence->request.candidate)
-			collection->has_void_rows = is_void;
-		/* Rule 550 vetoes beside a standby that names no epoch, so
-		 * another node stands at the adoption's. */
-		if (is_void)
-			probe->epoch = probe->epoch_timeline =
-				i != evidence->request.candidate;
-	}
-}
-
 /* --- the members' testimony ----------------------------------------------- */
 
 /*
@@ -142,6 +122,36 @@ struct own_grants {
 	uint32_t count;
 };
 
+static int is_same_claim(const struct vouch_evidence *evidence,
+			 const struct vouch_grant *known,
+			 const struct vouch_cluster_grant *grant)
+{
+	return known->epoch == grant->epoch &&
+	       strcmp(evidence->nodes[known->holder].name, grant->holder) == 0;
+}
+
+/* Returns true if the record may be that of a rival claim, or may show that a
+ * claim is void. A claim that did not happen must not hide it (P6-A1). */
+static int may_be_rival(const struct vouch_evidence *evidence,
+			const struct own_grants *own,
+			const struct vouch_cluster_grant *grant)
+{
+	int is_used = 0;
+
+	VOUCH_EACH (known, evidence->grants, own->count) {
+		if (known->epoch < grant->epoch)
+			continue;
+		if (vouch__grant_happened(known) ||
+		    (is_same_claim(evidence, known, grant) &&
+		     grant->outcome != VOUCH_GRANT_VOID))
+			return 0;
+		is_used |=
+			known->epoch == grant->epoch ||
+			(known->follows != 0 && known->follows < grant->epoch);
+	}
+	return is_used;
+}
+
 /* Does another node's journal know a grant that neither this journal nor the
  * cluster has? Somebody may have taken its record away (P6-A1), or the record
  * that the epoch was disowned (P6-S1). */
@@ -149,25 +159,17 @@ static int is_unheard_of(const struct vouch_evidence *evidence,
 			 const struct own_grants *own,
 			 const struct vouch_cluster_grant *grant)
 {
-	int is_new = grant->outcome != VOUCH_GRANT_VOID;
-
 	VOUCH_EACH (known, evidence->grants, evidence->grant_count) {
-		const int is_same = known->epoch == grant->epoch &&
-				    strcmp(evidence->nodes[known->holder].name,
-					   grant->holder) == 0;
-
-		if (is_same && known->outcome == grant->outcome)
+		if (is_same_claim(evidence, known, grant) &&
+		    known->outcome == grant->outcome)
 			return 0;
-		if (is_same || (known->epoch >= grant->epoch &&
-				vouch__grant_happened(known)))
-			is_new = 0;
 	}
-	/* A claim without a majority may have reused or skipped its epoch. */
-	return is_new || grant->epoch > own->newest ||
+	return grant->epoch > own->newest ||
 	       (grant->epoch == own->newest &&
 		grant->outcome == VOUCH_GRANT_DISOWNED) ||
 	       vouch__history_fills_gap(evidence->grants, own->count,
-					grant->epoch);
+					grant->epoch) ||
+	       may_be_rival(evidence, own, grant);
 }
 
 static enum vouch_error_code

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "evidence/collect.h"
+#include "evidence/judged_records.h"
 #include "kernel/parts.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
@@ -232,7 +233,9 @@ vouch__collect_branch(struct vouch_context *context, enum vouch_claim_kind kind,
 		    vouch__new_history_progress_command(progress));
 	VOUCH_TRY(vouch__collect_whole(context, &request, NULL, 0, deadline,
 				       evidence, error));
+	vouch__claims_restore(evidence);
 	earlier_grants_omit(evidence);
+	vouch__claims_judge(evidence);
 	evidence->claim.kind = kind;
 	/* The command that an operator runs is the authorization (P6-A3). */
 	evidence->request.authorized = VOUCH_YES;

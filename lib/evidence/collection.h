@@ -120,8 +120,6 @@ vouch__collect_seal(struct vouch_collection *collection);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_history(struct vouch_collection *collection,
 		       const struct vouch_notes_told *published);
-/* Takes the epochs of an earlier set-up out of the servers' answers. */
-void vouch__collect_void_epochs(struct vouch_collection *collection);
 /* Notes the histories of the grants that one place has, and removes those that
  * do not count. Returns how many are left. */
 uint32_t vouch__collection_sift(struct vouch_collection *collection,

@@ -7,6 +7,7 @@
 
 #include <json-c/json.h>
 
+#include "evidence/judged_records.h"
 #include "kernel/proof/proof_site_order.h"
 
 /* Returns true if rule 763 applies to the claim. A document of such a claim
@@ -384,6 +385,8 @@ enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 	if (code == VOUCH_OK)
 		code = earlier_mark(&decoder, json);
 	json_object_put(json);
+	if (code == VOUCH_OK && evidence->as_read == VOUCH_YES)
+		vouch__records_judge(evidence);
 	if (code == VOUCH_OK && evidence->format != VOUCH_EVIDENCE_FORMAT)
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"evidence has format %u, this library "
@@ -559,6 +562,8 @@ vouch__evidence_encode(const struct vouch_evidence *evidence, char **text,
 {
 	const char *wrong = object_unreadable(&vouch__evidence_shape,
 					      (const char *)evidence);
+	struct vouch_evidence *as_read;
+	struct json_object *json;
 	int skip;
 
 	*text = NULL;
@@ -567,8 +572,11 @@ vouch__evidence_encode(const struct vouch_evidence *evidence, char **text,
 					"evidence: %s has a value that "
 					"cannot be encoded",
 					wrong);
-	return vouch__document_write(
-		object_encode(evidence, &vouch__evidence_shape,
-			      (const char *)evidence, &skip),
-		"evidence", text, length, error);
+	VOUCH_TRY(vouch__records_as_read(evidence, &as_read, error));
+	if (as_read)
+		evidence = as_read;
+	json = object_encode(evidence, &vouch__evidence_shape,
+			     (const char *)evidence, &skip);
+	free(as_read);
+	return vouch__document_write(json, "evidence", text, length, error);
 }

@@ -494,6 +494,7 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, branch, branch),
 	OBJ(vouch_evidence, site, site),
 	OBJ(vouch_evidence, resume, resume),
+	ENUM(vouch_evidence, as_read, answer),
 };
 
 const struct vouch_shape vouch__evidence_shape = {

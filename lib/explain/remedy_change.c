@@ -286,6 +286,10 @@ static void evidence_copy(struct vouch_evidence *to,
 	COPY_ARRAY(admissions, admission_count);
 	COPY_ARRAY(assertions, assertion_count);
 	memcpy(to->cluster, from->cluster, sizeof(to->cluster));
+	/* Supposed evidence has no records that were read. */
+	to->as_read = VOUCH_UNKNOWN;
+	to->read_grant_count = 0;
+	memset(to->read_epochs, 0, sizeof(to->read_epochs));
 #undef COPY_ARRAY
 #undef COPY
 }

@@ -352,6 +352,43 @@ static void a_testimony_has_what_the_cib_lost(void **state)
 	assert_false(is_covered());
 }
 
+static struct vouch_cluster_grant claim_of(uint64_t epoch, const char *holder,
+					   enum vouch_grant_outcome outcome)
+{
+	struct vouch_cluster_grant grant = world_now.grants[0];
+
+	grant.epoch = epoch;
+	grant.follows = epoch > 2;
+	grant.outcome = outcome;
+	strcpy(grant.holder, holder);
+	return grant;
+}
+
+/* The CIB has a void claim of that epoch, or a later one that skips it. */
+static void a_void_claim_hides_no_rival_in_a_testimony(void **state)
+{
+	const struct vouch_testimony member = {
+		.count = 1, .grants = { claim_of(2, "n3", VOUCH_GRANT_OPEN) }
+	};
+	const struct vouch_testimony holder = {
+		.count = 1, .grants = { claim_of(2, "n3", VOUCH_GRANT_VOID) }
+	};
+
+	(void)state;
+	world_now.grant_count = 2;
+	for (uint64_t epoch = 2; epoch <= 3; epoch++) {
+		world_now.grants[1] = claim_of(epoch, "n1", VOUCH_GRANT_VOID);
+		notes.count = 0;
+		publish("n1", &member);
+		(void)is_covered();
+		assert_int_equal(vouch__last_epoch(&collected, epoch + 1), 2);
+		assert_int_equal(vouch__grant_of(&collected, 2).holder, 2);
+		publish("n3", &holder);
+		(void)is_covered();
+		assert_int_equal(vouch__last_epoch(&collected, epoch + 1), 1);
+	}
+}
+
 static void a_primary_in_another_partition_makes_no_witness(void **state)
 {
 	const struct vouch_testimony primary = { .journal = VOUCH_YES };
@@ -442,6 +479,7 @@ int main(void)
 		TEST(a_published_announcement_is_read),
 		TEST(the_newest_amendment_binds_a_candidate),
 		TEST(a_testimony_has_what_the_cib_lost),
+		TEST(a_void_claim_hides_no_rival_in_a_testimony),
 		TEST(a_primary_in_another_partition_makes_no_witness),
 		TEST(an_unknown_release_reads_no_amendments),
 		TEST(an_amendment_ends_its_announcement),

@@ -242,6 +242,8 @@ static void random_structures_survive(void **state)
 		if (evidence->site.witnesses.members ==
 		    VOUCH_SITE_PREDATES_WITNESSES)
 			evidence->site.witnesses.members--;
+		/* Only the writer sets this one (test_kernel_claims). */
+		evidence->as_read = VOUCH_UNKNOWN;
 		/* References are by name: those must be different. */
 		for (i = 0; i < evidence->node_count; i++) {
 			memset(evidence->nodes[i].name, 0, VOUCH_NAME_SIZE);

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "kernel/proof/proof_void.h"
 #include "records/history/histories.h"
 #include "records/history/present_history.h"
 #include "tests/unit/state_fixture.h"
@@ -222,12 +223,13 @@ static void test_a_row_from_before_the_adoption(void **state)
 	static struct vouch_probe probe = { .in_recovery = VOUCH_YES,
 					    .system_id = 7,
 					    .timeline = 4,
+					    .epoch = 3,
 					    .replayed_lsn = 900 };
 
 	(void)state;
-	assert_true(vouch__history_is_ahead_of(&adopted, &probe));
+	assert_true(vouch__row_is_void(&adopted, &probe));
 	probe.replayed_lsn++;
-	assert_false(vouch__history_is_ahead_of(&adopted, &probe));
+	assert_false(vouch__row_is_void(&adopted, &probe));
 }
 
 static void test_which_testimony_fills_a_gap(void **state)

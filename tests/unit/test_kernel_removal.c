@@ -59,6 +59,8 @@ static struct allowed unused_facts[] = {
 	{ "branch.*", "*", NULL, 0 },
 	{ "site.*", "*", NULL, 0 },
 	{ "resume.*", "*", NULL, 0 },
+	/* Only the reader of the document uses this one. */
+	{ "as_read", "*", NULL, 0 },
 	/* Text for people; no rule reads it. */
 	{ "cluster", "zero", NULL, 0 },
 	/* Who asked is data, as long as somebody did. */

@@ -52,6 +52,15 @@ struct vouch_evidence {
 	struct vouch_sites_facts site;
 	struct vouch_resume_facts resume;
 #endif
+#ifndef __FRAMAC__
+	/* The records that claims.c has changed, as they were read. Only the
+	 * document needs them, so the proofs hide them from every rule. */
+	enum vouch_answer as_read; /* see evidence/judged_records.h */
+	uint32_t read_grant_count; /* 0: no grant was changed */
+	struct vouch_grant read_grants[VOUCH_GRANTS_MAX];
+	uint64_t read_epochs[VOUCH_NODES_MAX]; /* 0: that row was not changed */
+	uint32_t read_epoch_timelines[VOUCH_NODES_MAX];
+#endif
 };
 
 #endif

@@ -233,15 +233,6 @@ uint32_t vouch__history_sift(const struct vouch_history *present,
 	return count;
 }
 
-int vouch__history_is_ahead_of(const struct vouch_history *present,
-			       const struct vouch_probe *probe)
-{
-	return present->first_epoch == 1 && probe->in_recovery == VOUCH_YES &&
-	       probe->system_id == present->system_id &&
-	       probe->timeline <= present->timeline &&
-	       probe->replayed_lsn != 0 && probe->replayed_lsn <= present->lsn;
-}
-
 int vouch__history_fills_gap(const struct vouch_grant *grants, uint32_t count,
 			     uint64_t epoch)
 {

@@ -63,12 +63,6 @@ uint32_t vouch__history_sift(const struct vouch_history *present,
 			     struct vouch_history_facts *facts,
 			     enum vouch_grant_source source, uint8_t node);
 
-/* Returns true if the server has not replayed as far as the adoption. Its epoch
- * is then that of an earlier set-up, whose schema `vouch leave` dropped later.
- */
-int vouch__history_is_ahead_of(const struct vouch_history *present,
-			       const struct vouch_probe *probe);
-
 /* Returns true if the grants lack this epoch, and have only open or void grants
  * after it. Rule 310 needs the holder of that epoch. Pass only the candidate's
  * own grants: one member's testimony must not hide another's (P6-S1). */

@@ -3,6 +3,7 @@
  * what a decision reads is written: the structure is large. */
 #include <string.h>
 
+#include "kernel/proof/proof_void.h"
 #include "tests/model/histories/world.h"
 
 /* Observations are ordered as the collector makes them. */
@@ -455,9 +456,7 @@ static int grants_collect(const struct world *world, uint8_t node, int hears)
 	EACH_NODE (n) {
 		struct vouch_probe *probe = &evidence.nodes[n].probe;
 
-		if (probe->epoch != 0 &&
-		    vouch__history_is_ahead_of(&evidence.history.present,
-					       probe))
+		if (vouch__row_is_void(&evidence.history.present, probe))
 			probe->epoch = probe->epoch_timeline = n != node;
 	}
 	return evidence.nodes[node].probe.epoch != logged;

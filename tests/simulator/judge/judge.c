@@ -7,6 +7,7 @@
 #include "evidence/evidence_json.h"
 #include "exceptions.h"
 #include "judge/provable.h"
+#include "kernel/proof/proof_void.h"
 #include "kernel/rules.h"
 #include "machine/control.h"
 
@@ -130,6 +131,21 @@ void judge_evidence(const struct vouch_evidence *evidence)
 	(void)provable(evidence, &missing);
 	sim_fail(objection, "the kernel names rule %u, and provable.c step %u",
 		 verdict.deciding_rule, missing);
+}
+
+SIM_REPLACE(struct vouch_claim_standing, vouch__claim_standing)
+(const struct vouch_evidence *evidence, uint32_t g)
+{
+	const struct vouch_claim_standing standing =
+		__real_vouch__claim_standing(evidence, g);
+
+	if (standing.is_omitted)
+		sim_count("void claims beside a rival");
+	if (!judge_is_off && !standing_is_right(evidence, g, &standing))
+		sim_fail("misjudged claim",
+			 "the kernel and provable.c differ on epoch %" PRIu64,
+			 evidence->grants[g].epoch);
+	return standing;
 }
 
 /* Each promotion and each `vouch check` passes here. */

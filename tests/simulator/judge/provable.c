@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "kernel/facts/evidence.h"
+#include "kernel/proof/proof_void.h"
 
 typedef const struct vouch_evidence evidence_t;
 
@@ -239,6 +240,74 @@ static uint64_t newest_epoch(evidence_t *e)
 	for (i = 0; i < e->grant_count; i++)
 		newest = greater(newest, e->grants[i].epoch);
 	return newest;
+}
+
+/* --- claims that gave no authority -------------------------------------------------- */
+
+/* Sets of grants, with one bit for each place. */
+#define GRANTS_WHERE(condition)                                                            \
+	__extension__({                                                                    \
+		uint32_t set_ = 0;                                                         \
+		for (const struct vouch_grant *x = e->grants; x < e->grants + e->grant_count; x++) \
+			set_ |= (uint32_t)!!(condition) << (x - e->grants);                \
+		set_;                                                                      \
+	})
+
+/* The candidate's claims from its epoch on, if it now follows a rival of the first of them. */
+static uint32_t abandoned_claims(evidence_t *e)
+{
+	const uint8_t self = e->request.candidate;
+	const struct vouch_probe *c;
+	uint32_t own, now, later, of_this_directory;
+
+	if (managed(e) || self >= e->node_count)
+		return 0;
+	c = candidate_of(e);
+	own = GRANTS_WHERE(x->source == VOUCH_SOURCE_JOURNAL && x->holder == self);
+	now = GRANTS_WHERE(x->epoch == c->epoch);
+	later = GRANTS_WHERE(x->epoch > c->epoch);
+	of_this_directory = GRANTS_WHERE(same(x->incarnation, c->incarnation));
+	if (!(own & now) || !(now & GRANTS_WHERE(x->source == VOUCH_SOURCE_LOG && x->holder != self)) ||
+	    c->timeline != c->epoch_timeline || !is_admitted(e, self, c->incarnation) ||
+	    (own & GRANTS_WHERE(x->outcome == VOUCH_GRANT_DISOWNED)) || (own & later & ~of_this_directory) ||
+	    (own & (now | later) & of_this_directory & GRANTS_WHERE(happened(x))))
+		return 0;
+	return own & (now | later);
+}
+
+int standing_is_right(evidence_t *e, uint32_t place, const struct vouch_claim_standing *standing)
+{
+	const struct vouch_grant *g = &e->grants[place];
+	const uint32_t bit = 1u << place, abandoned = abandoned_claims(e);
+	const uint32_t done = GRANTS_WHERE(happened(x)) & ~abandoned;
+	const uint32_t declared = GRANTS_WHERE(x->outcome == VOUCH_GRANT_VOID) | abandoned;
+	const uint32_t others = GRANTS_WHERE(x->holder != g->holder);
+	const uint32_t rivals = others & GRANTS_WHERE(x->epoch == g->epoch);
+	uint32_t finished = 0, voided = 0, disputed = 0, missed = 0;
+	uint64_t follows = g->follows;
+
+	for (uint32_t i = 0; i < e->grant_count; i++) {
+		const struct vouch_grant *it = &e->grants[i];
+		const uint32_t claim = GRANTS_WHERE(x->epoch == it->epoch && x->holder == it->holder);
+
+		if (claim & done)
+			finished |= claim;
+		else if ((claim & declared) && !(claim & GRANTS_WHERE(!same(x->incarnation, it->incarnation))))
+			voided |= claim;
+		if (GRANTS_WHERE(x->holder != it->holder &&
+				 (x->epoch == it->epoch || (x->epoch > it->epoch && x->follows && x->follows < it->epoch))))
+			disputed |= claim;
+	}
+	for (uint32_t i = 0; i < e->grant_count; i++) {
+		if (g->follows && !(finished & bit) && e->seal.epoch != g->epoch &&
+		    (others & ~voided) >> i & 1 && e->grants[i].epoch < g->epoch)
+			follows = greater(follows, e->grants[i].epoch);
+	}
+	if (g->holder == e->request.candidate && g->holder < e->node_count && !((finished | voided) & bit))
+		missed = others & disputed & ~voided & GRANTS_WHERE(candidate_of(e)->epoch < x->epoch && x->epoch < g->epoch);
+	return standing->follows == follows && standing->has_missed_rival == !!missed &&
+	       standing->outcome == (abandoned & bit ? VOUCH_GRANT_VOID : g->outcome) &&
+	       standing->is_omitted == ((voided & bit) && (rivals & (~voided | GRANTS_WHERE(x->holder < g->holder))));
 }
 
 /* --- exclusion ---------------------------------------------------------------------- */

@@ -11,4 +11,9 @@ int provable(const struct vouch_evidence *evidence, uint16_t *missing);
 /* Returns true if the evidence has what a live contract change needs. */
 int amendable(const struct vouch_evidence *evidence);
 
+struct vouch_claim_standing;
+/* Returns true if that is what the rules may see of a record as it was read. */
+int standing_is_right(const struct vouch_evidence *evidence, uint32_t place,
+		      const struct vouch_claim_standing *standing);
+
 #endif
