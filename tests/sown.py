@@ -144,6 +144,7 @@ JUDGED: dict[str, list[Change]] = {
     "half of the members are enough witnesses": [("witness.c", "if (2 * count > members &&", "if (2 * count >= members &&")],
     "one WAL too few": [("witness.c", "wal_witness_count(evidence) + k < ", "wal_witness_count(evidence) + k + 1 < ")],
     "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
+    "a damaged record shows no rollback": [("positions.c", "record->incarnation[0] == '\\0')\n\t\treturn 1;", "0)\n\t\treturn 0;")],
     "a sealed epoch has no successor": [("witness.c", " || grant->epoch <= sealed))", "))")],
     "an unclean member misses the grant": [("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
     "FALSE VETO: watchdog that is accepted does not count": [

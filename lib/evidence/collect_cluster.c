@@ -268,12 +268,14 @@ enum vouch_error_code vouch__collect_seal(struct vouch_collection *collection)
 	else
 		code = vouch__records_seal(context->journal, &from,
 					   collection->error);
+	if (code == VOUCH_E_MALFORMED || code == VOUCH_E_CORRUPT)
+		seal->condition = VOUCH_MALFORMED;
 	if (code != VOUCH_OK ||
 	    !vouch__config_member(collection->config, from.node) ||
 	    (collection->is_cib_of_another && from.history != present->id) ||
 	    vouch__history_standing(present, from.history, from.epoch) !=
 		    VOUCH_HISTORY_COUNTS)
-		return VOUCH_OK; /* absent */
+		return VOUCH_OK;
 	seal->condition = VOUCH_PRESENT;
 	seal->order = ++collection->order;
 	seal->node = vouch__collection_node(collection->evidence, from.node);

@@ -60,28 +60,12 @@ static int needs_periodic(const struct vouch_collection *collection)
 	return has_peer;
 }
 
-/* Only a monitor replaces a periodic publication. So its position may be of an
- * incarnation that the member has left or overtaken since. */
-static int is_outdated(const struct vouch_noted *note,
-		       const struct vouch_node *node)
-{
-	struct vouch_probe ended;
-	const struct vouch_probe *probe = answer_of(node, &ended);
-
-	if (note->condition != VOUCH_PRESENT ||
-	    strcmp(note->incarnation, probe->incarnation) == 0)
-		return 0;
-	return strcmp(note->before, probe->incarnation) != 0 ||
-	       probe->timeline > note->timeline ||
-	       (probe->timeline == note->timeline &&
-		probe->replayed_lsn > note->lsn);
-}
-
 /* Adds what the members' monitors have published. */
 static void periodic_collect(struct vouch_collection *collection)
 {
 	VOUCH_LOCAL(struct vouch_notes_told, list);
 	struct vouch_noted noted[VOUCH_NODES_MAX];
+	struct vouch_probe ended;
 	const struct vouch_context *context = collection->context;
 	const struct vouch_config *config = collection->config;
 
@@ -101,8 +85,10 @@ static void periodic_collect(struct vouch_collection *collection)
 			vouch__collection_say(collection,
 					      collection->error->text);
 		for (uint32_t i = 0; i < config->member_count; i++)
-			if (is_outdated(&noted[i],
-					&collection->evidence->nodes[i]))
+			if (vouch__publication_is_outdated(
+				    &noted[i],
+				    answer_of(&collection->evidence->nodes[i],
+					      &ended)))
 				noted[i] = (struct vouch_noted){ 0 };
 		notes_merge(collection->evidence, noted, config->member_count);
 	}
@@ -143,9 +129,7 @@ void vouch__collect_notes(struct vouch_collection *collection,
 	}
 }
 
-/* Returns true if another member has seen this node's former data directory
- * with more WAL than the node's own records show. An earlier release publishes
- * no such record. */
+/* The evidence has no room for these two positions, only for the result. */
 static int has_older_records(const struct vouch_collection *collection,
 			     const struct vouch_notes_told *published,
 			     uint8_t node)
@@ -153,8 +137,13 @@ static int has_older_records(const struct vouch_collection *collection,
 	VOUCH_LOCAL_ARRAY(char, local, VOUCH_PEER_POSITIONS_SIZE);
 	const struct vouch_config *config = collection->config;
 	const struct vouch_evidence *evidence = collection->evidence;
-	struct vouch_noted own = { 0 }, highest = { 0 };
+	struct vouch_noted own = { .condition = VOUCH_MALFORMED };
+	struct vouch_noted highest = { .timeline = UINT32_MAX };
 
+	/* The records are read only if some content of them could object. */
+	if (!vouch__may_have_older_journal(evidence, node, &own, &highest))
+		return 0;
+	highest.timeline = 0;
 	/* vouch__collect_notes() has reported a record that is unreadable. */
 	(void)!vouch__peer_positions_text(
 		config, local, VOUCH_PEER_POSITIONS_SIZE, VOUCH_IGNORED);
@@ -172,26 +161,16 @@ static int has_older_records(const struct vouch_collection *collection,
 		else if (vouch__position_exceeds(&position, &highest))
 			highest = position;
 	}
-	return own.lsn != 0 && vouch__position_exceeds(&highest, &own);
+	return vouch__may_have_older_journal(evidence, node, &own, &highest);
 }
 
-/* A node that has seen a primary since its boot, or whose new incarnation a
- * primary has admitted, has had every grant again. */
 void vouch__collect_lost_journals(struct vouch_collection *collection,
 				  const struct vouch_notes_told *published)
 {
-	struct vouch_evidence *evidence = collection->evidence;
+	struct vouch_witness_facts *facts = &collection->evidence->witnesses;
 
-	for (uint8_t i = 0; i < evidence->witnesses.count; i++) {
-		struct vouch_node_witness *witness =
-			&evidence->witnesses.nodes[i];
-		const char *incarnation = evidence->nodes[i].probe.incarnation;
-
-		if (witness->journal == VOUCH_YES &&
-		    witness->uninterrupted != VOUCH_YES &&
-		    incarnation[0] != '\0' &&
-		    !vouch__is_admitted(evidence, i, incarnation) &&
+	for (uint8_t i = 0; i < facts->count; i++)
+		if (facts->nodes[i].journal == VOUCH_YES &&
 		    has_older_records(collection, published, i))
-			witness->journal = VOUCH_NO;
-	}
+			facts->nodes[i].journal = VOUCH_NO;
 }

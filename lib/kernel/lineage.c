@@ -209,8 +209,9 @@ static enum vouch_reason history_reason(const struct vouch_scratch *scratch,
 	if (relation != VOUCH_RELATION_SAME &&
 	    probe->timeline == scratch->candidate->timeline)
 		return VOUCH_R_LINEAGE_NUMBER;
-	/* The candidate's WAL failed a comparison on its own timeline. */
-	if (scratch->evidence->tail.condition == VOUCH_CONTRADICTORY &&
+	/* The candidate's WAL failed a comparison on its own timeline, or may
+	 * have. */
+	if (scratch->evidence->tail.condition >= VOUCH_MALFORMED &&
 	    i != scratch->candidate_node &&
 	    probe->timeline == scratch->candidate->timeline)
 		return VOUCH_R_LINEAGE_NUMBER;

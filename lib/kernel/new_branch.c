@@ -6,6 +6,8 @@
  */
 #include "kernel/contracts/new_branch.h"
 
+#include "kernel/contracts/positions.h"
+
 static struct vouch_judgement outdone(enum vouch_reason reason, uint8_t self,
 				      uint8_t other, uint64_t a, uint64_t b)
 {
@@ -35,9 +37,10 @@ static struct vouch_judgement standby(const struct vouch_evidence *evidence)
 	const uint8_t self = evidence->request.candidate;
 	const struct vouch_probe *probe = &evidence->nodes[self].probe;
 
-	if (probe->condition != VOUCH_PRESENT)
+	if (probe->condition == VOUCH_ABSENT)
 		return vouch__holds(VOUCH_R_BRANCH_FIT, self, 0, 0);
-	if (probe->in_recovery != VOUCH_YES)
+	if (probe->condition != VOUCH_PRESENT ||
+	    probe->in_recovery != VOUCH_YES)
 		return vouch__fails(VOUCH_R_READY_WRITABLE, self, 0, 0);
 	if (probe->log_exhausted != VOUCH_YES)
 		return vouch__fails(VOUCH_R_READY_UNREAD, self, 0, 0);
@@ -51,7 +54,8 @@ static struct vouch_judgement standby(const struct vouch_evidence *evidence)
 static int has_wal_beyond(const struct vouch_node *node, uint32_t timeline,
 			  uint64_t lsn)
 {
-	return (node->probe.condition == VOUCH_PRESENT &&
+	return VOUCH_IS_DAMAGED(node->stopped) ||
+	       (node->probe.condition == VOUCH_PRESENT &&
 		node->probe.timeline == timeline &&
 		vouch__probe_end(&node->probe) > lsn) ||
 	       (node->stopped.condition == VOUCH_PRESENT &&
@@ -189,8 +193,9 @@ static int has_later_wal(const struct vouch_evidence *evidence)
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++)
-		if (epoch_of(&evidence->nodes[i]) >
-		    evidence->branch.upgrade.epoch)
+		if (VOUCH_IS_DAMAGED(evidence->nodes[i].stopped) ||
+		    epoch_of(&evidence->nodes[i]) >
+			    evidence->branch.upgrade.epoch)
 			return 1;
 	return 0;
 }
@@ -392,6 +397,8 @@ static int source_is_complete(const struct vouch_evidence *evidence)
 		const struct vouch_noted *noted = &evidence->nodes[i].noted;
 
 		if (has_wal_beyond(&evidence->nodes[i], timeline, lsn) ||
+		    (VOUCH_IS_DAMAGED(*noted) &&
+		     evidence->nodes[i].online != VOUCH_NO) ||
 		    (noted->condition == VOUCH_PRESENT &&
 		     noted->timeline == timeline && noted->lsn > lsn))
 			return 0;

@@ -117,16 +117,6 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g)
 	return proven.holds ? proven : starved(evidence, g, 1);
 }
 
-/* A rollback of the whole machine takes the journal's later grants too. */
-static int is_behind_record(const struct vouch_node *node)
-{
-	return node->probe.condition == VOUCH_PRESENT &&
-	       node->noted.condition == VOUCH_PRESENT &&
-	       vouch__name_equal(node->noted.incarnation,
-				 node->probe.incarnation) &&
-	       !vouch__keeps_noted(node);
-}
-
 /* Rule 855. Only a switchover can follow a grant with k=0, so its holder may
  * return alone after a crash. A peer that is merely online proves nothing,
  * because this node's CIB may have replaced the peer's CIB. */
@@ -144,13 +134,15 @@ static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant \forall integer n; 0 <= n < i ==>
 	    ShowsJournal(evidence, n);
+	  loop invariant \forall integer n; 0 <= n < i ==>
+	    !MayBeRolledBack(&evidence->nodes[n]);
 	  loop assigns i;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (evidence->nodes[i].online != VOUCH_YES ||
 		    evidence->witnesses.nodes[i].journal != VOUCH_YES ||
-		    is_behind_record(&evidence->nodes[i]))
+		    vouch__may_be_rolled_back(&evidence->nodes[i]))
 			return vouch__fails(VOUCH_R_SUSPENDED_ALONE, i, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);

@@ -80,19 +80,11 @@ static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node)
 		probe->timeline == probe->epoch_timeline);
 }
 
-/* A node that has lost only WAL starts with a new incarnation. With an old
- * one, its state directory was rolled back too, and may have lost a grant. */
+/* A server that still reads its WAL reports less than it has. */
 static int is_rolled_back(const struct vouch_node *node)
 {
-	return node->probe.condition == VOUCH_PRESENT &&
-	       node->probe.log_exhausted == VOUCH_YES &&
-	       node->noted.condition == VOUCH_PRESENT &&
-	       node->probe.incarnation[0] != '\0' &&
-	       (vouch__name_equal(node->noted.incarnation,
-				  node->probe.incarnation) ||
-		vouch__name_equal(node->noted.before,
-				  node->probe.incarnation)) &&
-	       !vouch__keeps_noted(node);
+	return node->probe.log_exhausted == VOUCH_YES &&
+	       vouch__may_be_rolled_back(node);
 }
 
 /* A node publishes its journal at each start. A promotion there since then is
@@ -267,6 +259,8 @@ static int has_no_successor(const struct vouch_evidence *evidence)
 {
 	uint64_t sealed = evidence->witnesses.sealed_epoch;
 
+	if (VOUCH_IS_DAMAGED(evidence->seal))
+		return 0;
 	if (evidence->seal.condition == VOUCH_PRESENT &&
 	    evidence->seal.epoch > sealed)
 		sealed = evidence->seal.epoch;

@@ -237,6 +237,12 @@ def _(d):
     stop(d["nodes"][2], "0/6000000")
 
 
+@case("upgrade-with-a-damaged-record", "veto 751", upgrade)
+def _(d):
+    """The record may have shown that the last primary once had more WAL."""
+    d["nodes"][0]["noted"] = {"condition": "malformed"}
+
+
 @case("upgrade-to-another-database", "veto 752", upgrade)
 def _(d):
     d["branch"]["directory"]["system_id"] = OLD

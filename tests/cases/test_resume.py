@@ -109,6 +109,18 @@ def with_record(**more) -> dict:
     return d
 
 
+def with_damaged_record() -> dict:
+    d = with_record()
+    d["nodes"][2]["noted"] = {"condition": "malformed"}
+    return d
+
+
+def before_a_reclone() -> dict:
+    d = with_record()
+    d["nodes"][2]["noted"].update(incarnation="later", before=d["nodes"][2]["probe"]["incarnation"])
+    return d
+
+
 def crashed_under_another_grant() -> dict:
     d = sealed()
     set_k(d, 0)
@@ -120,4 +132,6 @@ def crashed_under_another_grant() -> dict:
 resume("suspended-beside-its-recorded-peer", "permit", with_record, suspended="yes")
 resume("suspended-beside-a-recloned-peer", "permit", lambda: with_record(incarnation="earlier"), suspended="yes")
 resume("suspended-beside-a-rolled-back-peer", "veto 855", lambda: with_record(lsn=LSN_AHEAD), suspended="yes")
+resume("suspended-beside-an-unreadable-record", "veto 855", with_damaged_record, suspended="yes")
+resume("suspended-beside-a-peer-from-before-a-reclone", "veto 855", before_a_reclone, suspended="yes")
 resume("suspended-with-the-crash-of-a-reused-epoch", "veto 855", crashed_under_another_grant, suspended="yes")

@@ -176,6 +176,12 @@ def _(d: Evidence) -> None:
     d["witnesses"]["sealed_epoch"] = 1
 
 
+@case("asynchronous-with-a-damaged-seal", "veto 700", asynchronous)
+def _(d: Evidence) -> None:
+    """The seal in the CIB may be of the last epoch."""
+    d["seal"] = {"condition": "malformed"}
+
+
 @case("asynchronous-sealed-in-the-cib", "veto 700", asynchronous)
 def _(d: Evidence) -> None:
     """The CIB has a later seal than the journal."""
@@ -427,6 +433,18 @@ def _(d: Evidence) -> None:
     """n3 was rolled back to the incarnation before the recorded one."""
     old.note(d, lsn=old.LSN_AHEAD)
     d["nodes"][2]["noted"].update(incarnation="later", before=d["nodes"][2]["probe"]["incarnation"])
+
+
+@case("beside-a-damaged-record", "veto 700", all_returned)
+def _(d: Evidence) -> None:
+    """The record may have shown that n3 was rolled back."""
+    d["nodes"][2]["noted"] = {"condition": "malformed"}
+
+
+@case("damaged-record-of-an-offline-member", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """No content of that record could veto."""
+    d["nodes"][2]["noted"] = {"condition": "malformed"}
 
 
 @case("beside-a-manually-started-standby", "permit", all_returned)

@@ -404,12 +404,13 @@ static void what_the_own_log_had_is_told(void **state)
 	probe = after(incarnation, 4, 0x6fff, 0x9000);
 	vouch__peer_positions_merge(&none, &note, &probe);
 	assert_int_equal(none.lsn, 0x7000);
-	/* What is damaged is not told. */
+	/* What is damaged is told as damaged. */
 	fixture_write(it, "mark", "rubbish\n", 8);
 	assert_int_equal(vouch__peer_positions_text(&it->config, text, sizeof(text),
 					   &it->error),
 			 VOUCH_OK);
-	assert_string_equal(text, "");
+	assert_int_equal(told_of(it, text, N1, VOUCH_OK).condition,
+			 VOUCH_MALFORMED);
 }
 
 static void told_nonsense_is_malformed(void **state)

@@ -317,6 +317,7 @@ static struct allowed whole_objections[] = {
 	/* An earlier release wrote no claim, and its rules replay its document. */
 	{ "claim.kind", "unstated", NULL, 0 },
 	/* The deleted record was the objection. */
+	{ "seal.condition", "absent", "witness-asynchronous-with-a-damaged-seal", 0 },
 	{ "history.records", "del", NULL, 0 },
 	{ "history.members", "del", "history-more-members-than-nodes", 0 },
 	{ "witnesses.nodes", "del", "witness-beside-a-node-of-another-holder", 0 },
@@ -363,11 +364,11 @@ static struct allowed open_gaps[] = {
 	 * whole; who has never looked at them has none. */
 	{ "other.noted.condition", "absent", NULL, 0 },
 	{ "candidate.noted.condition", "absent", NULL, 0 },
-	/* Rules 700 and 855 see a rollback only within a known incarnation. An
-	 * unreadable record also lacks the candidate's own position, so rule 540 vetoes. */
-	{ "other.noted.condition", "*", ROLLED_BACK, 0 },
-	{ "other.noted.incarnation", "zero", ROLLED_BACK, 0 },
+	/* Rules 700 and 855 see a rollback only within a known incarnation. */
 	{ "other.probe.incarnation", "zero", ROLLED_BACK, 0 },
+	{ "other.probe.incarnation", "zero",
+	  "witness-beside-a-damaged-record resume-suspended-beside-an-unreadable-record "
+	  "resume-suspended-beside-a-peer-from-before-a-reclone", 0 },
 	/* Whatever its outcome, the claim of that grant has passed rule 712. */
 	{ "grants.outcome", "unknown",
 	  "witness-successor-with-unread-rows-and-a-void-grant", 0 },

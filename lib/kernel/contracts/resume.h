@@ -5,6 +5,8 @@
 
 #include "kernel/proof/proof_resume.h"
 
+#include "kernel/contracts/positions.h"
+
 /*@
   requires \valid_read(evidence) && Bounds(evidence);
   assigns \nothing;
@@ -69,16 +71,15 @@ static struct vouch_judgement
 disconnected(const struct vouch_evidence *evidence, uint32_t g);
 
 /*@
-  requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
-*/
-static int is_behind_record(const struct vouch_node *node);
-
-/*@
   requires \valid_read(evidence) && Complete(evidence);
   requires g < evidence->grant_count;
   assigns \nothing;
   ensures \result.holds != 0 ==> StaysAccompanied(evidence, g);
+  ensures \result.holds != 0 ==>
+    (evidence->grants[g].contract.k == 0 &&
+     evidence->own.ended_epoch == evidence->grants[g].epoch) ||
+    \forall integer n; 0 <= n < evidence->node_count ==>
+      !MayBeRolledBack(&evidence->nodes[n]);
 */
 static struct vouch_judgement
 accompanied(const struct vouch_evidence *evidence, uint32_t g);

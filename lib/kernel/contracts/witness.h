@@ -5,6 +5,8 @@
 
 #include "kernel/proof/proof_witness.h"
 
+#include "kernel/contracts/positions.h"
+
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   requires node < evidence->node_count;
@@ -32,6 +34,8 @@ static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node);
 /*@
   requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
+  ensures \result == 0 && node->probe.log_exhausted == VOUCH_YES ==>
+    !MayBeRolledBack(node);
 */
 static int is_rolled_back(const struct vouch_node *node);
 
@@ -40,6 +44,9 @@ static int is_rolled_back(const struct vouch_node *node);
   requires node < evidence->node_count;
   assigns \nothing;
   ensures \result != 0 ==> Testifies(evidence, node);
+  ensures \result != 0 &&
+    evidence->nodes[node].probe.log_exhausted == VOUCH_YES ==>
+    !MayBeRolledBack(&evidence->nodes[node]);
 */
 static int testifies(const struct vouch_evidence *evidence, uint8_t node);
 

@@ -7,7 +7,6 @@
 
 #include "common/json.h"
 #include "engines/engine.h"
-#include "kernel/rules.h"
 #include "records/authority/incarnation.h"
 #include "storage/state_file.h"
 
@@ -33,12 +32,21 @@ static const struct vouch_field fields[] = {
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_noted, fields);
 
+/* An entry that is all empty stands for a position that was lost by damage. An
+ * earlier release then takes every entry as unreadable, which vetoes too. */
+static const struct vouch_noted damaged = { .condition = VOUCH_MALFORMED };
+
 static enum vouch_error_code note_decode(struct json_object *json,
 					 struct vouch_noted *note,
 					 struct vouch_error *error)
 {
 	enum vouch_error_code code = vouch__shape_get(&shape, json, note, error);
 
+	if (code == VOUCH_OK && note->incarnation[0] == '\0' &&
+	    note->timeline == 0 && note->lsn == 0) {
+		*note = damaged;
+		return VOUCH_OK;
+	}
 	if (code == VOUCH_OK && (note->incarnation[0] == '\0' ||
 				 note->timeline == 0 || note->lsn == 0))
 		code = vouch__error_set(error, VOUCH_E_CORRUPT,
@@ -89,6 +97,17 @@ static void former_decode(const struct vouch_config *config,
 			former[i] = (struct vouch_noted){ 0 };
 }
 
+/* Nobody knows what they said. */
+static void all_malformed(const struct vouch_config *config, const char *but,
+			  struct vouch_noted *noted)
+{
+	memset(noted, 0, config->member_count * sizeof(*noted));
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		if (!is_named(config, i, but))
+			noted[i].condition = VOUCH_MALFORMED;
+	}
+}
+
 /* Without a `directory`, which is then -1, the state directory is opened. */
 static enum vouch_error_code notes_read_at(const struct vouch_config *config,
 					   int directory,
@@ -97,22 +116,26 @@ static enum vouch_error_code notes_read_at(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
-	const enum vouch_error_code code = directory < 0
+	enum vouch_error_code code = directory < 0
 		? vouch__state_read(config, VOUCH_FILE_NOTED, &json, error)
 		: vouch__state_read_at(config, directory, VOUCH_FILE_NOTED, &json, error);
 
 	memset(noted, 0, config->member_count * sizeof(*noted));
 	former_decode(config, json, former);
+	if (code == VOUCH_E_NOT_FOUND)
+		return VOUCH_OK;
+	if (code == VOUCH_OK)
+		code = notes_decode(config, config->node, json, noted, error);
 	if (code != VOUCH_OK)
-		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
-	return notes_decode(config, config->node, json, noted, error);
+		all_malformed(config, config->node, noted);
+	return code;
 }
 
 static int is_any_noted(const struct vouch_config *config,
 			const struct vouch_noted *noted)
 {
 	VOUCH_EACH (note, noted, config->member_count)
-		if (note->condition == VOUCH_PRESENT)
+		if (note->condition != VOUCH_ABSENT)
 			return 1;
 	return 0;
 }
@@ -126,7 +149,7 @@ static enum vouch_error_code notes_put(const struct vouch_config *config,
 
 	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
 	     i++) {
-		if (noted[i].condition == VOUCH_PRESENT)
+		if (noted[i].condition != VOUCH_ABSENT)
 			code = vouch__json_put(
 				nodes, config->members[i].name,
 				vouch__shape_json(&shape, &noted[i]));
@@ -236,9 +259,14 @@ static int primary_note_raise(const struct vouch_config *config,
 	return note_raise(config, member, &probe, note);
 }
 
-int vouch__position_exceeds(const struct vouch_noted *a, const struct vouch_noted *b)
+int vouch__has_caught_up(const struct vouch_probe *probe,
+			 const struct vouch_probe *primary)
 {
-	return a->timeline != b->timeline ? a->timeline > b->timeline : a->lsn > b->lsn;
+	return probe->condition == VOUCH_PRESENT &&
+	       probe->system_id == primary->system_id &&
+	       probe->epoch == primary->epoch &&
+	       probe->timeline == primary->timeline &&
+	       vouch__probe_end(probe) >= vouch__probe_end(primary);
 }
 
 static int has_primary(const struct vouch_config *config,
@@ -255,6 +283,7 @@ static int has_primary(const struct vouch_config *config,
  * It is kept until a primary shows that no unknown epoch exists (P6-S1). */
 static int notes_change(const struct vouch_config *config,
 			const struct vouch_probe *probes,
+			const struct vouch_probe *primary,
 			struct vouch_noted *noted, struct vouch_noted *former)
 {
 	int changed = 0;
@@ -262,7 +291,9 @@ static int notes_change(const struct vouch_config *config,
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		const struct vouch_noted last = noted[i];
 
-		if (is_self(config, i))
+		if (is_self(config, i) ||
+		    (VOUCH_IS_DAMAGED(last) &&
+		     (!primary || !vouch__has_caught_up(&probes[i], primary))))
 			continue;
 		if (probes[i].in_recovery == VOUCH_NO)
 			changed |= primary_note_raise(config, i, probes[i],
@@ -279,9 +310,11 @@ static int notes_change(const struct vouch_config *config,
 	return 1;
 }
 
-enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *config,
-					 const struct vouch_probe *probes,
-					 struct vouch_error *error)
+enum vouch_error_code
+vouch__peer_positions_rebuild(const struct vouch_config *config,
+			      const struct vouch_probe *probes,
+			      const struct vouch_probe *primary,
+			      struct vouch_error *error)
 {
 	struct vouch_noted noted[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
 	enum vouch_error_code code;
@@ -289,7 +322,9 @@ enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *con
 
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
 	code = notes_read_at(config, directory, noted, former, error);
-	if (code == VOUCH_OK && notes_change(config, probes, noted, former))
+	if ((code == VOUCH_OK || primary) &&
+	    (notes_change(config, probes, primary, noted, former) ||
+	     code != VOUCH_OK))
 		code = notes_write(config, directory, noted, former, error);
 	else if (code == VOUCH_OK)
 		/* Where there is no file yet, the next one looks again. */
@@ -300,20 +335,16 @@ enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *con
 	return code;
 }
 
+enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *config,
+					 const struct vouch_probe *probes,
+					 struct vouch_error *error)
+{
+	return vouch__peer_positions_rebuild(config, probes, NULL, error);
+}
+
 int vouch__peer_positions_is_due(const struct vouch_config *config)
 {
 	return vouch__state_is_older(config, VOUCH_FILE_NOTED, VOUCH_PEER_POSITIONS_EVERY_S);
-}
-
-/* Nobody knows what they said. */
-static void all_malformed(const struct vouch_config *config, const char *but,
-			  struct vouch_noted *noted)
-{
-	memset(noted, 0, config->member_count * sizeof(*noted));
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (!is_named(config, i, but))
-			noted[i].condition = VOUCH_MALFORMED;
-	}
 }
 
 enum vouch_error_code vouch__peer_positions_read(const struct vouch_config *config,
@@ -321,11 +352,20 @@ enum vouch_error_code vouch__peer_positions_read(const struct vouch_config *conf
 					struct vouch_error *error)
 {
 	struct vouch_noted former[VOUCH_NODES_MAX];
-	const enum vouch_error_code code = notes_read_at(config, -1, noted, former, error);
 
-	if (code != VOUCH_OK)
-		all_malformed(config, config->node, noted);
-	return code;
+	return notes_read_at(config, -1, noted, former, error);
+}
+
+int vouch__peer_positions_are_damaged(const struct vouch_config *config)
+{
+	struct vouch_noted noted[VOUCH_NODES_MAX];
+
+	if (vouch__peer_positions_read(config, noted, VOUCH_IGNORED) != VOUCH_OK)
+		return 1;
+	VOUCH_EACH (note, noted, config->member_count)
+		if (VOUCH_IS_DAMAGED(*note))
+			return 1;
+	return 0;
 }
 
 /* --- between nodes -------------------------------------------------------- */
@@ -339,23 +379,25 @@ const char *vouch__published_by(const struct vouch_notes_told *told, const char 
 }
 
 /* What this node's own log had, by its mark: a server that lost it since, and still
- * runs as the same, does not say so itself. A mark that is not there, or says nothing,
- * is for the next start. */
+ * runs as the same, does not say so itself. A mark that is not there is for the next
+ * start. */
 static void own_add(const struct vouch_config *config, struct vouch_noted *noted, struct vouch_noted *former)
 {
 	struct vouch_noted own = { .condition = VOUCH_PRESENT };
-	struct vouch_mark mark, earlier;
+	struct vouch_mark mark = { 0 }, earlier = { 0 };
+	enum vouch_error_code code =
+		vouch__former_mark_read(config, own.incarnation, &earlier, VOUCH_IGNORED);
 
-	if (vouch__former_mark_read(config, own.incarnation, &earlier, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK)
+	if (code == VOUCH_OK)
+		code = vouch__mark_read(config, &mark, VOUCH_IGNORED);
+	if (code == VOUCH_E_NOT_FOUND)
 		return;
 	own.timeline = mark.timeline;
 	own.lsn = mark.lsn;
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (!is_self(config, i))
 			continue;
-		noted[i] = own;
+		noted[i] = code == VOUCH_OK ? own : damaged;
 		own.timeline = earlier.timeline;
 		own.lsn = earlier.lsn;
 		if (own.lsn != 0)
@@ -373,7 +415,8 @@ enum vouch_error_code vouch__peer_positions_text(const struct vouch_config *conf
 	const char *made;
 
 	text[0] = '\0';
-	VOUCH_TRY(notes_read_at(config, -1, noted, former, error));
+	/* After an error, the text shows that each position is unknown. */
+	(void)!notes_read_at(config, -1, noted, former, VOUCH_IGNORED);
 	own_add(config, noted, former);
 	if (!is_any_noted(config, noted))
 		return VOUCH_OK;
@@ -421,34 +464,18 @@ struct vouch_noted vouch__former_position(const struct vouch_config *config,
 	    notes_decode(config, "", json, noted, VOUCH_IGNORED) != VOUCH_OK)
 		return (struct vouch_noted){ 0 };
 	former_decode(config, json, former);
+	if (VOUCH_IS_DAMAGED(noted[member]))
+		return damaged;
 	if (strcmp(noted[member].incarnation, incarnation) != 0 &&
 	    vouch__position_exceeds(&noted[member], &former[member]))
 		return noted[member];
 	return former[member];
 }
 
-/* How much a note about the server that answers there objects to it. */
-static int objection(const struct vouch_noted *note,
-		     const struct vouch_probe *probe)
-{
-	if (note->condition == VOUCH_ABSENT)
-		return 0;
-	if (note->condition != VOUCH_PRESENT)
-		return 4;
-	if (strcmp(note->incarnation, probe->incarnation) != 0)
-		return vouch__noted_is_later(note, probe->incarnation,
-					     probe->timeline,
-					     vouch__probe_end(probe)) ? 3 : 1;
-	return vouch__position_is_reached(probe, note->timeline, note->lsn) ? 2 :
-									       3;
-}
-
 void vouch__peer_positions_merge(struct vouch_noted *into, const struct vouch_noted *from,
 			const struct vouch_probe *probe)
 {
-	int mine = objection(into, probe), other = objection(from, probe);
-
-	if (mine != other ? mine < other : vouch__position_exceeds(from, into))
+	if (vouch__record_prevails(from, into, probe))
 		*into = *from;
 }
 
@@ -466,5 +493,6 @@ int vouch__peer_positions_says_more(const struct vouch_noted *note,
 	if (is_same_note(note, told))
 		return 0;
 	return probe->condition != VOUCH_PRESENT ||
-	       objection(note, probe) >= 3 || objection(told, probe) >= 3;
+	       vouch__objection(note, probe) >= VOUCH_OBJECTION_LOST_WAL ||
+	       vouch__objection(told, probe) >= VOUCH_OBJECTION_LOST_WAL;
 }

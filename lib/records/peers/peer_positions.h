@@ -11,7 +11,7 @@
 #define VOUCH_RECORDS_PEERS_PEER_POSITIONS_H
 
 #include "common/config.h"
-#include "kernel/facts/facts.h"
+#include "kernel/contracts/positions.h"
 
 /* Notes, of probes in the order of the configuration, each standby that knows
  * where its log ends: what it had replayed, which it has still after any crash.
@@ -23,6 +23,16 @@ enum { VOUCH_PEER_POSITIONS_EVERY_S = 60 };
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__peer_positions_raise(const struct vouch_config *config,
 		   const struct vouch_probe *probes, struct vouch_error *error);
+/* The same, after `primary` was verified. A damaged entry is replaced once its
+ * member has caught up with that primary, and stays damaged until then. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__peer_positions_rebuild(
+	const struct vouch_config *config, const struct vouch_probe *probes,
+	const struct vouch_probe *primary, struct vouch_error *error);
+/* Returns true if the server has all the WAL that the primary has reported. */
+int vouch__has_caught_up(const struct vouch_probe *probe,
+			 const struct vouch_probe *primary);
+/* Returns true if the file is unreadable, or has a damaged entry. */
+int vouch__peer_positions_are_damaged(const struct vouch_config *config);
 /* 1 when nobody looked for VOUCH_PEER_POSITIONS_EVERY_S by this node's clock, or nothing
  * tells when. Says only whether to look; no decision knows it. */
 int vouch__peer_positions_is_due(const struct vouch_config *config);
@@ -39,7 +49,7 @@ enum { VOUCH_PEER_POSITIONS_SIZE = VOUCH_NODES_MAX * 8 * VOUCH_NAME_SIZE };
 struct vouch_notes_told;
 const char *vouch__published_by(const struct vouch_notes_told *told, const char *node);
 /* The notes as text for the others, and what this node's own log had, by its mark: ""
- * when there is nothing; `size` bytes. */
+ * when there is nothing; `size` bytes. The text also shows which are damaged. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__peer_positions_text(const struct vouch_config *config, char *text, size_t size,
 		  struct vouch_error *error);
@@ -49,11 +59,9 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__peer_positions_told(const struct vouch_config *config, const char *text,
 		  struct vouch_noted *noted, struct vouch_error *error);
 /* Returns the highest position that such a text has for the member's
- * incarnations before this one, or zeros. */
+ * incarnations before this one, or zeros, or a damaged record. */
 struct vouch_noted vouch__former_position(const struct vouch_config *config,
 			const char *text, uint32_t member, const char *incarnation);
-/* Compares the timelines first. */
-int vouch__position_exceeds(const struct vouch_noted *a, const struct vouch_noted *b);
 /* Of two notes about one server, which answers as `probe` now, the one that
  * objects to more: an unreadable one; one of this life that its log lacks, or of a later
  * life; one of this life before one of an earlier; and then the further one. */

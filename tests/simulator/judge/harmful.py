@@ -46,7 +46,7 @@ HARMFUL = {
     "catching up hides a rollback": ("rolled-back-behind", [returns("lib/explain/wal_source.c", "is_set_back", "0")]),
     "a note that a higher timeline hides": ("rolled-back-and-promoted", [
         Change(POSITIONS, "is_news", "return vouch__timelines_pass(", "return is_beyond(note, probe) || vouch__timelines_pass("),
-        Change(POSITIONS, "vouch__peer_positions_merge", "mine != other", "0"),
+        Change("lib/kernel/positions.c", "vouch__record_prevails", "its != others", "0"),
         # This check vetoes the same promotion.
         returns(WITNESS, "misses_no_failover", "1")]),
     "disowned between the decision and the claim": ("disowned-before-claim", [returns(RECHECK, "grants_recheck", "VOUCH_OK")]),

@@ -1028,7 +1028,8 @@ static int nobody_is_ahead(evidence_t *e, uint64_t written)
 		if (x->system_id != c->system_id || !has_possible_history(x) ||
 		    !is_one_branch(c, x) ||
 		    (x->timeline == c->timeline &&
-		     (e->tail.condition == VOUCH_CONTRADICTORY || !has_timeline_of(c, x))) ||
+		     (e->tail.condition == VOUCH_CONTRADICTORY || e->tail.condition == VOUCH_MALFORMED ||
+		      !has_timeline_of(c, x))) ||
 		    is_ahead(e, x, written))
 			return 0;
 	}
@@ -1078,12 +1079,16 @@ static int fencing_interrupts(evidence_t *e)
 		e->own.ended_leader == e->after.ring_leader);
 }
 
-/* The incarnation that was seen with more WAL has not noticed the loss. */
+/* The incarnation that was seen with more WAL has not noticed the loss. A record that
+ * cannot be read may have said so. */
 static int has_old_journal(const struct vouch_node *n)
 {
-	return answered(&n->probe) && yes(n->probe.log_exhausted) && n->noted.condition == VOUCH_PRESENT &&
-	       (same(n->noted.incarnation, n->probe.incarnation) || same(n->noted.before, n->probe.incarnation)) &&
-	       n->probe.incarnation[0] && !has_what_was_noted(n);
+	const struct vouch_noted *record = &n->noted;
+
+	if (!answered(&n->probe) || !yes(n->probe.log_exhausted) || !n->probe.incarnation[0] || has_what_was_noted(n))
+		return 0;
+	return record->condition != VOUCH_PRESENT || !record->incarnation[0] ||
+	       same(record->incarnation, n->probe.incarnation) || same(record->before, n->probe.incarnation);
 }
 
 /* Sets of members, a bit for each. */
@@ -1140,6 +1145,8 @@ static int nobody_else_could_follow(evidence_t *e)
 				  e->seal.condition == VOUCH_PRESENT ? e->seal.epoch : 0);
 	uint32_t i;
 
+	if (e->seal.condition > VOUCH_PRESENT)
+		return 0;
 	for (i = 0; i < e->grant_count; i++) {
 		const struct vouch_grant *grant = &e->grants[i];
 

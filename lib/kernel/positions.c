@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "kernel/contracts/positions.h"
+
+int vouch__position_exceeds(const struct vouch_noted *a,
+			    const struct vouch_noted *b)
+{
+	return a->timeline != b->timeline ? a->timeline > b->timeline
+					  : a->lsn > b->lsn;
+}
+
+enum vouch_objection vouch__objection(const struct vouch_noted *record,
+				      const struct vouch_probe *probe)
+{
+	if (record->condition == VOUCH_ABSENT)
+		return VOUCH_OBJECTION_NO_RECORD;
+	if (record->condition != VOUCH_PRESENT)
+		return VOUCH_OBJECTION_DAMAGED;
+	if (!vouch__name_equal(record->incarnation, probe->incarnation))
+		return vouch__noted_is_later(record, probe->incarnation,
+					     probe->timeline,
+					     vouch__probe_end(probe))
+			       ? VOUCH_OBJECTION_LOST_WAL
+			       : VOUCH_OBJECTION_EARLIER_INCARNATION;
+	return vouch__position_is_reached(probe, record->timeline, record->lsn)
+		       ? VOUCH_OBJECTION_REACHED
+		       : VOUCH_OBJECTION_LOST_WAL;
+}
+
+int vouch__record_prevails(const struct vouch_noted *record,
+			   const struct vouch_noted *other,
+			   const struct vouch_probe *probe)
+{
+	const enum vouch_objection its = vouch__objection(record, probe);
+	const enum vouch_objection others = vouch__objection(other, probe);
+
+	return its != others ? its > others
+			     : vouch__position_exceeds(record, other);
+}
+
+int vouch__publication_is_outdated(const struct vouch_noted *record,
+				   const struct vouch_probe *probe)
+{
+	if (record->condition != VOUCH_PRESENT ||
+	    vouch__name_equal(record->incarnation, probe->incarnation))
+		return 0;
+	return !vouch__name_equal(record->before, probe->incarnation) ||
+	       probe->timeline > record->timeline ||
+	       (probe->timeline == record->timeline &&
+		probe->replayed_lsn > record->lsn);
+}
+
+int vouch__may_be_rolled_back(const struct vouch_node *node)
+{
+	const struct vouch_noted *record = &node->noted;
+	const struct vouch_probe *probe = &node->probe;
+
+	if (probe->condition != VOUCH_PRESENT ||
+	    probe->incarnation[0] == '\0' || record->condition == VOUCH_ABSENT)
+		return 0;
+	if (record->condition != VOUCH_PRESENT ||
+	    record->incarnation[0] == '\0')
+		return 1;
+	return (vouch__name_equal(record->incarnation, probe->incarnation) ||
+		vouch__name_equal(record->before, probe->incarnation)) &&
+	       !vouch__keeps_noted(node);
+}
+
+/* A node that has seen a primary since its boot, or whose new incarnation a
+ * primary has admitted, has had every grant again. */
+int vouch__may_have_older_journal(const struct vouch_evidence *evidence,
+				  uint8_t node, const struct vouch_noted *own,
+				  const struct vouch_noted *seen)
+{
+	const struct vouch_node *of = &evidence->nodes[node];
+
+	if (evidence->witnesses.nodes[node].uninterrupted == VOUCH_YES ||
+	    of->probe.incarnation[0] == '\0' ||
+	    vouch__is_admitted(evidence, node, of->probe.incarnation) ||
+	    (own->lsn == 0 && !VOUCH_IS_DAMAGED(*own)))
+		return 0;
+	return VOUCH_IS_DAMAGED(of->noted) ||
+	       vouch__position_exceeds(seen, own);
+}
