@@ -12,6 +12,7 @@
 #include "explain/remedy.h"
 #include "kernel/verdict.h"
 #include "standby/commit_block.h"
+#include "storage/state_files.h"
 #include "summary/summary.h"
 
 enum { VOUCH_SINCE_SIZE = 32, VOUCH_NAMES_SIZE = 256 };
@@ -49,6 +50,7 @@ struct vouch_scene {
 	uint8_t lacks_root;
 	/* A damaged record, or one of a newer release, ended the collection. */
 	uint8_t has_unreadable_record;
+	uint8_t is_damaged[VOUCH_FILE_COUNT]; /* this node's state files */
 	/* This node's server is down, and no cluster manager will start it. */
 	uint8_t awaits_start;
 	uint64_t now_s; /* by its clock */

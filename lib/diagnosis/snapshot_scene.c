@@ -254,13 +254,32 @@ static void start_advise(struct look *snapshot)
 		VOUCH_COPY(snapshot->scene.mend[snapshot->here], "vouch start");
 }
 
+/* A file of a newer release is not damaged. */
+static int is_corrupt(const struct vouch_config *config,
+		      enum vouch_state_file file)
+{
+	VOUCH_OWNED_JSON(content) = NULL;
+	struct vouch_error why = { 0 };
+
+	return vouch__state_read(config, file, &content, &why) ==
+		       VOUCH_E_CORRUPT &&
+	       strstr(why.text, " is corrupt");
+}
+
+static void damage_find(struct look *snapshot)
+{
+	for (int file = VOUCH_FILE_MARKER; file < VOUCH_FILE_JOURNAL; file++)
+		snapshot->scene.is_damaged[file] =
+			vouch__state_files[file].format != 0 &&
+			is_corrupt(snapshot->config, file);
+}
+
 /* Each of these files can prevent a promotion, and the agent recreates it. A
  * node without its marker must also give up its incarnation (P6-A1). */
 static void damage_advise(struct look *snapshot)
 {
 	static const enum vouch_state_file files[] = { VOUCH_FILE_CONTRACT,
 						       VOUCH_FILE_MEMBERS,
-						       VOUCH_FILE_NOTED,
 						       VOUCH_FILE_MARKER };
 	const char *directory = snapshot->config->state_dir;
 	char *mend = snapshot->scene.mend[snapshot->here];
@@ -268,15 +287,11 @@ static void damage_advise(struct look *snapshot)
 	if (strspn(directory, VOUCH_ALPHANUMERIC "/._-") < strlen(directory))
 		return;
 	VOUCH_EACH (file, files, VOUCH_COUNT(files)) {
-		VOUCH_OWNED_JSON(content) = NULL;
 		const int is_marker = *file == VOUCH_FILE_MARKER;
-		struct vouch_error why = { 0 };
 
 		if ((is_marker && snapshot->probes[snapshot->here].condition !=
 					  VOUCH_ABSENT) ||
-		    vouch__state_read(snapshot->config, *file, &content,
-				      &why) != VOUCH_E_CORRUPT ||
-		    !strstr(why.text, " is corrupt"))
+		    !snapshot->scene.is_damaged[*file])
 			continue;
 		if (vouch__build(mend, VOUCH_TEXT_SIZE, NULL, "rm -f %s%s%s/%s",
 				 is_marker ? directory : "",
@@ -481,6 +496,7 @@ void snapshot_situation_find(struct vouch_context *context,
 	unfinished_describe(snapshot);
 	replay_describe(snapshot);
 	members_describe(context, deadline, snapshot);
+	damage_find(snapshot);
 	vouch__scene_writable(scene, &writable);
 	if (writable.count == 0 && vouch__scene_is_managed(scene))
 		damage_advise(snapshot);

@@ -55,7 +55,7 @@ static int expects_no_notification(const struct vouch_collection *collection)
 	    collection->evidence->nodes[last - config->members].online !=
 		    VOUCH_NO)
 		return 0;
-	if (vouch__state_is_there(config, VOUCH_FILE_REFUSAL) == VOUCH_YES)
+	if (vouch__state_is_there(config, VOUCH_FILE_REFUSAL) != VOUCH_NO)
 		return 1;
 	if (context->cluster_ops->resource_observe(context->cluster,
 						   collection->deadline, state,

@@ -11,6 +11,7 @@
 #include "common/os/processes.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/observations.h"
+#include "storage/state_file.h"
 
 enum { ASK_MS = 1000, USERS_MS = 5000 };
 
@@ -41,6 +42,19 @@ static int ask(struct vouch_collection *collection, const char *node,
 		       order, VOUCH_IGNORED) == VOUCH_OK;
 }
 
+/* A damaged file may have had any version. These differ from every real one. */
+static int damage_assume(const struct vouch_config *config, const char *node,
+			 struct vouch_text_order *order)
+{
+	if (!vouch__config_member(config, node) ||
+	    vouch__state_is_there(config, VOUCH_FILE_TEXT_ORDER) !=
+		    VOUCH_UNKNOWN)
+		return 0;
+	*order = (struct vouch_text_order){ .libc = "unknown",
+					    .icu = "unknown" };
+	return 1;
+}
+
 /* The recorded versions are valid only until the server restarts. */
 static int own_find(struct vouch_collection *collection,
 		    struct vouch_text_order *order)
@@ -49,7 +63,8 @@ static int own_find(struct vouch_collection *collection,
 
 	/* The version of ICU comes from the server's last open run. */
 	if (collection->is_unopened) {
-		if (!vouch__text_order_noted(collection->config, self, order))
+		if (!vouch__text_order_noted(collection->config, self, order) &&
+		    !damage_assume(collection->config, self, order))
 			memset(order, 0, sizeof(*order));
 		return VOUCH_FITS(order->libc, "%s", vouch__libc_version());
 	}
@@ -78,7 +93,8 @@ static int primary_find(struct vouch_collection *collection,
 		(collection->last.run == 0 ||
 		 order->run == collection->last.run)) ||
 	       (answers(collection->evidence, holder) &&
-		ask(collection, holder, order));
+		ask(collection, holder, order)) ||
+	       damage_assume(collection->config, holder, order);
 }
 
 static int is_other(const struct vouch_text_order *a,

@@ -18,6 +18,7 @@
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/observations.h"
 #include "resource/worker/jobs.h"
+#include "standby/standby.h"
 #include "storage/state_file.h"
 
 enum { COLLATION_MS = 2000 };
@@ -143,7 +144,9 @@ void step_feedback_expire(struct agent_run *run)
  * machine that was rolled back may hide up to one minute. */
 int fact_positions_are_due(struct agent_run *run)
 {
-	return !run->has_just_lost && vouch__peer_positions_is_due(run->config);
+	return !run->has_just_lost &&
+	       (vouch__peer_positions_is_due(run->config) ||
+		vouch__rebuild_is_urgent(run->config));
 }
 
 void step_positions_record(struct agent_run *run)
@@ -157,8 +160,10 @@ void step_positions_record(struct agent_run *run)
 	if (run->seen.state == AGENT_PRIMARY ||
 	    run->seen.state == AGENT_STANDBY)
 		step_feedback_expire(run);
-	/* A corrupt record stays, and can veto the next failover. Pacemaker
-	 * shows no reason for a healthy result. */
+	if (vouch__rebuild_is_due(run->config) && fact_has_records(run))
+		vouch__records_rebuild(&run->context, run->agent->deadline);
+	/* Without a primary, a corrupt record stays, and can veto a promotion.
+	 * Pacemaker shows no reason for a healthy result. */
 	if (!agent_note_others(run->agent) && error->code == VOUCH_OK)
 		error->code =
 			vouch__peer_positions_read(run->config, noted, error);

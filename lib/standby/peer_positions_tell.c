@@ -94,11 +94,12 @@ static int testimony_repeat(struct vouch_context *context,
 			       json_object_get(granted)) == VOUCH_OK;
 }
 
-/* Without these parts the server is only silent, which permits nothing. */
+/* Without these parts the server is only silent, which permits nothing. A
+ * damaged record of a stop is published as an empty one. */
 static void server_add(struct vouch_context *context,
 		       struct json_object *attribute, const struct own *server)
 {
-	if ((server->stopped.end.condition == VOUCH_PRESENT &&
+	if ((server->stopped.end.condition != VOUCH_ABSENT &&
 	     vouch__stopped_put(attribute, &server->stopped) != VOUCH_OK) ||
 	    (server->down.condition == VOUCH_PRESENT &&
 	     vouch__down_put(attribute, &server->down) != VOUCH_OK) ||

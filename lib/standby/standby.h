@@ -236,4 +236,14 @@ void vouch__loss_measure(struct vouch_context *context,
 			 const struct vouch_verdict *verdict,
 			 struct vouch_loss *loss);
 
+/* --- damaged_records.c --- */
+
+/* Returns true if a record that can veto is damaged, or not yet rebuilt. */
+int vouch__rebuild_is_due(const struct vouch_config *config);
+/* Returns true if such a file is unreadable, and needs only a primary. */
+int vouch__rebuild_is_urgent(const struct vouch_config *config);
+/* Rebuilds what a verified primary allows, and publishes the result. */
+void vouch__records_rebuild(struct vouch_context *context,
+			    struct vouch_deadline deadline);
+
 #endif

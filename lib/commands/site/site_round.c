@@ -305,13 +305,25 @@ static enum vouch_error_code branch_keep(struct site_run *it)
 	return vouch__sites_branch_keep(&it->context, branch, &it->error);
 }
 
+/* Returns true if a primary runs at either site now. */
+static int shows_primary(const struct vouch_sites_facts *facts)
+{
+	VOUCH_EACH (peer, facts->peers, facts->peer_count)
+		if (peer->fresh == VOUCH_YES && peer->writable == VOUCH_YES &&
+		    peer->role == VOUCH_SITE_HOLDS)
+			return 1;
+	return facts->writable == VOUCH_YES && facts->sure == VOUCH_YES;
+}
+
 /* A change of the CIB would delay the promotion that follows a move. */
 static enum vouch_error_code records_keep(struct site_run *it)
 {
 	const struct vouch_sites_facts *facts = &it->view.facts;
 
-	VOUCH_TRY(
-		vouch__site_heard_keep(it->config, &facts->other, &it->error));
+	/* A damaged record vetoes until a primary shows the state (P6-A1). */
+	if (facts->condition != VOUCH_MALFORMED || shows_primary(facts))
+		VOUCH_TRY(vouch__site_heard_keep(it->config, &facts->other,
+						 &it->error));
 	if (facts->own.branch.id == 0 && facts->writable != VOUCH_YES)
 		return VOUCH_OK;
 	return it->view.sites.branch.since < facts->own.branch.since

@@ -58,6 +58,59 @@ int detect_unread_records(struct detection *it)
 	return UNDETERMINED;
 }
 
+#define REBUILT                                                                \
+	"vouch rebuilds it once a primary runs and the members have caught "   \
+	"up. Removing it can lose commits."
+
+static const char *damage_advice(enum vouch_state_file file)
+{
+	if (file == VOUCH_FILE_NOTED || file == VOUCH_FILE_MARK ||
+	    file == VOUCH_FILE_TEXT_ORDER || file == VOUCH_FILE_SITE_HEARD)
+		return REBUILT;
+	if (file == VOUCH_FILE_INCARNATION)
+		return "While another node is the primary, run: vouch restart";
+	return "See \"A state file is damaged\" in the manual.";
+}
+
+static void damage_report(struct detection *it, const char *what,
+			  const char *advice)
+{
+	char sentence[VOUCH_SENTENCE_SIZE];
+
+	say(it, "%s, and can veto a promotion", what);
+	fix(it, "%s", advice);
+	VOUCH_PRINT(sentence, "%s. %s", what, advice);
+	remark(it, sentence);
+}
+
+/* Another member's damage, and an entry that is not yet rebuilt, show only in
+ * the evidence. */
+int detect_damaged_records(struct detection *it)
+{
+	const struct vouch_evidence *evidence = &it->snapshot->evidence;
+	char what[VOUCH_TEXT_SIZE];
+
+	for (int file = 0; file < VOUCH_FILE_COUNT; file++) {
+		if (!it->scene->is_damaged[file])
+			continue;
+		VOUCH_PRINT(what, "the state file %.120s/%s on %s is damaged",
+			    it->snapshot->config->state_dir,
+			    vouch__state_files[file].name,
+			    it->snapshot->config->node);
+		damage_report(it, what, damage_advice(file));
+	}
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		if (reported(it) || node->noted.condition != VOUCH_MALFORMED)
+			continue;
+		VOUCH_PRINT(what,
+			    "a member's record of the WAL position of %.63s "
+			    "is unreadable",
+			    node->name);
+		damage_report(it, what, REBUILT);
+	}
+	return reported(it);
+}
+
 int detect_refused_records(struct detection *it)
 {
 	const struct look *snapshot = it->snapshot;

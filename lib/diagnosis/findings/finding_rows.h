@@ -218,6 +218,8 @@ ROW(detect_waiting_commits, ONCE, CHECK("commits", "P6-S1"),
 /* The records, and the other site. */
 ROW(detect_refused_records, REFUSAL, CHECK("records", "P6-A2"))
 ROW(detect_unread_records, ONCE, CHECK("records", "P6-A2"))
+ROW(detect_damaged_records, ONCE, CHECK("state-files", "P6-S1"), REMARK,
+    .from = "the state directory")
 ROW(detect_not_adopted, RECORDS, CHECK("adopted", "P6-A3"),
     FIRST_LINE(90, "not-adopted"),
     .says = { "vouch has not adopted this database yet, and will not promote "

@@ -303,12 +303,17 @@ static struct vouch_mark former_mark(const struct vouch_config *config,
 {
 	const struct vouch_mark end = { directory->timeline, directory->log_end };
 	const int is_recorded = ending->incarnation[0] != '\0';
+	const int is_same = is_recorded ?
+		strcmp(ending->directory, directory->identity) == 0 :
+		vouch__state_is_there(config, VOUCH_FILE_INCARNATION) == VOUCH_NO;
 	struct vouch_mark mark;
+	const enum vouch_error_code code = vouch__mark_read(config, &mark, VOUCH_IGNORED);
 
-	if (vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK)
+	if (code == VOUCH_E_NOT_FOUND)
 		mark = is_recorded ? end : (struct vouch_mark){ 0 };
-	else if (is_above(&end, &mark) &&
-		 (!is_recorded || strcmp(ending->directory, directory->identity) == 0))
+	else if (code != VOUCH_OK) /* it may have had the lowest position */
+		mark = (struct vouch_mark){ 1, 1 };
+	if (code != VOUCH_E_NOT_FOUND && is_same && is_above(&end, &mark))
 		mark = end;
 	if (ending->former_system_id == directory->system_id &&
 	    is_above(&ending->former, &mark))

@@ -132,8 +132,6 @@ int vouch__text_order_noted(const struct vouch_config *config,
 	       order_decode(json, member, order);
 }
 
-/* An unreadable file is replaced. It is only a cache, and is complete again
- * within a minute. */
 static struct json_object *nodes_of(struct json_object **json)
 {
 	struct json_object *nodes = NULL;
@@ -167,9 +165,13 @@ vouch__text_order_note(const struct vouch_config *config, const char *member,
 	    strcmp(known.icu, order->icu) == 0 && known.run == order->run)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	if (vouch__state_read_at(config, directory, VOUCH_FILE_TEXT_ORDER,
-				 &json, VOUCH_IGNORED) != VOUCH_OK)
-		json = NULL;
+	code = vouch__state_read_at(config, directory, VOUCH_FILE_TEXT_ORDER,
+				    &json, error);
+	/* Only standby/damaged_records.c replaces an unreadable file. */
+	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND) {
+		(void)close(directory);
+		return code;
+	}
 	nodes = nodes_of(&json);
 	if (!nodes || vouch__json_put(nodes, member,
 				      vouch__shape_json(&collation_shape,

@@ -178,12 +178,18 @@ void step_stopped_republish(struct agent_run *run)
 	struct vouch_stop_record record;
 
 	vouch__stopped_read(run->config, &record);
-	if ((record.end.condition != VOUCH_PRESENT &&
-	     (run->agent->guards ||
-	      vouch__state_is_there(run->config, VOUCH_FILE_SEEN) !=
-		      VOUCH_YES)) ||
-	    !fact_has_records(run))
+	if (record.end.condition == VOUCH_ABSENT &&
+	    (run->agent->guards ||
+	     vouch__state_is_there(run->config, VOUCH_FILE_SEEN) == VOUCH_NO))
 		return;
+	/* A damaged journal must not hide the recorded positions (P6-S1). */
+	if (!fact_has_records(run)) {
+		if (vouch__context_open_cluster(&run->context,
+						run->agent->deadline,
+						VOUCH_IGNORED) == VOUCH_OK)
+			step_positions_publish(run);
+		return;
+	}
 	probed_end_note(run->agent, &run->context);
 	agent_run_warn(run,
 		       vouch__follow_grants(&run->context, run->agent->deadline,
@@ -193,8 +199,9 @@ void step_stopped_republish(struct agent_run *run)
 	/* A rejoin's ban prevents the start that would publish the testimony.
 	 * The rejoin needs a primary, which may need this witness (rule 700).
 	 */
-	else if (vouch__state_is_there(run->config, VOUCH_FILE_REJOIN_AWAY) ==
-		 VOUCH_YES)
+	else if (record.end.condition != VOUCH_ABSENT ||
+		 vouch__state_is_there(run->config, VOUCH_FILE_REJOIN_AWAY) !=
+			 VOUCH_NO)
 		vouch__peer_positions_tell(&run->context, run->agent->deadline);
 }
 

@@ -178,8 +178,8 @@ void step_unpromoted_fail(struct agent_run *run)
 int fact_was_replaced(struct agent_run *run)
 {
 	return ((int)run->local.stream_count < run->config->k ||
-		vouch__state_is_there(run->config, VOUCH_FILE_SUSPENDED) ==
-			VOUCH_YES) &&
+		vouch__state_is_there(run->config, VOUCH_FILE_SUSPENDED) !=
+			VOUCH_NO) &&
 	       vouch__is_replaced(run->config, run->marker.epoch);
 }
 

@@ -26,10 +26,43 @@ static int file_damage(struct sim_target target)
 		  target.value < 500 ? "deleted" : "overwritten");
 	lacks_proof |= vouch__is_one_of(
 		path, VOUCH_LIST(STATE "/incarnation", STATE "/mark"));
+	lacks_proof |= target.value >= 500 && strcmp(path, STATE "/noted") == 0;
 	if (target.value < 500)
 		sim_file_remove(target.node, path);
 	else
 		sim_file_write(target.node, path, GARBAGE);
+	return 1;
+}
+
+/* Overwrites one of the remaining files of one line that the node has. */
+static int other_file_damage(struct sim_target target)
+{
+	static const char *const paths[] = {
+		STATE "/text-order",   STATE "/seen",	   STATE "/ended",
+		STATE "/announcement", STATE "/stopped",   STATE "/down",
+		STATE "/disconnected", STATE "/refusal",   STATE "/foreseen",
+		STATE "/suspended",    STATE "/sightings", STATE "/parted",
+	};
+
+	for (size_t i = 0; i < VOUCH_COUNT(paths); i++) {
+		const char *path =
+			paths[((size_t)target.value + i) % VOUCH_COUNT(paths)];
+
+		if (!sim_file_read(target.node, path))
+			continue;
+		sim_trace(target.node, "%s is overwritten", path);
+		lacks_proof |= vouch__is_one_of(
+			path, VOUCH_LIST(STATE "/text-order", STATE "/seen"));
+		sim_file_write(target.node, path, GARBAGE);
+		return 1;
+	}
+	return 0;
+}
+
+/* No manual step repairs a journal, so only scripts have this event. */
+static int journal_damage(struct sim_target target)
+{
+	sim_file_write(target.node, STATE "/journal", GARBAGE "\n" GARBAGE "\n");
 	return 1;
 }
 
@@ -58,8 +91,7 @@ static int node_repair(int node)
 		sim_file_remove(node, STATE "/incarnation");
 		lacks_proof = 1;
 	}
-	return garbage_remove(node, STATE "/noted") +
-	       garbage_remove(node, STATE "/contract") +
+	return garbage_remove(node, STATE "/contract") +
 	       garbage_remove(node, STATE "/members") + had_marker;
 }
 
@@ -123,6 +155,8 @@ static int journals_limit(struct sim_target target)
 
 static const struct sim_event events[] = {
 	{ "state-file-damaged", 6, file_damage, NULL, 0 },
+	{ "other-file-damaged", 2, other_file_damage, NULL, 0 },
+	{ "journal-damaged", 0, journal_damage, NULL, 0 },
 	{ "journals-limited", 0, journals_limit, NULL, 1 },
 	{ 0 },
 };
