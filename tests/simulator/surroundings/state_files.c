@@ -62,7 +62,8 @@ static int other_file_damage(struct sim_target target)
 /* No manual step repairs a journal, so only scripts have this event. */
 static int journal_damage(struct sim_target target)
 {
-	sim_file_write(target.node, STATE "/journal", GARBAGE "\n" GARBAGE "\n");
+	sim_file_write(target.node, STATE "/journal",
+		       GARBAGE "\n" GARBAGE "\n");
 	return 1;
 }
 
