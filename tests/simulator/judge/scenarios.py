@@ -44,8 +44,8 @@ FOR_THE_JUDGE = {
     "rolled-back-past-clone": THREE + """after 0 snapshot n2; after 0 stream-lag n3; after 0 vouch n2 rejoin --yes --method=copy
         after 100000 power-off n1; after 0 rollback n2""",
     "unreadable-positions": THREE + "after 0 state-file-damaged n2 value=508; after 0 power-off n1",
-    "unreadable-after-rollback": """nodes 2; set k=1; set without_standby=continue; after 0 fencing-leaves-off n2; after 2000 power-off n2
-        after 20000 rollback n1; after 0 power-on n2; after 30000 state-file-damaged n2 value=500; after 0 cleanup n2; after 9000 check n2""",
+    "unreadable-after-blackout": """nodes 2; set k=1; after 70000 blackout n1 for=5000; after 0 state-file-damaged n1 value=500
+        after 60000 check n1""",
     "timeline-twice": THREE + FROZEN + """after 500 manual-promote n3; after 1000 request-action n3 value=3; after 3000 request-action n1 value=1
         after 5000 request-promote n2; after 25000 request-action n2 value=1; after 5000 request-action n3 value=2""",
     "announced": THREE + """after 0 vouch n1 contract set --yes --k=0; after 0 stream-lag n2; after 0 stream-lag n3
