@@ -472,7 +472,7 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
          "\t\t    node->online != VOUCH_NO)\n")]),
     "wal-comparison-ignored": ("history_reason", "a candidate whose WAL differs from a standby's is accepted", [
         ("lineage.c",
-         "\tif (scratch->evidence->tail.condition == VOUCH_CONTRADICTORY &&\n",
+         "\tif (scratch->evidence->tail.condition >= VOUCH_MALFORMED &&\n",
          "\tif (scratch->evidence->tail.condition == VOUCH_MALFORMED &&\n")]),
     "whole-record-not-replayed": ("readiness_reason", "any end of a whole record stands for what was replayed", [
         ("readiness.c",
