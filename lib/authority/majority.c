@@ -48,18 +48,29 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 		vouch__grant_of(evidence,
 				vouch__last_epoch(evidence, newest + 1))
 			.grant;
+	/* The decision has also known the claims that the kernel omits. */
+	const struct vouch_grant *read = evidence->read_grant_count
+						 ? evidence->read_grants
+						 : evidence->grants;
+	const uint32_t read_count = evidence->read_grant_count
+					    ? evidence->read_grant_count
+					    : evidence->grant_count;
 	struct vouch_claim_basis *basis = &facts->basis;
 
 	memset(facts, 0, sizeof(*facts));
 	basis->settled = newest;
-	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+	VOUCH_EACH (grant, read, read_count) {
 		id_note(grant, &basis->known.ids[basis->known.count++]);
+		if (kind == VOUCH_KIND_PROMOTION && previous &&
+		    grant->epoch == previous->epoch &&
+		    grant->holder == previous->holder)
+			id_note(grant, &basis->previous);
+	}
 	if (kind == VOUCH_KIND_PROMOTION && previous) {
 		const uint8_t self = evidence->request.candidate;
 
 		/* An adoption may have been repeated in epoch 1. */
 		basis->settled = MAX(evidence->nodes[self].probe.epoch, 2) - 1;
-		id_note(previous, &basis->previous);
 		facts->storage.members[self].has_previous = VOUCH_YES;
 		facts->storage.members[previous->holder].has_previous =
 			VOUCH_YES;

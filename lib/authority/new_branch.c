@@ -15,6 +15,7 @@
 #include "explain/phrase.h"
 #include "explain/remedy.h"
 #include "explain/stop.h"
+#include "evidence/judged_records.h"
 #include "kernel/decide.h"
 #include "kernel/proof/proof_receipt.h"
 #include "records/authority/cluster_records.h"
@@ -77,6 +78,7 @@ static void older_grants_omit(struct vouch_evidence *evidence, uint32_t members)
 	vouch__decide(evidence, verdict);
 	if (!unproven(verdict, VOUCH_RULE_CLASS, VOUCH_RULE_GRANTS_AGREE))
 		return;
+	vouch__claims_restore(evidence);
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
 		if (vouch__grant_happened(grant) && grant->epoch > last)
 			last = grant->epoch;
@@ -85,6 +87,7 @@ static void older_grants_omit(struct vouch_evidence *evidence, uint32_t members)
 			evidence->grants[kept++] = *grant;
 	evidence->grant_count = kept;
 	former_members_omit(evidence, members);
+	vouch__claims_judge(evidence);
 }
 
 static int is_loss_or_restore(const struct vouch_branching *it)
