@@ -14,7 +14,7 @@ WRITTEN = {
 
 ARGUMENTS = {
     "vouch does not sync a lock, which ends with its process.":
-        "file:CLOCK_LOCK file:LOCK file:WATCHER file:POLICY_LOCK file:SITE_ASKING file:SITE_LOCK",
+        "file:CLOCK_LOCK file:GRANT_LOCK file:LOCK file:WATCHER file:POLICY_LOCK file:SITE_ASKING file:SITE_LOCK",
     "vouch does not rely on these files after a reboot.": "file:ADVISORY file:NEW file:QUEUE",
     "Only people and monitoring tools read these files.": "file:EVENTS file:BLACKBOX file:FORMER_JOURNAL file:DISCARDED",
     "The power failure ends the server that this file describes, and the next start writes the file again.": "file:STARTED",

@@ -46,7 +46,8 @@ static const struct theme {
 	  "switchover,contract-set,node-standby", "isolate,partition",
 	  { "promote", "cluster.grant_c", 3 }, 60 },
 	/* A node can forget what it knew. */
-	{ "amnesia", "stream-lag,cib-unwritten,cut,pacemaker-stop",
+	{ "amnesia", "stream-lag,cib-unwritten,cib-write-error,ring-unsynced,cut,"
+	  "pacemaker-stop",
 	  "power-off,blackout", "reinstall,rollback,power-on,backup-restored",
 	  { "", "", 0 }, 10 },
 	/* A CIB can be replaced. */
