@@ -29,6 +29,7 @@ struct waiting {
 	struct vouch_grant_id claim;
 	struct vouch_receipt_reading nodes; /* has no member until it is read */
 	struct vouch_notes_told attributes;
+	int has_reported[VOUCH_NODES_MAX];
 	int has_read;		   /* a query of the reports has succeeded */
 	struct vouch_error unread; /* or else why it has failed */
 };
@@ -125,13 +126,14 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
 		struct vouch_member_storage *member =
 			&it->facts.storage.members[i];
+		const char *text =
+			vouch__published_by(&it->attributes, name_of(it, i));
 
 		if (member->journal == VOUCH_JOURNAL_CONFIRMS ||
 		    member->stores_grants == VOUCH_NO)
 			continue;
-		vouch__journal_report_read(
-			vouch__published_by(&it->attributes, name_of(it, i)),
-			report);
+		it->has_reported[i] |= text[0] != '\0';
+		vouch__journal_report_read(text, report);
 		report_add(it, member, report);
 	}
 }
@@ -147,6 +149,24 @@ static void testimony_add(struct waiting *it,
 
 	vouch__journal_list(&grants, report);
 	report_add(it, member, report);
+}
+
+/* A report may outlive a downgrade, so the testimony comes first. A node with
+ * neither has not joined, or was reinstalled, unless it has just been lost. */
+static enum vouch_answer stores_grants(const struct waiting *it,
+				       uint32_t member,
+				       const struct vouch_testimony *testimony)
+{
+	const struct vouch_receipt *node = &it->nodes.facts.nodes[member];
+
+	if (testimony->count > 0)
+		return testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
+	if (it->has_reported[member])
+		return VOUCH_YES;
+	if (!it->has_read || node->runs_pacemaker != VOUCH_YES ||
+	    it->facts.storage.members[member].is_witness == VOUCH_YES)
+		return VOUCH_UNKNOWN;
+	return VOUCH_NO;
 }
 
 /* A member that was online for the decision stays so here, because the decision
@@ -179,11 +199,7 @@ static enum vouch_error_code members_read(struct waiting *it)
 			member->online = node->runs_pacemaker;
 		if (member->asserted != VOUCH_YES)
 			member->asserted = node->asserted;
-		member->stores_grants =
-			vouch__stores_grants(context->config, &it->attributes,
-					     name_of(it, i))
-				? VOUCH_YES
-				: VOUCH_NO;
+		member->stores_grants = stores_grants(it, i, testimony);
 		if (member->stores_grants == VOUCH_NO &&
 		    member->journal != VOUCH_JOURNAL_CONFIRMS)
 			testimony_add(it, member, testimony);
@@ -206,25 +222,20 @@ static int is_possible(const struct waiting *it)
 	return vouch__durability_judge(&supposed) != VOUCH_NOT_DURABLE;
 }
 
-/* No monitor runs beside a stopped server. A probe restarts that member's job,
- * and publishes the journal for the next decision. */
+/* Pacemaker may run no monitor on a member. A probe restarts that member's job,
+ * and publishes the journal of a stopped member for the next decision. */
 static void probes_request(struct waiting *it)
 {
 	struct vouch_context *context = it->context;
 
-	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
-		const struct vouch_operations *last = &it->nodes.operations[i];
-
+	for (uint32_t i = 0; i < it->nodes.facts.count; i++)
 		if (it->facts.storage.members[i].journal !=
 			    VOUCH_JOURNAL_CONFIRMS &&
-		    it->nodes.facts.nodes[i].runs_pacemaker == VOUCH_YES &&
-		    (last->last == VOUCH_OP_STOP ||
-		     last->last_result == VOUCH_RESULT_NOT_RUNNING))
+		    it->nodes.facts.nodes[i].runs_pacemaker == VOUCH_YES)
 			/* After an error, the next attempt requests it. */
 			(void)!context->cluster_ops->probe_request(
 				context->cluster, it->deadline, name_of(it, i),
 				VOUCH_IGNORED);
-	}
 }
 
 static enum vouch_error_code failure_report(const struct waiting *it)
@@ -257,7 +268,8 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 		return vouch__error_set(
 			it->error, VOUCH_E_BUSY,
 			"%s has not confirmed that the grant is on its disk, "
-			"and a majority must (P6-S1). On %s, run: vouch doctor",
+			"and a majority must (P6-S1). Start any member that is "
+			"offline, or on %s, run: vouch doctor",
 			silent, silent);
 	return vouch__error_set(
 		it->error, VOUCH_E_BUSY,

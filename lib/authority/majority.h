@@ -22,12 +22,14 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 
 /* Returns VOUCH_E_BUSY if the grant or its amendment is not durable in time.
  * It leaves half of the time to the caller. `decided` is NULL for the grant of
- * a site, whose evidence has no members. Without a cluster manager, it succeeds.
+ * a site, whose evidence has no members. Without a cluster manager, it
+ * succeeds.
  */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__majority_await(struct vouch_context *context,
 		      const struct vouch_majority_facts *decided,
 		      const struct vouch_cluster_grant *grant,
-		      struct vouch_deadline deadline, struct vouch_error *error);
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
 
 #endif

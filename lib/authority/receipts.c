@@ -291,17 +291,19 @@ static void unconfirmed_report(const struct waiting *it, vouch_tell *report)
 /* Returns true if each running member will store the grant of the change. */
 static int all_store_grants(struct waiting *it)
 {
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_context *context = it->context;
 
 	if (context->cluster_ops->notes_observe(
 		    context->cluster, vouch__deadline_in(READ_MS),
 		    &it->attributes, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	for (uint32_t i = 0; i < it->seen.facts.count; i++)
+	for (uint32_t i = 0; i < it->seen.facts.count; i++) {
+		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
 		if (it->seen.facts.nodes[i].runs_pacemaker != VOUCH_NO &&
-		    !vouch__stores_grants(context->config, &it->attributes,
-					  name_of(it, i)))
+		    !testimony->stores_grants)
 			return 0;
+	}
 	return 1;
 }
 
@@ -340,9 +342,9 @@ enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
 	return announce(context, 1, amendment, report, error);
 }
 
-enum vouch_error_code vouch__removal_announce(struct vouch_context *context,
-					      vouch_tell *report,
-					      struct vouch_error *error)
+enum vouch_error_code vouch__record_announce(struct vouch_context *context,
+					     vouch_tell *report,
+					     struct vouch_error *error)
 {
 	return announce(context, 0, 0, report, error);
 }

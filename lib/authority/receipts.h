@@ -47,9 +47,10 @@ vouch__change_announce(struct vouch_context *context, vouch_tell *report,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__amendment_announce(struct vouch_context *context, uint32_t amendment,
 			  vouch_tell *report, struct vouch_error *error);
-/* `vouch leave` claims no grant, so it is always announced. */
+/* `vouch leave` and a site's takeover are always announced. Their records take
+ * effect at once, and cannot be declared void for lack of a majority. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__removal_announce(struct vouch_context *context, vouch_tell *report,
-			struct vouch_error *error);
+vouch__record_announce(struct vouch_context *context, vouch_tell *report,
+		       struct vouch_error *error);
 
 #endif

@@ -295,12 +295,6 @@ static enum vouch_error_code branch_keep(struct claim *it, int by_seal)
 	return vouch__sites_branch_keep(it->context, &branch, it->error);
 }
 
-static enum vouch_error_code takeover_await(struct claim *it)
-{
-	return vouch__majority_await(it->context, NULL, &it->grants[0],
-				     it->deadline, it->error);
-}
-
 static void seal_add(struct claim *it, const struct vouch_site_notice *seal,
 		     uint64_t system_id, struct vouch_sites_facts *facts)
 {
@@ -356,7 +350,7 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 	    is_vetoed_for(it, VOUCH_R_SITE_UNSURE))
 		code = error->code = VOUCH_E_NOT_FOUND;
 	if (code == VOUCH_OK)
-		code = vouch__change_announce(context, NULL, error);
+		code = vouch__record_announce(context, NULL, error);
 	if (code == VOUCH_OK)
 		code = claim_pass(it);
 	if (code == VOUCH_OK)
@@ -365,7 +359,7 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 		code = seal_put(it);
 	if (code == VOUCH_OK && vouch__site_branch_after(&facts, 1).id != 0)
 		code = branch_keep(it, 1);
-	return code == VOUCH_OK ? takeover_await(it) : code;
+	return code;
 }
 
 enum vouch_error_code vouch__site_lose(struct vouch_context *context,
@@ -393,6 +387,5 @@ enum vouch_error_code vouch__site_lose(struct vouch_context *context,
 						  deadline, NULL, error));
 	VOUCH_TRY(grants_make(it, arrival));
 	VOUCH_TRY(branch_keep(it, 0));
-	VOUCH_TRY(vouch__site_make_sure(context->config, error));
-	return takeover_await(it);
+	return vouch__site_make_sure(context->config, error);
 }

@@ -134,7 +134,7 @@ struct vouch_cluster_grant {
 	uint32_t member_count;
 	char members[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	/* Since when the holder's server runs that claimed it, by the holder's clock;
-	 * 0: not told. The journal does not have it. */
+	 * 0: not told. The journal of an earlier release does not have it. */
 	uint64_t run;
 	/* The promotion's timeline; 0: it is the one after the previous epoch's. */
 	uint32_t timeline;

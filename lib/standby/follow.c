@@ -68,6 +68,24 @@ static void past_keep(struct vouch_context *context,
 		vouch__standby_report(context, error.text);
 }
 
+/* After a power failure, only the journal may have the candidate's grant. */
+static enum vouch_error_code
+candidate_settle(struct vouch_context *context,
+		 const struct vouch_cluster_grant *shared,
+		 struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	const struct vouch_cluster_grant *own;
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	VOUCH_TRY(
+		vouch__records_grants(context->journal, grants, &count, error));
+	own = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
+	return vouch__candidate_fencings_settle(
+		context, own && own->epoch > shared->epoch ? own : shared,
+		error);
+}
+
 /* A void grant leaves the previous grant valid. That primary may keep writing,
  * and a fencing that it survived must not count as a later one (P6-A1). */
 static enum vouch_error_code
@@ -83,8 +101,7 @@ holder_remember(struct vouch_context *context, struct vouch_sighted *sighted,
 		return VOUCH_OK;
 	/* This comes first, because a doubt about the fence devices ends the
 	 * candidate's record. */
-	if (vouch__candidate_fencings_settle(context, last, &unsettled) !=
-	    VOUCH_OK)
+	if (candidate_settle(context, last, &unsettled) != VOUCH_OK)
 		vouch__standby_report(context, unsettled.text);
 	sighted->probed = last;
 	sighted->holder_is_seen =

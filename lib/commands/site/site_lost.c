@@ -273,7 +273,7 @@ static enum vouch_error_code confirmation_apply(struct site_run *it,
 {
 	char text[2 * VOUCH_TEXT_SIZE];
 
-	VOUCH_TRY(vouch__change_announce(&it->context, it->call->progress,
+	VOUCH_TRY(vouch__record_announce(&it->context, it->call->progress,
 					 &it->error));
 	VOUCH_TRY(recheck(it, loss));
 	branch.id = strtoull(loss->id, NULL, 16) & VOUCH_SITE_ID_MASK;

@@ -296,7 +296,7 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 	/* The takeover needs these receipts, and clients would wait for them.
 	 */
 	if (code == VOUCH_OK)
-		code = vouch__change_announce(&it->context, NULL, &it->error);
+		code = vouch__record_announce(&it->context, NULL, &it->error);
 	return code;
 }
 

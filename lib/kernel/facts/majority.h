@@ -47,9 +47,9 @@ struct vouch_member_storage {
 	/* As in struct vouch_node_witness: the journal has lost no grant. */
 	enum vouch_answer is_witness;
 	enum vouch_answer online;
-	/* NO: no agent of this release runs there, or has ever run there. */
+	/* NO: it has an earlier release, or has published no records. */
 	enum vouch_answer stores_grants;
-	/* Its journal has the previous grant. Unknown: it has published none. */
+	/* Its journal has the previous grant. Unknown: it published none. */
 	enum vouch_answer has_previous;
 	enum vouch_answer asserted; /* an operator has declared it down */
 };

@@ -42,7 +42,8 @@
   // Each set of at least half of the members includes one that counts.
   predicate OnMajority{L}(struct vouch_storage *s) =
     \forall subset a; 2 * Size(a, s->count) >= s->count ==>
-      \exists integer j; 0 <= j < s->count && In(a, j) && Counts(&s->members[j]);
+      \exists integer j; 0 <= j < s->count && In(a, j) &&
+	Counts(&s->members[j]);
 
   predicate OnMajorityOrAsserted{L}(struct vouch_storage *s) =
     \forall subset a; 2 * Size(a, s->count) >= s->count ==>

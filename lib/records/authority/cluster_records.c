@@ -30,9 +30,12 @@ grant_append(struct vouch_journal *journal,
 	     const struct vouch_cluster_grant *grant, struct vouch_error *error)
 {
 	struct json_object *json = vouch__grant_write(grant);
+	enum vouch_error_code code = json ? VOUCH_OK : VOUCH_E_MEMORY;
 
-	return vouch__journal_keep(journal, VOUCH_RECORD_GRANT, json,
-				   json ? VOUCH_OK : VOUCH_E_MEMORY, error);
+	if (json && grant->run != 0)
+		code = vouch__json_put_u64(json, "run", grant->run);
+	return vouch__journal_keep(journal, VOUCH_RECORD_GRANT, json, code,
+				   error);
 }
 
 /* Readers and summaries take the grants that were written last. So the grants
@@ -76,6 +79,9 @@ int vouch__grant_parse(struct json_object *json,
 	memset(grant, 0, sizeof(*grant));
 	return vouch__format_check(json, "the grant", NULL) == VOUCH_OK &&
 	       vouch__grant_read(json, grant, NULL) == VOUCH_OK &&
+	       (!json_object_object_get_ex(json, "run", NULL) ||
+		vouch__json_get_u64(json, "run", INT64_MAX, &grant->run, NULL) ==
+			VOUCH_OK) &&
 	       grant->epoch != 0 && grant->holder[0] != '\0' &&
 	       grant->follows < grant->epoch;
 }

@@ -20,6 +20,10 @@ static int is_known(const struct vouch_cluster_grant *known,
 	       strcmp(known->request_id, grant->request_id) == 0;
 	if (known->outcome == VOUCH_GRANT_OPEN && !same)
 		return !vouch__cluster_grant_happened(grant);
+	/* The CIB gets the claimant's run in a second update. */
+	if (known->outcome == VOUCH_GRANT_OPEN && known->run == 0 &&
+	    grant->run != 0)
+		return 0;
 	if (known->outcome == VOUCH_GRANT_DONE)
 		return !same || grant->outcome != VOUCH_GRANT_DISOWNED;
 	return known->outcome == VOUCH_GRANT_DISOWNED ||
@@ -127,8 +131,8 @@ vouch__records_follow(struct vouch_journal *journal,
 
 /* Until a start has found the outcome of this node's interrupted promotion, its
  * open grant may be the only record of commits. So the journal takes no grant
- * that reuses or skips that epoch, because a promotion beside an earlier release
- * may have had no majority (P6-S1). */
+ * that reuses or skips that epoch, because a promotion beside an earlier
+ * release may have had no majority (P6-S1). */
 enum vouch_error_code
 vouch__grants_take(struct vouch_context *context,
 		   const struct vouch_cluster_grant *grants, uint32_t count,

@@ -5,7 +5,6 @@
 #include "common/log_line.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
-#include "records/peers/peer_positions.h"
 #include "records/sites/site_state.h"
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
@@ -27,8 +26,6 @@ struct seen {
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	uint32_t amending_count; /* the members that read amendments */
 	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
-	uint32_t storing_count; /* the members that store each new grant */
-	char storing[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 };
 
 static const struct vouch_field seen_fields[] = {
@@ -47,12 +44,6 @@ static const struct vouch_field seen_fields[] = {
 	  .type = VOUCH_FIELD_NAMES,
 	  .offset = offsetof(struct seen, amending),
 	  .count_offset = offsetof(struct seen, amending_count),
-	  .max = VOUCH_NODES_MAX,
-	  .may = VOUCH_MAY_LACK },
-	{ .name = "storing",
-	  .type = VOUCH_FIELD_NAMES,
-	  .offset = offsetof(struct seen, storing),
-	  .count_offset = offsetof(struct seen, storing_count),
 	  .max = VOUCH_NODES_MAX,
 	  .may = VOUCH_MAY_LACK },
 };
@@ -320,45 +311,6 @@ static void amending_list(const struct vouch_config *config,
 			       member->name, strlen(member->name));
 }
 
-static int stores_grants(const struct seen *seen,
-			 const struct vouch_notes_told *told, const char *node)
-{
-	struct vouch_testimony testimony;
-
-	vouch__testimony_of(told, node, &testimony);
-	if (testimony.count > 0)
-		return testimony.stores_grants;
-	for (uint32_t i = 0; i < seen->storing_count; i++)
-		if (strcmp(seen->storing[i], node) == 0)
-			return 1;
-	return 0;
-}
-
-int vouch__stores_grants(const struct vouch_config *config,
-			 const struct vouch_notes_told *told, const char *node)
-{
-	struct seen seen;
-
-	/* A damaged file may have listed any member. */
-	if (vouch__state_is_there(config, VOUCH_FILE_SEEN) == VOUCH_UNKNOWN &&
-	    vouch__published_by(told, node)[0] == '\0')
-		return 1;
-	seen_load(config, &seen);
-	return stores_grants(&seen, told, node);
-}
-
-static void storing_list(const struct vouch_config *config,
-			 const struct seen *before,
-			 const struct vouch_notes_told *told, struct seen *seen)
-{
-	memset(seen->storing, 0, sizeof(seen->storing));
-	seen->storing_count = 0;
-	VOUCH_EACH (member, config->members, config->member_count)
-		if (stores_grants(before, told, member->name))
-			memcpy(seen->storing[seen->storing_count++],
-			       member->name, strlen(member->name));
-}
-
 /* A server that accepts writes shows its epoch, but not its amendments. A node
  * in another partition may reach that server, and has no testimony of it. */
 static int may_lack_amendment(const struct vouch_config *config,
@@ -470,7 +422,6 @@ int vouch__testimony_note(struct vouch_context *context,
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
 	releases_list(context->config, &before, sighted->told, &seen);
 	amending_list(context->config, &before, sighted->told, &seen);
-	storing_list(context->config, &before, sighted->told, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
 	vouch__testimony_of(sighted->told, context->config->node, &own);

@@ -78,10 +78,6 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 /* Returns a member that is not known to read amendments, or NULL. */
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
-/* Returns true if that member stores each new grant, or did so when it last
- * published a testimony. */
-int vouch__stores_grants(const struct vouch_config *config,
-			 const struct vouch_notes_told *told, const char *node);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
  * "journal", "uninterrupted", "announcement", "amends"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code

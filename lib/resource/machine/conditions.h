@@ -30,6 +30,7 @@
 	FACT(directory_is_unusable) \
 	FACT(divergence_is_recorded) \
 	FACT(evidence_is_outdated) \
+	FACT(grant_watch_is_due) \
 	FACT(has_active_module) \
 	FACT(has_agent_settings) \
 	FACT(has_begun_hold) \
@@ -42,7 +43,6 @@
 	FACT(has_failed) \
 	FACT(has_failed_early) \
 	FACT(has_followed) \
-	FACT(has_grant_watch) \
 	FACT(has_hidden_nothing) \
 	FACT(has_just_lost) \
 	FACT(has_kept_score) \

@@ -192,7 +192,8 @@ ROW(425, MONITORS, IN_RECOVERY, ALWAYS, diverged_report, NEXT)
 /* --- monitors and probes: in every state --- */
 
 ROW(450, PROBE, UNOBSERVED, IF(is_announced, has_records), receipt_give, NEXT)
-ROW(451, MONITORS, UNOBSERVED, IF(wants_grant_watch, -has_grant_watch, has_seen_grants), grant_watch_begin, NEXT)
+/* A claimant requests a probe if the job does not respond, so a probe replaces the job. */
+ROW(451, MONITORS, UNOBSERVED, IF(wants_grant_watch, grant_watch_is_due, has_seen_grants), grant_watch_begin, NEXT)
 ROW(452, MONITORS, UNOBSERVED, IF(-has_policies), none, 465)
 /* The clocks are watched from the probe on, because a machine may be suspended
  * between the start and the first monitor. */
@@ -216,7 +217,7 @@ ROW(480, MONITORS, UNOBSERVED, IF(reports_healthy, -is_guarded, is_deep), deep_c
 
 ROW(500, START | DEMOTE, UNOBSERVED, ALWAYS, records_open, NEXT)
 ROW(502, START, UNOBSERVED, ALWAYS, kept_score_take, NEXT)
-ROW(503, START, UNOBSERVED, IF(wants_grant_watch, -has_grant_watch), grant_watch_begin, NEXT)
+ROW(503, START, UNOBSERVED, IF(wants_grant_watch, grant_watch_is_due), grant_watch_begin, NEXT)
 ROW(505, START, UNOBSERVED, ALWAYS, history_join, NEXT)
 ROW(506, START, UNOBSERVED, IF(has_old_history, has_kept_score), score_withdraw, NEXT)
 LOG(507, START, UNOBSERVED, IF(has_old_history), old_history_report, END,
@@ -387,7 +388,7 @@ ROW(822, BEFORE_RETURN | BEFORE_DEMOTION, PRIMARY, IF(is_healthy_primary), check
 LOG(830, BEFORE_PROMOTION, UNOBSERVED, IF(site_is_barred), score_bar, END,
     SAME, "this site must not have a primary, so the agent forbids this node's promotion (P6-A1)")
 ROW(832, BEFORE_PROMOTION, UNOBSERVED, IF(is_prepared), none, END)
-ROW(833, BEFORE_PROMOTION, UNOBSERVED, IF(wants_grant_watch, -has_grant_watch, has_seen_grants), grant_watch_begin, NEXT)
+ROW(833, BEFORE_PROMOTION, UNOBSERVED, IF(wants_grant_watch, grant_watch_is_due, has_seen_grants), grant_watch_begin, NEXT)
 ROW(834, BEFORE_PROMOTION, UNOBSERVED, IF(-has_contract), none, END)
 ROW(836, BEFORE_PROMOTION, UNOBSERVED, IF(is_compared), none, 850)
 ROW(840, BEFORE_PROMOTION, UNOBSERVED, IF(-is_handed_over), positions_query, NEXT)

@@ -16,7 +16,13 @@
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
 
-enum { IDLE_MS = 60000, RETRY_MS = 2000, STORE_MS = 10000, HOLDER_MS = 3000 };
+enum {
+	IDLE_MS = 60000,
+	RETRY_MS = 2000,
+	STORE_MS = 10000,
+	HOLDER_MS = 3000,
+	LOCK_PAUSE_MS = 20,
+};
 
 struct grant_watch {
 	struct vouch_context context;
@@ -137,6 +143,7 @@ static void changes_process(struct grant_watch *it, int lock)
 enum ocf_exitcode agent_grants_watch(struct agent *agent)
 {
 	VOUCH_LOCAL(struct grant_watch, it);
+	const struct vouch_deadline patience = vouch__deadline_in(RETRY_MS);
 	struct vouch_error error = { 0 };
 	int lock;
 
@@ -145,7 +152,11 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 	agent->deadline = vouch__deadline_in(STORE_MS);
 	if (agent_cluster_open(agent, &it->context, &error) != VOUCH_OK)
 		return agent_fail(&error);
-	lock = vouch__lock_file_take(&agent->config, VOUCH_FILE_GRANT_LOCK);
+	/* The processes of a replaced job take a moment to exit. */
+	do
+		lock = vouch__lock_file_take(&agent->config,
+					     VOUCH_FILE_GRANT_LOCK);
+	while (lock < 0 && vouch__wait(patience, LOCK_PAUSE_MS));
 	if (lock >= 0)
 		changes_process(it, lock);
 	vouch__descriptor_close(lock);
@@ -160,9 +171,10 @@ int fact_wants_grant_watch(struct agent_run *run)
 	       fact_is_managed(run);
 }
 
-int fact_has_grant_watch(struct agent_run *run)
+int fact_grant_watch_is_due(struct agent_run *run)
 {
-	return vouch__lock_file_is_held(run->config, VOUCH_FILE_GRANT_LOCK);
+	return run->seen.action == AGENT_PROBE ||
+	       !vouch__lock_file_is_held(run->config, VOUCH_FILE_GRANT_LOCK);
 }
 
 /* The job would create the journal of a node that has yet to join. */
