@@ -109,11 +109,15 @@ def cut(report, it, nodes, step, victims):
     if step != "claimed" and len(nodes) > 2:
         it.wait_for("a majority has the open grant", lambda: sum(
             (candidate, "open") in grants(it, node).values() for node in members) >= len(nodes) // 2)
+    attempts, epoch = it.attempts(members), max(max(grants(it, node)) for node in members)
     power(it, "off", *nodes)
     late = [candidate] if victims == "candidate" else []
     power(it, "on", *(node for node in nodes if node not in late))
     if late:
-        it.wait_for("the others have fenced the candidate, and so started it", lambda: it.on(candidate, "true"))
+        it.wait_for("another node is asked", lambda: it.attempts(members) > attempts)
+        report.check("%d nodes: no other node uses the epoch of the lost candidate" % len(nodes),
+                     all(grants(it, node).get(epoch, (candidate,))[0] == candidate for node in members))
+        power(it, "on", candidate)
     it.wait_for("there is a primary", it.promoted)
     it.sql(it.promoted(), "insert into %s values (0)" % table)
     report.check("%d nodes, power cut when the grant is %s (%s last): the primary commits, and has every row" % (

@@ -179,7 +179,8 @@ int main(void)
 			a_failover_needs_a_majority_or_a_named_exception),
 		cmocka_unit_test(an_unforeseen_grant_needs_half_of_the_members),
 		cmocka_unit_test(an_assertion_replaces_only_a_silent_member),
-		cmocka_unit_test(only_a_grant_that_is_not_void_has_a_k_to_lower),
+		cmocka_unit_test(
+			only_a_grant_that_is_not_void_has_a_k_to_lower),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
