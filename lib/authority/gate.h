@@ -7,7 +7,7 @@
 #ifndef VOUCH_AUTHORITY_GATE_H
 #define VOUCH_AUTHORITY_GATE_H
 
-#include "authority/majority.h"
+#include "authority/receipts.h"
 #include "evidence/collect.h"
 #include "kernel/facts/evidence.h"
 #include "kernel/verdict.h"

@@ -6,8 +6,8 @@
 #ifndef VOUCH_AUTHORITY_LIVE_CHANGE_H
 #define VOUCH_AUTHORITY_LIVE_CHANGE_H
 
-#include "authority/majority.h"
 #include "authority/policy.h"
+#include "authority/receipts.h"
 
 struct vouch_live_change {
 	struct vouch_context *context;

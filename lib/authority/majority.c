@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "authority/majority.h"
-
+/*
+ * After a claim, this node waits until a majority of the members has synced the
+ * grant (P6-S1). Their workers do that (resource/worker/grant_watch.c), and
+ * kernel/majority.c judges their reports.
+ */
 #include <sys/param.h>
 
+#include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
 #include "kernel/decide.h"

@@ -4,7 +4,7 @@
  *
  * A member whose Pacemaker keeps running needs the record in its own CIB. After
  * a restart it needs a majority of witnesses (rule 700), one of which has the
- * grant on disk (majority.h). A member of an earlier release stores no grant in
+ * grant on disk (majority.c). A member of an earlier release stores no grant in
  * time, so half of the members must then have an announcement on disk.
  * kernel/receipt.c decides on both. Without a cluster manager there is no CIB,
  * and each function succeeds.
@@ -12,6 +12,8 @@
 #ifndef VOUCH_AUTHORITY_RECEIPTS_H
 #define VOUCH_AUTHORITY_RECEIPTS_H
 
+#include "kernel/facts/evidence.h"
+#include "kernel/facts/majority.h"
 #include "records/context.h"
 
 /* A set of members has a bit for each, in the order of the configuration. */
@@ -52,5 +54,28 @@ vouch__amendment_announce(struct vouch_context *context, uint32_t amendment,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_announce(struct vouch_context *context, vouch_tell *report,
 		       struct vouch_error *error);
+
+/* --- majority.c ----------------------------------------------------------- */
+
+/* What the evidence of a permit has shown. */
+struct vouch_majority_facts {
+	struct vouch_claim_basis basis;
+	struct vouch_storage storage;
+};
+
+void vouch__majority_facts_note(const struct vouch_evidence *evidence,
+				struct vouch_majority_facts *facts);
+
+/* Returns VOUCH_E_BUSY if the grant or its amendment is not durable in time.
+ * It leaves half of the time to the caller. `decided` is NULL for the grant of
+ * a site, whose evidence has no members. Without a cluster manager, it
+ * succeeds.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__majority_await(struct vouch_context *context,
+		      const struct vouch_majority_facts *decided,
+		      const struct vouch_cluster_grant *grant,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
 
 #endif

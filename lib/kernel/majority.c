@@ -193,8 +193,8 @@ vouch__durability_judge(const struct vouch_storage *storage)
 		return VOUCH_DURABLE_MAJORITY;
 	if (has_objection(storage))
 		return VOUCH_NOT_DURABLE;
-	if (is_on_all_online(storage) && is_previous_shared(storage) &&
-	    (storage->is_unforeseen == VOUCH_NO || is_on_half(storage)))
+	if ((storage->is_unforeseen == VOUCH_NO || is_on_half(storage)) &&
+	    is_on_all_online(storage) && is_previous_shared(storage))
 		return VOUCH_DURABLE_ALL_ONLINE;
 	return storage->is_overdue == VOUCH_YES && is_on_majority(storage, 1)
 		       ? VOUCH_DURABLE_ASSERTED

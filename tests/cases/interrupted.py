@@ -140,6 +140,13 @@ def _(d: Evidence) -> None:
     d["nodes"][1]["probe"]["history"] = [{"timeline": 1, "end_lsn": old.LSN_AHEAD}]
 
 
+@case("after-a-seal-of-another-timeline-and-followed", "veto 540", followed)
+def _(d: Evidence) -> None:
+    """The new timeline has not begun on the sealed one."""
+    sealed(d)
+    d["seal"]["timeline"] = d["tail"]["timeline"] = 5
+
+
 @case("and-followed", "permit", followed)
 def _(d: Evidence) -> None:
     """n2 has all WAL of n1."""

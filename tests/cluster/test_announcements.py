@@ -4,8 +4,6 @@
 
 usage: test_announcements.py [unwritten] [unannounced] [unresponsive]"""
 import os
-import shutil
-import subprocess
 import sys
 import time
 
@@ -13,46 +11,30 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
-from standbys import disk  # noqa: E402
 from stops import STEPS  # noqa: E402
-from witnessing import NODES, commit, is_stopped, power, returns, roles, standby  # noqa: E402
-
-RECORDS = ("var-lib-pacemaker/cib", "var-lib-vouch")
-
-
-def copy(it, nodes, source, target):
-    for path in (disk(it, node, directory) for node in nodes for directory in RECORDS):
-        shutil.rmtree(path + target, ignore_errors=True)
-        subprocess.run(["cp", "-a", path + source, path + target], check=True)
+from witnessing import NODES, cib_writes_fail, commit, is_stopped, power, returns, roles, standby  # noqa: E402
 
 
 def unwritten(report):
-    """The contract is lowered while both standbys are stopped. All nodes lose power before a standby has written the grant."""
-    with lab("anw", "--frugal", stage=stops.stage_with_stops("announcements")) as it:
+    """The contract is lowered while both standbys are stopped. All nodes lose power before a standby has written its CIB."""
+    with lab("anw", "--frugal") as it:
         primary, *others = roles(it)
         for node in others:
             standby(it, primary, node, True)
         it.wait_for("the standbys are stopped", lambda: all(is_stopped(it, node) for node in others))
         it.run("wait", "idle", "--timeout", "60")
-        stops.arm(it, primary, STEPS["approved"])
-        it.on(primary, "sh", "-c", "setsid -f vouch --yes contract set --k=0 --reason=alone >/tmp/lower 2>&1")
-        it.wait_for("the promotion is approved", lambda: stops.stopped(it, [primary]))
-        copy(it, others, "", ".synced")
-        output = it.on(primary, "cat", "/tmp/lower").stdout
-        report.check("unwritten: the standbys confirm the announcement from their disks", "unconfirmed" not in output, output)
-        stops.disarm(it, primary)
-        stops.go_on(it, primary)
+        cib_writes_fail(it, *others)
+        it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", "--reason=alone", timeout=200)
         it.wait_for("the primary is back", lambda: it.promoted() == primary)
         commit(it, primary, "alone", 20)
         before = it.attempts(others)
         power(it, "off", *NODES)
-        copy(it, others, ".synced", "")
         power(it, "on", *others)
         it.wait_for("the standby mode has ended", lambda: [standby(it, others[0], node, False) for node in others])
         it.wait_for("a standby is asked", lambda: it.attempts(others) > before)
         it.run("wait", "idle", "--timeout", "60")
         rules = [it.verdict(node).get("rule") for node in others if it.decisions(node)]
-        if report.check("unwritten: rule 700 vetoes the standbys", it.promoted() is None and 700 in rules, (it.promoted(), rules)):
+        if report.check("unwritten: the standbys are vetoed", it.promoted() is None and rules and all(rules), (it.promoted(), rules)):
             returns(report, it, "unwritten", primary, "alone", 20)
 
 

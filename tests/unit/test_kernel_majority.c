@@ -139,6 +139,7 @@ static void an_unforeseen_grant_needs_half_of_the_members(void **state)
 	for (int i = 0; i < 2; i++) {
 		assert_false(durability("C--", answers[i], VOUCH_YES));
 		assert_false(durability("CC---", answers[i], VOUCH_YES));
+		assert_false(durability("CS-", answers[i], VOUCH_YES));
 		assert_true(durability("CC--", answers[i], VOUCH_UNKNOWN));
 		assert_true(durability("CA-", answers[i], VOUCH_UNKNOWN));
 		assert_true(durability("CE-", answers[i], VOUCH_UNKNOWN));

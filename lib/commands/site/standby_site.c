@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A round at the standby site: it leads this node's standby, offers this site's
  * seal, and takes over with the seal of the other site. */
-#include "authority/majority.h"
 #include "authority/receipts.h"
 #include "commands/members.h"
 #include "commands/site/site.h"

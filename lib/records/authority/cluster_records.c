@@ -80,8 +80,8 @@ int vouch__grant_parse(struct json_object *json,
 	return vouch__format_check(json, "the grant", NULL) == VOUCH_OK &&
 	       vouch__grant_read(json, grant, NULL) == VOUCH_OK &&
 	       (!json_object_object_get_ex(json, "run", NULL) ||
-		vouch__json_get_u64(json, "run", INT64_MAX, &grant->run, NULL) ==
-			VOUCH_OK) &&
+		vouch__json_get_u64(json, "run", INT64_MAX, &grant->run,
+				    NULL) == VOUCH_OK) &&
 	       grant->epoch != 0 && grant->holder[0] != '\0' &&
 	       grant->follows < grant->epoch;
 }

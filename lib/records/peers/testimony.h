@@ -32,7 +32,7 @@ struct vouch_testimony {
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
 	int reads_amendments; /* 0: an earlier release */
-	int stores_grants; /* it takes part in authority/majority.h */
+	int stores_grants; /* it takes part in authority/majority.c */
 };
 
 /* What was read from the cluster at one moment. */

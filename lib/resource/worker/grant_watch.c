@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This job is a member's part of authority/majority.h (P6-S1). It syncs each
+ * This job is a member's part of authority/majority.c (P6-S1). It syncs each
  * grant and amendment of the CIB to the journal, and then reports the journal.
  *
  * Pacemaker runs no other agent during a promotion, and none at all in standby

@@ -16,7 +16,7 @@
 enum {
 	TICK_MS = 250,
 	POLICY_TICK_MS = 50, /* commits may wait for a queued policy */
-	QUIET_MS = 5000,     /* the tick beside the server's or the grants' watch */
+	QUIET_MS = 5000, /* the tick beside the server's or the grants' watch */
 	WITNESS_MS = 60000,
 	RESUMES_MAX = 3,
 	WATCH_COUNT = AGENT_JOB_CLOCK_WATCH + 1,

@@ -205,9 +205,10 @@ static enum vouch_error_code texts_read(struct vouch_cluster *cluster,
 					struct vouch_notes_told *list,
 					struct vouch_error *error)
 {
-	static const struct vouch_job job = { "reading a private node attribute",
-					      sizeof(*list),
-					      .work = query_work };
+	static const struct vouch_job job = {
+		"reading a private node attribute", sizeof(*list),
+		.work = query_work
+	};
 	struct query query = { .add = text_add };
 
 	VOUCH_TRY(VOUCH_BUILD(query.name, error, NAME_OPTION, kind,

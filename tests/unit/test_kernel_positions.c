@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* P6-S1: what a recorded WAL position shows about a member's response. */
+#include "tests/unit/evidence_fixture.h"
+
+#include "kernel/contracts/positions.h"
+
+#define NOTED(name, at, position)                                              \
+	(&(struct vouch_noted){ .condition = VOUCH_PRESENT,                    \
+				.incarnation = name,                           \
+				.timeline = at,                                \
+				.lsn = position })
+#define AFTER_B(at, position)                                                  \
+	(&(struct vouch_noted){ .condition = VOUCH_PRESENT,                    \
+				.incarnation = "c",                            \
+				.before = "b",                                 \
+				.timeline = at,                                \
+				.lsn = position })
+
+static const struct vouch_noted absent;
+static const struct vouch_noted damaged = { .condition = VOUCH_MALFORMED };
+static const struct vouch_probe probe = { .condition = VOUCH_PRESENT,
+					  .incarnation = "b",
+					  .timeline = 2,
+					  .history_count = 1,
+					  .history = { { 1, 50 } },
+					  .replayed_lsn = 100 };
+
+static void the_stronger_objection_prevails(void **state)
+{
+	const struct vouch_noted *const rising[] = {
+		&absent,
+		NOTED("a", 1, 40),
+		NOTED("a", 2, 30),
+		NOTED("b", 2, 90),
+		NOTED("b", 2, 100),
+		NOTED("b", 2, 101),
+		NOTED("c", 2, 102),
+		&damaged,
+	};
+	const size_t count = sizeof(rising) / sizeof(*rising);
+
+	(void)state;
+	for (size_t i = 0; i < count; i++)
+		for (size_t j = 0; j < count; j++)
+			assert_int_equal(vouch__record_prevails(
+						 rising[i], rising[j], &probe),
+					 i > j);
+	assert_int_equal(vouch__objection(NOTED("b", 2, 100), &probe),
+			 VOUCH_OBJECTION_REACHED);
+	assert_int_equal(vouch__objection(NOTED("b", 2, 101), &probe),
+			 VOUCH_OBJECTION_LOST_WAL);
+}
+
+static void only_another_incarnation_outdates_a_publication(void **state)
+{
+	(void)state;
+	assert_false(vouch__publication_is_outdated(&damaged, &probe));
+	assert_false(vouch__publication_is_outdated(NOTED("b", 1, 1), &probe));
+	assert_true(vouch__publication_is_outdated(NOTED("a", 3, 500), &probe));
+	assert_true(vouch__publication_is_outdated(AFTER_B(1, 500), &probe));
+	assert_true(vouch__publication_is_outdated(AFTER_B(2, 99), &probe));
+	assert_false(vouch__publication_is_outdated(AFTER_B(2, 100), &probe));
+	assert_false(vouch__publication_is_outdated(AFTER_B(3, 1), &probe));
+}
+
+static void a_rollback_needs_a_record_of_that_incarnation(void **state)
+{
+	static struct vouch_node node;
+	const struct {
+		const struct vouch_noted *record;
+		int expected;
+	} rows[] = {
+		{ &absent, 0 },
+		{ &damaged, 1 },
+		{ NOTED("", 2, 1), 1 },
+		{ NOTED("b", 2, 100), 0 },
+		{ NOTED("b", 2, 101), 1 },
+		{ AFTER_B(2, 1), 1 },
+		{ NOTED("a", 2, 101), 0 },
+	};
+
+	(void)state;
+	node.probe = probe;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		node.noted = *rows[i].record;
+		assert_int_equal(vouch__may_be_rolled_back(&node),
+				 rows[i].expected);
+	}
+	node.noted = damaged;
+	node.probe.incarnation[0] = '\0';
+	assert_false(vouch__may_be_rolled_back(&node));
+	node.probe.condition = VOUCH_ABSENT;
+	assert_false(vouch__may_be_rolled_back(&node));
+}
+
+static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
+{
+	static struct vouch_evidence it;
+	const struct vouch_noted *own = NOTED("a", 2, 10);
+	const struct vouch_noted *seen = NOTED("a", 2, 20);
+
+	(void)state;
+	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+	it.nodes[0].probe = probe;
+	assert_true(vouch__may_have_older_journal(&it, 0, own, seen));
+	assert_false(vouch__may_have_older_journal(&it, 0, seen, own));
+	assert_false(vouch__may_have_older_journal(&it, 0, &absent, seen));
+	assert_true(vouch__may_have_older_journal(&it, 0, &damaged, seen));
+	it.nodes[0].noted = damaged;
+	assert_true(vouch__may_have_older_journal(&it, 0, seen, own));
+	it.witnesses.nodes[0].uninterrupted = VOUCH_YES;
+	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+	it.witnesses.nodes[0].uninterrupted = VOUCH_NO;
+	it.admission_count = 1;
+	it.admissions[0] =
+		(struct vouch_admission){ .serial = 1, .incarnation = "b" };
+	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_stronger_objection_prevails),
+		cmocka_unit_test(
+			only_another_incarnation_outdates_a_publication),
+		cmocka_unit_test(a_rollback_needs_a_record_of_that_incarnation),
+		cmocka_unit_test(
+			a_new_incarnation_does_not_hide_an_older_journal),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
