@@ -106,6 +106,10 @@ static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
 	assert_false(vouch__may_have_older_journal(&it, 0, seen, own));
 	assert_false(vouch__may_have_older_journal(&it, 0, &absent, seen));
 	assert_true(vouch__may_have_older_journal(&it, 0, &damaged, seen));
+	assert_false(
+		vouch__may_have_older_journal(&it, 0, NOTED("a", 0, 0), seen));
+	it.nodes[0].noted = *seen;
+	assert_false(vouch__may_have_older_journal(&it, 0, seen, own));
 	it.nodes[0].noted = damaged;
 	assert_true(vouch__may_have_older_journal(&it, 0, seen, own));
 	it.witnesses.nodes[0].uninterrupted = VOUCH_YES;

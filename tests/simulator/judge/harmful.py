@@ -38,6 +38,9 @@ HARMFUL = {
     "a claim needs only Corosync's quorum": (
         "missed-failover", [returns(WITNESS, "needs_every_voter", "0"), returns(WITNESS, "meets_every_commit", "1")]),
     "a node claims an epoch that no other node learns": ("alone-beside-a-voter", [returns(WITNESS, "needs_every_voter", "0")]),
+    "no majority stores a grant": ("reused-epoch-hidden", [
+        returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
+        returns("lib/resource/worker/grant_watch.c", "fact_wants_grant_watch", "0")]),
     "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
     "compared while the old receiver may write": (
         "late-wal", [Change(UPSTREAM, "running_compare", "context->engine->follow(", "0 && context->engine->follow(")]),

@@ -105,6 +105,7 @@ FOR_THE_ORACLE = {
         at promote disconnections_observe 1 stall here value=55; after 0 resume n1; after 1800 request-action n3 value=3
         after 0 request-action n3 value=2; after 9000 power-off n1; recover""",
     "false-fencing-then-lowered": re.sub("#.*", "", (REGRESSIONS / "false-fencing-then-lowered").read_text()),
+    "reused-epoch-hidden": re.sub("#.*", "", (REGRESSIONS / "reused-epoch-hidden").read_text()),
     "missed-lowering": PAIR + """set without_standby=continue; after 0 cut n1 n2 value=2; at demote any 1 server-crash n1
         at promote grant_claim 1 cib-lag n2; after 5000 power-off n1""",
     "missed-after-seal": "nodes 2; set k=0; " + FROZEN + """after 500 request-action n1 value=1; after 5000 stream-lag n2; after 0 cib-lag n2
