@@ -17,8 +17,8 @@ static struct vouch_cluster_grant grant_of(uint64_t epoch, const char *holder,
 					     .follows = follows,
 					     .method = VOUCH_METHOD_ANY };
 
-	VOUCH_COPY(grant.holder, holder);
-	VOUCH_COPY(grant.incarnation, holder);
+	VOUCH_PRINT(grant.holder, "%s", holder);
+	VOUCH_PRINT(grant.incarnation, "%s", holder);
 	return grant;
 }
 
