@@ -294,7 +294,8 @@ static int all_store_grants(struct waiting *it)
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_context *context = it->context;
 
-	if (context->cluster_ops->notes_observe(
+	if (!context->cluster_ops->notes_observe ||
+	    context->cluster_ops->notes_observe(
 		    context->cluster, vouch__deadline_in(READ_MS),
 		    &it->attributes, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;

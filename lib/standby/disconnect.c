@@ -96,6 +96,7 @@ static void later_grant_find(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 
 	if (context->config->member_count <= 2 ||
+	    !context->cluster_ops->notes_observe ||
 	    context->cluster_ops->notes_observe(context->cluster, deadline,
 						attributes,
 						VOUCH_IGNORED) != VOUCH_OK)
@@ -103,7 +104,8 @@ static void later_grant_find(struct vouch_context *context,
 	VOUCH_EACH (attribute, attributes->by, attributes->count) {
 		vouch__testimony_read(attribute->text, testimony);
 		VOUCH_EACH (grant, testimony->grants, testimony->count)
-			if (grant->epoch > newest && grant->epoch > last->epoch &&
+			if (grant->epoch > newest &&
+			    grant->epoch > last->epoch &&
 			    grant->outcome != VOUCH_GRANT_VOID &&
 			    grant->history.id == present->id)
 				*last = *grant;
