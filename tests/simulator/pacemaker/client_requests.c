@@ -125,7 +125,8 @@ static enum vouch_error_code journal_set(struct vouch_cluster *cluster,
 	(void)cluster;
 	VOUCH_TRY(client_connect("cluster.journal_set", deadline, error));
 	VOUCH_TRY(attrd_check(error));
-	daemons[sim_here()].attributes.journal = copy_of(text, strlen(text) + 1);
+	daemons[sim_here()].attributes.journal =
+		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;
 	return client_commit("cluster.journal_set done");
 }
