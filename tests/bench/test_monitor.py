@@ -3,7 +3,7 @@
 """One monitor of the agent: one program, no library of the cluster, and at most
 twice the CPU time of a bare libpq connect-and-query. Both run in turn in the
 same lab, so that only the ratio counts; it prints what it measured. Once a minute
-a standby's executes one more, which asks the cluster and which it does not wait for."""
+a standby's monitor queues a job for the running worker, which queries the cluster."""
 import os
 import re
 import statistics
@@ -91,8 +91,8 @@ def traced(it, node, age):
     log = "/var/tmp/vouch-strace-%d" % os.getpid()
     advisory.age_set(it, node, "asked", age)
     try:
-        it.on(node, *environment(it, node), "strace", "-f", "-qq", "-e", "trace=execve,openat", "-o", log, AGENT,
-              "monitor", check=False)
+        it.on(node, *environment(it, node), "strace", "-f", "-qq", "-e", "trace=execve,openat,/^rename", "-o", log,
+              AGENT, "monitor", check=False)
         with open(log, encoding="utf-8", errors="replace") as f:
             return list(whole_calls(f))
     finally:
@@ -142,6 +142,11 @@ def loaded(calls):
                                                   "".join(call for _, call in calls)) if FORBIDDEN.search(name)))
 
 
+def renewals(calls):
+    """Returns the paths of the requests for the job "renew" that the monitor put into the worker's queue."""
+    return re.findall(r"rename\w*\(.*\"([^\"]+/renew)\".* = 0", "".join(call for _, call in calls))
+
+
 def trace(it, report, node):
     """Which programs it executes and which files it opens, from the outside."""
     calls = traced(it, node, 0)
@@ -149,13 +154,14 @@ def trace(it, report, node):
     report.check("monitor: loads no library of the cluster", not loaded(calls), loaded(calls))
     for _ in range(3):  # the cluster's own monitor may come first
         calls = traced(it, node, 120)
-        if len(executed(calls)) > 1:
+        if renewals(calls):
             break
-    report.check("monitor: once a minute a standby's executes itself once more",
-                 executed(calls) == [AGENT, "/proc/self/exe"], executed(calls))
-    own = [call for call in calls if call[0] == calls[0][0]]
-    report.check("monitor: even then the cluster's libraries are the other program's", loaded(calls) and not loaded(own),
-                 loaded(own) or "the other program loaded none")
+    report.check("monitor: once a minute a standby's monitor queues a renewal", len(renewals(calls)) == 1, renewals(calls))
+    # The worker of a standby runs already, because it stores the grants of the other members.
+    report.check("monitor: even then it executes one program", executed(calls) == [AGENT], executed(calls))
+    report.check("monitor: even then it loads no library of the cluster", not loaded(calls), loaded(calls))
+    for request in renewals(calls):
+        it.wait_for("the worker has taken the renewal", lambda: it.on(node, "test", "-e", request, check=False).returncode == 1)
 
 
 def monitor(report):
