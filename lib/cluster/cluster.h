@@ -281,6 +281,7 @@ struct vouch_node_state {
 	uint8_t is_unjoined; /* cluster/administration.h */
 	/* It votes, and the cluster manager does not run there. */
 	uint8_t only_votes;
+	uint8_t gives_way; /* primary_ban is in force for it */
 	char fence_device[VOUCH_NAME_SIZE]; /* the resource that names this node */
 	uint64_t stopped_s; /* it was stopped there, and nothing was done since */
 	/* The resource's newest operation there that failed, or was done with a

@@ -9,6 +9,7 @@
 #include "commands/policies.h"
 #include "diagnosis/cluster_snapshot.h"
 #include "kernel/scratch.h"
+#include "records/authority/cluster_records.h"
 #include "storage/state_file.h"
 
 enum {
@@ -65,6 +66,30 @@ static enum vouch_error_code request(struct vouch_context *context,
 						  lasts_ms, error);
 }
 
+/* The snapshot takes seconds, in which another standby may have asked. That
+ * standby lifts its ban only after the new grant, so the ban is read first. */
+static int is_still_due(struct vouch_context *context,
+			const struct look *snapshot)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
+
+	if (context->cluster_ops->resource_observe(context->cluster, deadline,
+						   resource,
+						   VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (node, resource->nodes, resource->count)
+		if (node->gives_way &&
+		    strcmp(node->name, snapshot->holder) == 0)
+			return 0;
+	return vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       vouch__granted_epoch(granted->grants, granted->count,
+				    VOUCH_GRANTED_STANDING) <=
+		       snapshot->newest_epoch;
+}
+
 static enum vouch_error_code replace(const struct vouch_call *call,
 				     struct vouch_context *context,
 				     struct look *snapshot,
@@ -77,6 +102,8 @@ static enum vouch_error_code replace(const struct vouch_call *call,
 		call, context, 0, vouch__deadline_in(QUERY_MS), error));
 	if (!context->cluster)
 		return cluster_is_silent(config, error);
+	if (!snapshot->holds_authority && !is_still_due(context, snapshot))
+		return VOUCH_OK;
 	vouch__call_progress(call,
 			     "%s gives way to a standby: %s for %d seconds "
 			     "(P6-F3)",

@@ -414,6 +414,8 @@ static void node_state_read(const struct cib *cib, int index,
 		.standby = answer(it->in_standby & NODE(index)),
 		.maintenance = answer(it->in_maintenance & NODE(index)),
 		.only_votes = state->is_in_ring && !state->is_online,
+		.gives_way = it->gives_way & NODE(index) &&
+			     sim_now() < it->gives_way_until,
 		.is_warning = (uint8_t)operation_is_degraded(failure),
 	};
 	VOUCH_COPY(node->name, sim_nodes[index].name);

@@ -481,9 +481,12 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 		    !vouch__text_name(vouch__cib_name(name), node->name))
 			continue;
 		node_read(cib, element, resource, node, state);
-		if (primitive)
+		if (primitive) {
 			vouch__obstacle_on_node(cib, primitive, element,
 						&node->obstacle);
+			node->gives_way = (uint8_t)vouch__node_gives_way(
+				cib, primitive, element);
+		}
 		vouch__obstacle_to_fencing(cib, element, &node->unfenced);
 		state->count++;
 	}

@@ -293,6 +293,20 @@ void vouch__obstacle_on_node(const xmlNode *cib, const xmlNode *primitive,
 		(void)note(found, VOUCH_OBSTACLE_PROMOTION_BAN, ban, NULL);
 }
 
+int vouch__node_gives_way(const xmlNode *cib, const xmlNode *primitive,
+			  const xmlNode *node)
+{
+	const xmlNode *ban = vouch__xml_descend(
+		cib, "configuration", "constraints", "rsc_location", NULL);
+
+	for (; ban; ban = vouch__xml_next(ban, "rsc_location"))
+		if (vouch__text_behind(id_of(ban), VOUCH_GIVES_WAY) &&
+		    is_about(ban, primitive))
+			return rule_bans(cib, vouch__xml_first(ban, "rule"),
+					 node);
+	return 0;
+}
+
 /* --- fencing -------------------------------------------------------------- */
 
 /* The fencer uses no device that is to be stopped, and none from a node that it

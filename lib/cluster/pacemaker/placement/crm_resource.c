@@ -110,7 +110,7 @@ static enum vouch_error_code own_ban_write(const struct command *command,
 {
 	char id[2 * VOUCH_RESOURCE_ID_SIZE], rule[sizeof(id)];
 
-	VOUCH_TRY(VOUCH_BUILD(id, error, "vouch-gives-way-%s", clone));
+	VOUCH_TRY(VOUCH_BUILD(id, error, VOUCH_GIVES_WAY "%s", clone));
 	VOUCH_TRY(VOUCH_BUILD(rule, error, "%s-rule", id));
 	return constraint_write(command, clone, id, rule, "", error);
 }

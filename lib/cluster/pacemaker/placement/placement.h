@@ -21,6 +21,10 @@ void vouch__obstacle_of_resource(const xmlNode *cib, const xmlNode *primitive,
 /* Of the resource on that node. */
 void vouch__obstacle_on_node(const xmlNode *cib, const xmlNode *primitive,
 			     const xmlNode *node, struct vouch_obstacle *found);
+/* The id of vouch's own ban of a blocked primary begins with this text. */
+#define VOUCH_GIVES_WAY "vouch-gives-way-"
+int vouch__node_gives_way(const xmlNode *cib, const xmlNode *primitive,
+			  const xmlNode *node);
 /* Devices are configured for that node, and the fencer can use none. */
 void vouch__obstacle_to_fencing(const xmlNode *cib, const xmlNode *node,
 				struct vouch_obstacle *found);
