@@ -33,7 +33,6 @@ struct waiting {
 	struct vouch_grant_id claim;
 	struct vouch_receipt_reading nodes; /* has no member until it is read */
 	struct vouch_notes_told attributes;
-	int has_reported[VOUCH_NODES_MAX];
 	int has_read;		   /* a query of the reports has succeeded */
 	struct vouch_error unread; /* or else why it has failed */
 };
@@ -63,7 +62,7 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 	struct vouch_claim_basis *basis = &facts->basis;
 
 	memset(facts, 0, sizeof(*facts));
-	basis->settled = newest;
+	basis->settled = vouch__settled_epoch(evidence);
 	VOUCH_EACH (grant, read, read_count) {
 		id_note(grant, &basis->known.ids[basis->known.count++]);
 		if (kind == VOUCH_KIND_PROMOTION && previous &&
@@ -74,13 +73,11 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 	if (kind == VOUCH_KIND_PROMOTION && previous) {
 		const uint8_t self = evidence->request.candidate;
 
-		/* An adoption may have been repeated in epoch 1. */
-		basis->settled = MAX(evidence->nodes[self].probe.epoch, 2) - 1;
 		facts->storage.members[self].has_previous = VOUCH_YES;
 		facts->storage.members[previous->holder].has_previous =
 			VOUCH_YES;
 	}
-	if (kind == VOUCH_KIND_PROMOTION && !vouch__lowers_k(evidence))
+	if (vouch__is_foreseen(evidence))
 		facts->storage.is_unforeseen = VOUCH_NO;
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_member_storage *it = &facts->storage.members[i];
@@ -136,7 +133,8 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 		if (member->journal == VOUCH_JOURNAL_CONFIRMS ||
 		    member->stores_grants == VOUCH_NO)
 			continue;
-		it->has_reported[i] |= text[0] != '\0';
+		if (member->has_reported != VOUCH_YES)
+			member->has_reported = text[0] ? VOUCH_YES : VOUCH_NO;
 		vouch__journal_report_read(text, report);
 		report_add(it, member, report);
 	}
@@ -153,24 +151,6 @@ static void testimony_add(struct waiting *it,
 
 	vouch__journal_list(&grants, report);
 	report_add(it, member, report);
-}
-
-/* A report may outlive a downgrade, so the testimony comes first. A node with
- * neither has not joined, or was reinstalled, unless it has just been lost. */
-static enum vouch_answer stores_grants(const struct waiting *it,
-				       uint32_t member,
-				       const struct vouch_testimony *testimony)
-{
-	const struct vouch_receipt *node = &it->nodes.facts.nodes[member];
-
-	if (testimony->count > 0)
-		return testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
-	if (it->has_reported[member])
-		return VOUCH_YES;
-	if (!it->has_read || node->runs_pacemaker != VOUCH_YES ||
-	    it->facts.storage.members[member].is_witness == VOUCH_YES)
-		return VOUCH_UNKNOWN;
-	return VOUCH_NO;
 }
 
 /* A member that was online for the decision stays so here, because the decision
@@ -203,7 +183,10 @@ static enum vouch_error_code members_read(struct waiting *it)
 			member->online = node->runs_pacemaker;
 		if (member->asserted != VOUCH_YES)
 			member->asserted = node->asserted;
-		member->stores_grants = stores_grants(it, i, testimony);
+		member->runs_pacemaker = node->runs_pacemaker;
+		if (testimony->count > 0)
+			member->stores_grants =
+				testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
 		if (member->stores_grants == VOUCH_NO &&
 		    member->journal != VOUCH_JOURNAL_CONFIRMS)
 			testimony_add(it, member, testimony);
@@ -220,8 +203,7 @@ static int is_possible(const struct waiting *it)
 	supposed.is_overdue = VOUCH_YES;
 	VOUCH_EACH (member, supposed.members, supposed.count)
 		if (member->journal == VOUCH_JOURNAL_LACKS &&
-		    member->online != VOUCH_NO &&
-		    member->stores_grants != VOUCH_NO)
+		    member->online != VOUCH_NO && !vouch__cannot_store(member))
 			member->journal = VOUCH_JOURNAL_CONFIRMS;
 	return vouch__durability_judge(&supposed) != VOUCH_NOT_DURABLE;
 }
@@ -250,7 +232,7 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 		return vouch__error_set(
 			it->error, VOUCH_E_BUSY,
 			"could not read which members have the grant on disk "
-			"(P6-S1): %.300s",
+			"(P6-S1): %.300s. On this node, run: vouch doctor",
 			it->unread.text);
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
 		const struct vouch_member_storage *member =
@@ -260,11 +242,13 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 			return vouch__error_set(
 				it->error, VOUCH_E_BUSY,
 				"the journal of %s has a grant that this "
-				"decision did not know (P6-S1)",
+				"decision did not know (P6-S1). The next "
+				"attempt reads that journal. If the error "
+				"remains, run: vouch status",
 				name_of(it, i));
 		if (member->journal == VOUCH_JOURNAL_LACKS &&
 		    member->online != VOUCH_NO &&
-		    (member->stores_grants != VOUCH_NO ||
+		    (!vouch__cannot_store(member) ||
 		     member->has_previous == VOUCH_NO))
 			silent = name_of(it, i);
 	}

@@ -63,6 +63,17 @@ vouch__journal_judge(const struct vouch_claim_basis *basis,
 	return has_claim ? VOUCH_JOURNAL_CONFIRMS : VOUCH_JOURNAL_LACKS;
 }
 
+/* A report may outlive a downgrade, so the testimony comes first. A witness
+ * with neither has just lost its node attributes. */
+int vouch__cannot_store(const struct vouch_member_storage *member)
+{
+	if (member->stores_grants != VOUCH_UNKNOWN)
+		return member->stores_grants == VOUCH_NO;
+	return member->has_reported == VOUCH_NO &&
+	       member->runs_pacemaker == VOUCH_YES &&
+	       member->is_witness != VOUCH_YES;
+}
+
 /* A reinstalled member may have forgotten the earlier grant. */
 static int is_on_majority(const struct vouch_storage *storage,
 			  int with_asserted)
@@ -108,7 +119,7 @@ static int is_on_half(const struct vouch_storage *storage)
 
 		if (it->journal == VOUCH_JOURNAL_CONFIRMS ||
 		    it->asserted == VOUCH_YES ||
-		    (it->online == VOUCH_YES && it->stores_grants == VOUCH_NO))
+		    (it->online == VOUCH_YES && vouch__cannot_store(it)))
 			count++;
 	}
 	return 2 * count >= storage->count;
@@ -142,7 +153,7 @@ static int is_on_all_online(const struct vouch_storage *storage)
 
 		if (it->journal != VOUCH_JOURNAL_CONFIRMS &&
 		    it->asserted != VOUCH_YES && it->online != VOUCH_NO &&
-		    it->stores_grants != VOUCH_NO)
+		    !vouch__cannot_store(it))
 			return 0;
 	}
 	return 1;
@@ -201,7 +212,19 @@ vouch__durability_judge(const struct vouch_storage *storage)
 		       : VOUCH_NOT_DURABLE;
 }
 
-int vouch__lowers_k(const struct vouch_evidence *evidence)
+/* A promotion allows for the grants before its own epoch row, and for an
+ * adoption that was repeated in epoch 1. Any other claim ends all epochs. */
+uint64_t vouch__settled_epoch(const struct vouch_evidence *evidence)
+{
+	const uint64_t own =
+		evidence->nodes[evidence->request.candidate].probe.epoch;
+
+	if (evidence->claim.kind != VOUCH_KIND_PROMOTION)
+		return vouch__newest_epoch(evidence);
+	return own > 2 ? own - 1 : 1;
+}
+
+int vouch__is_foreseen(const struct vouch_evidence *evidence)
 {
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
@@ -214,7 +237,7 @@ int vouch__lowers_k(const struct vouch_evidence *evidence)
 	for (uint32_t i = 0; i < evidence->grant_count; i++) {
 		if (evidence->grants[i].outcome != VOUCH_GRANT_VOID &&
 		    evidence->offer.contract.k < evidence->grants[i].contract.k)
-			return 1;
+			return 0;
 	}
-	return 0;
+	return evidence->claim.kind == VOUCH_KIND_PROMOTION;
 }

@@ -69,8 +69,15 @@ static struct vouch_member_storage member_of(char letter)
 		it.online = VOUCH_NO;
 	if (letter == 'A')
 		it.asserted = VOUCH_YES;
-	if (strchr("ElU", letter))
+	if (strchr("El", letter))
 		it.stores_grants = VOUCH_NO;
+	if (strchr("UuvwJ", letter)) {
+		it.stores_grants = VOUCH_UNKNOWN;
+		it.is_witness = letter == 'w' ? VOUCH_YES : VOUCH_UNKNOWN;
+		it.runs_pacemaker = letter == 'v' ? VOUCH_UNKNOWN : VOUCH_YES;
+		if (letter != 'u')
+			it.has_reported = letter == 'J' ? VOUCH_YES : VOUCH_NO;
+	}
 	if (strchr("CEh", letter))
 		it.has_previous = VOUCH_YES;
 	if (strchr("lP", letter))
@@ -83,7 +90,8 @@ static struct vouch_member_storage member_of(char letter)
  * which lacks the previous grant. S is silent, O objects, and nothing is known
  * of ?. The member - is offline, as are the asserted A and the previous holder
  * h. E has an earlier release, as has l, which lacks the previous grant. U has
- * not joined.
+ * not joined. These have no testimony either: J has sent a report, the report
+ * of u could not be read, Pacemaker's state is unknown on v, and w was a witness.
  */
 static enum vouch_durability durability(const char *members,
 					enum vouch_answer is_unforeseen,
@@ -118,6 +126,10 @@ static void a_failover_needs_a_majority_or_a_named_exception(void **state)
 		{ "C--", VOUCH_DURABLE_ALL_ONLINE },
 		{ "CP---", VOUCH_DURABLE_ALL_ONLINE },
 		{ "CUU", VOUCH_DURABLE_ALL_ONLINE },
+		{ "CUJ", VOUCH_NOT_DURABLE },
+		{ "CUu", VOUCH_NOT_DURABLE },
+		{ "CUv", VOUCH_NOT_DURABLE },
+		{ "CUw", VOUCH_NOT_DURABLE },
 		{ "CE-", VOUCH_DURABLE_ALL_ONLINE },
 		{ "Clh", VOUCH_DURABLE_ALL_ONLINE },
 		{ "Cl-", VOUCH_NOT_DURABLE },
@@ -156,19 +168,37 @@ static void an_assertion_replaces_only_a_silent_member(void **state)
 	assert_false(durability("CRCS-", VOUCH_NO, VOUCH_YES));
 }
 
-static void only_a_grant_that_is_not_void_has_a_k_to_lower(void **state)
+static void only_a_promotion_that_keeps_k_is_foreseen(void **state)
 {
 	static struct vouch_evidence evidence = { .grant_count = 1 };
 
 	(void)state;
+	evidence.claim.kind = VOUCH_KIND_PROMOTION;
 	evidence.grants[0].outcome = VOUCH_GRANT_OPEN;
 	evidence.grants[0].contract.k = 1;
-	assert_true(vouch__lowers_k(&evidence));
+	assert_false(vouch__is_foreseen(&evidence));
 	evidence.offer.contract.k = 1;
-	assert_false(vouch__lowers_k(&evidence));
+	assert_true(vouch__is_foreseen(&evidence));
 	evidence.grants[0].contract.k = 2;
 	evidence.grants[0].outcome = VOUCH_GRANT_VOID;
-	assert_false(vouch__lowers_k(&evidence));
+	assert_true(vouch__is_foreseen(&evidence));
+	evidence.claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
+	assert_false(vouch__is_foreseen(&evidence));
+}
+
+static void a_promotion_settles_only_the_epochs_before_its_row(void **state)
+{
+	static struct vouch_evidence evidence = { .grant_count = 1 };
+
+	(void)state;
+	evidence.grants[0].epoch = 7;
+	evidence.claim.kind = VOUCH_KIND_PROMOTION;
+	evidence.nodes[0].probe.epoch = 5;
+	assert_int_equal(vouch__settled_epoch(&evidence), 4);
+	evidence.nodes[0].probe.epoch = 1;
+	assert_int_equal(vouch__settled_epoch(&evidence), 1);
+	evidence.claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
+	assert_int_equal(vouch__settled_epoch(&evidence), 7);
 }
 
 int main(void)
@@ -180,8 +210,9 @@ int main(void)
 			a_failover_needs_a_majority_or_a_named_exception),
 		cmocka_unit_test(an_unforeseen_grant_needs_half_of_the_members),
 		cmocka_unit_test(an_assertion_replaces_only_a_silent_member),
+		cmocka_unit_test(only_a_promotion_that_keeps_k_is_foreseen),
 		cmocka_unit_test(
-			only_a_grant_that_is_not_void_has_a_k_to_lower),
+			a_promotion_settles_only_the_epochs_before_its_row),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -47,8 +47,10 @@ struct vouch_member_storage {
 	/* As in struct vouch_node_witness: the journal has lost no grant. */
 	enum vouch_answer is_witness;
 	enum vouch_answer online;
-	/* NO: it has an earlier release, or has published no records. */
+	/* From its testimony. NO: an earlier release; unknown: it has none. */
 	enum vouch_answer stores_grants;
+	/* These two are unknown until a query after the claim has succeeded. */
+	enum vouch_answer has_reported, runs_pacemaker;
 	/* Its journal has the previous grant. Unknown: it published none. */
 	enum vouch_answer has_previous;
 	enum vouch_answer asserted; /* an operator has declared it down */

@@ -4,7 +4,7 @@
 #define VOUCH_KERNEL_PROOF_PROOF_MAJORITY_H
 
 #include "kernel/facts/majority.h"
-#include "kernel/scratch.h"
+#include "kernel/parts.h"
 
 /*@
   predicate SameHolder{L}(struct vouch_grant_id *a, struct vouch_grant_id *b) =
@@ -26,15 +26,21 @@
   predicate Counts{L}(struct vouch_member_storage *m) =
     Confirms(m) && m->is_witness == VOUCH_YES;
 
+  // It has an earlier release, or it runs Pacemaker without any of vouch's
+  // records: it has not joined, or was reinstalled.
+  predicate CannotStore{L}(struct vouch_member_storage *m) =
+    m->stores_grants == VOUCH_NO ||
+    (m->stores_grants == VOUCH_UNKNOWN && m->has_reported == VOUCH_NO &&
+     m->runs_pacemaker == VOUCH_YES && m->is_witness != VOUCH_YES);
+
   // No answer can be expected from a member that is excused.
   predicate Excused{L}(struct vouch_member_storage *m) =
-    m->asserted == VOUCH_YES || m->online == VOUCH_NO ||
-    m->stores_grants == VOUCH_NO;
+    m->asserted == VOUCH_YES || m->online == VOUCH_NO || CannotStore(m);
 
   // A running member of an earlier release has stored an announcement instead.
   predicate Keeps{L}(struct vouch_member_storage *m) =
     Confirms(m) || m->asserted == VOUCH_YES ||
-    (m->online == VOUCH_YES && m->stores_grants == VOUCH_NO);
+    (m->online == VOUCH_YES && CannotStore(m));
 
   predicate Lags{L}(struct vouch_member_storage *m) =
     m->online == VOUCH_YES && !Confirms(m) && m->has_previous == VOUCH_NO;
@@ -98,6 +104,13 @@ vouch__journal_judge(const struct vouch_claim_basis *basis,
 		     const struct vouch_grant_ids *journal);
 
 /*@
+  requires \valid_read(member);
+  assigns \nothing;
+  ensures \result != 0 <==> CannotStore(member);
+*/
+int vouch__cannot_store(const struct vouch_member_storage *member);
+
+/*@
   requires \valid_read(storage) && storage->count <= VOUCH_NODES_MAX;
   assigns \nothing;
   ensures majority: \result == VOUCH_DURABLE_MAJORITY ==> OnMajority(storage);
@@ -113,14 +126,26 @@ vouch__journal_judge(const struct vouch_claim_basis *basis,
 enum vouch_durability
 vouch__durability_judge(const struct vouch_storage *storage);
 
-/* Returns true if the offered contract has a lower k than an earlier grant. */
+/* Returns the epoch up to which the decision has allowed for every grant. */
+/*@
+  requires \valid_read(evidence) && evidence->grant_count <= VOUCH_GRANTS_MAX;
+  requires evidence->request.candidate < VOUCH_NODES_MAX;
+  assigns \nothing;
+  ensures evidence->claim.kind == VOUCH_KIND_PROMOTION ==>
+    \result <= 1 ||
+    \result < evidence->nodes[evidence->request.candidate].probe.epoch;
+*/
+uint64_t vouch__settled_epoch(const struct vouch_evidence *evidence);
+
+/* Returns true for a promotion that keeps or raises the k of every grant. */
 /*@
   requires \valid_read(evidence) && evidence->grant_count <= VOUCH_GRANTS_MAX;
   assigns \nothing;
-  ensures \result == 0 ==> \forall integer g; 0 <= g < evidence->grant_count &&
-    evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
+  ensures \result != 0 ==> evidence->claim.kind == VOUCH_KIND_PROMOTION &&
+    \forall integer g; 0 <= g < evidence->grant_count &&
+      evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
       evidence->grants[g].contract.k <= evidence->offer.contract.k;
 */
-int vouch__lowers_k(const struct vouch_evidence *evidence);
+int vouch__is_foreseen(const struct vouch_evidence *evidence);
 
 #endif
