@@ -68,7 +68,8 @@ static void past_keep(struct vouch_context *context,
 		vouch__standby_report(context, error.text);
 }
 
-/* After a power failure, only the journal may have the candidate's grant. */
+/* After a power failure, only the journal may have the candidate's grant, or
+ * the start time that the claim adds in its second update of the CIB. */
 static enum vouch_error_code
 candidate_settle(struct vouch_context *context,
 		 const struct vouch_cluster_grant *shared,
@@ -81,9 +82,10 @@ candidate_settle(struct vouch_context *context,
 	VOUCH_TRY(
 		vouch__records_grants(context->journal, grants, &count, error));
 	own = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
-	return vouch__candidate_fencings_settle(
-		context, own && own->epoch > shared->epoch ? own : shared,
-		error);
+	if (!own || own->epoch < shared->epoch ||
+	    (own->epoch == shared->epoch && shared->run != 0))
+		own = shared;
+	return vouch__candidate_fencings_settle(context, own, error);
 }
 
 /* A void grant leaves the previous grant valid. That primary may keep writing,
