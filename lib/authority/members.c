@@ -3,6 +3,7 @@
 
 #include "common/json.h"
 #include "records/authority/contract_file.h"
+#include "records/peers/removed_members.h"
 #include "storage/state_file.h"
 
 /* As the parameter spells them. */
@@ -185,6 +186,21 @@ static void former_add(const struct vouch_config *config,
 	}
 }
 
+/* Returns false if a node has left the list, and that could not be recorded. */
+static int removals_record(const struct vouch_config *config, const char *list)
+{
+	struct vouch_member known[VOUCH_NODES_MAX];
+	const uint32_t present = config->member_count - config->kept_count;
+	const uint32_t count = list_parse(list, known);
+
+	VOUCH_EACH (was, known, count)
+		if (list_find(config->members, present, was->name) == present &&
+		    vouch__removal_record(config, was->name, VOUCH_IGNORED) !=
+			    VOUCH_OK)
+			return 0;
+	return 1;
+}
+
 static void note(const struct vouch_config *config, const struct noted *noted)
 {
 	struct noted now = { "", "" };
@@ -197,8 +213,9 @@ static void note(const struct vouch_config *config, const struct noted *noted)
 	hold_read(config, &hold);
 	former_add(config, &hold, noted->present, now.former);
 	former_add(config, &hold, noted->former, now.former);
-	if (strcmp(now.present, noted->present) == 0 &&
-	    strcmp(now.former, noted->former) == 0)
+	if ((strcmp(now.present, noted->present) == 0 &&
+	     strcmp(now.former, noted->former) == 0) ||
+	    !removals_record(config, noted->present))
 		return;
 	/* A list that cannot be written now is written by the next action. */
 	(void)!vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &now,

@@ -224,6 +224,10 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 		if (strcmp(evidence->nodes[i].name, last->holder) == 0)
 			witness->holder = i;
 	}
+	for (uint32_t i = 0; i < collection->config->member_count; i++)
+		if (vouch__removed_has(&testimony->removed,
+				       evidence->nodes[i].name))
+			evidence->witnesses.nodes[i].removed = VOUCH_YES;
 	if (!is_fulfilled(collection, &testimony->announcement))
 		vouch__announcement_add(collection->config,
 					&testimony->announcement,

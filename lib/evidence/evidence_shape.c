@@ -255,6 +255,7 @@ static const struct vouch_field witness_fields[] = {
 	NODE(vouch_node_witness, holder),
 	U64(vouch_node_witness, generation),
 	U64(vouch_node_witness, announced),
+	ENUM(vouch_node_witness, removed, answer),
 };
 SHAPE(witness);
 

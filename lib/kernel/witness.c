@@ -189,6 +189,31 @@ static uint32_t witness_count(const struct vouch_evidence *evidence)
 	return count;
 }
 
+/* An old CIB lists nodes that were removed, and later grants needed only a
+ * majority of the others. The removed nodes cannot show that none exists. */
+static int has_remaining_majority(const struct vouch_evidence *evidence)
+{
+	uint32_t count = 0, remaining = 0;
+
+	/*@
+	  loop invariant 0 <= count <= remaining <= i <= evidence->node_count;
+	  loop invariant remaining == RemainingOf(evidence, i);
+	  loop invariant \forall subset a;
+	    (\forall integer j; 0 <= j < i && In(a, j) ==>
+	      IsMissing(evidence, j)) ==> Size(a, i) + count <= remaining;
+	  loop assigns i, count, remaining;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (evidence->witnesses.nodes[i].removed == VOUCH_YES)
+			continue;
+		remaining++;
+		if (testifies(evidence, i) && cib_is_intact(evidence, i))
+			count++;
+	}
+	return 2 * count > remaining;
+}
+
 static uint32_t wal_witness_count(const struct vouch_evidence *evidence)
 {
 	uint32_t count = 0;
@@ -444,7 +469,8 @@ static struct vouch_judgement without(const struct vouch_evidence *evidence,
 	const uint32_t members = evidence->node_count;
 	const uint32_t count = witness_count(evidence);
 
-	if (2 * count > members && announcers_testify(evidence)) {
+	if (2 * count > members && announcers_testify(evidence) &&
+	    has_remaining_majority(evidence)) {
 		/*@ assert MeetsEveryHalf(evidence); */
 		if (meets_every_commit(evidence))
 			return vouch__holds(VOUCH_R_WITNESS_ENOUGH, self,

@@ -125,6 +125,18 @@ def _(d: Evidence) -> None:
     silent_witness(d)
 
 
+@case("removed-from-the-list", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """The CIB may predate the removal of n2, after which n3 needed no majority."""
+    d["witnesses"]["nodes"][1]["removed"] = "yes"
+
+
+@case("removed-and-offline", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """Both remaining members are witnesses."""
+    d["witnesses"]["nodes"][2] = {"removed": "yes"}
+
+
 @case("announced-by-an-offline-node", "veto 700", synchronous)
 def _(d: Evidence) -> None:
     """n3 may have begun a new history, whose grant the power failure erased from both CIBs."""

@@ -183,6 +183,12 @@ static enum vouch_error_code list_set(void *state)
 			    it->stays ? "on the member list"
 				      : "no longer a member",
 			    it->config->name);
+	/* A removed node runs no other action that could record its removal.
+	 * The request has no effect on a node that is offline. */
+	if (!it->stays)
+		(void)!it->context.cluster_ops->probe_request(
+			it->context.cluster, it->deadline, it->member.name,
+			VOUCH_IGNORED);
 	return list_await(it);
 }
 

@@ -175,6 +175,13 @@ static uint32_t witness_count(const struct vouch_evidence *evidence);
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
+  ensures \result != 0 ==> MeetsRemainingHalf(evidence);
+*/
+static int has_remaining_majority(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
   ensures \result <= evidence->node_count;
   ensures \forall subset a;
     (\forall integer j; 0 <= j < evidence->node_count && In(a, j) ==>

@@ -113,6 +113,21 @@
       \exists integer j; 0 <= j < e->node_count && In(a, j) &&
 	Testifies(e, j) && CibIntact(e, j);
 
+  logic integer RemainingOf{L}(struct vouch_evidence *e, integer n) =
+    n <= 0 ? 0 : RemainingOf(e, n - 1) +
+      (e->witnesses.nodes[n - 1].removed == VOUCH_YES ? 0 : 1);
+
+  predicate IsMissing{L}(struct vouch_evidence *e, integer i) =
+    e->witnesses.nodes[i].removed != VOUCH_YES &&
+    !(Testifies(e, i) && CibIntact(e, i));
+
+  // The same holds among the nodes that no member has seen removed.
+  predicate MeetsRemainingHalf{L}(struct vouch_evidence *e) =
+    \forall subset a;
+      (\forall integer j; 0 <= j < e->node_count && In(a, j) ==>
+	IsMissing(e, j)) ==>
+      2 * Size(a, e->node_count) < RemainingOf(e, e->node_count);
+
   // An epoch that inherits a known contract needs k acknowledgements or more.
   predicate AsksAtLeast{L}(struct vouch_evidence *e, integer k) =
     (\forall integer g; 0 <= g < e->grant_count &&
@@ -151,7 +166,7 @@
     (NoMissedFailover(e) &&
      \exists integer i; 0 <= i < e->node_count && SawEveryClaim(e, i)) ||
     AllTestify(e) || SoleMember(e) ||
-    (MeetsEveryHalf(e) && AnnouncersTestify(e) &&
+    (MeetsEveryHalf(e) && MeetsRemainingHalf(e) && AnnouncersTestify(e) &&
      ((\exists integer k; AsksAtLeast(e, k) && MeetsEveryCommit(e, k)) ||
       (Testifies(e, e->request.candidate) && NoSuccessor(e))));
 

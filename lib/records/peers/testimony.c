@@ -143,6 +143,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
+	vouch__returned_load(context->config, &testimony->removed);
 	testimony->told = 1;
 	return VOUCH_OK;
 }
@@ -503,6 +504,9 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 							 &testimony->announcement));
 	if (code == VOUCH_OK && testimony->reads_amendments)
 		code = vouch__json_put_u64(granted, "amends", 1);
+	if (code == VOUCH_OK && testimony->removed.count > 0)
+		code = vouch__shape_put(&vouch__removed_shape,
+					&testimony->removed, granted);
 	return vouch__json_put_whole(notes, "granted", granted, code);
 }
 
@@ -525,6 +529,8 @@ static int granted_read(struct json_object *granted,
 		return 0;
 	if (vouch__format_check(granted, "the record of known grants",
 					 NULL) != VOUCH_OK ||
+	    vouch__shape_get(&vouch__removed_shape, granted,
+			     &testimony->removed, NULL) != VOUCH_OK ||
 	    vouch__json_get_u64(granted, "generation", INT64_MAX,
 				&testimony->generation, NULL) != VOUCH_OK ||
 	    !json_object_object_get_ex(granted, "grants", &grants) ||

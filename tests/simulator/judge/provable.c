@@ -1236,6 +1236,16 @@ static uint32_t announcers(evidence_t *e)
 	return nodes;
 }
 
+/* Later grants may have needed only a majority of the nodes that were not removed. */
+static int outvote_the_remaining(evidence_t *e, uint32_t witnesses)
+{
+	uint32_t i, remaining = 0;
+
+	for (i = 0; i < e->node_count; i++)
+		remaining |= (uint32_t)!yes(e->witnesses.nodes[i].removed) << i;
+	return __builtin_popcount(remaining & witnesses) > __builtin_popcount(remaining & ~witnesses);
+}
+
 /* No epoch that the evidence lacks has acknowledged a commit. */
 static int is_witnessed(evidence_t *e)
 {
@@ -1243,6 +1253,7 @@ static int is_witnessed(evidence_t *e)
 	const uint32_t n = e->node_count, all = (1u << n) - 1;
 	const uint32_t self = 1u << e->request.candidate;
 	int majority = 2 * (uint32_t)__builtin_popcount(found.by_either & found.intact) > n &&
+		       outvote_the_remaining(e, found.by_either & found.intact) &&
 		       (announcers(e) & ~found.by_either) == 0;
 
 	return ((found.uninterrupted & found.intact) && !may_have_missed_a_failover(e, &found)) ||
