@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Times vouch and the floor (contrib/lab/vouchlab/floor.py) in alternating runs, on one cluster each, and prints the ratios."""
+"""Times vouch and the floor (contrib/lab/vouchlab/floor.py) in alternating runs, on one cluster each, and prints the ratios.
+BESIDE=DIR names the output of contrib/stage for another commit, which then gets a third cluster."""
+import contextlib
 import importlib
 import os
 import re
@@ -165,30 +167,43 @@ def quartiles(values: typing.Sequence[float], unit: str) -> str:
     return "%.2f%s (%.2f to %.2f)" % (median, unit, low, high)
 
 
-def alternate(clusters: list[Cluster], event: str, runs: int) -> None:
-    """Each run of vouch is divided by the floor's run that follows it."""
-    title, measure = EVENTS[event]
-    parts, pairs = [], []
-    for run in range(runs):
-        vouchlab.database.in_parallel(lambda cluster: cluster.prepare(event), clusters)
-        parts.append([phases(cluster.it, *measure(cluster)) for cluster in clusters])
-        pairs.append([sum(one) for one in parts[-1]])
-        print("run %d, %s: vouch %.3f s, floor %.3f s" % (run + 1, event, pairs[-1][0], pairs[-1][1]), flush=True)
-    ours, least = zip(*pairs)
-    print("ratio to the floor for %s: %s; vouch %s, floor %s; medians and quartiles of %d runs" % (
-        title, quartiles([one / other for one, other in pairs], ""), quartiles(ours, " s"), quartiles(least, " s"), runs), flush=True)
+def report(title: str, name: str, ours: list[list[float]], least: list[list[float]]) -> None:
+    """Each row has the phases of one run."""
+    times, floors = [sum(one) for one in ours], [sum(one) for one in least]
+    print("ratio to the floor for %s: %s; %s %s, floor %s; medians and quartiles of %d runs" % (
+        title, quartiles([one / other for one, other in zip(times, floors)], ""), name, quartiles(times, " s"),
+        quartiles(floors, " s"), len(ours)), flush=True)
     for i, phase in enumerate(PHASES):
-        print("  %s: vouch %.2f s, floor %.2f s" % (phase, *(statistics.median(one[i] for one in side) for side in zip(*parts))))
+        print("  %s: %s %.2f s, floor %.2f s" % (phase, name, *(statistics.median(one[i] for one in side) for side in (ours, least))))
+
+
+def alternate(clusters: dict[str, Cluster], event: str, runs: int) -> None:
+    """Each run of vouch is divided by the floor's run of the same round. Every second round has the reverse order."""
+    title, measure = EVENTS[event]
+    parts: dict[str, list[list[float]]] = {name: [] for name in clusters}
+    for run in range(runs):
+        vouchlab.database.in_parallel(lambda cluster: cluster.prepare(event), list(clusters.values()))
+        for name in list(clusters)[::-1 if run % 2 else 1]:
+            parts[name].append(phases(clusters[name].it, *measure(clusters[name])))
+        print("run %d, %s: %s" % (run + 1, event, ", ".join("%s %.3f s" % (name, sum(parts[name][-1])) for name in parts)), flush=True)
+    for name in parts:
+        if name != "floor":
+            report(title, name, parts[name], parts["floor"])
 
 
 def compare(events: list[str], runs: int, nodes: int = 3) -> None:
     """Fails if an acknowledged commit is lost. A ratio is only reported."""
-    with labtest.lab("fv", "--nodes", str(nodes)) as ours:
+    size = ("--nodes", str(nodes))
+    with contextlib.ExitStack() as stack:
+        labs = {"vouch": stack.enter_context(labtest.lab("fv", *size))}
+        other = stack.enter_context(labtest.lab("fb", *size, stage=os.environ["BESIDE"])) if os.environ.get("BESIDE") else None
         settled = time.monotonic() + SETTLED_S
-        with labtest.lab("ff", "--nodes", str(nodes), "--agent=floor") as least:
-            clusters = [Cluster(ours), Cluster(least)]
-            time.sleep(max(0, settled - time.monotonic()))
-            for event in sorted(events, key=lambda name: name == "lost"):  # a loss leaves its node off
-                alternate(clusters, event, runs)
-            ours.run("verify")
-            least.run("verify")
+        labs["floor"] = stack.enter_context(labtest.lab("ff", *size, "--agent=floor"))
+        if other:
+            labs["beside"] = other
+        clusters = {name: Cluster(it) for name, it in labs.items()}
+        time.sleep(max(0, settled - time.monotonic()))
+        for event in sorted(events, key=lambda name: name == "lost"):  # a loss leaves its node off
+            alternate(clusters, event, runs)
+        for it in labs.values():
+            it.run("verify")
