@@ -33,6 +33,7 @@ static void present_text(const struct vouch_config *config,
 		member_add(text, &config->members[i]);
 }
 
+/* After a failure, both lists are empty. */
 static int noted_read(const struct vouch_config *config, struct noted *noted)
 {
 	return vouch__state_load(config, VOUCH_FILE_MEMBERS, &shape, noted,
@@ -245,11 +246,9 @@ int vouch__members_port_changed(const struct vouch_config *config)
 
 void vouch__members_settle(struct vouch_config *config)
 {
-	struct noted noted = { "", "" };
+	struct noted noted;
 	int is_noted = noted_read(config, &noted);
 
-	if (!is_noted)
-		noted = (struct noted){ "", "" };
 	note(config, &noted);
 	if (is_noted)
 		kept_add_from(config, &noted);

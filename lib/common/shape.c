@@ -106,11 +106,14 @@ enum vouch_error_code vouch__shape_put_of(const char *member,
 		const struct vouch_field *field = &shape->fields[i];
 		char key[KEY_SIZE];
 
-		VOUCH_TRY(VOUCH_BUILD(key, NULL, "%s%s", member, field->name));
+		if (member[0] != '\0')
+			VOUCH_TRY(VOUCH_BUILD(key, NULL, "%s%s", member,
+					      field->name));
 		if ((field->may & VOUCH_MAY_LACK) == 0 ||
 		    !vouch__field_is_zero(field, record))
 			VOUCH_TRY(vouch__json_put(
-				json, key, vouch__field_value(field, record)));
+				json, member[0] != '\0' ? key : field->name,
+				vouch__field_value(field, record)));
 	}
 	return VOUCH_OK;
 }
