@@ -30,6 +30,7 @@ static struct sock_filter filter[] = {
 	ALLOW(mremap),
 	ALLOW(mprotect),
 	ALLOW(madvise),
+	ALLOW(mincore),
 	ALLOW(futex),
 	ALLOW(sysinfo),
 	/* The trace. */

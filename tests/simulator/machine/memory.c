@@ -11,6 +11,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
+#include <sys/sysinfo.h>
 #include <sys/wait.h>
 
 #include "machine/internal.h"
@@ -21,6 +22,8 @@ enum {
 	STEP = 16,
 	SMALL_MAX = 1024,
 	SPARSE_FROM = 8192,
+	PAGE = 4096,
+	HUGE_FROM = 24 * PAGE,
 	CLASSES = 200,
 	IN_USE = 0x5eed,
 };
@@ -31,10 +34,14 @@ struct block {
 	uint16_t class, state;
 };
 
-/* The second arena has the large blocks, most of which are free. */
+/* The second arena has the large blocks, most of which are free. Each class of
+ * huge blocks has its own arena, so that a structure returns to the same pages
+ * in each schedule. */
 static struct arena {
 	char *start, *end;
-} arenas[2];
+} arenas[2 * CLASSES];
+static char *heap;
+#define HEAP_SIZE (VOUCH_COUNT(arenas) * ARENA_SIZE)
 static struct block *free_blocks[2 * CLASSES];
 
 void *memory_reserve(size_t size)
@@ -63,11 +70,17 @@ static size_t class_choose(size_t *size)
 
 static struct block *block_create(size_t room, size_t class)
 {
-	struct arena *arena = &arenas[room >= SPARSE_FROM];
+	const size_t index = room >= HUGE_FROM ? class : room >= SPARSE_FROM;
+	struct arena *arena = &arenas[index];
 	struct block *block;
 
+	if (!heap) {
+		heap = memory_reserve(HEAP_SIZE);
+		/* A huge page would make all of its parts resident. */
+		(void)madvise(heap, HEAP_SIZE, MADV_NOHUGEPAGE);
+	}
 	if (!arena->start)
-		arena->start = arena->end = memory_reserve(ARENA_SIZE);
+		arena->start = arena->end = heap + index * ARENA_SIZE;
 	block = (struct block *)arena->end;
 	arena->end += sizeof(*block) + room;
 	if (arena->end - arena->start > ARENA_SIZE)
@@ -141,29 +154,47 @@ void *realloc(void *memory, size_t size)
 	return larger;
 }
 
-/* vouch maps its large structures, and leaves most of their pages untouched.
- * To read such a page is much faster than to clear it. */
-static void *mapping_allocate(size_t size)
+/* vouch clears large structures, and uses only a few of their pages. A page
+ * that is not resident has only zeros, unless the machine can swap. */
+static void *sparse_clear(char *memory, size_t size)
 {
-	static const char zeros[4096];
-	char *memory = allocate(size + sizeof(zeros), CLASSES);
+	static const char zeros[PAGE];
+	static struct sysinfo machine;
+	char *page = memory - (uintptr_t)memory % PAGE, *end = memory + size;
+	unsigned char is_resident[2048];
+	int is_known;
 
-	for (char *at = memory; at < memory + size;) {
+	if (machine.totalram == 0)
+		(void)sysinfo(&machine);
+	is_known = machine.totalswap == 0 && getpagesize() == PAGE &&
+		   size < (sizeof(is_resident) - 1) * PAGE &&
+		   mincore(page, (size_t)(end - page), is_resident) == 0;
+	for (size_t i = 0; page < end; i++, page += PAGE) {
+		char *from = i == 0 ? memory : page;
 		const size_t length =
-			sizeof(zeros) - (uintptr_t)at % sizeof(zeros);
+			(size_t)((page + PAGE < end ? page + PAGE : end) -
+				 from);
 
-		if (memcmp(at, zeros, length) != 0)
-			memset(at, 0, length);
-		at += length;
+		if ((!is_known || is_resident[i] & 1) &&
+		    memcmp(from, zeros, length) != 0)
+			memset(from, 0, length);
 	}
 	return memory;
+}
+
+SIM_REPLACE(void *, memset)(void *memory, int byte, size_t size)
+{
+	return size >= HUGE_FROM && byte == 0 && (char *)memory >= heap &&
+			       (char *)memory < heap + HEAP_SIZE
+		       ? sparse_clear(memory, size)
+		       : __real_memset(memory, byte, size);
 }
 
 SIM_REPLACE(void *, mmap)
 (void *at, size_t size, int access, int flags, int fd, off_t offset)
 {
 	return self && fd < 0
-		       ? mapping_allocate(size)
+		       ? sparse_clear(allocate(size, CLASSES), size)
 		       : __real_mmap(at, size, access, flags, fd, offset);
 }
 
@@ -219,18 +250,24 @@ static int variables_save(struct dl_phdr_info *object, size_t size, void *data)
 	return 0;
 }
 
-static void checkpoint_take(void)
+static void used_blocks_save(const struct arena *arena)
 {
-	checkpoint.start = checkpoint.end = memory_reserve(ARENA_SIZE);
-	(void)dl_iterate_phdr(variables_save, NULL);
-	memory_save(arenas[0].start, (size_t)(arenas[0].end - arenas[0].start));
-	for (char *at = arenas[1].start; at < arenas[1].end;) {
+	for (char *at = arena->start; at < arena->end;) {
 		const struct block *block = (struct block *)at;
 
 		memory_save(at,
 			    sizeof(*block) + (block->state ? block->room : 0));
 		at += sizeof(*block) + block->room;
 	}
+}
+
+static void checkpoint_take(void)
+{
+	checkpoint.start = checkpoint.end = memory_reserve(ARENA_SIZE);
+	(void)dl_iterate_phdr(variables_save, NULL);
+	memory_save(arenas[0].start, (size_t)(arenas[0].end - arenas[0].start));
+	VOUCH_EACH (arena, arenas + 1, VOUCH_COUNT(arenas) - 1)
+		used_blocks_save(arena);
 	coroutines_save();
 }
 
