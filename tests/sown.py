@@ -24,7 +24,6 @@ OF_A_CONTRACT = "count - i;\n\t*/\n\tfor (i = 0; i < contract->member_count; i++
 JUDGED: dict[str, list[Change]] = {
     "follower cuts off other WAL": [("lineage.c", "if (!is_on_history(evidence, i))", "if (!is_on_history(evidence, i) && 0)")],
     "former primary counts without a later grant": [("intersection.c", " vouch__later_grants(evidence) == 0 ||", "")],
-    "a promotion forgets a live raise": [("amendment.c", "if (offered < k)", "if (0)")],
     "intersection off by one": [("intersection.c", SUM, "result.counted + result.required >= result.members", 2)],
     "asynchronous taken for proven": [
         ("intersection.c", "result.required >= 1 &&", "", 2),
@@ -201,6 +200,7 @@ JUDGED: dict[str, list[Change]] = {
 
 # The judge must find these in variations of the simulator's evidence. No scenario collects evidence that shows them.
 VARIED: dict[str, list[Change]] = {
+    "a promotion forgets a live raise": [("amendment.c", "if (offered < k)", "if (0)")],
     "a transitional contract has any k": [("amendment.c", "return wide->k <= contract->k;", "return 1;")],
     "a transitional contract omits a member": [("amendment.c", "if (!vouch__has_member(wide, contract->members[i]))", "if (0)")],
     "a live change without the module": [("amendment.c", "evidence->offer.pinned != VOUCH_YES)", "0)")],

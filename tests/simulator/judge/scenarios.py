@@ -86,6 +86,10 @@ FOR_THE_JUDGE = {
     "replaced-beside-silent": THREE + DEMOTED + "after 5000 isolate n3 value=2; after 0 cib-edit n1 value=700; after 1000 check n1",
     "void-failover": THREE + FENCED + """after 4000 assert-down n2; after 4000 request-promote n2; at promote grant_claim 2 kill here
         after 1000 request-action n2 value=3; after 3000 request-action n2 value=2; after 5000 request-promote n3""",
+    # The second claim removes the first one from the CIB, and only the lost node's journal has it.
+    "void-claim-unknown": THREE + "after 0 stores-no-grants n1; after 0 stores-no-grants n3; " + DEMOTED + """after 5000 request-promote n2
+        at promote grant_claim 2 kill here; after 1000 request-action n2 value=3; after 3000 request-action n2 value=2
+        """ * 2 + "after 5000 power-off n2; after 9000 fence n2 n1; after 4000 check n1",
 }
 
 FOR_VARIATIONS = {
@@ -95,7 +99,7 @@ FOR_VARIATIONS = {
     "without-epoch-row": THREE + DEMOTED + """after 5000 request-promote n2; at promote epoch_write 1 server-crash n2
         after 9000 request-action n2 value=3; after 3000 request-action n2 value=2; after 5000 check n2""",
     "second-failover": THREE + "after 0 vouch n1 switchover n2 --yes; after 90000 server-crash n2; after 60000 power-off primary",
-    **{name: FOR_THE_JUDGE[name] for name in ("weaker-epoch", "sealed-beside-voters", "confirmed", "crashed-alone")},
+    **{name: FOR_THE_JUDGE[name] for name in ("forgotten-raise", "weaker-epoch", "sealed-beside-voters", "confirmed", "crashed-alone")},
 }
 
 FOR_THE_ORACLE = {
