@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* vouch's own files are deleted or overwritten by accident. */
+#include "call/call.h"
 #include "commands/administration.h"
 #include "exceptions.h"
 #include "pacemaker/daemons.h"
 #include "schedule.h"
 #include "storage/journal.h"
+#include "storage/state_file.h"
 
 #define STATE VOUCH_STATEDIR "/" SIM_RESOURCE
 #define GARBAGE "{"
@@ -154,11 +156,52 @@ static int journals_limit(struct sim_target target)
 	return 1;
 }
 
+static int writer_main(int argc, char **argv)
+{
+	VOUCH_LOCAL(struct vouch_call, call);
+	const enum vouch_state_file row = vouch__state_file_of(argv[argc - 1]);
+	struct vouch_error error = { 0 };
+
+	if (vouch__call_configure(call, NULL, NULL, &error) != VOUCH_OK ||
+	    vouch__state_note_since(&call->config, row, &error) != VOUCH_OK)
+		sim_fail("simulator", "%s", error.text);
+	return 0;
+}
+
+static void written_remove(int node, intptr_t row, int status,
+			   const char *reason)
+{
+	char path[PATH_MAX];
+
+	(void)status;
+	(void)reason;
+	VOUCH_PRINT(path, STATE "/%s", vouch__state_files[row].name);
+	sim_file_remove(node, path);
+}
+
+/* Stands in for a command that is not simulated. A process stores the file in
+ * that row of VOUCH_STATE_FILES, and the file then disappears. */
+static int file_store(struct sim_target target)
+{
+	const int row = VOUCH_FILE_MARKER + target.value;
+
+	return row < VOUCH_FILE_JOURNAL &&
+	       sim_process_start(&(struct sim_program){
+		       .node = target.node,
+		       .name = "writer",
+		       .main = writer_main,
+		       .argv = VOUCH_LIST("writer", "store",
+					  vouch__state_files[row].name),
+		       .ended = written_remove,
+		       .data = row });
+}
+
 static const struct sim_event events[] = {
 	{ "state-file-damaged", 6, file_damage, NULL, 0 },
 	{ "other-file-damaged", 2, other_file_damage, NULL, 0 },
 	{ "journal-damaged", 0, journal_damage, NULL, 0 },
 	{ "journals-limited", 0, journals_limit, NULL, 1 },
+	{ "state-file-stored", 0, file_store, NULL, 1 },
 	{ 0 },
 };
 
