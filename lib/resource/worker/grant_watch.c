@@ -27,8 +27,9 @@ enum {
 struct grant_watch {
 	struct vouch_context context;
 	struct vouch_granted granted;
-	struct vouch_grant_ids report;
-	char text[VOUCH_NOTES_SIZE], published[VOUCH_NOTES_SIZE];
+	struct vouch_grant_ids report, published;
+	int has_published;
+	char text[VOUCH_NOTES_SIZE];
 	struct vouch_resource_state resource;
 };
 
@@ -69,6 +70,23 @@ static void holder_record(struct grant_watch *it)
 	context->journal = NULL;
 }
 
+/* A report takes CPU time from the promotion. No node waits for the claimant's
+ * own report, or for one that only omits older grants. */
+static int is_report_due(const struct grant_watch *it)
+{
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		it->granted.cib.grants, it->granted.cib.count,
+		VOUCH_GRANTED_STANDING);
+
+	if (!it->has_published)
+		return 1;
+	if (last && strcmp(last->holder, it->context.config->node) == 0)
+		return 0;
+	return it->report.count > it->published.count ||
+	       memcmp(it->report.ids, it->published.ids,
+		      it->report.count * sizeof(it->report.ids[0])) != 0;
+}
+
 static enum vouch_error_code change_process(struct grant_watch *it,
 					    struct vouch_error *error)
 {
@@ -76,7 +94,7 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	const struct vouch_deadline deadline = vouch__deadline_in(STORE_MS);
 	enum vouch_error_code code;
-	int is_first;
+	const int is_first = !it->has_published;
 
 	VOUCH_TRY(vouch__journal_open(context->config, 1, &context->journal,
 				      error));
@@ -84,11 +102,12 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	vouch__journal_close(context->journal);
 	context->journal = NULL;
 	VOUCH_TRY(code);
-	is_first = it->published[0] == '\0';
-	if (strcmp(it->text, it->published) != 0)
+	if (is_report_due(it)) {
 		VOUCH_TRY(ops->journal_set(context->cluster, deadline, it->text,
 					   error));
-	VOUCH_COPY(it->published, it->text);
+		it->published = it->report;
+		it->has_published = 1;
+	}
 	if (!is_first)
 		holder_record(it);
 	return VOUCH_OK;
@@ -122,7 +141,7 @@ static void changes_process(struct grant_watch *it, int lock)
 			if (!vouch__pacemaker_runs())
 				return;
 			vouch__pause(RETRY_MS);
-			it->published[0] = '\0';
+			it->has_published = 0;
 			changes = VOUCH_CHANGE_GRANTS;
 		}
 		if (!vouch__descriptor_is_named(lock) ||
