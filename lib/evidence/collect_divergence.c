@@ -131,7 +131,9 @@ static int may_have_diverged(struct vouch_collection *collection,
 		return (restores || !is_admitted(evidence, node)) &&
 		       compare(collection, attributes, node, own_end) ==
 			       VOUCH_NO;
-	if (ends_with_seal(evidence))
+	/* The stop of a manual primary also writes a seal. */
+	if (ends_with_seal(evidence) &&
+	    !has_held(evidence, VOUCH_GRANT_DISOWNED))
 		return 0;
 	if (!is_admitted(evidence, self))
 		return compare(collection, attributes, node,

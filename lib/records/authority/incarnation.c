@@ -283,6 +283,21 @@ int vouch__mark_is_reached(const struct vouch_config *config,
 	       mark_is_reached(config, directory, &mark);
 }
 
+enum vouch_answer vouch__directory_is_replaced(const struct vouch_config *config,
+					       const struct vouch_directory *directory)
+{
+	struct vouch_mark mark;
+	struct life life;
+
+	if (life_read(config, &life, VOUCH_IGNORED) != VOUCH_OK)
+		return VOUCH_UNKNOWN;
+	if (strcmp(life.directory, directory->identity) != 0)
+		return VOUCH_YES;
+	if (vouch__mark_read(config, &mark, VOUCH_IGNORED) != VOUCH_OK)
+		return VOUCH_UNKNOWN;
+	return mark_is_reached(config, directory, &mark) ? VOUCH_NO : VOUCH_YES;
+}
+
 /* --- beginning and ending --- */
 
 /* By timeline first: a newer one branched off where this node's log was. Whether it

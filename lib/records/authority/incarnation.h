@@ -81,6 +81,10 @@ enum vouch_answer vouch__directory_recall(const struct vouch_config *config,
  * is that directory's path if it is not the configured one, and else empty. */
 uint64_t vouch__incarnation_place(const struct vouch_config *config,
 				  char pgdata[VOUCH_PATH_SIZE]);
+/* VOUCH_YES: the directory is not the incarnation's, or lacks WAL up to the
+ * high-water mark. VOUCH_UNKNOWN: a record is missing or unreadable. */
+enum vouch_answer vouch__directory_is_replaced(const struct vouch_config *config,
+					       const struct vouch_directory *directory);
 /* Returns true if the directory has all the WAL up to the high-water mark. */
 int vouch__mark_is_reached(const struct vouch_config *config,
 			   const struct vouch_directory *directory);

@@ -216,10 +216,11 @@ static void seal_try(struct vouch_context *context, struct agent *agent,
 	struct vouch_mark mark;
 
 	if (end->clean != VOUCH_YES || end->system_id != marker->system_id ||
-	    end->timeline != marker->timeline) {
+	    end->timeline != marker->timeline || agent->ended_lsn == 0) {
 		agent_log("the final WAL position (seal) was not recorded: the "
 			  "WAL does not end with a clean shutdown on the "
-			  "timeline of the last promotion");
+			  "timeline and in the data directory of the last "
+			  "promotion");
 		return;
 	}
 	memset(&seal, 0, sizeof(seal));
@@ -255,11 +256,25 @@ static void flushed_mark_keep(struct agent *agent,
 		agent_log(error.text);
 }
 
+/* Only a start gives a restored backup its own incarnation. Until then, the end
+ * of its WAL must not pass for that of the recorded incarnation (P6-S1). */
+static int may_be_restored(struct agent_run *run,
+			   const struct vouch_directory *directory)
+{
+	const enum vouch_answer is_replaced =
+		vouch__directory_is_replaced(run->config, directory);
+
+	return is_replaced == VOUCH_YES ||
+	       (is_replaced == VOUCH_UNKNOWN && fact_has_marker(run) &&
+		run->local.incarnation[0] == '\0');
+}
+
 /* A server that has exited is stopped, even if its data directory cannot be
  * read. The published end includes WAL that could not be flushed, because it
  * must not be below any acknowledged commit (P6-S1). */
-static void end_keep(struct agent *agent)
+static void end_keep(struct agent_run *run)
 {
+	struct agent *agent = run->agent;
 	struct vouch_directory directory = { 0 };
 	struct vouch_error error = { 0 };
 
@@ -267,9 +282,10 @@ static void end_keep(struct agent *agent)
 	if (agent_end_observe(agent, &directory, &error) != VOUCH_OK) {
 		agent_log(error.text);
 	} else if (directory.timeline != 0 && directory.log_end != 0) {
+		if (!may_be_restored(run, &directory))
+			agent->ended_lsn = directory.log_end;
 		flushed_mark_keep(agent, &directory);
 		agent->ended_timeline = directory.timeline;
-		agent->ended_lsn = directory.log_end;
 	}
 }
 
@@ -344,7 +360,7 @@ void step_server_stop(struct agent_run *run)
 		return;
 	archive_report(&run->end);
 	agent->ended_clean = run->end.clean == VOUCH_YES;
-	end_keep(agent);
+	end_keep(run);
 }
 
 /* The next promotion is requested as soon as this action is over, and needs the

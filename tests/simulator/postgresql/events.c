@@ -282,6 +282,17 @@ static int backup_restore(struct sim_target target)
 	return 1;
 }
 
+/* The files are overwritten, so the data directory keeps its identity. */
+static int backup_overwrite(struct sim_target target)
+{
+	struct pg_directory *data = &pg_servers[target.node].data;
+	const unsigned identity = data->identity;
+	const int has_effect = backup_restore(target);
+
+	data->identity = identity;
+	return has_effect;
+}
+
 static const struct sim_event events[] = {
 	{ "server-crash", 20, crash, NULL, 0 },
 	{ "server-crash-unflushed", 10, crash_unflushed, NULL, 0 },
@@ -310,6 +321,7 @@ static const struct sim_event events[] = {
 	{ "data-unmounted", 2, unmount, unmount_end, 0 },
 	{ "tablespace-missing", 1, tablespace_lose, tablespace_end, 0 },
 	{ "backup-restored", 3, backup_restore, NULL, 0 },
+	{ "backup-restored-in-place", 0, backup_overwrite, NULL, 0 },
 	{ "tables-dropped", 2, tables_drop, NULL, 0 },
 	{ "subtransactions", 8, overflow_begin, overflow_end, 1 },
 	{ "bulk-load", 3, bulk_load, NULL, 1 },
