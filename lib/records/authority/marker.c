@@ -121,12 +121,17 @@ enum vouch_error_code vouch__marker_read(const struct vouch_config *config,
 
 static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
 
-int vouch__marker_is_of_this_boot(const struct vouch_marker *marker)
+static int is_this_boot(const char *id)
 {
 	char boot[VOUCH_NAME_SIZE];
 
 	return vouch__short_line(boot_path, boot, sizeof(boot)) > 0 &&
-	       strcmp(boot, marker->boot) == 0;
+	       strcmp(boot, id) == 0;
+}
+
+int vouch__marker_is_of_this_boot(const struct vouch_marker *marker)
+{
+	return is_this_boot(marker->boot);
 }
 
 enum vouch_error_code vouch__marker_write(const struct vouch_config *config,
@@ -320,6 +325,8 @@ static const struct vouch_field crashed_fields[] = {
 	VOUCH_FIELD(vouch_crashed_primary, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_crashed_primary, ring_leader, "leader", U32),
 	VOUCH_FIELD(vouch_crashed_primary, ring_seq, "ring", U64),
+	VOUCH_FIELD_MAY(vouch_crashed_primary, boot, "boot", NAME,
+			VOUCH_MAY_LACK),
 };
 static const struct vouch_shape crashed_shape =
 	VOUCH_SHAPE(vouch_crashed_primary, crashed_fields);
@@ -350,6 +357,7 @@ void vouch__crashed_primary_note(struct vouch_context *context,
 	code = ring_read(context, deadline, &view, &error);
 	ended.ring_leader = view.ring_leader;
 	ended.ring_seq = view.ring_seq;
+	VOUCH_COPY(ended.boot, marker->boot);
 	if (code == VOUCH_OK)
 		code = vouch__state_store(context->config, VOUCH_FILE_ENDED,
 					  &crashed_shape, &ended, &error);
@@ -363,4 +371,7 @@ void vouch__crashed_primary_read(const struct vouch_config *config,
 	/* An unreadable record is zero, which only causes more vetoes. */
 	(void)!vouch__state_load(config, VOUCH_FILE_ENDED, &crashed_shape,
 				 ended, VOUCH_IGNORED);
+	/* Corosync can use a ring's number again after a power failure. */
+	if (!is_this_boot(ended->boot))
+		ended->ring_seq = ended->ring_leader = 0;
 }

@@ -146,6 +146,7 @@ struct vouch_crashed_primary {
 	uint64_t epoch; /* 0: nothing is on record */
 	uint32_t ring_leader;
 	uint64_t ring_seq;
+	char boot[VOUCH_NAME_SIZE]; /* an earlier release omits it */
 };
 
 /* A failure is reported through context->progress, and only causes more
