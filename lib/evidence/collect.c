@@ -195,7 +195,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_unpublished(collection, published);
 		vouch__collect_tail(collection);
 		vouch__collect_notes(collection, published);
-		vouch__collect_lost_journals(collection, published);
+		vouch__collect_former_positions(collection, published);
 		vouch__collect_divergence(collection, reports);
 		vouch__collect_sealed_record(collection);
 		vouch__collect_text_order(collection);

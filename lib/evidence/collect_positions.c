@@ -2,7 +2,8 @@
 /* This file collects the WAL positions that the members have recorded of each
  * other (records/peers/peer_positions.h). */
 #include "evidence/collection.h"
-#include "kernel/rules.h"
+#include "evidence/judged_records.h"
+#include "kernel/proof/proof_publications.h"
 #include "records/peers/peer_positions.h"
 
 /* Returns the server's response. If its agent stopped the server, the agent's
@@ -31,33 +32,6 @@ static void notes_merge(struct vouch_evidence *evidence,
 		vouch__peer_positions_merge(
 			&evidence->nodes[i].noted, &noted[i],
 			answer_of(&evidence->nodes[i], &ended));
-}
-
-/* The query starts a program, so a switchover and the return of a crashed
- * primary omit it. The first has the sealed WAL, and the second has not been
- * rebooted. */
-static int needs_periodic(const struct vouch_collection *collection)
-{
-	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_seal *seal = &evidence->seal;
-	const uint8_t self = evidence->request.candidate;
-	int has_peer = 0;
-
-	if (seal->unbroken == VOUCH_YES &&
-	    seal->epoch >= collection->last.epoch &&
-	    seal->record_lsn == evidence->tail.record_lsn &&
-	    seal->record_crc == evidence->tail.record_crc)
-		return 0;
-	if (evidence->witnesses.nodes[self].uninterrupted == VOUCH_YES &&
-	    strcmp(collection->last.holder, collection->config->node) == 0)
-		return 0;
-	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		/* No node is promoted beside a running primary. */
-		if (evidence->nodes[i].probe.in_recovery == VOUCH_NO)
-			return 0;
-		has_peer |= i != self && evidence->nodes[i].online == VOUCH_YES;
-	}
-	return has_peer;
 }
 
 /* Adds what the members' monitors have published. */
@@ -109,7 +83,7 @@ void vouch__collect_notes(struct vouch_collection *collection,
 	notes_merge(collection->evidence, noted, config->member_count);
 	if (collection->context->cluster &&
 	    collection->context->cluster_ops->positions_observe &&
-	    needs_periodic(collection))
+	    vouch__needs_publications(collection->evidence))
 		periodic_collect(collection);
 	for (uint32_t i = 0;
 	     collection->notes_unread && i < config->member_count; i++)
@@ -129,21 +103,15 @@ void vouch__collect_notes(struct vouch_collection *collection,
 	}
 }
 
-/* The evidence has no room for these two positions, only for the result. */
-static int has_older_records(const struct vouch_collection *collection,
-			     const struct vouch_notes_told *published,
-			     uint8_t node)
+static void former_collect(const struct vouch_collection *collection,
+			   const struct vouch_notes_told *published,
+			   uint8_t node)
 {
 	VOUCH_LOCAL_ARRAY(char, local, VOUCH_PEER_POSITIONS_SIZE);
 	const struct vouch_config *config = collection->config;
-	const struct vouch_evidence *evidence = collection->evidence;
-	struct vouch_noted own = { .condition = VOUCH_MALFORMED };
-	struct vouch_noted highest = { .timeline = UINT32_MAX };
+	struct vouch_evidence *evidence = collection->evidence;
+	struct vouch_former_positions *former = &evidence->former[node];
 
-	/* The records are read only if some content of them could object. */
-	if (!vouch__may_have_older_journal(evidence, node, &own, &highest))
-		return 0;
-	highest.timeline = 0;
 	/* vouch__collect_notes() has reported a record that is unreadable. */
 	(void)!vouch__peer_positions_text(
 		config, local, VOUCH_PEER_POSITIONS_SIZE, VOUCH_IGNORED);
@@ -157,20 +125,24 @@ static int has_older_records(const struct vouch_collection *collection,
 			node, evidence->nodes[node].probe.incarnation);
 
 		if (i == node)
-			own = position;
-		else if (vouch__position_exceeds(&position, &highest))
-			highest = position;
+			former->own = position;
+		else if (vouch__position_exceeds(&position, &former->seen))
+			former->seen = position;
 	}
-	return vouch__may_have_older_journal(evidence, node, &own, &highest);
+	evidence->former_count = node + 1u;
 }
 
-void vouch__collect_lost_journals(struct vouch_collection *collection,
-				  const struct vouch_notes_told *published)
+/* The records are read only if some content of them could object. */
+void vouch__collect_former_positions(struct vouch_collection *collection,
+				     const struct vouch_notes_told *published)
 {
-	struct vouch_witness_facts *facts = &collection->evidence->witnesses;
+	const struct vouch_noted own = { .condition = VOUCH_MALFORMED };
+	const struct vouch_noted seen = { .timeline = UINT32_MAX };
+	struct vouch_evidence *evidence = collection->evidence;
 
-	for (uint8_t i = 0; i < facts->count; i++)
-		if (facts->nodes[i].journal == VOUCH_YES &&
-		    has_older_records(collection, published, i))
-			facts->nodes[i].journal = VOUCH_NO;
+	for (uint8_t i = 0; i < evidence->witnesses.count; i++)
+		if (evidence->witnesses.nodes[i].journal == VOUCH_YES &&
+		    vouch__may_have_older_journal(evidence, i, &own, &seen))
+			former_collect(collection, published, i);
+	vouch__journals_judge(evidence);
 }

@@ -211,10 +211,10 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 /* How far the members saw each other's servers. */
 void vouch__collect_notes(struct vouch_collection *collection,
 			  const struct vouch_notes_told *published);
-/* Finds the journals that a rollback has truncated, on nodes whose data
- * directory was replaced since. Their servers no longer show that (P6-S1). */
-void vouch__collect_lost_journals(struct vouch_collection *collection,
-				  const struct vouch_notes_told *published);
+/* The positions that show a rollback of a node whose data directory was
+ * replaced since. Its server no longer shows that (P6-S1). */
+void vouch__collect_former_positions(struct vouch_collection *collection,
+				     const struct vouch_notes_told *published);
 
 /* --- collect_cluster.c: operator overrides ----------------------------------
  */

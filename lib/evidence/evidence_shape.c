@@ -464,6 +464,12 @@ static const struct vouch_field site_fields[] = {
 };
 SHAPE(site);
 
+static const struct vouch_field former_fields[] = {
+	OBJ(vouch_former_positions, own, noted),
+	OBJ(vouch_former_positions, seen, noted),
+};
+SHAPE(former);
+
 /* --- the document --------------------------------------------------------- */
 
 /* Nodes come first: everything after them refers to nodes by name. */
@@ -495,6 +501,7 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, site, site),
 	OBJ(vouch_evidence, resume, resume),
 	ENUM(vouch_evidence, as_read, answer),
+	ARR(vouch_evidence, former, former_count, VOUCH_NODES_MAX, former),
 };
 
 const struct vouch_shape vouch__evidence_shape = {

@@ -288,7 +288,7 @@ static void evidence_copy(struct vouch_evidence *to,
 	memcpy(to->cluster, from->cluster, sizeof(to->cluster));
 	/* Supposed evidence has no records that were read. */
 	to->as_read = VOUCH_UNKNOWN;
-	to->read_grant_count = 0;
+	to->read_grant_count = to->former_count = 0;
 	memset(to->read_epochs, 0, sizeof(to->read_epochs));
 #undef COPY_ARRAY
 #undef COPY

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "kernel/contracts/positions.h"
+#include "kernel/proof/proof_publications.h"
 
 int vouch__position_exceeds(const struct vouch_noted *a,
 			    const struct vouch_noted *b)
@@ -80,4 +81,34 @@ int vouch__may_have_older_journal(const struct vouch_evidence *evidence,
 		return 0;
 	return VOUCH_IS_DAMAGED(of->noted) ||
 	       vouch__position_exceeds(seen, own);
+}
+
+int vouch__needs_publications(const struct vouch_evidence *e)
+{
+	const uint8_t self = e->request.candidate;
+	const uint64_t epoch = vouch__newest_epoch(e);
+	const struct vouch_grant_view last = vouch__grant_of(e, epoch);
+	int has_peer = 0;
+
+	if (e->seal.unbroken == VOUCH_YES && e->seal.epoch >= epoch &&
+	    e->seal.record_lsn == e->tail.record_lsn &&
+	    e->seal.record_crc == e->tail.record_crc)
+		return 0;
+	if (e->witnesses.nodes[self].uninterrupted == VOUCH_YES &&
+	    last.outcome == VOUCH_GRANT_DONE && last.holder == self)
+		return 0;
+	/*@
+	  loop invariant 0 <= i <= e->node_count;
+	  loop invariant has_peer == 0 ==> \forall integer j;
+	    0 <= j < i && j != self ==> e->nodes[j].online != VOUCH_YES;
+	  loop assigns i, has_peer;
+	  loop variant e->node_count - i;
+	*/
+	for (uint32_t i = 0; i < e->node_count; i++) {
+		if (e->nodes[i].probe.in_recovery == VOUCH_NO)
+			return 0;
+		if (i != self && e->nodes[i].online == VOUCH_YES)
+			has_peer = 1;
+	}
+	return has_peer;
 }

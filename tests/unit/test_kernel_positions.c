@@ -2,7 +2,9 @@
 /* P6-S1: what a recorded WAL position shows about a member's response. */
 #include "tests/unit/evidence_fixture.h"
 
+#include "evidence/judged_records.h"
 #include "kernel/contracts/positions.h"
+#include "kernel/proof/proof_publications.h"
 
 #define NOTED(name, at, position)                                              \
 	(&(struct vouch_noted){ .condition = VOUCH_PRESENT,                    \
@@ -121,9 +123,80 @@ static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
 	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
 }
 
+static void the_document_has_the_former_positions(void **state)
+{
+	static struct vouch_evidence it, decoded;
+	char *text;
+	size_t length;
+
+	(void)state;
+	it = (struct vouch_evidence){ .format = VOUCH_EVIDENCE_FORMAT,
+				      .node_count = 1,
+				      .nodes = { { .name = "n1" } },
+				      .witnesses.count = 1,
+				      .former_count = 1 };
+	it.nodes[0].probe = probe;
+	it.witnesses.nodes[0].journal = VOUCH_YES;
+	it.former[0].own = *NOTED("a", 2, 10);
+	it.former[0].seen = *NOTED("a", 2, 10);
+	vouch__journals_judge(&it);
+	assert_int_equal(it.witnesses.nodes[0].journal, VOUCH_YES);
+	it.former[0].seen.lsn++;
+	vouch__journals_judge(&it);
+	assert_int_equal(it.witnesses.nodes[0].journal, VOUCH_NO);
+
+	assert_int_equal(vouch__evidence_encode(&it, &text, &length, NULL), 0);
+	assert_non_null(strstr(text, "\"as_read\""));
+	assert_null(strstr(text, "\"no\""));
+	assert_int_equal(vouch__evidence_decode(text, length, &decoded, NULL),
+			 0);
+	assert_int_equal(decoded.witnesses.nodes[0].journal, VOUCH_NO);
+	free(text);
+}
+
+/* Applies one change to `it`, and takes it back. */
+#define NEEDS_WITH(field, value, expected)                                     \
+	do {                                                                   \
+		const __typeof__(it.field) before = it.field;                  \
+                                                                               \
+		it.field = value;                                              \
+		assert_int_equal(vouch__needs_publications(&it), expected);    \
+		it.field = before;                                             \
+	} while (0)
+
+static void only_a_failover_needs_the_publications(void **state)
+{
+	static struct vouch_evidence it = {
+		.node_count = 2,
+		.nodes = { { .online = VOUCH_YES }, { .online = VOUCH_YES } },
+		.grant_count = 1,
+		.grants = { { .epoch = 2, .outcome = VOUCH_GRANT_DONE } },
+		.seal.epoch = 2,
+	};
+
+	(void)state;
+	assert_true(vouch__needs_publications(&it));
+	NEEDS_WITH(nodes[1].online, VOUCH_NO, 0);
+	NEEDS_WITH(nodes[1].probe.in_recovery, VOUCH_NO, 0);
+
+	it.seal.unbroken = VOUCH_YES;
+	assert_false(vouch__needs_publications(&it));
+	NEEDS_WITH(grants[0].epoch, 3, 1);
+	NEEDS_WITH(tail.record_lsn, 1, 1);
+	NEEDS_WITH(tail.record_crc, 1, 1);
+
+	it.seal.unbroken = VOUCH_NO;
+	it.witnesses.nodes[0].uninterrupted = VOUCH_YES;
+	assert_false(vouch__needs_publications(&it));
+	NEEDS_WITH(grants[0].outcome, VOUCH_GRANT_OPEN, 1);
+	NEEDS_WITH(grants[0].holder, 1, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_document_has_the_former_positions),
+		cmocka_unit_test(only_a_failover_needs_the_publications),
 		cmocka_unit_test(the_stronger_objection_prevails),
 		cmocka_unit_test(
 			only_another_incarnation_outdates_a_publication),

@@ -7,6 +7,7 @@
 #include "evidence/evidence_json.h"
 #include "exceptions.h"
 #include "judge/provable.h"
+#include "kernel/contracts/positions.h"
 #include "kernel/proof/proof_void.h"
 #include "kernel/rules.h"
 #include "machine/control.h"
@@ -146,6 +147,21 @@ SIM_REPLACE(struct vouch_claim_standing, vouch__claim_standing)
 			 "the kernel and provable.c differ on epoch %" PRIu64,
 			 evidence->grants[g].epoch);
 	return standing;
+}
+
+SIM_REPLACE(int, vouch__may_have_older_journal)
+(const struct vouch_evidence *evidence, uint8_t node,
+ const struct vouch_noted *own, const struct vouch_noted *seen)
+{
+	const int is_older =
+		__real_vouch__may_have_older_journal(evidence, node, own, seen);
+
+	if (!judge_is_off &&
+	    is_older != journal_is_doubtful(evidence, node, own, seen))
+		sim_fail("misjudged journal",
+			 "the kernel and provable.c differ on %s",
+			 evidence->nodes[node].name);
+	return is_older;
 }
 
 /* Each promotion and each `vouch check` passes here. */

@@ -1464,3 +1464,22 @@ int provable(evidence_t *e, uint16_t *missing)
 	*missing = 0;
 	return 1;
 }
+
+/* --- a journal after a rollback ------------------------------------------- */
+
+int journal_is_doubtful(evidence_t *e, uint8_t node,
+			const struct vouch_noted *own,
+			const struct vouch_noted *seen)
+{
+	const struct vouch_node *n = &e->nodes[node];
+
+	if (yes(e->witnesses.nodes[node].uninterrupted) ||
+	    same(n->probe.incarnation, "") ||
+	    is_admitted(e, node, n->probe.incarnation))
+		return 0;
+	if (own->lsn == 0 && own->condition <= VOUCH_PRESENT)
+		return 0;
+	return n->noted.condition > VOUCH_PRESENT ||
+	       seen->timeline > own->timeline ||
+	       (seen->timeline == own->timeline && seen->lsn > own->lsn);
+}
