@@ -9,6 +9,7 @@
 #include "records/history/present_history.h"
 #include "records/peers/server_states.h"
 #include "records/peers/testimony.h"
+#include "storage/state_file.h"
 
 /* --- histories ------------------------------------------------------------ */
 
@@ -328,7 +329,9 @@ void vouch__collect_unpublished(struct vouch_collection *collection,
 		vouch__testimony_of(published, config->members[i].name,
 				    testimony);
 		vouch__earlier_releases_find(config, published, earlier);
-		if (!testimony->told && !earlier[i])
+		if (!testimony->told &&
+		    (!earlier[i] ||
+		     vouch__state_is_damaged(config, VOUCH_FILE_SEEN)))
 			vouch__announcement_add(config,
 						&vouch__announcement_unknown,
 						evidence->witnesses.nodes);

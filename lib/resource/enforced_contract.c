@@ -270,7 +270,9 @@ void agent_converted_revoke(struct agent *agent, struct vouch_context *context)
 	struct vouch_error error = { 0 };
 	int sealed;
 
-	if (vouch__upgrade_read(context, upgrade, &error) != VOUCH_OK ||
+	/* Beside a damaged copy, the CIB's record still applies. */
+	if ((vouch__upgrade_read(context, upgrade, &error) != VOUCH_OK &&
+	     error.code != VOUCH_E_CORRUPT) ||
 	    upgrade->phase != VOUCH_UPGRADE_CONVERTING ||
 	    upgrade->old_end == 0 ||
 	    strcmp(upgrade->node, agent->config.node) != 0)

@@ -316,8 +316,11 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 			  const struct vouch_directory *directory,
 			  struct vouch_down *down)
 {
-	const int copies = vouch__new_history_orders_copy(
-		history, agent->config.node, directory != NULL);
+	const int copies =
+		!vouch__state_is_damaged(&agent->config,
+					 VOUCH_FILE_HISTORY_JOINED) &&
+		vouch__new_history_orders_copy(history, agent->config.node,
+					       directory != NULL);
 	char primary[VOUCH_NAME_SIZE] = "", keep[KEEP_SIZE];
 
 	if (!directory && !copies)
@@ -460,12 +463,32 @@ static uint64_t beginning_read(struct agent *agent,
 	return own.first_epoch > 1 ? own.system_id : 0;
 }
 
+/* Returns true if only a damaged record could show that the CIB is older than
+ * this node's history. An earlier release's journal names no history. */
+static int history_is_unknown(struct agent *agent,
+			      struct vouch_context *context,
+			      const struct vouch_new_history *history,
+			      struct vouch_down *down)
+{
+	struct vouch_history own;
+
+	vouch__history_own(context, &own);
+	if (own.id != 0 || primary_answers(agent, history))
+		return 0;
+	strcpy(down->why, "its state file anew-joined is damaged, and no "
+			  "primary of the CIB's history responds");
+	down->again_ms = vouch__clock_steady_ms();
+	return 1;
+}
+
 int agent_history_join(struct agent *agent, struct vouch_context *context,
 		       struct vouch_down *down)
 {
 	struct vouch_new_history history = { 0 };
 	struct vouch_directory directory = { 0 };
 	const uint64_t joined = joined_epoch(agent);
+	const int is_damaged = vouch__state_is_damaged(
+		&agent->config, VOUCH_FILE_HISTORY_JOINED);
 	uint64_t wanted_system_id;
 
 	if (unfinished_settle(agent, context, down))
@@ -473,9 +496,12 @@ int agent_history_join(struct agent *agent, struct vouch_context *context,
 	wanted_system_id = beginning_read(agent, context, joined, &history);
 	if (vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO)
 		return 0;
+	if (is_damaged && history_is_unknown(agent, context, &history, down))
+		return 1;
 	if (history.epoch > joined &&
 	    new_history_join(agent, context, &history, &directory, down))
 		return 1;
 	return directory_settle(agent, context, wanted_system_id,
-				history.epoch < joined, &directory, down);
+				is_damaged || history.epoch < joined,
+				&directory, down);
 }

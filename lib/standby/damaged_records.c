@@ -8,27 +8,22 @@
 #include "records/authority/incarnation.h"
 #include "records/history/present_history.h"
 #include "records/peers/peer_positions.h"
+#include "records/sites/sites.h"
 #include "standby/rejoin.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
-static int is_unreadable(const struct vouch_config *config,
-			 enum vouch_state_file file)
-{
-	return vouch__state_is_there(config, file) == VOUCH_UNKNOWN;
-}
-
 int vouch__rebuild_is_urgent(const struct vouch_config *config)
 {
-	return is_unreadable(config, VOUCH_FILE_NOTED) ||
-	       is_unreadable(config, VOUCH_FILE_MARK) ||
-	       is_unreadable(config, VOUCH_FILE_TEXT_ORDER);
+	return vouch__state_is_damaged(config, VOUCH_FILE_NOTED) ||
+	       vouch__state_is_damaged(config, VOUCH_FILE_MARK) ||
+	       vouch__state_is_damaged(config, VOUCH_FILE_TEXT_ORDER);
 }
 
 int vouch__rebuild_is_due(const struct vouch_config *config)
 {
 	return vouch__rebuild_is_urgent(config) ||
-	       is_unreadable(config, VOUCH_FILE_INCARNATION) ||
+	       vouch__state_is_damaged(config, VOUCH_FILE_INCARNATION) ||
 	       vouch__peer_positions_are_damaged(config);
 }
 
@@ -71,7 +66,8 @@ static int is_verified(struct vouch_context *context,
 				   VOUCH_GRANTED_STANDING);
 	return !last || primary->epoch > last->epoch ||
 	       (primary->epoch == last->epoch &&
-		strcmp(primary->incarnation, last->incarnation) == 0);
+		(vouch__grant_is_ceded(last) ||
+		 strcmp(primary->incarnation, last->incarnation) == 0));
 }
 
 /* The caller then records the collation versions again, and the next monitor
@@ -82,33 +78,39 @@ static enum vouch_error_code files_rebuild(const struct vouch_config *config,
 					   uint32_t self,
 					   struct vouch_error *error)
 {
-	if (is_unreadable(config, VOUCH_FILE_TEXT_ORDER))
+	if (vouch__state_is_damaged(config, VOUCH_FILE_TEXT_ORDER))
 		VOUCH_TRY(vouch__state_remove(config, VOUCH_FILE_TEXT_ORDER,
 					      error));
-	if (is_unreadable(config, VOUCH_FILE_MARK) &&
+	if (vouch__state_is_damaged(config, VOUCH_FILE_MARK) &&
 	    vouch__has_caught_up(&probes[self], primary))
 		VOUCH_TRY(vouch__state_remove(config, VOUCH_FILE_MARK, error));
 	return vouch__peer_positions_rebuild(config, probes, primary, error);
 }
 
 /* The second round shows who has reached the primary's position of the first
- * round. */
+ * round. The primary of a standby site is a node of the other site. */
 void vouch__records_rebuild(struct vouch_context *context,
 			    struct vouch_deadline deadline)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	VOUCH_LOCAL(struct vouch_probe, primary);
+	VOUCH_LOCAL(struct vouch_config, both);
 	const struct vouch_config *config = context->config;
-	const uint32_t count = config->member_count;
 	const struct vouch_member *member =
 		vouch__config_member(config, config->node);
 	struct vouch_error error = { 0 };
-	uint32_t self, at;
+	struct vouch_sites sites;
+	uint32_t self, count, at;
 
 	if (!member)
 		return;
 	self = (uint32_t)(member - config->members);
+	if (vouch__sites_read(config, &sites, VOUCH_IGNORED) == VOUCH_OK &&
+	    vouch__sites_both(config, &sites, both, VOUCH_IGNORED) == VOUCH_OK)
+		context->config = both;
+	count = context->config->member_count;
 	members_probe(context, self, deadline, probes);
+	context->config = config;
 	if (vouch__primaries_find(probes, count, count, &at) == 1 &&
 	    is_verified(context, &probes[at], deadline)) {
 		*primary = probes[at];

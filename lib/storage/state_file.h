@@ -58,6 +58,11 @@ vouch__state_forget(const struct vouch_config *config,
  * it is not. */
 enum vouch_answer vouch__state_is_there(const struct vouch_config *config,
 					enum vouch_state_file file);
+static inline int vouch__state_is_damaged(const struct vouch_config *config,
+					  enum vouch_state_file file)
+{
+	return vouch__state_is_there(config, file) == VOUCH_UNKNOWN;
+}
 /* Writes {"KEY": text}; and {"since": now}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_note(const struct vouch_config *config, enum vouch_state_file file,

@@ -203,6 +203,34 @@ static void an_earlier_release_is_remembered(void **state)
 	assert_true(n3_is_earlier(NULL));
 }
 
+static void only_a_primary_rebuilds_a_damaged_file(void **state)
+{
+	VOUCH_OWNED_JSON(content) = NULL;
+
+	(void)state;
+	agent_checks(1);
+	seen_is("{\"generation\":\"rubbish\"}");
+	agent_checks(0);
+	vouch__testimony_kept(&context, 1);
+	vouch__testimony_settled(&context, 7);
+	assert_int_equal(vouch__state_read(&trial.config, VOUCH_FILE_SEEN,
+					   &content, VOUCH_IGNORED),
+			 VOUCH_OK);
+	assert_non_null(strstr(json_object_to_json_string(content), "rubbish"));
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	/* Only the primary's testimony shows its amendments. */
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	notes.count = 1;
+	strcpy(notes.by[0].node, "n1");
+	strcpy(notes.by[0].text,
+	       "{\"granted\":{\"generation\":1,\"grants\":[]}}");
+	agent_checks(1);
+	testimony_is(VOUCH_YES, VOUCH_YES);
+	/* The release of a silent member stays unknown. */
+	assert_true(n3_is_earlier(NULL));
+}
+
 /* The journal has epoch 1 without a history id, and no primary is running. */
 static uint64_t generation_after(uint32_t count, uint64_t history)
 {
@@ -474,6 +502,7 @@ int main(void)
 		TEST(a_journal_that_lost_grants_is_no_witness),
 		TEST(an_upgrade_of_the_package_keeps_the_witness),
 		TEST(an_earlier_release_is_remembered),
+		TEST(only_a_primary_rebuilds_a_damaged_file),
 		TEST(the_cib_of_another_setup_is_not_witnessed),
 		TEST(a_missing_testimony_may_hide_an_announcement),
 		TEST(a_published_announcement_is_read),

@@ -106,7 +106,7 @@ static enum vouch_error_code directory_check(struct new_history *it,
 			"backup there since, run on this node: rm %s/rejoin",
 			config->node, config->state_dir);
 	if (!it->is_disabled &&
-	    vouch__state_is_there(config, VOUCH_FILE_REJOIN_AWAY) == VOUCH_YES)
+	    vouch__state_is_there(config, VOUCH_FILE_REJOIN_AWAY) != VOUCH_NO)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
 			"a rejoin has stopped PostgreSQL on %s, and the old "

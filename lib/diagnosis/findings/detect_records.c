@@ -65,10 +65,14 @@ int detect_unread_records(struct detection *it)
 static const char *damage_advice(enum vouch_state_file file)
 {
 	if (file == VOUCH_FILE_NOTED || file == VOUCH_FILE_MARK ||
-	    file == VOUCH_FILE_TEXT_ORDER || file == VOUCH_FILE_SITE_HEARD)
+	    file == VOUCH_FILE_TEXT_ORDER || file == VOUCH_FILE_SEEN ||
+	    (file >= VOUCH_FILE_SITE_REMOVED && file <= VOUCH_FILE_SITE_HEARD))
 		return REBUILT;
-	if (file == VOUCH_FILE_INCARNATION)
+	if (file == VOUCH_FILE_INCARNATION || file == VOUCH_FILE_HISTORY_JOINED)
 		return "While another node is the primary, run: vouch restart";
+	if (file == VOUCH_FILE_UPGRADE)
+		return "Remove it if no older CIB was pushed since the "
+		       "upgrade.";
 	return "See \"A state file is damaged\" in the manual.";
 }
 

@@ -120,24 +120,31 @@ static int is_of_former_setup(struct vouch_context *context,
 }
 
 /* An older CIB lacks the upgrade that began the present history, or the one
- * that this node has not finished. */
-static void copy_prefer(struct vouch_context *context,
-			struct vouch_upgrade *upgrade)
+ * that this node has not finished. Returns false if a damaged copy may be of
+ * such an upgrade. */
+static int copy_prefer(struct vouch_context *context,
+		       struct vouch_upgrade *upgrade)
 {
 	struct vouch_upgrade copy;
 	struct vouch_history own;
+	const enum vouch_error_code code =
+		vouch__state_load(context->config, VOUCH_FILE_UPGRADE, &shape,
+				  &copy, VOUCH_IGNORED);
 
-	if (vouch__state_load(context->config, VOUCH_FILE_UPGRADE, &shape,
-			      &copy, VOUCH_IGNORED) != VOUCH_OK ||
-	    (upgrade->epoch >= copy.epoch && upgrade->phase > copy.phase))
-		return;
+	if (code == VOUCH_E_NOT_FOUND ||
+	    (code == VOUCH_OK && upgrade->epoch >= copy.epoch &&
+	     upgrade->phase > copy.phase))
+		return 1;
 	vouch__history_own(context, &own);
+	if (code != VOUCH_OK)
+		return has_led_to(upgrade, own.system_id);
 	if (((has_led_to(&copy, own.system_id) &&
 	      !has_led_to(upgrade, own.system_id)) ||
 	     (upgrade->phase == VOUCH_UPGRADE_NONE &&
 	      is_switching(context->config))) &&
 	    !is_of_former_setup(context, &copy, &own))
 		*upgrade = copy;
+	return 1;
 }
 
 enum vouch_error_code vouch__upgrade_copy(const struct vouch_config *config,
@@ -157,8 +164,13 @@ enum vouch_error_code vouch__upgrade_read(struct vouch_context *context,
 	enum vouch_error_code code =
 		vouch__named_load(context, "upgrade", &shape, upgrade, error);
 
-	if (code == VOUCH_OK)
-		copy_prefer(context, upgrade);
+	if (code == VOUCH_OK && !copy_prefer(context, upgrade))
+		code = vouch__error_set(
+			error, VOUCH_E_CORRUPT,
+			"the CIB may lack the last major upgrade, and this "
+			"node's record is damaged. If no older CIB was pushed "
+			"since that upgrade, run: rm %.200s/upgrade",
+			context->config->state_dir);
 	if (upgrade->phase == VOUCH_UPGRADE_NONE ||
 	    (upgrade->phase <= VOUCH_UPGRADE_BACK && is_place(&upgrade->from) &&
 	     is_place(&upgrade->to)))

@@ -26,6 +26,7 @@ struct seen {
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	uint32_t amending_count; /* the members that read amendments */
 	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
 
 static const struct vouch_field seen_fields[] = {
@@ -49,22 +50,29 @@ static const struct vouch_field seen_fields[] = {
 };
 static const struct vouch_shape seen_shape = VOUCH_SHAPE(seen, seen_fields);
 
-/* What cannot be read was not seen: that only ever refuses more. */
+/* A node with an unreadable file is no witness, and any member may run an
+ * earlier release. */
 static void seen_load(const struct vouch_config *config, struct seen *seen)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code = vouch__state_load(
 		config, VOUCH_FILE_SEEN, &seen_shape, seen, &error);
 
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
-		vouch__log(LOG_WARNING, "%s", error.text);
+	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
+		return;
+	vouch__log(LOG_WARNING, "%s", error.text);
+	seen->is_damaged = seen->lists_releases = 1;
+	VOUCH_EACH (member, config->members, config->member_count)
+		memcpy(seen->earlier[seen->earlier_count++], member->name,
+		       VOUCH_NAME_SIZE);
 }
 
 static void seen_store(struct vouch_context *context, const struct seen *seen)
 {
 	struct vouch_error error = { 0 };
 
-	if (vouch__state_store(context->config, VOUCH_FILE_SEEN, &seen_shape,
+	if (!seen->is_damaged &&
+	    vouch__state_store(context->config, VOUCH_FILE_SEEN, &seen_shape,
 			       seen, &error) != VOUCH_OK &&
 	    context->progress)
 		context->progress(error.text);
@@ -320,7 +328,8 @@ static int may_lack_amendment(const struct vouch_config *config,
 {
 	struct vouch_testimony testimony;
 
-	if (seen->amending_count == 0 && !config->loads_module)
+	if (seen->amending_count == 0 && !config->loads_module &&
+	    !seen->is_damaged)
 		return 0;
 	vouch__testimony_of(told, grant->holder, &testimony);
 	return !testimony.told && strcmp(grant->holder, config->node) != 0;
@@ -389,6 +398,7 @@ static int seen_advance(struct vouch_context *context,
 					   newest) &&
 		       holder_writes(context, sighted, newest, deadline));
 	if (is_complete) {
+		seen->is_damaged = 0;
 		seen->witnessed = newest_journalled(own);
 		memset(seen->life, 0, VOUCH_NAME_SIZE);
 		memcpy(seen->life, sighted->life, strlen(sighted->life));
@@ -434,6 +444,7 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 	struct seen seen;
 
 	seen_load(context->config, &seen);
+	seen.is_damaged = 0;
 	seen.witnessed = epoch;
 	life_read(context, deadline, seen.life);
 	seen_store(context, &seen);

@@ -25,27 +25,36 @@ static const struct vouch_field fields[] = {
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_sites, fields);
 
 /* 0, or why it was not found. */
-static int copy_find(const struct vouch_config *config)
+static int copy_find(const struct vouch_config *config,
+		     enum vouch_state_file file)
 {
 	char path[VOUCH_PATH_SIZE + VOUCH_NAME_SIZE];
 	struct stat seen;
 
 	if (!VOUCH_FITS(path, "%s/%s", config->state_dir,
-			vouch__state_files[VOUCH_FILE_SITES].name))
+			vouch__state_files[file].name))
 		return ENAMETOOLONG;
 	return lstat(path, &seen) == 0 ? 0 : errno;
 }
 
 int vouch__sites_are_known(const struct vouch_config *config)
 {
-	return copy_find(config) == 0;
+	return copy_find(config, VOUCH_FILE_SITES) == 0;
+}
+
+/* Such a record may name a removed site that has taken over (P6-A1). */
+static int removal_is_damaged(const struct vouch_config *config)
+{
+	return copy_find(config, VOUCH_FILE_SITE_REMOVED) == 0 &&
+	       vouch__state_is_damaged(config, VOUCH_FILE_SITE_REMOVED);
 }
 
 int vouch__sites_may_be(const struct vouch_config *config)
 {
-	const int why = copy_find(config);
+	const int why = copy_find(config, VOUCH_FILE_SITES);
 
-	return why != ENOENT && why != ENOTDIR && why != EACCES;
+	return (why != ENOENT && why != ENOTDIR && why != EACCES) ||
+	       removal_is_damaged(config);
 }
 
 enum vouch_error_code vouch__sites_read(const struct vouch_config *config,
@@ -177,6 +186,13 @@ enum vouch_error_code vouch__sites_share(struct vouch_context *context,
 
 	if (code != VOUCH_OK)
 		return code;
+	/* A damaged copy may be later than the record of a replaced CIB. */
+	if (!has_own &&
+	    (vouch__sites_are_known(context->config) ||
+	     removal_is_damaged(context->config)) &&
+	    published.other[0] == '\0' &&
+	    !vouch__grants_are_known(context, UINT64_MAX))
+		return VOUCH_OK;
 	if (!has_own)
 		return published.own[0] != '\0'
 			       ? copy_write(context->config, &published, error)
@@ -522,7 +538,8 @@ int vouch__site_bars(struct vouch_context *context,
 	if (!vouch__sites_are_known(context->config))
 		return 0;
 	if (vouch__site_is_leaving(context->config, &leaving) ||
-	    is_noted(context->config, PAUSED))
+	    is_noted(context->config, PAUSED) ||
+	    vouch__state_is_damaged(context->config, VOUCH_FILE_SITE_SURE))
 		return 1;
 	if (vouch__site_standing(context, deadline, &standing, VOUCH_IGNORED) ==
 		    VOUCH_OK &&

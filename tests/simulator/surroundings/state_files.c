@@ -59,6 +59,13 @@ static int other_file_damage(struct sim_target target)
 	return 0;
 }
 
+/* Only a new history writes this file, so only scripts have this event. */
+static int joined_damage(struct sim_target target)
+{
+	sim_file_write(target.node, STATE "/anew-joined", GARBAGE);
+	return 1;
+}
+
 /* No manual step repairs a journal, so only scripts have this event. */
 static int journal_damage(struct sim_target target)
 {
@@ -157,6 +164,7 @@ static int journals_limit(struct sim_target target)
 static const struct sim_event events[] = {
 	{ "state-file-damaged", 6, file_damage, NULL, 0 },
 	{ "other-file-damaged", 2, other_file_damage, NULL, 0 },
+	{ "anew-joined-damaged", 0, joined_damage, NULL, 0 },
 	{ "journal-damaged", 0, journal_damage, NULL, 0 },
 	{ "journals-limited", 0, journals_limit, NULL, 1 },
 	{ 0 },
