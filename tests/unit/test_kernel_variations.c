@@ -423,6 +423,9 @@ static void shape_add(const struct vouch_shape *shape, char *base)
 		const struct vouch_field *field = &shape->fields[i];
 		uint32_t *count = NULL;
 
+		/* Only the reader of the document uses these positions. */
+		if (strcmp(field->name, "former") == 0)
+			continue;
 		if (field->type == VOUCH_FIELD_OBJECT) {
 			shape_add(field->shape, base + field->offset);
 			continue;
