@@ -270,12 +270,12 @@ static int removed_site_vetoes(void)
 	return sites_may_be() && site_is_malformed();
 }
 
-/* A primary that is merely not sure continues. A paused one does not. */
-static int primary_is_paused(void)
+static int members_have_returned(void)
 {
-	file_put(VOUCH_FILE_SITES, PAIRED);
-	file_put(VOUCH_FILE_MARKER, "{}");
-	return vouch__site_bars(&context, vouch__deadline_in(60000));
+	struct vouch_removed returned;
+
+	vouch__returned_load(context.config, &returned);
+	return returned.count == 2;
 }
 
 #define TESTED(row, function) [VOUCH_FILE_##row] = { function, NULL }
@@ -326,9 +326,10 @@ static const struct {
 			  "no re-clone is automatic (simulator/test_damage)"),
 	ABSENCE_IS_SAFE(MEMBERS,
 			"a contract's unlisted member counts as silent"),
+	TESTED(REMOVED, members_have_returned),
 	TESTED(SITES, sites_may_be),
 	TESTED(SITE_REMOVED, removed_site_vetoes),
-	TESTED(SITE_SURE, primary_is_paused),
+	ABSENCE_IS_SAFE(SITE_SURE, "without it, no node is promoted"),
 	TESTED(SITE_HEARD, other_site_is_unknown),
 	ABSENCE_IS_SAFE(SITE_SEEN, "it only estimates a loss"),
 	ABSENCE_IS_SAFE(SITE_LEAVING, "without it, the site does not cede"),
@@ -356,6 +357,17 @@ static void each_file_prevents_what_its_content_could(void **state)
 }
 
 /* --- rebuilding ----------------------------------------------------------- */
+
+static void a_damaged_site_sure_stops_no_primary(void **state)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(60000);
+
+	file_put(VOUCH_FILE_SITES, PAIRED);
+	file_damage(*state, VOUCH_FILE_SITE_SURE);
+	assert_true(vouch__site_bars(&context, deadline));
+	file_put(VOUCH_FILE_MARKER, "{}");
+	assert_false(vouch__site_bars(&context, deadline));
+}
 
 static void a_replaced_cib_does_not_rebuild_the_sites(void **state)
 {
@@ -389,6 +401,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_file_prevents_what_its_content_could),
+		cmocka_unit_test_setup_teardown(
+			a_damaged_site_sure_stops_no_primary, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_replaced_cib_does_not_rebuild_the_sites, setup,
 			teardown),

@@ -538,8 +538,7 @@ int vouch__site_bars(struct vouch_context *context,
 	if (!vouch__sites_are_known(context->config))
 		return 0;
 	if (vouch__site_is_leaving(context->config, &leaving) ||
-	    is_noted(context->config, PAUSED) ||
-	    vouch__state_is_damaged(context->config, VOUCH_FILE_SITE_SURE))
+	    is_noted(context->config, PAUSED))
 		return 1;
 	if (vouch__site_standing(context, deadline, &standing, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
