@@ -158,7 +158,7 @@ static enum vouch_error_code replay_leave(struct agent *agent,
 
 /* A part of the operation's time is left for the steps after the start. */
 static enum vouch_error_code start_server(struct vouch_context *context,
-					  struct agent *agent,
+					  struct agent *agent, int *is_prepared,
 					  struct vouch_error *error)
 {
 	const int was_cut_off = agent_crashed_promotion_count(agent);
@@ -180,6 +180,7 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 		code = vouch__stopped_end(context, agent->deadline, error);
 	if (code == VOUCH_OK)
 		code = agent_start_prepare(context, agent, &start, error);
+	*is_prepared = code == VOUCH_OK;
 	if (code == VOUCH_OK) {
 		AGENT_ASSERT(agent, "P6-S1", start.incarnation[0] != '\0');
 		AGENT_ASSERT(agent, "P6-S1",
@@ -196,9 +197,15 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 
 void step_server_start(struct agent_run *run)
 {
-	run->code = start_server(&run->context, run->agent, &run->error);
+	int is_prepared;
+
+	run->code = start_server(&run->context, run->agent, &is_prepared,
+				 &run->error);
 	if (run->code != VOUCH_OK)
 		run->start_failed_ms = vouch__clock_steady_ms();
+	/* A wait for the CIB must not lengthen the pause before the retry. */
+	if (run->code == VOUCH_E_TIMEOUT && !is_prepared)
+		run->start_began_ms = run->start_failed_ms;
 }
 
 /* Stops the server, and starts it as a standby. */
@@ -213,5 +220,5 @@ enum vouch_error_code agent_start_again(struct vouch_context *context,
 				      error));
 	if (agent_down_for_history(agent, context, &held))
 		return VOUCH_OK;
-	return start_server(context, agent, error);
+	return start_server(context, agent, &(int){ 0 }, error);
 }
