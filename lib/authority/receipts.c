@@ -138,8 +138,8 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	last = vouch__granted_last(granted->grants, granted->count,
 				   VOUCH_GRANTED_HAPPENED);
 	it->is_amended = last && last->amendment.number != 0;
-	it->announcement.epoch = vouch__granted_epoch(
-		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
+	it->announcement.epoch =
+		vouch__testified_epoch(it->context, deadline, granted);
 	return vouch__collect_receipt_assertions(
 		it->context, it->announcement.epoch, deadline, &it->seen.facts,
 		it->error);

@@ -9,7 +9,7 @@
 #include "common/json.h"
 #include "common/log_line.h"
 #include "kernel/scratch.h"
-#include "records/authority/cluster_records.h"
+#include "records/peers/testimony.h"
 #include "standby/rejoin.h"
 #include "summary/obstacle_text.h"
 #include "summary/phrases.h"
@@ -313,8 +313,7 @@ enum vouch_error_code overrides_newest_epoch(struct vouch_context *context,
 
 	/* The evidence counts every granted epoch, and an override is compared
 	 * with the evidence. */
-	*newest = vouch__granted_epoch(granted->grants, granted->count,
-				       VOUCH_GRANTED_AT_ALL);
+	*newest = vouch__testified_epoch(context, deadline, granted);
 	if (code == VOUCH_OK)
 		code = granted->cluster;
 	for (uint32_t i = 0; i < context->config->member_count; i++) {

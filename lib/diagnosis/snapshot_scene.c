@@ -58,6 +58,9 @@ void snapshot_evidence_collect(struct vouch_context *context,
 		/* Only evidence that passes rule 100 is safe to modify. */
 		snapshot->is_evidence_known =
 			snapshot->verdict.findings[0].outcome == VOUCH_HOLDS;
+		if (snapshot->is_evidence_known)
+			snapshot->overrides_epoch =
+				vouch__newest_epoch(&snapshot->evidence);
 		(void)vouch__error_set(&error, VOUCH_E_MALFORMED,
 				       "the collected evidence is malformed "
 				       "(rule 100)");

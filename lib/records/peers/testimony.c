@@ -3,7 +3,6 @@
 
 #include "common/json.h"
 #include "common/log_line.h"
-#include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/sites/site_state.h"
 #include "storage/lock_file.h"
@@ -218,6 +217,32 @@ void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
 		if (strcmp(told->by[i].node, node) == 0)
 			vouch__testimony_read(told->by[i].text, testimony);
 	}
+}
+
+uint64_t vouch__testified_epoch(struct vouch_context *context,
+				struct vouch_deadline deadline,
+				const struct vouch_granted *granted)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, told);
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
+	uint64_t epoch = last ? last->epoch : 0;
+	struct vouch_testimony testimony;
+
+	if (!last || !context->cluster ||
+	    !context->cluster_ops->notes_observe ||
+	    context->cluster_ops->notes_observe(context->cluster, deadline,
+						told,
+						VOUCH_IGNORED) != VOUCH_OK)
+		return epoch;
+	VOUCH_EACH (member, context->config->members,
+		    context->config->member_count) {
+		vouch__testimony_of(told, member->name, &testimony);
+		if (testimony.grants[0].history.id == last->history.id &&
+		    newest_journalled(&testimony) > epoch)
+			epoch = newest_journalled(&testimony);
+	}
+	return epoch;
 }
 
 /* A member that is offline still has the release that it was last seen with. */

@@ -17,7 +17,7 @@
 #ifndef VOUCH_RECORDS_PEERS_TESTIMONY_H
 #define VOUCH_RECORDS_PEERS_TESTIMONY_H
 
-#include "records/context.h"
+#include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
 
 enum { VOUCH_TESTIMONY_GRANTS = 4 };
@@ -87,6 +87,11 @@ vouch__testimony_put(struct json_object *notes,
 void vouch__testimony_read(const char *text, struct vouch_testimony *testimony);
 void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
 			 struct vouch_testimony *testimony);
+/* Returns the newest epoch as a decision counts it. After a pushed CIB or a
+ * power failure, only a member's testimony may have that epoch. */
+uint64_t vouch__testified_epoch(struct vouch_context *context,
+				struct vouch_deadline deadline,
+				const struct vouch_granted *granted);
 
 /* What is known together, and how many know it. */
 struct vouch_witnesses {
