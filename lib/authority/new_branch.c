@@ -782,6 +782,12 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 	if (code == VOUCH_OK)
 		code = vouch__state_forget(it->config, VOUCH_FILE_SUSPENDED,
 					   it->error);
+	/* A resumed command lacks the evidence of its claim. */
+	if (code == VOUCH_OK && is_loss_or_restore(it) &&
+	    it->evidence.after.condition == VOUCH_PRESENT &&
+	    vouch__newest_epoch(&it->evidence) < it->progress.history.epoch)
+		code = vouch__accepted_ring_note(
+			it->config, &it->evidence.after, it->error);
 	return code == VOUCH_OK ? seal_put(it) : code;
 }
 

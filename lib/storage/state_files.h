@@ -35,10 +35,10 @@
 	  "every start and vouch upgrade-postgresql",                          \
 	  "the upgrade record, in case an older CIB lacks it",                 \
 	  "when the upgrade is accepted")                                      \
-	X(ENDED, "ended", 1, "the agent, after a crash of the primary",        \
+	X(ENDED, "ended", 1, "the agent, vouch accept-loss, vouch bootstrap",  \
 	  "every decision",                                                    \
-	  "the cluster membership when this node's primary crashed",           \
-	  "never; the next crash replaces it")                                 \
+	  "the cluster membership at this node's last crash or new history",   \
+	  "never; the next record replaces it")                                \
 	X(NO_CLIENTS, "no-clients", 1, "a start or a promotion after a crash", \
 	  "the promotion and the monitor",                                     \
 	  "the server refuses clients until it is promoted again",             \

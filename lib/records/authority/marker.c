@@ -357,6 +357,18 @@ void vouch__crashed_primary_note(struct vouch_context *context,
 		context->progress(error.text);
 }
 
+enum vouch_error_code
+vouch__accepted_ring_note(const struct vouch_config *config,
+			  const struct vouch_view *view,
+			  struct vouch_error *error)
+{
+	const struct vouch_crashed_primary ended = { 0, view->ring_leader,
+						     view->ring_seq };
+
+	return vouch__state_store(config, VOUCH_FILE_ENDED, &crashed_shape,
+				  &ended, error);
+}
+
 void vouch__crashed_primary_read(const struct vouch_config *config,
 				 struct vouch_crashed_primary *ended)
 {

@@ -143,7 +143,7 @@ void vouch__standing_read(const struct vouch_config *config,
  */
 
 struct vouch_crashed_primary {
-	uint64_t epoch; /* 0: nothing is on record */
+	uint64_t epoch; /* 0: no crash is on record */
 	uint32_t ring_leader;
 	uint64_t ring_seq;
 };
@@ -153,6 +153,12 @@ struct vouch_crashed_primary {
 void vouch__crashed_primary_note(struct vouch_context *context,
 				 const struct vouch_marker *marker,
 				 struct vouch_deadline deadline);
+/* Records the ring in which an operator has given up the commits of all other
+ * nodes. While that ring lasts, rule 700 needs no node that is cut off. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__accepted_ring_note(const struct vouch_config *config,
+			  const struct vouch_view *view,
+			  struct vouch_error *error);
 void vouch__crashed_primary_read(const struct vouch_config *config,
 				 struct vouch_crashed_primary *ended);
 
