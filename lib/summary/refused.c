@@ -311,6 +311,7 @@ static uint64_t servers_needed(const struct vouch_refused *refused)
 {
 	const struct vouch_evidence *evidence = refused->evidence;
 	const struct vouch_remedy *set = refused->easiest;
+	const char *restarted = refused->summary->offer.command.node;
 	uint64_t nodes = 0;
 
 	_Static_assert(VOUCH_NODES_MAX <= 64, "each node has a bit");
@@ -327,7 +328,8 @@ static uint64_t servers_needed(const struct vouch_refused *refused)
 		for (uint32_t j = 0; set && j < set->count; j++)
 			is_needed |= set->changes[j].node == i;
 		if (is_needed && evidence->nodes[i].online == VOUCH_YES &&
-		    evidence->nodes[i].probe.condition == VOUCH_ABSENT)
+		    (evidence->nodes[i].probe.condition == VOUCH_ABSENT ||
+		     strcmp(restarted, evidence->nodes[i].name) == 0))
 			nodes |= UINT64_C(1) << i;
 	}
 	return nodes;

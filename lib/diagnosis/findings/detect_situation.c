@@ -8,12 +8,14 @@
 
 #include "kernel/decide.h"
 #include "kernel/rules.h"
+#include "records/authority/cluster_records.h"
 #include "summary/obstacle_text.h"
 
 enum {
 	JUST_S = 20, /* a failover takes less, and a monitor comes every 10 s */
 	AT_WORK_S = 10, /* between two steps of the cluster manager */
 	FENCING_LOOP_S = 1200,
+	FAILED_CLAIMS = 3,
 	PATIENCE_S = 60, /* until it would have begun to act */
 };
 
@@ -81,6 +83,21 @@ int detect_unpromoted_writes(struct detection *it)
 		return NOT_FOUND;
 	add(it->about, primary);
 	return FOUND;
+}
+
+/* With on-fail=block, Pacemaker does not even monitor that server. */
+static int is_blocked(const struct vouch_scene *scene, uint8_t node)
+{
+	const struct vouch_node *of = &scene->evidence->nodes[node];
+
+	return of->operations.last == VOUCH_OP_PROMOTE &&
+	       of->operations.last_result == VOUCH_RESULT_FAILED;
+}
+
+int detect_unpromoted_and_blocked(struct detection *it)
+{
+	return detect_unpromoted_writes(it) &&
+	       is_blocked(it->scene, it->about->nodes[0]);
 }
 
 int detect_outside_seen(struct detection *it)
@@ -288,11 +305,32 @@ int detect_barred(struct detection *it)
 		it->node != vouch__scene_last_primary(scene));
 }
 
+/* A reinstalled node may be unable to start without a primary. Its failure must
+ * not hide the advice for a server that has data. */
+static int can_wait(const struct vouch_scene *scene, uint8_t node)
+{
+	const struct vouch_evidence *evidence = scene->evidence;
+
+	if (!is_without(scene) ||
+	    evidence->witnesses.nodes[node].journal == VOUCH_YES ||
+	    vouch__scene_obstacle(scene, node)->kind != VOUCH_OBSTACLE_FAILURES)
+		return 0;
+	for (uint8_t i = 0; i < evidence->node_count; i++)
+		if (evidence->witnesses.nodes[i].journal == VOUCH_YES &&
+		    evidence->nodes[i].online == VOUCH_YES &&
+		    evidence->nodes[i].probe.condition == VOUCH_ABSENT &&
+		    (is_barred(scene, i) || is_blocked(scene, i) ||
+		     scene->awaits_fix[i]))
+			return 1;
+	return 0;
+}
+
 int detect_kept_off(struct detection *it)
 {
 	return vouch__obstacle_stops(
 		       vouch__scene_obstacle(it->scene, it->node)) &&
-	       it->scene->evidence->nodes[it->node].online == VOUCH_YES;
+	       it->scene->evidence->nodes[it->node].online == VOUCH_YES &&
+	       !can_wait(it->scene, it->node);
 }
 
 static uint8_t promoting(const struct vouch_scene *scene)
@@ -494,12 +532,26 @@ int detect_fencing_loop(struct detection *it)
 	       node->probe.condition != VOUCH_PRESENT && detect_at_work(it);
 }
 
-int detect_stalled(struct detection *it)
+/* Pacemaker repeats a failed attempt without end, and each one looks normal. */
+int outage_is_overdue(const struct look *snapshot)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_scene *scene = &snapshot->scene;
+	const uint64_t promoted =
+		vouch__granted_epoch(snapshot->grants, snapshot->grant_count,
+				     VOUCH_GRANTED_HAPPENED);
 
-	return detect_at_work(it) &&
-	       scene->now_s > last_event_s(scene) + 2 * PATIENCE_S;
+	VOUCH_EACH (crashes, snapshot->crashes, snapshot->config->member_count)
+		if (vouch__crashes_loop(crashes, scene->now_s))
+			return 1;
+	VOUCH_EACH (node, scene->resource->nodes, scene->resource->count)
+		if (node->when_s + FENCING_LOOP_S > scene->now_s &&
+		    vouch__is_one_of(node->action,
+				     VOUCH_LIST("demote", "stop")))
+			return 1;
+	return snapshot->overrides_epoch >= promoted + FAILED_CLAIMS ||
+	       scene->gone_s > 2 * PATIENCE_S ||
+	       (scene->resource->is_pending &&
+		scene->now_s > last_event_s(scene) + 2 * PATIENCE_S);
 }
 
 int detect_next(struct detection *it)
@@ -519,6 +571,16 @@ int detect_still_connected(struct detection *it)
 	       has_failed_promotion(it->scene->resource);
 }
 
+/* The resource may have authorization=operator, unlike this node's file. */
+int detect_unauthorized(struct detection *it)
+{
+	return is_without(it->scene) && is_blocked(it->scene, it->node) &&
+	       vouch__scene_is_standby(it->scene, it->node) &&
+	       it->scene->candidate.verdict->permitted == 1 &&
+	       strstr(vouch__scene_state(it->scene, it->node)->reason,
+		      "vouch authorize");
+}
+
 int detect_permitted_alone(struct detection *it)
 {
 	return !vouch__scene_is_managed(it->scene) && detect_permitted(it);
@@ -535,17 +597,24 @@ int detect_permitted(struct detection *it)
 	return FOUND;
 }
 
-/* Without a running server, this node cannot read the contract in the database.
- */
+/* Without a running server, this node cannot read the contract in the database,
+ * tell which grants are outdated, or use the report of an unopened standby. */
 int detect_another_knows(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
+	const struct vouch_verdict *verdict = scene->candidate.verdict;
 	uint8_t node = scene->candidate.node;
 
+	for (uint8_t i = 0; !verdict && i < scene->evidence->node_count; i++)
+		if (scene->refusals[i] == VOUCH_REFUSAL_STARTING &&
+		    is_blocked(scene, i))
+			node = i;
 	if (!is_without(scene) || node == VOUCH_NO_NODE ||
 	    node == scene->here ||
 	    scene->evidence->rows.condition == VOUCH_PRESENT ||
-	    scene->candidate.verdict->deciding_rule < VOUCH_RULE_ORDER)
+	    (verdict && verdict->deciding_rule < VOUCH_RULE_ORDER &&
+	     (verdict->deciding_rule != VOUCH_RULE_CLASS ||
+	      it->snapshot->sites)))
 		return NOT_FOUND;
 	add(it->about, node);
 	return FOUND;
@@ -720,17 +789,11 @@ static int is_down(const struct vouch_scene *scene, uint8_t node)
 	       !scene->parted[node] && is_expected(scene, node);
 }
 
-/* With on-fail=block, Pacemaker does not even monitor that server. */
 int detect_down_and_blocked(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_operations *operations =
-		&scene->evidence->nodes[it->node].operations;
-
-	return is_without(scene) && is_down(scene, it->node) &&
-	       scene->refusals[it->node] == VOUCH_REFUSAL_NONE &&
-	       operations->last == VOUCH_OP_PROMOTE &&
-	       operations->last_result == VOUCH_RESULT_FAILED;
+	return is_without(it->scene) && is_down(it->scene, it->node) &&
+	       it->scene->refusals[it->node] == VOUCH_REFUSAL_NONE &&
+	       is_blocked(it->scene, it->node);
 }
 
 /* A server that rejects vouch's login may still be the primary. */
@@ -802,7 +865,8 @@ int detect_all_replay(struct detection *it)
 		    VOUCH_PRESENT) {
 			return NOT_FOUND;
 		}
-		if (scene->refusals[i] == VOUCH_REFUSAL_STARTING)
+		if (scene->refusals[i] == VOUCH_REFUSAL_STARTING &&
+		    (i == scene->here || !is_blocked(scene, i)))
 			add(it->about, i);
 	}
 	return it->about->count > 0;

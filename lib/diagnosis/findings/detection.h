@@ -176,6 +176,8 @@ void unreached_nodes(struct detection *it);
 int synchronous_standbys(const struct look *snapshot);
 /* Returns true if a database with standbys has a contract with k = 0. */
 int is_asynchronous(const struct look *snapshot);
+/* Returns true if the wait for a primary takes longer than it should. */
+int outage_is_overdue(const struct look *snapshot);
 /* Returns true if a live change of the contract is unfinished. */
 int is_contract_changing(const struct look *snapshot);
 /* Returns true if the policy chose that contract. */

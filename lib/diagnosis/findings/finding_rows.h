@@ -457,6 +457,13 @@ ROW(detect_shut_out, ONCE, FIRST_LINE(100, "shut-out"),
 	      "Fix the login first. To see how, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
+ROW(detect_unpromoted_and_blocked, ONCE, FIRST_LINE(105, "unpromoted-primary"),
+    .says = { "@n accepts writes, but the node that vouch promoted last is @l.",
+	      "Commits on @n may be lost. Pacemaker does not stop that server, "
+	      "because its promotion has failed.",
+	      "To clear that failure, run:" },
+    .command = ASK_AGAIN " --node @1",
+    .from = "rule 300 WRITABLE")
 ROW(detect_unpromoted_writes, ONCE, FIRST_LINE(110, "unpromoted-primary"),
     .says = { "@n accepts writes, but the node that vouch promoted last is @l.",
 	      "Commits on @n may be lost. To see the details, run on @1:" },
@@ -615,13 +622,6 @@ ROW(detect_fencing_loop, EACH_NODE, FIRST_LINE(316, "at-work"),
 	      "starting the database again.",
 	      "If this persists, check the storage and the server log on @n." },
     .from = "cluster: fencing history")
-ROW(detect_stalled, ONCE, FIRST_LINE(318, "at-work"),
-    .says = { "No primary@s: an operation of Pacemaker is pending, and none has "
-	      "finished for two minutes.",
-	      "If this persists, check Pacemaker on each node. To see the "
-	      "operation, run:" },
-    .command = "crm_mon -1",
-    .from = "cluster: operations")
 ROW(detect_at_work, ONCE, FIRST_LINE(320, "at-work"),
     .says = { "No primary@f: Pacemaker is starting or moving the database.",
 	      WAIT },
@@ -654,6 +654,12 @@ ROW(detect_still_connected, EACH_NODE, FIRST_LINE(355, "refused"),
 	      "Check the free disk space and the system log on @1. Then run:" },
     .command = ASK_AGAIN,
     .from = "rule 850 STILL_CONNECTED")
+ROW(detect_unauthorized, EACH_NODE, FIRST_LINE(357, "refused"),
+    .says = { "No primary@s: no operator had authorized the promotion of @1.",
+	      "To authorize that promotion, run on @1:" },
+    .command = "vouch authorize @1 --reason=TEXT && " ASK_AGAIN " --node @1",
+    .on = '1',
+    .from = "cluster: operations")
 ROW(detect_next, ONCE, FIRST_LINE(360, "next"),
     .says = { "No primary@f: @n is about to be promoted.",
 	      WAIT },

@@ -328,6 +328,8 @@ static int hides_a_start(const struct filling *filling,
 	       row->detect == detect_offline &&
 	       (finding_is_shown(finding_row_of(detect_kept_off),
 				 filling->snapshot, &others) ||
+		finding_is_shown(finding_row_of(detect_fix_is_awaited),
+				 filling->snapshot, &others) ||
 		finding_is_shown(finding_row_of(detect_down_and_blocked),
 				 filling->snapshot, &others));
 }
@@ -461,7 +463,7 @@ static void advice_replace(const struct filling *filling,
 	absent_nodes_name(filling->scene, 2, summary);
 }
 
-/* The override alone would lead to a permit, so it is the acceptance of the
+/* No `vouch accept-loss` follows the override, so the override accepts the
  * loss. Only an offline member can still have the missing records. */
 static void override_warn(const struct look *snapshot,
 			  struct vouch_loss_offer *offer)
@@ -484,9 +486,9 @@ static void override_warn(const struct look *snapshot,
 }
 
 /* A replaced CIB also vetoes `vouch accept-loss`, so its override is offered as
- * a data loss (P6-S1). */
-static void override_offer(const struct look *snapshot,
-			   struct vouch_loss_offer *offer)
+ * a data loss (P6-S1). Returns the servers that are needed after it. */
+static uint64_t override_offer(const struct look *snapshot,
+			       struct vouch_loss_offer *offer)
 {
 	VOUCH_LOCAL(struct vouch_evidence, trusted);
 	VOUCH_LOCAL(struct vouch_evidence, spare);
@@ -495,18 +497,19 @@ static void override_offer(const struct look *snapshot,
 	const struct vouch_change view = { VOUCH_CHANGE_VIEW, VOUCH_NO_NODE };
 	const char *command = strstr(snapshot->records.mend, "cibadmin ");
 	struct vouch_remedies remedies;
+	uint64_t needed;
 
 	vouch__changes_apply(snapshot->scene.candidate.evidence, &view, 1,
 			     trusted);
 	trusted->witnesses.doubted = 0;
 	vouch__remedies_find(trusted, spare, verdict, &remedies);
 	vouch__decide(trusted, verdict);
-	(void)vouch__refused_summarize(trusted, verdict, &remedies, then);
-	if (verdict->permitted == 1)
+	needed = vouch__refused_summarize(trusted, verdict, &remedies, then);
+	if (then->offer.count == 0)
 		override_warn(snapshot, &then->offer);
 	if (then->offer.count == 0 || !command ||
 	    !VOUCH_FITS(then->offer.command.text, "%s", command))
-		return;
+		return needed;
 	*offer = then->offer;
 	offer->count = 2;
 	VOUCH_COPY(offer->sentences[1].from, "rule 200 VIEW_REPLACED");
@@ -515,6 +518,7 @@ static void override_offer(const struct look *snapshot,
 		"First give up the records that the CIB may lack. After the "
 		"next command, check vouch status again. On %s, run:",
 		offer->command.node);
+	return needed;
 }
 
 /* The evidence shows that a server is needed, but not what keeps it down. */
@@ -527,7 +531,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		detect_starting,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
-	const uint64_t needed = vouch__refused_summarize(
+	uint64_t needed = vouch__refused_summarize(
 		candidate->evidence, candidate->verdict, candidate->remedies,
 		summary);
 	const struct finding_row *row = finding_row_of(detect_fencing_off);
@@ -537,7 +541,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 	filling.about = &one;
 	if (filling.snapshot->records.state == RECORDS_DOUBTED &&
 	    candidate->evidence->after.condition == VOUCH_CONTRADICTORY)
-		override_offer(filling.snapshot, &summary->offer);
+		needed |= override_offer(filling.snapshot, &summary->offer);
 	if (summary->offer.count > 0 || summary->command.text[0] == '\0' ||
 	    (candidate->remedies && candidate->remedies->count == 0))
 		absent_nodes_name(filling.scene, 2, summary);
@@ -617,6 +621,14 @@ void snapshot_first_lines(const struct look *snapshot,
 		absent_nodes_name(scene, 1, summary);
 	if (row->detect == detect_stopped_for_new_history)
 		resumption_describe(filling, summary);
+	if (strcmp(summary->sentences[1].text, "No action is needed.") == 0 &&
+	    strcmp(row->situation, "replaying") != 0 &&
+	    outage_is_overdue(snapshot)) {
+		VOUCH_COPY(summary->sentences[1].text,
+			   "This takes longer than usual. Check crm_mon, and "
+			   "run vouch doctor on each node.");
+		absent_nodes_name(scene, 1, summary);
+	}
 	if (is_complete(row))
 		return;
 	if (row->detect == detect_refused)
