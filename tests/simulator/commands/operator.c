@@ -138,7 +138,7 @@ int operator_step(void)
 {
 	struct printed status;
 	struct reading *reading;
-	unsigned knowing;
+	unsigned knowing, lost;
 
 	here = terminal_open(here);
 	status = *terminal_status(here);
@@ -148,10 +148,14 @@ int operator_step(void)
 	causes_fix(reading->text);
 	knowing = nodes_in(reading->text, VOUCH_LIST("vouch status on n#")) &
 		  ~(1U << here);
+	lost = nodes_in(reading->text,
+			VOUCH_LIST("n# is permanently lost, see \"Restore"));
 	if (reading->count > 0 && knowing)
 		here = __builtin_ctz(knowing);
 	else if (reading->count > 0 && status.offer.text[0])
 		offer_follow(&status);
+	else if (reading->count > 0 && lost)
+		terminal_backup_restore(here, __builtin_ctz(lost));
 	else
 		part_follow(&status.advice);
 	return reading->count++;

@@ -38,6 +38,8 @@ void terminal_give_up(int node);
  * the operator to edit. */
 void terminal_settings_fix(int node);
 void terminal_parameters_fix(void);
+/* Follows "Restore from a backup" in the manual. */
+void terminal_backup_restore(int node, int lost);
 
 /* --- advice.c --- */
 

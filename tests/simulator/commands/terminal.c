@@ -283,6 +283,23 @@ void terminal_run(int node, const char *line)
 	}
 }
 
+void terminal_backup_restore(int node, int lost)
+{
+	char line[VOUCH_COMMAND_SIZE];
+
+	advice_loss_check(node);
+	terminal_run(node, "crm_resource --set-parameter target-role Stopped");
+	(void)cluster_settle(QUIET_MS, COMMAND_MS);
+	sim_trace(node, "the operator restores a backup");
+	(void)event_find("backup-restored")
+		->apply((struct sim_target){ .node = node });
+	(void)terminal_power(lost, 0);
+	VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
+		    sim_nodes[lost].name);
+	terminal_run(node, line);
+	terminal_run(node, "vouch bootstrap");
+}
+
 static int node_destroy(struct sim_target target)
 {
 	terminal_give_up(target.node);

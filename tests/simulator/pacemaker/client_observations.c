@@ -426,6 +426,7 @@ static void node_state_read(const struct cib *cib, int index,
 			    sim_nodes[index].name);
 	} else if (state->history.has_failed_start) {
 		node->obstacle.kind = VOUCH_OBSTACLE_FAILURES;
+		VOUCH_PRINT(node->obstacle.place, SIM_RESOURCE);
 	}
 	if (node->is_warning || operation_has_failed(failure)) {
 		VOUCH_PRINT(node->action, "%s", action_names[failure->action]);
