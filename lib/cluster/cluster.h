@@ -304,6 +304,7 @@ struct vouch_resource_state {
 	/* These are its parameters. A command's configuration may differ. */
 	uint8_t loads_module, forces_synchronous_commit;
 	uint8_t is_pending; /* one of its operations is under way somewhere */
+	uint8_t needs_authorization; /* by its parameter, like loads_module */
 	uint64_t done_s; /* newest successful or pending one that does not recur */
 	uint32_t count;
 	struct vouch_node_state nodes[VOUCH_NODES_MAX];

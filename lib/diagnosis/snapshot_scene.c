@@ -515,6 +515,9 @@ void snapshot_situation_find(struct vouch_context *context,
 			vouch__successors_find(
 				scene, vouch__scene_last_primary(scene),
 				&snapshot->asked, &snapshot->answer);
+		if (snapshot->resource.needs_authorization)
+			snapshot->evidence.request.authorization =
+				VOUCH_AUTHORIZATION_OPERATOR;
 		vouch__candidate_find(scene, &snapshot->asked, &snapshot->spare,
 				      &snapshot->answer, &snapshot->remedies);
 	}

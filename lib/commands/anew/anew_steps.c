@@ -133,6 +133,8 @@ enum vouch_error_code new_history_resource_observe(struct new_history *it)
 	/* The next start uses Pacemaker's parameter, and not the file's. */
 	if (code == VOUCH_OK)
 		it->config->loads_module = state->loads_module;
+	if (code == VOUCH_OK && state->needs_authorization)
+		it->config->authorization = VOUCH_AUTHORIZATION_OPERATOR;
 	it->is_disabled =
 		code == VOUCH_OK && strcmp(state->role, "stopped") == 0;
 	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++)

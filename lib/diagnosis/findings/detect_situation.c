@@ -305,6 +305,11 @@ int detect_barred(struct detection *it)
 		it->node != vouch__scene_last_primary(scene));
 }
 
+static int has_no_command(const struct vouch_scene *scene, uint8_t node)
+{
+	return scene->awaits_fix[node] && scene->mend[node][0] == '\0';
+}
+
 /* A reinstalled node may be unable to start without a primary. Its failure must
  * not hide the advice for a server that has data. */
 static int can_wait(const struct vouch_scene *scene, uint8_t node)
@@ -320,7 +325,7 @@ static int can_wait(const struct vouch_scene *scene, uint8_t node)
 		    evidence->nodes[i].online == VOUCH_YES &&
 		    evidence->nodes[i].probe.condition == VOUCH_ABSENT &&
 		    (is_barred(scene, i) || is_blocked(scene, i) ||
-		     scene->awaits_fix[i]))
+		     (has_no_command(scene, i) && !scene->awaits_reclone[i])))
 			return 1;
 	return 0;
 }
@@ -569,16 +574,6 @@ int detect_still_connected(struct detection *it)
 	return is_still_connected(it) && candidate->node != VOUCH_NO_NODE &&
 	       candidate->verdict->permitted == 1 &&
 	       has_failed_promotion(it->scene->resource);
-}
-
-/* The resource may have authorization=operator, unlike this node's file. */
-int detect_unauthorized(struct detection *it)
-{
-	return is_without(it->scene) && is_blocked(it->scene, it->node) &&
-	       vouch__scene_is_standby(it->scene, it->node) &&
-	       it->scene->candidate.verdict->permitted == 1 &&
-	       strstr(vouch__scene_state(it->scene, it->node)->reason,
-		      "vouch authorize");
 }
 
 int detect_permitted_alone(struct detection *it)
@@ -898,11 +893,6 @@ int detect_starting(struct detection *it)
 	return is_down(it->scene, it->node) &&
 	       (it->node != it->scene->here || !detect_rejects_here(it)) &&
 	       it->scene->refusals[it->node] == VOUCH_REFUSAL_STARTING;
-}
-
-static int has_no_command(const struct vouch_scene *scene, uint8_t node)
-{
-	return scene->awaits_fix[node] && scene->mend[node][0] == '\0';
 }
 
 /* Finds the servers that are down for the same cause as the first one. */

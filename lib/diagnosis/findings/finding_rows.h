@@ -654,12 +654,6 @@ ROW(detect_still_connected, EACH_NODE, FIRST_LINE(355, "refused"),
 	      "Check the free disk space and the system log on @1. Then run:" },
     .command = ASK_AGAIN,
     .from = "rule 850 STILL_CONNECTED")
-ROW(detect_unauthorized, EACH_NODE, FIRST_LINE(357, "refused"),
-    .says = { "No primary@s: no operator had authorized the promotion of @1.",
-	      "To authorize that promotion, run on @1:" },
-    .command = "vouch authorize @1 --reason=TEXT && " ASK_AGAIN " --node @1",
-    .on = '1',
-    .from = "cluster: operations")
 ROW(detect_next, ONCE, FIRST_LINE(360, "next"),
     .says = { "No primary@f: @n is about to be promoted.",
 	      WAIT },

@@ -138,7 +138,7 @@ int operator_step(void)
 {
 	struct printed status;
 	struct reading *reading;
-	unsigned knowing, lost;
+	unsigned knowing, lost, stale;
 
 	here = terminal_open(here);
 	status = *terminal_status(here);
@@ -150,12 +150,14 @@ int operator_step(void)
 		  ~(1U << here);
 	lost = nodes_in(reading->text,
 			VOUCH_LIST("n# is permanently lost, see \"Restore"));
+	stale = nodes_in(reading->text, VOUCH_LIST("n# can be re-cloned"));
 	if (reading->count > 0 && knowing)
 		here = __builtin_ctz(knowing);
 	else if (reading->count > 0 && status.offer.text[0])
 		offer_follow(&status);
-	else if (reading->count > 0 && lost)
-		terminal_backup_restore(here, __builtin_ctz(lost));
+	else if (reading->count > 0 && lost && stale)
+		terminal_backup_restore(__builtin_ctz(stale),
+					__builtin_ctz(lost));
 	else
 		part_follow(&status.advice);
 	return reading->count++;

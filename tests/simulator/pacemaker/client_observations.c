@@ -439,7 +439,7 @@ static enum vouch_error_code
 resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		 struct vouch_resource_state *state, struct vouch_error *error)
 {
-	const char *module;
+	const char *module, *authorization;
 
 	memset(state, 0, offsetof(struct vouch_resource_state, nodes));
 	CIB_READ("cluster.resource_observe", NEVER_IN_SNAPSHOT);
@@ -449,6 +449,10 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	state->all_stopped = VOUCH_NO;
 	module = pair_find(cib->configuration.parameters, "server_module");
 	state->loads_module = module && strcmp(module, "on") == 0;
+	authorization =
+		pair_find(cib->configuration.parameters, "authorization");
+	state->needs_authorization =
+		authorization && strcmp(authorization, "pacemaker") != 0;
 	if (cib->configuration.is_stopped) {
 		VOUCH_PRINT(state->role, "stopped");
 		state->obstacle.kind = VOUCH_OBSTACLE_STOPPED;

@@ -265,7 +265,7 @@ static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 		text = vouch__setting_text(cib,
 					   vouch__resource_whole(primitive),
 					   "instance_attributes", name);
-	return text && strcmp(text, value) == 0;
+	return text && (!value || strcmp(text, value) == 0);
 }
 
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
@@ -494,6 +494,9 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 		has_parameter(cib, primitive, "server_module", "on");
 	state->forces_synchronous_commit =
 		has_parameter(cib, primitive, "asynchronous_writers", "wait");
+	state->needs_authorization =
+		has_parameter(cib, primitive, "authorization", NULL) &&
+		!has_parameter(cib, primitive, "authorization", "pacemaker");
 	joins_read(cib, resource, state);
 	role_read(cib, primitive, state);
 	vouch__obstacle_of_resource(cib, primitive, &state->obstacle);
