@@ -58,6 +58,9 @@ void snapshot_evidence_collect(struct vouch_context *context,
 		/* Only evidence that passes rule 100 is safe to modify. */
 		snapshot->is_evidence_known =
 			snapshot->verdict.findings[0].outcome == VOUCH_HOLDS;
+		if (snapshot->is_evidence_known)
+			snapshot->overrides_epoch =
+				vouch__newest_epoch(&snapshot->evidence);
 		(void)vouch__error_set(&error, VOUCH_E_MALFORMED,
 				       "the collected evidence is malformed "
 				       "(rule 100)");
@@ -512,6 +515,9 @@ void snapshot_situation_find(struct vouch_context *context,
 			vouch__successors_find(
 				scene, vouch__scene_last_primary(scene),
 				&snapshot->asked, &snapshot->answer);
+		if (snapshot->resource.needs_authorization)
+			snapshot->evidence.request.authorization =
+				VOUCH_AUTHORIZATION_OPERATOR;
 		vouch__candidate_find(scene, &snapshot->asked, &snapshot->spare,
 				      &snapshot->answer, &snapshot->remedies);
 	}

@@ -428,6 +428,7 @@ static void node_state_read(const struct cib *cib, int index,
 			    sim_nodes[index].name);
 	} else if (state->history.has_failed_start) {
 		node->obstacle.kind = VOUCH_OBSTACLE_FAILURES;
+		VOUCH_PRINT(node->obstacle.place, SIM_RESOURCE);
 	}
 	if (node->is_warning || operation_has_failed(failure)) {
 		VOUCH_PRINT(node->action, "%s", action_names[failure->action]);
@@ -440,7 +441,7 @@ static enum vouch_error_code
 resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		 struct vouch_resource_state *state, struct vouch_error *error)
 {
-	const char *module;
+	const char *module, *authorization;
 
 	memset(state, 0, offsetof(struct vouch_resource_state, nodes));
 	CIB_READ("cluster.resource_observe", NEVER_IN_SNAPSHOT);
@@ -450,6 +451,10 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	state->all_stopped = VOUCH_NO;
 	module = pair_find(cib->configuration.parameters, "server_module");
 	state->loads_module = module && strcmp(module, "on") == 0;
+	authorization =
+		pair_find(cib->configuration.parameters, "authorization");
+	state->needs_authorization =
+		authorization && strcmp(authorization, "pacemaker") != 0;
 	if (cib->configuration.is_stopped) {
 		VOUCH_PRINT(state->role, "stopped");
 		state->obstacle.kind = VOUCH_OBSTACLE_STOPPED;
