@@ -13,6 +13,12 @@ HARM = rf"seed \d+: (?:{LOSS}|needs an operator|forbidden promotion|false acknow
 # The oracle excuses this loss. It still counts, because the same seeds lose nothing without the bug.
 EXCUSED = {"rolled-back-behind": "rollback"}
 
+NO_MAJORITY = [returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
+               returns("lib/resource/worker/grant_watch.c", "fact_wants_grant_watch", "0")]
+# The wait for a majority prevents the harm of these bugs in their scenarios. So both compared programs omit that wait.
+BEHIND_MAJORITY = {"a claim needs only Corosync's quorum", "a minority lowers the contract", "a witness is any online node",
+                   "an uninterrupted witness misses no failover", "the former primary gives no receipt"}
+
 HARMFUL = {
     "no standby has to disconnect": ("resumed", [returns("lib/kernel/resume.c", "vouch__resume_rules", "1")]),
     "a standby follows the lost primary again": (
@@ -38,9 +44,7 @@ HARMFUL = {
     "a claim needs only Corosync's quorum": (
         "missed-failover", [returns(WITNESS, "needs_every_voter", "0"), returns(WITNESS, "meets_every_commit", "1")]),
     "a node claims an epoch that no other node learns": ("alone-beside-a-voter", [returns(WITNESS, "needs_every_voter", "0")]),
-    "no majority stores a grant": ("reused-epoch-hidden", [
-        returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
-        returns("lib/resource/worker/grant_watch.c", "fact_wants_grant_watch", "0")]),
+    "no majority stores a grant": ("reused-epoch-hidden", NO_MAJORITY),
     "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
     "compared while the old receiver may write": (
         "late-wal", [Change(UPSTREAM, "running_compare", "context->engine->follow(", "0 && context->engine->follow(")]),
