@@ -370,9 +370,10 @@ vouch__accepted_ring_note(const struct vouch_config *config,
 			  const struct vouch_view *view,
 			  struct vouch_error *error)
 {
-	const struct vouch_crashed_primary ended = { 0, view->ring_leader,
-						     view->ring_seq };
+	struct vouch_crashed_primary ended = { .ring_leader = view->ring_leader,
+					       .ring_seq = view->ring_seq };
 
+	(void)vouch__short_line(boot_path, ended.boot, sizeof(ended.boot));
 	return vouch__state_store(config, VOUCH_FILE_ENDED, &crashed_shape,
 				  &ended, error);
 }
