@@ -32,7 +32,8 @@ IGNORES_STALE = Change("lib/kernel/amendment.c", "vouch__is_applied", "facts->st
 FIXES = {
     "receipt": Fix(
         "b32b4fdc", "delivery", "A member that missed a grant is promoted without the later commits.", LOSS,
-        [returns("lib/authority/receipts.c", "receipts_await", "VOUCH_OK")]),
+        [returns("lib/authority/receipts.c", "receipts_await", "VOUCH_OK")],
+        unfound="The wait for a majority prevents the same loss. Without that wait, 30 schedules find it."),
     "page-cache": Fix(
         "a0aea3bf", "page-cache", "WAL that is only in the page cache becomes the high-water mark.", OUTAGE,
         [returns("lib/records/authority/incarnation.c", "vouch__directory_flush", "VOUCH_OK")]),
