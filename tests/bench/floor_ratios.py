@@ -174,7 +174,8 @@ def report(title: str, name: str, ours: list[list[float]], least: list[list[floa
         title, quartiles([one / other for one, other in zip(times, floors)], ""), name, quartiles(times, " s"),
         quartiles(floors, " s"), len(ours)), flush=True)
     for i, phase in enumerate(PHASES):
-        print("  %s: %s %.2f s, floor %.2f s" % (phase, name, *(statistics.median(one[i] for one in side) for side in (ours, least))))
+        medians = [statistics.median(one[i] for one in side) for side in (ours, least)]
+        print("  %s: %s %.2f s, floor %.2f s" % (phase, name, medians[0], medians[1]))
 
 
 def alternate(clusters: dict[str, Cluster], event: str, runs: int) -> None:

@@ -91,7 +91,8 @@ static struct vouch_member_storage member_of(char letter)
  * of ?. The member - is offline, as are the asserted A and the previous holder
  * h. E has an earlier release, as has l, which lacks the previous grant. U has
  * not joined. These have no testimony either: J has sent a report, the report
- * of u could not be read, Pacemaker's state is unknown on v, and w was a witness.
+ * of u could not be read, the state of Pacemaker is unknown on v, and w was a
+ * witness.
  */
 static enum vouch_durability durability(const char *members,
 					enum vouch_answer is_unforeseen,
