@@ -274,7 +274,7 @@ static int members_have_returned(void)
 {
 	struct vouch_removed returned;
 
-	vouch__returned_load(context.config, &returned);
+	vouch__returned_load(context.config, &cib.grant, &returned);
 	return returned.count == 2;
 }
 

@@ -11,6 +11,7 @@
  */
 #include "authority/members.h"
 #include "authority/policy.h"
+#include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "engines/engine_admin.h"
@@ -183,12 +184,9 @@ static enum vouch_error_code list_set(void *state)
 			    it->stays ? "on the member list"
 				      : "no longer a member",
 			    it->config->name);
-	/* A removed node runs no other action that could record its removal.
-	 * The request has no effect on a node that is offline. */
+	/* A stopped member runs no other action that could record the removal. */
 	if (!it->stays)
-		(void)!it->context.cluster_ops->probe_request(
-			it->context.cluster, it->deadline, it->member.name,
-			VOUCH_IGNORED);
+		members_stopped_inform(&it->context, it->deadline);
 	return list_await(it);
 }
 
@@ -458,7 +456,8 @@ static enum vouch_error_code leaver_check(void *state)
 					"%s would be the only member, so no "
 					"failover would be possible (P6-S1)",
 					config->node);
-	return VOUCH_OK;
+	/* Every later majority of this list must know of the removal. */
+	return vouch__announcement_check(&it->context, &it->error);
 }
 
 static void removal_introduce(void *state, FILE *plan)

@@ -33,15 +33,18 @@ static void name_add(struct vouch_removed *list, const char *name)
 	list->count++;
 }
 
-static void load(const struct vouch_config *config, struct vouch_removed *all)
+/* Returns false for a damaged record. */
+static int load(const struct vouch_config *config, struct vouch_removed *all)
 {
 	const enum vouch_error_code code =
 		vouch__state_load(config, VOUCH_FILE_REMOVED,
 				  &vouch__removed_shape, all, VOUCH_IGNORED);
 
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
-		VOUCH_EACH (member, config->members, config->member_count)
-			name_add(all, member->name);
+	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
+		return 1;
+	VOUCH_EACH (member, config->members, config->member_count)
+		name_add(all, member->name);
+	return 0;
 }
 
 enum vouch_error_code vouch__removal_record(const struct vouch_config *config,
@@ -50,44 +53,57 @@ enum vouch_error_code vouch__removal_record(const struct vouch_config *config,
 {
 	struct vouch_removed all;
 
-	load(config, &all);
+	(void)load(config, &all);
 	name_add(&all, name);
 	return vouch__state_store(config, VOUCH_FILE_REMOVED,
 				  &vouch__removed_shape, &all, error);
 }
 
+static int is_named(const struct vouch_cluster_grant *grant, const char *name)
+{
+	for (uint32_t i = 0; i < grant->member_count; i++)
+		if (strcmp(grant->members[i], name) == 0)
+			return 1;
+	return strcmp(grant->holder, name) == 0;
+}
+
 /* A node that only the contract keeps is not on the list. */
 static void divide(const struct vouch_config *config,
+		   const struct vouch_cluster_grant *newest,
 		   struct vouch_removed *returned, struct vouch_removed *others)
 {
 	const struct vouch_member *kept =
 		config->members + config->member_count - config->kept_count;
 	struct vouch_removed all;
 
-	load(config, &all);
+	if (!load(config, &all))
+		newest = NULL;
 	returned->count = others->count = 0;
 	for (uint32_t i = 0; i < all.count; i++) {
 		const struct vouch_member *member =
 			vouch__config_member(config, all.names[i]);
 
-		name_add(member && member < kept ? returned : others,
-			 all.names[i]);
+		if (!member || member >= kept)
+			name_add(others, all.names[i]);
+		else if (!newest || !is_named(newest, member->name))
+			name_add(returned, member->name);
 	}
 }
 
 void vouch__returned_load(const struct vouch_config *config,
+			  const struct vouch_cluster_grant *newest,
 			  struct vouch_removed *returned)
 {
 	struct vouch_removed others;
 
-	divide(config, returned, &others);
+	divide(config, newest, returned, &others);
 }
 
 int vouch__returned_confirm(const struct vouch_config *config)
 {
 	struct vouch_removed returned, others;
 
-	divide(config, &returned, &others);
+	divide(config, NULL, &returned, &others);
 	return returned.count > 0 &&
 	       vouch__state_store(config, VOUCH_FILE_REMOVED,
 				  &vouch__removed_shape, &others,

@@ -9,6 +9,7 @@
 #ifndef VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
 #define VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
 
+#include "cluster/cluster.h"
 #include "common/config.h"
 #include "common/shape.h"
 
@@ -24,9 +25,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__removal_record(const struct vouch_config *config, const char *name,
 		      struct vouch_error *error);
 
-/* Lists the recorded nodes that are members again. A damaged record could have
- * named any node, so it lists all members. */
+/* Lists the recorded nodes that are members again, unless the journal's newest
+ * grant has them. That grant may be NULL. A damaged record could have named any
+ * node, so it lists all members. */
 void vouch__returned_load(const struct vouch_config *config,
+			  const struct vouch_cluster_grant *newest,
 			  struct vouch_removed *returned);
 
 /* The caller has seen that the member list is current. Returns true if the

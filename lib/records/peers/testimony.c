@@ -150,7 +150,10 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
-	vouch__returned_load(context->config, &testimony->removed);
+	vouch__returned_load(
+		context->config,
+		vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING),
+		&testimony->removed);
 	testimony->told = 1;
 	return VOUCH_OK;
 }
