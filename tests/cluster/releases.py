@@ -7,6 +7,7 @@ import tempfile
 
 from labtest import TOP, Failed
 
+WITHOUT_MAJORITY = "697dbcb4"  # 0.3.0, the last one whose members do not store each grant
 WITHOUT_RECEIPTS = "319d6056"  # the last one without receipts, and with marks from the page cache
 LAST = "1e3cad2"  # the one before WITHOUT_WITNESSES
 WITHOUT_WITNESSES = "41c62962"  # the last one without rule 700

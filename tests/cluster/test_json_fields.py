@@ -117,4 +117,5 @@ def json_fields(report, release, commands):
 if __name__ == "__main__":
     sys.exit(main({"json-fields": lambda report: json_fields(report, releases.LAST, COMMANDS),
                    "before-the-library": lambda report: json_fields(report, releases.WITHOUT_WITNESSES, COMMANDS + FURTHER),
-                   "before-receipts": lambda report: json_fields(report, releases.WITHOUT_RECEIPTS, COMMANDS + FURTHER)}))
+                   "before-receipts": lambda report: json_fields(report, releases.WITHOUT_RECEIPTS, COMMANDS + FURTHER),
+                   "before-majority": lambda report: json_fields(report, releases.WITHOUT_MAJORITY, COMMANDS + FURTHER)}))

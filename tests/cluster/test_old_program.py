@@ -59,13 +59,15 @@ def old_program(report, release=releases.WITHOUT_WITNESSES):
                      done.stdout == run(STAGE, tool, "rules").stdout, done)
 
 
-def before_receipts(report):
-    old_program(report, releases.WITHOUT_RECEIPTS)
-    if releases.is_here(releases.WITHOUT_RECEIPTS):
+def whole_interface(report, release):
+    old_program(report, release)
+    if releases.is_here(release):
         with open(os.path.join(TOP, "lib", "libvouch.abi"), encoding="utf-8") as file:
-            gone = set(of_release(releases.WITHOUT_RECEIPTS, "lib/libvouch.abi").splitlines()) - set(file.read().splitlines())
+            gone = set(of_release(release, "lib/libvouch.abi").splitlines()) - set(file.read().splitlines())
         report.check("old program: nothing of that release's interface was changed or removed", not gone, sorted(gone))
 
 
 if __name__ == "__main__":
-    sys.exit(main({"old-program": old_program, "before-receipts": before_receipts}))
+    sys.exit(main({"old-program": old_program,
+                   "before-receipts": lambda report: whole_interface(report, releases.WITHOUT_RECEIPTS),
+                   "before-majority": lambda report: whole_interface(report, releases.WITHOUT_MAJORITY)}))

@@ -113,4 +113,5 @@ def stored(report, release):
 
 if __name__ == "__main__":
     sys.exit(main({"stored": lambda report: stored(report, releases.FIRST),
-                   "before-receipts": lambda report: stored(report, releases.WITHOUT_RECEIPTS)}))
+                   "before-receipts": lambda report: stored(report, releases.WITHOUT_RECEIPTS),
+                   "before-majority": lambda report: stored(report, releases.WITHOUT_MAJORITY)}))

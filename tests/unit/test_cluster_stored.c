@@ -102,7 +102,8 @@ int main(void)
 		cmocka_unit_test(its_word),
 		cmocka_unit_test(its_configuration_is_whole),
 	};
-	static const char *const releases[] = { "efbc0c6", "319d6056" };
+	static const char *const releases[] = { "efbc0c6", "319d6056",
+						"697dbcb4" };
 	int failed = 0;
 
 	for (size_t i = 0; i < VOUCH_COUNT(releases); i++) {
