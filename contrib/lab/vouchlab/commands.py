@@ -136,6 +136,8 @@ def build_parser():
                 "where n1 is 10.86.1.11; Corosync, fencing and the clients use eth0"),
             arg("--frugal", action="store_true", help="for many labs at once: fence devices are monitored once an hour, witness "
                 "and clients ask less often, and Corosync's token rests sooner"),
+            arg("--unlink-agents", action="store_true", help="the command stage deletes the files of the running resource agents, "
+                "as a package manager does"),
             arg("--systemd", metavar="SUITE", help="the nodes boot this Debian release, such as bookworm, with systemd; "
                 "pcs and vouch setup create the cluster"),
             arg("--package", metavar="FILE", help="with --systemd: install this Debian package of vouch, instead of a STAGE"),
@@ -293,6 +295,7 @@ def cmd_up(lab, args):
         "agent": agent, "server_module": args.server_module if has_own_resource else "off",
         "stonith_action": args.stonith_action, "transport": args.transport,
         "passwords": args.passwords, "postgresql": args.postgresql, "data_disk": args.data_disk, "frugal": args.frugal,
+        "unlink_agents": args.unlink_agents,
         "corosync_conf": text_of("--corosync-conf", args.corosync_conf),
         "cib": cib, "resource": own_cib.resource(cib) if cib else "pgsql", "voters": args.voters,
         "second_site": args.second_site,

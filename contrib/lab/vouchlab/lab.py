@@ -32,6 +32,7 @@ DEFAULTS = {
     "server_module": None,  # "on" or "off"; None if the nodes lack it
     "data_disk": None,
     "frugal": False,
+    "unlink_agents": False,
     "voters": 0,  # so many of the last nodes have no database
     "second_site": 0,  # so many of the last nodes are a cluster of their own, without a database at first
     "node_names": None,

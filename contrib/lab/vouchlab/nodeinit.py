@@ -95,6 +95,8 @@ def mount_everything(lab, node):
         mount("vouch-lab", "/usr", "overlay", MS_RDONLY, f"lowerdir={':'.join(above)}:/usr")
     if modules := server_module.bind_mount(lab, node, stage):
         bind(*modules)
+    if stage and lab.options["unlink_agents"]:
+        bind(staging.agents_copy(lab, node, stage), staging.AGENTS)
     for directory in OVERLAID:
         lower = "/" + directory
         if stage and directory == "etc" and os.path.isdir(stage + "/etc"):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Which release of vouch a node has: the stage that lies over its /usr."""
 
+import glob
 import os
 import shutil
 import tempfile
@@ -8,6 +9,8 @@ import tempfile
 from . import server_module
 from .lab import Lab
 from .system import UsageError, bind
+
+AGENTS = "/usr/lib/ocf/resource.d/vouch"
 
 
 def of(lab: Lab, node: str) -> str | None:
@@ -33,6 +36,21 @@ def visible(lab: Lab, node: str, root: str) -> str:
     return copy
 
 
+def agents_copy(lab: Lab, node: str, stage: str) -> str:
+    """Returns a new copy of the stage's resource agents. The stage's own files cannot be deleted for one node."""
+    os.makedirs(lab.node_path(node, "agents"), exist_ok=True)
+    return shutil.copytree(stage + AGENTS, tempfile.mkdtemp(dir=lab.node_path(node, "agents")), dirs_exist_ok=True)
+
+
+def agents_replace(lab: Lab, node: str, stage: str) -> None:
+    """A background job notices a new release only when the file of its own program is deleted."""
+    from . import nodes
+    former = glob.glob(lab.node_path(node, "agents", "*", "*"))
+    nodes.execute(lab, node, ["mount", "--bind", agents_copy(lab, node, stage), AGENTS])
+    for path in former:
+        os.unlink(path)
+
+
 def change(lab: Lab, node: str, stage: str) -> int:
     """Programs that run keep their files, as under a package manager; what is started from now on is the new one."""
     from . import machine, nodes, provision
@@ -53,5 +71,7 @@ def change(lab: Lab, node: str, stage: str) -> int:
                                   "vouch-lab", "/usr"])
         if modules := server_module.bind_mount(lab, node, stage):
             nodes.execute(lab, node, ["mount", "--bind", *modules])
+        if lab.options["unlink_agents"]:
+            agents_replace(lab, node, stage)
     print(f"{node} has {stage}")
     return 0
