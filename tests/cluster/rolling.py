@@ -52,6 +52,42 @@ def back(it: Lab, node: str) -> None:
     it.wait_for("all stream again", it.all_stream)
 
 
+def admitted(it: Lab) -> None:
+    """A node that was rewound is eligible again only then."""
+    it.wait_for("both standbys could take over", lambda: '"situation":"well"' in "".join(
+        it.on(it.promoted(), "vouch", "--output-as=json", "status").stdout.split()))
+
+
+def switch_over(it: Lab, node: str) -> None:
+    admitted(it)
+    if it.promoted() != node:
+        it.on(it.promoted(), "vouch", "--yes", "switchover", node, timeout=200)
+        it.wait_for("all follow " + node, it.all_stream)
+        admitted(it)
+
+
+def failover(report: Report, it: Lab, old: str, new: str, when: str) -> None:
+    """The primary `old` loses power. A constraint keeps the third node from being promoted, so that `new` takes over."""
+    switch_over(it, old)
+    third = next(node for node in NODES if node not in (old, new))
+    it.on(new, "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", third)
+    before = len(it.decisions(new))
+    power_cut(report, it, when)
+    it.wait_for("the attempt has ended", lambda: it.decisions(new)[0]["outcome"] == "succeeded" and len(it.decisions(new)) > before)
+    failed = [one for one in it.decisions(new)[:-before or None] if one["outcome"] == "failed"]
+    report.check("upgrade: %s, no attempt of %s fails" % (when, new), it.promoted() == new and not failed, failed)
+    it.on(new, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", third)
+    back(it, old)
+
+
+def verified(report: Report, it: Lab, name: str) -> None:
+    it.run("workload", "stop")
+    done = it.run("verify", check=False)
+    report.check(name + ": nothing acknowledged is lost, and there were never two primaries", done.returncode == 0,
+                 done.stdout + done.stderr)
+    print("# " + " ".join(done.stdout.split()), flush=True)
+
+
 def upgraded(report: Report, release: str = releases.FIRST) -> None:
     if not releases.is_here(release):
         print("skip upgrade: THIS CLONE LACKS COMMIT %s, so that nothing was upgraded: git fetch --unshallow" %
@@ -74,7 +110,4 @@ def upgraded(report: Report, release: str = releases.FIRST) -> None:
         report.check("upgrade: all three are of this release, and stream", it.becomes(lambda: all_stream(it)),
                      it.connections(it.promoted()))
         lost = power_cut(report, it, "when all are upgraded")
-        it.run("workload", "stop")
-        done = it.run("verify", check=False)
-        report.check("upgrade: nothing acknowledged is lost, and there were never two primaries",
-                     done.returncode == 0, done.stdout + done.stderr)
+        verified(report, it, "upgrade")

@@ -4,7 +4,6 @@
 
 usage: test_majority.py [unwritten] [silent] [cuts-2] [cuts-3] [cuts-5]"""
 import functools
-import json
 import os
 import sys
 
@@ -12,22 +11,12 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import stops  # noqa: E402
 from labtest import lab, main  # noqa: E402
-from witnessing import NODES, cib_writes_fail, commit, is_stopped, power, roles, rows, standby  # noqa: E402
-
-JOURNAL = "/var/lib/vouch/pgsql/journal"
-LOCK = "/var/lib/vouch/pgsql/grant-lock"
-
-
-def grants(it, node):
-    """Returns the holder and the outcome of each epoch in that node's journal."""
-    lines = it.on(node, "grep", '{"type":"grant"', JOURNAL).stdout.splitlines()
-    records = [json.loads(line.split(" ", 4)[4]) for line in lines]
-    return {one["epoch"]: (one["holder"], one["outcome"]) for one in records if one["type"] == "grant"}
+from witnessing import GRANT_LOCK, NODES, cib_writes_fail, commit, grants, is_stopped, power, roles, rows, standby  # noqa: E402
 
 
 def job_signal(it, node, name):
     """Signals the processes that have the lock file of the job "grants" open."""
-    it.on(node, "sh", "-c", 'kill -%s $(find /proc/[0-9]*/fd -lname %s 2>/dev/null | cut -d/ -f3)' % (name, LOCK))
+    it.on(node, "sh", "-c", 'kill -%s $(find /proc/[0-9]*/fd -lname %s 2>/dev/null | cut -d/ -f3)' % (name, GRANT_LOCK))
 
 
 def crash(it, node):

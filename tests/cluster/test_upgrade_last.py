@@ -12,4 +12,5 @@ from rolling import upgraded  # noqa: E402
 
 if __name__ == "__main__":
     sys.exit(main({"upgraded": lambda report: upgraded(report, releases.LAST),
-                   "before-receipts": lambda report: upgraded(report, releases.WITHOUT_RECEIPTS)}))
+                   "before-receipts": lambda report: upgraded(report, releases.WITHOUT_RECEIPTS),
+                   "before-majority": lambda report: upgraded(report, releases.WITHOUT_MAJORITY)}))

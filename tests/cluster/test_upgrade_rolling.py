@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1: a rolling upgrade from the last release without witnesses loses nothing under load, with a failover in each direction.
-vouch status warns for as long as a node has that release, also while the node is off."""
+"""P6-S1: a rolling upgrade from an earlier release loses nothing under load, with a failover in each direction.
+vouch status warns for as long as a node has a release without witnesses, also while the node is off."""
 import os
 import sys
 
@@ -10,17 +10,12 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 import releases  # noqa: E402
 from labtest import STAGE, lab, main  # noqa: E402
-from rolling import NODES, back, power_cut, upgrade  # noqa: E402
+from rolling import NODES, admitted, back, failover, power_cut, upgrade, verified  # noqa: E402
+from witnessing import grants, stores_grants  # noqa: E402
 
 
 def warns(it, node, of):
     return of + " an earlier release" in " ".join(it.on(node, "vouch", "status").stdout.split())
-
-
-def admitted(it):
-    """A node that was rewound is eligible again only then."""
-    it.wait_for("both standbys could take over", lambda: '"situation":"well"' in "".join(
-        it.on(it.promoted(), "vouch", "--output-as=json", "status").stdout.split()))
 
 
 def rolling(report):
@@ -42,11 +37,34 @@ def rolling(report):
         it.run("stage", old, STAGE)
         back(it, old)
         report.check("rolling: the warning ends", it.becomes(lambda: not any(warns(it, n, "") for n in NODES)))
-        it.run("workload", "stop")
-        done = it.run("verify", check=False)
-        report.check("rolling: nothing acknowledged is lost, and there were never two primaries", done.returncode == 0,
-                     done.stdout + done.stderr)
-        print("# " + " ".join(done.stdout.split()), flush=True)
+        verified(report, it, "rolling")
+
+
+def before_majority(report):
+    """The members of the earlier release store no grants. Each release takes over from the other, beside a member of either."""
+    if not releases.is_here(releases.WITHOUT_MAJORITY):
+        print("skip before majority: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_MAJORITY)
+        return
+    with lab("um", "--frugal", "--unlink-agents", stage=releases.stage(releases.WITHOUT_MAJORITY)) as it:
+        it.run("workload", "start", "--rate", "10")
+        upgrade(it, "n3")
+        report.check("before majority: the job grants starts on the upgraded node", it.becomes(lambda: stores_grants(it, "n3")))
+        failover(report, it, "n1", "n3", "from 0.3.0 to the only upgraded node")
+        failover(report, it, "n3", "n2", "from the only upgraded node to 0.3.0")
+        report.check("before majority: the upgraded node stores a grant of 0.3.0", it.becomes(
+            lambda: max(grants(it, "n3").items()) == max(grants(it, "n2").items())))
+        # Only the package is replaced. The primary's worker is still that of 0.3.0, which does not know the job.
+        started = it.sql("n2", "select pg_postmaster_start_time()")
+        it.run("stage", "n2", STAGE)
+        report.check("before majority: the job starts on a primary that keeps running", it.becomes(lambda: stores_grants(it, "n2")) and
+                     it.sql("n2", "select pg_postmaster_start_time()") == started)
+        failover(report, it, "n2", "n1", "from this release to the last node of 0.3.0")
+        failover(report, it, "n1", "n3", "from the last node of 0.3.0 to this release")
+        upgrade(it, "n1")
+        failover(report, it, "n3", "n1", "when all are upgraded")
+        report.check("before majority: every member stores the last grant", it.becomes(
+            lambda: all(stores_grants(it, node) and max(grants(it, node).items()) == max(grants(it, "n1").items()) for node in NODES)))
+        verified(report, it, "before majority")
 
 
 def join(report):
@@ -83,5 +101,5 @@ def cascade(report):
 
 if __name__ == "__main__":
     if releases.is_here(releases.WITHOUT_WITNESSES):
-        sys.exit(main({"rolling": rolling, "join": join, "cascade": cascade}))
+        sys.exit(main({"rolling": rolling, "before-majority": before_majority, "join": join, "cascade": cascade}))
     print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES)

@@ -3,6 +3,7 @@
 """The steps that the tests of witnesses, receipts and announcements share."""
 import concurrent.futures
 import functools
+import json
 import time
 
 from labtest import PG_BIN, Failed, Lab, Report
@@ -11,6 +12,8 @@ import vouchlab.lab
 NODES = ("n1", "n2", "n3")
 CIB_DIRECTORY = "/var/lib/pacemaker/cib"
 PACEMAKER_LOG = "/var/log/pacemaker/pacemaker.log"
+JOURNAL = "/var/lib/vouch/pgsql/journal"
+GRANT_LOCK = "/var/lib/vouch/pgsql/grant-lock"
 
 
 def power(it: Lab, verb: str, *nodes: str) -> None:
@@ -32,6 +35,18 @@ def cib_writes_fail(it: Lab, *nodes: str) -> None:
     it.wait_for("Pacemaker has stopped writing the CIB", lambda: all(failures(node) > before[node] for node in nodes))
     for node in nodes:
         it.on(node, "chmod", "u+w", CIB_DIRECTORY)
+
+
+def grants(it: Lab, node: str) -> dict[int, tuple[str, str]]:
+    """Returns the holder and the outcome of each epoch in that node's journal."""
+    lines = it.on(node, "grep", '{"type":"grant"', JOURNAL).stdout.splitlines()
+    records = [json.loads(line.split(" ", 4)[4]) for line in lines]
+    return {one["epoch"]: (one["holder"], one["outcome"]) for one in records if one["type"] == "grant"}
+
+
+def stores_grants(it: Lab, node: str) -> bool:
+    """Returns true if the job "grants" runs on that node."""
+    return bool(it.on(node, "pgrep", "-x", "vouch:grants", check=False).returncode == 0)
 
 
 def commit(it: Lab, node: str, table: str, count: int) -> None:

@@ -52,7 +52,7 @@ UPGRADES = {
     "upgrade_major major": "`upgrade-postgresql`",
     "upgrade": "the first release",
     "upgrade_last": "the later releases",
-    "upgrade_rolling rolling": "the last release without witnesses",
+    "upgrade_rolling rolling before-majority": "the last release without witnesses, and 0.3.0",
     "downgrade": "a downgrade",
     "stored_records": "the files of each earlier release",
     "old_program": "programs that were linked against each earlier release; `rules`",
