@@ -14,7 +14,7 @@ import advisory  # noqa: E402
 import signing  # noqa: E402
 from labtest import Failed, lab, main  # noqa: E402
 from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
-from witnessing import NODES, commit, is_stopped, power, returns, roles, rows, standby  # noqa: E402
+from witnessing import NODES, commit, grants, is_stopped, power, returns, roles, rows, standby  # noqa: E402
 
 STATE = "/var/lib/vouch/pgsql"
 
@@ -27,23 +27,28 @@ def unban(it, at):
     it.on(at, "crm_resource", "--clear", "--resource", "pgsql-clone")
 
 
-def vetoed(report, it, name, old, before, table, missing):
-    """Pacemaker asks the earlier primary, and rule 700 answers."""
+def vetoed(report, it, name, old, before, table, missing, has_grant=False):
+    """Pacemaker asks the earlier primary, and rule 700 answers. With `has_grant`, that node has stored the later grant in standby
+    mode. Then a rule of coverage answers, which is 540 or 560."""
     it.wait_for("%s is asked" % old, lambda: it.promoted() or len(it.decisions(old)) > before)
     time.sleep(5)
     promoted = it.promoted()
     if promoted:
         raise Failed("%s is the primary with %d of the later commits" % (promoted, rows(it, promoted, table)))
     verdict = it.verdict(old)
-    report.check("%s: rule 700 vetoes the earlier primary, and names %s" % (name, missing),
-                 verdict["rule"] == 700 and ": %s " % missing in verdict["why"], verdict["why"])
+    if has_grant:
+        report.check("%s: the earlier primary has the grant of %s, and is vetoed" % (name, missing),
+                     verdict["rule"] in (540, 560) and max(grants(it, old).items())[1][0] == missing, (verdict["why"], grants(it, old)))
+    else:
+        report.check("%s: rule 700 vetoes the earlier primary, and names %s" % (name, missing),
+                     verdict["rule"] == 700 and ": %s " % missing in verdict["why"], verdict["why"])
     # Pacemaker may begin another transition at any time, so the check uses the very status that ended the wait.
     statuses = []
     it.wait_for("Pacemaker is done", lambda: statuses.append(it.on(old, "vouch", "status").stdout) or
                 "starting or moving" not in statuses[-1])
     said = statuses[-1]
     report.check("%s: status names %s and the way out" % (name, missing),
-                 missing + " may have" in said and "vouch accept-loss" in said, said)
+                 missing + (" is known to have" if verdict["rule"] == 540 else " may have") in said and "vouch accept-loss" in said, said)
     print("".join("# %s\n" % line for line in said.splitlines()), end="", flush=True)
 
 
@@ -114,7 +119,7 @@ def after_lost_write(report, it):
     power(it, "on", old, third)
     for node in (old, third):
         it.wait_for(node + " leaves standby mode", lambda n=node: standby(it, old, n, False) is None)
-    vetoed(report, it, "lost write", old, before, "lost_write", new)
+    vetoed(report, it, "lost write", old, before, "lost_write", new, has_grant=True)
     returns(report, it, "lost write", new, "lost_write", 300)
     for node in (old, third):
         standby(it, new, node, False)
@@ -160,7 +165,7 @@ def after_raised_admin_epoch(report, it):
     commit(it, new, "raised", 300)
     power(it, "off", new)
     power(it, "on", third)
-    vetoed(report, it, "admin_epoch", old, before, "raised", new)
+    vetoed(report, it, "admin_epoch", old, before, "raised", new, has_grant=True)
     returns(report, it, "admin_epoch", new, "raised", 300)
 
 
