@@ -85,31 +85,59 @@ static int is_due(const struct vouch_cluster_node *holder,
 	       holder->operations.last == VOUCH_OP_BLANK;
 }
 
-/* After a power failure, only a member's journal may have the last grant. The
- * decision takes that grant from the same testimony. */
-static void later_grant_find(struct vouch_context *context,
-			     const struct vouch_history *present,
-			     struct vouch_deadline deadline, uint64_t newest,
-			     struct vouch_cluster_grant *last)
+/* A CIB that has lost an open grant never gets that grant's outcome. */
+static int is_standing(const struct vouch_notes_told *attributes,
+		       const struct vouch_cluster_grant *grant)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+
+	if (grant->outcome != VOUCH_GRANT_OPEN)
+		return grant->outcome != VOUCH_GRANT_VOID;
+	vouch__testimony_of(attributes, grant->holder, testimony);
+	VOUCH_EACH (own, testimony->grants, testimony->count)
+		if (own->epoch == grant->epoch &&
+		    strcmp(own->request_id, grant->request_id) == 0)
+			return own->outcome != VOUCH_GRANT_VOID;
+	return 1;
+}
+
+/* After a power failure, only a member's journal may have the last grant, or
+ * show that it is void. The decision takes both from the same testimony. */
+static struct vouch_cluster_grant last_find(struct vouch_context *context,
+					    struct vouch_granted *granted,
+					    struct vouch_deadline deadline)
 {
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const uint64_t newest = vouch__granted_epoch(
+		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
+	const struct vouch_cluster_grant *known;
+	struct vouch_cluster_grant last = { 0 };
 
 	if (context->config->member_count <= 2 ||
 	    !context->cluster_ops->notes_observe ||
 	    context->cluster_ops->notes_observe(context->cluster, deadline,
 						attributes,
 						VOUCH_IGNORED) != VOUCH_OK)
-		return;
+		attributes->count = 0;
+	VOUCH_EACH (grant, granted->grants, granted->count)
+		if (!is_standing(attributes, grant))
+			grant->outcome = VOUCH_GRANT_VOID;
+	known = vouch__granted_last(granted->grants, granted->count,
+				    VOUCH_GRANTED_STANDING);
+	if (!known || vouch__grant_is_ceded(known))
+		return last;
+	last = *known;
 	VOUCH_EACH (attribute, attributes->by, attributes->count) {
 		vouch__testimony_read(attribute->text, testimony);
 		VOUCH_EACH (grant, testimony->grants, testimony->count)
 			if (grant->epoch > newest &&
-			    grant->epoch > last->epoch &&
-			    grant->outcome != VOUCH_GRANT_VOID &&
-			    grant->history.id == present->id)
-				*last = *grant;
+			    grant->epoch > last.epoch &&
+			    grant->history.id == granted->present.id &&
+			    is_standing(attributes, grant))
+				last = *grant;
 	}
+	return last;
 }
 
 int vouch__disconnection_review(struct vouch_context *context,
@@ -117,7 +145,7 @@ int vouch__disconnection_review(struct vouch_context *context,
 				struct vouch_deadline deadline)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
-	const struct vouch_cluster_grant *last;
+	const struct vouch_cluster_grant *last = &context->reviewed;
 	struct vouch_cluster_node holder;
 	int is_new;
 
@@ -126,17 +154,8 @@ int vouch__disconnection_review(struct vouch_context *context,
 		    VOUCH_OK ||
 	    granted->cluster != VOUCH_OK)
 		return 0;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
-	if (!last || vouch__grant_is_ceded(last))
-		return 0;
-	context->reviewed = *last;
-	last = &context->reviewed;
-	later_grant_find(context, &granted->present, deadline,
-			 vouch__granted_epoch(granted->grants, granted->count,
-					      VOUCH_GRANTED_AT_ALL),
-			 &context->reviewed);
-	if (vouch__grant_is_ceded(last))
+	context->reviewed = last_find(context, granted, deadline);
+	if (last->epoch == 0 || vouch__grant_is_ceded(last))
 		return 0;
 	holder = vouch__peer_state(context, last->holder, deadline, NULL);
 	if (holder.online == VOUCH_YES && holder.unclean == VOUCH_NO &&
