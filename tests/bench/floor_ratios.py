@@ -144,8 +144,9 @@ def logged_at(it: typing.Any, node: str, path: str, message: str) -> float | Non
 
 
 def fenced_at(it: typing.Any, old: str) -> float | None:
-    survivor = next(node for node in vouchlab.lab.Lab(it.name).nodes if node != old)
-    return logged_at(it, survivor, PACEMAKER_LOG, "Peer %s was terminated" % old)
+    """The DC may log the result first, and have the floor promoted before another node logs it."""
+    times = [logged_at(it, node, PACEMAKER_LOG, "Peer %s was terminated" % old) for node in vouchlab.lab.Lab(it.name).nodes if node != old]
+    return min((at for at in times if at is not None), default=None)
 
 
 def phases(it: typing.Any, began: float, ended: float) -> list[float]:
