@@ -470,7 +470,10 @@ static int is_described_here(struct vouch_refused *refused,
 {
 	if (change->kind == VOUCH_CHANGE_QUORUM)
 		quorum_advise(refused, from);
-	else if (change->kind == VOUCH_CHANGE_ANSWER)
+	else if (change->kind == VOUCH_CHANGE_ANSWER ||
+		 (change->kind == VOUCH_CHANGE_VOID &&
+		  vouch__managed(refused->evidence) &&
+		  !is_there(refused->evidence, change->node)))
 		answer_advise(refused, change->node, from);
 	else
 		return is_replaced_cib(refused, change);
