@@ -3,6 +3,7 @@
 
 #include "kernel/decide.h"
 #include "kernel/parts.h"
+#include "kernel/rules.h"
 #include "summary/decision.h"
 #include "summary/obstacle_text.h"
 
@@ -397,11 +398,15 @@ static int has_more(const struct vouch_probe *a, const struct vouch_probe *b)
 	return vouch__probe_end(a) > vouch__probe_end(b);
 }
 
+/* With k = 0 the last primary wins a tie, because it has every commit. */
 static uint8_t furthest(const struct vouch_scene *scene)
 {
 	const struct vouch_node *nodes = scene->evidence->nodes;
-	uint8_t best = VOUCH_NO_NODE;
+	uint8_t best = vouch__scene_last_primary(scene);
 
+	if (best != VOUCH_NO_NODE && (vouch__scene_confirmations(scene) > 0 ||
+				      !vouch__scene_is_standby(scene, best)))
+		best = VOUCH_NO_NODE;
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
 		if (vouch__scene_is_standby(scene, i) &&
 		    (best == VOUCH_NO_NODE ||
@@ -473,6 +478,18 @@ void vouch__candidate_find(struct vouch_scene *scene,
 		if (verdict->permitted == 1 ||
 		    !replacement_find(remedies, &promote))
 			break;
+	}
+	/* A missing authorization ends the verdict before rule 700, and would
+	 * hide a veto that no authorization ends. */
+	if (verdict->deciding_rule == VOUCH_RULE_AUTHORIZED) {
+		changed->request.authorized = VOUCH_YES;
+		vouch__decide(changed, verdict);
+		if (verdict->permitted != 1 &&
+		    verdict->deciding_rule >= VOUCH_RULE_WITNESSED)
+			vouch__remedies_find(changed, spare, verdict, remedies);
+		else
+			changed->request.authorized = VOUCH_NO;
+		vouch__decide(changed, verdict);
 	}
 	candidate->evidence = changed;
 	candidate->verdict = verdict;

@@ -454,7 +454,9 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 		(void)snprintf(scene.silence[i], VOUCH_TEXT_SIZE, "no disk.");
 	}
 	assert_string_equal(summary_text(), "kept-down");
-	assert_string_equal(summary.command.text, "");
+	assert_string_equal(
+		summary.command.text,
+		"crm_resource --restart --resource pgsql --node n2");
 	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "mount /data");
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "mount /data");

@@ -100,6 +100,31 @@ int detect_unpromoted_and_blocked(struct detection *it)
 	       is_blocked(it->scene, it->about->nodes[0]);
 }
 
+static int is_disabled(const struct vouch_scene *scene)
+{
+	return strcmp(scene->resource->role, "stopped") == 0;
+}
+
+int detect_unpromoted_and_unmanaged(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const uint8_t node = vouch__scene_primary(scene);
+
+	return detect_unpromoted_writes(it) &&
+	       (is_disabled(scene) ||
+		scene->resource->maintenance == VOUCH_YES ||
+		vouch__scene_state(scene, node)->maintenance == VOUCH_YES ||
+		scene->resource->all_stopped == VOUCH_YES ||
+		scene->resource->obstacle.kind != VOUCH_OBSTACLE_NONE ||
+		vouch__scene_state(scene, node)->standby == VOUCH_YES ||
+		vouch__obstacle_stops(vouch__scene_obstacle(scene, node)));
+}
+
+int detect_disabled_primary(struct detection *it)
+{
+	return detect_primary(it) && is_disabled(it->scene);
+}
+
 int detect_outside_seen(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -206,8 +231,7 @@ int detect_stopped_for_new_history(struct detection *it)
 
 int detect_kept_stopped(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       strcmp(it->scene->resource->role, "stopped") == 0;
+	return is_without(it->scene) && is_disabled(it->scene);
 }
 
 /* Only the start action on that node finds commits of a manual start. */
@@ -941,28 +965,43 @@ int detect_reclone_without_primary(struct detection *it)
 	return is_without(it->scene) && reclones_find(it);
 }
 
-static int are_all_kept_down(const struct vouch_scene *scene)
+static int are_all_kept_down(const struct vouch_scene *scene, uint8_t except)
 {
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
 		if (scene->evidence->nodes[i].online == VOUCH_YES &&
-		    !scene->awaits_fix[i])
+		    i != except && !scene->awaits_fix[i])
 			return 0;
 	return is_without(scene);
 }
 
 /* `vouch rejoin` needs a primary, so that advice would not work. */
+static int others_need_last(struct detection *it, uint8_t last)
+{
+	return last != VOUCH_NO_NODE && are_all_kept_down(it->scene, last) &&
+	       (reclones_find(it) ||
+		(down_alike(it->scene, 0, it->about) &&
+		 vouch__starts_with(it->scene->mend[it->about->nodes[0]],
+				    "vouch rejoin")));
+}
+
 int detect_new_history_offline(struct detection *it)
+{
+	const uint8_t last = vouch__scene_last_primary(it->scene);
+
+	return others_need_last(it, last) &&
+	       it->scene->evidence->nodes[last].online == VOUCH_NO;
+}
+
+/* A node without its journal was probably reinstalled. */
+int detect_new_history_lost(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 	const uint8_t last = vouch__scene_last_primary(scene);
 
-	return last != VOUCH_NO_NODE &&
-	       scene->evidence->nodes[last].online == VOUCH_NO &&
-	       are_all_kept_down(scene) &&
-	       (reclones_find(it) ||
-		(detect_all_kept_down(it) &&
-		 vouch__starts_with(scene->mend[it->about->nodes[0]],
-				    "vouch rejoin")));
+	return others_need_last(it, last) &&
+	       scene->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
+	       vouch__scene_obstacle(scene, last)->kind ==
+		       VOUCH_OBSTACLE_FAILURES;
 }
 
 int detect_unfinished_switch(struct detection *it)
@@ -982,13 +1021,13 @@ int detect_all_kept_down(struct detection *it)
 
 	return down_alike(scene, 0, it->about) &&
 	       scene->awaits_fix[it->about->nodes[0]] &&
-	       are_all_kept_down(scene);
+	       are_all_kept_down(scene, VOUCH_NO_NODE);
 }
 
 int detect_all_await_fix(struct detection *it)
 {
 	return down_alike(it->scene, 1, it->about) &&
-	       are_all_kept_down(it->scene);
+	       are_all_kept_down(it->scene, VOUCH_NO_NODE);
 }
 
 /* Asynchronous replication and a missing resource have rows of their own. */

@@ -435,7 +435,7 @@ ROW(detect_cut_off_writing, ONCE, FIRST_LINE(60, "cut-off-primary"),
     .says = { "This node (@h) accepts writes, but has no quorum: @n @is "
 	      "unreachable. Another primary may be running there.",
 	      NO_FENCING,
-	      "On @1, run:" },
+	      "Start @o, if necessary. If @1 is up, run on @1:" },
     .command = "vouch status", .on = '1',
     .from = "rule 220 NOT_QUORATE")
 ROW(detect_few_are_left, ONCE, FIRST_LINE(70, "too-few-nodes"),
@@ -454,6 +454,7 @@ ROW(detect_shut_out, ONCE, FIRST_LINE(100, "shut-out"),
     .says = { "It is unknown whether @1 is the primary: PostgreSQL on @1 "
 	      "rejects vouch's login.",
 	      "The error is: @q",
+	      "If other nodes can log in, check the password file on @h.",
 	      "Fix the login first. To see how, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
@@ -463,6 +464,13 @@ ROW(detect_unpromoted_and_blocked, ONCE, FIRST_LINE(105, "unpromoted-primary"),
 	      "because its promotion has failed.",
 	      "To clear that failure, run:" },
     .command = ASK_AGAIN " --node @1",
+    .from = "rule 300 WRITABLE")
+ROW(detect_unpromoted_and_unmanaged, ONCE, FIRST_LINE(107, "unpromoted-primary"),
+    .says = { "@n accepts writes, but the node that vouch promoted last is @l.",
+	      "Commits on @n may be lost. Pacemaker does not manage that server "
+	      "now. Unless you are restoring a backup there, stop the server.",
+	      "On @1, run:" },
+    .command = "crm_resource --resource @r --force-stop", .on = '1',
     .from = "rule 300 WRITABLE")
 ROW(detect_unpromoted_writes, ONCE, FIRST_LINE(110, "unpromoted-primary"),
     .says = { "@n accepts writes, but the node that vouch promoted last is @l.",
@@ -615,7 +623,9 @@ ROW(detect_all_kept_down, ONCE, FIRST_LINE(300, "kept-down"),
 ROW(detect_all_await_fix, ONCE, FIRST_LINE(310, "kept-down"),
     .says = { "No primary: PostgreSQL is not running on any node.",
 	      "On @n: @q",
-	      "Fix the cause. PostgreSQL then starts automatically." },
+	      "Fix the cause. PostgreSQL then starts automatically.",
+	      "That can take ten minutes. To retry at once, run:" },
+    .command = "crm_resource --restart --resource @r --node @1",
     .from = "rule 600 READY_ABSENT")
 ROW(detect_fencing_loop, EACH_NODE, FIRST_LINE(316, "at-work"),
     .says = { "No primary@s: @n @has been fenced repeatedly, and Pacemaker is "
@@ -666,6 +676,7 @@ ROW(detect_permitted_alone, ONCE, FIRST_LINE(370, "not-asked"),
 ROW(detect_permitted_without_failure, ONCE, FIRST_LINE(375, "not-asked"),
     .says = { "No primary@s. @n is eligible for promotion, but Pacemaker has "
 	      "not requested the promotion.",
+	      "If a retry does not help, vouch status on @1 shows the cause.",
 	      "To make Pacemaker retry, run:" },
     .command = "crm_resource --refresh --resource @r",
     .from = "permit")
@@ -719,6 +730,14 @@ ROW(detect_node_is_awaited, EACH_NODE, FIRST_LINE(430, "silent"),
 	      "On @1, run:" },
     .command = "systemctl start pacemaker", .on = '1',
     .from = "cluster: pending")
+ROW(detect_new_history_lost, ONCE, FIRST_LINE(435, "kept-down"),
+    .says = { "No primary@s: PostgreSQL has failed to start on @l, and @n can "
+	      "be re-cloned only from a running primary.",
+	      "If the data of @l is permanently lost, see \"Restore from a "
+	      "backup\" in the manual.",
+	      "Otherwise fix the cause on @l, which crm_mon shows. Then run:" },
+    .command = ASK_AGAIN " --node @l",
+    .from = "rule 600 READY_ABSENT")
 ROW(detect_silent, ONCE, FIRST_LINE(440, "silent"),
     .says = { "No primary@s: PostgreSQL does not respond on any node." },
     .from = "rule 300 NONE_WRITABLE")
@@ -766,6 +785,14 @@ ROW(detect_unmanaged, ONCE, TROUBLE(20, "unmanaged"),
     .command = "crm_resource --resource @U --meta --delete-parameter is-managed",
     .also = "the resource has is-managed=false.",
     .from = "cluster: is-managed")
+ROW(detect_disabled_primary, ONCE, TROUBLE(45, "unmanaged"),
+    .says = { "The resource has target-role=Stopped, but PostgreSQL is running "
+	      "on @p.",
+	      "Unless a restore or a vouch command is in progress, hand that "
+	      "server back to Pacemaker. To do so, run:" },
+    .command = "crm_resource --resource @R --meta --delete-parameter target-role",
+    .also = "the resource has target-role=Stopped.",
+    .from = "cluster: target-role")
 ROW(detect_fencing_unproven, ONCE, TROUBLE(80, "fencing-unproven"),
     .says = { "Fencing would not prove that @p is powered off.",
 	      "To see the cause and the fix, run:" },

@@ -196,6 +196,20 @@ static void generation_write(int node, const char *line)
 	cib_deliver();
 }
 
+/* crm_resource --restart bans the node until its instance has stopped. */
+static void instance_restart(int node, int other)
+{
+	const unsigned ban = NODE(other) & ~cib_edit(node)->banned;
+
+	cib_edit(node)->banned |= ban;
+	cib_deliver();
+	(void)cluster_settle(QUIET_MS, COMMAND_MS);
+	if (!cib_is_current(node))
+		return;
+	cib_edit(node)->banned &= ~ban;
+	cib_deliver();
+}
+
 static void pacemaker_command_run(int node, const char *line)
 {
 	static const struct {
@@ -222,6 +236,10 @@ static void pacemaker_command_run(int node, const char *line)
 
 		if (strstr(line, "--cleanup") && cib_is_current(other))
 			executor_cleanup(other, NO_ACTION, 0);
+		if (strstr(line, "--restart") && !pg_servers[other].run.id) {
+			instance_restart(node, other);
+			continue;
+		}
 		if (strstr(line, "--confirm"))
 			fencer_confirm(node, other);
 		if (strstr(line, "rsc_location")) {
@@ -293,7 +311,9 @@ void terminal_backup_restore(int node, int lost)
 	sim_trace(node, "the operator restores a backup");
 	(void)event_find("backup-restored")
 		->apply((struct sim_target){ .node = node });
-	(void)terminal_power(lost, 0);
+	terminal_give_up(lost);
+	if (terminal_power(lost, 0))
+		(void)cluster_settle(QUIET_MS, COMMAND_MS);
 	VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
 		    sim_nodes[lost].name);
 	terminal_run(node, line);
