@@ -55,14 +55,15 @@ static int lacks_row(const struct vouch_probe *probe)
 }
 
 /* A standby without the row of its timeline may have commits of a promotion
- * that only a missing witness knows. */
+ * that only a missing witness knows. After a divergence, no witness is read. */
 static int may_hide_promotion(const struct vouch_evidence *evidence,
 			      const struct vouch_verdict *verdict)
 {
 	int lacks_witness = 0;
 
 	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
-		lacks_witness |= finding->rule == VOUCH_RULE_WITNESSED &&
+		lacks_witness |= (finding->rule == VOUCH_RULE_WITNESSED ||
+				  finding->reason == VOUCH_R_LINEAGE_NUMBER) &&
 				 finding->outcome == VOUCH_UNPROVEN;
 	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
 		VOUCH_EACH (other, evidence->nodes, evidence->node_count)
