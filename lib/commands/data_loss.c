@@ -22,7 +22,7 @@ enum vouch_error_code loss_find(const struct vouch_call *call,
 		.id = "loss",
 		.origin = VOUCH_ORIGIN_OPERATOR,
 		.reason = "estimate of the data loss",
-		.authorized = VOUCH_NO
+		.authorized = VOUCH_YES
 	};
 	struct vouch_assertion_text said[VOUCH_ASSERTIONS_MAX];
 
