@@ -137,6 +137,19 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2] = {"removed": "yes"}
 
 
+@case("majority-beside-a-replaced-cib", "veto 700", old.fenced)
+def _(d: Evidence) -> None:
+    """n2, n4 and n5 are a majority with intact records, but only n2 and n3 show their WAL."""
+    d["witnesses"]["doubted"] = 1
+    d["witnesses"]["nodes"][2]["generation"] = 0
+    for number in 4, 5:
+        d["nodes"].append(old.node("n%d" % number, number))
+        d["nodes"][-1]["operations"] = dict(d["nodes"][1]["operations"], last="stop")
+        d["witnesses"]["nodes"].append(dict(d["witnesses"]["nodes"][0]))
+        for view in ("before", "after"):
+            d[view]["members"].append(number)
+
+
 @case("announced-by-an-offline-node", "veto 700", synchronous)
 def _(d: Evidence) -> None:
     """n3 may have begun a new history, whose grant the power failure erased from both CIBs."""

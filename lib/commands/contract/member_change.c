@@ -184,7 +184,7 @@ static enum vouch_error_code list_set(void *state)
 			    it->stays ? "on the member list"
 				      : "no longer a member",
 			    it->config->name);
-	/* A stopped member runs no other action that could record the removal. */
+	/* A stopped member runs no other action that records the removal. */
 	if (!it->stays)
 		members_stopped_inform(&it->context, it->deadline);
 	return list_await(it);
