@@ -328,6 +328,10 @@ static struct allowed whole_objections[] = {
 	 * be read has the highest epoch (test_authority_witness). */
 	{ "witnesses.nodes.announced", "zero",
 	  "witness-announced-by-an-offline-node", 0 },
+	/* Unknown states that no member has recorded a removal. A damaged record
+	 * names every member (test_state_damage). */
+	{ "witnesses.nodes.removed", "unknown", "witness-removed-from-the-list", 0 },
+	{ "witnesses.nodes", "del", "witness-removed-from-the-list", 0 },
 	{ "site.witnesses.announcers", "zero",
 	  "site-take-after-an-announcement", 0 },
 	/* Each of these values states that there is no such thing: no second site,
