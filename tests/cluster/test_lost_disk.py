@@ -10,7 +10,7 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from data_loss import BOUND, REASON, commits_strand, goes_on, is_counted, losses  # noqa: E402
-from labtest import lab, main  # noqa: E402
+from labtest import PATIENCE_S, lab, main  # noqa: E402
 from signing import missing_on, outside  # noqa: E402
 from vouchlab.lab import PGDATA  # noqa: E402
 
@@ -45,6 +45,8 @@ def advice_check(report, it):
     agrees = it.becomes(lambda: set(advice_on(it, node).values()) == {"crm_standby --node n1 --delete"})
     report.check("status, doctor, check and explain advise the same command", agrees, agrees or advice_on(it, node))
     it.on(node, "crm_standby", "--node", "n1", "--delete")
+    # While Pacemaker tries to start n1, nothing proves that n1 cannot write, so accept-loss would be refused.
+    it.on(node, "crm_resource", "--wait", "--timeout=%ds" % PATIENCE_S, timeout=PATIENCE_S + 30)
 
 
 def disk(report):

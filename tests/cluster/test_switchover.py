@@ -193,14 +193,24 @@ def maintained(it, report, primary):
         n: it.sql(n, "select pg_postmaster_start_time()") for n in nodes}, began)
 
 
+def all_online(it):
+    """For wait_for. Two nodes have quorum, and fence a third that boots too slowly. That node is powered on again."""
+    nodes = it.state()["nodes"]
+    for one in nodes:
+        if one["power"] != "on":
+            it.run("power", "on", one["node"])
+    return all(one["power"] == "on" and one["cluster"].startswith("online") for one in nodes)
+
+
 def all_off(it, report, node):
     it.run("workload", "stop")
     attempts = {n: len(it.decisions(n)) for n in ("n1", "n2", "n3")}
     for n in ("n1", "n2", "n3"):
         it.run("power", "off", n)
-    # Two nodes have quorum, and fence a third that boots too slowly. With k=0, that must not be the last primary.
+    # With k=0, the last primary must not be the node that is fenced for booting too slowly.
     for n in sorted(("n1", "n2", "n3"), key=lambda n: n != node):
         it.run("power", "on", n)
+    it.wait_for("all nodes are online", lambda: all_online(it))
     it.run("wait", "promoted", "--timeout", "120", timeout=150)
     report.check("all off and on: the last holder is promoted", it.promoted() == node, it.promoted())
     others = [n for n in attempts if n != node and
