@@ -1,94 +1,94 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Private node attributes are read from the output of attrd_updater, whose
- * quoting depends on Pacemaker's version. An error is no empty list (P6-S1). */
+/* Private node attributes are read from the attribute manager's reply. An error
+ * is no empty list (P6-S1). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <libxml/parser.h>
 
 #include "cluster/pacemaker/ipc/cluster_job.h"
 #include "cluster/pacemaker/pacemaker_ops.h"
-#include "common/program.h"
 
-#define LINE(node, value)                                                      \
-	"name=\"vouch-positions-db\" host=\"" node "\" value=\"" value "\"\n"
+#define REPLY(nodes)                                                           \
+	"<build_query_reply t='attrd'>" nodes "</build_query_reply>"
 
-static const char *output;
-static int status;
+static const char *response;
 static struct vouch_notes_told list;
 
-__typeof__(vouch__program_start) __wrap_vouch__program_start;
-__typeof__(vouch__program_await) __wrap_vouch__program_await;
-__typeof__(vouch__job_run) __wrap_vouch__job_run;
+__typeof__(vouch__attrd_request) __wrap_vouch__attrd_request;
+__typeof__(vouch__cib_release) __wrap_vouch__cib_release;
+__typeof__(vouch__stay_run) __wrap_vouch__stay_run;
 
-int __wrap_vouch__program_start(const struct vouch_program *program,
-				pid_t *child)
+enum vouch_error_code
+__wrap_vouch__attrd_request(const char *const fields[],
+			    struct vouch_deadline deadline, xmlNode **reply,
+			    struct vouch_error *error)
 {
-	*child = 0;
-	return write(program->output, output, strlen(output)) < 0;
+	(void)deadline;
+	assert_string_equal(fields[5], "vouch-positions-db");
+	if (!response)
+		return vouch__error_set(error, VOUCH_E_CLUSTER, "no response");
+	*reply = xmlDocGetRootElement(
+		xmlReadDoc(BAD_CAST response, NULL, NULL, 0));
+	return VOUCH_OK;
 }
 
-int __wrap_vouch__program_await(pid_t child)
+void __wrap_vouch__cib_release(xmlNode *reply)
 {
-	(void)child;
-	return status;
+	xmlFreeDoc(reply->doc);
 }
 
-enum vouch_error_code __wrap_vouch__job_run(const struct vouch_cluster *cluster,
-					    const struct vouch_job *job,
-					    const void *input, void *answer,
-					    struct vouch_deadline deadline,
-					    struct vouch_error *error)
+enum vouch_error_code __wrap_vouch__stay_run(struct vouch_cluster *cluster,
+					     const struct vouch_stay_work *work,
+					     void *output,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
 {
 	(void)cluster;
-	return job->work(input, answer, deadline, error);
+	return work->work(work->input, output, deadline, error);
 }
 
-static enum vouch_error_code positions_read(const char *printed,
-					    int exit_status)
+static enum vouch_error_code positions_read(const char *reply)
 {
 	static struct vouch_cluster cluster = { .name = "db" };
 
-	output = printed;
-	status = exit_status;
-	memset(&list, 0, sizeof(list));
+	response = reply;
 	return vouch__pacemaker_positions(&cluster, vouch__deadline_in(1000),
 					  &list, VOUCH_IGNORED);
 }
 
-static void both_kinds_of_quoting_give_the_same_value(void **state)
+static void a_deleted_attribute_is_omitted(void **state)
 {
 	(void)state;
 	assert_int_equal(
-		positions_read(LINE("n1", "{\"a\":\"b\"}") LINE("n2", "")
-				       LINE("n3", "{\\\"a\\\":\\\"b\\\"}"),
-			       0),
+		positions_read(REPLY("<node attr_host='n1'/>"
+				     "<node attr_host='n2' attr_value=''/>"
+				     "<node attr_host='n3' "
+				     "attr_value='{&quot;a&quot;:1}'/>")),
 		VOUCH_OK);
-	assert_int_equal(list.count, 2);
-	assert_string_equal(list.by[0].text, "{\"a\":\"b\"}");
-	assert_string_equal(list.by[1].node, "n3");
-	assert_string_equal(list.by[1].text, list.by[0].text);
+	assert_int_equal(list.count, 1);
+	assert_string_equal(list.by[0].node, "n3");
+	assert_string_equal(list.by[0].text, "{\"a\":1}");
 }
 
 static void only_a_missing_attribute_is_an_empty_list(void **state)
 {
 	(void)state;
-	assert_int_equal(
-		positions_read("Could not query value of vouch-positions-db: "
-			       "attribute does not exist\n",
-			       1),
-		VOUCH_OK);
+	assert_int_equal(positions_read(REPLY("")), VOUCH_OK);
 	assert_int_equal(list.count, 0);
-	assert_int_equal(positions_read("Connection refused\n", 1),
+	assert_int_equal(positions_read(NULL), VOUCH_E_CLUSTER);
+	assert_int_equal(positions_read("<ack status='76'/>"), VOUCH_E_CLUSTER);
+	assert_int_equal(positions_read(REPLY("<node attr_value='x'/>")),
 			 VOUCH_E_CLUSTER);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(both_kinds_of_quoting_give_the_same_value),
+		cmocka_unit_test(a_deleted_attribute_is_omitted),
 		cmocka_unit_test(only_a_missing_attribute_is_an_empty_list),
 	};
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* A worker's connections to the CIB manager and to Corosync. */
+/* A worker's connections to Pacemaker's daemons and to Corosync. */
 #ifndef VOUCH_CLUSTER_PACEMAKER_IPC_DAEMONS_H
 #define VOUCH_CLUSTER_PACEMAKER_IPC_DAEMONS_H
 
@@ -73,6 +73,15 @@ vouch__cib_raise(struct vouch_cib_link *link, xmlNode *cib,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_remove(struct vouch_cib_link *link, xmlNode *element,
 		  struct vouch_error *error);
+
+/* --- the attribute manager ------------------------------------------------ */
+
+/* `fields` has pairs of a name and a value, and ends with NULL. After success,
+ * pass the reply to vouch__cib_release(). This may block, so call it only in a
+ * worker. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__attrd_request(const char *const fields[], struct vouch_deadline deadline,
+		     xmlNode **reply, struct vouch_error *error);
 
 /* --- Corosync ------------------------------------------------------------- */
 

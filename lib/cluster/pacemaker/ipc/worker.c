@@ -332,7 +332,7 @@ enum vouch_error_code vouch__worker_run(vouch_work *work, const char *what,
 
 /* --- a worker that stays -------------------------------------------------- */
 
-enum { ORDER_ROOM = 8 << 10 };
+enum { ORDER_ROOM = 12 << 10 };
 
 /* An order is a work and its input, as the worker receives them. */
 struct order {
