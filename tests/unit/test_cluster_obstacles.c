@@ -23,6 +23,12 @@
 	"<expression attribute='#uname' operation='eq' value='n1'/>"           \
 	"<date_expression operation='lt' end='" end "'/></rule>"               \
 	"</rsc_location>"
+#define GIVES_WAY(resource, end)                                               \
+	"<rsc_location id='vouch-gives-way-db' rsc='" resource "'>"            \
+	"<rule score='-INFINITY' boolean-op='and'>"                            \
+	"<expression attribute='#uname' operation='eq' value='n2' "            \
+	"type='string'/><date_expression operation='lt' end='" end "'/>"       \
+	"</rule></rsc_location>"
 #define LEVEL(devices)                                                         \
 	"<fencing-level id='level' target='n1' index='1' devices='" devices    \
 	"'/>"
@@ -105,6 +111,20 @@ static void a_ban_counts_for_its_node_its_role_and_its_time(void **unused)
 	FINDS(nodes[0].obstacle, NONE,
 	      .constraints = BAN_UNTIL("2020-01-01 00:00:00 +01:00"));
 	FINDS(nodes[0].obstacle, NONE, .constraints = BAN_UNTIL("soon"));
+}
+
+static void only_its_own_current_ban_makes_a_primary_give_way(void **unused)
+{
+	(void)unused;
+	READ(.constraints = GIVES_WAY("db", "2200-01-01 00:00:00Z"));
+	assert_false(state.nodes[0].gives_way);
+	assert_true(state.nodes[1].gives_way);
+	READ(.constraints = GIVES_WAY("db", "2020-01-01 00:00:00Z"));
+	assert_false(state.nodes[1].gives_way);
+	READ(.constraints = GIVES_WAY("power", "2200-01-01 00:00:00Z"));
+	assert_false(state.nodes[1].gives_way);
+	READ(.constraints = BAN_UNTIL("2200-01-01 00:00:00Z"));
+	assert_false(state.nodes[0].gives_way);
 }
 
 static void other_things_keep_a_server_off_a_node(void **unused)
@@ -214,6 +234,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 			a_ban_counts_for_its_node_its_role_and_its_time),
+		cmocka_unit_test(
+			only_its_own_current_ban_makes_a_primary_give_way),
 		cmocka_unit_test(other_things_keep_a_server_off_a_node),
 		cmocka_unit_test(a_meta_attribute_is_reported_with_its_place),
 		cmocka_unit_test(one_way_to_fence_a_node_is_enough),
