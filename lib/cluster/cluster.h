@@ -62,6 +62,7 @@ struct vouch_fence_devices {
 	uint8_t more;		 /* 1: there are more doubts than fit */
 	uint32_t doubt_count;
 	struct vouch_fence_doubt doubts[VOUCH_FENCE_DOUBTS_MAX];
+	char unpowered[VOUCH_TEXT_SIZE]; /* nodes unfenceable without power */
 };
 
 /* History as the fencer told it, with an identity per entry (same index). */

@@ -187,6 +187,7 @@ struct look {
 	struct vouch_machine machine;
 	struct vouch_archive archive;
 	struct vouch_error ignored_hook;
+	int64_t clocks[3]; /* of vouch__clocks_read() */
 	struct vouch_server servers[VOUCH_NODES_MAX];
 	struct vouch_drift drift[VOUCH_NODES_MAX];
 	struct vouch_databases sorted_otherwise[VOUCH_NODES_MAX];

@@ -11,6 +11,7 @@
 #include "call/call.h"
 #include "diagnosis/findings/findings.h"
 #include "common/hooks.h"
+#include "common/host.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -521,6 +522,7 @@ static void snapshot_fitness_check(struct vouch_context *context,
 	setup_read(context, deadline, snapshot);
 	cib_writes_check(context, deadline, snapshot);
 	next_start_check(deadline, snapshot);
+	vouch__clocks_read(snapshot->clocks);
 	if (snapshot->version_known == VOUCH_YES)
 		servers_compare(context, deadline, primary, snapshot);
 	placement_simulate(context, deadline, primary, snapshot);

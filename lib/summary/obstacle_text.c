@@ -114,6 +114,17 @@ int vouch__obstacle_suspends(const struct vouch_obstacle *obstacle)
 	       obstacle->kind == VOUCH_OBSTACLE_UNMANAGED;
 }
 
+int vouch__lacks_fence_device(const struct vouch_config *config,
+			      const struct vouch_setup *setup, const char *node)
+{
+	for (uint32_t i = 0; i < setup->fence_host_count; i++)
+		if (strcmp(setup->fence_hosts[i], node) == 0)
+			return 0;
+	return setup->fence_hosts_told == VOUCH_YES &&
+	       (setup->watchdog != VOUCH_YES ||
+		config->watchdog_accepted != VOUCH_YES);
+}
+
 const struct vouch_fence_doubt *
 vouch__fence_doubt_next(const struct vouch_config *config,
 			const struct vouch_fence_devices *devices, uint32_t *at)

@@ -10,6 +10,15 @@
 #include "cluster/cluster.h"
 #include "summary/summary.h"
 
+#define VOUCH_UNPOWERED                                                        \
+	"fence device of %s loses power with its node, so the failover after " \
+	"a power failure waits for an operator"
+#define VOUCH_UNPOWERED_FIX "Add a watchdog as the fallback: see fencing.md."
+#define VOUCH_NO_CLOCK                                                         \
+	"%s has no hardware clock (/sys/class/rtc/rtc0). With two members, a " \
+	"paused virtual machine can need that clock to avoid split brain"
+#define VOUCH_NO_CLOCK_FIX "Give a VM a hardware clock that follows its host."
+
 struct vouch_obstacle_description {
 	char what[VOUCH_SENTENCE_SIZE]; /* no capital first, no full stop */
 	char type[VOUCH_COMMAND_SIZE];
@@ -25,6 +34,11 @@ int vouch__obstacle_stops(const struct vouch_obstacle *obstacle);
 
 /* Returns true if Pacemaker must leave the resource alone. */
 int vouch__obstacle_suspends(const struct vouch_obstacle *obstacle);
+
+/* Returns true if no device lists the node, and no accepted watchdog helps. */
+int vouch__lacks_fence_device(const struct vouch_config *config,
+			      const struct vouch_setup *setup,
+			      const char *node);
 
 /* Returns the first doubt at or after *at that the operator has not settled, or
  * NULL. Advances *at past it. */

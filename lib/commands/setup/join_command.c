@@ -163,6 +163,7 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 				    "the primary is %s, not %s. Run on this "
 				    "node: vouch join %s",
 				    it->holder, source->name, it->holder);
+	VOUCH_TRY(setup_hosts_check(it));
 	VOUCH_TRY(geteuid() == 0
 			  ? token_take(it, &it->error)
 			  : vouch__privilege_borrow(it->config, token_take, it,

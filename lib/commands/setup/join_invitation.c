@@ -489,13 +489,18 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 				    from->name, it->holder, again);
 	memcpy(why, it->error.text, sizeof(why));
 	setup_firewall_command(from->port, command);
+	if (strstr(why, "timeout expired") || strstr(why, "No route") ||
+	    strstr(why, "Permission denied"))
+		again = NULL;
 	if (code != VOUCH_OK)
 		return vouch__error_set(
 			&it->error, code,
 			"could not fetch the join parameters from %s: %.200s. "
-			"Check that '%s' succeeds on that node. If a firewall "
-			"blocks the port, run on %s: %s",
-			from->name, why, again, from->name, command);
+			"%s, run on %s: %s",
+			from->name, why,
+			again ? "To check that server"
+			      : "If a firewall makes the port unreachable",
+			from->name, again ? again : command);
 	it->invitation = json_tokener_parse(text);
 	free(text);
 	if (setup_invitation_text(it, "programs")[0] != '\0')

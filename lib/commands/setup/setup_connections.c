@@ -7,6 +7,7 @@
 
 #include "cluster/connections.h"
 #include "commands/members.h"
+#include "common/os/ping.h"
 
 /* The other nodes are assumed to have the same firewall as this node. */
 void setup_firewall_command(uint16_t port, char command[VOUCH_TEXT_SIZE])
@@ -80,6 +81,7 @@ static int is_blocked(const struct setup_run *it,
 		      uint32_t to)
 {
 	const char result = test->results[from][to];
+	char list[VOUCH_IPS_SIZE] = "";
 	int is_up = test->is_online[to];
 
 	for (uint32_t i = 0; i < test->count; i++)
@@ -87,7 +89,9 @@ static int is_blocked(const struct setup_run *it,
 	return result == VOUCH_CONNECTION_REJECTED ||
 	       (result == VOUCH_CONNECTION_UNANSWERED && is_up) ||
 	       (result == VOUCH_CONNECTION_REFUSED && to == it->here &&
-		test->results[to][to] == VOUCH_CONNECTION_ACCEPTED);
+		test->results[to][to] == VOUCH_CONNECTION_ACCEPTED &&
+		vouch__addresses_add(test->members[to].host, 0, list) ==
+			VOUCH_NO);
 }
 
 /* Reports the connections to one member. Returns true if one is blocked. A join

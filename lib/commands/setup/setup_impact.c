@@ -322,6 +322,7 @@ enum vouch_error_code setup_impact_begin(void *state)
 	VOUCH_TRY(vouch__managers_check(it->config, &it->error));
 	VOUCH_TRY(resources_check(it));
 	VOUCH_TRY(inventory_await(it));
+	setup_fencing_name(it);
 	if (!setup_is_first(it) && !it->source.port &&
 	    setup_is_due(it, setup_hand_over_is_due))
 		primary_name(it);

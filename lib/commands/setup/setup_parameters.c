@@ -6,7 +6,7 @@
 #include <netdb.h>
 #include <pwd.h>
 
-#include "common/config.h"
+#include "common/os/ping.h"
 #include "common/privilege.h"
 #include "engines/postgresql/health/health.h"
 
@@ -162,31 +162,55 @@ static enum vouch_error_code server_choose(struct setup_run *it,
 	return VOUCH_OK;
 }
 
-/* Members get addresses, because no deadline bounds the lookup of a name.
- * Debian gives a machine's own name the address 127.0.1.1, which no other node
- * can reach. */
-static int address_find(const char *host, char address[VOUCH_HOST_SIZE])
+/* Members get addresses, because no deadline bounds the lookup of a name. */
+static int address_find(const char *host, char address[VOUCH_IPS_SIZE])
 {
-	struct addrinfo *found;
-	int is_good = 0;
+	address[0] = '\0';
+	(void)vouch__addresses_add(host, 0, address);
+	address[strcspn(address, ",")] = '\0';
+	return address[0] != '\0';
+}
 
-	if (getaddrinfo(host, NULL, NULL, &found) != 0)
-		return 0;
-	for (const struct addrinfo *at = found; at && !is_good;
-	     at = at->ai_next)
-		is_good = getnameinfo(at->ai_addr, at->ai_addrlen, address,
-				      VOUCH_HOST_SIZE, NULL, 0,
-				      NI_NUMERICHOST) == 0 &&
-			  !vouch__starts_with(address, "127.") &&
-			  strcmp(address, "::1") != 0;
-	freeaddrinfo(found);
-	return is_good;
+/* Debian gives a machine's own name the address 127.0.1.1. That is harmless. */
+enum vouch_error_code setup_hosts_check(struct setup_run *it)
+{
+	char ip[VOUCH_IPS_SIZE] = "", fix[4 * VOUCH_HOST_SIZE] = "";
+
+	VOUCH_EACH (member, it->config->members, it->config->member_count) {
+		const char *host = member->host;
+		const enum vouch_answer lo = vouch__addresses_add(host, 0, ip);
+		const uint32_t at = setup_node_find(it, member->name);
+		const int is_name = !vouch__consists_of(host, "0123456789.:") &&
+				    strcmp(host, "localhost") != 0;
+
+		if (lo == VOUCH_NO ||
+		    (lo == VOUCH_YES && at == it->site.self &&
+		     (is_name || it->config->member_count == 1)))
+			continue;
+		if (it->epoch == 0)
+			VOUCH_PRINT(fix, ". To use Corosync's addresses, omit "
+					 "members, and run: vouch setup");
+		else if (is_name && at < it->site.node_count &&
+			 address_find(it->site.nodes[at].host, ip))
+			VOUCH_PRINT(fix,
+				    ". To use Corosync's address, run on this "
+				    "node: sed -Ei -e "
+				    "'/^(127|::1)/s/\\s%s(\\s|$)/ /' -e '$a "
+				    "%.45s %s' /etc/hosts",
+				    host, ip, host);
+		return setup_reject(it, "on this node, member address %s %s%s",
+				    host,
+				    lo == VOUCH_YES ? "is a loopback address"
+						    : "does not resolve",
+				    fix);
+	}
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
 {
 	char list[VOUCH_NODES_MAX * (sizeof(struct vouch_site_node) + 16)] = "";
-	char address[VOUCH_HOST_SIZE], suffix[8] = "";
+	char address[VOUCH_IPS_SIZE], suffix[8] = "";
 
 	if (port != 5432)
 		VOUCH_PRINT(suffix, ":%u", port);
@@ -215,13 +239,16 @@ static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
 static int is_local(const char *host)
 {
 	struct addrinfo *found;
-	int fd, is_bound;
+	int is_bound = 0;
 
 	if (getaddrinfo(host, NULL, NULL, &found) != 0)
 		return 0;
-	fd = socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	is_bound = bind(fd, found->ai_addr, found->ai_addrlen) == 0;
-	(void)close(fd);
+	for (const struct addrinfo *at = found; at; at = at->ai_next) {
+		int fd = socket(at->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+		is_bound |= bind(fd, at->ai_addr, at->ai_addrlen) == 0;
+		(void)close(fd);
+	}
 	freeaddrinfo(found);
 	return is_bound;
 }
@@ -230,7 +257,6 @@ static enum vouch_error_code members_check(struct setup_run *it,
 					   const struct vouch_pg_server *server)
 {
 	const struct vouch_member *self = &it->config->members[it->here];
-	VOUCH_OWNED_TEXT(lines) = NULL;
 
 	for (uint32_t i = 0; i < it->config->member_count; i++)
 		if (setup_node_find(it, it->config->members[i].name) ==
@@ -240,6 +266,7 @@ static enum vouch_error_code members_check(struct setup_run *it,
 				"parameter 'members': %s is not a node of this "
 				"cluster. To list the nodes, run: crm_node -l",
 				it->config->members[i].name);
+	VOUCH_TRY(setup_hosts_check(it));
 	if (!is_local(self->host))
 		return setup_reject(
 			it,
@@ -260,9 +287,6 @@ static enum vouch_error_code members_check(struct setup_run *it,
 			"parameter 'bindir' does not match the running "
 			"server, whose binaries are in %s",
 			server->bindir);
-	lines = vouch__pg_access_lines(it->config, &it->error);
-	if (!lines)
-		return it->error.code;
 	return vouch__pg_cluster_names_check(it->config, &it->error);
 }
 
@@ -305,6 +329,7 @@ enum vouch_error_code setup_choose(struct setup_run *it)
 	VOUCH_TRY(user_become(it));
 	VOUCH_TRY(server_choose(it, &server));
 	VOUCH_TRY(server_put(it, &server));
+	VOUCH_TRY(found_put(it, "watchdog", setup_has_sbd(it) ? "accept" : ""));
 	VOUCH_TRY(setup_configure(it));
 	VOUCH_TRY(vouch__pg_programs_check(it->config, &it->error));
 	VOUCH_TRY(members_check(it, &server));

@@ -137,6 +137,8 @@ struct vouch_progress_wait setup_wait(const struct setup_run *it, long minutes);
 /* Makes the call for a command within a step. It reports no progress. */
 void setup_call_nest(const struct setup_run *it, struct vouch_call *nested);
 int setup_can_fence(const struct setup_run *it);
+int setup_has_sbd(const struct setup_run *it);
+void setup_fencing_name(struct setup_run *it);
 /* Warns of a gap in the fencing, and refuses without --without-fencing. */
 enum vouch_error_code setup_fencing_check(struct setup_run *it);
 
@@ -144,6 +146,7 @@ enum vouch_error_code setup_fencing_check(struct setup_run *it);
 
 enum vouch_error_code setup_choose(struct setup_run *it);
 enum vouch_error_code setup_choice_complete(struct setup_run *it);
+enum vouch_error_code setup_hosts_check(struct setup_run *it);
 /* Returns false if the passfile has no password for the members' role. */
 int setup_password_read(const struct setup_run *it,
 			char password[VOUCH_PG_PASSWORD_SIZE]);

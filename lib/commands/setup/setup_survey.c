@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 
 #include "commands/members.h"
-#include "common/config.h"
+#include "common/host.h"
 #include "common/privilege.h"
 #include "records/authority/cluster_records.h"
 #include "summary/obstacle_text.h"
@@ -331,25 +331,42 @@ int setup_can_fence(const struct setup_run *it)
 		it->fencing.watchdog == VOUCH_YES);
 }
 
-static void unfenced_find(const struct setup_run *it,
-			  struct vouch_name_list *names)
+int setup_has_sbd(const struct setup_run *it)
 {
-	const struct vouch_setup *fencing = &it->fencing;
+	return it->fencing.watchdog == VOUCH_YES ||
+	       it->fencing.devices.timer == VOUCH_YES;
+}
 
-	if (fencing->fence_hosts_told != VOUCH_YES ||
-	    (fencing->watchdog == VOUCH_YES &&
-	     it->config->watchdog_accepted == VOUCH_YES))
+/* Adds to the plan what a failover relies on, and what would prevent it. */
+void setup_fencing_name(struct setup_run *it)
+{
+	int64_t clocks[3];
+
+	vouch__clocks_read(clocks);
+	if (it->config->member_count == 2 && clocks[2] == 0)
+		impact_warns(&it->impact,
+			     "Node " VOUCH_NO_CLOCK ". " VOUCH_NO_CLOCK_FIX,
+			     it->config->node);
+	if (it->has_joined || (!setup_is_first(it) && !it->source.port))
 		return;
-	for (uint32_t i = 0; i < it->config->member_count; i++) {
-		const char *name = it->config->members[i].name;
-		uint32_t at = 0;
-
-		while (at < fencing->fence_host_count &&
-		       strcmp(fencing->fence_hosts[at], name) != 0)
-			at++;
-		if (at == fencing->fence_host_count)
-			vouch__name_list_add(names, name);
-	}
+	if (it->fencing.devices.unpowered[0] != '\0')
+		impact_warns(&it->impact,
+			     "The " VOUCH_UNPOWERED ". " VOUCH_UNPOWERED_FIX,
+			     it->fencing.devices.unpowered);
+	if (setup_has_sbd(it) && it->config->watchdog_accepted != VOUCH_YES)
+		impact_warns(&it->impact, "With SBD, vouch accepts no fencing "
+					  "as proof without watchdog=accept.");
+	else if (setup_has_sbd(it) && !it->source.port)
+		impact_changes(
+			&it->impact, VOUCH_ITEM_SETTING, "watchdog",
+			"vouch sets watchdog=accept, and trusts SBD to reset a "
+			"lost node in time. If the watchdog fails, the old "
+			"primary can serve outdated reads, keep its virtual "
+			"IP, and acknowledge %scommits that are lost. To "
+			"decline, add watchdog=refuse.",
+			it->config->k > 0 && it->config->loads_module
+				? "asynchronous "
+				: "");
 }
 
 static void gap_print(const struct setup_run *it, const char *gap,
@@ -384,7 +401,10 @@ enum vouch_error_code setup_fencing_check(struct setup_run *it)
 	const struct vouch_fence_doubt *doubt =
 		vouch__fence_doubt_next(it->config, &it->fencing.devices, &at);
 
-	unfenced_find(it, &unfenced);
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		if (vouch__lacks_fence_device(it->config, &it->fencing,
+					      member->name))
+			vouch__name_list_add(&unfenced, member->name);
 	vouch__name_list_join(&unfenced, "and", names);
 	if (unfenced.count > 0)
 		VOUCH_PRINT(gap, "Pacemaker has no fence device for %s", names);

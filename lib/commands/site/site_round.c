@@ -591,14 +591,15 @@ char *site_access_lines(const struct vouch_config *config,
 }
 
 /* Once for each list of nodes: afterwards the lines are the administrator's to
- * change. */
+ * change. Earlier releases wrote only the lines before the comment. */
 static enum vouch_error_code entry_keep(struct site_run *it,
 					struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_pg_seen, server);
 	VOUCH_OWNED_TEXT(lines) = site_access_lines(it->config, error);
 	enum vouch_error_code code = lines ? VOUCH_OK : error->code;
-	const uint32_t sum = lines ? vouch__crc32c(0, lines, strlen(lines)) : 0;
+	const uint32_t sum =
+		lines ? vouch__crc32c(0, lines, strcspn(lines, "#")) : 0;
 
 	if (lines && sum != it->view.seen.access) {
 		vouch__pg_setup_inspect(it->config, site_soon(), server);

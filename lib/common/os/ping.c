@@ -88,3 +88,34 @@ enum vouch_error_code vouch__ping(const char *addresses,
 	}
 	return code;
 }
+
+enum vouch_answer vouch__addresses_add(const char *host, int as_source,
+				       char list[VOUCH_IPS_SIZE])
+{
+	const struct addrinfo wanted = { .ai_socktype = SOCK_DGRAM };
+	enum vouch_answer has_loopback = VOUCH_NO;
+	struct addrinfo *found;
+
+	if (getaddrinfo(host, "5432", &wanted, &found) != 0)
+		return VOUCH_UNKNOWN;
+	for (struct addrinfo *at = found; at; at = at->ai_next) {
+		int fd = socket(at->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+		char ip[VOUCH_HOST_SIZE] = "";
+
+		/* With UDP, connect() selects a route, and sends nothing. */
+		if (!as_source ||
+		    (connect(fd, at->ai_addr, at->ai_addrlen) == 0 &&
+		     getsockname(fd, at->ai_addr, &at->ai_addrlen) == 0))
+			(void)getnameinfo(at->ai_addr, at->ai_addrlen, ip,
+					  sizeof(ip), NULL, 0, NI_NUMERICHOST);
+		(void)close(fd);
+		if (vouch__starts_with(ip, "127.") || strcmp(ip, "::1") == 0)
+			has_loopback = VOUCH_YES;
+		else if (ip[0] && !strchr(ip, '%') &&
+			 !vouch__list_has(list, ",", ip) &&
+			 strlen(list) + sizeof(ip) < VOUCH_IPS_SIZE)
+			vouch__append(list, VOUCH_IPS_SIZE, ",", "%s", ip);
+	}
+	freeaddrinfo(found);
+	return has_loopback;
+}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* Tests whether this machine reaches other hosts. */
+/* Finds out whether, and at which addresses, this machine reaches hosts. */
 #ifndef VOUCH_COMMON_OS_PING_H
 #define VOUCH_COMMON_OS_PING_H
 
@@ -10,5 +10,12 @@
  * must accept or refuse a TCP connection. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__ping(const char *addresses,
 						   struct vouch_error *error);
+
+/* Adds to a list with commas the host's addresses that other nodes can reach,
+ * or with `as_source` those from which this node connects to the host. Returns
+ * whether there is also a loopback address, or UNKNOWN for an unknown host. */
+enum { VOUCH_IPS_SIZE = 2048 };
+enum vouch_answer vouch__addresses_add(const char *host, int as_source,
+				       char list[VOUCH_IPS_SIZE]);
 
 #endif

@@ -73,16 +73,8 @@ int detect_no_fence_device(struct detection *it)
 	    "pcs stonith create fence-%s fence_ipmilan pcmk_host_list=%s "
 	    "ip=... username=... password_script=...",
 	    snapshot->config->node, snapshot->config->node);
-	return snapshot->setup.fence_devices == 0;
-}
-
-static int is_fenced_by_name(const struct vouch_setup *setup, const char *name)
-{
-	for (uint32_t i = 0; i < setup->fence_host_count; i++) {
-		if (strcmp(setup->fence_hosts[i], name) == 0)
-			return 1;
-	}
-	return 0;
+	return snapshot->setup.fence_devices == 0 &&
+	       snapshot->setup.watchdog != VOUCH_YES;
 }
 
 /* The failure of a member that no device can fence is never proven. */
@@ -92,8 +84,8 @@ int detect_unlisted_member(struct detection *it)
 	const char *name = it->name;
 
 	if (snapshot->setup.fence_devices == 0 ||
-	    snapshot->setup.fence_hosts_told != VOUCH_YES ||
-	    is_fenced_by_name(&snapshot->setup, name))
+	    !vouch__lacks_fence_device(snapshot->config, &snapshot->setup,
+				       name))
 		return NOT_FOUND;
 	say(it,
 	    "no fence device lists %s, so vouch could not prove that this "
@@ -182,6 +174,24 @@ int detect_watchdog(struct detection *it)
 	    name, snapshot->config->name);
 	return snapshot->setup.watchdog == VOUCH_UNKNOWN ? UNDETERMINED
 							 : !accepted;
+}
+
+int detect_unpowered_device(struct detection *it)
+{
+	if (it->snapshot->setup.devices.unpowered[0] == '\0')
+		return NOT_FOUND;
+	say(it, "the " VOUCH_UNPOWERED, it->snapshot->setup.devices.unpowered);
+	fix(it, VOUCH_UNPOWERED_FIX);
+	return FOUND;
+}
+
+int detect_no_hardware_clock(struct detection *it)
+{
+	if (it->snapshot->config->member_count != 2 || it->snapshot->clocks[2])
+		return NOT_FOUND;
+	say(it, VOUCH_NO_CLOCK, it->snapshot->config->node);
+	fix(it, VOUCH_NO_CLOCK_FIX);
+	return FOUND;
 }
 
 int detect_no_startup_fencing(struct detection *it)

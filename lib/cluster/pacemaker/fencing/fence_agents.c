@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "cluster/pacemaker/fencing/fencer.h"
 
-#define POWER(name_) { .name = (name_), .class = VOUCH_FENCE_CLASS_POWER }
+#define ON_NODE .needs_node_power = 1
+#define POWER(...) { .class = VOUCH_FENCE_CLASS_POWER, .name = __VA_ARGS__ }
 #define POWER_UNLESS(name_, parameter, value_)                                 \
 	{ .name = (name_),                                                     \
 	  .class = VOUCH_FENCE_CLASS_POWER,                                    \
@@ -15,33 +16,32 @@
 #define POWER_OF_THE_KNOWN(name) POWER_UNLESS(name, "missing_as_off", NULL)
 
 /* With method=cycle it sends a reset, and does not look what becomes of it. */
-#define POWER_UNLESS_CYCLED(name_)                                             \
-	{ .name = (name_),                                                     \
-	  .class = VOUCH_FENCE_CLASS_POWER,                                    \
+#define POWER_UNLESS_CYCLED(...)                                               \
+	{ .class = VOUCH_FENCE_CLASS_POWER,                                    \
 	  .weak = VOUCH_FENCE_WEAK_RESET,                                      \
 	  .parameters = { "method" },                                          \
-	  .value = "cycle" }
+	  .value = "cycle",                                                    \
+	  .name = __VA_ARGS__ }
 
 /* It sends "off" or a reset, and does not look what becomes of it. */
-#define REQUEST(name_)                                                         \
-	{ .name = (name_), .habit = VOUCH_FENCE_HABIT_EARLY }
+#define REQUEST(...) { .habit = VOUCH_FENCE_HABIT_EARLY, .name = __VA_ARGS__ }
 /* It calls each machine "off" that its device does not know. */
 #define POWER_OF_ANY(name_)                                                    \
 	{ .name = (name_), .habit = VOUCH_FENCE_HABIT_MISSING }
 
 static const struct vouch_fence_agent agents[] = {
 	/* fence-agents: power switches, management boards, chassis */
-	POWER("fence_alom"),
-	POWER_UNLESS_CYCLED("fence_amt"),
-	POWER_UNLESS_CYCLED("fence_amt_ws"),
+	POWER("fence_alom", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_amt", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_amt_ws", ON_NODE),
 	POWER("fence_apc"),
 	POWER("fence_apc_snmp"),
 	POWER_OF_THE_KNOWN("fence_bladecenter"),
 	POWER("fence_cdu"),
 	POWER_OF_THE_KNOWN("fence_cisco_ucs"),
 	POWER("fence_cyberpower_ssh"),
-	POWER("fence_drac"),
-	POWER("fence_drac5"),
+	POWER("fence_drac", ON_NODE),
+	POWER("fence_drac5", ON_NODE),
 	POWER("fence_eaton_snmp"),
 	POWER("fence_eaton_ssh"),
 	POWER("fence_emerson"),
@@ -51,24 +51,24 @@ static const struct vouch_fence_agent agents[] = {
 	POWER_OF_THE_KNOWN("fence_hpblade"),
 	POWER("fence_ibmblade"),
 	POWER("fence_ibmz"),
-	POWER_UNLESS_CYCLED("fence_idrac"),
-	POWER("fence_ilo"),
-	POWER("fence_ilo2"),
-	POWER_UNLESS_CYCLED("fence_ilo3"),
-	POWER_UNLESS_CYCLED("fence_ilo3_ssh"),
-	POWER_UNLESS_CYCLED("fence_ilo4"),
-	POWER_UNLESS_CYCLED("fence_ilo4_ssh"),
-	POWER_UNLESS_CYCLED("fence_ilo5"),
-	POWER_UNLESS_CYCLED("fence_ilo5_ssh"),
+	POWER_UNLESS_CYCLED("fence_idrac", ON_NODE),
+	POWER("fence_ilo", ON_NODE),
+	POWER("fence_ilo2", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo3", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo3_ssh", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo4", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo4_ssh", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo5", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo5_ssh", ON_NODE),
 	POWER("fence_ilo_moonshot"),
-	POWER("fence_ilo_mp"),
-	POWER_UNLESS_CYCLED("fence_ilo_ssh"),
-	POWER_UNLESS_CYCLED("fence_imm"),
+	POWER("fence_ilo_mp", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ilo_ssh", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_imm", ON_NODE),
 	POWER("fence_intelmodular"),
 	POWER("fence_ipdu"),
-	POWER_UNLESS_CYCLED("fence_ipmilan"),
-	POWER_UNLESS_CYCLED("fence_ipmilanplus"),
-	POWER("fence_ironic"),
+	POWER_UNLESS_CYCLED("fence_ipmilan", ON_NODE),
+	POWER_UNLESS_CYCLED("fence_ipmilanplus", ON_NODE),
+	POWER("fence_ironic", ON_NODE),
 	POWER("fence_lindypdu"),
 	POWER("fence_lpar"),
 	POWER("fence_netio"),
@@ -77,9 +77,9 @@ static const struct vouch_fence_agent agents[] = {
 	POWER("fence_raritan_px3"),
 	/* For so long it holds the reset line. */
 	POWER_UNLESS("fence_rcd_serial", "power_wait", "0"),
-	POWER("fence_redfish"),
-	POWER("fence_rsa"),
-	POWER("fence_rsb"),
+	POWER("fence_redfish", ON_NODE),
+	POWER("fence_rsa", ON_NODE),
+	POWER("fence_rsb", ON_NODE),
 	POWER("fence_shelly_gen2"),
 	POWER("fence_skalar"),
 	POWER("fence_tripplite_snmp"),
@@ -119,7 +119,7 @@ static const struct vouch_fence_agent agents[] = {
 	POWER_OF_ANY("fence_zvm"),
 	POWER_OF_ANY("fence_zvmip"),
 	/* ... the crash kernel of the machine itself reports */
-	POWER("fence_kdump"),
+	POWER("fence_kdump", ON_NODE),
 	/* ... storage and switch ports */
 	RUNNING("fence_aws_vpc_net"),
 	RUNNING("fence_brocade"),
@@ -141,21 +141,21 @@ static const struct vouch_fence_agent agents[] = {
 	TIMER("fence_sbd"),
 	TIMER("fence_watchdog"),
 	/* cluster-glue: programs */
-	REQUEST("external/drac5"),
+	REQUEST("external/drac5", ON_NODE),
 	REQUEST("external/dracmc-telnet"),
 	POWER_UNLESS("external/ec2", "unknown_are_stopped", "1"),
 	REQUEST("external/hetzner"),
 	REQUEST("external/hmchttp"),
-	REQUEST("external/ibmrsa"),
-	REQUEST("external/ibmrsa-telnet"),
-	REQUEST("external/ipmi"),
+	REQUEST("external/ibmrsa", ON_NODE),
+	REQUEST("external/ibmrsa-telnet", ON_NODE),
+	REQUEST("external/ipmi", ON_NODE),
 	POWER("external/ippower9258"),
-	POWER("external/kdumpcheck"),
+	POWER("external/kdumpcheck", ON_NODE),
 	/* Asks the guest to restart, and does not wait for it. */
 	POWER_UNLESS("external/libvirt", "reset_method", "reboot"),
 	REQUEST("external/nut"),
 	REQUEST("external/rackpdu"),
-	REQUEST("external/riloe"),
+	REQUEST("external/riloe", ON_NODE),
 	RUNNING("external/ssh"),
 	POWER("external/vcenter"),
 	REQUEST("external/vmware"),
@@ -168,9 +168,9 @@ static const struct vouch_fence_agent agents[] = {
 	POWER("baytech"),
 	POWER("bladehpi"),
 	POWER("cyclades"),
-	REQUEST("drac3"),
+	REQUEST("drac3", ON_NODE),
 	REQUEST("ibmhmc"),
-	REQUEST("ipmilan"),
+	REQUEST("ipmilan", ON_NODE),
 	RUNNING("meatware"),
 	RUNNING("null"),
 	POWER("nw_rpc100s"),

@@ -267,6 +267,7 @@ int vouch__fence_device_read(const xmlNode *cib, const xmlNode *element,
 	if (known) {
 		device->class = known->class;
 		device->habit = known->habit;
+		device->needs_node_power = known->needs_node_power;
 	}
 	provides = vouch__resource_setting(cib, element, "provides").text;
 	if (provides && strcmp(provides, "unfencing") == 0)

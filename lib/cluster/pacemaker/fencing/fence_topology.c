@@ -183,25 +183,14 @@ static uint32_t level_best(const xmlNode *cib, const xmlNode *node,
 			vouch__fence_device_find(cib, id, &device);
 			if (!alone && device.by_reset)
 				device.class = VOUCH_FENCE_CLASS_POWER;
+			device.needs_node_power |= best->needs_node_power;
+			best->needs_node_power = device.needs_node_power;
 			if (count++ == 0 ||
 			    is_better(device.class, best->class))
 				*best = device;
 		}
 	}
 	return count;
-}
-
-static void level_inspect(const xmlNode *cib, const xmlNode *node,
-			  const xmlNode *level,
-			  struct vouch_fence_devices *devices)
-{
-	struct vouch_fence_device best = { 0 };
-	uint32_t count = level_best(cib, node, level, 1, &best);
-
-	if (count > 1)
-		(void)level_best(cib, node, level, 0, &best);
-	if (count > 0)
-		device_note(&best, devices);
 }
 
 /* The fencer does not use a device that is to be stopped, nor its own for
@@ -218,30 +207,58 @@ static int is_disabled(const xmlNode *cib,
 		vouch__cib_watchdog_read(cib) == VOUCH_NO);
 }
 
-/* Any one of them may be the one that is used. */
-static void resources_inspect(const xmlNode *cib, const char *name,
-			      struct vouch_fence_devices *devices)
+/* The functions return when the node can be fenced: while POWERED or ALWAYS. */
+enum { POWERED = 1, ALWAYS = 2 };
+
+static int level_inspect(const xmlNode *cib, const xmlNode *node,
+			 const xmlNode *level,
+			 struct vouch_fence_devices *devices)
 {
+	struct vouch_fence_device best = { 0 };
+	uint32_t count = level_best(cib, node, level, 1, &best);
+
+	if (count > 1)
+		(void)level_best(cib, node, level, 0, &best);
+	if (count > 0)
+		device_note(&best, devices);
+	if (best.element ? is_disabled(cib, &best)
+			 : vouch__cib_watchdog_read(cib) != VOUCH_YES)
+		return 0;
+	return best.needs_node_power ? POWERED : ALWAYS;
+}
+
+/* Any one of them may be used. So may the watchdog, without a resource. */
+static int resources_inspect(const xmlNode *cib, const char *name,
+			     struct vouch_fence_devices *devices)
+{
+	int ways = ALWAYS * (vouch__cib_watchdog_read(cib) == VOUCH_YES &&
+			     !vouch__resource_find(cib, "watchdog"));
 	const xmlNode *element = NULL;
 	struct vouch_fence_device device;
 
 	while ((element = vouch__resource_next(cib, element)) != NULL) {
-		if (vouch__fence_device_read(cib, element, &device) &&
-		    !is_disabled(cib, &device) &&
-		    (!name || vouch__fence_device_reaches(cib, &device, name)))
-			device_note(&device, devices);
+		if (!vouch__fence_device_read(cib, element, &device) ||
+		    is_disabled(cib, &device) ||
+		    (name && !vouch__fence_device_reaches(cib, &device, name)))
+			continue;
+		device_note(&device, devices);
+		ways |= device.needs_node_power ? POWERED : ALWAYS;
 	}
+	return ways;
 }
 
 static void node_inspect(const xmlNode *cib, const xmlNode *node,
 			 struct vouch_fence_devices *devices)
 {
 	const xmlNode *level = vouch__level_first(cib, node);
+	const char *name = vouch__xml_text(node, "uname");
+	int ways = level ? 0 : resources_inspect(cib, name, devices);
 
-	if (!level)
-		resources_inspect(cib, vouch__xml_text(node, "uname"), devices);
 	for (; level; level = vouch__level_next(cib, level, node))
-		level_inspect(cib, node, level, devices);
+		ways |= level_inspect(cib, node, level, devices);
+	if (ways == POWERED && name)
+		vouch__append(devices->unpowered, sizeof(devices->unpowered),
+			      ", ", "%s", VOUCH_HARMLESS(name));
 }
 
 void vouch__cib_devices_read(const xmlNode *cib,
@@ -253,7 +270,7 @@ void vouch__cib_devices_read(const xmlNode *cib,
 	memset(devices, 0, sizeof(*devices));
 	devices->timer = VOUCH_NO;
 	if (!node)
-		resources_inspect(cib, NULL, devices);
+		(void)resources_inspect(cib, NULL, devices);
 	for (; node; node = vouch__xml_next(node, "node")) {
 		const char *type = vouch__xml_text(node, "type");
 

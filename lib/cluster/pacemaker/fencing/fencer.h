@@ -56,6 +56,7 @@ struct vouch_fence_agent {
 	enum vouch_fence_weak weak;
 	const char *parameters[VOUCH_FENCE_PARAMETERS_MAX]; /* NULL: none */
 	const char *value;
+	int needs_node_power; /* as a management board does */
 };
 
 /* NULL: it is not in the table. */
@@ -75,6 +76,7 @@ struct vouch_fence_device {
 	/* 1: so it is only where the fencer asks it for a reset. Of several
 	 * devices in one level it never does: it turns all off, then on. */
 	int by_reset;
+	int needs_node_power;
 };
 
 /* Is it configured as one, by itself or by its template? */

@@ -5,6 +5,7 @@
 #include <sys/statvfs.h>
 
 #include "common/file_system.h"
+#include "common/os/ping.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -348,21 +349,29 @@ enum {
 	HAS_DATABASE
 };
 
+/* This node connects to its own name, and the others to its outside address. */
 static int listens_to_members(const struct vouch_config *config)
 {
 	const struct vouch_member *self =
 		vouch__config_member(config, config->node);
-	char port[8];
+	char port[8], outside[VOUCH_IPS_SIZE] = "";
 	const char *const keys[] = {
 		"host",	      "port", "user", "dbname", "connect_timeout",
 		"gssencmode", NULL
 	};
-	const char *const values[] = {
+	const char *values[] = {
 		self->host, port, config->repl_user, config->database, "30",
 		"disable",  NULL
 	};
 
 	VOUCH_PRINT(port, "%u", self->port);
+	if (PQpingParams(keys, values, 0) == PQPING_NO_RESPONSE)
+		return 0;
+	if (vouch__addresses_add(self->host, 0, outside) == VOUCH_NO)
+		return 1;
+	VOUCH_EACH (other, config->members, config->member_count)
+		(void)vouch__addresses_add(other->host, 1, outside);
+	values[0] = outside[0] ? outside : self->host;
 	return PQpingParams(keys, values, 0) != PQPING_NO_RESPONSE;
 }
 

@@ -1,53 +1,55 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The two roles, their lines in pg_hba.conf, and their passwords (P6-O2). */
-#include <netdb.h>
 #include <time.h>
 
+#include "common/os/ping.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
 
-static int member_lines(const struct vouch_config *config, const char *host,
+static void lines_write(const struct vouch_config *config, char *list,
 			FILE *out)
 {
-	const struct addrinfo wanted = { .ai_socktype = SOCK_STREAM };
 	const char *kind =
 		strcmp(config->sslmode, "require") == 0 ||
 				vouch__starts_with(config->sslmode, "verify")
 			? "hostssl"
 			: "host";
-	struct addrinfo *found;
 
-	if (getaddrinfo(host, NULL, &wanted, &found) != 0)
-		return 0;
-	for (const struct addrinfo *at = found; at; at = at->ai_next) {
-		char address[NI_MAXHOST];
-
-		if (getnameinfo(at->ai_addr, at->ai_addrlen, address,
-				sizeof(address), NULL, 0, NI_NUMERICHOST) == 0)
-			(void)fprintf(out,
-				      "%s \"%s\",template1,replication "
-				      "\"%s\"," VOUCH_PG_JOIN_ROLE
-				      " %s/%d scram-sha-256\n",
-				      kind, config->database, config->repl_user,
-				      address,
-				      at->ai_family == AF_INET6 ? 128 : 32);
-	}
-	freeaddrinfo(found);
-	return 1;
+	for (const char *ip; (ip = strsep(&list, ",")) && ip[0] != '\0';)
+		(void)fprintf(out,
+			      "%s \"%s\",template1,replication "
+			      "\"%s\"," VOUCH_PG_JOIN_ROLE
+			      " %s/%d scram-sha-256\n",
+			      kind, config->database, config->repl_user, ip,
+			      strchr(ip, ':') ? 128 : 32);
 }
 
 char *vouch__pg_access_lines(const struct vouch_config *config,
 			     struct vouch_error *error)
 {
-	char *text = NULL;
+	char *text = NULL, own[VOUCH_IPS_SIZE] = "127.0.0.1,::1";
 	size_t size;
-	uint32_t at = 0;
+	uint32_t at = 0, names = 0;
 	FILE *out = open_memstream(&text, &size);
 
-	while (out && at < config->member_count &&
-	       member_lines(config, config->members[at].host, out))
-		at++;
+	for (; out && at < config->member_count; at++) {
+		const char *host = config->members[at].host;
+		char list[VOUCH_IPS_SIZE] = "";
+
+		if (vouch__addresses_add(host, 0, list) == VOUCH_UNKNOWN)
+			break;
+		names += strcmp(list, host) != 0;
+		lines_write(config, list, out);
+		(void)vouch__addresses_add(host, 1, own);
+	}
+	/* The joining nodes copy these lines, and may resolve names otherwise.
+	 */
+	if (names > 0) {
+		(void)fputs("# If a node's own name is a loopback address:\n",
+			    out);
+		lines_write(config, own, out);
+	}
 	if (!out || fclose(out) != 0)
 		(void)VOUCH_NO_MEMORY(error);
 	else if (at < config->member_count)
