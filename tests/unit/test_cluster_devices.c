@@ -93,6 +93,67 @@ static void check(const struct device_case *cases, size_t count)
 }
 #define CHECK(cases) check(cases, sizeof(cases) / sizeof((cases)[0]))
 
+#define PDU DEVICE("pdu", "fence_apc", "")
+#define OF_N1(index, devices) LEVEL("target=\"n1\"", index, devices)
+#define STOPPED                                                                \
+	"<meta_attributes id=\"m\"><nvpair id=\"n\" name=\"target-role\" "     \
+	"value=\"Stopped\"/></meta_attributes>"
+
+static void a_board_loses_power_with_its_node(void **state)
+{
+	static const struct {
+		const char *watchdog_timeout, *resources, *levels, *unpowered;
+	} cases[] = {
+		{ "0", "", "", "" },
+		{ "0", IPMI, "", "n1, n2" },
+		{ "0", IPMI DEVICE("ilo", "fence_redfish", ""), "", "n1, n2" },
+		{ "0", PDU, "", "" },
+		{ "0", DEVICE("vm", "fence_virsh", ""), "", "" },
+		{ "0", DEVICE("cloud", "fence_aws", ""), "", "" },
+		{ "0", IPMI PDU, "", "" },
+		{ "0", IPMI SBD, "", "" },
+		{ "0", IPMI DEVICE("pdu", "fence_apc", WITH("pcmk_host_list", "n1")),
+		  "", "n2" },
+		{ "0", IPMI PDU, OF_N1("1", "ipmi"), "n1" },
+		{ "0", IPMI PDU, OF_N1("1", "ipmi") OF_N1("2", "pdu"), "" },
+		{ "0", IPMI PDU, OF_N1("1", "pdu,ipmi"), "n1" },
+		{ "0", IPMI PDU, OF_N1("1", "ipmi") OF_N1("1", "pdu"), "n1" },
+		{ "0", IPMI DEVICE("pdu", "fence_apc", STOPPED),
+		  OF_N1("1", "ipmi") OF_N1("2", "pdu"), "n1, n2" },
+		{ "0", IPMI DEVICE("kdump", "fence_kdump", ""),
+		  OF_N1("1", "kdump") OF_N1("2", "ipmi"), "n1, n2" },
+		{ "0", IPMI, OF_N1("1", "ipmi") OF_N1("2", "watchdog"), "n1, n2" },
+		{ "10s", IPMI, "", "" },
+		{ "10s", IPMI, OF_N1("1", "ipmi"), "n1" },
+		{ "10s", IPMI, OF_N1("1", "ipmi") OF_N1("2", "watchdog"), "" },
+		{ "10s", IPMI DEVICE("watchdog", "fence_watchdog",
+				     WITH("pcmk_host_list", "n1")), "", "n2" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < VOUCH_COUNT(cases); i++) {
+		struct vouch_fence_devices devices;
+		char text[4096];
+		xmlDoc *document;
+
+		VOUCH_PRINT(text,
+			    "<cib><configuration><crm_config><cluster_property_set "
+			    "id=\"c\"><nvpair id=\"w\" name=\"stonith-watchdog-timeout\" "
+			    "value=\"%s\"/></cluster_property_set></crm_config><nodes>"
+			    "<node id=\"1\" uname=\"n1\"/><node id=\"2\" uname=\"n2\"/>"
+			    "</nodes><resources>%s</resources><fencing-topology>%s"
+			    "</fencing-topology></configuration></cib>",
+			    cases[i].watchdog_timeout, cases[i].resources,
+			    cases[i].levels);
+		document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
+		assert_non_null(document);
+		vouch__cib_devices_read(xmlDocGetRootElement(document), &devices);
+		xmlFreeDoc(document);
+		if (strcmp(devices.unpowered, cases[i].unpowered) != 0)
+			fail_msg("case %zu: '%s'", i, devices.unpowered);
+	}
+}
+
 static void a_device_that_leaves_the_node_running_is_named(void **state)
 {
 	static const struct device_case cases[] = {
@@ -553,6 +614,7 @@ int main(void)
 		cmocka_unit_test(a_cloud_that_is_not_waited_for_proves_nothing),
 		cmocka_unit_test(an_agent_that_never_waits_is_no_proof),
 		cmocka_unit_test(a_timer_is_one),
+		cmocka_unit_test(a_board_loses_power_with_its_node),
 		cmocka_unit_test(a_level_is_as_good_as_its_best_device),
 		cmocka_unit_test(a_device_for_other_nodes_does_no_harm),
 		cmocka_unit_test(more_doubts_than_fit_are_no_fewer),

@@ -295,6 +295,36 @@ static int warns(const char *id)
 	return 0;
 }
 
+static void boards_and_clocks_are_only_warnings(void **state)
+{
+	(void)facts_well(state);
+	facts.clocks[2] = 1000;
+	assert_int_equal(trouble(), 0);
+	assert_false(warns("fence-fallback") || warns("hardware-clock"));
+	facts.clocks[2] = 0;
+	VOUCH_COPY(facts.setup.devices.unpowered, "n1");
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("fence-fallback") && tells("fence-fallback", "n1"));
+	assert_true(warns("hardware-clock") && tells("hardware-clock", "n2"));
+	config.member_count = 3;
+	(void)trouble();
+	assert_false(warns("hardware-clock"));
+}
+
+static void an_accepted_watchdog_needs_no_device(void **state)
+{
+	(void)facts_well(state);
+	facts.setup.watchdog = VOUCH_YES;
+	facts.setup.fence_devices = facts.setup.fence_host_count = 1;
+	assert_int_equal(trouble(), 2);
+	config.watchdog_accepted = VOUCH_YES;
+	assert_int_equal(trouble(), 0);
+	facts.setup.fence_devices = facts.setup.fence_host_count = 0;
+	assert_int_equal(trouble(), 0);
+	facts.setup.watchdog = VOUCH_NO;
+	assert_int_equal(trouble(), 1);
+}
+
 static void an_unwritten_cib_names_its_node(void **state)
 {
 	(void)facts_well(state);
@@ -981,6 +1011,8 @@ int main(void)
 		cmocka_unit_test_setup(a_silent_cluster_is_unknown, facts_well),
 		cmocka_unit_test(an_unwritten_cib_names_its_node),
 		cmocka_unit_test(a_warning_fails_no_check),
+		cmocka_unit_test(boards_and_clocks_are_only_warnings),
+		cmocka_unit_test(an_accepted_watchdog_needs_no_device),
 		cmocka_unit_test_setup(each_single_fault_is_named, facts_well),
 		cmocka_unit_test_setup(what_an_administrator_forgot_is_named, facts_well),
 		cmocka_unit_test_setup(devices_that_prove_nothing_are_named,
