@@ -9,7 +9,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import JOIN, NODES, fed, fresh_lab, scripted, survives  # noqa: E402
+from fresh import JOIN, NODES, fresh_lab, scripted, survives  # noqa: E402
 from labtest import Lab, Report, main  # noqa: E402
 
 BOARD = "loses power with its node"
@@ -28,6 +28,10 @@ def fallback_add(it: Lab, node: str) -> None:
         it.on("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text",
               f'<configuration><fencing-topology><fencing-level id="{node}-{index}" target="{node}" index="{index}" '
               f'devices="{device}"/></fencing-topology></configuration>')
+
+
+def writable(it: Lab) -> list[str]:
+    return [node for node in NODES[1:] if it.on(node, "vouch", "status", check=False).stdout.startswith(node + " is the primary")]
 
 
 def watchdog(report: Report) -> None:
@@ -55,8 +59,8 @@ def watchdog(report: Report) -> None:
             report.check("doctor does not complain on " + node, "checks passed" in said and "Warnings:" not in said, said)
         it.wait_for("a failover is possible", lambda: survives(it))
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
-        verdict = it.verdict(it.promoted())
+        it.wait_for("a standby is promoted", lambda: writable(it))
+        verdict = it.verdict(writable(it)[0])
         report.check("the fencing is accepted", any(one["reason"] == "FENCED_WATCHDOG" for one in verdict["findings"]), verdict["why"])
 
 
