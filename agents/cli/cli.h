@@ -34,6 +34,7 @@ struct cli {
 	int quiet;
 	int abort;		 /* --abort */
 	int revoke;		 /* --revoke */
+	int fenced, lost_majority;
 	const char *k;		 /* --k; NULL: not given, as the next two */
 	const char *method;	 /* --method */
 	const char *members;	 /* --members */

@@ -12,14 +12,19 @@ static int reason_is_shown_as_it_is(const char *text)
 	return 1;
 }
 
-static enum cli_status reason_ask(const char *what, const char *node)
+static enum cli_status reason_ask(const struct cli *cli, const char *what,
+				  int argc, char **argv)
 {
 	(void)fprintf(stderr,
 		      "Nothing was changed.\n"
 		      "This command needs a reason, which is recorded. Replace "
 		      "TEXT, and run:\n"
-		      "    vouch %s %s --reason=TEXT\n",
-		      what, VOUCH_HARMLESS(node));
+		      "    vouch %s",
+		      what);
+	for (int i = 0; i < argc; i++)
+		(void)fprintf(stderr, " %s", VOUCH_HARMLESS(argv[i]));
+	(void)fprintf(stderr, "%s --reason=TEXT\n",
+		      cli->fenced ? " --fenced" : "");
 	return CLI_USAGE;
 }
 
@@ -34,7 +39,7 @@ static enum cli_status reason_refuse(void)
 static enum cli_status arguments_check(const struct cli *cli, const char *what,
 				       int argc, char **argv)
 {
-	if (argc != 1) {
+	if (argc < 1 || argc > (cli->fenced ? VOUCH_NODES_MAX : 1)) {
 		(void)fprintf(stderr,
 			      "usage: vouch %s NODE --reason=TEXT, or "
 			      "vouch %s --revoke NODE\n",
@@ -44,7 +49,7 @@ static enum cli_status arguments_check(const struct cli *cli, const char *what,
 	if (cli->revoke && cli->call.reason[0] == '\0')
 		return CLI_DONE;
 	if (cli->call.reason[0] == '\0')
-		return reason_ask(what, argv[0]);
+		return reason_ask(cli, what, argc, argv);
 	if (!vouch__word_reason_is_valid(cli->call.reason) ||
 	    !reason_is_shown_as_it_is(cli->call.reason))
 		return reason_refuse();
@@ -90,5 +95,28 @@ enum cli_status cmd_authorize(struct cli *cli, int argc, char **argv)
 
 enum cli_status cmd_assert_down(struct cli *cli, int argc, char **argv)
 {
-	return run(cli, VOUCH_WORD_ASSERT_DOWN, argc, argv);
+	const char *nodes[VOUCH_NODES_MAX];
+	struct vouch_error error = { 0 };
+	enum cli_status status;
+
+	if (cli->fenced && cli->revoke)
+		return cli_usage(cli, "--fenced cannot be revoked", "");
+	if (!cli->fenced && (cli->call.dry_run || cli->call.yes))
+		return cli_usage(cli,
+				 "assert-down takes --dry-run and --yes only "
+				 "with --fenced",
+				 "");
+	if (!cli->fenced)
+		return run(cli, VOUCH_WORD_ASSERT_DOWN, argc, argv);
+	status = arguments_check(cli, "assert-down", argc, argv);
+	if (status == CLI_DONE)
+		status = cli_configure(cli);
+	if (status != CLI_DONE)
+		return status;
+	for (int i = 0; i < argc; i++)
+		nodes[i] = vouch__call_node(&cli->call, argv[i]);
+	return cli_steps_finish(
+		cli,
+		vouch__declare_down(&cli->call, nodes, (size_t)argc, &error),
+		&error);
 }

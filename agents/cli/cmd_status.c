@@ -39,6 +39,12 @@ static enum cli_status status_once(struct cli *cli)
 	if (status != CLI_DONE)
 		return status;
 	code = vouch__status_take(&cli->call, snapshot, &error);
+	if (code == VOUCH_OK && cli->lost_majority) {
+		code = vouch__lost_majority_write(snapshot, stdout, &error);
+		vouch__cluster_snapshot_release(snapshot);
+		return code == VOUCH_OK ? CLI_DONE
+					: cli_finish(cli, code, &error);
+	}
 	if (code == VOUCH_OK || snapshot->summary.count > 0)
 		status_print(cli, snapshot);
 	vouch__cluster_snapshot_release(snapshot);
@@ -109,6 +115,11 @@ enum cli_status cmd_status(struct cli *cli, int argc, char **argv)
 		(void)fprintf(stderr, "vouch: status takes no arguments\n");
 		return CLI_USAGE;
 	}
+	if (cli->lost_majority && (cli->json || cli->proof || cli->watch))
+		return cli_usage(cli,
+				 "--lost-majority cannot be combined with "
+				 "--proof, --watch or JSON output",
+				 "");
 	return cli->watch ? status_watch(cli) : status_once(cli);
 }
 

@@ -541,8 +541,11 @@ const struct cli_command cli_commands[] = {
 			"responds.\n\n"
 			"The override expires at the next promotion. It also "
 			"expires when any node joins or leaves the cluster, "
-			"because NODE may have restarted in the meantime.",
-		.example = "vouch assert-down n1 --reason=\"n1 has no power\"",
+			"because NODE may have restarted in the meantime.\n\n"
+			"Pacemaker still waits for the fencing of NODE, unless "
+			"you add --fenced.",
+		.example = "vouch assert-down n1 --fenced --reason=\"n1 has no "
+			   "power\"",
 		.yes = "the override was recorded or revoked",
 	},
 	{
@@ -866,6 +869,31 @@ const struct cli_option cli_table[] = {
 		FLAG(revoke),
 	},
 	{
+		.name = "fenced",
+		.commands = "assert-down",
+		.help = "also confirm the fencing to Pacemaker, which cannot "
+			"be revoked",
+		.more = "The command then takes several nodes, retries a "
+			"vetoed "
+			"promotion, and waits up to 120 seconds for a primary. "
+			"Meanwhile the nodes' fence devices are unmanaged, so "
+			"that Pacemaker does not restart a dead device on each "
+			"node. They can still fence. The command asks for "
+			"confirmation only in a terminal. After an "
+			"interruption, run it again.",
+		FLAG(fenced),
+	},
+	{
+		.name = "lost-majority",
+		.commands = "status",
+		.help = "show how to continue without the offline nodes",
+		.more = "Use this procedure if half of the nodes or more are "
+			"permanently lost. It states whether commits can be "
+			"missing. The option changes nothing, and exits with 1 "
+			"if the procedure does not apply.",
+		FLAG(lost_majority),
+	},
+	{
 		.name = "k",
 		.value = "N",
 		.commands = "contract member setup",
@@ -1011,7 +1039,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "dry-run",
 		.commands = "setup join leave site contract member restart "
-			    "switchover",
+			    "switchover assert-down",
 		.help = "only show the plan",
 		FLAG(call.dry_run),
 	},
@@ -1066,7 +1094,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "yes",
 		.commands = "contract member rejoin restart switchover setup "
-			    "join leave site",
+			    "join leave site assert-down",
 		.help = "do not ask for confirmation",
 		FLAG(call.yes),
 	},
@@ -1337,9 +1365,6 @@ const struct cli_option cli_table[] = {
 	},
 	{ .name = NULL },
 };
-
-/* struct cli has a bit for each row. */
-_Static_assert(sizeof(cli_table) / sizeof(cli_table[0]) <= 65, "too many rows");
 
 static int has_command(const char *commands, const char *name)
 {

@@ -290,6 +290,8 @@ struct vouch_node_state {
 	uint8_t is_warning;
 	uint64_t when_s; /* by that node's clock; 0: not told */
 	char reason[VOUCH_TEXT_SIZE]; /* the agent's words */
+	/* An operation of another resource that a transition waits for. */
+	char busy_action[VOUCH_NAME_SIZE], busy_resource[VOUCH_NAME_SIZE];
 };
 
 struct vouch_resource_state {
@@ -696,6 +698,17 @@ struct vouch_cluster_ops {
 					  struct vouch_deadline,
 					  const char *node, int bar,
 					  struct vouch_error *);
+	/* Confirms to the fencer that the node is off. That is irrevocable. */
+	enum vouch_error_code (*fencing_confirm)(struct vouch_cluster *,
+						 struct vouch_deadline,
+						 const char *node,
+						 struct vouch_error *);
+	/* Unmanages that node's fence devices for `lasts_s`. 0 ends that. */
+	enum vouch_error_code (*devices_unmanage)(struct vouch_cluster *,
+						  struct vouch_deadline,
+						  const char *node,
+						  long lasts_s,
+						  struct vouch_error *);
 	/* The cluster's name of this node, whatever the machine calls itself. */
 	enum vouch_error_code (*name_observe)(struct vouch_cluster *,
 					      struct vouch_deadline,

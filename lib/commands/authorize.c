@@ -3,6 +3,8 @@
 #include "commands/commands.h"
 
 #include "commands/members.h"
+#include "commands/steps.h"
+#include "kernel/scratch.h"
 
 struct override {
 	struct vouch_call *call;
@@ -13,6 +15,13 @@ struct override {
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX];
 	struct vouch_error error;
+	/* For --fenced: */
+	const char *const *names;
+	size_t count;
+	uint32_t node_count;
+	char list[VOUCH_TEXT_SIZE];
+	const char *primary, *vetoed,
+		*unclean; /* NULL: there is no such node */
 };
 
 static enum vouch_error_code
@@ -62,11 +71,11 @@ static enum vouch_error_code absence_check(struct override *it)
 {
 	const struct vouch_config *config = &it->call->config;
 	const char *name = it->override.node;
-	const size_t at =
-		(size_t)(vouch__config_member(config, name) - config->members);
+	const struct vouch_member *member = vouch__config_member(config, name);
 	struct vouch_cluster_node node;
 
-	if (it->probes[at].condition != VOUCH_ABSENT)
+	if (member &&
+	    it->probes[member - config->members].condition != VOUCH_ABSENT)
 		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
 					"the server on %s is responding, so "
 					"that node is not powered off",
@@ -225,6 +234,168 @@ vouch__override(struct vouch_call *call,
 			       : record_write(it);
 	if (code == VOUCH_OK)
 		done_say(it, &call->summary);
+	vouch__context_close(&it->context);
+	*error = it->error;
+	return code;
+}
+
+/* --- vouch assert-down --fenced ------------------------------------------- */
+
+enum { PRIMARY_MS = 120000, LOOK_MS = 1000, UNMANAGED_S = 600 };
+
+#define CLUSTER(op, ...)                                                       \
+	it->context.cluster_ops->op(it->context.cluster,                       \
+				    vouch__deadline_in(it->call->timeout_ms),  \
+				    __VA_ARGS__, &it->error)
+
+static enum vouch_error_code nodes_read(struct override *it)
+{
+	it->node_count = VOUCH_NODES_MAX;
+	it->primary = it->vetoed = it->unclean = NULL;
+	VOUCH_TRY(CLUSTER(nodes_observe, it->nodes, &it->node_count));
+	VOUCH_EACH (node, it->nodes, it->node_count) {
+		if (node->unclean == VOUCH_YES)
+			it->unclean = node->name;
+		else if (node->online == VOUCH_YES &&
+			 vouch__operations_show_primary(&node->operations))
+			it->primary = node->name;
+		else if (node->online == VOUCH_YES && node->promotion_failed)
+			it->vetoed = node->name;
+	}
+	return VOUCH_OK;
+}
+
+/* A confirmation cannot be revoked, so every node is checked before any step. A
+ * node without the database only needs the confirmation. */
+static enum vouch_error_code all_check(void *state)
+{
+	struct override *it = state;
+	struct vouch_view view = { 0 };
+	struct vouch_cluster_node node;
+
+	it->deadline = vouch__deadline_in(it->call->timeout_ms);
+	VOUCH_TRY(epoch_find(it, &it->override.epoch));
+	VOUCH_EACH (name, it->names, it->count) {
+		VOUCH_TRY(VOUCH_BUILD(it->override.node, &it->error, "%s",
+				      *name));
+		VOUCH_TRY(down_check(it));
+		VOUCH_TRY(member_node(&it->context, it->deadline, *name, &node,
+				      &it->error));
+		VOUCH_TRY(CLUSTER(view_observe, &view));
+		if (node.node_class != VOUCH_CLASS_MEMBER)
+			return member_unknown(&it->call->config, *name,
+					      &it->error);
+		if (vouch__is_member(&view, node.cluster_id))
+			return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
+						"Corosync is running on %s, so "
+						"that node is not powered off",
+						*name);
+	}
+	return nodes_read(it);
+}
+
+/* Pacemaker requests the promotion right after the confirmation, so the
+ * override comes first. */
+static enum vouch_error_code down_declare(void *state)
+{
+	struct override *it = state;
+
+	vouch__call_changed(it->call,
+			    "This command is incomplete. Run it again.");
+	VOUCH_EACH (name, it->names, it->count) {
+		const struct vouch_override_options down = {
+			VOUCH_WORD_ASSERT_DOWN, *name, 0
+		};
+
+		it->deadline = vouch__deadline_in(it->call->timeout_ms);
+		if (vouch__config_member(&it->call->config, *name)) {
+			VOUCH_TRY(record_begin(it, &down));
+			VOUCH_TRY(vouch__word_say(&it->context, &it->override,
+						  it->deadline, &it->error));
+		}
+		VOUCH_TRY(CLUSTER(devices_unmanage, *name, UNMANAGED_S));
+		VOUCH_EACH (node, it->nodes, it->node_count)
+			if (node->unclean != VOUCH_NO &&
+			    strcmp(node->name, *name) == 0)
+				VOUCH_TRY(CLUSTER(fencing_confirm, *name));
+	}
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code primary_await(void *state)
+{
+	struct override *it = state;
+	const struct vouch_deadline end =
+		vouch__call_deadline(it->call, PRIMARY_MS);
+
+	VOUCH_EACH (node, it->nodes, it->node_count)
+		if (!it->primary && node->online == VOUCH_YES &&
+		    node->promotion_failed)
+			VOUCH_TRY(CLUSTER(refusal_forget, node->name));
+	it->vetoed = it->unclean = NULL;
+	while (!it->primary && !it->vetoed && !it->unclean &&
+	       vouch__wait(end, LOOK_MS))
+		VOUCH_TRY(nodes_read(it));
+	VOUCH_EACH (name, it->names, it->count)
+		VOUCH_TRY(CLUSTER(devices_unmanage, *name, 0));
+	vouch__summary_say(&it->call->summary, "", "Declared down: %s.",
+			   it->list);
+	vouch__summary_say(&it->call->summary, "", "%s%s",
+			   it->primary ? it->primary
+				       : "There is no primary yet.",
+			   it->primary ? " is the primary."
+				       : " For the cause, run: vouch status");
+	return VOUCH_OK;
+}
+
+static void down_introduce(void *state, FILE *plan)
+{
+	(void)fprintf(
+		plan,
+		"You declare that these nodes are powered off: %s\nIf one of "
+		"them is still running, the result can be split brain.\n\n",
+		((struct override *)state)->list);
+}
+
+enum vouch_error_code vouch__declare_down(struct vouch_call *call,
+					  const char *const *nodes,
+					  size_t count,
+					  struct vouch_error *error)
+{
+	static const struct vouch_step list[] = {
+		{ "declare", .run = down_declare,
+		  .text = "record the override, set is-managed=false on their "
+			  "fence devices for at most 10 minutes, and confirm "
+			  "their fencing to Pacemaker. The confirmation cannot "
+			  "be revoked." },
+		{ "promote", .run = primary_await,
+		  .label = "waiting for a primary",
+		  .text = "retry a vetoed promotion, wait for a primary, and "
+			  "remove that setting from the fence devices" },
+		{ 0 },
+	};
+	static const struct vouch_procedure procedure = {
+		list, .introduce = down_introduce, .recheck = all_check
+	};
+	VOUCH_LOCAL(struct override, it);
+	/* In a script, the option and the reason are the confirmation. */
+	struct vouch_steps steps = { call, .error = &it->error,
+				     .is_confirmed = !call->ask };
+	enum vouch_error_code code;
+
+	it->call = call;
+	it->names = nodes;
+	it->count = count;
+	VOUCH_EACH (name, nodes, count)
+		vouch__append(it->list, sizeof(it->list), ", ", "%s", *name);
+	vouch__call_unchanged(call, "%s", "");
+	code = vouch__context_open(&it->context, &call->config, 1,
+				   vouch__deadline_in(call->timeout_ms),
+				   &it->error);
+	if (code == VOUCH_OK)
+		code = all_check(it);
+	if (code == VOUCH_OK)
+		code = vouch__steps_run(&steps, &procedure, it);
 	vouch__context_close(&it->context);
 	*error = it->error;
 	return code;

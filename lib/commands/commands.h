@@ -24,6 +24,11 @@ vouch__override(struct vouch_call *call,
 		const struct vouch_override_options *options,
 		struct vouch_error *error);
 
+/* vouch assert-down --fenced. The names are exact, and need not be members'. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__declare_down(struct vouch_call *call, const char *const *nodes,
+		    size_t count, struct vouch_error *error);
+
 /* --- switchover and restart ----------------------------------------------- */
 
 /* The commands that move the primary, or restart it, while the database runs.

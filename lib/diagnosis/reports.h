@@ -29,6 +29,12 @@ struct json_object *vouch__status_document(const struct look *snapshot);
 void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out);
 
+/* Writes nothing, and returns VOUCH_E_STATE, if the procedure does not apply.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__lost_majority_write(const struct look *snapshot, FILE *out,
+			   struct vouch_error *error);
+
 /* For `vouch check` and `vouch explain`: gets the advice of `vouch status` on
  * the present outage, without its cause. It is empty if there is none. If the
  * caller has just collected `evidence` with a primary, no server is queried

@@ -295,48 +295,14 @@ void vouch__refused_again(struct vouch_refused *refused, const char *first)
 				    "%s%svouch promote", first, joint);
 }
 
-/* Pacemaker keeps retrying a fencing. An attempt that fails after an operator's
- * confirmation invalidates that confirmation. */
-static int is_retried(const struct vouch_evidence *evidence, uint8_t node)
-{
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		const struct vouch_fencing *entry =
-			&evidence->fencing.entries[i];
-
-		if (entry->node == node && entry->in_snapshot != VOUCH_YES &&
-		    entry->state == VOUCH_FENCING_FAILED)
-			return 1;
-	}
-	return 0;
-}
-
-/* Pacemaker promotes no node while this node's state is unknown, and only the
- * fencer accepts a confirmation. If vouch also needs an override, that comes
- * first, because Pacemaker requests the promotion at once. */
 void vouch__refused_off(struct vouch_refused *refused, uint8_t node)
 {
-	const struct vouch_change said = { VOUCH_CHANGE_CONFIRM, node };
-	const struct vouch_evidence *evidence = refused->evidence;
-	const char *name = vouch__refused_name(refused, node);
-	char command[VOUCH_COMMAND_SIZE / 2] = "";
-	int unclean = evidence->nodes[node].unclean != VOUCH_NO;
-
-	if (!vouch__managed(evidence)) {
-		vouch__summary_type(refused->summary,
-				    vouch__refused_asked(refused),
-				    "vouch promote --assert-down=%s "
-				    "--reason=TEXT",
-				    name);
-		return;
-	}
-	if (!unclean || is_retried(evidence, node) ||
-	    !refused_permits(refused, &said, 1))
-		VOUCH_PRINT(command, "vouch assert-down %s --reason=TEXT",
-			    name);
-	if (unclean)
-		vouch__append(command, sizeof(command), " && ",
-			      "stonith_admin --confirm %s", name);
-	vouch__refused_again(refused, command);
+	vouch__summary_type(
+		refused->summary, vouch__refused_asked(refused),
+		vouch__managed(refused->evidence)
+			? "vouch assert-down %s --fenced --reason=TEXT"
+			: "vouch promote --assert-down=%s --reason=TEXT",
+		vouch__refused_name(refused, node));
 }
 
 void vouch__refused_back(const struct vouch_refused *refused, uint8_t node,

@@ -689,6 +689,35 @@ static void a_failover_needs_patience_only(void **state)
 	assert_string_equal(summary.command.text, "");
 }
 
+static void status_names_what_pacemaker_waits_for(void **state)
+{
+	(void)state;
+	scene.gone_s = 4;
+	evidence.nodes[N1].unclean = VOUCH_YES;
+	evidence.fencing.entries[0].state = VOUCH_FENCING_PENDING;
+	assert_string_equal(summary_text(), "fencing");
+	assert_false(mentions("No action is needed"));
+	assert_string_equal(summary.command.text,
+			    "vouch assert-down n1 --fenced --reason=TEXT");
+	/* Pacemaker retries, and the dead device is starting. */
+	evidence.fencing.entries[1] = evidence.fencing.entries[0];
+	evidence.fencing.entries[1].state = VOUCH_FENCING_FAILED;
+	evidence.fencing.count = 2;
+	VOUCH_COPY(resource.nodes[N2].busy_action, "start");
+	VOUCH_COPY(resource.nodes[N2].busy_resource, "power");
+	assert_string_equal(summary_text(), "refused");
+	assert_string_equal(summary.command.text,
+			    "vouch assert-down n1 --fenced --reason=TEXT");
+	/* The operator has confirmed the fencing. */
+	evidence.nodes[N1].unclean = VOUCH_NO;
+	assert_string_equal(summary_text(), "fencing");
+	assert_true(mentions("pending fencing of n1"));
+	assert_string_equal(summary.command.text, "");
+	evidence.fencing.count = 0;
+	assert_string_equal(summary_text(), "at-work");
+	assert_true(mentions("waiting for the start of power on n2"));
+}
+
 static void a_lost_primary_is_being_switched_off(void **state)
 {
 	(void)state;
@@ -1142,6 +1171,7 @@ int main(void)
 		WITHOUT(a_crashed_standby_is_not_taken_for_unadopted),
 		WITHOUT(what_an_administrator_stopped_is_started_by_him),
 		WITHOUT(a_failover_needs_patience_only),
+		WITHOUT(status_names_what_pacemaker_waits_for),
 		WITHOUT(a_lost_primary_is_being_switched_off),
 		WITHOUT(a_promotion_that_nobody_asks_for_is_asked_for),
 		WITHOUT(a_refusal_is_reported_with_its_reason),

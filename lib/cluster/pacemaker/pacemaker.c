@@ -230,6 +230,8 @@ static const struct vouch_cluster_ops ops = {
 	.failures_forget = vouch__pacemaker_failures_forget,
 	.parameter_set = vouch__pacemaker_parameter_set,
 	.node_bar = vouch__pacemaker_node_bar,
+	.fencing_confirm = vouch__pacemaker_fencing_confirm,
+	.devices_unmanage = vouch__pacemaker_devices_unmanage,
 	.name_observe = vouch__pacemaker_name,
 };
 

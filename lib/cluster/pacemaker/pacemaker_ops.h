@@ -101,6 +101,8 @@ VOUCH_IMPLEMENTS(run_set) vouch__pacemaker_run_set;
 VOUCH_IMPLEMENTS(failures_forget) vouch__pacemaker_failures_forget;
 VOUCH_IMPLEMENTS(parameter_set) vouch__pacemaker_parameter_set;
 VOUCH_IMPLEMENTS(node_bar) vouch__pacemaker_node_bar;
+VOUCH_IMPLEMENTS(fencing_confirm) vouch__pacemaker_fencing_confirm;
+VOUCH_IMPLEMENTS(devices_unmanage) vouch__pacemaker_devices_unmanage;
 VOUCH_IMPLEMENTS(name_observe) vouch__pacemaker_name;
 extern const struct vouch_removal_ops vouch__pacemaker_removal;
 

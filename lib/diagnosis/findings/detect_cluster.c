@@ -42,7 +42,8 @@ int detect_no_quorum(struct detection *it)
 				       "of its nodes can be promoted");
 	fix(it, "Start the offline nodes. If they are running, this node is "
 		"partitioned from them: fix the network. Do not fence any node "
-		"from here.");
+		"from here. If they are permanently lost, run: vouch status "
+		"--lost-majority");
 	return found_unless(quorate);
 }
 

@@ -406,16 +406,15 @@ int detect_taken_over(struct detection *it)
 	       vouch__scene_last_primary(it->scene) != VOUCH_NO_NODE;
 }
 
-/* Returns true if a fencing of the last primary, after its promotion, is in
- * that state. */
-static int is_fencing(const struct vouch_scene *scene,
+/* Returns true if a fencing of that node, after the last promotion, is in that
+ * state. */
+static int is_fencing(const struct vouch_scene *scene, uint8_t node,
 		      enum vouch_fencing_state state)
 {
 	const struct vouch_fencing_history *history = &scene->evidence->fencing;
-	uint8_t last = vouch__scene_last_primary(scene);
 
 	for (uint32_t i = 0; i < history->count; i++) {
-		if (history->entries[i].node == last &&
+		if (history->entries[i].node == node &&
 		    history->entries[i].in_snapshot != VOUCH_YES &&
 		    history->entries[i].state == state)
 			return 1;
@@ -426,7 +425,8 @@ static int is_fencing(const struct vouch_scene *scene,
 int detect_fenced_and_taken_over(struct detection *it)
 {
 	return detect_taken_over(it) &&
-	       is_fencing(it->scene, VOUCH_FENCING_SUCCEEDED);
+	       is_fencing(it->scene, vouch__scene_last_primary(it->scene),
+			  VOUCH_FENCING_SUCCEEDED);
 }
 
 /* Pacemaker must fence the last primary, has a device for it, and has not
@@ -442,17 +442,43 @@ int detect_power_will_be_cut(struct detection *it)
 	       scene->evidence->nodes[last].unclean == VOUCH_YES &&
 	       vouch__scene_state(scene, last)->fence_device[0] != '\0' &&
 	       scene->gone_s <= PATIENCE_S &&
-	       !is_fencing(scene, VOUCH_FENCING_FAILED);
+	       !is_fencing(scene, last, VOUCH_FENCING_FAILED);
 }
 
-/* Pacemaker retries a fencing forever. After one failure, an operator has to
- * act. */
-int detect_power_is_cut(struct detection *it)
+/* Pacemaker retries a fencing. After one failure, an operator has to act. */
+static int has_failed_fencing(const struct vouch_scene *scene, uint8_t node)
+{
+	return scene->evidence->nodes[node].unclean != VOUCH_NO &&
+	       is_fencing(scene, node, VOUCH_FENCING_FAILED);
+}
+
+static int is_without_failed_fencing(const struct vouch_scene *scene)
+{
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		if (has_failed_fencing(scene, i))
+			return 0;
+	return is_without(scene);
+}
+
+/* After a failure, a candidate's veto has the better advice. */
+int detect_fencing_may_hang(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
+	const struct vouch_node *node = &scene->evidence->nodes[it->node];
 
-	return is_without(scene) && is_fencing(scene, VOUCH_FENCING_PENDING) &&
-	       !is_fencing(scene, VOUCH_FENCING_FAILED);
+	return is_without(scene) && is_quorate(scene) &&
+	       node->unclean == VOUCH_YES && node->online == VOUCH_NO &&
+	       node->probe.condition == VOUCH_ABSENT &&
+	       !vouch__is_member(&scene->evidence->after, node->cluster_id) &&
+	       (has_failed_fencing(scene, it->node)
+			? scene->candidate.node == VOUCH_NO_NODE
+			: is_fencing(scene, it->node, VOUCH_FENCING_PENDING));
+}
+
+int detect_fencing_is_awaited(struct detection *it)
+{
+	return is_without_failed_fencing(it->scene) &&
+	       is_fencing(it->scene, it->node, VOUCH_FENCING_PENDING);
 }
 
 /* Returns true if the CIB has a failed promotion that nobody has cleaned up. */
@@ -464,6 +490,15 @@ static int has_failed_promotion(const struct vouch_resource_state *resource)
 			return 1;
 	}
 	return 0;
+}
+
+/* Pacemaker begins no transition while an operation of the last one runs. */
+int detect_operation_is_awaited(struct detection *it)
+{
+	return is_without_failed_fencing(it->scene) &&
+	       !has_failed_promotion(it->scene->resource) &&
+	       it->scene->evidence->nodes[it->node].online == VOUCH_YES &&
+	       vouch__scene_state(it->scene, it->node)->busy_action[0] != '\0';
 }
 
 /* A veto is reported at once. Pacemaker may restart the vetoed standby, but
@@ -483,7 +518,7 @@ int detect_at_work(struct detection *it)
 		    strcmp(resource->nodes[i].action, "promote") == 0)
 			return NOT_FOUND;
 	}
-	return is_without(scene) &&
+	return is_without_failed_fencing(scene) &&
 	       (resource->is_pending ||
 		(scene->now_s >= resource->done_s &&
 		 scene->now_s - resource->done_s < AT_WORK_S));
@@ -495,7 +530,7 @@ int detect_just_lost(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 
-	return is_without(scene) && scene->gone_s > 0 &&
+	return is_without_failed_fencing(scene) && scene->gone_s > 0 &&
 	       scene->gone_s <= JUST_S &&
 	       !has_failed_promotion(scene->resource) &&
 	       vouch__scene_last_primary(scene) != VOUCH_NO_NODE;
@@ -694,8 +729,7 @@ int detect_silent(struct detection *it)
 	return is_without(it->scene);
 }
 
-/* Counts the standbys that receive WAL, or may receive it. */
-static uint32_t confirming(const struct vouch_scene *scene)
+uint32_t connected_standbys(const struct vouch_scene *scene)
 {
 	uint32_t count = 0;
 
@@ -710,13 +744,13 @@ int detect_commits_hang(struct detection *it)
 	const struct vouch_scene *scene = it->scene;
 
 	return vouch__scene_primary(scene) != VOUCH_NO_NODE &&
-	       confirming(scene) < vouch__scene_confirmations(scene);
+	       connected_standbys(scene) < vouch__scene_confirmations(scene);
 }
 
 int detect_no_standby_is_connected(struct detection *it)
 {
 	return (it->scene->waits || detect_commits_hang(it)) &&
-	       confirming(it->scene) == 0;
+	       connected_standbys(it->scene) == 0;
 }
 
 /* Returns false if this node cannot determine whether a standby is ready. */

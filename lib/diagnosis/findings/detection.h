@@ -12,7 +12,7 @@
 #define POSTGRESQL_AGENT "ocf:vouch:postgresql"
 #define GUARD_AGENT "ocf:vouch:guard"
 
-enum { DOCTOR_FINDINGS_MAX = 192, DOCTOR_TEXT_SIZE = 1024, ROW_SENTENCES = 4 };
+enum { DOCTOR_FINDINGS_MAX = 192, DOCTOR_TEXT_SIZE = 1024, ROW_SENTENCES = 5 };
 
 /* Zero is "unknown", which is never healthy. */
 enum doctor_outcome { DOCTOR_UNKNOWN = 0, DOCTOR_WELL = 1, DOCTOR_BAD = 2 };
@@ -178,6 +178,8 @@ int synchronous_standbys(const struct look *snapshot);
 int is_asynchronous(const struct look *snapshot);
 /* Returns true if the wait for a primary takes longer than it should. */
 int outage_is_overdue(const struct look *snapshot);
+/* Counts the standbys that receive WAL, or may receive it. */
+uint32_t connected_standbys(const struct vouch_scene *scene);
 /* Returns true if a live change of the contract is unfinished. */
 int is_contract_changing(const struct look *snapshot);
 /* Returns true if the policy chose that contract. */

@@ -32,7 +32,8 @@
  *   @s @f      " since 01:36" and " for 4 s", of the time without a primary
  *   @t         since when the database has been stopped
  *   @w         "are blocked" or "have been blocked since 02:10"
- *   @k         how many standbys each commit waits for
+ *   @k @K      how many standbys each commit waits for, and how many stream
+ *   @c @j      the candidate or else this node; the operation that runs on @1
  *   @q @m      why @1 does not respond or is not ready, and the fix
  *   @x         how much WAL this node has left to replay
  *   @X         why this node's server rejects connections
@@ -54,6 +55,7 @@ ROW(detect_no_quorum, CLUSTER, CHECK("quorum", "P6-A1"),
 	      "here.",
 	      "Pacemaker may fence a node that you have just started. In that "
 	      "case, power that node on again.",
+	      IF_LOST,
 	      "If @1 is up, run on @1:" },
     .command = "vouch status", .on = '1',
     .from = "rule 220 NOT_QUORATE")
@@ -434,13 +436,14 @@ ROW(detect_outside, ONCE, FIRST_LINE(50, "outside"),
 ROW(detect_cut_off_writing, ONCE, FIRST_LINE(60, "cut-off-primary"),
     .says = { "This node (@h) accepts writes, but has no quorum: @n @is "
 	      "unreachable. Another primary may be running there.",
-	      NO_FENCING,
+	      NO_FENCING, IF_LOST,
 	      "Start @o, if necessary. If @1 is up, run on @1:" },
     .command = "vouch status", .on = '1',
     .from = "rule 220 NOT_QUORATE")
 ROW(detect_few_are_left, ONCE, FIRST_LINE(70, "too-few-nodes"),
     .says = { "No primary@s: @n @is powered off or stopped, so the cluster has "
 	      "no quorum.",
+	      IF_LOST,
 	      "Start @o. If @1 is already running, run on @1:" },
     .command = "systemctl start pacemaker", .on = '1',
     .from = "rule 220 NOT_QUORATE")
@@ -600,9 +603,18 @@ ROW(detect_taken_over, ONCE, FIRST_LINE(270, "failover"),
     .says = { "No primary@f: @l has failed, and @n is being promoted.",
 	      WAIT },
     .from = "rule 305 PROMOTING")
-ROW(detect_power_is_cut, ONCE, FIRST_LINE(280, "fencing"),
-    .says = { "No primary@f: @l has failed, and is being fenced.",
-	      WAIT },
+ROW(detect_fencing_may_hang, EACH_NODE, FIRST_LINE(275, "fencing"),
+    .says = { "No primary@f: @1 has failed, and is being fenced.",
+	      "Pacemaker is waiting for the fence device, which may have lost "
+	      "power too.",
+	      "If this persists, make sure that @1 is powered off. Only then, "
+	      "run on @c:" },
+    .command = "vouch assert-down @1 --fenced --reason=TEXT", .on = 'c',
+    .from = "rule 330 FENCING_PENDING")
+ROW(detect_fencing_is_awaited, EACH_NODE, FIRST_LINE(280, "fencing"),
+    .says = { "No primary@f: Pacemaker is waiting until the pending fencing of "
+	      "@n succeeds or times out.",
+	      "If this persists, check the fence device and crm_mon." },
     .from = "rule 330 FENCING_PENDING")
 ROW(detect_power_will_be_cut, ONCE, FIRST_LINE(290, "fencing"),
     .says = { "No primary@f: @l has failed, and Pacemaker is about to fence it.",
@@ -632,6 +644,10 @@ ROW(detect_fencing_loop, EACH_NODE, FIRST_LINE(316, "at-work"),
 	      "starting the database again.",
 	      "If this persists, check the storage and the server log on @n." },
     .from = "cluster: fencing history")
+ROW(detect_operation_is_awaited, EACH_NODE, FIRST_LINE(318, "at-work"),
+    .says = { "No primary@f: Pacemaker is waiting for the @j on @1.",
+	      "Pacemaker continues when that operation ends or times out." },
+    .from = "cluster: operations")
 ROW(detect_at_work, ONCE, FIRST_LINE(320, "at-work"),
     .says = { "No primary@f: Pacemaker is starting or moving the database.",
 	      WAIT },
@@ -756,12 +772,11 @@ ROW(detect_no_standby_is_connected, ONCE, FIRST_LINE(460, "commits-hang"),
 	    "could then replace @p. To switch to it, run on @p: vouch "
 	    "contract set --k=0",
     .from = "primary: waiting commits")
-ROW(detect_commits_hang, ONCE, FIRST_LINE(480, "commits-hang"),
+ROW(detect_commits_hang, ONCE, FIRST_LINE(465, "commits-hang"),
     .says = { "@p is the primary, but commits @w: each commit must be "
 	      "acknowledged by @k." },
-    .also = "asynchronous replication would unblock commits, but no standby "
-	    "could then replace @p. To switch to it, run on @p: vouch "
-	    "contract set --k=0",
+    .also = "a lower k would unblock commits, but fewer nodes would then have "
+	    "each commit. To lower k, run on @p: vouch contract set --k=@K",
     .from = "primary: waiting commits")
 ROW(detect_no_successor, ONCE, FIRST_LINE(490, "no-successor"),
     .says = { "@p is the primary, but no failover is possible now." },

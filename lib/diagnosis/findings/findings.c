@@ -21,6 +21,7 @@
 
 #define WAIT "No action is needed."
 #define NO_FENCING "Do not fence any node from here."
+#define IF_LOST "If @n @is permanently lost, see: vouch status --lost-majority"
 #define ASK_AGAIN "crm_resource --cleanup --resource @r"
 
 const struct finding_row finding_rows[] = {

@@ -125,6 +125,11 @@ static const char *plain_value(const struct filling *filling, char letter)
 					 vouch__scene_last_primary(scene));
 	case 'h':
 		return vouch__scene_name(scene, scene->here);
+	case 'c':
+		return vouch__scene_name(scene,
+					 scene->candidate.node != VOUCH_NO_NODE
+						 ? scene->candidate.node
+						 : scene->here);
 	case '1':
 		return first_of(filling);
 	case 'r':
@@ -152,6 +157,8 @@ static void value_text(const struct filling *filling, char letter,
 		       char text[VOUCH_NAMES_SIZE])
 {
 	const struct vouch_scene *scene = filling->scene;
+	const struct vouch_node_state *state =
+		vouch__resource_node(scene->resource, first_of(filling));
 
 	switch (letter) {
 	case 'n':
@@ -183,6 +190,14 @@ static void value_text(const struct filling *filling, char letter,
 		return;
 	case 'k':
 		count_text(scene, text);
+		return;
+	case 'K':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%u",
+			       connected_standbys(scene));
+		return;
+	case 'j':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%s of %s",
+			       state->busy_action, state->busy_resource);
 		return;
 	case 'y':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%llu",

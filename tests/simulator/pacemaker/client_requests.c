@@ -318,6 +318,31 @@ static enum vouch_error_code node_bar(struct vouch_cluster *cluster,
 	return client_commit("cluster.node_bar done");
 }
 
+static enum vouch_error_code fencing_confirm(struct vouch_cluster *cluster,
+					     struct vouch_deadline deadline,
+					     const char *name,
+					     struct vouch_error *error)
+{
+	(void)cluster;
+	VOUCH_TRY(tool_start("cluster.fencing_confirm", sim_here(), deadline,
+			     error));
+	fencer_confirm(sim_here(), sim_node_find(name));
+	return VOUCH_OK;
+}
+
+/* The model has no resources for fence devices. */
+static enum vouch_error_code devices_unmanage(struct vouch_cluster *cluster,
+					      struct vouch_deadline deadline,
+					      const char *name, long lasts_s,
+					      struct vouch_error *error)
+{
+	(void)cluster;
+	(void)name;
+	(void)lasts_s;
+	return tool_start("cluster.devices_unmanage", sim_here(), deadline,
+			  error);
+}
+
 static enum vouch_error_code run_set(struct vouch_cluster *cluster,
 				     struct vouch_deadline deadline, int runs,
 				     struct vouch_error *error)
@@ -360,6 +385,8 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 	ops->primary_ban = primary_ban;
 	ops->primary_simulate = primary_simulate;
 	ops->node_bar = node_bar;
+	ops->fencing_confirm = fencing_confirm;
+	ops->devices_unmanage = devices_unmanage;
 	ops->run_set = run_set;
 	ops->parameter_set = parameter_set;
 }

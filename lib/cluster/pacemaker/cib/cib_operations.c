@@ -428,6 +428,18 @@ static void history_take(void *taker, const struct record *record)
 	}
 }
 
+static void busy_take(void *taker, const struct record *record)
+{
+	struct vouch_node_state *node = taker;
+
+	if (!record || !is_pending(record) || record->recurs)
+		return;
+	vouch__word_copy(node->busy_action,
+			 vouch__xml_text(record->element, "operation"));
+	vouch__word_copy(node->busy_resource,
+			 vouch__xml_text(record->element->parent, "id"));
+}
+
 void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 			     struct vouch_node_state *node,
 			     struct vouch_resource_state *state)
@@ -436,6 +448,11 @@ void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 	const struct record *failed = &history.failed;
 	const char *reason;
 
+	for (const xmlNode *entry = entry_first(node_state); entry;
+	     entry = vouch__xml_next(entry, "lrm_resource")) {
+		if (!is_resource(vouch__xml_text(entry, "id"), resource))
+			entry_read(entry, busy_take, node);
+	}
 	resource_read(node_state, resource, history_take, &history);
 	if (history.last.operation == VOUCH_OP_STOP &&
 	    history.last.call_id != failed->call_id)

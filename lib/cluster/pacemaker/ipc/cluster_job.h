@@ -55,6 +55,9 @@ vouch__cib_ask_once(vouch_cib_reader *read, const void *about, void *answer,
 #ifndef VOUCH_CRM_RESOURCE
 #define VOUCH_CRM_RESOURCE "/usr/sbin/crm_resource"
 #endif
+#ifndef VOUCH_STONITH_ADMIN
+#define VOUCH_STONITH_ADMIN "/usr/sbin/stonith_admin"
+#endif
 
 /* Runs one of these tools, for a change that has no stable interface in
  * Pacemaker's libraries. An error begins with `failure`. */

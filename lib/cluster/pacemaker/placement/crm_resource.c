@@ -9,6 +9,7 @@
 
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/cib/cib_xml.h"
+#include "cluster/pacemaker/fencing/fencer.h"
 #include "cluster/pacemaker/ipc/cluster_job.h"
 #include "cluster/pacemaker/pacemaker_ops.h"
 #include "cluster/pacemaker/placement/placement.h"
@@ -48,6 +49,16 @@ static enum vouch_error_code clone_read(const xmlNode *cib, const void *about,
 	return VOUCH_OK;
 }
 
+static const char *end_text(long lasts_s, char text[VOUCH_CLOCK_SIZE])
+{
+	const time_t end = time(NULL) + lasts_s;
+	struct tm parts;
+
+	(void)strftime(text, VOUCH_CLOCK_SIZE, "%F %TZ",
+		       gmtime_r(&end, &parts));
+	return text;
+}
+
 /* Replaces the constraint `id` with one that expires, or only removes it if it
  * is not to last. Neither an XML id nor a member's name needs escaping. */
 static enum vouch_error_code constraint_write(const struct command *command,
@@ -57,15 +68,12 @@ static enum vouch_error_code constraint_write(const struct command *command,
 					      struct vouch_error *error)
 {
 	const int bans = strcmp(command->verb, "--ban") == 0;
-	const time_t end = time(NULL) + command->lasts_s;
 	char xml[16 * VOUCH_RESOURCE_ID_SIZE], until[VOUCH_CLOCK_SIZE];
 	const char *argv[] = {
 		VOUCH_CIBADMIN, "--delete", "--scope=constraints",
 		"--xml-text",	xml,	    NULL
 	};
-	struct tm parts;
 
-	(void)strftime(until, sizeof(until), "%F %TZ", gmtime_r(&end, &parts));
 	VOUCH_TRY(VOUCH_BUILD(xml, error, "<rsc_location id='%s'/>", id));
 	VOUCH_TRY(vouch__cluster_tool_run_accepting(argv, CRM_EX_NOSUCH,
 						    command->failure, error));
@@ -80,7 +88,7 @@ static enum vouch_error_code constraint_write(const struct command *command,
 		"<date_expression id='%s-lifetime' operation='lt' end='%s'/>"
 		"</rule></rsc_location>",
 		id, clone, role, rule, bans ? "-" : "", id, command->node, id,
-		until));
+		end_text(command->lasts_s, until)));
 	argv[1] = "--create";
 	return vouch__cluster_tool_run(argv, command->failure, error);
 }
@@ -240,6 +248,84 @@ vouch__pacemaker_failures_forget(struct vouch_cluster *cluster,
 	};
 
 	return command_run(cluster, command, deadline, error);
+}
+
+/* --- a node that is declared down ----------------------------------------- */
+
+static enum vouch_error_code confirm_work(const void *node, void *output,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	(void)output;
+	(void)deadline;
+	return vouch__cluster_tool_run(
+		VOUCH_LIST(VOUCH_STONITH_ADMIN, "--confirm", node),
+		"could not confirm the fencing", error);
+}
+
+enum vouch_error_code
+vouch__pacemaker_fencing_confirm(struct vouch_cluster *cluster,
+				 struct vouch_deadline deadline,
+				 const char *node, struct vouch_error *error)
+{
+	static const struct vouch_job job = { "confirming the fencing",
+					      .work = confirm_work };
+
+	return vouch__job_run(cluster, &job, node, NULL, deadline, error);
+}
+
+/* Pacemaker does not restart an unmanaged device on each node. Unlike a stopped
+ * or banned device, it remains available to the fencer. */
+static enum vouch_error_code devices_change(const xmlNode *cib,
+					    const void *about, void *answer,
+					    struct vouch_error *error)
+{
+	const struct command *command = about;
+	char xml[16 * VOUCH_RESOURCE_ID_SIZE], until[VOUCH_CLOCK_SIZE],
+		id[2 * VOUCH_RESOURCE_ID_SIZE];
+	struct vouch_fence_device device;
+
+	(void)answer;
+	for (const xmlNode *it = NULL; (it = vouch__resource_next(cib, it));) {
+		const char *name = vouch__xml_text(it, "id");
+
+		if (!vouch__is_fence_device(cib, it) ||
+		    !vouch__fence_device_read(cib, it, &device) ||
+		    !vouch__fence_device_reaches(cib, &device, command->node))
+			continue;
+		VOUCH_TRY(VOUCH_BUILD(id, error, "vouch-down-%s", name));
+		VOUCH_TRY(VOUCH_BUILD(
+			xml, error,
+			"<primitive id='%s'><meta_attributes id='%s' "
+			"score='INFINITY'><rule id='%s-rule' score='0'>"
+			"<date_expression id='%s-end' operation='lt' "
+			"end='%s'/></rule>"
+			"<nvpair id='%s-is-managed' name='is-managed' "
+			"value='false'/></meta_attributes></primitive>",
+			name, id, id, id, end_text(command->lasts_s, until),
+			id));
+		if (command->lasts_s == 0)
+			VOUCH_TRY(VOUCH_BUILD(
+				xml, error, "<meta_attributes id='%s'/>", id));
+		VOUCH_TRY(vouch__cluster_tool_run_accepting(
+			VOUCH_LIST(VOUCH_CIBADMIN,
+				   command->lasts_s ? "--modify" : "--delete",
+				   "--scope=resources", "--xml-text", xml),
+			CRM_EX_NOSUCH, "could not change a fence device",
+			error));
+	}
+	return VOUCH_OK;
+}
+
+enum vouch_error_code vouch__pacemaker_devices_unmanage(
+	struct vouch_cluster *cluster, struct vouch_deadline deadline,
+	const char *node, long lasts_s, struct vouch_error *error)
+{
+	static const struct vouch_job job = { "changing the fence devices",
+					      .read = devices_change };
+	const struct command command = { .node = node, .lasts_s = lasts_s };
+
+	return vouch__job_run(cluster, &job, &command, NULL, deadline, error);
 }
 
 /* --- whether and where the database runs ---------------------------------- */

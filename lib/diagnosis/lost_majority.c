@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * This file writes the procedure of `vouch status --lost-majority`. It only
+ * advises. The kernel decides each promotion that the procedure leads to.
+ */
+#include "diagnosis/reports.h"
+
+#include "kernel/proof/proof_receipt.h"
+#include "kernel/scratch.h"
+
+#define SAY(...) (void)fprintf(out, __VA_ARGS__)
+#define DECLARE "On %s, run:\n    vouch assert-down %s --fenced --reason=TEXT\n"
+#define CONF "/etc/corosync/corosync.conf"
+
+/* Each commit is on its primary and on k standbys. A witness that was restarted
+ * cannot rule out a later promotion on the lost nodes (rule 700). */
+static const char *commits_describe(const struct vouch_evidence *evidence)
+{
+	const struct vouch_node_witness *witnesses = evidence->witnesses.nodes;
+	int has_witness = 0;
+
+	for (uint8_t g = 0; g < evidence->grant_count; g++) {
+		const struct vouch_grant *grant = &evidence->grants[g];
+		uint32_t lost = 0;
+
+		if (!vouch__may_be_last(evidence, g))
+			continue;
+		for (uint8_t i = 0; i < evidence->node_count; i++) {
+			const int remains =
+				evidence->nodes[i].online == VOUCH_YES &&
+				witnesses[i].journal == VOUCH_YES;
+
+			lost += !remains && vouch__takes_part(evidence, g, i);
+			has_witness |= remains &&
+				       witnesses[i].uninterrupted == VOUCH_YES;
+		}
+		if (evidence->nodes[grant->holder].online == VOUCH_YES &&
+		    witnesses[grant->holder].uninterrupted == VOUCH_YES)
+			continue;
+		if (lost > grant->contract.k || vouch__is_disowned(evidence, g))
+			return "the latest commits may be only on the lost "
+			       "nodes";
+	}
+	return has_witness ? NULL
+			   : "no remaining node can rule out a later promotion";
+}
+
+struct loss {
+	char names[VOUCH_NODES_MAX * VOUCH_NAME_SIZE]; /* of the lost nodes */
+	char ids[VOUCH_NAMES_SIZE];
+	uint32_t members; /* that remain */
+	int is_unseen;	  /* since Corosync started here */
+};
+
+/* Rule 240 vetoes beside an unseen node, while Corosync still lists it. */
+static void steps_write(const struct look *snapshot, const struct loss *loss,
+			FILE *out)
+{
+	const struct vouch_view *view = &snapshot->view;
+	const char *here = snapshot->config->node;
+	const char *doubt = commits_describe(snapshot->scene.evidence);
+	const int is_few = view->two_node != VOUCH_NO;
+	const int edits = view->quorate == VOUCH_YES
+				  ? loss->is_unseen && is_few
+				  : loss->is_unseen || is_few;
+	const int lowers =
+		loss->members > 0 &&
+		loss->members <= vouch__scene_confirmations(&snapshot->scene);
+
+	SAY("This procedure continues without these nodes: %s\n", loss->names);
+	if (doubt)
+		SAY("Acknowledged commits can be missing: %s.\n", doubt);
+	else
+		SAY("No acknowledged commit is missing. vouch verifies that "
+		    "before it promotes a node.\n");
+	SAY("\nIf you can start one of these nodes, do that instead.\n"
+	    "Otherwise power them off, and keep them off. If one of them still "
+	    "runs, these steps can cause split brain.\n\n");
+	if (edits)
+		SAY("Remove the lost nodes from Corosync's configuration. On "
+		    "each remaining node, run:\n"
+		    "    sed -zE -i.before-loss "
+		    "'s/\\bnode\\s*\\{[^}]*nodeid:\\s*(%s)\\s[^}]*\\}//g; "
+		    "s/\\bdevice\\s*\\{([^{}]|\\{[^}]*\\})*\\}//; "
+		    "s/\\b(two_node|expected_votes):[^\\n]*//g' " CONF "\n"
+		    "Give the remaining nodes quorum. On %s, run:\n    "
+		    "corosync-cfgtool -R\n",
+		    loss->ids, here);
+	else if (view->quorate != VOUCH_YES)
+		SAY("Give the remaining nodes quorum, until Corosync restarts. "
+		    "On %s, run:\n    corosync-quorumtool -e %u\n",
+		    here, view->member_count);
+	SAY("Declare the lost nodes down. " DECLARE, here, loss->names);
+	if (doubt)
+		SAY("If the promotion is vetoed, accept the data loss. On the "
+		    "standby that vouch status names, run:\n    vouch "
+		    "accept-loss\n");
+	if (lowers && 2 * loss->members < snapshot->config->member_count)
+		SAY("The promotion has used up that declaration, and the next "
+		    "step needs it. " DECLARE,
+		    here, loss->names);
+	if (lowers)
+		SAY("Commits block until k is at most the number of standbys. "
+		    "On the primary, run:\n    vouch contract set --k=%u\n",
+		    loss->members - 1);
+	SAY("\nThe lost nodes do not know of these steps, and must not form a "
+	    "cluster of their own.\n"
+	    "Start them or their replacements one at a time, and wait until "
+	    "each has joined the remaining nodes.\n"
+	    "The cluster may then lack quorum until a majority is back.\n");
+	if (edits)
+		SAY("Before the first of them starts, run on each remaining "
+		    "node:\n    cp " CONF ".before-loss " CONF
+		    " && corosync-cfgtool -R\n");
+}
+
+/* Returns why the procedure does not apply, or NULL. */
+static const char *loss_find(const struct look *snapshot, struct loss *loss)
+{
+	const struct vouch_config *config = snapshot->config;
+	const struct vouch_view *view = &snapshot->view;
+
+	if (!snapshot->is_evidence_known || view->condition != VOUCH_PRESENT)
+		return "this node cannot read the cluster's state";
+	VOUCH_EACH (node, snapshot->nodes, snapshot->node_count) {
+		const struct vouch_member *member =
+			vouch__config_member(config, node->name);
+
+		if (node->node_class != VOUCH_CLASS_MEMBER ||
+		    vouch__is_member(view, node->cluster_id)) {
+			loss->members += member != NULL;
+			continue;
+		}
+		if (member &&
+		    snapshot->probes[member - config->members].condition !=
+			    VOUCH_ABSENT)
+			return "a server responds on an offline node, so that "
+			       "node is not lost";
+		vouch__append(loss->names, sizeof(loss->names), " ", "%s",
+			      node->name);
+		vouch__append(loss->ids, sizeof(loss->ids), "|", "%u",
+			      node->cluster_id);
+		loss->is_unseen |= node->ever_seen != VOUCH_YES;
+	}
+	if (!loss->names[0] || (view->quorate == VOUCH_YES &&
+				2 * view->member_count > snapshot->node_count))
+		return "more than half of the nodes are running";
+	return NULL;
+}
+
+enum vouch_error_code vouch__lost_majority_write(const struct look *snapshot,
+						 FILE *out,
+						 struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct loss, loss);
+	const char *refusal = loss_find(snapshot, loss);
+
+	if (refusal)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the procedure does not apply: %s. For "
+					"the next step, run: vouch status",
+					refusal);
+	steps_write(snapshot, loss, out);
+	return VOUCH_OK;
+}
