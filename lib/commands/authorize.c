@@ -241,7 +241,7 @@ vouch__override(struct vouch_call *call,
 
 /* --- vouch assert-down --fenced ------------------------------------------- */
 
-enum { PRIMARY_MS = 120000, LOOK_MS = 1000, UNMANAGED_S = 600 };
+enum { PRIMARY_MS = 120000, POLL_MS = 1000, UNMANAGED_S = 600 };
 
 #define CLUSTER(op, ...)                                                       \
 	it->context.cluster_ops->op(it->context.cluster,                       \
@@ -334,7 +334,7 @@ static enum vouch_error_code primary_await(void *state)
 			VOUCH_TRY(CLUSTER(refusal_forget, node->name));
 	it->vetoed = it->unclean = NULL;
 	while (!it->primary && !it->vetoed && !it->unclean &&
-	       vouch__wait(end, LOOK_MS))
+	       vouch__wait(end, POLL_MS))
 		VOUCH_TRY(nodes_read(it));
 	VOUCH_EACH (name, it->names, it->count)
 		VOUCH_TRY(CLUSTER(devices_unmanage, *name, 0));
