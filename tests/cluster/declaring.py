@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# mypy: allow-untyped-calls
+# mypy: allow-untyped-calls, no-warn-return-any
 """Nodes that lose power together with their IPMI boards."""
 import xml.etree.ElementTree as ET
 from concurrent.futures import ThreadPoolExecutor
