@@ -11,7 +11,8 @@ from data_loss import cut_off, printed  # noqa: E402
 from declaring import power_lose, recipe_apply, status  # noqa: E402
 from signing import answer, missing_on  # noqa: E402
 
-ANSWERS = {b"Reason for accepting data loss: ": "test", b"the name of the lost ": "n1", b"'yes' to continue: ": "yes"}
+ANSWERS = {b"Reason for accepting data loss: ": "test", b"the name of the lost ": "n1", b"'yes' to continue: ": "yes",
+           b"'asynchronous' to continue: ": "asynchronous"}
 
 
 def steps_run(it, text, remaining):
