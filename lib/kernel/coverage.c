@@ -434,7 +434,7 @@ static int begins_at_seal(const struct vouch_scratch *scratch)
 
 /* A later grant closes route W1, but the seal still covers its own epoch. Rule
  * 560 covers the later grant (P6-S1). */
-static int ends_sealed_epoch(const struct vouch_scratch *scratch)
+int vouch__ends_sealed_epoch(const struct vouch_scratch *scratch)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
 	const struct vouch_seal *seal = &evidence->seal;
@@ -463,7 +463,7 @@ static int has_whole_epoch(const struct vouch_scratch *scratch)
 	if (candidate->condition != VOUCH_PRESENT || candidate->epoch == 0 ||
 	    !force || !timeline_is_known(scratch))
 		return 0;
-	return ends_sealed_epoch(scratch) ||
+	return vouch__ends_sealed_epoch(scratch) ||
 	       (force->pinned == VOUCH_YES &&
 		vouch__holder_within(scratch) != VOUCH_NO_NODE);
 }

@@ -13,22 +13,28 @@ static int is_enforced(const struct vouch_grant *grant)
 }
 
 /* A record of such an epoch that the candidate's log does not go beyond, or -1. The
- * candidate's own server has what it acknowledged, however it was started. */
+ * candidate's own server has what it acknowledged, however it was started. A seal
+ * covers its epoch also after an interrupted promotion. */
 static int disowned_since(const struct vouch_scratch *scratch)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
+	const int is_sealed = vouch__ends_sealed_epoch(scratch);
 	uint32_t i;
 
 	/*@
 	  loop invariant 0 <= i <= evidence->grant_count;
 	  loop invariant \forall integer g; 0 <= g < i &&
 	    Candidate(evidence)->epoch <= evidence->grants[g].epoch ==>
-	    Enforces(&evidence->grants[g]) || Itself(evidence, g);
+	    Enforces(&evidence->grants[g]) || Itself(evidence, g) ||
+	    (is_sealed != 0 &&
+	     Candidate(evidence)->epoch == evidence->grants[g].epoch);
 	  loop assigns i;
 	  loop variant evidence->grant_count - i;
 	*/
 	for (i = 0; i < evidence->grant_count; i++) {
 		if (evidence->grants[i].epoch >= scratch->candidate->epoch &&
+		    (!is_sealed ||
+		     evidence->grants[i].epoch != scratch->candidate->epoch) &&
 		    !is_enforced(&evidence->grants[i]) &&
 		    !vouch__grant_is_candidates(scratch, &evidence->grants[i]))
 			return (int)i;

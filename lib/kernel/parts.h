@@ -313,6 +313,17 @@ int vouch__remembers(const struct vouch_scratch *scratch, uint8_t i);
 */
 int vouch__holder_within(const struct vouch_scratch *scratch);
 
+/* After an interrupted promotion, returns true if the candidate's WAL of its
+ * own epoch ends with the record that sealed that epoch. */
+/*@
+  requires \valid_read(scratch) && \valid_read(scratch->evidence);
+  requires Bounds(scratch->evidence) && Derived(scratch);
+  requires scratch->candidate->history_count <= VOUCH_HISTORY_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> SealedEpoch(scratch->evidence);
+*/
+int vouch__ends_sealed_epoch(const struct vouch_scratch *scratch);
+
 /* coverage.c */
 /* The newest row of an epoch whose barrier was passed; 0 when there is none.
  * Rows with a later serial bind as well. */

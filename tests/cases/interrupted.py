@@ -126,6 +126,26 @@ def _(d: Evidence) -> None:
     sealed(d)
 
 
+@case("after-a-sealed-manual-start", "permit", followed)
+def _(d: Evidence) -> None:
+    """n1 ran without its contract, and then sealed its WAL."""
+    sealed(d)
+    d["grants"][0]["outcome"] = "disowned"
+
+
+@case("after-an-unsealed-manual-start", "veto 565", followed)
+def _(d: Evidence) -> None:
+    """Only a seal shows where the commits of a manual primary end."""
+    d["grants"][0]["outcome"] = "disowned"
+
+
+@case("after-a-seal-and-started-manually", "veto 565", followed)
+def _(d: Evidence) -> None:
+    """The seal of epoch 1 does not cover what n3 has acknowledged without its contract."""
+    sealed(d)
+    d["grants"][-1]["outcome"] = "disowned"
+
+
 @case("after-another-record-and-followed", "veto 540", followed)
 def _(d: Evidence) -> None:
     """n2 has other WAL at the seal's position."""

@@ -22,6 +22,7 @@ NOW(520, "SEAL_REACHED", "after an interrupted promotion, a seal still covers it
 NOW(520, "INTERSECT_SET_BACK", "a position that was recorded for another incarnation can reveal a rollback")
 WAS(520, "INTERSECTS_STOPPED", "a stopped member does not qualify if a recorded position may reveal its rollback")
 WAS(550, "AHEAD_EPOCH", "an epoch before the candidate's own interrupted promotion is not ahead of the candidate")
+WAS(565, "DISOWNED", "after an interrupted promotion, a seal still covers an epoch that ran without its contract")
 NOW(700, "WITNESS_FORGETFUL", "the journal of a member that may have been rolled back proves nothing")
 WAS(700, "WITNESS_UNINTERRUPTED", "a standby may have missed a grant although Pacemaker ran without interruption")
 NOW(710, "INFORMED_VOTER", "a fenced node that still votes learns no grant")

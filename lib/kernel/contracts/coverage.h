@@ -284,15 +284,6 @@ static void say_whole_epoch(struct vouch_scratch *scratch, int holder);
   requires Bounds(scratch->evidence) && Derived(scratch);
   requires scratch->candidate->history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
-  ensures \result != 0 ==> SealedEpoch(scratch->evidence);
-*/
-static int ends_sealed_epoch(const struct vouch_scratch *scratch);
-
-/*@
-  requires \valid_read(scratch) && \valid_read(scratch->evidence);
-  requires Bounds(scratch->evidence) && Derived(scratch);
-  requires scratch->candidate->history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
   ensures \result != 0 ==> BeginsAtSeal(scratch->evidence);
 */
 static int begins_at_seal(const struct vouch_scratch *scratch);

@@ -20,7 +20,9 @@ static int is_enforced(const struct vouch_grant *grant);
   ensures \result == -1 ==>
     \forall integer g; 0 <= g < scratch->evidence->grant_count &&
     Candidate(scratch->evidence)->epoch <= scratch->evidence->grants[g].epoch ==>
-    Enforces(&scratch->evidence->grants[g]) || Itself(scratch->evidence, g);
+    Enforces(&scratch->evidence->grants[g]) || Itself(scratch->evidence, g) ||
+    (SealedEpoch(scratch->evidence) &&
+     Candidate(scratch->evidence)->epoch == scratch->evidence->grants[g].epoch);
 */
 static int disowned_since(const struct vouch_scratch *scratch);
 

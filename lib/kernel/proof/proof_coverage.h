@@ -263,12 +263,14 @@
     g->outcome == VOUCH_GRANT_VOID;
 
   // Whoever has the row of a later epoch has all that was acknowledged before; and
-  // whoever acknowledged it, and still has all that it ever had.
+  // whoever acknowledged it, and still has all that it ever had. So has whoever has
+  // that epoch's WAL up to its seal.
   predicate NoneDisowned{L}(struct vouch_evidence *e) =
     SealedLog(e) ||
     \forall integer g; 0 <= g < e->grant_count &&
       Candidate(e)->epoch <= e->grants[g].epoch ==>
-      Enforces(&e->grants[g]) || Itself(e, g);
+      Enforces(&e->grants[g]) || Itself(e, g) ||
+      (SealedEpoch(e) && Candidate(e)->epoch == e->grants[g].epoch);
 */
 
 /* --- what an unseen grant may have acknowledged --- */

@@ -661,10 +661,18 @@ static int forks_at_seal(evidence_t *e, const struct epoch *held)
 	       e->tail.end_lsn == c->history[parent].end_lsn;
 }
 
+/* After an interrupted promotion, the WAL of the candidate's epoch ends with its seal. */
+static int has_sealed_own_epoch(evidence_t *e)
+{
+	const struct epoch own = epoch_of(e, candidate_of(e)->epoch);
+
+	return managed(e) && unrecorded_promotions(e) && own.known &&
+	       (ends_in_seal(e, &own) || forks_at_seal(e, &own));
+}
+
 static int covers_by_contract(evidence_t *e, uint64_t since)
 {
 	const struct vouch_probe *c = candidate_of(e);
-	const struct epoch own = epoch_of(e, c->epoch);
 	uint64_t force = 0;
 	uint32_t i;
 
@@ -675,8 +683,7 @@ static int covers_by_contract(evidence_t *e, uint64_t since)
 		    e->contracts[i].phase == VOUCH_PHASE_IN_FORCE)
 			force = greater(force, e->contracts[i].serial);
 	}
-	if (force && managed(e) && unrecorded_promotions(e) && own.known &&
-	    (ends_in_seal(e, &own) || forks_at_seal(e, &own)))
+	if (force && has_sealed_own_epoch(e))
 		return 1;
 	for (i = 0; i < e->contract_count && force; i++) {
 		if (e->contracts[i].serial == force && yes(e->contracts[i].pinned) &&
@@ -981,7 +988,7 @@ static int is_authorised(evidence_t *e)
 }
 
 /* What was acknowledged without a contract is in a log that goes on from it, in one
- * that ends in the seal, and in that of the server which acknowledged it. */
+ * that ends in the seal or forks there, and in that of the server which acknowledged it. */
 static int has_what_was_disowned(evidence_t *e, const struct epoch *last)
 {
 	uint32_t i;
@@ -989,6 +996,8 @@ static int has_what_was_disowned(evidence_t *e, const struct epoch *last)
 	for (i = 0; i < e->grant_count && !ends_in_seal(e, last); i++) {
 		struct epoch of = { .grant = &e->grants[i] };
 
+		if (of.grant->epoch == candidate_of(e)->epoch && has_sealed_own_epoch(e))
+			continue;
 		if ((of.grant->outcome == VOUCH_GRANT_DISOWNED ||
 		     of.grant->outcome == VOUCH_GRANT_UNKNOWN) &&
 		    of.grant->epoch >= candidate_of(e)->epoch &&
