@@ -27,7 +27,8 @@ enum vouch_error_code pg_service_write(struct pg_server *server, int upstream,
 	return VOUCH_OK;
 }
 
-/* The WAL receiver flushes what it has written before it exits. */
+/* The WAL receiver flushes what it has written before it exits. The signal
+ * stays pending if the caller gives up. */
 static enum vouch_error_code receiver_end(struct pg_server *server,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
@@ -40,10 +41,11 @@ static enum vouch_error_code receiver_end(struct pg_server *server,
 	if (run->phase != PG_STARTING || run->stop_at || run->hang)
 		VOUCH_TRY(code);
 	session.deadline = vouch__deadline_within(deadline, PATIENCE_MS);
+	run->receiver_must_exit = run->receiver.session != 0;
 	while (run->phase != PG_PRIMARY && run->received &&
 	       server->data.written != server->data.flushed)
 		VOUCH_TRY(pg_await(&session, error));
-	run->receiver.session = 0;
+	run->receiver.session = run->receiver_must_exit = 0;
 	run->connect_at = sim_now();
 	pg_changed();
 	return VOUCH_OK;

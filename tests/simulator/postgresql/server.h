@@ -168,6 +168,7 @@ struct pg_run {
 	int64_t replay_at, connect_at, promote_at, stop_at; /* 0: not due */
 	uint64_t received; /* 0 until the local WAL has been replayed */
 	struct pg_stream receiver, senders[SIM_NODES_MAX];
+	unsigned receiver_must_exit; /* it has a pending SIGTERM */
 	const struct pg_record *acknowledged;
 	uint64_t read_end; /* clients have read the commits up to here */
 	struct pg_module module;

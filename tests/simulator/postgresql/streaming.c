@@ -215,6 +215,12 @@ int pg_receiver_step(struct pg_server *server)
 
 	if (server->run.phase == PG_PRIMARY || !server->run.received)
 		return 0;
+	if (server->run.receiver_must_exit) {
+		if (server->data.written != server->data.flushed)
+			return 0;
+		receiver->session = server->run.receiver_must_exit = 0;
+		return 1;
+	}
 	if (!receiver->session)
 		return connect_step(server);
 	if (close_step(server, receiver, sender, RECEIVER_TIMEOUT_MS))
