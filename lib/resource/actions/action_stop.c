@@ -14,6 +14,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"
 #include "records/authority/incarnation.h"
+#include "records/history/present_history.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "resource/worker/watches.h"
@@ -198,8 +199,9 @@ void step_stopped_republish(struct agent_run *run)
 		end_republish(run->agent, &run->context, &record.end);
 	/* A rejoin's ban prevents the start that would publish the testimony.
 	 * The rejoin needs a primary, which may need this witness (rule 700).
-	 */
+	 * After a replaced CIB, each claim needs every member's testimony. */
 	else if (record.end.condition != VOUCH_ABSENT ||
+		 !vouch__cib_is_whole(&run->context) ||
 		 vouch__state_is_there(run->config, VOUCH_FILE_REJOIN_AWAY) !=
 			 VOUCH_NO)
 		vouch__peer_positions_tell(&run->context, run->agent->deadline);
