@@ -288,6 +288,7 @@ struct vouch_node_state {
 	 * warning, and was not cleaned up since. */
 	char action[VOUCH_NAME_SIZE]; /* "promote" */
 	uint8_t is_warning;
+	uint8_t is_unlisted; /* the parameter `members` lacks this node */
 	uint64_t when_s; /* by that node's clock; 0: not told */
 	char reason[VOUCH_TEXT_SIZE]; /* the agent's words */
 };
@@ -306,6 +307,7 @@ struct vouch_resource_state {
 	uint8_t loads_module, forces_synchronous_commit;
 	uint8_t is_pending; /* one of its operations is under way somewhere */
 	uint8_t needs_authorization; /* by its parameter, like loads_module */
+	uint8_t accepts_text_order;  /* likewise */
 	uint64_t done_s; /* newest successful or pending one that does not recur */
 	uint32_t count;
 	struct vouch_node_state nodes[VOUCH_NODES_MAX];

@@ -337,8 +337,10 @@ static void members_describe(struct vouch_context *context,
 	const uint32_t count = snapshot->config->member_count;
 	struct vouch_scene *scene = &snapshot->scene;
 
-	for (uint32_t i = count; i < snapshot->evidence.node_count; i++)
-		scene->is_no_member[i] = 1;
+	/* A removed or reinstalled node has only the list of its own file. */
+	for (uint8_t i = 0; i < snapshot->evidence.node_count; i++)
+		scene->is_no_member[i] =
+			i >= count || vouch__scene_state(scene, i)->is_unlisted;
 	for (uint32_t i = 0; i < count; i++) {
 		const struct vouch_down *down = &snapshot->down[i];
 
@@ -518,6 +520,8 @@ void snapshot_situation_find(struct vouch_context *context,
 		if (snapshot->resource.needs_authorization)
 			snapshot->evidence.request.authorization =
 				VOUCH_AUTHORIZATION_OPERATOR;
+		if (snapshot->resource.accepts_text_order)
+			snapshot->evidence.own.text_order = VOUCH_YES;
 		vouch__candidate_find(scene, &snapshot->asked, &snapshot->spare,
 				      &snapshot->answer, &snapshot->remedies);
 	}

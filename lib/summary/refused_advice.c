@@ -208,6 +208,14 @@ static void last_gone(struct vouch_refused *refused)
 			never, vouch__refused_name(refused, first->node),
 			asked);
 		vouch__refused_off(refused, first->node);
+	} else if (refused->lead->reason == VOUCH_R_READY_TEXT_ORDER) {
+		const struct vouch_change accept = { VOUCH_CHANGE_TEXT_ORDER,
+						     VOUCH_NO_NODE };
+
+		/* Until then, no data loss can be accepted either. */
+		vouch__refused_step(
+			refused, &accept,
+			vouch__refused_finding(refused->lead, from));
 	} else if (is_here(refused)) {
 		vouch__summary_say(
 			refused->summary, "cluster: operations",
@@ -246,6 +254,7 @@ static int is_alone(const struct vouch_refused *refused)
 {
 	return vouch__managed(refused->evidence) && !is_here(refused) &&
 	       refused->lead->rule >= VOUCH_RULE_ORDER &&
+	       refused->lead->reason != VOUCH_R_READY_TEXT_ORDER &&
 	       !vouch__refused_without(refused, refused->last);
 }
 

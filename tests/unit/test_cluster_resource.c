@@ -166,6 +166,28 @@ static void a_resource_that_is_not_there_is_absent(void **unused)
 	assert_int_equal(state.count, 0);
 }
 
+static void the_parameters_name_the_members_and_the_collation(void **unused)
+{
+	struct vouch_resource_state state = state_of(
+		"<cib><configuration><nodes>" NODES
+		"<node id=\"3\" uname=\"n3\"/></nodes><resources>"
+		"<clone id=\"c\"><instance_attributes id=\"a\">"
+		"<nvpair id=\"t\" name=\"text_order\" value=\"accept\"/>"
+		"</instance_attributes><primitive id=\"pgsql\">"
+		"<instance_attributes id=\"b\"><nvpair id=\"m\" "
+		"name=\"members\" value=\"N1=n2 n20=b an2=c n3\"/>"
+		"</instance_attributes></primitive></clone></resources>"
+		"</configuration><status/></cib>");
+
+	(void)unused;
+	assert_true(state.accepts_text_order);
+	assert_false(state.nodes[0].is_unlisted);
+	assert_true(state.nodes[1].is_unlisted);
+	assert_false(state.nodes[2].is_unlisted);
+	state = state_of(CIB("", NODES, "", ""));
+	assert_false(state.accepts_text_order || state.nodes[1].is_unlisted);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -179,6 +201,8 @@ int main(void)
 		cmocka_unit_test(
 			a_stop_that_nothing_followed_is_reported_with_its_time),
 		cmocka_unit_test(a_resource_that_is_not_there_is_absent),
+		cmocka_unit_test(
+			the_parameters_name_the_members_and_the_collation),
 	};
 
 	return cmocka_run_group_tests_name("test_cluster_resource", tests, NULL,

@@ -135,6 +135,8 @@ enum vouch_error_code new_history_resource_observe(struct new_history *it)
 		it->config->loads_module = state->loads_module;
 	if (code == VOUCH_OK && state->needs_authorization)
 		it->config->authorization = VOUCH_AUTHORIZATION_OPERATOR;
+	if (code == VOUCH_OK && state->accepts_text_order)
+		it->config->text_order_accepted = VOUCH_YES;
 	it->is_disabled =
 		code == VOUCH_OK && strcmp(state->role, "stopped") == 0;
 	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++)

@@ -351,7 +351,7 @@ static int can_wait(const struct vouch_scene *scene, uint8_t node)
 		    (is_barred(scene, i) || is_blocked(scene, i) ||
 		     (has_no_command(scene, i) && !scene->awaits_reclone[i])))
 			return 1;
-	return 0;
+	return is_reason(scene, VOUCH_R_READY_TEXT_ORDER);
 }
 
 int detect_kept_off(struct detection *it)

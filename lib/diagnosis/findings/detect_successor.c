@@ -137,7 +137,8 @@ int detect_other_collation(struct detection *it)
 		&snapshot->servers[it->primary].text_order;
 	const struct vouch_text_order *here = &snapshot->servers[i].text_order;
 	const char *name = config->members[i].name;
-	int accepted = config->text_order_accepted == VOUCH_YES;
+	int accepted = config->text_order_accepted == VOUCH_YES ||
+		       snapshot->resource.accepts_text_order;
 
 	if (snapshot->sorted_otherwise[i].count == 0)
 		return NOT_FOUND;

@@ -231,6 +231,10 @@ static void pacemaker_command_run(int node, const char *line)
 
 	if (strstr(line, "vouch-generation"))
 		generation_write(node, line);
+	if (strstr(line, "text_order --parameter-value accept")) {
+		pair_set(&cib_edit(node)->parameters, "text_order", "accept");
+		cib_deliver();
+	}
 	EACH_NODE (other, named ? named : ALL_NODES) {
 		const struct sim_target target = { other, node, 0 };
 

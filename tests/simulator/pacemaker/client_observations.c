@@ -441,7 +441,7 @@ static enum vouch_error_code
 resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		 struct vouch_resource_state *state, struct vouch_error *error)
 {
-	const char *module, *authorization;
+	const char *module, *authorization, *text_order, *members;
 
 	memset(state, 0, offsetof(struct vouch_resource_state, nodes));
 	CIB_READ("cluster.resource_observe", NEVER_IN_SNAPSHOT);
@@ -455,6 +455,10 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		pair_find(cib->configuration.parameters, "authorization");
 	state->needs_authorization =
 		authorization && strcmp(authorization, "pacemaker") != 0;
+	text_order = pair_find(cib->configuration.parameters, "text_order");
+	state->accepts_text_order =
+		text_order && strcmp(text_order, "accept") == 0;
+	members = pair_find(cib->configuration.parameters, "members");
 	if (cib->configuration.is_stopped) {
 		VOUCH_PRINT(state->role, "stopped");
 		state->obstacle.kind = VOUCH_OBSTACLE_STOPPED;
@@ -463,6 +467,8 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		const struct operation *last = &cib->nodes[node].history.last;
 
 		node_state_read(cib, node, &state->nodes[state->count++]);
+		state->nodes[node].is_unlisted =
+			members && !strstr(members, sim_nodes[node].name);
 		state->is_pending |= (uint8_t)last->is_pending;
 		if (!last->changed_ms || operation_has_failed(last))
 			continue;

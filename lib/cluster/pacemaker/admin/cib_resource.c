@@ -254,17 +254,22 @@ static void action_limit_read(const xmlNode *cib, const char *resource,
 		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
 }
 
-/* A primitive inherits the parameters of its clone. */
+const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
+				 const char *name)
+{
+	const xmlNode *at = NULL;
+	const char *text = NULL;
+
+	while (!text && (at = vouch__resource_place(cib, resource, at)))
+		text = vouch__setting_text(cib, at, "instance_attributes", name);
+	return text;
+}
+
 static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 			     const char *name, const char *value)
 {
-	const char *text = vouch__setting_text(cib, primitive,
-					       "instance_attributes", name);
+	const char *text = vouch__cib_parameter(cib, primitive, name);
 
-	if (!text)
-		text = vouch__setting_text(cib,
-					   vouch__resource_whole(primitive),
-					   "instance_attributes", name);
 	return text && (!value || strcmp(text, value) == 0);
 }
 
@@ -459,13 +464,23 @@ static void joins_read(const xmlNode *cib, const char *resource,
 					      state->nodes[i].name) != NULL;
 }
 
+/* An entry is NAME or NAME=ADDRESS. */
+static int has_member(const char *list, const char *name)
+{
+	for (const char *at = list; (at = strcasestr(at, name)) != NULL; at++)
+		if ((at == list || strchr(" \t\n,", at[-1])) &&
+		    strchr(" \t\n,=", at[strlen(name)]))
+			return 1;
+	return 0;
+}
+
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 			      struct vouch_resource_state *state)
 {
 	const xmlNode *element =
 		vouch__xml_descend(cib, "configuration", "nodes", "node", NULL);
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
-	const char *managed;
+	const char *managed, *members;
 
 	memset(state, 0, sizeof(*state));
 	state->maintenance = vouch__setting_answer(
@@ -500,6 +515,11 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 	state->needs_authorization =
 		has_parameter(cib, primitive, "authorization", NULL) &&
 		!has_parameter(cib, primitive, "authorization", "pacemaker");
+	state->accepts_text_order =
+		has_parameter(cib, primitive, "text_order", "accept");
+	members = vouch__cib_parameter(cib, primitive, "members");
+	VOUCH_EACH (node, state->nodes, members ? state->count : 0)
+		node->is_unlisted = !has_member(members, node->name);
 	joins_read(cib, resource, state);
 	role_read(cib, primitive, state);
 	vouch__obstacle_of_resource(cib, primitive, &state->obstacle);

@@ -279,13 +279,8 @@ static void resource_read(const xmlNode *cib, const xmlNode *resource,
 			  struct vouch_removal *removal)
 {
 	const char *type = vouch__resource_attribute(cib, resource, "type");
-	const char *members = NULL;
-	const xmlNode *place = NULL;
+	const char *members = vouch__cib_parameter(cib, resource, "members");
 
-	while (!members &&
-	       (place = vouch__resource_place(cib, resource, place)))
-		members = vouch__setting_text(cib, place, "instance_attributes",
-					      "members");
 	removal->has_resource = 1;
 	removal->is_entangled = !type || strcmp(type, "postgresql") != 0 ||
 				vouch__xml_is(resource->parent, "group");
