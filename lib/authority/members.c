@@ -2,12 +2,13 @@
 #include "authority/members.h"
 
 #include "common/json.h"
+#include "common/log_line.h"
 #include "records/authority/contract_file.h"
 #include "records/peers/removed_members.h"
 #include "storage/state_file.h"
 
 /* As the parameter spells them. */
-enum { LIST_SIZE = VOUCH_NODES_MAX * (VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10) };
+enum { LIST_SIZE = VOUCH_NODES_MAX * VOUCH_MEMBER_TEXT_SIZE };
 
 struct noted {
 	char present[LIST_SIZE]; /* Pacemaker's list */
@@ -97,15 +98,14 @@ static int is_held(const struct hold *hold, const char *name)
 }
 
 /* One server behind two names would count twice. */
-static int is_listed(const struct vouch_config *config,
-		     const struct vouch_member *member)
+static const struct vouch_member *
+address_find(const struct vouch_config *config, const struct vouch_member *of)
 {
 	for (uint32_t i = 0; i < config->member_count; i++)
-		if (strcmp(config->members[i].name, member->name) == 0 ||
-		    (strcasecmp(config->members[i].host, member->host) == 0 &&
-		     config->members[i].port == member->port))
-			return 1;
-	return 0;
+		if (strcasecmp(config->members[i].host, of->host) == 0 &&
+		    config->members[i].port == of->port)
+			return &config->members[i];
+	return NULL;
 }
 
 static void kept_add(struct vouch_config *config, const struct hold *hold,
@@ -116,7 +116,8 @@ static void kept_add(struct vouch_config *config, const struct hold *hold,
 
 	for (uint32_t i = 0; i < count; i++) {
 		if (!is_held(hold, known[i].name) ||
-		    is_listed(config, &known[i]) ||
+		    vouch__config_member(config, known[i].name) ||
+		    address_find(config, &known[i]) ||
 		    config->member_count == VOUCH_NODES_MAX)
 			continue;
 		config->members[config->member_count++] = known[i];
@@ -172,14 +173,13 @@ static void former_add(const struct vouch_config *config,
 		       char text[LIST_SIZE])
 {
 	struct vouch_member known[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
-	uint32_t present = config->member_count - config->kept_count;
 	uint32_t count = list_parse(list, known);
 
 	for (uint32_t i = 0; i < count; i++) {
 		const char *name = known[i].name;
 		uint32_t former_count = list_parse(text, former);
 
-		if (list_find(config->members, present, name) == present &&
+		if (!vouch__listed_member(config, name) &&
 		    list_find(former, former_count, name) == former_count &&
 		    former_count < VOUCH_NODES_MAX &&
 		    (is_held(hold, name) || strcmp(name, config->node) == 0))
@@ -187,18 +187,25 @@ static void former_add(const struct vouch_config *config,
 	}
 }
 
-/* Returns false if a node has left the list, and that could not be recorded. */
-static int removals_record(const struct vouch_config *config, const char *list)
+/* Returns false if a node has left the list, and that could not be recorded.
+ * The contract's members replace a list that is damaged. */
+static int removals_record(const struct vouch_config *config,
+			   const struct vouch_terms *terms, const char *list)
 {
 	struct vouch_member known[VOUCH_NODES_MAX];
-	const uint32_t present = config->member_count - config->kept_count;
 	const uint32_t count = list_parse(list, known);
+	struct vouch_error error = { 0 };
 
-	VOUCH_EACH (was, known, count)
-		if (list_find(config->members, present, was->name) == present &&
-		    vouch__removal_record(config, was->name, VOUCH_IGNORED) !=
-			    VOUCH_OK)
-			return 0;
+	for (uint32_t i = 0; i < (count ? count : terms->member_count); i++) {
+		const char *name = count ? known[i].name : terms->members[i];
+
+		if (vouch__listed_member(config, name) ||
+		    vouch__removal_record(config, name, &error) == VOUCH_OK)
+			continue;
+		vouch__log(LOG_ERR, "P6-S1: could not record the removal of "
+				    "%s: %s", name, error.text);
+		return 0;
+	}
 	return 1;
 }
 
@@ -216,75 +223,11 @@ static void note(const struct vouch_config *config, const struct noted *noted)
 	former_add(config, &hold, noted->former, now.former);
 	if ((strcmp(now.present, noted->present) == 0 &&
 	     strcmp(now.former, noted->former) == 0) ||
-	    !removals_record(config, noted->present))
+	    !removals_record(config, &hold.terms, noted->present))
 		return;
 	/* A list that cannot be written now is written by the next action. */
 	(void)!vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &now,
 				  VOUCH_IGNORED);
-}
-
-int vouch__members_add_self(struct vouch_config *config)
-{
-	struct vouch_member known[VOUCH_NODES_MAX];
-	struct noted noted;
-	uint32_t count, at;
-
-	if (!noted_read(config, &noted) ||
-	    config->member_count == VOUCH_NODES_MAX)
-		return 0;
-	count = list_parse(noted.present, known);
-	at = list_find(known, count, config->node);
-	if (at == count) {
-		count = list_parse(noted.former, known);
-		at = list_find(known, count, config->node);
-	}
-	if (at == count)
-		return 0;
-	config->members[config->member_count++] = known[at];
-	config->kept_count++;
-	config->is_unlisted = 0;
-	return 1;
-}
-
-int vouch__members_port_changed(const struct vouch_config *config)
-{
-	const struct vouch_member *now =
-		vouch__config_member(config, config->node);
-	struct vouch_member known[VOUCH_NODES_MAX];
-	struct noted noted;
-	uint32_t count, at;
-
-	if (now == NULL || !noted_read(config, &noted))
-		return 0;
-	count = list_parse(noted.present, known);
-	at = list_find(known, count, now->name);
-	return at < count && known[at].port != now->port;
-}
-
-void vouch__members_settle(struct vouch_config *config)
-{
-	struct noted noted;
-	int is_noted = noted_read(config, &noted);
-
-	note(config, &noted);
-	if (is_noted)
-		kept_add_from(config, &noted);
-}
-
-/* --- a contract that does not fit the list -------------------------------- */
-
-/* Formats the member as in the parameter `members`. */
-static void member_text(const struct vouch_member *member,
-			char text[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10])
-{
-	int is_v6 = strchr(member->host, ':') != NULL;
-	size_t size = VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10;
-	int used = snprintf(text, size, "%s=%s%s%s", member->name,
-			    is_v6 ? "[" : "", member->host, is_v6 ? "]" : "");
-
-	if (member->port != 5432)
-		(void)snprintf(text + used, size - (size_t)used, ":%u",
-			       member->port);
 }
 
 /* That node as it was listed last; 0: it is not known where it was. */
@@ -309,14 +252,50 @@ static int former_find(const struct vouch_config *config, const char *name,
 	return 0;
 }
 
-static const struct vouch_member *
-address_find(const struct vouch_config *config, const struct vouch_member *of)
+int vouch__members_add_self(struct vouch_config *config)
 {
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (strcasecmp(config->members[i].host, of->host) == 0 &&
-		    config->members[i].port == of->port)
-			return &config->members[i];
-	return NULL;
+	if (config->member_count == VOUCH_NODES_MAX ||
+	    !former_find(config, config->node,
+			 &config->members[config->member_count]))
+		return 0;
+	config->member_count++;
+	config->kept_count++;
+	config->is_unlisted = 0;
+	return 1;
+}
+
+int vouch__members_port_changed(const struct vouch_config *config)
+{
+	const struct vouch_member *now =
+		vouch__config_member(config, config->node);
+	struct vouch_member was;
+
+	return now && former_find(config, now->name, &was) &&
+	       was.port != now->port;
+}
+
+void vouch__members_settle(struct vouch_config *config)
+{
+	struct noted noted;
+	int is_noted = noted_read(config, &noted);
+
+	note(config, &noted);
+	if (is_noted)
+		kept_add_from(config, &noted);
+}
+
+/* --- a contract that does not fit the list -------------------------------- */
+
+void vouch__member_text(const struct vouch_member *member,
+			char text[VOUCH_MEMBER_TEXT_SIZE])
+{
+	const int is_v6 = strchr(member->host, ':') != NULL;
+
+	(void)snprintf(text, VOUCH_MEMBER_TEXT_SIZE, "%s=%s%s%s", member->name,
+		       is_v6 ? "[" : "", member->host, is_v6 ? "]" : "");
+	if (member->port != 5432)
+		vouch__append(text, VOUCH_MEMBER_TEXT_SIZE, ":", "%u",
+			      member->port);
 }
 
 /* Pacemaker shows the beginning of it: both names stand there. */
@@ -325,11 +304,10 @@ static void address_report(const struct vouch_config *config,
 			   const struct vouch_member *now,
 			   struct vouch_error *error)
 {
-	char back[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10];
-	char added[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10];
+	char back[VOUCH_MEMBER_TEXT_SIZE], added[VOUCH_MEMBER_TEXT_SIZE];
 
-	member_text(former, back);
-	member_text(now, added);
+	vouch__member_text(former, back);
+	vouch__member_text(now, added);
 	if (strcmp(config->manager, "none") == 0)
 		(void)vouch__error_set(
 			error, error->code,

@@ -14,6 +14,10 @@
 
 #include "common/config.h"
 
+enum { VOUCH_MEMBER_TEXT_SIZE = VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10 };
+/* Formats the member as in the parameter `members`. */
+void vouch__member_text(const struct vouch_member *member,
+			char text[VOUCH_MEMBER_TEXT_SIZE]);
 /* Stores the list of members, and adds the former members that the contract
  * still names. The agent calls this as the database's user. An unreadable
  * record adds no member; the contract is then reported as invalid. */

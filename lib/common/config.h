@@ -145,6 +145,10 @@ vouch__member_meant(const struct vouch_config *config, const char *name,
 		    enum vouch_name_of kind,
 		    const struct vouch_member *others[2]);
 
+/* Returns NULL also for a node that only the contract keeps. */
+const struct vouch_member *
+vouch__listed_member(const struct vouch_config *config, const char *name);
+
 /* --- cascading standbys (config_members.c) -------------------------------- */
 
 /* The parameter `cascade`: which member streams from which other one, "n3:n2

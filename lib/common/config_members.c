@@ -54,6 +54,15 @@ vouch__member_meant(const struct vouch_config *config, const char *name,
 	return count == 1 ? others[0] : NULL;
 }
 
+const struct vouch_member *
+vouch__listed_member(const struct vouch_config *config, const char *name)
+{
+	const struct vouch_member *member = vouch__config_member(config, name);
+	const uint32_t count = config->member_count - config->kept_count;
+
+	return member && member < config->members + count ? member : NULL;
+}
+
 /* --- cascading standbys --------------------------------------------------- */
 
 #define NAME "%63[A-Za-z0-9._-]"

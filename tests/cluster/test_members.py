@@ -22,6 +22,11 @@ def member(it, *words):
 def remove(report, it):
     done = member(it, "remove", "n3")
     report.check("members: a node is removed", done.returncode == 0 and listed(it) == ["n1", "n2"], done.stdout + done.stderr)
+    records = {node: it.on(node, "cat", "/var/lib/vouch/pgsql/removed", check=False).stdout for node in ("n1", "n2", "n3")}
+    report.check("members: half of the members have recorded the removal when the command returns",
+                 sum('"last_removed":"n3"' in text for text in records.values()) >= 2, str(records))
+    report.check("members: the finished removal leaves no record in the CIB",
+                 "vouch-pgsql-removal" not in it.on("n1", "cibadmin", "--query", "--scope", "configuration").stdout)
     report.check("members: its server is stopped in order, and the node is not fenced",
                  stopped(it, "n3") and it.on("n3", "true", check=False).returncode == 0)
     report.check("members: no log is kept for it", it.sql(

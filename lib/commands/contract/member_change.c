@@ -15,12 +15,15 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "engines/engine_admin.h"
+#include "evidence/collect_receipts.h"
+#include "kernel/proof/proof_receipt.h"
+#include "records/peers/removed_members.h"
 #include "storage/state_directory.h"
 
 enum {
 	QUERY_MS = 30000,
 	FOLLOW_MS = 60000,
-	LIST_SIZE = VOUCH_NODES_MAX * (VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 10),
+	LIST_SIZE = VOUCH_NODES_MAX * VOUCH_MEMBER_TEXT_SIZE,
 };
 
 struct change {
@@ -60,31 +63,17 @@ static enum vouch_error_code cluster_open(struct change *it)
 				 it->config->name);
 }
 
-/* Returns NULL also for a node that is only in the contract. */
-static const struct vouch_member *listed(const struct vouch_config *config,
-					 const char *name)
-{
-	const struct vouch_member *member = vouch__config_member(config, name);
-	uint32_t count = config->member_count - config->kept_count;
-
-	return member && member < config->members + count ? member : NULL;
-}
-
 /* --- the member list ------------------------------------------------------ */
 
 static enum vouch_error_code list_add(struct change *it,
 				      const struct vouch_member *member)
 {
 	const size_t used = strlen(it->list);
-	const int is_v6 = strchr(member->host, ':') != NULL;
-	char port[16] = "";
+	char text[VOUCH_MEMBER_TEXT_SIZE];
 
-	if (member->port != 5432)
-		VOUCH_PRINT(port, ":%u", member->port);
+	vouch__member_text(member, text);
 	return vouch__build(it->list + used, sizeof(it->list) - used,
-			    &it->error, "%s%s=%s%s%s%s", used > 0 ? " " : "",
-			    member->name, is_v6 ? "[" : "", member->host,
-			    is_v6 ? "]" : "", port);
+			    &it->error, "%s%s", used > 0 ? " " : "", text);
 }
 
 /* Builds the list as it shall be. */
@@ -132,7 +121,7 @@ static enum vouch_error_code list_await(struct change *it)
 		const struct vouch_member *member;
 
 		(void)vouch__members_take(it->config);
-		member = listed(it->config, it->member.name);
+		member = vouch__listed_member(it->config, it->member.name);
 		if (it->stays ? member && has_address(member, &it->member)
 			      : !member)
 			return VOUCH_OK;
@@ -184,9 +173,6 @@ static enum vouch_error_code list_set(void *state)
 			    it->stays ? "on the member list"
 				      : "no longer a member",
 			    it->config->name);
-	/* A stopped member runs no other action that records the removal. */
-	if (!it->stays)
-		members_stopped_inform(&it->context, it->deadline);
 	return list_await(it);
 }
 
@@ -457,7 +443,11 @@ static enum vouch_error_code leaver_check(void *state)
 					"failover would be possible (P6-S1)",
 					config->node);
 	/* Every later majority of this list must know of the removal. */
-	return vouch__announcement_check(&it->context, &it->error);
+	if (vouch__announcement_check(&it->context, &it->error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(&it->error,
+				   "the removal of %s cannot be recorded",
+				   it->member.name);
 }
 
 static void removal_introduce(void *state, FILE *plan)
@@ -478,9 +468,14 @@ static enum vouch_error_code stop(void *state)
 	struct change *it = state;
 	struct vouch_node_wait wait = { .name = it->member.name,
 					.is_ready = member_is_stopped };
+	struct vouch_removed removal = { 0 };
 	enum vouch_answer answer;
 
 	VOUCH_TRY(cluster_open(it));
+	VOUCH_COPY(removal.last, it->member.name);
+	VOUCH_TRY(vouch__named_store(&it->context, VOUCH_NAMED_REMOVAL,
+				     &vouch__removed_shape, &removal,
+				     &it->error));
 	VOUCH_TRY(member_node(&it->context, it->deadline, wait.name, &wait.node,
 			      &it->error));
 	if (wait.node.name[0] == '\0')
@@ -499,6 +494,69 @@ static enum vouch_error_code stop(void *state)
 				"yet. Repeat this command in a minute. To see "
 				"what Pacemaker is doing, run: crm_mon -1",
 				wait.name);
+}
+
+static enum vouch_error_code records_read(struct change *it,
+					  struct vouch_receipt_reading *seen)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, unasked, VOUCH_NODES_MAX);
+	const struct vouch_deadline end = vouch__deadline_in(QUERY_MS);
+	struct vouch_context *context = &it->context;
+	struct vouch_announcement removal = { 0 };
+	struct vouch_error *error = &it->error;
+	uint64_t epoch;
+
+	VOUCH_COPY(removal.node, it->member.name);
+	vouch__context_look_end(context);
+	VOUCH_TRY(vouch__collect_receipt_nodes(context, end, seen, error));
+	VOUCH_TRY(vouch__collect_receipt_disks(context, &removal, end,
+					       &seen->facts, error));
+	for (uint32_t i = 0; i < seen->facts.count; i++)
+		if (seen->facts.nodes[i].reports_disk == VOUCH_NO)
+			vouch__collect_receipt_cib(context, i, end, &seen->facts);
+	VOUCH_TRY(overrides_newest_epoch(context, unasked, end, &epoch, error));
+	return vouch__collect_receipt_assertions(context, epoch, end,
+						 &seen->facts, error);
+}
+
+/* Every majority of the former list must include a node with the record. So the
+ * removed node counts here, like a node that the contract keeps (P6-S1). */
+static enum vouch_error_code records_await(void *state)
+{
+	VOUCH_LOCAL(struct vouch_receipt_reading, seen);
+	const struct vouch_deadline patience = vouch__deadline_in(FOLLOW_MS);
+	struct change *it = state;
+	struct vouch_config *config = it->config;
+	uint32_t lacking = 0;
+
+	VOUCH_TRY(vouch__removal_store(&it->context, &it->error));
+	if (!vouch__config_member(config, it->member.name) &&
+	    config->member_count < VOUCH_NODES_MAX) {
+		config->members[config->member_count++] = it->member;
+		config->kept_count++;
+	}
+	/* A member whose probe cannot be requested is named below. */
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0)
+			(void)!it->context.cluster_ops->probe_request(
+				it->context.cluster, patience, member->name,
+				VOUCH_IGNORED);
+	do {
+		VOUCH_TRY(records_read(it, seen));
+		if (vouch__meets_every_majority(&seen->facts))
+			return vouch__named_store(&it->context,
+						  VOUCH_NAMED_REMOVAL, NULL,
+						  NULL, &it->error);
+	} while (vouch__wait(patience, VOUCH_POLL_MS));
+	while (vouch__is_retained(&seen->facts.nodes[lacking]))
+		lacking++;
+	return vouch__error_set(
+		&it->error, VOUCH_E_TIMEOUT,
+		"fewer than half of the members have recorded the removal of "
+		"%s, so a failover after a power failure could lose commits "
+		"(P6-S1). On %s, start Pacemaker, or check the disk with vouch "
+		"doctor. Then run on the primary: vouch member remove %s",
+		it->member.name, config->members[lacking].name, it->member.name);
 }
 
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
@@ -530,6 +588,11 @@ static const struct vouch_step remove_steps[] = {
 	  .run = slot_drop,
 	  .label = "dropping the member's replication slot",
 	  .text = "Drop the node's replication slot." },
+	{ .name = "record",
+	  .run = records_await,
+	  .label = "waiting for the members to record the removal",
+	  .text = "Probe the members, and wait until half of them have recorded "
+		  "the removal." },
 	{ 0 },
 };
 
@@ -544,13 +607,18 @@ static const struct vouch_procedure removal = {
 static enum vouch_error_code member_remove(struct change *it)
 {
 	struct vouch_summary *summary = &it->call->summary;
+	struct vouch_removed unfinished;
 
-	if (!it->is_listed && !it->is_kept) {
+	VOUCH_TRY(vouch__named_load(&it->context, VOUCH_NAMED_REMOVAL,
+				    &vouch__removed_shape, &unfinished,
+				    &it->error));
+	if (!it->is_listed && !it->is_kept &&
+	    strcmp(unfinished.last, it->member.name) != 0) {
 		vouch__summary_say(
 			summary, "",
 			"%s is not a member of %s. Nothing was changed.",
 			it->member.name, it->config->name);
-		/* An earlier run may have been killed before its last step. */
+		/* An earlier run may have left the slot. */
 		return it->call->dry_run ? VOUCH_OK : slot_drop(it);
 	}
 	/* For a node that is on no list, only the contract asks a question. */
@@ -591,7 +659,8 @@ static enum vouch_error_code member_move(struct change *it)
 
 static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 {
-	const struct vouch_member *member = listed(it->config, it->member.name);
+	const struct vouch_member *member =
+		vouch__listed_member(it->config, it->member.name);
 
 	if (member)
 		it->present = *member;

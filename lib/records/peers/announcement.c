@@ -4,8 +4,6 @@
 #include "records/authority/cluster_records.h"
 #include "storage/state_file.h"
 
-#define CIB_RECORD "announcement"
-
 static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_announcement, epoch, "epoch", U64),
 	VOUCH_FIELD_MAY(vouch_announcement, node, "node", NAME, VOUCH_MAY_LACK),
@@ -52,7 +50,7 @@ vouch__announcement_write(struct vouch_context *context,
 			  const struct vouch_announcement *announcement,
 			  struct vouch_error *error)
 {
-	return vouch__named_store(context, CIB_RECORD,
+	return vouch__named_store(context, VOUCH_NAMED_ANNOUNCEMENT,
 				  &vouch__announcement_shape, announcement,
 				  error);
 }
@@ -70,17 +68,6 @@ void vouch__announcement_load(const struct vouch_config *config,
 		*announcement = vouch__announcement_unknown;
 }
 
-int vouch__announcement_exists(struct vouch_context *context,
-			       struct vouch_deadline deadline)
-{
-	char text[VOUCH_NAMED_SIZE];
-
-	return context->cluster_ops->named_observe(context->cluster, deadline,
-						   CIB_RECORD, text,
-						   VOUCH_IGNORED) == VOUCH_OK &&
-	       text[0] != '\0';
-}
-
 enum vouch_error_code vouch__announcement_store(struct vouch_context *context,
 						struct vouch_error *error)
 {
@@ -89,7 +76,7 @@ enum vouch_error_code vouch__announcement_store(struct vouch_context *context,
 	uint32_t count = VOUCH_GRANTS_MAX;
 	uint64_t promoted;
 
-	VOUCH_TRY(vouch__named_load(context, CIB_RECORD,
+	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_ANNOUNCEMENT,
 				    &vouch__announcement_shape, &shared,
 				    error));
 	VOUCH_TRY(
@@ -119,8 +106,9 @@ void vouch__announcement_expire(struct vouch_context *context, uint64_t epoch)
 
 	vouch__announcement_load(context->config, &own);
 	if (own.epoch == 0 ||
-	    vouch__named_load(context, CIB_RECORD, &vouch__announcement_shape,
-			      &shared, VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__named_load(context, VOUCH_NAMED_ANNOUNCEMENT,
+			      &vouch__announcement_shape, &shared,
+			      VOUCH_IGNORED) != VOUCH_OK ||
 	    shared.epoch >= epoch)
 		return;
 	/* A copy that stays is removed a minute later. */

@@ -13,6 +13,8 @@
 #include "kernel/facts/witness.h"
 #include "records/context.h"
 
+#define VOUCH_NAMED_ANNOUNCEMENT "announcement"
+
 struct vouch_announcement {
 	uint64_t epoch; /* the newest epoch before the change; 0: none */
 	char node[VOUCH_NAME_SIZE]; /* empty: any member */
@@ -43,10 +45,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__announcement_write(struct vouch_context *context,
 			  const struct vouch_announcement *announcement,
 			  struct vouch_error *error);
-
-/* Returns true if the CIB has an announcement. It needs no journal. */
-int vouch__announcement_exists(struct vouch_context *context,
-			       struct vouch_deadline deadline);
 
 /* Copies the CIB's announcement to the state directory. Returns
  * VOUCH_E_NOT_FOUND if there is none, or if a promotion has followed it. */

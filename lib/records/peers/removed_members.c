@@ -10,6 +10,8 @@ static const struct vouch_field fields[] = {
 	  .count_offset = offsetof(struct vouch_removed, count),
 	  .max = VOUCH_NODES_MAX,
 	  .may = VOUCH_MAY_LACK },
+	VOUCH_FIELD_MAY(vouch_removed, last, "last_removed", NAME,
+			VOUCH_MAY_LACK),
 };
 const struct vouch_shape vouch__removed_shape =
 	VOUCH_SHAPE(vouch_removed, fields);
@@ -55,8 +57,23 @@ enum vouch_error_code vouch__removal_record(const struct vouch_config *config,
 
 	(void)load(config, &all);
 	name_add(&all, name);
+	vouch__copy(all.last, name, VOUCH_NAME_SIZE);
 	return vouch__state_store(config, VOUCH_FILE_REMOVED,
 				  &vouch__removed_shape, &all, error);
+}
+
+enum vouch_error_code vouch__removal_store(struct vouch_context *context,
+					   struct vouch_error *error)
+{
+	struct vouch_removed shared;
+
+	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
+				    &vouch__removed_shape, &shared, error));
+	if (shared.last[0] == '\0' ||
+	    vouch__listed_member(context->config, shared.last))
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"no member is being removed");
+	return vouch__removal_record(context->config, shared.last, error);
 }
 
 static int is_named(const struct vouch_cluster_grant *grant, const char *name)
@@ -67,27 +84,24 @@ static int is_named(const struct vouch_cluster_grant *grant, const char *name)
 	return strcmp(grant->holder, name) == 0;
 }
 
-/* A node that only the contract keeps is not on the list. */
 static void divide(const struct vouch_config *config,
 		   const struct vouch_cluster_grant *newest,
 		   struct vouch_removed *returned, struct vouch_removed *others)
 {
-	const struct vouch_member *kept =
-		config->members + config->member_count - config->kept_count;
 	struct vouch_removed all;
 
 	if (!load(config, &all))
 		newest = NULL;
 	returned->count = others->count = 0;
-	for (uint32_t i = 0; i < all.count; i++) {
-		const struct vouch_member *member =
-			vouch__config_member(config, all.names[i]);
-
-		if (!member || member >= kept)
+	for (uint32_t i = 0; i < all.count; i++)
+		if (!vouch__listed_member(config, all.names[i]))
 			name_add(others, all.names[i]);
-		else if (!newest || !is_named(newest, member->name))
-			name_add(returned, member->name);
-	}
+		else if (!newest || !is_named(newest, all.names[i]))
+			name_add(returned, all.names[i]);
+	if (vouch__listed_member(config, all.last))
+		all.last[0] = '\0';
+	VOUCH_COPY(others->last, all.last);
+	VOUCH_COPY(returned->last, all.last);
 }
 
 void vouch__returned_load(const struct vouch_config *config,

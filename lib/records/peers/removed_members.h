@@ -9,13 +9,17 @@
 #ifndef VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
 #define VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
 
-#include "cluster/cluster.h"
-#include "common/config.h"
 #include "common/shape.h"
+#include "records/context.h"
+
+/* The CIB has this record while `vouch member remove` lacks the members'
+ * testimony. It has the shape below, and only `last`. */
+#define VOUCH_NAMED_REMOVAL "removal"
 
 struct vouch_removed {
 	uint32_t count; /* the oldest comes first */
 	char names[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	char last[VOUCH_NAME_SIZE]; /* the latest removal, until it is undone */
 };
 extern const struct vouch_shape vouch__removed_shape;
 
@@ -24,6 +28,11 @@ int vouch__removed_has(const struct vouch_removed *removed, const char *name);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__removal_record(const struct vouch_config *config, const char *name,
 		      struct vouch_error *error);
+
+/* Records the removal that the CIB names, once this node has the new list.
+ * VOUCH_E_NOT_FOUND: there is no such removal. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__removal_store(struct vouch_context *context, struct vouch_error *error);
 
 /* Lists the recorded nodes that are members again, unless the journal's newest
  * grant has them. That grant may be NULL. A damaged record could have named any

@@ -543,7 +543,7 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 							 &testimony->announcement));
 	if (code == VOUCH_OK && testimony->reads_amendments)
 		code = vouch__json_put_u64(granted, "amends", 1);
-	if (code == VOUCH_OK && testimony->removed.count > 0)
+	if (code == VOUCH_OK)
 		code = vouch__shape_put(&vouch__removed_shape,
 					&testimony->removed, granted);
 	return vouch__json_put_whole(notes, "granted", granted, code);

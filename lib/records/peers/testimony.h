@@ -34,7 +34,7 @@ struct vouch_testimony {
 	struct vouch_announcement announcement;
 	int reads_amendments; /* 0: an earlier release */
 	int stores_grants; /* it takes part in authority/majority.c */
-	struct vouch_removed removed; /* only those that are members again */
+	struct vouch_removed removed; /* it lists only the returned nodes */
 };
 
 /* What was read from the cluster at one moment. */
@@ -81,7 +81,8 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted", "announcement", "amends", "removed"}}. */
+ * "journal", "uninterrupted", "announcement", "amends", "removed",
+ * "last_removed"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);

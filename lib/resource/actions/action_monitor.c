@@ -14,6 +14,7 @@
 #include "records/events/alert_intake.h"
 #include "records/peers/announcement.h"
 #include "records/peers/peer_positions.h"
+#include "records/peers/removed_members.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
 #include "resource/parameters.h"
@@ -221,16 +222,27 @@ void step_settings_report(struct agent_run *run)
 		agent_reason("settings: %s", run->local.remarks);
 }
 
-/* A probe opens the journal, which may create it, only for an announcement.
- * With two members, the announcing node's own disk is enough. */
+static int cib_has(struct agent_run *run, struct vouch_context *context,
+		   const char *record)
+{
+	char text[VOUCH_NAMED_SIZE];
+
+	return context->cluster_ops->named_observe(
+		       context->cluster, agent_share(run->agent, 1, 4), record,
+		       text, VOUCH_IGNORED) == VOUCH_OK &&
+	       text[0] != '\0';
+}
+
+/* A probe opens the journal, which may create it, only for a removal or an
+ * announcement. With two members, the announcing node's own disk is enough. */
 int fact_is_announced(struct agent_run *run)
 {
 	struct vouch_context context = { .progress = agent_log };
-	const int exists = run->config->member_count > 2 &&
-			   agent_cluster_open(run->agent, &context,
+	const int exists = agent_cluster_open(run->agent, &context,
 					      VOUCH_IGNORED) == VOUCH_OK &&
-			   vouch__announcement_exists(
-				   &context, agent_share(run->agent, 1, 4));
+			   (cib_has(run, &context, VOUCH_NAMED_REMOVAL) ||
+			    (run->config->member_count > 2 &&
+			     cib_has(run, &context, VOUCH_NAMED_ANNOUNCEMENT)));
 
 	vouch__context_close(&context);
 	return exists;
@@ -239,10 +251,14 @@ int fact_is_announced(struct agent_run *run)
 /* See authority/receipts.h. */
 void step_receipt_give(struct agent_run *run)
 {
-	const enum vouch_error_code code =
+	enum vouch_error_code code =
 		vouch__announcement_store(&run->context, &run->warning);
+	const int has_news =
+		code != VOUCH_E_NOT_FOUND && agent_run_warn(run, code);
 
-	if (code != VOUCH_E_NOT_FOUND && agent_run_warn(run, code))
+	code = vouch__removal_store(&run->context, &run->warning);
+	if ((code != VOUCH_E_NOT_FOUND && agent_run_warn(run, code)) ||
+	    has_news)
 		vouch__peer_positions_tell(&run->context, run->agent->deadline);
 }
 
