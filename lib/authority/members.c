@@ -202,8 +202,10 @@ static int removals_record(const struct vouch_config *config,
 		if (vouch__listed_member(config, name) ||
 		    vouch__removal_record(config, name, &error) == VOUCH_OK)
 			continue;
-		vouch__log(LOG_ERR, "P6-S1: could not record the removal of "
-				    "%s: %s", name, error.text);
+		vouch__log(LOG_ERR,
+			   "P6-S1: could not record the removal of "
+			   "%s: %s",
+			   name, error.text);
 		return 0;
 	}
 	return 1;

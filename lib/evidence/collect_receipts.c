@@ -75,15 +75,16 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 			continue;
 		vouch__testimony_of(attributes, config->members[i].name,
 				    testimony);
-		receipts->nodes[i].reports_disk = answer_of(
-			is_removal ? testimony->stores_grants || !testimony->told
-				   : testimony->stores_announcements);
-		receipts->nodes[i].on_disk = answer_of(
-			is_removal ? strcmp(testimony->removed.last,
-					    announcement->node) == 0
-				   : vouch__announcement_includes(
-					     &testimony->announcement,
-					     announcement));
+		receipts->nodes[i].reports_disk =
+			answer_of(is_removal ? testimony->stores_grants ||
+						       !testimony->told
+					     : testimony->stores_announcements);
+		receipts->nodes[i].on_disk =
+			answer_of(is_removal ? strcmp(testimony->removed.last,
+						      announcement->node) == 0
+					     : vouch__announcement_includes(
+						       &testimony->announcement,
+						       announcement));
 	}
 	return VOUCH_OK;
 }

@@ -149,7 +149,8 @@
 	X(MEMBERS, "members", 1, "the agent", "the agent and every command",   \
 	  "the members according to Pacemaker, and former members", "never")   \
 	X(REMOVED, "removed", 1, "the agent or vouch member remove",           \
-	  "every decision", "the nodes that have left the member list", "never") \
+	  "every decision", "the nodes that have left the member list",        \
+	  "never")                                                             \
 	X(SITES, "sites", 1, "vouch site or the agent",                        \
 	  "the agent and every command",                                       \
 	  "the names of both sites, and the nodes of the other site",          \

@@ -223,7 +223,8 @@ static void another_port_needs_a_start(void **state)
 	assert_true(vouch__members_port_changed(config));
 }
 
-/* Returns true if an old CIB with three members would make n3 a returned node. */
+/* Returns true if an old CIB with three members would make n3 a returned node.
+ */
 static int n3_is_recorded(struct vouch_config *config)
 {
 	struct vouch_removed returned;

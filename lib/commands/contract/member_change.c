@@ -513,7 +513,8 @@ static enum vouch_error_code records_read(struct change *it,
 					       &seen->facts, error));
 	for (uint32_t i = 0; i < seen->facts.count; i++)
 		if (seen->facts.nodes[i].reports_disk == VOUCH_NO)
-			vouch__collect_receipt_cib(context, i, end, &seen->facts);
+			vouch__collect_receipt_cib(context, i, end,
+						   &seen->facts);
 	VOUCH_TRY(overrides_newest_epoch(context, unasked, end, &epoch, error));
 	return vouch__collect_receipt_assertions(context, epoch, end,
 						 &seen->facts, error);
@@ -556,7 +557,8 @@ static enum vouch_error_code records_await(void *state)
 		"%s, so a failover after a power failure could lose commits "
 		"(P6-S1). On %s, start Pacemaker, or check the disk with vouch "
 		"doctor. Then run on the primary: vouch member remove %s",
-		it->member.name, config->members[lacking].name, it->member.name);
+		it->member.name, config->members[lacking].name,
+		it->member.name);
 }
 
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
@@ -591,7 +593,8 @@ static const struct vouch_step remove_steps[] = {
 	{ .name = "record",
 	  .run = records_await,
 	  .label = "waiting for the members to record the removal",
-	  .text = "Probe the members, and wait until half of them have recorded "
+	  .text = "Probe the members, and wait until half of them have "
+		  "recorded "
 		  "the removal." },
 	{ 0 },
 };

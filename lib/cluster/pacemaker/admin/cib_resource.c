@@ -261,7 +261,8 @@ const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
 	const char *text = NULL;
 
 	while (!text && (at = vouch__resource_place(cib, resource, at)))
-		text = vouch__setting_text(cib, at, "instance_attributes", name);
+		text = vouch__setting_text(cib, at, "instance_attributes",
+					   name);
 	return text;
 }
 
