@@ -10,6 +10,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
+#include "records/peers/testimony.h"
 
 /* With the run, other nodes can distinguish a later fencing from an earlier one
  * (lib/records/authority/fencing_snapshot.h). */
@@ -39,6 +40,29 @@ static void grant_fill(const struct vouch_promotion *run,
 	grant->run = own_run(run);
 }
 
+/* After a power failure, only another member's journal may have a grant. */
+static void testified_add(const struct vouch_promotion *run,
+			  struct vouch_granted *granted)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	struct vouch_context *context = run->context;
+
+	if (!context->cluster || !context->cluster_ops->notes_observe ||
+	    context->cluster_ops->notes_observe(context->cluster, run->deadline,
+						told,
+						VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	VOUCH_EACH (attribute, told->by, told->count) {
+		vouch__testimony_read(attribute->text, testimony);
+		VOUCH_EACH (grant, testimony->grants, testimony->count)
+			if (grant->epoch > run->own.epoch &&
+			    grant->outcome != VOUCH_GRANT_VOID &&
+			    granted->count < VOUCH_COUNT(granted->grants))
+				granted->grants[granted->count++] = *grant;
+	}
+}
+
 /* Returns the highest timeline that a promotion may have begun without this
  * node's knowledge. A site's grants begin none. */
 static uint32_t timelines_used(const struct vouch_promotion *run)
@@ -49,6 +73,7 @@ static uint32_t timelines_used(const struct vouch_promotion *run)
 	/* After an error the list still has the grants that could be read. */
 	(void)!vouch__granted_read(run->context, run->deadline, granted,
 				   VOUCH_IGNORED);
+	testified_add(run, granted);
 	for (uint64_t epoch = run->own.epoch + 1; epoch <= run->newest_epoch;
 	     epoch++) {
 		uint32_t begun = 0;
