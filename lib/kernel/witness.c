@@ -399,6 +399,33 @@ static int is_unfenced(const struct vouch_evidence *evidence, uint8_t node)
 	return evidence->fencing.condition == VOUCH_PRESENT;
 }
 
+static uint32_t online_count(const struct vouch_evidence *evidence)
+{
+	uint32_t count = 0;
+
+	/*@
+	  loop invariant 0 <= count <= i <= evidence->node_count;
+	  loop invariant count == OnlineOf(evidence, i);
+	  loop assigns i, count;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (evidence->nodes[i].online == VOUCH_YES)
+			count++;
+	}
+	return count;
+}
+
+/* A holder that was falsely reported as fenced notices nothing. It learns of
+ * its successor only from a majority. Rule 855 covers two members. */
+static int may_miss_fencing(const struct vouch_evidence *evidence)
+{
+	return evidence->node_count > 2 &&
+	       2 * online_count(evidence) <= evidence->node_count &&
+	       (evidence->after.by_majority != VOUCH_YES ||
+		evidence->after.voters < evidence->node_count);
+}
+
 /* No ordinary failover follows an asynchronous or disowned epoch. A holder
  * that is online gives a receipt. A successor that knows the seal needs all
  * receipts, and any other successor has fenced the holder. */
@@ -407,13 +434,14 @@ static int has_no_missed_successor(const struct vouch_evidence *evidence,
 {
 	const uint8_t holder = evidence->grants[grant].holder;
 	const uint32_t k = evidence->grants[grant].contract.k;
+	const int knows_fencing = !may_miss_fencing(evidence);
 
 	if (k == 0 || vouch__is_disowned(evidence, grant) ||
-	    saw_every_claim(evidence, holder) || all_silent <= k ||
-	    silent_count(evidence, grant) <= k)
+	    (knows_fencing && saw_every_claim(evidence, holder)) ||
+	    all_silent <= k || silent_count(evidence, grant) <= k)
 		return 1;
 	if (vouch__has_seal(evidence, grant))
-		return is_unfenced(evidence, holder) ||
+		return (knows_fencing && is_unfenced(evidence, holder)) ||
 		       first_without_testimony(evidence, holder) ==
 			       VOUCH_NO_NODE;
 	return first_without_testimony(evidence, VOUCH_NO_NODE) ==
@@ -529,23 +557,6 @@ static int is_unforeseen(const struct vouch_evidence *evidence)
 			return 1;
 	}
 	return changes_branch(evidence);
-}
-
-static uint32_t online_count(const struct vouch_evidence *evidence)
-{
-	uint32_t count = 0;
-
-	/*@
-	  loop invariant 0 <= count <= i <= evidence->node_count;
-	  loop invariant count == OnlineOf(evidence, i);
-	  loop assigns i, count;
-	  loop variant evidence->node_count - i;
-	*/
-	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (evidence->nodes[i].online == VOUCH_YES)
-			count++;
-	}
-	return count;
 }
 
 static int is_all_online(const struct vouch_evidence *evidence,

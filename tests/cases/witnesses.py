@@ -107,6 +107,34 @@ def _(d: Evidence) -> None:
     uninterrupted(d)
 
 
+def left_alone(d: Evidence, **quorum: Any) -> None:
+    """n1 has crashed in the current ring, and n2 and n3 are offline."""
+    old.away(d, 1)
+    del d["nodes"][1]["probe"]
+    uninterrupted(d)
+    d["own"].update(ended_epoch=1, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
+    for view in ("before", "after"):
+        d[view].update(quorum)
+
+
+@case("uninterrupted-with-lowered-votes", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """n2 and n3 may have reported n1 as fenced, and continued without it."""
+    left_alone(d, by_majority="no", voters=3)
+
+
+@case("uninterrupted-with-a-shortened-node-list", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """The same, but an operator has removed n2 and n3 from corosync.conf."""
+    left_alone(d, by_majority="yes", voters=1)
+
+
+@case("uninterrupted-beside-a-majority-of-voters", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """Any partition with quorum has a node in common with this one."""
+    left_alone(d, by_majority="yes", voters=7)
+
+
 @case("uninterrupted-standby-may-have-missed-a-failover", "veto 700", synchronous)
 def _(d: Evidence) -> None:
     """n3 may have been promoted while n1 was off. n2 can miss that grant, and its server does not respond."""
@@ -310,6 +338,8 @@ def _(d: Evidence) -> None:
     uninterrupted(d, 1)
     only_votes(d, 0)
     only_votes(d, 2)
+    for view in ("before", "after"):
+        d[view].update(by_majority="yes", voters=3)
     old.set_k(d, 1)
     d["offer"]["contract"] = old.contract(0, ())
 

@@ -257,6 +257,13 @@ static struct vouch_judgement informed(const struct vouch_evidence *evidence);
 static uint32_t online_count(const struct vouch_evidence *evidence);
 
 /*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result == 0 ==> KnowsFencing(evidence);
+*/
+static int may_miss_fencing(const struct vouch_evidence *evidence);
+
+/*@
   requires \valid_read(evidence) && Bounds(evidence);
   requires \valid_read(contract) && ContractForm(contract, evidence->node_count);
   assigns \nothing;

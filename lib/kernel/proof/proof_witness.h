@@ -85,14 +85,24 @@
       e->fencing.entries[f].node == i ==>
       e->fencing.entries[f].in_snapshot == VOUCH_YES;
 
+  logic integer OnlineOf{L}(struct vouch_evidence *e, integer n) =
+    n <= 0 ? 0 :
+    OnlineOf(e, n - 1) + (e->nodes[n - 1].online == VOUCH_YES ? 1 : 0);
+
+  // No partition of the absent members can have fenced a node unnoticed.
+  predicate KnowsFencing{L}(struct vouch_evidence *e) =
+    e->node_count <= 2 || 2 * OnlineOf(e, e->node_count) > e->node_count ||
+    (e->after.by_majority == VOUCH_YES && e->node_count <= e->after.voters);
+
   // No claim that is Foreseeable from grant g has acknowledged a commit.
   predicate NoMissedSuccessor{L}(struct vouch_evidence *e, integer g) =
     e->grants[g].contract.k == 0 || Disowned(e, g) ||
-    SawEveryClaim(e, e->grants[g].holder) ||
+    (KnowsFencing(e) && SawEveryClaim(e, e->grants[g].holder)) ||
     (\exists integer n; n <= e->grants[g].contract.k &&
       AtMostSilent(e, g, n)) ||
     AllTestify(e) ||
-    (HasSeal(e, g) && (NoNewFencing(e, e->grants[g].holder) ||
+    (HasSeal(e, g) && ((KnowsFencing(e) &&
+			NoNewFencing(e, e->grants[g].holder)) ||
 		       OthersTestify(e, e->grants[g].holder)));
 
   predicate NoMissedFailover{L}(struct vouch_evidence *e) =
@@ -181,10 +191,6 @@
     \exists integer g; 0 <= g < e->grant_count &&
       e->grants[g].outcome != VOUCH_GRANT_VOID &&
       e->offer.contract.k < e->grants[g].contract.k;
-
-  logic integer OnlineOf{L}(struct vouch_evidence *e, integer n) =
-    n <= 0 ? 0 :
-    OnlineOf(e, n - 1) + (e->nodes[n - 1].online == VOUCH_YES ? 1 : 0);
 
   predicate AllOnline{L}(struct vouch_evidence *e, struct vouch_contract *c) =
     c->k > 0 && \forall integer m; 0 <= m < c->member_count ==>

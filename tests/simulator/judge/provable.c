@@ -1188,13 +1188,25 @@ static int may_succeed(evidence_t *e)
 	return __builtin_popcount(admitted) != 1 || admitted == 1u << e->request.candidate;
 }
 
+/* Did this partition get its quorum without a majority, while half of three or more nodes are absent? */
+static int absent_nodes_may_have_fenced(evidence_t *e)
+{
+	uint32_t absent = 0;
+
+	for (uint32_t i = 0; i < e->node_count; i++)
+		absent += !yes(e->nodes[i].online);
+	return e->node_count >= 3 && 2 * absent >= e->node_count &&
+	       !(yes(e->after.by_majority) && e->after.voters >= e->node_count);
+}
+
 /* Could a failover from this grant, which needs no receipts, have acknowledged a commit? */
 static int may_have_failed_over(evidence_t *e, const struct vouch_grant *from,
 				const struct witnesses *found)
 {
 	uint32_t successors = ((1u << e->node_count) - 1) & ~found->by_either;
 	uint32_t i, silent = 1u << from->holder;
-	int fenced = e->fencing.condition != VOUCH_PRESENT;
+	const int unnoticed = absent_nodes_may_have_fenced(e);
+	int fenced = unnoticed || e->fencing.condition != VOUCH_PRESENT;
 
 	for (i = 0; i < e->grant_count; i++) {
 		const struct vouch_grant *other = &e->grants[i];
@@ -1215,7 +1227,7 @@ static int may_have_failed_over(evidence_t *e, const struct vouch_grant *from,
 	if (e->seal.condition == VOUCH_PRESENT && e->seal.epoch == from->epoch)
 		successors &= fenced ? ~(1u << from->holder) : 0;
 	return from->contract.k > 0 && successors != 0 &&
-	       !((found->uninterrupted & found->intact) >> from->holder & 1) &&
+	       (unnoticed || !((found->uninterrupted & found->intact) >> from->holder & 1)) &&
 	       (uint32_t)__builtin_popcount(silent) > from->contract.k;
 }
 
