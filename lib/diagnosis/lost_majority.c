@@ -11,9 +11,11 @@
 #define SAY(...) (void)fprintf(out, __VA_ARGS__)
 #define DECLARE "On %s, run:\n    vouch assert-down %s --fenced --reason=TEXT\n"
 #define CONF "/etc/corosync/corosync.conf"
+#define SAVED CONF ".before-loss"
 
 /* Each commit is on its primary and on k standbys. A witness that was restarted
- * cannot rule out a later promotion on the lost nodes (rule 700). */
+ * cannot rule out a later promotion on the lost nodes, and of three or more
+ * members, neither can the primary (rule 700). */
 static const char *commits_describe(const struct vouch_evidence *evidence)
 {
 	const struct vouch_node_witness *witnesses = evidence->witnesses.nodes;
@@ -34,7 +36,8 @@ static const char *commits_describe(const struct vouch_evidence *evidence)
 			has_witness |= remains &&
 				       witnesses[i].uninterrupted == VOUCH_YES;
 		}
-		if (evidence->nodes[grant->holder].online == VOUCH_YES &&
+		if ((evidence->node_count <= 2 || grant->contract.k == 0) &&
+		    evidence->nodes[grant->holder].online == VOUCH_YES &&
 		    witnesses[grant->holder].uninterrupted == VOUCH_YES)
 			continue;
 		if (lost > grant->contract.k || vouch__is_disowned(evidence, g))
@@ -71,15 +74,19 @@ static void steps_write(const struct look *snapshot, const struct loss *loss,
 	if (doubt)
 		SAY("Acknowledged commits can be missing: %s.\n", doubt);
 	else
-		SAY("No acknowledged commit is missing. vouch verifies that "
-		    "before it promotes a node.\n");
+		SAY("The remaining nodes should have every acknowledged "
+		    "commit. "
+		    "If vouch cannot prove that, it vetoes the promotion.\n");
 	SAY("\nIf you can start one of these nodes, do that instead.\n"
 	    "Otherwise power them off, and keep them off. If one of them still "
 	    "runs, these steps can cause split brain.\n\n");
+	SAY("Keep Pacemaker from rebooting the lost nodes. On %s, run:\n"
+	    "    crm_attribute --name stonith-action --update off\n",
+	    here);
 	if (edits)
 		SAY("Remove the lost nodes from Corosync's configuration. On "
 		    "each remaining node, run:\n"
-		    "    sed -zE -i.before-loss "
+		    "    cp -n " CONF " " SAVED "; sed -zEi "
 		    "'s/\\bnode\\s*\\{[^}]*nodeid:\\s*(%s)\\s[^}]*\\}//g; "
 		    "s/\\bdevice\\s*\\{([^{}]|\\{[^}]*\\})*\\}//; "
 		    "s/\\b(two_node|expected_votes):[^\\n]*//g' " CONF "\n"
@@ -91,10 +98,9 @@ static void steps_write(const struct look *snapshot, const struct loss *loss,
 		    "On %s, run:\n    corosync-quorumtool -e %u\n",
 		    here, view->member_count);
 	SAY("Declare the lost nodes down. " DECLARE, here, loss->names);
-	if (doubt)
-		SAY("If the promotion is vetoed, accept the data loss. On the "
-		    "standby that vouch status names, run:\n    vouch "
-		    "accept-loss\n");
+	SAY("If the promotion is vetoed, accept the data loss. On the "
+	    "standby that vouch status names, run:\n    vouch "
+	    "accept-loss\n");
 	if (lowers && 2 * loss->members < snapshot->config->member_count)
 		SAY("The promotion has used up that declaration, and the next "
 		    "step needs it. " DECLARE,
@@ -105,13 +111,13 @@ static void steps_write(const struct look *snapshot, const struct loss *loss,
 		    loss->members - 1);
 	SAY("\nThe lost nodes do not know of these steps, and must not form a "
 	    "cluster of their own.\n"
-	    "Start them or their replacements one at a time, and wait until "
-	    "each has joined the remaining nodes.\n"
-	    "The cluster may then lack quorum until a majority is back.\n");
-	if (edits)
-		SAY("Before the first of them starts, run on each remaining "
-		    "node:\n    cp " CONF ".before-loss " CONF
-		    " && corosync-cfgtool -R\n");
+	    "Before the first of them starts, run on each remaining node:\n"
+	    "    test ! -e " SAVED " || { mv " SAVED " " CONF
+	    " && corosync-cfgtool -R; }\n"
+	    "The cluster may then lack quorum until a majority is back.\n"
+	    "Start the lost nodes or their replacements one at a time, and "
+	    "wait until each has joined.\n"
+	    "Then set stonith-action to its former value.\n");
 }
 
 /* Returns why the procedure does not apply, or NULL. */

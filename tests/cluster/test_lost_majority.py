@@ -23,7 +23,8 @@ def steps_run(it, text, remaining):
             it.wait_for("there is a primary", it.promoted)
             nodes = [it.promoted()]
         elif "names" in place:
-            nodes = [printed(it, remaining[0])[0]]
+            it.wait_for("there is a primary or a veto", lambda: it.promoted() or "accept-loss" in status(it, remaining[0]))
+            nodes = [] if it.promoted() else [printed(it, remaining[0])[0]]
         else:
             nodes = [place]
         for node in nodes:
@@ -39,6 +40,7 @@ def continues(report, name, count, lost, k, is_lossy, restarts=False, returns=Fa
     gone, here = ["n%d" % number for number in range(1, lost + 1)], remaining[-1]
     with labtest.lab("majority", "--frugal", "--nodes", str(count)) as it:
         recipe_apply(it)
+        it.on(here, "crm_attribute", "--name", "stonith-action", "--update", "reboot")
         it.wait_for("all standbys stream", lambda: it.all_stream(count - 1))
         it.run("workload", "start", "--clients", "2", "--rate", "10")
         it.wait_for("there are commits", lambda: it.sql(here, "select count(*) > 5 from acked") == "t")
@@ -58,10 +60,12 @@ def continues(report, name, count, lost, k, is_lossy, restarts=False, returns=Fa
         steps, _, afterwards = text.partition("The lost nodes do not know")
         steps_run(it, steps, remaining)
         it.wait_for("there is a primary", it.promoted)
+        action = it.on(here, "crm_attribute", "--name", "stonith-action", "--query", "--quiet").stdout.strip()
+        report.check("%s: Pacemaker reboots no lost node" % name, action == "off", action)
         primary = it.promoted()
         missing = missing_on(it, primary)
         report.check("%s: the statement fits the %d missing commits" % (name, len(missing)), bool(missing) == is_lossy and
-                     ("commits can be missing" if is_lossy or restarts else "No acknowledged commit is missing") in text, text)
+                     ("commits can be missing" if is_lossy or restarts else "should have every acknowledged commit") in text, text)
         it.sql(primary, "create table afterwards as select 1 as it")
         names = it.sql(primary, "show synchronous_standby_names")
         report.check("%s: commits succeed with k=%d" % (name, k), names.startswith("ANY %d " % k) if k else not names, names)
