@@ -46,7 +46,7 @@ def afterwards(it, report):
 
 
 def three_commands(report, is_sanitized=False):
-    first, others = (text.strip() for text in commands("setup.md", "Set up a cluster"))
+    first, others = (text.strip() for text in commands("setup.md", "Set up an existing Pacemaker cluster"))
     with fresh_lab("setup") as it, sanitized.checked(it, report) if is_sanitized else contextlib.nullcontext():
         it.on("n1", "sh", "-c", "echo '%s' >>%s/pg_hba.conf; echo log_statement=all >>%s/postgresql.conf" % (CLIENTS, ETC, ETC))
         it.sql("n1", "create table orders as select 1 as id")

@@ -6,7 +6,7 @@
   ansible.builtin.command:
     argv: >-
       {{ ['vouch', 'setup', '--name=' ~ vouch_name] + vouch_scripted + vouch_setup_options
-         + (vouch_parameters.items() | map('join', '=') | list)
+         + (vouch_setup_parameters.items() | map('join', '=') | list)
          + (['--password-file=-'] if vouch_password else [])
          + (['--invite'] if vouch_file.stat.exists and vouch_newcomers else []) }}
     stdin: "{{ vouch_password }}"

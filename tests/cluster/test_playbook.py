@@ -1,0 +1,276 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""contrib/ansible/cluster.yml takes three machines with only systemd and SSH to a cluster that survives a power cut. A second
+run changes nothing, and later runs apply changes under load without losing a commit (P6-O2). The nodes share this machine's
+kernel, so the tasks for SBD do not run. VOUCH_REPOSITORY selects a result of contrib/package-debian instead of the stage."""
+import contextlib
+import glob
+import json
+import os
+import re
+import secrets
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import xml.etree.ElementTree
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fresh import NODES, survives  # noqa: E402
+from labtest import HERE, STAGE, TOP, Failed, Lab, main  # noqa: E402
+from machines import SUITE, contrib  # noqa: E402
+from manual import command  # noqa: E402
+import vouchlab.lab  # noqa: E402
+from vouchlab import background, database, network, nodes, nspawn, power, updown  # noqa: E402
+
+HOSTS = dict(zip(NODES, ("alpha", "beta", "gamma")))  # the names in the inventory
+HOOK = '#!/bin/sh\necho "%s $1" >>/var/lib/postgresql/hook.log\n'
+
+
+def boot(it, folder, system):
+    """Each machine knows only its own name, as after Debian's installer, and has an administrator with sudo."""
+    inner = vouchlab.lab.Lab(it.name)
+    inner.create({"systemd": SUITE, "system": system, "database": False, "until": "boot", "frugal": True})
+    updown.build_with_systemd(inner, lambda text: None)
+    subprocess.run(["ssh-keygen", "-qN", "", "-t", "ed25519", "-f", folder + "/key"], check=True)
+    with open(folder + "/key.pub", encoding="utf-8") as key:
+        script = f"""printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' $(uname -n) >/etc/hosts
+            useradd -m -p '*' admin; echo 'admin ALL=NOPASSWD: ALL' >/etc/sudoers.d/admin
+            mkdir ~admin/.ssh; echo '{key.read()}' >~admin/.ssh/authorized_keys"""
+    for node in NODES:
+        it.on(node, "sh", "-ec", script)
+
+
+class Playbook:
+    def __init__(self, it, folder, repository):
+        self.it, self.inner, self.folder, self.log, self.seen = it, vouchlab.lab.Lab(it.name), folder, "", set()
+        self.secrets = {self.inner.password, secrets.token_hex(8)}
+        with open(folder + "/.ansible.cfg", "w", encoding="utf-8") as out:
+            out.write("[defaults]\ninternal_poll_interval = 0.05\ntimeout = 60\n")
+        self.variables = {
+            "ansible_user": "admin", "ansible_ssh_private_key_file": folder + "/key", "ansible_python_interpreter": "/usr/bin/python3",
+            "ansible_ssh_common_args": "-o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=%s/known_hosts" % folder,
+            "vouch_repository": repository, "vouch_hacluster_password": min(self.secrets - {self.inner.password}),
+            "vouch_corosync_options": ["totem", "token=5000", "seqno_unchanged_const=2"],
+            "vouch_cluster_properties": {"load-threshold": "1000%"},
+            "vouch_fence_devices": [{"agent": "fence_ipmilan", "password": self.inner.password,
+                                     "options": {"ip": "{{ board }}", "username": power.USER, "lanplus": 1, "cipher": 3}}],
+            "vouch_parameters": {"rejoin": "automatic", "after_veto": "retry", "server_module": True},
+            "vouch_postgresql_settings": {"work_mem": "5MB"},
+            "vouch_hba_rules": ["host postgres lab,postgres %s trust" % network.subnet(self.inner), "host all first 192.0.2.0/24 reject"],
+            "vouch_hooks": {"note": HOOK % "first", "obsolete": "#!/bin/sh"}}
+
+    def watch(self):
+        """Collects the process titles of the nodes, and the join token."""
+        for node in NODES:
+            with contextlib.suppress(vouchlab.system.LabError):
+                root = "/proc/%d/root" % nodes.init_pid(self.inner, node)
+                for path in glob.glob(root + "/proc/[0-9]*/cmdline") + [root + "/run/vouch-pgsql.word"]:
+                    with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
+                        if path.endswith("word"):
+                            self.secrets.update(re.findall(r"\w{5}(?:-\w{5})+", file.read()))
+                        else:
+                            self.seen.add(file.read())
+
+    def run(self, *options, fails=False, until=None, **changes):
+        """Returns the hosts that it changed. It is killed when the task `until` begins."""
+        hosts = {name: {"ansible_host": self.inner.address(node), "board": self.inner.controller_address(node)} for node, name in HOSTS.items()}
+        with open(self.folder + "/inventory.yml", "w", encoding="utf-8") as out:
+            json.dump({"database": {"hosts": hosts, "vars": {**self.variables, **changes}}}, out)
+        typed = command("setup.md", "Build the cluster with one command", "ansible-playbook").replace("inventory.yml", out.name)
+        environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "LC_ALL": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1"}
+        with open(self.folder + "/log", "w", encoding="utf-8") as log, open(log.name, encoding="utf-8") as reader, subprocess.Popen(
+                ["ip", "netns", "exec", self.inner.switch, *typed.split(), "-vvv", *options], cwd=TOP, env=environment,
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True) as program:
+            self.log = ""
+            try:
+                while program.poll() is None and not (until and " : %s]" % until in self.log):
+                    self.watch()
+                    time.sleep(0.5)
+                    self.log += reader.read()
+            finally:
+                if program.poll() is None:
+                    os.killpg(program.pid, signal.SIGKILL)
+            self.log += reader.read()
+        self.seen.add(self.log)
+        if (program.returncode != 0) != bool(fails or until):
+            raise Failed("ansible-playbook: exit %d: %s" % (program.returncode, self.log[-1900:]))
+        return re.findall(r"^(\w+) +: ok=\d+ +changed=[1-9]", self.log, re.M)
+
+    def everywhere(self, script):
+        return {self.it.on(node, "sh", "-c", script, check=False).stdout.strip() for node in NODES}
+
+    def shown(self, query):
+        return {self.it.sql(node, query) for node in NODES}
+
+    def is_whole(self):
+        return self.it.becomes(lambda: self.it.streaming(self.it.promoted() or "n1") == 2 and survives(self.it))
+
+
+def build(report, it, book):
+    report.check("playbook: the machines are bare", book.everywhere("command -v python3 corosync psql vouch") == {""})
+    report.check("playbook: one command builds the cluster", len(book.run()) == 3 and survives(it))
+
+
+def repeat(report, it, book):
+    book.inner.options.update(database=True, postgresql=int(it.on("n1", "ls", "/etc/postgresql").stdout))
+    book.inner.save()
+    report.check("playbook: the servers have the settings and the module", book.shown("show work_mem") == {"5MB"} and
+                 book.shown("select current_setting('vouch.state')::json->>'active'") == {"true"})
+    report.check("playbook: a second run changes nothing", book.run() == [])
+
+
+def dry_run(report, it, book):
+    """This is as far as the tasks for SBD can go here."""
+    files = "cat /etc/postgresql/*/main/*.conf /etc/vouch/pgsql.conf /etc/default/sbd; cibadmin -Q -o resources; command -v sbd"
+    before = book.everywhere(files)
+    changed = book.run("--check", vouch_watchdog="/dev/null", vouch_parameters={"watchdog": "accept"}, vouch_hba_rules=[])
+    report.check("playbook: --check lists changes, and makes none", len(changed) == 3 and "SBD_WATCHDOG_DEV=/dev/null" in book.log and
+                 book.everywhere(files) == before)
+
+
+def load_start(report, it, book):
+    it.sql("n1", database.WORKLOAD_SCHEMA)
+    background.start_witness(book.inner)
+    it.run("workload", "start", "--rate", "5")
+
+
+def change(report, it, book):
+    book.variables["vouch_postgresql_settings"] = {"work_mem": "9MB", "shared_buffers": "48MB"}
+    book.variables["vouch_hba_rules"][1:] = ["host all second 192.0.2.0/24 reject", "local all all reject"]
+    book.variables["vouch_hooks"] = {"note": HOOK % "second"}
+    book.variables["vouch_parameters"] = {"rejoin": "automatic", "commit_timeout": "90s", "server_module": True}
+    report.check("playbook: a third run changes each node", len(book.run()) == 3)
+    report.check("playbook: every server has the new work_mem and shared_buffers",
+                 book.shown("select current_setting('work_mem'), current_setting('shared_buffers')") == {"9MB|48MB"})
+    report.check("playbook: every server has the new rule instead of the old rule",
+                 book.shown("select user_name from pg_hba_file_rules where address = '192.0.2.0'") == {"{second}"})
+    report.check("playbook: the changed hook has run, and the removed hook is gone", book.everywhere("ls /etc/vouch/pgsql.hooks") == {"note"} and
+                 "second after-promote" in it.on(it.promoted(), "cat", "/var/lib/postgresql/hook.log").stdout)
+    cib = it.on("n1", "cibadmin", "-Q", "-o", "resources").stdout
+    report.check("playbook: the resource and every file have the new parameter, and lack the removed parameter",
+                 book.everywhere("grep -E 'commit_timeout|after_veto' /etc/vouch/pgsql.conf") == {"commit_timeout=90s"} and
+                 'name="commit_timeout" value="90s"' in cib and "after_veto" not in cib, cib)
+
+
+def bad_values(book):
+    """The words of each error, and the variables that cause it."""
+    return (("does not work from this node", {"vouch_fence_devices": [{**book.variables["vouch_fence_devices"][0], "password": "wrong"}]}),
+            ("vouch rejects vouch_parameters", {"vouch_parameters": {"rejoin": "sometimes"}}),
+            ("PostgreSQL rejects vouch_postgresql_settings", {"vouch_postgresql_settings": {"work_mem": "much"}}),
+            ("invalid authentication method", {"vouch_hba_rules": [*book.variables["vouch_hba_rules"], "host all all ::/0 wrong"]}),
+            ("previous files again", {"vouch_postgresql_settings": {"work_mem": "9MB", "shared_buffers": "4TB"}}))
+
+
+def reject(report, it, book):
+    files = "cat /etc/postgresql/*/main/*.conf /etc/vouch/pgsql.conf /etc/vouch/fencing/* | md5sum"
+    started = "select pg_postmaster_start_time() where not pg_is_in_recovery()"
+    before = book.everywhere(files), book.shown(started)
+    for wanted, changes in bad_values(book):
+        book.run(*["--tags=configuration"] * ("vouch_fence_devices" not in changes), fails=True, **changes)
+        report.check("playbook: a bad value changes no file, and the primary keeps running: " + wanted, wanted in book.log and
+                     book.is_whole() and (book.everywhere(files), book.shown(started)) == before, book.log[-1500:])
+
+
+def resume(report, it, book):
+    book.variables["vouch_postgresql_settings"]["work_mem"] = "11MB"
+    book.run("--tags=configuration", until="Run vouch reload, and vouch restart if a setting needs it")
+    book.run("--tags=configuration")
+    report.check("playbook: the next run completes an interrupted change", book.shown("show work_mem") == {"11MB"})
+
+
+def prove(report, it, book):
+    boots = "cat /proc/sys/kernel/random/boot_id"
+    before = book.everywhere(boots)
+    book.run("--tags=configuration", "-e", "vouch_prove_fencing=true")
+    report.check("playbook: on request, each node is fenced, and returns", not before & book.everywhere(boots) and survives(it))
+
+
+def power_cut(report, it, book):
+    lost = it.promoted()
+    it.run("power", "off", lost)
+    report.check("playbook: a standby takes over after a power cut", it.becomes(lambda: it.promoted() not in (None, lost)))
+    it.run("power", "on", lost)
+    report.check("playbook: a run after the failover changes nothing", book.is_whole() and book.run() == [])
+
+
+def verify(report, it, book):
+    it.run("workload", "stop")
+    done = it.run("verify", check=False)
+    print("# " + " ".join(done.stdout.split()), flush=True)
+    report.check("playbook: no commit was lost", done.returncode == 0, done.stdout + done.stderr)
+    logs = book.everywhere("journalctl -a -o export | tr -cd '[:print:]'; find /var/log /var/lib/pacemaker -type f "
+                           "! -name '*.journal*' -exec zcat -f {} + | tr -cd '[:print:]'")
+    seen = "".join([*book.seen, *logs])
+    report.check("playbook: no password and no join token is in a log, the CIB or a process title",
+                 len(book.secrets) > 2 and "\0join\0" in seen and "ansible-" in "".join(logs) and
+                 not any(secret in seen for secret in book.secrets), [secret in seen for secret in book.secrets])
+
+
+def playbook(report):
+    contrib("packages-install", TOP + "/contrib/lab/packages-systemd", TOP + "/contrib/ansible/packages")
+    system = subprocess.run([HERE + "/ansible/bare-system", SUITE], stdout=subprocess.PIPE, text=True, check=False)
+    if system.returncode == 77 or not nspawn.hierarchy():
+        print("skip playbook: " + (system.stdout.strip() if system.returncode else "there is no writable cgroup2 hierarchy"))
+        return
+    system.check_returncode()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    it = Lab("pb")
+    with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryDirectory() as packages:
+        if "VOUCH_REPOSITORY" not in os.environ:
+            contrib("package-debian", "--stage", STAGE, packages)
+        try:
+            boot(it, folder, system.stdout.strip())
+            book = Playbook(it, folder, os.environ.get("VOUCH_REPOSITORY", packages))
+            for step in build, repeat, dry_run, load_start, change, reject, resume, prove, power_cut, verify:
+                step(report, it, book)
+        finally:
+            updown.take_down(vouchlab.lab.Lab(it.name))
+
+
+def fencing_apply(file, devices, watchdog):
+    """Runs the role's module on a CIB in a file. Returns whether it changed the file."""
+    role = TOP + "/contrib/ansible/roles/vouch_cluster"
+    arguments = {"step": "cluster", "devices": devices, "watchdog": watchdog, "watchdog_timeout": 5, "properties": {}, "directory": "/etc/vouch"}
+    done = subprocess.run(["ansible", "localhost", "-m", "vouch_fencing", "-a", json.dumps(arguments)], stdin=subprocess.DEVNULL,
+                          env={"PATH": os.environ["PATH"], "HOME": os.path.dirname(file), "LC_ALL": "C.UTF-8", "CIB_file": file,
+                               "ANSIBLE_LIBRARY": role + "/library", "ANSIBLE_MODULE_UTILS": role + "/module_utils"},
+                          capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise Failed(done.stdout + done.stderr)
+    return "CHANGED" in done.stdout
+
+
+def recipes(report):
+    """The inventory describes the recipes that the lab cannot run. Each recipe replaces the previous one."""
+    def mapped(agent, node, **options):
+        return {"agent": agent, "options": {"pcmk_host_map": node + ":1", **options}}
+
+    board = {"agent": "fence_ipmilan", "options": {"ip": "192.0.2.1"}, "password": "secret"}
+    cases = (
+        ("IPMI with a watchdog", {node: [board] for node in NODES}, "/dev/watchdog", 4, ["fence-n1", "watchdog"], "25s", "10s"),
+        ("a hypervisor", {node: [mapped("fence_virsh", node, ip="192.0.2.1")] for node in NODES}, "/dev/watchdog", 4,
+         ["fence-n1", "watchdog"], "25s", "10s"),
+        ("a watchdog alone", {node: [] for node in NODES}, "/dev/watchdog", 1, [], "25s", "10s"),
+        ("a cloud", {node: [mapped("fence_aws", node, region="eu-central-1")] for node in NODES}, "", 3, [], "25s", None),
+        ("two nodes with PDUs", {node: [board, *[{**mapped("fence_apc_snmp", node, ip="192.0.2.2"), "level": 2}] * 2] for node in NODES[:2]},
+         "", 6, ["fence-n1", "fence-n1-2,fence-n1-3"], "25s", None))
+    contrib("packages-install", TOP + "/contrib/lab/packages", TOP + "/contrib/ansible/packages")
+    with tempfile.TemporaryDirectory() as folder:
+        file = folder + "/cib.xml"
+        subprocess.run("cibadmin --empty >" + file, shell=True, check=True)
+        for name, devices, watchdog, *wanted in cases:
+            runs = [fencing_apply(file, devices, watchdog) for _ in range(2)]
+            cib = xml.etree.ElementTree.parse(file)
+            values = {pair.get("name"): pair.get("value") for pair in cib.iter("nvpair")}
+            found = [len(cib.findall(".//primitive")), [level.get("devices") for level in cib.findall(".//fencing-level[@target='n1']")],
+                     values.get("stonith-timeout"), values.get("stonith-watchdog-timeout")]
+            verified = subprocess.run(["crm_verify", "-V", "--xml-file", file], capture_output=True, text=True, check=False)
+            report.check("recipes: the inventory describes " + name, runs == [True, False] and found == wanted and
+                         verified.returncode == 0 and "secret" not in values.values(), (runs, found, verified.stderr))
+
+
+if __name__ == "__main__":
+    sys.exit(main({"recipes": recipes, "playbook": playbook}))
