@@ -27,7 +27,7 @@ def main() -> None:
     restarts = module.params["restart"] or any(node.lower() in pending for node in nodes)
     if restarts:
         run(module, "vouch", "restart", *nodes, "--config=" + module.params["config"], "--yes", "--quiet", "--reason=Ansible")
-    module.exit_json(changed=True, restarted=restarts)
+    module.exit_json(changed=restarts)
 
 
 if __name__ == "__main__":

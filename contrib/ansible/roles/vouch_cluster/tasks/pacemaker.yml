@@ -69,6 +69,7 @@
       ansible.builtin.apt:
         name: sbd
         install_recommends: false
+      register: vouch_sbd
 
     - name: Configure SBD
       ansible.builtin.lineinfile:
@@ -87,6 +88,7 @@
       ansible.builtin.systemd:
         name: sbd
         enabled: true
+      when: not (ansible_check_mode and vouch_sbd is changed)
 
 - name: Start Corosync and Pacemaker, also at boot
   ansible.builtin.systemd:
