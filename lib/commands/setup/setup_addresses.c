@@ -166,7 +166,8 @@ static enum vouch_error_code address_check(struct setup_run *it, int kind)
 		return setup_refuse(
 			it,
 			"a virtual IP requires ocf:heartbeat:IPaddr2. Install "
-			"the package resource-agents on every node");
+			"the package resource-agents on every node, or "
+			"resource-agents-base on Ubuntu");
 	VOUCH_TRY(vacancy_check(it, kind, &address));
 	return listening_check(it, ip);
 }
