@@ -151,8 +151,9 @@ def build_parser():
     command("exec", cmd_exec, "run a command on a node", node,
             arg("argv", nargs=argparse.REMAINDER, metavar="-- CMD …", help="the command and its arguments"))
     command("shell", cmd_shell, "a root shell on a node", node)
-    command("power", cmd_power, "work a node's power button, over IPMI as the cluster does",
-            arg("verb", choices=("on", "off", "cycle", "status")), node)
+    command("power", cmd_power, "work a node's power button, over IPMI as the cluster does; with cut, the node's "
+            "power controller loses power too, until power on",
+            arg("verb", choices=("on", "off", "cut", "cycle", "status")), node)
     command("stage", cmd_stage, "lay another STAGE over /usr of one node, at once and at each later boot: what the upgrade of a "
             "package does there", node, arg("prefix_root", metavar="STAGE", help="made by: make install DESTDIR=STAGE"))
     command("module", cmd_module, "hide or damage the file of the server module on a node, or restore the file; a running "

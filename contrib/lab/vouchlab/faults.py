@@ -14,6 +14,11 @@ def power(lab, verb, node):
         print(f"{node} is {'on' if machine.has_power(lab, node) else 'off'}")
         return 0
     began = time.monotonic()
+    if verb == "cut":
+        fencing(lab, node, "unpowered", quiet=True)
+        verb = "off"
+    elif verb != "off" and lab.faults().get(node, {}).get("controller") == "unpowered":
+        fencing(lab, node, "works", quiet=True)
     mode = lab.faults().get(node, {}).get("controller", "works")
     # A hand on the plug works even where the controller is told to misbehave.
     if mode == "works":
@@ -131,7 +136,7 @@ def fencing(lab, node, mode, quiet=False):
     claim = lab.node_path(node, "claimed-off")
     if os.path.exists(claim):
         os.unlink(claim)
-    deaf = [n for n in lab.nodes if faults.get(n, {}).get("controller") == "deaf"]
+    deaf = [n for n in lab.nodes if faults.get(n, {}).get("controller") in ("deaf", "unpowered")]
     text = "table inet vouch_lab\ndelete table inet vouch_lab\n"
     if deaf:
         text += ("table inet vouch_lab {\n chain input {\n  type filter hook input priority 0; policy accept;\n"
