@@ -1,0 +1,31 @@
+#!/bin/sh
+# Fencing through IPMI boards, with a watchdog as the fallback when a board does not respond. For three or more nodes.
+# 1. On every node, install sbd, copy sbd.conf to /etc/default/sbd, and run: systemctl enable sbd
+# 2. On every node, restart Corosync and Pacemaker. Pacemaker exits on a node where SBD does not run.
+# 3. Change the node names and the boards' addresses. On every node, password_script must print the boards' password.
+# 4. On one node, run: sh ipmi-watchdog.sh
+# 5. vouch needs the parameter watchdog=accept, which vouch setup offers.
+set -eu
+pcs cluster cib fencing.xml
+# Pacemaker abandons a pending fencing after 1.2 times stonith-timeout, which is 30 s.
+pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=25s
+# Twice SBD_WATCHDOG_TIMEOUT. With Pacemaker 2.1.5, this timeout and power_timeout together must stay below those 30 s.
+pcs -f fencing.xml property set stonith-watchdog-timeout=10s
+pcs -f fencing.xml stonith create watchdog fence_watchdog
+
+board() { # NODE ADDRESS
+	# The agent tries a dead board once, for 10 s, and does not wait for a running monitor.
+	# With on-fail=ignore, Pacemaker does not restart a dead device on each node, which would delay the promotion.
+	pcs -f fencing.xml stonith create "fence-$1" fence_ipmilan \
+		pcmk_host_list="$1" ip="$2" username=fence password_script=/etc/vouch/ipmi-password lanplus=1 \
+		disable_timeout=false power_timeout=10 pcmk_reboot_retries=1 pcmk_off_retries=1 pcmk_action_limit=2 \
+		op start timeout=10s on-fail=ignore \
+		op monitor interval=60s timeout=10s on-fail=ignore
+	pcs -f fencing.xml constraint location "fence-$1" avoids "$1"
+	pcs -f fencing.xml stonith level add 1 "$1" "fence-$1"
+	pcs -f fencing.xml stonith level add 2 "$1" watchdog
+}
+board n1 10.0.1.1
+board n2 10.0.1.2
+board n3 10.0.1.3
+pcs cluster cib-push fencing.xml --config
