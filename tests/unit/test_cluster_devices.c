@@ -10,6 +10,7 @@
 #include <glob.h>
 #include <libxml/parser.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cluster/pacemaker/fencing/fencer.h"
@@ -542,6 +543,32 @@ static void the_table_has_every_agent_of_this_machine(void **state)
 		skip();
 }
 
+/* Each recipe of contrib/examples/fencing, as pcs has loaded it. Only a watchdog needs a parameter of vouch. */
+static void every_fencing_recipe_is_proof(void **state)
+{
+	const char *top = getenv("TOP_SRCDIR");
+	char pattern[4096];
+	glob_t recipes;
+
+	(void)state;
+	(void)snprintf(pattern, sizeof(pattern), "%s/tests/examples/made/fencing-*.xml", top ? top : ".");
+	assert_int_equal(glob(pattern, 0, NULL, &recipes), 0);
+	for (size_t i = 0; i < recipes.gl_pathc; i++) {
+		const char *name = strrchr(recipes.gl_pathv[i], '/');
+		xmlDoc *document = xmlReadFile(recipes.gl_pathv[i], NULL, 0);
+		int has_watchdog = strstr(name, "watchdog") || strstr(name, "hypervisor");
+		struct vouch_fence_devices devices;
+
+		print_message("%s\n", name + 1);
+		assert_non_null(document);
+		vouch__cib_devices_read(xmlDocGetRootElement(document), &devices);
+		assert_int_equal(devices.doubt_count, 0);
+		assert_int_equal(vouch__cib_timer_read(xmlDocGetRootElement(document), &devices), has_watchdog ? VOUCH_YES : VOUCH_NO);
+		xmlFreeDoc(document);
+	}
+	globfree(&recipes);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -559,6 +586,7 @@ int main(void)
 		cmocka_unit_test(what_people_use_needs_no_parameter),
 		cmocka_unit_test(the_table_has_every_agent_of_the_packages),
 		cmocka_unit_test(the_table_has_every_agent_of_this_machine),
+		cmocka_unit_test(every_fencing_recipe_is_proof),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
