@@ -35,6 +35,7 @@ NODES = {
     "query_timeout": "a cancelled commit",
     "phantom_reads": "reads from a diverged node",
     "hung_server": "a primary that hangs",
+    "power_cut": "a power failure of the primary and its IPMI board",
     "watchdog": "watchdog fencing",
     "guard": "the guard, and `adopt`",
     "fence_devices": "fence devices that are no proof",
@@ -71,7 +72,7 @@ def campaign(name: str, arguments: str = "") -> Step:
 
 PARTS = {
     "code": [
-        *(Step(suite, "tests/run " + suite, is_alone=True, may_skip=True) for suite in ("unit", "sanitizers")),
+        *(Step(suite, "tests/run " + suite, is_alone=True, may_skip=("",)) for suite in ("unit", "sanitizers")),
         *(Step(suite, "tests/run " + suite, is_alone=True) for suite in ("analyzer", "cases", "model", "bench", "proofs", "simulator")),
         # With the suite, the simulator runs for about 25 minutes. The empty SEED takes the seeds from the commit's hash.
         campaign("simulate", "SCHEDULES=15000 COVERED=3000 SEED="),
@@ -81,7 +82,8 @@ PARTS = {
         Step("postgresql/oldest-and-newest", "tests/cluster/majors_campaign.py 14 19"),
         # The part "code" runs the unit tests on Debian 12.
         Step("packages/bookworm", "tests/platform bookworm build packages systemd", is_alone=True),
-        Step("packages/trixie", "tests/platform trixie", is_alone=True, may_skip=True),
+        # Only this step runs Pacemaker 3, so it may skip nothing but unit tests.
+        Step("packages/trixie", "tests/platform trixie", is_alone=True, may_skip=("tests/",)),
         Step("packages/rpm", "contrib/package-rpm", is_alone=True, prints_checks=False),
         Step("packages/distcheck", "make -C build/tree -j$(nproc) distcheck", is_alone=True, prints_checks=False),
     ],

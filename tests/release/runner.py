@@ -18,7 +18,7 @@ class Step(NamedTuple):
     is_alone: bool = False  # it measures time, uses every processor, or builds in build/tree
     limit_s: int = 3600
     prints_checks: bool = True  # otherwise only its exit code counts
-    may_skip: bool = False
+    may_skip: tuple[str, ...] = ()  # the beginnings of the checks that the step may skip
 
 
 class Running:
@@ -48,8 +48,7 @@ class Running:
         code = self.process.returncode
         if code != 0:
             failures.append("timed out" if code == 124 else "exit code %d" % code)
-        if skips and not self.step.may_skip:
-            failures.append("skipped: " + skips[0])
+        failures += ["skipped: " + skip for skip in skips if not skip.startswith(self.step.may_skip)]
         if self.step.prints_checks and not passed:
             failures.append("no check ran")
         if commit_of(record.top) != record.commit:
