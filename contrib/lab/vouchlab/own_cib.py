@@ -41,6 +41,9 @@ def merge(present: ET.Element, own: ET.Element) -> None:
     named = {pair.get("name") for pair in own.iterfind("crm_config//nvpair")}
     for properties in present.iterfind("crm_config/*"):
         properties[:] = [pair for pair in properties if pair.get("name") not in named]
+    replaced = {one.get("id") for one in own.iterfind("resources/*")}
+    for resources in present.iterfind("resources"):
+        resources[:] = [one for one in resources if one.get("id") not in replaced]
     for section in own:
         there = present.find(section.tag)
         if there is None:
