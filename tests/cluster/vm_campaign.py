@@ -9,16 +9,18 @@ import shutil
 import signal
 import sys
 import tempfile
+import xml.etree.ElementTree as ET
 from pathlib import Path
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 from labtest import STAGE, TOP, Failed, Report  # noqa: E402
 from machines import contrib  # noqa: E402
+from power_cut import recipes  # noqa: E402
 from vm_run import Run  # noqa: E402
 from vm_scenarios import SCENARIOS, Shape  # noqa: E402
 from vouchlab.system import LabError  # noqa: E402
-from vouchlab.vms import commands, provision  # noqa: E402
+from vouchlab.vms import boards, commands, provision  # noqa: E402
 from vouchlab.vms.cluster import Cluster, State, directory_of  # noqa: E402
 
 LOGS = Path(TOP, "build", "machines")
@@ -40,7 +42,8 @@ def cluster_of(shape: Shape, options: argparse.Namespace) -> Cluster:
         if cluster.state.saved_at and cluster.state.slow == slow:
             return cluster
         cluster.remove()
-    return Cluster.create(name, State(shape.nodes, shape.sbd, slow))
+    fencing = ET.tostring(recipes.for_lab(shape.recipe, boards.ADDRESS, boards.LOGIN), encoding="unicode") if shape.recipe else ""
+    return Cluster.create(name, State(shape.nodes, shape.sbd, slow, fencing))
 
 
 def start(cluster: Cluster, package: Path) -> None:
@@ -59,7 +62,7 @@ def start(cluster: Cluster, package: Path) -> None:
 
 def keep_logs(cluster: Cluster, scenario: str) -> None:
     (LOGS / scenario).mkdir(parents=True, exist_ok=True)
-    for path in cluster.directory.glob("*.log"):
+    for path in [*cluster.directory.glob("*.log"), *cluster.directory.glob("*.console")]:
         shutil.copy(path, LOGS / scenario)
 
 

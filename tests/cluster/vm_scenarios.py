@@ -11,8 +11,14 @@ from vouchlab.vms import provision, workload
 from vouchlab.vms.guest import Guest, cut_power
 
 FENCED = r"Peer n\d was terminated .*: OK"
+ASSUMED = r"Self-fencing \(\w+\) by n\d .* assumed complete"
 PROMOTING = "Requesting local execution of promote"
 AWAKE_S = 40  # on a guest's clock: longer than a fencing and the policy's grace period
+# Only SBD can open the watchdog, so this program borrows SBD's file descriptor, with pidfd_getfd(), for WDIOS_DISABLECARD.
+DISABLE_WATCHDOG = """import ctypes, fcntl, glob, os, struct
+path = next(path for path in glob.glob("/proc/[0-9]*/fd/*") if os.path.realpath(path) == "/dev/watchdog")
+_, _, pid, _, number = path.split("/")
+fcntl.ioctl(ctypes.CDLL(None).syscall(438, os.pidfd_open(int(pid)), int(number), 0), 0x80045704, struct.pack("i", 1))"""
 
 
 def outage(run: Run) -> Guest:
@@ -98,6 +104,52 @@ def isolation(run: Run) -> Guest:
     return run.writer(*run.standbys)
 
 
+def fail_board(run: Run) -> None:
+    run.standbys[0].sh(f"stonith_admin --query fence-{run.primary.name}")  # control: the board has worked
+    run.primary.fail_board()
+
+
+def cut_with_board(run: Run) -> Guest:
+    fail_board(run)
+    successor = failover(run)
+    run.until_logged(ASSUMED, *run.standbys)
+    return successor
+
+
+def isolation_with_softdog(run: Run) -> Guest:
+    require("Software Watchdog" in run.primary.sh("cat /sys/class/watchdog/watchdog0/identity"), "control: the watchdog is not softdog")
+    fail_board(run)
+    successor = isolation(run)
+    run.until_logged(ASSUMED, *run.standbys)
+    run.note(f"{run.primary.name} was reset by " + ("softdog" if "softdog: Initiating" in run.primary.read("console") else "SBD"))
+    return successor
+
+
+def dead_watchdog(run: Run) -> Guest:
+    """Corosync and the board are cut off, the watchdog is disabled, and nothing on the primary's node can stop PostgreSQL.
+    The standbys can still reach that server, so only rule 850 keeps it from acknowledging commits."""
+    old = run.primary
+    require("vouch" in old.sql("show shared_preload_libraries"), "control: the server module is not loaded")
+    fail_board(run)
+    old.sh(f"""python3 -c '{DISABLE_WATCHDOG}'
+        pkill -STOP '^(sbd|pacemaker)'; pkill -STOP -f 'postgresql worke[r]' || true
+        ip rule add ipproto udp blackhole; ip rule add ipproto udp iif eth0 blackhole""")
+    run.until_logged(ASSUMED, *run.standbys)
+    successor = run.writer(*run.standbys)
+    before = workload.acknowledged(old)
+    for guest in run.standbys:
+        guest.sh(f"/usr/lib/postgresql/*/bin/pg_isready --timeout=60 --host={old.address}")
+    require_detached(run)
+    require(old.sql("select pg_is_in_recovery()") == "f", "control: the former primary no longer runs as a primary")
+    answer = old.execute("timeout --signal=INT --kill-after=3 3 /usr/lib/postgresql/*/bin/psql -XAtc 'select insert_on_primary()' postgres")
+    require(answer[0] == 137, f"a cancelled commit has returned on the former primary: {answer}")
+    require(workload.acknowledged(old) == before, "the former primary acknowledges commits")
+    count, missing = workload.verify(old, run.guests)
+    require(missing, "control: the reads on the former primary are not outdated")
+    run.note(f"{old.name} still runs as a primary, and acknowledges nothing; its reads lack {missing} of {count} commits")
+    return successor
+
+
 def require_detached(run: Run) -> None:
     """Watches the sockets for longer than a WAL receiver pauses between two attempts. An agent may still query that node."""
     def watch(guest: Guest) -> None:
@@ -161,9 +213,12 @@ class Shape(NamedTuple):
     nodes: int
     sbd: bool = False
     slow: int = 0  # 0: use the option's value
+    recipe: str = ""  # a fencing recipe of contrib/examples/fencing
 
 
 TWO, THREE = Shape("two", 2), Shape("three", 3, sbd=True)
+# The recipe gives SBD only 5 s, so these guests have the slowest clocks.
+RECIPE = Shape("recipe", 3, sbd=True, slow=8, recipe="ipmi-watchdog")
 SCENARIOS: dict[str, tuple[Shape, Callable[[Run], Guest]]] = {
     "cut-both": (TWO, outage),
     "cut-each": (TWO, standby_then_primary),
@@ -175,6 +230,9 @@ SCENARIOS: dict[str, tuple[Shape, Callable[[Run], Guest]]] = {
     "storage-outage": (THREE, storage_outage),
     "storage-outage-of-two": (TWO, storage_outage),
     "self-fencing": (THREE, isolation),
+    "cut-with-board": (RECIPE, cut_with_board),
+    "softdog": (RECIPE, isolation_with_softdog),
+    "dead-watchdog": (RECIPE, dead_watchdog),
     "resume-before-promotion": (THREE, functools.partial(pause_until, FENCED)),
     "resume-during-promotion": (THREE, functools.partial(pause_until, PROMOTING)),
     "resume-after-promotion": (THREE, pause_until_failover),

@@ -11,35 +11,41 @@ from .system import CLEAN_ENV, LabError, in_netns, kill_and_wait, live_pid, run,
 USER = "admin"
 
 
-def start_controllers(lab):
-    for node in lab.nodes:
-        directory = lab.path("controllers", node)
-        os.makedirs(os.path.join(directory, "state"))
-        levels = "".join(f"  allowed_auths_{who} none md2 md5 straight\n"
-                         for who in ("callback", "user", "operator", "admin"))
-        files = {
-            # Without a guid ipmitool takes the controller for one that cannot speak IPMI 2.0 (lanplus).
-            "lan.conf": f"""name "{node}"
+def controller_command(directory, node, address, chassis, password):
+    """Writes the files of one ipmi_sim, and returns its command line. It calls `chassis` to read or switch the power."""
+    os.makedirs(os.path.join(directory, "state"), exist_ok=True)
+    levels = "".join(f"  allowed_auths_{who} none md2 md5 straight\n"
+                     for who in ("callback", "user", "operator", "admin"))
+    files = {
+        # Without a guid ipmitool takes the controller for one that cannot speak IPMI 2.0 (lanplus).
+        "lan.conf": f"""name "{node}"
 set_working_mc 0x20
 startlan 1
-  addr {lab.controller_address(node)} 623
+  addr {address} 623
   priv_limit admin
 {levels}  guid {secrets.token_hex(16)}
 endlan
-chassis_control "{PROGRAM} --name {lab.name} _chassis {node}"
-user 2 true "{USER}" "{lab.password}" admin 10 none md2 md5 straight
+chassis_control "{chassis}"
+user 2 true "{USER}" "{password}" admin 10 none md2 md5 straight
 """,
-            # One management controller, at the address every BMC has.
-            "emulator": """mc_setbmc 0x20
+        # One management controller, at the address every BMC has.
+        "emulator": """mc_setbmc 0x20
 mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
 mc_enable 0x20
 """,
-        }
-        for name, text in files.items():
-            fd = os.open(os.path.join(directory, name), os.O_WRONLY | os.O_CREAT, 0o600)
-            with os.fdopen(fd, "w") as out:
-                out.write(text)
-        argv = ["ipmi_sim", "-c", f"{directory}/lan.conf", "-f", f"{directory}/emulator", "-s", f"{directory}/state", "-n"]
+    }
+    for name, text in files.items():
+        fd = os.open(os.path.join(directory, name), os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        with os.fdopen(fd, "w") as out:
+            out.write(text)
+    return ["ipmi_sim", "-c", f"{directory}/lan.conf", "-f", f"{directory}/emulator", "-s", f"{directory}/state", "-n"]
+
+
+def start_controllers(lab):
+    for node in lab.nodes:
+        directory = lab.path("controllers", node)
+        argv = controller_command(directory, node, lab.controller_address(node), f"{PROGRAM} --name {lab.name} _chassis {node}",
+                                  lab.password)
         pid = start_detached(in_netns(lab.switch, argv), f"{directory}/log")
         write_identity(f"{directory}/pid", pid)
 

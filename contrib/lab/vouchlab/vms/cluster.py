@@ -24,6 +24,7 @@ class State:
     nodes: int
     sbd: bool
     slow: int
+    fencing: str = ""  # a <configuration> with the fencing; the guests then have IPMI boards, and softdog as their watchdog
     clock_offset: float = 0
     saved_at: float = 0  # on the guests' clock; 0 without a snapshot
 
@@ -41,7 +42,7 @@ class Cluster:
             self.state = State(**json.loads((self.directory / "state.json").read_text()))
         except FileNotFoundError:
             raise LabError(f"there is no lab named {name}; see: vouch-vms up --help") from None
-        self.guests = [Guest(self.directory, number + 1) for number in range(self.state.nodes)]
+        self.guests = [Guest(self.directory, number + 1, bool(self.state.fencing)) for number in range(self.state.nodes)]
 
     @classmethod
     def create(cls, name: str, state: State) -> "Cluster":
@@ -84,7 +85,7 @@ class Cluster:
         for path in self.directory.glob("*.socket"):
             path.unlink()
         log = self.directory / "services.log"
-        write_identity(str(self.directory / "services.pid"), start_detached([PROGRAM, "--name", self.name, "_serve"], log))
+        write_identity(str(self.directory / "services.pid"), start_detached(["unshare", "--net", PROGRAM, "--name", self.name, "_serve"], log))
         if not wait_for((self.directory / "power.socket").exists, 60):
             raise LabError(f"the switch has not started; see {log}")
 

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Callable
 
 from ..system import LabError, UsageError
-from . import provision, services, workload
-from .cluster import Cluster, State
+from . import boards, provision, services, workload
+from .cluster import PROGRAM, Cluster, State
 from .guest import Guest, cut_power
 
 ON_CLUSTER: dict[str, tuple[str, Callable[[Cluster], None]]] = {
@@ -54,6 +54,9 @@ def parse(words: list[str]) -> argparse.Namespace:
     execute.add_argument("node")
     execute.add_argument("script")
     commands.add_parser("_serve")
+    chassis = commands.add_parser("_chassis")
+    chassis.add_argument("node")
+    chassis.add_argument("words", nargs="+")
     return parser.parse_args(words)
 
 
@@ -61,6 +64,8 @@ def run_on_guest(cluster: Cluster, options: argparse.Namespace) -> int:
     guest = next((guest for guest in cluster.guests if guest.name == options.node), None)
     if guest is None:
         raise UsageError(f"the lab has no guest named {options.node}")
+    if options.command == "_chassis":
+        return boards.chassis(guest, options.words)
     if options.command == "exec":
         code, output = guest.execute(options.script)
         print(output)
@@ -86,6 +91,8 @@ def run(options: argparse.Namespace) -> int:
     if "node" in options:
         return run_on_guest(cluster, options)
     if options.command == "_serve":
+        if cluster.state.fencing:
+            boards.start(cluster.directory, cluster.guests, f"{PROGRAM} --name {cluster.name} _chassis")
         services.serve(cluster.directory, cluster.guests)
     else:
         ON_CLUSTER[options.command][1](cluster)

@@ -33,6 +33,7 @@ def clock_options(slow: int) -> str:
 class Guest:
     directory: Path
     number: int
+    has_softdog: bool = False
 
     @property
     def name(self) -> str:
@@ -60,6 +61,8 @@ class Guest:
         words = ["-device", "virtio-serial"]
         for port, backend in ports.items():
             words += ["-chardev", f"{backend},id={port}", "-device", f"virtserialport,chardev={port},name={port}"]
+        if not self.has_softdog:
+            words += ["-device", "i6300esb"]
         # The host's page cache stands for the disk, so the host need not sync.
         for disk in ("root", "data"):
             words += ["-drive", f"id={disk},file={name}.{disk},format=qcow2,if=none,cache=unsafe", "-device", f"virtio-blk,drive={disk}"]
@@ -67,7 +70,7 @@ class Guest:
             "-drive", "id=package,file=package,format=raw,if=none,readonly=on", "-device", "virtio-blk,drive=package",
             "-netdev", f"dgram,id=net,local.type=unix,local.path={self.path('net')},"
                        f"remote.type=unix,remote.path={self.directory}/switch.socket",
-            "-device", f"virtio-net,netdev=net,romfile=,mac=52:54:00:00:00:0{self.number}", "-device", "i6300esb", "-device", "virtio-rng",
+            "-device", f"virtio-net,netdev=net,romfile=,mac=52:54:00:00:00:0{self.number}", "-device", "virtio-rng",
             "-chardev", f"file,id=console,path={name}.console,append=on", "-serial", "chardev:console",
             "-qmp", f"unix:{name}.monitor,server=on,wait=off"]
 
@@ -75,6 +78,7 @@ class Guest:
         """A guest that resets itself, for example through its watchdog, stays off."""
         if self.pid():
             return
+        self.path("board-failed").unlink(missing_ok=True)
         kernel = (f"console=ttyS0 quiet panic=-1 no_timer_check {FRUGAL} {clock_options(slow)} "
                   f"systemd.hostname={self.name} ADDRESS={self.address}")
         run(["qemu-system-x86_64", "-accel", "tcg", "-cpu", "Nehalem", "-m", "768M", "-nodefaults", "-display", "none", "-no-reboot",
@@ -118,6 +122,13 @@ class Guest:
     def fail_disk(self) -> None:
         """Every request to the disk of /var/lib/postgresql fails, until the next power-on."""
         self.monitor("drive_del data")
+
+    def fail_board(self) -> None:
+        """The guest's IPMI board does not respond, until the next power-on."""
+        self.path("board-failed").touch()
+
+    def has_failed_board(self) -> bool:
+        return self.path("board-failed").exists()
 
     def wait_for_boot(self) -> None:
         end = time.monotonic() + PATIENCE_S

@@ -12,7 +12,8 @@ from pathlib import Path
 from ..system import CannotCheck, LabError, run
 
 FILES = Path(__file__).parent / "files"
-MODULES = "virtio_pci virtio_blk virtio_net virtio_console crc32c_generic ext4 i6300esb autofs4".split()
+# The first watchdog becomes /dev/watchdog, so a guest uses softdog only if it has no i6300esb.
+MODULES = "virtio_pci virtio_blk virtio_net virtio_console crc32c_generic ext4 i6300esb softdog autofs4".split()
 NEEDLESS_UNITS = """getty.target timers.target e2scrub_reap.service logd.service ldconfig.service modprobe@.service kmod-static-nodes.service
     systemd-binfmt.service systemd-logind.service systemd-modules-load.service systemd-journal-catalog-update.service
     systemd-firstboot.service systemd-sysusers.service dev-hugepages.mount sys-kernel-debug.mount sys-kernel-tracing.mount""".split()

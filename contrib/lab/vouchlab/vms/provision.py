@@ -5,8 +5,10 @@
 import hashlib
 import re
 import tarfile
+import xml.etree.ElementTree as ET
 from pathlib import Path
 
+from .. import own_cib
 from ..server_module import packages_beside
 from ..system import LabError, wait_for
 from . import workload
@@ -15,6 +17,7 @@ from .guest import PATIENCE_S, Guest
 
 WATCHDOG_S = 20  # the emulated watchdog counts the host's seconds
 SBD = f"SBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT={WATCHDOG_S}\nSBD_PACEMAKER=yes\nSBD_TIMEOUT_ACTION=noflush,reboot"
+RECIPE_SBD = Path(__file__).parents[3] / "examples" / "fencing" / "sbd.conf"
 CIB = "/var/lib/pacemaker/cib/cib.xml"
 
 
@@ -35,9 +38,12 @@ def cib(cluster: Cluster) -> str:
             <nvpair id="power-hosts" name="pcmk_host_list" value="{' '.join(guest.name for guest in cluster.guests)}"/>
             </instance_attributes></primitive>"""
     pairs = "".join(f'<nvpair id="option-{name}" name="{name}" value="{value}"/>' for name, value in properties.items())
-    return f"""<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    text = f"""<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0"><configuration>
         <crm_config><cluster_property_set id="cib-bootstrap-options">{pairs}</cluster_property_set></crm_config>
         <nodes/><resources>{device}</resources><constraints/></configuration><status/></cib>"""
+    whole = ET.fromstring(text)
+    own_cib.merge(whole[0], ET.fromstring(cluster.state.fencing or "<configuration/>"))
+    return ET.tostring(whole, encoding="unicode")
 
 
 def packages(package: Path) -> list[Path]:
@@ -64,7 +70,8 @@ def is_installed(cluster: Cluster, package: Path) -> bool:
 
 def start_pacemaker(cluster: Cluster) -> None:
     files = {"/etc/hosts": "127.0.0.1 localhost\n" + "\n".join(f"{guest.address} {guest.name}" for guest in cluster.guests),
-             "/etc/corosync/corosync.conf": corosync_conf(cluster), "/etc/default/sbd": SBD, CIB: cib(cluster)}
+             "/etc/corosync/corosync.conf": corosync_conf(cluster), CIB: cib(cluster),
+             "/etc/default/sbd": RECIPE_SBD.read_text() if cluster.state.fencing else SBD}
     script = "".join(f"cat >{path} <<'END'\n{text}\nEND\n" for path, text in files.items())
     script += f"""chown hacluster:haclient {CIB}
         SYSTEMCTL_SKIP_SYSV=1 systemctl enable corosync pacemaker {'sbd' if cluster.state.sbd else ''}
@@ -80,7 +87,7 @@ def set_up(cluster: Cluster) -> None:
     fencing = "watchdog=accept" if cluster.state.sbd else "power_fencing=fence_guest"
     token, = re.findall(r'"word": ?"([^"]+)"', first.sh(f"vouch setup --yes --output-as=json {fencing} probe_timeout=10s"))
     first.sh(r"""cibadmin --query --scope resources |
-        sed -E '/<op /{s/timeout="[0-9]+s"/timeout="240s"/; s/interval="1([01])s"/interval="2\1s"/}' >/root/resources.xml
+        sed -E '/<clone /,/<\/clone>/{/<op /{s/timeout="[0-9]+s"/timeout="240s"/; s/interval="1([01])s"/interval="2\1s"/}}' >/root/resources.xml
         cibadmin --replace --scope resources --xml-file /root/resources.xml""")
     cluster.each(lambda guest: guest.sh(f"vouch join {first.name} --yes --token-file=-", token), others)
 

@@ -7,25 +7,25 @@ import socket
 import threading
 from pathlib import Path
 
+from . import boards
 from .guest import Guest, cut_power
 
 QUEUED_FRAMES = 256
 
 
-def deliver(guest: Guest, frames: queue.Queue[bytes]) -> None:
+def deliver(address: Path, frames: queue.Queue[bytes]) -> None:
     """Each guest has its own thread, because sending to a paused guest blocks. Frames for a guest that is off are dropped."""
-    address = str(guest.path("net"))
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as port:
         while True:
             with contextlib.suppress(OSError):
-                port.sendto(frames.get(), address)
+                port.sendto(frames.get(), str(address))
 
 
-def forward(switch: socket.socket, guests: list[Guest]) -> None:
-    """The last byte of a MAC address is the guest's number."""
-    ports = {guest.number: queue.Queue[bytes](QUEUED_FRAMES) for guest in guests}
-    for guest in guests:
-        threading.Thread(target=deliver, args=(guest, ports[guest.number]), daemon=True).start()
+def forward(switch: socket.socket, addresses: dict[int, Path]) -> None:
+    """The last byte of a MAC address is the number of its port, which is the guest's number."""
+    ports = {number: queue.Queue[bytes](QUEUED_FRAMES) for number in addresses}
+    for number, address in addresses.items():
+        threading.Thread(target=deliver, args=(address, ports[number]), daemon=True).start()
     while frame := switch.recv(65536):
         is_multicast, destination, source = frame[0] & 1, frame[5], frame[11]
         for number in ports.keys() - {source} if is_multicast else ports.keys() & {destination}:
@@ -48,7 +48,8 @@ def serve(directory: Path, guests: list[Guest]) -> None:
     """power.socket appears when both services are ready."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as switch, socket.socket(socket.AF_UNIX) as power:
         switch.bind(str(directory / "switch.socket"))
-        threading.Thread(target=forward, args=(switch, guests), daemon=True).start()
+        addresses = {boards.PORT: boards.socket_path(directory), **{guest.number: guest.path("net") for guest in guests}}
+        threading.Thread(target=forward, args=(switch, addresses), daemon=True).start()
         power.bind(str(directory / "new.socket"))
         power.listen()
         (directory / "new.socket").rename(directory / "power.socket")
