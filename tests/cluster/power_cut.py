@@ -14,8 +14,8 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 from typing import Iterator, NamedTuple
 
-from labtest import TOP, Failed, Lab, lab, vouchlab
-from vouchlab import own_cib, power
+from labtest import TOP, Failed, Lab, lab
+from vouchlab import lab as labs, own_cib, power
 
 sys.path.insert(0, os.path.join(TOP, "tests", "examples"))
 import recipes  # noqa: E402
@@ -27,7 +27,7 @@ LOG = "/var/log/pacemaker/pacemaker.log"
 
 def load(it: Lab, recipe: str) -> None:
     """Replaces the lab's fence devices with those of the recipe."""
-    inside = vouchlab.lab.Lab(it.name)
+    inside = labs.Lab(it.name)
     for node in NODES:
         it.on(node, "sh", "-c", "ln -s /bin/sleep /run/sbd; setsid -f setpriv --reuid hacluster /run/sbd infinity >/dev/null 2>&1; "
               "echo watchdog=accept >>/etc/vouch/pgsql.conf")
@@ -54,7 +54,7 @@ def loaded_cluster(name: str, recipe: str = "ipmi-watchdog") -> Iterator[Lab]:
 
 def commits_after(it: Lab, since: float) -> list[float]:
     """Returns when the commits that began after `since` were acknowledged."""
-    records = Path(vouchlab.lab.Lab(it.name).path("records"))
+    records = Path(labs.Lab(it.name).path("records"))
     lines = [line.split() for path in records.glob("acks-*") for line in path.read_text().splitlines()]
     return [float(words[4]) for words in lines if len(words) >= 6 and words[0] == "A" and float(words[3]) > since]
 

@@ -79,7 +79,7 @@ def missing_around(cib):
     properties = {p.get("name"): p.get("value") for p in cib.find(".//crm_config").iter("nvpair")}
     told = [(a.get("path"), [r.get("value") for r in a.findall("recipient")]) for a in cib.iter("alert")]
     wrong = [] if members == nodes == fenced else ["members %s, nodes %s, fenced %s" % (members, nodes, fenced)]
-    wrong += [] if properties.get("stonith-enabled") == "true" else ["fencing"]
+    wrong += [] if properties.get("stonith-enabled", "true") == "true" else ["fencing"]
     wrong += [] if told == [("/usr/libexec/vouch/vouch-alert", ["pgsql"])] else ["alert %s" % told]
     secrets = [p.get("name") for p in cib.iter("nvpair") if p.get("name") in ("password", "passwd")]
     return wrong + secrets

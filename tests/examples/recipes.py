@@ -19,6 +19,12 @@ def made(name: str) -> Path:
     return HERE / "made" / f"fencing-{name}.xml"
 
 
+def for_this_pacemaker(name: str) -> str:
+    """Returns what pcs has made, with the names of the properties that the recipe would choose on this machine."""
+    options = subprocess.run(["crm_attribute", "--list-options=cluster"], capture_output=True, text=True, check=False, timeout=120)
+    return made(name).read_text().replace('name="stonith-', 'name="fencing-' if "fencing-timeout" in options.stdout else 'name="stonith-')
+
+
 def settings(element: ET.Element, path: str) -> dict[str, str]:
     return {pair.attrib["name"]: pair.attrib["value"] for pair in element.iterfind(path + "/nvpair")}
 
@@ -61,7 +67,7 @@ def unfenced_nodes(cib: ET.Element) -> list[str]:
 
 def timeouts(cib: ET.Element) -> dict[str, float]:
     """Returns the seconds that a recipe with IPMI spends on a dead board and on the watchdog, and its limit of a pending fencing."""
-    properties = settings(cib, ".//cluster_property_set")
+    properties = {name.replace("fencing-", "stonith-"): value for name, value in settings(cib, ".//cluster_property_set").items()}
     board = settings(cib, ".//primitive[@id='fence-n1']/instance_attributes")
     return {"board": int(board["power_timeout"]) * int(board["pcmk_reboot_retries"]),
             "watchdog": int(properties.get("stonith-watchdog-timeout", "0").rstrip("s")),
@@ -71,7 +77,7 @@ def timeouts(cib: ET.Element) -> dict[str, float]:
 def for_lab(name: str, boards: str, login: dict[str, str]) -> ET.Element:
     """Returns a recipe's <configuration> for a lab whose boards have the address `boards` followed by the node's number.
     Without cipher=3, each call waits 10 s for the answer to a query that ipmi_sim ignores."""
-    configuration = ET.parse(made(name)).getroot()[0]
+    configuration = ET.fromstring(for_this_pacemaker(name))[0]
     for device in configuration.iterfind(".//primitive[@type='fence_ipmilan']"):
         given, attributes = settings(device, "instance_attributes"), device.findall("instance_attributes")[0]
         given.update(login, ip=boards + given["pcmk_host_list"][1:], cipher="3")

@@ -5,8 +5,11 @@
 # 2. Change the node names, the machines' names, the resource group and the subscription.
 # 3. On one node, run: sh azure.sh
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
-pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=900s
+pcs -f fencing.xml property set $prefix-enabled=true $prefix-timeout=900s
 # Do not set network_fencing: the agent would report success while the machine still runs.
 pcs -f fencing.xml stonith create fence-azure fence_azure_arm \
 	pcmk_host_map="n1:vm1;n2:vm2;n3:vm3" \

@@ -5,8 +5,11 @@
 # 2. Change the node names, the instances' names and the project. The agent finds the zone of each instance.
 # 3. On one node, run: sh google-cloud.sh
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
-pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=300s
+pcs -f fencing.xml property set $prefix-enabled=true $prefix-timeout=300s
 # With method=onoff, the agent waits until the instance is off.
 pcs -f fencing.xml stonith create fence-google-cloud fence_gce \
 	pcmk_host_map="n1:instance1;n2:instance2;n3:instance3" \

@@ -6,11 +6,14 @@
 # 4. On one node, run: sh ipmi-watchdog.sh
 # 5. vouch needs the parameter watchdog=accept, which vouch setup offers.
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
 # Pacemaker abandons a pending fencing after 1.2 times stonith-timeout, which is 30 s.
-pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=25s
+pcs -f fencing.xml property set $prefix-enabled=true $prefix-timeout=25s
 # Twice SBD_WATCHDOG_TIMEOUT. With Pacemaker 2.1.5, this timeout and power_timeout together must stay below those 30 s.
-pcs -f fencing.xml property set stonith-watchdog-timeout=10s
+pcs -f fencing.xml property set $prefix-watchdog-timeout=10s
 pcs -f fencing.xml stonith create watchdog fence_watchdog
 
 board() { # NODE ADDRESS

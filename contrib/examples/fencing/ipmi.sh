@@ -4,9 +4,12 @@
 # 1. Change the node names and the boards' addresses. On every node, password_script must print the boards' password.
 # 2. On one node, run: sh ipmi.sh
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
 # Pacemaker abandons a pending fencing after 1.2 times stonith-timeout, which is 30 s.
-pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=25s
+pcs -f fencing.xml property set $prefix-enabled=true $prefix-timeout=25s
 
 board() { # NODE ADDRESS
 	# The agent tries a dead board once, for 10 s, and does not wait for a running monitor.

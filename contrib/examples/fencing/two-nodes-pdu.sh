@@ -5,9 +5,12 @@
 # 1. Change the node names, the addresses and the outlets. On both nodes, the scripts must print the devices' passwords.
 # 2. On one node, run: sh two-nodes-pdu.sh
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
 # In a partition, the delay lets the primary fence first.
-pcs -f fencing.xml property set stonith-enabled=true stonith-timeout=25s priority-fencing-delay=15s
+pcs -f fencing.xml property set $prefix-enabled=true $prefix-timeout=25s priority-fencing-delay=15s
 pcs -f fencing.xml resource defaults update priority=1
 
 pdu() { # NAME ADDRESS OUTLETS

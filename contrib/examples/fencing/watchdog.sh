@@ -5,9 +5,12 @@
 # 3. On one node, run: sh watchdog.sh
 # 4. vouch needs the parameter watchdog=accept, which vouch setup offers.
 set -eu
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+prefix=stonith
+if crm_attribute --list-options=cluster 2>/dev/null | grep -q fencing-timeout; then prefix=fencing; fi
 pcs cluster cib fencing.xml
-pcs -f fencing.xml property set stonith-enabled=true
+pcs -f fencing.xml property set $prefix-enabled=true
 # Twice SBD_WATCHDOG_TIMEOUT.
-pcs -f fencing.xml property set stonith-watchdog-timeout=10s
+pcs -f fencing.xml property set $prefix-watchdog-timeout=10s
 pcs -f fencing.xml stonith create watchdog fence_watchdog
 pcs cluster cib-push fencing.xml --config

@@ -6,7 +6,7 @@
 # 4. On each node, run: vouch doctor
 set -eu
 pcs cluster cib vouch.xml
-pcs -f vouch.xml property set stonith-enabled=true no-quorum-policy=stop
+pcs -f vouch.xml property set no-quorum-policy=stop
 pcs -f vouch.xml resource defaults update resource-stickiness=1
 pcs -f vouch.xml stonith create fence-n1 fence_ipmilan \
 	pcmk_host_list=n1 ip=10.0.1.1 username=fence password_script=/etc/vouch/ipmi-password lanplus=1 \

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 ce922748e167413dfacf1bb948c03481c0239b2888ee01cc9f6d3c4d9479fe85 -->
+<!-- Made by tests/examples/look of sha256 9ce4a4fa23255647170566eb633f2f4f28b4c839d1929eb9feaa65e0cec1a5a9 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="3" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

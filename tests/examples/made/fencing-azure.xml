@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 bfd9023b62546fe99cc403055a4498b3486998ce45b5f95def29cfa2cf74322a -->
+<!-- Made by tests/examples/look of sha256 8cdad37cf899659159cb0aa3d92fa9d79799376ca65c148b07e34bb89a6b46c4 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="3" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

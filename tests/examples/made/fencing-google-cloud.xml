@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 a19195ae1a25d664714b68bc9dece19672cc7ca7fdeee94c0d71a4650804876a -->
+<!-- Made by tests/examples/look of sha256 1c1750c8febfdf0aa76627caaf35bca04298ae008f07d07cac83216171f4667b -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="3" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

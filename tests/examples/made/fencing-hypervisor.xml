@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 c3adcd520df9b9d71b7775b691ed3359eac20cea4cec0b945638043d7de44f25 -->
+<!-- Made by tests/examples/look of sha256 0ea0f806b237f5aed4dd2ead4a12e87c3ef189e33d262262ef9573fc6b87c79c -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 4fe99165c1696da990418246690f848017e3a7d5970acdc60e6bd6ec05fd7a5f -->
+<!-- Made by tests/examples/look of sha256 3e7a4bda407829b7174f8d3ce4c8adac085f417964f9ea0d0de73f189e765108 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

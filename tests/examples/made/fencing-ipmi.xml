@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 a50bae362a275729876c708204e2e717f7966d9ed82065ab1ae003d50ab376c3 -->
+<!-- Made by tests/examples/look of sha256 c0d8032b7fdc4586be078b45f55b691610df44b115da19690e063a5fd7310916 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="8" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 ca55fa3006039c5b9279f10822b4ddb653226f3b99b5b75bdc4120a4871f568f -->
+<!-- Made by tests/examples/look of sha256 82ecc1d3675e20e23b5e130eecce9b4ca9ca2c045074389159831934cf415521 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="13" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 a3051cb2f58cc87bd016bdf2e3bc13f336ee8298d3e9ce1cc28e71d9d8d16d6c -->
+<!-- Made by tests/examples/look of sha256 db6b2f36d76d197dcc74bbacba72920794794de143d1e1530b08a925b3f581ea -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>

@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 cd3ac2882c6655fbbbcc7c73eb6b01fa4e273911fac3ec6651b1b778c1a95836 -->
+<!-- Made by tests/examples/look of sha256 46163564caba25fbd85083bd7d4aacc77557c8cdd57cd608fb5694bc3f5bc732 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair name="stonith-enabled" value="true" id="cib-bootstrap-options-stonith-enabled" />
         <nvpair name="no-quorum-policy" value="stop" id="cib-bootstrap-options-no-quorum-policy" />
       </cluster_property_set>
     </crm_config>

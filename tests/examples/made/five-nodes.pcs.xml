@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 c92a5ab3c6d44100f94624a5167258a8290576b41997282234b0a38ab7cfa47c -->
+<!-- Made by tests/examples/look of sha256 b72f6507aa1e2f51c6a33ee8c17fd6c18d6d8d92e90ceaa8bfc86ed0412c0a1d -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true" />
         <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop" />
       </cluster_property_set>
     </crm_config>

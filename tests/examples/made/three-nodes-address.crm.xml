@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 68f903b7c6a76c7398847dbfb199642add7afd4d282b714b45f2d05738deac3c -->
+<!-- Made by tests/examples/look of sha256 d6f7ec52d16c23a274b3fc7711887e343b22b60eb3df5d59a32b5aa0d201741a -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair name="stonith-enabled" value="true" id="cib-bootstrap-options-stonith-enabled" />
         <nvpair name="no-quorum-policy" value="stop" id="cib-bootstrap-options-no-quorum-policy" />
       </cluster_property_set>
     </crm_config>

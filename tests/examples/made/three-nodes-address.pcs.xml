@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 77450a20a5f894f83549431c65e39568a5839673c7d12b6f065cf275b511eb83 -->
+<!-- Made by tests/examples/look of sha256 afae45242737a429673edda86cfa49751e86a4d20e9cb0a0196490d28166c3b4 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true" />
         <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop" />
       </cluster_property_set>
     </crm_config>

@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 a79aea9843619c9fada4fad5e819d56dfcc4b81f1ea674d5ef4ce70c47e715cb -->
+<!-- Made by tests/examples/look of sha256 b7cbeaf5edd58447fc8abadb735c6e9013b76ed26392ade38f7a56675ac962fa -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair name="stonith-enabled" value="true" id="cib-bootstrap-options-stonith-enabled" />
         <nvpair name="no-quorum-policy" value="stop" id="cib-bootstrap-options-no-quorum-policy" />
         <nvpair name="priority-fencing-delay" value="15s" id="cib-bootstrap-options-priority-fencing-delay" />
       </cluster_property_set>

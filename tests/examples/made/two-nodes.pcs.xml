@@ -1,9 +1,8 @@
-<!-- Made by tests/examples/look of sha256 bd3cc7b763da60c221406d971018843126622bd51018c32f6d55ffa13bbd6c64 -->
+<!-- Made by tests/examples/look of sha256 8e1cf3a4e201b72a8aa2353d141d36cea0552eba54bfb05632eca747a623a9b6 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="10" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true" />
         <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop" />
         <nvpair id="cib-bootstrap-options-priority-fencing-del" name="priority-fencing-delay" value="15s" />
       </cluster_property_set>
