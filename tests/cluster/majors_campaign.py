@@ -11,6 +11,7 @@ import os
 import subprocess
 import sys
 import time
+import xml.etree.ElementTree as ET
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -63,12 +64,21 @@ def contract(it, major):
     return "k = 1, 2, 1"
 
 
+def attributes(it, node):
+    """Returns the names of n1's transient attributes, as this node's CIB has them."""
+    status = ET.fromstring(it.on(node, "cibadmin", "--query", "--scope", "status").stdout)
+    return [pair.get("name") for pair in status.iterfind("node_state[@uname='n1']/transient_attributes//nvpair")]
+
+
 def failover(it, major):
     """With records on the lost primary that nobody acknowledged."""
     for function in FUNCTIONS:
         it.sql("n1", "grant execute on function pg_catalog.%s to vouch" % function)
     it.before = incarnation(it, "n1", "n1")
-    it.new, _ = diverge(it)
+    it.new, had = diverge(it, lambda it: attributes(it, "n2"))
+    # cib_operations.c relies on this purge. Pacemaker 3.0.2 has moved it from the controller to the attribute manager.
+    if "master-pgsql" not in had or not it.becomes(lambda: not attributes(it, it.new)):
+        raise Failed("Pacemaker has not purged the attributes of n1: it had %s, and has %s" % (had, attributes(it, it.new)))
     proof = permitted(it, it.new)
     ban(it, it.new)
     it.run("power", "on", "n1")
