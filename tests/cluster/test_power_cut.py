@@ -28,7 +28,7 @@ def recipe(report):
             (f["rule"], f["outcome"], f["reason"]) == (330, "holds", "FENCED_WATCHDOG") for f in verdict["findings"]), verdict["why"])
         requests = logged(it, "Requesting fencing .* n1")
         report.check("power-cut: the first fencing succeeds", len(requests) == 1, requests)
-        it.wait_for("the monitor of the dead device has failed", lambda: logged(it, "Result of monitor .* fence-n1 .*(error|Timed Out)"))
+        it.wait_for("the monitor of the dead device has failed", lambda: logged(it, "Setting fail-count-fence-n1#monitor"))
         it.on(new, "crm_resource", "--wait", timeout=300)
         report.check("power-cut: Pacemaker does not restart the dead device",
                      starts and logged(it, "Result of start operation for fence-n1") == starts, logged(it, "Result of .* fence-n1"))
