@@ -41,21 +41,24 @@ def recipe(report):
 
 
 def never_fires(report):
-    """Only Corosync is cut, and nothing on n1 can stop PostgreSQL. The standbys and the clients still reach that server."""
+    """Nothing on n1 can stop PostgreSQL. The clients reach that server all the time, and the standbys again after the promotion."""
     with power_cut.loaded_cluster("nf", "watchdog") as it:
         it.sql("n1", "create table probe (name text)")
         it.on("n1", "pkill", "-STOP", "-f", "^(/usr/lib/pacemaker/|/usr/libexec/pacemaker/|pacemakerd|postgresql worker)")
         it.run("isolate", "n1", "--only", "corosync")
+        for node in ("n2", "n3"):
+            it.block(node, "n1")
         it.wait_for("a standby is promoted", lambda: successor(it))
         new, began = successor(it), time.monotonic()
+        for node in ("n2", "n3"):
+            it.unblock(node)
         it.sql(new, "insert into probe values ('new')")
         report.check("never-fires: the former primary still runs, and its reads are outdated",
                      it.sql("n1", "select pg_is_in_recovery(), count(*) from probe") == "f|0")
         done = it.on("n1", "timeout", "--signal=INT", "--kill-after=3", "3", "setpriv", "--reuid", "postgres", PG_BIN + "psql", "-Xc",
                      "insert into probe values ('cancelled')", check=False)
         report.check("never-fires: a commit there blocks, also after a cancel", "Cancel" in done.stderr and "INSERT" not in done.stdout, done)
-        senders = it.connections("n1")
-        report.check("never-fires: no standby is connected to it", not senders, senders)
+        report.check("never-fires: no standby stays connected to it", it.becomes(lambda: not it.connections("n1")))
         it.sql("n1", "set synchronous_commit = local; insert into probe values ('asynchronous')")
         report.check("never-fires: it acknowledges an asynchronous commit, which is lost", it.sql(new, "table probe") == "new")
         it.wait_for("clients commit", lambda: power_cut.commits_after(it, began))

@@ -126,17 +126,18 @@ def isolation_with_softdog(run: Run) -> Guest:
 
 
 def dead_watchdog(run: Run) -> Guest:
-    """Corosync and the board are cut off, the watchdog is disabled, and nothing on the primary's node can stop PostgreSQL.
-    The standbys can still reach that server, so only rule 850 keeps it from acknowledging commits."""
+    """The primary and its board are cut off, the watchdog is disabled, and nothing on the primary's node can stop PostgreSQL.
+    After the promotion, the standbys reach that server again, so only rule 850 keeps it from acknowledging commits."""
     old = run.primary
     require("vouch" in old.sql("show shared_preload_libraries"), "control: the server module is not loaded")
     fail_board(run)
     old.sh(f"""python3 -c '{DISABLE_WATCHDOG}'
         pkill -STOP '^(sbd|pacemaker)'; pkill -STOP -f 'postgresql worke[r]' || true
-        ip rule add ipproto udp blackhole; ip rule add ipproto udp iif eth0 blackhole""")
+        ip rule add ipproto udp blackhole; ip rule add to 10.87.0.0/24 blackhole""")
     run.until_logged(ASSUMED, *run.standbys)
     successor = run.writer(*run.standbys)
     before = workload.acknowledged(old)
+    old.sh("ip rule delete to 10.87.0.0/24 blackhole")
     for guest in run.standbys:
         guest.sh(f"/usr/lib/postgresql/*/bin/pg_isready --timeout=60 --host={old.address}")
     require_detached(run)
