@@ -28,6 +28,8 @@ def steps_run(it, text, remaining):
         else:
             nodes = [place]
         for node in nodes:
+            if "assert-down" in command:  # Corosync reloads its configuration in the background
+                it.wait_for("%s has quorum" % node, lambda n=node: it.on(n, "crm_node", "--quorum").stdout.strip() == "1")
             done = answer(it, node, command, dict(ANSWERS))
             print("# on %s: %s" % (node, command), flush=True)
             if done.returncode != 0:
