@@ -44,16 +44,16 @@ static void grant_fill(const struct vouch_promotion *run,
 static void testified_add(const struct vouch_promotion *run,
 			  struct vouch_granted *granted)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_context *context = run->context;
 
 	if (!context->cluster || !context->cluster_ops->notes_observe ||
 	    context->cluster_ops->notes_observe(context->cluster, run->deadline,
-						told,
+						attributes,
 						VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	VOUCH_EACH (attribute, told->by, told->count) {
+	VOUCH_EACH (attribute, attributes->by, attributes->count) {
 		vouch__testimony_read(attribute->text, testimony);
 		VOUCH_EACH (grant, testimony->grants, testimony->count)
 			if (grant->epoch > run->own.epoch &&

@@ -9,7 +9,7 @@
 #include <crm/cib.h>
 #include <crm/common/mainloop.h>
 
-/* The connection ends with the worker, or with the daemon. */
+/* A worker has one thread. Its connection ends with it, or with the daemon. */
 static mainloop_io_t *connection;
 
 static void connection_forget(gpointer unused)
@@ -23,6 +23,7 @@ static enum vouch_error_code exchange(xmlNode *request,
 				      xmlNode **reply,
 				      struct vouch_error *error)
 {
+	/* Nothing changes this structure. */
 	static struct ipc_client_callbacks callbacks = {
 		.destroy = connection_forget
 	};
