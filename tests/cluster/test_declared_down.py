@@ -6,6 +6,7 @@ import sys
 
 sys.dont_write_bytecode = True
 import labtest  # noqa: E402
+import manual  # noqa: E402
 from declaring import fencing_limit, power_lose, status  # noqa: E402
 from signing import answer  # noqa: E402
 
@@ -63,7 +64,7 @@ def primary_and_board(report):
         print("# " + said.splitlines()[0], flush=True)
         report.check("declared down: status names a fencing that is still pending",
                      "Pending Fencing" not in still or "pending fencing of n1" in said, said)
-        done = it.on(node, "sh", "-c", command, timeout=300)
+        done = it.on(node, "sh", "-c", manual.command("troubleshooting.md", "Declare a node down", "vouch assert-down"), timeout=300)
         report.check("declared down: the repeated command ends with a primary", "%s is the primary" % it.promoted() in done.stdout, done)
         report.check("declared down: the fence devices are as before",
                      it.on("n2", "cibadmin", "--query", "--scope", "resources").stdout == devices, configuration(it))

@@ -7,6 +7,7 @@ import sys
 
 sys.dont_write_bytecode = True
 import labtest  # noqa: E402
+import manual  # noqa: E402
 from data_loss import cut_off, printed  # noqa: E402
 from declaring import power_lose, recipe_apply, status  # noqa: E402
 from signing import answer, missing_on  # noqa: E402
@@ -57,7 +58,7 @@ def continues(report, name, count, lost, k, is_lossy, restarts=False, returns=Fa
         it.wait_for("status points to the procedure", lambda: "vouch status --lost-majority" in status(it, here))
         done = it.on(here, "vouch", "assert-down", "n1", "--fenced", "--reason=test", check=False)
         report.check("%s: no node is declared down without quorum" % name, done.returncode == 1 and "quorum" in done.stderr, done)
-        text = status(it, here, "--lost-majority")
+        text = it.on(here, "sh", "-c", manual.command("fencing.md", "When the majority is lost", "vouch status")).stdout
         print("# " + text.replace("\n", "\n# "), flush=True)
         steps, _, afterwards = text.partition("The lost nodes do not know")
         steps_run(it, steps, remaining)
