@@ -69,6 +69,9 @@ static unsigned int row_compare(char *row)
 		/* Every command with a plan has a dry run by now. */
 		before |= strcmp(option, "--dry-run") == 0 &&
 			  strcmp(command->name, "contract") == 0;
+		/* The command itself refuses these without --fenced. */
+		before |= has_word(" --dry-run --yes ", option) &&
+			  strcmp(command->name, "assert-down") == 0;
 		if (is_taken(command->name, option) != before)
 			fail_msg("vouch %s %s was %s once", command->name,
 				 option, before ? "accepted" : "refused");
