@@ -180,6 +180,11 @@ enum vouch_error_code vouch__journal_replace(struct vouch_journal *journal,
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
 					      error));
 	code = new_file(journal, directory, summary, length, keep, &fd, error);
+	/* The journal can still grow into its reserve (storage/reserve.h). */
+	if (code == VOUCH_E_IO && vouch__disk_is_full(errno)) {
+		(void)vouch__syscalls->unlink(directory, NEW_NAME);
+		code = VOUCH_E_LIMIT;
+	}
 	if (code == VOUCH_OK &&
 	    (vouch__syscalls->rename(directory, NEW_NAME,
 				     JOURNAL_NAME) != 0 ||

@@ -18,9 +18,10 @@ enum vouch_error_code vouch__state_failed(const struct vouch_config *config,
 {
 	int number = errno;
 
-	return vouch__error_set(error, VOUCH_E_IO, "%s/%s: %s: %s",
-				config->state_dir, name, what,
-				strerror(number));
+	(void)vouch__error_set(error, VOUCH_E_IO, "%s/%s: %s: %s",
+			       config->state_dir, name, what, strerror(number));
+	errno = number;
+	return VOUCH_E_IO;
 }
 
 static const char open_to_others[] = "it has group or world access";
@@ -338,9 +339,10 @@ static enum vouch_error_code take(const struct vouch_config *config, int fd,
 			       ? busy(fd, error)
 			       : vouch__state_failed(config, LOCK_NAME,
 						     "could not lock", error);
-	/* Not made durable: it means nothing once the process is gone. */
-	if (vouch__syscalls->ftruncate(fd, 0) != 0 ||
-	    vouch__syscalls_write(fd, line, strlen(line), 0) != 0)
+	/* Only a message uses the text, so a full disk is no error. */
+	if ((vouch__syscalls->ftruncate(fd, 0) != 0 ||
+	     vouch__syscalls_write(fd, line, strlen(line), 0) != 0) &&
+	    !vouch__disk_is_full(errno))
 		return vouch__state_failed(config, LOCK_NAME, "could not write",
 					   error);
 	return VOUCH_OK;

@@ -28,10 +28,15 @@ vouch__state_file_open(const struct vouch_config *config, int directory,
 		       const char *name, int flags, int *fd,
 		       struct vouch_error *error);
 
-/* "DIR/NAME: what: reason of errno", as VOUCH_E_IO. */
+/* "DIR/NAME: what: reason of errno", as VOUCH_E_IO. errno is kept. */
 enum vouch_error_code vouch__state_failed(const struct vouch_config *config,
 					  const char *name, const char *what,
 					  struct vouch_error *error);
+
+static inline int vouch__disk_is_full(int failure)
+{
+	return failure == ENOSPC || failure == EDQUOT;
+}
 
 /* --- the lock of an attempt ----------------------------------------------- */
 

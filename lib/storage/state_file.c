@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "storage/advisory.h"
+#include "storage/reserve.h"
 #include "storage/state_files.h"
 #include "storage/syscalls.h"
 
@@ -161,11 +162,11 @@ static enum vouch_error_code advisory_write(const struct vouch_config *config,
 	return code;
 }
 
-enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
-					   int directory,
-					   enum vouch_state_file file,
-					   struct json_object **content,
-					   struct vouch_error *error)
+static enum vouch_error_code file_read(const struct vouch_config *config,
+				       int directory,
+				       enum vouch_state_file file,
+				       struct json_object **content,
+				       struct vouch_error *error)
 {
 	const char *name = vouch__state_files[file].name;
 	VOUCH_OWNED_TEXT(text) = NULL;
@@ -173,8 +174,6 @@ enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
 	enum vouch_error_code code;
 	int fd;
 
-	if (vouch__state_is_advisory(file))
-		return advisory_read(config, directory, file, content, error);
 	*content = NULL;
 	code = vouch__state_file_open(config, directory, name, O_RDONLY, &fd,
 				      error);
@@ -188,6 +187,27 @@ enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = decode(config, name, text, length, content, error);
 	(void)close(fd);
+	return code;
+}
+
+/* On a full disk, the open file may have become a spare (storage/reserve.h). So
+ * only a second reading shows that a file is corrupt. */
+enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
+					   int directory,
+					   enum vouch_state_file file,
+					   struct json_object **content,
+					   struct vouch_error *error)
+{
+	struct vouch_error first = { 0 };
+	enum vouch_error_code code;
+
+	if (vouch__state_is_advisory(file))
+		return advisory_read(config, directory, file, content, error);
+	code = file_read(config, directory, file, content, &first);
+	if (code == VOUCH_E_CORRUPT)
+		return file_read(config, directory, file, content, error);
+	if (code != VOUCH_OK && error)
+		*error = first;
 	return code;
 }
 
@@ -225,13 +245,19 @@ static enum vouch_error_code replace(const struct vouch_config *config,
 				     struct vouch_error *error)
 {
 	char temporary[VOUCH_LINE_LABEL_SIZE + 8];
+	struct vouch_error why = { 0 };
 
 	VOUCH_PRINT(temporary, ".%s.new", name);
-	VOUCH_TRY(temporary_write(config, directory, temporary, text, length,
-				  error));
-	if (vouch__syscalls->rename(directory, temporary, name) != 0)
-		return vouch__state_failed(config, name, "could not replace",
-					   error);
+	if (temporary_write(config, directory, temporary, text, length, &why) ==
+	    VOUCH_OK) {
+		if (vouch__syscalls->rename(directory, temporary, name) != 0)
+			return vouch__state_failed(config, name,
+						   "could not replace", error);
+	} else if (why.code != VOUCH_E_IO || !vouch__disk_is_full(errno) ||
+		   !vouch__reserve_replace(config, directory, name, text,
+					   length)) {
+		return vouch__error_set(error, why.code, "%s", why.text);
+	}
 	if (vouch__syscalls->fsync(directory) != 0)
 		return vouch__state_failed(config, name, "could not fsync",
 					   error);

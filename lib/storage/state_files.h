@@ -176,6 +176,9 @@
 	  "with all other files, when vouch leave is complete")                \
 	X(GUARDED, "guarded", 1, "the guard's start", "the guard's stop",      \
 	  "the name of the agent that the guard wraps", "never")               \
+	X(READINESS, "readiness", 1, "the agent, once a minute", "nobody",     \
+	  "this node's readiness report, which tests the state directory",     \
+	  "never")                                                             \
 	X(JOURNAL, "journal", 1, "every program",                              \
 	  "every decision, vouch history and explain",                         \
 	  "each attempt, decision, grant and seal, in order",                  \
@@ -236,6 +239,9 @@
 	X(DISCARDED, "discarded-*", 0, "vouch rejoin", "people",               \
 	  "data that only this node had: a report, the rows and the WAL",      \
 	  "when you remove it")                                                \
+	X(SPARE, ".spare-*", 0, "the agent", "nobody",                         \
+	  "disk space for a state file, in case the file system is full",      \
+	  "never")                                                             \
 	X(NEW, ".*.new", 0, "every program", "nobody",                         \
 	  "a temporary file that an interrupted program left behind",          \
 	  "when the file is written again")                                    \

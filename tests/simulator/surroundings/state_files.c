@@ -6,6 +6,7 @@
 #include "pacemaker/daemons.h"
 #include "schedule.h"
 #include "storage/journal.h"
+#include "storage/reserve.h"
 #include "storage/state_file.h"
 
 #define STATE VOUCH_STATEDIR "/" SIM_RESOURCE
@@ -161,6 +162,15 @@ static int journals_limit(struct sim_target target)
 	vouch__journal_limits.rotate_at = target.value * 1024LL;
 	vouch__journal_limits.summary_every = target.value * 256LL;
 	return 1;
+}
+
+/* The event disk-full stands for a reserve that is spent, or for a file system
+ * that cannot allocate in advance. tests/unit/test_reserve has the real one. */
+SIM_REPLACE(enum vouch_reserve, vouch__reserve_fill)
+(const struct vouch_config *config)
+{
+	(void)config;
+	return VOUCH_RESERVE_WHOLE;
 }
 
 static int writer_main(int argc, char **argv)
