@@ -472,6 +472,15 @@ struct vouch_cluster_ops {
 						  struct vouch_deadline,
 						  struct vouch_notes_told *,
 						  struct vouch_error *);
+	/* The same for standby/readiness.h. */
+	enum vouch_error_code (*readiness_set)(struct vouch_cluster *,
+					       struct vouch_deadline,
+					       const char *text,
+					       struct vouch_error *);
+	enum vouch_error_code (*readiness_observe)(struct vouch_cluster *,
+						   struct vouch_deadline,
+						   struct vouch_notes_told *,
+						   struct vouch_error *);
 	/* Waits until this node's CIB has changed since the previous call, and
 	 * returns the bits of enum vouch_cib_change, or 0 at the deadline. A call that
 	 * cannot know the earlier CIB returns all bits at once. */

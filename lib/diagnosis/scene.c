@@ -7,7 +7,7 @@
 #include "summary/decision.h"
 #include "summary/obstacle_text.h"
 
-enum { NAMES_SHOWN = 3 };
+enum { NAMES_SHOWN = 3, SETTLED_S = 30 };
 
 const char *vouch__scene_name(const struct vouch_scene *scene, uint8_t node)
 {
@@ -161,6 +161,14 @@ vouch__scene_obstacle(const struct vouch_scene *scene, uint8_t node)
 		       : &none;
 }
 
+int vouch__scene_is_reinstalled(const struct vouch_scene *scene, uint8_t node)
+{
+	return scene->evidence->witnesses.nodes[node].journal != VOUCH_YES &&
+	       vouch__scene_obstacle(scene, node)->kind ==
+		       VOUCH_OBSTACLE_FAILURES &&
+	       strstr(vouch__scene_state(scene, node)->reason, "no database");
+}
+
 /* Pacemaker moves no primary off a node that is in maintenance. */
 int vouch__scene_is_suspended(const struct vouch_scene *scene)
 {
@@ -297,6 +305,86 @@ static int knows_less(const struct vouch_scene *scene, uint8_t node)
 	       nodes[scene->here].probe.epoch < nodes[node].probe.epoch;
 }
 
+/* Returns true if the report of `from` shows that it cannot query `to`. A
+ * server that was started about then may just not have been running yet. */
+static int is_cut_off(const struct vouch_scene *scene, uint8_t from, uint8_t to)
+{
+	const uint64_t started_s = scene->reports[to].collations.run / 1000000;
+
+	return started_s != 0 &&
+	       started_s + SETTLED_S < scene->reports[from].at_s &&
+	       vouch__list_has(scene->reports[from].unreached, " ",
+			       vouch__scene_name(scene, to));
+}
+
+/* Returns NO or UNKNOWN with a reason, if a promotion of `node` cannot count on
+ * the standby `other`, which may be the same node. */
+static enum vouch_answer report_check(const struct vouch_scene *scene,
+				      uint8_t node, uint8_t other,
+				      struct vouch_successor *result)
+{
+	const uint8_t pair[] = { node, other };
+	const char *name = vouch__scene_name(scene, other);
+
+	if (scene->reports[other].obstacle[0]) {
+		VOUCH_PRINT(result->why, "%s reports: %s.", name,
+			    scene->reports[other].obstacle);
+		return VOUCH_NO;
+	}
+	for (int i = 0; i < 2; i++) {
+		const char *from = vouch__scene_name(scene, pair[i]);
+		const char *to = vouch__scene_name(scene, pair[!i]);
+		const int is_rejected = vouch__list_has(
+			scene->reports[pair[i]].rejected_by, " ", to);
+
+		if (!is_rejected && !is_cut_off(scene, pair[i], pair[!i]))
+			continue;
+		VOUCH_PRINT(result->why, "PostgreSQL on %s %s from %s.", to,
+			    is_rejected ? "rejects vouch's login"
+					: "has not responded to a connection",
+			    from);
+		return is_rejected ? VOUCH_NO : VOUCH_UNKNOWN;
+	}
+	if (scene->reported[other] != VOUCH_REPORT_MISSING)
+		return VOUCH_YES;
+	VOUCH_PRINT(result->why,
+		    "%s has not reported its readiness in the last %d minutes.",
+		    name, VOUCH_READINESS_FRESH_S / 60);
+	return VOUCH_UNKNOWN;
+}
+
+/* Supposes that no standby with that result confirms its disconnection (rule
+ * 850), or responds if its login has failed. Returns true after a veto. */
+static int reports_suppose(struct vouch_scene *scene, uint8_t lost,
+			   enum vouch_answer result,
+			   struct vouch_evidence *changed,
+			   struct vouch_verdict *verdict)
+{
+	const uint8_t node = changed->request.candidate;
+
+	for (uint8_t i = 0; i < changed->node_count; i++) {
+		struct vouch_successor found;
+
+		if (i == lost || !vouch__scene_is_standby(scene, i) ||
+		    report_check(scene, node, i, &found) != result)
+			continue;
+		VOUCH_COPY(scene->successors[node].why, found.why);
+		if (i == node)
+			return 1;
+		changed->resume.order = 1;
+		changed->resume.nodes[i].epoch = 0;
+		if (is_cut_off(scene, node, i) ||
+		    vouch__list_has(scene->reports[node].rejected_by, " ",
+				    vouch__scene_name(scene, i)))
+			memset(&changed->nodes[i].probe, 0,
+			       sizeof(changed->nodes[i].probe));
+		vouch__decide(changed, verdict);
+		if (verdict->permitted != 1)
+			return 1;
+	}
+	return 0;
+}
+
 static void successor_find(struct vouch_scene *scene, uint8_t lost,
 			   uint8_t node, struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
@@ -316,13 +404,22 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	vouch__changes_apply(scene->evidence, changes,
 			     node == scene->evidence->request.candidate ? 2 : 3,
 			     changed);
+	if (scene->has_other_collation[node])
+		changed->own.text_order = VOUCH_NO;
 	disconnection_suppose(scene, lost, changed);
 	lacks_snapshot = snapshot_suppose(scene, lost, node, changed);
 	vouch__decide(changed, verdict);
 	source = catch_up_suppose(scene, changed, verdict);
-	successor->lacks_snapshot = verdict->permitted == 1 && lacks_snapshot;
 	if (verdict->permitted == 1) {
+		successor->ready = VOUCH_NO;
+		successor->is_obstructed = (uint8_t)reports_suppose(
+			scene, lost, VOUCH_NO, changed, verdict);
+		if (successor->is_obstructed)
+			return;
+		successor->lacks_snapshot = (uint8_t)lacks_snapshot;
 		successor->ready = lacks_snapshot ? VOUCH_UNKNOWN : VOUCH_YES;
+		successor->is_unconfirmed = (uint8_t)reports_suppose(
+			scene, lost, VOUCH_UNKNOWN, changed, verdict);
 		return;
 	}
 	successor->ready = knows_less(scene, node) ? VOUCH_UNKNOWN : VOUCH_NO;
@@ -445,8 +542,13 @@ static int replacement_find(const struct vouch_remedies *remedies,
 			    struct vouch_change *promote)
 {
 	VOUCH_EACH (set, remedies->sets, remedies->count) {
-		if (set->changes[0].kind == VOUCH_CHANGE_PROMOTE) {
-			*promote = set->changes[0];
+		/* An authorization must name the node that can be promoted. */
+		const int skipped =
+			set == remedies->sets && set->count == 2 &&
+			set->changes[0].kind == VOUCH_CHANGE_AUTHORIZE;
+
+		if (set->changes[skipped].kind == VOUCH_CHANGE_PROMOTE) {
+			*promote = set->changes[skipped];
 			return 1;
 		}
 	}

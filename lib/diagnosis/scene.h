@@ -12,6 +12,7 @@
 #include "explain/remedy.h"
 #include "kernel/verdict.h"
 #include "standby/commit_block.h"
+#include "standby/readiness.h"
 #include "storage/state_files.h"
 #include "summary/summary.h"
 
@@ -23,6 +24,17 @@ struct vouch_successor {
 	char why[VOUCH_SENTENCE_SIZE]; /* of a NO: a sentence */
 	/* The only missing fact is a snapshot of the fencing history. */
 	uint8_t lacks_snapshot;
+	/* A YES depends on something that no fresh report confirms. `why` says
+	 * what that is. */
+	uint8_t is_unconfirmed;
+	uint8_t is_obstructed; /* a NO comes from a report */
+};
+
+enum vouch_report_state {
+	VOUCH_REPORT_UNASKED = 0, /* no cluster manager runs this member */
+	VOUCH_REPORT_UNSUPPORTED, /* the member has an earlier release */
+	VOUCH_REPORT_MISSING,	  /* ... or the report is too old */
+	VOUCH_REPORT_FRESH,
 };
 
 /* For which promotion a node has its snapshot of the fencing history. */
@@ -104,6 +116,10 @@ struct vouch_scene {
 	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
 	struct vouch_snapshot_subject snapshots[VOUCH_NODES_MAX];
+	struct vouch_readiness reports[VOUCH_NODES_MAX]; /* zero unless fresh */
+	enum vouch_report_state reported[VOUCH_NODES_MAX];
+	/* Indexes depend on a collation version that this standby lacks. */
+	uint8_t has_other_collation[VOUCH_NODES_MAX];
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;
 };
@@ -143,6 +159,8 @@ uint8_t vouch__scene_primary(const struct vouch_scene *scene);
 /* Never returns NULL. A ban on a node that is no member is no obstacle. */
 const struct vouch_obstacle *
 vouch__scene_obstacle(const struct vouch_scene *scene, uint8_t node);
+/* Returns true if a start has failed on a node without data and records. */
+int vouch__scene_is_reinstalled(const struct vouch_scene *scene, uint8_t node);
 /* Returns true if Pacemaker must leave the resource or the primary alone. */
 int vouch__scene_is_suspended(const struct vouch_scene *scene);
 /* Returns true if there is a primary, but the CIB has no resource for it. */

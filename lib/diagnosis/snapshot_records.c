@@ -201,6 +201,24 @@ static void ends_read(const struct vouch_notes_told *published,
 	}
 }
 
+/* The readiness reports came with the release that stores grants. */
+static void reports_expect(const struct vouch_notes_told *published,
+			   struct look *snapshot)
+{
+	const struct vouch_config *config = snapshot->config;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		struct vouch_testimony testimony;
+
+		vouch__testimony_of(published, config->members[i].name,
+				    &testimony);
+		snapshot->scene.reported[i] =
+			testimony.told && !testimony.stores_grants
+				? VOUCH_REPORT_UNSUPPORTED
+				: VOUCH_REPORT_MISSING;
+	}
+}
+
 static void fencing_snapshots_read(const struct vouch_notes_told *published,
 				   struct look *snapshot)
 {
@@ -280,6 +298,8 @@ void snapshot_records_read(struct vouch_context *context,
 	if (code != VOUCH_OK)
 		published->count = 0;
 	ends_read(published, snapshot);
+	if (code == VOUCH_OK)
+		reports_expect(published, snapshot);
 	fencing_snapshots_read(published, snapshot);
 	if (code == VOUCH_OK)
 		vouch__earlier_releases_find(

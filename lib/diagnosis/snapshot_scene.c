@@ -455,6 +455,39 @@ static void followers_ask(struct vouch_context *context,
 	vouch__questions_end(context->engine);
 }
 
+/* Reads the members' readiness reports. Only if a standby has other collation
+ * versions than the primary, a query shows whether an index depends on them. */
+static void reports_read(struct vouch_context *context,
+			 struct vouch_deadline deadline, uint8_t primary,
+			 struct vouch_scene *scene)
+{
+	const struct vouch_text_order *order;
+
+	if (!context->cluster || primary == VOUCH_NO_NODE)
+		return;
+	order = &scene->reports[primary].collations;
+	vouch__readiness_read(context, deadline, scene->reports);
+	for (uint32_t i = 0; i < context->config->member_count; i++) {
+		struct vouch_readiness *report = &scene->reports[i];
+		struct vouch_databases users = { 0 };
+
+		if (report->at_s + VOUCH_READINESS_FRESH_S >= scene->now_s)
+			scene->reported[i] = VOUCH_REPORT_FRESH;
+		else
+			memset(report, 0, sizeof(*report));
+		if (!report->accepts_collations &&
+		    (vouch__text_order_differs(order->libc,
+					       report->collations.libc) ||
+		     vouch__text_order_differs(order->icu,
+					       report->collations.icu)))
+			/* After an error no database is listed as affected. */
+			(void)!context->engine->text_order_users(
+				context->config, &report->collations, order,
+				deadline, &users, VOUCH_IGNORED);
+		scene->has_other_collation[i] = users.count > 0;
+	}
+}
+
 static void loss_measure(struct vouch_context *context, struct look *snapshot)
 {
 	const struct vouch_candidate *candidate = &snapshot->scene.candidate;
@@ -505,6 +538,7 @@ void snapshot_situation_find(struct vouch_context *context,
 	vouch__scene_writable(scene, &writable);
 	if (writable.count == 0 && vouch__scene_is_managed(scene))
 		damage_advise(snapshot);
+	reports_read(context, deadline, vouch__scene_last_primary(scene), scene);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
 			      vouch__scene_name(scene, writable.nodes[0]),

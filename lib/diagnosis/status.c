@@ -217,7 +217,8 @@ static const char *next_of(const struct vouch_scene *scene, uint8_t node)
 	    vouch__scene_state(scene, node)->obstacle.kind !=
 		    VOUCH_OBSTACLE_NONE)
 		return "no";
-	if (scene->successors[node].ready == VOUCH_UNKNOWN)
+	if (scene->successors[node].ready == VOUCH_UNKNOWN ||
+	    scene->successors[node].is_unconfirmed)
 		return "?";
 	return vouch__scene_can_take_over(scene, node) ? "yes" : "no";
 }

@@ -18,6 +18,7 @@
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/observations.h"
 #include "resource/worker/jobs.h"
+#include "standby/readiness.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
@@ -224,18 +225,36 @@ static void writers_record(const struct agent *agent)
 	vouch__writers_release(&writers);
 }
 
-/* vouch doctor on the other nodes reads the result. The check can take seconds,
- * so the journal must not be locked meanwhile. */
-static void cib_writes_publish(struct agent *agent)
+/* vouch status and doctor on the other nodes read the results. The checks can
+ * take seconds, so the journal must not be locked meanwhile. */
+static void checks_publish(struct agent *agent, int checks_cib)
 {
-	struct vouch_context context = { .progress = agent_log };
+	struct vouch_context context = { .config = &agent->config,
+					 .engine = agent->engine,
+					 .progress = agent_log };
 	struct vouch_error error = { 0 };
 
+	agent->deadline = vouch__deadline_in(RENEW_MS);
 	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK ||
-	    context.cluster_ops->unwritten_publish(
-		    context.cluster, agent->deadline, &error) != VOUCH_OK)
+	    vouch__readiness_publish(&context, agent->deadline, &error) !=
+		    VOUCH_OK ||
+	    (checks_cib && context.cluster_ops->unwritten_publish &&
+	     context.cluster_ops->unwritten_publish(
+		     context.cluster, agent->deadline, &error) != VOUCH_OK))
 		agent_log(error.text);
 	vouch__context_close(&context);
+}
+
+void step_readiness_request(struct agent_run *run)
+{
+	if (strcmp(run->config->manager, "none") != 0)
+		agent_job_request(AGENT_JOB_READINESS);
+}
+
+enum ocf_exitcode agent_readiness_publish(struct agent *agent)
+{
+	checks_publish(agent, 0);
+	return PCMK_OCF_OK;
 }
 
 enum ocf_exitcode agent_renew(struct agent *agent)
@@ -264,8 +283,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 			agent_site_request(agent);
 	}
 	vouch__context_close(&context);
-	if (context.cluster_ops && context.cluster_ops->unwritten_publish)
-		cib_writes_publish(agent);
+	checks_publish(agent, 1);
 	if (code == VOUCH_OK) {
 		writers_record(agent);
 		return PCMK_OCF_OK;

@@ -71,6 +71,8 @@ def text_order(report: Report) -> None:
         report.check("text order: 'vouch check' tells before anything stops", it.becomes(lambda: objects(it)))
         found = it.on("n1", "vouch", "doctor", "--proof", check=False).stdout
         report.check("text order: so does the doctor, on the other node", "(text-order, P6-S3)" in found, found)
+        report.check("text order: the primary's status promises no failover", it.becomes(
+            lambda: "no failover is possible" in it.on("n1", "vouch", "status", check=False).stdout))
         done = it.on("n1", "vouch", "--quiet", "--yes", "switchover", "n2", check=False)
         report.check("text order: a switchover is refused before anything stops", done.returncode == 1 and
                      "has a different collation version" in done.stderr and started == it.sql("n1", STARTED), done.stderr)

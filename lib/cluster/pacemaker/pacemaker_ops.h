@@ -61,6 +61,8 @@ VOUCH_IMPLEMENTS(grant_claim) vouch__pacemaker_grant_claim;
 VOUCH_IMPLEMENTS(positions_set) vouch__pacemaker_positions_set;
 VOUCH_IMPLEMENTS(positions_observe) vouch__pacemaker_positions;
 VOUCH_IMPLEMENTS(journal_set) vouch__pacemaker_journal_set;
+VOUCH_IMPLEMENTS(readiness_set) vouch__pacemaker_readiness_set;
+VOUCH_IMPLEMENTS(readiness_observe) vouch__pacemaker_readiness;
 VOUCH_IMPLEMENTS(journals_observe) vouch__pacemaker_journals;
 VOUCH_IMPLEMENTS(change_await) vouch__pacemaker_change_await;
 VOUCH_IMPLEMENTS(disconnection_set) vouch__pacemaker_disconnection_set;

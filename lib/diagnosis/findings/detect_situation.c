@@ -351,7 +351,9 @@ static int can_wait(const struct vouch_scene *scene, uint8_t node)
 		    (is_barred(scene, i) || is_blocked(scene, i) ||
 		     (has_no_command(scene, i) && !scene->awaits_reclone[i])))
 			return 1;
-	return is_reason(scene, VOUCH_R_READY_TEXT_ORDER);
+	return is_reason(scene, VOUCH_R_READY_TEXT_ORDER) ||
+	       (vouch__scene_is_reinstalled(scene, node) &&
+		scene->candidate.node != VOUCH_NO_NODE);
 }
 
 int detect_kept_off(struct detection *it)
@@ -773,18 +775,24 @@ int detect_no_successor(struct detection *it)
 	       it->about->count == 0 && is_known(scene);
 }
 
+/* Returns the number of standbys whose promotion `vouch status` promises. */
+static uint32_t promised_find(struct detection *it)
+{
+	for (uint8_t i = 0; i < it->scene->evidence->node_count; i++)
+		if (vouch__scene_can_take_over(it->scene, i) &&
+		    !it->scene->successors[i].is_unconfirmed)
+			add(it->about, i);
+	return detect_primary(it) ? it->about->count : 0;
+}
+
 int detect_one_successor(struct detection *it)
 {
-	vouch__scene_successors(it->scene, it->about);
-	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE &&
-	       it->about->count == 1;
+	return promised_find(it) == 1;
 }
 
 int detect_successors(struct detection *it)
 {
-	vouch__scene_successors(it->scene, it->about);
-	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE &&
-	       it->about->count > 1;
+	return promised_find(it) > 1;
 }
 
 int detect_followed(struct detection *it)
@@ -1038,6 +1046,24 @@ int detect_new_history_lost(struct detection *it)
 		       VOUCH_OBSTACLE_FAILURES;
 }
 
+int detect_no_data_online(struct detection *it)
+{
+	const struct vouch_scene *scene = it->scene;
+	const uint8_t last = vouch__scene_last_primary(scene);
+
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
+		if (scene->is_no_member[i] ||
+		    scene->evidence->nodes[i].online == VOUCH_NO)
+			continue;
+		if (!vouch__scene_is_reinstalled(scene, i))
+			return NOT_FOUND;
+		add(it->about, i);
+	}
+	return it->about->count > 0 && is_without(scene) &&
+	       last != VOUCH_NO_NODE &&
+	       scene->evidence->nodes[last].online == VOUCH_NO;
+}
+
 int detect_unfinished_switch(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -1053,7 +1079,9 @@ int detect_all_kept_down(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 
-	return down_alike(scene, 0, it->about) &&
+	/* The other nodes' advice needs the primary of that switch. */
+	return !detect_unfinished_switch(it) &&
+	       down_alike(scene, 0, it->about) &&
 	       scene->awaits_fix[it->about->nodes[0]] &&
 	       are_all_kept_down(scene, VOUCH_NO_NODE);
 }
@@ -1073,7 +1101,8 @@ int detect_unready(struct detection *it)
 		return NOT_FOUND;
 	for (uint8_t i = 0;
 	     i < scene->evidence->node_count && it->about->count == 0; i++) {
-		if (scene->successors[i].ready == VOUCH_NO && !scene->parted[i])
+		if (scene->successors[i].ready == VOUCH_NO &&
+		    !scene->successors[i].is_obstructed && !scene->parted[i])
 			add(it->about, i);
 	}
 	return it->about->count > 0;
@@ -1082,6 +1111,17 @@ int detect_unready(struct detection *it)
 int detect_missing_snapshot(struct detection *it)
 {
 	return it->scene->successors[it->node].lacks_snapshot;
+}
+
+/* The contract cannot be changed while the primary's configuration has errors.
+ */
+int detect_degraded_and_asynchronous(struct detection *it)
+{
+	const uint8_t primary = vouch__scene_primary(it->scene);
+
+	add(it->about, primary);
+	return primary != VOUCH_NO_NODE && is_asynchronous(it->snapshot) &&
+	       vouch__scene_state(it->scene, primary)->is_warning;
 }
 
 int detect_unconfirming(struct detection *it)

@@ -198,3 +198,75 @@ int detect_lesser_settings(struct detection *it)
 				"clients that require TLS cannot connect");
 	return reported(it);
 }
+
+/* --- the members' readiness reports (standby/readiness.h) --- */
+
+int detect_obstructed(struct detection *it)
+{
+	return it->scene->successors[it->node].is_obstructed;
+}
+
+int detect_unconfirmed(struct detection *it)
+{
+	return vouch__scene_can_take_over(it->scene, it->node) &&
+	       it->scene->successors[it->node].is_unconfirmed;
+}
+
+int detect_unchecked(struct detection *it)
+{
+	char text[DOCTOR_TEXT_SIZE] = "";
+
+	for (uint8_t i = 0; i < it->snapshot->config->member_count; i++)
+		if (it->scene->reported[i] == VOUCH_REPORT_UNSUPPORTED &&
+		    vouch__scene_is_standby(it->scene, i))
+			vouch__append(text, sizeof(text), ", ", "%s",
+				      vouch__scene_name(it->scene, i));
+	if (!text[0] || !detect_primary(it))
+		return NOT_FOUND;
+	vouch__append(text, sizeof(text), ": ",
+		      "an earlier release of vouch does not report whether its "
+		      "parameters, state directory, logins and collation "
+		      "versions allow a failover.");
+	remark(it, text);
+	return FOUND;
+}
+
+int detect_reported_obstacle(struct detection *it)
+{
+	const struct vouch_readiness *report = &it->scene->reports[it->node];
+	const char *name = it->snapshot->config->members[it->node].name;
+
+	if (report->obstacle[0]) {
+		say(it, "%s could not take part in a failover: %s", name,
+		    report->obstacle);
+		fix(it, "Fix that error on %s. The node repeats its check once "
+			"a minute.", name);
+	} else if (report->rejected_by[0]) {
+		say(it, "PostgreSQL rejects vouch's login from %s on: %s", name,
+		    report->rejected_by);
+		fix(it, "The server log there has the reason. Fix pg_hba.conf "
+			"or the password. %s repeats its check once a minute.",
+		    name);
+	}
+	return reported(it);
+}
+
+int detect_reserve_in_use(struct detection *it)
+{
+	const struct vouch_config *config = it->snapshot->config;
+	char text[DOCTOR_TEXT_SIZE] = "";
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (it->scene->reports[i].uses_reserve)
+			vouch__append(text, sizeof(text), ", ", "%s",
+				      config->members[i].name);
+	if (!text[0])
+		return NOT_FOUND;
+	vouch__append(text, sizeof(text), ": ",
+		      "the file system of the state directory is full, and "
+		      "vouch is using its reserved space.");
+	say(it, "%s", text);
+	fix(it, "Free space in the file system of %s.", config->state_dir);
+	remark(it, text);
+	return FOUND;
+}

@@ -35,6 +35,7 @@
  *   @k @K      how many standbys each commit waits for, and how many stream
  *   @c @j      the candidate or else this node; the operation that runs on @1
  *   @q @m      why @1 does not respond or is not ready, and the fix
+ *   @W         the warning of the agent on @1
  *   @x         how much WAL this node has left to replay
  *   @X         why this node's server rejects connections
  *   @y         how many MB the primary would replay after a crash
@@ -245,6 +246,11 @@ ROW(detect_asynchronous, ONCE, CHECK("contract", "P6-S1"),
     .command = "vouch contract set --k=1", .on = 'p',
     .also = "replication is asynchronous, so the standbys may lack commits.",
     .from = "rule 520 CONTRACT_ASYNC")
+ROW(detect_degraded_and_asynchronous, ONCE, TROUBLE(227, "degraded"),
+    .says = { "The resource agent on @p reports: @W",
+	      "Fix the cause. To see it, run on @p:" },
+    .command = "vouch doctor", .on = 'p',
+    .from = "cluster: operations")
 ROW(detect_unfinished_change, ONCE, CHECK("contract", "P6-S1"),
     TROUBLE(228, "contract-changing"),
     .says = { "A change of the contract is incomplete.",
@@ -351,6 +357,10 @@ ROW(detect_unplaceable, EACH_NODE, CHECK("placement", "P6-A2"), GROUPED)
 ROW(detect_outdated_indexes, PRIMARY, CHECK("indexes", "P6-S3"))
 ROW(detect_failing_archiver, PRIMARY, CHECK("archiver", "P6-S1"))
 ROW(detect_logical_slots, PRIMARY, CHECK("slots", "P6-S1"))
+ROW(detect_reported_obstacle, EACH_NODE, CHECK("readiness", "P6-F3"))
+ROW(detect_reserve_in_use, ONCE, CHECK("reserve", "P6-F3"), WARNING, REMARK,
+    .from = "agent: readiness")
+ROW(detect_unchecked, ONCE, REMARK, NOTICE, .from = "agent: readiness")
 ROW(detect_other_collation, EACH_SUCCESSOR, CHECK("text-order", "P6-S3"))
 ROW(detect_lesser_settings, EACH_SUCCESSOR, CHECK("same-settings", "P6-S3"),
     GROUPED, SWITCHOVER)
@@ -549,6 +559,13 @@ ROW(detect_unmanaged_standby, EACH_NODE, FIRST_LINE(205, "maintenance-without-pr
 	      "If the maintenance is finished, run:" },
     .command = "@B",
     .from = "rule 850 STILL_CONNECTED")
+ROW(detect_no_data_online, ONCE, FIRST_LINE(209, "barred"),
+    .says = { "No primary@s: @l is offline, and the data directory on @n "
+	      "contains no database.",
+	      "Start @l. @1 can be re-cloned only from a running primary.",
+	      "If @l is permanently lost, see \"Restore from a backup\" in "
+	      "the manual." },
+    .from = "cluster: operations")
 ROW(detect_all_barred, ONCE, FIRST_LINE(210, "barred"),
     .says = { "No primary@s: Pacemaker is not allowed to promote any node." },
     .from = "cluster: constraints")
@@ -894,6 +911,12 @@ ROW(detect_unready, ONCE, TROUBLE(240, "not-ready"),
     .also = "if @p failed now, a promotion of @1 would be vetoed. The reason "
 	    "would be: @q",
     .from = "what-if: the primary is fenced")
+ROW(detect_obstructed, EACH_NODE, TROUBLE(242, "not-ready"),
+    .says = { "A failover to @o would not succeed. @q",
+	      "To see the fix, run:" },
+    .command = "vouch doctor", .on = '1',
+    .also = "a failover to @o would not succeed: @q",
+    .from = "agent: readiness")
 ROW(detect_missing_snapshot, EACH_NODE, TROUBLE(245, "not-ready"),
     .says = { "A failover may be vetoed until @n @has recorded the fencing "
 	      "history under the new primary.",
@@ -902,6 +925,12 @@ ROW(detect_missing_snapshot, EACH_NODE, TROUBLE(245, "not-ready"),
     .also = "a failover may be vetoed until @n @has recorded the fencing "
 	    "history under the new primary.",
     .from = "rule 330 FENCING_NO_SNAPSHOT")
+ROW(detect_unconfirmed, EACH_NODE, TROUBLE(247, "not-ready"),
+    .says = { "It is unknown whether @n can take over. @q",
+	      "Each node repeats its check once a minute. If this message "
+	      "lasts longer, run vouch doctor on @1." },
+    .also = "it is unknown whether @n can take over. @q",
+    .from = "agent: readiness")
 ROW(detect_earlier_release, EACH_NODE, TROUBLE(250, "earlier-release"),
     .says = { "@n @has an earlier release of vouch, which can lose commits "
 	      "after a cold start.",

@@ -146,6 +146,9 @@ static const char *plain_value(const struct filling *filling, char letter)
 		return scene->rejection;
 	case 'q':
 		return reason_of(scene, filling->about);
+	case 'W':
+		return vouch__scene_state(scene, filling->about->nodes[0])
+			->reason;
 	case 'm':
 		return fix_of(scene, filling->about);
 	default:
@@ -479,7 +482,8 @@ static void advice_replace(const struct filling *filling,
 }
 
 /* No `vouch accept-loss` follows the override, so the override accepts the
- * loss. Only an offline member can still have the missing records. */
+ * loss. Only an offline or a reinstalled member can have had the missing
+ * records. */
 static void override_warn(const struct look *snapshot,
 			  struct vouch_loss_offer *offer)
 {
@@ -487,8 +491,13 @@ static void override_warn(const struct look *snapshot,
 	struct vouch_node_set offline;
 	char names[VOUCH_NAMES_SIZE];
 
-	if (!finding_is_shown(finding_row_of(detect_offline), snapshot,
-			      &offline))
+	(void)finding_is_shown(finding_row_of(detect_offline), snapshot,
+			       &offline);
+	for (uint8_t i = 0; !offline.count && i < scene->evidence->node_count;
+	     i++)
+		if (vouch__scene_is_reinstalled(scene, i))
+			offline.nodes[offline.count++] = i;
+	if (offline.count == 0)
 		return;
 	vouch__scene_names(scene, &offline, "and", names);
 	offer->count = 1;

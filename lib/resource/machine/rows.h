@@ -204,6 +204,8 @@ ROW(458, MONITORS, UNOBSERVED, IF(-was_stopped, was_suspended), confirmation_req
 ROW(460, MONITORS, UNOBSERVED, IF(policy_is_due), policy_request, 465)
 ROW(462, MONITORS, UNOBSERVED, ALWAYS, policy_refusal_clear, NEXT)
 ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
+ROW(467, PROBE, PRIMARY | STANDBYS, ALWAYS, readiness_request, NEXT)
+ROW(468, MONITOR, UNOBSERVED, IF(directory_is_unusable), readiness_request, NEXT)
 /* No restart would fix the state directory. */
 ROW(470, MONITORS, UNOBSERVED, IF(reports_healthy, directory_is_unusable), directory_report, NEXT)
 ROW(471, MONITORS, UNOBSERVED, IF(reports_healthy, lacks_module), module_report, NEXT)
@@ -275,6 +277,7 @@ ROW(570, START, UNOBSERVED, IF(-is_held), start_follow, NEXT)
 LOG(575, START, UNOBSERVED, IF(has_diverged, accepts_reads), reads_end, NEXT,
     SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
 ROW(577, START, UNOBSERVED, IF(-is_returning, may_hold_reads), reads_review, NEXT)
+ROW(578, START, UNOBSERVED, IF(-is_returning), readiness_request, NEXT)
 ROW(580, START, UNOBSERVED, IF(has_cluster), alerts_expect, END)
 
 /* --- stop and demote --- */

@@ -85,7 +85,7 @@ static void request_log(enum agent_job job)
 	    job == AGENT_JOB_DEGRADED || job == AGENT_JOB_POLICY ||
 	    job == AGENT_JOB_COMMITS || job == AGENT_JOB_GIVE_WAY ||
 	    job == AGENT_JOB_PEER_CONFIRM || job == AGENT_JOB_ARCHIVE ||
-	    job == AGENT_JOB_GRANTS)
+	    job == AGENT_JOB_GRANTS || job == AGENT_JOB_READINESS)
 		return;
 	VOUCH_PRINT(text, "the agent requests the background job \"%s\"",
 		    agent_job_names[job]);

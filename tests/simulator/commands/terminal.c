@@ -314,7 +314,8 @@ void terminal_backup_restore(int node, int lost)
 	(void)cluster_settle(QUIET_MS, COMMAND_MS);
 	sim_trace(node, "the operator restores a backup");
 	(void)event_find("backup-restored")
-		->apply((struct sim_target){ .node = node });
+		->apply((struct sim_target){
+			.node = node, .other = lost, .value = -16 });
 	terminal_give_up(lost);
 	if (terminal_power(lost, 0))
 		(void)cluster_settle(QUIET_MS, COMMAND_MS);
@@ -332,6 +333,7 @@ static int node_destroy(struct sim_target target)
 }
 
 static const struct sim_event events[] = {
+	{ "expect-prediction", 0, prediction_expect, NULL, 1 },
 	{ "destroy", 0, node_destroy, NULL, 0 },
 	{ 0 },
 };

@@ -271,7 +271,7 @@ static enum vouch_error_code disconnections_observe(
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code texts_list(const struct cib *cib, int of_journals,
+static enum vouch_error_code texts_list(const struct cib *cib, size_t offset,
 					struct vouch_notes_told *list,
 					struct vouch_error *error)
 {
@@ -280,7 +280,8 @@ static enum vouch_error_code texts_list(const struct cib *cib, int of_journals,
 					"attrd_updater --query failed");
 	EACH_NODE (node, ALL_NODES) {
 		const struct attributes *of = &cib->nodes[node].attributes;
-		const char *text = of_journals ? of->journal : of->positions;
+		const char *text =
+			*(const char *const *)((const char *)of + offset);
 
 		if (!text)
 			continue;
@@ -299,7 +300,20 @@ static enum vouch_error_code positions_observe(struct vouch_cluster *cluster,
 	list->count = 0;
 	CIB_READ("cluster.positions_observe", NEVER_IN_SNAPSHOT);
 
-	return texts_list(cib, 0, list, error);
+	return texts_list(cib, offsetof(struct attributes, positions), list,
+			  error);
+}
+
+static enum vouch_error_code readiness_observe(struct vouch_cluster *cluster,
+					       struct vouch_deadline deadline,
+					       struct vouch_notes_told *list,
+					       struct vouch_error *error)
+{
+	list->count = 0;
+	CIB_READ("cluster.readiness_observe", NEVER_IN_SNAPSHOT);
+
+	return texts_list(cib, offsetof(struct attributes, readiness), list,
+			  error);
 }
 
 /* The query starts a program, which takes some time. */
@@ -312,7 +326,8 @@ static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
 	sim_sleep(10 + sim_random(20));
 	CIB_READ("cluster.journals_observe", NEVER_IN_SNAPSHOT);
 
-	return texts_list(cib, 1, list, error);
+	return texts_list(cib, offsetof(struct attributes, journal), list,
+			  error);
 }
 
 /* Each change of the configuration counts as one of the grants. */
@@ -494,6 +509,7 @@ void client_observations_enter(struct vouch_cluster_ops *ops)
 	ops->losses_observe = losses_observe;
 	ops->named_observe = named_observe;
 	ops->journals_observe = journals_observe;
+	ops->readiness_observe = readiness_observe;
 	ops->change_await = change_await;
 	ops->positions_observe = positions_observe;
 	ops->disconnections_observe = disconnections_observe;

@@ -131,6 +131,20 @@ static enum vouch_error_code journal_set(struct vouch_cluster *cluster,
 	return client_commit("cluster.journal_set done");
 }
 
+static enum vouch_error_code readiness_set(struct vouch_cluster *cluster,
+					   struct vouch_deadline deadline,
+					   const char *text,
+					   struct vouch_error *error)
+{
+	(void)cluster;
+	VOUCH_TRY(client_connect("cluster.readiness_set", deadline, error));
+	VOUCH_TRY(attrd_check(error));
+	daemons[sim_here()].attributes.readiness =
+		copy_of(text, strlen(text) + 1);
+	daemons[sim_here()].has_news = 1;
+	return client_commit("cluster.readiness_set done");
+}
+
 /* --- the operation history ------------------------------------------------ */
 
 /* Starts a tool that sends a request to the controller of `node`. */
@@ -375,6 +389,7 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 	ops->score_set = score_set;
 	ops->positions_set = positions_set;
 	ops->journal_set = journal_set;
+	ops->readiness_set = readiness_set;
 	ops->disconnection_set = disconnection_set;
 	ops->restart = restart;
 	ops->restart_forget = restart_forget;

@@ -117,6 +117,7 @@ struct configuration {
 struct attributes {
 	int has_score, score, shuts_down;
 	const char *testimony, *disconnection, *positions, *journal;
+	const char *readiness;
 };
 
 enum expectation { EXPECTS_NOTHING, EXPECTS_DOWN, EXPECTS_MEMBER };

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file sets and reads the private node attributes: a standby's
- * disconnection from a lost primary, the recorded WAL positions, and the grants
- * on disk. They are not written to the CIB. A change of the CIB would abort a
- * failover's transition, and the DC may sleep for a second before it computes
- * the next.
+ * disconnection from a lost primary, the recorded WAL positions, the grants on
+ * disk, and the readiness. They are not written to the CIB. A change of the CIB
+ * would abort a failover's transition, and the DC may sleep for a second before
+ * it computes the next.
  */
 #include "cluster/pacemaker/cib/cib_xml.h"
 #include "cluster/pacemaker/ipc/cluster_job.h"
@@ -14,6 +14,7 @@
 #define DISCONNECTED "disconnected"
 #define POSITIONS "positions"
 #define JOURNAL "journal"
+#define READINESS "readiness"
 
 enum { ATTRIBUTE_SIZE = 2 * VOUCH_NAME_SIZE };
 
@@ -84,6 +85,14 @@ vouch__pacemaker_journal_set(struct vouch_cluster *cluster,
 			     struct vouch_error *error)
 {
 	return attribute_set(cluster, JOURNAL, text, deadline, error);
+}
+
+enum vouch_error_code
+vouch__pacemaker_readiness_set(struct vouch_cluster *cluster,
+			       struct vouch_deadline deadline, const char *text,
+			       struct vouch_error *error)
+{
+	return attribute_set(cluster, READINESS, text, deadline, error);
 }
 
 /* --- reading -------------------------------------------------------------- */
@@ -198,6 +207,14 @@ enum vouch_error_code vouch__pacemaker_journals(struct vouch_cluster *cluster,
 						struct vouch_error *error)
 {
 	return texts_read(cluster, JOURNAL, deadline, list, error);
+}
+
+enum vouch_error_code vouch__pacemaker_readiness(struct vouch_cluster *cluster,
+						 struct vouch_deadline deadline,
+						 struct vouch_notes_told *list,
+						 struct vouch_error *error)
+{
+	return texts_read(cluster, READINESS, deadline, list, error);
 }
 
 /* --- an unwritten CIB ----------------------------------------------------- */

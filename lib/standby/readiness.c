@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "standby/readiness.h"
+
+#include <time.h>
+
+#include "authority/contract.h"
+#include "common/json.h"
+#include "storage/journal.h"
+#include "storage/reserve.h"
+#include "storage/state_file.h"
+
+#define FIELD(name, key, kind)                                                 \
+	VOUCH_FIELD_MAY(vouch_readiness, name, key, kind, VOUCH_MAY_LACK)
+
+static const struct vouch_field fields[] = {
+	FIELD(at_s, "at", U64),
+	FIELD(obstacle, "obstacle", NAME),
+	FIELD(uses_reserve, "uses_reserve", FLAG),
+	FIELD(rejected_by, "rejected_by", NAME),
+	FIELD(unreached, "unreached", NAME),
+	FIELD(collations.libc, "libc", NAME),
+	FIELD(collations.icu, "icu", NAME),
+	FIELD(collations.run, "run", U64),
+	FIELD(accepts_collations, "accepts_collations", FLAG),
+};
+static const struct vouch_shape shape = VOUCH_SHAPE(vouch_readiness, fields);
+
+/* The query for the collation versions also tests the login. */
+static void logins_check(struct vouch_context *context,
+			 struct vouch_deadline deadline,
+			 struct vouch_readiness *report)
+{
+	const struct vouch_config *config = context->config;
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		const struct vouch_deadline end = vouch__deadline_within(
+			deadline, config->probe_timeout_ms);
+		struct vouch_text_order other;
+		enum vouch_server_refusal refusal;
+
+		if (context->engine->text_order_observe(
+			    config, member, end,
+			    strcmp(member->name, config->node) == 0
+				    ? &report->collations
+				    : &other,
+			    VOUCH_IGNORED) == VOUCH_OK)
+			continue;
+		refusal = context->engine->refusal_observe(config, member, end);
+		if (refusal != VOUCH_REFUSAL_STARTING)
+			vouch__append(refusal == VOUCH_REFUSAL_ENTRY
+					      ? report->rejected_by
+					      : report->unreached,
+				      VOUCH_TEXT_SIZE, " ", "%s", member->name);
+	}
+}
+
+/* A member must add the next grant to its journal. */
+static enum vouch_error_code journal_check(const struct vouch_config *config,
+					   struct vouch_error *error)
+{
+	VOUCH_OWNED_JSON(grant) = NULL;
+	struct vouch_journal *journal;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__journal_open(config, 0, &journal, error));
+	code = vouch__journal_find_standing(journal, VOUCH_RECORD_GRANT, NULL,
+					    NULL, &grant, error);
+	vouch__journal_close(journal);
+	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
+}
+
+/* The report is also the real write that tests the state directory. */
+static enum vouch_error_code node_check(const struct vouch_config *config,
+					struct vouch_readiness *report,
+					struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_config, in_force);
+	const enum vouch_reserve reserve = vouch__reserve_fill(config);
+
+	report->uses_reserve = reserve != VOUCH_RESERVE_WHOLE;
+	VOUCH_TRY(vouch__state_store(config, VOUCH_FILE_READINESS, &shape,
+				     report, error));
+	if (reserve == VOUCH_RESERVE_SPENT)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not allocate space in %s",
+					config->state_dir);
+	VOUCH_TRY(journal_check(config, error));
+	*in_force = *config;
+	return vouch__contract_load(in_force, error);
+}
+
+enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
+					       struct vouch_deadline deadline,
+					       struct vouch_error *error)
+{
+	struct vouch_readiness report = {
+		.at_s = (uint64_t)time(NULL),
+		.accepts_collations =
+			context->config->text_order_accepted == VOUCH_YES,
+	};
+	struct vouch_error why = { 0 };
+	char text[VOUCH_NOTES_SIZE];
+
+	logins_check(context,
+		     vouch__deadline_in(vouch__deadline_left_ms(deadline) / 2),
+		     &report);
+	if (node_check(context->config, &report, &why) != VOUCH_OK)
+		VOUCH_PRINT(report.obstacle, "%.200s", why.text);
+	VOUCH_TRY(vouch__shape_write(&shape, &report, text, sizeof(text), error));
+	return context->cluster_ops->readiness_set(context->cluster, deadline,
+						   text, error);
+}
+
+void vouch__readiness_read(struct vouch_context *context,
+			   struct vouch_deadline deadline,
+			   struct vouch_readiness reports[VOUCH_NODES_MAX])
+{
+	VOUCH_LOCAL(struct vouch_notes_told, published);
+	const struct vouch_config *config = context->config;
+
+	if (context->cluster_ops->readiness_observe(context->cluster, deadline,
+						    published,
+						    VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	VOUCH_EACH (one, published->by, published->count) {
+		const struct vouch_member *member =
+			vouch__config_member(config, one->node);
+		VOUCH_OWNED_JSON(json) = NULL;
+
+		if (member && vouch__json_parse(one->text, strlen(one->text),
+						&json, NULL) == VOUCH_OK)
+			/* An invalid report reads as zero. */
+			(void)!vouch__shape_get(
+				&shape, json, &reports[member - config->members],
+				VOUCH_IGNORED);
+	}
+}
