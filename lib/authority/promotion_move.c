@@ -40,19 +40,21 @@ static void grant_fill(const struct vouch_promotion *run,
 	grant->run = own_run(run);
 }
 
-/* After a power failure, only another member's journal may have a grant. */
-static void testified_add(const struct vouch_promotion *run,
-			  struct vouch_granted *granted)
+/* After a power failure, only another member's journal may have a grant.
+ * Returns false if the members' grants could not be read. */
+static int testified_add(const struct vouch_promotion *run,
+			 struct vouch_granted *granted)
 {
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_context *context = run->context;
 
-	if (!context->cluster || !context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster, run->deadline,
+	if (!context->cluster || !context->cluster_ops->notes_observe)
+		return 1;
+	if (context->cluster_ops->notes_observe(context->cluster, run->deadline,
 						attributes,
 						VOUCH_IGNORED) != VOUCH_OK)
-		return;
+		return 0;
 	VOUCH_EACH (attribute, attributes->by, attributes->count) {
 		vouch__testimony_read(attribute->text, testimony);
 		VOUCH_EACH (grant, testimony->grants, testimony->count)
@@ -61,6 +63,7 @@ static void testified_add(const struct vouch_promotion *run,
 			    granted->count < VOUCH_COUNT(granted->grants))
 				granted->grants[granted->count++] = *grant;
 	}
+	return 1;
 }
 
 /* Returns the highest timeline that a promotion may have begun without this
@@ -69,14 +72,16 @@ static uint32_t timelines_used(const struct vouch_promotion *run)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	uint32_t used = run->own.epoch_timeline;
+	int is_whole;
 
-	/* After an error the list still has the grants that could be read. */
-	(void)!vouch__granted_read(run->context, run->deadline, granted,
-				   VOUCH_IGNORED);
-	testified_add(run, granted);
+	/* After an error the list still has the grants that could be read, and
+	 * each other epoch counts as a timeline. */
+	is_whole = vouch__granted_read(run->context, run->deadline, granted,
+				       VOUCH_IGNORED) == VOUCH_OK;
+	is_whole &= testified_add(run, granted);
 	for (uint64_t epoch = run->own.epoch + 1; epoch <= run->newest_epoch;
 	     epoch++) {
-		uint32_t begun = 0;
+		uint32_t begun = is_whole ? 0 : used + 1;
 		int is_void = 0;
 
 		VOUCH_EACH (grant, granted->grants, granted->count) {
