@@ -204,6 +204,8 @@ ROW(458, MONITORS, UNOBSERVED, IF(-was_stopped, was_suspended), confirmation_req
 ROW(460, MONITORS, UNOBSERVED, IF(policy_is_due), policy_request, 465)
 ROW(462, MONITORS, UNOBSERVED, ALWAYS, policy_refusal_clear, NEXT)
 ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
+/* After vouch setup or vouch join, a server runs without a start action. */
+ROW(466, PROBE, PRIMARY | STANDBYS, ALWAYS, alerts_expect, NEXT)
 ROW(467, PROBE, PRIMARY | STANDBYS, ALWAYS, readiness_request, NEXT)
 ROW(468, MONITOR, UNOBSERVED, IF(directory_is_unusable), readiness_request, NEXT)
 /* No restart would fix the state directory. */
