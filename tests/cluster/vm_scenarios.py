@@ -7,7 +7,7 @@ import time
 from typing import Callable, NamedTuple
 
 from vm_run import Run, require
-from vouchlab.vms import provision, workload
+from vouchlab.vms import boards, provision, workload
 from vouchlab.vms.guest import Guest, cut_power
 
 FENCED = r"Peer n\d was terminated .*: OK"
@@ -105,7 +105,9 @@ def isolation(run: Run) -> Guest:
 
 
 def fail_board(run: Run) -> None:
-    run.standbys[0].sh(f"stonith_admin --query fence-{run.primary.name}")  # control: the board has worked
+    """The control shows that the board has worked. It avoids stonith_admin --query, which can crash the fencer; see fencing.md."""
+    run.standbys[0].sh(f"fence_ipmilan --ip={boards.ADDRESS}{run.primary.number} --username={boards.LOGIN['username']} "
+                       f"--password={boards.LOGIN['password']} --lanplus --cipher=3 --power-timeout=60 --action=status")
     run.primary.fail_board()
 
 
