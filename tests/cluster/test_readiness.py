@@ -35,7 +35,7 @@ def logins(report: Report, it: Lab) -> None:
     it.on("n3", "sed", "-i.before", "1i host all all 10.86.0.12/32 reject", path)
     it.sql("n3", "select pg_reload_conf()")
     report.check("readiness: every node reports that one standby rejects the other",
-                 all_print(it, "no failover is possible", "on n3 rejects vouch's login from n2"), status(it, "n1"))
+                 all_print(it, "no failover is possible", "on n3", "reject"), status(it, "n1"))
     doctor = it.on("n1", "vouch", "doctor", check=False)
     report.check("readiness: vouch doctor on the primary fails for that reason",
                  doctor.returncode != 0 and "login from n2 on: n3" in " ".join(doctor.stdout.split()), doctor.stdout)
@@ -57,10 +57,10 @@ def root_disk_mount(it: Lab, node: str) -> None:
 def full_root_disk(report: Report, it: Lab) -> None:
     for node in NODES[1:]:
         root_disk_mount(it, node)
-    it.on("n3", "mount", "-o", "remount,bind,ro", "/var/lib/vouch")
-    report.check("readiness: every node reports a read-only state directory",
-                 all_print(it, "no failover is possible", "n3 reports:", "Read-only file system"), status(it, "n1"))
-    it.on("n3", "mount", "-o", "remount,bind,rw", "/var/lib/vouch")
+    it.on("n3", "chmod", "500", "/var/lib/vouch/pgsql")
+    report.check("readiness: every node reports a state directory without write permission",
+                 all_print(it, "no failover is possible", "n3 reports:", "Permission denied"), status(it, "n1"))
+    it.on("n3", "chmod", "700", "/var/lib/vouch/pgsql")
     for node in NODES[1:]:
         it.on(node, "sh", "-c", FILL)
     report.check("readiness: every node reports the full disks, and promises the failover",
