@@ -14,8 +14,8 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/operator_records.h"
-#include "records/authority/veto_records.h"
 #include "storage/state_file.h"
+#include "summary/veto_catalogue.h"
 
 /* --- concurrent requests -------------------------------------------------- */
 

@@ -12,11 +12,11 @@
 
 #include "authority/promotion.h"
 #include "common/json.h"
-#include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
 #include "resource/veto_look.h"
 #include "resource/worker/jobs.h"
 #include "summary/obstacle_text.h"
+#include "summary/veto_catalogue.h"
 
 /* Returns the node whose fencing is unproven because its device may not cut the
  * power, or NULL. */
@@ -30,8 +30,8 @@ static const char *doubted_node(struct json_object *verdict)
 	VOUCH_EACH_ELEMENT (finding, findings) {
 		if (strcmp(vouch__json_text(finding, "outcome"), "unproven") ==
 			    0 &&
-		    strcmp(vouch__json_text(finding, "reason"),
-			   "FENCING_EXECUTOR") == 0)
+		    vouch__finding_row(finding)->advice ==
+			    VOUCH_ADVICE_DOUBTED_DEVICE)
 			return vouch__json_text(finding, "node");
 	}
 	return NULL;

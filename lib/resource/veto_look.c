@@ -10,7 +10,7 @@
 #include "evidence/evidence_json.h"
 #include "explain/remedy.h"
 #include "kernel/decide.h"
-#include "records/authority/veto_records.h"
+#include "summary/veto_catalogue.h"
 
 enum { PROBE_MS = 2000 };
 

@@ -7,7 +7,6 @@
 #include "kernel/rules.h"
 #include "records/sites/sites.h"
 #include "summary/refused_part.h"
-#include "summary/refused_reasons.h"
 
 static const char another[] = "another node";
 
@@ -23,16 +22,6 @@ const char *vouch__refused_asked(const struct vouch_refused *refused)
 {
 	return vouch__refused_name(refused,
 				   refused->evidence->request.candidate);
-}
-
-const struct vouch_refused_reason *vouch__refused_row(uint16_t reason)
-{
-	const struct vouch_refused_reason *row =
-		&vouch__refused_reasons[reason < VOUCH_REASON_COUNT
-						? reason
-						: VOUCH_R_NONE];
-
-	return row->cause ? row : &vouch__refused_reasons[VOUCH_R_NONE];
 }
 
 const char *vouch__refused_finding(const struct vouch_finding *finding,

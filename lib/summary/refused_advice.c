@@ -9,13 +9,18 @@
 #include "kernel/rules.h"
 #include "summary/loss_text.h"
 #include "summary/refused_part.h"
-#include "summary/refused_reasons.h"
 #include "summary/two_sides.h"
 
 static void brief_set(struct vouch_refused *refused, const char *what,
 		      const char *node, const char *rest)
 {
 	VOUCH_PRINT(refused->brief, "%s%s%s", what, node, rest);
+}
+
+static int is_advised(const struct vouch_finding *finding,
+		      enum vouch_advice advice)
+{
+	return vouch__refused_row(finding->reason)->advice == advice;
 }
 
 static int is_cut_off(const struct vouch_refused *refused)
@@ -62,36 +67,22 @@ static void writes_already(struct vouch_refused *refused)
 
 /* --- waiting --- */
 
-/* Returns true if Pacemaker retries without an operator's action. As in
- * records/authority/veto_records.c, the only obstacle must be another promotion
- * or WAL replay. */
+/* Returns true if the agent retries without an operator's action. The causes
+ * of the rules after 600 may last, so their advice has a command. */
 static int ends_by_itself(const struct vouch_refused *refused)
 {
-	const struct vouch_verdict *verdict = refused->verdict;
-	int replays = 0, promotes = 0, others = 0;
-
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
-		if (finding->outcome != VOUCH_UNPROVEN)
-			continue;
-		if (finding->rule == VOUCH_RULE_NONE_PROMOTING)
-			promotes = 1;
-		else if (finding->reason == VOUCH_R_READY_BEHIND ||
-			 finding->reason == VOUCH_R_READY_UNREAD)
-			replays = 1;
-		else if (finding->rule < VOUCH_RULE_SYSTEM ||
-			 finding->rule >= VOUCH_RULE_READY)
-			others = 1;
-	}
-	return vouch__managed(refused->evidence) && !others &&
-	       promotes != replays;
+	return vouch__managed(refused->evidence) &&
+	       refused->lead->rule <= VOUCH_RULE_READY &&
+	       (vouch__verdict_leads(refused->verdict, VOUCH_NEXT_LOOK) ==
+			VOUCH_LEADS_THERE ||
+		vouch__verdict_leads(refused->verdict, VOUCH_NEXT_WAIT) ==
+			VOUCH_LEADS_THERE);
 }
 
 /* Completes "Wait until". */
 static const char *awaited(const struct vouch_refused *refused)
 {
-	if (refused->lead->reason == VOUCH_R_FENCING_PENDING)
+	if (is_advised(refused->lead, VOUCH_ADVICE_AWAIT_FENCING))
 		return "the fencing has finished";
 	switch (refused->easiest->changes[0].kind) {
 	case VOUCH_CHANGE_ATTEMPT:
@@ -208,7 +199,7 @@ static void last_gone(struct vouch_refused *refused)
 			never, vouch__refused_name(refused, first->node),
 			asked);
 		vouch__refused_off(refused, first->node);
-	} else if (refused->lead->reason == VOUCH_R_READY_TEXT_ORDER) {
+	} else if (is_advised(refused->lead, VOUCH_ADVICE_COLLATION)) {
 		const struct vouch_change accept = { VOUCH_CHANGE_TEXT_ORDER,
 						     VOUCH_NO_NODE };
 
@@ -254,7 +245,7 @@ static int is_alone(const struct vouch_refused *refused)
 {
 	return vouch__managed(refused->evidence) && !is_here(refused) &&
 	       refused->lead->rule >= VOUCH_RULE_ORDER &&
-	       refused->lead->reason != VOUCH_R_READY_TEXT_ORDER &&
+	       !is_advised(refused->lead, VOUCH_ADVICE_COLLATION) &&
 	       !vouch__refused_without(refused, refused->last);
 }
 
@@ -347,16 +338,10 @@ static void reason_fix(struct vouch_refused *refused)
 
 /* --- the last resort --- */
 
-static int has_two_sides(const struct vouch_finding *finding)
-{
-	return finding->reason == VOUCH_R_GRANTS_DISAGREE ||
-	       finding->reason == VOUCH_R_LINEAGE_NUMBER;
-}
-
 /* Returns true if the veto comes from the other promotion with that epoch. */
 static int is_disputed(const struct vouch_refused *refused)
 {
-	return has_two_sides(refused->lead) ||
+	return is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES) ||
 	       refused->lead->rule == VOUCH_RULE_WITNESSED ||
 	       refused->summary->offer.count > 0;
 }
@@ -392,23 +377,21 @@ static int lacks_commits(const struct vouch_verdict *verdict)
 		if (finding->outcome != VOUCH_UNPROVEN ||
 		    finding->rule == VOUCH_RULE_AUTHORIZED)
 			continue;
-		if (finding->reason == VOUCH_R_LINEAGE_ROGUE ||
-		    has_two_sides(finding)) {
+		if (is_advised(finding, VOUCH_ADVICE_DIVERGED) ||
+		    is_advised(finding, VOUCH_ADVICE_TWO_SIDES)) {
 			lacks = 1;
 			continue;
 		}
 		if (finding->rule < VOUCH_RULE_EXCLUSION ||
 		    (finding->rule >= VOUCH_RULE_SYSTEM &&
 		     finding->rule < VOUCH_RULE_ORDER) ||
-		    finding->reason == VOUCH_R_FENCING_PENDING ||
-		    finding->reason == VOUCH_R_READY_ABSENT)
+		    is_advised(finding, VOUCH_ADVICE_AWAIT_FENCING) ||
+		    is_advised(finding, VOUCH_ADVICE_NO_LOSS))
 			return 0;
 		lacks |= (finding->rule >= VOUCH_RULE_COVERAGE &&
 			  finding->rule <= VOUCH_RULE_UNSEEN) ||
 			 lacks_witness(finding) ||
-			 finding->reason == VOUCH_R_EXPECTED_NOT ||
-			 finding->reason == VOUCH_R_ATTRIBUTED_NOT ||
-			 finding->reason == VOUCH_R_RAISE_LOST;
+			 is_advised(finding, VOUCH_ADVICE_MAY_LACK);
 	}
 	return lacks;
 }
@@ -435,7 +418,7 @@ static uint8_t unexcluded_find(const struct vouch_refused *refused,
 		    refused->verdict->finding_count)
 		if (finding->rule == VOUCH_RULE_EXCLUSION &&
 		    finding->outcome == VOUCH_UNPROVEN &&
-		    finding->reason != VOUCH_R_FENCING_PENDING &&
+		    !is_advised(finding, VOUCH_ADVICE_AWAIT_FENCING) &&
 		    finding->node < evidence->node_count &&
 		    finding->node != evidence->request.candidate &&
 		    vouch__is_stoppable(evidence, (uint8_t)finding->node) ==
@@ -591,9 +574,10 @@ static void loss_offer(struct vouch_refused *refused, int may_be_stale)
 		if (strcmp(node->name, offer->loss.lost) == 0)
 			offer->has_lost_wal =
 				node->probe.condition == VOUCH_PRESENT;
-	offer->has_other_way = has_two_sides(refused->lead) ||
-			       unsettled_find(evidence) != VOUCH_NO_NODE ||
-			       vouch__refused_without(refused, refused->last);
+	offer->has_other_way =
+		is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES) ||
+		unsettled_find(evidence) != VOUCH_NO_NODE ||
+		vouch__refused_without(refused, refused->last);
 	offer->may_be_stale = may_be_stale;
 	vouch__loss_offer_describe(offer);
 }
@@ -612,7 +596,8 @@ static void last_resort_advise(struct vouch_refused *refused)
 	if (offer->count == 0 && stop.node != VOUCH_NO_NODE &&
 	    refused->lead->rule == VOUCH_RULE_EXCLUSION)
 		vouch__refused_step(refused, &stop, from);
-	else if (offer->count == 0 || has_two_sides(refused->lead))
+	else if (offer->count == 0 ||
+		 is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES))
 		reason_fix(refused);
 	else if (restart.node != VOUCH_NO_NODE)
 		vouch__refused_step(refused, &restart, from);
@@ -624,6 +609,19 @@ static void last_resort_advise(struct vouch_refused *refused)
 		vouch__summary_say(refused->summary, from,
 				   "Start %s and its PostgreSQL server.",
 				   offer->loss.lost);
+}
+
+static void remark_add(struct vouch_refused *refused)
+{
+	const char *remark = vouch__refused_row(refused->lead->reason)->remark;
+	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
+
+	if (!remark)
+		return;
+	vouch__refused_fill(refused, refused->lead, remark, text, sizeof(text));
+	vouch__summary_say(refused->summary,
+			   vouch__refused_finding(refused->lead, from), "%s",
+			   text);
 }
 
 void vouch__refused_advise(struct vouch_refused *refused)
@@ -641,15 +639,10 @@ void vouch__refused_advise(struct vouch_refused *refused)
 	}
 	if (set)
 		(void)vouch__refused_from(refused, set, from);
-	if (refused->lead->reason == VOUCH_R_PEER_NEVER_SEEN)
-		vouch__summary_say(
-			refused->summary, "rule 240 PEER_NEVER_SEEN",
-			"If %s is permanently lost, see \"Two nodes\" in "
-			"fencing.md in the manual.",
-			vouch__refused_name(refused, refused->lead->node));
-	if (refused->lead->reason == VOUCH_R_WRITABLE)
+	remark_add(refused);
+	if (is_advised(refused->lead, VOUCH_ADVICE_HAS_PRIMARY))
 		writes_already(refused);
-	else if (refused->lead->reason == VOUCH_R_FENCING_PENDING)
+	else if (is_advised(refused->lead, VOUCH_ADVICE_AWAIT_FENCING))
 		wait_advise(refused, "rule 330 FENCING_PENDING");
 	else if (set && vouch__refused_is_wait(set))
 		wait_advise(refused, from);

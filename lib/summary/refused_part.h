@@ -5,10 +5,9 @@
 
 #include "explain/remedy.h"
 #include "summary/summary.h"
+#include "summary/veto_catalogue.h"
 
 enum { VOUCH_REFUSED_BRIEF = 96 };
-
-struct vouch_refused_reason;
 
 /* The veto that is being described. */
 struct vouch_refused {
@@ -34,10 +33,7 @@ const char *vouch__refused_name(const struct vouch_refused *refused,
 				uint32_t node);
 /* The node that was asked. */
 const char *vouch__refused_asked(const struct vouch_refused *refused);
-/* The row of refused_reasons.h. */
-const struct vouch_refused_reason *vouch__refused_row(uint16_t reason);
-/* Writes a template of that table with the finding's names and numbers in it.
- */
+/* Writes a text of the catalogue with the finding's names and numbers in it. */
 void vouch__refused_fill(const struct vouch_refused *refused,
 			 const struct vouch_finding *finding,
 			 const char *template, char *text, size_t size);

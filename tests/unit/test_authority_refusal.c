@@ -5,7 +5,7 @@
 
 #include "standby/standby.h"
 #include "kernel/verdict.h"
-#include "records/authority/veto_records.h"
+#include "summary/veto_catalogue.h"
 #include "storage/state_file.h"
 #include "tests/unit/engine_fixture.h"
 

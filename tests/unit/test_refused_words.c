@@ -21,7 +21,6 @@
 #include "kernel/decide.h"
 #include "summary/decision.h"
 #include "summary/refused_part.h"
-#include "summary/refused_reasons.h"
 #include "tests/unit/case_files.h"
 
 enum { WORDS_MAX = 20, PATH_SIZE = 4096 };
@@ -85,10 +84,11 @@ static void rows_check(void)
 
 	for (i = 0; i < VOUCH_REASON_COUNT; i++) {
 		const struct vouch_refused_reason *row =
-			&vouch__refused_reasons[i];
+			vouch__refused_row((uint16_t)i);
 
 		/* Only what holds asks for nothing. */
-		if (!row->cause || !row->brief) {
+		if (i != VOUCH_R_NONE &&
+		    row == vouch__refused_row(VOUCH_R_NONE)) {
 			if (reasons[i].unblock[0] != '\0')
 				wrong(reasons[i].name, "there is no row", "");
 			continue;

@@ -77,9 +77,8 @@ enum vouch_instead vouch__next_candidate_read(const struct vouch_config *config,
 /* --- the next step -------------------------------------------------------- */
 
 /*
- * What a node does next when it was not promoted (P6-F3): a row for each reason
- * of a verdict, and one for each way in which a promotion can fail. Guides
- * requests; no decision reads it.
+ * What a node does next when it was not promoted (P6-F3). The steps after a
+ * veto are in summary/refused_reasons.h. No decision reads them.
  */
 
 enum vouch_next_step {
@@ -105,15 +104,6 @@ enum vouch_next_step {
 	 * goes on from there. */
 	VOUCH_NEXT_GO_ON = 64,
 };
-
-/* Does the verdict, as JSON, lead to that step? */
-enum vouch_leads {
-	VOUCH_LEADS_ELSEWHERE = 0, /* or it cannot be read */
-	VOUCH_LEADS_FURTHER, /* more than what the step is for is in the way */
-	VOUCH_LEADS_THERE,
-};
-enum vouch_leads vouch__veto_leads(const char *verdict,
-				   enum vouch_next_step step);
 
 /* How a promotion fails that was not refused. */
 enum vouch_failure {
