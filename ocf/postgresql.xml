@@ -68,7 +68,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string" default="wait"/>
 </parameter>
 <parameter name="commit_timeout" required="0" reloadable="1">
-<longdesc lang="en">How long commits may be blocked before the primary gives way to a standby, from 10s to 3600s.</longdesc>
+<longdesc lang="en">How long commits may be blocked before the primary gives way to a standby, from 10s to 3600s. With "off", the primary never gives way.</longdesc>
 <shortdesc lang="en">How long commits may be blocked</shortdesc>
 <content type="string" default="60s"/>
 </parameter>

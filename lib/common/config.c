@@ -320,9 +320,9 @@ static enum vouch_error_code commit_timeout_parse(struct vouch_config *config,
 	const long factor = unit_ms(value + length) / 1000;
 	const long seconds = length < 5 ? strtol(value, NULL, 10) * factor : 0;
 
-	if (seconds < 10 || seconds > 3600)
+	if ((seconds < 10 || seconds > 3600) && strcmp(value, "off") != 0)
 		return bad(error, "commit_timeout",
-			   "must be a duration between 10s and 3600s");
+			   "must be a duration between 10s and 3600s, or off");
 	config->commit_timeout_s = (int)seconds;
 	return VOUCH_OK;
 }

@@ -148,6 +148,8 @@ void step_way_give(struct agent_run *run)
 					    run->config, VOUCH_FILE_GAVE_WAY,
 					    "epoch", epoch, &run->warning)) &&
 		agent_down_give_way(run->agent, &run->context);
+	if (!run->has_begun_hold)
+		run->recovery = NULL;
 }
 
 enum vouch_error_code agent_end_observe(const struct agent *agent,

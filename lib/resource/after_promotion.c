@@ -226,7 +226,33 @@ static void quiet_await(struct vouch_context *context)
 		;
 }
 
-enum ocf_exitcode agent_outcome_publish(struct agent *agent)
+/* A primary that was fenced after it gave way cannot report that (P6-O2). */
+static void ban_record(struct vouch_context *context, struct agent *agent)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
+	struct vouch_happening event;
+	struct vouch_marker marker;
+	struct vouch_error error = { 0 };
+
+	if (vouch__marker_read(context->config, &marker, &error) != VOUCH_OK ||
+	    context->cluster_ops->resource_observe(context->cluster,
+						   agent->deadline, resource,
+						   &error) != VOUCH_OK)
+		return;
+	vouch__happening_begin(&event);
+	event.end = VOUCH_END_SUCCEEDED;
+	event.epoch = marker.epoch;
+	VOUCH_COPY(event.node, context->config->node);
+	strcpy(event.step,
+	       "commits were blocked, so vouch had the primary stopped");
+	VOUCH_EACH (node, resource->nodes, resource->count)
+		if (node->gives_way &&
+		    vouch__shared_history_add(context->config, &event,
+					      &error) != VOUCH_OK)
+			agent_log(error.text);
+}
+
+static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 {
 	struct vouch_context context = { .progress = agent_log };
 	struct vouch_error error = { 0 };
@@ -235,11 +261,24 @@ enum ocf_exitcode agent_outcome_publish(struct agent *agent)
 	if (agent_contract_open(agent, &context, &error) != VOUCH_OK) {
 		agent_log(error.text);
 	} else if (context.cluster) {
-		vouch__pause_finish(&context, agent->deadline);
+		if (is_outcome) {
+			vouch__pause_finish(&context, agent->deadline);
+			ban_record(&context, agent);
+		}
 		quiet_await(&context);
 		vouch__peer_positions_tell(&context,
 					   vouch__deadline_in(PUBLISH_MS));
 	}
 	vouch__context_close(&context);
 	return PCMK_OCF_OK;
+}
+
+enum ocf_exitcode agent_outcome_publish(struct agent *agent)
+{
+	return history_publish(agent, 1);
+}
+
+enum ocf_exitcode agent_step_publish(struct agent *agent)
+{
+	return history_publish(agent, 0);
 }

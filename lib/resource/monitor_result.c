@@ -39,7 +39,8 @@ struct vouch_deadline agent_query_deadline(const struct agent *agent, int ms)
 struct vouch_deadline agent_stop_deadline(const struct agent *agent,
 					  struct vouch_deadline deadline)
 {
-	if (!agent_is_ended_as_stuck(agent))
+	if (agent->config.commit_timeout_s == 0 ||
+	    !agent_is_ended_as_stuck(agent))
 		return deadline;
 	return vouch__deadline_within(
 		vouch__deadline_within(deadline, STUCK_STOP_MS),

@@ -169,6 +169,9 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 	if (code == VOUCH_OK)
 		code = vouch__state_forget(&agent->config, VOUCH_FILE_STUCK,
 					   error);
+	/* If the entry stays, one failure is missing from the history. */
+	(void)!vouch__state_forget(&agent->config, VOUCH_FILE_FAILED,
+				   VOUCH_IGNORED);
 	/* That request concerned the previous server, and would block this
 	 * one's promotion. */
 	if (code == VOUCH_OK)

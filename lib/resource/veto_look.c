@@ -356,15 +356,14 @@ int veto_could_replace(struct vouch_context *context, struct agent *agent)
 	return could;
 }
 
-void veto_again_say(const struct agent *agent)
+const char *veto_again_text(const struct agent *agent)
 {
-	agent_log(
-		agent->config.retry_after_veto
-			? "the promotion of this standby was vetoed, but would "
-			  "now be permitted. The agent lets Pacemaker retry, "
-			  "because the resource has after_veto=retry (P6-F3)"
-			: "the promotion of this standby was vetoed, but would "
-			  "now be permitted. The agent lets Pacemaker retry, "
-			  "because the cause of the veto was temporary "
-			  "(P6-F3)");
+	return agent->config.retry_after_veto
+		       ? "the promotion of this standby was vetoed, but would "
+			 "now be permitted. The agent lets Pacemaker retry, "
+			 "because the resource has after_veto=retry (P6-F3)"
+		       : "the promotion of this standby was vetoed, but would "
+			 "now be permitted. The agent lets Pacemaker retry, "
+			 "because the cause of the veto was temporary "
+			 "(P6-F3)";
 }

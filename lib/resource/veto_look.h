@@ -18,9 +18,9 @@ int veto_reassess(struct vouch_context *context, struct agent *agent,
 /* Returns true if this node would be permitted once another node's failed
  * promotion is cleaned up. It fetches WAL in the same way. */
 int veto_could_replace(struct vouch_context *context, struct agent *agent);
-/* Logs that this vetoed standby would be permitted now, and why the agent
+/* States that this vetoed standby would be permitted now, and why the agent
  * checked. */
-void veto_again_say(const struct agent *agent);
+const char *veto_again_text(const struct agent *agent);
 /* Is the newest operation of a node a promote action that failed? `which` NULL:
  * of any node. Its name is put into `name`. */
 int veto_promote_failed(struct vouch_context *context, struct agent *agent,

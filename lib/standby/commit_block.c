@@ -84,7 +84,8 @@ uint64_t vouch__blocked_ms(const struct vouch_config *config,
 int vouch__block_is_overdue(const struct vouch_config *config,
 			    enum vouch_block_cause cause)
 {
-	return (cause == VOUCH_BLOCK_WAL ||
+	return config->commit_timeout_s > 0 &&
+	       (cause == VOUCH_BLOCK_WAL ||
 		(cause == VOUCH_BLOCK_UNREACHED &&
 		 config->yields_when_unreachable)) &&
 	       vouch__blocked_ms(config, cause) >

@@ -37,8 +37,8 @@ void vouch__block_record(const struct vouch_config *config,
 /* Returns for how long this node's agent has seen that cause, or 0. */
 uint64_t vouch__blocked_ms(const struct vouch_config *config,
 			   enum vouch_block_cause cause);
-/* Returns true if that cause has lasted for commit_timeout, and is one for
- * which the primary gives way. */
+/* Returns true if that cause has lasted for commit_timeout (0: off), and is one
+ * for which the primary gives way. */
 int vouch__block_is_overdue(const struct vouch_config *config,
 			    enum vouch_block_cause cause);
 

@@ -29,6 +29,9 @@
 	X(STUCK, "stuck", 1, "the job give-way", "a stop",                     \
 	  "this primary gives way, because its WAL writes are blocked",        \
 	  "at the next start")                                                 \
+	X(FAILED, "failed", 1, "the monitor", "the monitor",                   \
+	  "which failure of this server is already in the journal",            \
+	  "at the next start")                                                 \
 	X(INSTEAD, "instead", 1, "the monitor, after a veto on another node",  \
 	  "the monitor",                                                       \
 	  "Pacemaker is to try this node before the other "                    \

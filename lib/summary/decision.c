@@ -377,7 +377,11 @@ void vouch__happening_title(const struct vouch_happening *happening,
 	else if (happening->end == VOUCH_END_SUCCEEDED &&
 		 strcmp(happening->node, happening->last_primary) == 0)
 		form = "@ promoted again";
-	word_put(form, '@', happening->node, title, VOUCH_TITLE_SIZE);
+	if (happening->end == VOUCH_END_RECOVERY)
+		(void)snprintf(title, VOUCH_TITLE_SIZE, "%.50s by %s",
+			       happening->step, happening->node);
+	else
+		word_put(form, '@', happening->node, title, VOUCH_TITLE_SIZE);
 }
 
 /* Between two parts there is a semicolon. What has no room is left out. */
@@ -523,6 +527,8 @@ void vouch__happening_details(const struct vouch_happening *happening,
 			 happening->asked_by);
 	else if (happening->is_switchover)
 		part_add(details, "switchover");
+	if (happening->end != VOUCH_END_RECOVERY && happening->step[0] != '\0')
+		part_add(details, "%s", happening->step);
 	if (is_adoption(happening))
 		part_add(details, "earlier events are unknown");
 	else if (happening->cause[0] != '\0' && !is_by_order(happening))

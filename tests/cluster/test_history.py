@@ -19,11 +19,15 @@ def told(it, node):
     return it.on(node, "vouch", "history").stdout.splitlines()
 
 
+def attempts(lines):
+    return [line for line in lines if not re.match(TIME + r"\w+ (requested|begun) by ", line)]
+
+
 def all_tell(report, it, what, nodes, last):
-    """The last line is as expected, and all lines are the same on all these nodes."""
+    """The last attempt is as expected, and all lines are the same on all these nodes."""
     def is_so():
         lines = [told(it, node) for node in nodes]
-        return all(one == lines[0] for one in lines) and re.fullmatch(TIME + last, lines[0][-1])
+        return all(one == lines[0] for one in lines) and re.fullmatch(TIME + last, attempts(lines[0])[-1])
 
     same = it.becomes(is_so)
     for node in nodes if not same else nodes[:1]:

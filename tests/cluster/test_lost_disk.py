@@ -16,7 +16,7 @@ from vouchlab.lab import PGDATA  # noqa: E402
 
 
 def record_check(report, it, node):
-    last = it.on(node, "vouch", "history").stdout.splitlines()[-1]
+    last = [line for line in it.on(node, "vouch", "history").stdout.splitlines() if " restart begun by " not in line][-1]
     report.check("history on %s ends with the loss: the bound, who, why" % node,
                  re.search(r"promoted with accepted data loss .*at most \d+ .*accepted by \w+: " + re.escape(REASON), last), last)
     page = it.on(node, "vouch", "--output-as=html", "explain").stdout

@@ -162,12 +162,12 @@ static void what_follows_is_said_with_its_cause(void **state)
 
 	(void)state;
 	agent.config.retry_after_veto = 1;
-	veto_again_say(&agent);
+	agent_log(veto_again_text(&agent));
 	assert_non_null(strstr(said, "would now be permitted"));
 	assert_non_null(strstr(said, "The agent lets Pacemaker retry"));
 	assert_non_null(strstr(said, "after_veto=retry"));
 	agent.config.retry_after_veto = 0;
-	veto_again_say(&agent);
+	agent_log(veto_again_text(&agent));
 	assert_non_null(strstr(said, "The agent lets Pacemaker retry"));
 	assert_null(strstr(said, "after_veto"));
 	assert_non_null(strstr(said, "the cause of the veto was temporary"));

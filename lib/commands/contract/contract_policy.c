@@ -11,6 +11,7 @@
 #include "commands/policies.h"
 #include "common/os/ping.h"
 #include "engines/engine_admin.h"
+#include "records/events/cluster_history.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
 #include "standby/commit_block.h"
@@ -179,6 +180,14 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 		VOUCH_TRY(vouch__admin_of(it->config)
 				  ->member_senders_end(it->config, it->deadline,
 						       &it->error));
+	vouch__recovery_journal(
+		it->config, VOUCH_RECOVERY_FAILS,
+		kind == VOUCH_KIND_LOWER
+			? "too few standbys acknowledge commits, and the "
+			  "resource has without_standby=continue"
+			: "enough standbys have caught up, so the policy "
+			  "raises the contract",
+		it->context.progress);
 	VOUCH_TRY(contract_apply(it));
 	vouch__policy_step_count(it->config, kind);
 	return VOUCH_OK;

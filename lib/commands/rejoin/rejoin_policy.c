@@ -131,6 +131,7 @@ void rejoin_policy_record(const struct rejoin_run *it)
 	event.after = it->swap.epoch;
 	vouch__clock_utc(event.at);
 	VOUCH_COPY(event.node, it->config->node);
+	VOUCH_COPY(event.step, "the node had diverged");
 	VOUCH_COPY(event.request, it->permit.request);
 	if (event.request[0] == '\0')
 		VOUCH_PRINT(event.request, "resumed-%" PRIu64 "-%.32s",

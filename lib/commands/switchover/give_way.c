@@ -10,6 +10,7 @@
 #include "diagnosis/cluster_snapshot.h"
 #include "kernel/scratch.h"
 #include "records/authority/cluster_records.h"
+#include "records/events/cluster_history.h"
 #include "storage/state_file.h"
 
 enum {
@@ -97,6 +98,7 @@ static enum vouch_error_code replace(const struct vouch_call *call,
 {
 	const struct vouch_config *config = snapshot->config;
 	const long lasts_ms = snapshot->holds_authority ? OWN_BAN_MS : BAN_MS;
+	char trigger[VOUCH_TEXT_SIZE];
 
 	VOUCH_TRY(vouch__call_context_open(
 		call, context, 0, vouch__deadline_in(QUERY_MS), error));
@@ -104,23 +106,27 @@ static enum vouch_error_code replace(const struct vouch_call *call,
 		return cluster_is_silent(config, error);
 	if (!snapshot->holds_authority && !is_still_due(context, snapshot))
 		return VOUCH_OK;
-	vouch__call_progress(call,
-			     "%s gives way to a standby: %s for %d seconds "
-			     "(P6-F3)",
-			     snapshot->holder,
-			     snapshot->holds_authority
-				     ? "its WAL writes have been blocked"
-				     : "its standbys have received no WAL",
-			     config->commit_timeout_s);
+	VOUCH_PRINT(trigger,
+		    "%s gives way to a standby: %s for commit_timeout, %d "
+		    "seconds (P6-F3)",
+		    snapshot->holder,
+		    snapshot->holds_authority
+			    ? "its WAL writes have been blocked"
+			    : "its standbys have received no WAL",
+		    config->commit_timeout_s);
+	vouch__call_progress(call, "%s", trigger);
 	if (snapshot->holds_authority)
 		VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_STUCK, "ended",
 					    config->node, error));
-	if (request(context, snapshot, lasts_ms, error) == VOUCH_OK)
+	if (request(context, snapshot, lasts_ms, error) == VOUCH_OK) {
+		vouch__recovery_journal(config, VOUCH_RECOVERY_MOVES, trigger,
+					call->progress);
 		(void)vouch__primary_await(
 			context, vouch__deadline_in(lasts_ms),
 			snapshot->newest_epoch, snapshot->probes);
-	else
+	} else {
 		vouch__call_progress(call, "%s", error->text);
+	}
 	return request(context, snapshot, 0, error);
 }
 

@@ -58,8 +58,9 @@ enum vouch_error_code vouch__history_outcome_check(const char *typed,
 						   struct vouch_error *error)
 {
 	static const char *const known[] = {
-		"succeeded", "denied", "failed", "aborted_on_crash", "rejected",
-		"granted",   "held",   "void",	 "disowned",	     "loss"
+		"succeeded", "denied",	"failed",  "aborted_on_crash",
+		"rejected",  "granted", "held",	   "void",
+		"disowned",  "loss",	"recovery"
 	};
 
 	for (size_t i = 0; i < VOUCH_COUNT(known); i++) {
@@ -70,7 +71,8 @@ enum vouch_error_code vouch__history_outcome_check(const char *typed,
 				"invalid --outcome '%s': use succeeded, "
 				"denied, failed, rejected or "
 				"aborted_on_crash for attempts; granted, "
-				"held, disowned or void for grants; or loss",
+				"held, disowned or void for grants; "
+				"loss; or recovery",
 				typed);
 }
 
@@ -420,7 +422,9 @@ static int is_wanted(const void *context, const struct vouch_happening *one)
 	       (!filter->outcome ||
 		strcmp(filter->outcome, vouch__end_name(one->end)) == 0) &&
 	       (!filter->about || strcmp(filter->about, one->node) == 0) &&
-	       (!filter->omits_amendments || one->end != VOUCH_END_AMENDED) &&
+	       (!filter->omits_amendments ||
+		(one->end != VOUCH_END_AMENDED &&
+		 one->end != VOUCH_END_RECOVERY)) &&
 	       (filter->rule == 0 || filter->rule == one->rule);
 }
 

@@ -18,7 +18,7 @@ struct history_filter {
 	unsigned int rule;   /* 0: any */
 	unsigned int limit;
 	int alerts; /* those as well */
-	int omits_amendments;
+	int omits_amendments; /* and vouch's own steps */
 };
 
 enum { HISTORY_LIMIT = 100 };

@@ -8,8 +8,8 @@
 #include "common/shape.h"
 
 static const char *const ends[VOUCH_END_COUNT] = {
-	"unknown",	    "succeeded", "denied",   "failed", "rejected",
-	"aborted_on_crash", "loss",	 "rejoined", "amended"
+	"unknown",	    "succeeded", "denied",   "failed",	"rejected",
+	"aborted_on_crash", "loss",	 "rejoined", "amended", "recovery"
 };
 
 const char *vouch__end_name(enum vouch_happening_end end)
@@ -50,6 +50,7 @@ static const struct vouch_field fields[] = {
 	ROW(is.rule, "rule", U32),
 	ROW(is.asked_by, "operator", NAME),
 	ROW(is.is_switchover, "switchover", BOOL),
+	ROW(is.step, "step", NAME),
 	MORE_ROWS,
 	/* These two are only read, from an outcome's record. */
 	ROW(time, "time", NAME),
@@ -226,6 +227,7 @@ int vouch__happening_learn(struct vouch_happening *into,
 		memcpy(into->cause_from, from->cause_from, VOUCH_NAME_SIZE);
 	}
 	learned |= text_learn(into->asked_by, from->asked_by, VOUCH_NAME_SIZE);
+	learned |= text_learn(into->step, from->step, VOUCH_NAME_SIZE);
 	if (into->after == 0 && from->after != 0) {
 		learned = 1;
 		into->after = from->after;

@@ -46,6 +46,7 @@ enum vouch_happening_end {
 	VOUCH_END_LOSS,	    /* no attempt: an operator accepted it */
 	VOUCH_END_REJOINED, /* no attempt: the policy rejoined the node */
 	VOUCH_END_AMENDED,  /* no attempt: a live change of the contract */
+	VOUCH_END_RECOVERY, /* no attempt: a step that vouch took by itself */
 	VOUCH_END_COUNT,
 };
 /* "succeeded" and so on, as an outcome's record has it; never NULL. */
@@ -66,6 +67,8 @@ struct vouch_happening {
 	char cause_from[VOUCH_NAME_SIZE]; /* "rule 330 FENCED" */
 	char asked_by[VOUCH_NAME_SIZE];	  /* the operator who ran the command */
 	int is_switchover;		  /* ... as a switchover */
+	/* A VOUCH_RECOVERY_ text, or the trigger of another event. */
+	char step[VOUCH_NAME_SIZE];
 	/* The upper and the lower bound of the outage, or VOUCH_PAUSE_UNKNOWN.
 	 * If only pause_ms is known, it is a lower bound. */
 	int64_t pause_ms, pause_least_ms;
@@ -160,6 +163,17 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__shared_history_add(const struct vouch_config *config,
 			  const struct vouch_happening *happening,
 			  struct vouch_error *error);
+
+#define VOUCH_RECOVERY_MOVES "failover requested"
+#define VOUCH_RECOVERY_FAILS "restart requested"
+#define VOUCH_RECOVERY_RESTARTS "restart begun"
+#define VOUCH_RECOVERY_RETRIES "promotion requested"
+/* Journals a step that vouch takes by itself, and its trigger. An error only
+ * goes to `log`, which may be NULL. The write may hang on a failed disk, so a
+ * step that is meant for such a disk comes first. */
+void vouch__recovery_journal(const struct vouch_config *config,
+			     const char *step, const char *trigger,
+			     void (*log)(const char *));
 
 /* Adds the known events to this node's attribute, as many as keep it below
  * `size` bytes. An unreadable journal adds nothing. */

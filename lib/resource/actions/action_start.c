@@ -242,7 +242,8 @@ void step_settings_restart(struct agent_run *run)
 	 * checked again. */
 	if ((agent_run_warn(run, code) || lags || code == VOUCH_E_BUSY) &&
 	    is_to_renew(run->agent, lags)) {
-		agent_log(
+		agent_run_recover(
+			run, VOUCH_RECOVERY_RESTARTS,
 			lags ? "the contract has changed, so this standby will "
 			       "be restarted with the new contract"
 			     : "this standby was not started by its agent, and "
@@ -269,8 +270,9 @@ void step_cascade_restart(struct agent_run *run)
 	(void)vouch__contract_lags(&run->context, holder);
 	if (turn_wait(run->agent, holder, &turn, &run->warning) !=
 	    VOUCH_E_BUSY) {
-		agent_log("this standby will be restarted, so that it can "
-			  "stream from another standby");
+		agent_run_recover(run, VOUCH_RECOVERY_RESTARTS,
+				  "this standby will be restarted, so that it "
+				  "can stream from another standby");
 		agent_run_warn(run, agent_start_again(&run->context, run->agent,
 						      &run->warning));
 	}

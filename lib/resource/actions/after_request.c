@@ -117,7 +117,8 @@ void step_retry_offer(struct agent_run *run)
 {
 	struct vouch_refusal refusal;
 
-	veto_again_say(run->agent);
+	agent_run_recover(run, VOUCH_RECOVERY_RETRIES,
+			  veto_again_text(run->agent));
 	if (vouch__refusal_read(run->config, &refusal, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
 	    vouch__next_candidate_read(run->config, refusal.epoch) ==

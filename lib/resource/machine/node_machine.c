@@ -5,6 +5,8 @@
  */
 #include "resource/machine/node_machine.h"
 
+#include "records/events/cluster_history.h"
+
 /* The table uses these short names. */
 #define STATE_BIT(state, ...) state = 1 << AGENT_##state,
 #define ACTION_BIT(action) action = 1 << AGENT_##action
@@ -43,9 +45,10 @@ enum {
 #define ALWAYS { AGENT_NO_FACT }
 #define THEN(number, then) ((then) != NEXT ? (then) : (number) + 1)
 #define ROW(number, actions, states, facts, step, then) \
-	{ number, actions, states, facts, THEN(number, then), NULL },
-#define LOG(number, actions, states, facts, step, then, to, text) \
-	{ number, actions, states, facts, THEN(number, then), text },
+	{ number, actions, states, facts, THEN(number, then), .text = NULL },
+#define LOG(number, actions, states, facts, step, then, to, ...) \
+	{ number, actions, states, facts, THEN(number, then), .text = __VA_ARGS__ },
+#define JOURNAL(kind) .recovery = VOUCH_RECOVERY_##kind
 // clang-format on
 
 const struct agent_row agent_rows[] = {

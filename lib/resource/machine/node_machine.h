@@ -67,8 +67,9 @@ struct agent_row {
 	unsigned int actions,
 		states; /* sets of bits; no state: none is observed */
 	int facts[AGENT_ROW_FACTS];
-	int then;	  /* the action continues at this number */
-	const char *text; /* NULL: the row is not logged */
+	int then;	      /* the action continues at this number */
+	const char *text;     /* NULL: the row is not logged */
+	const char *recovery; /* the step's name in the journal, or NULL */
 };
 
 extern const struct agent_row agent_rows[];

@@ -13,6 +13,9 @@
  * LOG has two more columns: the state that the step leads to, and the sentence
  * that is logged with the row's number. contrib/man/generate builds the
  * manual's diagram from these rows. A number is never used for another purpose.
+ *
+ * JOURNAL marks a step that moves the primary, restarts a server or requests a
+ * promotion again. The row's sentence is then journalled as the trigger.
  */
 // clang-format off
 
@@ -21,19 +24,19 @@
 ROW(100, MONITORS, UNOBSERVED, ALWAYS, monitor_prepare, NEXT)
 ROW(105, MONITORS, UNOBSERVED, IF(is_still_root), root_report, END)
 LOG(110, MONITORS, UNOBSERVED, IF(stays_halted), hung_fail, 450,
-    FAILED, "the server cannot accept connections (P6-F3)")
+    FAILED, "the server cannot accept connections (P6-F3)", JOURNAL(FAILS))
 ROW(115, MONITORS, UNOBSERVED, ALWAYS, contract_load, NEXT)
 
 ROW(120, MONITORS, UNRESPONSIVE, ALWAYS, role_query, NEXT)
 ROW(121, PROBES, UNRESPONSIVE, IF(is_silent), veto_forget, NEXT)
 LOG(122, MONITORS, UNRESPONSIVE, IF(is_silent), hung_fail, 450,
-    FAILED, "the server responds to nobody (P6-F3)")
+    FAILED, "the server responds to nobody (P6-F3)", JOURNAL(FAILS))
 LOG(123, MONITORS, UNRESPONSIVE, IF(writes_without_contract, has_records), unenforced_disown, NEXT,
     SAME, "the server rejects its agent, and runs without its contract, so its epoch is no longer evidence (P6-S1)")
 LOG(124, MONITORS, UNRESPONSIVE, IF(writes_unpromoted), unresponsive_fail, 450,
-    FAILED, "the server rejects its agent, and accepts writes without a promotion (P6-A1)")
+    FAILED, "the server rejects its agent, and accepts writes without a promotion (P6-A1)", JOURNAL(FAILS))
 LOG(125, MONITORS, UNRESPONSIVE, IF(writes_without_contract, could_restart), unpinned_fail, 450,
-    FAILED, "only a restart gives the primary its contract (P6-S1)")
+    FAILED, "only a restart gives the primary its contract (P6-S1)", JOURNAL(FAILS))
 ROW(126, MONITORS, UNRESPONSIVE, ALWAYS, unresponsive_report, 450)
 
 ROW(130, MONITORS, WRITABLE | STANDBYS, IF(clients_are_due), clients_admit, NEXT)
@@ -43,13 +46,13 @@ ROW(142, PROBES, NO_SERVER, ALWAYS, stopped_republish, 160)
 ROW(150, MONITOR, HELD, IF(is_rejoining), rejoin_report, 450)
 ROW(152, MONITOR, HELD, IF(hold_lasts), hold_report, 450)
 LOG(154, MONITOR, HELD, ALWAYS, action_start, NEXT,
-    IN_RECOVERY, "the cause of the failed start may be fixed, so the agent tries to start the server (P6-F3)")
+    IN_RECOVERY, "an earlier start left the server down, and its reason may be gone, so the agent tries to start the server (P6-F3)", JOURNAL(RESTARTS))
 ROW(156, MONITOR, UNOBSERVED, IF(has_run_action), retry_report, 450)
 ROW(160, MONITORS, NO_SERVER, ALWAYS, stopped_report, 450)
 
 ROW(170, MONITORS, REPLAYING, IF(replay_is_awaited), replay_report, 450)
 LOG(172, MONITORS, REPLAYING, ALWAYS, unbidden_fail, 450,
-    FAILED, "the server accepts no queries, and its agent did not start it (P6-A1)")
+    FAILED, "the server accepts no queries, and its agent did not start it (P6-A1)", JOURNAL(FAILS))
 ROW(180, MONITORS, DIVERGED, ALWAYS, none, 400)
 
 /* --- monitors and probes: a server that accepts writes --- */
@@ -57,20 +60,20 @@ ROW(180, MONITORS, DIVERGED, ALWAYS, none, 400)
 ROW(200, MONITORS, UNPROMOTED, IF(-has_marker, is_unadopted), unadopted_report, 450)
 ROW(205, MONITORS, UNPROMOTED, IF(-has_marker, has_lost_records), lost_records_report, 450)
 LOG(210, MONITORS, UNPROMOTED, ALWAYS, unpromoted_fail, 450,
-    FAILED, "the server accepts writes without a matching promotion (P6-A1)")
+    FAILED, "the server accepts writes without a matching promotion (P6-A1)", JOURNAL(FAILS))
 
 LOG(220, MONITORS, PRIMARY, IF(was_replaced), replaced_fail, 450,
-    FAILED, "another node has replaced this primary (P6-A1)")
+    FAILED, "another node has replaced this primary (P6-A1)", JOURNAL(FAILS))
 LOG(225, MONITORS, PRIMARY, IF(is_unverified), unverified_fail, 450,
-    FAILED, "the promotion of this primary was not verified (P6-F2)")
+    FAILED, "the promotion of this primary was not verified (P6-F2)", JOURNAL(FAILS))
 LOG(230, MONITORS, PRIMARY, IF(lacks_contract), contract_disown, NEXT,
     SAME, "the primary runs without its contract, so its epoch is no longer evidence (P6-S1)")
 LOG(232, MONITORS, PRIMARY, IF(lacks_contract, could_restart), unpinned_fail, 450,
-    FAILED, "only a restart gives the primary its contract (P6-S1)")
+    FAILED, "only a restart gives the primary its contract (P6-S1)", JOURNAL(FAILS))
 ROW(234, MONITORS, PRIMARY, IF(lacks_contract), unpinned_report, 450)
 /* This comes after the contract, because a manual start omits both. */
 LOG(240, MONITORS, PRIMARY, IF(has_other_incarnation), elsewhere_fail, 450,
-    FAILED, "the primary was restarted without its agent (P6-A1)")
+    FAILED, "the primary was restarted without its agent (P6-A1)", JOURNAL(FAILS))
 
 ROW(248, MONITOR, PRIMARY | STANDBY, IF(wants_commit_watch), commit_watch_request, NEXT)
 ROW(250, MONITORS, PRIMARY | STANDBYS, ALWAYS, settings_report, NEXT)
@@ -93,16 +96,16 @@ ROW(300, MONITOR, STANDBYS, IF(is_notified, is_streaming, loss_is_recorded), los
  * because Pacemaker may plan no promotion without its score. */
 ROW(302, MONITOR, STANDBY, IF(is_notified, -is_streaming, -loss_is_recorded), loss_record, NEXT)
 LOG(310, MONITOR, STANDBYS, IF(was_started_by_hand), by_hand_fail, 450,
-    FAILED, "the standby was started without its agent (P6-S1)")
+    FAILED, "the standby was started without its agent (P6-S1)", JOURNAL(FAILS))
 LOG(312, MONITOR, STANDBYS, IF(is_starved, is_managed), starved_fail, 450,
-    FAILED, "a setting is too low for WAL replay (P6-F3)")
+    FAILED, "a setting is too low for WAL replay (P6-F3)", JOURNAL(FAILS))
 LOG(314, MONITOR | CHECK, STANDBYS, IF(is_starved), starved_restart, 450,
-    SAME, "a setting is too low for WAL replay, so the agent restarts the standby (P6-F3)")
+    SAME, "a setting is too low for WAL replay, so the agent restarts the standby (P6-F3)", JOURNAL(RESTARTS))
 /* A streaming standby continues the WAL that it had when it connected. */
 ROW(315, MONITOR | CHECK, STANDBYS, IF(upstream_is_due), wal_query, NEXT)
 ROW(316, MONITORS, STANDBYS, IF(-has_lost_wal), mark_raise, NEXT)
 LOG(318, MONITOR | CHECK, STANDBYS, IF(has_lost_wal), incarnation_end, 450,
-    FAILED, "the standby has lost WAL, so its incarnation ends (P6-S1)")
+    FAILED, "the standby has lost WAL, so its incarnation ends (P6-S1)", JOURNAL(FAILS))
 LOG(322, MONITORS, STANDBY, IF(-is_guarded, replay_is_awaited), start_finish, NEXT,
     SAME, "the server on this node has finished WAL replay, and accepts connections (P6-F3)")
 ROW(324, MONITORS, STANDBY, IF(is_streaming), delay_restore, NEXT)
@@ -135,7 +138,7 @@ ROW(348, MONITOR, UNOPENED, IF(is_notified, has_records), disconnection_review, 
 ROW(349, MONITOR, STANDBY, IF(has_followed, has_old_settings, could_restart), settings_restart, 450)
 ROW(350, MONITOR, STANDBYS, IF(-has_just_lost, upstream_is_due), primary_follow, NEXT)
 LOG(355, MONITOR | CHECK, STANDBYS, IF(-is_streaming, has_diverged), reads_end, 400,
-    DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+    DIVERGED, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)", JOURNAL(RESTARTS))
 ROW(357, MONITOR | CHECK, STANDBY, IF(may_hold_reads), reads_review, NEXT)
 ROW(358, MONITOR | CHECK, STANDBY, IF(-has_just_lost, backlog_is_due), backlog_request, NEXT)
 ROW(360, MONITOR, STANDBYS, ALWAYS, standby_report, NEXT)
@@ -153,7 +156,7 @@ ROW(368, MONITORS, STANDBYS, ALWAYS, none, 450)
 ROW(370, MONITOR, STANDBYS, IF(other_has_failed, may_replace_candidate), replacement_assess, NEXT)
 ROW(371, MONITOR, STANDBYS, IF(-would_be_permitted), lost_score_restore, 450)
 LOG(372, MONITOR, STANDBYS, ALWAYS, instead_offer, NEXT,
-    SAME, "another node was not promoted. This node is eligible, and Pacemaker may now try it (P6-F3)")
+    SAME, "another node was not promoted. This node is eligible, and Pacemaker may now try it (P6-F3)", JOURNAL(RETRIES))
 ROW(373, MONITOR, STANDBYS, ALWAYS, failure_clean, 450)
 
 /* The failure would keep Pacemaker from trying this node at the next failover. */
@@ -170,9 +173,9 @@ ROW(384, MONITOR | RECHECK, UNOBSERVED, IF(would_be_permitted, promotion_has_fai
 ROW(386, MONITOR | RECHECK, UNOBSERVED, IF(has_next_candidate, -is_guarded, is_blocked), next_candidate_record, NEXT)
 ROW(387, MONITOR | RECHECK, UNOBSERVED, IF(-has_updated_veto), none, 450)
 LOG(388, MONITOR | RECHECK, UNOBSERVED, ALWAYS, own_failure_clean, NEXT,
-    SAME, "the promotion of this standby was vetoed, but another node would now be permitted. The agent lets Pacemaker try that node (P6-F3)")
+    SAME, "the promotion of this standby was vetoed, but another node would now be permitted. The agent lets Pacemaker try that node (P6-F3)", JOURNAL(RETRIES))
 LOG(390, PASS_ON, UNOBSERVED, ALWAYS, own_failure_clean, NEXT,
-    SAME, "this node was not promoted. Another node may be eligible, and Pacemaker tries that node next (P6-F3)")
+    SAME, "this node was not promoted. Another node may be eligible, and Pacemaker tries that node next (P6-F3)", JOURNAL(RETRIES))
 /* The next node may have been vetoed earlier, without this node's response. */
 ROW(392, MONITOR | RECHECK | PASS_ON, UNOBSERVED, IF(next_is_blocked), next_failure_clean, NEXT)
 ROW(395, MONITOR, UNOBSERVED, ALWAYS, none, 450)
@@ -181,11 +184,11 @@ ROW(395, MONITOR, UNOBSERVED, ALWAYS, none, 450)
 
 ROW(400, MONITORS, UNOBSERVED, IF(-reports_running), none, 450)
 LOG(405, MONITORS, IN_RECOVERY, IF(-divergence_is_recorded), closed_fail, 450,
-    FAILED, "the standby rejects connections for no recorded reason (P6-S3)")
+    FAILED, "the standby rejects connections for no recorded reason (P6-S3)", JOURNAL(FAILS))
 ROW(410, MONITORS, IN_RECOVERY, IF(sees_primary), isolation_forget, 425)
 /* Another node's promotion may need this node's response (P6-S1). */
 LOG(415, MONITORS, DIVERGED, IF(isolation_is_long), reads_begin, 450,
-    STANDBY, "no primary responds, so the divergence of this standby is no longer proven. The standby will be restarted, and accepts read-only queries until a primary responds (P6-S3)")
+    STANDBY, "no primary responds, so the divergence of this standby is no longer proven. The standby will be restarted, and accepts read-only queries until a primary responds (P6-S3)", JOURNAL(RESTARTS))
 ROW(420, MONITORS, IN_RECOVERY, ALWAYS, isolation_record, NEXT)
 ROW(425, MONITORS, IN_RECOVERY, ALWAYS, diverged_report, NEXT)
 
@@ -230,14 +233,14 @@ LOG(507, START, UNOBSERVED, IF(has_old_history), old_history_report, END,
 ROW(510, START, UNOBSERVED, ALWAYS, stopped_withdraw, NEXT)
 
 LOG(515, START, WRITABLE, IF(-is_nested, is_notified, is_own_primary), action_stop, NEXT,
-    NO_SERVER, "the primary is running on this node, but Pacemaker considered it stopped. The agent shuts it down cleanly, and restarts it as a standby (P6-A3)")
+    NO_SERVER, "the primary is running on this node, but Pacemaker considered it stopped. The agent shuts it down cleanly, and restarts it as a standby (P6-A3)", JOURNAL(RESTARTS))
 ROW(517, START, UNOBSERVED, IF(has_run_action, reports_healthy), action_start, END)
 ROW(518, START, UNOBSERVED, IF(has_run_action), none, END)
 
 ROW(520, START, NO_SERVER, IF(-is_guarded, must_stay_down), start_refuse, NEXT)
 ROW(522, START, NO_SERVER, IF(has_crashed), checksums_forget, NEXT)
 LOG(525, START, CRASHED | HELD, IF(has_crashed, was_last_primary, should_give_way), way_give, NEXT,
-    HELD, "crash recovery would take long, so a standby may take over first (P6-F3)")
+    HELD, "crash recovery would take long, so a standby may take over first (P6-F3)", JOURNAL(MOVES))
 ROW(527, START, NO_SERVER, IF(has_begun_hold), none, 560)
 ROW(530, START, NO_SERVER, IF(has_crashed, was_last_primary), return_begin, NEXT)
 /* The policy's restart takes the short path of a crash. */
@@ -250,7 +253,7 @@ LOG(535, START, NO_SERVER, IF(-has_begun_hold), server_start, 555,
     IN_RECOVERY, "the agent starts the server as a standby (P6-A3)")
 
 LOG(540, START, STANDBYS, IF(is_foreign_standby), standby_restart, 560,
-    SAME, "this standby was not started by its agent, and will be restarted (P6-S1)")
+    SAME, "this standby was not started by its agent, and will be restarted (P6-S1)", JOURNAL(RESTARTS))
 ROW(542, START, STANDBYS, IF(has_passed_seal), seal_revoke, NEXT)
 ROW(544, START, NO_SERVER | STANDBYS | DIVERGED, ALWAYS, none, 560)
 ROW(546, START, REPLAYING, IF(replay_is_awaited), none, 560)
@@ -277,7 +280,7 @@ ROW(568, START, UNOBSERVED, IF(has_kept_score), score_withdraw, NEXT)
 ROW(570, START, UNOBSERVED, IF(-is_held), start_follow, NEXT)
 /* The primary may have responded only after the server was started. */
 LOG(575, START, UNOBSERVED, IF(has_diverged, accepts_reads), reads_end, NEXT,
-    SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+    SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)", JOURNAL(RESTARTS))
 ROW(577, START, UNOBSERVED, IF(-is_returning, may_hold_reads), reads_review, NEXT)
 ROW(578, START, UNOBSERVED, IF(-is_returning), readiness_request, NEXT)
 ROW(580, START, UNOBSERVED, IF(has_cluster), alerts_expect, END)
@@ -333,7 +336,7 @@ ROW(670, DEMOTE, UNOBSERVED, IF(-is_held), score_offer, END)
 
 ROW(700, PROMOTE, UNOBSERVED, ALWAYS, cluster_read, NEXT)
 LOG(705, PROMOTE, STOPPED | HELD, IF(-is_guarded, was_stopped), action_start, NEXT,
-    IN_RECOVERY, "the server is down, because Pacemaker had planned a stop and then cancelled it. The agent starts the server as a standby first (P6-F3)")
+    IN_RECOVERY, "the server is down, because Pacemaker had planned a stop and then cancelled it. The agent starts the server as a standby first (P6-F3)", JOURNAL(RESTARTS))
 ROW(707, PROMOTE, UNOBSERVED, IF(-reports_healthy), none, END)
 ROW(710, PROMOTE, UNOBSERVED, IF(-has_contract), request_reject, END)
 ROW(715, PROMOTE, PRIMARY, IF(holds_authority), none, END)
@@ -344,10 +347,10 @@ ROW(721, PROMOTE, STANDBYS, IF(loads_module, -contract_is_outdated), none, 727)
 LOG(722, PROMOTE, STANDBYS, IF(has_active_module), contract_adopt, NEXT,
     SAME, "the contract has changed, so this standby applies the new contract before its promotion (P6-S1)")
 LOG(723, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated), candidate_restart, 727,
-    SAME, "the server module has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)")
+    SAME, "the server module has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
 /* The old settings would lower k again without an announcement. */
 LOG(725, PROMOTE, ANY, IF(-is_guarded, contract_was_raised), candidate_restart, NEXT,
-    SAME, "the contract was raised, so this standby will be restarted before its promotion (P6-S1)")
+    SAME, "the contract was raised, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
 /* The new grant records whether the policy has chosen k=0, which the journal must show. */
 ROW(727, PROMOTE, STANDBYS, IF(loads_module, is_asynchronous), grants_follow, NEXT)
 /* Only the kernel decides. In any other state it has a veto to explain. */
@@ -399,7 +402,7 @@ ROW(836, BEFORE_PROMOTION, UNOBSERVED, IF(is_compared), none, 850)
 ROW(840, BEFORE_PROMOTION, UNOBSERVED, IF(-is_handed_over), positions_query, NEXT)
 /* A running server may still be about to leave recovery. */
 LOG(842, BEFORE_PROMOTION, UNOBSERVED, IF(attempt_is_open, attempt_was_interrupted), attempt_settle, NEXT,
-    SAME, "a promotion of this node was interrupted. This standby will be restarted to determine whether that promotion took effect (P6-F2)")
+    SAME, "a promotion of this node was interrupted. This standby will be restarted to determine whether that promotion took effect (P6-F2)", JOURNAL(RESTARTS))
 ROW(844, BEFORE_PROMOTION, UNOBSERVED, IF(-is_guarded, promotes_other), preparation_request, NEXT)
 ROW(846, BEFORE_PROMOTION, UNOBSERVED, IF(-is_handed_over), positions_compare, 852)
 ROW(850, BEFORE_PROMOTION, UNOBSERVED, IF(-candidate_is_recorded), records_settle, NEXT)
@@ -411,7 +414,7 @@ ROW(856, BEFORE_STOP, PRIMARY, IF(holds_authority, stops_streaming_standby, has_
 
 ROW(860, AFTER_CHANGE, UNOBSERVED, IF(has_contract), change_follow, NEXT)
 LOG(862, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_diverged, accepts_reads), reads_end, NEXT,
-    SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)")
+    SAME, "this standby has diverged from the primary. It will be restarted, and will accept no connections (P6-S3)", JOURNAL(RESTARTS))
 LOG(863, AFTER_CHANGE, UNOBSERVED, IF(has_followed, loads_module, -may_be_primary, contract_is_outdated, has_active_module), contract_adopt, 870,
     SAME, "the contract has changed, so this standby applies the new contract without a restart (P6-S1)")
 ROW(864, AFTER_CHANGE, UNOBSERVED, IF(has_followed, has_old_settings), settings_restart, NEXT)
@@ -419,7 +422,7 @@ ROW(870, AFTER_CHANGE, UNOBSERVED, IF(-is_guarded, has_cluster, other_was_not_pr
 /* The score comes first, because the vetoed node is eligible again without its failure. */
 ROW(871, AFTER_CHANGE, UNOBSERVED, IF(would_be_permitted), instead_offer, NEXT)
 LOG(872, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead), none, NEXT,
-    SAME, "another node was not promoted. This node is eligible according to its own records, and Pacemaker tries it next (P6-F3)")
+    SAME, "another node was not promoted. This node is eligible according to its own records, and Pacemaker tries it next (P6-F3)", JOURNAL(RETRIES))
 ROW(873, AFTER_CHANGE, UNOBSERVED, IF(is_offered_instead, candidate_has_failed), failure_clean, NEXT)
 ROW(875, AFTER_CHANGE, UNOBSERVED, ALWAYS, comparison_forget, NEXT)
 ROW(878, AFTER_CHANGE, UNOBSERVED, IF(may_hold_reads, -may_be_primary), reads_review, NEXT)

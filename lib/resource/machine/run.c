@@ -4,6 +4,9 @@
  */
 #include "resource/machine/run.h"
 
+#include "resource/worker/jobs.h"
+#include "storage/state_file.h"
+
 #define FACT_FUNCTION(fact) fact_##fact,
 static int (*const facts[])(struct agent_run *) = {
 	NULL, AGENT_FACTS(FACT_FUNCTION, FACT_FUNCTION)
@@ -15,14 +18,46 @@ static void (*const steps[])(struct agent_run *) = {
 #include "resource/machine/rows.h"
 };
 
+void agent_run_recover(struct agent_run *run, const char *recovery,
+		       const char *trigger)
+{
+	run->recovery = recovery;
+	run->trigger = trigger;
+	if (trigger)
+		agent_log(trigger);
+}
+
+/* Each monitor repeats its failure while Pacemaker must leave the server alone.
+ * Without a cluster manager, a failure requests nothing. */
+static int failure_is_news(struct agent_run *run, int row)
+{
+	enum { REPEAT_S = 3600 };
+	char number[16];
+
+	VOUCH_PRINT(number, "%d", row);
+	if (!fact_is_managed(run) ||
+	    vouch__state_names(run->config, VOUCH_FILE_FAILED, REPEAT_S, "row",
+			       number))
+		return 0;
+	agent_run_warn(run, vouch__state_note(run->config, VOUCH_FILE_FAILED,
+					      "row", number, &run->warning));
+	return 1;
+}
+
 /* Each line that the step logs names the row. */
 static void step_take(struct agent_run *run, const struct agent_row *row)
 {
 	const int outer = agent_row_set(row->number);
 
-	if (row->text)
-		agent_log(row->text);
+	agent_run_recover(run, row->recovery, row->text);
 	steps[row - agent_rows](run);
+	if (run->recovery &&
+	    (strcmp(run->recovery, VOUCH_RECOVERY_FAILS) != 0 ||
+	     failure_is_news(run, row->number))) {
+		vouch__recovery_journal(run->config, run->recovery,
+					run->trigger, agent_log);
+		agent_job_request(AGENT_JOB_STEP_PUBLISH);
+	}
 	(void)agent_row_set(outer);
 	run->seen.has_failed = run->code != VOUCH_OK;
 	agent_advance(&run->seen, row);
@@ -104,6 +139,9 @@ static void action_nest(struct agent_run *run, enum agent_action action)
 void step_action_start(struct agent_run *run)
 {
 	action_nest(run, AGENT_START);
+	/* A held server is tried again every few seconds. */
+	if (run->recovery && agent_is_down(run->agent))
+		run->recovery = NULL;
 }
 
 void step_action_stop(struct agent_run *run)

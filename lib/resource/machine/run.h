@@ -23,6 +23,9 @@ struct agent_run {
 	struct vouch_error error;
 	struct vouch_error warning; /* for agent_run_warn() */
 	int is_nested, has_run_action;
+	/* What is journalled after this step. A step that has done nothing
+	 * clears `recovery`. */
+	const char *recovery, *trigger;
 
 	/* These are opened on their first use. */
 	struct vouch_context context;
@@ -67,6 +70,10 @@ struct agent_run {
 
 /* Takes the rows of that action (run.c). */
 void agent_rows_take(struct agent_run *run, enum agent_action action);
+
+/* Logs the trigger, and has the current step journalled with it. */
+void agent_run_recover(struct agent_run *run, const char *recovery,
+		       const char *trigger);
 
 /* --- observe.c --- */
 

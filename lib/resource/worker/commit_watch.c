@@ -32,7 +32,8 @@ struct watch {
 static int is_permanent(const struct vouch_config *config)
 {
 	return config->continues_alone ||
-	       (config->k > 0 && config->commit_timeout_s < SHORT_TIMEOUT_S);
+	       (config->k > 0 && config->commit_timeout_s > 0 &&
+		config->commit_timeout_s < SHORT_TIMEOUT_S);
 }
 
 int fact_wants_commit_watch(struct agent_run *run)

@@ -39,6 +39,7 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 	X(PASS_ON, "pass-on", agent_pass_on, REPLACES, 0, 0) \
 	X(RECHECK, "recheck", agent_await_permit, REPLACES, 0, 0) \
 	X(PUBLISH, "publish", agent_outcome_publish, REPLACES, 0, 0) \
+	X(STEP_PUBLISH, "publish-step", agent_step_publish, REPLACES, 0, 0) \
 	X(RENEW, "renew", agent_renew, WAITS, 0, 60) \
 	X(READINESS, "readiness", agent_readiness_publish, WAITS, 0, 60) \
 	X(AFTER_STOP, "stopped", agent_after_stop, WAITS, 0, 0) \
