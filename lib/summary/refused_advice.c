@@ -104,7 +104,8 @@ static void wait_advise(struct vouch_refused *refused, const char *from)
 	brief_set(refused, "Wait", "", "");
 	if (ends_by_itself(refused)) {
 		vouch__summary_say(refused->summary, from,
-				   "Wait. No action is needed.");
+				   "Wait until %s. No action is needed.",
+				   awaited(refused));
 		return;
 	}
 	vouch__summary_say(

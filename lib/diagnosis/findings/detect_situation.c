@@ -605,6 +605,8 @@ int outage_is_overdue(const struct look *snapshot)
 	const uint64_t promoted =
 		vouch__granted_epoch(snapshot->grants, snapshot->grant_count,
 				     VOUCH_GRANTED_HAPPENED);
+	struct vouch_node_set starting = { .count = 0 };
+	struct detection replay = { .scene = scene, .about = &starting };
 
 	VOUCH_EACH (crashes, snapshot->crashes, snapshot->config->member_count)
 		if (vouch__crashes_loop(crashes, scene->now_s))
@@ -614,9 +616,20 @@ int outage_is_overdue(const struct look *snapshot)
 		    vouch__is_one_of(node->action,
 				     VOUCH_LIST("demote", "stop")))
 			return 1;
+	/* A restarted standby forgets since when there has been no primary. */
+	VOUCH_EACH (entry, scene->evidence->fencing.entries,
+		    scene->evidence->fencing.count)
+		if (entry->node == vouch__scene_last_primary(scene) &&
+		    entry->in_snapshot == VOUCH_NO &&
+		    entry->state == VOUCH_FENCING_SUCCEEDED &&
+		    entry->completed_s + 2 * PATIENCE_S < scene->now_s &&
+		    entry->completed_s + FENCING_LOOP_S > scene->now_s)
+			return 1;
 	return snapshot->overrides_epoch >= promoted + FAILED_CLAIMS ||
 	       scene->gone_s > 2 * PATIENCE_S ||
-	       (scene->resource->is_pending &&
+	       ((scene->resource->is_pending ||
+		 (vouch__scene_is_managed(scene) &&
+		  detect_all_replay(&replay))) &&
 		scene->now_s > last_event_s(scene) + 2 * PATIENCE_S);
 }
 

@@ -673,7 +673,7 @@ ROW(detect_at_work, ONCE, FIRST_LINE(320, "at-work"),
     .from = "cluster: operations")
 ROW(detect_just_lost, ONCE, FIRST_LINE(330, "lost"),
     .says = { "No primary@f: @l has stopped or failed.",
-	      WAIT },
+	      "Pacemaker's recovery is about to begin. " WAIT },
     .from = "agent: no primary")
 ROW(detect_damaged_file, ONCE, FIRST_LINE(335, "damaged-file"),
     .says = { "No primary@s, and a state file is damaged on this node (@h).",

@@ -626,6 +626,26 @@ static int is_complete(const struct finding_row *row)
 	return row->says[1] != NULL;
 }
 
+/* A replay that was seen to advance may take any time. */
+static void reassurance_expire(const struct look *snapshot,
+			       const struct finding_row *row,
+			       struct vouch_summary *summary)
+{
+	if (row->detect == detect_replaying ||
+	    (row->detect == detect_all_replay &&
+	     snapshot->local.state == VOUCH_RUN_STARTING) ||
+	    !outage_is_overdue(snapshot))
+		return;
+	for (uint32_t i = 1; i < summary->count; i++) {
+		if (!strstr(summary->sentences[i].text, "No action is needed."))
+			continue;
+		VOUCH_COPY(summary->sentences[i].text,
+			   "This takes longer than usual. Check crm_mon, and "
+			   "run vouch doctor on each node.");
+		absent_nodes_name(&snapshot->scene, i, summary);
+	}
+}
+
 void snapshot_first_lines(const struct look *snapshot,
 			  struct vouch_summary *summary)
 {
@@ -645,19 +665,12 @@ void snapshot_first_lines(const struct look *snapshot,
 		absent_nodes_name(scene, 1, summary);
 	if (row->detect == detect_stopped_for_new_history)
 		resumption_describe(filling, summary);
-	if (strcmp(summary->sentences[1].text, "No action is needed.") == 0 &&
-	    strcmp(row->situation, "replaying") != 0 &&
-	    outage_is_overdue(snapshot)) {
-		VOUCH_COPY(summary->sentences[1].text,
-			   "This takes longer than usual. Check crm_mon, and "
-			   "run vouch doctor on each node.");
-		absent_nodes_name(scene, 1, summary);
-	}
-	if (is_complete(row))
-		return;
 	if (row->detect == detect_refused)
 		veto_describe(filling, summary);
-	else
+	reassurance_expire(snapshot, row, summary);
+	if (is_complete(row))
+		return;
+	if (row->detect != detect_refused)
 		troubles_describe(&filling, row->detect == detect_no_successor,
 				  summary);
 	also_add(&filling, row, summary);
