@@ -471,6 +471,49 @@ static void an_unproven_past_is_called_so(void **state)
 	     "the time is when this node learned of the promotion");
 }
 
+static char logged[VOUCH_TEXT_SIZE];
+
+static void log_keep(const char *text)
+{
+	VOUCH_PRINT(logged, "%s", text);
+}
+
+static void a_step_is_journalled_with_its_trigger(void **state)
+{
+	static const struct vouch_recall all = { .limit = 10 };
+	const struct vouch_happening before = promoted("n1", 5, "09:00:00");
+	struct fixture *it = *state;
+	struct vouch_happenings list = { 0 };
+	struct vouch_syscalls broken = vouch__syscalls_real;
+	struct vouch_journal *journal;
+
+	vouch__recovery_journal(&it->config, VOUCH_RECOVERY_FAILS, "a", NULL);
+	assert_int_equal(access(fixture_path(it, "journal"), F_OK), -1);
+	assert_int_equal(vouch__shared_history_add(&it->config, &before, NULL),
+			 VOUCH_OK);
+	broken.pwrite = failing_pwrite;
+	vouch__syscalls = &broken;
+	countdown = 1;
+	vouch__recovery_journal(&it->config, VOUCH_RECOVERY_FAILS, "b",
+				log_keep);
+	assert_non_null(strstr(logged, "could not write"));
+	countdown = 0;
+	vouch__recovery_journal(&it->config, VOUCH_RECOVERY_MOVES,
+				"WAL writes are blocked (P6-F3)", NULL);
+	assert_int_equal(vouch__journal_open(&it->config, 0, &journal, NULL),
+			 VOUCH_OK);
+	assert_int_equal(
+		vouch__happenings_recall(journal, "n1", &all, &list, NULL),
+		VOUCH_OK);
+	vouch__happenings_settle(&list);
+	assert_int_equal(list.count, 2);
+	assert_int_equal(list.items[1].after, 5);
+	says(&list.items[1], "failover requested by n1",
+	     "WAL writes are blocked");
+	vouch__happenings_release(&list);
+	vouch__journal_close(journal);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -479,6 +522,7 @@ int main(void)
 		cmocka_unit_test(clocks_do_not_order_promotions),
 		cmocka_unit_test(the_later_end_counts),
 		fixture_test(what_is_heard_is_kept_once),
+		fixture_test(a_step_is_journalled_with_its_trigger),
 		fixture_test(notes_stay_within_their_size),
 		fixture_test(a_refusal_is_reported_afterwards),
 		cmocka_unit_test(a_pause_is_known_or_left_out),
