@@ -136,6 +136,8 @@ void history_events_add(const struct cli *cli,
 
 /* What happened last; VOUCH_END_UNKNOWN: nothing is on record. */
 void history_last_find(struct cli *cli, struct vouch_happening *last);
+/* Prints the steps of vouch__history_steps_select(), in text output only. */
+void history_steps_write(struct cli *cli, const char *request, int with_later);
 /* That in one sentence, and where `vouch explain` tells all of
  * it, unless that is here. 0: nothing is on record, or it was decided here. */
 int history_last_write(const struct cli *cli, struct vouch_happening *last);

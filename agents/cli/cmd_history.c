@@ -535,6 +535,21 @@ void history_last_find(struct cli *cli, struct vouch_happening *last)
 	vouch__happenings_release(&list);
 }
 
+void history_steps_write(struct cli *cli, const char *request, int with_later)
+{
+	const struct history_filter all = { .limit = HISTORY_LIMIT };
+	struct vouch_happenings list = { 0 };
+
+	if (cli->format == CLI_TEXT &&
+	    vouch__history_gather(&cli->call, &all, &list, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    vouch__history_steps_select(&list, request, with_later)) {
+		history_lines_write(cli, &list, NULL);
+		(void)putchar('\n');
+	}
+	vouch__happenings_release(&list);
+}
+
 int history_last_write(const struct cli *cli, struct vouch_happening *last)
 {
 	const struct vouch_happenings list = { .count = 1, .items = last };

@@ -1150,7 +1150,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "outcome",
 		.value = "succeeded|denied|failed|rejected|aborted_on_crash|"
-			 "granted|held|disowned|void|loss",
+			 "granted|held|disowned|void|loss|recovery",
 		.commands = "history",
 		.help = "only events with this outcome",
 		.more = "The first five values select promotion attempts. An "
@@ -1159,7 +1159,8 @@ const struct cli_option cli_table[] = {
 			"select grants, which are the records of permitted "
 			"promotions. A grant is disowned if its primary ran "
 			"without its contract. The value loss selects accepted "
-			"data losses.",
+			"data losses, and recovery the steps that vouch took "
+			"by itself.",
 		TEXT(outcome),
 	},
 	{

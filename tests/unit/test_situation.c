@@ -267,6 +267,9 @@ static void commits_hang_for_the_disk(void **state)
 {
 	(void)state;
 	scene.block = VOUCH_BLOCK_WAL;
+	assert_string_equal(summary_text(), "commits-hang");
+	assert_true(mentions("No standby takes over")); /* commit_timeout=off */
+	config.commit_timeout_s = 60;
 	scene.here = N1;
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_non_null(strstr(summary.sentences[0].text, "a WAL write on n1"));

@@ -283,6 +283,7 @@ static enum cli_status last_explain(struct cli *cli)
 	history_last_find(cli, &last);
 	if (last.loss && (cli->format == CLI_TEXT || cli->format == CLI_HTML))
 		return loss_explain(cli, last.loss);
+	history_steps_write(cli, last.request, 1);
 	if (last.end != VOUCH_END_SUCCEEDED)
 		vouch__advice_observe(&cli->call, NULL, &advice);
 	if (cli->format == CLI_TEXT && history_last_write(cli, &last)) {
@@ -307,6 +308,7 @@ enum cli_status cmd_explain(struct cli *cli, int argc, char **argv)
 		return decision;
 	if (argc == 0)
 		return last_explain(cli);
+	history_steps_write(cli, argv[0], 0);
 	return strcmp(argv[0], "loss") == 0 ? loss_explain_newest(cli) :
 					      journal_explain(cli, argv[0], NULL);
 }

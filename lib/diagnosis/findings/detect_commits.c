@@ -35,7 +35,8 @@ static int has_successor(struct detection *it, enum vouch_block_cause cause)
 
 int detect_stuck_replaceable(struct detection *it)
 {
-	return has_successor(it, VOUCH_BLOCK_WAL);
+	return it->snapshot->config->commit_timeout_s > 0 &&
+	       has_successor(it, VOUCH_BLOCK_WAL);
 }
 
 int detect_unreached_replaceable(struct detection *it)

@@ -476,3 +476,22 @@ enum vouch_error_code vouch__history_gather(struct vouch_call *call,
 	vouch__context_close(&context);
 	return code;
 }
+
+uint32_t vouch__history_steps_select(struct vouch_happenings *list,
+				     const char *request, int with_later)
+{
+	enum { TRIGGER_S = 600 }; /* an older step has led to something else */
+	struct vouch_happening attempt = { 0 };
+	uint32_t kept = 0, end = 0;
+
+	for (uint32_t i = 0; i < list->count; i++)
+		if (strcmp(list->items[i].request, request) == 0) {
+			attempt = list->items[i];
+			end = with_later ? list->count : i + 1;
+		}
+	VOUCH_EACH (one, list->items, end)
+		if (one->step[0] != '\0' && one->after >= attempt.after &&
+		    seconds_of(one->at) + TRIGGER_S > seconds_of(attempt.at))
+			list->items[kept++] = *one;
+	return list->count = kept;
+}

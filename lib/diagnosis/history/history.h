@@ -62,6 +62,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__history_gather(struct vouch_call *call, const struct history_filter *filter,
 	       struct vouch_happenings *list, struct vouch_error *error);
 
+/* Keeps only vouch's own steps that led to that attempt, and with `with_later`
+ * those after it. Returns their number. */
+uint32_t vouch__history_steps_select(struct vouch_happenings *list,
+				     const char *request, int with_later);
+
 /* Returns the state of the server module on the primary that the promotion to
  * `epoch` replaced: from these rows, or from those of this node's server. */
 struct vouch_promoted;
