@@ -488,6 +488,8 @@ static enum vouch_error_code set(struct vouch_call *call,
 	it->config = &call->config;
 	it->options = options;
 	it->steps = (struct vouch_steps){ .call = call,
+					  .command = "vouch contract set",
+					  .context = &it->context,
 					  .impact = &it->impact,
 					  .error = &it->error,
 					  .is_part = is_part };
@@ -500,6 +502,7 @@ static enum vouch_error_code set(struct vouch_call *call,
 	if (code == VOUCH_OK)
 		code = run(it);
 	unlock(it);
+	vouch__steps_end(&it->steps);
 	vouch__context_close(&it->context);
 	impact_free(&it->impact);
 	*result = (struct vouch_contract_result){
