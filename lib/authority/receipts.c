@@ -262,8 +262,8 @@ static enum vouch_error_code disks_await(struct waiting *it)
 	return vouch__error_set(
 		it->error, VOUCH_E_BUSY,
 		"%s has not confirmed that it has the change on disk, and "
-		"could lose it in a power failure (P6-S1). Its disk may be "
-		"full. On %s, run: vouch doctor",
+		"could lose it in a power failure (P6-S1). To see why, run on "
+		"%s: vouch doctor",
 		lacking, lacking);
 }
 
