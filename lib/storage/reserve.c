@@ -2,6 +2,7 @@
 #include "storage/reserve.h"
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 
 #include "storage/state_file.h"
 #include "storage/syscalls.h"
@@ -63,6 +64,7 @@ enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 {
 	char name[VOUCH_NAME_SIZE];
 	int directory, spares = 0;
+	struct statvfs disk;
 	off_t room;
 
 	/* The next write reports why the directory is unusable. */
@@ -80,8 +82,10 @@ enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 	(void)close(directory);
 	if (spares < FAILOVER_SPARES || room < FAILOVER_BYTES)
 		return VOUCH_RESERVE_SPENT;
-	return spares < SPARES || room < JOURNAL_BYTES ? VOUCH_RESERVE_IN_USE
-						       : VOUCH_RESERVE_WHOLE;
+	return statvfs(config->state_dir, &disk) == 0 && disk.f_blocks > 0 &&
+			       disk.f_bavail * disk.f_frsize < FAILOVER_BYTES
+		       ? VOUCH_RESERVE_IN_USE
+		       : VOUCH_RESERVE_WHOLE;
 }
 
 /*

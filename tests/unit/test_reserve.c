@@ -59,7 +59,7 @@ static void disk_fill(struct fixture *it, int has_reserve)
 		skip();
 	}
 	assert_int_equal(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
-	assert_int_equal(mount("vouch-test", it->base, "tmpfs", 0, "size=6m"), 0);
+	assert_int_equal(mount("vouch-test", it->base, "tmpfs", 0, "size=8m"), 0);
 	assert_int_equal(vouch__state_prepare(&it->config, NULL), VOUCH_OK);
 	assert_true(append(it, 10) && put(it, VOUCH_FILE_LOST, "a"));
 	if (has_reserve)
@@ -99,6 +99,7 @@ static void a_replacement_uses_nothing_up(void **state)
 	int lock;
 
 	disk_fill(it, 1);
+	assert_int_equal(vouch__reserve_fill(&it->config), VOUCH_RESERVE_IN_USE);
 	for (int i = 0; i < 100; i++) {
 		VOUCH_PRINT(text, "%*d", i % 40, i);
 		assert_true(put(it, VOUCH_FILE_MARKER + i % 3, text));
