@@ -47,11 +47,11 @@ int vouch__scene_is_managed(const struct vouch_scene *scene)
 static int answers(const struct vouch_scene *scene, uint8_t node,
 		   enum vouch_answer in_recovery)
 {
-	const struct vouch_probe *probe = &scene->evidence->nodes[node].probe;
+	const struct vouch_node *nodes = scene->evidence->nodes;
 
 	return node < scene->evidence->node_count &&
-	       probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == in_recovery;
+	       nodes[node].probe.condition == VOUCH_PRESENT &&
+	       nodes[node].probe.in_recovery == in_recovery;
 }
 
 int vouch__scene_is_writable(const struct vouch_scene *scene, uint8_t node)
@@ -495,14 +495,16 @@ static int has_more(const struct vouch_probe *a, const struct vouch_probe *b)
 	return vouch__probe_end(a) > vouch__probe_end(b);
 }
 
-/* With k = 0 the last primary wins a tie, because it has every commit. */
+/* With k = 0 the last primary wins a tie, because it has every commit. An
+ * authorization must name it too, because Pacemaker tries that node first. */
 static uint8_t furthest(const struct vouch_scene *scene)
 {
 	const struct vouch_node *nodes = scene->evidence->nodes;
 	uint8_t best = vouch__scene_last_primary(scene);
 
-	if (best != VOUCH_NO_NODE && (vouch__scene_confirmations(scene) > 0 ||
-				      !vouch__scene_is_standby(scene, best)))
+	if (!vouch__scene_is_standby(scene, best) ||
+	    (vouch__scene_confirmations(scene) > 0 &&
+	     !scene->resource->needs_authorization))
 		best = VOUCH_NO_NODE;
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
 		if (vouch__scene_is_standby(scene, i) &&
