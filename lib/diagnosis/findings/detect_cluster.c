@@ -387,11 +387,11 @@ int detect_failed_fencing(struct detection *it)
 		return NOT_FOUND;
 	say(it, "the last %u attempts to fence %s failed", failed, name);
 	fix(it,
-	    "Fix the address, credentials or network of the fence device. To "
-	    "test the device and then clear the failures, run: crm_resource "
-	    "--resource %s --force-check && stonith_admin --cleanup "
+	    "Check the address, credentials and network of the fence device. "
+	    "Then, to clear the failures, run: %s%s%sstonith_admin --cleanup "
 	    "--history=%s",
-	    device[0] ? device : "DEVICE", name);
+	    device[0] ? "crm_resource --cleanup --resource " : "", device,
+	    device[0] ? " && " : "", name);
 	return FOUND;
 }
 
