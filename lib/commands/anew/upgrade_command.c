@@ -22,8 +22,8 @@ enum vouch_error_code upgrade_members_check(struct upgrading *it,
 			return vouch__error_set(
 				it->error, VOUCH_E_STATE,
 				"this step needs the database running on every "
-				"node, but it is not running on %s. To see "
-				"why, run: vouch status",
+				"node, but could not confirm that for %s. To "
+				"see why, run: vouch status",
 				node->name);
 	}
 	return VOUCH_OK;
