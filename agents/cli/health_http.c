@@ -135,9 +135,11 @@ enum cli_status health_check(struct cli *cli,
 			     const struct vouch_health_query *query,
 			     struct vouch_health *health)
 {
-	const enum cli_status status = cli_configure(cli);
 	struct vouch_error error = { 0 };
+	enum cli_status status;
 
+	cli->call.stays_local = 1;
+	status = cli_configure(cli);
 	memset(health, 0, sizeof(*health));
 	if (status != CLI_DONE)
 		return status;

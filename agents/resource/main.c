@@ -3,6 +3,7 @@
  * This is the resource agent ocf:vouch:postgresql. It reads the parameters, and
  * runs one action.
  */
+#include "authority/members.h"
 #include "commands/policies.h"
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
@@ -134,6 +135,7 @@ static int agent_load(struct agent *agent, const char *action,
 		return 0;
 	}
 	vouch__environment_fit(&agent->config);
+	vouch__members_locate(&agent->config);
 	if (!is_to_leave_alone(agent, action, &error))
 		return 1;
 	*code = agent_parameters_refuse(0, action, &error);

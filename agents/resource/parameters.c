@@ -342,7 +342,7 @@ static int mend(const struct lists *lists, struct agent *agent,
 		return 0;
 	/* The list of members may have changed without a start. */
 	if (!is_in_force(lists, "members"))
-		(void)vouch__members_take(&agent->config);
+		vouch__members_take(&agent->config);
 	return 1;
 }
 
@@ -354,13 +354,14 @@ static void start_make_up(const struct agent *agent, const char *action)
 		agent_started_note(&agent->config, NULL);
 }
 
-/* The old error must not be reported for the next value. */
+/* Removes an outdated error, and marks the copy of an earlier release. */
 static void corrected_note(const struct agent *agent, const char *action,
 			   const char *text)
 {
 	char why[VOUCH_TEXT_SIZE];
 
-	if (strcmp(action, "monitor") == 0 && agent_started_amiss(text, why))
+	if (strcmp(action, "monitor") == 0 &&
+	    (agent_started_amiss(text, why) || !strstr(text, VOUCH_COPY_MARK)))
 		agent_started_note(&agent->config, NULL);
 }
 

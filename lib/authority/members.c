@@ -3,6 +3,8 @@
 
 #include "common/json.h"
 #include "common/log_line.h"
+#include "common/os/ping.h"
+#include "engines/engine.h"
 #include "records/authority/contract_file.h"
 #include "records/peers/removed_members.h"
 #include "storage/state_file.h"
@@ -67,6 +69,61 @@ static uint32_t list_find(const struct vouch_member *members, uint32_t count,
 	while (at < count && strcmp(members[at].name, name) != 0)
 		at++;
 	return at;
+}
+
+/* --- the addresses of host names ------------------------------------------ */
+
+static int has_name(const struct vouch_member *member)
+{
+	return !strchr(member->host, ':') &&
+	       !vouch__consists_of(member->host, "0123456789.");
+}
+
+void vouch__members_locate(struct vouch_config *config)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+	struct json_object *ip;
+
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (has_name(member) && !member->address[0] &&
+		    (json ||
+		     vouch__state_read(config, VOUCH_FILE_ADDRESSES, &json,
+				       VOUCH_IGNORED) == VOUCH_OK) &&
+		    (ip = json_object_object_get(json, member->host)))
+			VOUCH_PRINT(member->address, "%s",
+				    json_object_get_string(ip));
+}
+
+/* Of several addresses, the first one at which the server responds is used. */
+void vouch__members_resolve(const struct vouch_config *config)
+{
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
+	int has_changed = 0;
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		char list[VOUCH_IPS_SIZE] = "", *rest = list;
+		struct vouch_member trial = *member;
+		struct vouch_run run;
+		int works = 0;
+
+		if (has_name(member))
+			(void)vouch__addresses_add(member->host, 0, list);
+		for (const int is_single = !strchr(list, ',');
+		     list[0] && rest && !works;) {
+			VOUCH_PRINT(trial.address, "%s", strsep(&rest, ","));
+			works = is_single ||
+				vouch__engine_of(config)->run_observe(
+					config, &trial,
+					vouch__deadline_in(1000), &run,
+					VOUCH_IGNORED) == VOUCH_OK;
+		}
+		trial = works ? trial : *member;
+		has_changed |= strcmp(trial.address, member->address) != 0;
+		field_text(json, member->host, trial.address);
+	}
+	if (has_changed) /* after a failure, the next call writes the file */
+		(void)!vouch__state_write(config, VOUCH_FILE_ADDRESSES, json,
+					  VOUCH_IGNORED);
 }
 
 /* --- members that are kept ------------------------------------------------ */
@@ -139,12 +196,11 @@ static void kept_add_from(struct vouch_config *config,
 	kept_add(config, &hold, noted->former);
 }
 
-int vouch__members_take(struct vouch_config *config)
+void vouch__members_take(struct vouch_config *config)
 {
 	struct vouch_config *given = malloc(sizeof(*given));
 	char present[LIST_SIZE];
 	struct noted noted;
-	int is_other = 0;
 
 	if (given != NULL && noted_read(config, &noted)) {
 		present_text(config, present);
@@ -154,14 +210,12 @@ int vouch__members_take(struct vouch_config *config)
 		    strcmp(present, noted.present) != 0 &&
 		    vouch__config_members_set(given, noted.present,
 					      VOUCH_IGNORED) == VOUCH_OK &&
-		    vouch__config_member(given, config->node)) {
+		    vouch__config_member(given, config->node))
 			*config = *given;
-			is_other = 1;
-		}
 		kept_add_from(config, &noted);
 	}
 	free(given);
-	return is_other;
+	vouch__members_locate(config);
 }
 
 /* --- for the next time ---------------------------------------------------- */
@@ -284,6 +338,7 @@ void vouch__members_settle(struct vouch_config *config)
 	note(config, &noted);
 	if (is_noted)
 		kept_add_from(config, &noted);
+	vouch__members_locate(config);
 }
 
 /* --- a contract that does not fit the list -------------------------------- */

@@ -20,7 +20,8 @@ struct vouch_call {
 	char config_used[PATH_MAX]; /* the file that was read */
 	/* The file's cluster manager, which --cluster may have overridden. */
 	char configured_manager[VOUCH_NAME_SIZE];
-	int has_other_members; /* Pacemaker's list differs, and is used */
+	char unused[VOUCH_TEXT_SIZE]; /* the file's keys that have no effect */
+	int stays_local; /* the command must not wait for the cluster */
 
 	const char *reason; /* never NULL */
 	const char *discard;
@@ -109,7 +110,8 @@ vouch__manager_check(const char *manager, struct vouch_error *error);
 /*
  * Reads the file `config_path`, or else the only installed one: none is
  * VOUCH_E_NOT_FOUND, and several are VOUCH_E_CONFLICT. `node` and `manager` are
- * NULL, or the values of --node and --cluster.
+ * NULL, or the values of --node and --cluster. Under Pacemaker, the resource's
+ * parameters replace those of an installed file.
  */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__call_configure(struct vouch_call *call, const char *node,

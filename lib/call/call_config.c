@@ -8,8 +8,8 @@
 #include "call/call.h"
 #include "common/json.h"
 
-/* The time to ask the cluster for this node's name. */
-enum { NAME_TIMEOUT_MS = 5000 };
+/* The times to query the cluster for this node's name, and the parameters. */
+enum { NAME_TIMEOUT_MS = 5000, PARAMETERS_MS = 2000 };
 
 /* --- finding the file --- */
 
@@ -136,30 +136,35 @@ static void operator_note(struct vouch_config *config)
 
 /* --- reading the file --- */
 
-/* The host name may differ from the node's name in the cluster. Then the
- * cluster manager is asked. */
-static int name_ask(const struct vouch_config *unlisted,
-		    char name[VOUCH_NAME_SIZE])
+/* Reads the resource's parameters, or else this node's name in the cluster. */
+static enum vouch_error_code cluster_query(const struct vouch_config *config,
+					   struct vouch_parameter_list *list,
+					   char *name)
 {
-	VOUCH_LOCAL(struct vouch_config, config);
 	const struct vouch_deadline deadline =
-		vouch__deadline_in(NAME_TIMEOUT_MS);
-	const struct vouch_cluster_ops *ops;
+		vouch__deadline_in(list ? PARAMETERS_MS : NAME_TIMEOUT_MS);
+	const struct vouch_cluster_ops *ops =
+		vouch__cluster_find(config->manager, VOUCH_IGNORED);
 	struct vouch_cluster *cluster;
-	int is_known;
+	enum vouch_error_code code;
 
-	*config = *unlisted;
+	if (!ops || (list && !ops->parameters_observe) ||
+	    ops->open(config, deadline, &cluster, VOUCH_IGNORED) != VOUCH_OK)
+		return VOUCH_E_CLUSTER;
+	code = list ? ops->parameters_observe(cluster, deadline, list,
+					      VOUCH_IGNORED)
+		    : ops->name_observe(cluster, deadline, name, VOUCH_IGNORED);
+	ops->close(cluster);
+	return code;
+}
+
+/* The host name may differ from the node's name in the cluster. */
+static int name_ask(struct vouch_config *config, char name[VOUCH_NAME_SIZE])
+{
 	if (!config->is_unlisted || !config->member_count)
 		return 0;
 	VOUCH_COPY(config->node, config->members[0].name);
-	ops = vouch__cluster_find(config->manager, VOUCH_IGNORED);
-	if (!ops ||
-	    ops->open(config, deadline, &cluster, VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	is_known = ops->name_observe(cluster, deadline, name, VOUCH_IGNORED) ==
-		   VOUCH_OK;
-	ops->close(cluster);
-	return is_known;
+	return cluster_query(config, NULL, name) == VOUCH_OK;
 }
 
 static enum vouch_error_code config_read(struct vouch_call *call,
@@ -177,6 +182,34 @@ static enum vouch_error_code config_read(struct vouch_call *call,
 		       : code;
 }
 
+/* The agent's copy applies if the CIB cannot be read, and while the agent
+ * rejects one of the resource's values. Only the file has report_program. */
+static void resource_take(struct vouch_call *call, int may_query)
+{
+	VOUCH_LOCAL(struct vouch_config, config);
+	VOUCH_LOCAL(struct vouch_parameter_list, list);
+	VOUCH_OWNED_TEXT(copy) = NULL;
+	enum vouch_error_code code = VOUCH_E_CLUSTER;
+	char path[VOUCH_PATH_SIZE];
+
+	if (VOUCH_FITS(path, VOUCH_STATEDIR "/%s.started", call->config.name))
+		copy = vouch__saved_text_read(path, VOUCH_IGNORED);
+	if (may_query && !(copy && strstr(copy, "\n" VOUCH_COPY_AMISS)))
+		code = cluster_query(&call->config, list, NULL);
+	if (code == VOUCH_OK)
+		code = vouch__parameters_config(list, call->config.node, config,
+						VOUCH_IGNORED);
+	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND && copy &&
+	    strstr(copy, VOUCH_COPY_MARK))
+		code = vouch__config_from_file(config, path, call->config.node,
+					       VOUCH_IGNORED);
+	if (code != VOUCH_OK)
+		return;
+	VOUCH_COPY(config->report_program, call->config.report_program);
+	vouch__config_unused(config, call->config_used, call->unused);
+	call->config = *config;
+}
+
 enum vouch_error_code vouch__call_configure(struct vouch_call *call,
 					    const char *node,
 					    const char *manager,
@@ -191,12 +224,17 @@ enum vouch_error_code vouch__call_configure(struct vouch_call *call,
 		call->config_used[0] = '\0';
 		return code;
 	}
+	if (strcmp(call->config.manager, "none") != 0 &&
+	    vouch__starts_with_any(
+		    call->config_used,
+		    VOUCH_LIST(VOUCH_SYSCONFDIR "/", FORMER_SYSCONFDIR "/")))
+		resource_take(call, !call->stays_local && getuid() == 0);
 	operator_note(&call->config);
 	VOUCH_COPY(call->configured_manager, call->config.manager);
 	if (manager)
 		code = VOUCH_BUILD(call->config.manager, error, "%s", manager);
 	if (code == VOUCH_OK)
-		call->has_other_members = vouch__members_take(&call->config);
+		vouch__members_take(&call->config);
 	return code;
 }
 

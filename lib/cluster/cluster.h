@@ -307,7 +307,7 @@ struct vouch_resource_state {
 	enum vouch_answer all_stopped; /* stop-all-resources */
 	uint8_t is_waiting; /* for nodes to join: cluster/administration.h */
 	/* These are its parameters. A command's configuration may differ. */
-	uint8_t loads_module, forces_synchronous_commit;
+	uint8_t loads_module;
 	uint8_t is_pending; /* one of its operations is under way somewhere */
 	uint8_t needs_authorization; /* by its parameter, like loads_module */
 	uint8_t accepts_text_order;  /* likewise */
@@ -698,6 +698,11 @@ struct vouch_cluster_ops {
 	enum vouch_error_code (*failures_forget)(struct vouch_cluster *,
 						 struct vouch_deadline,
 						 struct vouch_error *);
+	/* Adds the resource's parameters to an empty list. VOUCH_E_NOT_FOUND
+	 * means that the resource has another agent, such as the guard. */
+	enum vouch_error_code (*parameters_observe)(
+		struct vouch_cluster *, struct vouch_deadline,
+		struct vouch_parameter_list *, struct vouch_error *);
 	/* Gives the resource another value of a parameter, on all nodes. */
 	enum vouch_error_code (*parameter_set)(struct vouch_cluster *,
 					       struct vouch_deadline,

@@ -5,10 +5,6 @@
 #include <sys/stat.h>
 #include <sys/utsname.h>
 
-#ifndef VOUCH_STATEDIR
-#define VOUCH_STATEDIR "/var/lib/vouch"
-#endif
-
 enum {
 	DEFAULT_PORT = 5432,
 	DEFAULT_PROBE_MS = 3000,
@@ -213,6 +209,7 @@ enum vouch_error_code vouch__config_member_parse(struct vouch_member *member,
 	VOUCH_PRINT(member->name, "%s", text);
 	VOUCH_PRINT(member->host, "%s", host);
 	member->port = (uint16_t)number;
+	member->address[0] = '\0';
 	return VOUCH_OK;
 }
 
@@ -295,17 +292,13 @@ static enum vouch_error_code time_parse(struct vouch_config *config,
 					const char *value,
 					struct vouch_error *error)
 {
-	char digits[16];
 	size_t length = strspn(value, "0123456789");
-	long factor = unit_ms(value + length), number;
+	long factor = unit_ms(value + length), number = strtol(value, NULL, 10);
 
-	if (factor == 0 || length == 0 || length >= sizeof(digits))
+	if (factor == 0 || length == 0)
 		return bad(error, "probe_timeout", "must be a duration such as "
 						   "3s");
-	memcpy(digits, value, length);
-	digits[length] = '\0';
-	if (!number_parse(digits, 1, 600000, &number) ||
-	    number > 600000 / factor || number * factor < 100)
+	if (number > 600000 / factor || number * factor < 100)
 		return bad(error, "probe_timeout", "must be between 100ms and "
 						   "600s");
 	config->probe_timeout_ms = (int)(number * factor);
@@ -362,20 +355,17 @@ static enum vouch_error_code size_parse(struct vouch_config *config,
 					struct vouch_error *error)
 {
 	enum { MOST_MB = 1 << 30 };
-	char digits[16];
 	size_t length = strspn(value, "0123456789");
-	long factor = 1, number;
+	long factor = 1, number = strtol(value, NULL, 10);
 
 	if (strcmp(value + length, "GB") == 0)
 		factor = 1024;
 	else if (strcmp(value + length, "MB") != 0)
 		length = 0;
-	if (length == 0 || length >= sizeof(digits))
+	if (length == 0)
 		return bad(error, "slot_keep", "must be a size such as 4GB or "
 					       "512MB");
-	memcpy(digits, value, length);
-	digits[length] = '\0';
-	if (!number_parse(digits, 1, MOST_MB / factor, &number))
+	if (number < 1 || number > MOST_MB / factor)
 		return bad(error, "slot_keep", "must be between 1MB and "
 					       "1048576GB");
 	config->slot_keep_mb = (int)(number * factor);
@@ -415,12 +405,10 @@ static enum vouch_error_code acceptance_parse(enum vouch_answer *accepted,
 					      const char *value,
 					      struct vouch_error *error)
 {
-	if (strcmp(value, "accept") == 0)
-		*accepted = VOUCH_YES;
-	else if (strcmp(value, "refuse") == 0)
-		*accepted = VOUCH_NO;
-	else
-		return bad(error, key->name, "must be refuse or accept");
+	int is_on;
+
+	VOUCH_TRY(switch_parse(key, value, "refuse", "accept", &is_on, error));
+	*accepted = is_on ? VOUCH_YES : VOUCH_NO;
 	return VOUCH_OK;
 }
 
@@ -893,6 +881,24 @@ enum vouch_error_code vouch__config_from_file(struct vouch_config *config,
 		(void)vouch__error_prefix(error, "%s", path);
 	free(text);
 	return code;
+}
+
+void vouch__config_unused(const struct vouch_config *config, const char *path,
+			  char unused[VOUCH_TEXT_SIZE])
+{
+	VOUCH_LOCAL(struct vouch_config, trial);
+	VOUCH_OWNED_TEXT(text) = vouch__saved_text_read(path, VOUCH_IGNORED);
+
+	unused[0] = '\0';
+	for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+		uint64_t seen = 0;
+
+		memcpy(trial, config, sizeof(*trial));
+		if (line_parse(trial, line, 0, &seen, VOUCH_IGNORED) == VOUCH_OK &&
+		    memcmp((char *)trial, (const char *)config, sizeof(*trial)) != 0)
+			vouch__append(unused, VOUCH_TEXT_SIZE, "|", "%s",
+				      keys[__builtin_ctzll(seen)].name);
+	}
 }
 
 const struct vouch_member *

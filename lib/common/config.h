@@ -15,12 +15,14 @@ enum {
 	VOUCH_PATH_SIZE = 1024,
 	VOUCH_TLS_PATH_SIZE = 512, /* a line of libpq's service file holds it */
 	VOUCH_HOST_SIZE = 256,
+	VOUCH_IP_SIZE = 64,
 };
 
 struct vouch_member {
 	char name[VOUCH_NAME_SIZE]; /* the cluster's node name */
 	char host[VOUCH_HOST_SIZE];
 	uint16_t port;
+	char address[VOUCH_IP_SIZE]; /* recorded for a host name, or empty */
 };
 
 struct vouch_config {
@@ -107,6 +109,15 @@ vouch__config_from_variables(struct vouch_config *config, char **variables,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__config_from_file(struct vouch_config *config, const char *path,
 			const char *node, struct vouch_error *error);
+
+/* Lists the keys whose value in that file is not the one in `config`. */
+void vouch__config_unused(const struct vouch_config *config, const char *path,
+			  char unused[VOUCH_TEXT_SIZE]);
+
+/* In the agent's copy of the parameters, the first text follows the name, and
+ * the second one begins the line about a value that the agent has rejected. */
+#define VOUCH_COPY_MARK " # copied from the Pacemaker resource\n"
+#define VOUCH_COPY_AMISS "# amiss: "
 
 /* These parse the value of the parameter `members`, and one entry of it. The
  * entry's text is modified. */

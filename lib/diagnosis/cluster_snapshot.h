@@ -144,8 +144,8 @@ struct look {
 	struct vouch_remedies remedies;
 
 	/* What only the doctor examines. */
-	/* The file with another list of members than Pacemaker has; or NULL. */
-	const char *other_members;
+	/* The configuration file, and its keys that have no effect. */
+	const char *config_path, *unused;
 	/* "" when the cluster manager reported the view, the resource, and all
 	 * of the next six. */
 	char cluster_error[VOUCH_TEXT_SIZE];

@@ -131,9 +131,9 @@ enum vouch_error_code snapshot_local_read(struct vouch_context *context,
 	if (snapshot->local.state != VOUCH_RUN_WRITABLE &&
 	    snapshot->local.state != VOUCH_RUN_STANDBY)
 		return vouch__error_set(error, VOUCH_E_STATE,
-					"PostgreSQL is not running on %s. "
-					"Run this command on a node where "
-					"PostgreSQL is running",
+					"PostgreSQL is not running on %s, or "
+					"accepts no queries. Run this command "
+					"on a node where PostgreSQL responds",
 					snapshot->config->node);
 	return code == VOUCH_OK
 		       ? VOUCH_OK
@@ -692,8 +692,8 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 
 	snapshot->config = config;
 	snapshot->k = config->k;
-	snapshot->other_members =
-		call->has_other_members ? call->config_used : NULL;
+	snapshot->config_path = call->config_used;
+	snapshot->unused = call->unused;
 	while (snapshot->here + 1 < config->member_count &&
 	       strcmp(config->members[snapshot->here].name, config->node) != 0)
 		snapshot->here++;

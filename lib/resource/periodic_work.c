@@ -8,6 +8,7 @@
 #include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/veto_look.h"
+#include "authority/members.h"
 #include "common/crc32c.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
@@ -286,6 +287,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	checks_publish(agent, 1);
 	if (code == VOUCH_OK) {
 		writers_record(agent);
+		vouch__members_resolve(&agent->config);
 		return PCMK_OCF_OK;
 	}
 	agent_log(error.text);

@@ -4,7 +4,7 @@
  * cleanup, and may stop a server with a mistyped value. A stop that failed for
  * that reason would have healthy nodes fenced, one after the other. The file
  * lies beside the state directory, because it names programs and a user, and
- * only root may write it.
+ * only root may write it. Commands read it when they cannot read the CIB.
  *
  * An action may have neither usable nor recorded parameters. It then leaves
  * other people's servers alone. It reports an invalid parameter, which affects
@@ -20,7 +20,6 @@
 #include "common/os/processes.h"
 
 #define PREFIX "OCF_RESKEY_"
-#define AMISS "# amiss: "
 
 static const char user_key[] = "\nsystem_user=";
 
@@ -37,18 +36,23 @@ enum vouch_error_code agent_started_path(const char *name,
 			    VOUCH_STATEDIR, (int)strcspn(name, "/"), name);
 }
 
-/* With another state directory, nothing of this database is stored in the usual
- * place. */
+/* Pacemaker runs one resource of that name on a node. An administrator who runs
+ * this program by hand may mean another database. */
+static int is_by_pacemaker(void)
+{
+	return vouch__parent_is("pacemaker-execd");
+}
+
 static int is_kept(const struct vouch_config *config)
 {
 	char usual[VOUCH_PATH_SIZE];
 
 	return vouch__process_is_root() &&
 	       VOUCH_FITS(usual, "%s/%s", VOUCH_STATEDIR, config->name) &&
-	       strcmp(config->state_dir, usual) == 0;
+	       (strcmp(config->state_dir, usual) == 0 || is_by_pacemaker());
 }
 
-static void keep(const char *name, const char *text)
+static void keep(const char *name, const char *text, mode_t mode)
 {
 	char path[VOUCH_PATH_SIZE], *before = agent_started_text(name);
 	const int is_same = before && strcmp(before, text) == 0;
@@ -58,7 +62,7 @@ static void keep(const char *name, const char *text)
 		return;
 	(void)vouch__folder_make(VOUCH_STATEDIR, 0755);
 	if (agent_started_path(name, path, NULL) != VOUCH_OK ||
-	    vouch__text_replace(path, text, 0644) != 0)
+	    vouch__text_replace(path, text, mode) != 0)
 		agent_log("could not record the parameters of this start. If a "
 			  "parameter is later set to a wrong value, correct it "
 			  "before the server is stopped");
@@ -70,8 +74,8 @@ void agent_started_keep(const struct vouch_config *config, const char *file)
 		is_kept(config) ? vouch__saved_text_read(file, VOUCH_IGNORED)
 				: NULL;
 
-	if (text)
-		keep(config->name, text);
+	if (text) /* a comment in the file may be private */
+		keep(config->name, text, 0640);
 }
 
 /* A list may span several lines, but the file has one line for each value. */
@@ -116,14 +120,14 @@ void agent_started_note(const struct vouch_config *config, const char *amiss)
 
 	if (!out)
 		return;
-	(void)fprintf(out, "name=%s\n", config->name);
+	(void)fprintf(out, "name=%s" VOUCH_COPY_MARK, config->name);
 	for (char **at = environ; *at; at++)
 		if (agent_started_key(*at))
 			line_write(out, agent_started_key(*at));
 	if (amiss)
-		(void)fprintf(out, AMISS "%s", amiss);
+		(void)fprintf(out, VOUCH_COPY_AMISS "%s", amiss);
 	if (fclose(out) == 0)
-		keep(config->name, text);
+		keep(config->name, text, 0644);
 	free(text);
 }
 
@@ -138,11 +142,11 @@ char *agent_started_text(const char *name)
 
 int agent_started_amiss(const char *text, char why[VOUCH_TEXT_SIZE])
 {
-	const char *at = strstr(text, "\n" AMISS);
+	const char *at = strstr(text, "\n" VOUCH_COPY_AMISS);
 
 	if (!at)
 		return 0;
-	at += strlen("\n" AMISS);
+	at += strlen("\n" VOUCH_COPY_AMISS);
 	(void)snprintf(why, VOUCH_TEXT_SIZE, "%.*s", (int)strcspn(at, "\n"),
 		       at);
 	return 1;
@@ -195,7 +199,7 @@ static int recall(struct vouch_config *config, const char *name)
 		    config, path, agent_variable("OCF_RESKEY_CRM_meta_on_node"),
 		    VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	(void)vouch__members_take(config);
+	vouch__members_take(config);
 	return 1;
 }
 
@@ -332,13 +336,6 @@ static int is_own_server(const char *line, const char *name)
 static pid_t own_find(const char *name)
 {
 	return vouch__process_find(is_own_server, name);
-}
-
-/* Pacemaker runs one resource of that name on a node. An administrator who runs
- * this program by hand may mean another database. */
-static int is_by_pacemaker(void)
-{
-	return vouch__parent_is("pacemaker-execd");
 }
 
 /* Requests a fast shutdown, and near the deadline an immediate one, because a

@@ -248,6 +248,7 @@ enum ocf_exitcode agent_reload(struct agent *agent)
 		return PCMK_OCF_UNKNOWN_ERROR;
 	}
 	address_renew(agent);
+	agent_job_request(AGENT_JOB_RENEW); /* for a new host name */
 	/* No monitor follows a degraded one that the reload has cancelled, so
 	 * nothing else would replace a killed worker (P6-F3). */
 	if (agent_is_shown(agent, ~0U))

@@ -148,6 +148,9 @@
 	  "this node has the data of the latest new history", "never")         \
 	X(MEMBERS, "members", 1, "the agent", "the agent and every command",   \
 	  "the members according to Pacemaker, and former members", "never")   \
+	X(ADDRESSES, "addresses", 1, "the agent",                              \
+	  "the agent and every command",                                       \
+	  "the IP addresses of the host names in 'members'", "never")          \
 	X(REMOVED, "removed", 1, "the agent or vouch member remove",           \
 	  "every decision", "the nodes that have left the member list",        \
 	  "never")                                                             \
@@ -247,8 +250,8 @@
 	X(NEW, ".*.new", 0, "every program", "nobody",                         \
 	  "a temporary file that an interrupted program left behind",          \
 	  "when the file is written again")                                    \
-	X(STARTED, "../NAME.started", 0, "a start", "the agent",               \
-	  "the parameters that the server was started with", "never")          \
+	X(STARTED, "../NAME.started", 0, "the agent", "every program",         \
+	  "a copy of the resource's parameters that are in effect", "never")   \
 	X(QUEUE, "/run/vouch/NAME/*", 0, "the agent", "the background worker", \
 	  "the jobs that were requested from the worker",                      \
 	  "when the job is complete, or at a reboot")                          \

@@ -210,7 +210,6 @@ static void accept_advise(const struct vouch_config *config,
 			all->power_fencing);
 	else
 		COMMAND(text, size,
-			"set power_fencing in vouch.conf(5), and run: "
 			"crm_resource --resource %s --set-parameter "
 			"power_fencing --parameter-value \"%s\"",
 			config->name, all->power_fencing);

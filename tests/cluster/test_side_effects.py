@@ -137,6 +137,7 @@ def two_sites(report: Report) -> None:
         token = fresh.scripted(it, "n1", "site", "add", "b", "n3=10.86.0.13", "n4=10.86.0.14")["word"]
         fresh.join(it, "n3", token, "n1=10.86.0.11")
         for node, words in (("n1", ["setup"]), ("n2", fresh.JOIN), ("n3", ["join", "n1=10.86.0.11", "--token-file=-"])):
+            it.on(node, "crm_resource", "--resource", "pgsql", "--set-parameter", "probe_timeout", "--parameter-value", "6s")
             it.on(node, "sed", "-i", "-e", "s/^probe_timeout=.*/probe_timeout=6s/", "-e", "$a watchdog=accept", CONF)
             fresh.scripted(it, node, *words, secret=token)
             lines = it.on(node, "cat", CONF).stdout.split()

@@ -4,48 +4,16 @@
 the primary, where a unique key would be let in twice; vouch warns beforehand, and an operator may accept it."""
 import os
 import re
-import subprocess
 import sys
-import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
+from icu import LIBRARY, VERSION, other_icu  # noqa: E402
+from labtest import Lab, Report, lab, main  # noqa: E402
 
-# An ICU of another release, as PostgreSQL sees it: another version, and another order.
-OTHER_ICU = r"""
-#define _GNU_SOURCE
-#include <dlfcn.h>
-#include <stdint.h>
-typedef int compare(const void *, const char *, int32_t, const char *, int32_t, int *);
-void ucol_getVersion_ICU(const void *collator, uint8_t version[4])
-{
-	(void)collator;
-	version[0] = version[1] = 9;
-	version[2] = version[3] = 0;
-}
-int ucol_strcollUTF8_ICU(const void *collator, const char *a, int32_t n, const char *b, int32_t m, int *status)
-{
-	compare *real = (compare *)dlsym(RTLD_NEXT, "ucol_strcollUTF8_ICU");
-	return -real(collator, a, n, b, m, status);
-}
-"""
-LIBRARY = "/var/lib/postgresql/other-icu.so"
-VERSION = "SELECT pg_collation_actual_version(oid) FROM pg_collation WHERE collname = 'und-x-icu'"
 STARTED = "SELECT pg_postmaster_start_time()"
 KEYS = "INSERT INTO sorted SELECT 'k' || g FROM generate_series(1, 2000) g"
 TWICE = "SELECT count(*) FROM (SELECT a || '' FROM sorted GROUP BY 1 HAVING count(*) > 1) twice"
-
-
-def other_icu() -> bytes:
-    with open(PG_BIN + "postgres", "rb") as f:
-        found = re.search(rb"ucol_getVersion(_\d+)", f.read())
-    source = OTHER_ICU.replace("_ICU", found.group(1).decode() if found else "")
-    with tempfile.TemporaryDirectory() as directory:
-        subprocess.run(["gcc", "-shared", "-fPIC", "-x", "c", "-", "-o", directory + "/icu.so", "-ldl"], input=source,
-                       text=True, check=True)
-        with open(directory + "/icu.so", "rb") as f:
-            return f.read()
 
 
 def upgrade(it: Lab, node: str) -> None:

@@ -19,7 +19,7 @@ WRITTEN = {
 
 # Only commands that are not simulated write these files. They use the function that stores every file of one line, and the
 # event state-file-stored calls that function for the file's row.
-STORED = ("file:UPGRADE file:JOINING file:LEAVE file:GUARDED file:SITES file:SITE_REMOVED file:SITE_SURE file:SITE_HEARD "
+STORED = ("file:ADDRESSES file:UPGRADE file:JOINING file:LEAVE file:GUARDED file:SITES file:SITE_REMOVED file:SITE_SURE file:SITE_HEARD "
           "file:SITE_SEEN file:SITE_LEAVING file:PREVIOUS_DIRECTORY file:REJOIN_KEPT").split()
 
 FILES = "lib/common/file_system.c"

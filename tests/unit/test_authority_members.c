@@ -149,7 +149,7 @@ static void two_names_of_one_address_are_both_named(void **state)
 	load_says(config, words);
 	/* The tools report the same. */
 	list_set(config, "n1=a:1 n2=b:2 n4=c:3");
-	(void)vouch__members_take(config);
+	vouch__members_take(config);
 	load_says(config, words);
 }
 
@@ -186,15 +186,15 @@ static void the_tools_have_the_agents_list(void **state)
 	struct vouch_config *config = begin(state);
 
 	list_set(config, "n1=a:1 n2=b:2 n3=c:3");
-	assert_false(vouch__members_take(config));
+	vouch__members_take(config);
 	list_set(config, "n1=a:1 n2=old:2");
-	assert_true(vouch__members_take(config));
+	vouch__members_take(config);
 	assert_string_equal(vouch__config_member(config, "n2")->host, "b");
 	assert_int_equal(config->member_count, 3);
 	/* Without a cluster manager their file is the list. */
 	(void)snprintf(config->manager, VOUCH_NAME_SIZE, "none");
 	list_set(config, "n1=a:1 n2=old:2 n3=c:3");
-	assert_false(vouch__members_take(config));
+	vouch__members_take(config);
 	assert_string_equal(vouch__config_member(config, "n2")->host, "old");
 }
 

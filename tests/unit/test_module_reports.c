@@ -191,7 +191,7 @@ static void asynchronous_commits_are_reported_until_they_wait(void **state)
 	cluster.modules[N1].asynchronous_commits = 12;
 	assert_true(status_has("12 commits since"));
 	assert_int_equal(doctor_outcome("--parameter-value wait"), DOCTOR_WELL);
-	cluster.resource.forces_synchronous_commit = 1;
+	config.forces_synchronous_commit = 1;
 	assert_true(status_has("restart to apply asynchronous_writers=wait"));
 	for (int i = 0; i < NODES; i++)
 		cluster.modules[i].forces_synchronous_commit = 1;

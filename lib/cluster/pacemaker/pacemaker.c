@@ -165,6 +165,51 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	return vouch__job_run(cluster, &job, cluster, state, deadline, error);
 }
 
+/* Only Pacemaker knows the effect of a rule, a reference or a second value. */
+static int set_list(const xmlNode *set, struct vouch_parameter_list *list)
+{
+	VOUCH_EACH_CHILD (pair, set, "nvpair") {
+		const char *name = vouch__xml_text(pair, "name");
+		const char *value = vouch__xml_text(pair, "value");
+
+		if (!name || !value || vouch__parameter_get(list, name) ||
+		    (!vouch__starts_with(name, "trace_") &&
+		     vouch__parameter_put(list, name, value, NULL) != VOUCH_OK))
+			return 0;
+	}
+	return !vouch__xml_first(set, "rule") &&
+	       !vouch__xml_text(set, "id-ref");
+}
+
+static enum vouch_error_code parameters_read(const xmlNode *cib,
+					     const void *name, void *list,
+					     struct vouch_error *error)
+{
+	const xmlNode *own = vouch__resource_find(cib, name), *at = NULL;
+	const char *type = vouch__resource_attribute(cib, own, "type");
+
+	if (!type || strcmp(type, "postgresql") != 0)
+		return own ? VOUCH_E_NOT_FOUND : VOUCH_E_STATE;
+	while ((at = vouch__resource_place(cib, own, at)) != NULL)
+		VOUCH_EACH_CHILD (set, at, "instance_attributes")
+			if (!set_list(set, list))
+				return VOUCH_E_CONFIG;
+	return vouch__parameter_put(list, "name", name, error);
+}
+
+static enum vouch_error_code
+parameters_observe(struct vouch_cluster *cluster,
+		   struct vouch_deadline deadline,
+		   struct vouch_parameter_list *list, struct vouch_error *error)
+{
+	static const struct vouch_job job = { "reading parameters",
+					      sizeof(*list),
+					      .read = parameters_read };
+
+	return vouch__job_run(cluster, &job, cluster->name, list, deadline,
+			      error);
+}
+
 /* --- the table ------------------------------------------------------------ */
 
 static const struct vouch_cluster_ops ops = {
@@ -230,6 +275,7 @@ static const struct vouch_cluster_ops ops = {
 	.named_set = vouch__pacemaker_named_set,
 	.run_set = vouch__pacemaker_run_set,
 	.failures_forget = vouch__pacemaker_failures_forget,
+	.parameters_observe = parameters_observe,
 	.parameter_set = vouch__pacemaker_parameter_set,
 	.node_bar = vouch__pacemaker_node_bar,
 	.fencing_confirm = vouch__pacemaker_fencing_confirm,

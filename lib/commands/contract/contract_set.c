@@ -537,7 +537,7 @@ enum vouch_error_code contract_commands_lock(struct vouch_call *call,
 				"until it has finished");
 		}
 	/* The command that held the lock may have changed the list. */
-	(void)vouch__members_take(&call->config);
+	vouch__members_take(&call->config);
 	return VOUCH_OK;
 }
 

@@ -120,7 +120,7 @@ static enum vouch_error_code list_await(struct change *it)
 	do {
 		const struct vouch_member *member;
 
-		(void)vouch__members_take(it->config);
+		vouch__members_take(it->config);
 		member = vouch__listed_member(it->config, it->member.name);
 		if (it->stays ? member && has_address(member, &it->member)
 			      : !member)

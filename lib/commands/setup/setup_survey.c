@@ -177,12 +177,19 @@ enum vouch_error_code setup_parameters_load(struct setup_run *it)
 
 enum vouch_error_code setup_configure(struct setup_run *it)
 {
-	/* Pacemaker's member list applies, because vouch member changes no
-	 * file. */
+	VOUCH_LOCAL(struct vouch_parameter_list, list);
+
+	/* The resource's values apply, also for the nodes that join. */
+	if (!it->is_managed ||
+	    it->context.cluster_ops->parameters_observe(
+		    it->context.cluster, setup_soon(), list, NULL) != VOUCH_OK)
+		list->count = 0;
 	if (it->is_managed && it->database->members[0] != '\0')
-		VOUCH_TRY(vouch__parameter_put(&it->parameters, "members",
-					       it->database->members,
-					       &it->error));
+		VOUCH_TRY(vouch__parameter_put(
+			list, "members", it->database->members, &it->error));
+	VOUCH_EACH (one, list->list, list->count)
+		VOUCH_TRY(vouch__parameter_put(&it->parameters, one->key,
+					       one->value, &it->error));
 	VOUCH_TRY(vouch__parameters_config(&it->parameters, setup_self(it),
 					   it->config, &it->error));
 	if (strcmp(it->config->manager, "pacemaker") != 0 ||

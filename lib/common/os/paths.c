@@ -84,7 +84,8 @@ int vouch__text_replace(const char *path, const char *text, mode_t mode)
 	if (fd < 0)
 		return errno;
 	errno = ENOSPC; /* a short write sets none */
-	if (write(fd, text, length) != (ssize_t)length || fsync(fd) != 0)
+	if ((mode != 0666 && fchmod(fd, mode) != 0) || /* despite the umask */
+	    write(fd, text, length) != (ssize_t)length || fsync(fd) != 0)
 		failure = errno;
 	if (close(fd) != 0 && failure == 0)
 		failure = errno;

@@ -23,13 +23,6 @@ enum vouch_answer module_is_requested(const struct look *snapshot)
 	return snapshot->resource.loads_module ? VOUCH_YES : VOUCH_NO;
 }
 
-static int is_waiting_requested(const struct look *snapshot)
-{
-	return is_alone(snapshot)
-		       ? snapshot->config->forces_synchronous_commit
-		       : snapshot->resource.forces_synchronous_commit;
-}
-
 const struct vouch_module_state *primary_module(const struct look *snapshot)
 {
 	static const struct vouch_module_state unknown;
@@ -151,10 +144,11 @@ static const char *pending_parameter(const struct look *snapshot,
 		return "server_module=off";
 	if (module->status != VOUCH_MODULE_ACTIVE ||
 	    !module->forces_synchronous_commit ==
-		    !is_waiting_requested(snapshot))
+		    !snapshot->config->forces_synchronous_commit)
 		return NULL;
-	return is_waiting_requested(snapshot) ? "asynchronous_writers=wait"
-					      : "asynchronous_writers=allow";
+	return snapshot->config->forces_synchronous_commit
+		       ? "asynchronous_writers=wait"
+		       : "asynchronous_writers=allow";
 }
 
 int detect_module_pending(struct detection *it)

@@ -9,21 +9,27 @@
 #include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
 
-int detect_other_members(struct detection *it)
+/* The file must keep its lines for members and pgdata. */
+int detect_unused_value(struct detection *it)
 {
+	const char *keys = it->snapshot->unused ? it->snapshot->unused : "";
+	const char *path = it->snapshot->config_path;
 	const struct vouch_config *config = it->snapshot->config;
+	const int has_members = vouch__list_has(keys, "|", "members");
 
-	if (!it->snapshot->other_members)
+	if (!keys[0] ||
+	    has_members != (strcmp(it->row->check, "members-file") == 0))
 		return NOT_FOUND;
-	say(it,
-	    "%s lists other members than the Pacemaker resource. vouch uses "
-	    "the list of the resource",
-	    it->snapshot->other_members);
-	fix(it,
-	    "Copy the resource's list into the line members= of that file. To "
-	    "print the list, run: crm_resource --resource %s --get-parameter "
-	    "members",
-	    config->name);
+	say(it, "%s in %s has no effect, because the resource's value applies",
+	    keys, path);
+	if (has_members || vouch__list_has(keys, "|", "pgdata"))
+		fix(it, "On %s, run: cp " VOUCH_STATEDIR "/%s.started %s",
+		    config->node, config->name, path);
+	else
+		fix(it,
+		    "Set parameters only in the resource. On %s, run: sed -Ei "
+		    "'/^\\W*(export +)?(%s)\\W*=/d' %s",
+		    config->node, keys, path);
 	return FOUND;
 }
 

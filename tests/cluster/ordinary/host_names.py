@@ -21,18 +21,15 @@ def names_back(c: Cluster) -> None:
         c.shell(node, "hostname " + node)
 
 
-def members_set(c: Cluster, members: str) -> None:
-    parameter_set(c, "members", members)
-    everywhere("sed -i 's/^members=.*/members=%s/' /etc/vouch/pgsql.conf" % members)(c)
-
-
 def by_name(c: Cluster) -> None:
-    members_set(c, " ".join(node + "=" + node for node in c.nodes))
+    parameter_set(c, "members", " ".join(node + "=" + node for node in c.nodes))
+    c.expect(c.until(lambda: all(c.it.on(node, "grep", "-q", c.nodes[0], "/var/lib/vouch/pgsql/addresses", check=False).returncode == 0
+                                 for node in c.nodes), 150), "a node has recorded no addresses")
 
 
 def by_address(c: Cluster) -> None:
     everywhere(RESOLVER_BACK)(c)
-    members_set(c, c.inside.members)
+    parameter_set(c, "members", c.inside.members)
 
 
 def own_name_on_loopback(c: Cluster) -> None:
@@ -94,9 +91,7 @@ TRIALS = [
     Trial("own-name-on-loopback", "`members` has names, and `/etc/hosts` gives each machine's own name 127.0.1.1, as Debian does.",
           own_name_on_loopback, by_address),
     Trial("hosts-file-overwritten", "`members` has names; a standby's `/etc/hosts` is overwritten, and its name server is silent.",
-          names_unknown, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
-          now="`vouch doctor` names the servers that it does not reach."),
+          names_unknown, by_address, now="vouch uses the addresses that it has recorded."),
     Trial("hosts-file-of-primary", "The same befalls the primary, whose monitor asks the other members once a minute.",
-          primary_knows_no_names, by_address, warns="server", mend=everywhere(RESOLVER_BACK),
-          now="The primary keeps running. `vouch status` there reports that the server does not answer at its address."),
+          primary_knows_no_names, by_address, now="vouch uses the addresses that it has recorded."),
 ]

@@ -511,8 +511,6 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 	state->condition = VOUCH_PRESENT;
 	state->loads_module =
 		has_parameter(cib, primitive, "server_module", "on");
-	state->forces_synchronous_commit =
-		has_parameter(cib, primitive, "asynchronous_writers", "wait");
 	state->needs_authorization =
 		has_parameter(cib, primitive, "authorization", NULL) &&
 		!has_parameter(cib, primitive, "authorization", "pacemaker");

@@ -345,6 +345,7 @@ member_connect_as(const char *replication, const struct vouch_config *config,
 	pair_add(&pairs, "port", port);
 	pair_add(&pairs, "user", config->repl_user);
 	pair_add(&pairs, "dbname", config->database);
+	pair_add(&pairs, "hostaddr", member->address);
 	pair_add(&pairs, "replication", replication);
 	pair_add(&pairs, "application_name", "vouch-probe");
 	pair_add(&pairs, "target_session_attrs", "any");

@@ -35,8 +35,10 @@ enum vouch_error_code vouch__pg_source_make(const struct vouch_config *config,
 	VOUCH_TRY(vouch__build(
 		text, VOUCH_PG_SOURCE_ROOM - VOUCH_PG_TLS_ROOM, error,
 		"host='%s' port='%u' user='%s' dbname='%s' "
-		"application_name='vouch-rejoin' connect_timeout='10'%s%s%s",
+		"application_name='vouch-rejoin' "
+		"connect_timeout='10'%s%s%s%s%s",
 		member->host, member->port, config->repl_user, config->database,
+		member->address[0] ? " hostaddr=" : "", member->address,
 		has_passfile ? " passfile='" : "", passfile,
 		has_passfile ? "'" : ""));
 	vouch__pg_tls_append(config, text, VOUCH_PG_SOURCE_ROOM);

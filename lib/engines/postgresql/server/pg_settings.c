@@ -277,6 +277,8 @@ char *vouch__pg_service_file(const struct vouch_config *config,
 	else { /* Hosts and names were checked to be plain. */
 		fprintf(out, "host=%s\nport=%u\napplication_name=%s\n",
 			primary->host, primary->port, name);
+		if (primary->address[0] != '\0')
+			fprintf(out, "hostaddr=%s\n", primary->address);
 		/* A name that counts must reach no candidate before its
 		 * promotion (P6-S1, pg_follow.c). */
 		if (strstr(name, VOUCH_PG_RELAYED) == NULL)
