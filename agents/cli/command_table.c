@@ -345,9 +345,9 @@ const struct cli_command cli_commands[] = {
 		.help = "reload PostgreSQL's configuration on every node",
 		.more = "Run this command on any node, after you have changed "
 			"the configuration files on each node. It copies no "
-			"file. For each node, it lists the errors in those "
-			"files, and the settings that still need 'vouch "
-			"restart'.",
+			"file, and refuses files that would lock the members "
+			"out. For each node, it lists other errors, and the "
+			"settings that still need 'vouch restart'.",
 		.example = "vouch reload",
 		.yes = "every server was reloaded",
 		.no = "a file has an error, or a server was not reached",

@@ -55,6 +55,10 @@ vouch__restart(struct vouch_call *call, char *const *nodes, size_t node_count,
  * The call's result is as for a switchover. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__reload(struct vouch_call *call, FILE *report, struct vouch_error *error);
+/* Refuses files that would lock the members out. NULL chooses every member. */
+VOUCH_MUST_CHECK enum vouch_error_code
+lockout_refuse(const struct vouch_call *call, const struct vouch_config *config,
+	       const uint8_t *chosen, struct vouch_error *error);
 
 /* --- contract and members ------------------------------------------------- */
 

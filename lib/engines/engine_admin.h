@@ -58,6 +58,10 @@ struct vouch_engine_admin {
 	/* Creates what member_reload needs. Returns true if it was missing. */
 	int (*reload_prepare)(const struct vouch_config *,
 			      struct vouch_deadline);
+	enum vouch_error_code (*lockout_check)(const struct vouch_config *,
+					       const struct vouch_member *,
+					       struct vouch_deadline,
+					       struct vouch_error *);
 	enum vouch_error_code (*member_reload)(const struct vouch_config *,
 					       const struct vouch_member *,
 					       struct vouch_deadline,

@@ -101,7 +101,7 @@ def reloads(m):
     m.it.sql("n1", "drop function vouch.reload()")  # as under an earlier release
     m.says("it names what needs a restart", "n1", "vouch reload", "n3: a restart is needed for shared_buffers\n", "vouch restart")
     for file, line in (("conf.d/a.conf", "work_mem = much"), ("conf.d/a.conf", "= ="), ("conf.d/a.conf", "no_such = 1"),
-                       ("pg_hba.conf", "local all all scram"), ("pg_ident.conf", "map")):
+                       ("pg_ident.conf", "map")):
         m.sh("n3", f"echo '{line}' >>$etc/{file}")
         m.says("it reports the line: " + line, "n1", "vouch reload", "n3: error in", file + " line", "n2: reloaded", fails=True)
         m.sh("n3", f"sed -i '$d' $etc/{file}")

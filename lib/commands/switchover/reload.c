@@ -29,6 +29,35 @@ static void function_offer(struct reload *it)
 				       ->reload_prepare(&it->config, deadline);
 }
 
+/* Members that are locked out already must be able to reload repaired files. */
+enum vouch_error_code lockout_refuse(const struct vouch_call *call,
+				     const struct vouch_config *config,
+				     const uint8_t *chosen,
+				     struct vouch_error *error)
+{
+	const struct vouch_engine_admin *admin = vouch__admin_of(config);
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		struct vouch_error why = { 0 };
+
+		if (admin->lockout_check &&
+		    (!chosen || chosen[member - config->members]) &&
+		    admin->lockout_check(config, member,
+					 vouch__call_deadline(call, MEMBER_MS),
+					 &why) == VOUCH_E_CONFIG)
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"the files on %s would lock the members out: "
+				"%s. Correct the files on every node now, "
+				"because a crash would also apply them",
+				member->name, why.text);
+		if (why.code != VOUCH_OK)
+			vouch__call_warn(call, "Could not check %s's files: %s",
+					 member->name, why.text);
+	}
+	return VOUCH_OK;
+}
+
 static void line_write(const struct reload *it, const char *node,
 		       const char *what, const char *detail)
 {
@@ -146,6 +175,9 @@ enum vouch_error_code vouch__reload(struct vouch_call *call, FILE *report,
 	if (code != VOUCH_OK)
 		return code;
 	function_offer(it);
+	vouch__call_unchanged(call, "no server was reloaded.");
+	VOUCH_TRY(lockout_refuse(call, &it->config, NULL, error));
+	call->now[0] = '\0';
 	for (uint32_t i = 0; i < it->config.member_count; i++)
 		member_reload(it, &it->config.members[i]);
 	return result_say(it, error);

@@ -192,6 +192,7 @@ static enum vouch_error_code cluster_check(struct restart *it)
 	vouch__call_unchanged(it->call, "%s is the primary.",
 			      name_of(it, it->primary));
 	VOUCH_TRY(standbys_await(it));
+	VOUCH_TRY(lockout_refuse(it->call, it->config, it->chosen, &it->error));
 	if (it->chosen[it->primary] && it->config->member_count == 2 &&
 	    !vouch__probe_is_standby(&it->probes[!it->primary]))
 		VOUCH_TRY(suspension_check(&it->context, it->wait.deadline,

@@ -2,6 +2,7 @@
 /* This file reloads a member. The replication role may not read the
  * configuration files, so the function returns only names and errors. */
 #include "common/log_line.h"
+#include "common/os/ping.h"
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/client/client.h"
@@ -46,6 +47,11 @@ static const char offer_sql[] =
 	" IS NOT TRUE AND EXISTS"
 	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
+static const char can_check_sql[] = "SELECT strpos(pg_get_functiondef("
+	VOUCH_PG_OWN_FUNCTION("configuration") "), 'logins') > 0 IS TRUE";
+static const char lockout_sql[] =
+#include "lockout_sql.h"
+	;
 /* clang-format on */
 
 int vouch__pg_function_offer(const struct vouch_config *config,
@@ -135,4 +141,62 @@ int vouch__pg_reload_prepare(const struct vouch_config *config,
 	return vouch__pg_connect_local(config, deadline, &connection, NULL,
 				       VOUCH_IGNORED) == VOUCH_OK &&
 	       vouch__pg_reload_offer(config, connection, deadline);
+}
+
+/* A node may resolve its own name to a loopback address. */
+static void source_add(const struct vouch_member *one,
+		       const struct vouch_member *server, char *text)
+{
+	const char *host = one->address[0] ? one->address : one->host;
+	char list[VOUCH_IPS_SIZE] = "";
+	const enum vouch_answer loops = vouch__addresses_add(host, 0, list);
+
+	if (loops == VOUCH_YES || (one == server && !strstr(list, one->host)))
+		vouch__append(list, sizeof(list), ",", "127.0.0.1,::1");
+	if (loops == VOUCH_YES && one != server)
+		(void)vouch__addresses_add(server->host, 1, list);
+	vouch__append(text, VOUCH_VALUE_SIZE, " ", "%s=%s", one->name, list);
+}
+
+static int has_password(PGconn *connection)
+{
+	return !connection || (PQpass(connection) && PQpass(connection)[0]);
+}
+
+enum vouch_error_code vouch__pg_lockout_check(const struct vouch_config *config,
+					      const struct vouch_member *member,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	char sources[VOUCH_VALUE_SIZE] = "";
+	VOUCH_LOCAL_ARRAY(char, sql, 2 * sizeof(sources));
+	VOUCH_PG_CONNECTION(local);
+	VOUCH_PG_CONNECTION(remote);
+	VOUCH_PG_RESULT(result);
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline, &remote,
+					   error));
+	if (vouch__pg_select_answer(remote, can_check_sql, deadline, error) !=
+	    VOUCH_YES)
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"no current vouch.configuration()");
+	/* If this succeeds, it shows whether the agents have a password. */
+	(void)!vouch__pg_connect_local(config, deadline, &local, NULL,
+				       VOUCH_IGNORED);
+	VOUCH_EACH (one, config->members, config->member_count)
+		source_add(one, member, sources);
+	VOUCH_TRY(vouch__build(sql, 2 * sizeof(sources), error, lockout_sql,
+			       sources, member->name, config->database,
+			       config->sslmode, 2 * (config->member_count - 1),
+			       has_password(local), has_password(remote),
+			       config->sslcert[0] != '\0'));
+	code = vouch__pg_select(remote, sql, deadline, &result, error);
+	/* The server itself reports a file that it cannot read. */
+	if (code == VOUCH_E_ENGINE && PQstatus(remote) == CONNECTION_OK)
+		return VOUCH_E_CONFIG;
+	if (code != VOUCH_OK || PQgetisnull(result, 0, 0))
+		return code;
+	return vouch__error_set(error, VOUCH_E_CONFIG, "%s",
+				PQgetvalue(result, 0, 0));
 }

@@ -24,6 +24,10 @@ int vouch__pg_reload_offer(const struct vouch_config *config,
 int vouch__pg_reload_prepare(const struct vouch_config *config,
 			     struct vouch_deadline deadline);
 
+/* VOUCH_E_CONFIG: that member's files would lock out a member or the agent. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_lockout_check(
+	const struct vouch_config *config, const struct vouch_member *member,
+	struct vouch_deadline deadline, struct vouch_error *error);
 /* VOUCH_E_NOT_FOUND means that the member lacks the function. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_member_reload(
 	const struct vouch_config *config, const struct vouch_member *member,

@@ -2,7 +2,7 @@
 /*
  * The replication role may read neither all settings nor pg_hba.conf, so a
  * function does that. Any text may contain a password. The function therefore
- * returns only hashes of texts and rules, and no hash is printed.
+ * returns only hashes of texts and other roles' rules, and none is printed.
  */
 #include "common/json.h"
 #include "engines/postgresql/admin/reload.h"
@@ -55,7 +55,8 @@ static const char offer_sql[] =
 	"   CASE WHEN " VOUCH_PG_LISTS_MODULE " THEN " VOUCH_PG_LIBRARIES_ARE_PENDING
 	"    ELSE pending_restart END AS pending_restart FROM pg_settings) p"
 	"  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting AS file"
-	"   FROM pg_file_settings WHERE name <> '' ORDER BY 1, seqno DESC) f USING (name))"
+	"   FROM pg_file_settings WHERE name <> '' ORDER BY 1, seqno DESC) f USING (name)),"
+#include "next_start_sql.h"
 	" SELECT json_build_object('settings', (SELECT json_object_agg(name,"
 	"   ARRAY[nullif(a[1], a[3]), nullif(a[2], a[3])] ORDER BY name)"
 	"  FROM s, LATERAL (SELECT array_agg(" NORMAL " ORDER BY n) a FROM unnest(ARRAY["
@@ -64,6 +65,8 @@ static const char offer_sql[] =
 	"   CASE WHEN source ~ '^comm' OR source ~ '^conf' AND file = setting"
 	"    THEN reset_val ELSE file END, boot_val]) WITH ORDINALITY u(v, n)) x"
 	"  WHERE file IS NOT NULL OR source ~ '^(conf|comm|env)'),"
+	" 'next', (TABLE next), 'missing', (TABLE missing),"
+	" 'logins', (SELECT json_agg(l) FROM logins l),"
 	" 'may_differ', (SELECT lower(file) FROM s WHERE name = '" VOUCH_PG_MAY_DIFFER "'),"
 	" 'pending', (SELECT string_agg(name, ', ' ORDER BY name) FROM s"
 	"  WHERE source = 'replaced' AND setting = '' AND file <> '' AND pg_is_in_recovery()"
@@ -78,7 +81,7 @@ static const char offer_sql[] =
 	" REVOKE ALL ON FUNCTION vouch.configuration() FROM PUBLIC;"
 	" GRANT EXECUTE ON FUNCTION vouch.configuration() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
-	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'vouch[.]so') > 0)"
+	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'logins') > 0)"
 	" IS NOT TRUE AND EXISTS"
 	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
