@@ -566,6 +566,15 @@ enum vouch_error_code vouch__document_parse(const char *text, size_t length,
 					    error);
 }
 
+int vouch__text_has_control(const char *text)
+{
+	for (const unsigned char *at = (const unsigned char *)text; *at; at++)
+		if (*at < ' ' || *at == 0x7f ||
+		    (at[0] == 0xc2 && at[1] >= 0x80 && at[1] <= 0x9f))
+			return 1;
+	return 0;
+}
+
 /* --- writing ------------------------------------------------------------------ */
 
 static enum vouch_error_code text_check(struct json_object *json,

@@ -76,35 +76,6 @@ enum vouch_error_code vouch__json_get_u64(struct json_object *object,
 	return VOUCH_OK;
 }
 
-enum vouch_error_code vouch__json_get_u32(struct json_object *object,
-					  const char *key, uint32_t *number,
-					  struct vouch_error *error)
-{
-	uint64_t value;
-	enum vouch_error_code code =
-		vouch__json_get_u64(object, key, UINT32_MAX, &value, error);
-
-	*number = code == VOUCH_OK ? (uint32_t)value : 0;
-	return code;
-}
-
-enum vouch_error_code vouch__json_get_int(struct json_object *object,
-					  const char *key, int min, int max,
-					  int *number,
-					  struct vouch_error *error)
-{
-	struct json_object *value;
-	int64_t wide;
-
-	*number = 0;
-	VOUCH_TRY(get(object, key, json_type_int, &value, error));
-	wide = json_object_get_int64(value);
-	if (wide < min || wide > max)
-		return malformed(error, key, "is out of range");
-	*number = (int)wide;
-	return VOUCH_OK;
-}
-
 enum vouch_error_code vouch__json_put(struct json_object *object,
 				      const char *key,
 				      struct json_object *value)
@@ -118,17 +89,6 @@ enum vouch_error_code vouch__json_put(struct json_object *object,
 		return VOUCH_E_MEMORY;
 	}
 	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__json_put_whole(struct json_object *object,
-					    const char *key,
-					    struct json_object *value,
-					    enum vouch_error_code made)
-{
-	if (made == VOUCH_OK)
-		return vouch__json_put(object, key, value);
-	json_object_put(value);
-	return made;
 }
 
 struct json_object *vouch__json_find(const char *text, const char *key,
@@ -149,16 +109,19 @@ enum vouch_error_code vouch__json_put_text(struct json_object *object,
 	return vouch__json_put(object, key, json_object_new_string(text));
 }
 
+enum vouch_error_code vouch__json_add(struct json_object *array,
+				      struct json_object *value)
+{
+	if (array && value && json_object_array_add(array, value) == 0)
+		return VOUCH_OK;
+	json_object_put(value);
+	return VOUCH_E_MEMORY;
+}
+
 enum vouch_error_code vouch__json_add_text(struct json_object *array,
 					   const char *text)
 {
-	struct json_object *value = json_object_new_string(text);
-
-	if (!value || json_object_array_add(array, value) != 0) {
-		json_object_put(value);
-		return VOUCH_E_MEMORY;
-	}
-	return VOUCH_OK;
+	return vouch__json_add(array, json_object_new_string(text));
 }
 
 enum vouch_error_code vouch__json_put_u64(struct json_object *object,

@@ -25,7 +25,7 @@ struct json_object *vouch__json_find(const char *text, const char *key,
 				     struct json_object **object);
 
 /* VOUCH_E_MALFORMED when the field is missing, of another type, too large for
- * `size` (with the NUL), holds a NUL or lies outside min..max. */
+ * `size` (with the NUL), holds a NUL or lies outside 0..max. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__json_get_text(struct json_object *object, const char *key, char *text,
 		     size_t size, struct vouch_error *error);
@@ -34,28 +34,19 @@ vouch__json_get_text(struct json_object *object, const char *key, char *text,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__json_get_u64(struct json_object *object, const char *key, uint64_t max,
 		    uint64_t *value, struct vouch_error *error);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__json_get_u32(struct json_object *object, const char *key,
-		    uint32_t *value, struct vouch_error *error);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__json_get_int(struct json_object *object, const char *key, int min,
-		    int max, int *value, struct vouch_error *error);
 
 /* Put a field in; VOUCH_E_MEMORY when that failed, also for an object or value
  * that could not be made (NULL). `value` is taken over in any case. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__json_put(struct json_object *object, const char *key,
 		struct json_object *value);
-/* The same of a value that is put in whole or not at all. `made`: VOUCH_OK, or
- * what went wrong with it, which is returned. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__json_put_whole(struct json_object *object, const char *key,
-		      struct json_object *value, enum vouch_error_code made);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__json_put_text(struct json_object *object, const char *key,
 		     const char *text);
-/* Adds a text to an array. json-c itself takes the NULL of a text that could
- * not be made, and keeps it as null. */
+/* These add to an array in the same way. json-c itself takes the NULL of a
+ * value that could not be made, and keeps it as null. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__json_add(struct json_object *array, struct json_object *value);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__json_add_text(struct json_object *array, const char *text);
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -129,6 +120,8 @@ int vouch__document_add(struct json_object *object, const char *key,
 
 /* 1 when every byte belongs to a character. */
 int vouch__text_is_utf8(const char *text);
+/* Also finds U+0080 to U+009F, because a terminal obeys these as well. */
+int vouch__text_has_control(const char *text);
 
 /* --- format versions ------------------------------------------------------ */
 

@@ -35,26 +35,12 @@ const char *vouch__override_name(enum vouch_word_kind kind)
 							  : VOUCH_WORD_UNKNOWN);
 }
 
-/* Both kinds of control characters; in UTF-8 the second one is C2 80 to C2 9F.
- */
-static int has_control(const char *text)
-{
-	const unsigned char *at = (const unsigned char *)text;
-
-	for (; *at; at++) {
-		if (*at < ' ' || *at == 0x7f ||
-		    (at[0] == 0xc2 && at[1] >= 0x80 && at[1] <= 0x9f))
-			return 1;
-	}
-	return 0;
-}
-
 int vouch__word_reason_is_valid(const char *reason)
 {
 	size_t length = strnlen(reason, VOUCH_TEXT_SIZE);
 
 	return length < VOUCH_TEXT_SIZE && !vouch__consists_of(reason, " ") &&
-	       vouch__text_is_utf8(reason) && !has_control(reason);
+	       vouch__text_is_utf8(reason) && !vouch__text_has_control(reason);
 }
 
 int vouch__text_is_plain(const char *text)
@@ -108,30 +94,17 @@ enum vouch_error_code vouch__word_decode(const char *text,
 					 struct vouch_word *override,
 					 struct vouch_error *error)
 {
-	char again[VOUCH_WORD_SIZE];
-	struct json_object *json;
-	enum vouch_error_code code;
-	int ok;
+	VOUCH_OWNED_JSON(json) = NULL;
 
 	memset(override, 0, sizeof(*override));
-	if (strnlen(text, VOUCH_WORD_SIZE) >= VOUCH_WORD_SIZE ||
-	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK)
-		return vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the record is not a valid operator "
-					"override or authorization");
-	code = vouch__format_check(json,
-				   "the operator override or "
-				   "authorization",
-				   error);
-	ok = code == VOUCH_OK &&
-	     vouch__shape_get(&override_shape, json, override, error) ==
-		     VOUCH_OK &&
-	     vouch__word_encode(override, again, error) == VOUCH_OK &&
-	     vouch__shape_is_exact(&override_shape, text, json, again);
-	json_object_put(json);
-	if (code != VOUCH_OK)
-		return code;
-	if (!ok)
+	if (strnlen(text, VOUCH_WORD_SIZE) < VOUCH_WORD_SIZE &&
+	    vouch__json_parse(text, strlen(text), &json, NULL) == VOUCH_OK)
+		VOUCH_TRY(vouch__format_check(
+			json, "the operator override or authorization", error));
+	if (vouch__shape_get(&override_shape, json, override, NULL) !=
+		    VOUCH_OK ||
+	    !is_valid(override) ||
+	    !vouch__shape_is_exact(&override_shape, text, json, override))
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the record is not a valid operator "
 					"override or authorization");

@@ -5,7 +5,6 @@
  */
 #include "records/context.h"
 
-#include "common/json.h"
 #include "common/privilege.h"
 #include "storage/state_file.h"
 
@@ -125,8 +124,6 @@ enum vouch_error_code vouch__named_load(struct vouch_context *context,
 					void *record, struct vouch_error *error)
 {
 	char text[VOUCH_NAMED_SIZE];
-	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code;
 
 	memset(record, 0, shape->size);
 	if (!context->cluster_ops || !context->cluster_ops->named_observe)
@@ -137,18 +134,12 @@ enum vouch_error_code vouch__named_load(struct vouch_context *context,
 	VOUCH_TRY(context->cluster_ops->named_observe(
 		context->cluster, vouch__deadline_in(READ_MS), name, text,
 		error));
-	if (text[0] == '\0')
+	if (text[0] == '\0' ||
+	    vouch__shape_parse(shape, text, record, error) == VOUCH_OK)
 		return VOUCH_OK;
-	code = vouch__json_parse(text, strlen(text), &json, error);
-	if (code == VOUCH_OK)
-		code = vouch__shape_get(shape, json, record, error);
-	return code == VOUCH_OK
-		       ? code
-		       : vouch__error_prefix(
-				 error,
-				 "could not read the record vouch-%s-%s in the "
-				 "CIB",
-				 context->config->name, name);
+	return vouch__error_prefix(
+		error, "could not read the record vouch-%s-%s in the CIB",
+		context->config->name, name);
 }
 
 enum vouch_error_code vouch__named_store(struct vouch_context *context,

@@ -27,6 +27,15 @@ static const struct {
 };
 enum { WANTED = sizeof(wanted) / sizeof(wanted[0]) };
 
+struct carried {
+	uint64_t sequence;
+	struct json_object *record;
+};
+static VOUCH_TABLE(carried_shape, carried,
+	VOUCH_FIELD(carried, sequence, "sequence", WIDE),
+	VOUCH_FIELD(carried, record, "record", JSON),
+);
+
 struct collecting {
 	struct json_object *carried;
 	unsigned int seen[WANTED];
@@ -80,21 +89,13 @@ static int is_wanted(struct collecting *collecting, struct json_object *record)
 static int collect(void *context, uint64_t sequence, struct json_object *record)
 {
 	struct collecting *collecting = context;
-	struct json_object *item;
-	enum vouch_error_code code;
+	const struct carried item = { sequence, record };
 
-	if (!is_wanted(collecting, record))
-		return 0;
-	item = json_object_new_object();
-	code = vouch__json_put_u64(item, "sequence", sequence);
-	if (code == VOUCH_OK)
-		code = vouch__json_put(item, "record", json_object_get(record));
-	if (code == VOUCH_OK &&
-	    json_object_array_add(collecting->carried, item) == 0)
-		return 0;
-	json_object_put(item);
-	collecting->failed = 1;
-	return 1;
+	if (is_wanted(collecting, record) &&
+	    vouch__json_add(collecting->carried,
+			    vouch__shape_json(&carried_shape, &item)) != VOUCH_OK)
+		collecting->failed = 1;
+	return collecting->failed;
 }
 
 enum vouch_error_code vouch__journal_summarise(struct vouch_journal *journal,

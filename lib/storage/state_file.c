@@ -21,6 +21,8 @@ const struct vouch_state_row vouch__state_files[VOUCH_FILE_COUNT] = {
 #undef VOUCH_STATE_FILE_ROW
 };
 
+_Static_assert(offsetof(struct vouch_member, name) == 0, "see vouch_codec");
+
 enum vouch_state_file vouch__state_file_of(const char *name)
 {
 	int file = 0;
@@ -358,12 +360,14 @@ enum vouch_error_code vouch__state_load(const struct vouch_config *config,
 					void *record, struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code =
-		vouch__state_read(config, file, &json, error);
+	enum vouch_error_code code;
 
 	memset(record, 0, shape->size);
-	if (code == VOUCH_OK)
-		code = vouch__shape_get(shape, json, record, error);
+	VOUCH_TRY(vouch__state_read(config, file, &json, error));
+	code = vouch__codec_get(VOUCH_CODEC_OF(config), shape, json, record,
+				error);
+	if (code != VOUCH_OK)
+		memset(record, 0, shape->size);
 	return code;
 }
 
@@ -373,10 +377,27 @@ enum vouch_error_code vouch__state_store(const struct vouch_config *config,
 					 const void *record,
 					 struct vouch_error *error)
 {
-	struct json_object *json = vouch__shape_json(shape, record);
+	struct json_object *json = json_object_new_object();
 
-	return vouch__state_keep(config, file, json,
-				 json ? VOUCH_OK : VOUCH_E_MEMORY, error);
+	return vouch__state_keep(
+		config, file, json,
+		vouch__codec_put(VOUCH_CODEC_OF(config), shape, record, json),
+		error);
+}
+
+enum vouch_error_code vouch__state_store_at(const struct vouch_config *config,
+					    int directory,
+					    enum vouch_state_file file,
+					    const struct vouch_shape *shape,
+					    const void *record,
+					    struct vouch_error *error)
+{
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
+
+	if (vouch__codec_put(VOUCH_CODEC_OF(config), shape, record, json) !=
+	    VOUCH_OK)
+		return VOUCH_NO_MEMORY(error);
+	return vouch__state_write_at(config, directory, file, json, error);
 }
 
 enum vouch_error_code vouch__state_remove(const struct vouch_config *config,

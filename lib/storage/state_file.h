@@ -38,7 +38,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_keep(const struct vouch_config *config, enum vouch_state_file file,
 		  struct json_object *content, enum vouch_error_code made,
 		  struct vouch_error *error);
-/* The same of a record by its table. It is all zero after an error. */
+/* The same of a record by its table. It is all zero after an error. A map
+ * has the members of the configuration. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_load(const struct vouch_config *config, enum vouch_state_file file,
 		  const struct vouch_shape *shape, void *record,
@@ -85,6 +86,11 @@ vouch__state_read_at(const struct vouch_config *config, int directory,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_write_at(const struct vouch_config *config, int directory,
 		      enum vouch_state_file file, struct json_object *content,
+		      struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__state_store_at(const struct vouch_config *config, int directory,
+		      enum vouch_state_file file,
+		      const struct vouch_shape *shape, const void *record,
 		      struct vouch_error *error);
 /* Returns true if the file was not modified for so long, or if that time is
  * unknown. This only schedules checks, and no decision uses it. */

@@ -26,16 +26,16 @@ static enum vouch_error_code put(struct fixture *it, enum vouch_state_file file,
 static int get(struct fixture *it, enum vouch_state_file file)
 {
 	struct json_object *json;
-	int number = -1;
+	uint64_t number;
 	enum vouch_error_code code =
 		vouch__state_read(&it->config, file, &json, &it->error);
 
 	if (code != VOUCH_OK)
 		return -(int)code;
-	assert_int_equal(vouch__json_get_int(json, "number", 0, 99, &number, NULL),
+	assert_int_equal(vouch__json_get_u64(json, "number", 99, &number, NULL),
 			 VOUCH_OK);
 	json_object_put(json);
-	return number;
+	return (int)number;
 }
 
 static void what_was_written_is_read(void **state)

@@ -116,15 +116,12 @@ enum vouch_error_code site_request_write(struct site_run *it,
 static enum vouch_error_code request_read(struct site_run *it,
 					  struct site_request *request)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
 	char text[VOUCH_NAMED_SIZE];
 
 	VOUCH_TRY(it->context.cluster_ops->site_request_settle(
 		it->context.cluster, site_soon(), 0, text, &it->error));
-	if (text[0] == '\0' || (vouch__json_parse(text, strlen(text), &json,
-						  &it->error) == VOUCH_OK &&
-				vouch__shape_get(&request_shape, json, request,
-						 &it->error) == VOUCH_OK))
+	if (text[0] == '\0' || vouch__shape_parse(&request_shape, text, request,
+						  &it->error) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(
 		&it->error,

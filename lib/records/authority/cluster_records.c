@@ -150,64 +150,51 @@ int vouch__grant_is_taken(const struct vouch_cluster_grant *grant)
 	return vouch__starts_with(grant->request_id, VOUCH_TAKEN);
 }
 
-static struct json_object *seal_put(const struct vouch_cluster_seal *seal,
-				    enum vouch_error_code *code)
-{
-	struct json_object *json =
-		vouch__shape_json(&vouch__seal_end_shape, seal);
+/* The journal and the server's report have "unbroken" as a boolean. */
+struct stored_seal {
+	struct vouch_cluster_seal is;
+	int is_unbroken;
+};
+static VOUCH_TABLE(seal_shape, stored_seal,
+	VOUCH_FORMAT("a seal"),
+	VOUCH_NESTED(stored_seal, is, "", INLINE, vouch__seal_end_shape, 0),
+	VOUCH_FIELD_MAY(stored_seal, is_unbroken, "unbroken", BOOL,
+			VOUCH_MAY_FAIL),
+);
+#define STORED(seal)                                                           \
+	(&(struct stored_seal){ *(seal), (seal)->unbroken == VOUCH_YES })
 
-	*code = vouch__json_put(
-		json, "unbroken",
-		json_object_new_boolean(seal->unbroken == VOUCH_YES));
-	return json;
-}
-
-static int seal_take(struct json_object *record,
+/* Returns false if the record was invalid. */
+static int seal_take(const struct stored_seal *stored,
 		     struct vouch_cluster_seal *seal)
 {
-	struct json_object *unbroken;
-
-	if (vouch__shape_get(&vouch__seal_end_shape, record, seal, NULL) !=
-	    VOUCH_OK)
-		return 0;
-	seal->unbroken =
-		json_object_object_get_ex(record, "unbroken", &unbroken) &&
-				json_object_get_boolean(unbroken)
-			? VOUCH_YES
-			: VOUCH_NO;
+	*seal = stored->is;
+	seal->unbroken = stored->is_unbroken ? VOUCH_YES : VOUCH_NO;
 	return seal->node[0] != '\0' && seal->epoch != 0;
 }
 
 int vouch__seal_write(const struct vouch_cluster_seal *seal, char *text,
 		      size_t size)
 {
-	enum vouch_error_code code;
-	VOUCH_OWNED_JSON(json) = seal_put(seal, &code);
-	int length = -1;
-
-	if (code == VOUCH_OK)
-		length = snprintf(text, size, "%s", vouch__json_line(json));
-	return length > 0 && (size_t)length < size;
+	return vouch__shape_write(&seal_shape, STORED(seal), text, size,
+				  NULL) == VOUCH_OK;
 }
 
 int vouch__seal_read(const char *text, struct vouch_cluster_seal *seal)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
+	struct stored_seal stored;
 
-	return vouch__json_parse(text, strlen(text), &json, NULL) == VOUCH_OK &&
-	       vouch__format_check(json, "a seal", NULL) == VOUCH_OK &&
-	       seal_take(json, seal);
+	return vouch__shape_parse(&seal_shape, text, &stored, NULL) ==
+		       VOUCH_OK &&
+	       seal_take(&stored, seal);
 }
 
 enum vouch_error_code vouch__record_seal(struct vouch_journal *journal,
 					 const struct vouch_cluster_seal *seal,
 					 struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	struct json_object *json = seal_put(seal, &code);
-
-	return vouch__journal_keep(journal, VOUCH_RECORD_SEAL, json, code,
-				   error);
+	return vouch__journal_store(journal, VOUCH_RECORD_SEAL, &seal_shape,
+				    STORED(seal), error);
 }
 
 enum vouch_error_code vouch__records_seal(struct vouch_journal *journal,
@@ -215,16 +202,18 @@ enum vouch_error_code vouch__records_seal(struct vouch_journal *journal,
 					  struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(record) = NULL;
-	enum vouch_error_code code;
+	struct stored_seal stored;
 
 	memset(seal, 0, sizeof(*seal));
 	VOUCH_TRY(vouch__journal_find_standing(journal, VOUCH_RECORD_SEAL, NULL,
 					       NULL, &record, error));
-	code = vouch__format_check(record, "the journal's last seal", error);
-	if (!seal_take(record, seal) && code == VOUCH_OK)
-		code = vouch__error_set(error, VOUCH_E_CORRUPT,
-					"the journal has an invalid seal");
-	return code;
+	VOUCH_TRY(
+		vouch__format_check(record, "the journal's last seal", error));
+	if (vouch__shape_get(&seal_shape, record, &stored, NULL) == VOUCH_OK &&
+	    seal_take(&stored, seal))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_CORRUPT,
+				"the journal has an invalid seal");
 }
 
 /* --- the last grant ------------------------------------------------------- */

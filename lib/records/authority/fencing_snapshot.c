@@ -14,6 +14,7 @@
 /* --- the journal record --------------------------------------------------- */
 
 static const struct vouch_field fields[] = {
+	VOUCH_FORMAT("the snapshot"),
 	VOUCH_FIELD_MAY(vouch_snapshot, epoch, "epoch", U64, VOUCH_MAY_FAIL),
 	VOUCH_FIELD(vouch_snapshot, holder, "holder", NAME),
 	VOUCH_FIELD_WORD(vouch_snapshot, watchdog, "watchdog", answer),
@@ -33,23 +34,18 @@ static const struct vouch_shape shape = VOUCH_SHAPE(vouch_snapshot, fields);
 
 static int has_text(const struct json_object *texts, const char *text)
 {
-	for (size_t i = 0; i < vouch__json_length(texts); i++) {
-		if (strcmp(json_object_get_string(
-				   json_object_array_get_idx(texts, i)),
-			   text) == 0)
+	VOUCH_EACH_ELEMENT (one, texts)
+		if (strcmp(json_object_get_string(one), text) == 0)
 			return 1;
-	}
 	return 0;
 }
 
 static int has_all(const struct json_object *texts,
 		   const struct json_object *of)
 {
-	for (size_t i = 0; i < vouch__json_length(of); i++) {
-		if (!has_text(texts, json_object_get_string(
-					     json_object_array_get_idx(of, i))))
+	VOUCH_EACH_ELEMENT (one, of)
+		if (!has_text(texts, json_object_get_string(one)))
 			return 0;
-	}
 	return 1;
 }
 
@@ -134,10 +130,9 @@ static int agents_fill(const struct vouch_snapshot *known,
 
 	if (!is_under_way(snapshot->holder, history))
 		return ok;
-	for (size_t i = 0; ok && i < vouch__json_length(known->agents); i++)
-		ok = text_add(snapshot->agents,
-			      json_object_get_string(json_object_array_get_idx(
-				      known->agents, i)));
+	VOUCH_EACH_ELEMENT (agent, known->agents)
+		ok = ok &&
+		     text_add(snapshot->agents, json_object_get_string(agent));
 	return ok;
 }
 
@@ -226,11 +221,8 @@ requests_list(const struct vouch_snapshot *known,
 
 	for (uint32_t i = 0; ok && i < history->count; i++)
 		ok = request_text(history, i, text) && text_add(requests, text);
-	for (size_t i = 0;
-	     ok && inherits && i < vouch__json_length(known->requests); i++)
-		ok = text_add(requests,
-			      json_object_get_string(json_object_array_get_idx(
-				      known->requests, i)));
+	VOUCH_EACH_ELEMENT (request, inherits ? known->requests : NULL)
+		ok = ok && text_add(requests, json_object_get_string(request));
 	return ok ? json_object_get(requests) : NULL;
 }
 
@@ -369,12 +361,10 @@ vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
 void vouch__snapshot_parse(struct json_object *record,
 			   struct vouch_snapshot *snapshot)
 {
-	memset(snapshot, 0, sizeof(*snapshot));
 	/* A snapshot that lacks this release's fields names its entries
 	 * differently, so all of them would appear new. It counts as absent
 	 * until the next one is written. */
-	if (vouch__format_check(record, "the snapshot", NULL) == VOUCH_OK &&
-	    vouch__shape_get(&shape, record, snapshot, NULL) == VOUCH_OK) {
+	if (vouch__shape_get(&shape, record, snapshot, NULL) == VOUCH_OK) {
 		/* The lists outlive the record. */
 		(void)json_object_get(snapshot->ids);
 		(void)json_object_get(snapshot->before);
@@ -460,13 +450,10 @@ enum vouch_answer vouch__snapshot_power(const struct vouch_config *config,
 {
 	if (snapshot->epoch == 0)
 		return VOUCH_UNKNOWN;
-	for (size_t i = 0; i < vouch__json_length(snapshot->agents); i++) {
-		if (!vouch__config_cuts_power(
-			    config,
-			    json_object_get_string(json_object_array_get_idx(
-				    snapshot->agents, i))))
+	VOUCH_EACH_ELEMENT (agent, snapshot->agents)
+		if (!vouch__config_cuts_power(config,
+					      json_object_get_string(agent)))
 			return VOUCH_NO;
-	}
 	return VOUCH_YES;
 }
 
@@ -624,20 +611,19 @@ int vouch__candidate_fencings_are_noted(const struct vouch_config *config,
 				  "holder", candidate->name);
 }
 
+/* These fields of the state file name the server that was about to claim. */
+static VOUCH_TABLE(claimant_shape, vouch_cluster_grant,
+	VOUCH_FIELD(vouch_cluster_grant, holder, "holder", NAME),
+	VOUCH_FIELD(vouch_cluster_grant, run, "run", U64),
+);
+
 static int is_of(struct json_object *json,
 		 const struct vouch_cluster_grant *grant)
 {
-	char holder[VOUCH_NAME_SIZE];
-	uint64_t run;
+	struct vouch_cluster_grant it;
 
-	return vouch__format_check(json, "the fencing record of the candidate",
-				   NULL) == VOUCH_OK &&
-	       vouch__json_get_text(json, "holder", holder, sizeof(holder),
-				    NULL) == VOUCH_OK &&
-	       strcmp(holder, grant->holder) == 0 &&
-	       vouch__json_get_u64(json, "run", INT64_MAX, &run, NULL) ==
-		       VOUCH_OK &&
-	       run == grant->run;
+	return vouch__shape_get(&claimant_shape, json, &it, NULL) == VOUCH_OK &&
+	       strcmp(it.holder, grant->holder) == 0 && it.run == grant->run;
 }
 
 static enum vouch_error_code settle(struct vouch_context *context,

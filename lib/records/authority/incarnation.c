@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 
-#include "common/json.h"
 #include "common/os/processes.h"
 #include "kernel/parts.h"
 #include "records/authority/cluster_records.h"
@@ -40,6 +39,17 @@ static const struct vouch_field mark_fields[] = {
 };
 static const struct vouch_shape mark_shape =
 	VOUCH_SHAPE(vouch_mark, mark_fields);
+
+/* The records of the last incarnation of another data directory. */
+struct previous {
+	struct life life;
+	struct vouch_directory_record record;
+};
+static VOUCH_TABLE(previous_shape, previous,
+	VOUCH_NESTED(previous, life, "", INLINE, life_shape, 0),
+	VOUCH_NESTED(previous, record.mark, "", INLINE, mark_shape, 0),
+	VOUCH_NESTED(previous, record.seal, "seal_", INLINE, vouch__seal_shape, 0),
+);
 
 /* The id of this installation; of two places the first that has one. */
 static enum vouch_error_code machine_read(char machine[VOUCH_NAME_SIZE],
@@ -203,36 +213,26 @@ static int is_elsewhere(const struct vouch_config *config,
 static enum vouch_error_code previous_keep(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
-	struct vouch_directory_record record;
-	struct json_object *json;
-	enum vouch_error_code code;
-	struct life life;
+	struct previous it;
 
-	if (life_read(config, &life, VOUCH_IGNORED) != VOUCH_OK ||
-	    !is_elsewhere(config, &life) ||
-	    record_fill(config, &life, &record, VOUCH_IGNORED) != VOUCH_OK)
+	if (life_read(config, &it.life, VOUCH_IGNORED) != VOUCH_OK ||
+	    !is_elsewhere(config, &it.life) ||
+	    record_fill(config, &it.life, &it.record, VOUCH_IGNORED) != VOUCH_OK)
 		return VOUCH_OK;
-	json = vouch__shape_json(&life_shape, &life);
-	code = vouch__shape_put(&mark_shape, &record.mark, json);
-	if (code == VOUCH_OK)
-		code = vouch__shape_put_of("seal_", &vouch__seal_shape,
-					   &record.seal, json);
-	return vouch__state_keep(config, VOUCH_FILE_PREVIOUS_DIRECTORY, json,
-				 code, error);
+	return vouch__state_store(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
+				  &previous_shape, &it, error);
 }
 
 static enum vouch_error_code
 previous_read(const struct vouch_config *config, struct life *life,
 	      struct vouch_directory_record *record, struct vouch_error *error)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
+	struct previous it;
 
-	VOUCH_TRY(vouch__state_read(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
-				    &json, error));
-	VOUCH_TRY(vouch__shape_get(&life_shape, json, life, error));
-	VOUCH_TRY(vouch__shape_get(&mark_shape, json, &record->mark, error));
-	VOUCH_TRY(vouch__shape_get_of("seal_", &vouch__seal_shape, json,
-				      &record->seal, error));
+	VOUCH_TRY(vouch__state_load(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
+				    &previous_shape, &it, error));
+	*life = it.life;
+	*record = it.record;
 	memcpy(record->incarnation, life->incarnation, VOUCH_NAME_SIZE);
 	return VOUCH_OK;
 }
@@ -577,7 +577,6 @@ static enum vouch_error_code mark_raise_locked(const struct vouch_config *config
 					       struct vouch_error *error)
 {
 	struct vouch_mark now = { 0 };
-	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code;
 
 	code = vouch__mark_read(config, &now, error);
@@ -587,11 +586,8 @@ static enum vouch_error_code mark_raise_locked(const struct vouch_config *config
 		code = step_check(config, &now, mark, history, count, error);
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
-	json = vouch__shape_json(&mark_shape, mark);
-	if (!json)
-		return VOUCH_NO_MEMORY(error);
-	return vouch__state_write_at(config, directory, VOUCH_FILE_MARK, json,
-				     error);
+	return vouch__state_store_at(config, directory, VOUCH_FILE_MARK,
+				     &mark_shape, mark, error);
 }
 
 enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,

@@ -6,7 +6,6 @@
 #include "records/authority/marker.h"
 
 #include "common/file_system.h"
-#include "common/json.h"
 #include "records/authority/incarnation.h"
 #include "storage/state_file.h"
 
@@ -31,16 +30,15 @@ static const struct vouch_field marker_fields[] = {
 static const struct vouch_shape marker_shape =
 	VOUCH_SHAPE(vouch_marker, marker_fields);
 
-static enum vouch_error_code fields_read(struct json_object *json,
-					 struct vouch_marker *marker,
-					 struct vouch_error *error)
-{
-	int format;
-
-	VOUCH_TRY(vouch__json_get_int(json, "format", MARKER_FORMAT,
-				      MARKER_FORMAT, &format, error));
-	return vouch__shape_get(&marker_shape, json, marker, error);
-}
+/* vouch__state_load() rejects any other format. */
+struct marker_file {
+	uint32_t format;
+	struct vouch_marker marker;
+};
+static VOUCH_TABLE(file_shape, marker_file,
+	VOUCH_FIELD(marker_file, format, "format", U32),
+	VOUCH_NESTED(marker_file, marker, "", INLINE, marker_shape, 0),
+);
 
 /* A record that is gone or damaged is for the next start to settle: the
  * marker's own incarnation is compared with the running server's in any case.
@@ -68,18 +66,17 @@ vouch__marker_read_of_any_life(const struct vouch_config *config,
 			       struct vouch_marker *marker,
 			       struct vouch_error *error)
 {
-	struct json_object *json = NULL;
-	enum vouch_error_code code;
+	struct marker_file file;
+	enum vouch_error_code code = vouch__state_load(
+		config, VOUCH_FILE_MARKER, &file_shape, &file, error);
 
-	memset(marker, 0, sizeof(*marker));
-	code = vouch__state_read(config, VOUCH_FILE_MARKER, &json, error);
+	*marker = file.marker;
 	if (code == VOUCH_E_NOT_FOUND)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"this node is not recorded as the "
 					"primary");
-	if (code != VOUCH_OK)
+	if (code != VOUCH_OK && code != VOUCH_E_MALFORMED)
 		return code;
-	code = fields_read(json, marker, error);
 	if (code == VOUCH_OK && marker->epoch == 0)
 		code = vouch__error_set(error, VOUCH_E_MALFORMED,
 					"its epoch is zero");
@@ -99,7 +96,6 @@ vouch__marker_read_of_any_life(const struct vouch_config *config,
 					"not to %s",
 					marker->node, config->node);
 	}
-	json_object_put(json);
 	if (code != VOUCH_OK)
 		memset(marker, 0, sizeof(*marker));
 	return code;
@@ -138,16 +134,13 @@ enum vouch_error_code vouch__marker_write(const struct vouch_config *config,
 					  const struct vouch_marker *marker,
 					  struct vouch_error *error)
 {
-	struct vouch_marker now = *marker;
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code =
-		vouch__json_put_u64(json, "format", MARKER_FORMAT);
+	struct marker_file file = { MARKER_FORMAT, *marker };
 
-	if (vouch__short_line(boot_path, now.boot, sizeof(now.boot)) <= 0)
-		now.boot[0] = '\0';
-	if (code == VOUCH_OK)
-		code = vouch__shape_put(&marker_shape, &now, json);
-	return vouch__state_keep(config, VOUCH_FILE_MARKER, json, code, error);
+	if (vouch__short_line(boot_path, file.marker.boot,
+			      sizeof(file.marker.boot)) <= 0)
+		file.marker.boot[0] = '\0';
+	return vouch__state_store(config, VOUCH_FILE_MARKER, &file_shape, &file,
+				  error);
 }
 
 enum vouch_error_code vouch__marker_remove(const struct vouch_config *config,

@@ -103,17 +103,22 @@ static enum vouch_error_code override_withdraw(struct vouch_context *context,
 
 /* --- on record ------------------------------------------------------------ */
 
-/* The journal record has these fields after "step". */
-static const struct vouch_field fields[] = {
-	VOUCH_FIELD_WORD(vouch_word, kind, "word", word),
-	VOUCH_FIELD(vouch_word, node, "node", NAME),
-	VOUCH_FIELD(vouch_word, epoch, "epoch", U64),
-	VOUCH_FIELD(vouch_word, id, "id", NAME),
-	VOUCH_FIELD(vouch_word, operator_name, "operator", NAME),
-	VOUCH_FIELD(vouch_word, uid, "uid", U64),
-	VOUCH_FIELD(vouch_word, reason, "reason", NAME),
+struct step_record {
+	const char *step;
+	struct vouch_word is;
+	const char *request;
 };
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_word, fields);
+static VOUCH_TABLE(shape, step_record,
+	VOUCH_FIELD(step_record, step, "step", TEXT),
+	VOUCH_FIELD_WORD(step_record, is.kind, "word", word),
+	VOUCH_FIELD(step_record, is.node, "node", NAME),
+	VOUCH_FIELD(step_record, is.epoch, "epoch", U64),
+	VOUCH_FIELD(step_record, is.id, "id", NAME),
+	VOUCH_FIELD(step_record, is.operator_name, "operator", NAME),
+	VOUCH_FIELD(step_record, is.uid, "uid", U64),
+	VOUCH_FIELD(step_record, is.reason, "reason", NAME),
+	VOUCH_OPTIONAL(step_record, request, "request", TEXT),
+);
 
 static enum vouch_error_code override_journal(struct vouch_context *context,
 					      const char *step,
@@ -121,15 +126,10 @@ static enum vouch_error_code override_journal(struct vouch_context *context,
 					      const char *request_id,
 					      struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code = vouch__json_put_text(json, "step", step);
+	const struct step_record record = { step, *override, request_id };
 
-	if (code == VOUCH_OK)
-		code = vouch__shape_put(&shape, override, json);
-	if (code == VOUCH_OK && request_id)
-		code = vouch__json_put_text(json, "request", request_id);
-	return vouch__journal_keep(context->journal, VOUCH_RECORD_WORD, json,
-				   code, error);
+	return vouch__journal_store(context->journal, VOUCH_RECORD_WORD, &shape,
+				    &record, error);
 }
 
 /* Journals a failure as well, so that no reader takes the first record for
@@ -272,40 +272,27 @@ void vouch__overrides_clear(struct vouch_context *context,
 
 /* --- this node's file --- */
 
-static enum vouch_error_code list_decode(struct json_object *json,
-					 struct vouch_losses *list,
-					 struct vouch_error *error)
-{
-	struct json_object *items;
-	struct vouch_loss loss;
-
-	if (!json_object_object_get_ex(json, "losses", &items) ||
-	    !json_object_is_type(items, json_type_array))
-		return vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the file of accepted data losses "
-					"contains no list");
-	for (size_t i = 0; i < json_object_array_length(items); i++) {
-		VOUCH_TRY(vouch__shape_get(&vouch__loss_shape,
-					   json_object_array_get_idx(items, i),
-					   &loss, error));
-		VOUCH_TRY(vouch__losses_add(list, &loss, error));
-	}
-	return VOUCH_OK;
-}
+static VOUCH_TABLE(losses_shape, vouch_losses,
+	VOUCH_COUNTED(vouch_losses, items, "losses", ARRAY, count,
+		      .shape = &vouch__loss_shape),
+);
 
 static enum vouch_error_code losses_file_read(const struct vouch_config *config,
 					      struct vouch_losses *list,
 					      struct vouch_error *error)
 {
-	struct json_object *json = NULL;
 	struct vouch_error unread = { 0 };
-	enum vouch_error_code code =
-		vouch__state_read(config, VOUCH_FILE_LOSSES, &json, &unread);
+	enum vouch_error_code code = vouch__state_load(
+		config, VOUCH_FILE_LOSSES, &losses_shape, list, &unread);
+	const uint32_t count = list->count;
 
+	/* Adding each loss again checks it, and sorts the list. */
 	list->count = 0;
-	if (code == VOUCH_OK)
-		code = list_decode(json, list, &unread);
-	json_object_put(json);
+	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
+		const struct vouch_loss loss = list->items[i];
+
+		code = vouch__losses_add(list, &loss, &unread);
+	}
 	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
 	return vouch__error_set(
@@ -313,31 +300,6 @@ static enum vouch_error_code losses_file_read(const struct vouch_config *config,
 		"could not read the accepted data losses: %.300s. Move "
 		"%.200s/losses away; the CIB has the same records",
 		unread.text, config->state_dir);
-}
-
-static enum vouch_error_code
-losses_file_write(const struct vouch_config *config, int directory,
-		  const struct vouch_losses *list, struct vouch_error *error)
-{
-	struct json_object *json = json_object_new_object();
-	struct json_object *items = json_object_new_array();
-	enum vouch_error_code code = vouch__json_put(json, "losses", items);
-
-	for (uint32_t i = 0; code == VOUCH_OK && i < list->count; i++) {
-		struct json_object *item =
-			vouch__shape_json(&vouch__loss_shape, &list->items[i]);
-
-		if (!item || json_object_array_add(items, item) != 0) {
-			json_object_put(item);
-			code = VOUCH_E_MEMORY;
-		}
-	}
-	code = code == VOUCH_OK
-		       ? vouch__state_write_at(config, directory,
-					       VOUCH_FILE_LOSSES, json, error)
-		       : vouch__error_set(error, code, "out of memory");
-	json_object_put(json);
-	return code;
 }
 
 /* Adds them to the file; `all` is what it has then. A file that cannot be read
@@ -358,7 +320,9 @@ static enum vouch_error_code losses_file_add(const struct vouch_config *config,
 	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++)
 		code = vouch__losses_add(all, &more[i], error);
 	if (code == VOUCH_OK && all->count > before)
-		code = losses_file_write(config, directory, all, error);
+		code = vouch__state_store_at(config, directory,
+					     VOUCH_FILE_LOSSES, &losses_shape,
+					     all, error);
 	(void)close(directory);
 	return code;
 }

@@ -241,12 +241,10 @@ enum vouch_error_code vouch__alert_leave(int spool,
 					 const struct vouch_alert *alert,
 					 struct vouch_error *error)
 {
-	VOUCH_OWNED_JSON(json) = vouch__shape_json(&spool_shape, alert);
-	const char *text = NULL;
+	char text[VOUCH_ALERT_FILE_MAX + 1];
 
-	if (json)
-		text = vouch__json_line(json);
-	if (!text || strlen(text) > VOUCH_ALERT_FILE_MAX)
+	if (vouch__shape_write(&spool_shape, alert, text, sizeof(text), NULL) !=
+	    VOUCH_OK)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"an alert is too large");
 	if (vouch__syscalls_lock(spool, VOUCH_ALERT_LOCK_MS) != 0)

@@ -130,17 +130,14 @@ static int one_add(struct json_object *notes, struct json_object *published,
 		   const struct vouch_happening *one, size_t size)
 {
 	struct vouch_happening plain = *one;
-	struct json_object *json;
 	size_t count = json_object_array_length(published);
 	const char *text;
 
 	plain_make(plain.cause);
 	plain_make(plain.asked_by);
-	json = vouch__happening_write(&plain);
-	if (!json || json_object_array_add(published, json) != 0) {
-		json_object_put(json);
+	if (vouch__json_add(published, vouch__happening_write(&plain)) !=
+	    VOUCH_OK)
 		return 0;
-	}
 	text = vouch__json_line(notes);
 	if (text && strlen(text) < size)
 		return 1;
@@ -182,24 +179,17 @@ void vouch__shared_history_put(struct json_object *notes,
 
 static void notes_read(const char *notes, struct vouch_happenings *list)
 {
-	struct json_object *json = NULL, *published;
+	VOUCH_OWNED_JSON(json) = NULL;
+	struct json_object *published =
+		vouch__json_find(notes, EVENTS_KEY, &json);
 	struct vouch_happening happening;
+	uint32_t count = 0;
 
-	if (vouch__json_parse(notes, strlen(notes), &json, NULL) != VOUCH_OK)
-		return;
-	if (json_object_object_get_ex(json, EVENTS_KEY, &published) &&
-	    json_object_is_type(published, json_type_array)) {
-		for (size_t i = 0; i < json_object_array_length(published) &&
-				   i < VOUCH_SHARED_HISTORY_MAX;
-		     i++) {
-			if (vouch__happening_read(
-				    json_object_array_get_idx(published, i), "",
-				    &happening) &&
-			    happening.at[0] != '\0')
-				vouch__happenings_add(list, &happening);
-		}
-	}
-	json_object_put(json);
+	VOUCH_EACH_ELEMENT (event, published)
+		if (count++ < VOUCH_SHARED_HISTORY_MAX &&
+		    vouch__happening_read(event, "", &happening) &&
+		    happening.at[0] != '\0')
+			vouch__happenings_add(list, &happening);
 }
 
 void vouch__shared_history_read(const struct vouch_notes_told *notes,

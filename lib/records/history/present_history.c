@@ -5,7 +5,6 @@
  */
 #include "records/history/present_history.h"
 
-#include "common/json.h"
 #include "common/log_line.h"
 #include "common/os/processes.h"
 #include "records/authority/cluster_records.h"
@@ -53,6 +52,10 @@ static const struct vouch_field progress_fields[] = {
 	CONFIRMED(directory.end_lsn, "end_lsn", WIDE),
 	CONFIRMED(directory.incarnation, "incarnation", NAME),
 	CONFIRMED(before_upgrade, "before_upgrade", U32),
+	VOUCH_NESTED(vouch_new_history_progress, history, "", INLINE,
+		     history_shape, 0),
+	VOUCH_NESTED(vouch_new_history_progress, loss, "loss", OBJECT,
+		     vouch__loss_shape, VOUCH_MAY_LACK),
 };
 static const struct vouch_shape progress_shape =
 	VOUCH_SHAPE(vouch_new_history_progress, progress_fields);
@@ -115,22 +118,11 @@ vouch__new_history_progress_read(const struct vouch_config *config,
 				 struct vouch_new_history_progress *progress,
 				 struct vouch_error *error)
 {
-	struct json_object *json = NULL, *loss;
-	enum vouch_error_code code =
-		vouch__state_read(config, VOUCH_FILE_NEW_HISTORY, &json, error);
+	const enum vouch_error_code code =
+		vouch__state_load(config, VOUCH_FILE_NEW_HISTORY,
+				  &progress_shape, progress, error);
 
-	memset(progress, 0, sizeof(*progress));
-	if (code != VOUCH_OK)
-		return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
-	code = vouch__shape_get(&progress_shape, json, progress, error);
-	if (code == VOUCH_OK)
-		code = vouch__shape_get(&history_shape, json,
-					&progress->history, error);
-	if (code == VOUCH_OK && json_object_object_get_ex(json, "loss", &loss))
-		code = vouch__shape_get(&vouch__loss_shape, loss,
-					&progress->loss, error);
-	json_object_put(json);
-	return code;
+	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
 }
 
 enum vouch_error_code vouch__new_history_progress_write(
@@ -138,18 +130,8 @@ enum vouch_error_code vouch__new_history_progress_write(
 	const struct vouch_new_history_progress *progress,
 	struct vouch_error *error)
 {
-	struct json_object *json = vouch__shape_json(&progress_shape, progress);
-	enum vouch_error_code code =
-		json ? vouch__shape_put(&history_shape, &progress->history,
-					json)
-		     : VOUCH_E_MEMORY;
-
-	if (code == VOUCH_OK && progress->loss.lost[0] != '\0')
-		code = vouch__json_put(
-			json, "loss",
-			vouch__shape_json(&vouch__loss_shape, &progress->loss));
-	return vouch__state_keep(config, VOUCH_FILE_NEW_HISTORY, json, code,
-				 error);
+	return vouch__state_store(config, VOUCH_FILE_NEW_HISTORY,
+				  &progress_shape, progress, error);
 }
 
 enum vouch_new_history_claim vouch__new_history_claim_check(

@@ -12,19 +12,13 @@
 enum { TEXT_SIZE = 1024, FETCH_MS = 10000 };
 
 static const struct vouch_field fields[] = {
-	FIELD(granted, U64),
-	FIELD(incarnation, NAME),
-	FIELD(system_id, WIDE),
-	FIELD(epoch, U64),
-	FIELD(end_lsn, WIDE),
-	FIELD(timeline, U32),
-	FIELD(epoch_timeline, U32),
-	FIELD(parent, U32),
-	FIELD(history_crc, U32),
-	FIELD(switch_lsn, WIDE),
-	FIELD(wal_from, WIDE),
-	FIELD(wal_crc, U32),
-	FIELD(epoch_incarnation, NAME),
+	VOUCH_FORMAT(KEY),	  FIELD(granted, U64),
+	FIELD(incarnation, NAME), FIELD(system_id, WIDE),
+	FIELD(epoch, U64),	  FIELD(end_lsn, WIDE),
+	FIELD(timeline, U32),	  FIELD(epoch_timeline, U32),
+	FIELD(parent, U32),	  FIELD(history_crc, U32),
+	FIELD(switch_lsn, WIDE),  FIELD(wal_from, WIDE),
+	FIELD(wal_crc, U32),	  FIELD(epoch_incarnation, NAME),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_file_report, fields);
 
@@ -146,37 +140,25 @@ vouch__file_report_fetch(const struct vouch_config *config,
 				member->name);
 }
 
-static void decode(struct json_object *json, struct vouch_file_report *report)
-{
-	if (!json || vouch__format_check(json, KEY, NULL) != VOUCH_OK ||
-	    vouch__shape_get(&shape, json, report, VOUCH_IGNORED) != VOUCH_OK)
-		memset(report, 0, sizeof(*report));
-}
-
 void vouch__file_report_read(const struct vouch_config *config,
 			     struct vouch_file_report *report)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
 	char text[TEXT_SIZE];
 
-	memset(report, 0, sizeof(*report));
 	if (vouch__engine_of(config)->text_read(config, VOUCH_PG_REPORT, text,
 						sizeof(text),
-						NULL) == VOUCH_OK &&
-	    vouch__json_parse(text, strlen(text), &json, NULL) == VOUCH_OK)
-		decode(json, report);
+						NULL) != VOUCH_OK ||
+	    vouch__shape_parse(&shape, text, report, NULL) != VOUCH_OK)
+		memset(report, 0, sizeof(*report));
 }
 
 void vouch__file_report_find(const struct vouch_notes_told *attributes,
 			     const char *node, struct vouch_file_report *report)
 {
 	memset(report, 0, sizeof(*report));
-	VOUCH_EACH (one, attributes->by, attributes->count) {
-		VOUCH_OWNED_JSON(json) = NULL;
-
+	VOUCH_EACH (one, attributes->by, attributes->count)
 		if (strcmp(one->node, node) == 0 && strstr(one->text, KEY))
-			decode(vouch__json_find(one->text, KEY, &json), report);
-	}
+			(void)vouch__shape_find(&shape, one->text, KEY, report);
 }
 
 enum vouch_error_code

@@ -11,6 +11,10 @@ static const struct vouch_field fields[] = {
 			VOUCH_MAY_LACK),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(vouch_grant_id, fields);
+static VOUCH_TABLE(list_shape, vouch_grant_ids,
+	VOUCH_COUNTED(vouch_grant_ids, ids, "grants", ARRAY, count,
+		      .shape = &shape),
+);
 
 void vouch__grant_identify(const struct vouch_cluster_grant *grant,
 			   struct vouch_grant_id *id)
@@ -39,21 +43,9 @@ vouch__journal_report_write(const struct vouch_grant_ids *report,
 			    char text[VOUCH_NOTES_SIZE],
 			    struct vouch_error *error)
 {
-	VOUCH_OWNED_JSON(json) = json_object_new_object();
-	struct json_object *grants = json_object_new_array();
-	const char *line;
+	VOUCH_OWNED_JSON(json) = vouch__shape_json(&list_shape, report);
+	const char *line = json ? vouch__json_line_unescaped(json) : NULL;
 
-	if (vouch__json_put(json, "grants", grants) != VOUCH_OK)
-		return VOUCH_NO_MEMORY(error);
-	VOUCH_EACH (id, report->ids, report->count) {
-		struct json_object *grant = vouch__shape_json(&shape, id);
-
-		if (!grant || json_object_array_add(grants, grant) != 0) {
-			json_object_put(grant);
-			return VOUCH_NO_MEMORY(error);
-		}
-	}
-	line = vouch__json_line_unescaped(json);
 	return line ? vouch__build(text, VOUCH_NOTES_SIZE, error, "%s", line)
 		    : VOUCH_NO_MEMORY(error);
 }
@@ -61,17 +53,6 @@ vouch__journal_report_write(const struct vouch_grant_ids *report,
 void vouch__journal_report_read(const char *text,
 				struct vouch_grant_ids *report)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
-	struct json_object *grants = vouch__json_find(text, "grants", &json);
-	const size_t count = vouch__json_length(grants);
-
-	memset(report, 0, sizeof(*report));
-	if (count > VOUCH_GRANTS_MAX)
-		return;
-	for (size_t i = 0; i < count; i++)
-		if (vouch__shape_get(&shape,
-				     json_object_array_get_idx(grants, i),
-				     &report->ids[i], NULL) != VOUCH_OK)
-			return;
-	report->count = (uint32_t)count;
+	/* After an error the list is empty. */
+	(void)!vouch__shape_parse(&list_shape, text, report, NULL);
 }

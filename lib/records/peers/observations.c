@@ -26,56 +26,32 @@ static const struct vouch_field sighting_fields[] = {
 	VOUCH_FIELD(vouch_sighting, timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_sighting, at_ms, "at", U64),
 	VOUCH_FIELD(vouch_sighting, lsn, "lsn", WIDE),
-	VOUCH_FIELD(vouch_sighting, clock.asked_ms, "asked", U64),
-	VOUCH_FIELD(vouch_sighting, clock.answered_ms, "answered", U64),
-	VOUCH_FIELD(vouch_sighting, clock.shown_ms, "shown", U64),
-	VOUCH_FIELD(vouch_sighting, clock.origin_ms, "origin", U64),
+	VOUCH_NESTED(vouch_sighting, clock, "", INLINE, clock_shape, 0),
 };
 static const struct vouch_shape sighting_shape =
 	VOUCH_SHAPE(vouch_sighting, sighting_fields);
+
+/* An invalid part stays zero, which means unknown. */
+#define PART(f, kind, of)                                                      \
+	VOUCH_NESTED(vouch_sightings, f, #f, kind, of, VOUCH_MAY_FAIL)
+static VOUCH_TABLE(sightings_shape, vouch_sightings,
+	PART(clocks, MAP, clock_shape),
+	PART(last, OBJECT, sighting_shape),
+	PART(reached, OBJECT, sighting_shape),
+	PART(ended, OBJECT, sighting_shape),
+);
 
 uint64_t vouch__clock_origin_ms(void)
 {
 	return (uint64_t)vouch__clock_ms() - vouch__clock_steady_ms();
 }
 
-static void part_get(struct json_object *json, const char *key,
-		     const struct vouch_shape *of, void *record)
-{
-	struct json_object *part;
-
-	if (json_object_object_get_ex(json, key, &part))
-		/* An invalid part stays zero, which means unknown. */
-		(void)!vouch__shape_get(of, part, record, NULL);
-}
-
 void vouch__sightings_read(const struct vouch_config *config,
 			   struct vouch_sightings *sightings)
 {
-	struct json_object *json = NULL, *clocks = NULL;
-
-	memset(sightings, 0, sizeof(*sightings));
-	if (vouch__state_read(config, VOUCH_FILE_SIGHTINGS, &json,
-			      VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	part_get(json, "last", &sighting_shape, &sightings->last);
-	part_get(json, "reached", &sighting_shape, &sightings->reached);
-	part_get(json, "ended", &sighting_shape, &sightings->ended);
-	(void)json_object_object_get_ex(json, "clocks", &clocks);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		part_get(clocks, config->members[i].name, &clock_shape,
-			 &sightings->clocks[i]);
-	json_object_put(json);
-}
-
-static enum vouch_error_code part_put(struct json_object *json, const char *key,
-				      const struct vouch_shape *of,
-				      const void *record,
-				      enum vouch_error_code code)
-{
-	return code == VOUCH_OK ? vouch__json_put(json, key,
-						  vouch__shape_json(of, record))
-				: code;
+	/* An unreadable file leaves every part unknown. */
+	(void)!vouch__state_load(config, VOUCH_FILE_SIGHTINGS, &sightings_shape,
+				 sightings, VOUCH_IGNORED);
 }
 
 enum vouch_error_code
@@ -83,20 +59,8 @@ vouch__sightings_write(const struct vouch_config *config,
 		       const struct vouch_sightings *sightings,
 		       struct vouch_error *error)
 {
-	struct json_object *json = json_object_new_object();
-	struct json_object *clocks = json_object_new_object();
-	enum vouch_error_code code = vouch__json_put(json, "clocks", clocks);
-
-	code = part_put(json, "last", &sighting_shape, &sightings->last, code);
-	code = part_put(json, "reached", &sighting_shape, &sightings->reached,
-			code);
-	code = part_put(json, "ended", &sighting_shape, &sightings->ended,
-			code);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		code = part_put(clocks, config->members[i].name, &clock_shape,
-				&sightings->clocks[i], code);
-	return vouch__state_keep(config, VOUCH_FILE_SIGHTINGS, json, code,
-				 error);
+	return vouch__state_store(config, VOUCH_FILE_SIGHTINGS,
+				  &sightings_shape, sightings, error);
 }
 
 /* --- collation versions --------------------------------------------------- */
@@ -109,45 +73,48 @@ static const struct vouch_field collation_fields[] = {
 static const struct vouch_shape collation_shape =
 	VOUCH_SHAPE(vouch_text_order, collation_fields);
 
-static int order_decode(struct json_object *json, const char *member,
-			struct vouch_text_order *order)
-{
-	struct json_object *nodes, *of;
-
-	return vouch__format_check(json, "the record of collation versions",
-				   NULL) == VOUCH_OK &&
-	       json_object_object_get_ex(json, "nodes", &nodes) &&
-	       json_object_object_get_ex(nodes, member, &of) &&
-	       vouch__shape_get(&collation_shape, of, order, NULL) == VOUCH_OK;
-}
-
 int vouch__text_order_noted(const struct vouch_config *config,
 			    const char *member, struct vouch_text_order *order)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 
-	memset(order, 0, sizeof(*order));
-	return vouch__state_read(config, VOUCH_FILE_TEXT_ORDER, &json,
-				 VOUCH_IGNORED) == VOUCH_OK &&
-	       order_decode(json, member, order);
+	/* An unreadable file has no member. */
+	(void)!vouch__state_read(config, VOUCH_FILE_TEXT_ORDER, &json,
+				 VOUCH_IGNORED);
+	return vouch__shape_get(
+		       &collation_shape,
+		       json_object_object_get(
+			       json_object_object_get(json, "nodes"), member),
+		       order, NULL) == VOUCH_OK;
 }
 
-static struct json_object *nodes_of(struct json_object **json)
+/* The rest of the file stays, which includes the former members. */
+static enum vouch_error_code order_store(const struct vouch_config *config,
+					 int directory, const char *member,
+					 const struct vouch_text_order *order,
+					 struct vouch_error *error)
 {
-	struct json_object *nodes = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
+	const enum vouch_error_code code = vouch__state_read_at(
+		config, directory, VOUCH_FILE_TEXT_ORDER, &json, error);
+	struct json_object *nodes = json_object_object_get(json, "nodes");
 
-	if (*json &&
-	    vouch__format_check(*json, "the record of collation versions",
-				NULL) == VOUCH_OK &&
-	    json_object_object_get_ex(*json, "nodes", &nodes) &&
-	    json_object_is_type(nodes, json_type_object))
-		return nodes;
-	json_object_put(*json);
-	*json = json_object_new_object();
-	nodes = json_object_new_object();
-	if (vouch__json_put(*json, "nodes", nodes) != VOUCH_OK)
-		return NULL;
-	return nodes;
+	/* Only standby/damaged_records.c replaces an unreadable file. */
+	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
+		return code;
+	if (!json_object_is_type(nodes, json_type_object)) {
+		json_object_put(json);
+		json = json_object_new_object();
+		nodes = json_object_new_object();
+		if (vouch__json_put(json, "nodes", nodes) != VOUCH_OK)
+			return VOUCH_NO_MEMORY(error);
+	}
+	if (vouch__json_put(nodes, member,
+			    vouch__shape_json(&collation_shape, order)) !=
+	    VOUCH_OK)
+		return VOUCH_NO_MEMORY(error);
+	return vouch__state_write_at(config, directory, VOUCH_FILE_TEXT_ORDER,
+				     json, error);
 }
 
 enum vouch_error_code
@@ -155,7 +122,6 @@ vouch__text_order_note(const struct vouch_config *config, const char *member,
 		       const struct vouch_text_order *order,
 		       struct vouch_error *error)
 {
-	struct json_object *json = NULL, *nodes;
 	struct vouch_text_order known;
 	enum vouch_error_code code;
 	int directory;
@@ -165,22 +131,7 @@ vouch__text_order_note(const struct vouch_config *config, const char *member,
 	    strcmp(known.icu, order->icu) == 0 && known.run == order->run)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = vouch__state_read_at(config, directory, VOUCH_FILE_TEXT_ORDER,
-				    &json, error);
-	/* Only standby/damaged_records.c replaces an unreadable file. */
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND) {
-		(void)close(directory);
-		return code;
-	}
-	nodes = nodes_of(&json);
-	if (!nodes || vouch__json_put(nodes, member,
-				      vouch__shape_json(&collation_shape,
-							order)) != VOUCH_OK)
-		code = VOUCH_NO_MEMORY(error);
-	else
-		code = vouch__state_write_at(
-			config, directory, VOUCH_FILE_TEXT_ORDER, json, error);
-	json_object_put(json);
+	code = order_store(config, directory, member, order, error);
 	(void)close(directory);
 	return code;
 }
@@ -204,6 +155,11 @@ static int is_gone(struct json_object *writer)
 	return text_of(writer, "before")[0] != '\0';
 }
 
+static VOUCH_TABLE(writers_shape, vouch_writers,
+	VOUCH_FIELD(vouch_writers, complete_at, "complete_at", NAME),
+	VOUCH_FIELD(vouch_writers, known, "writers", JSON),
+);
+
 static void record_load(const struct vouch_config *config,
 			struct vouch_writers *writers)
 {
@@ -217,21 +173,6 @@ static void record_load(const struct vouch_config *config,
 				 : json_object_new_object();
 	VOUCH_PRINT(writers->complete_at, "%s", text_of(record, "complete_at"));
 	json_object_put(record);
-}
-
-static void record_store(const struct vouch_config *config,
-			 const struct vouch_writers *writers)
-{
-	struct json_object *record = json_object_new_object();
-
-	if (!record)
-		return;
-	field_text(record, "complete_at", writers->complete_at);
-	field_json(record, "writers", json_object_get(writers->known));
-	/* The next check finds the same changes, and tries again. */
-	if (vouch__state_keep(config, VOUCH_FILE_WRITERS, record, VOUCH_OK,
-			      VOUCH_IGNORED) != VOUCH_OK)
-		return;
 }
 
 /* Returns the number of new writers. One that returns keeps its first time. */
@@ -310,7 +251,10 @@ void vouch__writers_check(const struct vouch_config *config,
 	}
 	if (changes > 0 || (storing == VOUCH_WRITERS_STORE_ALWAYS &&
 			    writers->error.code == VOUCH_OK))
-		record_store(config, writers);
+		/* The next check finds the same changes, and tries again. */
+		(void)!vouch__state_store(config, VOUCH_FILE_WRITERS,
+					  &writers_shape, writers,
+					  VOUCH_IGNORED);
 }
 
 void vouch__writers_release(struct vouch_writers *writers)

@@ -23,96 +23,79 @@ static int is_self(const struct vouch_config *config, uint32_t member)
 
 /* --- the file ------------------------------------------------------------- */
 
+struct positions {
+	struct vouch_noted noted[VOUCH_NODES_MAX];
+	/* The positions of replaced incarnations. They are optional. */
+	struct vouch_noted former[VOUCH_NODES_MAX];
+};
+
 /* An earlier release does not write "before". */
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(note_shape, vouch_noted,
+	VOUCH_FIELD(vouch_noted, condition, "", PRESENT),
 	VOUCH_FIELD(vouch_noted, incarnation, "incarnation", NAME),
-	VOUCH_FIELD_MAY(vouch_noted, before, "before", NAME, VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_noted, before, "before", NAME),
 	VOUCH_FIELD(vouch_noted, timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_noted, lsn, "lsn", WIDE),
+);
+
+static const struct vouch_field fields[] = {
+	VOUCH_FORMAT("the record of the members' WAL positions"),
+	VOUCH_NESTED(positions, noted, "nodes", MAP, note_shape, VOUCH_MAY_SKIP),
+	VOUCH_NESTED(positions, former, "former", MAP, note_shape,
+		     VOUCH_MAY_SKIP | VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 };
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_noted, fields);
+static const struct vouch_shape shape = VOUCH_SHAPE(positions, fields);
+static const struct vouch_shape former_shape = { 1, &fields[2], 0 };
 
 /* An entry that is all empty stands for a position that was lost by damage. An
  * earlier release then takes every entry as unreadable, which vetoes too. */
 static const struct vouch_noted damaged = { .condition = VOUCH_MALFORMED };
 
-static enum vouch_error_code note_decode(struct json_object *json,
-					 struct vouch_noted *note,
-					 struct vouch_error *error)
+/* Returns false for an entry that is only partly empty. */
+static int note_check(struct vouch_noted *note)
 {
-	enum vouch_error_code code = vouch__shape_get(&shape, json, note, error);
+	const int empty = (note->incarnation[0] == '\0') +
+			  (note->timeline == 0) + (note->lsn == 0);
 
-	if (code == VOUCH_OK && note->incarnation[0] == '\0' &&
-	    note->timeline == 0 && note->lsn == 0) {
+	if (note->condition == VOUCH_PRESENT && empty == 3)
 		*note = damaged;
-		return VOUCH_OK;
-	}
-	if (code == VOUCH_OK && (note->incarnation[0] == '\0' ||
-				 note->timeline == 0 || note->lsn == 0))
-		code = vouch__error_set(error, VOUCH_E_CORRUPT,
-					"a recorded WAL position of a member "
-					"is empty");
-	note->condition = VOUCH_PRESENT;
-	return code;
+	return empty == 0 || empty == 3;
 }
 
-/* One object, with a note under each member's name but `but`; other names are those
- * of former members. */
+/* Reads the entry of each member except `but`. `code` is the result of reading
+ * `json`. After any error, nobody knows what the entries said. */
 static enum vouch_error_code notes_decode(const struct vouch_config *config,
-					  const char *but,
-					  struct json_object *json,
-					  struct vouch_noted *noted,
+					  const char *but, struct json_object *json,
+					  enum vouch_error_code code,
+					  struct positions *all,
 					  struct vouch_error *error)
 {
-	struct json_object *nodes, *note;
-
-	VOUCH_TRY(vouch__format_check(json,
-				      "the record of the members' WAL "
-				      "positions",
-				      error));
-	if (!json_object_object_get_ex(json, "nodes", &nodes) ||
-	    !json_object_is_type(nodes, json_type_object))
-		return vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the record of the members' WAL "
-					"positions lists no nodes");
+	memset(all, 0, sizeof(*all));
+	if (code == VOUCH_OK)
+		code = vouch__codec_get(VOUCH_CODEC_OF(config), &shape, json, all, error);
+	if (code != VOUCH_OK)
+		/* The former positions still object, and their row cannot fail. */
+		(void)!vouch__codec_get(VOUCH_CODEC_OF(config), &former_shape, json,
+					all, NULL);
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (!is_named(config, i, but) &&
-		    json_object_object_get_ex(nodes, config->members[i].name,
-					      &note))
-			VOUCH_TRY(note_decode(note, &noted[i], error));
+		if (!note_check(&all->former[i]))
+			all->former[i] = (struct vouch_noted){ 0 };
+		if (is_named(config, i, but))
+			all->noted[i] = (struct vouch_noted){ 0 };
+		if (code == VOUCH_OK && !note_check(&all->noted[i]))
+			code = vouch__error_set(error, VOUCH_E_CORRUPT,
+						"a recorded WAL position of a member "
+						"is empty");
 	}
-	return VOUCH_OK;
-}
-
-/* "former" has the positions of replaced incarnations. It is optional. */
-static void former_decode(const struct vouch_config *config,
-			  struct json_object *json, struct vouch_noted *former)
-{
-	struct json_object *nodes = json_object_object_get(json, "former");
-	struct json_object *note;
-
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (!json_object_object_get_ex(nodes, config->members[i].name, &note) ||
-		    note_decode(note, &former[i], VOUCH_IGNORED) != VOUCH_OK)
-			former[i] = (struct vouch_noted){ 0 };
-}
-
-/* Nobody knows what they said. */
-static void all_malformed(const struct vouch_config *config, const char *but,
-			  struct vouch_noted *noted)
-{
-	memset(noted, 0, config->member_count * sizeof(*noted));
-	for (uint32_t i = 0; i < config->member_count; i++) {
+	for (uint32_t i = 0; code != VOUCH_OK && i < config->member_count; i++)
 		if (!is_named(config, i, but))
-			noted[i].condition = VOUCH_MALFORMED;
-	}
+			all->noted[i] = damaged;
+	return code;
 }
 
 /* Without a `directory`, which is then -1, the state directory is opened. */
 static enum vouch_error_code notes_read_at(const struct vouch_config *config,
-					   int directory,
-					   struct vouch_noted *noted,
-					   struct vouch_noted *former,
+					   int directory, struct positions *all,
 					   struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
@@ -120,15 +103,20 @@ static enum vouch_error_code notes_read_at(const struct vouch_config *config,
 		? vouch__state_read(config, VOUCH_FILE_NOTED, &json, error)
 		: vouch__state_read_at(config, directory, VOUCH_FILE_NOTED, &json, error);
 
-	memset(noted, 0, config->member_count * sizeof(*noted));
-	former_decode(config, json, former);
-	if (code == VOUCH_E_NOT_FOUND)
-		return VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = notes_decode(config, config->node, json, noted, error);
-	if (code != VOUCH_OK)
-		all_malformed(config, config->node, noted);
-	return code;
+	if (code != VOUCH_E_NOT_FOUND)
+		return notes_decode(config, config->node, json, code, all, error);
+	memset(all, 0, sizeof(*all));
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code notes_parse(const struct vouch_config *config,
+					 const char *text, struct positions *all,
+					 struct vouch_error *error)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+	enum vouch_error_code code = vouch__json_parse(text, strlen(text), &json, error);
+
+	return notes_decode(config, "", json, code, all, error);
 }
 
 static int is_any_noted(const struct vouch_config *config,
@@ -138,52 +126,6 @@ static int is_any_noted(const struct vouch_config *config,
 		if (note->condition != VOUCH_ABSENT)
 			return 1;
 	return 0;
-}
-
-static enum vouch_error_code notes_put(const struct vouch_config *config,
-				       const struct vouch_noted *noted,
-				       const char *key, struct json_object *json)
-{
-	struct json_object *nodes = json_object_new_object();
-	enum vouch_error_code code = nodes ? VOUCH_OK : VOUCH_E_MEMORY;
-
-	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
-	     i++) {
-		if (noted[i].condition != VOUCH_ABSENT)
-			code = vouch__json_put(
-				nodes, config->members[i].name,
-				vouch__shape_json(&shape, &noted[i]));
-	}
-	return vouch__json_put_whole(json, key, nodes, code);
-}
-
-static enum vouch_error_code notes_encode(const struct vouch_config *config,
-					  const struct vouch_noted *noted,
-					  const struct vouch_noted *former,
-					  struct json_object **json,
-					  struct vouch_error *error)
-{
-	*json = json_object_new_object();
-	if (notes_put(config, noted, "nodes", *json) == VOUCH_OK &&
-	    (!is_any_noted(config, former) ||
-	     notes_put(config, former, "former", *json) == VOUCH_OK))
-		return VOUCH_OK;
-	json_object_put(*json);
-	*json = NULL;
-	return VOUCH_NO_MEMORY(error);
-}
-
-static enum vouch_error_code notes_write(const struct vouch_config *config,
-					 int directory,
-					 const struct vouch_noted *noted,
-					 const struct vouch_noted *former,
-					 struct vouch_error *error)
-{
-	VOUCH_OWNED_JSON(json) = NULL;
-
-	VOUCH_TRY(notes_encode(config, noted, former, &json, error));
-	return vouch__state_write_at(config, directory, VOUCH_FILE_NOTED, json,
-				     error);
 }
 
 /* --- what it says --------------------------------------------------------- */
@@ -316,16 +258,17 @@ vouch__peer_positions_rebuild(const struct vouch_config *config,
 			      const struct vouch_probe *primary,
 			      struct vouch_error *error)
 {
-	struct vouch_noted noted[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
+	struct positions all;
 	enum vouch_error_code code;
 	int directory;
 
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = notes_read_at(config, directory, noted, former, error);
+	code = notes_read_at(config, directory, &all, error);
 	if ((code == VOUCH_OK || primary) &&
-	    (notes_change(config, probes, primary, noted, former) ||
+	    (notes_change(config, probes, primary, all.noted, all.former) ||
 	     code != VOUCH_OK))
-		code = notes_write(config, directory, noted, former, error);
+		code = vouch__state_store_at(config, directory, VOUCH_FILE_NOTED,
+					     &shape, &all, error);
 	else if (code == VOUCH_OK)
 		/* Where there is no file yet, the next one looks again. */
 		(void)utimensat(directory,
@@ -351,9 +294,11 @@ enum vouch_error_code vouch__peer_positions_read(const struct vouch_config *conf
 					struct vouch_noted *noted,
 					struct vouch_error *error)
 {
-	struct vouch_noted former[VOUCH_NODES_MAX];
+	struct positions all;
+	const enum vouch_error_code code = notes_read_at(config, -1, &all, error);
 
-	return notes_read_at(config, -1, noted, former, error);
+	memcpy(noted, all.noted, config->member_count * sizeof(*noted));
+	return code;
 }
 
 int vouch__peer_positions_are_damaged(const struct vouch_config *config)
@@ -409,31 +354,25 @@ enum vouch_error_code vouch__peer_positions_text(const struct vouch_config *conf
 					char *text, size_t size,
 					struct vouch_error *error)
 {
-	struct vouch_noted noted[VOUCH_NODES_MAX], former[VOUCH_NODES_MAX];
-	struct json_object *json = NULL;
-	enum vouch_error_code code;
+	struct positions all;
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
 	const char *made;
 
 	text[0] = '\0';
 	/* After an error, the text shows that each position is unknown. */
-	(void)!notes_read_at(config, -1, noted, former, VOUCH_IGNORED);
-	own_add(config, noted, former);
-	if (!is_any_noted(config, noted))
+	(void)!notes_read_at(config, -1, &all, VOUCH_IGNORED);
+	own_add(config, all.noted, all.former);
+	if (!is_any_noted(config, all.noted))
 		return VOUCH_OK;
-	code = notes_encode(config, noted, former, &json, error);
-	if (code != VOUCH_OK)
-		return code;
-	made = vouch__json_line(json);
-	if (!made)
-		code = VOUCH_NO_MEMORY(error);
-	else if (strlen(made) >= size)
-		code = vouch__error_set(error, VOUCH_E_LIMIT,
+	if (vouch__codec_put(VOUCH_CODEC_OF(config), &shape, &all, json) != VOUCH_OK ||
+	    !(made = vouch__json_line(json)))
+		return VOUCH_NO_MEMORY(error);
+	if (strlen(made) >= size)
+		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the record of the members' WAL "
 					"positions is too long");
-	else
-		(void)memcpy(text, made, strlen(made) + 1);
-	json_object_put(json);
-	return code;
+	memcpy(text, made, strlen(made) + 1);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__peer_positions_told(const struct vouch_config *config,
@@ -441,35 +380,27 @@ enum vouch_error_code vouch__peer_positions_told(const struct vouch_config *conf
 					struct vouch_noted *noted,
 					struct vouch_error *error)
 {
-	struct json_object *json = NULL;
-	enum vouch_error_code code =
-		vouch__json_parse(text, strlen(text), &json, error);
+	struct positions all;
+	const enum vouch_error_code code = notes_parse(config, text, &all, error);
 
-	memset(noted, 0, config->member_count * sizeof(*noted));
-	if (code == VOUCH_OK)
-		code = notes_decode(config, "", json, noted, error);
-	json_object_put(json);
-	if (code != VOUCH_OK)
-		all_malformed(config, "", noted);
+	memcpy(noted, all.noted, config->member_count * sizeof(*noted));
 	return code;
 }
 
 struct vouch_noted vouch__former_position(const struct vouch_config *config,
 			const char *text, uint32_t member, const char *incarnation)
 {
-	struct vouch_noted noted[VOUCH_NODES_MAX] = { 0 }, former[VOUCH_NODES_MAX];
-	VOUCH_OWNED_JSON(json) = NULL;
+	struct positions all;
+	const struct vouch_noted *note = &all.noted[member];
 
-	if (vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK ||
-	    notes_decode(config, "", json, noted, VOUCH_IGNORED) != VOUCH_OK)
+	if (notes_parse(config, text, &all, VOUCH_IGNORED) != VOUCH_OK)
 		return (struct vouch_noted){ 0 };
-	former_decode(config, json, former);
-	if (VOUCH_IS_DAMAGED(noted[member]))
+	if (VOUCH_IS_DAMAGED(*note))
 		return damaged;
-	if (strcmp(noted[member].incarnation, incarnation) != 0 &&
-	    vouch__position_exceeds(&noted[member], &former[member]))
-		return noted[member];
-	return former[member];
+	if (strcmp(note->incarnation, incarnation) != 0 &&
+	    vouch__position_exceeds(note, &all.former[member]))
+		return *note;
+	return all.former[member];
 }
 
 void vouch__peer_positions_merge(struct vouch_noted *into, const struct vouch_noted *from,

@@ -4,12 +4,8 @@
 #include "storage/state_file.h"
 
 static const struct vouch_field fields[] = {
-	{ .name = "removed",
-	  .type = VOUCH_FIELD_NAMES,
-	  .offset = offsetof(struct vouch_removed, names),
-	  .count_offset = offsetof(struct vouch_removed, count),
-	  .max = VOUCH_NODES_MAX,
-	  .may = VOUCH_MAY_LACK },
+	VOUCH_COUNTED(vouch_removed, names, "removed", NAMES, count,
+		      .may = VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(vouch_removed, last, "last_removed", NAME,
 			VOUCH_MAY_LACK),
 };

@@ -13,6 +13,7 @@
 /* --- a stopped standby ---------------------------------------------------- */
 
 static const struct vouch_field stopped_fields[] = {
+	VOUCH_FORMAT("the final WAL position of a stopped standby"),
 	VOUCH_FIELD(vouch_stop_record, end.incarnation, "incarnation", NAME),
 	VOUCH_FIELD(vouch_stop_record, end.epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_stop_record, end.timeline, "timeline", U32),
@@ -25,24 +26,18 @@ static const struct vouch_field stopped_fields[] = {
 static const struct vouch_shape stopped_shape =
 	VOUCH_SHAPE(vouch_stop_record, stopped_fields);
 
-static void stopped_decode(struct json_object *json,
-			   struct vouch_stop_record *record)
+/* Sets the record's condition from the result of reading it. */
+static void stopped_check(enum vouch_error_code code,
+			  struct vouch_stop_record *record)
 {
 	struct vouch_stopped *stopped = &record->end;
 
-	if (vouch__format_check(json,
-				"the final WAL position of a stopped "
-				"standby",
-				VOUCH_IGNORED) == VOUCH_OK &&
-	    vouch__shape_get(&stopped_shape, json, record, VOUCH_IGNORED) ==
-		    VOUCH_OK &&
-	    stopped->incarnation[0] != '\0' && stopped->epoch != 0 &&
-	    stopped->timeline != 0 && stopped->end_lsn != 0) {
+	if (stopped->incarnation[0] != '\0' && stopped->epoch != 0 &&
+	    stopped->timeline != 0 && stopped->end_lsn != 0)
 		stopped->condition = VOUCH_PRESENT;
-		return;
-	}
-	memset(record, 0, sizeof(*record));
-	stopped->condition = VOUCH_MALFORMED;
+	else if (code != VOUCH_E_NOT_FOUND)
+		*record = (struct vouch_stop_record){ .end.condition =
+							      VOUCH_MALFORMED };
 }
 
 enum vouch_error_code
@@ -57,15 +52,9 @@ vouch__stopped_write(const struct vouch_config *config,
 void vouch__stopped_read(const struct vouch_config *config,
 			 struct vouch_stop_record *record)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code = vouch__state_read(
-		config, VOUCH_FILE_STOPPED, &json, VOUCH_IGNORED);
-
-	memset(record, 0, sizeof(*record));
-	if (code == VOUCH_OK)
-		stopped_decode(json, record);
-	else if (code != VOUCH_E_NOT_FOUND)
-		record->end.condition = VOUCH_MALFORMED;
+	stopped_check(vouch__state_load(config, VOUCH_FILE_STOPPED,
+					&stopped_shape, record, VOUCH_IGNORED),
+		      record);
 }
 
 enum vouch_error_code vouch__stopped_remove(const struct vouch_config *config,
@@ -84,13 +73,9 @@ enum vouch_error_code vouch__stopped_put(struct json_object *notes,
 void vouch__stop_record_parse(const char *text,
 			      struct vouch_stop_record *record)
 {
-	struct json_object *notes,
-		*json = vouch__json_find(text, "stopped", &notes);
-
-	memset(record, 0, sizeof(*record));
-	if (json)
-		stopped_decode(json, record);
-	json_object_put(notes);
+	stopped_check(
+		vouch__shape_find(&stopped_shape, text, "stopped", record),
+		record);
 }
 
 void vouch__stopped_told(const char *text, struct vouch_stopped *stopped)
@@ -104,6 +89,7 @@ void vouch__stopped_told(const char *text, struct vouch_stopped *stopped)
 /* --- a server that could not be started ----------------------------------- */
 
 static const struct vouch_field down_fields[] = {
+	VOUCH_FORMAT("the reason why a server is down"),
 	VOUCH_FIELD(vouch_down, why, "why", NAME),
 	VOUCH_FIELD(vouch_down, mend, "mend", NAME),
 	VOUCH_FIELD(vouch_down, lack.place, "place", NAME),
@@ -112,8 +98,8 @@ static const struct vouch_field down_fields[] = {
 };
 static const struct vouch_shape down_shape =
 	VOUCH_SHAPE(vouch_down, down_fields);
-/* The first two fields are published. */
-static const struct vouch_shape down_published = { 2, down_fields,
+/* The first three rows are published. */
+static const struct vouch_shape down_published = { 3, down_fields,
 						   sizeof(struct vouch_down) };
 
 int vouch__down_gives_way(const struct vouch_down *down)
@@ -156,18 +142,10 @@ enum vouch_error_code vouch__down_put(struct json_object *notes,
 
 void vouch__down_parse(const char *text, struct vouch_down *down)
 {
-	struct json_object *notes,
-		*json = vouch__json_find(text, "down", &notes);
-
-	memset(down, 0, sizeof(*down));
-	if (json &&
-	    vouch__format_check(json, "the reason why a server is down",
-				VOUCH_IGNORED) == VOUCH_OK &&
-	    vouch__shape_get(&down_published, json, down, VOUCH_IGNORED) ==
+	if (vouch__shape_find(&down_published, text, "down", down) ==
 		    VOUCH_OK &&
 	    down->why[0] != '\0')
 		down->condition = VOUCH_PRESENT;
-	json_object_put(notes);
 }
 
 /* --- a crash loop --------------------------------------------------------- */
@@ -222,9 +200,9 @@ int vouch__crashes_by_client(const struct vouch_crashes *crashes,
 void vouch__crashes_read(const struct vouch_config *config,
 			 struct vouch_crashes *crashes)
 {
-	if (vouch__state_load(config, VOUCH_FILE_CRASHES, &crashes_shape,
-			      crashes, VOUCH_IGNORED) != VOUCH_OK)
-		memset(crashes, 0, sizeof(*crashes));
+	/* An unreadable entry counts no crash. */
+	(void)!vouch__state_load(config, VOUCH_FILE_CRASHES, &crashes_shape,
+				 crashes, VOUCH_IGNORED);
 }
 
 enum vouch_error_code vouch__crashes_write(const struct vouch_config *config,
@@ -239,24 +217,16 @@ void vouch__crashes_put(const struct vouch_config *config,
 			struct json_object *notes)
 {
 	struct vouch_crashes crashes;
-	struct json_object *json;
 
 	vouch__crashes_read(config, &crashes);
-	if (!vouch__crashes_loop(&crashes, (uint64_t)time(NULL)))
-		return;
-	json = vouch__shape_json(&crashes_published, &crashes);
-	if (json && json_object_object_add(notes, "crashes", json) != 0)
-		json_object_put(json);
+	if (vouch__crashes_loop(&crashes, (uint64_t)time(NULL)))
+		/* Without memory, only a report lacks the crashes. */
+		(void)!vouch__json_put(
+			notes, "crashes",
+			vouch__shape_json(&crashes_published, &crashes));
 }
 
 void vouch__crashes_parse(const char *notes, struct vouch_crashes *crashes)
 {
-	struct json_object *all,
-		*json = vouch__json_find(notes, "crashes", &all);
-
-	memset(crashes, 0, sizeof(*crashes));
-	if (json && vouch__shape_get(&crashes_published, json, crashes,
-				     VOUCH_IGNORED) != VOUCH_OK)
-		memset(crashes, 0, sizeof(*crashes));
-	json_object_put(all);
+	(void)vouch__shape_find(&crashes_published, notes, "crashes", crashes);
 }

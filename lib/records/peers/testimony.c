@@ -34,18 +34,10 @@ static const struct vouch_field seen_fields[] = {
 	VOUCH_FIELD_MAY(seen, life, "life", NAME, VOUCH_MAY_LACK),
 	VOUCH_FIELD_MAY(seen, lists_releases, "lists_releases", FLAG,
 			VOUCH_MAY_LACK),
-	{ .name = "earlier",
-	  .type = VOUCH_FIELD_NAMES,
-	  .offset = offsetof(struct seen, earlier),
-	  .count_offset = offsetof(struct seen, earlier_count),
-	  .max = VOUCH_NODES_MAX,
-	  .may = VOUCH_MAY_LACK },
-	{ .name = "amending",
-	  .type = VOUCH_FIELD_NAMES,
-	  .offset = offsetof(struct seen, amending),
-	  .count_offset = offsetof(struct seen, amending_count),
-	  .max = VOUCH_NODES_MAX,
-	  .may = VOUCH_MAY_LACK },
+	VOUCH_COUNTED(seen, earlier, "earlier", NAMES, earlier_count,
+		      .may = VOUCH_MAY_LACK),
+	VOUCH_COUNTED(seen, amending, "amending", NAMES, amending_count,
+		      .may = VOUCH_MAY_LACK),
 };
 static const struct vouch_shape seen_shape = VOUCH_SHAPE(seen, seen_fields);
 
@@ -503,101 +495,90 @@ void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted)
 
 /* --- between nodes -------------------------------------------------------- */
 
-static const struct vouch_field witness_fields[] = {
-	VOUCH_FIELD_WORD(vouch_testimony, journal, "journal", answer),
-	VOUCH_FIELD_WORD(vouch_testimony, uninterrupted, "uninterrupted", answer),
+/* The part "granted" of the node attribute. */
+struct granted {
+	uint64_t generation;
+	struct json_object *grants;
+	struct witness {
+		enum vouch_answer journal, uninterrupted;
+	} witness;
+	struct announced {
+		int is_present;
+		struct vouch_announcement is;
+	} announced;
+	int amends;
+	struct vouch_removed removed;
 };
-static const struct vouch_shape witness_shape =
-	VOUCH_SHAPE(vouch_testimony, witness_fields);
+
+static VOUCH_TABLE(witness_shape, witness,
+	VOUCH_FIELD_WORD(witness, journal, "journal", answer),
+	VOUCH_FIELD_WORD(witness, uninterrupted, "uninterrupted", answer),
+);
+static VOUCH_TABLE(announced_shape, announced,
+	VOUCH_FIELD(announced, is_present, "", PRESENT),
+	VOUCH_NESTED(announced, is, "", INLINE, vouch__announcement_shape, 0),
+);
+/* An earlier release writes only the generation and the grants. */
+static VOUCH_TABLE(granted_shape, granted,
+	VOUCH_FORMAT("the record of known grants"),
+	VOUCH_FIELD(granted, generation, "generation", U64),
+	VOUCH_FIELD(granted, grants, "grants", JSON),
+	VOUCH_NESTED(granted, witness, "", INLINE, witness_shape,
+		     VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
+	VOUCH_NESTED(granted, announced, "announcement", OBJECT,
+		     announced_shape, VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(granted, amends, "amends", MARK),
+	VOUCH_NESTED(granted, removed, "", INLINE, vouch__removed_shape, 0),
+);
 
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 					   const struct vouch_testimony *testimony)
 {
-	struct json_object *granted = json_object_new_object();
-	struct json_object *grants = json_object_new_array();
-	enum vouch_error_code code =
-		vouch__json_put_u64(granted, "generation", testimony->generation);
+	VOUCH_OWNED_JSON(grants) = json_object_new_array();
+	const struct granted granted = {
+		testimony->generation,
+		grants,
+		{ testimony->journal, testimony->uninterrupted },
+		{ testimony->stores_announcements, testimony->announcement },
+		testimony->reads_amendments,
+		testimony->removed,
+	};
 
-	for (uint32_t i = 0; grants && code == VOUCH_OK && i < testimony->count;
-	     i++) {
-		struct json_object *grant =
-			vouch__grant_write(&testimony->grants[i]);
-
-		if (!grant ||
-		    (i == 0 && testimony->stores_grants &&
-		     vouch__json_put_u64(grant, STORES, 1) != VOUCH_OK) ||
-		    json_object_array_add(grants, grant) != 0) {
-			json_object_put(grant);
-			code = VOUCH_E_MEMORY;
-		}
-	}
-	if (code == VOUCH_OK)
-		code = vouch__json_put(granted, "grants", grants);
-	else
-		json_object_put(grants);
-	if (code == VOUCH_OK && testimony->journal != VOUCH_UNKNOWN)
-		code = vouch__shape_put(&witness_shape, testimony, granted);
-	if (code == VOUCH_OK && testimony->stores_announcements)
-		code = vouch__json_put(granted, "announcement",
-				       vouch__shape_json(&vouch__announcement_shape,
-							 &testimony->announcement));
-	if (code == VOUCH_OK && testimony->reads_amendments)
-		code = vouch__json_put_u64(granted, "amends", 1);
-	if (code == VOUCH_OK)
-		code = vouch__shape_put(&vouch__removed_shape,
-					&testimony->removed, granted);
-	return vouch__json_put_whole(notes, "granted", granted, code);
-}
-
-static int granted_read(struct json_object *granted,
-			struct vouch_testimony *testimony)
-{
-	struct json_object *grants, *announcement;
-	size_t count;
-
-	/* An earlier release has neither field. */
-	if (vouch__shape_get(&witness_shape, granted, testimony, NULL) != VOUCH_OK)
-		testimony->journal = testimony->uninterrupted = VOUCH_UNKNOWN;
-	testimony->reads_amendments =
-		json_object_object_get_ex(granted, "amends", NULL);
-	testimony->stores_announcements =
-		json_object_object_get_ex(granted, "announcement", &announcement);
-	if (testimony->stores_announcements &&
-	    vouch__shape_get(&vouch__announcement_shape, announcement,
-			     &testimony->announcement, NULL) != VOUCH_OK)
-		return 0;
-	if (vouch__format_check(granted, "the record of known grants",
-					 NULL) != VOUCH_OK ||
-	    vouch__shape_get(&vouch__removed_shape, granted,
-			     &testimony->removed, NULL) != VOUCH_OK ||
-	    vouch__json_get_u64(granted, "generation", INT64_MAX,
-				&testimony->generation, NULL) != VOUCH_OK ||
-	    !json_object_object_get_ex(granted, "grants", &grants) ||
-	    !json_object_is_type(grants, json_type_array))
-		return 0;
-	count = json_object_array_length(grants);
-	testimony->stores_grants = json_object_object_get_ex(
-		json_object_array_get_idx(grants, 0), STORES, NULL);
-	for (size_t i = 0; i < count && i < VOUCH_TESTIMONY_GRANTS; i++) {
-		if (!vouch__grant_parse(json_object_array_get_idx(grants, i),
-					&testimony->grants[i]))
-			return 0;
-		testimony->count++;
-	}
-	return 1;
+	VOUCH_EACH (grant, testimony->grants, testimony->count)
+		VOUCH_TRY(vouch__json_add(grants, vouch__grant_write(grant)));
+	if (testimony->count > 0 && testimony->stores_grants)
+		VOUCH_TRY(vouch__json_put_u64(json_object_array_get_idx(grants, 0),
+					      STORES, 1));
+	return vouch__json_put(notes, "granted",
+			       vouch__shape_json(&granted_shape, &granted));
 }
 
 void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 {
-	struct json_object *json,
-		*granted = vouch__json_find(text, "granted", &json);
+	VOUCH_OWNED_JSON(json) = NULL;
+	struct granted granted;
 
 	memset(testimony, 0, sizeof(*testimony));
-	if (granted)
-		testimony->told = granted_read(granted, testimony) ? 1 : 0;
-	json_object_put(json);
-	if (!testimony->told)
-		memset(testimony, 0, sizeof(*testimony));
+	if (vouch__shape_get(&granted_shape, vouch__json_find(text, "granted", &json),
+			     &granted, NULL) != VOUCH_OK ||
+	    !json_object_is_type(granted.grants, json_type_array))
+		return;
+	VOUCH_EACH_ELEMENT (grant, granted.grants)
+		if (testimony->count < VOUCH_TESTIMONY_GRANTS &&
+		    !vouch__grant_parse(grant, &testimony->grants[testimony->count++])) {
+			memset(testimony, 0, sizeof(*testimony));
+			return;
+		}
+	testimony->told = 1;
+	testimony->generation = granted.generation;
+	testimony->journal = granted.witness.journal;
+	testimony->uninterrupted = granted.witness.uninterrupted;
+	testimony->stores_announcements = granted.announced.is_present;
+	testimony->announcement = granted.announced.is;
+	testimony->reads_amendments = granted.amends;
+	testimony->stores_grants = json_object_object_get_ex(
+		json_object_array_get_idx(granted.grants, 0), STORES, NULL);
+	testimony->removed = granted.removed;
 }
 
 /* --- what it is worth ----------------------------------------------------- */

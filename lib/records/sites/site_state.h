@@ -81,8 +81,8 @@ extern const struct vouch_shape vouch__site_notice_shape;
 /* clang-format off */
 #define VOUCH_SITE_FIELD(s, f, key) VOUCH_FIELD_MAY(s, f, key, U64, VOUCH_MAY_LACK)
 #define VOUCH_SITE_ENUM(s, f, key, table)                                      \
-	{ .name = key, .type = VOUCH_FIELD_ENUM, .may = VOUCH_MAY_LACK,        \
-	  .offset = offsetof(struct s, f), .names = &vouch__names_##table }
+	{ VOUCH_ROW(s, f, key, ENUM), .may = VOUCH_MAY_LACK,                   \
+	  .names = &vouch__names_##table }
 #define VOUCH_SITE_BRANCH_FIELDS(s, f)                                         \
 	VOUCH_SITE_FIELD(s, f.id, "branch"),                                   \
 	VOUCH_SITE_FIELD(s, f.parent, "parent"),                               \

@@ -6,7 +6,6 @@
 #include "cluster/pacemaker/records/cib_records.h"
 
 #include "cluster/pacemaker/cib/cib_xml.h"
-#include "common/json.h"
 
 void vouch__grant_id(const char *name, uint64_t epoch,
 		     char id[VOUCH_RECORD_ID_SIZE])
@@ -206,27 +205,31 @@ static int has_epoch(const struct vouch_cluster_grant *grants, uint32_t count,
 	return 0;
 }
 
+/* The part of a site's request that says when it began. */
+struct prompt {
+	uint64_t generation, after;
+};
+static VOUCH_TABLE(prompt_shape, prompt,
+	VOUCH_FIELD(prompt, generation, "generation", U64),
+	VOUCH_FIELD(prompt, after, "after", U64),
+);
+
 void vouch__cib_revived_read(const xmlNode *cib, const char *name,
 			     struct vouch_revived *revived)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_generation generation;
 	struct vouch_cluster_grant grant;
 	char id[VOUCH_RECORD_ID_SIZE];
-	uint64_t begun, after;
+	struct prompt prompt;
 	const char *text;
 
 	memset(revived, 0, sizeof(*revived));
 	if (!VOUCH_FITS(id, "vouch-%s-" VOUCH_NAMED_SITE_REQUEST, name) ||
 	    vouch__cib_record_find(cib, id, &text) != 1 || !text ||
-	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK ||
-	    vouch__json_get_u64(json, "generation", INT64_MAX, &begun, NULL) !=
-		    VOUCH_OK ||
-	    vouch__json_get_u64(json, "after", INT64_MAX, &after, NULL) !=
-		    VOUCH_OK)
+	    vouch__shape_parse(&prompt_shape, text, &prompt, NULL) != VOUCH_OK)
 		return;
 	vouch__cib_generation_read(cib, name, &generation);
-	if (begun == 0 || generation.since < begun)
+	if (prompt.generation == 0 || generation.since < prompt.generation)
 		return;
 	revived->has_prompt = 1;
 	for (const xmlNode *set = first_set(cib);
@@ -237,7 +240,7 @@ void vouch__cib_revived_read(const xmlNode *cib, const char *name,
 				     VOUCH_OK)
 			continue;
 		vouch__grant_id(name, grant.epoch, id);
-		if (record_text(set, id) && grant.epoch > after &&
+		if (record_text(set, id) && grant.epoch > prompt.after &&
 		    vouch__starts_with(grant.request_id, "taken-loss"))
 			revived->epochs[revived->count++] = grant.epoch;
 	}

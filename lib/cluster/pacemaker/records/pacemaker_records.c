@@ -8,7 +8,6 @@
 #include "cluster/pacemaker/ipc/worker.h"
 #include "cluster/pacemaker/records/cib_records.h"
 #include "cluster/pacemaker/records/record_store.h"
-#include "common/json.h"
 #include "common/operator_decisions.h"
 
 static vouch_record_check seal_check, override_check;
@@ -210,15 +209,11 @@ static int set_read(const xmlNode *set, const char *name,
 	const char *key = vouch__text_behind(own, "-" VOUCH_STEM_LOSS);
 	const char *text =
 		vouch__xml_text(vouch__xml_first(set, NULL), "value");
-	VOUCH_OWNED_JSON(json) = NULL;
 
-	if (!key || !text ||
-	    vouch__json_parse(text, strlen(text), &json, NULL) != VOUCH_OK)
-		return 0;
-	/* What cannot be decoded stays zero, and the check below judges that.
-	 */
-	(void)!vouch__shape_get(&vouch__loss_shape, json, loss, NULL);
-	return vouch__loss_is_signed(loss) && strcmp(key, loss->id) == 0;
+	return key && text &&
+	       vouch__shape_parse(&vouch__loss_shape, text, loss, NULL) ==
+		       VOUCH_OK &&
+	       vouch__loss_is_signed(loss) && strcmp(key, loss->id) == 0;
 }
 
 /* A damaged one counts as missing, so that a node writes it again. */

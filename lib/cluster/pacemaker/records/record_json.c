@@ -107,13 +107,10 @@ static int grant_is_exact(const char *text, struct json_object *json,
 			  const struct vouch_cluster_grant *grant)
 {
 	struct vouch_cluster_grant stored = *grant;
-	char again[VOUCH_RECORD_SIZE];
 
 	if (grant->amendment.number != 0)
 		stored.outcome = VOUCH_GRANT_DISOWNED;
-	return vouch__shape_write(&vouch__grant_shape, &stored, again,
-				  sizeof(again), NULL) == VOUCH_OK &&
-	       vouch__shape_is_exact(&vouch__grant_shape, text, json, again);
+	return vouch__shape_is_exact(&vouch__grant_shape, text, json, &stored);
 }
 
 enum vouch_error_code vouch__grant_decode(const char *text,
@@ -121,19 +118,16 @@ enum vouch_error_code vouch__grant_decode(const char *text,
 					  struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code;
-	int ok;
 
 	memset(grant, 0, sizeof(*grant));
 	if (vouch__json_parse(text, strlen(text), &json, error) != VOUCH_OK)
 		return not_a(error, "grant");
-	code = vouch__format_check(json, "it", error);
-	if (code == VOUCH_OK)
-		code = outcome_check(json, error);
-	ok = code == VOUCH_OK &&
-	     vouch__grant_read(json, grant, error) == VOUCH_OK &&
-	     grant_is_valid(grant) && grant_is_exact(text, json, grant);
-	return ok || code != VOUCH_OK ? code : not_a(error, "grant");
+	VOUCH_TRY(vouch__format_check(json, "it", error));
+	VOUCH_TRY(outcome_check(json, error));
+	if (vouch__grant_read(json, grant, error) != VOUCH_OK ||
+	    !grant_is_valid(grant) || !grant_is_exact(text, json, grant))
+		return not_a(error, "grant");
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__seal_decode(const char *text,
@@ -141,20 +135,17 @@ enum vouch_error_code vouch__seal_decode(const char *text,
 					 struct vouch_error *error)
 {
 	const struct vouch_shape *shape = &vouch__seal_shape;
-	char again[VOUCH_RECORD_SIZE];
 	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code;
-	int ok;
 
 	memset(seal, 0, sizeof(*seal));
 	if (vouch__json_parse(text, strlen(text), &json, error) != VOUCH_OK)
 		return not_a(error, "seal");
-	code = vouch__format_check(json, "it", error);
-	ok = code == VOUCH_OK &&
-	     vouch__shape_get(shape, json, seal, error) == VOUCH_OK &&
-	     vouch__seal_encode(seal, again, error) == VOUCH_OK &&
-	     vouch__shape_is_exact(shape, text, json, again);
-	return ok || code != VOUCH_OK ? code : not_a(error, "seal");
+	VOUCH_TRY(vouch__format_check(json, "it", error));
+	if (vouch__shape_get(shape, json, seal, error) != VOUCH_OK ||
+	    !seal_is_valid(seal) ||
+	    !vouch__shape_is_exact(shape, text, json, seal))
+		return not_a(error, "seal");
+	return VOUCH_OK;
 }
 
 /* --- escapes -------------------------------------------------------------- */

@@ -2,7 +2,6 @@
 /* This file has the record of unarchived segments, and its JSON form. */
 #include <sys/param.h>
 
-#include "common/json.h"
 #include "common/shape.h"
 #include "engines/postgresql/archive/backlog.h"
 
@@ -83,6 +82,14 @@ void vouch__backlog_merge(struct backlog *backlog, const struct backlog *other,
 	vouch__backlog_set(backlog, from, end, SEGMENT_ARCHIVED);
 }
 
+static const struct vouch_field range_fields[] = {
+	VOUCH_FIELD(segment_range, from, "from", U64),
+	VOUCH_FIELD(segment_range, to, "to", U64),
+	VOUCH_FIELD(segment_range, state, "state", U32),
+};
+static const struct vouch_shape range_shape =
+	VOUCH_SHAPE(segment_range, range_fields);
+
 static const struct vouch_field fields[] = {
 	VOUCH_FIELD(backlog, system_id, "system_id", WIDE),
 	VOUCH_FIELD(backlog, timeline, "timeline", U32),
@@ -93,39 +100,26 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(backlog, is_history_refused, "history_refused", BOOL),
 	VOUCH_FIELD(backlog, backup, "backup", U64),
 	VOUCH_FIELD(backlog, quiet_until, "quiet_until", U64),
+	VOUCH_COUNTED(backlog, ranges, "ranges", ARRAY, count,
+		      .shape = &range_shape),
 };
 static const struct vouch_shape shape = VOUCH_SHAPE(backlog, fields);
 
-static const struct vouch_field range_fields[] = {
-	VOUCH_FIELD(segment_range, from, "from", U64),
-	VOUCH_FIELD(segment_range, to, "to", U64),
-	VOUCH_FIELD(segment_range, state, "state", U32),
-};
-static const struct vouch_shape range_shape =
-	VOUCH_SHAPE(segment_range, range_fields);
-
 int vouch__backlog_parse(const char *text, struct backlog *backlog)
 {
-	VOUCH_OWNED_JSON(json) = NULL;
-	struct backlog parsed = { 0 };
-	struct json_object *ranges;
-	struct segment_range range;
+	struct backlog stored, parsed;
 
-	*backlog = parsed;
-	if (vouch__json_parse(text, strlen(text), &json, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    vouch__shape_get(&shape, json, &parsed, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    (ranges = vouch__json_array(json, "ranges")) == NULL)
+	*backlog = (struct backlog){ 0 };
+	if (vouch__shape_parse(&shape, text, &stored, NULL) != VOUCH_OK)
 		return 0;
-	VOUCH_EACH_ELEMENT (element, ranges) {
-		if (vouch__shape_get(&range_shape, element, &range,
-				     VOUCH_IGNORED) != VOUCH_OK ||
-		    range.state < SEGMENT_QUEUED ||
-		    range.state > SEGMENT_MISSING)
+	parsed = stored;
+	parsed.count = 0;
+	VOUCH_EACH (range, stored.ranges, stored.count) {
+		if (range->state < SEGMENT_QUEUED ||
+		    range->state > SEGMENT_MISSING)
 			return 0;
-		vouch__backlog_set(&parsed, range.from, range.to,
-				   (enum segment_state)range.state);
+		vouch__backlog_set(&parsed, range->from, range->to,
+				   (enum segment_state)range->state);
 	}
 	*backlog = parsed;
 	return 1;
@@ -134,26 +128,10 @@ int vouch__backlog_parse(const char *text, struct backlog *backlog)
 enum vouch_error_code vouch__backlog_store(const struct vouch_files *files,
 					   const struct backlog *backlog)
 {
-	VOUCH_OWNED_JSON(json) = vouch__shape_json(&shape, backlog);
-	VOUCH_OWNED_JSON(ranges) = json_object_new_array();
-	char old[BACKLOG_TEXT_SIZE];
-	const char *text;
+	char old[BACKLOG_TEXT_SIZE], text[BACKLOG_TEXT_SIZE];
 
-	if (!json || !ranges)
-		return VOUCH_NO_MEMORY(files->error);
-	VOUCH_EACH (range, backlog->ranges, backlog->count) {
-		struct json_object *element =
-			vouch__shape_json(&range_shape, range);
-
-		if (!element || json_object_array_add(ranges, element) != 0) {
-			json_object_put(element);
-			return VOUCH_NO_MEMORY(files->error);
-		}
-	}
-	if (vouch__json_put(json, "ranges", json_object_get(ranges)) !=
-		    VOUCH_OK ||
-	    (text = vouch__json_line(json)) == NULL)
-		return VOUCH_NO_MEMORY(files->error);
+	VOUCH_TRY(vouch__shape_write(&shape, backlog, text, sizeof(text),
+				     files->error));
 	if (vouch__pg_text_read(files->config, VOUCH_PG_BACKLOG, old,
 				sizeof(old), NULL) == VOUCH_OK &&
 	    strcmp(old, text) == 0)

@@ -3,53 +3,30 @@
  * to it. */
 #include "common/json.h"
 #include "common/log_line.h"
+#include "common/shape.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 
-static int flag_get(struct json_object *json, const char *key, int *flag)
-{
-	struct json_object *value = json_object_object_get(json, key);
-
-	*flag = json_object_get_boolean(value);
-	return json_object_is_type(value, json_type_boolean);
-}
-
-static int number_get(struct json_object *json, const char *key,
-		      uint64_t *value)
-{
-	return vouch__json_get_u64(json, key, INT64_MAX, value, NULL) ==
-	       VOUCH_OK;
-}
-
-static int active_parse(struct json_object *json,
-			struct vouch_pg_module *module)
-{
-	struct vouch_module_state *state = &module->state;
-
-	return number_get(json, "run", &state->run) &&
-	       number_get(json, "serial", &state->contract_serial) &&
-	       number_get(json, "asynchronous_commits",
-			  &state->asynchronous_commits) &&
-	       vouch__json_get_u32(json, "stale_processes",
-				   &state->stale_processes, NULL) == VOUCH_OK &&
-	       vouch__json_get_u32(json, "waiting_commits",
-				   &state->waiting_commits, NULL) == VOUCH_OK &&
-	       flag_get(json, "forces_synchronous_commit",
-			&state->forces_synchronous_commit) &&
-	       flag_get(json, "holds_reads", &state->holds_reads) &&
-	       vouch__json_get_text(json, "standby_names",
-				    module->standby_names, VOUCH_PG_NAMES_SIZE,
-				    NULL) == VOUCH_OK;
-}
+#define STATE(f, key, kind) VOUCH_FIELD(vouch_pg_module, state.f, key, kind)
+static VOUCH_TABLE(active_shape, vouch_pg_module,
+	STATE(run, "run", U64),
+	STATE(contract_serial, "serial", U64),
+	STATE(asynchronous_commits, "asynchronous_commits", U64),
+	STATE(stale_processes, "stale_processes", U32),
+	STATE(waiting_commits, "waiting_commits", U32),
+	STATE(forces_synchronous_commit, "forces_synchronous_commit", BOOL),
+	STATE(holds_reads, "holds_reads", BOOL),
+	VOUCH_FIELD(vouch_pg_module, standby_names, "standby_names", NAME),
+);
 
 void vouch__pg_module_parse(const char *report, const char *load_error,
 			    struct vouch_pg_module *module)
 {
 	struct vouch_module_state *state = &module->state;
 	VOUCH_OWNED_JSON(json) = NULL;
-	int is_active;
+	struct json_object *active = vouch__json_find(report, "active", &json);
 
 	memset(module, 0, sizeof(*module));
 	if (report[0] == '\0') {
@@ -58,18 +35,15 @@ void vouch__pg_module_parse(const char *report, const char *load_error,
 		VOUCH_PRINT(state->problem, "%s", load_error);
 		return;
 	}
-	if (vouch__json_parse(report, strlen(report), &json, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    !flag_get(json, "active", &is_active))
+	if (!json_object_is_type(active, json_type_boolean))
 		return;
-	if (!is_active) {
+	if (!json_object_get_boolean(active)) {
 		state->status = VOUCH_MODULE_DEGRADED;
 		VOUCH_PRINT(state->problem, "%s",
 			    vouch__json_text(json, "problem"));
-	} else if (active_parse(json, module)) {
+	} else if (vouch__shape_get(&active_shape, json, module, NULL) ==
+		   VOUCH_OK) {
 		state->status = VOUCH_MODULE_ACTIVE;
-	} else {
-		memset(module, 0, sizeof(*module));
 	}
 }
 

@@ -1,26 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file parses the spare copy of the records without a server. */
 #include "common/json.h"
+#include "common/shape.h"
 #include "engines/postgresql/promotion/promotion.h"
 
-static uint8_t node_of(const struct vouch_config *config, const char *name)
-{
-	const struct vouch_member *member = vouch__config_member(config, name);
-
-	return member ? (uint8_t)(member - config->members) : VOUCH_NO_NODE;
-}
-
-static int number_get(struct json_object *row, const char *key, uint64_t *value)
-{
-	return vouch__json_get_u64(row, key, INT64_MAX, value, NULL) ==
-	       VOUCH_OK;
-}
-
-static int incarnation_get(struct json_object *row, char *incarnation)
-{
-	return vouch__json_get_text(row, "incarnation", incarnation,
-				    VOUCH_NAME_SIZE, NULL) == VOUCH_OK;
-}
+static VOUCH_TABLE(epoch_shape, vouch_grant,
+	VOUCH_FIELD(vouch_grant, holder, "holder", NODE),
+	VOUCH_FIELD(vouch_grant, epoch, "epoch", U64),
+	VOUCH_FIELD(vouch_grant, incarnation, "incarnation", NAME),
+);
+static VOUCH_TABLE(contract_shape, vouch_contract_row,
+	VOUCH_FIELD_WORD(vouch_contract_row, phase, "phase", phase),
+	VOUCH_FIELD(vouch_contract_row, epoch, "epoch", U64),
+	VOUCH_FIELD(vouch_contract_row, serial, "serial", U64),
+	VOUCH_FIELD(vouch_contract_row, contract.k, "k", U32),
+);
+static VOUCH_TABLE(admission_shape, vouch_admission,
+	VOUCH_FIELD(vouch_admission, node, "node", NODE),
+	VOUCH_FIELD(vouch_admission, serial, "serial", U64),
+	VOUCH_FIELD(vouch_admission, incarnation, "incarnation", NAME),
+);
 
 static int contract_get(const struct vouch_config *config,
 			struct json_object *json,
@@ -30,7 +29,8 @@ static int contract_get(const struct vouch_config *config,
 	struct json_object *pinned = json_object_object_get(json, "pinned");
 	struct vouch_contract *contract = &row->contract;
 
-	row->phase = vouch__pg_phase_parse(vouch__json_text(json, "phase"));
+	if (vouch__shape_get(&contract_shape, json, row, NULL) != VOUCH_OK)
+		return 0;
 	contract->method =
 		vouch__pg_method_parse(vouch__json_text(json, "method"));
 	if (json_object_is_type(pinned, json_type_boolean))
@@ -43,9 +43,6 @@ static int contract_get(const struct vouch_config *config,
 			return 0;
 	return members && row->phase != VOUCH_PHASE_UNKNOWN &&
 	       contract->method != VOUCH_METHOD_UNKNOWN &&
-	       number_get(json, "epoch", &row->epoch) &&
-	       number_get(json, "serial", &row->serial) &&
-	       vouch__json_get_u32(json, "k", &contract->k, NULL) == VOUCH_OK &&
 	       contract->k <= contract->member_count;
 }
 
@@ -84,17 +81,15 @@ static int admissions_get(const struct vouch_config *config,
 	struct vouch_admission *list = record->admissions;
 
 	VOUCH_EACH_ELEMENT (row, rows) {
-		struct vouch_admission one = {
-			.node = node_of(config,
-					vouch__json_text(row, "node"))
-		};
+		struct vouch_admission one = { 0 };
 		uint32_t at = record->admission_count;
 
-		if (one.node == VOUCH_NO_NODE)
+		if (!vouch__config_member(config,
+					  vouch__json_text(row, "node")))
 			continue;
 		if (at == VOUCH_ADMISSIONS_MAX ||
-		    !number_get(row, "serial", &one.serial) ||
-		    !incarnation_get(row, one.incarnation))
+		    vouch__codec_get(VOUCH_CODEC_OF(config), &admission_shape,
+				     row, &one, NULL) != VOUCH_OK)
 			return 0;
 		for (; at > 0 && list[at - 1].serial > one.serial; at--)
 			list[at] = list[at - 1];
@@ -111,19 +106,16 @@ enum vouch_error_code vouch__pg_spare_records(const struct vouch_config *config,
 {
 	struct vouch_grant *grant = &record->epochs[0];
 	VOUCH_OWNED_JSON(json) = NULL;
-	struct json_object *epoch;
 
 	memset(record, 0, sizeof(*record));
 	text += strcspn(text, "{");
 	VOUCH_TRY(vouch__json_parse(text, strlen(text), &json, error));
-	epoch = json_object_object_get(json, "epoch");
 	record->epoch_count = 1;
 	grant->source = VOUCH_SOURCE_LOG;
 	grant->outcome = VOUCH_GRANT_DONE;
-	grant->holder = node_of(config, vouch__json_text(epoch, "holder"));
-	if (grant->holder != VOUCH_NO_NODE &&
-	    number_get(epoch, "epoch", &grant->epoch) &&
-	    incarnation_get(epoch, grant->incarnation) &&
+	if (vouch__codec_get(VOUCH_CODEC_OF(config), &epoch_shape,
+			     json_object_object_get(json, "epoch"), grant,
+			     NULL) == VOUCH_OK &&
 	    contracts_get(config, vouch__json_array(json, "contract"),
 			  record) &&
 	    admissions_get(config, vouch__json_array(json, "admission"),
