@@ -10,11 +10,10 @@ struct exempt {
 	uint64_t timeline, end;
 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, exempt,
 	VOUCH_FIELD(exempt, timeline, "timeline", U64),
 	VOUCH_FIELD(exempt, end, "end", U64),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(exempt, fields);
+);
 
 enum vouch_error_code
 vouch__held_reads_exempt(const struct vouch_config *config, uint32_t timeline,

@@ -17,11 +17,10 @@ struct noted {
 	char former[LIST_SIZE];	 /* nodes that were on it */
 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, noted,
 	VOUCH_FIELD(noted, present, "members", NAME),
 	VOUCH_FIELD(noted, former, "former", NAME),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(noted, fields);
+);
 
 static void member_add(char text[LIST_SIZE], const struct vouch_member *member)
 {

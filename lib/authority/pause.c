@@ -12,11 +12,10 @@ struct notice {
 	uint64_t at;	/* milliseconds since 1970 */
 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, notice,
 	VOUCH_FIELD(notice, epoch, "epoch", U64),
 	VOUCH_FIELD(notice, at, "at", U64),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(notice, fields);
+);
 
 /* A file's time lags behind the clock by less than TICK_MS. */
 enum { TICK_MS = 100, CHECK_MS = 500, PAUSE_MS = 100 };

@@ -15,18 +15,14 @@ enum { COLLECT_MS = 20000 };
 
 /* --- the state file ------------------------------------------------------- */
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_policy_state,
 	VOUCH_FIELD(vouch_policy_state, lowered, "lowered", U64),
 	VOUCH_FIELD(vouch_policy_state, raised, "raised", U64),
 	VOUCH_FIELD(vouch_policy_state, rejoined, "rejoined", U64),
-	VOUCH_FIELD_MAY(vouch_policy_state, revoked, "revoked", U64,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_policy_state, returned, "returned", U64,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_policy_state, refusal, "refusal", NAME,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_policy_state, fields);
+	VOUCH_OPTIONAL(vouch_policy_state, revoked, "revoked", U64),
+	VOUCH_OPTIONAL(vouch_policy_state, returned, "returned", U64),
+	VOUCH_OPTIONAL(vouch_policy_state, refusal, "refusal", NAME),
+);
 
 void vouch__policy_state_read(const struct vouch_config *config,
 			      struct vouch_policy_state *state)

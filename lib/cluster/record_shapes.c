@@ -5,16 +5,14 @@
 
 /* An earlier release writes none of these, and passes over them. */
 #define HISTORY(f, key, kind)                                                  \
-	VOUCH_FIELD_MAY(vouch_cluster_grant, history.f, key, kind,             \
-			VOUCH_MAY_LACK)
+	VOUCH_OPTIONAL(vouch_cluster_grant, history.f, key, kind)
 
 #define AMENDMENT(f, key, kind)                                                \
-	VOUCH_FIELD_MAY(vouch_cluster_grant, amendment.f, key, kind,           \
-			VOUCH_MAY_LACK)
+	VOUCH_OPTIONAL(vouch_cluster_grant, amendment.f, key, kind)
 
 /* VOUCH_MAY_FAIL matters only in the journal. A record in the CIB must equal
  * what vouch would write. */
-static const struct vouch_field grant_fields[] = {
+VOUCH_TABLE(vouch__grant_shape, vouch_cluster_grant,
 	VOUCH_FIELD(vouch_cluster_grant, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_cluster_grant, holder, "holder", NAME),
 	VOUCH_FIELD_MAY(vouch_cluster_grant, incarnation, "incarnation", NAME,
@@ -27,8 +25,7 @@ static const struct vouch_field grant_fields[] = {
 	VOUCH_FIELD_WORD(vouch_cluster_grant, method, "method", method),
 	VOUCH_FIELD_MAY(vouch_cluster_grant, k, "k", COUNT, VOUCH_MAY_FAIL),
 	VOUCH_FIELD_LIST(vouch_cluster_grant, members, "members", member_count),
-	VOUCH_FIELD_MAY(vouch_cluster_grant, timeline, "timeline", U32,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_cluster_grant, timeline, "timeline", U32),
 	HISTORY(id, "history", U64),
 	HISTORY(first_epoch, "history_epoch", U64),
 	HISTORY(system_id, "history_system_id", WIDE),
@@ -43,9 +40,7 @@ static const struct vouch_field grant_fields[] = {
 	AMENDMENT(next_count, "next_members", COUNT),
 	AMENDMENT(full_k, "full_k", COUNT),
 	AMENDMENT(revoked, "revoked", NAME),
-};
-const struct vouch_shape vouch__grant_shape =
-	VOUCH_SHAPE(vouch_cluster_grant, grant_fields);
+);
 
 struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant)
 {
@@ -112,8 +107,7 @@ static const struct vouch_field seal_fields[] = {
 			VOUCH_MAY_FAIL),
 	VOUCH_FIELD_MAY(vouch_cluster_seal, record_crc, "crc", U32,
 			VOUCH_MAY_FAIL),
-	VOUCH_FIELD_MAY(vouch_cluster_seal, history, "history", U64,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_cluster_seal, history, "history", U64),
 	VOUCH_FIELD_WORD(vouch_cluster_seal, unbroken, "unbroken", answer),
 };
 const struct vouch_shape vouch__seal_shape =

@@ -12,7 +12,7 @@
 
 /* --- authorizations and overrides ----------------------------------------- */
 
-static const struct vouch_field override_fields[] = {
+static VOUCH_TABLE(override_shape, vouch_word,
 	VOUCH_FIELD_WORD(vouch_word, kind, "word", word),
 	VOUCH_FIELD(vouch_word, cluster, "cluster", NAME),
 	VOUCH_FIELD(vouch_word, node, "node", NAME),
@@ -24,9 +24,7 @@ static const struct vouch_field override_fields[] = {
 	VOUCH_FIELD(vouch_word, uid, "uid", U64),
 	VOUCH_FIELD(vouch_word, said_at, "said", NAME),
 	VOUCH_FIELD(vouch_word, reason, "reason", NAME),
-};
-static const struct vouch_shape override_shape =
-	VOUCH_SHAPE(vouch_word, override_fields);
+);
 
 const char *vouch__override_name(enum vouch_word_kind kind)
 {
@@ -137,10 +135,9 @@ static const struct vouch_names vouch__names_bound = {
 	sizeof(bounds) / sizeof(bounds[0]), bounds
 };
 
-#define OPTIONAL(f, key, kind)                                                 \
-	VOUCH_FIELD_MAY(vouch_loss, f, key, kind, VOUCH_MAY_LACK)
+#define OPTIONAL(f, key, kind) VOUCH_OPTIONAL(vouch_loss, f, key, kind)
 
-static const struct vouch_field loss_fields[] = {
+VOUCH_TABLE(vouch__loss_shape, vouch_loss,
 	OPTIONAL(lost, "lost", NAME),
 	OPTIONAL(epoch, "epoch", U64),
 	OPTIONAL(next_epoch, "next_epoch", U64),
@@ -161,9 +158,7 @@ static const struct vouch_field loss_fields[] = {
 	OPTIONAL(uid, "uid", U64),
 	OPTIONAL(signed_at, "signed_at", NAME),
 	OPTIONAL(reason, "reason", NAME),
-};
-const struct vouch_shape vouch__loss_shape =
-	VOUCH_SHAPE(vouch_loss, loss_fields);
+);
 
 int vouch__loss_is_same_case(const struct vouch_loss *a,
 			     const struct vouch_loss *b)

@@ -6,30 +6,22 @@
 #include "evidence/evidence_json.h"
 
 /* clang-format off */
-#define ROW(s, f, kind)                                                        \
-	.name = #f, .type = VOUCH_FIELD_##kind, .offset = offsetof(struct s, f)
+#define ROW(s, f, kind) VOUCH_ROW(s, f, #f, kind)
 #define U32(s, f) { ROW(s, f, U32) }
 #define U64(s, f) { ROW(s, f, U64) }
 #define ID(s, f) { ROW(s, f, ID) }
 #define LSN(s, f) { ROW(s, f, LSN) }
-#define STR(s, f) { ROW(s, f, NAME), .size = sizeof(((struct s *)0)->f) }
+#define STR(s, f) { ROW(s, f, NAME), .size = VOUCH_SIZE_OF(s, f) }
 #define ENUM(s, f, n) { ROW(s, f, ENUM), .names = &vouch__names_##n }
 #define NODE(s, f) { ROW(s, f, NODE) }
 #define OBJ(s, f, sh) { ROW(s, f, OBJECT), .shape = &sh }
-#define LIST(s, f, c, m, kind)                                                 \
-	ROW(s, f, kind), .size = sizeof(((struct s *)0)->f[0]),                \
-		.count_offset = offsetof(struct s, c), .max = m
-#define ARR(s, f, c, m, sh) { LIST(s, f, c, m, ARRAY), .shape = &sh }
-#define SHAPE(name)                                                            \
-	static const struct vouch_shape name = {                               \
-		.count = sizeof(name##_fields) / sizeof(name##_fields[0]),     \
-		.fields = name##_fields                                        \
-	}
+#define LIST(s, f, c, kind) VOUCH_COUNTED(s, f, #f, kind, c, .may = 0)
+#define ARR(s, f, c, sh) VOUCH_COUNTED(s, f, #f, ARRAY, c, .shape = &sh)
 /* clang-format on */
 
 /* --- the cluster, the nodes and the grants -------------------------------- */
 
-static const struct vouch_field request_fields[] = {
+static VOUCH_TABLE(request, vouch_request,
 	STR(vouch_request, id),
 	ENUM(vouch_request, origin, origin),
 	NODE(vouch_request, candidate),
@@ -37,16 +29,15 @@ static const struct vouch_field request_fields[] = {
 	ENUM(vouch_request, authorization, authorization),
 	ENUM(vouch_request, authorized, answer),
 	ENUM(vouch_request, watchdog_accepted, answer),
-};
-SHAPE(request);
+);
 
-static const struct vouch_field view_fields[] = {
+static VOUCH_TABLE(view, vouch_view,
 	ENUM(vouch_view, condition, condition),
 	U64(vouch_view, order),
 	U32(vouch_view, ring_leader),
 	U64(vouch_view, ring_seq),
 	ENUM(vouch_view, quorate, answer),
-	{ LIST(vouch_view, members, member_count, VOUCH_NODES_MAX, U32S) },
+	LIST(vouch_view, members, member_count, U32S),
 	ENUM(vouch_view, two_node, answer),
 	ENUM(vouch_view, wait_for_all, answer),
 	ENUM(vouch_view, by_majority, answer),
@@ -55,25 +46,22 @@ static const struct vouch_field view_fields[] = {
 	U64(vouch_view, cib_admin_epoch),
 	U64(vouch_view, cib_epoch),
 	ENUM(vouch_view, fencing_enabled, answer),
-};
-SHAPE(view);
+);
 
-static const struct vouch_field operations_fields[] = {
+static VOUCH_TABLE(operations, vouch_operations,
 	ENUM(vouch_operations, condition, condition),
 	U64(vouch_operations, order),
 	ENUM(vouch_operations, last, operation),
 	ENUM(vouch_operations, last_result, result),
 	ENUM(vouch_operations, in_flight, answer),
-};
-SHAPE(operations);
+);
 
-static const struct vouch_field ancestor_fields[] = {
+static VOUCH_TABLE(ancestor, vouch_switch,
 	U32(vouch_switch, timeline),
 	LSN(vouch_switch, end_lsn),
-};
-SHAPE(ancestor);
+);
 
-static const struct vouch_field probe_fields[] = {
+static VOUCH_TABLE(probe, vouch_probe,
 	ENUM(vouch_probe, condition, condition),
 	U64(vouch_probe, order),
 	ENUM(vouch_probe, in_recovery, answer),
@@ -86,32 +74,29 @@ static const struct vouch_field probe_fields[] = {
 	ENUM(vouch_probe, replay_paused, answer),
 	ENUM(vouch_probe, checksums_clean, answer),
 	ENUM(vouch_probe, promoting, answer),
-	ARR(vouch_probe, history, history_count, VOUCH_HISTORY_MAX, ancestor),
+	ARR(vouch_probe, history, history_count, ancestor),
 	U64(vouch_probe, epoch),
 	U32(vouch_probe, epoch_timeline),
-};
-SHAPE(probe);
+);
 
-static const struct vouch_field noted_fields[] = {
+static VOUCH_TABLE(noted, vouch_noted,
 	ENUM(vouch_noted, condition, condition),
 	STR(vouch_noted, incarnation),
 	STR(vouch_noted, before),
 	U32(vouch_noted, timeline),
 	LSN(vouch_noted, lsn),
-};
-SHAPE(noted);
+);
 
-static const struct vouch_field stopped_fields[] = {
+static VOUCH_TABLE(stopped, vouch_stopped,
 	ENUM(vouch_stopped, condition, condition),
 	U64(vouch_stopped, order),
 	STR(vouch_stopped, incarnation),
 	U64(vouch_stopped, epoch),
 	U32(vouch_stopped, timeline),
 	LSN(vouch_stopped, end_lsn),
-};
-SHAPE(stopped);
+);
 
-static const struct vouch_field node_fields[] = {
+static VOUCH_TABLE(node, vouch_node,
 	STR(vouch_node, name),
 	U32(vouch_node, cluster_id),
 	ENUM(vouch_node, node_class, class),
@@ -122,33 +107,29 @@ static const struct vouch_field node_fields[] = {
 	OBJ(vouch_node, probe, probe),
 	OBJ(vouch_node, noted, noted),
 	OBJ(vouch_node, stopped, stopped),
-};
-SHAPE(node);
+);
 
-static const struct vouch_field contract_fields[] = {
+static VOUCH_TABLE(contract, vouch_contract,
 	ENUM(vouch_contract, method, method),
 	U32(vouch_contract, k),
-	{ LIST(vouch_contract, members, member_count, VOUCH_NODES_MAX, NODES) },
-};
-SHAPE(contract);
+	LIST(vouch_contract, members, member_count, NODES),
+);
 
-static const struct vouch_field contract_row_fields[] = {
+static VOUCH_TABLE(contract_row, vouch_contract_row,
 	U64(vouch_contract_row, epoch),
 	U64(vouch_contract_row, serial),
 	ENUM(vouch_contract_row, phase, phase),
 	ENUM(vouch_contract_row, pinned, answer),
 	OBJ(vouch_contract_row, contract, contract),
-};
-SHAPE(contract_row);
+);
 
-static const struct vouch_field admission_fields[] = {
+static VOUCH_TABLE(admission, vouch_admission,
 	U64(vouch_admission, serial),
 	NODE(vouch_admission, node),
 	STR(vouch_admission, incarnation),
-};
-SHAPE(admission);
+);
 
-static const struct vouch_field grant_fields[] = {
+static VOUCH_TABLE(grant, vouch_grant,
 	ENUM(vouch_grant, source, source),
 	U64(vouch_grant, epoch),
 	NODE(vouch_grant, holder),
@@ -156,10 +137,9 @@ static const struct vouch_field grant_fields[] = {
 	ENUM(vouch_grant, outcome, outcome),
 	U64(vouch_grant, follows),
 	OBJ(vouch_grant, contract, contract),
-};
-SHAPE(grant);
+);
 
-static const struct vouch_field fencing_fields[] = {
+static VOUCH_TABLE(fencing, vouch_fencing,
 	NODE(vouch_fencing, node),
 	ENUM(vouch_fencing, action, action),
 	ENUM(vouch_fencing, state, state),
@@ -168,10 +148,9 @@ static const struct vouch_field fencing_fields[] = {
 	U64(vouch_fencing, completed_s),
 	U64(vouch_fencing, completed_ns),
 	ENUM(vouch_fencing, in_snapshot, answer),
-};
-SHAPE(fencing);
+);
 
-static const struct vouch_field fencing_history_fields[] = {
+static VOUCH_TABLE(fencing_history, vouch_fencing_history,
 	ENUM(vouch_fencing_history, condition, condition),
 	U64(vouch_fencing_history, order),
 	ENUM(vouch_fencing_history, snapshot, condition),
@@ -181,19 +160,17 @@ static const struct vouch_field fencing_history_fields[] = {
 	ENUM(vouch_fencing_history, timer, answer),
 	ENUM(vouch_fencing_history, snapshot_power, answer),
 	ENUM(vouch_fencing_history, power, answer),
-	ARR(vouch_fencing_history, entries, count, VOUCH_FENCINGS_MAX, fencing),
-};
-SHAPE(fencing_history);
+	ARR(vouch_fencing_history, entries, count, fencing),
+);
 
-static const struct vouch_field assertion_fields[] = {
+static VOUCH_TABLE(assertion, vouch_assertion,
 	NODE(vouch_assertion, node),
 	U64(vouch_assertion, epoch),
 	STR(vouch_assertion, operator_name),
 	STR(vouch_assertion, reason),
-};
-SHAPE(assertion);
+);
 
-static const struct vouch_field seal_fields[] = {
+static VOUCH_TABLE(seal, vouch_seal,
 	ENUM(vouch_seal, condition, condition),
 	U64(vouch_seal, order),
 	NODE(vouch_seal, node),
@@ -203,20 +180,18 @@ static const struct vouch_field seal_fields[] = {
 	LSN(vouch_seal, record_lsn),
 	U32(vouch_seal, record_crc),
 	ENUM(vouch_seal, unbroken, answer),
-};
-SHAPE(seal);
+);
 
-static const struct vouch_field tail_fields[] = {
+static VOUCH_TABLE(tail, vouch_tail,
 	ENUM(vouch_tail, condition, condition),
 	U64(vouch_tail, order),
 	U32(vouch_tail, timeline),
 	LSN(vouch_tail, record_lsn),
 	LSN(vouch_tail, end_lsn),
 	U32(vouch_tail, record_crc),
-};
-SHAPE(tail);
+);
 
-static const struct vouch_field own_fields[] = {
+static VOUCH_TABLE(own, vouch_own_record,
 	ENUM(vouch_own_record, condition, condition),
 	U32(vouch_own_record, mark_timeline),
 	LSN(vouch_own_record, mark_lsn),
@@ -225,30 +200,26 @@ static const struct vouch_field own_fields[] = {
 	U64(vouch_own_record, ended_epoch),
 	U32(vouch_own_record, ended_leader),
 	U64(vouch_own_record, ended_ring),
-};
-SHAPE(own);
+);
 
-static const struct vouch_field rows_fields[] = {
+static VOUCH_TABLE(rows, vouch_rows,
 	ENUM(vouch_rows, condition, condition),
 	U64(vouch_rows, order),
-};
-SHAPE(rows);
+);
 
-static const struct vouch_field offer_fields[] = {
+static VOUCH_TABLE(offer, vouch_offer,
 	ENUM(vouch_offer, pinned, answer),
 	OBJ(vouch_offer, contract, contract),
-};
-SHAPE(offer);
+);
 
-static const struct vouch_field claim_fields[] = {
+static VOUCH_TABLE(claim, vouch_claim,
 	ENUM(vouch_claim, kind, claim),
 	U64(vouch_claim, epoch),
-};
-SHAPE(claim);
+);
 
 /* --- witnesses ------------------------------------------------------------ */
 
-static const struct vouch_field witness_fields[] = {
+static VOUCH_TABLE(witness, vouch_node_witness,
 	ENUM(vouch_node_witness, journal, answer),
 	ENUM(vouch_node_witness, uninterrupted, answer),
 	U64(vouch_node_witness, epoch),
@@ -256,96 +227,83 @@ static const struct vouch_field witness_fields[] = {
 	U64(vouch_node_witness, generation),
 	U64(vouch_node_witness, announced),
 	ENUM(vouch_node_witness, removed, answer),
-};
-SHAPE(witness);
+);
 
-static const struct vouch_field witnesses_fields[] = {
+static VOUCH_TABLE(witnesses, vouch_witness_facts,
 	ENUM(vouch_witness_facts, condition, condition),
 	U64(vouch_witness_facts, doubted),
 	U64(vouch_witness_facts, sealed_epoch),
-	ARR(vouch_witness_facts, nodes, count, VOUCH_NODES_MAX, witness),
-};
-SHAPE(witnesses);
+	ARR(vouch_witness_facts, nodes, count, witness),
+);
 
 /* --- nodes that resume ---------------------------------------------------- */
 
-static const struct vouch_field disconnection_fields[] = {
+static VOUCH_TABLE(disconnection, vouch_disconnection,
 	ENUM(vouch_disconnection, supported, answer),
 	U64(vouch_disconnection, epoch),
-};
-SHAPE(disconnection);
+);
 
-static const struct vouch_field resume_fields[] = {
+static VOUCH_TABLE(resume, vouch_resume_facts,
 	U64(vouch_resume_facts, order),
-	ARR(vouch_resume_facts, nodes, count, VOUCH_NODES_MAX, disconnection),
+	ARR(vouch_resume_facts, nodes, count, disconnection),
 	ENUM(vouch_resume_facts, suspended, answer),
 	ENUM(vouch_resume_facts, lowering, answer),
-};
-SHAPE(resume);
+);
 
 /* --- histories ------------------------------------------------------------ */
 
 #define ABANDONED(key, i)                                                      \
 	{                                                                      \
-		.name = key, .type = VOUCH_FIELD_U64,                          \
-		.offset = offsetof(struct vouch_history, abandoned[i])         \
+		VOUCH_ROW(vouch_history, abandoned[i], key, U64)               \
 	}
 
-static const struct vouch_field present_fields[] = {
+static VOUCH_TABLE(present, vouch_history,
 	U64(vouch_history, id),	      U64(vouch_history, first_epoch),
 	ID(vouch_history, system_id), U32(vouch_history, timeline),
 	LSN(vouch_history, lsn),      ABANDONED("parent", 0),
 	ABANDONED("abandoned_1", 1),  ABANDONED("abandoned_2", 2),
 	ABANDONED("abandoned_3", 3),
-};
-SHAPE(present);
+);
 
-static const struct vouch_field history_record_fields[] = {
+static VOUCH_TABLE(history_record, vouch_history_record,
 	U64(vouch_history_record, history),
 	U64(vouch_history_record, epoch),
 	ENUM(vouch_history_record, source, source),
 	NODE(vouch_history_record, node),
 	ENUM(vouch_history_record, used, answer),
-};
-SHAPE(history_record);
+);
 
-static const struct vouch_field member_fields[] = {
+static VOUCH_TABLE(member, vouch_history_member,
 	U64(vouch_history_member, history),
-};
-SHAPE(member);
+);
 
-static const struct vouch_field adoption_fields[] = {
+static VOUCH_TABLE(adoption, vouch_adoption_facts,
 	ENUM(vouch_adoption_facts, writable, answer),
 	STR(vouch_adoption_facts, incarnation),
 	U64(vouch_adoption_facts, epoch),
 	ENUM(vouch_adoption_facts, has_marker, answer),
-};
-SHAPE(adoption);
+);
 
-static const struct vouch_field history_fields[] = {
+static VOUCH_TABLE(history, vouch_history_facts,
 	OBJ(vouch_history_facts, present, present),
-	ARR(vouch_history_facts, records, record_count,
-	    VOUCH_HISTORY_RECORDS_MAX, history_record),
-	ARR(vouch_history_facts, members, member_count, VOUCH_NODES_MAX,
-	    member),
+	ARR(vouch_history_facts, records, record_count, history_record),
+	ARR(vouch_history_facts, members, member_count, member),
 	ENUM(vouch_history_facts, cib_is_whole, answer),
 	U64(vouch_history_facts, given_up),
 	OBJ(vouch_history_facts, adoption, adoption),
-};
-SHAPE(history);
+);
 
 /* --- a new branch --------------------------------------------------------- */
 
-static const struct vouch_field directory_fields[] = {
+static VOUCH_TABLE(directory, vouch_branch_directory,
 	ID(vouch_branch_directory, system_id),
 	U32(vouch_branch_directory, timeline),
 	LSN(vouch_branch_directory, end_lsn),
 	STR(vouch_branch_directory, incarnation),
 	ENUM(vouch_branch_directory, runs, answer),
-};
-SHAPE(directory);
+);
 
-static const struct vouch_field confirmation_fields[] = {
+static VOUCH_TABLE(confirmation, vouch_confirmation,
 	ENUM(vouch_confirmation, kind, claim),
 	STR(vouch_confirmation, operator_name),
 	ID(vouch_confirmation, history),
@@ -353,10 +311,9 @@ static const struct vouch_field confirmation_fields[] = {
 	ID(vouch_confirmation, other_history),
 	OBJ(vouch_confirmation, directory, directory),
 	ENUM(vouch_confirmation, before_upgrade, answer),
-};
-SHAPE(confirmation);
+);
 
-static const struct vouch_field upgrade_fields[] = {
+static VOUCH_TABLE(upgrade, vouch_branch_upgrade,
 	U64(vouch_branch_upgrade, epoch),
 	ID(vouch_branch_upgrade, old_system_id),
 	ID(vouch_branch_upgrade, new_system_id),
@@ -364,57 +321,50 @@ static const struct vouch_field upgrade_fields[] = {
 	U32(vouch_branch_upgrade, sealed_timeline),
 	LSN(vouch_branch_upgrade, sealed_lsn),
 	U32(vouch_branch_upgrade, sealed_crc),
-};
-SHAPE(upgrade);
+);
 
-static const struct vouch_field sealed_record_fields[] = {
+static VOUCH_TABLE(sealed_record, vouch_tail,
 	ENUM(vouch_tail, condition, condition),
 	LSN(vouch_tail, record_lsn),
 	U32(vouch_tail, record_crc),
-};
-SHAPE(sealed_record);
+);
 
-static const struct vouch_field branch_node_fields[] = {
+static VOUCH_TABLE(branch_node, vouch_branch_node,
 	ENUM(vouch_branch_node, was_online, answer),
 	ENUM(vouch_branch_node, was_upgraded, answer),
 	ENUM(vouch_branch_node, keeps, answer),
 	U32(vouch_branch_node, kept_timeline),
 	LSN(vouch_branch_node, kept_lsn),
-};
-SHAPE(branch_node);
+);
 
-static const struct vouch_field branch_fields[] = {
+static VOUCH_TABLE(branch, vouch_branch_facts,
 	OBJ(vouch_branch_facts, directory, directory),
 	U32(vouch_branch_facts, old_timeline),
 	OBJ(vouch_branch_facts, confirmation, confirmation),
 	OBJ(vouch_branch_facts, upgrade, upgrade),
 	OBJ(vouch_branch_facts, source, directory),
 	OBJ(vouch_branch_facts, sealed_record, sealed_record),
-	ARR(vouch_branch_facts, nodes, node_count, VOUCH_NODES_MAX,
-	    branch_node),
-};
-SHAPE(branch);
+	ARR(vouch_branch_facts, nodes, node_count, branch_node),
+);
 
 /* --- the two sites -------------------------------------------------------- */
 
-static const struct vouch_field site_branch_fields[] = {
+static VOUCH_TABLE(site_branch, vouch_site_branch,
 	ID(vouch_site_branch, id),     ID(vouch_site_branch, parent),
 	ID(vouch_site_branch, named),  U64(vouch_site_branch, named_epoch),
 	U64(vouch_site_branch, since),
-};
-SHAPE(site_branch);
+);
 
-static const struct vouch_field state_fields[] = {
+static VOUCH_TABLE(state, vouch_site_state,
 	ENUM(vouch_site_state, role, site_role),
 	ENUM(vouch_site_state, cession, site_cession),
 	U64(vouch_site_state, epoch),
 	U64(vouch_site_state, held),
 	ENUM(vouch_site_state, has_branch, answer),
 	OBJ(vouch_site_state, branch, site_branch),
-};
-SHAPE(state);
+);
 
-static const struct vouch_field peer_fields[] = {
+static VOUCH_TABLE(peer, vouch_site_peer,
 	ENUM(vouch_site_peer, reach, site_reach),
 	ENUM(vouch_site_peer, writable, answer),
 	ENUM(vouch_site_peer, current, answer),
@@ -424,28 +374,25 @@ static const struct vouch_field peer_fields[] = {
 	ENUM(vouch_site_peer, role, site_role),
 	U64(vouch_site_peer, epoch),
 	U64(vouch_site_peer, wal_epoch),
-};
-SHAPE(peer);
+);
 
-static const struct vouch_field site_record_fields[] = {
+static VOUCH_TABLE(site_record, vouch_site_record,
 	ENUM(vouch_site_record, condition, condition),
 	ID(vouch_site_record, system_id),
 	U32(vouch_site_record, timeline),
 	LSN(vouch_site_record, lsn),
 	U32(vouch_site_record, crc),
-};
-SHAPE(site_record);
+);
 
-static const struct vouch_field site_witnesses_fields[] = {
+static VOUCH_TABLE(site_witnesses, vouch_site_witnesses,
 	U32(vouch_site_witnesses, members),
 	U32(vouch_site_witnesses, online),
 	U32(vouch_site_witnesses, count),
 	ENUM(vouch_site_witnesses, uninterrupted, answer),
 	U32(vouch_site_witnesses, announcers),
-};
-SHAPE(site_witnesses);
+);
 
-static const struct vouch_field site_fields[] = {
+static VOUCH_TABLE(site, vouch_sites_facts,
 	ENUM(vouch_sites_facts, condition, condition),
 	OBJ(vouch_sites_facts, own, state),
 	OBJ(vouch_sites_facts, other, state),
@@ -456,29 +403,27 @@ static const struct vouch_field site_fields[] = {
 	NODE(vouch_sites_facts, holder),
 	NODE(vouch_sites_facts, ahead),
 	NODE(vouch_sites_facts, newer),
-	ARR(vouch_sites_facts, peers, peer_count, VOUCH_NODES_MAX, peer),
+	ARR(vouch_sites_facts, peers, peer_count, peer),
 	OBJ(vouch_sites_facts, sealer, state),
 	OBJ(vouch_sites_facts, sealed, site_record),
 	OBJ(vouch_sites_facts, found, site_record),
 	OBJ(vouch_sites_facts, confirmed, site_branch),
 	OBJ(vouch_sites_facts, witnesses, site_witnesses),
-};
-SHAPE(site);
+);
 
-static const struct vouch_field former_fields[] = {
+static VOUCH_TABLE(former, vouch_former_positions,
 	OBJ(vouch_former_positions, own, noted),
 	OBJ(vouch_former_positions, seen, noted),
-};
-SHAPE(former);
+);
 
 /* --- the document --------------------------------------------------------- */
 
 /* Nodes come first: everything after them refers to nodes by name. */
-static const struct vouch_field evidence_fields[] = {
+VOUCH_TABLE(vouch__evidence_shape, vouch_evidence,
 	U32(vouch_evidence, format),
 	STR(vouch_evidence, cluster),
 	ENUM(vouch_evidence, manager, manager),
-	ARR(vouch_evidence, nodes, node_count, VOUCH_NODES_MAX, node),
+	ARR(vouch_evidence, nodes, node_count, node),
 	OBJ(vouch_evidence, request, request),
 	OBJ(vouch_evidence, before, view),
 	OBJ(vouch_evidence, after, view),
@@ -488,13 +433,10 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, seal, seal),
 	OBJ(vouch_evidence, tail, tail),
 	OBJ(vouch_evidence, fencing, fencing_history),
-	ARR(vouch_evidence, grants, grant_count, VOUCH_GRANTS_MAX, grant),
-	ARR(vouch_evidence, contracts, contract_count, VOUCH_CONTRACTS_MAX,
-	    contract_row),
-	ARR(vouch_evidence, admissions, admission_count, VOUCH_ADMISSIONS_MAX,
-	    admission),
-	ARR(vouch_evidence, assertions, assertion_count, VOUCH_ASSERTIONS_MAX,
-	    assertion),
+	ARR(vouch_evidence, grants, grant_count, grant),
+	ARR(vouch_evidence, contracts, contract_count, contract_row),
+	ARR(vouch_evidence, admissions, admission_count, admission),
+	ARR(vouch_evidence, assertions, assertion_count, assertion),
 	OBJ(vouch_evidence, claim, claim),
 	OBJ(vouch_evidence, witnesses, witnesses),
 	OBJ(vouch_evidence, history, history),
@@ -502,10 +444,5 @@ static const struct vouch_field evidence_fields[] = {
 	OBJ(vouch_evidence, site, site),
 	OBJ(vouch_evidence, resume, resume),
 	ENUM(vouch_evidence, as_read, answer),
-	ARR(vouch_evidence, former, former_count, VOUCH_NODES_MAX, former),
-};
-
-const struct vouch_shape vouch__evidence_shape = {
-	.count = sizeof(evidence_fields) / sizeof(evidence_fields[0]),
-	.fields = evidence_fields
-};
+	ARR(vouch_evidence, former, former_count, former),
+);

@@ -9,13 +9,12 @@ enum { GAP_MS = 8000 };
 struct block {
 	uint64_t cause, position, since_ms, seen_ms;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, block,
 	VOUCH_FIELD(block, cause, "cause", U64),
 	VOUCH_FIELD(block, position, "position", WIDE),
 	VOUCH_FIELD(block, since_ms, "since", U64),
 	VOUCH_FIELD(block, seen_ms, "seen", U64),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(block, fields);
+);
 
 enum vouch_block_cause vouch__block_between(const struct vouch_commits *before,
 					    const struct vouch_commits *now)

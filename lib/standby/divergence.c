@@ -11,7 +11,7 @@ struct proof {
 	struct vouch_divergence parted;
 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, proof,
 	VOUCH_FIELD(proof, incarnation, "incarnation", NAME),
 	VOUCH_FIELD(proof, parted.from, "from", NAME),
 	VOUCH_FIELD(proof, parted.epoch, "epoch", U64),
@@ -19,8 +19,7 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(proof, parted.timeline, "timeline", U32),
 	VOUCH_FIELD(proof, parted.end, "end", WIDE),
 	VOUCH_FIELD(proof, parted.since, "since", NAME),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(proof, fields);
+);
 
 enum vouch_error_code vouch__divergence_read(const struct vouch_config *config,
 					     struct vouch_divergence *parted,

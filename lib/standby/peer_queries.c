@@ -117,10 +117,9 @@ enum { ASK_MS = 1000, ASK_ALL_MS = 4000 };
 struct naming {
 	int is_plain;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, naming,
 	VOUCH_FIELD(naming, is_plain, "", BOOL),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(naming, fields);
+);
 
 /* Returns an object that the caller owns, whatever the file contains. */
 static struct json_object *known_read(const struct vouch_config *config)

@@ -258,14 +258,13 @@ struct begun {
 	uint64_t epoch;
 	uint32_t major;
 };
-static const struct vouch_field begun_fields[] = {
+static VOUCH_TABLE(begun_shape, begun,
 	VOUCH_FIELD_MAY(begun, how, "how", TEXT, VOUCH_MAY_FAIL),
-	VOUCH_FIELD_MAY(begun, places, "places", JSON, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(begun, primary, "draft_primary", TEXT, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(begun, epoch, "draft_epoch", U64, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(begun, major, "draft_major", U32, VOUCH_MAY_LACK),
-};
-static const struct vouch_shape begun_shape = VOUCH_SHAPE(begun, begun_fields);
+	VOUCH_OPTIONAL(begun, places, "places", JSON),
+	VOUCH_OPTIONAL(begun, primary, "draft_primary", TEXT),
+	VOUCH_OPTIONAL(begun, epoch, "draft_epoch", U64),
+	VOUCH_OPTIONAL(begun, major, "draft_major", U32),
+);
 
 enum vouch_error_code vouch__rejoin_begin(const struct vouch_config *config,
 					  const char *how,

@@ -27,13 +27,12 @@ struct step_record {
 	uint64_t epoch;
 	const char *why;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, step_record,
 	VOUCH_FIELD(step_record, step, "step", TEXT),
 	VOUCH_FIELD(step_record, contract, "contract", TEXT),
 	VOUCH_FIELD(step_record, epoch, "epoch", WIDE),
 	VOUCH_FIELD(step_record, why, "why", TEXT),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
+);
 
 /* The journal shows people who changed the contract. Decisions read the WAL. */
 enum vouch_error_code contract_journal(struct contract_setting *it,

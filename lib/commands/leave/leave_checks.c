@@ -15,10 +15,9 @@
 struct note {
 	uint64_t epoch;
 };
-static const struct vouch_field note_fields[] = {
+static VOUCH_TABLE(note_shape, note,
 	VOUCH_FIELD(note, epoch, "epoch", U64),
-};
-static const struct vouch_shape note_shape = VOUCH_SHAPE(note, note_fields);
+);
 
 #define REFUSE(it, ...)                                                        \
 	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)

@@ -22,14 +22,13 @@ struct step_record {
 	const char *step, *primary, *how;
 	uint64_t fork_lsn, discarded_bytes;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, step_record,
 	VOUCH_FIELD(step_record, step, "step", TEXT),
 	VOUCH_FIELD(step_record, primary, "primary", TEXT),
 	VOUCH_FIELD(step_record, how, "how", TEXT),
 	VOUCH_FIELD(step_record, fork_lsn, "fork_lsn", WIDE),
 	VOUCH_FIELD(step_record, discarded_bytes, "discarded_bytes", WIDE),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(step_record, fields);
+);
 
 static enum vouch_error_code journal_put(struct rejoin_run *it,
 					 const char *step)

@@ -31,17 +31,14 @@ enum {
 	YIELDED_MS = 500
 };
 
-static const struct vouch_field request_fields[] = {
-	VOUCH_FIELD_MAY(site_request, intent, "intent", U64, VOUCH_MAY_LACK),
+static VOUCH_TABLE(request_shape, site_request,
+	VOUCH_OPTIONAL(site_request, intent, "intent", U64),
 	VOUCH_SITE_FIELD(site_request, generation, "generation"),
 	VOUCH_SITE_FIELD(site_request, after, "after"),
 	VOUCH_FIELD(site_request, epoch, "epoch", U64),
 	VOUCH_FIELD(site_request, until_s, "until", U64),
-	VOUCH_FIELD_MAY(site_request, confirming, "confirming", NAME,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape request_shape =
-	VOUCH_SHAPE(site_request, request_fields);
+	VOUCH_OPTIONAL(site_request, confirming, "confirming", NAME),
+);
 
 struct vouch_deadline site_soon(void)
 {

@@ -12,17 +12,15 @@
 /* Each monitor has the notice written again. */
 enum { RECENT_MS = 90000 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, site_seen,
 	VOUCH_FIELD(site_seen, primary, "primary", NAME),
 	VOUCH_FIELD(site_seen, position, "lsn", WIDE),
 	VOUCH_FIELD(site_seen, at_ms, "at_ms", U64),
 	VOUCH_FIELD(site_seen, epoch, "epoch", U64),
 	VOUCH_FIELD(site_seen, confirmed, "confirmed", U64),
 	VOUCH_FIELD(site_seen, access, "access", U32),
-	VOUCH_FIELD_MAY(site_seen, testifies, "testifies", FLAG,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(site_seen, fields);
+	VOUCH_OPTIONAL(site_seen, testifies, "testifies", FLAG),
+);
 
 enum vouch_error_code site_seen_write(const struct vouch_config *config,
 				      const struct site_seen *seen,

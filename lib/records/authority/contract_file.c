@@ -10,8 +10,7 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(vouch_contract_change, terms.k, "k", COUNT),
 	VOUCH_FIELD_LIST(vouch_contract_change, terms.members, "members",
 			 terms.member_count),
-	VOUCH_FIELD_MAY(vouch_contract_change, is_by_policy, "policy", BOOL,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_contract_change, is_by_policy, "policy", BOOL),
 };
 static const struct vouch_shape shape =
 	VOUCH_SHAPE(vouch_contract_change, fields);
@@ -129,8 +128,8 @@ struct live_file {
 };
 
 #define LIVE(f, key, kind)                                                     \
-	VOUCH_FIELD_MAY(live_file, live.f, key, kind, VOUCH_MAY_LACK)
-static const struct vouch_field live_fields[] = {
+	VOUCH_OPTIONAL(live_file, live.f, key, kind)
+static VOUCH_TABLE(live_shape, live_file,
 	VOUCH_FIELD(live_file, live.epoch, "epoch", WIDE),
 	VOUCH_FIELD(live_file, incarnation, "incarnation", NAME),
 	VOUCH_FIELD_WORD(live_file, terms.method, "method", method),
@@ -143,9 +142,7 @@ static const struct vouch_field live_fields[] = {
 	LIVE(is_by_policy, "policy", BOOL),
 	LIVE(full_k, "full_k", COUNT),
 	LIVE(revoked, "revoked", NAME),
-};
-static const struct vouch_shape live_shape =
-	VOUCH_SHAPE(live_file, live_fields);
+);
 
 enum vouch_error_code
 vouch__live_contract_read(const struct vouch_config *config,

@@ -13,15 +13,14 @@
 
 /* --- the journal record --------------------------------------------------- */
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_snapshot,
 	VOUCH_FORMAT("the snapshot"),
 	VOUCH_FIELD_MAY(vouch_snapshot, epoch, "epoch", U64, VOUCH_MAY_FAIL),
 	VOUCH_FIELD(vouch_snapshot, holder, "holder", NAME),
 	VOUCH_FIELD_WORD(vouch_snapshot, watchdog, "watchdog", answer),
 	VOUCH_FIELD(vouch_snapshot, ids, "ids", TEXTS),
 	VOUCH_FIELD(vouch_snapshot, before, "before", TEXTS),
-	VOUCH_FIELD_MAY(vouch_snapshot, agents, "agents", TEXTS,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_snapshot, agents, "agents", TEXTS),
 	/* An earlier release wrote none of these. */
 	VOUCH_FIELD_MAY(vouch_snapshot, fencer, "fencer", NAME,
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
@@ -29,8 +28,7 @@ static const struct vouch_field fields[] = {
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 	VOUCH_FIELD_MAY(vouch_snapshot, requests, "requests", TEXTS,
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_snapshot, fields);
+);
 
 static int has_text(const struct json_object *texts, const char *text)
 {

@@ -20,25 +20,22 @@ struct life {
 	uint64_t former_system_id;
 };
 
-static const struct vouch_field life_fields[] = {
+static VOUCH_TABLE(life_shape, life,
 	VOUCH_FIELD(life, incarnation, "incarnation", NAME),
 	VOUCH_FIELD(life, node, "node", NAME),
 	VOUCH_FIELD(life, machine, "machine", NAME),
 	VOUCH_FIELD(life, directory, "directory", NAME),
 	VOUCH_FIELD(life, system_id, "system_id", WIDE),
-	VOUCH_FIELD_MAY(life, pgdata, "pgdata", NAME, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(life, former.timeline, "former_timeline", U32, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(life, former.lsn, "former_lsn", WIDE, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(life, former_system_id, "former_system_id", WIDE, VOUCH_MAY_LACK),
-};
-static const struct vouch_shape life_shape = VOUCH_SHAPE(life, life_fields);
+	VOUCH_OPTIONAL(life, pgdata, "pgdata", NAME),
+	VOUCH_OPTIONAL(life, former.timeline, "former_timeline", U32),
+	VOUCH_OPTIONAL(life, former.lsn, "former_lsn", WIDE),
+	VOUCH_OPTIONAL(life, former_system_id, "former_system_id", WIDE),
+);
 
-static const struct vouch_field mark_fields[] = {
+static VOUCH_TABLE(mark_shape, vouch_mark,
 	VOUCH_FIELD(vouch_mark, timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_mark, lsn, "lsn", WIDE),
-};
-static const struct vouch_shape mark_shape =
-	VOUCH_SHAPE(vouch_mark, mark_fields);
+);
 
 /* The records of the last incarnation of another data directory. */
 struct previous {
@@ -48,7 +45,8 @@ struct previous {
 static VOUCH_TABLE(previous_shape, previous,
 	VOUCH_NESTED(previous, life, "", INLINE, life_shape, 0),
 	VOUCH_NESTED(previous, record.mark, "", INLINE, mark_shape, 0),
-	VOUCH_NESTED(previous, record.seal, "seal_", INLINE, vouch__seal_shape, 0),
+	VOUCH_NESTED(previous, record.seal, "seal_", INLINE, vouch__seal_shape,
+		     0),
 );
 
 /* The id of this installation; of two places the first that has one. */

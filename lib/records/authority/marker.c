@@ -14,7 +14,7 @@
 enum { MARKER_FORMAT = 1 };
 
 /* An earlier release does not write "boot". */
-static const struct vouch_field marker_fields[] = {
+static VOUCH_TABLE(marker_shape, vouch_marker,
 	VOUCH_FIELD(vouch_marker, cluster, "cluster", NAME),
 	VOUCH_FIELD(vouch_marker, node, "node", NAME),
 	VOUCH_FIELD(vouch_marker, incarnation, "incarnation", NAME),
@@ -25,10 +25,8 @@ static const struct vouch_field marker_fields[] = {
 	VOUCH_FIELD(vouch_marker, timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_marker, start_lsn, "start_lsn", WIDE),
 	VOUCH_FIELD(vouch_marker, k, "k", COUNT),
-	VOUCH_FIELD_MAY(vouch_marker, boot, "boot", NAME, VOUCH_MAY_LACK),
-};
-static const struct vouch_shape marker_shape =
-	VOUCH_SHAPE(vouch_marker, marker_fields);
+	VOUCH_OPTIONAL(vouch_marker, boot, "boot", NAME),
+);
 
 /* vouch__state_load() rejects any other format. */
 struct marker_file {
@@ -314,15 +312,12 @@ void vouch__standing_read(const struct vouch_config *config,
 
 /* --- a crashed primary ---------------------------------------------------- */
 
-static const struct vouch_field crashed_fields[] = {
+static VOUCH_TABLE(crashed_shape, vouch_crashed_primary,
 	VOUCH_FIELD(vouch_crashed_primary, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_crashed_primary, ring_leader, "leader", U32),
 	VOUCH_FIELD(vouch_crashed_primary, ring_seq, "ring", U64),
-	VOUCH_FIELD_MAY(vouch_crashed_primary, boot, "boot", NAME,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape crashed_shape =
-	VOUCH_SHAPE(vouch_crashed_primary, crashed_fields);
+	VOUCH_OPTIONAL(vouch_crashed_primary, boot, "boot", NAME),
+);
 
 static enum vouch_error_code ring_read(struct vouch_context *context,
 				       struct vouch_deadline deadline,

@@ -17,7 +17,7 @@
 
 /* --- the spool directory -------------------------------------------------- */
 
-static const struct vouch_field spool_fields[] = {
+static VOUCH_TABLE(spool_shape, vouch_alert,
 	VOUCH_FIELD(vouch_alert, kind, "kind", NAME),
 	VOUCH_FIELD(vouch_alert, node, "node", NAME),
 	VOUCH_FIELD(vouch_alert, task, "task", NAME),
@@ -25,9 +25,7 @@ static const struct vouch_field spool_fields[] = {
 	VOUCH_FIELD(vouch_alert, result, "result", NAME),
 	VOUCH_FIELD(vouch_alert, number, "number", NAME),
 	VOUCH_FIELD(vouch_alert, when, "when", NAME),
-};
-static const struct vouch_shape spool_shape =
-	VOUCH_SHAPE(vouch_alert, spool_fields);
+);
 
 /* Its owner may put anything there; a monitor must not read on for ever. */
 enum { ENTRIES_MAX = 4 * VOUCH_ALERTS_WAITING };
@@ -344,7 +342,7 @@ void vouch__alerts_read(int spool, uid_t owner, struct vouch_alert_list *list)
 
 /* In the journal an alert has an "outcome", like an attempt, so that the
  * history can distinguish them. */
-static const struct vouch_field journal_fields[] = {
+static VOUCH_TABLE(journal_shape, vouch_alert,
 	VOUCH_FIELD(vouch_alert, kind, "outcome", NAME),
 	VOUCH_FIELD(vouch_alert, node, "about", NAME),
 	VOUCH_FIELD(vouch_alert, task, "task", NAME),
@@ -352,9 +350,7 @@ static const struct vouch_field journal_fields[] = {
 	VOUCH_FIELD(vouch_alert, result, "result", NAME),
 	VOUCH_FIELD(vouch_alert, number, "number", NAME),
 	VOUCH_FIELD(vouch_alert, when, "when", NAME),
-};
-static const struct vouch_shape journal_shape =
-	VOUCH_SHAPE(vouch_alert, journal_fields);
+);
 
 enum vouch_error_code vouch__alerts_record(struct vouch_journal *journal,
 					   const struct vouch_alert_list *list,

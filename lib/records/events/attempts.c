@@ -14,7 +14,7 @@
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL)
 #define ROW(member, kind) NAMED(member, #member, kind)
 
-static const struct vouch_field fields[] = {
+VOUCH_TABLE(vouch__attempt_record_shape, vouch_attempt_record,
 	ROW(request, TEXT),
 	ROW(candidate, TEXT),
 	ROW(reason, TEXT),
@@ -37,9 +37,7 @@ static const struct vouch_field fields[] = {
 	ROW(uid, NUMBER),
 	ROW(recovery, JSON),
 	NAMED(aside, VOUCH_RECORD_ASIDE, BOOL),
-};
-const struct vouch_shape vouch__attempt_record_shape =
-	VOUCH_SHAPE(vouch_attempt_record, fields);
+);
 
 struct vouch_attempt_record vouch__attempt_record_read(struct json_object *json)
 {

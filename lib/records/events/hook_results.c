@@ -13,7 +13,7 @@ const char *const vouch__hook_events[] = { "before-stop", "after-stop",
 static const char *const records[] = { "hooks-before-stop", "hooks-after-stop",
 				       "hooks-after-promote" };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_hook_result,
 	VOUCH_FIELD(vouch_hook_result, node, "node", NAME),
 	VOUCH_FIELD(vouch_hook_result, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_hook_result, at_s, "at", U64),
@@ -22,8 +22,7 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD_LIST(vouch_hook_result, reasons, "reasons", reason_count),
 	VOUCH_FIELD(vouch_hook_result, previous_epoch, "previous", U64),
 	VOUCH_FIELD_LIST(vouch_hook_result, fixed, "fixed", fixed_count),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_hook_result, fields);
+);
 
 static int is_listed(char (*names)[VOUCH_NAME_SIZE], uint32_t count,
 		     const char *name)

@@ -14,21 +14,17 @@ enum { READ_MS = 10000 };
 
 #define FIELD(f, key, kind) VOUCH_FIELD(vouch_upgrade, f, key, kind)
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_upgrade,
 	FIELD(phase, "phase", COUNT),
 	FIELD(is_accepted, "accepted", FLAG),
 	FIELD(question, "question", NAME),
 	FIELD(node, "node", NAME),
 	FIELD(epoch, "epoch", U64),
 	FIELD(old_end, "old_end", WIDE),
-	VOUCH_FIELD_MAY(vouch_upgrade, new_end, "new_end", WIDE,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade, sealed_timeline, "sealed_timeline", U32,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade, sealed_lsn, "sealed_lsn", WIDE,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade, sealed_crc, "sealed_crc", U32,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_upgrade, new_end, "new_end", WIDE),
+	VOUCH_OPTIONAL(vouch_upgrade, sealed_timeline, "sealed_timeline", U32),
+	VOUCH_OPTIONAL(vouch_upgrade, sealed_lsn, "sealed_lsn", WIDE),
+	VOUCH_OPTIONAL(vouch_upgrade, sealed_crc, "sealed_crc", U32),
 	FIELD(from.pgdata, "from_pgdata", NAME),
 	FIELD(from.bindir, "from_bindir", NAME),
 	FIELD(from.config_file, "from_config_file", NAME),
@@ -48,26 +44,19 @@ static const struct vouch_field fields[] = {
 	FIELD(needs.ctype, "ctype", NAME),
 	FIELD(needs.segment_mb, "segment_mb", U32),
 	FIELD(needs.checksums, "checksums", FLAG),
-	VOUCH_FIELD_MAY(vouch_upgrade, needs.timeline, "timeline", U32,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade, needs.slots, "slots", NAME,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_upgrade, fields);
+	VOUCH_OPTIONAL(vouch_upgrade, needs.timeline, "timeline", U32),
+	VOUCH_OPTIONAL(vouch_upgrade, needs.slots, "slots", NAME),
+);
 
-static const struct vouch_field answer_fields[] = {
+static VOUCH_TABLE(answer_shape, vouch_upgrade_answer,
 	VOUCH_FIELD(vouch_upgrade_answer, question, "question", NAME),
 	VOUCH_FIELD(vouch_upgrade_answer, is_good, "good", FLAG),
 	VOUCH_FIELD(vouch_upgrade_answer, why, "why", NAME),
-	VOUCH_FIELD_MAY(vouch_upgrade_answer, kept_epoch, "kept_epoch", U64,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade_answer, kept_timeline, "kept_timeline",
-			U32, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_upgrade_answer, kept_lsn, "kept_lsn", WIDE,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape answer_shape =
-	VOUCH_SHAPE(vouch_upgrade_answer, answer_fields);
+	VOUCH_OPTIONAL(vouch_upgrade_answer, kept_epoch, "kept_epoch", U64),
+	VOUCH_OPTIONAL(vouch_upgrade_answer, kept_timeline, "kept_timeline",
+		       U32),
+	VOUCH_OPTIONAL(vouch_upgrade_answer, kept_lsn, "kept_lsn", WIDE),
+);
 
 /* The paths become arguments, and lines of a file that root reads. */
 static int is_path(const char *path)

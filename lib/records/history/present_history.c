@@ -13,7 +13,7 @@
 
 /* --- a new history -------------------------------------------------------- */
 
-static const struct vouch_field history_fields[] = {
+static VOUCH_TABLE(history_shape, vouch_new_history,
 	VOUCH_FIELD(vouch_new_history, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_new_history, holder, "holder", NAME),
 	VOUCH_FIELD(vouch_new_history, system_id, "system_id", WIDE),
@@ -22,16 +22,14 @@ static const struct vouch_field history_fields[] = {
 	VOUCH_FIELD(vouch_new_history, from_lsn, "from_lsn", WIDE),
 	VOUCH_FIELD(vouch_new_history, discards, "discards", FLAG),
 	VOUCH_FIELD_LIST(vouch_new_history, copiers, "copiers", copier_count),
-};
-static const struct vouch_shape history_shape =
-	VOUCH_SHAPE(vouch_new_history, history_fields);
+);
 
 /* An earlier release wrote no confirmation. */
 #define CONFIRMED(f, key, kind)                                                \
-	VOUCH_FIELD_MAY(vouch_new_history_progress, confirmation.f,            \
-			"confirmed_" key, kind, VOUCH_MAY_LACK)
+	VOUCH_OPTIONAL(vouch_new_history_progress, confirmation.f,             \
+		       "confirmed_" key, kind)
 
-static const struct vouch_field progress_fields[] = {
+static VOUCH_TABLE(progress_shape, vouch_new_history_progress,
 	VOUCH_FIELD(vouch_new_history_progress, step, "step", COUNT),
 	VOUCH_FIELD(vouch_new_history_progress, command, "command", NAME),
 	VOUCH_FIELD(vouch_new_history_progress, request_id, "request", NAME),
@@ -56,9 +54,7 @@ static const struct vouch_field progress_fields[] = {
 		     history_shape, 0),
 	VOUCH_NESTED(vouch_new_history_progress, loss, "loss", OBJECT,
 		     vouch__loss_shape, VOUCH_MAY_LACK),
-};
-static const struct vouch_shape progress_shape =
-	VOUCH_SHAPE(vouch_new_history_progress, progress_fields);
+);
 
 enum vouch_error_code vouch__new_history_read(struct vouch_context *context,
 					      struct vouch_new_history *history,

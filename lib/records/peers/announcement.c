@@ -4,14 +4,11 @@
 #include "records/authority/cluster_records.h"
 #include "storage/state_file.h"
 
-static const struct vouch_field fields[] = {
+VOUCH_TABLE(vouch__announcement_shape, vouch_announcement,
 	VOUCH_FIELD(vouch_announcement, epoch, "epoch", U64),
-	VOUCH_FIELD_MAY(vouch_announcement, node, "node", NAME, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_announcement, amendment, "amendment", U32,
-			VOUCH_MAY_LACK),
-};
-const struct vouch_shape vouch__announcement_shape =
-	VOUCH_SHAPE(vouch_announcement, fields);
+	VOUCH_OPTIONAL(vouch_announcement, node, "node", NAME),
+	VOUCH_OPTIONAL(vouch_announcement, amendment, "amendment", U32),
+);
 const struct vouch_announcement vouch__announcement_unknown = {
 	.epoch = INT64_MAX - 1
 };

@@ -10,11 +10,10 @@
 /* The primary's incarnation distinguishes the same epoch of a former setup. */
 #define REPORT "%" PRIu64 "-%s"
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_lost_primary,
 	VOUCH_FIELD(vouch_lost_primary, node, "node", NAME),
 	VOUCH_FIELD(vouch_lost_primary, epoch, "epoch", WIDE),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_lost_primary, fields);
+);
 
 enum vouch_error_code
 vouch__lost_primary_write(const struct vouch_config *config,

@@ -11,7 +11,7 @@
 
 enum { TEXT_SIZE = 1024, FETCH_MS = 10000 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_file_report,
 	VOUCH_FORMAT(KEY),	  FIELD(granted, U64),
 	FIELD(incarnation, NAME), FIELD(system_id, WIDE),
 	FIELD(epoch, U64),	  FIELD(end_lsn, WIDE),
@@ -19,8 +19,7 @@ static const struct vouch_field fields[] = {
 	FIELD(parent, U32),	  FIELD(history_crc, U32),
 	FIELD(switch_lsn, WIDE),  FIELD(wal_from, WIDE),
 	FIELD(wal_crc, U32),	  FIELD(epoch_incarnation, NAME),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_file_report, fields);
+);
 
 /* Reads the history of `timeline`, as far as it precedes the report's parent
  * timeline. The parent itself ends the probe's list. */

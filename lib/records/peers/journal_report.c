@@ -3,14 +3,12 @@
 
 #include "common/json.h"
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_grant_id,
 	VOUCH_FIELD(vouch_grant_id, epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_grant_id, incarnation, "incarnation", NAME),
 	VOUCH_FIELD(vouch_grant_id, request, "request", NAME),
-	VOUCH_FIELD_MAY(vouch_grant_id, amendment, "amendment", U32,
-			VOUCH_MAY_LACK),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_grant_id, fields);
+	VOUCH_OPTIONAL(vouch_grant_id, amendment, "amendment", U32),
+);
 static VOUCH_TABLE(list_shape, vouch_grant_ids,
 	VOUCH_COUNTED(vouch_grant_ids, ids, "grants", ARRAY, count,
 		      .shape = &shape),

@@ -10,26 +10,21 @@
 
 /* --- WAL positions and clocks --------------------------------------------- */
 
-static const struct vouch_field clock_fields[] = {
+static VOUCH_TABLE(clock_shape, vouch_clock_reading,
 	VOUCH_FIELD(vouch_clock_reading, asked_ms, "asked", U64),
 	VOUCH_FIELD(vouch_clock_reading, answered_ms, "answered", U64),
 	VOUCH_FIELD(vouch_clock_reading, shown_ms, "shown", U64),
 	VOUCH_FIELD(vouch_clock_reading, origin_ms, "origin", U64),
-};
-static const struct vouch_shape clock_shape =
-	VOUCH_SHAPE(vouch_clock_reading, clock_fields);
+);
 
-static const struct vouch_field sighting_fields[] = {
+static VOUCH_TABLE(sighting_shape, vouch_sighting,
 	VOUCH_FIELD(vouch_sighting, epoch, "epoch", U64),
-	VOUCH_FIELD_MAY(vouch_sighting, incarnation, "incarnation", NAME,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_sighting, incarnation, "incarnation", NAME),
 	VOUCH_FIELD(vouch_sighting, timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_sighting, at_ms, "at", U64),
 	VOUCH_FIELD(vouch_sighting, lsn, "lsn", WIDE),
 	VOUCH_NESTED(vouch_sighting, clock, "", INLINE, clock_shape, 0),
-};
-static const struct vouch_shape sighting_shape =
-	VOUCH_SHAPE(vouch_sighting, sighting_fields);
+);
 
 /* An invalid part stays zero, which means unknown. */
 #define PART(f, kind, of)                                                      \
@@ -65,13 +60,11 @@ vouch__sightings_write(const struct vouch_config *config,
 
 /* --- collation versions --------------------------------------------------- */
 
-static const struct vouch_field collation_fields[] = {
+static VOUCH_TABLE(collation_shape, vouch_text_order,
 	VOUCH_FIELD(vouch_text_order, libc, "libc", NAME),
 	VOUCH_FIELD(vouch_text_order, icu, "icu", NAME),
 	VOUCH_FIELD(vouch_text_order, run, "run", WIDE),
-};
-static const struct vouch_shape collation_shape =
-	VOUCH_SHAPE(vouch_text_order, collation_fields);
+);
 
 int vouch__text_order_noted(const struct vouch_config *config,
 			    const char *member, struct vouch_text_order *order)

@@ -40,7 +40,8 @@ static VOUCH_TABLE(note_shape, vouch_noted,
 
 static const struct vouch_field fields[] = {
 	VOUCH_FORMAT("the record of the members' WAL positions"),
-	VOUCH_NESTED(positions, noted, "nodes", MAP, note_shape, VOUCH_MAY_SKIP),
+	VOUCH_NESTED(positions, noted, "nodes", MAP, note_shape,
+		     VOUCH_MAY_SKIP),
 	VOUCH_NESTED(positions, former, "former", MAP, note_shape,
 		     VOUCH_MAY_SKIP | VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
 };

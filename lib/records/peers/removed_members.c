@@ -3,14 +3,11 @@
 
 #include "storage/state_file.h"
 
-static const struct vouch_field fields[] = {
+VOUCH_TABLE(vouch__removed_shape, vouch_removed,
 	VOUCH_COUNTED(vouch_removed, names, "removed", NAMES, count,
 		      .may = VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_removed, last, "last_removed", NAME,
-			VOUCH_MAY_LACK),
-};
-const struct vouch_shape vouch__removed_shape =
-	VOUCH_SHAPE(vouch_removed, fields);
+	VOUCH_OPTIONAL(vouch_removed, last, "last_removed", NAME),
+);
 
 int vouch__removed_has(const struct vouch_removed *removed, const char *name)
 {

@@ -12,19 +12,16 @@
 
 /* --- a stopped standby ---------------------------------------------------- */
 
-static const struct vouch_field stopped_fields[] = {
+static VOUCH_TABLE(stopped_shape, vouch_stop_record,
 	VOUCH_FORMAT("the final WAL position of a stopped standby"),
 	VOUCH_FIELD(vouch_stop_record, end.incarnation, "incarnation", NAME),
 	VOUCH_FIELD(vouch_stop_record, end.epoch, "epoch", U64),
 	VOUCH_FIELD(vouch_stop_record, end.timeline, "timeline", U32),
 	VOUCH_FIELD(vouch_stop_record, end.end_lsn, "lsn", WIDE),
-	VOUCH_FIELD_MAY(vouch_stop_record, epoch_holder, "epoch_holder", NAME,
-			VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_stop_record, epoch_incarnation,
-			"epoch_incarnation", NAME, VOUCH_MAY_LACK),
-};
-static const struct vouch_shape stopped_shape =
-	VOUCH_SHAPE(vouch_stop_record, stopped_fields);
+	VOUCH_OPTIONAL(vouch_stop_record, epoch_holder, "epoch_holder", NAME),
+	VOUCH_OPTIONAL(vouch_stop_record, epoch_incarnation,
+		       "epoch_incarnation", NAME),
+);
 
 /* Sets the record's condition from the result of reading it. */
 static void stopped_check(enum vouch_error_code code,

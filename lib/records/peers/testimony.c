@@ -28,18 +28,16 @@ struct seen {
 	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
 
-static const struct vouch_field seen_fields[] = {
+static VOUCH_TABLE(seen_shape, seen,
 	VOUCH_FIELD(seen, generation, "generation", U64),
-	VOUCH_FIELD_MAY(seen, witnessed, "witnessed", U64, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(seen, life, "life", NAME, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(seen, lists_releases, "lists_releases", FLAG,
-			VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(seen, witnessed, "witnessed", U64),
+	VOUCH_OPTIONAL(seen, life, "life", NAME),
+	VOUCH_OPTIONAL(seen, lists_releases, "lists_releases", FLAG),
 	VOUCH_COUNTED(seen, earlier, "earlier", NAMES, earlier_count,
 		      .may = VOUCH_MAY_LACK),
 	VOUCH_COUNTED(seen, amending, "amending", NAMES, amending_count,
 		      .may = VOUCH_MAY_LACK),
-};
-static const struct vouch_shape seen_shape = VOUCH_SHAPE(seen, seen_fields);
+);
 
 /* A node with an unreadable file is no witness, and any member may run an
  * earlier release. */

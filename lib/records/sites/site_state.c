@@ -314,10 +314,9 @@ int vouch__site_has_claim(const struct vouch_sites_facts *facts)
 }
 
 #define NEEDED(f, key, kind) VOUCH_FIELD(vouch_site_notice, f, key, kind)
-#define OPTIONAL(f, key, kind)                                                 \
-	VOUCH_FIELD_MAY(vouch_site_notice, f, key, kind, VOUCH_MAY_LACK)
+#define OPTIONAL(f, key, kind) VOUCH_OPTIONAL(vouch_site_notice, f, key, kind)
 
-static const struct vouch_field fields[] = {
+VOUCH_TABLE(vouch__site_notice_shape, vouch_site_notice,
 	NEEDED(database, "database", NAME),
 	NEEDED(system_id, "system_id", WIDE),
 	NEEDED(site, "site", NAME),
@@ -348,6 +347,4 @@ static const struct vouch_field fields[] = {
 	OPTIONAL(doubted, "doubted", U64),
 	OPTIONAL(generation, "generation", U64),
 	VOUCH_SITE_STATE_FIELDS(vouch_site_notice, state),
-};
-const struct vouch_shape vouch__site_notice_shape =
-	VOUCH_SHAPE(vouch_site_notice, fields);
+);

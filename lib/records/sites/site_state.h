@@ -79,7 +79,7 @@ struct vouch_site_notice {
 extern const struct vouch_shape vouch__site_notice_shape;
 
 /* clang-format off */
-#define VOUCH_SITE_FIELD(s, f, key) VOUCH_FIELD_MAY(s, f, key, U64, VOUCH_MAY_LACK)
+#define VOUCH_SITE_FIELD(s, f, key) VOUCH_OPTIONAL(s, f, key, U64)
 #define VOUCH_SITE_ENUM(s, f, key, table)                                      \
 	{ VOUCH_ROW(s, f, key, ENUM), .may = VOUCH_MAY_LACK,                   \
 	  .names = &vouch__names_##table }

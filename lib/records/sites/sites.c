@@ -13,16 +13,15 @@
 
 enum { LEAVING_S = 300, STANDING_MS = 10000 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_sites,
 	VOUCH_FIELD(vouch_sites, own, "site", NAME),
 	VOUCH_FIELD(vouch_sites, other, "other", NAME),
 	VOUCH_FIELD(vouch_sites, members, "members", NAME),
-	VOUCH_FIELD_MAY(vouch_sites, removed, "removed", NAME, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_sites, serial, "serial", U64, VOUCH_MAY_LACK),
-	VOUCH_FIELD_MAY(vouch_sites, added, "added", U64, VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(vouch_sites, removed, "removed", NAME),
+	VOUCH_OPTIONAL(vouch_sites, serial, "serial", U64),
+	VOUCH_OPTIONAL(vouch_sites, added, "added", U64),
 	VOUCH_SITE_BRANCH_FIELDS(vouch_sites, branch),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_sites, fields);
+);
 
 /* 0, or why it was not found. */
 static int copy_find(const struct vouch_config *config,
@@ -337,13 +336,12 @@ struct heard {
 	uint64_t added; /* as in the record of the sites */
 	struct vouch_site_state state;
 };
-static const struct vouch_field heard_fields[] = {
+static VOUCH_TABLE(heard_shape, heard,
 	VOUCH_FIELD(heard, added, "added", U64),
 	VOUCH_FIELD_WORD(heard, state.role, "role", site_role),
 	VOUCH_FIELD(heard, state.epoch, "epoch", U64),
 	VOUCH_SITE_STATE_FIELDS(heard, state),
-};
-static const struct vouch_shape heard_shape = VOUCH_SHAPE(heard, heard_fields);
+);
 
 /* What was heard of a site that has been removed since is void. */
 static enum vouch_error_code heard_read(const struct vouch_config *config,
@@ -437,10 +435,9 @@ void vouch__site_facts_read(const struct vouch_config *config,
 struct sure {
 	char run_id[VOUCH_TEXT_SIZE];
 };
-static const struct vouch_field sure_fields[] = {
+static VOUCH_TABLE(sure_shape, sure,
 	VOUCH_FIELD(sure, run_id, "life", NAME),
-};
-static const struct vouch_shape sure_shape = VOUCH_SHAPE(sure, sure_fields);
+);
 
 #define PAUSED "paused"
 
@@ -502,11 +499,9 @@ enum vouch_error_code vouch__site_make_sure(const struct vouch_config *config,
 
 /* --- leaving --- */
 
-static const struct vouch_field leaving_fields[] = {
+static VOUCH_TABLE(leaving_shape, vouch_site_leaving,
 	VOUCH_FIELD(vouch_site_leaving, request, "request", NAME),
-};
-static const struct vouch_shape leaving_shape =
-	VOUCH_SHAPE(vouch_site_leaving, leaving_fields);
+);
 
 int vouch__site_is_leaving(const struct vouch_config *config,
 			   struct vouch_site_leaving *leaving)

@@ -82,18 +82,16 @@ void vouch__backlog_merge(struct backlog *backlog, const struct backlog *other,
 	vouch__backlog_set(backlog, from, end, SEGMENT_ARCHIVED);
 }
 
-static const struct vouch_field range_fields[] = {
+static VOUCH_TABLE(range_shape, segment_range,
 	VOUCH_FIELD(segment_range, from, "from", U64),
 	VOUCH_FIELD(segment_range, to, "to", U64),
 	VOUCH_FIELD(segment_range, state, "state", U32),
-};
-static const struct vouch_shape range_shape =
-	VOUCH_SHAPE(segment_range, range_fields);
+);
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, backlog,
 	VOUCH_FIELD(backlog, system_id, "system_id", WIDE),
 	VOUCH_FIELD(backlog, timeline, "timeline", U32),
-	VOUCH_FIELD_MAY(backlog, primary, "primary", NAME, VOUCH_MAY_LACK),
+	VOUCH_OPTIONAL(backlog, primary, "primary", NAME),
 	VOUCH_FIELD(backlog, is_assumed, "assumed", BOOL),
 	VOUCH_FIELD(backlog, next, "next", U64),
 	VOUCH_FIELD(backlog, history, "history", U32),
@@ -102,8 +100,7 @@ static const struct vouch_field fields[] = {
 	VOUCH_FIELD(backlog, quiet_until, "quiet_until", U64),
 	VOUCH_COUNTED(backlog, ranges, "ranges", ARRAY, count,
 		      .shape = &range_shape),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(backlog, fields);
+);
 
 int vouch__backlog_parse(const char *text, struct backlog *backlog)
 {
