@@ -17,6 +17,7 @@ static enum vouch_decision promotion_run(struct vouch_context *context,
 	const enum vouch_decision decision =
 		vouch__result_read(document, result);
 
+	result->proof = database.proof;
 	vouch_text_free(document);
 	return code == VOUCH_OK ? decision : VOUCH_UNDECIDED;
 }

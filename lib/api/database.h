@@ -20,9 +20,10 @@ struct vouch_database {
 	enum vouch_origin origin;
 	struct vouch_call *call; /* NULL in the resource agent's handle */
 
-	/* Only the resource agent's handle has these two. */
+	/* Only the resource agent's handle has these three. */
 	struct vouch_context *context;
 	struct vouch_deadline deadline;
+	struct vouch_proof *proof; /* of its request; the agent frees it */
 
 	/* Only a handle from vouch_open() has the rest. */
 	char *path;

@@ -235,7 +235,6 @@ static void explanation_put(struct answer *answer,
 			    const struct vouch_attempt_result *result)
 {
 	const char *verdict = result->verdict;
-	char *why = vouch_field(verdict, "why");
 	char *report = vouch__attempt_describe(call, verdict, result->evidence,
 					       vouch__story_json);
 	char *steps = vouch__attempt_describe(call, verdict, result->evidence,
@@ -247,14 +246,13 @@ static void explanation_put(struct answer *answer,
 		vouch__call_warn(call, "%s", error.text);
 	if (asprintf(&text, "%s%s", proof ? proof : "", steps ? steps : "") < 0)
 		text = NULL;
-	text_put(answer, "why", why);
+	text_put(answer, "why", result->proof->why);
 	text_put(answer, "explanation", text);
 	text_put(answer, "report", report ? report : verdict);
 	free(text);
 	free(proof);
 	free(steps);
 	free(report);
-	free(why);
 }
 
 static void already_put(struct answer *answer, const struct vouch_call *call,
@@ -420,9 +418,9 @@ const struct vouch_attempt vouch__agent_attempt = {
 	.catch_up = vouch__catch_up,
 };
 
-static enum vouch_error_code
-agent_request(const struct vouch_database *database, int is_check,
-	      struct answer *answer, struct vouch_error *error)
+static enum vouch_error_code agent_request(struct vouch_database *database,
+					   int is_check, struct answer *answer,
+					   struct vouch_error *error)
 {
 	struct vouch_attempt_result result;
 	enum vouch_error_code code;
@@ -431,6 +429,8 @@ agent_request(const struct vouch_database *database, int is_check,
 		database->context, &vouch__agent_attempt, database->deadline,
 		&result, error);
 	code = attempt_put(answer, &result, error);
+	database->proof = result.proof;
+	result.proof = NULL;
 	vouch__attempt_release(&result);
 	return code;
 }

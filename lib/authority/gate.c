@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/gate.h"
 
-#include "common/json.h"
 #include "evidence/evidence_json.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
@@ -11,15 +10,6 @@
 #include "records/history/histories.h"
 #include "records/history/present_history.h"
 #include "records/peers/testimony.h"
-
-static enum vouch_error_code epoch_read(const char *verdict, uint64_t *epoch,
-					struct vouch_error *error)
-{
-	VOUCH_OWNED_JSON(json) = NULL;
-
-	VOUCH_TRY(vouch__json_parse(verdict, strlen(verdict), &json, error));
-	return vouch__json_get_u64(json, "epoch", INT64_MAX, epoch, error);
-}
 
 static int begins_history(enum vouch_claim_kind kind)
 {
@@ -52,6 +42,7 @@ history_choose(const struct vouch_evidence *evidence,
 
 enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 				      char **document, char **verdict,
+				      struct vouch_proof **proof,
 				      struct vouch_permit *permit,
 				      struct vouch_error *error)
 {
@@ -59,15 +50,15 @@ enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 	size_t length;
 
 	*document = *verdict = NULL;
+	*proof = NULL;
 	*permit = (struct vouch_permit){ .kind = VOUCH_KIND_UNSTATED };
 	if (vouch__evidence_encode(evidence, document, &length, error) !=
 	    VOUCH_OK)
 		return VOUCH_UNDECIDED;
-	decision = vouch_decide(*document, length, verdict, error);
+	decision = vouch__proof_make(*document, length, proof, verdict, error);
 	if (decision != VOUCH_PERMITTED)
 		return decision;
-	if (epoch_read(*verdict, &permit->epoch, error) != VOUCH_OK)
-		return VOUCH_UNDECIDED;
+	permit->epoch = (uint64_t)(*proof)->verdict.epoch;
 	permit->kind = evidence->claim.kind;
 	permit->follows = vouch__epoch_followed(evidence);
 	for (uint8_t i = 0; i < evidence->node_count; i++)
@@ -126,9 +117,10 @@ enum vouch_error_code vouch__gate_pass(struct vouch_context *context,
 				       struct vouch_error *error)
 {
 	struct vouch_permit granted;
+	struct vouch_proof *proof;
 	char *document, *verdict;
 	const enum vouch_decision decision = vouch__gate_judge(
-		evidence, &document, &verdict, &granted, error);
+		evidence, &document, &verdict, &proof, &granted, error);
 	const struct vouch_attempt_record record = {
 		.request = evidence->request.id,
 		.evidence = document,
@@ -141,20 +133,17 @@ enum vouch_error_code vouch__gate_pass(struct vouch_context *context,
 				  context->journal, VOUCH_RECORD_CLAIM,
 				  &vouch__attempt_record_shape, &record, error);
 
+	if (code == VOUCH_OK && decision == VOUCH_VETOED)
+		code = vouch__gate_veto(&proof->evidence, &proof->verdict,
+					error);
+	*permit =
+		code == VOUCH_OK && decision == VOUCH_PERMITTED
+			? granted
+			: (struct vouch_permit){ .kind = VOUCH_KIND_UNSTATED };
 	free(document);
 	free(verdict);
-	*permit = (struct vouch_permit){ .kind = VOUCH_KIND_UNSTATED };
-	if (code != VOUCH_OK)
-		return code;
-	if (decision == VOUCH_PERMITTED) {
-		*permit = granted;
-		return VOUCH_OK;
-	}
-	if (vouch__gate_ask(evidence, error) != VOUCH_OK)
-		return error->code;
-	return vouch__error_set(error, VOUCH_E_STATE,
-				"the evidence in the journal results in a veto "
-				"(P6-D1)");
+	free(proof);
+	return code;
 }
 
 enum vouch_error_code vouch__gate_claim(struct vouch_context *context,

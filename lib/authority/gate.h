@@ -9,6 +9,7 @@
 
 #include "authority/receipts.h"
 #include "evidence/collect.h"
+#include "explain/story.h"
 #include "kernel/facts/evidence.h"
 #include "kernel/verdict.h"
 #include "records/context.h"
@@ -26,11 +27,12 @@ struct vouch_permit {
 };
 
 /* Encodes the evidence and decides from that document. Writes nothing. The
- * caller frees both documents, which are NULL if they were not made. */
+ * caller frees both documents and the proof. Each is NULL if it was not made.
+ */
 VOUCH_MUST_CHECK enum vouch_decision
 vouch__gate_judge(const struct vouch_evidence *evidence, char **document,
-		  char **verdict, struct vouch_permit *permit,
-		  struct vouch_error *error);
+		  char **verdict, struct vouch_proof **proof,
+		  struct vouch_permit *permit, struct vouch_error *error);
 
 /* The same, and journals the decision. A veto is VOUCH_E_STATE, and the error
  * names the rule, its invariant and what would lead to a permit. */

@@ -160,9 +160,9 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 	if (vouch__collect_whole(run->context, &request, attempt->assertions,
 				 attempt->assertion_count, run->deadline,
 				 evidence, run->error) == VOUCH_OK)
-		decision = vouch__gate_judge(evidence, &run->result->evidence,
-					     &run->result->verdict,
-					     &run->permit, run->error);
+		decision = vouch__gate_judge(
+			evidence, &run->result->evidence, &run->result->verdict,
+			&run->result->proof, &run->permit, run->error);
 	run->own = evidence->request.candidate < evidence->node_count
 			   ? evidence->nodes[evidence->request.candidate].probe
 			   : (struct vouch_probe){ 0 };
@@ -225,8 +225,8 @@ static int is_early(struct vouch_promotion *run, enum vouch_decision decision,
 	*why = "this standby is still replaying WAL, or another standby has "
 	       "yet to disconnect, so the check is repeated";
 	return decision == VOUCH_VETOED &&
-	       vouch__veto_leads(run->result->verdict, VOUCH_NEXT_WAIT) ==
-		       VOUCH_LEADS_THERE;
+	       vouch__verdict_leads(&run->result->proof->verdict,
+				    VOUCH_NEXT_WAIT) == VOUCH_LEADS_THERE;
 }
 
 static enum vouch_error_code claim_take(struct vouch_promotion *run)
@@ -288,7 +288,7 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 		}
 		if (decision == VOUCH_VETOED && catch_ups > 0 &&
 		    vouch__collect_fits(run->deadline, began_ms) &&
-		    attempt->catch_up(run->context, run->result->evidence,
+		    attempt->catch_up(run->context, run->result->proof,
 				      run->deadline)) {
 			catch_ups--;
 			vouch__attempt_release(run->result);
@@ -339,9 +339,13 @@ enum vouch_decision vouch__check(struct vouch_context *context,
 
 static enum vouch_decision denied(struct vouch_promotion *run)
 {
-	char why[VOUCH_TEXT_SIZE * 2];
+	const struct vouch_proof *proof = run->result->proof;
+	const struct vouch_rule *rule =
+		vouch__rule_find(proof->verdict.deciding_rule);
+	const char *why = proof->why;
 
-	vouch__promotion_why(run, why, sizeof(why));
+	run->rule = proof->verdict.deciding_rule;
+	VOUCH_PRINT(run->invariant, "%s", rule ? rule->invariant : "P6-F1");
 	vouch__promotion_emit(run, "validation_failed", why);
 	if (vouch__promotion_step(run, VOUCH_STATE_DENIED) != VOUCH_OK ||
 	    vouch__promotion_outcome(run, "denied", why) != VOUCH_OK ||
@@ -554,6 +558,7 @@ void vouch__attempt_release(struct vouch_attempt_result *result)
 {
 	free(result->evidence);
 	free(result->verdict);
-	result->evidence = NULL;
-	result->verdict = NULL;
+	free(result->proof);
+	result->evidence = result->verdict = NULL;
+	result->proof = NULL;
 }

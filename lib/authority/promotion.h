@@ -15,6 +15,7 @@
 #define VOUCH_AUTHORITY_PROMOTION_H
 
 #include "evidence/collect.h"
+#include "explain/story.h"
 
 struct vouch_attempt {
 	enum vouch_origin origin;
@@ -26,9 +27,10 @@ struct vouch_attempt {
 	enum vouch_error_code (*prepare)(struct vouch_context *context,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error);
-	/* A promotion calls this with the evidence of a veto, and is judged again
+	/* A promotion calls this with the proof of a veto, and is judged again
 	 * if it returns true. It may be NULL. A check never calls it. */
-	int (*catch_up)(struct vouch_context *context, const char *evidence,
+	int (*catch_up)(struct vouch_context *context,
+			const struct vouch_proof *proof,
 			struct vouch_deadline deadline);
 };
 
@@ -36,6 +38,7 @@ struct vouch_attempt_result {
 	char request_id[VOUCH_NAME_SIZE];
 	char *evidence; /* documents; NULL when it did not come so far */
 	char *verdict;
+	struct vouch_proof *proof; /* the same as a structure, or NULL */
 	uint64_t epoch; /* of a finished promotion */
 	uint32_t timeline;
 	/* Permitted, and then the cluster was another one: nothing was promoted, and

@@ -79,9 +79,9 @@ static enum vouch_error_code happening_put(const struct vouch_promotion *run,
 		VOUCH_PRINT(happening.cause, "%.*s",
 			    (int)sizeof(happening.cause) - 1, record->why);
 	else if (run->result->epoch != 0)
-		vouch__happening_permitted(run->result->verdict, &happening);
+		vouch__happening_permitted(run->result->proof, &happening);
 	else
-		vouch__happening_refused(run->result->evidence, &happening);
+		vouch__happening_refused(run->result->proof, &happening);
 	if (run->newest_epoch != 0)
 		happening.after = run->newest_epoch;
 	if (run->writes_ms != 0)
@@ -176,23 +176,4 @@ void vouch__promotion_emit(struct vouch_promotion *run, const char *name,
 	};
 
 	vouch__event_emit(run->config, &event);
-}
-
-void vouch__promotion_why(struct vouch_promotion *run, char *text, size_t size)
-{
-	const char *verdict = run->result->verdict;
-	struct json_object *json, *why;
-
-	text[0] = '\0';
-	if (vouch__json_parse(verdict, strlen(verdict), &json, NULL) !=
-	    VOUCH_OK)
-		return;
-	if (vouch__json_get_u32(json, "rule", &run->rule, NULL) != VOUCH_OK ||
-	    vouch__json_get_text(json, "invariant", run->invariant,
-				 sizeof(run->invariant), NULL) != VOUCH_OK)
-		run->rule = 0;
-	if (json_object_object_get_ex(json, "why", &why) &&
-	    json_object_is_type(why, json_type_string))
-		(void)snprintf(text, size, "%s", json_object_get_string(why));
-	json_object_put(json);
 }

@@ -55,10 +55,6 @@ enum vouch_error_code vouch__promotion_step(struct vouch_promotion *run,
 void vouch__promotion_emit(struct vouch_promotion *run, const char *name,
 			   const char *text);
 
-/* The verdict's one sentence and its rule, for events, logs and the history; ""
- * and 0 without memory. */
-void vouch__promotion_why(struct vouch_promotion *run, char *text, size_t size);
-
 /* Before the promotion: nothing has changed but a number that is used up. */
 enum vouch_error_code
 vouch__promotion_grant_take(struct vouch_promotion *run,

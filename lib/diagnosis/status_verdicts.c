@@ -18,14 +18,16 @@ static void suppose(struct vouch_what_if *what_if, enum vouch_change_kind kind,
 		(struct vouch_change){ kind, node };
 }
 
-/* On the candidate, as if `fenced` were fenced; VOUCH_NO_NODE: as it is. The
- * caller frees, NULL when there is none. */
-static char *verdict_on(const struct vouch_evidence *evidence,
-			uint8_t candidate, uint8_t fenced)
+/* On the candidate, as if `fenced` were fenced; VOUCH_NO_NODE: as it is.
+ * Returns "permit", or why not; the caller frees, NULL when nobody knows. */
+static char *answer_on(const struct vouch_evidence *evidence, uint8_t candidate,
+		       uint8_t fenced)
 {
 	VOUCH_LOCAL(struct vouch_evidence, changed);
 	struct vouch_what_if what_if = { 0 };
-	char *document = NULL, *verdict = NULL;
+	VOUCH_OWNED_TEXT(document) = NULL;
+	struct vouch_proof *proof;
+	char *answer;
 	size_t length;
 
 	if (candidate != evidence->request.candidate)
@@ -37,30 +39,13 @@ static char *verdict_on(const struct vouch_evidence *evidence,
 				: VOUCH_CHANGE_DOWN,
 			fenced);
 	vouch__what_if_apply(&what_if, evidence, changed);
-	if (vouch__evidence_encode(changed, &document, &length, NULL) ==
-	    VOUCH_OK)
-		/* After an error there is no verdict, which means unknown. */
-		(void)!vouch_decide(document, length, &verdict, NULL);
-	free(document);
-	return verdict;
-}
-
-/* "permit", or why not; the caller frees, NULL when nobody knows. */
-static char *answer_of(char *verdict)
-{
-	struct json_object *json = NULL;
-	char *answer = NULL;
-
-	if (verdict && vouch__json_parse(verdict, strlen(verdict), &json,
-					 NULL) == VOUCH_OK) {
-		int permit = strcmp(vouch__json_text(json, "decision"),
-				    "permit") == 0;
-
-		answer = strdup(permit ? "permit"
-				       : vouch__json_text(json, "why"));
-	}
-	json_object_put(json);
-	free(verdict);
+	if (vouch__evidence_encode(changed, &document, &length, NULL) !=
+		    VOUCH_OK ||
+	    vouch__proof_make(document, length, &proof, NULL, NULL) ==
+		    VOUCH_UNDECIDED)
+		return NULL;
+	answer = strdup(proof->verdict.permitted == 1 ? "permit" : proof->why);
+	free(proof);
 	return answer;
 }
 
@@ -104,8 +89,7 @@ static void supposition_put(const struct vouch_evidence *evidence,
 			    uint8_t candidate, uint8_t holder,
 			    struct json_object *json)
 {
-	VOUCH_OWNED_TEXT(answer) =
-		answer_of(verdict_on(evidence, candidate, holder));
+	VOUCH_OWNED_TEXT(answer) = answer_on(evidence, candidate, holder);
 	const int permits = answer && strcmp(answer, "permit") == 0;
 	char text[1024];
 
@@ -126,8 +110,7 @@ static struct json_object *standby_json(const struct look *snapshot, uint8_t i)
 	const struct vouch_evidence *evidence = &snapshot->evidence;
 	const uint8_t holder = vouch__scene_last_primary(&snapshot->scene);
 	const int own = i == evidence->request.candidate;
-	VOUCH_OWNED_TEXT(now) =
-		answer_of(verdict_on(evidence, i, VOUCH_NO_NODE));
+	VOUCH_OWNED_TEXT(now) = answer_on(evidence, i, VOUCH_NO_NODE);
 	struct json_object *json = json_object_new_object();
 	char text[DOCTOR_TEXT_SIZE];
 

@@ -10,6 +10,7 @@
 #include <json-c/json.h>
 
 #include "explain/remedy.h"
+#include "kernel/facts/evidence.h"
 
 enum {
 	VOUCH_STORY_TEXT = 160,
@@ -168,15 +169,20 @@ void vouch__page_of_loss(FILE *out, const char *id,
 /* The verdict document: everything a user or a program may want to know of a
  * decision, so that whoever shows it never has to reason. */
 
-enum { VOUCH_VERDICT_FORMAT = 1 };
+/* A decision, as it travels inside the library. */
+struct vouch_proof {
+	struct vouch_evidence evidence; /* as its document was decoded */
+	struct vouch_verdict verdict;
+	struct vouch_remedies remedies; /* only for the veto of a promotion */
+	char why[512];			/* the verdict in one sentence */
+};
 
-/* `remedies`: of a veto, those that were found; NULL when nobody searched.
- * *text is NUL-terminated and ended by one newline; free() it. The same
- * verdict always gives the same bytes (P6-D1). */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__verdict_encode(const struct vouch_evidence *evidence,
-		      const struct vouch_verdict *verdict,
-		      const struct vouch_remedies *remedies, char **text,
-		      struct vouch_error *error);
+/* Does what vouch_decide() does, and returns the structure too. The caller
+ * frees *proof, which is NULL without a decision. If `verdict` is NULL, no
+ * document is written and no remedy is searched for. */
+VOUCH_MUST_CHECK enum vouch_decision
+vouch__proof_make(const char *evidence, size_t length,
+		  struct vouch_proof **proof, char **verdict,
+		  struct vouch_error *error);
 
 #endif

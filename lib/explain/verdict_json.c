@@ -12,15 +12,17 @@
 #include "kernel/decide.h"
 #include "kernel/rules.h"
 
+enum { VERDICT_FORMAT = 1 };
+
+_Static_assert(VOUCH_SIZE_OF(vouch_proof, why) == VOUCH_PHRASE_SIZE,
+	       "headline() writes a phrase");
+
 /* Collects the first failure of a long row of additions, so that each does not
  * need a branch of its own. Takes the value over in any case. */
 static void put(struct json_object *object, const char *key,
 		struct json_object *value, int *ok)
 {
-	if (!object || !value || !vouch__document_add(object, key, value)) {
-		json_object_put(value);
-		*ok = 0;
-	}
+	*ok &= vouch__json_put(object, key, value) == VOUCH_OK;
 }
 
 static void put_text(struct json_object *object, const char *key,
@@ -33,10 +35,7 @@ static void put_text(struct json_object *object, const char *key,
 static void append(struct json_object *array, struct json_object *value,
 		   int *ok)
 {
-	if (!array || !value || json_object_array_add(array, value) != 0) {
-		json_object_put(value);
-		*ok = 0;
-	}
+	*ok &= vouch__json_add(array, value) == VOUCH_OK;
 }
 
 static struct json_object *fact_encode(const struct vouch_evidence *evidence,
@@ -183,23 +182,25 @@ static void remedies_put(struct json_object *json,
 			 ok);
 }
 
-enum vouch_error_code
-vouch__verdict_encode(const struct vouch_evidence *evidence,
-		      const struct vouch_verdict *verdict,
-		      const struct vouch_remedies *remedies, char **text,
-		      struct vouch_error *error)
+/* `remedies` is NULL if nobody has searched. The same verdict always gives the
+ * same bytes (P6-D1). */
+static enum vouch_error_code
+verdict_encode(const struct vouch_proof *proof,
+	       const struct vouch_remedies *remedies, char **text,
+	       struct vouch_error *error)
 {
+	const struct vouch_evidence *evidence = &proof->evidence;
+	const struct vouch_verdict *verdict = &proof->verdict;
 	/* Names may only be read from evidence whose form was found good. */
 	int readable = verdict->finding_count > 0 &&
 		       verdict->findings[0].outcome == VOUCH_HOLDS;
 	const struct vouch_rule *rule =
 		vouch__rule_find(verdict->deciding_rule);
 	struct json_object *json = json_object_new_object();
-	char line[VOUCH_PHRASE_SIZE];
 	size_t size;
 	int ok = json != NULL;
 
-	put(json, "format", json_object_new_int(VOUCH_VERDICT_FORMAT), &ok);
+	put(json, "format", json_object_new_int(VERDICT_FORMAT), &ok);
 	put_text(json, "decision", verdict->permitted == 1 ? "permit" : "veto",
 		 &ok);
 	if (readable) {
@@ -224,8 +225,7 @@ vouch__verdict_encode(const struct vouch_evidence *evidence,
 	if (verdict->permitted != 1)
 		put_text(json, "invariant", rule ? rule->invariant : "P6-F1",
 			 &ok);
-	headline(evidence, verdict, line);
-	put_text(json, "why", line, &ok);
+	put_text(json, "why", proof->why, &ok);
 	put(json, "findings", findings_encode(evidence, verdict, &ok), &ok);
 	if (verdict->permitted != 1)
 		remedies_put(json, evidence, remedies, &ok);
@@ -263,41 +263,56 @@ remedies_search(const struct vouch_evidence *evidence,
 	return code;
 }
 
-enum vouch_decision vouch_decide(const char *evidence_text, size_t length,
-				 char **verdict_text, struct vouch_error *error)
+static enum vouch_error_code proof_fill(const char *text, size_t length,
+					struct vouch_proof *proof,
+					char **verdict_text,
+					struct vouch_error *error)
 {
-	struct vouch_evidence *evidence;
-	struct vouch_verdict *verdict;
-	enum vouch_decision decision = VOUCH_UNDECIDED;
-	struct vouch_remedies remedies;
-	int searched;
+	const struct vouch_evidence *evidence = &proof->evidence;
+	const struct vouch_verdict *verdict = &proof->verdict;
 
-	*verdict_text = NULL;
+	VOUCH_TRY(
+		vouch__evidence_decode(text, length, &proof->evidence, error));
+	vouch__decide(evidence, &proof->verdict);
+	headline(evidence, verdict, proof->why);
+	proof->remedies.count = 0;
+	if (!verdict_text)
+		return VOUCH_OK;
+	if (verdict->permitted == 1 ||
+	    evidence->claim.kind > VOUCH_KIND_PROMOTION ||
+	    verdict->findings[0].outcome != VOUCH_HOLDS)
+		return verdict_encode(proof, NULL, verdict_text, error);
+	VOUCH_TRY(remedies_search(evidence, &proof->remedies, error));
+	return verdict_encode(proof, &proof->remedies, verdict_text, error);
+}
+
+enum vouch_decision vouch__proof_make(const char *evidence, size_t length,
+				      struct vouch_proof **proof,
+				      char **verdict, struct vouch_error *error)
+{
 	if (error)
 		error->code = VOUCH_OK;
-	evidence = malloc(sizeof(*evidence));
-	verdict = malloc(sizeof(*verdict));
-	if (!evidence || !verdict) {
+	*proof = malloc(sizeof(**proof));
+	if (!*proof)
 		(void)VOUCH_NO_MEMORY(error);
-		goto out;
-	}
-	if (vouch__evidence_decode(evidence_text, length, evidence, error) !=
-	    VOUCH_OK)
-		goto out;
-	vouch__decide(evidence, verdict);
-	searched = verdict->permitted != 1 &&
-		   evidence->claim.kind <= VOUCH_KIND_PROMOTION &&
-		   verdict->findings[0].outcome == VOUCH_HOLDS;
-	if (searched && remedies_search(evidence, &remedies, error) != VOUCH_OK)
-		goto out;
-	if (vouch__verdict_encode(evidence, verdict,
-				  searched ? &remedies : NULL, verdict_text,
-				  error) != VOUCH_OK)
-		goto out;
-	decision = verdict->permitted == 1 ? VOUCH_PERMITTED : VOUCH_VETOED;
-out:
-	free(evidence);
-	free(verdict);
+	else if (proof_fill(evidence, length, *proof, verdict, error) ==
+		 VOUCH_OK)
+		return (*proof)->verdict.permitted == 1 ? VOUCH_PERMITTED
+							: VOUCH_VETOED;
+	free(*proof);
+	*proof = NULL;
+	return VOUCH_UNDECIDED;
+}
+
+enum vouch_decision vouch_decide(const char *evidence, size_t length,
+				 char **verdict, struct vouch_error *error)
+{
+	struct vouch_proof *proof;
+	enum vouch_decision decision;
+
+	*verdict = NULL;
+	decision = vouch__proof_make(evidence, length, &proof, verdict, error);
+	free(proof);
 	return decision;
 }
 

@@ -8,10 +8,7 @@
  * The vetoed node checks whether the verdict has changed, and only then lets
  * Pacemaker retry. With after_veto=wait it does so only for a temporary cause.
  */
-#include <json-c/json.h>
-
 #include "authority/promotion.h"
-#include "common/json.h"
 #include "resource/machine/run.h"
 #include "resource/veto_look.h"
 #include "resource/worker/jobs.h"
@@ -20,20 +17,15 @@
 
 /* Returns the node whose fencing is unproven because its device may not cut the
  * power, or NULL. */
-static const char *doubted_node(struct json_object *verdict)
+static const char *doubted_node(const struct vouch_proof *proof)
 {
-	struct json_object *findings = NULL;
-
-	if (!json_object_object_get_ex(verdict, "findings", &findings) ||
-	    !json_object_is_type(findings, json_type_array))
-		return NULL;
-	VOUCH_EACH_ELEMENT (finding, findings) {
-		if (strcmp(vouch__json_text(finding, "outcome"), "unproven") ==
-			    0 &&
-		    vouch__finding_row(finding)->advice ==
-			    VOUCH_ADVICE_DOUBTED_DEVICE)
-			return vouch__json_text(finding, "node");
-	}
+	VOUCH_EACH (finding, proof->verdict.findings,
+		    proof->verdict.finding_count)
+		if (finding->outcome == VOUCH_UNPROVEN &&
+		    vouch__refused_row(finding->reason)->advice ==
+			    VOUCH_ADVICE_DOUBTED_DEVICE &&
+		    finding->node < proof->evidence.node_count)
+			return proof->evidence.nodes[finding->node].name;
 	return NULL;
 }
 
@@ -96,21 +88,19 @@ static int device_describe(struct vouch_context *context, struct agent *agent,
 void agent_veto_say(struct vouch_context *context, struct agent *agent,
 		    const struct vouch_attempt_result *result)
 {
-	VOUCH_OWNED_JSON(verdict) =
-		result->verdict ? json_tokener_parse(result->verdict) : NULL;
-	const char *why = vouch__json_text(verdict, "why");
-	const char *node = doubted_node(verdict);
+	const struct vouch_proof *proof = result->proof;
+	const char *node = proof ? doubted_node(proof) : NULL;
 	char shown[VOUCH_REASON_SIZE], device[2 * VOUCH_TEXT_SIZE] = "";
 	char text[4 * VOUCH_TEXT_SIZE];
 
-	if (why[0] == '\0') {
+	if (!proof) {
 		agent_reason("not promoted: no verdict was recorded. Run: "
 			     "vouch check (P6-F1)");
 	} else {
 		if (!node || !device_describe(context, agent, node, shown,
 					      device, sizeof(device)))
-			vouch__decision_reason(result->evidence, shown);
-		VOUCH_PRINT(text, "%s (%s)%s%s", shown, why,
+			vouch__decision_reason(proof, shown);
+		VOUCH_PRINT(text, "%s (%s)%s%s", shown, proof->why,
 			    device[0] ? " " : "", device);
 		agent_reason_show(shown, text);
 	}
@@ -167,15 +157,16 @@ static int lacks_positions(const struct vouch_evidence *evidence)
 	return 0;
 }
 
-static int another_is_due(const char *document)
+static int is_temporary(const struct vouch_proof *proof, int guards)
 {
-	struct vouch_evidence *evidence = veto_evidence(document);
-	int due = evidence &&
-		  (veto_awaits_member(evidence) || has_resumed(evidence) ||
-		   lacks_positions(evidence));
-
-	free(evidence);
-	return due;
+	return vouch__verdict_leads(&proof->verdict, VOUCH_NEXT_LOOK) ==
+		       VOUCH_LEADS_THERE ||
+	       vouch__verdict_leads(&proof->verdict, VOUCH_NEXT_WAIT) ==
+		       VOUCH_LEADS_THERE ||
+	       veto_awaits_member(&proof->evidence) ||
+	       has_resumed(&proof->evidence) ||
+	       lacks_positions(&proof->evidence) ||
+	       (!guards && vouch__has_wal_source(proof));
 }
 
 void step_veto_assess(struct agent_run *run)
@@ -188,13 +179,8 @@ void step_veto_assess(struct agent_run *run)
 	/* A request does not go round after a second veto. Behind a guard the
 	 * wrapped agent sets the scores, so this node would be tried again. */
 	stays = guards || fact_was_vetoed(run);
-	ends = vouch__veto_leads(result->verdict, VOUCH_NEXT_LOOK) ==
-		       VOUCH_LEADS_THERE ||
-	       vouch__veto_leads(result->verdict, VOUCH_NEXT_WAIT) ==
-		       VOUCH_LEADS_THERE ||
-	       another_is_due(result->evidence) ||
-	       (!guards && vouch__has_wal_source(result->evidence));
-	veto_better_find(stays ? NULL : result->evidence, run->veto.next);
+	ends = result->proof && is_temporary(result->proof, guards);
+	veto_better_find(stays ? NULL : result->proof, run->veto.next);
 	run->veto.steps = ends ? VOUCH_NEXT_LOOK : VOUCH_NEXT_STAY;
 }
 
@@ -235,7 +221,9 @@ void step_temporary_cause_record(struct agent_run *run)
 
 void step_primary_end_record(struct agent_run *run)
 {
-	veto_end_note(&run->context, run->attempt.evidence);
+	if (run->attempt.proof)
+		vouch__primary_end_note(&run->context,
+					&run->attempt.proof->evidence);
 }
 
 void step_pass_on_request(struct agent_run *run)

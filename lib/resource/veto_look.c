@@ -48,29 +48,19 @@ struct vouch_evidence *veto_evidence(const char *document)
 	return NULL;
 }
 
-/* The kernel is asked with the same evidence. */
-void veto_better_find(const char *document, char name[VOUCH_NAME_SIZE])
+void veto_better_find(const struct vouch_proof *proof,
+		      char name[VOUCH_NAME_SIZE])
 {
-	struct vouch_evidence *evidence = veto_evidence(document);
-	struct vouch_evidence *changed = calloc(1, sizeof(*changed));
-	struct vouch_verdict *verdict = calloc(1, sizeof(*verdict));
-	struct vouch_remedies *remedies = calloc(1, sizeof(*remedies));
-
 	name[0] = '\0';
-	if (evidence && changed && verdict && remedies)
-		vouch__remedies_find(evidence, changed, verdict, remedies);
-	for (uint32_t i = 0; remedies && i < remedies->count && name[0] == '\0';
-	     i++) {
-		uint8_t other = only_promotes(evidence, &remedies->sets[i]);
+	for (uint32_t i = 0;
+	     proof && i < proof->remedies.count && name[0] == '\0'; i++) {
+		uint8_t other = only_promotes(&proof->evidence,
+					      &proof->remedies.sets[i]);
 
 		if (other != VOUCH_NO_NODE)
-			memcpy(name, evidence->nodes[other].name,
+			memcpy(name, proof->evidence.nodes[other].name,
 			       VOUCH_NAME_SIZE);
 	}
-	free(remedies);
-	free(verdict);
-	free(changed);
-	free(evidence);
 }
 
 static uint8_t last_holder(const struct vouch_evidence *evidence)
@@ -258,21 +248,12 @@ static enum vouch_decision promotion_check(struct vouch_context *context,
 			    VOUCH_IGNORED);
 }
 
-void veto_end_note(struct vouch_context *context, const char *document)
-{
-	struct vouch_evidence *evidence = veto_evidence(document);
-
-	if (evidence)
-		vouch__primary_end_note(context, evidence);
-	free(evidence);
-}
-
 void veto_end_record(struct vouch_context *context, struct agent *agent)
 {
 	struct vouch_attempt_result result = { 0 };
 
 	if (promotion_check(context, agent, &result) == VOUCH_VETOED)
-		veto_end_note(context, result.evidence);
+		vouch__primary_end_note(context, &result.proof->evidence);
 	vouch__attempt_release(&result);
 }
 
@@ -280,17 +261,15 @@ int veto_stands(struct vouch_context *context, struct agent *agent,
 		const struct vouch_local *local)
 {
 	struct vouch_attempt_result result = { 0 };
-	int vetoed = promotion_check(context, agent, &result) == VOUCH_VETOED;
-	enum vouch_leads leads =
-		vouch__veto_leads(result.verdict, VOUCH_NEXT_YIELD);
-	/* This node may not even be able to follow that primary. */
-	int stands =
-		vetoed &&
-		(leads == VOUCH_LEADS_FURTHER ||
-		 (leads == VOUCH_LEADS_THERE && local->receiving != VOUCH_YES));
+	enum vouch_leads leads = VOUCH_LEADS_ELSEWHERE;
 
+	if (promotion_check(context, agent, &result) == VOUCH_VETOED)
+		leads = vouch__verdict_leads(&result.proof->verdict,
+					     VOUCH_NEXT_YIELD);
 	vouch__attempt_release(&result);
-	return stands;
+	/* This node may not even be able to follow that primary. */
+	return leads == VOUCH_LEADS_FURTHER ||
+	       (leads == VOUCH_LEADS_THERE && local->receiving != VOUCH_YES);
 }
 
 /* The standby that is ahead may be one that Pacemaker never promotes. */
@@ -302,7 +281,7 @@ static enum vouch_decision caught_up_check(struct vouch_context *context,
 		promotion_check(context, agent, result);
 
 	if (decision != VOUCH_VETOED ||
-	    !vouch__catch_up(context, result->evidence, agent->deadline))
+	    !vouch__catch_up(context, result->proof, agent->deadline))
 		return decision;
 	vouch__attempt_release(result);
 	return promotion_check(context, agent, result);
@@ -316,7 +295,7 @@ int veto_reassess(struct vouch_context *context, struct agent *agent,
 
 	better[0] = '\0';
 	if (decision == VOUCH_VETOED)
-		veto_better_find(result.evidence, better);
+		veto_better_find(result.proof, better);
 	vouch__attempt_release(&result);
 	return decision == VOUCH_PERMITTED;
 }
@@ -324,13 +303,10 @@ int veto_reassess(struct vouch_context *context, struct agent *agent,
 /* Pacemaker neither monitors nor stops a server after its failed promotion. If
  * that server does not respond either, only the probe after a cleanup can show
  * that it accepts no writes. The promotion uses that probe's real result. */
-static int is_permitted_after_probe(const char *document)
+static int is_permitted_after_probe(struct vouch_evidence *evidence)
 {
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
-	struct vouch_evidence *evidence = veto_evidence(document);
 
-	if (!evidence)
-		return 0;
 	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
 		if (node->probe.condition != VOUCH_ABSENT ||
 		    node->operations.last != VOUCH_OP_PROMOTE ||
@@ -340,7 +316,6 @@ static int is_permitted_after_probe(const char *document)
 		node->operations.last_result = VOUCH_RESULT_NOT_RUNNING;
 	}
 	vouch__decide(evidence, verdict);
-	free(evidence);
 	return verdict->permitted == 1;
 }
 
@@ -350,7 +325,7 @@ int veto_could_replace(struct vouch_context *context, struct agent *agent)
 	enum vouch_decision decision = caught_up_check(context, agent, &result);
 	const int could = decision == VOUCH_PERMITTED ||
 			  (decision == VOUCH_VETOED &&
-			   is_permitted_after_probe(result.evidence));
+			   is_permitted_after_probe(&result.proof->evidence));
 
 	vouch__attempt_release(&result);
 	return could;

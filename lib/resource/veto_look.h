@@ -4,13 +4,15 @@
 #ifndef VOUCH_RESOURCE_VETO_LOOK_H
 #define VOUCH_RESOURCE_VETO_LOOK_H
 
+#include "explain/story.h"
 #include "resource/agent.h"
 
 /* The evidence in that document, for the caller to free; NULL: there is none
  * that can be read. */
 struct vouch_evidence *veto_evidence(const char *document);
-/* Another member that the evidence in `document` would permit; empty: none. */
-void veto_better_find(const char *document, char name[VOUCH_NAME_SIZE]);
+/* Another member that the same evidence would permit; empty: none. */
+void veto_better_find(const struct vouch_proof *proof,
+		      char name[VOUCH_NAME_SIZE]);
 /* Would this node be permitted now? `better`: another member that would be, or
  * empty. This node first fetches the WAL that only another standby has. */
 int veto_reassess(struct vouch_context *context, struct agent *agent,
@@ -40,10 +42,8 @@ void veto_failure_forget(struct vouch_context *context, struct agent *agent,
  * Pacemaker would neither monitor, demote nor promote there as long as that is
  * the newest operation, and again once the node was demoted the next time. */
 void veto_past_forget(struct vouch_context *context, struct agent *agent);
-/* Record since when the last primary cannot have written, for the bound of a
- * data loss. The first function uses an evidence document, and the second
- * collects its own. */
-void veto_end_note(struct vouch_context *context, const char *document);
+/* Collects evidence, and records since when the last primary cannot have
+ * written, for the bound of a data loss. */
 void veto_end_record(struct vouch_context *context, struct agent *agent);
 
 /* Does this standby follow a primary, while the cluster shows no promotion of

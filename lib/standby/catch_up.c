@@ -4,8 +4,7 @@
  * (P6-F3). That moves no authority: the candidate acknowledges nothing
  * meanwhile, and the kernel judges it afterwards from new evidence.
  */
-#include "evidence/evidence_json.h"
-#include "explain/remedy.h"
+#include "explain/story.h"
 #include "kernel/decide.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
@@ -18,28 +17,22 @@ enum { PAUSE_MS = 20, STALL_MS = 6000 };
 
 /* A veto ends before the rules of the history. WAL of an abandoned history
  * could make this node diverge from the present one (P6-S2). */
-static const struct vouch_node *source_find(const char *document,
-					    struct vouch_evidence *evidence)
+static const struct vouch_node *source_find(const struct vouch_proof *proof)
 {
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
-	uint8_t source;
+	const struct vouch_evidence *evidence = &proof->evidence;
+	const uint8_t source = vouch__wal_source(evidence, &proof->verdict);
 
-	if (!document || vouch__evidence_decode(document, strlen(document),
-						evidence, NULL) != VOUCH_OK)
-		return NULL;
-	vouch__decide(evidence, verdict);
-	source = vouch__wal_source(evidence, verdict);
+	*verdict = proof->verdict;
 	return source != VOUCH_NO_NODE &&
 			       vouch__history_rules(evidence, verdict)
 		       ? &evidence->nodes[source]
 		       : NULL;
 }
 
-int vouch__has_wal_source(const char *document)
+int vouch__has_wal_source(const struct vouch_proof *proof)
 {
-	VOUCH_LOCAL(struct vouch_evidence, evidence);
-
-	return source_find(document, evidence) != NULL;
+	return source_find(proof) != NULL;
 }
 
 /* A standby requests more WAL only after it has replayed its own, so replay
@@ -97,32 +90,22 @@ static enum vouch_error_code wal_fetch(struct vouch_context *context,
 	return code;
 }
 
-/* The candidate may have had no notification. Returns true if it has now
- * disconnected from the lost primary. */
-static int disconnects_late(struct vouch_context *context,
-			    const struct vouch_evidence *evidence,
-			    struct vouch_deadline deadline)
-{
-	VOUCH_LOCAL(struct vouch_verdict, verdict);
-
-	vouch__decide(evidence, verdict);
-	return verdict->deciding_rule == VOUCH_RULE_DISCONNECTED &&
-	       vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
-					   deadline);
-}
-
-int vouch__catch_up(struct vouch_context *context, const char *document,
+int vouch__catch_up(struct vouch_context *context,
+		    const struct vouch_proof *proof,
 		    struct vouch_deadline deadline)
 {
-	VOUCH_LOCAL(struct vouch_evidence, evidence);
-	const struct vouch_node *source = source_find(document, evidence);
+	const struct vouch_node *source = source_find(proof);
 	const struct vouch_member *member =
 		source ? vouch__config_member(context->config, source->name)
 		       : NULL;
 	struct vouch_error error = { 0 };
 	char text[3 * VOUCH_TEXT_SIZE];
 
-	if (disconnects_late(context, evidence, deadline))
+	/* The candidate may have had no notification, and so disconnects from
+	 * the lost primary only now. */
+	if (proof->verdict.deciding_rule == VOUCH_RULE_DISCONNECTED &&
+	    vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
+					deadline))
 		return 1;
 	/* Behind a guard, or for a server that vouch did not start, another
 	 * program chooses the upstream server. */

@@ -188,12 +188,14 @@ int vouch__is_handed_over(struct vouch_context *context,
 
 /* --- catch_up.c --- */
 
-/* Both take the evidence of this node's veto. The first returns true if this
+/* Both take the proof of this node's veto. The first returns true if this
  * node may fetch missing WAL from another standby. The second fetches that WAL,
  * and returns true if all of it has arrived. The standby then follows nobody.
  */
-int vouch__has_wal_source(const char *document);
-int vouch__catch_up(struct vouch_context *context, const char *document,
+struct vouch_proof;
+int vouch__has_wal_source(const struct vouch_proof *proof);
+int vouch__catch_up(struct vouch_context *context,
+		    const struct vouch_proof *proof,
 		    struct vouch_deadline deadline);
 
 /* --- long_replay.c --- */

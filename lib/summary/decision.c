@@ -7,7 +7,6 @@
 #include "summary/decision.h"
 
 #include "common/json.h"
-#include "evidence/evidence_json.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
 #include "summary/loss_text.h"
@@ -199,45 +198,37 @@ void vouch__decision_summarize(const struct vouch_story *story, int happened,
 	free(again);
 }
 
-void vouch__decision_reason(const char *evidence, char text[VOUCH_REASON_SIZE])
+void vouch__decision_reason(const struct vouch_proof *proof,
+			    char text[VOUCH_REASON_SIZE])
 {
-	struct again *again = calloc(1, sizeof(*again));
-
 	(void)snprintf(text, VOUCH_REASON_SIZE,
 		       "not promoted. Run: vouch explain");
-	if (again && evidence &&
-	    vouch__evidence_decode(evidence, strlen(evidence), &again->evidence,
-				   VOUCH_IGNORED) == VOUCH_OK) {
-		decide_again(&again->evidence, again);
-		if (again->verdict.permitted != 1 &&
-		    is_readable(&again->verdict))
-			vouch__refused_reason(&again->evidence, &again->verdict,
-					      &again->remedies, text);
-	}
-	free(again);
+	if (proof->verdict.permitted != 1 && is_readable(&proof->verdict))
+		vouch__refused_reason(&proof->evidence, &proof->verdict,
+				      &proof->remedies, text);
 }
 
 /* The first row that has a finding about the last primary; @ is its name. */
 static const struct {
-	const char *reason; /* of a finding that holds */
+	uint16_t reason; /* of a finding that holds */
 	const char *words;
 	const char *again; /* where it is the new one as well */
 } causes[] = {
 	/* The candidate's finding: its WAL ends where the last primary's
 	 * does. */
-	{ "SEAL_REACHED", "@ was shut down cleanly",
+	{ VOUCH_R_SEAL_REACHED, "@ was shut down cleanly",
 	  "PostgreSQL had been shut down cleanly" },
-	{ "SEALED", "@ was shut down cleanly", "" },
-	{ "ASSERTED", "an operator asserted that @ was down", "" },
-	{ "FENCED", "@ was fenced", "" },
-	{ "FENCED_BACK", "@ was fenced", "" },
-	{ "FENCED_WATCHDOG", "@ was fenced by its watchdog", "" },
-	{ "ASSERTED_CONFIRMED", "an operator confirmed that @ was powered off",
-	  "" },
-	{ "ATTESTED_STOPPED", "PostgreSQL on @ had crashed or was stopped",
-	  "" },
-	{ "ATTESTED", "PostgreSQL on @ had crashed or was stopped", "" },
-	{ "IS_CANDIDATE", "", "PostgreSQL had crashed or was stopped" },
+	{ VOUCH_R_SEALED, "@ was shut down cleanly", "" },
+	{ VOUCH_R_ASSERTED, "an operator asserted that @ was down", "" },
+	{ VOUCH_R_FENCED, "@ was fenced", "" },
+	{ VOUCH_R_FENCED_BACK, "@ was fenced", "" },
+	{ VOUCH_R_FENCED_WATCHDOG, "@ was fenced by its watchdog", "" },
+	{ VOUCH_R_ASSERTED_CONFIRMED,
+	  "an operator confirmed that @ was powered off", "" },
+	{ VOUCH_R_ATTESTED_STOPPED,
+	  "PostgreSQL on @ had crashed or was stopped", "" },
+	{ VOUCH_R_ATTESTED, "PostgreSQL on @ had crashed or was stopped", "" },
+	{ VOUCH_R_IS_CANDIDATE, "", "PostgreSQL had crashed or was stopped" },
 };
 enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
 
@@ -254,94 +245,78 @@ static void word_put(const char *form, char mark, const char *word, char *text,
 		(void)snprintf(text, size, "%s", form);
 }
 
-/* The finding that holds with that reason, about that node; NULL: any. */
-static struct json_object *finding_find(struct json_object *findings,
-					const char *reason, const char *node)
+/* The finding that holds with that reason, about the same node as `about`, or
+ * about any node. */
+static const struct vouch_finding *
+finding_find(const struct vouch_verdict *verdict, uint16_t reason,
+	     const struct vouch_finding *about)
 {
-	VOUCH_EACH_ELEMENT (finding, findings) {
-		if (strcmp(vouch__json_text(finding, "reason"), reason) == 0 &&
-		    strcmp(vouch__json_text(finding, "outcome"), "holds") ==
-			    0 &&
-		    (!node ||
-		     strcmp(vouch__json_text(finding, "node"), node) == 0))
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->reason == reason &&
+		    finding->outcome == VOUCH_HOLDS &&
+		    (!about || finding->node == about->node))
 			return finding;
-	}
 	return NULL;
 }
 
-static void source_write(struct json_object *finding,
-			 struct vouch_happening *happening)
+void vouch__happening_permitted(const struct vouch_proof *proof,
+				struct vouch_happening *happening)
 {
-	uint32_t rule;
+	const struct vouch_verdict *verdict = &proof->verdict;
+	const struct vouch_finding *holder =
+		finding_find(verdict, VOUCH_R_HOLDERS_KNOWN, NULL);
+	const char *last = happening->last_primary;
 
-	if (vouch__json_get_u32(finding, "rule", &rule, NULL) == VOUCH_OK)
-		VOUCH_PRINT(happening->cause_from, "rule %u %.48s", rule,
-			    vouch__json_text(finding, "reason"));
-}
-
-static void permit_explain(struct json_object *findings,
-			   struct vouch_happening *happening)
-{
-	struct json_object *finding =
-		finding_find(findings, "HOLDERS_KNOWN", NULL);
-
-	if (finding)
-		(void)snprintf(happening->last_primary, VOUCH_NAME_SIZE, "%s",
-			       vouch__json_text(finding, "node"));
-	if (finding_find(findings, "COVERED", NULL))
+	if (finding_find(verdict, VOUCH_R_COVERED, NULL))
 		happening->is_whole = VOUCH_YES;
-	for (int i = 0; i < CAUSES && happening->last_primary[0] != '\0'; i++) {
-		const char *last = happening->last_primary;
+	if (!holder || holder->node >= proof->evidence.node_count)
+		return;
+	VOUCH_COPY(happening->last_primary,
+		   proof->evidence.nodes[holder->node].name);
+	for (int i = 0; i < CAUSES; i++) {
 		const char *words = strcmp(last, happening->node) == 0
 					    ? causes[i].again
 					    : causes[i].words;
+		const struct vouch_finding *finding = finding_find(
+			verdict, causes[i].reason, i == 0 ? NULL : holder);
 
-		finding = finding_find(findings, causes[i].reason,
-				       i == 0 ? NULL : last);
 		if (!finding || words[0] == '\0')
 			continue;
 		word_put(words, '@', last, happening->cause,
 			 sizeof(happening->cause));
-		source_write(finding, happening);
+		VOUCH_PRINT(happening->cause_from, "rule %u %.48s",
+			    finding->rule, vouch__phrase_code(finding->reason));
 		return;
 	}
 }
 
-void vouch__happening_permitted(const char *verdict,
-				struct vouch_happening *happening)
+static int story_has(const struct vouch_story *story, const char *reason)
 {
-	struct json_object *json = NULL, *findings;
-
-	if (!verdict || vouch__json_parse(verdict, strlen(verdict), &json,
-					  NULL) != VOUCH_OK)
-		return;
-	if (strcmp(vouch__json_text(json, "decision"), "permit") == 0 &&
-	    json_object_object_get_ex(json, "findings", &findings) &&
-	    json_object_is_type(findings, json_type_array))
-		permit_explain(findings, happening);
-	json_object_put(json);
+	VOUCH_EACH_ELEMENT (finding,
+			    vouch__json_array(story->verdict, "findings"))
+		if (strcmp(vouch__json_text(finding, "reason"), reason) == 0 &&
+		    strcmp(vouch__json_text(finding, "outcome"), "holds") == 0)
+			return 1;
+	return 0;
 }
 
-void vouch__happening_refused(const char *evidence,
+int vouch__story_may_lose(const struct vouch_story *story)
+{
+	return story->permitted && story_has(story, "COVERED") &&
+	       !story_has(story, "SEAL_REACHED");
+}
+
+void vouch__happening_refused(const struct vouch_proof *proof,
 			      struct vouch_happening *happening)
 {
-	struct again *again = calloc(1, sizeof(*again));
 	char from[VOUCH_FROM_SIZE];
 
-	if (again && evidence &&
-	    vouch__evidence_decode(evidence, strlen(evidence), &again->evidence,
-				   NULL) == VOUCH_OK) {
-		vouch__decide(&again->evidence, &again->verdict);
-		if (again->verdict.findings[0].outcome == VOUCH_HOLDS) {
-			vouch__remedies_find(&again->evidence, &again->changed,
-					     &again->tried, &again->remedies);
-			vouch__refused_cause(&again->evidence, &again->verdict,
-					     &again->remedies, happening->cause,
-					     sizeof(happening->cause), from);
-			VOUCH_PRINT(happening->cause_from, "%.63s", from);
-		}
-	}
-	free(again);
+	if (!is_readable(&proof->verdict))
+		return;
+	vouch__refused_cause(&proof->evidence, &proof->verdict,
+			     &proof->remedies, happening->cause,
+			     sizeof(happening->cause), from);
+	VOUCH_PRINT(happening->cause_from, "%.63s", from);
 }
 
 static int is_adoption(const struct vouch_happening *happening)

@@ -53,19 +53,21 @@ void vouch__refused_cause(const struct vouch_evidence *evidence,
  * when: " at 01:36:14", " now", or "". */
 void vouch__decision_summarize(const struct vouch_story *story, int happened,
 			       const char *when, struct vouch_summary *summary);
-/* Of a veto on that evidence document, as Pacemaker shows it: see decision.h.
- */
-void vouch__decision_reason(const char *evidence, char text[VOUCH_REASON_SIZE]);
+/* Describes a veto as Pacemaker shows it. */
+void vouch__decision_reason(const struct vouch_proof *proof,
+			    char text[VOUCH_REASON_SIZE]);
 
 enum { VOUCH_TITLE_SIZE = 128, VOUCH_DETAILS_SIZE = 512 };
 
-/* From the permit, a document: who was the primary before, why that changed,
+/* From a permit: who was the primary before, why that changed,
  * and whether anything is missing. */
-void vouch__happening_permitted(const char *verdict,
+void vouch__happening_permitted(const struct vouch_proof *proof,
 				struct vouch_happening *happening);
-/* From the evidence, a document, of a veto: why. The kernel is asked again. */
-void vouch__happening_refused(const char *evidence,
+/* From a veto: why. */
+void vouch__happening_refused(const struct vouch_proof *proof,
 			      struct vouch_happening *happening);
+/* As vouch__happening_may_lose(), for a verdict that any release has stored. */
+int vouch__story_may_lose(const struct vouch_story *story);
 
 /* "n2 promoted" */
 void vouch__happening_title(const struct vouch_happening *happening,

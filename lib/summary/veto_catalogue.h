@@ -3,7 +3,6 @@
 #ifndef VOUCH_SUMMARY_VETO_CATALOGUE_H
 #define VOUCH_SUMMARY_VETO_CATALOGUE_H
 
-#include "common/json.h"
 #include "kernel/verdict.h"
 #include "records/authority/veto_records.h"
 
@@ -35,17 +34,13 @@ struct vouch_refused_reason {
 
 /* A reason that only holds gets the row of VOUCH_R_NONE. */
 const struct vouch_refused_reason *vouch__refused_row(uint16_t reason);
-/* Does the same for a finding in a verdict's JSON. */
-const struct vouch_refused_reason *vouch__finding_row(struct json_object *json);
 
 enum vouch_leads {
-	VOUCH_LEADS_ELSEWHERE = 0, /* or the verdict cannot be read */
+	VOUCH_LEADS_ELSEWHERE = 0,
 	VOUCH_LEADS_FURTHER, /* more than what the step is for is in the way */
 	VOUCH_LEADS_THERE,
 };
-/* Both report whether the verdict leads to that step. The first takes JSON. */
-enum vouch_leads vouch__veto_leads(const char *verdict,
-				   enum vouch_next_step step);
+/* Reports whether the verdict leads to that step. */
 enum vouch_leads vouch__verdict_leads(const struct vouch_verdict *verdict,
 				      enum vouch_next_step step);
 

@@ -41,10 +41,9 @@ void __wrap_agent_log(const char *text)
 	fail_msg("%s", text);
 }
 
-static void say(char *evidence, char *verdict)
+static void say(struct vouch_proof *proof)
 {
-	struct vouch_attempt_result result = { .evidence = evidence,
-					       .verdict = verdict };
+	struct vouch_attempt_result result = { .proof = proof };
 	struct vouch_context context = { 0 };
 	static struct agent agent;
 
@@ -57,17 +56,19 @@ static void refused(const char *name, const char *reason, const char *rule)
 {
 	size_t length;
 	char *evidence = case_text(name, &length), *verdict = NULL;
+	struct vouch_proof *proof;
 	struct vouch_error error;
 
 	assert_int_equal(
-		vouch_decide(evidence, strlen(evidence), &verdict, &error),
+		vouch__proof_make(evidence, length, &proof, &verdict, &error),
 		VOUCH_VETOED);
-	say(evidence, verdict);
+	say(proof);
 	assert_string_equal(told, reason);
 	/* The log has that, and the rule with its invariant. */
 	assert_memory_equal(logged, reason, strlen(reason));
 	assert_non_null(strstr(logged, rule));
 	vouch_text_free(verdict);
+	free(proof);
 	free(evidence);
 }
 
@@ -91,14 +92,8 @@ static void the_cause_and_what_to_do_are_shown(void **state)
 
 static void what_cannot_be_read_is_no_permit(void **state)
 {
-	static char half[] = "{", other[] = "{\"why\":1,\"findings\":{}}";
-
 	(void)state;
-	say(NULL, NULL);
-	assert_non_null(strstr(told, "no verdict was recorded"));
-	say(NULL, half);
-	assert_non_null(strstr(told, "no verdict was recorded"));
-	say(half, other);
+	say(NULL);
 	assert_non_null(strstr(told, "no verdict was recorded"));
 }
 

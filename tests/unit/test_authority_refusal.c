@@ -183,24 +183,33 @@ static void one_that_can_prove_it_is_asked_instead(void **state)
 
 /* --- what follows a verdict --------------------------------------------------------- */
 
-#define FINDING(reason, outcome)                                               \
-	"{\"reason\":\"" reason "\",\"outcome\":\"" outcome "\"}"
-#define OPEN(reason) FINDING(reason, "unproven")
-#define VERDICT(findings) "{\"findings\":[" findings "]}"
+#define FINDING(why, result) { .reason = VOUCH_R_##why, .outcome = result }
+#define OPEN(reason) FINDING(reason, VOUCH_UNPROVEN)
+/* A finding with a rule ends the list. */
+#define VERDICT(...) { __VA_ARGS__ __VA_OPT__(,) { .rule = 1 } }
 
 struct leads_case {
-	const char *verdict;
+	struct vouch_finding findings[6];
 	enum vouch_leads leads;
 };
+
+static enum vouch_leads leads_of(const struct vouch_finding *findings,
+				 enum vouch_next_step step)
+{
+	static struct vouch_verdict verdict;
+
+	for (verdict.finding_count = 0; findings->rule == 0; findings++)
+		verdict.findings[verdict.finding_count++] = *findings;
+	return vouch__verdict_leads(&verdict, step);
+}
 
 static void check(const struct leads_case *cases, size_t count,
 		  enum vouch_next_step step)
 {
 	for (size_t i = 0; i < count; i++) {
-		if (vouch__veto_leads(cases[i].verdict, step) != cases[i].leads)
-			fail_msg("%s", cases[i].verdict);
+		if (leads_of(cases[i].findings, step) != cases[i].leads)
+			fail_msg("case %zu", i);
 	}
-	assert_int_equal(vouch__veto_leads(NULL, step), VOUCH_LEADS_ELSEWHERE);
 }
 #define CHECK(cases, step) check(cases, sizeof(cases) / sizeof((cases)[0]), step)
 
@@ -208,8 +217,8 @@ static void check(const struct leads_case *cases, size_t count,
  * then. */
 static void each_reason_and_each_failure_has_a_row(void **state)
 {
-	static const char *const reasons[] = {
-#define REASON(name, text, unblock) VERDICT(OPEN(#name)),
+	static const struct vouch_finding reasons[][2] = {
+#define REASON(name, text, unblock) VERDICT(OPEN(name)),
 		VOUCH_REASONS(REASON)
 	};
 	size_t i;
@@ -220,11 +229,10 @@ static void each_reason_and_each_failure_has_a_row(void **state)
 
 		for (int step = VOUCH_NEXT_STAY; step <= VOUCH_NEXT_YIELD;
 		     step *= 2)
-			rows += vouch__veto_leads(reasons[i],
-						  (enum vouch_next_step)step) ==
+			rows += leads_of(reasons[i], (enum vouch_next_step)step) ==
 				VOUCH_LEADS_THERE;
 		if (rows != 1)
-			fail_msg("%d rows for %s", rows, reasons[i]);
+			fail_msg("%d rows for reason %zu", rows, i);
 	}
 	for (i = 0; i < VOUCH_FAILURE_COUNT; i++)
 		assert_int_not_equal(vouch__next_after_failure[i], 0);
@@ -234,19 +242,14 @@ static void each_reason_and_each_failure_has_a_row(void **state)
 static void what_passes_is_known_by_its_verdict(void **state)
 {
 	static const struct leads_case cases[] = {
-		{ VERDICT(OPEN("PROMOTING")), VOUCH_LEADS_THERE },
-		{ VERDICT(FINDING("VIEW_SAME", "holds") "," OPEN(
-			  "PROMOTING") "," FINDING("SEAL_ABSENT", "not-open")),
+		{ VERDICT(OPEN(PROMOTING)), VOUCH_LEADS_THERE },
+		{ VERDICT(FINDING(VIEW_SAME, VOUCH_HOLDS), OPEN(PROMOTING), FINDING(SEAL_ABSENT, VOUCH_NOT_USED)),
 		  VOUCH_LEADS_THERE },
-		{ "", VOUCH_LEADS_ELSEWHERE },
-		{ "{}", VOUCH_LEADS_ELSEWHERE },
-		{ "{\"findings\":7}", VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(""), VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT("7," OPEN("PROMOTING")), VOUCH_LEADS_FURTHER },
-		{ VERDICT(FINDING("PROMOTING", "holds")), VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(OPEN("PROMOTING") "," OPEN("INTERSECT_SHORT")),
+		{ VERDICT(), VOUCH_LEADS_ELSEWHERE },
+		{ VERDICT(FINDING(PROMOTING, VOUCH_HOLDS)), VOUCH_LEADS_ELSEWHERE },
+		{ VERDICT(OPEN(PROMOTING), OPEN(INTERSECT_SHORT)),
 		  VOUCH_LEADS_FURTHER },
-		{ VERDICT(OPEN("PROMOTING") "," OPEN("NEVER_HEARD_OF")),
+		{ VERDICT(OPEN(PROMOTING), { .reason = VOUCH_REASON_COUNT, .outcome = VOUCH_UNPROVEN }),
 		  VOUCH_LEADS_FURTHER },
 	};
 
@@ -259,18 +262,15 @@ static void what_passes_is_known_by_its_verdict(void **state)
 static void a_replay_that_goes_on_is_known_by_its_verdict(void **state)
 {
 	static const struct leads_case cases[] = {
-		{ VERDICT(OPEN("READY_BEHIND")), VOUCH_LEADS_THERE },
-		{ VERDICT(FINDING("EXCLUDED", "holds") "," OPEN(
-			  "INTERSECT_SHORT") "," OPEN("READY_UNREAD")),
+		{ VERDICT(OPEN(READY_BEHIND)), VOUCH_LEADS_THERE },
+		{ VERDICT(FINDING(EXCLUDED, VOUCH_HOLDS), OPEN(INTERSECT_SHORT), OPEN(READY_UNREAD)),
 		  VOUCH_LEADS_THERE },
-		{ VERDICT(OPEN("LINEAGE_ROGUE") "," OPEN(
-			  "OFFER_UNPINNED") "," OPEN("READY_BEHIND")),
+		{ VERDICT(OPEN(LINEAGE_ROGUE), OPEN(OFFER_UNPINNED), OPEN(READY_BEHIND)),
 		  VOUCH_LEADS_THERE },
-		{ "", VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(""), VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(OPEN("READY_PAUSED")), VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(OPEN("INTERSECT_SHORT")), VOUCH_LEADS_ELSEWHERE },
-		{ VERDICT(OPEN("ATTEST_ABSENT") "," OPEN("READY_BEHIND")),
+		{ VERDICT(), VOUCH_LEADS_ELSEWHERE },
+		{ VERDICT(OPEN(READY_PAUSED)), VOUCH_LEADS_ELSEWHERE },
+		{ VERDICT(OPEN(INTERSECT_SHORT)), VOUCH_LEADS_ELSEWHERE },
+		{ VERDICT(OPEN(ATTEST_ABSENT), OPEN(READY_BEHIND)),
 		  VOUCH_LEADS_FURTHER },
 	};
 
@@ -283,21 +283,18 @@ static void a_replay_that_goes_on_is_known_by_its_verdict(void **state)
 static void what_stands_beside_a_primary_is_known_by_its_verdict(void **state)
 {
 #define PRIMARY                                                                \
-	OPEN("WRITABLE")                                                       \
-	"," OPEN("ATTEST_ABSENT") "," OPEN("INTERSECT_SHORT")
+	OPEN(WRITABLE), OPEN(ATTEST_ABSENT), OPEN(INTERSECT_SHORT)
 	static const struct leads_case cases[] = {
 		{ VERDICT(PRIMARY), VOUCH_LEADS_THERE },
-		{ VERDICT(PRIMARY "," OPEN("READY_BEHIND")), VOUCH_LEADS_THERE },
-		{ VERDICT(OPEN("NOT_AUTHORIZED") "," PRIMARY),
+		{ VERDICT(PRIMARY, OPEN(READY_BEHIND)), VOUCH_LEADS_THERE },
+		{ VERDICT(OPEN(NOT_AUTHORIZED), PRIMARY),
 		  VOUCH_LEADS_THERE },
-		{ VERDICT(PRIMARY "," OPEN("READY_PAUSED")),
+		{ VERDICT(PRIMARY, OPEN(READY_PAUSED)),
 		  VOUCH_LEADS_FURTHER },
-		{ VERDICT(PRIMARY "," OPEN("SYSTEM_OTHER")),
+		{ VERDICT(PRIMARY, OPEN(SYSTEM_OTHER)),
 		  VOUCH_LEADS_FURTHER },
-		{ VERDICT(FINDING("NONE_WRITABLE", "holds") "," OPEN(
-			  "READY_PAUSED")),
+		{ VERDICT(FINDING(NONE_WRITABLE, VOUCH_HOLDS), OPEN(READY_PAUSED)),
 		  VOUCH_LEADS_ELSEWHERE },
-		{ "{", VOUCH_LEADS_ELSEWHERE },
 	};
 
 	(void)state;

@@ -371,40 +371,55 @@ static void a_pause_is_known_or_left_out(void **state)
 
 /* --- words ---------------------------------------------------------------- */
 
-#define FINDING(rule, reason, node)                                            \
-	"{\"rule\":" rule ",\"outcome\":\"holds\",\"reason\":\"" reason        \
-	"\",\"node\":\"" node "\"},"
+enum { N1, N2, N3 };
+#define FINDING(number, why, about)                                            \
+	{ .rule = number,                                                      \
+	  .reason = VOUCH_R_##why,                                             \
+	  .outcome = VOUCH_HOLDS,                                              \
+	  .node = about },
 #define PERMIT(findings)                                                       \
-	"{\"decision\":\"permit\",\"findings\":[" findings FINDING(            \
-		"310", "HOLDERS_KNOWN",                                        \
-		"n1") "{\"rule\":540,\"outcome\":\"holds\",\"reason\":"        \
-		      "\"COVERED\"}]}"
+	{                                                                      \
+		findings FINDING(310, HOLDERS_KNOWN, N1)                       \
+			FINDING(540, COVERED, VOUCH_NO_NODE)                   \
+	}
+
+static void permit_apply(const struct vouch_finding findings[4],
+			 struct vouch_happening *one)
+{
+	static struct vouch_proof proof = {
+		.evidence = { .node_count = 3,
+			      .nodes = { { .name = "n1" },
+					 { .name = "n2" },
+					 { .name = "n3" } } },
+		.verdict = { .permitted = 1, .finding_count = 4 },
+	};
+
+	memcpy(proof.verdict.findings, findings, 4 * sizeof(*findings));
+	vouch__happening_permitted(&proof, one);
+}
 
 static void the_permit_says_why(void **state)
 {
 	static const struct {
-		const char *verdict;
+		struct vouch_finding findings[4];
 		const char *details;
 	} cases[] = {
-		{ PERMIT(FINDING("330", "FENCED", "n1")),
+		{ PERMIT(FINDING(330, FENCED, N1)),
 		  "n1 was fenced; 6.3 s without writes; no data loss" },
 		/* Of another node than the last primary. */
-		{ PERMIT(FINDING("330", "FENCED", "n3")),
+		{ PERMIT(FINDING(330, FENCED, N3)),
 		  "6.3 s without writes; no data loss" },
-		{ PERMIT(FINDING("350", "ASSERTED", "n1")),
+		{ PERMIT(FINDING(350, ASSERTED, N1)),
 		  "an operator asserted that n1 was down; 6.3 s without "
 		  "writes; no data loss" },
-		{ PERMIT(FINDING("340", "ATTESTED", "n1")
-				 FINDING("320", "SEALED", "n1")),
+		{ PERMIT(FINDING(340, ATTESTED, N1) FINDING(320, SEALED, N1)),
 		  "n1 was shut down cleanly; 6.3 s without writes; no data "
 		  "loss" },
-		{ PERMIT(FINDING("340", "ATTESTED", "n1")
-				 FINDING("510", "SEAL_REACHED", "n2")),
+		{ PERMIT(FINDING(340, ATTESTED, N1)
+				 FINDING(510, SEAL_REACHED, N2)),
 		  "n1 was shut down cleanly; 6.3 s without writes; no data "
 		  "loss" },
-		{ "{\"decision\":\"permit\",\"findings\":[]}",
-		  "6.3 s without writes" },
-		{ "no verdict", "6.3 s without writes" },
+		{ { { .rule = 0 } }, "6.3 s without writes" },
 	};
 	struct vouch_happening one;
 	size_t i;
@@ -413,7 +428,7 @@ static void the_permit_says_why(void **state)
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		one = promoted("n2", 5, "01:35:37");
 		one.pause_ms = one.pause_least_ms = 6300;
-		vouch__happening_permitted(cases[i].verdict, &one);
+		permit_apply(cases[i].findings, &one);
 		says(&one, "n2 promoted", cases[i].details);
 	}
 }
@@ -423,8 +438,9 @@ static void the_last_primary_may_be_the_next(void **state)
 	struct vouch_happening one = promoted("n1", 5, "01:35:37");
 
 	(void)state;
-	vouch__happening_permitted(PERMIT(FINDING("340", "IS_CANDIDATE", "n1")),
-				   &one);
+	permit_apply(
+		(struct vouch_finding[4])PERMIT(FINDING(340, IS_CANDIDATE, N1)),
+		&one);
 	says(&one, "n1 promoted again",
 	     "PostgreSQL had crashed or was stopped; no data loss");
 }

@@ -293,17 +293,14 @@ static enum vouch_error_code story_of(const struct cli *cli,
 }
 
 /* Leaves `writers` empty unless they limit what the summary promises. */
-static void promise_qualify(const struct cli *cli, const char *verdict,
+static void promise_qualify(const struct cli *cli,
 			    const struct vouch_story *story,
 			    const char *time_utc, struct vouch_summary *summary,
 			    struct vouch_writers *writers)
 {
-	struct vouch_happening happening;
 	uint64_t epoch;
 
-	vouch__happening_begin(&happening);
-	vouch__happening_permitted(verdict, &happening);
-	if (!vouch__happening_may_lose(&happening))
+	if (!vouch__story_may_lose(story))
 		return;
 	if (vouch__json_get_u64(story->verdict, "epoch", INT64_MAX, &epoch,
 				NULL) == VOUCH_OK)
@@ -375,8 +372,7 @@ int decision_tell(const struct cli *cli, const char *verdict,
 					  &summary);
 		if (advice && !story->permitted)
 			advice_replace(advice, &summary);
-		promise_qualify(cli, verdict, story, time_utc, &summary,
-				&writers);
+		promise_qualify(cli, story, time_utc, &summary, &writers);
 		story->summary = vouch__summary_json(&summary);
 		vouch__writers_also(&writers, time_utc, story->summary);
 		if (story->summary && writers.found)

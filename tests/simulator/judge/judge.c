@@ -167,10 +167,11 @@ SIM_REPLACE(int, vouch__may_have_older_journal)
 /* Each promotion and each `vouch check` passes here. */
 SIM_REPLACE(enum vouch_decision, vouch__gate_judge)
 (const struct vouch_evidence *evidence, char **document, char **verdict,
- struct vouch_permit *permit, struct vouch_error *error)
+ struct vouch_proof **proof, struct vouch_permit *permit,
+ struct vouch_error *error)
 {
 	judge_evidence(evidence);
 	liveness_evidence_add(evidence);
-	return __real_vouch__gate_judge(evidence, document, verdict, permit,
-					error);
+	return __real_vouch__gate_judge(evidence, document, verdict, proof,
+					permit, error);
 }

@@ -80,17 +80,19 @@ static int evidence_main(int argc, char **argv)
 	VOUCH_OWNED_TEXT(document) = NULL;
 	VOUCH_OWNED_TEXT(verdict) = NULL;
 	struct vouch_error error = { 0 };
+	struct vouch_proof *proof = NULL;
 	struct vouch_permit permit;
 
 	(void)argc;
 	(void)argv;
 	if (check_collect(evidence) &&
-	    vouch__gate_judge(evidence, &document, &verdict, &permit, &error) !=
-		    VOUCH_UNDECIDED)
+	    vouch__gate_judge(evidence, &document, &verdict, &proof, &permit,
+			      &error) != VOUCH_UNDECIDED)
 		(void)fprintf(sim_output,
 			      "observed {\"node\": \"%s\", \"evidence\": %s, "
 			      "\"verdict\": %s}\n",
 			      sim_nodes[sim_here()].name, document, verdict);
+	free(proof);
 	return 0;
 }
 
