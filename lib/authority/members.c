@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/members.h"
 
-#include "common/json.h"
 #include "common/log_line.h"
 #include "common/os/ping.h"
 #include "engines/engine.h"

@@ -82,15 +82,14 @@ static int testimony_repeat(struct vouch_context *context,
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	const struct vouch_deadline deadline =
 		vouch__deadline_in(context->config->probe_timeout_ms);
-	struct json_object *granted = NULL;
+	struct json_object *granted;
 
 	if (ops->notes_observe &&
 	    ops->notes_observe(context->cluster, deadline, published,
 			       VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	VOUCH_EACH (one, published->by, published->count)
-		if (!last && strcmp(one->node, context->config->node) == 0)
-			granted = vouch__json_find(one->text, "granted", &last);
+	granted = vouch__json_find(vouch__published_by(published, context->config->node),
+				   "granted", &last);
 	return !granted ||
 	       vouch__json_put(attribute, "granted",
 			       json_object_get(granted)) == VOUCH_OK;
@@ -280,24 +279,14 @@ static const char *testimony_part(struct vouch_context *context)
 /* `part` NULL: all of it. */
 static int is_same_testimony(const char *a, const char *b, const char *part)
 {
-	struct json_object *of_a = NULL, *of_b = NULL, *in_a = NULL,
-			   *in_b = NULL;
-	struct vouch_error error = { 0 };
-	int same = vouch__json_parse(a, strlen(a), &of_a, &error) == VOUCH_OK &&
-		   vouch__json_parse(b, strlen(b), &of_b, &error) == VOUCH_OK;
+	VOUCH_OWNED_JSON(of_a) = NULL;
+	VOUCH_OWNED_JSON(of_b) = NULL;
+	struct json_object *in_a = vouch__json_find(a, "granted", &of_a);
+	struct json_object *in_b = vouch__json_find(b, "granted", &of_b);
 
-	if (same) {
-		(void)json_object_object_get_ex(of_a, "granted", &in_a);
-		(void)json_object_object_get_ex(of_b, "granted", &in_b);
-		if (part) {
-			(void)json_object_object_get_ex(in_a, part, &in_a);
-			(void)json_object_object_get_ex(in_b, part, &in_b);
-		}
-		same = json_object_equal(in_a, in_b);
-	}
-	json_object_put(of_a);
-	json_object_put(of_b);
-	return same;
+	return of_a && of_b &&
+	       json_object_equal(part ? json_object_object_get(in_a, part) : in_a,
+				 part ? json_object_object_get(in_b, part) : in_b);
 }
 
 /* Returns true if the newest grant in this text has promoted that member. */

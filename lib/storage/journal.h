@@ -38,7 +38,6 @@
 #define VOUCH_RECORD_SNAPSHOT "snapshot"   /* fencing history + holder seen */
 #define VOUCH_RECORD_SEAL "seal"
 #define VOUCH_RECORD_INCARNATION "incarnation"
-#define VOUCH_RECORD_ASSERTION "assertion"
 #define VOUCH_RECORD_REJOIN "rejoin"
 #define VOUCH_RECORD_WORD "word" /* an operator's, said, revoked or used */
 #define VOUCH_RECORD_CONTRACT "contract" /* a step of its change */

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/peers/disconnection.h"
 
-#include <json-c/json.h>
-
 #include "common/json.h"
+#include "records/peers/peer_positions.h"
 #include "storage/state_file.h"
 
 #define KEY "disconnects"
@@ -87,8 +86,11 @@ vouch__disconnection_put(const struct vouch_context *context,
 		       : VOUCH_OK;
 }
 
-static enum vouch_answer mark_read(const char *text)
+enum vouch_answer
+vouch__reports_disconnection(const struct vouch_notes_told *published,
+			     const char *node)
 {
+	const char *text = vouch__published_by(published, node);
 	VOUCH_OWNED_JSON(notes) = NULL;
 
 	if (vouch__json_parse(text, strlen(text), &notes, NULL) != VOUCH_OK)
@@ -96,17 +98,6 @@ static enum vouch_answer mark_read(const char *text)
 	return json_object_object_get_ex(mark_place(notes), KEY, NULL)
 		       ? VOUCH_YES
 		       : VOUCH_NO;
-}
-
-enum vouch_answer
-vouch__reports_disconnection(const struct vouch_notes_told *published,
-			     const char *node)
-{
-	for (uint32_t i = 0; i < published->count; i++) {
-		if (strcmp(published->by[i].node, node) == 0)
-			return mark_read(published->by[i].text);
-	}
-	return VOUCH_UNKNOWN;
 }
 
 enum vouch_error_code vouch__disconnection_publish(

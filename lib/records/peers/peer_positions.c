@@ -66,18 +66,20 @@ static int note_check(struct vouch_noted *note)
 /* Reads the entry of each member except `but`. `code` is the result of reading
  * `json`. After any error, nobody knows what the entries said. */
 static enum vouch_error_code notes_decode(const struct vouch_config *config,
-					  const char *but, struct json_object *json,
+					  const char *but,
+					  struct json_object *json,
 					  enum vouch_error_code code,
 					  struct positions *all,
 					  struct vouch_error *error)
 {
 	memset(all, 0, sizeof(*all));
 	if (code == VOUCH_OK)
-		code = vouch__codec_get(VOUCH_CODEC_OF(config), &shape, json, all, error);
+		code = vouch__codec_get(VOUCH_CODEC_OF(config), &shape, json,
+					all, error);
 	if (code != VOUCH_OK)
-		/* The former positions still object, and their row cannot fail. */
-		(void)!vouch__codec_get(VOUCH_CODEC_OF(config), &former_shape, json,
-					all, NULL);
+		/* "former" still objects, and its row cannot fail. */
+		(void)!vouch__codec_get(VOUCH_CODEC_OF(config), &former_shape,
+					json, all, NULL);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (!note_check(&all->former[i]))
 			all->former[i] = (struct vouch_noted){ 0 };
@@ -85,8 +87,8 @@ static enum vouch_error_code notes_decode(const struct vouch_config *config,
 			all->noted[i] = (struct vouch_noted){ 0 };
 		if (code == VOUCH_OK && !note_check(&all->noted[i]))
 			code = vouch__error_set(error, VOUCH_E_CORRUPT,
-						"a recorded WAL position of a member "
-						"is empty");
+						"a recorded WAL position of a "
+						"member is empty");
 	}
 	for (uint32_t i = 0; code != VOUCH_OK && i < config->member_count; i++)
 		if (!is_named(config, i, but))
@@ -115,7 +117,8 @@ static enum vouch_error_code notes_parse(const struct vouch_config *config,
 					 struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
-	enum vouch_error_code code = vouch__json_parse(text, strlen(text), &json, error);
+	enum vouch_error_code code =
+		vouch__json_parse(text, strlen(text), &json, error);
 
 	return notes_decode(config, "", json, code, all, error);
 }
@@ -365,7 +368,8 @@ enum vouch_error_code vouch__peer_positions_text(const struct vouch_config *conf
 	own_add(config, all.noted, all.former);
 	if (!is_any_noted(config, all.noted))
 		return VOUCH_OK;
-	if (vouch__codec_put(VOUCH_CODEC_OF(config), &shape, &all, json) != VOUCH_OK ||
+	if (vouch__codec_put(VOUCH_CODEC_OF(config), &shape, &all, json) !=
+		    VOUCH_OK ||
 	    !(made = vouch__json_line(json)))
 		return VOUCH_NO_MEMORY(error);
 	if (strlen(made) >= size)

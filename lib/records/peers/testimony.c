@@ -545,8 +545,8 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 	VOUCH_EACH (grant, testimony->grants, testimony->count)
 		VOUCH_TRY(vouch__json_add(grants, vouch__grant_write(grant)));
 	if (testimony->count > 0 && testimony->stores_grants)
-		VOUCH_TRY(vouch__json_put_u64(json_object_array_get_idx(grants, 0),
-					      STORES, 1));
+		VOUCH_TRY(vouch__json_put_u64(
+			json_object_array_get_idx(grants, 0), STORES, 1));
 	return vouch__json_put(notes, "granted",
 			       vouch__shape_json(&granted_shape, &granted));
 }
@@ -557,13 +557,15 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	struct granted granted;
 
 	memset(testimony, 0, sizeof(*testimony));
-	if (vouch__shape_get(&granted_shape, vouch__json_find(text, "granted", &json),
-			     &granted, NULL) != VOUCH_OK ||
+	if (vouch__shape_get(&granted_shape,
+			     vouch__json_find(text, "granted", &json), &granted,
+			     NULL) != VOUCH_OK ||
 	    !json_object_is_type(granted.grants, json_type_array))
 		return;
 	VOUCH_EACH_ELEMENT (grant, granted.grants)
 		if (testimony->count < VOUCH_TESTIMONY_GRANTS &&
-		    !vouch__grant_parse(grant, &testimony->grants[testimony->count++])) {
+		    !vouch__grant_parse(grant,
+					&testimony->grants[testimony->count++])) {
 			memset(testimony, 0, sizeof(*testimony));
 			return;
 		}
