@@ -112,8 +112,6 @@ static void numbers_are_strict(void **state)
 {
 	struct json_object *json;
 	uint64_t wide;
-	uint32_t narrow;
-	int plain;
 
 	(void)state;
 	assert_int_equal(parse("{\"max\":18446744073709551614,\"top\":18446744073709551615,\"neg\":-1,"
@@ -135,14 +133,9 @@ static void numbers_are_strict(void **state)
 			 VOUCH_E_MALFORMED);
 	assert_int_equal(vouch__json_get_u64(json, "true", 9, &wide, NULL),
 			 VOUCH_E_MALFORMED);
-	assert_int_equal(vouch__json_get_u32(json, "over", &narrow, NULL),
+	assert_int_equal(vouch__json_get_u64(json, "over", UINT32_MAX, &wide, NULL),
 			 VOUCH_E_MALFORMED);
-	assert_int_equal(vouch__json_get_u32(json, "one", &narrow, NULL), VOUCH_OK);
-	assert_int_equal(vouch__json_get_int(json, "neg", -1, 1, &plain, NULL),
-			 VOUCH_OK);
-	assert_int_equal(plain, -1);
-	assert_int_equal(vouch__json_get_int(json, "neg", 0, 1, &plain, NULL),
-			 VOUCH_E_MALFORMED);
+	assert_int_equal(vouch__json_get_u64(json, "one", 1, &wide, NULL), VOUCH_OK);
 	json_object_put(json);
 }
 
@@ -263,6 +256,145 @@ static void one_field_without_sense_leaves_nothing(void **state)
 	}
 }
 
+/* --- nested records ------------------------------------------------------- */
+
+struct part {
+	int is_present;
+	uint64_t lsn;
+};
+struct whole {
+	struct part inner, flat, spare, by_member[3], hints[3], list[2];
+	uint32_t count;
+	uint8_t node;
+	int mark;
+};
+
+static VOUCH_TABLE(part_shape, part,
+	VOUCH_FIELD(part, is_present, "", PRESENT),
+	VOUCH_FIELD(part, lsn, "lsn", U64),
+);
+static VOUCH_TABLE(whole_shape, whole,
+	VOUCH_FORMAT("the record"),
+	VOUCH_NESTED(whole, inner, "inner", OBJECT, part_shape, 0),
+	VOUCH_NESTED(whole, flat, "flat_", INLINE, part_shape, 0),
+	VOUCH_NESTED(whole, spare, "spare", OBJECT, part_shape, VOUCH_MAY_LACK),
+	VOUCH_NESTED(whole, by_member, "nodes", MAP, part_shape, VOUCH_MAY_SKIP),
+	VOUCH_NESTED(whole, hints, "hints", MAP, part_shape,
+		     VOUCH_MAY_SKIP | VOUCH_MAY_LACK | VOUCH_MAY_FAIL),
+	VOUCH_COUNTED(whole, list, "list", ARRAY, count, .shape = &part_shape),
+	VOUCH_FIELD(whole, node, "node", NODE),
+	VOUCH_OPTIONAL(whole, mark, "mark", MARK),
+);
+
+#define NESTED                                                                 \
+	"{\"inner\":{\"lsn\":1},\"flat_lsn\":2,\"spare\":{\"lsn\":0},"            \
+	"\"nodes\":{\"n2\":{\"lsn\":4}},"                                        \
+	"\"hints\":{\"n1\":{\"lsn\":5},\"n3\":{\"lsn\":6}},"                      \
+	"\"list\":[{\"lsn\":7},{\"lsn\":8}],\"node\":\"n3\",\"mark\":1}"
+
+static const char members[3][4] = { "n1", "n2", "n3" };
+static const uint32_t member_count = 3;
+static const struct vouch_codec codec = { VOUCH_MEMBERS(members, member_count) };
+
+/* Reads NESTED, with `with` in the place of `part`. */
+static enum vouch_error_code whole_read(const char *part, const char *with,
+					struct whole *whole)
+{
+	const char *nested = NESTED, *at = strstr(nested, part);
+	VOUCH_OWNED_JSON(json) = NULL;
+	char text[512];
+
+	assert_non_null(at);
+	(void)snprintf(text, sizeof(text), "%.*s%s%s", (int)(at - nested),
+		       nested, with, at + strlen(part));
+	assert_int_equal(parse(text, &json), VOUCH_OK);
+	memset(whole, 0, sizeof(*whole));
+	return vouch__codec_get(&codec, &whole_shape, json, whole, NULL);
+}
+
+static void is_written_as(const struct whole *whole, const char *text)
+{
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
+
+	assert_int_equal(vouch__codec_put(&codec, &whole_shape, whole, json),
+			 VOUCH_OK);
+	assert_string_equal(vouch__json_line(json), text);
+}
+
+static void a_nested_record_comes_back_as_it_was_written(void **state)
+{
+	struct whole whole;
+
+	(void)state;
+	/* A former member's entry is passed over. */
+	assert_int_equal(whole_read("\"n2\":", "\"n9\":null,\"n2\":", &whole),
+			 VOUCH_OK);
+	assert_int_equal(whole.flat.lsn, 2);
+	assert_true(whole.spare.is_present && !whole.by_member[0].is_present);
+	assert_int_equal(whole.by_member[1].lsn, 4);
+	assert_int_equal(whole.list[1].lsn, 8);
+	assert_int_equal(whole.node, 2);
+	is_written_as(&whole, NESTED);
+	is_written_as(&(struct whole){ .count = 0 },
+		      "{\"inner\":{\"lsn\":0},\"flat_lsn\":0,\"nodes\":{},"
+		      "\"list\":[],\"node\":\"n1\"}");
+}
+
+/* P6-F1: a damaged part must not pass for an absent one. */
+static void an_invalid_part_is_an_error(void **state)
+{
+	static const char *const bad[][2] = {
+		{ "inner", "outer" },
+		{ "{\"lsn\":1}", "null" },
+		{ "{\"lsn\":1}", "{}" },
+		{ "flat_lsn", "lsn" },
+		{ "{\"lsn\":0}", "null" },
+		{ "nodes", "others" },
+		{ "{\"n2\":{\"lsn\":4}}", "[]" },
+		{ "{\"lsn\":4}", "null" },
+		{ ":4", ":-4" },
+		{ "[{\"lsn\":7},{\"lsn\":8}]", "{}" },
+		{ "{\"lsn\":8}", "8" },
+		{ "{\"lsn\":8}", "{\"lsn\":8},{\"lsn\":9}" },
+		{ "\"node\":\"n3\"", "\"node\":\"n9\"" },
+		{ "\"mark\":1", "\"format\":2" },
+	};
+	struct whole whole;
+
+	(void)state;
+	for (size_t i = 0; i < VOUCH_COUNT(bad); i++)
+		if (whole_read(bad[i][0], bad[i][1], &whole) != VOUCH_E_MALFORMED)
+			fail_msg("accepted %s for %s", bad[i][1], bad[i][0]);
+}
+
+static void a_member_that_may_fail_fails_alone(void **state)
+{
+	struct whole whole;
+
+	(void)state;
+	assert_int_equal(whole_read(":5", ":true", &whole), VOUCH_OK);
+	assert_false(whole.hints[0].is_present);
+	assert_int_equal(whole.hints[2].lsn, 6);
+}
+
+static void a_missing_part_differs_from_an_invalid_one(void **state)
+{
+	const char *text = "{\"a\":{\"lsn\":3},\"b\":{}}";
+	struct part part;
+
+	(void)state;
+	assert_int_equal(vouch__shape_find(&part_shape, text, "a", &part),
+			 VOUCH_OK);
+	assert_int_equal(part.lsn, 3);
+	assert_int_equal(vouch__shape_find(&part_shape, text, "b", &part),
+			 VOUCH_E_MALFORMED);
+	assert_false(part.is_present);
+	assert_int_equal(vouch__shape_find(&part_shape, text, "c", &part),
+			 VOUCH_E_NOT_FOUND);
+	assert_int_equal(vouch__shape_parse(&part_shape, "{", &part, NULL),
+			 VOUCH_E_MALFORMED);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -274,6 +406,10 @@ int main(void)
 		cmocka_unit_test(putting_nothing_is_an_error),
 		cmocka_unit_test(a_record_comes_back_as_it_was_written),
 		cmocka_unit_test(one_field_without_sense_leaves_nothing),
+		cmocka_unit_test(a_nested_record_comes_back_as_it_was_written),
+		cmocka_unit_test(an_invalid_part_is_an_error),
+		cmocka_unit_test(a_member_that_may_fail_fails_alone),
+		cmocka_unit_test(a_missing_part_differs_from_an_invalid_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
