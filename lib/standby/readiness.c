@@ -4,15 +4,13 @@
 #include <time.h>
 
 #include "authority/contract.h"
-#include "common/json.h"
 #include "storage/journal.h"
 #include "storage/reserve.h"
 #include "storage/state_file.h"
 
-#define FIELD(name, key, kind)                                                 \
-	VOUCH_FIELD_MAY(vouch_readiness, name, key, kind, VOUCH_MAY_LACK)
+#define FIELD(name, key, kind) VOUCH_OPTIONAL(vouch_readiness, name, key, kind)
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, vouch_readiness,
 	FIELD(at_s, "at", U64),
 	FIELD(obstacle, "obstacle", NAME),
 	FIELD(uses_reserve, "uses_reserve", FLAG),
@@ -22,8 +20,7 @@ static const struct vouch_field fields[] = {
 	FIELD(collations.icu, "icu", NAME),
 	FIELD(collations.run, "run", U64),
 	FIELD(accepts_collations, "accepts_collations", FLAG),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(vouch_readiness, fields);
+);
 
 /* The query for the collation versions also tests the login. */
 static void logins_check(struct vouch_context *context,
@@ -125,13 +122,10 @@ void vouch__readiness_read(struct vouch_context *context,
 	VOUCH_EACH (one, published->by, published->count) {
 		const struct vouch_member *member =
 			vouch__config_member(config, one->node);
-		VOUCH_OWNED_JSON(json) = NULL;
 
-		if (member && vouch__json_parse(one->text, strlen(one->text),
-						&json, NULL) == VOUCH_OK)
-			/* An invalid report reads as zero. */
-			(void)!vouch__shape_get(
-				&shape, json, &reports[member - config->members],
-				VOUCH_IGNORED);
+		if (member) /* an invalid report reads as zero */
+			(void)!vouch__shape_parse(
+				&shape, one->text,
+				&reports[member - config->members], NULL);
 	}
 }
