@@ -2,9 +2,6 @@
 #include "commands/steps.h"
 
 #include "commands/hook_report.h"
-#include "common/descriptor.h"
-#include "records/peers/peer_positions.h"
-#include "storage/lock_file.h"
 
 struct plan {
 	size_t count, changes;
@@ -149,39 +146,6 @@ static enum vouch_error_code plan_run(struct vouch_steps *steps,
 				 : VOUCH_OK;
 }
 
-static void command_publish(const struct vouch_steps *steps)
-{
-	if (steps->context->cluster)
-		vouch__peer_positions_tell(steps->context,
-					   vouch__deadline_in(5000));
-}
-
-/* The lock ends with the process. The steps also run without that lock, as they
- * do within another command. */
-void vouch__steps_begin(struct vouch_steps *steps)
-{
-	if (!steps->command || steps->is_running)
-		return;
-	steps->lock =
-		vouch__lock_file_open(&steps->call->config, VOUCH_FILE_COMMAND,
-				      VOUCH_LOCK_FILE_CREATE);
-	steps->is_running = vouch__descriptor_lock(steps->lock) &&
-			    pwrite(steps->lock, steps->command,
-				   strlen(steps->command) + 1, 0) > 0;
-	if (steps->is_running)
-		command_publish(steps);
-	else
-		vouch__descriptor_close(steps->lock);
-}
-
-void vouch__steps_end(struct vouch_steps *steps)
-{
-	if (!steps->is_running)
-		return;
-	vouch__descriptor_close(steps->lock);
-	command_publish(steps);
-}
-
 static enum vouch_error_code
 procedure_run(struct vouch_steps *steps,
 	      const struct vouch_procedure *procedure, void *state)
@@ -204,8 +168,6 @@ procedure_run(struct vouch_steps *steps,
 	}
 	if (plan->changes > 0 && !steps->is_confirmed)
 		VOUCH_TRY(plan_confirm(steps, procedure, state, plan));
-	if (plan->changes > 0)
-		vouch__steps_begin(steps);
 	if (!procedure->runs_hooks || !steps->call->reports_hooks ||
 	    steps->is_part)
 		return plan_run(steps, procedure, state, plan);

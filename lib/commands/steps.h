@@ -62,10 +62,6 @@ struct vouch_steps {
 	struct vouch_call *call;
 	struct impact *impact; /* may be NULL */
 	struct vouch_error *error;
-	/* If these are set, vouch status reports the command while it runs. */
-	const char *command;
-	struct vouch_context *context;
-	int lock, is_running;
 	int is_confirmed; /* by an earlier run, or for an enclosing command */
 	int is_part;	  /* of another command, so its steps get no numbers */
 	int is_always_shown; /* the plan lists a loss, and ignores --quiet */
@@ -77,10 +73,6 @@ struct vouch_steps {
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__steps_run(struct vouch_steps *steps,
 		 const struct vouch_procedure *procedure, void *state);
-/* These begin and end the report of steps->command. The runner begins it before
- * the first step. The command ends it before it closes its context. */
-void vouch__steps_begin(struct vouch_steps *steps);
-void vouch__steps_end(struct vouch_steps *steps);
 /* Writes the plan's line into the `text` of is_due, and returns true. */
 int vouch__step_due(char *text, const char *format, ...) VOUCH_PRINTF(2);
 /* Adds to the error that `command` resumes the work, and returns `code`. */

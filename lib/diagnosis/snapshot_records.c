@@ -5,12 +5,10 @@
  */
 #include "diagnosis/cluster_snapshot.h"
 
-#include "common/json.h"
 #include "records/authority/operator_records.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/peer_snapshots.h"
 #include "records/peers/testimony.h"
-#include "standby/standby.h"
 
 /* Keeps the newest grant that took place and that any witness knows. */
 static void newest_take(const struct vouch_testimony *from,
@@ -187,14 +185,6 @@ static void ends_read(const struct vouch_notes_told *published,
 		      struct look *snapshot)
 {
 	for (uint32_t i = 0; i < snapshot->config->member_count; i++) {
-		VOUCH_OWNED_JSON(json) = NULL;
-
-		(void)vouch__json_find(
-			vouch__published_by(published,
-					    snapshot->config->members[i].name),
-			"command", &json);
-		VOUCH_PRINT(snapshot->scene.command[i], "%s",
-			    vouch__json_text(json, "command"));
 		memset(&snapshot->down[i], 0, sizeof(snapshot->down[i]));
 		memset(&snapshot->stopped[i], 0, sizeof(snapshot->stopped[i]));
 		for (uint32_t j = 0; j < published->count; j++) {
@@ -310,8 +300,6 @@ void snapshot_records_read(struct vouch_context *context,
 	ends_read(published, snapshot);
 	if (code == VOUCH_OK)
 		reports_expect(published, snapshot);
-	vouch__command_read(snapshot->config,
-			    snapshot->scene.command[snapshot->here]);
 	fencing_snapshots_read(published, snapshot);
 	if (code == VOUCH_OK)
 		vouch__earlier_releases_find(

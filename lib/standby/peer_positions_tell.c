@@ -3,7 +3,6 @@
  * This file publishes in the cluster what this node has recorded about the
  * other members. The node that is promoted next needs those records (P6-S1).
  */
-#include "common/descriptor.h"
 #include "common/json.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/disconnection.h"
@@ -14,7 +13,6 @@
 #include "records/events/cluster_history.h"
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
-#include "storage/lock_file.h"
 
 static const char no_positions[] = "{\"nodes\":{}}";
 
@@ -158,25 +156,11 @@ static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 		       VOUCH_OK;
 }
 
-void vouch__command_read(const struct vouch_config *config,
-			 char name[VOUCH_NAME_SIZE])
-{
-	const int fd = vouch__lock_file_open(config, VOUCH_FILE_COMMAND,
-					     VOUCH_LOCK_FILE_EXISTING);
-
-	memset(name, 0, VOUCH_NAME_SIZE);
-	/* After a failed read, no command is reported. */
-	if (fd >= 0 && !vouch__descriptor_lock_shared(fd))
-		(void)!pread(fd, name, VOUCH_NAME_SIZE - 1, 0);
-	vouch__descriptor_close(fd);
-}
-
 /* Only to what is told in any case, since each other text costs the cluster a
  * plan. */
 static void past_add(struct vouch_context *context, char text[VOUCH_NOTES_SIZE])
 {
 	struct json_object *json = NULL;
-	char command[VOUCH_NAME_SIZE];
 	const char *made;
 
 	if (!context->journal ||
@@ -186,10 +170,6 @@ static void past_add(struct vouch_context *context, char text[VOUCH_NOTES_SIZE])
 	part_shed(context, json, VOUCH_SNAPSHOT_KEY, "the fencing history");
 	vouch__crashes_put(context->config, json);
 	part_shed(context, json, "crashes", "the crashes of this server");
-	vouch__command_read(context->config, command);
-	if (command[0] != '\0')
-		json_object_object_add(json, "command",
-				       json_object_new_string(command));
 	/* The history takes only the room that is left. */
 	vouch__shared_history_put(json, context->journal, context->config->node,
 				  VOUCH_NOTES_SIZE);

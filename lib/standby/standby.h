@@ -248,8 +248,4 @@ int vouch__rebuild_is_urgent(const struct vouch_config *config);
 void vouch__records_rebuild(struct vouch_context *context,
 			    struct vouch_deadline deadline);
 
-/* Reads the command that runs on this node, or "". The node publishes it. */
-void vouch__command_read(const struct vouch_config *config,
-			 char name[VOUCH_NAME_SIZE]);
-
 #endif

@@ -203,8 +203,6 @@
 	  "never")                                                             \
 	X(POLICY_LOCK, "policy-lock", 0, "a policy", "a policy",               \
 	  "locked while a policy takes a step", "never")                       \
-	X(COMMAND, "command", 0, "a command", "vouch status",                  \
-	  "locked while the command that it names is running", "never")        \
 	X(INVITATION, "invitation", 0, "vouch setup",                          \
 	  "the server, for vouch join",                                        \
 	  "the settings for joining nodes, encrypted with the join token",     \

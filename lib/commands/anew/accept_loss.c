@@ -326,7 +326,6 @@ static enum vouch_error_code run(struct new_history *it, const char *chosen)
 		vouch__call_progress(it->call,
 				     "resuming the interrupted command");
 	it->is_recorded = progress->step == VOUCH_NEW_HISTORY_RECORDED;
-	it->steps.command = vouch__new_history_progress_command(progress);
 	it->steps.is_confirmed = is_resumed;
 	it->steps.is_always_shown = !is_resumed;
 	code = vouch__steps_run(&it->steps, &procedure, it);

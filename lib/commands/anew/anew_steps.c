@@ -94,9 +94,7 @@ enum vouch_error_code new_history_open(struct new_history *it,
 {
 	it->call = call;
 	it->config = &call->config;
-	it->steps = (struct vouch_steps){ .call = call,
-					  .context = &it->context,
-					  .error = &it->error };
+	it->steps = (struct vouch_steps){ .call = call, .error = &it->error };
 	it->lock = -1;
 	it->branch.context = &it->context;
 	it->branch.config = it->config;
@@ -118,7 +116,6 @@ enum vouch_error_code new_history_close(struct new_history *it,
 					struct vouch_error *error)
 {
 	unlock(&it->lock);
-	vouch__steps_end(&it->steps);
 	vouch__context_close(&it->context);
 	unlock(&it->command_lock);
 	*error = it->error;

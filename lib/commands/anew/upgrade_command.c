@@ -292,7 +292,6 @@ enum vouch_error_code vouch__upgrade_postgresql(struct vouch_call *call,
 	enum vouch_error_code code = new_history_open(&it->new_history, call);
 
 	it->error = &it->new_history.error;
-	it->new_history.steps.command = "vouch upgrade-postgresql";
 	if (code == VOUCH_OK)
 		code = run(it, argument);
 	impact_free(&it->impact);

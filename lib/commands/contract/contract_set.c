@@ -487,8 +487,6 @@ static enum vouch_error_code set(struct vouch_call *call,
 	it->config = &call->config;
 	it->options = options;
 	it->steps = (struct vouch_steps){ .call = call,
-					  .command = "vouch contract set",
-					  .context = &it->context,
 					  .impact = &it->impact,
 					  .error = &it->error,
 					  .is_part = is_part };
@@ -501,7 +499,6 @@ static enum vouch_error_code set(struct vouch_call *call,
 	if (code == VOUCH_OK)
 		code = run(it);
 	unlock(it);
-	vouch__steps_end(&it->steps);
 	vouch__context_close(&it->context);
 	impact_free(&it->impact);
 	*result = (struct vouch_contract_result){

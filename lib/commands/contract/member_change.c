@@ -690,10 +690,7 @@ enum vouch_error_code vouch__member_change(
 	VOUCH_TRY(contract_commands_lock(call, 1, &lock, error));
 	it->call = call;
 	it->config = &call->config;
-	it->steps = (struct vouch_steps){ .call = call,
-					  .command = "vouch member",
-					  .context = &it->context,
-					  .error = &it->error };
+	it->steps = (struct vouch_steps){ .call = call, .error = &it->error };
 	it->member = options->member;
 	it->k = options->k;
 	it->first_k = call->config.k;
@@ -702,7 +699,6 @@ enum vouch_error_code vouch__member_change(
 	code = cluster_open(it);
 	if (code == VOUCH_OK)
 		code = run(it, options->verb);
-	vouch__steps_end(&it->steps);
 	vouch__context_close(&it->context);
 	vouch__lock_release(lock);
 	call->yes = yes;

@@ -210,7 +210,6 @@ static void node_observe(struct rejoin_run *it)
 /* This comes last, so that a refused rejoin stops no server. */
 static enum vouch_error_code server_stop(struct rejoin_run *it)
 {
-	vouch__steps_begin(&it->steps);
 	VOUCH_TRY(take_away(&it->context, it->options->is_by_policy,
 			    vouch__deadline_in(STOP_MS), &it->error));
 	it->deadline = vouch__deadline_in(REJOIN_QUERY_MS);

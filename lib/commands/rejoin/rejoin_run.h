@@ -18,7 +18,6 @@ struct rejoin_run {
 	struct vouch_config *config;
 	const struct vouch_rejoin_options *options;
 	struct vouch_context context;
-	struct vouch_steps steps;
 	const struct vouch_engine_admin *admin;
 	struct vouch_deadline deadline; /* for queries */
 	struct vouch_deadline work; /* for steps that grow with the database */

@@ -338,6 +338,7 @@ static void attempt_undo(struct rejoin_run *it)
 /* The primary may be lost by now, and is not needed. */
 static enum vouch_error_code swap_resume(struct rejoin_run *it)
 {
+	struct vouch_steps run = { .call = it->call, .error = &it->error };
 	VOUCH_OWNED_JSON(places) = vouch__rejoin_places(it->config);
 
 	if (!places)
@@ -354,7 +355,7 @@ static enum vouch_error_code swap_resume(struct rejoin_run *it)
 	it->places.major = (int)it->swap.major;
 	it->is_resumed = 1;
 	VOUCH_COPY(it->how, it->swap.how);
-	VOUCH_TRY(vouch__steps_run(&it->steps, &swap_procedure, it));
+	VOUCH_TRY(vouch__steps_run(&run, &swap_procedure, it));
 	rejoin_result_set(it);
 	return VOUCH_OK;
 }
@@ -362,6 +363,10 @@ static enum vouch_error_code swap_resume(struct rejoin_run *it)
 /* The plan lists data that is discarded, so --quiet does not hide it. */
 static enum vouch_error_code replace(struct rejoin_run *it)
 {
+	struct vouch_steps run = { .call = it->call,
+				   .impact = &it->impact,
+				   .error = &it->error,
+				   .is_always_shown = !it->call->dry_run };
 	enum vouch_error_code code = rejoin_method_choose(it);
 
 	if (code == VOUCH_OK)
@@ -370,15 +375,12 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		code = rejoin_policy_check(it);
 	if (code == VOUCH_OK)
 		code = rejoin_branch_read(it);
-	it->steps.impact = &it->impact;
-	it->steps.is_always_shown = !it->call->dry_run;
 	if (code == VOUCH_OK)
-		code = vouch__steps_run(&it->steps, &procedure, it);
+		code = vouch__steps_run(&run, &procedure, it);
 	if (code != VOUCH_OK)
 		attempt_undo(it);
 	return code != VOUCH_OK && it->is_incomplete
-		       ? vouch__steps_resume_advise(&it->steps, code,
-						    "vouch rejoin")
+		       ? vouch__steps_resume_advise(&run, code, "vouch rejoin")
 		       : code;
 }
 
@@ -440,10 +442,6 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	it->config = &call->config;
 	it->admin = vouch__admin_of(it->config);
 	it->options = options;
-	it->steps = (struct vouch_steps){ .call = call,
-					  .command = "vouch rejoin",
-					  .context = &it->context,
-					  .error = &it->error };
 	it->deadline = vouch__deadline_in(REJOIN_QUERY_MS);
 	it->work = vouch__call_deadline(call, WORK_MS);
 	vouch__call_unchanged(call, "%s", "");
@@ -467,7 +465,6 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	vouch__inventory_free(&it->layout);
 	if (it->branch.log)
 		it->admin->branch_release(&it->branch);
-	vouch__steps_end(&it->steps);
 	vouch__context_close(&it->context);
 	*error = it->error;
 	return code;

@@ -721,8 +721,6 @@ enum vouch_error_code vouch__restart(struct vouch_call *call,
 {
 	VOUCH_LOCAL(struct restart, it);
 	struct vouch_steps run = { .call = call,
-				   .command = "vouch restart",
-				   .context = &it->context,
 				   .impact = &it->impact,
 				   .error = &it->error };
 	enum vouch_error_code code;
@@ -744,7 +742,6 @@ enum vouch_error_code vouch__restart(struct vouch_call *call,
 		code = vouch__steps_run(&run, &procedure, it);
 	if (code == VOUCH_OK && !call->dry_run)
 		done_say(it, &call->summary);
-	vouch__steps_end(&run);
 	vouch__context_close(&it->context);
 	impact_free(&it->impact);
 	*error = it->error;

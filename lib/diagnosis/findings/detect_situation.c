@@ -120,18 +120,6 @@ int detect_unpromoted_and_unmanaged(struct detection *it)
 		vouch__obstacle_stops(vouch__scene_obstacle(scene, node)));
 }
 
-/* An automatic re-clone has rows of its own. */
-int detect_command(struct detection *it)
-{
-	return it->scene->command[it->node][0] != '\0' &&
-	       !it->scene->awaits_reclone[it->node];
-}
-
-int detect_stopped_by_command(struct detection *it)
-{
-	return is_disabled(it->scene) && detect_command(it);
-}
-
 int detect_disabled_primary(struct detection *it)
 {
 	return detect_primary(it) && is_disabled(it->scene);

@@ -41,7 +41,7 @@
  *   @y         how many MB the primary would replay after a crash
  *   @b @B      the obstacle on @1, or else of the resource, and its fix
  *   @d @D      the obstacle to the fencing of @1, and its fix
- *   @a @A      the command that resumes a new history; the one that runs on @1
+ *   @a         the command that resumes a new history
  *   @r @R @U   the resource; the elements that have target-role and is-managed
  */
 
@@ -511,10 +511,6 @@ ROW(detect_all_stopped, ONCE, FIRST_LINE(140, "all-stopped"),
     .command = "crm_attribute --type crm_config --name stop-all-resources "
 	       "--delete",
     .from = "cluster: stop-all-resources")
-ROW(detect_stopped_by_command, EACH_NODE, FIRST_LINE(145, "command"),
-    .says = { "The database is disabled on all nodes, and '@A' has not finished on @1.",
-	      AWAIT_COMMAND },
-    .from = "state: command")
 ROW(detect_stopped_for_new_history, ONCE, FIRST_LINE(150, "beginning-anew"),
     .says = { "No primary@t: the database is stopped on all nodes, because '@a'"
 	      " has not finished.",
@@ -853,9 +849,6 @@ ROW(detect_barred, EACH_NODE, TROUBLE(120, "barred"),
     .command = "@B",
     .also = "Pacemaker will not promote @1, because @b.",
     .from = "cluster: constraints")
-ROW(detect_command, EACH_NODE, TROUBLE(135, "command"),
-    .says = { "'@A' has not finished on @1.", AWAIT_COMMAND },
-    .also = "'@A' has not finished on @1.", .from = "state: command")
 ROW(detect_unjoined, EACH_NODE, TROUBLE(140, "not-joined"),
     .says = { "@n @has not joined yet.",
 	      "On @n, run:" },

@@ -20,9 +20,6 @@
 #define NOTICE .severity = SEVERITY_NOTICE
 
 #define WAIT "No action is needed."
-#define AWAIT_COMMAND                                                          \
-	"Wait. If that command was interrupted, vouch status on @1 shows "     \
-	"what to do."
 #define NO_FENCING "Do not fence any node from here."
 #define IF_LOST "If @n @is permanently lost, see: vouch status --lost-majority"
 #define ASK_AGAIN "crm_resource --cleanup --resource @r"

@@ -140,8 +140,6 @@ static const char *plain_value(const struct filling *filling, char letter)
 		return scene->resource->unmanaged_at;
 	case 'a':
 		return scene->unfinished;
-	case 'A':
-		return scene->command[filling->about->nodes[0]];
 	case 'x':
 		return scene->replay_left;
 	case 'X':
@@ -354,18 +352,6 @@ static int hides_a_start(const struct filling *filling,
 				 filling->snapshot, &others));
 }
 
-/* Another node's report outlasts a killed command. So it only replaces advice
- * about a server or the contract, which could undo the command's work. */
-static int may_be_its_work(const struct filling *filling, int after)
-{
-	struct vouch_node_set about;
-	const struct finding_row *next =
-		finding_next(filling->snapshot, IN_TROUBLES, after, &about);
-
-	return next &&
-	       next->order <= finding_row_of(detect_unfinished_change)->order;
-}
-
 static void troubles_describe(struct filling *filling, int wants_cause,
 			      struct vouch_summary *summary)
 {
@@ -382,9 +368,6 @@ static void troubles_describe(struct filling *filling, int wants_cause,
 	while ((row = finding_next(filling->snapshot, IN_TROUBLES, after,
 				   &about))) {
 		after = row->order;
-		if (row->detect == detect_command &&
-		    !may_be_its_work(filling, after))
-			continue;
 		if (!has_advice && hides_a_start(filling, row)) {
 			row_describe(filling, &start, summary);
 			continue;
@@ -566,13 +549,9 @@ static uint64_t override_offer(const struct look *snapshot,
 static void veto_describe(struct filling filling, struct vouch_summary *summary)
 {
 	static finding_detect *const causes[] = {
-		detect_command,
-		detect_standby_mode,
-		detect_standby_mode_until_reboot,
-		detect_kept_off,
-		detect_barred,
-		detect_down_and_blocked,
-		detect_fix_is_awaited,
+		detect_standby_mode,	 detect_standby_mode_until_reboot,
+		detect_kept_off,	 detect_barred,
+		detect_down_and_blocked, detect_fix_is_awaited,
 		detect_starting,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
