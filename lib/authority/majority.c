@@ -119,9 +119,9 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 	VOUCH_LOCAL(struct vouch_grant_ids, report);
 	struct vouch_context *context = it->context;
 
-	if (context->cluster_ops->journals_observe(context->cluster, patience,
-						   &it->attributes,
-						   &it->unread) != VOUCH_OK)
+	if (context->cluster_ops->reports_observe(
+		    context->cluster, patience, VOUCH_JOURNAL_REPORT,
+		    &it->attributes, &it->unread) != VOUCH_OK)
 		return;
 	it->has_read = 1;
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {

@@ -320,6 +320,11 @@ struct vouch_resource_state {
  * told it; in a worker's hands, so of a fixed size. A text that was too long is
  * empty: it was told, and says nothing. */
 enum { VOUCH_NOTES_SIZE = 8192 };
+/* The kinds of report_set(): records/peers/ and standby/readiness.h. */
+#define VOUCH_DISCONNECTED "disconnected"
+#define VOUCH_POSITIONS "positions"
+#define VOUCH_JOURNAL_REPORT "journal"
+#define VOUCH_READINESS "readiness"
 struct vouch_notes_told {
 	uint32_t count;
 	struct {
@@ -451,36 +456,18 @@ struct vouch_cluster_ops {
 					     struct vouch_deadline,
 					     const struct vouch_cluster_grant *,
 					     struct vouch_error *);
-	/* Publishes this node's report, without a change of the CIB. */
-	enum vouch_error_code (*disconnection_set)(struct vouch_cluster *,
-						   struct vouch_deadline,
-						   const char *text,
-						   struct vouch_error *);
+	/* These publish this node's report of that kind without a change of the
+	 * CIB, and read the reports. A node without a report is not listed. */
+	enum vouch_error_code (*report_set)(struct vouch_cluster *,
+					    struct vouch_deadline,
+					    const char *kind, const char *text,
+					    struct vouch_error *);
+	enum vouch_error_code (*reports_observe)(
+		struct vouch_cluster *, struct vouch_deadline, const char *kind,
+		struct vouch_notes_told *, struct vouch_error *);
 	enum vouch_error_code (*disconnections_observe)(
 		struct vouch_cluster *, struct vouch_deadline,
 		struct vouch_disconnection_list *, struct vouch_error *);
-	/* Publishes the WAL positions that this node has recorded, without a
-	 * change of the CIB. A node that has published none is not listed. */
-	enum vouch_error_code (*positions_set)(struct vouch_cluster *, struct vouch_deadline, const char *text, struct vouch_error *);
-	enum vouch_error_code (*positions_observe)(struct vouch_cluster *, struct vouch_deadline, struct vouch_notes_told *, struct vouch_error *);
-	/* The same for the grants on this node's disk (records/peers/journal_report.h). */
-	enum vouch_error_code (*journal_set)(struct vouch_cluster *,
-					     struct vouch_deadline,
-					     const char *text,
-					     struct vouch_error *);
-	enum vouch_error_code (*journals_observe)(struct vouch_cluster *,
-						  struct vouch_deadline,
-						  struct vouch_notes_told *,
-						  struct vouch_error *);
-	/* The same for standby/readiness.h. */
-	enum vouch_error_code (*readiness_set)(struct vouch_cluster *,
-					       struct vouch_deadline,
-					       const char *text,
-					       struct vouch_error *);
-	enum vouch_error_code (*readiness_observe)(struct vouch_cluster *,
-						   struct vouch_deadline,
-						   struct vouch_notes_told *,
-						   struct vouch_error *);
 	/* Waits until this node's CIB has changed since the previous call, and
 	 * returns the bits of enum vouch_cib_change, or 0 at the deadline. A call that
 	 * cannot know the earlier CIB returns all bits at once. */

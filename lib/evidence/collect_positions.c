@@ -43,9 +43,9 @@ static void periodic_collect(struct vouch_collection *collection)
 	const struct vouch_context *context = collection->context;
 	const struct vouch_config *config = collection->config;
 
-	if (context->cluster_ops->positions_observe(
-		    context->cluster, collection->deadline, list,
-		    collection->error) != VOUCH_OK) {
+	if (context->cluster_ops->reports_observe(
+		    context->cluster, collection->deadline, VOUCH_POSITIONS,
+		    list, collection->error) != VOUCH_OK) {
 		vouch__collection_say(collection, collection->error->text);
 		collection->notes_unread = 1;
 		return;
@@ -82,7 +82,7 @@ void vouch__collect_notes(struct vouch_collection *collection,
 		vouch__collection_say(collection, collection->error->text);
 	notes_merge(collection->evidence, noted, config->member_count);
 	if (collection->context->cluster &&
-	    collection->context->cluster_ops->positions_observe &&
+	    collection->context->cluster_ops->reports_observe &&
 	    vouch__needs_publications(collection->evidence))
 		periodic_collect(collection);
 	for (uint32_t i = 0;

@@ -81,9 +81,9 @@ static enum vouch_error_code positions_share(struct agent *agent,
 		return VOUCH_OK;
 	code = agent_cluster_open(agent, &context, error);
 	if (code == VOUCH_OK)
-		code = context.cluster_ops->positions_set(
-			context.cluster, agent_within(agent, OWN_MS), text,
-			error);
+		code = context.cluster_ops->report_set(
+			context.cluster, agent_within(agent, OWN_MS),
+			VOUCH_POSITIONS, text, error);
 	vouch__context_close(&context);
 	if (code != VOUCH_OK)
 		return code;

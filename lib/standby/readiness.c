@@ -104,8 +104,8 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 	if (node_check(context->config, &report, &why) != VOUCH_OK)
 		VOUCH_PRINT(report.obstacle, "%.200s", why.text);
 	VOUCH_TRY(vouch__shape_write(&shape, &report, text, sizeof(text), error));
-	return context->cluster_ops->readiness_set(context->cluster, deadline,
-						   text, error);
+	return context->cluster_ops->report_set(
+		context->cluster, deadline, VOUCH_READINESS, text, error);
 }
 
 void vouch__readiness_read(struct vouch_context *context,
@@ -115,9 +115,9 @@ void vouch__readiness_read(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct vouch_config *config = context->config;
 
-	if (context->cluster_ops->readiness_observe(context->cluster, deadline,
-						    published,
-						    VOUCH_IGNORED) != VOUCH_OK)
+	if (context->cluster_ops->reports_observe(context->cluster, deadline,
+						  VOUCH_READINESS, published,
+						  VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	VOUCH_EACH (one, published->by, published->count) {
 		const struct vouch_member *member =

@@ -468,16 +468,20 @@ static enum vouch_error_code copy_confirm(struct vouch_cluster *cluster,
 }
 
 /* n3 has synced the newest grant. */
-static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
-					      struct vouch_deadline deadline,
-					      struct vouch_notes_told *list,
-					      struct vouch_error *error)
+static enum vouch_error_code reports_observe(struct vouch_cluster *cluster,
+					     struct vouch_deadline deadline,
+					     const char *kind,
+					     struct vouch_notes_told *list,
+					     struct vouch_error *error)
 {
 	const struct vouch_cluster_grant *last =
 		&world_now.grants[world_now.grant_count - 1];
 
 	(void)cluster;
 	(void)deadline;
+	list->count = 0;
+	if (strcmp(kind, VOUCH_JOURNAL_REPORT) != 0)
+		return VOUCH_OK;
 	if (fails())
 		return no_answer(error, VOUCH_E_CLUSTER);
 	list->count = 1;
@@ -647,7 +651,7 @@ void world_context(struct vouch_context *context,
 		.grants_observe = grants_observe,
 		.grant_claim = grant_claim,
 		.copy_confirm = copy_confirm,
-		.journals_observe = journals_observe,
+		.reports_observe = reports_observe,
 		.grant_close = grant_close,
 		.seal_observe = seal_observe,
 		.seal_record = seal_record,

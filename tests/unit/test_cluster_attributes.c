@@ -56,8 +56,8 @@ static enum vouch_error_code positions_read(const char *reply)
 	static struct vouch_cluster cluster = { .name = "db" };
 
 	response = reply;
-	return vouch__pacemaker_positions(&cluster, vouch__deadline_in(1000),
-					  &list, VOUCH_IGNORED);
+	return vouch__pacemaker_reports(&cluster, vouch__deadline_in(1000),
+					VOUCH_POSITIONS, &list, VOUCH_IGNORED);
 }
 
 static void a_deleted_attribute_is_omitted(void **state)

@@ -112,10 +112,10 @@ enum vouch_error_code vouch__disconnection_publish(
 		return VOUCH_OK;
 	if (grant)
 		VOUCH_PRINT(text, REPORT, grant->epoch, grant->incarnation);
-	return context->cluster_ops->disconnection_set(
+	return context->cluster_ops->report_set(
 		context->cluster,
 		vouch__deadline_within(deadline, config->probe_timeout_ms),
-		text, error);
+		VOUCH_DISCONNECTED, text, error);
 }
 
 int vouch__disconnection_names(const char *report, uint64_t epoch,

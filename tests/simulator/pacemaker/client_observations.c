@@ -330,6 +330,19 @@ static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
 			  error);
 }
 
+static enum vouch_error_code reports_observe(struct vouch_cluster *cluster,
+					     struct vouch_deadline deadline,
+					     const char *kind,
+					     struct vouch_notes_told *list,
+					     struct vouch_error *error)
+{
+	if (strcmp(kind, VOUCH_POSITIONS) == 0)
+		return positions_observe(cluster, deadline, list, error);
+	if (strcmp(kind, VOUCH_READINESS) == 0)
+		return readiness_observe(cluster, deadline, list, error);
+	return journals_observe(cluster, deadline, list, error);
+}
+
 /* Each change of the configuration counts as one of the grants. */
 static enum vouch_error_code change_await(struct vouch_cluster *cluster,
 					  struct vouch_deadline deadline,
@@ -508,10 +521,8 @@ void client_observations_enter(struct vouch_cluster_ops *ops)
 	ops->seal_observe = seal_observe;
 	ops->losses_observe = losses_observe;
 	ops->named_observe = named_observe;
-	ops->journals_observe = journals_observe;
-	ops->readiness_observe = readiness_observe;
+	ops->reports_observe = reports_observe;
 	ops->change_await = change_await;
-	ops->positions_observe = positions_observe;
 	ops->disconnections_observe = disconnections_observe;
 	ops->managed_observe = managed_observe;
 	ops->stickiness_observe = stickiness_observe;

@@ -145,6 +145,20 @@ static enum vouch_error_code readiness_set(struct vouch_cluster *cluster,
 	return client_commit("cluster.readiness_set done");
 }
 
+static enum vouch_error_code report_set(struct vouch_cluster *cluster,
+					struct vouch_deadline deadline,
+					const char *kind, const char *text,
+					struct vouch_error *error)
+{
+	if (strcmp(kind, VOUCH_DISCONNECTED) == 0)
+		return disconnection_set(cluster, deadline, text, error);
+	if (strcmp(kind, VOUCH_POSITIONS) == 0)
+		return positions_set(cluster, deadline, text, error);
+	if (strcmp(kind, VOUCH_READINESS) == 0)
+		return readiness_set(cluster, deadline, text, error);
+	return journal_set(cluster, deadline, text, error);
+}
+
 /* --- the operation history ------------------------------------------------ */
 
 /* Starts a tool that sends a request to the controller of `node`. */
@@ -387,10 +401,7 @@ void client_requests_enter(struct vouch_cluster_ops *ops)
 {
 	ops->notes_tell = testimony_publish;
 	ops->score_set = score_set;
-	ops->positions_set = positions_set;
-	ops->journal_set = journal_set;
-	ops->readiness_set = readiness_set;
-	ops->disconnection_set = disconnection_set;
+	ops->report_set = report_set;
 	ops->restart = restart;
 	ops->restart_forget = restart_forget;
 	ops->refusal_forget = refusal_forget;

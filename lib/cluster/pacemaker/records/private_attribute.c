@@ -11,10 +11,6 @@
 #include "cluster/pacemaker/pacemaker_ops.h"
 
 #define NAME_FORMAT "vouch-%s-%s"
-#define DISCONNECTED "disconnected"
-#define POSITIONS "positions"
-#define JOURNAL "journal"
-#define READINESS "readiness"
 
 enum { ATTRIBUTE_SIZE = 2 * VOUCH_NAME_SIZE };
 
@@ -45,10 +41,10 @@ static enum vouch_error_code update_work(const void *input, void *output,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code attribute_set(struct vouch_cluster *cluster,
-					   const char *kind, const char *text,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
+enum vouch_error_code
+vouch__pacemaker_report_set(struct vouch_cluster *cluster,
+			    struct vouch_deadline deadline, const char *kind,
+			    const char *text, struct vouch_error *error)
 {
 	struct update it = { 0 };
 	const struct vouch_stay_work work = {
@@ -61,38 +57,6 @@ static enum vouch_error_code attribute_set(struct vouch_cluster *cluster,
 	VOUCH_TRY(VOUCH_BUILD(it.node, error, "%s", cluster->node));
 	VOUCH_TRY(VOUCH_BUILD(it.value, error, "%s", text));
 	return vouch__stay_run(cluster, &work, NULL, deadline, error);
-}
-
-enum vouch_error_code
-vouch__pacemaker_disconnection_set(struct vouch_cluster *cluster,
-				   struct vouch_deadline deadline,
-				   const char *text, struct vouch_error *error)
-{
-	return attribute_set(cluster, DISCONNECTED, text, deadline, error);
-}
-
-enum vouch_error_code
-vouch__pacemaker_positions_set(struct vouch_cluster *cluster,
-			       struct vouch_deadline deadline, const char *text,
-			       struct vouch_error *error)
-{
-	return attribute_set(cluster, POSITIONS, text, deadline, error);
-}
-
-enum vouch_error_code
-vouch__pacemaker_journal_set(struct vouch_cluster *cluster,
-			     struct vouch_deadline deadline, const char *text,
-			     struct vouch_error *error)
-{
-	return attribute_set(cluster, JOURNAL, text, deadline, error);
-}
-
-enum vouch_error_code
-vouch__pacemaker_readiness_set(struct vouch_cluster *cluster,
-			       struct vouch_deadline deadline, const char *text,
-			       struct vouch_error *error)
-{
-	return attribute_set(cluster, READINESS, text, deadline, error);
 }
 
 /* --- reading -------------------------------------------------------------- */
@@ -166,7 +130,7 @@ enum vouch_error_code vouch__pacemaker_disconnections(
 	struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	struct vouch_disconnection_list *list, struct vouch_error *error)
 {
-	return attribute_query(cluster, DISCONNECTED,
+	return attribute_query(cluster, VOUCH_DISCONNECTED,
 			       (struct query){ .add = disconnection_add }, list,
 			       sizeof(*list), deadline, error);
 }
@@ -183,38 +147,14 @@ static void text_add(void *answer, const char *node, const char *value)
 	list->count++;
 }
 
-static enum vouch_error_code texts_read(struct vouch_cluster *cluster,
-					const char *kind,
-					struct vouch_deadline deadline,
-					struct vouch_notes_told *list,
-					struct vouch_error *error)
+enum vouch_error_code vouch__pacemaker_reports(struct vouch_cluster *cluster,
+					       struct vouch_deadline deadline,
+					       const char *kind,
+					       struct vouch_notes_told *list,
+					       struct vouch_error *error)
 {
 	return attribute_query(cluster, kind, (struct query){ .add = text_add },
 			       list, sizeof(*list), deadline, error);
-}
-
-enum vouch_error_code vouch__pacemaker_positions(struct vouch_cluster *cluster,
-						 struct vouch_deadline deadline,
-						 struct vouch_notes_told *list,
-						 struct vouch_error *error)
-{
-	return texts_read(cluster, POSITIONS, deadline, list, error);
-}
-
-enum vouch_error_code vouch__pacemaker_journals(struct vouch_cluster *cluster,
-						struct vouch_deadline deadline,
-						struct vouch_notes_told *list,
-						struct vouch_error *error)
-{
-	return texts_read(cluster, JOURNAL, deadline, list, error);
-}
-
-enum vouch_error_code vouch__pacemaker_readiness(struct vouch_cluster *cluster,
-						 struct vouch_deadline deadline,
-						 struct vouch_notes_told *list,
-						 struct vouch_error *error)
-{
-	return texts_read(cluster, READINESS, deadline, list, error);
 }
 
 /* --- an unwritten CIB ----------------------------------------------------- */
@@ -232,9 +172,9 @@ vouch__pacemaker_unwritten_publish(struct vouch_cluster *cluster,
 
 	VOUCH_TRY(vouch__job_run(cluster, &vouch__cib_disk_check, NULL, &disk,
 				 deadline, error));
-	return attribute_set(cluster, UNWRITTEN,
-			     disk.is_written ? "none" : disk.version, deadline,
-			     error);
+	return vouch__pacemaker_report_set(
+		cluster, deadline, UNWRITTEN,
+		disk.is_written ? "none" : disk.version, error);
 }
 
 enum vouch_error_code vouch__pacemaker_unwritten(
