@@ -83,7 +83,7 @@ void vouch__members_locate(struct vouch_config *config)
 	struct json_object *ip;
 
 	VOUCH_EACH (member, config->members, config->member_count)
-		if (has_name(member) && !member->address[0] &&
+		if (has_name(member) &&
 		    (json ||
 		     vouch__state_read(config, VOUCH_FILE_ADDRESSES, &json,
 				       VOUCH_IGNORED) == VOUCH_OK) &&

@@ -33,8 +33,8 @@ int vouch__members_add_self(struct vouch_config *config);
 void vouch__members_unfit_report(const struct vouch_config *config,
 				 const struct vouch_terms *terms,
 				 struct vouch_error *error);
-/* Looks up the members' host names, and records their addresses. Only a
- * background job calls this, so no action waits for a name server. */
+/* Looks up the members' host names, and records their addresses. No action
+ * calls this, because it may wait for a name server. */
 void vouch__members_resolve(const struct vouch_config *config);
 /* Gives the members those addresses, as settling and taking the list do. */
 void vouch__members_locate(struct vouch_config *config);

@@ -7,6 +7,7 @@
 #include "authority/members.h"
 #include "call/call.h"
 #include "common/json.h"
+#include "resource/agent.h"
 
 /* The times to query the cluster for this node's name, and the parameters. */
 enum { NAME_TIMEOUT_MS = 5000, PARAMETERS_MS = 2000 };
@@ -182,29 +183,34 @@ static enum vouch_error_code config_read(struct vouch_call *call,
 		       : code;
 }
 
-/* The agent's copy applies if the CIB cannot be read, and while the agent
- * rejects one of the resource's values. Only the file has report_program. */
+/* The agent's copy applies if the CIB cannot be read. It also applies while its
+ * server runs, if the agent has rejected one of the resource's values. Only the
+ * file has report_program. */
 static void resource_take(struct vouch_call *call, int may_query)
 {
+	VOUCH_LOCAL(struct vouch_config, copied);
 	VOUCH_LOCAL(struct vouch_config, config);
 	VOUCH_LOCAL(struct vouch_parameter_list, list);
 	VOUCH_OWNED_TEXT(copy) = NULL;
 	enum vouch_error_code code = VOUCH_E_CLUSTER;
 	char path[VOUCH_PATH_SIZE];
+	int has_copy;
 
 	if (VOUCH_FITS(path, VOUCH_STATEDIR "/%s.started", call->config.name))
 		copy = vouch__saved_text_read(path, VOUCH_IGNORED);
-	if (may_query && !(copy && strstr(copy, "\n" VOUCH_COPY_AMISS)))
+	has_copy = copy && strstr(copy, VOUCH_COPY_MARK) &&
+		   vouch__config_from_file(copied, path, call->config.node,
+					   VOUCH_IGNORED) == VOUCH_OK;
+	if (may_query && !(has_copy && strstr(copy, "\n" VOUCH_COPY_AMISS) &&
+			   agent_started_has_server(copied)))
 		code = cluster_query(&call->config, list, NULL);
 	if (code == VOUCH_OK)
 		code = vouch__parameters_config(list, call->config.node, config,
 						VOUCH_IGNORED);
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND && copy &&
-	    strstr(copy, VOUCH_COPY_MARK))
-		code = vouch__config_from_file(config, path, call->config.node,
-					       VOUCH_IGNORED);
-	if (code != VOUCH_OK)
+	if (code != VOUCH_OK && (code == VOUCH_E_NOT_FOUND || !has_copy))
 		return;
+	if (code != VOUCH_OK)
+		*config = *copied;
 	VOUCH_COPY(config->report_program, call->config.report_program);
 	vouch__config_unused(config, call->config_used, call->unused);
 	call->config = *config;

@@ -244,6 +244,14 @@ static void checks_publish(struct agent *agent, int checks_cib)
 		     context.cluster, agent->deadline, &error) != VOUCH_OK))
 		agent_log(error.text);
 	vouch__context_close(&context);
+	vouch__members_resolve(&agent->config);
+}
+
+/* The minutely job runs only beside a healthy server. */
+int fact_readiness_is_due(struct agent_run *run)
+{
+	return vouch__state_is_older(run->config, VOUCH_FILE_READINESS,
+				     VOUCH_READINESS_FRESH_S / 2);
 }
 
 void step_readiness_request(struct agent_run *run)
@@ -287,7 +295,6 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	checks_publish(agent, 1);
 	if (code == VOUCH_OK) {
 		writers_record(agent);
-		vouch__members_resolve(&agent->config);
 		return PCMK_OCF_OK;
 	}
 	agent_log(error.text);

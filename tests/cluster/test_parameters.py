@@ -82,7 +82,11 @@ def sources(report: Report, it: Lab) -> None:
     it.wait_for("the agent has rejected the value", lambda: "amiss" in it.on("n3", "cat", COPY).stdout)
     done = it.on("n3", "vouch", "reload", check=False)
     report.check("parameters: commands ignore a value that the agent has rejected", done.returncode == 0, done)
+    it.on("n3", "crm_standby", "--node", "n3", "--update", "on")
+    it.wait_for("n3 has stopped", lambda: it.on("n3", "pgrep", "-x", "postgres", check=False).returncode == 1)
+    report.check("parameters: without its server, the copy no longer hides the resource's value", "repl_user" in unused(it, "n3"))
     parameter_set(it, "repl_user", "vouch")
+    it.on("n3", "crm_standby", "--node", "n3", "--delete")
     it.wait_for("the agent has accepted the value", lambda: "amiss" not in it.on("n3", "cat", COPY).stdout)
     follow(report, it, "n3", "has no effect")
 

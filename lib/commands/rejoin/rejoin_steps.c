@@ -7,6 +7,7 @@
  * command is killed in between, only another vouch rejoin completes it.
  */
 #include "commands/rejoin/rejoin_run.h"
+#include "authority/members.h"
 #include "common/file_system.h"
 #include "common/json.h"
 #include "common/os/paths.h"
@@ -451,6 +452,10 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 		code = vouch__lock_take(it->config, "rejoin", &lock,
 					&it->error);
 	if (code == VOUCH_OK) {
+		/* No job renews the addresses on a node that is stopped. */
+		if (!call->dry_run && it->context.cluster)
+			vouch__members_resolve(it->config);
+		vouch__members_locate(it->config);
 		code = rejoin(it);
 		/* The start that follows the ban's end needs the lock. */
 		vouch__lock_release(lock);

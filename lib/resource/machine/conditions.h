@@ -118,6 +118,7 @@
 	FACT(promotion_is_planned) \
 	FACT(query_has_failed) \
 	FACT(rejoin_is_incomplete) \
+	FACT(readiness_is_due) \
 	FACT(renewal_is_due) \
 	FACT(replay_is_awaited) \
 	FACT(report_may_be_due) \

@@ -211,6 +211,7 @@ ROW(465, MONITOR, UNOBSERVED, IF(-reports_stopped), site_request, NEXT)
 ROW(466, PROBE, PRIMARY | STANDBYS, ALWAYS, alerts_expect, NEXT)
 ROW(467, PROBE, PRIMARY | STANDBYS, ALWAYS, readiness_request, NEXT)
 ROW(468, MONITOR, UNOBSERVED, IF(directory_is_unusable), readiness_request, NEXT)
+ROW(469, MONITOR, UNOBSERVED, IF(readiness_is_due), readiness_request, NEXT)
 /* No restart would fix the state directory. */
 ROW(470, MONITORS, UNOBSERVED, IF(reports_healthy, directory_is_unusable), directory_report, NEXT)
 ROW(471, MONITORS, UNOBSERVED, IF(reports_healthy, lacks_module), module_report, NEXT)

@@ -4,6 +4,7 @@
  * jobs wait until that failure is on record, and then take the rows that follow
  * a veto (P6-F3).
  */
+#include "authority/members.h"
 #include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
@@ -48,6 +49,10 @@ static void permit_await(struct agent_run *run)
 		if (!fact_promotion_has_failed(run))
 			continue;
 		patience = vouch__deadline_in(PATIENCE_MS);
+		/* The missing member may return with another address. */
+		if (fact_readiness_is_due(run))
+			step_readiness_request(run);
+		vouch__members_locate(run->config);
 		memset(&run->veto, 0, sizeof(run->veto));
 		agent_rows_take(run, AGENT_RECHECK);
 	}

@@ -168,7 +168,7 @@ enum vouch_error_code vouch__pg_lockout_check(const struct vouch_config *config,
 					      struct vouch_deadline deadline,
 					      struct vouch_error *error)
 {
-	char sources[VOUCH_VALUE_SIZE] = "";
+	char sources[VOUCH_VALUE_SIZE] = "", state[VOUCH_PG_STATE_SIZE] = "";
 	VOUCH_LOCAL_ARRAY(char, sql, 2 * sizeof(sources));
 	VOUCH_PG_CONNECTION(local);
 	VOUCH_PG_CONNECTION(remote);
@@ -191,9 +191,11 @@ enum vouch_error_code vouch__pg_lockout_check(const struct vouch_config *config,
 			       config->sslmode, 2 * (config->member_count - 1),
 			       has_password(local), has_password(remote),
 			       config->sslcert[0] != '\0'));
-	code = vouch__pg_select(remote, sql, deadline, &result, error);
+	code = vouch__pg_query(remote, sql, NULL, 0, deadline, &result, state,
+			       error);
 	/* The server itself reports a file that it cannot read. */
-	if (code == VOUCH_E_ENGINE && PQstatus(remote) == CONNECTION_OK)
+	if (code != VOUCH_OK &&
+	    vouch__starts_with_any(state, VOUCH_LIST("F0", "58", "42501")))
 		return VOUCH_E_CONFIG;
 	if (code != VOUCH_OK || PQgetisnull(result, 0, 0))
 		return code;
