@@ -7,7 +7,7 @@
 #include "authority/members.h"
 #include "call/call.h"
 #include "common/json.h"
-#include "resource/agent.h"
+#include "resource/parameters.h"
 
 /* The times to query the cluster for this node's name, and the parameters. */
 enum { NAME_TIMEOUT_MS = 5000, PARAMETERS_MS = 2000 };

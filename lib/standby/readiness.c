@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "standby/readiness.h"
 
-#include <time.h>
-
 #include "authority/contract.h"
 #include "storage/journal.h"
 #include "storage/reserve.h"
@@ -91,7 +89,7 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 					       struct vouch_error *error)
 {
 	struct vouch_readiness report = {
-		.at_s = (uint64_t)time(NULL),
+		.at_s = (uint64_t)vouch__clock_ms() / 1000,
 		.accepts_collations =
 			context->config->text_order_accepted == VOUCH_YES,
 	};

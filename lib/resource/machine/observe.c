@@ -248,3 +248,12 @@ int fact_may_run(struct agent_run *run)
 {
 	return run->agent->engine->runs(run->config) != VOUCH_NO;
 }
+
+void agent_run_recover(struct agent_run *run, const char *recovery,
+		       const char *trigger)
+{
+	run->recovery = recovery;
+	run->trigger = trigger;
+	if (trigger)
+		agent_log(trigger);
+}

@@ -18,15 +18,6 @@ static void (*const steps[])(struct agent_run *) = {
 #include "resource/machine/rows.h"
 };
 
-void agent_run_recover(struct agent_run *run, const char *recovery,
-		       const char *trigger)
-{
-	run->recovery = recovery;
-	run->trigger = trigger;
-	if (trigger)
-		agent_log(trigger);
-}
-
 /* Each monitor repeats its failure while Pacemaker must leave the server alone.
  * Without a cluster manager, a failure requests nothing. */
 static int failure_is_news(struct agent_run *run, int row)

@@ -71,11 +71,11 @@ struct agent_run {
 /* Takes the rows of that action (run.c). */
 void agent_rows_take(struct agent_run *run, enum agent_action action);
 
+/* --- observe.c --- */
+
 /* Logs the trigger, and has the current step journalled with it. */
 void agent_run_recover(struct agent_run *run, const char *recovery,
 		       const char *trigger);
-
-/* --- observe.c --- */
 
 /* Opens the context once. Returns false, and leaves run->context_error, if the
  * records cannot be used. */
