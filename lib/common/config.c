@@ -5,6 +5,10 @@
 #include <sys/stat.h>
 #include <sys/utsname.h>
 
+#ifndef VOUCH_STATEDIR
+#define VOUCH_STATEDIR "/var/lib/vouch"
+#endif
+
 enum {
 	DEFAULT_PORT = 5432,
 	DEFAULT_PROBE_MS = 3000,
