@@ -4,7 +4,8 @@
 #include <fcntl.h>
 #include <sys/statvfs.h>
 
-#include "storage/state_file.h"
+#include "storage/state_directory.h"
+#include "storage/state_files.h"
 #include "storage/syscalls.h"
 
 enum {
