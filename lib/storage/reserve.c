@@ -18,6 +18,14 @@ enum {
 	FAILOVER_BYTES = 256 * 1024,
 };
 
+static int is_full(int fd)
+{
+	struct statvfs disk;
+
+	return fstatvfs(fd, &disk) == 0 && disk.f_blocks > 0 &&
+	       disk.f_bavail * disk.f_frsize < FAILOVER_BYTES;
+}
+
 static int spare_open(const struct vouch_config *config, int directory,
 		      int number, int flags, char name[VOUCH_NAME_SIZE])
 {
@@ -41,7 +49,7 @@ static off_t allocate(int fd, int is_appended, off_t bytes)
 		return 0;
 	from = is_appended && fstat(fd, &status) == 0 ? status.st_size : 0;
 	if (fallocate(fd, FALLOC_FL_KEEP_SIZE, from, bytes) != 0 &&
-	    vouch__disk_is_full(errno))
+	    (vouch__disk_is_full(errno) || is_full(fd)))
 		bytes = fstat(fd, &status) == 0 ? status.st_blocks * 512 - from
 						: 0;
 	(void)close(fd);
@@ -64,8 +72,7 @@ static off_t file_allocate(const struct vouch_config *config, int directory,
 enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 {
 	char name[VOUCH_NAME_SIZE];
-	int directory, spares = 0;
-	struct statvfs disk;
+	int directory, is_in_use, spares = 0;
 	off_t room;
 
 	/* The next write reports why the directory is unusable. */
@@ -80,13 +87,11 @@ enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 			    ADVISORY_BYTES);
 	room = file_allocate(config, directory, VOUCH_FILE_JOURNAL,
 			     JOURNAL_BYTES);
+	is_in_use = is_full(directory);
 	(void)close(directory);
 	if (spares < FAILOVER_SPARES || room < FAILOVER_BYTES)
 		return VOUCH_RESERVE_SPENT;
-	return statvfs(config->state_dir, &disk) == 0 && disk.f_blocks > 0 &&
-			       disk.f_bavail * disk.f_frsize < FAILOVER_BYTES
-		       ? VOUCH_RESERVE_IN_USE
-		       : VOUCH_RESERVE_WHOLE;
+	return is_in_use ? VOUCH_RESERVE_IN_USE : VOUCH_RESERVE_WHOLE;
 }
 
 /*

@@ -11,7 +11,7 @@
 #include "common/config.h"
 
 enum vouch_reserve {
-	VOUCH_RESERVE_WHOLE, /* or the file system cannot allocate in advance */
+	VOUCH_RESERVE_WHOLE,  /* or none is needed yet */
 	VOUCH_RESERVE_IN_USE, /* the file system is full */
 	VOUCH_RESERVE_SPENT,  /* ... and the rest may not last for a failover */
 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file creates and opens the state directory, checks the owner and the
- * permissions of its files, and locks it for one attempt.
+ * This file creates and opens the state directory, and checks the owner and the
+ * permissions of its files.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -304,66 +304,6 @@ enum vouch_error_code vouch__state_file_open(const struct vouch_config *config,
 		code = file_check(config, name, *fd, error);
 	if (code != VOUCH_OK) {
 		(void)close(*fd);
-		*fd = -1;
-	}
-	return code;
-}
-
-/* --- the lock of an attempt ----------------------------------------------- */
-
-#define LOCK_NAME vouch__state_files[VOUCH_FILE_LOCK].name
-
-/* Names the lock's owner in the message. No decision uses that name. */
-static enum vouch_error_code busy(int fd, struct vouch_error *error)
-{
-	char id[VOUCH_NAME_SIZE];
-	ssize_t got = vouch__syscalls->pread(fd, id, sizeof(id) - 1, 0);
-
-	id[got > 0 ? got : 0] = '\0';
-	id[strcspn(id, "\n")] = '\0';
-	return vouch__error_set(error, VOUCH_E_BUSY,
-				"request %s is in progress on this node; wait "
-				"until it has finished",
-				id[0] != '\0' ? id : "(unnamed)");
-}
-
-static enum vouch_error_code take(const struct vouch_config *config, int fd,
-				  const char *request_id,
-				  struct vouch_error *error)
-{
-	char line[VOUCH_NAME_SIZE + 1];
-
-	VOUCH_PRINT(line, "%.*s\n", VOUCH_NAME_SIZE - 1, request_id);
-	if (vouch__syscalls->flock(fd, LOCK_EX | LOCK_NB) != 0)
-		return errno == EWOULDBLOCK
-			       ? busy(fd, error)
-			       : vouch__state_failed(config, LOCK_NAME,
-						     "could not lock", error);
-	/* Only a message uses the text, so a full disk is no error. */
-	if ((vouch__syscalls->ftruncate(fd, 0) != 0 ||
-	     vouch__syscalls_write(fd, line, strlen(line), 0) != 0) &&
-	    !vouch__disk_is_full(errno))
-		return vouch__state_failed(config, LOCK_NAME, "could not write",
-					   error);
-	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__lock_take(const struct vouch_config *config,
-				       const char *request_id, int *fd,
-				       struct vouch_error *error)
-{
-	enum vouch_error_code code;
-	int directory;
-
-	*fd = -1;
-	VOUCH_TRY(vouch__state_directory_open(config, &directory, error));
-	code = vouch__state_file_open(config, directory, LOCK_NAME,
-				      O_RDWR | O_CREAT, fd, error);
-	(void)close(directory);
-	if (code == VOUCH_OK)
-		code = take(config, *fd, request_id, error);
-	if (code != VOUCH_OK) {
-		vouch__lock_release(*fd);
 		*fd = -1;
 	}
 	return code;

@@ -84,11 +84,14 @@ static int disk_remove(void **state)
 static void without_a_reserve_the_write_fails(void **state)
 {
 	struct fixture *it = *state;
+	int lock;
 
 	disk_fill(it, 0);
 	assert_false(put(it, VOUCH_FILE_MARKER, "a"));
 	assert_non_null(strstr(it->error.text, strerror(ENOSPC)));
 	assert_false(append(it, 10000));
+	assert_int_equal(vouch__lock_take(&it->config, "a", &lock, NULL),
+			 VOUCH_E_IO);
 	assert_int_equal(vouch__reserve_fill(&it->config), VOUCH_RESERVE_SPENT);
 }
 

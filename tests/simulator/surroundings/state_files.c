@@ -170,7 +170,8 @@ SIM_REPLACE(enum vouch_reserve, vouch__reserve_fill)
 (const struct vouch_config *config)
 {
 	(void)config;
-	return VOUCH_RESERVE_WHOLE;
+	return sim_disk_error(sim_here()) == ENOSPC ? VOUCH_RESERVE_SPENT
+						    : VOUCH_RESERVE_WHOLE;
 }
 
 static int writer_main(int argc, char **argv)
