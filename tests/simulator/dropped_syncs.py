@@ -53,7 +53,6 @@ ARGUMENTS = {
     "This file is a renamed journal, and has no sync of its own. The creation of the next journal syncs the directory.":
         "file:FORMER_JOURNAL",
     "An alert that is lost before it reaches the journal is missing only from vouch history.": "file:ALERTS",
-    "No code writes this record.": "record:assertion",
     "The writer appends and syncs another record before it has any effect. The syncs of this record only keep a torn write from "
     "passing for corruption, which the campaign 'crash' tests.": "record:summary record:request record:decision",
 }

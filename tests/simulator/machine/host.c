@@ -57,6 +57,16 @@ SIM_REPLACE(int, vouch__pacemaker_runs)(void)
 	return sim_pacemaker_runs(sim_here());
 }
 
+/* The simulated network needs no addresses. */
+SIM_REPLACE(enum vouch_answer, vouch__addresses_add)
+(const char *host, int as_source, char list[VOUCH_IPS_SIZE])
+{
+	(void)host;
+	(void)as_source;
+	list[0] = '\0';
+	return VOUCH_UNKNOWN;
+}
+
 /* The address is a node's name, and stands for a gateway beside that node. */
 SIM_REPLACE(enum vouch_error_code, vouch__ping)
 (const char *addresses, struct vouch_error *error)
