@@ -51,9 +51,15 @@
           split brain. Check that vouch_fence_devices of this host names its own device, and not that of another machine.
       when: vouch_new_boot.stdout == vouch_boot.stdout
 
-    # Pacemaker exits on a node that boots so fast that it receives the result of its own fencing.
+    # A node may boot so fast that it joins before the result of its own fencing. Pacemaker then exits there, or stays pending.
+    - name: Restart Pacemaker on the node
+      ansible.builtin.systemd:
+        name: pacemaker
+        state: restarted
+
     - name: Wait until the node can take over again
-      ansible.builtin.shell: systemctl start pacemaker && vouch status --config={{ vouch_config | quote }} --output-as=json
+      ansible.builtin.command:
+        argv: [vouch, status, "--config={{ vouch_config }}", --output-as=json]
       register: vouch_status
       until: *survives
       retries: 60
