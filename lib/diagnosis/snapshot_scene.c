@@ -538,7 +538,8 @@ void snapshot_situation_find(struct vouch_context *context,
 	vouch__scene_writable(scene, &writable);
 	if (writable.count == 0 && vouch__scene_is_managed(scene))
 		damage_advise(snapshot);
-	reports_read(context, deadline, vouch__scene_last_primary(scene), scene);
+	reports_read(context, deadline, vouch__scene_last_primary(scene),
+		     scene);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
 			      vouch__scene_name(scene, writable.nodes[0]),

@@ -101,9 +101,10 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 		     &report);
 	if (node_check(context->config, &report, &why) != VOUCH_OK)
 		VOUCH_PRINT(report.obstacle, "%.200s", why.text);
-	VOUCH_TRY(vouch__shape_write(&shape, &report, text, sizeof(text), error));
-	return context->cluster_ops->report_set(
-		context->cluster, deadline, VOUCH_READINESS, text, error);
+	VOUCH_TRY(
+		vouch__shape_write(&shape, &report, text, sizeof(text), error));
+	return context->cluster_ops->report_set(context->cluster, deadline,
+						VOUCH_READINESS, text, error);
 }
 
 void vouch__readiness_read(struct vouch_context *context,

@@ -13,7 +13,8 @@ enum { VOUCH_READINESS_FRESH_S = 180 };
 
 struct vouch_readiness {
 	uint64_t at_s; /* by that node's clock; 0: there is no report */
-	char obstacle[VOUCH_TEXT_SIZE]; /* the error of a parameter or a write */
+	char obstacle[VOUCH_TEXT_SIZE]; /* the error of a parameter or a write
+					 */
 	int uses_reserve;		/* see storage/reserve.h */
 	/* The members that rejected this node's login, and those that did not
 	 * respond at all. Spaces separate the names. */

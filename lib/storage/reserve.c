@@ -105,7 +105,8 @@ int vouch__reserve_replace(const struct vouch_config *config, int directory,
 	char spare[VOUCH_NAME_SIZE];
 
 	for (int i = 0; i < SPARES; i++) {
-		const int fd = spare_open(config, directory, i, O_WRONLY, spare);
+		const int fd =
+			spare_open(config, directory, i, O_WRONLY, spare);
 		const int is_written =
 			fd >= 0 && vouch__syscalls->fsync(directory) == 0 &&
 			vouch__syscalls_write(fd, text, length, 0) == 0 &&

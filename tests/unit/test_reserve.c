@@ -41,8 +41,9 @@ static int append(struct fixture *it, size_t bytes)
 	enum vouch_error_code code =
 		vouch__journal_open(&it->config, 1, &journal, &it->error);
 
-	json_object_object_add(fields, "text",
-			       json_object_new_string(memset(text, 'x', bytes)));
+	json_object_object_add(
+		fields, "text",
+		json_object_new_string(memset(text, 'x', bytes)));
 	if (code == VOUCH_OK)
 		code = vouch__journal_append(journal, "test", fields, NULL,
 					     &it->error);
@@ -59,7 +60,8 @@ static void disk_fill(struct fixture *it, int has_reserve)
 		skip();
 	}
 	assert_int_equal(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
-	assert_int_equal(mount("vouch-test", it->base, "tmpfs", 0, "size=8m"), 0);
+	assert_int_equal(mount("vouch-test", it->base, "tmpfs", 0, "size=8m"),
+			 0);
 	assert_int_equal(vouch__state_prepare(&it->config, NULL), VOUCH_OK);
 	assert_true(append(it, 10) && put(it, VOUCH_FILE_LOST, "a"));
 	if (has_reserve)
@@ -102,7 +104,8 @@ static void a_replacement_uses_nothing_up(void **state)
 	int lock;
 
 	disk_fill(it, 1);
-	assert_int_equal(vouch__reserve_fill(&it->config), VOUCH_RESERVE_IN_USE);
+	assert_int_equal(vouch__reserve_fill(&it->config),
+			 VOUCH_RESERVE_IN_USE);
 	for (int i = 0; i < 100; i++) {
 		VOUCH_PRINT(text, "%*d", i % 40, i);
 		assert_true(put(it, VOUCH_FILE_MARKER + i % 3, text));
@@ -111,7 +114,8 @@ static void a_replacement_uses_nothing_up(void **state)
 	}
 	assert_int_equal(vouch__lock_take(&it->config, "a", &lock, NULL), 0);
 	vouch__lock_release(lock);
-	assert_int_equal(vouch__reserve_fill(&it->config), VOUCH_RESERVE_IN_USE);
+	assert_int_equal(vouch__reserve_fill(&it->config),
+			 VOUCH_RESERVE_IN_USE);
 }
 
 static void a_spent_reserve_is_reported_before_a_write_fails(void **state)
@@ -121,9 +125,9 @@ static void a_spent_reserve_is_reported_before_a_write_fails(void **state)
 	disk_fill(it, 1);
 	while (vouch__reserve_fill(&it->config) != VOUCH_RESERVE_SPENT) {
 		assert_true(put(it, VOUCH_FILE_MARKER, "a"));
-		assert_int_equal(
-			vouch__state_remove(&it->config, VOUCH_FILE_MARKER, NULL),
-			VOUCH_OK);
+		assert_int_equal(vouch__state_remove(&it->config,
+						     VOUCH_FILE_MARKER, NULL),
+				 VOUCH_OK);
 		space_take();
 	}
 	assert_true(put(it, VOUCH_FILE_MARKER, "b"));
@@ -144,7 +148,8 @@ static void a_journal_that_cannot_be_rotated_grows(void **state)
 	vouch__journal_limits = limits;
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, disk_remove)
+#define TEST(name)                                                             \
+	cmocka_unit_test_setup_teardown(name, fixture_setup, disk_remove)
 
 int main(void)
 {

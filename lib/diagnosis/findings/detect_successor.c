@@ -239,13 +239,16 @@ int detect_reported_obstacle(struct detection *it)
 	if (report->obstacle[0]) {
 		say(it, "%s could not take part in a failover: %s", name,
 		    report->obstacle);
-		fix(it, "Fix that error on %s. The node repeats its check once "
-			"a minute.", name);
+		fix(it,
+		    "Fix that error on %s. The node repeats its check once "
+		    "a minute.",
+		    name);
 	} else if (report->rejected_by[0]) {
 		say(it, "PostgreSQL rejects vouch's login from %s on: %s", name,
 		    report->rejected_by);
-		fix(it, "The server log there has the reason. Fix pg_hba.conf "
-			"or the password. %s repeats its check once a minute.",
+		fix(it,
+		    "The server log there has the reason. Fix pg_hba.conf "
+		    "or the password. %s repeats its check once a minute.",
 		    name);
 	}
 	return reported(it);

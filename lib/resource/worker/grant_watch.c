@@ -104,7 +104,8 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	VOUCH_TRY(code);
 	if (is_report_due(it)) {
 		VOUCH_TRY(ops->report_set(context->cluster, deadline,
-					  VOUCH_JOURNAL_REPORT, it->text, error));
+					  VOUCH_JOURNAL_REPORT, it->text,
+					  error));
 		it->published = it->report;
 		it->has_published = 1;
 	}

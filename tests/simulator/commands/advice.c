@@ -121,15 +121,18 @@ int prediction_expect(struct sim_target target)
 		return 0;
 	predicted = prediction_of(primary);
 	EACH_NODE (node, ALL_NODES & ~NODE(primary)) {
-		const char *there =
-			sim_pacemaker_runs(node) ? prediction_of(node) : "nothing";
+		const char *there = sim_pacemaker_runs(node)
+					    ? prediction_of(node)
+					    : "nothing";
 
 		if (strcmp(predicted, "nothing") == 0)
 			predicted = there;
-		if (strcmp(there, "nothing") != 0 && strcmp(there, predicted) != 0)
-			sim_fail("false prediction", "%s predicts %s, and "
-				 "another node %s", sim_nodes[node].name, there,
-				 predicted);
+		if (strcmp(there, "nothing") != 0 &&
+		    strcmp(there, predicted) != 0)
+			sim_fail("false prediction",
+				 "%s predicts %s, and "
+				 "another node %s",
+				 sim_nodes[node].name, there, predicted);
 	}
 	sim_trace(SIM_NO_NODE, "vouch status predicts %s", predicted);
 	terminal_give_up(primary);

@@ -271,15 +271,17 @@ static int manual_promote(struct sim_target target)
 static int backup_restore(struct sim_target target)
 {
 	struct pg_server *server = &pg_servers[target.node];
-	const struct pg_server *source = target.value < 0 && !pg_has_data(server)
-						 ? &pg_servers[target.other]
-						 : server;
+	const struct pg_server *source =
+		target.value < 0 && !pg_has_data(server)
+			? &pg_servers[target.other]
+			: server;
 	struct pg_directory backup = source->data;
 
 	if (!sim_node_runs(target.node) || !pg_has_data(source))
 		return 0;
 	(void)crash(target);
-	for (int i = 0; i <= abs(target.value) % 16 && backup.flushed->previous; i++)
+	for (int i = 0; i <= abs(target.value) % 16 && backup.flushed->previous;
+	     i++)
 		backup.flushed = backup.flushed->previous;
 	pg_directory_install(server, &backup);
 	outage_cause_add(CAUSE_BACKUP);
