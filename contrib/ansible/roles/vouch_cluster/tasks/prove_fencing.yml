@@ -65,3 +65,9 @@
       retries: 60
       delay: 10
       changed_when: false
+
+    # The DC may have sent its probes to the controller that was stopping. Those failures would prevent the next switchover.
+    - name: Clean up the failed operations of the node
+      ansible.builtin.command:
+        argv: [crm_resource, --cleanup, "--node={{ vouch_machine.name }}"]
+      changed_when: false
