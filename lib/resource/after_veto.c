@@ -100,7 +100,7 @@ void agent_veto_say(struct vouch_context *context, struct agent *agent,
 		if (!node || !device_describe(context, agent, node, shown,
 					      device, sizeof(device)))
 			vouch__decision_reason(proof, shown);
-		VOUCH_PRINT(text, "%s (%s)%s%s", shown, proof->why,
+		VOUCH_PRINT(text, "%s (%.380s)%s%s", shown, proof->why,
 			    device[0] ? " " : "", device);
 		agent_reason_show(shown, text);
 	}
