@@ -410,8 +410,8 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	lacks_snapshot = snapshot_suppose(scene, lost, node, changed);
 	vouch__decide(changed, verdict);
 	source = catch_up_suppose(scene, changed, verdict);
+	*successor = (struct vouch_successor){ .ready = VOUCH_NO };
 	if (verdict->permitted == 1) {
-		successor->ready = VOUCH_NO;
 		successor->is_obstructed = (uint8_t)reports_suppose(
 			scene, lost, VOUCH_NO, changed, verdict);
 		if (successor->is_obstructed)

@@ -463,7 +463,8 @@ static void reports_read(struct vouch_context *context,
 {
 	const struct vouch_text_order *order;
 
-	if (!context->cluster || primary == VOUCH_NO_NODE)
+	if (!context->cluster || !context->cluster_ops->reports_observe ||
+	    primary == VOUCH_NO_NODE)
 		return;
 	order = &scene->reports[primary].collations;
 	vouch__readiness_read(context, deadline, scene->reports);

@@ -335,6 +335,8 @@ static const struct {
 	ABSENCE_IS_SAFE(SITE_LEAVING, "without it, the site does not cede"),
 	ABSENCE_IS_SAFE(LEAVE, "its content only permits"),
 	ABSENCE_IS_SAFE(GUARDED, "it only names the agent to stop"),
+	ABSENCE_IS_SAFE(ADDRESSES, "without it, libpq resolves the name"),
+	ABSENCE_IS_SAFE(READINESS, "nothing reads it"),
 };
 
 static void each_file_prevents_what_its_content_could(void **state)
