@@ -154,6 +154,30 @@ reused_epoch_settle(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
+/* A CIB that has lost an open grant never gets its outcome, so only the
+ * holder's testimony shows that the grant is void. An open copy in this journal
+ * would cause a lasting veto by rule 715. */
+static enum vouch_error_code
+void_grants_take(struct vouch_context *context,
+		 const struct vouch_sighted *sighted, struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		sighted->grants, sighted->count, VOUCH_GRANTED_AT_ALL);
+
+	VOUCH_EACH (attribute, sighted->told->by, sighted->told->count) {
+		vouch__testimony_read(attribute->text, testimony);
+		VOUCH_EACH (grant, testimony->grants, testimony->count)
+			if (last && grant->epoch > last->epoch &&
+			    grant->history.id == last->history.id &&
+			    grant->outcome == VOUCH_GRANT_VOID &&
+			    strcmp(grant->holder, attribute->node) == 0)
+				VOUCH_TRY(vouch__grants_take(context, grant, 1,
+							     error));
+	}
+	return VOUCH_OK;
+}
+
 /* The fencing history is read before the primary is probed. An event between
  * the two is new to the snapshot, which can only cause a veto if the snapshot
  * is stale. */
@@ -173,6 +197,7 @@ static enum vouch_error_code cluster_follow(struct vouch_context *context,
 	VOUCH_TRY(cluster_read(context, deadline, grants, &sighted.count,
 			       history, notes, error));
 	VOUCH_TRY(vouch__grants_take(context, grants, sighted.count, error));
+	VOUCH_TRY(void_grants_take(context, &sighted, error));
 	/* This comes first: until it is done, a fencing of the new primary
 	 * proves nothing. Changing the upstream server may take seconds if the
 	 * WAL receiver hangs. */
