@@ -73,9 +73,10 @@ known_collect(struct vouch_collection *collection,
 	if (code == VOUCH_OK)
 		code = vouch__collect_journal(collection);
 	vouch__collect_down(collection, published);
-	vouch__collect_disconnections(collection, published);
 	if (code == VOUCH_OK)
 		code = vouch__collect_testimony(collection, published);
+	/* A disconnection may name a grant that only a testimony has. */
+	vouch__collect_disconnections(collection, published);
 	/* The next steps look for the holder of the last grant. */
 	vouch__claims_judge(collection->evidence);
 	if (code == VOUCH_OK)

@@ -97,6 +97,7 @@ static enum vouch_error_code disconnection_set(struct vouch_cluster *cluster,
 {
 	(void)cluster;
 	VOUCH_TRY(client_connect("cluster.disconnection_set", deadline, error));
+	sim_detail(sim_here(), "reports the disconnection %s", text);
 	daemons[sim_here()].attributes.disconnection =
 		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;
