@@ -175,6 +175,11 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 	run->may_skip_timelines =
 		vouch__last_epoch(evidence, run->newest_epoch + 1) >
 		run->own.epoch;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if (node->probe.condition == VOUCH_PRESENT &&
+		    node->probe.timeline > run->own.timeline &&
+		    node->probe.timeline > run->members_timeline)
+			run->members_timeline = node->probe.timeline;
 	free(evidence);
 	return decision;
 }

@@ -103,14 +103,14 @@ static enum vouch_error_code timeline_choose(struct vouch_promotion *run,
 					     struct vouch_cluster_grant *grant)
 {
 	const struct vouch_engine *engine = run->context->engine;
-	uint32_t next;
+	uint32_t next, used;
 
 	if (!engine->timeline_reserve)
 		return VOUCH_OK;
-	VOUCH_TRY(engine->timeline_reserve(
-		run->config, run->own.timeline,
-		run->may_skip_timelines ? timelines_used(run) : 0,
-		run->deadline, &next, run->error));
+	used = run->may_skip_timelines ? timelines_used(run) : 0;
+	VOUCH_TRY(engine->timeline_reserve(run->config, run->own.timeline,
+					   MAX(used, run->members_timeline),
+					   run->deadline, &next, run->error));
 	if (next != run->own.epoch_timeline + 1)
 		grant->timeline = next;
 	return VOUCH_OK;

@@ -30,6 +30,9 @@ struct vouch_promotion {
 	void *claim; /* of this node's server, while it is asked */
 	char rival[VOUCH_NAME_SIZE]; /* another one that is; empty: none */
 	int may_skip_timelines; /* the candidate's WAL lacks a granted epoch */
+	/* The highest timeline that a member has beyond the candidate's, or 0.
+	 * A manual promotion may have begun that timeline. */
+	uint32_t members_timeline;
 	int aside;	      /* rejected, perhaps while another is under way */
 	const char *ended_in; /* by an error, in this state; NULL: it was not */
 	char invariant[16];   /* that the verdict rests on, and its rule */
