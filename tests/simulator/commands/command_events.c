@@ -156,6 +156,16 @@ static int is_advised(int node, const char *command)
 	return down && strstr(down, command);
 }
 
+/* The agent's log advises a base backup if it cannot compare the WAL: the
+ * primary has removed the standby's position, or has not reached it. */
+static int is_incomparable(const struct pg_directory *own,
+			   const struct pg_directory *primary)
+{
+	return own->written->end < primary->removed ||
+	       (own->written->timeline == primary->written->timeline &&
+		own->written->end > primary->written->end);
+}
+
 /* The repairs follow what vouch has recorded. They never accept a new loss. */
 static void node_repair(int node)
 {
@@ -171,8 +181,8 @@ static void node_repair(int node)
 				  is_advised(node, "vouch rejoin") ||
 				  !pg_has_data(&pg_servers[node]))))
 		(void)command_start(node, "rejoin --yes");
-	else if (has_primary && pg_servers[node].data.written->end <
-					pg_servers[sim_primary()].data.removed)
+	else if (has_primary && is_incomparable(&pg_servers[node].data,
+						&pg_servers[sim_primary()].data))
 		(void)command_start(node, "rejoin --yes --method=copy");
 	if (!has_primary && authorization &&
 	    strcmp(authorization, "operator") == 0)
