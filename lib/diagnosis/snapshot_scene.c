@@ -124,7 +124,8 @@ static void unfinished_describe(struct look *snapshot)
 		/* If the command does not fit, none is advised. */
 		(void)!VOUCH_BUILD(
 			snapshot->scene.unfinished, NULL, "%s",
-			vouch__new_history_progress_command(progress));
+			vouch__new_history_resumption(snapshot->config,
+						      progress));
 }
 
 static void replay_describe(struct look *snapshot)

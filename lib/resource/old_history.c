@@ -205,8 +205,8 @@ static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 	}
 	VOUCH_PRINT(down->why, VOUCH_DOWN_UNFINISHED);
 	if (VOUCH_BUILD(down->mend, &error, "%s",
-			vouch__new_history_progress_command(&progress)) !=
-	    VOUCH_OK)
+			vouch__new_history_resumption(&agent->config,
+						      &progress)) != VOUCH_OK)
 		agent_log(error.text);
 	return progress.step != VOUCH_NEW_HISTORY_RECORDED;
 }

@@ -11,6 +11,10 @@
 #include "summary/refused_part.h"
 #include "summary/two_sides.h"
 
+/* Until this change is made, no data loss can be accepted either. */
+static const struct vouch_change accept_collation = { VOUCH_CHANGE_TEXT_ORDER,
+						      VOUCH_NO_NODE };
+
 static void brief_set(struct vouch_refused *refused, const char *what,
 		      const char *node, const char *rest)
 {
@@ -201,12 +205,8 @@ static void last_gone(struct vouch_refused *refused)
 			asked);
 		vouch__refused_off(refused, first->node);
 	} else if (is_advised(refused->lead, VOUCH_ADVICE_COLLATION)) {
-		const struct vouch_change accept = { VOUCH_CHANGE_TEXT_ORDER,
-						     VOUCH_NO_NODE };
-
-		/* Until then, no data loss can be accepted either. */
 		vouch__refused_step(
-			refused, &accept,
+			refused, &accept_collation,
 			vouch__refused_finding(refused->lead, from));
 	} else if (is_here(refused)) {
 		vouch__summary_say(
@@ -597,6 +597,8 @@ static void last_resort_advise(struct vouch_refused *refused)
 	if (offer->count == 0 && stop.node != VOUCH_NO_NODE &&
 	    refused->lead->rule == VOUCH_RULE_EXCLUSION)
 		vouch__refused_step(refused, &stop, from);
+	else if (is_advised(refused->lead, VOUCH_ADVICE_COLLATION))
+		vouch__refused_step(refused, &accept_collation, from);
 	else if (offer->count == 0 ||
 		 is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES))
 		reason_fix(refused);

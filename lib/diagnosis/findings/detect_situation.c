@@ -94,10 +94,22 @@ static int is_blocked(const struct vouch_scene *scene, uint8_t node)
 	       of->operations.last_result == VOUCH_RESULT_FAILED;
 }
 
+/* The agent passes the incarnation to each server that it starts. */
+int detect_started_manually(struct detection *it)
+{
+	const struct vouch_probe *probe =
+		&it->scene->evidence->nodes[it->node].probe;
+
+	return probe->condition == VOUCH_PRESENT &&
+	       probe->incarnation[0] == '\0' && is_blocked(it->scene, it->node);
+}
+
 int detect_unpromoted_and_blocked(struct detection *it)
 {
-	return detect_unpromoted_writes(it) &&
-	       is_blocked(it->scene, it->about->nodes[0]);
+	return it->node == vouch__scene_primary(it->scene) &&
+	       is_blocked(it->scene, it->node) &&
+	       (it->node != vouch__scene_last_primary(it->scene) ||
+		detect_started_manually(it));
 }
 
 static int is_disabled(const struct vouch_scene *scene)
@@ -345,7 +357,9 @@ static int can_wait(const struct vouch_scene *scene, uint8_t node)
 	    vouch__scene_obstacle(scene, node)->kind != VOUCH_OBSTACLE_FAILURES)
 		return 0;
 	for (uint8_t i = 0; i < evidence->node_count; i++)
-		if (evidence->witnesses.nodes[i].journal == VOUCH_YES &&
+		if ((evidence->witnesses.nodes[i].journal == VOUCH_YES ||
+		     (vouch__scene_is_reinstalled(scene, node) &&
+		      !vouch__scene_is_reinstalled(scene, i))) &&
 		    evidence->nodes[i].online == VOUCH_YES &&
 		    evidence->nodes[i].probe.condition == VOUCH_ABSENT &&
 		    (is_barred(scene, i) || is_blocked(scene, i) ||
@@ -633,6 +647,17 @@ int outage_is_overdue(const struct look *snapshot)
 		scene->now_s > last_event_s(scene) + 2 * PATIENCE_S);
 }
 
+/* Without quorum, a primary may be running elsewhere. If no standby has seen
+ * the outage begin, its duration is unknown. */
+int outage_may_last(const struct look *snapshot)
+{
+	const struct vouch_scene *scene = &snapshot->scene;
+
+	return vouch__scene_is_managed(scene) && is_quorate(scene) &&
+	       is_without(scene) &&
+	       (scene->gone_s == 0 || outage_is_overdue(snapshot));
+}
+
 int detect_next(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -870,6 +895,13 @@ int detect_down_and_blocked(struct detection *it)
 	       is_blocked(it->scene, it->node);
 }
 
+/* Such a server may have the commits that a veto misses. */
+int detect_login_is_rejected(struct detection *it)
+{
+	return is_without(it->scene) && is_down(it->scene, it->node) &&
+	       it->scene->refusals[it->node] == VOUCH_REFUSAL_ENTRY;
+}
+
 /* A server that rejects vouch's login may still be the primary. */
 int detect_shut_out(struct detection *it)
 {
@@ -1047,16 +1079,17 @@ int detect_new_history_offline(struct detection *it)
 	       it->scene->evidence->nodes[last].online == VOUCH_NO;
 }
 
-/* A node without its journal was probably reinstalled. */
+/* The last primary was rolled back, or lacks its journal after a reinstall. */
 int detect_new_history_lost(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
 	const uint8_t last = vouch__scene_last_primary(scene);
 
 	return others_need_last(it, last) &&
-	       scene->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
-	       vouch__scene_obstacle(scene, last)->kind ==
-		       VOUCH_OBSTACLE_FAILURES;
+	       (strstr(scene->silence[last], "predates the new history") ||
+		(scene->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
+		 vouch__scene_obstacle(scene, last)->kind ==
+			 VOUCH_OBSTACLE_FAILURES));
 }
 
 int detect_no_data_online(struct detection *it)
@@ -1093,7 +1126,7 @@ int detect_all_kept_down(struct detection *it)
 	const struct vouch_scene *scene = it->scene;
 
 	/* The other nodes' advice needs the primary of that switch. */
-	return !detect_unfinished_switch(it) &&
+	return !detect_unfinished_switch(it) && !detect_new_history_lost(it) &&
 	       down_alike(scene, 0, it->about) &&
 	       scene->awaits_fix[it->about->nodes[0]] &&
 	       are_all_kept_down(scene, VOUCH_NO_NODE);

@@ -474,8 +474,8 @@ ROW(detect_shut_out, ONCE, FIRST_LINE(100, "shut-out"),
 	      "Fix the login first. To see how, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
-ROW(detect_unpromoted_and_blocked, ONCE, FIRST_LINE(105, "unpromoted-primary"),
-    .says = { "@n accepts writes, but the node that vouch promoted last is @l.",
+ROW(detect_unpromoted_and_blocked, EACH_NODE, FIRST_LINE(105, "unpromoted-primary"),
+    .says = { "@n accepts writes, but vouch did not promote that server.",
 	      "Commits on @n may be lost. Pacemaker does not stop that server, "
 	      "because its promotion has failed.",
 	      "To clear that failure, run:" },
@@ -512,9 +512,9 @@ ROW(detect_all_stopped, ONCE, FIRST_LINE(140, "all-stopped"),
 	       "--delete",
     .from = "cluster: stop-all-resources")
 ROW(detect_stopped_for_new_history, ONCE, FIRST_LINE(150, "beginning-anew"),
-    .says = { "No primary@t: the database is stopped on all nodes, because '@a'"
-	      " has not finished.",
-	      "If that command is no longer running, resume it. On @h, run:" },
+    .says = { "No primary@t: the database is stopped on all nodes, because the "
+	      "switch to a new history has not finished.",
+	      "If its command is no longer running, run on @h:" },
     .command = "@a", .on = 'h',
     .from = "state: anew")
 ROW(detect_stopped_without_last, ONCE, FIRST_LINE(155, "stopped"),
@@ -767,7 +767,7 @@ ROW(detect_node_is_awaited, EACH_NODE, FIRST_LINE(430, "silent"),
     .command = "systemctl start pacemaker", .on = '1',
     .from = "cluster: pending")
 ROW(detect_new_history_lost, ONCE, FIRST_LINE(435, "kept-down"),
-    .says = { "No primary@s: PostgreSQL has failed to start on @l, and @n can "
+    .says = { "No primary@s: PostgreSQL cannot start on @l, and @n can "
 	      "be re-cloned only from a running primary.",
 	      "If the data of @l is permanently lost, see \"Restore from a "
 	      "backup\" in the manual.",
@@ -867,6 +867,17 @@ ROW(detect_down_and_blocked, EACH_NODE, TROUBLE(175, "server-down"),
 	      "To clear that failure, run:" },
     .command = ASK_AGAIN " --node @1",
     .from = "cluster: operations")
+ROW(detect_started_manually, EACH_NODE, TROUBLE(176, "server-down"),
+    .says = { "PostgreSQL on @1 was started manually. Pacemaker does not "
+	      "restart that server, because its promotion has failed.",
+	      "To clear that failure, run:" },
+    .command = ASK_AGAIN " --node @1",
+    .from = "cluster: operations")
+ROW(detect_login_is_rejected, EACH_NODE, TROUBLE(177, "server-down"),
+    .says = { "PostgreSQL on @1 rejects vouch's login: @q",
+	      "Fix the login first. To see how, run on @1:" },
+    .command = "vouch doctor", .on = '1',
+    .from = "rule 340 ATTEST_ABSENT")
 ROW(detect_rejects_here, ONCE, TROUBLE(178, "server-starting"),
     .says = { "PostgreSQL accepts no connections on this node (@h): @X.",
 	      "If this persists, check the server log on @h." },

@@ -6,6 +6,7 @@
 #include "diagnosis/findings/findings.h"
 
 #include "diagnosis/findings/detection.h"
+#include "kernel/decide.h"
 #include "summary/obstacle_text.h"
 
 #define CHECK(name, proof) .check = name, .invariant = proof
@@ -374,9 +375,14 @@ const struct vouch_node_state *node_state(const struct look *snapshot,
 
 void unreached_nodes(struct detection *it)
 {
-	for (uint8_t i = 0; i < it->snapshot->evidence.node_count; i++) {
+	const struct vouch_evidence *evidence = &it->snapshot->evidence;
+
+	/* Without quorum, the CIB may still show a departed node as online. */
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (i != it->scene->here &&
-		    it->snapshot->evidence.nodes[i].online != VOUCH_YES)
+		    (evidence->nodes[i].online != VOUCH_YES ||
+		     !vouch__is_member(&evidence->after,
+				       evidence->nodes[i].cluster_id)))
 			it->about->nodes[it->about->count++] = i;
 	}
 }

@@ -6,6 +6,7 @@
 #include "diagnosis/findings/findings.h"
 
 #include "kernel/decide.h"
+#include "records/history/present_history.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
@@ -552,7 +553,8 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		detect_standby_mode,	 detect_standby_mode_until_reboot,
 		detect_kept_off,	 detect_barred,
 		detect_down_and_blocked, detect_fix_is_awaited,
-		detect_starting,
+		detect_starting,	 detect_started_manually,
+		detect_login_is_rejected,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
 	uint64_t needed = vouch__refused_summarize(
@@ -577,7 +579,10 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		row = finding_row_of(causes[i]);
 		(void)finding_is_shown(row, filling.snapshot, &found);
 		VOUCH_EACH (node, found.nodes, found.count) {
-			if (!(needed >> *node & 1))
+			/* That server waits for a primary, not the reverse. */
+			if (!(needed >> *node & 1) ||
+			    strstr(filling.scene->silence[*node],
+				   VOUCH_DOWN_OTHER_HISTORY))
 				continue;
 			one.nodes[0] = *node;
 			advice_replace(&filling, row, 0, summary);
@@ -591,7 +596,7 @@ static void resumption_describe(struct filling filling,
 				struct vouch_summary *summary)
 {
 	static const struct finding_row unmanaged = {
-		.says = { "That command cannot continue, because @b.",
+		.says = { "The switch cannot continue, because @b.",
 			  "If the maintenance is finished, run:" },
 		.command = "@B",
 		.from = "cluster: is-managed",
@@ -646,7 +651,7 @@ static void reassurance_expire(const struct look *snapshot,
 	}
 }
 
-void snapshot_first_lines(const struct look *snapshot,
+static void rows_describe(const struct look *snapshot,
 			  struct vouch_summary *summary)
 {
 	const struct vouch_scene *scene = &snapshot->scene;
@@ -677,4 +682,18 @@ void snapshot_first_lines(const struct look *snapshot,
 	if (summary->count == 1 && row->detect != detect_followed &&
 	    about.count > 0)
 		forecast_describe(&filling, summary);
+}
+
+/* No table has the right advice for every combination of faults. */
+void snapshot_first_lines(const struct look *snapshot,
+			  struct vouch_summary *summary)
+{
+	rows_describe(snapshot, summary);
+	VOUCH_EACH (sentence, summary->sentences, summary->count)
+		if (strstr(sentence->text, "No action is needed."))
+			return;
+	if (outage_may_last(snapshot))
+		vouch__summary_also(summary, "rule 300 NONE_WRITABLE",
+				    "if no primary returns, see \"If the advice "
+				    "does not help\" in the manual.");
 }

@@ -9,6 +9,7 @@
 #include "common/os/processes.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
+#include "records/authority/incarnation.h"
 #include "storage/state_file.h"
 
 /* --- a new history -------------------------------------------------------- */
@@ -107,6 +108,20 @@ const char *vouch__new_history_progress_command(
 		return progress->command;
 	return progress->history.discards ? "vouch bootstrap"
 					  : "vouch accept-loss";
+}
+
+const char *
+vouch__new_history_resumption(const struct vouch_config *config,
+			      const struct vouch_new_history_progress *progress)
+{
+	VOUCH_LOCAL(struct vouch_directory, directory);
+
+	if (progress->was_standby &&
+	    vouch__engine_of(config)->directory_observe(
+		    config, directory, VOUCH_IGNORED) == VOUCH_OK &&
+	    vouch__incarnation_goes_on(config, directory) == VOUCH_NO)
+		return "vouch bootstrap";
+	return vouch__new_history_progress_command(progress);
 }
 
 enum vouch_error_code
