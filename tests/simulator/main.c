@@ -26,6 +26,7 @@ static const char usage[] =
 	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
 	"  --advice       recover only by the advice of vouch status\n"
+	"  --strict       fail if the operator needs the manual's fallback\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
 	"  --drop-sync K  omit the syncs of that kind of write\n"
@@ -109,6 +110,7 @@ static int options_read(int argc, char **argv)
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
+		{ "strict", no_argument, &advice_is_strict, 1 },
 		{ "sweep", no_argument, &options.sweeps, 1 },
 		{ "batch", no_argument, &options.is_batch, 1 },
 		{ "vary", no_argument, &seeded_kernels_vary, 1 },

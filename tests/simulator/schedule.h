@@ -142,7 +142,7 @@ void cluster_recover(void);
 
 /* --- commands/advice.c --- */
 
-extern int follows_advice;
+extern int follows_advice, advice_is_strict;
 /* Does what `vouch status` prints, and fails unless a primary returns. */
 void advice_follow(void);
 

@@ -15,7 +15,7 @@ enum { ROUNDS = 20, REPEATS = 3, SLICE_MS = 1000 };
 enum { ROUND_MS = 40000, PATIENCE_MS = 150000 };
 enum { LOSS_IS_NEEDLESS = 2 };
 
-int follows_advice;
+int follows_advice, advice_is_strict;
 
 static _Noreturn void survivors_try(void)
 {
@@ -158,7 +158,15 @@ static _Noreturn void loop_report(void)
 
 void advice_follow(void)
 {
-	int repeats = 0;
+	static const char *const results[] = {
+		"advice: a primary returns",
+		"advice: the fallback has to start or fix a node",
+		"advice: the fallback has to refresh the resource",
+		"advice: the fallback needs the status of another node",
+		"advice: the fallback has to accept a loss",
+		"advice: the fallback has to restore a backup",
+	};
+	int repeats = 0, fallback = 0;
 
 	if (sim_is_standalone)
 		return;
@@ -166,10 +174,16 @@ void advice_follow(void)
 	runbook_abandon();
 	hardware_repair();
 	for (int round = 0; !becomes(has_primary, ROUND_MS); round++) {
-		if (repeats == REPEATS || round == ROUNDS)
+		if (repeats < REPEATS && round < ROUNDS) {
+			repeats = operator_step();
+			sim_count("advice: steps");
+			continue;
+		}
+		fallback = advice_is_strict ? 0 : operator_fall_back();
+		if (fallback == 0)
 			loop_report();
-		repeats = operator_step();
-		sim_count("advice: steps");
+		sim_trace(SIM_NO_NODE, "* the fallback's step %d", fallback);
+		repeats = round = 0;
 	}
-	sim_count("advice: a primary returns");
+	sim_count(results[fallback]);
 }

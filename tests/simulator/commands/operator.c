@@ -162,3 +162,87 @@ int operator_step(void)
 		part_follow(&status.advice);
 	return reading->count++;
 }
+
+/* --- "If the advice does not help" in the manual -------------------------- */
+
+#define ALL_NODES ((1U << NODES_MAX) - 1)
+
+static void line_run(int place, const char *before, int node, const char *after)
+{
+	char line[128];
+
+	VOUCH_PRINT(line, "%s n%d %s", before, node + 1, after);
+	terminal_run(place, line);
+}
+
+static void all_start(void)
+{
+	terminal_parameters_fix();
+	EACH_NODE (node, ALL_NODES) {
+		(void)terminal_power(node, 1);
+		terminal_run(node, "systemctl start pacemaker");
+		terminal_settings_fix(node);
+	}
+}
+
+static void maintenance_end(void)
+{
+	terminal_run(here, "crm_attribute --name maintenance-mode --delete");
+	EACH_NODE (node, terminal_nodes(1)) {
+		terminal_settings_fix(node);
+		line_run(here, "crm_standby --node", node, "--delete");
+		line_run(here, "crm_attribute --node", node,
+			 "--name maintenance --delete");
+	}
+	terminal_run(here, "crm_resource --refresh");
+}
+
+static void losses_assert(void)
+{
+	EACH_NODE (node, terminal_nodes(0)) {
+		terminal_give_up(node);
+		line_run(here, "vouch assert-down", node,
+			 "--fenced --reason=TEXT");
+	}
+}
+
+/* Returns false once each running node has had its turn. */
+static int next_node_visit(unsigned *visited)
+{
+	const unsigned left = terminal_nodes(1) & ~*visited;
+
+	if (left) {
+		here = __builtin_ctz(left);
+		*visited |= 1U << here;
+	}
+	return left != 0;
+}
+
+int operator_fall_back(void)
+{
+	static unsigned read, tried;
+	static int step;
+
+	if (step == 0 && !terminal_screen()->has_fallback)
+		return 0;
+	memset(readings, 0, sizeof(readings));
+	if (step == 0) {
+		all_start();
+		return step = 1;
+	}
+	if (step == 1) {
+		maintenance_end();
+		return step = 2;
+	}
+	if (next_node_visit(&read))
+		return step = 3;
+	if (next_node_visit(&tried)) {
+		losses_assert();
+		terminal_run(here, "vouch accept-loss");
+		return step = 4;
+	}
+	if (step == 5)
+		return 0;
+	terminal_backup_restore(here, -1);
+	return step = 5;
+}

@@ -11,6 +11,9 @@
 /* Reads `vouch status` and follows it. Returns how often the operator has
  * followed the same text before. */
 int operator_step(void);
+/* Takes the next step of "If the advice does not help", if the status refers to
+ * that page. Returns the step's number, or 0 if none is left. */
+int operator_fall_back(void);
 
 /* --- terminal.c --- */
 
@@ -20,6 +23,7 @@ struct printed {
 		char text[4096]; /* with the command, on one line */
 		char command[1024];
 	} advice, offer;
+	int has_fallback;
 };
 
 /* Returns a node on which the operator can log in, if possible that one. */
@@ -32,13 +36,15 @@ const struct printed *terminal_screen(void);
 void terminal_run(int node, const char *line);
 /* Returns false if the machine was in that state, or is destroyed. */
 int terminal_power(int node, int is_on);
+/* Returns the machines that are on, or those that are off. */
+unsigned terminal_nodes(int is_on);
 /* The operator keeps that machine off for good. */
 void terminal_give_up(int node);
 /* These stand for what `vouch doctor`, the server log and the exit reason tell
  * the operator to edit. */
 void terminal_settings_fix(int node);
 void terminal_parameters_fix(void);
-/* Follows "Restore from a backup" in the manual. */
+/* Follows "Restore from a backup" in the manual. `lost` may be -1. */
 void terminal_backup_restore(int node, int lost);
 
 /* --- advice.c --- */

@@ -41,6 +41,7 @@ const struct printed *terminal_status(int node)
 	memset(&printed, 0, sizeof(printed));
 	screen[0] = '\0';
 	vouch_run(node, "status");
+	printed.has_fallback = !!strstr(screen, "If the advice does not help");
 	for (char *rest = screen; rest;) {
 		const char *line = strsep(&rest, "\n");
 
@@ -80,6 +81,15 @@ int terminal_power(int node, int is_on)
 		return 0;
 	sim_node_power(node, is_on);
 	return 1;
+}
+
+unsigned terminal_nodes(int is_on)
+{
+	unsigned nodes = 0;
+
+	EACH_NODE (node, ALL_NODES)
+		nodes |= sim_nodes[node].is_on == is_on ? NODE(node) : 0;
+	return nodes;
 }
 
 int terminal_open(int node)
@@ -313,15 +323,20 @@ void terminal_backup_restore(int node, int lost)
 	terminal_run(node, "crm_resource --set-parameter target-role Stopped");
 	(void)cluster_settle(QUIET_MS, COMMAND_MS);
 	sim_trace(node, "the operator restores a backup");
-	(void)event_find("backup-restored")
-		->apply((struct sim_target){
-			.node = node, .other = lost, .value = -16 });
-	terminal_give_up(lost);
-	if (terminal_power(lost, 0))
-		(void)cluster_settle(QUIET_MS, COMMAND_MS);
-	VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
-		    sim_nodes[lost].name);
-	terminal_run(node, line);
+	EACH_NODE (other, lost < 0 ? ALL_NODES : NODE(lost))
+		if (event_find("backup-restored")
+			    ->apply((struct sim_target){ node, other, -16 }))
+			break;
+	if (lost >= 0) {
+		terminal_give_up(lost);
+		if (terminal_power(lost, 0))
+			(void)cluster_settle(QUIET_MS, COMMAND_MS);
+	}
+	EACH_NODE (other, terminal_nodes(0) & destroyed) {
+		VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
+			    sim_nodes[other].name);
+		terminal_run(node, line);
+	}
 	terminal_run(node, "vouch bootstrap");
 }
 
