@@ -84,6 +84,17 @@ def promotion(it: Installation) -> None:
         it.check("a promotion by signal works", Session(server).send(insert(1)).outcome, "success")
 
 
+def cascaded_promotion(it: Installation) -> None:
+    """The sender of a replica must switch to the new timeline when its server is promoted."""
+    server = it.server().start("absent", standby=True)  # Its reads stay held after the promotion.
+    replica = it.server("replica").start("", f"primary_conninfo=host={server.data} port=5432 user=member", standby=True)
+    until(lambda: server.sql("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"))
+    server.promote()
+    server.sql(insert(1))
+    until(lambda: replica.rows() == [1] or replica.log().count("restarted WAL streaming") > 2)
+    it.check("a replica follows the promotion of its upstream server", replica.rows(), [1])
+
+
 def manual_starts(it: Installation) -> None:
     server = it.server().start("", standby=True)
     environment = [f"{name}={value}" for name, value in it.environment.items() if name != "PGSERVICEFILE"]
