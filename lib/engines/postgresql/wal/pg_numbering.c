@@ -151,7 +151,33 @@ static int attempt_find(const struct vouch_config *config, const char *status,
 	return -1;
 }
 
-/* An archive_command refuses to overwrite the real file of that number. That
+static int is_found(enum vouch_archive_state state)
+{
+	return state == VOUCH_ARCHIVE_STRAY || state == VOUCH_ARCHIVE_COLLISION;
+}
+
+/* restore_command fails alike for a missing file and an unreadable archive. So
+ * a failure shows absence only between two fetches of a known file (P6-S2).
+ * Without that command, only archive_command can protect an archived file. */
+static enum vouch_answer is_archived(const struct vouch_config *config,
+				     const char *file, const char *known,
+				     struct vouch_deadline deadline)
+{
+	enum vouch_archive_state state;
+
+	if (!vouch__pg_is_configured(config, "restore_command"))
+		return VOUCH_NO;
+	if (!is_found(vouch__pg_archive_request(config, known, deadline)))
+		return VOUCH_UNKNOWN;
+	state = vouch__pg_archive_request(config, file, deadline);
+	if (state != VOUCH_ARCHIVE_NOTHING)
+		return is_found(state) ? VOUCH_YES : VOUCH_UNKNOWN;
+	return is_found(vouch__pg_archive_request(config, known, deadline))
+		       ? VOUCH_NO
+		       : VOUCH_UNKNOWN;
+}
+
+/* An archive_command may refuse to overwrite the real file of that number. That
  * refusal must not block the archiver, and must not be confused with an outage.
  * So a placeholder is offered only while the archiver works. */
 static enum vouch_error_code
@@ -161,11 +187,11 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 	static const char sql[] =
 		"SELECT last_archived_time > greatest(last_failed_time,"
 		" pg_postmaster_start_time()), last_failed_wal = $1 AND"
-		" last_failed_time > coalesce(last_archived_time, '-infinity')"
-		" FROM pg_stat_archiver";
+		" last_failed_time > coalesce(last_archived_time, '-infinity'),"
+		" last_archived_wal FROM pg_stat_archiver";
 	const struct names it = names_of(timeline);
 	const int is_waiting = vouch__pg_file_exists(config, it.ready);
-	enum vouch_archive_state state;
+	enum vouch_answer archived;
 	VOUCH_PG_RESULT(result);
 	int attempt;
 
@@ -188,14 +214,17 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 	}
 	if (is_waiting || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
 		return VOUCH_OK;
-	state = vouch__pg_archive_request(config, it.file, deadline);
+	archived = is_archived(config, it.file, PQgetvalue(result, 0, 2),
+			       deadline);
+	if (archived == VOUCH_UNKNOWN)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not check with restore_command "
+					"whether the WAL archive has %s",
+					it.file);
 	attempt = attempt_find(config, it.done, refusals) + 1;
 	VOUCH_TRY(vouch__pg_file_remove(config, it.done, error));
 	return vouch__pg_file_replace(
-		config,
-		state == VOUCH_ARCHIVE_STRAY || state == VOUCH_ARCHIVE_COLLISION
-			? it.done
-			: it.ready,
+		config, archived == VOUCH_YES ? it.done : it.ready,
 		offers[MIN(attempt, ATTEMPTS - 1)], error);
 }
 
