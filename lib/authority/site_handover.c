@@ -42,8 +42,7 @@ static enum vouch_error_code claim_ask(struct claim *it,
 		kind != VOUCH_KIND_SITE_JOIN && kind != VOUCH_KIND_SITE_YIELD;
 	int views = 0;
 
-	if (VOUCH_BUILD(request.id, it->error, "%s", id) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(request.id, it->error, "%s", id));
 	do {
 		if (vouch__collect_cluster(it->context, &request, needs_view,
 					   it->deadline, &it->evidence,
@@ -96,8 +95,7 @@ enum vouch_error_code vouch__site_join(struct vouch_context *context,
 	struct vouch_sites_facts facts;
 	enum vouch_error_code code;
 
-	if (VOUCH_BUILD(it->sites.other, error, "%s", other) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(it->sites.other, error, "%s", other));
 	code = vouch__site_standing(context, deadline, &it->standing, error);
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;

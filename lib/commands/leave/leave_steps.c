@@ -539,9 +539,7 @@ static enum vouch_error_code root_files_remove(void *data,
 
 	/* The directory stays if it still contains a file. */
 	(void)rmdir(config->state_dir);
-	if (VOUCH_BUILD(path, error, VOUCH_ALERTDIR "/%s", config->name) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, VOUCH_ALERTDIR "/%s", config->name));
 	failure = vouch__folder_remove(path);
 	for (int i = 0; failure == 0 && i < 2; i++) {
 		VOUCH_TRY(VOUCH_BUILD(path, error, VOUCH_RUNDIR "/%s%s",
@@ -550,9 +548,8 @@ static enum vouch_error_code root_files_remove(void *data,
 		failure = vouch__folder_remove(path);
 	}
 	for (size_t i = 0; failure == 0 && i < VOUCH_COUNT(around_name); i++) {
-		if (VOUCH_BUILD(path, error, "%s%s%s", around_name[i][0],
-				config->name, around_name[i][1]) != VOUCH_OK)
-			return VOUCH_E_LIMIT;
+		VOUCH_TRY(VOUCH_BUILD(path, error, "%s%s%s", around_name[i][0],
+				      config->name, around_name[i][1]));
 		if (unlink(path) != 0 && errno != ENOENT)
 			failure = errno;
 	}

@@ -202,23 +202,19 @@ enum vouch_error_code rejoin_unarchived_save(struct rejoin_run *it)
 
 enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 {
-	enum vouch_error_code code;
-
 	impact_free(&it->impact);
 	vouch__inventory_free(&it->layout);
 	/* The interrupted run has saved the layout, and named the losses. */
 	if (it->facts.cut_off != VOUCH_NO)
 		return VOUCH_OK;
-	code = it->admin->inventory_take_files(it->config, &it->impact.before,
-					       &it->error);
+	VOUCH_TRY(it->admin->inventory_take_files(
+		it->config, &it->impact.before, &it->error));
 	VOUCH_EACH_ITEM (mount, &it->impact.before, VOUCH_ITEM_MOUNT)
-		if (code == VOUCH_OK && it->rewind)
-			code = it->admin->mount_check(
+		if (it->rewind)
+			VOUCH_TRY(it->admin->mount_check(
 				it->config, rejoin_primary(it), mount->name,
 				vouch__deadline_in(REJOIN_QUERY_MS),
-				&it->error);
-	if (code != VOUCH_OK)
-		return code;
+				&it->error));
 	if (rejoin_gives_up_copy(it))
 		impact_warns(
 			&it->impact,

@@ -310,8 +310,7 @@ static enum vouch_error_code token_read(void *data, struct vouch_error *error)
 	struct setup_run *it = data;
 	char path[PATH_MAX], line[VOUCH_NAME_SIZE] = "", *typed;
 
-	if (VOUCH_BUILD(path, error, TOKEN_PATH, it->name) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, TOKEN_PATH, it->name));
 	/* Without the file the line stays empty, and is no token. */
 	(void)vouch__short_line(path, line, sizeof(line));
 	it->token.until_s = strtoull(line, &typed, 10);

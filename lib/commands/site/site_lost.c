@@ -408,11 +408,8 @@ enum vouch_error_code site_lost(struct site_run *it)
 				   it->view.sites.own, name);
 		return VOUCH_OK;
 	}
-	code = echoes_await(it, 0);
-	if (code == VOUCH_OK)
-		code = preview(it);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(echoes_await(it, 0));
+	VOUCH_TRY(preview(it));
 	loss_fill(it, &asked.loss);
 	if (site_own_primary(&it->view) >= it->view.own_count)
 		impact_warn_of_statistics(&it->impact, it->config, NULL);

@@ -224,11 +224,10 @@ enum vouch_error_code vouch__sites_both(const struct vouch_config *config,
 
 	*both = *config;
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (vouch__build(list + used, sizeof(list) - used, error,
-				 "%s=[%s]:%u ", config->members[i].name,
-				 config->members[i].host,
-				 config->members[i].port) != VOUCH_OK)
-			return VOUCH_E_LIMIT;
+		VOUCH_TRY(vouch__build(list + used, sizeof(list) - used, error,
+				       "%s=[%s]:%u ", config->members[i].name,
+				       config->members[i].host,
+				       config->members[i].port));
 		used += strlen(list + used);
 	}
 	if (vouch__build(list + used, sizeof(list) - used, error, "%s",

@@ -29,11 +29,10 @@ static enum vouch_error_code resources_delete(const char *node,
 	const char *const argv[] = { VOUCH_CIBADMIN, "--delete-all", "--force",
 				     "--xpath",	     path,	     NULL };
 
-	if (VOUCH_BUILD(path, error,
-			"//primitive[@type='" VOUCH_CONNECTIONS_AGENT
-			"'][@description='" DESCRIPTION "%s']",
-			node) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(VOUCH_BUILD(path, error,
+			      "//primitive[@type='" VOUCH_CONNECTIONS_AGENT
+			      "'][@description='" DESCRIPTION "%s']",
+			      node));
 	return vouch__cluster_tool_run(
 		argv, "could not delete the resource of the connection test",
 		error);
@@ -52,24 +51,22 @@ static enum vouch_error_code resource_create(const struct request *it,
 
 	for (size_t i = 0, used = 0; i < it->test->count;
 	     i++, used = strlen(servers))
-		if (vouch__build(servers + used, sizeof(servers) - used, error,
-				 "%s %u ", it->test->members[i].host,
-				 it->test->members[i].port) != VOUCH_OK)
-			return error->code;
-	if (VOUCH_BUILD(
-		    xml, error,
-		    "<primitive id='%s' class='ocf' provider='vouch'"
-		    " type='" VOUCH_CONNECTIONS_AGENT "'"
-		    " description='" DESCRIPTION "%s'>"
-		    "<instance_attributes id='%s-parameters'>"
-		    "<nvpair id='%s-servers' name='servers' value='%s'/>"
-		    "</instance_attributes><meta_attributes id='%s-meta'>"
-		    "<nvpair id='%s-role' name='target-role' value='Stopped'/>"
-		    "</meta_attributes><operations><op id='%s-probe'"
-		    " name='monitor' interval='0s' timeout='60s'/>"
-		    "</operations></primitive>",
-		    id, it->node, id, id, servers, id, id, id) != VOUCH_OK)
-		return error->code;
+		VOUCH_TRY(vouch__build(
+			servers + used, sizeof(servers) - used, error, "%s %u ",
+			it->test->members[i].host, it->test->members[i].port));
+	VOUCH_TRY(VOUCH_BUILD(
+		xml, error,
+		"<primitive id='%s' class='ocf' provider='vouch'"
+		" type='" VOUCH_CONNECTIONS_AGENT "'"
+		" description='" DESCRIPTION "%s'>"
+		"<instance_attributes id='%s-parameters'>"
+		"<nvpair id='%s-servers' name='servers' value='%s'/>"
+		"</instance_attributes><meta_attributes id='%s-meta'>"
+		"<nvpair id='%s-role' name='target-role' value='Stopped'/>"
+		"</meta_attributes><operations><op id='%s-probe'"
+		" name='monitor' interval='0s' timeout='60s'/>"
+		"</operations></primitive>",
+		id, it->node, id, id, servers, id, id, id));
 	return vouch__cluster_tool_run(
 		argv, "could not create the resource of the connection test",
 		error);
@@ -125,9 +122,8 @@ static enum vouch_error_code results_read(const xmlNode *cib, const void *about,
 			code = VOUCH_E_BUSY;
 			continue;
 		}
-		if (VOUCH_BUILD(key, error, "host=\"%s\" value=\"",
-				vouch__xml_text(state, "uname")) != VOUCH_OK)
-			return error->code;
+		VOUCH_TRY(VOUCH_BUILD(key, error, "host=\"%s\" value=\"",
+				      vouch__xml_text(state, "uname")));
 		value = strcasestr(lines, key);
 		if (value && strcspn(value + strlen(key), "\"") == test->count)
 			memcpy(results[i], value + strlen(key), test->count);

@@ -156,10 +156,8 @@ static enum vouch_error_code paths_read(const xmlNode *cib,
 		parameter(cib, resource, "pgdata",
 			  database->is_foreign ? "/var/lib/pgsql/data" : "");
 
-	if (VOUCH_BUILD(database->pgdata, error, "%s",
-			parameter(cib, resource, "datadir", pgdata)) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(database->pgdata, error, "%s",
+			      parameter(cib, resource, "datadir", pgdata)));
 	return VOUCH_BUILD(database->members, error, "%s",
 			   parameter(cib, resource, "members", ""));
 }

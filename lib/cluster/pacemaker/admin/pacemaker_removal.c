@@ -351,15 +351,14 @@ static enum vouch_error_code companion_tie(const char *companion,
 				     xml,
 				     NULL };
 
-	if (VOUCH_BUILD(xml, error,
-			"<rsc_location id='%s-with-database' rsc='%s'>"
-			"<rule id='%s-with-database-rule' score='-INFINITY'>"
-			"<expression id='%s-with-database-node'"
-			" attribute='#uname' operation='ne' value='%s'/>"
-			"</rule></rsc_location>",
-			companion, companion, companion, companion,
-			node) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(
+		xml, error,
+		"<rsc_location id='%s-with-database' rsc='%s'>"
+		"<rule id='%s-with-database-rule' score='-INFINITY'>"
+		"<expression id='%s-with-database-node'"
+		" attribute='#uname' operation='ne' value='%s'/>"
+		"</rule></rsc_location>",
+		companion, companion, companion, companion, node));
 	return vouch__cluster_tool_run(
 		argv,
 		"could not constrain a resource to the node of the "
@@ -405,8 +404,7 @@ attribute_remove(const xmlNode *cib, const xmlNode *state, const char *prefix,
 
 	if (!node || !vouch__node_told(cib, state, prefix, name).found)
 		return VOUCH_OK;
-	if (VOUCH_BUILD(attribute, error, "%s%s", prefix, name) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(attribute, error, "%s%s", prefix, name));
 	return vouch__cluster_tool_run(
 		argv, "could not remove a node attribute", error);
 }
@@ -418,21 +416,16 @@ static enum vouch_error_code records_take(const xmlNode *cib, const void *about,
 	const struct vouch_cluster *cluster = about;
 	const xmlNode *state =
 		vouch__xml_descend(cib, "status", "node_state", NULL);
-	enum vouch_error_code code = VOUCH_OK;
 
 	(void)answer;
-	for (; state && code == VOUCH_OK;
-	     state = vouch__xml_next(state, "node_state")) {
-		code = attribute_remove(cib, state, VOUCH_NOTES_ATTRIBUTE,
-					cluster->name, error);
-		if (code == VOUCH_OK)
-			code = attribute_remove(cib, state, "master-",
-						cluster->name, error);
+	for (; state; state = vouch__xml_next(state, "node_state")) {
+		VOUCH_TRY(attribute_remove(cib, state, VOUCH_NOTES_ATTRIBUTE,
+					   cluster->name, error));
+		VOUCH_TRY(attribute_remove(cib, state, "master-", cluster->name,
+					   error));
 	}
-	return code == VOUCH_OK
-		       ? chosen_remove(cib, cluster->name,
-				       vouch__cib_goes_with_records, error)
-		       : code;
+	return chosen_remove(cib, cluster->name, vouch__cib_goes_with_records,
+			     error);
 }
 
 static enum vouch_error_code removal_read(const xmlNode *cib, const void *about,

@@ -514,9 +514,7 @@ static enum vouch_error_code resource_inspect(struct edit *it,
 
 	it->resource = vouch__resource_find(it->cib, it->name);
 	if (!it->resource) {
-		if (VOUCH_BUILD(it->clone, error, "%s-clone", it->name) !=
-		    VOUCH_OK)
-			return VOUCH_E_LIMIT;
+		VOUCH_TRY(VOUCH_BUILD(it->clone, error, "%s-clone", it->name));
 		if (it->change->verb == VOUCH_SITE_PREPARE &&
 		    !vouch__xml_by_id(it->cib, NULL, it->clone))
 			return VOUCH_OK;
@@ -526,10 +524,9 @@ static enum vouch_error_code resource_inspect(struct edit *it,
 			"the resources, run: crm_mon -1r",
 			it->name, it->clone);
 	}
-	if (VOUCH_BUILD(it->clone, error, "%s",
-			vouch__xml_text(vouch__resource_whole(it->resource),
-					"id")) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(
+		it->clone, error, "%s",
+		vouch__xml_text(vouch__resource_whole(it->resource), "id")));
 	provider = vouch__resource_attribute(it->cib, it->resource, "provider");
 	it->is_foreign = !provider || strcmp(provider, "vouch") != 0;
 	if (!it->is_foreign)
@@ -546,13 +543,10 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 					 struct vouch_error *error)
 {
 	struct edit it = *(const struct edit *)about;
-	enum vouch_error_code code;
 
 	(void)answer;
 	it.cib = cib;
-	code = resource_inspect(&it, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(resource_inspect(&it, error));
 	switch (it.change->verb) {
 	case VOUCH_SITE_PREPARE:
 		return prepare(&it, error);

@@ -272,9 +272,8 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 	size_t length;
 
 	vouch__cib_revived_read(cib, name, &revived);
-	if (VOUCH_BUILD(prefix, error, "vouch-%s-" VOUCH_STEM_GRANT, name) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(
+		VOUCH_BUILD(prefix, error, "vouch-%s-" VOUCH_STEM_GRANT, name));
 	length = strlen(prefix);
 	for (; set; set = vouch__xml_next(set, "cluster_property_set")) {
 		const char *id = vouch__xml_text(set, "id");
@@ -311,9 +310,7 @@ enum vouch_error_code vouch__cib_seal_read(const xmlNode *cib, const char *name,
 	const char *text;
 	int places;
 
-	if (VOUCH_BUILD(id, error, "vouch-%s-" VOUCH_STEM_SEAL, name) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(id, error, "vouch-%s-" VOUCH_STEM_SEAL, name));
 	places = vouch__cib_record_find(cib, id, &text);
 	if (places > 1)
 		return damaged(error, id, "it appears twice");

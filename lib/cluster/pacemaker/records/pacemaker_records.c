@@ -223,15 +223,13 @@ static enum vouch_error_code losses_read(const xmlNode *cib, const void *name,
 	const xmlNode *set =
 		vouch__xml_descend(cib, "configuration", "crm_config",
 				   "cluster_property_set", NULL);
-	enum vouch_error_code code = VOUCH_OK;
 	struct vouch_loss loss;
 
-	for (; set && code == VOUCH_OK;
-	     set = vouch__xml_next(set, "cluster_property_set")) {
+	for (; set; set = vouch__xml_next(set, "cluster_property_set")) {
 		if (set_read(set, name, &loss))
-			code = vouch__losses_add(list, &loss, error);
+			VOUCH_TRY(vouch__losses_add(list, &loss, error));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pacemaker_losses(struct vouch_cluster *cluster,

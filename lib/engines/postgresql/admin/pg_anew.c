@@ -220,16 +220,15 @@ static enum vouch_error_code numbers_reserve(const struct vouch_config *log,
 					     uint32_t own, uint32_t last,
 					     struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	char name[32];
 
-	for (; code == VOUCH_OK && last > own; last--) {
+	for (; last > own; last--) {
 		VOUCH_PRINT(name, "%08X.history", last);
 		if (vouch__pg_file_is_missing(log, name))
-			code = vouch__pg_file_replace(log, name, RESERVED,
-						      error);
+			VOUCH_TRY(vouch__pg_file_replace(log, name, RESERVED,
+							 error));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static int is_reserved(const struct vouch_config *config, const char *name)

@@ -114,15 +114,13 @@ enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 	PGconn *connection;
 	/* The local socket also works after a mistake in the members' access.
 	 */
-	enum vouch_error_code code =
-		member == vouch__config_member(config, config->node)
-			? vouch__pg_connect_local(config, deadline, &connection,
-						  NULL, error)
-			: vouch__pg_connect_member(config, member, deadline,
-						   &connection, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(member == vouch__config_member(config, config->node)
+			  ? vouch__pg_connect_local(config, deadline,
+						    &connection, NULL, error)
+			  : vouch__pg_connect_member(config, member, deadline,
+						     &connection, error));
 	code = reload_call(connection, deadline, &result, error);
 	PQfinish(connection);
 	if (code != VOUCH_OK)

@@ -255,11 +255,9 @@ enum vouch_error_code vouch__pg_create(const struct vouch_config *config,
 	VOUCH_PG_JOIN(initdb, config->bindir, "/initdb");
 	VOUCH_PRINT(port, "%u",
 		    vouch__config_member(config, config->node)->port);
-	if (VOUCH_BUILD(locale, error, "LANG=%s",
-			language && strchr(language, '.')
-				? language
-				: "C.UTF-8") != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(locale, error, "LANG=%s",
+			      language && strchr(language, '.') ? language
+								: "C.UTF-8"));
 	if (sscanf(config->config_file, VOUCH_PG_DEBIAN "%3[0-9]/%63[^/]",
 		   major, name) == 2)
 		program.argv = debian;

@@ -354,8 +354,7 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 			"uses it, run on %s: pg_dropcluster --stop %u %s",
 			path, job->to.node, job->to.node, job->needs.to_major,
 			strrchr(path, '/') + 1);
-	if (VOUCH_BUILD(parent, error, "%s", path) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(parent, error, "%s", path));
 	parent_take(parent);
 	memcpy(above, parent, sizeof(above));
 	while (stat(above, &outer) != 0 && strlen(above) > 1)

@@ -314,11 +314,10 @@ enum vouch_error_code vouch__pg_commands(PGconn *connection,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
-
-	for (; code == VOUCH_OK && *list; list++)
-		code = vouch__pg_command(connection, *list, deadline, error);
-	return code;
+	for (; *list; list++)
+		VOUCH_TRY(
+			vouch__pg_command(connection, *list, deadline, error));
+	return VOUCH_OK;
 }
 
 enum vouch_answer vouch__pg_select_answer(PGconn *connection, const char *sql,

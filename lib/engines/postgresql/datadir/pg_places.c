@@ -345,8 +345,7 @@ static enum vouch_error_code writable_check(const struct vouch_config *config,
 	char found[VOUCH_PATH_SIZE];
 	const char *argv[] = { "/usr/bin/test", "-w", found, NULL };
 
-	if (VOUCH_BUILD(found, error, "%s", path) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(found, error, "%s", path));
 	existing_find(found);
 	if (vouch__pg_tool_run(config, argv, deadline, NULL, VOUCH_IGNORED) ==
 	    VOUCH_OK)
@@ -476,19 +475,17 @@ enum vouch_error_code vouch__pg_places_decode(struct json_object *json,
 					      struct vouch_error *error)
 {
 	struct json_object *part;
-	enum vouch_error_code code;
 	char name[VOUCH_NAME_SIZE];
 
 	memset(places, 0, sizeof(*places));
 	if (!json)
 		return VOUCH_OK;
-	code = vouch__json_get_text(json, "log", places->log,
-				    sizeof(places->log), error);
+	VOUCH_TRY(vouch__json_get_text(json, "log", places->log,
+				       sizeof(places->log), error));
 	for (uint32_t first = 0;
-	     code == VOUCH_OK &&
 	     json_object_object_get_ex(json, part_name(first, name), &part) &&
 	     json_object_is_type(part, json_type_object);
 	     first += VOUCH_DOCUMENT_KEYS)
-		code = part_decode(part, places, error);
-	return code;
+		VOUCH_TRY(part_decode(part, places, error));
+	return VOUCH_OK;
 }

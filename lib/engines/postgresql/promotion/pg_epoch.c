@@ -232,10 +232,8 @@ static enum vouch_error_code schema_ensure(PGconn *connection,
 					"and vouch did not create it. Rename "
 					"or drop the schema");
 	if (is != SCHEMA_NONE)
-		code = schema_put_aside(connection, deadline, error);
-	return code == VOUCH_OK ? vouch__pg_ddl(connection, schema, deadline,
-						NULL, error)
-				: code;
+		VOUCH_TRY(schema_put_aside(connection, deadline, error));
+	return vouch__pg_ddl(connection, schema, deadline, NULL, error);
 }
 
 /* *same: exactly this epoch was written before, by this request. */

@@ -227,8 +227,7 @@ static enum vouch_error_code changes_keep(struct vouch_diverged *branch,
 	char path[PATH_ROOM];
 	FILE *list;
 
-	if (VOUCH_BUILD(path, error, "%s/changes.csv", folder) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/changes.csv", folder));
 	list = fopen(path, "wxe");
 	if (list) {
 		enum vouch_error_code code;

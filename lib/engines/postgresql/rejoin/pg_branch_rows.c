@@ -230,8 +230,7 @@ static enum vouch_error_code table_keep(struct reading *it,
 	enum vouch_error_code code;
 
 	VOUCH_PRINT(name, "rows-%u.csv", it->files + 1);
-	if (VOUCH_BUILD(path, error, "%s/%s", it->folder, name) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/%s", it->folder, name));
 	code = vouch__pg_branch_table(&job, error);
 	if (code != VOUCH_OK) {
 		(void)unlink(path);
@@ -290,8 +289,7 @@ enum vouch_error_code vouch__pg_branch_rows(const struct vouch_config *config,
 		is_needed |= has_new_rows(&branch->tables[i]);
 	if (!is_needed)
 		return VOUCH_OK;
-	if (VOUCH_BUILD(path, error, "%s/server.log", folder) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/server.log", folder));
 	log = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC,
 		   0600);
 	if (log < 0)

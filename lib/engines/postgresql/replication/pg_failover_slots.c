@@ -189,17 +189,16 @@ list_ask(const struct vouch_config *config, const struct vouch_member *member,
 	if (code != VOUCH_OK)
 		return code;
 	if (has_copies(connection)) {
-		code = vouch__pg_select(connection, sql, deadline, &result,
-					error);
-		if (code == VOUCH_OK &&
-		    !vouch__pg_value_text(result, 0, 0, names, LIST_SIZE))
-			code = vouch__error_set(
+		VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result,
+					   error));
+		if (!vouch__pg_value_text(result, 0, 0, names, LIST_SIZE))
+			return vouch__error_set(
 				error, VOUCH_E_MALFORMED,
 				"the list of replication slots on %s is too "
 				"long",
 				member->name);
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 /* Both lists have a comma on each side of a name, and no name has one. */

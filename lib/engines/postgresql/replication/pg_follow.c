@@ -396,7 +396,6 @@ static enum vouch_error_code receiving_ask(const struct vouch_config *config,
 {
 	VOUCH_PG_RESULT(result);
 	struct vouch_pg_recovery recovery;
-	enum vouch_error_code code;
 
 	memset(found, 0, sizeof(*found));
 	if (own == NULL) {
@@ -405,12 +404,11 @@ static enum vouch_error_code receiving_ask(const struct vouch_config *config,
 		found->startup = (uint32_t)recovery.startup;
 		return VOUCH_OK;
 	}
-	code = vouch__pg_select(own, processes_sql, deadline, &result, error);
-	if (code == VOUCH_OK) {
-		(void)vouch__pg_value_u32(result, 0, 0, &found->receiver);
-		(void)vouch__pg_value_u32(result, 0, 1, &found->startup);
-	}
-	return code;
+	VOUCH_TRY(
+		vouch__pg_select(own, processes_sql, deadline, &result, error));
+	(void)vouch__pg_value_u32(result, 0, 0, &found->receiver);
+	(void)vouch__pg_value_u32(result, 0, 1, &found->startup);
+	return VOUCH_OK;
 }
 
 /* pg_terminate_backend() does not know WAL receivers, but sends the same
