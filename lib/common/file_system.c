@@ -284,23 +284,21 @@ int vouch__block_is_there(const char *path, const char *lines)
 enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 					 int at_top, struct vouch_error *error)
 {
-	char *text = vouch__whole_read(path), *new = NULL;
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
+	VOUCH_OWNED_TEXT(new) = NULL;
 	const char *old = text ? text : "";
 	const char *begin = strstr(old, BEGIN),
 		   *end = begin ? strstr(begin, END) : NULL;
-	enum vouch_error_code code;
 
 	if (!text && errno != ENOENT)
 		return failed("read", path, error);
-	if (begin && !end) {
-		free(text);
+	if (begin && !end)
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"%s has the line '# BEGIN vouch setup' without a "
 			"following '# END vouch setup'. Add the END line, or "
 			"remove the BEGIN line",
 			path);
-	}
 	if (end)
 		end += strlen(END);
 	else
@@ -309,20 +307,16 @@ enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 		     old, begin > old && begin[-1] != '\n' ? "\n" : "", lines,
 		     end) < 0)
 		new = NULL;
-	code = vouch__whole_write(
+	return vouch__whole_write(
 		&(struct vouch_whole_file){ .path = path, .text = new }, error);
-	free(new);
-	free(text);
-	return code;
 }
 
 enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
 					  struct vouch_error *error)
 {
-	char *text = vouch__whole_read(path);
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
 	char *begin = text ? strstr(text, BEGIN) : NULL;
 	char *end = begin ? strstr(begin, END) : NULL;
-	enum vouch_error_code code = VOUCH_OK;
 
 	if (!text && errno != ENOENT)
 		return failed("read", path, error);
@@ -331,13 +325,12 @@ enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
 
 		memmove(end, end + strlen(END), strlen(end + strlen(END)) + 1);
 		memmove(begin, rest, strlen(rest) + 1);
-		code = vouch__whole_write(
+		VOUCH_TRY(vouch__whole_write(
 			&(struct vouch_whole_file){ .path = path,
 						    .text = text },
-			error);
+			error));
 	}
-	free(text);
-	return code;
+	return VOUCH_OK;
 }
 
 /* --- directories ---------------------------------------------------------- */

@@ -252,8 +252,9 @@ static void text_add(struct json_object *json, const char *key,
 static enum vouch_error_code password_add(struct setup_run *it,
 					  struct json_object *json)
 {
-	char *passfile = vouch__whole_read(it->config->passfile);
-	char *password, *line;
+	VOUCH_OWNED_TEXT(passfile) = vouch__whole_read(it->config->passfile);
+	VOUCH_OWNED_TEXT(password) = NULL;
+	VOUCH_OWNED_TEXT(line) = NULL;
 
 	if (!passfile)
 		return vouch__error_set(&it->error, VOUCH_E_IO,
@@ -264,9 +265,6 @@ static enum vouch_error_code password_add(struct setup_run *it,
 						 password)
 			: NULL;
 	text_add(json, "passfile", line);
-	free(passfile);
-	free(password);
-	free(line);
 	return VOUCH_OK;
 }
 
@@ -354,9 +352,12 @@ static int part_is(const char *text, struct json_object *now)
 /* Returns true if the last token still works, and its invitation is current. */
 static int token_is_good(struct setup_run *it)
 {
-	struct json_object *json = json_object_new_object(),
-			   *files = json_object_new_object();
-	char path[PATH_MAX], *offered = NULL, *encrypted, *texts = NULL;
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
+	VOUCH_OWNED_JSON(files) = json_object_new_object();
+	VOUCH_OWNED_TEXT(offered) = NULL;
+	VOUCH_OWNED_TEXT(encrypted) = NULL;
+	VOUCH_OWNED_TEXT(texts) = NULL;
+	char path[PATH_MAX];
 	int is_good =
 		vouch__privilege_borrow(it->config, token_read, it,
 					&it->error) == VOUCH_OK &&
@@ -371,11 +372,6 @@ static int token_is_good(struct setup_run *it)
 	is_good = part_is(offered, json) && part_is(texts, files);
 	if (!is_good)
 		memset(&it->token, 0, sizeof(it->token));
-	json_object_put(json);
-	json_object_put(files);
-	free(offered);
-	free(encrypted);
-	free(texts);
 	return is_good;
 }
 

@@ -182,9 +182,11 @@ enum vouch_error_code join_aside_move(void *state)
 static char *passfile_merge(const struct setup_run *it)
 {
 	const struct vouch_config *config = it->config;
-	char *own = vouch__whole_read(config->passfile), *text = NULL;
-	char *had = vouch__pg_passfile_password(config, own);
-	char *password = join_password(it), *line = NULL;
+	VOUCH_OWNED_TEXT(own) = vouch__whole_read(config->passfile);
+	char *text = NULL;
+	VOUCH_OWNED_TEXT(had) = vouch__pg_passfile_password(config, own);
+	VOUCH_OWNED_TEXT(password) = join_password(it);
+	VOUCH_OWNED_TEXT(line) = NULL;
 	/* vouch leave removes a passfile that begins with that line. */
 	const char *before = own ? own : SETUP_FIRST_LINE;
 	const int head = strstr(before, SETUP_FIRST_LINE) == before
@@ -198,10 +200,6 @@ static char *passfile_merge(const struct setup_run *it)
 	if (line &&
 	    asprintf(&text, "%.*s%s%s", head, before, line, before + head) < 0)
 		text = NULL;
-	free(own);
-	free(had);
-	free(password);
-	free(line);
 	return text;
 }
 

@@ -310,8 +310,8 @@ static int passfile_is_due(void *state, char *text)
 static enum vouch_error_code passfile_write(void *state)
 {
 	struct setup_run *it = state;
-	char *before, *text;
-	enum vouch_error_code code;
+	VOUCH_OWNED_TEXT(before) = NULL;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
 	if (it->password[0] == '\0' &&
 	    !secret_draw(it->password, PASSWORD_LETTERS))
@@ -320,10 +320,7 @@ static enum vouch_error_code passfile_write(void *state)
 	before = vouch__whole_read(it->config->passfile);
 	text = vouch__pg_password_add(before ? before : SETUP_FIRST_LINE,
 				      it->config->repl_user, it->password);
-	code = setup_passfile_write(it, text, !before);
-	free(before);
-	free(text);
-	return code;
+	return setup_passfile_write(it, text, !before);
 }
 
 static int restart_is_due(void *state, char *text)

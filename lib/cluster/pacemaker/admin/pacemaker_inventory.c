@@ -19,15 +19,13 @@ static enum vouch_error_code text_read(cmap_handle_t map, uint32_t at,
 				       const char *name, char *text,
 				       size_t size, struct vouch_error *error)
 {
-	char key[CMAP_KEYNAME_MAXLEN], *value;
-	enum vouch_error_code code;
+	VOUCH_OWNED_TEXT(value) = NULL;
+	char key[CMAP_KEYNAME_MAXLEN];
 
 	VOUCH_TRY(VOUCH_BUILD(key, error, "nodelist.node.%u.%s", at, name));
 	if (cmap_get_string(map, key, &value) != CS_OK)
 		return VOUCH_OK;
-	code = vouch__build(text, size, error, "%s", value);
-	free(value);
-	return code;
+	return vouch__build(text, size, error, "%s", value);
 }
 
 /* Pacemaker's name for the node is used, since Corosync need not have one. The

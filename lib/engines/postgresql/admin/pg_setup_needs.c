@@ -212,7 +212,8 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 	const int keep_mb = fitting_mb(WAL_KEEP_MB, room_mb / 4);
 	char count[16], limit[16], keep[16] = "1GB";
 	char former[VOUCH_PG_PATTERN_SIZE];
-	char *peers = peers_make(config), *slots = slots_make(config);
+	VOUCH_OWNED_TEXT(peers) = peers_make(config);
+	VOUCH_OWNED_TEXT(slots) = slots_make(config);
 	const char *const values[PARAMETERS] = { count,
 						 peers,
 						 slots,
@@ -222,7 +223,6 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 						 keep,
 						 config->database,
 						 former };
-	enum vouch_error_code code;
 
 	vouch__pg_former_slots_pattern(config, former);
 	VOUCH_PRINT(count, "%u", config->member_count);
@@ -233,13 +233,10 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 	if (keep_mb < WAL_KEEP_MB)
 		VOUCH_PRINT(keep, "%dMB", keep_mb);
 	*result = NULL;
-	code = peers && slots ? vouch__pg_query(connection, question, values,
+	return peers && slots ? vouch__pg_query(connection, question, values,
 						PARAMETERS, deadline, result,
 						NULL, error)
 			      : VOUCH_NO_MEMORY(error);
-	free(peers);
-	free(slots);
-	return code;
 }
 
 #define TEXT(column, to) vouch__pg_value_text(result, 0, column, to, sizeof(to))
@@ -250,22 +247,19 @@ static enum vouch_error_code needs_query(const struct vouch_config *config,
 					 struct vouch_deadline deadline,
 					 struct vouch_pg_seen *seen)
 {
-	PGresult *result;
-	enum vouch_error_code code = ask(config, connection, needs_question,
-					 deadline, &result, &seen->silence);
+	VOUCH_PG_RESULT(result);
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(ask(config, connection, needs_question, deadline, &result,
+		      &seen->silence));
 	seen->needs_restart =
 		vouch__pg_value_answer(result, 0, URGENT) == VOUCH_YES;
 	if (!TEXT(LACKING, seen->lacking) || !TEXT(CARRIED, seen->carried) ||
 	    !TEXT(GIVEN, seen->given) || !TEXT(OVERRULED, seen->overruled))
-		code = vouch__error_set(
+		return vouch__error_set(
 			&seen->silence, VOUCH_E_CONFIG,
 			"the server's command line has too many settings. Move "
 			"them into postgresql.conf");
-	PQclear(result);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,

@@ -272,8 +272,8 @@ enum vouch_error_code vouch__pg_offer_end(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	char state[VOUCH_PG_STATE_SIZE] = "";
-	PGconn *connection = NULL;
-	PGresult *result = NULL;
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
 	enum vouch_error_code code = vouch__pg_connect_member(
 		config, primary, deadline, &connection, error);
 
@@ -283,8 +283,6 @@ enum vouch_error_code vouch__pg_offer_end(const struct vouch_config *config,
 				       "vouch.invitation_end()",
 				       NULL, 0, deadline, &result, state,
 				       error);
-	PQclear(result);
-	PQfinish(connection);
 	return strcmp(state, "42883") == 0 ? VOUCH_OK /* no such function */
 					   : code;
 }

@@ -162,12 +162,9 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 		"pg_database)"
 		" FROM pg_database WHERE datname = 'template0'";
 	struct vouch_upgrade_needs *needs = &job->needs;
-	PGresult *result;
-	enum vouch_error_code code =
-		ask(job, job->from.database, sql, &result, error);
+	VOUCH_PG_RESULT(result);
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(ask(job, job->from.database, sql, &result, error));
 	needs->checksums = vouch__pg_value_answer(result, 0, 5) == VOUCH_YES;
 	if (!vouch__pg_value_text(result, 0, 0, needs->superuser,
 				  VOUCH_NAME_SIZE) ||
@@ -181,12 +178,11 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 				  VOUCH_LIST_SIZE) ||
 	    !vouch__pg_value_u32(result, 0, 6, &needs->segment_mb) ||
 	    !vouch__pg_value_u64(result, 0, 7, &needs->size_mb))
-		code = vouch__error_set(
+		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,
 			"could not read the encoding, locale and size of the "
 			"database");
-	PQclear(result);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_upgrade_plan(struct vouch_upgrade_job *job,

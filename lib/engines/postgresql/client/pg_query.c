@@ -534,8 +534,9 @@ enum vouch_error_code vouch__pg_ddl(PGconn *connection, const char *sql,
 				    char sqlstate[VOUCH_PG_STATE_SIZE],
 				    struct vouch_error *error)
 {
-	PGresult *triggers = NULL, *result = NULL;
-	char *wrapped = NULL;
+	VOUCH_PG_RESULT(triggers);
+	VOUCH_PG_RESULT(result);
+	VOUCH_OWNED_TEXT(wrapped) = NULL;
 	enum vouch_error_code code = VOUCH_OK;
 
 	/* Later versions connect with event_triggers = off. */
@@ -552,8 +553,5 @@ enum vouch_error_code vouch__pg_ddl(PGconn *connection, const char *sql,
 		code = vouch__pg_query(connection, wrapped ? wrapped : sql,
 				       NULL, 0, deadline, &result, sqlstate,
 				       error);
-	free(wrapped);
-	PQclear(result);
-	PQclear(triggers);
 	return code;
 }

@@ -205,8 +205,9 @@ static void slots_list(const struct listing *it)
 {
 	char former[VOUCH_PG_PATTERN_SIZE],
 		sql[sizeof(slots_sql) + sizeof(former)];
-	PGconn *target;
-	PGresult *here, *there;
+	VOUCH_PG_CONNECTION(target);
+	VOUCH_PG_RESULT(here);
+	VOUCH_PG_RESULT(there);
 
 	vouch__pg_former_slots_pattern(it->handover->config, former);
 	if (!VOUCH_FITS(sql, slots_sql, former))
@@ -223,9 +224,6 @@ static void slots_list(const struct listing *it)
 					     PQgetvalue(here, row, 1), NULL);
 	}
 	it->left->is_listed[VOUCH_ITEM_SLOT] = here != NULL;
-	PQclear(here);
-	PQclear(there);
-	PQfinish(target);
 }
 
 void vouch__left_behind_list(const struct vouch_handover *handover,

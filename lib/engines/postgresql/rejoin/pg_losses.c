@@ -53,8 +53,8 @@ enum vouch_error_code vouch__pg_mount_check(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	char *quoted = NULL, *sql = NULL;
-	PGconn *connection = NULL;
-	PGresult *result = NULL;
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
 	enum vouch_error_code code = vouch__pg_connect_member(
 		config, primary, deadline, &connection, error);
 
@@ -74,9 +74,7 @@ enum vouch_error_code vouch__pg_mount_check(const struct vouch_config *config,
 			"remove. Unmount it, or create a directory of that "
 			"name on %s",
 			config->pgdata, name, primary->name);
-	PQclear(result);
 	PQfreemem(quoted);
-	PQfinish(connection);
 	return code;
 }
 
