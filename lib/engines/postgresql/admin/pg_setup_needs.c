@@ -287,19 +287,15 @@ enum vouch_error_code vouch__pg_database_make(const struct vouch_config *config,
 {
 	char sql[VOUCH_NAME_SIZE + 64];
 	VOUCH_PG_CONNECTION(connection);
-	enum vouch_error_code code = vouch__pg_connect_local(
-		config, deadline, &connection, NULL, error);
 
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
 	/* The configuration has no name that needs more than its quotes. */
 	VOUCH_PG_JOIN3(sql, "CREATE DATABASE \"", config->database,
 		       "\" TEMPLATE template0");
-	if (code == VOUCH_OK)
-		code = vouch__pg_command(connection,
-					 "SET synchronous_commit = local",
-					 deadline, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_command(connection, sql, deadline, error);
-	return code;
+	VOUCH_TRY(vouch__pg_command(
+		connection, "SET synchronous_commit = local", deadline, error));
+	return vouch__pg_command(connection, sql, deadline, error);
 }
 
 /* --- The state of the data directory and its server --- */

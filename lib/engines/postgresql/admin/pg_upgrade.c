@@ -72,15 +72,14 @@ static enum vouch_error_code access_copy(const struct vouch_upgrade_job *job,
 					 struct vouch_error *error)
 {
 	char from[ROOM], to[ROOM];
-	enum vouch_error_code code = vouch__pg_upgrade_access_copy(
-		job, job->from.pgdata, pgdata, error);
 
+	VOUCH_TRY(vouch__pg_upgrade_access_copy(job, job->from.pgdata, pgdata,
+						error));
 	VOUCH_PG_JOIN(from, job->from.pgdata, "/pg_wal");
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(to, error, "%s/pg_wal", pgdata);
-	if (code == VOUCH_OK && access(to, F_OK) == 0)
-		code = vouch__pg_upgrade_access_copy(job, from, to, error);
-	return code;
+	VOUCH_TRY(VOUCH_BUILD(to, error, "%s/pg_wal", pgdata));
+	if (access(to, F_OK) == 0)
+		VOUCH_TRY(vouch__pg_upgrade_access_copy(job, from, to, error));
+	return VOUCH_OK;
 }
 
 /* The name of the old directory's mark that `new` has this node's files. */
@@ -161,21 +160,18 @@ vouch__pg_upgrade_place_make(const struct vouch_upgrade_job *job,
 						 NULL };
 	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
 	char log[VOUCH_PATH_SIZE] = "", link[ROOM];
-	enum vouch_error_code code;
 
 	if (vouch__pg_upgrade_has(job->to.pgdata, "PG_VERSION"))
 		return own_files_add(job, error);
 	VOUCH_PG_JOIN(link, job->to.pgdata, "/pg_wal");
-	code = settings_make(job, job->to.pgdata, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_upgrade_log(job, log, error);
-	if (code == VOUCH_OK)
-		code = directories_make(job, job->to.pgdata, log, error);
-	if (code == VOUCH_OK && log[0] != '\0')
-		code = vouch__tree_link(files, log, link);
+	VOUCH_TRY(settings_make(job, job->to.pgdata, error));
+	VOUCH_TRY(vouch__pg_upgrade_log(job, log, error));
+	VOUCH_TRY(directories_make(job, job->to.pgdata, log, error));
+	if (log[0] != '\0')
+		VOUCH_TRY(vouch__tree_link(files, log, link));
 	/* It also puts each tablespace where this node's link leads. */
 	VOUCH_PG_JOIN(link, job->from.pgdata, "/pg_tblspc");
-	return code == VOUCH_OK ? vouch__tree_walk(files, link, &links) : code;
+	return vouch__tree_walk(files, link, &links);
 }
 
 /* A pg_upgrade that was killed leaves its server running. */

@@ -396,12 +396,11 @@ static enum vouch_error_code log_check(const struct vouch_upgrade_job *job,
 {
 	char log[VOUCH_PATH_SIZE], draft[ROOM];
 	uint64_t free_mb = 0;
-	enum vouch_error_code code = vouch__pg_upgrade_log(job, log, error);
 
+	VOUCH_TRY(vouch__pg_upgrade_log(job, log, error));
 	VOUCH_PG_JOIN(draft, job->to.pgdata, VOUCH_PG_UPGRADE_DRAFT);
-	if (code != VOUCH_OK || log[0] == '\0' ||
-	    vouch__pg_upgrade_has(draft, "pg_wal"))
-		return code;
+	if (log[0] == '\0' || vouch__pg_upgrade_has(draft, "pg_wal"))
+		return VOUCH_OK;
 	VOUCH_TRY(place_check(job, log, &free_mb, error));
 	if (free_mb < SPARE_MB)
 		return vouch__error_set(
@@ -524,37 +523,28 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 	uint64_t needed_mb = job->needs.size_mb + job->needs.size_mb / 10;
 	char settings[VOUCH_PATH_SIZE];
 	uint64_t free_mb = 0, elsewhere_mb = 0;
-	enum vouch_error_code code = programs_check(job, error);
 
-	if (code == VOUCH_OK && job->to.loads_module)
-		code = vouch__pg_module_require(&job->to, error);
-	if (code == VOUCH_OK)
-		code = log_check(job, error);
-	if (code == VOUCH_OK)
-		code = files_check(job, &extension, job->needs.extensions,
-				   error);
-	if (code == VOUCH_OK)
-		code = files_check(job, &library, job->needs.libraries, error);
-	if (code == VOUCH_OK)
-		code = amcheck_check(job, error);
-	if (code == VOUCH_OK)
-		code = readable_check(job, error);
-	if (code == VOUCH_OK)
-		code = tablespaces_check(job, &elsewhere_mb, error);
+	VOUCH_TRY(programs_check(job, error));
+	if (job->to.loads_module)
+		VOUCH_TRY(vouch__pg_module_require(&job->to, error));
+	VOUCH_TRY(log_check(job, error));
+	VOUCH_TRY(files_check(job, &extension, job->needs.extensions, error));
+	VOUCH_TRY(files_check(job, &library, job->needs.libraries, error));
+	VOUCH_TRY(amcheck_check(job, error));
+	VOUCH_TRY(readable_check(job, error));
+	VOUCH_TRY(tablespaces_check(job, &elsewhere_mb, error));
 	needed_mb = SPARE_MB +
 		    (needed_mb > elsewhere_mb ? needed_mb - elsewhere_mb : 0);
-	if (code == VOUCH_OK &&
-	    vouch__pg_upgrade_settings(&job->to, settings) &&
+	if (vouch__pg_upgrade_settings(&job->to, settings) &&
 	    !vouch__pg_upgrade_has(settings, VOUCH_PG_UPGRADE_MARK))
-		code = place_check(job, settings, &free_mb, error);
-	if (code == VOUCH_OK)
-		code = place_check(job, job->to.pgdata, &free_mb, error);
-	if (code == VOUCH_OK && free_mb < needed_mb)
+		VOUCH_TRY(place_check(job, settings, &free_mb, error));
+	VOUCH_TRY(place_check(job, job->to.pgdata, &free_mb, error));
+	if (free_mb < needed_mb)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s has %" PRIu64 " MB of free space "
 					"for %s, but needs %" PRIu64 " MB. "
 					"Free some disk space",
 					job->to.node, free_mb, job->to.pgdata,
 					needed_mb);
-	return code;
+	return VOUCH_OK;
 }

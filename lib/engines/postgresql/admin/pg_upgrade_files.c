@@ -52,29 +52,26 @@ sed_script_make(const struct vouch_upgrade_job *job, const char *pgdata,
 		char script[ROOM], struct vouch_error *error)
 {
 	char from[VOUCH_PATH_SIZE], to[VOUCH_PATH_SIZE];
-	enum vouch_error_code code =
-		replacement_add(script, job->from.pgdata, pgdata, error);
 	struct vouch_pg_unknown_settings unknown;
 	size_t used;
 
-	if (code == VOUCH_OK && vouch__pg_upgrade_settings(&job->from, from) &&
+	VOUCH_TRY(replacement_add(script, job->from.pgdata, pgdata, error));
+	if (vouch__pg_upgrade_settings(&job->from, from) &&
 	    vouch__pg_upgrade_settings(&job->to, to))
-		code = replacement_add(script, from, to, error);
+		VOUCH_TRY(replacement_add(script, from, to, error));
 	used = strlen(script);
-	if (code == VOUCH_OK)
-		code = vouch__build(script + used, ROOM - used, error,
-				    "/^\\s*(external_pid_file|cluster_name)/"
-				    "s,\\b%u\\b,%u,\n",
-				    job->needs.from_major, job->needs.to_major);
-	if (code == VOUCH_OK)
-		code = vouch__pg_unknown_settings_find(job, &unknown, error);
-	for (size_t i = 0; code == VOUCH_OK && i < unknown.count; i++) {
+	VOUCH_TRY(vouch__build(script + used, ROOM - used, error,
+			       "/^\\s*(external_pid_file|cluster_name)/"
+			       "s,\\b%u\\b,%u,\n",
+			       job->needs.from_major, job->needs.to_major));
+	VOUCH_TRY(vouch__pg_unknown_settings_find(job, &unknown, error));
+	for (size_t i = 0; i < unknown.count; i++) {
 		used = strlen(script);
-		code = vouch__build(script + used, ROOM - used, error,
-				    "s,^\\s*%s(\\s|[='+-]),#&,I\n",
-				    unknown.names[i]);
+		VOUCH_TRY(vouch__build(script + used, ROOM - used, error,
+				       "s,^\\s*%s(\\s|[='+-]),#&,I\n",
+				       unknown.names[i]));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code settings_edit(const struct vouch_upgrade_job *job,
