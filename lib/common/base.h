@@ -139,6 +139,14 @@ void vouch__local_free(const void *variable);
 	char *name __attribute__((cleanup(vouch__text_release)))
 void vouch__text_release(char **text);
 
+/* Declares a file descriptor, or -1, that is closed at the end of the block. */
+#define VOUCH_OWNED_FD(name) int name __attribute__((cleanup(vouch__fd_close)))
+static inline void vouch__fd_close(const int *fd)
+{
+	if (*fd >= 0)
+		(void)close(*fd);
+}
+
 /* --- comparing and parsing text ------------------------------------------- */
 
 #define VOUCH_ALPHANUMERIC                                                     \

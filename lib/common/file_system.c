@@ -163,9 +163,8 @@ void vouch__path_aside(const char *path, char aside[VOUCH_ASIDE_SIZE])
 enum vouch_error_code vouch__path_move(const char *from, const char *to,
 				       struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	char parent[PATH_MAX];
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (!parent_of(to, parent))
 		return too_long(to, error);
@@ -173,10 +172,8 @@ enum vouch_error_code vouch__path_move(const char *from, const char *to,
 		return failed("rename", from, error);
 	fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0 || fsync(fd) != 0)
-		code = failed("sync", parent, error);
-	if (fd >= 0)
-		(void)close(fd);
-	return code;
+		return failed("sync", parent, error);
+	return VOUCH_OK;
 }
 
 int vouch__path_is_same(const char *one, const char *other)
@@ -217,7 +214,7 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 	size_t length = strlen(file->text);
 	mode_t mode = file->mode;
 	struct stat seen;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (mode == 0)
 		mode = stat(file->path, &seen) == 0 ? seen.st_mode & 0777
@@ -237,7 +234,6 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 	}
 	if (code == VOUCH_OK && file->mode == 0 && !file->owner)
 		owner_keep(fd, file->path);
-	(void)close(fd);
 	return code;
 }
 
@@ -405,13 +401,10 @@ int vouch__folder_remove(const char *path)
  */
 static int entry_sync(int folder, const char *name)
 {
-	const int fd = openat(folder, name,
-			      O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const int failure = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
+	VOUCH_OWNED_FD(fd) = openat(
+		folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 
-	if (fd >= 0)
-		(void)close(fd);
-	return failure;
+	return fd >= 0 && fsync(fd) == 0 ? 0 : errno;
 }
 
 int vouch__folder_sync(const char *path)

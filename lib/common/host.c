@@ -29,7 +29,7 @@ int vouch__wakeup_listen(const char *path)
  * wake-up. */
 int vouch__wakeup_send(const char *path)
 {
-	const int fd =
+	VOUCH_OWNED_FD(fd) =
 		open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
 	sighandler_t before;
 	int is_sent;
@@ -39,7 +39,6 @@ int vouch__wakeup_send(const char *path)
 	before = signal(SIGPIPE, SIG_IGN);
 	is_sent = write(fd, "", 1) == 1 || errno == EAGAIN;
 	(void)signal(SIGPIPE, before);
-	(void)close(fd);
 	return is_sent;
 }
 

@@ -237,8 +237,7 @@ static enum vouch_error_code hand_over(const struct vouch_config *config,
 enum vouch_error_code vouch__state_prepare(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int fd = open_raw(config->state_dir);
+	VOUCH_OWNED_FD(fd) = open_raw(config->state_dir);
 
 	if (fd < 0 && errno == ENOENT) {
 		if (make_with_parent(config->state_dir) != 0)
@@ -252,11 +251,8 @@ enum vouch_error_code vouch__state_prepare(const struct vouch_config *config,
 	}
 	if (fd < 0)
 		return open_failed(config, error);
-	code = hand_over(config, fd, error);
-	if (code == VOUCH_OK)
-		code = directory_check(config, fd, error);
-	(void)close(fd);
-	return code;
+	VOUCH_TRY(hand_over(config, fd, error));
+	return directory_check(config, fd, error);
 }
 
 static enum vouch_error_code file_check(const struct vouch_config *config,

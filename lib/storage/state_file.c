@@ -155,13 +155,10 @@ static enum vouch_error_code advisory_write(const struct vouch_config *config,
 					    struct json_object *content,
 					    struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__state_directory_open(config, &directory, error));
-	code = vouch__advisory_write(config, directory, entry, content, error);
-	(void)close(directory);
-	return code;
+	return vouch__advisory_write(config, directory, entry, content, error);
 }
 
 static enum vouch_error_code file_read(const struct vouch_config *config,
@@ -173,23 +170,16 @@ static enum vouch_error_code file_read(const struct vouch_config *config,
 	const char *name = vouch__state_files[file].name;
 	VOUCH_OWNED_TEXT(text) = NULL;
 	size_t length = 0;
-	enum vouch_error_code code;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	*content = NULL;
-	code = vouch__state_file_open(config, directory, name, O_RDONLY, &fd,
-				      error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_file_open(config, directory, name, O_RDONLY, &fd,
+					 error));
 	text = malloc(size_max(file));
 	if (!text)
-		code = VOUCH_NO_MEMORY(error);
-	if (code == VOUCH_OK)
-		code = read_whole(config, file, fd, text, &length, error);
-	if (code == VOUCH_OK)
-		code = decode(config, name, text, length, content, error);
-	(void)close(fd);
-	return code;
+		return VOUCH_NO_MEMORY(error);
+	VOUCH_TRY(read_whole(config, file, fd, text, &length, error));
+	return decode(config, name, text, length, content, error);
 }
 
 /* On a full disk, the open file may have become a spare (storage/reserve.h). So
@@ -219,26 +209,23 @@ static enum vouch_error_code temporary_write(const struct vouch_config *config,
 					     const char *text, size_t length,
 					     struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	/* One that a crash left behind; under the lock nobody else uses it. */
 	if (vouch__syscalls->unlink(directory, temporary) != 0 &&
 	    errno != ENOENT)
 		return vouch__state_failed(config, temporary,
 					   "could not remove", error);
-	code = vouch__state_file_open(config, directory, temporary,
-				      O_WRONLY | O_CREAT | O_EXCL, &fd, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_file_open(config, directory, temporary,
+					 O_WRONLY | O_CREAT | O_EXCL, &fd,
+					 error));
 	if (vouch__syscalls_write(fd, text, length, 0) != 0)
-		code = vouch__state_failed(config, temporary, "could not write",
+		return vouch__state_failed(config, temporary, "could not write",
 					   error);
-	else if (vouch__syscalls->fsync(fd) != 0)
-		code = vouch__state_failed(config, temporary, "could not fsync",
+	if (vouch__syscalls->fsync(fd) != 0)
+		return vouch__state_failed(config, temporary, "could not fsync",
 					   error);
-	(void)close(fd);
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code replace(const struct vouch_config *config,
@@ -304,17 +291,12 @@ enum vouch_error_code vouch__state_read(const struct vouch_config *config,
 					struct json_object **content,
 					struct vouch_error *error)
 {
-	enum vouch_error_code code = line_check(file, error);
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	*content = NULL;
-	if (code == VOUCH_OK)
-		code = vouch__state_directory_open(config, &directory, error);
-	if (code != VOUCH_OK)
-		return code;
-	code = vouch__state_read_at(config, directory, file, content, error);
-	(void)close(directory);
-	return code;
+	VOUCH_TRY(line_check(file, error));
+	VOUCH_TRY(vouch__state_directory_open(config, &directory, error));
+	return vouch__state_read_at(config, directory, file, content, error);
 }
 
 enum vouch_error_code vouch__state_write(const struct vouch_config *config,
@@ -322,8 +304,7 @@ enum vouch_error_code vouch__state_write(const struct vouch_config *config,
 					 struct json_object *content,
 					 struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(line_check(file, error));
 	if (!json_object_is_type(content, json_type_object))
@@ -334,9 +315,7 @@ enum vouch_error_code vouch__state_write(const struct vouch_config *config,
 	if (vouch__state_is_advisory(file))
 		return advisory_write(config, file, content, error);
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = vouch__state_write_at(config, directory, file, content, error);
-	(void)close(directory);
-	return code;
+	return vouch__state_write_at(config, directory, file, content, error);
 }
 
 enum vouch_error_code vouch__state_keep(const struct vouch_config *config,
@@ -405,27 +384,23 @@ enum vouch_error_code vouch__state_remove(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	const char *name = vouch__state_files[file].name;
-	enum vouch_error_code code = line_check(file, error);
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
+	VOUCH_TRY(line_check(file, error));
 	if (vouch__state_is_advisory(file))
 		return advisory_write(config, file, NULL, error);
-	if (code == VOUCH_OK)
-		code = vouch__state_lock(config, &directory, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_lock(config, &directory, error));
 	/* Synced also when it was gone already: the one who removed it may
 	 * have died before that. */
 	if (vouch__syscalls->unlink(directory, name) != 0 && errno != ENOENT)
-		code = vouch__state_failed(config, name, "could not remove",
+		return vouch__state_failed(config, name, "could not remove",
 					   error);
-	else if (vouch__syscalls->fsync(directory) != 0)
-		code = vouch__state_failed(config, name,
+	if (vouch__syscalls->fsync(directory) != 0)
+		return vouch__state_failed(config, name,
 					   "could not fsync the directory "
 					   "after the removal",
 					   error);
-	(void)close(directory);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_answer vouch__state_is_there(const struct vouch_config *config,

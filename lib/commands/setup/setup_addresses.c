@@ -76,7 +76,7 @@ static int is_on_link(const union endpoint *address)
 static int knock(const union endpoint *address)
 {
 	const struct timeval limit = { .tv_sec = 1 };
-	const int fd =
+	VOUCH_OWNED_FD(fd) =
 		socket(address->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	int result = 0;
 
@@ -86,7 +86,6 @@ static int knock(const union endpoint *address)
 		    0 ||
 	    connect(fd, &address->any, sizeof(*address)) != 0)
 		result = errno;
-	(void)close(fd);
 	return result;
 }
 

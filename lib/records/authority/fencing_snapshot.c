@@ -517,17 +517,14 @@ vouch__snapshot_take(struct vouch_context *context,
 		     const struct vouch_fencing_list *history,
 		     int holder_is_seen, struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	if (history->condition != VOUCH_PRESENT || !holder_is_seen)
 		return vouch__snapshot_doubt(context, history->watchdog,
 					     &history->devices, error);
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	code = vouch__record_snapshot(context->journal, grant->epoch,
+	return vouch__record_snapshot(context->journal, grant->epoch,
 				      grant->holder, history, error);
-	(void)close(lock);
-	return code;
 }
 
 enum vouch_error_code
@@ -535,16 +532,13 @@ vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
 		      const struct vouch_fence_devices *devices,
 		      struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	if (watchdog != VOUCH_YES && devices->doubt_count == 0)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__candidate_fencings_forget(context->config, error));
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	code = vouch__record_doubt(context->journal, watchdog, devices, error);
-	(void)close(lock);
-	return code;
+	return vouch__record_doubt(context->journal, watchdog, devices, error);
 }
 
 int vouch__snapshot_is_due(const struct vouch_config *config)
@@ -631,7 +625,7 @@ static enum vouch_error_code settle(struct vouch_context *context,
 {
 	struct vouch_snapshot known;
 	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
 	code = vouch__records_snapshot(context->journal, &known, error);
@@ -639,7 +633,6 @@ static enum vouch_error_code settle(struct vouch_context *context,
 		code = record_foreseen(context->journal, grant->epoch, json,
 				       error);
 	vouch__snapshot_release(&known);
-	(void)close(lock);
 	return code;
 }
 

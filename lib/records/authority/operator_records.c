@@ -311,20 +311,18 @@ static enum vouch_error_code losses_file_add(const struct vouch_config *config,
 					     struct vouch_error *error)
 {
 	uint32_t before;
-	int directory;
-	enum vouch_error_code code;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = losses_file_read(config, all, error);
+	VOUCH_TRY(losses_file_read(config, all, error));
 	before = all->count;
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++)
-		code = vouch__losses_add(all, &more[i], error);
-	if (code == VOUCH_OK && all->count > before)
-		code = vouch__state_store_at(config, directory,
-					     VOUCH_FILE_LOSSES, &losses_shape,
-					     all, error);
-	(void)close(directory);
-	return code;
+	for (uint32_t i = 0; i < count; i++)
+		VOUCH_TRY(vouch__losses_add(all, &more[i], error));
+	if (all->count > before)
+		VOUCH_TRY(vouch__state_store_at(config, directory,
+						VOUCH_FILE_LOSSES,
+						&losses_shape, all, error));
+	return VOUCH_OK;
 }
 
 /* --- together with the cluster --- */

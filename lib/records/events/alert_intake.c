@@ -47,11 +47,9 @@ static enum vouch_error_code spool_open(const struct vouch_config *config,
 static enum vouch_error_code spool_make(void *config, struct vouch_error *error)
 {
 	uid_t owner;
-	int spool;
+	VOUCH_OWNED_FD(spool) = -1;
 
-	VOUCH_TRY(spool_open(config, 1, &spool, &owner, error));
-	(void)close(spool);
-	return VOUCH_OK;
+	return spool_open(config, 1, &spool, &owner, error);
 }
 
 static enum vouch_error_code spool_read(struct taken *taken,

@@ -128,14 +128,11 @@ enum vouch_error_code vouch__alert_spool_open(const char *base,
 					      int make, int *fd,
 					      struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int above = -1;
+	VOUCH_OWNED_FD(above) = -1;
 
 	*fd = -1;
 	VOUCH_TRY(base_open(base, make, &above, error));
-	code = spool_open(above, name, owner, make, fd, error);
-	(void)close(above);
-	return code;
+	return spool_open(above, name, owner, make, fd, error);
 }
 
 /* Only what its writer calls a file: no zero in front, nothing behind. */
@@ -197,20 +194,16 @@ static enum vouch_error_code write_failed(struct vouch_error *error,
 static enum vouch_error_code file_write(int spool, const char *text,
 					struct vouch_error *error)
 {
-	int fd, bad;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	/* One that a crash left; under the lock it is nobody's. */
 	(void)unlinkat(spool, NEW_NAME, 0);
 	fd = openat(spool, NEW_NAME,
 		    O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (fd < 0)
+	if (fd < 0 || vouch__syscalls_write(fd, text, strlen(text), 0) != 0 ||
+	    fsync(fd) != 0)
 		return write_failed(error, "written");
-	bad = vouch__syscalls_write(fd, text, strlen(text), 0) != 0 ||
-	      fsync(fd) != 0;
-	if (bad)
-		(void)write_failed(error, "written");
-	(void)close(fd);
-	return bad ? VOUCH_E_IO : VOUCH_OK;
+	return VOUCH_OK;
 }
 
 /* After all that wait: whoever takes them over deletes from the front. */

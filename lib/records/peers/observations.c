@@ -116,17 +116,14 @@ vouch__text_order_note(const struct vouch_config *config, const char *member,
 		       struct vouch_error *error)
 {
 	struct vouch_text_order known;
-	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__text_order_noted(config, member, &known) &&
 	    strcmp(known.libc, order->libc) == 0 &&
 	    strcmp(known.icu, order->icu) == 0 && known.run == order->run)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = order_store(config, directory, member, order, error);
-	(void)close(directory);
-	return code;
+	return order_store(config, directory, member, order, error);
 }
 
 /* --- asynchronous writers ------------------------------------------------- */

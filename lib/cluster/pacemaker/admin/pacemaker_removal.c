@@ -448,15 +448,12 @@ static enum vouch_error_code resource_work(const void *input, void *output,
 					   struct vouch_error *error)
 {
 	const struct vouch_raise raise = { .check = NULL };
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	VOUCH_TRY(vouch__cib_ask_once(resource_take, input, output, deadline,
 				      error));
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = vouch__generation_raise(link, &raise, error);
-	vouch__cib_disconnect(link);
-	return code;
+	return vouch__generation_raise(link, &raise, error);
 }
 
 static enum vouch_error_code observe(struct vouch_cluster *cluster,

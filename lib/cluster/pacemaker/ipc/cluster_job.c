@@ -15,13 +15,10 @@ enum vouch_error_code vouch__cib_ask(struct vouch_cib_link *link,
 				     vouch_cib_reader *read, const void *about,
 				     void *answer, struct vouch_error *error)
 {
-	xmlNode *cib;
-	enum vouch_error_code code;
+	VOUCH_CIB_COPY(cib);
 
 	VOUCH_TRY(vouch__cib_query(link, NULL, &cib, error));
-	code = read(cib, about, answer, error);
-	vouch__cib_release(cib);
-	return code;
+	return read(cib, about, answer, error);
 }
 
 enum vouch_error_code vouch__cib_ask_once(vouch_cib_reader *read,
@@ -29,13 +26,10 @@ enum vouch_error_code vouch__cib_ask_once(vouch_cib_reader *read,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	code = vouch__cib_ask(link, read, about, answer, error);
-	vouch__cib_disconnect(link);
-	return code;
+	return vouch__cib_ask(link, read, about, answer, error);
 }
 
 static enum vouch_error_code job_do(const struct vouch_job *job,
@@ -54,20 +48,14 @@ static enum vouch_error_code single_job_do(const struct vouch_job *job,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
-	xmlNode *cib;
+	VOUCH_CIB_LINK(link);
+	VOUCH_CIB_COPY(cib);
 
 	if (!job->reads_only_records)
 		return job_do(job, input, output, deadline, error);
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	code = vouch__cib_query_records(link, NULL, &cib, error);
-	if (code == VOUCH_OK) {
-		code = job->read(cib, input, output, error);
-		vouch__cib_release(cib);
-	}
-	vouch__cib_disconnect(link);
-	return code;
+	VOUCH_TRY(vouch__cib_query_records(link, NULL, &cib, error));
+	return job->read(cib, input, output, error);
 }
 
 struct assignment {

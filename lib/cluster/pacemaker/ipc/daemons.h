@@ -34,6 +34,25 @@ vouch__cib_query_records(struct vouch_cib_link *link, const char *host,
 			 xmlNode **cib, struct vouch_error *error);
 void vouch__cib_release(xmlNode *cib);
 
+/* These declare a connection and a document that end with the block. */
+#define VOUCH_CIB_LINK(name)                                                   \
+	struct vouch_cib_link *name                                            \
+		__attribute__((cleanup(vouch__link_end))) = NULL
+#define VOUCH_CIB_COPY(name)                                                   \
+	xmlNode *name __attribute__((cleanup(vouch__copy_end))) = NULL
+
+static inline void vouch__link_end(struct vouch_cib_link **link)
+{
+	if (*link)
+		vouch__cib_disconnect(*link);
+}
+
+static inline void vouch__copy_end(xmlNode **cib)
+{
+	if (*cib)
+		vouch__cib_release(*cib);
+}
+
 /* From now on, this process reads the CIB once, and answers every query from
  * that copy. This is for a worker that makes several queries. */
 void vouch__cib_keep(void);

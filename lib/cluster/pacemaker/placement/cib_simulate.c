@@ -84,17 +84,13 @@ static xmlDoc *answer_read(int file)
 /* The caller's to free; NULL: the scheduler did not answer. */
 static xmlDoc *scheduler_ask(xmlNode *cib)
 {
-	int question = memfd_create("question", MFD_CLOEXEC);
-	int answer = memfd_create("answer", MFD_CLOEXEC);
+	VOUCH_OWNED_FD(question) = memfd_create("question", MFD_CLOEXEC);
+	VOUCH_OWNED_FD(answer) = memfd_create("answer", MFD_CLOEXEC);
 	xmlDoc *said = NULL;
 
 	if (question >= 0 && answer >= 0 && question_write(question, cib) &&
 	    scheduler_run(question, answer))
 		said = answer_read(answer);
-	if (question >= 0)
-		(void)close(question);
-	if (answer >= 0)
-		(void)close(answer);
 	return said;
 }
 

@@ -98,21 +98,17 @@ static enum vouch_error_code change_work(const void *input, void *output,
 		"--lifetime=reboot", change->update, NULL
 	};
 	struct shown before = { 0 };
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	(void)output;
 	VOUCH_TRY(VOUCH_BUILD(node, error, "--node=%s", change->cluster->node));
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	code = vouch__cib_ask(link, change->compare, change, &before, error);
-	if (code == VOUCH_OK && !before.is_wanted) {
-		code = vouch__cluster_tool_run(argv, change->failure, error);
-		if (code == VOUCH_OK)
-			code = shown_await(change, &before, link, deadline,
-					   error);
-	}
-	vouch__cib_disconnect(link);
-	return code;
+	VOUCH_TRY(
+		vouch__cib_ask(link, change->compare, change, &before, error));
+	if (before.is_wanted)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__cluster_tool_run(argv, change->failure, error));
+	return shown_await(change, &before, link, deadline, error);
 }
 
 static enum vouch_error_code change_run(const struct change *change,

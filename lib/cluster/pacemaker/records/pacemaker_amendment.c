@@ -98,10 +98,12 @@ static enum vouch_error_code history_begin(const struct amending *it,
 	return vouch__generation_raise(link, &raise, error);
 }
 
-static enum vouch_error_code amendment_send(const struct amending *it,
-					    struct vouch_cib_link *link,
-					    struct vouch_error *error)
+static enum vouch_error_code amending_work(const void *input, void *output,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
+	const struct amending *it = input;
+	VOUCH_CIB_LINK(link);
 	const struct vouch_raise raise = { .check = amendment_confirm,
 					   .about = it,
 					   .floor = it->floor };
@@ -110,6 +112,8 @@ static enum vouch_error_code amendment_send(const struct amending *it,
 	struct vouch_cluster_grant found;
 	int settles;
 
+	(void)output;
+	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
 	VOUCH_TRY(vouch__cib_ask(link, records_read, it, &records, error));
 	VOUCH_TRY(history_begin(it, &records, link, error));
 	found = records.grant;
@@ -125,20 +129,6 @@ static enum vouch_error_code amendment_send(const struct amending *it,
 	VOUCH_TRY(vouch__record_send(link, VOUCH_CIB_UPDATE, id, text, error));
 	return settles ? VOUCH_OK
 		       : vouch__generation_raise(link, &raise, error);
-}
-
-static enum vouch_error_code amending_work(const void *input, void *output,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
-{
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
-
-	(void)output;
-	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = amendment_send(input, link, error);
-	vouch__cib_disconnect(link);
-	return code;
 }
 
 enum vouch_error_code

@@ -135,7 +135,7 @@ static enum vouch_error_code create_work(const void *input, void *output,
 {
 	const struct vouch_raise raise = { .check = grants_confirm,
 					   .about = input };
-	struct vouch_cib_link *link;
+	VOUCH_CIB_LINK(link);
 	enum vouch_error_code code;
 
 	(void)output;
@@ -143,10 +143,8 @@ static enum vouch_error_code create_work(const void *input, void *output,
 	code = VOUCH_E_BUSY;
 	for (int i = 0; i < UPDATES_MAX && code == VOUCH_E_BUSY; i++)
 		code = grants_send(input, link, error);
-	if (code == VOUCH_OK)
-		code = vouch__generation_raise(link, &raise, error);
-	vouch__cib_disconnect(link);
-	return code;
+	VOUCH_TRY(code);
+	return vouch__generation_raise(link, &raise, error);
 }
 
 enum vouch_error_code vouch__pacemaker_grants_create(
@@ -226,14 +224,11 @@ static enum vouch_error_code settle_work(const void *input, void *output,
 					 struct vouch_error *error)
 {
 	struct request it = *(const struct request *)input;
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	it.text = output;
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = request_settle(&it, link, error);
-	vouch__cib_disconnect(link);
-	return code;
+	return request_settle(&it, link, error);
 }
 
 enum vouch_error_code vouch__pacemaker_site_request(

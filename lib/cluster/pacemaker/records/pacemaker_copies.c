@@ -18,18 +18,16 @@ static enum vouch_error_code version_read(struct vouch_cib_link *link,
 					  struct version *version,
 					  struct vouch_error *error)
 {
-	xmlNode *cib;
-	int is_valid;
+	VOUCH_CIB_COPY(cib);
 
 	VOUCH_TRY(vouch__cib_query_records(link, node, &cib, error));
-	is_valid = vouch__text_number(vouch__xml_text(cib, "admin_epoch"),
-				      INT64_MAX, &version->admin_epoch) &&
-		   vouch__text_number(vouch__xml_text(cib, "epoch"), INT64_MAX,
-				      &version->epoch);
-	vouch__cib_release(cib);
-	return is_valid ? VOUCH_OK
-			: vouch__error_set(error, VOUCH_E_MALFORMED,
-					   "the CIB has no valid version");
+	if (vouch__text_number(vouch__xml_text(cib, "admin_epoch"), INT64_MAX,
+			       &version->admin_epoch) &&
+	    vouch__text_number(vouch__xml_text(cib, "epoch"), INT64_MAX,
+			       &version->epoch))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_MALFORMED,
+				"the CIB has no valid version");
 }
 
 static enum vouch_error_code compare_work(const void *node, void *output,
@@ -37,16 +35,12 @@ static enum vouch_error_code compare_work(const void *node, void *output,
 					  struct vouch_error *error)
 {
 	struct version own = { 0 }, other = { 0 };
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	(void)output;
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	code = version_read(link, NULL, &own, error);
-	if (code == VOUCH_OK)
-		code = version_read(link, node, &other, error);
-	vouch__cib_disconnect(link);
-	VOUCH_TRY(code);
+	VOUCH_TRY(version_read(link, NULL, &own, error));
+	VOUCH_TRY(version_read(link, node, &other, error));
 	if (other.admin_epoch < own.admin_epoch ||
 	    (other.admin_epoch == own.admin_epoch && other.epoch < own.epoch))
 		return vouch__error_set(error, VOUCH_E_CLUSTER,

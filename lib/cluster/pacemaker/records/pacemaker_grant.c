@@ -321,28 +321,23 @@ static enum vouch_error_code claim_work(const void *input, void *output,
 {
 	const struct claim *claim = input;
 	char dc[VOUCH_NAME_SIZE];
-	struct vouch_cib_link *link;
+	VOUCH_CIB_LINK(link);
 	enum vouch_error_code code;
 	int is_there = 0;
 	xmlNode *cib;
 
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = vouch__cib_query(link, NULL, &cib, error);
-	if (code == VOUCH_OK) {
-		code = claim_precheck(claim, cib, dc, &is_there, error);
-		vouch__cib_release(cib);
-	}
-	if (code == VOUCH_OK)
-		code = claim_make(claim, link, dc, is_there, error);
-	if (code == VOUCH_OK) {
-		passed_over_remove(claim, link);
-		/* The caller next checks that the cluster is still as it was
-		 * for the decision. */
-		vouch__cib_keep_records(link);
-		vouch__snapshot_again_take(claim->cluster, output, deadline);
-	}
-	vouch__cib_disconnect(link);
-	return code;
+	VOUCH_TRY(vouch__cib_query(link, NULL, &cib, error));
+	code = claim_precheck(claim, cib, dc, &is_there, error);
+	vouch__cib_release(cib);
+	VOUCH_TRY(code);
+	VOUCH_TRY(claim_make(claim, link, dc, is_there, error));
+	passed_over_remove(claim, link);
+	/* The caller next checks that the cluster is still as it was
+	 * for the decision. */
+	vouch__cib_keep_records(link);
+	vouch__snapshot_again_take(claim->cluster, output, deadline);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code claim_run(struct vouch_cluster *cluster,
@@ -531,19 +526,17 @@ static enum vouch_error_code closing_work(const void *input, void *output,
 {
 	VOUCH_LOCAL(struct grants_slip, slip);
 	const struct closing *closing = input;
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	(void)output;
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = vouch__cib_ask(link, slip_read, closing->cluster, slip, error);
-	if (code == VOUCH_OK)
-		code = grant_end(closing, link, epoch_of(slip, closing->epoch),
-				 error);
-	if (code == VOUCH_OK && closing->outcome == VOUCH_GRANT_DONE)
+	VOUCH_TRY(
+		vouch__cib_ask(link, slip_read, closing->cluster, slip, error));
+	VOUCH_TRY(grant_end(closing, link, epoch_of(slip, closing->epoch),
+			    error));
+	if (closing->outcome == VOUCH_GRANT_DONE)
 		old_grants_remove(closing, link, slip);
-	vouch__cib_disconnect(link);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code

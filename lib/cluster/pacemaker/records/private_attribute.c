@@ -33,12 +33,10 @@ static enum vouch_error_code update_work(const void *input, void *output,
 		it->value,   "attr_is_private", "1",
 		NULL
 	};
-	xmlNode *reply;
+	VOUCH_CIB_COPY(reply);
 
 	(void)output;
-	VOUCH_TRY(vouch__attrd_request(fields, deadline, &reply, error));
-	vouch__cib_release(reply);
-	return VOUCH_OK;
+	return vouch__attrd_request(fields, deadline, &reply, error);
 }
 
 enum vouch_error_code
@@ -76,7 +74,7 @@ static enum vouch_error_code query_work(const void *input, void *list,
 	const char *const fields[] = { "t",	"attrd",     "task",
 				       "query", "attr_name", query->name,
 				       NULL };
-	xmlNode *reply;
+	VOUCH_CIB_COPY(reply);
 	int is_read;
 
 	VOUCH_TRY(vouch__attrd_request(fields, deadline, &reply, error));
@@ -91,7 +89,6 @@ static enum vouch_error_code query_work(const void *input, void *list,
 		else if (value && value[0])
 			query->add(list, node, value);
 	}
-	vouch__cib_release(reply);
 	return is_read ? VOUCH_OK
 		       : vouch__error_set(error, VOUCH_E_CLUSTER,
 					  "Pacemaker's attribute manager sent "

@@ -125,7 +125,7 @@ static enum vouch_error_code dc_confirm(struct vouch_cib_link *link,
 					struct vouch_error *error)
 {
 	struct vouch_view view = { .quorate = VOUCH_YES };
-	xmlNode *cib;
+	VOUCH_CIB_COPY(cib);
 	enum vouch_error_code code =
 		vouch__cib_query_records(link, dc, &cib, error);
 
@@ -141,7 +141,6 @@ static enum vouch_error_code dc_confirm(struct vouch_cib_link *link,
 		code = raise->check(cib, raise->about, dc, error);
 	vouch__cib_generation_read(cib, "", &raises->generation);
 	vouch__cib_raise_history_read(cib, &raises->history);
-	vouch__cib_release(cib);
 	return code;
 }
 
@@ -202,25 +201,28 @@ static enum vouch_error_code read_back(struct vouch_cib_link *link,
 				       const struct vouch_record *record,
 				       struct vouch_error *error)
 {
-	xmlNode *cib;
-	enum vouch_error_code code;
+	VOUCH_CIB_COPY(cib);
 
 	VOUCH_TRY(vouch__cib_query(link, dc, &cib, error));
-	code = record->type->check(cib, record, dc, error);
-	vouch__cib_release(cib);
-	return code;
+	return record->type->check(cib, record, dc, error);
 }
 
-static enum vouch_error_code write_steps(struct vouch_cib_link *link,
-					 const struct vouch_record *record,
-					 struct vouch_error *error)
+static enum vouch_error_code write_work(const void *input, void *output,
+					struct vouch_deadline deadline,
+					struct vouch_error *error)
 {
+	const struct vouch_record *record = input;
+	const struct vouch_cluster *cluster = record->cluster;
 	const struct vouch_record_type *type = record->type;
 	const struct vouch_raise raise = { .check = type->check,
 					   .about = record };
 	char id[VOUCH_RECORD_ID_SIZE], dc[VOUCH_NAME_SIZE];
+	VOUCH_CIB_LINK(link);
 	enum vouch_error_code code;
 
+	(void)output;
+	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
+	vouch__cib_members_are(cluster->members, cluster->member_count);
 	VOUCH_TRY(vouch__record_id(record, id, error));
 	if (type->needs_quorum)
 		VOUCH_TRY(
@@ -237,23 +239,6 @@ static enum vouch_error_code write_steps(struct vouch_cib_link *link,
 	return code == VOUCH_OK
 		       ? code
 		       : vouch__error_prefix(error, "%s", type->unprotected);
-}
-
-static enum vouch_error_code write_work(const void *input, void *output,
-					struct vouch_deadline deadline,
-					struct vouch_error *error)
-{
-	const struct vouch_record *record = input;
-	const struct vouch_cluster *cluster = record->cluster;
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
-
-	(void)output;
-	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	vouch__cib_members_are(cluster->members, cluster->member_count);
-	code = write_steps(link, record, error);
-	vouch__cib_disconnect(link);
-	return code;
 }
 
 enum vouch_error_code vouch__record_begin(const struct vouch_record *record,

@@ -79,35 +79,31 @@ static enum vouch_error_code server_open(const struct vouch_config *config,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
-	int log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error),
-	    failure;
-	enum vouch_error_code code;
+	VOUCH_OWNED_FD(log) =
+		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
+	int failure;
 	pid_t child = -1;
 	off_t from;
 
 	if (log < 0)
 		return VOUCH_E_IO;
 	from = lseek(log, 0, SEEK_END);
-	code = vouch__pg_file_remove(config, "postmaster.pid", error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_file_remove(config, "standby.signal", error);
-	if (code == VOUCH_OK &&
-	    (failure = server_spawn(config, settings, archiving, log,
+	VOUCH_TRY(vouch__pg_file_remove(config, "postmaster.pid", error));
+	VOUCH_TRY(vouch__pg_file_remove(config, "standby.signal", error));
+	if ((failure = server_spawn(config, settings, archiving, log,
 				    &child)) != 0)
-		code = vouch__error_set(error, VOUCH_E_ENGINE,
+		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"could not execute %s/postgres: %s",
 					config->bindir, strerror(failure));
-	while (code == VOUCH_OK &&
-	       vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY) {
+	while (vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY) {
 		if (waitpid(child, NULL, WNOHANG) != 0)
-			code = vouch__pg_start_failed(config, log, from, error);
-		else if (!vouch__wait(deadline, PAUSE_MS))
-			code = vouch__error_set(
+			return vouch__pg_start_failed(config, log, from, error);
+		if (!vouch__wait(deadline, PAUSE_MS))
+			return vouch__error_set(
 				error, VOUCH_E_TIMEOUT,
 				"PostgreSQL did not finish WAL replay in time");
 	}
-	(void)close(log);
-	return code;
+	return VOUCH_OK;
 }
 
 /* Whatever came of it, the next start is that of a standby (P6-A3). */

@@ -320,9 +320,8 @@ enum vouch_error_code vouch__pg_plain_start(const struct vouch_config *config,
 						   "--primary_slot_name=";
 	const char *argv[20] = { program,   "-D", config->pgdata,
 				 directory, port, "--hot_standby=on" };
-	enum vouch_error_code code = VOUCH_OK;
 	size_t count = 6;
-	int log;
+	VOUCH_OWNED_FD(log) = -1;
 
 	VOUCH_PG_JOIN(program, config->bindir, "/postgres");
 	VOUCH_PG_JOIN(directory, "--data_directory=", config->pgdata);
@@ -353,9 +352,7 @@ enum vouch_error_code vouch__pg_plain_start(const struct vouch_config *config,
 	log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
 	if (log < 0)
 		return VOUCH_E_IO;
-	code = server_run(config, argv, log, deadline, error);
-	(void)close(log);
-	return code;
+	return server_run(config, argv, log, deadline, error);
 }
 
 /* These lines override what the base backup has brought. A recovery target

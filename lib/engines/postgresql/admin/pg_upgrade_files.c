@@ -377,13 +377,9 @@ enum vouch_error_code vouch__pg_upgrade_cluster_remove(
 	struct vouch_deadline deadline, struct vouch_error *error)
 {
 	const struct vouch_files files = { config, deadline, error };
-	enum vouch_error_code code;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	VOUCH_TRY(vouch__pg_directory_open(config, &fd, error));
-	code = lock_await(&files, fd);
-	if (code == VOUCH_OK)
-		code = cluster_remove(&files, major, original);
-	(void)close(fd);
-	return code;
+	VOUCH_TRY(lock_await(&files, fd));
+	return cluster_remove(&files, major, original);
 }

@@ -149,7 +149,7 @@ typedef int file_work(struct walk *, int database, int holding,
 
 static int held_files_visit(struct walk *walk, int database, file_work *work)
 {
-	const int holding =
+	VOUCH_OWNED_FD(holding) =
 		openat(database, VOUCH_PG_HOLDING, DIRECTORY | O_NOFOLLOW);
 	struct dirent **names = NULL;
 	int count, failure;
@@ -161,7 +161,6 @@ static int held_files_visit(struct walk *walk, int database, file_work *work)
 	for (int i = 0; i < count && !failure; i++)
 		failure = work(walk, database, holding, names[i]->d_name);
 	names_free(names, count);
-	(void)close(holding);
 	return failure;
 }
 
@@ -223,18 +222,14 @@ static int init_forks_move(int from, int to,
 
 static int database_init_forks_move(struct walk *walk, int database)
 {
-	const int holding =
+	VOUCH_OWNED_FD(holding) =
 		openat(database, VOUCH_PG_HOLDING, DIRECTORY | O_NOFOLLOW);
-	int failure;
 
 	if (holding < 0)
 		return errno == ENOENT ? 0 : errno;
-	failure =
-		walk->hides
-			? init_forks_move(database, holding, init_fork_hide)
-			: init_forks_move(holding, database, init_fork_return);
-	(void)close(holding);
-	return failure;
+	return walk->hides
+		       ? init_forks_move(database, holding, init_fork_hide)
+		       : init_forks_move(holding, database, init_fork_return);
 }
 
 static int file_report(struct walk *walk, int database, int holding,

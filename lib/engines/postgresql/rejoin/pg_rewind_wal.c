@@ -105,8 +105,7 @@ static enum vouch_error_code chunk_write(const struct fetch *it,
 					 const char *name, uint32_t offset)
 {
 	VOUCH_TREE_PATH(path, &it->files, it->files.config->pgdata, name);
-	enum vouch_error_code code = VOUCH_OK;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	VOUCH_TRY(vouch__tree_touch(&it->files, path, it->mode));
 	fd = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
@@ -115,9 +114,8 @@ static enum vouch_error_code chunk_write(const struct fetch *it,
 	errno = ENOSPC; /* a short write sets none */
 	if (ftruncate(fd, it->control.segment_size) != 0 ||
 	    pwrite(fd, it->chunk, CHUNK_BYTES, offset) != CHUNK_BYTES)
-		code = vouch__tree_fail(&it->files, "write", path);
-	(void)close(fd);
-	return code;
+		return vouch__tree_fail(&it->files, "write", path);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code chunk_fetch(struct fetch *it, uint64_t lsn)

@@ -180,7 +180,7 @@ static enum vouch_error_code single_run(const struct vouch_config *config,
 	struct vouch_pg_arguments single = { .count = 0 };
 	struct vouch_clean_end end;
 	enum vouch_error_code code;
-	int log;
+	VOUCH_OWNED_FD(log) = -1;
 
 	VOUCH_TRY(vouch__pg_stop(config, deadline, &end, error));
 	log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
@@ -192,7 +192,6 @@ static enum vouch_error_code single_run(const struct vouch_config *config,
 		code = backend_run(config, &single, sql, log, deadline, error);
 	vouch__pg_standby_signal_try(config);
 	vouch__pg_arguments_release(&single);
-	(void)close(log);
 	return code;
 }
 
