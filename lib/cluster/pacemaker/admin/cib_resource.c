@@ -53,10 +53,8 @@ static const char *default_text(const xmlNode *cib, const char *name)
 {
 	struct vouch_setting setting = { 0 };
 
-	vouch__setting_read(
-		cib,
-		vouch__xml_descend(cib, "configuration", "op_defaults", NULL),
-		"meta_attributes", name, &setting);
+	vouch__setting_read(cib, VOUCH_CIB_SECTION(cib, "op_defaults"),
+			    "meta_attributes", name, &setting);
 	return setting.conditional ? NULL : setting.text;
 }
 
@@ -202,12 +200,10 @@ static int is_our_alert(const xmlNode *alert, const char *resource)
 
 static uint8_t alert_find(const xmlNode *cib, const char *resource)
 {
-	const xmlNode *alert = vouch__xml_descend(cib, "configuration",
-						  "alerts", "alert", NULL);
-
-	while (alert && !is_our_alert(alert, resource))
-		alert = vouch__xml_next(alert, "alert");
-	return alert != NULL;
+	VOUCH_EACH_CHILD (alert, VOUCH_CIB_SECTION(cib, "alerts"), "alert")
+		if (is_our_alert(alert, resource))
+			return 1;
+	return 0;
 }
 
 int vouch__cib_is_own_limit(const xmlNode *element)
@@ -220,11 +216,10 @@ int vouch__cib_is_own_limit(const xmlNode *element)
 
 int vouch__cib_other_databases(const xmlNode *cib, const char *resource)
 {
-	const xmlNode *at = NULL;
 	char agent[VOUCH_TEXT_SIZE];
 	int count = 0;
 
-	while ((at = vouch__resource_next(cib, at)) != NULL) {
+	VOUCH_EACH_RESOURCE (at, cib) {
 		agent_copy(cib, at, agent, sizeof(agent));
 		count += vouch__list_has("ocf:vouch:postgresql,ocf:vouch:guard",
 					 ",", agent) &&
@@ -278,15 +273,13 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 			   struct vouch_setup *setup)
 {
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
-	const xmlNode *other = NULL;
 	const char *text;
 
 	memset(setup, 0, sizeof(*setup));
 	setup->fence_hosts_told = VOUCH_YES;
-	while ((other = vouch__resource_next(cib, other)) != NULL) {
+	VOUCH_EACH_RESOURCE (other, cib)
 		if (vouch__is_fence_device(cib, other))
 			fence_device_read(cib, other, setup);
-	}
 	vouch__cib_devices_read(cib, &setup->devices);
 	setup->watchdog = vouch__cib_watchdog_read(cib);
 	vouch__word_copy(setup->fencing_enabled_name,
@@ -332,8 +325,7 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
 			      struct vouch_recovery *recovery)
 {
-	const xmlNode *defaults =
-		vouch__xml_descend(cib, "configuration", "op_defaults", NULL);
+	const xmlNode *defaults = VOUCH_CIB_SECTION(cib, "op_defaults");
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
 	const xmlNode *operation = NULL;
 
@@ -408,9 +400,7 @@ static enum vouch_answer attribute_read(const xmlNode *cib, const xmlNode *node,
 
 static const xmlNode *device_of(const xmlNode *cib, const char *node)
 {
-	const xmlNode *element = NULL;
-
-	while ((element = vouch__resource_next(cib, element)) != NULL) {
+	VOUCH_EACH_RESOURCE (element, cib)
 		if (vouch__is_fence_device(cib, element) &&
 		    (vouch__setting_any(cib, element, "instance_attributes",
 					"pcmk_host_list",
@@ -418,9 +408,8 @@ static const xmlNode *device_of(const xmlNode *cib, const char *node)
 		     vouch__setting_any(cib, element, "instance_attributes",
 					"pcmk_host_map",
 					vouch__fence_hosts_have, node)))
-			break;
-	}
-	return element;
+			return element;
+	return NULL;
 }
 
 static void node_read(const xmlNode *cib, const xmlNode *element,
@@ -443,8 +432,7 @@ static void node_read(const xmlNode *cib, const xmlNode *element,
 const xmlNode *vouch__cib_setup_mark(const xmlNode *cib, const char *resource,
 				     const char *node)
 {
-	const xmlNode *marks =
-		vouch__xml_descend(cib, "configuration", "constraints", NULL);
+	const xmlNode *marks = VOUCH_CIB_SECTION(cib, "constraints");
 	char id[VOUCH_RESOURCE_ID_SIZE];
 	const enum vouch_error_code code =
 		node ? VOUCH_BUILD(id, NULL, VOUCH_UNJOINED_ID, resource, node)

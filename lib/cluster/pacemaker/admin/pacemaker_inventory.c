@@ -35,9 +35,7 @@ static enum vouch_error_code node_read(cmap_handle_t map, const xmlNode *cib,
 				       struct vouch_site_node *node,
 				       struct vouch_error *error)
 {
-	const xmlNode *nodes = vouch__xml_descend(cib, "configuration", "nodes",
-						  NULL),
-		      *known;
+	const xmlNode *nodes = VOUCH_CIB_SECTION(cib, "nodes"), *known;
 	enum vouch_error_code code = VOUCH_OK;
 	char key[CMAP_KEYNAME_MAXLEN];
 	uint32_t id = 0;

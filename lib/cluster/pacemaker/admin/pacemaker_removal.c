@@ -371,9 +371,7 @@ static enum vouch_error_code resource_take(const xmlNode *cib,
 					   struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	const xmlNode *all = vouch__xml_descend(cib, "configuration",
-						"constraints", NULL),
-		      *at = NULL;
+	const xmlNode *all = VOUCH_CIB_SECTION(cib, "constraints"), *at = NULL;
 
 	(void)answer;
 	while ((at = vouch__xml_walk(all, at)) != NULL) {
@@ -414,11 +412,10 @@ static enum vouch_error_code records_take(const xmlNode *cib, const void *about,
 					  struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	const xmlNode *state =
-		vouch__xml_descend(cib, "status", "node_state", NULL);
 
 	(void)answer;
-	for (; state; state = vouch__xml_next(state, "node_state")) {
+	VOUCH_EACH_CHILD (state, vouch__xml_first(cib, "status"),
+			  "node_state") {
 		VOUCH_TRY(attribute_remove(cib, state, VOUCH_NOTES_ATTRIBUTE,
 					   cluster->name, error));
 		VOUCH_TRY(attribute_remove(cib, state, "master-", cluster->name,

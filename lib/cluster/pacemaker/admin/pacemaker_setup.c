@@ -226,15 +226,13 @@ static enum vouch_error_code prepare(const struct edit *it,
 				     struct vouch_error *error)
 {
 	struct vouch_setup setup;
-	const xmlNode *node = vouch__xml_descend(it->cib, "configuration",
-						 "nodes", "node", NULL);
 	xmlNode *all = section(NULL, "configuration");
 	xmlNode *constraints = section(all, "constraints");
 
 	if (!it->resource)
 		clone_add(it, section(all, "resources"));
-	for (; !it->resource && node; node = vouch__xml_next(node, "node"))
-		if (vouch__xml_text(node, "uname"))
+	VOUCH_EACH_CHILD (node, VOUCH_CIB_SECTION(it->cib, "nodes"), "node")
+		if (!it->resource && vouch__xml_text(node, "uname"))
 			node_place(it, constraints,
 				   vouch__xml_text(node, "uname"));
 	keep_away(it,

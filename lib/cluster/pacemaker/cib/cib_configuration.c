@@ -91,10 +91,7 @@ const char *vouch__setting_any(const xmlNode *cib, const xmlNode *parent,
 			       const char *value)
 {
 	VOUCH_EACH_CHILD (element, parent, set) {
-		const xmlNode *pair =
-			vouch__xml_first(referred(cib, element), "nvpair");
-
-		for (; pair; pair = vouch__xml_next(pair, "nvpair")) {
+		VOUCH_EACH_CHILD (pair, referred(cib, element), "nvpair") {
 			const xmlNode *target = referred(cib, pair);
 			const char *own = vouch__xml_text(pair, "name");
 			const char *text = vouch__xml_text(target, "value");
@@ -111,26 +108,24 @@ const char *vouch__setting_any(const xmlNode *cib, const xmlNode *parent,
 
 /* --- resources ------------------------------------------------------------ */
 
-static const xmlNode *resources_of(const xmlNode *cib)
-{
-	return vouch__xml_descend(cib, "configuration", "resources", NULL);
-}
-
 static const xmlNode *template_of(const xmlNode *cib, const xmlNode *resource)
 {
 	const char *id = vouch__xml_text(resource, "template");
 
-	return id ? vouch__xml_by_id(resources_of(cib), "template", id) : NULL;
+	return id ? vouch__xml_by_id(VOUCH_CIB_SECTION(cib, "resources"),
+				     "template", id)
+		  : NULL;
 }
 
 const xmlNode *vouch__resource_find(const xmlNode *cib, const char *id)
 {
-	return vouch__xml_by_id(resources_of(cib), "primitive", id);
+	return vouch__xml_by_id(VOUCH_CIB_SECTION(cib, "resources"),
+				"primitive", id);
 }
 
 const xmlNode *vouch__resource_next(const xmlNode *cib, const xmlNode *from)
 {
-	const xmlNode *resources = resources_of(cib);
+	const xmlNode *resources = VOUCH_CIB_SECTION(cib, "resources");
 
 	do {
 		from = vouch__xml_walk(resources, from);
@@ -157,8 +152,7 @@ const xmlNode *vouch__resource_place(const xmlNode *cib,
 				     const xmlNode *resource,
 				     const xmlNode *from)
 {
-	const xmlNode *defaults =
-		vouch__xml_descend(cib, "configuration", "rsc_defaults", NULL);
+	const xmlNode *defaults = VOUCH_CIB_SECTION(cib, "rsc_defaults");
 	const xmlNode *template = template_of(cib, resource);
 
 	if (!from)
@@ -224,10 +218,8 @@ struct vouch_setting vouch__property(const xmlNode *cib, const char *name)
 {
 	struct vouch_setting setting = { 0 };
 
-	vouch__setting_read(
-		cib,
-		vouch__xml_descend(cib, "configuration", "crm_config", NULL),
-		"cluster_property_set", name, &setting);
+	vouch__setting_read(cib, VOUCH_CIB_SECTION(cib, "crm_config"),
+			    "cluster_property_set", name, &setting);
 	return setting;
 }
 
@@ -248,8 +240,7 @@ static const xmlNode *named(const xmlNode *parent, const char *element,
 
 const xmlNode *vouch__node_find(const xmlNode *cib, const char *name)
 {
-	return named(vouch__xml_descend(cib, "configuration", "nodes", NULL),
-		     "node", name);
+	return named(VOUCH_CIB_SECTION(cib, "nodes"), "node", name);
 }
 
 const xmlNode *vouch__node_state(const xmlNode *cib, const char *name)

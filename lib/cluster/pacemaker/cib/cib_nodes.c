@@ -260,10 +260,8 @@ static enum vouch_error_code id_fill(struct reading *reading,
 
 static enum vouch_error_code configured_read(struct reading *reading)
 {
-	const xmlNode *element = vouch__xml_descend(
-		reading->cib, "configuration", "nodes", "node", NULL);
-
-	for (; element; element = vouch__xml_next(element, "node")) {
+	VOUCH_EACH_CHILD (element, VOUCH_CIB_SECTION(reading->cib, "nodes"),
+			  "node") {
 		const char *id = vouch__xml_text(element, "id");
 		struct vouch_cluster_node *node;
 
@@ -283,10 +281,8 @@ static enum vouch_error_code configured_read(struct reading *reading)
  * only its state may be left behind; the scheduler ignores that, so do we. */
 static enum vouch_error_code remotes_read(struct reading *reading)
 {
-	const xmlNode *state =
-		vouch__xml_descend(reading->cib, "status", "node_state", NULL);
-
-	for (; state; state = vouch__xml_next(state, "node_state")) {
+	VOUCH_EACH_CHILD (state, vouch__xml_first(reading->cib, "status"),
+			  "node_state") {
 		const char *name = vouch__xml_text(state, "uname");
 		struct vouch_cluster_node *node;
 
@@ -310,8 +306,7 @@ enum vouch_error_code vouch__cib_nodes_read(const xmlNode *cib,
 {
 	struct reading reading = {
 		.cib = cib,
-		.resources = vouch__xml_descend(cib, "configuration",
-						"resources", NULL),
+		.resources = VOUCH_CIB_SECTION(cib, "resources"),
 		.resource = resource,
 		.nodes = nodes,
 		.room = *count,
@@ -319,8 +314,7 @@ enum vouch_error_code vouch__cib_nodes_read(const xmlNode *cib,
 	};
 	enum vouch_error_code code;
 
-	if (!vouch__xml_is(cib, "cib") ||
-	    !vouch__xml_descend(cib, "configuration", "nodes", NULL) ||
+	if (!vouch__xml_is(cib, "cib") || !VOUCH_CIB_SECTION(cib, "nodes") ||
 	    !vouch__xml_first(cib, "status"))
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"Pacemaker returned an incomplete CIB");

@@ -129,6 +129,9 @@ const char *vouch__setting_any(const xmlNode *cib, const xmlNode *parent,
 const xmlNode *vouch__resource_find(const xmlNode *cib, const char *id);
 /* The one after `from`, whatever it stands in; NULL begins. */
 const xmlNode *vouch__resource_next(const xmlNode *cib, const xmlNode *from);
+#define VOUCH_EACH_RESOURCE(resource, cib)                                     \
+	for (const xmlNode *resource = NULL;                                   \
+	     (resource = vouch__resource_next(cib, resource)) != NULL;)
 /* The clone, the "master" of older configurations or the group that it stands
  * in; or the resource itself. */
 const xmlNode *vouch__resource_whole(const xmlNode *resource);

@@ -13,8 +13,7 @@ enum vouch_error_code vouch__cib_dc_read(const xmlNode *cib,
 					 struct vouch_error *error)
 {
 	const char *id = vouch__xml_text(cib, "dc-uuid");
-	const xmlNode *nodes =
-		vouch__xml_descend(cib, "configuration", "nodes", NULL);
+	const xmlNode *nodes = VOUCH_CIB_SECTION(cib, "nodes");
 	const xmlNode *node;
 
 	dc[0] = '\0';

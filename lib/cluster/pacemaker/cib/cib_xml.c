@@ -334,7 +334,6 @@ static void all_settle(const xmlNode *parent, const char *element)
 
 void vouch__cib_names_settle(xmlNode *cib)
 {
-	all_settle(vouch__xml_descend(cib, "configuration", "nodes", NULL),
-		   "node");
+	all_settle(VOUCH_CIB_SECTION(cib, "nodes"), "node");
 	all_settle(vouch__xml_first(cib, "status"), "node_state");
 }

@@ -233,10 +233,9 @@ static int resources_inspect(const xmlNode *cib, const char *name,
 {
 	int ways = ALWAYS * (vouch__cib_watchdog_read(cib) == VOUCH_YES &&
 			     !vouch__resource_find(cib, "watchdog"));
-	const xmlNode *element = NULL;
 	struct vouch_fence_device device;
 
-	while ((element = vouch__resource_next(cib, element)) != NULL) {
+	VOUCH_EACH_RESOURCE (element, cib) {
 		if (!vouch__fence_device_read(cib, element, &device) ||
 		    is_disabled(cib, &device) ||
 		    (name && !vouch__fence_device_reaches(cib, &device, name)))

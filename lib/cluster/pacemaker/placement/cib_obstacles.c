@@ -141,10 +141,8 @@ static int is_about(const xmlNode *constraint, const xmlNode *resource)
 static const char *ban_find(const xmlNode *cib, const xmlNode *resource,
 			    const xmlNode *node, int of_promotion)
 {
-	const xmlNode *ban = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_location", NULL);
-
-	for (; ban; ban = vouch__xml_next(ban, "rsc_location")) {
+	VOUCH_EACH_CHILD (ban, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_location") {
 		const xmlNode *rule = vouch__xml_first(ban, "rule");
 		const char *role = vouch__xml_text(rule, "role");
 
@@ -254,24 +252,18 @@ static int runs_there(const xmlNode *cib, const xmlNode *primitive,
 	       newest.last_result != VOUCH_RESULT_NOT_RUNNING;
 }
 
-static const xmlNode *node_first(const xmlNode *cib)
-{
-	return vouch__xml_descend(cib, "configuration", "nodes", "node", NULL);
-}
-
 /* The other nodes have all the instances that there are. */
 static int instances_find(const xmlNode *cib, const xmlNode *primitive,
 			  const xmlNode *node, struct vouch_obstacle *found)
 {
 	const struct vouch_setting setting =
 		vouch__resource_setting(cib, primitive, "clone-max");
-	const xmlNode *other = node_first(cib);
 	int left;
 
 	if (!is_plain(setting) || !vouch__value_score(setting.text, &left) ||
 	    runs_there(cib, primitive, node))
 		return 0;
-	for (; other; other = vouch__xml_next(other, "node"))
+	VOUCH_EACH_CHILD (other, VOUCH_CIB_SECTION(cib, "nodes"), "node")
 		left -= runs_there(cib, primitive, other);
 	return left <= 0 && note(found, VOUCH_OBSTACLE_INSTANCES, setting.text,
 				 id_of(setting.place));
@@ -296,10 +288,8 @@ void vouch__obstacle_on_node(const xmlNode *cib, const xmlNode *primitive,
 int vouch__node_gives_way(const xmlNode *cib, const xmlNode *primitive,
 			  const xmlNode *node)
 {
-	const xmlNode *ban = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_location", NULL);
-
-	for (; ban; ban = vouch__xml_next(ban, "rsc_location"))
+	VOUCH_EACH_CHILD (ban, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_location")
 		if (vouch__text_behind(id_of(ban), VOUCH_GIVES_WAY) &&
 		    is_about(ban, primitive))
 			return rule_bans(cib, vouch__xml_first(ban, "rule"),
@@ -316,16 +306,14 @@ static int device_is_barred(const xmlNode *cib, const xmlNode *device,
 {
 	const struct vouch_setting role =
 		vouch__resource_setting(cib, device, "target-role");
-	const xmlNode *other = node_first(cib);
 	const char *ban = NULL;
 
 	if (is_plain(role) && is_word(role.text, "Stopped"))
 		return note(found, VOUCH_OBSTACLE_DEVICE_STOPPED, id_of(device),
 			    id_of(role.place));
-	for (; other; other = vouch__xml_next(other, "node")) {
+	VOUCH_EACH_CHILD (other, VOUCH_CIB_SECTION(cib, "nodes"), "node")
 		if (other != node && !(ban = ban_find(cib, device, other, 0)))
 			return 0;
-	}
 	return ban &&
 	       note(found, VOUCH_OBSTACLE_DEVICE_BANNED, ban, id_of(device));
 }
@@ -382,16 +370,13 @@ void vouch__obstacle_to_fencing(const xmlNode *cib, const xmlNode *node,
 static int is_colocated(const xmlNode *cib, const xmlNode *resource)
 {
 	const char *id = vouch__xml_text(resource, "id");
-	const xmlNode *constraint = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_colocation", NULL);
 
-	for (; constraint;
-	     constraint = vouch__xml_next(constraint, "rsc_colocation")) {
+	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_colocation")
 		if (vouch__text_equals(vouch__xml_text(constraint, "rsc"),
 				       id) ||
 		    vouch__xml_by_id(constraint, "resource_ref", id))
 			return 1;
-	}
 	return 0;
 }
 
@@ -410,14 +395,11 @@ static int is_stuck(const xmlNode *cib, const xmlNode *resource)
 
 static int is_held(const xmlNode *cib, const char *resource)
 {
-	const xmlNode *other = NULL;
-
-	while ((other = vouch__resource_next(cib, other)) != NULL) {
+	VOUCH_EACH_RESOURCE (other, cib)
 		if (!vouch__text_equals(vouch__xml_text(other, "id"),
 					resource) &&
 		    is_stuck(cib, other))
 			return 1;
-	}
 	return 0;
 }
 
@@ -436,12 +418,10 @@ static int is_promoted(const xmlNode *cib, const xmlNode *state,
 const char *vouch__cib_sticky_primary(const xmlNode *cib, const char *resource,
 				      const char *wanted)
 {
-	const xmlNode *state =
-		vouch__xml_descend(cib, "status", "node_state", NULL);
-
 	if (!is_held(cib, resource))
 		return NULL;
-	for (; state; state = vouch__xml_next(state, "node_state")) {
+	VOUCH_EACH_CHILD (state, vouch__xml_first(cib, "status"),
+			  "node_state") {
 		const char *name = vouch__xml_text(state, "uname");
 
 		if (name && strcasecmp(name, wanted) != 0 &&

@@ -247,17 +247,13 @@ static void counts_add(struct cause *cause, const xmlNode *state,
 /* "vip_last_failure_0" */
 static const xmlNode *failure_of(const xmlNode *entry)
 {
-	const xmlNode *operation = vouch__xml_first(entry, "lrm_rsc_op");
-
-	for (; operation;
-	     operation = vouch__xml_next(operation, "lrm_rsc_op")) {
+	VOUCH_EACH_CHILD (operation, entry, "lrm_rsc_op") {
 		const char *id = vouch__xml_text(operation, "id");
-		const char *end = id ? strstr(id, "_last_failure_0") : NULL;
 
-		if (end && strcmp(end, "_last_failure_0") == 0)
-			break;
+		if (id && vouch__ends_with(id, "_last_failure_0"))
+			return operation;
 	}
-	return operation;
+	return NULL;
 }
 
 static void failures_find(struct causes *causes, const xmlNode *state,
@@ -295,11 +291,8 @@ static int is_setup_constraint(const char *id)
 static void constraints_find(struct causes *causes, const xmlNode *cib,
 			     const xmlNode *preference)
 {
-	const xmlNode *constraint = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_location", NULL);
-
-	for (; constraint;
-	     constraint = vouch__xml_next(constraint, "rsc_location")) {
+	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_location") {
 		const char *id = vouch__xml_text(constraint, "id");
 		const char *resource = vouch__xml_text(constraint, "rsc");
 		struct cause *cause;
@@ -325,11 +318,8 @@ static void constraints_find(struct causes *causes, const xmlNode *cib,
 static void colocations_find(struct causes *causes, const xmlNode *cib,
 			     const char *clone)
 {
-	const xmlNode *constraint = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_colocation", NULL);
-
-	for (; constraint;
-	     constraint = vouch__xml_next(constraint, "rsc_colocation")) {
+	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_colocation") {
 		const char *id = vouch__xml_text(constraint, "id");
 		const char *follower = vouch__xml_text(constraint, "rsc");
 		const char *leader = vouch__xml_text(constraint, "with-rsc");

@@ -286,7 +286,7 @@ static enum vouch_error_code devices_change(const xmlNode *cib,
 	struct vouch_fence_device device;
 
 	(void)answer;
-	for (const xmlNode *it = NULL; (it = vouch__resource_next(cib, it));) {
+	VOUCH_EACH_RESOURCE (it, cib) {
 		const char *name = vouch__xml_text(it, "id");
 
 		if (!vouch__is_fence_device(cib, it) ||

@@ -111,12 +111,6 @@ xmlNode *vouch__generation_element(uint64_t admin_epoch, const char *text)
 	return NULL;
 }
 
-static const xmlNode *first_set(const xmlNode *cib)
-{
-	return vouch__xml_descend(cib, "configuration", "crm_config",
-				  "cluster_property_set", NULL);
-}
-
 /* "a" and "a-grant" may both be databases: what follows a's prefix is then the
  * record of another database. Everything else under the prefix is a damaged
  * record of this one. */
@@ -232,9 +226,10 @@ void vouch__cib_revived_read(const xmlNode *cib, const char *name,
 	if (prompt.generation == 0 || generation.since < prompt.generation)
 		return;
 	revived->has_prompt = 1;
-	for (const xmlNode *set = first_set(cib);
-	     set && revived->count < VOUCH_COUNT(revived->epochs);
-	     set = vouch__xml_next(set, "cluster_property_set")) {
+	VOUCH_EACH_CHILD (set, VOUCH_CIB_SECTION(cib, "crm_config"),
+			  "cluster_property_set") {
+		if (revived->count == VOUCH_COUNT(revived->epochs))
+			break;
 		text = vouch__xml_text(vouch__xml_first(set, NULL), "value");
 		if (!text || vouch__grant_decode(text, &grant, VOUCH_IGNORED) !=
 				     VOUCH_OK)
@@ -266,7 +261,6 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 					     struct vouch_error *error)
 {
 	char prefix[VOUCH_RECORD_ID_SIZE];
-	const xmlNode *set = first_set(cib);
 	struct vouch_revived revived;
 	uint32_t found = 0;
 	size_t length;
@@ -275,7 +269,8 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 	VOUCH_TRY(
 		VOUCH_BUILD(prefix, error, "vouch-%s-" VOUCH_STEM_GRANT, name));
 	length = strlen(prefix);
-	for (; set; set = vouch__xml_next(set, "cluster_property_set")) {
+	VOUCH_EACH_CHILD (set, VOUCH_CIB_SECTION(cib, "crm_config"),
+			  "cluster_property_set") {
 		const char *id = vouch__xml_text(set, "id");
 		struct vouch_cluster_grant grant;
 
@@ -327,11 +322,11 @@ enum vouch_error_code vouch__cib_seal_read(const xmlNode *cib, const char *name,
 int vouch__cib_record_find(const xmlNode *cib, const char *id,
 			   const char **text)
 {
-	const xmlNode *set = first_set(cib);
 	int places = 0;
 
 	*text = NULL;
-	for (; set; set = vouch__xml_next(set, "cluster_property_set")) {
+	VOUCH_EACH_CHILD (set, VOUCH_CIB_SECTION(cib, "crm_config"),
+			  "cluster_property_set") {
 		const char *own = vouch__xml_text(set, "id");
 
 		if (!own || strcmp(own, id) != 0)

@@ -23,21 +23,12 @@ static int has_text(const xmlNode *element, const char *name, const char *text)
 	return value && strstr(value, text);
 }
 
-/* Returns the next element in document order, or NULL after the last one. */
-static const xmlNode *next_of(const xmlNode *node, const xmlNode *root)
-{
-	if (node->type == XML_ELEMENT_NODE && node->children)
-		return node->children;
-	while (node != root && !node->next)
-		node = node->parent;
-	return node == root ? NULL : node->next;
-}
-
 static unsigned int changes_find(const xmlNode *message, const char *grant_id)
 {
 	unsigned int changes = 0;
 
-	for (const xmlNode *it = message; it; it = next_of(it, message)) {
+	for (const xmlNode *it = message; it;
+	     it = vouch__xml_walk(message, it)) {
 		if (has_text(it, "id", grant_id) ||
 		    has_text(it, "path", grant_id))
 			changes |= VOUCH_CHANGE_GRANTS;

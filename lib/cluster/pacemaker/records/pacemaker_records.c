@@ -220,15 +220,12 @@ static int set_read(const xmlNode *set, const char *name,
 static enum vouch_error_code losses_read(const xmlNode *cib, const void *name,
 					 void *list, struct vouch_error *error)
 {
-	const xmlNode *set =
-		vouch__xml_descend(cib, "configuration", "crm_config",
-				   "cluster_property_set", NULL);
 	struct vouch_loss loss;
 
-	for (; set; set = vouch__xml_next(set, "cluster_property_set")) {
+	VOUCH_EACH_CHILD (set, VOUCH_CIB_SECTION(cib, "crm_config"),
+			  "cluster_property_set")
 		if (set_read(set, name, &loss))
 			VOUCH_TRY(vouch__losses_add(list, &loss, error));
-	}
 	return VOUCH_OK;
 }
 
