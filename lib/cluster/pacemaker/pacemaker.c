@@ -95,17 +95,6 @@ static enum vouch_error_code managed_observe(struct vouch_cluster *cluster,
 	return vouch__observe(cluster, &job, answer, deadline, error);
 }
 
-static enum vouch_error_code recovery_read(const xmlNode *cib,
-					   const void *about, void *answer,
-					   struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_recovery_read(cib, cluster->name, answer);
-	return VOUCH_OK;
-}
-
 static enum vouch_error_code recovery_observe(struct vouch_cluster *cluster,
 					      struct vouch_deadline deadline,
 					      struct vouch_recovery *recovery,
@@ -113,21 +102,11 @@ static enum vouch_error_code recovery_observe(struct vouch_cluster *cluster,
 {
 	static const struct vouch_job job = {
 		"reading the resource's failure handling settings",
-		sizeof(*recovery), .read = recovery_read
+		sizeof(*recovery), .describe = vouch__cib_recovery_read
 	};
 
 	return vouch__job_run(cluster, &job, cluster, recovery, deadline,
 			      error);
-}
-
-static enum vouch_error_code setup_read(const xmlNode *cib, const void *about,
-					void *answer, struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_setup_read(cib, cluster->name, answer);
-	return VOUCH_OK;
 }
 
 static enum vouch_error_code setup_observe(struct vouch_cluster *cluster,
@@ -137,30 +116,20 @@ static enum vouch_error_code setup_observe(struct vouch_cluster *cluster,
 {
 	static const struct vouch_job job = {
 		"reading the resource configuration", sizeof(*setup),
-		.read = setup_read
+		.describe = vouch__cib_setup_read
 	};
 
 	return vouch__job_run(cluster, &job, cluster, setup, deadline, error);
-}
-
-static enum vouch_error_code resource_read(const xmlNode *cib,
-					   const void *about, void *answer,
-					   struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_resource_read(cib, cluster->name, answer);
-	return VOUCH_OK;
 }
 
 static enum vouch_error_code
 resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		 struct vouch_resource_state *state, struct vouch_error *error)
 {
-	static const struct vouch_job job = { "reading the resource state",
-					      sizeof(*state),
-					      .read = resource_read };
+	static const struct vouch_job job = {
+		"reading the resource state", sizeof(*state),
+		.describe = vouch__cib_resource_read
+	};
 
 	return vouch__job_run(cluster, &job, cluster, state, deadline, error);
 }

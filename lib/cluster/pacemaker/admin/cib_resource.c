@@ -270,8 +270,9 @@ static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 }
 
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
-			   struct vouch_setup *setup)
+			   void *answer)
 {
+	struct vouch_setup *setup = answer;
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
 	const char *text;
 
@@ -323,8 +324,9 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 }
 
 void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
-			      struct vouch_recovery *recovery)
+			      void *answer)
 {
+	struct vouch_recovery *recovery = answer;
 	const xmlNode *defaults = VOUCH_CIB_SECTION(cib, "op_defaults");
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
 	const xmlNode *operation = NULL;
@@ -464,8 +466,9 @@ static int has_member(const char *list, const char *name)
 }
 
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
-			      struct vouch_resource_state *state)
+			      void *answer)
 {
+	struct vouch_resource_state *state = answer;
 	const xmlNode *element =
 		vouch__xml_descend(cib, "configuration", "nodes", "node", NULL);
 	const xmlNode *primitive = vouch__resource_find(cib, resource);

@@ -13,13 +13,15 @@
 
 /* --- cib_resource.c ------------------------------------------------------- */
 
+/* A `void *NAME` points to a struct vouch_NAME, as the output of a job. */
+
 /* What its failures lead to; ABSENT when it is not configured. */
 void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
-			      struct vouch_recovery *recovery);
+			      void *recovery);
 
 /* How it is configured; ABSENT when it is not. */
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
-			   struct vouch_setup *setup);
+			   void *setup);
 
 /* vouch setup repeats the value of node-action-limit in the id of its nvpair.
  * So a value that an administrator changes is no longer taken for vouch's. */
@@ -31,7 +33,7 @@ int vouch__cib_other_databases(const xmlNode *cib, const char *resource);
 /* How it and its nodes are set, and what failed there; ABSENT when it is not
  * configured. */
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
-			      struct vouch_resource_state *state);
+			      void *resource_state);
 
 /* The ids of the constraints by which vouch setup records its progress
  * (cluster/administration.h). */
@@ -60,6 +62,6 @@ char *vouch__cib_chosen(const xmlNode *cib, const char *name,
 			vouch_cib_choice *is_chosen);
 
 void vouch__cib_removal_read(const xmlNode *cib, const char *name,
-			     struct vouch_removal *removal);
+			     void *removal);
 
 #endif

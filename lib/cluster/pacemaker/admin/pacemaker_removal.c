@@ -288,9 +288,9 @@ static void resource_read(const xmlNode *cib, const xmlNode *resource,
 		memcpy(removal->members, members, strlen(members) + 1);
 }
 
-void vouch__cib_removal_read(const xmlNode *cib, const char *name,
-			     struct vouch_removal *removal)
+void vouch__cib_removal_read(const xmlNode *cib, const char *name, void *answer)
 {
+	struct vouch_removal *removal = answer;
 	const xmlNode *configuration = vouch__xml_first(cib, "configuration");
 	const xmlNode *resource = vouch__resource_find(cib, name), *at = NULL;
 
@@ -425,17 +425,6 @@ static enum vouch_error_code records_take(const xmlNode *cib, const void *about,
 			     error);
 }
 
-static enum vouch_error_code removal_read(const xmlNode *cib, const void *about,
-					  void *answer,
-					  struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_removal_read(cib, cluster->name, answer);
-	return VOUCH_OK;
-}
-
 /* --- each in a worker ----------------------------------------------------- */
 
 /* The primary goes on without vouch. After admin_epoch is raised, no node
@@ -460,7 +449,8 @@ static enum vouch_error_code observe(struct vouch_cluster *cluster,
 {
 	static const struct vouch_job job = { "reading the CIB",
 					      sizeof(*removal),
-					      .read = removal_read };
+					      .describe =
+						      vouch__cib_removal_read };
 
 	return vouch__job_run(cluster, &job, cluster, removal, deadline, error);
 }

@@ -32,30 +32,26 @@ enum vouch_error_code vouch__cib_ask_once(vouch_cib_reader *read,
 	return vouch__cib_ask(link, read, about, answer, error);
 }
 
-static enum vouch_error_code job_do(const struct vouch_job *job,
+/* Outside a snapshot, parsing the whole CIB would be most of a job's cost. */
+static enum vouch_error_code job_do(const struct vouch_job *job, int is_alone,
 				    const void *input, void *output,
 				    struct vouch_deadline deadline,
 				    struct vouch_error *error)
 {
-	return job->read ? vouch__cib_ask_once(job->read, input, output,
-					       deadline, error)
-			 : job->work(input, output, deadline, error);
-}
-
-/* Outside a snapshot, parsing the whole CIB would be most of a job's cost. */
-static enum vouch_error_code single_job_do(const struct vouch_job *job,
-					   const void *input, void *output,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
-{
+	const struct vouch_cluster *cluster = input;
 	VOUCH_CIB_LINK(link);
 	VOUCH_CIB_COPY(cib);
 
-	if (!job->reads_only_records)
-		return job_do(job, input, output, deadline, error);
+	if (job->work)
+		return job->work(input, output, deadline, error);
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	VOUCH_TRY(vouch__cib_query_records(link, NULL, &cib, error));
-	return job->read(cib, input, output, error);
+	VOUCH_TRY(is_alone && job->reads_only_records
+			  ? vouch__cib_query_records(link, NULL, &cib, error)
+			  : vouch__cib_query(link, NULL, &cib, error));
+	if (job->read)
+		return job->read(cib, input, output, error);
+	job->describe(cib, cluster->name, output);
+	return VOUCH_OK;
 }
 
 struct assignment {
@@ -71,7 +67,7 @@ static enum vouch_error_code assignment_work(const void *input, void *output,
 	const struct assignment *it = input;
 
 	vouch__cib_members_are(it->cluster->members, it->cluster->member_count);
-	return single_job_do(it->job, it->input, output, deadline, error);
+	return job_do(it->job, 1, it->input, output, deadline, error);
 }
 
 enum vouch_error_code vouch__job_run(const struct vouch_cluster *cluster,
@@ -191,8 +187,8 @@ static void parts_read(const struct vouch_cluster *cluster,
 		struct answer *answer =
 			(struct answer *)(answers + answer_at(parts, *part));
 
-		answer->code = job_do(*part, cluster, answer->output, deadline,
-				      &answer->error);
+		answer->code = job_do(*part, 0, cluster, answer->output,
+				      deadline, &answer->error);
 	}
 }
 
@@ -324,32 +320,18 @@ void vouch__pacemaker_snapshot_end(struct vouch_cluster *cluster)
 	cluster->claimed = NULL;
 }
 
-struct observing {
-	const struct vouch_cluster *cluster;
-	const struct vouch_job *job;
-};
-
-static enum vouch_error_code observe_work(const void *input, void *output,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	const struct observing *it = input;
-
-	return single_job_do(it->job, it->cluster, output, deadline, error);
-}
-
 enum vouch_error_code vouch__observe(struct vouch_cluster *cluster,
 				     const struct vouch_job *observation,
 				     void *output,
 				     struct vouch_deadline deadline,
 				     struct vouch_error *error)
 {
-	const struct observing observing = { cluster, observation };
+	const struct assignment assignment = { cluster, observation, cluster };
 	const struct vouch_stay_work work = {
-		.work = observe_work,
+		.work = assignment_work,
 		.what = observation->what,
-		.input = &observing,
-		.input_size = sizeof(observing),
+		.input = &assignment,
+		.input_size = sizeof(assignment),
 		.size = observation->size,
 	};
 	const struct answer *seen;

@@ -17,12 +17,15 @@ typedef enum vouch_error_code vouch_cib_reader(const xmlNode *cib,
 					       const void *about, void *answer,
 					       struct vouch_error *error);
 
-/* A job has either `read` or `work`. Both get the job's input and output. */
+/* A job has one of `read`, `work` and `describe`. The first two get the job's
+ * input and output. The input of the third is the cluster. */
 struct vouch_job {
 	const char *what;	/* for errors: "reading the fencing history" */
 	size_t size;		/* of the output */
 	vouch_cib_reader *read; /* gets this node's CIB */
 	vouch_work *work;
+	void (*describe)(const xmlNode *cib, const char *resource,
+			 void *answer);
 	int reads_only_records; /* `read` needs only vouch's property sets */
 };
 
