@@ -558,6 +558,10 @@ struct vouch_engine {
 					      struct vouch_error *);
 };
 
+/* The type of a function in the table, whose member names its parameters. */
+#define VOUCH_PG_IMPLEMENTS(member)                                            \
+	__typeof__(*((struct vouch_engine *)0)->member)
+
 /* Returns the table for "postgresql", and NULL for any other name. */
 const struct vouch_engine *vouch__engine_find(const char *name);
 /* For callers that have no context. An unknown name gets the default, because

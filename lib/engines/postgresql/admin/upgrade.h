@@ -51,9 +51,7 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 			     struct vouch_error *error);
 /* Makes the empty directory and the configuration that a base backup
  * needs. After the base backup it adds this node's own files. */
-enum vouch_error_code
-vouch__pg_upgrade_place_make(const struct vouch_upgrade_job *job,
-			     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(upgrade_place_make) vouch__pg_upgrade_place_make;
 /* Tries all that can be tried while the old server runs. */
 enum vouch_error_code
 vouch__pg_upgrade_rehearse(const struct vouch_upgrade_job *job,
@@ -79,10 +77,7 @@ vouch__pg_upgrade_draft_of(const struct vouch_upgrade_job *job,
  * runs on it (P6-S1). Success also where no cluster is there. Other
  * files stay, unless the directory `original`, which may be NULL, has
  * the same file, or a configuration file of that name. */
-enum vouch_error_code
-vouch__pg_upgrade_remove(const struct vouch_config *config, uint64_t system_id,
-			 const char *original, struct vouch_deadline deadline,
-			 struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(upgrade_remove) vouch__pg_upgrade_remove;
 
 /* The following names are shared by the files of an upgrade. */
 
@@ -265,18 +260,10 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 
 /* Recovers a backup as its tool configured it. Any other directory is
  * left as it is. */
-enum vouch_error_code
-vouch__pg_backup_recover(const struct vouch_config *config,
-			 struct vouch_deadline deadline, vouch_tell *report,
-			 struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(backup_recover) vouch__pg_backup_recover;
 
 /* Replays all WAL, begins a timeline above `old_timeline`, and writes the
  * epoch's row there. No server may be running. The call may be repeated. */
-enum vouch_error_code vouch__pg_history_begin(const struct vouch_config *config,
-					      uint32_t old_timeline,
-					      struct vouch_epoch *epoch,
-					      struct vouch_deadline deadline,
-					      struct vouch_clean_end *end,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(history_begin) vouch__pg_history_begin;
 
 #endif

@@ -198,9 +198,6 @@ extern const char vouch__pg_database_writers[];
  * name, with the statement that fixes it. After an error the object has what
  * was found. VOUCH_E_STATE means that no server answers. A writer is left out
  * if the primary's module makes it wait. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_writers_observe(const struct vouch_config *config,
-			  struct vouch_deadline deadline,
-			  struct json_object *fixes, struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(writers_observe) vouch__pg_writers_observe;
 
 #endif

@@ -32,20 +32,12 @@ void vouch__pg_refusal_explain(const struct vouch_config *config,
 /* Checks that this node has the credentials for the other members, and that
  * they stay valid for `days`. Call it as the database's user. Unless `days`
  * is 0, it also checks the certificate of this node's server. */
-enum vouch_error_code vouch__pg_access_check(const struct vouch_config *config,
-					     int days,
-					     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(access_check) vouch__pg_access_check;
 
 /* Finds out why that member's running server refuses a connection. */
-enum vouch_server_refusal
-vouch__pg_refusal_observe(const struct vouch_config *config,
-			  const struct vouch_member *member,
-			  struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(refusal_observe) vouch__pg_refusal_observe;
 
-int vouch__pg_listens(const struct vouch_config *config,
-		      const struct vouch_member *member,
-		      struct vouch_deadline taken,
-		      struct vouch_deadline answered);
+VOUCH_PG_IMPLEMENTS(listens) vouch__pg_listens;
 
 /*
  * What all connections between members have in common about TLS and passwords:

@@ -41,9 +41,7 @@ vouch__pg_file_read(const struct vouch_config *config, const char *name,
 		    struct vouch_error *error);
 /* The same for a text, which gets a terminating zero. It is empty after an
  * error. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_text_read(const struct vouch_config *config, const char *name,
-		    char *text, size_t size, struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(text_read) vouch__pg_text_read;
 /* Both return false if an error hides whether the file is there. */
 int vouch__pg_file_exists(const struct vouch_config *config, const char *name);
 int vouch__pg_file_is_missing(const struct vouch_config *config,
@@ -52,21 +50,15 @@ int vouch__pg_file_is_missing(const struct vouch_config *config,
  * not empty. */
 int vouch__pg_directory_is_empty(const char *path);
 /* Old content or new content, never a third; durable when it returns. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_file_replace(const struct vouch_config *config, const char *name,
-		       const char *content, struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(file_replace) vouch__pg_file_replace;
 /* Present (empty when it was not) and durable. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_file_ensure(const struct vouch_config *config, const char *name,
-		      struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(file_ensure) vouch__pg_file_ensure;
 /* Creates standby.signal where the caller has another outcome to report. A
  * failure is only logged: each start by vouch creates the file first (P6-A3).
  */
 void vouch__pg_standby_signal_try(const struct vouch_config *config);
 /* Gone, durably; success when it was not there. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_file_remove(const struct vouch_config *config, const char *name,
-		      struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(file_remove) vouch__pg_file_remove;
 
 /*
  * One table has everything that differs between the major versions of
@@ -105,9 +97,7 @@ vouch__pg_major_read(const struct vouch_config *config,
 		     struct vouch_error *error);
 /* Checks that vouch supports the database here, with the errors of
  * vouch__pg_major_read(). */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_version_check(const struct vouch_config *config,
-			struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(version_check) vouch__pg_version_check;
 /* Returns true if the data directory has this major version or a later one. */
 int vouch__pg_major_is_at_least(const struct vouch_config *config, int number);
 /* Returns true if that major version has the setting. A server does not

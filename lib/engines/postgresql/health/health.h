@@ -20,14 +20,8 @@ struct vouch_promoted {
 	int forces_synchronous_commit;
 };
 
-enum vouch_error_code vouch__pg_pins_observe(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_local *local,
-					     struct vouch_error *error);
-enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
-					      struct vouch_deadline deadline,
-					      struct vouch_local *local,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(pins_observe) vouch__pg_pins_observe;
+VOUCH_PG_IMPLEMENTS(local_observe) vouch__pg_local_observe;
 
 /*
  * Who streams from this server, as one text: a line for each session, "NAME
@@ -64,11 +58,7 @@ enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,
  * them makes no sense. */
 int vouch__pg_streams_parse(const char *text, struct vouch_local *local);
 
-enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
-				      const struct vouch_member *member,
-				      struct vouch_deadline deadline,
-				      struct vouch_probe *probe,
-				      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(probe) vouch__pg_probe;
 /* Reads a member's role and WAL positions without a WAL sender. The result has
  * no timeline and no epoch, and is no evidence. */
 enum vouch_error_code
@@ -77,40 +67,19 @@ vouch__pg_probe_position(const struct vouch_config *config,
 			 struct vouch_deadline deadline,
 			 struct vouch_probe *probe, struct vouch_error *error);
 
-enum vouch_error_code vouch__pg_timelines_read(
-	const struct vouch_config *config, const struct vouch_member *member,
-	uint32_t timeline, struct vouch_deadline deadline,
-	struct vouch_timelines *history, struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(timelines_read) vouch__pg_timelines_read;
 
-enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct vouch_epoch *epoch,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(epoch_observe) vouch__pg_epoch_observe;
 
-enum vouch_error_code vouch__pg_run_observe(const struct vouch_config *config,
-					    const struct vouch_member *member,
-					    struct vouch_deadline deadline,
-					    struct vouch_run *run,
-					    struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(run_observe) vouch__pg_run_observe;
 
 /* Returns YES if `primary` streams WAL to that member under the standby name
  * whose acknowledgements count there. */
-enum vouch_answer vouch__pg_hears(const struct vouch_config *config,
-				  const struct vouch_member *primary,
-				  const char *member,
-				  struct vouch_deadline deadline,
-				  struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(hears) vouch__pg_hears;
 /* Answers whether that member's WAL receiver is connected to any server. */
-enum vouch_answer vouch__pg_receives(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct vouch_deadline deadline,
-				     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(receives) vouch__pg_receives;
 
-enum vouch_error_code vouch__pg_sealed(const struct vouch_config *config,
-				       const struct vouch_member *member,
-				       struct vouch_deadline deadline,
-				       char *text, struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(sealed) vouch__pg_sealed;
 
 /* Lists the newest promotions that this node's database records, newest
  * first. On entry, *count is the size of the list. */
@@ -121,17 +90,9 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 			     struct vouch_error *error);
 
 /* Reads the clock and the last replayed commit of any member's server. */
-enum vouch_error_code vouch__pg_times_observe(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct vouch_server_times *times,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(times_observe) vouch__pg_times_observe;
 
-enum vouch_error_code vouch__pg_log_written(const struct vouch_config *config,
-					    uint32_t timeline, uint64_t lsn,
-					    struct vouch_deadline deadline,
-					    struct vouch_wal_times *times,
-					    struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(log_written) vouch__pg_log_written;
 
 /* Returns the LSN at which the recovery of this node's crashed primary would
  * begin, or 0 if there is no such primary. */
@@ -143,24 +104,12 @@ uint64_t vouch__pg_replay_due(const struct vouch_config *config,
 			      const struct vouch_member *member,
 			      struct vouch_deadline deadline);
 
-int vouch__pg_commits_observe(const struct vouch_config *config,
-			      const struct vouch_member *member,
-			      struct vouch_deadline deadline,
-			      struct vouch_commits *commits);
-struct vouch_link vouch__pg_link_observe(const struct vouch_config *config,
-					 const struct vouch_member *member,
-					 int visits,
-					 struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(commits_observe) vouch__pg_commits_observe;
+VOUCH_PG_IMPLEMENTS(link_observe) vouch__pg_link_observe;
 
-enum vouch_error_code vouch__pg_text_order_observe(
-	const struct vouch_config *config, const struct vouch_member *member,
-	struct vouch_deadline deadline, struct vouch_text_order *order,
-	struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(text_order_observe) vouch__pg_text_order_observe;
 
-enum vouch_error_code vouch__pg_text_order_users(
-	const struct vouch_config *config, const struct vouch_text_order *a,
-	const struct vouch_text_order *b, struct vouch_deadline deadline,
-	struct vouch_databases *found, struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(text_order_users) vouch__pg_text_order_users;
 
 /*
  * A running server identifies itself by its cluster_name,
@@ -205,8 +154,7 @@ int vouch__pg_cluster_name_is(const struct vouch_pg_cluster_name *said,
 			      const char *name, const char *node);
 /* Checks that each member's server would get a cluster_name of its own. The
  * error names the members and the fix. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_cluster_names_check(const struct vouch_config *config,
-			      struct vouch_error *error);
+VOUCH_MUST_CHECK
+	VOUCH_PG_IMPLEMENTS(cluster_names_check) vouch__pg_cluster_names_check;
 
 #endif

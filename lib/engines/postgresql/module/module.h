@@ -53,9 +53,7 @@ struct vouch_pg_settings;
 
 /* This needs no data directory. It checks that the server's program can link
  * the module, but only a start runs the module's self-test. */
-enum vouch_error_code vouch__pg_module_check(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(module_check) vouch__pg_module_check;
 /* Adds the module to the settings of a start, or else the reason why it is
  * missing. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -88,13 +86,8 @@ enum vouch_error_code vouch__pg_module_observe(
 	const struct vouch_config *config, const struct vouch_member *member,
 	struct vouch_deadline deadline, struct vouch_module_state *state,
 	struct vouch_error *error);
-enum vouch_error_code
-vouch__pg_contract_apply(const struct vouch_config *config, uint64_t run,
-			 uint64_t serial, struct vouch_deadline deadline,
-			 struct vouch_error *error);
-enum vouch_error_code vouch__pg_reads_release(const struct vouch_config *config,
-					      struct vouch_deadline deadline,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(contract_apply) vouch__pg_contract_apply;
+VOUCH_PG_IMPLEMENTS(reads_release) vouch__pg_reads_release;
 
 /* Returns a transaction ID below which this primary hides no commit, or 0. */
 uint64_t vouch__pg_visible_xid(const struct vouch_config *config,

@@ -8,20 +8,13 @@
 #include "engines/engine.h"
 #include "engines/postgresql/client/handles.h"
 
-enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
-				      struct vouch_deadline deadline,
-				      vouch_tell *report, void **claim,
-				      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(claim) vouch__pg_claim;
 
 void vouch__pg_claim_release(void *claim);
 /* Returns the session of this thread's claim, or NULL. */
 PGconn *vouch__pg_claimant(void);
 
-enum vouch_error_code vouch__pg_promote(const struct vouch_config *config,
-					uint32_t from_timeline,
-					struct vouch_deadline deadline,
-					uint32_t *timeline, uint64_t *start_lsn,
-					struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(promote) vouch__pg_promote;
 
 /* Does the rest of `promote`, after another program has made the server
  * leave recovery. VOUCH_E_STATE means that the server is still in recovery;
@@ -53,11 +46,7 @@ int vouch__pg_lower_is_due(const struct vouch_config *config,
 int vouch__pg_lower(const struct vouch_config *config,
 		    struct vouch_deadline deadline);
 
-enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
-					    const struct vouch_epoch *epoch,
-					    enum vouch_epoch_why why,
-					    struct vouch_deadline deadline,
-					    struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(epoch_write) vouch__pg_epoch_write;
 
 /*
  * The members' role reads some system catalogs when it queries a server.
@@ -71,12 +60,9 @@ void vouch__pg_catalogs_grant(const struct vouch_config *config,
 			      PGconn *connection,
 			      struct vouch_deadline deadline);
 /* The same over a connection of its own. */
-void vouch__pg_rights_renew(const struct vouch_config *config,
-			    struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(rights_renew) vouch__pg_rights_renew;
 
-enum vouch_error_code vouch__pg_records_observe(
-	const struct vouch_config *config, struct vouch_deadline deadline,
-	struct vouch_log_record *record, struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(records_observe) vouch__pg_records_observe;
 
 /* On the primary, writes a contract's row, and waits until it is
  * acknowledged under the contract that the server runs with. No row can
@@ -100,11 +86,7 @@ vouch__pg_contract_await(const struct vouch_config *config, uint64_t epoch,
  * From there on the WAL proves nothing about the epoch, until the next one
  * (P6-S1). It waits for no acknowledgement. VOUCH_E_CONFLICT means that
  * `epoch` is not the newest one. */
-enum vouch_error_code
-vouch__pg_contract_disown(const struct vouch_config *config, uint64_t epoch,
-			  const struct vouch_terms *terms,
-			  struct vouch_deadline deadline,
-			  struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(contract_disown) vouch__pg_contract_disown;
 
 /* Admit `stream`: learn the incarnation of the server behind it, sample
  * a barrier, see the same session flush past it, see the same

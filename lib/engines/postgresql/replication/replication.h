@@ -61,43 +61,28 @@ int vouch__pg_names_match(const char *drawn, const char *plain);
  * VOUCH_OK it then receives nothing more, so its WAL has a fixed end
  * (P6-S1). Readers that block replay up to there are terminated and
  * reported. */
-enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
-				       const char *holder,
-				       struct vouch_deadline deadline,
-				       vouch_tell *report,
-				       struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(follow) vouch__pg_follow;
 
 /* Makes the standby follow nobody, without waiting for its replay. After
  * VOUCH_OK it acknowledges nothing more (P6-S1). */
-enum vouch_error_code vouch__pg_disconnect(const struct vouch_config *config,
-					   int runs,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(disconnect) vouch__pg_disconnect;
 
 /* Returns YES if the service file of this node's standby names that member.
  * Returns UNKNOWN if vouch's agent has never started the server. */
-enum vouch_answer vouch__pg_follows(const struct vouch_config *config,
-				    const char *holder);
+VOUCH_PG_IMPLEMENTS(follows) vouch__pg_follows;
 
 /* Applies the current configuration to the server's next connection to its
  * primary. The server may also be the primary, or have no upstream. */
-enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
-					      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(service_renew) vouch__pg_service_renew;
 
 /* Returns YES if this node's standby streams from that member as a
  * synchronous candidate. Returns NO also if that member was restarted, and
  * expects a new name. With UNKNOWN, the error has the reason. */
-enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
-				  const struct vouch_member *member,
-				  struct vouch_deadline deadline,
-				  struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(heard) vouch__pg_heard;
 
 /* Returns YES if that member's agent queries a primary for its standby name.
  * Returns NO for a release that knows only the member's own name. */
-enum vouch_answer vouch__pg_draws_names(const struct vouch_config *config,
-					const struct vouch_member *member,
-					struct vouch_deadline deadline,
-					struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(draws_names) vouch__pg_draws_names;
 
 /* For a start: the standby follows that member, if it answers; NULL or "":
  * none. */
@@ -109,20 +94,14 @@ vouch__pg_service_write(const struct vouch_config *config, const char *primary,
 /* Waits until that member, which this node's standby is to follow, is a
  * primary, and then wakes the standby. By itself the standby would connect
  * only at its next attempt. Only the duration of a failover depends on this. */
-enum vouch_error_code vouch__pg_follow_soon(const struct vouch_config *config,
-					    const struct vouch_member *member,
-					    struct vouch_deadline deadline,
-					    struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(follow_soon) vouch__pg_follow_soon;
 
 /* The first function is like vouch__pg_follow(), but for a cascading standby
  * or for another site. The standby's name there is "n3/relayed", which no
  * primary lists. So it acknowledges no commit, even after that server is
  * promoted (P6-S1). `former` may be NULL; its slot for this node is dropped. */
 
-VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_relay_follow(
-	const struct vouch_config *config, const struct vouch_member *member,
-	const struct vouch_member *former, struct vouch_deadline deadline,
-	struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(relay_follow) vouch__pg_relay_follow;
 /* The same before a start, since a rewound server accepts no connection
  * until it has more WAL. */
 void vouch__pg_relay_prepare(const struct vouch_config *config,
@@ -133,8 +112,7 @@ void vouch__pg_relay_prepare(const struct vouch_config *config,
 enum vouch_answer vouch__pg_may_relay(const struct vouch_config *config);
 /* Returns true if this node's standby follows that member in this way, or
  * any member if it is NULL. */
-int vouch__pg_is_relayed(const struct vouch_config *config,
-			 const struct vouch_member *member);
+VOUCH_PG_IMPLEMENTS(is_relayed) vouch__pg_is_relayed;
 /* Returns YES if that member's standby streams from `from` in this way. */
 enum vouch_answer vouch__pg_relays(const struct vouch_config *config,
 				   const struct vouch_member *from,
@@ -167,12 +145,8 @@ void vouch__pg_former_slots_pattern(const struct vouch_config *config,
 	"(slot_type = 'physical' AND NOT active AND slot_name ~ '%1$s')"
 
 /* engine.h describes these two. */
-int vouch__pg_feedback_find(const struct vouch_config *config,
-			    struct vouch_deadline deadline, uint32_t *checksum);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_feedback_clear(const struct vouch_config *config,
-			 struct vouch_deadline deadline,
-			 struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(feedback_find) vouch__pg_feedback_find;
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(feedback_clear) vouch__pg_feedback_clear;
 
 /* The name of that member's slot, which no other one has: what PostgreSQL takes
  * for a name has no capitals, dots or hyphens. */
@@ -215,8 +189,7 @@ uint64_t vouch__pg_wal_retained(const struct vouch_config *config,
 void vouch__pg_slots_expect(const struct vouch_config *config,
 			    PGconn *connection, struct vouch_deadline deadline);
 /* The same over a connection of its own. */
-void vouch__pg_slots_prepare(const struct vouch_config *config,
-			     struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(slots_prepare) vouch__pg_slots_prepare;
 /* Drops the members' slots, which would only retain WAL once this node
  * follows another one. Errors are ignored. The connection must be local. */
 void vouch__pg_slots_leave(const struct vouch_config *config,
@@ -226,11 +199,7 @@ void vouch__pg_slots_leave(const struct vouch_config *config,
  * The turn lasts as long as an open session on the primary. VOUCH_E_BUSY
  * means that another member had it until the deadline. Safety does not
  * depend on it. */
-enum vouch_error_code vouch__pg_turn_take(const struct vouch_config *config,
-					  const struct vouch_member *primary,
-					  struct vouch_deadline deadline,
-					  void **turn,
-					  struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(turn_take) vouch__pg_turn_take;
 
 void vouch__pg_turn_release(void *turn);
 
@@ -279,13 +248,10 @@ enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
 					      char delay[VOUCH_NAME_SIZE],
 					      struct vouch_error *error);
 
-enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(delay_return) vouch__pg_delay_return;
 
 /* Returns true if the standby has a delay, even a suspended one. */
-int vouch__pg_is_delayed(const struct vouch_config *config,
-			 struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(is_delayed) vouch__pg_is_delayed;
 
 /* Terminates the sessions that block this standby's replay, and reports
  * them. It then waits for replay to catch up, for at most a third of the

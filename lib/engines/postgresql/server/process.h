@@ -120,8 +120,7 @@ int vouch__pg_loads_module(pid_t postmaster);
  * enforce the configuration's contract. This works even if the server does
  * not answer, unless its module may have replaced that contract. With UNKNOWN,
  * the error has the reason. */
-enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
-					   struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(contract_given) vouch__pg_contract_given;
 
 /*
  * The commands that a server runs, with all that they started: archive_command,
@@ -148,8 +147,7 @@ int vouch__pg_is_child(pid_t postmaster, pid_t process);
 
 /* Returns true if the kernel shows that this node's server cannot accept a
  * connection now. `why` is for people. */
-int vouch__pg_is_halted(const struct vouch_config *config,
-			char why[VOUCH_TEXT_SIZE]);
+VOUCH_PG_IMPLEMENTS(is_halted) vouch__pg_is_halted;
 
 /* The processes of a server in recovery. */
 struct vouch_pg_recovery {
@@ -178,9 +176,6 @@ enum vouch_pg_activity vouch__pg_activity_measure(pid_t process, int ms);
 
 /* Reads the replay position of this node's server while it answers no query
  * yet. VOUCH_E_NOT_FOUND means that no process shows it. */
-enum vouch_error_code
-vouch__pg_replay_observe(const struct vouch_config *config,
-			 struct vouch_replay *replay,
-			 struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(replay_observe) vouch__pg_replay_observe;
 
 #endif

@@ -18,10 +18,7 @@ struct vouch_start_by_other {
 	const char *module_obstacle;
 };
 
-enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
-				      const struct vouch_start *start,
-				      struct vouch_deadline deadline,
-				      struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(start) vouch__pg_start;
 
 /* Does everything that `start` does except the start, for a server that
  * another program starts. Afterwards standby.signal and the settings are in
@@ -66,16 +63,11 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_spawn(const struct vouch_config *config, char *const *argv, int log,
 		pid_t *child, struct vouch_error *error);
 
-enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
-				     struct vouch_deadline deadline,
-				     struct vouch_clean_end *end,
-				     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(stop) vouch__pg_stop;
 
 /* Runs checkpoints while clients still write, so that the stop has less to
  * write out while they wait. Only the duration of the stop depends on this. */
-enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error);
+VOUCH_PG_IMPLEMENTS(stop_prepare) vouch__pg_stop_prepare;
 
 /*
  * A server that shuts down waits for the WAL archive and for its WAL
@@ -172,14 +164,8 @@ vouch__pg_refusal_set(const struct vouch_config *config, int refuses,
 /* The first function has a running standby terminate its clients and refuse
  * new ones. The second ends that, and also `refuses_clients` of a start. The
  * setting stays in the file until then. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_clients_refuse(const struct vouch_config *config,
-			 struct vouch_deadline deadline,
-			 struct vouch_error *error);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_clients_admit(const struct vouch_config *config,
-			struct vouch_deadline deadline,
-			struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(clients_refuse) vouch__pg_clients_refuse;
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(clients_admit) vouch__pg_clients_admit;
 
 /* Before a standby on `timeline` is promoted: keeps a short timeline's last
  * segment from being renamed to *.partial. An unopened standby has no
@@ -189,10 +175,7 @@ void vouch__pg_last_segment_keep(const struct vouch_config *config,
 				 struct vouch_deadline deadline);
 /* After a promotion to `timeline`: does what makes max_wal_size, wal_keep_size
  * and the slots' limit bound pg_wal. Normally nothing is due. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_wal_bound(const struct vouch_config *config, uint32_t timeline,
-		    int has_no_clients, struct vouch_deadline deadline,
-		    struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(wal_bound) vouch__pg_wal_bound;
 
 /* The server's standard error goes to a file. That is its server log before,
  * or without, the logging collector. */
@@ -232,9 +215,7 @@ int vouch__pg_end_reason_find(char *text, char *line, size_t size);
 
 /* After a crash, finds the process that failed and its statement at the end
  * of the server log. Each is one line of untrusted but valid UTF-8, or "". */
-void vouch__pg_crash_explain(const struct vouch_config *config,
-			     char cause[VOUCH_TEXT_SIZE],
-			     char statement[VOUCH_TEXT_SIZE]);
+VOUCH_PG_IMPLEMENTS(crash_explain) vouch__pg_crash_explain;
 /* Pure. The same from a piece of a server log in any of PostgreSQL's formats.
  * Returns 0 if the piece names no failed process. */
 int vouch__pg_crash_find(const char *text, char cause[VOUCH_TEXT_SIZE],
@@ -268,10 +249,7 @@ vouch__pg_shell_listen(const struct vouch_config *config,
 		       struct vouch_error *error);
 /* Runs a program, and copies its last line, also if the program fails. If that
  * line does not fit, `line` is empty, and a success becomes VOUCH_E_LIMIT. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_tool_ask(const struct vouch_config *config, const char *const *argv,
-		   struct vouch_deadline deadline, char line[VOUCH_PATH_SIZE],
-		   struct vouch_error *error);
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(tool_ask) vouch__pg_tool_ask;
 
 /* A tool reports a full disk with this text. */
 #define VOUCH_PG_NO_SPACE "No space left on device"
