@@ -21,23 +21,20 @@ enum value_type {
 	VALUE_PATH,
 	VALUE_MEMBERS,
 	VALUE_K,
-	VALUE_AUTHORIZATION,
-	VALUE_WATCHDOG,
-	VALUE_TEXT_ORDER,
 	VALUE_AGENTS,
 	VALUE_CASCADE,
-	VALUE_AFTER_VETO,
-	VALUE_WITHOUT_STANDBY,
+	VALUE_CHOICE,
 	VALUE_ADDRESSES,
-	VALUE_ABSENT_STANDBY,
-	VALUE_UNREACHABLE_PRIMARY,
 	VALUE_COMMIT_TIMEOUT,
-	VALUE_REJOIN,
-	VALUE_SERVER_MODULE,
-	VALUE_ASYNCHRONOUS_WRITERS,
 	VALUE_TIME,
 	VALUE_SIZE,
 	VALUE_SSLMODE,
+};
+
+/* A parameter with two values stores one of two numbers in an int or enum. */
+struct choice {
+	const char *word;
+	int number;
 };
 
 static const struct key {
@@ -45,14 +42,17 @@ static const struct key {
 	enum value_type type;
 	size_t offset;
 	size_t size;
+	struct choice choices[2];
 } keys[] = {
-#define NAME(key)                                                              \
-	{ #key, VALUE_NAME, offsetof(struct vouch_config, key), VOUCH_NAME_SIZE }
-#define PATH(key)                                                              \
-	{ #key, VALUE_PATH, offsetof(struct vouch_config, key), VOUCH_PATH_SIZE }
-#define TLS_PATH(key)                                                          \
-	{ #key, VALUE_PATH, offsetof(struct vouch_config, key),                \
-	  VOUCH_TLS_PATH_SIZE }
+#define AT(member) .offset = offsetof(struct vouch_config, member)
+#define NAME(key) { #key, VALUE_NAME, AT(key), .size = VOUCH_NAME_SIZE }
+#define PATH(key) { #key, VALUE_PATH, AT(key), .size = VOUCH_PATH_SIZE }
+#define TLS_PATH(key) { #key, VALUE_PATH, AT(key), .size = VOUCH_TLS_PATH_SIZE }
+#define CHOICE(member, first, as_first, second, as_second)                     \
+	.type = VALUE_CHOICE, AT(member),                                      \
+	.choices = { { first, as_first }, { second, as_second } }
+#define SWITCH(member, off, on) CHOICE(member, off, 0, on, 1)
+#define ACCEPTED(member) CHOICE(member, "refuse", VOUCH_NO, "accept", VOUCH_YES)
 	NAME(name),
 	NAME(engine),
 	NAME(manager),
@@ -66,25 +66,29 @@ static const struct key {
 	PATH(passfile),
 	PATH(report_program),
 	PATH(state_dir),
-	{ "members", VALUE_MEMBERS, 0, 0 },
-	{ "k", VALUE_K, 0, 0 },
-	{ "authorization", VALUE_AUTHORIZATION, 0, 0 },
-	{ "watchdog", VALUE_WATCHDOG, 0, 0 },
-	{ "text_order", VALUE_TEXT_ORDER, 0, 0 },
-	{ "power_fencing", VALUE_AGENTS, 0, 0 },
-	{ "cascade", VALUE_CASCADE, 0, 0 },
-	{ "after_veto", VALUE_AFTER_VETO, 0, 0 },
-	{ "without_standby", VALUE_WITHOUT_STANDBY, 0, 0 },
-	{ "ping_addresses", VALUE_ADDRESSES, 0, 0 },
-	{ "absent_standby", VALUE_ABSENT_STANDBY, 0, 0 },
-	{ "unreachable_primary", VALUE_UNREACHABLE_PRIMARY, 0, 0 },
-	{ "commit_timeout", VALUE_COMMIT_TIMEOUT, 0, 0 },
-	{ "rejoin", VALUE_REJOIN, 0, 0 },
-	{ "server_module", VALUE_SERVER_MODULE, 0, 0 },
-	{ "asynchronous_writers", VALUE_ASYNCHRONOUS_WRITERS, 0, 0 },
-	{ "probe_timeout", VALUE_TIME, 0, 0 },
-	{ "slot_keep", VALUE_SIZE, 0, 0 },
-	{ "sslmode", VALUE_SSLMODE, 0, 0 },
+	{ "members", .type = VALUE_MEMBERS },
+	{ "k", .type = VALUE_K },
+	{ "authorization",
+	  CHOICE(authorization, "pacemaker", VOUCH_AUTHORIZATION_PACEMAKER,
+		 "operator", VOUCH_AUTHORIZATION_OPERATOR) },
+	{ "watchdog", ACCEPTED(watchdog_accepted) },
+	{ "text_order", ACCEPTED(text_order_accepted) },
+	{ "power_fencing", .type = VALUE_AGENTS },
+	{ "cascade", .type = VALUE_CASCADE },
+	{ "after_veto", SWITCH(retry_after_veto, "wait", "retry") },
+	{ "without_standby", SWITCH(continues_alone, "wait", "continue") },
+	{ "ping_addresses", .type = VALUE_ADDRESSES },
+	{ "absent_standby", SWITCH(revokes_absent, "keep", "revoke") },
+	{ "unreachable_primary",
+	  SWITCH(yields_when_unreachable, "wait", "switchover") },
+	{ "commit_timeout", .type = VALUE_COMMIT_TIMEOUT },
+	{ "rejoin", SWITCH(rejoins_itself, "manual", "automatic") },
+	{ "server_module", SWITCH(loads_module, "off", "on") },
+	{ "asynchronous_writers",
+	  SWITCH(forces_synchronous_commit, "allow", "wait") },
+	{ "probe_timeout", .type = VALUE_TIME },
+	{ "slot_keep", .type = VALUE_SIZE },
+	{ "sslmode", .type = VALUE_SSLMODE },
 	TLS_PATH(sslrootcert),
 	TLS_PATH(sslcert),
 	TLS_PATH(sslkey),
@@ -137,19 +141,6 @@ static int number_parse(const char *text, long least, long most, long *value)
 	return errno == 0 && *end == '\0' && *value >= least && *value <= most;
 }
 
-static enum vouch_error_code switch_parse(const struct key *key,
-					  const char *value, const char *off,
-					  const char *on, int *is_on,
-					  struct vouch_error *error)
-{
-	*is_on = strcmp(value, on) == 0;
-	if (*is_on || strcmp(value, off) == 0)
-		return VOUCH_OK;
-	return vouch__error_set(error, VOUCH_E_CONFIG,
-				"parameter '%s': must be %s or %s", key->name,
-				off, on);
-}
-
 /* libpq's own words. */
 static enum vouch_error_code sslmode_parse(struct vouch_config *config,
 					   const char *value,
@@ -157,16 +148,15 @@ static enum vouch_error_code sslmode_parse(struct vouch_config *config,
 {
 	static const char *const modes[] = { "disable",	  "allow",
 					     "prefer",	  "require",
-					     "verify-ca", "verify-full" };
+					     "verify-ca", "verify-full",
+					     NULL };
 
-	for (size_t i = 0; i < VOUCH_COUNT(modes); i++) {
-		if (strcmp(value, modes[i]) != 0)
-			continue;
-		VOUCH_PRINT(config->sslmode, "%s", value);
-		return VOUCH_OK;
-	}
-	return bad(error, "sslmode", "must be verify-full, verify-ca, require, "
-				     "prefer, allow or disable");
+	if (!vouch__is_one_of(value, modes))
+		return bad(error, "sslmode",
+			   "must be verify-full, verify-ca, require, "
+			   "prefer, allow or disable");
+	VOUCH_PRINT(config->sslmode, "%s", value);
+	return VOUCH_OK;
 }
 
 /* "name=host", "name=host:port", "name=[v6]:port". */
@@ -404,16 +394,21 @@ static enum vouch_error_code agents_parse(struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code acceptance_parse(enum vouch_answer *accepted,
-					      const struct key *key,
-					      const char *value,
-					      struct vouch_error *error)
+static enum vouch_error_code choice_parse(struct vouch_config *config,
+					  const struct key *key,
+					  const char *value,
+					  struct vouch_error *error)
 {
-	int is_on;
-
-	VOUCH_TRY(switch_parse(key, value, "refuse", "accept", &is_on, error));
-	*accepted = is_on ? VOUCH_YES : VOUCH_NO;
-	return VOUCH_OK;
+	VOUCH_EACH (choice, key->choices, 2) {
+		if (strcmp(value, choice->word) != 0)
+			continue;
+		memcpy((char *)config + key->offset, &choice->number,
+		       sizeof(choice->number));
+		return VOUCH_OK;
+	}
+	return vouch__error_set(error, VOUCH_E_CONFIG,
+				"parameter '%s': must be %s or %s", key->name,
+				key->choices[0].word, key->choices[1].word);
 }
 
 static enum vouch_error_code words_parse(struct vouch_config *config,
@@ -429,51 +424,17 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 					       "the number of members");
 		config->k = (int)number;
 		return VOUCH_OK;
-	case VALUE_AUTHORIZATION:
-		if (strcmp(value, "pacemaker") == 0)
-			config->authorization = VOUCH_AUTHORIZATION_PACEMAKER;
-		else if (strcmp(value, "operator") == 0)
-			config->authorization = VOUCH_AUTHORIZATION_OPERATOR;
-		else
-			return bad(error, key->name,
-				   "must be pacemaker or operator");
-		return VOUCH_OK;
-	case VALUE_WATCHDOG:
-		return acceptance_parse(&config->watchdog_accepted, key, value,
-					error);
-	case VALUE_TEXT_ORDER:
-		return acceptance_parse(&config->text_order_accepted, key, value,
-					error);
+	case VALUE_CHOICE:
+		return choice_parse(config, key, value, error);
 	case VALUE_AGENTS:
 		return agents_parse(config, value, error);
 	case VALUE_CASCADE:
 		return vouch__cascade_parse(value, config->cascade,
 					    sizeof(config->cascade), error);
-	case VALUE_AFTER_VETO:
-		return switch_parse(key, value, "wait", "retry",
-				    &config->retry_after_veto, error);
-	case VALUE_WITHOUT_STANDBY:
-		return switch_parse(key, value, "wait", "continue",
-				    &config->continues_alone, error);
 	case VALUE_ADDRESSES:
 		return addresses_parse(config, value, error);
-	case VALUE_ABSENT_STANDBY:
-		return switch_parse(key, value, "keep", "revoke",
-				    &config->revokes_absent, error);
-	case VALUE_UNREACHABLE_PRIMARY:
-		return switch_parse(key, value, "wait", "switchover",
-				    &config->yields_when_unreachable, error);
 	case VALUE_COMMIT_TIMEOUT:
 		return commit_timeout_parse(config, value, error);
-	case VALUE_REJOIN:
-		return switch_parse(key, value, "manual", "automatic",
-				    &config->rejoins_itself, error);
-	case VALUE_SERVER_MODULE:
-		return switch_parse(key, value, "off", "on",
-				    &config->loads_module, error);
-	case VALUE_ASYNCHRONOUS_WRITERS:
-		return switch_parse(key, value, "allow", "wait",
-				    &config->forces_synchronous_commit, error);
 	case VALUE_TIME:
 		return time_parse(config, value, error);
 	case VALUE_SIZE:
