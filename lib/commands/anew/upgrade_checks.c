@@ -181,8 +181,9 @@ static enum vouch_error_code old_visit(struct conversion *work)
 						     it->error));
 	vouch__call_progress(it->new_history.call,
 			     "reading subscriptions and replication slots");
-	return vouch__pg_isolated_run(&it->job.from, settings, it->job.deadline,
-				      old_read, work, it->error);
+	return vouch__pg_isolated_run(&it->job.from, settings, VOUCH_WAL_WAITS,
+				      it->job.deadline, old_read, work,
+				      it->error);
 }
 
 static enum vouch_error_code new_visit(struct conversion *work)
@@ -199,7 +200,8 @@ static enum vouch_error_code new_visit(struct conversion *work)
 			draft,
 			VOUCH_LIST("--archive_mode=off",
 				   "--logging_collector=off"),
-			it->job.deadline, new_complete, work, it->error);
+			VOUCH_WAL_WAITS, it->job.deadline, new_complete, work,
+			it->error);
 	if (code != VOUCH_OK &&
 	    vouch__pg_upgrade_tidy(&it->job, &ignored) != VOUCH_OK)
 		vouch__call_progress(it->new_history.call, "%s", ignored.text);

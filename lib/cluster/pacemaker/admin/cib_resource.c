@@ -249,18 +249,6 @@ static void action_limit_read(const xmlNode *cib, const char *resource,
 		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
 }
 
-const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
-				 const char *name)
-{
-	const xmlNode *at = NULL;
-	const char *text = NULL;
-
-	while (!text && (at = vouch__resource_place(cib, resource, at)))
-		text = vouch__setting_text(cib, at, "instance_attributes",
-					   name);
-	return text;
-}
-
 static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 			     const char *name, const char *value)
 {

@@ -43,9 +43,6 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
  * waiting database. Returns NULL if there is none. */
 const xmlNode *vouch__cib_setup_mark(const xmlNode *cib, const char *resource,
 				     const char *node);
-/* Returns the resource's own or inherited parameter, or NULL. */
-const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
-				 const char *name);
 
 /* --- pacemaker_removal.c -------------------------------------------------- */
 

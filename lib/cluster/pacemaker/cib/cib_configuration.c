@@ -168,6 +168,18 @@ const xmlNode *vouch__resource_place(const xmlNode *cib,
 		       : defaults;
 }
 
+const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
+				 const char *name)
+{
+	const xmlNode *at = NULL;
+	const char *text = NULL;
+
+	while (!text && (at = vouch__resource_place(cib, resource, at)))
+		text = vouch__setting_text(cib, at, "instance_attributes",
+					   name);
+	return text;
+}
+
 struct vouch_setting vouch__resource_setting(const xmlNode *cib,
 					     const xmlNode *resource,
 					     const char *name)

@@ -144,6 +144,9 @@ const char *vouch__resource_attribute(const xmlNode *cib,
 const xmlNode *vouch__resource_place(const xmlNode *cib,
 				     const xmlNode *resource,
 				     const xmlNode *from);
+/* Returns the resource's own or inherited parameter, or NULL. */
+const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
+				 const char *name);
 /* Its meta attribute, from the nearest place that has one. */
 struct vouch_setting vouch__resource_setting(const xmlNode *cib,
 					     const xmlNode *resource,

@@ -110,18 +110,6 @@ static const char *has(const xmlNode *cib,
 	return found;
 }
 
-static const char *text_of(const xmlNode *cib,
-			   const struct vouch_fence_device *device,
-			   const char *parameter)
-{
-	const xmlNode *place = NULL;
-	const char *text = NULL;
-
-	while (!text && (place = vouch__resource_place(cib, device->element, place)) != NULL)
-		text = vouch__setting_text(cib, place, parameters, parameter);
-	return text;
-}
-
 /* It has that value, whatever rules and scores say. */
 static int is_surely(const xmlNode *cib,
 		     const struct vouch_fence_device *device,
@@ -214,7 +202,8 @@ static const char *weakened_by(const xmlNode *cib,
 	/* The last is an old name of what Pacemaker passes as "action". */
 	static const char *const actions[] = { "pcmk_off_action",
 					       "pcmk_reboot_action", "option" };
-	const char *map = text_of(cib, device, "pcmk_host_map");
+	const char *map =
+		vouch__cib_parameter(cib, device->element, "pcmk_host_map");
 
 	for (size_t i = 0; i < VOUCH_COUNT(actions); i++) {
 		if (has(cib, device, actions[i], is_harmless, NULL))
@@ -233,7 +222,7 @@ static const char *agent_behind(const xmlNode *cib,
 {
 	if (!device->agent || strcmp(device->agent, "fence_legacy") != 0)
 		return device->agent;
-	return text_of(cib, device, "plugin");
+	return vouch__cib_parameter(cib, device->element, "plugin");
 }
 
 int vouch__is_fence_device(const xmlNode *cib, const xmlNode *resource)

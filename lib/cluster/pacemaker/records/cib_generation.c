@@ -31,6 +31,12 @@ static int number_take(const char *text, char end, uint64_t *value)
 	return vouch__text_number(digits, INT64_MAX, value);
 }
 
+int vouch__pair_parse(const char *text, uint64_t *first, uint64_t *second)
+{
+	return number_take(text, ':', first) &&
+	       number_take(strchr(text, ':') + 1, '\0', second);
+}
+
 /* 1 when the text is of this very configuration. */
 static int text_read(const char *text, struct vouch_generation *generation,
 		     uint64_t *written)
@@ -130,8 +136,7 @@ void vouch__cib_raise_history_read(const xmlNode *cib,
 		return;
 	history->exists = 1;
 	history->has_earlier_release =
-		!text || !number_take(text, ':', &raised) ||
-		!number_take(strchr(text, ':') + 1, '\0', &history->offset) ||
+		!text || !vouch__pair_parse(text, &raised, &history->offset) ||
 		raised == 0 || raised < last_raise(cib);
 }
 

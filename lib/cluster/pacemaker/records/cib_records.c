@@ -406,20 +406,6 @@ void vouch__run_record(const char *name,
 		    grant->run);
 }
 
-/* "EPOCH:RUN" */
-static int value_read(const char *text, uint64_t *epoch, uint64_t *run)
-{
-	char first[24];
-	const size_t length = strcspn(text, ":");
-
-	if (text[length] != ':' || length >= sizeof(first))
-		return 0;
-	memcpy(first, text, length);
-	first[length] = '\0';
-	return vouch__text_number(first, INT64_MAX, epoch) &&
-	       vouch__text_number(text + length + 1, INT64_MAX, run);
-}
-
 void vouch__cib_run_read(const xmlNode *cib, const char *name,
 			 struct vouch_cluster_grant *grants, uint32_t count)
 {
@@ -428,9 +414,10 @@ void vouch__cib_run_read(const xmlNode *cib, const char *name,
 	uint64_t epoch, run;
 	const char *text;
 
+	/* The record is "EPOCH:RUN". */
 	vouch__run_record(name, &none, &beside);
 	if (vouch__cib_record_find(cib, beside.id, &text) != 1 || !text ||
-	    !value_read(text, &epoch, &run))
+	    !vouch__pair_parse(text, &epoch, &run))
 		return;
 	for (uint32_t i = 0; i < count; i++) {
 		if (grants[i].epoch == epoch)

@@ -135,6 +135,8 @@ struct vouch_raise_history {
 };
 void vouch__cib_raise_history_read(const xmlNode *cib,
 				   struct vouch_raise_history *history);
+/* Returns true if the text is "NUMBER:NUMBER". */
+int vouch__pair_parse(const char *text, uint64_t *first, uint64_t *second);
 /* Adds the record to the update of a raise. Returns 0 without memory. */
 int vouch__raise_history_add(xmlNode *update, uint64_t raised,
 			     const struct vouch_raise_history *history);

@@ -22,7 +22,6 @@ enum { PAUSE_MS = 50, STOP_MS = 600000 };
 
 /* The WAL of a history that may be abandoned waits until a primary archives it.
  * archive_mode=off would let checkpoints remove that WAL. */
-enum archiving { WAL_WAITS, WAL_IS_ARCHIVED };
 
 static const char *const always[] = {
 	"--listen_addresses=",
@@ -41,8 +40,9 @@ static const char *const always[] = {
 };
 
 static int server_spawn(const struct vouch_config *config,
-			const char *const *settings, enum archiving archiving,
-			int log, pid_t *child)
+			const char *const *settings,
+			enum vouch_pg_archiving archiving, int log,
+			pid_t *child)
 {
 	struct vouch_pg_arguments all = { .count = 0 };
 
@@ -61,9 +61,10 @@ static int server_spawn(const struct vouch_config *config,
 	if (config->config_file[0] != '\0')
 		vouch__pg_argument_add(&all, "--config_file=%s",
 				       config->config_file);
-	if (archiving == WAL_WAITS)
+	if (archiving == VOUCH_WAL_WAITS)
 		vouch__pg_argument_add(&all, "--archive_command=");
-	if (archiving == WAL_WAITS && vouch__pg_major_is_at_least(config, 15))
+	if (archiving == VOUCH_WAL_WAITS &&
+	    vouch__pg_major_is_at_least(config, 15))
 		vouch__pg_argument_add(&all, "--archive_library=");
 	for (size_t i = 0; always[i]; i++)
 		vouch__pg_argument_add(&all, "%s", always[i]);
@@ -75,7 +76,7 @@ static int server_spawn(const struct vouch_config *config,
 /* Returns when the server has left recovery. */
 static enum vouch_error_code server_open(const struct vouch_config *config,
 					 const char *const *settings,
-					 enum archiving archiving,
+					 enum vouch_pg_archiving archiving,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
@@ -125,17 +126,10 @@ static enum vouch_error_code server_close(const struct vouch_config *config,
 	return later.code;
 }
 
-struct isolation {
-	const char *const *settings;
-	enum archiving archiving;
-	vouch_pg_isolated_work *work;
-	void *data;
-};
-
-static enum vouch_error_code isolation_run(const struct vouch_config *config,
-					   const struct isolation *it,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
+enum vouch_error_code vouch__pg_isolated_run(
+	const struct vouch_config *config, const char *const *settings,
+	enum vouch_pg_archiving archiving, struct vouch_deadline deadline,
+	vouch_pg_isolated_work *work, void *data, struct vouch_error *error)
 {
 	struct vouch_config isolated = *config;
 	struct vouch_clean_end end;
@@ -145,39 +139,14 @@ static enum vouch_error_code isolation_run(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_unlogged_put_back(config, error));
 	memcpy(isolated.socket_dir, config->state_dir,
 	       sizeof(isolated.socket_dir));
-	code = server_open(&isolated, it->settings, it->archiving, deadline,
-			   error);
+	code = server_open(&isolated, settings, archiving, deadline, error);
 	if (code == VOUCH_OK)
-		code = it->work(&isolated, it->data, error);
+		code = work(&isolated, data, error);
 	code = server_close(&isolated, code, &end, error);
 	if (code == VOUCH_OK && end.clean != VOUCH_YES)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not shut down cleanly");
 	return code;
-}
-
-enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
-					     const char *const *settings,
-					     struct vouch_deadline deadline,
-					     vouch_pg_isolated_work *work,
-					     void *data,
-					     struct vouch_error *error)
-{
-	const struct isolation it = { settings, WAL_WAITS, work, data };
-
-	return isolation_run(config, &it, deadline, error);
-}
-
-enum vouch_error_code vouch__pg_archiving_run(const struct vouch_config *config,
-					      const char *const *settings,
-					      struct vouch_deadline deadline,
-					      vouch_pg_isolated_work *work,
-					      void *data,
-					      struct vouch_error *error)
-{
-	const struct isolation it = { settings, WAL_IS_ARCHIVED, work, data };
-
-	return isolation_run(config, &it, deadline, error);
 }
 
 enum vouch_error_code
@@ -202,8 +171,8 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	/* The agent's file came with the backup, and would undo the target. */
 	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, as_configured, WAL_WAITS, deadline,
-				   error);
+		code = server_open(config, as_configured, VOUCH_WAL_WAITS,
+				   deadline, error);
 	return server_close(config, code, &end, error);
 }
 
@@ -328,7 +297,7 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "recovery.signal", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, settings, WAL_WAITS, deadline,
+		code = server_open(config, settings, VOUCH_WAL_WAITS, deadline,
 				   error);
 	free(end_command);
 	if (code == VOUCH_OK)

@@ -100,6 +100,7 @@ vouch__pg_upgrade_archive_complete(const struct vouch_upgrade_job *job,
 		return VOUCH_OK;
 	if (job->report)
 		job->report("archiving the rest of the old version's WAL");
-	return vouch__pg_archiving_run(&job->from, settings, deadline,
-				       rest_await, &deadline, error);
+	return vouch__pg_isolated_run(&job->from, settings,
+				      VOUCH_WAL_IS_ARCHIVED, deadline,
+				      rest_await, &deadline, error);
 }

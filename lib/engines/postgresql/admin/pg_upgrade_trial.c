@@ -164,8 +164,8 @@ static enum vouch_error_code server_try(struct trial *it,
 	if (log < 0)
 		return VOUCH_E_IO;
 	from = lseek(log, 0, SEEK_END);
-	code = vouch__pg_isolated_run(draft, beside_old, job->deadline,
-				      needs_try, it, error);
+	code = vouch__pg_isolated_run(draft, beside_old, VOUCH_WAL_WAITS,
+				      job->deadline, needs_try, it, error);
 	if (code != VOUCH_OK && code != VOUCH_E_STATE) {
 		VOUCH_PRINT(cause, "%.255s", error->text);
 		cause_read(log, from, cause);

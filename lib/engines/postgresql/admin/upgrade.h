@@ -150,17 +150,15 @@ typedef enum vouch_error_code
 vouch_pg_isolated_work(const struct vouch_config *isolated, void *data,
 		       struct vouch_error *error);
 
+/* With the second value, the server archives WAL as it is configured. */
+enum vouch_pg_archiving { VOUCH_WAL_WAITS, VOUCH_WAL_IS_ARCHIVED };
+
 /* Starts a stopped cluster so that only `work` can use it, and stops it again.
  * `settings` are further arguments of the server, with NULL at their end. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_isolated_run(
 	const struct vouch_config *config, const char *const *settings,
-	struct vouch_deadline deadline, vouch_pg_isolated_work *work,
-	void *data, struct vouch_error *error);
-/* The same, but the server archives WAL as it is configured. */
-VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_archiving_run(
-	const struct vouch_config *config, const char *const *settings,
-	struct vouch_deadline deadline, vouch_pg_isolated_work *work,
-	void *data, struct vouch_error *error);
+	enum vouch_pg_archiving archiving, struct vouch_deadline deadline,
+	vouch_pg_isolated_work *work, void *data, struct vouch_error *error);
 
 /*
  * What pg_upgrade leaves to the administrator: the state of logical
