@@ -157,12 +157,11 @@ enum vouch_error_code vouch__contract_settle(struct vouch_context *context,
 	code = vouch__terms_check(config, &terms, error);
 	if (code != VOUCH_OK && newest)
 		grant_unfit_report(config, newest, error);
-	if (code == VOUCH_OK)
-		code = vouch__contract_file_write(config, VOUCH_FILE_CONTRACT,
-						  &terms, 0, "", error);
-	if (code == VOUCH_OK)
-		vouch__terms_apply(config, &terms);
-	return code;
+	VOUCH_TRY(code);
+	VOUCH_TRY(vouch__contract_file_write(config, VOUCH_FILE_CONTRACT,
+					     &terms, 0, "", error));
+	vouch__terms_apply(config, &terms);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__contract_select(struct vouch_context *context,

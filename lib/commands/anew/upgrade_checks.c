@@ -99,17 +99,12 @@ enum vouch_error_code upgrade_check(struct upgrading *it)
 		vouch__branch_collect(&it->new_history.branch);
 
 	memset(&it->record, 0, sizeof(it->record));
-	if (code == VOUCH_OK)
-		code = primary_check(it);
-	if (code == VOUCH_OK)
-		code = vouch__branch_preview(&it->new_history.branch,
-					     VOUCH_BEFORE_STOP);
-	if (code == VOUCH_OK)
-		code = plan(it);
-	if (code == VOUCH_OK)
-		code = vouch__pg_upgrade_node_check(&it->job, it->error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
+	VOUCH_TRY(primary_check(it));
+	VOUCH_TRY(vouch__branch_preview(&it->new_history.branch,
+					VOUCH_BEFORE_STOP));
+	VOUCH_TRY(plan(it));
+	VOUCH_TRY(vouch__pg_upgrade_node_check(&it->job, it->error));
 	it->is_checking = 1;
 	VOUCH_TRY(upgrade_ask(it));
 	VOUCH_TRY(vouch__pg_upgrade_rehearse(&it->job, it->error));

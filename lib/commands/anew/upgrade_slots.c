@@ -234,27 +234,20 @@ enum vouch_error_code upgrade_standby_slots_name(struct upgrading *it)
 		" AND slot_name !~ '^vouch([0-9]*_|turn$)'"
 		" AND to_jsonb(s) ->> 'synced' IS DISTINCT FROM 'true'";
 	const struct vouch_config *config = &it->job.from;
-	enum vouch_error_code code = VOUCH_OK;
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
-	     i++) {
-		const struct vouch_member *member = &config->members[i];
-		PGconn *connection = NULL;
-		PGresult *slots = NULL;
+	VOUCH_EACH (member, config->members, config->member_count) {
+		VOUCH_PG_CONNECTION(connection);
+		VOUCH_PG_RESULT(slots);
 
 		if (strcmp(member->name, config->node) == 0)
 			continue;
-		code = vouch__pg_connect_member(config, member,
-						vouch__branch_soon(),
-						&connection, it->error);
-		if (code == VOUCH_OK)
-			code = vouch__pg_select(connection, sql,
-						vouch__branch_soon(), &slots,
-						it->error);
-		if (code == VOUCH_OK)
-			standby_slots_name(it, member->name, slots);
-		PQclear(slots);
-		PQfinish(connection);
+		VOUCH_TRY(vouch__pg_connect_member(config, member,
+						   vouch__branch_soon(),
+						   &connection, it->error));
+		VOUCH_TRY(vouch__pg_select(connection, sql,
+					   vouch__branch_soon(), &slots,
+					   it->error));
+		standby_slots_name(it, member->name, slots);
 	}
-	return code;
+	return VOUCH_OK;
 }

@@ -196,20 +196,17 @@ int join_has_parameters(const struct setup_run *it)
 static enum vouch_error_code parameters_take(struct setup_run *it,
 					     const struct vouch_member *source)
 {
-	enum vouch_error_code code;
-
 	if (!join_has_parameters(it))
 		return join_invitation_take(it, source);
-	code = setup_parameters_load(it);
-	if (code == VOUCH_OK)
-		code = setup_inspect(it);
-	if (code == VOUCH_OK && it->primary < it->config->member_count)
+	VOUCH_TRY(setup_parameters_load(it));
+	VOUCH_TRY(setup_inspect(it));
+	if (it->primary < it->config->member_count)
 		it->system_id = it->probes[it->primary].system_id;
-	else if (code == VOUCH_OK && it->has_joined)
+	else if (it->has_joined)
 		it->system_id = it->seen.system_id;
-	else if (code == VOUCH_OK)
-		code = join_invitation_take(it, source);
-	return code;
+	else
+		return join_invitation_take(it, source);
+	return VOUCH_OK;
 }
 
 static int is_mount_point(const char *path)

@@ -267,36 +267,29 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 	const uint32_t primary = site_other_primary(&it->view);
 	VOUCH_LOCAL(struct trial, trial);
 	struct vouch_context both = it->context;
-	enum vouch_error_code code = log_check(it);
 
+	VOUCH_TRY(log_check(it));
 	both.config = &it->view.both;
-	if (code == VOUCH_OK && !vouch__site_remembers(&it->view.facts))
-		code = site_refuse(it,
+	if (!vouch__site_remembers(&it->view.facts))
+		return site_refuse(it,
 				   "site %s may have forgotten a promotion "
 				   "(P6-S1). Start Pacemaker on all its nodes",
 				   it->view.sites.own);
-	if (code == VOUCH_OK)
-		code = cluster_is_acting(&it->context, site_soon(), &it->error);
-	if (code == VOUCH_OK)
-		code = role_check(it);
-	if (code == VOUCH_OK)
-		code = rules_check(it, trial, VOUCH_RULE_VIEW_SEEN,
-				   VOUCH_RULE_NONE_PROMOTING);
-	if (code == VOUCH_OK)
-		code = findings_check(it, trial, VOUCH_RULE_OTHERS,
-				      VOUCH_RULE_OTHERS);
-	if (code == VOUCH_OK)
-		code = findings_check(it, trial, VOUCH_RULE_ENFORCED,
-				      VOUCH_RULE_ENFORCED);
-	if (code == VOUCH_OK && primary < it->view.both.member_count)
-		code = text_order_check(&both, site_soon(),
-					it->view.both.members[primary].name,
-					it->config->node, &it->error);
+	VOUCH_TRY(cluster_is_acting(&it->context, site_soon(), &it->error));
+	VOUCH_TRY(role_check(it));
+	VOUCH_TRY(rules_check(it, trial, VOUCH_RULE_VIEW_SEEN,
+			      VOUCH_RULE_NONE_PROMOTING));
+	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_OTHERS,
+				 VOUCH_RULE_OTHERS));
+	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_ENFORCED,
+				 VOUCH_RULE_ENFORCED));
+	if (primary < it->view.both.member_count)
+		VOUCH_TRY(text_order_check(&both, site_soon(),
+					   it->view.both.members[primary].name,
+					   it->config->node, &it->error));
 	/* The takeover needs these receipts, and clients would wait for them.
 	 */
-	if (code == VOUCH_OK)
-		code = vouch__record_announce(&it->context, NULL, &it->error);
-	return code;
+	return vouch__record_announce(&it->context, NULL, &it->error);
 }
 
 /* --- The round. --- */

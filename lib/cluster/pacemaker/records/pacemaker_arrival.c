@@ -85,12 +85,10 @@ static enum vouch_error_code grants_send(const struct arrival *it,
 {
 	char id[VOUCH_RECORD_ID_SIZE], text[VOUCH_RECORD_SIZE];
 	struct vouch_view view = { .quorate = VOUCH_YES };
-	enum vouch_error_code code =
-		vouch__cib_ask(link, conditions_check, it, &view, error);
+	enum vouch_error_code code = VOUCH_OK;
 	xmlNode *update;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__cib_ask(link, conditions_check, it, &view, error));
 	update = vouch__update_element(view.cib_admin_epoch, &view.cib_epoch);
 	if (!update)
 		return VOUCH_NO_MEMORY(error);

@@ -56,28 +56,24 @@ enum vouch_error_code vouch__pg_leave_check(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	char configured[VOUCH_PATH_SIZE], port[8];
-	enum vouch_error_code code = vouch__pg_configured_ask(
-		config, "port", deadline, configured, error);
 
 	VOUCH_PRINT(port, "%u",
 		    vouch__config_member(config, config->node)->port);
-	if (code == VOUCH_OK && strcmp(configured, port) != 0)
+	VOUCH_TRY(vouch__pg_configured_ask(config, "port", deadline, configured,
+					   error));
+	if (strcmp(configured, port) != 0)
 		return setting_lacks(config, "port", port, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_configured_ask(config, "data_directory",
-						deadline, configured, error);
-	if (code == VOUCH_OK &&
-	    !vouch__path_is_same(configured, config->pgdata))
+	VOUCH_TRY(vouch__pg_configured_ask(config, "data_directory", deadline,
+					   configured, error));
+	if (!vouch__path_is_same(configured, config->pgdata))
 		return setting_lacks(config, "data_directory", config->pgdata,
 				     error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_configured_ask(config,
-						"unix_socket_directories",
-						deadline, configured, error);
-	if (code == VOUCH_OK && !has_directory(configured, config->socket_dir))
+	VOUCH_TRY(vouch__pg_configured_ask(config, "unix_socket_directories",
+					   deadline, configured, error));
+	if (!has_directory(configured, config->socket_dir))
 		return setting_lacks(config, "unix_socket_directories",
 				     config->socket_dir, error);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code
@@ -384,22 +380,14 @@ enum vouch_error_code vouch__pg_leave_find(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	struct vouch_collection it = { config, NULL, deadline, found, error };
-	enum vouch_error_code code = vouch__pg_connect_local(
-		config, deadline, &it.connection, NULL, error);
+	VOUCH_PG_CONNECTION(connection);
 
-	if (code == VOUCH_OK)
-		code = vouch__list_rows(&it, VOUCH_ITEM_DEPENDENT,
-					dependents_sql);
-	if (code == VOUCH_OK)
-		code = vouch__list_rows(&it, VOUCH_ITEM_REPLICATION_ROLE,
-					ties_sql);
-	if (code == VOUCH_OK)
-		code = vouch__list_rows(&it, VOUCH_ITEM_SLOT, slots_sql);
-	if (code == VOUCH_OK)
-		code = vouch__list_rows(&it, VOUCH_ITEM_SYNC_CLIENT,
-					receivers_sql);
-	PQfinish(it.connection);
-	if (code == VOUCH_OK && found->is_out_of_memory)
-		return VOUCH_NO_MEMORY(error);
-	return code;
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
+	it.connection = connection;
+	VOUCH_TRY(vouch__list_rows(&it, VOUCH_ITEM_DEPENDENT, dependents_sql));
+	VOUCH_TRY(vouch__list_rows(&it, VOUCH_ITEM_REPLICATION_ROLE, ties_sql));
+	VOUCH_TRY(vouch__list_rows(&it, VOUCH_ITEM_SLOT, slots_sql));
+	VOUCH_TRY(vouch__list_rows(&it, VOUCH_ITEM_SYNC_CLIENT, receivers_sql));
+	return found->is_out_of_memory ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
 }

@@ -111,20 +111,16 @@ enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	PGconn *connection;
+	VOUCH_PG_CONNECTION(connection);
+
 	/* The local socket also works after a mistake in the members' access.
 	 */
-	enum vouch_error_code code;
-
 	VOUCH_TRY(member == vouch__config_member(config, config->node)
 			  ? vouch__pg_connect_local(config, deadline,
 						    &connection, NULL, error)
 			  : vouch__pg_connect_member(config, member, deadline,
 						     &connection, error));
-	code = reload_call(connection, deadline, &result, error);
-	PQfinish(connection);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(reload_call(connection, deadline, &result, error));
 	VOUCH_PRINT(reloaded->pending, "%s", PQgetvalue(result, 0, 0));
 	VOUCH_PRINT(reloaded->errors, "%s", PQgetvalue(result, 0, 1));
 	return VOUCH_OK;

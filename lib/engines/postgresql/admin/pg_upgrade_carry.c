@@ -130,29 +130,24 @@ static enum vouch_error_code databases_visit(const struct vouch_config *config,
 					     visitor *each, visitor *last,
 					     const struct visit *it)
 {
-	PGconn *server = NULL, *database;
-	PGresult *names = NULL;
-	enum vouch_error_code code = vouch__pg_connect_local(
-		config, it->deadline, &server, NULL, it->error);
+	VOUCH_PG_CONNECTION(server);
+	VOUCH_PG_RESULT(names);
 
-	if (code == VOUCH_OK)
-		code = ask(server,
-			   "SELECT datname FROM pg_database WHERE datallowconn"
-			   " AND datconnlimit <> -2 ORDER BY 1",
-			   it, &names);
-	for (int i = 0; code == VOUCH_OK && i < PQntuples(names); i++) {
-		code = vouch__pg_connect_database(
+	VOUCH_TRY(vouch__pg_connect_local(config, it->deadline, &server, NULL,
+					  it->error));
+	VOUCH_TRY(ask(server,
+		      "SELECT datname FROM pg_database WHERE datallowconn"
+		      " AND datconnlimit <> -2 ORDER BY 1",
+		      it, &names));
+	for (int i = 0; i < PQntuples(names); i++) {
+		VOUCH_PG_CONNECTION(database);
+
+		VOUCH_TRY(vouch__pg_connect_database(
 			config, PQgetvalue(names, i, 0), it->deadline,
-			&database, it->error);
-		if (code == VOUCH_OK)
-			code = each(database, it);
-		PQfinish(database);
+			&database, it->error));
+		VOUCH_TRY(each(database, it));
 	}
-	if (code == VOUCH_OK && last)
-		code = last(server, it);
-	PQclear(names);
-	PQfinish(server);
-	return code;
+	return last ? last(server, it) : VOUCH_OK;
 }
 
 /* Fails with the text of the first row, if the query returns one. */
@@ -408,22 +403,20 @@ vouch__pg_slot_is_consumed(const struct vouch_config *config, const char *slot,
 {
 	const char *values[] = { slot, known ? known : "0/0" };
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_run_once(
-		config, position, values, 2, deadline, &result, error);
 
-	if (code == VOUCH_OK &&
-	    (PQntuples(result) != 1 ||
-	     !vouch__pg_value_text(result, 0, CONFIRMED, confirmed,
-				   VOUCH_NAME_SIZE)))
-		code = vouch__error_set(error, VOUCH_E_NOT_FOUND,
+	VOUCH_TRY(vouch__pg_run_once(config, position, values, 2, deadline,
+				     &result, error));
+	if (PQntuples(result) != 1 ||
+	    !vouch__pg_value_text(result, 0, CONFIRMED, confirmed,
+				  VOUCH_NAME_SIZE))
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"replication slot %s no longer exists",
 					slot);
 	values[1] = confirmed;
-	if (code == VOUCH_OK &&
-	    vouch__pg_value_answer(result, 0, IS_AT_END) != VOUCH_YES)
-		code = changes_find(config, PQgetvalue(result, 0, DATABASE),
-				    values, deadline, error);
-	return code;
+	if (vouch__pg_value_answer(result, 0, IS_AT_END) == VOUCH_YES)
+		return VOUCH_OK;
+	return changes_find(config, PQgetvalue(result, 0, DATABASE), values,
+			    deadline, error);
 }
 
 enum vouch_error_code vouch__pg_slot_finish(const struct vouch_config *config,

@@ -271,24 +271,19 @@ enum vouch_error_code vouch__inventory_take(const struct vouch_config *config,
 {
 	struct vouch_collection server = { config, NULL, deadline, inventory,
 					   error };
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_PG_CONNECTION(connection);
 
 	vouch__inventory_free(inventory);
-	if (vouch__pg_runs(config) != VOUCH_NO)
-		code = vouch__pg_connect_local(config, deadline,
-					       &server.connection, NULL, error);
-	if (code == VOUCH_OK && server.connection)
-		code = vouch__list_shared_catalogs(&server);
-	if (code == VOUCH_OK && server.connection)
-		code = databases_collect(&server);
-	if (code == VOUCH_OK)
-		code = vouch__list_files(&server);
-	if (code == VOUCH_OK)
-		code = vouch__list_managers(&server);
-	PQfinish(server.connection);
-	if (code == VOUCH_OK && inventory->is_out_of_memory)
-		return VOUCH_NO_MEMORY(error);
-	return code;
+	if (vouch__pg_runs(config) != VOUCH_NO) {
+		VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection,
+						  NULL, error));
+		server.connection = connection;
+		VOUCH_TRY(vouch__list_shared_catalogs(&server));
+		VOUCH_TRY(databases_collect(&server));
+	}
+	VOUCH_TRY(vouch__list_files(&server));
+	VOUCH_TRY(vouch__list_managers(&server));
+	return inventory->is_out_of_memory ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
 }
 
 /* --- The list of items --- */

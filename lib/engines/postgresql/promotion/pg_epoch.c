@@ -592,16 +592,13 @@ write_or_recreate(const struct vouch_config *config, PGconn *connection,
 		code = rows_write(config, connection, epoch, members,
 				  VOUCH_EPOCH_AGAIN, deadline, &is_new, error);
 	}
-	if (code == VOUCH_OK)
-		others_let_in(config, connection, is_new, deadline);
-	if (code == VOUCH_OK && why == VOUCH_EPOCH_PROMOTED &&
-	    epoch->timeline % DELETE_EVERY == 0)
+	VOUCH_TRY(code);
+	others_let_in(config, connection, is_new, deadline);
+	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
 		old_rows_delete(connection, deadline);
-	if (code == VOUCH_OK)
-		vouch__pg_catalogs_grant(config, connection, deadline);
-	if (code == VOUCH_OK)
-		vouch__pg_module_record(connection, epoch->epoch, deadline);
-	return code;
+	vouch__pg_catalogs_grant(config, connection, deadline);
+	vouch__pg_module_record(connection, epoch->epoch, deadline);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code epoch_check(const struct vouch_epoch *epoch,
@@ -626,9 +623,9 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	const char *names[VOUCH_NODES_MAX];
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config,
+			NULL); /* its end undoes what is open */
 	VOUCH_OWNED_TEXT(members) = NULL;
-	enum vouch_error_code code;
 
 	VOUCH_TRY(epoch_check(epoch, error));
 	for (uint32_t i = 0; i < epoch->member_count; i++)
@@ -637,10 +634,8 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	if (members == NULL)
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_TRY(reach(config, deadline, &connection, error));
-	code = write_or_recreate(config, connection, epoch, members, why,
+	return write_or_recreate(config, connection, epoch, members, why,
 				 deadline, error);
-	vouch__pg_asked(config, NULL, connection); /* undoes what is open */
-	return code;
 }
 
 /* --- Privileges on the system catalogs --- */

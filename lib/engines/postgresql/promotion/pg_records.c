@@ -339,29 +339,23 @@ source_read(const struct vouch_config *config, PGconn *connection,
 	    struct vouch_log_record *record, uint64_t *newest,
 	    struct vouch_error *error)
 {
-	enum vouch_error_code code;
-
 	memset(record, 0, sizeof(*record));
 	*newest = 0;
-	code = vouch__pg_command(connection,
-				 "BEGIN ISOLATION LEVEL REPEATABLE READ, "
-				 "READ ONLY",
-				 deadline, error);
-	if (code == VOUCH_OK && from == &tables)
-		code = tables_check(connection, deadline, error);
-	if (code == VOUCH_OK)
-		code = epochs_read(config, connection, from, deadline, record,
-				   newest, error);
-	if (code == VOUCH_OK)
-		code = contracts_read(config, connection, from, deadline,
-				      *newest, record, error);
-	if (code == VOUCH_OK)
-		code = admissions_read(config, connection, from, deadline,
-				       record, error);
-	if (PQtransactionStatus(connection) == PQTRANS_INTRANS &&
-	    code == VOUCH_OK)
+	VOUCH_TRY(vouch__pg_command(connection,
+				    "BEGIN ISOLATION LEVEL REPEATABLE READ, "
+				    "READ ONLY",
+				    deadline, error));
+	if (from == &tables)
+		VOUCH_TRY(tables_check(connection, deadline, error));
+	VOUCH_TRY(epochs_read(config, connection, from, deadline, record,
+			      newest, error));
+	VOUCH_TRY(contracts_read(config, connection, from, deadline, *newest,
+				 record, error));
+	VOUCH_TRY(admissions_read(config, connection, from, deadline, record,
+				  error));
+	if (PQtransactionStatus(connection) == PQTRANS_INTRANS)
 		return vouch__pg_command(connection, "COMMIT", deadline, error);
-	return code;
+	return VOUCH_OK;
 }
 
 /* The epoch's contract and its primary's admission were written with it. */

@@ -314,20 +314,17 @@ enum vouch_error_code vouch__pg_branch_keep(const struct vouch_config *config,
 {
 	const struct vouch_branch_log *log = branch->log;
 	const uint32_t size = log->wal.segment_size;
-	enum vouch_error_code code = vouch__pg_vacancy_check(config, error);
 
-	if (code == VOUCH_OK)
-		code = folder_check(config, folder, error);
-	for (uint64_t at = log->first / size;
-	     code == VOUCH_OK && at * size < log->last.end; at++)
-		code = segment_keep(config, &log->wal, at, folder, deadline,
-				    error);
+	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
+	VOUCH_TRY(folder_check(config, folder, error));
+	for (uint64_t at = log->first / size; at * size < log->last.end; at++)
+		VOUCH_TRY(segment_keep(config, &log->wal, at, folder, deadline,
+				       error));
 	/* This comes before the list, because the server knows names that
 	 * the files did not show. */
-	if (code == VOUCH_OK)
-		code = vouch__pg_branch_rows(config, branch, folder, deadline,
-					     error);
-	return code == VOUCH_OK ? changes_keep(branch, folder, error) : code;
+	VOUCH_TRY(
+		vouch__pg_branch_rows(config, branch, folder, deadline, error));
+	return changes_keep(branch, folder, error);
 }
 
 void vouch__pg_branch_release(struct vouch_diverged *branch)
