@@ -510,9 +510,7 @@ void vouch__contract_state_of(const struct vouch_config *config,
 	state->epoch = newest->epoch;
 	if (newest->holder < config->member_count)
 		VOUCH_COPY(state->holder, config->members[newest->holder].name);
-	for (uint32_t i = 0; i < record->contract_count; i++) {
-		const struct vouch_contract_row *row = &record->contracts[i];
-
+	VOUCH_EACH (row, record->contracts, record->contract_count) {
 		if (row->epoch != state->epoch)
 			continue;
 		/* They come in order: a row in force ends what was announced.

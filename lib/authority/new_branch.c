@@ -38,13 +38,11 @@ struct vouch_deadline vouch__branch_soon(void)
 static const struct vouch_finding *unproven(const struct vouch_verdict *verdict,
 					    int first, int last)
 {
-	for (uint32_t i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
 
 		if (finding->outcome == VOUCH_UNPROVEN &&
 		    finding->rule >= first && finding->rule <= last)
 			return finding;
-	}
 	return NULL;
 }
 

@@ -115,10 +115,9 @@ static void holder_note(struct vouch_promotion *run,
 	uint64_t epoch = vouch__last_epoch(evidence, run->newest_epoch + 1);
 	uint32_t node;
 
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		node = evidence->grants[i].holder;
-		if (evidence->grants[i].epoch == epoch &&
-		    node < evidence->node_count)
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
+		node = grant->holder;
+		if (grant->epoch == epoch && node < evidence->node_count)
 			VOUCH_COPY(run->holder, evidence->nodes[node].name);
 	}
 }

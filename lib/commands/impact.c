@@ -99,15 +99,13 @@ static void entry_add(struct impact *impact, struct impact_entry entry,
 static int has_sentence(const struct impact *impact,
 			const struct impact_entry *entry, const char *name)
 {
-	for (size_t i = 0; i < impact->count; i++) {
-		const struct impact_entry *other = &impact->entries[i];
+	VOUCH_EACH (other, impact->entries, impact->count)
 
 		if (other->effect == entry->effect &&
 		    other->kind == entry->kind && other->text &&
 		    !strcmp(other->text, entry->text) &&
 		    !strcmp(other->name ? other->name : "", name ? name : ""))
 			return 1;
-	}
 	return 0;
 }
 
@@ -249,9 +247,8 @@ struct json_object *impact_json(const struct impact *impact)
 
 static int destroys(const struct impact *impact, enum vouch_item_kind kind)
 {
-	for (size_t i = 0; i < impact->count; i++)
-		if (impact->entries[i].effect == IMPACT_DESTROYS &&
-		    impact->entries[i].kind == kind)
+	VOUCH_EACH (entry, impact->entries, impact->count)
+		if (entry->effect == IMPACT_DESTROYS && entry->kind == kind)
 			return 1;
 	return 0;
 }
@@ -317,9 +314,7 @@ static int is_named(const struct impact *impact, const struct vouch_item *item)
 						  ? VOUCH_ITEM_SETTING
 						  : item->kind;
 
-	for (size_t i = 0; i < impact->count; i++) {
-		const struct impact_entry *entry = &impact->entries[i];
-
+	VOUCH_EACH (entry, impact->entries, impact->count) {
 		if (impact->is_promise && entry->text &&
 		    kind != VOUCH_ITEM_SETTING)
 			continue;

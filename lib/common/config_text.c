@@ -426,8 +426,7 @@ char *vouch__parameters_text(const struct vouch_parameter_list *parameters,
 	if (!out)
 		return NULL;
 	(void)fputs(first_line, out);
-	for (uint32_t i = 0; i < parameters->count; i++) {
-		const struct vouch_parameter *it = &parameters->list[i];
+	VOUCH_EACH (it, parameters->list, parameters->count) {
 		const char *quote = strpbrk(it->value, "#',;\\") ? "\"" : "";
 
 		if (it->value[0] != '\0')

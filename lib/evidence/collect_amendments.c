@@ -133,9 +133,7 @@ amendment_apply(struct vouch_collection *collection,
 	struct vouch_evidence *evidence = collection->evidence;
 	int needs_row = 0;
 
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		struct vouch_grant *grant = &evidence->grants[i];
-
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
 		if (vouch__collection_amended(collection, grant) != amended)
 			continue;
 		VOUCH_TRY(vouch__collection_contract(

@@ -38,8 +38,7 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 
 	if (evidence->nodes[node].online != VOUCH_NO)
 		return VOUCH_PROBE_FULLY;
-	for (uint32_t i = 0; i < history->count; i++) {
-		const struct vouch_fencing *entry = &history->entries[i];
+	VOUCH_EACH (entry, history->entries, history->count)
 
 		if (entry->node == node &&
 		    entry->state == VOUCH_FENCING_SUCCEEDED &&
@@ -50,7 +49,6 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 		    (entry->in_snapshot != VOUCH_YES ||
 		     is_left_alone(evidence)))
 			return VOUCH_PROBE_SHORTLY;
-	}
 	return VOUCH_PROBE_BRIEFLY;
 }
 

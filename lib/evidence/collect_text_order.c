@@ -75,10 +75,9 @@ static int own_find(struct vouch_collection *collection,
 
 static int answers(const struct vouch_evidence *evidence, const char *name)
 {
-	for (uint32_t i = 0; i < evidence->node_count; i++) {
-		if (strcmp(evidence->nodes[i].name, name) == 0)
-			return evidence->nodes[i].probe.condition ==
-			       VOUCH_PRESENT;
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		if (strcmp(node->name, name) == 0)
+			return node->probe.condition == VOUCH_PRESENT;
 	}
 	return 0;
 }

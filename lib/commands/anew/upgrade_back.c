@@ -366,10 +366,9 @@ static enum vouch_error_code parameter_check(struct upgrading *it)
 
 	VOUCH_TRY(context->cluster_ops->site_observe(
 		context->cluster, vouch__branch_soon(), site, it->error));
-	for (uint32_t i = 0; i < site->database_count; i++)
-		if (strcmp(site->databases[i].name,
-			   it->new_history.config->name) == 0 &&
-		    strcmp(site->databases[i].pgdata, used) == 0)
+	VOUCH_EACH (database, site->databases, site->database_count)
+		if (strcmp(database->name, it->new_history.config->name) == 0 &&
+		    strcmp(database->pgdata, used) == 0)
 			return VOUCH_OK;
 	if (it->record.phase == VOUCH_UPGRADE_NEW)
 		VOUCH_PRINT(argument, "%u", it->record.needs.to_major);

@@ -110,9 +110,7 @@ static size_t tables_write(const struct vouch_diverged *branch, int internal,
 	char first[TIME_SIZE], last[TIME_SIZE];
 	size_t count = 0;
 
-	for (size_t i = 0; i < branch->table_count; i++) {
-		const struct vouch_branch_table *table = &branch->tables[i];
-
+	VOUCH_EACH (table, branch->tables, branch->table_count) {
 		if (table->is_internal != internal || count++ >= most)
 			continue;
 		if (count == 1)
@@ -241,9 +239,7 @@ static void files_write(const struct vouch_diverged *branch, FILE *out)
 	(void)fputs("\n"
 		    "The final versions of the inserted and updated rows:\n",
 		    out);
-	for (size_t i = 0; i < branch->table_count; i++) {
-		const struct vouch_branch_table *table = &branch->tables[i];
-
+	VOUCH_EACH (table, branch->tables, branch->table_count) {
 		if (table->rows_file[0] == '\0' && table->not_kept[0] == '\0')
 			continue;
 		(void)fputs("  ", out);

@@ -463,9 +463,8 @@ enum vouch_error_code vouch__rejoin(struct vouch_call *call,
 	}
 	VOUCH_COPY(result->report, it->report);
 	result->tables_without_rows = 0;
-	for (size_t i = 0; i < it->branch.table_count; i++)
-		result->tables_without_rows +=
-			it->branch.tables[i].not_kept[0] != '\0';
+	VOUCH_EACH (table, it->branch.tables, it->branch.table_count)
+		result->tables_without_rows += table->not_kept[0] != '\0';
 	impact_free(&it->impact);
 	vouch__inventory_free(&it->layout);
 	if (it->branch.log)

@@ -222,8 +222,7 @@ enum vouch_error_code join_port_review(struct setup_run *it)
 	VOUCH_LOCAL(struct vouch_pg_servers, servers);
 
 	vouch__pg_servers_find(it->config, servers);
-	for (uint32_t i = 0; i < servers->count; i++) {
-		const struct vouch_pg_server *other = &servers->list[i];
+	VOUCH_EACH (other, servers->list, servers->count)
 
 		if (other->runs &&
 		    other->port == it->config->members[it->here].port &&
@@ -235,7 +234,6 @@ enum vouch_error_code join_port_review(struct setup_run *it)
 				"directory %s. Stop that server, or make this "
 				"path a symbolic link to its data directory",
 				other->pgdata, other->port, it->config->pgdata);
-	}
 	return VOUCH_OK;
 }
 

@@ -258,14 +258,13 @@ static enum vouch_error_code members_check(struct setup_run *it,
 {
 	const struct vouch_member *self = &it->config->members[it->here];
 
-	for (uint32_t i = 0; i < it->config->member_count; i++)
-		if (setup_node_find(it, it->config->members[i].name) ==
-		    it->site.node_count)
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		if (setup_node_find(it, member->name) == it->site.node_count)
 			return setup_reject(
 				it,
 				"parameter 'members': %s is not a node of this "
 				"cluster. To list the nodes, run: crm_node -l",
-				it->config->members[i].name);
+				member->name);
 	VOUCH_TRY(setup_hosts_check(it));
 	if (!is_local(self->host))
 		return setup_reject(

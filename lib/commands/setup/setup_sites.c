@@ -324,17 +324,15 @@ enum vouch_error_code site_invitation_take(struct setup_run *it)
 		    VOUCH_OK ||
 	    vouch__config_members_set(it->config, own, &it->error) != VOUCH_OK)
 		return it->error.code;
-	for (uint32_t i = 0; i < it->config->member_count; i++)
-		if (setup_node_find(it, it->config->members[i].name) ==
-		    it->site.node_count)
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		if (setup_node_find(it, member->name) == it->site.node_count)
 			return setup_refuse(
 				it,
 				"site %s was defined with the node %s, which "
 				"is not in this cluster. Repeat 'vouch site "
 				"add' on %s with the names that 'crm_node -l' "
 				"prints here",
-				it->sites.own, it->config->members[i].name,
-				it->source.name);
+				it->sites.own, member->name, it->source.name);
 	name = vouch__parameter_get(&it->parameters, "k");
 	if (name && strtoul(name, NULL, 10) >= it->config->member_count)
 		parameter_drop(&it->parameters, "k");

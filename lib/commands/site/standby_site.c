@@ -143,10 +143,8 @@ static enum vouch_error_code findings_check(struct site_run *it,
 {
 	char reason[VOUCH_PHRASE_SIZE];
 
-	for (uint32_t i = 0; i < trial->verdict.finding_count; i++) {
-		const struct vouch_finding *finding =
-			&trial->verdict.findings[i];
-
+	VOUCH_EACH (finding, trial->verdict.findings,
+		    trial->verdict.finding_count) {
 		if (finding->outcome != VOUCH_UNPROVEN ||
 		    is_about_other_site(&trial->evidence, finding) ||
 		    (finding->rule != VOUCH_RULE_FORM &&

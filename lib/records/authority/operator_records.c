@@ -235,8 +235,7 @@ enum vouch_error_code vouch__words_use(struct vouch_context *context,
 	if (used->count == 0)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__words_observe(context, deadline, &now, error));
-	for (uint32_t i = 0; i < used->count; i++) {
-		const struct vouch_word *override = &used->words[i];
+	VOUCH_EACH (override, used->words, used->count) {
 		const struct vouch_word *found =
 			override_find(&now, override->kind, override->node);
 

@@ -334,9 +334,7 @@ static void places_find(struct vouch_happenings *list)
 {
 	uint64_t newest = 0;
 
-	for (uint32_t i = 0; i < list->count; i++) {
-		struct vouch_happening *one = &list->items[i];
-
+	VOUCH_EACH (one, list->items, list->count) {
 		if (one->epoch > newest && !one->is_heard)
 			newest = one->epoch;
 		if (one->epoch == 0 && one->after == 0)
@@ -381,8 +379,7 @@ static void grants_remove(struct vouch_happenings *list,
 {
 	uint32_t kept = 0;
 
-	for (uint32_t i = 0; i < list->count; i++) {
-		const struct vouch_happening *one = &list->items[i];
+	VOUCH_EACH (one, list->items, list->count) {
 		uint64_t epoch = loss->next_epoch +
 				 (vouch__happening_is_beginning(one) ? 0 : 1);
 
@@ -399,9 +396,7 @@ static void pauses_forget(struct vouch_happenings *list)
 {
 	int has_begun = 0;
 
-	for (uint32_t i = 0; i < list->count; i++) {
-		struct vouch_happening *one = &list->items[i];
-
+	VOUCH_EACH (one, list->items, list->count) {
 		if (has_begun)
 			one->pause_ms = one->pause_least_ms =
 				VOUCH_PAUSE_UNKNOWN;

@@ -195,9 +195,8 @@ static int may_forget(const struct vouch_sites_facts *facts, uint64_t epoch)
 static int is_reported_as_held(const struct vouch_sites_facts *facts,
 			       uint64_t epoch)
 {
-	for (uint32_t i = 0; i < facts->peer_count; i++)
-		if (facts->peers[i].epoch == epoch &&
-		    facts->peers[i].role == VOUCH_SITE_HOLDS)
+	VOUCH_EACH (peer, facts->peers, facts->peer_count)
+		if (peer->epoch == epoch && peer->role == VOUCH_SITE_HOLDS)
 			return 1;
 	return 0;
 }

@@ -223,11 +223,10 @@ enum vouch_error_code vouch__sites_both(const struct vouch_config *config,
 	size_t used = 0;
 
 	*both = *config;
-	for (uint32_t i = 0; i < config->member_count; i++) {
+	VOUCH_EACH (member, config->members, config->member_count) {
 		VOUCH_TRY(vouch__build(list + used, sizeof(list) - used, error,
-				       "%s=[%s]:%u ", config->members[i].name,
-				       config->members[i].host,
-				       config->members[i].port));
+				       "%s=[%s]:%u ", member->name,
+				       member->host, member->port));
 		used += strlen(list + used);
 	}
 	if (vouch__build(list + used, sizeof(list) - used, error, "%s",

@@ -437,10 +437,9 @@ static void joins_read(const xmlNode *cib, const char *resource,
 		       struct vouch_resource_state *state)
 {
 	state->is_waiting = vouch__cib_setup_mark(cib, resource, NULL) != NULL;
-	for (uint32_t i = 0; i < state->count; i++)
-		state->nodes[i].is_unjoined =
-			vouch__cib_setup_mark(cib, resource,
-					      state->nodes[i].name) != NULL;
+	VOUCH_EACH (node, state->nodes, state->count)
+		node->is_unjoined = vouch__cib_setup_mark(cib, resource,
+							  node->name) != NULL;
 }
 
 /* An entry is NAME or NAME=ADDRESS. */

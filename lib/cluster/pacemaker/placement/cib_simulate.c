@@ -424,9 +424,7 @@ static enum vouch_error_code refuse(const struct causes *causes,
 	char what[LINE_SIZE] = "", type[LINE_SIZE] = "";
 	size_t said = 0, typed = 0;
 
-	for (int i = 0; i < causes->count; i++) {
-		const struct cause *cause = &causes->list[i];
-
+	VOUCH_EACH (cause, causes->list, causes->count) {
 		if (!cause->taken || said >= sizeof(what) ||
 		    typed >= sizeof(type))
 			continue;

@@ -399,14 +399,13 @@ enum vouch_error_code vouch__pg_places_check(
 			config,
 			&(struct content){ .path = places->log, .is_log = 1 },
 			deadline, error));
-	for (uint32_t i = 0; i < places->count; i++) {
-		struct content content = { .path = places->spaces[i].here };
+	VOUCH_EACH (space, places->spaces, places->count) {
+		struct content content = { .path = space->here };
 
 		if (!has_room_to_stage(content.path))
 			return staging_refuse(content.path, error);
 		/* Beside it may lie what an earlier major version left. */
-		if (places->spaces[i].is_own ||
-		    is_own_location(places, content.path))
+		if (space->is_own || is_own_location(places, content.path))
 			VOUCH_PRINT(content.own, "PG_%d_", places->major);
 		VOUCH_TRY(place_check(config, &content, deadline, error));
 	}

@@ -223,16 +223,15 @@ static void slots_change(const struct vouch_config *config, PGconn *connection,
 	uint32_t count = 0;
 	VOUCH_OWNED_TEXT(array) = NULL;
 
-	for (uint32_t i = 0; i < config->member_count; i++) {
+	VOUCH_EACH (member, config->members, config->member_count) {
 		const struct vouch_member *from =
-			vouch__config_upstream(config, config->members[i].name);
+			vouch__config_upstream(config, member->name);
 
 		/* A standby of this node's standby needs its slot. */
-		if (strcmp(config->members[i].name, config->node) == 0 ||
+		if (strcmp(member->name, config->node) == 0 ||
 		    (from && strcmp(from->name, config->node) == 0))
 			continue;
-		vouch__pg_slot_name(config, config->members[i].name,
-				    names[count]);
+		vouch__pg_slot_name(config, member->name, names[count]);
 		texts[count] = names[count];
 		count++;
 	}

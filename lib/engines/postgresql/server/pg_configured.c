@@ -447,8 +447,7 @@ static int winner_find(const struct vouch_config *config, const char *name,
 void vouch__pg_settings_keep_own(const struct vouch_config *config,
 				 struct vouch_pg_settings *settings)
 {
-	for (size_t i = 0; i < settings->count; i++) {
-		struct vouch_pg_setting *setting = &settings->list[i];
+	VOUCH_EACH (setting, settings->list, settings->count) {
 		char value[VOUCH_NAME_SIZE], *copy;
 
 		if (!winner_find(config, setting->name, value) ||
