@@ -23,7 +23,7 @@ const xmlNode *vouch__xml_next(const xmlNode *sibling, const char *name);
 const xmlNode *vouch__xml_descend(const xmlNode *root, const char *first, ...)
 	__attribute__((sentinel));
 /* A section of the CIB's configuration, such as "nodes". */
-#define VOUCH_CIB_SECTION(cib, name)                                          \
+#define VOUCH_CIB_SECTION(cib, name)                                           \
 	vouch__xml_descend(cib, "configuration", name, NULL)
 /* Every element at and below root, in the document's order; NULL begins. */
 const xmlNode *vouch__xml_walk(const xmlNode *root, const xmlNode *from);

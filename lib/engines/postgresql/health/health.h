@@ -155,6 +155,6 @@ int vouch__pg_cluster_name_is(const struct vouch_pg_cluster_name *said,
 /* Checks that each member's server would get a cluster_name of its own. The
  * error names the members and the fix. */
 VOUCH_MUST_CHECK
-	VOUCH_PG_IMPLEMENTS(cluster_names_check) vouch__pg_cluster_names_check;
+VOUCH_PG_IMPLEMENTS(cluster_names_check) vouch__pg_cluster_names_check;
 
 #endif
