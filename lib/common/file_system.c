@@ -163,9 +163,8 @@ void vouch__path_aside(const char *path, char aside[VOUCH_ASIDE_SIZE])
 enum vouch_error_code vouch__path_move(const char *from, const char *to,
 				       struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	char parent[PATH_MAX];
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (!parent_of(to, parent))
 		return too_long(to, error);
@@ -173,10 +172,8 @@ enum vouch_error_code vouch__path_move(const char *from, const char *to,
 		return failed("rename", from, error);
 	fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0 || fsync(fd) != 0)
-		code = failed("sync", parent, error);
-	if (fd >= 0)
-		(void)close(fd);
-	return code;
+		return failed("sync", parent, error);
+	return VOUCH_OK;
 }
 
 int vouch__path_is_same(const char *one, const char *other)
@@ -217,7 +214,7 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 	size_t length = strlen(file->text);
 	mode_t mode = file->mode;
 	struct stat seen;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (mode == 0)
 		mode = stat(file->path, &seen) == 0 ? seen.st_mode & 0777
@@ -237,7 +234,6 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 	}
 	if (code == VOUCH_OK && file->mode == 0 && !file->owner)
 		owner_keep(fd, file->path);
-	(void)close(fd);
 	return code;
 }
 
@@ -284,23 +280,21 @@ int vouch__block_is_there(const char *path, const char *lines)
 enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 					 int at_top, struct vouch_error *error)
 {
-	char *text = vouch__whole_read(path), *new = NULL;
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
+	VOUCH_OWNED_TEXT(new) = NULL;
 	const char *old = text ? text : "";
 	const char *begin = strstr(old, BEGIN),
 		   *end = begin ? strstr(begin, END) : NULL;
-	enum vouch_error_code code;
 
 	if (!text && errno != ENOENT)
 		return failed("read", path, error);
-	if (begin && !end) {
-		free(text);
+	if (begin && !end)
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"%s has the line '# BEGIN vouch setup' without a "
 			"following '# END vouch setup'. Add the END line, or "
 			"remove the BEGIN line",
 			path);
-	}
 	if (end)
 		end += strlen(END);
 	else
@@ -309,20 +303,16 @@ enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 		     old, begin > old && begin[-1] != '\n' ? "\n" : "", lines,
 		     end) < 0)
 		new = NULL;
-	code = vouch__whole_write(
+	return vouch__whole_write(
 		&(struct vouch_whole_file){ .path = path, .text = new }, error);
-	free(new);
-	free(text);
-	return code;
 }
 
 enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
 					  struct vouch_error *error)
 {
-	char *text = vouch__whole_read(path);
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
 	char *begin = text ? strstr(text, BEGIN) : NULL;
 	char *end = begin ? strstr(begin, END) : NULL;
-	enum vouch_error_code code = VOUCH_OK;
 
 	if (!text && errno != ENOENT)
 		return failed("read", path, error);
@@ -331,13 +321,12 @@ enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
 
 		memmove(end, end + strlen(END), strlen(end + strlen(END)) + 1);
 		memmove(begin, rest, strlen(rest) + 1);
-		code = vouch__whole_write(
+		VOUCH_TRY(vouch__whole_write(
 			&(struct vouch_whole_file){ .path = path,
 						    .text = text },
-			error);
+			error));
 	}
-	free(text);
-	return code;
+	return VOUCH_OK;
 }
 
 /* --- directories ---------------------------------------------------------- */
@@ -412,13 +401,10 @@ int vouch__folder_remove(const char *path)
  */
 static int entry_sync(int folder, const char *name)
 {
-	const int fd = openat(folder, name,
-			      O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const int failure = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
+	VOUCH_OWNED_FD(fd) = openat(
+		folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 
-	if (fd >= 0)
-		(void)close(fd);
-	return failure;
+	return fd >= 0 && fsync(fd) == 0 ? 0 : errno;
 }
 
 int vouch__folder_sync(const char *path)

@@ -53,10 +53,8 @@ static const char *default_text(const xmlNode *cib, const char *name)
 {
 	struct vouch_setting setting = { 0 };
 
-	vouch__setting_read(
-		cib,
-		vouch__xml_descend(cib, "configuration", "op_defaults", NULL),
-		"meta_attributes", name, &setting);
+	vouch__setting_read(cib, VOUCH_CIB_SECTION(cib, "op_defaults"),
+			    "meta_attributes", name, &setting);
 	return setting.conditional ? NULL : setting.text;
 }
 
@@ -202,12 +200,10 @@ static int is_our_alert(const xmlNode *alert, const char *resource)
 
 static uint8_t alert_find(const xmlNode *cib, const char *resource)
 {
-	const xmlNode *alert = vouch__xml_descend(cib, "configuration",
-						  "alerts", "alert", NULL);
-
-	while (alert && !is_our_alert(alert, resource))
-		alert = vouch__xml_next(alert, "alert");
-	return alert != NULL;
+	VOUCH_EACH_CHILD (alert, VOUCH_CIB_SECTION(cib, "alerts"), "alert")
+		if (is_our_alert(alert, resource))
+			return 1;
+	return 0;
 }
 
 int vouch__cib_is_own_limit(const xmlNode *element)
@@ -220,11 +216,10 @@ int vouch__cib_is_own_limit(const xmlNode *element)
 
 int vouch__cib_other_databases(const xmlNode *cib, const char *resource)
 {
-	const xmlNode *at = NULL;
 	char agent[VOUCH_TEXT_SIZE];
 	int count = 0;
 
-	while ((at = vouch__resource_next(cib, at)) != NULL) {
+	VOUCH_EACH_RESOURCE (at, cib) {
 		agent_copy(cib, at, agent, sizeof(agent));
 		count += vouch__list_has("ocf:vouch:postgresql,ocf:vouch:guard",
 					 ",", agent) &&
@@ -254,18 +249,6 @@ static void action_limit_read(const xmlNode *cib, const char *resource,
 		limit->now = 2 * (int)sysconf(_SC_NPROCESSORS_ONLN);
 }
 
-const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
-				 const char *name)
-{
-	const xmlNode *at = NULL;
-	const char *text = NULL;
-
-	while (!text && (at = vouch__resource_place(cib, resource, at)))
-		text = vouch__setting_text(cib, at, "instance_attributes",
-					   name);
-	return text;
-}
-
 static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 			     const char *name, const char *value)
 {
@@ -275,18 +258,17 @@ static uint8_t has_parameter(const xmlNode *cib, const xmlNode *primitive,
 }
 
 void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
-			   struct vouch_setup *setup)
+			   void *answer)
 {
+	struct vouch_setup *setup = answer;
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
-	const xmlNode *other = NULL;
 	const char *text;
 
 	memset(setup, 0, sizeof(*setup));
 	setup->fence_hosts_told = VOUCH_YES;
-	while ((other = vouch__resource_next(cib, other)) != NULL) {
+	VOUCH_EACH_RESOURCE (other, cib)
 		if (vouch__is_fence_device(cib, other))
 			fence_device_read(cib, other, setup);
-	}
 	vouch__cib_devices_read(cib, &setup->devices);
 	setup->watchdog = vouch__cib_watchdog_read(cib);
 	vouch__word_copy(setup->fencing_enabled_name,
@@ -330,10 +312,10 @@ void vouch__cib_setup_read(const xmlNode *cib, const char *resource,
 }
 
 void vouch__cib_recovery_read(const xmlNode *cib, const char *resource,
-			      struct vouch_recovery *recovery)
+			      void *answer)
 {
-	const xmlNode *defaults =
-		vouch__xml_descend(cib, "configuration", "op_defaults", NULL);
+	struct vouch_recovery *recovery = answer;
+	const xmlNode *defaults = VOUCH_CIB_SECTION(cib, "op_defaults");
 	const xmlNode *primitive = vouch__resource_find(cib, resource);
 	const xmlNode *operation = NULL;
 
@@ -408,9 +390,7 @@ static enum vouch_answer attribute_read(const xmlNode *cib, const xmlNode *node,
 
 static const xmlNode *device_of(const xmlNode *cib, const char *node)
 {
-	const xmlNode *element = NULL;
-
-	while ((element = vouch__resource_next(cib, element)) != NULL) {
+	VOUCH_EACH_RESOURCE (element, cib)
 		if (vouch__is_fence_device(cib, element) &&
 		    (vouch__setting_any(cib, element, "instance_attributes",
 					"pcmk_host_list",
@@ -418,9 +398,8 @@ static const xmlNode *device_of(const xmlNode *cib, const char *node)
 		     vouch__setting_any(cib, element, "instance_attributes",
 					"pcmk_host_map",
 					vouch__fence_hosts_have, node)))
-			break;
-	}
-	return element;
+			return element;
+	return NULL;
 }
 
 static void node_read(const xmlNode *cib, const xmlNode *element,
@@ -443,8 +422,7 @@ static void node_read(const xmlNode *cib, const xmlNode *element,
 const xmlNode *vouch__cib_setup_mark(const xmlNode *cib, const char *resource,
 				     const char *node)
 {
-	const xmlNode *marks =
-		vouch__xml_descend(cib, "configuration", "constraints", NULL);
+	const xmlNode *marks = VOUCH_CIB_SECTION(cib, "constraints");
 	char id[VOUCH_RESOURCE_ID_SIZE];
 	const enum vouch_error_code code =
 		node ? VOUCH_BUILD(id, NULL, VOUCH_UNJOINED_ID, resource, node)
@@ -459,10 +437,9 @@ static void joins_read(const xmlNode *cib, const char *resource,
 		       struct vouch_resource_state *state)
 {
 	state->is_waiting = vouch__cib_setup_mark(cib, resource, NULL) != NULL;
-	for (uint32_t i = 0; i < state->count; i++)
-		state->nodes[i].is_unjoined =
-			vouch__cib_setup_mark(cib, resource,
-					      state->nodes[i].name) != NULL;
+	VOUCH_EACH (node, state->nodes, state->count)
+		node->is_unjoined = vouch__cib_setup_mark(cib, resource,
+							  node->name) != NULL;
 }
 
 /* An entry is NAME or NAME=ADDRESS. */
@@ -476,8 +453,9 @@ static int has_member(const char *list, const char *name)
 }
 
 void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
-			      struct vouch_resource_state *state)
+			      void *answer)
 {
+	struct vouch_resource_state *state = answer;
 	const xmlNode *element =
 		vouch__xml_descend(cib, "configuration", "nodes", "node", NULL);
 	const xmlNode *primitive = vouch__resource_find(cib, resource);

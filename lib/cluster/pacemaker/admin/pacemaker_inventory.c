@@ -19,15 +19,13 @@ static enum vouch_error_code text_read(cmap_handle_t map, uint32_t at,
 				       const char *name, char *text,
 				       size_t size, struct vouch_error *error)
 {
-	char key[CMAP_KEYNAME_MAXLEN], *value;
-	enum vouch_error_code code;
+	VOUCH_OWNED_TEXT(value) = NULL;
+	char key[CMAP_KEYNAME_MAXLEN];
 
 	VOUCH_TRY(VOUCH_BUILD(key, error, "nodelist.node.%u.%s", at, name));
 	if (cmap_get_string(map, key, &value) != CS_OK)
 		return VOUCH_OK;
-	code = vouch__build(text, size, error, "%s", value);
-	free(value);
-	return code;
+	return vouch__build(text, size, error, "%s", value);
 }
 
 /* Pacemaker's name for the node is used, since Corosync need not have one. The
@@ -37,9 +35,7 @@ static enum vouch_error_code node_read(cmap_handle_t map, const xmlNode *cib,
 				       struct vouch_site_node *node,
 				       struct vouch_error *error)
 {
-	const xmlNode *nodes = vouch__xml_descend(cib, "configuration", "nodes",
-						  NULL),
-		      *known;
+	const xmlNode *nodes = VOUCH_CIB_SECTION(cib, "nodes"), *known;
 	enum vouch_error_code code = VOUCH_OK;
 	char key[CMAP_KEYNAME_MAXLEN];
 	uint32_t id = 0;
@@ -156,10 +152,8 @@ static enum vouch_error_code paths_read(const xmlNode *cib,
 		parameter(cib, resource, "pgdata",
 			  database->is_foreign ? "/var/lib/pgsql/data" : "");
 
-	if (VOUCH_BUILD(database->pgdata, error, "%s",
-			parameter(cib, resource, "datadir", pgdata)) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(database->pgdata, error, "%s",
+			      parameter(cib, resource, "datadir", pgdata)));
 	return VOUCH_BUILD(database->members, error, "%s",
 			   parameter(cib, resource, "members", ""));
 }

@@ -288,9 +288,9 @@ static void resource_read(const xmlNode *cib, const xmlNode *resource,
 		memcpy(removal->members, members, strlen(members) + 1);
 }
 
-void vouch__cib_removal_read(const xmlNode *cib, const char *name,
-			     struct vouch_removal *removal)
+void vouch__cib_removal_read(const xmlNode *cib, const char *name, void *answer)
 {
+	struct vouch_removal *removal = answer;
 	const xmlNode *configuration = vouch__xml_first(cib, "configuration");
 	const xmlNode *resource = vouch__resource_find(cib, name), *at = NULL;
 
@@ -351,15 +351,14 @@ static enum vouch_error_code companion_tie(const char *companion,
 				     xml,
 				     NULL };
 
-	if (VOUCH_BUILD(xml, error,
-			"<rsc_location id='%s-with-database' rsc='%s'>"
-			"<rule id='%s-with-database-rule' score='-INFINITY'>"
-			"<expression id='%s-with-database-node'"
-			" attribute='#uname' operation='ne' value='%s'/>"
-			"</rule></rsc_location>",
-			companion, companion, companion, companion,
-			node) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(
+		xml, error,
+		"<rsc_location id='%s-with-database' rsc='%s'>"
+		"<rule id='%s-with-database-rule' score='-INFINITY'>"
+		"<expression id='%s-with-database-node'"
+		" attribute='#uname' operation='ne' value='%s'/>"
+		"</rule></rsc_location>",
+		companion, companion, companion, companion, node));
 	return vouch__cluster_tool_run(
 		argv,
 		"could not constrain a resource to the node of the "
@@ -372,9 +371,7 @@ static enum vouch_error_code resource_take(const xmlNode *cib,
 					   struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	const xmlNode *all = vouch__xml_descend(cib, "configuration",
-						"constraints", NULL),
-		      *at = NULL;
+	const xmlNode *all = VOUCH_CIB_SECTION(cib, "constraints"), *at = NULL;
 
 	(void)answer;
 	while ((at = vouch__xml_walk(all, at)) != NULL) {
@@ -405,8 +402,7 @@ attribute_remove(const xmlNode *cib, const xmlNode *state, const char *prefix,
 
 	if (!node || !vouch__node_told(cib, state, prefix, name).found)
 		return VOUCH_OK;
-	if (VOUCH_BUILD(attribute, error, "%s%s", prefix, name) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(attribute, error, "%s%s", prefix, name));
 	return vouch__cluster_tool_run(
 		argv, "could not remove a node attribute", error);
 }
@@ -416,34 +412,17 @@ static enum vouch_error_code records_take(const xmlNode *cib, const void *about,
 					  struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	const xmlNode *state =
-		vouch__xml_descend(cib, "status", "node_state", NULL);
-	enum vouch_error_code code = VOUCH_OK;
 
 	(void)answer;
-	for (; state && code == VOUCH_OK;
-	     state = vouch__xml_next(state, "node_state")) {
-		code = attribute_remove(cib, state, VOUCH_NOTES_ATTRIBUTE,
-					cluster->name, error);
-		if (code == VOUCH_OK)
-			code = attribute_remove(cib, state, "master-",
-						cluster->name, error);
+	VOUCH_EACH_CHILD (state, vouch__xml_first(cib, "status"),
+			  "node_state") {
+		VOUCH_TRY(attribute_remove(cib, state, VOUCH_NOTES_ATTRIBUTE,
+					   cluster->name, error));
+		VOUCH_TRY(attribute_remove(cib, state, "master-", cluster->name,
+					   error));
 	}
-	return code == VOUCH_OK
-		       ? chosen_remove(cib, cluster->name,
-				       vouch__cib_goes_with_records, error)
-		       : code;
-}
-
-static enum vouch_error_code removal_read(const xmlNode *cib, const void *about,
-					  void *answer,
-					  struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_removal_read(cib, cluster->name, answer);
-	return VOUCH_OK;
+	return chosen_remove(cib, cluster->name, vouch__cib_goes_with_records,
+			     error);
 }
 
 /* --- each in a worker ----------------------------------------------------- */
@@ -455,15 +434,12 @@ static enum vouch_error_code resource_work(const void *input, void *output,
 					   struct vouch_error *error)
 {
 	const struct vouch_raise raise = { .check = NULL };
-	struct vouch_cib_link *link;
-	enum vouch_error_code code;
+	VOUCH_CIB_LINK(link);
 
 	VOUCH_TRY(vouch__cib_ask_once(resource_take, input, output, deadline,
 				      error));
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	code = vouch__generation_raise(link, &raise, error);
-	vouch__cib_disconnect(link);
-	return code;
+	return vouch__generation_raise(link, &raise, error);
 }
 
 static enum vouch_error_code observe(struct vouch_cluster *cluster,
@@ -473,7 +449,8 @@ static enum vouch_error_code observe(struct vouch_cluster *cluster,
 {
 	static const struct vouch_job job = { "reading the CIB",
 					      sizeof(*removal),
-					      .read = removal_read };
+					      .describe =
+						      vouch__cib_removal_read };
 
 	return vouch__job_run(cluster, &job, cluster, removal, deadline, error);
 }

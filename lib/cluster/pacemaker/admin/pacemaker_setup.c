@@ -226,15 +226,13 @@ static enum vouch_error_code prepare(const struct edit *it,
 				     struct vouch_error *error)
 {
 	struct vouch_setup setup;
-	const xmlNode *node = vouch__xml_descend(it->cib, "configuration",
-						 "nodes", "node", NULL);
 	xmlNode *all = section(NULL, "configuration");
 	xmlNode *constraints = section(all, "constraints");
 
 	if (!it->resource)
 		clone_add(it, section(all, "resources"));
-	for (; !it->resource && node; node = vouch__xml_next(node, "node"))
-		if (vouch__xml_text(node, "uname"))
+	VOUCH_EACH_CHILD (node, VOUCH_CIB_SECTION(it->cib, "nodes"), "node")
+		if (!it->resource && vouch__xml_text(node, "uname"))
 			node_place(it, constraints,
 				   vouch__xml_text(node, "uname"));
 	keep_away(it,
@@ -514,9 +512,7 @@ static enum vouch_error_code resource_inspect(struct edit *it,
 
 	it->resource = vouch__resource_find(it->cib, it->name);
 	if (!it->resource) {
-		if (VOUCH_BUILD(it->clone, error, "%s-clone", it->name) !=
-		    VOUCH_OK)
-			return VOUCH_E_LIMIT;
+		VOUCH_TRY(VOUCH_BUILD(it->clone, error, "%s-clone", it->name));
 		if (it->change->verb == VOUCH_SITE_PREPARE &&
 		    !vouch__xml_by_id(it->cib, NULL, it->clone))
 			return VOUCH_OK;
@@ -526,10 +522,9 @@ static enum vouch_error_code resource_inspect(struct edit *it,
 			"the resources, run: crm_mon -1r",
 			it->name, it->clone);
 	}
-	if (VOUCH_BUILD(it->clone, error, "%s",
-			vouch__xml_text(vouch__resource_whole(it->resource),
-					"id")) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(
+		it->clone, error, "%s",
+		vouch__xml_text(vouch__resource_whole(it->resource), "id")));
 	provider = vouch__resource_attribute(it->cib, it->resource, "provider");
 	it->is_foreign = !provider || strcmp(provider, "vouch") != 0;
 	if (!it->is_foreign)
@@ -546,13 +541,10 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 					 struct vouch_error *error)
 {
 	struct edit it = *(const struct edit *)about;
-	enum vouch_error_code code;
 
 	(void)answer;
 	it.cib = cib;
-	code = resource_inspect(&it, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(resource_inspect(&it, error));
 	switch (it.change->verb) {
 	case VOUCH_SITE_PREPARE:
 		return prepare(&it, error);

@@ -129,6 +129,9 @@ const char *vouch__setting_any(const xmlNode *cib, const xmlNode *parent,
 const xmlNode *vouch__resource_find(const xmlNode *cib, const char *id);
 /* The one after `from`, whatever it stands in; NULL begins. */
 const xmlNode *vouch__resource_next(const xmlNode *cib, const xmlNode *from);
+#define VOUCH_EACH_RESOURCE(resource, cib)                                     \
+	for (const xmlNode *resource = NULL;                                   \
+	     (resource = vouch__resource_next(cib, resource)) != NULL;)
 /* The clone, the "master" of older configurations or the group that it stands
  * in; or the resource itself. */
 const xmlNode *vouch__resource_whole(const xmlNode *resource);
@@ -141,6 +144,9 @@ const char *vouch__resource_attribute(const xmlNode *cib,
 const xmlNode *vouch__resource_place(const xmlNode *cib,
 				     const xmlNode *resource,
 				     const xmlNode *from);
+/* Returns the resource's own or inherited parameter, or NULL. */
+const char *vouch__cib_parameter(const xmlNode *cib, const xmlNode *resource,
+				 const char *name);
 /* Its meta attribute, from the nearest place that has one. */
 struct vouch_setting vouch__resource_setting(const xmlNode *cib,
 					     const xmlNode *resource,

@@ -84,17 +84,13 @@ static xmlDoc *answer_read(int file)
 /* The caller's to free; NULL: the scheduler did not answer. */
 static xmlDoc *scheduler_ask(xmlNode *cib)
 {
-	int question = memfd_create("question", MFD_CLOEXEC);
-	int answer = memfd_create("answer", MFD_CLOEXEC);
+	VOUCH_OWNED_FD(question) = memfd_create("question", MFD_CLOEXEC);
+	VOUCH_OWNED_FD(answer) = memfd_create("answer", MFD_CLOEXEC);
 	xmlDoc *said = NULL;
 
 	if (question >= 0 && answer >= 0 && question_write(question, cib) &&
 	    scheduler_run(question, answer))
 		said = answer_read(answer);
-	if (question >= 0)
-		(void)close(question);
-	if (answer >= 0)
-		(void)close(answer);
 	return said;
 }
 
@@ -251,17 +247,13 @@ static void counts_add(struct cause *cause, const xmlNode *state,
 /* "vip_last_failure_0" */
 static const xmlNode *failure_of(const xmlNode *entry)
 {
-	const xmlNode *operation = vouch__xml_first(entry, "lrm_rsc_op");
-
-	for (; operation;
-	     operation = vouch__xml_next(operation, "lrm_rsc_op")) {
+	VOUCH_EACH_CHILD (operation, entry, "lrm_rsc_op") {
 		const char *id = vouch__xml_text(operation, "id");
-		const char *end = id ? strstr(id, "_last_failure_0") : NULL;
 
-		if (end && strcmp(end, "_last_failure_0") == 0)
-			break;
+		if (id && vouch__ends_with(id, "_last_failure_0"))
+			return operation;
 	}
-	return operation;
+	return NULL;
 }
 
 static void failures_find(struct causes *causes, const xmlNode *state,
@@ -299,11 +291,8 @@ static int is_setup_constraint(const char *id)
 static void constraints_find(struct causes *causes, const xmlNode *cib,
 			     const xmlNode *preference)
 {
-	const xmlNode *constraint = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_location", NULL);
-
-	for (; constraint;
-	     constraint = vouch__xml_next(constraint, "rsc_location")) {
+	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_location") {
 		const char *id = vouch__xml_text(constraint, "id");
 		const char *resource = vouch__xml_text(constraint, "rsc");
 		struct cause *cause;
@@ -329,11 +318,8 @@ static void constraints_find(struct causes *causes, const xmlNode *cib,
 static void colocations_find(struct causes *causes, const xmlNode *cib,
 			     const char *clone)
 {
-	const xmlNode *constraint = vouch__xml_descend(
-		cib, "configuration", "constraints", "rsc_colocation", NULL);
-
-	for (; constraint;
-	     constraint = vouch__xml_next(constraint, "rsc_colocation")) {
+	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
+			  "rsc_colocation") {
 		const char *id = vouch__xml_text(constraint, "id");
 		const char *follower = vouch__xml_text(constraint, "rsc");
 		const char *leader = vouch__xml_text(constraint, "with-rsc");
@@ -438,9 +424,7 @@ static enum vouch_error_code refuse(const struct causes *causes,
 	char what[LINE_SIZE] = "", type[LINE_SIZE] = "";
 	size_t said = 0, typed = 0;
 
-	for (int i = 0; i < causes->count; i++) {
-		const struct cause *cause = &causes->list[i];
-
+	VOUCH_EACH (cause, causes->list, causes->count) {
 		if (!cause->taken || said >= sizeof(what) ||
 		    typed >= sizeof(type))
 			continue;

@@ -22,7 +22,6 @@ enum { PAUSE_MS = 50, STOP_MS = 600000 };
 
 /* The WAL of a history that may be abandoned waits until a primary archives it.
  * archive_mode=off would let checkpoints remove that WAL. */
-enum archiving { WAL_WAITS, WAL_IS_ARCHIVED };
 
 static const char *const always[] = {
 	"--listen_addresses=",
@@ -41,8 +40,9 @@ static const char *const always[] = {
 };
 
 static int server_spawn(const struct vouch_config *config,
-			const char *const *settings, enum archiving archiving,
-			int log, pid_t *child)
+			const char *const *settings,
+			enum vouch_pg_archiving archiving, int log,
+			pid_t *child)
 {
 	struct vouch_pg_arguments all = { .count = 0 };
 
@@ -61,9 +61,10 @@ static int server_spawn(const struct vouch_config *config,
 	if (config->config_file[0] != '\0')
 		vouch__pg_argument_add(&all, "--config_file=%s",
 				       config->config_file);
-	if (archiving == WAL_WAITS)
+	if (archiving == VOUCH_WAL_WAITS)
 		vouch__pg_argument_add(&all, "--archive_command=");
-	if (archiving == WAL_WAITS && vouch__pg_major_is_at_least(config, 15))
+	if (archiving == VOUCH_WAL_WAITS &&
+	    vouch__pg_major_is_at_least(config, 15))
 		vouch__pg_argument_add(&all, "--archive_library=");
 	for (size_t i = 0; always[i]; i++)
 		vouch__pg_argument_add(&all, "%s", always[i]);
@@ -75,39 +76,35 @@ static int server_spawn(const struct vouch_config *config,
 /* Returns when the server has left recovery. */
 static enum vouch_error_code server_open(const struct vouch_config *config,
 					 const char *const *settings,
-					 enum archiving archiving,
+					 enum vouch_pg_archiving archiving,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
-	int log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error),
-	    failure;
-	enum vouch_error_code code;
+	VOUCH_OWNED_FD(log) =
+		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
+	int failure;
 	pid_t child = -1;
 	off_t from;
 
 	if (log < 0)
 		return VOUCH_E_IO;
 	from = lseek(log, 0, SEEK_END);
-	code = vouch__pg_file_remove(config, "postmaster.pid", error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_file_remove(config, "standby.signal", error);
-	if (code == VOUCH_OK &&
-	    (failure = server_spawn(config, settings, archiving, log,
+	VOUCH_TRY(vouch__pg_file_remove(config, "postmaster.pid", error));
+	VOUCH_TRY(vouch__pg_file_remove(config, "standby.signal", error));
+	if ((failure = server_spawn(config, settings, archiving, log,
 				    &child)) != 0)
-		code = vouch__error_set(error, VOUCH_E_ENGINE,
+		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"could not execute %s/postgres: %s",
 					config->bindir, strerror(failure));
-	while (code == VOUCH_OK &&
-	       vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY) {
+	while (vouch__pg_status_read(config) != VOUCH_PG_STATUS_READY) {
 		if (waitpid(child, NULL, WNOHANG) != 0)
-			code = vouch__pg_start_failed(config, log, from, error);
-		else if (!vouch__wait(deadline, PAUSE_MS))
-			code = vouch__error_set(
+			return vouch__pg_start_failed(config, log, from, error);
+		if (!vouch__wait(deadline, PAUSE_MS))
+			return vouch__error_set(
 				error, VOUCH_E_TIMEOUT,
 				"PostgreSQL did not finish WAL replay in time");
 	}
-	(void)close(log);
-	return code;
+	return VOUCH_OK;
 }
 
 /* Whatever came of it, the next start is that of a standby (P6-A3). */
@@ -129,17 +126,10 @@ static enum vouch_error_code server_close(const struct vouch_config *config,
 	return later.code;
 }
 
-struct isolation {
-	const char *const *settings;
-	enum archiving archiving;
-	vouch_pg_isolated_work *work;
-	void *data;
-};
-
-static enum vouch_error_code isolation_run(const struct vouch_config *config,
-					   const struct isolation *it,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
+enum vouch_error_code vouch__pg_isolated_run(
+	const struct vouch_config *config, const char *const *settings,
+	enum vouch_pg_archiving archiving, struct vouch_deadline deadline,
+	vouch_pg_isolated_work *work, void *data, struct vouch_error *error)
 {
 	struct vouch_config isolated = *config;
 	struct vouch_clean_end end;
@@ -149,39 +139,14 @@ static enum vouch_error_code isolation_run(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_unlogged_put_back(config, error));
 	memcpy(isolated.socket_dir, config->state_dir,
 	       sizeof(isolated.socket_dir));
-	code = server_open(&isolated, it->settings, it->archiving, deadline,
-			   error);
+	code = server_open(&isolated, settings, archiving, deadline, error);
 	if (code == VOUCH_OK)
-		code = it->work(&isolated, it->data, error);
+		code = work(&isolated, data, error);
 	code = server_close(&isolated, code, &end, error);
 	if (code == VOUCH_OK && end.clean != VOUCH_YES)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not shut down cleanly");
 	return code;
-}
-
-enum vouch_error_code vouch__pg_isolated_run(const struct vouch_config *config,
-					     const char *const *settings,
-					     struct vouch_deadline deadline,
-					     vouch_pg_isolated_work *work,
-					     void *data,
-					     struct vouch_error *error)
-{
-	const struct isolation it = { settings, WAL_WAITS, work, data };
-
-	return isolation_run(config, &it, deadline, error);
-}
-
-enum vouch_error_code vouch__pg_archiving_run(const struct vouch_config *config,
-					      const char *const *settings,
-					      struct vouch_deadline deadline,
-					      vouch_pg_isolated_work *work,
-					      void *data,
-					      struct vouch_error *error)
-{
-	const struct isolation it = { settings, WAL_IS_ARCHIVED, work, data };
-
-	return isolation_run(config, &it, deadline, error);
 }
 
 enum vouch_error_code
@@ -206,8 +171,8 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	/* The agent's file came with the backup, and would undo the target. */
 	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, as_configured, WAL_WAITS, deadline,
-				   error);
+		code = server_open(config, as_configured, VOUCH_WAL_WAITS,
+				   deadline, error);
 	return server_close(config, code, &end, error);
 }
 
@@ -220,16 +185,15 @@ static enum vouch_error_code numbers_reserve(const struct vouch_config *log,
 					     uint32_t own, uint32_t last,
 					     struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	char name[32];
 
-	for (; code == VOUCH_OK && last > own; last--) {
+	for (; last > own; last--) {
 		VOUCH_PRINT(name, "%08X.history", last);
 		if (vouch__pg_file_is_missing(log, name))
-			code = vouch__pg_file_replace(log, name, RESERVED,
-						      error);
+			VOUCH_TRY(vouch__pg_file_replace(log, name, RESERVED,
+							 error));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static int is_reserved(const struct vouch_config *config, const char *name)
@@ -333,7 +297,7 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "recovery.signal", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, settings, WAL_WAITS, deadline,
+		code = server_open(config, settings, VOUCH_WAL_WAITS, deadline,
 				   error);
 	free(end_command);
 	if (code == VOUCH_OK)
