@@ -39,7 +39,6 @@ static const struct vouch_finding *unproven(const struct vouch_verdict *verdict,
 					    int first, int last)
 {
 	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
-
 		if (finding->outcome == VOUCH_UNPROVEN &&
 		    finding->rule >= first && finding->rule <= last)
 			return finding;

@@ -100,7 +100,6 @@ static int has_sentence(const struct impact *impact,
 			const struct impact_entry *entry, const char *name)
 {
 	VOUCH_EACH (other, impact->entries, impact->count)
-
 		if (other->effect == entry->effect &&
 		    other->kind == entry->kind && other->text &&
 		    !strcmp(other->text, entry->text) &&

@@ -39,7 +39,6 @@ static uint8_t patience_with(const struct vouch_evidence *evidence,
 	if (evidence->nodes[node].online != VOUCH_NO)
 		return VOUCH_PROBE_FULLY;
 	VOUCH_EACH (entry, history->entries, history->count)
-
 		if (entry->node == node &&
 		    entry->state == VOUCH_FENCING_SUCCEEDED &&
 		    (entry->action == VOUCH_FENCE_OFF ||

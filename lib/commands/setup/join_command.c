@@ -223,7 +223,6 @@ enum vouch_error_code join_port_review(struct setup_run *it)
 
 	vouch__pg_servers_find(it->config, servers);
 	VOUCH_EACH (other, servers->list, servers->count)
-
 		if (other->runs &&
 		    other->port == it->config->members[it->here].port &&
 		    !vouch__path_is_same(other->pgdata, it->config->pgdata))

@@ -20,9 +20,6 @@
 
 enum { PAUSE_MS = 50, STOP_MS = 600000 };
 
-/* The WAL of a history that may be abandoned waits until a primary archives it.
- * archive_mode=off would let checkpoints remove that WAL. */
-
 static const char *const always[] = {
 	"--listen_addresses=",
 	"--synchronous_standby_names=",

@@ -150,7 +150,8 @@ typedef enum vouch_error_code
 vouch_pg_isolated_work(const struct vouch_config *isolated, void *data,
 		       struct vouch_error *error);
 
-/* With the second value, the server archives WAL as it is configured. */
+/* The WAL of a history that may be abandoned waits until a primary archives it.
+ * archive_mode=off would let checkpoints remove that WAL. */
 enum vouch_pg_archiving { VOUCH_WAL_WAITS, VOUCH_WAL_IS_ARCHIVED };
 
 /* Starts a stopped cluster so that only `work` can use it, and stops it again.

@@ -623,8 +623,8 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	const char *names[VOUCH_NODES_MAX];
-	VOUCH_PG_POOLED(connection, config,
-			NULL); /* its end undoes what is open */
+	/* The end of the block rolls an open transaction back. */
+	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_OWNED_TEXT(members) = NULL;
 
 	VOUCH_TRY(epoch_check(epoch, error));
