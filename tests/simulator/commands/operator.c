@@ -220,7 +220,7 @@ static int next_node_visit(unsigned *visited)
 
 int operator_fall_back(void)
 {
-	static unsigned read, tried;
+	static unsigned read, tried, restored;
 	static int step;
 
 	if (step == 0 && !terminal_screen()->has_fallback)
@@ -241,7 +241,7 @@ int operator_fall_back(void)
 		terminal_run(here, "vouch accept-loss");
 		return step = 4;
 	}
-	if (step == 5)
+	if (!next_node_visit(&restored))
 		return 0;
 	terminal_backup_restore(here, -1);
 	return step = 5;
