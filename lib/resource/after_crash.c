@@ -7,14 +7,13 @@
  * long, a standby takes over instead. Only time depends on this file: every
  * promotion needs the same proof (P6-S1).
  */
-#include "resource/agent.h"
+#include "records/authority/veto_records.h"
 #include "resource/crash.h"
 #include "authority/pause.h"
 #include "authority/policy.h"
 #include "common/privilege.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/cluster_records.h"
-#include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "resource/machine/run.h"
@@ -102,23 +101,38 @@ static int is_another_offered(const struct agent *agent,
 	return 0;
 }
 
-/* Such a node has nobody to follow. Its start only sets its score, and the
- * notification after its promotion does the rest. */
-int fact_was_last_primary(struct agent_run *run)
+/* PostgreSQL discards its own count of checksum failures too. A record that
+ * stays only vetoes. */
+void agent_crash_observe(struct agent_run *run)
 {
 	struct crashed_log log;
 
-	if (run->agent->guards || !run->context.cluster ||
+	AGENT_WARN(vouch__state_forget(run->config, VOUCH_FILE_CHECKSUMS,
+				       &warning));
+	if (run->agent->guards || !run->context->cluster ||
 	    !log_read(run->agent, &log) || !agent_has_no_marker(run->agent))
-		return 0;
-	vouch__context_prefetch(&run->context, run->agent->deadline);
-	return last_promotion(run->agent, &run->context, &run->last_grant) &&
-	       strcmp(run->last_grant.holder, run->config->node) == 0;
+		return;
+	vouch__context_prefetch(run->context, run->agent->deadline);
+	run->was_last_primary =
+		last_promotion(run->agent, run->context, &run->last_grant) &&
+		strcmp(run->last_grant.holder, run->config->node) == 0;
+}
+
+/* The last primary has nobody to follow. Its start only sets its score, and the
+ * notification after its promotion does the rest. The policy's restart takes
+ * the same short path. */
+void agent_start_plan(struct agent_run *run)
+{
+	if (run->was_last_primary ||
+	    (run->state == AGENT_STOPPED && run->has_kept_score &&
+	     vouch__policy_is_lowering(run->config)))
+		run->agent->comes_back = 1;
+	run->start_began_ms = vouch__clock_steady_ms();
 }
 
 /* A node gives way once for each epoch. If no standby took over, it replays its
  * WAL after all. */
-int fact_should_give_way(struct agent_run *run)
+int fact_should_give_way(const struct agent_run *run)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	const struct vouch_cluster_grant *own = &run->last_grant;
@@ -135,7 +149,7 @@ int fact_should_give_way(struct agent_run *run)
 	VOUCH_EACH (probe, probes, run->config->member_count)
 		standbys += (uint32_t)is_standby_of(probe, own->epoch);
 	return agent_are_enough(standbys, own->k, own->member_count) &&
-	       is_another_offered(run->agent, &run->context);
+	       is_another_offered(run->agent, run->context);
 }
 
 void step_way_give(struct agent_run *run)
@@ -143,13 +157,10 @@ void step_way_give(struct agent_run *run)
 	char epoch[24];
 
 	VOUCH_PRINT(epoch, "%" PRIu64, run->last_grant.epoch);
-	run->has_begun_hold =
-		agent_run_warn(run, vouch__state_note(
-					    run->config, VOUCH_FILE_GAVE_WAY,
-					    "epoch", epoch, &run->warning)) &&
-		agent_down_give_way(run->agent, &run->context);
-	if (!run->has_begun_hold)
-		run->recovery = NULL;
+	run->is_void =
+		!AGENT_WARN(vouch__state_note(run->config, VOUCH_FILE_GAVE_WAY,
+					      "epoch", epoch, &warning)) ||
+		!agent_down_give_way(run->agent, run->context);
 }
 
 enum vouch_error_code agent_end_observe(const struct agent *agent,
@@ -192,33 +203,24 @@ enum { RETURN_MS = 5000, PAUSE_MS = 15, PREPARED_S = 5 };
 /* Repeating the preparation would take about as long. */
 enum { PREPARING_MS = 300, POLL_MS = 4 };
 
-void step_pause_record(struct agent_run *run)
+void agent_pause_record(struct agent_run *run)
 {
-	const struct agent *agent = run->agent;
-	struct vouch_context context = { .config = &agent->config,
-					 .engine = agent->engine,
+	struct vouch_context context = { .config = run->config,
+					 .engine = run->agent->engine,
 					 .progress = agent_log };
-	struct vouch_error error = { 0 };
 
-	if (vouch__privilege_lower(&agent->config, &error) != VOUCH_OK ||
-	    vouch__journal_open(&agent->config, 0, &context.journal, &error) !=
-		    VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(vouch__privilege_lower(run->config, &warning)) ||
+	    !AGENT_WARN(vouch__journal_open(run->config, 0, &context.journal,
+					    &warning)))
 		return;
-	}
 	vouch__pause_notice(&context);
 	vouch__journal_close(context.journal);
 }
 
 static int prepared_note(const struct agent *agent, const char *candidate)
 {
-	struct vouch_error error = { 0 };
-
-	if (vouch__state_note(&agent->config, VOUCH_FILE_COMPARED, "returns",
-			      candidate, &error) == VOUCH_OK)
-		return 1;
-	agent_log(error.text);
-	return 0;
+	return AGENT_WARN(vouch__state_note(&agent->config, VOUCH_FILE_COMPARED,
+					    "returns", candidate, &warning));
 }
 
 int agent_return_is_prepared(const struct agent *agent,
@@ -301,12 +303,9 @@ static int records_prepare(struct agent *agent, struct vouch_context *context,
 int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
 {
 	struct vouch_context context = { .progress = agent_log };
-	struct vouch_error error = { 0 };
 	int is_prepared = 0;
 
-	if (agent_contract_open(agent, &context, &error) != VOUCH_OK)
-		agent_log(error.text);
-	else
+	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)))
 		is_prepared = records_prepare(agent, &context, member);
 	vouch__context_close(&context);
 	return is_prepared;
@@ -332,16 +331,13 @@ static int do_standbys_stay(const struct agent *agent,
 	       stickiness >= VOUCH_STICKINESS;
 }
 
-static int kept_score_take(const struct agent *agent)
+int agent_kept_score_take(const struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-
 	if (vouch__state_is_there(&agent->config, VOUCH_FILE_KEPT_SCORE) ==
 	    VOUCH_NO)
 		return 0;
-	if (vouch__state_forget(&agent->config, VOUCH_FILE_KEPT_SCORE,
-				&error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__state_forget(&agent->config, VOUCH_FILE_KEPT_SCORE,
+				       &warning));
 	return 1;
 }
 
@@ -350,7 +346,6 @@ static int kept_score_take(const struct agent *agent)
 enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
-	struct vouch_error error = { 0 };
 
 	if (vouch__state_written_s(&agent->config, VOUCH_FILE_KEPT_SCORE) ==
 		    0 ||
@@ -358,37 +353,33 @@ enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 			       AGENT_KEPT_SCORE_S - 2, "node",
 			       agent->config.node))
 		return PCMK_OCF_OK;
-	if (agent_context_open(agent, &context, &error) != VOUCH_OK)
-		agent_log(error.text);
-	else if (kept_score_take(agent))
+	if (AGENT_WARN(agent_context_open(agent, &context, &warning)) &&
+	    agent_kept_score_take(agent))
 		vouch__score_withdraw(&context, agent->deadline);
 	vouch__context_close(&context);
 	return PCMK_OCF_OK;
 }
 
-int fact_may_keep_score(struct agent_run *run)
+void agent_return_keep(struct agent_run *run)
 {
-	return is_return_planned(run->agent) &&
-	       (!run->agent->ended_clean || fact_is_lowering(run)) &&
-	       agent_has_no_marker(run->agent) &&
-	       do_standbys_stay(run->agent, &run->context);
+	const struct agent *agent = run->agent;
+
+	if (is_return_planned(agent) &&
+	    (!agent->ended_clean || vouch__policy_is_lowering(run->config)) &&
+	    agent_has_no_marker(agent) && do_standbys_stay(agent, run->context))
+		AGENT_WARN(vouch__state_note(run->config, VOUCH_FILE_KEPT_SCORE,
+					     "node", run->config->node,
+					     &warning));
 }
 
-void step_score_keep(struct agent_run *run)
+int agent_is_stopped_for_return(const struct agent *agent)
 {
-	agent_run_warn(run, vouch__state_note(
-				    run->config, VOUCH_FILE_KEPT_SCORE, "node",
-				    run->config->node, &run->warning));
-}
-
-/* The stop after the demotion of a crashed primary has nothing left to do. */
-int fact_is_stopped_for_return(struct agent_run *run)
-{
-	return is_return_planned(run->agent) &&
-	       vouch__state_names(run->config, VOUCH_FILE_KEPT_SCORE,
+	return is_return_planned(agent) &&
+	       vouch__state_names(&agent->config, VOUCH_FILE_KEPT_SCORE,
 				  AGENT_KEPT_SCORE_S, "node",
-				  run->config->node) &&
-	       !fact_may_run(run) && agent_has_no_marker(run->agent);
+				  agent->config.node) &&
+	       agent->engine->runs(&agent->config) == VOUCH_NO &&
+	       agent_has_no_marker(agent);
 }
 
 void step_score_expiry_request(struct agent_run *run)
@@ -397,41 +388,17 @@ void step_score_expiry_request(struct agent_run *run)
 	agent_job_request(AGENT_JOB_SCORE_EXPIRE);
 }
 
-/* A later row uses the score, or withdraws it. */
-void step_kept_score_take(struct agent_run *run)
-{
-	run->has_kept_score = kept_score_take(run->agent);
-}
-
-int fact_has_kept_score(struct agent_run *run)
-{
-	return run->has_kept_score;
-}
-
-void step_return_begin(struct agent_run *run)
-{
-	run->agent->comes_back = 1;
-}
-
-int fact_is_returning(struct agent_run *run)
-{
-	return run->agent->comes_back;
-}
-
-int fact_promotes_self(struct agent_run *run)
-{
-	return agent_is_planned(run->agent, "promote");
-}
-
-void step_return_record(struct agent_run *run)
-{
-	(void)prepared_note(run->agent, run->config->node);
-}
-
 /* The last primary compares no WAL positions, because it needs only its own
  * WAL. */
-void step_return_offer(struct agent_run *run)
+void agent_return_offer(struct agent_run *run)
 {
-	if (vouch__score_resign(&run->context, run->agent->deadline))
-		step_return_record(run);
+	const struct agent *agent = run->agent;
+	struct vouch_refusal refusal;
+
+	if (vouch__refusal_read(run->config, &refusal, VOUCH_IGNORED) !=
+	    VOUCH_E_NOT_FOUND)
+		vouch__score_offer(run->context, agent->deadline);
+	else if ((run->has_kept_score && agent_is_planned(agent, "promote")) ||
+		 vouch__score_resign(run->context, agent->deadline))
+		(void)prepared_note(agent, run->config->node);
 }

@@ -11,7 +11,6 @@
  * client waits any more.
  */
 #include "authority/pause.h"
-#include "authority/promotion.h"
 #include "explain/remedy.h"
 #include "kernel/decide.h"
 #include "records/authority/veto_records.h"
@@ -20,7 +19,6 @@
 #include "records/peers/peer_positions.h"
 #include "resource/crash.h"
 #include "resource/machine/run.h"
-#include "resource/veto_look.h"
 #include "resource/worker/jobs.h"
 
 enum { LEAST_MS = 1500, ENDING_MS = 4000, PAUSE_MS = 100 };
@@ -52,48 +50,12 @@ static int is_promoted_beside(const struct vouch_evidence *evidence,
 	const struct vouch_what_if what_if = {
 		.count = 1, .changes = { { VOUCH_CHANGE_PROMOTE, other } }
 	};
-	struct vouch_evidence *changed = calloc(1, sizeof(*changed));
-	struct vouch_verdict *verdict = calloc(1, sizeof(*verdict));
-	int permitted = 0;
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
 
-	if (changed && verdict) {
-		vouch__what_if_apply(&what_if, evidence, changed);
-		vouch__decide(changed, verdict);
-		permitted = verdict->permitted == 1;
-	}
-	free(verdict);
-	free(changed);
-	return permitted;
-}
-
-/* Names the standby that gets the request, if there is one. Returns true if
- * this node's server would block its promotion. */
-static int other_find(const char *document, char name[VOUCH_NAME_SIZE])
-{
-	struct vouch_evidence *evidence = veto_evidence(document);
-	uint8_t other = evidence ? furthest_other(evidence) : VOUCH_NO_NODE;
-	int in_the_way = 1;
-
-	name[0] = '\0';
-	if (other != VOUCH_NO_NODE) {
-		memcpy(name, evidence->nodes[other].name, VOUCH_NAME_SIZE);
-		in_the_way = !is_promoted_beside(evidence, other);
-	}
-	free(evidence);
-	return in_the_way;
-}
-
-/* The promotion failed before any evidence was collected. Pacemaker will try
- * the node with the highest score. */
-static void any_other(const struct agent *agent, char name[VOUCH_NAME_SIZE])
-{
-	const struct vouch_config *config = &agent->config;
-
-	name[0] = '\0';
-	for (uint32_t i = 0; i < config->member_count && name[0] == '\0'; i++) {
-		if (strcmp(config->members[i].name, config->node) != 0)
-			memcpy(name, config->members[i].name, VOUCH_NAME_SIZE);
-	}
+	vouch__what_if_apply(&what_if, evidence, changed);
+	vouch__decide(changed, verdict);
+	return verdict->permitted == 1;
 }
 
 struct earlier {
@@ -171,28 +133,45 @@ static enum vouch_failure failure_of(struct vouch_context *context,
 						  : VOUCH_FAILURE_ENDED;
 }
 
+/* If the promotion failed before any evidence was collected, Pacemaker will try
+ * the node with the highest score. */
+static const char *other_find(const struct agent_run *run, int *in_the_way)
+{
+	const struct vouch_proof *proof = run->attempt.proof;
+	uint8_t other;
+
+	if (!proof) {
+		VOUCH_EACH (member, run->config->members,
+			    run->config->member_count)
+			if (strcmp(member->name, run->config->node) != 0)
+				return member->name;
+		return NULL;
+	}
+	other = furthest_other(&proof->evidence);
+	if (other == VOUCH_NO_NODE)
+		return NULL;
+	*in_the_way = !is_promoted_beside(&proof->evidence, other);
+	return proof->evidence.nodes[other].name;
+}
+
 void step_failure_assess(struct agent_run *run)
 {
-	int in_the_way = 0;
+	int in_the_way = 0; /* this node's server would block the other one */
+	const char *other = other_find(run, &in_the_way);
 
-	if (run->attempt.evidence)
-		in_the_way = other_find(run->attempt.evidence, run->veto.next);
-	else
-		any_other(run->agent, run->veto.next);
-	if (!fact_has_next_candidate(run))
+	run->state = AGENT_NO_VETO;
+	if (!other)
 		return;
+	VOUCH_PRINT(run->veto.next, "%s", other);
 	/* The veto is recorded even if the promotion has used up all of the
 	 * time. */
 	if (vouch__deadline_left_ms(run->veto.deadline) < LEAST_MS)
 		run->veto.deadline = vouch__deadline_in(LEAST_MS);
 	run->veto.steps = vouch__next_after_failure[failure_of(
-		&run->context, run->agent, run->veto.deadline,
+		run->context, run->agent, run->veto.deadline,
 		run->attempt.request_id, in_the_way)];
-}
-
-int fact_must_step_back(struct agent_run *run)
-{
-	return (run->veto.steps & VOUCH_NEXT_HAND_ON) != 0;
+	if (run->veto.steps & VOUCH_NEXT_HAND_ON)
+		run->state = AGENT_INELIGIBLE;
 }
 
 enum { PAUSE_S = 2, PATIENCE_MS = 60000, PUBLISH_MS = 30000 };
@@ -246,21 +225,18 @@ static void ban_record(struct vouch_context *context, struct agent *agent)
 	strcpy(event.step,
 	       "commits were blocked, so vouch had the primary stopped");
 	VOUCH_EACH (node, resource->nodes, resource->count)
-		if (node->gives_way &&
-		    vouch__shared_history_add(context->config, &event,
-					      &error) != VOUCH_OK)
-			agent_log(error.text);
+		if (node->gives_way)
+			AGENT_WARN(vouch__shared_history_add(context->config,
+							     &event, &warning));
 }
 
 static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 {
 	struct vouch_context context = { .progress = agent_log };
-	struct vouch_error error = { 0 };
 
 	agent->deadline = vouch__deadline_in(PATIENCE_MS);
-	if (agent_contract_open(agent, &context, &error) != VOUCH_OK) {
-		agent_log(error.text);
-	} else if (context.cluster) {
+	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
+	    context.cluster) {
 		if (is_outcome) {
 			vouch__pause_finish(&context, agent->deadline);
 			ban_record(&context, agent);

@@ -9,8 +9,9 @@
  * Pacemaker retry. With after_veto=wait it does so only for a temporary cause.
  */
 #include "authority/promotion.h"
+#include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
-#include "resource/veto_look.h"
+#include "resource/veto_checks.h"
 #include "resource/worker/jobs.h"
 #include "summary/obstacle_text.h"
 #include "summary/veto_catalogue.h"
@@ -29,21 +30,6 @@ static const char *doubted_node(const struct vouch_proof *proof)
 	return NULL;
 }
 
-static int setup_read(struct vouch_context *context, struct agent *agent,
-		      struct vouch_setup *setup)
-{
-	struct vouch_error error = { 0 };
-	enum vouch_error_code code;
-
-	if (!context->cluster)
-		return 0;
-	code = context->cluster_ops->setup_observe(
-		context->cluster, agent->deadline, setup, &error);
-	if (code != VOUCH_OK)
-		agent_log(error.text);
-	return code == VOUCH_OK;
-}
-
 /* An operator can confirm a fence agent that vouch does not know, even
  * afterwards. Nothing confirms a device that leaves a machine running
  * (P6-A1). */
@@ -57,7 +43,9 @@ static int device_describe(struct vouch_context *context, struct agent *agent,
 	uint32_t at = 0;
 	int length;
 
-	if (!setup_read(context, agent, &setup))
+	if (!context->cluster ||
+	    !AGENT_WARN(context->cluster_ops->setup_observe(
+		    context->cluster, agent->deadline, &setup, &warning)))
 		return 0;
 	doubt = vouch__fence_doubt_next(&agent->config, &setup.devices, &at);
 	if (!doubt)
@@ -112,14 +100,14 @@ enum { CHECK_MS = 1000 };
 
 /* A member that still replays WAL after a crash will respond later, and may be
  * all that the proof lacked. No operator should have to report that. */
-int fact_member_is_starting(struct agent_run *run)
+int fact_member_is_starting(const struct agent_run *run)
 {
 	const struct agent *agent = run->agent;
 	const struct vouch_config *config = &agent->config;
 	uint8_t wanted[VOUCH_NODES_MAX];
 
 	memset(wanted, VOUCH_PROBE_BRIEFLY, sizeof(wanted));
-	vouch__probe_not_lost(&run->context, agent->deadline, wanted);
+	vouch__probe_not_lost(run->context, agent->deadline, wanted);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (wanted[i] != VOUCH_PROBE_NOT &&
 		    strcmp(config->members[i].name, config->node) != 0 &&
@@ -171,39 +159,34 @@ static int is_temporary(const struct vouch_proof *proof, int guards)
 
 void step_veto_assess(struct agent_run *run)
 {
-	const struct vouch_attempt_result *result = &run->attempt;
+	const struct vouch_proof *proof = run->attempt.proof;
 	const int guards = run->agent->guards;
-	int stays, ends;
+	struct vouch_refusal earlier;
+	int stays;
 
-	agent_veto_say(&run->context, run->agent, result);
+	agent_veto_say(run->context, run->agent, &run->attempt);
 	/* A request does not go round after a second veto. Behind a guard the
 	 * wrapped agent sets the scores, so this node would be tried again. */
-	stays = guards || fact_was_vetoed(run);
-	ends = result->proof && is_temporary(result->proof, guards);
-	veto_better_find(stays ? NULL : result->proof, run->veto.next);
-	run->veto.steps = ends ? VOUCH_NEXT_LOOK : VOUCH_NEXT_STAY;
-}
-
-int fact_cause_is_temporary(struct agent_run *run)
-{
-	return (run->veto.steps & (VOUCH_NEXT_LOOK | VOUCH_NEXT_WAIT)) != 0;
-}
-
-int fact_retries_after_veto(struct agent_run *run)
-{
-	return run->config->retry_after_veto;
+	stays = guards || vouch__refusal_read(run->config, &earlier,
+					      VOUCH_IGNORED) == VOUCH_OK;
+	run->veto.steps = proof && is_temporary(proof, guards)
+				  ? VOUCH_NEXT_LOOK
+				  : VOUCH_NEXT_STAY;
+	veto_better_find(stays ? NULL : proof, run->veto.next);
 }
 
 void step_veto_record(struct agent_run *run)
 {
 	struct vouch_refusal refusal = {
-		.in_passing = fact_cause_is_temporary(run),
+		.in_passing = (run->veto.steps &
+			       (VOUCH_NEXT_LOOK | VOUCH_NEXT_WAIT)) != 0,
 		.stays_down = (run->veto.steps & VOUCH_NEXT_STAY_DOWN) != 0,
 	};
 
+	run->veto.is_temporary = refusal.in_passing;
 	VOUCH_COPY(refusal.request_id, run->attempt.request_id);
 	VOUCH_COPY(refusal.next, run->veto.next);
-	vouch__refuse(&run->context, run->veto.deadline, &refusal);
+	vouch__refuse(run->context, run->veto.deadline, &refusal);
 }
 
 void step_temporary_cause_record(struct agent_run *run)
@@ -214,15 +197,14 @@ void step_temporary_cause_record(struct agent_run *run)
 	    VOUCH_OK)
 		return;
 	refusal.in_passing = 1;
-	run->veto.is_updated =
-		agent_run_warn(run, vouch__refusal_write(run->config, &refusal,
-							 &run->warning));
+	run->veto.is_temporary = AGENT_WARN(
+		vouch__refusal_write(run->config, &refusal, &warning));
 }
 
 void step_primary_end_record(struct agent_run *run)
 {
 	if (run->attempt.proof)
-		vouch__primary_end_note(&run->context,
+		vouch__primary_end_note(run->context,
 					&run->attempt.proof->evidence);
 }
 

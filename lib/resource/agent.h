@@ -63,6 +63,17 @@ static inline int agent_is_unmanaged(const struct agent *agent)
 	return strcmp(agent->config.manager, "none") == 0;
 }
 
+/* Behind a guard, servers also come and go without a notification. */
+static inline int agent_is_notified(const struct agent *agent)
+{
+	return !agent_is_unmanaged(agent) && !agent->guards;
+}
+
+static inline int agent_is_healthy(enum ocf_exitcode result)
+{
+	return result == PCMK_OCF_OK || result == PCMK_OCF_RUNNING_PROMOTED;
+}
+
 /* Returns a deadline in `ms`, or the action's own if that comes first. */
 static inline struct vouch_deadline agent_within(const struct agent *agent,
 						 int ms)
@@ -118,6 +129,8 @@ const struct vouch_member *agent_planned_member(const struct agent *agent,
 /* Returns true if this node is demoted and another one is promoted next. There
  * is no primary to follow yet, and that promotion updates all standbys. */
 int agent_is_succeeded(const struct agent *agent);
+/* Returns true if Pacemaker stops this instance after its demotion. */
+int agent_stops_next(const struct agent *agent);
 /* These return the member that the plan promotes or demotes, or NULL if there
  * is none, or if it is this node. */
 const struct vouch_member *agent_other_candidate(const struct agent *agent);
@@ -183,6 +196,10 @@ int agent_row_set(int row);
 /* Returns true if the process is no resource agent. It may have other threads,
  * and outlives the action. */
 int agent_is_embedded(void);
+static inline int agent_has_policies(const struct agent *agent)
+{
+	return !agent->guards && !agent_is_embedded();
+}
 /* Returns true if a worker has stopped this job, but could not kill it, because
  * an earlier worker had begun it. */
 int agent_job_is_withdrawn(void);
@@ -197,6 +214,13 @@ void agent_reason(const char *format, ...)
 /* Does the same with a separate text of at most 127 bytes for Pacemaker. */
 void agent_reason_show(const char *shown, const char *text);
 void agent_log(const char *text);
+/* Logs the error that the call leaves in `warning`, and is true if none. */
+#define AGENT_WARN(call)                                                       \
+	({                                                                     \
+		struct vouch_error warning = { 0 };                            \
+		agent_warn(call, &warning);                                    \
+	})
+int agent_warn(enum vouch_error_code code, const struct vouch_error *error);
 /* Removes the invariant from the end of the text. If the text is still too
  * long, it keeps whole sentences, and names the command that shows the rest. */
 void reason_fit(const char *text, char shown[VOUCH_REASON_SIZE]);
@@ -279,8 +303,8 @@ int agent_down_for_history(struct agent *agent, struct vouch_context *context,
  * may run. */
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_backup_complete(const struct agent *agent, struct vouch_error *error);
-/* Returns true if the server is down for a running or interrupted rejoin. */
-int agent_down_awaits_rejoin(const struct agent *agent);
+/* Returns true during a rejoin, and after an interrupted one. */
+int agent_is_rejoining(const struct agent *agent);
 /* Before a start: returns true if the server must stay down, and fills `down`.
  * It begins the base backup of the new database if that was ordered. */
 int agent_history_join(struct agent *agent, struct vouch_context *context,

@@ -29,27 +29,21 @@ static enum ocf_exitcode round_run(struct agent *agent,
 
 enum ocf_exitcode agent_backlog_process(struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-
-	if (vouch__privilege_lower(&agent->config, &error) == VOUCH_OK)
-		return round_run(agent, vouch__deadline_in(ROUND_MS));
-	agent_log(error.text);
-	return PCMK_OCF_UNKNOWN_ERROR;
-}
-
-int fact_backlog_is_due(struct agent_run *run)
-{
-	const struct vouch_engine *engine = run->agent->engine;
-
-	return !run->agent->guards && engine->backlog_is_due &&
-	       engine->backlog_is_due(run->config);
+	if (!AGENT_WARN(vouch__privilege_lower(&agent->config, &warning)))
+		return PCMK_OCF_UNKNOWN_ERROR;
+	return round_run(agent, vouch__deadline_in(ROUND_MS));
 }
 
 /* Without a worker, only a monitor may wait for the archive. */
-void step_backlog_request(struct agent_run *run)
+void agent_backlog_request(struct agent_run *run)
 {
+	const struct vouch_engine *engine = run->agent->engine;
+
+	if (run->agent->guards || !engine->backlog_is_due ||
+	    !engine->backlog_is_due(run->config))
+		return;
 	if (!agent_is_embedded())
 		agent_job_request(AGENT_JOB_ARCHIVE);
-	else if (run->seen.action != AGENT_PROMOTE)
+	else if (run->action != AGENT_PROMOTE)
 		(void)round_run(run->agent, agent_share(run->agent, 1, 2));
 }

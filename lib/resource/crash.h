@@ -38,6 +38,11 @@ agent_end_observe(const struct agent *agent, struct vouch_directory *directory,
 VOUCH_MUST_CHECK enum vouch_error_code
 agent_start_scan(const struct agent *agent, struct vouch_context *context,
 		 struct vouch_directory *directory, struct vouch_error *error);
+/* Returns true if a stop has kept the promotion score. The caller uses that
+ * score, or withdraws it. */
+int agent_kept_score_take(const struct agent *agent);
+/* The stop after the demotion of a crashed primary has nothing left to do. */
+int agent_is_stopped_for_return(const struct agent *agent);
 /* On a standby: waits until the member responds as a standby, with the
  * incarnation that was the primary. Returns true once all records for its
  * promotion are written. */

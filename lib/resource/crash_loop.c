@@ -36,7 +36,6 @@ void agent_crash_count(const struct agent *agent)
 {
 	const struct vouch_config *config = &agent->config;
 	struct vouch_crashes crashes;
-	struct vouch_error error = { 0 };
 
 	vouch__crashes_read(config, &crashes);
 	vouch__crashes_add(&crashes, now_s());
@@ -44,8 +43,7 @@ void agent_crash_count(const struct agent *agent)
 	crashes.is_by_client =
 		crashes.statement[0] != '\0' ||
 		!vouch__state_is_older(config, VOUCH_FILE_MARKER, RETRY_S);
-	if (vouch__crashes_write(config, &crashes, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__crashes_write(config, &crashes, &warning));
 }
 
 int agent_crashed_promotion_count(const struct agent *agent)
@@ -64,16 +62,13 @@ int agent_crashed_promotion_count(const struct agent *agent)
 static int refusal_begin(const struct agent *agent)
 {
 	struct vouch_crashes crashes;
-	struct vouch_error error = { 0 };
 
 	vouch__crashes_read(&agent->config, &crashes);
 	if (!vouch__crashes_by_client(&crashes, now_s()))
 		return 0;
-	if (vouch__state_note_since(&agent->config, VOUCH_FILE_NO_CLIENTS,
-				    &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(vouch__state_note_since(
+		    &agent->config, VOUCH_FILE_NO_CLIENTS, &warning)))
 		return 0;
-	}
 	agent_log("a client may have caused the last crash, so the server "
 		  "refuses client connections until it is promoted (P6-F3)");
 	return 1;
@@ -83,28 +78,23 @@ void agent_crash_loop_start(const struct agent *agent, int was_cut_off,
 			    struct vouch_start *start)
 {
 	struct vouch_crashes crashes;
-	struct vouch_error error = { 0 };
 
 	vouch__crashes_read(&agent->config, &crashes);
 	start->writes_no_core = vouch__crashes_loop(&crashes, now_s());
 	/* Only the last primary is about to be promoted. */
 	start->refuses_clients =
 		(agent->comes_back || was_cut_off) && refusal_begin(agent);
-	if (!start->refuses_clients &&
-	    vouch__state_forget(&agent->config, VOUCH_FILE_NO_CLIENTS,
-				&error) != VOUCH_OK)
-		agent_log(error.text);
+	if (!start->refuses_clients)
+		AGENT_WARN(vouch__state_forget(
+			&agent->config, VOUCH_FILE_NO_CLIENTS, &warning));
 }
 
 void agent_crash_loop_promote(const struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-
-	if (!refuses_clients(agent) && refusal_begin(agent) &&
-	    agent->engine->clients_refuse(&agent->config,
-					  agent_within(agent, REFUSE_MS),
-					  &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (!refuses_clients(agent) && refusal_begin(agent))
+		AGENT_WARN(agent->engine->clients_refuse(
+			&agent->config, agent_within(agent, REFUSE_MS),
+			&warning));
 }
 
 int agent_client_has_crashed_it(const struct agent *agent)
@@ -119,41 +109,32 @@ int agent_client_has_crashed_it(const struct agent *agent)
 /* After an error the file stays, and the next monitor tries again. */
 static void clients_admit(const struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-
-	if (agent->engine->clients_admit(&agent->config, agent->deadline,
-					 &error) != VOUCH_OK ||
-	    vouch__state_remove(&agent->config, VOUCH_FILE_NO_CLIENTS,
-				&error) != VOUCH_OK)
-		agent_log(error.text);
+	if (AGENT_WARN(agent->engine->clients_admit(&agent->config,
+						    agent->deadline, &warning)))
+		AGENT_WARN(vouch__state_remove(
+			&agent->config, VOUCH_FILE_NO_CLIENTS, &warning));
 }
 
 void agent_crash_loop_promoted(const struct agent *agent, uint32_t timeline)
 {
 	const int refuses = refuses_clients(agent);
 	const int half_ms = vouch__deadline_left_ms(agent->deadline) / 2;
-	struct vouch_error error = { 0 };
 
-	if (timeline != 0 &&
-	    agent->engine->wal_bound(&agent->config, timeline, refuses,
-				     vouch__deadline_in(half_ms),
-				     &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (timeline != 0)
+		AGENT_WARN(agent->engine->wal_bound(
+			&agent->config, timeline, refuses,
+			vouch__deadline_in(half_ms), &warning));
 	if (refuses)
 		clients_admit(agent);
 }
 
 /* No promotion has come to admit the clients. */
-int fact_clients_are_due(struct agent_run *run)
+void agent_clients_admit(struct agent_run *run)
 {
-	return refuses_clients(run->agent) &&
-	       (run->local.state == VOUCH_RUN_WRITABLE ||
-		fact_is_streaming(run) ||
-		vouch__state_is_older(run->config, VOUCH_FILE_NO_CLIENTS,
-				      REFUSAL_S));
-}
-
-void step_clients_admit(struct agent_run *run)
-{
-	clients_admit(run->agent);
+	if (refuses_clients(run->agent) &&
+	    (run->local.state == VOUCH_RUN_WRITABLE ||
+	     run->local.receiving == VOUCH_YES ||
+	     vouch__state_is_older(run->config, VOUCH_FILE_NO_CLIENTS,
+				   REFUSAL_S)))
+		clients_admit(run->agent);
 }

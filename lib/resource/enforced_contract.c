@@ -34,13 +34,10 @@ static enum vouch_answer claim_read(const struct agent *agent,
 				    struct vouch_contract_state *state)
 {
 	VOUCH_LOCAL(struct vouch_log_record, record);
-	struct vouch_error error = { 0 };
 
-	if (agent->engine->records_observe(&agent->config, deadline, record,
-					   &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(agent->engine->records_observe(&agent->config, deadline,
+						       record, &warning)))
 		return VOUCH_UNKNOWN;
-	}
 	vouch__contract_state_of(&agent->config, record, state);
 	return state->in_force_known ? state->pinned : VOUCH_UNKNOWN;
 }
@@ -206,15 +203,12 @@ uint64_t agent_passed_seal(const struct agent *agent,
 			   struct vouch_context *context, uint32_t timeline,
 			   uint64_t end)
 {
-	struct vouch_error error = { 0 };
 	char incarnation[VOUCH_NAME_SIZE];
 	uint64_t epoch;
 
-	if (vouch__incarnation_read(&agent->config, incarnation, &error) !=
-	    VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(vouch__incarnation_read(&agent->config, incarnation,
+						&warning)))
 		return 0;
-	}
 	return vouch__seal_is_passed(context, incarnation, timeline, end,
 				     agent->deadline, &epoch) == VOUCH_YES
 		       ? epoch
@@ -234,12 +228,10 @@ void agent_shared_seal_revoke(struct agent *agent,
 			      struct vouch_context *context,
 			      const char *incarnation)
 {
-	struct vouch_error error = { 0 };
 	int is_passed;
 
-	if (vouch__seal_shared_check(context, incarnation, agent->deadline,
-				     &is_passed, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__seal_shared_check(
+		context, incarnation, agent->deadline, &is_passed, &warning));
 	if (is_passed)
 		agent_log(WAL_AFTER_SEAL);
 }

@@ -92,23 +92,16 @@ static void candidate_follow(struct agent *agent)
 	struct vouch_context context = { .config = &agent->config,
 					 .engine = agent->engine,
 					 .progress = agent_log };
-	struct vouch_error error = { 0 };
-	enum vouch_error_code code;
 
-	if (!candidate)
+	if (!candidate ||
+	    !AGENT_WARN(vouch__privilege_drop(&agent->config, &warning)))
 		return;
-	code = vouch__privilege_drop(&agent->config, &error);
-	if (code == VOUCH_OK)
-		vouch__primary_expect(&context, candidate->name,
-				      agent->deadline);
-	if (code == VOUCH_OK &&
-	    agent->engine->follows(&agent->config, candidate->name) ==
-		    VOUCH_YES)
-		code = agent->engine->follow_soon(&agent->config, candidate,
-						  vouch__deadline_in(AWAIT_MS),
-						  &error);
-	if (code != VOUCH_OK)
-		agent_log(error.text);
+	vouch__primary_expect(&context, candidate->name, agent->deadline);
+	if (agent->engine->follows(&agent->config, candidate->name) ==
+	    VOUCH_YES)
+		AGENT_WARN(agent->engine->follow_soon(
+			&agent->config, candidate, vouch__deadline_in(AWAIT_MS),
+			&warning));
 }
 
 /* Before a demotion, the standby first waits for the return of a crashed
@@ -144,13 +137,13 @@ static int is_needed(const struct agent *agent,
 
 /* No node is ahead of a primary that was shut down cleanly. Unless it is
  * needed, it follows after the promotion, and leaves the candidate alone. */
-void step_handover_finish(struct agent_run *run)
+void agent_handover_finish(struct agent_run *run)
 {
 	const struct agent *agent = run->agent;
 
 	if (!agent->guards && agent->ended_clean && agent_is_succeeded(agent) &&
 	    vouch__comparison_note(
-		    &run->context,
+		    run->context,
 		    vouch__config_member(&agent->config, agent->config.node)) &&
 	    is_needed(agent, &run->local))
 		agent_job_request(AGENT_JOB_PREPARE);

@@ -135,7 +135,7 @@ void agent_shown_keep(const struct agent *agent,
 		unrecorded_report(agent, error.text);
 }
 
-int fact_shows_past_cause(struct agent_run *run)
+int fact_shows_past_cause(const struct agent_run *run)
 {
 	return run->absent_causes != 0 &&
 	       agent_is_shown(run->agent, run->absent_causes);
@@ -147,13 +147,12 @@ void step_cleanup_request(struct agent_run *run)
 	struct shown shown = shown_read(run->agent);
 
 	shown.causes &= ~run->absent_causes;
-	if (agent_run_warn(run,
-			   shown.causes != 0
-				   ? vouch__state_store(
-					     run->config, VOUCH_FILE_DEGRADED,
-					     &shape, &shown, &run->warning)
-				   : vouch__state_remove(run->config,
-							 VOUCH_FILE_DEGRADED,
-							 &run->warning)))
+	if (AGENT_WARN(shown.causes != 0
+			       ? vouch__state_store(run->config,
+						    VOUCH_FILE_DEGRADED, &shape,
+						    &shown, &warning)
+			       : vouch__state_remove(run->config,
+						     VOUCH_FILE_DEGRADED,
+						     &warning)))
 		agent_job_request(AGENT_JOB_CLEANUP);
 }

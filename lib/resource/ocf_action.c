@@ -95,6 +95,13 @@ int agent_is_succeeded(const struct agent *agent)
 	       !agent_is_planned(agent, "promote");
 }
 
+/* That happens to a node in standby mode. If the plan changes, the next
+ * promotion or monitor has the server started. */
+int agent_stops_next(const struct agent *agent)
+{
+	return !agent->guards && agent_is_planned(agent, "stop");
+}
+
 int agent_is_planned(const struct agent *agent, const char *operation)
 {
 	return agent_is_planned_on(agent->config.node, operation);

@@ -4,7 +4,6 @@
  * (records/sites/sites.h). `vouch site tend` does all other work in the
  * background, so that Pacemaker does not wait for the other site.
  */
-#include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/parameters.h"
 #include "authority/seal.h"
@@ -15,25 +14,19 @@
 
 int agent_site_hear(struct agent *agent, struct vouch_context *context)
 {
-	struct vouch_error error = { 0 };
-
 	if (agent->guards || !context->cluster ||
 	    vouch__sites_are_known(&agent->config))
 		return 0;
-	if (vouch__sites_share(context, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__sites_share(context, &warning));
 	return vouch__sites_are_known(&agent->config);
 }
 
 void agent_site_share(const struct agent *agent, struct vouch_context *context)
 {
-	struct vouch_error error = { 0 };
-
 	if (!agent->guards && context->cluster &&
-	    vouch__sites_are_known(&agent->config) &&
-	    vouch__sites_share_branch(context, agent->deadline, &error) !=
-		    VOUCH_OK)
-		agent_log(error.text);
+	    vouch__sites_are_known(&agent->config))
+		AGENT_WARN(vouch__sites_share_branch(context, agent->deadline,
+						     &warning));
 	agent_site_await(agent);
 }
 
@@ -82,10 +75,10 @@ void agent_site_await(const struct agent *agent)
 
 /* This must finish within the demotion, because Pacemaker would promote a
  * standby next. */
-void step_site_cede(struct agent_run *run)
+void agent_site_cede(struct agent_run *run)
 {
 	const struct agent *agent = run->agent;
-	struct vouch_context *context = &run->context;
+	struct vouch_context *context = run->context;
 	struct vouch_site_leaving leaving;
 	struct vouch_error error = { 0 };
 
@@ -99,30 +92,6 @@ void step_site_cede(struct agent_run *run)
 			  "to the other site");
 	else
 		agent_log(error.text);
-	if (vouch__state_forget(&agent->config, VOUCH_FILE_SITE_LEAVING,
-				&error) != VOUCH_OK)
-		agent_log(error.text);
-}
-
-void step_site_request(struct agent_run *run)
-{
-	agent_site_request(run->agent);
-}
-
-void step_site_await(struct agent_run *run)
-{
-	agent_site_await(run->agent);
-}
-
-int fact_site_is_barred(struct agent_run *run)
-{
-	return !run->agent->guards && vouch__sites_are_known(run->config) &&
-	       agent_run_open(run) &&
-	       vouch__site_bars(&run->context, run->agent->deadline);
-}
-
-/* This aborts Pacemaker's plan. */
-void step_score_bar(struct agent_run *run)
-{
-	vouch__score_bar(&run->context, run->agent->deadline);
+	AGENT_WARN(vouch__state_forget(&agent->config, VOUCH_FILE_SITE_LEAVING,
+				       &warning));
 }

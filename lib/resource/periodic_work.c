@@ -5,17 +5,13 @@
  * back cannot know that itself (P6-S1). It records the fencings that happen
  * while the primary writes, because those prove nothing later (P6-A1).
  */
-#include "resource/agent.h"
 #include "resource/machine/run.h"
-#include "resource/veto_look.h"
+#include "resource/veto_checks.h"
 #include "authority/members.h"
 #include "common/crc32c.h"
-#include "kernel/parts.h"
-#include "kernel/scratch.h"
 #include "records/authority/operator_records.h"
 #include "records/peers/peer_positions.h"
 #include "records/history/present_history.h"
-#include "records/sites/sites.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/observations.h"
 #include "resource/worker/jobs.h"
@@ -29,16 +25,12 @@ static void collation_note(struct agent *agent,
 			   const struct vouch_member *member)
 {
 	struct vouch_text_order order;
-	struct vouch_error error = { 0 };
-	enum vouch_error_code code = agent->engine->text_order_observe(
-		&agent->config, member, agent_within(agent, COLLATION_MS),
-		&order, &error);
 
-	if (code == VOUCH_OK)
-		code = vouch__text_order_note(&agent->config, member->name,
-					      &order, &error);
-	if (code != VOUCH_OK)
-		agent_log(error.text);
+	if (AGENT_WARN(agent->engine->text_order_observe(
+		    &agent->config, member, agent_within(agent, COLLATION_MS),
+		    &order, &warning)))
+		AGENT_WARN(vouch__text_order_note(&agent->config, member->name,
+						  &order, &warning));
 }
 
 /* Records the collation versions of the primary and of this node while both can
@@ -102,8 +94,7 @@ int agent_note_others(struct agent *agent)
 	vouch__questions_end(agent->engine);
 	if (vouch__peer_positions_raise(&agent->config, probes, &error) ==
 	    VOUCH_OK) {
-		if (positions_share(agent, &error) != VOUCH_OK)
-			agent_log(error.text);
+		AGENT_WARN(positions_share(agent, &warning));
 		return 1;
 	}
 	agent_reason("could not record the WAL positions of the other nodes: "
@@ -137,33 +128,34 @@ static enum vouch_error_code feedback_expire(struct agent *agent,
 	return agent->engine->feedback_clear(config, deadline, error);
 }
 
-void step_feedback_expire(struct agent_run *run)
+void agent_feedback_expire(struct agent_run *run)
 {
-	agent_run_warn(run, feedback_expire(run->agent, &run->warning));
+	if (run->state != AGENT_WARM)
+		AGENT_WARN(feedback_expire(run->agent, &warning));
 }
 
 /* Querying all members at each monitor would cost a connection for each. So a
  * machine that was rolled back may hide up to one minute. */
-int fact_positions_are_due(struct agent_run *run)
+int agent_positions_are_due(const struct agent_run *run)
 {
 	return !run->has_just_lost &&
 	       (vouch__peer_positions_is_due(run->config) ||
 		vouch__rebuild_is_urgent(run->config));
 }
 
-void step_positions_record(struct agent_run *run)
+void agent_positions_record(struct agent_run *run)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_noted, noted, VOUCH_NODES_MAX);
 	struct vouch_error *error = &run->directory_error;
 
-	if (run->seen.state == AGENT_PRIMARY)
+	if (!agent_positions_are_due(run))
+		return;
+	if (run->state == AGENT_PRIMARY)
 		run->agent->engine->rights_renew(
 			run->config, agent_within(run->agent, OWN_MS));
-	if (run->seen.state == AGENT_PRIMARY ||
-	    run->seen.state == AGENT_STANDBY)
-		step_feedback_expire(run);
-	if (vouch__rebuild_is_due(run->config) && fact_has_records(run))
-		vouch__records_rebuild(&run->context, run->agent->deadline);
+	agent_feedback_expire(run);
+	if (vouch__rebuild_is_due(run->config) && agent_records_open(run))
+		vouch__records_rebuild(run->context, run->agent->deadline);
 	/* Without a primary, a corrupt record stays, and can veto a promotion.
 	 * Pacemaker shows no reason for a healthy result. */
 	if (!agent_note_others(run->agent) && error->code == VOUCH_OK)
@@ -171,19 +163,14 @@ void step_positions_record(struct agent_run *run)
 			vouch__peer_positions_read(run->config, noted, error);
 }
 
-int fact_renewal_is_due(struct agent_run *run)
-{
-	return vouch__snapshot_is_due(run->config);
-}
-
 /* Loading the cluster's libraries costs more than a whole monitor, and a hung
  * cluster must not block one. So the worker queries the cluster. If it does so
  * too seldom, the only effect is a veto. The time is recorded first, so that
  * not every monitor retries after a failure. */
-void step_renewal_request(struct agent_run *run)
+void agent_renewal_request(struct agent_run *run)
 {
-	if (agent_run_warn(run,
-			   vouch__snapshot_asked(run->config, &run->warning)))
+	if (vouch__snapshot_is_due(run->config) &&
+	    AGENT_WARN(vouch__snapshot_asked(run->config, &warning)))
 		agent_job_request(AGENT_JOB_RENEW);
 }
 
@@ -191,29 +178,22 @@ void step_renewal_request(struct agent_run *run)
  * is collected only after a veto, so that it never competes with a failover. */
 static void losses_update(struct vouch_context *context, struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-	char refused[VOUCH_NAME_SIZE];
-
-	if (vouch__losses_share(context, agent->deadline, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__losses_share(context, agent->deadline, &warning));
 	if (!vouch__primary_sight(context, agent->deadline) &&
-	    veto_promote_failed(context, agent, NULL, refused))
+	    veto_promote_failed(context, agent, NULL))
 		veto_end_record(context, agent);
 }
 
 /* Behind a guard the wrapped agent sets the scores. */
 void agent_score_keep(struct vouch_context *context, struct agent *agent)
 {
-	struct vouch_error error = { 0 };
-
 	if (agent->guards || agent_has_diverged(agent) ||
 	    !vouch__score_is_lost(context, agent->deadline))
 		return;
 	agent_log("Pacemaker has no promotion score for this standby, so the "
 		  "agent sets the score again (P6-F3)");
-	if (vouch__contract_load(&agent->config, &error) != VOUCH_OK ||
-	    vouch__follow(context, agent->deadline, &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (AGENT_WARN(vouch__contract_load(&agent->config, &warning)))
+		AGENT_WARN(vouch__follow(context, agent->deadline, &warning));
 }
 
 /* The explanation of a later failover names these. */
@@ -247,17 +227,18 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	vouch__members_resolve(&agent->config);
 }
 
-/* The minutely job runs only beside a healthy server. */
-int fact_readiness_is_due(struct agent_run *run)
+void agent_readiness_request(struct agent_run *run)
 {
-	return vouch__state_is_older(run->config, VOUCH_FILE_READINESS,
-				     VOUCH_READINESS_FRESH_S / 2);
+	if (!agent_is_unmanaged(run->agent))
+		agent_job_request(AGENT_JOB_READINESS);
 }
 
-void step_readiness_request(struct agent_run *run)
+/* The minutely job runs only beside a healthy server. */
+void agent_readiness_renew(struct agent_run *run)
 {
-	if (strcmp(run->config->manager, "none") != 0)
-		agent_job_request(AGENT_JOB_READINESS);
+	if (vouch__state_is_older(run->config, VOUCH_FILE_READINESS,
+				  VOUCH_READINESS_FRESH_S / 2))
+		agent_readiness_request(run);
 }
 
 enum ocf_exitcode agent_readiness_publish(struct agent *agent)

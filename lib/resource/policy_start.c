@@ -43,29 +43,25 @@ static int is_change_due(const struct vouch_config *config,
 	       (streaming > config->k && vouch__policy_has_lowered(config));
 }
 
-int fact_has_policies(struct agent_run *run)
-{
-	return !run->agent->guards && !agent_is_embedded();
-}
-
 /* A probe that finds the server stopped is followed by its start. */
-int fact_policy_is_due(struct agent_run *run)
+void agent_policy_keep(struct agent_run *run)
 {
-	return is_change_due(run->config, &run->local) ||
-	       (agent_is_to_rejoin(run->agent) &&
-		(run->local.state == VOUCH_RUN_CLOSED ||
-		 vouch__rejoin_is_by_policy(run->config)));
+	if (!agent_has_policies(run->agent))
+		return;
+	agent_clock_watch_keep(run);
+	if (is_change_due(run->config, &run->local) ||
+	    (agent_is_to_rejoin(run->agent) &&
+	     (run->local.state == VOUCH_RUN_CLOSED ||
+	      vouch__rejoin_is_by_policy(run->config))))
+		agent_job_request(AGENT_JOB_POLICY);
+	else
+		vouch__policy_refusal_note(run->config, "");
 }
 
-void step_policy_request(struct agent_run *run)
+void agent_stop_expect(struct agent_run *run)
 {
-	(void)run;
-	agent_job_request(AGENT_JOB_POLICY);
-}
-
-void step_policy_refusal_clear(struct agent_run *run)
-{
-	vouch__policy_refusal_note(run->config, "");
+	if (agent_has_policies(run->agent))
+		run->state = agent_state_observe(run);
 }
 
 static const struct vouch_stream *stopping_find(const struct agent_run *run)
@@ -77,9 +73,9 @@ static const struct vouch_stream *stopping_find(const struct agent_run *run)
 }
 
 /* Pacemaker omits the demotion before a primary's first monitor. */
-int fact_stops_streaming_standby(struct agent_run *run)
+int fact_stops_streaming_standby(const struct agent_run *run)
 {
-	return !fact_stops_next(run) && stopping_find(run) != NULL;
+	return !agent_stops_next(run->agent) && stopping_find(run) != NULL;
 }
 
 /* The entry also keeps the background job from raising the contract before the
@@ -90,10 +86,8 @@ void step_early_lowering(struct agent_run *run)
 	const struct vouch_stream *stream = stopping_find(run);
 
 	if (stream &&
-	    agent_run_warn(run,
-			   vouch__state_note(run->config, VOUCH_FILE_STOPPING,
-					     "session", stream->session,
-					     &run->warning)))
+	    AGENT_WARN(vouch__state_note(run->config, VOUCH_FILE_STOPPING,
+					 "session", stream->session, &warning)))
 		(void)agent_policy_run(run->agent);
 }
 

@@ -6,13 +6,11 @@
  * reads again, and reports its WAL position to the other members.
  */
 #include "authority/held_reads.h"
-#include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
 #include "records/authority/incarnation.h"
 #include "records/sites/sites.h"
 #include "standby/divergence.h"
-#include "standby/upstream.h"
 #include "storage/state_file.h"
 
 enum { ASK_MS = 3000, ALONE_MS = 15000 };
@@ -47,7 +45,7 @@ static enum vouch_error_code server_restart(struct agent *agent,
 				    error);
 }
 
-int fact_sees_primary(struct agent_run *run)
+int fact_sees_primary(const struct agent_run *run)
 {
 	const struct agent *agent = run->agent;
 	VOUCH_LOCAL(struct agent, both);
@@ -90,7 +88,7 @@ static void alone_write(const struct agent *agent,
 			  "standby still accepts no connections");
 }
 
-int fact_accepts_reads(struct agent_run *run)
+int fact_accepts_reads(const struct agent_run *run)
 {
 	struct vouch_local local = { 0 };
 
@@ -100,22 +98,38 @@ int fact_accepts_reads(struct agent_run *run)
 	       local.state == VOUCH_RUN_STANDBY;
 }
 
-/* After any other action, the next monitor tries again. */
-void step_reads_end(struct agent_run *run)
+static int reads_end(struct agent_run *run)
 {
-	if (server_restart(run->agent, 1, &run->warning) == VOUCH_OK)
-		return;
+	struct vouch_error error = { 0 };
+
+	if (server_restart(run->agent, 1, &error) == VOUCH_OK)
+		return 1;
 	agent_reason("clients of this standby may read commits that were never "
 		     "acknowledged: %s (P6-S3)",
-		     run->warning.text);
-	if (run->seen.action <= AGENT_CHECK)
-		run->result = agent_ends(AGENT_END_READ);
+		     error.text);
+	run->state = AGENT_ANY;
+	return 0;
 }
 
-int fact_divergence_is_recorded(struct agent_run *run)
+/* After an error, the next monitor tries again. */
+void step_reads_end(struct agent_run *run)
 {
-	return vouch__divergence_read(run->config, &run->divergence,
-				      VOUCH_IGNORED) == VOUCH_OK;
+	(void)reads_end(run);
+}
+
+void step_reads_end_or_fail(struct agent_run *run)
+{
+	if (reads_end(run))
+		return;
+	run->result = agent_ends(AGENT_END_READ);
+	run->state = AGENT_FAILED;
+}
+
+void agent_divergence_observe(struct agent_run *run)
+{
+	run->has_divergence =
+		vouch__divergence_read(run->config, &run->divergence,
+				       VOUCH_IGNORED) == VOUCH_OK;
 }
 
 void step_closed_fail(struct agent_run *run)
@@ -126,51 +140,55 @@ void step_closed_fail(struct agent_run *run)
 }
 
 /* No primary has responded for longer than a switchover takes. */
-int fact_isolation_is_long(struct agent_run *run)
+int fact_isolation_is_long(const struct agent_run *run)
 {
 	const uint64_t since = alone_since(run->agent, &run->divergence);
 
 	return since != 0 && vouch__clock_steady_ms() - since >= ALONE_MS;
 }
 
-void step_isolation_record(struct agent_run *run)
-{
-	if (alone_since(run->agent, &run->divergence) == 0)
-		alone_write(run->agent, &run->divergence);
-}
-
-void step_isolation_forget(struct agent_run *run)
-{
-	agent_run_warn(run, vouch__state_forget(run->config, VOUCH_FILE_ALONE,
-						&run->warning));
-}
-
 void step_reads_begin(struct agent_run *run)
 {
-	if (vouch__state_remove(run->config, VOUCH_FILE_ALONE, &run->warning) ==
+	struct vouch_error error = { 0 };
+
+	if (vouch__state_remove(run->config, VOUCH_FILE_ALONE, &error) ==
 		    VOUCH_OK &&
-	    vouch__divergence_remove(run->config, &run->warning) == VOUCH_OK &&
-	    server_restart(run->agent, 0, &run->warning) == VOUCH_OK)
+	    vouch__divergence_remove(run->config, &error) == VOUCH_OK &&
+	    server_restart(run->agent, 0, &error) == VOUCH_OK)
 		return;
-	agent_reason("could not restart this standby: %s (P6-S3)",
-		     run->warning.text);
+	agent_reason("could not restart this standby: %s (P6-S3)", error.text);
 	run->result = agent_ends(AGENT_END_READ);
+	run->state = AGENT_FAILED;
 }
 
 /* The first monitor that reaches the cluster withdraws the score from before
  * the divergence. */
-void step_diverged_report(struct agent_run *run)
+static void diverged_report(struct agent_run *run)
 {
 	char text[VOUCH_TEXT_SIZE];
 
 	vouch__divergence_text(&run->divergence, text);
 	agent_reason("%s", text);
-	if (!fact_is_managed(run))
+	if (agent_is_unmanaged(run->agent))
 		return;
 	if (!agent_is_shown(run->agent, VOUCH_DEGRADED_DIVERGED) &&
-	    fact_has_records(run) && fact_has_cluster(run)) {
-		vouch__score_withdraw(&run->context, run->agent->deadline);
+	    agent_records_open(run) && run->context->cluster) {
+		vouch__score_withdraw(run->context, run->agent->deadline);
 		agent_shown_keep(run->agent, VOUCH_DEGRADED_DIVERGED);
 	}
 	run->result = PCMK_OCF_DEGRADED;
+}
+
+void step_diverged_report(struct agent_run *run)
+{
+	AGENT_WARN(
+		vouch__state_forget(run->config, VOUCH_FILE_ALONE, &warning));
+	diverged_report(run);
+}
+
+void step_isolation_report(struct agent_run *run)
+{
+	if (alone_since(run->agent, &run->divergence) == 0)
+		alone_write(run->agent, &run->divergence);
+	diverged_report(run);
 }

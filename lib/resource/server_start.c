@@ -6,14 +6,11 @@
 #include "authority/held_reads.h"
 #include "resource/crash.h"
 #include "resource/machine/run.h"
-#include "authority/policy.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
 #include "records/authority/incarnation.h"
-#include "records/authority/marker.h"
 #include "records/peers/peer_positions.h"
 #include "records/history/present_history.h"
-#include "records/sites/sites.h"
 #include "standby/disconnect.h"
 #include "standby/rejoin.h"
 #include "standby/upstream.h"
@@ -27,11 +24,9 @@ void agent_mark_keep(struct agent *agent,
 {
 	const struct vouch_mark mark = { directory->timeline,
 					 directory->log_end };
-	struct vouch_error error = { 0 };
 
-	if (vouch__mark_raise(&agent->config, mark, directory->history,
-			      directory->history_count, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__mark_raise(&agent->config, mark, directory->history,
+				     directory->history_count, &warning));
 }
 
 /* A killed rejoin leaves its draft, which takes space, and would become a part
@@ -202,10 +197,10 @@ void step_server_start(struct agent_run *run)
 {
 	int is_prepared;
 
-	run->code = start_server(&run->context, run->agent, &is_prepared,
+	run->code = start_server(run->context, run->agent, &is_prepared,
 				 &run->error);
 	if (run->code != VOUCH_OK)
-		run->start_failed_ms = vouch__clock_steady_ms();
+		agent_start_failure_note(run);
 	/* A wait for the CIB must not lengthen the pause before the retry. */
 	if (run->code == VOUCH_E_TIMEOUT && !is_prepared)
 		run->start_began_ms = run->start_failed_ms;

@@ -12,27 +12,22 @@
 enum { QUERY_MS = 2000 };
 
 /* A live change may have come just before the parameter was turned off. */
-int fact_loads_module(struct agent_run *run)
+int agent_loads_module(const struct agent_run *run)
 {
 	return (run->config->loads_module ||
 		run->local.module.status >= VOUCH_MODULE_DEGRADED) &&
-	       fact_is_notified(run);
+	       agent_is_notified(run->agent);
 }
 
-int fact_has_active_module(struct agent_run *run)
+int fact_has_active_module(const struct agent_run *run)
 {
 	struct vouch_module_state module = { 0 };
 
-	return fact_loads_module(run) &&
+	return agent_loads_module(run) &&
 	       run->agent->engine->module_observe(
 		       run->config, NULL, agent_within(run->agent, QUERY_MS),
 		       &module, VOUCH_IGNORED) == VOUCH_OK &&
 	       module.status == VOUCH_MODULE_ACTIVE;
-}
-
-int fact_is_asynchronous(struct agent_run *run)
-{
-	return run->config->k == 0;
 }
 
 /* A request that was not confirmed may still arrive, even after a promotion.
@@ -82,32 +77,42 @@ static int wal_has_other_contract(const struct agent_run *run)
 
 /* A monitor avoids the cluster's libraries, and makes this query only once a
  * minute. A removed member cannot wait, because its address may be reused. */
-int fact_contract_may_have_changed(struct agent_run *run)
+void agent_contract_follow(struct agent_run *run)
 {
-	return is_half_applied(run) ||
-	       ((run->config->kept_count > 0 || fact_positions_are_due(run)) &&
-		wal_has_other_contract(run));
+	if (run->state == AGENT_STANDBY && agent_loads_module(run) &&
+	    run->local.receiving == VOUCH_YES &&
+	    (is_half_applied(run) ||
+	     ((run->config->kept_count > 0 || agent_positions_are_due(run)) &&
+	      wal_has_other_contract(run))) &&
+	    agent_contract_load(run))
+		step_grants_follow(run);
 }
 
 /* Without the grants, the recorded contract stays. */
-int fact_contract_is_outdated(struct agent_run *run)
+int fact_contract_is_outdated(const struct agent_run *run,
+			      struct vouch_terms *current)
 {
 	struct vouch_terms own;
 
 	vouch__terms_of_config(run->config, &own);
-	if (vouch__contract_select(&run->context, run->agent->deadline,
-				   &run->current_terms,
+	if (vouch__contract_select(run->context, run->agent->deadline, current,
 				   VOUCH_IGNORED) != VOUCH_OK)
-		run->current_terms = own;
-	return !vouch__terms_equal(&own, &run->current_terms) ||
-	       is_half_applied(run);
+		*current = own;
+	return !vouch__terms_equal(&own, current) || is_half_applied(run);
+}
+
+/* The standby was just restarted, or its module had the contract already. */
+int fact_contract_is_settled(const struct agent_run *run)
+{
+	return run->has_restarted ||
+	       ((run->state & AGENT_STANDBYS) && agent_loads_module(run) &&
+		!run->has_adopted);
 }
 
 void step_grants_follow(struct agent_run *run)
 {
-	run->has_followed = agent_run_warn(
-		run, vouch__follow_grants(&run->context, run->agent->deadline,
-					  &run->warning));
+	run->has_followed = AGENT_WARN(vouch__follow_grants(
+		run->context, run->agent->deadline, &warning));
 }
 
 /* A server that has received a promotion request may leave recovery at any
@@ -121,14 +126,15 @@ static enum vouch_error_code standby_apply(struct agent_run *run,
 	VOUCH_TRY(run->agent->engine->local_observe(run->config, deadline,
 						    &local, error));
 	if (local.state != VOUCH_RUN_STANDBY ||
-	    !agent_has_no_marker(run->agent) || fact_attempt_is_open(run))
+	    !agent_has_no_marker(run->agent) ||
+	    agent_attempt_is_open(run->context, run->agent))
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"this server keeps its contract, "
 					"because it may have been promoted");
 	VOUCH_TRY(pending_record(run->config, 1, error));
-	VOUCH_TRY(vouch__contract_enforce(&run->context, run->config,
-					  &run->current_terms, deadline,
-					  error));
+	VOUCH_TRY(vouch__contract_enforce(run->context, run->config,
+					  &run->details.contract_is_outdated,
+					  deadline, error));
 	return pending_record(run->config, 0, error);
 }
 
@@ -138,13 +144,12 @@ void step_contract_adopt(struct agent_run *run)
 {
 	int lock;
 
-	vouch__collect_ahead_end(&run->context);
-	if (!agent_run_warn(run,
-			    vouch__lock_take(run->config, "contract-change",
-					     &lock, &run->warning)))
+	run->has_adopted = 1;
+	vouch__collect_ahead_end(run->context);
+	if (!AGENT_WARN(vouch__lock_take(run->config, "contract-change", &lock,
+					 &warning)))
 		return;
-	agent_run_warn(run, standby_apply(run, agent_share(run->agent, 1, 6),
-					  &run->warning));
+	AGENT_WARN(standby_apply(run, agent_share(run->agent, 1, 6), &warning));
 	vouch__lock_release(lock);
-	vouch__context_look_end(&run->context);
+	vouch__context_look_end(run->context);
 }

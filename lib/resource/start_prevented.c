@@ -10,14 +10,12 @@
  * A start that is forbidden, or that no retry can fix, fails like any other
  * action.
  */
-#include "resource/agent.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
 #include "common/file_system.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "standby/rejoin.h"
-#include "storage/state_file.h"
 
 /* If only a start can show whether the cause is fixed, the retries take at most
  * a tenth of the time. */
@@ -91,13 +89,9 @@ static void reason_say(const struct vouch_down *down)
 static int keep(struct agent *agent, struct vouch_context *context,
 		struct vouch_down *down)
 {
-	struct vouch_error error = { 0 };
-
 	down->condition = VOUCH_PRESENT;
-	if (vouch__down_write(&agent->config, down, &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(vouch__down_write(&agent->config, down, &warning)))
 		return 0;
-	}
 	vouch__score_bar(context, agent->deadline);
 	vouch__peer_positions_tell(context, agent->deadline);
 	reason_say(down);
@@ -111,58 +105,45 @@ static int may_wait(const struct agent *agent,
 	       agent->engine->runs(&agent->config) == VOUCH_NO;
 }
 
-void step_start_begin(struct agent_run *run)
+void agent_start_failure_note(struct agent_run *run)
 {
-	run->start_began_ms = vouch__clock_steady_ms();
+	run->start_failed_ms = vouch__clock_steady_ms();
+	run->start_can_wait = is_fixable(run->error.code) &&
+			      may_wait(run->agent, run->context);
 }
 
 void step_unreadable_fail(struct agent_run *run)
 {
-	run->start_began_ms = run->start_failed_ms = vouch__clock_steady_ms();
 	run->error = run->local_error;
 	run->code = run->error.code;
+	agent_start_failure_note(run);
+	run->start_began_ms = run->start_failed_ms;
 }
 
-int fact_rejoin_is_incomplete(struct agent_run *run)
-{
-	return vouch__rejoin_was_cut_off(run->config) != VOUCH_NO;
-}
-
-int fact_start_can_wait(struct agent_run *run)
-{
-	return run->start_failed_ms != 0 && is_fixable(run->error.code) &&
-	       may_wait(run->agent, &run->context);
-}
-
-int fact_awaits_directory(struct agent_run *run)
+int fact_awaits_directory(const struct agent_run *run, struct vouch_down *down)
 {
 	const int has_crashed =
-		fact_has_failed(run) ||
-		(run->seen.action == AGENT_START && fact_has_crashed(run));
+		run->state == AGENT_FAILED || run->state == AGENT_CRASHED;
 
-	memset(&run->down, 0, sizeof(run->down));
-	return may_wait(run->agent, &run->context) &&
+	memset(down, 0, sizeof(*down));
+	return may_wait(run->agent, run->context) &&
 	       run->agent->engine->lacks(run->config,
 					 agent_share(run->agent, 1, 3),
-					 has_crashed, &run->down.lack);
+					 has_crashed, &down->lack);
 }
 
 static void hold_begin(struct agent_run *run, struct vouch_down *down)
 {
-	run->has_begun_hold = keep(run->agent, &run->context, down);
-	if (run->has_begun_hold)
+	if (keep(run->agent, run->context, down))
 		run->code = VOUCH_OK;
-}
-
-int fact_has_begun_hold(struct agent_run *run)
-{
-	return run->has_begun_hold;
+	else
+		run->is_void = 1;
 }
 
 void step_lack_hold(struct agent_run *run)
 {
-	lack_describe(run->agent, &run->down);
-	hold_begin(run, &run->down);
+	lack_describe(run->agent, &run->details.awaits_directory);
+	hold_begin(run, &run->details.awaits_directory);
 }
 
 void step_error_hold(struct agent_run *run)
@@ -193,7 +174,6 @@ int agent_down_for_history(struct agent *agent, struct vouch_context *context,
 {
 	struct vouch_down down = { 0 };
 	const uint64_t began = vouch__clock_steady_ms();
-	struct vouch_error error = { 0 };
 
 	if (!may_wait(agent, context) ||
 	    !agent_history_join(agent, context, &down))
@@ -204,9 +184,9 @@ int agent_down_for_history(struct agent *agent, struct vouch_context *context,
 						AGAIN_TIMES;
 	/* The recorded end of the WAL belongs to the old history, and is
 	 * void. */
-	if (!agent_is_down(agent) &&
-	    vouch__stopped_end(context, agent->deadline, &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (!agent_is_down(agent))
+		AGENT_WARN(
+			vouch__stopped_end(context, agent->deadline, &warning));
 	*code = keep(agent, context, &down) ? PCMK_OCF_OK
 					    : PCMK_OCF_UNKNOWN_ERROR;
 	return 1;
@@ -220,8 +200,11 @@ static int is_due(const struct vouch_down *down)
 	return down->again_ms <= now || down->again_ms > now + AGAIN_MAX_MS;
 }
 
-static int lasts(struct agent *agent, struct vouch_down *down)
+int fact_hold_lasts(const struct agent_run *run, struct vouch_down *down)
 {
+	const struct agent *agent = run->agent;
+
+	vouch__down_read(run->config, down);
 	if (down->condition != VOUCH_PRESENT ||
 	    (vouch__down_gives_way(down) &&
 	     agent_sees_primary(agent, agent->deadline)))
@@ -239,21 +222,11 @@ static enum ocf_exitcode degraded(const struct agent *agent)
 }
 
 /* A start would fail during a rejoin, and Pacemaker would not retry it. */
-static int is_rejoined(const struct agent *agent)
+int agent_is_rejoining(const struct agent *agent)
 {
 	return vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO ||
 	       agent_lock_try(agent, "down", &(struct vouch_error){ 0 }) !=
 		       VOUCH_OK;
-}
-
-int agent_down_awaits_rejoin(const struct agent *agent)
-{
-	return agent_is_down(agent) && is_rejoined(agent);
-}
-
-int fact_is_rejoining(struct agent_run *run)
-{
-	return is_rejoined(run->agent);
 }
 
 void step_rejoin_report(struct agent_run *run)
@@ -264,15 +237,9 @@ void step_rejoin_report(struct agent_run *run)
 	run->result = degraded(run->agent);
 }
 
-int fact_hold_lasts(struct agent_run *run)
-{
-	vouch__down_read(run->config, &run->down);
-	return lasts(run->agent, &run->down);
-}
-
 void step_hold_report(struct agent_run *run)
 {
-	reason_say(&run->down);
+	reason_say(&run->details.hold_lasts);
 	run->result = degraded(run->agent);
 }
 

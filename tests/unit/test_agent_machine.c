@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* These tests walk the table of transitions with random facts and failing
+/* These tests walk the tables of transitions with random facts and failing
  * steps, for every action in every state (P6-A1, P6-A3, P6-F3). */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,51 +10,96 @@
 
 #include "resource/machine/node_machine.h"
 
-#define ROW(number, actions, states, facts, step, ...) #step,
+#define ROW(number, actions, from, facts, step, ...) #step,
 #define LOG ROW
+#define RUN(actions, from, function) #function,
 static const char *const steps[] = {
 #include "resource/machine/rows.h"
+#include "resource/machine/veto_rows.h"
 };
 
-enum { WALKS = 600 };
+enum { WALKS = 300, STATES = 11, ACTIONS = 14, ROWS_MAX = 120 };
 
 struct walk {
 	enum agent_action action;
-	enum agent_state state;
+	unsigned int state; /* that an observation finds */
+	unsigned int *seed;
 	char taken[4096]; /* " step step! step ", where one has failed */
 	uint8_t was_true[AGENT_FACT_COUNT];
 };
 
 static int reached[VOUCH_COUNT(steps)];
 
-static void walk_run(struct walk *walk, unsigned int *seed)
+static int holds(void *data, enum agent_fact fact)
 {
-	struct agent_observation seen = { .action = walk->action };
-	struct agent_decision decision;
+	struct walk *walk = data;
+	const int value = fact == AGENT_FACT_has_adopted
+				  ? strstr(walk->taken, "contract_adopt") != NULL
+				  : rand_r(walk->seed) % 3 == 0;
 
-	(void)strcpy(walk->taken, " ");
-	while ((decision = agent_decide(&seen)).next != AGENT_FINISH) {
-		if (decision.next == AGENT_OBSERVE_STATE) {
-			seen.state = walk->state;
-		} else if (decision.next == AGENT_OBSERVE_FACT) {
-			const int holds = decision.fact == AGENT_FACT_has_failed
-						  ? seen.has_failed
-						  : rand_r(seed) % 3 == 0;
+	walk->was_true[fact] |= value != 0;
+	return value;
+}
 
-			seen.facts[decision.fact] =
-				holds ? VOUCH_YES : VOUCH_NO;
-			walk->was_true[decision.fact] |= holds != 0;
-		} else {
-			const int fails = rand_r(seed) % 50 == 0;
+/* Returns one random state of the set. */
+static unsigned int state_draw(const struct walk *walk, unsigned int set)
+{
+	unsigned int state;
 
-			reached[decision.row - agent_rows] = 1;
-			vouch__append(walk->taken, sizeof(walk->taken), "",
-				      "%s%s ", steps[decision.row - agent_rows],
-				      fails ? "!" : "");
-			seen.has_failed |= fails;
-			agent_advance(&seen, decision.row);
-		}
+	do
+		state = 1U << rand_r(walk->seed) % 32;
+	while (!(state & set));
+	return state;
+}
+
+static unsigned int state_after(const struct walk *walk,
+				const struct agent_row *row, unsigned int state)
+{
+	const char *step = steps[row - agent_rows];
+
+	if (strcmp(step, "veto_observe") == 0)
+		return state_draw(walk, AGENT_NO_VETO | AGENT_VETOED);
+	if (strcmp(step, "promotion_decide") == 0)
+		return state_draw(walk, AGENT_PRIMARY | AGENT_FAILED);
+	if (state == AGENT_ANY && strstr(step, "_observe"))
+		return walk->state;
+	if (state >= AGENT_UNCHECKED && row->to)
+		return state_draw(walk, row->to);
+	return row->to ? row->to : state;
+}
+
+static void rows_walk(struct walk *walk, enum agent_action action,
+		      unsigned int state)
+{
+	const struct agent_row *row = agent_rows;
+
+	for (; (row = agent_row_find(row, action, state, holds, walk)); row++) {
+		const int fails = rand_r(walk->seed) % 50 == 0;
+
+		reached[row - agent_rows] = 1;
+		vouch__append(walk->taken, sizeof(walk->taken), "", "%s%s ",
+			      steps[row - agent_rows], fails ? "!" : "");
+		if (strcmp(steps[row - agent_rows], "veto_handle") == 0)
+			rows_walk(walk, action, AGENT_UNCHECKED);
+		state = fails ? AGENT_FAILED : state_after(walk, row, state);
+		if (row->is_last)
+			return;
 	}
+}
+
+/* Some actions observe the node before their first row. */
+static void walk_run(struct walk *walk)
+{
+	unsigned int state = AGENT_ANY;
+
+	if (walk->action & (AGENT_DEMOTE | AGENT_PROMOTE | AGENT_BEFORE_STOP))
+		state = walk->state;
+	else if (walk->action == AGENT_RECHECK)
+		state = AGENT_VETOED;
+	else if (walk->action == AGENT_PASS_ON)
+		state = AGENT_PASSED_ON;
+	(void)strcpy(walk->taken, " ");
+	rows_walk(walk, walk->action, state);
 }
 
 static int has(const struct walk *walk, const char *text)
@@ -88,22 +133,23 @@ static int has_reason_to_fail(const struct walk *walk)
 /* Returns the rule that the walk breaks, or NULL. */
 static const char *violation_of(const struct walk *walk)
 {
-	const int is_monitor = walk->action <= AGENT_CHECK;
+	const int is_monitor = (walk->action & AGENT_MONITORS) != 0;
 	const int is_complete = !has(walk, "!") && !has(walk, "root_report");
 
 	if (has(walk, "promotion_decide") && walk->action != AGENT_PROMOTE)
 		return "only a promote action promotes";
 	if (has(walk, "promotion_decide promotion_decide"))
 		return "an action makes one attempt";
-	if (!is_before(walk, " server_stop ", "authority_end") ||
-	    !is_before(walk, " server_stop ", "stopped_publish"))
+	if (!is_before(walk, " server_stop ", "shutdown_record") ||
+	    !is_before(walk, " server_stop ", "stopped_publish") ||
+	    !is_before(walk, " server_stop ", "stop_finish"))
 		return "only a stopped server is sealed or published";
 	if (!is_before(walk, "unenforced_disown ", " server_stop"))
 		return "the contract is checked before a stop";
 	if (walk->action == AGENT_START &&
-	    !is_before(walk, "stopped_withdraw ", "server_start"))
+	    !is_before(walk, "start_observe ", "server_start"))
 		return "the final WAL position is withdrawn before a start";
-	if (!is_before(walk, "verdict_reassess ", "retry_offer") ||
+	if (!is_before(walk, "veto_recheck ", "retry_offer") ||
 	    !is_before(walk, "veto_record ", "pass_on_request") ||
 	    !is_before(walk, "veto_record ", "recheck_request"))
 		return "a veto is recorded and reassessed before a retry";
@@ -136,20 +182,17 @@ static void every_walk_is_safe_and_every_row_is_reached(void **unused)
 	unsigned int seed = 83;
 
 	(void)unused;
-	for (unsigned int i = 0;
-	     i < WALKS * AGENT_ACTION_COUNT * (AGENT_STATE_COUNT - 1); i++) {
+	for (unsigned int i = 0; i < WALKS * ACTIONS * STATES; i++) {
+		const enum agent_action action = 1U << i % ACTIONS;
 		/* These two actions have the longest paths. */
-		const int is_long = i % AGENT_ACTION_COUNT == AGENT_MONITOR ||
-				    i % AGENT_ACTION_COUNT == AGENT_PROMOTE;
+		int more = action & (AGENT_MONITOR | AGENT_PROMOTE) ? 30 : 1;
 
-		for (int more = is_long ? 30 : 1; more > 0; more--) {
-			struct walk walk = {
-				.action = i % AGENT_ACTION_COUNT,
-				.state = 1 + i / AGENT_ACTION_COUNT %
-						     (AGENT_STATE_COUNT - 1),
-			};
+		while (more-- > 0) {
+			struct walk walk = { .action = action,
+					     .state = 1U << i / ACTIONS % STATES,
+					     .seed = &seed };
 
-			walk_run(&walk, &seed);
+			walk_run(&walk);
 			if (violation_of(&walk))
 				fail_msg("%s:%s", violation_of(&walk),
 					 walk.taken);
@@ -160,23 +203,23 @@ static void every_walk_is_safe_and_every_row_is_reached(void **unused)
 			fail_msg("row %d is never taken", agent_rows[i].number);
 }
 
-static int exists(int number)
+static void rows_are_few_and_have_their_own_numbers(void **unused)
 {
-	VOUCH_EACH (row, agent_rows, agent_row_count)
-		if (row->number == number)
-			return 1;
-	return number == AGENT_ROW_END;
-}
+	int node_rows = 0;
 
-static void rows_lead_forward_and_name_their_invariant(void **unused)
-{
 	(void)unused;
 	VOUCH_EACH (row, agent_rows, agent_row_count) {
-		assert_true(row == agent_rows || row[-1].number < row->number);
-		assert_true(row->then > row->number);
-		assert_true(row->then == row->number + 1 || exists(row->then));
+		const int is_veto_row = row->from >= AGENT_UNCHECKED;
+
+		node_rows += !is_veto_row;
+		/* No row mixes the states of the two tables. */
+		assert_false((row->from | row->to) &
+			     (is_veto_row ? AGENT_ANY : ~(AGENT_UNCHECKED - 1U)));
 		assert_true(!row->text || strstr(row->text, "(P6-"));
+		VOUCH_EACH (other, agent_rows, row - agent_rows)
+			assert_true(!row->number || other->number != row->number);
 	}
+	assert_in_range(node_rows, 1, ROWS_MAX);
 }
 
 static void an_unknown_server_is_not_stopped(void **unused)
@@ -192,7 +235,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_walk_is_safe_and_every_row_is_reached),
-		cmocka_unit_test(rows_lead_forward_and_name_their_invariant),
+		cmocka_unit_test(rows_are_few_and_have_their_own_numbers),
 		cmocka_unit_test(an_unknown_server_is_not_stopped),
 	};
 

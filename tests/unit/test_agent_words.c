@@ -561,14 +561,15 @@ static void a_failed_assertion_prevents_only_a_promotion(void **state)
 
 	agent->promotion = &promotion;
 	for (int holds = 1; holds >= 0; holds--) {
+		struct vouch_context context = { 0 };
 		struct agent_run run = { .agent = agent,
-					 .seen.action = AGENT_PROMOTE,
+					 .context = &context,
+					 .action = AGENT_PROMOTE,
 					 .decision = VOUCH_UNDECIDED };
 
-		run.seen.facts[AGENT_FACT_has_contract] =
-			holds ? VOUCH_YES : VOUCH_UNKNOWN;
+		run.has_contract = holds ? VOUCH_YES : VOUCH_UNKNOWN;
 		step_promotion_decide(&run);
-		assert_int_equal(fact_is_permitted(&run), holds);
+		assert_int_equal(run.decision == VOUCH_PERMITTED, holds);
 	}
 	assert_true(agent->has_failed_assertion);
 	seen.state = VOUCH_RUN_WRITABLE;

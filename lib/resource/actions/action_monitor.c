@@ -11,6 +11,7 @@
 #include "authority/members.h"
 #include "common/privilege.h"
 #include "records/authority/incarnation.h"
+#include "records/authority/veto_records.h"
 #include "records/events/alert_intake.h"
 #include "records/peers/announcement.h"
 #include "records/peers/peer_positions.h"
@@ -22,7 +23,7 @@
 
 enum { HALTED_MS = 3000, PAUSE_MS = 50, ELSEWHERE_MS = 1500 };
 
-void step_monitor_prepare(struct agent_run *run)
+void agent_monitor_begin(struct agent_run *run)
 {
 	run->directory_error.code =
 		vouch__state_prepare(run->config, &run->directory_error);
@@ -32,35 +33,20 @@ void step_monitor_prepare(struct agent_run *run)
 		vouch__privilege_lower(run->config, &run->root_error);
 }
 
-int fact_is_still_root(struct agent_run *run)
-{
-	return run->root_error.code != VOUCH_OK;
-}
-
 /* The server is never queried as root. A running server keeps running. */
 void step_root_report(struct agent_run *run)
 {
 	agent_reason("%s", run->root_error.text);
-	run->result = fact_may_run(run) ? agent_goes_on_unseen()
-					: PCMK_OCF_NOT_RUNNING;
-}
-
-/* The server is healthy without the record, but its contract cannot be
- * compared. */
-void step_contract_load(struct agent_run *run)
-{
-	vouch__members_settle(run->config);
-	run->is_comparable =
-		vouch__contract_load(run->config, &run->warning) == VOUCH_OK;
-	if (!run->is_comparable)
-		agent_reason("%s", run->warning.text);
+	run->result = run->agent->engine->runs(run->config) != VOUCH_NO
+			      ? agent_goes_on_unseen()
+			      : PCMK_OCF_NOT_RUNNING;
 }
 
 /* --- a server that does not respond --- */
 
 /* The operating system shows for some seconds that the server cannot accept a
  * connection. */
-int fact_stays_halted(struct agent_run *run)
+int fact_stays_halted(const struct agent_run *run)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(HALTED_MS);
 	char why[VOUCH_TEXT_SIZE];
@@ -104,7 +90,7 @@ static enum vouch_run_state state_elsewhere(struct agent *agent)
 /* Finds the server's role with the other members' query. If the server has a
  * reason to refuse that too, its files decide: no restart would change
  * pg_hba.conf, or free a connection slot. */
-void step_role_query(struct agent_run *run)
+static void role_query(struct agent_run *run)
 {
 	const enum vouch_error_code code = run->local_error.code;
 
@@ -135,13 +121,33 @@ void step_role_query(struct agent_run *run)
 		run->role = run->local.state;
 }
 
-int fact_is_silent(struct agent_run *run)
+/* The server is healthy without the record of its contract, but that contract
+ * cannot be compared. A probe that finds no working server ends a veto. */
+void agent_monitor_observe(struct agent_run *run)
 {
-	return run->role == VOUCH_RUN_STOPPED;
+	struct vouch_error error = { 0 };
+	int has_cleaned;
+
+	vouch__members_settle(run->config);
+	run->is_comparable =
+		vouch__contract_load(run->config, &error) == VOUCH_OK;
+	if (!run->is_comparable)
+		agent_reason("%s", error.text);
+	run->state = agent_state_observe(run);
+	if (run->state == AGENT_UNRESPONSIVE)
+		role_query(run);
+	if (run->state & (AGENT_WRITABLE | AGENT_STANDBYS))
+		agent_clients_admit(run);
+	if (run->action != AGENT_MONITOR &&
+	    (run->role == VOUCH_RUN_STOPPED ||
+	     (run->state &
+	      (AGENT_NO_SERVER | AGENT_REPLAYING | AGENT_UNPROMOTED))))
+		AGENT_WARN(vouch__refusal_clean(run->config, &has_cleaned,
+						&warning));
 }
 
 /* Lost or unreadable records do not show that a primary was never promoted. */
-int fact_writes_unpromoted(struct agent_run *run)
+int fact_writes_unpromoted(const struct agent_run *run)
 {
 	char incarnation[VOUCH_NAME_SIZE];
 
@@ -153,7 +159,7 @@ int fact_writes_unpromoted(struct agent_run *run)
 }
 
 /* The command line shows what the server does not report. */
-int fact_writes_without_contract(struct agent_run *run)
+int fact_writes_without_contract(const struct agent_run *run)
 {
 	return run->role == VOUCH_RUN_WRITABLE && !run->agent->guards &&
 	       run->is_comparable &&
@@ -182,9 +188,11 @@ void step_unresponsive_report(struct agent_run *run)
 /* An unmounted disk is no failure of the server. The start will fail for it. */
 void step_stopped_report(struct agent_run *run)
 {
-	if (run->agent->engine->version_check(run->config, &run->warning) ==
+	struct vouch_error error = { 0 };
+
+	if (run->agent->engine->version_check(run->config, &error) ==
 	    VOUCH_E_NOT_FOUND)
-		agent_reason("%s", run->warning.text);
+		agent_reason("%s", error.text);
 	run->result = PCMK_OCF_NOT_RUNNING;
 }
 
@@ -207,9 +215,9 @@ void step_unbidden_fail(struct agent_run *run)
 /* --- every state --- */
 
 /* Differing settings are reported, but are no failure. */
-void step_settings_report(struct agent_run *run)
+static void settings_report(struct agent_run *run)
 {
-	const int is_managed = fact_is_managed(run);
+	const int is_managed = !agent_is_unmanaged(run->agent);
 
 	if (run->local.pinned != VOUCH_YES)
 		agent_reason("server settings differ from those that the agent "
@@ -220,6 +228,17 @@ void step_settings_report(struct agent_run *run)
 			     run->local.unpinned);
 	if (run->local.remarks[0] != '\0')
 		agent_reason("settings: %s", run->local.remarks);
+}
+
+/* This is the work that a primary and a standby have in common. Under
+ * Pacemaker, the feedback expires when the positions are recorded. */
+void agent_server_review(struct agent_run *run)
+{
+	if (run->action == AGENT_MONITOR && run->state != AGENT_WARM)
+		agent_commit_watch_keep(run);
+	settings_report(run);
+	if (run->action == AGENT_CHECK)
+		agent_feedback_expire(run);
 }
 
 static int cib_has(struct agent_run *run, struct vouch_context *context,
@@ -235,7 +254,7 @@ static int cib_has(struct agent_run *run, struct vouch_context *context,
 
 /* A probe opens the journal, which may create it, only for a removal or an
  * announcement. With two members, the announcing node's own disk is enough. */
-int fact_is_announced(struct agent_run *run)
+static int is_announced(struct agent_run *run)
 {
 	struct vouch_context context = { .progress = agent_log };
 	const int exists = agent_cluster_open(run->agent, &context,
@@ -249,56 +268,81 @@ int fact_is_announced(struct agent_run *run)
 }
 
 /* See authority/receipts.h. */
-void step_receipt_give(struct agent_run *run)
+static void receipt_give(struct agent_run *run)
 {
+	struct vouch_error error = { 0 };
 	enum vouch_error_code code =
-		vouch__announcement_store(&run->context, &run->warning);
+		vouch__announcement_store(run->context, &error);
 	const int has_news =
-		code != VOUCH_E_NOT_FOUND && agent_run_warn(run, code);
+		code != VOUCH_E_NOT_FOUND && agent_warn(code, &error);
 
-	code = vouch__removal_store(&run->context, &run->warning);
-	if ((code != VOUCH_E_NOT_FOUND && agent_run_warn(run, code)) ||
-	    has_news)
-		vouch__peer_positions_tell(&run->context, run->agent->deadline);
-}
-
-int fact_directory_is_unusable(struct agent_run *run)
-{
-	return run->directory_error.code != VOUCH_OK;
-}
-
-void step_directory_report(struct agent_run *run)
-{
-	agent_reason("%s", run->directory_error.text);
-	run->result = agent_goes_on(run->agent, run->result);
-}
-
-void step_fault_clear(struct agent_run *run)
-{
-	run->absent_causes |= VOUCH_DEGRADED_OTHER;
+	code = vouch__removal_store(run->context, &error);
+	if ((code != VOUCH_E_NOT_FOUND && agent_warn(code, &error)) || has_news)
+		vouch__peer_positions_tell(run->context, run->agent->deadline);
 }
 
 /* An unusable value is shown until it is corrected. */
-void step_parameters_report(struct agent_run *run)
+static void parameters_report(struct agent_run *run)
 {
-	const char *amiss = agent_parameters_amiss(run->agent);
+	const char *problem = agent_parameters_amiss(run->agent);
 
-	if (!amiss) {
+	if (!problem) {
 		run->absent_causes |= VOUCH_DEGRADED_PARAMETER;
 		return;
 	}
 	agent_shown_keep(run->agent, VOUCH_DEGRADED_PARAMETER);
-	agent_reason("%s. The servers keep the previous value.", amiss);
+	agent_reason("%s. The servers keep the previous value.", problem);
 	run->result = agent_degraded(run->result);
 }
 
-/* --- from OCF_CHECK_LEVEL 10 on --- */
-
-int fact_is_deep(struct agent_run *run)
+/* No restart would fix the state directory. An operator who turns the parameter
+ * server_module off accepts the server as it is. */
+static void faults_report(struct agent_run *run)
 {
-	(void)run;
-	return agent_checks_deeper();
+	if (agent_is_healthy(run->result) &&
+	    run->directory_error.code != VOUCH_OK) {
+		agent_reason("%s", run->directory_error.text);
+		run->result = agent_goes_on(run->agent, run->result);
+	}
+	if (agent_is_healthy(run->result) && run->config->loads_module &&
+	    run->local.module.status == VOUCH_MODULE_DEGRADED) {
+		agent_reason("this server runs without the server module. Run: "
+			     "vouch status (%s)",
+			     run->local.module.problem);
+		run->result = agent_goes_on(run->agent, run->result);
+	}
+	if (agent_is_healthy(run->result) && run->action == AGENT_MONITOR)
+		run->absent_causes |= VOUCH_DEGRADED_OTHER;
+	if (agent_is_notified(run->agent) &&
+	    (agent_is_healthy(run->result) ||
+	     run->result == agent_degraded(run->result)))
+		parameters_report(run);
 }
+
+void agent_monitor_finish(struct agent_run *run)
+{
+	if (run->action == AGENT_PROBE && is_announced(run) &&
+	    agent_records_open(run))
+		receipt_give(run);
+	agent_grant_watch_keep(run);
+	agent_policy_keep(run);
+	if (run->action == AGENT_MONITOR) {
+		if (run->result != PCMK_OCF_NOT_RUNNING)
+			agent_site_request(run->agent);
+		if (run->directory_error.code != VOUCH_OK)
+			agent_readiness_request(run);
+		agent_readiness_renew(run);
+	}
+	/* After vouch setup or vouch join, a server runs without a start. */
+	if (run->action == AGENT_PROBE &&
+	    (agent_state_observe(run) & (AGENT_PRIMARY | AGENT_STANDBYS))) {
+		vouch__alerts_expect(run->config, agent_log);
+		agent_readiness_request(run);
+	}
+	faults_report(run);
+}
+
+/* --- from OCF_CHECK_LEVEL 10 on --- */
 
 /* Queries this server as the other members would. A server that they cannot
  * reach is no evidence for them (P6-S1). */
@@ -339,12 +383,12 @@ static int receives(const struct vouch_local *local)
 /* This can only make the result degraded. */
 void step_deep_check(struct agent_run *run)
 {
+	struct vouch_error error = { 0 };
 	struct vouch_local local = { 0 };
 
 	if (run->agent->engine->local_observe(run->config, run->agent->deadline,
-					      &local,
-					      &run->warning) != VOUCH_OK)
-		agent_reason("%s", run->warning.text);
+					      &local, &error) != VOUCH_OK)
+		agent_reason("%s", error.text);
 	else if (answers_others(run->agent, &local) &&
 		 agent_note_others(run->agent) && receives(&local))
 		return;

@@ -13,49 +13,55 @@
 #include "standby/unopened.h"
 
 /* The cluster is read while the server answers. */
-void step_cluster_read(struct agent_run *run)
+void agent_candidate_begin(struct agent_run *run)
 {
-	if (agent_run_open(run))
-		vouch__context_prefetch(&run->context, run->agent->deadline);
+	if (agent_records_open(run))
+		vouch__context_prefetch(run->context, run->agent->deadline);
+	run->state = agent_state_observe(run);
+}
+
+/* After a start, the server is observed again. */
+void agent_candidate_observe(struct agent_run *run)
+{
+	if (agent_contract_load(run))
+		run->state = agent_state_observe(run);
 }
 
 void step_request_reject(struct agent_run *run)
 {
-	struct vouch_error *why =
-		agent_run_open(run) ? &run->warning : &run->context_error;
-
-	run->result = agent_fail(why);
-	run->agent->promotion->reject(&run->context, why);
+	run->result = agent_fail(&run->context_error);
+	run->agent->promotion->reject(run->context, &run->context_error);
 }
 
-void step_promotion_begin(struct agent_run *run)
+void agent_promotion_begin(struct agent_run *run)
 {
+	agent_clocks_await(run);
 	run->result = PCMK_OCF_UNKNOWN_ERROR; /* until it is permitted */
 	run->veto.deadline = run->agent->deadline;
-	agent_site_share(run->agent, &run->context);
+	agent_site_share(run->agent, run->context);
 	agent_crash_loop_promote(run->agent);
-	agent_hooks_expect(run->agent, &run->context);
-	vouch__collect_ahead(&run->context, run->agent->deadline);
+	agent_hooks_expect(run->agent, run->context);
+	vouch__collect_ahead(run->context, run->agent->deadline);
 	if (run->config->member_count == 2)
-		vouch__candidate_disconnect(&run->context,
-					    run->agent->deadline);
+		vouch__candidate_disconnect(run->context, run->agent->deadline);
 }
 
 /* Two members need no announcement. */
-int fact_contract_was_raised(struct agent_run *run)
+int fact_contract_was_raised(const struct agent_run *run)
 {
 	return run->config->member_count > 2 &&
-	       vouch__contract_is_weaker(&run->context, run->agent->deadline);
+	       vouch__contract_is_weaker(run->context, run->agent->deadline);
 }
 
 /* An error here is a failed promotion, which the later rows record. */
 void step_candidate_restart(struct agent_run *run)
 {
-	vouch__collect_ahead_end(&run->context);
-	vouch__context_look_end(&run->context);
+	run->has_restarted = 1;
+	vouch__collect_ahead_end(run->context);
+	vouch__context_look_end(run->context);
 	run->error.code = agent_lock_try(run->agent, "start", &run->error);
 	if (run->error.code == VOUCH_OK)
-		run->error.code = agent_start_again(&run->context, run->agent,
+		run->error.code = agent_start_again(run->context, run->agent,
 						    &run->error);
 }
 
@@ -64,10 +70,9 @@ void step_promotion_decide(struct agent_run *run)
 	struct agent *agent = run->agent;
 
 	AGENT_ASSERT(agent, "P6-A3",
-		     run->seen.action == AGENT_PROMOTE && !run->is_nested);
+		     run->action == AGENT_PROMOTE && !run->is_nested);
 	AGENT_ASSERT(agent, "P6-A2", run->decision == VOUCH_UNDECIDED);
-	AGENT_ASSERT(agent, "P6-S1",
-		     run->seen.facts[AGENT_FACT_has_contract] == VOUCH_YES);
+	AGENT_ASSERT(agent, "P6-S1", run->has_contract == VOUCH_YES);
 	if (agent->has_failed_assertion)
 		(void)vouch__error_set(
 			&run->error, VOUCH_E_STATE,
@@ -75,14 +80,11 @@ void step_promotion_decide(struct agent_run *run)
 			"has the details (P6-F1)");
 	if (run->error.code == VOUCH_OK)
 		run->decision =
-			agent->promotion->run(&run->context, agent->deadline,
+			agent->promotion->run(run->context, agent->deadline,
 					      &run->attempt, &run->error);
-	vouch__collect_ahead_end(&run->context);
-}
-
-int fact_is_permitted(struct agent_run *run)
-{
-	return run->decision == VOUCH_PERMITTED;
+	vouch__collect_ahead_end(run->context);
+	if (run->decision != VOUCH_PERMITTED)
+		run->state = AGENT_FAILED;
 }
 
 /* The veto of an earlier epoch would keep this node out after its next
@@ -91,19 +93,8 @@ void step_permit_finish(struct agent_run *run)
 {
 	AGENT_ASSERT(run->agent, "P6-S2", run->attempt.timeline != 0);
 	run->result = PCMK_OCF_OK;
-	agent_run_warn(run, vouch__refusal_remove(run->config, &run->warning));
-	agent_run_warn(run,
-		       vouch__long_replay_remove(run->config, &run->warning));
-}
-
-int fact_is_vetoed(struct agent_run *run)
-{
-	return run->decision == VOUCH_VETOED;
-}
-
-int fact_has_failed_early(struct agent_run *run)
-{
-	return run->attempt.is_old || run->error.code == VOUCH_E_BUSY;
+	AGENT_WARN(vouch__refusal_remove(run->config, &warning));
+	AGENT_WARN(vouch__long_replay_remove(run->config, &warning));
 }
 
 void step_early_failure_assess(struct agent_run *run)
@@ -111,14 +102,9 @@ void step_early_failure_assess(struct agent_run *run)
 	run->veto.steps = vouch__next_after_failure[VOUCH_FAILURE_EARLY];
 }
 
-int fact_evidence_is_outdated(struct agent_run *run)
-{
-	return run->attempt.is_old;
-}
-
 void step_last_primary_prefer(struct agent_run *run)
 {
-	vouch__last_primary_prefer(&run->context, run->agent->deadline);
+	vouch__last_primary_prefer(run->context, run->agent->deadline);
 }
 
 void step_failure_report(struct agent_run *run)
@@ -126,16 +112,17 @@ void step_failure_report(struct agent_run *run)
 	agent_reason("not promoted: %s", run->error.text);
 }
 
-void step_report_restore(struct agent_run *run)
+void agent_promotion_finish(struct agent_run *run)
 {
-	(void)vouch__report_review(&run->context, run->agent->deadline);
-}
-
-/* The guard publishes the outcome with its next notification. */
-void step_promotion_end(struct agent_run *run)
-{
-	agent_crash_loop_promoted(
-		run->agent, fact_is_permitted(run) ? run->attempt.timeline : 0);
-	if (run->context.cluster && !run->agent->guards)
+	if (run->state == AGENT_PRIMARY) {
+		agent_backlog_request(run);
+		agent_crash_loop_promoted(run->agent, run->attempt.timeline);
+	} else {
+		/* The next candidate needs the report that was withdrawn. */
+		(void)vouch__report_review(run->context, run->agent->deadline);
+		agent_crash_loop_promoted(run->agent, 0);
+	}
+	/* The guard publishes the outcome with its next notification. */
+	if (run->context->cluster && !run->agent->guards)
 		agent_job_request(AGENT_JOB_PUBLISH);
 }

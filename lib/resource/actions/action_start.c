@@ -3,54 +3,53 @@
  * These are the facts and the steps of the start action, and those that restart
  * a running standby.
  */
-#include "authority/seal.h"
-#include "records/authority/incarnation.h"
 #include "records/events/alert_intake.h"
 #include "records/peers/peer_positions.h"
 #include "records/sites/sites.h"
+#include "resource/crash.h"
 #include "resource/machine/run.h"
 #include "standby/upstream.h"
-#include "storage/state_file.h"
 
-void step_records_open(struct agent_run *run)
+void agent_history_observe(struct agent_run *run)
 {
-	if (agent_run_open(run))
-		return;
-	run->error = run->context_error;
-	run->code = run->error.code;
-}
-
-void step_history_join(struct agent_run *run)
-{
-	run->has_old_history = agent_down_for_history(run->agent, &run->context,
+	run->has_old_history = agent_down_for_history(run->agent, run->context,
 						      &run->old_history_result);
+	run->start_began_ms = vouch__clock_steady_ms();
 }
 
-int fact_has_old_history(struct agent_run *run)
+void agent_start_begin(struct agent_run *run)
 {
-	return run->has_old_history;
+	if (!agent_records_require(run))
+		return;
+	run->has_kept_score = agent_kept_score_take(run->agent);
+	agent_grant_watch_keep(run);
+	agent_history_observe(run);
+	if (run->has_old_history && run->has_kept_score)
+		vouch__score_withdraw(run->context, run->agent->deadline);
 }
 
 void step_old_history_report(struct agent_run *run)
 {
 	run->result = run->old_history_result;
+	if (run->result != PCMK_OCF_OK)
+		run->state = AGENT_FAILED;
 }
 
-void step_stopped_withdraw(struct agent_run *run)
+/* All that the node publishes from here on is about a running server. The hold
+ * of an earlier start no longer counts. */
+void agent_start_observe(struct agent_run *run)
 {
 	run->code = vouch__site_notice_expire(run->config, &run->error);
 	if (run->code == VOUCH_OK)
 		run->code = vouch__stopped_end(
-			&run->context, run->agent->deadline, &run->error);
+			run->context, run->agent->deadline, &run->error);
+	if (run->code == VOUCH_OK)
+		run->state = agent_state_observe(run);
+	if (run->state == AGENT_HELD)
+		run->state = agent_state_of(run->local.state, 0, 0, 0);
 }
 
 /* --- no server runs --- */
-
-/* If the server crashed in its promotion, another node is tried first. */
-int fact_must_stay_down(struct agent_run *run)
-{
-	return vouch__stays_down(&run->context, run->agent->deadline);
-}
 
 void step_start_refuse(struct agent_run *run)
 {
@@ -62,21 +61,13 @@ void step_start_refuse(struct agent_run *run)
 		run->config->name, run->config->node);
 }
 
-/* PostgreSQL discards its own count too. A record that stays only vetoes. */
-void step_checksums_forget(struct agent_run *run)
-{
-	agent_run_warn(run,
-		       vouch__state_forget(run->config, VOUCH_FILE_CHECKSUMS,
-					   &run->warning));
-}
-
 /* --- a server runs already --- */
 
 /* Returns true for this node's own primary, which Pacemaker took for stopped:
  * the parameters were wrong, or an administrator ran it while the resource was
  * disabled. The stop records an epoch that ran unpinned, and the kernel judges
  * the next promotion. */
-int fact_is_own_primary(struct agent_run *run)
+int fact_is_own_primary(const struct agent_run *run)
 {
 	const struct agent *agent = run->agent;
 	const struct vouch_local *local = &run->local;
@@ -94,7 +85,7 @@ int fact_is_own_primary(struct agent_run *run)
 
 /* The guard only reports a standby that the wrapped agent runs without its
  * settings. */
-int fact_is_foreign_standby(struct agent_run *run)
+int fact_is_foreign_standby(const struct agent_run *run)
 {
 	return !(run->agent->guards && run->local.incarnation[0] == '\0') &&
 	       !agent_incarnation_is_own(run->agent, &run->local);
@@ -102,29 +93,33 @@ int fact_is_foreign_standby(struct agent_run *run)
 
 /* A server reports the timeline of its last checkpoint, and may have received a
  * newer one since. Only WAL on the reported timeline counts. */
-int fact_has_passed_seal(struct agent_run *run)
+void step_passed_seal_revoke(struct agent_run *run)
 {
 	uint32_t timeline;
-	uint64_t end;
+	uint64_t end, epoch;
 
-	if (run->agent->engine->whole_observe(run->config, run->local.timeline,
+	if (!agent_records_open(run) ||
+	    run->agent->engine->whole_observe(run->config, run->local.timeline,
 					      run->local.position, &timeline,
 					      &end, VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	run->sealed_epoch =
-		agent_passed_seal(run->agent, &run->context, timeline, end);
-	return run->sealed_epoch != 0;
+		return;
+	epoch = agent_passed_seal(run->agent, run->context, timeline, end);
+	if (epoch != 0)
+		agent_seal_revoke(run->agent, run->context, epoch);
 }
 
-void step_seal_revoke(struct agent_run *run)
+int fact_is_still_starting(const struct agent_run *run)
 {
-	agent_seal_revoke(run->agent, &run->context, run->sealed_epoch);
+	return run->state == AGENT_REPLAYING &&
+	       vouch__is_replaying_long(run->config);
 }
 
-/* A package may have started a server of its own at installation. */
+/* A package may have started a server of its own at installation. Whoever
+ * started this server may have let it write. */
 void step_running_refuse(struct agent_run *run)
 {
-	if (fact_may_run(run))
+	agent_unenforced_disown(run->agent, run->context);
+	if (run->agent->engine->runs(run->config) != VOUCH_NO)
 		run->code = vouch__error_set(
 			&run->error, VOUCH_E_STATE,
 			"a server is already running, and is not a standby "
@@ -140,35 +135,55 @@ void step_running_refuse(struct agent_run *run)
 /* --- after the start --- */
 
 /* The start may have failed because the state directory is unusable. */
-void step_shared_seal_revoke(struct agent_run *run)
+static void shared_seal_revoke(struct agent_run *run)
 {
-	if (run->context.cluster ||
-	    vouch__context_open_cluster(&run->context, run->agent->deadline,
+	if (run->context->cluster ||
+	    vouch__context_open_cluster(run->context, run->agent->deadline,
 					VOUCH_IGNORED) == VOUCH_OK)
-		agent_shared_seal_revoke(run->agent, &run->context, "");
+		agent_shared_seal_revoke(run->agent, run->context, "");
 }
 
 /* Pacemaker no longer notifies this node, whose recorded positions may be all
  * that shows a rolled-back candidate (P6-S1). */
-void step_positions_publish(struct agent_run *run)
+void step_failed_start_publish(struct agent_run *run)
 {
-	vouch__peer_positions_tell(&run->context, run->agent->deadline);
+	shared_seal_revoke(run);
+	vouch__peer_positions_tell(run->context, run->agent->deadline);
+	if (run->has_kept_score)
+		vouch__score_withdraw(run->context, run->agent->deadline);
 }
 
-void step_score_withdraw(struct agent_run *run)
+/* A held node sets no promotion score, and follows nobody. */
+void agent_start_publish(struct agent_run *run)
 {
-	vouch__score_withdraw(&run->context, run->agent->deadline);
+	const struct agent *agent = run->agent;
+	int is_held;
+
+	if (agent_is_down(agent))
+		shared_seal_revoke(run);
+	agent_site_await(agent);
+	is_held = agent_is_down(agent);
+	if (!is_held && agent->comes_back) {
+		agent_return_offer(run);
+		return;
+	}
+	if (run->has_kept_score) {
+		vouch__score_withdraw(run->context, agent->deadline);
+		is_held = agent_is_down(agent);
+	}
+	if (!is_held)
+		run->code = vouch__follow(run->context, agent->deadline,
+					  &run->error);
 }
 
-void step_start_follow(struct agent_run *run)
+void agent_start_finish(struct agent_run *run)
 {
-	run->code =
-		vouch__follow(&run->context, run->agent->deadline, &run->error);
-}
-
-void step_alerts_expect(struct agent_run *run)
-{
-	vouch__alerts_expect(run->config, agent_log);
+	if (!run->agent->comes_back) {
+		agent_reads_review(run);
+		agent_readiness_request(run);
+	}
+	if (run->context->cluster)
+		vouch__alerts_expect(run->config, agent_log);
 }
 
 /* --- the restart of a standby --- */
@@ -177,7 +192,14 @@ void step_standby_restart(struct agent_run *run)
 {
 	AGENT_ASSERT(run->agent, "P6-F3",
 		     run->local.state == VOUCH_RUN_STANDBY);
-	run->code = agent_start_again(&run->context, run->agent, &run->error);
+	run->code = agent_start_again(run->context, run->agent, &run->error);
+}
+
+/* After an error, the next monitor finds the server's state. */
+static void restart_try(struct agent_run *run)
+{
+	if (!AGENT_WARN(agent_start_again(run->context, run->agent, &warning)))
+		run->state = AGENT_ANY;
 }
 
 /* Standbys restart one after the other, so that readers always find one. A node
@@ -203,13 +225,10 @@ static enum vouch_error_code turn_wait(struct agent *agent, const char *holder,
 static int is_to_renew(struct agent *agent, int lags)
 {
 	struct vouch_local local = { 0 };
-	struct vouch_error error = { 0 };
 
-	if (vouch__local_pins(agent->engine, &agent->config, agent->deadline,
-			      &local, &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(vouch__local_pins(agent->engine, &agent->config,
+					  agent->deadline, &local, &warning)))
 		return 0;
-	}
 	if (agent->config.loads_module && !agent->guards &&
 	    local.module.status == VOUCH_MODULE_ACTIVE)
 		lags = 0;
@@ -217,12 +236,12 @@ static int is_to_renew(struct agent *agent, int lags)
 	       (lags || !agent_incarnation_is_own(agent, &local));
 }
 
-int fact_has_old_settings(struct agent_run *run)
+int fact_has_old_settings(const struct agent_run *run)
 {
 	char holder[VOUCH_NAME_SIZE];
 
 	return is_to_renew(run->agent,
-			   vouch__contract_lags(&run->context, holder) ==
+			   vouch__contract_lags(run->context, holder) ==
 				   VOUCH_YES);
 }
 
@@ -232,15 +251,16 @@ void step_settings_restart(struct agent_run *run)
 {
 	char holder[VOUCH_NAME_SIZE];
 	const int lags =
-		vouch__contract_lags(&run->context, holder) == VOUCH_YES;
+		vouch__contract_lags(run->context, holder) == VOUCH_YES;
+	struct vouch_error error = { 0 };
 	void *turn;
 	const enum vouch_error_code code =
-		turn_wait(run->agent, holder, &turn, &run->warning);
+		turn_wait(run->agent, holder, &turn, &error);
 
 	/* Until the primary is back, a standby that no agent has started keeps
 	 * serving its readers. The wait for the turn takes time, so the role is
 	 * checked again. */
-	if ((agent_run_warn(run, code) || lags || code == VOUCH_E_BUSY) &&
+	if ((agent_warn(code, &error) || lags || code == VOUCH_E_BUSY) &&
 	    is_to_renew(run->agent, lags)) {
 		agent_run_recover(
 			run, VOUCH_RECOVERY_RESTARTS,
@@ -248,14 +268,13 @@ void step_settings_restart(struct agent_run *run)
 			       "be restarted with the new contract"
 			     : "this standby was not started by its agent, and "
 			       "will be restarted with the required settings");
-		agent_run_warn(run, agent_start_again(&run->context, run->agent,
-						      &run->warning));
+		restart_try(run);
 	}
 	run->agent->engine->turn_release(turn);
 }
 
 /* The server was started before it had to stream from a standby. */
-int fact_cannot_cascade(struct agent_run *run)
+int fact_cannot_cascade(const struct agent_run *run)
 {
 	return !run->agent->guards && vouch__relay_is_wanted(run->config) &&
 	       run->agent->engine->may_relay(run->config) == VOUCH_NO;
@@ -267,36 +286,37 @@ void step_cascade_restart(struct agent_run *run)
 	char holder[VOUCH_NAME_SIZE];
 	void *turn;
 
-	(void)vouch__contract_lags(&run->context, holder);
-	if (turn_wait(run->agent, holder, &turn, &run->warning) !=
+	run->is_void = !agent_records_open(run);
+	if (run->is_void)
+		return;
+	(void)vouch__contract_lags(run->context, holder);
+	if (turn_wait(run->agent, holder, &turn, VOUCH_IGNORED) !=
 	    VOUCH_E_BUSY) {
 		agent_run_recover(run, VOUCH_RECOVERY_RESTARTS,
 				  "this standby will be restarted, so that it "
 				  "can stream from another standby");
-		agent_run_warn(run, agent_start_again(&run->context, run->agent,
-						      &run->warning));
+		restart_try(run);
 	}
 	run->agent->engine->turn_release(turn);
 }
 
 /* A promotion that is still running holds the lock. */
-int fact_attempt_was_interrupted(struct agent_run *run)
+int fact_attempt_was_interrupted(const struct agent_run *run)
 {
 	struct vouch_local local = { 0 };
 
-	return run->agent->engine->local_observe(run->config,
+	return agent_attempt_is_open(run->context, run->agent) &&
+	       run->agent->engine->local_observe(run->config,
 						 run->agent->deadline, &local,
 						 VOUCH_IGNORED) == VOUCH_OK &&
 	       local.state == VOUCH_RUN_STANDBY &&
-	       vouch__grant_is_open(&run->context, local.incarnation,
+	       vouch__grant_is_open(run->context, local.incarnation,
 				    run->agent->deadline) == VOUCH_YES &&
-	       agent_run_warn(run, agent_lock_try(run->agent, "settling",
-						  &run->warning));
+	       AGENT_WARN(agent_lock_try(run->agent, "settling", &warning));
 }
 
 void step_attempt_settle(struct agent_run *run)
 {
-	vouch__context_look_end(&run->context);
-	agent_run_warn(run, agent_start_again(&run->context, run->agent,
-					      &run->warning));
+	vouch__context_look_end(run->context);
+	restart_try(run);
 }

@@ -4,46 +4,52 @@
  * shut down cleanly seals its WAL. A stopped standby publishes where its WAL
  * ends, so that no promotion has to wait for it (P6-S1).
  */
-#include "resource/agent.h"
+#include "authority/held_reads.h"
+#include "authority/policy.h"
 #include "resource/crash.h"
 #include "resource/hook_events.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
-#include "authority/promotion.h"
 #include "authority/seal.h"
-#include "records/authority/cluster_records.h"
-#include "records/authority/marker.h"
 #include "records/authority/incarnation.h"
 #include "records/history/present_history.h"
 #include "records/peers/peer_positions.h"
-#include "records/peers/server_states.h"
+#include "resource/worker/jobs.h"
 #include "resource/worker/watches.h"
 #include "storage/state_file.h"
 
-/* The stop of such a server can wait. */
-int fact_is_healthy_primary(struct agent_run *run)
+/* A stop goes on without the records, and a demotion does not. */
+void agent_stop_observe(struct agent_run *run)
 {
-	return !run->agent->guards && run->local.contract_pinned == VOUCH_YES &&
-	       fact_holds_authority(run) &&
-	       !agent_is_ended_as_stuck(run->agent);
+	if (agent_records_open(run))
+		run->state = agent_state_observe(run);
 }
 
-/* The primary writes out now what its shutdown would write while clients wait.
- */
-void step_checkpoint(struct agent_run *run)
+void agent_demotion_begin(struct agent_run *run)
 {
-	agent_run_warn(
-		run, run->agent->engine->stop_prepare(
-			     run->config, run->agent->deadline, &run->warning));
+	if (agent_records_require(run))
+		run->state = agent_state_observe(run);
 }
 
-void step_shutdown_prepare(struct agent_run *run)
+/* This runs while clients can still write. */
+void agent_shutdown_prepare(struct agent_run *run)
 {
-	if (agent_run_warn(run,
-			   run->agent->engine->stop_prepare(
-				   run->config, agent_share(run->agent, 1, 3),
-				   &run->warning)))
-		agent_hooks_before_stop(run->agent);
+	struct agent *agent = run->agent;
+	uint8_t plain[VOUCH_NODES_MAX];
+
+	if (agent_holds_authority(run) && !agent_stops_next(agent)) {
+		run->has_resigned =
+			vouch__score_resign(run->context, agent->deadline);
+		/* The answers are stored, so the start need not query again. */
+		vouch__plain_names(run->context, agent->deadline, plain);
+	}
+	/* While commits block, a checkpoint gains nothing, and a hook waits in
+	 * vain. */
+	if (!vouch__policy_is_lowering(run->config) &&
+	    agent_is_healthy_primary(run) &&
+	    AGENT_WARN(agent->engine->stop_prepare(
+		    run->config, agent_share(agent, 1, 3), &warning)))
+		agent_hooks_before_stop(agent);
 }
 
 static void archive_report(const struct vouch_clean_end *end)
@@ -76,22 +82,19 @@ static int end_is_known(struct agent *agent, const struct vouch_local *local)
 static void outdated_end(struct agent *agent, struct vouch_context *context)
 {
 	struct vouch_stop_record before;
-	struct vouch_error error = { 0 };
 
 	vouch__stopped_read(&agent->config, &before);
 	if (before.end.condition == VOUCH_PRESENT &&
 	    before.end.timeline == agent->ended_timeline &&
 	    before.end.end_lsn == agent->ended_lsn)
 		return;
-	if (vouch__stopped_end(context, agent->deadline, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__stopped_end(context, agent->deadline, &warning));
 }
 
 static void end_publish(struct agent *agent, struct vouch_context *context,
 			const struct vouch_local *local)
 {
 	struct vouch_stop_record record = { .end.condition = VOUCH_PRESENT };
-	struct vouch_error error = { 0 };
 
 	outdated_end(agent, context);
 	/* Each publication makes Pacemaker compute a new plan, and clients wait
@@ -107,10 +110,8 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 	record.end.end_lsn = agent->ended_lsn;
 	VOUCH_COPY(record.epoch_holder, local->epoch_holder);
 	VOUCH_COPY(record.epoch_incarnation, local->epoch_incarnation);
-	if (vouch__stopped_write(&agent->config, &record, &error) == VOUCH_OK)
+	if (AGENT_WARN(vouch__stopped_write(&agent->config, &record, &warning)))
 		vouch__peer_positions_tell(context, agent->deadline);
-	else
-		agent_log(error.text);
 }
 
 /* An administrator may have started and stopped the server meanwhile. Its WAL
@@ -120,27 +121,14 @@ static int is_as_recorded(struct agent *agent,
 {
 	struct vouch_directory directory = { 0 };
 	char own[VOUCH_NAME_SIZE];
-	struct vouch_error error = { 0 };
 
-	return vouch__incarnation_read(&agent->config, own, &error) ==
+	return vouch__incarnation_read(&agent->config, own, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
 	       strcmp(own, stopped->incarnation) == 0 &&
 	       agent->engine->directory_observe(&agent->config, &directory,
-						&error) == VOUCH_OK &&
+						VOUCH_IGNORED) == VOUCH_OK &&
 	       directory.timeline == stopped->timeline &&
 	       directory.log_end == stopped->end_lsn;
-}
-
-static void end_republish(struct agent *agent, struct vouch_context *context,
-			  const struct vouch_stopped *stopped)
-{
-	struct vouch_error error = { 0 };
-
-	if (is_as_recorded(agent, stopped))
-		vouch__peer_positions_tell(context, agent->deadline);
-	else if (vouch__stopped_end(context, agent->deadline, &error) !=
-		 VOUCH_OK)
-		agent_log(error.text);
 }
 
 /* A promotion that began no timeline is void, so the record of the epoch before
@@ -174,7 +162,7 @@ static void probed_end_note(struct agent *agent, struct vouch_context *context)
 
 /* Publishes again where the WAL of the stopped server ends (P6-S1), and copies
  * the other nodes' grants into the journal. */
-void step_stopped_republish(struct agent_run *run)
+void agent_stopped_republish(struct agent_run *run)
 {
 	struct vouch_stop_record record;
 
@@ -184,27 +172,29 @@ void step_stopped_republish(struct agent_run *run)
 	     vouch__state_is_there(run->config, VOUCH_FILE_SEEN) == VOUCH_NO))
 		return;
 	/* A damaged journal must not hide the recorded positions (P6-S1). */
-	if (!fact_has_records(run)) {
-		if (vouch__context_open_cluster(&run->context,
+	if (!agent_records_open(run)) {
+		if (vouch__context_open_cluster(run->context,
 						run->agent->deadline,
 						VOUCH_IGNORED) == VOUCH_OK)
-			step_positions_publish(run);
+			vouch__peer_positions_tell(run->context,
+						   run->agent->deadline);
 		return;
 	}
-	probed_end_note(run->agent, &run->context);
-	agent_run_warn(run,
-		       vouch__follow_grants(&run->context, run->agent->deadline,
-					    &run->warning));
-	if (record.end.condition == VOUCH_PRESENT)
-		end_republish(run->agent, &run->context, &record.end);
+	probed_end_note(run->agent, run->context);
+	AGENT_WARN(vouch__follow_grants(run->context, run->agent->deadline,
+					&warning));
+	if (record.end.condition == VOUCH_PRESENT &&
+	    !is_as_recorded(run->agent, &record.end))
+		AGENT_WARN(vouch__stopped_end(run->context,
+					      run->agent->deadline, &warning));
 	/* A rejoin's ban prevents the start that would publish the testimony.
 	 * The rejoin needs a primary, which may need this witness (rule 700).
 	 * After a replaced CIB, each claim needs every member's testimony. */
 	else if (record.end.condition != VOUCH_ABSENT ||
-		 !vouch__cib_is_whole(&run->context) ||
+		 !vouch__cib_is_whole(run->context) ||
 		 vouch__state_is_there(run->config, VOUCH_FILE_REJOIN_AWAY) !=
 			 VOUCH_NO)
-		vouch__peer_positions_tell(&run->context, run->agent->deadline);
+		vouch__peer_positions_tell(run->context, run->agent->deadline);
 }
 
 /* A seal helps the next primary, but is no condition for a stop. Without it,
@@ -214,8 +204,7 @@ static void seal_try(struct vouch_context *context, struct agent *agent,
 		     const struct vouch_clean_end *end)
 {
 	struct vouch_cluster_seal seal;
-	struct vouch_error error = { 0 };
-	struct vouch_mark mark;
+	const struct vouch_mark mark = { end->timeline, end->record_lsn };
 
 	if (end->clean != VOUCH_YES || end->system_id != marker->system_id ||
 	    end->timeline != marker->timeline || agent->ended_lsn == 0) {
@@ -233,29 +222,22 @@ static void seal_try(struct vouch_context *context, struct agent *agent,
 	seal.record_lsn = end->record_lsn;
 	seal.record_crc = end->record_crc;
 	seal.unbroken = VOUCH_YES;
-	mark.timeline = end->timeline;
-	mark.lsn = end->record_lsn;
 	/* The end of the WAL was recorded just before, on the same timeline. */
-	if (vouch__mark_raise(&agent->config, mark, NULL, 0, &error) !=
-		    VOUCH_OK ||
-	    vouch__seal_publish(context, &seal, agent->deadline, &error) !=
-		    VOUCH_OK)
-		agent_log(error.text);
+	if (AGENT_WARN(
+		    vouch__mark_raise(&agent->config, mark, NULL, 0, &warning)))
+		AGENT_WARN(vouch__seal_publish(context, &seal, agent->deadline,
+					       &warning));
 }
 
 /* A flush to a blocked disk would make the stop time out. */
 static void flushed_mark_keep(struct agent *agent,
 			      const struct vouch_directory *directory)
 {
-	struct vouch_error error = { 0 };
-
 	if (!agent->ended_clean && agent_is_ended_as_stuck(agent))
 		return;
-	if (vouch__directory_flush(agent->engine, &agent->config, directory,
-				   &error) == VOUCH_OK)
+	if (AGENT_WARN(vouch__directory_flush(agent->engine, &agent->config,
+					      directory, &warning)))
 		agent_mark_keep(agent, directory);
-	else
-		agent_log(error.text);
 }
 
 /* Only a start gives a restored backup its own incarnation. Until then, the end
@@ -267,7 +249,8 @@ static int may_be_restored(struct agent_run *run,
 		vouch__directory_is_replaced(run->config, directory);
 
 	return is_replaced == VOUCH_YES ||
-	       (is_replaced == VOUCH_UNKNOWN && fact_has_marker(run) &&
+	       (is_replaced == VOUCH_UNKNOWN &&
+		run->marker_error.code == VOUCH_OK &&
 		run->local.incarnation[0] == '\0');
 }
 
@@ -278,12 +261,10 @@ static void end_keep(struct agent_run *run)
 {
 	struct agent *agent = run->agent;
 	struct vouch_directory directory = { 0 };
-	struct vouch_error error = { 0 };
 
 	agent->ended_lsn = 0;
-	if (agent_end_observe(agent, &directory, &error) != VOUCH_OK) {
-		agent_log(error.text);
-	} else if (directory.timeline != 0 && directory.log_end != 0) {
+	if (AGENT_WARN(agent_end_observe(agent, &directory, &warning)) &&
+	    directory.timeline != 0 && directory.log_end != 0) {
 		if (!may_be_restored(run, &directory))
 			agent->ended_lsn = directory.log_end;
 		flushed_mark_keep(agent, &directory);
@@ -308,34 +289,10 @@ static int is_of_no_use(struct vouch_context *context, struct agent *agent,
 	return 0;
 }
 
-/* Pacemaker stops this instance after its demotion, as for a node in standby
- * mode. If the plan changes, the next promotion or monitor has the server
- * started. */
-int fact_stops_next(struct agent_run *run)
-{
-	return !run->agent->guards && agent_is_planned(run->agent, "stop");
-}
-
-/* This runs while clients can still write, because it needs none of the later
- * steps. */
-void step_score_resign(struct agent_run *run)
-{
-	uint8_t plain[VOUCH_NODES_MAX];
-
-	run->has_resigned =
-		vouch__score_resign(&run->context, run->agent->deadline);
-	/* The answers are stored, so the start need not query again. */
-	vouch__plain_names(&run->context, run->agent->deadline, plain);
-}
-
-int fact_has_resigned(struct agent_run *run)
-{
-	return run->has_resigned;
-}
-
 void step_unenforced_disown(struct agent_run *run)
 {
-	agent_unenforced_disown(run->agent, &run->context);
+	if (agent_records_open(run))
+		agent_unenforced_disown(run->agent, run->context);
 }
 
 void step_unrecorded_stop(struct agent_run *run)
@@ -350,12 +307,12 @@ void step_server_stop(struct agent_run *run)
 {
 	struct agent *agent = run->agent;
 
-	run->stop_deadline = run->seen.action == AGENT_DEMOTE
+	run->stop_deadline = run->action == AGENT_DEMOTE
 				     ? agent_share(agent, 1, 2)
 				     : agent->deadline;
-	agent_marker_observe(run);
-	if (fact_has_marker(run)) /* the cluster is read during the shutdown */
-		vouch__context_prefetch(&run->context, run->stop_deadline);
+	/* The cluster is read during the shutdown. */
+	if (agent_marker_observe(run))
+		vouch__context_prefetch(run->context, run->stop_deadline);
 	run->code = agent_server_stop(agent, run->stop_deadline, &run->end,
 				      &run->error);
 	if (run->code != VOUCH_OK)
@@ -367,65 +324,102 @@ void step_server_stop(struct agent_run *run)
 
 /* The next promotion is requested as soon as this action is over, and needs the
  * seal. */
-void step_seal_await(struct agent_run *run)
+static void seal_await(struct agent_run *run)
 {
-	agent_run_warn(run, vouch__seal_await(&run->context, &run->warning));
+	AGENT_WARN(vouch__seal_await(run->context, &warning));
 }
 
 /* The primary gives up its role, and seals its WAL after a clean shutdown. If
  * the promotion's outcome is unknown, the next start resolves it, and needs the
  * marker for that. */
-void step_authority_end(struct agent_run *run)
+static void authority_end(struct agent_run *run)
 {
 	const struct vouch_marker *marker = &run->marker;
 	struct agent *agent = run->agent;
+	struct vouch_error error = { 0 };
 	enum vouch_error_code settled;
 
 	AGENT_ASSERT(agent, "P6-A1",
 		     run->stop_deadline.at_ms != 0 && run->code == VOUCH_OK);
 	if (!agent->ended_clean || marker->timeline == 0)
-		unsealed_note(&run->context, marker, agent->ended_timeline,
+		unsealed_note(run->context, marker, agent->ended_timeline,
 			      run->stop_deadline);
 	if (!agent->ended_clean)
 		agent_crash_count(agent);
 	/* This comes before the seal, so that one snapshot of the cluster
 	 * serves both. */
-	settled = vouch__grant_settle(&run->context, marker, run->stop_deadline,
-				      &run->warning);
+	settled = vouch__grant_settle(run->context, marker, run->stop_deadline,
+				      &error);
 	if (marker->timeline != 0)
-		seal_try(&run->context, agent, marker, &run->end);
-	if (!agent_run_warn(run, settled))
+		seal_try(run->context, agent, marker, &run->end);
+	if (!agent_warn(settled, &error))
 		return;
 	/* While the marker exists, the next stop completes an interrupted one.
 	 */
-	if (run->seen.action == AGENT_STOP || fact_stops_next(run))
-		step_seal_await(run);
-	agent_run_warn(run, vouch__marker_remove(run->config, &run->warning));
-}
-
-int fact_marker_is_unreadable(struct agent_run *run)
-{
-	return !fact_has_marker(run) &&
-	       run->marker_error.code != VOUCH_E_NOT_FOUND;
+	if (run->action == AGENT_STOP || agent_stops_next(run->agent))
+		seal_await(run);
+	AGENT_WARN(vouch__marker_remove(run->config, &warning));
 }
 
 /* The marker of another incarnation is left to the next start. */
-void step_unreadable_marker_settle(struct agent_run *run)
+static void unreadable_marker_settle(struct agent_run *run)
 {
 	agent_log(run->marker_error.text);
 	if (run->marker_error.code != VOUCH_E_CONFLICT &&
-	    is_of_no_use(&run->context, run->agent, run->stop_deadline))
-		agent_run_warn(
-			run, vouch__marker_remove(run->config, &run->warning));
+	    is_of_no_use(run->context, run->agent, run->stop_deadline))
+		AGENT_WARN(vouch__marker_remove(run->config, &warning));
+}
+
+void agent_shutdown_record(struct agent_run *run)
+{
+	/* Without this record, the next start only holds reads needlessly. */
+	if (run->end.is_replicated == VOUCH_YES)
+		AGENT_WARN(vouch__held_reads_exempt(
+			run->config, run->agent->ended_timeline,
+			run->agent->ended_lsn, &warning));
+	if (run->marker_error.code == VOUCH_OK)
+		authority_end(run);
+	else if (run->marker_error.code != VOUCH_E_NOT_FOUND)
+		unreadable_marker_settle(run);
+	if (run->action == AGENT_DEMOTE)
+		agent_site_cede(run);
+}
+
+static void stopped_publish(struct agent_run *run)
+{
+	if (run->context->cluster)
+		end_publish(run->agent, run->context, &run->local);
+	seal_await(run);
 }
 
 void step_stopped_publish(struct agent_run *run)
 {
-	end_publish(run->agent, &run->context, &run->local);
+	stopped_publish(run);
+	agent_return_keep(run);
+}
+
+void agent_stop_finish(struct agent_run *run)
+{
+	stopped_publish(run);
+	(void)agent_kept_score_take(run->agent);
+	/* Pacemaker omits the demotion before a primary's first monitor. */
+	if (vouch__policy_is_lowering(run->config))
+		agent_return_keep(run);
+	if (agent_is_stopped_for_return(run->agent))
+		agent_job_request(AGENT_JOB_SCORE_EXPIRE);
+	else
+		vouch__score_withdraw(run->context, run->agent->deadline);
 }
 
 /* The score changes now, because the seal causes a new plan in any case. */
-void step_score_offer(struct agent_run *run)
+void agent_demotion_finish(struct agent_run *run)
 {
-	vouch__score_offer(&run->context, run->agent->deadline);
+	if (run->code == VOUCH_OK || run->context->cluster)
+		seal_await(run);
+	if (run->code != VOUCH_OK || agent_is_down(run->agent))
+		return;
+	if (run->has_resigned && !vouch__is_replaying_long(run->config))
+		agent_handover_finish(run);
+	else
+		vouch__score_offer(run->context, run->agent->deadline);
 }

@@ -4,7 +4,6 @@
  * may do so only if its node has the marker (P6-A1, P6-A3).
  */
 #include "authority/primary_report.h"
-#include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
@@ -26,9 +25,9 @@ static const char *what_follows(const struct agent *agent)
  * it for that. */
 static void primary_keep(struct agent_run *run)
 {
-	if (!run->agent->guards && run->seen.action != AGENT_MONITOR &&
-	    fact_has_records(run))
-		(void)vouch__score_resign(&run->context, run->agent->deadline);
+	if (!run->agent->guards && run->action != AGENT_MONITOR &&
+	    agent_records_open(run))
+		(void)vouch__score_resign(run->context, run->agent->deadline);
 	run->result = agent_goes_on(run->agent, PCMK_OCF_RUNNING_PROMOTED);
 }
 
@@ -52,7 +51,7 @@ static int is_stranger(struct agent *agent)
 }
 
 /* Nobody was ever promoted in this database, so no second primary is known. */
-int fact_is_unadopted(struct agent_run *run)
+int fact_is_unadopted(const struct agent_run *run)
 {
 	return run->local.epoch == 0 && !agent_was_adopted(run->agent) &&
 	       !is_stranger(run->agent);
@@ -91,7 +90,7 @@ static int are_records_lost(const struct agent *agent,
 					VOUCH_IGNORED) != VOUCH_OK);
 }
 
-int fact_has_lost_records(struct agent_run *run)
+int fact_has_lost_records(const struct agent_run *run)
 {
 	return are_records_lost(run->agent, &run->marker_error) &&
 	       is_promoted_by_log(run->agent, &run->local);
@@ -137,17 +136,22 @@ static enum ocf_exitcode authority_of_another(const struct agent *agent,
 	return agent_ends(AGENT_END_ELSEWHERE);
 }
 
-static void unpromoted_report(const struct agent *agent,
-			      const struct vouch_error *error)
+static enum ocf_exitcode unpromoted_report(const struct agent_run *run)
 {
+	const struct vouch_error *error = &run->marker_error;
+
+	if (error->code == VOUCH_OK)
+		return authority_of_another(run->agent, &run->marker,
+					    &run->local);
 	if (error->code == VOUCH_E_NOT_FOUND)
 		agent_reason("this server accepts writes, but vouch did not "
 			     "promote it. %s (P6-A3)",
-			     what_follows(agent));
+			     what_follows(run->agent));
 	else
 		agent_reason("this server accepts writes, but no record shows "
 			     "that vouch promoted it. %s (%s, P6-A3)",
-			     what_follows(agent), error->text);
+			     what_follows(run->agent), error->text);
+	return agent_ends(AGENT_END_UNPROMOTED);
 }
 
 void step_elsewhere_fail(struct agent_run *run)
@@ -158,24 +162,19 @@ void step_elsewhere_fail(struct agent_run *run)
 
 void step_unpromoted_fail(struct agent_run *run)
 {
-	if (agent_run_open(run))
-		agent_unpromoted_disown(run->agent, &run->context, &run->local,
+	if (agent_records_open(run))
+		agent_unpromoted_disown(run->agent, run->context, &run->local,
 					run->is_comparable);
 	else
 		agent_reason("%s", run->context_error.text);
-	if (fact_has_marker(run)) {
-		step_elsewhere_fail(run);
-	} else {
-		unpromoted_report(run->agent, &run->marker_error);
-		run->result = agent_ends(AGENT_END_UNPROMOTED);
-	}
+	run->result = unpromoted_report(run);
 }
 
 /* --- with the marker --- */
 
 /* Pacemaker may keep a resumed primary, which no standby follows, and fence or
  * demote its successor. Only two members watch their clocks. */
-int fact_was_replaced(struct agent_run *run)
+int fact_was_replaced(const struct agent_run *run)
 {
 	return ((int)run->local.stream_count < run->config->k ||
 		vouch__state_is_there(run->config, VOUCH_FILE_SUSPENDED) !=
@@ -193,7 +192,7 @@ void step_replaced_fail(struct agent_run *run)
 
 /* Such a promotion has no epoch row on which the other nodes could rely. One
  * that is still running holds the lock. */
-int fact_is_unverified(struct agent_run *run)
+int fact_is_unverified(const struct agent_run *run)
 {
 	return run->marker.timeline == 0 &&
 	       agent_lock_try(run->agent, "monitor", VOUCH_IGNORED) == VOUCH_OK;
@@ -207,7 +206,7 @@ void step_unverified_fail(struct agent_run *run)
 	run->result = agent_ends(AGENT_END_CUT_OFF);
 }
 
-int fact_lacks_contract(struct agent_run *run)
+int fact_lacks_contract(const struct agent_run *run)
 {
 	return run->is_comparable &&
 	       agent_lacks_contract(run->agent, &run->local);
@@ -218,9 +217,8 @@ void step_contract_disown(struct agent_run *run)
 	agent_contract_disown(run->agent, &run->local, run->marker.epoch);
 }
 
-int fact_could_restart(struct agent_run *run)
+int fact_could_restart(const struct agent_run *run, struct vouch_error *error)
 {
-	struct vouch_error *error = &run->restart_error;
 	char remark[VOUCH_TEXT_SIZE] = "";
 
 	return run->agent->guards ||
@@ -240,34 +238,39 @@ void step_unpinned_report(struct agent_run *run)
 {
 	agent_reason("%s. Until this server can be restarted, replication may "
 		     "be asynchronous. (P6-S1)",
-		     run->restart_error.text);
+		     run->details.could_restart.text);
 	primary_keep(run);
 }
 
-int fact_has_other_incarnation(struct agent_run *run)
+int fact_has_other_incarnation(const struct agent_run *run)
 {
 	return strcmp(run->marker.incarnation, run->local.incarnation) != 0;
 }
 
 /* --- a healthy primary --- */
 
-void step_standbys_admit(struct agent_run *run)
+void agent_primary_maintain(struct agent_run *run)
 {
+	const struct vouch_config *config = run->config;
+
 	AGENT_ASSERT(run->agent, "P6-S1",
-		     fact_has_marker(run) && !fact_has_other_incarnation(run));
+		     run->marker_error.code == VOUCH_OK &&
+			     strcmp(run->marker.incarnation,
+				    run->local.incarnation) == 0);
+	agent_server_review(run);
 	(void)agent_admit(run->agent, &run->local);
-}
-
-void step_placeholders_archive(struct agent_run *run)
-{
-	run->agent->engine->placeholders_archive(run->config,
+	run->agent->engine->placeholders_archive(config,
 						 agent_share(run->agent, 1, 3));
-}
-
-int fact_awaits_lowering(struct agent_run *run)
-{
-	return run->config->continues_alone && run->config->k > 0 &&
-	       run->local.stream_count == 0;
+	if (run->action != AGENT_PROBE)
+		agent_backlog_request(run);
+	if (run->action != AGENT_MONITOR)
+		return;
+	/* The policy's restart would wait while a lost standby is queried. */
+	if (!config->continues_alone || config->k <= 0 ||
+	    run->local.stream_count > 0)
+		agent_positions_record(run);
+	agent_renewal_request(run);
+	agent_crash_watch_keep(run);
 }
 
 /* A primary whose commits are blocked by synchronous replication is degraded.
@@ -280,10 +283,11 @@ void step_primary_report(struct agent_run *run)
 	run->result = PCMK_OCF_RUNNING_PROMOTED;
 	if (waits)
 		agent_reason("%s", text);
-	if (waits && fact_is_managed(run)) {
+	if (waits && !agent_is_unmanaged(run->agent)) {
 		agent_shown_keep(run->agent, VOUCH_DEGRADED_COMMITS_BLOCK);
 		run->result = PCMK_OCF_DEGRADED_PROMOTED;
-	} else if (fact_is_managed(run)) {
+	} else if (!agent_is_unmanaged(run->agent)) {
 		run->absent_causes |= VOUCH_DEGRADED_COMMITS_BLOCK;
 	}
+	step_mark_raise(run);
 }

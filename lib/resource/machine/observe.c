@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file observes the node's state, and the facts that several actions need.
+ * This file opens the node's records, and observes its state.
  */
-#include "authority/policy.h"
 #include "common/privilege.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
@@ -10,20 +9,52 @@
 /* A hung server does not respond, and is stopped in any case. */
 enum { STOP_QUERY_MS = 1000, DEMOTE_QUERY_MS = 4000, NOTIFY_QUERY_MS = 2000 };
 
-int agent_run_open(struct agent_run *run)
+static int records_try(struct agent_run *run)
 {
-	if (!run->is_opened)
+	if (run->has_records == VOUCH_UNKNOWN) {
 		run->context_error.code = agent_context_open(
-			run->agent, &run->context, &run->context_error);
-	run->is_opened = 1;
-	return run->context_error.code == VOUCH_OK;
+			run->agent, run->context, &run->context_error);
+		run->has_records = run->context_error.code == VOUCH_OK
+					   ? VOUCH_YES
+					   : VOUCH_NO;
+	}
+	return run->has_records == VOUCH_YES;
+}
+
+int agent_records_open(struct agent_run *run)
+{
+	if (run->has_records == VOUCH_UNKNOWN && !records_try(run))
+		agent_log(run->context_error.text);
+	return run->has_records == VOUCH_YES;
+}
+
+int agent_records_require(struct agent_run *run)
+{
+	if (records_try(run))
+		return 1;
+	run->error = run->context_error;
+	run->code = run->error.code;
+	return 0;
+}
+
+int agent_contract_load(struct agent_run *run)
+{
+	struct vouch_error *error = &run->context_error;
+
+	if (run->has_contract != VOUCH_UNKNOWN)
+		return run->has_contract == VOUCH_YES;
+	run->has_contract = VOUCH_NO;
+	if (agent_records_open(run) &&
+	    agent_warn(vouch__contract_load(run->config, error), error))
+		run->has_contract = VOUCH_YES;
+	return run->has_contract == VOUCH_YES;
 }
 
 void agent_run_close(struct agent_run *run)
 {
-	vouch__context_look_end(&run->context);
-	vouch__context_close(&run->context);
-	run->is_opened = 0;
+	vouch__context_look_end(run->context);
+	vouch__context_close(run->context);
+	run->has_records = run->has_contract = VOUCH_UNKNOWN;
 }
 
 /* --- the state --- */
@@ -49,18 +80,17 @@ static enum vouch_error_code server_query(struct agent_run *run,
 	struct agent *agent = run->agent;
 	struct vouch_deadline deadline = agent->deadline;
 
-	switch (run->seen.action) {
+	switch (run->action) {
 	case AGENT_START:
 		break;
 	case AGENT_STOP:
-		if (!run->context.cluster) /* nothing will be published */
+		if (!run->context->cluster) /* nothing will be published */
 			return VOUCH_OK;
 		deadline = agent_query_deadline(agent, STOP_QUERY_MS);
 		break;
 	case AGENT_DEMOTE:
 		return primary_observe(agent, DEMOTE_QUERY_MS, &run->local,
 				       error);
-	case AGENT_BEFORE_RETURN:
 	case AGENT_BEFORE_DEMOTION:
 	case AGENT_BEFORE_STOP:
 		VOUCH_TRY(vouch__privilege_lower(run->config, error));
@@ -89,171 +119,48 @@ static int is_held(const struct agent_run *run)
 		return (run->local.state == VOUCH_RUN_STOPPED ||
 			run->local.state == VOUCH_RUN_CRASHED) &&
 		       agent_is_down(run->agent);
-	return run->seen.action == AGENT_MONITOR && agent_is_down(run->agent) &&
+	return run->action == AGENT_MONITOR && agent_is_down(run->agent) &&
 	       (agent_lock_try(run->agent, "down", VOUCH_IGNORED) ==
 			VOUCH_E_BUSY ||
 		run->agent->engine->runs(run->config) == VOUCH_NO);
 }
 
-void agent_marker_observe(struct agent_run *run)
+int agent_marker_observe(struct agent_run *run)
 {
 	run->marker_error.code = vouch__marker_read(run->config, &run->marker,
 						    &run->marker_error);
+	return run->marker_error.code == VOUCH_OK;
 }
 
-enum agent_state agent_state_observe(struct agent_run *run)
+unsigned int agent_state_observe(struct agent_run *run)
 {
 	enum vouch_run_state server = VOUCH_RUN_UNKNOWN;
+	int is_promoted;
 
+	if (run->found)
+		return run->found;
 	memset(&run->local, 0, sizeof(run->local));
 	run->local_error.code = server_query(run, &run->local_error);
 	if (run->local_error.code == VOUCH_OK)
 		server = run->local.state;
 	run->marker_error.code = VOUCH_E_NOT_FOUND;
-	if (server == VOUCH_RUN_WRITABLE)
-		agent_marker_observe(run);
-	return agent_state_of(
-		server, run->local.is_unopened, is_held(run),
-		fact_has_marker(run) &&
-			agent_marker_fits(&run->marker, &run->local));
+	is_promoted = server == VOUCH_RUN_WRITABLE &&
+		      agent_marker_observe(run) &&
+		      agent_marker_fits(&run->marker, &run->local);
+	run->found = agent_state_of(server, run->local.is_unopened,
+				    is_held(run), is_promoted);
+	return run->found;
 }
 
-/* --- the action --- */
-
-int fact_has_failed(struct agent_run *run)
-{
-	return run->seen.has_failed;
-}
-
-int fact_is_nested(struct agent_run *run)
-{
-	return run->is_nested;
-}
-
-int fact_has_run_action(struct agent_run *run)
-{
-	return run->has_run_action;
-}
-
-int fact_is_guarded(struct agent_run *run)
-{
-	return run->agent->guards;
-}
-
-int fact_is_managed(struct agent_run *run)
-{
-	return !agent_is_unmanaged(run->agent);
-}
-
-/* Behind a guard, servers also come and go without a notification. */
-int fact_is_notified(struct agent_run *run)
-{
-	return fact_is_managed(run) && !run->agent->guards;
-}
-
-int fact_reports_healthy(struct agent_run *run)
-{
-	return run->result == PCMK_OCF_OK ||
-	       run->result == PCMK_OCF_RUNNING_PROMOTED;
-}
-
-int fact_reports_running(struct agent_run *run)
-{
-	return fact_reports_healthy(run) || run->result == PCMK_OCF_DEGRADED ||
-	       run->result == PCMK_OCF_DEGRADED_PROMOTED;
-}
-
-int fact_reports_stopped(struct agent_run *run)
-{
-	return run->result == PCMK_OCF_NOT_RUNNING;
-}
-
-/* --- the records --- */
-
-int fact_has_records(struct agent_run *run)
-{
-	if (agent_run_open(run))
-		return 1;
-	agent_log(run->context_error.text);
-	return 0;
-}
-
-/* The configuration has the recorded contract afterwards. */
-int fact_has_contract(struct agent_run *run)
-{
-	return fact_has_records(run) &&
-	       agent_run_warn(run,
-			      vouch__contract_load(run->config, &run->warning));
-}
-
-int fact_has_cluster(struct agent_run *run)
-{
-	return run->context.cluster != NULL;
-}
-
-int fact_has_marker(struct agent_run *run)
-{
-	return run->marker_error.code == VOUCH_OK;
-}
-
-int fact_is_held(struct agent_run *run)
-{
-	return agent_is_down(run->agent);
-}
-
-int fact_has_diverged(struct agent_run *run)
-{
-	return agent_has_diverged(run->agent);
-}
-
-int fact_replay_is_awaited(struct agent_run *run)
-{
-	return vouch__is_replaying_long(run->config);
-}
-
-int fact_is_lowering(struct agent_run *run)
-{
-	return vouch__policy_is_lowering(run->config);
-}
-
-/* --- the server --- */
-
-int fact_query_has_failed(struct agent_run *run)
-{
-	return run->local_error.code != VOUCH_OK;
-}
-
-int fact_was_stopped(struct agent_run *run)
-{
-	return run->local.state == VOUCH_RUN_STOPPED;
-}
-
-int fact_has_crashed(struct agent_run *run)
-{
-	return run->local.state == VOUCH_RUN_CRASHED;
-}
-
-int fact_is_streaming(struct agent_run *run)
-{
-	return run->local.receiving == VOUCH_YES;
-}
-
-int fact_holds_authority(struct agent_run *run)
+int agent_holds_authority(const struct agent_run *run)
 {
 	return run->local.state == VOUCH_RUN_WRITABLE &&
 	       vouch__holds_authority(run->config, &run->local);
 }
 
-int fact_may_run(struct agent_run *run)
+int agent_is_healthy_primary(const struct agent_run *run)
 {
-	return run->agent->engine->runs(run->config) != VOUCH_NO;
-}
-
-void agent_run_recover(struct agent_run *run, const char *recovery,
-		       const char *trigger)
-{
-	run->recovery = recovery;
-	run->trigger = trigger;
-	if (trigger)
-		agent_log(trigger);
+	return !run->agent->guards && run->local.contract_pinned == VOUCH_YES &&
+	       agent_holds_authority(run) &&
+	       !agent_is_ended_as_stuck(run->agent);
 }

@@ -4,107 +4,103 @@
  */
 #include "resource/machine/run.h"
 
-#include "resource/worker/jobs.h"
-#include "storage/state_file.h"
+#include "resource/crash.h"
+#include "resource/parameters.h"
+#include "resource/veto_checks.h"
+#include "standby/rejoin.h"
 
-#define FACT_FUNCTION(fact) fact_##fact,
-static int (*const facts[])(struct agent_run *) = {
-	NULL, AGENT_FACTS(FACT_FUNCTION, FACT_FUNCTION)
-};
-
-#define ROW(number, actions, states, facts, step, ...) step_##step,
+#define ROW(number, actions, from, facts, step, ...) step_##step,
 #define LOG ROW
-static void (*const steps[])(struct agent_run *) = {
+#define RUN(actions, from, function) agent_##function,
+static agent_step *const steps[] = {
 #include "resource/machine/rows.h"
+#include "resource/machine/veto_rows.h"
 };
 
-/* Each monitor repeats its failure while Pacemaker must leave the server alone.
- * Without a cluster manager, a failure requests nothing. */
-static int failure_is_news(struct agent_run *run, int row)
-{
-	enum { REPEAT_S = 3600 };
-	char number[16];
+// clang-format off
+#define IS(name, expression) case AGENT_FACT_##name: return (expression) != 0;
+#define FACT(name) IS(name, fact_##name(run))
+#define FIND(name, type) IS(name, fact_##name(run, &details->name))
+// clang-format on
 
-	VOUCH_PRINT(number, "%d", row);
-	if (!fact_is_managed(run) ||
-	    vouch__state_names(run->config, VOUCH_FILE_FAILED, REPEAT_S, "row",
-			       number))
+int agent_fact_observe(const struct agent_run *run, enum agent_fact fact,
+		       struct agent_details *details)
+{
+	switch (fact) {
+		AGENT_FACTS(IS, FACT, FIND)
+	default:
 		return 0;
-	agent_run_warn(run, vouch__state_note(run->config, VOUCH_FILE_FAILED,
-					      "row", number, &run->warning));
-	return 1;
+	}
 }
 
-/* Each line that the step logs names the row. */
-static void step_take(struct agent_run *run, const struct agent_row *row)
+static int holds(void *data, enum agent_fact fact)
 {
-	const int outer = agent_row_set(row->number);
+	struct agent_run *run = data;
 
-	agent_run_recover(run, row->recovery, row->text);
-	steps[row - agent_rows](run);
-	if (run->recovery &&
-	    (strcmp(run->recovery, VOUCH_RECOVERY_FAILS) != 0 ||
-	     failure_is_news(run, row->number))) {
-		vouch__recovery_journal(run->config, run->recovery,
-					run->trigger, agent_log);
-		agent_job_request(AGENT_JOB_STEP_PUBLISH);
-	}
-	(void)agent_row_set(outer);
-	run->seen.has_failed = run->code != VOUCH_OK;
-	agent_advance(&run->seen, row);
+	return agent_fact_observe(run, fact, &run->details);
 }
 
 void agent_rows_take(struct agent_run *run, enum agent_action action)
 {
-	struct agent_decision decision;
+	const struct agent_row *row = agent_rows;
 
-	run->seen = (struct agent_observation){ .action = action };
-	while ((decision = agent_decide(&run->seen)).next != AGENT_FINISH) {
-		if (decision.next == AGENT_OBSERVE_STATE)
-			run->seen.state = agent_state_observe(run);
-		else if (decision.next == AGENT_OBSERVE_FACT)
-			run->seen.facts[decision.fact] =
-				facts[decision.fact](run) ? VOUCH_YES
-							  : VOUCH_NO;
-		else
-			step_take(run, decision.row);
-	}
+	while ((row = agent_row_find(row, action, run->state, holds, run)) &&
+	       !agent_step_take(run, row, steps[row - agent_rows]))
+		row++;
+}
+
+/* The table of a veto leaves the node's own state as it is. */
+void agent_veto_handle(struct agent_run *run)
+{
+	const unsigned int state = run->state;
+
+	run->state = AGENT_UNCHECKED;
+	agent_rows_take(run, run->action);
+	run->state = state;
 }
 
 static void result_assert(struct agent_run *run)
 {
-	const enum agent_action action = run->seen.action;
-	const enum agent_state state = run->seen.state;
-	const int is_monitor = action <= AGENT_CHECK;
+	const int is_monitor = (run->action & AGENT_MONITORS) != 0;
 
 	/* Pacemaker concludes from these results that nobody writes here. */
-	if (is_monitor && (state == AGENT_PRIMARY || state == AGENT_UNPROMOTED))
+	if (is_monitor && (run->found & AGENT_WRITABLE))
 		AGENT_ASSERT(run->agent, "P6-A1",
 			     run->result != PCMK_OCF_NOT_RUNNING &&
 				     run->result != PCMK_OCF_OK &&
 				     run->result != PCMK_OCF_DEGRADED);
-	if (run->result == PCMK_OCF_RUNNING_PROMOTED && fact_is_notified(run))
+	if (run->result == PCMK_OCF_RUNNING_PROMOTED &&
+	    agent_is_notified(run->agent))
 		AGENT_ASSERT(run->agent, "P6-A3",
-			     is_monitor && state == AGENT_PRIMARY);
-	if (action == AGENT_PROMOTE && run->result == PCMK_OCF_OK)
+			     is_monitor && run->found == AGENT_PRIMARY);
+	if (run->action == AGENT_PROMOTE && run->result == PCMK_OCF_OK)
 		AGENT_ASSERT(run->agent, "P6-A3",
 			     run->decision == VOUCH_PERMITTED ||
-				     state == AGENT_PRIMARY);
-	if (action >= AGENT_BEFORE_RETURN)
+				     run->found == AGENT_PRIMARY);
+	if (run->action >= AGENT_BEFORE_DEMOTION)
 		AGENT_ASSERT(run->agent, "P6-F3", run->result == PCMK_OCF_OK);
 }
 
+/* A nested action leaves its last state in `outer`. */
 static enum ocf_exitcode action_run(struct agent *agent,
-				    enum agent_action action, int is_nested)
+				    enum agent_action action, agent_step *begin,
+				    struct agent_run *outer)
 {
 	VOUCH_LOCAL(struct agent_run, run);
+	struct vouch_context context = { .progress = agent_log };
 
 	run->agent = agent;
 	run->config = &agent->config;
-	run->is_nested = is_nested;
+	run->context = &context;
+	run->action = action;
+	run->state = AGENT_ANY;
+	run->is_nested = outer != NULL;
 	run->decision = VOUCH_UNDECIDED;
-	run->context.progress = agent_log;
+	(void)agent_step_take(run, &(struct agent_row){ 0 }, begin);
 	agent_rows_take(run, action);
+	if ((action & AGENT_MONITORS) && run->code == VOUCH_OK &&
+	    run->root_error.code == VOUCH_OK)
+		agent_rows_take(run, AGENT_MONITOR_END);
 	agent_run_close(run);
 	vouch__attempt_release(&run->attempt);
 	if (run->positions)
@@ -114,22 +110,25 @@ static enum ocf_exitcode action_run(struct agent *agent,
 		run->result = agent_fail(&run->error);
 	}
 	result_assert(run);
+	if (outer)
+		outer->state = run->state;
 	return run->result;
 }
 
-/* A step may be a whole action. The node is observed again afterwards. */
-static void action_nest(struct agent_run *run, enum agent_action action)
+/* A step may be a whole action. */
+static void action_nest(struct agent_run *run, enum agent_action action,
+			agent_step *begin)
 {
 	AGENT_ASSERT(run->agent, "P6-F3", !run->is_nested);
 	agent_run_close(run);
-	run->result = action_run(run->agent, action, 1);
+	run->result = action_run(run->agent, action, begin, run);
 	run->has_run_action = 1;
-	run->seen = (struct agent_observation){ .action = run->seen.action };
+	run->found = 0;
 }
 
 void step_action_start(struct agent_run *run)
 {
-	action_nest(run, AGENT_START);
+	action_nest(run, AGENT_START, agent_start_begin);
 	/* A held server is tried again every few seconds. */
 	if (run->recovery && agent_is_down(run->agent))
 		run->recovery = NULL;
@@ -137,7 +136,7 @@ void step_action_start(struct agent_run *run)
 
 void step_action_stop(struct agent_run *run)
 {
-	action_nest(run, AGENT_STOP);
+	action_nest(run, AGENT_STOP, step_none);
 }
 
 void step_none(struct agent_run *run)
@@ -147,24 +146,24 @@ void step_none(struct agent_run *run)
 
 enum ocf_exitcode agent_start(struct agent *agent)
 {
-	return action_run(agent, AGENT_START, 0);
+	return action_run(agent, AGENT_START, agent_start_begin, NULL);
 }
 
 enum ocf_exitcode agent_stop(struct agent *agent)
 {
-	return action_run(agent, AGENT_STOP, 0);
+	return action_run(agent, AGENT_STOP, step_none, NULL);
 }
 
 enum ocf_exitcode agent_demote(struct agent *agent)
 {
-	return action_run(agent, AGENT_DEMOTE, 0);
+	return action_run(agent, AGENT_DEMOTE, agent_demotion_begin, NULL);
 }
 
 enum ocf_exitcode agent_promote_with(struct agent *agent,
 				     const struct agent_promotion *promotion)
 {
 	agent->promotion = promotion;
-	return action_run(agent, AGENT_PROMOTE, 0);
+	return action_run(agent, AGENT_PROMOTE, agent_candidate_begin, NULL);
 }
 
 enum ocf_exitcode agent_monitor(struct agent *agent)
@@ -172,22 +171,25 @@ enum ocf_exitcode agent_monitor(struct agent *agent)
 	const enum agent_action probe =
 		agent_is_unmanaged(agent) ? AGENT_CHECK : AGENT_PROBE;
 
-	return action_run(agent, agent_is_probe() ? probe : AGENT_MONITOR, 0);
+	return action_run(agent, agent_is_probe() ? probe : AGENT_MONITOR,
+			  agent_monitor_begin, NULL);
 }
 
 enum ocf_exitcode agent_notify(struct agent *agent)
 {
-	enum agent_action action = AGENT_AFTER_CHANGE;
-
 	if (agent_notify_is_idle())
 		return PCMK_OCF_OK;
-	if (agent_is_before_return() && !agent->guards)
-		action = AGENT_BEFORE_RETURN;
-	else if (agent_notify_is("pre", "demote"))
-		action = AGENT_BEFORE_DEMOTION;
-	else if (agent_notify_is("pre", "promote"))
-		action = AGENT_BEFORE_PROMOTION;
-	else if (agent_notify_is("pre", "stop"))
-		action = AGENT_BEFORE_STOP;
-	return action_run(agent, action, 0);
+	if (agent_notify_is("pre", "demote"))
+		return action_run(agent, AGENT_BEFORE_DEMOTION,
+				  agent_is_before_return() && !agent->guards
+					  ? agent_return_expect
+					  : agent_demotion_expect,
+				  NULL);
+	if (agent_notify_is("pre", "promote"))
+		return action_run(agent, AGENT_BEFORE_PROMOTION,
+				  agent_promotion_expect, NULL);
+	if (agent_notify_is("pre", "stop"))
+		return action_run(agent, AGENT_BEFORE_STOP, agent_stop_expect,
+				  NULL);
+	return action_run(agent, AGENT_AFTER_CHANGE, agent_change_follow, NULL);
 }

@@ -36,9 +36,9 @@ static int is_permanent(const struct vouch_config *config)
 		config->commit_timeout_s < SHORT_TIMEOUT_S);
 }
 
-int fact_wants_commit_watch(struct agent_run *run)
+static int is_wanted(const struct agent_run *run)
 {
-	if (!fact_is_managed(run))
+	if (agent_is_unmanaged(run->agent))
 		return 0;
 	if (run->local.state == VOUCH_RUN_WRITABLE)
 		return run->local.waits_for_log || is_permanent(run->config);
@@ -47,10 +47,10 @@ int fact_wants_commit_watch(struct agent_run *run)
 		vouch__config_upstream(run->config, run->config->node));
 }
 
-void step_commit_watch_request(struct agent_run *run)
+void agent_commit_watch_keep(struct agent_run *run)
 {
-	(void)run;
-	agent_job_request(AGENT_JOB_COMMITS);
+	if (is_wanted(run))
+		agent_job_request(AGENT_JOB_COMMITS);
 }
 
 /* A job that this one requests would inherit its parameters. */

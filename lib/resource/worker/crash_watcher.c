@@ -24,34 +24,18 @@ enum {
 
 /* Pacemaker answers a report with a restart, so another on-fail setting rules
  * out the watcher. Behind a guard the wrapped agent stops the server. */
-static int is_wanted(const struct agent *agent)
+void agent_crash_watch_keep(struct agent_run *run)
 {
 	const char *on_fail = agent_variable("OCF_RESKEY_CRM_meta_on_fail");
 
-	return !agent->guards && !agent_is_unmanaged(agent) &&
-	       (!on_fail || strcasecmp(on_fail, "restart") == 0);
-}
-
-int fact_wants_crash_watch(struct agent_run *run)
-{
-	return is_wanted(run->agent);
-}
-
-int fact_has_crash_watch(struct agent_run *run)
-{
-	return vouch__lock_file_is_held(run->config, VOUCH_FILE_WATCHER);
-}
-
-void step_crash_watch_begin(struct agent_run *run)
-{
-	if (vouch__lock_file_create(run->config, VOUCH_FILE_WATCHER))
+	if (!agent_is_notified(run->agent) ||
+	    (on_fail && strcasecmp(on_fail, "restart") != 0))
+		vouch__descriptor_close(
+			vouch__lock_file_open(run->config, VOUCH_FILE_WATCHER,
+					      VOUCH_LOCK_FILE_REMOVE));
+	else if (!vouch__lock_file_is_held(run->config, VOUCH_FILE_WATCHER) &&
+		 vouch__lock_file_create(run->config, VOUCH_FILE_WATCHER))
 		agent_job_request(AGENT_JOB_CRASH_WATCH);
-}
-
-void step_crash_watch_end(struct agent_run *run)
-{
-	vouch__descriptor_close(vouch__lock_file_open(
-		run->config, VOUCH_FILE_WATCHER, VOUCH_LOCK_FILE_REMOVE));
 }
 
 enum vouch_error_code agent_server_stop(const struct agent *agent,
@@ -114,7 +98,6 @@ static int crash_report(struct vouch_context *context, struct agent *agent,
 			int fd)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(REPORT_MS);
-	struct vouch_error error = { 0 };
 
 	if (agent->engine->has_crashed(&agent->config) != VOUCH_YES ||
 	    !is_news(context, deadline) || !vouch__descriptor_is_named(fd))
@@ -122,10 +105,8 @@ static int crash_report(struct vouch_context *context, struct agent *agent,
 	agent_log("PostgreSQL has crashed on the primary. The agent reports "
 		  "the crash immediately, and Pacemaker shows it as a "
 		  "simulated failure (P6-F3)");
-	if (context->cluster_ops->restart(context->cluster, deadline,
-					  agent->config.node,
-					  &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(context->cluster_ops->restart(context->cluster, deadline,
+						 agent->config.node, &warning));
 	return 1;
 }
 
@@ -136,7 +117,6 @@ static void report_follow(struct vouch_context *context, int fd)
 {
 	struct vouch_deadline deadline = vouch__deadline_in(RECOVERY_MS);
 	struct vouch_operations operations = { 0 };
-	struct vouch_error error = { 0 };
 
 	while (operations.last == VOUCH_OP_NONE &&
 	       vouch__deadline_left_ms(deadline) > 0) {
@@ -151,11 +131,10 @@ static void report_follow(struct vouch_context *context, int fd)
 				 VOUCH_YES)
 			deadline = vouch__deadline_in(RECOVERY_MS);
 	}
-	if (operations.last == VOUCH_OP_OTHER &&
-	    context->cluster_ops->restart_forget(
-		    context->cluster, vouch__deadline_in(RECOVERY_MS),
-		    context->config->node, &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (operations.last == VOUCH_OP_OTHER)
+		AGENT_WARN(context->cluster_ops->restart_forget(
+			context->cluster, vouch__deadline_in(RECOVERY_MS),
+			context->config->node, &warning));
 }
 
 enum ocf_exitcode agent_crash_report(struct agent *agent)
@@ -165,10 +144,8 @@ enum ocf_exitcode agent_crash_report(struct agent *agent)
 	struct vouch_error error = { 0 };
 	int fd;
 
-	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!agent_warn(agent_cluster_open(agent, &context, &error), &error))
 		return agent_code(&error);
-	}
 	fd = vouch__lock_file_take(&agent->config, VOUCH_FILE_WATCHER);
 	if (fd >= 0 && has_exited(agent) && crash_report(&context, agent, fd)) {
 		vouch__descriptor_unlock(fd);

@@ -107,7 +107,8 @@ static struct vouch_degraded degraded_observe(struct vouch_context *context,
 		context->cluster_ops->managed_observe(
 			context->cluster, deadline, &managed, VOUCH_IGNORED) ==
 			VOUCH_OK &&
-		managed == VOUCH_YES && !agent_down_awaits_rejoin(agent);
+		managed == VOUCH_YES &&
+		!(agent_is_down(agent) && agent_is_rejoining(agent));
 	return degraded;
 }
 
@@ -159,10 +160,8 @@ enum ocf_exitcode agent_degraded_watch(struct agent *agent)
 	/* A request that waited in the queue would depend on the worker, and no
 	 * later monitor may come to restart that (P6-F3). */
 	vouch__pause(SILENCE_MS);
-	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!agent_warn(agent_cluster_open(agent, &context, &error), &error))
 		return agent_code(&error);
-	}
 	monitor_watch(&context, agent);
 	context.cluster_ops->close(context.cluster);
 	return PCMK_OCF_OK;

@@ -55,17 +55,15 @@ static void holder_record(struct grant_watch *it)
 	const struct vouch_cluster_grant *last = vouch__granted_last(
 		it->granted.cib.grants, it->granted.cib.count,
 		VOUCH_GRANTED_STANDING);
-	struct vouch_error error = { 0 };
 
 	if (!last || !vouch__cluster_grant_happened(last) ||
 	    context->engine->runs(context->config) != VOUCH_NO ||
 	    vouch__journal_open(context->config, 1, &context->journal,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	if (vouch__follow_holder(context, &it->granted,
-				 vouch__deadline_in(HOLDER_MS),
-				 &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__follow_holder(context, &it->granted,
+					vouch__deadline_in(HOLDER_MS),
+					&warning));
 	vouch__journal_close(context->journal);
 	context->journal = NULL;
 }
@@ -185,26 +183,21 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 }
 
 /* Two members gain nothing, because their majority is both of them. */
-int fact_wants_grant_watch(struct agent_run *run)
+void agent_grant_watch_keep(struct agent_run *run)
 {
-	return run->config->member_count > 2 && !agent_is_embedded() &&
-	       fact_is_managed(run);
-}
+	const struct vouch_config *config = run->config;
 
-int fact_grant_watch_is_due(struct agent_run *run)
-{
-	return run->seen.action == AGENT_PROBE ||
-	       !vouch__lock_file_is_held(run->config, VOUCH_FILE_GRANT_LOCK);
-}
-
-/* The job would create the journal of a node that has yet to join. */
-int fact_has_seen_grants(struct agent_run *run)
-{
-	return vouch__state_is_there(run->config, VOUCH_FILE_SEEN) != VOUCH_NO;
-}
-
-void step_grant_watch_begin(struct agent_run *run)
-{
-	if (vouch__lock_file_create(run->config, VOUCH_FILE_GRANT_LOCK))
+	if (config->member_count <= 2 || agent_is_embedded() ||
+	    agent_is_unmanaged(run->agent))
+		return;
+	/* A claimant requests a probe if the job does not respond, so a probe
+	 * replaces the job. */
+	if (run->action != AGENT_PROBE &&
+	    vouch__lock_file_is_held(config, VOUCH_FILE_GRANT_LOCK))
+		return;
+	/* The job would create the journal of a node that has yet to join. */
+	if ((run->action == AGENT_START ||
+	     vouch__state_is_there(config, VOUCH_FILE_SEEN) != VOUCH_NO) &&
+	    vouch__lock_file_create(config, VOUCH_FILE_GRANT_LOCK))
 		agent_job_request(AGENT_JOB_GRANTS);
 }

@@ -175,20 +175,35 @@ enum ocf_exitcode agent_peer_confirm(struct agent *agent)
 }
 
 /* An operator can lower the contract as well as the policy can. */
-int fact_wants_clock_watch(struct agent_run *run)
+static int watch_is_wanted(const struct agent *agent)
 {
-	return run->config->member_count == 2 && fact_is_managed(run);
+	return agent->config.member_count == 2 && !agent_is_unmanaged(agent);
 }
 
-int fact_has_clock_watch(struct agent_run *run)
+/* The clocks are watched from the probe on, because a machine may be suspended
+ * between the start and the first monitor. With a third member, the watch
+ * lasts while a suspension is on record. */
+void agent_clock_watch_keep(struct agent_run *run)
 {
-	return vouch__lock_file_is_held(run->config, VOUCH_FILE_CLOCK_LOCK);
-}
+	const struct vouch_config *config = run->config;
+	const int is_wanted = watch_is_wanted(run->agent);
+	const int was_stopped = run->local.state == VOUCH_RUN_STOPPED;
+	int runs;
 
-void step_clock_watch_begin(struct agent_run *run)
-{
-	if (vouch__lock_file_create(run->config, VOUCH_FILE_CLOCK_LOCK))
+	if (!is_wanted && was_stopped)
+		return;
+	if (!is_wanted && !is_on_record(config)) {
+		/* The watch ends when its lock file is gone. After an error the
+		 * next monitor tries again. */
+		(void)!vouch__state_forget(config, VOUCH_FILE_CLOCK_LOCK,
+					   VOUCH_IGNORED);
+		return;
+	}
+	runs = vouch__lock_file_is_held(config, VOUCH_FILE_CLOCK_LOCK);
+	if (!runs && vouch__lock_file_create(config, VOUCH_FILE_CLOCK_LOCK))
 		agent_job_request(AGENT_JOB_CLOCK_WATCH);
+	if (!was_stopped && ((runs && !is_wanted) || is_on_record(config)))
+		agent_job_request(AGENT_JOB_PEER_CONFIRM);
 }
 
 /* Returns true if the watch has read the clocks, and has recorded any jump. The
@@ -207,34 +222,17 @@ static int watch_query(const struct agent *agent)
 	return responds;
 }
 
-/* A watch that does not respond cannot rule out a suspension (P6-S1). An error
- * here is a failed promotion, which the later rows record. */
-void step_clocks_await(struct agent_run *run)
+/* This machine may have resumed since the worker last read the clocks. A watch
+ * that does not respond cannot rule that out (P6-S1). An error here is a failed
+ * promotion, which the later rows record. */
+void agent_clocks_await(struct agent_run *run)
 {
-	if (!watch_query(run->agent) && !agent_suspension_record(run->agent) &&
+	if (agent_has_policies(run->agent) && watch_is_wanted(run->agent) &&
+	    !watch_query(run->agent) && !agent_suspension_record(run->agent) &&
 	    !is_on_record(run->config))
 		(void)vouch__error_set(
 			&run->error, VOUCH_E_IO,
 			"could not record a possible suspension of this node "
 			"in %s (P6-S1). Run: vouch doctor",
 			run->config->state_dir);
-}
-
-/* The watch ends when its lock file is gone. */
-void step_clock_watch_end(struct agent_run *run)
-{
-	/* After an error the next monitor tries again. */
-	(void)!vouch__state_forget(run->config, VOUCH_FILE_CLOCK_LOCK,
-				   VOUCH_IGNORED);
-}
-
-int fact_was_suspended(struct agent_run *run)
-{
-	return is_on_record(run->config);
-}
-
-void step_confirmation_request(struct agent_run *run)
-{
-	(void)run;
-	agent_job_request(AGENT_JOB_PEER_CONFIRM);
 }

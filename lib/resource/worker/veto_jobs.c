@@ -7,6 +7,7 @@
 #include "authority/members.h"
 #include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
+#include "resource/veto_checks.h"
 #include "resource/worker/jobs.h"
 
 enum { ROUND_MS = 20000, PAUSE_MS = 200, PATIENCE_MS = 600000 };
@@ -20,9 +21,11 @@ static void request_pass_on(struct agent_run *run)
 		       VOUCH_OK &&
 	       refusal.next[0] != '\0' &&
 	       vouch__deadline_left_ms(run->agent->deadline) > 0) {
-		if (fact_promotion_has_failed(run)) {
+		if (veto_promote_failed(run->context, run->agent,
+					run->config->node)) {
 			VOUCH_COPY(run->veto.next, refusal.next);
-			agent_rows_take(run, AGENT_PASS_ON);
+			run->state = AGENT_PASSED_ON;
+			agent_rows_take(run, run->action);
 			return;
 		}
 		(void)vouch__wait(run->agent->deadline, PAUSE_MS);
@@ -37,48 +40,50 @@ static void permit_await(struct agent_run *run)
 	struct vouch_deadline patience = vouch__deadline_in(PATIENCE_MS);
 	struct vouch_refusal first, now;
 
-	if (!fact_has_contract(run) ||
-	    !agent_run_warn(run, vouch__refusal_read(run->config, &first,
-						     &run->warning)))
+	if (!agent_contract_load(run) ||
+	    !AGENT_WARN(vouch__refusal_read(run->config, &first, &warning)))
 		return;
 	while (vouch__wait(patience, pause_ms) &&
 	       vouch__refusal_read(run->config, &now, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
 	       strcmp(now.request_id, first.request_id) == 0) {
 		run->agent->deadline = vouch__deadline_in(ROUND_MS);
-		if (!fact_promotion_has_failed(run))
+		if (!veto_promote_failed(run->context, run->agent,
+					 run->config->node))
 			continue;
 		patience = vouch__deadline_in(PATIENCE_MS);
 		/* The missing member may return with another address. */
-		if (fact_readiness_is_due(run))
-			step_readiness_request(run);
+		agent_readiness_renew(run);
 		vouch__members_locate(run->config);
-		memset(&run->veto, 0, sizeof(run->veto));
-		agent_rows_take(run, AGENT_RECHECK);
+		run->state = AGENT_VETOED;
+		agent_rows_take(run, run->action);
 	}
 }
 
-static enum ocf_exitcode job_run(struct agent *agent,
-				 void (*work)(struct agent_run *))
+static enum ocf_exitcode job_run(struct agent *agent, enum agent_action action,
+				 agent_step *work)
 {
 	VOUCH_LOCAL(struct agent_run, run);
+	struct vouch_context context = { .progress = agent_log };
 
 	run->agent = agent;
 	run->config = &agent->config;
-	run->context.progress = agent_log;
-	if (fact_has_records(run))
+	run->context = &context;
+	run->action = action;
+	if (agent_records_open(run))
 		work(run);
-	vouch__context_close(&run->context);
-	return agent_code(&run->context_error);
+	vouch__context_close(run->context);
+	return run->has_records == VOUCH_YES ? PCMK_OCF_OK
+					     : agent_code(&run->context_error);
 }
 
 enum ocf_exitcode agent_pass_on(struct agent *agent)
 {
 	agent->deadline = vouch__deadline_in(ROUND_MS);
-	return job_run(agent, request_pass_on);
+	return job_run(agent, AGENT_PASS_ON, request_pass_on);
 }
 
 enum ocf_exitcode agent_await_permit(struct agent *agent)
 {
-	return job_run(agent, permit_await);
+	return job_run(agent, AGENT_RECHECK, permit_await);
 }

@@ -90,10 +90,7 @@ static int root_leave(const struct watch *watch)
 
 static void root_regain(void)
 {
-	struct vouch_error error = { 0 };
-
-	if (vouch__privilege_raise(&error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__privilege_raise(&warning));
 }
 
 /* The next worker resumes a watch whose request stays in the queue. */
@@ -200,7 +197,7 @@ static void clocks_check(struct worker *worker)
 			!root_leave(watch) || agent_is_witness(watch->agent);
 		root_regain();
 	}
-	/* A promotion waits for this response (row 718). */
+	/* A promotion waits for this response (agent_clocks_await()). */
 	if (is_queried && !worker->clocks.has_jumped)
 		(void)vouch__lock_file_query_set(watch->lock, 0);
 	if (!is_wanted)

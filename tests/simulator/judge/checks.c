@@ -115,6 +115,7 @@ static const struct sim_event events[] = {
 	{ "checks", 15, checks_begin, NULL, 1 },
 	{ "expect-standby", 0, standby_expect, NULL, 1 },
 	{ "expect-copies", 0, copies_expect, NULL, 1 },
+	{ "fact-orders", 0, fact_orders_begin, NULL, 1 },
 	{ 0 },
 };
 

@@ -14,7 +14,7 @@ HARM = rf"seed \d+: (?:{LOSS}|needs an operator|forbidden promotion|false acknow
 EXCUSED = {"rolled-back-behind": "rollback"}
 
 NO_MAJORITY = [returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
-               returns("lib/resource/worker/grant_watch.c", "fact_wants_grant_watch", "0")]
+               returns("lib/resource/worker/grant_watch.c", "agent_grant_watch_keep")]
 # The wait for a majority prevents the harm of these bugs in their scenarios. So both compared programs omit that wait.
 BEHIND_MAJORITY = {"a claim needs only Corosync's quorum", "a minority lowers the contract", "a witness is any online node",
                    "an uninterrupted witness misses no failover", "the former primary gives no receipt"}

@@ -47,4 +47,8 @@ void variation_undo(struct variation *it);
 int standby_expect(struct sim_target target);
 int copies_expect(struct sim_target target);
 
+/* --- transitions.c --- */
+
+int fact_orders_begin(struct sim_target target);
+
 #endif

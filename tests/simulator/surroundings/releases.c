@@ -6,10 +6,10 @@
 
 static unsigned storing_none;
 
-SIM_REPLACE(int, fact_wants_grant_watch)(struct agent_run *run)
+SIM_REPLACE(void, agent_grant_watch_keep)(struct agent_run *run)
 {
-	return !(storing_none & NODE(sim_here())) &&
-	       __real_fact_wants_grant_watch(run);
+	if (!(storing_none & NODE(sim_here())))
+		__real_agent_grant_watch_keep(run);
 }
 
 static int grant_watch_remove(struct sim_target target)

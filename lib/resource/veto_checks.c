@@ -3,11 +3,10 @@
  * This file answers the questions after a veto (P6-F3): which node the evidence
  * would permit, and which failures Pacemaker has on record.
  */
-#include "resource/veto_look.h"
+#include "resource/veto_checks.h"
 
 #include "resource/agent.h"
 #include "authority/promotion.h"
-#include "evidence/evidence_json.h"
 #include "explain/remedy.h"
 #include "kernel/decide.h"
 #include "summary/veto_catalogue.h"
@@ -34,18 +33,6 @@ static uint8_t only_promotes(const struct vouch_evidence *evidence,
 			return VOUCH_NO_NODE;
 	}
 	return other;
-}
-
-struct vouch_evidence *veto_evidence(const char *document)
-{
-	struct vouch_evidence *evidence =
-		document ? calloc(1, sizeof(*evidence)) : NULL;
-
-	if (evidence && vouch__evidence_decode(document, strlen(document),
-					       evidence, NULL) == VOUCH_OK)
-		return evidence;
-	free(evidence);
-	return NULL;
 }
 
 void veto_better_find(const struct vouch_proof *proof,
@@ -101,20 +88,16 @@ int veto_awaits_member(const struct vouch_evidence *evidence)
 /* --- what the cluster shows --- */
 
 int veto_promote_failed(struct vouch_context *context, struct agent *agent,
-			const char *which, char name[VOUCH_NAME_SIZE])
+			const char *which)
 {
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX] = { 0 };
-	uint32_t count =
+	const uint32_t count =
 		vouch__peer_states(context, agent->deadline, nodes, agent_log);
 
-	name[0] = '\0';
-	for (uint32_t i = 0; i < count; i++) {
-		if ((which && strcmp(nodes[i].name, which) != 0) ||
-		    !veto_is_newest(&nodes[i]))
-			continue;
-		memcpy(name, nodes[i].name, VOUCH_NAME_SIZE);
-		return 1;
-	}
+	VOUCH_EACH (node, nodes, count)
+		if ((!which || strcmp(node->name, which) == 0) &&
+		    veto_is_newest(node))
+			return 1;
 	return 0;
 }
 
@@ -157,12 +140,8 @@ int veto_was_promoted(struct vouch_context *context, struct agent *agent,
 void veto_failure_forget(struct vouch_context *context, struct agent *agent,
 			 const char *node)
 {
-	struct vouch_error error = { 0 };
-
-	if (context->cluster_ops->refusal_forget(context->cluster,
-						 agent->deadline, node,
-						 &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(context->cluster_ops->refusal_forget(
+		context->cluster, agent->deadline, node, &warning));
 }
 
 static int is_writable(const struct agent *agent, const char *node)
@@ -257,13 +236,16 @@ void veto_end_record(struct vouch_context *context, struct agent *agent)
 	vouch__attempt_release(&result);
 }
 
+/* A collection leaves results in its context, and a fact must leave none. */
 int veto_stands(struct vouch_context *context, struct agent *agent,
 		const struct vouch_local *local)
 {
+	struct vouch_context copy = *context;
 	struct vouch_attempt_result result = { 0 };
 	enum vouch_leads leads = VOUCH_LEADS_ELSEWHERE;
 
-	if (promotion_check(context, agent, &result) == VOUCH_VETOED)
+	copy.ahead = NULL;
+	if (promotion_check(&copy, agent, &result) == VOUCH_VETOED)
 		leads = vouch__verdict_leads(&result.proof->verdict,
 					     VOUCH_NEXT_YIELD);
 	vouch__attempt_release(&result);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "resource/veto_look.h"
+#include "resource/veto_checks.h"
 #include "authority/promotion.h"
 #include "tests/unit/engine_fixture.h"
 

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What can be asked after a veto (P6-F3): whom the evidence would let be
  * promoted, and what the cluster has on record. */
-#ifndef VOUCH_RESOURCE_VETO_LOOK_H
-#define VOUCH_RESOURCE_VETO_LOOK_H
+#ifndef VOUCH_RESOURCE_VETO_CHECKS_H
+#define VOUCH_RESOURCE_VETO_CHECKS_H
 
 #include "explain/story.h"
 #include "resource/agent.h"
 
-/* The evidence in that document, for the caller to free; NULL: there is none
- * that can be read. */
-struct vouch_evidence *veto_evidence(const char *document);
 /* Another member that the same evidence would permit; empty: none. */
 void veto_better_find(const struct vouch_proof *proof,
 		      char name[VOUCH_NAME_SIZE]);
@@ -24,9 +21,9 @@ int veto_could_replace(struct vouch_context *context, struct agent *agent);
  * checked. */
 const char *veto_again_text(const struct agent *agent);
 /* Is the newest operation of a node a promote action that failed? `which` NULL:
- * of any node. Its name is put into `name`. */
+ * of any node. */
 int veto_promote_failed(struct vouch_context *context, struct agent *agent,
-			const char *which, char name[VOUCH_NAME_SIZE]);
+			const char *which);
 /* Returns true if a failed promotion is that online node's newest operation. */
 int veto_is_newest(const struct vouch_cluster_node *node);
 /* Is it one that succeeded, or did a monitor find a primary there since? */
