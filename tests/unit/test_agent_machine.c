@@ -33,9 +33,10 @@ static int reached[VOUCH_COUNT(steps)];
 static int holds(void *data, enum agent_fact fact)
 {
 	struct walk *walk = data;
-	const int value = fact == AGENT_FACT_has_adopted
-				  ? strstr(walk->taken, "contract_adopt") != NULL
-				  : rand_r(walk->seed) % 3 == 0;
+	const int value =
+		fact == AGENT_FACT_has_adopted
+			? strstr(walk->taken, "contract_adopt") != NULL
+			: rand_r(walk->seed) % 3 == 0;
 
 	walk->was_true[fact] |= value != 0;
 	return value;
@@ -189,7 +190,8 @@ static void every_walk_is_safe_and_every_row_is_reached(void **unused)
 
 		while (more-- > 0) {
 			struct walk walk = { .action = action,
-					     .state = 1U << i / ACTIONS % STATES,
+					     .state = 1U
+						      << i / ACTIONS % STATES,
 					     .seed = &seed };
 
 			walk_run(&walk);
@@ -213,11 +215,13 @@ static void rows_are_few_and_have_their_own_numbers(void **unused)
 
 		node_rows += !is_veto_row;
 		/* No row mixes the states of the two tables. */
-		assert_false((row->from | row->to) &
-			     (is_veto_row ? AGENT_ANY : ~(AGENT_UNCHECKED - 1U)));
+		assert_false(
+			(row->from | row->to) &
+			(is_veto_row ? AGENT_ANY : ~(AGENT_UNCHECKED - 1U)));
 		assert_true(!row->text || strstr(row->text, "(P6-"));
 		VOUCH_EACH (other, agent_rows, row - agent_rows)
-			assert_true(!row->number || other->number != row->number);
+			assert_true(!row->number ||
+				    other->number != row->number);
 	}
 	assert_in_range(node_rows, 1, ROWS_MAX);
 }
