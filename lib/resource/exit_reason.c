@@ -166,13 +166,6 @@ void agent_log(const char *text)
 		current->log(harmless.text);
 }
 
-int agent_warn(enum vouch_error_code code, const struct vouch_error *error)
-{
-	if (code != VOUCH_OK)
-		agent_log(error->text);
-	return code == VOUCH_OK;
-}
-
 void agent_assertion_fail(struct agent *agent, const char *invariant,
 			  const char *condition, const char *function)
 {

@@ -171,6 +171,13 @@ enum ocf_exitcode agent_fail(const struct vouch_error *error)
 	return agent_code(error);
 }
 
+int agent_warn(enum vouch_error_code code, const struct vouch_error *error)
+{
+	if (code != VOUCH_OK)
+		agent_log(error->text);
+	return code == VOUCH_OK;
+}
+
 enum vouch_error_code agent_cluster_open(struct agent *agent,
 					 struct vouch_context *context,
 					 struct vouch_error *error)
