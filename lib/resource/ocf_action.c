@@ -95,6 +95,13 @@ int agent_is_succeeded(const struct agent *agent)
 	       !agent_is_planned(agent, "promote");
 }
 
+/* That happens to a node in standby mode. If the plan changes, the next
+ * promotion or monitor has the server started. */
+int agent_stops_next(const struct agent *agent)
+{
+	return !agent->guards && agent_is_planned(agent, "stop");
+}
+
 int agent_is_planned(const struct agent *agent, const char *operation)
 {
 	return agent_is_planned_on(agent->config.node, operation);
@@ -162,6 +169,13 @@ enum ocf_exitcode agent_fail(const struct vouch_error *error)
 {
 	agent_reason("%s", error->text);
 	return agent_code(error);
+}
+
+int agent_warn(enum vouch_error_code code, const struct vouch_error *error)
+{
+	if (code != VOUCH_OK)
+		agent_log(error->text);
+	return code == VOUCH_OK;
 }
 
 enum vouch_error_code agent_cluster_open(struct agent *agent,
