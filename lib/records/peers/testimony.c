@@ -239,8 +239,12 @@ uint64_t vouch__testified_epoch(struct vouch_context *context,
 		return epoch;
 	VOUCH_EACH (member, context->config->members,
 		    context->config->member_count) {
+		const struct vouch_history *its = &testimony.grants[0].history;
+
+		/* The CIB may also have lost the claim of a new history. */
 		vouch__testimony_of(told, member->name, &testimony);
-		if (testimony.grants[0].history.id == last->history.id &&
+		if ((its->id == last->history.id ||
+		     (its->parent != 0 && its->parent == last->history.id)) &&
 		    newest_journalled(&testimony) > epoch)
 			epoch = newest_journalled(&testimony);
 	}
