@@ -163,7 +163,7 @@ void advice_follow(void)
 		"advice: the fallback has to start or fix a node",
 		"advice: the fallback has to refresh the resource",
 		"advice: the fallback needs the status of another node",
-		"advice: the fallback has to accept a loss",
+		"advice: the fallback has to assert or accept a loss",
 		"advice: the fallback has to restore a backup",
 	};
 	int repeats = 0, fallback = 0;

@@ -220,7 +220,7 @@ static int next_node_visit(unsigned *visited)
 
 int operator_fall_back(void)
 {
-	static unsigned read, tried, restored;
+	static unsigned read, asserted, tried, restored;
 	static int step;
 
 	if (step == 0 && !terminal_screen()->has_fallback)
@@ -236,8 +236,12 @@ int operator_fall_back(void)
 	}
 	if (next_node_visit(&read))
 		return step = 3;
-	if (next_node_visit(&tried)) {
+	/* The assertions alone may bring a primary back. */
+	if (next_node_visit(&asserted)) {
 		losses_assert();
+		return step = 4;
+	}
+	if (next_node_visit(&tried)) {
 		terminal_run(here, "vouch accept-loss");
 		return step = 4;
 	}
