@@ -7,6 +7,7 @@ import typing
 
 import weeks_words
 from trial import Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 from weeks_judge import writable
 
@@ -69,9 +70,9 @@ def failover(c: Cluster) -> None:
     """The lost node stays off until another one is the primary."""
     whole(c, "before the failover")
     node = c.named("primary")
-    c.it.run("power", "off", node)
-    if not c.until(lambda: c.primary() not in (None, node), PATIENCE_S):
-        raise labtest.Failed("no node took over from %s" % node)
+    with primary_lost(c, node):
+        if not c.until(lambda: c.primary() not in (None, node), PATIENCE_S):
+            raise labtest.Failed("no node took over from %s" % node)
     if writable(c.moment(), node):
         writes_go_on(c, "after the failover")
 

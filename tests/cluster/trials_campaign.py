@@ -2,14 +2,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Does the trials of a collection on real nodes under load; trial.py describes what they are. After each: a check, a switchover, a
 failover. Nothing acknowledged is lost, no two nodes write at once, no minute passes without a primary while one is provable (P6-S1,
-P6-A1, P6-F3), and `vouch doctor` has reported beforehand what would go wrong (P6-O2). Trials that begin with an existing database
-take the steps of existing.py instead.
+P6-A1, P6-F3), and `vouch doctor` has reported beforehand what would go wrong (P6-O2). What `vouch status` predicts before the loss of
+a primary must happen. Trials that begin with an existing database take the steps of existing.py instead.
 
-usage: trials_campaign.py COLLECTION [NAME|SUBJECT...] [--part=I/N] [--results=FILE] [--together=N] [--quick] [--list]"""
+usage: trials_campaign.py COLLECTION [NAME|SUBJECT...] [--part=I/N] [--seed=N] [--results=FILE] [--together=N] [--quick]
+                          [--list]"""
 import argparse
 import importlib
 import json
 import os
+import random
 import subprocess
 import sys
 import time
@@ -34,6 +36,7 @@ def options(words: typing.Sequence[str]) -> argparse.Namespace:
     parser.add_argument("collection", choices=trial.COLLECTIONS)
     parser.add_argument("names", nargs="*", metavar="NAME", help="of a trial, or of a module with trials; without one: all")
     parser.add_argument("--part", default="1/1", metavar="I/N", help="each Nth trial from the Ith on, for runs beside each other")
+    parser.add_argument("--seed", type=int, metavar="N", help="draws the trials of --part at random; a seed's parts have each trial once")
     parser.add_argument("--results", metavar="FILE", help="adds a line for each trial, and passes over those that passed there")
     parser.add_argument("--together", type=int, default=1, metavar="N",
                         help="up to so many trials stand during one switchover and one failover; each has its own look")
@@ -51,7 +54,11 @@ def chosen(wish: argparse.Namespace) -> typing.List[trial.Trial]:
     if not (part.isdigit() and parts.isdigit() and 1 <= int(part) <= int(parts)):
         raise labtest.Failed("--part=%s: write it as 1/3" % wish.part)
     trials = [one for subject, of_it in subjects.items() for one in of_it
-              if not wish.names or subject in wish.names or one.name in wish.names][int(part) - 1::int(parts)]
+              if not wish.names or subject in wish.names or one.name in wish.names]
+    places = list(range(len(trials)))
+    if wish.seed is not None:
+        random.Random(wish.seed).shuffle(places)
+    trials = [trials[place] for place in sorted(places[int(part) - 1::int(parts)])]
     rows = weeks_table.printed([wish.results]) if wish.results and os.path.exists(wish.results) else []
     found = {row["name"]: row["found"] for row in rows if row["collection"] == wish.collection}
     return [one for one in trials if found.get(one.name, True)]
@@ -90,7 +97,7 @@ def steps(c: Cluster, trials: typing.Sequence[trial.Trial], rows: typing.Sequenc
 def attempt(c: Cluster, wish: argparse.Namespace, trials: typing.Sequence[trial.Trial]) -> typing.List[Row]:
     """A row for each; the writes of all are counted in the first."""
     rows: typing.List[Row] = [{"collection": wish.collection, "name": one.name, "together": len(trials)} for one in trials]
-    c.wrong, c.rejoined, begun, reached = [], 0, time.monotonic(), ""
+    c.wrong, c.predicted, c.rejoined, begun, reached = [], [], 0, time.monotonic(), ""
     try:
         for reached in steps(c, trials, rows, wish.quick):
             pass
@@ -100,6 +107,7 @@ def attempt(c: Cluster, wish: argparse.Namespace, trials: typing.Sequence[trial.
     for row in rows:
         row.update(account, reached=reached, took=round(time.monotonic() - begun, 1), found=c.faults(account, reached == "end"))
         row["acknowledged"] *= row is rows[0]
+        row["predicted"] = c.predicted
     return rows
 
 

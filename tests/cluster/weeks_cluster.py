@@ -70,6 +70,7 @@ class Cluster:
         self.moments = [self.moment()]
         self.wrong: typing.List[str] = []  # commands that failed
         self.rejoined = 0
+        self.predicted: typing.List[str] = []  # by trial_predictions.py, before each loss of a primary
         self.advised, self.has_accepted_loss = 0, False  # by weeks_operator.py
         self.kept: typing.Dict[str, typing.Any] = {}  # by the actions of a trial, for each other
         # Where the last account ended.

@@ -8,6 +8,7 @@ import typing
 import trial_steps
 from ordinary.dba import PATIENCE_S, calmly, lives, psql, replayed, session, sessions_end, standbys, undisturbed
 from trial import Action, Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 ALL_TABLES = ("do $$declare t regclass; begin for t in select relid from pg_stat_user_tables where relname <> 'acked' loop "
@@ -49,8 +50,8 @@ def applications_fill(c: Cluster) -> None:
     with undisturbed(c):
         for member in c.members:
             fill(c, member, "lab")
-    c.it.run("power", "off", node)
-    c.expect(c.until(lambda: c.primary() not in (None, node), PATIENCE_S), "no node took over from " + node)
+    with primary_lost(c, node):
+        c.expect(c.until(lambda: c.primary() not in (None, node), PATIENCE_S), "no node took over from " + node)
     sessions_end(c)
 
 

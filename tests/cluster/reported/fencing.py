@@ -2,6 +2,7 @@
 """Fence devices that take their time, or do less than they report."""
 from reported import onlooker as on
 from trial import Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 
@@ -16,9 +17,9 @@ def everywhere(c: Cluster, name: str, value: str = "") -> None:
 def delayed(c: Cluster) -> None:
     primary, standby, _ = on.roles(c)
     everywhere(c, "pcmk_delay_base", "25s")
-    c.it.run("power", "off", primary)
-    on.says(c, standby, "No primary", "No action is needed")
-    on.taken_over(c, primary)
+    with primary_lost(c, primary):
+        on.says(c, standby, "No primary", "No action is needed")
+        on.taken_over(c, primary)
 
 
 def cycle(c: Cluster) -> None:

@@ -3,6 +3,7 @@
 import trial_steps
 from reported import onlooker as on
 from trial import Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 
@@ -12,8 +13,8 @@ def only_votes(c: Cluster) -> None:
     c.types(other, "sh", "-c", on.commands.STOP.splitlines()[0])
     trial_steps.writes_go_on(c, "without Pacemaker on " + other)
     with c.on_purpose():
-        c.it.run("power", "off", primary)
-        on.says(c, standby, "No primary", other)
+        with primary_lost(c, primary):
+            on.says(c, standby, "No primary", other)
         c.types(other, "sh", "-c", on.commands.START.splitlines()[-1])
         del c.away[other]
     on.taken_over(c, primary)
@@ -43,8 +44,8 @@ def last_man_standing(c: Cluster) -> None:
             on.come_back(c, node)
         trial_steps.whole(c, "with the new way to count")
     lost = c.named("primary")
-    c.it.run("power", "off", lost)
-    on.taken_over(c, lost)
+    with primary_lost(c, lost):
+        on.taken_over(c, lost)
     node = c.named("primary")
     on.must(c, lambda: "Expected votes:   2" in c.it.on(node, "corosync-quorumtool", "-s", check=False).stdout,
             "Corosync still expects three votes")

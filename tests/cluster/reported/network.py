@@ -5,6 +5,7 @@ import time
 import trial_steps
 from reported import onlooker as on
 from trial import Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 
@@ -32,8 +33,8 @@ def one_pair_apart(c: Cluster) -> None:
         time.sleep(on.MONITOR_S)
         on.says(c, other, primary + " is the primary", standby)
         trial_steps.writes_go_on(c, "with one standby")
-    c.it.run("power", "off", primary)
-    on.taken_over(c, primary)
+    with primary_lost(c, primary):
+        on.taken_over(c, primary)
     open_all(c)
 
 

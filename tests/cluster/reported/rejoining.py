@@ -5,6 +5,7 @@ import time
 import trial_steps
 from reported import onlooker as on
 from trial import Trial, own_lab
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 PASSFILE = "/etc/vouch/passfile"
@@ -58,8 +59,8 @@ def further_one_away(c: Cluster) -> None:
     with c.on_purpose():
         on.standby_mode(c, ahead, True)
         on.must(c, lambda: not on.runs(c, ahead), ahead + " does not stop")
-        c.it.run("power", "off", primary)
-        on.says(c, behind, "No primary", "commits that %s has" % ahead)
+        with primary_lost(c, primary):
+            on.says(c, behind, "No primary", "commits that %s has" % ahead)
         c.expect("crm_standby --node " + ahead in on.doubts(c, ahead).get("member-standby", ""), "vouch doctor has no command")
         c.expect(not c.it.promoted(), "a standby that lacks commits was promoted")
         on.drop(c, behind)
@@ -69,16 +70,16 @@ def further_one_away(c: Cluster) -> None:
 
 def lost_during_catching_up(c: Cluster) -> None:
     first = c.named("primary")
-    c.it.run("power", "off", first)
-    on.taken_over(c, first)
+    with primary_lost(c, first):
+        on.taken_over(c, first)
     second = c.named("primary")
     trial_steps.writes_go_on(c, "on the second primary")
     on.drop(c, first, "ip saddr %s tcp sport 5432" % c.inside.address(second))
     c.it.run("power", "on", first)
     on.must(c, lambda: on.runs(c, first), first + " does not start")
-    c.it.run("power", "off", second)
     third, = set(c.nodes) - {first, second}
-    on.must(c, lambda: c.primary() == third, third + " does not take over")
+    with primary_lost(c, second):
+        on.must(c, lambda: c.primary() == third, third + " does not take over")
     on.drop(c, first)
 
 

@@ -3,6 +3,7 @@
 import trial_steps
 from reported import postgres_hands as pg
 from trial import Trial
+from trial_predictions import primary_lost
 from weeks_cluster import Cluster
 
 
@@ -45,9 +46,9 @@ def parted(c: Cluster) -> str:
     node = c.named("primary")
     c.shell(node, "pkill -STOP -u postgres -f '^postgres: .*walsender.*streaming'")
     pg.psql(c, node, "set synchronous_commit = local", "create table unsent as select 1 as one")
-    c.it.run("power", "off", node)
-    if not c.until(lambda: c.primary() not in (None, node), pg.PATIENCE_S):
-        raise pg.labtest.Failed("no node took over from " + node)
+    with primary_lost(c, node):
+        if not c.until(lambda: c.primary() not in (None, node), pg.PATIENCE_S):
+            raise pg.labtest.Failed("no node took over from " + node)
     c.it.run("power", "on", node)
     c.expect(c.until(lambda: node in c.it.parted(c.named("primary")), pg.PATIENCE_S), "vouch status does not name " + node)
     return node
