@@ -345,12 +345,18 @@ static enum vouch_answer report_check(const struct vouch_scene *scene,
 			    from);
 		return is_rejected ? VOUCH_NO : VOUCH_UNKNOWN;
 	}
-	if (scene->reported[other] != VOUCH_REPORT_MISSING)
-		return VOUCH_YES;
-	VOUCH_PRINT(result->why,
-		    "%s has not reported its readiness in the last %d minutes.",
-		    name, VOUCH_READINESS_FRESH_S / 60);
-	return VOUCH_UNKNOWN;
+	return VOUCH_YES;
+}
+
+/* The what-if for a fencing keeps the quorum. With a quorum device or two_node,
+ * fewer nodes than a majority may have it. */
+static int loses_quorum(const struct vouch_scene *scene, uint8_t lost)
+{
+	const struct vouch_view *view = &scene->evidence->after;
+	const uint32_t id = scene->evidence->nodes[lost].cluster_id;
+
+	return view->by_majority == VOUCH_YES && vouch__is_member(view, id) &&
+	       2 * (view->member_count - 1) <= view->voters;
 }
 
 /* Supposes that no standby with that result confirms its disconnection (rule
@@ -390,19 +396,23 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 			   struct vouch_verdict *verdict)
 {
 	/* Assume that the standby has all of the primary's WAL, and the time to
-	 * replay it. */
+	 * replay it. Its agent ends a pause, unless a setting is too low. */
 	const struct vouch_change changes[] = {
 		{ VOUCH_CHANGE_FENCE, lost },
+		{ VOUCH_CHANGE_RESUME, node },
 		{ VOUCH_CHANGE_REPLAY, node },
 		{ VOUCH_CHANGE_PROMOTE, node },
 	};
 	struct vouch_successor *successor = &scene->successors[node];
 	struct vouch_summary why = { .count = 0 };
+	/* Pacemaker then replaces the primary only after a fencing. */
+	const int is_unmanaged = vouch__scene_obstacle(scene, lost)->kind ==
+				 VOUCH_OBSTACLE_NODE_MAINTENANCE;
 	uint8_t source;
 	int lacks_snapshot;
 
 	vouch__changes_apply(scene->evidence, changes,
-			     node == scene->evidence->request.candidate ? 2 : 3,
+			     node == scene->evidence->request.candidate ? 3 : 4,
 			     changed);
 	if (scene->has_other_collation[node])
 		changed->own.text_order = VOUCH_NO;
@@ -411,15 +421,26 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 	vouch__decide(changed, verdict);
 	source = catch_up_suppose(scene, changed, verdict);
 	*successor = (struct vouch_successor){ .ready = VOUCH_NO };
+	if (verdict->permitted == 1 && loses_quorum(scene, lost)) {
+		VOUCH_PRINT(successor->why,
+			    "Without %s, the other nodes would have no quorum.",
+			    vouch__scene_name(scene, lost));
+		return;
+	}
 	if (verdict->permitted == 1) {
 		successor->is_obstructed = (uint8_t)reports_suppose(
 			scene, lost, VOUCH_NO, changed, verdict);
 		if (successor->is_obstructed)
 			return;
 		successor->lacks_snapshot = (uint8_t)lacks_snapshot;
-		successor->ready = lacks_snapshot ? VOUCH_UNKNOWN : VOUCH_YES;
-		successor->is_unconfirmed = (uint8_t)reports_suppose(
-			scene, lost, VOUCH_UNKNOWN, changed, verdict);
+		successor->ready = lacks_snapshot || is_unmanaged
+					   ? VOUCH_UNKNOWN
+					   : VOUCH_YES;
+		VOUCH_COPY(successor->why, scene->doubt);
+		successor->is_unconfirmed =
+			scene->doubt[0] ||
+			reports_suppose(scene, lost, VOUCH_UNKNOWN, changed,
+					verdict);
 		return;
 	}
 	successor->ready = knows_less(scene, node) ? VOUCH_UNKNOWN : VOUCH_NO;
@@ -482,6 +503,16 @@ void vouch__scene_successors(const struct vouch_scene *scene,
 	set->count = 0;
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
 		if (vouch__scene_can_take_over(scene, i))
+			set->nodes[set->count++] = i;
+}
+
+void vouch__scene_promised(const struct vouch_scene *scene,
+			   struct vouch_node_set *set)
+{
+	set->count = 0;
+	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
+		if (vouch__scene_can_take_over(scene, i) &&
+		    !scene->successors[i].is_unconfirmed)
 			set->nodes[set->count++] = i;
 }
 

@@ -120,6 +120,9 @@ struct vouch_scene {
 	enum vouch_report_state reported[VOUCH_NODES_MAX];
 	/* Indexes depend on a collation version that this standby lacks. */
 	uint8_t has_other_collation[VOUCH_NODES_MAX];
+	/* Why a standby may fail in a failover. Pacemaker waits for each
+	 * standby, and may choose any, so this concerns every successor. */
+	char doubt[VOUCH_SENTENCE_SIZE];
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;
 };
@@ -175,6 +178,9 @@ int vouch__scene_blocks_failover(const struct vouch_scene *scene);
 int vouch__scene_can_take_over(const struct vouch_scene *scene, uint8_t node);
 void vouch__scene_successors(const struct vouch_scene *scene,
 			     struct vouch_node_set *set);
+/* The same without the standbys that `vouch status` cannot promise. */
+void vouch__scene_promised(const struct vouch_scene *scene,
+			   struct vouch_node_set *set);
 
 /* Fills scene->successors: the kernel is asked on the same evidence, supposed
  * that `lost` were fenced. `changed` and `verdict` are the caller's working

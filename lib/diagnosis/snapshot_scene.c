@@ -305,28 +305,38 @@ static void damage_advise(struct look *snapshot)
 	}
 }
 
+/* Returns true if the standby's position stays the same for so long. */
+static int stands(struct vouch_context *context, struct vouch_deadline deadline,
+		  const struct look *snapshot, uint32_t i, int is_replay)
+{
+	enum { REPLAY_MS = 500, RECEIPT_MS = 2000, PAUSE_MS = 100 };
+	const struct vouch_config *config = snapshot->config;
+	const struct vouch_probe *before = &snapshot->probes[i];
+	const struct vouch_deadline end = vouch__deadline_within(
+		deadline, is_replay ? REPLAY_MS : RECEIPT_MS);
+	VOUCH_LOCAL(struct vouch_probe, now);
+
+	while (context->engine->probe(config, &config->members[i], deadline,
+				      now, VOUCH_IGNORED) == VOUCH_OK &&
+	       now->replayed_lsn == before->replayed_lsn &&
+	       (is_replay || now->received_lsn == before->received_lsn))
+		if (!vouch__wait(end, PAUSE_MS))
+			return 1;
+	return 0;
+}
+
 /* Only a standby that could be reported as replaying is queried twice. */
 static int replay_stands(struct vouch_context *context,
 			 struct vouch_deadline deadline,
 			 const struct look *snapshot, uint32_t i)
 {
-	enum { STANDS_MS = 500, PAUSE_MS = 100 };
 	const struct vouch_config *config = snapshot->config;
-	const struct vouch_probe *before = &snapshot->probes[i];
-	const struct vouch_deadline end =
-		vouch__deadline_within(deadline, STANDS_MS);
-	VOUCH_LOCAL(struct vouch_probe, now);
+	const struct vouch_probe *probes = snapshot->probes;
 
-	if (before->received_lsn <= before->replayed_lsn ||
-	    (i != snapshot->here &&
-	     members_primary(config, snapshot->probes) < config->member_count))
-		return 0;
-	while (context->engine->probe(config, &config->members[i], deadline,
-				      now, VOUCH_IGNORED) == VOUCH_OK &&
-	       now->replayed_lsn == before->replayed_lsn)
-		if (!vouch__wait(end, PAUSE_MS))
-			return 1;
-	return 0;
+	return probes[i].received_lsn > probes[i].replayed_lsn &&
+	       (i == snapshot->here ||
+		members_primary(config, probes) >= config->member_count) &&
+	       stands(context, deadline, snapshot, i, 1);
 }
 
 /* The members are the first of the evidence's nodes. */
@@ -489,6 +499,64 @@ static void reports_read(struct vouch_context *context,
 	}
 }
 
+/* Returns why a standby that responds may still fail in a failover, or NULL. A
+ * standby stays connected while its WAL writes are blocked. */
+static const char *doubt_of(struct vouch_context *context,
+			    struct vouch_deadline deadline,
+			    const struct look *snapshot, uint8_t primary,
+			    uint8_t i)
+{
+	const struct vouch_scene *scene = &snapshot->scene;
+
+	if (scene->reported[i] == VOUCH_REPORT_MISSING)
+		return "has not reported its readiness in the last 2 minutes";
+	if (scene->reports[i].doubt[0])
+		return "reports: ";
+	if (snapshot->probes[i].replay_paused == VOUCH_YES)
+		return "has paused its WAL replay";
+	if (vouch__crashes_loop(&snapshot->crashes[i], scene->now_s))
+		return "has had repeated crashes of PostgreSQL";
+	if (scene->heard[i] == VOUCH_YES &&
+	    vouch__probe_end(&snapshot->probes[i]) <
+		    snapshot->probes[primary].received_lsn &&
+	    stands(context, deadline, snapshot, i, 0))
+		return "is connected, but its WAL position does not advance";
+	return NULL;
+}
+
+/* Returns true if a server times out here, but runs by its node's report. The
+ * other standbys may reach that server, so no veto is certain. */
+static int is_any_hidden(const struct look *snapshot)
+{
+	for (uint32_t i = 0; i < snapshot->config->member_count; i++)
+		if (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
+		    snapshot->evidence.nodes[i].online == VOUCH_YES &&
+		    snapshot->scene.reports[i].collations.run != 0)
+			return 1;
+	return 0;
+}
+
+static void successors_find(struct vouch_context *context,
+			    struct vouch_deadline deadline, uint8_t primary,
+			    struct look *snapshot)
+{
+	struct vouch_scene *scene = &snapshot->scene;
+	const char *doubt = NULL;
+
+	for (uint8_t i = 0; i < snapshot->config->member_count && !doubt; i++)
+		if (vouch__scene_is_standby(scene, i) &&
+		    (doubt = doubt_of(context, deadline, snapshot, primary, i)))
+			vouch__append(scene->doubt, sizeof(scene->doubt), "",
+				      "%s %s%s.", vouch__scene_name(scene, i),
+				      doubt, scene->reports[i].doubt);
+	vouch__successors_find(scene, primary, &snapshot->asked,
+			       &snapshot->answer);
+	VOUCH_EACH (one, scene->successors, VOUCH_NODES_MAX)
+		if (one->ready == VOUCH_NO && !one->is_obstructed &&
+		    is_any_hidden(snapshot))
+			one->ready = VOUCH_UNKNOWN;
+}
+
 static void loss_measure(struct vouch_context *context, struct look *snapshot)
 {
 	const struct vouch_candidate *candidate = &snapshot->scene.candidate;
@@ -545,14 +613,13 @@ void snapshot_situation_find(struct vouch_context *context,
 		followers_ask(context, deadline,
 			      vouch__scene_name(scene, writable.nodes[0]),
 			      scene);
-		vouch__successors_find(scene, writable.nodes[0],
-				       &snapshot->asked, &snapshot->answer);
+		successors_find(context, deadline, writable.nodes[0], snapshot);
 	} else {
 		if (scene->block == VOUCH_BLOCK_UNREACHED &&
 		    vouch__scene_last_primary(scene) != VOUCH_NO_NODE)
-			vouch__successors_find(
-				scene, vouch__scene_last_primary(scene),
-				&snapshot->asked, &snapshot->answer);
+			successors_find(context, deadline,
+					vouch__scene_last_primary(scene),
+					snapshot);
 		if (snapshot->resource.needs_authorization)
 			snapshot->evidence.request.authorization =
 				VOUCH_AUTHORIZATION_OPERATOR;

@@ -251,7 +251,7 @@ static void checks_publish(struct agent *agent, int checks_cib)
 int fact_readiness_is_due(struct agent_run *run)
 {
 	return vouch__state_is_older(run->config, VOUCH_FILE_READINESS,
-				     VOUCH_READINESS_FRESH_S / 2);
+				     VOUCH_READINESS_FRESH_S * 3 / 4);
 }
 
 void step_readiness_request(struct agent_run *run)

@@ -12,6 +12,7 @@ static VOUCH_TABLE(shape, vouch_readiness,
 	FIELD(at_s, "at", U64),
 	FIELD(obstacle, "obstacle", NAME),
 	FIELD(uses_reserve, "uses_reserve", FLAG),
+	FIELD(doubt, "doubt", NAME),
 	FIELD(rejected_by, "rejected_by", NAME),
 	FIELD(unreached, "unreached", NAME),
 	FIELD(collations.libc, "libc", NAME),
@@ -26,7 +27,15 @@ static void logins_check(struct vouch_context *context,
 			 struct vouch_readiness *report)
 {
 	const struct vouch_config *config = context->config;
+	struct vouch_error why = { 0 };
+	struct vouch_local local;
 
+	/* Unlike a member's login, the agent's needs a free connection. */
+	if (context->engine->local_observe(
+		    config,
+		    vouch__deadline_within(deadline, config->probe_timeout_ms),
+		    &local, &why) != VOUCH_OK)
+		VOUCH_PRINT(report->doubt, "%.200s", why.text);
 	VOUCH_EACH (member, config->members, config->member_count) {
 		const struct vouch_deadline end = vouch__deadline_within(
 			deadline, config->probe_timeout_ms);

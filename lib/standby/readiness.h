@@ -9,13 +9,16 @@
 
 #include "records/context.h"
 
-enum { VOUCH_READINESS_FRESH_S = 180 };
+/* A report expires when the next one is a minute late. */
+enum { VOUCH_READINESS_FRESH_S = 120 };
 
 struct vouch_readiness {
 	uint64_t at_s; /* by that node's clock; 0: there is no report */
 	char obstacle[VOUCH_TEXT_SIZE]; /* the error of a parameter or a write
 					 */
 	int uses_reserve;		/* see storage/reserve.h */
+	/* The error of a local connection, which may work again at any time. */
+	char doubt[VOUCH_TEXT_SIZE];
 	/* The members that rejected this node's login, and those that did not
 	 * respond at all. Spaces separate the names. */
 	char rejected_by[VOUCH_TEXT_SIZE], unreached[VOUCH_TEXT_SIZE];

@@ -684,6 +684,9 @@ static void a_failover_needs_patience_only(void **state)
 	evidence.seal.condition = VOUCH_PRESENT;
 	evidence.seal.unbroken = VOUCH_YES;
 	evidence.seal.node = N1;
+	evidence.seal.epoch = evidence.nodes[N2].probe.epoch - 1;
+	assert_string_equal(summary_text(), "failover");
+	evidence.seal.epoch++;
 	assert_string_equal(summary_text(), "switchover");
 	evidence.nodes[N2].probe.promoting = VOUCH_NO;
 	evidence.nodes[N1].probe = evidence.nodes[N2].probe;

@@ -29,7 +29,7 @@ static int has_successor(struct detection *it, enum vouch_block_cause cause)
 {
 	if (it->scene->block != cause)
 		return NOT_FOUND;
-	vouch__scene_successors(it->scene, it->about);
+	vouch__scene_promised(it->scene, it->about);
 	return it->about->count > 0 && vouch__scene_is_managed(it->scene);
 }
 

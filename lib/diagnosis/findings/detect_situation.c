@@ -391,6 +391,7 @@ int detect_same_returns(struct detection *it)
 	       it->about->nodes[0] == vouch__scene_last_primary(it->scene);
 }
 
+/* The seal of an earlier epoch stays if the same node is promoted again. */
 int detect_handed_over(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -399,6 +400,8 @@ int detect_handed_over(struct detection *it)
 	return is_taken_over(scene, it->about) &&
 	       seal->condition == VOUCH_PRESENT &&
 	       seal->unbroken == VOUCH_YES &&
+	       seal->epoch >=
+		       scene->evidence->nodes[promoting(scene)].probe.epoch &&
 	       seal->node == vouch__scene_last_primary(scene);
 }
 
@@ -791,10 +794,7 @@ int detect_no_successor(struct detection *it)
 /* Returns the number of standbys whose promotion `vouch status` promises. */
 static uint32_t promised_find(struct detection *it)
 {
-	for (uint8_t i = 0; i < it->scene->evidence->node_count; i++)
-		if (vouch__scene_can_take_over(it->scene, i) &&
-		    !it->scene->successors[i].is_unconfirmed)
-			add(it->about, i);
+	vouch__scene_promised(it->scene, it->about);
 	return detect_primary(it) ? it->about->count : 0;
 }
 

@@ -139,10 +139,11 @@ ROW(detect_maintenance, RESOURCE, CHECK("managed", "P6-A3"),
     .from = "cluster: maintenance-mode")
 ROW(detect_node_maintenance, EACH_INSTANCE, CHECK("managed", "P6-A3"),
     TROUBLE(40, "unmanaged"),
-    .says = { "Pacemaker will not replace a failed primary, because @b.",
+    .says = { "Pacemaker will not replace a failed primary unless it fences "
+	      "that node, because @b.",
 	      "If the maintenance is finished, run:" },
     .command = "@B",
-    .also = "@b, so Pacemaker will not replace a failed primary.",
+    .also = "@b, so only a fencing leads to a failover.",
     .from = "cluster: is-managed")
 ROW(detect_promotion_ban, EACH_INSTANCE, CHECK("placement", "P6-A2"), GROUPED)
 ROW(detect_unfenceable, EACH_INSTANCE, CHECK("fencing-member", "P6-A1"),
