@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "judge/judge.h"
+#include "predictions.h"
 #include "schedule.h"
 
 static const char usage[] =
@@ -26,6 +27,8 @@ static const char usage[] =
 	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
 	"  --advice       recover only by the advice of vouch status\n"
+	"  --predict      end with the primary's loss, as vouch status "
+	"predicts it\n"
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
 	"  --drop-sync K  omit the syncs of that kind of write\n"
@@ -109,6 +112,7 @@ static int options_read(int argc, char **argv)
 		{ "kernel", required_argument, NULL, 'k' },
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
+		{ "predict", no_argument, &tests_predictions, 1 },
 		{ "sweep", no_argument, &options.sweeps, 1 },
 		{ "batch", no_argument, &options.is_batch, 1 },
 		{ "vary", no_argument, &seeded_kernels_vary, 1 },

@@ -2,6 +2,7 @@
 /* Runs the steps of a schedule, ends its faults, and waits for a primary. */
 #include <sys/time.h>
 
+#include "predictions.h"
 #include "schedule.h"
 
 enum {
@@ -129,7 +130,9 @@ static void steps_run(void)
 		sim_fail("simulator", "too few faults took effect");
 	settle();
 	faults_have_ended = 1;
-	if (follows_advice) {
+	if (tests_predictions) {
+		predictions_test();
+	} else if (follows_advice) {
 		advice_follow();
 	} else if (running->recovers) {
 		cluster_recover();

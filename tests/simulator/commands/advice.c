@@ -98,55 +98,6 @@ static void reassurance_check(void)
 		sim_fail("false reassurance", "%s", text);
 }
 
-static const char *prediction_of(int node)
-{
-	const char *text = terminal_status(node)->advice.text;
-
-	if (strstr(text, "no failover is possible"))
-		return "a veto";
-	return strstr(text, "can take over") && !strstr(text, "unknown whether")
-		       ? "a failover"
-		       : "nothing";
-}
-
-/* Records what `vouch status` predicts on each node, destroys the primary, and
- * compares. A promotion after which all commits block counts for both. */
-int prediction_expect(struct sim_target target)
-{
-	const int primary = sim_primary();
-	const char *predicted;
-
-	(void)target;
-	if (primary == SIM_NO_NODE)
-		return 0;
-	predicted = prediction_of(primary);
-	EACH_NODE (node, ALL_NODES & ~NODE(primary)) {
-		const char *there = sim_pacemaker_runs(node)
-					    ? prediction_of(node)
-					    : "nothing";
-
-		if (strcmp(predicted, "nothing") == 0)
-			predicted = there;
-		if (strcmp(there, "nothing") != 0 &&
-		    strcmp(there, predicted) != 0)
-			sim_fail("false prediction",
-				 "%s predicts %s, and "
-				 "another node %s",
-				 sim_nodes[node].name, there, predicted);
-	}
-	sim_trace(SIM_NO_NODE, "vouch status predicts %s", predicted);
-	terminal_give_up(primary);
-	sim_node_power(primary, 0);
-	(void)sim_run(2 * SLICE_MS);
-	if (strcmp(predicted, "a veto") == 0
-		    ? becomes(has_commits, PATIENCE_MS)
-		    : strcmp(predicted, "a failover") == 0 &&
-			      !becomes(has_primary, PATIENCE_MS))
-		sim_fail("false prediction", "vouch status has predicted %s",
-			 predicted);
-	return 1;
-}
-
 static _Noreturn void loop_report(void)
 {
 	const struct printed *status = terminal_screen();

@@ -45,8 +45,5 @@ void terminal_backup_restore(int node, int lost);
 
 /* The terminal calls this before it accepts a data loss. */
 void advice_loss_check(int node);
-/* The event expect-prediction. */
-struct sim_target;
-int prediction_expect(struct sim_target target);
 
 #endif

@@ -4,6 +4,7 @@
 #include "commands/operator.h"
 #include "diagnosis/reports.h"
 #include "pacemaker/daemons.h"
+#include "predictions.h"
 #include "schedule.h"
 
 enum { COMMAND_MS = 150000 };
