@@ -553,9 +553,11 @@ static void nobody_follows_a_primary_that_pacemaker_leaves(void **state)
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource devices --meta "
 			    "--delete-parameter target-role");
+	resource.nodes[N1].unfenced.kind = VOUCH_OBSTACLE_NONE;
 	obstacle_set(&resource.nodes[N1].obstacle,
 		     VOUCH_OBSTACLE_NODE_MAINTENANCE, "", "forever");
-	assert_string_equal(summary_text(), "no-successor");
+	assert_string_equal(summary_text(), "followed");
+	assert_true(mentions("unless it fences that node"));
 	assert_string_equal(summary.command.text,
 			    "crm_attribute --node n1 --name maintenance "
 			    "--lifetime forever --delete");
