@@ -94,6 +94,7 @@ static void predictions_compare(int primary)
 {
 	const unsigned run = pg_servers[primary].run.id;
 	char said[PREDICTIONS][400] = { "" };
+	const struct step loss = { .event = event_find("destroy") };
 	const unsigned online = partition_of(primary);
 	enum prediction happened, wrong;
 	const char *excuse;
@@ -124,8 +125,8 @@ static void predictions_compare(int primary)
 	if (said[FAILOVER][0] && said[VETO][0])
 		sim_fail("contradiction", "%.240s | %.240s", said[FAILOVER],
 			 said[VETO]);
-	terminal_give_up(primary);
-	sim_node_power(primary, 0);
+	disturbance_add(&loss, primary);
+	(void)loss.event->apply((struct sim_target){ .node = primary });
 	happened = outcome_await(said[VETO][0]);
 	wrong = happened == VETO ? FAILOVER : VETO;
 	if (happened == NOTHING || !said[wrong][0])
