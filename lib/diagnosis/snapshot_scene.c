@@ -524,14 +524,19 @@ static const char *doubt_of(struct vouch_context *context,
 	return NULL;
 }
 
-/* Returns true if a server times out here, but runs by its node's report. The
- * other standbys may reach that server, so no veto is certain. */
+/* Returns true if a server that is silent here may respond in a failover, so no
+ * veto is certain. The other standbys may reach a server that its node reports
+ * as running. A diverged standby reopens once no primary responds. */
 static int is_any_hidden(const struct look *snapshot)
 {
-	for (uint32_t i = 0; i < snapshot->config->member_count; i++)
-		if (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
-		    snapshot->evidence.nodes[i].online == VOUCH_YES &&
-		    snapshot->scene.reports[i].collations.run != 0)
+	const struct vouch_scene *scene = &snapshot->scene;
+
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
+		if (snapshot->evidence.nodes[i].online == VOUCH_YES &&
+		    (snapshot->silences[i].code == VOUCH_E_TIMEOUT
+			     ? scene->reports[i].collations.run != 0
+			     : scene->parted[i] &&
+				       !vouch__scene_is_standby(scene, i)))
 			return 1;
 	return 0;
 }

@@ -33,7 +33,7 @@ def fencing_fails(s):
     # It wrote what nobody confirmed before it found out that it was alone.
     names = {s.it.promoted(): "n2", "n1": "n1"}
     names.update({node: "n3" for node in NODES if node not in names})
-    s.is_told("the former primary is back, and went another way", ("n2", "n3"), "no-successor", names)
+    s.is_told("the former primary is back, and went another way", ("n2", "n3"), "followed", names)
     s.typed("n3")
     s.is_well("its fence device fails")
     s.at_home()
