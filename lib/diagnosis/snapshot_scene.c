@@ -526,17 +526,19 @@ static const char *doubt_of(struct vouch_context *context,
 
 /* Returns true if a server that is silent here may respond in a failover, so no
  * veto is certain. The other standbys may reach a server that its node reports
- * as running. A diverged standby reopens once no primary responds. */
+ * as running. A diverged standby reopens once no primary responds, and the
+ * agent responds for a standby that is still starting. */
 static int is_any_hidden(const struct look *snapshot)
 {
 	const struct vouch_scene *scene = &snapshot->scene;
 
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
 		if (snapshot->evidence.nodes[i].online == VOUCH_YES &&
-		    (snapshot->silences[i].code == VOUCH_E_TIMEOUT
-			     ? scene->reports[i].collations.run != 0
-			     : scene->parted[i] &&
-				       !vouch__scene_is_standby(scene, i)))
+		    !vouch__scene_is_standby(scene, i) &&
+		    (scene->parted[i] ||
+		     scene->refusals[i] == VOUCH_REFUSAL_STARTING ||
+		     (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
+		      scene->reports[i].collations.run != 0)))
 			return 1;
 	return 0;
 }
