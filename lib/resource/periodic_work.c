@@ -237,7 +237,7 @@ void agent_readiness_request(struct agent_run *run)
 void agent_readiness_renew(struct agent_run *run)
 {
 	if (vouch__state_is_older(run->config, VOUCH_FILE_READINESS,
-				  VOUCH_READINESS_FRESH_S / 2))
+				  VOUCH_READINESS_FRESH_S * 3 / 4))
 		agent_readiness_request(run);
 }
 

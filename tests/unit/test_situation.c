@@ -553,9 +553,11 @@ static void nobody_follows_a_primary_that_pacemaker_leaves(void **state)
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource devices --meta "
 			    "--delete-parameter target-role");
+	resource.nodes[N1].unfenced.kind = VOUCH_OBSTACLE_NONE;
 	obstacle_set(&resource.nodes[N1].obstacle,
 		     VOUCH_OBSTACLE_NODE_MAINTENANCE, "", "forever");
-	assert_string_equal(summary_text(), "no-successor");
+	assert_string_equal(summary_text(), "followed");
+	assert_true(mentions("unless it fences that node"));
 	assert_string_equal(summary.command.text,
 			    "crm_attribute --node n1 --name maintenance "
 			    "--lifetime forever --delete");
@@ -684,6 +686,9 @@ static void a_failover_needs_patience_only(void **state)
 	evidence.seal.condition = VOUCH_PRESENT;
 	evidence.seal.unbroken = VOUCH_YES;
 	evidence.seal.node = N1;
+	evidence.seal.epoch = evidence.nodes[N2].probe.epoch - 1;
+	assert_string_equal(summary_text(), "failover");
+	evidence.seal.epoch++;
 	assert_string_equal(summary_text(), "switchover");
 	evidence.nodes[N2].probe.promoting = VOUCH_NO;
 	evidence.nodes[N1].probe = evidence.nodes[N2].probe;
