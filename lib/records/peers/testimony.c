@@ -244,7 +244,8 @@ uint64_t vouch__testified_epoch(struct vouch_context *context,
 		/* The CIB may also have lost the claim of a new history. */
 		vouch__testimony_of(told, member->name, &testimony);
 		if ((its->id == last->history.id ||
-		     (its->parent != 0 && its->parent == last->history.id)) &&
+		     (last->history.id != 0 &&
+		      its->abandoned[0] == last->history.id)) &&
 		    newest_journalled(&testimony) > epoch)
 			epoch = newest_journalled(&testimony);
 	}
