@@ -23,15 +23,21 @@
 enum { PAUSE_MS = 50 };
 
 /* Where an agent takes options for the server. */
-static const struct {
-	const char *provider;
-	const char *type;
-	const char *parameter;
+static const struct known {
+	const char *name, *parameter;
 	int in_quotes;
 } known[] = {
-	{ "heartbeat", "pgsqlms", "OCF_RESKEY_start_opts", 0 },
-	{ "heartbeat", "pgsql", "OCF_RESKEY_start_opt", 1 },
+	{ "heartbeat:pgsqlms", "OCF_RESKEY_start_opts", 0 },
+	{ "heartbeat:pgsql", "OCF_RESKEY_start_opt", 1 },
 };
+
+static const struct known *known_find(const char *name)
+{
+	VOUCH_EACH (one, known, VOUCH_COUNT(known))
+		if (strcmp(one->name, name) == 0)
+			return one;
+	return NULL;
+}
 
 static enum vouch_error_code bad(struct vouch_error *error, const char *why)
 {
@@ -112,12 +118,9 @@ enum vouch_error_code wrapped_find(struct wrapped *wrapped, const char *name,
 	if (strcmp(wrapped->provider, "vouch") == 0)
 		return bad(error, "names one of vouch's own agents, which need "
 				  "no guard");
-	for (size_t i = 0; i < VOUCH_COUNT(known); i++) {
-		if (strcmp(known[i].provider, wrapped->provider) == 0 &&
-		    strcmp(known[i].type, wrapped->type) == 0) {
-			wrapped->options_parameter = known[i].parameter;
-			wrapped->options_in_quotes = known[i].in_quotes;
-		}
+	if (known_find(name)) {
+		wrapped->options_parameter = known_find(name)->parameter;
+		wrapped->options_in_quotes = known_find(name)->in_quotes;
 	}
 	wrapped->is_named = 1;
 	return path_make(wrapped, error);
@@ -292,10 +295,12 @@ const char *guard_agent_name(const struct vouch_config *config,
 
 	if ((given && given[0] != '\0') || !agent_only_stops_or_checks(action))
 		return given;
+	/* The database's user can write the note, and root runs the agent. */
 	if (vouch__state_read(config, VOUCH_FILE_GUARDED, &json,
 			      VOUCH_IGNORED) == VOUCH_OK &&
 	    vouch__json_get_text(json, KEY, noted, GUARD_AGENT_SIZE,
-				 VOUCH_IGNORED) == VOUCH_OK)
+				 VOUCH_IGNORED) == VOUCH_OK &&
+	    known_find(noted))
 		given = noted;
 	return given;
 }

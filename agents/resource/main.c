@@ -8,6 +8,7 @@
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
+#include "engines/postgresql/unprivileged.h"
 #include "log/log.h"
 #include "records/authority/marker.h"
 #include "resource/agent.h"
@@ -116,6 +117,14 @@ static int agent_load(struct agent *agent, const char *action,
 		return 0;
 	}
 	agent->engine = vouch__engine_find("postgresql");
+	/* Clients wait for the actions in the list, and so for each fork. */
+	vouch__separation_set(
+		strcmp(action, "monitor") == 0 ? VOUCH_SEPARATE_QUERIES
+		: vouch__is_one_of(action,
+				   VOUCH_LIST("promote", "demote", "stop",
+					      "notify", "prepare", "crash"))
+			? VOUCH_SEPARATE_CATALOGS
+			: VOUCH_SEPARATE_WAL);
 	agent->policy = agent_policy;
 	agent->give_way = vouch__give_way;
 	if (!may_do_without_libpq(action) &&

@@ -6,6 +6,7 @@
 
 #include "authority/members.h"
 #include "call/call.h"
+#include "common/file_system.h"
 #include "common/json.h"
 #include "resource/parameters.h"
 
@@ -86,28 +87,16 @@ static enum vouch_error_code config_find(struct vouch_call *call,
 
 /* --- the operator --- */
 
-/* Finds the user who logged in, also behind su and sudo. */
-static int login_uid(uint64_t *uid)
-{
-	unsigned long read = UINT32_MAX;
-	FILE *in = fopen("/proc/self/loginuid", "re");
-
-	if (in && fscanf(in, "%lu", &read) != 1)
-		read = UINT32_MAX;
-	if (in)
-		(void)fclose(in);
-	*uid = read;
-	return read < UINT32_MAX;
-}
-
-/* The kernel's record ranks before sudo's, and the real user comes last. */
+/* The kernel's record of the user who logged in ranks before sudo's, and the
+ * real user comes last. */
 static uint64_t operator_uid(void)
 {
 	const char *typed = getenv("SUDO_UID");
-	uint64_t uid;
+	char login[16];
 
-	if (login_uid(&uid))
-		return uid;
+	if (vouch__short_of_process(0, "loginuid", login, sizeof(login)) > 0 &&
+	    strtoull(login, NULL, 10) < UINT32_MAX)
+		return strtoull(login, NULL, 10);
 	if (typed && typed[0] != '\0' && strlen(typed) < 10 &&
 	    vouch__consists_of(typed, "0123456789"))
 		return strtoul(typed, NULL, 10);

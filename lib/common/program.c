@@ -19,6 +19,7 @@ enum {
 	REPORT = 3, /* the descriptor behind the standard streams */
 	HIGH = 10,  /* from here on none is in the way of these */
 	PAUSE_MS = 5,
+	KILLED_MS = 5000,     /* a process may be blocked in the kernel */
 	DESCRIPTORS_MAX = 32, /* of a process that forks without an exec */
 };
 
@@ -139,7 +140,9 @@ _Noreturn static void become(const struct vouch_program *program, int report,
 	if (environment && program->prepare)
 		environment = program->prepare(program->owner, environment);
 	errno = EPERM;
-	if (environment && (!program->has_session || setsid() >= 0) &&
+	/* The database's user must not type into root's terminal. */
+	if (environment &&
+	    ((!program->has_session && !program->owner) || setsid() >= 0) &&
 	    identity_take(program) && streams_take(program) &&
 	    dup3(report, REPORT, O_CLOEXEC) == REPORT &&
 	    (close_range(REPORT + 1, ~0u, 0) == 0 || errno == ENOSYS)) {
@@ -245,24 +248,33 @@ void vouch__programs_reap(void)
 		;
 }
 
-int vouch__program_end(pid_t child, struct vouch_deadline deadline)
+/* Returns what waitpid() returned last. */
+static pid_t end_await(pid_t child, struct vouch_deadline deadline, int *status)
 {
 	struct pollfd end = { .fd = (int)syscall(SYS_pidfd_open, child, 0),
 			      .events = POLLIN };
-	int status = -1, left;
+	int left;
 	pid_t ended;
 
 	/* If the kernel has no pidfd, poll() only pauses. */
-	while ((ended = waitpid(child, &status, WNOHANG)) == 0 &&
+	while ((ended = waitpid(child, status, WNOHANG)) == 0 &&
 	       (left = vouch__deadline_left_ms(deadline)) > 0)
 		(void)poll(&end, 1,
 			   end.fd < 0 && left > PAUSE_MS ? PAUSE_MS : left);
 	if (end.fd >= 0)
 		(void)close(end.fd);
-	if (ended != 0)
-		return ended == child ? status : -1;
-	vouch__program_kill(child);
-	return vouch__program_await(child);
+	return ended;
+}
+
+int vouch__program_end(pid_t child, struct vouch_deadline deadline)
+{
+	int status = -1;
+
+	if (end_await(child, deadline, &status) == 0) {
+		vouch__program_kill(child);
+		(void)end_await(child, vouch__deadline_in(KILLED_MS), &status);
+	}
+	return status;
 }
 
 int vouch__program_has_ended(pid_t child)
@@ -285,24 +297,23 @@ int vouch__program_has_ended(pid_t child)
 int vouch__program_await(pid_t child)
 {
 	int status = -1;
-	pid_t ended;
 
-	do {
-		ended = waitpid(child, &status, 0);
-	} while (ended < 0 && errno == EINTR);
-	return ended == child ? status : -1;
+	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+		;
+	return status;
 }
 
 enum vouch_answer
 vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
-		     const void *data, struct vouch_error *error)
+		     const void *data, struct vouch_deadline deadline,
+		     struct vouch_error *error)
 {
 	struct vouch_error why = { 0 };
 	int ends[2], status = -1;
 	ssize_t length;
 	pid_t child;
 
-	if (pipe(ends) != 0)
+	if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
 		return VOUCH_UNKNOWN;
 	child = fork();
 	if (child == 0) {
@@ -311,10 +322,10 @@ vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
 		_exit(write(ends[1], why.text, strlen(why.text)) < 0 ? 2 : 1);
 	}
 	(void)close(ends[1]);
-	length = child < 0 ? 0 : read(ends[0], why.text, sizeof(why.text) - 1);
-	(void)close(ends[0]);
 	if (child > 0)
-		status = vouch__program_await(child);
+		status = vouch__program_end(child, deadline);
+	length = read(ends[0], why.text, sizeof(why.text) - 1);
+	(void)close(ends[0]);
 	if (!WIFEXITED(status))
 		return VOUCH_UNKNOWN;
 	if (status == 0)

@@ -69,10 +69,11 @@ int vouch__program_has_ended(pid_t child);
 
 /* Runs a check in a fork of this process, where it may give up privileges. With
  * NO, the error is VOUCH_E_CONFIG and has the check's text. UNKNOWN means that
- * the fork did not start, or was killed. */
+ * the fork did not start, was killed, or missed the deadline. */
 enum vouch_answer
 vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
-		     const void *data, struct vouch_error *error);
+		     const void *data, struct vouch_deadline deadline,
+		     struct vouch_error *error);
 
 /* This process and its later children write no core files. */
 void vouch__cores_forbid(void);

@@ -90,7 +90,7 @@ static enum vouch_error_code upgrade_follow(struct agent *agent,
 
 	used = vouch__upgrade_used(&upgrade);
 	if (code != VOUCH_OK || upgrade.phase < VOUCH_UPGRADE_NEW ||
-	    used->system_id != system_id)
+	    used->system_id != system_id || upgrade.is_unconfirmed)
 		return code;
 	vouch__place_put(used, &agent->config);
 	if (setenv("OCF_RESKEY_pgdata", used->pgdata, 1) != 0 ||

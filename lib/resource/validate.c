@@ -291,12 +291,14 @@ static int ask_apart(const struct agent *agent, question *is_well,
 {
 	const struct check check = { agent, is_well,
 				     asks_cluster || agent_is_embedded() };
+	/* The check reports its own timeout first. */
+	const struct vouch_deadline last = { agent->deadline.at_ms + 1000 };
 	enum vouch_answer passes;
 
 	/* In a fork, libpq could wait forever for another thread's lock. */
 	if (agent_is_embedded())
 		return check_run(&check, error);
-	passes = vouch__program_check(check_run, &check, error);
+	passes = vouch__program_check(check_run, &check, last, error);
 	return passes == VOUCH_UNKNOWN ? not_asked(otherwise, error)
 				       : passes == VOUCH_YES;
 }

@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 
 #include "engines/postgresql/rejoin/branch_parts.h"
+#include "engines/postgresql/unopened/catalogs.h"
 #include "engines/postgresql/wal/wal.h"
 
 /* The WAL begins on the last page of a segment. */
@@ -206,6 +207,21 @@ static void readers_run(const struct image *it)
 	vouch__pg_branch_release(&branch);
 }
 
+static void catalogs_replay(const struct image *it)
+{
+	struct vouch_pg_catalogs copy = { .head = { .end = it->first,
+						    .timeline = 1,
+						    .files = { 1262, 2964,
+							       2966 } } };
+	struct vouch_error error = { 0 };
+
+	(void)accepted(vouch__pg_catalogs_replay(&config, 1,
+						 vouch__deadline_in(10000),
+						 &copy, &error),
+		       &error);
+	vouch__pg_catalogs_release(&copy);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct plan *plan = (const struct plan *)data;
@@ -222,5 +238,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	image_make(it, plan, data + sizeof(*plan), size - sizeof(*plan));
 	files_write(it);
 	readers_run(it);
+	catalogs_replay(it);
 	return 0;
 }

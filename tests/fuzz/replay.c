@@ -22,7 +22,8 @@
 /* Each fuzz_TARGET.c, compiled under a name of its own. */
 #define TARGETS(X) \
 	X(decide) X(explain) X(page) X(config) X(marker) X(journal) X(wal) \
-	X(control) X(history) X(cib) X(http) X(invitation) X(notice)
+	X(control) X(history) X(cib) X(http) X(invitation) X(notice) \
+	X(catalogs) X(texts)
 
 #define DECLARE(name) int fuzz_##name(const uint8_t *data, size_t size);
 TARGETS(DECLARE)

@@ -138,6 +138,13 @@ static void suse(void **state)
 	put("etc/sysconfig/postgresql", "POSTGRES_DATADIR=\"~root/data\"\n");
 	assert_string_equal(service_of(&new), "none");
 	upgrade_and_revert("postgresql", "postgresql");
+	/* A shell reads that file. */
+	put("etc/sysconfig/postgresql", "POSTGRES_DATADIR=/root/data\n");
+	strcpy(new.pgdata, "/root/$(marker)");
+	assert_int_equal(vouch__pg_service_move(root, &old, &new, NULL),
+			 VOUCH_E_ARGUMENT);
+	assert_true(vouch__whole_is("etc/sysconfig/postgresql",
+				    "POSTGRES_DATADIR=/root/data\n"));
 }
 
 static void an_environment_file_is_read(void **state)

@@ -255,11 +255,23 @@ enum vouch_error_code upgrade_sites_check(struct upgrading *it)
 static enum vouch_error_code run(struct upgrading *it, const char *argument)
 {
 	struct new_history *new_history = &it->new_history;
+	const struct vouch_config *config = new_history->config;
 	const int is_back = strcmp(argument, "back") == 0;
 	const int is_accept = strcmp(argument, "accept") == 0;
 	enum vouch_error_code code = vouch__upgrade_read(
 		&new_history->context, &it->record, it->error);
 
+	if (code == VOUCH_OK && it->record.is_unconfirmed)
+		return vouch__error_set(
+			it->error, VOUCH_E_PERMISSION,
+			"the CIB lacks the last major upgrade, and user %s can "
+			"write this node's record. Keep root's copy only if "
+			"its "
+			"paths are correct. To make and show that copy, run on "
+			"this node: runuser -u %s -- cat %s/upgrade | "
+			"tee " VOUCH_UPGRADE_ROOT_COPY " | cat -v",
+			config->system_user, config->system_user,
+			config->state_dir, config->name);
 	if (!is_back && !is_accept && upgrade_sites_check(it) != VOUCH_OK)
 		return it->error->code;
 	it->major = (uint32_t)strtoul(argument, NULL, 10);

@@ -528,6 +528,7 @@ static enum vouch_error_code root_files_remove(void *data,
 {
 	static const char *const around_name[][2] = {
 		{ VOUCH_STATEDIR "/", ".started" },
+		{ VOUCH_STATEDIR "/", ".upgrade" },
 		{ "/run/vouch-", ".word" },
 		{ VOUCH_SYSCONFDIR "/", ".service-disabled" },
 		{ "/var/lib/prometheus/node-exporter/vouch-", ".prom" },

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What vouch rejoin keeps of the node's own data directory, and which losses
  * its plan names. The server is stopped, so everything is read from files. */
+#include <fnmatch.h>
+
 #include "commands/rejoin/rejoin_run.h"
 #include "common/file_system.h"
 #include "common/os/paths.h"
@@ -72,6 +74,20 @@ static void links_take(struct rejoin_run *it)
 	}
 }
 
+/* Root restores only some owners from the state directory (ownership.h). */
+static void owner_name(struct rejoin_run *it, const struct vouch_item *item)
+{
+	const char *user = it->config->system_user;
+	char others[4 * VOUCH_NAME_SIZE];
+
+	VOUCH_PRINT(others, "!(@(root|%s):%s|root:root) [0-7]*", user, user);
+	if (fnmatch(others, item->value, FNM_EXTMATCH) == 0)
+		impact_changes(&it->impact, item->kind, item->name,
+			       "'%s' keeps %s only if the owner is root or %s, "
+			       "and %s is in the group.",
+			       item->name, item->value, user, user);
+}
+
 /* A saved directory loses the owners of its files, unless they are listed. */
 static void files_take(struct rejoin_run *it)
 {
@@ -79,6 +95,8 @@ static void files_take(struct rejoin_run *it)
 		const char *inner =
 			vouch__path_below(file->name, it->config->pgdata);
 
+		if (inner)
+			owner_name(it, file);
 		if (inner && strcmp(file->value, VOUCH_MISSING) == 0)
 			impact_expects(&it->impact, file->kind, file->name);
 		else if (inner && strchr(inner, '/'))
@@ -89,9 +107,11 @@ static void files_take(struct rejoin_run *it)
 
 static void layout_choose(struct rejoin_run *it)
 {
-	VOUCH_EACH_ITEM (mode, &it->impact.before, VOUCH_ITEM_DIRECTORY)
+	VOUCH_EACH_ITEM (mode, &it->impact.before, VOUCH_ITEM_DIRECTORY) {
+		owner_name(it, mode);
 		vouch__inventory_add(&it->layout, mode->kind, mode->name,
 				     mode->value, NULL);
+	}
 	links_take(it);
 	VOUCH_EACH_ENTRY (entry, it->config->pgdata)
 		entry_take(it, entry->d_name);

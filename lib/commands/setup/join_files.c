@@ -239,8 +239,8 @@ static void file_name(struct setup_run *it, const struct vouch_item *file,
 	    file->value[0])
 		impact_warns(
 			&it->impact,
-			"%s will be owned by %s, because its owner or group on "
-			"%s (%s) does not exist on this node.",
+			"%s will be owned by %s. On %s it has %s, but vouch "
+			"copies only root, that user, and that user's groups.",
 			path, it->config->system_user, it->holder, file->value);
 	/* The inventory does not list extensions' files or vouch's TLS files.
 	 */

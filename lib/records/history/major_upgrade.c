@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/history/major_upgrade.h"
 
-#include <sys/stat.h>
-
-#include "common/config.h"
+#include "common/file_system.h"
 #include "common/log_line.h"
 #include "common/privilege.h"
 #include "records/authority/cluster_records.h"
@@ -108,6 +106,22 @@ static int is_of_former_setup(struct vouch_context *context,
 		granted->present.first_epoch <= copy->epoch);
 }
 
+static int is_confirmed(const struct vouch_config *config,
+			const struct vouch_upgrade *copy)
+{
+	VOUCH_LOCAL(struct vouch_upgrade, roots);
+	VOUCH_OWNED_TEXT(text) = NULL;
+	char path[VOUCH_PATH_SIZE];
+
+	if (VOUCH_FITS(path, VOUCH_UPGRADE_ROOT_COPY, config->name))
+		text = vouch__saved_text_read(path, VOUCH_IGNORED);
+	return text && strchr(text, '{') &&
+	       vouch__shape_parse(&shape, strchr(text, '{'), roots,
+				  VOUCH_IGNORED) == VOUCH_OK &&
+	       memcmp(&roots->from, &copy->from, sizeof(copy->from)) == 0 &&
+	       memcmp(&roots->to, &copy->to, sizeof(copy->to)) == 0;
+}
+
 /* An older CIB lacks the upgrade that began the present history, or the one
  * that this node has not finished. Returns false if a damaged copy may be of
  * such an upgrade. */
@@ -131,19 +145,36 @@ static int copy_prefer(struct vouch_context *context,
 	      !has_led_to(upgrade, own.system_id)) ||
 	     (upgrade->phase == VOUCH_UPGRADE_NONE &&
 	      is_switching(context->config))) &&
-	    !is_of_former_setup(context, &copy, &own))
+	    !is_of_former_setup(context, &copy, &own)) {
 		*upgrade = copy;
+		upgrade->is_unconfirmed = !is_confirmed(context->config, &copy);
+	}
 	return 1;
+}
+
+static enum vouch_error_code root_write(void *file, struct vouch_error *error)
+{
+	return vouch__whole_write(file, error);
 }
 
 enum vouch_error_code vouch__upgrade_copy(const struct vouch_config *config,
 					  const struct vouch_upgrade *upgrade,
 					  struct vouch_error *error)
 {
-	return upgrade->is_accepted
-		       ? VOUCH_OK
-		       : vouch__state_store(config, VOUCH_FILE_UPGRADE, &shape,
-					    upgrade, error);
+	char path[VOUCH_PATH_SIZE], text[VOUCH_NAMED_SIZE];
+	struct vouch_whole_file file = { .path = path,
+					 .text = text,
+					 .mode = 0644 };
+
+	if (upgrade->is_accepted)
+		return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(path, error, VOUCH_UPGRADE_ROOT_COPY,
+			      config->name));
+	VOUCH_TRY(
+		vouch__shape_write(&shape, upgrade, text, sizeof(text), error));
+	VOUCH_TRY(vouch__privilege_borrow(config, root_write, &file, error));
+	return vouch__state_store(config, VOUCH_FILE_UPGRADE, &shape, upgrade,
+				  error);
 }
 
 enum vouch_error_code vouch__upgrade_read(struct vouch_context *context,
@@ -308,39 +339,26 @@ static void lines_write(FILE *out, char *text,
 	}
 }
 
-static enum vouch_error_code file_rewrite(void *data, struct vouch_error *error)
+/* The file keeps its owner and mode. */
+static enum vouch_error_code file_rewrite(const struct rewriting *it,
+					  struct vouch_error *error)
 {
-	const struct rewriting *it = data;
-	char new[VOUCH_PATH_SIZE + 16], *text;
-	struct stat before;
-	int is_done;
+	VOUCH_OWNED_TEXT(before) = vouch__saved_text_read(it->path, error);
+	VOUCH_OWNED_TEXT(after) = NULL;
+	char path[PATH_MAX];
+	size_t size;
 	FILE *out;
 
-	if (stat(it->path, &before) != 0 && errno == ENOENT)
-		return VOUCH_OK;
-	if (VOUCH_BUILD(new, error, "%s.new", it->path) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
-	text = vouch__saved_text_read(it->path, error);
-	if (!text)
-		return error->code;
-	(void)unlink(new);
-	out = fopen(new, "wxe");
-	is_done = out &&
-		  fchown(fileno(out), before.st_uid, before.st_gid) == 0 &&
-		  fchmod(fileno(out), before.st_mode & 0777) == 0;
-	if (is_done)
-		lines_write(out, text, it->place);
-	free(text);
-	is_done = is_done && fflush(out) == 0 && !ferror(out) &&
-		  fsync(fileno(out)) == 0 && rename(new, it->path) == 0 &&
-		  syncfs(fileno(out)) == 0;
-	if (!is_done)
-		(void)vouch__error_set(error, VOUCH_E_IO,
-				       "could not write file %s: %s", it->path,
-				       strerror(errno));
-	if (out)
-		(void)fclose(out);
-	return is_done ? VOUCH_OK : VOUCH_E_IO;
+	if (!before)
+		return access(it->path, F_OK) && errno == ENOENT ? VOUCH_OK
+								 : error->code;
+	if ((out = open_memstream(&after, &size)) != NULL)
+		lines_write(out, before, it->place);
+	if (!out || fclose(out) != 0 || !realpath(it->path, path))
+		return VOUCH_NO_MEMORY(error);
+	return vouch__whole_write(
+		&(struct vouch_whole_file){ .path = path, .text = after },
+		error);
 }
 
 /* The service comes first, so that an interrupted change is repeated. Its

@@ -23,6 +23,9 @@ struct vouch_version_place {
 	uint64_t system_id;
 };
 
+/* Root's copy of the record confirms the paths of the state directory's. */
+#define VOUCH_UPGRADE_ROOT_COPY VOUCH_STATEDIR "/%s.upgrade"
+
 struct vouch_upgrade {
 	int phase;
 	int is_accepted;		/* each node removes what was kept */
@@ -37,6 +40,8 @@ struct vouch_upgrade {
 	uint32_t sealed_crc;
 	struct vouch_version_place from, to;
 	struct vouch_upgrade_needs needs;
+	/* Only the state directory has these paths. Root must not use them. */
+	int is_unconfirmed;
 };
 
 struct vouch_upgrade_answer {

@@ -156,13 +156,14 @@ SIM_REPLACE(int, vouch__program_fork)
 /* The caller waits for this fork, so only the user needs to be restored. */
 SIM_REPLACE(enum vouch_answer, vouch__program_check)
 (int (*passes)(const void *data, struct vouch_error *error), const void *data,
- struct vouch_error *error)
+ struct vouch_deadline deadline, struct vouch_error *error)
 {
 	const uid_t user = self->user;
 	const int had_dropped_root = self->has_dropped_root;
 	struct vouch_error why = { 0 };
 	const int has_passed = passes(data, &why);
 
+	(void)deadline;
 	self->user = user;
 	self->has_dropped_root = had_dropped_root;
 	if (has_passed)

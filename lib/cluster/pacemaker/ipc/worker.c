@@ -206,6 +206,9 @@ static enum vouch_error_code begin(struct vouch_worker *worker,
 	/* The worker does it, too: one of the two is first. */
 	(void)setpgid(worker->process, worker->process);
 	worker->line = ends[0];
+	/* A later child may drop root, and must not give this one orders. */
+	(void)madvise(worker->slip, sizeof(struct slip) + worker->room,
+		      MADV_DONTFORK);
 	return VOUCH_OK;
 }
 

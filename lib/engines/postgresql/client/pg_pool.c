@@ -66,10 +66,11 @@ struct vouch_pool *vouch__questions_pool(void)
 	return pool;
 }
 
-/* The thread never ends this scope, so only its creator frees the pool. */
+/* The thread never ends this scope, so only its creator frees the pool.
+ * With NULL, each query has a connection of its own. */
 void vouch__questions_join(struct vouch_pool *shared)
 {
-	if (scopes > 0)
+	if (scopes > 0 && shared)
 		return;
 	pool = shared;
 	scopes = 1;

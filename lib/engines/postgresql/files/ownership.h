@@ -5,7 +5,8 @@
 
 #include "engines/postgresql/files/tree.h"
 
-/* Returns true if the user and group of "OWNER:GROUP MODE" exist here. */
+/* Returns true if the owner is root or the calling database's user, and the
+ * group is one of that user's. Root gives a file to nobody else. */
 int vouch__pg_ownership_is_known(const char *ownership);
 /* Returns 0 if the text has no mode. */
 mode_t vouch__pg_ownership_mode(const char *ownership);

@@ -24,6 +24,9 @@ mode_t vouch__pg_ownership_mode(const char *ownership)
 	return mode ? (mode_t)strtoul(mode, NULL, 8) : 0;
 }
 
+/* The text comes from the primary or from the state directory. Debian's
+ * pg_ctlcluster takes on the owner and group of the data directory, so no file
+ * gets a third user, or a group that the database's user is not in. */
 static int owner_find(const char *ownership, struct owner *owner)
 {
 	VOUCH_LOCAL_ARRAY(char, entry, ACCOUNT_ENTRY_SIZE);
@@ -46,7 +49,9 @@ static int owner_find(const char *ownership, struct owner *owner)
 		return 0;
 	owner->uid = user.pw_uid;
 	owner->gid = group.gr_gid;
-	return 1;
+	return (owner->uid == 0 || owner->uid == geteuid()) &&
+	       (owner->gid == getegid() || group_member(owner->gid) ||
+		(owner->uid == 0 && owner->gid == 0));
 }
 
 int vouch__pg_ownership_is_known(const char *ownership)
@@ -82,7 +87,7 @@ enum vouch_error_code vouch__pg_ownership_set(const struct vouch_config *config,
 		return VOUCH_OK;
 	if (fstat(owner.file, &seen) == 0 && seen.st_uid == config->uid &&
 	    mode != 0 && owner_find(ownership, &owner)) {
-		mode &= S_ISDIR(seen.st_mode) ? 07777 : 0777;
+		mode &= S_ISDIR(seen.st_mode) && owner.gid != 0 ? 07777 : 0777;
 		if (fchmod(owner.file, mode) != 0)
 			code = vouch__error_set(error, VOUCH_E_IO, "%s",
 						strerror(errno));

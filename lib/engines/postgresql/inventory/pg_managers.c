@@ -368,8 +368,12 @@ static void parents_search(pid_t postmaster, struct vouch_inventory *inventory)
 static void service_search(pid_t postmaster, struct vouch_inventory *inventory)
 {
 	char groups[4096], said[256] = "", main_pid[32], *end, *unit;
-	const char *argv[] = { "/bin/systemctl", "show",
-			       "--property=MainPID,Restart", NULL, NULL };
+	const char *argv[] = { "/bin/systemctl",
+			       "show",
+			       "--property=MainPID,Restart",
+			       "--",
+			       NULL,
+			       NULL };
 	struct vouch_program program = { .argv = argv };
 	pid_t child;
 
@@ -379,7 +383,7 @@ static void service_search(pid_t postmaster, struct vouch_inventory *inventory)
 	if (!end)
 		return;
 	end[strlen(".service")] = '\0';
-	argv[3] = unit = strrchr(groups, '/') + 1;
+	argv[4] = unit = strrchr(groups, '/') + 1;
 	program.output = memfd_create("systemctl", MFD_CLOEXEC);
 	if (program.output < 0)
 		return;

@@ -9,10 +9,12 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/process.h"
 
 enum { CHECKS = 10, CHECK_PAUSE_MS = 20, RETURN_POLL_MS = 500 };
+enum { ROOT_SIZE = VOUCH_PATH_SIZE };
 
 enum belongs { NOT_OURS, OURS, OURS_BY_NAME, UNDETERMINED };
 
@@ -30,22 +32,15 @@ static int is_gone(int code)
 /* Judges a process by what every user may read: it must be a server program,
  * and no zombie, which writes nothing any more. Other processes of the same
  * user, such as an agent, may hide everything else. */
-static enum belongs stat_inspect(int proc, long pid, long *parent)
+static enum belongs stat_inspect(long pid, long *parent)
 {
-	char path[64], text[512];
+	char text[512];
 	const char *name, *state;
-	ssize_t got;
-	int fd;
 
-	VOUCH_PRINT(path, "%ld/stat", pid);
-	fd = openat(proc, path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
+	errno = pid > 0 ? 0 : ESRCH;
+	if (pid <= 0 ||
+	    !vouch__short_of_process((pid_t)pid, "stat", text, sizeof(text)))
 		return is_gone(errno) ? NOT_OURS : UNDETERMINED;
-	got = read(fd, text, sizeof(text) - 1);
-	close(fd);
-	if (got <= 0)
-		return got < 0 && is_gone(errno) ? NOT_OURS : UNDETERMINED;
-	text[got] = '\0';
 	name = strchr(text, '(');
 	state = strrchr(text, ')'); /* the name itself may hold anything */
 	if (name == NULL || state == NULL || state < name)
@@ -61,19 +56,12 @@ static enum belongs stat_inspect(int proc, long pid, long *parent)
 
 /* How deep in containers is it? The last line of its kind has a number for
  * each. */
-static int is_in_container(int proc, long pid)
+static int is_in_container(long pid)
 {
-	char path[64], text[4096];
+	char text[4096];
 	const char *numbers;
-	ssize_t got;
-	int fd;
 
-	VOUCH_PRINT(path, "%ld/status", pid);
-	fd = openat(proc, path, O_RDONLY | O_CLOEXEC);
-	got = fd >= 0 ? read(fd, text, sizeof(text) - 1) : 0;
-	if (fd >= 0)
-		close(fd);
-	text[got > 0 ? got : 0] = '\0';
+	(void)vouch__short_of_process((pid_t)pid, "status", text, sizeof(text));
 	numbers = strstr(text, "\nNSpid:\t");
 	if (numbers == NULL)
 		return 0;
@@ -81,19 +69,46 @@ static int is_in_container(int proc, long pid)
 	return numbers[strcspn(numbers, "\t\n")] == '\t';
 }
 
-/* A container's processes are seen from outside, and may name the same paths,
- * which are others there. */
-static int names_our_paths(int proc, long pid)
+/* Finds the device and the directory that are mounted as the process's "/". A
+ * chroot may have no such mount. Every user may read this list. */
+static int root_read(long pid, char root[ROOT_SIZE])
 {
-	char path[64];
+	char path[64], line[3 * VOUCH_PATH_SIZE];
+	int from = 0, to = 0, is_read;
+	FILE *in;
+
+	VOUCH_PRINT(path, "/proc/%ld/mountinfo", pid);
+	if ((in = fopen(path, "re")) == NULL)
+		return 0;
+	while (root[0] == '\0' && fgets(line, sizeof(line), in))
+		if (sscanf(line, "%*d %*d %n%*s %*s%n %2s", &from, &to, path) ==
+			    1 &&
+		    strcmp(path, "/") == 0)
+			(void)snprintf(root, ROOT_SIZE, "%.*s", to - from,
+				       line + from);
+	is_read = !ferror(in);
+	return fclose(in) == 0 && is_read;
+}
+
+/* A container's processes are seen from outside, and may name the same paths,
+ * which are others there. With another group, a process hides its root
+ * directory. It may then still be the server that postmaster.pid names. */
+static int names_our_paths(const struct search *search, long pid, long parent)
+{
+	char path[64], roots[2][ROOT_SIZE] = { "", "" };
 	struct stat own, its;
+	pid_t written;
 
 	VOUCH_PRINT(path, "%ld/root", pid);
-	if (fstatat(proc, "self/root", &own, 0) == 0 &&
-	    fstatat(proc, path, &its, 0) == 0 &&
-	    (own.st_dev != its.st_dev || own.st_ino != its.st_ino))
+	if (is_in_container(pid))
 		return 0;
-	return !is_in_container(proc, pid);
+	if (fstatat(search->proc, "self/root", &own, 0) == 0 &&
+	    fstatat(search->proc, path, &its, 0) == 0)
+		return own.st_dev == its.st_dev && own.st_ino == its.st_ino;
+	written = vouch__pg_pid_written(search->config);
+	return (written != 0 && (pid == written || parent == written)) ||
+	       !root_read(getpid(), roots[0]) || !root_read(pid, roots[1]) ||
+	       strcmp(roots[0], roots[1]) == 0;
 }
 
 /* Its directory by the name that it was started with. */
@@ -125,14 +140,14 @@ static enum belongs cmdline_inspect(const struct search *search, long pid,
 	char directory[VOUCH_PATH_SIZE];
 	long grandparent = 0;
 
-	if (!names_our_paths(search->proc, pid))
+	if (!names_our_paths(search, pid, parent))
 		return NOT_OURS;
 	switch (vouch__pg_cmdline_of((pid_t)pid, directory,
 				     sizeof(directory))) {
 	case VOUCH_PG_SAYS_DIRECTORY:
 		return name_judge(search, directory);
 	case VOUCH_PG_SAYS_CHILD:
-		if (stat_inspect(search->proc, parent, &grandparent) != OURS)
+		if (stat_inspect(parent, &grandparent) != OURS)
 			return OURS;
 		return vouch__pg_cmdline_of((pid_t)parent, directory,
 					    sizeof(directory)) ==
@@ -197,7 +212,7 @@ static enum belongs process_inspect(const struct search *search, long pid)
 		return is_gone(errno) ? NOT_OURS : UNDETERMINED;
 	if (seen.st_uid != search->config->uid)
 		return NOT_OURS;
-	belongs = stat_inspect(search->proc, pid, &parent);
+	belongs = stat_inspect(pid, &parent);
 	if (belongs != OURS)
 		return belongs;
 	VOUCH_PRINT(path, "%ld/cwd", pid);
@@ -408,20 +423,12 @@ enum { LOCK_ROOM = 4096, STATUS_LINE = 8 };
 
 static enum vouch_pg_status status_of(const char *line)
 {
-	static const struct {
-		const char *word;
-
-		enum vouch_pg_status status;
-	} words[] = {
-		{ "starting", VOUCH_PG_STATUS_STARTING },
-		{ "ready", VOUCH_PG_STATUS_READY },
-		{ "standby", VOUCH_PG_STATUS_STANDBY },
-	};
-
-	for (size_t i = 0; i < VOUCH_COUNT(words); i++) {
-		if (vouch__starts_with(line, words[i].word))
-			return words[i].status;
-	}
+	if (vouch__starts_with(line, "starting"))
+		return VOUCH_PG_STATUS_STARTING;
+	if (vouch__starts_with(line, "ready"))
+		return VOUCH_PG_STATUS_READY;
+	if (vouch__starts_with(line, "standby"))
+		return VOUCH_PG_STATUS_STANDBY;
 	return line[0] != '\0' ? VOUCH_PG_STATUS_OTHER
 			       : VOUCH_PG_STATUS_UNKNOWN;
 }

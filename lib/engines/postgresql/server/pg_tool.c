@@ -158,14 +158,6 @@ static pid_t group_watch(pid_t tool, int *alive)
 	return watcher;
 }
 
-static void group_leave(pid_t watcher, int alive)
-{
-	if (watcher > 0 && kill(watcher, SIGKILL) == 0)
-		(void)vouch__program_await(watcher);
-	if (alive >= 0)
-		close(alive);
-}
-
 /* --- its words ------------------------------------------------------------------ */
 
 struct words {
@@ -248,12 +240,14 @@ tool_listen(const struct vouch_config *config, const char *const *argv,
 	}
 	watcher = group_watch(child, &alive);
 	in_time = words_read(ends[0], deadline, &words);
-	group_leave(watcher, alive);
+	if (watcher > 0)
+		(void)vouch__program_end(watcher, vouch__deadline_in(0));
+	close(alive);
 	close(ends[0]);
-	status = in_time ? vouch__program_await(child) :
-			   vouch__program_end(child, deadline);
+	/* A tool may close its output, and still not exit. */
+	status = vouch__program_end(child, deadline);
 	stops_leave(child);
-	if (!in_time)
+	if (!in_time || (status != 0 && vouch__deadline_left_ms(deadline) == 0))
 		return vouch__error_set(error, VOUCH_E_TIMEOUT,
 					"%s timed out, and was terminated",
 					argv[0]);

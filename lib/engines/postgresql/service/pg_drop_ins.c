@@ -196,6 +196,10 @@ static enum vouch_error_code data_name(const char *root, const char *service,
 {
 	char path[PATH_MAX], text[2 * VOUCH_PATH_SIZE];
 
+	/* A shell or systemd would expand these, even between quotes. */
+	if (strpbrk(pgdata, "$`%\"\\\n"))
+		return vouch__error_set(error, VOUCH_E_ARGUMENT,
+					"the path %s needs quoting", pgdata);
 	if (VOUCH_BUILD(path, error, "%s/etc/sysconfig/postgresql", root) !=
 		    VOUCH_OK ||
 	    VOUCH_BUILD(text, error, "POSTGRES_DATADIR=\"%s\"\n", pgdata) !=

@@ -7,6 +7,7 @@
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/unopened/catalogs.h"
 #include "engines/postgresql/unopened/unopened.h"
+#include "engines/postgresql/unprivileged.h"
 #include "engines/postgresql/wal/wal.h"
 
 enum { ASLEEP_MS = 20, STALLED_MS = 500, ROUNDS = 3 };
@@ -206,6 +207,15 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	return code;
 }
 
+/* Most servers are open, and their callers must not wait for a fork. */
+static int observe(const struct vouch_config *config,
+		   struct vouch_deadline deadline, struct vouch_pg_unopened *it)
+{
+	return vouch__pg_is_starting(config) &&
+	       vouch__unprivileged_unopened_observe(config, deadline, it,
+						    VOUCH_IGNORED) == VOUCH_OK;
+}
+
 int vouch__pg_is_unopened(const struct vouch_config *config,
 			  struct vouch_deadline deadline)
 {
@@ -220,8 +230,7 @@ int vouch__pg_unopened_probe(const struct vouch_config *config,
 {
 	VOUCH_LOCAL(struct vouch_pg_unopened, it);
 
-	if (vouch__pg_unopened_observe(config, deadline, it, VOUCH_IGNORED) !=
-	    VOUCH_OK)
+	if (!observe(config, deadline, it))
 		return 0;
 	*probe = it->probe;
 	return 1;
@@ -233,8 +242,7 @@ int vouch__pg_unopened_records(const struct vouch_config *config,
 {
 	VOUCH_LOCAL(struct vouch_pg_unopened, it);
 
-	if (vouch__pg_unopened_observe(config, deadline, it, VOUCH_IGNORED) !=
-	    VOUCH_OK)
+	if (!observe(config, deadline, it))
 		return 0;
 	*records = it->records;
 	return 1;
@@ -276,8 +284,7 @@ int vouch__pg_unopened_local(const struct vouch_config *config,
 {
 	VOUCH_LOCAL(struct vouch_pg_unopened, it);
 
-	if (vouch__pg_unopened_observe(config, deadline, it, VOUCH_IGNORED) !=
-	    VOUCH_OK)
+	if (!observe(config, deadline, it))
 		return 0;
 	local->state = VOUCH_RUN_STANDBY;
 	local->is_unopened = 1;
@@ -311,9 +318,9 @@ int vouch__pg_replay_advances(const struct vouch_config *config,
 	if (!vouch__pg_is_starting(config) ||
 	    vouch__pg_recovery_find(config, &recovery, why) != VOUCH_OK) {
 		cause = "the server is starting or shutting down";
-	} else if (vouch__pg_unopened_observe(config,
-					      vouch__deadline_in(STALLED_MS),
-					      it, why) != VOUCH_OK) {
+	} else if (vouch__unprivileged_unopened_observe(
+			   config, vouch__deadline_in(STALLED_MS), it, why) !=
+		   VOUCH_OK) {
 		for (int i = 0; i < 2 && activity == VOUCH_PG_ACTIVE; i++)
 			activity = vouch__pg_activity_measure(recovery.startup,
 							      STALLED_MS);
