@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "common/file_system.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/postgresql/files/ownership.h"

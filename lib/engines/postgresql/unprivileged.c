@@ -39,6 +39,7 @@ void vouch__separation_set(enum vouch_separation level)
 /* clang-format off */
 BOUNDS(error, TEXT(it->text))
 BOUNDS(member, TEXT(it->name)) /* also for a name alone */
+BOUNDS(text_order, TEXT(it->libc); TEXT(it->icu))
 BOUNDS(lack, TEXT(it->place))
 BOUNDS(tail, LIMIT(it->condition, VOUCH_CONTRADICTORY))
 BOUNDS(directory, TEXT(it->identity); LIMIT(it->history_count, VOUCH_HISTORY_MAX))
@@ -162,6 +163,7 @@ static int call_end(struct call *it, int failure)
 #define DEADLINE struct vouch_deadline
 #define CODE enum vouch_error_code, it.value = (int), return (enum vouch_error_code), VOUCH_E_ENGINE
 #define ANSWER enum vouch_answer, it.value = (int), return (enum vouch_answer), VOUCH_UNKNOWN
+#define REFUSAL enum vouch_server_refusal, it.value = (int), return (enum vouch_server_refusal), 0
 #define FLAG int, it.value =, return, 0
 #define NONE void, , (void), 0
 
@@ -170,6 +172,7 @@ static int call_end(struct call *it, int failure)
 #define RESULT(x, name) OUT(name): AS(x, sizeof(struct vouch_##name), name##_bound)
 #define DESCRIBE(type, x) _Generic(x, RESULT(x, error), RESULT(x, lack), RESULT(x, tail), RESULT(x, directory), \
 	RESULT(x, module_state), RESULT(x, probe), RESULT(x, local), RESULT(x, log_record), RESULT(x, pg_unopened), \
+	RESULT(x, text_order), OUT(run): AS(x, sizeof(struct vouch_run)), OUT(server_times): AS(x, sizeof(struct vouch_server_times)), \
 	char *: AS(x, VOUCH_NAME_SIZE, member_bound), uint32_t *: AS(x, 4), uint64_t *: AS(x, 8), \
 	DEADLINE: AS(x, .is_deadline = 1), int: AS(x, 0), uint32_t: AS(x, 0), uint64_t: AS(x, 0), const char *: AS(x, 0), \
 	vouch_tell *: AS(x, 0), IN(member): AS(x, 0), IN(stretch): AS(x, 0), IN(stream): AS(x, 0), IN(terms): AS(x, 0))

@@ -38,6 +38,10 @@ void vouch__separation_set(enum vouch_separation level);
 	X(QUERIES, FLAG, listens, 3, IN(member), DEADLINE, DEADLINE) \
 	X(QUERIES, CODE, probe, 4, IN(member), DEADLINE, OUT(probe), OUT(error)) \
 	X(QUERIES, CODE, records_observe, 3, DEADLINE, OUT(log_record), OUT(error)) \
+	X(QUERIES, CODE, run_observe, 4, IN(member), DEADLINE, OUT(run), OUT(error)) \
+	X(QUERIES, CODE, times_observe, 4, IN(member), DEADLINE, OUT(server_times), OUT(error)) \
+	X(QUERIES, CODE, text_order_observe, 4, IN(member), DEADLINE, OUT(text_order), OUT(error)) \
+	X(QUERIES, REFUSAL, refusal_observe, 2, IN(member), DEADLINE) \
 	X(QUERIES, ANSWER, same_log, 4, IN(member), IN(stretch), DEADLINE, OUT(error)) \
 	X(QUERIES, CODE, admit, 4, IN(stream), DEADLINE, char *, OUT(error)) \
 	X(QUERIES, CODE, contract_disown, 4, uint64_t, IN(terms), DEADLINE, OUT(error)) \

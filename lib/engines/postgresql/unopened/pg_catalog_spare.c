@@ -42,7 +42,9 @@ static enum vouch_error_code row_find(const struct search *it, uint32_t catalog,
 				      size_t size, struct vouch_pg_bytes *found)
 {
 	*found = (struct vouch_pg_bytes){ 0 };
-	VOUCH_EACH (page, it->copy->pages, it->copy->head.page_count) {
+	for (uint32_t at = 0; at < it->copy->head.page_count; at++) {
+		const struct vouch_pg_page *page = &it->copy->pages[at];
+
 		if (page->catalog != catalog)
 			continue;
 		if (page->is_damaged)
