@@ -23,13 +23,13 @@ AWAITED = ("action:promote", "action:demote", "action:stop", "action:notify", "j
 # Which process may reach what, although it can regain root. The first row that matches applies.
 EXCEPTIONS = (
     (("*",), ("postmaster.*", "PG_VERSION", "*.signal", "promote", "vouch.*", "*.conf*", "global/pg_control", "pg_wal/*.history*",
-              ".", "pg_wal"),
+              ".", "pg_wal", "pg_replslot", "pg_tblspc"),
      "small files and directory listings, which a monitor reads too often for a fork"),
     (AWAITED, ("*",), "clients wait, and these actions need root for Pacemaker between their queries"),
     (("action:start",), ("*",), "the server's systemd scope needs root, and the start waits for that server"),
-    (("job:*", "action:validate-all"), ("server",), "a job keeps its connections, and reports to Pacemaker"),
-    (("command:setup", "command:join", "command:rejoin"), ("*",), "the command alternates between root's files and the database"),
-    (("command:*",), ("server",), "a command keeps its connections, and queries Pacemaker"),
+    (("job:*", "command:*"), ("server",), "jobs and commands keep their connections, and contact Pacemaker in between"),
+    (("command:setup", "command:join", "command:rejoin", "command:switchover"), ("*",),
+     "these commands take an inventory of the data directory, between steps that need root"),
 )
 Calls = dict[tuple[str, str], set[str]]
 
@@ -73,8 +73,10 @@ def calls_check(report: Report, calls: Calls) -> None:
     for call in unlisted:
         print("    %s reaches %s" % call)
     report.check("identities: each other access of a process that can regain root has a reason", not unlisted)
-    as_root = sorted(call for call, ids in calls.items() if "root" in ids and not fnmatch.fnmatch(call[1], "postmaster.*"))
-    report.check("identities: with root as the effective user, only postmaster.pid and postmaster.opts are read", not as_root, as_root)
+    # A join learns the system user from the primary's reply to its token.
+    as_root = sorted(call for call, ids in calls.items() if "root" in ids and call != ("command:join", "server") and
+                     call[1] not in (".", "postmaster.pid", "postmaster.opts", "PG_VERSION"))
+    report.check("identities: with root as the effective user, only the directory and three small files are read", not as_root, as_root)
 
 
 def identities(report: Report) -> None:
@@ -93,34 +95,39 @@ def identities(report: Report) -> None:
             fed(it, "n3", *command.split())
         calls_add(it, "n2", calls)
         it.run("power", "off", "n2")
-        it.wait_for("another node is the primary", lambda: it.promoted() in ("n1", "n3"), PATIENCE_S)
+        it.wait_for("another node is the primary", lambda: any(
+            fed(it, node, "health", "primary").returncode == 0 for node in ("n1", "n3")), PATIENCE_S)
         for node in ("n1", "n3"):
             calls_add(it, node, calls)
     calls_check(report, calls)
 
 
-def upgrade_record(report: Report) -> None:
+def record_forge(report: Report, it: Lab, node: str) -> None:
     """The database's user writes a record of an upgrade that never happened. Its paths are only markers."""
     def of_root() -> str:
-        return str(it.on("n1", "sh", "-c", "cat /etc/vouch/*.conf; cibadmin --query --scope configuration").stdout)
+        return str(it.on(node, "sh", "-c", "cat /etc/vouch/*.conf; cibadmin --query --scope configuration").stdout)
 
+    system = int(it.sql(node, "SELECT system_identifier FROM pg_control_system()"))
+    texts = ("question", "extensions", "libraries", "superuser", "encoding", "collate", "ctype", "from_config_file", "to_config_file")
+    record = {**dict.fromkeys(texts, ""), "phase": 3, "accepted": 0, "node": "n1", "epoch": 1, "old_end": 1,
+              "from_pgdata": "/old", "from_bindir": "/old", "from_system_id": 1, "from": int(MAJOR) - 1,
+              "to_pgdata": "/var/lib/marker", "to_bindir": "/var/lib/marker/bin", "to_system_id": system, "to": int(MAJOR),
+              "size_mb": 1, "segment_mb": 16, "checksums": 0}
+    text = json.dumps(record, separators=(",", ":"))
+    line = "vouch1 upgrade %08x %d %s" % (advisory.crc32c("upgrade " + text), len(text), text)
+    it.on(node, "runuser", "-u", "postgres", "--", "sh", "-c", 'umask 077; echo "$1" >"$0"', STATE + "/upgrade", line)
+    done = fed(it, node, "upgrade-postgresql", MAJOR, "--yes")
+    report.check("upgrade: the record's paths reach neither /etc/vouch nor the CIB", "/var/lib/marker" not in of_root(), done.stderr)
+    report.check("upgrade: the command names the record", STATE + "/upgrade" in done.stderr, done.stderr)
+    # An earlier release has stored no copy of root's, so the administrator confirms such a record.
+    it.on(node, "sh", "-c", "runuser" + done.stderr.partition("runuser")[2].partition("\n")[0].rstrip("."), check=False)
+    done = fed(it, node, "upgrade-postgresql", MAJOR, "--yes")
+    report.check("upgrade: after the advised command, root uses the record", "/var/lib/marker" in of_root(), done.stderr)
+
+
+def upgrade_record(report: Report) -> None:
     with lab("ru") as it:
-        system = int(it.sql("n1", "SELECT system_identifier FROM pg_control_system()"))
-        texts = ("question", "extensions", "libraries", "superuser", "encoding", "collate", "ctype", "from_config_file", "to_config_file")
-        record = {**dict.fromkeys(texts, ""), "phase": 3, "accepted": 0, "node": "n1", "epoch": 1, "old_end": 1,
-                  "from_pgdata": "/old", "from_bindir": "/old", "from_system_id": 1, "from": int(MAJOR) - 1,
-                  "to_pgdata": "/var/lib/marker", "to_bindir": "/var/lib/marker/bin", "to_system_id": system, "to": int(MAJOR),
-                  "size_mb": 1, "segment_mb": 16, "checksums": 0}
-        text = json.dumps(record, separators=(",", ":"))
-        line = "vouch1 upgrade %08x %d %s" % (advisory.crc32c("upgrade " + text), len(text), text)
-        it.on("n1", "runuser", "-u", "postgres", "--", "sh", "-c", 'umask 077; echo "$1" >"$0"', STATE + "/upgrade", line)
-        done = fed(it, "n1", "upgrade-postgresql", MAJOR, "--yes")
-        report.check("upgrade: the record's paths reach neither /etc/vouch nor the CIB", "/var/lib/marker" not in of_root(), done.stderr)
-        report.check("upgrade: the command names the record", STATE + "/upgrade" in done.stderr, done.stderr)
-        # An earlier release has stored no copy of root's, so the administrator confirms such a record.
-        it.on("n1", "sh", "-c", "runuser" + done.stderr.partition("runuser")[2].partition("\n")[0].rstrip("."), check=False)
-        done = fed(it, "n1", "upgrade-postgresql", MAJOR, "--yes")
-        report.check("upgrade: after the advised command, root uses the record", "/var/lib/marker" in of_root(), done.stderr)
+        record_forge(report, it, "n1")
 
 
 if __name__ == "__main__":
