@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "storage/journal_file.h"
+#include "storage/reserve.h"
 #include "storage/state_file.h"
 #include "storage/syscalls.h"
 
@@ -527,7 +528,7 @@ static enum vouch_error_code append_locked(struct vouch_journal *journal,
 	 * be gone for good before: what a power cut left of it after the new
 	 * text would stand where the newline belongs. */
 	if (size > journal->checked &&
-	    (vouch__syscalls->ftruncate(journal->fd, journal->checked) != 0 ||
+	    (vouch__reserve_discard(journal->fd, journal->checked, size) != 0 ||
 	     vouch__syscalls->fsync(journal->fd) != 0)) {
 		code = failed(journal, "could not write and fsync", error);
 		cut_back(journal);

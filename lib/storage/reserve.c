@@ -94,6 +94,16 @@ enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 	return is_in_use ? VOUCH_RESERVE_IN_USE : VOUCH_RESERVE_WHOLE;
 }
 
+int vouch__reserve_discard(int fd, off_t from, off_t end)
+{
+	const size_t length = (size_t)(end - from);
+	VOUCH_OWNED_TEXT(zeros) = is_full(fd) ? calloc(length, 1) : NULL;
+
+	return zeros && vouch__syscalls_write(fd, zeros, length, from) == 0
+		       ? 0
+		       : vouch__syscalls->ftruncate(fd, from);
+}
+
 /*
  * The replaced file becomes the spare, so only a new name uses one up. A killed
  * writer may have left its exchange unsynced, and the spare would then be a

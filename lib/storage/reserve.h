@@ -19,6 +19,11 @@ enum vouch_reserve {
 /* Allocates what the reserve lacks. */
 enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config);
 
+/* Discards the bytes from `from` to `end`, the end of the file, like
+ * ftruncate(). That call would free the reserve beyond the end, so on a full
+ * file system the bytes become zeros. */
+int vouch__reserve_discard(int fd, off_t from, off_t end);
+
 /* Replaces a state file without allocating a block. The caller has locked the
  * directory, and syncs it afterwards. Returns false if nothing was replaced. */
 int vouch__reserve_replace(const struct vouch_config *config, int directory,

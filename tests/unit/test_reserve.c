@@ -148,6 +148,25 @@ static void a_journal_that_cannot_be_rotated_grows(void **state)
 	vouch__journal_limits = limits;
 }
 
+static void a_torn_tail_keeps_the_reserve(void **state)
+{
+	struct fixture *it = *state;
+	char path[PATH_MAX];
+	int fd;
+
+	disk_fill(it, 1);
+	VOUCH_PRINT(path, "%s/%s", it->config.state_dir,
+		    vouch__state_files[VOUCH_FILE_JOURNAL].name);
+	fd = open(path, O_WRONLY | O_APPEND);
+	assert_int_equal(dprintf(fd, "vouch1 %5000s", "torn"), 5007);
+	assert_int_equal(close(fd), 0);
+	/* The first records are shorter than the tail that they replace. */
+	for (size_t bytes = 10; bytes <= 100000; bytes *= 10)
+		assert_true(append(it, bytes));
+	assert_int_equal(vouch__reserve_fill(&it->config),
+			 VOUCH_RESERVE_IN_USE);
+}
+
 #define TEST(name)                                                             \
 	cmocka_unit_test_setup_teardown(name, fixture_setup, disk_remove)
 
@@ -158,6 +177,7 @@ int main(void)
 		TEST(a_replacement_uses_nothing_up),
 		TEST(a_spent_reserve_is_reported_before_a_write_fails),
 		TEST(a_journal_that_cannot_be_rotated_grows),
+		TEST(a_torn_tail_keeps_the_reserve),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
