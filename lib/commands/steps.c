@@ -2,6 +2,7 @@
 #include "commands/steps.h"
 
 #include "commands/hook_report.h"
+#include "standby/running_command.h"
 
 struct plan {
 	size_t count, changes;
@@ -151,6 +152,9 @@ procedure_run(struct vouch_steps *steps,
 	      const struct vouch_procedure *procedure, void *state)
 {
 	VOUCH_LOCAL(struct plan, plan);
+	const struct vouch_config *config = &steps->call->config;
+	const int has_hooks =
+		procedure->runs_hooks && steps->call->reports_hooks;
 	enum vouch_error_code code;
 	uint64_t epoch;
 
@@ -168,12 +172,16 @@ procedure_run(struct vouch_steps *steps,
 	}
 	if (plan->changes > 0 && !steps->is_confirmed)
 		VOUCH_TRY(plan_confirm(steps, procedure, state, plan));
-	if (!procedure->runs_hooks || !steps->call->reports_hooks ||
-	    steps->is_part)
+	if (steps->is_part)
 		return plan_run(steps, procedure, state, plan);
-	epoch = hook_report_begin(steps->call);
+	epoch = has_hooks ? hook_report_begin(steps->call) : 0;
+	if (procedure->command)
+		vouch__command_publish(config, procedure->command);
 	code = plan_run(steps, procedure, state, plan);
-	hook_report_end(steps->call, epoch);
+	if (procedure->command)
+		vouch__command_publish(config, NULL);
+	if (has_hooks)
+		hook_report_end(steps->call, epoch);
 	return code;
 }
 

@@ -113,6 +113,7 @@ struct vouch_scene {
 	uint8_t awaits_reclone[VOUCH_NODES_MAX];
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
+	char command[VOUCH_NODES_MAX][VOUCH_NAME_SIZE]; /* that runs there */
 	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
 	struct vouch_snapshot_subject snapshots[VOUCH_NODES_MAX];

@@ -14,6 +14,7 @@
 #include "kernel/decide.h"
 #include "kernel/scratch.h"
 #include "records/history/present_history.h"
+#include "standby/running_command.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 #include "summary/decision.h"
@@ -530,6 +531,7 @@ void snapshot_situation_find(struct vouch_context *context,
 		(snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
 		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, snapshot);
+	(void)vouch__commands_read(context, deadline, scene->command);
 	server_describe(snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
 	unfinished_describe(snapshot);

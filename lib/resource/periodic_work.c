@@ -20,6 +20,7 @@
 #include "records/peers/observations.h"
 #include "resource/worker/jobs.h"
 #include "standby/readiness.h"
+#include "standby/running_command.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
@@ -243,6 +244,8 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	     context.cluster_ops->unwritten_publish(
 		     context.cluster, agent->deadline, &error) != VOUCH_OK))
 		agent_log(error.text);
+	if (vouch__commands_read(&context, agent->deadline, NULL))
+		vouch__command_publish(&agent->config, NULL);
 	vouch__context_close(&context);
 	vouch__members_resolve(&agent->config);
 }

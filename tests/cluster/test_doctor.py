@@ -116,7 +116,7 @@ def fit_to_serve(report, it):
                  done.returncode == 1 and [one["check"] for one in found] == ["slots", "slots"], found)
     for one in found:
         node, _, command = one["mend"].removeprefix("On ").partition(", run: ")
-        it.on(node, "runuser", "-u", "postgres", "--", "sh", "-c", command)
+        it.on(node, "sh", "-c", command)
     code, left = doctor(it)
     report.check("doctor: it is mended by what it says to type", code == 0 and not left, (code, left))
     for node in ("n1", "n2", "n3"):

@@ -176,7 +176,7 @@ def after_patroni(report: Report) -> None:
         report.check("nothing advises creating Patroni's slots",
                      it.sql("n1", SLOTS) and "create" not in str(advice) and "slot" not in plan, (advice, plan))
         for fix in advice:
-            it.on(fix[len("On "):][:2], "sh", "-c", AS_POSTGRES + fix.split("run: ")[1])
+            it.on(fix[len("On "):][:2], "sh", "-c", fix.split("run: ")[1])
         report.check("doctor's commands drop them", not any(it.sql(node, SLOTS) for node in fresh.NODES) and not fixes(it, "slots"))
 
 

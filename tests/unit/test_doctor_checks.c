@@ -729,8 +729,10 @@ static void what_stands_in_the_way_of_the_log_is_named(void **state)
 	(void)strcpy(facts.servers[0].idle_slot, "reports");
 	assert_int_equal(trouble(), 0);
 	(void)strcpy(facts.servers[1].idle_slot, "reports");
+	(void)strcpy(config.system_user, "postgres");
 	assert_int_equal(trouble(), 1);
-	assert_true(tells("slots", "On n2, run: psql -c \"SELECT "
+	assert_true(tells("slots", "run: runuser -u postgres -- psql -c "
+				   "\"SELECT "
 				   "pg_drop_replication_slot('reports')\""));
 }
 

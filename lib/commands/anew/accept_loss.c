@@ -306,6 +306,7 @@ static const struct vouch_procedure procedure = {
 
 static enum vouch_error_code run(struct new_history *it, const char *chosen)
 {
+	struct vouch_procedure named = procedure;
 	const struct vouch_new_history_progress *progress =
 		&it->branch.progress;
 	const int is_own = strcmp(progress->command, COMMAND) == 0;
@@ -328,7 +329,8 @@ static enum vouch_error_code run(struct new_history *it, const char *chosen)
 	it->is_recorded = progress->step == VOUCH_NEW_HISTORY_RECORDED;
 	it->steps.is_confirmed = is_resumed;
 	it->steps.is_always_shown = !is_resumed;
-	code = vouch__steps_run(&it->steps, &procedure, it);
+	named.command = vouch__new_history_progress_command(progress);
+	code = vouch__steps_run(&it->steps, &named, it);
 	return code != VOUCH_OK && it->is_claiming &&
 			       progress->step != VOUCH_NEW_HISTORY_NONE
 		       ? new_history_again(

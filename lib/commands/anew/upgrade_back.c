@@ -90,6 +90,7 @@ static const struct vouch_step cancel_steps[] = {
 };
 
 static const struct vouch_procedure cancellation = {
+	.command = "vouch upgrade-postgresql back",
 	.steps = cancel_steps,
 	.runs_hooks = 1,
 	.prepare = place_check,
@@ -263,6 +264,7 @@ static const struct vouch_step back_steps[] = {
 };
 
 static const struct vouch_procedure going_back = {
+	.command = "vouch upgrade-postgresql back",
 	.steps = back_steps,
 	.runs_hooks = 1,
 	.prepare = back_prepare,
@@ -291,7 +293,7 @@ static enum vouch_error_code old_one_check(struct upgrading *it)
 	if (access(it->record.from.bindir, X_OK) != 0)
 		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
-			"%s is missing. Reinstall PostgreSQL %u on every node",
+			"%s: %m. Reinstall PostgreSQL %u on every node",
 			it->record.from.bindir, it->record.needs.from_major);
 	return VOUCH_OK;
 }

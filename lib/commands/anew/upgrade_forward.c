@@ -289,6 +289,7 @@ static const struct vouch_step steps[] = {
 };
 
 static const struct vouch_procedure procedure = {
+	.command = "vouch upgrade-postgresql",
 	.steps = steps,
 	.runs_hooks = 1,
 	.introduce = introduce,

@@ -415,6 +415,7 @@ static const struct vouch_step change_steps[] = {
 };
 
 static const struct vouch_procedure change = {
+	.command = "vouch contract set",
 	.steps = change_steps,
 	.runs_hooks = 1,
 	.prepare = prepare,
@@ -435,6 +436,7 @@ static enum vouch_error_code live_prepare(void *state)
 }
 
 static const struct vouch_procedure live_change = {
+	.command = "vouch contract set",
 	.steps = contract_live_steps,
 	.prepare = live_prepare,
 	.introduce = contract_introduce,

@@ -407,6 +407,7 @@ static const struct vouch_step add_steps[] = {
 };
 
 static const struct vouch_procedure addition = {
+	.command = "vouch member add",
 	.steps = add_steps,
 	.runs_hooks = 1,
 	.prepare = newcomer_check,
@@ -600,6 +601,7 @@ static const struct vouch_step remove_steps[] = {
 };
 
 static const struct vouch_procedure removal = {
+	.command = "vouch member remove",
 	.steps = remove_steps,
 	.runs_hooks = 1,
 	.prepare = leaver_check,

@@ -160,6 +160,7 @@ static enum vouch_error_code verify(void *state)
 /* It has no `refresh`: every step of the plan runs, and may find its work done.
  */
 static const struct vouch_procedure procedure = {
+	.command = "vouch leave",
 	.steps = leave_steps,
 	.prepare = prepare,
 	.introduce = introduce,

@@ -7,6 +7,7 @@
 #include "records/authority/marker.h"
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"
+#include "standby/running_command.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
 
@@ -55,6 +56,7 @@ static enum vouch_error_code take_away(struct vouch_context *context,
 		context->progress(
 			"Pacemaker stops PostgreSQL on this node, and starts "
 			"it after the rejoin");
+	vouch__command_publish(config, VOUCH_REJOIN_COMMAND);
 	/* The file comes first, because nobody would lift a ban without it. */
 	VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_REJOIN_AWAY,
 				    is_by_policy ? "policy" : "node",
@@ -88,12 +90,13 @@ enum vouch_error_code rejoin_give_back(struct vouch_context *context,
 	if (!context->cluster)
 		return vouch__error_set(
 			error, VOUCH_E_CLUSTER,
-			"Pacemaker does not respond, so the ban that keeps "
-			"PostgreSQL on %s stopped remains. When Pacemaker "
-			"responds, run on this node: vouch rejoin",
+			"there is no connection to Pacemaker, so the ban that "
+			"keeps PostgreSQL on %s stopped remains. As root, run "
+			"on this node: vouch rejoin",
 			config->node);
 	VOUCH_TRY(context->cluster_ops->node_bar(context->cluster, deadline,
 						 config->node, 0, error));
+	vouch__command_publish(config, NULL);
 	return vouch__state_remove(config, VOUCH_FILE_REJOIN_AWAY, error);
 }
 

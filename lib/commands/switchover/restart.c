@@ -687,6 +687,7 @@ static const struct vouch_step steps[] = {
 };
 
 static const struct vouch_procedure procedure = {
+	.command = "vouch restart",
 	.steps = steps,
 	.runs_hooks = 1,
 	.prepare = prepare,

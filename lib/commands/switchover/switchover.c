@@ -823,6 +823,7 @@ static const struct vouch_step steps[] = {
 };
 
 static const struct vouch_procedure procedure = {
+	.command = "vouch switchover",
 	.steps = steps,
 	.runs_hooks = 1,
 	.prepare = prepare,

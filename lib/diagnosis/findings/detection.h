@@ -69,7 +69,7 @@ struct finding_row {
 	enum finding_severity severity;
 
 	const char *check, *invariant;
-	int is_grouped, precedes_switchover;
+	int is_grouped, precedes_switchover, may_be_transient;
 
 	enum finding_place place;
 	int order;

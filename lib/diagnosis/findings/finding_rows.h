@@ -12,6 +12,7 @@
  *   SWITCHOVER               ... also a warning before a switchover
  *   FIRST_LINE(order, name)  a situation; status prints the lowest that is found
  *   TROUBLE(order, name)     status prints it after the first line
+ *   TRANSIENT                ... without its advice while a vouch command runs
  *   REMARK                   status prints the function's remarks at the end
  *   .advise                  adds a cause and a command that depend on the case
  *   .role                    the role in `vouch health`
@@ -118,7 +119,7 @@ ROW(detect_foreign_resource, CLUSTER, CHECK("resource", "P6-A3"),
 	      "To create the resource, run on @p:" },
     .command = "vouch setup", .on = 'p',
     .also = "the CIB has no resource @r.",
-    .from = "cluster: resources")
+    .from = "cluster: resources", TRANSIENT)
 ROW(detect_failed_promotion, RESOURCE, CHECK("promotion", "P6-F3"))
 ROW(detect_unpromotable, RESOURCE, CHECK("promotable", "P6-A1"))
 ROW(detect_no_notifications, RESOURCE, CHECK("notify", "P6-S1"))
@@ -188,7 +189,7 @@ ROW(detect_diverged_and_closed, EACH_NODE, CHECK("diverged", "P6-S3"),
     .command = "vouch rejoin", .on = '1',
     .also = "@n @has diverged. To discard the extra WAL, run on @1: vouch "
 	    "rejoin",
-    .from = "log: diverged")
+    .from = "log: diverged", TRANSIENT)
 ROW(detect_crash_loop, EACH_NODE, CHECK("crash-loop", "P6-F3"),
     REMARK, .from = "agent: crashes", .metric = "crash_loop",
     .help = "1 while PostgreSQL on this node is in a crash loop.")
@@ -201,7 +202,7 @@ ROW(detect_diverged_and_open, EACH_NODE, CHECK("diverged", "P6-S2"),
     .command = "vouch rejoin", .on = '1',
     .also = "@n @has diverged. To discard the extra WAL, run on @1: vouch "
 	    "rejoin",
-    .from = "log: diverged")
+    .from = "log: diverged", TRANSIENT)
 ROW(detect_unused_value, ONCE, CHECK("members-file", "P6-F1"), WARNING)
 ROW(detect_unused_value, ONCE, CHECK("parameters-file", "P6-F1"), WARNING)
 ROW(detect_kept_member, ONCE, CHECK("members-kept", "P6-S1"))
@@ -232,7 +233,7 @@ ROW(detect_not_adopted, RECORDS, CHECK("adopted", "P6-A3"),
 	      "any node.",
 	      "On the running primary, run:" },
     .command = "vouch adopt", .on = '1',
-    .from = "rule 130 NOT_ADOPTED")
+    .from = "rule 130 NOT_ADOPTED", TRANSIENT)
 ROW(detect_old_fencing_snapshot, RECORDS, CHECK("fencing-snapshot", "P6-A1"))
 ROW(detect_lost_grants, ONCE, CHECK("grants", "P6-A1"), REMARK,
     .from = "cluster: admin_epoch")
@@ -246,7 +247,7 @@ ROW(detect_asynchronous, ONCE, CHECK("contract", "P6-S1"),
 	      "To switch, run on @p:" },
     .command = "vouch contract set --k=1", .on = 'p',
     .also = "replication is asynchronous, so the standbys may lack commits.",
-    .from = "rule 520 CONTRACT_ASYNC")
+    .from = "rule 520 CONTRACT_ASYNC", TRANSIENT)
 ROW(detect_degraded_and_asynchronous, ONCE, TROUBLE(227, "degraded"),
     .says = { "The resource agent on @p reports: @W",
 	      "Fix the cause. To see it, run on @p:" },
@@ -259,7 +260,7 @@ ROW(detect_unfinished_change, ONCE, CHECK("contract", "P6-S1"),
 	      "the change, run on @p:" },
     .command = "vouch contract set --abort", .on = 'p',
     .also = "a change of the contract is incomplete.",
-    .from = "cluster: amendment")
+    .from = "cluster: amendment", TRANSIENT)
 ROW(detect_lowered_contract, ONCE, CHECK("contract", "P6-S1"),
     TROUBLE(229, "contract-lowered"),
     .says = { "The policy has lowered the contract, so a failover may be vetoed.",
@@ -516,7 +517,7 @@ ROW(detect_stopped_for_new_history, ONCE, FIRST_LINE(150, "beginning-anew"),
 	      " has not finished.",
 	      "If that command is no longer running, resume it. On @h, run:" },
     .command = "@a", .on = 'h',
-    .from = "state: anew")
+    .from = "state: anew", TRANSIENT)
 ROW(detect_stopped_without_last, ONCE, FIRST_LINE(155, "stopped"),
     .says = { "No primary@t: the database is stopped on all nodes by "
 	      "target-role=Stopped.",
@@ -526,7 +527,7 @@ ROW(detect_stopped_without_last, ONCE, FIRST_LINE(155, "stopped"),
 	      " command on the node where it ran.",
 	      "Otherwise, to start the database, run:" },
     .command = "crm_resource --resource @R --meta --delete-parameter target-role",
-    .from = "cluster: target-role")
+    .from = "cluster: target-role", TRANSIENT)
 ROW(detect_kept_stopped, ONCE, FIRST_LINE(160, "stopped"),
     .says = { "No primary@t: the database is stopped on all nodes by "
 	      "target-role=Stopped.",
@@ -534,7 +535,7 @@ ROW(detect_kept_stopped, ONCE, FIRST_LINE(160, "stopped"),
 	      " command on the node where it ran.",
 	      "Otherwise, to start the database, run:" },
     .command = "crm_resource --resource @R --meta --delete-parameter target-role",
-    .from = "cluster: target-role")
+    .from = "cluster: target-role", TRANSIENT)
 ROW(detect_stopped_by_default, ONCE, FIRST_LINE(170, "stopped"),
     .says = { "No primary@t: the database is stopped on all nodes, because @b.",
 	      "To start the database, run:" },
@@ -651,7 +652,7 @@ ROW(detect_all_kept_down, ONCE, FIRST_LINE(300, "kept-down"),
 	      "On @n: @q",
 	      "On @1, run:" },
     .command = "@m", .on = '1',
-    .from = "rule 600 READY_ABSENT")
+    .from = "rule 600 READY_ABSENT", TRANSIENT)
 ROW(detect_all_await_fix, ONCE, FIRST_LINE(310, "kept-down"),
     .says = { "No primary: PostgreSQL is not running on any node.",
 	      "On @n: @q",
@@ -693,7 +694,7 @@ ROW(detect_candidate_barred, ONCE, FIRST_LINE(350, "barred"),
     .says = { "No primary@s. @1 is eligible for promotion, but @b.",
 	      "To allow the promotion, run:" },
     .command = "@B",
-    .from = "cluster: constraints")
+    .from = "cluster: constraints", TRANSIENT)
 ROW(detect_still_connected, EACH_NODE, FIRST_LINE(355, "refused"),
     .says = { "No primary@s: @1 has not confirmed that it has disconnected from "
 	      "the former primary.",
@@ -736,7 +737,7 @@ ROW(detect_unfinished_switch, ONCE, FIRST_LINE(395, "beginning-anew"),
     .command = "crm_resource --resource @r --meta --set-parameter target-role "
 	       "--parameter-value Stopped && @m",
     .on = '1',
-    .from = "state: anew")
+    .from = "state: anew", TRANSIENT)
 ROW(detect_another_knows, ONCE, FIRST_LINE(400, "refused"),
     .says = { "No primary@s.",
 	      "The cause is unknown on this node (@h), because vouch cannot "
@@ -759,7 +760,7 @@ ROW(detect_resource_is_gone, ONCE, FIRST_LINE(420, "silent"),
 	      "Create the resource again. To find its definition in earlier "
 	      "versions of the CIB, run:" },
     .command = "grep -l 'id=\"@r\"' /var/lib/pacemaker/cib/cib-*.raw",
-    .from = "cluster: resources")
+    .from = "cluster: resources", TRANSIENT)
 ROW(detect_node_is_awaited, EACH_NODE, FIRST_LINE(430, "silent"),
     .says = { "No primary@s: Pacemaker starts no resource while @n @is running "
 	      "Corosync without Pacemaker.",
@@ -827,7 +828,7 @@ ROW(detect_disabled_primary, ONCE, TROUBLE(45, "unmanaged"),
 	      "server back to Pacemaker. To do so, run:" },
     .command = "crm_resource --resource @R --meta --delete-parameter target-role",
     .also = "the resource has target-role=Stopped.",
-    .from = "cluster: target-role")
+    .from = "cluster: target-role", TRANSIENT)
 ROW(detect_fencing_unproven, ONCE, TROUBLE(80, "fencing-unproven"),
     .says = { "Fencing would not prove that @p is powered off.",
 	      "To see the cause and the fix, run:" },
@@ -848,7 +849,7 @@ ROW(detect_barred, EACH_NODE, TROUBLE(120, "barred"),
 	      "If that is no longer intended, run:" },
     .command = "@B",
     .also = "Pacemaker will not promote @1, because @b.",
-    .from = "cluster: constraints")
+    .from = "cluster: constraints", TRANSIENT)
 ROW(detect_unjoined, EACH_NODE, TROUBLE(140, "not-joined"),
     .says = { "@n @has not joined yet.",
 	      "On @n, run:" },
@@ -860,7 +861,7 @@ ROW(detect_kept_off, EACH_NODE, TROUBLE(170, "kept-off"),
 	      "If @1 is healthy and not under maintenance, run:" },
     .command = "@B",
     .also = "Pacemaker will not start PostgreSQL on @1, because @b.",
-    .from = "cluster: constraints")
+    .from = "cluster: constraints", TRANSIENT)
 ROW(detect_down_and_blocked, EACH_NODE, TROUBLE(175, "server-down"),
     .says = { "Pacemaker does not restart PostgreSQL on @1, because its "
 	      "promotion has failed.",
@@ -887,7 +888,7 @@ ROW(detect_down, ONCE, TROUBLE(200, "server-down"),
 	      "On @n, run:" },
     .command = "@m", .on = '1',
     .also = "PostgreSQL does not respond on @n: @q",
-    .from = "rule 340 ATTEST_ABSENT")
+    .from = "rule 340 ATTEST_ABSENT", TRANSIENT)
 /* A re-clone that keeps failing looks the same, so this row promises nothing. */
 ROW(detect_reclone, ONCE, TROUBLE(205, "server-down"),
     .says = { "vouch re-clones @n automatically, because a new history has begun.",

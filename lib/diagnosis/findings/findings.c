@@ -15,6 +15,7 @@
 	.place = IN_FIRST_LINE, .order = number, .situation = name
 #define TROUBLE(number, name)                                                  \
 	.place = IN_TROUBLES, .order = number, .situation = name
+#define TRANSIENT .may_be_transient = 1
 #define REMARK .place = IN_REMARKS
 #define WARNING .severity = SEVERITY_WARNING
 #define NOTICE .severity = SEVERITY_NOTICE
@@ -279,6 +280,23 @@ void say(struct detection *it, const char *format, ...)
 	va_end(values);
 }
 
+/* PostgreSQL has no role for root, so its clients run as the database user.
+ * Returns the new length of the text. */
+static int client_user_add(const struct detection *it, char *text, int length)
+{
+	char *at = strstr(text, ": psql ");
+	char client[DOCTOR_TEXT_SIZE];
+
+	if (it->scene->lacks_root ||
+	    (!at && !(at = strstr(text, ": reindexdb "))))
+		return length;
+	VOUCH_PRINT(client, "%s", at + 2);
+	return (int)(at - text) +
+	       snprintf(at, DOCTOR_TEXT_SIZE - (size_t)(at - text),
+			": runuser -u %s -- %s",
+			it->snapshot->config->system_user, client);
+}
+
 void fix(struct detection *it, const char *format, ...)
 {
 	static const char too_long[] = "The fix is too long to print.";
@@ -292,6 +310,8 @@ void fix(struct detection *it, const char *format, ...)
 	va_start(values, format);
 	length = vsnprintf(text, DOCTOR_TEXT_SIZE, format, values);
 	va_end(values);
+	if (length > 0 && length < DOCTOR_TEXT_SIZE)
+		length = client_user_add(it, text, length);
 	/* Nobody must paste half of a command. */
 	if (length < 0 || length >= DOCTOR_TEXT_SIZE)
 		memcpy(text, too_long, sizeof(too_long));

@@ -6,6 +6,7 @@
 #include "diagnosis/findings/findings.h"
 
 #include "kernel/decide.h"
+#include "standby/running_command.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
@@ -257,16 +258,43 @@ static void command_add(const struct filling *filling,
 	vouch__summary_type(summary, on, "%s", text);
 }
 
+/* Returns the node whose running command may have caused the finding. */
+static uint8_t command_find(const struct filling *filling,
+			    const struct finding_row *row)
+{
+	const struct vouch_scene *scene = filling->scene;
+	const struct vouch_node_set *about = filling->about;
+
+	for (uint8_t i = 0; row->may_be_transient && i < VOUCH_NODES_MAX; i++)
+		if (scene->command[i][0] != '\0' &&
+		    (strcmp(scene->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
+		     (about->count > 0 && about->nodes[0] == i)))
+			return i;
+	return VOUCH_NO_NODE;
+}
+
 static void row_describe_from(const struct filling *filling,
 			      const struct finding_row *row, size_t first,
 			      struct vouch_summary *summary)
 {
+	const uint8_t busy = command_find(filling, row);
+	const size_t count = busy == VOUCH_NO_NODE ? ROW_SENTENCES : 1;
 	char text[VOUCH_SENTENCE_SIZE];
 
-	for (size_t i = first; i < ROW_SENTENCES && row->says[i]; i++) {
+	for (size_t i = first; i < count && row->says[i]; i++) {
 		(void)fill(filling, row->says[i], text, sizeof(text));
 		if (text[0] != '\0')
 			vouch__summary_say(summary, row->from, "%s", text);
+	}
+	if (busy != VOUCH_NO_NODE) {
+		const char *node = vouch__scene_name(filling->scene, busy);
+
+		vouch__summary_say(summary, "cluster: running commands",
+				   "Wait for '%s' on %s. If that command was "
+				   "interrupted, vouch status on %s shows "
+				   "what to do.",
+				   filling->scene->command[busy], node, node);
+		return;
 	}
 	if (row->advise)
 		row->advise(filling->snapshot, row->from, summary);

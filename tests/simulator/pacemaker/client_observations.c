@@ -316,6 +316,21 @@ static enum vouch_error_code readiness_observe(struct vouch_cluster *cluster,
 			  error);
 }
 
+static enum vouch_error_code commands_observe(struct vouch_notes_told *list)
+{
+	list->count = 0;
+	EACH_NODE (node, sim_pacemaker_runs(sim_here()) ? ALL_NODES : 0) {
+		const char *text = daemons[node].attributes.command;
+
+		if (!text || !local_cib()->nodes[node].is_online)
+			continue;
+		VOUCH_COPY(list->by[list->count].node, sim_nodes[node].name);
+		VOUCH_PRINT(list->by[list->count].text, "%s", text);
+		list->count++;
+	}
+	return VOUCH_OK;
+}
+
 /* The query starts a program, which takes some time. */
 static enum vouch_error_code journals_observe(struct vouch_cluster *cluster,
 					      struct vouch_deadline deadline,
@@ -340,6 +355,8 @@ static enum vouch_error_code reports_observe(struct vouch_cluster *cluster,
 		return positions_observe(cluster, deadline, list, error);
 	if (strcmp(kind, VOUCH_READINESS) == 0)
 		return readiness_observe(cluster, deadline, list, error);
+	if (strcmp(kind, "command") == 0)
+		return commands_observe(list);
 	return journals_observe(cluster, deadline, list, error);
 }
 

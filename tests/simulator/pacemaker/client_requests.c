@@ -156,6 +156,12 @@ static enum vouch_error_code report_set(struct vouch_cluster *cluster,
 		return positions_set(cluster, deadline, text, error);
 	if (strcmp(kind, VOUCH_READINESS) == 0)
 		return readiness_set(cluster, deadline, text, error);
+	/* No decision reads this report, so it takes no time. */
+	if (strcmp(kind, "command") == 0) {
+		daemons[sim_here()].attributes.command =
+			text[0] ? copy_of(text, strlen(text) + 1) : NULL;
+		return VOUCH_OK;
+	}
 	return journal_set(cluster, deadline, text, error);
 }
 

@@ -117,7 +117,7 @@ struct configuration {
 struct attributes {
 	int has_score, score, shuts_down;
 	const char *testimony, *disconnection, *positions, *journal;
-	const char *readiness;
+	const char *readiness, *command;
 };
 
 enum expectation { EXPECTS_NOTHING, EXPECTS_DOWN, EXPECTS_MEMBER };
