@@ -88,11 +88,13 @@ int detect_unpromotable(struct detection *it)
 
 	say(it, "the resource is%s promotable, and promoted-max is %s",
 	    promotable ? "" : " not", most);
-	if (promotable)
+	/* pcs refuses to make an existing clone promotable. */
+	if (promotable || strcmp(setup->clone, it->snapshot->config->name) != 0)
 		fix(it,
-		    "crm_resource --resource %s --meta --set-parameter "
-		    "promoted-max --parameter-value 1",
-		    setup->clone);
+		    "crm_resource --resource %s --meta --set-parameter %s "
+		    "--parameter-value %s",
+		    setup->clone, promotable ? "promoted-max" : "promotable",
+		    promotable ? "1" : "true");
 	else
 		fix(it, "pcs resource promotable %s promoted-max=1 notify=true",
 		    it->snapshot->config->name);
@@ -146,10 +148,15 @@ int detect_maintenance(struct detection *it)
 			? "Pacemaker manages the resource"
 			: "Pacemaker does not manage the resource, so no node "
 			  "is promoted automatically");
-	fix(it,
-	    "crm_attribute --type crm_config --name maintenance-mode --delete; "
-	    "crm_resource --resource %s --meta --delete-parameter is-managed",
-	    snapshot->config->name);
+	/* Pacemaker 3 fails to delete a meta-attribute that is not set. */
+	if (in_maintenance)
+		fix(it, "crm_attribute --type crm_config --name "
+			"maintenance-mode --delete");
+	else
+		fix(it,
+		    "crm_resource --resource %s --meta --delete-parameter "
+		    "is-managed",
+		    snapshot->config->name);
 	return found_unless(managed);
 }
 
