@@ -66,7 +66,7 @@ static enum vouch_error_code evidence_collect(struct adoption *it)
 	if (code == VOUCH_OK && context->cluster_ops && !context->cluster)
 		return vouch__error_set(
 			it->error, VOUCH_E_CLUSTER,
-			"Pacemaker does not respond on %s (P6-A1). Run this "
+			"%s has no connection to Pacemaker (P6-A1). Run this "
 			"command as root, on a node where Pacemaker is "
 			"running. Add --cluster=none only if the nodes do not "
 			"use Pacemaker",

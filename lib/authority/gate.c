@@ -162,7 +162,7 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 			grant->epoch);
 	if (context->cluster_ops && !context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"Pacemaker does not respond (P6-A1)");
+					"no connection to Pacemaker (P6-A1)");
 	/* An adoption that is completed keeps the history that it began. */
 	if (named.history.id == 0 && permit->kind != VOUCH_KIND_ADOPTION &&
 	    permit->history.id != VOUCH_HISTORY_UNNAMED)

@@ -145,7 +145,7 @@ static enum vouch_error_code cluster_disown(struct vouch_context *context,
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	return context->cluster_ops->grant_close(context->cluster, deadline,
 						 epoch, VOUCH_GRANT_DISOWNED, 0,
 						 error);

@@ -102,7 +102,7 @@ static enum vouch_error_code request_id_make(char *id,
 	if (!vouch__random_fill(bytes, sizeof(bytes)))
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not generate a random request "
-					"id");
+					"id: %m");
 	for (size_t i = 0; i < sizeof(bytes); i++)
 		(void)snprintf(id + 2 * i, 3, "%02x", bytes[i]);
 	return VOUCH_OK;
@@ -204,7 +204,7 @@ static enum vouch_error_code claim_precheck(struct vouch_promotion *run)
 {
 	if (run->context->cluster_ops && !run->context->cluster)
 		return vouch__error_set(run->error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	return vouch__precheck(run->context, &run->decided, run->deadline,
 			       run->error);
 }

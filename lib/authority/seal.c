@@ -43,7 +43,7 @@ static enum vouch_error_code cluster_read(struct vouch_context *context,
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	code = cluster_do(context, deadline, seal, NULL, error);
 	if (code == VOUCH_OK)
 		return code;

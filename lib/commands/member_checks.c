@@ -25,7 +25,7 @@ enum vouch_error_code random_id_make(const char *prefix, char *id, size_t size,
 
 	if (!vouch__random_fill(&number, sizeof(number)))
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not generate a random ID");
+					"could not generate a random ID: %m");
 	return vouch__build(id, size, error, "%s%016" PRIx64, prefix, number);
 }
 

@@ -48,8 +48,9 @@ hook_add(struct vouch_hooks *hooks, const char *name, struct vouch_error *error)
 			       hooks->directory, name));
 	VOUCH_TRY(owners_check(hooks->directory, error));
 	VOUCH_TRY(owners_check(path, error));
-	if (stat(path, &seen) != 0 || !S_ISREG(seen.st_mode) ||
-	    !(seen.st_mode & (S_IXGRP | S_IXOTH)))
+	if (stat(path, &seen) != 0)
+		return vouch__error_set(error, VOUCH_E_PERMISSION, "%m");
+	if (!S_ISREG(seen.st_mode) || !(seen.st_mode & (S_IXGRP | S_IXOTH)))
 		return vouch__error_set(error, VOUCH_E_PERMISSION,
 					"the file is not executable");
 	hooks->count++;

@@ -130,7 +130,7 @@ enum vouch_error_code vouch__named_load(struct vouch_context *context,
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	VOUCH_TRY(context->cluster_ops->named_observe(
 		context->cluster, vouch__deadline_in(READ_MS), name, text,
 		error));
@@ -155,7 +155,7 @@ enum vouch_error_code vouch__named_store(struct vouch_context *context,
 					     error));
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	return context->cluster_ops->named_set(
 		context->cluster, vouch__deadline_in(WRITE_MS), name,
 		record ? text : NULL, error);

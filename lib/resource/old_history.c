@@ -258,8 +258,8 @@ static int keep_option(const struct agent *agent, uint64_t epoch,
 	    vouch__path_room(parent) + vouch__path_size(draft) >=
 		    bytes + bytes / 4)
 		return 1;
-	agent_log("not enough disk space, or no permission, to keep the old "
-		  "data directory");
+	agent_log("could not confirm the disk space and the permission to keep "
+		  "the old data directory");
 	return 0;
 }
 

@@ -217,7 +217,7 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	VOUCH_TRY(cluster_read(context, deadline, grants, &sighted.count,
 			       history, notes, error));
 	code = holder_remember(context, &sighted, history, deadline, error);
@@ -281,7 +281,7 @@ enum vouch_error_code vouch__follow(struct vouch_context *context,
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond");
+					"there is no connection to Pacemaker");
 	(void)vouch__report_review(context, deadline);
 	code = cluster_follow(context, deadline, notes, error);
 	vouch__peer_positions_tell(context, deadline);

@@ -330,7 +330,7 @@ static enum vouch_error_code visit(struct vouch_journal *journal,
 		return VOUCH_OK;
 	if (vouch__syscalls->fstat(journal->fd, &status) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not stat the journal");
+					"could not stat the journal: %m");
 	walk->journal = journal;
 	VOUCH_TRY(walk_lines(walk, status.st_size, error));
 	if (walk->bad_count > 0)

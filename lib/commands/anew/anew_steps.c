@@ -146,7 +146,7 @@ enum vouch_error_code new_history_resource_observe(struct new_history *it)
 				&it->error, VOUCH_E_STATE,
 				"%s is in Pacemaker's standby mode, so no "
 				"server can start there. To bring the node "
-				"online, run: crm_standby -v off -N %s",
+				"online, run: crm_standby --node %s --delete",
 				it->config->node, it->config->node);
 	return code;
 }

@@ -264,7 +264,8 @@ static enum vouch_error_code members_check(struct setup_run *it,
 			return setup_reject(
 				it,
 				"parameter 'members': %s is not a node of this "
-				"cluster. To list the nodes, run: crm_node -l",
+				"cluster. To list the nodes, run: crm_node "
+				"--list",
 				it->config->members[i].name);
 	VOUCH_TRY(setup_hosts_check(it));
 	if (!is_local(self->host))

@@ -316,7 +316,7 @@ static enum vouch_error_code passfile_write(void *state)
 	if (it->password[0] == '\0' &&
 	    !secret_draw(it->password, PASSWORD_LETTERS))
 		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not generate a random password");
+					"could not generate a password: %m");
 	before = vouch__whole_read(it->config->passfile);
 	text = vouch__pg_password_add(before ? before : SETUP_FIRST_LINE,
 				      it->config->repl_user, it->password);

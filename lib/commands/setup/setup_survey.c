@@ -215,7 +215,7 @@ static enum vouch_error_code lock_take(struct setup_run *it)
 	if (it->lock < 0)
 		return vouch__error_set(
 			&it->error, VOUCH_E_IO,
-			"could not create lock file " LOCK_PATH);
+			"could not create lock file " LOCK_PATH ": %m");
 	for (int tries = 0; flock(it->lock, LOCK_EX | LOCK_NB) != 0; tries++) {
 		if (tries == 0)
 			vouch__call_progress(

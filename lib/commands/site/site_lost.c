@@ -57,7 +57,7 @@ static enum vouch_error_code site_intent_begin(struct site_run *it, int *lock)
 	if (getrandom(&request.intent, sizeof(request.intent), 0) !=
 	    (ssize_t)sizeof(request.intent))
 		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not generate a random number");
+					"could not generate a random ID: %m");
 	request.intent = (request.intent & VOUCH_SITE_ID_MASK) | 1;
 	memcpy(request.confirming, it->config->node, VOUCH_NAME_SIZE);
 	VOUCH_TRY(site_request_write(it, &request));

@@ -64,7 +64,7 @@ enum vouch_error_code site_file_lock(struct site_run *it,
 	*lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (*lock < 0)
 		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not create lock file %.400s",
+					"could not create lock file %.400s: %m",
 					path);
 	while (flock(*lock, LOCK_EX | LOCK_NB) != 0) {
 		if (!vouch__wait(patience, LOCK_PAUSE_MS)) {

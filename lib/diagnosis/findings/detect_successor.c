@@ -85,8 +85,8 @@ int detect_failing_archiver(struct detection *it)
 
 	if (there->archive_failed[0])
 		say(it,
-		    "WAL archiving fails on %s at %s, so WAL fills the disk, "
-		    "and the archive has a gap",
+		    "WAL archiving fails on %s at %s, so WAL accumulates on "
+		    "that node, and the archive lacks it",
 		    node, there->archive_failed);
 	else if (there->archive_behind >= ARCHIVE_WAITS)
 		say(it,

@@ -304,7 +304,7 @@ static enum vouch_error_code cluster_read(struct vouch_context *context,
 		return VOUCH_OK;
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"the cluster manager does not respond. "
+					"there is no connection to Pacemaker. "
 					"Run this command as root, on a node "
 					"where Pacemaker is running");
 	code = context->cluster_ops->grants_observe(

@@ -347,7 +347,7 @@ static enum vouch_error_code life_begin(const struct vouch_config *config,
 	if (!vouch__random_fill(bytes, sizeof(bytes)))
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not generate a random "
-					"incarnation id");
+					"incarnation id: %m");
 	*life = (struct life){ .former = former_mark(config, life, directory),
 			       .former_system_id = life->system_id };
 	for (size_t i = 0; i < sizeof(bytes); i++)

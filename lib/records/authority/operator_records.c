@@ -54,7 +54,7 @@ static enum vouch_error_code file_record(struct vouch_context *context,
 static enum vouch_error_code no_cluster(struct vouch_error *error)
 {
 	return vouch__error_set(error, VOUCH_E_CLUSTER,
-				"the cluster manager does not respond; nothing "
+				"there is no connection to Pacemaker; nothing "
 				"was changed");
 }
 
@@ -344,8 +344,8 @@ enum vouch_error_code vouch__loss_record(struct vouch_context *context,
 
 	if (context->cluster_ops && !context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"could not record the data loss: the "
-					"cluster manager does not respond");
+					"could not record the data loss: there "
+					"is no connection to Pacemaker");
 	VOUCH_TRY(losses_file_add(context->config, loss, 1, of_node, error));
 	if (!has_cluster(context))
 		return VOUCH_OK;

@@ -164,7 +164,7 @@ enum vouch_error_code vouch__history_draw(uint64_t *id,
 	if (!vouch__random_fill(id, sizeof(*id)))
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not generate a random history "
-					"id");
+					"id: %m");
 	*id = *id >> (64 - ID_BITS) | UINT64_C(1) << ID_BITS;
 	return VOUCH_OK;
 }

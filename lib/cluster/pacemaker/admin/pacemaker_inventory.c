@@ -73,7 +73,8 @@ static enum vouch_error_code nodes_read(const xmlNode *cib,
 
 	if (rc != CS_OK)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"Corosync does not respond");
+					"could not query Corosync: error %d",
+					(int)rc);
 	for (; site->node_count < VOUCH_NODES_MAX; site->node_count++) {
 		struct vouch_site_node *node = &site->nodes[site->node_count];
 

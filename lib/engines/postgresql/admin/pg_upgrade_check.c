@@ -362,8 +362,8 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 		parent_take(above);
 	if (eaccess(above, W_OK | X_OK) != 0 || statvfs(above, &disk) != 0)
 		return vouch__error_set(error, VOUCH_E_STATE,
-					"user %s cannot create %s on %s. Give "
-					"that user write permission on %s",
+					"user %s cannot create %s on %s: %m. "
+					"Check that user's access to %s",
 					job->to.system_user, path, job->to.node,
 					parent);
 	if (lstat(path, &own) == 0 &&
@@ -446,9 +446,12 @@ tablespace_check(const struct vouch_upgrade_job *job, const char *path,
 	if (stat(path, &own) == 0 && stat(job->from.pgdata, &data) == 0 &&
 	    own.st_dev != data.st_dev)
 		*used_mb += size_mb;
-	if (statvfs(path, &disk) != 0 ||
-	    (uint64_t)disk.f_bavail * disk.f_frsize >> 20 <
-		    size_mb + size_mb / 10)
+	if (statvfs(path, &disk) != 0)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"could not stat %s on %s: %m", path,
+					job->to.node);
+	if ((uint64_t)disk.f_bavail * disk.f_frsize >> 20 <
+	    size_mb + size_mb / 10)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s needs %" PRIu64 " MB of free space "
 					"in the tablespace %s. Free some disk "

@@ -124,9 +124,9 @@ static enum vouch_error_code limit_write(const struct vouch_config *new,
 		VOUCH_PG_JOIN(path, new->pgdata, "/" AUTO_CONF));
 	enum vouch_error_code code;
 
-	if (!old && !vouch__pg_file_is_missing(new, AUTO_CONF))
+	if (!old && errno != ENOENT)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not read file %s", path);
+					"could not read file %s: %m", path);
 	if (asprintf(&text, "%s\n%s = '%" PRIu64 "'\n", old ? old : "",
 		     limit->name, limit->value) < 0)
 		return VOUCH_NO_MEMORY(error);

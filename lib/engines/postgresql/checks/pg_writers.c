@@ -132,8 +132,8 @@ static enum vouch_error_code configured_add(const struct vouch_config *config,
 	if (code != VOUCH_OK) {
 		PQfinish(connection);
 		return vouch__error_set(error, VOUCH_E_STATE,
-					"PostgreSQL on %s does not answer",
-					config->node);
+					"could not query PostgreSQL on %s: %s",
+					config->node, error ? error->text : "");
 	}
 	code = rows_add(connection, vouch__pg_database_writers, deadline, fixes,
 			error);

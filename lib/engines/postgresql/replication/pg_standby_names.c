@@ -28,7 +28,7 @@ enum vouch_error_code vouch__pg_name_draw(const char *member,
 	if (getrandom(bytes, sizeof(bytes), 0) != (ssize_t)sizeof(bytes))
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not generate random bytes for a "
-					"standby name");
+					"standby name: %m");
 	used = strlen(name);
 	name[used++] = '/';
 	for (size_t i = 0; i < sizeof(bytes); i++, used += 2)

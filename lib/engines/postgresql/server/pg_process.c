@@ -313,7 +313,7 @@ vouch__pg_processes_signal(const struct vouch_config *config, int number,
 	if (proc == NULL || fstatat(dirfd(proc), "self/cwd", &self, 0) != 0) {
 		code = vouch__error_set(error, VOUCH_E_IO,
 					"could not list the processes in "
-					"/proc");
+					"/proc: %m");
 	} else {
 		search.proc = dirfd(proc);
 		code = scan(&search, proc, number, processes, error);

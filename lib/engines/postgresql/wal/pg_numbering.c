@@ -260,7 +260,7 @@ vouch__pg_histories_rebuild(const struct vouch_config *config, uint32_t after,
 	text = vouch__whole_read(path);
 	if (!text)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not read file %s", path);
+					"could not read file %s: %m", path);
 	return files_derive(config, text, after, timeline, error);
 }
 
