@@ -1,0 +1,440 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Makes vouch advise each command, runs that command as printed, and waits until the finding has gone. A whole run must
+see each result that tests/advice/results.txt has for this version of Pacemaker.
+
+usage: test_advised_commands.py [--rewrite] [CASE...]    --rewrite: records the results"""
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+
+sys.dont_write_bytecode = True
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path[:0] = [HERE, os.path.join(HERE, "..", "advice")]
+import advised  # noqa: E402
+import advisory  # noqa: E402
+from labtest import PATIENCE_S, Failed, Report, lab  # noqa: E402
+from witnessing import cib_writes_fail  # noqa: E402
+
+NODES = ("n1", "n2", "n3")
+DOCTOR, STATUS = "vouch --output-as=json doctor", "vouch --output-as=json status"
+PGDATA, STATE, FILE = "/var/lib/postgresql/vouch", "/var/lib/vouch/pgsql", "/etc/vouch/pgsql.conf"
+PROPERTY = "crm_attribute --type crm_config --name %s --update %s"
+META = "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s"
+MAINTENANCE = PROPERTY % ("maintenance-mode", "true")
+UNDOING = re.compile(r"cibadmin --delete|--abort|--delete-parameter|--clear|vouch setup|vouch adopt")
+LIMIT_S = int(os.environ.get("VOUCH_PATIENCE", PATIENCE_S))
+
+
+def json_parts(document):
+    """Yields each finding of vouch doctor, or the first lines of vouch status, as its text and its command lines."""
+    if isinstance(document, list):
+        for one in (one for one in document if one.get("mend")):
+            yield "[%(check)s] %(text)s %(mend)s" % one, [*advised.lines(one["mend"], one["mend"][0].islower()), *advised.lines(one["text"])]
+    else:
+        summary = document["summary"]
+        yield " ".join(one["text"] for one in summary["sentences"] + summary.get("also", [])), [summary.get("type", "")]
+
+
+class Cluster:
+    def __init__(self, it, report):
+        self.it, self.report, self.seen = it, report, {}
+
+    def sh(self, node, line, check=True):
+        return self.it.on(node, "sh", "-c", line, check=check, timeout=300)
+
+    def until(self, what, test, seconds=LIMIT_S):
+        end = time.monotonic() + seconds
+        while not (result := test()):
+            if time.monotonic() > end:
+                raise Failed("%s; the last output was: %s" % (what, self.last))
+            time.sleep(1.5)
+        return result
+
+    def findings(self, node, ask, words):
+        done = self.sh(node, ask, check=False)
+        text = done.stdout + done.stderr
+        parts = list(json_parts(json.loads(done.stdout)) if "as=json" in ask and done.stdout else [(text, list(advised.lines(text)))])
+        self.last = parts
+        return [lines for text, lines in parts if words in " ".join(text.split())]
+
+    def advice(self, node, ask, words, start):
+        return self.until("'%s' does not advise '%s' for '%s'" % (ask, start, words), lambda: next(
+            (line for lines in self.findings(node, ask, words) for line in lines if start in line), None))
+
+    def type(self, node, line, values, codes=(0,)):
+        for placeholder, value in (values or {}).items():
+            line = line.replace(placeholder, value)
+        # Nobody answers a question here.
+        done = self.sh(node, re.sub(r"\bvouch (?=rejoin|contract set|restart|switchover|member|leave)", "vouch --yes ", line), False)
+        if done.returncode not in codes:
+            raise Failed("'%s' has failed with exit code %d: %s" % (line, done.returncode, done.stdout + done.stderr))
+        return done.stdout + done.stderr
+
+    def note(self, line, result):
+        for form in advised.forms(line):
+            self.seen[form] = min(result, self.seen.get(form, result))
+        self.report.check("advised: %s: %s" % (result, line), True)
+
+    def fixes(self, words, start, ask=DOCTOR, node="n2", on=None, first=None, values=None):
+        """`first` is the work that the advice asks for in words. The command runs on the node `on`."""
+        line = self.advice(node, ask, words, start)
+        if first:
+            self.sh(on or node, first)
+        self.type(on or node, line, values)
+        self.until("'%s' remains after '%s'" % (words, line), lambda: not self.findings(node, ask, words))
+        self.note(line, "fixed")
+
+    def shows(self, words, start, output, ask=DOCTOR, node="n2", values=None, codes=(0,)):
+        """This command changes nothing, so it must print what its advice promises."""
+        line = self.advice(node, ask, words, start)
+        if not re.search(output, printed := self.type(node, line, values, codes)):
+            raise Failed("'%s' does not print '%s': %s" % (line, output, printed))
+        self.note(line, "shown")
+
+    def other_file(self, change):
+        """Returns a vouch doctor whose parameters differ from those of the resource."""
+        self.sh("n2", "{ sed '/^%s *=/d' %s; echo '%s'; } >/run/other.conf" % (change.split("=")[0], FILE, change))
+        return DOCTOR + " --config=/run/other.conf"
+
+    def settle(self):
+        self.until("the cluster does not recover", lambda: self.findings("n2", STATUS, "either can take over"), PATIENCE_S)
+        if self.it.promoted() != "n1":
+            self.sh("n2", "vouch --yes switchover n1")
+            self.settle()
+
+
+def properties(c):
+    for name, value, check in (("stonith-enabled", "false", "fencing-enabled"), ("startup-fencing", "false", "startup-fencing"),
+                               ("no-quorum-policy", "ignore", "no-quorum-policy"), ("maintenance-mode", "true", "managed")):
+        c.sh("n2", PROPERTY % (name, value))
+        c.fixes("[%s]" % check, "crm_attribute")
+    c.sh("n2", "crm_attribute --type rsc_defaults --name is-managed --update false")
+    c.fixes("is-managed=false", "crm_attribute", STATUS)
+
+
+def meta_attributes(c):
+    for name, value, words in (("notify", "false", "[notify]"), ("is-managed", "false", "is-managed=false")):
+        c.sh("n2", META % ("pgsql-clone", name, value))
+        c.fixes(words, "crm_resource")
+    c.sh("n2", META % ("pgsql", "migration-threshold", 5))
+    c.shows("migration-threshold is 5", "crm_failcount", "fail-count", "vouch contract set --k=2 --dry-run", "n1")
+    c.sh("n2", META % ("pgsql", "migration-threshold", 1))
+    c.fixes("[migration-threshold]", "crm_resource")
+
+
+def operations(c):
+    for change, check, program in (('promote-0s" on-fail="restart', "promote-on-fail", "pcs"), ('stop-0s" timeout="20s', "op-stop", "pcs"),
+                                   ('monitor-11s" on-fail="ignore', "monitor-on-fail", "cibadmin"),
+                                   ('monitor-10s" timeout="15s', "op-monitor-promoted", "pcs")):
+        c.sh("n2", "cibadmin --modify --xml-text '<op id=\"pgsql-%s\"/>'" % change)
+        c.fixes("[%s]" % check, program)
+
+
+def alert(c):
+    delete = "cibadmin --delete-all --xpath //alerts/alert --force"
+    usage = "$(find /usr/lib* -path '*/vouch/vouch-alert' | head -n 1) --help"
+    c.sh("n2", delete)
+    c.advice("n2", DOCTOR, "[alert]", "cibadmin")
+    lines = re.findall(r"pcs alert .*", c.sh("n2", usage).stdout)
+    c.type("n2", " && ".join(lines), None)
+    c.until("the alert is missing", lambda: not c.findings("n2", DOCTOR, "[alert]"))
+    c.note(" && ".join(lines), "fixed")
+    c.sh("n2", delete)
+    c.fixes("[alert]", "cibadmin")
+
+
+def node_maintenance(c):
+    spoil = "crm_attribute --node n3 --name maintenance --update true"
+    c.sh("n2", spoil)
+    c.fixes("n3 is in Pacemaker's maintenance mode", "crm_attribute")
+    c.sh("n2", spoil)
+    c.fixes("which is in maintenance mode", "crm_attribute", "vouch leave --dry-run", "n1")
+
+
+def stopped_standby(c):
+    for spoil, words, program in (
+            ("crm_standby --node n3 --update on", "standby mode", "crm_standby"),
+            ("crm_standby --node n3 --lifetime reboot --update on", "standby mode", "crm_standby"),
+            (PROPERTY % ("node-health-strategy", "migrate-on-red") + "; attrd_updater -N n3 -n '#health-disk' -U red",
+             "#health-disk", "attrd_updater"),
+            (META % ("pgsql", "migration-threshold", 2) + "; attrd_updater -N n3 -n 'fail-count-pgsql#monitor_11000' -U 2",
+             "fail count", "crm_resource --cleanup")):
+        c.sh("n2", spoil + "; crm_resource --wait")
+        c.fixes(words, program, STATUS)
+    c.sh("n2", "crm_attribute --name node-health-strategy --delete; " + META % ("pgsql", "migration-threshold", "INFINITY"))
+
+
+def constraints(c):
+    c.sh("n2", "crm_resource --ban --resource pgsql-clone --node n3 --promoted")
+    c.fixes("forbids promoting", "cibadmin --delete", STATUS)
+    create = "cibadmin --create --scope %s --xml-text '%s'"
+    c.sh("n2", create % ("resources", '<primitive id="tool" class="ocf" provider="pacemaker" type="Dummy"/>'))
+    c.sh("n2", create % ("constraints", '<rsc_colocation id="with" rsc="tool" with-rsc="pgsql-clone" with-rsc-role="Promoted" score="INFINITY"/>'))
+    c.sh("n2", create % ("constraints", '<rsc_location id="not" rsc="tool" node="n3" score="-INFINITY"/>'))
+    try:
+        c.fixes("would not promote n3", "cibadmin --delete", "vouch switchover n3 --dry-run")
+    finally:
+        c.sh("n2", "pcs resource delete tool")
+
+
+def scheduler(c):
+    """vouch finds no constraint to delete if the capacity of a node is the obstacle."""
+    c.sh("n2", "pcs resource create tool ocf:pacemaker:Dummy && pcs resource utilization tool cpu=1 && pcs node utilization n1 cpu=1 && "
+         "pcs constraint colocation add tool with Promoted pgsql-clone && " + PROPERTY % ("placement-strategy", "utilization"))
+    try:
+        c.sh("n2", "crm_resource --wait")
+        c.shows("could not run on any node", "crm_resource --why", "tool", "vouch switchover n3 --dry-run")
+    finally:
+        c.sh("n2", "pcs resource delete tool; crm_attribute --name placement-strategy --delete")
+
+
+def fence_devices(c):
+    parameter = "crm_resource --resource fence-n3 --set-parameter %s --parameter-value %s"
+    c.sh("n2", parameter % ("method", "cycle"))
+    c.fixes("[fence-power]", "crm_resource")
+    c.sh("n2", parameter % ("option", "status"))
+    c.fixes("[fence-power]", "--delete-parameter")
+    c.sh("n2", "cibadmin --create --scope resources --xml-text '<primitive id=\"switch\" class=\"stonith\" type=\"fence_brocade\"/>'")
+    c.fixes("[fence-power]", "crm_resource")
+
+
+def missing_device(c):
+    values = {name: c.sh("n2", "crm_resource --resource fence-n3 --get-parameter " + name).stdout.strip() for name in ("ip", "username", "password")}
+    for node in NODES:
+        c.it.put(node, "/run/ipmi-password", b"#!/bin/sh\necho %s\n" % values.get("password").encode(), "755")
+    c.sh("n2", "crm_resource --resource fence-n3 --delete --resource-type primitive")
+    c.fixes("no fence device lists n3", "pcs", values={
+        "ip=...": "ip=" + values["ip"], "username=...": "username=" + values["username"],
+        "password_script=...": "password_script=/run/ipmi-password lanplus=1 cipher=3"})
+
+
+def failed_fencing(c):
+    c.it.run("fencing", "fails", "n3")
+    c.sh("n1", "stonith_admin --fence n3 --timeout=10", check=False)
+    c.it.run("heal")
+    c.fixes("[fencing-failed]", "stonith_admin")
+
+
+def unwritten_cib(c):
+    cib_writes_fail(c.it, "n3")
+    c.sh("n3", "crm_attribute --name write-failure --update repaired; " + advisory.MINUTE_END)
+    c.fixes("[cib-written]", "kill", node="n3")
+
+
+def damaged_record(c):
+    name = "vouch-pgsql-grant-999"
+    c.sh("n2", "cibadmin --create --scope crm_config --xml-text '<cluster_property_set id=\"%s\"><nvpair id=\"%s-record\" "
+         "name=\"other\" value=\"x\"/></cluster_property_set>'" % (name, name))
+    try:
+        c.shows("is damaged", "cibadmin --query", name, "vouch switchover n3 --dry-run")
+    finally:
+        c.sh("n2", "cibadmin --delete --xpath \"//cluster_property_set[@id='%s']\"" % name)
+
+
+def unprivileged(c):
+    c.shows("could not query Pacemaker", "crm_mon", "Promoted|Master", "runuser -u postgres -- " + DOCTOR)
+
+
+def password_file(c):
+    ask = c.other_file("passfile=/run/passfile")
+    c.sh("n2", "printf '\\357\\273\\277*:*:*:vouch:x\\n' >/run/passfile; chown postgres /run/passfile; chmod 644 /run/passfile")
+    c.shows("[access]", "--validate", "pgsql", ask)
+    c.fixes("libpq does not use the file", "chmod", ask)
+    c.fixes("byte order mark", "sed", ask)
+
+
+def failing_start(c):
+    c.sh("n3", "echo 'no_such_setting = 1' >>%s/postgresql.auto.conf" % PGDATA)
+    c.fixes("would fail to restart", "crm_resource --restart", node="n3", first="sed -i /no_such_setting/d %s/postgresql.auto.conf" % PGDATA)
+
+
+def damaged_file(c):
+    c.sh("n2", META % ("pgsql-clone", "target-role", "Stopped") + "; crm_resource --wait")
+    for node in NODES:
+        c.sh(node, "echo damaged >%s/contract; chown postgres %s/contract" % (STATE, STATE))
+    c.fixes("target-role=Stopped", "crm_resource", STATUS)
+    c.sh("n2", "crm_resource --wait")
+    c.fixes("a state file is damaged", "--refresh", STATUS, "n1")
+    for node in NODES[1:]:
+        c.sh(node, "rm -f %s/contract; crm_resource --refresh --resource pgsql --node %s" % (STATE, node))
+
+
+def split_brain(c):
+    c.sh("n2", MAINTENANCE + "; crm_resource --wait")
+    c.it.sql("n3", "SELECT pg_promote()")
+    c.it.sql("n1", "CREATE TABLE after_the_promotion ()")
+    c.fixes("Split brain", "--force-stop", STATUS, on="n3")
+    c.sh("n2", "crm_attribute --name maintenance-mode --delete")
+    c.shows("diverged", "vouch rejoin --dry-run", "n3", "vouch status --proof", "n3")
+    c.fixes("n3 has diverged", "vouch rejoin", STATUS, on="n3")
+
+
+def banned_rejoin(c):
+    c.sh("n3", "crm_resource --ban --resource pgsql-clone --node n3; crm_resource --wait")
+    line = c.advice("n3", "vouch rejoin --yes --method=copy", "", "crm_resource --clear")
+    c.type("n3", line, None)
+    c.settle()
+    c.note(line, "fixed")
+
+
+def promotable(c):
+    c.sh("n2", MAINTENANCE + "; crm_resource --wait; cibadmin --query --scope resources >/run/resources.xml")
+    try:
+        c.sh("n2", META % ("pgsql-clone", "promotable", "false"))
+        c.fixes("[promotable]", "crm_resource")
+        c.sh("n2", "pcs resource unclone pgsql")
+        c.fixes("[promotable]", "pcs")
+    finally:
+        c.sh("n2", "cibadmin --replace --scope resources --xml-file /run/resources.xml; crm_attribute --name maintenance-mode --delete")
+
+
+def unconfirmed_fencing(c):
+    c.it.run("power", "cut", "n1")
+    try:
+        line = c.advice("n2", "vouch check --proof", "", "stonith_admin --confirm")
+        c.type("n2", line + " <<E\nyes\nE", None)
+        c.until("no node is promoted", lambda: c.findings("n2", STATUS, "is the primary"))
+        c.note(line, "fixed")
+    finally:
+        c.it.run("power", "on", "n1")
+    c.it.wait_for("n1 follows", c.it.all_stream)
+
+
+def settings(c):
+    c.it.sql("n1", "ALTER ROLE vouch VALID UNTIL 'tomorrow'; ALTER ROLE vouch PASSWORD 'x'")
+    c.fixes("[role]", "psql", on="n1")
+    c.it.sql("n2", "ALTER SYSTEM SET default_transaction_read_only = on")
+    c.fixes("default_transaction_read_only is enabled", "psql")
+    c.sh("n2", "echo nonsense >>%s/pg_hba.conf" % PGDATA)
+    c.fixes("would fail to restart", "pg_reload_conf", first="sed -i /^nonsense/d %s/pg_hba.conf" % PGDATA)
+    c.it.sql("n2", "ALTER SYSTEM SET restore_command = '/no/such/program %f %p'")
+    c.it.sql("n2", "ALTER SYSTEM SET max_wal_size = '100TB'")
+    c.it.sql("n2", "SELECT pg_reload_conf()")
+    try:
+        c.shows("[room]", "df", "Avail")
+        c.shows("[archive]", "pg_file_settings", "/no/such/program")
+    finally:
+        c.it.sql("n2", "ALTER SYSTEM RESET restore_command")
+    c.fixes("[settings-drift]", "vouch reload", first="sed -i /max_wal_size/d %s/postgresql.auto.conf" % PGDATA)
+
+
+def slots(c):
+    c.it.sql("n1", "SELECT pg_create_physical_replication_slot('backup')")
+    c.fixes("does not exist on n2", "psql")
+    for node in NODES[:2]:
+        c.it.sql(node, "SELECT pg_drop_replication_slot('backup')")
+    c.it.sql("n2", "SELECT pg_create_physical_replication_slot('idle', true)")
+    c.fixes("idle on the standby", "psql")
+
+
+def files(c):
+    c.sh("n2", "install -m 600 /dev/null %s/stray" % PGDATA)
+    c.fixes("[files]", "chown")
+    c.sh("n2", "echo after_veto=retry >>" + FILE)
+    c.fixes("[parameters-file]", "sed")
+    c.sh("n2", "sed -i '/^members/s/10.86.0.13/10.86.0.99/' " + FILE)
+    c.fixes("[members-file]", "cp")
+
+
+def other_directories(c):
+    c.sh("n2", "mkdir -p /run/empty; echo 9.6 >/run/empty/PG_VERSION; chown -R postgres /run/empty")
+    c.shows("[version]", "cat", "9.6", c.other_file("pgdata=/run/empty"))
+    c.sh("n2", "cp -a %s /run/state; chmod g+w /run/state" % STATE)
+    c.fixes("chmod", "chmod -R", c.other_file("state_dir=/run/state"))
+
+
+def pointers(c):
+    """These messages point to another command of vouch."""
+    c.shows("", "vouch status --proof", "epoch", "vouch status")
+    c.shows("", "vouch doctor --proof", "quorum", "vouch doctor", codes=(0, 1))
+    c.shows("there is no rule", "vouch rules", "P6-A1", "vouch history --rule=none")
+    c.shows("has no decision", "vouch history --long", "n1", "vouch explain none", "n1")
+    c.shows("no promotion has been requested", "vouch history", "n1", "vouch explain", "n3")
+    c.shows("", "vouch explain --proof", "P6-", "vouch explain", "n1")
+    c.shows("Only root", "vouch status", "either can take over", "runuser -u postgres -- " + STATUS, values={"sudo ": ""})
+    request = c.it.decisions("n1")[0]["request"]
+    c.sh("n1", "echo {} >/run/record")
+    c.fixes("is not a decision record", "replay", "vouch replay /run/record", "n1", values={"ID": request, "FILE": "/run/record"})
+
+
+def watched(c, node, command, other="n2"):
+    """Runs a command while two nodes keep printing their status. Returns all that they have advised."""
+    advice = set()
+    c.sh(node, "rm -f /run/ended; (%s; echo $? >/run/ended) >/run/output 2>&1 </dev/null &" % command)
+    while c.sh(node, "test -s /run/ended", check=False).returncode != 0:
+        for asked in (node, other):
+            c.findings(asked, STATUS, "")
+            advice |= {"%s %s" % (text, lines) for text, lines in c.last}
+    c.report.check("advised: '%s' succeeds, and no status advises undoing it" % command, not any(map(UNDOING.search, advice)) and
+                   c.sh(node, "cat /run/ended").stdout == "0\n", (sorted(filter(UNDOING.search, advice)), c.sh(node, "cat /run/output").stdout))
+    return " ".join(advice)
+
+
+def running_commands(c):
+    line = c.advice("n3", "vouch rejoin --yes", "", "vouch rejoin --method") if c.findings("n3", "vouch rejoin --yes", "--method") else ""
+    said = watched(c, "n3", "vouch rejoin --yes --method=copy")
+    c.report.check("advised: the status names the running rejoin", "Wait for 'vouch rejoin' on n3" in said, said)
+    c.settle()
+    if line:
+        c.note(line, "fixed")
+    watched(c, "n3", "vouch switchover n2 --yes", "n1")
+    c.settle()
+    watched(c, "n1", "vouch restart n3 --yes")
+    watched(c, "n1", "vouch contract set --k=0 --yes")
+    c.fixes("eplication is asynchronous", "vouch contract set", STATUS, on="n1")
+
+
+def restarts(c):
+    c.it.sql("n3", "ALTER SYSTEM SET max_files_per_process = 999")
+    c.it.sql("n3", "SELECT pg_reload_conf()")
+    c.fixes("[pending-restart]", "vouch restart")
+    c.settle()
+    line = c.advice("n2", "vouch promote", "only Pacemaker may promote", "vouch switchover")
+    c.type("n2", line, None)
+    c.until("n2 is not promoted", lambda: c.it.promoted() == "n2")
+    c.note(line, "fixed")
+
+
+def leaving(c):
+    c.fixes("is still a member", "vouch member remove", "vouch leave --node --dry-run", "n3", "n1")
+    line = c.advice("n1", "vouch leave --node=n3 --dry-run", "this node is n1", "vouch leave --node")
+    c.type("n3", line, None)
+    c.until("n3 has not left", lambda: c.sh("n3", "test -e " + FILE, check=False).returncode != 0)
+    c.note(line, "fixed")
+    line = c.advice("n2", "vouch leave --dry-run", "only the primary", "vouch leave")
+    watched(c, "n1", line + " --yes")
+    c.until("n2 still refuses", lambda: not c.findings("n2", "vouch leave --dry-run", "only the primary"))
+    c.note(line, "fixed")
+
+
+# The last case removes the cluster.
+CASES = (pointers, properties, meta_attributes, operations, alert, node_maintenance, stopped_standby, constraints, scheduler,
+         fence_devices, missing_device, failed_fencing, unwritten_cib, damaged_record, unprivileged, password_file, settings, slots, files, other_directories, failing_start,
+         banned_rejoin, running_commands, restarts, split_brain, damaged_file, promotable, unconfirmed_fencing, leaving)
+
+
+def main():
+    report, names = Report(), [word for word in sys.argv[1:] if word != "--rewrite"]
+    cases = [case for name in names for case in CASES if case.__name__ == name] if names else CASES
+    if len(cases) < len(names):
+        sys.exit(__doc__)
+    with lab("ac", "--frugal") as it:
+        c = Cluster(it, report)
+        version = re.search(r"\d\.\d", c.sh("n1", "crm_mon --version").stdout)[0]
+        for case in cases:
+            c.settle()
+            try:
+                case(c)
+            except (Failed, subprocess.TimeoutExpired) as error:
+                report.check("advised: " + case.__name__, False, error)
+    differences = advised.compare("with Pacemaker " + version, c.seen, not names, "--rewrite" in sys.argv)
+    report.check("advised: tests/advice/results.txt has these results", not differences, differences)
+    return 1 if report.failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
