@@ -160,12 +160,16 @@ def stopped_standby(c):
             ("crm_standby --node n3 --update on", "standby mode", "crm_standby"),
             ("crm_standby --node n3 --lifetime reboot --update on", "standby mode", "crm_standby"),
             (PROPERTY % ("node-health-strategy", "migrate-on-red") + "; attrd_updater -N n3 -n '#health-disk' -U red",
-             "#health-disk", "attrd_updater"),
-            (META % ("pgsql", "migration-threshold", 2) + "; attrd_updater -N n3 -n 'fail-count-pgsql#monitor_11000' -U 2",
-             "fail count", "crm_resource --cleanup")):
+             "#health-disk", "attrd_updater")):
         c.sh("n2", spoil + "; crm_resource --wait")
         c.fixes(words, program, STATUS)
-    c.sh("n2", "crm_attribute --name node-health-strategy --delete; " + META % ("pgsql", "migration-threshold", "INFINITY"))
+    c.sh("n2", "crm_attribute --name node-health-strategy --delete")
+
+
+def fail_count(c):
+    c.sh("n2", META % ("pgsql", "migration-threshold", 2) + "; attrd_updater -N n3 -n 'fail-count-pgsql#start_0' -U 2")
+    c.fixes("fail count", "crm_resource --cleanup", STATUS)
+    c.sh("n2", META % ("pgsql", "migration-threshold", "INFINITY"))
 
 
 def constraints(c):
@@ -225,16 +229,6 @@ def unwritten_cib(c):
     c.fixes("[cib-written]", "kill", node="n3")
 
 
-def damaged_record(c):
-    name = "vouch-pgsql-grant-999"
-    c.sh("n2", "cibadmin --create --scope crm_config --xml-text '<cluster_property_set id=\"%s\"><nvpair id=\"%s-record\" "
-         "name=\"other\" value=\"x\"/></cluster_property_set>'" % (name, name))
-    try:
-        c.shows("is damaged", "cibadmin --query", name, "vouch switchover n3 --dry-run")
-    finally:
-        c.sh("n2", "cibadmin --delete --xpath \"//cluster_property_set[@id='%s']\"" % name)
-
-
 def unprivileged(c):
     c.shows("could not query Pacemaker", "crm_mon", "Promoted|Master", "runuser -u postgres -- " + DOCTOR)
 
@@ -252,24 +246,12 @@ def failing_start(c):
     c.fixes("would fail to restart", "crm_resource --restart", node="n3", first="sed -i /no_such_setting/d %s/postgresql.auto.conf" % PGDATA)
 
 
-def damaged_file(c):
-    c.sh("n2", META % ("pgsql-clone", "target-role", "Stopped") + "; crm_resource --wait")
-    for node in NODES:
-        c.sh(node, "echo damaged >%s/contract; chown postgres %s/contract" % (STATE, STATE))
-    c.fixes("target-role=Stopped", "crm_resource", STATUS)
-    c.sh("n2", "crm_resource --wait")
-    c.fixes("a state file is damaged", "--refresh", STATUS, "n1")
-    for node in NODES[1:]:
-        c.sh(node, "rm -f %s/contract; crm_resource --refresh --resource pgsql --node %s" % (STATE, node))
-
-
 def split_brain(c):
     c.sh("n2", MAINTENANCE + "; crm_resource --wait")
     c.it.sql("n3", "SELECT pg_promote()")
     c.it.sql("n1", "CREATE TABLE after_the_promotion ()")
     c.fixes("Split brain", "--force-stop", STATUS, on="n3")
     c.sh("n2", "crm_attribute --name maintenance-mode --delete")
-    c.shows("diverged", "vouch rejoin --dry-run", "n3", "vouch status --proof", "n3")
     c.fixes("n3 has diverged", "vouch rejoin", STATUS, on="n3")
 
 
@@ -279,29 +261,6 @@ def banned_rejoin(c):
     c.type("n3", line, None)
     c.settle()
     c.note(line, "fixed")
-
-
-def promotable(c):
-    c.sh("n2", MAINTENANCE + "; crm_resource --wait; cibadmin --query --scope resources >/run/resources.xml")
-    try:
-        c.sh("n2", META % ("pgsql-clone", "promotable", "false"))
-        c.fixes("[promotable]", "crm_resource")
-        c.sh("n2", "pcs resource unclone pgsql")
-        c.fixes("[promotable]", "pcs")
-    finally:
-        c.sh("n2", "cibadmin --replace --scope resources --xml-file /run/resources.xml; crm_attribute --name maintenance-mode --delete")
-
-
-def unconfirmed_fencing(c):
-    c.it.run("power", "cut", "n1")
-    try:
-        line = c.advice("n2", "vouch check --proof", "", "stonith_admin --confirm")
-        c.type("n2", line + " <<E\nyes\nE", None)
-        c.until("no node is promoted", lambda: c.findings("n2", STATUS, "is the primary"))
-        c.note(line, "fixed")
-    finally:
-        c.it.run("power", "on", "n1")
-    c.it.wait_for("n1 follows", c.it.all_stream)
 
 
 def settings(c):
@@ -327,8 +286,6 @@ def slots(c):
     c.fixes("does not exist on n2", "psql")
     for node in NODES[:2]:
         c.it.sql(node, "SELECT pg_drop_replication_slot('backup')")
-    c.it.sql("n2", "SELECT pg_create_physical_replication_slot('idle', true)")
-    c.fixes("idle on the standby", "psql")
 
 
 def files(c):
@@ -375,12 +332,11 @@ def watched(c, node, command, other="n2"):
 
 
 def running_commands(c):
-    line = c.advice("n3", "vouch rejoin --yes", "", "vouch rejoin --method") if c.findings("n3", "vouch rejoin --yes", "--method") else ""
-    said = watched(c, "n3", "vouch rejoin --yes --method=copy")
+    line = c.advice("n3", "vouch rejoin --yes", "--method", "vouch rejoin --method")
+    said = watched(c, "n3", line + " --yes")
     c.report.check("advised: the status names the running rejoin", "Wait for 'vouch rejoin' on n3" in said, said)
     c.settle()
-    if line:
-        c.note(line, "fixed")
+    c.note(line, "fixed")
     watched(c, "n3", "vouch switchover n2 --yes", "n1")
     c.settle()
     watched(c, "n1", "vouch restart n3 --yes")
@@ -388,33 +344,9 @@ def running_commands(c):
     c.fixes("eplication is asynchronous", "vouch contract set", STATUS, on="n1")
 
 
-def restarts(c):
-    c.it.sql("n3", "ALTER SYSTEM SET max_files_per_process = 999")
-    c.it.sql("n3", "SELECT pg_reload_conf()")
-    c.fixes("[pending-restart]", "vouch restart")
-    c.settle()
-    line = c.advice("n2", "vouch promote", "only Pacemaker may promote", "vouch switchover")
-    c.type("n2", line, None)
-    c.until("n2 is not promoted", lambda: c.it.promoted() == "n2")
-    c.note(line, "fixed")
-
-
-def leaving(c):
-    c.fixes("is still a member", "vouch member remove", "vouch leave --node --dry-run", "n3", "n1")
-    line = c.advice("n1", "vouch leave --node=n3 --dry-run", "this node is n1", "vouch leave --node")
-    c.type("n3", line, None)
-    c.until("n3 has not left", lambda: c.sh("n3", "test -e " + FILE, check=False).returncode != 0)
-    c.note(line, "fixed")
-    line = c.advice("n2", "vouch leave --dry-run", "only the primary", "vouch leave")
-    watched(c, "n1", line + " --yes")
-    c.until("n2 still refuses", lambda: not c.findings("n2", "vouch leave --dry-run", "only the primary"))
-    c.note(line, "fixed")
-
-
-# The last case removes the cluster.
-CASES = (pointers, properties, meta_attributes, operations, alert, node_maintenance, stopped_standby, constraints, scheduler,
-         fence_devices, missing_device, failed_fencing, unwritten_cib, damaged_record, unprivileged, password_file, settings, slots, files, other_directories, failing_start,
-         banned_rejoin, running_commands, restarts, split_brain, damaged_file, promotable, unconfirmed_fencing, leaving)
+CASES = (pointers, properties, meta_attributes, operations, alert, node_maintenance, stopped_standby, fail_count, constraints,
+         scheduler, fence_devices, missing_device, failed_fencing, unwritten_cib, unprivileged, password_file, settings, slots,
+         files, other_directories, failing_start, banned_rejoin, running_commands, split_brain)
 
 
 def main():

@@ -300,3 +300,11 @@ SIM_REPLACE(int, statvfs)(const char *path, struct statvfs *space)
 				   .f_bavail = left };
 	return __wrap_access(path, F_OK);
 }
+
+/* Only the reserve calls this, and tests/unit/test_reserve has the real one. */
+SIM_REPLACE(int, fstatvfs)(int fd, struct statvfs *space)
+{
+	(void)fd;
+	*space = (struct statvfs){ 0 };
+	return 0;
+}
