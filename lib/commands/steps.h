@@ -31,8 +31,7 @@ struct vouch_step {
 /* Every member but `steps` may be NULL. */
 struct vouch_procedure {
 	const struct vouch_step *steps;
-	/* `vouch status` reports this command while the steps run. */
-	const char *command;
+	const char *command; /* `vouch status` names it while the steps run */
 	/* Names the impact before the plan is shown, or refuses. */
 	vouch_step_work *prepare;
 	/* Writes the plan's text before the list of steps. */

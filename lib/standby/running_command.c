@@ -3,11 +3,9 @@
 
 #include "common/os/processes.h"
 
-enum { PUBLISH_MS = 5000 };
-
 void vouch__command_publish(const struct vouch_config *config, const char *name)
 {
-	const struct vouch_deadline deadline = vouch__deadline_in(PUBLISH_MS);
+	const struct vouch_deadline deadline = vouch__deadline_in(5000);
 	const struct vouch_cluster_ops *ops =
 		vouch__cluster_find(config->manager, VOUCH_IGNORED);
 	struct vouch_cluster *cluster;

@@ -148,15 +148,8 @@ int detect_maintenance(struct detection *it)
 			? "Pacemaker manages the resource"
 			: "Pacemaker does not manage the resource, so no node "
 			  "is promoted automatically");
-	/* Pacemaker 3 fails to delete a meta-attribute that is not set. */
-	if (in_maintenance)
-		fix(it, "crm_attribute --type crm_config --name "
-			"maintenance-mode --delete");
-	else
-		fix(it,
-		    "crm_resource --resource %s --meta --delete-parameter "
-		    "is-managed",
-		    snapshot->config->name);
+	fix(it,
+	    "crm_attribute --type crm_config --name maintenance-mode --delete");
 	return found_unless(managed);
 }
 

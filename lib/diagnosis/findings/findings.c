@@ -280,27 +280,10 @@ void say(struct detection *it, const char *format, ...)
 	va_end(values);
 }
 
-/* PostgreSQL has no role for root, so its clients run as the database user.
- * Returns the new length of the text. */
-static int client_user_add(const struct detection *it, char *text, int length)
-{
-	char *at = strstr(text, ": psql ");
-	char client[DOCTOR_TEXT_SIZE];
-
-	if (it->scene->lacks_root ||
-	    (!at && !(at = strstr(text, ": reindexdb "))))
-		return length;
-	VOUCH_PRINT(client, "%s", at + 2);
-	return (int)(at - text) +
-	       snprintf(at, DOCTOR_TEXT_SIZE - (size_t)(at - text),
-			": runuser -u %s -- %s",
-			it->snapshot->config->system_user, client);
-}
-
 void fix(struct detection *it, const char *format, ...)
 {
 	static const char too_long[] = "The fix is too long to print.";
-	char *text;
+	char *text, *at, before[DOCTOR_TEXT_SIZE];
 	va_list values;
 	int length;
 
@@ -310,8 +293,17 @@ void fix(struct detection *it, const char *format, ...)
 	va_start(values, format);
 	length = vsnprintf(text, DOCTOR_TEXT_SIZE, format, values);
 	va_end(values);
-	if (length > 0 && length < DOCTOR_TEXT_SIZE)
-		length = client_user_add(it, text, length);
+	/* PostgreSQL has no role for root. */
+	if (length > 0 && !it->scene->lacks_root &&
+	    ((at = strstr(text, ": psql ")) ||
+	     (at = strstr(text, ": reindexdb ")))) {
+		VOUCH_PRINT(before, "%s", text);
+		length = snprintf(
+			text, DOCTOR_TEXT_SIZE, "%.*s: runuser -u %s --%s",
+			(int)(at - text), before,
+			it->snapshot->config->system_user,
+			&before[at - text + 1]);
+	}
 	/* Nobody must paste half of a command. */
 	if (length < 0 || length >= DOCTOR_TEXT_SIZE)
 		memcpy(text, too_long, sizeof(too_long));
