@@ -16,6 +16,7 @@
 	.place = IN_FIRST_LINE, .order = number, .situation = name
 #define TROUBLE(number, name)                                                  \
 	.place = IN_TROUBLES, .order = number, .situation = name
+#define TRANSIENT .may_be_transient = 1
 #define REMARK .place = IN_REMARKS
 #define WARNING .severity = SEVERITY_WARNING
 #define NOTICE .severity = SEVERITY_NOTICE
@@ -283,7 +284,7 @@ void say(struct detection *it, const char *format, ...)
 void fix(struct detection *it, const char *format, ...)
 {
 	static const char too_long[] = "The fix is too long to print.";
-	char *text;
+	char *text, *at, before[DOCTOR_TEXT_SIZE];
 	va_list values;
 	int length;
 
@@ -293,6 +294,17 @@ void fix(struct detection *it, const char *format, ...)
 	va_start(values, format);
 	length = vsnprintf(text, DOCTOR_TEXT_SIZE, format, values);
 	va_end(values);
+	/* PostgreSQL has no role for root. */
+	if (length > 0 && !it->scene->lacks_root &&
+	    ((at = strstr(text, ": psql ")) ||
+	     (at = strstr(text, ": reindexdb ")))) {
+		VOUCH_PRINT(before, "%s", text);
+		length = snprintf(
+			text, DOCTOR_TEXT_SIZE, "%.*s: runuser -u %s --%s",
+			(int)(at - text), before,
+			it->snapshot->config->system_user,
+			&before[at - text + 1]);
+	}
 	/* Nobody must paste half of a command. */
 	if (length < 0 || length >= DOCTOR_TEXT_SIZE)
 		memcpy(text, too_long, sizeof(too_long));
