@@ -162,7 +162,7 @@ void step_failure_assess(struct agent_run *run)
 	run->state = AGENT_NO_VETO;
 	if (!other)
 		return;
-	VOUCH_PRINT(run->veto.next, "%s", other);
+	VOUCH_PRINT(run->veto.next, "%.63s", other);
 	/* The veto is recorded even if the promotion has used up all of the
 	 * time. */
 	if (vouch__deadline_left_ms(run->veto.deadline) < LEAST_MS)
