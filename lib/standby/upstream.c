@@ -111,7 +111,7 @@ enum vouch_error_code vouch__log_fork_find(struct vouch_context *context,
 	struct vouch_stretch stretch;
 
 	if (primary->condition != VOUCH_PRESENT)
-		return not_there(member, "the query for its role failed", error);
+		return not_there(member, "a query of that node failed", error);
 	if (reason)
 		return not_comparable(member, reason, error);
 	if (vouch__rejoin_fork_find(context->config, own, member, primary,

@@ -213,9 +213,9 @@ static enum vouch_error_code lock_take(struct setup_run *it)
 	it->lock = open(LOCK_PATH, O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW,
 			0600);
 	if (it->lock < 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_IO,
-			"could not create lock file " LOCK_PATH ": %m");
+		return vouch__error_set(&it->error, VOUCH_E_IO,
+					"could not create lock file " LOCK_PATH
+					": %m");
 	for (int tries = 0; flock(it->lock, LOCK_EX | LOCK_NB) != 0; tries++) {
 		if (tries == 0)
 			vouch__call_progress(

@@ -298,11 +298,10 @@ void fix(struct detection *it, const char *format, ...)
 	    ((at = strstr(text, ": psql ")) ||
 	     (at = strstr(text, ": reindexdb ")))) {
 		VOUCH_PRINT(before, "%s", text);
-		length = snprintf(
-			text, DOCTOR_TEXT_SIZE, "%.*s: runuser -u %s --%s",
-			(int)(at - text), before,
-			it->snapshot->config->system_user,
-			&before[at - text + 1]);
+		length = snprintf(text, DOCTOR_TEXT_SIZE,
+				  "%.*s: runuser -u %s --%s", (int)(at - text),
+				  before, it->snapshot->config->system_user,
+				  &before[at - text + 1]);
 	}
 	/* Nobody must paste half of a command. */
 	if (length < 0 || length >= DOCTOR_TEXT_SIZE)
