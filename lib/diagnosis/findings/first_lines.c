@@ -578,10 +578,10 @@ static uint64_t override_offer(const struct look *snapshot,
 static void veto_describe(struct filling filling, struct vouch_summary *summary)
 {
 	static finding_detect *const causes[] = {
-		detect_standby_mode,	 detect_standby_mode_until_reboot,
-		detect_kept_off,	 detect_barred,
-		detect_down_and_blocked, detect_fix_is_awaited,
-		detect_starting,	 detect_started_manually,
+		detect_standby_mode,	  detect_standby_mode_until_reboot,
+		detect_kept_off,	  detect_barred,
+		detect_down_and_blocked,  detect_fix_is_awaited,
+		detect_starting,	  detect_started_manually,
 		detect_login_is_rejected,
 	};
 	const struct vouch_candidate *candidate = &filling.scene->candidate;
@@ -721,7 +721,8 @@ void snapshot_first_lines(const struct look *snapshot,
 		if (strstr(sentence->text, "No action is needed."))
 			return;
 	if (outage_may_last(snapshot))
-		vouch__summary_also(summary, "rule 300 NONE_WRITABLE",
-				    "if no primary returns, see \"If the advice "
-				    "does not help\" in the manual.");
+		vouch__summary_also(
+			summary, "rule 300 NONE_WRITABLE",
+			"if no primary returns, see \"If the advice "
+			"does not help\" in the manual.");
 }
