@@ -1159,14 +1159,16 @@ int detect_missing_snapshot(struct detection *it)
 	return it->scene->successors[it->node].lacks_snapshot;
 }
 
-/* The contract cannot be changed while the primary's configuration has errors.
- */
+/* While the primary's configuration has errors, the contract cannot be changed,
+ * and a server that was started manually cannot be restarted. */
 int detect_degraded_and_asynchronous(struct detection *it)
 {
 	const uint8_t primary = vouch__scene_primary(it->scene);
 
 	add(it->about, primary);
-	return primary != VOUCH_NO_NODE && is_asynchronous(it->snapshot) &&
+	return primary != VOUCH_NO_NODE &&
+	       (is_asynchronous(it->snapshot) ||
+		!it->scene->evidence->nodes[primary].probe.incarnation[0]) &&
 	       vouch__scene_state(it->scene, primary)->is_warning;
 }
 
