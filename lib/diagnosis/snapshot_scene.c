@@ -523,13 +523,18 @@ static const char *doubt_of(struct vouch_context *context,
 		    snapshot->probes[primary].received_lsn &&
 	    stands(context, deadline, snapshot, i, 0))
 		return "is connected, but its WAL position does not advance";
+	/* Its startup process may hang, and then it cannot disconnect. */
+	if (scene->heard[i] == VOUCH_NO && !scene->relayed_by[i][0] &&
+	    !scene->reports[i].unreached[0])
+		return "is not streaming, although it reaches the primary";
 	return NULL;
 }
 
 /* Returns true if a server that is silent here may respond in a failover, so no
  * veto is certain. The other standbys may reach a server that its node reports
  * as running. A diverged standby reopens once no primary responds, and the
- * agent responds for a standby that is still starting. */
+ * agent responds for a standby that is still starting. A running operation may
+ * end with a start or a fencing. */
 static int is_any_hidden(const struct look *snapshot)
 {
 	const struct vouch_scene *scene = &snapshot->scene;
@@ -538,6 +543,8 @@ static int is_any_hidden(const struct look *snapshot)
 		if (snapshot->evidence.nodes[i].online == VOUCH_YES &&
 		    !vouch__scene_is_standby(scene, i) &&
 		    (scene->parted[i] ||
+		     strstr(scene->silence[i], "responds now") ||
+		     vouch__scene_state(scene, i)->busy_action[0] ||
 		     scene->refusals[i] == VOUCH_REFUSAL_STARTING ||
 		     (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
 		      scene->reports[i].collations.run != 0)))

@@ -475,6 +475,11 @@ static void node_state_read(const struct cib *cib, int index,
 		node->obstacle.kind = VOUCH_OBSTACLE_FAILURES;
 		VOUCH_PRINT(node->obstacle.place, SIM_RESOURCE);
 	}
+	if (state->history.last.is_pending &&
+	    state->history.last.action == STOP) {
+		VOUCH_PRINT(node->busy_action, "stop");
+		VOUCH_PRINT(node->busy_resource, SIM_RESOURCE);
+	}
 	if (node->is_warning || operation_has_failed(failure)) {
 		VOUCH_PRINT(node->action, "%s", action_names[failure->action]);
 		VOUCH_PRINT(node->reason, "%s", failure->reason);
