@@ -15,7 +15,7 @@ void vouch__command_publish(const struct vouch_config *config, const char *name)
 	    ops->open(config, deadline, &cluster, VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	if (name)
-		VOUCH_PRINT(text, "%ld %s", (long)getpid(), name);
+		VOUCH_PRINT(text, "%ld %s", (long)vouch__process_own(), name);
 	/* The command does not depend on its report. */
 	(void)ops->report_set(cluster, deadline, "command", text,
 			      VOUCH_IGNORED);

@@ -7,6 +7,11 @@
 
 #include "common/file_system.h"
 
+pid_t vouch__process_own(void)
+{
+	return getpid();
+}
+
 int vouch__process_is_root(void)
 {
 	return geteuid() == 0;

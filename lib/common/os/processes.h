@@ -9,6 +9,7 @@
 
 #include "common/base.h"
 
+pid_t vouch__process_own(void);
 /* Returns true if the effective user is root. */
 int vouch__process_is_root(void);
 /* Returns true if the parent process has that name. */
