@@ -123,10 +123,9 @@ static void unfinished_describe(struct look *snapshot)
 	    (progress->step == VOUCH_NEW_HISTORY_AGREED ||
 	     progress->step == VOUCH_NEW_HISTORY_CLAIMING))
 		/* If the command does not fit, none is advised. */
-		(void)!VOUCH_BUILD(
-			snapshot->scene.unfinished, NULL, "%s",
-			vouch__new_history_resumption(snapshot->config,
-						      progress));
+		(void)!VOUCH_BUILD(snapshot->scene.unfinished, NULL, "%s",
+				   vouch__new_history_resumption(
+					   snapshot->config, progress));
 }
 
 static void replay_describe(struct look *snapshot)

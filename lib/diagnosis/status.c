@@ -302,6 +302,22 @@ struct json_object *vouch__status_document(const struct look *snapshot)
 	return document_make(snapshot, 1);
 }
 
+/* No table has the right advice for every combination of faults. Without
+ * quorum, a primary may be running elsewhere. */
+static void fallback_write(const struct vouch_scene *scene, FILE *out)
+{
+	struct vouch_node_set writable;
+
+	if (!scene->evidence || !vouch__scene_is_managed(scene) ||
+	    scene->evidence->after.quorate != VOUCH_YES)
+		return;
+	vouch__scene_writable(scene, &writable);
+	if (writable.count == 0)
+		(void)fputs("\nIf no primary returns, see \"If the advice does "
+			    "not help\" in the manual.\n",
+			    out);
+}
+
 void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out)
 {
@@ -313,6 +329,7 @@ void vouch__status_write(const struct look *snapshot, int with_proof,
 	vouch__tables_write(json, on_terminal, out);
 	status_module_write(json_object_object_get(json, "server_module"), out);
 	vouch__writers_write(json, 0, out);
+	fallback_write(&snapshot->scene, out);
 	if (with_proof)
 		status_details_write(json, out);
 	else

@@ -650,17 +650,6 @@ int outage_is_overdue(const struct look *snapshot)
 		scene->now_s > last_event_s(scene) + 2 * PATIENCE_S);
 }
 
-/* Without quorum, a primary may be running elsewhere. If no standby has seen
- * the outage begin, its duration is unknown. */
-int outage_may_last(const struct look *snapshot)
-{
-	const struct vouch_scene *scene = &snapshot->scene;
-
-	return vouch__scene_is_managed(scene) && is_quorate(scene) &&
-	       is_without(scene) &&
-	       (scene->gone_s == 0 || outage_is_overdue(snapshot));
-}
-
 int detect_next(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;

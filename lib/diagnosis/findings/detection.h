@@ -178,7 +178,6 @@ int synchronous_standbys(const struct look *snapshot);
 int is_asynchronous(const struct look *snapshot);
 /* Returns true if the wait for a primary takes longer than it should. */
 int outage_is_overdue(const struct look *snapshot);
-int outage_may_last(const struct look *snapshot);
 /* Counts the standbys that receive WAL, or may receive it. */
 uint32_t connected_standbys(const struct vouch_scene *scene);
 /* Returns true if a live change of the contract is unfinished. */

@@ -679,7 +679,7 @@ static void reassurance_expire(const struct look *snapshot,
 	}
 }
 
-static void rows_describe(const struct look *snapshot,
+void snapshot_first_lines(const struct look *snapshot,
 			  struct vouch_summary *summary)
 {
 	const struct vouch_scene *scene = &snapshot->scene;
@@ -710,19 +710,4 @@ static void rows_describe(const struct look *snapshot,
 	if (summary->count == 1 && row->detect != detect_followed &&
 	    about.count > 0)
 		forecast_describe(&filling, summary);
-}
-
-/* No table has the right advice for every combination of faults. */
-void snapshot_first_lines(const struct look *snapshot,
-			  struct vouch_summary *summary)
-{
-	rows_describe(snapshot, summary);
-	VOUCH_EACH (sentence, summary->sentences, summary->count)
-		if (strstr(sentence->text, "No action is needed."))
-			return;
-	if (outage_may_last(snapshot))
-		vouch__summary_also(
-			summary, "rule 300 NONE_WRITABLE",
-			"if no primary returns, see \"If the advice "
-			"does not help\" in the manual.");
 }

@@ -19,10 +19,17 @@ SIM_REPLACE(void, vouch__status_write)
 (const struct look *snapshot, int with_proof, int on_terminal, FILE *out)
 {
 	FILE *copy = fmemopen(screen, sizeof(screen) - 1, "w");
+	char *whole;
+	size_t size;
 
 	vouch__summary_write(&snapshot->summary, 0, copy);
 	(void)fclose(copy);
-	__real_vouch__status_write(snapshot, with_proof, on_terminal, out);
+	copy = open_memstream(&whole, &size);
+	__real_vouch__status_write(snapshot, with_proof, on_terminal, copy);
+	(void)fclose(copy);
+	printed.has_fallback = !!strstr(whole, "If the advice does not help");
+	(void)fputs(whole, out);
+	free(whole);
 }
 
 static void vouch_run(int node, const char *line)
@@ -42,7 +49,6 @@ const struct printed *terminal_status(int node)
 	memset(&printed, 0, sizeof(printed));
 	screen[0] = '\0';
 	vouch_run(node, "status");
-	printed.has_fallback = !!strstr(screen, "If the advice does not help");
 	for (char *rest = screen; rest;) {
 		const char *line = strsep(&rest, "\n");
 
