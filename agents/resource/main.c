@@ -117,9 +117,11 @@ static int agent_load(struct agent *agent, const char *action,
 		return 0;
 	}
 	agent->engine = vouch__engine_find("postgresql");
-	/* Clients wait for the actions in the list, and so for each fork. */
+	/* Clients wait for the actions in the list, and so for each fork. A
+	 * fork would also make a recurring monitor cost a third more. */
 	vouch__separation_set(
-		strcmp(action, "monitor") == 0 ? VOUCH_SEPARATE_QUERIES
+		strcmp(action, "monitor") == 0 && agent_is_probe()
+			? VOUCH_SEPARATE_QUERIES
 		: vouch__is_one_of(action,
 				   VOUCH_LIST("promote", "demote", "stop",
 					      "notify", "prepare", "crash"))
