@@ -1099,6 +1099,7 @@ int detect_no_data_online(struct detection *it)
 	       scene->evidence->nodes[last].online == VOUCH_NO;
 }
 
+/* A replaced CIB vetoes the switch too, so that advice comes first. */
 int detect_unfinished_switch(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;
@@ -1107,7 +1108,9 @@ int detect_unfinished_switch(struct detection *it)
 		if (scene->is_unfinished[i] && scene->mend[i][0] != '\0' &&
 		    scene->evidence->nodes[i].online == VOUCH_YES)
 			add(it->about, i);
-	return it->about->count > 0 && is_without(scene);
+	return it->about->count > 0 && is_without(scene) &&
+	       (scene->candidate.node == VOUCH_NO_NODE ||
+		scene->evidence->after.condition != VOUCH_CONTRADICTORY);
 }
 
 int detect_all_kept_down(struct detection *it)
