@@ -74,8 +74,9 @@ static bool on_output_check(void)
 		return next_methods->is_send_pending();
 	if (pg_atomic_read_u64(&shared->serial) != adopted_serial)
 		sender_update();
-	/* On PostgreSQL 14, only the first RecoveryInProgress() after a promotion
-	 * sets the timeline. A cascading sender has to be that first caller. */
+	/* On PostgreSQL 14, only the first RecoveryInProgress() after a
+	 * promotion sets the timeline. A cascading sender has to be that first
+	 * caller. */
 	if (shared->primary_reads == READS_HELD && !am_cascading_walsender) {
 		/* PostgreSQL ignores a reply that arrives during catch-up. */
 		SyncRepReleaseWaiters();

@@ -85,9 +85,9 @@ const char *vouch__new_history_progress_command(
 	const struct vouch_new_history_progress *progress);
 /* Likewise, but only `vouch bootstrap` continues on a replaced data directory.
  */
-const char *
-vouch__new_history_resumption(const struct vouch_config *config,
-			      const struct vouch_new_history_progress *progress);
+const char *vouch__new_history_resumption(
+	const struct vouch_config *config,
+	const struct vouch_new_history_progress *progress);
 
 /* All zero where there is no such file. */
 VOUCH_MUST_CHECK enum vouch_error_code

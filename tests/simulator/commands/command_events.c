@@ -181,8 +181,9 @@ static void node_repair(int node)
 				  is_advised(node, "vouch rejoin") ||
 				  !pg_has_data(&pg_servers[node]))))
 		(void)command_start(node, "rejoin --yes");
-	else if (has_primary && is_incomparable(&pg_servers[node].data,
-						&pg_servers[sim_primary()].data))
+	else if (has_primary &&
+		 is_incomparable(&pg_servers[node].data,
+				 &pg_servers[sim_primary()].data))
 		(void)command_start(node, "rejoin --yes --method=copy");
 	if (!has_primary && authorization &&
 	    strcmp(authorization, "operator") == 0)
