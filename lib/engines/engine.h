@@ -494,7 +494,8 @@ struct vouch_engine {
 					      struct vouch_timelines *history,
 					      struct vouch_error *);
 	void (*history_files_prune)(const struct vouch_config *);
-	/* Returns true if the stopped server is known to lack a directory. */
+	/* Returns true if the stopped server lacks a directory, or, with an
+	 * empty place, if the check could not run. */
 	int (*lacks)(const struct vouch_config *, struct vouch_deadline,
 		     int ahead, struct vouch_lack *);
 	/* Fetches enough WAL to identify a restored backup. */

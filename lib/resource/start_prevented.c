@@ -67,6 +67,12 @@ static void lack_describe(const struct agent *agent, struct vouch_down *down)
 		mount_describe(agent->config.pgdata, down);
 		return;
 	}
+	if (down->lack.place[0] == '\0') {
+		VOUCH_PRINT(down->why, "%s",
+			    "the process that checks the server's directories "
+			    "did not start, or was terminated");
+		return;
+	}
 	VOUCH_PRINT(down->why, "the directory %.200s is missing%s",
 		    down->lack.place,
 		    down->lack.is_new ? "" : " (is its disk mounted?)");

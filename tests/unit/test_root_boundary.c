@@ -140,6 +140,19 @@ static void a_monitor_that_cannot_fork_drops_root(void)
 	assert_false(local.timeline);
 }
 
+static void an_unchecked_directory_counts_as_missing(void)
+{
+	struct vouch_lack lack;
+
+	cannot_fork = 1;
+	vouch__separation_set(VOUCH_SEPARATE_WAL);
+	assert_int_equal(vouch__privilege_lower(&config, NULL), VOUCH_OK);
+	assert_true(
+		vouch__engine_find("postgresql")
+			->lacks(&config, vouch__deadline_in(60000), 0, &lack));
+	assert_string_equal(lack.place, "");
+}
+
 static struct stat given(const char *ownership)
 {
 	struct vouch_error error;
@@ -256,6 +269,7 @@ int main(void)
 		TEST(a_parser_cannot_regain_root),
 		TEST(a_killed_parser_has_no_result),
 		TEST(a_monitor_that_cannot_fork_drops_root),
+		TEST(an_unchecked_directory_counts_as_missing),
 		TEST(no_file_gets_a_third_owner),
 		TEST(a_unit_is_no_option),
 		TEST(a_server_in_a_chroot_is_not_ours),

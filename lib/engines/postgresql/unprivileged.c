@@ -165,6 +165,7 @@ static int call_end(struct call *it, int failure)
 #define ANSWER enum vouch_answer, it.value = (int), return (enum vouch_answer), VOUCH_UNKNOWN
 #define REFUSAL enum vouch_server_refusal, it.value = (int), return (enum vouch_server_refusal), 0
 #define FLAG int, it.value =, return, 0
+#define FAULT int, it.value =, return, 1
 #define NONE void, , (void), 0
 
 /* A type that is not listed does not compile. The only text is a name. */

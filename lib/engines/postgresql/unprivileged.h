@@ -31,7 +31,7 @@ void vouch__separation_set(enum vouch_separation level);
 	X(WAL, CODE, directory_observe, 2, OUT(directory), OUT(error)) \
 	X(WAL, CODE, directory_glance, 3, uint64_t, OUT(directory), OUT(error)) \
 	X(WAL, CODE, wal_checksum, 4, IN(stretch), uint64_t *, uint32_t *, OUT(error)) \
-	X(WAL, FLAG, lacks, 3, DEADLINE, int, OUT(lack)) \
+	X(WAL, FAULT, lacks, 3, DEADLINE, int, OUT(lack)) \
 	X(WAL, CODE, backlog_process, 2, DEADLINE, OUT(error)) \
 	X(QUERIES, CODE, local_observe, 3, DEADLINE, OUT(local), OUT(error)) \
 	X(QUERIES, CODE, pins_observe, 3, DEADLINE, OUT(local), OUT(error)) \
