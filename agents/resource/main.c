@@ -118,7 +118,7 @@ static int agent_load(struct agent *agent, const char *action,
 	}
 	agent->engine = vouch__engine_find("postgresql");
 	/* Clients wait for the actions in the list, and so for each fork. A
-	 * fork would also make a recurring monitor cost a third more. */
+	 * fork for each query would also make a recurring monitor costly. */
 	vouch__separation_set(
 		strcmp(action, "monitor") == 0 && agent_is_probe()
 			? VOUCH_SEPARATE_QUERIES
