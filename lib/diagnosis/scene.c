@@ -116,6 +116,17 @@ uint8_t vouch__scene_last_primary(const struct vouch_scene *scene)
 	return last ? last->holder : newest_of_primaries(scene);
 }
 
+int vouch__scene_is_promoted_manually(const struct vouch_scene *scene,
+				      uint8_t node)
+{
+	const struct vouch_probe *probe = &scene->evidence->nodes[node].probe;
+	const struct vouch_grant *last = last_grant(scene);
+
+	return last && probe->timeline != probe->epoch_timeline &&
+	       vouch__grant_of(scene->evidence, last->epoch).outcome !=
+		       VOUCH_GRANT_OPEN;
+}
+
 uint32_t vouch__scene_confirmations(const struct vouch_scene *scene)
 {
 	const struct vouch_grant *last = last_grant(scene);

@@ -148,6 +148,10 @@ void vouch__scene_writable(const struct vouch_scene *scene,
 			   struct vouch_node_set *set);
 /* Who was promoted last, or adopted; VOUCH_NO_NODE: nobody is on record. */
 uint8_t vouch__scene_last_primary(const struct vouch_scene *scene);
+/* Returns true if the timeline of that primary has no epoch record. An open
+ * grant excludes that answer, because vouch may yet write the record. */
+int vouch__scene_is_promoted_manually(const struct vouch_scene *scene,
+				      uint8_t node);
 /* How many standbys have to confirm each commit, by the newest promotion. */
 uint32_t vouch__scene_confirmations(const struct vouch_scene *scene);
 /* What the cluster manager shows of that node; never NULL. */

@@ -104,16 +104,12 @@ int detect_started_manually(struct detection *it)
 	       probe->incarnation[0] == '\0' && is_blocked(it->scene, it->node);
 }
 
-/* A manual promotion begins a timeline that has no epoch record. */
 int detect_unpromoted_and_blocked(struct detection *it)
 {
-	const struct vouch_probe *probe =
-		&it->scene->evidence->nodes[it->node].probe;
-
 	return it->node == vouch__scene_primary(it->scene) &&
 	       is_blocked(it->scene, it->node) &&
 	       (it->node != vouch__scene_last_primary(it->scene) ||
-		probe->timeline != probe->epoch_timeline ||
+		vouch__scene_is_promoted_manually(it->scene, it->node) ||
 		detect_started_manually(it));
 }
 
