@@ -27,9 +27,9 @@ static int file_damage(struct sim_target target)
 		return 0;
 	sim_trace(target.node, "%s is %s", path,
 		  target.value < 500 ? "deleted" : "overwritten");
-	lacks_proof |= vouch__is_one_of(
-		path, VOUCH_LIST(STATE "/incarnation", STATE "/mark"));
-	lacks_proof |= target.value >= 500 && strcmp(path, STATE "/noted") == 0;
+	lacks_proof |= vouch__is_one_of(path, VOUCH_LIST(STATE "/incarnation",
+							 STATE "/mark",
+							 STATE "/noted"));
 	if (target.value < 500)
 		sim_file_remove(target.node, path);
 	else
