@@ -181,7 +181,8 @@ static void joined_note(const struct agent *agent, uint64_t epoch)
 }
 
 /* Returns true if the command was interrupted on this node after its claim.
- * Before the claim, a start ends the attempt and its signature. */
+ * Before the claim, a start ends the attempt and its confirmation. A claim that
+ * this node has lost in a power failure may be in another member's journal. */
 static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 			     struct vouch_down *down)
 {
@@ -197,7 +198,9 @@ static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 		return 0;
 	claim = vouch__new_history_claim_check(context, &progress,
 					       agent->deadline, &error);
-	if (claim == VOUCH_CLAIM_NOT_MADE || claim == VOUCH_CLAIM_OVER) {
+	if (claim == VOUCH_CLAIM_OVER ||
+	    (claim == VOUCH_CLAIM_NOT_MADE &&
+	     progress.step != VOUCH_NEW_HISTORY_CLAIMING)) {
 		if (vouch__state_forget(&agent->config, VOUCH_FILE_NEW_HISTORY,
 					&error) != VOUCH_OK)
 			agent_log(error.text);
