@@ -401,6 +401,7 @@ void step_stopped_publish(struct agent_run *run)
 void agent_stop_finish(struct agent_run *run)
 {
 	stopped_publish(run);
+	agent_job_request(AGENT_JOB_WITHDRAW);
 	(void)agent_kept_score_take(run->agent);
 	/* Pacemaker omits the demotion before a primary's first monitor. */
 	if (vouch__policy_is_lowering(run->config))

@@ -19,7 +19,8 @@ enum {
 	REPORT_MS = 3000,
 	LOCK_MS = 2,
 	RECOVERY_MS = 60000,
-	RECOVERY_PAUSE_MS = 2000,
+	RECOVERY_PAUSE_MS = 3000, /* a promotion needs the CPU meanwhile */
+	RECOVERY_POLL_MS = 500,
 };
 
 /* Pacemaker answers a report with a restart, so another on-fail setting rules
@@ -93,48 +94,19 @@ static int has_exited(const struct agent *agent)
 	return is_gone;
 }
 
-/* Returns true if Pacemaker may have received the report. */
-static int crash_report(struct vouch_context *context, struct agent *agent,
-			int fd)
+static void crash_report(struct vouch_context *context, struct agent *agent,
+			 int fd)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(REPORT_MS);
 
 	if (agent->engine->has_crashed(&agent->config) != VOUCH_YES ||
 	    !is_news(context, deadline) || !vouch__descriptor_is_named(fd))
-		return 0;
+		return;
 	agent_log("PostgreSQL has crashed on the primary. The agent reports "
 		  "the crash immediately, and Pacemaker shows it as a "
 		  "simulated failure (P6-F3)");
 	AGENT_WARN(context->cluster_ops->restart(context->cluster, deadline,
 						 agent->config.node, &warning));
-	return 1;
-}
-
-/* A report that coincides with a cleanup gets a higher number than all later
- * operations, and Pacemaker would recover from it forever. So it is withdrawn
- * if it is still the newest operation after the stop. */
-static void report_follow(struct vouch_context *context, int fd)
-{
-	struct vouch_deadline deadline = vouch__deadline_in(RECOVERY_MS);
-	struct vouch_operations operations = { 0 };
-
-	while (operations.last == VOUCH_OP_NONE &&
-	       vouch__deadline_left_ms(deadline) > 0) {
-		const int was_stopped = !vouch__descriptor_is_named(fd);
-
-		(void)vouch__wait(deadline, RECOVERY_PAUSE_MS);
-		if (was_stopped)
-			operations = operations_read(context, deadline);
-		/* Pacemaker may begin the recovery much later. */
-		else if (vouch__deadline_left_ms(deadline) == 0 &&
-			 context->engine->has_crashed(context->config) ==
-				 VOUCH_YES)
-			deadline = vouch__deadline_in(RECOVERY_MS);
-	}
-	if (operations.last == VOUCH_OP_OTHER)
-		AGENT_WARN(context->cluster_ops->restart_forget(
-			context->cluster, vouch__deadline_in(RECOVERY_MS),
-			context->config->node, &warning));
 }
 
 enum ocf_exitcode agent_crash_report(struct agent *agent)
@@ -147,11 +119,46 @@ enum ocf_exitcode agent_crash_report(struct agent *agent)
 	if (!agent_warn(agent_cluster_open(agent, &context, &error), &error))
 		return agent_code(&error);
 	fd = vouch__lock_file_take(&agent->config, VOUCH_FILE_WATCHER);
-	if (fd >= 0 && has_exited(agent) && crash_report(&context, agent, fd)) {
-		vouch__descriptor_unlock(fd);
-		report_follow(&context, fd);
-	}
+	if (fd >= 0 && has_exited(agent))
+		crash_report(&context, agent, fd);
 	vouch__descriptor_close(fd);
+	context.cluster_ops->close(context.cluster);
+	return PCMK_OCF_OK;
+}
+
+static int is_stopped(const struct agent *agent)
+{
+	return agent->engine->runs(&agent->config) == VOUCH_NO &&
+	       !vouch__lock_file_exists(&agent->config, VOUCH_FILE_WATCHER);
+}
+
+/* A failure that this job or a command reports during a cleanup gets a higher
+ * number than all later operations, and Pacemaker would recover from it
+ * forever. So after each stop, this job withdraws a report that is newer than
+ * the stop.
+ */
+enum ocf_exitcode agent_report_withdraw(struct agent *agent)
+{
+	struct vouch_context context = { .config = &agent->config };
+	enum vouch_operation last;
+
+	vouch__pause(RECOVERY_PAUSE_MS);
+	agent->deadline = vouch__deadline_in(RECOVERY_MS);
+	if (agent_cluster_open(agent, &context, VOUCH_IGNORED) != VOUCH_OK)
+		return PCMK_OCF_OK;
+	do {
+		const int was_stopped = is_stopped(agent);
+
+		last = operations_read(&context, agent->deadline).last;
+		if (last == VOUCH_OP_OTHER && was_stopped &&
+		    is_stopped(agent) &&
+		    AGENT_WARN(context.cluster_ops->restart_forget(
+			    context.cluster, agent->deadline,
+			    agent->config.node, &warning)))
+			break;
+	} while ((last == VOUCH_OP_NONE || last == VOUCH_OP_OTHER) &&
+		 vouch__pacemaker_runs() &&
+		 vouch__wait(agent->deadline, RECOVERY_POLL_MS));
 	context.cluster_ops->close(context.cluster);
 	return PCMK_OCF_OK;
 }

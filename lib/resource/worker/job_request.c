@@ -75,7 +75,7 @@ static void single_start(const struct request *request)
 		worker_start("/proc/self/exe", VOUCH_LIST(job, argument));
 }
 
-/* Monitors repeat the requests that are left out here. Those jobs log the steps
+/* Actions repeat the requests that are left out here. Those jobs log the steps
  * that they take. */
 static void request_log(enum agent_job job)
 {
@@ -85,7 +85,8 @@ static void request_log(enum agent_job job)
 	    job == AGENT_JOB_DEGRADED || job == AGENT_JOB_POLICY ||
 	    job == AGENT_JOB_COMMITS || job == AGENT_JOB_GIVE_WAY ||
 	    job == AGENT_JOB_PEER_CONFIRM || job == AGENT_JOB_ARCHIVE ||
-	    job == AGENT_JOB_GRANTS || job == AGENT_JOB_READINESS)
+	    job == AGENT_JOB_GRANTS || job == AGENT_JOB_READINESS ||
+	    job == AGENT_JOB_WITHDRAW)
 		return;
 	VOUCH_PRINT(text, "the agent requests the background job \"%s\"",
 		    agent_job_names[job]);

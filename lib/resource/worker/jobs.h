@@ -31,6 +31,7 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 // clang-format off
 #define AGENT_JOBS(X) \
 	X(CRASH_REPORT, "crash", agent_crash_report, REPLACES, 0, 10) \
+	X(WITHDRAW, "withdraw", agent_report_withdraw, IS_DROPPED, 0, 10) \
 	X(PREPARE, "prepare", agent_promotion_prepare, REPLACES, 0, 10) \
 	X(GRANTS, "grants", agent_grants_watch, REPLACES, 0, 0) \
 	X(POLICY, "policy", agent_policy_run, WAITS, 0, 5) \
