@@ -80,6 +80,7 @@ int sim_server_has_commit(int node, int commit);
 /* The model calls these. `k` is the number of standbys that the server's
  * setting made the commit wait for. */
 void sim_oracle_acknowledged(int node, int commit, int k);
+void sim_oracle_claimed(int node);
 void sim_oracle_promoted(int node);
 void sim_oracle_read(int node, int commit);
 /* vouch is about to stop that server. */

@@ -25,7 +25,8 @@ static struct commit {
 	int is_asynchronous; /* a client saw it while k was 0 */
 	/* What has happened to the commit, apart from faults of vouch. */
 	int is_abandoned, is_rolled_back, is_erased, is_of_resumed;
-	/* The first later primary that lacked it, plus one. */
+	/* The first later primary that lacked it, plus one; 0 again once a
+	 * still later primary has it. */
 	int lacked_by;
 	unsigned manual_run; /* 0 if vouch has promoted the server */
 } commits[SIM_COMMITS_MAX];
@@ -37,6 +38,7 @@ static struct {
 	/* These four describe the node since its last promotion. */
 	int has_minority_grant, is_falsely_fenced;
 	int was_fenced_with_k0, is_given_up;
+	int promotions_at_claim, is_fenced_since_claim;
 	int can_detect_rollback;
 	uint64_t recorded_lsn; /* of the rolled-back node, or 0 */
 } nodes[SIM_NODES_MAX];
@@ -224,21 +226,34 @@ static void primary_check(int node)
 	if (sim_server_is_manual(node))
 		return;
 	for (int i = 1; i < commit_count; i++) {
-		if (commits[i].is_given_up || sim_server_has_commit(node, i))
+		if (commits[i].is_given_up)
 			continue;
-		if (commits[i].is_acknowledged || commits[i].is_read)
+		if (sim_server_has_commit(node, i))
+			commits[i].lacked_by = 0;
+		else if (commits[i].is_acknowledged || commits[i].is_read)
 			loss_judge(&commits[i], node);
 		else if (!commits[i].lacked_by)
 			commits[i].lacked_by = node + 1;
 	}
 }
 
+void sim_oracle_claimed(int node)
+{
+	nodes[node].promotions_at_claim = promotions;
+	nodes[node].is_fenced_since_claim = 0;
+}
+
 void sim_oracle_promoted(int node)
 {
-	nodes[node].is_falsely_fenced = nodes[node].was_fenced_with_k0 = 0;
-	nodes[node].has_minority_grant = nodes[node].is_given_up = 0;
 	sim_timer(SIM_NO_NODE, 0, client_wake, 0);
 	sim_timer(SIM_NO_NODE, sim_random(300), client_wake, 0);
+	/* A machine was suspended during its promotion, and has a successor. It
+	 * is a former primary, whose next acknowledgement is a split brain. */
+	if (nodes[node].is_fenced_since_claim && !sim_server_is_manual(node) &&
+	    nodes[node].promotions_at_claim < promotions)
+		return;
+	nodes[node].is_falsely_fenced = nodes[node].was_fenced_with_k0 = 0;
+	nodes[node].has_minority_grant = nodes[node].is_given_up = 0;
 	if (sim_server_is_manual(node)) {
 		manual_primary_begin(node);
 		return;
@@ -346,7 +361,7 @@ static int has_k0(const struct pg_run *run)
 /* Once the node has a successor, a further fencing changes nothing. */
 void sim_oracle_falsely_fenced(int node)
 {
-	nodes[node].is_falsely_fenced = 1;
+	nodes[node].is_falsely_fenced = nodes[node].is_fenced_since_claim = 1;
 	if (nodes[node].promotion == promotions)
 		nodes[node].was_fenced_with_k0 = sim_server_is_primary(node) &&
 						 has_k0(&pg_servers[node].run);
@@ -444,8 +459,11 @@ void oracle_roll_back(int node, int is_recent)
 
 	has_lost_grant =
 		nodes[node].has_minority_grant && is_only_witness(node);
+	/* The rollback also erases the evidence of an earlier loss of data. */
 	for (int i = 1; i < commit_count; i++)
-		commits[i].is_rolled_back = sim_server_has_commit(node, i);
+		commits[i].is_rolled_back =
+			sim_server_has_commit(node, i) ||
+			(commits[i].node == node && commits[i].is_asynchronous);
 	MODELS_CALL(rollback, node);
 	if (was_missed && !has_missed(!node, node))
 		successor_forget(node);

@@ -160,6 +160,7 @@ claim_create(const struct vouch_cluster_grant *claim,
 					"the CIB has too many grants");
 	sim_trace(sim_here(), "claims epoch %" PRIu64 " with k=%d",
 		  claim->epoch, claim->k);
+	sim_oracle_claimed(sim_here());
 	grant_put(claim->epoch, claim);
 	return VOUCH_OK;
 }
