@@ -2,9 +2,11 @@
 /*
  * A cluster with manager=none. In place of Pacemaker, a script on each node
  * runs the monitor, restarts a server that has failed, and requests a promotion
- * while no primary responds. It declares down only nodes that are off.
+ * while no primary responds. It declares down only nodes that are off, or whose
+ * incomplete rejoin keeps their server from starting.
  */
 #include "commands/administration.h"
+#include "exceptions.h"
 
 enum { INTERVAL_MS = 5000 };
 enum command { MONITOR, START, STOP, DEMOTE, PROMOTE, REJOIN };
@@ -50,6 +52,12 @@ static void command_end(int node, intptr_t command, int status,
 	sim_timer(node, next == MONITOR ? INTERVAL_MS : 0, command_run, next);
 }
 
+static int is_down(int node)
+{
+	return !sim_nodes[node].is_on ||
+	       sim_file_read(node, VOUCH_STATEDIR "/" SIM_RESOURCE "/rejoin");
+}
+
 static void command_run(int node, intptr_t command)
 {
 	static const char *const names[] = { "monitor", "start",   "stop",
@@ -67,7 +75,8 @@ static void command_run(int node, intptr_t command)
 	int count = 3;
 
 	VOUCH_EACH (other, sim_nodes, sim_node_count) {
-		if (command != PROMOTE || other->is_on)
+		if (command != PROMOTE || other == &sim_nodes[node] ||
+		    !is_down((int)(other - sim_nodes)))
 			continue;
 		argv[count++] = "--assert-down";
 		argv[count++] = other->name;
@@ -76,6 +85,9 @@ static void command_run(int node, intptr_t command)
 	if (command == REJOIN) {
 		argv[count++] = "--yes";
 		argv[count] = "--method=copy";
+		if (sim_primary() != SIM_NO_NODE &&
+		    pg_servers[sim_primary()].run.contract.k == 0)
+			outage_cause_add(CAUSE_ASYNCHRONOUS_REJOIN);
 	}
 	if (command != MONITOR)
 		sim_trace(node, "vouch %s", names[command]);
