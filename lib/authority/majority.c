@@ -6,6 +6,7 @@
  */
 #include <sys/param.h>
 
+#include "authority/members.h"
 #include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
@@ -31,6 +32,8 @@ struct waiting {
 	struct vouch_deadline deadline;
 	struct vouch_majority_facts facts;
 	struct vouch_grant_id claim;
+	uint64_t added;			    /* the new members */
+	int names_added;		    /* the grant has one of them */
 	struct vouch_receipt_reading nodes; /* has no member until it is read */
 	struct vouch_notes_told attributes;
 	int has_read;		   /* a query of the reports has succeeded */
@@ -97,6 +100,24 @@ static const char *name_of(const struct waiting *it, uint32_t member)
 static int is_self(const struct waiting *it, uint32_t member)
 {
 	return strcmp(name_of(it, member), it->context->config->node) == 0;
+}
+
+/* After a power failure, the former members may start with their old list. So a
+ * grant must also be durable without the new members. */
+static enum vouch_durability durability_of(const struct waiting *it,
+					   const struct vouch_storage *storage)
+{
+	struct vouch_storage former = *storage;
+
+	former.count = 0;
+	for (uint32_t i = 0; i < storage->count; i++)
+		if (!(it->added >> i & 1))
+			former.members[former.count++] = storage->members[i];
+	if (it->names_added)
+		former.is_unforeseen = VOUCH_YES;
+	return vouch__durability_judge(&former)
+		       ? vouch__durability_judge(storage)
+		       : VOUCH_NOT_DURABLE;
 }
 
 static void report_add(struct waiting *it, struct vouch_member_storage *member,
@@ -205,7 +226,7 @@ static int is_possible(const struct waiting *it)
 		if (member->journal == VOUCH_JOURNAL_LACKS &&
 		    member->online != VOUCH_NO && !vouch__cannot_store(member))
 			member->journal = VOUCH_JOURNAL_CONFIRMS;
-	return vouch__durability_judge(&supposed) != VOUCH_NOT_DURABLE;
+	return durability_of(it, &supposed) != VOUCH_NOT_DURABLE;
 }
 
 /* Pacemaker may run no monitor on a member. A probe restarts that member's job,
@@ -277,16 +298,16 @@ static enum vouch_error_code reports_await(struct waiting *it,
 
 	do {
 		reports_read(it, patience);
-		*durability = vouch__durability_judge(storage);
+		*durability = durability_of(it, storage);
 	} while (!*durability && vouch__wait(quick, QUICK_PAUSE_MS));
 	if (*durability)
 		return VOUCH_OK;
 	VOUCH_TRY(members_read(it));
-	while (!vouch__durability_judge(storage) && is_possible(it) &&
+	while (!durability_of(it, storage) && is_possible(it) &&
 	       vouch__wait(patience, PAUSE_MS))
 		reports_read(it, patience);
 	storage->is_overdue = VOUCH_YES;
-	*durability = vouch__durability_judge(storage);
+	*durability = durability_of(it, storage);
 	return VOUCH_OK;
 }
 
@@ -311,9 +332,14 @@ vouch__majority_await(struct vouch_context *context,
 		it->facts.basis.settled = grant->epoch - 1;
 	vouch__grant_identify(grant, &it->claim);
 	storage->count = context->config->member_count;
-	for (uint32_t i = 0; i < storage->count; i++)
+	it->added = vouch__members_added(context->config);
+	for (uint32_t i = 0; i < storage->count; i++) {
 		if (is_self(it, i))
 			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
+		if (it->added >> i & 1)
+			it->names_added |=
+				vouch__grant_names(grant, name_of(it, i));
+	}
 	if (vouch__durability_judge(storage) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;
 	VOUCH_TRY(reports_await(it, &durability));

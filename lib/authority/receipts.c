@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/receipts.h"
 
+#include "authority/members.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
 #include "kernel/proof/proof_receipt.h"
@@ -161,25 +162,30 @@ static const char *lacking_find(const struct waiting *it,
 /* Asks the kernel as if each running member had given its receipt. */
 static enum vouch_error_code online_check(struct waiting *it)
 {
-	struct vouch_receipts supposed;
+	const uint64_t added = vouch__members_added(it->context->config);
+	struct vouch_receipts supposed, former = { 0 };
 	const char *offline;
 
 	VOUCH_TRY(facts_read(it));
 	supposed = it->seen.facts;
-	for (uint32_t i = 0; i < supposed.count; i++)
+	for (uint32_t i = 0; i < supposed.count; i++) {
 		if (supposed.nodes[i].runs_pacemaker == VOUCH_YES)
 			supposed.nodes[i].on_disk = VOUCH_YES;
-	if (vouch__meets_every_majority(&supposed))
+		if (!(added >> i & 1))
+			former.nodes[former.count++] = supposed.nodes[i];
+	}
+	if (vouch__meets_every_majority(&supposed) &&
+	    vouch__meets_every_majority(&former))
 		return VOUCH_OK;
 	offline = lacking_find(it, &supposed);
 	return vouch__error_set(
 		it->error, VOUCH_E_STATE,
-		"more than half of the members are offline. They could start "
+		"more than half of the %smembers are offline. They could start "
 		"together, and promote a node without the next commits "
 		"(P6-S1). Start Pacemaker on %s. If %s is powered off, and "
 		"will start only while this node is online, run: vouch "
 		"assert-down %s --reason=TEXT",
-		offline, offline, offline);
+		added ? "earlier " : "", offline, offline, offline);
 }
 
 enum vouch_error_code vouch__announcement_check(struct vouch_context *context,

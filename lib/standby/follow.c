@@ -251,7 +251,7 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 	/* The primary's attribute shows that it shares this node's CIB. */
 	has_returned = sighted.probed && sighted.holder_is_seen &&
 		       vouch__published_by(notes, sighted.probed->holder)[0] &&
-		       vouch__returned_confirm(context->config);
+		       vouch__returned_confirm(context->config, sighted.probed);
 	if (vouch__testimony_note(context, &sighted, deadline) ||
 	    has_returned ||
 	    vouch__peer_snapshot_is_outdated(

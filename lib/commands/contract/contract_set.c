@@ -11,6 +11,7 @@
  * the record. If the command is killed, the old contract applies, or both do,
  * or the new one does.
  */
+#include "authority/members.h"
 #include "authority/receipts.h"
 #include "authority/members.h"
 #include "commands/contract/contract_setting.h"
@@ -330,7 +331,8 @@ static enum vouch_error_code prepare(void *state)
 
 	if (code == VOUCH_OK)
 		code = vouch__receipts_check(&it->context, &it->error);
-	if (code == VOUCH_OK && vouch__change_is_alone(&it->facts))
+	if (code == VOUCH_OK && (vouch__change_is_alone(&it->facts) ||
+				 vouch__members_added(it->config)))
 		code = vouch__announcement_check(&it->context, &it->error);
 	if (code == VOUCH_OK)
 		code = record_await(it);

@@ -5,9 +5,9 @@
  *
  * The order matters. A new node joins the member list, then runs as a standby,
  * and only then joins the contract. A node that leaves is first removed from
- * the contract, then stopped, and then removed from the list. Each step is
- * recorded in the contract or in the resource, so the command can be repeated
- * after a kill.
+ * the contract, then stopped, and removed from the list once half of the
+ * members have recorded that. Each step is recorded in the contract or in the
+ * resource, so the command can be repeated after a kill.
  */
 #include "authority/members.h"
 #include "authority/policy.h"
@@ -163,6 +163,7 @@ static enum vouch_error_code list_set(void *state)
 {
 	struct change *it = state;
 
+	it->deadline = vouch__deadline_in(QUERY_MS);
 	if (!it->stays)
 		VOUCH_TRY(first_k_fit(it));
 	VOUCH_TRY(list_make(it));
@@ -482,6 +483,8 @@ static enum vouch_error_code stop(void *state)
 	if (wait.node.name[0] == '\0')
 		return VOUCH_OK;
 	VOUCH_TRY(ban_set(it, 1));
+	vouch__call_changed(it->call, "%s is banned from %s.", it->config->name,
+			    wait.name);
 	vouch__call_progress(it->call,
 			     "waiting for the member's server to stop");
 	if (member_is_stopped(&wait.node))
@@ -522,7 +525,8 @@ static enum vouch_error_code records_read(struct change *it,
 }
 
 /* Every majority of the former list must include a node with the record. So the
- * removed node counts here, like a node that the contract keeps (P6-S1). */
+ * removed node counts here, even if it was taken off the list manually (P6-S1).
+ */
 static enum vouch_error_code records_await(void *state)
 {
 	VOUCH_LOCAL(struct vouch_receipt_reading, seen);
@@ -555,7 +559,7 @@ static enum vouch_error_code records_await(void *state)
 	return vouch__error_set(
 		&it->error, VOUCH_E_TIMEOUT,
 		"fewer than half of the members have recorded the removal of "
-		"%s, so a failover after a power failure could lose commits "
+		"%s, so that removal is incomplete "
 		"(P6-S1). On %s, start Pacemaker, or check the disk with vouch "
 		"doctor. Then run on the primary: vouch member remove %s",
 		it->member.name, config->members[lacking].name,
@@ -583,6 +587,11 @@ static const struct vouch_step remove_steps[] = {
 	  .run = stop,
 	  .label = "stopping the member",
 	  .text = "Ban the database from the node." },
+	{ .name = "record",
+	  .run = records_await,
+	  .label = "waiting for the members to record the removal",
+	  .text = "Probe the members, and wait until half of them have "
+		  "recorded the removal." },
 	{ .name = "list",
 	  .is_due = list_is_due,
 	  .run = list_set,
@@ -591,12 +600,6 @@ static const struct vouch_step remove_steps[] = {
 	  .run = slot_drop,
 	  .label = "dropping the member's replication slot",
 	  .text = "Drop the node's replication slot." },
-	{ .name = "record",
-	  .run = records_await,
-	  .label = "waiting for the members to record the removal",
-	  .text = "Probe the members, and wait until half of them have "
-		  "recorded "
-		  "the removal." },
 	{ 0 },
 };
 

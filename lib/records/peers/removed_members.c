@@ -55,8 +55,11 @@ enum vouch_error_code vouch__removal_record(const struct vouch_config *config,
 	(void)load(config, &all);
 	name_add(&all, name);
 	vouch__copy(all.last, name, VOUCH_NAME_SIZE);
-	return vouch__state_store(config, VOUCH_FILE_REMOVED,
-				  &vouch__removed_shape, &all, error);
+	if (vouch__state_store(config, VOUCH_FILE_REMOVED,
+			       &vouch__removed_shape, &all, error) == VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__error_prefix(
+		error, "P6-S1: could not record the removal of %s", name);
 }
 
 enum vouch_error_code vouch__removal_store(struct vouch_context *context,
@@ -66,14 +69,14 @@ enum vouch_error_code vouch__removal_store(struct vouch_context *context,
 
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removed_shape, &shared, error));
-	if (shared.last[0] == '\0' ||
-	    vouch__listed_member(context->config, shared.last))
+	if (shared.last[0] == '\0')
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"no member is being removed");
 	return vouch__removal_record(context->config, shared.last, error);
 }
 
-static int is_named(const struct vouch_cluster_grant *grant, const char *name)
+int vouch__grant_names(const struct vouch_cluster_grant *grant,
+		       const char *name)
 {
 	for (uint32_t i = 0; i < grant->member_count; i++)
 		if (strcmp(grant->members[i], name) == 0)
@@ -81,42 +84,38 @@ static int is_named(const struct vouch_cluster_grant *grant, const char *name)
 	return strcmp(grant->holder, name) == 0;
 }
 
-static void divide(const struct vouch_config *config,
-		   const struct vouch_cluster_grant *newest,
-		   struct vouch_removed *returned, struct vouch_removed *others)
+void vouch__returned_load(const struct vouch_config *config,
+			  const struct vouch_cluster_grant *newest,
+			  struct vouch_removed *returned)
 {
 	struct vouch_removed all;
 
 	if (!load(config, &all))
 		newest = NULL;
-	returned->count = others->count = 0;
-	for (uint32_t i = 0; i < all.count; i++)
-		if (!vouch__listed_member(config, all.names[i]))
-			name_add(others, all.names[i]);
-		else if (!newest || !is_named(newest, all.names[i]))
-			name_add(returned, all.names[i]);
-	if (vouch__listed_member(config, all.last))
-		all.last[0] = '\0';
-	VOUCH_COPY(others->last, all.last);
+	returned->count = 0;
 	VOUCH_COPY(returned->last, all.last);
+	for (uint32_t i = 0; i < all.count; i++)
+		if (vouch__listed_member(config, all.names[i]) &&
+		    (!newest || !vouch__grant_names(newest, all.names[i])))
+			name_add(returned, all.names[i]);
 }
 
-void vouch__returned_load(const struct vouch_config *config,
-			  const struct vouch_cluster_grant *newest,
-			  struct vouch_removed *returned)
+int vouch__returned_confirm(const struct vouch_config *config,
+			    const struct vouch_cluster_grant *newest)
 {
-	struct vouch_removed others;
+	struct vouch_removed all, kept = { 0 };
 
-	divide(config, newest, returned, &others);
-}
-
-int vouch__returned_confirm(const struct vouch_config *config)
-{
-	struct vouch_removed returned, others;
-
-	divide(config, NULL, &returned, &others);
-	return returned.count > 0 &&
+	(void)load(config, &all);
+	/* The latest removal is recorded before the list changes. */
+	if (!vouch__listed_member(config, all.last) ||
+	    !vouch__grant_names(newest, all.last))
+		VOUCH_COPY(kept.last, all.last);
+	for (uint32_t i = 0; i < all.count; i++)
+		if (!vouch__listed_member(config, all.names[i]) ||
+		    strcmp(all.names[i], kept.last) == 0)
+			name_add(&kept, all.names[i]);
+	return kept.count < all.count &&
 	       vouch__state_store(config, VOUCH_FILE_REMOVED,
-				  &vouch__removed_shape, &others,
+				  &vouch__removed_shape, &kept,
 				  VOUCH_IGNORED) == VOUCH_OK;
 }

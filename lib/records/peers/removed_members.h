@@ -5,6 +5,7 @@
  * After a power failure, an old CIB may list them again. Rule 700 must then not
  * count them, because later grants needed only a majority of the other members.
  * A node that was really added again leaves this record once a primary is seen.
+ * The node of the latest removal also needs a grant that names it.
  */
 #ifndef VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
 #define VOUCH_RECORDS_PEERS_REMOVED_MEMBERS_H
@@ -23,14 +24,16 @@ struct vouch_removed {
 };
 extern const struct vouch_shape vouch__removed_shape;
 
+/* Returns true for the grant's holder, and for its contract's members. */
+int vouch__grant_names(const struct vouch_cluster_grant *grant,
+		       const char *name);
 int vouch__removed_has(const struct vouch_removed *removed, const char *name);
 
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__removal_record(const struct vouch_config *config, const char *name,
 		      struct vouch_error *error);
 
-/* Records the removal that the CIB names, once this node has the new list.
- * VOUCH_E_NOT_FOUND: there is no such removal. */
+/* Records the removal that the CIB names. VOUCH_E_NOT_FOUND: there is none. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__removal_store(struct vouch_context *context, struct vouch_error *error);
 
@@ -41,8 +44,9 @@ void vouch__returned_load(const struct vouch_config *config,
 			  const struct vouch_cluster_grant *newest,
 			  struct vouch_removed *returned);
 
-/* The caller has seen that the member list is current. Returns true if the
- * record has changed. */
-int vouch__returned_confirm(const struct vouch_config *config);
+/* The caller has seen the primary of that grant, so the member list is current.
+ * Returns true if the record has changed. */
+int vouch__returned_confirm(const struct vouch_config *config,
+			    const struct vouch_cluster_grant *newest);
 
 #endif
