@@ -182,6 +182,25 @@ static enum vouch_error_code file_read(const struct vouch_config *config,
 	return decode(config, name, text, length, content, error);
 }
 
+/* The file `seen` has a flag with the name of each such file that has existed.
+ * While `seen` is damaged, only `noted` is sure to have existed. */
+static int was_deleted(const struct vouch_config *config, int directory,
+		       enum vouch_state_file file)
+{
+	VOUCH_OWNED_JSON(seen) = NULL;
+	enum vouch_error_code code;
+
+	if (file != VOUCH_FILE_NOTED && file != VOUCH_FILE_REMOVED &&
+	    file != VOUCH_FILE_SITE_HEARD)
+		return 0;
+	code = vouch__state_read_at(config, directory, VOUCH_FILE_SEEN, &seen,
+				    VOUCH_IGNORED);
+	if (code != VOUCH_OK)
+		return code == VOUCH_E_CORRUPT && file == VOUCH_FILE_NOTED;
+	return json_object_get_boolean(
+		json_object_object_get(seen, vouch__state_files[file].name));
+}
+
 /* On a full disk, the open file may have become a spare (storage/reserve.h). So
  * only a second reading shows that a file is corrupt. */
 enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
@@ -198,6 +217,10 @@ enum vouch_error_code vouch__state_read_at(const struct vouch_config *config,
 	code = file_read(config, directory, file, content, &first);
 	if (code == VOUCH_E_CORRUPT)
 		return file_read(config, directory, file, content, error);
+	if (code == VOUCH_E_NOT_FOUND && was_deleted(config, directory, file))
+		return vouch__error_set(
+			error, VOUCH_E_CORRUPT, "state file %s/%s was deleted",
+			config->state_dir, vouch__state_files[file].name);
 	if (code != VOUCH_OK && error)
 		*error = first;
 	return code;

@@ -23,8 +23,8 @@
  */
 
 /* The file of that row. VOUCH_E_NOT_FOUND: there is none.
- * VOUCH_E_CORRUPT: unreadable, or its checksum is wrong. *content is the
- * caller's. */
+ * VOUCH_E_CORRUPT: unreadable, or its checksum is wrong, or it was deleted and
+ * its absence would lift a veto (P6-S1). *content is the caller's. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_read(const struct vouch_config *config, enum vouch_state_file file,
 		  struct json_object **content, struct vouch_error *error);

@@ -249,17 +249,21 @@ static void a_removal_is_recorded_beside_a_damaged_list(void **state)
 	assert_true(n3_is_recorded(config));
 }
 
-static void a_node_on_the_list_is_not_confirmed_as_removed(void **state)
+/* The removal is recorded while the node is still on the list. */
+static void only_a_grant_ends_the_latest_removal(void **state)
 {
 	struct vouch_config *config = begin(state);
+	struct vouch_cluster_grant grant = { .holder = "n1" };
 	struct vouch_removed testimony;
 
-	list_set(config, "n1=a:1 n2=b:2");
-	vouch__members_settle(config);
+	assert_int_equal(vouch__removal_record(config, "n3", NULL), VOUCH_OK);
+	assert_false(vouch__returned_confirm(config, &grant));
+	assert_true(n3_is_recorded(config));
+	VOUCH_COPY(grant.members[grant.member_count], "n3");
+	grant.member_count++;
+	assert_true(vouch__returned_confirm(config, &grant));
 	vouch__returned_load(config, NULL, &testimony);
-	assert_string_equal(testimony.last, "n3");
-	list_set(config, "n1=a:1 n2=b:2 n3=c:3");
-	vouch__returned_load(config, NULL, &testimony);
+	assert_int_equal(testimony.count, 0);
 	assert_string_equal(testimony.last, "");
 }
 
@@ -277,7 +281,7 @@ int main(void)
 		fixture_test(a_node_that_left_can_still_be_stopped),
 		fixture_test(another_port_needs_a_start),
 		fixture_test(a_removal_is_recorded_beside_a_damaged_list),
-		fixture_test(a_node_on_the_list_is_not_confirmed_as_removed),
+		fixture_test(only_a_grant_ends_the_latest_removal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -358,6 +358,25 @@ static void each_file_prevents_what_its_content_could(void **state)
 	}
 }
 
+static void a_deleted_file_prevents_the_same(void **state)
+{
+	static const enum vouch_state_file files[] = { VOUCH_FILE_NOTED,
+						       VOUCH_FILE_REMOVED,
+						       VOUCH_FILE_SITE_HEARD };
+	char seen[64];
+
+	VOUCH_EACH (file, files, VOUCH_COUNT(files)) {
+		assert_int_equal(setup(state), 0);
+		file_put(VOUCH_FILE_SEEN, "{\"generation\":1}");
+		assert_false(rows[*file].prevents());
+		VOUCH_PRINT(seen, "{\"generation\":1,\"%s\":true}",
+			    vouch__state_files[*file].name);
+		file_put(VOUCH_FILE_SEEN, seen);
+		assert_true(rows[*file].prevents());
+		teardown(state);
+	}
+}
+
 /* --- rebuilding ----------------------------------------------------------- */
 
 static void a_damaged_site_sure_stops_no_primary(void **state)
@@ -403,6 +422,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_file_prevents_what_its_content_could),
+		cmocka_unit_test(a_deleted_file_prevents_the_same),
 		cmocka_unit_test_setup_teardown(
 			a_damaged_site_sure_stops_no_primary, setup, teardown),
 		cmocka_unit_test_setup_teardown(

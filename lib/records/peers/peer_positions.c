@@ -8,7 +8,6 @@
 #include "common/json.h"
 #include "engines/engine.h"
 #include "records/authority/incarnation.h"
-#include "records/peers/testimony.h"
 #include "storage/state_file.h"
 
 static int is_named(const struct vouch_config *config, uint32_t member,
@@ -107,9 +106,7 @@ static enum vouch_error_code notes_read_at(const struct vouch_config *config,
 		? vouch__state_read(config, VOUCH_FILE_NOTED, &json, error)
 		: vouch__state_read_at(config, directory, VOUCH_FILE_NOTED, &json, error);
 
-	if (code == VOUCH_E_NOT_FOUND)
-		code = vouch__deletion_check(config, VOUCH_FILE_NOTED, error);
-	if (code != VOUCH_OK || json)
+	if (code != VOUCH_E_NOT_FOUND)
 		return notes_decode(config, config->node, json, code, all, error);
 	memset(all, 0, sizeof(*all));
 	return VOUCH_OK;

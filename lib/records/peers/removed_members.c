@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "records/peers/removed_members.h"
 
-#include "records/peers/testimony.h"
 #include "storage/state_file.h"
 
 VOUCH_TABLE(vouch__removed_shape, vouch_removed,
@@ -32,14 +31,11 @@ static void name_add(struct vouch_removed *list, const char *name)
 /* Returns false for a damaged record. */
 static int load(const struct vouch_config *config, struct vouch_removed *all)
 {
-	enum vouch_error_code code =
+	const enum vouch_error_code code =
 		vouch__state_load(config, VOUCH_FILE_REMOVED,
 				  &vouch__removed_shape, all, VOUCH_IGNORED);
 
-	if (code == VOUCH_E_NOT_FOUND)
-		code = vouch__deletion_check(config, VOUCH_FILE_REMOVED,
-					     VOUCH_IGNORED);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
 		return 1;
 	VOUCH_EACH (member, config->members, config->member_count)
 		name_add(all, member->name);

@@ -25,7 +25,7 @@ struct seen {
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	uint32_t amending_count; /* the members that read amendments */
 	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
-	int has_positions, has_removals; /* those state files have existed */
+	int has_noted, has_removed, has_site_heard; /* see vouch__state_read() */
 	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
 
@@ -38,8 +38,9 @@ static VOUCH_TABLE(seen_shape, seen,
 		      .may = VOUCH_MAY_LACK),
 	VOUCH_COUNTED(seen, amending, "amending", NAMES, amending_count,
 		      .may = VOUCH_MAY_LACK),
-	VOUCH_OPTIONAL(seen, has_positions, "has_positions", FLAG),
-	VOUCH_OPTIONAL(seen, has_removals, "has_removals", FLAG),
+	VOUCH_OPTIONAL(seen, has_noted, "noted", FLAG),
+	VOUCH_OPTIONAL(seen, has_removed, "removed", FLAG),
+	VOUCH_OPTIONAL(seen, has_site_heard, "site-heard", FLAG),
 );
 
 /* A node with an unreadable file is no witness, and any member may run an
@@ -53,25 +54,10 @@ static void seen_load(const struct vouch_config *config, struct seen *seen)
 	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
 		return;
 	vouch__log(LOG_WARNING, "%s", error.text);
-	seen->is_damaged = seen->lists_releases = seen->has_positions = 1;
+	seen->is_damaged = seen->lists_releases = 1;
 	VOUCH_EACH (member, config->members, config->member_count)
 		memcpy(seen->earlier[seen->earlier_count++], member->name,
 		       VOUCH_NAME_SIZE);
-}
-
-enum vouch_error_code vouch__deletion_check(const struct vouch_config *config,
-					    enum vouch_state_file file,
-					    struct vouch_error *error)
-{
-	VOUCH_LOCAL(struct seen, seen);
-
-	seen_load(config, seen);
-	if (file == VOUCH_FILE_NOTED ? !seen->has_positions
-				     : !seen->has_removals)
-		return VOUCH_OK;
-	return vouch__error_set(error, VOUCH_E_CORRUPT, "%s/%s was deleted",
-				config->state_dir,
-				vouch__state_files[file].name);
 }
 
 static void seen_store(struct vouch_context *context, const struct seen *seen)
@@ -455,6 +441,16 @@ static int seen_advance(struct vouch_context *context,
 	return is_complete && sighted->life[0] != '\0';
 }
 
+static void files_note(const struct vouch_config *config, struct seen *seen)
+{
+	seen->has_noted =
+		vouch__state_is_there(config, VOUCH_FILE_NOTED) != VOUCH_NO;
+	seen->has_removed =
+		vouch__state_is_there(config, VOUCH_FILE_REMOVED) != VOUCH_NO;
+	seen->has_site_heard =
+		vouch__state_is_there(config, VOUCH_FILE_SITE_HEARD) != VOUCH_NO;
+}
+
 int vouch__testimony_note(struct vouch_context *context,
 			  const struct vouch_sighted *sighted,
 			  struct vouch_deadline deadline)
@@ -474,10 +470,7 @@ int vouch__testimony_note(struct vouch_context *context,
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
 	releases_list(context->config, &before, sighted->told, &seen);
 	amending_list(context->config, &before, sighted->told, &seen);
-	seen.has_positions |= vouch__state_is_there(context->config,
-						    VOUCH_FILE_NOTED) != VOUCH_NO;
-	seen.has_removals |= vouch__state_is_there(context->config,
-						   VOUCH_FILE_REMOVED) != VOUCH_NO;
+	files_note(context->config, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
 	vouch__testimony_of(sighted->told, context->config->node, &own);

@@ -20,7 +20,6 @@
 #include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
 #include "records/peers/removed_members.h"
-#include "storage/state_files.h"
 
 enum { VOUCH_TESTIMONY_GRANTS = 4 };
 
@@ -64,12 +63,6 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 void vouch__testimony_kept(struct vouch_context *context, uint64_t epoch);
 /* This node is known to lack no grant up to that generation of the CIB. */
 void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted);
-
-/* For the absent state file `noted` or `removed`: VOUCH_E_CORRUPT if it has
- * existed. A deletion must not lift a veto (P6-S1). */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__deletion_check(const struct vouch_config *config,
-		      enum vouch_state_file file, struct vouch_error *error);
 
 /* This node's own. `uninterrupted` is unknown. */
 VOUCH_MUST_CHECK enum vouch_error_code
