@@ -5,6 +5,7 @@
 #include "authority/own_epoch.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
+#include "records/peers/member_lists.h"
 
 #define REQUEST "adoption"
 
@@ -178,8 +179,12 @@ static void grant_fill(struct adoption *it, const struct vouch_permit *permit,
 	grant->history.system_id = it->local.system_id;
 	grant->history.timeline = it->local.timeline;
 	grant->history.lsn = it->local.position;
-	if (before)
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		vouch__list_add(grant->lists.members, member->name);
+	if (before) {
 		grant->history = before->history;
+		grant->lists = before->lists;
+	}
 }
 
 static int has_same_contract(const struct vouch_cluster_grant *a,

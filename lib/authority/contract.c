@@ -474,7 +474,7 @@ vouch__change_check(const struct vouch_change_facts *facts,
 					"it, run: vouch contract set --abort",
 					text);
 	}
-	if (!facts->log.is_announced && !facts->is_lowered &&
+	if (!facts->log.is_announced && !facts->needs_grant &&
 	    vouch__terms_equal(&facts->log.in_force, &facts->wanted))
 		return VOUCH_OK;
 	VOUCH_TRY(cluster_check(facts, error));

@@ -96,8 +96,9 @@ struct vouch_change_facts {
 	 * cluster's records. */
 	const char *unaware;
 	const char *aware_by; /* the command that prevents that */
-	int is_lowered; /* by the policy, which a change takes over from */
-	int abort;	/* take back what was announced */
+	int needs_grant; /* to change the members, or to end a policy's change
+			  */
+	int abort;	 /* take back what was announced */
 	struct vouch_terms wanted; /* unless it is an abort */
 	int is_live;		   /* the change needs no restart */
 	int is_amending;	   /* a live change is unfinished */

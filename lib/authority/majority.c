@@ -6,7 +6,6 @@
  */
 #include <sys/param.h>
 
-#include "authority/members.h"
 #include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
@@ -14,6 +13,7 @@
 #include "kernel/proof/proof_majority.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/journal_report.h"
+#include "records/peers/member_lists.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
 
@@ -32,8 +32,7 @@ struct waiting {
 	struct vouch_deadline deadline;
 	struct vouch_majority_facts facts;
 	struct vouch_grant_id claim;
-	uint64_t added;			    /* the new members */
-	int names_added;		    /* the grant has one of them */
+	const struct vouch_member_lists *lists; /* of the claim */
 	struct vouch_receipt_reading nodes; /* has no member until it is read */
 	struct vouch_notes_told attributes;
 	int has_read;		   /* a query of the reports has succeeded */
@@ -92,6 +91,94 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 	}
 }
 
+static int is_named(const struct vouch_cluster_grant *grant, const char *name)
+{
+	for (uint32_t i = 0; i < grant->member_count; i++)
+		if (strcmp(grant->members[i], name) == 0)
+			return 1;
+	return strcmp(grant->holder, name) == 0;
+}
+
+/* A change of the list needs half of the former list. So a claim with fewer
+ * members online keeps that list, unless it gives a new member a part. */
+enum vouch_error_code
+vouch__member_lists_choose(struct vouch_context *context,
+			   const struct vouch_majority_facts *decided,
+			   struct vouch_cluster_grant *grant,
+			   struct vouch_deadline deadline,
+			   struct vouch_error *error)
+{
+	const struct vouch_config *config = context->config;
+	struct vouch_member_lists *lists = &grant->lists;
+	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
+	struct vouch_member_set before;
+	struct vouch_removal removal;
+	uint32_t online = 0;
+	int names_new = 0;
+
+	if (!context->cluster)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, lists,
+					   error));
+	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
+				    &vouch__removal_shape, &removal, error));
+	before = vouch__member_set(config, lists->members);
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		const struct vouch_member_storage *it =
+			&decided->storage.members[i];
+		const char *name = config->members[i].name;
+
+		if (before.members >> i & 1)
+			online += it->online == VOUCH_YES ||
+				  it->asserted == VOUCH_YES;
+		else
+			names_new |= is_named(grant, name);
+		if (is_named(grant, name) ||
+		    (vouch__listed_member(config, name) &&
+		     strcmp(name, removal.node) != 0))
+			vouch__list_add(wanted, name);
+	}
+	if (lists->former[0] == '\0' && strcmp(wanted, lists->members) != 0 &&
+	    (names_new || 2 * online >= before.count + before.unlisted)) {
+		VOUCH_COPY(lists->former, lists->members);
+		VOUCH_COPY(lists->members, wanted);
+	}
+	return VOUCH_OK;
+}
+
+/* A node that the configuration lacks cannot confirm the grant. */
+static enum vouch_durability list_judge(const struct waiting *it,
+					const struct vouch_storage *all,
+					const char *list)
+{
+	const struct vouch_member_set set =
+		vouch__member_set(it->context->config, list);
+	struct vouch_storage part = { .is_unforeseen = all->is_unforeseen,
+				      .is_overdue = all->is_overdue };
+
+	for (uint32_t i = 0; i < all->count; i++)
+		if (set.members >> i & 1)
+			part.members[part.count++] = all->members[i];
+	while (part.count < set.count + set.unlisted)
+		part.members[part.count++].online = VOUCH_NO;
+	if (list == it->lists->former)
+		part.is_unforeseen = VOUCH_YES;
+	return vouch__durability_judge(&part);
+}
+
+/* A grant must be durable among the configured members, and among those of each
+ * of its lists. */
+static enum vouch_durability durability_of(const struct waiting *it,
+					   const struct vouch_storage *all)
+{
+	const char *members = it->lists->members, *former = it->lists->former;
+
+	if ((members[0] != '\0' && !list_judge(it, all, members)) ||
+	    (former[0] != '\0' && !list_judge(it, all, former)))
+		return VOUCH_NOT_DURABLE;
+	return vouch__durability_judge(all);
+}
+
 static const char *name_of(const struct waiting *it, uint32_t member)
 {
 	return it->context->config->members[member].name;
@@ -100,24 +187,6 @@ static const char *name_of(const struct waiting *it, uint32_t member)
 static int is_self(const struct waiting *it, uint32_t member)
 {
 	return strcmp(name_of(it, member), it->context->config->node) == 0;
-}
-
-/* After a power failure, the former members may start with their old list. So a
- * grant must also be durable without the new members. */
-static enum vouch_durability durability_of(const struct waiting *it,
-					   const struct vouch_storage *storage)
-{
-	struct vouch_storage former = *storage;
-
-	former.count = 0;
-	for (uint32_t i = 0; i < storage->count; i++)
-		if (!(it->added >> i & 1))
-			former.members[former.count++] = storage->members[i];
-	if (it->names_added)
-		former.is_unforeseen = VOUCH_YES;
-	return vouch__durability_judge(&former)
-		       ? vouch__durability_judge(storage)
-		       : VOUCH_NOT_DURABLE;
 }
 
 static void report_add(struct waiting *it, struct vouch_member_storage *member,
@@ -326,21 +395,17 @@ vouch__majority_await(struct vouch_context *context,
 	it->context = context;
 	it->error = error;
 	it->deadline = deadline;
+	it->lists = &grant->lists;
 	if (decided)
 		it->facts = *decided;
 	else
 		it->facts.basis.settled = grant->epoch - 1;
 	vouch__grant_identify(grant, &it->claim);
 	storage->count = context->config->member_count;
-	it->added = vouch__members_added(context->config);
-	for (uint32_t i = 0; i < storage->count; i++) {
+	for (uint32_t i = 0; i < storage->count; i++)
 		if (is_self(it, i))
 			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
-		if (it->added >> i & 1)
-			it->names_added |=
-				vouch__grant_names(grant, name_of(it, i));
-	}
-	if (vouch__durability_judge(storage) == VOUCH_DURABLE_TWO_MEMBERS)
+	if (durability_of(it, storage) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;
 	VOUCH_TRY(reports_await(it, &durability));
 	if (durability == VOUCH_NOT_DURABLE) {

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/members.h"
 
-#include "common/log_line.h"
 #include "common/os/ping.h"
 #include "engines/engine.h"
 #include "records/authority/contract_file.h"
-#include "records/peers/removed_members.h"
 #include "storage/state_file.h"
 
 /* As the parameter spells them. */
@@ -14,13 +12,11 @@ enum { LIST_SIZE = VOUCH_NODES_MAX * VOUCH_MEMBER_TEXT_SIZE };
 struct noted {
 	char present[LIST_SIZE]; /* Pacemaker's list */
 	char former[LIST_SIZE];	 /* nodes that were on it */
-	char added[LIST_SIZE];	 /* new nodes that no contract has had yet */
 };
 
 static VOUCH_TABLE(shape, noted,
 	VOUCH_FIELD(noted, present, "members", NAME),
 	VOUCH_FIELD(noted, former, "former", NAME),
-	VOUCH_OPTIONAL(noted, added, "added", NAME),
 );
 
 static void member_add(char text[LIST_SIZE], const struct vouch_member *member)
@@ -37,7 +33,7 @@ static void present_text(const struct vouch_config *config,
 		member_add(text, &config->members[i]);
 }
 
-/* After a failure, the lists are empty. */
+/* After a failure, both lists are empty. */
 static int noted_read(const struct vouch_config *config, struct noted *noted)
 {
 	return vouch__state_load(config, VOUCH_FILE_MEMBERS, &shape, noted,
@@ -69,20 +65,6 @@ static uint32_t list_find(const struct vouch_member *members, uint32_t count,
 	while (at < count && strcmp(members[at].name, name) != 0)
 		at++;
 	return at;
-}
-
-/* Returns the set of the members that a stored list has. */
-static uint64_t list_members(const struct vouch_config *config,
-			     const char *list)
-{
-	struct vouch_member known[VOUCH_NODES_MAX];
-	const uint32_t count = list_parse(list, known);
-	uint64_t set = 0;
-
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (list_find(known, count, config->members[i].name) < count)
-			set |= UINT64_C(1) << i;
-	return set;
 }
 
 /* --- the addresses of host names ------------------------------------------ */
@@ -255,71 +237,20 @@ static void former_add(const struct vouch_config *config,
 	}
 }
 
-/* Returns false if a node has left the list, and that could not be recorded.
- * The contract's members replace a list that is damaged. */
-static int removals_record(const struct vouch_config *config,
-			   const struct vouch_terms *terms, const char *list)
-{
-	struct vouch_member known[VOUCH_NODES_MAX];
-	const uint32_t count = list_parse(list, known);
-	struct vouch_error error = { 0 };
-
-	for (uint32_t i = 0; i < (count ? count : terms->member_count); i++) {
-		const char *name = count ? known[i].name : terms->members[i];
-
-		if (vouch__listed_member(config, name) ||
-		    vouch__removal_record(config, name, &error) == VOUCH_OK)
-			continue;
-		vouch__log(LOG_ERR, "%s", error.text);
-		return 0;
-	}
-	return 1;
-}
-
-/* A node is new until a completed change has put it into the contract. */
-static void added_list(const struct vouch_config *config,
-		       const struct hold *hold, const struct noted *noted,
-		       char text[LIST_SIZE])
-{
-	const uint64_t old = list_members(config, noted->present) &
-			     ~list_members(config, noted->added);
-
-	for (uint32_t i = 0; old != 0 && i < config->member_count; i++) {
-		const struct vouch_member *member = &config->members[i];
-
-		if (!(old >> i & 1) &&
-		    strcmp(member->name, config->node) != 0 &&
-		    (hold->is_changing ||
-		     !vouch__terms_has(&hold->terms, member->name)))
-			member_add(text, member);
-	}
-}
-
-uint64_t vouch__members_added(const struct vouch_config *config)
-{
-	VOUCH_LOCAL(struct noted, noted);
-
-	return noted_read(config, noted) ? list_members(config, noted->added)
-					 : 0;
-}
-
 static void note(const struct vouch_config *config, const struct noted *noted)
 {
-	struct noted now = { "", "", "" };
+	struct noted now = { "", "" };
 	struct hold hold;
 
 	present_text(config, now.present);
-	if (noted->former[0] == '\0' && noted->added[0] == '\0' &&
+	if (noted->former[0] == '\0' &&
 	    strcmp(now.present, noted->present) == 0)
 		return;
 	hold_read(config, &hold);
-	added_list(config, &hold, noted, now.added);
 	former_add(config, &hold, noted->present, now.former);
 	former_add(config, &hold, noted->former, now.former);
-	if ((strcmp(now.present, noted->present) == 0 &&
-	     strcmp(now.former, noted->former) == 0 &&
-	     strcmp(now.added, noted->added) == 0) ||
-	    !removals_record(config, &hold.terms, noted->present))
+	if (strcmp(now.present, noted->present) == 0 &&
+	    strcmp(now.former, noted->former) == 0)
 		return;
 	/* A list that cannot be written now is written by the next action. */
 	(void)!vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &now,

@@ -22,10 +22,6 @@ void vouch__member_text(const struct vouch_member *member,
  * still names. The agent calls this as the database's user. An unreadable
  * record adds no member; the contract is then reported as invalid. */
 void vouch__members_settle(struct vouch_config *config);
-/* Returns a bit for each member that has joined the list since this node's
- * contract last included it. The other members may not know of that member, and
- * could form a majority of their own. */
-uint64_t vouch__members_added(const struct vouch_config *config);
 /* Before that: has this node another port than its server was started with? */
 int vouch__members_port_changed(const struct vouch_config *config);
 /* For the agent of a node that is on the list no more, and whose server may

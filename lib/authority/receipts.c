@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/receipts.h"
 
-#include "authority/members.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
 #include "kernel/proof/proof_receipt.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
+#include "records/peers/member_lists.h"
 #include "records/peers/testimony.h"
 
 enum {
@@ -24,6 +24,7 @@ struct waiting {
 	uint64_t probed; /* the members that were asked for a probe */
 	int awaits_fencing;
 	struct vouch_notes_told attributes;
+	struct vouch_member_lists lists;
 	int is_amended; /* an earlier announcement may still be needed */
 };
 
@@ -108,19 +109,6 @@ enum vouch_error_code vouch__receipts_await(struct vouch_context *context,
 	return receipts_await(it, exempt, deadline);
 }
 
-enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
-					    struct vouch_error *error)
-{
-	WAITING_BEGIN(it);
-
-	if (!context->cluster)
-		return VOUCH_OK;
-	it->awaits_fencing = 1;
-	vouch__context_look_end(context);
-	return receipts_await(it, VOUCH_NO_MEMBERS,
-			      vouch__deadline_in(READ_MS));
-}
-
 /* --- receipts from the members' disks ------------------------------------- */
 
 static enum vouch_error_code facts_read(struct waiting *it)
@@ -159,23 +147,37 @@ static const char *lacking_find(const struct waiting *it,
 	return name ? name : "another member";
 }
 
+/* A node that the configuration lacks gives no receipt. */
+static int list_is_met(const struct waiting *it,
+		       const struct vouch_receipts *all, const char *list)
+{
+	const struct vouch_member_set set =
+		vouch__member_set(it->context->config, list);
+	struct vouch_receipts part = { .count = set.unlisted };
+
+	for (uint32_t i = 0; i < all->count; i++)
+		if (set.members >> i & 1)
+			part.nodes[part.count++] = all->nodes[i];
+	return part.count == 0 || vouch__meets_every_majority(&part);
+}
+
 /* Asks the kernel as if each running member had given its receipt. */
 static enum vouch_error_code online_check(struct waiting *it)
 {
-	const uint64_t added = vouch__members_added(it->context->config);
-	struct vouch_receipts supposed, former = { 0 };
+	struct vouch_receipts supposed;
 	const char *offline;
 
 	VOUCH_TRY(facts_read(it));
+	VOUCH_TRY(vouch__member_lists_read(it->context, NULL,
+					   vouch__deadline_in(READ_MS),
+					   &it->lists, it->error));
 	supposed = it->seen.facts;
-	for (uint32_t i = 0; i < supposed.count; i++) {
+	for (uint32_t i = 0; i < supposed.count; i++)
 		if (supposed.nodes[i].runs_pacemaker == VOUCH_YES)
 			supposed.nodes[i].on_disk = VOUCH_YES;
-		if (!(added >> i & 1))
-			former.nodes[former.count++] = supposed.nodes[i];
-	}
 	if (vouch__meets_every_majority(&supposed) &&
-	    vouch__meets_every_majority(&former))
+	    list_is_met(it, &supposed, it->lists.members) &&
+	    list_is_met(it, &supposed, it->lists.former))
 		return VOUCH_OK;
 	offline = lacking_find(it, &supposed);
 	return vouch__error_set(
@@ -185,7 +187,8 @@ static enum vouch_error_code online_check(struct waiting *it)
 		"(P6-S1). Start Pacemaker on %s. If %s is powered off, and "
 		"will start only while this node is online, run: vouch "
 		"assert-down %s --reason=TEXT",
-		added ? "earlier " : "", offline, offline, offline);
+		vouch__meets_every_majority(&supposed) ? "earlier " : "",
+		offline, offline, offline);
 }
 
 enum vouch_error_code vouch__announcement_check(struct vouch_context *context,
@@ -194,6 +197,27 @@ enum vouch_error_code vouch__announcement_check(struct vouch_context *context,
 	WAITING_BEGIN(it);
 
 	return context->cluster ? online_check(it) : VOUCH_OK;
+}
+
+enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
+					    struct vouch_error *error)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
+	WAITING_BEGIN(it);
+
+	if (!context->cluster)
+		return VOUCH_OK;
+	it->awaits_fencing = 1;
+	vouch__context_look_end(context);
+	VOUCH_TRY(receipts_await(it, VOUCH_NO_MEMBERS, deadline));
+	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, &it->lists,
+					   error));
+	/* The next grant may change the list. */
+	return it->lists.former[0] == '\0' &&
+			       vouch__list_is_configured(context->config,
+							 it->lists.members)
+		       ? VOUCH_OK
+		       : online_check(it);
 }
 
 /* A pending probe has no operation yet. */

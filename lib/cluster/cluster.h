@@ -122,6 +122,12 @@ struct vouch_amendment {
 	char revoked[VOUCH_TEXT_SIZE];
 };
 
+/* See records/peers/member_lists.h. An earlier release writes neither list. */
+enum { VOUCH_MEMBER_IDS_SIZE = 9 * VOUCH_NODES_MAX };
+struct vouch_member_lists {
+	char members[VOUCH_MEMBER_IDS_SIZE], former[VOUCH_MEMBER_IDS_SIZE];
+};
+
 /* An authority as the cluster's configuration holds it. */
 struct vouch_cluster_grant {
 	uint64_t epoch;
@@ -141,6 +147,7 @@ struct vouch_cluster_grant {
 	uint32_t timeline;
 	struct vouch_history history; /* records/history/histories.h */
 	struct vouch_amendment amendment;
+	struct vouch_member_lists lists;
 };
 
 static inline int

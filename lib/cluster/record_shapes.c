@@ -40,6 +40,8 @@ VOUCH_TABLE(vouch__grant_shape, vouch_cluster_grant,
 	AMENDMENT(next_count, "next_members", COUNT),
 	AMENDMENT(full_k, "full_k", COUNT),
 	AMENDMENT(revoked, "revoked", NAME),
+	VOUCH_OPTIONAL(vouch_cluster_grant, lists.members, "member_ids", NAME),
+	VOUCH_OPTIONAL(vouch_cluster_grant, lists.former, "former_ids", NAME),
 );
 
 struct json_object *vouch__grant_write(const struct vouch_cluster_grant *grant)
@@ -89,6 +91,7 @@ int vouch__grant_amend(struct vouch_cluster_grant *grant,
 	    strcmp(from->incarnation, grant->incarnation) != 0)
 		return 0;
 	grant->amendment = from->amendment;
+	grant->lists = from->lists;
 	grant->method = from->method;
 	grant->k = from->k;
 	grant->member_count = from->member_count;

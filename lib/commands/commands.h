@@ -68,6 +68,7 @@ lockout_refuse(const struct vouch_call *call, const struct vouch_config *config,
 struct vouch_contract_options {
 	const char *k, *method, *members;
 	int abort;
+	int renews; /* the same contract also gets a new grant or amendment */
 };
 
 struct vouch_contract_result {

@@ -7,6 +7,7 @@
 #include "kernel/parts.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
+#include "records/peers/member_lists.h"
 #include "records/peers/server_states.h"
 #include "records/peers/testimony.h"
 #include "storage/state_file.h"
@@ -225,10 +226,6 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 		if (strcmp(evidence->nodes[i].name, last->holder) == 0)
 			witness->holder = i;
 	}
-	for (uint32_t i = 0; i < collection->config->member_count; i++)
-		if (vouch__removed_has(&testimony->removed,
-				       evidence->nodes[i].name))
-			evidence->witnesses.nodes[i].removed = VOUCH_YES;
 	if (!is_fulfilled(collection, &testimony->announcement))
 		vouch__announcement_add(collection->config,
 					&testimony->announcement,
@@ -269,6 +266,31 @@ static enum vouch_error_code own_add(struct vouch_collection *collection,
 	return VOUCH_OK;
 }
 
+/* The evidence has room for one list that is a part of the members. Any other
+ * list counts as unknown, so that no member is known to be on it. */
+static void lists_add(struct vouch_collection *collection,
+		      const struct vouch_notes_told *published)
+{
+	const struct vouch_config *config = collection->config;
+	struct vouch_member_lists lists;
+	const enum vouch_error_code code =
+		vouch__member_lists_read(collection->context, published,
+					 collection->deadline, &lists, NULL);
+	const int has_former = !vouch__list_is_configured(config, lists.former);
+	struct vouch_member_set set = vouch__member_set(
+		config, has_former ? lists.former : lists.members);
+
+	if (code == VOUCH_E_CONFLICT)
+		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
+	if (set.unlisted > 0 ||
+	    (has_former && !vouch__list_is_configured(config, lists.members)))
+		set.members = 0;
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (!(set.members >> i & 1))
+			collection->evidence->witnesses.nodes[i].removed =
+				VOUCH_YES;
+}
+
 /* The CIB may lack grants that no testimony has either. Then it contradicts
  * what vouch wrote into it, and vouch must not decide from it (P6-A1). */
 enum vouch_error_code
@@ -306,6 +328,7 @@ vouch__collect_testimony(struct vouch_collection *collection,
 		code = testimony_add(collection, &own, testimony);
 		witness_add(collection, published->by[i].node, testimony);
 	}
+	lists_add(collection, published);
 	if (code == VOUCH_OK &&
 	    vouch__grants_are_doubted(collection->config, &generation,
 				      &witnesses) != VOUCH_NO)

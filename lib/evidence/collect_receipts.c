@@ -66,7 +66,6 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = context->config;
-	const int is_removal = announcement->epoch == 0;
 
 	VOUCH_TRY(context->cluster_ops->notes_observe(
 		context->cluster, deadline, attributes, error));
@@ -76,15 +75,10 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 		vouch__testimony_of(attributes, config->members[i].name,
 				    testimony);
 		receipts->nodes[i].reports_disk =
-			answer_of(is_removal ? testimony->stores_grants ||
-						       !testimony->told
-					     : testimony->stores_announcements);
+			answer_of(testimony->stores_announcements);
 		receipts->nodes[i].on_disk =
-			answer_of(is_removal ? strcmp(testimony->removed.last,
-						      announcement->node) == 0
-					     : vouch__announcement_includes(
-						       &testimony->announcement,
-						       announcement));
+			answer_of(vouch__announcement_includes(
+				&testimony->announcement, announcement));
 	}
 	return VOUCH_OK;
 }

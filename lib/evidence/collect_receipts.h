@@ -23,8 +23,7 @@ void vouch__collect_receipt_cib(struct vouch_context *context, uint32_t member,
 				struct vouch_deadline deadline,
 				struct vouch_receipts *receipts);
 
-/* Reads which members have stored this node's announcement for that epoch.
- * Without an epoch, it reads which have recorded the removal of that node. */
+/* Reads which members have stored this node's announcement for that epoch. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_receipt_disks(struct vouch_context *context,
 			     const struct vouch_announcement *announcement,

@@ -238,7 +238,6 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 					 .life = history->life,
 					 .told = notes };
 	enum vouch_error_code code;
-	int has_returned;
 
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
@@ -248,12 +247,7 @@ enum vouch_error_code vouch__follow_fencing(struct vouch_context *context,
 	code = holder_remember(context, &sighted, history, deadline, error);
 	if (sighted.probed && sighted.holder_is_seen)
 		vouch__announcement_expire(context, sighted.probed->epoch);
-	/* The primary's attribute shows that it shares this node's CIB. */
-	has_returned = sighted.probed && sighted.holder_is_seen &&
-		       vouch__published_by(notes, sighted.probed->holder)[0] &&
-		       vouch__returned_confirm(context->config, sighted.probed);
 	if (vouch__testimony_note(context, &sighted, deadline) ||
-	    has_returned ||
 	    vouch__peer_snapshot_is_outdated(
 		    context->journal,
 		    vouch__published_by(notes, context->config->node)))

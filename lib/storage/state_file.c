@@ -190,8 +190,7 @@ static int was_deleted(const struct vouch_config *config, int directory,
 	VOUCH_OWNED_JSON(seen) = NULL;
 	enum vouch_error_code code;
 
-	if (file != VOUCH_FILE_NOTED && file != VOUCH_FILE_REMOVED &&
-	    file != VOUCH_FILE_SITE_HEARD)
+	if (file != VOUCH_FILE_NOTED && file != VOUCH_FILE_SITE_HEARD)
 		return 0;
 	code = vouch__state_read_at(config, directory, VOUCH_FILE_SEEN, &seen,
 				    VOUCH_IGNORED);

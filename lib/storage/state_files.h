@@ -151,9 +151,6 @@
 	X(ADDRESSES, "addresses", 1, "the agent",                              \
 	  "the agent and every command",                                       \
 	  "the IP addresses of the host names in 'members'", "never")          \
-	X(REMOVED, "removed", 1, "the agent or vouch member remove",           \
-	  "every decision", "the nodes that have left the member list",        \
-	  "never")                                                             \
 	X(SITES, "sites", 1, "vouch site or the agent",                        \
 	  "the agent and every command",                                       \
 	  "the names of both sites, and the nodes of the other site",          \

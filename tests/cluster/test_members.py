@@ -5,6 +5,7 @@ and joins by `vouch member add`, and a list of members that an administrator cha
 is still on it. Nothing acknowledged is lost, and the next failover is proven."""
 import json
 import os
+import re
 import sys
 
 sys.dont_write_bytecode = True
@@ -22,9 +23,10 @@ def member(it, *words):
 def remove(report, it):
     done = member(it, "remove", "n3")
     report.check("members: a node is removed", done.returncode == 0 and listed(it) == ["n1", "n2"], done.stdout + done.stderr)
-    records = {node: it.on(node, "cat", "/var/lib/vouch/pgsql/removed", check=False).stdout for node in ("n1", "n2", "n3")}
-    report.check("members: half of the members have recorded the removal when the command returns",
-                 sum('"last_removed":"n3"' in text for text in records.values()) >= 2, str(records))
+    wanted = re.compile(r'"member_ids":"\w{8} \w{8}"')
+    journals = {node: it.on(node, "cat", "/var/lib/vouch/pgsql/journal").stdout for node in ("n1", "n2", "n3")}
+    report.check("members: half of the members have a grant with two members when the command returns",
+                 sum(bool(wanted.search(text)) for text in journals.values()) >= 2)
     report.check("members: the finished removal leaves no record in the CIB",
                  "vouch-pgsql-removal" not in it.on("n1", "cibadmin", "--query", "--scope", "configuration").stdout)
     report.check("members: its server is stopped in order, and the node is not fenced",

@@ -8,7 +8,6 @@ WRITTEN = {
     "file:AWAITED": "after 0 replay-long n2 value=999;after 200000 report n2",
     "file:CHECKSUMS": "after 0 checksum-failure n2;after 70000 report n2",
     "file:JOURNAL": "after 0 journals-limited n1 value=20;after 0 switchover n2",
-    "file:REMOVED": "set server_module=on;after 0 vouch n1 member remove n3 --yes;after 30000 report n1",
     "record:alert": "after 0 alert n2;after 70000 report n2",
     # The recovery of an attempt without a transition appends nothing after the outcome.
     "record:outcome": "after 0 maintenance n1;after 500 request-promote n2;at promote first.sync 1 kill here;"

@@ -6,7 +6,6 @@
 
 #include "authority/contract.h"
 #include "records/authority/contract_file.h"
-#include "records/peers/removed_members.h"
 #include "storage/state_file.h"
 #include "tests/unit/state_fixture.h"
 
@@ -223,50 +222,6 @@ static void another_port_needs_a_start(void **state)
 	assert_true(vouch__members_port_changed(config));
 }
 
-/* Returns true if an old CIB with three members would make n3 a returned node.
- */
-static int n3_is_recorded(struct vouch_config *config)
-{
-	struct vouch_removed returned;
-
-	list_set(config, "n1=a:1 n2=b:2 n3=c:3");
-	vouch__returned_load(config, NULL, &returned);
-	return returned.count == 1 && vouch__removed_has(&returned, "n3");
-}
-
-static void a_removal_is_recorded_beside_a_damaged_list(void **state)
-{
-	struct vouch_config *config = begin(state);
-	char path[VOUCH_PATH_SIZE + 16];
-	FILE *file;
-
-	VOUCH_PRINT(path, "%s/members", config->state_dir);
-	assert_non_null(file = fopen(path, "w"));
-	assert_true(fputs("damaged", file) >= 0 && fclose(file) == 0);
-	assert_false(n3_is_recorded(config));
-	list_set(config, "n1=a:1 n2=b:2");
-	vouch__members_settle(config);
-	assert_true(n3_is_recorded(config));
-}
-
-/* The removal is recorded while the node is still on the list. */
-static void only_a_grant_ends_the_latest_removal(void **state)
-{
-	struct vouch_config *config = begin(state);
-	struct vouch_cluster_grant grant = { .holder = "n1" };
-	struct vouch_removed testimony;
-
-	assert_int_equal(vouch__removal_record(config, "n3", NULL), VOUCH_OK);
-	assert_false(vouch__returned_confirm(config, &grant));
-	assert_true(n3_is_recorded(config));
-	VOUCH_COPY(grant.members[grant.member_count], "n3");
-	grant.member_count++;
-	assert_true(vouch__returned_confirm(config, &grant));
-	vouch__returned_load(config, NULL, &testimony);
-	assert_int_equal(testimony.count, 0);
-	assert_string_equal(testimony.last, "");
-}
-
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -280,8 +235,6 @@ int main(void)
 		fixture_test(the_tools_have_the_agents_list),
 		fixture_test(a_node_that_left_can_still_be_stopped),
 		fixture_test(another_port_needs_a_start),
-		fixture_test(a_removal_is_recorded_beside_a_damaged_list),
-		fixture_test(only_a_grant_ends_the_latest_removal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -270,14 +270,6 @@ static int removed_site_vetoes(void)
 	return sites_may_be() && site_is_malformed();
 }
 
-static int members_have_returned(void)
-{
-	struct vouch_removed returned;
-
-	vouch__returned_load(context.config, &cib.grant, &returned);
-	return returned.count == 2;
-}
-
 #define TESTED(row, function) [VOUCH_FILE_##row] = { function, NULL }
 /* No content prevents more than the absence does, or none concerns commits. */
 #define ABSENCE_IS_SAFE(row, why) [VOUCH_FILE_##row] = { NULL, why }
@@ -326,7 +318,6 @@ static const struct {
 			  "no re-clone is automatic (simulator/test_damage)"),
 	ABSENCE_IS_SAFE(MEMBERS,
 			"a contract's unlisted member counts as silent"),
-	TESTED(REMOVED, members_have_returned),
 	TESTED(SITES, sites_may_be),
 	TESTED(SITE_REMOVED, removed_site_vetoes),
 	ABSENCE_IS_SAFE(SITE_SURE, "without it, no node is promoted"),
@@ -361,7 +352,6 @@ static void each_file_prevents_what_its_content_could(void **state)
 static void a_deleted_file_prevents_the_same(void **state)
 {
 	static const enum vouch_state_file files[] = { VOUCH_FILE_NOTED,
-						       VOUCH_FILE_REMOVED,
 						       VOUCH_FILE_SITE_HEARD };
 	char seen[64];
 

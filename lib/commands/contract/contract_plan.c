@@ -257,8 +257,9 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 	facts->holder = it->snapshot.local.epoch_holder;
 	facts->pinned = it->snapshot.local.contract_pinned;
 	facts->unpinned = it->snapshot.local.unpinned;
-	facts->is_lowered = vouch__policy_has_lowered(it->config) ||
-			    vouch__policy_has_revoked(it->config, NULL);
+	facts->needs_grant = it->options->renews ||
+			     vouch__policy_has_lowered(it->config) ||
+			     vouch__policy_has_revoked(it->config, NULL);
 	facts->log = it->snapshot.contract;
 	facts->streaming = contract_streaming(&it->snapshot, &facts->wanted);
 	facts->keeping =

@@ -11,7 +11,6 @@
  * the record. If the command is killed, the old contract applies, or both do,
  * or the new one does.
  */
-#include "authority/members.h"
 #include "authority/receipts.h"
 #include "authority/members.h"
 #include "commands/contract/contract_setting.h"
@@ -331,8 +330,7 @@ static enum vouch_error_code prepare(void *state)
 
 	if (code == VOUCH_OK)
 		code = vouch__receipts_check(&it->context, &it->error);
-	if (code == VOUCH_OK && (vouch__change_is_alone(&it->facts) ||
-				 vouch__members_added(it->config)))
+	if (code == VOUCH_OK && vouch__change_is_alone(&it->facts))
 		code = vouch__announcement_check(&it->context, &it->error);
 	if (code == VOUCH_OK)
 		code = record_await(it);

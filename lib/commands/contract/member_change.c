@@ -5,9 +5,9 @@
  *
  * The order matters. A new node joins the member list, then runs as a standby,
  * and only then joins the contract. A node that leaves is first removed from
- * the contract, then stopped, and removed from the list once half of the
- * members have recorded that. Each step is recorded in the contract or in the
- * resource, so the command can be repeated after a kill.
+ * the contract and from the grant's list, then stopped, and then removed from
+ * the member list. Each step is recorded in the contract or in the resource, so
+ * the command can be repeated after a kill.
  */
 #include "authority/members.h"
 #include "authority/policy.h"
@@ -15,9 +15,7 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "engines/engine_admin.h"
-#include "evidence/collect_receipts.h"
-#include "kernel/proof/proof_receipt.h"
-#include "records/peers/removed_members.h"
+#include "records/peers/member_lists.h"
 #include "storage/state_directory.h"
 
 enum {
@@ -35,9 +33,10 @@ struct change {
 	struct vouch_member member;  /* as it shall be */
 	struct vouch_member present; /* as it is listed, if is_listed */
 	int is_listed;
-	int is_kept; /* not on the list, but still in the contract */
-	int stays;   /* the node is a member afterwards */
-	int is_live; /* the plan has no restart of the primary */
+	int is_kept;	/* not on the list, but still in the contract */
+	int is_granted; /* the last grant lists the node */
+	int stays;	/* the node is a member afterwards */
+	int is_live;	/* the plan has no restart of the primary */
 	const char *k;
 	int first_k; /* as configured, for the first contract */
 	char list[LIST_SIZE];
@@ -163,7 +162,6 @@ static enum vouch_error_code list_set(void *state)
 {
 	struct change *it = state;
 
-	it->deadline = vouch__deadline_in(QUERY_MS);
 	if (!it->stays)
 		VOUCH_TRY(first_k_fit(it));
 	VOUCH_TRY(list_make(it));
@@ -236,7 +234,7 @@ static void restart_introduce(const struct change *it, FILE *plan)
 			      "The primary (%s) keeps running, and its "
 			      "connections stay open.\n",
 			      it->config->node);
-	else if (it->stays)
+	else if (it->stays || it->is_granted)
 		(void)fprintf(plan,
 			      "The primary (%s) will be restarted, so clients "
 			      "cannot write for a few seconds.\n",
@@ -257,16 +255,35 @@ static void revoked_restore(const struct vouch_config *config, const char *name,
 		(void)vouch__terms_add(terms, name);
 }
 
+/* The next grant omits the node that this record names. */
+static enum vouch_error_code removal_name(struct change *it, int is_leaving)
+{
+	struct vouch_removal removal = { 0 };
+
+	VOUCH_TRY(vouch__named_load(&it->context, VOUCH_NAMED_REMOVAL,
+				    &vouch__removal_shape, &removal,
+				    &it->error));
+	if (is_leaving == (strcmp(removal.node, it->member.name) == 0))
+		return VOUCH_OK;
+	VOUCH_COPY(removal.node, it->member.name);
+	return vouch__named_store(&it->context, VOUCH_NAMED_REMOVAL,
+				  is_leaving ? &vouch__removal_shape : NULL,
+				  is_leaving ? &removal : NULL, &it->error);
+}
+
 static enum vouch_error_code contract_change(void *state)
 {
 	struct change *it = state;
 	char names[VOUCH_NODES_MAX * VOUCH_NAME_SIZE] = "", k[16];
 	struct vouch_contract_options options = { .k = it->k ? it->k : k,
-						  .members = names };
+						  .members = names,
+						  .renews = it->is_granted !=
+							    it->stays };
 	struct vouch_terms terms;
 	int before, after = 1; /* nodes, with the primary */
 	enum vouch_error_code code;
 
+	VOUCH_TRY(removal_name(it, !it->stays));
 	/* The change of the contract opens a context that can write. */
 	vouch__context_close(&it->context);
 	if (it->is_live)
@@ -444,7 +461,7 @@ static enum vouch_error_code leaver_check(void *state)
 					"%s would be the only member, so no "
 					"failover would be possible (P6-S1)",
 					config->node);
-	/* Every later majority of this list must know of the removal. */
+	/* Half of the members must store the grant that omits the node. */
 	if (vouch__announcement_check(&it->context, &it->error) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(&it->error,
@@ -470,14 +487,10 @@ static enum vouch_error_code stop(void *state)
 	struct change *it = state;
 	struct vouch_node_wait wait = { .name = it->member.name,
 					.is_ready = member_is_stopped };
-	struct vouch_removed removal = { 0 };
 	enum vouch_answer answer;
 
 	VOUCH_TRY(cluster_open(it));
-	VOUCH_COPY(removal.last, it->member.name);
-	VOUCH_TRY(vouch__named_store(&it->context, VOUCH_NAMED_REMOVAL,
-				     &vouch__removed_shape, &removal,
-				     &it->error));
+	VOUCH_TRY(removal_name(it, 0));
 	VOUCH_TRY(member_node(&it->context, it->deadline, wait.name, &wait.node,
 			      &it->error));
 	if (wait.node.name[0] == '\0')
@@ -498,72 +511,6 @@ static enum vouch_error_code stop(void *state)
 				"yet. Repeat this command in a minute. To see "
 				"what Pacemaker is doing, run: crm_mon -1",
 				wait.name);
-}
-
-static enum vouch_error_code records_read(struct change *it,
-					  struct vouch_receipt_reading *seen)
-{
-	VOUCH_LOCAL_ARRAY(struct vouch_probe, unasked, VOUCH_NODES_MAX);
-	const struct vouch_deadline end = vouch__deadline_in(QUERY_MS);
-	struct vouch_context *context = &it->context;
-	struct vouch_announcement removal = { 0 };
-	struct vouch_error *error = &it->error;
-	uint64_t epoch;
-
-	VOUCH_COPY(removal.node, it->member.name);
-	vouch__context_look_end(context);
-	VOUCH_TRY(vouch__collect_receipt_nodes(context, end, seen, error));
-	VOUCH_TRY(vouch__collect_receipt_disks(context, &removal, end,
-					       &seen->facts, error));
-	for (uint32_t i = 0; i < seen->facts.count; i++)
-		if (seen->facts.nodes[i].reports_disk == VOUCH_NO)
-			vouch__collect_receipt_cib(context, i, end,
-						   &seen->facts);
-	VOUCH_TRY(overrides_newest_epoch(context, unasked, end, &epoch, error));
-	return vouch__collect_receipt_assertions(context, epoch, end,
-						 &seen->facts, error);
-}
-
-/* Every majority of the former list must include a node with the record. So the
- * removed node counts here, even if it was taken off the list manually (P6-S1).
- */
-static enum vouch_error_code records_await(void *state)
-{
-	VOUCH_LOCAL(struct vouch_receipt_reading, seen);
-	const struct vouch_deadline patience = vouch__deadline_in(FOLLOW_MS);
-	struct change *it = state;
-	struct vouch_config *config = it->config;
-	uint32_t lacking = 0;
-
-	VOUCH_TRY(vouch__removal_store(&it->context, &it->error));
-	if (!vouch__config_member(config, it->member.name) &&
-	    config->member_count < VOUCH_NODES_MAX) {
-		config->members[config->member_count++] = it->member;
-		config->kept_count++;
-	}
-	/* A member whose probe cannot be requested is named below. */
-	VOUCH_EACH (member, config->members, config->member_count)
-		if (strcmp(member->name, config->node) != 0)
-			(void)!it->context.cluster_ops->probe_request(
-				it->context.cluster, patience, member->name,
-				VOUCH_IGNORED);
-	do {
-		VOUCH_TRY(records_read(it, seen));
-		if (vouch__meets_every_majority(&seen->facts))
-			return vouch__named_store(&it->context,
-						  VOUCH_NAMED_REMOVAL, NULL,
-						  NULL, &it->error);
-	} while (vouch__wait(patience, VOUCH_POLL_MS));
-	while (vouch__is_retained(&seen->facts.nodes[lacking]))
-		lacking++;
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
-		"fewer than half of the members have recorded the removal of "
-		"%s, so that removal is incomplete "
-		"(P6-S1). On %s, start Pacemaker, or check the disk with vouch "
-		"doctor. Then run on the primary: vouch member remove %s",
-		it->member.name, config->members[lacking].name,
-		it->member.name);
 }
 
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
@@ -587,11 +534,6 @@ static const struct vouch_step remove_steps[] = {
 	  .run = stop,
 	  .label = "stopping the member",
 	  .text = "Ban the database from the node." },
-	{ .name = "record",
-	  .run = records_await,
-	  .label = "waiting for the members to record the removal",
-	  .text = "Probe the members, and wait until half of them have "
-		  "recorded the removal." },
 	{ .name = "list",
 	  .is_due = list_is_due,
 	  .run = list_set,
@@ -615,13 +557,8 @@ static const struct vouch_procedure removal = {
 static enum vouch_error_code member_remove(struct change *it)
 {
 	struct vouch_summary *summary = &it->call->summary;
-	struct vouch_removed unfinished;
 
-	VOUCH_TRY(vouch__named_load(&it->context, VOUCH_NAMED_REMOVAL,
-				    &vouch__removed_shape, &unfinished,
-				    &it->error));
-	if (!it->is_listed && !it->is_kept &&
-	    strcmp(unfinished.last, it->member.name) != 0) {
+	if (!it->is_listed && !it->is_kept && !it->is_granted) {
 		vouch__summary_say(
 			summary, "",
 			"%s is not a member of %s. Nothing was changed.",
@@ -669,6 +606,8 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 {
 	const struct vouch_member *member =
 		vouch__listed_member(it->config, it->member.name);
+	struct vouch_member_lists lists;
+	char id[VOUCH_MEMBER_IDS_SIZE] = "";
 
 	if (member)
 		it->present = *member;
@@ -678,6 +617,10 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	it->stays = verb != VOUCH_MEMBER_REMOVE;
 	if (verb == VOUCH_MEMBER_MOVE)
 		return member_move(it);
+	VOUCH_TRY(vouch__member_lists_read(&it->context, NULL, it->deadline,
+					   &lists, &it->error));
+	vouch__list_add(id, it->member.name);
+	it->is_granted = strstr(lists.members, id) != NULL;
 	it->is_live = can_be_live(it);
 	return it->stays ? member_add(it) : member_remove(it);
 }

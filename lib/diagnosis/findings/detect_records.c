@@ -72,7 +72,6 @@ static const char *damage_advice(enum vouch_state_file file)
 {
 	if (file == VOUCH_FILE_NOTED || file == VOUCH_FILE_MARK ||
 	    file == VOUCH_FILE_TEXT_ORDER || file == VOUCH_FILE_SEEN ||
-	    file == VOUCH_FILE_REMOVED ||
 	    (file >= VOUCH_FILE_SITE_REMOVED && file <= VOUCH_FILE_SITE_HEARD))
 		return REBUILT;
 	if (file == VOUCH_FILE_INCARNATION || file == VOUCH_FILE_HISTORY_JOINED)

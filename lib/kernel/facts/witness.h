@@ -25,8 +25,8 @@ struct vouch_node_witness {
 	/* Any member reports this: the node has announced a change that follows
 	 * this epoch; 0: none. */
 	uint64_t announced;
-	/* YES: a member has seen this node leave the member list, and has not
-	 * seen a primary since the node returned. The CIB may be outdated. */
+	/* YES: the last grant does not list this node as a member, or that
+	 * grant's list is unknown. The CIB may be outdated. */
 	enum vouch_answer removed;
 };
 

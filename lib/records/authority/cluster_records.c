@@ -9,7 +9,7 @@
 
 enum { VOID_SERIES = 8 };
 
-/* The gate names a grant's history when it is claimed. */
+/* A grant gets its history and its member lists when it is claimed. */
 static int history_visit(void *context, uint64_t sequence,
 			 struct json_object *record)
 {
@@ -20,8 +20,10 @@ static int history_visit(void *context, uint64_t sequence,
 		return 1;
 	if (known.epoch == grant->epoch &&
 	    strcmp(known.incarnation, grant->incarnation) == 0 &&
-	    strcmp(known.request_id, grant->request_id) == 0)
+	    strcmp(known.request_id, grant->request_id) == 0) {
 		grant->history = known.history;
+		grant->lists = known.lists;
+	}
 	return known.epoch == grant->epoch;
 }
 
@@ -401,6 +403,20 @@ enum vouch_error_code vouch__granted_reread(struct vouch_context *context,
 	VOUCH_TRY(journal_read(context, granted, error));
 	others_remove(granted);
 	return VOUCH_OK;
+}
+
+void vouch__granted_add(struct vouch_granted *granted,
+			const struct vouch_cluster_grant *grant)
+{
+	VOUCH_EACH (known, granted->grants, granted->count)
+		if (known->epoch == grant->epoch &&
+		    known->outcome == grant->outcome &&
+		    known->amendment.number == grant->amendment.number &&
+		    strcmp(known->holder, grant->holder) == 0)
+			return;
+	/* A full array loses its last entry, which is an old one at first. */
+	granted->count += granted->count < VOUCH_COUNT(granted->grants);
+	granted->grants[granted->count - 1] = *grant;
 }
 
 enum vouch_error_code vouch__granted_observe(struct vouch_context *context,

@@ -16,8 +16,8 @@
 int vouch__grant_is_ceded(const struct vouch_cluster_grant *grant);
 int vouch__grant_is_taken(const struct vouch_cluster_grant *grant);
 
-/* See cluster/cluster.h. The outcome of a grant keeps the history that was
- * journalled with its claim. */
+/* See cluster/cluster.h. The outcome of a grant keeps the history and the
+ * member lists that were journalled with its claim. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_grant(struct vouch_journal *journal,
 		    const struct vouch_cluster_grant *grant,
@@ -200,6 +200,10 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__grants_store(struct vouch_context *context,
 		    struct vouch_deadline deadline,
 		    struct vouch_granted *granted, struct vouch_error *error);
+
+/* Appends another member's record to `grants`, unless that has the same. */
+void vouch__granted_add(struct vouch_granted *granted,
+			const struct vouch_cluster_grant *grant);
 
 /* As the cluster's grants_observe, without the grants of other histories. */
 VOUCH_MUST_CHECK enum vouch_error_code

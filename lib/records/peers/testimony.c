@@ -25,7 +25,7 @@ struct seen {
 	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	uint32_t amending_count; /* the members that read amendments */
 	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
-	int has_noted, has_removed, has_site_heard; /* see vouch__state_read() */
+	int has_noted, has_site_heard; /* see vouch__state_read() */
 	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
 
@@ -39,7 +39,6 @@ static VOUCH_TABLE(seen_shape, seen,
 	VOUCH_COUNTED(seen, amending, "amending", NAMES, amending_count,
 		      .may = VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(seen, has_noted, "noted", FLAG),
-	VOUCH_OPTIONAL(seen, has_removed, "removed", FLAG),
 	VOUCH_OPTIONAL(seen, has_site_heard, "site-heard", FLAG),
 );
 
@@ -144,10 +143,6 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
-	vouch__returned_load(
-		context->config,
-		vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING),
-		&testimony->removed);
 	testimony->told = 1;
 	return VOUCH_OK;
 }
@@ -225,35 +220,48 @@ void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
 	}
 }
 
-uint64_t vouch__testified_epoch(struct vouch_context *context,
-				struct vouch_deadline deadline,
-				const struct vouch_granted *granted)
+enum vouch_error_code vouch__testified_add(struct vouch_context *context,
+					   const struct vouch_notes_told *told,
+					   struct vouch_deadline deadline,
+					   struct vouch_granted *granted,
+					   struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, told);
-	const struct vouch_cluster_grant *last = vouch__granted_last(
+	VOUCH_LOCAL(struct vouch_notes_told, queried);
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const struct vouch_cluster_grant *own = vouch__granted_last(
 		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
-	uint64_t epoch = last ? last->epoch : 0;
-	struct vouch_testimony testimony;
+	const uint64_t oldest = vouch__granted_epoch(
+		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
 
-	if (!last || !context->cluster ||
-	    !context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster, deadline,
-						told,
-						VOUCH_IGNORED) != VOUCH_OK)
-		return epoch;
+	if (!own || !context->cluster || !context->cluster_ops->notes_observe)
+		return VOUCH_OK;
+	if (!told)
+		VOUCH_TRY(context->cluster_ops->notes_observe(
+			context->cluster, deadline, queried, error));
 	VOUCH_EACH (member, context->config->members,
 		    context->config->member_count) {
-		const struct vouch_history *its = &testimony.grants[0].history;
+		const struct vouch_history *its = &testimony->grants[0].history;
 
 		/* The CIB may also have lost the claim of a new history. */
-		vouch__testimony_of(told, member->name, &testimony);
-		if ((its->id == last->history.id ||
-		     (last->history.id != 0 &&
-		      its->abandoned[0] == last->history.id)) &&
-		    newest_journalled(&testimony) > epoch)
-			epoch = newest_journalled(&testimony);
+		vouch__testimony_of(told ? told : queried, member->name, testimony);
+		if (its->id != own->history.id &&
+		    (own->history.id == 0 || its->abandoned[0] != own->history.id))
+			continue;
+		VOUCH_EACH (grant, testimony->grants, testimony->count)
+			if (grant->epoch >= oldest)
+				vouch__granted_add(granted, grant);
 	}
-	return epoch;
+	return VOUCH_OK;
+}
+
+uint64_t vouch__testified_epoch(struct vouch_context *context,
+				struct vouch_deadline deadline,
+				struct vouch_granted *granted)
+{
+	/* After an error, this node's own records count. */
+	(void)!vouch__testified_add(context, NULL, deadline, granted, VOUCH_IGNORED);
+	return vouch__granted_epoch(granted->grants, granted->count,
+				    VOUCH_GRANTED_AT_ALL);
 }
 
 /* A member that is offline still has the release that it was last seen with. */
@@ -445,8 +453,6 @@ static void files_note(const struct vouch_config *config, struct seen *seen)
 {
 	seen->has_noted =
 		vouch__state_is_there(config, VOUCH_FILE_NOTED) != VOUCH_NO;
-	seen->has_removed =
-		vouch__state_is_there(config, VOUCH_FILE_REMOVED) != VOUCH_NO;
 	seen->has_site_heard =
 		vouch__state_is_there(config, VOUCH_FILE_SITE_HEARD) != VOUCH_NO;
 }
@@ -525,7 +531,6 @@ struct granted {
 		struct vouch_announcement is;
 	} announced;
 	int amends;
-	struct vouch_removed removed;
 };
 
 static VOUCH_TABLE(witness_shape, witness,
@@ -546,7 +551,6 @@ static VOUCH_TABLE(granted_shape, granted,
 	VOUCH_NESTED(granted, announced, "announcement", OBJECT,
 		     announced_shape, VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(granted, amends, "amends", MARK),
-	VOUCH_NESTED(granted, removed, "", INLINE, vouch__removed_shape, 0),
 );
 
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
@@ -559,7 +563,6 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		{ testimony->journal, testimony->uninterrupted },
 		{ testimony->stores_announcements, testimony->announcement },
 		testimony->reads_amendments,
-		testimony->removed,
 	};
 
 	VOUCH_EACH (grant, testimony->grants, testimony->count)
@@ -598,7 +601,6 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	testimony->reads_amendments = granted.amends;
 	testimony->stores_grants = json_object_object_get_ex(
 		json_object_array_get_idx(granted.grants, 0), STORES, NULL);
-	testimony->removed = granted.removed;
 }
 
 /* --- what it is worth ----------------------------------------------------- */

@@ -19,7 +19,6 @@
 
 #include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
-#include "records/peers/removed_members.h"
 
 enum { VOUCH_TESTIMONY_GRANTS = 4 };
 
@@ -34,7 +33,6 @@ struct vouch_testimony {
 	struct vouch_announcement announcement;
 	int reads_amendments; /* 0: an earlier release */
 	int stores_grants; /* it takes part in authority/majority.c */
-	struct vouch_removed removed; /* it lists only the returned nodes */
 };
 
 /* What was read from the cluster at one moment. */
@@ -81,8 +79,7 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted", "announcement", "amends", "removed",
- * "last_removed"}}. */
+ * "journal", "uninterrupted", "announcement", "amends"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);
@@ -90,11 +87,16 @@ vouch__testimony_put(struct json_object *notes,
 void vouch__testimony_read(const char *text, struct vouch_testimony *testimony);
 void vouch__testimony_of(const struct vouch_notes_told *told, const char *node,
 			 struct vouch_testimony *testimony);
-/* Returns the newest epoch as a decision counts it. After a pushed CIB or a
- * power failure, only a member's testimony may have that epoch. */
+/* After a pushed CIB or a power failure, only a member's testimony may have the
+ * newest grants. This function adds them. If `told` is NULL, it is queried. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__testified_add(struct vouch_context *context, const struct vouch_notes_told *told,
+		     struct vouch_deadline deadline, struct vouch_granted *granted,
+		     struct vouch_error *error);
+/* Does the same, and returns the newest epoch as a decision counts it. */
 uint64_t vouch__testified_epoch(struct vouch_context *context,
 				struct vouch_deadline deadline,
-				const struct vouch_granted *granted);
+				struct vouch_granted *granted);
 
 /* What is known together, and how many know it. */
 struct vouch_witnesses {

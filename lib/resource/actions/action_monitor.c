@@ -15,7 +15,6 @@
 #include "records/events/alert_intake.h"
 #include "records/peers/announcement.h"
 #include "records/peers/peer_positions.h"
-#include "records/peers/removed_members.h"
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
 #include "resource/parameters.h"
@@ -241,27 +240,21 @@ void agent_server_review(struct agent_run *run)
 		agent_feedback_expire(run);
 }
 
-static int cib_has(struct agent_run *run, struct vouch_context *context,
-		   const char *record)
-{
-	char text[VOUCH_NAMED_SIZE];
-
-	return context->cluster_ops->named_observe(
-		       context->cluster, agent_share(run->agent, 1, 4), record,
-		       text, VOUCH_IGNORED) == VOUCH_OK &&
-	       text[0] != '\0';
-}
-
-/* A probe opens the journal, which may create it, only for a removal or an
- * announcement. With two members, the announcing node's own disk is enough. */
+/* A probe opens the journal, which may create it, only for an announcement.
+ * With two members, the announcing node's own disk is enough. */
 static int is_announced(struct agent_run *run)
 {
 	struct vouch_context context = { .progress = agent_log };
-	const int exists = agent_cluster_open(run->agent, &context,
-					      VOUCH_IGNORED) == VOUCH_OK &&
-			   (cib_has(run, &context, VOUCH_NAMED_REMOVAL) ||
-			    (run->config->member_count > 2 &&
-			     cib_has(run, &context, VOUCH_NAMED_ANNOUNCEMENT)));
+	char text[VOUCH_NAMED_SIZE];
+	const int exists =
+		run->config->member_count > 2 &&
+		agent_cluster_open(run->agent, &context, VOUCH_IGNORED) ==
+			VOUCH_OK &&
+		context.cluster_ops->named_observe(
+			context.cluster, agent_share(run->agent, 1, 4),
+			VOUCH_NAMED_ANNOUNCEMENT, text,
+			VOUCH_IGNORED) == VOUCH_OK &&
+		text[0] != '\0';
 
 	vouch__context_close(&context);
 	return exists;
@@ -271,13 +264,10 @@ static int is_announced(struct agent_run *run)
 static void receipt_give(struct agent_run *run)
 {
 	struct vouch_error error = { 0 };
-	enum vouch_error_code code =
+	const enum vouch_error_code code =
 		vouch__announcement_store(run->context, &error);
-	const int has_news =
-		code != VOUCH_E_NOT_FOUND && agent_warn(code, &error);
 
-	code = vouch__removal_store(run->context, &error);
-	if ((code != VOUCH_E_NOT_FOUND && agent_warn(code, &error)) || has_news)
+	if (code != VOUCH_E_NOT_FOUND && agent_warn(code, &error))
 		vouch__peer_positions_tell(run->context, run->agent->deadline);
 }
 

@@ -182,13 +182,15 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
-/* Two members gain nothing, because their majority is both of them. */
+/* Two members gain nothing, because their majority is both of them. But the
+ * last grant may still list a third one. */
 void agent_grant_watch_keep(struct agent_run *run)
 {
 	const struct vouch_config *config = run->config;
 
-	if (config->member_count <= 2 || agent_is_embedded() ||
-	    agent_is_unmanaged(run->agent))
+	if ((config->member_count <= 2 &&
+	     !vouch__lock_file_exists(config, VOUCH_FILE_GRANT_LOCK)) ||
+	    agent_is_embedded() || agent_is_unmanaged(run->agent))
 		return;
 	/* A claimant requests a probe if the job does not respond, so a probe
 	 * replaces the job. */
