@@ -27,6 +27,7 @@ def returns(path: str, function: str, value: str = "") -> Change:
 LOSS = "data loss|split brain"
 OUTAGE = "no primary|not promoted|commits block"
 SHOWN = "data loss: n. showed"
+STOP = "lib/resource/actions/action_stop.c"
 IGNORES_STALE = Change("lib/kernel/amendment.c", "vouch__is_applied", "facts->stale_processes == 0", "1")
 
 FIXES = {
@@ -93,6 +94,11 @@ FIXES = {
     "early-release": Fix(
         "26ca25fd", "reads", "A new primary shows recovered commits that no standby has.", SHOWN,
         [returns("lib/authority/held_reads.c", "every_member_has_wal", "1")]),
+    "disown-after-stop": Fix(
+        "dcc3c92c", "aimed", "A stop looks for a manual primary only after it has stopped that server.", LOSS,
+        [Change(STOP, "step_unenforced_disown", "", "if (run->action == AGENT_STOP || run->action == AGENT_DEMOTE) return;"),
+         Change(STOP, "step_server_stop", "end_keep(run);",
+                "end_keep(run); if (agent_records_open(run)) agent_unenforced_disown(agent, run->context);")]),
     "wal-comparison": Fix(
         "e3280a8c", "lag", "A standby follows a primary without comparing their WAL, and acknowledges commits that it lacks.", LOSS,
         [returns("lib/standby/upstream.c", "vouch__log_is_common", "VOUCH_YES")],
@@ -135,7 +141,7 @@ FIXES = {
         unfound="It needs commits that no standby has, between a promotion and the closing of its grant, and then a restore."),
     "crash-ring": Fix(
         "541e1fd5", "cleanup", "A crash that only a probe finds is not recorded, and the last primary is vetoed.", OUTAGE,
-        [returns("lib/resource/actions/action_stop.c", "probed_end_note")],
+        [returns(STOP, "probed_end_note")],
         unfound="The veto lasts only while the other node is away. The oracle requires a primary only after the repairs."),
     "restart-request": Fix(
         "7d669428", "cleanup", "A restart is requested right after a cleanup, and Pacemaker repeats it forever.", OUTAGE,
