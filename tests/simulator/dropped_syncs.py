@@ -32,6 +32,8 @@ TESTED = {
     "file:INVITATION_FILES": ("a_whole_file_is_durable", [CONTENTS, NAME]),
     "file:SITE_NOTICE": ("a_whole_file_is_durable", [CONTENTS, NAME]),
     "file:STARTED": ("a_replaced_text_is_never_torn", [Change("lib/common/os/paths.c", "vouch__text_replace", "fsync(fd) != 0", "0")]),
+    "file:SPARE": ("a_spare_is_durable_before_it_is_used", [
+        Change("lib/storage/reserve.c", "vouch__reserve_replace", f"vouch__syscalls->fsync({name}) == 0", "1") for name in ("directory", "fd")]),
     "file:LAYOUT": ("the_layout_is_durable", [CONTENTS, NAME]),
     "file:OWN_FILES": ("saved_local_files_are_durable", [
         Change("lib/commands/layout.c", "layout_save", "vouch__admin_of(config)->tree_sync(", "0 && vouch__admin_of(config)->tree_sync(")]),

@@ -22,6 +22,7 @@
 #include "engines/postgresql/archive/backlog.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/settings.h"
+#include "storage/reserve.h"
 
 #define REPLACE(type, name)                                                    \
 	__typeof__(name) __wrap_##name;                                        \
@@ -197,6 +198,25 @@ static void a_replaced_text_is_never_torn(void **state)
 	contents_assert(path);
 }
 
+/* On a full disk, a state file is written in this way. The caller syncs its new
+ * name. The spare's own name may still be a state file's on the disk. */
+static void a_spare_is_durable_before_it_is_used(void **state)
+{
+	char path[PATH_MAX], name[FACT_SIZE];
+	const int directory = open(config.state_dir, O_RDONLY | O_DIRECTORY);
+
+	(void)state;
+	VOUCH_PRINT(path, "%s/.spare-0", config.state_dir);
+	assert_int_equal(close(creat(path, 0600)), 0);
+	(void)name_fact(path, name);
+	assert_true(vouch__reserve_replace(&config, directory, "marker", "text",
+					   4));
+	assert_int_equal(close(directory), 0);
+	assert_true(vouch__list_has(durable, "\n", name));
+	VOUCH_PRINT(path, "%s/marker", config.state_dir);
+	contents_assert(path);
+}
+
 static void the_layout_is_durable(void **state)
 {
 	const struct vouch_inventory layout = { 0 };
@@ -296,6 +316,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_whole_file_is_durable),
 		TEST(a_replaced_text_is_never_torn),
+		TEST(a_spare_is_durable_before_it_is_used),
 		TEST(the_layout_is_durable),
 		TEST(saved_local_files_are_durable),
 		TEST(unarchived_wal_is_durable),
