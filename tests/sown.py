@@ -188,7 +188,7 @@ JUDGED: dict[str, list[Change]] = {
         ("succession.c", "return low != 0 && gap_is_void(evidence, low, epoch) ? low :", "return 0 ? low :")],
     "an announcing node need not testify": [("witness.c", " && announcers_testify(evidence)", "")],
     "a majority with a replaced CIB": [
-        ("witness.c", "i++) {\n\t\tif (testifies(evidence, i) && cib_is_intact(evidence, i))", "i++) {\n\t\tif (testifies(evidence, i))")],
+        ("witness.c", "if (testifies(evidence, i) && cib_is_intact(evidence, i))", "if (testifies(evidence, i))", 2)],
     "an uninterrupted witness of a replaced CIB": [
         ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],
     "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],

@@ -48,6 +48,8 @@ FOR_THE_JUDGE = {
         after 60000 check n1""",
     "timeline-twice": THREE + FROZEN + """after 500 manual-promote n3; after 1000 request-action n3 value=3; after 3000 request-action n1 value=1
         after 5000 request-promote n2; after 25000 request-action n2 value=1; after 5000 request-action n3 value=2""",
+    "promoted-after-the-seal": THREE + DEMOTED + """after 5000 manual-promote n3; after 2000 request-action n3 value=3
+        after 3000 request-action n3 value=2; after 9000 check n2""",
     "announced": THREE + """after 0 vouch n1 contract set --yes --k=0; after 0 stream-lag n2; after 0 stream-lag n3
         after 9000 blackout n1 value=1 for=1000; after 30000 assert-down n2; after 3000 check n2""",
     "confirmed": THREE + FROZEN + """after 500 power-off n1; after 9000 fencing-confirm n2; after 3000 power-on n1; after 20000 isolate n1""",
