@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "resource/machine/node_machine.h"
+#include "resource/machine/run.h"
 
 #define ROW(number, actions, from, facts, step, ...) #step,
 #define LOG ROW
@@ -235,12 +236,27 @@ static void an_unknown_server_is_not_stopped(void **unused)
 			 AGENT_UNPROMOTED);
 }
 
+/* The error is that a possible suspension could not be recorded (P6-S1). */
+static void a_restart_keeps_the_error_of_its_promotion(void **unused)
+{
+	static struct agent agent;
+	static struct vouch_context context = { .config = &agent.config };
+	static struct agent_run run = { .agent = &agent, .context = &context };
+
+	(void)unused;
+	(void)vouch__error_set(&run.error, VOUCH_E_IO, "unrecorded");
+	step_candidate_restart(&run);
+	assert_int_equal(run.error.code, VOUCH_E_IO);
+	assert_string_equal(run.error.text, "unrecorded");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_walk_is_safe_and_every_row_is_reached),
 		cmocka_unit_test(rows_are_few_and_have_their_own_numbers),
 		cmocka_unit_test(an_unknown_server_is_not_stopped),
+		cmocka_unit_test(a_restart_keeps_the_error_of_its_promotion),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -57,6 +57,8 @@ int fact_contract_was_raised(const struct agent_run *run)
 void step_candidate_restart(struct agent_run *run)
 {
 	run->has_restarted = 1;
+	if (run->error.code != VOUCH_OK)
+		return;
 	vouch__collect_ahead_end(run->context);
 	vouch__context_look_end(run->context);
 	run->error.code = agent_lock_try(run->agent, "start", &run->error);
