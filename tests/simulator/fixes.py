@@ -58,7 +58,8 @@ FIXES = {
     "pushed-cib": Fix(
         "7eec4087", "old-cib", "A saved CIB removes the newest grant, and the former primary is promoted.", LOSS,
         [returns("lib/evidence/collect_history.c", "testimony_add", "VOUCH_OK"), returns("lib/authority/recovery.c", "vouch__grant_keep"),
-         Change("lib/evidence/collect_history.c", "vouch__collect_testimony", "if (context->cluster_ops->generation_seen)", "if (0)")]),
+         Change("lib/evidence/collect_history.c", "vouch__collect_testimony", "if (context->cluster_ops->generation_seen)", "if (0)")],
+        unfound="The wait for a majority prevents the same loss. Without that wait, 435 schedules find it."),
     "stop-voids-grant": Fix(
         "7442d39f", "interruption", "A stop removes the marker of an interrupted promotion, whose grant then passes for void.", f"{LOSS}|{OUTAGE}",
         [returns("lib/authority/recovery.c", "vouch__grant_settle", "VOUCH_OK"), returns("lib/authority/recovery.c", "transition_visit", "0")]),
