@@ -77,8 +77,11 @@ def tested(report, it):
     it.on(node, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--delete")
     it.wait_for("promoted again", lambda: it.promoted() is not None)
     it.wait_for("a healthy cluster", lambda: doctor(it)[0] == 0)
-    # What the tester stopped and started was the primary: its standbys have to find it again.
-    it.wait_for("both standbys stream", lambda: it.streaming(it.promoted()) == 2)
+    # The standbys stream each timeline of the tester in turn, and pause between two of them.
+    primary = it.promoted()
+    current = it.sql(primary, "select pg_current_wal_flush_lsn()")
+    it.wait_for("both standbys stream the last timeline", lambda: it.sql(
+        primary, "select count(*) from pg_stat_replication where state = 'streaming' and flush_lsn >= '%s'" % current) == "2")
 
 
 def checked_deeper(report, it):
