@@ -14,6 +14,7 @@ import stops  # noqa: E402
 from anew import NODES, PGDATA, await_counted, refused, replays, succeeded  # noqa: E402
 from data_loss import ARCHIVE, COPY, back_up, put_back  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
+from leaving import SHELL  # noqa: E402
 from signing import sign  # noqa: E402
 
 STOP, BEGIN = manual.commands("restore-from-backup.md", "Restore the cluster")
@@ -75,7 +76,7 @@ def restore(report):
         it.on("n3", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=300)
         it.on("n3", "sync", "--file-system", COPY)
         it.run("power", "off", "n3")
-        succeeded(report, "restore: the database is stopped everywhere", manual.typed(it, "n1", STOP))
+        succeeded(report, "restore: the database is stopped everywhere", manual.typed(it, "n1", SHELL + STOP))
         put_back(it, "mistyped")
         refused(report, "restore: not on another node", sign(it, "n2", BEGIN, "n2"), "was not replaced")
         accept_loss_is_refused(report, it)
@@ -207,7 +208,7 @@ def interrupted(report):
         report.check("lost early: the status advises starting n1, and no rejoin",
                      "Start n1." in status("n2") and "vouch rejoin" not in status("n2"), status("n2"))
         it.on("n2", "vouch", "assert-down", "n1", "--reason=test")
-        manual.typed(it, "n2", STOP)
+        manual.typed(it, "n2", SHELL + STOP)
         succeeded(report, "lost early: a standby continues with its old data", sign(it, "n2", OTHER, "n1"))
         report.check("lost early: both standbys have that data", all_have(it, "1", ["n2", "n3"]))
 
