@@ -99,8 +99,22 @@ static int is_named(const struct vouch_cluster_grant *grant, const char *name)
 	return strcmp(grant->holder, name) == 0;
 }
 
-/* A change of the list needs half of the former list. So a claim with fewer
- * members online keeps that list, unless it gives a new member a part. */
+static int is_half_online(const struct vouch_config *config,
+			  const struct vouch_storage *storage, const char *list)
+{
+	const struct vouch_member_set set = vouch__member_set(config, list);
+	uint32_t online = 0;
+
+	for (uint32_t i = 0; i < config->member_count; i++)
+		online += (set.members >> i & 1) &&
+			  (storage->members[i].online == VOUCH_YES ||
+			   storage->members[i].asserted == VOUCH_YES);
+	return 2 * online >= set.count + set.unlisted;
+}
+
+/* A change of the list needs half of both lists. So a claim with fewer members
+ * online keeps the list, unless it gives a new member a part. An unfinished
+ * change can only be completed or reversed. */
 enum vouch_error_code
 vouch__member_lists_choose(struct vouch_context *context,
 			   const struct vouch_majority_facts *decided,
@@ -113,40 +127,38 @@ vouch__member_lists_choose(struct vouch_context *context,
 	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
 	struct vouch_member_set before;
 	struct vouch_removal removal;
-	uint32_t online = 0;
 	int names_new = 0;
 
 	if (!context->cluster)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, lists,
+	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, lists, NULL,
 					   error));
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
 	before = vouch__member_set(config, lists->members);
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		const struct vouch_member_storage *it =
-			&decided->storage.members[i];
 		const char *name = config->members[i].name;
 
-		if (before.members >> i & 1)
-			online += it->online == VOUCH_YES ||
-				  it->asserted == VOUCH_YES;
-		else
+		if (!(before.members >> i & 1))
 			names_new |= is_named(grant, name);
 		if (is_named(grant, name) ||
 		    (vouch__listed_member(config, name) &&
 		     strcmp(name, removal.node) != 0))
 			vouch__list_add(wanted, name);
 	}
-	if (lists->former[0] == '\0' && strcmp(wanted, lists->members) != 0 &&
-	    (names_new || 2 * online >= before.count + before.unlisted)) {
+	if (strcmp(wanted, lists->members) != 0 &&
+	    (lists->former[0] == '\0' || strcmp(wanted, lists->former) == 0) &&
+	    (names_new ||
+	     (is_half_online(config, &decided->storage, lists->members) &&
+	      is_half_online(config, &decided->storage, wanted)))) {
 		VOUCH_COPY(lists->former, lists->members);
 		VOUCH_COPY(lists->members, wanted);
 	}
 	return VOUCH_OK;
 }
 
-/* A node that the configuration lacks cannot confirm the grant. */
+/* A node that the configuration lacks cannot confirm the grant. Two members
+ * need no majority only because one of them has the grant. */
 static enum vouch_durability list_judge(const struct waiting *it,
 					const struct vouch_storage *all,
 					const char *list)
@@ -155,15 +167,22 @@ static enum vouch_durability list_judge(const struct waiting *it,
 		vouch__member_set(it->context->config, list);
 	struct vouch_storage part = { .is_unforeseen = all->is_unforeseen,
 				      .is_overdue = all->is_overdue };
+	int is_known = set.count + set.unlisted > 2;
 
-	for (uint32_t i = 0; i < all->count; i++)
-		if (set.members >> i & 1)
-			part.members[part.count++] = all->members[i];
+	for (uint32_t i = 0; i < all->count; i++) {
+		const struct vouch_member_storage *member = &all->members[i];
+
+		if (!(set.members >> i & 1))
+			continue;
+		part.members[part.count++] = *member;
+		is_known |= member->journal == VOUCH_JOURNAL_CONFIRMS ||
+			    member->asserted == VOUCH_YES;
+	}
 	while (part.count < set.count + set.unlisted)
 		part.members[part.count++].online = VOUCH_NO;
 	if (list == it->lists->former)
 		part.is_unforeseen = VOUCH_YES;
-	return vouch__durability_judge(&part);
+	return is_known ? vouch__durability_judge(&part) : VOUCH_NOT_DURABLE;
 }
 
 /* A grant must be durable among the configured members, and among those of each
@@ -277,6 +296,9 @@ static enum vouch_error_code members_read(struct waiting *it)
 		if (testimony->count > 0)
 			member->stores_grants =
 				testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
+		if (vouch__testimony_is_withheld(
+			    context->config, &it->attributes, name_of(it, i)))
+			member->stores_grants = VOUCH_YES;
 		if (member->stores_grants == VOUCH_NO &&
 		    member->journal != VOUCH_JOURNAL_CONFIRMS)
 			testimony_add(it, member, testimony);

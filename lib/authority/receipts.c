@@ -136,7 +136,8 @@ static enum vouch_error_code facts_read(struct waiting *it)
 
 /* Returns a member that lacks the announcement, a running one if possible. */
 static const char *lacking_find(const struct waiting *it,
-				const struct vouch_receipts *receipts)
+				const struct vouch_receipts *receipts,
+				const char *otherwise)
 {
 	const char *name = NULL;
 
@@ -144,7 +145,7 @@ static const char *lacking_find(const struct waiting *it,
 		if (!vouch__is_retained(&receipts->nodes[i]) &&
 		    (!name || receipts->nodes[i].runs_pacemaker == VOUCH_YES))
 			name = name_of(it, i);
-	return name ? name : "another member";
+	return name ? name : otherwise;
 }
 
 /* A node that the configuration lacks gives no receipt. */
@@ -170,7 +171,7 @@ static enum vouch_error_code online_check(struct waiting *it)
 	VOUCH_TRY(facts_read(it));
 	VOUCH_TRY(vouch__member_lists_read(it->context, NULL,
 					   vouch__deadline_in(READ_MS),
-					   &it->lists, it->error));
+					   &it->lists, NULL, it->error));
 	supposed = it->seen.facts;
 	for (uint32_t i = 0; i < supposed.count; i++)
 		if (supposed.nodes[i].runs_pacemaker == VOUCH_YES)
@@ -179,7 +180,15 @@ static enum vouch_error_code online_check(struct waiting *it)
 	    list_is_met(it, &supposed, it->lists.members) &&
 	    list_is_met(it, &supposed, it->lists.former))
 		return VOUCH_OK;
-	offline = lacking_find(it, &supposed);
+	offline = lacking_find(it, &supposed, NULL);
+	if (!offline)
+		return vouch__error_set(
+			it->error, VOUCH_E_STATE,
+			"more than half of the last grant's members were "
+			"removed from the parameter 'members' (P6-S1). Put "
+			"them back, and then remove each one with: vouch "
+			"member "
+			"remove NODE");
 	return vouch__error_set(
 		it->error, VOUCH_E_STATE,
 		"more than half of the %smembers are offline. They could start "
@@ -211,7 +220,7 @@ enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
 	vouch__context_look_end(context);
 	VOUCH_TRY(receipts_await(it, VOUCH_NO_MEMBERS, deadline));
 	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, &it->lists,
-					   error));
+					   NULL, error));
 	/* The next grant may change the list. */
 	return it->lists.former[0] == '\0' &&
 			       vouch__list_is_configured(context->config,
@@ -288,7 +297,7 @@ static enum vouch_error_code disks_await(struct waiting *it)
 	       vouch__wait(patience, PAUSE_MS));
 	if (vouch__meets_every_majority(&it->seen.facts))
 		return VOUCH_OK;
-	lacking = lacking_find(it, &it->seen.facts);
+	lacking = lacking_find(it, &it->seen.facts, "another member");
 	return vouch__error_set(
 		it->error, VOUCH_E_BUSY,
 		"%s has not confirmed that it has the change on disk, and "

@@ -267,21 +267,26 @@ static enum vouch_error_code own_add(struct vouch_collection *collection,
 }
 
 /* The evidence has room for one list that is a part of the members. Any other
- * list counts as unknown, so that no member is known to be on it. */
+ * list counts as unknown, so that no member is known to be on it. An old CIB
+ * that lacks half of the list contradicts the journals. */
 static void lists_add(struct vouch_collection *collection,
 		      const struct vouch_notes_told *published)
 {
 	const struct vouch_config *config = collection->config;
 	struct vouch_member_lists lists;
-	const enum vouch_error_code code =
-		vouch__member_lists_read(collection->context, published,
-					 collection->deadline, &lists, NULL);
-	const int has_former = !vouch__list_is_configured(config, lists.former);
-	struct vouch_member_set set = vouch__member_set(
-		config, has_former ? lists.former : lists.members);
+	struct vouch_member_set set;
+	int has_former, is_in_cib = 1;
 
-	if (code == VOUCH_E_CONFLICT)
+	/* After an error, the lists are empty. */
+	(void)!vouch__member_lists_read(collection->context, published,
+					collection->deadline, &lists,
+					&is_in_cib, VOUCH_IGNORED);
+	set = vouch__member_set(config, lists.members);
+	if (!is_in_cib && set.count <= set.unlisted)
 		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
+	has_former = !vouch__list_is_configured(config, lists.former);
+	if (has_former)
+		set = vouch__member_set(config, lists.former);
 	if (set.unlisted > 0 ||
 	    (has_former && !vouch__list_is_configured(config, lists.members)))
 		set.members = 0;

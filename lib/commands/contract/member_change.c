@@ -618,7 +618,7 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	if (verb == VOUCH_MEMBER_MOVE)
 		return member_move(it);
 	VOUCH_TRY(vouch__member_lists_read(&it->context, NULL, it->deadline,
-					   &lists, &it->error));
+					   &lists, NULL, &it->error));
 	vouch__list_add(id, it->member.name);
 	it->is_granted = strstr(lists.members, id) != NULL;
 	it->is_live = can_be_live(it);

@@ -22,7 +22,8 @@ static int history_visit(void *context, uint64_t sequence,
 	    strcmp(known.incarnation, grant->incarnation) == 0 &&
 	    strcmp(known.request_id, grant->request_id) == 0) {
 		grant->history = known.history;
-		grant->lists = known.lists;
+		if (grant->lists.members[0] == '\0')
+			grant->lists = known.lists;
 	}
 	return known.epoch == grant->epoch;
 }
@@ -412,7 +413,8 @@ void vouch__granted_add(struct vouch_granted *granted,
 		if (known->epoch == grant->epoch &&
 		    known->outcome == grant->outcome &&
 		    known->amendment.number == grant->amendment.number &&
-		    strcmp(known->holder, grant->holder) == 0)
+		    strcmp(known->holder, grant->holder) == 0 &&
+		    (known->lists.members[0] || !grant->lists.members[0]))
 			return;
 	/* A full array loses its last entry, which is an old one at first. */
 	granted->count += granted->count < VOUCH_COUNT(granted->grants);

@@ -62,12 +62,11 @@ listing_find(const struct vouch_cluster_grant *grants, uint32_t count,
 enum vouch_error_code vouch__member_lists_read(
 	struct vouch_context *context, const struct vouch_notes_told *published,
 	struct vouch_deadline deadline, struct vouch_member_lists *lists,
-	struct vouch_error *error)
+	int *is_in_cib, struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_config *config = context->config;
 	const struct vouch_cluster_grant *last, *listing;
-	struct vouch_member_set set;
 
 	memset(lists, 0, sizeof(*lists));
 	VOUCH_TRY(vouch__granted_read(context, deadline, granted, error));
@@ -82,15 +81,11 @@ enum vouch_error_code vouch__member_lists_read(
 	if (listing && vouch__cluster_grant_happened(last) &&
 	    !vouch__amendment_is_pending(last))
 		lists->former[0] = '\0';
-	set = vouch__member_set(config, lists->members);
-	if (listing && set.count <= set.unlisted &&
-	    listing >= &granted->grants[granted->from_cluster])
-		return vouch__error_set(error, VOUCH_E_CONFLICT,
-					"the parameter 'members' lacks half of "
-					"the last grant's members (P6-S1)");
-	if (listing && set.count >= set.unlisted)
+	if (is_in_cib)
+		*is_in_cib = !listing ||
+			     listing < &granted->grants[granted->from_cluster];
+	if (listing)
 		return VOUCH_OK;
-	memset(lists, 0, sizeof(*lists));
 	VOUCH_EACH (member, config->members, config->member_count)
 		vouch__list_add(lists->members, member->name);
 	return VOUCH_OK;

@@ -34,13 +34,12 @@ int vouch__list_is_configured(const struct vouch_config *config,
 void vouch__list_add(char list[VOUCH_MEMBER_IDS_SIZE], const char *name);
 
 /* Reads the lists that apply, from the newest grant that the CIB, the journal
- * or a member has. `published` may be NULL. The members of the configuration
- * replace the missing list of an earlier release or of a site's grant. They
- * also replace a list of which an operator has removed more than half.
- * VOUCH_E_CONFLICT: the CIB is too old to have a majority of a list. */
+ * or a member has. The members of the configuration replace the missing list of
+ * an earlier release or of a site's grant. `published` and `is_in_cib`, which
+ * tells whether the CIB has that grant, may be NULL. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__member_lists_read(
 	struct vouch_context *context, const struct vouch_notes_told *published,
 	struct vouch_deadline deadline, struct vouch_member_lists *lists,
-	struct vouch_error *error);
+	int *is_in_cib, struct vouch_error *error);
 
 #endif

@@ -4,6 +4,7 @@
 #include "common/json.h"
 #include "common/log_line.h"
 #include "records/authority/fencing_snapshot.h"
+#include "records/peers/peer_positions.h"
 #include "records/sites/site_state.h"
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
@@ -294,6 +295,19 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 	for (uint32_t i = 0; i < config->member_count; i++)
 		earlier[i] = (uint8_t)runs_earlier_release(
 			config, &seen, told, config->members[i].name);
+}
+
+int vouch__testimony_is_withheld(const struct vouch_config *config,
+				 const struct vouch_notes_told *told, const char *node)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	VOUCH_LOCAL(struct seen, seen);
+
+	vouch__testimony_of(told, node, testimony);
+	if (testimony->told || vouch__published_by(told, node)[0] == '\0')
+		return 0;
+	seen_load(config, seen);
+	return seen->is_damaged || !runs_earlier_release(config, seen, told, node);
 }
 
 static void releases_list(const struct vouch_config *config,
