@@ -618,6 +618,9 @@ void vouch__candidate_find(struct vouch_scene *scene,
 				     promote.node !=
 					     scene->evidence->request.candidate,
 				     changed);
+		/* This node knows only of its own suspension. */
+		if (promote.node != scene->here)
+			changed->resume.suspended = VOUCH_UNKNOWN;
 		retries_forget(&changed->fencing);
 		vouch__remedies_find(changed, spare, verdict, remedies);
 		vouch__decide(changed, verdict);
