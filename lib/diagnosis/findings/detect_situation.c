@@ -9,6 +9,7 @@
 #include "kernel/decide.h"
 #include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
+#include "summary/decision.h"
 #include "summary/obstacle_text.h"
 
 enum {
@@ -237,9 +238,11 @@ int detect_setup_unfinished(struct detection *it)
 	return it->about->count > 0;
 }
 
+/* A replaced CIB vetoes the switch. Only a running server can end that veto. */
 int detect_stopped_for_new_history(struct detection *it)
 {
-	return it->scene->unfinished[0] != '\0' && detect_kept_stopped(it);
+	return it->scene->unfinished[0] != '\0' && detect_kept_stopped(it) &&
+	       it->scene->evidence->after.condition != VOUCH_CONTRADICTORY;
 }
 
 int detect_kept_stopped(struct detection *it)
@@ -684,6 +687,15 @@ int detect_permitted(struct detection *it)
 	return FOUND;
 }
 
+static int offers_loss(const struct vouch_candidate *candidate)
+{
+	VOUCH_LOCAL(struct vouch_summary, summary);
+
+	(void)vouch__refused_summarize(candidate->evidence, candidate->verdict,
+				       candidate->remedies, summary);
+	return summary->offer.count > 0;
+}
+
 /* Without a running server, this node cannot read the contract in the database,
  * tell which grants are outdated, or use the report of an unopened standby. */
 int detect_another_knows(struct detection *it)
@@ -701,7 +713,8 @@ int detect_another_knows(struct detection *it)
 	    scene->evidence->rows.condition == VOUCH_PRESENT ||
 	    (verdict && verdict->deciding_rule < VOUCH_RULE_ORDER &&
 	     (verdict->deciding_rule != VOUCH_RULE_CLASS ||
-	      it->snapshot->sites)))
+	      it->snapshot->sites) &&
+	     !offers_loss(&scene->candidate)))
 		return NOT_FOUND;
 	add(it->about, node);
 	return FOUND;
