@@ -41,7 +41,7 @@ new_history_open(struct new_history *it, struct vouch_call *call);
 enum vouch_error_code new_history_close(struct new_history *it,
 					enum vouch_error_code code,
 					struct vouch_error *error);
-/* Sets is_disabled. Refuses a node in Pacemaker's standby mode. */
+/* Sets is_disabled. Refuses a removed member, and a node in standby mode. */
 VOUCH_MUST_CHECK enum vouch_error_code
 new_history_resource_observe(struct new_history *it);
 /* Takes the lock of this node's promotions, unless this command has it. */

@@ -139,15 +139,24 @@ enum vouch_error_code new_history_resource_observe(struct new_history *it)
 		it->config->text_order_accepted = VOUCH_YES;
 	it->is_disabled =
 		code == VOUCH_OK && strcmp(state->role, "stopped") == 0;
-	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++)
-		if (strcmp(state->nodes[i].name, it->config->node) == 0 &&
-		    state->nodes[i].standby == VOUCH_YES)
+	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++) {
+		if (strcmp(state->nodes[i].name, it->config->node) != 0)
+			continue;
+		if (state->nodes[i].is_unlisted)
+			return vouch__error_set(
+				&it->error, VOUCH_E_STATE,
+				"the resource's parameter 'members' does not "
+				"list %s, so no server can start there. Use "
+				"this command on a member",
+				it->config->node);
+		if (state->nodes[i].standby == VOUCH_YES)
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"%s is in Pacemaker's standby mode, so no "
 				"server can start there. To bring the node "
 				"online, run: crm_standby --node %s --delete",
 				it->config->node, it->config->node);
+	}
 	return code;
 }
 
