@@ -13,6 +13,7 @@ enum { COMMAND_MS = 150000 };
 
 static char screen[16384];
 static struct printed printed;
+static struct lost_records records; /* as `vouch doctor` prints them */
 static unsigned destroyed;
 
 SIM_REPLACE(void, vouch__status_write)
@@ -27,6 +28,7 @@ SIM_REPLACE(void, vouch__status_write)
 	copy = open_memstream(&whole, &size);
 	__real_vouch__status_write(snapshot, with_proof, on_terminal, copy);
 	(void)fclose(copy);
+	records = snapshot->records;
 	printed.has_fallback = !!strstr(whole, "If the advice does not help");
 	(void)fputs(whole, out);
 	free(whole);
@@ -322,6 +324,16 @@ void terminal_run(int node, const char *line)
 	}
 }
 
+static void cib_doubt_end(int node)
+{
+	const char *command;
+
+	vouch_run(node, "status");
+	command = strstr(records.mend, "cibadmin ");
+	if (command)
+		terminal_run(node, command);
+}
+
 void terminal_backup_restore(int node, int lost)
 {
 	char line[VOUCH_COMMAND_SIZE];
@@ -339,6 +351,7 @@ void terminal_backup_restore(int node, int lost)
 		if (terminal_power(lost, 0))
 			(void)cluster_settle(QUIET_MS, COMMAND_MS);
 	}
+	cib_doubt_end(node);
 	EACH_NODE (other, terminal_nodes(0) & destroyed) {
 		VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
 			    sim_nodes[other].name);
