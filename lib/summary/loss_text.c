@@ -131,12 +131,17 @@ void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 				    : "");
 	else if (offer->has_other_way)
 		VOUCH_PRINT(condition, "If the steps above do not help, ");
-	vouch__summary_say(&words, from, "%s%s can be promoted, but %s.",
+	vouch__summary_say(&words, from, "%s%s can be promoted, but %s.%s",
 			   condition, best,
 			   offer->may_be_stale
 				   ? "its WAL may be outdated, and all commits "
 				     "of a later primary would then be lost"
-				   : "the newest commits may be lost");
+				   : "the newest commits may be lost",
+			   offer->has_lost_wal || offer->may_be_stale
+				   ? " Another node may be eligible, so "
+				     "check vouch status on each node before "
+				     "you decide."
+				   : "");
 	if (offer->may_be_stale)
 		vouch__summary_say(&words, from,
 				   "It is unknown which node has the "

@@ -122,6 +122,29 @@ static void offer_follow(const struct printed *status)
 	part_follow(&status->offer);
 }
 
+/* Returns false once each running node has had its turn. */
+static int next_node_visit(unsigned *visited)
+{
+	const unsigned left = terminal_nodes(1) & ~*visited;
+
+	if (left) {
+		here = __builtin_ctz(left);
+		*visited |= 1U << here;
+	}
+	return left != 0;
+}
+
+/* Returns true if the offer has sent the operator to another node first. */
+static int statuses_compare(const char *offer)
+{
+	static unsigned compared;
+
+	if (!strstr(offer, "vouch status on each node"))
+		return 0;
+	compared |= 1U << here;
+	return next_node_visit(&compared);
+}
+
 static struct reading *reading_find(const char *text)
 {
 	struct reading *it = readings;
@@ -153,6 +176,8 @@ int operator_step(void)
 	stale = nodes_in(reading->text, VOUCH_LIST("n# can be re-cloned"));
 	if (reading->count > 0 && knowing)
 		here = __builtin_ctz(knowing);
+	else if (reading->count > 0 && statuses_compare(status.offer.text))
+		return 0;
 	else if (reading->count > 0 && status.offer.text[0])
 		offer_follow(&status);
 	else if (reading->count > 0 && lost && stale)
@@ -204,18 +229,6 @@ static void losses_assert(void)
 		line_run(here, "vouch assert-down", node,
 			 "--fenced --reason=TEXT");
 	}
-}
-
-/* Returns false once each running node has had its turn. */
-static int next_node_visit(unsigned *visited)
-{
-	const unsigned left = terminal_nodes(1) & ~*visited;
-
-	if (left) {
-		here = __builtin_ctz(left);
-		*visited |= 1U << here;
-	}
-	return left != 0;
 }
 
 int operator_fall_back(void)
