@@ -105,10 +105,15 @@ int detect_started_manually(struct detection *it)
 	       probe->incarnation[0] == '\0' && is_blocked(it->scene, it->node);
 }
 
-int detect_unpromoted_and_blocked(struct detection *it)
+int detect_blocked_primary(struct detection *it)
 {
 	return it->node == vouch__scene_primary(it->scene) &&
-	       is_blocked(it->scene, it->node) &&
+	       is_blocked(it->scene, it->node);
+}
+
+int detect_unpromoted_and_blocked(struct detection *it)
+{
+	return detect_blocked_primary(it) &&
 	       (it->node != vouch__scene_last_primary(it->scene) ||
 		vouch__scene_is_promoted_manually(it->scene, it->node) ||
 		detect_started_manually(it));

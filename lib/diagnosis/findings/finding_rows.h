@@ -830,6 +830,12 @@ ROW(detect_disabled_primary, ONCE, TROUBLE(45, "unmanaged"),
     .command = "crm_resource --resource @R --meta --delete-parameter target-role",
     .also = "the resource has target-role=Stopped.",
     .from = "cluster: target-role", TRANSIENT)
+ROW(detect_blocked_primary, EACH_NODE, TROUBLE(47, "unmanaged"),
+    .says = { "Pacemaker does not monitor @1, because its promotion has failed.",
+	      "If this persists, run:" },
+    .command = ASK_AGAIN " --node @1",
+    .also = "Pacemaker does not monitor @1, because its promotion has failed.",
+    .from = "cluster: operations")
 ROW(detect_fencing_unproven, ONCE, TROUBLE(80, "fencing-unproven"),
     .says = { "Fencing would not prove that @p is powered off.",
 	      "To see the cause and the fix, run:" },
