@@ -346,11 +346,9 @@ void terminal_backup_restore(int node, int lost)
 		if (event_find("backup-restored")
 			    ->apply((struct sim_target){ node, other, -16 }))
 			break;
-	if (lost >= 0) {
+	/* A node that has lost only its data keeps its vote. */
+	if (lost >= 0 && !sim_nodes[lost].is_on)
 		terminal_give_up(lost);
-		if (terminal_power(lost, 0))
-			(void)cluster_settle(QUIET_MS, COMMAND_MS);
-	}
 	cib_doubt_end(node);
 	EACH_NODE (other, terminal_nodes(0) & destroyed) {
 		VOUCH_PRINT(line, "vouch assert-down %s --reason=TEXT",
