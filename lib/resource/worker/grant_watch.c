@@ -22,6 +22,7 @@ enum {
 	STORE_MS = 10000,
 	HOLDER_MS = 3000,
 	LOCK_PAUSE_MS = 20,
+	PROMOTION_MS = 500,
 };
 
 struct grant_watch {
@@ -91,6 +92,7 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	struct vouch_context *context = &it->context;
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	const struct vouch_deadline deadline = vouch__deadline_in(STORE_MS);
+	const struct vouch_cluster_grant *last;
 	enum vouch_error_code code;
 	const int is_first = !it->has_published;
 
@@ -109,6 +111,12 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	}
 	if (!is_first)
 		holder_record(it);
+	/* No node waits until this journal has the outcome of a promotion, but
+	 * the first commits need the CPU. */
+	last = vouch__granted_last(it->granted.cib.grants,
+				   it->granted.cib.count, VOUCH_GRANTED_AT_ALL);
+	if (last && last->outcome == VOUCH_GRANT_OPEN)
+		vouch__pause(PROMOTION_MS);
 	return VOUCH_OK;
 }
 

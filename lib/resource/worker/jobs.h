@@ -42,7 +42,7 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 	X(PUBLISH, "publish", agent_outcome_publish, REPLACES, 0, 0) \
 	X(STEP_PUBLISH, "publish-step", agent_step_publish, REPLACES, 0, 0) \
 	X(RENEW, "renew", agent_renew, WAITS, 0, 60) \
-	X(READINESS, "readiness", agent_readiness_publish, WAITS, 0, 60) \
+	X(READINESS, "readiness", agent_readiness_publish, WAITS, 1, 60) \
 	X(AFTER_STOP, "stopped", agent_after_stop, WAITS, 0, 0) \
 	X(AFTER_PROMOTE, "promoted", agent_after_promote, REPLACES, 0, 0) \
 	X(SCORE_EXPIRE, "score", agent_kept_score_expire, WAITS, AGENT_KEPT_SCORE_S, 0) \
