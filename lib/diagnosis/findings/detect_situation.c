@@ -130,7 +130,7 @@ int detect_unpromoted_and_unmanaged(struct detection *it)
 	const uint8_t node = vouch__scene_primary(scene);
 
 	return detect_unpromoted_writes(it) &&
-	       (is_disabled(scene) ||
+	       (is_disabled(scene) || scene->is_no_member[node] ||
 		scene->resource->maintenance == VOUCH_YES ||
 		vouch__scene_state(scene, node)->maintenance == VOUCH_YES ||
 		scene->resource->all_stopped == VOUCH_YES ||
