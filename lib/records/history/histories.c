@@ -134,10 +134,13 @@ uint64_t vouch__history_id(const struct vouch_history *present,
 
 	if (grant->history.id != 0 && grant->history.id == present->id)
 		return present->id;
-	/* Until a child has begun, its claim is a grant of its parent. */
+	/* Until a child has begun, its claim is a grant of its parent. A node
+	 * that has missed the parent must store that claim too. */
 	if (!is_named(grant) && grant->history.abandoned[0] != 0 &&
 	    grant->epoch >= present->first_epoch)
-		return grant->history.abandoned[0];
+		return abandons(&grant->history, present->id)
+			       ? present->id
+			       : grant->history.abandoned[0];
 	/* An ancestor may be too old for the list of abandoned ones. */
 	if (grant->epoch < present->first_epoch && newest &&
 	    (newest->id == present->id || abandons(present, newest->id)))
