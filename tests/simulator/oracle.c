@@ -172,10 +172,13 @@ static int shows_position(int node, int candidate)
 		sim_link_connects(SIM_NETWORK_DATABASE, candidate, node));
 }
 
+static int is_grant_online(void);
+
 /* The rolled-back node may have streamed up to the recorded position since. */
 static int is_rollback_detectable(int candidate)
 {
-	if (has_lost_grant && !shows_position(rolled_back, candidate))
+	if ((has_lost_grant || !is_grant_online()) &&
+	    !shows_position(rolled_back, candidate))
 		return 0;
 	for (int node = 0; node < sim_node_count; node++)
 		if (nodes[node].can_detect_rollback &&
@@ -406,6 +409,20 @@ static int has_journalled(int witness, uint64_t epoch, int holder)
 	return journal && strstr(journal, grant);
 }
 
+/* The last grant that the rolled-back node had, if its commits needed no
+ * standby. */
+static uint64_t erased_epoch;
+
+/* The records of an offline member have no effect. */
+static int is_grant_online(void)
+{
+	EACH_NODE (node, ALL_NODES)
+		if (sim_pacemaker_runs(node) &&
+		    has_journalled(node, erased_epoch, rolled_back))
+			return 1;
+	return erased_epoch == 0;
+}
+
 /* Returns true if only this node has journalled its own newest grant. */
 static int is_only_witness(int node)
 {
@@ -456,7 +473,9 @@ void oracle_disk_erase(int node)
 void oracle_roll_back(int node, int is_recent)
 {
 	const int was_missed = has_missed(!node, node);
+	const struct pg_row *own = newest_epoch(node, node);
 
+	erased_epoch = own && own->contract.k == 0 ? own->epoch : 0;
 	has_lost_grant =
 		nodes[node].has_minority_grant && is_only_witness(node);
 	/* The rollback also erases the evidence of an earlier loss of data. */

@@ -4,7 +4,7 @@
 
 #include "machine/internal.h"
 
-enum { TIMERS_MAX = 4096, SEQUENCES = 1024, TIMERS_AT_ONCE_MAX = 1000000 };
+enum { TIMERS_MAX = 65536, SEQUENCES = 1024, TIMERS_AT_ONCE_MAX = 1000000 };
 
 struct timer {
 	int64_t at;
