@@ -28,6 +28,7 @@ LOSS = "data loss|split brain"
 OUTAGE = "no primary|not promoted|commits block"
 SHOWN = "data loss: n. showed"
 STOP = "lib/resource/actions/action_stop.c"
+KEEPS_REPORT = returns("lib/resource/worker/crash_watcher.c", "agent_report_withdraw", "PCMK_OCF_OK")
 IGNORES_STALE = Change("lib/kernel/amendment.c", "vouch__is_applied", "facts->stale_processes == 0", "1")
 
 FIXES = {
@@ -44,7 +45,7 @@ FIXES = {
         event="reinstall"),
     "crash-report": Fix(
         "142aed4c", "cleanup", "A crash report that coincides with a cleanup makes Pacemaker restart the server forever.", OUTAGE,
-        [returns("lib/resource/worker/crash_watcher.c", "report_follow")]),
+        [KEEPS_REPORT]),
     "recloned-marker": Fix(
         "c9eb04cc", "workload", "A crashed primary with a new incarnation never starts, because of its old marker.", OUTAGE,
         [Change("lib/authority/recovery.c", "vouch__recover_locked", "vouch__marker_read_of_any_life", "vouch__marker_read")]),
@@ -71,7 +72,8 @@ FIXES = {
         [returns("lib/standby/unopened.c", "vouch__report_review", "0")]),
     "contract-restart": Fix(
         "d43e6a92", "cleanup", "The restart for a contract change coincides with a cleanup, and Pacemaker repeats it forever.", OUTAGE,
-        [Change("lib/commands/contract/contract_set.c", "contract_restart_forget", "vouch__deadline_in(SETTLE_MS)", "it->deadline"),
+        [KEEPS_REPORT,
+         Change("lib/commands/contract/contract_set.c", "contract_restart_forget", "vouch__deadline_in(SETTLE_MS)", "it->deadline"),
          Change("lib/commands/contract/contract_set.c", "next_epoch_await", "vouch__deadline_left_ms(clearing) == 0", "0")]),
     "late-checkpointer": Fix(
         "f9a83c51", "reload", "A raise from k=0 is settled before commits wait.", LOSS, [IGNORES_STALE], event="checkpointer-late"),
