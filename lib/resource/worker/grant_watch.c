@@ -112,10 +112,11 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	if (!is_first)
 		holder_record(it);
 	/* No node waits until this journal has the outcome of a promotion, but
-	 * the first commits need the CPU. */
+	 * the first commits need the CPU. The claimant's run must come first.
+	 */
 	last = vouch__granted_last(it->granted.cib.grants,
 				   it->granted.cib.count, VOUCH_GRANTED_AT_ALL);
-	if (last && last->outcome == VOUCH_GRANT_OPEN)
+	if (last && last->outcome == VOUCH_GRANT_OPEN && last->run != 0)
 		vouch__pause(PROMOTION_MS);
 	return VOUCH_OK;
 }
