@@ -15,6 +15,7 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "engines/engine_admin.h"
+#include "records/authority/cluster_records.h"
 #include "records/peers/member_lists.h"
 #include "storage/state_directory.h"
 
@@ -481,6 +482,24 @@ static void removal_introduce(void *state, FILE *plan)
 	restart_introduce(it, plan);
 }
 
+/* A switchover to the node may have put it back into the contract. */
+static enum vouch_error_code contract_recheck(struct change *it)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *last;
+
+	VOUCH_TRY(vouch__granted_read(&it->context, it->deadline, granted,
+				      &it->error));
+	last = vouch__granted_last(granted->grants, granted->count,
+				   VOUCH_GRANTED_STANDING);
+	if (!last || strcmp(last->holder, it->config->node) == 0)
+		return VOUCH_OK;
+	return vouch__error_set(&it->error, VOUCH_E_CONFLICT,
+				"%s became the primary in the meantime. Repeat "
+				"this command on the primary",
+				last->holder);
+}
+
 /* The node's agent stops the server only while the node is a member. */
 static enum vouch_error_code stop(void *state)
 {
@@ -490,6 +509,7 @@ static enum vouch_error_code stop(void *state)
 	enum vouch_answer answer;
 
 	VOUCH_TRY(cluster_open(it));
+	VOUCH_TRY(contract_recheck(it));
 	VOUCH_TRY(removal_name(it, 0));
 	VOUCH_TRY(member_node(&it->context, it->deadline, wait.name, &wait.node,
 			      &it->error));
