@@ -181,9 +181,8 @@ static enum vouch_error_code permit_request(struct vouch_live_change *it)
 	it->majority = permit.majority;
 	if (it->has_row)
 		it->majority.storage.is_unforeseen = VOUCH_NO;
-	VOUCH_TRY(vouch__member_lists_choose(it->context, &it->majority,
-					     &it->settled, query_deadline(it),
-					     it->error));
+	VOUCH_TRY(vouch__member_lists_choose(it->context, &permit, &it->settled,
+					     query_deadline(it), it->error));
 	it->pending.lists = it->settled.lists;
 	return VOUCH_OK;
 }

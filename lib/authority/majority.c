@@ -6,6 +6,7 @@
  */
 #include <sys/param.h>
 
+#include "authority/gate.h"
 #include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
@@ -112,17 +113,34 @@ static int is_half_online(const struct vouch_config *config,
 	return 2 * online >= set.count + set.unlisted;
 }
 
+/* The first release publishes no testimony, and rejects a grant with a list. */
+static int all_read_lists(const struct vouch_config *config,
+			  const struct vouch_notes_told *published,
+			  const char *leaving)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		vouch__testimony_of(published, member->name, testimony);
+		if (!testimony->told && strcmp(member->name, leaving) != 0 &&
+		    strcmp(member->name, config->node) != 0)
+			return 0;
+	}
+	return 1;
+}
+
 /* A change of the list needs half of both lists. So a claim with fewer members
  * online keeps the list, unless it gives a new member a part. An unfinished
  * change can only be completed or reversed. */
-enum vouch_error_code
-vouch__member_lists_choose(struct vouch_context *context,
-			   const struct vouch_majority_facts *decided,
-			   struct vouch_cluster_grant *grant,
-			   struct vouch_deadline deadline,
-			   struct vouch_error *error)
+enum vouch_error_code vouch__member_lists_choose(
+	struct vouch_context *context, const struct vouch_permit *permit,
+	struct vouch_cluster_grant *grant, struct vouch_deadline deadline,
+	struct vouch_error *error)
 {
+	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct vouch_config *config = context->config;
+	const struct vouch_storage *storage = &permit->majority.storage;
+	enum vouch_list_source source;
 	struct vouch_member_lists *lists = &grant->lists;
 	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
 	struct vouch_member_set before;
@@ -131,10 +149,18 @@ vouch__member_lists_choose(struct vouch_context *context,
 
 	if (!context->cluster)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, lists, NULL,
-					   error));
+	if (context->cluster_ops->notes_observe)
+		VOUCH_TRY(context->cluster_ops->notes_observe(
+			context->cluster, deadline, published, error));
+	VOUCH_TRY(vouch__member_lists_read(context, published, deadline, lists,
+					   &source, error));
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
+	if (source == VOUCH_LIST_CONFIGURED && permit->history.id == 0 &&
+	    !all_read_lists(config, published, removal.node)) {
+		memset(lists, 0, sizeof(*lists));
+		return VOUCH_OK;
+	}
 	before = vouch__member_set(config, lists->members);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		const char *name = config->members[i].name;
@@ -148,9 +174,8 @@ vouch__member_lists_choose(struct vouch_context *context,
 	}
 	if (strcmp(wanted, lists->members) != 0 &&
 	    (lists->former[0] == '\0' || strcmp(wanted, lists->former) == 0) &&
-	    (names_new ||
-	     (is_half_online(config, &decided->storage, lists->members) &&
-	      is_half_online(config, &decided->storage, wanted)))) {
+	    (names_new || (is_half_online(config, storage, lists->members) &&
+			   is_half_online(config, storage, wanted)))) {
 		VOUCH_COPY(lists->former, lists->members);
 		VOUCH_COPY(lists->members, wanted);
 	}
@@ -296,8 +321,8 @@ static enum vouch_error_code members_read(struct waiting *it)
 		if (testimony->count > 0)
 			member->stores_grants =
 				testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
-		if (vouch__testimony_is_withheld(
-			    context->config, &it->attributes, name_of(it, i)))
+		if (vouch__testimony_is_withheld(&it->attributes,
+						 name_of(it, i)))
 			member->stores_grants = VOUCH_YES;
 		if (member->stores_grants == VOUCH_NO &&
 		    member->journal != VOUCH_JOURNAL_CONFIRMS)

@@ -275,14 +275,15 @@ static void lists_add(struct vouch_collection *collection,
 	const struct vouch_config *config = collection->config;
 	struct vouch_member_lists lists;
 	struct vouch_member_set set;
-	int has_former, is_in_cib = 1;
+	enum vouch_list_source source = VOUCH_LIST_CONFIGURED;
+	int has_former;
 
 	/* After an error, the lists are empty. */
 	(void)!vouch__member_lists_read(collection->context, published,
-					collection->deadline, &lists,
-					&is_in_cib, VOUCH_IGNORED);
+					collection->deadline, &lists, &source,
+					VOUCH_IGNORED);
 	set = vouch__member_set(config, lists.members);
-	if (!is_in_cib && set.count <= set.unlisted)
+	if (source == VOUCH_LIST_IN_JOURNAL && set.count <= set.unlisted)
 		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
 	has_former = !vouch__list_is_configured(config, lists.former);
 	if (has_former)

@@ -74,10 +74,10 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 			continue;
 		vouch__testimony_of(attributes, config->members[i].name,
 				    testimony);
-		receipts->nodes[i].reports_disk = answer_of(
-			testimony->stores_announcements ||
-			vouch__testimony_is_withheld(config, attributes,
-						     config->members[i].name));
+		receipts->nodes[i].reports_disk =
+			answer_of(testimony->stores_announcements ||
+				  vouch__testimony_is_withheld(
+					  attributes, config->members[i].name));
 		receipts->nodes[i].on_disk =
 			answer_of(vouch__announcement_includes(
 				&testimony->announcement, announcement));

@@ -142,6 +142,11 @@ static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 		    testimony_add(context, attribute, &error) == VOUCH_OK;
 	if (context->journal && !testifies)
 		vouch__standby_report(context, error.text);
+	/* An empty testimony distinguishes this node from the first release. */
+	if (!json_object_object_get_ex(attribute, "granted", NULL) &&
+	    vouch__json_put(attribute, "granted", json_object_new_object()) !=
+		    VOUCH_OK)
+		return 0;
 	/* Each grant and each position may be the only objection to a
 	 * promotion. The few grants always fit. Without "nodes", a reader takes
 	 * every position as unreadable, which objects too (P6-S1). */

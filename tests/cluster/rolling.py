@@ -101,12 +101,16 @@ def upgraded(report: Report, release: str = releases.FIRST) -> None:
                      it.becomes(lambda: all_stream(it)), it.connections(it.promoted()))
         known = json.dumps(it.asked("n2")[1])
         report.check("upgrade: n2, of the earlier release, reads what n3 tells", "cannot be read" not in known, known)
-        lost = power_cut(report, it, "with nodes of both releases")
-        it.run("stage", lost, STAGE)
-        back(it, lost)
-        for node in NODES:
-            if node not in ("n3", lost):
-                upgrade(it, node)
+        # The earlier release must confirm the first grant of this release, and then read that grant.
+        it.on("n2", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n2")
+        back(it, power_cut(report, it, "with nodes of both releases"))
+        it.on("n2", "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n2")
+        upgrade(it, "n1")
+        it.on("n2", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n1")
+        upgrade(it, "n3")
+        report.check("upgrade: n2, of the earlier release, takes over from n3", it.promoted() == "n2", it.promoted())
+        it.on("n2", "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n1")
+        upgrade(it, "n2")
         report.check("upgrade: all three are of this release, and stream", it.becomes(lambda: all_stream(it)),
                      it.connections(it.promoted()))
         lost = power_cut(report, it, "when all are upgraded")

@@ -62,7 +62,7 @@ listing_find(const struct vouch_cluster_grant *grants, uint32_t count,
 enum vouch_error_code vouch__member_lists_read(
 	struct vouch_context *context, const struct vouch_notes_told *published,
 	struct vouch_deadline deadline, struct vouch_member_lists *lists,
-	int *is_in_cib, struct vouch_error *error)
+	enum vouch_list_source *source, struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_config *config = context->config;
@@ -81,9 +81,11 @@ enum vouch_error_code vouch__member_lists_read(
 	if (listing && vouch__cluster_grant_happened(last) &&
 	    !vouch__amendment_is_pending(last))
 		lists->former[0] = '\0';
-	if (is_in_cib)
-		*is_in_cib = !listing ||
-			     listing < &granted->grants[granted->from_cluster];
+	if (source)
+		*source = !listing ? VOUCH_LIST_CONFIGURED
+			  : listing < &granted->grants[granted->from_cluster]
+				  ? VOUCH_LIST_IN_CIB
+				  : VOUCH_LIST_IN_JOURNAL;
 	if (listing)
 		return VOUCH_OK;
 	VOUCH_EACH (member, config->members, config->member_count)

@@ -33,13 +33,19 @@ int vouch__list_is_configured(const struct vouch_config *config,
 			      const char *list);
 void vouch__list_add(char list[VOUCH_MEMBER_IDS_SIZE], const char *name);
 
+enum vouch_list_source {
+	VOUCH_LIST_CONFIGURED, /* the newest grant has no list */
+	VOUCH_LIST_IN_CIB,
+	VOUCH_LIST_IN_JOURNAL, /* of any member, but not in the CIB */
+};
+
 /* Reads the lists that apply, from the newest grant that the CIB, the journal
  * or a member has. The members of the configuration replace the missing list of
- * an earlier release or of a site's grant. `published` and `is_in_cib`, which
- * tells whether the CIB has that grant, may be NULL. */
+ * an earlier release or of a site's grant. `published` and `source` may be
+ * NULL. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__member_lists_read(
 	struct vouch_context *context, const struct vouch_notes_told *published,
 	struct vouch_deadline deadline, struct vouch_member_lists *lists,
-	int *is_in_cib, struct vouch_error *error);
+	enum vouch_list_source *source, struct vouch_error *error);
 
 #endif

@@ -297,17 +297,15 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 			config, &seen, told, config->members[i].name);
 }
 
-int vouch__testimony_is_withheld(const struct vouch_config *config,
-				 const struct vouch_notes_told *told, const char *node)
+int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
+				 const char *node)
 {
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	VOUCH_LOCAL(struct seen, seen);
+	VOUCH_OWNED_JSON(json) = NULL;
 
 	vouch__testimony_of(told, node, testimony);
-	if (testimony->told || vouch__published_by(told, node)[0] == '\0')
-		return 0;
-	seen_load(config, seen);
-	return seen->is_damaged || !runs_earlier_release(config, seen, told, node);
+	return !testimony->told &&
+	       vouch__json_find(vouch__published_by(told, node), "granted", &json);
 }
 
 static void releases_list(const struct vouch_config *config,

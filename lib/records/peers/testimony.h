@@ -77,8 +77,8 @@ void vouch__earlier_releases_find(const struct vouch_config *config,
 				  uint8_t earlier[VOUCH_NODES_MAX]);
 /* Returns true if a member publishes other records, but cannot open its journal.
  * It stores nothing now, and is a witness again after a repair (P6-S1). */
-int vouch__testimony_is_withheld(const struct vouch_config *config,
-				 const struct vouch_notes_told *told, const char *node);
+int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
+				 const char *node);
 /* Returns a member that is not known to read amendments, or NULL. */
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
