@@ -21,6 +21,8 @@ static VOUCH_TABLE(stopped_shape, vouch_stop_record,
 	VOUCH_OPTIONAL(vouch_stop_record, epoch_holder, "epoch_holder", NAME),
 	VOUCH_OPTIONAL(vouch_stop_record, epoch_incarnation,
 		       "epoch_incarnation", NAME),
+	VOUCH_OPTIONAL(vouch_stop_record, wal_from, "wal_from", WIDE),
+	VOUCH_OPTIONAL(vouch_stop_record, wal_crc, "wal_crc", U32),
 );
 
 /* Sets the record's condition from the result of reading it. */

@@ -28,6 +28,9 @@ struct vouch_stop_record {
 	 */
 	char epoch_holder[VOUCH_NAME_SIZE];
 	char epoch_incarnation[VOUCH_NAME_SIZE];
+	/* The checksum of the WAL from that position on; 0: there is none. */
+	uint64_t wal_from;
+	uint32_t wal_crc;
 };
 
 VOUCH_MUST_CHECK enum vouch_error_code

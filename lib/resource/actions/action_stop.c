@@ -95,6 +95,8 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 			const struct vouch_local *local)
 {
 	struct vouch_stop_record record = { .end.condition = VOUCH_PRESENT };
+	const struct vouch_stretch wal = { agent->ended_timeline, 0,
+					   agent->ended_lsn };
 
 	outdated_end(agent, context);
 	/* Each publication makes Pacemaker compute a new plan, and clients wait
@@ -110,6 +112,10 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 	record.end.end_lsn = agent->ended_lsn;
 	VOUCH_COPY(record.epoch_holder, local->epoch_holder);
 	VOUCH_COPY(record.epoch_incarnation, local->epoch_incarnation);
+	if (agent->engine->wal_checksum(&agent->config, &wal, &record.wal_from,
+					&record.wal_crc,
+					VOUCH_IGNORED) != VOUCH_OK)
+		record.wal_from = 0;
 	if (AGENT_WARN(vouch__stopped_write(&agent->config, &record, &warning)))
 		vouch__peer_positions_tell(context, agent->deadline);
 }
