@@ -39,6 +39,7 @@ static struct {
 	int has_minority_grant, is_falsely_fenced;
 	int was_fenced_with_k0, is_given_up;
 	int promotions_at_claim, is_fenced_since_claim;
+	unsigned ring_at_claim; /* a bit for each node in its ring */
 	int can_detect_rollback;
 	uint64_t recorded_lsn; /* of the rolled-back node, or 0 */
 } nodes[SIM_NODES_MAX];
@@ -49,12 +50,22 @@ static struct {
 	int64_t since;
 } serving;
 
+/* The manually started server of a removed member is another database. */
+static int is_outside(int node)
+{
+	const char *members = sim_resource_parameter(node, "members");
+
+	return sim_server_is_manual(node) && members &&
+	       !strstr(members, sim_nodes[node].name);
+}
+
 int sim_primary(void)
 {
 	int primary = SIM_NO_NODE;
 
 	for (int node = 0; node < sim_node_count; node++)
 		if (sim_node_runs(node) && sim_server_is_primary(node) &&
+		    !is_outside(node) &&
 		    (primary == SIM_NO_NODE ||
 		     nodes[node].promotion > nodes[primary].promotion))
 			primary = node;
@@ -172,19 +183,27 @@ static int shows_position(int node, int candidate)
 		sim_link_connects(SIM_NETWORK_DATABASE, candidate, node));
 }
 
-static int is_grant_online(void);
+/* A node that has just booted is no member yet. */
+static int was_online(int node, int candidate)
+{
+	return sim_pacemaker_runs(node) &&
+	       (sim_is_standalone ||
+		nodes[candidate].ring_at_claim & NODE(node));
+}
+
+static int is_grant_online(int candidate);
 
 /* The rolled-back node may have streamed up to the recorded position since. */
 static int is_rollback_detectable(int candidate)
 {
-	if ((has_lost_grant || !is_grant_online()) &&
+	if ((has_lost_grant || !is_grant_online(candidate)) &&
 	    !shows_position(rolled_back, candidate))
 		return 0;
 	for (int node = 0; node < sim_node_count; node++)
 		if (nodes[node].can_detect_rollback &&
 		    (nodes[node].recorded_lsn == 0 ||
 		     nodes[node].recorded_lsn > wal_end(rolled_back)) &&
-		    sim_pacemaker_runs(node) &&
+		    was_online(node, candidate) &&
 		    sim_link_connects(SIM_NETWORK_CLUSTER, node, candidate))
 			return 1;
 	return 0;
@@ -244,6 +263,10 @@ void sim_oracle_claimed(int node)
 {
 	nodes[node].promotions_at_claim = promotions;
 	nodes[node].is_fenced_since_claim = 0;
+	nodes[node].ring_at_claim = 0;
+	EACH_NODE (other, ALL_NODES)
+		if (daemons[other].ring == daemons[node].ring)
+			nodes[node].ring_at_claim |= NODE(other);
 }
 
 void sim_oracle_promoted(int node)
@@ -414,10 +437,10 @@ static int has_journalled(int witness, uint64_t epoch, int holder)
 static uint64_t erased_epoch;
 
 /* The records of an offline member have no effect. */
-static int is_grant_online(void)
+static int is_grant_online(int candidate)
 {
 	EACH_NODE (node, ALL_NODES)
-		if (sim_pacemaker_runs(node) &&
+		if (was_online(node, candidate) &&
 		    has_journalled(node, erased_epoch, rolled_back))
 			return 1;
 	return erased_epoch == 0;

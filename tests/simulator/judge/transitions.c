@@ -19,6 +19,7 @@ static struct action {
 	pid_t pid;
 	const struct pg_server *server;
 	unsigned reached, changes;
+	unsigned run; /* of the server, at the first step */
 } actions[ACTIONS_MAX];
 
 static pid_t observer; /* that compares the orders */
@@ -212,6 +213,10 @@ static const char *violation_of(const struct agent_run *run,
 		return has_failed(run) ? NULL : "has not failed its action";
 	if (run->old_history_result != PCMK_OCF_OK) /* it is not on record */
 		return NULL;
+	if (run->state & AGENT_NO_SERVER && action->server->run.id &&
+	    action->server->run.is_manual &&
+	    action->run != action->server->run.id)
+		return NULL; /* the server was started during this action */
 	sim_count("states asserted");
 	return action->reached & run->state ? NULL
 					    : "has not reached its state";
@@ -229,7 +234,10 @@ SIM_REPLACE(int, agent_step_take)
 	if (compares_orders)
 		orders_sample(run, row);
 	if (action->pid != sim_self())
-		*action = (struct action){ .pid = sim_self() };
+		*action = (struct action){
+			.pid = sim_self(),
+			.run = pg_enter(NULL, run->config)->run.id
+		};
 	action->server = pg_enter(NULL, run->config);
 	changes = action->changes;
 	state_note("");
