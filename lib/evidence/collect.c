@@ -202,6 +202,7 @@ collect_once(struct vouch_collection *collection,
 		vouch__collect_text_order(collection);
 		if (collection->context->cluster_ops)
 			code = vouch__collect_member_rows(collection, reports);
+		vouch__collect_stopped_wal(collection, published);
 	}
 	vouch__collect_lost_end(collection, lost);
 	if (code != VOUCH_OK)

@@ -181,30 +181,6 @@ static int differs_from_follower(struct vouch_collection *collection,
 	return compare(collection, attributes, node, end) != VOUCH_YES;
 }
 
-/* The position of a stopped standby proves nothing about other WAL. */
-static void stopped_compare(struct vouch_collection *collection,
-			    const struct vouch_notes_told *attributes,
-			    uint32_t node)
-{
-	struct vouch_node *nodes = collection->evidence->nodes;
-	const struct vouch_probe *own =
-		&nodes[collection->evidence->request.candidate].probe;
-	struct vouch_stopped *stopped = &nodes[node].stopped;
-	const struct vouch_stretch wal = { own->timeline, 0, stopped->end_lsn };
-	struct vouch_stop_record record;
-	uint32_t checksum;
-
-	vouch__stop_record_parse(
-		vouch__published_by(attributes, nodes[node].name), &record);
-	if (record.wal_from != 0 && stopped->timeline == own->timeline &&
-	    stopped->end_lsn <= own->replayed_lsn &&
-	    collection->context->engine->wal_checksum(
-		    collection->config, &wal, &record.wal_from, &checksum,
-		    VOUCH_IGNORED) == VOUCH_OK &&
-	    checksum != record.wal_crc)
-		stopped->condition = VOUCH_CONTRADICTORY;
-}
-
 void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes)
 {
@@ -218,8 +194,6 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 	for (uint32_t i = 0; i < collection->config->member_count; i++) {
 		const struct vouch_probe *other = &evidence->nodes[i].probe;
 
-		if (evidence->nodes[i].stopped.condition == VOUCH_PRESENT)
-			stopped_compare(collection, attributes, i);
 		if (other == own || other->condition != VOUCH_PRESENT ||
 		    other->in_recovery != VOUCH_YES ||
 		    other->system_id != own->system_id)
@@ -230,5 +204,33 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 				      may_have_diverged(collection, attributes,
 							i))
 			evidence->tail.condition = VOUCH_CONTRADICTORY;
+	}
+}
+
+void vouch__collect_stopped_wal(struct vouch_collection *collection,
+				const struct vouch_notes_told *attributes)
+{
+	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		const struct vouch_stretch wal = { own->timeline, 0,
+						   node->stopped.end_lsn };
+		struct vouch_stop_record record;
+		uint32_t checksum;
+
+		if (node->stopped.condition != VOUCH_PRESENT ||
+		    node->stopped.timeline != own->timeline ||
+		    wal.end > own->replayed_lsn)
+			continue;
+		vouch__stop_record_parse(
+			vouch__published_by(attributes, node->name), &record);
+		if (record.wal_from != 0 &&
+		    collection->context->engine->wal_checksum(
+			    collection->config, &wal, &record.wal_from,
+			    &checksum, VOUCH_IGNORED) == VOUCH_OK &&
+		    checksum != record.wal_crc)
+			node->stopped.condition = VOUCH_CONTRADICTORY;
 	}
 }

@@ -174,6 +174,10 @@ vouch__collect_site(struct vouch_collection *collection);
  * to continue the WAL of the standbys on its timeline. */
 void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes);
+/* The record of a stopped standby contradicts a candidate with other WAL. This
+ * comes last, because such a record may still show a reused epoch. */
+void vouch__collect_stopped_wal(struct vouch_collection *collection,
+				const struct vouch_notes_told *attributes);
 /* Compares a responding member's last timeline with the candidate's WAL, as far
  * as both have it. */
 enum vouch_answer
