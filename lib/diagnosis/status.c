@@ -312,7 +312,10 @@ static void fallback_write(const struct vouch_scene *scene, FILE *out)
 	    scene->evidence->after.quorate != VOUCH_YES)
 		return;
 	vouch__scene_writable(scene, &writable);
-	if (writable.count == 0)
+	/* The agent leaves a server alone if its start has failed. */
+	if (writable.count == 0 ||
+	    strcmp(vouch__scene_state(scene, writable.nodes[0])->action,
+		   "start") == 0)
 		(void)fputs("\nIf no primary returns, see \"If the advice does "
 			    "not help\" in the manual.\n",
 			    out);

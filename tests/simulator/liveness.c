@@ -132,6 +132,18 @@ static void delays_remove(const struct pg_server *primary)
 	}
 }
 
+/* Pacemaker may stop no server on a node that is reinstalled or rejoining. See
+ * vetoed-promotion.md, "If the advice does not help". */
+static void unknown_server_stop(int node)
+{
+	if (!sim_server_is_manual(node) ||
+	    sim_file_read(node, VOUCH_STATEDIR "/" SIM_RESOURCE "/incarnation"))
+		return;
+	sim_count("exception: a manual server ran without an incarnation");
+	(void)event_find("manual-stop")
+		->apply((struct sim_target){ .node = node });
+}
+
 /* Returns true if the manual states this outage. */
 static int outage_accept(void)
 {
@@ -161,6 +173,8 @@ void cluster_recover(void)
 		}
 		if (round > REPAIRS_MIN && sim_primary() != SIM_NO_NODE) {
 			delays_remove(&pg_servers[sim_primary()]);
+			for (int node = 0; node < sim_node_count; node++)
+				unknown_server_stop(node);
 			state_files_repair();
 		}
 		if (round < REPAIRS_MIN || sim_primary() != SIM_NO_NODE)

@@ -204,6 +204,17 @@ int detect_few_are_left(struct detection *it)
 	       vouch__scene_primary(scene) == VOUCH_NO_NODE;
 }
 
+void voters_advise(const struct look *snapshot, const char *from,
+		   struct vouch_summary *summary)
+{
+	if (cluster_view(snapshot)->voters > snapshot->config->member_count)
+		vouch__summary_say(
+			summary, from,
+			"The cluster also has votes without the database. "
+			"Start any other node that crm_mon shows as offline, "
+			"and any quorum device.");
+}
+
 static int is_without(const struct vouch_scene *scene)
 {
 	struct vouch_node_set writable;

@@ -111,7 +111,7 @@ struct detection {
 #define ROW(function, ...) finding_detect function;
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
-finding_advise wraparound_advise, module_advise;
+finding_advise wraparound_advise, module_advise, voters_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *snapshot);
 

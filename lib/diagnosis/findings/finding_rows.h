@@ -461,7 +461,7 @@ ROW(detect_few_are_left, ONCE, FIRST_LINE(70, "too-few-nodes"),
 	      IF_LOST,
 	      "Start @o. If @1 is already running, run on @1:" },
     .command = "systemctl start pacemaker", .on = '1',
-    .from = "rule 220 NOT_QUORATE")
+    .advise = voters_advise, .from = "rule 220 NOT_QUORATE")
 ROW(detect_down_alone, ONCE, FIRST_LINE(85, "down-here"),
     .says = { "This node (@h) reaches no primary, and its PostgreSQL server is "
 	      "not running.",

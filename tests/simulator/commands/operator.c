@@ -58,13 +58,15 @@ static int place_of(const struct printed_part *part)
 /* Returns true if the operator should wait for a node now. */
 static int nodes_start(struct reading *reading)
 {
-	const unsigned named = nodes_in(
+	unsigned named = nodes_in(
 		reading->text,
 		VOUCH_LIST("start n#", " or n#", " n#, if possible", ", n# and",
 			   "power n# on", "bring n# back",
 			   "if n# is powered off", "cluster services on n#"));
 	int waits = named && !reading->has_started;
 
+	if (strstr(reading->text, "node that crm_mon shows as offline"))
+		named |= terminal_nodes(0);
 	EACH_NODE (node, named) {
 		waits |= terminal_power(node, 1);
 		terminal_run(node, "systemctl start pacemaker");
@@ -207,6 +209,7 @@ static void all_start(void)
 		(void)terminal_power(node, 1);
 		terminal_run(node, "systemctl start pacemaker");
 		terminal_settings_fix(node);
+		terminal_manual_stop(node);
 	}
 }
 

@@ -44,6 +44,8 @@ void terminal_give_up(int node);
  * the operator to edit. */
 void terminal_settings_fix(int node);
 void terminal_parameters_fix(void);
+/* The operator knows which servers were started manually. */
+void terminal_manual_stop(int node);
 /* Follows "Restore from a backup" in the manual. `lost` may be -1. */
 void terminal_backup_restore(int node, int lost);
 

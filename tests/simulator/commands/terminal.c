@@ -178,6 +178,14 @@ void terminal_settings_fix(int node)
 	pg_changed();
 }
 
+void terminal_manual_stop(int node)
+{
+	if (node < sim_node_count && sim_server_is_manual(node) &&
+	    event_find("manual-stop")
+		    ->apply((struct sim_target){ .node = node }))
+		sim_trace(node, "the operator stops the manual server");
+}
+
 void terminal_parameters_fix(void)
 {
 	extern const struct sim_model sim_parameters;

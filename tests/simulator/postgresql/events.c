@@ -266,8 +266,19 @@ static int manual_promote(struct sim_target target)
 	return 1;
 }
 
+struct pg_directory pg_first_backup;
+
+static int is_any_data_left(void)
+{
+	VOUCH_EACH (server, pg_servers, sim_node_count)
+		if (pg_has_data(server))
+			return 1;
+	return 0;
+}
+
 /* The backup is some records older than the directory that it replaces. With a
- * negative value, a node without data gets a backup of the other node. */
+ * negative value, a node without data gets a backup of the other node, or the
+ * first backup if no node has data. */
 static int backup_restore(struct sim_target target)
 {
 	struct pg_server *server = &pg_servers[target.node];
@@ -277,7 +288,11 @@ static int backup_restore(struct sim_target target)
 			: server;
 	struct pg_directory backup = source->data;
 
-	if (!sim_node_runs(target.node) || !pg_has_data(source))
+	if (target.value < 0 && !is_any_data_left())
+		backup = pg_first_backup;
+	else if (!pg_has_data(source))
+		return 0;
+	if (!sim_node_runs(target.node))
 		return 0;
 	(void)crash(target);
 	for (int i = 0; i <= abs(target.value) % 16 && backup.flushed->previous;

@@ -195,6 +195,7 @@ struct pg_server {
 };
 
 extern struct pg_server pg_servers[SIM_NODES_MAX];
+extern struct pg_directory pg_first_backup; /* taken after the setup */
 
 /* Returns a number that nothing else has had. */
 unsigned pg_unique(void);
