@@ -105,6 +105,10 @@ vouch__branch_kept_publish(struct vouch_branching *it);
 
 /* The claim and its records. */
 
+/* Call this before the stop, which hides the rows of the candidate's WAL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__branch_row_journal(struct vouch_branching *it);
+
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__branch_step_note(struct vouch_branching *it,
 			enum vouch_new_history_step step);

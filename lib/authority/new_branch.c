@@ -382,6 +382,38 @@ enum vouch_error_code vouch__branch_kept_publish(struct vouch_branching *it)
  * ones (rule 565, P6-S1).
  */
 
+/* After a re-clone without quorum, only the WAL may have the last grant. The
+ * claim must still exclude that grant's holder (P6-A1). */
+enum vouch_error_code vouch__branch_row_journal(struct vouch_branching *it)
+{
+	VOUCH_LOCAL(struct vouch_cluster_grant, grant);
+	const struct vouch_evidence *evidence = &it->evidence;
+	const struct vouch_grant *row = NULL;
+
+	VOUCH_EACH (known, evidence->grants, evidence->grant_count)
+		if (!row || known->epoch > row->epoch ||
+		    (known->epoch == row->epoch &&
+		     known->source != VOUCH_SOURCE_LOG))
+			row = known;
+	if (it->kind != VOUCH_KIND_ACCEPTED_LOSS || !row ||
+	    row->source != VOUCH_SOURCE_LOG)
+		return VOUCH_OK;
+	*grant = (struct vouch_cluster_grant){
+		.epoch = row->epoch,
+		.request_id = "epoch-row",
+		.outcome = row->outcome,
+		.method = row->contract.method,
+		.k = (int)row->contract.k,
+		.history = evidence->history.present,
+	};
+	VOUCH_COPY(grant->holder, evidence->nodes[row->holder].name);
+	VOUCH_COPY(grant->incarnation, row->incarnation);
+	VOUCH_EACH (member, row->contract.members, row->contract.member_count)
+		memcpy(grant->members[grant->member_count++],
+		       evidence->nodes[*member].name, VOUCH_NAME_SIZE);
+	return vouch__record_grant(it->context->journal, grant, it->error);
+}
+
 enum vouch_error_code vouch__branch_step_note(struct vouch_branching *it,
 					      enum vouch_new_history_step step)
 {

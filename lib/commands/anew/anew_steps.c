@@ -448,10 +448,11 @@ enum vouch_error_code new_history_stop(void *state)
 	if (claim == VOUCH_CLAIM_OVER)
 		return forget(it) == VOUCH_OK ? vouch__branch_overtaken(branch)
 					      : it->error.code;
-	if (branch->progress.step == VOUCH_NEW_HISTORY_NONE &&
-	    vouch__branch_step_note(branch, VOUCH_NEW_HISTORY_AGREED) !=
-		    VOUCH_OK)
-		return it->error.code;
+	if (branch->progress.step == VOUCH_NEW_HISTORY_NONE) {
+		VOUCH_TRY(vouch__branch_row_journal(branch));
+		VOUCH_TRY(vouch__branch_step_note(branch,
+						  VOUCH_NEW_HISTORY_AGREED));
+	}
 	vouch__call_changed(
 		it->call,
 		"The new history is not recorded yet, and %s is stopped.",
