@@ -182,7 +182,7 @@ static enum vouch_error_code permit_request(struct vouch_live_change *it)
 	if (it->has_row)
 		it->majority.storage.is_unforeseen = VOUCH_NO;
 	VOUCH_TRY(vouch__member_lists_choose(it->context, &permit, &it->settled,
-					     query_deadline(it), it->error));
+					     it->error));
 	it->pending.lists = it->settled.lists;
 	return VOUCH_OK;
 }

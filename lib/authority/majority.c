@@ -113,19 +113,16 @@ static int is_half_online(const struct vouch_config *config,
 	return 2 * online >= set.count + set.unlisted;
 }
 
-/* The first release publishes no testimony, and rejects a grant with a list. */
+/* The first release rejects a grant with a list. It has no testimony, which
+ * tells whether a member is a witness. */
 static int all_read_lists(const struct vouch_config *config,
-			  const struct vouch_notes_told *published,
+			  const struct vouch_storage *storage,
 			  const char *leaving)
 {
-	VOUCH_LOCAL(struct vouch_testimony, testimony);
-
-	VOUCH_EACH (member, config->members, config->member_count) {
-		vouch__testimony_of(published, member->name, testimony);
-		if (!testimony->told && strcmp(member->name, leaving) != 0 &&
-		    strcmp(member->name, config->node) != 0)
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (storage->members[i].is_witness == VOUCH_UNKNOWN &&
+		    strcmp(config->members[i].name, leaving) != 0)
 			return 0;
-	}
 	return 1;
 }
 
@@ -134,13 +131,10 @@ static int all_read_lists(const struct vouch_config *config,
  * change can only be completed or reversed. */
 enum vouch_error_code vouch__member_lists_choose(
 	struct vouch_context *context, const struct vouch_permit *permit,
-	struct vouch_cluster_grant *grant, struct vouch_deadline deadline,
-	struct vouch_error *error)
+	struct vouch_cluster_grant *grant, struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct vouch_config *config = context->config;
 	const struct vouch_storage *storage = &permit->majority.storage;
-	enum vouch_list_source source;
 	struct vouch_member_lists *lists = &grant->lists;
 	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
 	struct vouch_member_set before;
@@ -149,18 +143,17 @@ enum vouch_error_code vouch__member_lists_choose(
 
 	if (!context->cluster)
 		return VOUCH_OK;
-	if (context->cluster_ops->notes_observe)
-		VOUCH_TRY(context->cluster_ops->notes_observe(
-			context->cluster, deadline, published, error));
-	VOUCH_TRY(vouch__member_lists_read(context, published, deadline, lists,
-					   &source, error));
+	if (context->list_source == VOUCH_LIST_UNREAD)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"could not read the last grant's list "
+					"of members (P6-S1)");
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
-	if (source == VOUCH_LIST_CONFIGURED && permit->history.id == 0 &&
-	    !all_read_lists(config, published, removal.node)) {
-		memset(lists, 0, sizeof(*lists));
+	if (context->list_source == VOUCH_LIST_CONFIGURED &&
+	    permit->history.id == 0 &&
+	    !all_read_lists(config, storage, removal.node))
 		return VOUCH_OK;
-	}
+	*lists = context->lists;
 	before = vouch__member_set(config, lists->members);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		const char *name = config->members[i].name;
@@ -268,7 +261,10 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 		    member->stores_grants == VOUCH_NO)
 			continue;
 		if (member->has_reported != VOUCH_YES)
-			member->has_reported = text[0] ? VOUCH_YES : VOUCH_NO;
+			member->has_reported =
+				text[0] && strcmp(text, VOUCH_NO_JOURNAL) != 0
+					? VOUCH_YES
+					: VOUCH_NO;
 		vouch__journal_report_read(text, report);
 		report_add(it, member, report);
 	}
@@ -293,6 +289,7 @@ static enum vouch_error_code members_read(struct waiting *it)
 {
 	struct vouch_context *context = it->context;
 	const uint64_t before = it->claim.epoch - (it->claim.amendment == 0);
+	uint64_t silent;
 
 	vouch__context_look_end(context);
 	VOUCH_TRY(vouch__collect_receipt_nodes(context, it->deadline,
@@ -304,6 +301,7 @@ static enum vouch_error_code members_read(struct waiting *it)
 		VOUCH_TRY(context->cluster_ops->notes_observe(
 			context->cluster, it->deadline, &it->attributes,
 			it->error));
+	silent = vouch__silent_members(context, &it->attributes, it->deadline);
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
 		VOUCH_LOCAL(struct vouch_testimony, testimony);
 		const struct vouch_receipt *node = &it->nodes.facts.nodes[i];
@@ -318,6 +316,7 @@ static enum vouch_error_code members_read(struct waiting *it)
 		if (member->asserted != VOUCH_YES)
 			member->asserted = node->asserted;
 		member->runs_pacemaker = node->runs_pacemaker;
+		member->may_be_witness = silent >> i & 1 ? VOUCH_YES : VOUCH_NO;
 		if (testimony->count > 0)
 			member->stores_grants =
 				testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
@@ -386,6 +385,7 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 		if (member->journal == VOUCH_JOURNAL_LACKS &&
 		    member->online != VOUCH_NO &&
 		    (!vouch__cannot_store(member) ||
+		     member->may_be_witness == VOUCH_YES ||
 		     member->has_previous == VOUCH_NO))
 			silent = name_of(it, i);
 	}

@@ -561,7 +561,7 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 	decided.disowned = permit.epoch; /* no contract is relied on */
 	grant_fill(it, VOUCH_GRANT_OPEN, &grant);
 	VOUCH_TRY(vouch__member_lists_choose(context, &permit, &grant,
-					     vouch__branch_soon(), it->error));
+					     it->error));
 	VOUCH_TRY(vouch__precheck(context, &decided, vouch__branch_soon(),
 				  it->error));
 	VOUCH_TRY(vouch__branch_step_note(it, VOUCH_NEW_HISTORY_CLAIMING));

@@ -161,7 +161,7 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 	grant_fill(run, grant);
 	VOUCH_TRY(timeline_choose(run, grant));
 	VOUCH_TRY(vouch__member_lists_choose(run->context, &run->permit, grant,
-					     run->deadline, run->error));
+					     run->error));
 	VOUCH_TRY(vouch__held_reads_begin(run->config, run->error));
 	/* What the cluster has and this journal has not, recovery finds there.
 	 */

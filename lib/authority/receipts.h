@@ -71,8 +71,7 @@ struct vouch_permit;
 /* Sets the member lists of a grant before its claim, or of an amendment. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__member_lists_choose(
 	struct vouch_context *context, const struct vouch_permit *permit,
-	struct vouch_cluster_grant *grant, struct vouch_deadline deadline,
-	struct vouch_error *error);
+	struct vouch_cluster_grant *grant, struct vouch_error *error);
 
 /* Returns VOUCH_E_BUSY if the grant or its amendment is not durable in time.
  * It leaves half of the time to the caller. `decided` is NULL for the grant of

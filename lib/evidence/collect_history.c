@@ -273,23 +273,25 @@ static void lists_add(struct vouch_collection *collection,
 		      const struct vouch_notes_told *published)
 {
 	const struct vouch_config *config = collection->config;
-	struct vouch_member_lists lists;
+	struct vouch_context *context = collection->context;
+	const struct vouch_member_lists *lists = &context->lists;
 	struct vouch_member_set set;
-	enum vouch_list_source source = VOUCH_LIST_CONFIGURED;
 	int has_former;
 
 	/* After an error, the lists are empty. */
-	(void)!vouch__member_lists_read(collection->context, published,
-					collection->deadline, &lists, &source,
-					VOUCH_IGNORED);
-	set = vouch__member_set(config, lists.members);
-	if (source == VOUCH_LIST_IN_JOURNAL && set.count <= set.unlisted)
+	context->list_source = VOUCH_LIST_UNREAD;
+	(void)!vouch__member_lists_read(context, published,
+					collection->deadline, &context->lists,
+					&context->list_source, VOUCH_IGNORED);
+	set = vouch__member_set(config, lists->members);
+	if (context->list_source == VOUCH_LIST_IN_JOURNAL &&
+	    set.count <= set.unlisted)
 		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
-	has_former = !vouch__list_is_configured(config, lists.former);
+	has_former = !vouch__list_is_configured(config, lists->former);
 	if (has_former)
-		set = vouch__member_set(config, lists.former);
+		set = vouch__member_set(config, lists->former);
 	if (set.unlisted > 0 ||
-	    (has_former && !vouch__list_is_configured(config, lists.members)))
+	    (has_former && !vouch__list_is_configured(config, lists->members)))
 		set.members = 0;
 	for (uint32_t i = 0; i < config->member_count; i++)
 		if (!(set.members >> i & 1))

@@ -3,6 +3,7 @@
 #include "evidence/collect_receipts.h"
 
 #include "records/authority/operator_records.h"
+#include "records/peers/journal_report.h"
 #include "records/peers/testimony.h"
 
 static enum vouch_answer answer_of(int is_true)
@@ -66,18 +67,20 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = context->config;
+	uint64_t silent;
 
 	VOUCH_TRY(context->cluster_ops->notes_observe(
 		context->cluster, deadline, attributes, error));
+	silent = vouch__silent_members(context, attributes, deadline);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (is_self(config, i))
 			continue;
 		vouch__testimony_of(attributes, config->members[i].name,
 				    testimony);
-		receipts->nodes[i].reports_disk =
-			answer_of(testimony->stores_announcements ||
-				  vouch__testimony_is_withheld(
-					  attributes, config->members[i].name));
+		receipts->nodes[i].reports_disk = answer_of(
+			testimony->stores_announcements || (silent >> i & 1) ||
+			vouch__testimony_is_withheld(attributes,
+						     config->members[i].name));
 		receipts->nodes[i].on_disk =
 			answer_of(vouch__announcement_includes(
 				&testimony->announcement, announcement));

@@ -119,7 +119,8 @@ static int is_on_half(const struct vouch_storage *storage)
 
 		if (it->journal == VOUCH_JOURNAL_CONFIRMS ||
 		    it->asserted == VOUCH_YES ||
-		    (it->online == VOUCH_YES && vouch__cannot_store(it)))
+		    (it->online == VOUCH_YES && vouch__cannot_store(it) &&
+		     it->may_be_witness != VOUCH_YES))
 			count++;
 	}
 	return 2 * count >= storage->count;

@@ -12,6 +12,13 @@
 #include "storage/journal.h"
 
 /* Everything an attempt works with. Opened once, released once. */
+enum vouch_list_source {
+	VOUCH_LIST_UNREAD,
+	VOUCH_LIST_CONFIGURED, /* the newest grant has no list */
+	VOUCH_LIST_IN_CIB,
+	VOUCH_LIST_IN_JOURNAL, /* of any member, but not in the CIB */
+};
+
 struct vouch_context {
 	const struct vouch_config *config;
 	const struct vouch_engine *engine;
@@ -26,6 +33,8 @@ struct vouch_context {
 	 * machine; unknown as well when nobody could be asked. */
 	enum vouch_answer watchdog;
 	struct vouch_fence_devices devices; /* ... and what they prove */
+	struct vouch_member_lists lists;    /* ... and peers/member_lists.h */
+	enum vouch_list_source list_source;
 	/* Reads further state for people into `beside`, at the moment of a
 	 * collection. A repeated collection calls it again. It may be NULL. */
 	void (*read_beside)(struct vouch_context *, struct vouch_deadline,

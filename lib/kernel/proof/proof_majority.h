@@ -40,7 +40,8 @@
   // A running member of an earlier release has stored an announcement instead.
   predicate Keeps{L}(struct vouch_member_storage *m) =
     Confirms(m) || m->asserted == VOUCH_YES ||
-    (m->online == VOUCH_YES && CannotStore(m));
+    (m->online == VOUCH_YES && CannotStore(m) &&
+     m->may_be_witness != VOUCH_YES);
 
   predicate Lags{L}(struct vouch_member_storage *m) =
     m->online == VOUCH_YES && !Confirms(m) && m->has_previous == VOUCH_NO;

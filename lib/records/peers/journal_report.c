@@ -2,6 +2,7 @@
 #include "records/peers/journal_report.h"
 
 #include "common/json.h"
+#include "records/peers/peer_positions.h"
 
 static VOUCH_TABLE(shape, vouch_grant_id,
 	VOUCH_FIELD(vouch_grant_id, epoch, "epoch", U64),
@@ -53,4 +54,31 @@ void vouch__journal_report_read(const char *text,
 {
 	/* After an error the list is empty. */
 	(void)!vouch__shape_parse(&list_shape, text, report, NULL);
+}
+
+uint64_t vouch__silent_members(struct vouch_context *context,
+			       const struct vouch_notes_told *attributes,
+			       struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_noted, positions, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_notes_told, reports);
+	const struct vouch_config *config = context->config;
+	uint64_t silent = 0;
+
+	/* After an error, no position is absent, and no member has reported. */
+	(void)!vouch__peer_positions_read(config, positions, VOUCH_IGNORED);
+	if (context->cluster_ops->reports_observe(context->cluster, deadline,
+						  VOUCH_JOURNAL_REPORT, reports,
+						  VOUCH_IGNORED) != VOUCH_OK)
+		reports->count = 0;
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		const char *name = config->members[i].name;
+
+		if (positions[i].condition != VOUCH_ABSENT &&
+		    vouch__published_by(attributes, name)[0] == '\0' &&
+		    strcmp(vouch__published_by(reports, name),
+			   VOUCH_NO_JOURNAL) != 0)
+			silent |= UINT64_C(1) << i;
+	}
+	return silent;
 }

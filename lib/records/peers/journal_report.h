@@ -4,12 +4,17 @@
  * attribute (kernel/facts/majority.h):
  *
  *   {"grants": [{"epoch", "incarnation", "request", "amendment"}, ...]}
+ *
+ * A member without records, such as a reinstalled one, reports just that.
  */
 #ifndef VOUCH_RECORDS_PEERS_JOURNAL_REPORT_H
 #define VOUCH_RECORDS_PEERS_JOURNAL_REPORT_H
 
 #include "kernel/facts/majority.h"
+#include "records/context.h"
 #include "records/history/histories.h"
+
+#define VOUCH_NO_JOURNAL "none"
 
 void vouch__grant_identify(const struct vouch_cluster_grant *grant,
 			   struct vouch_grant_id *id);
@@ -25,5 +30,12 @@ vouch__journal_report_write(const struct vouch_grant_ids *report,
 /* An invalid text lists no grant, and so confirms no claim. */
 void vouch__journal_report_read(const char *text,
 				struct vouch_grant_ids *report);
+
+/* Returns a bit for each member that has had a server, and now publishes
+ * neither `attributes` nor VOUCH_NO_JOURNAL. It may be a witness again (P6-S1).
+ */
+uint64_t vouch__silent_members(struct vouch_context *context,
+			       const struct vouch_notes_told *attributes,
+			       struct vouch_deadline deadline);
 
 #endif

@@ -33,12 +33,6 @@ int vouch__list_is_configured(const struct vouch_config *config,
 			      const char *list);
 void vouch__list_add(char list[VOUCH_MEMBER_IDS_SIZE], const char *name);
 
-enum vouch_list_source {
-	VOUCH_LIST_CONFIGURED, /* the newest grant has no list */
-	VOUCH_LIST_IN_CIB,
-	VOUCH_LIST_IN_JOURNAL, /* of any member, but not in the CIB */
-};
-
 /* Reads the lists that apply, from the newest grant that the CIB, the journal
  * or a member has. The members of the configuration replace the missing list of
  * an earlier release or of a site's grant. `published` and `source` may be

@@ -191,6 +191,17 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
+static void absence_report(struct agent *agent)
+{
+	struct vouch_context context = { .config = &agent->config };
+
+	if (agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK)
+		AGENT_WARN(context.cluster_ops->report_set(
+			context.cluster, agent_within(agent, RETRY_MS),
+			VOUCH_JOURNAL_REPORT, VOUCH_NO_JOURNAL, &warning));
+	vouch__context_close(&context);
+}
+
 /* Two members gain nothing, because their majority is both of them. But the
  * last grant may still list a third one. */
 void agent_grant_watch_keep(struct agent_run *run)
@@ -207,8 +218,12 @@ void agent_grant_watch_keep(struct agent_run *run)
 	    vouch__lock_file_is_held(config, VOUCH_FILE_GRANT_LOCK))
 		return;
 	/* The job would create the journal of a node that has yet to join. */
-	if ((run->action == AGENT_START ||
-	     vouch__state_is_there(config, VOUCH_FILE_SEEN) != VOUCH_NO) &&
-	    vouch__lock_file_create(config, VOUCH_FILE_GRANT_LOCK))
+	if (run->action != AGENT_START &&
+	    vouch__state_is_there(config, VOUCH_FILE_SEEN) == VOUCH_NO) {
+		if (run->action == AGENT_PROBE &&
+		    !vouch__lock_file_exists(config, VOUCH_FILE_GRANT_LOCK))
+			absence_report(run->agent);
+	} else if (vouch__lock_file_create(config, VOUCH_FILE_GRANT_LOCK)) {
 		agent_job_request(AGENT_JOB_GRANTS);
+	}
 }
