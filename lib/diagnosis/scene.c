@@ -599,6 +599,19 @@ static int replacement_find(const struct vouch_remedies *remedies,
 	return 0;
 }
 
+/* Only this node's own evidence can compare its last record with a seal. */
+static int own_permit_find(const struct vouch_scene *scene,
+			   struct vouch_change *promote)
+{
+	VOUCH_LOCAL(struct vouch_verdict, own);
+
+	if (promote->node == scene->evidence->request.candidate)
+		return 0;
+	vouch__decide(scene->evidence, own);
+	promote->node = scene->evidence->request.candidate;
+	return own->permitted == 1;
+}
+
 void vouch__candidate_find(struct vouch_scene *scene,
 			   struct vouch_evidence *changed,
 			   struct vouch_evidence *spare,
@@ -625,7 +638,8 @@ void vouch__candidate_find(struct vouch_scene *scene,
 		vouch__remedies_find(changed, spare, verdict, remedies);
 		vouch__decide(changed, verdict);
 		if (verdict->permitted == 1 ||
-		    !replacement_find(remedies, &promote))
+		    (!replacement_find(remedies, &promote) &&
+		     !own_permit_find(scene, &promote)))
 			break;
 	}
 	/* A missing authorization ends the verdict before rule 700, and would

@@ -30,8 +30,10 @@ static _Noreturn void survivors_try(void)
 		terminal_settings_fix(node);
 	}
 	(void)sim_run(ROUND_MS);
-	if (provable_find() != SIM_NO_NODE || sim_primary() != SIM_NO_NODE)
+	if (provable_find() != SIM_NO_NODE || sim_primary() != SIM_NO_NODE) {
+		(void)fflush(sim_output);
 		sim_exit(LOSS_IS_NEEDLESS);
+	}
 	sim_trace(SIM_NO_NODE, "* end of that supposition");
 	sim_exit(0);
 }
