@@ -181,7 +181,9 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);
 	code = finding ? veto_report(it, finding)
-		       : vouch__announcement_check(it->context, it->error);
+		       : vouch__announcement_check(
+				 it->context,
+				 vouch__newest_epoch(&it->evidence), it->error);
 	free(verdict);
 	return code;
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/receipts.h"
 
+#include <sys/param.h>
+
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
 #include "kernel/proof/proof_receipt.h"
@@ -116,6 +118,7 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
 	const struct vouch_cluster_grant *last;
+	uint64_t testified;
 
 	vouch__context_look_end(it->context);
 	VOUCH_TRY(nodes_read(it, deadline));
@@ -127,8 +130,8 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	last = vouch__granted_last(granted->grants, granted->count,
 				   VOUCH_GRANTED_HAPPENED);
 	it->is_amended = last && last->amendment.number != 0;
-	it->announcement.epoch =
-		vouch__testified_epoch(it->context, deadline, granted);
+	testified = vouch__testified_epoch(it->context, deadline, granted);
+	it->announcement.epoch = MAX(testified, it->announcement.epoch);
 	return vouch__collect_receipt_assertions(
 		it->context, it->announcement.epoch, deadline, &it->seen.facts,
 		it->error);
@@ -201,10 +204,12 @@ static enum vouch_error_code online_check(struct waiting *it)
 }
 
 enum vouch_error_code vouch__announcement_check(struct vouch_context *context,
+						uint64_t epoch,
 						struct vouch_error *error)
 {
 	WAITING_BEGIN(it);
 
+	it->announcement.epoch = epoch;
 	return context->cluster ? online_check(it) : VOUCH_OK;
 }
 

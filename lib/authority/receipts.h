@@ -32,9 +32,10 @@ vouch__receipts_await(struct vouch_context *context, uint64_t exempt,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__receipts_check(struct vouch_context *context, struct vouch_error *error);
 
-/* Checks that enough members are online for vouch__change_announce(). */
+/* Checks that enough members are online for vouch__change_announce(). `epoch`
+ * is the newest one that the caller has found in the WAL, or 0. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__announcement_check(struct vouch_context *context,
+vouch__announcement_check(struct vouch_context *context, uint64_t epoch,
 			  struct vouch_error *error);
 
 /* Checks that enough members are online. If one of them stores no grants, this

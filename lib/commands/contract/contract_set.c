@@ -331,7 +331,7 @@ static enum vouch_error_code prepare(void *state)
 	if (code == VOUCH_OK)
 		code = vouch__receipts_check(&it->context, &it->error);
 	if (code == VOUCH_OK && vouch__change_is_alone(&it->facts))
-		code = vouch__announcement_check(&it->context, &it->error);
+		code = vouch__announcement_check(&it->context, 0, &it->error);
 	if (code == VOUCH_OK)
 		code = record_await(it);
 	if (code != VOUCH_OK)
@@ -431,7 +431,7 @@ static enum vouch_error_code live_prepare(void *state)
 
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	return vouch__change_is_alone(&it->facts)
-		       ? vouch__announcement_check(&it->context, &it->error)
+		       ? vouch__announcement_check(&it->context, 0, &it->error)
 		       : VOUCH_OK;
 }
 

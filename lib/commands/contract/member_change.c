@@ -463,7 +463,7 @@ static enum vouch_error_code leaver_check(void *state)
 					"failover would be possible (P6-S1)",
 					config->node);
 	/* Half of the members must store the grant that omits the node. */
-	if (vouch__announcement_check(&it->context, &it->error) == VOUCH_OK)
+	if (vouch__announcement_check(&it->context, 0, &it->error) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(&it->error,
 				   "the removal of %s cannot be recorded",

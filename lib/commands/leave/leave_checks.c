@@ -266,7 +266,7 @@ static enum vouch_error_code stop_check(struct leave *it)
 				"--resource %s",
 				nodes[i].name, it->config->name);
 	}
-	VOUCH_TRY(vouch__announcement_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__announcement_check(&it->context, 0, &it->error));
 	return vouch__receipts_check(&it->context, &it->error);
 }
 

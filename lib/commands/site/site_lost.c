@@ -370,7 +370,7 @@ static enum vouch_error_code preview(struct site_run *it)
 		vouch__site_confirm(&it->view.facts, VOUCH_SITE_ID_MASK);
 
 	VOUCH_TRY(claim(it, &branch, 0));
-	VOUCH_TRY(vouch__announcement_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__announcement_check(&it->context, 0, &it->error));
 	return site_follows(&it->view)
 		       ? cluster_is_acting(&it->context, site_soon(),
 					   &it->error)
