@@ -116,12 +116,10 @@ static int is_half_online(const struct vouch_config *config,
 /* The first release rejects a grant with a list. It has no testimony, which
  * tells whether a member is a witness. */
 static int all_read_lists(const struct vouch_config *config,
-			  const struct vouch_storage *storage,
-			  const char *leaving)
+			  const struct vouch_storage *storage)
 {
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (storage->members[i].is_witness == VOUCH_UNKNOWN &&
-		    strcmp(config->members[i].name, leaving) != 0)
+	VOUCH_EACH (member, storage->members, config->member_count)
+		if (member->is_witness == VOUCH_UNKNOWN)
 			return 0;
 	return 1;
 }
@@ -150,8 +148,8 @@ enum vouch_error_code vouch__member_lists_choose(
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
 	if (context->list_source == VOUCH_LIST_CONFIGURED &&
-	    permit->history.id == 0 &&
-	    !all_read_lists(config, storage, removal.node))
+	    permit->history.id == 0 && removal.node[0] == '\0' &&
+	    !all_read_lists(config, storage))
 		return VOUCH_OK;
 	*lists = context->lists;
 	before = vouch__member_set(config, lists->members);

@@ -51,7 +51,7 @@ struct vouch_member_storage {
 	enum vouch_answer stores_grants;
 	/* These two are unknown until a query after the claim has succeeded. */
 	enum vouch_answer has_reported, runs_pacemaker;
-	/* It has had a server, and has not reported the loss of its records. */
+	/* It has joined, and has not reported the loss of its records. */
 	enum vouch_answer may_be_witness;
 	/* Its journal has the previous grant. Unknown: it published none. */
 	enum vouch_answer has_previous;

@@ -56,29 +56,56 @@ void vouch__journal_report_read(const char *text,
 	(void)!vouch__shape_parse(&list_shape, text, report, NULL);
 }
 
+static int has_no_journal(const struct vouch_notes_told *reports,
+			  const char *node)
+{
+	return strcmp(vouch__published_by(reports, node), VOUCH_NO_JOURNAL) ==
+	       0;
+}
+
+enum vouch_error_code vouch__no_journal_withdraw(struct vouch_context *context,
+						 struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, reports);
+	const struct vouch_deadline deadline =
+		vouch__deadline_in(context->config->probe_timeout_ms);
+
+	VOUCH_TRY(context->cluster_ops->reports_observe(
+		context->cluster, deadline, VOUCH_JOURNAL_REPORT, reports,
+		error));
+	return has_no_journal(reports, context->config->node)
+		       ? context->cluster_ops->report_set(
+				 context->cluster, deadline,
+				 VOUCH_JOURNAL_REPORT, "{}", error)
+		       : VOUCH_OK;
+}
+
 uint64_t vouch__silent_members(struct vouch_context *context,
 			       const struct vouch_notes_told *attributes,
 			       struct vouch_deadline deadline)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_noted, positions, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
 	VOUCH_LOCAL(struct vouch_notes_told, reports);
-	const struct vouch_config *config = context->config;
+	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	uint64_t silent = 0;
 
-	/* After an error, no position is absent, and no member has reported. */
-	(void)!vouch__peer_positions_read(config, positions, VOUCH_IGNORED);
-	if (context->cluster_ops->reports_observe(context->cluster, deadline,
-						  VOUCH_JOURNAL_REPORT, reports,
-						  VOUCH_IGNORED) != VOUCH_OK)
+	if (ops->resource_observe(context->cluster, deadline, resource,
+				  VOUCH_IGNORED) != VOUCH_OK)
+		resource->count = 0;
+	if (ops->reports_observe(context->cluster, deadline,
+				 VOUCH_JOURNAL_REPORT, reports,
+				 VOUCH_IGNORED) != VOUCH_OK)
 		reports->count = 0;
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		const char *name = config->members[i].name;
+	for (uint32_t i = 0; i < context->config->member_count; i++) {
+		const char *name = context->config->members[i].name;
+		int is_known =
+			vouch__published_by(attributes, name)[0] != '\0' ||
+			has_no_journal(reports, name);
 
-		if (positions[i].condition != VOUCH_ABSENT &&
-		    vouch__published_by(attributes, name)[0] == '\0' &&
-		    strcmp(vouch__published_by(reports, name),
-			   VOUCH_NO_JOURNAL) != 0)
-			silent |= UINT64_C(1) << i;
+		VOUCH_EACH (node, resource->nodes, resource->count)
+			is_known |= node->is_unjoined &&
+				    strcmp(node->name, name) == 0;
+		silent |= (uint64_t)!is_known << i;
 	}
 	return silent;
 }

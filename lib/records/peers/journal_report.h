@@ -31,9 +31,12 @@ vouch__journal_report_write(const struct vouch_grant_ids *report,
 void vouch__journal_report_read(const char *text,
 				struct vouch_grant_ids *report);
 
-/* Returns a bit for each member that has had a server, and now publishes
- * neither `attributes` nor VOUCH_NO_JOURNAL. It may be a witness again (P6-S1).
- */
+/* A node must do this before its first start (P6-S1). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__no_journal_withdraw(struct vouch_context *context,
+			   struct vouch_error *error);
+/* Returns a bit for each member that has joined, and publishes neither
+ * `attributes` nor VOUCH_NO_JOURNAL. It may be a witness again (P6-S1). */
 uint64_t vouch__silent_members(struct vouch_context *context,
 			       const struct vouch_notes_told *attributes,
 			       struct vouch_deadline deadline);

@@ -4,11 +4,13 @@
  * a running standby.
  */
 #include "records/events/alert_intake.h"
+#include "records/peers/journal_report.h"
 #include "records/peers/peer_positions.h"
 #include "records/sites/sites.h"
 #include "resource/crash.h"
 #include "resource/machine/run.h"
 #include "standby/upstream.h"
+#include "storage/state_file.h"
 
 void agent_history_observe(struct agent_run *run)
 {
@@ -20,6 +22,12 @@ void agent_history_observe(struct agent_run *run)
 void agent_start_begin(struct agent_run *run)
 {
 	if (!agent_records_require(run))
+		return;
+	if (run->context->cluster && run->config->member_count > 2 &&
+	    vouch__state_is_there(run->config, VOUCH_FILE_SEEN) != VOUCH_YES)
+		run->code =
+			vouch__no_journal_withdraw(run->context, &run->error);
+	if (run->code != VOUCH_OK)
 		return;
 	run->has_kept_score = agent_kept_score_take(run->agent);
 	agent_grant_watch_keep(run);
