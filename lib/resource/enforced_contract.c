@@ -171,7 +171,8 @@ static int is_still_unheld(struct agent *agent,
 }
 
 /* The server is writable without a marker. Its commits since the demotion lie
- * in its own epoch, beyond the sealed end (P6-A1) or under no contract (P6-S1).
+ * in its own epoch: beyond the sealed end (P6-A1), under no contract, or on a
+ * timeline that no proof covers (P6-S1).
  * This node may not disown another node's epoch. */
 void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
 			     const struct vouch_local *local, int comparable)
@@ -183,7 +184,8 @@ void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
 	    !is_still_unheld(agent, local))
 		return;
 	sealed = seal_give_up(agent, context, local->epoch);
-	if (!sealed && (!comparable || !agent_lacks_contract(agent, local)))
+	if (!sealed && local->timeline == local->epoch_timeline &&
+	    (!comparable || !agent_lacks_contract(agent, local)))
 		return;
 	if (!sealed)
 		wal_disown(agent);
@@ -195,7 +197,7 @@ void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
 			   "position was recorded (seal). That seal and its "
 			   "epoch are no longer valid as evidence"
 			 : "P6-S1: this server was started as a primary "
-			   "outside the resource agent, without the contract. "
+			   "outside the resource agent. "
 			   "Its epoch is no longer valid as evidence");
 }
 

@@ -113,5 +113,5 @@ def upgraded(report: Report, release: str = releases.FIRST) -> None:
         upgrade(it, "n2")
         report.check("upgrade: all three are of this release, and stream", it.becomes(lambda: all_stream(it)),
                      it.connections(it.promoted()))
-        lost = power_cut(report, it, "when all are upgraded")
+        power_cut(report, it, "when all are upgraded")
         verified(report, it, "upgrade")
