@@ -110,21 +110,17 @@ vouch__pg_leave_settings(const struct vouch_config *config, int starts,
 {
 	char path[PATH_ROOM], start[PATH_ROOM + 16],
 		configured[VOUCH_PATH_SIZE];
-	enum vouch_error_code code =
-		vouch__block_remove(settings_path(config, &path), 1, error);
 
+	VOUCH_TRY(vouch__block_remove(settings_path(config, &path), 1, error));
 	*strrchr(path, '/') = '\0';
 	VOUCH_PG_JOIN(start, path, "/start.conf");
-	if (code == VOUCH_OK)
-		code = vouch__block_remove(start, !starts, error);
+	VOUCH_TRY(vouch__block_remove(start, !starts, error));
 	VOUCH_PG_JOIN(path, config->pgdata, "/postgresql.auto.conf");
-	if (code == VOUCH_OK)
-		code = vouch__block_remove(path, 0, error);
-	if (code == VOUCH_OK &&
-	    vouch__pg_configured_ask(config, "hba_file", deadline, configured,
+	VOUCH_TRY(vouch__block_remove(path, 0, error));
+	if (vouch__pg_configured_ask(config, "hba_file", deadline, configured,
 				     error) == VOUCH_OK)
-		code = vouch__block_remove(configured, 0, error);
-	return code;
+		return vouch__block_remove(configured, 0, error);
+	return VOUCH_OK;
 }
 
 /* --- in the database ----------------------------------------------------- */

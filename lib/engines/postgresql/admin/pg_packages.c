@@ -2,7 +2,6 @@
 /* This file checks the installed version of PostgreSQL, and knows how each
  * distribution installs another one. */
 #include "engines/postgresql/admin/setup.h"
-#include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/server.h"
 

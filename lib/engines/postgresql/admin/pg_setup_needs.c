@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file checks the configured data directory and its server before vouch
  * setup, and finds what they need to become a member. */
-#include <dirent.h>
 #include <sys/statvfs.h>
 
 #include "common/file_system.h"

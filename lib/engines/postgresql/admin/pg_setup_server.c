@@ -287,11 +287,10 @@ static enum vouch_error_code server_run(const struct vouch_config *config,
 	char state[VOUCH_PG_STATE_SIZE];
 	PGconn *connection;
 	pid_t child;
-	enum vouch_error_code code = vouch__pg_spawn(
-		config, (char *const *)argv, log, &child, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_spawn(config, (char *const *)argv, log, &child,
+				  error));
 	do {
 		(void)vouch__wait(deadline, PAUSE_MS);
 		if (waitpid(child, NULL, WNOHANG) != 0)
@@ -377,10 +376,10 @@ vouch__pg_upstream_write(const struct vouch_config *config,
 		if (*at == '\'' || *at == '\\')
 			*to++ = *at;
 	vouch__pg_slot_name(config, config->node, slot);
-	if (VOUCH_BUILD(lines, error,
-			"primary_conninfo = '%s'\nprimary_slot_name = '%s'\n%s",
-			quoted, slot, standby_lines) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(VOUCH_BUILD(
+		lines, error,
+		"primary_conninfo = '%s'\nprimary_slot_name = '%s'\n%s", quoted,
+		slot, standby_lines));
 	VOUCH_PG_JOIN(path, config->pgdata, "/postgresql.auto.conf");
 	return vouch__block_write(path, lines, 0, error);
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The new cluster has none of the old WAL, and the old data directory will be
  * removed. So the old version archives all its WAL before the conversion. */
-#include <dirent.h>
-
 #include "common/file_system.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/client/client.h"

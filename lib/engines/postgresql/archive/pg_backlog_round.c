@@ -4,7 +4,6 @@
 #include <sys/param.h>
 #include <time.h>
 
-#include "common/file_system.h"
 #include "engines/postgresql/archive/backlog.h"
 #include "engines/postgresql/wal/numbering.h"
 

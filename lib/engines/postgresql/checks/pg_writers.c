@@ -121,7 +121,7 @@ static enum vouch_error_code configured_add(const struct vouch_config *config,
 					    struct json_object *fixes,
 					    struct vouch_error *error)
 {
-	PGresult *names = NULL;
+	VOUCH_PG_RESULT(names);
 	PGconn *connection;
 	enum vouch_error_code code = vouch__pg_connect_local(
 		config, deadline, &connection, NULL, error);
@@ -141,10 +141,8 @@ static enum vouch_error_code configured_add(const struct vouch_config *config,
 		code = vouch__pg_select(connection, other_databases, deadline,
 					&names, error);
 	PQfinish(connection);
-	if (code == VOUCH_OK)
-		code = databases_add(config, names, deadline, fixes, error);
-	PQclear(names);
-	return code;
+	VOUCH_TRY(code);
+	return databases_add(config, names, deadline, fixes, error);
 }
 
 /* Replaces this server's state with the primary's, if a primary responds. */

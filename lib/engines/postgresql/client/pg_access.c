@@ -23,13 +23,11 @@ static enum vouch_error_code file_check(const struct vouch_config *config,
 					struct stat *seen,
 					struct vouch_error *error)
 {
-	int fd = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	VOUCH_OWNED_FD(fd) = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 
 	if (fd < 0 || fstat(fd, seen) != 0) {
 		int reason = errno;
 
-		if (fd >= 0)
-			(void)close(fd);
 		return vouch__error_set(
 			error, VOUCH_E_CONFIG,
 			"parameter '%s': %s is not readable by user %s: "
@@ -40,7 +38,6 @@ static enum vouch_error_code file_check(const struct vouch_config *config,
 			reason == EACCES ? " " : "",
 			reason == EACCES ? file : "");
 	}
-	(void)close(fd);
 	return S_ISREG(seen->st_mode) ? VOUCH_OK :
 					bad(error, key, file, "is not a "
 							      "regular file");

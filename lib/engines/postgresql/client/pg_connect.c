@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include <ctype.h>
 #include <poll.h>
 
 #include "engines/postgresql/client/client.h"

@@ -177,11 +177,8 @@ static enum vouch_error_code results_collect(PGconn *connection,
 
 	for (;;) {
 		PGresult *next;
-		enum vouch_error_code waited =
-			answer_wait(connection, deadline, error);
 
-		if (waited != VOUCH_OK)
-			return waited;
+		VOUCH_TRY(answer_wait(connection, deadline, error));
 		next = PQgetResult(connection);
 		if (next == NULL)
 			break;
@@ -537,21 +534,18 @@ enum vouch_error_code vouch__pg_ddl(PGconn *connection, const char *sql,
 	VOUCH_PG_RESULT(triggers);
 	VOUCH_PG_RESULT(result);
 	VOUCH_OWNED_TEXT(wrapped) = NULL;
-	enum vouch_error_code code = VOUCH_OK;
 
 	/* Later versions connect with event_triggers = off. */
 	if (PQserverVersion(connection) < EVENT_TRIGGERS_SETTING_SINCE)
-		code = vouch__pg_query(connection, triggers_sql, NULL, 0,
-				       deadline, &triggers, sqlstate, error);
+		VOUCH_TRY(vouch__pg_query(connection, triggers_sql, NULL, 0,
+					  deadline, &triggers, sqlstate,
+					  error));
 	if (triggers && !PQgetisnull(triggers, 0, 0) &&
 	    asprintf(&wrapped, "%s%s%s", PQgetvalue(triggers, 0, 0), sql,
 		     PQgetvalue(triggers, 0, 1)) < 0) {
 		wrapped = NULL;
-		code = VOUCH_NO_MEMORY(error);
+		return VOUCH_NO_MEMORY(error);
 	}
-	if (code == VOUCH_OK)
-		code = vouch__pg_query(connection, wrapped ? wrapped : sql,
-				       NULL, 0, deadline, &result, sqlstate,
-				       error);
-	return code;
+	return vouch__pg_query(connection, wrapped ? wrapped : sql, NULL, 0,
+			       deadline, &result, sqlstate, error);
 }

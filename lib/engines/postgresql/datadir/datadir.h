@@ -29,7 +29,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_directory_open(const struct vouch_config *config, int *fd,
 			 struct vouch_error *error);
 /* Locks the data directory ("."), or one of its subdirectories. After a
- * success, closing *lock releases the lock. */
+ * success, closing *lock releases the lock. A failure leaves none to close. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_directory_lock(const struct vouch_config *config, const char *name,
 			 struct vouch_deadline deadline, int *lock,

@@ -60,6 +60,7 @@ vouch__pg_directory_lock(const struct vouch_config *config, const char *name,
 		number = errno;
 	} while (number == EWOULDBLOCK && vouch__wait(deadline, PAUSE_MS));
 	close(*lock);
+	*lock = -1;
 	return vouch__error_set(error, VOUCH_E_BUSY, "could not lock %s: %s",
 				path, strerror(number));
 }
@@ -87,28 +88,20 @@ enum vouch_error_code vouch__pg_file_read(const struct vouch_config *config,
 					  size_t room, size_t *length,
 					  struct vouch_error *error)
 {
-	int directory, fd;
+	VOUCH_OWNED_FD(directory) = -1;
+	VOUCH_OWNED_FD(fd) = -1;
 	ssize_t got;
-	enum vouch_error_code code =
-		vouch__pg_directory_open(config, &directory, error);
 
 	*length = 0;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	fd = openat(directory, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-	if (fd < 0) {
-		code = failed(config, "open", name, error);
-		close(directory);
-		return code;
-	}
+	if (fd < 0)
+		return failed(config, "open", name, error);
 	got = read_fully(fd, buffer, room);
 	if (got < 0)
-		code = failed(config, "read", name, error);
-	else
-		*length = (size_t)got;
-	close(fd);
-	close(directory);
-	return code;
+		return failed(config, "read", name, error);
+	*length = (size_t)got;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_text_read(const struct vouch_config *config,
@@ -204,24 +197,20 @@ enum vouch_error_code vouch__pg_file_replace(const struct vouch_config *config,
 					     struct vouch_error *error)
 {
 	char temporary[VOUCH_NAME_SIZE];
-	int directory;
-	enum vouch_error_code code =
-		vouch__pg_directory_open(config, &directory, error);
+	VOUCH_OWNED_FD(directory) = -1;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	if (snprintf(temporary, sizeof(temporary), "%s.new", name) >=
 	    (int)sizeof(temporary))
-		code = vouch__error_set(error, VOUCH_E_ARGUMENT,
+		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"a file name is too long");
-	else if (write_new(directory, temporary, content) != 0)
-		code = failed(config, "write", temporary, error);
-	else if (renameat(directory, temporary, directory, name) != 0)
-		code = failed(config, "replace", name, error);
-	else if (fsync(directory) != 0)
-		code = failed(config, "fsync", name, error);
-	close(directory);
-	return code;
+	if (write_new(directory, temporary, content) != 0)
+		return failed(config, "write", temporary, error);
+	if (renameat(directory, temporary, directory, name) != 0)
+		return failed(config, "replace", name, error);
+	if (fsync(directory) != 0)
+		return failed(config, "fsync", name, error);
+	return VOUCH_OK;
 }
 
 /* One that root made does as well: the server only looks whether it is there. */
@@ -242,21 +231,16 @@ enum vouch_error_code vouch__pg_file_ensure(const struct vouch_config *config,
 					    const char *name,
 					    struct vouch_error *error)
 {
-	int directory, fd;
-	enum vouch_error_code code =
-		vouch__pg_directory_open(config, &directory, error);
+	VOUCH_OWNED_FD(directory) = -1;
+	VOUCH_OWNED_FD(fd) = -1;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	fd = file_create(directory, name, 0);
 	if (fd < 0 && !is_of_another_user(directory, name))
-		code = failed(config, "create", name, error);
-	else if ((fd >= 0 && fsync(fd) != 0) || fsync(directory) != 0)
-		code = failed(config, "fsync", name, error);
-	if (fd >= 0)
-		close(fd);
-	close(directory);
-	return code;
+		return failed(config, "create", name, error);
+	if ((fd >= 0 && fsync(fd) != 0) || fsync(directory) != 0)
+		return failed(config, "fsync", name, error);
+	return VOUCH_OK;
 }
 
 void vouch__pg_standby_signal_try(const struct vouch_config *config)
@@ -271,16 +255,12 @@ enum vouch_error_code vouch__pg_file_remove(const struct vouch_config *config,
 					    const char *name,
 					    struct vouch_error *error)
 {
-	int directory;
-	enum vouch_error_code code =
-		vouch__pg_directory_open(config, &directory, error);
+	VOUCH_OWNED_FD(directory) = -1;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	if (unlinkat(directory, name, 0) != 0 && errno != ENOENT)
-		code = failed(config, "remove", name, error);
-	else if (fsync(directory) != 0)
-		code = failed(config, "fsync the removal of", name, error);
-	close(directory);
-	return code;
+		return failed(config, "remove", name, error);
+	if (fsync(directory) != 0)
+		return failed(config, "fsync the removal of", name, error);
+	return VOUCH_OK;
 }

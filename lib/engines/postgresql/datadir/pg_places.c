@@ -455,15 +455,12 @@ static enum vouch_error_code part_decode(struct json_object *part,
 	json_object_object_foreach(part, oid, value)
 	{
 		struct vouch_pg_space *space = space_take(places, oid, error);
-		enum vouch_error_code code;
 
 		(void)value;
 		if (!space)
 			return VOUCH_E_LIMIT;
-		code = vouch__json_get_text(part, oid, space->here,
-					    sizeof(space->here), error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(vouch__json_get_text(part, oid, space->here,
+					       sizeof(space->here), error));
 		space->is_own = 1;
 	}
 	return VOUCH_OK;

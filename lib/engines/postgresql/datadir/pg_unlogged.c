@@ -127,7 +127,7 @@ static int bytes_write(const struct vouch_config *config, const char *name,
 		       const void *bytes, size_t length)
 {
 	char path[PATH_ROOM];
-	int fd, failure;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (!VOUCH_FITS(path, "%s/%s", config->pgdata, name))
 		return ENAMETOOLONG;
@@ -135,11 +135,9 @@ static int bytes_write(const struct vouch_config *config, const char *name,
 	if (fd < 0)
 		return errno;
 	errno = ENOSPC; /* a short write sets none */
-	failure = write(fd, bytes, length) == (ssize_t)length && fsync(fd) == 0
-			  ? 0
-			  : errno;
-	(void)close(fd);
-	return failure;
+	return write(fd, bytes, length) == (ssize_t)length && fsync(fd) == 0
+		       ? 0
+		       : errno;
 }
 
 /* Returns the LSN behind the checkpoint record, or 0. */

@@ -30,15 +30,6 @@ static enum vouch_error_code time_check(const struct vouch_files *files,
 				"timed out while processing %.300s", path);
 }
 
-static void descriptor_close(const int *fd)
-{
-	if (*fd >= 0)
-		(void)close(*fd);
-}
-
-#define DESCRIPTOR(name)                                                       \
-	const int name __attribute__((cleanup(descriptor_close)))
-
 /* --- the database's user -------------------------------------------------- */
 
 struct caller {
@@ -231,7 +222,7 @@ enum vouch_error_code vouch__tree_touch(const struct vouch_files *files,
 					const char *path, mode_t mode)
 {
 	AS_OWNER(files);
-	DESCRIPTOR(fd) =
+	const VOUCH_OWNED_FD(fd) =
 		open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 
 	return fd < 0 ? vouch__tree_fail(files, "create", path)
@@ -277,7 +268,8 @@ enum vouch_error_code vouch__tree_sync(const struct vouch_files *files,
 				       const char *path)
 {
 	AS_OWNER(files);
-	DESCRIPTOR(fd) = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const VOUCH_OWNED_FD(fd) =
+		open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
 	return fd >= 0 && syncfs(fd) == 0
 		       ? VOUCH_OK
@@ -301,7 +293,7 @@ static ssize_t chunk_copy(int from, int to)
 static enum vouch_error_code content_copy(const struct vouch_found *entry,
 					  int from, const char *path)
 {
-	DESCRIPTOR(to) =
+	const VOUCH_OWNED_FD(to) =
 		open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	ssize_t count;
 
@@ -318,7 +310,7 @@ static enum vouch_error_code content_copy(const struct vouch_found *entry,
 static enum vouch_error_code file_copy(const struct vouch_found *entry,
 				       const char *to)
 {
-	DESCRIPTOR(from) = open(entry->path, O_RDONLY | O_CLOEXEC);
+	const VOUCH_OWNED_FD(from) = open(entry->path, O_RDONLY | O_CLOEXEC);
 
 	return from < 0 ? vouch__tree_fail(entry->files, "read", entry->path)
 			: content_copy(entry, from, to);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file has the single queries that complement a probe: about a server's
  * current run, its epochs, and its seal. */
-#include <fcntl.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/client/client.h"

@@ -122,7 +122,7 @@ static int relations_list(const struct listing *it, const char *database)
 {
 	const struct vouch_handover *handover = it->handover;
 	PGconn *connection = NULL;
-	PGresult *result = NULL;
+	VOUCH_PG_RESULT(result);
 
 	if (vouch__pg_connect_database(handover->config, database,
 				       handover->deadline, &connection,
@@ -144,7 +144,6 @@ static int relations_list(const struct listing *it, const char *database)
 			vouch__inventory_add(it->left, VOUCH_ITEM_UNLOGGED,
 					     name, state, kind);
 	}
-	PQclear(result);
 	return result != NULL;
 }
 

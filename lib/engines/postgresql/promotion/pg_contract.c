@@ -97,10 +97,9 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 	char number[24], k[16];
 	VOUCH_OWNED_TEXT(members) = NULL;
 	PGconn *connection;
-	enum vouch_error_code code = vouch__terms_check(config, terms, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__terms_check(config, terms, error));
 	if (epoch == 0 || phase == VOUCH_PHASE_UNKNOWN)
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the contract record to be written is "

@@ -76,25 +76,22 @@ static enum vouch_error_code recovery_leave(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	enum vouch_answer recovery, sent;
-	enum vouch_error_code code =
-		recovery_ask(connection, deadline, &recovery, error);
 
-	if (code == VOUCH_OK && recovery == VOUCH_NO)
+	VOUCH_TRY(recovery_ask(connection, deadline, &recovery, error));
+	if (recovery == VOUCH_NO)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the server is already a primary");
-	if (code == VOUCH_OK)
-		code = request_send(config, connection, deadline, &sent, error);
-	if (code == VOUCH_OK && sent != VOUCH_YES)
+	VOUCH_TRY(request_send(config, connection, deadline, &sent, error));
+	if (sent != VOUCH_YES)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not accept the "
 					"promotion request");
-	while (code == VOUCH_OK) {
-		code = recovery_ask(connection, deadline, &recovery, error);
-		if (code != VOUCH_OK || recovery == VOUCH_NO)
-			break;
+	for (;;) {
+		VOUCH_TRY(recovery_ask(connection, deadline, &recovery, error));
+		if (recovery == VOUCH_NO)
+			return VOUCH_OK;
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
-	return code;
 }
 
 /* Does this run of the server listen to drawn names alone? What is not known, or may
@@ -315,9 +312,8 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 	off_t log_from = lseek(log, 0, SEEK_END);
 	int lowered = 0;
 
-	code = vouch__pg_ask_local(config, deadline, &connection, NULL, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
 	vouch__pg_slots_expect(config, connection, deadline);
 	vouch__pg_last_segment_keep(config, connection, from_timeline, deadline);
 	vouch__pg_summarizer_bypass(config, connection, deadline);
@@ -358,9 +354,8 @@ enum vouch_error_code vouch__pg_promote(const struct vouch_config *config,
 					struct vouch_error *error)
 {
 	/* A log that cannot be read only leaves a reason out. */
-	int log =
+	VOUCH_OWNED_FD(log) =
 		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, VOUCH_IGNORED);
-	enum vouch_error_code code;
 
 	*timeline = 0;
 	*start_lsn = 0;
@@ -370,11 +365,9 @@ enum vouch_error_code vouch__pg_promote(const struct vouch_config *config,
 	if (vouch__pg_is_configured(config, "archive_cleanup_command"))
 		(void)vouch__pg_commands_tell(vouch__pg_pid_written(config),
 					      VOUCH_PG_CLEANS_UP, SIGTERM);
-	code = (vouch__pg_is_starting(config) ? unopened_promote : promote)(
-		config, log, from_timeline, deadline, timeline, start_lsn, error);
-	if (log >= 0)
-		close(log);
-	return code;
+	return (vouch__pg_is_starting(config) ? unopened_promote : promote)(
+		config, log, from_timeline, deadline, timeline, start_lsn,
+		error);
 }
 
 enum vouch_error_code

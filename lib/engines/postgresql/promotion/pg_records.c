@@ -274,11 +274,11 @@ admissions_read(const struct vouch_config *config, PGconn *connection,
 		const struct source *from, struct vouch_deadline deadline,
 		struct vouch_log_record *record, struct vouch_error *error)
 {
-	PGresult *result = NULL;
-	enum vouch_error_code code = members_query(
-		config, connection, from->admissions, deadline, &result, error);
+	VOUCH_PG_RESULT(result);
 
-	for (int row = 0; row < PQntuples(result) && code == VOUCH_OK; row++) {
+	VOUCH_TRY(members_query(config, connection, from->admissions, deadline,
+				&result, error));
+	for (int row = 0; row < PQntuples(result); row++) {
 		struct vouch_admission *admission =
 			&record->admissions[record->admission_count];
 
@@ -286,16 +286,13 @@ admissions_read(const struct vouch_config *config, PGconn *connection,
 		    !vouch__pg_value_u64(result, row, 0, &admission->serial) ||
 		    !vouch__pg_value_text(result, row, 2,
 					  admission->incarnation,
-					  sizeof(admission->incarnation))) {
-			code = senseless(config, "admission", "", "", error);
-			break;
-		}
+					  sizeof(admission->incarnation)))
+			return senseless(config, "admission", "", "", error);
 		admission->node =
 			node_index(config, PQgetvalue(result, row, 1));
 		record->admission_count++;
 	}
-	PQclear(result);
-	return code;
+	return VOUCH_OK;
 }
 
 /* A release that changes the meaning of a row runs COMMENT ON SCHEMA vouch
@@ -454,19 +451,14 @@ static enum vouch_error_code setting_write(PGconn *connection, const char *rows,
 	static const char command[] =
 		"ALTER DATABASE template1 SET " VOUCH_PG_SPARE_NAME " = ";
 	char *value = PQescapeLiteral(connection, rows, strlen(rows));
-	char *sql = NULL;
-	enum vouch_error_code code;
+	VOUCH_OWNED_TEXT(sql) = NULL;
 
 	if (value != NULL && asprintf(&sql, "%s%s", command, value) < 0)
 		sql = NULL;
-	if (sql != NULL) {
-		code = vouch__pg_command(connection, sql, deadline, error);
-	} else {
-		code = VOUCH_NO_MEMORY(error);
-	}
 	PQfreemem(value);
-	free(sql);
-	return code;
+	if (sql == NULL)
+		return VOUCH_NO_MEMORY(error);
+	return vouch__pg_command(connection, sql, deadline, error);
 }
 
 int vouch__pg_spare_parse(const char *text, uint64_t *epoch, uint32_t *timeline,

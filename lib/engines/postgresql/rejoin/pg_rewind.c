@@ -140,16 +140,15 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	enum vouch_answer is_done = VOUCH_UNKNOWN;
-	PGconn *connection;
-	PGresult *result;
-	enum vouch_error_code code = vouch__pg_connect_member(
-		config, member, deadline, &connection, error);
+	VOUCH_PG_CONNECTION(connection);
 
-	while (code == VOUCH_OK) {
-		code = vouch__pg_select(connection, checkpoint_sql, deadline,
-					&result, error);
-		if (code != VOUCH_OK)
-			break;
+	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
+					   &connection, error));
+	for (;;) {
+		PGresult *result;
+
+		VOUCH_TRY(vouch__pg_select(connection, checkpoint_sql, deadline,
+					   &result, error));
 		if (is_done == VOUCH_UNKNOWN && report != NULL &&
 		    vouch__pg_value_answer(result, 0, 0) == VOUCH_NO)
 			report("waiting for the primary's first checkpoint "
@@ -160,11 +159,9 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 		is_done = vouch__pg_value_answer(result, 0, 0);
 		PQclear(result);
 		if (is_done != VOUCH_NO)
-			break;
+			return VOUCH_OK;
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
-	PQfinish(connection);
-	return code;
 }
 
 /* What the primary no longer has, restore_command may bring. */

@@ -59,20 +59,17 @@ static enum vouch_error_code service_write(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	VOUCH_OWNED_TEXT(text) = vouch__pg_service_file(config, primary, name);
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	if (text == NULL)
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_TRY(vouch__pg_directory_lock(config, "global",
 					   vouch__deadline_in(HELD_UP_MS),
 					   &lock, error));
-	code = primary ? vouch__pg_report_check(config, error) : VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = vouch__pg_file_replace(config, VOUCH_PG_SERVICE_FILE,
-					      text, error);
-	close(lock);
-	return code;
+	if (primary)
+		VOUCH_TRY(vouch__pg_report_check(config, error));
+	return vouch__pg_file_replace(config, VOUCH_PG_SERVICE_FILE, text,
+				      error);
 }
 
 /* Finds the name under which that server expects the standby. */
@@ -135,7 +132,8 @@ place_make(const struct vouch_config *config, const struct vouch_member *member,
 enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
-	char before[SERVICE_ROOM], *rest = before, *line, *text = NULL;
+	char before[SERVICE_ROOM], *rest = before, *line;
+	VOUCH_OWNED_TEXT(text) = NULL;
 	size_t size;
 	FILE *out;
 	enum vouch_error_code code = vouch__pg_text_read(
@@ -153,12 +151,9 @@ enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
 			fprintf(out, "%s\n", line);
 	vouch__pg_service_put_access(config, out);
 	if (fclose(out) != 0)
-		code = VOUCH_NO_MEMORY(error);
-	else
-		code = vouch__pg_file_replace(config, VOUCH_PG_SERVICE_FILE,
-					      text, error);
-	free(text);
-	return code;
+		return VOUCH_NO_MEMORY(error);
+	return vouch__pg_file_replace(config, VOUCH_PG_SERVICE_FILE, text,
+				      error);
 }
 
 enum vouch_error_code vouch__pg_service_write(const struct vouch_config *config,

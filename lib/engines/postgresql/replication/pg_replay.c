@@ -2,7 +2,6 @@
 /* This file removes what holds up WAL replay on a standby: a delay, a pause,
  * or a recovery conflict with a reader. */
 #include <signal.h>
-#include <unistd.h>
 
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
@@ -98,15 +97,11 @@ static enum vouch_error_code delay_suspend(const struct vouch_config *config,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
-	code = setting_keep(config, connection, deadline, error);
-	if (code == VOUCH_OK)
-		code = setting_write(connection, "0", deadline, error);
-	close(lock);
-	return code;
+	VOUCH_TRY(setting_keep(config, connection, deadline, error));
+	return setting_write(connection, "0", deadline, error);
 }
 
 /* Replay would crash at a deleted segment. After its restart, the standby would
@@ -298,17 +293,14 @@ enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
 					     struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_FD(lock) = -1;
 
 	if (!vouch__pg_file_exists(config, KEPT))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
 	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
-	code = delay_restore(config, connection, deadline, error);
-	close(lock);
-	return code;
+	return delay_restore(config, connection, deadline, error);
 }
 
 enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,

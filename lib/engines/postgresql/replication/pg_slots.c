@@ -421,10 +421,8 @@ enum vouch_error_code vouch__pg_turn_take(const struct vouch_config *config,
 	int has_slot = 0, waited = 0;
 
 	*turn = NULL;
-	code = vouch__pg_connect_member(config, primary, deadline, &connection,
-					error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_connect_member(config, primary, deadline,
+					   &connection, error));
 	for (;;) {
 		code = slot_take(connection, deadline, &has_slot, error);
 		if (code == VOUCH_OK)

@@ -123,23 +123,19 @@ enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	struct vouch_pg_processes processes;
-	char *names = vouch__pg_sync_names(config);
+	VOUCH_OWNED_TEXT(names) = vouch__pg_sync_names(config);
 	enum vouch_answer listed, waits;
 
 	if (names == NULL) {
 		VOUCH_NO_MEMORY(error);
 		return VOUCH_UNKNOWN;
 	}
-	if (vouch__pg_processes_observe(config, &processes, error) !=
-	    VOUCH_OK) {
-		free(names);
+	if (vouch__pg_processes_observe(config, &processes, error) != VOUCH_OK)
 		return VOUCH_UNKNOWN;
-	}
 	listed = vouch__pg_setting_given(processes.postmaster,
 					 "synchronous_standby_names", names);
 	waits = vouch__pg_setting_given(processes.postmaster,
 					"synchronous_commit", "on");
-	free(names);
 	/* No request can have reached a server that has yet to open. */
 	if (waits != VOUCH_NO && vouch__pg_loads_module(processes.postmaster) &&
 	    vouch__pg_status_read(config) != VOUCH_PG_STATUS_STARTING) {

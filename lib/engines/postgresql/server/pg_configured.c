@@ -202,7 +202,8 @@ static int put(struct vouch_pg_settings *settings,
 	return 1;
 }
 
-void vouch__pg_shortage_log(const struct vouch_pg_shortage *shortage)
+/* Reports to syslog that a start uses the required value. */
+static void shortage_log(const struct vouch_pg_shortage *shortage)
 {
 	vouch__log(LOG_NOTICE,
 		   "%s is set to %u, but this server needs %u. vouch starts "
@@ -223,7 +224,7 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 		if (!put(settings, &list[i]))
 			continue;
 		raised++;
-		vouch__pg_shortage_log(&list[i]);
+		shortage_log(&list[i]);
 	}
 	return raised;
 }

@@ -27,8 +27,9 @@ enum vouch_error_code vouch__pg_auto_line_set(const struct vouch_config *config,
 					      const char *line, int is_wanted,
 					      struct vouch_error *error)
 {
-	char path[VOUCH_PATH_SIZE + sizeof(AUTO_CONF)], *text, *at, *changed;
-	enum vouch_error_code code = VOUCH_OK;
+	char path[VOUCH_PATH_SIZE + sizeof(AUTO_CONF)], *at;
+	VOUCH_OWNED_TEXT(text) = NULL;
+	VOUCH_OWNED_TEXT(changed) = NULL;
 	size_t length;
 
 	text = vouch__whole_read(
@@ -39,19 +40,17 @@ enum vouch_error_code vouch__pg_auto_line_set(const struct vouch_config *config,
 	length = strlen(text);
 	if (at && !is_wanted) {
 		memmove(at, at + strlen(line), strlen(at + strlen(line)) + 1);
-		code = vouch__pg_file_replace(config, AUTO_CONF, text, error);
-	} else if (!at && is_wanted) {
-		if (asprintf(&changed, "%s%s%s", text,
-			     length > 0 && text[length - 1] != '\n' ? "\n" : "",
-			     line) < 0)
-			changed = NULL;
-		code = changed ? vouch__pg_file_replace(config, AUTO_CONF,
-							changed, error)
-			       : VOUCH_NO_MEMORY(error);
-		free(changed);
+		return vouch__pg_file_replace(config, AUTO_CONF, text, error);
 	}
-	free(text);
-	return code;
+	if (at || !is_wanted)
+		return VOUCH_OK;
+	if (asprintf(&changed, "%s%s%s", text,
+		     length > 0 && text[length - 1] != '\n' ? "\n" : "",
+		     line) < 0)
+		changed = NULL;
+	return changed ? vouch__pg_file_replace(config, AUTO_CONF, changed,
+						error)
+		       : VOUCH_NO_MEMORY(error);
 }
 
 enum vouch_error_code vouch__pg_refusal_set(const struct vouch_config *config,

@@ -3,7 +3,6 @@
  * postmaster wrote into postmaster.pid. */
 #include <ctype.h>
 #include <dirent.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/stat.h>

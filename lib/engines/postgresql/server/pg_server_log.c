@@ -67,15 +67,13 @@ static void piece_read(int fd, off_t from, char *text, size_t size)
 
 static int in_directory(const struct vouch_config *config, const char *name)
 {
-	int directory, fd;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return -1;
 	/* An absolute name is taken as it is. */
-	fd = openat(directory, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	close(directory);
-	return fd;
+	return openat(directory, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 }
 
 /* The collector publishes the name of its file: "stderr
@@ -266,7 +264,7 @@ static void name_make(const struct vouch_config *config,
 static int system_open(const char *system, const struct vouch_config *config)
 {
 	char name[VOUCH_PATH_SIZE];
-	int directory, fd;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	/* Root could write anywhere, and leave a file that the server's user
 	 * cannot append to the next time. */
@@ -276,9 +274,7 @@ static int system_open(const char *system, const struct vouch_config *config)
 	if (directory < 0)
 		return -1;
 	name_make(config, &name);
-	fd = file_open(directory, name);
-	close(directory);
-	return fd;
+	return file_open(directory, name);
 }
 
 /* One old log file is kept. A server without logging_collector writes here for

@@ -463,12 +463,10 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 {
 	struct vouch_pg_setting *name;
 	char port[8], slot_keep[16], slot[VOUCH_NAME_SIZE];
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 
 	memset(settings, 0, sizeof(*settings));
-	code = config_check(config, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(config_check(config, error));
 	name = add(settings, "cluster_name",
 		   cluster_name_make(config, incarnation, &code, error));
 	name->any_value = incarnation == NULL;

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/utsname.h>
-#include <sys/wait.h>
 
 #include "common/log_line.h"
 #include "common/program.h"
@@ -426,24 +425,20 @@ server_try(const struct vouch_config *config,
 	   const struct vouch_start *start, struct vouch_deadline deadline,
 	   struct vouch_error *error)
 {
-	int log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
-	enum vouch_error_code code;
+	VOUCH_OWNED_FD(log) =
+		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
 	pid_t child = -1;
 	off_t log_from;
 
 	if (log < 0)
 		return VOUCH_E_IO;
 	log_from = lseek(log, 0, SEEK_END);
-	code = server_spawn(config, start, settings, log, deadline, &child,
-			    error);
-	if (code == VOUCH_OK)
-		code = start->refuses_reads
-			       ? closed_wait(config, child, log, log_from,
-					     deadline, error)
-			       : standby_wait(config, child, log, log_from,
-					      deadline, error);
-	close(log);
-	return code;
+	VOUCH_TRY(server_spawn(config, start, settings, log, deadline, &child,
+			       error));
+	return start->refuses_reads ? closed_wait(config, child, log, log_from,
+						  deadline, error)
+				    : standby_wait(config, child, log, log_from,
+						   deadline, error);
 }
 
 /* Without hot standby, a standby that has a logical slot does not start. The

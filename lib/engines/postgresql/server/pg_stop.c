@@ -4,12 +4,10 @@
  * data directory is left, because other nodes conclude from it that this
  * server cannot write (P6-A1, route E3).
  */
-#include <dirent.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <time.h>
 
 #include "common/file_system.h"
@@ -351,18 +349,17 @@ static int archive_moved(const struct vouch_config *config)
 {
 	struct timespec now;
 	struct stat seen;
-	int directory, moved = 0;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return 0;
 	if (fstatat(directory, "pg_wal/archive_status", &seen, 0) == 0 &&
 	    clock_gettime(CLOCK_REALTIME, &now) == 0)
-		moved = (now.tv_sec - seen.st_mtim.tv_sec) * 1000 +
-				(now.tv_nsec - seen.st_mtim.tv_nsec) / 1000000 <
-			PATIENCE_MS;
-	(void)close(directory);
-	return moved;
+		return (now.tv_sec - seen.st_mtim.tv_sec) * 1000 +
+			       (now.tv_nsec - seen.st_mtim.tv_nsec) / 1000000 <
+		       PATIENCE_MS;
+	return 0;
 }
 
 uint32_t vouch__pg_unarchived(const struct vouch_config *config,
@@ -554,9 +551,12 @@ static int is_service(const char *path, size_t length)
 	return length > end && strncmp(path + length - end, service, end) == 0;
 }
 
-void vouch__pg_unit_read(const char *root, const char *its, const char *own,
-			 char group[VOUCH_PATH_SIZE])
+void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE])
 {
+	char its[GROUPS_ROOM], own[GROUPS_ROOM];
+
+	(void)vouch__short_of_process(postmaster, "cgroup", its, sizeof(its));
+	(void)vouch__short_of_process(0, "cgroup", own, sizeof(own));
 	for (size_t i = 0; i < VOUCH_COUNT(hierarchies); i++) {
 		size_t length = 0, own_length = 0;
 		const char *path = path_find(its, hierarchies[i][0], &length);
@@ -566,7 +566,7 @@ void vouch__pg_unit_read(const char *root, const char *its, const char *own,
 		if (!path || !is_service(path, length) ||
 		    (ours && own_length == length &&
 		     strncmp(path, ours, length) == 0) ||
-		    (size_t)snprintf(group, VOUCH_PATH_SIZE, "%s%s%.*s", root,
+		    (size_t)snprintf(group, VOUCH_PATH_SIZE, "%s%.*s",
 				     hierarchies[i][1], (int)length,
 				     path) >= VOUCH_PATH_SIZE)
 			continue;
@@ -574,15 +574,6 @@ void vouch__pg_unit_read(const char *root, const char *its, const char *own,
 			return;
 	}
 	group[0] = '\0';
-}
-
-void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE])
-{
-	char its[GROUPS_ROOM], own[GROUPS_ROOM];
-
-	(void)vouch__short_of_process(postmaster, "cgroup", its, sizeof(its));
-	(void)vouch__short_of_process(0, "cgroup", own, sizeof(own));
-	vouch__pg_unit_read("", its, own, group);
 }
 
 void vouch__pg_unit_await(const char *group, struct vouch_deadline deadline)

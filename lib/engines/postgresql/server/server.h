@@ -125,9 +125,6 @@ uint32_t vouch__pg_unarchived(const struct vouch_config *config,
 /* The directory of the service's control group; empty: it is in none, or in the
  * one of this very process. */
 void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE]);
-/* The same from the texts of /proc/PID/cgroup, below another root than "/". */
-void vouch__pg_unit_read(const char *root, const char *its, const char *own,
-			 char group[VOUCH_PATH_SIZE]);
 
 /* Waits until the service has stopped, or until the deadline. */
 void vouch__pg_unit_await(const char *group, struct vouch_deadline deadline);

@@ -179,8 +179,6 @@ size_t
 vouch__pg_shortages_find(const struct vouch_config *config,
 			 struct vouch_deadline deadline,
 			 struct vouch_pg_shortage list[VOUCH_PG_SHORTAGES]);
-/* Reports to syslog that a start uses the required value. */
-void vouch__pg_shortage_log(const struct vouch_pg_shortage *shortage);
 /* For a start, puts each shortage on the command line with the required
  * value, and reports that to syslog. Returns how many this call has raised. */
 size_t vouch__pg_settings_raise(const struct vouch_config *config,

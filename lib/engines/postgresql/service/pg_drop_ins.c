@@ -100,10 +100,9 @@ static enum vouch_error_code parent_lock(const struct vouch_config *config,
 
 	if (!vouch__pg_debian_cluster(config, cluster))
 		return VOUCH_OK;
-	if (VOUCH_BUILD(path, error, LOCK_PATH, "postgresql", config->name) !=
-		    VOUCH_OK ||
-	    VOUCH_BUILD(text, error, PARENT_TEXT, cluster, cluster) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, LOCK_PATH, "postgresql",
+			      config->name));
+	VOUCH_TRY(VOUCH_BUILD(text, error, PARENT_TEXT, cluster, cluster));
 	return drop_in_write(path, text, 0644, error);
 }
 
@@ -116,11 +115,9 @@ static enum vouch_error_code locks_write(void *data, struct vouch_error *error)
 
 	if (!vouch__pg_service_find("", config, service))
 		return VOUCH_OK;
-	if (VOUCH_BUILD(unit, error, "%s.service", service) != VOUCH_OK ||
-	    VOUCH_BUILD(path, error, LOCK_PATH, service, config->name) !=
-		    VOUCH_OK ||
-	    VOUCH_BUILD(text, error, SERVICE_TEXT, path) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(unit, error, "%s.service", service));
+	VOUCH_TRY(VOUCH_BUILD(path, error, LOCK_PATH, service, config->name));
+	VOUCH_TRY(VOUCH_BUILD(text, error, SERVICE_TEXT, path));
 	if (vouch__whole_is(path, text))
 		return VOUCH_OK;
 	vouch__systemd_failure_reset(unit);
@@ -200,20 +197,19 @@ static enum vouch_error_code data_name(const char *root, const char *service,
 	if (strpbrk(pgdata, "$`%\"\\\n"))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the path %s needs quoting", pgdata);
-	if (VOUCH_BUILD(path, error, "%s/etc/sysconfig/postgresql", root) !=
-		    VOUCH_OK ||
-	    VOUCH_BUILD(text, error, "POSTGRES_DATADIR=\"%s\"\n", pgdata) !=
-		    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(
+		VOUCH_BUILD(path, error, "%s/etc/sysconfig/postgresql", root));
+	VOUCH_TRY(
+		VOUCH_BUILD(text, error, "POSTGRES_DATADIR=\"%s\"\n", pgdata));
 	if (strcmp(service, "postgresql") == 0 && access(path, F_OK) == 0)
 		return vouch__block_write(path, text, 0, error);
-	if (VOUCH_BUILD(path, error, DROP_INS DATA_DROP_IN, root, service) !=
-		    VOUCH_OK ||
-	    VOUCH_BUILD(text, error,
-			"# Written by vouch upgrade-postgresql.\n[Service]\n"
-			"Environment=\"PGDATA=%s\"\n",
-			pgdata) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(
+		VOUCH_BUILD(path, error, DROP_INS DATA_DROP_IN, root, service));
+	VOUCH_TRY(VOUCH_BUILD(
+		text, error,
+		"# Written by vouch upgrade-postgresql.\n[Service]\n"
+		"Environment=\"PGDATA=%s\"\n",
+		pgdata));
 	return drop_in_write(path, text, 0644, error);
 }
 

@@ -122,21 +122,17 @@ static int file_open(const struct vouch_config *config, const char *name)
 static enum status status_read(const struct vouch_config *config, uint32_t xid)
 {
 	enum { PER_FILE = 1 << 20, PER_BYTE = 4 };
-	enum status status = UNREADABLE;
 	char name[32];
 	uint8_t byte;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (xid < FIRST_NORMAL_XID)
 		return xid == 0 ? ABORTED : COMMITTED;
 	VOUCH_PRINT(name, "pg_xact/%04X", xid / PER_FILE);
 	fd = file_open(config, name);
-	if (fd < 0)
+	if (fd < 0 || pread(fd, &byte, 1, xid % PER_FILE / PER_BYTE) != 1)
 		return UNREADABLE;
-	if (pread(fd, &byte, 1, xid % PER_FILE / PER_BYTE) == 1)
-		status = byte >> 2 * (xid % PER_BYTE) & 3;
-	(void)close(fd);
-	return status;
+	return byte >> 2 * (xid % PER_BYTE) & 3;
 }
 
 static const struct vouch_pg_writer *

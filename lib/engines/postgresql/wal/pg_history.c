@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file parses timeline history files, lists those in pg_wal, and
  * removes those that no WAL needs any more. */
-#include <ctype.h>
 #include <dirent.h>
-#include <fcntl.h>
 
 #include "common/log_line.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -129,31 +127,26 @@ enum vouch_error_code vouch__pg_history_read(const struct vouch_config *config,
 					     struct vouch_timelines *history,
 					     struct vouch_error *error)
 {
-	char name[32], *text = NULL;
+	char name[32];
+	VOUCH_OWNED_TEXT(text) = NULL;
 	size_t length = 0, room = 0;
-	enum vouch_error_code code = VOUCH_OK;
 
 	memset(history, 0, sizeof(*history));
 	if (timeline == 1)
 		return vouch__pg_history_parse("", 0, 1, history, error);
 	VOUCH_PRINT(name, "pg_wal/%08X.history", timeline);
-	while (code == VOUCH_OK && length == room) {
-		if (room == HISTORY_BYTES_MAX) {
-			code = malformed(timeline, "is too large", error);
-			break;
-		}
+	while (length == room) {
+		if (room == HISTORY_BYTES_MAX)
+			return malformed(timeline, "is too large", error);
 		room = room == 0 ? FIRST_BYTES : room * 16;
 		free(text);
 		text = malloc(room);
-		code = text == NULL ? VOUCH_NO_MEMORY(error)
-				    : vouch__pg_file_read(config, name, text,
-							  room, &length, error);
+		if (text == NULL)
+			return VOUCH_NO_MEMORY(error);
+		VOUCH_TRY(vouch__pg_file_read(config, name, text, room, &length,
+					      error));
 	}
-	if (code == VOUCH_OK)
-		code = vouch__pg_history_parse(text, length, timeline, history,
-					       error);
-	free(text);
-	return code;
+	return vouch__pg_history_parse(text, length, timeline, history, error);
 }
 
 uint32_t vouch__pg_history_at(const struct vouch_timelines *history,

@@ -22,17 +22,15 @@ enum vouch_error_code vouch__pg_wal_open(const struct vouch_config *config,
 					 struct vouch_pg_wal *wal,
 					 struct vouch_error *error)
 {
-	int directory;
-	enum vouch_error_code code;
+	VOUCH_OWNED_FD(directory) = -1;
+	enum vouch_error_code code = VOUCH_OK;
 
 	memset(wal, 0, sizeof(*wal));
 	wal->directory = -1;
 	wal->fd = -1;
-	code = vouch__pg_history_read(config, timeline, &wal->history, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_directory_open(config, &directory, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(
+		vouch__pg_history_read(config, timeline, &wal->history, error));
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	/* pg_wal is often a link to another disk. */
 	wal->directory = openat(directory, "pg_wal",
 				O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -40,7 +38,6 @@ enum vouch_error_code vouch__pg_wal_open(const struct vouch_config *config,
 		code = vouch__error_set(error, VOUCH_E_IO,
 					"could not open %s/pg_wal: %s",
 					config->pgdata, strerror(errno));
-	close(directory);
 	wal->major = control->major;
 	wal->system_id = control->system_id;
 	wal->segment_size = control->segment_size;

@@ -298,24 +298,19 @@ static enum vouch_error_code own_open(const struct vouch_config *config,
 				      struct vouch_error *error)
 {
 	struct vouch_pg_control control;
-	int directory;
-	enum vouch_error_code code =
-		vouch__pg_control_read(config, &control, error);
+	VOUCH_OWNED_FD(directory) = -1;
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_directory_open(config, &directory, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
 	own->timeline = timeline;
 	own->segment_size = control.segment_size;
 	own->directory = openat(directory, "pg_wal",
 				O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (own->directory < 0)
-		code = vouch__error_set(error, VOUCH_E_IO,
+		return vouch__error_set(error, VOUCH_E_IO,
 					"could not open pg_wal: %s",
 					strerror(errno));
-	close(directory);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_answer vouch__pg_same_log(const struct vouch_config *config,

@@ -59,24 +59,19 @@ static enum vouch_error_code identity_make(const struct vouch_config *config,
 					   char *text, size_t size,
 					   struct vouch_error *error)
 {
-	int directory, known;
-	enum vouch_error_code code =
-		vouch__pg_directory_open(config, &directory, error);
+	VOUCH_OWNED_FD(directory) = -1;
 
 	text[0] = '\0';
-	if (code != VOUCH_OK)
-		return code;
-	known = identity_add(directory, "", text, size) &&
-		identity_add(directory, "global", text, size) &&
-		identity_add(directory, "PG_VERSION", text, size) &&
-		label_add(directory, text, size);
-	if (!known)
-		code = vouch__error_set(error, VOUCH_E_IO,
-					"could not identify data directory %s: "
-					"%s",
-					config->pgdata, strerror(errno));
-	close(directory);
-	return code;
+	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
+	if (identity_add(directory, "", text, size) &&
+	    identity_add(directory, "global", text, size) &&
+	    identity_add(directory, "PG_VERSION", text, size) &&
+	    label_add(directory, text, size))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_IO,
+				"could not identify data directory %s: "
+				"%s",
+				config->pgdata, strerror(errno));
 }
 
 struct end {
