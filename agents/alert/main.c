@@ -4,7 +4,6 @@
  * is told of fencing and membership it leaves for the agent's monitor, which
  * journals it. It asks nobody, and waits for nothing but the spool.
  */
-#include <pwd.h>
 #include <syslog.h>
 
 #include "common/json.h"

@@ -54,12 +54,9 @@ static const char *text_of(struct json_object *record, const char *key)
 /* "epoch 3 to n2, ANY 1 of n1, n3". */
 static void grant_write(struct json_object *record)
 {
-	struct json_object *members;
-	size_t count = 0;
+	struct json_object *members = vouch__json_array(record, "members");
+	const size_t count = vouch__json_length(members);
 
-	if (json_object_object_get_ex(record, "members", &members) &&
-	    json_object_is_type(members, json_type_array))
-		count = json_object_array_length(members);
 	(void)printf("epoch %s to ", text_of(record, "epoch"));
 	vouch__text_write(stdout, vouch__json_text(record, "holder"));
 	(void)printf(", %s %s of",

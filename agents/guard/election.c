@@ -36,16 +36,11 @@ static int says(const char *const argv[], const char *wanted,
 		struct vouch_deadline deadline)
 {
 	char text[TEXT_SIZE] = "";
-	int fd = memfd_create("answer", MFD_CLOEXEC);
-	int said;
+	VOUCH_OWNED_FD(fd) = memfd_create("answer", MFD_CLOEXEC);
 
-	if (fd < 0)
-		return 0;
-	said = tool_run(argv, fd, deadline) &&
+	return fd >= 0 && tool_run(argv, fd, deadline) &&
 	       pread(fd, text, sizeof(text) - 1, 0) > 0 &&
 	       strstr(text, wanted) != NULL;
-	(void)close(fd);
-	return said;
 }
 
 /* The daemon applies an update asynchronously. */

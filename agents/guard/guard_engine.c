@@ -63,8 +63,8 @@ static enum vouch_error_code options_give(const char *options,
 {
 	const char *name = guarded.wrapped->options_parameter;
 	const char *own;
-	char *text = NULL, *added;
-	int failed;
+	VOUCH_OWNED_TEXT(text) = NULL;
+	VOUCH_OWNED_TEXT(added) = NULL;
 
 	if (!name)
 		return VOUCH_OK; /* such a server is no evidence */
@@ -76,10 +76,9 @@ static enum vouch_error_code options_give(const char *options,
 	if (!own || !added ||
 	    asprintf(&text, "%s%s%s", own, own[0] ? " " : "", added) < 0)
 		text = NULL;
-	failed = !text || setenv(name, text, 1) != 0;
-	free(added);
-	free(text);
-	return failed ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
+	if (!text || setenv(name, text, 1) != 0)
+		return VOUCH_NO_MEMORY(error);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code variable_give(const char *variable,

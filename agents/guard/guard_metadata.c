@@ -35,7 +35,7 @@ static xmlNodePtr child(xmlNodePtr node, const char *name)
 static char *text_of(struct wrapped *wrapped, size_t *length,
 		     struct vouch_error *error)
 {
-	int fd = memfd_create("meta-data", MFD_CLOEXEC);
+	VOUCH_OWNED_FD(fd) = memfd_create("meta-data", MFD_CLOEXEC);
 	char *text = malloc(METADATA_MAX + 1);
 	ssize_t got = -1;
 
@@ -45,8 +45,6 @@ static char *text_of(struct wrapped *wrapped, size_t *length,
 			     vouch__deadline_in(METADATA_MS),
 			     error) == VOUCH_OK)
 		got = pread(fd, text, METADATA_MAX + 1, 0);
-	if (fd >= 0)
-		(void)close(fd);
 	if (got > 0 && got <= METADATA_MAX && wrapped->code == PCMK_OCF_OK) {
 		*length = (size_t)got;
 		return text;

@@ -10,7 +10,6 @@
 #include "common/program.h"
 #include "engines/postgresql/unprivileged.h"
 #include "log/log.h"
-#include "records/authority/marker.h"
 #include "resource/agent.h"
 #include "resource/parameters.h"
 #include "resource/policy_start.h"

@@ -157,9 +157,7 @@ static enum vouch_error_code owner_check(const struct vouch_config *config,
 	char path[VOUCH_PATH_SIZE + 16];
 	struct stat status;
 
-	if (VOUCH_BUILD(path, error, "%s/PG_VERSION", config->pgdata) !=
-	    VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/PG_VERSION", config->pgdata));
 	if (stat(path, &status) != 0 || status.st_uid == config->uid)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_CONFIG,

@@ -214,7 +214,6 @@ enum vouch_error_code vouch__database_enter(struct vouch_database *database,
 					    int is_request,
 					    struct vouch_error *error)
 {
-	enum vouch_error_code code;
 	struct vouch_call *call;
 
 	if (!database)
@@ -233,17 +232,13 @@ enum vouch_error_code vouch__database_enter(struct vouch_database *database,
 	call->progress = progress_pass;
 	call->warn = warning_keep;
 	database->warning[0] = '\0';
-	code = environment_check(error);
-	for (; code == VOUCH_OK && options && *options; options++)
-		code = option_take(call, *options, is_request, error);
-	if (code == VOUCH_OK)
-		code = vouch__call_configure(
-			call, database->node,
-			database->manager[0] ? database->manager : NULL, error);
-	if (code == VOUCH_OK)
-		code = vouch__identity_save(&database->identity, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(environment_check(error));
+	for (; options && *options; options++)
+		VOUCH_TRY(option_take(call, *options, is_request, error));
+	VOUCH_TRY(vouch__call_configure(
+		call, database->node,
+		database->manager[0] ? database->manager : NULL, error));
+	VOUCH_TRY(vouch__identity_save(&database->identity, error));
 	current = database;
 	vouch__events_listen(event_pass);
 	return VOUCH_OK;

@@ -235,11 +235,12 @@ static void explanation_put(struct answer *answer,
 			    const struct vouch_attempt_result *result)
 {
 	const char *verdict = result->verdict;
-	char *report = vouch__attempt_describe(call, verdict, result->evidence,
-					       vouch__story_json);
-	char *steps = vouch__attempt_describe(call, verdict, result->evidence,
-					      vouch__story_attempt_text);
-	char *proof = NULL, *text = NULL;
+	VOUCH_OWNED_TEXT(report) = vouch__attempt_describe(
+		call, verdict, result->evidence, vouch__story_json);
+	VOUCH_OWNED_TEXT(steps) = vouch__attempt_describe(
+		call, verdict, result->evidence, vouch__story_attempt_text);
+	VOUCH_OWNED_TEXT(proof) = NULL;
+	VOUCH_OWNED_TEXT(text) = NULL;
 	struct vouch_error error = { 0 };
 
 	if (vouch_explain(verdict, strlen(verdict), &proof, &error) != VOUCH_OK)
@@ -249,10 +250,6 @@ static void explanation_put(struct answer *answer,
 	text_put(answer, "why", result->proof->why);
 	text_put(answer, "explanation", text);
 	text_put(answer, "report", report ? report : verdict);
-	free(text);
-	free(proof);
-	free(steps);
-	free(report);
 }
 
 static void already_put(struct answer *answer, const struct vouch_call *call,

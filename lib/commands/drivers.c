@@ -2,7 +2,6 @@
 #include "commands/drivers.h"
 
 #include <arpa/inet.h>
-#include <stdarg.h>
 
 #define UNRESERVED VOUCH_ALPHANUMERIC "-._~"
 

@@ -183,16 +183,15 @@ enum vouch_error_code layout_record(const struct vouch_config *config,
 void layout_read(const struct vouch_config *config,
 		 struct vouch_inventory *layout)
 {
-	char path[STATE_PATH_SIZE], *text;
-	struct json_object *list;
+	char path[STATE_PATH_SIZE];
+	VOUCH_OWNED_TEXT(text) = NULL;
+	VOUCH_OWNED_JSON(list) = NULL;
 
 	if (state_path(config, VOUCH_FILE_LAYOUT, path, NULL) != VOUCH_OK)
 		return;
 	text = vouch__whole_read(path);
 	list = text ? json_tokener_parse(text) : NULL;
 	items_decode(list, layout);
-	json_object_put(list);
-	free(text);
 }
 
 int layout_is_pending(const struct vouch_config *config)

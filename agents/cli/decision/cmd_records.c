@@ -28,16 +28,13 @@ static enum vouch_error_code record_find(struct vouch_journal *journal,
 static int was_decided(struct vouch_journal *journal, const char *id,
 		       struct json_object *outcome)
 {
-	struct json_object *decision = NULL;
-	int same;
+	VOUCH_OWNED_JSON(decision) = NULL;
 
 	if (record_find(journal, VOUCH_RECORD_DECISION, id, &decision,
 			VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	same = strcmp(vouch__json_text(decision, "request"),
+	return strcmp(vouch__json_text(decision, "request"),
 		      vouch__json_text(outcome, "request")) == 0;
-	json_object_put(decision);
-	return same;
 }
 
 /* Finds the recovery that ended the attempt `id`. If `id` is NULL, it finds that
@@ -223,7 +220,7 @@ static enum cli_status
 decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 		 const struct vouch_summary *advice)
 {
-	struct json_object *record = NULL;
+	VOUCH_OWNED_JSON(record) = NULL;
 	enum cli_status decision = decision_find(cli, journal, id, &record);
 
 	if (decision != CLI_DONE)
@@ -232,7 +229,6 @@ decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 			   vouch__json_text(record, "evidence"),
 			   vouch__json_text(record, "time"), advice))
 		decision = CLI_FAILED;
-	json_object_put(record);
 	return decision;
 }
 
@@ -354,7 +350,7 @@ static enum cli_status record_of_file(struct cli *cli, const char *path,
 
 enum cli_status cmd_replay(struct cli *cli, int argc, char **argv)
 {
-	struct json_object *record = NULL;
+	VOUCH_OWNED_JSON(record) = NULL;
 	enum cli_status decision;
 
 	if (argc != 1) {
@@ -374,6 +370,5 @@ enum cli_status cmd_replay(struct cli *cli, int argc, char **argv)
 		decision = compare(cli, vouch__json_text(record, "evidence"),
 				   vouch__json_text(record, "verdict"));
 	}
-	json_object_put(record);
 	return decision;
 }

@@ -179,9 +179,8 @@ static int finding_is(struct json_object *a, struct json_object *b)
 
 static int has_finding(struct json_object *findings, struct json_object *finding)
 {
-	for (size_t i = 0; findings && i < json_object_array_length(findings);
-	     i++) {
-		if (finding_is(json_object_array_get_idx(findings, i), finding))
+	VOUCH_EACH_ELEMENT (other, findings) {
+		if (finding_is(other, finding))
 			return 1;
 	}
 	return 0;
@@ -319,7 +318,8 @@ static void text_show(const struct supposing *it, int count, char **changes,
 static enum cli_status show(struct cli *cli, const struct supposing *it,
 				int count, char **changes)
 {
-	struct json_object *before = NULL, *after = NULL;
+	VOUCH_OWNED_JSON(before) = NULL;
+	VOUCH_OWNED_JSON(after) = NULL;
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 	int shown = 1;
@@ -328,16 +328,14 @@ static enum cli_status show(struct cli *cli, const struct supposing *it,
 	if (code == VOUCH_OK)
 		code = vouch__json_parse(it->after, strlen(it->after), &after,
 					 &error);
-	if (code == VOUCH_OK && cli->format == CLI_JSON)
-		shown = json_show(it, count, changes, before, after);
-	else if (code == VOUCH_OK && cli->format == CLI_TEXT)
-		text_show(it, count, changes, before, after);
-	else if (code == VOUCH_OK)
-		shown = document_show(cli, it, count, changes, before, after);
-	json_object_put(before);
-	json_object_put(after);
 	if (code != VOUCH_OK)
 		return cli_fail(cli, &error);
+	if (cli->format == CLI_JSON)
+		shown = json_show(it, count, changes, before, after);
+	else if (cli->format == CLI_TEXT)
+		text_show(it, count, changes, before, after);
+	else
+		shown = document_show(cli, it, count, changes, before, after);
 	return shown ? CLI_DONE : CLI_FAILED;
 }
 

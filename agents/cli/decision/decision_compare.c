@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This file compares a journalled verdict with today's, for vouch replay. */
 #include <json-c/json.h>
-#include <limits.h>
 
 #include "agents/cli/decision/decision.h"
 #include "common/json.h"
+#include "summary/report.h"
 
 #define WAS(rule, reason, text) { rule, 1, reason, text },
 #define NOW(rule, reason, text) { rule, 0, reason, text },
@@ -25,11 +25,6 @@ static int rule_of(struct json_object *json)
 	struct json_object *rule = json_object_object_get(json, "rule");
 
 	return rule ? json_object_get_int(rule) : NO_RULE;
-}
-
-static int has_text(struct json_object *json, const char *key, const char *text)
-{
-	return strcmp(vouch__json_text(json, key), text) == 0;
 }
 
 /* A member that both objects lack is equal. */
@@ -116,7 +111,7 @@ static int applies(const struct correction *it, struct json_object *then,
 
 	VOUCH_EACH_ELEMENT (finding, findings)
 		if (rule_of(finding) == it->rule &&
-		    has_text(finding, "reason", it->reason) &&
+		    vouch__report_is(finding, "reason", it->reason) &&
 		    !has_finding(it->is_journalled ? now : then, finding))
 			return 1;
 	return 0;
@@ -126,10 +121,10 @@ static int applies(const struct correction *it, struct json_object *then,
 static int is_consistent(struct json_object *verdict)
 {
 	VOUCH_EACH_ELEMENT (finding, vouch__json_array(verdict, "findings"))
-		if (has_text(finding, "outcome", "unproven"))
-			return has_text(verdict, "decision", "veto") &&
+		if (vouch__report_is(finding, "outcome", "unproven"))
+			return vouch__report_is(verdict, "decision", "veto") &&
 			       rule_of(verdict) == rule_of(finding);
-	return has_text(verdict, "decision", "permit") &&
+	return vouch__report_is(verdict, "decision", "permit") &&
 	       rule_of(verdict) == NO_RULE;
 }
 

@@ -184,10 +184,9 @@ static void supposed_add(struct xml *xml, xmlNode *parent,
 	xmlNode *node = child_add(xml, parent, "supposed");
 
 	text_add(xml, node, "warning", vouch__json_text(json, "warning"));
-	for (size_t i = 0; changes && i < json_object_array_length(changes);
-	     i++)
-		fields_add(xml, child_add(xml, node, "change"),
-			   json_object_array_get_idx(changes, i), change_keys);
+	VOUCH_EACH_ELEMENT (change, changes)
+		fields_add(xml, child_add(xml, node, "change"), change,
+			   change_keys);
 	if (json_object_object_get_ex(json, "before", &inner))
 		fields_add(xml, child_add(xml, node, "before"), inner,
 			   before_keys);

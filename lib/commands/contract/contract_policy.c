@@ -12,7 +12,6 @@
 #include "common/os/ping.h"
 #include "engines/engine_admin.h"
 #include "records/events/cluster_history.h"
-#include "records/peers/peer_positions.h"
 #include "records/peers/testimony.h"
 #include "standby/commit_block.h"
 #include "storage/state_file.h"

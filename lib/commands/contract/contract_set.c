@@ -322,20 +322,16 @@ static enum vouch_error_code finish(void *state)
 static enum vouch_error_code prepare(void *state)
 {
 	struct contract_setting *it = state;
-	/* The restart ends in a promotion of this node. */
-	enum vouch_error_code code =
-		authorized_check(&it->context, it->snapshot.probes,
-				 it->deadline, it->config->node, &it->error);
 	int left_ms;
 
-	if (code == VOUCH_OK)
-		code = vouch__receipts_check(&it->context, &it->error);
-	if (code == VOUCH_OK && vouch__change_is_alone(&it->facts))
-		code = vouch__announcement_check(&it->context, 0, &it->error);
-	if (code == VOUCH_OK)
-		code = record_await(it);
-	if (code != VOUCH_OK)
-		return code;
+	/* The restart ends in a promotion of this node. */
+	VOUCH_TRY(authorized_check(&it->context, it->snapshot.probes,
+				   it->deadline, it->config->node, &it->error));
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	if (vouch__change_is_alone(&it->facts))
+		VOUCH_TRY(
+			vouch__announcement_check(&it->context, 0, &it->error));
+	VOUCH_TRY(record_await(it));
 	/* The restart is in place, so it destroys nothing. The inventory has a
 	 * deadline of its own. */
 	left_ms = vouch__deadline_left_ms(it->deadline);

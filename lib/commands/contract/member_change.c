@@ -282,16 +282,13 @@ static enum vouch_error_code contract_change(void *state)
 							    it->stays };
 	struct vouch_terms terms;
 	int before, after = 1; /* nodes, with the primary */
-	enum vouch_error_code code;
 
 	VOUCH_TRY(removal_name(it, !it->stays));
 	/* The change of the contract opens a context that can write. */
 	vouch__context_close(&it->context);
 	if (it->is_live)
 		VOUCH_TRY(live_await(it));
-	code = vouch__contract_load(it->config, &it->error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	vouch__terms_of_config(it->config, &terms);
 	VOUCH_EACH (member, it->config->members, it->config->member_count)
 		revoked_restore(it->config, member->name, &terms);
@@ -299,24 +296,22 @@ static enum vouch_error_code contract_change(void *state)
 	before = (int)terms.member_count + 1;
 	if (it->stays && !vouch__terms_has(&terms, it->member.name))
 		(void)vouch__terms_add(&terms, it->member.name);
-	for (uint32_t i = 0; code == VOUCH_OK && i < terms.member_count; i++) {
+	for (uint32_t i = 0; i < terms.member_count; i++) {
 		const size_t used = strlen(names);
 
 		if (!it->stays &&
 		    strcmp(terms.members[i], it->member.name) == 0)
 			continue;
-		code = vouch__build(names + used, sizeof(names) - used,
-				    &it->error, "%s%s", used > 0 ? "," : "",
-				    terms.members[i]);
+		VOUCH_TRY(vouch__build(names + used, sizeof(names) - used,
+				       &it->error, "%s%s", used > 0 ? "," : "",
+				       terms.members[i]));
 		after++;
 	}
 	/* The policy's lower k must not become permanent. */
 	VOUCH_PRINT(k, "%d",
 		    k_choose(vouch__policy_full_k(it->config), before, after));
 	options.method = terms.method == VOUCH_METHOD_FIRST ? "first" : "any";
-	return code == VOUCH_OK ? contract_set_as_step(it->call, &options,
-						       it->result, &it->error)
-				: code;
+	return contract_set_as_step(it->call, &options, it->result, &it->error);
 }
 
 /* The answer also confirms the change of the contract. */

@@ -54,15 +54,15 @@ static int losses_are_due(void *state, char *text)
 static enum vouch_error_code losses_keep(void *state)
 {
 	struct leave *it = state;
-	char path[PATH_MAX], *before, *text = NULL;
+	char path[PATH_MAX];
+	VOUCH_OWNED_TEXT(before) = NULL;
+	VOUCH_OWNED_TEXT(text) = NULL;
 	struct vouch_whole_file file = { .path = path, .mode = 0600 };
-	enum vouch_error_code code;
 	size_t size;
 	FILE *out;
 
-	if (VOUCH_BUILD(path, &it->error, "%s/" LEAVE_LOSSES,
-			it->config->state_dir) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(path, &it->error, "%s/" LEAVE_LOSSES,
+			      it->config->state_dir));
 	before = vouch__whole_read(path);
 	if (!before && errno != ENOENT)
 		return vouch__error_set(&it->error, VOUCH_E_IO,
@@ -76,10 +76,7 @@ static enum vouch_error_code losses_keep(void *state)
 			loss_write(&it->losses.items[i], out);
 	if (out && fclose(out) == 0)
 		file.text = text;
-	code = vouch__whole_write(&file, &it->error);
-	free(before);
-	free(text);
-	return code;
+	return vouch__whole_write(&file, &it->error);
 }
 
 /* --- Pacemaker --- */
@@ -448,10 +445,8 @@ static int database_is_due(void *state, char *text)
 static enum vouch_error_code database_clean(void *state)
 {
 	struct leave *it = state;
-	enum vouch_error_code code = writable_await(it);
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(writable_await(it));
 	vouch__call_changed(
 		it->call,
 		"%s accepts writes as a standalone primary, but the "
@@ -459,13 +454,10 @@ static enum vouch_error_code database_clean(void *state)
 		"same command again.",
 		it->config->node);
 	if (!it->cluster.is_foreign)
-		code = vouch__pg_leave_standby(it->config, &it->error);
+		VOUCH_TRY(vouch__pg_leave_standby(it->config, &it->error));
 	it->cleaning.is_alone = leave_has_stopped_standbys(it);
-	return code == VOUCH_OK
-		       ? vouch__pg_leave_database(it->config, &it->cleaning,
-						  it->deadline, it->call->warn,
-						  &it->error)
-		       : code;
+	return vouch__pg_leave_database(it->config, &it->cleaning, it->deadline,
+					it->call->warn, &it->error);
 }
 
 /* --- this node's files --- */
@@ -488,12 +480,12 @@ static int is_state_file(const struct dirent *entry)
 static enum vouch_error_code state_empty(struct leave *it)
 {
 	struct dirent **found = NULL;
-	int directory, count;
-	enum vouch_error_code code =
-		vouch__state_directory_open(it->config, &directory, &it->error);
+	VOUCH_OWNED_FD(directory) = -1;
+	enum vouch_error_code code = VOUCH_OK;
+	int count;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_directory_open(it->config, &directory,
+					      &it->error));
 	count = scandirat(directory, ".", &found, is_state_file, alphasort);
 	if (count < 0)
 		code = stays(it->config->state_dir, errno, &it->error);
@@ -506,7 +498,6 @@ static enum vouch_error_code state_empty(struct leave *it)
 		free(found[i]);
 	}
 	free(found);
-	(void)close(directory);
 	return code;
 }
 

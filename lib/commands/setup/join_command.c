@@ -173,9 +173,8 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 		return it->error.code;
 	it->system_id =
 		strtoull(setup_invitation_text(it, "system_id"), NULL, 10);
-	if (VOUCH_BUILD(program, &it->error, "%s/postgres",
-			setup_invitation_text(it, "bindir")) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(program, &it->error, "%s/postgres",
+			      setup_invitation_text(it, "bindir")));
 	if (access(program, X_OK) != 0)
 		return version_refuse(it);
 	VOUCH_TRY(setup_inspect(it));

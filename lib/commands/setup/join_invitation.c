@@ -410,39 +410,28 @@ enum vouch_error_code setup_invite(void *state)
 	struct setup_run *it = state;
 	char path[PATH_MAX], files_path[PATH_MAX], password[JOIN_PASSWORD_SIZE],
 		line[VOUCH_NAME_SIZE];
-	struct json_object *json = json_object_new_object(),
-			   *files = json_object_new_object();
-	enum vouch_error_code code = invitation_make(it, json, files);
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
+	VOUCH_OWNED_JSON(files) = json_object_new_object();
+	const enum vouch_error_code code = invitation_make(it, json, files);
 
 	it->token.until_s = (uint64_t)time(NULL) + LASTS_S;
-	if (code == VOUCH_OK && (!join_token_draw(&it->token) ||
-				 !join_token_password(&it->token, password)))
-		code = setup_refuse(it, "could not generate a join token");
-	if (code == VOUCH_OK)
-		code = state_path(it, VOUCH_FILE_INVITATION, path);
-	if (code == VOUCH_OK)
-		code = state_path(it, VOUCH_FILE_INVITATION_FILES, files_path);
-	if (code == VOUCH_OK)
-		code = part_write(it, files_path, files);
-	if (code == VOUCH_OK)
-		code = part_write(it, path, json);
-	json_object_put(json);
-	json_object_put(files);
-	if (code == VOUCH_OK)
-		code = vouch__pg_offer(
-			it->config,
-			&(struct vouch_pg_offer){ password, path, files_path,
-						  it->token.until_s },
-			setup_soon(), &it->error);
-	if (code == VOUCH_OK)
-		code = setup_access_await(it);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(path, &it->error, TOKEN_PATH, it->name);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(line, &it->error, "%" PRIu64 " %s\n",
-				   it->token.until_s, it->token.text);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
+	if (!join_token_draw(&it->token) ||
+	    !join_token_password(&it->token, password))
+		return setup_refuse(it, "could not generate a join token");
+	VOUCH_TRY(state_path(it, VOUCH_FILE_INVITATION, path));
+	VOUCH_TRY(state_path(it, VOUCH_FILE_INVITATION_FILES, files_path));
+	VOUCH_TRY(part_write(it, files_path, files));
+	VOUCH_TRY(part_write(it, path, json));
+	VOUCH_TRY(vouch__pg_offer(it->config,
+				  &(struct vouch_pg_offer){ password, path,
+							    files_path,
+							    it->token.until_s },
+				  setup_soon(), &it->error));
+	VOUCH_TRY(setup_access_await(it));
+	VOUCH_TRY(VOUCH_BUILD(path, &it->error, TOKEN_PATH, it->name));
+	VOUCH_TRY(VOUCH_BUILD(line, &it->error, "%" PRIu64 " %s\n",
+			      it->token.until_s, it->token.text));
 	return setup_root_write(it, &(struct vouch_whole_file){ .path = path,
 								.text = line,
 								.mode = 0600 });

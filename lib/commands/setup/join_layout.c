@@ -347,33 +347,27 @@ enum vouch_error_code join_wal_keep(struct setup_run *it)
 	const struct vouch_item *link = link_of(&it->join.layout, WAL);
 	const struct vouch_files *files = LAYOUT_FILES(it->config, &it->error);
 	char wal[VOUCH_PATH_SIZE + 32], copy[sizeof(wal)];
-	enum vouch_error_code code;
 	struct stat seen;
 
-	if (VOUCH_BUILD(wal, &it->error, "%s/" WAL, it->config->pgdata) !=
-		    VOUCH_OK ||
-	    VOUCH_BUILD(copy, &it->error, "%s/vouch.pg_wal",
-			it->config->pgdata) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(wal, &it->error, "%s/" WAL, it->config->pgdata));
+	VOUCH_TRY(VOUCH_BUILD(copy, &it->error, "%s/vouch.pg_wal",
+			      it->config->pgdata));
 	if (!link || lstat(wal, &seen) != 0 || !S_ISLNK(seen.st_mode))
 		return VOUCH_OK;
-	code = vouch__tree_remove(files, copy);
-	if (code == VOUCH_OK && stat(wal, &seen) == 0)
-		code = vouch__tree_copy(files, wal, copy, VOUCH_FOLLOW_TOP);
-	else if (code == VOUCH_OK)
-		code = vouch__tree_make(files, copy, 0700);
-	if (code == VOUCH_OK)
-		code = vouch__tree_sync(files, copy);
-	if (code == VOUCH_OK)
-		code = wal_mark(it);
-	if (code == VOUCH_OK &&
-	    (renameat2(AT_FDCWD, copy, AT_FDCWD, wal, RENAME_EXCHANGE) != 0 ||
-	     unlink(copy) != 0))
-		code = vouch__error_set(&it->error, VOUCH_E_IO,
+	VOUCH_TRY(vouch__tree_remove(files, copy));
+	if (stat(wal, &seen) == 0)
+		VOUCH_TRY(vouch__tree_copy(files, wal, copy, VOUCH_FOLLOW_TOP));
+	else
+		VOUCH_TRY(vouch__tree_make(files, copy, 0700));
+	VOUCH_TRY(vouch__tree_sync(files, copy));
+	VOUCH_TRY(wal_mark(it));
+	if (renameat2(AT_FDCWD, copy, AT_FDCWD, wal, RENAME_EXCHANGE) != 0 ||
+	    unlink(copy) != 0)
+		return vouch__error_set(&it->error, VOUCH_E_IO,
 					"could not replace symbolic link %s: "
 					"%s",
 					wal, strerror(errno));
-	return code;
+	return VOUCH_OK;
 }
 
 struct json_object *join_places(const struct setup_run *it)

@@ -249,8 +249,8 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	const struct vouch_member *primary =
 		it->source.port ? &it->source
 				: &it->config->members[it->primary];
-	struct json_object *known, *places = NULL;
-	enum vouch_error_code code;
+	VOUCH_OWNED_JSON(known) = NULL;
+	VOUCH_OWNED_JSON(places) = NULL;
 
 	if (!it->seen.is_empty && !join_is_half_copied(it))
 		return setup_refuse(it, "data directory %s is no longer empty",
@@ -262,34 +262,25 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 			    "node: vouch rejoin");
 	known = join_is_half_copied(it) ? vouch__rejoin_places(it->config)
 					: join_places(it);
-	code = vouch__path_make(it->config->pgdata, 0700, &it->error);
-	if (code == VOUCH_OK && chmod(it->config->pgdata, 0700) != 0)
-		code = setup_refuse(it,
+	VOUCH_TRY(vouch__path_make(it->config->pgdata, 0700, &it->error));
+	if (chmod(it->config->pgdata, 0700) != 0)
+		return setup_refuse(it,
 				    "the data directory must be owned by %s. "
 				    "Run on this node: chown %s: %s",
 				    it->config->system_user,
 				    it->config->system_user,
 				    it->config->pgdata);
-	if (code == VOUCH_OK)
-		code = vouch__pg_copy_possible(it->config, primary,
-					       setup_soon(), known, &places,
-					       &it->error);
-	if (code == VOUCH_OK)
-		code = vouch__rejoin_begin(it->config, "copy: vouch join",
-					   places, &it->error);
-	if (code == VOUCH_OK)
-		code = vouch__incarnation_end(it->config, &it->error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_copy(it->config, primary, places,
-				      setup_patience(it, COPY_MINUTES),
-				      it->call->progress, &it->error);
-	json_object_put(known);
-	json_object_put(places);
-	if (code == VOUCH_OK)
-		code = layout_restore(it->config, &it->error);
-	if (code == VOUCH_OK)
-		code = vouch__rejoin_end(it->config, &it->error);
-	return code == VOUCH_OK ? layout_finish(it->config, &it->error) : code;
+	VOUCH_TRY(vouch__pg_copy_possible(it->config, primary, setup_soon(),
+					  known, &places, &it->error));
+	VOUCH_TRY(vouch__rejoin_begin(it->config, "copy: vouch join", places,
+				      &it->error));
+	VOUCH_TRY(vouch__incarnation_end(it->config, &it->error));
+	VOUCH_TRY(vouch__pg_copy(it->config, primary, places,
+				 setup_patience(it, COPY_MINUTES),
+				 it->call->progress, &it->error));
+	VOUCH_TRY(layout_restore(it->config, &it->error));
+	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));
+	return layout_finish(it->config, &it->error);
 }
 
 enum vouch_error_code join_copy(void *state)

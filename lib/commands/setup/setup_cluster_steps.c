@@ -23,9 +23,8 @@ enum vouch_error_code setup_change(struct setup_run *it,
 		  setup_new_address(it, VOUCH_READERS) },
 	};
 
-	if (VOUCH_BUILD(path, &it->error, VOUCH_SYSCONFDIR "/%s.before.xml",
-			it->name) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(path, &it->error,
+			      VOUCH_SYSCONFDIR "/%s.before.xml", it->name));
 	return it->context.cluster_ops->site_change(
 		it->context.cluster, setup_soon(), &change, &it->error);
 }

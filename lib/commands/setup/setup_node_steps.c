@@ -177,11 +177,9 @@ enum vouch_error_code setup_server_stop(struct setup_run *it)
 enum vouch_error_code setup_access_await(struct setup_run *it)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(RELOAD_MS);
-	enum vouch_error_code code =
-		vouch__pg_plain_reload(it->config, setup_soon(), &it->error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_plain_reload(it->config, setup_soon(), &it->error));
 	do
 		code = it->context.engine->probe(
 			it->config, &it->config->members[it->here],
@@ -263,9 +261,8 @@ enum vouch_error_code setup_settings_write(void *state)
 	struct setup_run *it = state;
 	char lines[sizeof(it->seen.carried) + sizeof(it->seen.lacking)];
 
-	if (VOUCH_BUILD(lines, &it->error, "%s%s", it->seen.carried,
-			it->seen.lacking) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(lines, &it->error, "%s%s", it->seen.carried,
+			      it->seen.lacking));
 	return vouch__block_write(it->seen.config_file, lines, 0, &it->error);
 }
 

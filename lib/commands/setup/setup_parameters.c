@@ -226,12 +226,10 @@ static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
 				"nodes can reach. Add "
 				"--members=\"%s=ADDRESS ...\"",
 				node->name, node->host, node->name);
-		if (vouch__build(list + used, sizeof(list) - used, &it->error,
-				 strchr(address, ':') ? "%s%s=[%s]%s"
-						      : "%s%s=%s%s",
-				 i > 0 ? " " : "", node->name, address,
-				 suffix) != VOUCH_OK)
-			return it->error.code;
+		VOUCH_TRY(vouch__build(
+			list + used, sizeof(list) - used, &it->error,
+			strchr(address, ':') ? "%s%s=[%s]%s" : "%s%s=%s%s",
+			i > 0 ? " " : "", node->name, address, suffix));
 	}
 	return found_put(it, "members", list);
 }
@@ -297,24 +295,22 @@ static enum vouch_error_code server_put(struct setup_run *it,
 {
 	char bindir[VOUCH_PATH_SIZE],
 		passfile[VOUCH_PATH_SIZE] = VOUCH_SYSCONFDIR "/passfile";
-	enum vouch_error_code code = found_put(it, "pgdata", server->pgdata);
 
+	VOUCH_TRY(found_put(it, "pgdata", server->pgdata));
 	vouch__bindir_find("", server->pgdata, bindir, sizeof(bindir));
-	if (code == VOUCH_OK && strcmp(it->name, "pgsql") != 0)
-		code = VOUCH_BUILD(passfile, &it->error,
-				   VOUCH_SYSCONFDIR "/%s.passfile", it->name);
-	if (code == VOUCH_OK)
-		code = found_put(it, "config_file", server->config_file);
-	if (code == VOUCH_OK && !vouch__path_is_same(bindir, server->bindir))
-		code = found_put(it, "bindir", server->bindir);
-	if (code == VOUCH_OK &&
-	    !vouch__path_is_same("/run/postgresql", server->socket_dir))
-		code = found_put(it, "socket_dir", server->socket_dir);
-	if (code == VOUCH_OK)
-		code = found_put(it, "passfile", passfile);
-	if (code == VOUCH_OK && !value_of(it, "members", NULL))
-		code = members_find(it, server->port);
-	return code;
+	if (strcmp(it->name, "pgsql") != 0)
+		VOUCH_TRY(VOUCH_BUILD(passfile, &it->error,
+				      VOUCH_SYSCONFDIR "/%s.passfile",
+				      it->name));
+	VOUCH_TRY(found_put(it, "config_file", server->config_file));
+	if (!vouch__path_is_same(bindir, server->bindir))
+		VOUCH_TRY(found_put(it, "bindir", server->bindir));
+	if (!vouch__path_is_same("/run/postgresql", server->socket_dir))
+		VOUCH_TRY(found_put(it, "socket_dir", server->socket_dir));
+	VOUCH_TRY(found_put(it, "passfile", passfile));
+	if (!value_of(it, "members", NULL))
+		VOUCH_TRY(members_find(it, server->port));
+	return VOUCH_OK;
 }
 
 enum vouch_error_code setup_choose(struct setup_run *it)

@@ -58,9 +58,8 @@ enum vouch_error_code site_file_lock(struct site_run *it,
 	char path[PATH_MAX];
 
 	*lock = -1;
-	if (VOUCH_BUILD(path, &it->error, "%s/%s", it->config->state_dir,
-			vouch__state_files[file].name) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(path, &it->error, "%s/%s", it->config->state_dir,
+			      vouch__state_files[file].name));
 	*lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (*lock < 0)
 		return vouch__error_set(&it->error, VOUCH_E_IO,
@@ -591,24 +590,21 @@ static enum vouch_error_code entry_keep(struct site_run *it,
 {
 	VOUCH_LOCAL(struct vouch_pg_seen, server);
 	VOUCH_OWNED_TEXT(lines) = site_access_lines(it->config, error);
-	enum vouch_error_code code = lines ? VOUCH_OK : error->code;
 	const uint32_t sum =
 		lines ? vouch__crc32c(0, lines, strcspn(lines, "#")) : 0;
 
-	if (lines && sum != it->view.seen.access) {
-		vouch__pg_setup_inspect(it->config, site_soon(), server);
-		code = server->answers
-			       ? vouch__block_write(server->hba_file, lines, 1,
-						    error)
-			       : vouch__error_set(error, VOUCH_E_ENGINE, "%s",
-						  server->silence.text);
-		if (code == VOUCH_OK)
-			code = vouch__pg_plain_reload(it->config, site_soon(),
-						      error);
-		if (code == VOUCH_OK)
-			it->view.seen.access = sum;
-	}
-	return code;
+	if (!lines)
+		return error->code;
+	if (sum == it->view.seen.access)
+		return VOUCH_OK;
+	vouch__pg_setup_inspect(it->config, site_soon(), server);
+	if (!server->answers)
+		return vouch__error_set(error, VOUCH_E_ENGINE, "%s",
+					server->silence.text);
+	VOUCH_TRY(vouch__block_write(server->hba_file, lines, 1, error));
+	VOUCH_TRY(vouch__pg_plain_reload(it->config, site_soon(), error));
+	it->view.seen.access = sum;
+	return VOUCH_OK;
 }
 
 /* Any node may be the next one that the other site streams from. 0: nobody

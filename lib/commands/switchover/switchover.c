@@ -836,7 +836,7 @@ static const struct vouch_procedure procedure = {
 
 static enum vouch_error_code run(struct switchover *it)
 {
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 
 	if (!it->context.cluster_ops)
 		return vouch__error_set(
@@ -847,14 +847,9 @@ static enum vouch_error_code run(struct switchover *it)
 			it->config->name, it->to);
 	if (!it->context.cluster)
 		return cluster_is_silent(it->config, &it->error);
-	code = target_find(it);
-	if (code == VOUCH_OK)
-		code = cluster_is_acting(&it->context, it->deadline,
-					 &it->error);
-	if (code == VOUCH_OK)
-		code = members_check(it);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(target_find(it));
+	VOUCH_TRY(cluster_is_acting(&it->context, it->deadline, &it->error));
+	VOUCH_TRY(members_check(it));
 	/* A command that was killed may have left its request. */
 	if (it->from_at == it->to_at)
 		it->is_requested = !it->call->dry_run;

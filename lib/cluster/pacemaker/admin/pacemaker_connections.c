@@ -140,10 +140,9 @@ static enum vouch_error_code test_run(const void *input, void *output,
 	const struct request *it = input;
 	const struct vouch_deadline patience =
 		vouch__deadline_within(deadline, PROBES_MS);
-	enum vouch_error_code code = resource_create(it, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(resource_create(it, error));
 	do
 		code = vouch__cib_ask_once(results_read, it->test, output,
 					   deadline, error);

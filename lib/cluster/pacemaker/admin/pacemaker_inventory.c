@@ -42,10 +42,8 @@ static enum vouch_error_code node_read(cmap_handle_t map, const xmlNode *cib,
 
 	for (int link = 0; link < LINKS_MAX && node->host[0] == '\0'; link++) {
 		VOUCH_PRINT(key, "ring%d_addr", link);
-		code = text_read(map, at, key, node->host, sizeof(node->host),
-				 error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(text_read(map, at, key, node->host,
+				    sizeof(node->host), error));
 	}
 	VOUCH_PRINT(key, "nodelist.node.%u.nodeid", at);
 	(void)cmap_get_uint32(map, key, &id);

@@ -286,10 +286,9 @@ vouch__pacemaker_notes_publish(struct vouch_cluster *cluster,
 					"the node attribute with the "
 					"observations must have 1 to %d bytes",
 					VOUCH_NOTES_SIZE - 1);
-	if (VOUCH_BUILD(change.name, error,
-			"--name=" VOUCH_NOTES_ATTRIBUTE "%s",
-			cluster->name) != VOUCH_OK ||
-	    VOUCH_BUILD(change.update, error, "--update=%s", text) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(change.name, error,
+			      "--name=" VOUCH_NOTES_ATTRIBUTE "%s",
+			      cluster->name));
+	VOUCH_TRY(VOUCH_BUILD(change.update, error, "--update=%s", text));
 	return change_run(&change, deadline, error);
 }

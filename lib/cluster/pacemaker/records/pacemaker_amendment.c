@@ -4,7 +4,6 @@
  * pacemaker_grant.c. The end of a change needs no raise, because the pending
  * amendment covers the settled one (P6-S1).
  */
-#include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/ipc/daemons.h"
 #include "cluster/pacemaker/ipc/worker.h"
 #include "cluster/pacemaker/records/cib_records.h"

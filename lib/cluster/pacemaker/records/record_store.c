@@ -126,11 +126,9 @@ static enum vouch_error_code dc_confirm(struct vouch_cib_link *link,
 {
 	struct vouch_view view = { .quorate = VOUCH_YES };
 	VOUCH_CIB_COPY(cib);
-	enum vouch_error_code code =
-		vouch__cib_query_records(link, dc, &cib, error);
+	enum vouch_error_code code = VOUCH_OK;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__cib_query_records(link, dc, &cib, error));
 	if (raise->check)
 		code = vouch__cib_view_read(cib, &view, error);
 	if (code == VOUCH_OK && view.quorate != VOUCH_YES)
