@@ -399,9 +399,7 @@ struct vouch_lag vouch__lag_of(const struct vouch_probe *probes, uint32_t count,
 
 	if (own->condition != VOUCH_PRESENT)
 		return lag;
-	for (uint32_t i = 0; i < count; i++) {
-		const struct vouch_probe *it = &probes[i];
-
+	VOUCH_EACH (it, probes, count) {
 		if (it->condition != VOUCH_PRESENT)
 			continue;
 		if (it->in_recovery == VOUCH_NO &&

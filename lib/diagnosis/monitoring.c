@@ -198,8 +198,7 @@ static void denied_write(FILE *out, const struct look *snapshot,
 
 	head(out, "promotion_denied_total", "counter",
 	     "Promotions vetoed on this node, by the deciding rule.");
-	for (uint32_t i = 0; i < vouch__rule_count; i++) {
-		const struct vouch_rule *rule = &vouch__rules[i];
+	VOUCH_EACH (rule, vouch__rules, vouch__rule_count) {
 		uint64_t count = denied_by(tally, rule->id);
 
 		if (rule->kind != VOUCH_RULE_REQUIRED)
@@ -283,9 +282,7 @@ static void findings_write(FILE *out, const struct look *snapshot)
 	one(out, snapshot, "primary_crashes_total", "counter",
 	    "Crashes of PostgreSQL on this node while it was the primary.",
 	    (int64_t)snapshot->crashes[snapshot->here].total);
-	for (size_t i = 0; i < finding_row_count; i++) {
-		const struct finding_row *row = &finding_rows[i];
-
+	VOUCH_EACH (row, finding_rows, finding_row_count) {
 		if (row->metric)
 			one(out, snapshot, row->metric, "gauge", row->help,
 			    finding_is_local(row, snapshot, NULL));

@@ -69,8 +69,7 @@ static void log_grants_add(const struct vouch_log_record *record,
 {
 	const struct vouch_config *config = snapshot->config;
 
-	for (uint32_t i = 0; i < record->epoch_count; i++) {
-		const struct vouch_grant *row = &record->epochs[i];
+	VOUCH_EACH (row, record->epochs, record->epoch_count) {
 		struct vouch_cluster_grant *grant =
 			&snapshot->grants[snapshot->grant_count];
 
@@ -116,10 +115,7 @@ enum vouch_error_code snapshot_local_read(struct vouch_context *context,
 		log_grants_add(record, snapshot);
 		vouch__contract_state_of(snapshot->config, record,
 					 &snapshot->contract);
-		for (uint32_t i = 0; i < record->admission_count; i++) {
-			const struct vouch_admission *one =
-				&record->admissions[i];
-
+		VOUCH_EACH (one, record->admissions, record->admission_count) {
 			if (one->node < snapshot->config->member_count)
 				memcpy(snapshot->admitted[one->node],
 				       one->incarnation, VOUCH_NAME_SIZE);

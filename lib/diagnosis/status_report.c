@@ -105,9 +105,7 @@ static const char *admitted_text(const struct look *snapshot, uint32_t i)
 	    evidence->rows.condition != VOUCH_PRESENT ||
 	    probe->incarnation[0] == '\0')
 		return "?";
-	for (uint32_t j = 0; j < evidence->admission_count; j++) {
-		const struct vouch_admission *one = &evidence->admissions[j];
-
+	VOUCH_EACH (one, evidence->admissions, evidence->admission_count) {
 		if (one->node == i && (!latest || one->serial > latest->serial))
 			latest = one;
 	}

@@ -129,9 +129,8 @@ static void verdict_write(FILE *out, struct json_object *json)
 	(void)fputs("\nThe proof, rule by rule (\"OPEN\": not proven; \"-\": "
 		    "not applicable or not needed):\n",
 		    out);
-	for (size_t i = 0; findings && i < json_object_array_length(findings);
-	     i++)
-		finding_write(out, json_object_array_get_idx(findings, i));
+	VOUCH_EACH_ELEMENT (finding, findings)
+		finding_write(out, finding);
 	if (!permit)
 		remedies_write(out, json, findings);
 	vouch__text_show(out, "\nNot covered by the guarantee: ",
@@ -181,9 +180,7 @@ char *vouch_rules_text(void)
 
 	if (!out)
 		return NULL;
-	for (uint32_t i = 0; i < vouch__rule_count; i++) {
-		const struct vouch_rule *rule = &vouch__rules[i];
-
+	VOUCH_EACH (rule, vouch__rules, vouch__rule_count) {
 		(void)fprintf(out, "%3d  %-6s  %-8s  %-22s  %s\n", rule->id,
 			      rule->invariant,
 			      rule->kind == VOUCH_RULE_ROUTE ? "route" :

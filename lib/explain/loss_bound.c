@@ -38,9 +38,7 @@ static int rules_hold(const struct vouch_verdict *verdict, uint16_t first,
 {
 	int examined = 0;
 
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		if (finding->rule < first || finding->rule > last)
 			continue;
 		if (finding->outcome == VOUCH_UNPROVEN)
@@ -92,8 +90,7 @@ static void missing_witness_name(const struct vouch_evidence *evidence,
 				 const struct vouch_verdict *verdict,
 				 struct vouch_loss *loss)
 {
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		const uint16_t other =
 			finding->node == evidence->request.candidate
 				? finding->node_b
@@ -285,9 +282,7 @@ static int64_t fenced_at(const struct vouch_evidence *evidence,
 
 	if (fenced == 0 || findings_with(verdict, VOUCH_R_EXCLUDED) != 1)
 		return 0;
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		const struct vouch_fencing *entry =
-			&evidence->fencing.entries[i];
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		uint64_t part = entry->completed_ns != 0
 					? entry->completed_ns / 1000000 + 1
 					: 1000;

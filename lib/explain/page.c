@@ -158,9 +158,7 @@ static void table_write(FILE *out, const struct vouch_story *story)
 		"<th scope=\"col\">contract</th><th scope=\"col\">source</th>"
 		"</tr></thead>\n<tbody>\n",
 		out);
-	for (uint32_t i = 0; i < story->epoch_count; i++) {
-		const struct vouch_story_epoch *epoch = &story->epochs[i];
-
+	VOUCH_EACH (epoch, story->epochs, story->epoch_count) {
 		(void)fprintf(out, "<tr><th scope=\"row\">%" PRIu64 "</th>",
 			      epoch->epoch);
 		element(out, "<td>", epoch->holder, "</td>");
@@ -221,9 +219,7 @@ static void differences_write(FILE *out, struct json_object *differences)
 			      : "<p>No difference: no rule depends on these "
 				"changes.</p>\n",
 		    out);
-	for (size_t i = 0; i < count; i++) {
-		struct json_object *difference =
-			json_object_array_get_idx(differences, i);
+	VOUCH_EACH_ELEMENT (difference, differences) {
 		struct json_object *finding = NULL;
 
 		(void)json_object_object_get_ex(difference, "finding",
@@ -245,7 +241,6 @@ static void supposed_write(FILE *out, struct json_object *supposed)
 {
 	struct json_object *changes = vouch__json_array(supposed, "supposed");
 	struct json_object *before = NULL;
-	size_t count = changes ? json_object_array_length(changes) : 0;
 
 	(void)json_object_object_get_ex(supposed, "before", &before);
 	element(out,
@@ -255,10 +250,7 @@ static void supposed_write(FILE *out, struct json_object *supposed)
 	(void)fputs("<p>Assumed changes, after which the evidence is "
 		    "collected again:</p>\n<ul>\n",
 		    out);
-	for (size_t i = 0; i < count; i++) {
-		struct json_object *change =
-			json_object_array_get_idx(changes, i);
-
+	VOUCH_EACH_ELEMENT (change, changes) {
 		element(out, "<li><code>", vouch__json_text(change, "change"),
 			"</code>: ");
 		element(out, "", vouch__json_text(change, "supposes"),
@@ -337,10 +329,7 @@ static void remedies_write(FILE *out, const struct vouch_story *story)
 				"<ul>\n"
 			      : "<ul>\n",
 		    out);
-	for (size_t i = 0; i < count; i++) {
-		struct json_object *remedy =
-			json_object_array_get_idx(remedies, i);
-
+	VOUCH_EACH_ELEMENT (remedy, remedies) {
 		if (json_object_is_type(remedy, json_type_array))
 			remedy_write(out, remedy);
 	}
@@ -352,14 +341,11 @@ static void remedies_write(FILE *out, const struct vouch_story *story)
 static void facts_write(FILE *out, struct json_object *finding)
 {
 	struct json_object *facts = vouch__json_array(finding, "facts");
-	size_t count = facts ? json_object_array_length(facts) : 0;
 
-	if (count == 0)
+	if (vouch__json_length(facts) == 0)
 		return;
 	(void)fputs("\n<ul class=\"facts\">\n", out);
-	for (size_t i = 0; i < count; i++) {
-		struct json_object *fact = json_object_array_get_idx(facts, i);
-
+	VOUCH_EACH_ELEMENT (fact, facts) {
 		element(out, "<li>", vouch__json_text(fact, "node"), " ");
 		element(out, "",
 			vouch__phrase_label(vouch__json_text(fact, "fact")),

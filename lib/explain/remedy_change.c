@@ -355,10 +355,8 @@ static void incarnation_restore(const struct vouch_evidence *evidence,
 			memcpy(incarnation, evidence->grants[i].incarnation,
 			       VOUCH_NAME_SIZE);
 	}
-	for (uint32_t i = 0; i < evidence->admission_count; i++) {
-		const struct vouch_admission *admission =
-			&evidence->admissions[i];
-
+	VOUCH_EACH (admission, evidence->admissions,
+		    evidence->admission_count) {
 		if (admission->node == node &&
 		    (!latest || admission->serial > latest->serial))
 			latest = admission;
@@ -402,9 +400,7 @@ const char *vouch__fencing_origin(const struct vouch_evidence *evidence,
 {
 	const char *origin = evidence->nodes[evidence->request.candidate].name;
 
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		const struct vouch_fencing *entry = &evidence->fencing.entries[i];
-
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		if (entry->node == node && entry->in_snapshot != VOUCH_YES &&
 		    entry->state == VOUCH_FENCING_FAILED &&
 		    entry->origin[0] != '\0')

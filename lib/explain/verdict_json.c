@@ -102,9 +102,7 @@ static void headline(const struct vouch_evidence *evidence,
 		vouch__rule_find(verdict->deciding_rule);
 	char reason[VOUCH_PHRASE_SIZE] = "nothing was proven";
 
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		if (finding->rule == verdict->deciding_rule &&
 		    finding->outcome == VOUCH_UNPROVEN) {
 			vouch__phrase_reason(evidence, finding, reason);

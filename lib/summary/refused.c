@@ -53,10 +53,7 @@ static void failed_text(const struct vouch_evidence *evidence, uint32_t node,
 {
 	uint32_t failed = 0;
 
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		const struct vouch_fencing *entry =
-			&evidence->fencing.entries[i];
-
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		failed += entry->node == node &&
 			  entry->in_snapshot != VOUCH_YES &&
 			  entry->state == VOUCH_FENCING_FAILED;
@@ -183,9 +180,7 @@ lead_find(const struct vouch_refused *refused)
 	int collect = set && set->changes[0].kind == VOUCH_CHANGE_COLLECT;
 	const struct vouch_finding *first = NULL, *lead = NULL;
 
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		if (finding->outcome != VOUCH_UNPROVEN)
 			continue;
 		if (!first)
@@ -227,9 +222,7 @@ static void others_describe(struct vouch_refused *refused)
 	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
 	uint32_t count = 1, j;
 
-	for (int i = 0; i < verdict->finding_count; i++) {
-		const struct vouch_finding *finding = &verdict->findings[i];
-
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
 		if (count > VOUCH_SUMMARY_ALSO ||
 		    !is_reported_too(refused, finding))
 			continue;

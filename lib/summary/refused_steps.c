@@ -42,10 +42,7 @@ static int is_quorate(const struct vouch_evidence *evidence)
 static int was_fenced_in_vain(const struct vouch_evidence *evidence,
 			      uint8_t node)
 {
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		const struct vouch_fencing *entry =
-			&evidence->fencing.entries[i];
-
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		if (entry->node == node && entry->in_snapshot != VOUCH_YES &&
 		    (entry->state != VOUCH_FENCING_SUCCEEDED ||
 		     vouch__fencing_executor(evidence, entry) !=
@@ -128,8 +125,7 @@ static int set_cost(const struct vouch_refused *refused,
 {
 	int cost = 0;
 
-	for (uint32_t i = 0; i < set->count; i++) {
-		const struct vouch_change *change = &set->changes[i];
+	VOUCH_EACH (change, set->changes, set->count) {
 		int one = cost_of(refused->evidence, change);
 
 		if (without != VOUCH_NO_NODE && change->node == without &&
@@ -505,8 +501,7 @@ changes_describe(struct vouch_refused *refused, const struct vouch_remedy *set,
 	char text[VOUCH_SENTENCE_SIZE / 2];
 	const struct vouch_change *typed = NULL;
 
-	for (uint32_t i = 0; i < set->count; i++) {
-		const struct vouch_change *change = &set->changes[i];
+	VOUCH_EACH (change, set->changes, set->count) {
 		const struct step *step = &steps[change->kind];
 
 		if (is_described_here(refused, change, from))

@@ -59,38 +59,29 @@ void vouch__summary_type(struct vouch_summary *summary, const char *node,
 	VOUCH_PRINT(command->node, "%s", node);
 }
 
-static void line_write(FILE *out, const char *before, const char *text,
-		       const char *after)
-{
-	vouch__text_show(out, before, text, after);
-}
-
 void vouch__summary_write(const struct vouch_summary *summary, int bold,
 			  FILE *out)
 {
+	const struct vouch_loss_offer *offer = &summary->offer;
 	const uint32_t last_of_first_line =
 		summary->has_long_first_line && summary->count > 1;
 
 	for (uint32_t i = 0; i < summary->count; i++)
-		line_write(out, bold && i == 0 ? "\033[1m" : "",
-			   summary->sentences[i].text,
-			   i < last_of_first_line	     ? " "
-			   : bold && i == last_of_first_line ? "\033[0m\n"
-							     : "\n");
+		vouch__text_show(out, bold && i == 0 ? "\033[1m" : "",
+				 summary->sentences[i].text,
+				 i < last_of_first_line		   ? " "
+				 : bold && i == last_of_first_line ? "\033[0m\n"
+								   : "\n");
 	if (summary->command.text[0] != '\0')
-		line_write(out, "    ", summary->command.text, "\n");
+		vouch__text_show(out, "    ", summary->command.text, "\n");
 	for (uint32_t i = 0; i < summary->also_count; i++)
-		line_write(out, "Also: ", summary->also[i].text, "\n");
-	vouch__loss_offer_write(&summary->offer, out);
-}
-
-void vouch__loss_offer_write(const struct vouch_loss_offer *offer, FILE *out)
-{
+		vouch__text_show(out, "Also: ", summary->also[i].text, "\n");
+	/* The offer comes last, after an empty line. */
 	for (uint32_t i = 0; i < offer->count; i++)
-		line_write(out, i == 0 ? "\n" : "", offer->sentences[i].text,
-			   "\n");
+		vouch__text_show(out, i == 0 ? "\n" : "",
+				 offer->sentences[i].text, "\n");
 	if (offer->count > 0)
-		line_write(out, "    ", offer->command.text, "\n");
+		vouch__text_show(out, "    ", offer->command.text, "\n");
 }
 
 static enum vouch_error_code

@@ -80,8 +80,6 @@ void vouch__summary_type(struct vouch_summary *summary, const char *node,
  * besides. `bold` is for a terminal: the first line stands out. */
 void vouch__summary_write(const struct vouch_summary *summary, int bold,
 			  FILE *out);
-/* The last part of that, after an empty line; nothing without an offer. */
-void vouch__loss_offer_write(const struct vouch_loss_offer *offer, FILE *out);
 /* {"situation", "sentences": [{"text", "from"}], "type", "on", "also": [...],
  * "loss": {"sentences", "type", "on", and the fields of
  * common/operator_decisions.h}}; the caller's. NULL when out of memory. */

@@ -6,12 +6,6 @@
 
 #include "common/json.h"
 #include "engines/postgresql/health/health.h"
-#include "engines/postgresql/promotion/promotion.h"
-#include "engines/postgresql/rejoin/rejoin.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/wal/wal.h"
 #include "kernel/rules.h"
 #include "records/authority/operator_records.h"
 #include "records/context.h"
