@@ -464,8 +464,6 @@ static enum vouch_error_code container_read(struct reader *reader,
 static enum vouch_error_code value_read(struct reader *reader,
 					struct json_object **json)
 {
-	enum vouch_error_code code;
-
 	*json = NULL;
 	if (reader->values++ == VOUCH_DOCUMENT_VALUES)
 		return too_many(reader, VOUCH_DOCUMENT_VALUES, "values");
@@ -474,9 +472,7 @@ static enum vouch_error_code value_read(struct reader *reader,
 	case '[':
 		return container_read(reader, json);
 	case '"':
-		code = string_read(reader, 0);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(string_read(reader, 0));
 		*json = json_object_new_string_len(reader->string,
 						   (int)reader->length);
 		return *json ? VOUCH_OK : no_memory(reader);

@@ -232,10 +232,9 @@ enum vouch_error_code vouch__privilege_as_root(
 	void *data, struct vouch_error *error)
 {
 	struct vouch_identity identity;
-	enum vouch_error_code code = vouch__identity_save(&identity, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__identity_save(&identity, error));
 	code = vouch__privilege_raise(error);
 	if (code == VOUCH_OK)
 		code = work(data, error);

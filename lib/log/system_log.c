@@ -69,10 +69,9 @@ static int datagram_send(const char *path, const char *data, size_t size)
 int vouch__systemd_send(const char *path, const struct vouch_log_field *fields,
 			size_t count)
 {
-	char *data = NULL;
+	VOUCH_OWNED_TEXT(data) = NULL;
 	size_t size = 0;
 	FILE *out;
-	int sent;
 
 	/* Most machines without systemd end here. */
 	if (access(path, W_OK) != 0)
@@ -82,9 +81,7 @@ int vouch__systemd_send(const char *path, const struct vouch_log_field *fields,
 		return 0;
 	for (size_t i = 0; i < count; i++)
 		field_write(out, &fields[i]);
-	sent = fclose(out) == 0 && size > 0 && datagram_send(path, data, size);
-	free(data);
-	return sent;
+	return fclose(out) == 0 && size > 0 && datagram_send(path, data, size);
 }
 
 /* --- where a line goes ------------------------------------------------------- */
@@ -213,7 +210,8 @@ static void write_silently(void)
 /* libqb tells of its ring buffer on the standard output, where a verdict goes. */
 void vouch__log_blackbox_write(void)
 {
-	int kept, nowhere;
+	VOUCH_OWNED_FD(kept) = -1;
+	VOUCH_OWNED_FD(nowhere) = -1;
 
 	if (blackbox_path[0] == '\0' || geteuid() == 0 || fflush(stdout) != 0)
 		return;
@@ -224,10 +222,6 @@ void vouch__log_blackbox_write(void)
 		(void)fflush(stdout);
 		(void)dup2(kept, STDOUT_FILENO);
 	}
-	if (nowhere >= 0)
-		(void)close(nowhere);
-	if (kept >= 0)
-		(void)close(kept);
 }
 
 /* The program is lost already: libqb's own advice for its blackbox. */

@@ -11,7 +11,6 @@
 #include "records/peers/peer_positions.h"
 #include "records/peers/peer_snapshots.h"
 #include "records/events/cluster_history.h"
-#include "records/sites/sites.h"
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
 #include "standby/unopened.h"

@@ -217,17 +217,12 @@ vouch__rejoin_check(const struct vouch_rejoin_facts *facts,
 		    struct vouch_rejoin_plan *plan, struct vouch_error *error)
 {
 	const struct vouch_probe *probe;
-	enum vouch_error_code code = authority_check(facts, error);
 
 	memset(plan, 0, sizeof(*plan));
-	if (code == VOUCH_OK)
-		code = primary_find(facts, &plan->primary, error);
-	if (code == VOUCH_OK)
-		code = primary_check(facts, plan->primary, error);
-	if (code == VOUCH_OK)
-		code = stopped_check(facts, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(authority_check(facts, error));
+	VOUCH_TRY(primary_find(facts, &plan->primary, error));
+	VOUCH_TRY(primary_check(facts, plan->primary, error));
+	VOUCH_TRY(stopped_check(facts, error));
 	probe = &facts->probes[plan->primary];
 	/* What was half replaced has neither its own log nor the other's. */
 	if (facts->cut_off != VOUCH_NO ||
@@ -317,15 +312,14 @@ enum vouch_answer vouch__rejoin_swap_read(const struct vouch_config *config,
 
 struct json_object *vouch__rejoin_places(const struct vouch_config *config)
 {
-	struct json_object *json = NULL, *places = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	struct begun begun;
 
 	if (vouch__state_read(config, VOUCH_FILE_REJOIN, &json,
 			      VOUCH_IGNORED) == VOUCH_OK &&
 	    vouch__shape_get(&begun_shape, json, &begun, NULL) == VOUCH_OK)
-		places = json_object_get(begun.places);
-	json_object_put(json);
-	return places;
+		return json_object_get(begun.places);
+	return NULL;
 }
 
 enum vouch_error_code vouch__rejoin_end(const struct vouch_config *config,

@@ -332,16 +332,13 @@ static int is_asked_for(const char *type, struct json_object *record)
 	static const char *const types[] = { VOUCH_RECORD_REQUEST,
 					     VOUCH_RECORD_CONTRACT,
 					     VOUCH_RECORD_REJOIN };
-	struct json_object *request;
 
 	for (size_t i = 0; i < VOUCH_COUNT(types); i++) {
 		if (strcmp(type, types[i]) == 0)
 			return 1;
 	}
 	return strcmp(type, VOUCH_RECORD_GRANT) == 0 &&
-	       json_object_object_get_ex(record, "request", &request) &&
-	       json_object_is_type(request, json_type_string) &&
-	       strcmp(json_object_get_string(request), "adoption") == 0;
+	       strcmp(vouch__json_text(record, "request"), "adoption") == 0;
 }
 
 /* "type" and "time" first, then the caller's fields. */

@@ -9,7 +9,6 @@
 
 #include "common/file_system.h"
 #include "storage/state_directory.h"
-#include "storage/state_files.h"
 #include "storage/syscalls.h"
 
 enum vouch_error_code vouch__state_failed(const struct vouch_config *config,
@@ -153,7 +152,7 @@ vouch__state_directory_open(const struct vouch_config *config, int *fd,
 static int sync_parent(const char *path)
 {
 	char parent[VOUCH_PATH_SIZE];
-	int fd, result;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (!parent_of(path, parent))
 		return -1;
@@ -161,9 +160,7 @@ static int sync_parent(const char *path)
 				     O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
 	if (fd < 0)
 		return -1;
-	result = vouch__syscalls->fsync(fd);
-	(void)close(fd);
-	return result;
+	return vouch__syscalls->fsync(fd);
 }
 
 static int make(const char *path, mode_t mode)

@@ -641,7 +641,7 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 				 const struct vouch_cluster_grant *grant,
 				 struct vouch_error *error)
 {
-	struct json_object *json = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code;
 
 	if (grant->run == 0)
@@ -652,6 +652,5 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 		return VOUCH_OK;
 	if (code == VOUCH_OK && is_of(json, grant))
 		code = settle(context, grant, json, error);
-	json_object_put(json);
 	return code;
 }

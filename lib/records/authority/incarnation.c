@@ -397,10 +397,8 @@ vouch__incarnation_settle(const struct vouch_config *config,
 	VOUCH_TRY(machine_read(machine, error));
 	code = life_read(config, &life, error);
 	if (code == VOUCH_OK) {
-		code = end_of_life(config, &life, machine, directory, reason,
-				   error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(end_of_life(config, &life, machine, directory, reason,
+				      error));
 	} else if (code == VOUCH_E_NOT_FOUND) {
 		VOUCH_PRINT(reason, "no incarnation was recorded");
 	} else if (code != VOUCH_E_CORRUPT && code != VOUCH_E_MALFORMED) {
@@ -595,7 +593,7 @@ enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 {
 	struct vouch_mark now;
 	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (mark.timeline == 0 || mark.lsn == 0)
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
@@ -608,8 +606,6 @@ enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	code = mark_raise_locked(config, directory, &mark, history, count,
+	return mark_raise_locked(config, directory, &mark, history, count,
 				 error);
-	(void)close(directory);
-	return code;
 }

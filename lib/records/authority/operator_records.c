@@ -17,7 +17,7 @@ static enum vouch_error_code file_observe(struct vouch_context *context,
 					  struct vouch_error *error)
 {
 	const struct vouch_config *config = context->config;
-	struct json_object *json = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code = vouch__state_read(
 		config, VOUCH_FILE_AUTHORIZATION, &json, error);
 
@@ -29,7 +29,6 @@ static enum vouch_error_code file_observe(struct vouch_context *context,
 	vouch__override_place(code == VOUCH_OK ? vouch__json_line(json) : NULL,
 			      VOUCH_WORD_AUTHORIZE, config->name, config->node,
 			      &list->words[list->count++]);
-	json_object_put(json);
 	return VOUCH_OK;
 }
 

@@ -294,16 +294,12 @@ static int file_read(int spool, uint64_t number, uid_t owner,
 {
 	char text[VOUCH_ALERT_FILE_MAX], name[32];
 	size_t size = 0;
-	int fd, good;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	name_of(number, name);
 	fd = file_open(spool, name, owner, &size);
-	if (fd < 0)
-		return 0;
-	good = vouch__syscalls_read(fd, text, size, 0) == 0 &&
+	return fd >= 0 && vouch__syscalls_read(fd, text, size, 0) == 0 &&
 	       decode(text, size, alert);
-	(void)close(fd);
-	return good;
 }
 
 static void file_delete(int spool, uint64_t number)

@@ -4,7 +4,6 @@
 #include "common/json.h"
 #include "records/authority/cluster_records.h"
 #include "records/events/cluster_history.h"
-#include "records/sites/sites.h"
 
 #define EVENTS_KEY "happened"
 

@@ -217,8 +217,7 @@ vouch__upgrade_answer_read(struct vouch_context *context, const char *node,
 	char name[2 * VOUCH_NAME_SIZE];
 
 	memset(answer, 0, sizeof(*answer));
-	if (VOUCH_BUILD(name, error, "upgrade-on-%s", node) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(name, error, "upgrade-on-%s", node));
 	return vouch__named_load(context, name, &answer_shape, answer, error);
 }
 
@@ -229,8 +228,7 @@ vouch__upgrade_answer_write(struct vouch_context *context, const char *node,
 {
 	char name[2 * VOUCH_NAME_SIZE];
 
-	if (VOUCH_BUILD(name, error, "upgrade-on-%s", node) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(name, error, "upgrade-on-%s", node));
 	return vouch__named_store(context, name, &answer_shape, answer, error);
 }
 
