@@ -144,6 +144,21 @@ static void unknown_server_stop(int node)
 		->apply((struct sim_target){ .node = node });
 }
 
+/* Pacemaker starts nothing on a rejoining node. So only a probe publishes its
+ * records after a repair (vetoed-promotion.md, "If the advice does not help").
+ */
+static void rejoining_probe(void)
+{
+	for (int node = 0; node < sim_node_count; node++) {
+		if (!sim_file_read(node, VOUCH_STATEDIR "/" SIM_RESOURCE
+							"/rejoin-away"))
+			continue;
+		sim_count("exception: a rejoining node needed a refresh");
+		(void)event_find("refresh")->apply(
+			(struct sim_target){ .node = node });
+	}
+}
+
 /* Returns true if the manual states this outage. */
 static int outage_accept(void)
 {
@@ -184,6 +199,8 @@ void cluster_recover(void)
 			continue;
 		if (provable == SIM_NO_NODE && outage_accept())
 			return;
+		if (provable == SIM_NO_NODE && round > REPAIRS_MIN)
+			rejoining_probe();
 		if (provable == SIM_NO_NODE)
 			state_files_repair();
 		else if (round > REPAIRS_MIN)
