@@ -71,7 +71,9 @@ static struct vouch_member_storage member_of(char letter)
 		it.asserted = VOUCH_YES;
 	if (strchr("El", letter))
 		it.stores_grants = VOUCH_NO;
-	if (strchr("UuvwJ", letter)) {
+	if (letter == 'M')
+		it.may_be_witness = VOUCH_YES;
+	if (strchr("UuvwJM", letter)) {
 		it.stores_grants = VOUCH_UNKNOWN;
 		it.is_witness = letter == 'w' ? VOUCH_YES : VOUCH_UNKNOWN;
 		it.runs_pacemaker = letter == 'v' ? VOUCH_UNKNOWN : VOUCH_YES;
@@ -91,8 +93,8 @@ static struct vouch_member_storage member_of(char letter)
  * of ?. The member - is offline, as are the asserted A and the previous holder
  * h. E has an earlier release, as has l, which lacks the previous grant. U has
  * not joined. These have no testimony either: J has sent a report, the report
- * of u could not be read, the state of Pacemaker is unknown on v, and w was a
- * witness.
+ * of u could not be read, the state of Pacemaker is unknown on v, w was a
+ * witness, and M has joined and reports nothing at all.
  */
 static enum vouch_durability durability(const char *members,
 					enum vouch_answer is_unforeseen,
@@ -127,6 +129,7 @@ static void a_failover_needs_a_majority_or_a_named_exception(void **state)
 		{ "C--", VOUCH_DURABLE_ALL_ONLINE },
 		{ "CP---", VOUCH_DURABLE_ALL_ONLINE },
 		{ "CUU", VOUCH_DURABLE_ALL_ONLINE },
+		{ "CM-", VOUCH_DURABLE_ALL_ONLINE },
 		{ "CUJ", VOUCH_NOT_DURABLE },
 		{ "CUu", VOUCH_NOT_DURABLE },
 		{ "CUv", VOUCH_NOT_DURABLE },
@@ -153,6 +156,8 @@ static void an_unforeseen_grant_needs_half_of_the_members(void **state)
 		assert_false(durability("C--", answers[i], VOUCH_YES));
 		assert_false(durability("CC---", answers[i], VOUCH_YES));
 		assert_false(durability("CS-", answers[i], VOUCH_YES));
+		assert_false(durability("CM-", answers[i], VOUCH_YES));
+		assert_true(durability("CU-", answers[i], VOUCH_UNKNOWN));
 		assert_true(durability("CC--", answers[i], VOUCH_UNKNOWN));
 		assert_true(durability("CA-", answers[i], VOUCH_UNKNOWN));
 		assert_true(durability("CE-", answers[i], VOUCH_UNKNOWN));
