@@ -8,7 +8,7 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import lab, main  # noqa: E402
+from labtest import PG_BIN, lab, main  # noqa: E402
 
 
 def stands_by(it, node, on=True, typed_on="n2"):
@@ -89,6 +89,32 @@ def with_more(report):
                      it.sql(it.promoted(), "select a from only_on_n3") == "1", it.promoted())
 
 
+def other_wal(report):
+    """n2 is started manually as a primary, and writes other WAL beyond the end of n3's WAL."""
+    with lab("sm") as it:
+        data = "/var/lib/postgresql/vouch"
+        it.block("n2", "n1")
+        it.sql("n1", "create table only_on_n3 as select 1 as a")
+        stands_by(it, "n3")
+        stopped(it, "n3")
+        maintenance_of_n2 = ("crm_attribute", "--type=nodes", "--node=n2", "--name=maintenance")
+        it.on("n2", *maintenance_of_n2, "--update=true")
+        it.run("wait", "idle")
+        it.on("n2", "runuser", "-u", "postgres", "--", "sh", "-ec",
+              'cd /; "$0" -D "$1" stop; rm "$1/standby.signal"; "$0" -D "$1" -l "$1/manual.log" start', PG_BIN + "pg_ctl", data)
+        it.sql("n2", "set synchronous_commit = local; create table only_on_n2 as select generate_series(1, 20000)")
+        it.on("n2", *maintenance_of_n2, "--delete")
+        it.wait_for("n2 is a standby again", lambda: "cluster state:               in archive recovery" in
+                    it.on("n2", PG_BIN + "pg_controldata", data).stdout, 90)
+        it.run("wait", "idle")
+        it.run("power", "off", "n1")
+        it.unblock("n2")
+        it.wait_for("n2 has decided", lambda: it.decisions("n2"), 90)
+        verdict = it.verdict("n2")
+        report.check("other WAL: the position of n3 proves nothing for n2", verdict["decision"] == "veto" and verdict["rule"] == 540,
+                     verdict["why"])
+
+
 def former_primary(report):
     """The primary's node is put in standby mode, and the node that was promoted then is lost as well."""
     with lab("sm") as it:
@@ -136,5 +162,5 @@ def called_off(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"maintenance": maintenance, "rebooted": rebooted, "with-more": with_more,
+    sys.exit(main({"maintenance": maintenance, "rebooted": rebooted, "with-more": with_more, "other-wal": other_wal,
                    "former-primary": former_primary, "called-off": called_off}))
