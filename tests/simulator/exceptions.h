@@ -54,6 +54,7 @@ const char *outage_excuse(unsigned rule);
 
 /* Call this when a server begins to accept writes without vouch. */
 void manual_primary_begin(int node);
+void manual_primary_stop(int node);
 /* Call these around each monitor, start, demotion and stop of the agent. */
 void manual_action_begin(int node, int is_start);
 void manual_action_end(int node);

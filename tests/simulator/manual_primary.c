@@ -14,7 +14,7 @@ enum { DURABLE_MS = 1000, WATCH_MS = 20 };
 
 static struct manual_run {
 	unsigned id;
-	int node, follows_seal, is_covered;
+	int node, follows_seal, is_covered, is_stopped;
 	uint64_t epoch;
 	const struct pg_record *first;
 	/* These describe the action that can detect the run. */
@@ -43,6 +43,14 @@ void manual_primary_begin(int node)
 	};
 }
 
+/* The agent cannot query a server that the administrator is shutting down. */
+void manual_primary_stop(int node)
+{
+	VOUCH_EACH (run, runs, run_count)
+		run->is_stopped |=
+			run->node == node && run->id == pg_servers[node].run.id;
+}
+
 static int is_last_primary(const struct manual_run *run)
 {
 	const struct configuration *it = &daemons[run->node].cib.configuration;
@@ -67,7 +75,7 @@ static int is_detectable(const struct manual_run *run)
 {
 	const struct pg_server *server = &pg_servers[run->node];
 
-	return server->run.id == run->id ||
+	return (server->run.id == run->id && !run->is_stopped) ||
 	       (run->is_start && run->follows_seal && pg_has_data(server) &&
 		pg_wal_contains(server->data.written, run->first));
 }
@@ -107,7 +115,7 @@ void manual_action_end(int node)
 		run->is_covered = is_last_primary(run) &&
 				  reaches_majority(node) &&
 				  (is_detectable(run) ||
-				   (!run->is_start &&
+				   (!run->is_start && !run->is_stopped &&
 				    pg_servers[node].data.written->checkpoint >
 					    run->first->lsn));
 		run->ended_at = sim_now();

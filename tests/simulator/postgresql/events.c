@@ -221,6 +221,7 @@ static int manual_stop(struct sim_target target)
 	if (!server || server->run.stop_at)
 		return 0;
 	server->run.stop_at = sim_now() + 50;
+	manual_primary_stop(target.node);
 	pg_changed();
 	return 1;
 }
