@@ -153,13 +153,16 @@ static enum vouch_error_code transfer(const struct vouch_member *member,
 				      struct pg_directory *copy,
 				      struct vouch_error *error)
 {
+	enum { KEEPALIVE_MS = 30000 }; /* as in VOUCH_PG_KEEPALIVES */
 	struct pg_session first, last;
 
-	VOUCH_TRY(
-		pg_connect("engine.transfer", member, deadline, &first, error));
+	VOUCH_TRY(pg_connect("engine.transfer", member,
+			     vouch__deadline_within(deadline, KEEPALIVE_MS),
+			     &first, error));
 	sim_sleep(sim_random(COPY_MS));
-	VOUCH_TRY(pg_connect("engine.transfer end", member, deadline, &last,
-			     error));
+	VOUCH_TRY(pg_connect("engine.transfer end", member,
+			     vouch__deadline_within(deadline, KEEPALIVE_MS),
+			     &last, error));
 	*copy = last.server->data;
 	if (first.run != last.run)
 		return vouch__error_set(error, VOUCH_E_ENGINE,

@@ -354,6 +354,9 @@ void terminal_backup_restore(int node, int lost)
 		if (event_find("backup-restored")
 			    ->apply((struct sim_target){ node, other, -16 }))
 			break;
+	if (sim_file_read(node, VOUCH_STATEDIR "/" SIM_RESOURCE "/rejoin"))
+		terminal_run(node, "rm -f " VOUCH_STATEDIR "/" SIM_RESOURCE
+				   "/rejoin");
 	/* A node that has lost only its data keeps its vote. */
 	if (lost >= 0 && !sim_nodes[lost].is_on)
 		terminal_give_up(lost);
