@@ -12,7 +12,7 @@ static int is_own(const struct vouch_context *context,
 {
 	return seal->epoch == epoch &&
 	       strcmp(seal->node, context->config->node) == 0 &&
-	       strcmp(seal->incarnation, incarnation) == 0;
+	       (!incarnation || strcmp(seal->incarnation, incarnation) == 0);
 }
 
 /* --- the cluster ---------------------------------------------------------- */

@@ -26,7 +26,8 @@ vouch__seal_await(struct vouch_context *context, struct vouch_error *error);
 /* Says of this node's seal of `epoch` in that life that it is broken: to the
  * cluster first, which is what the others read, and to the journal in any case.
  * *sealed: there is one, broken or not. What is said already, or not there to be
- * broken, is no error. With an error the others may not know. */
+ * broken, is no error. With an error the others may not know. If `incarnation`
+ * is NULL, the seal may be of any incarnation. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__seal_break(struct vouch_context *context, uint64_t epoch,
 		  const char *incarnation, struct vouch_deadline deadline,

@@ -58,22 +58,18 @@ static void wal_disown(struct agent *agent)
 			  : error.text);
 }
 
-/* A seal outranks a disowned epoch, so it is revoked first (P6-A1). Returns
- * true if there was a seal. */
+/* A seal outranks a disowned epoch, so it is revoked first (P6-A1). That
+ * includes the seal of a replaced data directory. Returns true if there was a
+ * seal. */
 static int seal_give_up(struct agent *agent, struct vouch_context *context,
 			uint64_t epoch)
 {
 	struct vouch_error error = { 0 };
-	char incarnation[VOUCH_NAME_SIZE];
 	int sealed = 0;
-	enum vouch_error_code code =
-		vouch__incarnation_read(&agent->config, incarnation, &error);
 
-	if (code == VOUCH_OK)
-		code = vouch__seal_break(context, epoch, incarnation,
-					 agent_within(agent, DISOWN_MS),
-					 &sealed, &error);
-	if (code != VOUCH_OK)
+	if (vouch__seal_break(context, epoch, NULL,
+			      agent_within(agent, DISOWN_MS), &sealed,
+			      &error) != VOUCH_OK)
 		agent_reason("could not report to the other nodes that this "
 			     "node has WAL after its shutdown. The agent "
 			     "retries at its next action. (seal of epoch "
