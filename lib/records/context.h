@@ -11,7 +11,7 @@
 #include "engines/engine.h"
 #include "storage/journal.h"
 
-/* Everything an attempt works with. Opened once, released once. */
+/* Where the member lists of the newest grant were found. */
 enum vouch_list_source {
 	VOUCH_LIST_UNREAD,
 	VOUCH_LIST_CONFIGURED, /* the newest grant has no list */
@@ -19,6 +19,7 @@ enum vouch_list_source {
 	VOUCH_LIST_IN_JOURNAL, /* of any member, but not in the CIB */
 };
 
+/* Everything an attempt works with. Opened once, released once. */
 struct vouch_context {
 	const struct vouch_config *config;
 	const struct vouch_engine *engine;
