@@ -10,7 +10,9 @@
 #include "kernel/scratch.h"
 #include "standby/disconnect.h"
 #include "standby/standby.h"
+#include "standby/unopened.h"
 #include "standby/upstream.h"
+#include "storage/state_file.h"
 
 /* STALL_MS outlasts two of PostgreSQL's attempts to connect. */
 enum { PAUSE_MS = 20, STALL_MS = 6000 };
@@ -90,6 +92,28 @@ static enum vouch_error_code wal_fetch(struct vouch_context *context,
 	return code;
 }
 
+/* A standby that has reported its final WAL position receives no WAL (P6-S1).
+ * The other members need a report afterwards, even if the fetch has failed. */
+static enum vouch_error_code reported_fetch(struct vouch_context *context,
+					    const struct vouch_member *member,
+					    const struct vouch_probe *source,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	enum vouch_error_code code;
+	int lock;
+
+	if (!context->engine->is_reported(context->config))
+		return wal_fetch(context, member, source, deadline, error);
+	VOUCH_TRY(vouch__lock_take(context->config, "report", &lock, error));
+	code = vouch__report_withdraw(context, deadline, error);
+	vouch__lock_release(lock);
+	if (code == VOUCH_OK)
+		code = wal_fetch(context, member, source, deadline, error);
+	(void)vouch__report_review(context, deadline);
+	return code;
+}
+
 int vouch__catch_up(struct vouch_context *context,
 		    const struct vouch_proof *proof,
 		    struct vouch_deadline deadline)
@@ -118,7 +142,7 @@ int vouch__catch_up(struct vouch_context *context,
 		    "to %X/%X from there",
 		    member->name, VOUCH_LSN(vouch__probe_end(&source->probe)));
 	vouch__standby_report(context, text);
-	if (wal_fetch(context, member, &source->probe, deadline, &error) ==
+	if (reported_fetch(context, member, &source->probe, deadline, &error) ==
 	    VOUCH_OK)
 		return 1;
 	VOUCH_PRINT(text, "could not fetch the missing WAL from %s: %s",
