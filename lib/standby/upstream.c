@@ -6,6 +6,7 @@
  */
 #include "standby/upstream.h"
 
+#include "authority/contract.h"
 #include "kernel/scratch.h"
 #include "records/authority/cluster_records.h"
 #include "records/sites/sites.h"
@@ -625,50 +626,50 @@ enum vouch_error_code vouch__relay_follow(struct vouch_context *context,
 /* The primary admits only a standby that streams from it directly. Until then
  * this node's answer would be no evidence, and a failover might be vetoed for
  * that. */
-static int is_admitted(struct vouch_context *context,
+static int is_admitted(const struct vouch_config *config,
 		       const struct vouch_local *local,
-		       struct vouch_deadline deadline)
+		       const struct vouch_log_record *record)
 {
-	VOUCH_LOCAL(struct vouch_log_record, record);
-	const struct vouch_config *config = context->config;
-
-	if (context->engine->records_observe(config, deadline, record,
-					     VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	for (uint32_t i = 0; i < record->admission_count; i++)
-		if (&config->members[record->admissions[i].node] ==
+	VOUCH_EACH (admission, record->admissions, record->admission_count)
+		if (&config->members[admission->node] ==
 		    vouch__config_member(config, config->node))
-			return strcmp(record->admissions[i].incarnation,
+			return strcmp(admission->incarnation,
 				      local->incarnation) == 0;
 	return 0;
 }
 
-/* Returns true if `from` streams from the primary, and enough other standbys
- * acknowledge commits. */
+/* Returns true if enough other standbys acknowledge commits. The WAL has a new
+ * contract before this node's configuration has it, so both must be met. */
 static int is_spared(struct vouch_context *context,
 		     const struct vouch_member *primary,
-		     const struct vouch_member *from,
+		     const struct vouch_log_record *record,
 		     struct vouch_deadline deadline)
 {
 	const struct vouch_config *config = context->config;
-	struct vouch_terms terms;
-	int confirming = 0;
+	struct vouch_contract_state wal;
+	struct vouch_terms own;
+	int for_own = 0, for_wal = 0;
 
-	if (context->engine->hears(config, primary, from->name, deadline,
-				   VOUCH_IGNORED) != VOUCH_YES)
-		return 0;
-	vouch__terms_of_config(config, &terms);
-	for (uint32_t i = 0; i < terms.member_count; i++)
-		confirming += context->engine->hears(
-				      config, primary, terms.members[i],
-				      deadline, VOUCH_IGNORED) == VOUCH_YES;
-	return confirming >= terms.k;
+	vouch__terms_of_config(config, &own);
+	vouch__contract_state_of(config, record, &wal);
+	VOUCH_EACH (other, config->members, config->member_count) {
+		if (other == primary ||
+		    strcmp(other->name, config->node) == 0 ||
+		    context->engine->hears(config, primary, other->name,
+					   deadline,
+					   VOUCH_IGNORED) != VOUCH_YES)
+			continue;
+		for_own += vouch__terms_has(&own, other->name);
+		for_wal += vouch__terms_has(&wal.in_force, other->name);
+	}
+	return for_own >= own.k && for_wal >= wal.in_force.k;
 }
 
 int vouch__cascade_follow(struct vouch_context *context,
 			  const struct vouch_member *primary,
 			  struct vouch_deadline deadline)
 {
+	VOUCH_LOCAL(struct vouch_log_record, record);
 	struct vouch_local local = { 0 };
 	const struct vouch_config *config = context->config;
 	const struct vouch_member *from =
@@ -679,8 +680,12 @@ int vouch__cascade_follow(struct vouch_context *context,
 	    context->engine->may_relay(config) != VOUCH_YES ||
 	    context->engine->local_observe(config, deadline, &local, &error) !=
 		    VOUCH_OK ||
-	    !is_spared(context, primary, from, deadline) ||
-	    !is_admitted(context, &local, deadline))
+	    context->engine->hears(config, primary, from->name, deadline,
+				   &error) != VOUCH_YES ||
+	    context->engine->records_observe(config, deadline, record,
+					     &error) != VOUCH_OK ||
+	    !is_admitted(config, &local, record) ||
+	    !is_spared(context, primary, record, deadline))
 		return 0;
 	if (local.receiving == VOUCH_YES &&
 	    context->engine->is_relayed(config, from))
