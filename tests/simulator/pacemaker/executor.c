@@ -283,7 +283,9 @@ void executor_monitor_cancel(int node)
 		return;
 	daemons[node].history.monitor = it->monitor = (struct operation){ 0 };
 	it->monitor_is_due = 0;
-	cib_publish(node, 0);
+	/* Pacemaker's transition waits for the cancellation. Here the next
+	 * transition may have begun before a lagging node's result arrives. */
+	cib_publish(node, !cib_is_current(node));
 }
 
 void executor_reset(int node)
