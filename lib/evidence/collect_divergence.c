@@ -211,13 +211,14 @@ void vouch__collect_stopped_wal(struct vouch_collection *collection,
 				const struct vouch_notes_told *attributes)
 {
 	struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const uint8_t self = evidence->request.candidate;
+	const struct vouch_probe *own = &evidence->nodes[self].probe;
 
 	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
 		const struct vouch_stretch wal = { own->timeline, 0,
 						   node->stopped.end_lsn };
 		struct vouch_stop_record record;
+		enum vouch_error_code code;
 		uint32_t checksum;
 
 		if (node->stopped.condition != VOUCH_PRESENT ||
@@ -226,11 +227,16 @@ void vouch__collect_stopped_wal(struct vouch_collection *collection,
 			continue;
 		vouch__stop_record_parse(
 			vouch__published_by(attributes, node->name), &record);
-		if (record.wal_from != 0 &&
-		    collection->context->engine->wal_checksum(
-			    collection->config, &wal, &record.wal_from,
-			    &checksum, VOUCH_IGNORED) == VOUCH_OK &&
-		    checksum != record.wal_crc)
+		if (record.wal_from == 0)
+			continue;
+		code = collection->context->engine->wal_checksum(
+			collection->config, &wal, &record.wal_from, &checksum,
+			VOUCH_IGNORED);
+		/* As beside a running standby, the incarnation shows that the
+		 * candidate had the WAL that it has removed. */
+		if (code == VOUCH_OK ? checksum != record.wal_crc
+				     : code != VOUCH_E_NOT_FOUND ||
+					       !is_admitted(evidence, self))
 			node->stopped.condition = VOUCH_CONTRADICTORY;
 	}
 }

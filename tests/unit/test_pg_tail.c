@@ -341,6 +341,25 @@ static void the_padding_of_a_switch_is_not_compared(void **state)
 
 /* A whole record that is damaged is no part of one: what it said may have been
  * acknowledged, and nobody will ever replay it. */
+static void a_removed_segment_differs_from_a_read_error(void **state)
+{
+	const struct vouch_stretch stretch = { 1, SEGMENT, 2 * SEGMENT };
+	char path[VOUCH_PATH_SIZE + 64];
+	uint64_t from = SEGMENT;
+	uint32_t checksum;
+
+	a_switch_ends_with_its_segment(state);
+	VOUCH_PRINT(path, "%s/pg_wal/000000010000000000000001", config.pgdata);
+	assert_int_equal(truncate(path, PAGE), 0);
+	assert_int_equal(vouch__pg_wal_checksum(&config, &stretch, &from,
+						&checksum, VOUCH_IGNORED),
+			 VOUCH_E_IO);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(vouch__pg_wal_checksum(&config, &stretch, &from,
+						&checksum, VOUCH_IGNORED),
+			 VOUCH_E_NOT_FOUND);
+}
+
 static void a_damaged_record_is_no_part_of_one(void **state)
 {
 	static const uint32_t at[] = { 0, 2, 8, 17, 20, 23 };
@@ -558,6 +577,7 @@ int main(void)
 		cmocka_unit_test(a_log_that_lost_its_end_is_shorter),
 		cmocka_unit_test(a_switch_ends_with_its_segment),
 		cmocka_unit_test(the_padding_of_a_switch_is_not_compared),
+		cmocka_unit_test(a_removed_segment_differs_from_a_read_error),
 		cmocka_unit_test(a_damaged_record_is_no_part_of_one),
 		cmocka_unit_test(a_record_is_found_by_its_place),
 		cmocka_unit_test(what_is_not_there_is_no_end),

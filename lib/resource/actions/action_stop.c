@@ -112,11 +112,11 @@ static void end_publish(struct agent *agent, struct vouch_context *context,
 	record.end.end_lsn = agent->ended_lsn;
 	VOUCH_COPY(record.epoch_holder, local->epoch_holder);
 	VOUCH_COPY(record.epoch_incarnation, local->epoch_incarnation);
-	if (agent->engine->wal_checksum(&agent->config, &wal, &record.wal_from,
-					&record.wal_crc,
-					VOUCH_IGNORED) != VOUCH_OK)
-		record.wal_from = 0;
-	if (AGENT_WARN(vouch__stopped_write(&agent->config, &record, &warning)))
+	/* A record without a checksum would count for any WAL (P6-S1). */
+	if (AGENT_WARN(agent->engine->wal_checksum(
+		    &agent->config, &wal, &record.wal_from, &record.wal_crc,
+		    &warning)) &&
+	    AGENT_WARN(vouch__stopped_write(&agent->config, &record, &warning)))
 		vouch__peer_positions_tell(context, agent->deadline);
 }
 

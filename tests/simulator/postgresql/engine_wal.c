@@ -148,9 +148,9 @@ static enum vouch_error_code wal_checksum(const struct vouch_config *config,
 		pg_enter("engine.wal_checksum", config);
 	const struct pg_record *record;
 
-	if (record_find(server, stretch->timeline, stretch->end, &record,
-			error) != VOUCH_OK ||
-	    !record)
+	VOUCH_TRY(record_find(server, stretch->timeline, stretch->end, &record,
+			      error));
+	if (server->faults.has_unreadable_wal)
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not read this node's WAL");
 	if (*from == 0)

@@ -63,6 +63,7 @@ LASTING(block, running(target.node), faults.blocks_wal, 1)
 LASTING(lag, in_phase(target.node, PG_STANDBY), faults.lags, 1)
 LASTING(reject, 1, faults.rejects_members, 1)
 LASTING(firewall, 1, faults.has_firewall, 1)
+LASTING(unreadable, 1, faults.has_unreadable_wal, 1)
 LASTING(passfile, 1, faults.has_bad_passfile, 1)
 LASTING(settings, 1, faults.has_bad_settings, 1)
 LASTING(collation, 1, faults.has_other_collation, 1)
@@ -324,6 +325,7 @@ static const struct sim_event events[] = {
 	{ "server-full", 3, full_begin, full_end, 0 },
 	{ "server-rejects-members", 3, reject_begin, reject_end, 0 },
 	{ "server-firewall", 0, firewall_begin, firewall_end, 0 },
+	{ "wal-unreadable", 0, unreadable_begin, unreadable_end, 0 },
 	{ "wal-flush-error", 4, flush_fail, NULL, 0 },
 	{ "wal-blocked", 8, block_begin, block_end, 0 },
 	{ "wal-recycled", 1, wal_recycle, NULL, 1 },

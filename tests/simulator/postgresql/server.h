@@ -179,7 +179,8 @@ struct pg_run {
 struct pg_faults {
 	int blocks_wal, lags, rejects_members, has_other_collation;
 	int is_unmounted, lacks_tablespace, has_bad_settings, has_bad_passfile;
-	int has_firewall; /* other nodes cannot connect to this server */
+	int has_unreadable_wal; /* only for a checksum */
+	int has_firewall;	/* other nodes cannot connect to this server */
 	int crashes_in_promotion, crashes_with_clients;
 	int replay_ms, promotion_ms, shutdown_ms, apply_ms;
 	int lacks_module, cancels_commits, has_late_checkpointer;

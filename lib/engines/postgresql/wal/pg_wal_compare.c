@@ -347,7 +347,7 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 {
 	uint8_t bytes[READ_BYTES];
 	struct own_log own;
-	int whole = 1;
+	int whole = 1, is_removed = 0;
 
 	VOUCH_TRY(own_open(config, stretch->timeline, &own, error));
 	if (*from == 0) {
@@ -361,6 +361,7 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 		size_t piece = sizeof(bytes) - at % sizeof(bytes);
 		const int fd = segment_open(&own, at);
 
+		is_removed = fd < 0 && errno == ENOENT;
 		if (piece > stretch->end - at)
 			piece = (size_t)(stretch->end - at);
 		whole = fd >= 0 && read_whole(fd, bytes, piece,
@@ -374,7 +375,7 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 	}
 	close(own.directory);
 	return whole ? VOUCH_OK
-		     : vouch__error_set(error, VOUCH_E_IO,
+		     : vouch__error_set(error, is_removed ? VOUCH_E_NOT_FOUND : VOUCH_E_IO,
 					"could not read this node's WAL from "
 					"%X/%X on",
 					VOUCH_LSN(*from));

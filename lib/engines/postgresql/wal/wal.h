@@ -110,7 +110,8 @@ enum vouch_answer vouch__pg_same_log(const struct vouch_config *config,
 				     struct vouch_error *error);
 
 /* Computes a checksum of the WAL that such a comparison would read. If *from is
- * 0, this function chooses it. Another node then passes that value. */
+ * 0, this function chooses it. Another node then passes that value. Returns
+ * VOUCH_E_NOT_FOUND if a segment has been removed. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_wal_checksum(const struct vouch_config *config,
 		       const struct vouch_stretch *stretch, uint64_t *from,
