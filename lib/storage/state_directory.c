@@ -231,12 +231,28 @@ static enum vouch_error_code hand_over(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code
+vouch__state_mount_check(const struct vouch_config *config,
+			 struct vouch_error *error)
+{
+	char where[VOUCH_PATH_SIZE];
+
+	if (!vouch__mount_missing(config->state_dir, "/etc/fstab",
+				  "/proc/self/mounts", where))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_IO,
+				"P6-S1: the file system of the state directory "
+				"is not mounted. Run: mount %s",
+				where);
+}
+
 enum vouch_error_code vouch__state_prepare(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	VOUCH_OWNED_FD(fd) = open_raw(config->state_dir);
 
 	if (fd < 0 && errno == ENOENT) {
+		VOUCH_TRY(vouch__state_mount_check(config, error));
 		if (make_with_parent(config->state_dir) != 0)
 			return vouch__state_failed(config, ".",
 						   "could not create the "

@@ -50,5 +50,10 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__lock_take(const struct vouch_config *config, const char *request_id,
 		 int *fd, struct vouch_error *error);
 void vouch__lock_release(int fd);
+/* Fails if /etc/fstab has an unmounted file system for the directory. Its files
+ * may return, so this node must not pass for a reinstalled one. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__state_mount_check(const struct vouch_config *config,
+			 struct vouch_error *error);
 
 #endif

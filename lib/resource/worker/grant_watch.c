@@ -195,7 +195,9 @@ static void absence_report(struct agent *agent)
 {
 	struct vouch_context context = { .config = &agent->config };
 
-	if (agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK)
+	if (vouch__state_mount_check(&agent->config, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK)
 		AGENT_WARN(context.cluster_ops->report_set(
 			context.cluster, agent_within(agent, RETRY_MS),
 			VOUCH_JOURNAL_REPORT, VOUCH_NO_JOURNAL, &warning));

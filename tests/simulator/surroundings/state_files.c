@@ -77,6 +77,15 @@ static int journal_damage(struct sim_target target)
 	return 1;
 }
 
+/* A script first removes the files, for example with the event reinstall. */
+static int state_unmount(struct sim_target target)
+{
+	sim_file_write(target.node, "/etc/fstab",
+		       "/dev/sdb " VOUCH_STATEDIR " ext4 nofail 0 0\n");
+	sim_disk_sync(target.node);
+	return 1;
+}
+
 int state_files_lack_proof(void)
 {
 	return lacks_proof;
@@ -219,6 +228,7 @@ static const struct sim_event events[] = {
 	{ "other-file-damaged", 2, other_file_damage, NULL, 0 },
 	{ "anew-joined-damaged", 0, joined_damage, NULL, 0 },
 	{ "journal-damaged", 0, journal_damage, NULL, 0 },
+	{ "state-unmounted", 0, state_unmount, NULL, 0 },
 	{ "journals-limited", 0, journals_limit, NULL, 1 },
 	{ "state-file-stored", 0, file_store, NULL, 1 },
 	{ 0 },
