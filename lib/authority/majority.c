@@ -142,9 +142,10 @@ enum vouch_error_code vouch__member_lists_choose(
 	if (!context->cluster)
 		return VOUCH_OK;
 	if (context->list_source == VOUCH_LIST_UNREAD)
-		return vouch__error_set(error, VOUCH_E_STATE,
-					"could not read the last grant's list "
-					"of members (P6-S1)");
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"could not read the last grant's list "
+			"of members (P6-S1). Run: vouch doctor");
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
 	if (context->list_source == VOUCH_LIST_CONFIGURED &&
