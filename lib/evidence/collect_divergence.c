@@ -77,18 +77,43 @@ report_compare(const struct vouch_collection *collection,
 	return checksum == report.wal_crc ? VOUCH_YES : VOUCH_NO;
 }
 
-/* Compares that member's last timeline, up to `end`, with the candidate's. */
+/* Returns that timeline's part of the node's WAL. Its end is 0 if the node's
+ * history lacks the timeline. */
+static struct vouch_stretch stretch_of(const struct vouch_probe *probe,
+				       uint32_t timeline)
+{
+	struct vouch_stretch stretch = { timeline, 0, 0 };
+
+	VOUCH_EACH (ancestor, probe->history, probe->history_count) {
+		if (ancestor->timeline < timeline)
+			stretch.begin = ancestor->end_lsn;
+		else if (ancestor->timeline == timeline)
+			stretch.end = ancestor->end_lsn;
+	}
+	if (probe->timeline == timeline)
+		stretch.end = vouch__probe_end(probe);
+	return stretch;
+}
+
+/* Compares the last timeline that the member shares with the candidate, as far
+ * as both have it, and at most up to `end`. */
 static enum vouch_answer compare(struct vouch_collection *collection,
 				 const struct vouch_notes_told *attributes,
 				 uint32_t node, uint64_t end)
 {
-	const struct vouch_probe *it = &collection->evidence->nodes[node].probe;
-	struct vouch_stretch stretch = { it->timeline, 0, end };
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *it = &evidence->nodes[node].probe;
+	struct vouch_stretch stretch = stretch_of(it, it->timeline);
 	struct vouch_error error = { 0 };
 
-	if (it->history_count > 0)
-		stretch.begin = it->history[it->history_count - 1].end_lsn;
-	if (end <= stretch.begin)
+	for (uint32_t i = it->history_count;
+	     i > 0 && stretch_of(own, stretch.timeline).end == 0; i--)
+		stretch = stretch_of(it, it->history[i - 1].timeline);
+	end = MIN(end, stretch_of(own, stretch.timeline).end);
+	stretch.end = MIN(stretch.end, end);
+	if (stretch.end <= stretch.begin)
 		return VOUCH_YES;
 	if (collection->context->reported_lsn[node] != 0)
 		return report_compare(collection, attributes, node, &stretch);
@@ -181,6 +206,23 @@ static int differs_from_follower(struct vouch_collection *collection,
 	return compare(collection, attributes, node, end) != VOUCH_YES;
 }
 
+/* A manual promotion must not hide other WAL before its switch point. Beyond a
+ * promotion by vouch, the other node's WAL no longer matters. */
+static int differs_before_fork(struct vouch_collection *collection,
+			       const struct vouch_notes_told *attributes,
+			       uint32_t node)
+{
+	const struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_probe *own =
+		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *other = &evidence->nodes[node].probe;
+
+	return (own->timeline != own->epoch_timeline ||
+		other->timeline != other->epoch_timeline) &&
+	       compare(collection, attributes, node, own->replayed_lsn) ==
+		       VOUCH_NO;
+}
+
 void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes)
 {
@@ -200,9 +242,9 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 			continue;
 		if (may_be_follower(evidence)
 			    ? differs_from_follower(collection, attributes, i)
-			    : other->timeline == own->timeline &&
-				      may_have_diverged(collection, attributes,
-							i))
+		    : other->timeline == own->timeline
+			    ? may_have_diverged(collection, attributes, i)
+			    : differs_before_fork(collection, attributes, i))
 			evidence->tail.condition = VOUCH_CONTRADICTORY;
 	}
 }
@@ -215,15 +257,16 @@ void vouch__collect_stopped_wal(struct vouch_collection *collection,
 	const struct vouch_probe *own = &evidence->nodes[self].probe;
 
 	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
-		const struct vouch_stretch wal = { own->timeline, 0,
+		const struct vouch_stretch wal = { node->stopped.timeline, 0,
 						   node->stopped.end_lsn };
 		struct vouch_stop_record record;
 		enum vouch_error_code code;
 		uint32_t checksum;
 
 		if (node->stopped.condition != VOUCH_PRESENT ||
-		    node->stopped.timeline != own->timeline ||
-		    wal.end > own->replayed_lsn)
+		    wal.timeline < own->epoch_timeline ||
+		    wal.end > own->replayed_lsn ||
+		    !vouch__position_is_reached(own, wal.timeline, wal.end))
 			continue;
 		vouch__stop_record_parse(
 			vouch__published_by(attributes, node->name), &record);

@@ -209,11 +209,13 @@ static enum vouch_reason history_reason(const struct vouch_scratch *scratch,
 	if (relation != VOUCH_RELATION_SAME &&
 	    probe->timeline == scratch->candidate->timeline)
 		return VOUCH_R_LINEAGE_NUMBER;
-	/* The candidate's WAL failed a comparison on its own timeline, or may
-	 * have. */
+	/* The candidate's WAL failed a comparison, or may have. It is compared on
+	 * its own timeline, and before a timeline that has no epoch row. */
 	if (scratch->evidence->tail.condition >= VOUCH_MALFORMED &&
 	    i != scratch->candidate_node &&
-	    probe->timeline == scratch->candidate->timeline)
+	    (probe->timeline == scratch->candidate->timeline ||
+	     probe->timeline != probe->epoch_timeline ||
+	     scratch->candidate->timeline != scratch->candidate->epoch_timeline))
 		return VOUCH_R_LINEAGE_NUMBER;
 	if (i == scratch->candidate_node &&
 	    probe->history_count >= VOUCH_HISTORY_MAX)

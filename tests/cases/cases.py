@@ -777,9 +777,16 @@ def _(d):
 
 @case("same-timeline-other-wal-beside-another-timeline", "veto 550")
 def _(d):
-    """Only a standby on the candidate's timeline can have been compared. Rule 550 judges n3."""
+    """A standby of a later epoch has not been compared. Rule 550 judges n3."""
     d["tail"] = {"condition": "contradictory"}
     d["nodes"][2]["probe"].update(timeline=2, epoch=2, epoch_timeline=2, history=[{"timeline": 1, "end_lsn": LSN}])
+
+
+@case("other-wal-before-a-manual-promotion", "veto 410")
+def _(d):
+    """n3 was promoted manually. The candidate has passed that switch point with other WAL."""
+    d["tail"] = {"condition": "contradictory"}
+    d["nodes"][2]["probe"].update(timeline=2, history=[{"timeline": 1, "end_lsn": LSN}])
 
 
 @case("same-number-other-timeline", "veto 410")

@@ -9,9 +9,12 @@
   // The block has only definitions. It keeps them out of unrelated goals.
   axiomatic WalComparison {
     // Node i is not the candidate, and responds on the candidate's timeline.
+    // A timeline without an epoch row stands for the timeline before it.
     predicate SharesTimeline{L}(struct vouch_evidence *e, integer i) =
       i != e->request.candidate && Server(e, i)->condition == VOUCH_PRESENT &&
-      Server(e, i)->timeline == Candidate(e)->timeline;
+      (Server(e, i)->timeline == Candidate(e)->timeline ||
+       Server(e, i)->timeline != Server(e, i)->epoch_timeline ||
+       Candidate(e)->timeline != Candidate(e)->epoch_timeline);
 
     // Positions on one timeline are compared only if the candidate's WAL has
     // failed no comparison on that timeline (P6-S2).

@@ -1030,15 +1030,16 @@ static int nobody_is_ahead(evidence_t *e, uint64_t written)
 
 	for (i = 0; i < e->node_count; i++) {
 		const struct vouch_probe *x = &e->nodes[i].probe;
+		const int is_compared = x->timeline == c->timeline || x->timeline != x->epoch_timeline ||
+					c->timeline != c->epoch_timeline;
 
 		if (i == e->request.candidate || !answered(x))
 			continue;
 		/* One number, two timelines: nobody knows which is which. */
 		if (x->system_id != c->system_id || !has_possible_history(x) ||
 		    !is_one_branch(c, x) ||
-		    (x->timeline == c->timeline &&
-		     (e->tail.condition == VOUCH_CONTRADICTORY || e->tail.condition == VOUCH_MALFORMED ||
-		      !has_timeline_of(c, x))) ||
+		    (x->timeline == c->timeline && !has_timeline_of(c, x)) ||
+		    (is_compared && (e->tail.condition == VOUCH_CONTRADICTORY || e->tail.condition == VOUCH_MALFORMED)) ||
 		    is_ahead(e, x, written))
 			return 0;
 	}

@@ -47,13 +47,19 @@ static uint64_t segment_begin(const struct own_log *own, uint64_t lsn)
 	return lsn - lsn % own->segment_size;
 }
 
+/* A promotion renames the last segment of the old timeline for the archive. */
 static int segment_open(const struct own_log *own, uint64_t lsn)
 {
-	char name[VOUCH_PG_SEGMENT_NAME_SIZE];
+	enum { FLAGS = O_RDONLY | O_CLOEXEC | O_NOFOLLOW };
+	char name[VOUCH_PG_SEGMENT_NAME_SIZE], partial[sizeof(name) + 8];
+	int fd;
 
 	vouch__pg_segment_name(own->timeline, lsn / own->segment_size,
 			       own->segment_size, name);
-	return openat(own->directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	fd = openat(own->directory, name, FLAGS);
+	VOUCH_PRINT(partial, "%s.partial", name);
+	return fd < 0 && errno == ENOENT ? openat(own->directory, partial, FLAGS)
+					 : fd;
 }
 
 static int is_there(const struct own_log *own, uint64_t lsn)
