@@ -19,6 +19,7 @@
 #include "records/authority/incarnation.h"
 #include "records/authority/marker.h"
 #include "records/history/major_upgrade.h"
+#include "storage/state_file.h"
 
 /* A blocked write must not keep the monitor from reporting its result. */
 enum { DISOWN_MS = 5000, CHECK_MS = 4000 };
@@ -355,6 +356,35 @@ static void writable_disown(struct agent *agent, struct vouch_context *context,
 	epoch_give_up(agent, context, marker.epoch);
 }
 
+/* A writable server may reject its agent, or may have lost its epoch rows. Its
+ * timeline then shows that the last primary was promoted manually (P6-S1). */
+static void promoted_disown(struct agent *agent, struct vouch_context *context,
+			    const struct vouch_local *local)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *last;
+	struct vouch_mark mark;
+
+	if (vouch__state_is_there(&agent->config, VOUCH_FILE_MARKER) !=
+		    VOUCH_NO ||
+	    (vouch__mark_read(&agent->config, &mark, VOUCH_IGNORED) ==
+		     VOUCH_OK &&
+	     local->timeline <= mark.timeline) ||
+	    !AGENT_WARN(vouch__granted_read(context,
+					    agent_within(agent, DISOWN_MS),
+					    granted, &warning)))
+		return;
+	last = vouch__granted_last(granted->grants, granted->count,
+				   VOUCH_GRANTED_STANDING);
+	if (!last || last->outcome != VOUCH_GRANT_DONE ||
+	    strcmp(last->holder, agent->config.node) != 0)
+		return;
+	agent_log("P6-S1: this server was promoted outside the resource agent. "
+		  "Its epoch is no longer valid as evidence");
+	(void)seal_give_up(agent, context, last->epoch);
+	epoch_give_up(agent, context, last->epoch);
+}
+
 void agent_unenforced_disown(struct agent *agent, struct vouch_context *context)
 {
 	struct vouch_local local = { 0 };
@@ -370,6 +400,8 @@ void agent_unenforced_disown(struct agent *agent, struct vouch_context *context)
 	code = seen->engine->local_observe(&seen->config,
 					   agent_query_deadline(seen, CHECK_MS),
 					   &local, &error);
+	if (local.state == VOUCH_RUN_WRITABLE && local.epoch == 0)
+		promoted_disown(seen, context, &local);
 	if (code == VOUCH_OK && local.state == VOUCH_RUN_WRITABLE)
 		writable_disown(seen, context, &local, comparable);
 	else if (comparable && code != VOUCH_OK)
