@@ -37,7 +37,10 @@ enum outage_cause {
 	CAUSE_BACKUP,
 	CAUSE_MANUAL_START,
 	CAUSE_MANUAL_PROMOTION,
+	CAUSE_PROMOTION_BESIDE_CLAIM,
 	CAUSE_MINORITY_GRANT,
+	CAUSE_RIVAL_HISTORIES,
+	CAUSE_PUSH_BEFORE_REJOIN,
 	CAUSE_NO_MANAGER,
 	CAUSE_TIMELINE_REUSED,
 	CAUSE_ASYNCHRONOUS_REJOIN,
@@ -47,6 +50,8 @@ enum outage_cause {
 
 /* Call this when the cause has taken effect. */
 void outage_cause_add(enum outage_cause cause);
+/* Returns true if that node's CIB ends with another node's open claim. */
+int has_open_rival_claim(int node);
 /* Returns a cause for which the manual states that veto, or NULL. */
 const char *outage_excuse(unsigned rule);
 

@@ -24,6 +24,16 @@ static struct manual_run {
 } runs[STEPS_MAX];
 static int run_count;
 
+/* A backup from before the seal is detected only while its server runs. */
+static int has_sealed_record(const struct pg_record *wal,
+			     const struct vouch_cluster_seal *seal)
+{
+	while (wal && wal->lsn > seal->record_lsn)
+		wal = wal->previous;
+	return wal && wal->lsn == seal->record_lsn &&
+	       wal->crc == seal->record_crc;
+}
+
 void manual_primary_begin(int node)
 {
 	const struct pg_server *server = &pg_servers[node];
@@ -39,7 +49,8 @@ void manual_primary_begin(int node)
 		.node = node,
 		.epoch = row->epoch,
 		.first = server->data.written,
-		.follows_seal = seal && seal->epoch == row->epoch,
+		.follows_seal = seal && seal->epoch == row->epoch &&
+				has_sealed_record(server->data.written, seal),
 	};
 }
 

@@ -24,6 +24,16 @@ static const struct {
 	/* status-messages.md, "The nodes have different data or records" */
 	[CAUSE_MANUAL_PROMOTION] = { "a standby was promoted manually",
 				     { 410, 420 } },
+	/* limits.md, "A server that was started manually" */
+	[CAUSE_PROMOTION_BESIDE_CLAIM] = { "a manual promotion met another "
+					   "node's open claim",
+					   { 565 } },
+	/* data-loss.md, "Limits of an accepted loss" */
+	[CAUSE_RIVAL_HISTORIES] = { "a loss was accepted on both sides",
+				    { 700 } },
+	[CAUSE_PUSH_BEFORE_REJOIN] = { "a CIB was pushed before a member had "
+				       "rejoined",
+				       { 700 } },
 	/* vetoed-promotion.md, "Two promotions have the same epoch" */
 	[CAUSE_MINORITY_GRANT] = { "the epoch of a minority's grant was reused",
 				   { 150, 410 } },
@@ -96,11 +106,38 @@ static int has_rival_grant(void)
 	return 0;
 }
 
+int has_open_rival_claim(int node)
+{
+	const struct configuration *it = &daemons[node].cib.configuration;
+	const struct vouch_cluster_grant *last =
+		it->grant_count > 0 ? it->grants[it->grant_count - 1] : NULL;
+
+	return last && last->outcome == VOUCH_GRANT_OPEN &&
+	       sim_node_find(last->holder) != node;
+}
+
+/* Returns true if the agent keeps a server down for a history's sake. */
+static int has_member_of_other_history(void)
+{
+	for (int node = 0; node < sim_node_count; node++) {
+		const char *down = sim_file_read(node, VOUCH_STATEDIR
+						 "/" SIM_RESOURCE "/down");
+
+		if (down && strstr(down, "history"))
+			return 1;
+	}
+	return 0;
+}
+
 static int is_present(enum outage_cause cause)
 {
 	if (cause == CAUSE_MINORITY_GRANT)
 		return oracle_has_minority_grant() &&
 		       (has_reused_timeline() || has_rival_grant());
+	if (cause == CAUSE_RIVAL_HISTORIES)
+		return has_rival_grant() && has_member_of_other_history();
+	if (cause == CAUSE_PUSH_BEFORE_REJOIN && !has_member_of_other_history())
+		return 0;
 	if (cause == CAUSE_NO_MANAGER)
 		return sim_is_standalone;
 	if (cause == CAUSE_TIMELINE_REUSED)

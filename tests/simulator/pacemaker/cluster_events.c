@@ -3,6 +3,7 @@
  * This file has the faults of the cluster stack, and what administrators do to
  * Pacemaker. It also starts and stops the daemons with their machines.
  */
+#include "exceptions.h"
 #include "pacemaker/client.h"
 
 enum { BOOT_MS = 2000 };
@@ -335,6 +336,7 @@ static void configuration_push(struct sim_target target)
 	if (editor == SIM_NO_NODE || !saved.parameters)
 		return;
 	sim_trace(editor, "the saved CIB is pushed");
+	outage_cause_add(CAUSE_PUSH_BEFORE_REJOIN);
 	*cib_edit(editor) = saved;
 	cib_deliver();
 }

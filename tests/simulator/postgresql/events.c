@@ -264,6 +264,8 @@ static int manual_promote(struct sim_target target)
 	server->run.is_manual = 1;
 	server->run.promote_at = sim_now() + 20;
 	outage_cause_add(CAUSE_MANUAL_PROMOTION);
+	if (has_open_rival_claim(target.node))
+		outage_cause_add(CAUSE_PROMOTION_BESIDE_CLAIM);
 	pg_changed();
 	return 1;
 }
@@ -435,6 +437,12 @@ static void heal(void)
 		server->run.hang = PG_RESPONSIVE;
 		server->run.is_full = server->run.has_checksum_failure = 0;
 		server->run.replay_at = 0;
+		/* Such a standby receives no WAL of the next timeline. */
+		if (server->run.receiver.session &&
+		    server->data.replayed->timeline !=
+			    pg_servers[server->run.receiver.peer]
+				    .data.written->timeline)
+			server->run.is_replay_paused = 0;
 	}
 	pg_changed();
 }
