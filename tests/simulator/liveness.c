@@ -159,6 +159,27 @@ static void rejoining_probe(void)
 	}
 }
 
+/* A manual primary has written other WAL where this standby has the first pages
+ * of a record (limits.md, "A server that was started manually"). */
+static void incomplete_standby_restart(const struct pg_server *server)
+{
+	const struct pg_record *end = server->data.written;
+
+	if (!end || !server->data.part_end || server->run.received <= end->end)
+		return;
+	VOUCH_EACH (other, pg_servers, sim_node_count) {
+		const struct pg_record *wal = other->data.written;
+
+		if (!wal || wal->timeline != end->timeline ||
+		    wal->end <= end->end || wal->end >= server->data.part_end)
+			continue;
+		sim_count("exception: an incomplete record needed a restart");
+		(void)event_find("server-crash")
+			->apply((struct sim_target){ .node = server->node });
+		return;
+	}
+}
+
 /* Returns true if the manual states this outage. */
 static int outage_accept(void)
 {
@@ -199,8 +220,11 @@ void cluster_recover(void)
 			continue;
 		if (provable == SIM_NO_NODE && outage_accept())
 			return;
-		if (provable == SIM_NO_NODE && round > REPAIRS_MIN)
+		if (provable == SIM_NO_NODE && round > REPAIRS_MIN) {
 			rejoining_probe();
+			VOUCH_EACH (server, pg_servers, sim_node_count)
+				incomplete_standby_restart(server);
+		}
 		if (provable == SIM_NO_NODE)
 			state_files_repair();
 		else if (round > REPAIRS_MIN)
