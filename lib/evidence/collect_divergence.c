@@ -216,11 +216,16 @@ static int differs_before_fork(struct vouch_collection *collection,
 	const struct vouch_probe *own =
 		&evidence->nodes[evidence->request.candidate].probe;
 	const struct vouch_probe *other = &evidence->nodes[node].probe;
+	enum vouch_answer is_same;
 
-	return (own->timeline != own->epoch_timeline ||
-		other->timeline != other->epoch_timeline) &&
-	       compare(collection, attributes, node, own->replayed_lsn) ==
-		       VOUCH_NO;
+	if ((own->timeline == own->epoch_timeline &&
+	     other->timeline == other->epoch_timeline) ||
+	    stretch_of(other, own->epoch_timeline).end == 0)
+		return 0;
+	is_same = compare(collection, attributes, node, own->replayed_lsn);
+	return is_admitted(evidence, evidence->request.candidate)
+		       ? is_same == VOUCH_NO
+		       : is_same != VOUCH_YES;
 }
 
 void vouch__collect_divergence(struct vouch_collection *collection,
