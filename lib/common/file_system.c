@@ -432,6 +432,9 @@ static void innermost(const char *table, const char *path,
 
 	where[0] = '\0';
 	while (file && getmntent_r(file, &entry, line, sizeof(line))) {
+		for (size_t i = strlen(entry.mnt_dir);
+		     i > 1 && entry.mnt_dir[i - 1] == '/'; i--)
+			entry.mnt_dir[i - 1] = '\0';
 		if (is_within(path, entry.mnt_dir) &&
 		    strlen(entry.mnt_dir) > strlen(where) &&
 		    strlen(entry.mnt_dir) < VOUCH_PATH_SIZE)

@@ -30,7 +30,8 @@ static int tables_make(void **state)
 	table_write(known, "# disks\nUUID=1 / ext4 defaults 0 1\n"
 			   "UUID=2 /srv/data ext4 defaults 0 2\n"
 			   "UUID=3 /srv/my\\040log xfs defaults 0 2\n"
-			   "UUID=4 /srv/there xfs defaults 0 2\n");
+			   "UUID=4 /srv/there/ xfs defaults 0 2\n"
+			   "UUID=5 /srv/slash/ xfs defaults 0 2\n");
 	table_write(mounted, "/dev/vda / ext4 rw 0 0\n"
 			     "/dev/vdd /srv/there xfs rw 0 0\n");
 	return 0;
@@ -52,6 +53,7 @@ static void a_disk_that_is_not_mounted_is_found(void **state)
 	assert_string_equal(where, "/srv/data");
 	assert_true(vouch__mount_missing("/srv/my log", known, mounted, where));
 	assert_string_equal(where, "/srv/my log");
+	assert_true(vouch__mount_missing("/srv/slash", known, mounted, where));
 }
 
 static void nothing_else_is_mounted(void **state)
