@@ -344,12 +344,15 @@ static void the_padding_of_a_switch_is_not_compared(void **state)
 static void a_removed_segment_differs_from_a_read_error(void **state)
 {
 	const struct vouch_stretch stretch = { 1, SEGMENT, 2 * SEGMENT };
-	char path[VOUCH_PATH_SIZE + 64];
+	char plain[VOUCH_PATH_SIZE + 64], path[sizeof(plain) + 8];
 	uint64_t from = SEGMENT;
 	uint32_t checksum;
 
 	a_switch_ends_with_its_segment(state);
-	VOUCH_PRINT(path, "%s/pg_wal/000000010000000000000001", config.pgdata);
+	/* A promotion may have renamed the segment for the archive. */
+	VOUCH_PRINT(plain, "%s/pg_wal/000000010000000000000001", config.pgdata);
+	VOUCH_PRINT(path, "%s.partial", plain);
+	assert_int_equal(rename(plain, path), 0);
 	assert_int_equal(truncate(path, PAGE), 0);
 	assert_int_equal(vouch__pg_wal_checksum(&config, &stretch, &from,
 						&checksum, VOUCH_IGNORED),
