@@ -241,8 +241,8 @@ vouch__state_mount_check(const struct vouch_config *config,
 				  "/proc/self/mounts", where))
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_IO,
-				"P6-S1: the file system of the state directory "
-				"is not mounted. Run: mount %s",
+				"P6-S1: the state directory is on %s, which is "
+				"not mounted. Mount that file system",
 				where);
 }
 

@@ -29,9 +29,10 @@ void agent_start_begin(struct agent_run *run)
 			vouch__no_journal_withdraw(run->context, &run->error);
 	if (run->code != VOUCH_OK) {
 		(void)vouch__error_prefix(
-			&run->error, "P6-S1: could not tell the other members "
-				     "that this node now keeps a journal. "
-				     "Check that crm_mon works here");
+			&run->error,
+			"P6-S1: could not report to the other members "
+			"that this node now keeps a journal. "
+			"Check that crm_mon works here");
 		return;
 	}
 	run->has_kept_score = agent_kept_score_take(run->agent);
