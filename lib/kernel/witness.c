@@ -103,15 +103,20 @@ static int testifies(const struct vouch_evidence *evidence, uint8_t node)
 		  probe->in_recovery == VOUCH_YES)));
 }
 
-/* A device that only cuts a node off leaves its Pacemaker running. */
-static int is_none_cut_off(const struct vouch_evidence *evidence)
+static int has_ended_in_ring(const struct vouch_evidence *evidence)
 {
 	const struct vouch_own_record *own = &evidence->own;
 
+	return own->ended_ring != 0 &&
+	       own->ended_ring == evidence->after.ring_seq &&
+	       own->ended_leader == evidence->after.ring_leader;
+}
+
+/* A device that only cuts a node off leaves its Pacemaker running. */
+static int is_none_cut_off(const struct vouch_evidence *evidence)
+{
 	return evidence->fencing.timer != VOUCH_UNKNOWN ||
-	       (own->ended_ring != 0 &&
-		own->ended_ring == evidence->after.ring_seq &&
-		own->ended_leader == evidence->after.ring_leader);
+	       has_ended_in_ring(evidence);
 }
 
 static int saw_every_claim(const struct vouch_evidence *evidence, uint8_t node)
@@ -416,12 +421,39 @@ static uint32_t online_count(const struct vouch_evidence *evidence)
 	return count;
 }
 
+/* Returns true if an online member may have lost its records. */
+static int has_erased_voter(const struct vouch_evidence *evidence)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->node_count;
+	  loop invariant \forall integer j; 0 <= j < i ==>
+	    !ErasedVoter(evidence, j);
+	  loop assigns i;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (evidence->nodes[i].online == VOUCH_YES &&
+		    (evidence->witnesses.nodes[i].journal != VOUCH_YES ||
+		     is_rolled_back(&evidence->nodes[i])))
+			return 1;
+	}
+	return 0;
+}
+
 /* A holder that was falsely reported as fenced notices nothing. It learns of
- * its successor only from a majority. Rule 855 covers two members. */
+ * its successor only from a majority, whose members must have their records.
+ * A holder that ended in this ring had quorum until then. Rule 855 covers two
+ * members. */
 static int may_miss_fencing(const struct vouch_evidence *evidence)
 {
-	return evidence->node_count > 2 &&
-	       2 * online_count(evidence) <= evidence->node_count &&
+	const uint32_t online = online_count(evidence);
+
+	if (evidence->node_count <= 2)
+		return 0;
+	if (online < evidence->node_count && !has_ended_in_ring(evidence) &&
+	    has_erased_voter(evidence))
+		return 1;
+	return 2 * online <= evidence->node_count &&
 	       (evidence->after.by_majority != VOUCH_YES ||
 		evidence->after.voters < evidence->node_count);
 }

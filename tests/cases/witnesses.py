@@ -100,13 +100,6 @@ def _(d: Evidence) -> None:
     d["nodes"][1]["probe"].update(timeline=2, history=[{"timeline": 1, "end_lsn": old.LSN_OLD}])
 
 
-@case("uninterrupted-beside-a-reinstalled-node", "permit", synchronous)
-def _(d: Evidence) -> None:
-    """Nobody was promoted without fencing n1 or informing it."""
-    reinstalled(d)
-    uninterrupted(d)
-
-
 def left_alone(d: Evidence, **quorum: Any) -> None:
     """n1 has crashed in the current ring, and n2 and n3 are offline."""
     old.away(d, 1)
@@ -133,6 +126,21 @@ def _(d: Evidence) -> None:
 def _(d: Evidence) -> None:
     """Any partition with quorum has a node in common with this one."""
     left_alone(d, by_majority="yes", voters=7)
+
+
+@case("uninterrupted-beside-a-reinstalled-voter", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """n2 and n3 may have reported n1 as fenced, and continued without it. Only n3 would remember that."""
+    uninterrupted(d)
+    reinstalled(d)
+
+
+@case("uninterrupted-primary-ended-beside-a-reinstalled-voter", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """n1 was the primary until this ring, so it has not been without quorum."""
+    uninterrupted(d)
+    reinstalled(d)
+    d["own"].update(ended_epoch=1, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
 
 
 @case("uninterrupted-standby-may-have-missed-a-failover", "veto 700", synchronous)

@@ -24,7 +24,7 @@ WAS(520, "INTERSECTS_STOPPED", "a stopped member does not qualify if a recorded 
 WAS(550, "AHEAD_EPOCH", "an epoch before the candidate's own interrupted promotion is not ahead of the candidate")
 WAS(565, "DISOWNED", "after an interrupted promotion, a seal still covers an epoch that ran without its contract")
 NOW(700, "WITNESS_FORGETFUL", "the journal of a member that may have been rolled back proves nothing")
-WAS(700, "WITNESS_UNINTERRUPTED", "a standby may have missed a grant although Pacemaker ran without interruption")
+WAS(700, "WITNESS_UNINTERRUPTED", "a node may have missed a grant although Pacemaker ran without interruption")
 NOW(710, "INFORMED_VOTER", "a fenced node that still votes learns no grant")
 WAS(710, "INFORMED_VOTER", "a minority may be promoted if it can acknowledge commits by itself")
 NOW(712, "CONTRACT_UNKNOWN", "admissions that could not be read prove nothing")

@@ -66,6 +66,34 @@ static int saw_every_claim(const struct vouch_evidence *evidence, uint8_t node);
 static int is_not_later(const struct vouch_evidence *evidence, uint64_t epoch, uint32_t timeline);
 
 /*@
+  predicate EndedInRing{L}(struct vouch_evidence *e) =
+    e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
+    e->own.ended_leader == e->after.ring_leader;
+
+  // This member gives quorum, but may have forgotten a fencing and a grant.
+  predicate ErasedVoter{L}(struct vouch_evidence *e, integer i) =
+    e->nodes[i].online == VOUCH_YES &&
+    (e->witnesses.nodes[i].journal != VOUCH_YES ||
+     (e->nodes[i].probe.log_exhausted == VOUCH_YES &&
+      MayBeRolledBack(&e->nodes[i])));
+*/
+
+/*@
+  requires \valid_read(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> EndedInRing(evidence);
+*/
+static int has_ended_in_ring(const struct vouch_evidence *evidence);
+
+/*@
+  requires \valid_read(evidence) && Complete(evidence);
+  assigns \nothing;
+  ensures \result == 0 ==> \forall integer i; 0 <= i < evidence->node_count ==>
+    !ErasedVoter(evidence, i);
+*/
+static int has_erased_voter(const struct vouch_evidence *evidence);
+
+/*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures \result != 0 ==> NoneCutOff(evidence);
@@ -260,6 +288,10 @@ static uint32_t online_count(const struct vouch_evidence *evidence);
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures \result == 0 ==> KnowsFencing(evidence);
+  ensures \result == 0 && evidence->node_count > 2 && !EndedInRing(evidence) &&
+    OnlineOf(evidence, evidence->node_count) < evidence->node_count ==>
+    \forall integer i; 0 <= i < evidence->node_count ==>
+      !ErasedVoter(evidence, i);
 */
 static int may_miss_fencing(const struct vouch_evidence *evidence);
 

@@ -1189,13 +1189,19 @@ static int may_succeed(evidence_t *e)
 	return __builtin_popcount(admitted) != 1 || admitted == 1u << e->request.candidate;
 }
 
-/* Did this partition get its quorum without a majority, while half of three or more nodes are absent? */
+/* Did this partition get its quorum without a majority, while half of three or more nodes are absent?
+ * Or did it get its quorum, since the last primary's end, with a node that remembers nothing? */
 static int absent_nodes_may_have_fenced(evidence_t *e)
 {
-	uint32_t absent = 0;
+	uint32_t absent = 0, erased = 0;
 
-	for (uint32_t i = 0; i < e->node_count; i++)
+	for (uint32_t i = 0; i < e->node_count; i++) {
 		absent += !yes(e->nodes[i].online);
+		erased += yes(e->nodes[i].online) && (!yes(e->witnesses.nodes[i].journal) || has_old_journal(&e->nodes[i]));
+	}
+	if (e->node_count >= 3 && absent && erased &&
+	    !(e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq && e->own.ended_leader == e->after.ring_leader))
+		return 1;
 	return e->node_count >= 3 && 2 * absent >= e->node_count &&
 	       !(yes(e->after.by_majority) && e->after.voters >= e->node_count);
 }
