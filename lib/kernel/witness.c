@@ -421,37 +421,39 @@ static uint32_t online_count(const struct vouch_evidence *evidence)
 	return count;
 }
 
-/* Returns true if an online member may have lost its records. */
-static int has_erased_voter(const struct vouch_evidence *evidence)
+/* Counts the online members that may have lost their records. */
+static uint32_t erased_count(const struct vouch_evidence *evidence)
 {
+	uint32_t count = 0;
+
 	/*@
-	  loop invariant 0 <= i <= evidence->node_count;
-	  loop invariant \forall integer j; 0 <= j < i ==>
-	    !ErasedVoter(evidence, j);
-	  loop assigns i;
+	  loop invariant 0 <= count <= i <= evidence->node_count;
+	  loop invariant count >= ErasedOf(evidence, i);
+	  loop assigns i, count;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (evidence->nodes[i].online == VOUCH_YES &&
 		    (evidence->witnesses.nodes[i].journal != VOUCH_YES ||
 		     is_rolled_back(&evidence->nodes[i])))
-			return 1;
+			count++;
 	}
-	return 0;
+	return count;
 }
 
 /* A holder that was falsely reported as fenced notices nothing. It learns of
- * its successor only from a majority, whose members must have their records.
- * A holder that ended in this ring had quorum until then. Rule 855 covers two
- * members. */
+ * its successor only from a majority, in which half of the members must have
+ * their records. A holder that ended in this ring had quorum until then. Rule
+ * 855 covers two members. */
 static int may_miss_fencing(const struct vouch_evidence *evidence)
 {
 	const uint32_t online = online_count(evidence);
+	const uint32_t erased = erased_count(evidence);
 
 	if (evidence->node_count <= 2)
 		return 0;
-	if (online < evidence->node_count && !has_ended_in_ring(evidence) &&
-	    has_erased_voter(evidence))
+	if (erased > 0 && 2 * online < evidence->node_count + 2 * erased &&
+	    online < evidence->node_count && !has_ended_in_ring(evidence))
 		return 1;
 	return 2 * online <= evidence->node_count &&
 	       (evidence->after.by_majority != VOUCH_YES ||

@@ -135,6 +135,27 @@ def _(d: Evidence) -> None:
     reinstalled(d)
 
 
+@case("uninterrupted-beside-a-rolled-back-voter", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """The same, but n2 has less WAL than it once had."""
+    uninterrupted(d)
+    for view in ("before", "after"):
+        d[view].update(by_majority="yes", voters=3)
+    old.note(d, 1, lsn=old.LSN_AHEAD)
+
+
+@case("uninterrupted-beside-two-reinstalled-voters", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """All members are online, so no other node can have later commits."""
+    uninterrupted(d)
+    d["nodes"][2] = {**d["nodes"][1], "name": "n3", "cluster_id": 3}
+    del d["nodes"][2]["probe"]
+    reinstalled(d)
+    d["witnesses"]["nodes"][2]["journal"] = "no"
+    for view in ("before", "after"):
+        d[view]["members"] = [1, 2, 3]
+
+
 @case("uninterrupted-primary-ended-beside-a-reinstalled-voter", "permit", synchronous)
 def _(d: Evidence) -> None:
     """n1 was the primary until this ring, so it has not been without quorum."""

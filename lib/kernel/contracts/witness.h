@@ -76,6 +76,9 @@ static int is_not_later(const struct vouch_evidence *evidence, uint64_t epoch, u
     (e->witnesses.nodes[i].journal != VOUCH_YES ||
      (e->nodes[i].probe.log_exhausted == VOUCH_YES &&
       MayBeRolledBack(&e->nodes[i])));
+
+  logic integer ErasedOf{L}(struct vouch_evidence *e, integer n) =
+    n <= 0 ? 0 : ErasedOf(e, n - 1) + (ErasedVoter(e, n - 1) ? 1 : 0);
 */
 
 /*@
@@ -88,10 +91,10 @@ static int has_ended_in_ring(const struct vouch_evidence *evidence);
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
-  ensures \result == 0 ==> \forall integer i; 0 <= i < evidence->node_count ==>
-    !ErasedVoter(evidence, i);
+  ensures ErasedOf(evidence, evidence->node_count) <= \result;
+  ensures \result <= evidence->node_count;
 */
-static int has_erased_voter(const struct vouch_evidence *evidence);
+static uint32_t erased_count(const struct vouch_evidence *evidence);
 
 /*@
   requires \valid_read(evidence) && Complete(evidence);
@@ -290,8 +293,9 @@ static uint32_t online_count(const struct vouch_evidence *evidence);
   ensures \result == 0 ==> KnowsFencing(evidence);
   ensures \result == 0 && evidence->node_count > 2 && !EndedInRing(evidence) &&
     OnlineOf(evidence, evidence->node_count) < evidence->node_count ==>
-    \forall integer i; 0 <= i < evidence->node_count ==>
-      !ErasedVoter(evidence, i);
+    ErasedOf(evidence, evidence->node_count) <= 0 ||
+    2 * (OnlineOf(evidence, evidence->node_count) -
+         ErasedOf(evidence, evidence->node_count)) >= evidence->node_count;
 */
 static int may_miss_fencing(const struct vouch_evidence *evidence);
 
