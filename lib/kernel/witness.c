@@ -428,7 +428,8 @@ static uint32_t erased_count(const struct vouch_evidence *evidence)
 
 	/*@
 	  loop invariant 0 <= count <= i <= evidence->node_count;
-	  loop invariant count >= ErasedOf(evidence, i);
+	  loop invariant \forall subset a;
+	    AreErased(evidence, a, i) ==> Size(a, i) <= count;
 	  loop assigns i, count;
 	  loop variant evidence->node_count - i;
 	*/

@@ -371,7 +371,8 @@ static struct allowed open_gaps[] = {
 	/* Rules 700 and 855 see a rollback only within a known incarnation. */
 	{ "other.probe.incarnation", "zero", ROLLED_BACK, 0 },
 	{ "other.probe.incarnation", "zero",
-	  "witness-uninterrupted-beside-a-rolled-back-voter "
+	  "witness-uninterrupted-beside-a-rolled-back-voter", 0 },
+	{ "other.probe.incarnation", "zero",
 	  "witness-beside-a-damaged-record resume-suspended-beside-an-unreadable-record "
 	  "resume-suspended-beside-a-peer-from-before-a-reclone", 0 },
 	/* Whatever its outcome, the claim of that grant has passed rule 712. */

@@ -77,8 +77,8 @@ static int is_not_later(const struct vouch_evidence *evidence, uint64_t epoch, u
      (e->nodes[i].probe.log_exhausted == VOUCH_YES &&
       MayBeRolledBack(&e->nodes[i])));
 
-  logic integer ErasedOf{L}(struct vouch_evidence *e, integer n) =
-    n <= 0 ? 0 : ErasedOf(e, n - 1) + (ErasedVoter(e, n - 1) ? 1 : 0);
+  predicate AreErased{L}(struct vouch_evidence *e, subset a, integer n) =
+    \forall integer j; 0 <= j < n && In(a, j) ==> ErasedVoter(e, j);
 */
 
 /*@
@@ -91,7 +91,8 @@ static int has_ended_in_ring(const struct vouch_evidence *evidence);
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
-  ensures ErasedOf(evidence, evidence->node_count) <= \result;
+  ensures \forall subset a; AreErased(evidence, a, evidence->node_count) ==>
+    Size(a, evidence->node_count) <= \result;
   ensures \result <= evidence->node_count;
 */
 static uint32_t erased_count(const struct vouch_evidence *evidence);
@@ -293,9 +294,10 @@ static uint32_t online_count(const struct vouch_evidence *evidence);
   ensures \result == 0 ==> KnowsFencing(evidence);
   ensures \result == 0 && evidence->node_count > 2 && !EndedInRing(evidence) &&
     OnlineOf(evidence, evidence->node_count) < evidence->node_count ==>
-    ErasedOf(evidence, evidence->node_count) <= 0 ||
-    2 * (OnlineOf(evidence, evidence->node_count) -
-         ErasedOf(evidence, evidence->node_count)) >= evidence->node_count;
+    \forall subset a; AreErased(evidence, a, evidence->node_count) &&
+      Size(a, evidence->node_count) > 0 ==>
+      2 * (OnlineOf(evidence, evidence->node_count) -
+           Size(a, evidence->node_count)) >= evidence->node_count;
 */
 static int may_miss_fencing(const struct vouch_evidence *evidence);
 
