@@ -37,7 +37,7 @@
 	  "when the upgrade is accepted")                                      \
 	X(ENDED, "ended", 1, "the agent, vouch accept-loss, vouch bootstrap",  \
 	  "every decision",                                                    \
-	  "the cluster membership at this node's last crash or new history",   \
+	  "the cluster membership at a primary's last end or a new history",   \
 	  "never; the next record replaces it")                                \
 	X(NO_CLIENTS, "no-clients", 1, "a start or a promotion after a crash", \
 	  "the promotion and the monitor",                                     \

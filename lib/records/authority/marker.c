@@ -346,7 +346,7 @@ void vouch__crashed_primary_note(struct vouch_context *context,
 	ended.ring_leader = view.ring_leader;
 	ended.ring_seq = view.ring_seq;
 	VOUCH_COPY(ended.boot, marker->boot);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK && (ended.epoch != 0 || view.quorate == VOUCH_YES))
 		code = vouch__state_store(context->config, VOUCH_FILE_ENDED,
 					  &crashed_shape, &ended, &error);
 	if (code != VOUCH_OK && context->progress)

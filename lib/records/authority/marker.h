@@ -150,7 +150,7 @@ struct vouch_crashed_primary {
 };
 
 /* A failure is reported through context->progress, and only causes more
- * vetoes. */
+ * vetoes. Without an epoch, only a ring with quorum is recorded. */
 void vouch__crashed_primary_note(struct vouch_context *context,
 				 const struct vouch_marker *marker,
 				 struct vouch_deadline deadline);

@@ -335,6 +335,22 @@ static void seal_await(struct agent_run *run)
 	AGENT_WARN(vouch__seal_await(run->context, &warning));
 }
 
+/* Beside a missing standby, rule 700 may need the ring of a clean shutdown.
+ * That is no crash, so the record names no epoch. */
+static void sealed_ring_note(struct agent_run *run)
+{
+	struct vouch_marker marker = run->marker;
+	uint32_t count = 1;
+
+	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
+		count +=
+			vouch__config_member(run->config, stream->name) != NULL;
+	marker.epoch = 0;
+	if (run->config->member_count > 2 && count < run->config->member_count)
+		vouch__crashed_primary_note(run->context, &marker,
+					    run->stop_deadline);
+}
+
 /* The primary gives up its role, and seals its WAL after a clean shutdown. If
  * the promotion's outcome is unknown, the next start resolves it, and needs the
  * marker for that. */
@@ -350,6 +366,8 @@ static void authority_end(struct agent_run *run)
 	if (!agent->ended_clean || marker->timeline == 0)
 		unsealed_note(run->context, marker, agent->ended_timeline,
 			      run->stop_deadline);
+	else
+		sealed_ring_note(run);
 	if (!agent->ended_clean)
 		agent_crash_count(agent);
 	/* This comes before the seal, so that one snapshot of the cluster
