@@ -9,7 +9,6 @@
 
 #include "evidence/collection.h"
 #include "kernel/parts.h"
-#include "kernel/scratch.h"
 #include "records/peers/file_report.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
@@ -42,8 +41,7 @@ static int has_held(const struct vouch_evidence *evidence,
 static int may_have_manual_wal(const struct vouch_evidence *evidence,
 			       uint32_t node)
 {
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 
 	return has_held(evidence, VOUCH_GRANT_DISOWNED) ||
 	       (!has_held(evidence, VOUCH_GRANT_DONE) &&
@@ -102,8 +100,7 @@ static enum vouch_answer compare(struct vouch_collection *collection,
 				 uint32_t node, uint64_t end)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const struct vouch_probe *it = &evidence->nodes[node].probe;
 	struct vouch_stretch stretch = stretch_of(it, it->timeline);
 	struct vouch_error error = { 0 };
@@ -130,8 +127,7 @@ vouch__collection_same_wal(struct vouch_collection *collection,
 			   uint8_t node)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const struct vouch_probe *other = &evidence->nodes[node].probe;
 	const uint64_t end = MIN(vouch__probe_end(other), own->replayed_lsn);
 
@@ -192,8 +188,7 @@ static int differs_from_follower(struct vouch_collection *collection,
 				 uint32_t node)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const struct vouch_probe *other = &evidence->nodes[node].probe;
 	const uint64_t end = MIN(vouch__probe_end(other), own->replayed_lsn);
 
@@ -213,8 +208,7 @@ static int differs_before_fork(struct vouch_collection *collection,
 			       uint32_t node)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const struct vouch_probe *other = &evidence->nodes[node].probe;
 	enum vouch_answer is_same;
 
@@ -232,8 +226,7 @@ void vouch__collect_divergence(struct vouch_collection *collection,
 			       const struct vouch_notes_told *attributes)
 {
 	struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 
 	if (!collection->context->engine->same_log ||
 	    own->in_recovery != VOUCH_YES)

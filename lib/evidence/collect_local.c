@@ -162,8 +162,7 @@ static void part_count(struct vouch_collection *collection)
 {
 	const struct vouch_engine *engine = collection->context->engine;
 	struct vouch_evidence *evidence = collection->evidence;
-	struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	struct vouch_probe *own = OWN_PROBE(evidence);
 	const uint64_t end = evidence->tail.end_lsn;
 
 	if (!engine->has_part || evidence->tail.condition != VOUCH_PRESENT ||
@@ -191,8 +190,7 @@ void vouch__collect_tail(struct vouch_collection *collection)
 {
 	struct vouch_evidence *evidence = collection->evidence;
 	struct vouch_context *context = collection->context;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const uint64_t order = ++collection->order;
 
 	if (own->condition != VOUCH_PRESENT || own->in_recovery != VOUCH_YES ||
@@ -219,8 +217,7 @@ void vouch__collect_sealed_record(struct vouch_collection *collection)
 {
 	struct vouch_evidence *evidence = collection->evidence;
 	const struct vouch_seal *seal = &evidence->seal;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 	struct vouch_tail record;
 
 	if (evidence->tail.condition != VOUCH_PRESENT ||

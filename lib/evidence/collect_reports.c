@@ -64,8 +64,7 @@ static int is_current(const struct vouch_evidence *evidence, uint8_t node,
 static uint32_t own_timeline(const struct vouch_collection *collection)
 {
 	const struct vouch_evidence *evidence = collection->evidence;
-	const struct vouch_probe *own =
-		&evidence->nodes[evidence->request.candidate].probe;
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 
 	return own->condition == VOUCH_PRESENT ? own->timeline
 					       : evidence->own.mark_timeline;

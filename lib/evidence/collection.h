@@ -30,6 +30,8 @@ struct vouch_amended {
 	struct vouch_cluster_grant grants[2 * VOUCH_GRANTS_MAX];
 };
 
+#define OWN_PROBE(it) (&(it)->nodes[(it)->request.candidate].probe)
+
 struct vouch_collection {
 	struct vouch_context *context;
 	const struct vouch_config *config;

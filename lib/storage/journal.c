@@ -406,13 +406,11 @@ static enum vouch_error_code line_append(struct vouch_journal *journal,
 					 struct vouch_error *error)
 {
 	char label[24], *text;
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 	size_t length = 0;
 
 	VOUCH_PRINT(label, "%" PRIu64, journal->sequence + 1);
-	code = vouch__line_encode(label, record, &text, &length, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__line_encode(label, record, &text, &length, error));
 	if (line_write(journal, text, length) != 0) {
 		code = failed(journal, "could not write and fsync", error);
 		cut_back(journal);

@@ -149,15 +149,13 @@ static enum vouch_error_code new_file(const struct vouch_journal *journal,
 				      size_t length, off_t keep, int *fd,
 				      struct vouch_error *error)
 {
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 
 	if (vouch__syscalls->unlink(directory, NEW_NAME) != 0 && errno != ENOENT)
 		return vouch__state_failed(journal->config, NEW_NAME,
 					   "could not remove", error);
-	code = vouch__state_file_open(journal->config, directory, NEW_NAME,
-				      O_RDWR | O_CREAT | O_EXCL, fd, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_file_open(journal->config, directory, NEW_NAME,
+				      O_RDWR | O_CREAT | O_EXCL, fd, error));
 	if (vouch__syscalls_lock(*fd, VOUCH_STATE_LOCK_MS) != 0 ||
 	    vouch__syscalls_write(*fd, summary, length, 0) != 0 ||
 	    lines_copy(journal, *fd, (off_t)length, keep) != 0 ||

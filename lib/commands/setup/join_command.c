@@ -498,9 +498,8 @@ static void copy_command_write(const struct setup_run *it, FILE *out)
 static void problems_write(const struct setup_run *it, FILE *out)
 {
 	(void)fprintf(out, "%s cannot join yet:\n", it->config->node);
-	VOUCH_EACH_ITEM (problem, &it->join.problems, VOUCH_ITEM_SETTING) {
+	VOUCH_EACH_ITEM (problem, &it->join.problems, VOUCH_ITEM_SETTING)
 		vouch__text_show(out, "  - ", problem->name, "\n");
-	}
 	if (it->join.missing.count > 0)
 		copy_command_write(it, out);
 	(void)fprintf(

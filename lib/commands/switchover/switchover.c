@@ -736,9 +736,7 @@ static enum vouch_error_code outcome_await(void *state)
 			silent = vouch__deadline_in(SILENT_MS);
 			(void)vouch__wait(it->deadline, VOUCH_SLOW_POLL_MS);
 		} else if (vouch__deadline_left_ms(silent) == 0) {
-			code = silence_end(it);
-			if (code != VOUCH_OK)
-				return code;
+			VOUCH_TRY(silence_end(it));
 			silent = vouch__deadline_in(SILENT_MS);
 		}
 		(void)vouch__wait(it->deadline, VOUCH_POLL_MS);

@@ -281,9 +281,8 @@ enum vouch_error_code vouch__upgrade_kept_remove(
 					"(P6-S1)",
 					vouch__upgrade_used(upgrade)->pgdata,
 					there->node);
-	if (vouch__state_forget(context->config, VOUCH_FILE_UPGRADE, error) !=
-	    VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(vouch__state_forget(context->config, VOUCH_FILE_UPGRADE,
+				      error));
 	vouch__place_put(kept, there);
 	return context->engine->upgrade_remove(
 		there, kept->system_id,

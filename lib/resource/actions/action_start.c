@@ -24,15 +24,11 @@ void agent_start_begin(struct agent_run *run)
 	if (!agent_records_require(run))
 		return;
 	if (run->context->cluster && run->config->member_count > 2 &&
-	    vouch__state_is_there(run->config, VOUCH_FILE_SEEN) != VOUCH_YES)
-		run->code =
-			vouch__no_journal_withdraw(run->context, &run->error);
-	if (run->code != VOUCH_OK) {
-		(void)vouch__error_prefix(
-			&run->error,
-			"P6-S1: could not report to the other members "
-			"that this node now keeps a journal. "
-			"Check that crm_mon works here");
+	    vouch__state_is_there(run->config, VOUCH_FILE_SEEN) != VOUCH_YES &&
+	    vouch__no_journal_withdraw(run->context, &run->error) != VOUCH_OK) {
+		run->code = vouch__error_prefix(
+			&run->error, "P6-S1: could not report that this node "
+				     "has a journal. Check that crm_mon works");
 		return;
 	}
 	run->has_kept_score = agent_kept_score_take(run->agent);

@@ -147,8 +147,7 @@ static enum vouch_error_code test_run(const void *input, void *output,
 		code = vouch__cib_ask_once(results_read, it->test, output,
 					   deadline, error);
 	while (code == VOUCH_E_BUSY && vouch__wait(patience, PAUSE_MS));
-	if (resources_delete(it->node, error) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(resources_delete(it->node, error));
 	return code == VOUCH_E_BUSY ? VOUCH_OK : code;
 }
 

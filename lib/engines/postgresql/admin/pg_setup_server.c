@@ -370,8 +370,7 @@ vouch__pg_upstream_write(const struct vouch_config *config,
 	char lines[sizeof(quoted) + PATH_ROOM], slot[VOUCH_NAME_SIZE];
 	char path[PATH_ROOM], *to = quoted;
 
-	if (vouch__pg_source_make(config, primary, source, error) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(vouch__pg_source_make(config, primary, source, error));
 	for (const char *at = source; *at != '\0'; *to++ = *at++)
 		if (*at == '\'' || *at == '\\')
 			*to++ = *at;

@@ -390,7 +390,6 @@ vouch__pg_upgrade_convert(const struct vouch_upgrade_job *job,
 
 	VOUCH_TRY(vouch__pg_upgrade_draft_of(job, draft, error));
 	code = vouch__pg_vacancy_check(&job->from, error);
-
 	if (code == VOUCH_OK)
 		code = draft_make(job, draft, error);
 	if (code == VOUCH_OK)
@@ -405,14 +404,11 @@ vouch__pg_upgrade_convert(const struct vouch_upgrade_job *job,
 		(void)!settings_remove(job, VOUCH_IGNORED);
 		return code;
 	}
-	code = vouch__pg_file_ensure(&job->from, "standby.signal", error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_file_ensure(draft, "standby.signal", error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_file_remove(draft, "delete_old_cluster.sh",
-					     error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_control_read(draft, &control, error);
+	*system_id = 0;
+	VOUCH_TRY(vouch__pg_file_ensure(&job->from, "standby.signal", error));
+	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
+	VOUCH_TRY(vouch__pg_file_remove(draft, "delete_old_cluster.sh", error));
+	code = vouch__pg_control_read(draft, &control, error);
 	*system_id = control.system_id;
 	return code;
 }

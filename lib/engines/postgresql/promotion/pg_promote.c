@@ -327,10 +327,8 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 	    vouch__pg_lower_is_due(config, connection, deadline)) {
 		PQfinish(connection);
 		lowered = vouch__pg_lower(config, deadline);
-		code = vouch__pg_connect_local(config, deadline, &connection,
-					       NULL, error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection,
+					       NULL, error));
 	}
 	if (!lowered) {
 		flag_restore(config);
