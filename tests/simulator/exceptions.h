@@ -50,6 +50,7 @@ enum outage_cause {
 
 /* Call this when the cause has taken effect. */
 void outage_cause_add(enum outage_cause cause);
+int outage_follows_manual_start(void);
 /* Returns true if that node's CIB ends with another node's open claim. */
 int has_open_rival_claim(int node);
 /* Returns a cause for which the manual states that veto, or NULL. */

@@ -180,6 +180,27 @@ static void incomplete_standby_restart(const struct pg_server *server)
 	}
 }
 
+/* A node with an open claim was started manually, and has other WAL. It cannot
+ * be promoted, and `vouch status` advises standby mode to end its claim. */
+static void claimant_stop(int node)
+{
+	const struct sim_target target = { .node = node };
+
+	if (!outage_follows_manual_start() ||
+	    vetoes[node] != VOUCH_RULE_NONE_AHEAD)
+		return;
+	for (int other = 0; other < sim_node_count; other++)
+		if (other != node && vetoes[other] != VOUCH_RULE_EXCLUSION)
+			return;
+	sim_count("exception: a manually started claimant needed standby mode");
+	(void)event_find("node-standby")->apply(target);
+	(void)cluster_settle(QUIET_MS, REPAIR_MS);
+	for (int other = 0; other < sim_node_count; other++)
+		(void)event_find("cleanup")->apply(
+			(struct sim_target){ .node = other });
+	(void)cluster_settle(QUIET_MS, REPAIR_MS);
+}
+
 /* Returns true if the manual states this outage. */
 static int outage_accept(void)
 {
@@ -222,8 +243,10 @@ void cluster_recover(void)
 			return;
 		if (provable == SIM_NO_NODE && round > REPAIRS_MIN) {
 			rejoining_probe();
-			VOUCH_EACH (server, pg_servers, sim_node_count)
+			VOUCH_EACH (server, pg_servers, sim_node_count) {
 				incomplete_standby_restart(server);
+				claimant_stop(server->node);
+			}
 		}
 		if (provable == SIM_NO_NODE)
 			state_files_repair();

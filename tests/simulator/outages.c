@@ -106,6 +106,11 @@ static int has_rival_grant(void)
 	return 0;
 }
 
+int outage_follows_manual_start(void)
+{
+	return (present & 1U << CAUSE_MANUAL_START) != 0;
+}
+
 int has_open_rival_claim(int node)
 {
 	const struct configuration *it = &daemons[node].cib.configuration;
