@@ -418,6 +418,8 @@ static void own_show(const struct world *world, uint8_t node)
 	evidence.own.mark_timeline = world->records[mark].timeline;
 	evidence.own.mark_lsn = end_of(world, mark);
 	evidence.own.adopted = answer(self->files.journal.count);
+	/* This model has one ring, and no false fencing. */
+	evidence.own.ended_ring = evidence.own.ended_leader = 1;
 	evidence.tail = tail_of(world, head_of(world, node));
 	evidence.offer.pinned = VOUCH_YES;
 	contract_show(world, node, &evidence.offer.contract);
