@@ -186,11 +186,12 @@ enum vouch_error_code agent_cluster_open(struct agent *agent,
 		return error->code;
 	context->cluster_ops =
 		vouch__cluster_find(agent->config.manager, error);
-	return context->cluster_ops
-		       ? context->cluster_ops->open(&agent->config,
-						    agent->deadline,
-						    &context->cluster, error)
-		       : error->code;
+	if (!context->cluster_ops)
+		return error->code;
+	/* This waits for nothing, and a job outlives its action's timeout. */
+	return context->cluster_ops->open(&agent->config,
+					  vouch__deadline_in(INT_MAX),
+					  &context->cluster, error);
 }
 
 /* Returns the first node in that variable, or NULL if it is this node or no

@@ -9,6 +9,7 @@
  * failure of that server any more (P6-F3). So a background job follows
  * each degraded result, and cleans it up if the monitor was cancelled.
  */
+#include "common/host.h"
 #include "common/program.h"
 #include "resource/agent.h"
 #include "resource/worker/jobs.h"
@@ -82,34 +83,34 @@ static int is_busy(const struct vouch_cluster_node *node)
 		node->operations.last == VOUCH_OP_NONE);
 }
 
-/* Returns this node's degraded result. `may_be_cancelled` stays set only if a
- * cleanup would do no harm now. The probe after a cleanup would have a server
- * started in the middle of its rejoin. */
-static struct vouch_degraded degraded_observe(struct vouch_context *context,
-					      const struct agent *agent)
+/* Returns false if a running Pacemaker has not responded. `may_be_cancelled`
+ * stays set only if a cleanup would do no harm now. The probe after a cleanup
+ * would have a server started in the middle of its rejoin. */
+static int degraded_observe(struct vouch_context *context,
+			    const struct agent *agent,
+			    struct vouch_degraded *degraded)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX] = { 0 };
 	const uint32_t count =
 		vouch__peer_states(context, deadline, nodes, NULL);
-	struct vouch_degraded degraded = { 0 };
 	enum vouch_answer managed = VOUCH_UNKNOWN;
 	int is_idle = 1;
 
 	for (uint32_t i = 0; i < count; i++) {
 		if (strcmp(nodes[i].name, agent->config.node) == 0)
-			degraded = nodes[i].degraded;
+			*degraded = nodes[i].degraded;
 		if (is_busy(&nodes[i]))
 			is_idle = 0;
 	}
-	degraded.may_be_cancelled =
-		degraded.may_be_cancelled && is_idle &&
+	degraded->may_be_cancelled =
+		degraded->may_be_cancelled && is_idle &&
 		context->cluster_ops->managed_observe(
 			context->cluster, deadline, &managed, VOUCH_IGNORED) ==
 			VOUCH_OK &&
 		managed == VOUCH_YES &&
 		!(agent_is_down(agent) && agent_is_rejoining(agent));
-	return degraded;
+	return count > 0 || !vouch__pacemaker_runs();
 }
 
 static void monitor_restart(const struct agent *agent, int interval_ms)
@@ -135,10 +136,11 @@ static void monitor_watch(struct vouch_context *context,
 	int cancelled = 0, absent = 0;
 
 	for (; !agent_job_is_withdrawn(); vouch__pause(SILENCE_MS)) {
-		const struct vouch_degraded degraded =
-			degraded_observe(context, agent);
+		struct vouch_degraded degraded = { 0 };
 
 		silent_ms += SILENCE_MS;
+		if (!degraded_observe(context, agent, &degraded))
+			continue;
 		absent = degraded.interval_ms == 0 ? absent + 1 : 0;
 		if (absent >= ABSENT_CHECKS)
 			return;

@@ -176,7 +176,6 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 
 	it->context.config = &agent->config;
 	it->context.engine = agent->engine;
-	agent->deadline = vouch__deadline_in(STORE_MS);
 	if (agent_cluster_open(agent, &it->context, &error) != VOUCH_OK)
 		return agent_fail(&error);
 	/* The processes of a replaced job take a moment to exit. */
