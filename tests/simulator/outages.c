@@ -28,6 +28,9 @@ static const struct {
 	[CAUSE_PROMOTION_BESIDE_CLAIM] = { "a manual promotion met another "
 					   "node's open claim",
 					   { 565 } },
+	[CAUSE_START_BESIDE_SUCCESSOR] = { "the last primary was started "
+					   "manually beside its successor",
+					   { 565 } },
 	/* data-loss.md, "Limits of an accepted loss" */
 	[CAUSE_RIVAL_HISTORIES] = { "a loss was accepted on both sides",
 				    { 700 } },
@@ -121,6 +124,26 @@ int has_open_rival_claim(int node)
 	       sim_node_find(last->holder) != node;
 }
 
+/* Returns true if another node's completed promotion is the last grant, and
+ * follows a disowned epoch. After the repairs, all nodes have the same CIB. */
+static int has_successor_of_disowned(void)
+{
+	const struct configuration *it = &daemons[0].cib.configuration;
+	const char *disowned = NULL;
+
+	VOUCH_EACH (grant, it->grants, it->grant_count) {
+		if ((*grant)->outcome == VOUCH_GRANT_VOID)
+			continue;
+		if (disowned && strcmp(disowned, (*grant)->holder) != 0 &&
+		    grant == &it->grants[it->grant_count - 1])
+			return (*grant)->outcome == VOUCH_GRANT_DONE;
+		disowned = (*grant)->outcome == VOUCH_GRANT_DISOWNED
+				   ? (*grant)->holder
+				   : NULL;
+	}
+	return 0;
+}
+
 /* Returns true if the agent keeps a server down for a history's sake. */
 static int has_member_of_other_history(void)
 {
@@ -143,6 +166,9 @@ static int is_present(enum outage_cause cause)
 		return has_rival_grant() && has_member_of_other_history();
 	if (cause == CAUSE_PUSH_BEFORE_REJOIN && !has_member_of_other_history())
 		return 0;
+	if (cause == CAUSE_START_BESIDE_SUCCESSOR)
+		return outage_follows_manual_start() &&
+		       has_successor_of_disowned();
 	if (cause == CAUSE_NO_MANAGER)
 		return sim_is_standalone;
 	if (cause == CAUSE_TIMELINE_REUSED)
