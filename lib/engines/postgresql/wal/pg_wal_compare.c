@@ -14,6 +14,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/wal/wal.h"
+#include "storage/syscalls.h"
 
 enum {
 	TAIL_BYTES = 1024 * 1024,
@@ -56,8 +57,8 @@ static int segment_open(const struct own_log *own, uint64_t lsn)
 
 	vouch__pg_segment_name(own->timeline, lsn / own->segment_size,
 			       own->segment_size, name);
-	fd = openat(own->directory, name, FLAGS);
 	VOUCH_PRINT(partial, "%s.partial", name);
+	fd = openat(own->directory, name, FLAGS);
 	return fd < 0 && errno == ENOENT ? openat(own->directory, partial, FLAGS)
 					 : fd;
 }
@@ -69,23 +70,6 @@ static int is_there(const struct own_log *own, uint64_t lsn)
 	if (fd >= 0)
 		close(fd);
 	return fd >= 0;
-}
-
-/* The bytes at lsn, all in one segment. */
-static int read_whole(int fd, uint8_t *to, size_t length, off_t at)
-{
-	while (length > 0) {
-		ssize_t got = pread(fd, to, length, at);
-
-		if (got < 0 && errno == EINTR)
-			continue;
-		if (got <= 0)
-			return 0;
-		to += got;
-		at += got;
-		length -= (size_t)got;
-	}
-	return 1;
 }
 
 static enum vouch_answer bytes_compare(const struct own_log *own, uint64_t lsn,
@@ -101,7 +85,8 @@ static enum vouch_answer bytes_compare(const struct own_log *own, uint64_t lsn,
 
 		if (piece > own->segment_size - inside)
 			piece = (size_t)(own->segment_size - inside);
-		whole = fd >= 0 && read_whole(fd, ours, piece, (off_t)inside);
+		whole = fd >= 0 &&
+			!vouch__syscalls_read(fd, ours, piece, (off_t)inside);
 		if (fd >= 0)
 			close(fd);
 		if (!whole) {
@@ -240,8 +225,8 @@ static uint64_t content_end(const struct own_log *own, uint64_t segment_end)
 	int fd = segment_open(own, begin);
 
 	while (fd >= 0 && end > begin &&
-	       read_whole(fd, block, sizeof(block),
-			  (off_t)(end - begin - sizeof(block))) &&
+	       !vouch__syscalls_read(fd, block, sizeof(block),
+				     (off_t)(end - begin - sizeof(block))) &&
 	       is_padding(block, end - sizeof(block)))
 		end -= sizeof(block);
 	if (fd >= 0)
@@ -370,7 +355,8 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 		is_removed = fd < 0 && errno == ENOENT;
 		if (piece > stretch->end - at)
 			piece = (size_t)(stretch->end - at);
-		whole = fd >= 0 && read_whole(fd, bytes, piece,
+		whole = fd >= 0 &&
+			!vouch__syscalls_read(fd, bytes, piece,
 					      (off_t)(at % own.segment_size));
 		if (fd >= 0)
 			close(fd);
