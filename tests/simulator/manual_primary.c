@@ -127,6 +127,7 @@ void manual_action_end(int node)
 				  reaches_majority(node) &&
 				  (is_detectable(run) ||
 				   (!run->is_start && !run->is_stopped &&
+				    pg_servers[node].data.written &&
 				    pg_servers[node].data.written->checkpoint >
 					    run->first->lsn));
 		run->ended_at = sim_now();

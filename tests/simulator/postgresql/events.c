@@ -439,6 +439,7 @@ static void heal(void)
 		server->run.replay_at = 0;
 		/* Such a standby receives no WAL of the next timeline. */
 		if (server->run.receiver.session &&
+		    pg_servers[server->run.receiver.peer].data.written &&
 		    server->data.replayed->timeline !=
 			    pg_servers[server->run.receiver.peer]
 				    .data.written->timeline)
