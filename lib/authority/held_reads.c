@@ -23,12 +23,12 @@ vouch__held_reads_exempt(const struct vouch_config *config, uint32_t timeline,
 				  &(struct exempt){ timeline, end }, error);
 }
 
-/* An exemption may stay, because the promotion moves the end of the WAL. */
+/* An exemption may stay, because the promotion moves the end of the WAL. The
+ * next start may load the module, even if the parameter is off now. */
 enum vouch_error_code vouch__held_reads_begin(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
-	if (!config->loads_module ||
-	    vouch__state_is_there(config, VOUCH_FILE_HELD_READS) == VOUCH_YES)
+	if (vouch__state_is_there(config, VOUCH_FILE_HELD_READS) == VOUCH_YES)
 		return VOUCH_OK;
 	return vouch__held_reads_exempt(config, 0, 0, error);
 }
