@@ -28,6 +28,7 @@
 
 /* Returns true if there has been a primary whose grant needed no majority. */
 int oracle_has_minority_grant(void);
+int oracle_was_promoted_last(int node);
 
 /* --- outages.c --- */
 

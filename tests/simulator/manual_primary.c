@@ -66,7 +66,8 @@ static int is_last_primary(const struct manual_run *run)
 {
 	const struct configuration *it = &daemons[run->node].cib.configuration;
 
-	return it->grant_count > 0 &&
+	/* That CIB may have lost the grant of a successor. */
+	return oracle_was_promoted_last(run->node) && it->grant_count > 0 &&
 	       it->grants[it->grant_count - 1]->epoch == run->epoch;
 }
 
