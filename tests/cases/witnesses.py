@@ -156,12 +156,20 @@ def _(d: Evidence) -> None:
         d[view]["members"] = [1, 2, 3]
 
 
-@case("uninterrupted-primary-ended-beside-a-reinstalled-voter", "permit", synchronous)
+@case("uninterrupted-primary-ended-beside-a-reinstalled-voter", "veto 700", synchronous)
 def _(d: Evidence) -> None:
-    """n1 was the primary until this ring, so it has not been without quorum."""
+    """n1 crashed in this ring, but it may have resumed after a false fencing just before."""
     uninterrupted(d)
     reinstalled(d)
     d["own"].update(ended_epoch=1, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
+
+
+@case("uninterrupted-contract-change-beside-a-reinstalled-voter", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """The operator has changed the contract of the running primary in this ring."""
+    uninterrupted(d)
+    reinstalled(d)
+    d["own"].update(ended_epoch=0, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
 
 
 @case("uninterrupted-standby-may-have-missed-a-failover", "veto 700", synchronous)

@@ -292,7 +292,8 @@ static uint32_t online_count(const struct vouch_evidence *evidence);
   requires \valid_read(evidence) && Complete(evidence);
   assigns \nothing;
   ensures \result == 0 ==> KnowsFencing(evidence);
-  ensures \result == 0 && evidence->node_count > 2 && !EndedInRing(evidence) &&
+  ensures \result == 0 && evidence->node_count > 2 &&
+    (evidence->own.ended_epoch != 0 || !EndedInRing(evidence)) &&
     OnlineOf(evidence, evidence->node_count) < evidence->node_count ==>
     \forall subset a; AreErased(evidence, a, evidence->node_count) &&
       Size(a, evidence->node_count) > 0 ==>

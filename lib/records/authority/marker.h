@@ -140,7 +140,7 @@ void vouch__standing_read(const struct vouch_config *config,
  * no other node could be promoted unless this machine was fenced, and the boot
  * id shows that it was not. As long as the ring is the same, any node that was
  * promoted since is in that ring, and in the CIB that this node reads. A new
- * history, and a clean shutdown beside a missing standby, record only the ring.
+ * history, and a shutdown for a new contract, record only the ring.
  */
 
 struct vouch_crashed_primary {

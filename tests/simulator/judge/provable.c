@@ -1200,7 +1200,8 @@ static int absent_nodes_may_have_fenced(evidence_t *e)
 		erased += yes(e->nodes[i].online) && (!yes(e->witnesses.nodes[i].journal) || has_old_journal(&e->nodes[i]));
 	}
 	if (e->node_count >= 3 && absent && erased && 2 * (absent + erased) > e->node_count &&
-	    !(e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq && e->own.ended_leader == e->after.ring_leader))
+	    !(e->own.ended_epoch == 0 && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
+	      e->own.ended_leader == e->after.ring_leader))
 		return 1;
 	return e->node_count >= 3 && 2 * absent >= e->node_count &&
 	       !(yes(e->after.by_majority) && e->after.voters >= e->node_count);
