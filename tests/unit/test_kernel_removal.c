@@ -324,6 +324,10 @@ static struct allowed whole_objections[] = {
 	/* The deletion moves a standby's testimony to the last primary. */
 	{ "witnesses.nodes", "del",
 	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
+	/* Zero states that an operator's change ended the epoch, and no crash. A
+	 * damaged record has no ring either. */
+	{ "own.ended_epoch", "zero",
+	  "witness-uninterrupted-primary-ended-beside-a-reinstalled-voter", 0 },
 	/* Zero states that nothing is announced. An announcement that could not
 	 * be read has the highest epoch (test_authority_witness). */
 	{ "witnesses.nodes.announced", "zero",
@@ -401,7 +405,8 @@ static struct allowed open_gaps[] = {
 	  "site-promotion-after-being-replaced site-take-after-it-went-on", 0 },
 	/* The next node's record then takes the place of the reinstalled one's. */
 	{ "witnesses.nodes", "del",
-	  "witness-uninterrupted-beside-a-reinstalled-voter", 0 },
+	  "witness-uninterrupted-beside-a-reinstalled-voter "
+	  "witness-uninterrupted-primary-ended-beside-a-reinstalled-voter", 0 },
 	/* The comparison of the WAL only objects. The collector reports one that
 	 * fails as a contradiction, too. */
 	{ "tail.condition", "*",
