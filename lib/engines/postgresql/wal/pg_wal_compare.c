@@ -14,7 +14,6 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/wal/wal.h"
-#include "storage/syscalls.h"
 
 enum {
 	TAIL_BYTES = 1024 * 1024,
@@ -72,6 +71,12 @@ static int is_there(const struct own_log *own, uint64_t lsn)
 	return fd >= 0;
 }
 
+/* The bytes at lsn, all in one segment. */
+static int read_whole(int fd, uint8_t *to, size_t length, off_t at)
+{
+	return TEMP_FAILURE_RETRY(pread(fd, to, length, at)) == (ssize_t)length;
+}
+
 static enum vouch_answer bytes_compare(const struct own_log *own, uint64_t lsn,
 				       const uint8_t *theirs, size_t length,
 				       struct vouch_error *error)
@@ -85,8 +90,7 @@ static enum vouch_answer bytes_compare(const struct own_log *own, uint64_t lsn,
 
 		if (piece > own->segment_size - inside)
 			piece = (size_t)(own->segment_size - inside);
-		whole = fd >= 0 &&
-			!vouch__syscalls_read(fd, ours, piece, (off_t)inside);
+		whole = fd >= 0 && read_whole(fd, ours, piece, (off_t)inside);
 		if (fd >= 0)
 			close(fd);
 		if (!whole) {
@@ -225,8 +229,8 @@ static uint64_t content_end(const struct own_log *own, uint64_t segment_end)
 	int fd = segment_open(own, begin);
 
 	while (fd >= 0 && end > begin &&
-	       !vouch__syscalls_read(fd, block, sizeof(block),
-				     (off_t)(end - begin - sizeof(block))) &&
+	       read_whole(fd, block, sizeof(block),
+			  (off_t)(end - begin - sizeof(block))) &&
 	       is_padding(block, end - sizeof(block)))
 		end -= sizeof(block);
 	if (fd >= 0)
@@ -355,8 +359,7 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 		is_removed = fd < 0 && errno == ENOENT;
 		if (piece > stretch->end - at)
 			piece = (size_t)(stretch->end - at);
-		whole = fd >= 0 &&
-			!vouch__syscalls_read(fd, bytes, piece,
+		whole = fd >= 0 && read_whole(fd, bytes, piece,
 					      (off_t)(at % own.segment_size));
 		if (fd >= 0)
 			close(fd);
