@@ -35,7 +35,7 @@ static void a_member_has_its_upstream(void **state)
 	assert_null(vouch__config_upstream(&config, "n3"));
 }
 
-static void rings_chains_and_slips_are_refused(void **state)
+static void rings_chains_and_typos_are_refused(void **state)
 {
 	static const char *const wrong[] = {
 		"n3",	       "n3:",	      ":n2",
@@ -54,7 +54,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_member_has_its_upstream),
-		cmocka_unit_test(rings_chains_and_slips_are_refused),
+		cmocka_unit_test(rings_chains_and_typos_are_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -59,7 +59,7 @@ enum vouch_error_code vouch__pacemaker_ring(struct vouch_cluster *cluster,
 	return VOUCH_OK;
 }
 
-struct view_slip {
+struct view_reply {
 	struct vouch_view view;
 	uint64_t digest;
 };
@@ -68,26 +68,27 @@ static enum vouch_error_code view_read(const xmlNode *cib, const void *about,
 				       void *answer, struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	struct view_slip *slip = answer;
+	struct view_reply *reply = answer;
 
-	slip->digest = vouch__cib_digest(cib, cluster->name);
-	return vouch__cib_view_read(cib, &slip->view, error);
+	reply->digest = vouch__cib_digest(cib, cluster->name);
+	return vouch__cib_view_read(cib, &reply->view, error);
 }
 
 static enum vouch_error_code view_work(const void *input, void *output,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
-	struct view_slip *slip = output;
+	struct view_reply *reply = output;
 
-	VOUCH_TRY(vouch__corosync_view_read(&slip->view, error));
-	VOUCH_TRY(vouch__cib_ask_once(view_read, input, slip, deadline, error));
-	slip->view.condition = VOUCH_PRESENT;
+	VOUCH_TRY(vouch__corosync_view_read(&reply->view, error));
+	VOUCH_TRY(
+		vouch__cib_ask_once(view_read, input, reply, deadline, error));
+	reply->view.condition = VOUCH_PRESENT;
 	return VOUCH_OK;
 }
 
 const struct vouch_job vouch__observation_view = {
-	"reading membership and quorum", sizeof(struct view_slip),
+	"reading membership and quorum", sizeof(struct view_reply),
 	.work = view_work
 };
 
@@ -96,7 +97,7 @@ enum vouch_error_code vouch__pacemaker_view(struct vouch_cluster *cluster,
 					    struct vouch_view *view,
 					    struct vouch_error *error)
 {
-	struct view_slip seen = { 0 };
+	struct view_reply seen = { 0 };
 
 	VOUCH_TRY(vouch__observe(cluster, &vouch__observation_view, &seen,
 				 deadline, error));
@@ -115,7 +116,7 @@ enum vouch_error_code vouch__pacemaker_view(struct vouch_cluster *cluster,
 
 /* --- the nodes ------------------------------------------------------------ */
 
-struct nodes_slip {
+struct nodes_reply {
 	uint32_t count;
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX];
 };
@@ -124,26 +125,26 @@ static enum vouch_error_code nodes_read(const xmlNode *cib, const void *about,
 					void *answer, struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	struct nodes_slip *slip = answer;
+	struct nodes_reply *reply = answer;
 
-	slip->count = VOUCH_NODES_MAX;
-	return vouch__cib_nodes_read(cib, cluster->name, slip->nodes,
-				     &slip->count, error);
+	reply->count = VOUCH_NODES_MAX;
+	return vouch__cib_nodes_read(cib, cluster->name, reply->nodes,
+				     &reply->count, error);
 }
 
 static enum vouch_error_code nodes_work(const void *input, void *output,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
 {
-	struct nodes_slip *slip = output;
+	struct nodes_reply *reply = output;
 
 	VOUCH_TRY(
-		vouch__cib_ask_once(nodes_read, input, slip, deadline, error));
-	return vouch__corosync_seen_read(slip->nodes, slip->count, error);
+		vouch__cib_ask_once(nodes_read, input, reply, deadline, error));
+	return vouch__corosync_seen_read(reply->nodes, reply->count, error);
 }
 
 const struct vouch_job vouch__observation_nodes = { "reading the cluster nodes",
-						    sizeof(struct nodes_slip),
+						    sizeof(struct nodes_reply),
 						    .work = nodes_work };
 
 enum vouch_error_code vouch__pacemaker_nodes(struct vouch_cluster *cluster,
@@ -152,16 +153,16 @@ enum vouch_error_code vouch__pacemaker_nodes(struct vouch_cluster *cluster,
 					     uint32_t *count,
 					     struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct nodes_slip, slip);
+	VOUCH_LOCAL(struct nodes_reply, reply);
 
-	VOUCH_TRY(vouch__observe(cluster, &vouch__observation_nodes, slip,
+	VOUCH_TRY(vouch__observe(cluster, &vouch__observation_nodes, reply,
 				 deadline, error));
-	if (slip->count > *count)
+	if (reply->count > *count)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the cluster has more than %u nodes",
 					*count);
-	memcpy(nodes, slip->nodes, slip->count * sizeof(*nodes));
-	*count = slip->count;
+	memcpy(nodes, reply->nodes, reply->count * sizeof(*nodes));
+	*count = reply->count;
 	return VOUCH_OK;
 }
 
@@ -169,20 +170,20 @@ static enum vouch_error_code name_work(const void *input, void *output,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct nodes_slip, slip);
+	VOUCH_LOCAL(struct nodes_reply, reply);
 	uint32_t id = 0, i;
 
 	VOUCH_TRY(vouch__corosync_self_read(&id, error));
-	VOUCH_TRY(nodes_work(input, slip, deadline, error));
-	for (i = 0; i < slip->count; i++) {
-		if (slip->nodes[i].cluster_id == id && id != 0)
+	VOUCH_TRY(nodes_work(input, reply, deadline, error));
+	for (i = 0; i < reply->count; i++) {
+		if (reply->nodes[i].cluster_id == id && id != 0)
 			break;
 	}
-	if (i == slip->count)
+	if (i == reply->count)
 		return vouch__error_set(
 			error, VOUCH_E_NOT_FOUND,
 			"the cluster has no name for this node");
-	memcpy(output, slip->nodes[i].name, VOUCH_NAME_SIZE);
+	memcpy(output, reply->nodes[i].name, VOUCH_NAME_SIZE);
 	return VOUCH_OK;
 }
 

@@ -25,7 +25,7 @@
 enum { INPUT_ROOM = 16 << 10, OUTPUT_ROOM = 2 << 20 };
 
 /* Shared with the worker. `done` is written last: without it nothing counts. */
-struct slip {
+struct mailbox {
 	_Atomic uint32_t done;
 	enum vouch_error_code code;
 	struct vouch_error error;
@@ -39,7 +39,7 @@ enum { DONE = 0x76636864 };
 
 struct vouch_worker {
 	const char *what;
-	struct slip *slip;
+	struct mailbox *mailbox;
 	size_t size; /* of the output */
 	size_t room; /* for it */
 	struct vouch_deadline deadline;
@@ -91,7 +91,7 @@ static int byte_await(int line)
 }
 
 static _Noreturn void work_do(vouch_work *work, const void *input,
-			      struct slip *slip, int line, pid_t parent,
+			      struct mailbox *mailbox, int line, pid_t parent,
 			      struct vouch_deadline deadline)
 {
 	struct vouch_error unraised = { 0 };
@@ -107,16 +107,17 @@ static _Noreturn void work_do(vouch_work *work, const void *input,
 	if (!descriptors_reset(line))
 		_exit(1);
 	do {
-		slip->error = unraised;
-		slip->code = raised == VOUCH_OK ? work(input, slip->output,
-						       deadline, &slip->error)
-						: raised;
-		atomic_store(&slip->done, DONE);
+		mailbox->error = unraised;
+		mailbox->code = raised == VOUCH_OK
+					? work(input, mailbox->output, deadline,
+					       &mailbox->error)
+					: raised;
+		atomic_store(&mailbox->done, DONE);
 		if (!byte_send(line) || !byte_await(line))
 			break;
-		work = slip->next;
-		input = slip->input;
-		deadline = slip->next_deadline;
+		work = mailbox->next;
+		input = mailbox->input;
+		deadline = mailbox->next_deadline;
 	} while (work);
 	/* No exit handlers: they are the caller's. */
 	_exit(0);
@@ -158,11 +159,11 @@ static void reap(pid_t worker)
 	(void)vouch__program_await(worker);
 }
 
-static enum vouch_error_code conclude(const struct slip *slip, int ended,
+static enum vouch_error_code conclude(const struct mailbox *mailbox, int ended,
 				      const char *what, void *output,
 				      size_t size, struct vouch_error *error)
 {
-	if (atomic_load(&slip->done) != DONE)
+	if (atomic_load(&mailbox->done) != DONE)
 		return ended ? vouch__error_set(
 				       error, VOUCH_E_CLUSTER,
 				       "%s failed: a Pacemaker or Corosync "
@@ -171,11 +172,11 @@ static enum vouch_error_code conclude(const struct slip *slip, int ended,
 				       what)
 			     : vouch__error_set(error, VOUCH_E_TIMEOUT,
 						VOUCH_WORKER_TIMED_OUT, what);
-	if (slip->code != VOUCH_OK)
-		return vouch__error_set(error, slip->code, "%.500s",
-					slip->error.text);
+	if (mailbox->code != VOUCH_OK)
+		return vouch__error_set(error, mailbox->code, "%.500s",
+					mailbox->error.text);
 	if (size > 0)
-		memcpy(output, slip->output, size);
+		memcpy(output, mailbox->output, size);
 	return VOUCH_OK;
 }
 
@@ -191,7 +192,7 @@ static enum vouch_error_code begin(struct vouch_worker *worker,
 					worker->what, strerror(errno));
 	worker->process = fork();
 	if (worker->process == 0)
-		work_do(work, input, worker->slip, ends[1], parent,
+		work_do(work, input, worker->mailbox, ends[1], parent,
 			worker->deadline);
 	(void)close(ends[1]);
 	if (worker->process < 0) {
@@ -207,14 +208,14 @@ static enum vouch_error_code begin(struct vouch_worker *worker,
 	(void)setpgid(worker->process, worker->process);
 	worker->line = ends[0];
 	/* A later child may drop root, and must not give this one orders. */
-	(void)madvise(worker->slip, sizeof(struct slip) + worker->room,
+	(void)madvise(worker->mailbox, sizeof(struct mailbox) + worker->room,
 		      MADV_DONTFORK);
 	return VOUCH_OK;
 }
 
 static void release(struct vouch_worker *worker)
 {
-	(void)munmap(worker->slip, sizeof(struct slip) + worker->room);
+	(void)munmap(worker->mailbox, sizeof(struct mailbox) + worker->room);
 	free(worker);
 }
 
@@ -240,16 +241,16 @@ enum vouch_error_code vouch__worker_begin(vouch_work *work, const char *what,
 	made->size = size;
 	made->room = size > OUTPUT_ROOM ? size : OUTPUT_ROOM;
 	made->deadline = deadline;
-	made->slip =
-		mmap(NULL, sizeof(struct slip) + made->room,
+	made->mailbox =
+		mmap(NULL, sizeof(struct mailbox) + made->room,
 		     PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (made->slip == MAP_FAILED) {
+	if (made->mailbox == MAP_FAILED) {
 		free(made);
 		return vouch__error_set(error, VOUCH_E_MEMORY, "%s failed: %s",
 					what, strerror(errno));
 	}
 	if (output)
-		memcpy(made->slip->output, output, size);
+		memcpy(made->mailbox->output, output, size);
 	code = begin(made, work, input, error);
 	if (code != VOUCH_OK) {
 		release(made);
@@ -272,7 +273,7 @@ enum vouch_error_code vouch__worker_take(struct vouch_worker *worker,
 					 void *output,
 					 struct vouch_error *error)
 {
-	return conclude(worker->slip,
+	return conclude(worker->mailbox,
 			answer_wait(worker->line, worker->deadline),
 			worker->what, output, worker->size, error);
 }
@@ -293,25 +294,25 @@ enum vouch_error_code vouch__worker_next(struct vouch_worker *worker,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
-	struct slip *slip = worker->slip;
+	struct mailbox *mailbox = worker->mailbox;
 
 	if (vouch__deadline_left_ms(deadline) == 0)
 		return vouch__error_set(error, VOUCH_E_TIMEOUT,
 					"%s timed out before it could begin",
 					what);
 	/* It answered the work before, and waits. */
-	if (input_size > sizeof(slip->input) || size > worker->room ||
-	    atomic_load(&slip->done) != DONE || !has_answered(worker->line))
+	if (input_size > sizeof(mailbox->input) || size > worker->room ||
+	    atomic_load(&mailbox->done) != DONE || !has_answered(worker->line))
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s needs a new worker process", what);
 	worker->what = what;
 	worker->size = size;
 	worker->deadline = deadline;
-	memcpy(slip->input, input, input_size);
-	memset(slip->output, 0, size);
-	slip->next = work;
-	slip->next_deadline = deadline;
-	atomic_store(&slip->done, 0);
+	memcpy(mailbox->input, input, input_size);
+	memset(mailbox->output, 0, size);
+	mailbox->next = work;
+	mailbox->next_deadline = deadline;
+	atomic_store(&mailbox->done, 0);
 	if (!byte_send(worker->line))
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s failed: the worker process has "

@@ -40,7 +40,7 @@
 #include "cluster/pacemaker/records/cib_records.h"
 #include "cluster/pacemaker/records/record_store.h"
 
-struct grants_slip {
+struct grant_list {
 	struct vouch_generation generation;
 	uint32_t count;
 	struct vouch_cluster_grant grants[VOUCH_GRANTS_MAX];
@@ -48,21 +48,21 @@ struct grants_slip {
 
 /* --- observing ------------------------------------------------------------ */
 
-static enum vouch_error_code slip_read(const xmlNode *cib, const void *about,
+static enum vouch_error_code list_read(const xmlNode *cib, const void *about,
 				       void *answer, struct vouch_error *error)
 {
 	const struct vouch_cluster *cluster = about;
-	struct grants_slip *slip = answer;
+	struct grant_list *list = answer;
 
-	slip->count = VOUCH_GRANTS_MAX;
-	vouch__cib_generation_read(cib, cluster->name, &slip->generation);
-	return vouch__cib_grants_read(cib, cluster->name, slip->grants,
-				      &slip->count, error);
+	list->count = VOUCH_GRANTS_MAX;
+	vouch__cib_generation_read(cib, cluster->name, &list->generation);
+	return vouch__cib_grants_read(cib, cluster->name, list->grants,
+				      &list->count, error);
 }
 
 const struct vouch_job vouch__observation_grants = {
-	"reading the recorded grants", sizeof(struct grants_slip),
-	.read = slip_read, .reads_only_records = 1
+	"reading the recorded grants", sizeof(struct grant_list),
+	.read = list_read, .reads_only_records = 1
 };
 
 enum vouch_error_code
@@ -71,18 +71,18 @@ vouch__pacemaker_grants(struct vouch_cluster *cluster,
 			struct vouch_cluster_grant *grants, uint32_t *count,
 			struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 
-	VOUCH_TRY(vouch__observe(cluster, &vouch__observation_grants, slip,
+	VOUCH_TRY(vouch__observe(cluster, &vouch__observation_grants, list,
 				 deadline, error));
-	if (slip->count > *count)
+	if (list->count > *count)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the CIB has %u grants, which exceeds "
 					"the limit",
-					slip->count);
-	memcpy(grants, slip->grants, slip->count * sizeof(*grants));
-	*count = slip->count;
-	cluster->generation = slip->generation;
+					list->count);
+	memcpy(grants, list->grants, list->count * sizeof(*grants));
+	*count = list->count;
+	cluster->generation = list->generation;
 
 	return VOUCH_OK;
 }
@@ -121,12 +121,12 @@ static int grant_remove(const struct vouch_cluster *cluster,
 				  VOUCH_IGNORED) == VOUCH_OK;
 }
 
-static const struct vouch_cluster_grant *
-epoch_of(const struct grants_slip *slip, uint64_t epoch)
+static const struct vouch_cluster_grant *epoch_of(const struct grant_list *list,
+						  uint64_t epoch)
 {
-	for (uint32_t i = 0; i < slip->count; i++) {
-		if (slip->grants[i].epoch == epoch)
-			return &slip->grants[i];
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (list->grants[i].epoch == epoch)
+			return &list->grants[i];
 	}
 	return NULL;
 }
@@ -169,7 +169,7 @@ static enum vouch_error_code claim_precheck(const struct claim *claim,
 					    int *is_there,
 					    struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 	struct vouch_view view = { .quorate = VOUCH_YES };
 
 	VOUCH_TRY(vouch__cib_view_read(cib, &view, error));
@@ -189,21 +189,21 @@ static enum vouch_error_code claim_precheck(const struct claim *claim,
 					"further; the epoch was not claimed",
 					view.cib_admin_epoch);
 	memcpy(dc, view.dc, VOUCH_NAME_SIZE);
-	VOUCH_TRY(slip_read(cib, claim->cluster, slip, error));
+	VOUCH_TRY(list_read(cib, claim->cluster, list, error));
 	*is_there =
-		slip->count > 0 &&
-		is_same_claim(&slip->grants[slip->count - 1], &claim->grant);
+		list->count > 0 &&
+		is_same_claim(&list->grants[list->count - 1], &claim->grant);
 	if (*is_there)
 		return VOUCH_OK;
-	if (slip->count > 0 &&
-	    slip->grants[slip->count - 1].epoch >= claim->grant.epoch)
-		return taken(&slip->grants[slip->count - 1], error);
-	if (slip->count >= VOUCH_GRANTS_MAX)
+	if (list->count > 0 &&
+	    list->grants[list->count - 1].epoch >= claim->grant.epoch)
+		return taken(&list->grants[list->count - 1], error);
+	if (list->count >= VOUCH_GRANTS_MAX)
 		return vouch__error_set(
 			error, VOUCH_E_LIMIT,
 			"the CIB already has %u grants, and the limit is %u; "
 			"the epoch was not claimed",
-			slip->count, (unsigned)VOUCH_GRANTS_MAX);
+			list->count, (unsigned)VOUCH_GRANTS_MAX);
 	return VOUCH_OK;
 }
 
@@ -211,20 +211,20 @@ static enum vouch_error_code claim_confirm(const xmlNode *cib, const void *what,
 					   const char *dc,
 					   struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 	const struct claim *claim = what;
 	const struct vouch_cluster_grant *found;
 
-	VOUCH_TRY(slip_read(cib, claim->cluster, slip, error));
-	found = epoch_of(slip, claim->grant.epoch);
+	VOUCH_TRY(list_read(cib, claim->cluster, list, error));
+	found = epoch_of(list, claim->grant.epoch);
 	if (!found)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"the DC (%s) does not have the grant",
 					dc);
 	if (!is_same_claim(found, &claim->grant))
 		return taken(found, error);
-	if (slip->grants[slip->count - 1].epoch != claim->grant.epoch)
-		return taken(&slip->grants[slip->count - 1], error);
+	if (list->grants[list->count - 1].epoch != claim->grant.epoch)
+		return taken(&list->grants[list->count - 1], error);
 	return VOUCH_OK;
 }
 
@@ -233,13 +233,13 @@ static enum vouch_error_code conflict_report(const struct claim *claim,
 					     struct vouch_cib_link *link,
 					     struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 	const struct vouch_cluster_grant *found;
 
-	if (vouch__cib_ask(link, slip_read, claim->cluster, slip,
+	if (vouch__cib_ask(link, list_read, claim->cluster, list,
 			   VOUCH_IGNORED) != VOUCH_OK)
 		return VOUCH_E_CONFLICT;
-	found = epoch_of(slip, claim->grant.epoch);
+	found = epoch_of(list, claim->grant.epoch);
 	return found ? taken(found, error) : VOUCH_E_CONFLICT;
 }
 
@@ -298,19 +298,19 @@ static enum vouch_error_code claim_make(const struct claim *claim,
 static void passed_over_remove(const struct claim *claim,
 			       struct vouch_cib_link *link)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 
 	if (claim->grant.follows == 0 ||
 	    claim->grant.follows + 1 == claim->grant.epoch ||
-	    vouch__cib_ask(link, slip_read, claim->cluster, slip,
+	    vouch__cib_ask(link, list_read, claim->cluster, list,
 			   VOUCH_IGNORED) != VOUCH_OK ||
-	    !epoch_of(slip, claim->grant.epoch))
+	    !epoch_of(list, claim->grant.epoch))
 		return;
-	for (uint32_t i = 0; i < slip->count; i++) {
-		if (slip->grants[i].outcome == VOUCH_GRANT_VOID &&
-		    slip->grants[i].epoch > claim->grant.follows &&
-		    slip->grants[i].epoch < claim->grant.epoch &&
-		    !grant_remove(claim->cluster, link, slip->grants[i].epoch))
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (list->grants[i].outcome == VOUCH_GRANT_VOID &&
+		    list->grants[i].epoch > claim->grant.follows &&
+		    list->grants[i].epoch < claim->grant.epoch &&
+		    !grant_remove(claim->cluster, link, list->grants[i].epoch))
 			return;
 	}
 }
@@ -407,12 +407,12 @@ static enum vouch_error_code disowned_confirm(const xmlNode *cib,
 					      const void *what, const char *dc,
 					      struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 	const struct closing *closing = what;
 	const struct vouch_cluster_grant *found;
 
-	VOUCH_TRY(slip_read(cib, closing->cluster, slip, error));
-	found = epoch_of(slip, closing->epoch);
+	VOUCH_TRY(list_read(cib, closing->cluster, list, error));
+	found = epoch_of(list, closing->epoch);
 	if (!found || found->outcome != VOUCH_GRANT_DISOWNED)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"the DC (%s) does not have the updated "
@@ -506,16 +506,16 @@ static int is_still_needed(const struct vouch_cluster_grant *grant,
 /* Housekeeping: an old grant that stays does no harm. */
 static void old_grants_remove(const struct closing *closing,
 			      struct vouch_cib_link *link,
-			      const struct grants_slip *slip)
+			      const struct grant_list *list)
 {
-	for (uint32_t i = 0; i < slip->count; i++) {
-		if (slip->grants[i].epoch < closing->keep_from &&
-		    slip->grants[i].epoch < closing->epoch &&
-		    !is_still_needed(&slip->grants[i],
-				     i + 1 < slip->count ? &slip->grants[i + 1]
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (list->grants[i].epoch < closing->keep_from &&
+		    list->grants[i].epoch < closing->epoch &&
+		    !is_still_needed(&list->grants[i],
+				     i + 1 < list->count ? &list->grants[i + 1]
 							 : NULL) &&
 		    !grant_remove(closing->cluster, link,
-				  slip->grants[i].epoch))
+				  list->grants[i].epoch))
 			return;
 	}
 }
@@ -524,18 +524,18 @@ static enum vouch_error_code closing_work(const void *input, void *output,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct grants_slip, slip);
+	VOUCH_LOCAL(struct grant_list, list);
 	const struct closing *closing = input;
 	VOUCH_CIB_LINK(link);
 
 	(void)output;
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
 	VOUCH_TRY(
-		vouch__cib_ask(link, slip_read, closing->cluster, slip, error));
-	VOUCH_TRY(grant_end(closing, link, epoch_of(slip, closing->epoch),
+		vouch__cib_ask(link, list_read, closing->cluster, list, error));
+	VOUCH_TRY(grant_end(closing, link, epoch_of(list, closing->epoch),
 			    error));
 	if (closing->outcome == VOUCH_GRANT_DONE)
-		old_grants_remove(closing, link, slip);
+		old_grants_remove(closing, link, list);
 	return VOUCH_OK;
 }
 
