@@ -69,10 +69,10 @@ struct lists {
 	struct list given, started;
 };
 
-static void amiss_note(struct agent *agent, const char *why)
+static void problem_note(struct agent *agent, const char *why)
 {
-	if (!agent->amiss[0])
-		VOUCH_PRINT(agent->amiss, "%s", why);
+	if (!agent->problem[0])
+		VOUCH_PRINT(agent->problem, "%s", why);
 }
 
 static void list_add(struct list *list, const char *key, size_t length,
@@ -225,7 +225,7 @@ static void one_try(const struct lists *lists, struct agent *agent,
 	put(key, now);
 	if (is_usable(agent, name, starts, records, &error))
 		return;
-	amiss_note(agent, error.text);
+	problem_note(agent, error.text);
 	put(key, kind && kind->strict ? kind->strict : before);
 }
 
@@ -359,7 +359,8 @@ static void corrected_note(const struct agent *agent, const char *action,
 	char why[VOUCH_TEXT_SIZE];
 
 	if (strcmp(action, "monitor") == 0 &&
-	    (agent_started_amiss(text, why) || !strstr(text, VOUCH_COPY_MARK)))
+	    (agent_started_problem(text, why) ||
+	     !strstr(text, VOUCH_COPY_MARK)))
 		agent_started_note(&agent->config, NULL);
 }
 
@@ -389,11 +390,11 @@ static void refused_recall(const struct lists *lists, struct agent *agent,
 {
 	char why[VOUCH_TEXT_SIZE];
 
-	if (!agent->amiss[0] &&
+	if (!agent->problem[0] &&
 	    (is_changed(&lists->given, &lists->started) ||
 	     is_changed(&lists->started, &lists->given)) &&
-	    agent_started_amiss(text, why))
-		amiss_note(agent, why);
+	    agent_started_problem(text, why))
+		problem_note(agent, why);
 }
 
 /* The next action begins with the values that are in force now. */
@@ -403,9 +404,9 @@ static void keep(const struct agent *agent)
 	char before[VOUCH_TEXT_SIZE] = "";
 
 	if (text)
-		(void)agent_started_amiss(text, before);
+		(void)agent_started_problem(text, before);
 	if (!text || !agent_started_is_same(text) ||
-	    strncmp(before, agent->amiss, sizeof(before) - 1) != 0)
+	    strncmp(before, agent->problem, sizeof(before) - 1) != 0)
 		agent_started_note(&agent->config,
 				   agent_parameters_amiss(agent));
 }
@@ -429,7 +430,7 @@ static void connections_renew(const struct lists *lists, struct agent *agent)
 	}
 	if (!vouch__starts_with(error.text, "parameter "))
 		(void)vouch__error_prefix(&error, "parameter '%s'", changed);
-	amiss_note(agent, error.text);
+	problem_note(agent, error.text);
 	(void)connections_put(lists, 0);
 	/* The same values were parsed a moment ago. */
 	(void)parse(agent, name, &error);
@@ -443,9 +444,9 @@ static enum vouch_error_code by_start(struct lists *lists, struct agent *agent,
 	given_read(lists);
 	started_read(lists, text);
 	if (error->code != VOUCH_OK)
-		amiss_note(agent, error->text);
+		problem_note(agent, error->text);
 	if (!mend(lists, agent, name, action)) {
-		agent->amiss[0] = '\0';
+		agent->problem[0] = '\0';
 		return parse(agent, name, error);
 	}
 	if ((strcmp(action, "monitor") == 0 ||
@@ -455,8 +456,8 @@ static enum vouch_error_code by_start(struct lists *lists, struct agent *agent,
 		refused_recall(lists, agent, text);
 		keep(agent);
 	}
-	if (agent->amiss[0])
-		agent_log(agent->amiss);
+	if (agent->problem[0])
+		agent_log(agent->problem);
 	return VOUCH_OK;
 }
 

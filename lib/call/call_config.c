@@ -190,7 +190,7 @@ static void resource_take(struct vouch_call *call, int may_query)
 	has_copy = copy && strstr(copy, VOUCH_COPY_MARK) &&
 		   vouch__config_from_file(copied, path, call->config.node,
 					   VOUCH_IGNORED) == VOUCH_OK;
-	if (may_query && !(has_copy && strstr(copy, "\n" VOUCH_COPY_AMISS) &&
+	if (may_query && !(has_copy && strstr(copy, "\n" VOUCH_COPY_PROBLEM) &&
 			   agent_started_has_server(copied)))
 		code = cluster_query(&call->config, list, NULL);
 	if (code == VOUCH_OK)

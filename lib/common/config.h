@@ -117,7 +117,7 @@ void vouch__config_unused(const struct vouch_config *config, const char *path,
 /* In the agent's copy of the parameters, the first text follows the name, and
  * the second one begins the line about a value that the agent has rejected. */
 #define VOUCH_COPY_MARK " # copied from the Pacemaker resource\n"
-#define VOUCH_COPY_AMISS "# amiss: "
+#define VOUCH_COPY_PROBLEM "# amiss: "
 
 /* These parse the value of the parameter `members`, and one entry of it. The
  * entry's text is modified. */

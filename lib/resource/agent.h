@@ -46,7 +46,7 @@ struct agent {
 	void (*give_way)(const struct vouch_config *config, vouch_tell *log);
 	const struct agent_promotion *promotion;
 	/* Why a current parameter cannot be used; empty if all can. */
-	char amiss[sizeof(((struct vouch_error *)0)->text)];
+	char problem[sizeof(((struct vouch_error *)0)->text)];
 	/* A server that this action starts gets the current parameters. */
 	int parameters_are_of_start;
 	/* The end of the WAL of the server that was just stopped; 0: unknown.

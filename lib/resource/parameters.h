@@ -19,7 +19,7 @@ agent_parameters_read(struct agent *agent, const char *name, const char *action,
 /* Returns why a current parameter is unusable, or NULL. */
 static inline const char *agent_parameters_amiss(const struct agent *agent)
 {
-	return agent->amiss[0] ? agent->amiss : NULL;
+	return agent->problem[0] ? agent->problem : NULL;
 }
 
 /* --- validate.c --- */
@@ -56,9 +56,9 @@ agent_started_path(const char *name, char path[VOUCH_PATH_SIZE],
  * of `argv`. Returns the process, or 0 if nothing was started. */
 pid_t agent_command_start(const struct agent *agent, const char *const argv[],
 			  char file[VOUCH_PATH_SIZE]);
-/* Stores the parameters that Pacemaker passes. `amiss` explains why others were
- * unusable, or is NULL. */
-void agent_started_note(const struct vouch_config *config, const char *amiss);
+/* Stores the parameters that Pacemaker passes. `problem` explains why others
+ * were unusable, or is NULL. */
+void agent_started_note(const struct vouch_config *config, const char *problem);
 /* Stores the parameters of a file. */
 void agent_started_keep(const struct vouch_config *config, const char *file);
 /* Returns the stored parameters in the format of vouch.conf(5), or NULL. The
@@ -67,7 +67,7 @@ char *agent_started_text(const char *name);
 /* Returns true if the text has exactly the parameters that Pacemaker passes. */
 int agent_started_is_same(const char *text);
 /* Returns true if the text records why other parameters were unusable. */
-int agent_started_amiss(const char *text, char why[VOUCH_TEXT_SIZE]);
+int agent_started_problem(const char *text, char why[VOUCH_TEXT_SIZE]);
 /* Returns "sslmode=verify-full" of an environment variable, or NULL if the
  * variable is empty or no parameter of the resource. */
 const char *agent_started_key(const char *variable);

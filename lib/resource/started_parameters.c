@@ -112,7 +112,7 @@ static void line_write(FILE *out, const char *key)
 
 /* The format is that of vouch.conf(5). Pacemaker's own variables are left
  * out. */
-void agent_started_note(const struct vouch_config *config, const char *amiss)
+void agent_started_note(const struct vouch_config *config, const char *problem)
 {
 	char *text = NULL;
 	size_t size;
@@ -124,8 +124,8 @@ void agent_started_note(const struct vouch_config *config, const char *amiss)
 	for (char **at = environ; *at; at++)
 		if (agent_started_key(*at))
 			line_write(out, agent_started_key(*at));
-	if (amiss)
-		(void)fprintf(out, VOUCH_COPY_AMISS "%s", amiss);
+	if (problem)
+		(void)fprintf(out, VOUCH_COPY_PROBLEM "%s", problem);
 	if (fclose(out) == 0)
 		keep(config->name, text, 0644);
 	free(text);
@@ -140,13 +140,13 @@ char *agent_started_text(const char *name)
 		       : NULL;
 }
 
-int agent_started_amiss(const char *text, char why[VOUCH_TEXT_SIZE])
+int agent_started_problem(const char *text, char why[VOUCH_TEXT_SIZE])
 {
-	const char *at = strstr(text, "\n" VOUCH_COPY_AMISS);
+	const char *at = strstr(text, "\n" VOUCH_COPY_PROBLEM);
 
 	if (!at)
 		return 0;
-	at += strlen("\n" VOUCH_COPY_AMISS);
+	at += strlen("\n" VOUCH_COPY_PROBLEM);
 	(void)snprintf(why, VOUCH_TEXT_SIZE, "%.*s", (int)strcspn(at, "\n"),
 		       at);
 	return 1;

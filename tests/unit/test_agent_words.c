@@ -418,9 +418,8 @@ static void a_server_that_refuses_everybody(void **state)
 	assert_int_equal(agent_monitor(agent), PCMK_OCF_DEGRADED);
 }
 
-/* Pacemaker shows what was amiss until somebody cleans up: that is the agent.
- */
-static void what_was_amiss_is_taken_away(void **state)
+/* Pacemaker shows a failure until it is cleaned up, and the agent does that. */
+static void a_solved_problem_is_cleaned_up(void **state)
 {
 	struct agent *agent = agent_of(state);
 
@@ -625,7 +624,7 @@ int main(int argc, char **argv)
 		fixture_test(a_server_that_refuses_its_agent),
 		fixture_test(a_server_that_refuses_everybody),
 		fixture_test(a_server_that_refuses_its_agent_unpromoted),
-		fixture_test(what_was_amiss_is_taken_away),
+		fixture_test(a_solved_problem_is_cleaned_up),
 		fixture_test(a_server_that_is_down_while_it_is_rejoined),
 		fixture_test(whose_server_it_is),
 		fixture_test(a_primary_without_its_records),
