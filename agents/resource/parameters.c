@@ -318,8 +318,8 @@ static int is_start(const struct lists *lists, const struct agent *agent,
 
 /* Uses the last start's parameters, and as many current values as are usable.
  * Returns false if the former are unusable. */
-static int mend(const struct lists *lists, struct agent *agent,
-		const char *name, const char *action)
+static int fall_back(const struct lists *lists, struct agent *agent,
+		     const char *name, const char *action)
 {
 	struct vouch_error error = { 0 };
 	int starts = 0, can_be_read;
@@ -445,7 +445,7 @@ static enum vouch_error_code by_start(struct lists *lists, struct agent *agent,
 	started_read(lists, text);
 	if (error->code != VOUCH_OK)
 		problem_note(agent, error->text);
-	if (!mend(lists, agent, name, action)) {
+	if (!fall_back(lists, agent, name, action)) {
 		agent->problem[0] = '\0';
 		return parse(agent, name, error);
 	}

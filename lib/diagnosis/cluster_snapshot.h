@@ -56,7 +56,7 @@ enum records_state {
 struct lost_records {
 	enum records_state state;
 	char text[512];		/* the problem; "" if there is none */
-	char mend[1024];	/* the command that fixes it */
+	char fix[1024];		/* the command that fixes it */
 	int may_predate_leave;	/* no member saw the CIB that was replaced */
 	int is_only_in_journal; /* this node has grants, and the CIB has none */
 };

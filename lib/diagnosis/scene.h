@@ -102,7 +102,7 @@ struct vouch_scene {
 	uint8_t parted[VOUCH_NODES_MAX];       /* the node has diverged */
 	/* It was last known to run a release that asks for no witnesses. */
 	uint8_t runs_earlier_release[VOUCH_NODES_MAX];
-	/* Why the node does not respond. `mend` has the command to run
+	/* Why the node does not respond. `fix` has the command to run
 	 * there. */
 	char silence[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	/* Its server runs, and this is why it does not answer. */
@@ -114,7 +114,7 @@ struct vouch_scene {
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
 	char command[VOUCH_NODES_MAX][VOUCH_NAME_SIZE]; /* that runs there */
-	char mend[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
+	char fix[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
 	struct vouch_snapshot_subject snapshots[VOUCH_NODES_MAX];
 	struct vouch_readiness reports[VOUCH_NODES_MAX]; /* zero unless fresh */

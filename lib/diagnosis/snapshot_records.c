@@ -57,7 +57,7 @@ static void doubt_describe(const struct vouch_config *config,
 		"promotion is vetoed",
 		generation->now);
 	if (!VOUCH_FITS(
-		    lost->mend,
+		    lost->fix,
 		    "Start PostgreSQL on the last primary, which restores its "
 		    "record in the CIB. Then run: crm_resource --cleanup "
 		    "--resource %s. Use the next command only if you know that "
@@ -68,7 +68,7 @@ static void doubt_describe(const struct vouch_config *config,
 		    "id=\"vouch-generation-record\" name=\"vouch-generation\" "
 		    "value=\"%s\"/></cluster_property_set></crm_config>'",
 		    config->name, generation->repair))
-		VOUCH_PRINT(lost->mend,
+		VOUCH_PRINT(lost->fix,
 			    "Start PostgreSQL on the last primary, which "
 			    "restores its record in the CIB. Then run: "
 			    "crm_resource --cleanup --resource %s",
@@ -86,7 +86,7 @@ static void lacking_describe(const struct vouch_cluster_grant *newest,
 		"journals have",
 		newest->epoch, newest->holder);
 	VOUCH_PRINT(
-		lost->mend,
+		lost->fix,
 		"If %s is the primary, no action is needed: it restores the "
 		"record within two minutes. Otherwise start PostgreSQL on "
 		"that node, which also restores the record.",
@@ -101,7 +101,7 @@ static void following_describe(const struct vouch_granted *granted,
 		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
 
 	if (last && vouch__grant_is_ceded(last))
-		VOUCH_PRINT(lost->mend,
+		VOUCH_PRINT(lost->fix,
 			    "No action is needed if all nodes of this site are "
 			    "running and the other site has a primary. The "
 			    "monitor operation restores the record.");
@@ -128,7 +128,7 @@ static void lost_records_find(struct vouch_context *context,
 				      : RECORDS_UNASKED;
 		VOUCH_PRINT(lost->text, "%s", unread->text);
 		VOUCH_PRINT(
-			lost->mend,
+			lost->fix,
 			"Upgrade vouch on the nodes that have an older "
 			"release. If all releases are equal, the record is "
 			"damaged, and every promotion is vetoed until it is "

@@ -246,16 +246,16 @@ static void start_advise(struct look *snapshot)
 		(snapshot->local.state == VOUCH_RUN_STOPPED ||
 		 snapshot->local.state == VOUCH_RUN_CRASHED);
 	if (!snapshot->scene.awaits_start ||
-	    snapshot->scene.mend[snapshot->here][0] != '\0')
+	    snapshot->scene.fix[snapshot->here][0] != '\0')
 		return;
 	if (VOUCH_BUILD(link, NULL,
 			"/etc/systemd/system/multi-user.target.wants/"
 			"vouch-server@%s.service",
 			name) != VOUCH_OK ||
 	    access(link, F_OK) != 0 ||
-	    VOUCH_BUILD(snapshot->scene.mend[snapshot->here], NULL,
+	    VOUCH_BUILD(snapshot->scene.fix[snapshot->here], NULL,
 			"systemctl restart vouch-server@%s", name) != VOUCH_OK)
-		VOUCH_COPY(snapshot->scene.mend[snapshot->here], "vouch start");
+		VOUCH_COPY(snapshot->scene.fix[snapshot->here], "vouch start");
 }
 
 /* A file of a newer release is not damaged. */
@@ -286,7 +286,7 @@ static void damage_advise(struct look *snapshot)
 						       VOUCH_FILE_MEMBERS,
 						       VOUCH_FILE_MARKER };
 	const char *directory = snapshot->config->state_dir;
-	char *mend = snapshot->scene.mend[snapshot->here];
+	char *fix = snapshot->scene.fix[snapshot->here];
 
 	if (strspn(directory, VOUCH_ALPHANUMERIC "/._-") < strlen(directory))
 		return;
@@ -297,11 +297,11 @@ static void damage_advise(struct look *snapshot)
 					  VOUCH_ABSENT) ||
 		    !snapshot->scene.is_damaged[*file])
 			continue;
-		if (vouch__build(mend, VOUCH_TEXT_SIZE, NULL, "rm -f %s%s%s/%s",
+		if (vouch__build(fix, VOUCH_TEXT_SIZE, NULL, "rm -f %s%s%s/%s",
 				 is_marker ? directory : "",
 				 is_marker ? "/incarnation " : "", directory,
 				 vouch__state_files[*file].name) != VOUCH_OK)
-			mend[0] = '\0';
+			fix[0] = '\0';
 		return;
 	}
 }
@@ -382,7 +382,7 @@ static void members_describe(struct vouch_context *context,
 		    refuses_questions(context, deadline, snapshot, i))
 			scene->refusals[i] = VOUCH_REFUSAL_ENTRY;
 		if (down->condition == VOUCH_PRESENT)
-			VOUCH_COPY(scene->mend[i], down->mend);
+			VOUCH_COPY(scene->fix[i], down->fix);
 	}
 	start_advise(snapshot);
 	look_at_divergence(snapshot);

@@ -156,7 +156,7 @@ static void reclone_observe(struct look *snapshot, uint32_t member)
 		return;
 	}
 	snapshot->scene.awaits_reclone[member] = 1;
-	down->mend[0] = '\0';
+	down->fix[0] = '\0';
 }
 
 /* A member that responded while the evidence was collected is not queried
@@ -194,8 +194,8 @@ static void members_query(struct vouch_context *context,
 			(void)vouch__error_set(
 				&snapshot->silences[i], VOUCH_E_ENGINE,
 				"the server is down: %s%s%s", down->why,
-				down->mend[0] ? ". On that node, run: " : "",
-				down->mend);
+				down->fix[0] ? ". On that node, run: " : "",
+				down->fix);
 	}
 }
 

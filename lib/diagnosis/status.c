@@ -43,7 +43,7 @@ static void summary_make(const struct vouch_config *config,
 {
 	const char *primary = primary_ask(config);
 	int length;
-	const char *mend = vouch__advised_command(why->text, &length);
+	const char *fix = vouch__advised_command(why->text, &length);
 
 	VOUCH_PRINT(summary->situation, "records-refused");
 	if (primary)
@@ -61,9 +61,8 @@ static void summary_make(const struct vouch_config *config,
 			   "vouch cannot use its state directory: %.*s.",
 			   length, why->text);
 	vouch__summary_say(summary, from, "On this node, run:");
-	vouch__summary_type(summary, config->node, "%s%s",
-			    mend ? "" : "ls -la ",
-			    mend ? mend : config->state_dir);
+	vouch__summary_type(summary, config->node, "%s%s", fix ? "" : "ls -la ",
+			    fix ? fix : config->state_dir);
 }
 
 enum vouch_error_code vouch__status_take(struct vouch_call *call,

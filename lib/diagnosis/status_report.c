@@ -46,7 +46,7 @@ static void down_show(const struct look *snapshot, struct json_object *json)
 		one = json_object_new_object();
 		field_text(one, "node", snapshot->config->members[i].name);
 		field_text(one, "why", down->why);
-		field_text(one, "type", down->mend);
+		field_text(one, "type", down->fix);
 		(void)json_object_array_add(list, one);
 	}
 	if (list)

@@ -207,7 +207,7 @@ static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 		return 0;
 	}
 	VOUCH_PRINT(down->why, VOUCH_DOWN_UNFINISHED);
-	if (VOUCH_BUILD(down->mend, &error, "%s",
+	if (VOUCH_BUILD(down->fix, &error, "%s",
 			vouch__new_history_resumption(&agent->config,
 						      &progress)) != VOUCH_OK)
 		agent_log(error.text);
@@ -309,7 +309,7 @@ static void reason_put(const struct vouch_new_history *history, int copies,
 			 "yet"
 		       : "its data predates the new history that %s began",
 		history->holder);
-	VOUCH_PRINT(down->mend, "vouch rejoin%s",
+	VOUCH_PRINT(down->fix, "vouch rejoin%s",
 		    copies ? " --method=copy" : "");
 }
 
@@ -428,9 +428,9 @@ static int directory_settle(struct agent *agent, struct vouch_context *context,
 			    own);
 	} else {
 		strcpy(down->why, "its data predates an upgrade or a restore");
-		strcpy(down->mend, "vouch rejoin");
+		strcpy(down->fix, "vouch rejoin");
 	}
-	upgrade_advise(context, down->mend);
+	upgrade_advise(context, down->fix);
 	return 1;
 }
 

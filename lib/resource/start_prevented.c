@@ -43,7 +43,7 @@ static void command_put(struct vouch_down *down, const char *before,
 	const char *quote = is_plain(place) ? "" : "'";
 
 	/* A command that does not fit stays empty, and is not advised. */
-	(void)!VOUCH_BUILD(down->mend, NULL, "%s %s%s%s", before, quote, place,
+	(void)!VOUCH_BUILD(down->fix, NULL, "%s %s%s%s", before, quote, place,
 			   quote);
 }
 
@@ -87,7 +87,7 @@ static void lack_describe(const struct agent *agent, struct vouch_down *down)
 static void reason_say(const struct vouch_down *down)
 {
 	agent_reason("the server is down: %s%s%s", down->why,
-		     down->mend[0] ? ". Run: " : "", down->mend);
+		     down->fix[0] ? ". Run: " : "", down->fix);
 }
 
 /* Records and publishes that the server is down. If that fails, the start has

@@ -319,8 +319,8 @@ static void reason_fix(struct vouch_refused *refused)
 	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
 
 	(void)vouch__refused_finding(refused->lead, from);
-	if (row->mend) {
-		vouch__refused_fill(refused, refused->lead, row->mend, text,
+	if (row->fix) {
+		vouch__refused_fill(refused, refused->lead, row->fix, text,
 				    sizeof(text));
 		vouch__summary_say(refused->summary, from, "%s", text);
 	}
@@ -329,7 +329,7 @@ static void reason_fix(struct vouch_refused *refused)
 				    sizeof(text));
 		vouch__summary_type(refused->summary, "", "%s", text);
 	}
-	if (row->mend)
+	if (row->fix)
 		return;
 	vouch__summary_say(
 		refused->summary, from,

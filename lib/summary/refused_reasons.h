@@ -4,7 +4,7 @@
  * can have (kernel/verdict.h) needs a row, or veto_catalogue.c does not
  * compile:
  *
- *	ROW(reason, next, beside, cause, brief, [mend, command], [ADVICE(kind)])
+ *	ROW(reason, next, beside, cause, brief, [fix, command], [ADVICE(kind)])
  *
  * veto_catalogue.h explains the columns. In the texts, @n and @m are the
  * finding's nodes, @c is the candidate, @a and @b are the finding's numbers, @s

@@ -27,7 +27,7 @@ struct vouch_refused_reason {
 	const char *cause; /* a sentence of at most 20 words */
 	const char *brief; /* the same for the 127 bytes of crm_mon */
 	/* What to do if no small change would help. Both may be NULL. */
-	const char *mend, *command;
+	const char *fix, *command;
 	const char *remark; /* precedes any advice; may be NULL */
 	enum vouch_advice advice;
 };

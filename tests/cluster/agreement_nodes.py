@@ -14,7 +14,7 @@ from vouchlab import machine, nodeinit, pacemaker
 # The simulator takes a cluster for settled after this time without an action.
 SETTLED_S = 70
 # A power controller that only refuses to switch would still confirm that a node is off.
-LAB_COMMANDS = {("isolate", 0): "isolate %s", ("isolate", 2): "drop %s --port 5432", ("mend", 2): "heal %s",
+LAB_COMMANDS = {("isolate", 0): "isolate %s", ("isolate", 2): "drop %s --port 5432", ("reconnect", 2): "heal %s",
                 ("fencing-fails", 0): "fencing deaf %s"}
 
 

@@ -82,7 +82,7 @@ class Move:
                 sites.power(self.it, "on", *NODES)
 
 
-def mended(it: Lab) -> int:
+def repair(it: Lab) -> int:
     """Switches on what is off, and runs what the status asks for; so many rewinds."""
     rewinds = 0
 
@@ -133,7 +133,7 @@ def moves(report: Report, trips: int, cuts: list[list[str]]) -> None:
             cut = cuts[number] if number < len(cuts) else None
             if cut:
                 move.run_cut(typist, *cut)
-                rewinds += mended(it)
+                rewinds += repair(it)
             went_on = cut and it.promoted() in SITES[move.to]
             code, text = move.command(typist)
             if code != 0 or it.promoted() not in SITES[move.to]:

@@ -26,7 +26,7 @@ OwnLab = typing.Callable[..., typing.ContextManager[typing.Any]]
 
 @dataclasses.dataclass(frozen=True)
 class Trial:
-    """The campaign calls `do`, checks, calls `mend`, switches over, cuts the primary's power, and calls `undo`.
+    """The campaign calls `do`, checks, calls `fix`, switches over, cuts the primary's power, and calls `undo`.
 
     An action that finds something wrong reports it by Cluster.expect(), or raises labtest.Failed. Another node may be the
     primary at each action, and any node may have been rebooted. Cluster.kept carries what an action has to know of an earlier
@@ -38,7 +38,7 @@ class Trial:
     # Where a switchover or failover would go wrong after do: the check of `vouch doctor` that has to warn beforehand.
     warns: str = ""
     # What the administrator does about it. Without this action the switchover and the failover meet what do left.
-    mend: typing.Optional[Action] = None
+    fix: typing.Optional[Action] = None
     then: typing.Tuple[str, ...] = ("switchover", "failover")
     lab: typing.Optional[OwnLab] = None  # where it needs another cluster than the usual three nodes
     spoils: bool = False  # no other trial can use its cluster afterwards

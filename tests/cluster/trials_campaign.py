@@ -74,9 +74,9 @@ def steps(c: Cluster, trials: typing.Sequence[trial.Trial], rows: typing.Sequenc
         yield "look after " + one.name
         row["told"], warned = trial_steps.look(c, one)
         row["warned"] = sorted(warned)
-        if one.mend:
-            yield "mend " + one.name
-            one.mend(c)
+        if one.fix:
+            yield "fix " + one.name
+            one.fix(c)
         if one is not trials[-1]:
             trial_steps.whole(c, "after " + one.name)
     for name in () if quick else trials[0].then:

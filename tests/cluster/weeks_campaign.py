@@ -103,7 +103,7 @@ class Week:
         print("# " + json.dumps(row), flush=True)
         if row["found"]:
             self.tell(c, number, row["found"])
-        return not missing or not self.mend(c)
+        return not missing or not self.repair(c)
 
     def tell(self, c: Cluster, number: int, found: typing.List[str]) -> None:
         self.found += len(found)
@@ -114,7 +114,7 @@ class Week:
         print("# again: tests/cluster/weeks_campaign.py --stonith-action=%s --do='%s'" % (self.action, again))
         c.tell("week-%s-%d" % (self.name, number))
 
-    def mend(self, c: Cluster) -> str:
+    def repair(self, c: Cluster) -> str:
         """An operator's last resort before a new cluster."""
         c.it.run("heal", check=False)
         weeks_steps.cleanup(c, "cleanup")

@@ -195,8 +195,8 @@ def begin(collection: str, c: Cluster, name: str) -> None:
     one.do(c)
     if one.warns:
         trial_steps.look(c, one)
-    if one.mend:
-        one.mend(c)
+    if one.fix:
+        one.fix(c)
 
 
 def undo(c: Cluster) -> None:

@@ -117,14 +117,14 @@ static int isolate(struct sim_target target)
 	return links_set(1U << target.node, ~0U, target.value, 1);
 }
 
-static int mend(struct sim_target target)
+static int reconnect(struct sim_target target)
 {
 	return links_set(1U << target.node, ~0U, target.value, 0);
 }
 
 static void isolation_end(struct sim_target target)
 {
-	(void)mend(target);
+	(void)reconnect(target);
 }
 
 static int cut(struct sim_target target)
@@ -323,7 +323,7 @@ static const struct sim_event events[] = {
 	{ "power-on", 10, power_on, NULL, 1 },
 	{ "heal", 5, heal, NULL, 1 },
 	{ "resume", 0, machine_resume, NULL, 1 },
-	{ "mend", 0, mend, NULL, 1 },
+	{ "reconnect", 0, reconnect, NULL, 1 },
 	{ "report", 0, report, NULL, 1 },
 	{ "expect-commits", 0, commits_expect, NULL, 1 },
 	{ "expect-recovery", 0, recovery_expect, NULL, 1 },

@@ -272,13 +272,13 @@ static void a_command_is_whole_or_not_advised(void **state)
 	repair_length = 300;
 	snapshot = taken(*state, SNAPSHOT_CONTRACT, 0);
 	assert_int_equal(snapshot->records.state, RECORDS_DOUBTED);
-	assert_int_equal(strspn(strstr(snapshot->records.mend, "xxx"), "x"),
+	assert_int_equal(strspn(strstr(snapshot->records.fix, "xxx"), "x"),
 			 300);
 	repair_length = 1000;
 	snapshot = taken(*state, SNAPSHOT_CONTRACT, 0);
-	assert_null(strstr(snapshot->records.mend, "cibadmin"));
+	assert_null(strstr(snapshot->records.fix, "cibadmin"));
 	assert_non_null(
-		strstr(snapshot->records.mend, "crm_resource --cleanup"));
+		strstr(snapshot->records.fix, "crm_resource --cleanup"));
 	repair_length = 0;
 }
 

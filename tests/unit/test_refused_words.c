@@ -95,8 +95,8 @@ static void rows_check(void)
 		}
 		sentence_check(reasons[i].name, row->cause);
 		sentence_check(reasons[i].name, row->brief);
-		if (row->mend)
-			sentence_check(reasons[i].name, row->mend);
+		if (row->fix)
+			sentence_check(reasons[i].name, row->fix);
 	}
 }
 

@@ -442,7 +442,7 @@ static void a_server_that_waits_for_its_disk_starts_by_itself(void **state)
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 	assert_non_null(strstr(summary.sentences[1].text, "no disk."));
-	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "mount /data");
+	(void)snprintf(scene.fix[N3], VOUCH_TEXT_SIZE, "mount /data");
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "mount /data");
 }
@@ -460,15 +460,15 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	assert_string_equal(
 		summary.command.text,
 		"crm_resource --restart --resource pgsql --node n2");
-	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "mount /data");
+	(void)snprintf(scene.fix[N2], VOUCH_TEXT_SIZE, "mount /data");
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "mount /data");
 	/* A rejoin would be refused, because there is no primary. */
-	(void)snprintf(scene.mend[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
+	(void)snprintf(scene.fix[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
-	scene.mend[N2][0] = '\0';
+	scene.fix[N2][0] = '\0';
 	scene.awaits_reclone[N2] = scene.awaits_reclone[N3] = 1;
 	assert_string_equal(summary_text(), "kept-down");
 	assert_true(mentions("n2 and n3 can be re-cloned only from a running"));
@@ -643,7 +643,7 @@ static void a_crashed_standby_is_not_taken_for_unadopted(void **state)
 	evidence.grant_count = 0;
 	evidence.own.adopted = VOUCH_NO;
 	scene.awaits_start = 1;
-	(void)strcpy(scene.mend[scene.here], "vouch start");
+	(void)strcpy(scene.fix[scene.here], "vouch start");
 	assert_string_equal(summary_text(), "down-here");
 	assert_string_equal(summary.command.text, "vouch start");
 	assert_false(mentions("adopt"));
@@ -804,7 +804,7 @@ static void an_interrupted_new_history_is_resumed(void **state)
 	(void)state;
 	evidence.fencing.count = 0;
 	scene.is_unfinished[N3] = 1;
-	(void)snprintf(scene.mend[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
+	(void)snprintf(scene.fix[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
 	assert_string_equal(summary_text(), "beginning-anew");
 	assert_string_equal(
 		summary.command.text,

@@ -23,7 +23,7 @@ MONITOR_TIMEOUT = "120s"
 NOTES = "/var/lib/postgresql/notes"
 
 FUNCTIONS = "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"
-MENDED = "/etc/ocf-shellfuncs"
+PATCHED = "/etc/ocf-shellfuncs"
 
 
 def parameters(lab: typing.Any) -> typing.Dict[str, str]:
@@ -44,6 +44,6 @@ def configure(lab: typing.Any) -> None:
     with open(FUNCTIONS, encoding="utf-8") as file:
         text = file.read().replace("crm_attribute -p $@", "crm_attribute -p $OCF_RESOURCE_INSTANCE $@")
     for node in lab.nodes:
-        with open(lab.node_path(node, "overlay") + MENDED, "w", encoding="utf-8") as out:
+        with open(lab.node_path(node, "overlay") + PATCHED, "w", encoding="utf-8") as out:
             out.write(text)
-        nodes.execute(lab, node, ["mount", "--bind", MENDED, FUNCTIONS])
+        nodes.execute(lab, node, ["mount", "--bind", PATCHED, FUNCTIONS])

@@ -398,12 +398,12 @@ record_await(struct restart *it, uint32_t i,
 static enum vouch_error_code down_report(struct restart *it, uint32_t i,
 					 const struct vouch_down *down)
 {
-	return down->mend[0] != '\0'
+	return down->fix[0] != '\0'
 		       ? vouch__error_set(&it->error, VOUCH_E_STATE,
 					  "the server on %s is down: %s. To "
 					  "fix this, run on %s: %s",
 					  name_of(it, i), down->why,
-					  name_of(it, i), down->mend)
+					  name_of(it, i), down->fix)
 		       : vouch__error_set(&it->error, VOUCH_E_STATE,
 					  "the server on %s is down: %s. The "
 					  "server starts automatically once "

@@ -205,7 +205,7 @@ int detect_lost_grants(struct detection *it)
 	    lost->state == RECORDS_WHOLE
 		    ? "the CIB has the record of every promotion"
 		    : lost->text);
-	fix(it, "%s", lost->mend);
+	fix(it, "%s", lost->fix);
 	if (lost->may_predate_leave && !it->snapshot->sites)
 		remark(it, "this CIB may be an old one. If it predates 'vouch "
 			   "leave', commits can be lost without mention: push "

@@ -68,8 +68,8 @@ static void silence_report(struct detection *it)
 		    "primary. If the re-clone does not finish, run on %s to "
 		    "see the error: vouch rejoin --method=copy",
 		    name, name);
-	else if (down->condition == VOUCH_PRESENT && down->mend[0])
-		fix(it, "On %s, run: %s", name, down->mend);
+	else if (down->condition == VOUCH_PRESENT && down->fix[0])
+		fix(it, "On %s, run: %s", name, down->fix);
 	else if (down->condition == VOUCH_PRESENT)
 		fix(it,
 		    "Fix the cause on %s. PostgreSQL then starts "

@@ -363,7 +363,7 @@ int detect_barred(struct detection *it)
 
 static int has_no_command(const struct vouch_scene *scene, uint8_t node)
 {
-	return scene->awaits_fix[node] && scene->mend[node][0] == '\0';
+	return scene->awaits_fix[node] && scene->fix[node][0] == '\0';
 }
 
 /* A reinstalled node may be unable to start without a primary. Its failure must
@@ -783,7 +783,7 @@ int detect_damaged_file(struct detection *it)
 {
 	add(it->about, it->scene->here);
 	return is_without(it->scene) &&
-	       vouch__starts_with(it->scene->mend[it->scene->here], "rm -f ");
+	       vouch__starts_with(it->scene->fix[it->scene->here], "rm -f ");
 }
 
 int detect_silent(struct detection *it)
@@ -1037,7 +1037,7 @@ static int down_alike(const struct vouch_scene *scene, int without_command,
 		    scene->refusals[i] != VOUCH_REFUSAL_STARTING &&
 		    has_no_command(scene, i) == without_command &&
 		    strcmp(scene->silence[i], scene->silence[first]) == 0 &&
-		    strcmp(scene->mend[i], scene->mend[first]) == 0)
+		    strcmp(scene->fix[i], scene->fix[first]) == 0)
 			add(about, i);
 	}
 	return about->count > 0;
@@ -1086,7 +1086,7 @@ static int others_need_last(struct detection *it, uint8_t last)
 	return last != VOUCH_NO_NODE && are_all_kept_down(it->scene, last) &&
 	       (reclones_find(it) ||
 		(down_alike(it->scene, 0, it->about) &&
-		 vouch__starts_with(it->scene->mend[it->about->nodes[0]],
+		 vouch__starts_with(it->scene->fix[it->about->nodes[0]],
 				    "vouch rejoin")));
 }
 
@@ -1135,7 +1135,7 @@ int detect_unfinished_switch(struct detection *it)
 	const struct vouch_scene *scene = it->scene;
 
 	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (scene->is_unfinished[i] && scene->mend[i][0] != '\0' &&
+		if (scene->is_unfinished[i] && scene->fix[i][0] != '\0' &&
 		    scene->evidence->nodes[i].online == VOUCH_YES)
 			add(it->about, i);
 	return it->about->count > 0 && is_without(scene) &&

@@ -60,9 +60,10 @@ static const char *reason_of(const struct vouch_scene *scene,
 static const char *fix_of(const struct vouch_scene *scene,
 			  const struct vouch_node_set *about)
 {
-	const char *mend = scene->mend[about->count > 0 ? about->nodes[0] : 0];
+	const char *command =
+		scene->fix[about->count > 0 ? about->nodes[0] : 0];
 
-	return mend[0] ? mend : "vouch doctor";
+	return command[0] ? command : "vouch doctor";
 }
 
 static void since_text(const char *since, char text[VOUCH_NAMES_SIZE])
@@ -548,7 +549,7 @@ static uint64_t override_offer(const struct look *snapshot,
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
 	VOUCH_LOCAL(struct vouch_summary, then);
 	const struct vouch_change view = { VOUCH_CHANGE_VIEW, VOUCH_NO_NODE };
-	const char *command = strstr(snapshot->records.mend, "cibadmin ");
+	const char *command = strstr(snapshot->records.fix, "cibadmin ");
 	struct vouch_remedies remedies;
 	uint64_t needed;
 

@@ -90,7 +90,7 @@ void vouch__stopped_told(const char *text, struct vouch_stopped *stopped)
 static const struct vouch_field down_fields[] = {
 	VOUCH_FORMAT("the reason why a server is down"),
 	VOUCH_FIELD(vouch_down, why, "why", NAME),
-	VOUCH_FIELD(vouch_down, mend, "mend", NAME),
+	VOUCH_FIELD(vouch_down, fix, "mend", NAME),
 	VOUCH_FIELD(vouch_down, lack.place, "place", NAME),
 	VOUCH_FIELD(vouch_down, lack.is_new, "is_new", FLAG),
 	VOUCH_FIELD(vouch_down, again_ms, "again_ms", U64),

@@ -69,7 +69,7 @@ struct json_object;
 struct vouch_down {
 	enum vouch_condition condition; /* ABSENT: there is no such record */
 	char why[VOUCH_TEXT_SIZE]; /* for people, one sentence without an end */
-	char mend[VOUCH_TEXT_SIZE]; /* the command to run on that node, or "" */
+	char fix[VOUCH_TEXT_SIZE]; /* the command to run on that node, or "" */
 	/* What was missing; an empty place: the server alone knows. */
 	struct vouch_lack lack;
 	uint64_t

@@ -47,10 +47,10 @@ def socket_directory_back(c: Cluster) -> None:
 
 TRIALS = [
     Trial("socket-files-cleaned", "A cleaning job deletes the servers' sockets and their lock files, on every node.",
-          told("rm /run/postgresql/.s.PGSQL.*", "socket", "vouch restart"), warns="socket", mend=sockets_back,
+          told("rm /run/postgresql/.s.PGSQL.*", "socket", "vouch restart"), warns="socket", fix=sockets_back,
           now="The servers go on, and doctor advises a restart."),
     Trial("socket-directory-removed", "`/run/postgresql` is removed, on every node.",
-          told("rm -r /run/postgresql", "start", "install -d"), warns="start", mend=socket_directory_back,
+          told("rm -r /run/postgresql", "start", "install -d"), warns="start", fix=socket_directory_back,
           now="The servers go on, and doctor prints how to make the directory."),
     Trial("shared-memory-cleaned", "All that the user postgres has in `/dev/shm` is removed, as `RemoveIPC` does at a logout.",
           shared_memory_cleaned),

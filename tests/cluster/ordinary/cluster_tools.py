@@ -181,7 +181,7 @@ def no_alarm(c: Cluster) -> None:
 
 def follow_doctor(check: str) -> typing.Callable[[Cluster], None]:
     """Runs what `vouch doctor` prints for that check, until the check passes."""
-    def mend(c: Cluster) -> None:
+    def fix(c: Cluster) -> None:
         for _ in range(4):
             found = [one for one in findings(c) if one["check"] == check]
             if not found:
@@ -189,7 +189,7 @@ def follow_doctor(check: str) -> typing.Callable[[Cluster], None]:
             c.shell(c.beside(""), found[0]["mend"])
             calm(c)
         c.wrong.append("what vouch doctor says to type does not mend it: %s" % found)
-    return mend
+    return fix
 
 
 def refused(c: Cluster, node: str, words: str) -> None:

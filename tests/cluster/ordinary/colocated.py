@@ -79,7 +79,7 @@ TRIALS = [
     Trial("address-deleted", "An address follows the primary, and somebody deletes it from its interface.", address_lost,
           remove("primitive", "address", "address")),
     Trial("colocated-group-fails", "A group that goes with the primary fails as often as it may on that node.", group_fails,
-          remove("group", "front", "application"), warns="placement", mend=follow_doctor("placement")),
+          remove("group", "front", "application"), warns="placement", fix=follow_doctor("placement")),
     Trial("colocated-never-starts", "A resource that goes with the primary has a wrong path, and starts on no node.", never_starts,
-          remove("primitive", "report", "report"), mend=correct),
+          remove("primitive", "report", "report"), fix=correct),
 ]

@@ -75,14 +75,14 @@ def tried(c: Cluster) -> None:
 
 TRIALS = [
     Trial("fence-device-disabled", "The primary's fence device is stopped for some work, and that is forgotten.", disabled,
-          warns="fencing-member", mend=follow_doctor("fencing-member"),
+          warns="fencing-member", fix=follow_doctor("fencing-member"),
           now="Status and doctor name it, with the command that ends it."),
     Trial("fence-device-banned", "The primary's fence device is banned from the other nodes, in the place of its own.", banned,
           lambda c: does(c, "crm_resource --clear --resource fence-" + c.kept["node"]),
-          warns="fencing-member", mend=follow_doctor("fencing-member"),
+          warns="fencing-member", fix=follow_doctor("fencing-member"),
           now="Status and doctor name it, with the command that ends it."),
     Trial("fencing-level-wrong-device", "The primary's only fencing level names the device of another node.", wrong_level,
-          no_levels, warns="fencing-member", mend=follow_doctor("fencing-member"),
+          no_levels, warns="fencing-member", fix=follow_doctor("fencing-member"),
           now="Status and doctor name it, with the command that ends it."),
     Trial("fencing-second-level", "The device of the first fencing level is out of use, and that of the second one works.",
           second_level, second_level_undo),
@@ -90,5 +90,5 @@ TRIALS = [
           drawn=False),
     Trial("fencing-tested", "`stonith_admin` switches the primary off and on for a test, and the history is cleaned.", tried),
     Trial("fencing-disabled", "`stonith-enabled=false` is set for some work, and that is forgotten.",
-          typing_of(option("stonith-enabled", "false")), warns="fencing-enabled", mend=follow_doctor("fencing-enabled")),
+          typing_of(option("stonith-enabled", "false")), warns="fencing-enabled", fix=follow_doctor("fencing-enabled")),
 ]

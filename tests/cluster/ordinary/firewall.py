@@ -30,7 +30,7 @@ TRIALS = [
     Trial("firewall-reloaded", "A firewall that lets in SSH and PostgreSQL is loaded on every node, and reloaded twice.",
           harmless("sleep 1; ".join([rules("22, 5432")] * 3)), OPEN),
     Trial("firewall-forgets-port", "A standby's new firewall has no rule for PostgreSQL; its own stream goes on.", port_forgotten,
-          warns="server", mend=OPEN),
+          warns="server", fix=OPEN),
     Trial("second-address", "Each node gets an address in a second network on the same cable, and forgets its neighbours.",
           second_address, everywhere("ip address flush dev eth0 to 192.0.2.0/24")),
 ]

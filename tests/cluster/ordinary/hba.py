@@ -23,13 +23,13 @@ def as_before(c: Cluster) -> None:
 
 TRIALS = [
     Trial("hba-typo", "A line of pg_hba.conf lacks its mask. The reload keeps the old rules, and no server would start.",
-          first_lines("host all app 10.1.2.3 scram-sha-256"), warns="start", mend=as_before, now=NAMED),
+          first_lines("host all app 10.1.2.3 scram-sha-256"), warns="start", fix=as_before, now=NAMED),
     Trial("hba-without-replication", "New rules let the replication role into databases, and not to replication.",
-          first_lines("host replication all all reject"), warns="role", mend=as_before, now=NAMED),
+          first_lines("host replication all all reject"), warns="role", fix=as_before, now=NAMED),
     Trial("hba-replication-alone", "New rules let the replication role to the log, and into no database.",
-          first_lines("host all vouch all reject"), warns="server", mend=as_before),
+          first_lines("host all vouch all reject"), warns="server", fix=as_before),
     Trial("hba-local-passwords", "A guide to hardening asks for a password on the local socket, of the superuser too.",
-          calmly(first_lines("local all all scram-sha-256")), warns="role", mend=as_before, now=NAMED),
+          calmly(first_lines("local all all scram-sha-256")), warns="role", fix=as_before, now=NAMED),
     Trial("hba-tightened", "The local socket gets `peer`, and new applications get lines of their own.",
           first_lines("local all postgres peer", "host shop +staff 192.0.2.0/24 scram-sha-256", "host template1 all all reject"),
           as_before),

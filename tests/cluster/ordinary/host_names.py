@@ -76,7 +76,7 @@ def new_ids_shown(c: Cluster) -> None:
 
 TRIALS = [
     Trial("machine-ids-renewed", "All nodes get a new `/etc/machine-id`, as machines do that were cloned from one image.",
-          told(NEW_ID, "machine", "vouch restart"), warns="machine", mend=new_ids_shown,
+          told(NEW_ID, "machine", "vouch restart"), warns="machine", fix=new_ids_shown,
           limit="the first switchover from a primary whose `/etc/machine-id` has changed",
           now="Doctor advises restarting the servers one by one, while a primary can admit them."),
     Trial("machine-id-of-successor", "The next primary gets a new `/etc/machine-id`, and nobody restarts anything.", one_new_id,

@@ -37,7 +37,7 @@ def locale_on_primary(c: Cluster) -> None:
 TRIALS = [
     Trial("locale-on-primary-alone", "A locale is generated on the primary alone, and a database is made with it.",
           locale_on_primary, lambda c: (c.sql("drop database wien"), everywhere("rm -rf /usr/lib/locale/de_AT")(c)),
-          warns="locales", mend=everywhere(GERMAN.replace("de_DE", "de_AT")), drawn=False,
+          warns="locales", fix=everywhere(GERMAN.replace("de_DE", "de_AT")), drawn=False,
           now="Doctor names the locale on each node that lacks it."),
     Trial("time-zones-differ", "Each node gets another time zone, up to 17 hours and a half apart.", zones_differ,
           everywhere(put_back("/etc/localtime"))),

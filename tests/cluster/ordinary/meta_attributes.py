@@ -44,5 +44,5 @@ TRIALS = [
           typing_of(meta("notify", "false")), typing_of(meta("notify", "true")), warns="notify", drawn=False,
           then=("switchover", "snapshot", "failover")),
     Trial("promoted-max-two", "`promoted-max=2` has Pacemaker ask for a second primary.", typing_of(meta("promoted-max", "2")),
-          typing_of(meta("promoted-max", "1")), warns="promotable", mend=one_primary),
+          typing_of(meta("promoted-max", "1")), warns="promotable", fix=one_primary),
 ]

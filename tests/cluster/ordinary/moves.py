@@ -90,7 +90,7 @@ def prefer(c: Cluster) -> None:
 TRIALS = [
     Trial("move-primary-forgotten", "`crm_resource --move --promoted` names a standby, and nobody clears the wish.", move, CLEAR),
     Trial("move-primary-away", "`crm_resource --move --promoted` without a node leaves a ban on the former primary.",
-          move_away, CLEAR, warns="placement", mend=follow_doctor("placement"),
+          move_away, CLEAR, warns="placement", fix=follow_doctor("placement"),
           now="Status and doctor name it, with the command that ends it."),
     Trial("move-without-role", "`crm_resource --move` names a standby, and `--promoted` is forgotten.", move_without_role, CLEAR),
     Trial("move-with-lifetime", "The primary is moved for 20 seconds, and the constraint stays when that time is over.",
@@ -101,7 +101,7 @@ TRIALS = [
           now="Status and doctor name it, with the command that ends it."),
     Trial("ban-with-lifetime", "A standby is banned for 15 seconds, and comes back by itself.", ban_for_a_while, CLEAR),
     Trial("ban-all-successors", "Bans of the promoted role are forgotten on both standbys.", ban_successors, CLEAR,
-          warns="placement", mend=follow_doctor("placement"),
+          warns="placement", fix=follow_doctor("placement"),
           now="`vouch status` reports that no failover is possible, and names the constraint."),
     Trial("ban-promotion-everywhere", "Bans of the promoted role pile up until no node is left.", ban_all, CLEAR,
           now="Status and doctor name it, with the command that ends it."),

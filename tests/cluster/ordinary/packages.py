@@ -90,7 +90,7 @@ def default_cluster(c: Cluster) -> None:
 TRIALS = [
     Trial("default-cluster-takes-port", "PostgreSQL is upgraded on a node in standby mode, and the package starts another cluster "
           "on port 5432.", default_cluster, warns="server",
-          mend=lambda c: c.shell(c.kept["node"], "cd /; pg_dropcluster --stop %s other; %s" % (MAJOR, CLEANUP)), drawn=False,
+          fix=lambda c: c.shell(c.kept["node"], "cd /; pg_dropcluster --stop %s other; %s" % (MAJOR, CLEANUP)), drawn=False,
           now="The start reports that another database has the port, and prints the fix."),
     Trial("libpq-missing-for-a-while", "libpq is gone from all nodes for longer than a monitor's interval, between removal and "
           "installation.", away_for_a_while("/usr/lib/*/libpq.so.5*"),

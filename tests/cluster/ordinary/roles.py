@@ -14,7 +14,7 @@ def told(check: str, *phrases: str) -> Action:
 
 def locked_out(name: str, tells: str, wrong: str, right: str, advice: str) -> Trial:
     """No agent can let the replication role in again, as that is the administrator's to decide."""
-    return Trial(name, tells, in_turn(typed(wrong), told("role", advice)), warns="role", mend=typed(right), now=NAMED)
+    return Trial(name, tells, in_turn(typed(wrong), told("role", advice)), warns="role", fix=typed(right), now=NAMED)
 
 
 def superuser_without_login(c: Cluster) -> None:
@@ -77,5 +77,5 @@ TRIALS = [
           typed("do $$begin for n in 1..2000 loop execute format('drop role staff_%s', n); end loop; end$$", "drop role staff")),
     Trial("vouch-password-expires", "A policy lets the password of the replication role end in three days; then it is changed.",
           calmly(in_turn(expires_soon, told("role", "VALID UNTIL"), password_changed, password_written)), warns="role",
-          mend=typed("alter role vouch valid until 'infinity'"), lab=own_lab("--passwords"), now=NAMED),
+          fix=typed("alter role vouch valid until 'infinity'"), lab=own_lab("--passwords"), now=NAMED),
 ]

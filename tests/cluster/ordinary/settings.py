@@ -47,7 +47,7 @@ TRIALS = [
     Trial("read-only-for-a-while", "`default_transaction_read_only` keeps writers out of all servers; the standbys reconnect.",
           read_only, now="The standbys reconnect to the primary."),
     Trial("read-only-standbys", "The standbys get `default_transaction_read_only`, to be on the safe side.",
-          read_only_standbys, warns="same-settings", mend=reset("default_transaction_read_only"), now=NAMED),
+          read_only_standbys, warns="same-settings", fix=reset("default_transaction_read_only"), now=NAMED),
     Trial("alter-system-asynchronous", "For speed, `ALTER SYSTEM` turns off the wait for standbys, `fsync` and full pages.",
           calmly(weakened), reset(*PINNED)),
     Trial("alter-system-reset-all", "`ALTER SYSTEM RESET ALL` is typed on each node.", calmly(reset_all)),

@@ -10,7 +10,7 @@ CONF = PGDATA + "/postgresql.conf"
 
 
 def mistake(name: str, tells: str, check: str, **settings: str) -> Trial:
-    return Trial(name, tells, lambda c: alter_system(c, c.members, settings), warns=check, mend=reset(*settings),
+    return Trial(name, tells, lambda c: alter_system(c, c.members, settings), warns=check, fix=reset(*settings),
                  now=NAMED)
 
 
@@ -20,7 +20,7 @@ def typo(c: Cluster) -> None:
         c.sql("select pg_reload_conf()", node)
 
 
-def typo_mend(c: Cluster) -> None:
+def typo_fix(c: Cluster) -> None:
     for node in c.members:
         c.types(node, "sed", "-i", "/# tuned$/d", CONF)
 
@@ -51,7 +51,7 @@ TRIALS = [
             "preload", shared_preload_libraries="'pg_stat_statements,auto_explain'"),
     mistake("no-senders", "`max_wal_senders = 0` is copied from a guide to fast restores.", "settings", max_wal_senders="0"),
     Trial("typo-in-postgresql-conf", "A unit is mistyped in postgresql.conf of each node; the reload only logs that.",
-          calmly(typo), warns="start", mend=typo_mend),
+          calmly(typo), warns="start", fix=typo_fix),
     Trial("pinned-settings-changed", "`ALTER SYSTEM` sets another port, `hot_standby = off` and a target of recovery.",
           everywhere(port="5433", hot_standby="off", recovery_target="immediate", recovery_target_action="promote",
                      cluster_name="main"),

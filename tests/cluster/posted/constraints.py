@@ -58,7 +58,7 @@ TRIALS = [
                           defaults="resource-stickiness=INFINITY migration-threshold=1")),
           now="`vouch switchover` bans the old node for a moment. The group follows, and doctor warns of the threshold."),
     Trial("primary-with-address", "A second colocation goes the other way round: the primary has to be where the address is.",
-          at_primary(), undo=at_primary(), warns="placement", mend=advice_types("placement"),
+          at_primary(), undo=at_primary(), warns="placement", fix=advice_types("placement"),
           source="centreon/centreon-documentation 2715",
           lab=lab(cib=cib(clone(database()), address("vip"), defaults="resource-stickiness=100", constraints=element(
               "rsc_colocation", "id=db-with rsc=pgsql-clone rsc-role=Master with-rsc=vip score=INFINITY") + element(

@@ -27,11 +27,11 @@ def scores_of_paf(c: Cluster) -> None:
 
 TRIALS = [
     Trial("no-notify", "The clone `pgsql-ha` lacks `notify=true`.", accepted("promotable"), warns="notify",
-          mend=advice_types("notify"), drawn=False, source="ClusterLabs/PAF 171",
+          fix=advice_types("notify"), drawn=False, source="ClusterLabs/PAF 171",
           lab=lab(cib=cib(master(database(OF_PAF), "master-max=1", "pgsql-ha"))),
           now="The database runs, and `vouch doctor` names the command that turns notifications on."),
     Trial("one-monitor", "One monitor without a role, so none for the primary, and `on-fail` as for heartbeat's agent.",
-          accepted("promotable", "op-start", "op-stop"), warns="op-monitor-promoted", mend=monitor_add, drawn=False,
+          accepted("promotable", "op-start", "op-stop"), warns="op-monitor-promoted", fix=monitor_add, drawn=False,
           source="t-matsuo/resource-agents 15",
           lab=lab(cib=cib(master(database(OF_HEARTBEAT), "master-max=1 master-node-max=1 clone-max=3 notify=true"))),
           now="The database runs, and `vouch doctor` names the missing monitor."),

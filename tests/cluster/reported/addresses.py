@@ -121,7 +121,7 @@ TRIALS = [
           dangling, remove_address, then=(), source="ClusterLabs/resource-agents#2076",
           now="The switchover ends well, and the address follows."),
     Trial("address-fails-on-every-node", "The address starts, and its monitor then fails, on one node after the other.",
-          never_stays, remove_address, mend=on.cleanup, then=("switchover",), source="ClusterLabs/resource-agents#1963",
+          never_stays, remove_address, fix=on.cleanup, then=("switchover",), source="ClusterLabs/resource-agents#1963",
           now="There is a primary all the same, and commits go on."),
     Trial("clients-link-goes-down",
           "The link of the clients' interface goes down on the primary, and a rule moves the primary for it.",
@@ -129,6 +129,6 @@ TRIALS = [
           now="A standby takes over with the address, and `vouch doctor` reports that the first node is kept from it."),
     Trial("address-fails-for-good",
           "The address's interface vanishes on the primary, and its agent gives an error that is not retried.",
-          interface_gone, remove_interfaces, mend=interface_back, drawn=False, then=(), source="ClusterLabs/resource-agents#2113",
+          interface_gone, remove_interfaces, fix=interface_back, drawn=False, then=(), source="ClusterLabs/resource-agents#2113",
           now="Commits go on, and the address comes back after a cleanup."),
 ]

@@ -130,7 +130,7 @@ TRIALS = [
           now="`vouch status` names the node, `vouch doctor` the file and its copy; without them the standby comes back by "
               "itself."),
     Trial("stray-timeline-before-full-stop", "All servers are to be stopped and started, and the archive has a stray timeline.",
-          stray_history, pg.archive_end, warns="archive", mend=all_start_again, then=(),
+          stray_history, pg.archive_end, warns="archive", fix=all_start_again, then=(),
           source="cloudnative-pg/cloudnative-pg#7268",
           now="`vouch doctor` names the file beforehand, and without it all servers come back."),
     Trial("archive-backlog", "A switchover is asked for while many WAL segments wait for a slow archive.",
@@ -143,7 +143,7 @@ TRIALS = [
           lambda c: pg.alter(c, restore_command="true"), lambda c: pg.reset(c, "restore_command"), source="patroni/patroni#2667",
           now="Switchover and failover go as ever."),
     Trial("standby-stuck-in-archive", "A standby loses its stream, stays in its `restore_command`, and never connects again.",
-          restore_hangs, lambda c: pg.reset(c, "restore_command"), mend=restore_goes_on, then=(),
+          restore_hangs, lambda c: pg.reset(c, "restore_command"), fix=restore_goes_on, then=(),
           source="cloudnative-pg/cloudnative-pg#10419",
           now="The standby streams again, and `vouch doctor` reports the command."),
     Trial("prepared-then-crash",

@@ -68,10 +68,10 @@ def verifying_ends(c: Cluster) -> None:
 TRIALS = [
     Trial("key-open-to-group",
           "The private key of a running server becomes readable for its group, which only the next start minds.",
-          key_open, tls_end, warns="start", mend=lambda c: pg.everywhere(c, "chmod 600 %s/node.key" % TLS), then=(),
+          key_open, tls_end, warns="start", fix=lambda c: pg.everywhere(c, "chmod 600 %s/node.key" % TLS), then=(),
           source="cloudnative-pg/cloudnative-pg#8838",
           now="`vouch doctor` reports beforehand that a restart would fail."),
     Trial("certificates-expire", "The certificates that the members verify expire, and are renewed under the running servers.",
-          expired, verifying_ends, warns="server", mend=renewed, then=(), source="cloudnative-pg/cloudnative-pg#3705",
+          expired, verifying_ends, warns="server", fix=renewed, then=(), source="cloudnative-pg/cloudnative-pg#3705",
           now="Commits go on, `vouch status` and `vouch doctor` name the cause, and the new certificates count without a restart."),
 ]

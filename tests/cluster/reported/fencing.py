@@ -40,7 +40,7 @@ TRIALS = [
           then=(), source="ClusterLabs/pacemaker#3082",
           now="`vouch status` reports that no action is needed, and a standby takes over after the fencing."),
     Trial("fencing-by-power-cycle", "The IPMI devices are set to cycle the power, and no longer to switch it off and on.",
-          cycle, warns="fence-power", mend=off_again, then=(), source="ClusterLabs/fence-agents#596",
+          cycle, warns="fence-power", fix=off_again, then=(), source="ClusterLabs/fence-agents#596",
           now="`vouch status` reports at once that no failover is possible, and `vouch doctor` names the method.",
           limit="A fence device reports success before the machine is off"),
 ]

@@ -44,7 +44,7 @@ def rights_widened(c: Cluster) -> None:
     c.shell(c.kept["node"], "chmod 2770 " + pg.DATA)
 
 
-def rights_mended(c: Cluster) -> None:
+def permissions_fix(c: Cluster) -> None:
     node = c.kept["node"]
     with pg.stopped(c, node):
         pass
@@ -70,6 +70,6 @@ TRIALS = [
           drop_cut_off, lambda c: c.sql("drop database half_dropped"), source="pgsql-hackers 20230314174521.74jl6ffqsee5mtug",
           now="That database does not prevent a promotion."),
     Trial("directory-open-to-group", "A tool that prepares disks gives the group the right to write into a data directory.",
-          rights_widened, warns="start", mend=rights_mended, then=(), source="cloudnative-pg/cloudnative-pg#1354",
+          rights_widened, warns="start", fix=permissions_fix, then=(), source="cloudnative-pg/cloudnative-pg#1354",
           now="`vouch doctor` warns before the next start, `vouch status` names the cause after it, and `chmod` is all it takes."),
 ]

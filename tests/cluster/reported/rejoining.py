@@ -116,7 +116,7 @@ TRIALS = [
           now="The third node takes over, and the other two follow it."),
     Trial("wrong-password-on-the-primary",
           "The primary's password file has a mistake, and a standby goes into maintenance and back.",
-          wrong_password, warns="server", mend=lambda c: c.shell(c.kept["node"], "cat %s.good > %s" % (PASSFILE, PASSFILE)),
+          wrong_password, warns="server", fix=lambda c: c.shell(c.kept["node"], "cat %s.good > %s" % (PASSFILE, PASSFILE)),
           lab=own_lab("--passwords"), then=(), source="hapostgres/pg_auto_failover#1025",
           now="The primary runs through it, and `vouch doctor` names the file."),
 ]

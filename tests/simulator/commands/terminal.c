@@ -153,7 +153,7 @@ void hardware_repair(void)
 	EACH_NODE (node, ALL_NODES) {
 		const struct sim_target target = { .node = node };
 
-		(void)event_find("mend")->apply(target);
+		(void)event_find("reconnect")->apply(target);
 		event_find("fencing-fails")->undo(target);
 		sim_disk_fail(node, 0);
 		sim_node_pause(node, 0);
@@ -337,7 +337,7 @@ static void cib_doubt_end(int node)
 	const char *command;
 
 	vouch_run(node, "status");
-	command = strstr(records.mend, "cibadmin ");
+	command = strstr(records.fix, "cibadmin ");
 	if (command)
 		terminal_run(node, command);
 }

@@ -128,7 +128,7 @@ FOR_THE_ORACLE = {
         after 0 pacemaker-stop n3; after 10000 pacemaker-stop n1; after 50000 bulk-load n2; after 60000 blackout n2 value=1 for=1000
         after 70000 blackout n1 for=3000; after 0 expect-commits n1""",
     "diverged-ahead": THREE + """after 0 expect-copies n1; after 0 isolate n1 value=2; after 0 bulk-load n1; after 500 fencing-leaves-off n1
-        after 0 power-off n1; after 40000 stream-lag n2; after 0 stream-lag n3; after 0 mend n1; after 0 power-on n1""",
+        after 0 power-off n1; after 40000 stream-lag n2; after 0 stream-lag n3; after 0 reconnect n1; after 0 power-on n1""",
     "late-wal": """nodes 4; set k=1; after 0 expect-copies n1; after 0 notifications-lost n4; after 0 node-standby n1
         at promote grant_close 1 stream-lag n2; after 0 stream-lag n3; after 1000 report n1; at any engine.same_log 1 stall here value=100
         after 0 manual-primary n1; after 0 bulk-load n1""",

@@ -202,7 +202,7 @@ static void majors_list(char *text, size_t size)
 			      "%d", majors[i].number);
 }
 
-static enum vouch_error_code refuse(const char *found, const char *mend,
+static enum vouch_error_code refuse(const char *found, const char *advice,
 				    struct vouch_error *error)
 {
 	char known[16 * MAJORS];
@@ -212,7 +212,7 @@ static enum vouch_error_code refuse(const char *found, const char *mend,
 				"P6-S1: the data directory belongs to "
 				"PostgreSQL %s, whose WAL this release cannot "
 				"read. Supported versions are %s. %s",
-				found, known, mend);
+				found, known, advice);
 }
 
 /* A disk that is not mounted leaves no directory, or an empty one. */

@@ -29,9 +29,9 @@ def tablespace(it: Lab, report: Report) -> None:
     it.on("n1", "install", "-d", "-o", "postgres", PLACE)
     it.on("n1", "sh", "-c", "runuser -u postgres -- psql -XAtqd postgres -c \"create tablespace fast location '%s'\" "
           ">/dev/null 2>&1 &" % PLACE)
-    mend = command("switchover-and-maintenance.md", "Create a tablespace", "install -d")
+    fix = command("switchover-and-maintenance.md", "Create a tablespace", "install -d")
     it.wait_for("the primary names the directory and both nodes", lambda: all(
-        word in first_lines(it, "n1") for word in (PLACE, "n2", "n3", mend)))
+        word in first_lines(it, "n1") for word in (PLACE, "n2", "n3", fix)))
     report.check("tablespace: the primary says first which directory the others lack, and what to type", True)
     told = it.on("n2", "vouch", "health", check=False)
     report.check("tablespace: the standby's health says so as well", told.returncode == 1 and PLACE in told.stdout, told.stdout)
@@ -41,7 +41,7 @@ def tablespace(it: Lab, report: Report) -> None:
     # On one standby, the first attempt has the wrong owner.
     it.on("n2", "install", "-d", "-o", "root", "-m", "700", PLACE)
     for node in ("n2", "n3"):
-        typed(it, node, mend)
+        typed(it, node, fix)
     it.wait_for("both standbys are back, without a cleanup", lambda: it.streaming("n1") == 2)
     it.wait_for("nobody is said to be down", lambda: not re.search("does not respond|not responding", first_lines(it, "n1")))
     report.check("tablespace: once the directory is there, the standbys are back by themselves", it.promoted() == "n1")
@@ -89,7 +89,7 @@ def delayed(it: Lab, report: Report) -> None:
     report.check("delayed: it shows all that was acknowledged", done.returncode == 0, done.stdout + done.stderr)
 
 
-def mended(report: Report) -> None:
+def fixed(report: Report) -> None:
     with lab("me") as it:
         it.wait_for("a primary with two standbys", lambda: it.promoted() == "n1" and it.streaming("n1") == 2)
         before = fencings(it)
@@ -99,4 +99,4 @@ def mended(report: Report) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main({"mended": mended}))
+    sys.exit(main({"fixed": fixed}))
