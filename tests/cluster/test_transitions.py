@@ -23,7 +23,7 @@ def time_of(it: Lab, node: str, what: str) -> str:
     return next((line.split()[2] for line in reversed(lines(it, node)) if what in line), "")
 
 
-def planned_anew(it: Lab, before: dict[str, int], candidate: str, since: str = "") -> list[str]:
+def replanned(it: Lab, before: dict[str, int], candidate: str, since: str = "") -> list[str]:
     """What vouch changed in the cluster's status since then, and before the candidate was asked."""
     asked = next(line for line in lines(it, candidate)[before[candidate]:] if PROMOTE in line)
     return aborted_by(it, before, since, asked.split()[2])
@@ -69,7 +69,7 @@ def plans(report: Report) -> None:
         it.run("power", "off", "n1")
         it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
         new = it.promoted()
-        found = planned_anew(it, before, new)
+        found = replanned(it, before, new)
         report.check("transitions: a failover is planned once", not found, found)
         it.run("wait", "idle", "--timeout", "60")
         found = led_twice(it, "n3" if new == "n2" else "n2")
@@ -81,7 +81,7 @@ def plans(report: Report) -> None:
         to = "n3" if new == "n2" else "n2"
         before = marks(it, ["n1", "n2", "n3"])
         it.on(new, "vouch", "--yes", "switchover", to, timeout=150)
-        found = planned_anew(it, before, to, time_of(it, new, "Result of demote operation for pgsql"))
+        found = replanned(it, before, to, time_of(it, new, "Result of demote operation for pgsql"))
         report.check("transitions: after the demotion, so is a switchover", not found, found)
         it.run("workload", "stop")
         done = it.run("verify", check=False)

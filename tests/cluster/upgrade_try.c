@@ -10,7 +10,7 @@
  * back     resumes the stopped old cluster, above the new one's timeline
  * monitor  offers the placeholders to the archiver, as a monitor does
  */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/server.h"

@@ -4,7 +4,7 @@ from ordinary.dba import calmly, harmless, in_turn, psql, replayed, standbys, to
 from trial import Trial
 from weeks_cluster import Cluster
 
-TEMPLATE_ANEW = ("alter database template1 is_template false", "drop database template1 with (force)",
+TEMPLATE_RECREATE = ("alter database template1 is_template false", "drop database template1 with (force)",
                  "create database template1 template template0 encoding 'UTF8' is_template true")
 
 
@@ -16,7 +16,7 @@ def postgres_closed(c: Cluster) -> None:
     psql(c, node, "alter database postgres allow_connections true", database="template1")
 
 
-def postgres_made_anew(c: Cluster) -> None:
+def postgres_recreate(c: Cluster) -> None:
     node = c.named("primary")
     with c.on_purpose(), undisturbed(c):
         c.it.run("workload", "stop")
@@ -42,13 +42,13 @@ ODD = ('"Büro 2024"', '"dbname=other"', '"it\'s; ""quoted"""')
 ON_ANY_CLUSTER = True
 TRIALS = [
     Trial("template1-made-anew", "`template1` is dropped and made again, as people do to change its encoding.",
-          harmless(*TEMPLATE_ANEW)),
+          harmless(*TEMPLATE_RECREATE)),
     Trial("template1-closed", "`template1` takes no connections any more, and its settings are reset.",
           harmless("alter database template1 allow_connections false", "alter database template1 reset all"),
           typed("alter database template1 allow_connections true")),
     Trial("postgres-closed", "The database `postgres` takes no new connections for a while.", postgres_closed),
     Trial("postgres-made-anew", "The database `postgres` is dropped and made again, and the application's table is restored.",
-          postgres_made_anew, drawn=False),
+          postgres_recreate, drawn=False),
     Trial("database-connection-limit", "The database `postgres` gets a limit of connections, which the application's pool uses up.",
           harmless("alter role lab superuser", "alter database postgres connection limit 2"),
           typed("alter database postgres connection limit -1", "alter role lab nosuperuser")),

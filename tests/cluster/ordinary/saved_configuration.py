@@ -27,7 +27,7 @@ def shadow(c: Cluster) -> None:
         types(c, "crm_shadow --force --commit plan", "crm_shadow --force --delete plan", node=node)
 
 
-def made_anew(c: Cluster) -> None:
+def recreate(c: Cluster) -> None:
     clone = element(c, "pgsql-clone")
     with c.on_purpose():
         types(c, meta("target-role", "Stopped"))
@@ -57,7 +57,7 @@ TRIALS = [
           typing_of(option("cluster-delay"))),
     Trial("schema-upgraded", "`cibadmin --upgrade` brings the configuration to the newest schema.",
           harmless("cibadmin --upgrade --force")),
-    Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", made_anew,
+    Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", recreate,
           now="While the resource is deleted, `vouch status` reports that there is no such resource."),
     Trial("resource-deleted-running", "The resource is deleted by mistake while it runs, and created again.", deleted_running),
 ]

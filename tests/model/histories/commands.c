@@ -399,7 +399,8 @@ int run_accept_loss(struct world *world, uint8_t node)
 	return 1;
 }
 
-/* --- major upgrades, as lib/commands/anew -------------------------------- */
+/* --- major upgrades, as lib/commands/new_history
+ * -------------------------------- */
 
 /* The node's copy stands in for a record that an older CIB lacks. */
 struct upgrade upgrade_read(const struct world *world, uint8_t node)

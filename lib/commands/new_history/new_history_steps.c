@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* The steps that all commands with a new history share. See anew.h. */
+/* The steps that all commands with a new history share. See new_history.h. */
 #include <fcntl.h>
 #include <sys/file.h>
 
 #include "authority/contract.h"
-#include "commands/anew/anew.h"
+#include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "commands/progress_wait.h"
 #include "kernel/scratch.h"

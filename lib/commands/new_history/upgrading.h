@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * vouch upgrade-postgresql runs pg_upgrade on the primary's node, and begins a
- * new history with the result (anew.h). Going back begins a new history with
- * the old data directory.
+ * new history with the result (new_history.h). Going back begins a new history
+ * with the old data directory.
  */
-#ifndef VOUCH_COMMANDS_ANEW_UPGRADING_H
-#define VOUCH_COMMANDS_ANEW_UPGRADING_H
+#ifndef VOUCH_COMMANDS_NEW_HISTORY_UPGRADING_H
+#define VOUCH_COMMANDS_NEW_HISTORY_UPGRADING_H
 
-#include "commands/anew/anew.h"
+#include "commands/new_history/new_history.h"
 #include "records/history/major_upgrade.h"
 
 #define UPGRADE "vouch upgrade-postgresql"

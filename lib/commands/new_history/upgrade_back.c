@@ -4,7 +4,7 @@
  * version that is running, and removes the data of the other version on every
  * node. */
 #include "cluster/administration.h"
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "engines/postgresql/archive/archive.h"
 
 /* --- cancelling an upgrade whose new version never ran -------------------- */

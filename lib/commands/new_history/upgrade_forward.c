@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The steps of an upgrade to a new major version. Rules 751 and 754 prove that
  * no acknowledged commit is lost (P6-S1). */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "records/history/present_history.h"
 

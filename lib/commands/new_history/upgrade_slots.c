@@ -8,7 +8,7 @@
  * The upgrade's record has the position from just before the stop instead. From
  * 17 on pg_upgrade migrates the slots, and accepts no unconfirmed change.
  */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/inventory/inventory.h"

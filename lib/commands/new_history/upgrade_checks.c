@@ -5,7 +5,7 @@
  * no client, worker or archiver can use them. Those read everything from the
  * old cluster after its stop, so an interrupted conversion starts over.
  */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "engines/postgresql/admin/upgrade.h"
 
 /* --- before the stop ------------------------------------------------------ */

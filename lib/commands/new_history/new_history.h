@@ -5,8 +5,8 @@
  * out. These functions have Pacemaker stop and start the database around a
  * claim.
  */
-#ifndef VOUCH_COMMANDS_ANEW_ANEW_H
-#define VOUCH_COMMANDS_ANEW_ANEW_H
+#ifndef VOUCH_COMMANDS_NEW_HISTORY_NEW_HISTORY_H
+#define VOUCH_COMMANDS_NEW_HISTORY_NEW_HISTORY_H
 
 #include "authority/begin_history.h"
 #include "commands/commands.h"

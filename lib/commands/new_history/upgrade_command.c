@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What the three forms of vouch upgrade-postgresql share: the questions to the
  * other nodes, the switch to a version, and the resource's parameters. */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"

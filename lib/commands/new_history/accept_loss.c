@@ -2,7 +2,7 @@
 /* vouch accept-loss continues with the data that this node has, and vouch
  * bootstrap with a data directory that an operator put in place (P6-A3). Both
  * take the same steps. Their old spelling, begin-anew, takes either case. */
-#include "commands/anew/anew.h"
+#include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "diagnosis/sites/site_view.h"
 #include "engines/postgresql/wal/wal.h"

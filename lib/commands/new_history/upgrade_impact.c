@@ -2,7 +2,7 @@
 /* Names what an upgrade changes, and compares the new cluster with the old one.
  * The inventory from before the upgrade is saved in the old data directory, so
  * that an interrupted upgrade and the way back can compare their result too. */
-#include "commands/anew/upgrading.h"
+#include "commands/new_history/upgrading.h"
 #include "commands/layout.h"
 #include "common/file_system.h"
 #include "common/json.h"
