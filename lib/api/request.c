@@ -8,8 +8,8 @@
 #include "authority/contract.h"
 #include "common/json.h"
 #include "log/log.h"
+#include "standby/own_report.h"
 #include "standby/standby.h"
-#include "standby/unopened.h"
 
 /* --- the steps of an attempt, from the journal --- */
 

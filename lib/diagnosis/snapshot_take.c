@@ -48,8 +48,8 @@ static void server_query(struct vouch_context *context,
 		vouch__holds_authority(snapshot->config, &snapshot->local);
 	(void)vouch__waiting_text(snapshot->config, &snapshot->local,
 				  snapshot->waiting);
-	/* A load balancer must send no reader to an unopened standby. */
-	if (snapshot->local.is_unopened)
+	/* A load balancer must avoid a standby that rejects queries. */
+	if (snapshot->local.awaits_hot_standby)
 		snapshot->local.state = VOUCH_RUN_STARTING;
 	if (snapshot->local.state == VOUCH_RUN_STARTING)
 		VOUCH_COPY(snapshot->server,

@@ -37,7 +37,7 @@ struct vouch_stream {
 struct vouch_local {
 	enum vouch_run_state state;
 	/* The standby rejects queries, so these facts come from its files. */
-	int is_unopened;
+	int awaits_hot_standby;
 	uint64_t system_id;
 	uint32_t timeline;
 	uint64_t position; /* the flushed or received WAL position, perhaps

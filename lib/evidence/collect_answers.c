@@ -252,8 +252,8 @@ void vouch__collect_answers(struct vouch_collection *collection,
 	of_positions = collection->order;
 	ask_again(collection, ROUND_SELF);
 	vouch__collect_reports(collection, attributes, of_positions);
-	/* The statistics of an unopened standby cannot be read. */
-	if (collection->is_unopened &&
+	/* A standby that rejects queries shows no statistics. */
+	if (collection->awaits_hot_standby &&
 	    vouch__state_is_there(collection->config, VOUCH_FILE_CHECKSUMS) !=
 		    VOUCH_NO)
 		evidence->nodes[evidence->request.candidate]

@@ -56,7 +56,7 @@ static int is_admitted(const struct vouch_evidence *evidence, uint32_t node)
 				  evidence->nodes[node].probe.incarnation);
 }
 
-/* An unopened standby sends no WAL, so its report has a checksum. */
+/* A standby that rejects queries sends no WAL, so it reports a checksum. */
 static enum vouch_answer
 report_compare(const struct vouch_collection *collection,
 	       const struct vouch_notes_told *attributes, uint32_t node,

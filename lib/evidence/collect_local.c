@@ -316,7 +316,7 @@ void vouch__collect_offer(struct vouch_collection *collection)
 			      collection->error) == VOUCH_OK &&
 	    local.state == VOUCH_RUN_STANDBY) {
 		collection->run = local.start_generation;
-		collection->is_unopened = local.is_unopened;
+		collection->awaits_hot_standby = local.awaits_hot_standby;
 		offer->pinned = local.contract_pinned == VOUCH_YES
 					? local.pinned
 					: VOUCH_NO;

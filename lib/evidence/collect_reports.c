@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This file puts the reports of unopened standbys in place of their responses
- * (records/peers/file_report.h). */
+/* This file puts the reports of standbys that reject queries in place of their
+ * responses (records/peers/file_report.h). */
 
 #include "evidence/collection.h"
 #include "kernel/parts.h"

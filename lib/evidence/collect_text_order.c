@@ -62,7 +62,7 @@ static int own_find(struct vouch_collection *collection,
 	const char *self = collection->config->node;
 
 	/* The version of ICU comes from the server's last open run. */
-	if (collection->is_unopened) {
+	if (collection->awaits_hot_standby) {
 		if (!vouch__text_order_noted(collection->config, self, order) &&
 		    !damage_assume(collection->config, self, order))
 			memset(order, 0, sizeof(*order));
@@ -118,7 +118,7 @@ static enum vouch_answer difference_check(struct vouch_collection *collection,
 	    !is_other(own, primary))
 		return VOUCH_YES;
 	/* No query can show that no index is affected. */
-	if (collection->is_unopened)
+	if (collection->awaits_hot_standby)
 		return config->text_order_accepted == VOUCH_YES ? VOUCH_YES
 								: VOUCH_NO;
 	if (collection->context->engine->text_order_users(

@@ -37,12 +37,12 @@ struct vouch_collection {
 	const struct vouch_config *config;
 	struct vouch_evidence *evidence;
 	struct vouch_deadline deadline;
-	uint64_t order;	       /* of the last reading; each has its number */
-	uint64_t logged_epoch; /* the newest in this node's WAL */
-	int has_void_rows;     /* that WAL is of a former setup */
-	int notes_unread;      /* the node attributes were not read */
-	uint64_t run;	       /* start of this node's server */
-	int is_unopened;       /* that server rejects queries */
+	uint64_t order;		/* of the last reading; each has its number */
+	uint64_t logged_epoch;	/* the newest in this node's WAL */
+	int has_void_rows;	/* that WAL is of a former setup */
+	int notes_unread;	/* the node attributes were not read */
+	uint64_t run;		/* start of this node's server */
+	int awaits_hot_standby; /* that server rejects queries */
 	struct {
 		uint64_t epoch;
 		uint64_t run; /* start of its server; 0: unknown */

@@ -140,9 +140,9 @@ static enum vouch_error_code replay_leave(struct agent *agent,
 	    agent->engine->local_observe(&agent->config, agent->deadline,
 					 &local, VOUCH_IGNORED) != VOUCH_OK)
 		return error->code;
-	if (local.state == VOUCH_RUN_STANDBY && !local.is_unopened)
+	if (local.state == VOUCH_RUN_STANDBY && !local.awaits_hot_standby)
 		return VOUCH_OK;
-	if (local.state != VOUCH_RUN_STARTING && !local.is_unopened)
+	if (local.state != VOUCH_RUN_STARTING && !local.awaits_hot_standby)
 		return error->code;
 	agent->comes_back = 0;
 	code = vouch__long_replay_write(&agent->config, error);

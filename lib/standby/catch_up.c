@@ -9,8 +9,8 @@
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
 #include "standby/disconnect.h"
+#include "standby/own_report.h"
 #include "standby/standby.h"
-#include "standby/unopened.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
 

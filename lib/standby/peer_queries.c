@@ -5,8 +5,8 @@
  * commits.
  */
 #include "kernel/scratch.h"
+#include "standby/own_report.h"
 #include "standby/standby.h"
-#include "standby/unopened.h"
 #include "storage/state_file.h"
 
 uint32_t vouch__peer_states(struct vouch_context *context,

@@ -272,7 +272,8 @@ void vouch__score_offer(struct vouch_context *context,
 	    local.state == VOUCH_RUN_STARTING)
 		return;
 	/* A score would attract the address for readers. */
-	if (local.is_unopened && !context->engine->is_reported(context->config))
+	if (local.awaits_hot_standby &&
+	    !context->engine->is_reported(context->config))
 		return;
 	/* The server has diverged (P6-S2, P6-S3). */
 	if (local.state == VOUCH_RUN_CLOSED) {
@@ -410,5 +411,5 @@ int vouch__score_is_lost(struct vouch_context *context,
 					      VOUCH_IGNORED) == VOUCH_OK &&
 	       local.state == VOUCH_RUN_STANDBY &&
 	       has_epoch(context, deadline, &local) &&
-	       local.incarnation[0] != '\0' && !local.is_unopened;
+	       local.incarnation[0] != '\0' && !local.awaits_hot_standby;
 }

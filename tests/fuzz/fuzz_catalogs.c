@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The input is what vouch reads from the shared catalogs of an unopened
- * standby. Its first byte selects the format of the rest. Each format ends in
- * the search for vouch's records, which expands TOAST values. A text that is
- * found has the name of vouch's setting. The target `wal` replays the WAL.
+ * The input is what vouch reads from the shared catalogs of a standby that
+ * rejects queries. Its first byte selects the format of the rest. Each format
+ * ends in the search for vouch's records, which expands TOAST values. A text
+ * that is found has the name of vouch's setting. The target `wal` replays the
+ * WAL.
  */
 #include "tests/fuzz/fuzz_parser.h"
 

@@ -58,7 +58,7 @@ void sim_oracle_stopping(int node)
 			 sim_nodes[node].name);
 }
 
-/* An unopened standby rejects its clients with or without a hold. */
+/* Until hot standby begins, clients are rejected with or without a hold. */
 static int holds_needlessly(const struct pg_server *server)
 {
 	return server->run.phase >= PG_STANDBY &&

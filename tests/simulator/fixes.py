@@ -67,9 +67,9 @@ FIXES = {
     "incomplete-record": Fix(
         "7a8844c6", "page-cache", "A primary that crashed within a long WAL record seems to be behind its standbys.", OUTAGE,
         [returns("lib/evidence/collect_local.c", "part_count")]),
-    "unopened": Fix(
+    "rejecting-standby": Fix(
         "6e777b09", "workload", "After a crash in a batch job, no standby opens, and none can report its WAL position.", OUTAGE,
-        [returns("lib/standby/unopened.c", "vouch__report_review", "0")]),
+        [returns("lib/standby/own_report.c", "vouch__report_review", "0")]),
     "contract-restart": Fix(
         "d43e6a92", "cleanup", "The restart for a contract change coincides with a cleanup, and Pacemaker repeats it forever.", OUTAGE,
         [KEEPS_REPORT,

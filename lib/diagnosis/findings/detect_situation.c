@@ -713,7 +713,7 @@ static int offers_loss(const struct vouch_candidate *candidate)
 }
 
 /* Without a running server, this node cannot read the contract in the database,
- * tell which grants are outdated, or use the report of an unopened standby. */
+ * tell which grants are outdated, or use a standby's report from its files. */
 int detect_another_knows(struct detection *it)
 {
 	const struct vouch_scene *scene = it->scene;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Other members cannot query an unopened standby (unopened/unopened.h). Its
+ * A standby may reject the queries of other members (unopened/unopened.h). Its
  * agent therefore publishes the response that it reads from the files. That
  * report stays true, because the standby has no upstream server and is not
  * promoted until the CIB shows the report's withdrawal (P6-S1, P6-A1). Without

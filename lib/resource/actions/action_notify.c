@@ -11,7 +11,7 @@
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "standby/disconnect.h"
-#include "standby/unopened.h"
+#include "standby/own_report.h"
 #include "standby/upstream.h"
 
 enum { SLOTS_MS = 1000 };

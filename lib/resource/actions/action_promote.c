@@ -10,7 +10,7 @@
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "standby/disconnect.h"
-#include "standby/unopened.h"
+#include "standby/own_report.h"
 
 /* The cluster is read while the server answers. */
 void agent_candidate_begin(struct agent_run *run)

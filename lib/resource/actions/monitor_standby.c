@@ -9,7 +9,7 @@
 #include "resource/machine/run.h"
 #include "resource/monitor_result.h"
 #include "standby/disconnect.h"
-#include "standby/unopened.h"
+#include "standby/own_report.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
 

@@ -147,7 +147,7 @@ unsigned int agent_state_observe(struct agent_run *run)
 	is_promoted = server == VOUCH_RUN_WRITABLE &&
 		      agent_marker_observe(run) &&
 		      agent_marker_fits(&run->marker, &run->local);
-	run->found = agent_state_of(server, run->local.is_unopened,
+	run->found = agent_state_of(server, run->local.awaits_hot_standby,
 				    is_held(run), is_promoted);
 	return run->found;
 }

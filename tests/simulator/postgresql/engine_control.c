@@ -77,7 +77,8 @@ static enum vouch_error_code start(const struct vouch_config *config,
 	session.run = server->run.id;
 	sim_boundary("engine.start launched");
 	while (server->run.id != session.run ||
-	       (server->run.phase == PG_STARTING && !pg_is_unopened(server)))
+	       (server->run.phase == PG_STARTING &&
+		!pg_awaits_hot_standby(server)))
 		VOUCH_TRY(pg_await(&session, error));
 	/* The first connection and its query take this long. */
 	sim_sleep(10);
@@ -148,7 +149,7 @@ static enum vouch_error_code claim(const struct vouch_config *config,
 	(void)progress;
 	*lock = NULL;
 	VOUCH_TRY(pg_report_check(server, error));
-	if (!pg_is_unopened(server)) {
+	if (!pg_awaits_hot_standby(server)) {
 		VOUCH_TRY(pg_connect("engine.claim lock", NULL,
 				     vouch__deadline_within(deadline, 5000),
 				     &session, error));

@@ -38,7 +38,7 @@ static void epoch_read(const struct pg_record *last, struct vouch_local *local)
 {
 	const struct pg_row *epoch = pg_row_find(last, PG_EPOCHS, SIM_NO_NODE);
 
-	if (!epoch || (last->lacks_tables && !local->is_unopened)) {
+	if (!epoch || (last->lacks_tables && !local->awaits_hot_standby)) {
 		strcpy(local->damage, "tables are missing");
 		return;
 	}
@@ -87,8 +87,8 @@ static enum vouch_error_code pins_observe(const struct vouch_config *config,
 	const struct pg_run *run = &server->run;
 
 	memset(local, 0, sizeof(*local));
-	local->is_unopened = pg_is_unopened(server);
-	if (code != VOUCH_OK && !local->is_unopened)
+	local->awaits_hot_standby = pg_awaits_hot_standby(server);
+	if (code != VOUCH_OK && !local->awaits_hot_standby)
 		return silence_read(pg_enter(NULL, config), &session, code,
 				    local, error);
 	identity_read(server, local);
@@ -100,11 +100,11 @@ static enum vouch_error_code pins_observe(const struct vouch_config *config,
 		PG_ANSWER(has_contract(run, config));
 	if (pg_stale_count(run) > 0)
 		local->contract_pinned = VOUCH_UNKNOWN;
-	if (!local->is_unopened)
+	if (!local->awaits_hot_standby)
 		local->module = pg_module_state(server);
 	if (local->pinned != VOUCH_YES)
 		strcpy(local->unpinned, "synchronous_standby_names");
-	if (local->is_unopened) {
+	if (local->awaits_hot_standby) {
 		local->timeline = server->data.flushed->timeline->number;
 		local->position = server->data.flushed->end;
 		local->start_generation -= run->began_us % 1000000;
@@ -168,7 +168,7 @@ static enum vouch_error_code local_observe(const struct vouch_config *config,
 	const struct pg_server *server = &pg_servers[sim_here()];
 
 	VOUCH_TRY(pins_observe(config, deadline, local, error));
-	if (!local->position || local->is_unopened)
+	if (!local->position || local->awaits_hot_standby)
 		return VOUCH_OK;
 	local->receiving = PG_ANSWER(server->run.receiver.session);
 	epoch_read(server->data.replayed, local);

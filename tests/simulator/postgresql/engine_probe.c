@@ -63,7 +63,7 @@ static enum vouch_error_code unopened_observe(const struct vouch_config *config,
 		pg_enter("engine.unopened_observe", config);
 
 	memset(it, 0, sizeof(*it));
-	while (pg_is_unopened(server) &&
+	while (pg_awaits_hot_standby(server) &&
 	       server->data.flushed != server->data.written)
 		if (!sim_await(pg_servers, deadline))
 			return vouch__error_set(error, VOUCH_E_TIMEOUT,
@@ -71,7 +71,7 @@ static enum vouch_error_code unopened_observe(const struct vouch_config *config,
 	if (server->run.phase != PG_STARTING)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the server is not starting");
-	if (!pg_is_unopened(server))
+	if (!pg_awaits_hot_standby(server))
 		return vouch__error_set(error, VOUCH_E_BUSY,
 					"the server is replaying WAL");
 	it->postmaster = (pid_t)server->run.id;
@@ -96,7 +96,8 @@ static enum vouch_error_code probe(const struct vouch_config *config,
 	const struct pg_server *server = session.server;
 
 	memset(it, 0, sizeof(*it));
-	if (strcmp(member->name, config->node) == 0 && pg_is_unopened(server)) {
+	if (strcmp(member->name, config->node) == 0 &&
+	    pg_awaits_hot_standby(server)) {
 		probe_fill(server, server->data.flushed, it);
 		return VOUCH_OK;
 	}
@@ -201,7 +202,7 @@ text_order_observe(const struct vouch_config *config,
 
 	memset(order, 0, sizeof(*order));
 	if (session.server->node != sim_here() ||
-	    !pg_is_unopened(session.server))
+	    !pg_awaits_hot_standby(session.server))
 		VOUCH_TRY(code);
 	strcpy(order->libc,
 	       session.server->faults.has_other_collation ? "2.41" : "2.36");

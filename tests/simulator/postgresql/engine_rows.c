@@ -175,7 +175,7 @@ static enum vouch_error_code records_observe(const struct vouch_config *config,
 			: data->replayed;
 
 	memset(rows, 0, sizeof(*rows));
-	if (pg_is_unopened(session.server))
+	if (pg_awaits_hot_standby(session.server))
 		return pg_rows_read(config, data->written, 1, rows, error);
 	VOUCH_TRY(code);
 	return pg_rows_read(config, last, last->lacks_tables, rows, error);

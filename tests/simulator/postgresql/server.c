@@ -23,7 +23,7 @@ int pg_can_start(const struct pg_server *server)
 	       !sim_disk_error(server->node);
 }
 
-int pg_is_unopened(const struct pg_server *server)
+int pg_awaits_hot_standby(const struct pg_server *server)
 {
 	const struct pg_run *run = &server->run;
 

@@ -206,7 +206,7 @@ void pg_changed(void);
 int pg_time_reach(struct pg_server *server, int64_t at);
 int pg_has_data(const struct pg_server *server);
 int pg_can_start(const struct pg_server *server);
-int pg_is_unopened(const struct pg_server *server);
+int pg_awaits_hot_standby(const struct pg_server *server);
 /* Makes a copy of `data` the directory of a server that is down. */
 void pg_directory_install(struct pg_server *server,
 			  const struct pg_directory *data);

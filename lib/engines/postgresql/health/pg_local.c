@@ -626,7 +626,7 @@ static enum vouch_error_code observe(const struct vouch_config *config,
 	code = vouch__pg_ask_local(config, deadline, &connection, refused_with,
 				   error);
 	if (code != VOUCH_OK &&
-	    vouch__pg_unopened_local(config, deadline, local))
+	    vouch__pg_local_from_files(config, deadline, local))
 		return VOUCH_OK;
 	if (code != VOUCH_OK)
 		return silence_read(config, refused_with, local, code, error);

@@ -402,7 +402,7 @@ enum vouch_error_code vouch__pg_records_observe(
 	enum vouch_error_code code;
 
 	memset(record, 0, sizeof(*record));
-	if (vouch__pg_unopened_records(config, deadline, record))
+	if (vouch__pg_records_from_files(config, deadline, record))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));

@@ -30,7 +30,7 @@ enum {
 	PAUSE_MS = 50,
 	STEP_MS = 2,
 	AWAIT_MS = 300,
-	UNOPENED_CHECKS = 2,
+	REJECTING_CHECKS = 2,
 	LEFTOVERS_MS = 15000,
 };
 
@@ -307,7 +307,7 @@ static enum vouch_error_code standby_wait(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	enum vouch_answer recovery;
-	int unopened = 0;
+	int rejections = 0;
 
 	answer_await(config, child, deadline);
 	while (vouch__deadline_left_ms(deadline) > 0) {
@@ -332,9 +332,9 @@ static enum vouch_error_code standby_wait(const struct vouch_config *config,
 						"and was stopped immediately");
 		}
 		/* The postmaster opens a moment after the replay has ended. */
-		if (unopened == UNOPENED_CHECKS)
+		if (rejections == REJECTING_CHECKS)
 			return VOUCH_OK;
-		unopened += vouch__pg_is_unopened(config, deadline);
+		rejections += vouch__pg_is_unopened(config, deadline);
 		if (vouch__pg_is_starting(config))
 			answer_await(
 				config, child,

@@ -165,8 +165,8 @@ VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(clients_refuse) vouch__pg_clients_refuse;
 VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(clients_admit) vouch__pg_clients_admit;
 
 /* Before a standby on `timeline` is promoted: keeps a short timeline's last
- * segment from being renamed to *.partial. An unopened standby has no
- * connection. */
+ * segment from being renamed to *.partial. A standby that rejects queries has
+ * no connection. */
 void vouch__pg_last_segment_keep(const struct vouch_config *config,
 				 PGconn *connection, uint32_t timeline,
 				 struct vouch_deadline deadline);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * An unopened standby is consistent, but rejects all connections. PostgreSQL
+ * A standby can be consistent, and still reject all connections. PostgreSQL
  * opens a standby only when it has a complete list of the running transactions.
  * The WAL has no such list while a transaction has more than 64
  * subtransactions, and only a primary can write the next one. A promotion needs
@@ -16,24 +16,24 @@
  * server may also be replaying WAL. This check reads only one small file. */
 int vouch__pg_is_starting(const struct vouch_config *config);
 
-/* Fails unless this node's server is an unopened standby, and all facts could
- * be read. The error then has the reason. */
+/* Fails unless this node's server is such a standby, and all facts could be
+ * read. The error then has the reason. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_unopened_observe(
 	const struct vouch_config *config, struct vouch_deadline deadline,
-	struct vouch_pg_unopened *unopened, struct vouch_error *error);
+	struct vouch_pg_unopened *facts, struct vouch_error *error);
 
-/* These functions return false, and change nothing, where that one fails. */
+/* If that function fails, these return false and change nothing. */
 int vouch__pg_is_unopened(const struct vouch_config *config,
 			  struct vouch_deadline deadline);
 int vouch__pg_unopened_probe(const struct vouch_config *config,
 			     struct vouch_deadline deadline,
 			     struct vouch_probe *probe);
-int vouch__pg_unopened_local(const struct vouch_config *config,
-			     struct vouch_deadline deadline,
-			     struct vouch_local *local);
-int vouch__pg_unopened_records(const struct vouch_config *config,
+int vouch__pg_local_from_files(const struct vouch_config *config,
 			       struct vouch_deadline deadline,
-			       struct vouch_log_record *records);
+			       struct vouch_local *local);
+int vouch__pg_records_from_files(const struct vouch_config *config,
+				 struct vouch_deadline deadline,
+				 struct vouch_log_record *records);
 
 /* Measures whether the WAL replay of a starting server advances. If it does
  * not, the result is false, and `why` has the cause. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "standby/unopened.h"
+#include "standby/own_report.h"
 
 #include "records/authority/cluster_records.h"
 #include "records/peers/file_report.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* These functions publish and withdraw the report of this node's unopened
- * standby (records/peers/file_report.h). */
-#ifndef VOUCH_STANDBY_UNOPENED_H
-#define VOUCH_STANDBY_UNOPENED_H
+/* These functions publish and withdraw the report of this node's standby while
+ * it rejects queries (records/peers/file_report.h). */
+#ifndef VOUCH_STANDBY_OWN_REPORT_H
+#define VOUCH_STANDBY_OWN_REPORT_H
 
 #include "records/context.h"
 

@@ -170,7 +170,7 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	struct vouch_pg_catalogs copy;
 	struct vouch_pg_control control;
 	enum vouch_error_code code;
-	int is_asleep = 0, was_unopened;
+	int is_asleep = 0, has_cache;
 
 	memset(it, 0, sizeof(*it));
 	if (!vouch__pg_is_starting(config))
@@ -186,14 +186,14 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	it->postmaster = recovery.postmaster;
 	it->is_receiving = recovery.is_streaming;
 	VOUCH_TRY(identity_read(config, it, error));
-	was_unopened = vouch__pg_catalogs_load(
+	has_cache = vouch__pg_catalogs_load(
 		config, it->started + (uint64_t)it->postmaster, &copy);
 	/* The process wakes up briefly for each attempt to get more WAL. */
 	for (int i = 0; i < ROUNDS && !is_asleep; i++)
 		is_asleep = vouch__pg_activity_measure(recovery.startup,
 						       ASLEEP_MS) ==
 			    VOUCH_PG_ASLEEP;
-	code = is_asleep || was_unopened || recovery.has_long_streamed
+	code = is_asleep || has_cache || recovery.has_long_streamed
 		       ? files_read(config, &control, deadline, &copy, it,
 				    error)
 		       : replaying(error);
@@ -236,9 +236,9 @@ int vouch__pg_unopened_probe(const struct vouch_config *config,
 	return 1;
 }
 
-int vouch__pg_unopened_records(const struct vouch_config *config,
-			       struct vouch_deadline deadline,
-			       struct vouch_log_record *records)
+int vouch__pg_records_from_files(const struct vouch_config *config,
+				 struct vouch_deadline deadline,
+				 struct vouch_log_record *records)
 {
 	VOUCH_LOCAL(struct vouch_pg_unopened, it);
 
@@ -278,16 +278,16 @@ static void pins_read(const struct vouch_config *config, pid_t postmaster,
 	vouch__pg_settings_release(&settings);
 }
 
-int vouch__pg_unopened_local(const struct vouch_config *config,
-			     struct vouch_deadline deadline,
-			     struct vouch_local *local)
+int vouch__pg_local_from_files(const struct vouch_config *config,
+			       struct vouch_deadline deadline,
+			       struct vouch_local *local)
 {
 	VOUCH_LOCAL(struct vouch_pg_unopened, it);
 
 	if (!observe(config, deadline, it))
 		return 0;
 	local->state = VOUCH_RUN_STANDBY;
-	local->is_unopened = 1;
+	local->awaits_hot_standby = 1;
 	local->system_id = it->probe.system_id;
 	local->timeline = it->probe.timeline;
 	local->position = it->probe.received_lsn;
