@@ -41,13 +41,13 @@ ODD = ('"Büro 2024"', '"dbname=other"', '"it\'s; ""quoted"""')
 
 ON_ANY_CLUSTER = True
 TRIALS = [
-    Trial("template1-made-anew", "`template1` is dropped and made again, as people do to change its encoding.",
+    Trial("template1-recreated", "`template1` is dropped and made again, as people do to change its encoding.",
           harmless(*TEMPLATE_RECREATE)),
     Trial("template1-closed", "`template1` takes no connections any more, and its settings are reset.",
           harmless("alter database template1 allow_connections false", "alter database template1 reset all"),
           typed("alter database template1 allow_connections true")),
     Trial("postgres-closed", "The database `postgres` takes no new connections for a while.", postgres_closed),
-    Trial("postgres-made-anew", "The database `postgres` is dropped and made again, and the application's table is restored.",
+    Trial("postgres-recreated", "The database `postgres` is dropped and made again, and the application's table is restored.",
           postgres_recreate, drawn=False),
     Trial("database-connection-limit", "The database `postgres` gets a limit of connections, which the application's pool uses up.",
           harmless("alter role lab superuser", "alter database postgres connection limit 2"),

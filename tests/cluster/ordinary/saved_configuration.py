@@ -57,7 +57,7 @@ TRIALS = [
           typing_of(option("cluster-delay"))),
     Trial("schema-upgraded", "`cibadmin --upgrade` brings the configuration to the newest schema.",
           harmless("cibadmin --upgrade --force")),
-    Trial("resource-made-anew", "The resource is stopped and deleted, forgotten by a refresh, and created again.", recreate,
+    Trial("resource-recreated", "The resource is stopped and deleted, forgotten by a refresh, and created again.", recreate,
           now="While the resource is deleted, `vouch status` reports that there is no such resource."),
     Trial("resource-deleted-running", "The resource is deleted by mistake while it runs, and created again.", deleted_running),
 ]
