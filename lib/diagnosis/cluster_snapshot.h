@@ -12,8 +12,8 @@
 
 #include "authority/contract.h"
 #include "authority/policy.h"
+#include "diagnosis/cluster_facts.h"
 #include "diagnosis/member_state.h"
-#include "diagnosis/scene.h"
 #include "diagnosis/sites/site_view.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
@@ -135,7 +135,7 @@ struct look {
 	struct vouch_evidence evidence;
 	struct vouch_verdict verdict;
 	struct vouch_resource_state resource;
-	struct vouch_scene scene;
+	struct vouch_facts scene;
 	struct vouch_summary summary;
 	struct vouch_loss_offer offer; /* also while the advice is to wait */
 	/* The candidate's, and working space. */

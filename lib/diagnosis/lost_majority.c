@@ -68,7 +68,7 @@ static void steps_write(const struct look *snapshot, const struct loss *loss,
 				  : loss->is_unseen || is_few;
 	const int lowers =
 		loss->members > 0 &&
-		loss->members <= vouch__scene_confirmations(&snapshot->scene);
+		loss->members <= vouch__facts_confirmations(&snapshot->scene);
 
 	SAY("This procedure continues without these nodes: %s\n", loss->names);
 	if (doubt)

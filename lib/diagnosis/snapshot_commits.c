@@ -58,21 +58,21 @@ void snapshot_commits_check(const struct vouch_engine *engine,
 {
 	const struct vouch_config *config = snapshot->config;
 	const uint32_t primary = members_primary(config, snapshot->probes);
-	struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_facts *facts = &snapshot->scene;
 
 	vouch__questions_begin(engine);
 	if (primary < config->member_count)
-		scene->block =
+		facts->block =
 			standstill_find(engine, primary, deadline, snapshot);
-	if (scene->block == VOUCH_BLOCK_UNACKNOWLEDGED ||
+	if (facts->block == VOUCH_BLOCK_UNACKNOWLEDGED ||
 	    (primary == config->member_count && is_hidden(snapshot))) {
 		for (uint32_t i = 0; i < config->member_count; i++)
 			if (snapshot->probes[i].in_recovery == VOUCH_YES)
-				scene->links[i] = engine->link_observe(
+				facts->links[i] = engine->link_observe(
 					config, &config->members[i], 0,
 					deadline);
-		if (vouch__is_unreached(config, snapshot->k, scene->links))
-			scene->block = VOUCH_BLOCK_UNREACHED;
+		if (vouch__is_unreached(config, snapshot->k, facts->links))
+			facts->block = VOUCH_BLOCK_UNREACHED;
 	}
 	vouch__questions_end(engine);
 }

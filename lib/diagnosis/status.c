@@ -122,7 +122,7 @@ void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 	    shows_one_primary(evidence) ||
 	    snapshot_take(call, SNAPSHOT_CONTRACT | SNAPSHOT_SITUATION,
 			  snapshot, VOUCH_IGNORED) != VOUCH_OK ||
-	    vouch__scene_primary(&snapshot->scene) != VOUCH_NO_NODE)
+	    vouch__facts_primary(&snapshot->scene) != VOUCH_NO_NODE)
 		return;
 	advice->offer =
 		status->offer.count > 0 ? status->offer : snapshot->offer;
@@ -134,71 +134,71 @@ void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 		advice->sentences[advice->count++] = status->sentences[first++];
 }
 
-static int is_primary_seen(const struct vouch_scene *scene)
+static int is_primary_seen(const struct vouch_facts *facts)
 {
-	return vouch__scene_primary(scene) != VOUCH_NO_NODE;
+	return vouch__facts_primary(facts) != VOUCH_NO_NODE;
 }
 
 /* Returns briefly why a server does not respond. The summary has the sentence.
  */
-static const char *silent_state(const struct vouch_scene *scene, uint8_t node)
+static const char *silent_state(const struct vouch_facts *facts, uint8_t node)
 {
-	if (scene->parted[node])
+	if (facts->parted[node])
 		return "diverged, refuses connections";
-	if (vouch__scene_state(scene, node)->standby == VOUCH_YES)
+	if (vouch__facts_state(facts, node)->standby == VOUCH_YES)
 		return "in standby mode";
-	if (scene->evidence->nodes[node].online == VOUCH_NO)
+	if (facts->evidence->nodes[node].online == VOUCH_NO)
 		return "offline";
-	if (scene->refusals[node] == VOUCH_REFUSAL_ENTRY)
+	if (facts->refusals[node] == VOUCH_REFUSAL_ENTRY)
 		return "running, refuses vouch's login";
-	if (scene->refusals[node] == VOUCH_REFUSAL_STARTING)
+	if (facts->refusals[node] == VOUCH_REFUSAL_STARTING)
 		return "starting";
-	if (scene->awaits_reclone[node])
+	if (facts->awaits_reclone[node])
 		return "to be re-cloned";
-	return vouch__scene_state(scene, node)->stopped_s ? "stopped"
+	return vouch__facts_state(facts, node)->stopped_s ? "stopped"
 							  : "not responding";
 }
 
-static const char *state_of(const struct vouch_scene *scene, uint8_t node)
+static const char *state_of(const struct vouch_facts *facts, uint8_t node)
 {
-	if (vouch__scene_is_writable(scene, node) && scene->has_no_xids)
+	if (vouch__facts_is_writable(facts, node) && facts->has_no_xids)
 		return "out of transaction IDs";
-	if (vouch__scene_is_writable(scene, node))
-		return scene->waits || scene->block ? "commits blocked"
+	if (vouch__facts_is_writable(facts, node))
+		return facts->waits || facts->block ? "commits blocked"
 						    : "accepts writes";
-	if (!vouch__scene_is_standby(scene, node))
-		return silent_state(scene, node);
-	if (scene->parted[node])
+	if (!vouch__facts_is_standby(facts, node))
+		return silent_state(facts, node);
+	if (facts->parted[node])
 		return "diverged";
-	if (!is_primary_seen(scene))
+	if (!is_primary_seen(facts))
 		return "waiting for a primary";
-	if (scene->heard[node] == VOUCH_NO)
+	if (facts->heard[node] == VOUCH_NO)
 		return "not streaming";
-	return scene->heard[node] == VOUCH_YES ? "streaming" : "running";
+	return facts->heard[node] == VOUCH_YES ? "streaming" : "running";
 }
 
-static const char *role_of(const struct vouch_scene *scene, uint8_t node)
+static const char *role_of(const struct vouch_facts *facts, uint8_t node)
 {
-	if (vouch__scene_is_writable(scene, node))
+	if (vouch__facts_is_writable(facts, node))
 		return "primary";
-	if (vouch__scene_is_standby(scene, node))
+	if (vouch__facts_is_standby(facts, node))
 		return "standby";
-	return vouch__scene_last_primary(scene) == node &&
-			       !is_primary_seen(scene)
+	return vouch__facts_last_primary(facts) == node &&
+			       !is_primary_seen(facts)
 		       ? "last primary"
 		       : "-";
 }
 
 /* Writes how much WAL the node would lack if it took over now. */
-static void behind_text(const struct vouch_scene *scene,
+static void behind_text(const struct vouch_facts *facts,
 			const struct vouch_probe *probes, uint8_t node,
 			char text[VOUCH_CELL_SIZE])
 {
 	int64_t missing =
-		vouch__lag_of(probes, scene->evidence->node_count, node)
+		vouch__lag_of(probes, facts->evidence->node_count, node)
 			.not_received;
 
-	if (!vouch__scene_is_standby(scene, node) || missing < 0)
+	if (!vouch__facts_is_standby(facts, node) || missing < 0)
 		(void)snprintf(text, VOUCH_CELL_SIZE, "-");
 	else if (missing >> 20 > 0)
 		(void)snprintf(text, VOUCH_CELL_SIZE, "%" PRId64 " MB",
@@ -208,30 +208,30 @@ static void behind_text(const struct vouch_scene *scene,
 			       (missing + 1023) >> 10);
 }
 
-static const char *next_of(const struct vouch_scene *scene, uint8_t node)
+static const char *next_of(const struct vouch_facts *facts, uint8_t node)
 {
-	if (!vouch__scene_is_standby(scene, node) || !is_primary_seen(scene))
+	if (!vouch__facts_is_standby(facts, node) || !is_primary_seen(facts))
 		return "-";
-	if (vouch__scene_blocks_failover(scene) ||
-	    vouch__scene_state(scene, node)->obstacle.kind !=
+	if (vouch__facts_blocks_failover(facts) ||
+	    vouch__facts_state(facts, node)->obstacle.kind !=
 		    VOUCH_OBSTACLE_NONE)
 		return "no";
-	if (scene->successors[node].ready == VOUCH_UNKNOWN ||
-	    scene->successors[node].is_unconfirmed)
+	if (facts->successors[node].ready == VOUCH_UNKNOWN ||
+	    facts->successors[node].is_unconfirmed)
 		return "?";
-	return vouch__scene_can_take_over(scene, node) ? "yes" : "no";
+	return vouch__facts_can_take_over(facts, node) ? "yes" : "no";
 }
 
-static enum vouch_tone tone_of(const struct vouch_scene *scene, uint8_t node)
+static enum vouch_tone tone_of(const struct vouch_facts *facts, uint8_t node)
 {
-	const char *next = next_of(scene, node);
+	const char *next = next_of(facts, node);
 
-	if (vouch__scene_is_writable(scene, node) && scene->has_no_xids)
+	if (vouch__facts_is_writable(facts, node) && facts->has_no_xids)
 		return VOUCH_TONE_BAD;
-	if (vouch__scene_is_writable(scene, node))
-		return scene->waits || scene->block ? VOUCH_TONE_BAD
+	if (vouch__facts_is_writable(facts, node))
+		return facts->waits || facts->block ? VOUCH_TONE_BAD
 						    : VOUCH_TONE_GOOD;
-	if (!vouch__scene_is_standby(scene, node) || strcmp(next, "no") == 0)
+	if (!vouch__facts_is_standby(facts, node) || strcmp(next, "no") == 0)
 		return VOUCH_TONE_BAD;
 	return strcmp(next, "yes") == 0 ? VOUCH_TONE_GOOD : VOUCH_TONE_PLAIN;
 }
@@ -239,23 +239,23 @@ static enum vouch_tone tone_of(const struct vouch_scene *scene, uint8_t node)
 static void members_table(const struct look *snapshot,
 			  struct json_object *table)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 	const uint32_t count = snapshot->sites ? snapshot->config->member_count
-					       : scene->evidence->node_count;
+					       : facts->evidence->node_count;
 
 	VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, "node", "role", "state",
 			"behind", "could take over");
 	for (uint8_t i = 0; i < count; i++) {
 		char behind[VOUCH_CELL_SIZE], cascading[VOUCH_CELL_SIZE];
 
-		behind_text(scene, snapshot->probes, i, behind);
+		behind_text(facts, snapshot->probes, i, behind);
 		VOUCH_PRINT(cascading, "cascading from %s, asynchronous",
-			    scene->relayed_by[i]);
-		VOUCH_TABLE_ROW(table, tone_of(scene, i),
-				vouch__scene_name(scene, i), role_of(scene, i),
-				scene->relayed_by[i][0] ? cascading
-							: state_of(scene, i),
-				behind, next_of(scene, i));
+			    facts->relayed_by[i]);
+		VOUCH_TABLE_ROW(table, tone_of(facts, i),
+				vouch__facts_name(facts, i), role_of(facts, i),
+				facts->relayed_by[i][0] ? cascading
+							: state_of(facts, i),
+				behind, next_of(facts, i));
 	}
 }
 
@@ -303,17 +303,17 @@ struct json_object *vouch__status_document(const struct look *snapshot)
 
 /* No table has the right advice for every combination of faults. Without
  * quorum, a primary may be running elsewhere. */
-static void fallback_write(const struct vouch_scene *scene, FILE *out)
+static void fallback_write(const struct vouch_facts *facts, FILE *out)
 {
 	struct vouch_node_set writable;
 
-	if (!scene->evidence || !vouch__scene_is_managed(scene) ||
-	    scene->evidence->after.quorate != VOUCH_YES)
+	if (!facts->evidence || !vouch__facts_is_managed(facts) ||
+	    facts->evidence->after.quorate != VOUCH_YES)
 		return;
-	vouch__scene_writable(scene, &writable);
+	vouch__facts_writable(facts, &writable);
 	/* The agent leaves a server alone if its start has failed. */
 	if (writable.count == 0 ||
-	    strcmp(vouch__scene_state(scene, writable.nodes[0])->action,
+	    strcmp(vouch__facts_state(facts, writable.nodes[0])->action,
 		   "start") == 0)
 		(void)fputs("\nIf no primary returns, see \"If the advice does "
 			    "not help\" in the manual.\n",

@@ -70,7 +70,7 @@ static void commits_put(const struct look *snapshot, struct json_object *json)
 
 	for (uint32_t i = 0; names && i < awaited.count; i++)
 		(void)json_object_array_add(
-			names, json_object_new_string(vouch__scene_name(
+			names, json_object_new_string(vouch__facts_name(
 				       &snapshot->scene, awaited.nodes[i])));
 	field_number(json, "waiting_commits", module->waiting_commits);
 	field_json(json, "waiting_for", names);

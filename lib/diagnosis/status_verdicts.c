@@ -108,7 +108,7 @@ static void supposition_put(const struct vouch_evidence *evidence,
 static struct json_object *standby_json(const struct look *snapshot, uint8_t i)
 {
 	const struct vouch_evidence *evidence = &snapshot->evidence;
-	const uint8_t holder = vouch__scene_last_primary(&snapshot->scene);
+	const uint8_t holder = vouch__facts_last_primary(&snapshot->scene);
 	const int own = i == evidence->request.candidate;
 	VOUCH_OWNED_TEXT(now) = answer_on(evidence, i, VOUCH_NO_NODE);
 	struct json_object *json = json_object_new_object();
@@ -171,7 +171,7 @@ void status_verdicts_put(const struct look *snapshot, struct json_object *json)
 	fencing_show(&snapshot->evidence, json);
 	list = json_object_new_array();
 	for (uint8_t i = 0; list && i < snapshot->evidence.node_count; i++)
-		if (vouch__scene_is_standby(&snapshot->scene, i))
+		if (vouch__facts_is_standby(&snapshot->scene, i))
 			(void)json_object_array_add(list,
 						    standby_json(snapshot, i));
 	field_json(json, "verdicts", list);

@@ -30,7 +30,7 @@ static struct vouch_evidence evidence, changed, spare;
 static struct vouch_verdict verdict, answer;
 static struct vouch_remedies remedies;
 static struct vouch_resource_state resource;
-static struct vouch_scene scene;
+static struct vouch_facts facts;
 static struct vouch_cluster_grant recorded;
 static struct vouch_summary summary;
 static struct vouch_pg_wraparound wraparound;
@@ -49,31 +49,31 @@ static void evidence_read(const char *name)
 }
 
 /* n1 is the primary and n2 takes the snapshot, or n1 was fenced. */
-static void scene_begin(const char *name)
+static void facts_load(const char *name)
 {
 	uint32_t i;
 
 	evidence_read(name);
-	memset(&scene, 0, sizeof(scene));
+	memset(&facts, 0, sizeof(facts));
 	memset(&recorded, 0, sizeof(recorded));
 	memset(&wraparound, 0, sizeof(wraparound));
 	module = VOUCH_MODULE_UNKNOWN;
 	memset(&resource, 0, sizeof(resource));
-	scene.evidence = &evidence;
-	scene.verdict = &verdict;
-	scene.resource = &resource;
-	scene.here = evidence.request.candidate;
-	scene.now_s = 1800000000;
+	facts.evidence = &evidence;
+	facts.verdict = &verdict;
+	facts.resource = &resource;
+	facts.here = evidence.request.candidate;
+	facts.now_s = 1800000000;
 	resource.condition = VOUCH_PRESENT;
 	for (i = 0; i < evidence.node_count; i++) {
 		memcpy(resource.nodes[i].name, evidence.nodes[i].name,
 		       VOUCH_NAME_SIZE);
-		scene.heard[i] = VOUCH_YES;
+		facts.heard[i] = VOUCH_YES;
 	}
 	resource.count = evidence.node_count;
 }
 
-/* Makes the snapshot that has this evidence and this scene. */
+/* Makes the snapshot that has this evidence and this facts. */
 static void snapshot_make(void)
 {
 	memset(&snapshot, 0, sizeof(snapshot));
@@ -81,7 +81,7 @@ static void snapshot_make(void)
 					     ? "pacemaker"
 					     : "none");
 	(void)strcpy(config.name, evidence.cluster);
-	(void)strcpy(config.node, evidence.nodes[scene.here].name);
+	(void)strcpy(config.node, evidence.nodes[facts.here].name);
 	snapshot.node_count = config.member_count = evidence.node_count;
 	for (uint32_t i = 0; i < evidence.node_count; i++) {
 		(void)strcpy(config.members[i].name, evidence.nodes[i].name);
@@ -90,11 +90,11 @@ static void snapshot_make(void)
 		snapshot.probes[i] = evidence.nodes[i].probe;
 	}
 	snapshot.config = &config;
-	snapshot.here = scene.here;
+	snapshot.here = facts.here;
 	snapshot.is_evidence_known = 1;
 	snapshot.evidence = evidence;
 	snapshot.resource = resource;
-	snapshot.scene = scene;
+	snapshot.scene = facts;
 	snapshot.wraparound = wraparound;
 	snapshot.modules[N1].status = module;
 	snapshot.grants[0] = recorded;
@@ -110,12 +110,12 @@ static const char *summary_text(void)
 	struct vouch_node_set writable;
 
 	vouch__decide(&evidence, &verdict);
-	vouch__scene_writable(&scene, &writable);
+	vouch__facts_writable(&facts, &writable);
 	if (writable.count == 1)
-		vouch__successors_find(&scene, writable.nodes[0], &changed,
+		vouch__successors_find(&facts, writable.nodes[0], &changed,
 				       &answer);
 	else
-		vouch__candidate_find(&scene, &changed, &spare, &answer,
+		vouch__candidate_find(&facts, &changed, &spare, &answer,
 				      &remedies);
 	snapshot_make();
 	snapshot_first_lines(&snapshot, &summary);
@@ -125,7 +125,7 @@ static const char *summary_text(void)
 static int with_primary(void **state)
 {
 	(void)state;
-	scene_begin("contradiction-holder-writable.json");
+	facts_load("contradiction-holder-writable.json");
 	evidence.nodes[N1].online = VOUCH_YES;
 	evidence.nodes[N1].unclean = VOUCH_NO;
 	return 0;
@@ -134,7 +134,7 @@ static int with_primary(void **state)
 static int without_primary(void **state)
 {
 	(void)state;
-	scene_begin("fenced-in-sync.json");
+	facts_load("fenced-in-sync.json");
 	return 0;
 }
 
@@ -196,7 +196,7 @@ static void nobody_follows_without_a_resource(void **state)
 static void streaming_is_claimed_only_if_known(void **state)
 {
 	(void)state;
-	scene.heard[N3] = VOUCH_UNKNOWN;
+	facts.heard[N3] = VOUCH_UNKNOWN;
 	assert_string_equal(summary_text(), "well");
 	assert_false(mentions("streaming"));
 }
@@ -222,7 +222,7 @@ static void the_first_line_names_what_prevents_a_failover(void **state)
 static void a_diverged_standby_is_rejoined(void **state)
 {
 	(void)state;
-	scene.parted[N3] = 1;
+	facts.parted[N3] = 1;
 	evidence.nodes[N3].online = VOUCH_YES;
 	(void)summary_text();
 	assert_true(mentions("n3 has diverged, and cannot follow"));
@@ -238,7 +238,7 @@ static void an_exposed_cluster_is_reported(void **state)
 	(void)state;
 	(void)summary_text();
 	assert_false(mentions("earlier release"));
-	scene.runs_earlier_release[N3] = 1;
+	facts.runs_earlier_release[N3] = 1;
 	(void)summary_text();
 	assert_true(mentions("n3 has an earlier release"));
 	evidence.nodes[N3].online = VOUCH_NO;
@@ -252,10 +252,10 @@ static void an_exposed_cluster_is_reported(void **state)
 static void a_long_replay_is_foretold(void **state)
 {
 	(void)state;
-	scene.replay_due_mb = 256;
+	facts.replay_due_mb = 256;
 	assert_string_equal(summary_text(), "well");
 	assert_int_equal(summary.count, 2);
-	scene.replay_due_mb = 900;
+	facts.replay_due_mb = 900;
 	assert_string_equal(summary_text(), "well");
 	assert_string_equal(
 		summary.sentences[2].text,
@@ -266,14 +266,14 @@ static void a_long_replay_is_foretold(void **state)
 static void commits_hang_for_the_disk(void **state)
 {
 	(void)state;
-	scene.block = VOUCH_BLOCK_WAL;
+	facts.block = VOUCH_BLOCK_WAL;
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("No standby takes over")); /* commit_timeout=off */
 	config.commit_timeout_s = 60;
-	scene.here = N1;
+	facts.here = N1;
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_non_null(strstr(summary.sentences[0].text, "a WAL write on n1"));
-	scene.here = N2;
+	facts.here = N2;
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("n2 or n3 takes over after commit_timeout"));
 	resource.maintenance = VOUCH_YES;
@@ -305,7 +305,7 @@ static void only_a_standstill_is_a_block(void **state)
 static void commits_hang_without_a_standby(void **state)
 {
 	(void)state;
-	scene.heard[N2] = scene.heard[N3] = VOUCH_NO;
+	facts.heard[N2] = facts.heard[N3] = VOUCH_NO;
 	resource.nodes[N2].standby = resource.nodes[N3].standby = VOUCH_YES;
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions(
@@ -313,9 +313,9 @@ static void commits_hang_without_a_standby(void **state)
 	assert_non_null(strstr(summary.sentences[1].text, "standby mode"));
 	assert_string_equal(summary.command.text,
 			    "crm_standby --node n2 --delete");
-	scene.heard[N2] = VOUCH_YES;
-	scene.waits = 1;
-	(void)strcpy(scene.waiting_since, "02:10");
+	facts.heard[N2] = VOUCH_YES;
+	facts.waits = 1;
+	(void)strcpy(facts.waiting_since, "02:10");
 	assert_string_equal(summary_text(), "commits-hang");
 	assert_true(mentions("commits have been blocked since 02:10: each"));
 }
@@ -352,7 +352,7 @@ static void who_is_cut_off_fences_nobody(void **state)
 	(void)state;
 	evidence.after.quorate = VOUCH_NO;
 	for (i = 0; i < evidence.node_count; i++) {
-		if (i == scene.here)
+		if (i == facts.here)
 			continue;
 		evidence.nodes[i].online = VOUCH_NO;
 		evidence.nodes[i].unclean = VOUCH_YES;
@@ -369,7 +369,7 @@ static void who_is_cut_off_fences_nobody(void **state)
 		evidence.nodes[i].unclean = VOUCH_NO;
 	assert_string_equal(summary_text(), "too-few-nodes");
 	assert_string_equal(summary.command.text, "systemctl start pacemaker");
-	evidence.nodes[scene.here].probe.in_recovery = VOUCH_NO;
+	evidence.nodes[facts.here].probe.in_recovery = VOUCH_NO;
 	assert_string_equal(summary_text(), "cut-off-primary");
 }
 
@@ -379,11 +379,11 @@ static void a_silent_cluster_manager_is_started(void **state)
 	memset(&evidence.after, 0, sizeof(evidence.after));
 	assert_string_equal(summary_text(), "outside");
 	assert_string_equal(summary.command.node, "n2");
-	scene.has_unreadable_record = 1;
+	facts.has_unreadable_record = 1;
 	assert_string_equal(summary_text(), "unreadable-record");
 	assert_string_equal(summary.command.text, "vouch doctor");
 	/* It may run: nobody but root can ask it. */
-	scene.lacks_root = 1;
+	facts.lacks_root = 1;
 	assert_string_equal(summary_text(), "not-root");
 	evidence.nodes[N1].probe.condition = VOUCH_PRESENT;
 	evidence.nodes[N1].probe.in_recovery = VOUCH_NO;
@@ -396,8 +396,8 @@ static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 {
 	(void)state;
 	evidence.nodes[N1].probe.condition = VOUCH_ABSENT;
-	scene.refusals[N1] = VOUCH_REFUSAL_ENTRY;
-	(void)snprintf(scene.silence[N1], VOUCH_TEXT_SIZE, "no password.");
+	facts.refusals[N1] = VOUCH_REFUSAL_ENTRY;
+	(void)snprintf(facts.silence[N1], VOUCH_TEXT_SIZE, "no password.");
 	assert_string_equal(summary_text(), "shut-out");
 	assert_string_equal(summary.sentences[1].text, "The error is: no "
 						       "password.");
@@ -422,10 +422,10 @@ static void a_primary_that_cannot_be_reached_is_not_lost(void **state)
 	assert_string_not_equal(summary_text(), "unreachable-primary");
 	n1->operations.last_result = VOUCH_RESULT_PROMOTED;
 	assert_string_equal(summary_text(), "unreachable-primary");
-	scene.here = N1;
+	facts.here = N1;
 	assert_string_equal(summary_text(), "unreachable-primary");
 	assert_string_equal(summary.command.text, "vouch doctor");
-	scene.here = N2;
+	facts.here = N2;
 	n1->operations.last = VOUCH_OP_STOP;
 	assert_string_not_equal(summary_text(), "unreachable-primary");
 }
@@ -437,12 +437,12 @@ static void a_server_that_waits_for_its_disk_starts_by_itself(void **state)
 	(void)state;
 	evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
 	evidence.nodes[N3].online = VOUCH_YES;
-	scene.awaits_fix[N3] = 1;
-	(void)snprintf(scene.silence[N3], VOUCH_TEXT_SIZE, "no disk.");
+	facts.awaits_fix[N3] = 1;
+	(void)snprintf(facts.silence[N3], VOUCH_TEXT_SIZE, "no disk.");
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 	assert_non_null(strstr(summary.sentences[1].text, "no disk."));
-	(void)snprintf(scene.fix[N3], VOUCH_TEXT_SIZE, "mount /data");
+	(void)snprintf(facts.fix[N3], VOUCH_TEXT_SIZE, "mount /data");
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "mount /data");
 }
@@ -453,23 +453,23 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	(void)state;
 	for (uint8_t i = N2; i <= N3; i++) {
 		evidence.nodes[i].probe.condition = VOUCH_ABSENT;
-		scene.awaits_fix[i] = 1;
-		(void)snprintf(scene.silence[i], VOUCH_TEXT_SIZE, "no disk.");
+		facts.awaits_fix[i] = 1;
+		(void)snprintf(facts.silence[i], VOUCH_TEXT_SIZE, "no disk.");
 	}
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(
 		summary.command.text,
 		"crm_resource --restart --resource pgsql --node n2");
-	(void)snprintf(scene.fix[N2], VOUCH_TEXT_SIZE, "mount /data");
+	(void)snprintf(facts.fix[N2], VOUCH_TEXT_SIZE, "mount /data");
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "mount /data");
 	/* A rejoin would be refused, because there is no primary. */
-	(void)snprintf(scene.fix[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
+	(void)snprintf(facts.fix[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
 	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
-	scene.fix[N2][0] = '\0';
-	scene.awaits_reclone[N2] = scene.awaits_reclone[N3] = 1;
+	facts.fix[N2][0] = '\0';
+	facts.awaits_reclone[N2] = facts.awaits_reclone[N3] = 1;
 	assert_string_equal(summary_text(), "kept-down");
 	assert_true(mentions("n2 and n3 can be re-cloned only from a running"));
 	evidence.nodes[N1].online = VOUCH_YES;
@@ -485,15 +485,15 @@ static void all_that_replay_are_waited_for(void **state)
 	(void)state;
 	for (i = 0; i < evidence.node_count; i++) {
 		evidence.nodes[i].probe.condition = VOUCH_ABSENT;
-		scene.refusals[i] = VOUCH_REFUSAL_STARTING;
+		facts.refusals[i] = VOUCH_REFUSAL_STARTING;
 	}
 	assert_string_equal(summary_text(), "replaying");
 	assert_int_equal(summary.count, 2);
-	(void)snprintf(scene.replay_left, sizeof(scene.replay_left),
+	(void)snprintf(facts.replay_left, sizeof(facts.replay_left),
 		       "9 MB are left.");
 	(void)summary_text();
 	assert_string_equal(summary.sentences[1].text, "9 MB are left.");
-	VOUCH_COPY(scene.rejection, "WAL replay waits for the storage");
+	VOUCH_COPY(facts.rejection, "WAL replay waits for the storage");
 	assert_string_equal(summary_text(), "not-replaying");
 	assert_true(mentions("WAL replay waits for the storage."));
 	assert_false(mentions("No action"));
@@ -504,7 +504,7 @@ static void a_server_that_starts_needs_nothing(void **state)
 	(void)state;
 	evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
 	evidence.nodes[N3].online = VOUCH_YES;
-	scene.refusals[N3] = VOUCH_REFUSAL_STARTING;
+	facts.refusals[N3] = VOUCH_REFUSAL_STARTING;
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 	assert_true(
@@ -539,7 +539,7 @@ static void a_standby_that_is_banned_is_not_ready(void **state)
 	resource.nodes[N2].obstacle.kind = VOUCH_OBSTACLE_NONE;
 	assert_string_equal(summary_text(), "well");
 	assert_non_null(strstr(summary.command.text, "'off'"));
-	scene.is_no_member[N3] = 1;
+	facts.is_no_member[N3] = 1;
 	(void)summary_text();
 	assert_string_equal(summary.command.text, "");
 }
@@ -578,8 +578,8 @@ static void nobody_is_ready_where_no_fencing_would_count(void **state)
 
 static void snapshot_publish(uint8_t node, uint64_t epoch, const char *holder)
 {
-	scene.snapshots[node].epoch = epoch;
-	VOUCH_PRINT(scene.snapshots[node].holder, "%s", holder);
+	facts.snapshots[node].epoch = epoch;
+	VOUCH_PRINT(facts.snapshots[node].holder, "%s", holder);
 }
 
 /* This node, n2, has no snapshot of the fencing history yet (P6-A1). */
@@ -597,7 +597,7 @@ static void a_failover_uses_the_snapshots_of_the_standbys(void **state)
 	assert_string_equal(summary_text(), "followed");
 	assert_true(mentions("may be vetoed until n2 and n3 have recorded"));
 	assert_true(mentions("over two minutes, run vouch doctor on n2"));
-	vouch__scene_successors(&scene, &ready);
+	vouch__facts_successors(&facts, &ready);
 	assert_int_equal(ready.count, 0);
 	snapshot_publish(N3, epoch, "n1");
 	assert_string_equal(summary_text(), "well");
@@ -642,8 +642,8 @@ static void a_crashed_standby_is_not_taken_for_unadopted(void **state)
 	evidence.manager = VOUCH_MANAGER_NONE;
 	evidence.grant_count = 0;
 	evidence.own.adopted = VOUCH_NO;
-	scene.awaits_start = 1;
-	(void)strcpy(scene.fix[scene.here], "vouch start");
+	facts.awaits_start = 1;
+	(void)strcpy(facts.fix[facts.here], "vouch start");
 	assert_string_equal(summary_text(), "down-here");
 	assert_string_equal(summary.command.text, "vouch start");
 	assert_false(mentions("adopt"));
@@ -658,7 +658,7 @@ static void what_an_administrator_stopped_is_started_by_him(void **state)
 	assert_string_equal(summary.command.text,
 			    "crm_resource --resource pgsql-clone --meta "
 			    "--delete-parameter target-role");
-	(void)snprintf(scene.unfinished, VOUCH_NAME_SIZE, "vouch accept-loss");
+	(void)snprintf(facts.unfinished, VOUCH_NAME_SIZE, "vouch accept-loss");
 	assert_string_equal(summary_text(), "beginning-anew");
 	assert_string_equal(summary.command.text, "vouch accept-loss");
 	(void)snprintf(resource.role, VOUCH_NAME_SIZE, "unpromoted");
@@ -673,7 +673,7 @@ static void what_an_administrator_stopped_is_started_by_him(void **state)
 static void a_failover_needs_patience_only(void **state)
 {
 	(void)state;
-	scene.gone_s = 4;
+	facts.gone_s = 4;
 	assert_string_equal(summary_text(), "lost");
 	evidence.nodes[N2].probe.promoting = VOUCH_YES;
 	assert_string_equal(summary_text(), "failover");
@@ -700,7 +700,7 @@ static void a_failover_needs_patience_only(void **state)
 static void status_names_what_pacemaker_waits_for(void **state)
 {
 	(void)state;
-	scene.gone_s = 4;
+	facts.gone_s = 4;
 	evidence.nodes[N1].unclean = VOUCH_YES;
 	evidence.fencing.entries[0].state = VOUCH_FENCING_PENDING;
 	assert_string_equal(summary_text(), "fencing");
@@ -738,23 +738,23 @@ static void a_lost_primary_is_being_switched_off(void **state)
 	assert_string_equal(summary_text(), "fencing");
 	evidence.fencing.count = 0;
 	resource.is_pending = 1;
-	resource.done_s = scene.now_s - 100;
+	resource.done_s = facts.now_s - 100;
 	assert_string_equal(summary_text(), "at-work");
 	assert_true(mentions("No action is needed"));
-	resource.done_s = scene.now_s - 200;
+	resource.done_s = facts.now_s - 200;
 	assert_string_equal(summary_text(), "at-work");
 	assert_false(mentions("No action is needed"));
 	/* n1 is back, and its server does not start. */
-	resource.done_s = scene.now_s - 10;
+	resource.done_s = facts.now_s - 10;
 	evidence.nodes[N1].online = VOUCH_YES;
 	evidence.fencing.entries[0].state = VOUCH_FENCING_SUCCEEDED;
-	evidence.fencing.entries[0].completed_s = scene.now_s - 30;
+	evidence.fencing.entries[0].completed_s = facts.now_s - 30;
 	evidence.fencing.entries[1] = evidence.fencing.entries[0];
-	evidence.fencing.entries[1].completed_s = scene.now_s - 3600;
+	evidence.fencing.entries[1].completed_s = facts.now_s - 3600;
 	evidence.fencing.count = 2;
 	assert_string_equal(summary_text(), "at-work");
 	assert_true(mentions("No action is needed"));
-	evidence.fencing.entries[1].completed_s = scene.now_s - 200;
+	evidence.fencing.entries[1].completed_s = facts.now_s - 200;
 	assert_string_equal(summary_text(), "at-work");
 	assert_true(mentions("n1 has been fenced repeatedly"));
 	assert_false(mentions("No action is needed"));
@@ -765,7 +765,7 @@ static void a_removed_member_is_not_called_unclean(void **state)
 {
 	(void)state;
 	evidence.nodes[N3] = (struct vouch_node){ .name = "n3" };
-	scene.is_no_member[N3] = 1;
+	facts.is_no_member[N3] = 1;
 	assert_string_equal(summary_text(), "refused");
 	assert_true(mentions("n3 is no longer a member"));
 	assert_false(mentions("unclean"));
@@ -782,10 +782,10 @@ static void a_promotion_that_nobody_asks_for_is_asked_for(void **state)
 	assert_string_equal(summary.command.text,
 			    "crm_resource --cleanup --resource pgsql");
 	resource.nodes[1].action[0] = '\0';
-	resource.done_s = scene.now_s - 30;
+	resource.done_s = facts.now_s - 30;
 	assert_string_equal(summary_text(), "next");
 	/* Another node's clock is an hour ahead. */
-	resource.done_s = scene.now_s + 3600;
+	resource.done_s = facts.now_s + 3600;
 	evidence.fencing.entries[0].completed_s = resource.done_s;
 	assert_string_equal(summary_text(), "not-asked");
 }
@@ -803,8 +803,8 @@ static void an_interrupted_new_history_is_resumed(void **state)
 {
 	(void)state;
 	evidence.fencing.count = 0;
-	scene.is_unfinished[N3] = 1;
-	(void)snprintf(scene.fix[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
+	facts.is_unfinished[N3] = 1;
+	(void)snprintf(facts.fix[N3], VOUCH_TEXT_SIZE, "vouch bootstrap");
 	assert_string_equal(summary_text(), "beginning-anew");
 	assert_string_equal(
 		summary.command.text,
@@ -824,13 +824,13 @@ static void every_node_reports_a_veto_at_once(void **state)
 	evidence.fencing.count = 0;
 	(void)strcpy(resource.nodes[N3].action, "promote");
 	for (size_t i = 0; i < sizeof(gone_s) / sizeof(gone_s[0]); i++) {
-		scene.gone_s = gone_s[i];
+		facts.gone_s = gone_s[i];
 		assert_string_equal(summary_text(), "refused");
 		assert_memory_equal(printed(), "No primary. ", 12);
 	}
 	/* Pacemaker has restarted the vetoed standby. */
-	resource.nodes[N3].when_s = scene.now_s - 8;
-	resource.done_s = scene.now_s - 2;
+	resource.nodes[N3].when_s = facts.now_s - 8;
+	resource.done_s = facts.now_s - 2;
 	assert_string_equal(summary_text(), "refused");
 	evidence.nodes[N1].online = VOUCH_YES;
 	assert_string_equal(summary_text(), "at-work");
@@ -878,7 +878,7 @@ static void case_check(const char *name)
 	int managed;
 	uint32_t i;
 
-	scene_begin(name);
+	facts_load(name);
 	vouch__decide(&evidence, &verdict);
 	if (verdict.findings[0].outcome != VOUCH_HOLDS)
 		return;
@@ -972,17 +972,17 @@ static int fault_apply(int fault)
 		return 1;
 	case 3:
 		resource.condition = VOUCH_ABSENT;
-		scene.parted[N2] = scene.parted[N3] = 1;
+		facts.parted[N2] = facts.parted[N3] = 1;
 		evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
 		return 1;
 	case 4:
 		primary->obstacle.kind = VOUCH_OBSTACLE_NODE_MAINTENANCE;
-		scene.heard[N3] = VOUCH_NO;
-		scene.waits = 1;
+		facts.heard[N3] = VOUCH_NO;
+		facts.waits = 1;
 		return 1;
 	case 5:
-		scene.here = N1;
-		scene.block = VOUCH_BLOCK_WAL;
+		facts.here = N1;
+		facts.block = VOUCH_BLOCK_WAL;
 		for (uint32_t i = 0; i < evidence.grant_count; i++)
 			evidence.grants[i].contract.k = 0;
 		return 1;
@@ -1117,7 +1117,7 @@ static void every_reader_sees_a_divergence(void **state)
 	struct vouch_health health = { .is_healthy = 1 };
 
 	(void)state;
-	scene.parted[N2] = 1;
+	facts.parted[N2] = 1;
 	evidence.nodes[N2].probe.condition = VOUCH_ABSENT;
 	(void)summary_text();
 	snapshot.local.state = VOUCH_RUN_CLOSED;

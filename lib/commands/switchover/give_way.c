@@ -40,7 +40,7 @@ static int is_due(const struct look *snapshot)
 {
 	struct vouch_node_set successors;
 
-	vouch__scene_successors(&snapshot->scene, &successors);
+	vouch__facts_successors(&snapshot->scene, &successors);
 	if (successors.count == 0 ||
 	    !vouch__block_is_overdue(snapshot->config, snapshot->scene.block))
 		return 0;

@@ -5,7 +5,7 @@
 
 int detect_blocked_commits(struct detection *it)
 {
-	return it->scene->block != VOUCH_BLOCK_NONE;
+	return it->facts->block != VOUCH_BLOCK_NONE;
 }
 
 int detect_stuck_wal(struct detection *it)
@@ -16,7 +16,7 @@ int detect_stuck_wal(struct detection *it)
 				   ? config->members[primary].name
 				   : config->node;
 
-	if (it->scene->block != VOUCH_BLOCK_WAL)
+	if (it->facts->block != VOUCH_BLOCK_WAL)
 		return NOT_FOUND;
 	say(it,
 	    "commits are blocked, because a WAL write on %s does not complete",
@@ -27,10 +27,10 @@ int detect_stuck_wal(struct detection *it)
 
 static int has_successor(struct detection *it, enum vouch_block_cause cause)
 {
-	if (it->scene->block != cause)
+	if (it->facts->block != cause)
 		return NOT_FOUND;
-	vouch__scene_promised(it->scene, it->about);
-	return it->about->count > 0 && vouch__scene_is_managed(it->scene);
+	vouch__facts_promised(it->facts, it->about);
+	return it->about->count > 0 && vouch__facts_is_managed(it->facts);
 }
 
 int detect_stuck_replaceable(struct detection *it)
@@ -46,7 +46,7 @@ int detect_unreached_replaceable(struct detection *it)
 
 int detect_hidden_blocked(struct detection *it)
 {
-	return it->scene->block == VOUCH_BLOCK_UNREACHED &&
+	return it->facts->block == VOUCH_BLOCK_UNREACHED &&
 	       detect_unreachable(it);
 }
 

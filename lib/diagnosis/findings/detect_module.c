@@ -169,7 +169,7 @@ int detect_module_pending(struct detection *it)
 	first = snapshot->config->members[it->about->nodes[0]].name;
 	if (is_alone(snapshot) || it->about->count == 1)
 		restart_advise(snapshot, it->about->nodes[0], command);
-	vouch__scene_names(it->scene, it->about, "and", names);
+	vouch__facts_names(it->facts, it->about, "and", names);
 	VOUCH_PRINT(text, "PostgreSQL on %s needs a restart to apply %s", names,
 		    parameter);
 	say(it, "%s", text);

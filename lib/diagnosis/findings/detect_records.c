@@ -101,7 +101,7 @@ int detect_damaged_records(struct detection *it)
 	char what[VOUCH_TEXT_SIZE];
 
 	for (int file = 0; file < VOUCH_FILE_COUNT; file++) {
-		if (!it->scene->is_damaged[file])
+		if (!it->facts->is_damaged[file])
 			continue;
 		VOUCH_PRINT(what, "the state file %.120s/%s on %s is damaged",
 			    it->snapshot->config->state_dir,
@@ -146,7 +146,7 @@ int detect_not_adopted(struct detection *it)
 	const int is_adopted = snapshot->newest_epoch != 0 &&
 			       !(snapshot->is_evidence_known && lacks_evidence);
 
-	vouch__scene_writable(it->scene, it->about);
+	vouch__facts_writable(it->facts, it->about);
 	/* A standby without a cluster manager has the epoch only in its
 	 * database. */
 	if (snapshot->scene.awaits_start && !is_adopted) {

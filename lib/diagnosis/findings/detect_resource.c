@@ -16,9 +16,9 @@ int detect_foreign_resource(struct detection *it)
 	const struct vouch_setup *setup = &it->snapshot->setup;
 	const char *name = it->snapshot->config->name;
 
-	omit_from_status(it, !vouch__scene_lacks_resource(it->scene));
+	omit_from_status(it, !vouch__facts_lacks_resource(it->facts));
 	if (setup->condition == VOUCH_PRESENT &&
-	    !vouch__scene_lacks_resource(it->scene))
+	    !vouch__facts_lacks_resource(it->facts))
 		say(it, "the resource %s uses the agent %s", name,
 		    setup->agent);
 	else
@@ -74,7 +74,7 @@ int detect_failed_promotion(struct detection *it)
 		    "run: crm_resource --cleanup --resource %s --node %s",
 		    node->name, resource, node->name);
 		if (it->snapshot->summary.count > 0 &&
-		    vouch__scene_primary(it->scene) == VOUCH_NO_NODE)
+		    vouch__facts_primary(it->facts) == VOUCH_NO_NODE)
 			status_advice_repeat(it);
 	}
 	return reported(it);
@@ -165,8 +165,8 @@ int detect_node_maintenance(struct detection *it)
 		return NOT_FOUND;
 	omit_from_status(
 		it,
-		it->node != vouch__scene_last_primary(it->scene) ||
-			it->scene->is_no_member[it->node] ||
+		it->node != vouch__facts_last_primary(it->facts) ||
+			it->facts->is_no_member[it->node] ||
 			snapshot->resource.unmanaged_at[0] != '\0' ||
 			vouch__obstacle_suspends(&snapshot->resource.obstacle));
 	return obstacle_report(
@@ -196,7 +196,7 @@ int detect_unfenceable(struct detection *it)
 
 	if (obstacle->kind == VOUCH_OBSTACLE_NONE)
 		return NOT_FOUND;
-	omit_from_status(it, it->node != vouch__scene_primary(it->scene));
+	omit_from_status(it, it->node != vouch__facts_primary(it->facts));
 	return obstacle_report(it, "Pacemaker would be unable to fence ",
 			       obstacle, it->name);
 }

@@ -151,7 +151,7 @@ int detect_unusable_server(struct detection *it)
 			    "'vouch join' on each other node.");
 		return probe->incarnation[0] == '\0';
 	}
-	if (it->scene->parted[it->node])
+	if (it->facts->parted[it->node])
 		return NOT_FOUND;
 	if (!vouch__obstacle_stops(obstacle))
 		obstacle = &node_state(snapshot, name)->obstacle;
@@ -169,7 +169,7 @@ int detect_diverged_and_closed(struct detection *it)
 	const struct look *snapshot = it->snapshot;
 	const char *name = it->name;
 
-	if (!it->scene->parted[it->node] ||
+	if (!it->facts->parted[it->node] ||
 	    snapshot->probes[it->node].condition == VOUCH_PRESENT)
 		return NOT_FOUND;
 	say(it,
@@ -187,7 +187,7 @@ int detect_diverged_and_open(struct detection *it)
 	const uint32_t i = it->node;
 	struct divergence parted = { 0 };
 
-	if (!it->scene->parted[i] ||
+	if (!it->facts->parted[i] ||
 	    it->snapshot->probes[i].condition != VOUCH_PRESENT)
 		return NOT_FOUND;
 	(void)divergence_find(it->snapshot->probes, config->member_count, i,
@@ -264,7 +264,7 @@ int detect_waiting_commits(struct detection *it)
 {
 	const struct look *snapshot = it->snapshot;
 
-	if (!it->scene->waits)
+	if (!it->facts->waits)
 		return NOT_FOUND;
 	say(it, "%s",
 	    snapshot->waiting[0]
@@ -349,8 +349,8 @@ int detect_not_streaming(struct detection *it)
 	const char *name = it->name;
 
 	if (!is_standby(it->snapshot, it->node) ||
-	    it->scene->parted[it->node] ||
-	    it->scene->heard[it->node] != VOUCH_NO)
+	    it->facts->parted[it->node] ||
+	    it->facts->heard[it->node] != VOUCH_NO)
 		return NOT_FOUND;
 	say(it,
 	    "the standby %s is not streaming from the primary, and "

@@ -25,31 +25,31 @@ static void add(struct vouch_node_set *set, uint8_t node)
 	set->nodes[set->count++] = node;
 }
 
-static int is_seen(const struct vouch_scene *scene)
+static int is_seen(const struct vouch_facts *facts)
 {
-	return !vouch__scene_is_managed(scene) ||
-	       scene->evidence->after.condition != VOUCH_ABSENT;
+	return !vouch__facts_is_managed(facts) ||
+	       facts->evidence->after.condition != VOUCH_ABSENT;
 }
 
-static int is_quorate(const struct vouch_scene *scene)
+static int is_quorate(const struct vouch_facts *facts)
 {
-	return !vouch__scene_is_managed(scene) ||
-	       scene->evidence->after.quorate == VOUCH_YES;
+	return !vouch__facts_is_managed(facts) ||
+	       facts->evidence->after.quorate == VOUCH_YES;
 }
 
-static void others(const struct vouch_scene *scene,
+static void others(const struct vouch_facts *facts,
 		   struct vouch_node_set *about)
 {
 	about->count = 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (i != scene->here)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (i != facts->here)
 			add(about, i);
 	}
 }
 
-static int is_reason(const struct vouch_scene *scene, enum vouch_reason reason)
+static int is_reason(const struct vouch_facts *facts, enum vouch_reason reason)
 {
-	const struct vouch_verdict *verdict = scene->candidate.verdict;
+	const struct vouch_verdict *verdict = facts->candidate.verdict;
 
 	for (int i = 0; verdict && i < (int)verdict->finding_count; i++) {
 		if (verdict->findings[i].rule == verdict->deciding_rule &&
@@ -62,10 +62,10 @@ static int is_reason(const struct vouch_scene *scene, enum vouch_reason reason)
 
 int detect_two_write(struct detection *it)
 {
-	uint8_t last = vouch__scene_last_primary(it->scene);
+	uint8_t last = vouch__facts_last_primary(it->facts);
 	struct vouch_node_set writable;
 
-	vouch__scene_writable(it->scene, &writable);
+	vouch__facts_writable(it->facts, &writable);
 	for (uint32_t i = 0; i < writable.count; i++) {
 		if (writable.nodes[i] != last)
 			add(it->about, writable.nodes[i]);
@@ -76,8 +76,8 @@ int detect_two_write(struct detection *it)
 /* The node that accepts writes is not the node that was promoted last. */
 int detect_unpromoted_writes(struct detection *it)
 {
-	uint8_t last = vouch__scene_last_primary(it->scene);
-	uint8_t primary = vouch__scene_primary(it->scene);
+	uint8_t last = vouch__facts_last_primary(it->facts);
+	uint8_t primary = vouch__facts_primary(it->facts);
 
 	if (primary == VOUCH_NO_NODE || last == VOUCH_NO_NODE ||
 	    primary == last)
@@ -87,9 +87,9 @@ int detect_unpromoted_writes(struct detection *it)
 }
 
 /* With on-fail=block, Pacemaker does not even monitor that server. */
-static int is_blocked(const struct vouch_scene *scene, uint8_t node)
+static int is_blocked(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_node *of = &scene->evidence->nodes[node];
+	const struct vouch_node *of = &facts->evidence->nodes[node];
 
 	return of->operations.last == VOUCH_OP_PROMOTE &&
 	       of->operations.last_result == VOUCH_RESULT_FAILED;
@@ -99,109 +99,109 @@ static int is_blocked(const struct vouch_scene *scene, uint8_t node)
 int detect_started_manually(struct detection *it)
 {
 	const struct vouch_probe *probe =
-		&it->scene->evidence->nodes[it->node].probe;
+		&it->facts->evidence->nodes[it->node].probe;
 
 	return probe->condition == VOUCH_PRESENT &&
-	       probe->incarnation[0] == '\0' && is_blocked(it->scene, it->node);
+	       probe->incarnation[0] == '\0' && is_blocked(it->facts, it->node);
 }
 
 int detect_blocked_primary(struct detection *it)
 {
-	return it->node == vouch__scene_primary(it->scene) &&
-	       is_blocked(it->scene, it->node);
+	return it->node == vouch__facts_primary(it->facts) &&
+	       is_blocked(it->facts, it->node);
 }
 
 int detect_unpromoted_and_blocked(struct detection *it)
 {
 	return detect_blocked_primary(it) &&
-	       (it->node != vouch__scene_last_primary(it->scene) ||
-		vouch__scene_is_promoted_manually(it->scene, it->node) ||
+	       (it->node != vouch__facts_last_primary(it->facts) ||
+		vouch__facts_is_promoted_manually(it->facts, it->node) ||
 		detect_started_manually(it));
 }
 
-static int is_disabled(const struct vouch_scene *scene)
+static int is_disabled(const struct vouch_facts *facts)
 {
-	return strcmp(scene->resource->role, "stopped") == 0;
+	return strcmp(facts->resource->role, "stopped") == 0;
 }
 
 int detect_unpromoted_and_unmanaged(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const uint8_t node = vouch__scene_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t node = vouch__facts_primary(facts);
 
 	return detect_unpromoted_writes(it) &&
-	       (is_disabled(scene) || scene->is_no_member[node] ||
-		scene->resource->maintenance == VOUCH_YES ||
-		vouch__scene_state(scene, node)->maintenance == VOUCH_YES ||
-		scene->resource->all_stopped == VOUCH_YES ||
-		scene->resource->obstacle.kind != VOUCH_OBSTACLE_NONE ||
-		vouch__scene_state(scene, node)->standby == VOUCH_YES ||
-		vouch__obstacle_stops(vouch__scene_obstacle(scene, node)));
+	       (is_disabled(facts) || facts->is_no_member[node] ||
+		facts->resource->maintenance == VOUCH_YES ||
+		vouch__facts_state(facts, node)->maintenance == VOUCH_YES ||
+		facts->resource->all_stopped == VOUCH_YES ||
+		facts->resource->obstacle.kind != VOUCH_OBSTACLE_NONE ||
+		vouch__facts_state(facts, node)->standby == VOUCH_YES ||
+		vouch__obstacle_stops(vouch__facts_obstacle(facts, node)));
 }
 
 int detect_disabled_primary(struct detection *it)
 {
-	return detect_primary(it) && is_disabled(it->scene);
+	return detect_primary(it) && is_disabled(it->facts);
 }
 
 int detect_outside_seen(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	others(scene, it->about);
-	return !is_seen(scene) && vouch__scene_primary(scene) != VOUCH_NO_NODE;
+	others(facts, it->about);
+	return !is_seen(facts) && vouch__facts_primary(facts) != VOUCH_NO_NODE;
 }
 
 int detect_outside(struct detection *it)
 {
-	others(it->scene, it->about);
-	return !is_seen(it->scene);
+	others(it->facts, it->about);
+	return !is_seen(it->facts);
 }
 
 int detect_not_root_seen(struct detection *it)
 {
-	return it->scene->lacks_root && detect_outside_seen(it);
+	return it->facts->lacks_root && detect_outside_seen(it);
 }
 
 int detect_not_root(struct detection *it)
 {
-	return it->scene->lacks_root && detect_outside(it);
+	return it->facts->lacks_root && detect_outside(it);
 }
 
 int detect_unreadable_record_seen(struct detection *it)
 {
-	return it->scene->has_unreadable_record && detect_outside_seen(it);
+	return it->facts->has_unreadable_record && detect_outside_seen(it);
 }
 
 int detect_unreadable_record(struct detection *it)
 {
-	return it->scene->has_unreadable_record && detect_outside(it);
+	return it->facts->has_unreadable_record && detect_outside(it);
 }
 
 int detect_cut_off_writing(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
 	unreached_nodes(it);
-	return !is_quorate(scene) && it->about->count > 0 &&
-	       vouch__scene_is_writable(scene, scene->here);
+	return !is_quorate(facts) && it->about->count > 0 &&
+	       vouch__facts_is_writable(facts, facts->here);
 }
 
 /* A node that was shut down cleanly or fenced runs no primary. */
 int detect_few_are_left(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
 	unreached_nodes(it);
 	for (uint32_t i = 0; i < it->about->count; i++) {
 		const struct vouch_node *node =
-			&scene->evidence->nodes[it->about->nodes[i]];
+			&facts->evidence->nodes[it->about->nodes[i]];
 
 		if (node->online != VOUCH_NO || node->unclean != VOUCH_NO)
 			return NOT_FOUND;
 	}
-	return !is_quorate(scene) && it->about->count > 0 &&
-	       vouch__scene_primary(scene) == VOUCH_NO_NODE;
+	return !is_quorate(facts) && it->about->count > 0 &&
+	       vouch__facts_primary(facts) == VOUCH_NO_NODE;
 }
 
 void voters_advise(const struct look *snapshot, const char *from,
@@ -215,41 +215,41 @@ void voters_advise(const struct look *snapshot, const char *from,
 			"and any quorum device.");
 }
 
-static int is_without(const struct vouch_scene *scene)
+static int is_without(const struct vouch_facts *facts)
 {
 	struct vouch_node_set writable;
 
-	vouch__scene_writable(scene, &writable);
+	vouch__facts_writable(facts, &writable);
 	return writable.count == 0;
 }
 
 int detect_all_stopped(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       it->scene->resource->all_stopped == VOUCH_YES;
+	return is_without(it->facts) &&
+	       it->facts->resource->all_stopped == VOUCH_YES;
 }
 
 int detect_unjoined(struct detection *it)
 {
-	return vouch__scene_state(it->scene, it->node)->is_unjoined != 0;
+	return vouch__facts_state(it->facts, it->node)->is_unjoined != 0;
 }
 
 int detect_joins_awaited(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t last = vouch__facts_last_primary(facts);
 
-	return scene->resource->is_waiting && last != VOUCH_NO_NODE &&
-	       vouch__scene_is_writable(scene, last) &&
-	       !vouch__scene_state(scene, last)->is_unjoined &&
+	return facts->resource->is_waiting && last != VOUCH_NO_NODE &&
+	       vouch__facts_is_writable(facts, last) &&
+	       !vouch__facts_state(facts, last)->is_unjoined &&
 	       detect_unjoined(it);
 }
 
 int detect_setup_unfinished(struct detection *it)
 {
-	const uint8_t last = vouch__scene_last_primary(it->scene);
+	const uint8_t last = vouch__facts_last_primary(it->facts);
 
-	if (it->scene->resource->is_waiting && last != VOUCH_NO_NODE)
+	if (it->facts->resource->is_waiting && last != VOUCH_NO_NODE)
 		add(it->about, last);
 	return it->about->count > 0;
 }
@@ -257,52 +257,52 @@ int detect_setup_unfinished(struct detection *it)
 /* A replaced CIB vetoes the switch. Only a running server can end that veto. */
 int detect_stopped_for_new_history(struct detection *it)
 {
-	return it->scene->unfinished[0] != '\0' && detect_kept_stopped(it) &&
-	       it->scene->evidence->after.condition != VOUCH_CONTRADICTORY;
+	return it->facts->unfinished[0] != '\0' && detect_kept_stopped(it) &&
+	       it->facts->evidence->after.condition != VOUCH_CONTRADICTORY;
 }
 
 int detect_kept_stopped(struct detection *it)
 {
-	return is_without(it->scene) && is_disabled(it->scene);
+	return is_without(it->facts) && is_disabled(it->facts);
 }
 
 /* Only the start action on that node finds commits of a manual start. */
 int detect_stopped_without_last(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t last = vouch__facts_last_primary(facts);
 
 	return detect_kept_stopped(it) && last != VOUCH_NO_NODE &&
-	       (scene->evidence->nodes[last].online != VOUCH_YES ||
-		vouch__scene_state(scene, last)->standby == VOUCH_YES);
+	       (facts->evidence->nodes[last].online != VOUCH_YES ||
+		vouch__facts_state(facts, last)->standby == VOUCH_YES);
 }
 
 int detect_kept_standby(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       strcmp(it->scene->resource->role, "unpromoted") == 0;
+	return is_without(it->facts) &&
+	       strcmp(it->facts->resource->role, "unpromoted") == 0;
 }
 
 int detect_idle_manager(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       it->scene->resource->maintenance == VOUCH_YES;
+	return is_without(it->facts) &&
+	       it->facts->resource->maintenance == VOUCH_YES;
 }
 
-static int is_barred(const struct vouch_scene *scene, uint8_t node)
+static int is_barred(const struct vouch_facts *facts, uint8_t node)
 {
-	return vouch__scene_obstacle(scene, node)->kind != VOUCH_OBSTACLE_NONE;
+	return vouch__facts_obstacle(facts, node)->kind != VOUCH_OBSTACLE_NONE;
 }
 
 int detect_stopped_by_default(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       it->scene->resource->obstacle.kind == VOUCH_OBSTACLE_STOPPED;
+	return is_without(it->facts) &&
+	       it->facts->resource->obstacle.kind == VOUCH_OBSTACLE_STOPPED;
 }
 
 int detect_left_alone_without(struct detection *it)
 {
-	return is_without(it->scene) && vouch__scene_is_suspended(it->scene);
+	return is_without(it->facts) && vouch__facts_is_suspended(it->facts);
 }
 
 /* This node's own verdict may end before rule 850, which is the same for every
@@ -310,17 +310,17 @@ int detect_left_alone_without(struct detection *it)
 static int is_still_connected(const struct detection *it)
 {
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return is_without(scene) && scene->evidence->resume.order != 0 &&
-	       !vouch__resume_rules(scene->evidence, verdict) &&
+	return is_without(facts) && facts->evidence->resume.order != 0 &&
+	       !vouch__resume_rules(facts->evidence, verdict) &&
 	       verdict->findings[0].reason == VOUCH_R_STILL_CONNECTED &&
 	       verdict->findings[0].node == it->node;
 }
 
 int detect_unmanaged_standby(struct detection *it)
 {
-	return vouch__scene_obstacle(it->scene, it->node)->kind ==
+	return vouch__facts_obstacle(it->facts, it->node)->kind ==
 		       VOUCH_OBSTACLE_NODE_MAINTENANCE &&
 	       is_still_connected(it);
 }
@@ -328,92 +328,92 @@ int detect_unmanaged_standby(struct detection *it)
 /* Other rows report the nodes that are offline or in standby mode. */
 int detect_all_barred(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 	int any = 0;
 
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (scene->is_no_member[i] ||
-		    scene->evidence->nodes[i].online == VOUCH_NO ||
-		    vouch__scene_state(scene, i)->standby == VOUCH_YES)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (facts->is_no_member[i] ||
+		    facts->evidence->nodes[i].online == VOUCH_NO ||
+		    vouch__facts_state(facts, i)->standby == VOUCH_YES)
 			continue;
-		if (!is_barred(scene, i))
+		if (!is_barred(facts, i))
 			return NOT_FOUND;
 		any = 1;
 	}
-	return any && is_without(scene);
+	return any && is_without(facts);
 }
 
 int detect_candidate_barred(struct detection *it)
 {
 	return detect_permitted(it) &&
-	       is_barred(it->scene, it->about->nodes[0]);
+	       is_barred(it->facts, it->about->nodes[0]);
 }
 
 int detect_barred(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 	const enum vouch_obstacle_kind kind =
-		vouch__scene_obstacle(scene, it->node)->kind;
+		vouch__facts_obstacle(facts, it->node)->kind;
 
 	return (kind == VOUCH_OBSTACLE_PROMOTION_BAN &&
-		!vouch__scene_is_writable(scene, it->node)) ||
+		!vouch__facts_is_writable(facts, it->node)) ||
 	       (kind == VOUCH_OBSTACLE_NODE_MAINTENANCE &&
-		it->node != vouch__scene_last_primary(scene));
+		it->node != vouch__facts_last_primary(facts));
 }
 
-static int has_no_command(const struct vouch_scene *scene, uint8_t node)
+static int has_no_command(const struct vouch_facts *facts, uint8_t node)
 {
-	return scene->awaits_fix[node] && scene->fix[node][0] == '\0';
+	return facts->awaits_fix[node] && facts->fix[node][0] == '\0';
 }
 
 /* A reinstalled node may be unable to start without a primary. Its failure must
  * not hide the advice for a server that has data. */
-static int can_wait(const struct vouch_scene *scene, uint8_t node)
+static int can_wait(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_evidence *evidence = scene->evidence;
+	const struct vouch_evidence *evidence = facts->evidence;
 
-	if (!is_without(scene) ||
+	if (!is_without(facts) ||
 	    evidence->witnesses.nodes[node].journal == VOUCH_YES ||
-	    vouch__scene_obstacle(scene, node)->kind != VOUCH_OBSTACLE_FAILURES)
+	    vouch__facts_obstacle(facts, node)->kind != VOUCH_OBSTACLE_FAILURES)
 		return 0;
 	for (uint8_t i = 0; i < evidence->node_count; i++)
 		if ((evidence->witnesses.nodes[i].journal == VOUCH_YES ||
-		     (vouch__scene_is_reinstalled(scene, node) &&
-		      !vouch__scene_is_reinstalled(scene, i))) &&
+		     (vouch__facts_is_reinstalled(facts, node) &&
+		      !vouch__facts_is_reinstalled(facts, i))) &&
 		    evidence->nodes[i].online == VOUCH_YES &&
 		    evidence->nodes[i].probe.condition == VOUCH_ABSENT &&
-		    (is_barred(scene, i) || is_blocked(scene, i) ||
-		     (has_no_command(scene, i) && !scene->awaits_reclone[i])))
+		    (is_barred(facts, i) || is_blocked(facts, i) ||
+		     (has_no_command(facts, i) && !facts->awaits_reclone[i])))
 			return 1;
-	return is_reason(scene, VOUCH_R_READY_TEXT_ORDER) ||
-	       (vouch__scene_is_reinstalled(scene, node) &&
-		scene->candidate.node != VOUCH_NO_NODE);
+	return is_reason(facts, VOUCH_R_READY_TEXT_ORDER) ||
+	       (vouch__facts_is_reinstalled(facts, node) &&
+		facts->candidate.node != VOUCH_NO_NODE);
 }
 
 int detect_kept_off(struct detection *it)
 {
 	return vouch__obstacle_stops(
-		       vouch__scene_obstacle(it->scene, it->node)) &&
-	       it->scene->evidence->nodes[it->node].online == VOUCH_YES &&
-	       !can_wait(it->scene, it->node);
+		       vouch__facts_obstacle(it->facts, it->node)) &&
+	       it->facts->evidence->nodes[it->node].online == VOUCH_YES &&
+	       !can_wait(it->facts, it->node);
 }
 
-static uint8_t promoting(const struct vouch_scene *scene)
+static uint8_t promoting(const struct vouch_facts *facts)
 {
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (scene->evidence->nodes[i].probe.promoting == VOUCH_YES)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (facts->evidence->nodes[i].probe.promoting == VOUCH_YES)
 			return i;
 	}
 	return VOUCH_NO_NODE;
 }
 
-static int is_taken_over(const struct vouch_scene *scene,
+static int is_taken_over(const struct vouch_facts *facts,
 			 struct vouch_node_set *about)
 {
-	uint8_t next = promoting(scene);
+	uint8_t next = promoting(facts);
 
 	about->count = 0;
-	if (next == VOUCH_NO_NODE || !is_without(scene))
+	if (next == VOUCH_NO_NODE || !is_without(facts))
 		return 0;
 	add(about, next);
 	return 1;
@@ -421,36 +421,36 @@ static int is_taken_over(const struct vouch_scene *scene,
 
 int detect_same_returns(struct detection *it)
 {
-	return is_taken_over(it->scene, it->about) &&
-	       it->about->nodes[0] == vouch__scene_last_primary(it->scene);
+	return is_taken_over(it->facts, it->about) &&
+	       it->about->nodes[0] == vouch__facts_last_primary(it->facts);
 }
 
 /* The seal of an earlier epoch stays if the same node is promoted again. */
 int detect_handed_over(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_seal *seal = &scene->evidence->seal;
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_seal *seal = &facts->evidence->seal;
 
-	return is_taken_over(scene, it->about) &&
+	return is_taken_over(facts, it->about) &&
 	       seal->condition == VOUCH_PRESENT &&
 	       seal->unbroken == VOUCH_YES &&
 	       seal->epoch >=
-		       scene->evidence->nodes[promoting(scene)].probe.epoch &&
-	       seal->node == vouch__scene_last_primary(scene);
+		       facts->evidence->nodes[promoting(facts)].probe.epoch &&
+	       seal->node == vouch__facts_last_primary(facts);
 }
 
 int detect_taken_over(struct detection *it)
 {
-	return is_taken_over(it->scene, it->about) &&
-	       vouch__scene_last_primary(it->scene) != VOUCH_NO_NODE;
+	return is_taken_over(it->facts, it->about) &&
+	       vouch__facts_last_primary(it->facts) != VOUCH_NO_NODE;
 }
 
 /* Returns true if a fencing of that node, after the last promotion, is in that
  * state. */
-static int is_fencing(const struct vouch_scene *scene, uint8_t node,
+static int is_fencing(const struct vouch_facts *facts, uint8_t node,
 		      enum vouch_fencing_state state)
 {
-	const struct vouch_fencing_history *history = &scene->evidence->fencing;
+	const struct vouch_fencing_history *history = &facts->evidence->fencing;
 
 	for (uint32_t i = 0; i < history->count; i++) {
 		if (history->entries[i].node == node &&
@@ -464,7 +464,7 @@ static int is_fencing(const struct vouch_scene *scene, uint8_t node,
 int detect_fenced_and_taken_over(struct detection *it)
 {
 	return detect_taken_over(it) &&
-	       is_fencing(it->scene, vouch__scene_last_primary(it->scene),
+	       is_fencing(it->facts, vouch__facts_last_primary(it->facts),
 			  VOUCH_FENCING_SUCCEEDED);
 }
 
@@ -472,52 +472,52 @@ int detect_fenced_and_taken_over(struct detection *it)
  * failed yet. */
 int detect_power_will_be_cut(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	uint8_t last = vouch__facts_last_primary(facts);
 
-	return is_without(scene) && last != VOUCH_NO_NODE &&
-	       is_quorate(scene) &&
-	       scene->evidence->after.fencing_enabled == VOUCH_YES &&
-	       scene->evidence->nodes[last].unclean == VOUCH_YES &&
-	       vouch__scene_state(scene, last)->fence_device[0] != '\0' &&
-	       scene->gone_s <= PATIENCE_S &&
-	       !is_fencing(scene, last, VOUCH_FENCING_FAILED);
+	return is_without(facts) && last != VOUCH_NO_NODE &&
+	       is_quorate(facts) &&
+	       facts->evidence->after.fencing_enabled == VOUCH_YES &&
+	       facts->evidence->nodes[last].unclean == VOUCH_YES &&
+	       vouch__facts_state(facts, last)->fence_device[0] != '\0' &&
+	       facts->gone_s <= PATIENCE_S &&
+	       !is_fencing(facts, last, VOUCH_FENCING_FAILED);
 }
 
 /* Pacemaker retries a fencing. After one failure, an operator has to act. */
-static int has_failed_fencing(const struct vouch_scene *scene, uint8_t node)
+static int has_failed_fencing(const struct vouch_facts *facts, uint8_t node)
 {
-	return scene->evidence->nodes[node].unclean != VOUCH_NO &&
-	       is_fencing(scene, node, VOUCH_FENCING_FAILED);
+	return facts->evidence->nodes[node].unclean != VOUCH_NO &&
+	       is_fencing(facts, node, VOUCH_FENCING_FAILED);
 }
 
-static int is_without_failed_fencing(const struct vouch_scene *scene)
+static int is_without_failed_fencing(const struct vouch_facts *facts)
 {
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (has_failed_fencing(scene, i))
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (has_failed_fencing(facts, i))
 			return 0;
-	return is_without(scene);
+	return is_without(facts);
 }
 
 /* After a failure, a candidate's veto has the better advice. */
 int detect_fencing_may_hang(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_node *node = &scene->evidence->nodes[it->node];
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_node *node = &facts->evidence->nodes[it->node];
 
-	return is_without(scene) && is_quorate(scene) &&
+	return is_without(facts) && is_quorate(facts) &&
 	       node->unclean == VOUCH_YES && node->online == VOUCH_NO &&
 	       node->probe.condition == VOUCH_ABSENT &&
-	       !vouch__is_member(&scene->evidence->after, node->cluster_id) &&
-	       (has_failed_fencing(scene, it->node)
-			? scene->candidate.node == VOUCH_NO_NODE
-			: is_fencing(scene, it->node, VOUCH_FENCING_PENDING));
+	       !vouch__is_member(&facts->evidence->after, node->cluster_id) &&
+	       (has_failed_fencing(facts, it->node)
+			? facts->candidate.node == VOUCH_NO_NODE
+			: is_fencing(facts, it->node, VOUCH_FENCING_PENDING));
 }
 
 int detect_fencing_is_awaited(struct detection *it)
 {
-	return is_without_failed_fencing(it->scene) &&
-	       is_fencing(it->scene, it->node, VOUCH_FENCING_PENDING);
+	return is_without_failed_fencing(it->facts) &&
+	       is_fencing(it->facts, it->node, VOUCH_FENCING_PENDING);
 }
 
 /* Returns true if the CIB has a failed promotion that nobody has cleaned up. */
@@ -534,22 +534,22 @@ static int has_failed_promotion(const struct vouch_resource_state *resource)
 /* Pacemaker begins no transition while an operation of the last one runs. */
 int detect_operation_is_awaited(struct detection *it)
 {
-	return is_without_failed_fencing(it->scene) &&
-	       !has_failed_promotion(it->scene->resource) &&
-	       it->scene->evidence->nodes[it->node].online == VOUCH_YES &&
-	       vouch__scene_state(it->scene, it->node)->busy_action[0] != '\0';
+	return is_without_failed_fencing(it->facts) &&
+	       !has_failed_promotion(it->facts->resource) &&
+	       it->facts->evidence->nodes[it->node].online == VOUCH_YES &&
+	       vouch__facts_state(it->facts, it->node)->busy_action[0] != '\0';
 }
 
 /* A veto is reported at once. Pacemaker may restart the vetoed standby, but
  * that is no reason to wait while the last primary is offline. */
 int detect_at_work(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_resource_state *resource = scene->resource;
-	const uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_resource_state *resource = facts->resource;
+	const uint8_t last = vouch__facts_last_primary(facts);
 
 	if (has_failed_promotion(resource) && last != VOUCH_NO_NODE &&
-	    scene->evidence->nodes[last].online != VOUCH_YES)
+	    facts->evidence->nodes[last].online != VOUCH_YES)
 		return NOT_FOUND;
 	for (uint32_t i = 0; i < resource->count; i++) {
 		if (!resource->nodes[i].is_warning &&
@@ -557,22 +557,22 @@ int detect_at_work(struct detection *it)
 		    strcmp(resource->nodes[i].action, "promote") == 0)
 			return NOT_FOUND;
 	}
-	return is_without_failed_fencing(scene) &&
+	return is_without_failed_fencing(facts) &&
 	       (resource->is_pending ||
-		(scene->now_s >= resource->done_s &&
-		 scene->now_s - resource->done_s < AT_WORK_S));
+		(facts->now_s >= resource->done_s &&
+		 facts->now_s - resource->done_s < AT_WORK_S));
 }
 
 /* Each node measures gone_s from its own monitor, so the grace period ends at
  * different times. A veto is in the CIB, and ends it on all nodes at once. */
 int detect_just_lost(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return is_without_failed_fencing(scene) && scene->gone_s > 0 &&
-	       scene->gone_s <= JUST_S &&
-	       !has_failed_promotion(scene->resource) &&
-	       vouch__scene_last_primary(scene) != VOUCH_NO_NODE;
+	return is_without_failed_fencing(facts) && facts->gone_s > 0 &&
+	       facts->gone_s <= JUST_S &&
+	       !has_failed_promotion(facts->resource) &&
+	       vouch__facts_last_primary(facts) != VOUCH_NO_NODE;
 }
 
 static int is_replaying(const struct vouch_probe *probe)
@@ -584,32 +584,32 @@ static int is_replaying(const struct vouch_probe *probe)
 
 int detect_replaying(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return is_without(scene) &&
-	       (is_reason(scene, VOUCH_R_READY_BEHIND) ||
-		is_reason(scene, VOUCH_R_READY_UNREAD) ||
-		is_reason(scene, VOUCH_R_INTERSECT_UNREAD) ||
-		is_reason(scene, VOUCH_R_AHEAD_UNREAD)) &&
-	       is_replaying(&scene->evidence->nodes[it->node].probe);
+	return is_without(facts) &&
+	       (is_reason(facts, VOUCH_R_READY_BEHIND) ||
+		is_reason(facts, VOUCH_R_READY_UNREAD) ||
+		is_reason(facts, VOUCH_R_INTERSECT_UNREAD) ||
+		is_reason(facts, VOUCH_R_AHEAD_UNREAD)) &&
+	       is_replaying(&facts->evidence->nodes[it->node].probe);
 }
 
 int detect_replay_stands(struct detection *it)
 {
-	return detect_replaying(it) && it->scene->replay_stands[it->node];
+	return detect_replaying(it) && it->facts->replay_stands[it->node];
 }
 
 /* Returns the time of the last event to which Pacemaker responds with a
  * promotion. A time far in the future is from a wrong clock. */
-static uint64_t last_event_s(const struct vouch_scene *scene)
+static uint64_t last_event_s(const struct vouch_facts *facts)
 {
-	const struct vouch_fencing_history *history = &scene->evidence->fencing;
-	const uint64_t limit = scene->now_s + PATIENCE_S;
+	const struct vouch_fencing_history *history = &facts->evidence->fencing;
+	const uint64_t limit = facts->now_s + PATIENCE_S;
 	uint64_t last =
-		scene->resource->done_s < limit ? scene->resource->done_s : 0;
+		facts->resource->done_s < limit ? facts->resource->done_s : 0;
 
-	if (scene->gone_s > 0 && scene->now_s - scene->gone_s > last)
-		last = scene->now_s - scene->gone_s;
+	if (facts->gone_s > 0 && facts->now_s - facts->gone_s > last)
+		last = facts->now_s - facts->gone_s;
 	for (uint32_t i = 0; i < history->count; i++) {
 		if (history->entries[i].completed_s > last &&
 		    history->entries[i].completed_s < limit)
@@ -622,15 +622,15 @@ static uint64_t last_event_s(const struct vouch_scene *scene)
  */
 int detect_fencing_loop(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_fencing_history *history = &scene->evidence->fencing;
-	const struct vouch_node *node = &scene->evidence->nodes[it->node];
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_fencing_history *history = &facts->evidence->fencing;
+	const struct vouch_node *node = &facts->evidence->nodes[it->node];
 	int count = 0;
 
 	VOUCH_EACH (entry, history->entries, history->count)
 		count += entry->node == it->node &&
 			 entry->state == VOUCH_FENCING_SUCCEEDED &&
-			 entry->completed_s + FENCING_LOOP_S > scene->now_s;
+			 entry->completed_s + FENCING_LOOP_S > facts->now_s;
 	return count > 1 && node->online == VOUCH_YES &&
 	       node->probe.condition != VOUCH_PRESENT && detect_at_work(it);
 }
@@ -638,68 +638,68 @@ int detect_fencing_loop(struct detection *it)
 /* Pacemaker repeats a failed attempt without end, and each one looks normal. */
 int outage_is_overdue(const struct look *snapshot)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 	const uint64_t promoted =
 		vouch__granted_epoch(snapshot->grants, snapshot->grant_count,
 				     VOUCH_GRANTED_HAPPENED);
 	struct vouch_node_set starting = { .count = 0 };
-	struct detection replay = { .scene = scene, .about = &starting };
+	struct detection replay = { .facts = facts, .about = &starting };
 
 	VOUCH_EACH (crashes, snapshot->crashes, snapshot->config->member_count)
-		if (vouch__crashes_loop(crashes, scene->now_s))
+		if (vouch__crashes_loop(crashes, facts->now_s))
 			return 1;
-	VOUCH_EACH (node, scene->resource->nodes, scene->resource->count)
-		if (node->when_s + FENCING_LOOP_S > scene->now_s &&
+	VOUCH_EACH (node, facts->resource->nodes, facts->resource->count)
+		if (node->when_s + FENCING_LOOP_S > facts->now_s &&
 		    vouch__is_one_of(node->action,
 				     VOUCH_LIST("demote", "stop")))
 			return 1;
 	/* A restarted standby forgets since when there has been no primary. */
-	VOUCH_EACH (entry, scene->evidence->fencing.entries,
-		    scene->evidence->fencing.count)
-		if (entry->node == vouch__scene_last_primary(scene) &&
+	VOUCH_EACH (entry, facts->evidence->fencing.entries,
+		    facts->evidence->fencing.count)
+		if (entry->node == vouch__facts_last_primary(facts) &&
 		    entry->in_snapshot == VOUCH_NO &&
 		    entry->state == VOUCH_FENCING_SUCCEEDED &&
-		    entry->completed_s + 2 * PATIENCE_S < scene->now_s &&
-		    entry->completed_s + FENCING_LOOP_S > scene->now_s)
+		    entry->completed_s + 2 * PATIENCE_S < facts->now_s &&
+		    entry->completed_s + FENCING_LOOP_S > facts->now_s)
 			return 1;
 	return snapshot->overrides_epoch >= promoted + FAILED_CLAIMS ||
-	       scene->gone_s > 2 * PATIENCE_S ||
-	       ((scene->resource->is_pending ||
-		 (vouch__scene_is_managed(scene) &&
+	       facts->gone_s > 2 * PATIENCE_S ||
+	       ((facts->resource->is_pending ||
+		 (vouch__facts_is_managed(facts) &&
 		  detect_all_replay(&replay))) &&
-		scene->now_s > last_event_s(scene) + 2 * PATIENCE_S);
+		facts->now_s > last_event_s(facts) + 2 * PATIENCE_S);
 }
 
 int detect_next(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return vouch__scene_is_managed(scene) && detect_permitted(it) &&
-	       scene->now_s < last_event_s(scene) + PATIENCE_S;
+	return vouch__facts_is_managed(facts) && detect_permitted(it) &&
+	       facts->now_s < last_event_s(facts) + PATIENCE_S;
 }
 
 int detect_still_connected(struct detection *it)
 {
-	const struct vouch_candidate *candidate = &it->scene->candidate;
+	const struct vouch_candidate *candidate = &it->facts->candidate;
 
 	return is_still_connected(it) && candidate->node != VOUCH_NO_NODE &&
 	       candidate->verdict->permitted == 1 &&
-	       has_failed_promotion(it->scene->resource);
+	       has_failed_promotion(it->facts->resource);
 }
 
 int detect_permitted_alone(struct detection *it)
 {
-	return !vouch__scene_is_managed(it->scene) && detect_permitted(it);
+	return !vouch__facts_is_managed(it->facts) && detect_permitted(it);
 }
 
 int detect_permitted(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	if (!is_without(scene) || scene->candidate.node == VOUCH_NO_NODE ||
-	    scene->candidate.verdict->permitted != 1)
+	if (!is_without(facts) || facts->candidate.node == VOUCH_NO_NODE ||
+	    facts->candidate.verdict->permitted != 1)
 		return NOT_FOUND;
-	add(it->about, scene->candidate.node);
+	add(it->about, facts->candidate.node);
 	return FOUND;
 }
 
@@ -716,21 +716,21 @@ static int offers_loss(const struct vouch_candidate *candidate)
  * tell which grants are outdated, or use a standby's report from its files. */
 int detect_another_knows(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_verdict *verdict = scene->candidate.verdict;
-	uint8_t node = scene->candidate.node;
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_verdict *verdict = facts->candidate.verdict;
+	uint8_t node = facts->candidate.node;
 
-	for (uint8_t i = 0; !verdict && i < scene->evidence->node_count; i++)
-		if (scene->refusals[i] == VOUCH_REFUSAL_STARTING &&
-		    is_blocked(scene, i))
+	for (uint8_t i = 0; !verdict && i < facts->evidence->node_count; i++)
+		if (facts->refusals[i] == VOUCH_REFUSAL_STARTING &&
+		    is_blocked(facts, i))
 			node = i;
-	if (!is_without(scene) || node == VOUCH_NO_NODE ||
-	    node == scene->here ||
-	    scene->evidence->rows.condition == VOUCH_PRESENT ||
+	if (!is_without(facts) || node == VOUCH_NO_NODE ||
+	    node == facts->here ||
+	    facts->evidence->rows.condition == VOUCH_PRESENT ||
 	    (verdict && verdict->deciding_rule < VOUCH_RULE_ORDER &&
 	     (verdict->deciding_rule != VOUCH_RULE_CLASS ||
 	      it->snapshot->sites) &&
-	     !offers_loss(&scene->candidate)))
+	     !offers_loss(&facts->candidate)))
 		return NOT_FOUND;
 	add(it->about, node);
 	return FOUND;
@@ -740,13 +740,13 @@ int detect_another_knows(struct detection *it)
  * fencing history of that time. */
 int detect_promotion_is_missed(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_node *nodes = scene->evidence->nodes;
-	const uint8_t node = scene->candidate.node;
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_node *nodes = facts->evidence->nodes;
+	const uint8_t node = facts->candidate.node;
 
-	if (!is_without(scene) || node == VOUCH_NO_NODE ||
-	    !vouch__scene_is_standby(scene, scene->here) ||
-	    nodes[scene->here].probe.epoch >= nodes[node].probe.epoch)
+	if (!is_without(facts) || node == VOUCH_NO_NODE ||
+	    !vouch__facts_is_standby(facts, facts->here) ||
+	    nodes[facts->here].probe.epoch >= nodes[node].probe.epoch)
 		return NOT_FOUND;
 	add(it->about, node);
 	return FOUND;
@@ -754,73 +754,73 @@ int detect_promotion_is_missed(struct detection *it)
 
 int detect_refused(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       it->scene->candidate.node != VOUCH_NO_NODE;
+	return is_without(it->facts) &&
+	       it->facts->candidate.node != VOUCH_NO_NODE;
 }
 
 int detect_resource_is_gone(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return is_without(scene) && scene->resource->count > 0 &&
-	       scene->resource->condition == VOUCH_ABSENT;
+	return is_without(facts) && facts->resource->count > 0 &&
+	       facts->resource->condition == VOUCH_ABSENT;
 }
 
 /* Pacemaker starts no resource before it has probed every such node. */
 int detect_node_is_awaited(struct detection *it)
 {
-	return is_without(it->scene) &&
-	       vouch__scene_state(it->scene, it->node)->only_votes;
+	return is_without(it->facts) &&
+	       vouch__facts_state(it->facts, it->node)->only_votes;
 }
 
 int detect_down_alone(struct detection *it)
 {
-	add(it->about, it->scene->here);
-	return is_without(it->scene) && it->scene->awaits_start;
+	add(it->about, it->facts->here);
+	return is_without(it->facts) && it->facts->awaits_start;
 }
 
 int detect_damaged_file(struct detection *it)
 {
-	add(it->about, it->scene->here);
-	return is_without(it->scene) &&
-	       vouch__starts_with(it->scene->fix[it->scene->here], "rm -f ");
+	add(it->about, it->facts->here);
+	return is_without(it->facts) &&
+	       vouch__starts_with(it->facts->fix[it->facts->here], "rm -f ");
 }
 
 int detect_silent(struct detection *it)
 {
-	return is_without(it->scene);
+	return is_without(it->facts);
 }
 
-uint32_t connected_standbys(const struct vouch_scene *scene)
+uint32_t connected_standbys(const struct vouch_facts *facts)
 {
 	uint32_t count = 0;
 
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		count += i != vouch__scene_primary(scene) &&
-			 scene->heard[i] != VOUCH_NO;
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		count += i != vouch__facts_primary(facts) &&
+			 facts->heard[i] != VOUCH_NO;
 	return count;
 }
 
 int detect_commits_hang(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	return vouch__scene_primary(scene) != VOUCH_NO_NODE &&
-	       connected_standbys(scene) < vouch__scene_confirmations(scene);
+	return vouch__facts_primary(facts) != VOUCH_NO_NODE &&
+	       connected_standbys(facts) < vouch__facts_confirmations(facts);
 }
 
 int detect_no_standby_is_connected(struct detection *it)
 {
-	return (it->scene->waits || detect_commits_hang(it)) &&
-	       connected_standbys(it->scene) == 0;
+	return (it->facts->waits || detect_commits_hang(it)) &&
+	       connected_standbys(it->facts) == 0;
 }
 
 /* Returns false if this node cannot determine whether a standby is ready. */
-static int is_known(const struct vouch_scene *scene)
+static int is_known(const struct vouch_facts *facts)
 {
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (vouch__scene_is_standby(scene, i) &&
-		    scene->successors[i].ready == VOUCH_UNKNOWN)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (vouch__facts_is_standby(facts, i) &&
+		    facts->successors[i].ready == VOUCH_UNKNOWN)
 			return 0;
 	}
 	return 1;
@@ -828,17 +828,17 @@ static int is_known(const struct vouch_scene *scene)
 
 int detect_no_successor(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	vouch__scene_successors(scene, it->about);
-	return vouch__scene_primary(scene) != VOUCH_NO_NODE &&
-	       it->about->count == 0 && is_known(scene);
+	vouch__facts_successors(facts, it->about);
+	return vouch__facts_primary(facts) != VOUCH_NO_NODE &&
+	       it->about->count == 0 && is_known(facts);
 }
 
 /* Returns the number of standbys whose promotion `vouch status` promises. */
 static uint32_t promised_find(struct detection *it)
 {
-	vouch__scene_promised(it->scene, it->about);
+	vouch__facts_promised(it->facts, it->about);
 	return detect_primary(it) ? it->about->count : 0;
 }
 
@@ -854,81 +854,81 @@ int detect_successors(struct detection *it)
 
 int detect_followed(struct detection *it)
 {
-	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE &&
-	       it->scene->heard[it->node] == VOUCH_YES;
+	return vouch__facts_primary(it->facts) != VOUCH_NO_NODE &&
+	       it->facts->heard[it->node] == VOUCH_YES;
 }
 
 int detect_primary(struct detection *it)
 {
-	return vouch__scene_primary(it->scene) != VOUCH_NO_NODE;
+	return vouch__facts_primary(it->facts) != VOUCH_NO_NODE;
 }
 
 int detect_unmanaged(struct detection *it)
 {
-	return it->scene->resource->unmanaged_at[0] != '\0';
+	return it->facts->resource->unmanaged_at[0] != '\0';
 }
 
 /* The what-if for a successor assumes a fencing that is accepted as proof. */
 int detect_fencing_unproven(struct detection *it)
 {
-	return vouch__scene_doubts_fencing(it->scene);
+	return vouch__facts_doubts_fencing(it->facts);
 }
 
 /* Rule 700 relies on half of the members to have each grant. */
 int detect_minority(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (scene->evidence->nodes[i].online == VOUCH_NO)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (facts->evidence->nodes[i].online == VOUCH_NO)
 			add(it->about, i);
 	}
-	return vouch__scene_is_managed(scene) &&
-	       2 * it->about->count > scene->evidence->node_count;
+	return vouch__facts_is_managed(facts) &&
+	       2 * it->about->count > facts->evidence->node_count;
 }
 
 int detect_earlier_release(struct detection *it)
 {
-	return it->scene->runs_earlier_release[it->node] != 0;
+	return it->facts->runs_earlier_release[it->node] != 0;
 }
 
 /* Other rows report standby mode, a ban and an offline node. */
-static int is_expected(const struct vouch_scene *scene, uint8_t node)
+static int is_expected(const struct vouch_facts *facts, uint8_t node)
 {
-	return !vouch__scene_is_managed(scene) ||
-	       (scene->evidence->nodes[node].online == VOUCH_YES &&
-		!vouch__obstacle_stops(vouch__scene_obstacle(scene, node)) &&
-		vouch__scene_state(scene, node)->standby != VOUCH_YES);
+	return !vouch__facts_is_managed(facts) ||
+	       (facts->evidence->nodes[node].online == VOUCH_YES &&
+		!vouch__obstacle_stops(vouch__facts_obstacle(facts, node)) &&
+		vouch__facts_state(facts, node)->standby != VOUCH_YES);
 }
 
-static int is_down(const struct vouch_scene *scene, uint8_t node)
+static int is_down(const struct vouch_facts *facts, uint8_t node)
 {
-	return scene->evidence->nodes[node].probe.condition != VOUCH_PRESENT &&
-	       !scene->parted[node] && is_expected(scene, node);
+	return facts->evidence->nodes[node].probe.condition != VOUCH_PRESENT &&
+	       !facts->parted[node] && is_expected(facts, node);
 }
 
 int detect_down_and_blocked(struct detection *it)
 {
-	return is_without(it->scene) && is_down(it->scene, it->node) &&
-	       it->scene->refusals[it->node] == VOUCH_REFUSAL_NONE &&
-	       is_blocked(it->scene, it->node);
+	return is_without(it->facts) && is_down(it->facts, it->node) &&
+	       it->facts->refusals[it->node] == VOUCH_REFUSAL_NONE &&
+	       is_blocked(it->facts, it->node);
 }
 
 /* Such a server may have the commits that a veto misses. */
 int detect_login_is_rejected(struct detection *it)
 {
-	return is_without(it->scene) && is_down(it->scene, it->node) &&
-	       it->scene->refusals[it->node] == VOUCH_REFUSAL_ENTRY;
+	return is_without(it->facts) && is_down(it->facts, it->node) &&
+	       it->facts->refusals[it->node] == VOUCH_REFUSAL_ENTRY;
 }
 
 /* A server that rejects vouch's login may still be the primary. */
 int detect_shut_out(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	uint8_t last = vouch__facts_last_primary(facts);
 
-	if (!is_without(scene) || last == VOUCH_NO_NODE ||
-	    scene->refusals[last] != VOUCH_REFUSAL_ENTRY)
+	if (!is_without(facts) || last == VOUCH_NO_NODE ||
+	    facts->refusals[last] != VOUCH_REFUSAL_ENTRY)
 		return NOT_FOUND;
 	add(it->about, last);
 	return FOUND;
@@ -946,18 +946,18 @@ static int is_run_promoted(const struct vouch_operations *operations)
 }
 
 /* Pacemaker reports the last primary as promoted, and clients may reach it. */
-static int is_unreached(const struct vouch_scene *scene,
+static int is_unreached(const struct vouch_facts *facts,
 			struct vouch_node_set *about)
 {
-	uint8_t last = vouch__scene_last_primary(scene);
+	uint8_t last = vouch__facts_last_primary(facts);
 	const struct vouch_node *node;
 
 	about->count = 0;
-	if (!is_without(scene) || last == VOUCH_NO_NODE ||
-	    scene->resource->is_pending ||
-	    scene->refusals[last] != VOUCH_REFUSAL_NONE)
+	if (!is_without(facts) || last == VOUCH_NO_NODE ||
+	    facts->resource->is_pending ||
+	    facts->refusals[last] != VOUCH_REFUSAL_NONE)
 		return 0;
-	node = &scene->evidence->nodes[last];
+	node = &facts->evidence->nodes[last];
 	if (node->probe.condition != VOUCH_ABSENT ||
 	    node->online != VOUCH_YES || node->unclean != VOUCH_NO ||
 	    !is_run_promoted(&node->operations))
@@ -968,30 +968,30 @@ static int is_unreached(const struct vouch_scene *scene,
 
 int detect_unreachable(struct detection *it)
 {
-	return is_unreached(it->scene, it->about) &&
-	       it->about->nodes[0] != it->scene->here;
+	return is_unreached(it->facts, it->about) &&
+	       it->about->nodes[0] != it->facts->here;
 }
 
 /* This happens if the node cannot resolve its own name. */
 int detect_unreachable_here(struct detection *it)
 {
-	return is_unreached(it->scene, it->about) &&
-	       it->about->nodes[0] == it->scene->here;
+	return is_unreached(it->facts, it->about) &&
+	       it->about->nodes[0] == it->facts->here;
 }
 
 /* After a power cut, no server responds until it has replayed its WAL. */
 int detect_all_replay(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
 	for (uint8_t i = 0;
-	     is_without(scene) && i < scene->evidence->node_count; i++) {
-		if (scene->evidence->nodes[i].probe.condition ==
+	     is_without(facts) && i < facts->evidence->node_count; i++) {
+		if (facts->evidence->nodes[i].probe.condition ==
 		    VOUCH_PRESENT) {
 			return NOT_FOUND;
 		}
-		if (scene->refusals[i] == VOUCH_REFUSAL_STARTING &&
-		    (i == scene->here || !is_blocked(scene, i)))
+		if (facts->refusals[i] == VOUCH_REFUSAL_STARTING &&
+		    (i == facts->here || !is_blocked(facts, i)))
 			add(it->about, i);
 	}
 	return it->about->count > 0;
@@ -999,18 +999,18 @@ int detect_all_replay(struct detection *it)
 
 int detect_unreported(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const struct vouch_node *nodes = scene->evidence->nodes;
+	const struct vouch_facts *facts = it->facts;
+	const struct vouch_node *nodes = facts->evidence->nodes;
 
-	return is_without(scene) && !vouch__managed(scene->evidence) &&
-	       nodes[scene->here].probe.condition == VOUCH_PRESENT &&
+	return is_without(facts) && !vouch__managed(facts->evidence) &&
+	       nodes[facts->here].probe.condition == VOUCH_PRESENT &&
 	       nodes[it->node].probe.condition == VOUCH_ABSENT &&
-	       scene->refusals[it->node] == VOUCH_REFUSAL_STARTING;
+	       facts->refusals[it->node] == VOUCH_REFUSAL_STARTING;
 }
 
 int detect_rejects_here(struct detection *it)
 {
-	return it->scene->rejection[0] != '\0';
+	return it->facts->rejection[0] != '\0';
 }
 
 int detect_none_replays(struct detection *it)
@@ -1020,24 +1020,24 @@ int detect_none_replays(struct detection *it)
 
 int detect_starting(struct detection *it)
 {
-	return is_down(it->scene, it->node) &&
-	       (it->node != it->scene->here || !detect_rejects_here(it)) &&
-	       it->scene->refusals[it->node] == VOUCH_REFUSAL_STARTING;
+	return is_down(it->facts, it->node) &&
+	       (it->node != it->facts->here || !detect_rejects_here(it)) &&
+	       it->facts->refusals[it->node] == VOUCH_REFUSAL_STARTING;
 }
 
 /* Finds the servers that are down for the same cause as the first one. */
-static int down_alike(const struct vouch_scene *scene, int without_command,
+static int down_alike(const struct vouch_facts *facts, int without_command,
 		      struct vouch_node_set *about)
 {
 	about->count = 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
 		uint8_t first = about->count > 0 ? about->nodes[0] : i;
 
-		if (is_down(scene, i) && !scene->awaits_reclone[i] &&
-		    scene->refusals[i] != VOUCH_REFUSAL_STARTING &&
-		    has_no_command(scene, i) == without_command &&
-		    strcmp(scene->silence[i], scene->silence[first]) == 0 &&
-		    strcmp(scene->fix[i], scene->fix[first]) == 0)
+		if (is_down(facts, i) && !facts->awaits_reclone[i] &&
+		    facts->refusals[i] != VOUCH_REFUSAL_STARTING &&
+		    has_no_command(facts, i) == without_command &&
+		    strcmp(facts->silence[i], facts->silence[first]) == 0 &&
+		    strcmp(facts->fix[i], facts->fix[first]) == 0)
 			add(about, i);
 	}
 	return about->count > 0;
@@ -1045,132 +1045,132 @@ static int down_alike(const struct vouch_scene *scene, int without_command,
 
 int detect_fix_is_awaited(struct detection *it)
 {
-	return down_alike(it->scene, 1, it->about);
+	return down_alike(it->facts, 1, it->about);
 }
 
 int detect_down(struct detection *it)
 {
-	return down_alike(it->scene, 0, it->about);
+	return down_alike(it->facts, 0, it->about);
 }
 
 static int reclones_find(struct detection *it)
 {
-	for (uint8_t i = 0; i < it->scene->evidence->node_count; i++)
-		if (is_down(it->scene, i) && it->scene->awaits_reclone[i])
+	for (uint8_t i = 0; i < it->facts->evidence->node_count; i++)
+		if (is_down(it->facts, i) && it->facts->awaits_reclone[i])
 			add(it->about, i);
 	return it->about->count > 0;
 }
 
 int detect_reclone(struct detection *it)
 {
-	return !is_without(it->scene) && reclones_find(it);
+	return !is_without(it->facts) && reclones_find(it);
 }
 
 int detect_reclone_without_primary(struct detection *it)
 {
-	return is_without(it->scene) && reclones_find(it);
+	return is_without(it->facts) && reclones_find(it);
 }
 
-static int are_all_kept_down(const struct vouch_scene *scene, uint8_t except)
+static int are_all_kept_down(const struct vouch_facts *facts, uint8_t except)
 {
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (scene->evidence->nodes[i].online == VOUCH_YES &&
-		    i != except && !scene->awaits_fix[i])
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (facts->evidence->nodes[i].online == VOUCH_YES &&
+		    i != except && !facts->awaits_fix[i])
 			return 0;
-	return is_without(scene);
+	return is_without(facts);
 }
 
 /* `vouch rejoin` needs a primary, so that advice would not work. */
 static int others_need_last(struct detection *it, uint8_t last)
 {
-	return last != VOUCH_NO_NODE && are_all_kept_down(it->scene, last) &&
+	return last != VOUCH_NO_NODE && are_all_kept_down(it->facts, last) &&
 	       (reclones_find(it) ||
-		(down_alike(it->scene, 0, it->about) &&
-		 vouch__starts_with(it->scene->fix[it->about->nodes[0]],
+		(down_alike(it->facts, 0, it->about) &&
+		 vouch__starts_with(it->facts->fix[it->about->nodes[0]],
 				    "vouch rejoin")));
 }
 
 int detect_new_history_offline(struct detection *it)
 {
-	const uint8_t last = vouch__scene_last_primary(it->scene);
+	const uint8_t last = vouch__facts_last_primary(it->facts);
 
 	return others_need_last(it, last) &&
-	       it->scene->evidence->nodes[last].online == VOUCH_NO;
+	       it->facts->evidence->nodes[last].online == VOUCH_NO;
 }
 
 /* The last primary was rolled back, or lacks its journal after a reinstall. */
 int detect_new_history_lost(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t last = vouch__facts_last_primary(facts);
 
 	return others_need_last(it, last) &&
-	       (strstr(scene->silence[last], "predates the new history") ||
-		(scene->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
-		 vouch__scene_obstacle(scene, last)->kind ==
+	       (strstr(facts->silence[last], "predates the new history") ||
+		(facts->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
+		 vouch__facts_obstacle(facts, last)->kind ==
 			 VOUCH_OBSTACLE_FAILURES));
 }
 
 int detect_no_data_online(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
-	const uint8_t last = vouch__scene_last_primary(scene);
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t last = vouch__facts_last_primary(facts);
 
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (scene->is_no_member[i] ||
-		    scene->evidence->nodes[i].online == VOUCH_NO)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (facts->is_no_member[i] ||
+		    facts->evidence->nodes[i].online == VOUCH_NO)
 			continue;
-		if (!vouch__scene_is_reinstalled(scene, i))
+		if (!vouch__facts_is_reinstalled(facts, i))
 			return NOT_FOUND;
 		add(it->about, i);
 	}
-	return it->about->count > 0 && is_without(scene) &&
+	return it->about->count > 0 && is_without(facts) &&
 	       last != VOUCH_NO_NODE &&
-	       scene->evidence->nodes[last].online == VOUCH_NO;
+	       facts->evidence->nodes[last].online == VOUCH_NO;
 }
 
 /* A replaced CIB vetoes the switch too, so that advice comes first. */
 int detect_unfinished_switch(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (scene->is_unfinished[i] && scene->fix[i][0] != '\0' &&
-		    scene->evidence->nodes[i].online == VOUCH_YES)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (facts->is_unfinished[i] && facts->fix[i][0] != '\0' &&
+		    facts->evidence->nodes[i].online == VOUCH_YES)
 			add(it->about, i);
-	return it->about->count > 0 && is_without(scene) &&
-	       (scene->candidate.node == VOUCH_NO_NODE ||
-		scene->evidence->after.condition != VOUCH_CONTRADICTORY);
+	return it->about->count > 0 && is_without(facts) &&
+	       (facts->candidate.node == VOUCH_NO_NODE ||
+		facts->evidence->after.condition != VOUCH_CONTRADICTORY);
 }
 
 int detect_all_kept_down(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
 	/* The other nodes' advice needs the primary of that switch. */
 	return !detect_unfinished_switch(it) && !detect_new_history_lost(it) &&
-	       down_alike(scene, 0, it->about) &&
-	       scene->awaits_fix[it->about->nodes[0]] &&
-	       are_all_kept_down(scene, VOUCH_NO_NODE);
+	       down_alike(facts, 0, it->about) &&
+	       facts->awaits_fix[it->about->nodes[0]] &&
+	       are_all_kept_down(facts, VOUCH_NO_NODE);
 }
 
 int detect_all_await_fix(struct detection *it)
 {
-	return down_alike(it->scene, 1, it->about) &&
-	       are_all_kept_down(it->scene, VOUCH_NO_NODE);
+	return down_alike(it->facts, 1, it->about) &&
+	       are_all_kept_down(it->facts, VOUCH_NO_NODE);
 }
 
 /* Asynchronous replication and a missing resource have rows of their own. */
 int detect_unready(struct detection *it)
 {
-	const struct vouch_scene *scene = it->scene;
+	const struct vouch_facts *facts = it->facts;
 
-	if (is_asynchronous(it->snapshot) || vouch__scene_lacks_resource(scene))
+	if (is_asynchronous(it->snapshot) || vouch__facts_lacks_resource(facts))
 		return NOT_FOUND;
 	for (uint8_t i = 0;
-	     i < scene->evidence->node_count && it->about->count == 0; i++) {
-		if (scene->successors[i].ready == VOUCH_NO &&
-		    !scene->successors[i].is_obstructed && !scene->parted[i])
+	     i < facts->evidence->node_count && it->about->count == 0; i++) {
+		if (facts->successors[i].ready == VOUCH_NO &&
+		    !facts->successors[i].is_obstructed && !facts->parted[i])
 			add(it->about, i);
 	}
 	return it->about->count > 0;
@@ -1178,25 +1178,25 @@ int detect_unready(struct detection *it)
 
 int detect_missing_snapshot(struct detection *it)
 {
-	return it->scene->successors[it->node].lacks_snapshot;
+	return it->facts->successors[it->node].lacks_snapshot;
 }
 
 /* While the primary's configuration has errors, the contract cannot be changed,
  * and a server that was started manually cannot be restarted. */
 int detect_degraded_and_asynchronous(struct detection *it)
 {
-	const uint8_t primary = vouch__scene_primary(it->scene);
+	const uint8_t primary = vouch__facts_primary(it->facts);
 
 	add(it->about, primary);
 	return primary != VOUCH_NO_NODE &&
 	       (is_asynchronous(it->snapshot) ||
-		!it->scene->evidence->nodes[primary].probe.incarnation[0]) &&
-	       vouch__scene_state(it->scene, primary)->is_warning;
+		!it->facts->evidence->nodes[primary].probe.incarnation[0]) &&
+	       vouch__facts_state(it->facts, primary)->is_warning;
 }
 
 int detect_unconfirming(struct detection *it)
 {
-	return it->scene->waits && it->scene->heard[it->node] == VOUCH_YES;
+	return it->facts->waits && it->facts->heard[it->node] == VOUCH_YES;
 }
 
 /* A node that has passed its request on keeps its veto until the next probe. A
@@ -1204,5 +1204,5 @@ int detect_unconfirming(struct detection *it)
 int detect_permitted_without_failure(struct detection *it)
 {
 	return detect_permitted(it) &&
-	       !has_failed_promotion(it->scene->resource);
+	       !has_failed_promotion(it->facts->resource);
 }

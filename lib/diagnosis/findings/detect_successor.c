@@ -203,13 +203,13 @@ int detect_lesser_settings(struct detection *it)
 
 int detect_obstructed(struct detection *it)
 {
-	return it->scene->successors[it->node].is_obstructed;
+	return it->facts->successors[it->node].is_obstructed;
 }
 
 int detect_unconfirmed(struct detection *it)
 {
-	return vouch__scene_can_take_over(it->scene, it->node) &&
-	       it->scene->successors[it->node].is_unconfirmed;
+	return vouch__facts_can_take_over(it->facts, it->node) &&
+	       it->facts->successors[it->node].is_unconfirmed;
 }
 
 int detect_unchecked(struct detection *it)
@@ -217,10 +217,10 @@ int detect_unchecked(struct detection *it)
 	char text[DOCTOR_TEXT_SIZE] = "";
 
 	for (uint8_t i = 0; i < it->snapshot->config->member_count; i++)
-		if (it->scene->reported[i] == VOUCH_REPORT_UNSUPPORTED &&
-		    vouch__scene_is_standby(it->scene, i))
+		if (it->facts->reported[i] == VOUCH_REPORT_UNSUPPORTED &&
+		    vouch__facts_is_standby(it->facts, i))
 			vouch__append(text, sizeof(text), ", ", "%s",
-				      vouch__scene_name(it->scene, i));
+				      vouch__facts_name(it->facts, i));
 	if (!text[0] || !detect_primary(it))
 		return NOT_FOUND;
 	vouch__append(text, sizeof(text), ": ",
@@ -233,7 +233,7 @@ int detect_unchecked(struct detection *it)
 
 int detect_reported_obstacle(struct detection *it)
 {
-	const struct vouch_readiness *report = &it->scene->reports[it->node];
+	const struct vouch_readiness *report = &it->facts->reports[it->node];
 	const char *name = it->snapshot->config->members[it->node].name;
 
 	if (report->obstacle[0]) {
@@ -260,7 +260,7 @@ int detect_reserve_in_use(struct detection *it)
 	char text[DOCTOR_TEXT_SIZE] = "";
 
 	for (uint32_t i = 0; i < config->member_count; i++)
-		if (it->scene->reports[i].uses_reserve)
+		if (it->facts->reports[i].uses_reserve)
 			vouch__append(text, sizeof(text), ", ", "%s",
 				      config->members[i].name);
 	if (!text[0])

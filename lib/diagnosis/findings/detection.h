@@ -91,7 +91,7 @@ struct finding_row {
 struct detection {
 	const struct finding_row *row;
 	const struct look *snapshot;
-	const struct vouch_scene *scene; /* the snapshot's */
+	const struct vouch_facts *facts; /* the snapshot's */
 	uint8_t node;			 /* in the scopes EACH_... */
 	const char *name;		 /* the name of that node */
 	uint32_t primary; /* in the scopes PRIMARY and EACH_SUCCESSOR */
@@ -179,7 +179,7 @@ int is_asynchronous(const struct look *snapshot);
 /* Returns true if the wait for a primary takes longer than it should. */
 int outage_is_overdue(const struct look *snapshot);
 /* Counts the standbys that receive WAL, or may receive it. */
-uint32_t connected_standbys(const struct vouch_scene *scene);
+uint32_t connected_standbys(const struct vouch_facts *facts);
 /* Returns true if a live change of the contract is unfinished. */
 int is_contract_changing(const struct look *snapshot);
 /* Returns true if the policy chose that contract. */

@@ -45,7 +45,7 @@ static int detect(struct detection *it, uint32_t node)
 	struct vouch_node_set *const about = it->about;
 	int result;
 
-	it->scene = &snapshot->scene;
+	it->facts = &snapshot->scene;
 	it->node = (uint8_t)node;
 	it->name = node < snapshot->config->member_count
 			   ? snapshot->config->members[node].name
@@ -295,7 +295,7 @@ void fix(struct detection *it, const char *format, ...)
 	length = vsnprintf(text, DOCTOR_TEXT_SIZE, format, values);
 	va_end(values);
 	/* PostgreSQL has no role for root. */
-	if (length > 0 && !it->scene->lacks_root &&
+	if (length > 0 && !it->facts->lacks_root &&
 	    ((at = strstr(text, ": psql ")) ||
 	     (at = strstr(text, ": reindexdb ")))) {
 		VOUCH_PRINT(before, "%s", text);
@@ -339,7 +339,7 @@ int is_alone(const struct look *snapshot)
 int is_own_resource(const struct look *snapshot)
 {
 	return snapshot->setup.condition == VOUCH_PRESENT &&
-	       !vouch__scene_lacks_resource(&snapshot->scene) &&
+	       !vouch__facts_lacks_resource(&snapshot->scene) &&
 	       (strcmp(snapshot->setup.agent, POSTGRESQL_AGENT) == 0 ||
 		strcmp(snapshot->setup.agent, GUARD_AGENT) == 0);
 }
@@ -390,7 +390,7 @@ void unreached_nodes(struct detection *it)
 
 	/* Without quorum, the CIB may still show a departed node as online. */
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (i != it->scene->here &&
+		if (i != it->facts->here &&
 		    (evidence->nodes[i].online != VOUCH_YES ||
 		     !vouch__is_member(&evidence->after,
 				       evidence->nodes[i].cluster_id)))
@@ -402,19 +402,19 @@ void unreached_nodes(struct detection *it)
  * grant to the other site has no contract. */
 int synchronous_standbys(const struct look *snapshot)
 {
-	const uint8_t last = vouch__scene_last_primary(&snapshot->scene);
+	const uint8_t last = vouch__facts_last_primary(&snapshot->scene);
 
 	if (last == VOUCH_NO_NODE ||
-	    vouch__starts_with(vouch__scene_name(&snapshot->scene, last),
+	    vouch__starts_with(vouch__facts_name(&snapshot->scene, last),
 			       VOUCH_SITE_HOLDER))
 		return snapshot->k;
-	return (int)vouch__scene_confirmations(&snapshot->scene);
+	return (int)vouch__facts_confirmations(&snapshot->scene);
 }
 
 int is_asynchronous(const struct look *snapshot)
 {
 	return snapshot->evidence.node_count > 1 &&
-	       vouch__scene_last_primary(&snapshot->scene) != VOUCH_NO_NODE &&
+	       vouch__facts_last_primary(&snapshot->scene) != VOUCH_NO_NODE &&
 	       synchronous_standbys(snapshot) == 0;
 }
 
@@ -426,12 +426,12 @@ int awaits_setup(const struct look *snapshot, const char *name)
 
 void setup_advise(struct detection *it)
 {
-	const uint8_t last = vouch__scene_last_primary(it->scene);
+	const uint8_t last = vouch__facts_last_primary(it->facts);
 
 	if (!awaits_setup(it->snapshot, it->name) || last == VOUCH_NO_NODE)
 		return;
 	fix(it, "On %s, run: vouch %s%s --name=%s", it->name,
 	    last == it->node ? "setup" : "join ",
-	    last == it->node ? "" : it->scene->evidence->nodes[last].name,
+	    last == it->node ? "" : it->facts->evidence->nodes[last].name,
 	    it->snapshot->config->name);
 }

@@ -14,7 +14,7 @@
 
 struct filling {
 	const struct look *snapshot;
-	const struct vouch_scene *scene;
+	const struct vouch_facts *facts;
 	const struct vouch_node_set *about;
 	uint8_t primary;
 };
@@ -41,27 +41,27 @@ static const char *plural_of(const char *at, int several, size_t *length)
 static const char *first_of(const struct filling *filling)
 {
 	return filling->about->count > 0
-		       ? vouch__scene_name(filling->scene,
+		       ? vouch__facts_name(filling->facts,
 					   filling->about->nodes[0])
 		       : "";
 }
 
-static const char *reason_of(const struct vouch_scene *scene,
+static const char *reason_of(const struct vouch_facts *facts,
 			     const struct vouch_node_set *about)
 {
 	uint8_t node = about->count > 0 ? about->nodes[0] : 0;
 
-	if (scene->evidence->nodes[node].probe.condition == VOUCH_PRESENT)
-		return scene->successors[node].why;
-	return scene->silence[node][0] ? scene->silence[node]
+	if (facts->evidence->nodes[node].probe.condition == VOUCH_PRESENT)
+		return facts->successors[node].why;
+	return facts->silence[node][0] ? facts->silence[node]
 				       : "the cause is unknown.";
 }
 
-static const char *fix_of(const struct vouch_scene *scene,
+static const char *fix_of(const struct vouch_facts *facts,
 			  const struct vouch_node_set *about)
 {
 	const char *command =
-		scene->fix[about->count > 0 ? about->nodes[0] : 0];
+		facts->fix[about->count > 0 ? about->nodes[0] : 0];
 
 	return command[0] ? command : "vouch doctor";
 }
@@ -72,20 +72,20 @@ static void since_text(const char *since, char text[VOUCH_NAMES_SIZE])
 		       since[0] ? " since " : "", since);
 }
 
-static void gone_text(const struct vouch_scene *scene,
+static void gone_text(const struct vouch_facts *facts,
 		      char text[VOUCH_NAMES_SIZE])
 {
-	if (scene->gone_s > 0 && scene->gone_s < 120)
+	if (facts->gone_s > 0 && facts->gone_s < 120)
 		(void)snprintf(text, VOUCH_NAMES_SIZE, " for at least %u s",
-			       (unsigned int)scene->gone_s);
+			       (unsigned int)facts->gone_s);
 	else
-		since_text(scene->gone_since, text);
+		since_text(facts->gone_since, text);
 }
 
-static void count_text(const struct vouch_scene *scene,
+static void count_text(const struct vouch_facts *facts,
 		       char text[VOUCH_NAMES_SIZE])
 {
-	uint32_t count = vouch__scene_confirmations(scene);
+	uint32_t count = vouch__facts_confirmations(facts);
 
 	if (count == 1)
 		(void)snprintf(text, VOUCH_NAMES_SIZE,
@@ -99,12 +99,12 @@ static void obstacle_text(const struct filling *filling, char letter,
 			  char text[VOUCH_NAMES_SIZE])
 {
 	const struct vouch_obstacle *obstacle =
-		&filling->scene->resource->obstacle;
+		&filling->facts->resource->obstacle;
 	struct vouch_obstacle_description words;
 
 	if (filling->about->count > 0) {
-		const struct vouch_node_state *state = vouch__scene_state(
-			filling->scene, filling->about->nodes[0]);
+		const struct vouch_node_state *state = vouch__facts_state(
+			filling->facts, filling->about->nodes[0]);
 
 		obstacle = letter == 'd' || letter == 'D' ? &state->unfenced
 							  : &state->obstacle;
@@ -118,42 +118,42 @@ static void obstacle_text(const struct filling *filling, char letter,
 /* Returns the value of a placeholder that needs no formatting. */
 static const char *plain_value(const struct filling *filling, char letter)
 {
-	const struct vouch_scene *scene = filling->scene;
+	const struct vouch_facts *facts = filling->facts;
 
 	switch (letter) {
 	case 'p':
-		return vouch__scene_name(scene, filling->primary);
+		return vouch__facts_name(facts, filling->primary);
 	case 'l':
-		return vouch__scene_name(scene,
-					 vouch__scene_last_primary(scene));
+		return vouch__facts_name(facts,
+					 vouch__facts_last_primary(facts));
 	case 'h':
-		return vouch__scene_name(scene, scene->here);
+		return vouch__facts_name(facts, facts->here);
 	case 'c':
-		return vouch__scene_name(scene,
-					 scene->candidate.node != VOUCH_NO_NODE
-						 ? scene->candidate.node
-						 : scene->here);
+		return vouch__facts_name(facts,
+					 facts->candidate.node != VOUCH_NO_NODE
+						 ? facts->candidate.node
+						 : facts->here);
 	case '1':
 		return first_of(filling);
 	case 'r':
-		return scene->evidence->cluster;
+		return facts->evidence->cluster;
 	case 'R':
-		return scene->resource->role_at;
+		return facts->resource->role_at;
 	case 'U':
-		return scene->resource->unmanaged_at;
+		return facts->resource->unmanaged_at;
 	case 'a':
-		return scene->unfinished;
+		return facts->unfinished;
 	case 'x':
-		return scene->replay_left;
+		return facts->replay_left;
 	case 'X':
-		return scene->rejection;
+		return facts->rejection;
 	case 'q':
-		return reason_of(scene, filling->about);
+		return reason_of(facts, filling->about);
 	case 'W':
-		return vouch__scene_state(scene, filling->about->nodes[0])
+		return vouch__facts_state(facts, filling->about->nodes[0])
 			->reason;
 	case 'm':
-		return fix_of(scene, filling->about);
+		return fix_of(facts, filling->about);
 	default:
 		return "";
 	}
@@ -162,14 +162,14 @@ static const char *plain_value(const struct filling *filling, char letter)
 static void value_text(const struct filling *filling, char letter,
 		       char text[VOUCH_NAMES_SIZE])
 {
-	const struct vouch_scene *scene = filling->scene;
+	const struct vouch_facts *facts = filling->facts;
 	const struct vouch_node_state *state =
-		vouch__resource_node(scene->resource, first_of(filling));
+		vouch__resource_node(facts->resource, first_of(filling));
 
 	switch (letter) {
 	case 'n':
 	case 'o':
-		vouch__scene_names(scene, filling->about,
+		vouch__facts_names(facts, filling->about,
 				   letter == 'n' ? "and" : "or", text);
 		return;
 	case 'b':
@@ -179,27 +179,27 @@ static void value_text(const struct filling *filling, char letter,
 		obstacle_text(filling, letter, text);
 		return;
 	case 's':
-		since_text(scene->gone_since, text);
+		since_text(facts->gone_since, text);
 		return;
 	case 'f':
-		gone_text(scene, text);
+		gone_text(facts, text);
 		return;
 	case 't':
-		since_text(scene->stopped_since, text);
+		since_text(facts->stopped_since, text);
 		return;
 	case 'w':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%s%s",
-			       scene->waiting_since[0]
+			       facts->waiting_since[0]
 				       ? "have been blocked since "
 				       : "are blocked",
-			       scene->waiting_since);
+			       facts->waiting_since);
 		return;
 	case 'k':
-		count_text(scene, text);
+		count_text(facts, text);
 		return;
 	case 'K':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%u",
-			       connected_standbys(scene));
+			       connected_standbys(facts));
 		return;
 	case 'j':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%s of %s",
@@ -207,7 +207,7 @@ static void value_text(const struct filling *filling, char letter,
 		return;
 	case 'y':
 		(void)snprintf(text, VOUCH_NAMES_SIZE, "%llu",
-			       (unsigned long long)scene->replay_due_mb);
+			       (unsigned long long)facts->replay_due_mb);
 		return;
 	default:
 		break;
@@ -264,12 +264,12 @@ static void command_add(const struct filling *filling,
 static uint8_t command_find(const struct filling *filling,
 			    const struct finding_row *row)
 {
-	const struct vouch_scene *scene = filling->scene;
+	const struct vouch_facts *facts = filling->facts;
 	const struct vouch_node_set *about = filling->about;
 
 	for (uint8_t i = 0; row->may_be_transient && i < VOUCH_NODES_MAX; i++)
-		if (scene->command[i][0] != '\0' &&
-		    (strcmp(scene->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
+		if (facts->command[i][0] != '\0' &&
+		    (strcmp(facts->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
 		     (about->count > 0 && about->nodes[0] == i)))
 			return i;
 	return VOUCH_NO_NODE;
@@ -289,13 +289,13 @@ static void row_describe_from(const struct filling *filling,
 			vouch__summary_say(summary, row->from, "%s", text);
 	}
 	if (busy != VOUCH_NO_NODE) {
-		const char *node = vouch__scene_name(filling->scene, busy);
+		const char *node = vouch__facts_name(filling->facts, busy);
 
 		vouch__summary_say(summary, "cluster: running commands",
 				   "Wait for '%s' on %s. If that command was "
 				   "interrupted, vouch status on %s shows "
 				   "what to do.",
-				   filling->scene->command[busy], node, node);
+				   filling->facts->command[busy], node, node);
 		return;
 	}
 	if (row->advise)
@@ -316,7 +316,7 @@ void finding_advice(const struct finding_row *row, const struct look *snapshot,
 {
 	const struct vouch_node_set about = { 1, { node } };
 	const struct filling filling = { snapshot, &snapshot->scene, &about,
-					 vouch__scene_primary(
+					 vouch__facts_primary(
 						 &snapshot->scene) };
 	struct vouch_summary advice = { .count = 0 };
 
@@ -419,7 +419,7 @@ static const char *promise_of(const struct filling *filling)
 	const struct vouch_node_set *about = filling->about;
 
 	for (uint32_t i = 0; i < about->count; i++) {
-		if (filling->scene->heard[about->nodes[i]] != VOUCH_YES)
+		if (filling->facts->heard[about->nodes[i]] != VOUCH_YES)
 			return "@o can " VOUCH_TAKES_OVER_WHOLE;
 	}
 	if (about->count == 1)
@@ -464,36 +464,36 @@ static void forecast_describe(struct filling *filling,
 		.from = "what-if: the primary is lost",
 	};
 
-	if (!vouch__scene_is_managed(filling->scene)) {
+	if (!vouch__facts_is_managed(filling->facts)) {
 		row_describe(filling, &by_hand, summary);
 		return;
 	}
 	promise_describe(filling, summary);
-	if (filling->scene->replay_due_mb > VOUCH_LONG_REPLAY_MB)
+	if (filling->facts->replay_due_mb > VOUCH_LONG_REPLAY_MB)
 		row_describe(filling, &after_crash, summary);
 }
 
 /* Any absent node may complete a proof, also one that no smallest remedy names.
  * The summary may be full, so its first advice gets longer. */
-static void absent_nodes_name(const struct vouch_scene *scene, uint32_t first,
+static void absent_nodes_name(const struct vouch_facts *facts, uint32_t first,
 			      struct vouch_summary *summary)
 {
 	struct vouch_node_set absent = { .count = 0 };
 	char names[VOUCH_NAMES_SIZE], text[VOUCH_SENTENCE_SIZE];
 
-	if (summary->count <= first || !vouch__scene_is_managed(scene))
+	if (summary->count <= first || !vouch__facts_is_managed(facts))
 		return;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		int is_named = scene->is_no_member[i];
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		int is_named = facts->is_no_member[i];
 
-		VOUCH_PRINT(text, " %s ", vouch__scene_name(scene, i));
+		VOUCH_PRINT(text, " %s ", vouch__facts_name(facts, i));
 		VOUCH_EACH (said, summary->sentences + first,
 			    summary->count - first)
 			is_named |= strstr(said->text, text) != NULL;
-		if (!is_named && scene->evidence->nodes[i].online != VOUCH_YES)
+		if (!is_named && facts->evidence->nodes[i].online != VOUCH_YES)
 			absent.nodes[absent.count++] = i;
 	}
-	vouch__scene_names(scene, &absent, "and", names);
+	vouch__facts_names(facts, &absent, "and", names);
 	if (absent.count > 0 &&
 	    VOUCH_FITS(text, "Start %s, if possible. %s", names,
 		       summary->sentences[first].text))
@@ -508,7 +508,7 @@ static void advice_replace(const struct filling *filling,
 	summary->count = 2;
 	summary->command = (struct vouch_command){ "", "" };
 	row_describe_from(filling, row, first, summary);
-	absent_nodes_name(filling->scene, 2, summary);
+	absent_nodes_name(filling->facts, 2, summary);
 }
 
 /* No `vouch accept-loss` follows the override, so the override accepts the
@@ -517,19 +517,19 @@ static void advice_replace(const struct filling *filling,
 static void override_warn(const struct look *snapshot,
 			  struct vouch_loss_offer *offer)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 	struct vouch_node_set offline;
 	char names[VOUCH_NAMES_SIZE];
 
 	(void)finding_is_shown(finding_row_of(detect_offline), snapshot,
 			       &offline);
-	for (uint8_t i = 0; !offline.count && i < scene->evidence->node_count;
+	for (uint8_t i = 0; !offline.count && i < facts->evidence->node_count;
 	     i++)
-		if (vouch__scene_is_reinstalled(scene, i))
+		if (vouch__facts_is_reinstalled(facts, i))
 			offline.nodes[offline.count++] = i;
 	if (offline.count == 0)
 		return;
-	vouch__scene_names(scene, &offline, "and", names);
+	vouch__facts_names(facts, &offline, "and", names);
 	offer->count = 1;
 	VOUCH_COPY(offer->command.node, snapshot->config->node);
 	VOUCH_COPY(offer->sentences[0].from, "rule 200 VIEW_REPLACED");
@@ -585,7 +585,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		detect_starting,	  detect_started_manually,
 		detect_login_is_rejected,
 	};
-	const struct vouch_candidate *candidate = &filling.scene->candidate;
+	const struct vouch_candidate *candidate = &filling.facts->candidate;
 	uint64_t needed = vouch__refused_summarize(
 		candidate->evidence, candidate->verdict, candidate->remedies,
 		summary);
@@ -599,7 +599,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		needed |= override_offer(filling.snapshot, &summary->offer);
 	if (summary->offer.count > 0 || summary->command.text[0] == '\0' ||
 	    (candidate->remedies && candidate->remedies->count == 0))
-		absent_nodes_name(filling.scene, 2, summary);
+		absent_nodes_name(filling.facts, 2, summary);
 	if (finding_is_shown(row, filling.snapshot, &found)) {
 		advice_replace(&filling, row, 1, summary);
 		return;
@@ -610,7 +610,7 @@ static void veto_describe(struct filling filling, struct vouch_summary *summary)
 		VOUCH_EACH (node, found.nodes, found.count) {
 			/* That server waits for a primary, not the reverse. */
 			if (!(needed >> *node & 1) ||
-			    strstr(filling.scene->silence[*node],
+			    strstr(filling.facts->silence[*node],
 				   VOUCH_DOWN_OTHER_HISTORY))
 				continue;
 			one.nodes[0] = *node;
@@ -630,20 +630,20 @@ static void resumption_describe(struct filling filling,
 		.command = "@B",
 		.from = "cluster: is-managed",
 	};
-	const struct vouch_scene *scene = filling.scene;
+	const struct vouch_facts *facts = filling.facts;
 	const struct finding_row *row = finding_row_of(detect_maintenance);
 	struct vouch_node_set about;
 	int is_any_unknown = 0;
 
 	if (!finding_is_shown(row, filling.snapshot, &about))
 		row = NULL;
-	for (uint8_t i = 0; !row && i < scene->evidence->node_count; i++) {
+	for (uint8_t i = 0; !row && i < facts->evidence->node_count; i++) {
 		about = (struct vouch_node_set){ .count = 1, .nodes = { i } };
-		if (vouch__scene_obstacle(scene, i)->kind ==
+		if (vouch__facts_obstacle(facts, i)->kind ==
 		    VOUCH_OBSTACLE_NODE_MAINTENANCE)
 			row = &unmanaged;
 		is_any_unknown |=
-			scene->evidence->nodes[i].online == VOUCH_UNKNOWN;
+			facts->evidence->nodes[i].online == VOUCH_UNKNOWN;
 	}
 	filling.about = &about;
 	if (row) {
@@ -651,7 +651,7 @@ static void resumption_describe(struct filling filling,
 		summary->command = (struct vouch_command){ "", "" };
 		row_describe(&filling, row, summary);
 	} else if (is_any_unknown) {
-		absent_nodes_name(scene, 1, summary);
+		absent_nodes_name(facts, 1, summary);
 	}
 }
 
@@ -683,10 +683,10 @@ static void reassurance_expire(const struct look *snapshot,
 void snapshot_first_lines(const struct look *snapshot,
 			  struct vouch_summary *summary)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 	struct vouch_node_set about;
-	struct filling filling = { snapshot, scene, &about,
-				   vouch__scene_primary(scene) };
+	struct filling filling = { snapshot, facts, &about,
+				   vouch__facts_primary(facts) };
 	/* One of "two-primaries", "silent" and "primary" is always found. */
 	const struct finding_row *row =
 		finding_next(snapshot, IN_FIRST_LINE, 0, &about);
@@ -696,7 +696,7 @@ void snapshot_first_lines(const struct look *snapshot,
 	row_describe(&filling, row, summary);
 	/* A reinstalled node gets the records from the other nodes. */
 	if (row->detect == detect_not_adopted && about.count == 0)
-		absent_nodes_name(scene, 1, summary);
+		absent_nodes_name(facts, 1, summary);
 	if (row->detect == detect_stopped_for_new_history)
 		resumption_describe(filling, summary);
 	if (row->detect == detect_refused)

@@ -163,7 +163,7 @@ static void replay_describe(struct look *snapshot)
 static void server_describe(struct look *snapshot)
 {
 	const struct vouch_local *local = &snapshot->local;
-	struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_facts *facts = &snapshot->scene;
 	uint64_t left =
 		vouch__state_written_s(snapshot->config, VOUCH_FILE_LEFT);
 	struct tm since = { 0 };
@@ -171,8 +171,8 @@ static void server_describe(struct look *snapshot)
 	if (local->state == VOUCH_RUN_STANDBY &&
 	    local->receiving != VOUCH_YES && left != 0 &&
 	    left >= local->start_generation / 1000000 + FIRST_MONITOR_S) {
-		time_text(left, scene->gone_since);
-		scene->gone_s = scene->now_s > left ? scene->now_s - left : 1;
+		time_text(left, facts->gone_since);
+		facts->gone_s = facts->now_s > left ? facts->now_s - left : 1;
 	} else if (local->state == VOUCH_RUN_STANDBY &&
 		   local->receiving != VOUCH_YES) {
 		/* Pacemaker may report the loss before a monitor has seen the
@@ -181,13 +181,13 @@ static void server_describe(struct look *snapshot)
 			snapshot->config, snapshot->witness.journal_epoch);
 
 		if (noticed_ms >= local->start_generation / 1000)
-			time_text(noticed_ms / 1000, scene->gone_since);
+			time_text(noticed_ms / 1000, facts->gone_since);
 	}
 	if (local->waiting == 0)
 		return;
 	if (strptime(local->waiting_since, "%Y-%m-%dT%H:%M:%SZ", &since))
-		time_text((uint64_t)timegm(&since), scene->waiting_since);
-	scene->waits = 1;
+		time_text((uint64_t)timegm(&since), facts->waiting_since);
+	facts->waits = 1;
 }
 
 /* "password authentication failed for user "vouch"." of all that was tried. */
@@ -346,43 +346,43 @@ static void members_describe(struct vouch_context *context,
 			     struct look *snapshot)
 {
 	const uint32_t count = snapshot->config->member_count;
-	struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_facts *facts = &snapshot->scene;
 
 	/* A removed or reinstalled node has only the list of its own file. */
 	for (uint8_t i = 0; i < snapshot->evidence.node_count; i++)
-		scene->is_no_member[i] =
-			i >= count || vouch__scene_state(scene, i)->is_unlisted;
+		facts->is_no_member[i] =
+			i >= count || vouch__facts_state(facts, i)->is_unlisted;
 	for (uint32_t i = 0; i < count; i++) {
 		const struct vouch_down *down = &snapshot->down[i];
 
 		silence_describe(down->condition == VOUCH_PRESENT
 					 ? down->why
 					 : snapshot->silences[i].text,
-				 scene->silence[i]);
-		scene->replay_stands[i] =
+				 facts->silence[i]);
+		facts->replay_stands[i] =
 			(uint8_t)replay_stands(context, deadline, snapshot, i);
-		scene->awaits_fix[i] = down->condition == VOUCH_PRESENT &&
+		facts->awaits_fix[i] = down->condition == VOUCH_PRESENT &&
 				       !vouch__down_gives_way(down);
-		scene->is_unfinished[i] =
-			scene->awaits_fix[i] &&
+		facts->is_unfinished[i] =
+			facts->awaits_fix[i] &&
 			strcmp(down->why, VOUCH_DOWN_UNFINISHED) == 0;
 		if (vouch__down_gives_way(down))
-			scene->refusals[i] = VOUCH_REFUSAL_STARTING;
+			facts->refusals[i] = VOUCH_REFUSAL_STARTING;
 		if (snapshot->probes[i].condition == VOUCH_ABSENT &&
 		    down->condition != VOUCH_PRESENT &&
 		    snapshot->silences[i].code == VOUCH_E_ENGINE)
-			scene->refusals[i] =
+			facts->refusals[i] =
 				vouch__engine_of(snapshot->config)
 					->refusal_observe(
 						snapshot->config,
 						&snapshot->config->members[i],
 						vouch__deadline_within(
 							deadline, REFUSAL_MS));
-		if (scene->refusals[i] == VOUCH_REFUSAL_NONE &&
+		if (facts->refusals[i] == VOUCH_REFUSAL_NONE &&
 		    refuses_questions(context, deadline, snapshot, i))
-			scene->refusals[i] = VOUCH_REFUSAL_ENTRY;
+			facts->refusals[i] = VOUCH_REFUSAL_ENTRY;
 		if (down->condition == VOUCH_PRESENT)
-			VOUCH_COPY(scene->fix[i], down->fix);
+			VOUCH_COPY(facts->fix[i], down->fix);
 	}
 	start_advise(snapshot);
 	look_at_divergence(snapshot);
@@ -392,22 +392,22 @@ static void members_describe(struct vouch_context *context,
 static void relays_ask(struct vouch_context *context,
 		       struct vouch_deadline deadline,
 		       const struct vouch_member *primary,
-		       struct vouch_scene *scene)
+		       struct vouch_facts *facts)
 {
 	const struct vouch_config *config = context->config;
 
 	for (uint32_t i = 0; i < config->member_count; i++)
 		for (uint32_t from = 0;
-		     from < config->member_count && scene->heard[i] == VOUCH_NO;
+		     from < config->member_count && facts->heard[i] == VOUCH_NO;
 		     from++) {
 			if (&config->members[from] == primary ||
-			    scene->heard[from] != VOUCH_YES ||
+			    facts->heard[from] != VOUCH_YES ||
 			    vouch__pg_relays(config, &config->members[from],
 					     config->members[i].name, deadline,
 					     VOUCH_IGNORED) != VOUCH_YES)
 				continue;
-			scene->heard[i] = VOUCH_YES;
-			memcpy(scene->relayed_by[i], config->members[from].name,
+			facts->heard[i] = VOUCH_YES;
+			memcpy(facts->relayed_by[i], config->members[from].name,
 			       VOUCH_NAME_SIZE);
 		}
 }
@@ -416,19 +416,19 @@ static void relays_ask(struct vouch_context *context,
  * only a standby that is further ahead of another one is queried. */
 static void retention_ask(const struct vouch_config *config,
 			  struct vouch_deadline deadline,
-			  struct vouch_scene *scene)
+			  struct vouch_facts *facts)
 {
-	const struct vouch_node *nodes = scene->evidence->nodes;
+	const struct vouch_node *nodes = facts->evidence->nodes;
 	uint64_t least = UINT64_MAX;
 
 	for (uint8_t i = 0; i < config->member_count; i++)
-		if (vouch__scene_is_standby(scene, i) &&
+		if (vouch__facts_is_standby(facts, i) &&
 		    vouch__probe_end(&nodes[i].probe) < least)
 			least = vouch__probe_end(&nodes[i].probe);
 	for (uint8_t i = 0; i < config->member_count; i++)
-		if (vouch__scene_is_standby(scene, i) &&
+		if (vouch__facts_is_standby(facts, i) &&
 		    vouch__probe_end(&nodes[i].probe) >> 20 > least >> 20)
-			scene->wal_retained[i] = vouch__pg_wal_retained(
+			facts->wal_retained[i] = vouch__pg_wal_retained(
 				config, &config->members[i], deadline);
 }
 
@@ -436,7 +436,7 @@ static void retention_ask(const struct vouch_config *config,
  * replay after a crash. */
 static void followers_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline, const char *name,
-			  struct vouch_scene *scene)
+			  struct vouch_facts *facts)
 {
 	const struct vouch_member *primary =
 		vouch__config_member(context->config, name);
@@ -444,24 +444,24 @@ static void followers_ask(struct vouch_context *context,
 	if (!primary)
 		return;
 	vouch__questions_begin(context->engine);
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (strcmp(vouch__scene_name(scene, i), name) != 0)
-			scene->heard[i] = context->engine->hears(
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (strcmp(vouch__facts_name(facts, i), name) != 0)
+			facts->heard[i] = context->engine->hears(
 				context->config, primary,
-				vouch__scene_name(scene, i), deadline,
+				vouch__facts_name(facts, i), deadline,
 				VOUCH_IGNORED);
 	}
 	/* Until its agent starts it, a standby streams under another name. */
 	for (uint32_t i = 0; i < context->config->member_count; i++)
-		if (scene->resource->is_waiting &&
-		    scene->heard[i] == VOUCH_NO &&
-		    vouch__scene_is_standby(scene, (uint8_t)i))
-			scene->heard[i] = context->engine->receives(
+		if (facts->resource->is_waiting &&
+		    facts->heard[i] == VOUCH_NO &&
+		    vouch__facts_is_standby(facts, (uint8_t)i))
+			facts->heard[i] = context->engine->receives(
 				context->config, &context->config->members[i],
 				deadline, VOUCH_IGNORED);
-	relays_ask(context, deadline, primary, scene);
-	retention_ask(context->config, deadline, scene);
-	scene->replay_due_mb =
+	relays_ask(context, deadline, primary, facts);
+	retention_ask(context->config, deadline, facts);
+	facts->replay_due_mb =
 		vouch__pg_replay_due(context->config, primary, deadline) >> 20;
 	vouch__questions_end(context->engine);
 }
@@ -470,21 +470,21 @@ static void followers_ask(struct vouch_context *context,
  * versions than the primary, a query shows whether an index depends on them. */
 static void reports_read(struct vouch_context *context,
 			 struct vouch_deadline deadline, uint8_t primary,
-			 struct vouch_scene *scene)
+			 struct vouch_facts *facts)
 {
 	const struct vouch_text_order *order;
 
 	if (!context->cluster || !context->cluster_ops->reports_observe ||
 	    primary == VOUCH_NO_NODE)
 		return;
-	order = &scene->reports[primary].collations;
-	vouch__readiness_read(context, deadline, scene->reports);
+	order = &facts->reports[primary].collations;
+	vouch__readiness_read(context, deadline, facts->reports);
 	for (uint32_t i = 0; i < context->config->member_count; i++) {
-		struct vouch_readiness *report = &scene->reports[i];
+		struct vouch_readiness *report = &facts->reports[i];
 		struct vouch_databases users = { 0 };
 
-		if (report->at_s + VOUCH_READINESS_FRESH_S >= scene->now_s)
-			scene->reported[i] = VOUCH_REPORT_FRESH;
+		if (report->at_s + VOUCH_READINESS_FRESH_S >= facts->now_s)
+			facts->reported[i] = VOUCH_REPORT_FRESH;
 		else
 			memset(report, 0, sizeof(*report));
 		if (!report->accepts_collations &&
@@ -496,7 +496,7 @@ static void reports_read(struct vouch_context *context,
 			(void)!context->engine->text_order_users(
 				context->config, &report->collations, order,
 				deadline, &users, VOUCH_IGNORED);
-		scene->has_other_collation[i] = users.count > 0;
+		facts->has_other_collation[i] = users.count > 0;
 	}
 }
 
@@ -507,24 +507,24 @@ static const char *doubt_of(struct vouch_context *context,
 			    const struct look *snapshot, uint8_t primary,
 			    uint8_t i)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 
-	if (scene->reported[i] == VOUCH_REPORT_MISSING)
+	if (facts->reported[i] == VOUCH_REPORT_MISSING)
 		return "has not reported its readiness in the last 2 minutes";
-	if (scene->reports[i].doubt[0])
+	if (facts->reports[i].doubt[0])
 		return "reports: ";
 	if (snapshot->probes[i].replay_paused == VOUCH_YES)
 		return "has paused its WAL replay";
-	if (vouch__crashes_loop(&snapshot->crashes[i], scene->now_s))
+	if (vouch__crashes_loop(&snapshot->crashes[i], facts->now_s))
 		return "has had repeated crashes of PostgreSQL";
-	if (scene->heard[i] == VOUCH_YES &&
+	if (facts->heard[i] == VOUCH_YES &&
 	    vouch__probe_end(&snapshot->probes[i]) <
 		    snapshot->probes[primary].received_lsn &&
 	    stands(context, deadline, snapshot, i, 0))
 		return "is connected, but its WAL position does not advance";
 	/* Its startup process may hang, and then it cannot disconnect. */
-	if (scene->heard[i] == VOUCH_NO && !scene->relayed_by[i][0] &&
-	    !scene->reports[i].unreached[0])
+	if (facts->heard[i] == VOUCH_NO && !facts->relayed_by[i][0] &&
+	    !facts->reports[i].unreached[0])
 		return "is not streaming, although it reaches the primary";
 	return NULL;
 }
@@ -536,17 +536,17 @@ static const char *doubt_of(struct vouch_context *context,
  * end with a start or a fencing. */
 static int is_any_hidden(const struct look *snapshot)
 {
-	const struct vouch_scene *scene = &snapshot->scene;
+	const struct vouch_facts *facts = &snapshot->scene;
 
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
 		if (snapshot->evidence.nodes[i].online == VOUCH_YES &&
-		    !vouch__scene_is_standby(scene, i) &&
-		    (scene->parted[i] ||
-		     strstr(scene->silence[i], "responds now") ||
-		     vouch__scene_state(scene, i)->busy_action[0] ||
-		     scene->refusals[i] == VOUCH_REFUSAL_STARTING ||
+		    !vouch__facts_is_standby(facts, i) &&
+		    (facts->parted[i] ||
+		     strstr(facts->silence[i], "responds now") ||
+		     vouch__facts_state(facts, i)->busy_action[0] ||
+		     facts->refusals[i] == VOUCH_REFUSAL_STARTING ||
 		     (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
-		      scene->reports[i].collations.run != 0)))
+		      facts->reports[i].collations.run != 0)))
 			return 1;
 	return 0;
 }
@@ -555,18 +555,18 @@ static void successors_find(struct vouch_context *context,
 			    struct vouch_deadline deadline, uint8_t primary,
 			    struct look *snapshot)
 {
-	struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_facts *facts = &snapshot->scene;
 	const char *doubt = NULL;
 
 	for (uint8_t i = 0; i < snapshot->config->member_count && !doubt; i++)
-		if (vouch__scene_is_standby(scene, i) &&
+		if (vouch__facts_is_standby(facts, i) &&
 		    (doubt = doubt_of(context, deadline, snapshot, primary, i)))
-			vouch__append(scene->doubt, sizeof(scene->doubt), "",
-				      "%s %s%s.", vouch__scene_name(scene, i),
-				      doubt, scene->reports[i].doubt);
-	vouch__successors_find(scene, primary, &snapshot->asked,
+			vouch__append(facts->doubt, sizeof(facts->doubt), "",
+				      "%s %s%s.", vouch__facts_name(facts, i),
+				      doubt, facts->reports[i].doubt);
+	vouch__successors_find(facts, primary, &snapshot->asked,
 			       &snapshot->answer);
-	VOUCH_EACH (one, scene->successors, VOUCH_NODES_MAX)
+	VOUCH_EACH (one, facts->successors, VOUCH_NODES_MAX)
 		if (one->ready == VOUCH_NO && !one->is_obstructed &&
 		    is_any_hidden(snapshot))
 			one->ready = VOUCH_UNKNOWN;
@@ -597,58 +597,58 @@ void snapshot_situation_find(struct vouch_context *context,
 			     struct vouch_deadline deadline,
 			     struct look *snapshot)
 {
-	struct vouch_scene *scene = &snapshot->scene;
+	struct vouch_facts *facts = &snapshot->scene;
 	struct vouch_node_set writable;
 
 	if (!snapshot->is_evidence_known)
 		evidence_make(snapshot);
-	scene->evidence = &snapshot->evidence;
-	scene->verdict = &snapshot->verdict;
-	scene->resource = &snapshot->resource;
-	scene->here = snapshot->evidence.request.candidate;
-	scene->now_s = (uint64_t)time(NULL);
-	scene->lacks_root = vouch__privilege_was_root(NULL) != VOUCH_OK;
-	scene->has_unreadable_record =
+	facts->evidence = &snapshot->evidence;
+	facts->verdict = &snapshot->verdict;
+	facts->resource = &snapshot->resource;
+	facts->here = snapshot->evidence.request.candidate;
+	facts->now_s = (uint64_t)time(NULL);
+	facts->lacks_root = vouch__privilege_was_root(NULL) != VOUCH_OK;
+	facts->has_unreadable_record =
 		!snapshot->is_evidence_known &&
 		(snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
 		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, snapshot);
-	(void)vouch__commands_read(context, deadline, scene->command);
+	(void)vouch__commands_read(context, deadline, facts->command);
 	server_describe(snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
 	unfinished_describe(snapshot);
 	replay_describe(snapshot);
 	members_describe(context, deadline, snapshot);
 	damage_find(snapshot);
-	vouch__scene_writable(scene, &writable);
-	if (writable.count == 0 && vouch__scene_is_managed(scene))
+	vouch__facts_writable(facts, &writable);
+	if (writable.count == 0 && vouch__facts_is_managed(facts))
 		damage_advise(snapshot);
-	reports_read(context, deadline, vouch__scene_last_primary(scene),
-		     scene);
+	reports_read(context, deadline, vouch__facts_last_primary(facts),
+		     facts);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
-			      vouch__scene_name(scene, writable.nodes[0]),
-			      scene);
+			      vouch__facts_name(facts, writable.nodes[0]),
+			      facts);
 		successors_find(context, deadline, writable.nodes[0], snapshot);
 	} else {
-		if (scene->block == VOUCH_BLOCK_UNREACHED &&
-		    vouch__scene_last_primary(scene) != VOUCH_NO_NODE)
+		if (facts->block == VOUCH_BLOCK_UNREACHED &&
+		    vouch__facts_last_primary(facts) != VOUCH_NO_NODE)
 			successors_find(context, deadline,
-					vouch__scene_last_primary(scene),
+					vouch__facts_last_primary(facts),
 					snapshot);
 		if (snapshot->resource.needs_authorization)
 			snapshot->evidence.request.authorization =
 				VOUCH_AUTHORIZATION_OPERATOR;
 		if (snapshot->resource.accepts_text_order)
 			snapshot->evidence.own.text_order = VOUCH_YES;
-		vouch__candidate_find(scene, &snapshot->asked, &snapshot->spare,
+		vouch__candidate_find(facts, &snapshot->asked, &snapshot->spare,
 				      &snapshot->answer, &snapshot->remedies);
 	}
 	snapshot_first_lines(snapshot, &snapshot->summary);
 	loss_measure(context, snapshot);
 	/* What is wrong with this very node comes first. */
 	if (snapshot->sites && snapshot->view.quorate == VOUCH_YES) {
-		site_situation_describe(snapshot->sites, scene->parted,
+		site_situation_describe(snapshot->sites, facts->parted,
 					&snapshot->summary);
 		if (snapshot->summary.offer.count == 0 &&
 		    site_follows(snapshot->sites))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "diagnosis/scene.h"
+#include "diagnosis/cluster_facts.h"
 
 #include "kernel/decide.h"
 #include "kernel/parts.h"
@@ -9,14 +9,14 @@
 
 enum { NAMES_SHOWN = 3, SETTLED_S = 30 };
 
-const char *vouch__scene_name(const struct vouch_scene *scene, uint8_t node)
+const char *vouch__facts_name(const struct vouch_facts *facts, uint8_t node)
 {
-	return node < scene->evidence->node_count
-		       ? scene->evidence->nodes[node].name
+	return node < facts->evidence->node_count
+		       ? facts->evidence->nodes[node].name
 		       : "a node";
 }
 
-void vouch__scene_names(const struct vouch_scene *scene,
+void vouch__facts_names(const struct vouch_facts *facts,
 			const struct vouch_node_set *set, const char *last,
 			char names[VOUCH_NAMES_SIZE])
 {
@@ -33,50 +33,50 @@ void vouch__scene_names(const struct vouch_scene *scene,
 					     : " ",
 			i > 0 && i + 1 == set->count ? last : "",
 			i > 0 && i + 1 == set->count ? " " : "",
-			vouch__scene_name(scene, set->nodes[i]));
+			vouch__facts_name(facts, set->nodes[i]));
 	if (shown < set->count && used < VOUCH_NAMES_SIZE)
 		(void)snprintf(names + used, VOUCH_NAMES_SIZE - used,
 			       " %s %u others", last, set->count - shown);
 }
 
-int vouch__scene_is_managed(const struct vouch_scene *scene)
+int vouch__facts_is_managed(const struct vouch_facts *facts)
 {
-	return scene->evidence->manager == VOUCH_MANAGER_PACEMAKER;
+	return facts->evidence->manager == VOUCH_MANAGER_PACEMAKER;
 }
 
-static int answers(const struct vouch_scene *scene, uint8_t node,
+static int answers(const struct vouch_facts *facts, uint8_t node,
 		   enum vouch_answer in_recovery)
 {
-	const struct vouch_node *nodes = scene->evidence->nodes;
+	const struct vouch_node *nodes = facts->evidence->nodes;
 
-	return node < scene->evidence->node_count &&
+	return node < facts->evidence->node_count &&
 	       nodes[node].probe.condition == VOUCH_PRESENT &&
 	       nodes[node].probe.in_recovery == in_recovery;
 }
 
-int vouch__scene_is_writable(const struct vouch_scene *scene, uint8_t node)
+int vouch__facts_is_writable(const struct vouch_facts *facts, uint8_t node)
 {
-	return answers(scene, node, VOUCH_NO);
+	return answers(facts, node, VOUCH_NO);
 }
 
-int vouch__scene_is_standby(const struct vouch_scene *scene, uint8_t node)
+int vouch__facts_is_standby(const struct vouch_facts *facts, uint8_t node)
 {
-	return answers(scene, node, VOUCH_YES);
+	return answers(facts, node, VOUCH_YES);
 }
 
-void vouch__scene_writable(const struct vouch_scene *scene,
+void vouch__facts_writable(const struct vouch_facts *facts,
 			   struct vouch_node_set *set)
 {
 	set->count = 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (vouch__scene_is_writable(scene, i))
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (vouch__facts_is_writable(facts, i))
 			set->nodes[set->count++] = i;
 	}
 }
 
-static const struct vouch_grant *last_grant(const struct vouch_scene *scene)
+static const struct vouch_grant *last_grant(const struct vouch_facts *facts)
 {
-	const struct vouch_evidence *evidence = scene->evidence;
+	const struct vouch_evidence *evidence = facts->evidence;
 	const struct vouch_grant *last = NULL;
 
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
@@ -89,14 +89,14 @@ static const struct vouch_grant *last_grant(const struct vouch_scene *scene)
 }
 
 /* Without the grants, only their WAL shows which of two primaries is newer. */
-static uint8_t newest_of_primaries(const struct vouch_scene *scene)
+static uint8_t newest_of_primaries(const struct vouch_facts *facts)
 {
-	const struct vouch_node *nodes = scene->evidence->nodes;
+	const struct vouch_node *nodes = facts->evidence->nodes;
 	struct vouch_node_set writable;
 	uint8_t newest = VOUCH_NO_NODE;
 	uint64_t epoch = 0;
 
-	vouch__scene_writable(scene, &writable);
+	vouch__facts_writable(facts, &writable);
 	VOUCH_EACH (node, writable.nodes, writable.count) {
 		const struct vouch_probe *probe = &nodes[*node].probe;
 
@@ -109,27 +109,27 @@ static uint8_t newest_of_primaries(const struct vouch_scene *scene)
 	return writable.count > 1 ? newest : VOUCH_NO_NODE;
 }
 
-uint8_t vouch__scene_last_primary(const struct vouch_scene *scene)
+uint8_t vouch__facts_last_primary(const struct vouch_facts *facts)
 {
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_grant *last = last_grant(facts);
 
-	return last ? last->holder : newest_of_primaries(scene);
+	return last ? last->holder : newest_of_primaries(facts);
 }
 
-int vouch__scene_is_promoted_manually(const struct vouch_scene *scene,
+int vouch__facts_is_promoted_manually(const struct vouch_facts *facts,
 				      uint8_t node)
 {
-	const struct vouch_probe *probe = &scene->evidence->nodes[node].probe;
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_probe *probe = &facts->evidence->nodes[node].probe;
+	const struct vouch_grant *last = last_grant(facts);
 
 	return last && probe->timeline != probe->epoch_timeline &&
-	       vouch__grant_of(scene->evidence, last->epoch).outcome !=
+	       vouch__grant_of(facts->evidence, last->epoch).outcome !=
 		       VOUCH_GRANT_OPEN;
 }
 
-uint32_t vouch__scene_confirmations(const struct vouch_scene *scene)
+uint32_t vouch__facts_confirmations(const struct vouch_facts *facts)
 {
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_grant *last = last_grant(facts);
 
 	return last ? last->contract.k : 0;
 }
@@ -148,75 +148,75 @@ vouch__resource_node(const struct vouch_resource_state *resource,
 }
 
 const struct vouch_node_state *
-vouch__scene_state(const struct vouch_scene *scene, uint8_t node)
+vouch__facts_state(const struct vouch_facts *facts, uint8_t node)
 {
-	return vouch__resource_node(scene->resource,
-				    vouch__scene_name(scene, node));
+	return vouch__resource_node(facts->resource,
+				    vouch__facts_name(facts, node));
 }
 
-uint8_t vouch__scene_primary(const struct vouch_scene *scene)
+uint8_t vouch__facts_primary(const struct vouch_facts *facts)
 {
 	struct vouch_node_set writable;
 
-	vouch__scene_writable(scene, &writable);
+	vouch__facts_writable(facts, &writable);
 	return writable.count == 1 ? writable.nodes[0] : VOUCH_NO_NODE;
 }
 
 const struct vouch_obstacle *
-vouch__scene_obstacle(const struct vouch_scene *scene, uint8_t node)
+vouch__facts_obstacle(const struct vouch_facts *facts, uint8_t node)
 {
 	static const struct vouch_obstacle none;
 
-	return node < VOUCH_NODES_MAX && !scene->is_no_member[node]
-		       ? &vouch__scene_state(scene, node)->obstacle
+	return node < VOUCH_NODES_MAX && !facts->is_no_member[node]
+		       ? &vouch__facts_state(facts, node)->obstacle
 		       : &none;
 }
 
-int vouch__scene_is_reinstalled(const struct vouch_scene *scene, uint8_t node)
+int vouch__facts_is_reinstalled(const struct vouch_facts *facts, uint8_t node)
 {
-	return scene->evidence->witnesses.nodes[node].journal != VOUCH_YES &&
-	       vouch__scene_obstacle(scene, node)->kind ==
+	return facts->evidence->witnesses.nodes[node].journal != VOUCH_YES &&
+	       vouch__facts_obstacle(facts, node)->kind ==
 		       VOUCH_OBSTACLE_FAILURES &&
-	       strstr(vouch__scene_state(scene, node)->reason, "no database");
+	       strstr(vouch__facts_state(facts, node)->reason, "no database");
 }
 
 /* Pacemaker moves no primary off a node that is in maintenance. */
-int vouch__scene_is_suspended(const struct vouch_scene *scene)
+int vouch__facts_is_suspended(const struct vouch_facts *facts)
 {
-	return scene->resource->unmanaged_at[0] != '\0' ||
-	       vouch__obstacle_suspends(&scene->resource->obstacle) ||
-	       vouch__scene_obstacle(scene, vouch__scene_last_primary(scene))
+	return facts->resource->unmanaged_at[0] != '\0' ||
+	       vouch__obstacle_suspends(&facts->resource->obstacle) ||
+	       vouch__facts_obstacle(facts, vouch__facts_last_primary(facts))
 			       ->kind == VOUCH_OBSTACLE_NODE_MAINTENANCE;
 }
 
 /* Pacemaker has responded if it has named its nodes. */
-int vouch__scene_lacks_resource(const struct vouch_scene *scene)
+int vouch__facts_lacks_resource(const struct vouch_facts *facts)
 {
-	return vouch__scene_primary(scene) != VOUCH_NO_NODE &&
-	       scene->resource->count > 0 &&
-	       scene->resource->condition == VOUCH_ABSENT;
+	return vouch__facts_primary(facts) != VOUCH_NO_NODE &&
+	       facts->resource->count > 0 &&
+	       facts->resource->condition == VOUCH_ABSENT;
 }
 
-int vouch__scene_doubts_fencing(const struct vouch_scene *scene)
+int vouch__facts_doubts_fencing(const struct vouch_facts *facts)
 {
-	const struct vouch_evidence *evidence = scene->evidence;
+	const struct vouch_evidence *evidence = facts->evidence;
 
-	return vouch__scene_is_managed(scene) &&
-	       vouch__scene_primary(scene) != VOUCH_NO_NODE &&
+	return vouch__facts_is_managed(facts) &&
+	       vouch__facts_primary(facts) != VOUCH_NO_NODE &&
 	       evidence->fencing.condition == VOUCH_PRESENT &&
 	       (evidence->fencing.power == VOUCH_NO ||
 		(evidence->fencing.timer == VOUCH_YES &&
 		 evidence->request.watchdog_accepted != VOUCH_YES));
 }
 
-int vouch__scene_blocks_failover(const struct vouch_scene *scene)
+int vouch__facts_blocks_failover(const struct vouch_facts *facts)
 {
-	return scene->resource->maintenance == VOUCH_YES ||
-	       vouch__scene_is_suspended(scene) ||
-	       vouch__scene_state(scene, vouch__scene_primary(scene))
+	return facts->resource->maintenance == VOUCH_YES ||
+	       vouch__facts_is_suspended(facts) ||
+	       vouch__facts_state(facts, vouch__facts_primary(facts))
 			       ->unfenced.kind != VOUCH_OBSTACLE_NONE ||
-	       vouch__scene_doubts_fencing(scene) ||
-	       vouch__scene_lacks_resource(scene);
+	       vouch__facts_doubts_fencing(facts) ||
+	       vouch__facts_lacks_resource(facts);
 }
 
 /* --- successors
@@ -225,7 +225,7 @@ int vouch__scene_blocks_failover(const struct vouch_scene *scene)
 /* While the primary writes, one standby is always ahead of another. Supposes
  * that the candidate has fetched the missing WAL. Returns the standby that may
  * have removed that WAL, or VOUCH_NO_NODE. */
-static uint8_t catch_up_suppose(const struct vouch_scene *scene,
+static uint8_t catch_up_suppose(const struct vouch_facts *facts,
 				struct vouch_evidence *changed,
 				struct vouch_verdict *verdict)
 {
@@ -236,7 +236,7 @@ static uint8_t catch_up_suppose(const struct vouch_scene *scene,
 	if (source == VOUCH_NO_NODE ||
 	    changed->nodes[source].probe.timeline != own->timeline)
 		return VOUCH_NO_NODE;
-	if (vouch__probe_end(own) < scene->wal_retained[source])
+	if (vouch__probe_end(own) < facts->wal_retained[source])
 		return source;
 	own->received_lsn = vouch__probe_end(&changed->nodes[source].probe);
 	own->replayed_lsn = own->received_lsn;
@@ -246,18 +246,18 @@ static uint8_t catch_up_suppose(const struct vouch_scene *scene,
 
 /* Pacemaker sends no notification to a node in maintenance, so its standby does
  * not disconnect from a lost primary (rule 850). */
-static void disconnection_suppose(const struct vouch_scene *scene, uint8_t lost,
+static void disconnection_suppose(const struct vouch_facts *facts, uint8_t lost,
 				  struct vouch_evidence *changed)
 {
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_grant *last = last_grant(facts);
 	const uint64_t epoch =
-		last && !vouch__scene_is_writable(scene, lost)
+		last && !vouch__facts_is_writable(facts, lost)
 			? last->epoch
-			: scene->evidence->nodes[lost].probe.epoch;
+			: facts->evidence->nodes[lost].probe.epoch;
 
 	for (uint8_t i = 0; i < changed->node_count; i++) {
-		if (vouch__scene_is_standby(scene, i) &&
-		    vouch__scene_obstacle(scene, i)->kind ==
+		if (vouch__facts_is_standby(facts, i) &&
+		    vouch__facts_obstacle(facts, i)->kind ==
 			    VOUCH_OBSTACLE_NODE_MAINTENANCE)
 			changed->resume.order = 1;
 		else
@@ -267,18 +267,18 @@ static void disconnection_suppose(const struct vouch_scene *scene, uint8_t lost,
 
 /* Returns true if the standby would find a snapshot of the fencing history for
  * that grant. A node that has any snapshot also uses those of its peers. */
-static int has_snapshot(const struct vouch_scene *scene,
+static int has_snapshot(const struct vouch_facts *facts,
 			const struct vouch_grant *grant, uint8_t node)
 {
-	if (node == scene->here
-		    ? scene->evidence->fencing.snapshot != VOUCH_PRESENT
-		    : scene->snapshots[node].epoch == 0)
+	if (node == facts->here
+		    ? facts->evidence->fencing.snapshot != VOUCH_PRESENT
+		    : facts->snapshots[node].epoch == 0)
 		return 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (i != grant->holder && vouch__scene_is_standby(scene, i) &&
-		    scene->snapshots[i].epoch == grant->epoch &&
-		    strcmp(scene->snapshots[i].holder,
-			   vouch__scene_name(scene, grant->holder)) == 0)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (i != grant->holder && vouch__facts_is_standby(facts, i) &&
+		    facts->snapshots[i].epoch == grant->epoch &&
+		    strcmp(facts->snapshots[i].holder,
+			   vouch__facts_name(facts, grant->holder)) == 0)
 			return 1;
 	return 0;
 }
@@ -287,13 +287,13 @@ static int has_snapshot(const struct vouch_scene *scene,
  * after a promotion. A failover uses the snapshots of the standbys. Supposes
  * one that has every fencing so far, and returns true if the standby may lack
  * it. The standby may still have its record from before that promotion. */
-static int snapshot_suppose(const struct vouch_scene *scene, uint8_t lost,
+static int snapshot_suppose(const struct vouch_facts *facts, uint8_t lost,
 			    uint8_t node, struct vouch_evidence *changed)
 {
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_grant *last = last_grant(facts);
 	struct vouch_fencing_history *history = &changed->fencing;
 
-	if (!last || last->holder != lost || !vouch__scene_is_managed(scene) ||
+	if (!last || last->holder != lost || !vouch__facts_is_managed(facts) ||
 	    history->condition != VOUCH_PRESENT ||
 	    (history->snapshot == VOUCH_PRESENT &&
 	     history->snapshot_epoch >= last->epoch))
@@ -304,51 +304,51 @@ static int snapshot_suppose(const struct vouch_scene *scene, uint8_t lost,
 	/* The supposed fencing is the last entry. */
 	for (uint32_t i = 0; i + 1 < history->count; i++)
 		history->entries[i].in_snapshot = VOUCH_YES;
-	return !has_snapshot(scene, last, node);
+	return !has_snapshot(facts, last, node);
 }
 
 /* This node's WAL lacks the contract of a promotion that it has missed. */
-static int knows_less(const struct vouch_scene *scene, uint8_t node)
+static int knows_less(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_node *nodes = scene->evidence->nodes;
+	const struct vouch_node *nodes = facts->evidence->nodes;
 
-	return vouch__scene_is_standby(scene, scene->here) &&
-	       nodes[scene->here].probe.epoch < nodes[node].probe.epoch;
+	return vouch__facts_is_standby(facts, facts->here) &&
+	       nodes[facts->here].probe.epoch < nodes[node].probe.epoch;
 }
 
 /* Returns true if the report of `from` shows that it cannot query `to`. A
  * server that was started about then may just not have been running yet. */
-static int is_cut_off(const struct vouch_scene *scene, uint8_t from, uint8_t to)
+static int is_cut_off(const struct vouch_facts *facts, uint8_t from, uint8_t to)
 {
-	const uint64_t started_s = scene->reports[to].collations.run / 1000000;
+	const uint64_t started_s = facts->reports[to].collations.run / 1000000;
 
 	return started_s != 0 &&
-	       started_s + SETTLED_S < scene->reports[from].at_s &&
-	       vouch__list_has(scene->reports[from].unreached, " ",
-			       vouch__scene_name(scene, to));
+	       started_s + SETTLED_S < facts->reports[from].at_s &&
+	       vouch__list_has(facts->reports[from].unreached, " ",
+			       vouch__facts_name(facts, to));
 }
 
 /* Returns NO or UNKNOWN with a reason, if a promotion of `node` cannot count on
  * the standby `other`, which may be the same node. */
-static enum vouch_answer report_check(const struct vouch_scene *scene,
+static enum vouch_answer report_check(const struct vouch_facts *facts,
 				      uint8_t node, uint8_t other,
 				      struct vouch_successor *result)
 {
 	const uint8_t pair[] = { node, other };
-	const char *name = vouch__scene_name(scene, other);
+	const char *name = vouch__facts_name(facts, other);
 
-	if (scene->reports[other].obstacle[0]) {
+	if (facts->reports[other].obstacle[0]) {
 		VOUCH_PRINT(result->why, "%s reports: %s.", name,
-			    scene->reports[other].obstacle);
+			    facts->reports[other].obstacle);
 		return VOUCH_NO;
 	}
 	for (int i = 0; i < 2; i++) {
-		const char *from = vouch__scene_name(scene, pair[i]);
-		const char *to = vouch__scene_name(scene, pair[!i]);
+		const char *from = vouch__facts_name(facts, pair[i]);
+		const char *to = vouch__facts_name(facts, pair[!i]);
 		const int is_rejected = vouch__list_has(
-			scene->reports[pair[i]].rejected_by, " ", to);
+			facts->reports[pair[i]].rejected_by, " ", to);
 
-		if (!is_rejected && !is_cut_off(scene, pair[i], pair[!i]))
+		if (!is_rejected && !is_cut_off(facts, pair[i], pair[!i]))
 			continue;
 		VOUCH_PRINT(result->why, "PostgreSQL on %s %s from %s.", to,
 			    is_rejected ? "rejects vouch's login"
@@ -361,10 +361,10 @@ static enum vouch_answer report_check(const struct vouch_scene *scene,
 
 /* The what-if for a fencing keeps the quorum. With a quorum device or two_node,
  * fewer nodes than a majority may have it. */
-static int loses_quorum(const struct vouch_scene *scene, uint8_t lost)
+static int loses_quorum(const struct vouch_facts *facts, uint8_t lost)
 {
-	const struct vouch_view *view = &scene->evidence->after;
-	const uint32_t id = scene->evidence->nodes[lost].cluster_id;
+	const struct vouch_view *view = &facts->evidence->after;
+	const uint32_t id = facts->evidence->nodes[lost].cluster_id;
 
 	return view->by_majority == VOUCH_YES && vouch__is_member(view, id) &&
 	       2 * (view->member_count - 1) <= view->voters;
@@ -372,7 +372,7 @@ static int loses_quorum(const struct vouch_scene *scene, uint8_t lost)
 
 /* Supposes that no standby with that result confirms its disconnection (rule
  * 850), or responds if its login has failed. Returns true after a veto. */
-static int reports_suppose(struct vouch_scene *scene, uint8_t lost,
+static int reports_suppose(struct vouch_facts *facts, uint8_t lost,
 			   enum vouch_answer result,
 			   struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
@@ -382,17 +382,17 @@ static int reports_suppose(struct vouch_scene *scene, uint8_t lost,
 	for (uint8_t i = 0; i < changed->node_count; i++) {
 		struct vouch_successor found;
 
-		if (i == lost || !vouch__scene_is_standby(scene, i) ||
-		    report_check(scene, node, i, &found) != result)
+		if (i == lost || !vouch__facts_is_standby(facts, i) ||
+		    report_check(facts, node, i, &found) != result)
 			continue;
-		VOUCH_COPY(scene->successors[node].why, found.why);
+		VOUCH_COPY(facts->successors[node].why, found.why);
 		if (i == node)
 			return 1;
 		changed->resume.order = 1;
 		changed->resume.nodes[i].epoch = 0;
-		if (is_cut_off(scene, node, i) ||
-		    vouch__list_has(scene->reports[node].rejected_by, " ",
-				    vouch__scene_name(scene, i)))
+		if (is_cut_off(facts, node, i) ||
+		    vouch__list_has(facts->reports[node].rejected_by, " ",
+				    vouch__facts_name(facts, i)))
 			memset(&changed->nodes[i].probe, 0,
 			       sizeof(changed->nodes[i].probe));
 		vouch__decide(changed, verdict);
@@ -402,7 +402,7 @@ static int reports_suppose(struct vouch_scene *scene, uint8_t lost,
 	return 0;
 }
 
-static void successor_find(struct vouch_scene *scene, uint8_t lost,
+static void successor_find(struct vouch_facts *facts, uint8_t lost,
 			   uint8_t node, struct vouch_evidence *changed,
 			   struct vouch_verdict *verdict)
 {
@@ -414,116 +414,116 @@ static void successor_find(struct vouch_scene *scene, uint8_t lost,
 		{ VOUCH_CHANGE_REPLAY, node },
 		{ VOUCH_CHANGE_PROMOTE, node },
 	};
-	struct vouch_successor *successor = &scene->successors[node];
+	struct vouch_successor *successor = &facts->successors[node];
 	struct vouch_summary why = { .count = 0 };
 	/* Pacemaker then replaces the primary only after a fencing. */
-	const int is_unmanaged = vouch__scene_obstacle(scene, lost)->kind ==
+	const int is_unmanaged = vouch__facts_obstacle(facts, lost)->kind ==
 				 VOUCH_OBSTACLE_NODE_MAINTENANCE;
 	uint8_t source;
 	int lacks_snapshot;
 
-	vouch__changes_apply(scene->evidence, changes,
-			     node == scene->evidence->request.candidate ? 3 : 4,
+	vouch__changes_apply(facts->evidence, changes,
+			     node == facts->evidence->request.candidate ? 3 : 4,
 			     changed);
-	if (scene->has_other_collation[node])
+	if (facts->has_other_collation[node])
 		changed->own.text_order = VOUCH_NO;
-	disconnection_suppose(scene, lost, changed);
-	lacks_snapshot = snapshot_suppose(scene, lost, node, changed);
+	disconnection_suppose(facts, lost, changed);
+	lacks_snapshot = snapshot_suppose(facts, lost, node, changed);
 	vouch__decide(changed, verdict);
-	source = catch_up_suppose(scene, changed, verdict);
+	source = catch_up_suppose(facts, changed, verdict);
 	*successor = (struct vouch_successor){ .ready = VOUCH_NO };
-	if (verdict->permitted == 1 && loses_quorum(scene, lost)) {
+	if (verdict->permitted == 1 && loses_quorum(facts, lost)) {
 		VOUCH_PRINT(successor->why,
 			    "Without %s, the other nodes would have no quorum.",
-			    vouch__scene_name(scene, lost));
+			    vouch__facts_name(facts, lost));
 		return;
 	}
 	if (verdict->permitted == 1) {
 		successor->is_obstructed = (uint8_t)reports_suppose(
-			scene, lost, VOUCH_NO, changed, verdict);
+			facts, lost, VOUCH_NO, changed, verdict);
 		if (successor->is_obstructed)
 			return;
 		successor->lacks_snapshot = (uint8_t)lacks_snapshot;
 		successor->ready = lacks_snapshot || is_unmanaged
 					   ? VOUCH_UNKNOWN
 					   : VOUCH_YES;
-		VOUCH_COPY(successor->why, scene->doubt);
+		VOUCH_COPY(successor->why, facts->doubt);
 		successor->is_unconfirmed =
-			scene->doubt[0] ||
-			reports_suppose(scene, lost, VOUCH_UNKNOWN, changed,
+			facts->doubt[0] ||
+			reports_suppose(facts, lost, VOUCH_UNKNOWN, changed,
 					verdict);
 		return;
 	}
-	successor->ready = knows_less(scene, node) ? VOUCH_UNKNOWN : VOUCH_NO;
+	successor->ready = knows_less(facts, node) ? VOUCH_UNKNOWN : VOUCH_NO;
 	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&
-	    scene->wal_retained[source] != UINT64_MAX)
+	    facts->wal_retained[source] != UINT64_MAX)
 		VOUCH_PRINT(successor->why,
 			    "%s lags by more WAL than wal_keep_size retains "
 			    "on %s.",
-			    vouch__scene_name(scene, node),
-			    vouch__scene_name(scene, source));
+			    vouch__facts_name(facts, node),
+			    vouch__facts_name(facts, source));
 }
 
-void vouch__successors_find(struct vouch_scene *scene, uint8_t lost,
+void vouch__successors_find(struct vouch_facts *facts, uint8_t lost,
 			    struct vouch_evidence *changed,
 			    struct vouch_verdict *verdict)
 {
 	/* Without the records in this node's WAL, the number of synchronous
 	 * standbys is unknown. */
-	if (scene->evidence->rows.condition != VOUCH_PRESENT)
+	if (facts->evidence->rows.condition != VOUCH_PRESENT)
 		return;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (i != lost && vouch__scene_is_standby(scene, i))
-			successor_find(scene, lost, i, changed, verdict);
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (i != lost && vouch__facts_is_standby(facts, i))
+			successor_find(facts, lost, i, changed, verdict);
 	}
 }
 
 /* A primary that has replicated nothing since its promotion may be blocked for
  * the same cause as its predecessor. So the role moves only once. */
-static int would_unblock(const struct vouch_scene *scene, uint8_t node)
+static int would_unblock(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_grant *last = last_grant(scene);
+	const struct vouch_grant *last = last_grant(facts);
 	uint32_t others = 0;
 
-	if (!last || scene->evidence->nodes[node].probe.epoch != last->epoch)
+	if (!last || facts->evidence->nodes[node].probe.epoch != last->epoch)
 		return 0;
-	if (scene->block != VOUCH_BLOCK_UNREACHED)
-		return scene->heard[node] != VOUCH_NO;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		others += i != node && vouch__scene_is_standby(scene, i) &&
-			  !scene->parted[i];
+	if (facts->block != VOUCH_BLOCK_UNREACHED)
+		return facts->heard[node] != VOUCH_NO;
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		others += i != node && vouch__facts_is_standby(facts, i) &&
+			  !facts->parted[i];
 	return others >= last->contract.k;
 }
 
-int vouch__scene_can_take_over(const struct vouch_scene *scene, uint8_t node)
+int vouch__facts_can_take_over(const struct vouch_facts *facts, uint8_t node)
 {
-	return scene->successors[node].ready == VOUCH_YES &&
-	       !vouch__scene_blocks_failover(scene) &&
-	       vouch__scene_obstacle(scene, node)->kind ==
+	return facts->successors[node].ready == VOUCH_YES &&
+	       !vouch__facts_blocks_failover(facts) &&
+	       vouch__facts_obstacle(facts, node)->kind ==
 		       VOUCH_OBSTACLE_NONE &&
-	       (scene->block == VOUCH_BLOCK_NONE
-			? scene->heard[node] != VOUCH_NO
-			: would_unblock(scene, node));
+	       (facts->block == VOUCH_BLOCK_NONE
+			? facts->heard[node] != VOUCH_NO
+			: would_unblock(facts, node));
 }
 
-void vouch__scene_successors(const struct vouch_scene *scene,
+void vouch__facts_successors(const struct vouch_facts *facts,
 			     struct vouch_node_set *set)
 {
 	set->count = 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (vouch__scene_can_take_over(scene, i))
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (vouch__facts_can_take_over(facts, i))
 			set->nodes[set->count++] = i;
 }
 
-void vouch__scene_promised(const struct vouch_scene *scene,
+void vouch__facts_promised(const struct vouch_facts *facts,
 			   struct vouch_node_set *set)
 {
 	set->count = 0;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++)
-		if (vouch__scene_can_take_over(scene, i) &&
-		    !scene->successors[i].is_unconfirmed)
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (vouch__facts_can_take_over(facts, i) &&
+		    !facts->successors[i].is_unconfirmed)
 			set->nodes[set->count++] = i;
 }
 
@@ -539,17 +539,17 @@ static int has_more(const struct vouch_probe *a, const struct vouch_probe *b)
 
 /* With k = 0 the last primary wins a tie, because it has every commit. An
  * authorization must name it too, because Pacemaker tries that node first. */
-static uint8_t furthest(const struct vouch_scene *scene)
+static uint8_t furthest(const struct vouch_facts *facts)
 {
-	const struct vouch_node *nodes = scene->evidence->nodes;
-	uint8_t best = vouch__scene_last_primary(scene);
+	const struct vouch_node *nodes = facts->evidence->nodes;
+	uint8_t best = vouch__facts_last_primary(facts);
 
-	if (!vouch__scene_is_standby(scene, best) ||
-	    (vouch__scene_confirmations(scene) > 0 &&
-	     !scene->resource->needs_authorization))
+	if (!vouch__facts_is_standby(facts, best) ||
+	    (vouch__facts_confirmations(facts) > 0 &&
+	     !facts->resource->needs_authorization))
 		best = VOUCH_NO_NODE;
-	for (uint8_t i = 0; i < scene->evidence->node_count; i++) {
-		if (vouch__scene_is_standby(scene, i) &&
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (vouch__facts_is_standby(facts, i) &&
 		    (best == VOUCH_NO_NODE ||
 		     has_more(&nodes[i].probe, &nodes[best].probe)))
 			best = i;
@@ -600,26 +600,26 @@ static int replacement_find(const struct vouch_remedies *remedies,
 }
 
 /* Only this node's own evidence can compare its last record with a seal. */
-static int own_permit_find(const struct vouch_scene *scene,
+static int own_permit_find(const struct vouch_facts *facts,
 			   struct vouch_change *promote)
 {
 	VOUCH_LOCAL(struct vouch_verdict, own);
 
-	if (promote->node == scene->evidence->request.candidate)
+	if (promote->node == facts->evidence->request.candidate)
 		return 0;
-	vouch__decide(scene->evidence, own);
-	promote->node = scene->evidence->request.candidate;
+	vouch__decide(facts->evidence, own);
+	promote->node = facts->evidence->request.candidate;
 	return own->permitted == 1;
 }
 
-void vouch__candidate_find(struct vouch_scene *scene,
+void vouch__candidate_find(struct vouch_facts *facts,
 			   struct vouch_evidence *changed,
 			   struct vouch_evidence *spare,
 			   struct vouch_verdict *verdict,
 			   struct vouch_remedies *remedies)
 {
-	struct vouch_candidate *candidate = &scene->candidate;
-	struct vouch_change promote = { VOUCH_CHANGE_PROMOTE, furthest(scene) };
+	struct vouch_candidate *candidate = &facts->candidate;
+	struct vouch_change promote = { VOUCH_CHANGE_PROMOTE, furthest(facts) };
 
 	candidate->node = promote.node;
 	if (candidate->node == VOUCH_NO_NODE)
@@ -627,19 +627,19 @@ void vouch__candidate_find(struct vouch_scene *scene,
 	/* A node that is provable replaces the one that has the most WAL. */
 	for (int round = 0; round < 2; round++) {
 		candidate->node = promote.node;
-		vouch__changes_apply(scene->evidence, &promote,
+		vouch__changes_apply(facts->evidence, &promote,
 				     promote.node !=
-					     scene->evidence->request.candidate,
+					     facts->evidence->request.candidate,
 				     changed);
 		/* This node knows only of its own suspension. */
-		if (promote.node != scene->here)
+		if (promote.node != facts->here)
 			changed->resume.suspended = VOUCH_UNKNOWN;
 		retries_forget(&changed->fencing);
 		vouch__remedies_find(changed, spare, verdict, remedies);
 		vouch__decide(changed, verdict);
 		if (verdict->permitted == 1 ||
 		    (!replacement_find(remedies, &promote) &&
-		     !own_permit_find(scene, &promote)))
+		     !own_permit_find(facts, &promote)))
 			break;
 	}
 	/* A missing authorization ends the verdict before rule 700, and would

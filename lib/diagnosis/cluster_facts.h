@@ -4,8 +4,8 @@
  * the cluster manager shows, and what the primary reports about its standbys.
  * These are facts only; findings/finding_rows.h has the sentences for them.
  */
-#ifndef VOUCH_DIAGNOSIS_SCENE_H
-#define VOUCH_DIAGNOSIS_SCENE_H
+#ifndef VOUCH_DIAGNOSIS_CLUSTER_FACTS_H
+#define VOUCH_DIAGNOSIS_CLUSTER_FACTS_H
 
 #include "cluster/cluster.h"
 #include "engines/postgresql/client/credentials.h"
@@ -53,7 +53,7 @@ struct vouch_candidate {
 	const struct vouch_remedies *remedies;
 };
 
-struct vouch_scene {
+struct vouch_facts {
 	const struct vouch_evidence *evidence; /* of a good form */
 	const struct vouch_verdict *verdict;   /* on this node, now */
 	const struct vouch_resource_state *resource;
@@ -134,68 +134,68 @@ struct vouch_node_set {
 	uint8_t nodes[VOUCH_NODES_MAX];
 };
 
-const char *vouch__scene_name(const struct vouch_scene *scene, uint8_t node);
+const char *vouch__facts_name(const struct vouch_facts *facts, uint8_t node);
 /* "n1", "n1 and n3", "n1, n2 and n3"; of many the first three, and how many
  * more. */
-void vouch__scene_names(const struct vouch_scene *scene,
+void vouch__facts_names(const struct vouch_facts *facts,
 			const struct vouch_node_set *set, const char *last,
 			char names[VOUCH_NAMES_SIZE]);
 
-int vouch__scene_is_managed(const struct vouch_scene *scene);
-int vouch__scene_is_writable(const struct vouch_scene *scene, uint8_t node);
-int vouch__scene_is_standby(const struct vouch_scene *scene, uint8_t node);
-void vouch__scene_writable(const struct vouch_scene *scene,
+int vouch__facts_is_managed(const struct vouch_facts *facts);
+int vouch__facts_is_writable(const struct vouch_facts *facts, uint8_t node);
+int vouch__facts_is_standby(const struct vouch_facts *facts, uint8_t node);
+void vouch__facts_writable(const struct vouch_facts *facts,
 			   struct vouch_node_set *set);
 /* Who was promoted last, or adopted; VOUCH_NO_NODE: nobody is on record. */
-uint8_t vouch__scene_last_primary(const struct vouch_scene *scene);
+uint8_t vouch__facts_last_primary(const struct vouch_facts *facts);
 /* Returns true if the timeline of that primary has no epoch record. An open
  * grant excludes that answer, because vouch may yet write the record. */
-int vouch__scene_is_promoted_manually(const struct vouch_scene *scene,
+int vouch__facts_is_promoted_manually(const struct vouch_facts *facts,
 				      uint8_t node);
 /* How many standbys have to confirm each commit, by the newest promotion. */
-uint32_t vouch__scene_confirmations(const struct vouch_scene *scene);
+uint32_t vouch__facts_confirmations(const struct vouch_facts *facts);
 /* What the cluster manager shows of that node; never NULL. */
 const struct vouch_node_state *
-vouch__scene_state(const struct vouch_scene *scene, uint8_t node);
+vouch__facts_state(const struct vouch_facts *facts, uint8_t node);
 
 /* The same by a node's name. */
 const struct vouch_node_state *
 vouch__resource_node(const struct vouch_resource_state *resource,
 		     const char *name);
 /* Returns the only node that accepts writes, or VOUCH_NO_NODE. */
-uint8_t vouch__scene_primary(const struct vouch_scene *scene);
+uint8_t vouch__facts_primary(const struct vouch_facts *facts);
 /* Never returns NULL. A ban on a node that is no member is no obstacle. */
 const struct vouch_obstacle *
-vouch__scene_obstacle(const struct vouch_scene *scene, uint8_t node);
+vouch__facts_obstacle(const struct vouch_facts *facts, uint8_t node);
 /* Returns true if a start has failed on a node without data and records. */
-int vouch__scene_is_reinstalled(const struct vouch_scene *scene, uint8_t node);
+int vouch__facts_is_reinstalled(const struct vouch_facts *facts, uint8_t node);
 /* Returns true if Pacemaker must leave the resource or the primary alone. */
-int vouch__scene_is_suspended(const struct vouch_scene *scene);
+int vouch__facts_is_suspended(const struct vouch_facts *facts);
 /* Returns true if there is a primary, but the CIB has no resource for it. */
-int vouch__scene_lacks_resource(const struct vouch_scene *scene);
+int vouch__facts_lacks_resource(const struct vouch_facts *facts);
 /* Returns true if a fencing of the primary would not be accepted as proof. */
-int vouch__scene_doubts_fencing(const struct vouch_scene *scene);
+int vouch__facts_doubts_fencing(const struct vouch_facts *facts);
 /* Returns true if no standby would be promoted, whatever its state. */
-int vouch__scene_blocks_failover(const struct vouch_scene *scene);
+int vouch__facts_blocks_failover(const struct vouch_facts *facts);
 
 /* Returns true if that standby can take over now. `vouch status` reports this,
  * and a blocked primary gives way only to such a standby. */
-int vouch__scene_can_take_over(const struct vouch_scene *scene, uint8_t node);
-void vouch__scene_successors(const struct vouch_scene *scene,
+int vouch__facts_can_take_over(const struct vouch_facts *facts, uint8_t node);
+void vouch__facts_successors(const struct vouch_facts *facts,
 			     struct vouch_node_set *set);
 /* The same without the standbys that `vouch status` cannot promise. */
-void vouch__scene_promised(const struct vouch_scene *scene,
+void vouch__facts_promised(const struct vouch_facts *facts,
 			   struct vouch_node_set *set);
 
-/* Fills scene->successors: the kernel is asked on the same evidence, supposed
+/* Fills facts->successors: the kernel is asked on the same evidence, supposed
  * that `lost` were fenced. `changed` and `verdict` are the caller's working
  * space. */
-void vouch__successors_find(struct vouch_scene *scene, uint8_t lost,
+void vouch__successors_find(struct vouch_facts *facts, uint8_t lost,
 			    struct vouch_evidence *changed,
 			    struct vouch_verdict *verdict);
 
-/* Fills scene->candidate, likewise; `spare` is working space for the search. */
-void vouch__candidate_find(struct vouch_scene *scene,
+/* Fills facts->candidate, likewise; `spare` is working space for the search. */
+void vouch__candidate_find(struct vouch_facts *facts,
 			   struct vouch_evidence *changed,
 			   struct vouch_evidence *spare,
 			   struct vouch_verdict *verdict,
