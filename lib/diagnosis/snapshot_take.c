@@ -590,7 +590,7 @@ static void cluster_query(struct vouch_context *context,
 	if (wanted & SNAPSHOT_SITUATION)
 		snapshot_evidence_collect(context, deadline, snapshot);
 	if (snapshot->when[0] == '\0') {
-		vouch__context_look(context, deadline);
+		vouch__context_snapshot(context, deadline);
 		snapshot_records_read(context, deadline, snapshot);
 		vouch__context_look_end(context);
 	}

@@ -86,8 +86,8 @@ void vouch__context_close(struct vouch_context *context)
 	context->journal = NULL;
 }
 
-void vouch__context_look(struct vouch_context *context,
-			 struct vouch_deadline deadline)
+void vouch__context_snapshot(struct vouch_context *context,
+			     struct vouch_deadline deadline)
 {
 	if (context->cluster && context->cluster_ops->look)
 		context->cluster_ops->look(context->cluster, deadline);

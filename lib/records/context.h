@@ -74,8 +74,8 @@ void vouch__context_close(struct vouch_context *context);
 
 /* Until vouch__context_look_end(), all observers of the cluster report the
  * same moment. */
-void vouch__context_look(struct vouch_context *context,
-			 struct vouch_deadline deadline);
+void vouch__context_snapshot(struct vouch_context *context,
+			     struct vouch_deadline deadline);
 /* Begins to read the cluster's state while this process does something else. */
 void vouch__context_prefetch(struct vouch_context *context,
 			     struct vouch_deadline deadline);

@@ -284,11 +284,11 @@ static int records_prepare(struct agent *agent, struct vouch_context *context,
 
 	vouch__pause_notice(context);
 	/* This connects to the cluster while there is time for it. */
-	vouch__context_look(context, agent->deadline);
+	vouch__context_snapshot(context, agent->deadline);
 	if (!last_promotion(agent, context, &last) ||
 	    !standby_await(agent, member, probe))
 		return 0;
-	vouch__context_look(context, agent->deadline);
+	vouch__context_snapshot(context, agent->deadline);
 	if (!is_last_primary(agent, context, member, probe) ||
 	    agent_attempt_is_open(context, agent))
 		return 0;

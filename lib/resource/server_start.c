@@ -120,7 +120,7 @@ enum vouch_error_code agent_start_prepare(struct vouch_context *context,
 {
 	enum vouch_error_code code;
 
-	vouch__context_look(context, agent->deadline);
+	vouch__context_snapshot(context, agent->deadline);
 	code = start_settle(context, agent, start, error);
 	vouch__context_look_end(context);
 	return code;

@@ -173,7 +173,7 @@ void vouch__comparison_forget(const struct vouch_config *config);
 /* These two make a fencing of the candidate count even if nobody saw it as the
  * primary (records/authority/fencing_snapshot.h). The first settles the record
  * of the previous candidate, if that node was granted an epoch. The second
- * records the next candidate. During vouch__context_look() neither sends a
+ * records the next candidate. During vouch__context_snapshot() neither sends a
  * query of its own. */
 void vouch__holder_settle(struct vouch_context *context,
 			  struct vouch_deadline deadline);

@@ -36,7 +36,7 @@ struct vouch_command {
 /* The way on where the last primary never comes back (loss_text.h). */
 struct vouch_loss_offer {
 	struct vouch_loss loss;
-	int is_measured;   /* somebody looked for its bound */
+	int is_measured;   /* its bound was searched for */
 	int has_lost_wal;  /* the last primary runs, but may lack commits */
 	int has_other_way; /* another node's return would lose nothing */
 	int may_be_stale; /* the node may be of the earlier of two promotions */

@@ -32,13 +32,13 @@ def old_backup_without_log(report, it):
           'mount --bind "$1" "$0"',
           PGDATA, COPY, ARCHIVE, "restore_command = 'cp %s/%%f %%p'" % ARCHIVE)
 
-    def looked():
+    def checked_at():
         return it.on("n3", "stat", "-c", "%y", "/var/lib/vouch/pgsql/down").stdout
 
     it.wait_for("its log is fetched", lambda: it.on("n3", "sh", "-c", "ls %s/pg_wal/????????????????????????" % PGDATA))
     for _ in range(2):
-        before = looked()
-        it.wait_for("its agent has looked again", lambda: looked() != before)
+        before = checked_at()
+        it.wait_for("its agent has looked again", lambda: checked_at() != before)
     report.check("restore: an old backup without its log stays down, too", not anew.has_server(it, "n3") and
                  "predates the new history that n1 began" in it.on("n3", "cat", "/var/lib/vouch/pgsql/down").stdout)
     it.on("n3", "umount", "--lazy", PGDATA)
@@ -157,7 +157,7 @@ def files(it, node, directory):
 
 def partial(report):
     """An earlier release wrote the copy under its final name. A partial one must not pass for the saved directory."""
-    def looked():
+    def checked_at():
         return it.on("n3", "stat", "-c", "%y", "/var/lib/vouch/pgsql/down", check=False).stdout
 
     with lab("anewp", "--frugal") as it:
@@ -171,8 +171,8 @@ def partial(report):
         succeeded(report, "partial: the backup is restored", sign(it, "n1", COMMAND, "n1"))
         it.wait_for("the copy is interrupted", lambda: it.on("n3", "test", "-d", "/var/lib/postgresql/killed"))
         for _ in range(3):
-            before = looked()
-            it.wait_for("the agent has tried again", lambda before=before: looked() != before or not before)
+            before = checked_at()
+            it.wait_for("the agent has tried again", lambda before=before: checked_at() != before or not before)
         report.check("partial: the only complete directory stays", old != "" and files(it, "n3", PGDATA) == old)
 
 

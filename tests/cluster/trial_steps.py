@@ -42,9 +42,9 @@ def warnings(c: Cluster) -> typing.Set[str]:
     return found
 
 
-def look(c: Cluster, one: Trial) -> typing.Tuple[typing.Dict[str, str], typing.Set[str]]:
+def reports_check(c: Cluster, one: Trial) -> typing.Tuple[typing.Dict[str, str], typing.Set[str]]:
     """What status and doctor report. The first is true (P6-O2), and the second names what would go wrong."""
-    told, untrue = weeks_words.look(c)
+    told, untrue = weeks_words.status_check(c)
     c.wrong += untrue
     warned = warnings(c)
 

@@ -39,7 +39,7 @@ def options(words: typing.Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--seed", type=int, metavar="N", help="draws the trials of --part at random; a seed's parts have each trial once")
     parser.add_argument("--results", metavar="FILE", help="adds a line for each trial, and passes over those that passed there")
     parser.add_argument("--together", type=int, default=1, metavar="N",
-                        help="up to so many trials stand during one switchover and one failover; each has its own look")
+                        help="up to so many trials stand during one switchover and one failover; each has its own check")
     parser.add_argument("--quick", action="store_true", help="without switchover and failover; that counts as no result")
     parser.add_argument("--list", action="store_true", help="shows the trials, and does nothing")
     return parser.parse_intermixed_args(words)
@@ -71,8 +71,8 @@ def steps(c: Cluster, trials: typing.Sequence[trial.Trial], rows: typing.Sequenc
         c.kept = kept[one.name]
         yield "do " + one.name
         one.do(c)
-        yield "look after " + one.name
-        row["told"], warned = trial_steps.look(c, one)
+        yield "check after " + one.name
+        row["told"], warned = trial_steps.reports_check(c, one)
         row["warned"] = sorted(warned)
         if one.fix:
             yield "fix " + one.name

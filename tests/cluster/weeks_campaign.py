@@ -87,12 +87,12 @@ class Week:
         except (labtest.Failed, subprocess.TimeoutExpired, StopIteration, KeyError, ValueError) as error:
             c.wrong.append(str(error) or "no node is left to ask")
         took = time.monotonic() - typed
-        told, untrue = weeks_words.look(c)
+        told, untrue = weeks_words.status_check(c)
         missing = c.settle(GRACE_S)
         if missing:
             Operator(c).follow()
             missing = c.settle(SETTLE_S - GRACE_S)
-        settled, later = weeks_words.look(c)
+        settled, later = weeks_words.status_check(c)
         c.wrong += untrue + later
         if spared and server(c) != spared:
             c.wrong.append("a failover that was not needed: the primary was %s, and is %s" % (spared, server(c) or "missing"))

@@ -17,7 +17,7 @@ system: typing.Any = importlib.import_module("vouchlab.system")
 
 EVERY_S = 0.25
 # The operator rejoins a diverged node, but does not notice it at once.
-LOOK_S = 8
+CHECK_S = 8
 
 
 class Records:
@@ -229,13 +229,13 @@ class Cluster:
 
     def settle(self, seconds: float) -> str:
         """Waits until the cluster is healthy. A diverged node is rejoined as the manual describes; no other command is run."""
-        begun = looked = time.monotonic()
+        begun = checked = time.monotonic()
         while True:
             try:
                 missing = self.missing()
-                if missing and time.monotonic() - looked > LOOK_S:
+                if missing and time.monotonic() - checked > CHECK_S:
                     self.rejoined += bool(self.it.promoted() and self.it.rejoin_forked())
-                    looked = time.monotonic()
+                    checked = time.monotonic()
             except (labtest.Failed, ValueError, KeyError) as error:
                 missing = str(error)
             if not missing or time.monotonic() - begun > seconds:

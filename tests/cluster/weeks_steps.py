@@ -194,7 +194,7 @@ def begin(collection: str, c: Cluster, name: str) -> None:
     c.kept = {"trial": one}
     one.do(c)
     if one.warns:
-        trial_steps.look(c, one)
+        trial_steps.reports_check(c, one)
     if one.fix:
         one.fix(c)
 

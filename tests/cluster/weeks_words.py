@@ -25,7 +25,7 @@ def wrong(node: str, state: str, situation: str, first: str, primary: typing.Opt
     return ""
 
 
-def look(c: Cluster) -> typing.Tuple[typing.Dict[str, str], typing.List[str]]:
+def status_check(c: Cluster) -> typing.Tuple[typing.Dict[str, str], typing.List[str]]:
     """The situation that each node reports, and what is wrong in that. Whatever changed meanwhile is ignored."""
     told: typing.Dict[str, str] = {}
     found: typing.List[str] = []

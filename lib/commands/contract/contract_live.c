@@ -76,7 +76,7 @@ static enum vouch_error_code cluster_check(struct contract_setting *it)
 {
 	enum vouch_error_code code;
 
-	vouch__context_look(&it->context, it->deadline);
+	vouch__context_snapshot(&it->context, it->deadline);
 	code = releases_check(it);
 	if (code == VOUCH_OK)
 		code = plan_make(it);

@@ -161,7 +161,7 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 	if (kind == VOUCH_KIND_RAISE)
 		VOUCH_TRY(replay_await(
 			it, &it->config->members[wanted->members[0]]));
-	vouch__context_look(&it->context, it->deadline);
+	vouch__context_snapshot(&it->context, it->deadline);
 	code = restart_check(it);
 	if (code == VOUCH_OK && kind == VOUCH_KIND_LOWER)
 		code = releases_check(it);

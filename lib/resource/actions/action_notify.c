@@ -122,7 +122,7 @@ void agent_demotion_expect(struct agent_run *run)
 	report_publish(run);
 	if (agent_is_any_planned("promote") && agent_contract_load(run)) {
 		vouch__pause_notice(run->context);
-		vouch__context_look(run->context, agent->deadline);
+		vouch__context_snapshot(run->context, agent->deadline);
 		records_settle(run->context, agent);
 		candidate_record(run);
 		if (!agent->guards && agent_other_demoted(agent) &&
@@ -189,7 +189,7 @@ static void positions_query(struct agent_run *run)
 
 	run->positions =
 		vouch__local_new(VOUCH_NODES_MAX * sizeof(*run->positions));
-	vouch__context_look(run->context, run->agent->deadline);
+	vouch__context_snapshot(run->context, run->agent->deadline);
 	if (!run->agent->guards) /* the wrapped agent sets the scores */
 		vouch__positions_ask(run->context, run->agent->deadline,
 				     run->positions);
@@ -229,7 +229,7 @@ void agent_comparison_finish(struct agent_run *run)
 	if (run->has_contract != VOUCH_YES || candidate_is_recorded(run))
 		return;
 	if (!run->positions) {
-		vouch__context_look(run->context, agent->deadline);
+		vouch__context_snapshot(run->context, agent->deadline);
 		records_settle(run->context, agent);
 	}
 	candidate_record(run);

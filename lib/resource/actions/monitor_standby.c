@@ -218,7 +218,7 @@ static void disconnection_review(struct agent_run *run)
 {
 	const struct vouch_deadline deadline = agent_share(run->agent, 1, 4);
 
-	vouch__context_look(run->context, deadline);
+	vouch__context_snapshot(run->context, deadline);
 	(void)vouch__disconnection_review(run->context,
 					  VOUCH_DISCONNECT_IF_FENCED, deadline);
 	vouch__context_look_end(run->context);

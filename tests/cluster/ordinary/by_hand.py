@@ -31,7 +31,7 @@ def pid_file_removed(c: Cluster) -> None:
     node = c.named("primary")
     before = server(c, node)
     c.shell(node, "rm %s/postmaster.pid" % DATA)
-    # PostgreSQL looks for that file once a minute, and ends at once without it.
+    # PostgreSQL checks that file once a minute, and ends at once without it.
     must(c, c.until(lambda: server(c, node) != before, 150), "PostgreSQL did not miss its postmaster.pid")
     trial_steps.whole(c, "after the server ended")
 

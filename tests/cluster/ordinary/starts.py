@@ -30,11 +30,11 @@ def restart(c: Cluster) -> None:
 
 
 def in_force(**settings: str) -> typing.Callable[[Cluster], None]:
-    def look(c: Cluster) -> None:
+    def check(c: Cluster) -> None:
         for node in c.members:
             for name, value in settings.items():
                 c.expect(c.sql("show " + name, node) == value, "%s is not %s on %s" % (name, value, node))
-    return look
+    return check
 
 
 def on_primary(**settings: str) -> typing.Callable[[Cluster], object]:

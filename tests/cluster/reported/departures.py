@@ -3,7 +3,7 @@
 import time
 
 import trial_steps
-from reported import onlooker as on
+from reported import observer as on
 from trial import Trial
 from weeks_cluster import Cluster
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Fence devices that take their time, or do less than they report."""
-from reported import onlooker as on
+from reported import observer as on
 from trial import Trial
 from trial_predictions import primary_lost
 from weeks_cluster import Cluster

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Corosync counts a node that Pacemaker lacks, or counts in another way than usual."""
 import trial_steps
-from reported import onlooker as on
+from reported import observer as on
 from trial import Trial
 from trial_predictions import primary_lost
 from weeks_cluster import Cluster

@@ -3,7 +3,7 @@
 import time
 
 import trial_steps
-from reported import onlooker as on
+from reported import observer as on
 from trial import Trial, own_lab
 from trial_predictions import primary_lost
 from weeks_cluster import Cluster

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Pacemaker's scheduler moves more than anybody asked for."""
 import trial_steps
-from reported import onlooker as on
+from reported import observer as on
 from trial import Trial
 from weeks_cluster import Cluster
 

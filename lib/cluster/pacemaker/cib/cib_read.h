@@ -139,8 +139,8 @@ const xmlNode *vouch__resource_whole(const xmlNode *resource);
 const char *vouch__resource_attribute(const xmlNode *cib,
 				      const xmlNode *resource,
 				      const char *name);
-/* Where Pacemaker looks for what counts for it, the nearest first: the
- * resource, its template, what it stands in, the defaults. NULL begins. */
+/* Iterates over the sources of a resource's settings, by precedence: the
+ * resource, its template, its parents, the defaults. Begin with NULL. */
 const xmlNode *vouch__resource_place(const xmlNode *cib,
 				     const xmlNode *resource,
 				     const xmlNode *from);

@@ -90,7 +90,7 @@ static void make(const struct vouch_config *config, enum libpq libpq,
 		add(tls, "channel_binding", "require");
 }
 
-/* libpq goes by HOME, and takes a file that it may not look for as an error. */
+/* libpq uses HOME, and fails if it is denied access to a file there. */
 static int has_other_home(void)
 {
 	const char *home = getenv("HOME");
