@@ -31,8 +31,8 @@ static int visit(void *context, uint64_t sequence, struct json_object *record)
 					    json_object_get(record));
 		return 0;
 	}
-	/* An attempt's steps are not mixed with another's, but for a request
-	 * that was rejected because of it, and names it. */
+	/* The records of two attempts never interleave, except for a request
+	 * that was rejected because of the running attempt, and names it. */
 	if (json_object_object_get_ex(record, VOUCH_RECORD_ASIDE, NULL))
 		return 0;
 	return json_object_array_length(search->found) > 0;

@@ -513,8 +513,7 @@ void vouch__contract_state_of(const struct vouch_config *config,
 	VOUCH_EACH (row, record->contracts, record->contract_count) {
 		if (row->epoch != state->epoch)
 			continue;
-		/* They come in order: a row in force ends what was announced.
-		 */
+		/* The rows are sorted. A row in force ends an announcement. */
 		state->is_announced = row->phase == VOUCH_PHASE_ANNOUNCED;
 		if (state->is_announced) {
 			terms_take(config, &row->contract, &state->announced);

@@ -101,17 +101,17 @@ struct vouch_decided {
 void vouch__decided_note(const struct vouch_evidence *evidence,
 			 struct vouch_decided *decided);
 
-/* Before the claim: in a part that a split has left it must not even be made.
- * With `two_node` each half could claim, and raise the configuration alike, so
- * that what is nobody's might take the place of the other half's grant when
- * they join (P6-A1). VOUCH_E_CLUSTER as below, for the membership alone. */
+/* Call this before the claim, which must not follow a network partition. With
+ * `two_node` both halves could claim, and raise the CIB's version equally. An
+ * unused grant might then replace the other half's grant when they rejoin
+ * (P6-A1). Returns VOUCH_E_CLUSTER as below, but only for the membership. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__precheck(struct vouch_context *context,
 		const struct vouch_decided *decided,
 		struct vouch_deadline deadline, struct vouch_error *error);
-/* After it. VOUCH_E_CLUSTER: another membership or no quorum (P6-A1), or an
- * epoch that was disowned since (P6-S1); also when nobody answers. Without a
- * cluster manager there is nobody to ask: VOUCH_OK. */
+/* Call this after the claim. VOUCH_E_CLUSTER: the membership changed, quorum is
+ * lost (P6-A1), an epoch was disowned since (P6-S1), or the query failed.
+ * Without a cluster manager, the result is VOUCH_OK. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__recheck(struct vouch_context *context,
 	       const struct vouch_decided *decided,

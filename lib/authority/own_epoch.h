@@ -64,8 +64,8 @@ struct vouch_grants_seen {
 	struct vouch_cluster_grant grants[VOUCH_GRANTS_MAX];
 };
 
-/* What a start has at hand for it; all NULL where a new request finds one that
- * was cut off. */
+/* The durable state that a start has read. All members are NULL if a new
+ * request finds an interrupted attempt. */
 struct vouch_durable {
 	const struct vouch_directory *directory;
 	const struct vouch_marker *marker; /* NULL: there is none */

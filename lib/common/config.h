@@ -249,8 +249,8 @@ vouch__saved_line_read(char *line, unsigned int number,
 /* Blanks of any kind taken off both ends, in place. */
 char *vouch__saved_trim(char *text);
 
-/* The next word between blanks of any kind and ends of lines, which it ends in
- * place; NULL: there is none. */
+/* Returns the next word, or NULL. Any kind of blank or newline ends a word, and
+ * is overwritten with a zero byte. */
 char *vouch__saved_word(char **rest);
 
 /* Ends with something that belongs to the text around a path rather than to the

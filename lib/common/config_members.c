@@ -181,8 +181,7 @@ void vouch__terms_apply(struct vouch_config *config,
 	config->k = terms->k;
 	config->participant_count = terms->member_count;
 	memcpy(config->participants, terms->members, sizeof(terms->members));
-	/* A list of nobody is one, too; without this node it would read as
-	 * "everybody". */
+	/* Add this node, because an empty list would mean all members. */
 	if (config->participant_count < VOUCH_NODES_MAX)
 		VOUCH_COPY(config->participants[config->participant_count++],
 			   config->node);

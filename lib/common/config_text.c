@@ -115,8 +115,7 @@ char *vouch__saved_text_read(const char *path, struct vouch_error *error)
 
 /* --- blanks and quotes ---------------------------------------------------- */
 
-/* Those that editors, browsers and word processors put for a blank, and marks
- * that nobody sees. */
+/* Unicode spaces from editors and browsers, and invisible characters. */
 static const char *const blanks[] = {
 	" ",
 	"\t",

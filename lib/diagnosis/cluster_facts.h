@@ -43,9 +43,8 @@ struct vouch_snapshot_subject {
 	char holder[VOUCH_NAME_SIZE];
 };
 
-/* The standby that has most: what would be decided if its promotion were asked
- * for now. The pointers are good as long as the working space that they are in.
- */
+/* The standby with the most WAL, and the verdict if its promotion were
+ * requested now. The pointers are valid as long as their working space is. */
 struct vouch_candidate {
 	uint8_t node; /* VOUCH_NO_NODE: no standby answers */
 	const struct vouch_evidence *evidence;
@@ -58,7 +57,7 @@ struct vouch_facts {
 	const struct vouch_verdict *verdict;   /* on this node, now */
 	const struct vouch_resource_state *resource;
 	uint8_t here; /* this node */
-	/* Who asks is not root, so that the cluster manager was not asked. */
+	/* The caller is not root, so the cluster manager was not queried. */
 	uint8_t lacks_root;
 	/* A damaged record, or one of a newer release, ended the collection. */
 	uint8_t has_unreadable_record;
@@ -146,7 +145,7 @@ int vouch__facts_is_writable(const struct vouch_facts *facts, uint8_t node);
 int vouch__facts_is_standby(const struct vouch_facts *facts, uint8_t node);
 void vouch__facts_writable(const struct vouch_facts *facts,
 			   struct vouch_node_set *set);
-/* Who was promoted last, or adopted; VOUCH_NO_NODE: nobody is on record. */
+/* Returns the node that was last promoted or adopted, or VOUCH_NO_NODE. */
 uint8_t vouch__facts_last_primary(const struct vouch_facts *facts);
 /* Returns true if the timeline of that primary has no epoch record. An open
  * grant excludes that answer, because vouch may yet write the record. */

@@ -161,8 +161,8 @@ struct look {
 	 * reason: there is none here. */
 	enum vouch_answer version_known;
 	char version_error[VOUCH_TEXT_SIZE];
-	/* "" when they are well: the members' names; what lets this node in at
-	 * the others' servers, for the next LOOK_DAYS. */
+	/* Problems with the members' host names, and with this node's
+	 * credentials in the next LOOK_DAYS; "" if there are none. */
 	struct vouch_error names, access;
 	/* The next start of this node's server: "" when nothing is in its way;
 	 * and what it would be given instead of what is configured. */

@@ -18,8 +18,9 @@ static void suppose(struct vouch_what_if *what_if, enum vouch_change_kind kind,
 		(struct vouch_change){ kind, node };
 }
 
-/* On the candidate, as if `fenced` were fenced; VOUCH_NO_NODE: as it is.
- * Returns "permit", or why not; the caller frees, NULL when nobody knows. */
+/* Decides on the candidate as if `fenced` were fenced, unless VOUCH_NO_NODE.
+ * Returns "permit" or the reason, which the caller frees, or NULL if
+ * unknown. */
 static char *answer_on(const struct vouch_evidence *evidence, uint8_t candidate,
 		       uint8_t fenced)
 {

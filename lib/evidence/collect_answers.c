@@ -449,7 +449,7 @@ void vouch__probe_all_with_errors(struct vouch_context *context,
 {
 	struct vouch_probing *probing = malloc(sizeof(*probing));
 
-	if (!probing) { /* who is not asked does not answer */
+	if (!probing) { /* no query, so no response */
 		for (uint32_t i = 0; i < context->config->member_count; i++)
 			if (wanted[i])
 				memset(&probes[i], 0, sizeof(probes[i]));

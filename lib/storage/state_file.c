@@ -233,7 +233,7 @@ static enum vouch_error_code temporary_write(const struct vouch_config *config,
 {
 	VOUCH_OWNED_FD(fd) = -1;
 
-	/* One that a crash left behind; under the lock nobody else uses it. */
+	/* A crash may have left this file. The lock excludes other writers. */
 	if (vouch__syscalls->unlink(directory, temporary) != 0 &&
 	    errno != ENOENT)
 		return vouch__state_failed(config, temporary,
@@ -412,8 +412,8 @@ enum vouch_error_code vouch__state_remove(const struct vouch_config *config,
 	if (vouch__state_is_advisory(file))
 		return advisory_write(config, file, NULL, error);
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	/* Synced also when it was gone already: the one who removed it may
-	 * have died before that. */
+	/* Sync even if the file was already gone: the process that removed it
+	 * may have crashed before its own sync. */
 	if (vouch__syscalls->unlink(directory, name) != 0 && errno != ENOENT)
 		return vouch__state_failed(config, name, "could not remove",
 					   error);

@@ -32,8 +32,8 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_write(const struct vouch_config *config,
 		   enum vouch_state_file file, struct json_object *content,
 		   struct vouch_error *error);
-/* The same of what was just made, and is let go. `made`: VOUCH_OK, or what went
- * wrong with that. */
+/* Does the same, and releases `content`. `made` is VOUCH_OK, or the error from
+ * building `content`. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_keep(const struct vouch_config *config, enum vouch_state_file file,
 		  struct json_object *content, enum vouch_error_code made,

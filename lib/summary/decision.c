@@ -117,7 +117,7 @@ static const char *fact_of(const struct vouch_story *story, const char *key)
 	return "";
 }
 
-/* A permit is no promotion yet. 1: it came to one, or nobody wanted it to. */
+/* Returns true if a promotion followed the permit, or none was requested. */
 static int permitted_begin(const struct vouch_story *story, const char *name,
 			   int happened, const char *when,
 			   struct vouch_summary *summary)

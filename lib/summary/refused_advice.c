@@ -35,8 +35,7 @@ static int is_cut_off(const struct vouch_refused *refused)
 	return vouch__managed(refused->evidence) && of->online != VOUCH_YES;
 }
 
-/* Whoever accepts writes is the primary. Nobody is to take it down by accident.
- */
+/* A writable node is the primary, and no advice may stop it by accident. */
 static void writes_already(struct vouch_refused *refused)
 {
 	const char *name = vouch__refused_name(refused, refused->lead->node);

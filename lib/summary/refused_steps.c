@@ -176,7 +176,7 @@ static int refused_permits(const struct vouch_refused *refused,
 	return permits;
 }
 
-/* Who was promoted last, as far as the records go. */
+/* Returns the node that was promoted last, according to the records. */
 static uint8_t last_primary(const struct vouch_evidence *evidence)
 {
 	struct vouch_grant_view view = vouch__grant_of(

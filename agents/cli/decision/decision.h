@@ -15,8 +15,7 @@ enum cli_status decision_request(struct cli *cli,
 
 /* --- Printing (decision_show.c, decision_xml.c) --- */
 
-/* evidence: NULL when it is not at hand. 1 when all of it was written; else a
- * message was. */
+/* `evidence` may be NULL. Returns false after it has printed an error. */
 VOUCH_MUST_CHECK int decision_show(const struct cli *cli, const char *verdict,
 				   const char *evidence);
 /* The same as XML or HTML for a verdict that is only supposed; see story.h. */
@@ -28,10 +27,10 @@ VOUCH_MUST_CHECK int decision_show_supposed(const struct cli *cli,
 VOUCH_MUST_CHECK enum vouch_error_code
 decision_xml(const struct cli *cli, const struct vouch_story *story, char **xml,
 	     struct vouch_error *error);
-/* In the format that was asked for; the sentences are in each. time: of a
- * decision that somebody asked for, as the journal has it; NULL: it was only a
- * check. evidence: NULL when it is not at hand. advice: replaces that of a
- * veto, and may be NULL. 1 when all of it was written; else a message was. */
+/* Prints the verdict with its summary, in the requested format. `time` is the
+ * journal's time of a promotion request, or NULL for a check. `advice` replaces
+ * the advice of a veto. It may be NULL, and so may `evidence`. The result is
+ * that of decision_show(). */
 VOUCH_MUST_CHECK int decision_tell(const struct cli *cli, const char *verdict,
 				   const char *evidence, const char *time,
 				   const struct vouch_summary *advice);

@@ -59,8 +59,8 @@ site_seen_write(const struct vouch_config *config, const struct site_seen *seen,
 
 /* Recomputes view->facts after a node was queried again. */
 void site_view_facts(struct site_view *view);
-/* Each is a place among both.members, or their number. The primary of this
- * site, of the other one, and the node of either that is furthest. */
+/* These return an index into both.members, or their count if there is none:
+ * each site's primary, and a site's node with the highest WAL position. */
 uint32_t site_own_primary(const struct site_view *view);
 uint32_t site_other_primary(const struct site_view *view);
 uint32_t site_furthest(const struct site_view *view, int of_other);
@@ -120,8 +120,7 @@ void site_situation_describe(const struct site_view *view,
 /* What is wrong between the sites, in one sentence; 0: nothing. */
 int site_trouble_describe(const struct site_view *view,
 			  char text[VOUCH_SENTENCE_SIZE]);
-/* The nodes of both sites where this one follows, else those of the other one.
- */
+/* Lists the other site's nodes, and on a standby site also its own. */
 void site_table(const struct site_view *view, const uint8_t *parted,
 		struct json_object *table);
 /* {"name", "follows", "other", "lag_bytes", "nodes": [...]}; the caller's. */

@@ -32,10 +32,10 @@ vouch__snapshot_take(struct vouch_context *context,
 		     const struct vouch_cluster_grant *grant,
 		     const struct vouch_fencing_list *history,
 		     int holder_is_seen, struct vouch_error *error);
-/* A timer may stand for a machine, or a device that may have left it running:
- * no fencing since the snapshot is one by a machine any more, whatever becomes
- * of the property or the device. Where neither does, or nobody could be asked,
- * nothing is recorded. */
+/* Records that a watchdog timeout, or a device that may leave a node running,
+ * can report a fencing. No fencing since the snapshot then proves a power-off,
+ * even if the property or the device changes later. Nothing is recorded if
+ * neither is configured, or if the query failed. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
 		      const struct vouch_fence_devices *devices,
@@ -46,7 +46,7 @@ vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
  * manager, no check is ever due. */
 enum { VOUCH_SNAPSHOT_EVERY_S = 60 };
 int vouch__snapshot_is_due(const struct vouch_config *config);
-/* Somebody asks now. */
+/* Records that the fencing history is being checked now. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__snapshot_asked(const struct vouch_config *config,
 		      struct vouch_error *error);

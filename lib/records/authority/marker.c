@@ -200,7 +200,8 @@ void vouch__witness_probe(const char *peer, const struct vouch_probe *probe,
 	(void)snprintf(witness->peer, VOUCH_NAME_SIZE, "%s", peer);
 }
 
-/* Who shows a newer epoch; 0 where the marker is refused for another reason. */
+/* Returns the newer epoch and its source, or 0 if the refusal has another
+ * cause. */
 static uint64_t newer_epoch(const struct vouch_witness *witness,
 			    enum vouch_marker_verdict verdict, const char **who)
 {

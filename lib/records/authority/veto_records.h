@@ -11,12 +11,12 @@
 /* --- the vetoed node ------------------------------------------------------ */
 
 /*
- * What a vetoed request leaves on the node that was asked: it offers itself no
- * more, so that one veto stays one attempt (P6-F3). It ends when somebody asks
- * again by a cleanup, when its monitor finds that the answer would be another
- * one (with after_veto=wait only for a refusal in passing), or when its monitor
- * finds that another node was granted a newer epoch since, and that nothing but
- * that primary is in the way. Guides requests; no decision reads it.
+ * A veto leaves this record on the candidate, which then sets no promotion
+ * score, so that one veto stays one attempt (P6-F3). A cleanup removes the
+ * record. So does a monitor that finds that the verdict has changed (with
+ * after_veto=wait only for a temporary veto), or that another node was granted
+ * a newer epoch and is the only obstacle. The record guides requests, and no
+ * decision reads it.
  */
 
 struct vouch_refusal {
@@ -25,7 +25,7 @@ struct vouch_refusal {
 	/* The member that the same evidence would let be promoted; empty: none.
 	 * The request is passed on to it, once. */
 	char next[VOUCH_NAME_SIZE];
-	int in_passing; /* VOUCH_NEXT_LOOK or _WAIT (veto_records.h) */
+	int in_passing; /* temporary: VOUCH_NEXT_LOOK or _WAIT */
 	int stays_down; /* VOUCH_NEXT_STAY_DOWN */
 };
 

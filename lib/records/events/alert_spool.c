@@ -45,7 +45,7 @@ static int open_directory(int at, const char *name)
 		      O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 }
 
-/* Made by root alone; a race with another is lost in peace. */
+/* Only root calls this. It also succeeds if the directory already exists. */
 static int directory_make(int at, const char *name, mode_t mode, uid_t owner)
 {
 	int fd, bad;
@@ -61,7 +61,7 @@ static int directory_make(int at, const char *name, mode_t mode, uid_t owner)
 	return bad ? -1 : 0;
 }
 
-/* Whoever may write above the spool could put another in its place. */
+/* A user who can write to the parent directory could replace the spool. */
 static int is_safe_base(int fd)
 {
 	struct stat status;
@@ -196,7 +196,7 @@ static enum vouch_error_code file_write(int spool, const char *text,
 {
 	VOUCH_OWNED_FD(fd) = -1;
 
-	/* One that a crash left; under the lock it is nobody's. */
+	/* A crash may have left this file. The lock excludes other writers. */
 	(void)unlinkat(spool, NEW_NAME, 0);
 	fd = openat(spool, NEW_NAME,
 		    O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
@@ -206,7 +206,7 @@ static enum vouch_error_code file_write(int spool, const char *text,
 	return VOUCH_OK;
 }
 
-/* After all that wait: whoever takes them over deletes from the front. */
+/* Appends the alert to the queue. The reader deletes from the front. */
 static enum vouch_error_code place(int spool, const char *text,
 				   struct vouch_error *error)
 {

@@ -286,7 +286,7 @@ void vouch__happenings_release(struct vouch_happenings *list)
 
 /* --- each once ------------------------------------------------------------ */
 
-/* Whoever saw it goes before those who only heard of it. */
+/* A node's own record sorts before the records that others made of it. */
 static int by_request(const void *left, const void *right)
 {
 	const struct vouch_happening *a = left, *b = right;

@@ -26,8 +26,7 @@ static int is_matched(const char *pattern, const char *name)
 	return matched;
 }
 
-/* By name, by a pattern of names, or by an attribute that the node has for
- * good. */
+/* A level selects a node by name, by pattern, or by a permanent attribute. */
 static int is_for(const xmlNode *cib, const xmlNode *level, const xmlNode *node)
 {
 	const char *target = vouch__xml_text(level, "target");

@@ -17,9 +17,8 @@
 
 enum { START_FIELD = 22, LINE_SIZE = 1024 };
 
-/* When the process was started, in ticks since the boot; 0: nobody knows. Its
- * name may hold anything, blanks and brackets too, and stands before the last
- * one. */
+/* Returns the process's start time in ticks since the boot, or 0 if unknown.
+ * Its name can contain blanks and parentheses, and ends at the last ')'. */
 static uint64_t start_of(pid_t pid)
 {
 	char line[LINE_SIZE];

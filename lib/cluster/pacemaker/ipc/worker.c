@@ -95,8 +95,7 @@ static _Noreturn void work_do(vouch_work *work, const void *input,
 			      struct vouch_deadline deadline)
 {
 	struct vouch_error unraised = { 0 };
-	/* Before the next lines: a change of identity forgets who it dies with.
-	 */
+	/* This comes first, because a change of user clears PDEATHSIG. */
 	enum vouch_error_code raised = vouch__privilege_raise(&unraised);
 
 	/* Dies with the caller, its own children with it (same group). */

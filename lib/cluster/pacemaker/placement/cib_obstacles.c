@@ -366,7 +366,7 @@ void vouch__obstacle_to_fencing(const xmlNode *cib, const xmlNode *node,
 
 /* --- stickiness ----------------------------------------------------------- */
 
-/* By itself or in a set; and to anything, which may follow the primary. */
+/* Sets count too, and so does any partner, since it may follow the primary. */
 static int is_colocated(const xmlNode *cib, const xmlNode *resource)
 {
 	const char *id = vouch__xml_text(resource, "id");

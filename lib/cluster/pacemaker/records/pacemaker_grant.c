@@ -228,7 +228,7 @@ static enum vouch_error_code claim_confirm(const xmlNode *cib, const void *what,
 	return VOUCH_OK;
 }
 
-/* Who was first, for people; the answer is the same without it. */
+/* Names the node that claimed the epoch first. Only the message needs that. */
 static enum vouch_error_code conflict_report(const struct claim *claim,
 					     struct vouch_cib_link *link,
 					     struct vouch_error *error)
@@ -492,9 +492,9 @@ static enum vouch_error_code grant_end(const struct closing *closing,
 		       : VOUCH_OK;
 }
 
-/* Whoever has the row of a disowned epoch, and none since, is stopped by its
- * record; or, once the grant after it is gone, by that gap. `next`: the first
- * record after it, if there is one; records ascend. */
+/* The record of a disowned epoch vetoes a node whose newest row is of that
+ * epoch. Once the next grant is removed, the gap vetoes that node. `next` is
+ * the record with the next higher epoch, or NULL. */
 static int is_still_needed(const struct vouch_cluster_grant *grant,
 			   const struct vouch_cluster_grant *next)
 {

@@ -266,7 +266,7 @@ static int is_denied(const char *path, int mode)
 	       errno == EACCES;
 }
 
-/* PostgreSQL lets the group read a key of root's, and nobody its own. */
+/* PostgreSQL accepts a group-readable key only if root owns the file. */
 static int is_open_to_others(const char *path)
 {
 	struct stat seen;

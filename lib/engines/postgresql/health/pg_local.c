@@ -473,8 +473,8 @@ records_query(const struct vouch_config *config, PGconn *connection,
 	return VOUCH_OK;
 }
 
-/* The primary was given more connections, for example: a standby stops its
- * replay there, for good, and only another start gives it as many. */
+/* A standby pauses its replay if the primary has raised a setting such as
+ * max_connections. Only a restart of the standby applies the higher value. */
 static void starved_find(const struct vouch_config *config, PGconn *connection,
 			 struct vouch_deadline deadline,
 			 struct vouch_local *local)
@@ -531,8 +531,8 @@ static int is_broken(const char *refused_with)
 		refused_with, VOUCH_LIST("531", "532", "58", "F0", "XX"));
 }
 
-/* A disk that went read-only, or files that are denied, have the code of any
- * missing right. No checkpoint can end without this file. */
+/* A read-only disk and wrong file permissions have the same SQLSTATE as a
+ * missing privilege. No checkpoint can complete without this file. */
 static int is_denied_its_files(const struct vouch_config *config,
 			       const char *refused_with)
 {

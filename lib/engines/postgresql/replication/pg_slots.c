@@ -12,8 +12,7 @@
 
 enum { READABLE = 40, PAUSE_MS = 200 };
 
-/* By itself: two members may have the same one, as n-2 and n_2_5b8f1c66 might.
- */
+/* Ignores other members, so names can collide, as for n-2 and n_2_5b8f1c66. */
 static void name_make(const char *member, char name[VOUCH_NAME_SIZE])
 {
 	size_t length = strlen(member), used = strlen(VOUCH_PG_SLOT_PREFIX);

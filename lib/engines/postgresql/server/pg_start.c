@@ -323,8 +323,8 @@ static enum vouch_error_code standby_wait(const struct vouch_config *config,
 		if (recovery == VOUCH_YES)
 			return VOUCH_OK;
 		if (recovery == VOUCH_NO) {
-			/* Must be impossible; a writable server that nobody
-			 * permitted does not live on. */
+			/* This should never happen. A primary without a permit
+			 * is terminated at once. */
 			kill(child, SIGQUIT);
 			return vouch__error_set(error, VOUCH_E_STATE,
 						"PostgreSQL started as a "

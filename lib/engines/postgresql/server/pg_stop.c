@@ -263,8 +263,7 @@ enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
 
 	memset(end, 0, sizeof(*end));
 	VOUCH_TRY(bring_down(config, deadline, unit, &helped, error));
-	/* Whoever starts the next one must not have it stopped by that service.
-	 */
+	/* Otherwise that systemd unit could stop the next server. */
 	vouch__pg_unit_await(
 		unit, vouch__deadline_within(
 			      deadline, vouch__deadline_left_ms(deadline) / 2));
