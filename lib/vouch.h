@@ -8,10 +8,10 @@
  * library at once, each with a handle of its own. libvouch(3) describes the
  * options, the documents and the limits.
  *
- * The promise (P6-S1, P6-A1): a commit that the database acknowledged under
- * the contract in force is on every node that vouch lets become primary, and
- * no two nodes ever accept writes at the same time. What cannot be proven is
- * refused (P6-F1).
+ * The promise (P6-S1, P6-A1): vouch promotes a node only if it has every commit
+ * acknowledged under the contract in force, and the former primary was stopped,
+ * fenced or declared down. Otherwise it vetoes (P6-F1). If that primary still
+ * runs, two nodes can accept writes: see fencing.md and limits.md.
  */
 #ifndef VOUCH_H
 #define VOUCH_H
