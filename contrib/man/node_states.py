@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Builds the diagram and the table of contrib/doc/node-states.md from the agent's table of transitions."""
+"""Builds the diagram and the table of contrib/doc/developers/node-states.md from the agent's table of transitions."""
 import collections
 import pathlib
 import re
@@ -39,5 +39,5 @@ def page() -> str:
     for group, members in GROUPS.items():
         lines += ['  subgraph %s["%s"]' % (group, label(group)), *('  %s["%s"]' % (state, label(state)) for state in members), "  end"]
     lines += [*arrows(), "```", "", "| state | meaning |", "|---|---|", *("| %s | %s |" % (label(s), text) for s, text in states)]
-    before, rest = (TOP / "contrib/doc/node-states.md").read_text().split(BEGIN)
+    before, rest = (TOP / "contrib/doc/developers/node-states.md").read_text().split(BEGIN)
     return before + BEGIN + "\n".join(["", *lines, "", ""]) + END + rest.split(END)[1]
