@@ -311,8 +311,9 @@ static void fallback_write(const struct vouch_facts *facts, FILE *out)
 	    facts->evidence->after.quorate != VOUCH_YES)
 		return;
 	vouch__facts_writable(facts, &writable);
-	/* The agent leaves a server alone if its start has failed. */
+	/* A manual primary may stay, as it does if its start has failed. */
 	if (writable.count == 0 ||
+	    writable.nodes[0] != vouch__facts_last_primary(facts) ||
 	    strcmp(vouch__facts_state(facts, writable.nodes[0])->action,
 		   "start") == 0)
 		(void)fputs("\nIf no primary returns, see \"If the advice does "

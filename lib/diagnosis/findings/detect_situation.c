@@ -113,9 +113,15 @@ int detect_blocked_primary(struct detection *it)
 
 int detect_unpromoted_and_blocked(struct detection *it)
 {
+	const char *failed = vouch__facts_state(it->facts, it->node)->action;
+
+	/* A later action does not lift the block. */
+	if (it->node != vouch__facts_last_primary(it->facts))
+		return it->node == vouch__facts_primary(it->facts) &&
+		       (is_blocked(it->facts, it->node) ||
+			strcmp(failed, "promote") == 0);
 	return detect_blocked_primary(it) &&
-	       (it->node != vouch__facts_last_primary(it->facts) ||
-		vouch__facts_is_promoted_manually(it->facts, it->node) ||
+	       (vouch__facts_is_promoted_manually(it->facts, it->node) ||
 		detect_started_manually(it));
 }
 
