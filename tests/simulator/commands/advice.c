@@ -118,6 +118,7 @@ void advice_follow(void)
 		"advice: the fallback needs the status of another node",
 		"advice: the fallback has to assert or accept a loss",
 		"advice: the fallback has to restore a backup",
+		"advice: the manual's steps for a reused epoch are needed",
 	};
 	int repeats = 0, fallback = 0;
 

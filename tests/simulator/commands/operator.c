@@ -11,6 +11,7 @@ enum { NODES_MAX = 9, MEMORY = 32 };
 		if ((set) >> node & 1)
 
 static int here = -1;
+static unsigned rival; /* the node of the earlier of two promotions */
 static struct reading {
 	const char *text;
 	int has_started, count;
@@ -168,6 +169,7 @@ int operator_step(void)
 	here = terminal_open(here);
 	status = *terminal_status(here);
 	reading = reading_find(status.advice.text);
+	rival |= nodes_in(reading->text, VOUCH_LIST("n# was also promoted"));
 	if (nodes_start(reading))
 		return 0;
 	causes_fix(reading->text);
@@ -234,10 +236,31 @@ static void losses_assert(void)
 	}
 }
 
+/* The status has referred to "Two promotions have the same epoch". */
+static void rival_remove(void)
+{
+	const int node = __builtin_ctz(rival);
+
+	if (terminal_nodes(1) & ~rival)
+		here = __builtin_ctz(terminal_nodes(1) & ~rival);
+	line_run(here, "crm_standby --node", node, "--update on");
+	line_run(here, "crm_resource --cleanup --node", node, "");
+	terminal_settle();
+	terminal_grant_delete(here, node);
+	terminal_run(here, "crm_resource --cleanup");
+	terminal_settle();
+	/* The other nodes must keep quorum. */
+	if (terminal_nodes(0) ||
+	    !strstr(terminal_status(here)->advice.text, "No primary"))
+		return;
+	terminal_give_up(node);
+	(void)terminal_power(node, 0);
+}
+
 int operator_fall_back(void)
 {
 	static unsigned read, asserted, tried, restored;
-	static int step;
+	static int step, has_removed_rival;
 
 	if (step == 0 && !terminal_screen()->has_fallback)
 		return 0;
@@ -245,6 +268,10 @@ int operator_fall_back(void)
 	if (step == 0) {
 		all_start();
 		return step = 1;
+	}
+	if (rival && !has_removed_rival++) {
+		rival_remove();
+		return 6;
 	}
 	if (step == 1) {
 		maintenance_end();

@@ -46,6 +46,10 @@ void terminal_settings_fix(int node);
 void terminal_parameters_fix(void);
 /* The operator knows which servers were started manually. */
 void terminal_manual_stop(int node);
+/* Waits until Pacemaker has finished its actions. */
+void terminal_settle(void);
+/* Deletes the newest grant in the CIB, if it names `holder`. */
+void terminal_grant_delete(int node, int holder);
 /* Follows "Restore from a backup" in the manual. `lost` may be -1. */
 void terminal_backup_restore(int node, int lost);
 

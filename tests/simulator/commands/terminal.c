@@ -332,6 +332,23 @@ void terminal_run(int node, const char *line)
 	}
 }
 
+void terminal_grant_delete(int node, int holder)
+{
+	const struct configuration *it = &daemons[node].cib.configuration;
+
+	if (!cib_is_current(node) || it->grant_count == 0 ||
+	    sim_node_find(it->grants[it->grant_count - 1]->holder) != holder)
+		return;
+	sim_trace(node, "the operator deletes the newest grant");
+	cib_edit(node)->grant_count--;
+	cib_deliver();
+}
+
+void terminal_settle(void)
+{
+	(void)cluster_settle(QUIET_MS, COMMAND_MS);
+}
+
 static void cib_doubt_end(int node)
 {
 	const char *command;
