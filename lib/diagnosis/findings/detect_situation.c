@@ -641,7 +641,8 @@ int detect_fencing_loop(struct detection *it)
 	       node->probe.condition != VOUCH_PRESENT && detect_at_work(it);
 }
 
-/* Pacemaker repeats a failed attempt without end, and each one looks normal. */
+/* Pacemaker repeats a failed attempt without end, and each one looks normal.
+ * A lagging CIB shows none of them, but the candidate's server does. */
 int outage_is_overdue(const struct look *snapshot)
 {
 	const struct vouch_facts *facts = &snapshot->scene;
@@ -672,7 +673,8 @@ int outage_is_overdue(const struct look *snapshot)
 	       facts->gone_s > 2 * PATIENCE_S ||
 	       ((facts->resource->is_pending ||
 		 (vouch__facts_is_managed(facts) &&
-		  detect_all_replay(&replay))) &&
+		  (detect_all_replay(&replay) ||
+		   promoting(facts) != VOUCH_NO_NODE))) &&
 		facts->now_s > last_event_s(facts) + 2 * PATIENCE_S);
 }
 
