@@ -588,6 +588,7 @@ static void loss_measure(struct vouch_context *context, struct look *snapshot)
 	vouch__loss_measure(context, candidate->evidence, candidate->verdict,
 			    &offer->loss);
 	offer->is_measured = 1;
+	offer->is_remote = candidate->node != snapshot->scene.here;
 	vouch__loss_offer_describe(offer);
 	if (snapshot->summary.offer.count > 0)
 		snapshot->summary.offer = *offer;

@@ -182,8 +182,7 @@ enum vouch_error_code agent_cluster_open(struct agent *agent,
 					 struct vouch_context *context,
 					 struct vouch_error *error)
 {
-	if (vouch__privilege_lower(&agent->config, error) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(vouch__privilege_lower(&agent->config, error));
 	context->cluster_ops =
 		vouch__cluster_find(agent->config.manager, error);
 	if (!context->cluster_ops)

@@ -137,7 +137,8 @@ void vouch__loss_offer_describe(struct vouch_loss_offer *offer)
 				   ? "its WAL may be outdated, and all commits "
 				     "of a later primary would then be lost"
 				   : "the newest commits may be lost",
-			   offer->has_lost_wal || offer->may_be_stale
+			   offer->has_lost_wal || offer->may_be_stale ||
+					   offer->is_remote
 				   ? " Another node may be eligible, so "
 				     "check vouch status on each node before "
 				     "you decide."

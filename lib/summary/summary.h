@@ -39,6 +39,7 @@ struct vouch_loss_offer {
 	int is_measured;   /* its bound was searched for */
 	int has_lost_wal;  /* the last primary runs, but may lack commits */
 	int has_other_way; /* another node's return would lose nothing */
+	int is_remote;	   /* another node lacks the candidate's own records */
 	int may_be_stale; /* the node may be of the earlier of two promotions */
 	/* The command to run first, because the last primary may still write
 	 * (P6-A1), and whether the operator must power that node off by
