@@ -197,7 +197,10 @@ static enum vouch_error_code cluster_check(struct restart *it)
 	    !vouch__probe_is_standby(&it->probes[!it->primary]))
 		VOUCH_TRY(suspension_check(&it->context, it->wait.deadline,
 					   &it->error));
-	return it->chosen[it->primary] ? next_find(it) : VOUCH_OK;
+	if (!it->chosen[it->primary])
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__witnesses_check(&it->context, &it->error));
+	return next_find(it);
 }
 
 /* --- the plan ------------------------------------------------------------- */

@@ -306,6 +306,7 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 					"vouch doctor",
 					it->from);
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__witnesses_check(&it->context, &it->error));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   it->to, &it->error));
 	/* The simulation would only show an earlier veto, which may still end.
