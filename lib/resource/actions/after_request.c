@@ -166,6 +166,17 @@ int fact_may_replace_candidate(const struct agent_run *run)
 				     &run->local);
 }
 
+int fact_lacks_epoch_record(const struct agent_run *run)
+{
+	return run->local.timeline != run->local.epoch_timeline;
+}
+
+/* The check fetches what another standby has. Its verdict is not used. */
+void step_missing_wal_fetch(struct agent_run *run)
+{
+	(void)veto_could_replace(run->context, run->agent);
+}
+
 void step_lost_score_restore(struct agent_run *run)
 {
 	agent_score_keep(run->context, run->agent);

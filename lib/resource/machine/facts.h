@@ -103,6 +103,7 @@
 	FACT(candidate_has_failed) \
 	FACT(is_blocked) \
 	FACT(may_replace_candidate) \
+	FACT(lacks_epoch_record) \
 	FACT(member_is_starting) \
 	FACT(next_is_blocked) \
 	FIND(other_has_failed, struct vouch_cluster_node) \

@@ -64,6 +64,8 @@ ROW(392, MONITOR | RECHECK | PASS_ON, PASSED_ON, IF(next_is_blocked), next_failu
 
 ROW(367, MONITOR, NO_VETO, IF(-is_streaming, -has_just_lost, -is_guarded), contract_load, NO_PRIMARY, NEXT)
 ROW(370, MONITOR, NO_PRIMARY, IF(other_has_failed, may_replace_candidate), replacement_assess, COULD_REPLACE, NEXT)
+/* Without that record, this standby is no witness for the vetoed node (rules 700 and 715). */
+ROW(374, MONITOR, NO_PRIMARY, IF(lacks_epoch_record, other_has_failed, -may_replace_candidate), missing_wal_fetch, SAME, NEXT)
 ROW(371, MONITOR, NO_PRIMARY, ALWAYS, lost_score_restore, SAME, END)
 LOG(372, MONITOR, COULD_REPLACE, ALWAYS, instead_offer, OFFERED | COULD_REPLACE, NEXT,
     "another node was not promoted. This node is eligible, and Pacemaker may now try it (P6-F3)", JOURNAL(RETRIES))
