@@ -17,6 +17,7 @@ enum {
 	AT_WORK_S = 10, /* between two steps of the cluster manager */
 	FENCING_LOOP_S = 1200,
 	FAILED_CLAIMS = 3,
+	PROMOTION_LOOP_S = 400,
 	PATIENCE_S = 60, /* until it would have begun to act */
 };
 
@@ -641,6 +642,22 @@ int detect_fencing_loop(struct detection *it)
 	       node->probe.condition != VOUCH_PRESENT && detect_at_work(it);
 }
 
+/* A promotion can take effect and still fail, such as after a timeout. Its
+ * server is then restarted, and claims the next epoch. */
+static int is_promoted_repeatedly(const struct look *snapshot)
+{
+	const struct vouch_cluster_grant *last = vouch__granted_last(
+		snapshot->grants, snapshot->grant_count, VOUCH_GRANTED_AT_ALL);
+
+	VOUCH_EACH (grant, snapshot->grants, snapshot->grant_count)
+		if (last && grant->epoch + FAILED_CLAIMS <= last->epoch + 1 &&
+		    strcmp(grant->holder, last->holder) == 0 &&
+		    snapshot->scene.now_s - grant->run / 1000000 <
+			    PROMOTION_LOOP_S)
+			return 1;
+	return 0;
+}
+
 /* Pacemaker repeats a failed attempt without end, and each one looks normal.
  * A lagging CIB shows none of them, but the candidate's server does. */
 int outage_is_overdue(const struct look *snapshot)
@@ -670,6 +687,7 @@ int outage_is_overdue(const struct look *snapshot)
 		    entry->completed_s + FENCING_LOOP_S > facts->now_s)
 			return 1;
 	return snapshot->overrides_epoch >= promoted + FAILED_CLAIMS ||
+	       is_promoted_repeatedly(snapshot) ||
 	       facts->gone_s > 2 * PATIENCE_S ||
 	       ((facts->resource->is_pending ||
 		 (vouch__facts_is_managed(facts) &&

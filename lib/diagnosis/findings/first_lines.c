@@ -674,8 +674,9 @@ static void reassurance_expire(const struct look *snapshot,
 		if (!strstr(summary->sentences[i].text, "No action is needed."))
 			continue;
 		VOUCH_COPY(summary->sentences[i].text,
-			   "This takes longer than usual. Check crm_mon, and "
-			   "run vouch doctor on each node.");
+			   "This takes longer than usual, or has happened "
+			   "repeatedly. Check crm_mon, and run vouch doctor on "
+			   "each node.");
 		absent_nodes_name(&snapshot->scene, i, summary);
 	}
 }
