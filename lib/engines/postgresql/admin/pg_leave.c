@@ -246,7 +246,7 @@ schema_drop(const struct vouch_config *config, PGconn *connection,
 	    struct vouch_deadline deadline, vouch_tell *report,
 	    struct vouch_error *error)
 {
-	struct vouch_inventory found = { 0 };
+	VOUCH_INVENTORY(found);
 	enum vouch_error_code code =
 		vouch__pg_leave_find(config, deadline, &found, error);
 
@@ -257,7 +257,6 @@ schema_drop(const struct vouch_config *config, PGconn *connection,
 						"%.300s depends on them, and "
 						"was not listed in the plan",
 						item->name);
-	vouch__inventory_free(&found);
 	if (code != VOUCH_OK) {
 		(void)vouch__error_prefix(error,
 					  "vouch's schema and roles were not "

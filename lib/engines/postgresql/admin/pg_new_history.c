@@ -245,7 +245,8 @@ static void numbers_release(const struct vouch_config *log, uint32_t own,
 static char *end_command_make(const struct vouch_config *config,
 			      struct vouch_deadline deadline)
 {
-	char *command, *setting = NULL;
+	VOUCH_OWNED_TEXT(command) = NULL;
+	char *setting = NULL;
 
 	if (!vouch__pg_unlogged_hold(config))
 		return strdup("--recovery_end_command=");
@@ -254,7 +255,6 @@ static char *end_command_make(const struct vouch_config *config,
 	if (command &&
 	    asprintf(&setting, "--recovery_end_command=%s", command) < 0)
 		setting = NULL;
-	free(command);
 	return setting;
 }
 

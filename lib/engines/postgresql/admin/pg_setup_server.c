@@ -30,9 +30,8 @@ static int path_set(char to[VOUCH_PATH_SIZE], const char *from)
 static void server_add(struct vouch_pg_servers *servers,
 		       const struct vouch_pg_server *server)
 {
-	for (uint32_t i = 0; i < servers->count; i++)
-		if (vouch__path_is_same(servers->list[i].pgdata,
-					server->pgdata))
+	VOUCH_EACH (known, servers->list, servers->count)
+		if (vouch__path_is_same(known->pgdata, server->pgdata))
 			return;
 	if (servers->count < VOUCH_PG_SERVERS_MAX)
 		servers->list[servers->count++] = *server;

@@ -228,25 +228,22 @@ static enum vouch_error_code part_write(const struct vouch_config *config,
 					const PGresult *part,
 					const struct visit *it)
 {
-	enum vouch_error_code code = VOUCH_OK;
-	PGconn *connection = NULL;
+	VOUCH_PG_CONNECTION(connection);
 
-	for (int row = 0; code == VOUCH_OK && row < PQntuples(part); row++) {
+	for (int row = 0; row < PQntuples(part); row++) {
 		const char *database = PQgetvalue(part, row, 0);
 
 		if (!connection || strcmp(PQdb(connection), database) != 0) {
 			PQfinish(connection);
-			code = vouch__pg_connect_database(
+			VOUCH_TRY(vouch__pg_connect_database(
 				config, database, it->deadline, &connection,
-				it->error);
+				it->error));
 		}
-		if (code == VOUCH_OK)
-			code = vouch__pg_command(connection,
-						 PQgetvalue(part, row, 1),
-						 it->deadline, it->error);
+		VOUCH_TRY(vouch__pg_command(connection,
+					    PQgetvalue(part, row, 1),
+					    it->deadline, it->error));
 	}
-	PQfinish(connection);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_carry_write(const struct vouch_config *config,

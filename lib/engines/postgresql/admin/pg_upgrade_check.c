@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What an upgrade needs, and whether this node has it. Nothing is changed here.
  */
-#include <dirent.h>
 #include <glob.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -467,17 +466,14 @@ tablespaces_check(const struct vouch_upgrade_job *job, uint64_t *used_mb,
 		VOUCH_PG_JOIN(draft, job->to.pgdata, VOUCH_PG_UPGRADE_DRAFT),
 		"pg_tblspc");
 	glob_t found = { 0 };
-	enum vouch_error_code code =
-		vouch__pg_places_read(&job->from, places, error);
+	enum vouch_error_code code = VOUCH_OK;
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < places->count; i++)
-		code = tablespace_check(job, places->spaces[i].here, used_mb,
-					error);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(pattern, error, "%s/pg_tblspc/*/PG_%u_*",
-				   job->from.pgdata, job->needs.to_major);
-	if (code == VOUCH_OK && !has_draft &&
-	    glob(pattern, 0, NULL, &found) == 0)
+	VOUCH_TRY(vouch__pg_places_read(&job->from, places, error));
+	VOUCH_EACH (space, places->spaces, places->count)
+		VOUCH_TRY(tablespace_check(job, space->here, used_mb, error));
+	VOUCH_TRY(VOUCH_BUILD(pattern, error, "%s/pg_tblspc/*/PG_%u_*",
+			      job->from.pgdata, job->needs.to_major));
+	if (!has_draft && glob(pattern, 0, NULL, &found) == 0)
 		code = vouch__error_set(error, VOUCH_E_STATE,
 					"%s on %s belongs to another cluster. "
 					"Move the directory elsewhere",

@@ -65,11 +65,10 @@ sed_script_make(const struct vouch_upgrade_job *job, const char *pgdata,
 			       "s,\\b%u\\b,%u,\n",
 			       job->needs.from_major, job->needs.to_major));
 	VOUCH_TRY(vouch__pg_unknown_settings_find(job, &unknown, error));
-	for (size_t i = 0; i < unknown.count; i++) {
+	VOUCH_EACH (name, unknown.names, unknown.count) {
 		used = strlen(script);
 		VOUCH_TRY(vouch__build(script + used, ROOM - used, error,
-				       "s,^\\s*%s(\\s|[='+-]),#&,I\n",
-				       unknown.names[i]));
+				       "s,^\\s*%s(\\s|[='+-]),#&,I\n", *name));
 	}
 	return VOUCH_OK;
 }

@@ -155,7 +155,8 @@ static enum vouch_error_code server_try(struct trial *it,
 					const struct vouch_config *draft,
 					struct vouch_error *error)
 {
-	const int log = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, draft, error);
+	VOUCH_OWNED_FD(log) =
+		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, draft, error);
 	const struct vouch_upgrade_job *job = it->job;
 	char cause[VOUCH_TEXT_SIZE];
 	enum vouch_error_code code;
@@ -166,19 +167,16 @@ static enum vouch_error_code server_try(struct trial *it,
 	from = lseek(log, 0, SEEK_END);
 	code = vouch__pg_isolated_run(draft, beside_old, VOUCH_WAL_WAITS,
 				      job->deadline, needs_try, it, error);
-	if (code != VOUCH_OK && code != VOUCH_E_STATE) {
-		VOUCH_PRINT(cause, "%.255s", error->text);
-		cause_read(log, from, cause);
-		code = vouch__error_set(
-			error, VOUCH_E_STATE,
-			"PostgreSQL %u does not work with a copy of the "
-			"configuration on %s: %s. Fix that in the "
-			"configuration of PostgreSQL %u",
-			job->needs.to_major, draft->node, cause,
-			job->needs.from_major);
-	}
-	(void)close(log);
-	return code;
+	if (code == VOUCH_OK || code == VOUCH_E_STATE)
+		return code;
+	VOUCH_PRINT(cause, "%.255s", error->text);
+	cause_read(log, from, cause);
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"PostgreSQL %u does not work with a copy of the "
+		"configuration on %s: %s. Fix that in the "
+		"configuration of PostgreSQL %u",
+		job->needs.to_major, draft->node, cause, job->needs.from_major);
 }
 
 enum vouch_error_code

@@ -103,17 +103,12 @@ static int segment_prepare(const struct archiving *it,
 	const uint64_t lsn = file->segment * size;
 	const int is_last = vouch__pg_history_at(&it->history, lsn + size) !=
 			    file->timeline;
-	const int fd =
+	VOUCH_OWNED_FD(fd) =
 		open(WAL_PATH(it, file, form),
 		     (is_last ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_CLOEXEC);
-	int is_valid;
 
-	if (fd < 0)
-		return 0;
-	is_valid = vouch__wal_matches(it, file, fd) == VOUCH_YES &&
-		   (!is_last || padding_clear(fd, lsn, size));
-	(void)close(fd);
-	return is_valid;
+	return fd >= 0 && vouch__wal_matches(it, file, fd) == VOUCH_YES &&
+	       (!is_last || padding_clear(fd, lsn, size));
 }
 
 /* The other name of a linked file is a future segment's if it was recycled. The
@@ -123,7 +118,7 @@ static int link_separate(const struct archiving *it,
 			 const struct wal_file *file)
 {
 	const struct wal_path kept = vouch__wal_path(it, file, WAL_KEPT);
-	const int fd = open(kept.text, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	VOUCH_OWNED_FD(fd) = open(kept.text, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	int is_separate;
 
 	if (fd < 0)
@@ -131,7 +126,6 @@ static int link_separate(const struct archiving *it,
 	is_separate = vouch__wal_keep(it, file, kept.text) == VOUCH_OK;
 	if (vouch__wal_matches(it, file, fd) == VOUCH_NO)
 		(void)unlink(kept.text);
-	(void)close(fd);
 	return is_separate;
 }
 

@@ -150,15 +150,11 @@ void vouch__archived_wal_mark(const struct archiving *it)
 enum vouch_error_code vouch__wal_sync(const struct vouch_files *files,
 				      const char *path)
 {
-	const int fd = open(path, O_RDONLY | O_CLOEXEC);
-	const enum vouch_error_code code =
-		fd >= 0 && fsync(fd) == 0
-			? VOUCH_OK
-			: vouch__tree_fail(files, "sync", path);
+	VOUCH_OWNED_FD(fd) = open(path, O_RDONLY | O_CLOEXEC);
 
-	if (fd >= 0)
-		(void)close(fd);
-	return code;
+	return fd >= 0 && fsync(fd) == 0
+		       ? VOUCH_OK
+		       : vouch__tree_fail(files, "sync", path);
 }
 
 /* --- The record --- */
@@ -237,11 +233,10 @@ uint64_t vouch__backlog_fork(const struct archiving *it, uint32_t timeline)
 	if (vouch__pg_history_read(it->config, timeline, &other,
 				   VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	for (uint32_t i = 0; i < other.count; i++)
-		if (vouch__pg_history_span(&it->history,
-					   other.ancestors[i].timeline, &begin,
-					   &end))
-			fork = MIN(end, other.ancestors[i].end_lsn);
+	VOUCH_EACH (ancestor, other.ancestors, other.count)
+		if (vouch__pg_history_span(&it->history, ancestor->timeline,
+					   &begin, &end))
+			fork = MIN(end, ancestor->end_lsn);
 	vouch__timelines_release(&other);
 	return fork / it->control.segment_size;
 }

@@ -224,14 +224,10 @@ enum vouch_error_code vouch__saved_wal_return(const struct archiving *it)
 static int is_overwritten(const struct archiving *it,
 			  const struct wal_file *file)
 {
-	const int fd = open(WAL_PATH(it, file, WAL_KEPT),
-			    O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-	const int differs =
-		fd >= 0 && vouch__wal_matches(it, file, fd) == VOUCH_NO;
+	VOUCH_OWNED_FD(fd) = open(WAL_PATH(it, file, WAL_KEPT),
+				  O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 
-	if (fd >= 0)
-		(void)close(fd);
-	return differs;
+	return fd >= 0 && vouch__wal_matches(it, file, fd) == VOUCH_NO;
 }
 
 static int must_stay(const struct archiving *it, const struct wal_file *file,

@@ -4,7 +4,6 @@
  * primary: extensions, libraries, tablespace directories, disk space and
  * file permissions.
  */
-#include <dirent.h>
 #include <fcntl.h>
 #include <locale.h>
 #include <sys/stat.h>
@@ -137,7 +136,7 @@ static int server_ask(const struct vouch_config *config,
 		      struct vouch_deadline deadline,
 		      struct vouch_machine *machine)
 {
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config, NULL);
 	PGresult *result;
 	int answered;
 
@@ -164,7 +163,6 @@ static int server_ask(const struct vouch_config *config,
 	}
 	vouch__pg_privileges_query(config, connection, deadline,
 				   &machine->rights);
-	vouch__pg_asked(config, NULL, connection);
 	return answered;
 }
 

@@ -96,7 +96,7 @@ static enum vouch_error_code databases_add(const struct vouch_config *config,
 	for (int row = 0; row < PQntuples(names); row++) {
 		const char *name = PQgetvalue(names, row, 0);
 		struct vouch_error why = { 0 };
-		PGconn *connection;
+		VOUCH_PG_CONNECTION(connection);
 
 		if (vouch__pg_connect_database(config, name, deadline,
 					       &connection, &why) != VOUCH_OK ||
@@ -105,7 +105,6 @@ static enum vouch_error_code databases_add(const struct vouch_config *config,
 			code = vouch__error_set(error, why.code,
 						"database %s: %s", name,
 						why.text);
-		PQfinish(connection);
 		if (why.code == VOUCH_E_TIMEOUT)
 			return vouch__error_set(
 				error, VOUCH_E_TIMEOUT,

@@ -133,22 +133,19 @@ enum vouch_error_code vouch__pg_control_read(const struct vouch_config *config,
 	memset(control, 0, sizeof(*control));
 	/* Two major versions may share a version of pg_control, but never
 	 * one of the WAL. */
-	code = vouch__pg_major_read(config, &major, error);
+	VOUCH_TRY(vouch__pg_major_read(config, &major, error));
 	/* A running server rewrites the file in place, so that a reader may see
 	 * half of each: a wrong checksum counts only when it stays wrong. */
-	for (int attempt = 0; code == VOUCH_OK; attempt++) {
-		code = vouch__pg_file_read(config, "global/pg_control", bytes,
-					   sizeof(bytes), &length, error);
-		if (code != VOUCH_OK)
-			break;
+	for (int attempt = 0;; attempt++) {
+		VOUCH_TRY(vouch__pg_file_read(config, "global/pg_control",
+					      bytes, sizeof(bytes), &length,
+					      error));
 		code = vouch__pg_control_decode(bytes, length, major, control,
 						error);
 		if (code != VOUCH_E_CORRUPT || attempt == READ_ATTEMPTS)
-			break;
+			return code;
 		vouch__pause(READ_PAUSE_MS);
-		code = VOUCH_OK;
 	}
-	return code;
 }
 
 /* --- Major versions --- */
@@ -185,11 +182,11 @@ const struct vouch_pg_major *vouch__pg_major_find(int number)
 int vouch__pg_major_has_setting(const struct vouch_pg_major *major,
 				const char *name)
 {
-	for (size_t i = 0; i < VOUCH_COUNT(settings); i++)
-		if (strcmp(settings[i].name, name) == 0)
-			return major->number >= settings[i].first &&
-			       (settings[i].last == 0 ||
-				major->number <= settings[i].last);
+	VOUCH_EACH (setting, settings, VOUCH_COUNT(settings))
+		if (strcmp(setting->name, name) == 0)
+			return major->number >= setting->first &&
+			       (setting->last == 0 ||
+				major->number <= setting->last);
 	return 1;
 }
 

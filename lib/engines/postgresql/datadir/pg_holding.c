@@ -478,12 +478,10 @@ static int segment_renumber(int fd, uint32_t *block,
  */
 static int first_page_check(int directory, const char *name, int *found)
 {
-	const int fd = openat(directory, name, O_RDONLY | O_CLOEXEC);
+	VOUCH_OWNED_FD(fd) = openat(directory, name, O_RDONLY | O_CLOEXEC);
 	union page page = { .words = { 0 } };
 	int failure = fd >= 0 && read(fd, &page, PAGE) >= 0 ? 0 : errno;
 
-	if (fd >= 0)
-		(void)close(fd);
 	if (page.size_version != 0 && (page.size_version & 0xFF00) != PAGE)
 		failure = ENOTSUP;
 	*found = is_gist(&page);
@@ -498,7 +496,7 @@ int vouch__pg_gist_renumber(int directory, const char *name,
 	int found, failure = first_page_check(directory, name, &found);
 
 	for (unsigned int number = 0; found && failure == 0; number++) {
-		int fd;
+		VOUCH_OWNED_FD(fd) = -1;
 
 		if (!VOUCH_FITS(segment, number ? "%s.%u" : "%s", name, number))
 			return ENAMETOOLONG;
@@ -506,7 +504,6 @@ int vouch__pg_gist_renumber(int directory, const char *name,
 		if (fd < 0)
 			return errno == ENOENT ? 0 : errno;
 		failure = segment_renumber(fd, &block, deadline);
-		(void)close(fd);
 	}
 	return failure;
 }

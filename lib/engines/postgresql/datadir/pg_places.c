@@ -167,17 +167,15 @@ enum vouch_error_code vouch__pg_places_read(const struct vouch_config *config,
 	struct reading it = { .places = places, .path = config->pgdata };
 	char path[PATH_ROOM];
 	struct stat seen;
-	enum vouch_error_code code;
 
 	if (stat(config->pgdata, &seen) != 0)
 		return errno == ENOENT ? VOUCH_OK
 				       : unreadable(config->pgdata, error);
 	it.device = seen.st_dev;
-	code = entries_visit(config->pgdata, top_visit, &it, error);
+	VOUCH_TRY(entries_visit(config->pgdata, top_visit, &it, error));
 	VOUCH_PG_JOIN(path, config->pgdata, "/pg_tblspc");
 	it.path = path;
-	return code == VOUCH_OK ? entries_visit(path, space_visit, &it, error)
-				: code;
+	return entries_visit(path, space_visit, &it, error);
 }
 
 /* --- the primary's ----------------------------------------------------- */
@@ -268,14 +266,13 @@ enum vouch_answer vouch__pg_places_are_here(const struct vouch_config *config,
 	    vouch__pg_places_ask(config, primary, deadline, places, why) !=
 		    VOUCH_OK)
 		return VOUCH_UNKNOWN;
-	for (uint32_t i = 0; i < places->count; i++)
-		if (stat(places->spaces[i].here, &seen) != 0 ||
-		    !S_ISDIR(seen.st_mode)) {
+	VOUCH_EACH (space, places->spaces, places->count)
+		if (stat(space->here, &seen) != 0 || !S_ISDIR(seen.st_mode)) {
 			vouch__error_set(why, VOUCH_E_STATE,
 					 "the primary has a tablespace in %s, "
 					 "but that directory does not exist on "
 					 "this node",
-					 places->spaces[i].here);
+					 space->here);
 			return VOUCH_NO;
 		}
 	VOUCH_EACH (space, places->spaces, places->count)
@@ -374,13 +371,6 @@ static int has_room_to_stage(const char *path)
 	return strlen(path) + sizeof("/" VOUCH_PG_STAGING) <= VOUCH_PATH_SIZE;
 }
 
-static enum vouch_error_code staging_refuse(const char *path,
-					    struct vouch_error *error)
-{
-	return vouch__error_set(error, VOUCH_E_LIMIT,
-				"the path %.200s is too long", path);
-}
-
 enum vouch_error_code vouch__pg_places_check(
 	const struct vouch_config *config, const struct vouch_pg_places *places,
 	struct vouch_deadline deadline, struct vouch_error *error)
@@ -403,7 +393,9 @@ enum vouch_error_code vouch__pg_places_check(
 		struct content content = { .path = space->here };
 
 		if (!has_room_to_stage(content.path))
-			return staging_refuse(content.path, error);
+			return vouch__error_set(error, VOUCH_E_LIMIT,
+						"the path %.200s is too long",
+						content.path);
 		/* Beside it may lie what an earlier major version left. */
 		if (space->is_own || is_own_location(places, content.path))
 			VOUCH_PRINT(content.own, "PG_%d_", places->major);

@@ -121,6 +121,11 @@ vouch__inventory_next(const struct vouch_inventory *inventory,
 		      const struct vouch_item *after);
 void vouch__inventory_free(struct vouch_inventory *inventory);
 
+/* Declares an empty inventory that is freed at the end of the block. */
+#define VOUCH_INVENTORY(name)                                                  \
+	struct vouch_inventory name                                            \
+		__attribute__((cleanup(vouch__inventory_free))) = { 0 }
+
 #define VOUCH_EACH_ITEM(item, inventory, kind)                                 \
 	for (const struct vouch_item *item = NULL;                             \
 	     (item = vouch__inventory_next(inventory, kind, item)) != NULL;)

@@ -135,9 +135,9 @@ static enum vouch_error_code queries_run(struct vouch_collection *collection,
 					 const struct query *queries,
 					 size_t count)
 {
-	for (size_t i = 0; i < count; i++)
-		VOUCH_TRY(vouch__list_rows(collection, queries[i].kind,
-					   queries[i].text));
+	VOUCH_EACH (query, queries, count)
+		VOUCH_TRY(
+			vouch__list_rows(collection, query->kind, query->text));
 	return VOUCH_OK;
 }
 

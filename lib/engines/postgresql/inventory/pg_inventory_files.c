@@ -315,10 +315,9 @@ static void files_find(struct named *named,
 	rules_follow(named, directory, "ident_file", "pg_ident.conf");
 	for (size_t i = 0; i < VOUCH_COUNT(path_settings); i++)
 		setting_follow(named, &path_settings[i]);
-	for (size_t i = 0; i < VOUCH_COUNT(debian); i++)
+	VOUCH_EACH (name, debian, VOUCH_COUNT(debian))
 		if (vouch__path_below(directory, VOUCH_PG_DEBIAN))
-			path_add(named, directory, debian[i], "pg_ctlcluster",
-				 1);
+			path_add(named, directory, *name, "pg_ctlcluster", 1);
 }
 
 static enum vouch_error_code overrides_read(struct vouch_collection *server,

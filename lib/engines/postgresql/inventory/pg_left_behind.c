@@ -164,8 +164,8 @@ static PGresult *databases_ask(const struct listing *it)
 static void unlogged_list(const struct listing *it)
 {
 	const struct vouch_inventory *local = it->handover->local;
-	struct vouch_inventory read = { 0 };
-	PGresult *result = NULL;
+	VOUCH_INVENTORY(read);
+	VOUCH_PG_RESULT(result);
 	int is_complete = local->is_listed[VOUCH_ITEM_UNLOGGED];
 
 	VOUCH_EACH_ITEM (item, local, VOUCH_ITEM_DATABASE) {
@@ -188,8 +188,6 @@ static void unlogged_list(const struct listing *it)
 					     PQgetvalue(result, row, 0),
 					     PQgetvalue(result, row, 1), NULL);
 	it->left->is_listed[VOUCH_ITEM_UNLOGGED] = is_complete || result;
-	PQclear(result);
-	vouch__inventory_free(&read);
 }
 
 static int has_slot(const PGresult *slots, const char *name)

@@ -211,14 +211,13 @@ static enum vouch_answer files_judge(const struct vouch_config *config,
 	if (glob(pattern, GLOB_BRACE | GLOB_NOCHECK, NULL, &found) != 0)
 		return answer;
 	for (size_t i = 0; i < found.gl_pathc && answer != VOUCH_YES; i++) {
-		char *text = vouch__whole_read(found.gl_pathv[i]);
+		VOUCH_OWNED_TEXT(text) = vouch__whole_read(found.gl_pathv[i]);
 
 		if (text && value_find(text, tool->key, value))
 			answer =
 				strcmp(tool->program, "pgpool") == 0
 					? pgpool_judge(config, text, value)
 					: is_ours(config, tool, process, value);
-		free(text);
 	}
 	globfree(&found);
 	return answer;
@@ -319,11 +318,10 @@ static void processes_search(const struct vouch_config *config,
 		process_read(&process,
 			     atoi(found.gl_pathv[at] + strlen("/proc/")),
 			     "cmdline");
-		for (size_t i = 0; i < VOUCH_COUNT(tools); i++)
-			if (runs(&process, tools[i].program) &&
-			    manages(config, &tools[i], &process))
-				manager_add(inventory, tools[i].name,
-					    process.id);
+		VOUCH_EACH (tool, tools, VOUCH_COUNT(tools))
+			if (runs(&process, tool->program) &&
+			    manages(config, tool, &process))
+				manager_add(inventory, tool->name, process.id);
 	}
 	globfree(&found);
 }
@@ -428,21 +426,19 @@ const char *vouch__manager_fix(const struct vouch_item *manager)
 enum vouch_error_code vouch__managers_check(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
-	struct vouch_inventory found = { 0 };
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_INVENTORY(found);
 
 	vouch__managers_find(config, &found);
 	if (found.is_out_of_memory)
-		code = VOUCH_NO_MEMORY(error);
-	else if (found.count > 0)
-		code = vouch__error_set(
+		return VOUCH_NO_MEMORY(error);
+	if (found.count > 0)
+		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"%s (%s) manages PostgreSQL on %s. Two managers can "
 			"cause split brain. %s",
 			found.items[0].name, found.items[0].detail,
 			config->node, vouch__manager_fix(&found.items[0]));
-	vouch__inventory_free(&found);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__list_managers(struct vouch_collection *collection)

@@ -171,10 +171,9 @@ static uint32_t mapped(const struct catalogs *all, uint32_t database,
 static struct catalog *catalog_find(const struct catalogs *all,
 				    uint32_t database, uint32_t oid)
 {
-	for (size_t i = 0; i < all->count; i++)
-		if (all->list[i].database == database &&
-		    all->list[i].oid == oid)
-			return &all->list[i];
+	VOUCH_EACH (catalog, all->list, all->count)
+		if (catalog->database == database && catalog->oid == oid)
+			return catalog;
 	return NULL;
 }
 

@@ -282,8 +282,9 @@ enum vouch_error_code vouch__pg_branch_rows(const struct vouch_config *config,
 {
 	VOUCH_LOCAL(struct reading, it);
 	char path[PATH_ROOM];
-	enum vouch_error_code code;
-	int log, is_needed = 0;
+	VOUCH_OWNED_TEXT(xids) = NULL;
+	VOUCH_OWNED_FD(log) = -1;
+	int is_needed = 0;
 
 	for (size_t i = 0; i < branch->table_count; i++)
 		is_needed |= has_new_rows(&branch->tables[i]);
@@ -299,10 +300,7 @@ enum vouch_error_code vouch__pg_branch_rows(const struct vouch_config *config,
 					strerror(errno));
 	it->folder = folder;
 	it->deadline = deadline;
-	it->xids = xids_text(branch->log);
-	code = it->xids ? tables_keep(it, config, branch, log, error)
-			: VOUCH_NO_MEMORY(error);
-	free(it->xids);
-	(void)close(log);
-	return code;
+	it->xids = xids = xids_text(branch->log);
+	return xids ? tables_keep(it, config, branch, log, error)
+		    : VOUCH_NO_MEMORY(error);
 }

@@ -39,9 +39,8 @@ size_t vouch__pg_unlogged_count(const struct vouch_config *config,
 	}
 	strcpy(end, "/{base,pg_tblspc/*/*}/*/*_init");
 	if (glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) == 0)
-		for (size_t i = 0; i < found.gl_pathc; i++)
-			count += (size_t)had_rows(found.gl_pathv[i],
-						  has_diverged);
+		VOUCH_EACH (file, found.gl_pathv, found.gl_pathc)
+			count += (size_t)had_rows(*file, has_diverged);
 	globfree(&found);
 	return count;
 }

@@ -45,9 +45,9 @@ static void arguments_make(const struct vouch_config *config,
 	if (config->config_file[0] != '\0')
 		vouch__pg_argument_add(to, "--config_file=%s",
 				       config->config_file);
-	for (size_t i = 0; i < settings->count; i++)
-		vouch__pg_argument_add(to, "--%s=%s", settings->list[i].name,
-				       settings->list[i].value);
+	VOUCH_EACH (setting, settings->list, settings->count)
+		vouch__pg_argument_add(to, "--%s=%s", setting->name,
+				       setting->value);
 	for (size_t i = 0; i < APART; i++)
 		vouch__pg_argument_add(to, "--%s=%s", apart[i][0], apart[i][1]);
 	vouch__pg_argument_add(to, "--unix_socket_directories=%s",
@@ -95,7 +95,6 @@ static enum vouch_error_code replay_check(const struct vouch_config *config,
 {
 	char sql[96], state[VOUCH_PG_STATE_SIZE];
 	VOUCH_PG_CONNECTION(connection);
-	VOUCH_PG_RESULT(result);
 	enum vouch_error_code code = vouch__pg_connect_local(
 		config, deadline, &connection, state, error);
 
@@ -105,11 +104,10 @@ static enum vouch_error_code replay_check(const struct vouch_config *config,
 			       : code;
 	VOUCH_PRINT(sql, "SELECT pg_last_wal_replay_lsn() > '%X/%X'",
 		    VOUCH_LSN(lsn));
-	code = vouch__pg_select(connection, sql, deadline, &result, error);
-	if (code != VOUCH_OK ||
-	    vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
-		code = VOUCH_E_BUSY;
-	return code;
+	return vouch__pg_select_answer(connection, sql, deadline, error) ==
+			       VOUCH_YES
+		       ? VOUCH_OK
+		       : VOUCH_E_BUSY;
 }
 
 static enum vouch_error_code replay_await(struct vouch_pg_private *server,

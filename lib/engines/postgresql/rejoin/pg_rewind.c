@@ -145,7 +145,7 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
 					   &connection, error));
 	for (;;) {
-		PGresult *result;
+		VOUCH_PG_RESULT(result);
 
 		VOUCH_TRY(vouch__pg_select(connection, checkpoint_sql, deadline,
 					   &result, error));
@@ -157,7 +157,6 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 			       "on "
 			       "the primary: CHECKPOINT");
 		is_done = vouch__pg_value_answer(result, 0, 0);
-		PQclear(result);
 		if (is_done != VOUCH_NO)
 			return VOUCH_OK;
 		(void)vouch__wait(deadline, PAUSE_MS);

@@ -171,7 +171,7 @@ static enum vouch_error_code drop_ins_copy(const char *root, const char *from,
 	if (code != VOUCH_OK || glob(path, 0, NULL, &found) != 0)
 		return code;
 	for (size_t i = 0; code == VOUCH_OK && i < found.gl_pathc; i++) {
-		char *text = vouch__whole_read(found.gl_pathv[i]);
+		VOUCH_OWNED_TEXT(text) = vouch__whole_read(found.gl_pathv[i]);
 
 		code = VOUCH_BUILD(path, error, DROP_INS "%s", root, to,
 				   strrchr(found.gl_pathv[i], '/') + 1);
@@ -180,7 +180,6 @@ static enum vouch_error_code drop_ins_copy(const char *root, const char *from,
 		    stat(found.gl_pathv[i], &seen) == 0)
 			code = drop_in_write(path, text, seen.st_mode & 0777,
 					     error);
-		free(text);
 	}
 	globfree(&found);
 	return code;
