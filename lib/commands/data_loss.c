@@ -110,8 +110,7 @@ enum vouch_error_code loss_person_sign(const struct vouch_call *call,
 					"you did not enter '%s', so the data "
 					"loss was not accepted",
 					name);
-	if (random_id_make("", loss->id, sizeof(loss->id), error) != VOUCH_OK)
-		return error->code;
+	VOUCH_TRY(random_id_make("", loss->id, sizeof(loss->id), error));
 	memcpy(loss->signed_by, call->config.operator_name, VOUCH_NAME_SIZE);
 	loss->uid = call->config.operator_uid;
 	vouch__clock_utc(loss->signed_at);

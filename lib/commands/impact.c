@@ -64,16 +64,17 @@ enum vouch_error_code impact_verify(const struct vouch_call *call,
 				    const struct vouch_config *config,
 				    struct vouch_error *error)
 {
-	struct vouch_inventory after = { 0 };
-	enum vouch_error_code code = vouch__admin_of(config)->inventory_take(
-		config, vouch__deadline_in(INVENTORY_MS), &after, error);
+	VOUCH_INVENTORY(after);
+	const enum vouch_error_code code =
+		vouch__admin_of(config)->inventory_take(
+			config, vouch__deadline_in(INVENTORY_MS), &after,
+			error);
 
 	if (code == VOUCH_OK)
-		code = impact_compare(call, impact, &after, error);
-	else
-		vouch__error_prefix(error, "the command has finished, but "
-					   "could not check its result");
-	vouch__inventory_free(&after);
+		return impact_compare(call, impact, &after, error);
+	vouch__error_prefix(
+		error,
+		"the command has finished, but could not check its result");
 	return code;
 }
 
@@ -579,7 +580,7 @@ int impact_name_takeover(struct impact *impact,
 		config, from, to, &impact->before,
 		vouch__deadline_in(RUNNING_INVENTORY_MS)
 	};
-	struct vouch_inventory left = { 0 };
+	VOUCH_INVENTORY(left);
 	int loses = 0;
 
 	vouch__admin_of(config)->left_behind_list(&handover, &left);
@@ -615,13 +616,12 @@ int impact_name_takeover(struct impact *impact,
 	for (size_t i = 0; i < left.count; i++)
 		loses |= strcmp(left.items[i].detail, "column sequence") != 0;
 	impact->is_out_of_memory |= left.is_out_of_memory;
-	vouch__inventory_free(&left);
 	return loses;
 }
 
 void impact_warn_of_unlogged(struct impact *impact)
 {
-	char *names = NULL;
+	VOUCH_OWNED_TEXT(names) = NULL;
 	size_t size, count = 0;
 	FILE *out = open_memstream(&names, &size);
 
@@ -648,7 +648,6 @@ void impact_warn_of_unlogged(struct impact *impact)
 			"recovery_end_command, which also runs your own "
 			"command.",
 			names);
-	free(names);
 }
 
 static void command_line_expect(struct impact *impact,
@@ -665,7 +664,7 @@ enum vouch_error_code impact_verify_running(const struct vouch_call *call,
 					    struct vouch_error *error)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(START_MS);
-	struct vouch_inventory after = { 0 };
+	VOUCH_INVENTORY(after);
 	struct vouch_error why = { 0 };
 	enum vouch_error_code code;
 
@@ -679,14 +678,11 @@ enum vouch_error_code impact_verify_running(const struct vouch_call *call,
 	if (code == VOUCH_OK) {
 		command_line_expect(impact, &impact->before);
 		command_line_expect(impact, &after);
-		code = impact_compare(call, impact, &after, error);
-	} else {
-		vouch__call_warn(call,
-				 "warning: could not compare settings and "
-				 "objects with the plan: %s",
-				 why.text);
-		code = VOUCH_OK;
+		return impact_compare(call, impact, &after, error);
 	}
-	vouch__inventory_free(&after);
-	return code;
+	vouch__call_warn(call,
+			 "warning: could not compare settings and "
+			 "objects with the plan: %s",
+			 why.text);
+	return VOUCH_OK;
 }

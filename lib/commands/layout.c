@@ -242,16 +242,13 @@ static enum vouch_error_code pending_work(const struct vouch_config *config,
 					  item_work *work,
 					  struct vouch_error *error)
 {
-	struct vouch_inventory layout = { 0 };
-	enum vouch_error_code code;
+	VOUCH_INVENTORY(layout);
 
 	if (layout_is_pending(config))
 		layout_read(config, &layout);
-	code = layout.is_out_of_memory
+	return layout.is_out_of_memory
 		       ? VOUCH_NO_MEMORY(error)
 		       : items_work(config, &layout, work, error);
-	vouch__inventory_free(&layout);
-	return code;
 }
 
 static enum vouch_error_code item_detach(const struct vouch_config *config,

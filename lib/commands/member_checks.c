@@ -170,9 +170,8 @@ enum vouch_error_code authorized_check(struct vouch_context *context,
 	VOUCH_TRY(overrides_newest_epoch(context, probes, deadline, &newest,
 					 error));
 	VOUCH_TRY(vouch__words_observe(context, deadline, list, error));
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (vouch__word_authorizes(&list->words[i], config->name, node,
-					   newest))
+	VOUCH_EACH (word, list->words, list->count) {
+		if (vouch__word_authorizes(word, config->name, node, newest))
 			return VOUCH_OK;
 	}
 	return vouch__error_set(

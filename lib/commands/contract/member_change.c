@@ -99,12 +99,10 @@ static enum vouch_error_code list_make(struct change *it)
 static enum vouch_error_code list_check(struct change *it)
 {
 	VOUCH_LOCAL(struct vouch_config, trial);
-	const enum vouch_error_code code = list_make(it);
 
+	VOUCH_TRY(list_make(it));
 	*trial = *it->config;
-	return code == VOUCH_OK
-		       ? vouch__config_members_set(trial, it->list, &it->error)
-		       : code;
+	return vouch__config_members_set(trial, it->list, &it->error);
 }
 
 static int has_address(const struct vouch_member *member,

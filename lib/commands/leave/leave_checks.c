@@ -238,33 +238,32 @@ static enum vouch_error_code stop_check(struct leave *it)
 	VOUCH_TRY(cluster_is_acting(&it->context, it->deadline, &it->error));
 	VOUCH_TRY(it->context.cluster_ops->resource_observe(
 		it->context.cluster, it->deadline, state, &it->error));
-	for (uint32_t i = 0; i < state->count; i++)
-		if (state->nodes[i].maintenance == VOUCH_YES)
+	VOUCH_EACH (node, state->nodes, state->count)
+		if (node->maintenance == VOUCH_YES)
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"Pacemaker cannot stop PostgreSQL on %s, which "
 				"is in maintenance mode. To end maintenance "
 				"mode, run: crm_attribute --node %s --name "
 				"maintenance --delete",
-				state->nodes[i].name, state->nodes[i].name);
+				node->name, node->name);
 	VOUCH_TRY(leave_nodes_read(it, nodes, &count));
-	for (uint32_t i = 0; i < count; i++) {
-		if (nodes[i].online != VOUCH_YES &&
-		    !member_is_stopped(&nodes[i]))
+	VOUCH_EACH (node, nodes, count) {
+		if (node->online != VOUCH_YES && !member_is_stopped(node))
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"%s is unreachable and was not fenced, so "
 				"PostgreSQL may still be running there "
 				"(P6-A1). For details, run: vouch status",
-				nodes[i].name);
-		if (nodes[i].online == VOUCH_YES && nodes[i].promotion_failed)
+				node->name);
+		if (node->online == VOUCH_YES && node->promotion_failed)
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"Pacemaker has blocked the resource on %s, "
 				"because its promotion was vetoed. To clear "
 				"the failure, run: crm_resource --cleanup "
 				"--resource %s",
-				nodes[i].name, it->config->name);
+				node->name, it->config->name);
 	}
 	VOUCH_TRY(vouch__announcement_check(&it->context, 0, &it->error));
 	return vouch__receipts_check(&it->context, &it->error);

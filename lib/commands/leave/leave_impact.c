@@ -60,17 +60,14 @@ static void settings_name(struct leave *it)
 
 	if (vouch__pg_settings_make(it->config, NULL, &pinned, VOUCH_IGNORED) ==
 	    VOUCH_OK)
-		for (size_t i = 0; i < pinned.count; i++)
-			if (!is_silent(pinned.list[i].name) &&
-			    !is_configured(it, &pinned.list[i]))
-				pinned_name(&it->impact, pinned.list[i].name,
-					    pinned.list[i].value);
+		VOUCH_EACH (pin, pinned.list, pinned.count)
+			if (!is_silent(pin->name) && !is_configured(it, pin))
+				pinned_name(&it->impact, pin->name, pin->value);
 	vouch__pg_settings_release(&pinned);
-	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++)
+	VOUCH_EACH (name, vouch__pg_required, VOUCH_PG_REQUIRED)
 		if (vouch__inventory_find(&it->impact.before,
-					  VOUCH_ITEM_SETTING,
-					  vouch__pg_required[i]))
-			pinned_name(&it->impact, vouch__pg_required[i], "");
+					  VOUCH_ITEM_SETTING, *name))
+			pinned_name(&it->impact, *name, "");
 }
 
 static void standby_names_name(struct leave *it,

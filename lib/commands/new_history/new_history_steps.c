@@ -127,29 +127,28 @@ enum vouch_error_code new_history_close(struct new_history *it,
 enum vouch_error_code new_history_resource_observe(struct new_history *it)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
-	enum vouch_error_code code = it->context.cluster_ops->resource_observe(
-		it->context.cluster, vouch__branch_soon(), state, &it->error);
 
+	it->is_disabled = 0;
+	VOUCH_TRY(it->context.cluster_ops->resource_observe(
+		it->context.cluster, vouch__branch_soon(), state, &it->error));
 	/* The next start uses Pacemaker's parameter, and not the file's. */
-	if (code == VOUCH_OK)
-		it->config->loads_module = state->loads_module;
-	if (code == VOUCH_OK && state->needs_authorization)
+	it->config->loads_module = state->loads_module;
+	if (state->needs_authorization)
 		it->config->authorization = VOUCH_AUTHORIZATION_OPERATOR;
-	if (code == VOUCH_OK && state->accepts_text_order)
+	if (state->accepts_text_order)
 		it->config->text_order_accepted = VOUCH_YES;
-	it->is_disabled =
-		code == VOUCH_OK && strcmp(state->role, "stopped") == 0;
-	for (uint32_t i = 0; code == VOUCH_OK && i < state->count; i++) {
-		if (strcmp(state->nodes[i].name, it->config->node) != 0)
+	it->is_disabled = strcmp(state->role, "stopped") == 0;
+	VOUCH_EACH (node, state->nodes, state->count) {
+		if (strcmp(node->name, it->config->node) != 0)
 			continue;
-		if (state->nodes[i].is_unlisted)
+		if (node->is_unlisted)
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"the resource's parameter 'members' does not "
 				"list %s, so no server can start there. Use "
 				"this command on a member",
 				it->config->node);
-		if (state->nodes[i].standby == VOUCH_YES)
+		if (node->standby == VOUCH_YES)
 			return vouch__error_set(
 				&it->error, VOUCH_E_STATE,
 				"%s is in Pacemaker's standby mode, so no "
@@ -157,7 +156,7 @@ enum vouch_error_code new_history_resource_observe(struct new_history *it)
 				"online, run: crm_standby --node %s --delete",
 				it->config->node, it->config->node);
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 /* The command holds this node's lock, so it must not wait for a stop that

@@ -123,7 +123,7 @@ static void losses_name(struct upgrading *it)
 		VOUCH_ITEM_ROLE_SETTING, VOUCH_ITEM_REPLICATION_ROLE,
 	};
 	struct impact *impact = &it->impact;
-	struct vouch_inventory now = { 0 };
+	VOUCH_INVENTORY(now);
 	const struct vouch_inventory *old =
 		upgrade_inventory_load(it) ? &impact->before : &now;
 	struct vouch_error why;
@@ -153,7 +153,6 @@ static void losses_name(struct upgrading *it)
 	impact_warns(impact,
 		     "The old version uses its old configuration, without the "
 		     "changes that you made since the upgrade.");
-	vouch__inventory_free(&now);
 }
 
 static enum vouch_error_code back_prepare(void *state)

@@ -31,14 +31,11 @@ enum vouch_error_code upgrade_members_check(struct upgrading *it,
 
 enum vouch_error_code upgrade_ask(struct upgrading *it)
 {
-	enum vouch_error_code code =
-		random_id_make(NEW_HISTORY_ID, it->record.question,
-			       sizeof(it->record.question), it->error);
-
+	VOUCH_TRY(random_id_make(NEW_HISTORY_ID, it->record.question,
+				 sizeof(it->record.question), it->error));
 	memcpy(it->record.node, it->new_history.config->node, VOUCH_NAME_SIZE);
-	return code == VOUCH_OK ? vouch__upgrade_write(&it->new_history.context,
-						       &it->record, it->error)
-				: code;
+	return vouch__upgrade_write(&it->new_history.context, &it->record,
+				    it->error);
 }
 
 static enum vouch_error_code answer_await(struct upgrading *it,

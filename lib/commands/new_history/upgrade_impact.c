@@ -69,10 +69,9 @@ static void files_name(const struct upgrading *it,
 		const int is_copied =
 			is_below(item->name, it->job.from.pgdata) ||
 			(is_apart && is_below(item->name, settings));
-		char *real = realpath(item->name, NULL);
+		VOUCH_OWNED_TEXT(real) = realpath(item->name, NULL);
 		const int is_link = real && strcmp(real, item->name) != 0;
 
-		free(real);
 		/* The new version loads its own libraries. */
 		if (strstr(item->detail, "_librar") ||
 		    vouch__pg_setting_is_unknown(unknown, item->detail))
@@ -222,7 +221,7 @@ enum vouch_error_code upgrade_compare(struct upgrading *it,
 				      struct impact *impact,
 				      const struct vouch_config *new)
 {
-	struct vouch_inventory after = { 0 };
+	VOUCH_INVENTORY(after);
 	enum vouch_error_code code =
 		vouch__inventory_take(new, it->job.deadline, &after, it->error);
 
@@ -236,11 +235,8 @@ enum vouch_error_code upgrade_compare(struct upgrading *it,
 	VOUCH_EACH_ITEM (item, &after, VOUCH_ITEM_SETTING)
 		if (strcmp(item->detail, "command line") == 0)
 			impact_expects(impact, VOUCH_ITEM_SETTING, item->name);
-	if (code == VOUCH_OK)
-		code = impact_compare(it->new_history.call, impact, &after,
-				      it->error);
-	vouch__inventory_free(&after);
-	return code;
+	VOUCH_TRY(code);
+	return impact_compare(it->new_history.call, impact, &after, it->error);
 }
 
 /* --- the saved inventory -------------------------------------------------- */
@@ -263,8 +259,9 @@ enum vouch_error_code upgrade_inventory_save(struct upgrading *it)
 
 int upgrade_inventory_load(struct upgrading *it)
 {
-	char path[2 * VOUCH_PATH_SIZE], *text;
-	struct json_object *rows;
+	char path[2 * VOUCH_PATH_SIZE];
+	VOUCH_OWNED_TEXT(text) = NULL;
+	VOUCH_OWNED_JSON(rows) = NULL;
 	int is_there;
 
 	impact_free(&it->impact);
@@ -279,8 +276,6 @@ int upgrade_inventory_load(struct upgrading *it)
 	/* The inventory was taken of a running server. */
 	memset(it->impact.before.is_listed, is_there,
 	       sizeof(it->impact.before.is_listed));
-	json_object_put(rows);
-	free(text);
 	return is_there && !it->impact.before.is_out_of_memory;
 }
 

@@ -159,14 +159,13 @@ static enum vouch_error_code slots_name(struct rejoin_run *it)
 	const uint64_t fork_lsn = it->plan.kind == VOUCH_REJOIN_FORKED
 					  ? it->plan.fork_lsn
 					  : UINT64_MAX;
-	struct vouch_inventory slots = { 0 };
+	VOUCH_INVENTORY(slots);
 	const enum vouch_error_code code = it->admin->dropped_slots_list(
 		it->config, rejoin_primary(it), fork_lsn,
 		vouch__deadline_in(REJOIN_QUERY_MS), &slots, &it->error);
 
 	VOUCH_EACH_ITEM (slot, &slots, VOUCH_ITEM_SLOT)
 		slot_name(it, slot->name, slot->detail);
-	vouch__inventory_free(&slots);
 	return code;
 }
 
@@ -272,13 +271,9 @@ enum vouch_error_code rejoin_layout_renew(struct rejoin_run *it)
 enum vouch_error_code rejoin_impact_verify(void *state)
 {
 	struct rejoin_run *it = state;
-	struct vouch_inventory after = { 0 };
-	enum vouch_error_code code =
-		it->admin->inventory_take_files(it->config, &after, &it->error);
+	VOUCH_INVENTORY(after);
 
-	if (code == VOUCH_OK)
-		code = impact_compare(it->call, &it->impact, &after,
-				      &it->error);
-	vouch__inventory_free(&after);
-	return code;
+	VOUCH_TRY(it->admin->inventory_take_files(it->config, &after,
+						  &it->error));
+	return impact_compare(it->call, &it->impact, &after, &it->error);
 }

@@ -216,10 +216,9 @@ static void rejoin_branch_put(const struct rejoin_run *it,
 	if (!branch->log)
 		return;
 	tables = json_object_new_array();
-	for (size_t i = 0; i < branch->table_count; i++)
-		if (!branch->tables[i].is_internal)
-			(void)json_object_array_add(
-				tables, table_json(&branch->tables[i]));
+	VOUCH_EACH (table, branch->tables, branch->table_count)
+		if (!table->is_internal)
+			(void)json_object_array_add(tables, table_json(table));
 	text_put(json, "first_commit", branch->times.first);
 	text_put(json, "last_commit", branch->times.last);
 	field_json(json, "tables", tables);
@@ -323,13 +322,11 @@ folder_write(struct rejoin_run *it, const char *place, struct vouch_error *why)
 {
 	const struct vouch_config *config = it->config;
 	char folder[VOUCH_PATH_SIZE];
-	enum vouch_error_code code =
-		VOUCH_BUILD(folder, why, "%s/.discarded-%s-%s.new", place,
-			    config->name, config->node);
+	enum vouch_error_code code = VOUCH_OK;
 	int failure;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(VOUCH_BUILD(folder, why, "%s/.discarded-%s-%s.new", place,
+			      config->name, config->node));
 	failure = vouch__folder_remove(folder);
 	if (failure == 0)
 		failure = vouch__folder_make(folder, 0700);

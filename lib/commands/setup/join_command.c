@@ -34,9 +34,8 @@ static enum vouch_error_code source_find(struct setup_run *it,
 			"this cluster is a standby site, so the primary of the "
 			"other site must be given with its address. Run: vouch "
 			"join NODE=ADDRESS");
-	if (vouch__config_members_set(it->config, it->database->members,
-				      &it->error) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(vouch__config_members_set(it->config, it->database->members,
+					    &it->error));
 	if (it->config->member_count > 0 &&
 	    !vouch__config_member(it->config,
 				  vouch__call_node(it->call, setup_self(it))))
@@ -363,12 +362,11 @@ static enum vouch_error_code capacity_review(struct setup_run *it)
 {
 	char slot[VOUCH_NAME_SIZE],
 		sql[sizeof(CAPACITY_SQL) + 2 * sizeof(slot)];
-	char *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
 	vouch__pg_slot_name(it->config, it->config->node, slot);
-	if (VOUCH_BUILD(sql, &it->error, CAPACITY_SQL, slot) != VOUCH_OK ||
-	    join_primary_ask(it, sql, &text) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(sql, &it->error, CAPACITY_SQL, slot));
+	VOUCH_TRY(join_primary_ask(it, sql, &text));
 	if (text[0] != '\0')
 		join_problem(
 			it,
@@ -376,22 +374,19 @@ static enum vouch_error_code capacity_review(struct setup_run *it)
 			"the setting on %s and restart PostgreSQL, or remove a "
 			"replication client or slot that is not needed.",
 			it->holder, text, it->holder);
-	free(text);
 	return VOUCH_OK;
 }
 
 static enum vouch_error_code texts_fetch(struct setup_run *it)
 {
-	char *encrypted, *text;
+	VOUCH_OWNED_TEXT(encrypted) = NULL;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
-	if (join_primary_ask(it, "SELECT vouch.invitation_files()",
-			     &encrypted) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(join_primary_ask(it, "SELECT vouch.invitation_files()",
+				   &encrypted));
 	text = join_token_decrypt(&it->token, encrypted);
 	if (text)
 		it->join.fetched = json_tokener_parse(text);
-	free(encrypted);
-	free(text);
 	it->join.texts = json_object_object_get(it->join.fetched, "texts");
 	it->join.settings =
 		json_object_object_get(it->join.fetched, "settings");
@@ -478,12 +473,11 @@ static void copy_command_write(const struct setup_run *it, FILE *out)
 	VOUCH_EACH_ITEM (file, &it->join.missing, VOUCH_ITEM_FILE) {
 		for (char *end = strchr(file->name + 1, '/'); end;
 		     end = strchr(end + 1, '/')) {
-			char *parent =
+			VOUCH_OWNED_TEXT(parent) =
 				strndup(file->name, (size_t)(end - file->name));
 
 			if (parent && access(parent, F_OK) != 0)
 				quoted_write(parent, strlen(parent), out);
-			free(parent);
 		}
 		quoted_write(file->name, strlen(file->name), out);
 	}

@@ -51,7 +51,7 @@ static void tablespace_review(struct setup_run *it,
 			     "User %s cannot write to %s, the location of "
 			     "tablespace %s. Run: install -d -m 700 -o %s '%s'",
 			     user, path, space->name, user, path);
-	else if (!join_is_vacant(path))
+	else if (!vouch__pg_directory_is_empty(path))
 		join_problem(it,
 			     "%s, the location of tablespace %s, is not empty. "
 			     "Move its contents elsewhere.",
@@ -320,8 +320,7 @@ static enum vouch_error_code file_bring(struct setup_run *it,
 enum vouch_error_code join_files_write(void *state)
 {
 	struct setup_run *it = state;
-	struct vouch_inventory brought = { 0 };
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_INVENTORY(brought);
 	char path[PATH_MAX];
 
 	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE) {
@@ -333,14 +332,13 @@ enum vouch_error_code join_files_write(void *state)
 					     file->detail);
 	}
 	VOUCH_EACH_ITEM (file, &brought, VOUCH_ITEM_FILE)
-		if (code == VOUCH_OK && join_place_of(it, file->name, path))
-			code = file_bring(it, file, path);
+		if (join_place_of(it, file->name, path))
+			VOUCH_TRY(file_bring(it, file, path));
 	VOUCH_EACH_ITEM (file, &brought, VOUCH_ITEM_FILE)
-		if (code == VOUCH_OK && join_place_of(it, file->name, path))
-			code = vouch__pg_ownership_set(it->config, path,
-						       file->value, &it->error);
-	if (code == VOUCH_OK && brought.is_out_of_memory)
-		code = VOUCH_NO_MEMORY(&it->error);
-	vouch__inventory_free(&brought);
-	return code;
+		if (join_place_of(it, file->name, path))
+			VOUCH_TRY(vouch__pg_ownership_set(
+				it->config, path, file->value, &it->error));
+	if (brought.is_out_of_memory)
+		return VOUCH_NO_MEMORY(&it->error);
+	return VOUCH_OK;
 }

@@ -87,26 +87,24 @@ static enum vouch_error_code database_ask(struct setup_run *it,
 					  const char *name,
 					  struct vouch_inventory *needs)
 {
+	VOUCH_PG_CONNECTION(connection);
 	struct vouch_collection database = { .config = it->config,
 					     .deadline = setup_soon(),
 					     .inventory = needs,
 					     .error = &it->error };
 	const int is_own = strcmp(name, it->config->database) == 0;
-	enum vouch_error_code code =
-		vouch__pg_connect_database(it->config, name, database.deadline,
-					   &database.connection, &it->error);
+	enum vouch_error_code code = vouch__pg_connect_database(
+		it->config, name, database.deadline, &connection, &it->error);
 
 	/* The plan has warned of a database that lets nobody in. */
 	if (code != VOUCH_OK)
 		return is_own ? code : VOUCH_OK;
-	code = vouch__list_rows(&database, VOUCH_ITEM_FILE, software);
-	if (code == VOUCH_OK)
-		code = vouch__list_rows(&database, VOUCH_ITEM_SETTING, locales);
-	if (code == VOUCH_OK && is_own)
-		code = vouch__list_rows(&database, VOUCH_ITEM_TABLESPACE,
-					sizes);
-	PQfinish(database.connection);
-	return code;
+	database.connection = connection;
+	VOUCH_TRY(vouch__list_rows(&database, VOUCH_ITEM_FILE, software));
+	VOUCH_TRY(vouch__list_rows(&database, VOUCH_ITEM_SETTING, locales));
+	return is_own ? vouch__list_rows(&database, VOUCH_ITEM_TABLESPACE,
+					 sizes)
+		      : VOUCH_OK;
 }
 
 static int is_in_data_directory(const struct vouch_config *config,
@@ -211,22 +209,18 @@ static enum vouch_error_code join_needs_list(struct setup_run *it,
 					     struct json_object *invitation,
 					     struct json_object *files)
 {
-	struct vouch_inventory all = { 0 }, needs = { 0 };
-	enum vouch_error_code code = vouch__inventory_take(
-		it->config, setup_patience(it, 5), &all, &it->error);
+	VOUCH_INVENTORY(all);
+	VOUCH_INVENTORY(needs);
 
+	VOUCH_TRY(vouch__inventory_take(it->config, setup_patience(it, 5), &all,
+					&it->error));
 	VOUCH_EACH_ITEM (database, &all, VOUCH_ITEM_DATABASE)
-		if (code == VOUCH_OK &&
-		    !strstr(database->value, ", no connections"))
-			code = database_ask(it, database->name, &needs);
-	if (code == VOUCH_OK)
-		parts_fill(it->config, &all, &needs, invitation, files);
-	if (code == VOUCH_OK &&
-	    (all.is_out_of_memory || needs.is_out_of_memory))
-		code = VOUCH_NO_MEMORY(&it->error);
-	vouch__inventory_free(&all);
-	vouch__inventory_free(&needs);
-	return code;
+		if (!strstr(database->value, ", no connections"))
+			VOUCH_TRY(database_ask(it, database->name, &needs));
+	parts_fill(it->config, &all, &needs, invitation, files);
+	if (all.is_out_of_memory || needs.is_out_of_memory)
+		return VOUCH_NO_MEMORY(&it->error);
+	return VOUCH_OK;
 }
 
 /* Only root may read the token, because it suffices to forge an invitation. */
@@ -273,14 +267,14 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 					     struct json_object *json,
 					     struct json_object *files)
 {
-	char *parameters = vouch__parameters_text(&it->parameters, "");
+	VOUCH_OWNED_TEXT(parameters) =
+		vouch__parameters_text(&it->parameters, "");
 	const struct vouch_pg_major *major;
 	char id[24], bindir[2 * VOUCH_PATH_SIZE];
 	struct vouch_sites sites = it->sites; /* those that are being added */
 
 	VOUCH_PRINT(id, "%" PRIu64, it->seen.system_id);
 	text_add(json, "parameters", parameters);
-	free(parameters);
 	text_add(json, "programs", it->config->bindir);
 	/* The earlier release would join without the configuration files. It
 	 * refuses with "n1 runs BINDIR/postgres, which this node lacks". */
@@ -288,8 +282,7 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 		    it->config->bindir);
 	text_add(json, "bindir", bindir);
 	text_add(json, "system_id", id);
-	if (vouch__pg_major_read(it->config, &major, &it->error) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(vouch__pg_major_read(it->config, &major, &it->error));
 	VOUCH_PRINT(id, "%d", major->number);
 	text_add(json, "major", id);
 	if (sites.other[0] != '\0' ||
@@ -298,9 +291,8 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 		text_add(json, "other_site", sites.other);
 		text_add(json, "other_members", sites.members);
 	}
-	return password_add(it, json) == VOUCH_OK
-		       ? join_needs_list(it, json, files)
-		       : it->error.code;
+	VOUCH_TRY(password_add(it, json));
+	return join_needs_list(it, json, files);
 }
 
 static enum vouch_error_code token_read(void *data, struct vouch_error *error)

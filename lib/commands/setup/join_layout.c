@@ -4,7 +4,6 @@
  */
 #include "commands/setup/setup_run.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 
@@ -16,19 +15,6 @@
 /* The detail of pg_wal's link once the old data directory has a copy of its
  * WAL. */
 #define WAL_IS_KEPT "copied"
-
-int join_is_vacant(const char *path)
-{
-	DIR *directory = opendir(path);
-	int entries = 0;
-
-	if (!directory)
-		return errno == ENOENT;
-	while (readdir(directory))
-		entries++;
-	(void)closedir(directory);
-	return entries <= 2;
-}
 
 static const struct vouch_item *link_of(const struct vouch_inventory *inventory,
 					const char *name)
@@ -99,7 +85,7 @@ static int can_take_wal(const char *path)
 {
 	char parent[PATH_MAX];
 
-	return join_is_vacant(path) &&
+	return vouch__pg_directory_is_empty(path) &&
 	       vouch__path_resolve(path, "..", parent) &&
 	       faccessat(AT_FDCWD, access(path, F_OK) == 0 ? path : parent,
 			 W_OK, AT_EACCESS) == 0;
@@ -222,7 +208,8 @@ static void mode_take(struct setup_run *it, const struct vouch_inventory *from,
 
 enum vouch_error_code join_layout_choose(struct setup_run *it)
 {
-	struct vouch_inventory own = { 0 }, last = { 0 };
+	VOUCH_INVENTORY(own);
+	VOUCH_INVENTORY(last);
 	const struct vouch_item *wal;
 	enum vouch_error_code code;
 
@@ -248,8 +235,6 @@ enum vouch_error_code join_layout_choose(struct setup_run *it)
 	mode_take(it, &own, 0750);
 	mode_take(it, &it->join.primary, 0750);
 	mode_take(it, &own, 0700);
-	vouch__inventory_free(&own);
-	vouch__inventory_free(&last);
 	return code;
 }
 
@@ -378,7 +363,7 @@ struct json_object *join_places(const struct setup_run *it)
 
 	if (link && (!target_find(it, link, target) ||
 		     (strcmp(link->detail, WAL_IS_KEPT) != 0 &&
-		      !join_is_vacant(target))))
+		      !vouch__pg_directory_is_empty(target))))
 		target[0] = '\0';
 	field_text(places, "log", target);
 	return places;

@@ -333,8 +333,7 @@ static enum vouch_error_code upstream_write(void *state)
 {
 	struct setup_run *it = state;
 
-	if (primary_await(it) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(primary_await(it));
 	return vouch__pg_upstream_write(
 		it->config, &it->config->members[it->primary], &it->error);
 }

@@ -40,17 +40,6 @@ static enum vouch_error_code resource_read(struct setup_run *it)
 		it->context.cluster, setup_soon(), &it->resource, &it->error);
 }
 
-static const struct vouch_node_state *state_of(const struct setup_run *it,
-					       const char *node)
-{
-	static const struct vouch_node_state unknown;
-
-	for (uint32_t i = 0; i < it->resource.count; i++)
-		if (strcmp(it->resource.nodes[i].name, node) == 0)
-			return &it->resource.nodes[i];
-	return &unknown;
-}
-
 /* --- all databases can fail over at once (P6-F3) --- */
 
 int setup_limit_is_due(void *state, char *text)
@@ -157,13 +146,14 @@ static int is_fit(struct setup_run *it, uint32_t member)
 {
 	const char *name = it->config->members[member].name;
 	const struct vouch_probe *probe = &it->probes[member];
+	const struct vouch_node_state *state =
+		vouch__resource_node(&it->resource, name);
 	struct vouch_cluster_node node;
 
 	return setup_has_joined(it, name) &&
 	       probe->condition == VOUCH_PRESENT &&
 	       probe->system_id == it->seen.system_id &&
-	       state_of(it, name)->standby == VOUCH_NO &&
-	       state_of(it, name)->maintenance == VOUCH_NO &&
+	       state->standby == VOUCH_NO && state->maintenance == VOUCH_NO &&
 	       member_node(&it->context, setup_soon(), name, &node,
 			   &it->error) == VOUCH_OK &&
 	       node.online == VOUCH_YES;
@@ -337,7 +327,8 @@ int setup_clean_up_is_due(void *state, char *text)
 
 	if (it->is_managed && it->epoch == FIRST_PROMOTION &&
 	    resource_read(it) == VOUCH_OK)
-		is_due = strstr(state_of(it, it->holder)->reason,
+		is_due = strstr(vouch__resource_node(&it->resource, it->holder)
+					->reason,
 				"not started by its agent") != NULL;
 	return is_due &&
 	       vouch__step_due(text,
@@ -351,15 +342,14 @@ enum vouch_error_code setup_clean_up(void *state)
 	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, 1);
 	struct vouch_cluster_node node;
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 
 	/* Pacemaker's controller fails when a cleanup meets an action. */
 	do
-		code = resource_read(it);
-	while (code == VOUCH_OK && it->resource.is_pending &&
+		VOUCH_TRY(resource_read(it));
+	while (it->resource.is_pending &&
 	       vouch__progress_wait(&wait, VOUCH_POLL_MS));
-	if (code == VOUCH_OK)
-		code = setup_change(it, VOUCH_SITE_CLEAN_UP, it->holder);
+	VOUCH_TRY(setup_change(it, VOUCH_SITE_CLEAN_UP, it->holder));
 	/* The step ends when Pacemaker has probed the primary again. */
 	while (code == VOUCH_OK && vouch__deadline_left_ms(wait.deadline) > 0) {
 		code = member_node(&it->context, setup_soon(), it->holder,

@@ -159,24 +159,23 @@ enum vouch_error_code setup_connections_test(void *state)
 	VOUCH_LOCAL(struct vouch_config, both);
 	struct vouch_cluster_node node;
 	struct vouch_sites sites = it->sites;
-	enum vouch_error_code code = random_id_make(
-		"vouch-connections-", test->id, sizeof(test->id), &it->error);
+	enum vouch_error_code code;
 	int listener;
 
+	VOUCH_TRY(random_id_make("vouch-connections-", test->id,
+				 sizeof(test->id), &it->error));
 	/* The invitation names the other site of this node's primary. */
-	if (code == VOUCH_OK && sites.members[0] == '\0')
-		code = VOUCH_BUILD(sites.members, &it->error, "%s",
-				   setup_invitation_text(it, "other_members"));
-	if (code == VOUCH_OK)
-		code = vouch__sites_both(it->config, &sites, both, &it->error);
-	for (uint32_t i = 0; code == VOUCH_OK && i < it->config->member_count;
-	     i++) {
-		code = member_node(&it->context, setup_soon(),
-				   both->members[i].name, &node, &it->error);
+	if (sites.members[0] == '\0')
+		VOUCH_TRY(VOUCH_BUILD(
+			sites.members, &it->error, "%s",
+			setup_invitation_text(it, "other_members")));
+	VOUCH_TRY(vouch__sites_both(it->config, &sites, both, &it->error));
+	for (uint32_t i = 0; i < it->config->member_count; i++) {
+		VOUCH_TRY(member_node(&it->context, setup_soon(),
+				      both->members[i].name, &node,
+				      &it->error));
 		test->is_online[i] = node.online == VOUCH_YES;
 	}
-	if (code != VOUCH_OK)
-		return code;
 	test->members = both->members;
 	test->count = both->member_count;
 	listener = listener_open(it);

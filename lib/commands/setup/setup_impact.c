@@ -214,9 +214,8 @@ static enum vouch_error_code pins_expect(struct setup_run *it)
 		impact_expects(&it->impact, VOUCH_ITEM_SETTING,
 			       pins.list[i].name);
 	vouch__pg_settings_release(&pins);
-	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++)
-		impact_expects(&it->impact, VOUCH_ITEM_SETTING,
-			       vouch__pg_required[i]);
+	VOUCH_EACH (name, vouch__pg_required, VOUCH_PG_REQUIRED)
+		impact_expects(&it->impact, VOUCH_ITEM_SETTING, *name);
 	impact_expects(&it->impact, VOUCH_ITEM_SETTING,
 		       "max_replication_slots");
 	return code;
@@ -255,7 +254,7 @@ static enum vouch_error_code server_name(struct setup_run *it)
 /* vouch setup has listed the primary's settings with their values. */
 static void primary_name(struct setup_run *it)
 {
-	char *names = NULL;
+	VOUCH_OWNED_TEXT(names) = NULL;
 
 	impact_warns(
 		&it->impact,
@@ -273,7 +272,6 @@ static void primary_name(struct setup_run *it)
 			     "%s has synchronous_standby_names = '%s'. After "
 			     "the handover, its commits wait only for members.",
 			     it->holder, names);
-	free(names);
 	if (it->config->has_slot_keep)
 		impact_warns(&it->impact,
 			     "On %s, slot_keep invalidates every replication "

@@ -242,10 +242,10 @@ static int is_local(const char *host)
 	if (getaddrinfo(host, NULL, NULL, &found) != 0)
 		return 0;
 	for (const struct addrinfo *at = found; at; at = at->ai_next) {
-		int fd = socket(at->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+		VOUCH_OWNED_FD(fd) =
+			socket(at->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
 		is_bound |= bind(fd, at->ai_addr, at->ai_addrlen) == 0;
-		(void)close(fd);
 	}
 	freeaddrinfo(found);
 	return is_bound;

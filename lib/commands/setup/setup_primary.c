@@ -412,10 +412,10 @@ static enum vouch_error_code adopt(void *state)
 {
 	struct setup_run *it = state;
 	VOUCH_LOCAL(struct vouch_call, nested);
-	const enum vouch_error_code code = setup_access_await(it);
 
+	VOUCH_TRY(setup_access_await(it));
 	setup_call_nest(it, nested);
-	return code == VOUCH_OK ? adopt_planned(nested, &it->error) : code;
+	return adopt_planned(nested, &it->error);
 }
 
 static int resource_is_due(void *state, char *text)

@@ -286,8 +286,6 @@ int join_place_of(const struct setup_run *it, const char *name,
 VOUCH_MUST_CHECK enum vouch_error_code join_wal_keep(struct setup_run *it);
 /* Returns the places for the base backup. The caller frees them. */
 struct json_object *join_places(const struct setup_run *it);
-/* Returns true if the directory is missing, or has no entry. */
-int join_is_vacant(const char *path);
 
 /* --- setup_sites.c --- */
 

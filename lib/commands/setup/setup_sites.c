@@ -105,7 +105,8 @@ static enum vouch_error_code add_review(struct setup_run *it)
 	static const struct vouch_site_notice trial = {
 		.state.role = VOUCH_SITE_HOLDS
 	};
-	char text[SITE_TEXT_SIZE], *lines;
+	char text[SITE_TEXT_SIZE];
+	VOUCH_OWNED_TEXT(lines) = NULL;
 
 	if (!it->is_managed ||
 	    strcmp(it->database->agent, "ocf:vouch:postgresql") != 0)
@@ -132,13 +133,9 @@ static enum vouch_error_code add_review(struct setup_run *it)
 				    "for role %s, in a passfile on each node. "
 				    "See manual-setup.md in the manual",
 				    it->config->repl_user);
-	if (site_notice_sign(it->config, &trial, text, &it->error) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(site_notice_sign(it->config, &trial, text, &it->error));
 	lines = vouch__pg_access_lines(&it->both_sites->both, &it->error);
-	if (!lines)
-		return it->error.code;
-	free(lines);
-	return VOUCH_OK;
+	return lines ? VOUCH_OK : it->error.code;
 }
 
 int site_add_is_due(void *state, char *text)
@@ -176,17 +173,14 @@ static enum vouch_error_code add_record(void *state)
 {
 	struct setup_run *it = state;
 	struct vouch_sites known;
-	enum vouch_error_code code =
-		vouch__site_make_sure(it->config, &it->error);
 
+	VOUCH_TRY(vouch__site_make_sure(it->config, &it->error));
 	if (vouch__sites_read(it->config, &known, VOUCH_IGNORED) == VOUCH_OK)
 		it->sites.branch = known.branch;
 	/* A saved CIB may record a removal with a serial that no node knows any
 	 * more. No serial exceeds the number of changes of the CIB. */
 	it->sites.serial = it->view.cib_epoch;
-	return code == VOUCH_OK ? vouch__sites_write(&it->context, &it->sites,
-						     &it->error)
-				: code;
+	return vouch__sites_write(&it->context, &it->sites, &it->error);
 }
 
 /* A node that does not know of the sites would be promoted without a check of
@@ -316,14 +310,12 @@ enum vouch_error_code site_invitation_take(struct setup_run *it)
 		return setup_refuse(
 			it, "the database on %s is named %s. Add --name=%s",
 			it->source.name, name, name);
-	if (VOUCH_BUILD(it->sites.own, &it->error, "%s",
-			setup_invitation_text(it, "other_site")) != VOUCH_OK ||
-	    VOUCH_BUILD(it->sites.other, &it->error, "%s",
-			setup_invitation_text(it, "site")) != VOUCH_OK ||
-	    VOUCH_BUILD(it->sites.members, &it->error, "%s", members) !=
-		    VOUCH_OK ||
-	    vouch__config_members_set(it->config, own, &it->error) != VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(VOUCH_BUILD(it->sites.own, &it->error, "%s",
+			      setup_invitation_text(it, "other_site")));
+	VOUCH_TRY(VOUCH_BUILD(it->sites.other, &it->error, "%s",
+			      setup_invitation_text(it, "site")));
+	VOUCH_TRY(VOUCH_BUILD(it->sites.members, &it->error, "%s", members));
+	VOUCH_TRY(vouch__config_members_set(it->config, own, &it->error));
 	VOUCH_EACH (member, it->config->members, it->config->member_count)
 		if (setup_node_find(it, member->name) == it->site.node_count)
 			return setup_refuse(

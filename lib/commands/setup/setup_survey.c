@@ -154,7 +154,7 @@ enum vouch_error_code setup_parameters_load(struct setup_run *it)
 {
 	enum vouch_error_code code;
 	const char *name;
-	char *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
 	if (access(it->path, F_OK) != 0)
 		return VOUCH_OK;
@@ -162,7 +162,6 @@ enum vouch_error_code setup_parameters_load(struct setup_run *it)
 	if (!text)
 		return it->error.code;
 	code = vouch__parameters_parse(&it->parameters, text, &it->error);
-	free(text);
 	name = vouch__parameter_get(&it->parameters, "name");
 	if (code == VOUCH_OK && name && strcmp(name, it->name) != 0)
 		code = vouch__error_set(

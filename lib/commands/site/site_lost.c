@@ -126,9 +126,8 @@ static int awaits_echo(const struct vouch_sites_facts *facts)
 static enum vouch_error_code echoes_await(struct site_run *it, int of_intent)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(ECHO_MS);
-	enum vouch_error_code code = VOUCH_OK;
 
-	while (code == VOUCH_OK) {
+	for (;;) {
 		if (of_intent) {
 			it->view.intent = it->intent;
 			site_view_facts(&it->view);
@@ -136,10 +135,9 @@ static enum vouch_error_code echoes_await(struct site_run *it, int of_intent)
 		}
 		if (!awaits_echo(&it->view.facts) ||
 		    !vouch__wait(patience, POLL_MS))
-			break;
-		code = site_query(it);
+			return VOUCH_OK;
+		VOUCH_TRY(site_query(it));
 	}
-	return code;
 }
 
 static enum vouch_error_code claim(struct site_run *it,

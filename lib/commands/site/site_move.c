@@ -346,7 +346,8 @@ static enum vouch_error_code file_read(void *data, struct vouch_error *error)
 {
 	struct file *file = data;
 	unsigned char bytes[2 * SITE_TEXT_SIZE];
-	const int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	VOUCH_OWNED_FD(fd) =
+		open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	const ssize_t length = fd < 0 ? -1 : read(fd, bytes, sizeof(bytes));
 	size_t used = 0;
 
@@ -354,8 +355,6 @@ static enum vouch_error_code file_read(void *data, struct vouch_error *error)
 		(void)vouch__error_set(error, VOUCH_E_ARGUMENT,
 				       "could not read file %.300s: %s",
 				       file->path, strerror(errno));
-	if (fd >= 0)
-		(void)close(fd);
 	for (ssize_t i = 0; i < length && used + 1 < sizeof(file->text); i++)
 		if (bytes[i] > 0 && bytes[i] < 0x80)
 			file->text[used++] = (char)bytes[i];
@@ -459,9 +458,7 @@ static enum vouch_error_code seal_write(void *state)
 		return it->error.code == VOUCH_E_NOT_FOUND
 			       ? it->error.code = VOUCH_E_STATE
 			       : it->error.code;
-	if (site_notice_sign(it->config, &it->notice, text, &it->error) !=
-	    VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(site_notice_sign(it->config, &it->notice, text, &it->error));
 	if (ftruncate(file->fd, 0) != 0 || dprintf(file->fd, "%s", text) < 0 ||
 	    fsync(file->fd) != 0)
 		return vouch__error_set(&it->error, VOUCH_E_IO,

@@ -274,11 +274,10 @@ enum vouch_error_code site_takeovers_journal(struct site_run *it,
 
 	VOUCH_TRY(vouch__granted_read(&it->context, site_soon(), granted,
 				      &it->error));
-	for (uint32_t i = 0; i < granted->from_cluster; i++)
-		if (vouch__grant_is_taken(&granted->grants[i]))
+	VOUCH_EACH (grant, granted->grants, granted->from_cluster)
+		if (vouch__grant_is_taken(grant))
 			VOUCH_TRY(vouch__records_follow(it->context.journal,
-							&granted->grants[i], 1,
-							&it->error));
+							grant, 1, &it->error));
 	*newest = vouch__granted_epoch(granted->grants, granted->count,
 				       VOUCH_GRANTED_AT_ALL);
 	return granted->cluster;
@@ -394,10 +393,8 @@ enum vouch_error_code site_notice_put(struct site_run *it)
 
 	it->notice.at_ms = (uint64_t)vouch__clock_ms();
 	it->notice.is_sure = vouch__site_is_sure(it->config);
-	if (notice_path(it->config, path, &it->error) != VOUCH_OK ||
-	    site_notice_sign(it->config, &it->notice, text, &it->error) !=
-		    VOUCH_OK)
-		return it->error.code;
+	VOUCH_TRY(notice_path(it->config, path, &it->error));
+	VOUCH_TRY(site_notice_sign(it->config, &it->notice, text, &it->error));
 	return vouch__whole_write(&(struct vouch_whole_file){ .path = path,
 							      .text = text,
 							      .mode = 0600 },
