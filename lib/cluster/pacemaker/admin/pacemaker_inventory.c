@@ -200,12 +200,11 @@ static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 	const struct vouch_cluster *cluster = about;
 	struct vouch_site *site = answer;
 	const xmlNode *resource = NULL;
-	enum vouch_error_code code = nodes_read(cib, site, error);
 
+	VOUCH_TRY(nodes_read(cib, site, error));
 	for (int kind = 0; kind < VOUCH_CLIENT_KINDS; kind++)
 		address_read(cib, cluster->name, kind, &site->addresses[kind]);
-	while (code == VOUCH_OK &&
-	       (resource = vouch__resource_next(cib, resource)) != NULL) {
+	while ((resource = vouch__resource_next(cib, resource)) != NULL) {
 		service_read(cib, resource, site);
 		if (!database_read(cib, resource, &database))
 			continue;
@@ -214,11 +213,11 @@ static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 				error, VOUCH_E_LIMIT,
 				"the cluster has more than %d databases",
 				VOUCH_SITE_DATABASES_MAX);
-		code = paths_read(cib, resource, &database, error);
+		VOUCH_TRY(paths_read(cib, resource, &database, error));
 		marks_read(cib, site, &database);
 		site->databases[site->database_count++] = database;
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pacemaker_site(struct vouch_cluster *cluster,

@@ -109,10 +109,9 @@ static xmlNode *primitive_add(const struct edit *it, xmlNode *parent)
 	set(primitive, "class", "ocf");
 	set(primitive, "provider", "vouch");
 	set(primitive, "type", "postgresql");
-	for (uint32_t i = 0; i < parameters->count; i++)
-		if (strcmp(parameters->list[i].key, "name") != 0)
-			pair_add(values, parameters->list[i].key,
-				 parameters->list[i].value);
+	VOUCH_EACH (parameter, parameters->list, parameters->count)
+		if (strcmp(parameter->key, "name") != 0)
+			pair_add(values, parameter->key, parameter->value);
 	VOUCH_EACH (row, operations, VOUCH_COUNT(operations)) {
 		xmlNode *op = element(list, "op", "%s-%s-interval-%s", it->name,
 				      row->name, row->interval);
@@ -239,10 +238,8 @@ static enum vouch_error_code prepare(const struct edit *it,
 		  element(constraints, "rsc_location", VOUCH_WAITING_ID,
 			  it->name),
 		  NULL);
-	for (uint32_t i = 0; i < it->cluster->member_count; i++)
-		keep_away(it,
-			  unjoined(it, constraints, it->cluster->members[i]),
-			  it->cluster->members[i]);
+	VOUCH_EACH (member, it->cluster->members, it->cluster->member_count)
+		keep_away(it, unjoined(it, constraints, *member), *member);
 	vouch__cib_setup_read(it->cib, it->name, &setup);
 	if (!setup.alert)
 		alert_add(it, section(all, "alerts"));

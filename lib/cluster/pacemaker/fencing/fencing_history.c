@@ -250,11 +250,10 @@ static int is_reported(const struct vouch_fencing_list *list,
 static void list_fill(const struct entry *entries, size_t count,
 		      struct vouch_fencing_list *list)
 {
-	for (size_t i = 0; i < count; i++) {
+	VOUCH_EACH (entry, entries, count) {
 		if (list->count < VOUCH_FENCINGS_MAX)
-			entry_export(&entries[i], list);
-		else if (is_pending(&entries[i]) ||
-			 !is_reported(list, entries[i].target))
+			entry_export(entry, list);
+		else if (is_pending(entry) || !is_reported(list, entry->target))
 			list->condition = VOUCH_MALFORMED;
 	}
 }

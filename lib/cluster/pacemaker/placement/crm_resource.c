@@ -355,12 +355,10 @@ enum vouch_error_code vouch__pacemaker_run_set(struct vouch_cluster *cluster,
 		/* Pacemaker 3.0 fails if the attribute is not set. */
 		.accepted = CRM_EX_NOSUCH,
 	};
-	const enum vouch_error_code code =
-		command_run(cluster, runs ? clear : stop, deadline, error);
 
+	VOUCH_TRY(command_run(cluster, runs ? clear : stop, deadline, error));
 	clear.is_for_clone = 0;
-	return code == VOUCH_OK ? command_run(cluster, clear, deadline, error)
-				: code;
+	return command_run(cluster, clear, deadline, error);
 }
 
 enum vouch_error_code
@@ -398,13 +396,12 @@ enum vouch_error_code vouch__pacemaker_node_bar(struct vouch_cluster *cluster,
 		.is_for_clone = 1,
 		.node = node,
 	};
+
 	/* The cleanup comes first, while nothing runs there: Pacemaker's
 	 * controller fails and restarts when a start meets a cleanup. */
-	const enum vouch_error_code code =
-		bar ? VOUCH_OK : command_run(cluster, forget, deadline, error);
-
-	return code == VOUCH_OK ? command_run(cluster, change, deadline, error)
-				: code;
+	if (!bar)
+		VOUCH_TRY(command_run(cluster, forget, deadline, error));
+	return command_run(cluster, change, deadline, error);
 }
 
 /* --- a switchover --------------------------------------------------------- */

@@ -187,9 +187,8 @@ static enum vouch_error_code revived_remove(const struct request *it,
 {
 	char id[VOUCH_RECORD_ID_SIZE];
 
-	for (uint32_t i = 0; i < it->revived.count; i++) {
-		vouch__grant_id(it->record.cluster->name, it->revived.epochs[i],
-				id);
+	VOUCH_EACH (epoch, it->revived.epochs, it->revived.count) {
+		vouch__grant_id(it->record.cluster->name, *epoch, id);
 		VOUCH_TRY(vouch__record_send(link, VOUCH_CIB_REMOVE, id, NULL,
 					     error));
 	}

@@ -102,13 +102,10 @@ static enum vouch_error_code grant_send(const struct vouch_cluster *cluster,
 					struct vouch_error *error)
 {
 	char id[VOUCH_RECORD_ID_SIZE], text[VOUCH_RECORD_SIZE];
-	const enum vouch_error_code code =
-		vouch__grant_encode(grant, text, error);
 
+	VOUCH_TRY(vouch__grant_encode(grant, text, error));
 	vouch__grant_id(cluster->name, grant->epoch, id);
-	return code == VOUCH_OK
-		       ? vouch__record_send(link, verb, id, text, error)
-		       : code;
+	return vouch__record_send(link, verb, id, text, error);
 }
 
 static int grant_remove(const struct vouch_cluster *cluster,
