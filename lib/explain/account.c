@@ -24,46 +24,33 @@ static enum vouch_error_code facts_encode(struct json_object *json,
 					  const struct vouch_account *account)
 {
 	struct json_object *list = json_object_new_array();
-	enum vouch_error_code code = vouch__json_put(json, "read", list);
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < account->fact_count; i++) {
+	VOUCH_TRY(vouch__json_put(json, "read", list));
+	VOUCH_EACH (one, account->facts, account->fact_count) {
 		struct json_object *fact = json_object_new_object();
 
-		code = vouch__json_put_text(fact, "source",
-					    account->facts[i].source);
-		if (code == VOUCH_OK)
-			code = vouch__json_put_text(fact, "says",
-						    account->facts[i].says);
-		if (code == VOUCH_OK && json_object_array_add(list, fact) == 0)
-			continue;
-		json_object_put(fact);
-		code = VOUCH_E_MEMORY;
+		VOUCH_TRY(vouch__json_add(list, fact));
+		VOUCH_TRY(vouch__json_put_text(fact, "source", one->source));
+		VOUCH_TRY(vouch__json_put_text(fact, "says", one->says));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 struct json_object *vouch__account_encode(const struct vouch_account *account)
 {
-	struct json_object *json = json_object_new_object();
-	enum vouch_error_code code;
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
 
-	code = vouch__json_put_text(json, "about", account->about);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "invariant",
-					    account->invariant);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "began", account->began);
-	if (code == VOUCH_OK)
-		code = facts_encode(json, account);
-	if (code == VOUCH_OK)
-		code = vouch__json_put_text(json, "concluded",
-					    account->concluded);
-	if (code == VOUCH_OK && account->next[0] != '\0')
-		code = vouch__json_put_text(json, "next", account->next);
-	if (code == VOUCH_OK)
-		return json;
-	json_object_put(json);
-	return NULL;
+	if (vouch__json_put_text(json, "about", account->about) != VOUCH_OK ||
+	    vouch__json_put_text(json, "invariant", account->invariant) !=
+		    VOUCH_OK ||
+	    vouch__json_put_text(json, "began", account->began) != VOUCH_OK ||
+	    facts_encode(json, account) != VOUCH_OK ||
+	    vouch__json_put_text(json, "concluded", account->concluded) !=
+		    VOUCH_OK ||
+	    (account->next[0] != '\0' &&
+	     vouch__json_put_text(json, "next", account->next) != VOUCH_OK))
+		return NULL;
+	return json_object_get(json);
 }
 
 static void line_write(FILE *out, const char *label, struct json_object *json,
@@ -74,16 +61,14 @@ static void line_write(FILE *out, const char *label, struct json_object *json,
 	if (text[0] == '\0')
 		return;
 	(void)fprintf(out, "  %-11s ", label);
-	vouch__text_write(out, text);
-	(void)fputc('\n', out);
+	vouch__text_show(out, "", text, "\n");
 }
 
 static void facts_write(FILE *out, struct json_object *account)
 {
 	struct json_object *list = vouch__json_array(account, "read");
-	size_t count = list ? json_object_array_length(list) : 0;
 
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < vouch__json_length(list); i++) {
 		struct json_object *fact = json_object_array_get_idx(list, i);
 
 		(void)fprintf(out, "  %-11s ", i == 0 ? "read:" : "");
@@ -102,9 +87,8 @@ char *vouch__account_text(struct json_object *account)
 	if (!out)
 		return NULL;
 	vouch__text_write(out, vouch__json_text(account, "about"));
-	(void)fputs(" (", out);
-	vouch__text_write(out, vouch__json_text(account, "invariant"));
-	(void)fputs("):\n", out);
+	vouch__text_show(out, " (", vouch__json_text(account, "invariant"),
+			 "):\n");
 	line_write(out, "began:", account, "began");
 	facts_write(out, account);
 	line_write(out, "concluded:", account, "concluded");
@@ -184,18 +168,17 @@ enum vouch_error_code vouch__story_json(const struct vouch_story *story,
 static void row_write(FILE *out, const char *key, const char *value)
 {
 	(void)fprintf(out, "  %-14s ", key);
-	vouch__text_write(out, value);
-	(void)fputs("\n", out);
+	vouch__text_show(out, "", value, "\n");
 }
 
 /* 0: out of memory. */
 static int recovery_write(FILE *out, struct json_object *recovery)
 {
-	char *text = recovery ? vouch__account_text(recovery) : NULL;
+	VOUCH_OWNED_TEXT(text) =
+		recovery ? vouch__account_text(recovery) : NULL;
 
 	if (text)
 		(void)fprintf(out, "\n%s", text);
-	free(text);
 	return text || !recovery;
 }
 
@@ -204,8 +187,7 @@ static void moment_write(FILE *out, const struct vouch_story_moment *moment)
 	(void)fputs("  ", out);
 	vouch__text_write(out, moment->time[0] ? moment->time : "unknown time");
 	(void)fprintf(out, "%10s  ", moment->elapsed);
-	vouch__text_write(out, moment->text);
-	(void)fputs("\n", out);
+	vouch__text_show(out, "", moment->text, "\n");
 }
 
 enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
@@ -219,9 +201,8 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 	if (out && story->moment_count > 0) {
 		(void)fputs("\nThe attempt, as recorded in the journal:\n",
 			    out);
-		for (uint32_t i = 0; i < story->fact_count; i++)
-			row_write(out, story->facts[i].key,
-				  story->facts[i].value);
+		VOUCH_EACH (fact, story->facts, story->fact_count)
+			row_write(out, fact->key, fact->value);
 		for (uint32_t i = 0; i < story->moment_count; i++)
 			moment_write(out, &story->moments[i]);
 		is_written = recovery_write(out, story->recovery);

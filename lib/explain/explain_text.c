@@ -20,10 +20,9 @@ static void facts_write(FILE *out, struct json_object *finding)
 
 	VOUCH_EACH_ELEMENT (fact, facts) {
 		(void)fputs("              ", out);
-		if (vouch__json_text(fact, "node")[0] != '\0') {
-			vouch__text_write(out, vouch__json_text(fact, "node"));
-			(void)fputs(" ", out);
-		}
+		if (vouch__json_text(fact, "node")[0] != '\0')
+			vouch__text_show(out, "",
+					 vouch__json_text(fact, "node"), " ");
 		vouch__text_write(out, vouch__phrase_label(
 					       vouch__json_text(fact, "fact")));
 		vouch__text_show(out, ": ", vouch__json_text(fact, "value"),
@@ -36,15 +35,13 @@ static void facts_write(FILE *out, struct json_object *finding)
 
 static void finding_write(FILE *out, struct json_object *finding)
 {
-	struct json_object *rule = NULL;
+	struct json_object *rule = json_object_object_get(finding, "rule");
 
-	(void)json_object_object_get_ex(finding, "rule", &rule);
 	(void)fprintf(out, "  %3d %-6s ", json_object_get_int(rule),
 		      mark_of(vouch__json_text(finding, "outcome")));
 	vouch__text_write(out, vouch__json_text(finding, "invariant"));
 	vouch__text_show(out, " ", vouch__json_text(finding, "name"), ": ");
-	vouch__text_write(out, vouch__json_text(finding, "text"));
-	(void)fputs("\n", out);
+	vouch__text_show(out, "", vouch__json_text(finding, "text"), "\n");
 	facts_write(out, finding);
 }
 
@@ -55,8 +52,7 @@ static void remedy_write(FILE *out, struct json_object *remedy, size_t nth)
 		const char *text = json_object_get_string(
 			json_object_array_get_idx(remedy, i));
 
-		(void)fputs(i == 0 ? "" : "; and ", out);
-		vouch__text_write(out, text ? text : "");
+		vouch__text_show(out, i ? "; and " : "", text ? text : "", "");
 	}
 	(void)fputs("\n", out);
 }
@@ -117,11 +113,9 @@ static void verdict_write(FILE *out, struct json_object *json)
 	vouch__text_write(out, vouch__json_text(json, "candidate"));
 	(void)fputs(" in cluster ", out);
 	vouch__text_write(out, vouch__json_text(json, "cluster"));
-	if (vouch__json_text(json, "reason")[0] != '\0') {
-		(void)fputs(" (", out);
-		vouch__text_write(out, vouch__json_text(json, "reason"));
-		(void)fputs(")", out);
-	}
+	if (vouch__json_text(json, "reason")[0] != '\0')
+		vouch__text_show(out, " (", vouch__json_text(json, "reason"),
+				 ")");
 	(void)fputs(".\n", out);
 	if (json_object_object_get_ex(json, "epoch", &epoch))
 		(void)fprintf(out, "The permit is for epoch %lld.\n",
@@ -135,20 +129,6 @@ static void verdict_write(FILE *out, struct json_object *json)
 		remedies_write(out, json, findings);
 	vouch__text_show(out, "\nNot covered by the guarantee: ",
 			 vouch__json_text(json, "outside_the_promise"), ".\n");
-}
-
-static enum vouch_error_code finish(FILE *out, char **text,
-				    struct vouch_error *error)
-{
-	int failed = ferror(out);
-
-	/* glibc closes it well without memory for the text, too. */
-	if (fclose(out) != 0 || failed || !*text) {
-		free(*text);
-		*text = NULL;
-		return VOUCH_NO_MEMORY(error);
-	}
-	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch_explain(const char *verdict, size_t length,
@@ -169,7 +149,9 @@ enum vouch_error_code vouch_explain(const char *verdict, size_t length,
 	if (!out)
 		return VOUCH_NO_MEMORY(error);
 	verdict_write(out, json);
-	return finish(out, text, error);
+	/* glibc closes it well without memory for the text, too. */
+	*text = vouch__stream_finish(out, text);
+	return *text ? VOUCH_OK : VOUCH_NO_MEMORY(error);
 }
 
 char *vouch_rules_text(void)
@@ -187,5 +169,5 @@ char *vouch_rules_text(void)
 							       "required",
 			      rule->name, rule->requires);
 	}
-	return finish(out, &text, NULL) == VOUCH_OK ? text : NULL;
+	return vouch__stream_finish(out, &text);
 }

@@ -18,9 +18,7 @@ static void element(FILE *out, const char *open, const char *text,
 static void sentences_write(FILE *out, struct json_object *list,
 			    const char *before, int has_title)
 {
-	size_t count = list ? json_object_array_length(list) : 0;
-
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < vouch__json_length(list); i++) {
 		struct json_object *sentence =
 			json_object_array_get_idx(list, i);
 		int first = i == 0 && has_title;
@@ -220,10 +218,9 @@ static void differences_write(FILE *out, struct json_object *differences)
 				"changes.</p>\n",
 		    out);
 	VOUCH_EACH_ELEMENT (difference, differences) {
-		struct json_object *finding = NULL;
+		struct json_object *finding =
+			json_object_object_get(difference, "finding");
 
-		(void)json_object_object_get_ex(difference, "finding",
-						&finding);
 		element(out,
 			strcmp(vouch__json_text(difference, "in"), "after") == 0
 				? "<li>+ "
@@ -240,9 +237,8 @@ static void differences_write(FILE *out, struct json_object *differences)
 static void supposed_write(FILE *out, struct json_object *supposed)
 {
 	struct json_object *changes = vouch__json_array(supposed, "supposed");
-	struct json_object *before = NULL;
+	struct json_object *before = json_object_object_get(supposed, "before");
 
-	(void)json_object_object_get_ex(supposed, "before", &before);
 	element(out,
 		"<section class=\"supposed\" aria-labelledby=\"supposed\">\n"
 		"<h2 id=\"supposed\">",
@@ -287,7 +283,7 @@ static void opening_write(FILE *out, const struct vouch_story *story)
 
 static void remedy_write(FILE *out, struct json_object *remedy)
 {
-	size_t count = json_object_array_length(remedy);
+	size_t count = vouch__json_length(remedy);
 
 	for (size_t i = 0; i < count; i++) {
 		const char *text = json_object_get_string(
@@ -329,10 +325,8 @@ static void remedies_write(FILE *out, const struct vouch_story *story)
 				"<ul>\n"
 			      : "<ul>\n",
 		    out);
-	VOUCH_EACH_ELEMENT (remedy, remedies) {
-		if (json_object_is_type(remedy, json_type_array))
-			remedy_write(out, remedy);
-	}
+	VOUCH_EACH_ELEMENT (remedy, remedies)
+		remedy_write(out, remedy);
 	if (count == 0)
 		unblock_write(out, story);
 	(void)fputs("</ul>\n</section>\n", out);
@@ -361,9 +355,8 @@ static void facts_write(FILE *out, struct json_object *finding)
 static void finding_write(FILE *out, struct json_object *finding)
 {
 	const char *mark = vouch__story_mark(finding);
-	struct json_object *rule = NULL;
+	struct json_object *rule = json_object_object_get(finding, "rule");
 
-	(void)json_object_object_get_ex(finding, "rule", &rule);
 	(void)fprintf(out, "<li><span class=\"mark %s\">%s</span> ",
 		      strcmp(mark, "not used") == 0 ? "not-used" : mark, mark);
 	element(out, "", vouch__json_text(finding, "text"), " ");
@@ -519,7 +512,6 @@ enum vouch_error_code vouch__page_render(const struct vouch_story *story,
 {
 	size_t size;
 	FILE *out = open_memstream(page, &size);
-	int failed;
 
 	if (!out) {
 		*page = NULL;
@@ -549,13 +541,8 @@ enum vouch_error_code vouch__page_render(const struct vouch_story *story,
 	element(out, "</main>\n<footer><p>Not covered by the guarantee: ",
 		vouch__json_text(story->verdict, "outside_the_promise"),
 		".</p></footer>\n</body>\n</html>\n");
-	failed = ferror(out);
-	if (fclose(out) != 0 || failed || !*page) {
-		free(*page);
-		*page = NULL;
-		return VOUCH_NO_MEMORY(error);
-	}
-	return VOUCH_OK;
+	*page = vouch__stream_finish(out, page);
+	return *page ? VOUCH_OK : VOUCH_NO_MEMORY(error);
 }
 
 void vouch__page_of_loss(FILE *out, const char *id, struct json_object *summary)

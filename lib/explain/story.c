@@ -23,11 +23,9 @@ static const char *const obligations[] = {
 
 const char *vouch__story_obligation(struct json_object *finding)
 {
-	struct json_object *rule = NULL;
-	int number;
+	const int number =
+		json_object_get_int(json_object_object_get(finding, "rule"));
 
-	(void)json_object_object_get_ex(finding, "rule", &rule);
-	number = json_object_get_int(rule);
 	if (number < 100 || number >= 700)
 		return obligations[0];
 	return obligations[number / 100];
@@ -298,8 +296,7 @@ static void fencing_read(struct vouch_story *story)
 	if (!story->evidence)
 		return;
 	history = &story->evidence->fencing;
-	for (uint32_t i = 0; i < history->count; i++) {
-		const struct vouch_fencing *entry = &history->entries[i];
+	VOUCH_EACH (entry, history->entries, history->count) {
 		time_t at = (time_t)entry->completed_s;
 
 		if (entry->in_snapshot != VOUCH_NO ||
@@ -457,15 +454,13 @@ static void recovery_read(struct vouch_story *story, struct json_object *record)
 void vouch__story_attempt_read(struct vouch_story *story,
 			       struct json_object *records)
 {
-	size_t count = json_object_array_length(records);
-
-	if (count == 0)
+	if (json_object_array_length(records) == 0)
 		return;
 	fencing_read(story);
 	request_read(story);
-	for (size_t i = 0; i < count; i++) {
-		record_read(story, json_object_array_get_idx(records, i));
-		outcome_read(story, json_object_array_get_idx(records, i));
-		recovery_read(story, json_object_array_get_idx(records, i));
+	VOUCH_EACH_ELEMENT (record, records) {
+		record_read(story, record);
+		outcome_read(story, record);
+		recovery_read(story, record);
 	}
 }

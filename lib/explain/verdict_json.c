@@ -130,9 +130,8 @@ findings_encode(const struct vouch_evidence *evidence,
 {
 	struct json_object *findings = json_object_new_array();
 
-	for (int i = 0; i < verdict->finding_count; i++)
-		append(findings,
-		       finding_encode(evidence, &verdict->findings[i], ok), ok);
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		append(findings, finding_encode(evidence, finding, ok), ok);
 	return findings;
 }
 
@@ -143,9 +142,8 @@ static struct json_object *remedy_encode(const struct vouch_evidence *evidence,
 	struct json_object *json = json_object_new_array();
 	char text[VOUCH_PHRASE_SIZE];
 
-	for (uint32_t i = 0; i < remedy->count; i++) {
-		vouch__phrase_change(evidence, &remedy->changes[i], text,
-				     sizeof(text));
+	VOUCH_EACH (change, remedy->changes, remedy->count) {
+		vouch__phrase_change(evidence, change, text, sizeof(text));
 		append(json, json_object_new_string(text), ok);
 	}
 	return json;
