@@ -12,6 +12,14 @@
  * `vouch promote` exit with the number of theirs. */
 enum cli_status { CLI_DONE = 0, CLI_REFUSED, CLI_USAGE, CLI_FAILED };
 
+/* Like VOUCH_TRY(), for a call that returns an exit status. */
+#define CLI_TRY(call)                                                          \
+	do {                                                                   \
+		const enum cli_status tried = (call);                          \
+		if (tried != CLI_DONE)                                         \
+			return tried;                                          \
+	} while (0)
+
 static inline enum cli_status cli_status_of(enum vouch_decision decision)
 {
 	return (enum cli_status)decision;
@@ -76,6 +84,8 @@ int cli_options_fit(const struct cli *cli, const char *command);
 /* Says what is wrong with what was typed; always CLI_USAGE. */
 enum cli_status cli_usage(const struct cli *cli, const char *what,
 			      const char *value);
+/* The same for a message that is printed as it stands. */
+enum cli_status cli_misuse(const char *format, ...) VOUCH_PRINTF(1);
 /* Finds and reads the configuration: --config, or the one installed file. */
 enum cli_status cli_configure(struct cli *cli);
 /* Says what went wrong; with --output-as=json as one line of JSON, on standard

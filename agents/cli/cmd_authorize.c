@@ -23,29 +23,23 @@ static enum cli_status reason_ask(const struct cli *cli, const char *what,
 		      what);
 	for (int i = 0; i < argc; i++)
 		(void)fprintf(stderr, " %s", VOUCH_HARMLESS(argv[i]));
-	(void)fprintf(stderr, "%s --reason=TEXT\n",
-		      cli->fenced ? " --fenced" : "");
-	return CLI_USAGE;
+	return cli_misuse("%s --reason=TEXT\n", cli->fenced ? " --fenced" : "");
 }
 
 static enum cli_status reason_refuse(void)
 {
-	(void)fputs("Nothing was changed.\nThe reason must be readable text, "
-		    "without control characters.\n",
-		    stderr);
-	return CLI_USAGE;
+	return cli_misuse(
+		"Nothing was changed.\nThe reason must be readable text, "
+		"without control characters.\n");
 }
 
 static enum cli_status arguments_check(const struct cli *cli, const char *what,
 				       int argc, char **argv)
 {
-	if (argc < 1 || argc > (cli->fenced ? VOUCH_NODES_MAX : 1)) {
-		(void)fprintf(stderr,
-			      "usage: vouch %s NODE --reason=TEXT, or "
-			      "vouch %s --revoke NODE\n",
-			      what, what);
-		return CLI_USAGE;
-	}
+	if (argc < 1 || argc > (cli->fenced ? VOUCH_NODES_MAX : 1))
+		return cli_misuse("usage: vouch %s NODE --reason=TEXT, or "
+				  "vouch %s --revoke NODE\n",
+				  what, what);
 	if (cli->revoke && cli->call.reason[0] == '\0')
 		return CLI_DONE;
 	if (cli->call.reason[0] == '\0')
@@ -63,13 +57,10 @@ static enum cli_status run(struct cli *cli, enum vouch_word_kind kind, int argc,
 	struct vouch_override_options options = { .kind = kind,
 						  .revoke = cli->revoke };
 	struct vouch_error error = { 0 };
-	enum cli_status status =
-		arguments_check(cli, vouch__override_name(kind), argc, argv);
+	enum cli_status status;
 
-	if (status == CLI_DONE)
-		status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(arguments_check(cli, vouch__override_name(kind), argc, argv));
+	CLI_TRY(cli_configure(cli));
 	options.node = vouch__call_node(&cli->call, argv[0]);
 	if (vouch__override(&cli->call, &options, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
@@ -97,7 +88,6 @@ enum cli_status cmd_assert_down(struct cli *cli, int argc, char **argv)
 {
 	const char *nodes[VOUCH_NODES_MAX];
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	if (cli->fenced && cli->revoke)
 		return cli_usage(cli, "--fenced cannot be revoked", "");
@@ -108,11 +98,8 @@ enum cli_status cmd_assert_down(struct cli *cli, int argc, char **argv)
 				 "");
 	if (!cli->fenced)
 		return run(cli, VOUCH_WORD_ASSERT_DOWN, argc, argv);
-	status = arguments_check(cli, "assert-down", argc, argv);
-	if (status == CLI_DONE)
-		status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(arguments_check(cli, "assert-down", argc, argv));
+	CLI_TRY(cli_configure(cli));
 	for (int i = 0; i < argc; i++)
 		nodes[i] = vouch__call_node(&cli->call, argv[i]);
 	return cli_steps_finish(

@@ -60,10 +60,8 @@ static enum cli_status contract_set(struct cli *cli)
 
 static enum cli_status wrong(const char *what)
 {
-	(void)fprintf(stderr,
-		      "vouch: contract: %s; see 'vouch contract --help'\n",
-		      what);
-	return CLI_USAGE;
+	return cli_misuse("vouch: contract: %s; see 'vouch contract --help'\n",
+			  what);
 }
 
 static int has_terms(const struct cli *cli)
@@ -73,7 +71,6 @@ static int has_terms(const struct cli *cli)
 
 enum cli_status cmd_contract(struct cli *cli, int argc, char **argv)
 {
-	enum cli_status status;
 	int set;
 
 	if (argc != 1)
@@ -90,9 +87,7 @@ enum cli_status cmd_contract(struct cli *cli, int argc, char **argv)
 			     "with --k, --method or --members");
 	if (set && !cli->abort && !cli->k)
 		return wrong("'set' needs --k=NUMBER, or --abort");
-	status = site_holder_configure(cli, NULL);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(site_holder_configure(cli, NULL));
 	return set ? contract_set(cli) : contract_show(cli);
 }
 
@@ -100,11 +95,9 @@ enum cli_status cmd_contract(struct cli *cli, int argc, char **argv)
 
 static enum cli_status member_usage(void)
 {
-	(void)fputs("usage: vouch member add NODE=ADDRESS\n"
-		    "       vouch member remove NODE\n"
-		    "       vouch member move NODE=NEW_ADDRESS\n",
-		    stderr);
-	return CLI_USAGE;
+	return cli_misuse("usage: vouch member add NODE=ADDRESS\n"
+			  "       vouch member remove NODE\n"
+			  "       vouch member move NODE=NEW_ADDRESS\n");
 }
 
 enum cli_status cmd_member(struct cli *cli, int argc, char **argv)
@@ -115,7 +108,6 @@ enum cli_status cmd_member(struct cli *cli, int argc, char **argv)
 	char text[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 16];
 	const char *verb = argc == 2 ? argv[0] : "";
 	enum vouch_error_code code;
-	enum cli_status status;
 	int has_address;
 
 	if (strcmp(verb, "add") == 0)
@@ -133,9 +125,7 @@ enum cli_status cmd_member(struct cli *cli, int argc, char **argv)
 	if (vouch__config_member_parse(&options.member, text, &error) !=
 	    VOUCH_OK)
 		return cli_fail(cli, &error);
-	status = site_holder_configure(cli, NULL);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(site_holder_configure(cli, NULL));
 	code = vouch__member_change(&cli->call, &options, &result, &error);
 	return finish(cli, code, &result, &error);
 }

@@ -100,18 +100,15 @@ static void started_print(const struct cli *cli, struct json_object *list)
 
 enum cli_status cmd_files(struct cli *cli, int argc, char **argv)
 {
-	struct json_object *list = json_object_new_array();
+	VOUCH_OWNED_JSON(list) = json_object_new_array();
 	struct vouch_error error = { 0 };
 	struct dirent **found = NULL;
-	enum cli_status decision;
 	struct stat status;
 	int directory, count;
 
-	decision = argc == 0
-			   ? cli_configure(cli)
-			   : cli_usage(cli, "files takes no argument", argv[0]);
-	if (decision != CLI_DONE)
-		return decision;
+	if (argc != 0)
+		return cli_usage(cli, "files takes no argument", argv[0]);
+	CLI_TRY(cli_configure(cli));
 	if (vouch__state_directory_open(&cli->call.config, &directory,
 					&error) != VOUCH_OK)
 		return cli_fail(cli, &error);
@@ -140,6 +137,5 @@ enum cli_status cmd_files(struct cli *cli, int argc, char **argv)
 	started_print(cli, list);
 	if (cli->json)
 		(void)printf("%s\n", vouch__json_line_unescaped(list));
-	json_object_put(list);
 	return count < 0 ? cli_fail(cli, &error) : CLI_DONE;
 }

@@ -77,32 +77,24 @@ enum cli_status cmd_health(struct cli *cli, int argc, char **argv)
 	enum cli_status status;
 
 	if (cli->http) {
-		if (argc != 0 || cli->lag) {
-			(void)fputs("vouch: --http cannot be combined with a "
-				    "role or with --lag, because the HTTP "
-				    "request contains them\n",
-				    stderr);
-			return CLI_USAGE;
-		}
+		if (argc != 0 || cli->lag)
+			return cli_misuse(
+				"vouch: --http cannot be combined with a "
+				"role or with --lag, because the HTTP "
+				"request contains them\n");
 		return http_answer(cli);
 	}
 	if (argc == 1)
 		query.role = argv[0];
 	if (argc > 1 || (argc == 1 && strcmp(query.role, "primary") != 0 &&
-			 strcmp(query.role, "replica") != 0)) {
-		(void)fputs(
-			"usage: vouch health [primary|replica] [--lag=10MB]\n",
-			stderr);
-		return CLI_USAGE;
-	}
-	if (cli->lag && !health_size_parse(cli->lag, &query.lag_max)) {
-		(void)fprintf(stderr,
-			      "vouch: invalid value '%s' for --lag. "
-			      "Valid units are kB, MB and GB; a "
-			      "plain number means bytes.\n",
-			      VOUCH_HARMLESS(cli->lag));
-		return CLI_USAGE;
-	}
+			 strcmp(query.role, "replica") != 0))
+		return cli_misuse(
+			"usage: vouch health [primary|replica] [--lag=10MB]\n");
+	if (cli->lag && !health_size_parse(cli->lag, &query.lag_max))
+		return cli_misuse("vouch: invalid value '%s' for --lag. "
+				  "Valid units are kB, MB and GB; a "
+				  "plain number means bytes.\n",
+				  VOUCH_HARMLESS(cli->lag));
 	status = health_check(cli, &query, &health);
 	if (health.node[0] != '\0')
 		health_print(cli, &health);
@@ -162,18 +154,13 @@ enum cli_status cmd_metrics(struct cli *cli, int argc, char **argv)
 	VOUCH_LOCAL(struct look, snapshot);
 	struct textfile file = { cli, snapshot };
 	struct vouch_error error = { 0 };
-	enum cli_status decision;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fprintf(stderr, "vouch: metrics takes no arguments. To "
-				      "write the metrics to a file, use "
-				      "--textfile=FILE.\n");
-		return CLI_USAGE;
-	}
-	decision = cli_configure(cli);
-	if (decision != CLI_DONE)
-		return decision;
+	if (argc != 0)
+		return cli_misuse("vouch: metrics takes no arguments. To "
+				  "write the metrics to a file, use "
+				  "--textfile=FILE.\n");
+	CLI_TRY(cli_configure(cli));
 	if (vouch__metrics_take(&cli->call, snapshot, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	if (!cli->textfile) {

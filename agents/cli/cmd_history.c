@@ -206,22 +206,15 @@ static void nothing_print(const struct history_filter *filter)
 			   : "no promotion has been recorded yet");
 }
 
-static void json_print(struct json_object *all)
-{
-	(void)printf("%s\n", vouch__json_line_unescaped(all));
-}
-
 /* This node's own records, and in JSON `events` after them. */
 static enum cli_status records_show(struct cli *cli, struct listing *listing,
 				    const struct vouch_happenings *events)
 {
 	struct vouch_journal *journal = NULL;
 	struct vouch_error error = { 0 };
-	enum cli_status decision = record_journal_open(cli, &journal);
 	enum vouch_error_code code;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(record_journal_open(cli, &journal));
 	listing->seen = json_object_new_object();
 	if (cli->json)
 		listing->all = json_object_new_array();
@@ -229,7 +222,7 @@ static enum cli_status records_show(struct cli *cli, struct listing *listing,
 	vouch__journal_close(journal);
 	if (listing->all) {
 		history_events_add(cli, events, listing->all);
-		json_print(listing->all);
+		(void)printf("%s\n", vouch__json_line_unescaped(listing->all));
 	} else if (code == VOUCH_OK && listing->count == 0) {
 		nothing_print(&listing->filter);
 	}
@@ -311,22 +304,16 @@ enum cli_status cmd_history(struct cli *cli, int argc, char **argv)
 {
 	struct listing listing = { .cli = cli };
 	struct vouch_error error = { 0 };
-	enum cli_status decision;
 
-	if (argc > 1) {
-		(void)fprintf(stderr,
-			      "vouch: history takes at most one "
-			      "argument, the number of entries "
-			      "(default: %d)\n",
-			      HISTORY_LIMIT);
-		return CLI_USAGE;
-	}
+	if (argc > 1)
+		return cli_misuse("vouch: history takes at most one "
+				  "argument, the number of entries "
+				  "(default: %d)\n",
+				  HISTORY_LIMIT);
 	if (filter_read(cli, argc == 1 ? argv[0] : NULL, &listing.filter,
 			&error) != VOUCH_OK)
 		return cli_fail(cli, &error);
-	decision = cli_configure(cli);
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(cli_configure(cli));
 	if (about_check(cli, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	return history_show(cli, &listing);
@@ -440,9 +427,7 @@ void history_lines_write(const struct cli *cli,
 
 	writers_check(cli, list, &writers);
 	lines_begin(&lines, list, alerts);
-	for (uint32_t i = 0; i < list->count; i++) {
-		const struct vouch_happening *one = &list->items[i];
-
+	VOUCH_EACH (one, list->items, list->count) {
 		for (; left > 0; left--) {
 			struct json_object *alert =
 				json_object_array_get_idx(alerts, left - 1);
@@ -485,16 +470,14 @@ void history_events_add(const struct cli *cli,
 {
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 	struct vouch_writers writers = { 0 };
-	uint32_t i;
 
 	writers_check(cli, list, &writers);
-	for (i = 0; i < list->count; i++) {
+	VOUCH_EACH (one, list->items, list->count) {
 		struct json_object *event = json_object_new_object();
-		struct json_object *fields =
-			vouch__happening_write(&list->items[i]);
+		VOUCH_OWNED_JSON(fields) = vouch__happening_write(one);
 
-		vouch__happening_title(&list->items[i], title);
-		vouch__happening_details(&list->items[i], &writers, details);
+		vouch__happening_title(one, title);
+		vouch__happening_details(one, &writers, details);
 		field_text(event, "type", "event");
 		field_text(event, "text", title);
 		field_text(event, "details", details);
@@ -502,12 +485,11 @@ void history_events_add(const struct cli *cli,
 		{
 			field_json(event, key, json_object_get(value));
 		}
-		json_object_put(fields);
-		writers_put(&writers, &list->items[i], event);
-		if (list->items[i].loss)
+		writers_put(&writers, one, event);
+		if (one->loss)
 			field_json(event, "loss",
 				   vouch__shape_json(&vouch__loss_shape,
-						     list->items[i].loss));
+						     one->loss));
 		(void)json_object_array_add(all, event);
 	}
 	vouch__writers_release(&writers);

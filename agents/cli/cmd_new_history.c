@@ -13,11 +13,10 @@ static enum cli_status run(struct cli *cli, command_function *command,
 			   const char *argument)
 {
 	struct vouch_error error = { 0 };
-	enum cli_status status = site_holder_configure(cli, NULL);
+	enum cli_status status;
 	enum vouch_error_code code;
 
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(site_holder_configure(cli, NULL));
 	code = command(&cli->call, argument, &error);
 	status = cli_steps_finish(cli, code, &error);
 	if (code != VOUCH_OK && cli->call.has_changed)
@@ -31,10 +30,9 @@ static enum cli_status new_history_begin(struct cli *cli, int argc,
 {
 	if (argc == 0)
 		return run(cli, vouch__new_history_begin, command);
-	(void)fputs("vouch: this command takes no argument. Run it on the node "
-		    "whose data you want to keep\n",
-		    stderr);
-	return CLI_USAGE;
+	return cli_misuse(
+		"vouch: this command takes no argument. Run it on the node "
+		"whose data you want to keep\n");
 }
 
 enum cli_status cmd_accept_loss(struct cli *cli, int argc, char **argv)
@@ -62,13 +60,11 @@ enum cli_status cmd_upgrade_postgresql(struct cli *cli, int argc, char **argv)
 		strlen(argument) == 2 && strspn(argument, "0123456789") == 2;
 
 	if (!is_version && strcmp(argument, "back") != 0 &&
-	    strcmp(argument, "accept") != 0) {
-		(void)fputs("vouch: upgrade-postgresql takes a major version, "
-			    "'back' or 'accept'. For example: vouch "
-			    "upgrade-postgresql 17\n",
-			    stderr);
-		return CLI_USAGE;
-	}
+	    strcmp(argument, "accept") != 0)
+		return cli_misuse(
+			"vouch: upgrade-postgresql takes a major version, "
+			"'back' or 'accept'. For example: vouch "
+			"upgrade-postgresql 17\n");
 	return run(cli, vouch__upgrade_postgresql, argument);
 }
 
@@ -96,18 +92,14 @@ enum cli_status cmd_rejoin(struct cli *cli, int argc, char **argv)
 	struct vouch_rejoin_result result;
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
-	enum cli_status status;
+	enum cli_status status = CLI_DONE;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fputs("vouch: rejoin takes no node name; run it on the "
-			    "node that needs to rejoin\n",
-			    stderr);
-		return CLI_USAGE;
-	}
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 0)
+		return cli_misuse(
+			"vouch: rejoin takes no node name; run it on the "
+			"node that needs to rejoin\n");
+	CLI_TRY(cli_configure(cli));
 	/* The JSON of a dry run contains the plan. */
 	if (cli->json && cli->call.dry_run)
 		cli->call.plan = NULL;

@@ -30,32 +30,26 @@ static enum cli_status failure_write(const struct cli *cli, const char *action,
 			      action);
 		return CLI_FAILED;
 	}
-	(void)fprintf(stderr,
-		      "vouch: Pacemaker manages the servers of %s, so 'vouch "
-		      "%s' is not available. See switchover-and-maintenance.md "
-		      "in the manual.\n"
-		      "The command requires the line manager=none "
-		      "in " VOUCH_SYSCONFDIR "/%s.conf.\n",
-		      name, action, name);
-	return CLI_USAGE;
+	return cli_misuse(
+		"vouch: Pacemaker manages the servers of %s, so 'vouch "
+		"%s' is not available. See switchover-and-maintenance.md "
+		"in the manual.\n"
+		"The command requires the line manager=none "
+		"in " VOUCH_SYSCONFDIR "/%s.conf.\n",
+		name, action, name);
 }
 
 static enum cli_status run(struct cli *cli, const char *action, int argc)
 {
 	const int has_text = !cli->quiet && !cli->json;
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 	const char *role;
 
-	if (argc != 0) {
-		(void)fprintf(stderr, "usage: vouch %s\n", action);
-		return CLI_USAGE;
-	}
+	if (argc != 0)
+		return cli_misuse("usage: vouch %s\n", action);
 	vouch__log_open("vouch-postgresql");
 	(void)signal(SIGCHLD, SIG_DFL);
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	if (strcmp(action, "demote") == 0 &&
 	    strcmp(cli->call.configured_manager, "none") == 0)
 		vouch__log_blackbox(&cli->call.config);
@@ -97,10 +91,8 @@ enum cli_status cmd_demote(struct cli *cli, int argc, char **argv)
 static enum cli_status crash_await(struct cli *cli)
 {
 	struct vouch_error error = { 0 };
-	const enum cli_status status = cli_configure(cli);
 
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	if (vouch__privilege_drop(&cli->call.config, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	vouch__pg_crash_await(&cli->call.config);
@@ -120,16 +112,11 @@ enum cli_status cmd_report(struct cli *cli, int argc, char **argv)
 {
 	const struct vouch_config *config = &cli->call.config;
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fputs("usage: vouch report\n", stderr);
-		return CLI_USAGE;
-	}
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 0)
+		return cli_misuse("usage: vouch report\n");
+	CLI_TRY(cli_configure(cli));
 	if (vouch__privilege_drop(config, &error) != VOUCH_OK ||
 	    vouch__file_report_print(config, vouch__deadline_in(REPORT_MS), stdout, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);

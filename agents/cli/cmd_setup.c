@@ -112,16 +112,13 @@ enum cli_status cmd_connection_string(struct cli *cli, int argc, char **argv)
 	};
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
-	enum cli_status status;
 
 	if (argc > 2)
 		return cli_usage(
 			cli,
 			"connection-string takes at most a database and a user",
 			"");
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	code = vouch__connection_string(&cli->call, &options, &error);
 	if (code != VOUCH_OK || cli->json)
 		return cli_finish(cli, code, &error);
@@ -193,18 +190,13 @@ enum cli_status cmd_adopt(struct cli *cli, int argc, char **argv)
 	char contract[VOUCH_TERMS_TEXT_SIZE];
 	struct vouch_error error = { 0 };
 	struct vouch_terms terms;
-	enum cli_status status;
 	uint32_t timeline;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fprintf(stderr, "vouch: adopt takes no argument. On the "
-				      "running primary, run: vouch adopt\n");
-		return CLI_USAGE;
-	}
-	status = site_holder_configure(cli, NULL);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 0)
+		return cli_misuse("vouch: adopt takes no argument. On the "
+				  "running primary, run: vouch adopt\n");
+	CLI_TRY(site_holder_configure(cli, NULL));
 	if (vouch__adopt_primary(&cli->call, &timeline, &error) != VOUCH_OK) {
 		(void)cli_fail(cli, &error);
 		return CLI_FAILED;
@@ -224,7 +216,6 @@ enum cli_status cmd_leave(struct cli *cli, int argc, char **argv)
 		.has_named_node = cli->node != NULL,
 	};
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	if (argc != 0)
 		return cli_usage(cli,
@@ -235,9 +226,7 @@ enum cli_status cmd_leave(struct cli *cli, int argc, char **argv)
 		vouch__leave_unconfigured(&cli->call);
 		return cli_finish(cli, VOUCH_OK, &error);
 	}
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	/* The JSON of a dry run replaces the plan. */
 	if (cli->call.dry_run && cli->json)
 		cli->call.plan = NULL;

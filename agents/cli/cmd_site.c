@@ -31,9 +31,7 @@ enum cli_status cmd_site(struct cli *cli, int argc, char **argv)
 			"seal FILE, take FILE, lost SITE, remove SITE or "
 			"forget SITE",
 			"");
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	code = vouch__site(&cli->call, argv[0], argv[1], &error);
 	if (tends && code == VOUCH_OK)
 		return CLI_DONE;

@@ -16,11 +16,10 @@ static void json_print(struct json_object *json)
 
 static void status_print(const struct cli *cli, const struct look *snapshot)
 {
-	for (size_t i = 0; i < VOUCH_COUNT(snapshot->troubles); i++) {
-		if ((cli->json || cli->proof) &&
-		    snapshot->troubles[i][0] != '\0')
-			(void)fprintf(stderr, "vouch: %s\n",
-				      snapshot->troubles[i]);
+	VOUCH_EACH (trouble, snapshot->troubles,
+		    VOUCH_COUNT(snapshot->troubles)) {
+		if ((cli->json || cli->proof) && (*trouble)[0] != '\0')
+			(void)fprintf(stderr, "vouch: %s\n", *trouble);
 	}
 	if (cli->json)
 		json_print(vouch__status_document(snapshot));
@@ -33,11 +32,9 @@ static enum cli_status status_once(struct cli *cli)
 {
 	VOUCH_LOCAL(struct look, snapshot);
 	struct vouch_error error = { 0 };
-	const enum cli_status status = cli_configure(cli);
 	enum vouch_error_code code;
 
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	code = vouch__status_take(&cli->call, snapshot, &error);
 	if (code == VOUCH_OK && cli->lost_majority) {
 		code = vouch__lost_majority_write(snapshot, stdout, &error);
@@ -87,21 +84,17 @@ static enum cli_status status_watch(struct cli *cli)
 	if (cli->watch[0] != '\0') {
 		if (strlen(cli->watch) > 4 ||
 		    cli->watch[strspn(cli->watch, "0123456789")] != '\0' ||
-		    strtoul(cli->watch, NULL, 10) == 0) {
-			(void)fprintf(stderr, "vouch: --watch requires a "
-					      "number of seconds from 1 to "
-					      "9999\n");
-			return CLI_USAGE;
-		}
+		    strtoul(cli->watch, NULL, 10) == 0)
+			return cli_misuse("vouch: --watch requires a "
+					  "number of seconds from 1 to "
+					  "9999\n");
 		seconds = (int)strtoul(cli->watch, NULL, 10);
 	}
-	if (cli->json || !isatty(STDOUT_FILENO)) {
-		(void)fprintf(stderr, "vouch: --watch requires a terminal "
-				      "and text output. In a script, call "
-				      "vouch status --output-as=json "
-				      "repeatedly.\n");
-		return CLI_USAGE;
-	}
+	if (cli->json || !isatty(STDOUT_FILENO))
+		return cli_misuse("vouch: --watch requires a terminal "
+				  "and text output. In a script, call "
+				  "vouch status --output-as=json "
+				  "repeatedly.\n");
 	/* A node that fails now may respond later, but a usage error stays. */
 	while (status_redraw(cli) != CLI_USAGE)
 		vouch__pause(seconds * 1000);
@@ -111,10 +104,8 @@ static enum cli_status status_watch(struct cli *cli)
 enum cli_status cmd_status(struct cli *cli, int argc, char **argv)
 {
 	(void)argv;
-	if (argc != 0) {
-		(void)fprintf(stderr, "vouch: status takes no arguments\n");
-		return CLI_USAGE;
-	}
+	if (argc != 0)
+		return cli_misuse("vouch: status takes no arguments\n");
 	if (cli->lost_majority && (cli->json || cli->proof || cli->watch))
 		return cli_usage(cli,
 				 "--lost-majority cannot be combined with "
@@ -128,16 +119,11 @@ enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 	VOUCH_LOCAL(struct look, snapshot);
 	VOUCH_LOCAL(struct doctor_findings, findings);
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fprintf(stderr, "vouch: doctor takes no arguments\n");
-		return CLI_USAGE;
-	}
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 0)
+		return cli_misuse("vouch: doctor takes no arguments\n");
+	CLI_TRY(cli_configure(cli));
 	if (vouch__doctor(&cli->call, snapshot, findings, &error) != VOUCH_OK) {
 		if (findings->count == 0)
 			return cli_fail(cli, &error);

@@ -23,17 +23,12 @@ enum cli_status cmd_switchover(struct cli *cli, int argc, char **argv)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
-	enum cli_status status;
 
-	if (argc != 1) {
-		(void)fputs("usage: vouch switchover NODE (NODE is the standby "
-			    "to promote)\n",
-			    stderr);
-		return CLI_USAGE;
-	}
-	status = site_holder_configure(cli, NULL);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 1)
+		return cli_misuse(
+			"usage: vouch switchover NODE (NODE is the standby "
+			"to promote)\n");
+	CLI_TRY(site_holder_configure(cli, NULL));
 	code = vouch__switchover(&cli->call, argv[0], &error);
 	if (cli->json)
 		json_print(cli, code, &error);
@@ -45,12 +40,10 @@ enum cli_status cmd_switchover(struct cli *cli, int argc, char **argv)
 enum cli_status cmd_restart(struct cli *cli, int argc, char **argv)
 {
 	struct vouch_error error = { 0 };
-	const enum cli_status status = site_holder_configure(
-		cli, "To restart the servers of this site, run: crm_resource "
-		     "--restart --resource");
 
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(site_holder_configure(
+		cli, "To restart the servers of this site, run: crm_resource "
+		     "--restart --resource"));
 	return cli_steps_finish(
 		cli, vouch__restart(&cli->call, argv, (size_t)argc, &error),
 		&error);
@@ -60,16 +53,11 @@ enum cli_status cmd_reload(struct cli *cli, int argc, char **argv)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
-	enum cli_status status;
 
 	(void)argv;
-	if (argc != 0) {
-		(void)fputs("usage: vouch reload\n", stderr);
-		return CLI_USAGE;
-	}
-	status = cli_configure(cli);
-	if (status != CLI_DONE)
-		return status;
+	if (argc != 0)
+		return cli_misuse("usage: vouch reload\n");
+	CLI_TRY(cli_configure(cli));
 	code = vouch__reload(&cli->call, cli->json ? NULL : stdout, &error);
 	if (cli->json)
 		json_print(cli, code, &error);

@@ -1373,18 +1373,8 @@ const struct cli_option cli_table[] = {
 
 static int has_command(const char *commands, const char *name)
 {
-	size_t length = strlen(name);
-	const char *at = commands;
-
-	if (strcmp(commands, "every") == 0)
-		return 1;
-	while ((at = strstr(at, name)) != NULL) {
-		if ((at == commands || at[-1] == ' ') &&
-		    (at[length] == ' ' || at[length] == '\0'))
-			return 1;
-		at += length;
-	}
-	return 0;
+	return strcmp(commands, "every") == 0 ||
+	       vouch__list_has(commands, " ", name);
 }
 
 _Static_assert(VOUCH_COUNT(cli_table) <= CLI_ROWS_MAX, "struct cli has room");

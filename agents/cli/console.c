@@ -133,9 +133,18 @@ void cli_channels_open(struct cli *cli)
 enum cli_status cli_usage(const struct cli *cli, const char *what,
 			  const char *value)
 {
-	(void)fprintf(stderr, "%s: %s%s%s; see '%s --help'\n", cli->program,
-		      what, value[0] ? ": " : "", VOUCH_HARMLESS(value),
-		      cli->program);
+	return cli_misuse("%s: %s%s%s; see '%s --help'\n", cli->program, what,
+			  value[0] ? ": " : "", VOUCH_HARMLESS(value),
+			  cli->program);
+}
+
+enum cli_status cli_misuse(const char *format, ...)
+{
+	va_list values;
+
+	va_start(values, format);
+	(void)vfprintf(stderr, format, values);
+	va_end(values);
 	return CLI_USAGE;
 }
 

@@ -136,13 +136,10 @@ enum cli_status health_check(struct cli *cli,
 			     struct vouch_health *health)
 {
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	cli->call.stays_local = 1;
-	status = cli_configure(cli);
 	memset(health, 0, sizeof(*health));
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	if (vouch__health(&cli->call, query, health, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	return health->is_healthy ? CLI_DONE : CLI_REFUSED;

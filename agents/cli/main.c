@@ -23,13 +23,10 @@ int main(int argc, char **argv)
 		return CLI_USAGE;
 	}
 	command = cli_command_find(argv[first]);
-	if (!command || !command->run) {
-		(void)fprintf(
-			stderr,
+	if (!command || !command->run)
+		return cli_misuse(
 			"vouch: unknown command '%s'; see 'vouch --help'\n",
 			VOUCH_HARMLESS(argv[first]));
-		return CLI_USAGE;
-	}
 	if (!cli_options_fit(&cli, command->name))
 		return CLI_USAGE;
 	cli.only_looks = command->only_looks;

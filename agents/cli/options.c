@@ -188,12 +188,11 @@ static enum cli_status refuse(const struct cli *cli, int read,
 	char letter[] = { '-', (char)optopt, '\0' };
 	int is_short = optopt > 0 && optopt < FIRST_VALUE;
 
-	(void)fprintf(stderr, "%s: '%s' %s; see '%s --help'\n", cli->program,
-		      VOUCH_HARMLESS(is_short ? letter : typed),
-		      read == ':' ? "requires a value"
-				  : "is not a valid option",
-		      cli->program);
-	return CLI_USAGE;
+	return cli_misuse("%s: '%s' %s; see '%s --help'\n", cli->program,
+			  VOUCH_HARMLESS(is_short ? letter : typed),
+			  read == ':' ? "requires a value"
+				      : "is not a valid option",
+			  cli->program);
 }
 
 /* --help is about the command beside it, on whichever side. */

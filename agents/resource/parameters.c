@@ -231,12 +231,11 @@ static void one_try(const struct lists *lists, struct agent *agent,
 
 static void start_put(const struct list *keys, const struct list *values)
 {
-	for (size_t i = 0; i < keys->count; i++) {
-		const struct at_reload *kind = reload_find(keys->at[i].key);
+	VOUCH_EACH (one, keys->at, keys->count) {
+		const struct at_reload *kind = reload_find(one->key);
 
 		if (!kind || !kind->is_proven_first)
-			put(keys->at[i].key,
-			    list_find(values, keys->at[i].key));
+			put(one->key, list_find(values, one->key));
 	}
 }
 
@@ -262,13 +261,12 @@ static void each_try(const struct lists *lists, struct agent *agent,
 	memcpy(records, agent->config.state_dir, sizeof(records));
 	if (starts && all_try(lists, agent, name, records))
 		return;
-	for (size_t i = 0; i < lists->given.count; i++)
-		one_try(lists, agent, name, starts, records,
-			lists->given.at[i].key);
-	for (size_t i = 0; i < lists->started.count; i++)
-		if (!list_find(&lists->given, lists->started.at[i].key))
+	VOUCH_EACH (given, lists->given.at, lists->given.count)
+		one_try(lists, agent, name, starts, records, given->key);
+	VOUCH_EACH (started, lists->started.at, lists->started.count)
+		if (!list_find(&lists->given, started->key))
 			one_try(lists, agent, name, starts, records,
-				lists->started.at[i].key);
+				started->key);
 }
 
 /* Returns true if `pgdata` holds another database, and the former server no

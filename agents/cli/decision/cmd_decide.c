@@ -13,39 +13,35 @@ static enum cli_status no_arguments(const char *command, int argc, char **argv)
 {
 	if (argc == 0)
 		return CLI_DONE;
-	(void)fprintf(stderr, "vouch: %s takes no arguments, but got '%s'\n", command,
-		      VOUCH_HARMLESS(argv[0]));
-	return CLI_USAGE;
+	return cli_misuse("vouch: %s takes no arguments, but got '%s'\n",
+			  command, VOUCH_HARMLESS(argv[0]));
 }
 
 /* Prints why no attempt was begun. */
 static enum cli_status refusal_write(const struct cli *cli, const char *document,
 				     const struct vouch_error *error)
 {
-	char *explanation = vouch_field(document, "explanation");
+	VOUCH_OWNED_TEXT(explanation) = vouch_field(document, "explanation");
 
 	if (!explanation)
 		return error->code == VOUCH_E_ARGUMENT
 			       ? cli_usage(cli, error->text, "")
 			       : cli_fail(cli, error);
 	(void)fputs(explanation, stderr);
-	vouch_text_free(explanation);
 	return CLI_USAGE;
 }
 
 static enum cli_status already_write(const struct cli *cli, const char *document)
 {
-	char *explanation = vouch_field(document, "explanation");
-	char *report = vouch_field(document, "report");
-	const int is_read = explanation && report;
+	VOUCH_OWNED_TEXT(explanation) = vouch_field(document, "explanation");
+	VOUCH_OWNED_TEXT(report) = vouch_field(document, "report");
 
-	if (is_read)
-		(void)fputs(explanation, cli->json ? stderr : stdout);
-	if (is_read && cli->json)
+	if (!explanation || !report)
+		return CLI_FAILED;
+	(void)fputs(explanation, cli->json ? stderr : stdout);
+	if (cli->json)
 		(void)fputs(report, stdout);
-	vouch_text_free(explanation);
-	vouch_text_free(report);
-	return is_read ? CLI_DONE : CLI_FAILED;
+	return CLI_DONE;
 }
 
 static enum cli_status attempt_write(struct cli *cli,
@@ -86,7 +82,7 @@ enum cli_status decision_request(struct cli *cli,
 {
 	struct vouch_database database = vouch__database_of_call(&cli->call);
 	struct vouch_error error = { 0 };
-	char *document;
+	VOUCH_OWNED_TEXT(document) = NULL;
 	const enum vouch_error_code code =
 		(cli->call.dry_run ? vouch_check : vouch_promote)(
 			&database, NULL, &document, &error);
@@ -100,17 +96,15 @@ enum cli_status decision_request(struct cli *cli,
 		status = refusal_write(cli, document, &error);
 	else if (status == CLI_DONE && !is_attempt)
 		status = already_write(cli, document);
-	vouch_text_free(document);
 	return status;
 }
 
 static enum cli_status attempt(struct cli *cli)
 {
 	struct vouch_attempt_result result;
-	enum cli_status status = cli_configure(cli);
+	enum cli_status status;
 
-	if (status != CLI_DONE)
-		return status;
+	CLI_TRY(cli_configure(cli));
 	status = decision_request(cli, &result);
 	if (result.request_id[0] != '\0')
 		status = attempt_write(cli, &result, status);
@@ -145,15 +139,15 @@ static enum cli_status managed_refuse(struct cli *cli)
 			      cli->call.config.name, error.text);
 		return CLI_FAILED;
 	}
-	(void)fprintf(stderr,
-		      "Pacemaker manages %s, so only Pacemaker may promote a "
-		      "node. Nothing was changed.\nIf there is a primary, "
-		      "run:\n    vouch switchover %s\nIf there is no "
-		      "primary, and the promotion of %s was vetoed, run:\n"
-		      "    crm_resource --cleanup --resource %s --node %s\n",
-		      cli->call.config.name, cli->call.config.node, cli->call.config.node,
-		      cli->call.config.name, cli->call.config.node);
-	return CLI_USAGE;
+	return cli_misuse(
+		"Pacemaker manages %s, so only Pacemaker may promote a "
+		"node. Nothing was changed.\nIf there is a primary, "
+		"run:\n    vouch switchover %s\nIf there is no "
+		"primary, and the promotion of %s was vetoed, run:\n"
+		"    crm_resource --cleanup --resource %s --node %s\n",
+		cli->call.config.name, cli->call.config.node,
+		cli->call.config.node, cli->call.config.name,
+		cli->call.config.node);
 }
 
 enum cli_status cmd_promote(struct cli *cli, int argc, char **argv)
@@ -172,14 +166,13 @@ enum cli_status cmd_decide(struct cli *cli, int argc, char **argv)
 {
 	struct vouch_error error = { 0 };
 	enum cli_status decision;
-	char *evidence, *verdict = NULL;
+	VOUCH_OWNED_TEXT(evidence) = NULL;
+	VOUCH_OWNED_TEXT(verdict) = NULL;
 	size_t length;
 
-	if (argc != 1) {
-		(void)fprintf(stderr, "vouch: decide takes one evidence file, or "
-				      "- for standard input\n");
-		return CLI_USAGE;
-	}
+	if (argc != 1)
+		return cli_misuse("vouch: decide takes one evidence file, or "
+				  "- for standard input\n");
 	evidence = cli_read(cli, argv[0], &length);
 	if (!evidence)
 		return CLI_FAILED;
@@ -188,8 +181,6 @@ enum cli_status cmd_decide(struct cli *cli, int argc, char **argv)
 		(void)cli_fail(cli, &error);
 	else if (!decision_show(cli, verdict, evidence))
 		decision = CLI_FAILED;
-	vouch_text_free(verdict);
-	free(evidence);
 	return decision;
 }
 
@@ -214,17 +205,14 @@ static enum cli_status rules_json(void)
 
 enum cli_status cmd_rules(struct cli *cli, int argc, char **argv)
 {
-	enum cli_status decision = no_arguments("rules", argc, argv);
-	char *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(no_arguments("rules", argc, argv));
 	if (cli->json)
 		return rules_json();
 	text = vouch_rules_text();
 	if (!text)
 		return CLI_FAILED;
 	(void)fputs(text, stdout);
-	vouch_text_free(text);
 	return CLI_DONE;
 }

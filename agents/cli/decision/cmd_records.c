@@ -44,7 +44,8 @@ static enum vouch_error_code account_of_recovery(struct vouch_journal *journal,
 					  struct json_object **account,
 					  struct vouch_error *error)
 {
-	struct json_object *outcome = NULL, *found = NULL;
+	VOUCH_OWNED_JSON(outcome) = NULL;
+	struct json_object *found = NULL;
 
 	*account = NULL;
 	VOUCH_TRY(record_find(journal, VOUCH_RECORD_OUTCOME, id, &outcome,
@@ -53,7 +54,6 @@ static enum vouch_error_code account_of_recovery(struct vouch_journal *journal,
 	    json_object_is_type(found, json_type_object) &&
 	    !was_decided(journal, id, outcome))
 		*account = json_object_get(found);
-	json_object_put(outcome);
 	return *account ? VOUCH_OK
 			: vouch__error_set(
 				  error, VOUCH_E_NOT_FOUND,
@@ -136,13 +136,10 @@ enum cli_status record_journal_open(struct cli *cli,
 					struct vouch_journal **journal)
 {
 	struct vouch_error error = { 0 };
-	/* Once: the file may be root's. */
-	enum cli_status decision = cli->call.config_used[0] != '\0' ?
-					       CLI_DONE :
-					       cli_configure(cli);
 
-	if (decision != CLI_DONE)
-		return decision;
+	/* Once: the file may be root's. */
+	if (cli->call.config_used[0] == '\0')
+		CLI_TRY(cli_configure(cli));
 	if (vouch__privilege_drop(&cli->call.config, &error) != VOUCH_OK ||
 	    vouch__journal_open(&cli->call.config, 0, journal, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
@@ -181,10 +178,9 @@ enum cli_status record_of_decision(struct cli *cli, const char *id,
 				       struct json_object **record)
 {
 	struct vouch_journal *journal = NULL;
-	enum cli_status decision = record_journal_open(cli, &journal);
+	enum cli_status decision;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(record_journal_open(cli, &journal));
 	decision = decision_find(cli, journal, id, record);
 	vouch__journal_close(journal);
 	return decision;
@@ -195,13 +191,12 @@ enum cli_status record_of_decision(struct cli *cli, const char *id,
 static int recovery_explain(const struct cli *cli,
 			    struct vouch_journal *journal, const char *id)
 {
-	struct json_object *account;
+	VOUCH_OWNED_JSON(account) = NULL;
 
 	if (account_of_recovery(journal, id, &account, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return 0;
 	account_show(cli, account);
-	json_object_put(account);
 	return 1;
 }
 
@@ -221,15 +216,13 @@ decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 		 const struct vouch_summary *advice)
 {
 	VOUCH_OWNED_JSON(record) = NULL;
-	enum cli_status decision = decision_find(cli, journal, id, &record);
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(decision_find(cli, journal, id, &record));
 	if (!decision_tell(cli, vouch__json_text(record, "verdict"),
 			   vouch__json_text(record, "evidence"),
 			   vouch__json_text(record, "time"), advice))
-		decision = CLI_FAILED;
-	return decision;
+		return CLI_FAILED;
+	return CLI_DONE;
 }
 
 static enum cli_status
@@ -260,10 +253,9 @@ static enum cli_status journal_explain(struct cli *cli, const char *id,
 					   const struct vouch_summary *advice)
 {
 	struct vouch_journal *journal = NULL;
-	enum cli_status decision = record_journal_open(cli, &journal);
+	enum cli_status decision;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(record_journal_open(cli, &journal));
 	decision = explain(cli, journal, id, advice);
 	vouch__journal_close(journal);
 	return decision;
@@ -292,16 +284,10 @@ static enum cli_status last_explain(struct cli *cli)
 
 enum cli_status cmd_explain(struct cli *cli, int argc, char **argv)
 {
-	enum cli_status decision;
-
-	if (argc > 1) {
-		(void)fprintf(stderr, "vouch: explain takes one request id, or "
-				      "'reads' or 'loss'\n");
-		return CLI_USAGE;
-	}
-	decision = cli_configure(cli);
-	if (decision != CLI_DONE)
-		return decision;
+	if (argc > 1)
+		return cli_misuse("vouch: explain takes one request id, or "
+				  "'reads' or 'loss'\n");
+	CLI_TRY(cli_configure(cli));
 	if (argc == 0)
 		return last_explain(cli);
 	history_steps_write(cli, argv[0], 0);
@@ -313,14 +299,13 @@ static enum cli_status compare(struct cli *cli, const char *evidence,
 				   const char *expected)
 {
 	struct vouch_error error = { 0 };
-	char *verdict = NULL;
+	VOUCH_OWNED_TEXT(verdict) = NULL;
 	enum decision_match match;
 
 	if (vouch_decide(evidence, strlen(evidence), &verdict, &error) ==
 	    VOUCH_UNDECIDED)
 		return cli_fail(cli, &error);
 	match = decision_compare(expected, verdict, stdout);
-	vouch_text_free(verdict);
 	return match == DECISION_SAME ? CLI_DONE : CLI_REFUSED;
 }
 
@@ -331,12 +316,11 @@ static enum cli_status record_of_file(struct cli *cli, const char *path,
 					  struct json_object **record)
 {
 	size_t length;
-	char *text = cli_read(cli, path, &length);
+	VOUCH_OWNED_TEXT(text) = cli_read(cli, path, &length);
 
 	if (!text)
 		return CLI_FAILED;
 	*record = json_tokener_parse(text);
-	free(text);
 	if (*record && vouch__json_text(*record, "evidence")[0] != '\0')
 		return CLI_DONE;
 	json_object_put(*record);
@@ -351,24 +335,17 @@ static enum cli_status record_of_file(struct cli *cli, const char *path,
 enum cli_status cmd_replay(struct cli *cli, int argc, char **argv)
 {
 	VOUCH_OWNED_JSON(record) = NULL;
-	enum cli_status decision;
 
-	if (argc != 1) {
-		(void)fprintf(stderr, "vouch: replay takes a request id or a "
-				      "file\n");
-		return CLI_USAGE;
-	}
+	if (argc != 1)
+		return cli_misuse("vouch: replay takes a request id or a "
+				  "file\n");
 	if (strchr(argv[0], '/') || strchr(argv[0], '.'))
-		decision = record_of_file(cli, argv[0], &record);
+		CLI_TRY(record_of_file(cli, argv[0], &record));
 	else
-		decision = record_of_decision(cli, argv[0], &record);
-	if (decision != CLI_DONE)
-		return decision;
-	if (cli->json) {
-		(void)printf("%s\n", vouch__json_line_unescaped(record));
-	} else {
-		decision = compare(cli, vouch__json_text(record, "evidence"),
-				   vouch__json_text(record, "verdict"));
-	}
-	return decision;
+		CLI_TRY(record_of_decision(cli, argv[0], &record));
+	if (!cli->json)
+		return compare(cli, vouch__json_text(record, "evidence"),
+			       vouch__json_text(record, "verdict"));
+	(void)printf("%s\n", vouch__json_line_unescaped(record));
+	return CLI_DONE;
 }

@@ -24,8 +24,6 @@ struct supposing {
 
 static void supposing_free(struct supposing *it)
 {
-	if (!it)
-		return;
 	free(it->document);
 	free(it->supposed);
 	vouch_text_free(it->before);
@@ -37,7 +35,8 @@ static void supposing_free(struct supposing *it)
  * decision, as 'vouch replay' takes it. */
 static char *document_of(char *text, size_t length)
 {
-	struct json_object *record = NULL, *evidence;
+	VOUCH_OWNED_JSON(record) = NULL;
+	struct json_object *evidence;
 	char *inner = NULL;
 
 	if (text && vouch__json_parse(text, length, &record, NULL) == VOUCH_OK &&
@@ -47,30 +46,25 @@ static char *document_of(char *text, size_t length)
 		free(text);
 		text = inner;
 	}
-	json_object_put(record);
 	return text;
 }
 
 static enum cli_status from_record(struct cli *cli, const char *id,
 				       char **document)
 {
-	struct json_object *record = NULL;
-	enum cli_status decision = record_of_decision(cli, id, &record);
+	VOUCH_OWNED_JSON(record) = NULL;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(record_of_decision(cli, id, &record));
 	*document = strdup(vouch__json_text(record, "evidence"));
-	json_object_put(record);
 	return *document ? CLI_DONE : CLI_FAILED;
 }
 
 static enum cli_status collected(struct cli *cli, char **document)
 {
 	struct vouch_attempt_result result = { 0 };
-	enum cli_status decision = cli_configure(cli);
+	enum cli_status decision;
 
-	if (decision != CLI_DONE)
-		return decision;
+	CLI_TRY(cli_configure(cli));
 	cli->call.dry_run = 1;
 	decision = decision_request(cli, &result);
 	if (result.evidence)
@@ -103,8 +97,8 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 {
 	struct vouch_error error = { 0 };
 	size_t length = strlen(it->document);
-	struct json_object *verdict, *findings, *first;
-	int good;
+	VOUCH_OWNED_JSON(verdict) = NULL;
+	struct json_object *findings, *first;
 
 	if (vouch__evidence_decode(it->document, length, &it->evidence, &error) !=
 		    VOUCH_OK ||
@@ -116,10 +110,7 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 		return cli_fail(cli, &error);
 	findings = vouch__json_array(verdict, "findings");
 	first = findings ? json_object_array_get_idx(findings, 0) : NULL;
-	good = first &&
-	       strcmp(vouch__json_text(first, "outcome"), "holds") == 0;
-	json_object_put(verdict);
-	if (good)
+	if (first && strcmp(vouch__json_text(first, "outcome"), "holds") == 0)
 		return CLI_DONE;
 	(void)fprintf(stderr, "vouch: cannot simulate changes: the evidence "
 			      "is malformed (rule 100, P6-F1)\n");
@@ -244,24 +235,6 @@ static struct json_object *supposition(const struct supposing *it, int count,
 	return json;
 }
 
-static int json_show(const struct supposing *it, int count, char **changes,
-		     struct json_object *before, struct json_object *after)
-{
-	VOUCH_OWNED_JSON(json) = supposition(it, count, changes, before, after);
-
-	(void)printf("%s\n", vouch__json_line_unescaped(json));
-	return 1;
-}
-
-static int document_show(const struct cli *cli, const struct supposing *it,
-			 int count, char **changes, struct json_object *before,
-			 struct json_object *after)
-{
-	VOUCH_OWNED_JSON(json) = supposition(it, count, changes, before, after);
-
-	return decision_show_supposed(cli, it->after, it->supposed, json);
-}
-
 static void verdict_line(const char *when, struct json_object *verdict)
 {
 	int permit =
@@ -285,8 +258,7 @@ static void difference_line(struct json_object *difference)
 	(void)printf("  %c %-8s  %s: ", after ? '+' : '-',
 		     vouch__story_mark(finding),
 		     vouch__json_text(finding, "name"));
-	vouch__text_write(stdout, vouch__json_text(finding, "text"));
-	(void)putchar('\n');
+	vouch__text_show(stdout, "", vouch__json_text(finding, "text"), "\n");
 }
 
 static void text_show(const struct supposing *it, int count, char **changes,
@@ -301,8 +273,7 @@ static void text_show(const struct supposing *it, int count, char **changes,
 	for (int i = 0; i < count; i++) {
 		vouch__what_if_phrase(&it->evidence, changes[i], text);
 		vouch__text_show(stdout, "  ", changes[i], ": ");
-		vouch__text_write(stdout, text);
-		(void)putchar('\n');
+		vouch__text_show(stdout, "", text, "\n");
 	}
 	(void)putchar('\n');
 	verdict_line("actual:   ", before);
@@ -320,23 +291,24 @@ static enum cli_status show(struct cli *cli, const struct supposing *it,
 {
 	VOUCH_OWNED_JSON(before) = NULL;
 	VOUCH_OWNED_JSON(after) = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_error error = { 0 };
-	enum vouch_error_code code;
-	int shown = 1;
 
-	code = vouch__json_parse(it->before, strlen(it->before), &before, &error);
-	if (code == VOUCH_OK)
-		code = vouch__json_parse(it->after, strlen(it->after), &after,
-					 &error);
-	if (code != VOUCH_OK)
+	if (vouch__json_parse(it->before, strlen(it->before), &before,
+			      &error) != VOUCH_OK ||
+	    vouch__json_parse(it->after, strlen(it->after), &after, &error) !=
+		    VOUCH_OK)
 		return cli_fail(cli, &error);
-	if (cli->format == CLI_JSON)
-		shown = json_show(it, count, changes, before, after);
-	else if (cli->format == CLI_TEXT)
+	if (cli->format == CLI_TEXT) {
 		text_show(it, count, changes, before, after);
-	else
-		shown = document_show(cli, it, count, changes, before, after);
-	return shown ? CLI_DONE : CLI_FAILED;
+		return CLI_DONE;
+	}
+	json = supposition(it, count, changes, before, after);
+	if (cli->format == CLI_JSON)
+		(void)printf("%s\n", vouch__json_line_unescaped(json));
+	else if (!decision_show_supposed(cli, it->after, it->supposed, json))
+		return CLI_FAILED;
+	return CLI_DONE;
 }
 
 /* What was collected already takes in no more words. */
@@ -344,10 +316,9 @@ static enum cli_status past_check(const struct cli *cli)
 {
 	if (cli->call.assert_down_count == 0 && cli->call.reason[0] == '\0')
 		return CLI_DONE;
-	(void)fprintf(stderr, "vouch: what-if: --assert-down and --reason "
-			      "apply only to live evidence. With ID or FILE, "
-			      "use the change NODE=asserted-down.\n");
-	return CLI_USAGE;
+	return cli_misuse("vouch: what-if: --assert-down and --reason "
+			  "apply only to live evidence. With ID or FILE, "
+			  "use the change NODE=asserted-down.\n");
 }
 
 enum cli_status cmd_what_if(struct cli *cli, int argc, char **argv)

@@ -54,14 +54,13 @@ static void json_show(const struct cli *cli, const char *verdict,
 static enum vouch_error_code decision_proof_write(const char *verdict,
 						  struct vouch_error *error)
 {
-	char *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
 
 	VOUCH_TRY(vouch_explain(verdict, strlen(verdict), &text, error));
 	if (cli_is_terminal())
 		coloured_write(text);
 	else
 		(void)fputs(text, stdout);
-	vouch_text_free(text);
 	return VOUCH_OK;
 }
 

@@ -76,9 +76,8 @@ static void finding_add(struct xml *xml, xmlNode *parent,
 	xmlNode *node = child_add(xml, parent, "finding");
 
 	fields_add(xml, node, finding, keys);
-	for (size_t i = 0; facts && i < json_object_array_length(facts); i++)
-		fields_add(xml, child_add(xml, node, "fact"),
-			   json_object_array_get_idx(facts, i), fact_keys);
+	VOUCH_EACH_ELEMENT (fact, facts)
+		fields_add(xml, child_add(xml, node, "fact"), fact, fact_keys);
 }
 
 static void findings_add(struct xml *xml, xmlNode *parent,
@@ -110,11 +109,8 @@ static void remedies_add(struct xml *xml, xmlNode *parent,
 	VOUCH_EACH_ELEMENT (set, remedies) {
 		xmlNode *node = child_add(xml, parent, "remedy");
 
-		for (size_t j = 0; json_object_is_type(set, json_type_array) &&
-				   j < json_object_array_length(set);
-		     j++) {
-			const char *text = json_object_get_string(
-				json_object_array_get_idx(set, j));
+		VOUCH_EACH_ELEMENT (change, set) {
+			const char *text = json_object_get_string(change);
 
 			text_add(xml, child_add(xml, node, "change"), "text",
 				 text ? text : "");
@@ -157,9 +153,8 @@ static void attempt_steps_add(struct xml *xml, xmlNode *parent,
 				   ? child_add(xml, parent, "attempt")
 				   : NULL;
 
-	for (uint32_t i = 0; i < story->fact_count; i++)
-		text_add(xml, attempt, story->facts[i].key,
-			 story->facts[i].value);
+	VOUCH_EACH (fact, story->facts, story->fact_count)
+		text_add(xml, attempt, fact->key, fact->value);
 	for (uint32_t i = 0; i < story->moment_count; i++) {
 		xmlNode *node = child_add(xml, parent, "step");
 
@@ -215,11 +210,9 @@ static void summary_add(struct xml *xml, xmlNode *parent,
 	for (size_t i = 0; i < 2; i++) {
 		struct json_object *list = vouch__json_array(summary, lists[i]);
 
-		for (size_t j = 0; list && j < json_object_array_length(list);
-		     j++)
+		VOUCH_EACH_ELEMENT (sentence, list)
 			fields_add(xml, child_add(xml, node, names[i]),
-				   json_object_array_get_idx(list, j),
-				   sentence_keys);
+				   sentence, sentence_keys);
 	}
 }
 
