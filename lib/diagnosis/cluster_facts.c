@@ -4,6 +4,7 @@
 #include "kernel/decide.h"
 #include "kernel/parts.h"
 #include "kernel/rules.h"
+#include "standby/running_command.h"
 #include "summary/decision.h"
 #include "summary/obstacle_text.h"
 
@@ -74,7 +75,8 @@ void vouch__facts_writable(const struct vouch_facts *facts,
 	}
 }
 
-static const struct vouch_grant *last_grant(const struct vouch_facts *facts)
+static const struct vouch_grant *last_grant(const struct vouch_facts *facts,
+					    uint64_t before)
 {
 	const struct vouch_evidence *evidence = facts->evidence;
 	const struct vouch_grant *last = NULL;
@@ -82,6 +84,7 @@ static const struct vouch_grant *last_grant(const struct vouch_facts *facts)
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
 		if (vouch__grant_of(evidence, grant->epoch).outcome !=
 			    VOUCH_GRANT_VOID &&
+		    grant->epoch < before &&
 		    (!last || grant->epoch > last->epoch))
 			last = grant;
 	}
@@ -111,16 +114,38 @@ static uint8_t newest_of_primaries(const struct vouch_facts *facts)
 
 uint8_t vouch__facts_last_primary(const struct vouch_facts *facts)
 {
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 
 	return last ? last->holder : newest_of_primaries(facts);
+}
+
+uint8_t vouch__facts_replaced_primary(const struct vouch_facts *facts)
+{
+	const struct vouch_evidence *evidence = facts->evidence;
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
+
+	if (last && last->holder < evidence->node_count &&
+	    evidence->nodes[last->holder].probe.promoting == VOUCH_YES &&
+	    vouch__grant_of(evidence, last->epoch).outcome == VOUCH_GRANT_OPEN)
+		last = last_grant(facts, last->epoch);
+	return last ? last->holder : vouch__facts_last_primary(facts);
+}
+
+uint8_t vouch__facts_busy_node(const struct vouch_facts *facts, uint8_t about)
+{
+	for (uint8_t i = 0; i < VOUCH_NODES_MAX; i++)
+		if (facts->command[i][0] != '\0' &&
+		    (strcmp(facts->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
+		     about == i))
+			return i;
+	return VOUCH_NO_NODE;
 }
 
 int vouch__facts_is_promoted_manually(const struct vouch_facts *facts,
 				      uint8_t node)
 {
 	const struct vouch_probe *probe = &facts->evidence->nodes[node].probe;
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 
 	return last && probe->timeline != probe->epoch_timeline &&
 	       vouch__grant_of(facts->evidence, last->epoch).outcome !=
@@ -129,7 +154,7 @@ int vouch__facts_is_promoted_manually(const struct vouch_facts *facts,
 
 uint32_t vouch__facts_confirmations(const struct vouch_facts *facts)
 {
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 
 	return last ? last->contract.k : 0;
 }
@@ -249,7 +274,7 @@ static uint8_t catch_up_suppose(const struct vouch_facts *facts,
 static void disconnection_suppose(const struct vouch_facts *facts, uint8_t lost,
 				  struct vouch_evidence *changed)
 {
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 	const uint64_t epoch =
 		last && !vouch__facts_is_writable(facts, lost)
 			? last->epoch
@@ -290,7 +315,7 @@ static int has_snapshot(const struct vouch_facts *facts,
 static int snapshot_suppose(const struct vouch_facts *facts, uint8_t lost,
 			    uint8_t node, struct vouch_evidence *changed)
 {
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 	struct vouch_fencing_history *history = &changed->fencing;
 
 	if (!last || last->holder != lost || !vouch__facts_is_managed(facts) ||
@@ -484,7 +509,7 @@ void vouch__successors_find(struct vouch_facts *facts, uint8_t lost,
  * the same cause as its predecessor. So the role moves only once. */
 static int would_unblock(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_grant *last = last_grant(facts);
+	const struct vouch_grant *last = last_grant(facts, UINT64_MAX);
 	uint32_t others = 0;
 
 	if (!last || facts->evidence->nodes[node].probe.epoch != last->epoch)

@@ -147,6 +147,14 @@ void vouch__facts_writable(const struct vouch_facts *facts,
 			   struct vouch_node_set *set);
 /* Returns the node that was last promoted or adopted, or VOUCH_NO_NODE. */
 uint8_t vouch__facts_last_primary(const struct vouch_facts *facts);
+/* The same, without the claim of a promotion that is in progress. */
+uint8_t vouch__facts_replaced_primary(const struct vouch_facts *facts);
+/* Returns the node whose running command may have caused a finding about the
+ * node `about`, or VOUCH_NO_NODE. The advice is then VOUCH_WAIT_FOR_COMMAND. */
+uint8_t vouch__facts_busy_node(const struct vouch_facts *facts, uint8_t about);
+#define VOUCH_WAIT_FOR_COMMAND                                                 \
+	"Wait for '%s' on %s. If that command was interrupted, vouch status "  \
+	"on %s shows what to do."
 /* Returns true if the timeline of that primary has no epoch record. An open
  * grant excludes that answer, because vouch may yet write the record. */
 int vouch__facts_is_promoted_manually(const struct vouch_facts *facts,

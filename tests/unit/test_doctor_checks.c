@@ -277,6 +277,13 @@ static void what_an_administrator_forgot_is_named(void **state)
 	(void)trouble();
 	assert_true(tells("server", "will not start PostgreSQL on n1"));
 	assert_false(tells("server", "pg_hba.conf"));
+	VOUCH_COPY(facts.scene.command[1], "vouch rejoin");
+	(void)trouble();
+	assert_true(tells("server", "cibadmin --delete"));
+	VOUCH_COPY(facts.scene.command[0], "vouch rejoin");
+	(void)trouble();
+	assert_true(tells("server", "Wait for 'vouch rejoin' on n1"));
+	assert_false(tells("server", "cibadmin"));
 	(void)facts_well(state);
 	facts.setup.promoted_monitor.state = VOUCH_MONITOR_DISABLED;
 	assert_int_equal(trouble(), 1);

@@ -155,10 +155,12 @@ int detect_unusable_server(struct detection *it)
 		return NOT_FOUND;
 	if (!vouch__obstacle_stops(obstacle))
 		obstacle = &node_state(snapshot, name)->obstacle;
-	if (vouch__obstacle_stops(obstacle))
-		return obstacle_report(
-			it, "Pacemaker will not start PostgreSQL on ", obstacle,
-			name);
+	if (vouch__obstacle_stops(obstacle)) {
+		(void)obstacle_report(it,
+				      "Pacemaker will not start PostgreSQL on ",
+				      obstacle, name);
+		return unless_command_runs(it);
+	}
 	silence_report(it);
 	setup_advise(it);
 	return FOUND;

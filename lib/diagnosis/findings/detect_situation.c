@@ -429,7 +429,7 @@ static int is_taken_over(const struct vouch_facts *facts,
 int detect_same_returns(struct detection *it)
 {
 	return is_taken_over(it->facts, it->about) &&
-	       it->about->nodes[0] == vouch__facts_last_primary(it->facts);
+	       it->about->nodes[0] == vouch__facts_replaced_primary(it->facts);
 }
 
 /* The seal of an earlier epoch stays if the same node is promoted again. */
@@ -443,7 +443,7 @@ int detect_handed_over(struct detection *it)
 	       seal->unbroken == VOUCH_YES &&
 	       seal->epoch >=
 		       facts->evidence->nodes[promoting(facts)].probe.epoch &&
-	       seal->node == vouch__facts_last_primary(facts);
+	       seal->node == vouch__facts_replaced_primary(facts);
 }
 
 int detect_taken_over(struct detection *it)
@@ -471,7 +471,7 @@ static int is_fencing(const struct vouch_facts *facts, uint8_t node,
 int detect_fenced_and_taken_over(struct detection *it)
 {
 	return detect_taken_over(it) &&
-	       is_fencing(it->facts, vouch__facts_last_primary(it->facts),
+	       is_fencing(it->facts, vouch__facts_replaced_primary(it->facts),
 			  VOUCH_FENCING_SUCCEEDED);
 }
 

@@ -51,7 +51,7 @@ int detect_unplaceable(struct detection *it)
 	say(it, "%.*s", length, why->text);
 	fix(it, "%s",
 	    command ? command : "crm_simulate --live-check --show-scores");
-	return FOUND;
+	return unless_command_runs(it);
 }
 
 /* This happens after an upgrade of the operating system on the primary or on

@@ -126,6 +126,9 @@ void health_reason(struct detection *it, const char *format,
 /* Reports an obstacle with its fix, and returns FOUND. */
 int obstacle_report(struct detection *it, const char *consequence,
 		    const struct vouch_obstacle *obstacle, const char *node);
+/* A running command may have placed the reported constraint. This function then
+ * replaces the fix by the advice to wait. It returns FOUND. */
+int unless_command_runs(struct detection *it);
 
 static inline void remark(struct detection *it, const char *sentence)
 {

@@ -28,6 +28,7 @@
  * The texts of `vouch status` have these placeholders:
  *
  *   @p @l @h   the primary, the last primary, this node
+ *   @L         the primary that a promotion in progress replaces
  *   @n @o @1   the row's nodes, joined by "and" or by "or"; the first of them
  *   @is @has @does @accept   the verb in the singular or the plural
  *   @s @f      " since 01:36" and " for 4 s", of the time without a primary
@@ -613,16 +614,16 @@ ROW(detect_same_returns, ONCE, FIRST_LINE(240, "returning"),
 	      WAIT },
     .from = "rule 305 PROMOTING")
 ROW(detect_handed_over, ONCE, FIRST_LINE(250, "switchover"),
-    .says = { "No primary@f: @l was shut down cleanly, and @n is being "
+    .says = { "No primary@f: @L was shut down cleanly, and @n is being "
 	      "promoted.",
 	      WAIT },
     .from = "rule 305 PROMOTING")
 ROW(detect_fenced_and_taken_over, ONCE, FIRST_LINE(260, "failover"),
-    .says = { "No primary@f: @l was fenced, and @n is being promoted.",
+    .says = { "No primary@f: @L was fenced, and @n is being promoted.",
 	      WAIT },
     .from = "rule 305 PROMOTING")
 ROW(detect_taken_over, ONCE, FIRST_LINE(270, "failover"),
-    .says = { "No primary@f: @l has failed, and @n is being promoted.",
+    .says = { "No primary@f: @L has failed, and @n is being promoted.",
 	      WAIT },
     .from = "rule 305 PROMOTING")
 ROW(detect_fencing_may_hang, EACH_NODE, FIRST_LINE(275, "fencing"),

@@ -331,6 +331,17 @@ int obstacle_report(struct detection *it, const char *consequence,
 	return FOUND;
 }
 
+int unless_command_runs(struct detection *it)
+{
+	const uint8_t busy = vouch__facts_busy_node(it->facts, it->node);
+	const char *node = vouch__facts_name(it->facts, busy);
+
+	if (busy != VOUCH_NO_NODE)
+		fix(it, VOUCH_WAIT_FOR_COMMAND, it->facts->command[busy], node,
+		    node);
+	return FOUND;
+}
+
 int is_alone(const struct look *snapshot)
 {
 	return strcmp(snapshot->config->manager, "none") == 0;

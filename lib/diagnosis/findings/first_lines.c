@@ -7,7 +7,6 @@
 
 #include "kernel/decide.h"
 #include "records/history/present_history.h"
-#include "standby/running_command.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
@@ -126,6 +125,9 @@ static const char *plain_value(const struct filling *filling, char letter)
 	case 'l':
 		return vouch__facts_name(facts,
 					 vouch__facts_last_primary(facts));
+	case 'L':
+		return vouch__facts_name(facts,
+					 vouch__facts_replaced_primary(facts));
 	case 'h':
 		return vouch__facts_name(facts, facts->here);
 	case 'c':
@@ -260,26 +262,18 @@ static void command_add(const struct filling *filling,
 	vouch__summary_type(summary, on, "%s", text);
 }
 
-/* Returns the node whose running command may have caused the finding. */
-static uint8_t command_find(const struct filling *filling,
-			    const struct finding_row *row)
-{
-	const struct vouch_facts *facts = filling->facts;
-	const struct vouch_node_set *about = filling->about;
-
-	for (uint8_t i = 0; row->may_be_transient && i < VOUCH_NODES_MAX; i++)
-		if (facts->command[i][0] != '\0' &&
-		    (strcmp(facts->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
-		     (about->count > 0 && about->nodes[0] == i)))
-			return i;
-	return VOUCH_NO_NODE;
-}
-
 static void row_describe_from(const struct filling *filling,
 			      const struct finding_row *row, size_t first,
 			      struct vouch_summary *summary)
 {
-	const uint8_t busy = command_find(filling, row);
+	const struct vouch_node_set *about = filling->about;
+	const uint8_t busy =
+		row->may_be_transient
+			? vouch__facts_busy_node(filling->facts,
+						 about->count > 0
+							 ? about->nodes[0]
+							 : VOUCH_NO_NODE)
+			: VOUCH_NO_NODE;
 	const size_t count = busy == VOUCH_NO_NODE ? ROW_SENTENCES : 1;
 	char text[VOUCH_SENTENCE_SIZE];
 
@@ -292,9 +286,7 @@ static void row_describe_from(const struct filling *filling,
 		const char *node = vouch__facts_name(filling->facts, busy);
 
 		vouch__summary_say(summary, "cluster: running commands",
-				   "Wait for '%s' on %s. If that command was "
-				   "interrupted, vouch status on %s shows "
-				   "what to do.",
+				   VOUCH_WAIT_FOR_COMMAND,
 				   filling->facts->command[busy], node, node);
 		return;
 	}
