@@ -606,6 +606,7 @@ static enum vouch_error_code in_place_restart(struct restart *it)
 			"first, so %s is restarted in place",
 			name_of(it, it->primary));
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__witnesses_check(&it->context, &it->error));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->wait.deadline,
 				   name_of(it, it->primary), &it->error));
 	VOUCH_TRY(server_restart(it, it->primary));

@@ -285,6 +285,14 @@ static enum vouch_error_code simulate(struct switchover *it)
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code witnesses_check(void *state)
+{
+	struct switchover *it = state;
+
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	return vouch__witnesses_check(&it->context, &it->error);
+}
+
 static enum vouch_error_code cluster_check(struct switchover *it)
 {
 	struct vouch_cluster_node node;
@@ -305,8 +313,7 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 					"stopped. To see how to fix this, run: "
 					"vouch doctor",
 					it->from);
-	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
-	VOUCH_TRY(vouch__witnesses_check(&it->context, &it->error));
+	VOUCH_TRY(witnesses_check(it));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   it->to, &it->error));
 	/* The simulation would only show an earlier veto, which may still end.
@@ -827,6 +834,7 @@ static const struct vouch_procedure procedure = {
 	.runs_hooks = 1,
 	.prepare = prepare,
 	.introduce = introduce,
+	.recheck = witnesses_check,
 	.begin = begin,
 	.verify = verify,
 };
