@@ -65,6 +65,13 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__witnesses_check(struct vouch_context *context,
 		       struct vouch_error *error);
 
+/* Refuses a primary that may have survived a false fencing. A command calls
+ * this before it lets that primary acknowledge commits again, by a re-clone or
+ * by another contract. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__successor_rule_out(struct vouch_context *context, const char *primary,
+			  struct vouch_error *error);
+
 /* --- majority.c ----------------------------------------------------------- */
 
 /* What the evidence of a permit has shown. */

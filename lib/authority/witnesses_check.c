@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This check only refuses a command. The kernel still decides the promotion. */
+/* These checks only refuse a command. The kernel still decides the promotion.
+ */
 #include "authority/contract.h"
 #include "authority/receipts.h"
 #include "evidence/collect_receipts.h"
@@ -9,7 +10,8 @@ enum { READ_MS = 30000 };
 
 struct counts {
 	int members, k, online;
-	int witnesses;	  /* the online members that have their records */
+	int witnesses; /* the online members that have their records */
+	int silent;    /* the members of the contract that are no witnesses */
 	int has_majority; /* Corosync's quorum needs a majority of the members
 			   */
 };
@@ -17,7 +19,7 @@ struct counts {
 /* An offline member may have been promoted unnoticed (rule 700). */
 static int may_miss_failover(struct counts n)
 {
-	return n.members - n.witnesses > n.k &&
+	return n.silent > n.k &&
 	       ((n.witnesses < n.online && 2 * n.witnesses < n.members) ||
 		(2 * n.online <= n.members && !n.has_majority));
 }
@@ -38,6 +40,7 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
 	struct counts n = { .members = (int)context->config->member_count };
 	struct vouch_view view = { 0 };
+	struct vouch_terms terms;
 	const char *offline = NULL;
 
 	*config = *context->config;
@@ -48,19 +51,24 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 		context->cluster, deadline, attributes, error));
 	VOUCH_TRY(context->cluster_ops->view_observe(context->cluster, deadline,
 						     &view, error));
-	n.k = config->k;
+	vouch__terms_of_config(config, &terms);
+	n.k = terms.k;
 	n.has_majority =
 		view.by_majority == VOUCH_YES && (int)view.voters >= n.members;
 	for (int i = 0; i < n.members; i++) {
 		const char *name = context->config->members[i].name;
+		const int is_online =
+			seen->facts.nodes[i].runs_pacemaker == VOUCH_YES;
 
-		if (seen->facts.nodes[i].runs_pacemaker != VOUCH_YES) {
-			offline = name;
-			continue;
-		}
 		vouch__testimony_of(attributes, name, testimony);
-		n.online++;
-		n.witnesses += testimony->journal == VOUCH_YES;
+		n.online += is_online;
+		if (!is_online)
+			offline = name;
+		if (is_online && testimony->journal == VOUCH_YES)
+			n.witnesses++;
+		else
+			n.silent += vouch__terms_has(&terms, name) ||
+				    strcmp(name, config->node) == 0;
 	}
 	if (!offline || n.members <= 2 || n.k == 0 ||
 	    (!may_miss_failover(n) && !needs_voter(n)))
@@ -71,4 +79,26 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 		"no node could be promoted after the primary has stopped "
 		"(P6-S1). Start Pacemaker on %s first",
 		n.witnesses, n.members, offline);
+}
+
+enum vouch_error_code vouch__successor_rule_out(struct vouch_context *context,
+						const char *primary,
+						struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
+
+	if (!context->cluster || context->config->member_count <= 2)
+		return VOUCH_OK;
+	VOUCH_TRY(context->cluster_ops->notes_observe(
+		context->cluster, vouch__deadline_in(READ_MS), attributes,
+		error));
+	if (!vouch__holder_may_be_replaced(context->config, attributes,
+					   primary))
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"an offline member may have replaced %s while Pacemaker was "
+		"down there, and too few members have records to rule that out "
+		"(P6-S1). Start Pacemaker on the offline members first",
+		primary);
 }

@@ -168,6 +168,8 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 	vouch__context_look_end(&it->context);
 	VOUCH_TRY(code);
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
+					    &it->error));
 	VOUCH_TRY(operator_check(it, it->snapshot.contract.epoch));
 	VOUCH_TRY(vouch__policy_request(&it->context, &step, 0, &it->error));
 	VOUCH_TRY(

@@ -328,6 +328,8 @@ static enum vouch_error_code prepare(void *state)
 	VOUCH_TRY(authorized_check(&it->context, it->snapshot.probes,
 				   it->deadline, it->config->node, &it->error));
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
+					    &it->error));
 	if (vouch__change_is_alone(&it->facts))
 		VOUCH_TRY(
 			vouch__announcement_check(&it->context, 0, &it->error));
@@ -426,6 +428,8 @@ static enum vouch_error_code live_prepare(void *state)
 	struct contract_setting *it = state;
 
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
+					    &it->error));
 	return vouch__change_is_alone(&it->facts)
 		       ? vouch__announcement_check(&it->context, 0, &it->error)
 		       : VOUCH_OK;

@@ -2,6 +2,7 @@
 /* What vouch rejoin finds out about this node's data directory and server,
  * about the primary, and about the point where their WAL diverges. */
 #include "commands/rejoin/rejoin_run.h"
+#include "authority/receipts.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"
@@ -309,6 +310,8 @@ enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
 	vouch__probe_all(&it->context, wanted, it->deadline, it->probes);
 	VOUCH_TRY(vouch__rejoin_check(&it->facts, &it->plan, &it->error));
+	VOUCH_TRY(vouch__successor_rule_out(
+		&it->context, rejoin_primary(it)->name, &it->error));
 	if (it->runs && it->call->yes &&
 	    it->plan.kind == VOUCH_REJOIN_NOT_NEEDED && rejoin_is_to_copy(it))
 		VOUCH_TRY(loss_check(it));

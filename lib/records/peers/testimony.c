@@ -416,6 +416,40 @@ static int holder_writes(struct vouch_context *context,
 	       vouch__holder_is_seen(context, grant, deadline);
 }
 
+int vouch__holder_may_be_replaced(const struct vouch_config *config,
+				  const struct vouch_notes_told *told,
+				  const char *holder)
+{
+	struct vouch_testimony testimony;
+	uint32_t published = 0, witnesses = 0;
+
+	if (config->member_count <= 2 || !vouch__config_member(config, holder))
+		return 0;
+	VOUCH_EACH (member, config->members, config->member_count) {
+		vouch__testimony_of(told, member->name, &testimony);
+		if (testimony.uninterrupted == VOUCH_YES &&
+		    strcmp(member->name, holder) == 0)
+			return 0;
+		published += testimony.told;
+		witnesses += testimony.journal == VOUCH_YES;
+	}
+	return published < config->member_count &&
+	       2 * witnesses < config->member_count;
+}
+
+/* A reinstalled node that has diverged may have the WAL of the holder's
+ * successor. */
+static int may_rely_on(const struct vouch_config *config,
+		       const struct vouch_sighted *sighted,
+		       const struct vouch_testimony *own,
+		       const struct vouch_cluster_grant *grant)
+{
+	return !vouch__holder_may_be_replaced(config, sighted->told,
+					      grant->holder) &&
+	       (own->journal == VOUCH_YES ||
+		vouch__state_is_there(config, VOUCH_FILE_DIVERGED) == VOUCH_NO);
+}
+
 /* A journal of an earlier setup does not have the CIB's grants, whatever their
  * epochs. Its node must not later vouch for an older CIB (P6-S1). */
 static int is_of_own_history(const struct vouch_sighted *sighted,
@@ -444,6 +478,7 @@ static int seen_advance(struct vouch_context *context,
 	is_complete = (goes_on && generation.doubted <= seen->generation) ||
 		      (!may_lack_amendment(context->config, seen, sighted->told,
 					   newest) &&
+		       may_rely_on(context->config, sighted, own, newest) &&
 		       holder_writes(context, sighted, newest, deadline));
 	if (is_complete) {
 		seen->is_damaged = 0;

@@ -8,7 +8,7 @@
  *
  * A configuration is known to be whole when vouch's own record in it says so, or when
  * the holder of the newest grant that anybody here knows is seen to write: nobody was
- * granted anything since.
+ * granted anything since, unless that holder has survived a false fencing.
  *
  * Only the second, or a claim of its own, makes a node a witness (kernel/facts/witness.h): a
  * reinstalled node finds nothing wrong with an old CIB. At a standby site,
@@ -53,6 +53,12 @@ struct vouch_sighted {
 int vouch__testimony_note(struct vouch_context *context,
 			  const struct vouch_sighted *sighted,
 			  struct vouch_deadline deadline);
+/* Returns true if a running primary may have survived a false fencing (P6-S1).
+ * Its Pacemaker was interrupted, and too few members have their records to rule
+ * out a successor. */
+int vouch__holder_may_be_replaced(const struct vouch_config *config,
+				  const struct vouch_notes_told *told,
+				  const char *holder);
 /* Makes this node a witness. It has journalled an epoch that is proven to be
  * the newest. */
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
