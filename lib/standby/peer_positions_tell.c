@@ -13,6 +13,7 @@
 #include "records/events/cluster_history.h"
 #include "records/peers/testimony.h"
 #include "standby/standby.h"
+#include "storage/state_file.h"
 
 static const char no_positions[] = "{\"nodes\":{}}";
 
@@ -63,6 +64,11 @@ static enum vouch_error_code testimony_add(struct vouch_context *context,
 	VOUCH_TRY(vouch__testimony_full(
 		context, vouch__deadline_in(context->config->probe_timeout_ms),
 		own, error));
+	/* Rule 855 judges only the candidate's own suspension. A peer that was
+	 * re-cloned from this node must not rely on it either (P6-S1). */
+	if (vouch__state_is_there(context->config, VOUCH_FILE_SUSPENDED) !=
+	    VOUCH_NO)
+		own->uninterrupted = VOUCH_NO;
 	if (vouch__testimony_put(attribute, own) != VOUCH_OK ||
 	    vouch__disconnection_put(context, attribute) != VOUCH_OK)
 		return VOUCH_NO_MEMORY(error);
