@@ -1,110 +1,18 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Makes vouch advise each command, runs that command as printed, and waits until the finding has gone. A whole run must
-see each result that tests/advice/results.txt has for this version of Pacemaker.
-
-usage: test_advised_commands.py [--rewrite] [CASE...]    --rewrite: records the results"""
-import json
-import os
+"""Runs the commands that vouch advises for the configuration of a running cluster. See advising.py for the usage."""
 import re
-import subprocess
 import sys
-import time
 
 sys.dont_write_bytecode = True
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "advice")]
-import advised  # noqa: E402
+import advising  # noqa: E402
 import advisory  # noqa: E402
-from labtest import PATIENCE_S, Failed, Report, lab  # noqa: E402
+from advising import DOCTOR, FILE, MAINTENANCE, META, NODES, PROPERTY, STATE, STATUS  # noqa: E402
+from labtest import lab  # noqa: E402
 from witnessing import cib_writes_fail  # noqa: E402
 
-NODES = ("n1", "n2", "n3")
-DOCTOR, STATUS = "vouch --output-as=json doctor", "vouch --output-as=json status"
-PGDATA, STATE, FILE = "/var/lib/postgresql/vouch", "/var/lib/vouch/pgsql", "/etc/vouch/pgsql.conf"
-PROPERTY = "crm_attribute --type crm_config --name %s --update %s"
-META = "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s"
-MAINTENANCE = PROPERTY % ("maintenance-mode", "true")
+PGDATA = "/var/lib/postgresql/vouch"
 UNDOING = re.compile(r"cibadmin --delete|--abort|--delete-parameter|--clear|vouch setup|vouch adopt")
-LIMIT_S = int(os.environ.get("VOUCH_PATIENCE", PATIENCE_S))
-
-
-def json_parts(document):
-    """Yields each finding of vouch doctor, or the first lines of vouch status, as its text and its command lines."""
-    if isinstance(document, list):
-        for one in (one for one in document if one.get("mend")):
-            yield "[%(check)s] %(text)s %(mend)s" % one, [*advised.lines(one["mend"], one["mend"][0].islower()), *advised.lines(one["text"])]
-    else:
-        summary = document["summary"]
-        yield " ".join(one["text"] for one in summary["sentences"] + summary.get("also", [])), [summary.get("type", "")]
-
-
-class Cluster:
-    def __init__(self, it, report):
-        self.it, self.report, self.seen = it, report, {}
-
-    def sh(self, node, line, check=True):
-        return self.it.on(node, "sh", "-c", line, check=check, timeout=300)
-
-    def until(self, what, test, seconds=LIMIT_S):
-        end = time.monotonic() + seconds
-        while not (result := test()):
-            if time.monotonic() > end:
-                raise Failed("%s; the last output was: %s" % (what, self.last))
-            time.sleep(1.5)
-        return result
-
-    def findings(self, node, ask, words):
-        done = self.sh(node, ask, check=False)
-        text = done.stdout + done.stderr
-        parts = list(json_parts(json.loads(done.stdout)) if "as=json" in ask and done.stdout else [(text, list(advised.lines(text)))])
-        self.last = parts
-        return [lines for text, lines in parts if words in " ".join(text.split())]
-
-    def advice(self, node, ask, words, start):
-        return self.until("'%s' does not advise '%s' for '%s'" % (ask, start, words), lambda: next(
-            (line for lines in self.findings(node, ask, words) for line in lines if start in line), None))
-
-    def type(self, node, line, values, codes=(0,)):
-        for placeholder, value in (values or {}).items():
-            line = line.replace(placeholder, value)
-        # Nobody answers a question here.
-        done = self.sh(node, re.sub(r"\bvouch (?=rejoin|contract set|restart|switchover|member|leave)", "vouch --yes ", line), False)
-        if done.returncode not in codes:
-            raise Failed("'%s' has failed with exit code %d: %s" % (line, done.returncode, done.stdout + done.stderr))
-        return done.stdout + done.stderr
-
-    def note(self, line, result):
-        for form in advised.forms(line):
-            self.seen[form] = min(result, self.seen.get(form, result))
-        self.report.check("advised: %s: %s" % (result, line), True)
-
-    def fixes(self, words, start, ask=DOCTOR, node="n2", on=None, first=None, values=None):
-        """`first` is the work that the advice asks for in words. The command runs on the node `on`."""
-        line = self.advice(node, ask, words, start)
-        if first:
-            self.sh(on or node, first)
-        self.type(on or node, line, values)
-        self.until("'%s' remains after '%s'" % (words, line), lambda: not self.findings(node, ask, words))
-        self.note(line, "fixed")
-
-    def shows(self, words, start, output, ask=DOCTOR, node="n2", values=None, codes=(0,)):
-        """This command changes nothing, so it must print what its advice promises."""
-        line = self.advice(node, ask, words, start)
-        if not re.search(output, printed := self.type(node, line, values, codes)):
-            raise Failed("'%s' does not print '%s': %s" % (line, output, printed))
-        self.note(line, "shown")
-
-    def other_file(self, change):
-        """Returns a vouch doctor whose parameters differ from those of the resource."""
-        self.sh("n2", "{ sed '/^%s *=/d' %s; echo '%s'; } >/run/other.conf" % (change.split("=")[0], FILE, change))
-        return DOCTOR + " --config=/run/other.conf"
-
-    def settle(self):
-        self.until("the cluster does not recover", lambda: self.findings("n2", STATUS, "either can take over"), PATIENCE_S)
-        if self.it.promoted() != "n1":
-            self.sh("n2", "vouch --yes switchover n1")
-            self.settle()
 
 
 def properties(c):
@@ -140,7 +48,7 @@ def alert(c):
     c.sh("n2", delete)
     c.advice("n2", DOCTOR, "[alert]", "cibadmin")
     lines = re.findall(r"pcs alert .*", c.sh("n2", usage).stdout)
-    c.type("n2", " && ".join(lines), None)
+    c.type("n2", " && ".join(lines))
     c.until("the alert is missing", lambda: not c.findings("n2", DOCTOR, "[alert]"))
     c.note(" && ".join(lines), "fixed")
     c.sh("n2", delete)
@@ -258,7 +166,7 @@ def split_brain(c):
 def banned_rejoin(c):
     c.sh("n3", "crm_resource --ban --resource pgsql-clone --node n3; crm_resource --wait")
     line = c.advice("n3", "vouch rejoin --yes --method=copy", "", "crm_resource --clear")
-    c.type("n3", line, None)
+    c.type("n3", line)
     c.settle()
     c.note(line, "fixed")
 
@@ -349,24 +257,5 @@ CASES = (pointers, properties, meta_attributes, operations, alert, node_maintena
          files, other_directories, failing_start, banned_rejoin, running_commands, split_brain)
 
 
-def main():
-    report, names = Report(), [word for word in sys.argv[1:] if word != "--rewrite"]
-    cases = [case for name in names for case in CASES if case.__name__ == name] if names else CASES
-    if len(cases) < len(names):
-        sys.exit(__doc__)
-    with lab("ac", "--frugal") as it:
-        c = Cluster(it, report)
-        version = re.search(r"\d\.\d", c.sh("n1", "crm_mon --version").stdout)[0]
-        for case in cases:
-            c.settle()
-            try:
-                case(c)
-            except (Failed, subprocess.TimeoutExpired) as error:
-                report.check("advised: " + case.__name__, False, error)
-    differences = advised.compare("with Pacemaker " + version, c.seen, not names, "--rewrite" in sys.argv)
-    report.check("advised: tests/advice/results.txt has these results", not differences, differences)
-    return 1 if report.failed else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(advising.main("", lambda: lab("ac", "--frugal"), CASES, advising.Cluster.settle))
