@@ -12,16 +12,18 @@ TOP = pathlib.Path(__file__).resolve().parents[2]
 RESULTS = TOP / "tests/advice/results.txt"
 STRING = r'"(?:\\.|[^"\\\n])*"'
 MACRO = r"\b(?:[A-Z][A-Z_0-9]+|PRI\w+)\b"
-TOKEN = re.compile(rf"""/\*.*?\*/|'(?:\\.|[^'\\])*'|(\bfix\(it,\s*|\.command =\s*|TYPE\(|strstr\([^,()]*,\s*)?"""
+MACROS = {"UPGRADE": "vouch upgrade-postgresql"}  # any other macro stands for a value
+TOKEN = re.compile(rf"""/\*.*?\*/|'(?:\\.|[^'\\])*'|(\bfix\(it,\s*|\.command =\s*|TYPE\(|\.reason = |strstr\([^,()]*,\s*)?"""
                    rf"""((?:{MACRO} )?{STRING}(?:(?:\s|\\\n|{MACRO})*{STRING})*)""", re.S)
 # These files have help texts, generated configuration files, and descriptions of state files.
 NO_ADVICE = ("command_table.c", "help.c", "connecting.c", "pg_restore_script.c", "state_files.h", "advisory_entries.h")
 # After INTRODUCTION, any word is a program. These programs are also recognized at the start of a text.
 INTRODUCTION = r"\b[Rr]un\b(?: [^:.]{0,60})?:\s+|\n {4}(?=[a-z])"
 PACEMAKER = r"crm_[a-z]+|cibadmin|stonith_admin|attrd_updater|pcs|corosync-\w+"
-PROGRAMS = rf"(?:{PACEMAKER}|vouch|systemctl|runuser|psql|reindexdb|chmod|chown|rm|firewall-cmd|ufw|apt-get|dnf|systemd-machine-id-setup) "
+PROGRAMS = (rf"(?:{PACEMAKER}|vouch|systemctl|runuser|psql|reindexdb|chmod|chown|rm|"
+            r"firewall-cmd|ufw|nft|apt-get|dnf|zypper|systemd-machine-id-setup) ")
 HAS_SUBCOMMAND = (r"vouch( contract| member| site| upgrade-postgresql)?|pcs( \w+| cluster node| alert recipient)?|"
-                  r"systemctl|apt-get|dnf|ufw|ip")
+                  r"systemctl|apt-get|dnf|zypper|ufw|nft|ip")
 # These are the starts of sentences or of other texts.
 PROSE = ("it", "vouch contract set", "systemctl does", "pcs", "stonith_admin", "printf")
 SQL = r"SELECT (?:pg_\w+|.*? FROM \w+)|ALTER SYSTEM \w+|(?:ALTER|CREATE|DROP|COMMIT|ROLLBACK) \w+|SHOW|TABLE|VACUUM|CHECKPOINT|SELECT"
@@ -60,14 +62,14 @@ def lines(text: str, is_command: bool = False) -> Iterator[str]:
     """Yields the command lines of a message."""
     first, *others = re.split(INTRODUCTION, text)
     for part in [first] * bool(is_command or re.match(PROGRAMS, first)) + others:
-        yield re.split(r"\n|\. [A-Z]| \((?=[a-zA-Z])|, and ", part)[0].strip()
+        yield re.split(r"\n|\. [A-Z]|(?<!SET) \((?=[a-zA-Z])|, and ", part)[0].strip()
 
 
 def texts(source: str) -> Iterator[tuple[int, str, bool]]:
     """Yields each text of a C file with its line, and whether the text is known to be a command."""
     for token in TOKEN.finditer(source):
-        if token[2] and not (token[1] or "").startswith("strstr"):
-            text = "".join(part[1:-1] if part[0] == '"' else "%s" for part in re.findall(f"{STRING}|{MACRO}", token[2]))
+        if token[2] and not (token[1] or "").startswith(("strstr", ".reason")) and not token[2].startswith('"usage: vouch-promote'):
+            text = "".join(part[1:-1] if part[0] == '"' else MACROS.get(part, "%s") for part in re.findall(f"{STRING}|{MACRO}", token[2]))
             yield source.count("\n", 0, token.start()) + 1, text.replace("\\n", "\n").replace('\\"', '"'), bool(token[1])
 
 
@@ -97,7 +99,7 @@ def compare(where: str, seen: dict[str, str], is_whole: bool, rewrite: bool) -> 
     """Returns the forms for which results.txt claims more than a test has seen. A part of a test misses nothing."""
     rows, differences = results(), []
     for one, cells in rows.items():
-        others = [cell for cell in cells if not cell.endswith(" " + where)]
+        others = [cell for cell in cells if cell.partition(" ")[2] != where]
         now = sorted(others + [f"{seen[one]} {where}"] if one in seen else others if is_whole else cells)
         differences += [one] * (not set(cells) <= set(now))
         rows[one] = now
