@@ -1,0 +1,75 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Runs the commands that vouch advises for two sites. Each case continues the previous one. See advising.py for the usage."""
+import sys
+
+sys.dont_write_bytecode = True
+import advising  # noqa: E402
+import sites  # noqa: E402
+from advising import STATE, STATUS  # noqa: E402
+from labtest import lab  # noqa: E402
+from sites import SITES  # noqa: E402
+
+SEAL = "/tmp/pgsql.seal"
+JOIN = "echo %s | vouch join n1=10.86.0.11 --token-file=- --dry-run"
+
+
+def primary_site(c):
+    primary = c.it.promoted()
+    return primary and sites.site_of(primary)
+
+
+def addition(c):
+    c.type("n1", "vouch setup --invite")
+    c.fixes("has no standby site configured", "vouch site add", JOIN % c.token, "n4", on="n1",
+            values={"SITE NODE=ADDRESS ...": "b n4=10.86.0.14 n5=10.86.0.15 n6=10.86.0.16"},
+            proof=lambda: c.sh("n4", JOIN % c.token, check=False).returncode == 0)
+    for node in SITES["b"]:
+        c.type(node, "vouch join n1=10.86.0.11")
+    sites.whole(c.it)
+
+
+def restart(c):
+    before = sites.starts(c.it, "b")
+    c.fixes("To restart the servers of this site", "crm_resource", "vouch restart --dry-run", "n4",
+            proof=lambda: all(c.it.runs(node) for node in SITES["b"]) and not set(before) & set(sites.starts(c.it, "b")))
+    sites.whole(c.it)
+
+
+def damaged_record(c):
+    c.sh("n5", "echo damaged >%s/site" % STATE)
+    c.fixes("could not check the two sites", "vouch site tend", node="n5")
+
+
+def move(c):
+    c.fixes("To move the primary to this site", "vouch site move", "vouch switchover n5 --dry-run", "n4", proof=lambda: primary_site(c) == "b")
+    sites.whole(c.it)
+
+
+def seal_file(c):
+    primary = c.it.promoted()
+    line = c.advice(primary, "vouch site seal --yes " + SEAL, "Copy the seal file", "vouch site take")
+    c.it.put("n1", SEAL, c.sh(primary, "cat " + SEAL).stdout.encode())
+    c.type("n1", line)
+    c.until("site a has no primary", lambda: primary_site(c) == "a")
+    c.note(line, "fixed")
+    sites.whole(c.it)
+
+
+def lost_site(c):
+    c.lost = "a"
+    sites.power(c.it, "off", *SITES["a"])
+    c.advice("n5", STATUS, "site a is unreachable", "vouch site lost")
+    c.fixes("site a is unreachable", "vouch site lost", STATUS, "n5", on=sites.named(c.it), proof=lambda: primary_site(c) == "b")
+
+
+def removal(c):
+    primary = c.it.promoted()
+    c.fixes("could take over while", "vouch site remove", "vouch leave --dry-run", primary)
+    c.fixes("was removed", "vouch site forget", node=primary)
+
+
+CASES = (addition, restart, damaged_record, move, seal_file, lost_site, removal)
+
+if __name__ == "__main__":
+    sys.exit(advising.main("sites", lambda: lab("a2", "--frugal", "--nodes", "6", "--second-site", "3", "--passwords"), CASES))
