@@ -97,9 +97,10 @@ static void silence_report(struct detection *it)
 		fix(it,
 		    "Check listen_addresses and pg_hba.conf on that node. To "
 		    "test the connection, run on this node: psql 'host=%s "
-		    "user=%s dbname=%s' -c 'select 1'",
-		    config->members[i].host, config->repl_user,
-		    config->database);
+		    "port=%u user=%s dbname=%s%s%s' -c 'select 1'",
+		    config->members[i].host, config->members[i].port,
+		    config->repl_user, config->database,
+		    config->passfile[0] ? " passfile=" : "", config->passfile);
 }
 
 int detect_unusable_server(struct detection *it)
