@@ -339,6 +339,8 @@ int detect_unchecked_writers(struct detection *it)
 	say(it,
 	    "could not check for writers that do not wait for a standby: %s",
 	    writers->error.text);
-	fix(it, "vouch doctor --timeout=300");
+	fix(it, writers->error.code == VOUCH_E_TIMEOUT
+			? "vouch doctor --timeout=300"
+			: "Fix that error. Then run: vouch doctor");
 	return UNDETERMINED;
 }
