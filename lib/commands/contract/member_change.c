@@ -353,7 +353,7 @@ static enum vouch_error_code newcomer_check(void *state)
 	return vouch__error_set(
 		&it->error, VOUCH_E_STATE,
 		"%s is not online in the Pacemaker cluster. If it is a new "
-		"node, run: pcs cluster node add %s",
+		"node, run: pcs cluster node add %s --start",
 		it->member.name, it->member.name);
 }
 
