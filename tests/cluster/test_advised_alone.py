@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Runs the commands that vouch advises for two servers without Pacemaker. Each case continues the previous one. See advising.py
 for the usage."""
+import json
 import sys
 
 sys.dont_write_bytecode = True
 import advising  # noqa: E402
-from advising import FILE, STATE, STATUS  # noqa: E402
+from advising import FILE, STATUS  # noqa: E402
 from fresh import ETC, MAJOR, PGDATA  # noqa: E402
 from machines import machines  # noqa: E402
 
@@ -15,7 +16,7 @@ PARAMETERS = f"name=pgsql\nmanager=none\nk=1\nmembers=n1=10.86.0.11 n2=10.86.0.1
 
 
 def is_eligible(c):
-    return c.findings("n2", "vouch status", "vouch promote --assert-down")
+    return json.loads(c.sh("n1", STATUS).stdout)["members"][1]["admitted"] == "yes"
 
 
 def adoption(c):
@@ -45,12 +46,7 @@ def restart(c):
 
 def failed_start(c):
     with c.spoiled("n2", f"vouch stop; echo 'no_such_setting = 1' >>{PGDATA}/postgresql.auto.conf", f"sed -i /no_such_setting/d {PGDATA}/postgresql.auto.conf"):
-        c.shows("'vouch start' failed", "journalctl", "no_such_setting", "vouch start")
-
-
-def damaged_file(c):
-    c.sh("n2", f"echo damaged >{STATE}/members")
-    c.fixes("rm -f", "rm -f", "vouch status; vouch doctor", then="vouch start")
+        c.shows("'vouch start' failed", "journalctl", "auto.conf. contains errors", "vouch start")
 
 
 def crashed_service(c):
@@ -58,21 +54,24 @@ def crashed_service(c):
     c.fixes("systemctl restart", "systemctl restart", "vouch status", proof=lambda: is_eligible(c))
 
 
-def paused_replay(c):
-    c.it.sql("n2", "SELECT pg_wal_replay_pause()")
-    c.it.sql("n1", "CREATE TABLE unreplayed ()")
-    c.sh("n1", "vouch demote")
-    c.unblocks("pg_wal_replay_resume", "pg_wal_replay_resume", "vouch check")
-    c.sh("n1", "vouch promote")
+def pointers(c):
+    c.shows("To see the reason", "vouch explain", "n1 was promoted|permit", "vouch explain", on="n1")
+    c.shows("To see the full proof", "vouch check --proof", "What a permit requires", "vouch check", codes=(1,))
 
 
 def lost_primary(c):
-    c.until("n2 is not eligible", lambda: is_eligible(c))
     c.it.run("power", "off", "n1")
-    c.fixes("n1", "--assert-down", STATUS, values={"TEXT": "test"}, proof=lambda: c.it.promoted() == "n2")
+    c.fixes("powered off", "--assert-down", STATUS, values={"TEXT": "test"}, proof=lambda: c.it.promoted() == "n2")
 
 
-CASES = (adoption, first_start, restart, failed_start, damaged_file, crashed_service, paused_replay, lost_primary)
+def paused_replay(c):
+    """n2 is the last primary, so no other node can take over instead."""
+    c.sh("n2", "vouch demote")
+    c.it.sql("n2", "SELECT pg_wal_replay_pause()")
+    c.fixes("WAL replay is paused", "pg_wal_replay_resume", STATUS)
+
+
+CASES = (adoption, first_start, restart, failed_start, crashed_service, pointers, lost_primary, paused_replay)
 
 if __name__ == "__main__":
     sys.exit(advising.main("alone", lambda: machines("al", "--nodes", "2", "--until", "boot"), CASES))

@@ -37,11 +37,11 @@ def only_corosync(c):
 
 
 def unclean_node(c):
-    c.sh("n1", PROPERTY % ("stonith-max-attempts", 1) + "; " + STANDBY % "on")
+    c.sh("n1", PROPERTY % ("stonith-max-attempts", 1) + "; " + PROPERTY % ("stonith-timeout", "8s") + "; " + STANDBY % "on")
     try:
         c.it.run("fencing", "fails", "n3")
         c.it.run("daemon", "stop", "n3", "corosync")
-        c.until("the fencing has not failed", lambda: c.findings("n1", "stonith_admin --history n3", "failed"), advising.PATIENCE_S)
+        c.until("the fencing has not failed", lambda: c.findings("n1", "crm_mon -1", "Failed Fencing"), advising.PATIENCE_S)
         c.it.run("fencing", "works", "n3")
         c.unblocks("without knowing of the change", "stonith_admin --fence", LOWER, "n1")
     finally:

@@ -28,7 +28,7 @@ def unfenced_primary(c):
     c.settle()
     c.sh("n1", PROPERTY % ("stonith-timeout", "5s") + "; " + PROPERTY % ("stonith-max-attempts", 1))
     power_lose(c.it, "n1")
-    c.fixes("until n1 is fenced", "stonith_admin --confirm", "vouch accept-loss --dry-run; vouch check --proof")
+    c.fixes("stonith_admin --confirm", "stonith_admin --confirm", "vouch check --proof | sed -n '/What a permit requires/,$p'")
 
 
 def no_quorum(c):

@@ -43,6 +43,24 @@ def no_promotion(c):
         c.shows("no new history is needed", "vouch check", "n1", "vouch accept-loss --dry-run", "n1", codes=(0, 1))
 
 
+def damaged_file(c):
+    c.sh("n1", TARGET % "Stopped")
+    for node in advising.NODES:
+        c.sh(node, "echo damaged >%s/contract" % advising.STATE)
+    c.sh("n1", TARGET % "Started")
+    c.fixes("a state file is damaged", "rm -f", advising.STATUS, "n1", proof=lambda: c.it.promoted())
+    for node in advising.NODES[1:]:
+        c.sh(node, "! grep damaged {0}/contract || rm {0}/contract; crm_resource --cleanup".format(advising.STATE))
+
+
+def missing_history(c):
+    """The last primary returns without the history of its timeline."""
+    c.sh("n1", "vouch --yes switchover n2 && vouch --yes switchover n1 && " + TARGET % "Stopped")
+    c.sh("n1", "rm %s/pg_wal/*.history; " % c.parameter("n1", "pgdata") + TARGET % "Started")
+    c.fixes("must stay stopped", "crm_standby", advising.STATUS, proof=lambda: c.it.promoted())
+    c.sh("n1", "crm_standby --node n1 --delete")
+
+
 def restore(c):
     """An operator recovers a backup to a point in time. The server pauses at that point."""
     data, file, programs = c.parameter("n1", "pgdata"), c.parameter("n1", "config_file"), "$(ls -d /usr/lib/postgresql/*/bin)"
@@ -55,7 +73,7 @@ def restore(c):
     c.fixes("vouch bootstrap", "vouch bootstrap", "vouch accept-loss --dry-run", "n1", proof=c.is_healthy)
 
 
-CASES = (hanging_server, divergence, no_promotion, restore)
+CASES = (hanging_server, divergence, no_promotion, damaged_file, restore, missing_history)
 
 if __name__ == "__main__":
     sys.exit(advising.main("recovery", lambda: machines("ar", "--frugal"), CASES, advising.Cluster.settle))

@@ -10,6 +10,7 @@ from advising import DOCTOR, NODES, PARAMETER, STATE, STATUS  # noqa: E402
 from machines import machines  # noqa: E402
 
 PSQL = "runuser -u postgres -- psql -X "
+REASONS = "crm_resource --resource pgsql --force-check -V 2>&1 | grep ^ocf-exit-reason"
 END_LOCK = PSQL + "template1 -c \"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'LOCK %'\""
 
 
@@ -119,7 +120,7 @@ def locked_catalog(c):
 def locked_database(c):
     """Without its cache file, a new session waits for the catalog before lock_timeout applies."""
     with c.spoiled("n1", lock("postgres", "pg_class", 200) + "; rm -f %s/base/5/pg_internal.init" % c.parameter("n1", "pgdata"), END_LOCK):
-        line = c.advice("n1", "crm_resource --resource pgsql --force-check -V 2>&1 | grep ^ocf-exit-reason", "catalog lock", "TABLE pg_locks")
+        line = c.advice("n1", REASONS, "catalog lock", "TABLE pg_locks")
         printed = c.type("n1", "runuser -u postgres -- " + line)  # the exit reason has no room for runuser
     if "AccessExclusiveLock" not in printed:
         raise advising.Failed(printed)
@@ -145,12 +146,13 @@ def moved_records(c):
     disabled = advising.META % ("pgsql-clone", "target-role", "%s") + "; crm_resource --wait"
     c.sh("n1", PARAMETER % ("state_dir", STATE + "-new"))
     try:
-        lines = [c.advice(node, DOCTOR, "has no records of this node", "cp -a") for node in NODES]
-        with c.spoiled("n1", disabled % "Stopped", disabled % "Started"):
+        lines = [c.advice(node, REASONS, "has no records", "cp -a") for node in NODES]
+        with c.spoiled("n1", disabled % "Stopped", disabled % "Started" + "; crm_resource --cleanup"):
             for node, line in zip(NODES, lines):
                 c.type(node, line)
-        c.gone("n2", DOCTOR, "has no records of this node")
         c.settle()
+        for node in NODES:
+            c.gone(node, REASONS, "has no records")
         c.note(lines[0], "fixed")
     except advising.Failed:
         c.sh("n1", "crm_resource --resource pgsql --delete-parameter state_dir")
