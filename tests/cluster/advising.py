@@ -18,6 +18,7 @@ import time
 from typing import Any, Callable, ContextManager, Iterator, Optional, Sequence, TypeVar
 
 from labtest import PATIENCE_S, TOP, Failed, Lab, Report
+import advisory
 import fresh
 from vouchlab.system import CLEAN_ENV
 
@@ -177,6 +178,12 @@ class Cluster:
 
     def parameter(self, node: str, name: str) -> str:
         return str(self.sh(node, "sed -n 's/^%s *= *//p' %s" % (name, FILE)).stdout.strip())
+
+
+def minutes_shorten(it: Lab, nodes: Sequence[str]) -> None:
+    """Some commands wait for a check that each agent makes once a minute. Until the node stops, that check is due every 3 s."""
+    for node in nodes:
+        it.on(node, "sh", "-c", "(while sleep 3; do %s; done) >/dev/null 2>&1 &" % advisory.MINUTE_END)
 
 
 Case = Callable[[Cluster], None]

@@ -21,7 +21,7 @@ INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends in
 PACKAGES = ("nftables", "firewalld", "ufw", "patroni", "etcd-server", "python3-etcd", "postgresql-" + MAJOR)
 PATRONI = f"""scope: old
 name: n1
-restapi: {{listen: "127.0.0.1:8008", connect_address: "10.86.0.11:8008"}}
+restapi: {{listen: "10.86.0.11:8008", connect_address: "10.86.0.11:8008"}}
 etcd3: {{host: "127.0.0.1:2379"}}
 postgresql:
   listen: "*:5432"

@@ -18,7 +18,7 @@ def hanging_server(c):
         line = c.advice("n3", "vouch rejoin --dry-run", "may be running", "crm_resource --ban")
         c.type("n3", line)
     finally:
-        c.it.run("resume", "n3")
+        c.it.run("resume", "n3", check=False)  # Pacemaker may have killed the server
     with c.spoiled("n3", "crm_resource --wait", "crm_resource --clear --resource pgsql-clone --node n3"):
         c.gone("n3", "vouch rejoin --dry-run", "may be running")
     c.note(line, "fixed")
@@ -26,6 +26,8 @@ def hanging_server(c):
 
 def divergence(c):
     """Only n1 has the last WAL. The checkpoint after the promotion is slow, because it has many pages to write."""
+    c.it.sql("n1", "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
+             "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO vouch")  # for pg_rewind
     c.it.sql("n1", "CREATE TABLE large AS SELECT generate_series(1, 1000000)")
     c.it.run("stall")
     c.it.sql("n1", "SET synchronous_commit = local; CREATE TABLE unreplicated ()")
@@ -40,11 +42,11 @@ def divergence(c):
 
 def no_promotion(c):
     with c.spoiled("n1", TARGET % "Unpromoted", TARGET % "Started"):
-        c.shows("no new history is needed", "vouch check", "n1", "vouch accept-loss --dry-run", "n1", codes=(0, 1))
+        c.shows("own records decide", "vouch check", "n1 (would|can) be promoted", "vouch status --proof", on="n1")
 
 
 def damaged_file(c):
-    c.sh("n1", TARGET % "Stopped")
+    c.sh("n1", TARGET % "Unpromoted")
     for node in advising.NODES:
         c.sh(node, "echo damaged >%s/contract" % advising.STATE)
     c.sh("n1", TARGET % "Started")
@@ -69,11 +71,10 @@ def restore(c):
     c.sh("n1", f"runuser -u postgres -- {programs}/pg_ctl -D {data} -l /var/tmp/restore.log start "
          f"-o '-c config_file={file} -c recovery_target=immediate -c synchronous_standby_names='")
     c.fixes("is still in recovery", "pg_promote", "vouch bootstrap --dry-run", "n1")
-    c.lost = "n2"
     c.fixes("vouch bootstrap", "vouch bootstrap", "vouch accept-loss --dry-run", "n1", proof=c.is_healthy)
 
 
-CASES = (hanging_server, divergence, no_promotion, damaged_file, restore, missing_history)
+CASES = (hanging_server, divergence, no_promotion, damaged_file, missing_history, restore)
 
 if __name__ == "__main__":
     sys.exit(advising.main("recovery", lambda: machines("ar", "--frugal"), CASES, advising.Cluster.settle))

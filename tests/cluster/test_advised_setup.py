@@ -56,6 +56,14 @@ def first_join(c):
     joins(c, "n2")
 
 
+def cluster_node(c):
+    """pcs adds and removes a node through pcsd."""
+    for node in NODES:
+        c.sh(node, "echo hacluster:%s | chpasswd; systemctl start pcsd" % c.it.name)
+    c.sh("n1", "pcs host auth n1 n2 n3 -u hacluster -p %s && pcs cluster node remove n3" % c.it.name)
+    c.fixes("is not online in the Pacemaker cluster", "pcs cluster node add", "vouch member add n3=10.86.0.13 --dry-run", "n1")
+
+
 def member_name(c):
     for node in NODES:
         c.sh(node, "echo %s db2 >>/etc/hosts" % ("127.0.1.1" if node == "n3" else "10.86.0.12"))
@@ -86,22 +94,14 @@ def one_leaves(c):
             proof=lambda: c.sh("n3", "test -e " + advising.FILE, check=False).returncode)
 
 
-def cluster_node(c):
-    """pcs adds and removes a node through pcsd."""
-    for node in NODES:
-        c.sh(node, "echo hacluster:%s | chpasswd; systemctl start pcsd" % c.it.name)
-    c.sh("n1", "pcs host auth n1 n2 n3 -u hacluster -p %s && pcs cluster node remove n3" % c.it.name)
-    c.fixes("is not online in the Pacemaker cluster", "pcs cluster node add", "vouch member add n3=10.86.0.13 --dry-run", "n1")
-
-
 def all_leave(c):
     c.fixes("can continue without vouch", "vouch leave", "vouch leave --dry-run", on="n1",
             proof=lambda: "pgsql" not in c.sh("n1", "crm_mon -1r").stdout and c.it.promoted() == "n1")
     c.fixes("To set up a new cluster", "vouch setup", "vouch status", "n1")
 
 
-CASES = (wrong_arguments, obstacles, no_fencing, first_setup, first_join, member_name, second_join, stopped_address,
-         one_leaves, cluster_node, all_leave)
+CASES = (wrong_arguments, obstacles, no_fencing, first_setup, first_join, cluster_node, member_name, second_join,
+         stopped_address, one_leaves, all_leave)
 
 if __name__ == "__main__":
     sys.exit(advising.main("setup", lambda: machines("as", "--frugal", "--until", "pcs"), CASES))

@@ -20,6 +20,7 @@ def primary_site(c):
 
 
 def addition(c):
+    advising.minutes_shorten(c.it, SITES["a"])
     c.type("n1", "vouch setup --invite")
     c.fixes("has no standby site configured", "vouch site add", JOIN % c.token, "n4", on="n1",
             values={"SITE NODE=ADDRESS ...": "b n4=10.86.0.14 n5=10.86.0.15 n6=10.86.0.16"},

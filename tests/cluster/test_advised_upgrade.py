@@ -23,7 +23,16 @@ def debian_lab():
             fresh.server_make(it, node)
         it.on("n1", "sh", "-ec", "pg_conftool %s main set max_prepared_transactions 5; pg_ctlcluster %s main restart" % (OLD, OLD))
         fresh.set_up(it)
+        advising.minutes_shorten(it, advising.NODES)
         yield it
+
+
+def all_run(c, version):
+    return c.is_healthy() and all(c.it.sql(node, "SHOW server_version").startswith(version + ".") for node in advising.NODES)
+
+
+def recovers(c):
+    c.until("the cluster does not recover", c.is_healthy, advising.PATIENCE_S)
 
 
 def obstacles(c):
@@ -42,12 +51,11 @@ def damaged_record(c):
 
 
 def forward(c):
-    c.fixes("On n1", UPGRADE, PLAN, on="n1", proof=lambda: major.all_run(c.it, NEW))
+    c.fixes("On n1", UPGRADE, PLAN, on="n1", proof=lambda: all_run(c, NEW))
 
 
 def back(c):
-    """The standby's old data directory lacks the WAL that was written during its absence."""
-    c.fixes("back", major.BACK, major.BACK + " --dry-run", on="n1", proof=lambda: major.all_run(c.it, OLD))
+    c.fixes("back", major.BACK, major.BACK + " --dry-run", on="n1", proof=lambda: all_run(c, OLD))
 
 
 def acceptance(c):
@@ -57,4 +65,4 @@ def acceptance(c):
 CASES = (obstacles, damaged_record, forward, back, acceptance)
 
 if __name__ == "__main__":
-    sys.exit(advising.main("upgrade", debian_lab, CASES, advising.Cluster.settle))
+    sys.exit(advising.main("upgrade", debian_lab, CASES, recovers))
