@@ -108,7 +108,7 @@ class Cluster:
                         os.write(ours, reply.encode() + b"\n")
         os.close(ours)
         os.close(its)
-        return program.returncode, shown
+        return program.returncode, re.sub(r"\x1b\[[0-9;]*m", "", shown)
 
     def type(self, node: str, line: str, values: Values = None, codes: Sequence[int] = (0,)) -> str:
         """Runs the line at a terminal. `values` replace its placeholders. An SQL statement runs in psql."""

@@ -59,19 +59,25 @@ def pointers(c):
     c.shows("To see the full proof", "vouch check --proof", "What a permit requires", "vouch check", codes=(1,))
 
 
+def paused_replay(c):
+    """Replay is paused on both nodes, so that neither node can take over instead."""
+    c.sh("n1", "vouch demote")
+    for node in PAIR:
+        c.it.sql(node, "SELECT pg_wal_replay_pause()")
+    try:
+        c.fixes("WAL replay", "pg_wal_replay_resume", STATUS, "n1")
+    finally:
+        c.it.sql("n2", "SELECT pg_wal_replay_resume()")
+    c.sh("n1", "vouch promote", check=False)  # unless the advice has included that command
+
+
 def lost_primary(c):
+    c.until("n2 is not eligible", lambda: is_eligible(c))
     c.it.run("power", "off", "n1")
     c.fixes("powered off", "--assert-down", STATUS, values={"TEXT": "test"}, proof=lambda: c.it.promoted() == "n2")
 
 
-def paused_replay(c):
-    """n2 is the last primary, so no other node can take over instead."""
-    c.sh("n2", "vouch demote")
-    c.it.sql("n2", "SELECT pg_wal_replay_pause()")
-    c.fixes("WAL replay is paused", "pg_wal_replay_resume", STATUS)
-
-
-CASES = (adoption, first_start, restart, failed_start, crashed_service, pointers, lost_primary, paused_replay)
+CASES = (adoption, first_start, restart, failed_start, crashed_service, pointers, paused_replay, lost_primary)
 
 if __name__ == "__main__":
     sys.exit(advising.main("alone", lambda: machines("al", "--nodes", "2", "--until", "boot"), CASES))

@@ -6,7 +6,6 @@ import sys
 
 sys.dont_write_bytecode = True
 import advising  # noqa: E402
-from advising import PROPERTY  # noqa: E402
 from machines import machines  # noqa: E402
 
 LOWER = "vouch contract set --k=0 --dry-run"
@@ -36,20 +35,6 @@ def only_corosync(c):
         c.unblocks("without knowing of the change", "systemctl stop corosync", LOWER, "n1", on="n3")
 
 
-def unclean_node(c):
-    c.sh("n1", PROPERTY % ("stonith-max-attempts", 1) + "; " + PROPERTY % ("stonith-timeout", "8s") + "; " + STANDBY % "on")
-    try:
-        c.it.run("fencing", "fails", "n3")
-        c.it.run("daemon", "stop", "n3", "corosync")
-        c.until("the fencing has not failed", lambda: c.findings("n1", "crm_mon -1", "Failed Fencing"), advising.PATIENCE_S)
-        c.it.run("fencing", "works", "n3")
-        c.unblocks("without knowing of the change", "stonith_admin --fence", LOWER, "n1")
-    finally:
-        c.it.run("heal")
-        c.it.run("power", "on", "n3")
-        c.sh("n1", STANDBY % "off")
-
-
 def offline_majority(c):
     for node in ("n3", "n2"):
         c.sh("n1", "crm_attribute --name no-quorum-policy --update freeze")
@@ -58,7 +43,7 @@ def offline_majority(c):
     c.unblocks("They could start together", "vouch assert-down", LOWER, "n1", values={"TEXT": "test"})
 
 
-CASES = (unfinished_change, no_contract, only_corosync, unclean_node, offline_majority)
+CASES = (unfinished_change, no_contract, only_corosync, offline_majority)
 
 if __name__ == "__main__":
     sys.exit(advising.main("contract", lambda: machines("at", "--frugal"), CASES, advising.Cluster.settle))

@@ -11,6 +11,7 @@ from advising import PROPERTY  # noqa: E402
 from declaring import power_lose  # noqa: E402
 from machines import machines  # noqa: E402
 
+REMEDIES = "vouch check --proof | sed -n '/What a permit requires/,$p'"
 STEPS = "vouch status --lost-majority"
 
 
@@ -24,11 +25,25 @@ def returns(c, node):
     c.until(node + " has not joined", lambda: re.search(r"Online: \[.* %s " % node, c.sh("n3", "crm_mon -1", check=False).stdout))
 
 
-def unfenced_primary(c):
+def primary_lose(c):
     c.settle()
     c.sh("n1", PROPERTY % ("stonith-timeout", "5s") + "; " + PROPERTY % ("stonith-max-attempts", 1))
     power_lose(c.it, "n1")
-    c.fixes("stonith_admin --confirm", "stonith_admin --confirm", "vouch check --proof | sed -n '/What a permit requires/,$p'")
+    c.until("the fencing has not failed", lambda: c.findings("n2", "vouch check", "its fencing failed"), advising.PATIENCE_S)
+
+
+def repaired_device(c):
+    primary_lose(c)
+    c.advice("n2", REMEDIES, "", "stonith_admin --fence")
+    c.it.run("heal")
+    c.fixes("stonith_admin --fence", "stonith_admin --fence", REMEDIES, proof=c.it.promoted)
+    returns(c, "n1")
+    c.sh("n2", "stonith_admin --cleanup --history n1")
+
+
+def unfenced_primary(c):
+    primary_lose(c)
+    c.fixes("stonith_admin --confirm", "stonith_admin --confirm", REMEDIES)
 
 
 def no_quorum(c):
@@ -50,7 +65,7 @@ def restart_alone(c):
     c.note(undo, "fixed")
 
 
-CASES = (unfenced_primary, no_quorum, restart_alone)
+CASES = (repaired_device, unfenced_primary, no_quorum, restart_alone)
 
 if __name__ == "__main__":
     sys.exit(advising.main("majority", lambda: machines("am", "--frugal"), CASES))

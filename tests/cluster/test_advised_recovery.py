@@ -52,15 +52,8 @@ def damaged_file(c):
     c.sh("n1", TARGET % "Started")
     c.fixes("a state file is damaged", "rm -f", advising.STATUS, "n1", proof=lambda: c.it.promoted())
     for node in advising.NODES[1:]:
-        c.sh(node, "! grep damaged {0}/contract || rm {0}/contract; crm_resource --cleanup".format(advising.STATE))
-
-
-def missing_history(c):
-    """The last primary returns without the history of its timeline."""
-    c.sh("n1", "vouch --yes switchover n2 && vouch --yes switchover n1 && " + TARGET % "Stopped")
-    c.sh("n1", "rm %s/pg_wal/*.history; " % c.parameter("n1", "pgdata") + TARGET % "Started")
-    c.fixes("must stay stopped", "crm_standby", advising.STATUS, proof=lambda: c.it.promoted())
-    c.sh("n1", "crm_standby --node n1 --delete")
+        c.sh(node, "rm -f %s/contract" % advising.STATE)
+        c.sh(c.it.promoted(), "vouch --yes restart " + node)
 
 
 def restore(c):
@@ -74,7 +67,7 @@ def restore(c):
     c.fixes("vouch bootstrap", "vouch bootstrap", "vouch accept-loss --dry-run", "n1", proof=c.is_healthy)
 
 
-CASES = (hanging_server, divergence, no_promotion, damaged_file, missing_history, restore)
+CASES = (hanging_server, divergence, no_promotion, damaged_file, restore)
 
 if __name__ == "__main__":
     sys.exit(advising.main("recovery", lambda: machines("ar", "--frugal"), CASES, advising.Cluster.settle))

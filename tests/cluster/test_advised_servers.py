@@ -138,8 +138,8 @@ def full_disk(c):
 
 
 def unreadable_records(c):
-    c.sh("n2", "cp -a %s /run/unreadable; install -m 600 /dev/null /run/unreadable/marker" % STATE)
-    c.shows("could not read this node's state directory", "ls -la", "root .*marker", c.other_file("state_dir=/run/unreadable"))
+    c.sh("n2", "cp -a %s /run/unreadable; printf XXXX | dd of=/run/unreadable/journal bs=1 seek=30 conv=notrunc" % STATE)
+    c.shows("could not read this node's state directory", "ls -la", "postgres .*journal", c.other_file("state_dir=/run/unreadable"))
 
 
 def moved_records(c):
