@@ -192,12 +192,11 @@ static int has_records(const struct agent *agent, const char *before,
 	    vouch__incarnation_read(&agent->config, incarnation,
 				    VOUCH_IGNORED) == VOUCH_OK)
 		return 1;
-	/* The command must fit into the exit reason. The new directory may
-	 * exist already. */
-	(void)vouch__error_set(error, VOUCH_E_CONFIG,
-			       "parameter 'state_dir' has no records. Stop the "
-			       "resource, then run: cp -a %s/. %s",
-			       before, agent->config.state_dir);
+	(void)vouch__error_set(
+		error, VOUCH_E_CONFIG,
+		"parameter 'state_dir': %s has no records of this node. While "
+		"the resource is stopped, run: cp -a %s %s",
+		agent->config.state_dir, before, agent->config.state_dir);
 	return 0;
 }
 
