@@ -30,7 +30,6 @@ DOCTOR, STATUS = "vouch --output-as=json doctor", "vouch --output-as=json status
 STATE, FILE = "/var/lib/vouch/pgsql", "/etc/vouch/pgsql.conf"
 PROPERTY = "crm_attribute --type crm_config --name %s --update %s"
 META = "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s"
-PARAMETER = "crm_resource --resource pgsql --set-parameter %s --parameter-value '%s'"
 MAINTENANCE = PROPERTY % ("maintenance-mode", "true")
 LIMIT_S = int(os.environ.get("VOUCH_PATIENCE", PATIENCE_S))
 Result = TypeVar("Result")

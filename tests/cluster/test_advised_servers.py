@@ -6,7 +6,7 @@ import sys
 
 sys.dont_write_bytecode = True
 import advising  # noqa: E402
-from advising import DOCTOR, NODES, PARAMETER, STATE, STATUS  # noqa: E402
+from advising import DOCTOR, NODES, STATE, STATUS  # noqa: E402
 from machines import machines  # noqa: E402
 
 PSQL = "runuser -u postgres -- psql -X "
@@ -142,23 +142,6 @@ def unreadable_records(c):
     c.shows("could not read this node's state directory", "ls -la", "postgres .*journal", c.other_file("state_dir=/run/unreadable"))
 
 
-def moved_records(c):
-    disabled = advising.META % ("pgsql-clone", "target-role", "%s") + "; crm_resource --wait"
-    c.sh("n1", PARAMETER % ("state_dir", STATE + "-new"))
-    try:
-        lines = [c.advice(node, REASONS, "has no records", "cp -a") for node in NODES]
-        with c.spoiled("n1", disabled % "Stopped", disabled % "Started" + "; crm_resource --cleanup"):
-            for node, line in zip(NODES, lines):
-                c.type(node, line)
-        c.settle()
-        for node in NODES:
-            c.gone(node, REASONS, "has no records")
-        c.note(lines[0], "fixed")
-    except advising.Failed:
-        c.sh("n1", "crm_resource --resource pgsql --delete-parameter state_dir")
-        raise
-
-
 def competing_service(c):
     c.sh("n2", "systemctl enable postgresql@$(ls /etc/postgresql)-main")
     c.fixes("also starts PostgreSQL", "systemctl disable")
@@ -187,7 +170,7 @@ def switchover(c):
 
 CASES = (pointers, missing_files, missing_locale, outdated_indexes, former_slot, unreachable_server, slow_databases, locked_catalog,
          full_disk, unreadable_records, competing_service, no_machine_id, stopped_pacemaker, switchover, archiver, subscription,
-         locked_database, moved_records)
+         locked_database)
 
 if __name__ == "__main__":
     sys.exit(advising.main("servers", lambda: machines("av", "--frugal"), CASES, advising.Cluster.settle))

@@ -11,6 +11,7 @@ from labtest import lab  # noqa: E402
 from sites import SITES  # noqa: E402
 
 SEAL = "/tmp/pgsql.seal"
+SITE = "b n4=10.86.0.14 n5=10.86.0.15 n6=10.86.0.16"
 JOIN = "echo %s | vouch join n1=10.86.0.11 --token-file=- --dry-run"
 
 
@@ -23,8 +24,12 @@ def addition(c):
     advising.minutes_shorten(c.it, SITES["a"])
     c.type("n1", "vouch setup --invite")
     c.fixes("has no standby site configured", "vouch site add", JOIN % c.token, "n4", on="n1",
-            values={"SITE NODE=ADDRESS ...": "b n4=10.86.0.14 n5=10.86.0.15 n6=10.86.0.16"},
+            values={"SITE NODE=ADDRESS ...": SITE},
             proof=lambda: c.sh("n4", JOIN % c.token, check=False).returncode == 0)
+
+
+def joins(c):
+    c.type("n1", "vouch site add " + SITE)
     for node in SITES["b"]:
         c.type(node, "vouch join n1=10.86.0.11")
     sites.whole(c.it)
@@ -38,8 +43,8 @@ def restart(c):
 
 
 def damaged_record(c):
-    c.sh("n5", "echo damaged >%s/site" % STATE)
-    c.fixes("could not check the two sites", "vouch site tend", node="n5")
+    c.sh("n2", "echo damaged >%s/sites" % STATE)
+    c.fixes("could not check the two sites", "vouch site tend")
 
 
 def move(c):
@@ -70,7 +75,7 @@ def removal(c):
     c.fixes("was removed", "vouch site forget", node=primary)
 
 
-CASES = (addition, restart, damaged_record, move, seal_file, lost_site, removal)
+CASES = (addition, joins, move, seal_file, restart, damaged_record, lost_site, removal)
 
 if __name__ == "__main__":
     sys.exit(advising.main("sites", lambda: lab("a2", "--frugal", "--nodes", "6", "--second-site", "3", "--passwords"), CASES))
