@@ -36,7 +36,7 @@ def divergence(c):
     c.it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
     c.it.run("power", "on", "n1")
     c.shows("", "vouch rejoin --dry-run", "unreplicated|discard", "vouch explain reads", "n1")
-    c.sh("n1", "vouch rejoin --yes >/run/rejoin 2>&1 </dev/null && echo rejoined >>/run/rejoin &")
+    c.sh("n1", "(vouch rejoin --yes && echo rejoined) >/run/rejoin 2>&1 </dev/null &")
     c.fixes("first checkpoint", "CHECKPOINT", "cat /run/rejoin", "n1", on=c.it.promoted(), proof=lambda: c.findings("n1", "cat /run/rejoin", "rejoined"))
 
 
