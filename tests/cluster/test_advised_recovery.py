@@ -35,6 +35,7 @@ def divergence(c):
     c.it.run("heal")
     c.it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
     c.it.run("power", "on", "n1")
+    c.until("n1 has not diverged", lambda: c.findings("n1", "vouch status", "n1 has diverged"))
     c.shows("", "vouch rejoin --dry-run", "unreplicated|discard", "vouch explain reads", "n1")
     c.sh("n1", "(vouch rejoin --yes && echo rejoined) >/run/rejoin 2>&1 </dev/null &")
     c.fixes("first checkpoint", "CHECKPOINT", "cat /run/rejoin", "n1", on=c.it.promoted(), proof=lambda: c.findings("n1", "cat /run/rejoin", "rejoined"))
