@@ -56,22 +56,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_announce(struct vouch_context *context, vouch_tell *report,
 		       struct vouch_error *error);
 
-/* --- witnesses_check.c ---------------------------------------------------- */
-
-/* Checks that rules 700 and 710 would not veto for lack of online members. A
- * command calls this before it stops a healthy primary. A change of the
- * contract has its own checks, and rule 700 accepts its record. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__witnesses_check(struct vouch_context *context,
-		       struct vouch_error *error);
-
-/* Refuses a primary that may have survived a false fencing. A command calls
- * this before it lets that primary acknowledge commits again, by a re-clone or
- * by another contract. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__successor_rule_out(struct vouch_context *context, const char *primary,
-			  struct vouch_error *error);
-
 /* --- majority.c ----------------------------------------------------------- */
 
 /* What the evidence of a permit has shown. */

@@ -2,7 +2,7 @@
 /* What vouch rejoin finds out about this node's data directory and server,
  * about the primary, and about the point where their WAL diverges. */
 #include "commands/rejoin/rejoin_run.h"
-#include "authority/receipts.h"
+#include "commands/members.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"

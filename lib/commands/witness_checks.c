@@ -2,7 +2,7 @@
 /* These checks only refuse a command. The kernel still decides the promotion.
  */
 #include "authority/contract.h"
-#include "authority/receipts.h"
+#include "commands/members.h"
 #include "evidence/collect_receipts.h"
 #include "records/peers/testimony.h"
 
