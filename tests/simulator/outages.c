@@ -44,9 +44,10 @@ static const struct {
 	[CAUSE_NO_MANAGER] = { "manager=none has reused an epoch", { 150 } },
 	[CAUSE_TIMELINE_REUSED] = { "manager=none has reused a timeline",
 				    { 410 } },
-	/* without-pacemaker.md, on a rejoin with k=0 */
-	[CAUSE_ASYNCHRONOUS_REJOIN] = { "manager=none has re-cloned with k=0",
-					{ 370, 570 } },
+	/* without-pacemaker.md, on rejoining more than k members */
+	[CAUSE_UNADMITTED_REJOINS] = { "manager=none has re-cloned more than k "
+				       "members",
+				       { 370, 570 } },
 	/* data-loss.md, "Limits of an accepted loss": the command needs
 	   Pacemaker. */
 	[CAUSE_STATE_FILE] = { "manager=none has lost an incarnation",

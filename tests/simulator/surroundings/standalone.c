@@ -58,6 +58,21 @@ static int is_down(int node)
 	       sim_file_read(node, VOUCH_STATEDIR "/" SIM_RESOURCE "/rejoin");
 }
 
+/* Returns how many members have begun a rejoin so recently that the primary may
+ * not have admitted them, including this one. */
+static int rejoins_count(int node)
+{
+	enum { ADMISSION_MS = 30000 };
+	static int64_t began[SIM_NODES_MAX];
+	int count = 0;
+
+	began[node] = sim_now();
+	for (int other = 0; other < sim_node_count; other++)
+		count += began[other] != 0 &&
+			 sim_now() - began[other] < ADMISSION_MS;
+	return count;
+}
+
 static void command_run(int node, intptr_t command)
 {
 	static const char *const names[] = { "monitor", "start",   "stop",
@@ -86,8 +101,9 @@ static void command_run(int node, intptr_t command)
 		argv[count++] = "--yes";
 		argv[count] = "--method=copy";
 		if (sim_primary() != SIM_NO_NODE &&
-		    pg_servers[sim_primary()].run.contract.k == 0)
-			outage_cause_add(CAUSE_ASYNCHRONOUS_REJOIN);
+		    rejoins_count(node) >
+			    pg_servers[sim_primary()].run.contract.k)
+			outage_cause_add(CAUSE_UNADMITTED_REJOINS);
 	}
 	if (command != MONITOR)
 		sim_trace(node, "vouch %s", names[command]);
