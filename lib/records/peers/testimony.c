@@ -426,11 +426,17 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
 	if (config->member_count <= 2 || !vouch__config_member(config, holder))
 		return 0;
 	VOUCH_EACH (member, config->members, config->member_count) {
+		const char *text = vouch__published_by(told, member->name);
+
+		if (text[0] == '\0')
+			continue;
 		vouch__testimony_of(told, member->name, &testimony);
-		if (testimony.uninterrupted == VOUCH_YES &&
-		    strcmp(member->name, holder) == 0)
+		/* An earlier release cannot report an interruption. */
+		if (testimony.uninterrupted != VOUCH_NO &&
+		    strcmp(member->name, holder) == 0 &&
+		    !vouch__testimony_is_withheld(told, holder))
 			return 0;
-		published += testimony.told;
+		published++;
 		witnesses += testimony.journal == VOUCH_YES;
 	}
 	return published < config->member_count &&
