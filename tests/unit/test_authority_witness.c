@@ -136,9 +136,33 @@ static int n3_is_earlier(const char *note)
 	return earlier[2];
 }
 
+static void primary_reports(const char *uninterrupted)
+{
+	notes.count = 1;
+	strcpy(notes.by[0].node, "n1");
+	VOUCH_PRINT(notes.by[0].text,
+		    "{\"granted\":{\"generation\":1,\"grants\":[],"
+		    "\"journal\":\"yes\",\"uninterrupted\":\"%s\"}}",
+		    uninterrupted);
+}
+
+static void an_interrupted_primary_alone_makes_no_witness(void **state)
+{
+	(void)state;
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	primary_reports("no");
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	primary_reports("yes");
+	agent_checks(1);
+	testimony_is(VOUCH_YES, VOUCH_YES);
+}
+
 static void the_cib_alone_makes_no_witness(void **state)
 {
 	(void)state;
+	primary_reports("yes");
 	agent_checks(0);
 	agent_checks(0);
 	testimony_is(VOUCH_NO, VOUCH_NO);
@@ -149,6 +173,7 @@ static void the_cib_alone_makes_no_witness(void **state)
 static void a_restart_of_pacemaker_interrupts(void **state)
 {
 	(void)state;
+	primary_reports("yes");
 	agent_checks(1);
 	agent_checks(0);
 	testimony_is(VOUCH_YES, VOUCH_YES);
@@ -162,6 +187,7 @@ static void a_restart_of_pacemaker_interrupts(void **state)
 static void an_unknown_run_equals_none(void **state)
 {
 	(void)state;
+	primary_reports("yes");
 	run_id = "";
 	agent_checks(1);
 	testimony_is(VOUCH_YES, VOUCH_NO);
@@ -208,7 +234,9 @@ static void only_a_primary_rebuilds_a_damaged_file(void **state)
 	VOUCH_OWNED_JSON(content) = NULL;
 
 	(void)state;
+	primary_reports("yes");
 	agent_checks(1);
+	notes.count = 0;
 	seen_is("{\"generation\":\"rubbish\"}");
 	agent_checks(0);
 	vouch__testimony_kept(&context, 1);
@@ -497,6 +525,7 @@ int main(void)
 #define TEST(test) cmocka_unit_test_setup_teardown(test, begin, end)
 	const struct CMUnitTest tests[] = {
 		TEST(the_cib_alone_makes_no_witness),
+		TEST(an_interrupted_primary_alone_makes_no_witness),
 		TEST(a_restart_of_pacemaker_interrupts),
 		TEST(an_unknown_run_equals_none),
 		TEST(a_journal_that_lost_grants_is_no_witness),
