@@ -92,7 +92,8 @@ vouch__recover_locked(struct vouch_context *context,
 		      struct vouch_error *error);
 
 /* Restores this node's grant to an older CIB, while this node is the primary or
- * has just taken over from another site (P6-A1). `grants` are the CIB's. */
+ * has just taken over from another site (P6-A1). Also reports a void claim that
+ * is still open there. `grants` are the CIB's. */
 void vouch__grant_keep(struct vouch_context *context,
 		       const struct vouch_cluster_grant *grants, uint32_t count,
 		       struct vouch_deadline deadline);

@@ -260,6 +260,16 @@ static void own_newest_restore(struct vouch_context *context,
 		amendment_restore(context, deadline, own);
 }
 
+static int is_void_unreported(const struct vouch_context *context,
+			      const struct vouch_cluster_grant *own,
+			      const struct vouch_cluster_grant *shared)
+{
+	return own->outcome == VOUCH_GRANT_VOID &&
+	       shared->outcome == VOUCH_GRANT_OPEN &&
+	       strcmp(own->holder, context->config->node) == 0 &&
+	       strcmp(own->request_id, shared->request_id) == 0;
+}
+
 void vouch__grant_keep(struct vouch_context *context,
 		       const struct vouch_cluster_grant *grants, uint32_t count,
 		       struct vouch_deadline deadline)
@@ -270,6 +280,12 @@ void vouch__grant_keep(struct vouch_context *context,
 
 	if (vouch__testimony_own(context, own, VOUCH_IGNORED) != VOUCH_OK)
 		return;
+	/* No standby follows an earlier primary while the claim is open. */
+	VOUCH_EACH (claim, own->grants, own->count)
+		VOUCH_EACH (shared, grants, count)
+			if (is_void_unreported(context, claim, shared))
+				grant_publish(context, deadline, claim->epoch,
+					      VOUCH_GRANT_VOID);
 	/* A later void grant does not supersede this grant. */
 	newest = vouch__granted_last(own->grants, own->count,
 				     VOUCH_GRANTED_STANDING);

@@ -8,7 +8,8 @@
  * only later change is that the epoch of this very grant was disowned
  * (P6-S1). Two nodes that did not see each other's claim may have used the same
  * number. A void grant then gives way to the CIB's. An open grant may have a
- * majority, and so gives way only to a completed promotion. */
+ * majority, and so gives way only to a completed promotion. A CIB that has
+ * missed the outcome of a void grant does not reopen that grant. */
 static int is_known(const struct vouch_cluster_grant *known,
 		    const struct vouch_cluster_grant *grant)
 {
@@ -27,7 +28,8 @@ static int is_known(const struct vouch_cluster_grant *known,
 	if (known->outcome == VOUCH_GRANT_DONE)
 		return !same || grant->outcome != VOUCH_GRANT_DISOWNED;
 	return known->outcome == VOUCH_GRANT_DISOWNED ||
-	       (known->outcome == grant->outcome && same);
+	       (same && (known->outcome == grant->outcome ||
+			 grant->outcome == VOUCH_GRANT_OPEN));
 }
 
 /* Returns true if a later grant in the CIB shows that this one came to
