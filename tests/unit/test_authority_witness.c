@@ -154,6 +154,12 @@ static void an_interrupted_primary_alone_makes_no_witness(void **state)
 	primary_reports("no");
 	agent_checks(1);
 	testimony_is(VOUCH_NO, VOUCH_NO);
+	primary_reports("unknown");
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
+	strcpy(notes.by[0].text, "{\"granted\":{\"gener");
+	agent_checks(1);
+	testimony_is(VOUCH_NO, VOUCH_NO);
 	primary_reports("yes");
 	agent_checks(1);
 	testimony_is(VOUCH_YES, VOUCH_YES);
@@ -447,7 +453,8 @@ static void a_void_claim_hides_no_rival_in_a_testimony(void **state)
 
 static void a_primary_in_another_partition_makes_no_witness(void **state)
 {
-	const struct vouch_testimony primary = { .journal = VOUCH_YES };
+	const struct vouch_testimony primary = { .journal = VOUCH_YES,
+						 .uninterrupted = VOUCH_YES };
 
 	(void)state;
 	trial.config.loads_module = 1;

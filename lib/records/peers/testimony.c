@@ -416,6 +416,20 @@ static int holder_writes(struct vouch_context *context,
 	       vouch__holder_is_seen(context, grant, deadline);
 }
 
+/* An earlier release cannot report an interruption. The first release has no
+ * testimony, and the next ones have no field "journal". */
+static int reports_no_interruption(const char *text,
+				   const struct vouch_testimony *testimony)
+{
+	VOUCH_OWNED_JSON(json) = NULL;
+
+	if (testimony->told)
+		return testimony->uninterrupted == VOUCH_YES ||
+		       testimony->journal == VOUCH_UNKNOWN;
+	return vouch__json_find(text, "nodes", &json) &&
+	       !json_object_object_get_ex(json, "granted", NULL);
+}
+
 int vouch__holder_may_be_replaced(const struct vouch_config *config,
 				  const struct vouch_notes_told *told,
 				  const char *holder)
@@ -431,10 +445,8 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
 		if (text[0] == '\0')
 			continue;
 		vouch__testimony_of(told, member->name, &testimony);
-		/* An earlier release cannot report an interruption. */
-		if (testimony.uninterrupted != VOUCH_NO &&
-		    strcmp(member->name, holder) == 0 &&
-		    !vouch__testimony_is_withheld(told, holder))
+		if (strcmp(member->name, holder) == 0 &&
+		    reports_no_interruption(text, &testimony))
 			return 0;
 		published++;
 		witnesses += testimony.journal == VOUCH_YES;
