@@ -47,12 +47,17 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 	/* If the record is damaged, the parameter stands in for it. */
 	(void)!vouch__contract_load(config, VOUCH_IGNORED);
 	VOUCH_TRY(vouch__collect_receipt_nodes(context, deadline, seen, error));
+	vouch__terms_of_config(config, &terms);
+	n.k = terms.k;
+	for (int i = 0; i < n.members; i++)
+		if (seen->facts.nodes[i].runs_pacemaker != VOUCH_YES)
+			offline = config->members[i].name;
+	if (!offline || n.members <= 2 || n.k == 0)
+		return VOUCH_OK;
 	VOUCH_TRY(context->cluster_ops->notes_observe(
 		context->cluster, deadline, attributes, error));
 	VOUCH_TRY(context->cluster_ops->view_observe(context->cluster, deadline,
 						     &view, error));
-	vouch__terms_of_config(config, &terms);
-	n.k = terms.k;
 	n.has_majority =
 		view.by_majority == VOUCH_YES && (int)view.voters >= n.members;
 	for (int i = 0; i < n.members; i++) {
@@ -62,16 +67,13 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 
 		vouch__testimony_of(attributes, name, testimony);
 		n.online += is_online;
-		if (!is_online)
-			offline = name;
 		if (is_online && testimony->journal == VOUCH_YES)
 			n.witnesses++;
 		else
 			n.silent += vouch__terms_has(&terms, name) ||
 				    strcmp(name, config->node) == 0;
 	}
-	if (!offline || n.members <= 2 || n.k == 0 ||
-	    (!may_miss_failover(n) && !needs_voter(n)))
+	if (!may_miss_failover(n) && !needs_voter(n))
 		return VOUCH_OK;
 	return vouch__error_set(
 		error, VOUCH_E_STATE,
@@ -97,8 +99,9 @@ enum vouch_error_code vouch__successor_rule_out(struct vouch_context *context,
 		return VOUCH_OK;
 	return vouch__error_set(
 		error, VOUCH_E_STATE,
-		"an offline member may have replaced %s while Pacemaker was "
-		"down there, and too few members have records to rule that out "
-		"(P6-S1). Start Pacemaker on the offline members first",
+		"a member that reports nothing may have replaced %s while "
+		"Pacemaker was down there, and too few members have records to "
+		"rule that out (P6-S1). Run vouch status, and start Pacemaker "
+		"on each offline member first",
 		primary);
 }
