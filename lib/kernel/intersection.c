@@ -88,8 +88,7 @@ int vouch__remembers(const struct vouch_scratch *scratch, uint8_t i)
 	return member_reason(scratch, i) == VOUCH_R_NONE;
 }
 
-/* No member noted more of the life that ended there, nor a later one. */
-static int ends_as_noted(const struct vouch_node *node)
+int vouch__ends_as_noted(const struct vouch_node *node)
 {
 	const struct vouch_noted *noted = &node->noted;
 	const struct vouch_stopped *stopped = &node->stopped;
@@ -120,7 +119,7 @@ static int is_stopped(const struct vouch_scratch *scratch, uint8_t i)
 	       node->stopped.order >= vouch__since(scratch) &&
 	       node->stopped.order < evidence->after.order &&
 	       vouch__is_admitted(evidence, i, node->stopped.incarnation) &&
-	       ends_as_noted(node);
+	       vouch__ends_as_noted(node);
 }
 
 /* Has the candidate all of that log? */

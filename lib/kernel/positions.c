@@ -53,17 +53,21 @@ int vouch__publication_is_outdated(const struct vouch_noted *record,
 int vouch__may_be_rolled_back(const struct vouch_node *node)
 {
 	const struct vouch_noted *record = &node->noted;
-	const struct vouch_probe *probe = &node->probe;
+	const int is_stopped = node->probe.condition == VOUCH_ABSENT &&
+			       node->stopped.condition == VOUCH_PRESENT;
+	const char *incarnation = is_stopped ? node->stopped.incarnation
+					     : node->probe.incarnation;
 
-	if (probe->condition != VOUCH_PRESENT ||
-	    probe->incarnation[0] == '\0' || record->condition == VOUCH_ABSENT)
+	if ((!is_stopped && node->probe.condition != VOUCH_PRESENT) ||
+	    incarnation[0] == '\0' || record->condition == VOUCH_ABSENT)
 		return 0;
 	if (record->condition != VOUCH_PRESENT ||
 	    record->incarnation[0] == '\0')
 		return 1;
-	return (vouch__name_equal(record->incarnation, probe->incarnation) ||
-		vouch__name_equal(record->before, probe->incarnation)) &&
-	       !vouch__keeps_noted(node);
+	return (vouch__name_equal(record->incarnation, incarnation) ||
+		vouch__name_equal(record->before, incarnation)) &&
+	       !(is_stopped ? vouch__ends_as_noted(node)
+			    : vouch__keeps_noted(node));
 }
 
 /* A node that has seen a primary since its boot, or whose new incarnation a

@@ -3,7 +3,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_INTERSECTION_H
 #define VOUCH_KERNEL_CONTRACTS_INTERSECTION_H
 
-#include "kernel/rules.h"
+#include "kernel/contracts/stop_record.h"
 
 /*@
   requires \valid_read(node) &&
@@ -26,13 +26,6 @@ static enum vouch_reason noted_reason(const struct vouch_node *node);
 */
 static enum vouch_reason member_reason(const struct vouch_scratch *scratch,
 				       uint8_t i);
-
-/*@
-  requires \valid_read(node);
-  assigns \nothing;
-  ensures \result != 0 ==> EndsAsNoted(node);
-*/
-static int ends_as_noted(const struct vouch_node *node);
 
 /*@
   requires \valid_read(stopped) && \valid_read(candidate);

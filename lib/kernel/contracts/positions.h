@@ -7,7 +7,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_POSITIONS_H
 #define VOUCH_KERNEL_CONTRACTS_POSITIONS_H
 
-#include "kernel/rules.h"
+#include "kernel/contracts/stop_record.h"
 
 /* The record exists, but its content is unknown. */
 #define VOUCH_IS_DAMAGED(record)                                               \
@@ -36,13 +36,23 @@
     predicate NamesIncarnation{L}(struct vouch_node *n) =
       n->probe.condition == VOUCH_PRESENT && n->probe.incarnation[0] != 0;
 
+    predicate NamesStopped{L}(struct vouch_node *n) =
+      n->probe.condition == VOUCH_ABSENT &&
+      n->stopped.condition == VOUCH_PRESENT && n->stopped.incarnation[0] != 0;
+
+    predicate RecordNames{L}(struct vouch_noted *r, char *incarnation) =
+      Equal(&r->incarnation[0], incarnation) ||
+      Equal(&r->before[0], incarnation);
+
     // The record shows a rollback, or some content of it could.
     predicate MayBeRolledBack{L}(struct vouch_node *n) =
-      NamesIncarnation(n) &&
-      (Damaged(&n->noted) ||
-       (!KeptNoted(n) &&
-        (Equal(&n->noted.incarnation[0], &n->probe.incarnation[0]) ||
-         Equal(&n->noted.before[0], &n->probe.incarnation[0]))));
+      (NamesIncarnation(n) &&
+       (Damaged(&n->noted) ||
+        (!KeptNoted(n) && RecordNames(&n->noted, &n->probe.incarnation[0])))) ||
+      (NamesStopped(n) &&
+       (Damaged(&n->noted) ||
+        (!EndsAsNoted(n) &&
+         RecordNames(&n->noted, &n->stopped.incarnation[0]))));
   }
 */
 /* clang-format on */
@@ -105,7 +115,7 @@ int vouch__publication_is_outdated(const struct vouch_noted *record,
   requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
   ensures \result == 0 ==> !MayBeRolledBack(node);
-  ensures \result != 0 ==> NamesIncarnation(node) &&
+  ensures \result != 0 ==> (NamesIncarnation(node) || NamesStopped(node)) &&
     node->noted.condition != VOUCH_ABSENT;
 */
 int vouch__may_be_rolled_back(const struct vouch_node *node);

@@ -33,7 +33,7 @@
       NotLater(e, n->probe.epoch, n->probe.timeline)) ||
      (n->probe.condition == VOUCH_ABSENT && SaysStopped(n) &&
       n->stopped.condition == VOUCH_PRESENT &&
-      Admitted(e, i, &n->stopped.incarnation[0]) &&
+      Admitted(e, i, &n->stopped.incarnation[0]) && EndsAsNoted(n) &&
       NotLater(e, n->stopped.epoch, n->stopped.timeline)));
 
   predicate WalWitness{L}(struct vouch_evidence *e, integer i) =

@@ -537,6 +537,17 @@ static int counts(evidence_t *e, uint8_t node, uint64_t since)
 	       has_own_mark(e);
 }
 
+static int ends_before_record(const struct vouch_node *n)
+{
+	const struct vouch_stopped *s = &n->stopped;
+
+	return n->noted.condition != VOUCH_ABSENT &&
+	       (!is_readable(&n->noted) ||
+		tells_of_successor(&n->noted, s->incarnation, s->timeline, s->end_lsn) ||
+		n->noted.timeline > s->timeline ||
+		(n->noted.timeline == s->timeline && n->noted.lsn > s->end_lsn));
+}
+
 /* Its agent stopped it, where this very view shows the node, and says so after
  * exclusion; the candidate's log has the same epoch on the same timeline, and more, or
  * belongs to an epoch that began after that server had stopped. */
@@ -551,11 +562,7 @@ static int left_nothing(evidence_t *e, uint8_t node, uint64_t since)
 	    !is_stopped(n) || s->condition != VOUCH_PRESENT || s->order < since ||
 	    s->epoch == 0 || s->timeline == 0 || !is_admitted(e, node, s->incarnation))
 		return 0;
-	if (n->noted.condition != VOUCH_ABSENT &&
-	    (!is_readable(&n->noted) ||
-	     tells_of_successor(&n->noted, s->incarnation, s->timeline, s->end_lsn) ||
-	     n->noted.timeline > s->timeline ||
-	     (n->noted.timeline == s->timeline && n->noted.lsn > s->end_lsn)))
+	if (ends_before_record(n))
 		return 0;
 	if (s->epoch < c->epoch && s->timeline < c->epoch_timeline)
 		return 1;
@@ -1070,7 +1077,7 @@ static int shows_its_wal(evidence_t *e, uint8_t node)
 		return yes(p->in_recovery) && yes(p->log_exhausted) &&
 		       is_admitted(e, node, p->incarnation) && has_what_was_noted(n) &&
 		       p->epoch != 0 && p->epoch <= c->epoch && p->timeline <= c->timeline;
-	return is_stopped(n) && s->condition == VOUCH_PRESENT && s->epoch != 0 &&
+	return is_stopped(n) && s->condition == VOUCH_PRESENT && s->epoch != 0 && !ends_before_record(n) &&
 	       is_admitted(e, node, s->incarnation) && s->epoch <= c->epoch &&
 	       s->timeline <= c->timeline;
 }
@@ -1094,11 +1101,14 @@ static int fencing_interrupts(evidence_t *e)
 static int has_old_journal(const struct vouch_node *n)
 {
 	const struct vouch_noted *record = &n->noted;
+	const int has_ended = n->probe.condition == VOUCH_ABSENT && n->stopped.condition == VOUCH_PRESENT;
+	const char *incarnation = has_ended ? n->stopped.incarnation : n->probe.incarnation;
 
-	if (!answered(&n->probe) || !yes(n->probe.log_exhausted) || !n->probe.incarnation[0] || has_what_was_noted(n))
+	if (!incarnation[0] ||
+	    (has_ended ? !ends_before_record(n) : !answered(&n->probe) || !yes(n->probe.log_exhausted) || has_what_was_noted(n)))
 		return 0;
 	return record->condition != VOUCH_PRESENT || !record->incarnation[0] ||
-	       same(record->incarnation, n->probe.incarnation) || same(record->before, n->probe.incarnation);
+	       same(record->incarnation, incarnation) || same(record->before, incarnation);
 }
 
 /* Sets of members, a bit for each. */
