@@ -121,7 +121,7 @@ def locked_database(c):
     """Without its cache file, a new session waits for the catalog before lock_timeout applies."""
     with c.spoiled("n1", lock("postgres", "pg_class", 200) + "; rm -f %s/base/5/pg_internal.init" % c.parameter("n1", "pgdata"), END_LOCK):
         line = c.advice("n1", REASONS, "catalog lock", "TABLE pg_locks")
-        printed = c.type("n1", "runuser -u postgres -- " + line)  # the exit reason has no room for runuser
+        printed = c.type("n1", line)
     if "AccessExclusiveLock" not in printed:
         raise advising.Failed(printed)
     c.note(line, "shown")

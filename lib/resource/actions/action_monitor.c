@@ -112,10 +112,10 @@ static void role_query(struct agent_run *run)
 	run->own.epoch = 0;
 	if (run->role != VOUCH_RUN_STOPPED)
 		agent_reason(
-			"connections to database %s hang. To find a catalog "
-			"lock, run: psql template1 -c 'TABLE pg_locks' (until "
-			"then every failover is vetoed, P6-S1)",
-			run->config->database);
+			"connections to %s hang. To find a catalog lock, run: "
+			"runuser -u %s -- psql template1 -c 'TABLE pg_locks' "
+			"(until then every failover is vetoed, P6-S1)",
+			run->config->database, run->config->system_user);
 	if (code == VOUCH_E_BUSY)
 		run->role = run->local.state;
 }
