@@ -285,7 +285,7 @@ static void disconnection_suppose(const struct vouch_facts *facts, uint8_t lost,
 		    vouch__facts_obstacle(facts, i)->kind ==
 			    VOUCH_OBSTACLE_NODE_MAINTENANCE)
 			changed->resume.order = 1;
-		else
+		else if (facts->evidence->nodes[i].online == VOUCH_YES)
 			changed->resume.nodes[i].epoch = epoch;
 	}
 }
@@ -332,13 +332,38 @@ static int snapshot_suppose(const struct vouch_facts *facts, uint8_t lost,
 	return !has_snapshot(facts, last, node);
 }
 
-/* This node's WAL lacks the contract of a promotion that it has missed. */
+/* This node lacks the records of a promotion that it has missed, and those that
+ * it has not replayed. */
 static int knows_less(const struct vouch_facts *facts, uint8_t node)
 {
 	const struct vouch_node *nodes = facts->evidence->nodes;
 
 	return vouch__facts_is_standby(facts, facts->here) &&
-	       nodes[facts->here].probe.epoch < nodes[node].probe.epoch;
+	       (nodes[facts->here].probe.epoch < nodes[node].probe.epoch ||
+		facts->replay_stands[facts->here]);
+}
+
+/* Returns true if the veto may depend on what the candidate will not see. That
+ * is the primary's own records, this node's settings, a server that rejects
+ * this node, or delayed replay. */
+static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
+			 const struct vouch_verdict *verdict)
+{
+	const struct vouch_node *nodes = facts->evidence->nodes;
+
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->reason == VOUCH_R_INTERSECT_SET_BACK ||
+		    finding->reason == VOUCH_R_OFFER_UNPINNED)
+			return 1;
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
+		if (facts->heard[i] == VOUCH_YES &&
+		    vouch__facts_is_standby(facts, i) &&
+		    nodes[i].probe.epoch < nodes[lost].probe.epoch)
+			return 1;
+	return facts->here == lost
+		       ? facts->evidence->witnesses.doubted != 0 &&
+				 verdict->deciding_rule == VOUCH_RULE_WITNESSED
+		       : facts->refusals[facts->here] != VOUCH_REFUSAL_NONE;
 }
 
 /* Returns true if the report of `from` shows that it cannot query `to`. A
@@ -434,22 +459,23 @@ static void successor_find(struct vouch_facts *facts, uint8_t lost,
 	/* Assume that the standby has all of the primary's WAL, and the time to
 	 * replay it. Its agent ends a pause, unless a setting is too low. */
 	const struct vouch_change changes[] = {
-		{ VOUCH_CHANGE_FENCE, lost },
-		{ VOUCH_CHANGE_RESUME, node },
-		{ VOUCH_CHANGE_REPLAY, node },
-		{ VOUCH_CHANGE_PROMOTE, node },
+		{ VOUCH_CHANGE_ASSERT, lost }, /* only without Pacemaker */
+		{ VOUCH_CHANGE_FENCE, lost },  { VOUCH_CHANGE_RESUME, node },
+		{ VOUCH_CHANGE_REPLAY, node }, { VOUCH_CHANGE_PROMOTE, node },
 	};
 	struct vouch_successor *successor = &facts->successors[node];
 	struct vouch_summary why = { .count = 0 };
 	/* Pacemaker then replaces the primary only after a fencing. */
 	const int is_unmanaged = vouch__facts_obstacle(facts, lost)->kind ==
 				 VOUCH_OBSTACLE_NODE_MAINTENANCE;
+	const uint32_t first = vouch__facts_is_managed(facts) ? 1 : 0;
 	uint8_t source;
 	int lacks_snapshot;
 
-	vouch__changes_apply(facts->evidence, changes,
-			     node == facts->evidence->request.candidate ? 3 : 4,
-			     changed);
+	vouch__changes_apply(
+		facts->evidence, changes + first,
+		(node == facts->evidence->request.candidate ? 4 : 5) - first,
+		changed);
 	if (facts->has_other_collation[node])
 		changed->own.text_order = VOUCH_NO;
 	disconnection_suppose(facts, lost, changed);
@@ -480,6 +506,8 @@ static void successor_find(struct vouch_facts *facts, uint8_t lost,
 		return;
 	}
 	successor->ready = knows_less(facts, node) ? VOUCH_UNKNOWN : VOUCH_NO;
+	successor->is_unconfirmed =
+		(uint8_t)may_not_recur(facts, lost, verdict);
 	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&

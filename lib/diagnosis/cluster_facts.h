@@ -25,7 +25,7 @@ struct vouch_successor {
 	/* The only missing fact is a snapshot of the fencing history. */
 	uint8_t lacks_snapshot;
 	/* A YES depends on something that no fresh report confirms. `why` says
-	 * what that is. */
+	 * what that is. A NO may end with the loss of the primary. */
 	uint8_t is_unconfirmed;
 	uint8_t is_obstructed; /* a NO comes from a report */
 };
@@ -123,6 +123,8 @@ struct vouch_facts {
 	/* Why a standby may fail in a failover. Pacemaker waits for each
 	 * standby, and may choose any, so this concerns every successor. */
 	char doubt[VOUCH_SENTENCE_SIZE];
+	/* A server that is silent here may respond in a failover. */
+	uint8_t has_hidden_server;
 	struct vouch_successor successors[VOUCH_NODES_MAX];
 	struct vouch_candidate candidate;
 };

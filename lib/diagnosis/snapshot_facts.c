@@ -524,31 +524,58 @@ static const char *doubt_of(struct vouch_context *context,
 		return "is connected, but its WAL position does not advance";
 	/* Its startup process may hang, and then it cannot disconnect. */
 	if (facts->heard[i] == VOUCH_NO && !facts->relayed_by[i][0] &&
-	    !facts->reports[i].unreached[0])
+	    !vouch__list_has(facts->reports[i].unreached, " ",
+			     vouch__facts_name(facts, primary)))
 		return "is not streaming, although it reaches the primary";
 	return NULL;
 }
 
-/* Returns true if a server that is silent here may respond in a failover, so no
- * veto is certain. The other standbys may reach a server that its node reports
- * as running. A diverged standby reopens once no primary responds, and the
- * agent responds for a standby that is still starting. A running operation may
- * end with a start or a fencing. */
-static int is_any_hidden(const struct look *snapshot)
+static int may_not_store(const struct vouch_facts *facts, uint8_t i)
 {
-	const struct vouch_facts *facts = &snapshot->scene;
+	return vouch__facts_is_standby(facts, i)
+		       ? facts->reports[i].obstacle[0]
+		       : facts->evidence->nodes[i].online == VOUCH_YES &&
+				 vouch__facts_state(facts, i)->reason[0];
+}
 
-	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
-		if (snapshot->evidence.nodes[i].online == VOUCH_YES &&
-		    !vouch__facts_is_standby(facts, i) &&
-		    (facts->parted[i] ||
-		     strstr(facts->silence[i], "responds now") ||
-		     vouch__facts_state(facts, i)->busy_action[0] ||
-		     facts->refusals[i] == VOUCH_REFUSAL_STARTING ||
-		     (snapshot->silences[i].code == VOUCH_E_TIMEOUT &&
-		      facts->reports[i].collations.run != 0)))
-			return 1;
-	return 0;
+/* Returns why that node may prevent a failover, whatever its role, or NULL. */
+static const char *node_doubt_of(const struct vouch_facts *facts,
+				 uint8_t primary, uint8_t i)
+{
+	const struct vouch_evidence *evidence = facts->evidence;
+	uint32_t storing = 0;
+
+	if (i == primary)
+		return vouch__facts_is_managed(facts) &&
+				       evidence->nodes[i].online != VOUCH_YES
+			       ? "accepts writes, although it is offline"
+			       : NULL;
+	for (uint8_t other = 0; other < evidence->node_count; other++)
+		storing += vouch__facts_is_standby(facts, other) &&
+			   !may_not_store(facts, other);
+	return may_not_store(facts, i) && 2 * storing <= evidence->node_count
+		       ? "has an error, and a promotion needs that node for "
+			 "its majority"
+		       : NULL;
+}
+
+/* Returns true if a server that is silent here may respond in a failover, so no
+ * veto is certain. The other standbys may reach it, or it may be started or
+ * fenced. A diverged standby reopens once no primary responds. */
+static int is_hidden(const struct vouch_facts *facts, uint8_t i)
+{
+	const struct vouch_node *node = &facts->evidence->nodes[i];
+	const struct vouch_node_state *state = vouch__facts_state(facts, i);
+
+	if (node->online != VOUCH_YES || vouch__facts_is_standby(facts, i))
+		return 0;
+	if (facts->parted[i] || state->busy_action[0])
+		return 1;
+	if (facts->awaits_fix[i] || facts->refusals[i] == VOUCH_REFUSAL_ENTRY)
+		return 0;
+	return !vouch__is_said_stopped(node) ||
+	       (state->standby != VOUCH_YES &&
+		state->obstacle.kind == VOUCH_OBSTACLE_NONE);
 }
 
 static void successors_find(struct vouch_context *context,
@@ -558,17 +585,27 @@ static void successors_find(struct vouch_context *context,
 	struct vouch_facts *facts = &snapshot->scene;
 	const char *doubt = NULL;
 
-	for (uint8_t i = 0; i < snapshot->config->member_count && !doubt; i++)
-		if (vouch__facts_is_standby(facts, i) &&
-		    (doubt = doubt_of(context, deadline, snapshot, primary, i)))
-			vouch__append(facts->doubt, sizeof(facts->doubt), "",
-				      "%s %s%s.", vouch__facts_name(facts, i),
-				      doubt, facts->reports[i].doubt);
+	for (uint8_t i = 0; i < snapshot->evidence.node_count && !doubt; i++) {
+		if (vouch__facts_is_standby(facts, i))
+			doubt = doubt_of(context, deadline, snapshot, primary,
+					 i);
+		if (doubt)
+			VOUCH_PRINT(facts->doubt, "%s %s%.200s.",
+				    vouch__facts_name(facts, i), doubt,
+				    facts->reports[i].doubt);
+		else if ((doubt = node_doubt_of(facts, primary, i)))
+			VOUCH_PRINT(facts->doubt, "%s %s.",
+				    vouch__facts_name(facts, i), doubt);
+	}
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
+		if (i != primary && !vouch__facts_blocks_failover(facts) &&
+		    is_hidden(facts, i))
+			facts->has_hidden_server = 1;
 	vouch__successors_find(facts, primary, &snapshot->asked,
 			       &snapshot->answer);
 	VOUCH_EACH (one, facts->successors, VOUCH_NODES_MAX)
 		if (one->ready == VOUCH_NO && !one->is_obstructed &&
-		    is_any_hidden(snapshot))
+		    facts->has_hidden_server)
 			one->ready = VOUCH_UNKNOWN;
 }
 

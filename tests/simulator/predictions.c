@@ -6,6 +6,7 @@
  */
 #include "predictions.h"
 
+#include "commands/administration.h"
 #include "commands/operator.h"
 #include "pacemaker/daemons.h"
 #include "postgresql/server.h"
@@ -48,7 +49,7 @@ static unsigned partition_of(int node)
 
 /* These two return what no node could observe before the primary's loss, or
  * NULL. */
-static const char *promise_excuse(int lost)
+static const char *promise_excuse(int lost, unsigned online)
 {
 	if (cluster_faults.unfenceable & NODE(lost))
 		return EXCUSE("a fence device that fails only when used");
@@ -56,6 +57,9 @@ static const char *promise_excuse(int lost)
 		if (pg_servers[node].faults.crashes_in_promotion ||
 		    pg_servers[node].faults.crashes_with_clients)
 			return EXCUSE("a crash of the new primary");
+		if (!(online & NODE(node)) && partition_of(node) & online &&
+		    online & ~NODE(lost) & ~partition_of(node))
+			return EXCUSE("an offline node with partial links");
 	}
 	return NULL;
 }
@@ -125,13 +129,15 @@ static void predictions_compare(int primary)
 	if (said[FAILOVER][0] && said[VETO][0])
 		sim_fail("contradiction", "%.240s | %.240s", said[FAILOVER],
 			 said[VETO]);
+	runbook_abandon();
 	disturbance_add(&loss, primary);
 	(void)loss.event->apply((struct sim_target){ .node = primary });
 	happened = outcome_await(said[VETO][0]);
 	wrong = happened == VETO ? FAILOVER : VETO;
 	if (happened == NOTHING || !said[wrong][0])
 		return;
-	excuse = wrong == VETO ? veto_excuse(online) : promise_excuse(primary);
+	excuse = wrong == VETO ? veto_excuse(online)
+			       : promise_excuse(primary, online);
 	if (!excuse)
 		sim_fail(wrong == VETO ? "false veto" : "false promise", "%s",
 			 said[wrong]);

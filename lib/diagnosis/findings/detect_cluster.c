@@ -321,7 +321,8 @@ int detect_offline(struct detection *it)
 		unclean = snapshot->evidence.nodes[it->node].unclean;
 	}
 	if (node_state(snapshot, it->name)->only_votes &&
-	    vouch__facts_is_writable(it->facts, it->node))
+	    (vouch__facts_is_writable(it->facts, it->node) ||
+	     detect_primary(it)))
 		online = VOUCH_NO; /* Pacemaker does not run there */
 	omit_from_status(it, is_alone(snapshot) || online != VOUCH_NO);
 	say(it, "%s is %s%s", it->name,

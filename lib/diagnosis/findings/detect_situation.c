@@ -846,10 +846,11 @@ static int is_known(const struct vouch_facts *facts)
 {
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
 		if (vouch__facts_is_standby(facts, i) &&
-		    facts->successors[i].ready == VOUCH_UNKNOWN)
+		    (facts->successors[i].ready == VOUCH_UNKNOWN ||
+		     facts->successors[i].is_unconfirmed))
 			return 0;
 	}
-	return 1;
+	return !facts->has_hidden_server;
 }
 
 int detect_no_successor(struct detection *it)
