@@ -112,55 +112,47 @@ static enum vouch_error_code steps_encode(struct json_object *attempt,
 					  const struct vouch_story *story)
 {
 	struct json_object *steps = json_object_new_array();
-	enum vouch_error_code code = vouch__json_put(attempt, "steps", steps);
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < story->moment_count; i++) {
-		const struct vouch_story_moment *moment = &story->moments[i];
+	VOUCH_TRY(vouch__json_put(attempt, "steps", steps));
+	VOUCH_EACH (moment, story->moments, story->moment_count) {
 		struct json_object *step = json_object_new_object();
 
+		VOUCH_TRY(vouch__json_add(steps, step));
 		if (moment->time[0] != '\0')
-			code = vouch__json_put_text(step, "time", moment->time);
-		if (code == VOUCH_OK && moment->elapsed[0] != '\0')
-			code = vouch__json_put_u64(step, "elapsed_ms",
-						   moment->elapsed_ms);
-		if (code == VOUCH_OK)
-			code = vouch__json_put_text(step, "text", moment->text);
-		if (code == VOUCH_OK && json_object_array_add(steps, step) == 0)
-			continue;
-		json_object_put(step);
-		return VOUCH_E_MEMORY;
+			VOUCH_TRY(vouch__json_put_text(step, "time",
+						       moment->time));
+		if (moment->elapsed[0] != '\0')
+			VOUCH_TRY(vouch__json_put_u64(step, "elapsed_ms",
+						      moment->elapsed_ms));
+		VOUCH_TRY(vouch__json_put_text(step, "text", moment->text));
 	}
-	return code;
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code attempt_put(const struct vouch_story *story)
+{
+	VOUCH_OWNED_JSON(attempt) = json_object_new_object();
+
+	VOUCH_EACH (fact, story->facts, story->fact_count)
+		VOUCH_TRY(fact_encode(attempt, fact));
+	VOUCH_TRY(steps_encode(attempt, story));
+	if (story->recovery)
+		VOUCH_TRY(vouch__json_put(attempt, "recovery",
+					  json_object_get(story->recovery)));
+	return vouch__json_put(story->verdict, "attempt",
+			       json_object_get(attempt));
 }
 
 enum vouch_error_code vouch__story_json(const struct vouch_story *story,
 					char **text, struct vouch_error *error)
 {
-	struct json_object *attempt;
-	enum vouch_error_code code = VOUCH_OK;
 	size_t length;
 
 	*text = NULL;
 	if (story->moment_count > 0 &&
-	    !json_object_object_get_ex(story->verdict, "attempt", NULL)) {
-		attempt = json_object_new_object();
-		for (uint32_t i = 0; code == VOUCH_OK && i < story->fact_count;
-		     i++)
-			code = fact_encode(attempt, &story->facts[i]);
-		if (code == VOUCH_OK)
-			code = steps_encode(attempt, story);
-		if (code == VOUCH_OK && story->recovery)
-			code = vouch__json_put(
-				attempt, "recovery",
-				json_object_get(story->recovery));
-		if (code == VOUCH_OK)
-			code = vouch__json_put(story->verdict, "attempt",
-					       attempt);
-		else
-			json_object_put(attempt);
-	}
-	if (code != VOUCH_OK)
-		return vouch__error_set(error, code, "out of memory");
+	    !json_object_object_get_ex(story->verdict, "attempt", NULL) &&
+	    attempt_put(story) != VOUCH_OK)
+		return VOUCH_NO_MEMORY(error);
 	return vouch__document_write(json_object_get(story->verdict), "verdict",
 				     text, &length, error);
 }
@@ -184,8 +176,8 @@ static int recovery_write(FILE *out, struct json_object *recovery)
 
 static void moment_write(FILE *out, const struct vouch_story_moment *moment)
 {
-	(void)fputs("  ", out);
-	vouch__text_write(out, moment->time[0] ? moment->time : "unknown time");
+	vouch__text_show(out, "  ",
+			 moment->time[0] ? moment->time : "unknown time", "");
 	(void)fprintf(out, "%10s  ", moment->elapsed);
 	vouch__text_show(out, "", moment->text, "\n");
 }
@@ -196,9 +188,13 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 {
 	size_t size;
 	FILE *out = open_memstream(text, &size);
-	int failed = 1, is_written = 1;
+	int is_written = 1;
 
-	if (out && story->moment_count > 0) {
+	if (!out) {
+		*text = NULL;
+		return VOUCH_NO_MEMORY(error);
+	}
+	if (story->moment_count > 0) {
 		(void)fputs("\nThe attempt, as recorded in the journal:\n",
 			    out);
 		VOUCH_EACH (fact, story->facts, story->fact_count)
@@ -207,14 +203,10 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 			moment_write(out, &story->moments[i]);
 		is_written = recovery_write(out, story->recovery);
 	}
-	if (out) {
-		failed = ferror(out) || !is_written;
-		failed = fclose(out) != 0 || failed || !*text;
-	}
-	if (!failed)
+	*text = vouch__stream_finish(out, text);
+	if (*text && is_written)
 		return VOUCH_OK;
-	if (out)
-		free(*text);
+	free(*text);
 	*text = NULL;
 	return VOUCH_NO_MEMORY(error);
 }

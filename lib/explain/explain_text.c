@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A verdict as text for people. Nothing is decided or derived here: every word
  * stands in the document. */
-#include <json-c/json.h>
-
 #include "common/json.h"
 #include "explain/phrase.h"
 #include "kernel/rules.h"
@@ -16,9 +14,7 @@ static const char *mark_of(const char *outcome)
 
 static void facts_write(FILE *out, struct json_object *finding)
 {
-	struct json_object *facts = vouch__json_array(finding, "facts");
-
-	VOUCH_EACH_ELEMENT (fact, facts) {
+	VOUCH_EACH_ELEMENT (fact, vouch__json_array(finding, "facts")) {
 		(void)fputs("              ", out);
 		if (vouch__json_text(fact, "node")[0] != '\0')
 			vouch__text_show(out, "",
@@ -75,7 +71,7 @@ static void remedies_write(FILE *out, struct json_object *json,
 			   struct json_object *findings)
 {
 	struct json_object *remedies = vouch__json_array(json, "remedies");
-	size_t count = remedies ? json_object_array_length(remedies) : 0;
+	size_t count = vouch__json_length(remedies);
 
 	(void)fputs("\nWhat a permit requires:\n", out);
 	for (size_t i = 0; i < count; i++) {

@@ -81,7 +81,6 @@ static uint32_t lane_of(struct lanes *lanes, const char *holder)
 
 static void lanes_find(struct lanes *lanes, const struct vouch_story *story)
 {
-	memset(lanes, 0, sizeof(*lanes));
 	for (uint32_t i = 0; i < story->epoch_count; i++) {
 		if (i == 0 ||
 		    story->epochs[i].epoch != story->epochs[i - 1].epoch)
@@ -114,7 +113,7 @@ static void bar_write(FILE *out, const struct lanes *lanes, uint32_t i,
  * where they differ. */
 static void lanes_write(FILE *out, const struct vouch_story *story)
 {
-	struct lanes lanes;
+	struct lanes lanes = { 0 };
 	uint32_t height;
 
 	lanes_find(&lanes, story);
@@ -210,7 +209,7 @@ static void head_write(FILE *out, int is_supposed, const char *what,
 
 static void differences_write(FILE *out, struct json_object *differences)
 {
-	size_t count = differences ? json_object_array_length(differences) : 0;
+	size_t count = vouch__json_length(differences);
 
 	(void)fputs(count > 0 ? "<p>Differences (&minus;: actual, +: "
 				"simulated):</p>\n<ul>\n"
@@ -236,7 +235,6 @@ static void differences_write(FILE *out, struct json_object *differences)
  * on what is (P6-A3). */
 static void supposed_write(FILE *out, struct json_object *supposed)
 {
-	struct json_object *changes = vouch__json_array(supposed, "supposed");
 	struct json_object *before = json_object_object_get(supposed, "before");
 
 	element(out,
@@ -246,7 +244,7 @@ static void supposed_write(FILE *out, struct json_object *supposed)
 	(void)fputs("<p>Assumed changes, after which the evidence is "
 		    "collected again:</p>\n<ul>\n",
 		    out);
-	VOUCH_EACH_ELEMENT (change, changes) {
+	VOUCH_EACH_ELEMENT (change, vouch__json_array(supposed, "supposed")) {
 		element(out, "<li><code>", vouch__json_text(change, "change"),
 			"</code>: ");
 		element(out, "", vouch__json_text(change, "supposes"),
@@ -296,10 +294,8 @@ static void remedy_write(FILE *out, struct json_object *remedy)
 
 static void unblock_write(FILE *out, const struct vouch_story *story)
 {
-	struct json_object *findings =
-		vouch__json_array(story->verdict, "findings");
-
-	VOUCH_EACH_ELEMENT (finding, findings) {
+	VOUCH_EACH_ELEMENT (finding,
+			    vouch__json_array(story->verdict, "findings")) {
 		if (strcmp(vouch__story_mark(finding), "open") == 0 &&
 		    vouch__json_text(finding, "unblock")[0] != '\0')
 			element(out, "<li>",
@@ -312,7 +308,7 @@ static void remedies_write(FILE *out, const struct vouch_story *story)
 {
 	struct json_object *remedies =
 		vouch__json_array(story->verdict, "remedies");
-	size_t count = remedies ? json_object_array_length(remedies) : 0;
+	size_t count = vouch__json_length(remedies);
 
 	(void)fputs("<section aria-labelledby=\"unblock\">\n<h2 "
 		    "id=\"unblock\">What a permit requires</h2>\n",

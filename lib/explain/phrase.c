@@ -70,20 +70,17 @@ static void template_fill(const struct vouch_evidence *evidence,
 	char part[VOUCH_NAME_SIZE];
 
 	while (*template != '\0' && used + 1 < VOUCH_PHRASE_SIZE) {
-		if (template[0] == '@' &&
-		    placeholder_text(evidence, finding, template[1], part,
-				     sizeof(part))) {
-			int written = snprintf(text + used,
-					       VOUCH_PHRASE_SIZE - used, "%s",
-					       part);
-
-			used += written > 0 ? (size_t)written : 0;
-			template += 2;
+		if (template[0] != '@' ||
+		    !placeholder_text(evidence, finding, template[1], part,
+				      sizeof(part))) {
+			text[used++] = *template++;
 			continue;
 		}
-		text[used++] = *template++;
+		for (char *at = part; *at && used + 1 < VOUCH_PHRASE_SIZE; at++)
+			text[used++] = *at;
+		template += 2;
 	}
-	text[used < VOUCH_PHRASE_SIZE ? used : VOUCH_PHRASE_SIZE - 1] = '\0';
+	text[used] = '\0';
 }
 
 /* The kernel takes another site for a node that the cluster does not know. */
@@ -91,11 +88,10 @@ static const char *site_of(const struct vouch_evidence *evidence,
 			   const struct vouch_finding *finding)
 {
 	const char *name = node_name(evidence, finding->node);
-	const size_t length = strlen(VOUCH_SITE_HOLDER);
 
 	return finding->reason == VOUCH_R_CLASS_UNKNOWN &&
-			       strncmp(name, VOUCH_SITE_HOLDER, length) == 0
-		       ? name + length
+			       vouch__starts_with(name, VOUCH_SITE_HOLDER)
+		       ? name + strlen(VOUCH_SITE_HOLDER)
 		       : NULL;
 }
 

@@ -88,9 +88,8 @@ static int grant_is_open(const struct vouch_evidence *evidence, uint8_t node)
 
 static int has_watchdog_entry(const struct vouch_evidence *evidence)
 {
-	for (uint32_t i = 0; i < evidence->fencing.count; i++) {
-		if (vouch__fencing_executor(evidence,
-					    &evidence->fencing.entries[i]) ==
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
+		if (vouch__fencing_executor(evidence, entry) ==
 		    VOUCH_EXECUTOR_WATCHDOG)
 			return 1;
 	}

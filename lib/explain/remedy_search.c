@@ -60,8 +60,7 @@ static void set_keep(struct search *search, uint32_t size)
 		&search->remedies->sets[search->remedies->count++];
 
 	kept->count = size;
-	for (uint32_t i = 0; i < size; i++)
-		kept->changes[i] = search->set[i];
+	memcpy(kept->changes, search->set, size * sizeof(search->set[0]));
 }
 
 static void set_try(struct search *search, uint32_t size)
@@ -235,12 +234,9 @@ static const char check_devices[] = "to check the devices, run: vouch doctor";
 static int fencing_is_unsure(const struct vouch_evidence *evidence,
 			     const struct vouch_change *change)
 {
-	for (uint32_t i = 0;
-	     change->kind == VOUCH_CHANGE_FENCE && i < evidence->fencing.count;
-	     i++) {
-		const struct vouch_fencing *entry =
-			&evidence->fencing.entries[i];
-
+	if (change->kind != VOUCH_CHANGE_FENCE)
+		return 0;
+	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		if (entry->node == change->node &&
 		    entry->state == VOUCH_FENCING_SUCCEEDED &&
 		    vouch__fencing_executor(evidence, entry) ==
@@ -264,7 +260,7 @@ static const struct {
 static int name_is_plain(const char *name)
 {
 	return name[0] != '\0' && name[0] != '-' &&
-	       strspn(name, VOUCH_ALPHANUMERIC "._-") == strlen(name);
+	       vouch__consists_of(name, VOUCH_ALPHANUMERIC "._-");
 }
 
 struct names {
@@ -324,7 +320,6 @@ void vouch__phrase_change(const struct vouch_evidence *evidence,
 		    evidence->after.condition == VOUCH_CONTRADICTORY;
 	char command[COMMAND_SIZE];
 	int unsure = fencing_is_unsure(evidence, change);
-	size_t length;
 
 	if (change->node < evidence->node_count)
 		names.node = evidence->nodes[change->node].name;
@@ -337,13 +332,11 @@ void vouch__phrase_change(const struct vouch_evidence *evidence,
 		   : unsure ? fence_by_another
 			    : words[change->kind].text,
 		   0, text, size);
-	if (!fill(&names,
-		  lacks			     ? replaced.command
-		  : unsure		     ? check_devices
-		  : vouch__managed(evidence) ? words[change->kind].managed
-					     : words[change->kind].alone,
-		  1, command, sizeof(command)))
-		return;
-	length = strlen(text);
-	(void)snprintf(text + length, size - length, "; %s", command);
+	if (fill(&names,
+		 lacks			    ? replaced.command
+		 : unsure		    ? check_devices
+		 : vouch__managed(evidence) ? words[change->kind].managed
+					    : words[change->kind].alone,
+		 1, command, sizeof(command)))
+		vouch__append(text, size, "", "; %s", command);
 }

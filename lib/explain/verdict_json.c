@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The verdict document, and the public function that makes it from an evidence
  * document. */
-#include <json-c/json.h>
-
 #include "common/json.h"
 #include "common/shape.h"
 #include "evidence/evidence_json.h"
@@ -124,17 +122,6 @@ static void headline(const struct vouch_evidence *evidence,
 			       rule ? rule->invariant : "P6-F1", reason);
 }
 
-static struct json_object *
-findings_encode(const struct vouch_evidence *evidence,
-		const struct vouch_verdict *verdict, int *ok)
-{
-	struct json_object *findings = json_object_new_array();
-
-	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
-		append(findings, finding_encode(evidence, finding, ok), ok);
-	return findings;
-}
-
 static struct json_object *remedy_encode(const struct vouch_evidence *evidence,
 					 const struct vouch_remedy *remedy,
 					 int *ok)
@@ -154,28 +141,24 @@ static void remedies_put(struct json_object *json,
 			 const struct vouch_remedies *remedies, int *ok)
 {
 	struct json_object *sets = json_object_new_array();
+	const char *note = "";
 
 	for (uint32_t i = 0; remedies && i < remedies->count; i++)
 		append(sets, remedy_encode(evidence, &remedies->sets[i], ok),
 		       ok);
 	put(json, "remedies", sets, ok);
 	if (!remedies && evidence->claim.kind > VOUCH_KIND_PROMOTION)
-		put_text(json, "remedies_note",
-			 "vouch searches for remedies only for a promotion",
-			 ok);
+		note = "vouch searches for remedies only for a promotion";
 	else if (!remedies)
-		put_text(json, "remedies_note",
-			 "the evidence is malformed, so vouch did not search "
-			 "for remedies",
-			 ok);
+		note = "the evidence is malformed, so vouch did not search for "
+		       "remedies";
+	else if (remedies->count == 0 && remedies->complete)
+		note = "vouch found no set of up to three changes that leads "
+		       "to a permit";
 	else if (remedies->count == 0)
-		put_text(json, "remedies_note",
-			 remedies->complete
-				 ? "vouch found no set of up to three changes "
-				   "that leads to a permit"
-				 : "vouch found no remedy, but could not try "
-				   "every combination of changes",
-			 ok);
+		note = "vouch found no remedy, but could not try every "
+		       "combination of changes";
+	put_text(json, "remedies_note", note, ok);
 }
 
 /* `remedies` is NULL if nobody has searched. The same verdict always gives the
@@ -193,6 +176,7 @@ verdict_encode(const struct vouch_proof *proof,
 	const struct vouch_rule *rule =
 		vouch__rule_find(verdict->deciding_rule);
 	struct json_object *json = json_object_new_object();
+	struct json_object *findings = json_object_new_array();
 	size_t size;
 	int ok = json != NULL;
 
@@ -212,17 +196,19 @@ verdict_encode(const struct vouch_proof *proof,
 						evidence->claim.kind),
 				 &ok);
 	}
-	if (verdict->permitted == 1)
+	if (verdict->permitted == 1) {
 		put(json, "epoch",
 		    json_object_new_int64((int64_t)verdict->epoch), &ok);
-	else
+	} else {
 		put(json, "rule", json_object_new_int(verdict->deciding_rule),
 		    &ok);
-	if (verdict->permitted != 1)
 		put_text(json, "invariant", rule ? rule->invariant : "P6-F1",
 			 &ok);
+	}
 	put_text(json, "why", proof->why, &ok);
-	put(json, "findings", findings_encode(evidence, verdict, &ok), &ok);
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		append(findings, finding_encode(evidence, finding, &ok), &ok);
+	put(json, "findings", findings, &ok);
 	if (verdict->permitted != 1)
 		remedies_put(json, evidence, remedies, &ok);
 	put_text(json, "outside_the_promise",

@@ -36,7 +36,6 @@ static const struct word node_words[] = {
 	  "@n reports that it never used its grant" },
 	{ "full-node", VOUCH_CHANGE_CLASS, "@n is a full cluster node" },
 };
-enum { NODE_WORDS = sizeof(node_words) / sizeof(node_words[0]) };
 
 /* Whole: nothing varies in them. */
 static const struct word cluster_words[] = {
@@ -56,7 +55,6 @@ static const struct word cluster_words[] = {
 	{ "request=authorized", VOUCH_CHANGE_AUTHORIZE,
 	  "an operator authorizes the candidate" },
 };
-enum { CLUSTER_WORDS = sizeof(cluster_words) / sizeof(cluster_words[0]) };
 
 #define CANDIDATE "candidate="
 #define CONTRACT "contract="
@@ -74,9 +72,9 @@ static uint8_t node_named(const struct vouch_evidence *evidence,
 
 static const struct word *cluster_word(const char *typed)
 {
-	for (int i = 0; i < CLUSTER_WORDS; i++) {
-		if (strcmp(typed, cluster_words[i].text) == 0)
-			return &cluster_words[i];
+	VOUCH_EACH (word, cluster_words, VOUCH_COUNT(cluster_words)) {
+		if (strcmp(typed, word->text) == 0)
+			return word;
 	}
 	return NULL;
 }
@@ -89,9 +87,9 @@ static const struct word *node_word(const struct vouch_evidence *evidence,
 
 	*node = equals ? node_named(evidence, typed, (size_t)(equals - typed)) :
 			 VOUCH_NO_NODE;
-	for (int i = 0; equals && i < NODE_WORDS; i++) {
-		if (strcmp(equals + 1, node_words[i].text) == 0)
-			return &node_words[i];
+	VOUCH_EACH (word, node_words, VOUCH_COUNT(node_words)) {
+		if (equals && strcmp(equals + 1, word->text) == 0)
+			return word;
 	}
 	return NULL;
 }
@@ -140,25 +138,23 @@ static enum vouch_error_code contract_add(struct vouch_what_if *what_if,
 {
 	enum vouch_method method = VOUCH_METHOD_UNKNOWN;
 	const char *number = strchr(value, ':');
-	unsigned long k;
+	uint64_t k;
 
 	if (vouch__starts_with(value, "any:"))
 		method = VOUCH_METHOD_ANY;
 	else if (vouch__starts_with(value, "first:"))
 		method = VOUCH_METHOD_FIRST;
-	if (method == VOUCH_METHOD_UNKNOWN || number[1] == '\0' ||
-	    strlen(number + 1) > 2 ||
-	    number[1 + strspn(number + 1, "0123456789")] != '\0')
+	if (method == VOUCH_METHOD_UNKNOWN || strlen(number + 1) > 2 ||
+	    !vouch__text_number(number + 1, 99, &k))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"contract must be any:K or first:K, "
 					"not %s",
 					value);
-	k = strtoul(number + 1, NULL, 10);
 	if (k > members_most(evidence))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
-					"k = %lu needs that many members, "
+					"k = %u needs that many members, "
 					"but the contract has only %u",
-					k, members_most(evidence));
+					(uint32_t)k, members_most(evidence));
 	if (what_if->method != VOUCH_METHOD_UNKNOWN)
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"contract is specified twice");
@@ -291,13 +287,12 @@ void vouch__what_if_list(const struct vouch_evidence *evidence, FILE *out)
 		vouch__text_write(out, evidence->nodes[i].name);
 	}
 	(void)fputc('\n', out);
-	for (uint32_t i = 0; i < NODE_WORDS; i++) {
-		phrase_fill(node_words[i].supposes, "NODE", text);
-		(void)fprintf(out, "  NODE=%-16s %s\n", node_words[i].text, text);
+	VOUCH_EACH (word, node_words, VOUCH_COUNT(node_words)) {
+		phrase_fill(word->supposes, "NODE", text);
+		(void)fprintf(out, "  NODE=%-16s %s\n", word->text, text);
 	}
-	for (uint32_t i = 0; i < CLUSTER_WORDS; i++)
-		(void)fprintf(out, "  %-21s %s\n", cluster_words[i].text,
-			      cluster_words[i].supposes);
+	VOUCH_EACH (word, cluster_words, VOUCH_COUNT(cluster_words))
+		(void)fprintf(out, "  %-21s %s\n", word->text, word->supposes);
 	(void)fprintf(out, "  %-21s %s\n  %-21s %s\n", CANDIDATE "NODE",
 		      "NODE is the candidate", CONTRACT "any:K",
 		      "this contract (or first:K) was always in force");
