@@ -41,9 +41,9 @@ static void decide_again(const struct vouch_evidence *evidence,
 static int is_same(const struct vouch_story *story,
 		   const struct vouch_verdict *verdict)
 {
-	struct json_object *rule = NULL;
+	struct json_object *rule =
+		json_object_object_get(story->verdict, "rule");
 
-	(void)json_object_object_get_ex(story->verdict, "rule", &rule);
 	return story->permitted == (verdict->permitted == 1) &&
 	       (story->permitted ||
 		json_object_get_int(rule) == verdict->deciding_rule);
@@ -232,11 +232,11 @@ static const struct {
 };
 enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
 
-/* Replaces the only `mark`, if there is one, with `word`. */
-static void word_put(const char *form, char mark, const char *word, char *text,
+/* Replaces the only @, if there is one, with `word`. */
+static void word_put(const char *form, const char *word, char *text,
 		     size_t size)
 {
-	const char *at = strchr(form, mark);
+	const char *at = strchr(form, '@');
 
 	if (at)
 		(void)snprintf(text, size, "%.*s%s%s", (int)(at - form), form,
@@ -282,7 +282,7 @@ void vouch__happening_permitted(const struct vouch_proof *proof,
 
 		if (!finding || words[0] == '\0')
 			continue;
-		word_put(words, '@', last, happening->cause,
+		word_put(words, last, happening->cause,
 			 sizeof(happening->cause));
 		VOUCH_PRINT(happening->cause_from, "rule %u %.48s",
 			    finding->rule, vouch__phrase_code(finding->reason));
@@ -356,7 +356,7 @@ void vouch__happening_title(const struct vouch_happening *happening,
 		(void)snprintf(title, VOUCH_TITLE_SIZE, "%.50s by %s",
 			       happening->step, happening->node);
 	else
-		word_put(form, '@', happening->node, title, VOUCH_TITLE_SIZE);
+		word_put(form, happening->node, title, VOUCH_TITLE_SIZE);
 }
 
 /* Between two parts there is a semicolon. What has no room is left out. */
@@ -541,7 +541,7 @@ void vouch__alert_describe(struct json_object *alert,
 {
 	const char *form = alert_form(alert);
 
-	word_put(form, '@', vouch__json_text(alert, "about"), title,
+	word_put(form, vouch__json_text(alert, "about"), title,
 		 VOUCH_TITLE_SIZE);
 	(void)snprintf(details, VOUCH_DETAILS_SIZE, "%.400s",
 		       vouch__starts_with(form, "the ")

@@ -326,7 +326,7 @@ void vouch__writers_also(const struct vouch_writers *writers, const char *utc,
 			 struct json_object *summary)
 {
 	struct json_object *also = json_object_object_get(summary, "also");
-	struct json_object *list = vouch__writers_at(writers, utc);
+	VOUCH_OWNED_JSON(list) = vouch__writers_at(writers, utc);
 
 	for (size_t i = 0; also && i < vouch__json_length(list); i++) {
 		struct json_object *sentence = json_object_new_object();
@@ -346,5 +346,4 @@ void vouch__writers_also(const struct vouch_writers *writers, const char *utc,
 		(void)json_object_array_add(also, sentence);
 		free(text);
 	}
-	json_object_put(list);
 }

@@ -336,12 +336,12 @@ static void brief_text(const struct vouch_refused *refused, int nameless,
 		       char *text, size_t size)
 {
 	const char *template = vouch__refused_row(refused->lead->reason)->brief;
-	struct vouch_finding finding = *refused->lead;
 	char plain[VOUCH_REASON_SIZE];
 	size_t used = 0;
 
 	if (!nameless) {
-		vouch__refused_fill(refused, &finding, template, text, size);
+		vouch__refused_fill(refused, refused->lead, template, text,
+				    size);
 		return;
 	}
 	for (; *template != '\0' && used + 1 < sizeof(plain); template ++) {
@@ -354,7 +354,8 @@ static void brief_text(const struct vouch_refused *refused, int nameless,
 		template ++;
 		if (*template == 'c' ||
 		    (*template == 'n' &&
-		     finding.node == refused->evidence->request.candidate))
+		     refused->lead->node ==
+			     refused->evidence->request.candidate))
 			name = "this node";
 		while (*name != '\0' && used + 1 < sizeof(plain))
 			plain[used++] = *name++;

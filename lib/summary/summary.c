@@ -89,21 +89,16 @@ sentences_put(struct json_object *json, const char *key,
 	      const struct vouch_sentence *sentences, uint32_t count)
 {
 	struct json_object *list = json_object_new_array();
-	enum vouch_error_code code = vouch__json_put(json, key, list);
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
+	VOUCH_TRY(vouch__json_put(json, key, list));
+	VOUCH_EACH (one, sentences, count) {
 		struct json_object *item = json_object_new_object();
 
-		code = vouch__json_put_text(item, "text", sentences[i].text);
-		if (code == VOUCH_OK)
-			code = vouch__json_put_text(item, "from",
-						    sentences[i].from);
-		if (code == VOUCH_OK && json_object_array_add(list, item) == 0)
-			continue;
-		json_object_put(item);
-		code = VOUCH_E_MEMORY;
+		VOUCH_TRY(vouch__json_add(list, item));
+		VOUCH_TRY(vouch__json_put_text(item, "text", one->text));
+		VOUCH_TRY(vouch__json_put_text(item, "from", one->from));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code offer_put(struct json_object *summary,
@@ -121,7 +116,7 @@ static enum vouch_error_code offer_put(struct json_object *summary,
 
 struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 {
-	struct json_object *json = json_object_new_object();
+	VOUCH_OWNED_JSON(json) = json_object_new_object();
 	enum vouch_error_code code;
 
 	code = vouch__json_put_text(json, "situation", summary->situation);
@@ -138,8 +133,5 @@ struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 				     summary->also_count);
 	if (code == VOUCH_OK && summary->offer.count > 0)
 		code = offer_put(json, &summary->offer);
-	if (code == VOUCH_OK)
-		return json;
-	json_object_put(json);
-	return NULL;
+	return code == VOUCH_OK ? json_object_get(json) : NULL;
 }
