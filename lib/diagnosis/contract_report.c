@@ -7,6 +7,7 @@
 
 #include "call/call.h"
 #include "common/json.h"
+#include "common/shape.h"
 #include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
@@ -86,13 +87,6 @@ uint32_t contract_streaming(const struct look *snapshot,
 		    vouch__terms_has(terms, snapshot->local.streams[i].name))
 			count++;
 	return count;
-}
-
-static const char *answer_name(enum vouch_answer answer)
-{
-	return answer == VOUCH_YES  ? "yes"
-	       : answer == VOUCH_NO ? "no"
-				    : "unknown";
 }
 
 /* Returns how many nodes, including the primary, may fail before quorum is
@@ -262,7 +256,9 @@ struct json_object *contract_json(const struct look *snapshot)
 			   ? terms_json(&snapshot->contract.announced)
 			   : NULL);
 	field_flag(json, "live_change", is_contract_changing(snapshot));
-	field_text(json, "pinned", answer_name(contract_pinned(snapshot)));
+	field_text(json, "pinned",
+		   vouch__name_of(&vouch__names_answer,
+				  contract_pinned(snapshot)));
 	field_text(json, "unpinned", snapshot->local.unpinned);
 	field_text(json, "remarks", snapshot->local.remarks);
 	field_json(json, "members", members_json(snapshot));
@@ -270,7 +266,8 @@ struct json_object *contract_json(const struct look *snapshot)
 		   snapshot->disowned
 			   ? json_object_new_int64((int64_t)snapshot->disowned)
 			   : NULL);
-	field_text(json, "fencing", answer_name(snapshot->fences));
+	field_text(json, "fencing",
+		   vouch__name_of(&vouch__names_answer, snapshot->fences));
 	/* Nodes lost at once, the primary included. */
 	field_number(json, "survives_by_contract", summary.by_contract);
 	field_number(json, "survives_now", summary.now);
@@ -298,20 +295,18 @@ static const char *primary_find(const struct look *snapshot)
 /* The other partition may have another contract by now. */
 static void quorum_say(struct saying *it)
 {
+	const struct vouch_config *config = it->snapshot->config;
 	struct vouch_name_list others = { 0 };
 	char text[VOUCH_PHRASE_SIZE];
 
-	for (uint32_t i = 0; i < it->snapshot->config->member_count; i++) {
-		if (strcmp(it->snapshot->config->members[i].name,
-			   it->snapshot->config->node) != 0)
-			vouch__name_list_add(
-				&others, it->snapshot->config->members[i].name);
-	}
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0)
+			vouch__name_list_add(&others, member->name);
 	vouch__name_list_join(&others, "or", text);
 	vouch__summary_say(it->summary, "quorum",
 			   "%s has no quorum, so its information may be out of "
 			   "date. Run this command on %s.",
-			   it->snapshot->config->node, text);
+			   config->node, text);
 }
 
 static void commits_say(struct saying *it)

@@ -294,11 +294,10 @@ static void lag_query(struct vouch_deadline deadline, struct look *snapshot)
 					 .engine = &plain };
 	const int half_ms = vouch__deadline_left_ms(deadline) / 2;
 	uint8_t asked[VOUCH_NODES_MAX] = { 0 };
-	struct vouch_error ignored = { 0 };
 	const struct vouch_member *holder;
 
-	if (site_view_begin(snapshot->config, &snapshot->site_view, &ignored) ==
-	    VOUCH_OK)
+	if (site_view_begin(snapshot->config, &snapshot->site_view,
+			    VOUCH_IGNORED) == VOUCH_OK)
 		context.config = &snapshot->site_view.both;
 	holder = vouch__config_member(context.config,
 				      snapshot->local.epoch_holder);
@@ -382,19 +381,15 @@ static void setup_read(struct vouch_context *context,
 {
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	struct vouch_error error = { 0 };
-	enum vouch_error_code code;
 
 	if (!context->cluster || snapshot->cluster_error[0] != '\0')
 		return;
-	code = ops->recovery_observe(context->cluster, deadline,
-				     &snapshot->recovery, &error);
-	if (code == VOUCH_OK)
-		code = ops->setup_observe(context->cluster, deadline,
-					  &snapshot->setup, &error);
-	if (code == VOUCH_OK)
-		code = ops->managed_observe(context->cluster, deadline,
-					    &snapshot->managed, &error);
-	if (code != VOUCH_OK)
+	if (ops->recovery_observe(context->cluster, deadline,
+				  &snapshot->recovery, &error) != VOUCH_OK ||
+	    ops->setup_observe(context->cluster, deadline, &snapshot->setup,
+			       &error) != VOUCH_OK ||
+	    ops->managed_observe(context->cluster, deadline, &snapshot->managed,
+				 &error) != VOUCH_OK)
 		VOUCH_PRINT(snapshot->cluster_error, "%.200s", error.text);
 }
 
@@ -657,6 +652,8 @@ static enum vouch_error_code attempts_query(struct vouch_context *context,
 	wraparound_query(deadline, snapshot);
 	gap_observe(deadline, snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
+	if (snapshot->records_error.code == VOUCH_OK)
+		sites_query(context, deadline, snapshot);
 	return snapshot->records_error.code;
 }
 
@@ -696,16 +693,12 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 	if (!(wanted & SNAPSHOT_CONTRACT))
 		(void)snprintf(config->manager, VOUCH_NAME_SIZE, "none");
 	code = vouch__context_open(&context, config, 0, deadline, error);
-	if (code == VOUCH_OK && wanted & SNAPSHOT_CONTRACT) {
+	if (code == VOUCH_OK && wanted & SNAPSHOT_CONTRACT)
 		cluster_query(&context, config, deadline, wanted, snapshot);
-	} else if (code == VOUCH_OK && wanted & SNAPSHOT_ATTEMPTS) {
+	else if (code == VOUCH_OK && wanted & SNAPSHOT_ATTEMPTS)
 		code = attempts_query(&context, deadline, snapshot, error);
-	} else if (code == VOUCH_OK) {
+	else if (code == VOUCH_OK)
 		server_query(&context, deadline, snapshot);
-	}
-	if (code == VOUCH_OK && !(wanted & SNAPSHOT_CONTRACT) &&
-	    wanted & SNAPSHOT_ATTEMPTS)
-		sites_query(&context, deadline, snapshot);
 	if (wanted & SNAPSHOT_READERS &&
 	    snapshot->local.receiving == VOUCH_YES &&
 	    !snapshot->local.module.holds_reads)

@@ -8,12 +8,9 @@
 /* Without a running server, this node cannot read the contract's members. */
 static int may_acknowledge(const struct look *snapshot, uint32_t member)
 {
-	const struct vouch_terms *terms = &snapshot->contract.in_force;
-
-	for (uint32_t i = 0; i < terms->member_count; i++)
-		if (strcmp(terms->members[i],
-			   snapshot->config->members[member].name) == 0)
-			return 1;
+	if (vouch__terms_has(&snapshot->contract.in_force,
+			     snapshot->config->members[member].name))
+		return 1;
 	return !snapshot->contract.in_force_known &&
 	       !member_is_writable(&snapshot->probes[member]);
 }

@@ -56,11 +56,10 @@ static void down_show(const struct look *snapshot, struct json_object *json)
 static void holding_show(const struct look *snapshot, struct json_object *json)
 {
 	struct vouch_holding holding;
-	struct json_object *one;
+	struct json_object *one = json_object_new_object();
 
 	vouch__holding_tell(snapshot->config, snapshot->grants,
 			    snapshot->grant_count, snapshot->probes, &holding);
-	one = json_object_new_object();
 	field_json(one, "holder",
 		   holding.holder[0] ? json_object_new_string(holding.holder)
 				     : NULL);

@@ -11,19 +11,18 @@
 #include "records/context.h"
 #include "records/events/alert_spool.h"
 #include "storage/journal.h"
+#include "summary/report.h"
 
 /* --- filters -------------------------------------------------------------- */
 
 int vouch__history_is_grant(struct json_object *record)
 {
-	return strcmp(vouch__json_text(record, "type"), VOUCH_RECORD_GRANT) ==
-	       0;
+	return vouch__report_is(record, "type", VOUCH_RECORD_GRANT);
 }
 
 int vouch__history_is_alert(struct json_object *record)
 {
-	return strcmp(vouch__json_text(record, "type"), VOUCH_RECORD_ALERT) ==
-	       0;
+	return vouch__report_is(record, "type", VOUCH_RECORD_ALERT);
 }
 
 /* A grant has terms of its own: "done" would pass for an attempt's end. */
@@ -43,24 +42,18 @@ const char *vouch__history_outcome(struct json_object *record)
 int vouch__history_outcome_is_grant(const char *outcome)
 {
 	return outcome &&
-	       (strcmp(outcome, "granted") == 0 ||
-		strcmp(outcome, "held") == 0 || strcmp(outcome, "void") == 0 ||
-		strcmp(outcome, "disowned") == 0);
+	       vouch__is_one_of(outcome, VOUCH_LIST("granted", "held", "void",
+						    "disowned"));
 }
 
 enum vouch_error_code vouch__history_outcome_check(const char *typed,
 						   struct vouch_error *error)
 {
-	static const char *const known[] = {
-		"succeeded", "denied",	"failed",  "aborted_on_crash",
-		"rejected",  "granted", "held",	   "void",
-		"disowned",  "loss",	"recovery"
-	};
-
-	for (size_t i = 0; i < VOUCH_COUNT(known); i++) {
-		if (strcmp(typed, known[i]) == 0)
-			return VOUCH_OK;
-	}
+	if (vouch__history_outcome_is_grant(typed) ||
+	    vouch__is_one_of(typed, VOUCH_LIST("succeeded", "denied", "failed",
+					       "aborted_on_crash", "rejected",
+					       "loss", "recovery")))
+		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_ARGUMENT,
 				"invalid --outcome '%s': use succeeded, "
 				"denied, failed, rejected or "
@@ -332,9 +325,7 @@ static time_t seconds_of(const char *utc)
 static int is_reported(const struct vouch_happenings *list,
 		       const struct vouch_node_state *node)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		const struct vouch_happening *one = &list->items[i];
-
+	VOUCH_EACH (one, list->items, list->count) {
 		if (one->epoch == 0 && strcmp(one->node, node->name) == 0 &&
 		    labs(seconds_of(one->at) - (long)node->when_s) <= ATTEMPT_S)
 			return 1;
