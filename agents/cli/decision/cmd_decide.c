@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands that decide are vouch check, promote and decide. vouch rules lists
  * the rules that they apply. */
-#include <json-c/json.h>
-
 #include "agents/cli/decision/decision.h"
 #include "api/database.h"
 #include "common/json.h"
@@ -114,10 +112,9 @@ static enum cli_status attempt(struct cli *cli)
 
 enum cli_status cmd_check(struct cli *cli, int argc, char **argv)
 {
-	enum cli_status decision = no_arguments("check", argc, argv);
-
+	CLI_TRY(no_arguments("check", argc, argv));
 	cli->call.dry_run = 1;
-	return decision == CLI_DONE ? attempt(cli) : decision;
+	return attempt(cli);
 }
 
 /* A promotion behind Pacemaker's back would be undone by its next monitor, so
@@ -152,14 +149,12 @@ static enum cli_status managed_refuse(struct cli *cli)
 
 enum cli_status cmd_promote(struct cli *cli, int argc, char **argv)
 {
-	enum cli_status decision = no_arguments("promote", argc, argv);
-
-	if (decision == CLI_DONE && !cli->call.dry_run) {
-		decision = site_holder_configure(cli, NULL);
-		if (decision == CLI_DONE)
-			decision = managed_refuse(cli);
+	CLI_TRY(no_arguments("promote", argc, argv));
+	if (!cli->call.dry_run) {
+		CLI_TRY(site_holder_configure(cli, NULL));
+		CLI_TRY(managed_refuse(cli));
 	}
-	return decision == CLI_DONE ? attempt(cli) : decision;
+	return attempt(cli);
 }
 
 enum cli_status cmd_decide(struct cli *cli, int argc, char **argv)
@@ -179,7 +174,7 @@ enum cli_status cmd_decide(struct cli *cli, int argc, char **argv)
 	decision = cli_status_of(vouch_decide(evidence, length, &verdict, &error));
 	if (!verdict)
 		(void)cli_fail(cli, &error);
-	else if (!decision_show(cli, verdict, evidence))
+	else if (!decision_show(cli, verdict, evidence, NULL))
 		decision = CLI_FAILED;
 	return decision;
 }

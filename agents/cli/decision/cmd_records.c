@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* vouch explain and vouch replay read the decisions in the journal. */
-#include <json-c/json.h>
-
 #include "agents/cli/decision/decision.h"
 #include "common/json.h"
 #include "common/privilege.h"
-#include "diagnosis/history/history.h"
 #include "diagnosis/reports.h"
 #include "standby/divergence.h"
 #include "summary/loss_text.h"
@@ -37,27 +34,22 @@ static int was_decided(struct vouch_journal *journal, const char *id,
 		      vouch__json_text(outcome, "request")) == 0;
 }
 
-/* Finds the recovery that ended the attempt `id`. If `id` is NULL, it finds that
- * of the last attempt, if a crash interrupted it before any decision. */
-static enum vouch_error_code account_of_recovery(struct vouch_journal *journal,
-					  const char *id,
-					  struct json_object **account,
-					  struct vouch_error *error)
+/* Returns the recovery that ended the attempt `id`, or NULL. Without an `id` it
+ * takes the last attempt, if a crash interrupted it before any decision. */
+static struct json_object *account_of_recovery(struct vouch_journal *journal,
+					       const char *id)
 {
 	VOUCH_OWNED_JSON(outcome) = NULL;
-	struct json_object *found = NULL;
+	struct json_object *found;
 
-	*account = NULL;
-	VOUCH_TRY(record_find(journal, VOUCH_RECORD_OUTCOME, id, &outcome,
-			      error));
-	if (json_object_object_get_ex(outcome, "recovery", &found) &&
-	    json_object_is_type(found, json_type_object) &&
-	    !was_decided(journal, id, outcome))
-		*account = json_object_get(found);
-	return *account ? VOUCH_OK
-			: vouch__error_set(
-				  error, VOUCH_E_NOT_FOUND,
-				  "that attempt has no crash recovery record");
+	if (record_find(journal, VOUCH_RECORD_OUTCOME, id, &outcome,
+			VOUCH_IGNORED) != VOUCH_OK)
+		return NULL;
+	found = json_object_object_get(outcome, "recovery");
+	if (!json_object_is_type(found, json_type_object) ||
+	    was_decided(journal, id, outcome))
+		return NULL;
+	return json_object_get(found);
 }
 
 /* Returns why this node's server refuses connections, or NULL. */
@@ -71,16 +63,21 @@ static struct json_object *account_of_reads(const struct cli *cli)
 		       : NULL;
 }
 
-static void account_show(const struct cli *cli, struct json_object *account)
+/* Prints the account, and releases it. Returns false if there is none. */
+static int account_show(const struct cli *cli, struct json_object *account)
 {
 	VOUCH_OWNED_TEXT(text) = NULL;
 
+	if (!account)
+		return 0;
 	if (cli->format == CLI_JSON) {
 		(void)printf("%s\n", vouch__json_line_unescaped(account));
-		return;
+	} else {
+		text = vouch__account_text(account);
+		(void)fputs(text ? text : "vouch: out of memory\n", stdout);
 	}
-	text = vouch__account_text(account);
-	(void)fputs(text ? text : "vouch: out of memory\n", stdout);
+	json_object_put(account);
+	return 1;
 }
 
 /* --- an accepted data loss --- */
@@ -186,31 +183,6 @@ enum cli_status record_of_decision(struct cli *cli, const char *id,
 	return decision;
 }
 
-/* Of an attempt that a crash cut off before anything was decided there is the
- * recovery to tell of (P6-O2). 0: there is none. */
-static int recovery_explain(const struct cli *cli,
-			    struct vouch_journal *journal, const char *id)
-{
-	VOUCH_OWNED_JSON(account) = NULL;
-
-	if (account_of_recovery(journal, id, &account, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return 0;
-	account_show(cli, account);
-	return 1;
-}
-
-/* Why this node's server refuses reads, where it does. 0: it does not. */
-static int reads_explain(const struct cli *cli)
-{
-	VOUCH_OWNED_JSON(account) = account_of_reads(cli);
-
-	if (!account)
-		return 0;
-	account_show(cli, account);
-	return 1;
-}
-
 static enum cli_status
 decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 		 const struct vouch_summary *advice)
@@ -230,7 +202,7 @@ explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 	const struct vouch_summary *advice)
 {
 	if (id && strcmp(id, "reads") == 0) {
-		if (reads_explain(cli))
+		if (account_show(cli, account_of_reads(cli)))
 			return CLI_DONE;
 		(void)fprintf(
 			stderr,
@@ -240,11 +212,13 @@ explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 		return CLI_FAILED;
 	}
 	/* What holds now goes first. */
-	if (!id && cli->format == CLI_TEXT && reads_explain(cli))
+	if (!id && cli->format == CLI_TEXT &&
+	    account_show(cli, account_of_reads(cli)))
 		(void)putchar('\n');
-	/* A program that names no request expects a decision. */
+	/* An attempt that crashed before any decision has only its recovery
+	 * (P6-O2). A program that names no request expects a decision. */
 	if ((cli->format == CLI_TEXT || (id && cli->format == CLI_JSON)) &&
-	    recovery_explain(cli, journal, id))
+	    account_show(cli, account_of_recovery(journal, id)))
 		return CLI_DONE;
 	return decision_explain(cli, journal, id, advice);
 }

@@ -2,12 +2,11 @@
 /* vouch what-if: decides again on evidence with facts changed, and tells both
  * verdicts. It reads, and nothing else; what it says is never a permit
  * (P6-A3). */
-#include <json-c/json.h>
-
 #include "agents/cli/decision/decision.h"
 #include "common/json.h"
 #include "evidence/evidence_json.h"
 #include "explain/remedy.h"
+#include "summary/report.h"
 
 #define WARNING                                                                \
 	"This is a simulation, not a permit. Nothing was changed or recorded."
@@ -21,15 +20,6 @@ struct supposing {
 	char *before;	/* verdicts */
 	char *after;
 };
-
-static void supposing_free(struct supposing *it)
-{
-	free(it->document);
-	free(it->supposed);
-	vouch_text_free(it->before);
-	vouch_text_free(it->after);
-	free(it);
-}
 
 /* The evidence that is in a text: a document of evidence, or the record of a
  * decision, as 'vouch replay' takes it. */
@@ -81,7 +71,6 @@ static enum cli_status document_get(struct cli *cli, const char *source,
 	size_t length;
 	char *text;
 
-	*document = NULL;
 	if (!source)
 		return collected(cli, document);
 	if (strcmp(source, "-") != 0 && !strchr(source, '/') &&
@@ -103,10 +92,9 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 	if (vouch__evidence_decode(it->document, length, &it->evidence, &error) !=
 		    VOUCH_OK ||
 	    vouch_decide(it->document, length, &it->before, &error) ==
-		    VOUCH_UNDECIDED)
-		return cli_fail(cli, &error);
-	if (vouch__json_parse(it->before, strlen(it->before), &verdict, &error) !=
-	    VOUCH_OK)
+		    VOUCH_UNDECIDED ||
+	    vouch__json_parse(it->before, strlen(it->before), &verdict,
+			      &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	findings = vouch__json_array(verdict, "findings");
 	first = findings ? json_object_array_get_idx(findings, 0) : NULL;
@@ -197,16 +185,6 @@ static void differences_add(struct json_object *differences,
 	}
 }
 
-static struct json_object *differences_find(struct json_object *before,
-					    struct json_object *after)
-{
-	struct json_object *differences = json_object_new_array();
-
-	differences_add(differences, before, after, "before");
-	differences_add(differences, after, before, "after");
-	return differences;
-}
-
 /* --- telling ------------------------------------------------------------------- */
 
 static struct json_object *supposition(const struct supposing *it, int count,
@@ -216,8 +194,11 @@ static struct json_object *supposition(const struct supposing *it, int count,
 {
 	struct json_object *json = json_object_new_object();
 	struct json_object *supposed = json_object_new_array();
+	struct json_object *differences = json_object_new_array();
 	char text[VOUCH_WHAT_IF_TEXT];
 
+	differences_add(differences, before, after, "before");
+	differences_add(differences, after, before, "after");
 	for (int i = 0; i < count; i++) {
 		struct json_object *item = json_object_new_object();
 
@@ -229,7 +210,7 @@ static struct json_object *supposition(const struct supposing *it, int count,
 	field_flag(json, "hypothetical", 1);
 	field_text(json, "warning", WARNING);
 	field_json(json, "supposed", supposed);
-	field_json(json, "differences", differences_find(before, after));
+	field_json(json, "differences", differences);
 	field_json(json, "before", json_object_get(before));
 	field_json(json, "after", json_object_get(after));
 	return json;
@@ -261,29 +242,25 @@ static void difference_line(struct json_object *difference)
 	vouch__text_show(stdout, "", vouch__json_text(finding, "text"), "\n");
 }
 
-static void text_show(const struct supposing *it, int count, char **changes,
-		      struct json_object *before, struct json_object *after)
+static void text_show(struct json_object *json)
 {
-	VOUCH_OWNED_JSON(differences) = differences_find(before, after);
-	char text[VOUCH_WHAT_IF_TEXT];
+	struct json_object *differences =
+		vouch__json_array(json, "differences");
 
 	(void)puts(WARNING "\n");
 	(void)puts("Assumed changes, after which the evidence is collected "
 		   "again:");
-	for (int i = 0; i < count; i++) {
-		vouch__what_if_phrase(&it->evidence, changes[i], text);
-		vouch__text_show(stdout, "  ", changes[i], ": ");
-		vouch__text_show(stdout, "", text, "\n");
-	}
+	VOUCH_EACH_ELEMENT (one, vouch__json_array(json, "supposed"))
+		vouch__report_line(stdout, one, "  {change}: {supposes}\n");
 	(void)putchar('\n');
-	verdict_line("actual:   ", before);
-	verdict_line("simulated:", after);
-	(void)puts(json_object_array_length(differences) > 0 ?
+	verdict_line("actual:   ", json_object_object_get(json, "before"));
+	verdict_line("simulated:", json_object_object_get(json, "after"));
+	(void)puts(vouch__json_length(differences) > 0 ?
 			   "\nDifferences (-: actual, +: simulated):" :
 			   "\nNo difference: no rule depends on these "
 			   "changes.");
-	for (size_t at = 0; at < json_object_array_length(differences); at++)
-		difference_line(json_object_array_get_idx(differences, at));
+	VOUCH_EACH_ELEMENT (difference, differences)
+		difference_line(difference);
 }
 
 static enum cli_status show(struct cli *cli, const struct supposing *it,
@@ -299,14 +276,12 @@ static enum cli_status show(struct cli *cli, const struct supposing *it,
 	    vouch__json_parse(it->after, strlen(it->after), &after, &error) !=
 		    VOUCH_OK)
 		return cli_fail(cli, &error);
-	if (cli->format == CLI_TEXT) {
-		text_show(it, count, changes, before, after);
-		return CLI_DONE;
-	}
 	json = supposition(it, count, changes, before, after);
-	if (cli->format == CLI_JSON)
+	if (cli->format == CLI_TEXT)
+		text_show(json);
+	else if (cli->format == CLI_JSON)
 		(void)printf("%s\n", vouch__json_line_unescaped(json));
-	else if (!decision_show_supposed(cli, it->after, it->supposed, json))
+	else if (!decision_show(cli, it->after, it->supposed, json))
 		return CLI_FAILED;
 	return CLI_DONE;
 }
@@ -321,34 +296,40 @@ static enum cli_status past_check(const struct cli *cli)
 			  "use the change NODE=asserted-down.\n");
 }
 
-enum cli_status cmd_what_if(struct cli *cli, int argc, char **argv)
+static enum cli_status suppose(struct cli *cli, struct supposing *it, int argc,
+			       char **argv)
 {
 	const char *source = argc > 0 && !strchr(argv[0], '=') ? argv[0] : NULL;
+	enum cli_status would_be;
+
+	if (source) {
+		CLI_TRY(past_check(cli));
+		argc--;
+		argv++;
+	}
+	CLI_TRY(document_get(cli, source, &it->document));
+	CLI_TRY(before_decide(cli, it));
+	CLI_TRY(changes_read(it, argc, argv));
+	would_be = after_decide(cli, it);
+	if (it->after)
+		CLI_TRY(show(cli, it, argc, argv));
+	return would_be;
+}
+
+enum cli_status cmd_what_if(struct cli *cli, int argc, char **argv)
+{
 	struct supposing *it = calloc(1, sizeof(*it));
-	enum cli_status decision, would_be = CLI_FAILED;
+	enum cli_status status;
 
 	if (!it) {
 		(void)fprintf(stderr, "vouch: out of memory\n");
 		return CLI_FAILED;
 	}
-	if (source) {
-		argc--;
-		argv++;
-	}
-	decision = source ? past_check(cli) : CLI_DONE;
-	if (decision == CLI_DONE)
-		decision = document_get(cli, source, &it->document);
-	if (decision == CLI_DONE)
-		decision = before_decide(cli, it);
-	if (decision == CLI_DONE)
-		decision = changes_read(it, argc, argv);
-	if (decision == CLI_DONE) {
-		would_be = after_decide(cli, it);
-		if (it->after)
-			decision = show(cli, it, argc, argv);
-		else
-			decision = would_be;
-	}
-	supposing_free(it);
-	return decision == CLI_DONE ? would_be : decision;
+	status = suppose(cli, it, argc, argv);
+	free(it->document);
+	free(it->supposed);
+	vouch_text_free(it->before);
+	vouch_text_free(it->after);
+	free(it);
+	return status;
 }

@@ -15,14 +15,11 @@ enum cli_status decision_request(struct cli *cli,
 
 /* --- Printing (decision_show.c, decision_xml.c) --- */
 
-/* `evidence` may be NULL. Returns false after it has printed an error. */
+/* `evidence` may be NULL. `supposed` is NULL, except for the XML or HTML of a
+ * simulation (see story.h). Returns false after it has printed an error. */
 VOUCH_MUST_CHECK int decision_show(const struct cli *cli, const char *verdict,
-				   const char *evidence);
-/* The same as XML or HTML for a verdict that is only supposed; see story.h. */
-VOUCH_MUST_CHECK int decision_show_supposed(const struct cli *cli,
-					    const char *verdict,
-					    const char *evidence,
-					    struct json_object *supposed);
+				   const char *evidence,
+				   struct json_object *supposed);
 /* As Pacemaker's tools write XML. *xml is NUL-terminated; free() it. */
 VOUCH_MUST_CHECK enum vouch_error_code
 decision_xml(const struct cli *cli, const struct vouch_story *story, char **xml,

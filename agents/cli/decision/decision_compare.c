@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This file compares a journalled verdict with today's, for vouch replay. */
-#include <json-c/json.h>
-
 #include "agents/cli/decision/decision.h"
 #include "common/json.h"
 #include "summary/report.h"
@@ -60,9 +58,7 @@ static int is_contradicted(struct json_object *item, struct json_object *others,
 
 static int is_same_fact(struct json_object *fact, struct json_object *other)
 {
-	static const char *const keys[] = { "value", NULL };
-
-	return are_equal(fact, other, keys);
+	return are_equal(fact, other, VOUCH_LIST("value"));
 }
 
 /* A fact that only one finding used is no difference, because both had the same
@@ -70,13 +66,11 @@ static int is_same_fact(struct json_object *fact, struct json_object *other)
 static int is_same_finding(struct json_object *finding,
 			   struct json_object *other)
 {
-	static const char *const subject[] = { "fact", "node", NULL };
-
 	if (!are_equal(finding, other, finding_keys))
 		return 0;
 	VOUCH_EACH_ELEMENT (fact, vouch__json_array(finding, "facts"))
 		if (is_contradicted(fact, vouch__json_array(other, "facts"),
-				    subject, is_same_fact))
+				    VOUCH_LIST("fact", "node"), is_same_fact))
 			return 0;
 	return 1;
 }
@@ -84,13 +78,11 @@ static int is_same_finding(struct json_object *finding,
 static int findings_agree(struct json_object *verdict,
 			  struct json_object *other, int below)
 {
-	static const char *const subject[] = { "rule", NULL };
-
 	VOUCH_EACH_ELEMENT (finding, vouch__json_array(verdict, "findings"))
 		if (rule_of(finding) < below &&
 		    is_contradicted(finding,
 				    vouch__json_array(other, "findings"),
-				    subject, is_same_finding))
+				    VOUCH_LIST("rule"), is_same_finding))
 			return 0;
 	return 1;
 }
@@ -132,22 +124,20 @@ static int is_consistent(struct json_object *verdict)
 static enum decision_match match_find(struct json_object *then,
 				      struct json_object *now, int corrected)
 {
-	static const char *const request[] = { "cluster", "request",
-					       "candidate", NULL };
-	static const char *const decision[] = { "decision", NULL };
-	static const char *const epoch[] = { "epoch", NULL };
-
-	if (!is_consistent(then) || !are_equal(then, now, request) ||
+	if (!is_consistent(then) ||
+	    !are_equal(then, now,
+		       VOUCH_LIST("cluster", "request", "candidate")) ||
 	    !findings_agree(then, now, corrected) ||
 	    !findings_agree(now, then, corrected))
 		return DECISION_DIFFERS;
 	if (rule_of(then) != rule_of(now) &&
 	    (rule_of(then) < corrected || rule_of(now) < corrected))
 		return DECISION_DIFFERS;
-	if (!are_equal(then, now, decision))
+	if (!are_equal(then, now, VOUCH_LIST("decision")))
 		return corrected == NO_RULE ? DECISION_DIFFERS
 					    : DECISION_CORRECTED;
-	return are_equal(then, now, epoch) ? DECISION_SAME : DECISION_DIFFERS;
+	return are_equal(then, now, VOUCH_LIST("epoch")) ? DECISION_SAME
+							 : DECISION_DIFFERS;
 }
 
 static void decision_write(const char *label, struct json_object *verdict,

@@ -6,7 +6,6 @@
 #include "agents/cli/decision/decision.h"
 #include "api/database.h"
 #include "common/json.h"
-#include "diagnosis/history/history.h"
 #include "records/sites/sites.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
@@ -121,7 +120,7 @@ story_show(const struct cli *cli, const char *verdict, const char *evidence,
 }
 
 int decision_show(const struct cli *cli, const char *verdict,
-		  const char *evidence)
+		  const char *evidence, struct json_object *supposed)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code = VOUCH_OK;
@@ -131,19 +130,7 @@ int decision_show(const struct cli *cli, const char *verdict,
 	else if (cli->format == CLI_TEXT)
 		code = text_show(cli, verdict, evidence, &error);
 	else
-		code = story_show(cli, verdict, evidence, NULL, &error);
-	if (code != VOUCH_OK)
-		(void)fprintf(stderr, "%s: %s\n", cli->program, error.text);
-	return code == VOUCH_OK;
-}
-
-int decision_show_supposed(const struct cli *cli, const char *verdict,
-			   const char *evidence, struct json_object *supposed)
-{
-	struct vouch_error error = { 0 };
-	enum vouch_error_code code =
-		story_show(cli, verdict, evidence, supposed, &error);
-
+		code = story_show(cli, verdict, evidence, supposed, &error);
 	if (code != VOUCH_OK)
 		(void)fprintf(stderr, "%s: %s\n", cli->program, error.text);
 	return code == VOUCH_OK;
@@ -206,9 +193,8 @@ static void members_put(const struct vouch_story *story)
 			&story->evidence->nodes[i].probe;
 		int known = story->members[i].position[0] != '\0';
 
-		if (!known &&
-		    strstr(story->members[i].name, VOUCH_SITE_HOLDER) ==
-			    story->members[i].name)
+		if (!known && vouch__starts_with(story->members[i].name,
+						 VOUCH_SITE_HOLDER))
 			continue;
 		VOUCH_PRINT(text, "%" PRIu32, probe->timeline);
 		VOUCH_TABLE_ROW(table, VOUCH_TONE_PLAIN, story->members[i].name,
@@ -224,7 +210,6 @@ static enum vouch_error_code proof_write(const char *verdict,
 					 const char *time_utc,
 					 struct vouch_error *error)
 {
-	enum vouch_error_code code;
 	VOUCH_OWNED_TEXT(attempt) = NULL;
 
 	if (time_utc)
@@ -234,9 +219,9 @@ static enum vouch_error_code proof_write(const char *verdict,
 	VOUCH_TRY(decision_proof_write(verdict, error));
 	if (story->moment_count == 0)
 		return VOUCH_OK;
-	code = vouch__story_attempt_text(story, &attempt, error);
-	(void)fputs(attempt ? attempt : "", stdout);
-	return code;
+	VOUCH_TRY(vouch__story_attempt_text(story, &attempt, error));
+	(void)fputs(attempt, stdout);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code

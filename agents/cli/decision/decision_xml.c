@@ -67,17 +67,14 @@ static void fields_add(struct xml *xml, xmlNode *node, struct json_object *json,
 static void finding_add(struct xml *xml, xmlNode *parent,
 			struct json_object *finding)
 {
-	static const char *const keys[] = { "rule",   "name", "invariant",
-					    "outcome", "reason", "node",
-					    "text",   "unblock", NULL };
-	static const char *const fact_keys[] = { "fact", "node", "value",
-						 "source", NULL };
-	struct json_object *facts = vouch__json_array(finding, "facts");
 	xmlNode *node = child_add(xml, parent, "finding");
 
-	fields_add(xml, node, finding, keys);
-	VOUCH_EACH_ELEMENT (fact, facts)
-		fields_add(xml, child_add(xml, node, "fact"), fact, fact_keys);
+	fields_add(xml, node, finding,
+		   VOUCH_LIST("rule", "name", "invariant", "outcome", "reason",
+			      "node", "text", "unblock"));
+	VOUCH_EACH_ELEMENT (fact, vouch__json_array(finding, "facts"))
+		fields_add(xml, child_add(xml, node, "fact"), fact,
+			   VOUCH_LIST("fact", "node", "value", "source"));
 }
 
 static void findings_add(struct xml *xml, xmlNode *parent,
@@ -103,10 +100,8 @@ static void findings_add(struct xml *xml, xmlNode *parent,
 static void remedies_add(struct xml *xml, xmlNode *parent,
 			 const struct vouch_story *story)
 {
-	struct json_object *remedies =
-		vouch__json_array(story->verdict, "remedies");
-
-	VOUCH_EACH_ELEMENT (set, remedies) {
+	VOUCH_EACH_ELEMENT (set,
+			    vouch__json_array(story->verdict, "remedies")) {
 		xmlNode *node = child_add(xml, parent, "remedy");
 
 		VOUCH_EACH_ELEMENT (change, set) {
@@ -169,28 +164,24 @@ static void attempt_steps_add(struct xml *xml, xmlNode *parent,
 static void supposed_add(struct xml *xml, xmlNode *parent,
 			 const struct vouch_story *story)
 {
-	static const char *const change_keys[] = { "change", "supposes", NULL };
-	static const char *const keys[] = { "name", "outcome", "text", NULL };
-	static const char *const before_keys[] = { "decision", "why", NULL };
 	struct json_object *json = story->supposed, *inner;
-	struct json_object *changes = vouch__json_array(json, "supposed");
-	struct json_object *differences =
-		vouch__json_array(json, "differences");
 	xmlNode *node = child_add(xml, parent, "supposed");
 
 	text_add(xml, node, "warning", vouch__json_text(json, "warning"));
-	VOUCH_EACH_ELEMENT (change, changes)
+	VOUCH_EACH_ELEMENT (change, vouch__json_array(json, "supposed"))
 		fields_add(xml, child_add(xml, node, "change"), change,
-			   change_keys);
+			   VOUCH_LIST("change", "supposes"));
 	if (json_object_object_get_ex(json, "before", &inner))
 		fields_add(xml, child_add(xml, node, "before"), inner,
-			   before_keys);
-	VOUCH_EACH_ELEMENT (difference, differences) {
+			   VOUCH_LIST("decision", "why"));
+	VOUCH_EACH_ELEMENT (difference,
+			    vouch__json_array(json, "differences")) {
 		xmlNode *child = child_add(xml, node, "difference");
 
 		text_add(xml, child, "in", vouch__json_text(difference, "in"));
 		if (json_object_object_get_ex(difference, "finding", &inner))
-			fields_add(xml, child, inner, keys);
+			fields_add(xml, child, inner,
+				   VOUCH_LIST("name", "outcome", "text"));
 	}
 }
 
@@ -198,37 +189,33 @@ static void supposed_add(struct xml *xml, xmlNode *parent,
 static void summary_add(struct xml *xml, xmlNode *parent,
 			struct json_object *summary)
 {
-	static const char *const keys[] = { "situation", "type", "on", NULL };
-	static const char *const sentence_keys[] = { "text", "from", NULL };
 	static const char *const lists[] = { "sentences", "also" };
 	static const char *const names[] = { "sentence", "also" };
 	xmlNode *node = summary ? child_add(xml, parent, "summary") : NULL;
 
 	if (!summary)
 		return;
-	fields_add(xml, node, summary, keys);
+	fields_add(xml, node, summary, VOUCH_LIST("situation", "type", "on"));
 	for (size_t i = 0; i < 2; i++) {
 		struct json_object *list = vouch__json_array(summary, lists[i]);
 
 		VOUCH_EACH_ELEMENT (sentence, list)
 			fields_add(xml, child_add(xml, node, names[i]),
-				   sentence, sentence_keys);
+				   sentence, VOUCH_LIST("text", "from"));
 	}
 }
 
 static void decision_add(struct xml *xml, xmlNode *root,
 			 const struct vouch_story *story)
 {
-	static const char *const keys[] = { "decision", "cluster", "request",
-					    "candidate", "reason", "epoch",
-					    "rule", "invariant", "why",
-					    "remedies_note",
-					    "outside_the_promise", NULL };
 	xmlNode *decision = child_add(xml, root, story->supposed ?
 							 "supposition" :
 							 "decision");
 
-	fields_add(xml, decision, story->verdict, keys);
+	fields_add(xml, decision, story->verdict,
+		   VOUCH_LIST("decision", "cluster", "request", "candidate",
+			      "reason", "epoch", "rule", "invariant", "why",
+			      "remedies_note", "outside_the_promise"));
 	summary_add(xml, decision, story->summary);
 	if (story->supposed)
 		supposed_add(xml, decision, story);
@@ -282,7 +269,5 @@ enum vouch_error_code decision_xml(const struct cli *cli,
 		*text = document_write(&xml);
 	}
 	xmlFreeDoc(xml.document);
-	if (!*text)
-		return VOUCH_NO_MEMORY(error);
-	return VOUCH_OK;
+	return *text ? VOUCH_OK : VOUCH_NO_MEMORY(error);
 }
