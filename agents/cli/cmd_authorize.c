@@ -26,13 +26,6 @@ static enum cli_status reason_ask(const struct cli *cli, const char *what,
 	return cli_misuse("%s --reason=TEXT\n", cli->fenced ? " --fenced" : "");
 }
 
-static enum cli_status reason_refuse(void)
-{
-	return cli_misuse(
-		"Nothing was changed.\nThe reason must be readable text, "
-		"without control characters.\n");
-}
-
 static enum cli_status arguments_check(const struct cli *cli, const char *what,
 				       int argc, char **argv)
 {
@@ -40,13 +33,14 @@ static enum cli_status arguments_check(const struct cli *cli, const char *what,
 		return cli_misuse("usage: vouch %s NODE --reason=TEXT, or "
 				  "vouch %s --revoke NODE\n",
 				  what, what);
-	if (cli->revoke && cli->call.reason[0] == '\0')
-		return CLI_DONE;
 	if (cli->call.reason[0] == '\0')
-		return reason_ask(cli, what, argc, argv);
+		return cli->revoke ? CLI_DONE
+				   : reason_ask(cli, what, argc, argv);
 	if (!vouch__word_reason_is_valid(cli->call.reason) ||
 	    !reason_is_shown_as_it_is(cli->call.reason))
-		return reason_refuse();
+		return cli_misuse(
+			"Nothing was changed.\nThe reason must be "
+			"readable text, without control characters.\n");
 	return CLI_DONE;
 }
 

@@ -71,12 +71,10 @@ static int has_terms(const struct cli *cli)
 
 enum cli_status cmd_contract(struct cli *cli, int argc, char **argv)
 {
-	int set;
+	const char *verb = argc == 1 ? argv[0] : "";
+	const int set = strcmp(verb, "set") == 0;
 
-	if (argc != 1)
-		return wrong("specify 'show' or 'set'");
-	set = strcmp(argv[0], "set") == 0;
-	if (!set && strcmp(argv[0], "show") != 0)
+	if (!set && strcmp(verb, "show") != 0)
 		return wrong("specify 'show' or 'set'");
 	if (!set && (has_terms(cli) || cli->abort || cli->call.yes ||
 		     cli->call.dry_run || cli->call.reason[0] != '\0'))

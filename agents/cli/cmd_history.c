@@ -43,11 +43,9 @@ static int is_new(struct listing *listing, uint64_t sequence,
 
 static const char *text_of(struct json_object *record, const char *key)
 {
-	struct json_object *value;
-	const char *text = NULL;
+	const char *text =
+		json_object_get_string(json_object_object_get(record, key));
 
-	if (json_object_object_get_ex(record, key, &value))
-		text = json_object_get_string(value);
 	return text ? text : "?";
 }
 
@@ -68,8 +66,8 @@ static void grant_write(struct json_object *record)
 		const char *name = json_object_get_string(
 			json_object_array_get_idx(members, i));
 
-		(void)fputs(i > 0 ? ", " : " ", stdout);
-		vouch__text_write(stdout, name ? name : "?");
+		vouch__text_show(stdout, i > 0 ? ", " : " ", name ? name : "?",
+				 "");
 	}
 	if (count == 0)
 		(void)fputs(" no node", stdout);
@@ -100,11 +98,9 @@ static void operator_write(struct json_object *record)
 {
 	if (vouch__json_text(record, "operator")[0] == '\0')
 		return;
-	(void)fputs(" (requested by ", stdout);
-	vouch__text_write(stdout, vouch__json_text(record, "operator"));
-	(void)fputs(", uid ", stdout);
-	vouch__text_write(stdout, text_of(record, "uid"));
-	(void)putchar(')');
+	vouch__text_show(stdout, " (requested by ",
+			 vouch__json_text(record, "operator"), ", uid ");
+	vouch__text_show(stdout, "", text_of(record, "uid"), ")");
 }
 
 static void line_write(struct json_object *record)
@@ -269,8 +265,7 @@ static enum cli_status shared_show(struct cli *cli, struct listing *listing,
 
 	if (listing->filter.alerts)
 		code = alerts_read(listing, &error);
-	if (events->count == 0 &&
-	    (!listing->all || json_object_array_length(listing->all) == 0))
+	if (events->count == 0 && vouch__json_length(listing->all) == 0)
 		nothing_print(&listing->filter);
 	else
 		history_lines_write(cli, events, listing->all);
@@ -350,14 +345,12 @@ static void event_line_write(const struct lines *lines, const char *utc,
 	if (strncmp(text, lines->today, DAY_LENGTH) == 0)
 		memset(text, ' ', DAY_LENGTH);
 	(void)fputs(text + (lines->has_days ? 0 : DAY_LENGTH), stdout);
-	(void)fputs("  ", stdout);
-	vouch__text_write(stdout, title);
+	vouch__text_show(stdout, "  ", title, "");
 	for (size_t length = strlen(title);
 	     details[0] != '\0' && length < lines->width; length++)
 		(void)putchar(' ');
-	(void)fputs(details[0] != '\0' ? "   " : "", stdout);
-	vouch__text_write(stdout, details);
-	(void)putchar('\n');
+	vouch__text_show(stdout, details[0] != '\0' ? "   " : "", details,
+			 "\n");
 }
 
 static void line_measure(struct lines *lines, const char *utc,
@@ -389,7 +382,6 @@ static void lines_begin(struct lines *lines,
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 	char now[VOUCH_CLOCK_SIZE];
 
-	memset(lines, 0, sizeof(*lines));
 	vouch__clock_utc(now);
 	local_write(now, lines->today);
 	for (size_t i = 0; i < list->count; i++) {
@@ -421,9 +413,9 @@ void history_lines_write(const struct cli *cli,
 			 struct json_object *alerts)
 {
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
-	size_t left = alerts ? json_object_array_length(alerts) : 0;
+	size_t left = vouch__json_length(alerts);
 	struct vouch_writers writers = { 0 };
-	struct lines lines;
+	struct lines lines = { 0 };
 
 	writers_check(cli, list, &writers);
 	lines_begin(&lines, list, alerts);

@@ -136,7 +136,6 @@ enum cli_status cmd_connection_string(struct cli *cli, int argc, char **argv)
 static enum cli_status haproxy_print(struct cli *cli, int argc)
 {
 	struct vouch_error error = { 0 };
-	enum cli_status status;
 
 	if (strcmp(cli->print, "haproxy") != 0)
 		return cli_usage(cli, "--print supports only haproxy",
@@ -149,11 +148,10 @@ static enum cli_status haproxy_print(struct cli *cli, int argc)
 			"--print cannot be combined with other options of "
 			"setup. To choose a database, use --config=FILE",
 			"");
-	status = cli_configure(cli);
-	if (status == CLI_DONE &&
-	    vouch__haproxy_write(&cli->call.config, stdout, &error) != VOUCH_OK)
+	CLI_TRY(cli_configure(cli));
+	if (vouch__haproxy_write(&cli->call.config, stdout, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
-	return status;
+	return CLI_DONE;
 }
 
 enum cli_status cmd_setup(struct cli *cli, int argc, char **argv)

@@ -5,12 +5,11 @@
 
 enum cli_status site_holder_configure(struct cli *cli, const char *instead)
 {
-	const enum cli_status status = cli_configure(cli);
 	struct vouch_error error = { 0 };
 
-	if (status != CLI_DONE ||
-	    vouch__primary_site_check(&cli->call, instead, &error) == VOUCH_OK)
-		return status;
+	CLI_TRY(cli_configure(cli));
+	if (vouch__primary_site_check(&cli->call, instead, &error) == VOUCH_OK)
+		return CLI_DONE;
 	return cli_finish(cli, error.code, &error);
 }
 

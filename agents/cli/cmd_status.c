@@ -79,17 +79,13 @@ static enum cli_status status_redraw(struct cli *cli)
 
 static enum cli_status status_watch(struct cli *cli)
 {
-	int seconds = 2;
+	uint64_t seconds = 2;
 
-	if (cli->watch[0] != '\0') {
-		if (strlen(cli->watch) > 4 ||
-		    cli->watch[strspn(cli->watch, "0123456789")] != '\0' ||
-		    strtoul(cli->watch, NULL, 10) == 0)
-			return cli_misuse("vouch: --watch requires a "
-					  "number of seconds from 1 to "
-					  "9999\n");
-		seconds = (int)strtoul(cli->watch, NULL, 10);
-	}
+	if (cli->watch[0] != '\0' &&
+	    (strlen(cli->watch) > 4 ||
+	     !vouch__text_number(cli->watch, 9999, &seconds) || seconds == 0))
+		return cli_misuse("vouch: --watch requires a number of seconds "
+				  "from 1 to 9999\n");
 	if (cli->json || !isatty(STDOUT_FILENO))
 		return cli_misuse("vouch: --watch requires a terminal "
 				  "and text output. In a script, call "
@@ -97,7 +93,7 @@ static enum cli_status status_watch(struct cli *cli)
 				  "repeatedly.\n");
 	/* A node that fails now may respond later, but a usage error stays. */
 	while (status_redraw(cli) != CLI_USAGE)
-		vouch__pause(seconds * 1000);
+		vouch__pause((int)seconds * 1000);
 	return CLI_USAGE;
 }
 

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Connects a command to the standard streams: its channels while it works, and
  * its result or its error at the end. */
-#include <json-c/json.h>
 #include <termios.h>
 
 #include "agents/cli/cli.h"
+#include "common/json.h"
 #include "common/program.h"
-#include "evidence/evidence_json.h"
 
 /* --- input --- */
 
