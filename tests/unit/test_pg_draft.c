@@ -324,6 +324,32 @@ static void the_parent_need_not_be_writable(void **state)
 	assert_int_equal(digest(1), new_digest);
 }
 
+static enum vouch_error_code room_with_read_only(const char *directory)
+{
+	const struct vouch_draft_needs needs = { 0 };
+	char lack[VOUCH_TEXT_SIZE];
+	enum vouch_error_code code;
+
+	assert_int_equal(chmod(directory, 0500), 0);
+	code = vouch__pg_draft_room(&files, &places, &needs, lack);
+	assert_int_equal(chmod(directory, 0700), 0);
+	return code;
+}
+
+static void files_that_cannot_be_removed_are_found_first(void **state)
+{
+	(void)state;
+	old_make();
+	assert_int_equal(mkdir("data/certs", 0700), 0);
+	assert_int_equal(room_with_read_only("data/certs"), VOUCH_OK);
+	assert_int_equal(room_with_read_only("space/PG_14_1"), VOUCH_OK);
+	put("disk", "certs/ca.crt", "old");
+	assert_int_equal(room_with_read_only("data/certs"), VOUCH_E_STATE);
+	assert_non_null(strstr(error.text, "data/certs: Permission denied"));
+	assert_int_equal(room_with_read_only("wal"), VOUCH_E_STATE);
+	assert_int_equal(room_with_read_only("space/PG_15_1"), VOUCH_E_STATE);
+}
+
 static enum vouch_error_code copy(void)
 {
 	return vouch__tree_copy(&files, "data", "kept", VOUCH_FOLLOW_TOP);
@@ -479,6 +505,7 @@ int main(void)
 		cmocka_unit_test(an_incomplete_draft_replaces_nothing),
 		cmocka_unit_test(a_link_to_the_old_files_is_refused),
 		cmocka_unit_test(the_parent_need_not_be_writable),
+		cmocka_unit_test(files_that_cannot_be_removed_are_found_first),
 		cmocka_unit_test(a_copy_is_complete_or_an_error),
 		cmocka_unit_test(only_a_clusters_own_files_are_removed),
 		cmocka_unit_test(an_upgrade_carries_the_administrators_files),

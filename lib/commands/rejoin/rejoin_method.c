@@ -130,9 +130,9 @@ enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 {
 	VOUCH_TRY(program_choose(it));
 	VOUCH_TRY(places_find(it));
-	if (!rejoin_is_to_overwrite(it))
-		return room_find(it);
-	VOUCH_COPY(it->lack, "you have chosen --method=overwrite");
+	VOUCH_TRY(room_find(it));
+	if (rejoin_is_to_overwrite(it))
+		VOUCH_COPY(it->lack, "you have chosen --method=overwrite");
 	return VOUCH_OK;
 }
 

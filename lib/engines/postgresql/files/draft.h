@@ -59,6 +59,8 @@ VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_swap;
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_remove;
 /* Removes the old files without a replacement, to make room for the draft. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_old_remove;
+/* Fails if the database's user may not remove one of the old files. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_old_check;
 
 /* Removes a draft that was abandoned, and finds its places itself. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -73,7 +75,8 @@ struct vouch_draft_needs {
 };
 
 /* Estimates whether the draft fits beside the old directory. `lack` is empty if
- * it does, and otherwise names a file system that is too full. */
+ * it does, and otherwise names a file system that is too full. Fails if
+ * vouch__pg_old_check() does. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_draft_room(
 	const struct vouch_files *files, const struct vouch_pg_places *places,
 	const struct vouch_draft_needs *needs, char lack[VOUCH_TEXT_SIZE]);

@@ -341,6 +341,53 @@ enum vouch_error_code vouch__pg_old_remove(const struct vouch_files *files,
 	return vouch__tree_walk(files, files->config->pgdata, &walk);
 }
 
+/* A directory that the user cannot read ends the walk with an error. */
+static enum vouch_error_code old_entry_check(struct vouch_found *entry)
+{
+	char parent[PATH_MAX];
+
+	if (entry->depth == 0 || entry->is_mount)
+		return VOUCH_OK;
+	VOUCH_PRINT(parent, "%.*s",
+		    (int)(strlen(entry->path) - strlen(entry->name) - 1),
+		    entry->path);
+	if (faccessat(AT_FDCWD, parent, W_OK | X_OK, AT_EACCESS) == 0)
+		return VOUCH_OK;
+	return vouch__error_set(
+		entry->files->error, VOUCH_E_STATE,
+		"the user %s cannot remove the files in %.200s: %s. Make that "
+		"directory writable for %s, or move it away",
+		entry->files->config->system_user, parent, strerror(errno),
+		entry->files->config->system_user);
+}
+
+static enum vouch_error_code part_entry_choose(struct vouch_found *entry)
+{
+	entry->is_skipped =
+		entry->depth > 0 &&
+		(entry->is_mount || !matches(entry->data, entry->inner));
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code old_part_check(const struct part *part)
+{
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, part_entry_choose,
+					 old_entry_check, part->pattern };
+
+	return vouch__tree_walk(part->files, part->place, &walk);
+}
+
+enum vouch_error_code vouch__pg_old_check(const struct vouch_files *files,
+					  const struct vouch_pg_places *places)
+{
+	static const struct vouch_walk walk = { VOUCH_FOLLOW_TOP,
+						old_entry_choose,
+						old_entry_check, NULL };
+
+	VOUCH_TRY(each_part(files, places, old_part_check));
+	return vouch__tree_walk(files, files->config->pgdata, &walk);
+}
+
 /* --- the swap ------------------------------------------------------------- */
 
 struct move {

@@ -112,6 +112,7 @@ enum vouch_error_code vouch__pg_draft_room(
 
 	it->files = files;
 	lack[0] = '\0';
+	VOUCH_TRY(vouch__pg_old_check(files, places));
 	VOUCH_TRY(all_measure(it, places, needs));
 	if (it->data_bytes > 0 && needs->primary_bytes > it->data_bytes)
 		growth = (double)needs->primary_bytes / (double)it->data_bytes;
