@@ -14,6 +14,7 @@
  */
 #include "kernel/rules.h"
 #include "kernel/contracts/latest.h"
+#include "kernel/proof/proof_interruption.h"
 
 /* A member of the ring may still be without the cluster manager's
  * configuration. */
@@ -110,4 +111,13 @@ int vouch__is_latest_on_record(const struct vouch_evidence *evidence,
 {
 	return vouch__managed(evidence) && is_on_record(evidence, epoch) &&
 	       (is_ring_of_end(evidence, epoch) || is_a_majority(evidence));
+}
+
+/* A majority has stored the grant of each successor. */
+int vouch__may_have_successor(uint8_t members, uint8_t published,
+			      uint8_t witnesses,
+			      enum vouch_answer uninterrupted)
+{
+	return members > 2 && uninterrupted != VOUCH_YES &&
+	       published < members && 2 * witnesses < members;
 }

@@ -3,6 +3,7 @@
 
 #include "common/json.h"
 #include "common/log_line.h"
+#include "kernel/proof/proof_interruption.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/peer_positions.h"
 #include "records/sites/site_state.h"
@@ -435,9 +436,10 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
 				  const char *holder)
 {
 	struct vouch_testimony testimony;
-	uint32_t published = 0, witnesses = 0;
+	enum vouch_answer uninterrupted = VOUCH_UNKNOWN;
+	uint8_t published = 0, witnesses = 0;
 
-	if (config->member_count <= 2 || !vouch__config_member(config, holder))
+	if (!vouch__config_member(config, holder))
 		return 0;
 	VOUCH_EACH (member, config->members, config->member_count) {
 		const char *text = vouch__published_by(told, member->name);
@@ -447,12 +449,13 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
 		vouch__testimony_of(told, member->name, &testimony);
 		if (strcmp(member->name, holder) == 0 &&
 		    reports_no_interruption(text, &testimony))
-			return 0;
+			uninterrupted = VOUCH_YES;
 		published++;
-		witnesses += testimony.journal == VOUCH_YES;
+		if (testimony.journal == VOUCH_YES)
+			witnesses++;
 	}
-	return published < config->member_count &&
-	       2 * witnesses < config->member_count;
+	return vouch__may_have_successor((uint8_t)config->member_count,
+					 published, witnesses, uninterrupted);
 }
 
 /* A reinstalled node that has diverged may have the WAL of the holder's
