@@ -345,15 +345,19 @@ static int knows_less(const struct vouch_facts *facts, uint8_t node)
 
 /* Returns true if the veto may depend on what the candidate will not see. That
  * is the primary's own records, this node's settings, a server that rejects
- * this node, or delayed replay. */
+ * this node, or records that a standby has not replayed. */
 static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
 			 const struct vouch_verdict *verdict)
 {
 	const struct vouch_node *nodes = facts->evidence->nodes;
+	const int is_behind = vouch__facts_is_standby(facts, facts->here) &&
+			      nodes[facts->here].probe.replayed_lsn <
+				      nodes[lost].probe.received_lsn;
 
 	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
 		if (finding->reason == VOUCH_R_INTERSECT_SET_BACK ||
-		    finding->reason == VOUCH_R_OFFER_UNPINNED)
+		    finding->reason == VOUCH_R_OFFER_UNPINNED ||
+		    (finding->reason == VOUCH_R_INTERSECT_AMNESIA && is_behind))
 			return 1;
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
 		if (facts->heard[i] == VOUCH_YES &&
