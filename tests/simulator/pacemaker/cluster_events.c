@@ -313,9 +313,12 @@ static int version_raise(struct sim_target target)
 		return 0;
 	for (int i = 0; i <= target.value % 20; i++)
 		(void)cib_edit(target.node);
-	if (target.value >= 700)
+	if (target.value >= 700) {
+		/* vouch cannot tell this from a pushed CIB. */
+		outage_cause_add(CAUSE_PUSH_BEFORE_REJOIN);
 		daemons[target.node].ring->cib.admin_epoch +=
 			1 + (unsigned)target.value % 3;
+	}
 	cib_deliver();
 	return 1;
 }
