@@ -72,6 +72,25 @@ void step_candidate_restart(struct agent_run *run)
 						    &run->error);
 }
 
+/* The promote action has not queried the server, to save time. */
+int fact_needs_higher_setting(const struct agent_run *run)
+{
+	VOUCH_LOCAL(struct vouch_local, local);
+
+	return run->agent->engine->local_observe(
+		       run->config, agent_share(run->agent, 1, 4), local,
+		       VOUCH_IGNORED) == VOUCH_OK &&
+	       local->state == VOUCH_RUN_STANDBY && local->starved[0] != '\0';
+}
+
+void step_vetoed_restart(struct agent_run *run)
+{
+	vouch__context_look_end(run->context);
+	if (AGENT_WARN(agent_lock_try(run->agent, "start", &warning)))
+		AGENT_WARN(
+			agent_start_again(run->context, run->agent, &warning));
+}
+
 void step_promotion_decide(struct agent_run *run)
 {
 	struct agent *agent = run->agent;

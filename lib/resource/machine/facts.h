@@ -54,6 +54,7 @@
 	FACT(is_own_primary) \
 	FACT(is_still_starting) \
 	FACT(is_unadopted) \
+	FACT(needs_higher_setting) \
 	FACT(stays_halted) \
 	FACT(was_started_by_hand) \
 	FACT(writes_unpromoted) \

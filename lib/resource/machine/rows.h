@@ -216,6 +216,9 @@ LOG(730, PROMOTE, STANDBYS, ALWAYS, promotion_decide, PRIMARY, NEXT,
     "the agent promotes the server if that is proven to be safe (P6-A3)")
 ROW(735, PROMOTE, PRIMARY, ALWAYS, permit_finish, SAME, NEXT)
 RUN(PROMOTE, FAILED, veto_handle)
+/* Pacemaker runs no monitor on a vetoed node, so row 312 never applies there. */
+LOG(737, PROMOTE, FAILED, IF(is_vetoed, -is_guarded, needs_higher_setting), vetoed_restart, SAME, NEXT,
+    "a setting is too low for WAL replay, so the agent restarts the standby (P6-F3)", JOURNAL(RESTARTS))
 RUN(PROMOTE, PRIMARY | FAILED, promotion_finish)
 
 /* --- notifications --- */
