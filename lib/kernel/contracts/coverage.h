@@ -82,6 +82,37 @@ static void say_not_last(struct vouch_scratch *scratch, int same);
 static void say_no_seal(struct vouch_scratch *scratch);
 
 /*@
+  // A member has recorded WAL after the sealed record, or may have done so.
+  predicate SealContradicted{L}(struct vouch_evidence *e) =
+    e->seal.node < VOUCH_NODES_MAX &&
+    e->witnesses.nodes[e->seal.node].uninterrupted != VOUCH_YES &&
+    \let r = &e->nodes[e->seal.node].noted;
+    r->condition != VOUCH_ABSENT &&
+    (r->condition != VOUCH_PRESENT ||
+     (r->timeline == e->seal.timeline && r->lsn > e->tail.end_lsn &&
+      Equal(&r->incarnation[0], &e->seal.incarnation[0])));
+*/
+
+/*@
+  requires \valid_read(evidence);
+  assigns \nothing;
+  ensures \result == 0 ==> !SealContradicted(evidence);
+  ensures \result != 0 ==> evidence->seal.node < VOUCH_NODES_MAX;
+*/
+static int seal_is_contradicted(const struct vouch_evidence *evidence);
+
+/*@
+  requires Memory(scratch) && Findings(scratch->verdict);
+  requires 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
+  requires scratch->evidence->seal.node < VOUCH_NODES_MAX;
+  assigns SAID(scratch), scratch->coverage_best;
+  ensures Findings(scratch->verdict);
+  ensures SAYS_MORE(scratch);
+  ensures 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
+*/
+static void say_seal_contradicted(struct vouch_scratch *scratch);
+
+/*@
   requires Memory(scratch) && Findings(scratch->verdict);
   requires \valid_read(scratch->candidate);
   requires 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;

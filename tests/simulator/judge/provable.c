@@ -656,12 +656,22 @@ static int has_all_of_former_primary(evidence_t *e, uint64_t since)
 
 static int ends_in_seal(evidence_t *e, const struct epoch *held);
 
+/* The sealing node may have been rolled back: it was seen with more WAL. */
+static int had_more_than_seal(evidence_t *e)
+{
+	const struct vouch_noted *seen = &e->nodes[e->seal.node].noted;
+
+	return !yes(e->witnesses.nodes[e->seal.node].uninterrupted) && seen->condition != VOUCH_ABSENT &&
+	       (seen->condition != VOUCH_PRESENT || (same(seen->incarnation, e->seal.incarnation) &&
+						     seen->timeline == e->seal.timeline && seen->lsn > e->tail.end_lsn));
+}
+
 static int forks_at_seal(evidence_t *e, const struct epoch *held)
 {
 	const struct vouch_probe *c = candidate_of(e);
 	const uint32_t parent = c->history_count - 1;
 
-	return seal_of(e, held) && e->tail.condition == VOUCH_PRESENT && c->history_count > 0 &&
+	return seal_of(e, held) && !had_more_than_seal(e) && e->tail.condition == VOUCH_PRESENT && c->history_count > 0 &&
 	       c->history[parent].timeline == e->seal.timeline &&
 	       e->tail.timeline == e->seal.timeline && e->tail.record_lsn == e->seal.record_lsn &&
 	       e->tail.record_crc == e->seal.record_crc && e->tail.end_lsn > e->tail.record_lsn &&
@@ -717,7 +727,7 @@ static int is_holder_itself(evidence_t *e, const struct epoch *held)
 
 static int ends_in_seal(evidence_t *e, const struct epoch *held)
 {
-	return seal_of(e, held) && e->tail.condition == VOUCH_PRESENT &&
+	return seal_of(e, held) && !had_more_than_seal(e) && e->tail.condition == VOUCH_PRESENT &&
 	       e->tail.timeline == e->seal.timeline &&
 	       candidate_of(e)->timeline == e->seal.timeline &&
 	       e->tail.record_lsn == e->seal.record_lsn &&
