@@ -106,24 +106,6 @@ static int has_sealed_record(const struct vouch_scratch *scratch)
 	       tail->record_crc == seal->record_crc;
 }
 
-/* A primary that was rolled back and started again seals less WAL than it once
- * had. A rollback interrupts Pacemaker on that node. */
-static int seal_is_contradicted(const struct vouch_evidence *evidence)
-{
-	const struct vouch_seal *seal = &evidence->seal;
-	const struct vouch_noted *record;
-
-	if (seal->node >= VOUCH_NODES_MAX ||
-	    evidence->witnesses.nodes[seal->node].uninterrupted == VOUCH_YES)
-		return 0;
-	record = &evidence->nodes[seal->node].noted;
-	if (record->condition != VOUCH_PRESENT)
-		return record->condition != VOUCH_ABSENT;
-	return record->timeline == seal->timeline &&
-	       record->lsn > evidence->tail.end_lsn &&
-	       vouch__name_equal(record->incarnation, seal->incarnation);
-}
-
 static void cite_seal(struct vouch_finding *finding,
 		      const struct vouch_scratch *scratch)
 {
@@ -194,10 +176,9 @@ void vouch__sealed_log_is_proven(struct vouch_scratch *scratch)
 	} else if (!same || tail->end_lsn != vouch__probe_end(scratch->candidate) ||
 		   tail->end_lsn <= tail->record_lsn) {
 		say_not_last(scratch, same);
-	} else if (seal_is_contradicted(scratch->evidence)) {
+	} else if (vouch__seal_is_contradicted(scratch->evidence)) {
 		say_seal_contradicted(scratch);
 	} else {
-		/*@ assert !SealContradicted(scratch->evidence); */
 		/*@ assert SealedLog(scratch->evidence); */
 		scratch->covered = true;
 		scratch->sealed_log = true;
@@ -477,7 +458,7 @@ int vouch__ends_sealed_epoch(const struct vouch_scratch *scratch)
 	return seal->node == own.holder &&
 	       vouch__name_equal(seal->incarnation, own.grant->incarnation) &&
 	       evidence->tail.end_lsn > evidence->tail.record_lsn &&
-	       !seal_is_contradicted(evidence) &&
+	       !vouch__seal_is_contradicted(evidence) &&
 	       (has_sealed_record(scratch) ?
 			evidence->tail.end_lsn == vouch__probe_end(scratch->candidate) :
 			begins_at_seal(scratch));

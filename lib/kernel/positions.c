@@ -116,3 +116,21 @@ int vouch__needs_publications(const struct vouch_evidence *e)
 	}
 	return has_peer;
 }
+
+/* A primary that was rolled back and started again seals less WAL than it once
+ * had. A rollback interrupts Pacemaker on that node. */
+int vouch__seal_is_contradicted(const struct vouch_evidence *e)
+{
+	const struct vouch_seal *seal = &e->seal;
+	const struct vouch_noted *record;
+
+	if (seal->node >= VOUCH_NODES_MAX ||
+	    e->witnesses.nodes[seal->node].uninterrupted == VOUCH_YES)
+		return 0;
+	record = &e->nodes[seal->node].noted;
+	if (record->condition != VOUCH_PRESENT)
+		return record->condition != VOUCH_ABSENT;
+	return record->timeline == seal->timeline &&
+	       record->lsn > e->tail.end_lsn &&
+	       vouch__name_equal(record->incarnation, seal->incarnation);
+}

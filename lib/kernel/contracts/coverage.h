@@ -81,25 +81,13 @@ static void say_not_last(struct vouch_scratch *scratch, int same);
 */
 static void say_no_seal(struct vouch_scratch *scratch);
 
-/*@
-  // A member has recorded WAL after the sealed record, or may have done so.
-  predicate SealContradicted{L}(struct vouch_evidence *e) =
-    e->seal.node < VOUCH_NODES_MAX &&
-    e->witnesses.nodes[e->seal.node].uninterrupted != VOUCH_YES &&
-    \let r = &e->nodes[e->seal.node].noted;
-    r->condition != VOUCH_ABSENT &&
-    (r->condition != VOUCH_PRESENT ||
-     (r->timeline == e->seal.timeline && r->lsn > e->tail.end_lsn &&
-      Equal(&r->incarnation[0], &e->seal.incarnation[0])));
-*/
-
+/* proof_publications.h has the whole contract, which needs the witnesses. */
 /*@
   requires \valid_read(evidence);
   assigns \nothing;
-  ensures \result == 0 ==> !SealContradicted(evidence);
   ensures \result != 0 ==> evidence->seal.node < VOUCH_NODES_MAX;
 */
-static int seal_is_contradicted(const struct vouch_evidence *evidence);
+int vouch__seal_is_contradicted(const struct vouch_evidence *evidence);
 
 /*@
   requires Memory(scratch) && Findings(scratch->verdict);
