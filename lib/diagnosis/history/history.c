@@ -49,10 +49,13 @@ int vouch__history_outcome_is_grant(const char *outcome)
 enum vouch_error_code vouch__history_outcome_check(const char *typed,
 						   struct vouch_error *error)
 {
-	if (vouch__history_outcome_is_grant(typed) ||
-	    vouch__is_one_of(typed, VOUCH_LIST("succeeded", "denied", "failed",
-					       "aborted_on_crash", "rejected",
-					       "loss", "recovery")))
+	static const char *const known[] = {
+		"succeeded", "denied",	"failed",   "aborted_on_crash",
+		"rejected",  "granted", "held",	    "void",
+		"disowned",  "loss",	"recovery", NULL
+	};
+
+	if (vouch__is_one_of(typed, known))
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_ARGUMENT,
 				"invalid --outcome '%s': use succeeded, "
