@@ -126,8 +126,14 @@ static void steps_run(void)
 		    outcome->steps_taken >= running->steps_wanted)
 			break;
 	}
-	if (running->faults_wanted && outcome->faults < FAULTS_MIN)
-		sim_fail("simulator", "too few faults took effect");
+	/* Few faults can hit a cluster whose machines are all off. */
+	if (running->faults_wanted && outcome->faults < FAULTS_MIN) {
+		for (int node = 0; node < sim_node_count; node++)
+			if (sim_node_runs(node))
+				sim_fail("simulator",
+					 "too few faults took effect");
+		sim_count("too few faults, because all machines were off");
+	}
 	settle();
 	faults_have_ended = 1;
 	if (tests_predictions) {
