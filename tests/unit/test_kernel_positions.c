@@ -4,6 +4,7 @@
 
 #include "evidence/judged_records.h"
 #include "kernel/contracts/positions.h"
+#include "kernel/proof/proof_interruption.h"
 #include "kernel/proof/proof_publications.h"
 
 #define NOTED(name, at, position)                                              \
@@ -192,11 +193,74 @@ static void only_a_failover_needs_the_publications(void **state)
 	NEEDS_WITH(grants[0].holder, 1, 1);
 }
 
+static void a_stopped_standby_shows_its_rollback(void **state)
+{
+	struct vouch_node node = { .stopped = { .condition = VOUCH_PRESENT,
+						.incarnation = "b",
+						.timeline = 2,
+						.end_lsn = 100 } };
+
+	(void)state;
+	node.noted = *NOTED("b", 2, 100);
+	assert_false(vouch__may_be_rolled_back(&node));
+	node.noted = *NOTED("b", 2, 101);
+	assert_true(vouch__may_be_rolled_back(&node));
+	node.noted = *AFTER_B(2, 90);
+	assert_true(vouch__may_be_rolled_back(&node));
+	node.noted = *NOTED("a", 2, 101);
+	assert_false(vouch__may_be_rolled_back(&node));
+	node.noted = damaged;
+	assert_true(vouch__may_be_rolled_back(&node));
+}
+
+static void a_later_position_contradicts_a_seal(void **state)
+{
+	static struct vouch_evidence it = {
+		.seal = { .incarnation = "b", .timeline = 2 },
+		.tail.end_lsn = 100,
+	};
+	const struct vouch_noted *const harmless[] = {
+		&absent,
+		NOTED("b", 2, 100),
+		NOTED("b", 1, 101),
+		NOTED("a", 2, 101),
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++) {
+		it.nodes[0].noted = *harmless[i];
+		assert_false(vouch__seal_is_contradicted(&it));
+	}
+	it.nodes[0].noted = damaged;
+	assert_true(vouch__seal_is_contradicted(&it));
+	it.nodes[0].noted = *NOTED("b", 2, 101);
+	assert_true(vouch__seal_is_contradicted(&it));
+	it.witnesses.nodes[0].uninterrupted = VOUCH_YES;
+	assert_false(vouch__seal_is_contradicted(&it));
+	it.seal.node = VOUCH_NO_NODE;
+	assert_false(vouch__seal_is_contradicted(&it));
+}
+
+static void half_of_the_members_rule_out_a_successor(void **state)
+{
+	(void)state;
+	assert_true(vouch__may_have_successor(3, 2, 1, VOUCH_NO));
+	assert_true(vouch__may_have_successor(3, 2, 1, VOUCH_UNKNOWN));
+	assert_true(vouch__may_have_successor(5, 4, 2, VOUCH_NO));
+	assert_false(vouch__may_have_successor(3, 2, 1, VOUCH_YES));
+	assert_false(vouch__may_have_successor(3, 3, 1, VOUCH_NO));
+	assert_false(vouch__may_have_successor(4, 3, 2, VOUCH_NO));
+	assert_false(vouch__may_have_successor(2, 1, 0, VOUCH_NO));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_document_has_the_former_positions),
 		cmocka_unit_test(only_a_failover_needs_the_publications),
+		cmocka_unit_test(a_stopped_standby_shows_its_rollback),
+		cmocka_unit_test(a_later_position_contradicts_a_seal),
+		cmocka_unit_test(half_of_the_members_rule_out_a_successor),
 		cmocka_unit_test(the_stronger_objection_prevails),
 		cmocka_unit_test(
 			only_another_incarnation_outdates_a_publication),
