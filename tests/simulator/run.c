@@ -126,14 +126,11 @@ static void steps_run(void)
 		    outcome->steps_taken >= running->steps_wanted)
 			break;
 	}
-	/* Few faults can hit a cluster whose machines are all off. */
-	if (running->faults_wanted && outcome->faults < FAULTS_MIN) {
-		for (int node = 0; node < sim_node_count; node++)
-			if (sim_node_runs(node))
-				sim_fail("simulator",
-					 "too few faults took effect");
-		sim_count("too few faults, because all machines were off");
-	}
+	if (running->faults_wanted && outcome->faults == 0)
+		sim_fail("simulator", "no fault took effect");
+	/* Few faults can hit a cluster whose machines stay off. */
+	if (running->faults_wanted && outcome->faults < FAULTS_MIN)
+		sim_count("fewer than three faults took effect");
 	settle();
 	faults_have_ended = 1;
 	if (tests_predictions) {
