@@ -483,6 +483,10 @@ static void reports_read(struct vouch_context *context,
 		struct vouch_readiness *report = &facts->reports[i];
 		struct vouch_databases users = { 0 };
 
+		/* Two members store no grants, so only a report shows their
+		 * release. */
+		if (report->at_s != 0 && context->config->member_count <= 2)
+			facts->reported[i] = VOUCH_REPORT_MISSING;
 		if (report->at_s + VOUCH_READINESS_FRESH_S >= facts->now_s)
 			facts->reported[i] = VOUCH_REPORT_FRESH;
 		else
@@ -530,12 +534,21 @@ static const char *doubt_of(struct vouch_context *context,
 	return NULL;
 }
 
-static int may_not_store(const struct vouch_facts *facts, uint8_t i)
+#define NEEDED ", and a promotion needs that node for its majority"
+
+/* Returns why that online node may fail to store a grant, or NULL. A node
+ * without a server runs no monitor, so its report expires. */
+static const char *storage_doubt_of(const struct vouch_facts *facts, uint8_t i)
 {
-	return vouch__facts_is_standby(facts, i)
-		       ? facts->reports[i].obstacle[0]
-		       : facts->evidence->nodes[i].online == VOUCH_YES &&
-				 vouch__facts_state(facts, i)->reason[0];
+	if (facts->evidence->nodes[i].online != VOUCH_YES)
+		return NULL;
+	if (facts->reports[i].obstacle[0] ||
+	    (!vouch__facts_is_standby(facts, i) &&
+	     vouch__facts_state(facts, i)->reason[0]))
+		return "has an error" NEEDED;
+	return facts->reported[i] == VOUCH_REPORT_MISSING
+		       ? "has not reported its readiness" NEEDED
+		       : NULL;
 }
 
 /* Returns why that node may prevent a failover, whatever its role, or NULL. */
@@ -552,11 +565,9 @@ static const char *node_doubt_of(const struct vouch_facts *facts,
 			       : NULL;
 	for (uint8_t other = 0; other < evidence->node_count; other++)
 		storing += vouch__facts_is_standby(facts, other) &&
-			   !may_not_store(facts, other);
-	return may_not_store(facts, i) && 2 * storing <= evidence->node_count
-		       ? "has an error, and a promotion needs that node for "
-			 "its majority"
-		       : NULL;
+			   !storage_doubt_of(facts, other);
+	return 2 * storing <= evidence->node_count ? storage_doubt_of(facts, i)
+						   : NULL;
 }
 
 /* Returns true if a server that is silent here may respond in a failover, so no
