@@ -227,7 +227,6 @@ int vouch__facts_doubts_fencing(const struct vouch_facts *facts)
 	const struct vouch_evidence *evidence = facts->evidence;
 
 	return vouch__facts_is_managed(facts) &&
-	       vouch__facts_primary(facts) != VOUCH_NO_NODE &&
 	       evidence->fencing.condition == VOUCH_PRESENT &&
 	       (evidence->fencing.power == VOUCH_NO ||
 		(evidence->fencing.timer == VOUCH_YES &&
@@ -236,10 +235,14 @@ int vouch__facts_doubts_fencing(const struct vouch_facts *facts)
 
 int vouch__facts_blocks_failover(const struct vouch_facts *facts)
 {
+	const uint8_t primary = facts->block == VOUCH_BLOCK_UNREACHED
+					? vouch__facts_last_primary(facts)
+					: vouch__facts_primary(facts);
+
 	return facts->resource->maintenance == VOUCH_YES ||
 	       vouch__facts_is_suspended(facts) ||
-	       vouch__facts_state(facts, vouch__facts_primary(facts))
-			       ->unfenced.kind != VOUCH_OBSTACLE_NONE ||
+	       vouch__facts_state(facts, primary)->unfenced.kind !=
+		       VOUCH_OBSTACLE_NONE ||
 	       vouch__facts_doubts_fencing(facts) ||
 	       vouch__facts_lacks_resource(facts);
 }

@@ -898,7 +898,8 @@ int detect_unmanaged(struct detection *it)
 /* The what-if for a successor assumes a fencing that is accepted as proof. */
 int detect_fencing_unproven(struct detection *it)
 {
-	return vouch__facts_doubts_fencing(it->facts);
+	return vouch__facts_primary(it->facts) != VOUCH_NO_NODE &&
+	       vouch__facts_doubts_fencing(it->facts);
 }
 
 /* Rule 700 relies on half of the members to have each grant. */
