@@ -81,6 +81,10 @@ static enum vouch_error_code node_check(const struct vouch_config *config,
 	VOUCH_LOCAL(struct vouch_config, in_force);
 	const enum vouch_reserve reserve = vouch__reserve_fill(config);
 
+	/* After this error, a later monitor still disconnects the standby. */
+	*in_force = *config;
+	if (vouch__contract_load(in_force, error) != VOUCH_OK)
+		VOUCH_PRINT(report->doubt, "%.200s", error->text);
 	report->uses_reserve = reserve != VOUCH_RESERVE_WHOLE;
 	VOUCH_TRY(vouch__state_store(config, VOUCH_FILE_READINESS, &shape,
 				     report, error));
@@ -88,9 +92,7 @@ static enum vouch_error_code node_check(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not allocate space in %s",
 					config->state_dir);
-	VOUCH_TRY(journal_check(config, error));
-	*in_force = *config;
-	return vouch__contract_load(in_force, error);
+	return journal_check(config, error);
 }
 
 enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
