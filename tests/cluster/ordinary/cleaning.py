@@ -13,8 +13,8 @@ LEFT_BY_EDITORS = ("pgsql.conf~", ".pgsql.conf.swp", "pgsql.conf.dpkg-old", "pgs
 
 def logs_rotated(c: Cluster) -> None:
     """As the packages' files in /etc/logrotate.d have it."""
-    harmless("for f in %s; do cp -p $f $f.1; : > $f; done; cd %s; [ ! -e events.jsonl ] || mv events.jsonl events.jsonl.1"
-             % (ROTATED, STATE))(c)
+    harmless("for f in %s; do [ -e $f ] || continue; cp -p $f $f.1; : > $f; done; cd %s; "
+             "[ ! -e events.jsonl ] || mv events.jsonl events.jsonl.1" % (ROTATED, STATE))(c)
     c.types(c.named("standby"), "vouch", "history")
 
 

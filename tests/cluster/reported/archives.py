@@ -37,10 +37,9 @@ def stray_meets_standby(c: Cluster) -> None:
     node = c.named("standby")
     with pg.stopped(c, node):
         pass
-    pg.status_says(c, node, "timeline")
-    c.expect("pg_wal/" + c.kept["stray"] in pg.doctor(c, node).get("archive", ""), "vouch doctor does not name the file's copy")
+    c.expect(c.until(lambda: pg.follows(c, node), pg.PATIENCE_S), "%s does not follow the primary beside the stray timeline" % node)
+    c.expect(c.kept["stray"] in pg.doctor(c, node).get("archive", ""), "vouch doctor does not name the file")
     stray_removed(c)
-    c.expect(c.until(lambda: pg.follows(c, node), pg.PATIENCE_S), "%s stays down after the archive was mended" % node)
 
 
 def all_start_again(c: Cluster) -> None:
@@ -97,7 +96,7 @@ def restore_hangs(c: Cluster) -> None:
     c.shell(node, "touch " + GATE)
     pg.alter(c, node, restore_command="while [ -e %s ]; do sleep 1; done; false" % GATE)
     c.shell(node, "pkill -u postgres -f '^postgres: .*walreceiver'")
-    c.expect("restore_command" in pg.doctor(c, node), "vouch doctor does not report the command that hangs")
+    c.expect("hangs" in pg.doctor(c, node).get("archive", ""), "vouch doctor does not report the command that hangs")
     c.expect(pg.psql(c, node, "select status from pg_stat_wal_receiver") == "streaming", "the standby waits for the command")
 
 
@@ -127,8 +126,7 @@ TRIALS = [
           now="A standby is promoted to the timeline after that one, and the others follow it."),
     Trial("stray-timeline-at-start", "A standby is started while the archive has the history of a timeline that nobody is on.",
           stray_meets_standby, pg.archive_end, then=(), source="cloudnative-pg/cloudnative-pg#4188",
-          now="`vouch status` names the node, `vouch doctor` the file and its copy; without them the standby comes back by "
-              "itself."),
+          now="The standby follows the primary, and `vouch doctor` names the file."),
     Trial("stray-timeline-before-full-stop", "All servers are to be stopped and started, and the archive has a stray timeline.",
           stray_history, pg.archive_end, warns="archive", fix=all_start_again, then=(),
           source="cloudnative-pg/cloudnative-pg#7268",

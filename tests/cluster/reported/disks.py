@@ -25,7 +25,7 @@ def write_hangs(c: Cluster) -> None:
     # No agent can end a write that the disk holds, so the time until an operator reads of it is not vouch's.
     with c.on_purpose():
         c.expect(c.until(wedges, pg.PATIENCE_S), "the commits do not hang")
-        pg.status_says(c, "commits are blocked", "disk", seconds=60)
+        pg.status_says(c, "commits are blocked", "a WAL write", seconds=60)
         c.shell(node, "kill -TERM %s; kill -CONT %s" % (writer, writer))
         trial_steps.writes_go_on(c, "after the write has returned")
 
@@ -77,7 +77,7 @@ def page_damaged(c: Cluster) -> None:
 TRIALS = [
     Trial("log-write-hangs", "A write to the primary's WAL never returns, so that all commits hang while queries are answered.",
           write_hangs, lambda c: pg.background_end(c, "wedged"), then=(), source="cloudnative-pg/cloudnative-pg#10678",
-          now="On the primary `vouch status` reports that commits hang for its disk; after a minute its server is terminated."),
+          now="On the primary `vouch status` reports that a WAL write does not complete; after a minute its server is terminated."),
     Trial("disk-fails-senders-live",
           "The primary can open no file of its disk any more, while its senders keep the standbys connected.",
           disk_fails, then=(), source="cloudnative-pg/cloudnative-pg#10591",

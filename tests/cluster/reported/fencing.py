@@ -18,7 +18,7 @@ def delayed(c: Cluster) -> None:
     primary, standby, _ = on.roles(c)
     everywhere(c, "pcmk_delay_base", "25s")
     with primary_lost(c, primary):
-        on.says(c, standby, "No primary", "No action is needed")
+        on.says(c, standby, "No primary", "is being fenced")
         on.taken_over(c, primary)
 
 
@@ -38,7 +38,7 @@ TRIALS = [
     Trial("fencing-waits-long", "The fence devices wait 25 seconds before they act, and the primary is lost.",
           delayed, lambda c: everywhere(c, "pcmk_delay_base"), drawn=False,
           then=(), source="ClusterLabs/pacemaker#3082",
-          now="`vouch status` reports that no action is needed, and a standby takes over after the fencing."),
+          now="`vouch status` reports the pending fencing, and a standby takes over after the fencing."),
     Trial("fencing-by-power-cycle", "The IPMI devices are set to cycle the power, and no longer to switch it off and on.",
           cycle, warns="fence-power", fix=off_again, then=(), source="ClusterLabs/fence-agents#596",
           now="`vouch status` reports at once that no failover is possible, and `vouch doctor` names the method.",

@@ -9,17 +9,11 @@ ALLOW_REWIND = ("grant execute on function pg_ls_dir(text, boolean, boolean), pg
 
 
 def is_rewound(db: Database) -> Story:
-    """A rewind keeps the files of a table that did not change. A base backup rewrites them."""
-    def written() -> str:
-        return db.shell(db.standby, "stat -c '%%i %%y' %s/%s" % (db.data, path))
-
-    path = db.sql("select pg_relation_filepath('pg_am')")
     yield "join"
     db.sql(ALLOW_REWIND)
     yield "failover"
-    before = written()
     yield "rejoin"
-    db.same("the file of an unchanged table", written(), before)
+    db.same("the backup label", db.shell(db.standby, "grep -i '^backup method' %s/backup_label.old" % db.data), "BACKUP METHOD: pg_rewind")
     db.same("the diverged table", db.sql("select to_regclass('unacknowledged')", node=db.standby), "")
 
 
