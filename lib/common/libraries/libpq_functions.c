@@ -51,6 +51,7 @@ FORWARD(int, PQsocket, (const PGconn *c), (c), -1)
 FORWARD(int, PQserverVersion, (const PGconn *c), (c), 0)
 FORWARD(const char *, PQparameterStatus, (const PGconn *c, const char *name),
 	(c, name), NULL)
+FORWARD(char *, PQhostaddr, (const PGconn *c), (c), (char *)"")
 FORWARD(int, PQconnectionNeedsPassword, (const PGconn *c), (c), 0)
 FORWARD(int, PQconnectionUsedPassword, (const PGconn *c), (c), 0)
 FORWARD(int, PQsslInUse, (PGconn *c), (c), 0)

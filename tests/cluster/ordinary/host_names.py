@@ -2,7 +2,7 @@
 """What a machine is called, and how names become addresses."""
 import advisory
 import trial_steps
-from ordinary.on_nodes import everywhere, findings, harmless, parameter_set, put_back, saved, settled, told, undisturbed
+from ordinary.on_nodes import DATA, everywhere, findings, harmless, parameter_set, put_back, saved, settled, told, undisturbed
 from trial import Trial
 from weeks_cluster import Cluster
 
@@ -43,7 +43,8 @@ def names_unknown(c: Cluster) -> None:
     with undisturbed(c):
         by_name(c)
         settled(c, node)
-        c.shell(node, NO_RESOLVER + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
+        c.expect("hostaddr=" in c.it.on(node, "cat", DATA + "/vouch.service").stdout, "the WAL receiver of %s needs the name server" % node)
+        c.shell(node, NO_RESOLVER + UNTIL_REBOOT + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
 
 
 def primary_knows_no_names(c: Cluster) -> None:
@@ -52,7 +53,7 @@ def primary_knows_no_names(c: Cluster) -> None:
     with undisturbed(c):
         by_name(c)
         settled(c, node)
-        c.shell(node, NO_RESOLVER + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
+        c.shell(node, NO_RESOLVER + UNTIL_REBOOT + saved("/etc/hosts") + "echo '127.0.0.1 localhost' > /etc/hosts")
         for _ in range(2):  # a whole minute lies between these
             before = c.it.on(node, "sh", "-c", notes).stdout
             c.expect(c.until(lambda: c.it.on(node, "sh", "-c", notes).stdout != before, 150), "the primary's monitor looks no more")

@@ -106,9 +106,12 @@ static int is_standby(const PGconn *connection)
 	return reported != NULL && strcmp(reported, "on") == 0;
 }
 
-/* Finds this node's standby name on that member, and creates its slot there. */
+/* Finds this node's standby name on that member, and creates its slot there.
+ * The member gets the connection's address, because a WAL receiver that waits
+ * for a name server delays a promotion. Only a monitor replaces that address.
+ */
 static enum vouch_error_code
-place_make(const struct vouch_config *config, const struct vouch_member *member,
+place_make(const struct vouch_config *config, struct vouch_member *member,
 	   struct vouch_deadline deadline, char name[VOUCH_PG_NAME_SIZE],
 	   int *is_primary, struct vouch_error *error)
 {
@@ -117,6 +120,9 @@ place_make(const struct vouch_config *config, const struct vouch_member *member,
 
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
 				       error));
+	if (strcmp(config->manager, "none") != 0 &&
+	    strcmp(PQhostaddr(connection), member->host) != 0)
+		VOUCH_PRINT(member->address, "%s", PQhostaddr(connection));
 	code = name_ask(member, config->node, connection, deadline, name,
 			error);
 	if (code == VOUCH_OK)
@@ -163,14 +169,16 @@ enum vouch_error_code vouch__pg_service_write(const struct vouch_config *config,
 {
 	const struct vouch_member *member =
 		primary != NULL ? vouch__config_member(config, primary) : NULL;
+	struct vouch_member reached =
+		member ? *member : (struct vouch_member){ 0 };
 	char name[VOUCH_PG_NAME_SIZE];
 	int ignored;
 
 	/* The agent tries again later, when that member answers. */
-	if (member != NULL && place_make(config, member, deadline, name,
+	if (member != NULL && place_make(config, &reached, deadline, name,
 					 &ignored, error) != VOUCH_OK)
 		member = NULL;
-	return service_write(config, member, name, error);
+	return service_write(config, member ? &reached : NULL, name, error);
 }
 
 static int names_member(const char *service, const struct vouch_member *member)
@@ -478,17 +486,19 @@ enum vouch_error_code vouch__pg_follow(const struct vouch_config *config,
 {
 	const struct vouch_member *member =
 		holder ? vouch__config_member(config, holder) : NULL;
+	struct vouch_member reached =
+		member ? *member : (struct vouch_member){ 0 };
 	char name[VOUCH_PG_NAME_SIZE] = "";
 	int is_primary = 0;
 
 	vouch__pg_reserve_adjust(config);
 	if (member != NULL)
-		VOUCH_TRY(place_make(config, member, deadline, name,
+		VOUCH_TRY(place_make(config, &reached, deadline, name,
 				     &is_primary, error));
 	/* The WAL of a primary may drop relations whose files are hidden. */
 	if (is_primary)
 		vouch__pg_unlogged_cancel(config);
-	VOUCH_TRY(service_write(config, member, name, error));
+	VOUCH_TRY(service_write(config, member ? &reached : NULL, name, error));
 	return receiver_renew(config, member, is_primary, deadline, report,
 			      error);
 }
