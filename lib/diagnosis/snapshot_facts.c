@@ -519,6 +519,9 @@ static const char *doubt_of(struct vouch_context *context,
 		return "reports: ";
 	if (snapshot->probes[i].replay_paused == VOUCH_YES)
 		return "has paused its WAL replay";
+	if (facts->here < VOUCH_NODES_MAX &&
+	    facts->links[facts->here].is_cut_off && !facts->links[i].is_cut_off)
+		return "may have received WAL that this node lacks";
 	if (vouch__crashes_loop(&snapshot->crashes[i], facts->now_s))
 		return "has had repeated crashes of PostgreSQL";
 	if (facts->heard[i] == VOUCH_YES &&
