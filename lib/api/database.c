@@ -282,14 +282,12 @@ char *vouch_field(const char *document, const char *name)
 		document && name ? vouch__json_find(document, name, &json)
 				 : NULL;
 	const char *text = NULL;
-	char *copy;
 
 	if (json_object_is_type(field, json_type_string))
 		text = json_object_get_string(field);
 	else if (field)
 		text = json_object_to_json_string_ext(field, plain);
-	copy = text ? strdup(text) : NULL;
-	return copy;
+	return text ? strdup(text) : NULL;
 }
 
 int vouch_permits(const char *document)

@@ -21,12 +21,9 @@ struct search {
 static int visit(void *context, uint64_t sequence, struct json_object *record)
 {
 	struct search *search = context;
-	struct json_object *id;
 
 	(void)sequence;
-	if (json_object_object_get_ex(record, "request", &id) &&
-	    json_object_is_type(id, json_type_string) &&
-	    strcmp(json_object_get_string(id), search->id) == 0) {
+	if (strcmp(vouch__json_text(record, "request"), search->id) == 0) {
 		(void)json_object_array_add(search->found,
 					    json_object_get(record));
 		return 0;
@@ -49,8 +46,8 @@ static void append_reversed(struct json_object *to, struct json_object *from)
 void vouch__attempt_steps_add(const struct vouch_call *call,
 			      struct vouch_story *story)
 {
-	static const char *const types[] = { VOUCH_RECORD_TRANSITION,
-					     VOUCH_RECORD_OUTCOME, NULL };
+	const char *const *types =
+		VOUCH_LIST(VOUCH_RECORD_TRANSITION, VOUCH_RECORD_OUTCOME);
 	struct search search = { vouch__json_text(story->verdict, "request"),
 				 json_object_new_array() };
 	struct json_object *records = json_object_new_array();

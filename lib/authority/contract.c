@@ -19,7 +19,7 @@ enum vouch_error_code vouch__contract_load(struct vouch_config *config,
 {
 	struct vouch_terms terms;
 	enum vouch_error_code code = vouch__contract_file_read(
-		config, VOUCH_FILE_CONTRACT, &terms, NULL, NULL, error);
+		config, VOUCH_FILE_CONTRACT, &terms, error);
 
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
@@ -158,8 +158,7 @@ enum vouch_error_code vouch__contract_settle(struct vouch_context *context,
 	if (code != VOUCH_OK && newest)
 		grant_unfit_report(config, newest, error);
 	VOUCH_TRY(code);
-	VOUCH_TRY(vouch__contract_file_write(config, VOUCH_FILE_CONTRACT,
-					     &terms, 0, "", error));
+	VOUCH_TRY(vouch__contract_file_write(config, &terms, error));
 	vouch__terms_apply(config, &terms);
 	return VOUCH_OK;
 }

@@ -220,11 +220,6 @@ static const char *name_of(const struct waiting *it, uint32_t member)
 	return it->context->config->members[member].name;
 }
 
-static int is_self(const struct waiting *it, uint32_t member)
-{
-	return strcmp(name_of(it, member), it->context->config->node) == 0;
-}
-
 static void report_add(struct waiting *it, struct vouch_member_storage *member,
 		       const struct vouch_grant_ids *report)
 {
@@ -449,7 +444,7 @@ vouch__majority_await(struct vouch_context *context,
 	vouch__grant_identify(grant, &it->claim);
 	storage->count = context->config->member_count;
 	for (uint32_t i = 0; i < storage->count; i++)
-		if (is_self(it, i))
+		if (strcmp(name_of(it, i), context->config->node) == 0)
 			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
 	if (durability_of(it, storage) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;

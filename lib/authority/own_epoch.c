@@ -102,38 +102,28 @@ enum vouch_error_code vouch__epoch_row_restore(
 
 /* --- an epoch without its contract ---------------------------------------- */
 
-static struct vouch_cluster_grant *
-grant_find(struct vouch_cluster_grant *grants, uint32_t count, uint64_t epoch,
-	   const char *holder)
-{
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == epoch &&
-		    strcmp(grants[i].holder, holder) == 0)
-			return &grants[i];
-	}
-	return NULL;
-}
-
 static enum vouch_error_code journal_disown(struct vouch_context *context,
 					    uint64_t epoch,
 					    struct vouch_error *error)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	uint32_t count = VOUCH_GRANTS_MAX;
-	struct vouch_cluster_grant *grant;
 
 	VOUCH_TRY(
 		vouch__records_grants(context->journal, grants, &count, error));
-	grant = grant_find(grants, count, epoch, context->config->node);
-	if (!grant)
-		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
-					"the journal has no grant of epoch "
-					"%" PRIu64 " to this node",
-					epoch);
-	if (grant->outcome == VOUCH_GRANT_DISOWNED)
-		return VOUCH_OK;
-	grant->outcome = VOUCH_GRANT_DISOWNED;
-	return vouch__record_grant(context->journal, grant, error);
+	VOUCH_EACH (grant, grants, count) {
+		if (grant->epoch != epoch ||
+		    strcmp(grant->holder, context->config->node) != 0)
+			continue;
+		if (grant->outcome == VOUCH_GRANT_DISOWNED)
+			return VOUCH_OK;
+		grant->outcome = VOUCH_GRANT_DISOWNED;
+		return vouch__record_grant(context->journal, grant, error);
+	}
+	return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+				"the journal has no grant of epoch "
+				"%" PRIu64 " to this node",
+				epoch);
 }
 
 static enum vouch_error_code cluster_disown(struct vouch_context *context,

@@ -87,17 +87,6 @@ static void none_writable_describe(const struct vouch_cluster_grant *grant,
 		    grant->holder, how, grant->epoch);
 }
 
-static const struct vouch_probe *probe_of(const struct vouch_config *config,
-					  const struct vouch_probe *probes,
-					  const char *name)
-{
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (strcmp(config->members[i].name, name) == 0)
-			return &probes[i];
-	}
-	return NULL;
-}
-
 void vouch__holding_tell(const struct vouch_config *config,
 			 const struct vouch_cluster_grant *grants,
 			 uint32_t count, const struct vouch_probe *probes,
@@ -131,9 +120,13 @@ void vouch__holding_tell(const struct vouch_config *config,
 		held_describe(config->members[at].name, &probes[at], grant,
 			      holding);
 	} else {
-		none_writable_describe(grant,
-				       probe_of(config, probes, grant->holder),
-				       holding);
+		const struct vouch_member *holder =
+			vouch__config_member(config, grant->holder);
+
+		none_writable_describe(
+			grant,
+			holder ? &probes[holder - config->members] : NULL,
+			holding);
 	}
 }
 

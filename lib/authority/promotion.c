@@ -144,17 +144,15 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 				 const struct vouch_attempt *attempt)
 {
 	struct vouch_evidence *evidence = malloc(sizeof(*evidence));
-	struct vouch_request request;
+	struct vouch_request request = { .origin = attempt->origin,
+					 .authorized = attempt->authorized };
 	enum vouch_decision decision = VOUCH_UNDECIDED;
 
 	if (!evidence) {
 		(void)VOUCH_NO_MEMORY(run->error);
 		return VOUCH_UNDECIDED;
 	}
-	memset(&request, 0, sizeof(request));
 	VOUCH_COPY(request.id, run->result->request_id);
-	request.origin = attempt->origin;
-	request.authorized = attempt->authorized;
 	VOUCH_PRINT(request.reason, "%s", attempt->reason);
 	if (vouch__collect_whole(run->context, &request, attempt->assertions,
 				 attempt->assertion_count, run->deadline,

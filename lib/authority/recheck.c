@@ -53,9 +53,8 @@ static enum vouch_error_code ring_recheck(struct vouch_context *context,
 					  struct vouch_error *error)
 {
 	const struct vouch_cluster_ops *ops = context->cluster_ops;
-	struct vouch_view now;
+	struct vouch_view now = { 0 };
 
-	memset(&now, 0, sizeof(now));
 	VOUCH_TRY((ops->ring_observe ? ops->ring_observe : ops->view_observe)(
 		context->cluster, deadline, &now, error));
 	if (now.condition != VOUCH_PRESENT || now.quorate != VOUCH_YES ||
@@ -144,9 +143,18 @@ static enum vouch_error_code stopped_recheck(struct vouch_context *context,
 				node);
 }
 
-static enum vouch_error_code cluster_recheck(struct vouch_context *context,
+enum vouch_error_code vouch__precheck(struct vouch_context *context,
+				      const struct vouch_decided *decided,
+				      struct vouch_deadline deadline,
+				      struct vouch_error *error)
+{
+	if (!context->cluster)
+		return VOUCH_OK;
+	return ring_recheck(context, &decided->view, deadline, error);
+}
+
+enum vouch_error_code vouch__recheck(struct vouch_context *context,
 				     const struct vouch_decided *decided,
-				     int after_claim,
 				     struct vouch_deadline deadline,
 				     struct vouch_error *error)
 {
@@ -154,8 +162,6 @@ static enum vouch_error_code cluster_recheck(struct vouch_context *context,
 
 	if (!context->cluster)
 		return VOUCH_OK;
-	if (!after_claim)
-		return ring_recheck(context, &decided->view, deadline, error);
 	vouch__context_look_again(context, deadline);
 	code = ring_recheck(context, &decided->view, deadline, error);
 	if (code == VOUCH_OK)
@@ -169,20 +175,4 @@ static enum vouch_error_code cluster_recheck(struct vouch_context *context,
 			code = stopped_recheck(context, decided, i, deadline,
 					       error);
 	return code;
-}
-
-enum vouch_error_code vouch__precheck(struct vouch_context *context,
-				      const struct vouch_decided *decided,
-				      struct vouch_deadline deadline,
-				      struct vouch_error *error)
-{
-	return cluster_recheck(context, decided, 0, deadline, error);
-}
-
-enum vouch_error_code vouch__recheck(struct vouch_context *context,
-				     const struct vouch_decided *decided,
-				     struct vouch_deadline deadline,
-				     struct vouch_error *error)
-{
-	return cluster_recheck(context, decided, 1, deadline, error);
 }

@@ -222,17 +222,6 @@ static int ending_visit(void *context, uint64_t sequence,
 	return ending->state[0] != '\0' && ending->outcome[0] != '\0';
 }
 
-static enum vouch_error_code ending_find(struct vouch_context *context,
-					 struct vouch_ending *ending,
-					 struct vouch_error *error)
-{
-	static const char *const types[] = { VOUCH_RECORD_TRANSITION,
-					     VOUCH_RECORD_OUTCOME, NULL };
-
-	return vouch__journal_visit_types(context->journal, types, 1,
-					  ending_visit, ending, error);
-}
-
 /* The epoch that the request was granted, and whether that promotion happened.
  */
 static enum vouch_error_code epoch_find(struct vouch_context *context,
@@ -328,7 +317,11 @@ vouch__attempt_recover(struct vouch_context *context,
 	code = vouch__json_get_text(ending.request, "request", ending.id,
 				    sizeof(ending.id), error);
 	if (code == VOUCH_OK)
-		code = ending_find(context, &ending, error);
+		code = vouch__journal_visit_types(
+			context->journal,
+			VOUCH_LIST(VOUCH_RECORD_TRANSITION,
+				   VOUCH_RECORD_OUTCOME),
+			1, ending_visit, &ending, error);
 	if (code == VOUCH_OK && strcmp(ending.outcome, "succeeded") != 0)
 		code = epoch_find(context, &ending, error);
 	result_read(&ending, durable);

@@ -17,19 +17,6 @@ static int is_own(const struct vouch_context *context,
 
 /* --- the cluster ---------------------------------------------------------- */
 
-/* One of the two: `read` or `written`. */
-static enum vouch_error_code cluster_do(struct vouch_context *context,
-					struct vouch_deadline deadline,
-					struct vouch_cluster_seal *read,
-					const struct vouch_cluster_seal *written,
-					struct vouch_error *error)
-{
-	return read ? context->cluster_ops->seal_observe(
-			      context->cluster, deadline, read, error) :
-		      context->cluster_ops->seal_record(
-			      context->cluster, deadline, written, error);
-}
-
 /* The one that the cluster has, epoch 0 where it has none. */
 static enum vouch_error_code cluster_read(struct vouch_context *context,
 					  struct vouch_deadline deadline,
@@ -44,7 +31,8 @@ static enum vouch_error_code cluster_read(struct vouch_context *context,
 	if (!context->cluster)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"there is no connection to Pacemaker");
-	code = cluster_do(context, deadline, seal, NULL, error);
+	code = context->cluster_ops->seal_observe(context->cluster, deadline,
+						  seal, error);
 	if (code == VOUCH_OK)
 		return code;
 	memset(seal, 0, sizeof(*seal));
@@ -70,7 +58,8 @@ static enum vouch_error_code cluster_break(struct vouch_context *context,
 	if (seal->unbroken != VOUCH_YES)
 		return VOUCH_OK;
 	seal->unbroken = VOUCH_NO;
-	return cluster_do(context, deadline, NULL, seal, error);
+	return context->cluster_ops->seal_record(context->cluster, deadline,
+						 seal, error);
 }
 
 /* --- the journal ---------------------------------------------------------- */
@@ -146,10 +135,11 @@ enum vouch_error_code vouch__seal_publish(struct vouch_context *context,
 	/* What makes no sense is nobody's seal, and is replaced. */
 	if (seen != VOUCH_OK && seen != VOUCH_E_MALFORMED)
 		return vouch__error_set(error, seen, "%s", unread.text);
-	return context->cluster_ops->seal_begin
-		       ? context->cluster_ops->seal_begin(
-				 context->cluster, deadline, &kept, error)
-		       : cluster_do(context, deadline, NULL, &kept, error);
+	if (context->cluster_ops->seal_begin)
+		return context->cluster_ops->seal_begin(context->cluster,
+							deadline, &kept, error);
+	return context->cluster_ops->seal_record(context->cluster, deadline,
+						 &kept, error);
 }
 
 enum vouch_error_code vouch__seal_await(struct vouch_context *context,
@@ -192,7 +182,8 @@ enum vouch_error_code vouch__seal_retell(struct vouch_context *context,
 	/* Also where it stands there already: that no older copy of the configuration
 	 * overrules it may have failed then, and is made sure of by each writing. */
 	told.unbroken = VOUCH_NO;
-	return cluster_do(context, deadline, NULL, &told, error);
+	return context->cluster_ops->seal_record(context->cluster, deadline,
+						 &told, error);
 }
 
 void vouch__seal_tell(struct vouch_context *context, const char *incarnation,
@@ -341,7 +332,8 @@ vouch__seal_shared_check(struct vouch_context *context, const char *incarnation,
 		return VOUCH_OK;
 	*is_passed = 1;
 	seal.unbroken = VOUCH_NO;
-	VOUCH_TRY(cluster_do(context, deadline, NULL, &seal, error));
+	VOUCH_TRY(context->cluster_ops->seal_record(context->cluster, deadline,
+						    &seal, error));
 	return context->cluster_ops->grant_close(context->cluster, deadline,
 						 seal.epoch,
 						 VOUCH_GRANT_DISOWNED, 0, error);

@@ -67,8 +67,6 @@ static int begins_clause(const char *text, const char *at)
  * like, or 0. A node of an earlier release writes "type" for "run". */
 static size_t asking_length(const char *text, const char *at)
 {
-	static const char *const places[] = { ":",    " here:", " there:",
-					      " on ", " in ",	" as " };
 	const char *verb_end, *colon;
 
 	if (strncasecmp(at, "run", 3) == 0 && begins_clause(text, at))
@@ -81,10 +79,11 @@ static size_t asking_length(const char *text, const char *at)
 	colon = strstr(verb_end, ": ");
 	if (!colon || memmem(verb_end, (size_t)(colon - verb_end), ". ", 2))
 		return 0;
-	for (size_t i = 0; i < VOUCH_COUNT(places); i++)
-		if (vouch__starts_with(verb_end, places[i]))
-			return (size_t)(colon + 2 - at);
-	return 0;
+	if (!vouch__starts_with_any(verb_end,
+				    VOUCH_LIST(":", " here:", " there:", " on ",
+					       " in ", " as ")))
+		return 0;
+	return (size_t)(colon + 2 - at);
 }
 
 /* Finds the node in "run on n2:" or "On n2, run:". "on this node" names none.

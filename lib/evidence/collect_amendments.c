@@ -57,18 +57,12 @@ vouch__collection_amended(const struct vouch_collection *collection,
 			    grant->incarnation);
 }
 
-static const struct vouch_probe *
-own_probe(const struct vouch_evidence *evidence)
-{
-	return &evidence->nodes[evidence->request.candidate].probe;
-}
-
 /* A row before the last barrier binds no candidate. But rule 700 would keep
  * its k, and hundreds of changes would leave no room for an amendment. */
 static void superseded_rows_remove(struct vouch_evidence *evidence)
 {
 	const struct vouch_contract_row *barrier =
-		vouch__contract_in_force(evidence, own_probe(evidence)->epoch);
+		vouch__contract_in_force(evidence, OWN_PROBE(evidence)->epoch);
 	const uint64_t first = barrier ? barrier->serial : 0;
 	uint32_t kept = 0;
 
@@ -117,7 +111,7 @@ static int is_in_wal(const struct vouch_evidence *evidence,
 static int is_bound_by_row(const struct vouch_evidence *evidence,
 			   const struct vouch_cluster_grant *amended)
 {
-	const struct vouch_probe *own = own_probe(evidence);
+	const struct vouch_probe *own = OWN_PROBE(evidence);
 
 	return vouch__amendment_is_pending(amended) && amended->k == 0 &&
 	       amended->member_count > 0 &&

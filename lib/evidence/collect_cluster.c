@@ -393,8 +393,6 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 
 /* --- operator overrides --------------------------------------------------- */
 
-/* Operator overrides and authorizations. */
-
 static enum vouch_error_code
 assertion_add(struct vouch_collection *collection,
 	      const struct vouch_assertion_text *from, uint64_t epoch)

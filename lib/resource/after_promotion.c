@@ -82,12 +82,11 @@ static int earlier_visit(void *context, uint64_t sequence,
  * earlier failure. */
 static int failed_before(struct vouch_context *context, const char *request_id)
 {
-	static const char *const types[] = { VOUCH_RECORD_OUTCOME, NULL };
 	struct earlier earlier = { request_id, 0 };
 
-	return vouch__journal_visit_types(context->journal, types, 1,
-					  earlier_visit, &earlier,
-					  VOUCH_IGNORED) != VOUCH_OK ||
+	return vouch__journal_visit_types(
+		       context->journal, VOUCH_LIST(VOUCH_RECORD_OUTCOME), 1,
+		       earlier_visit, &earlier, VOUCH_IGNORED) != VOUCH_OK ||
 	       earlier.has_failed;
 }
 

@@ -151,19 +151,16 @@ void agent_reason(const char *format, ...)
 
 void agent_log(const char *text)
 {
-	struct vouch_error harmless = { 0 };
+	const char *harmless = VOUCH_HARMLESS(text);
 
-	(void)vouch__error_set(&harmless, VOUCH_OK, "%s", text);
 	if (current && current->row)
-		vouch__log(LOG_INFO, "%s [row %d]", harmless.text,
-			   current->row);
+		vouch__log(LOG_INFO, "%s [row %d]", harmless, current->row);
 	else if (current && current->job)
-		vouch__log(LOG_INFO, "%s [job %s]", harmless.text,
-			   current->job);
+		vouch__log(LOG_INFO, "%s [job %s]", harmless, current->job);
 	else
-		vouch__log(LOG_INFO, "%s", harmless.text);
+		vouch__log(LOG_INFO, "%s", harmless);
 	if (current && current->log)
-		current->log(harmless.text);
+		current->log(harmless);
 }
 
 void agent_assertion_fail(struct agent *agent, const char *invariant,

@@ -18,11 +18,6 @@ enum {
 	STUCK_STOP_SHARE = 5, /* or this part of commit_timeout */
 };
 
-static int is_halted(const struct agent *agent, char why[VOUCH_TEXT_SIZE])
-{
-	return agent->engine->is_halted(&agent->config, why);
-}
-
 int agent_is_ended_as_stuck(const struct agent *agent)
 {
 	return vouch__state_names(&agent->config, VOUCH_FILE_STUCK, RECOVERY_S,
@@ -33,7 +28,9 @@ struct vouch_deadline agent_query_deadline(const struct agent *agent, int ms)
 {
 	char why[VOUCH_TEXT_SIZE];
 
-	return agent_within(agent, is_halted(agent, why) ? PAUSE_MS : ms);
+	if (agent->engine->is_halted(&agent->config, why))
+		ms = PAUSE_MS;
+	return agent_within(agent, ms);
 }
 
 struct vouch_deadline agent_stop_deadline(const struct agent *agent,
@@ -47,16 +44,12 @@ struct vouch_deadline agent_stop_deadline(const struct agent *agent,
 		agent->config.commit_timeout_s * 1000 / STUCK_STOP_SHARE);
 }
 
-static int is_promoted(enum ocf_exitcode found)
-{
-	return found == PCMK_OCF_RUNNING_PROMOTED ||
-	       found == PCMK_OCF_DEGRADED_PROMOTED;
-}
-
 enum ocf_exitcode agent_degraded(enum ocf_exitcode found)
 {
-	return is_promoted(found) ? PCMK_OCF_DEGRADED_PROMOTED
-				  : PCMK_OCF_DEGRADED;
+	if (found == PCMK_OCF_RUNNING_PROMOTED ||
+	    found == PCMK_OCF_DEGRADED_PROMOTED)
+		return PCMK_OCF_DEGRADED_PROMOTED;
+	return PCMK_OCF_DEGRADED;
 }
 
 enum ocf_exitcode agent_ends(enum agent_end reason)

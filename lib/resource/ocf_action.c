@@ -148,21 +148,22 @@ enum vouch_error_code agent_context_open(struct agent *agent,
 
 int agent_only_stops_or_checks(const char *action)
 {
-	return strcmp(action, "monitor") == 0 ||
-	       strcmp(action, "notify") == 0 || strcmp(action, "demote") == 0 ||
-	       strcmp(action, "stop") == 0;
+	return vouch__is_one_of(
+		action, VOUCH_LIST("monitor", "notify", "demote", "stop"));
+}
+
+static int has_value(const char *variable, const char *wanted)
+{
+	const char *value = agent_variable(variable);
+
+	return value && strcmp(value, wanted) == 0;
 }
 
 int agent_notify_is(const char *type, const char *operation)
 {
-	const char *its_type =
-		agent_variable("OCF_RESKEY_CRM_meta_notify_type");
-	const char *its_operation =
-		agent_variable("OCF_RESKEY_CRM_meta_notify_operation");
-
-	return its_type && strcmp(its_type, type) == 0 &&
+	return has_value("OCF_RESKEY_CRM_meta_notify_type", type) &&
 	       (!operation ||
-		(its_operation && strcmp(its_operation, operation) == 0));
+		has_value("OCF_RESKEY_CRM_meta_notify_operation", operation));
 }
 
 enum ocf_exitcode agent_fail(const struct vouch_error *error)
@@ -256,13 +257,6 @@ static int is_start_for_promotion(void)
 	return agent_is_any_planned("promote") &&
 	       (agent_is_any_planned("demote") ||
 		strcmp(planned_names("start"), planned_names("promote")) == 0);
-}
-
-static int has_value(const char *variable, const char *wanted)
-{
-	const char *value = agent_variable(variable);
-
-	return value && strcmp(value, wanted) == 0;
 }
 
 /* A restart, a switchover and the shutdown of all servers keep the contract. */

@@ -33,11 +33,11 @@ void agent_site_share(const struct agent *agent, struct vouch_context *context)
 static pid_t tend_start(const struct agent *agent)
 {
 	char file[VOUCH_PATH_SIZE];
-	const char *const argv[] = {
-		VOUCH_BINDIR "/vouch", "site",	   "tend", "--node",
-		agent->config.node,    "--config", file,   NULL
-	};
-	const pid_t child = agent_command_start(agent, argv, file);
+	const pid_t child = agent_command_start(
+		agent,
+		VOUCH_LIST(VOUCH_BINDIR "/vouch", "site", "tend", "--node",
+			   agent->config.node, "--config", file),
+		file);
 
 	if (!child)
 		agent_log("could not start 'vouch site tend'");

@@ -329,14 +329,10 @@ static enum vouch_error_code operator_put(const struct vouch_config *config,
  * way? */
 static int is_asked_for(const char *type, struct json_object *record)
 {
-	static const char *const types[] = { VOUCH_RECORD_REQUEST,
-					     VOUCH_RECORD_CONTRACT,
-					     VOUCH_RECORD_REJOIN };
-
-	for (size_t i = 0; i < VOUCH_COUNT(types); i++) {
-		if (strcmp(type, types[i]) == 0)
-			return 1;
-	}
+	if (vouch__is_one_of(type, VOUCH_LIST(VOUCH_RECORD_REQUEST,
+					      VOUCH_RECORD_CONTRACT,
+					      VOUCH_RECORD_REJOIN)))
+		return 1;
 	return strcmp(type, VOUCH_RECORD_GRANT) == 0 &&
 	       strcmp(vouch__json_text(record, "request"), "adoption") == 0;
 }

@@ -437,18 +437,22 @@ static int search_visit(void *context, uint64_t sequence,
 }
 
 static enum vouch_error_code find(struct vouch_journal *journal,
-				  struct walk *walk, struct search *search,
+				  const char *type, int standing,
+				  struct search *search,
 				  struct json_object **record,
 				  struct vouch_error *error)
 {
+	const char *const types[] = { type, NULL };
+	struct walk walk = { .types = type ? types : NULL,
+			     .visit = search_visit,
+			     .context = search,
+			     .standing = standing };
 	enum vouch_error_code code;
 
 	*record = NULL;
-	walk->having =
-		search->field && is_plain(search->value) ? search->value : NULL;
-	walk->visit = search_visit;
-	walk->context = search;
-	code = visit(journal, walk, error);
+	if (search->field && is_plain(search->value))
+		walk.having = search->value;
+	code = visit(journal, &walk, error);
 	/* With a bad record on the way, what was found may not be the newest.
 	 */
 	if (code != VOUCH_OK) {
@@ -472,10 +476,8 @@ enum vouch_error_code vouch__journal_find(struct vouch_journal *journal,
 					  struct vouch_error *error)
 {
 	struct search search = { field, value, NULL };
-	const char *const types[] = { type, NULL };
-	struct walk walk = { .types = type ? types : NULL };
 
-	return find(journal, &walk, &search, record, error);
+	return find(journal, type, 0, &search, record, error);
 }
 
 enum vouch_error_code
@@ -485,8 +487,6 @@ vouch__journal_find_standing(struct vouch_journal *journal, const char *type,
 			     struct vouch_error *error)
 {
 	struct search search = { field, value, NULL };
-	const char *const types[] = { type, NULL };
-	struct walk walk = { .types = type ? types : NULL, .standing = 1 };
 
-	return find(journal, &walk, &search, record, error);
+	return find(journal, type, 1, &search, record, error);
 }

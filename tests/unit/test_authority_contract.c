@@ -248,7 +248,7 @@ static void every_failed_write_leaves_the_old_or_the_new(void **state)
 {
 	struct vouch_terms terms, found;
 	struct start start;
-	uint64_t epoch;
+	enum vouch_error_code code;
 
 	begin(&start, state);
 	for (int nth = 1; nth <= 12; nth++) {
@@ -257,20 +257,19 @@ static void every_failed_write_leaves_the_old_or_the_new(void **state)
 		terms.k = 1;
 		assert_true(vouch__terms_add(&terms, "n2"));
 		assert_int_equal(vouch__contract_file_write(
-					 &start.it->config, VOUCH_FILE_CONTRACT, &terms, 1,
-					 "a", &start.it->error),
+					 &start.it->config, &terms, &start.it->error),
 				 VOUCH_OK);
 		terms.k = 0;
 		fixture_fail(nth, 0);
-		(void)!vouch__contract_file_write(&start.it->config, VOUCH_FILE_CONTRACT,
-						  &terms, 2, "b",
+		code = vouch__contract_file_write(&start.it->config, &terms,
 						  &start.it->error);
 		fixture_heal();
 		assert_int_equal(vouch__contract_file_read(
 					 &start.it->config, VOUCH_FILE_CONTRACT, &found,
-					 &epoch, NULL, &start.it->error),
+					 &start.it->error),
 				 VOUCH_OK);
-		assert_int_equal(found.k, epoch == 1 ? 1 : 0);
+		assert_true(found.k == 0 || (found.k == 1 && code != VOUCH_OK));
+		assert_true(vouch__terms_has(&found, "n2"));
 	}
 	end(&start);
 }

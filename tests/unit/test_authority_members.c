@@ -26,8 +26,7 @@ static void contract_put(struct vouch_config *config, const char *a,
 	assert_true(vouch__terms_add(&terms, a));
 	if (b != NULL)
 		assert_true(vouch__terms_add(&terms, b));
-	assert_int_equal(vouch__contract_file_write(config, VOUCH_FILE_CONTRACT,
-						    &terms, 0, "", &error),
+	assert_int_equal(vouch__contract_file_write(config, &terms, &error),
 			 VOUCH_OK);
 }
 

@@ -252,15 +252,10 @@ static int is_overruled(const struct vouch_cluster_grant *grants,
 static int is_wanted(const struct vouch_cluster_grant *grant,
 		     enum vouch_granted_which which)
 {
-	switch (which) {
-	case VOUCH_GRANTED_AT_ALL:
-		return 1;
-	case VOUCH_GRANTED_HAPPENED:
+	if (which == VOUCH_GRANTED_HAPPENED)
 		return vouch__cluster_grant_happened(grant);
-	case VOUCH_GRANTED_STANDING:
-	default:
-		return grant->outcome != VOUCH_GRANT_VOID;
-	}
+	return which == VOUCH_GRANTED_AT_ALL ||
+	       grant->outcome != VOUCH_GRANT_VOID;
 }
 
 static int is_later(const struct vouch_cluster_grant *grant,

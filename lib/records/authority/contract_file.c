@@ -22,7 +22,6 @@ static const struct vouch_shape terms_shape = {
 enum vouch_error_code
 vouch__contract_file_read(const struct vouch_config *config,
 			  enum vouch_state_file file, struct vouch_terms *terms,
-			  uint64_t *epoch, char *incarnation,
 			  struct vouch_error *error)
 {
 	struct vouch_contract_change found;
@@ -37,10 +36,6 @@ vouch__contract_file_read(const struct vouch_config *config,
 		code = vouch__terms_check(config, &found.terms, error);
 	if (code == VOUCH_OK) {
 		*terms = found.terms;
-		if (epoch)
-			*epoch = found.epoch;
-		if (incarnation)
-			memcpy(incarnation, found.incarnation, VOUCH_NAME_SIZE);
 		return VOUCH_OK;
 	}
 	(void)vouch__error_prefix(error,
@@ -67,16 +62,14 @@ int vouch__contract_file_names(const struct vouch_config *config,
 
 enum vouch_error_code
 vouch__contract_file_write(const struct vouch_config *config,
-			   enum vouch_state_file file,
-			   const struct vouch_terms *terms, uint64_t epoch,
-			   const char *incarnation, struct vouch_error *error)
+			   const struct vouch_terms *terms,
+			   struct vouch_error *error)
 {
-	struct vouch_contract_change change = { .epoch = epoch,
-						.terms = *terms };
+	const struct vouch_contract_change change = { .terms = *terms };
 
 	VOUCH_TRY(vouch__terms_check(config, terms, error));
-	VOUCH_TRY(VOUCH_BUILD(change.incarnation, error, "%s", incarnation));
-	return vouch__state_store(config, file, &shape, &change, error);
+	return vouch__state_store(config, VOUCH_FILE_CONTRACT, &shape, &change,
+				  error);
 }
 
 enum vouch_error_code
@@ -87,8 +80,8 @@ vouch__contract_change_read(const struct vouch_config *config,
 	enum vouch_error_code code;
 
 	memset(change, 0, sizeof(*change));
-	code = vouch__contract_file_read(config, VOUCH_FILE_CONTRACT_CHANGE, &change->terms,
-					 NULL, NULL, error);
+	code = vouch__contract_file_read(config, VOUCH_FILE_CONTRACT_CHANGE,
+					 &change->terms, error);
 	if (code == VOUCH_OK)
 		code = vouch__state_load(config, VOUCH_FILE_CONTRACT_CHANGE,
 					 &shape, change, error);

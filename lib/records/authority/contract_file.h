@@ -7,12 +7,11 @@
 #include "common/config.h"
 #include "storage/state_files.h"
 
-/* epoch and incarnation (VOUCH_NAME_SIZE) may be NULL. Returns VOUCH_E_CORRUPT when the
- * file is damaged or belongs to another node; *terms is then empty. */
+/* Returns VOUCH_E_CORRUPT when the file is damaged or belongs to another node;
+ * *terms is then empty. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__contract_file_read(const struct vouch_config *config,
 			  enum vouch_state_file file, struct vouch_terms *terms,
-			  uint64_t *epoch, char *incarnation,
 			  struct vouch_error *error);
 /* As it stands there, also where it names nodes that are no members; 0: there is none
  * that can be read. */
@@ -20,9 +19,8 @@ int vouch__contract_file_names(const struct vouch_config *config,
 			       struct vouch_terms *terms);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__contract_file_write(const struct vouch_config *config,
-			   enum vouch_state_file file,
-			   const struct vouch_terms *terms, uint64_t epoch,
-			   const char *incarnation, struct vouch_error *error);
+			   const struct vouch_terms *terms,
+			   struct vouch_error *error);
 
 /* What the holder of an epoch wishes for after it: see authority/contract.h. */
 struct vouch_contract_change {

@@ -180,12 +180,10 @@ static int ids_fill(const struct vouch_snapshot *known,
 					  history->ids[i].text) == VOUCH_OK;
 	/* A fencer that was just restarted has yet to hear of them from its
 	 * peers, and then they are as old as they were. */
-	for (size_t i = 0; ok && same && i < vouch__json_length(known->ids);
-	     i++) {
-		const char *id = json_object_get_string(
-			json_object_array_get_idx(known->ids, i));
+	VOUCH_EACH_ELEMENT (one, same ? known->ids : NULL) {
+		const char *id = json_object_get_string(one);
 
-		if (!has_text(snapshot->ids, id))
+		if (ok && !has_text(snapshot->ids, id))
 			ok = vouch__json_add_text(snapshot->before, id) ==
 			     VOUCH_OK;
 	}
@@ -310,19 +308,6 @@ snapshot_foresee(const char *holder, const struct vouch_fencing_list *history)
 		json = vouch__snapshot_write(&snapshot);
 	vouch__snapshot_release(&snapshot);
 	return json;
-}
-
-/* ... and from then on it is the snapshot of that epoch. Locked as above. */
-static enum vouch_error_code record_foreseen(struct vouch_journal *journal,
-					     uint64_t epoch,
-					     struct json_object *foreseen,
-					     struct vouch_error *error)
-{
-	enum vouch_error_code code =
-		vouch__json_put_u64(foreseen, "epoch", epoch);
-
-	return vouch__journal_keep(journal, VOUCH_RECORD_SNAPSHOT,
-				   json_object_get(foreseen), code, error);
 }
 
 enum vouch_error_code
@@ -618,6 +603,7 @@ static int is_of(struct json_object *json,
 	       strcmp(it.holder, grant->holder) == 0 && it.run == grant->run;
 }
 
+/* Journals the foreseen snapshot as that of the grant's epoch. */
 static enum vouch_error_code settle(struct vouch_context *context,
 				    const struct vouch_cluster_grant *grant,
 				    struct json_object *json,
@@ -630,8 +616,11 @@ static enum vouch_error_code settle(struct vouch_context *context,
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
 	code = vouch__records_snapshot(context->journal, &known, error);
 	if (code == VOUCH_OK && known.epoch < grant->epoch)
-		code = record_foreseen(context->journal, grant->epoch, json,
-				       error);
+		code = vouch__journal_keep(
+			context->journal, VOUCH_RECORD_SNAPSHOT,
+			json_object_get(json),
+			vouch__json_put_u64(json, "epoch", grant->epoch),
+			error);
 	vouch__snapshot_release(&known);
 	return code;
 }

@@ -134,13 +134,11 @@ static enum vouch_error_code end_of_life(const struct vouch_config *config,
 							   "unreadable");
 	else if (!mark_is_reached(config, directory, &mark))
 		(void)snprintf(why, VOUCH_TEXT_SIZE,
-			       "the WAL ends at %" PRIX64 "/%" PRIX64 " of "
-			       "timeline %u, but had reached "
-			       "%" PRIX64 "/%" PRIX64 " of timeline %u",
-			       directory->log_end >> 32,
-			       directory->log_end & 0xffffffffu,
-			       directory->timeline, mark.lsn >> 32,
-			       mark.lsn & 0xffffffffu, mark.timeline);
+			       "the WAL ends at %X/%X of timeline %u, but had "
+			       "reached %X/%X of timeline %u",
+			       VOUCH_LSN(directory->log_end),
+			       directory->timeline, VOUCH_LSN(mark.lsn),
+			       mark.timeline);
 	return VOUCH_OK;
 }
 
@@ -221,37 +219,27 @@ static enum vouch_error_code previous_keep(const struct vouch_config *config,
 				  &previous_shape, &it, error);
 }
 
-static enum vouch_error_code
-previous_read(const struct vouch_config *config, struct life *life,
-	      struct vouch_directory_record *record, struct vouch_error *error)
-{
-	struct previous it;
-
-	VOUCH_TRY(vouch__state_load(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
-				    &previous_shape, &it, error));
-	*life = it.life;
-	*record = it.record;
-	memcpy(record->incarnation, life->incarnation, VOUCH_NAME_SIZE);
-	return VOUCH_OK;
-}
-
 enum vouch_answer vouch__directory_recall(const struct vouch_config *config,
 					  const struct vouch_directory *directory,
 					  struct vouch_directory_record *record)
 {
+	struct previous it;
 	enum vouch_error_code code;
-	struct life life;
 
 	if (vouch__incarnation_goes_on(config, directory) == VOUCH_YES) {
-		code = life_read(config, &life, VOUCH_IGNORED);
+		code = life_read(config, &it.life, VOUCH_IGNORED);
 		if (code == VOUCH_OK)
-			code = record_fill(config, &life, record,
+			code = record_fill(config, &it.life, record,
 					   VOUCH_IGNORED);
 	} else {
-		code = previous_read(config, &life, record, VOUCH_IGNORED);
+		code = vouch__state_load(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
+					 &previous_shape, &it, VOUCH_IGNORED);
+		*record = it.record;
+		memcpy(record->incarnation, it.life.incarnation,
+		       VOUCH_NAME_SIZE);
 	}
-	if (code == VOUCH_OK && life.system_id == directory->system_id &&
-	    strcmp(life.directory, directory->identity) == 0 &&
+	if (code == VOUCH_OK && it.life.system_id == directory->system_id &&
+	    strcmp(it.life.directory, directory->identity) == 0 &&
 	    mark_is_reached(config, directory, &record->mark))
 		return VOUCH_YES;
 	memset(record, 0, sizeof(*record));

@@ -320,30 +320,20 @@ static VOUCH_TABLE(crashed_shape, vouch_crashed_primary,
 	VOUCH_OPTIONAL(vouch_crashed_primary, boot, "boot", NAME),
 );
 
-static enum vouch_error_code ring_read(struct vouch_context *context,
-				       struct vouch_deadline deadline,
-				       struct vouch_view *view,
-				       struct vouch_error *error)
-{
-	const struct vouch_cluster_ops *ops = context->cluster_ops;
-
-	memset(view, 0, sizeof(*view));
-	return (ops->ring_observe ? ops->ring_observe : ops->view_observe)(
-		context->cluster, deadline, view, error);
-}
-
 void vouch__crashed_primary_note(struct vouch_context *context,
 				 const struct vouch_marker *marker,
 				 struct vouch_deadline deadline)
 {
 	struct vouch_crashed_primary ended = { .epoch = marker->epoch };
-	struct vouch_view view;
+	const struct vouch_cluster_ops *ops = context->cluster_ops;
+	struct vouch_view view = { 0 };
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 
 	if (!context->cluster || !vouch__marker_is_of_this_boot(marker))
 		return;
-	code = ring_read(context, deadline, &view, &error);
+	code = (ops->ring_observe ? ops->ring_observe : ops->view_observe)(
+		context->cluster, deadline, &view, &error);
 	ended.ring_leader = view.ring_leader;
 	ended.ring_seq = view.ring_seq;
 	VOUCH_COPY(ended.boot, marker->boot);

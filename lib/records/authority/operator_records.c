@@ -74,18 +74,6 @@ enum vouch_error_code vouch__words_observe(struct vouch_context *context,
 	return ops->words_observe(context->cluster, deadline, list, error);
 }
 
-static enum vouch_error_code override_put(struct vouch_context *context,
-					  const struct vouch_word *override,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	const struct vouch_cluster_ops *ops = context->cluster_ops;
-
-	if (!ops)
-		return file_record(context, override, error);
-	return ops->word_record(context->cluster, deadline, override, error);
-}
-
 static enum vouch_error_code override_withdraw(struct vouch_context *context,
 					       enum vouch_word_kind kind,
 					       const char *node,
@@ -149,14 +137,17 @@ enum vouch_error_code vouch__word_say(struct vouch_context *context,
 				      struct vouch_deadline deadline,
 				      struct vouch_error *error)
 {
+	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	char text[VOUCH_WORD_SIZE];
 
-	if (context->cluster_ops && !context->cluster)
+	if (ops && !context->cluster)
 		return no_cluster(error);
 	VOUCH_TRY(vouch__word_encode(override, text, error));
 	VOUCH_TRY(override_journal(context, "said", override, NULL, error));
 	return failed(context, override,
-		      override_put(context, override, deadline, error));
+		      ops ? ops->word_record(context->cluster, deadline,
+					     override, error)
+			  : file_record(context, override, error));
 }
 
 static const struct vouch_word *

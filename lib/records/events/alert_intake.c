@@ -9,19 +9,6 @@
 #include "records/events/alert_intake.h"
 #include "records/events/alert_spool.h"
 
-static int owner_find(uid_t *owner)
-{
-	char buffer[4096];
-	struct passwd entry, *found = NULL;
-
-	if (getpwnam_r(CRM_DAEMON_USER, &entry, buffer, sizeof(buffer),
-		       &found) != 0 ||
-	    !found)
-		return 0;
-	*owner = found->pw_uid;
-	return 1;
-}
-
 /* These alerts were in the spool when it was read. */
 struct taken {
 	const struct vouch_config *config;
@@ -35,11 +22,17 @@ static enum vouch_error_code spool_open(const struct vouch_config *config,
 					int make, int *spool, uid_t *owner,
 					struct vouch_error *error)
 {
-	if (!owner_find(owner))
+	char buffer[4096];
+	struct passwd entry, *found = NULL;
+
+	if (getpwnam_r(CRM_DAEMON_USER, &entry, buffer, sizeof(buffer),
+		       &found) != 0 ||
+	    !found)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"there is no alert spool, because "
 					"Pacemaker's system user does not "
 					"exist");
+	*owner = found->pw_uid;
 	return vouch__alert_spool_open(VOUCH_ALERTDIR, config->name, *owner,
 				       make, spool, error);
 }

@@ -271,11 +271,6 @@ static int file_open(int spool, const char *name, uid_t owner, size_t *size)
 	return -1;
 }
 
-static int is_kind(const char *kind)
-{
-	return strcmp(kind, "fencing") == 0 || strcmp(kind, "node") == 0;
-}
-
 /* Exactly its fields, each of its length; more would not come from there. */
 static int decode(const char *text, size_t length, struct vouch_alert *alert)
 {
@@ -286,7 +281,7 @@ static int decode(const char *text, size_t length, struct vouch_alert *alert)
 	       vouch__shape_get(&spool_shape, json, alert, &error) ==
 		       VOUCH_OK &&
 	       json_object_object_length(json) == (int)spool_shape.count &&
-	       is_kind(alert->kind);
+	       vouch__is_one_of(alert->kind, VOUCH_LIST("fencing", "node"));
 }
 
 static int file_read(int spool, uint64_t number, uid_t owner,

@@ -172,14 +172,12 @@ vouch__attempt_counts_read(struct vouch_journal *journal,
 {
 	static const char *const counted[] = { VOUCH_RECORD_REQUEST,
 					       VOUCH_RECORD_OUTCOME, NULL };
-	struct reading reading;
+	struct reading reading = { .tally = tally };
 	enum vouch_error_code code;
 
 	memset(tally, 0, sizeof(*tally));
 	tally->validation_ms = VOUCH_ATTEMPT_COUNTS_UNKNOWN;
 	tally->transition_ms = VOUCH_ATTEMPT_COUNTS_UNKNOWN;
-	memset(&reading, 0, sizeof(reading));
-	reading.tally = tally;
 	code = vouch__journal_visit_types(journal, counted, 0, attempt_visit,
 					  &reading, error);
 	if (code == VOUCH_OK)

@@ -307,9 +307,8 @@ static int is_of_place(const char *line)
 	       vouch__saved_line_read(copy, 1, &read, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
 	       read.key &&
-	       (strcmp(read.key, "pgdata") == 0 ||
-		strcmp(read.key, "bindir") == 0 ||
-		strcmp(read.key, "config_file") == 0);
+	       vouch__is_one_of(read.key,
+				VOUCH_LIST("pgdata", "bindir", "config_file"));
 }
 
 /* The three stand where the first of them stood. */

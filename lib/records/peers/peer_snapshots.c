@@ -9,9 +9,8 @@ static struct json_object *texts_about(const char *target,
 {
 	VOUCH_OWNED_JSON(kept) = json_object_new_array();
 
-	for (size_t i = 0; kept && i < vouch__json_length(texts); i++) {
-		const char *text = json_object_get_string(
-			json_object_array_get_idx(texts, i));
+	VOUCH_EACH_ELEMENT (one, kept ? texts : NULL) {
+		const char *text = json_object_get_string(one);
 
 		if (vouch__starts_with(text, target) &&
 		    text[strlen(target)] == ' ' &&
