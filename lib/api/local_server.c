@@ -132,32 +132,26 @@ static enum vouch_error_code attempt_settle(struct work *work, int *needs_start)
 	const struct vouch_deadline deadline =
 		vouch__deadline_in(work->call->timeout_ms);
 	VOUCH_LOCAL(struct vouch_config, config);
-	struct vouch_context context = { .progress = work->call->progress };
-	enum vouch_error_code code;
-	int lock = -1;
+	VOUCH_OWNED_CONTEXT(context) = { .progress = work->call->progress };
+	VOUCH_OWNED_LOCK(lock) = -1;
+	enum vouch_answer is_open;
 
 	*config = work->call->config;
 	VOUCH_COPY(config->manager, "none");
-	code = vouch__context_open(&context, config, 1, deadline, work->error);
-	if (code == VOUCH_OK)
-		code = vouch__lock_take(config, "recovery", &lock, work->error);
-	if (code == VOUCH_OK) {
-		const enum vouch_answer is_open =
-			vouch__grant_is_open(&context, NULL, deadline);
-
-		if (is_open == VOUCH_YES)
-			*needs_start = 1;
-		else if (is_open == VOUCH_NO)
-			code = vouch__recover_attempt(&context, work->error);
-		else /* A start would fail, and the standby would stay down. */
-			code = vouch__error_set(
-				work->error, VOUCH_E_STATE,
-				"could not read this node's grants, so the "
-				"standby was left running. Run: vouch doctor");
-		vouch__lock_release(lock);
-	}
-	vouch__context_close(&context);
-	return code;
+	VOUCH_TRY(vouch__context_open(&context, config, 1, deadline,
+				      work->error));
+	VOUCH_TRY(vouch__lock_take(config, "recovery", &lock, work->error));
+	is_open = vouch__grant_is_open(&context, NULL, deadline);
+	if (is_open == VOUCH_NO)
+		return vouch__recover_attempt(&context, work->error);
+	/* A start would fail, and the standby would stay down. */
+	if (is_open != VOUCH_YES)
+		return vouch__error_set(
+			work->error, VOUCH_E_STATE,
+			"could not read this node's grants, so the "
+			"standby was left running. Run: vouch doctor");
+	*needs_start = 1;
+	return VOUCH_OK;
 }
 
 static int is_unverified(const struct vouch_config *config)
@@ -173,14 +167,13 @@ static int is_unverified(const struct vouch_config *config)
 static enum vouch_error_code unverified_find(struct work *work, int *needs_stop)
 {
 	const struct vouch_config *config = &work->call->config;
-	int lock = -1;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	VOUCH_TRY(vouch__privilege_lower(config, work->error));
 	if (!is_unverified(config))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__lock_take(config, "recovery", &lock, work->error));
 	*needs_stop = is_unverified(config);
-	vouch__lock_release(lock);
 	return VOUCH_OK;
 }
 

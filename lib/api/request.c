@@ -154,8 +154,7 @@ static uint64_t held_epoch(const struct vouch_call *call)
 	VOUCH_LOCAL(struct vouch_local, local);
 	const struct vouch_deadline deadline =
 		vouch__deadline_in(call->timeout_ms);
-	struct vouch_context context = { .progress = NULL };
-	uint64_t epoch = 0;
+	VOUCH_OWNED_CONTEXT(context) = { 0 };
 
 	*config = call->config;
 	VOUCH_COPY(config->manager, "none");
@@ -166,9 +165,8 @@ static uint64_t held_epoch(const struct vouch_call *call)
 	    local->state == VOUCH_RUN_WRITABLE &&
 	    vouch__holds_authority(config, local) &&
 	    others_agree(call, &context, deadline, local->epoch))
-		epoch = local->epoch;
-	vouch__context_close(&context);
-	return epoch;
+		return local->epoch;
+	return 0;
 }
 
 /* --- the result --- */

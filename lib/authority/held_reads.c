@@ -159,9 +159,8 @@ enum vouch_error_code vouch__held_reads_review(struct vouch_context *context,
 	const struct vouch_deadline patience =
 		vouch__deadline_within(deadline, patience_ms);
 	VOUCH_LOCAL(struct vouch_local, local);
-	enum vouch_error_code code;
+	VOUCH_OWNED_LOCK(lock) = -1;
 	const char *primary;
-	int lock;
 
 	for (;;) {
 		VOUCH_TRY(context->engine->local_observe(
@@ -177,8 +176,6 @@ enum vouch_error_code vouch__held_reads_review(struct vouch_context *context,
 			return VOUCH_OK;
 	}
 	VOUCH_TRY(vouch__lock_take(context->config, "monitor", &lock, error));
-	code = standby_release(context, local->start_generation, deadline,
+	return standby_release(context, local->start_generation, deadline,
 			       error);
-	vouch__lock_release(lock);
-	return code;
 }

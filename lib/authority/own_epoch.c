@@ -44,27 +44,21 @@ marked_grant_find(const struct vouch_config *config,
 		  struct vouch_cluster_grant *grant, struct vouch_error *error)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	struct vouch_journal *journal = NULL;
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	uint32_t count = VOUCH_GRANTS_MAX;
-	enum vouch_error_code code =
-		vouch__journal_open(config, 0, &journal, error);
 
-	if (code == VOUCH_OK)
-		code = vouch__records_grants(journal, grants, &count, error);
-	vouch__journal_close(journal);
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
+	VOUCH_TRY(vouch__journal_open(config, 0, &journal, error));
+	VOUCH_TRY(vouch__records_grants(journal, grants, &count, error));
+	for (uint32_t i = 0; i < count; i++) {
 		*grant = grants[i];
 		if (grant->epoch == marker->epoch &&
 		    strcmp(grant->holder, marker->node) == 0 &&
 		    strcmp(grant->incarnation, marker->incarnation) == 0)
 			return VOUCH_OK;
 	}
-	return code != VOUCH_OK
-		       ? code
-		       : vouch__error_set(
-				 error, VOUCH_E_NOT_FOUND,
-				 "this node's journal has no grant for the "
-				 "current epoch");
+	return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+				"this node's journal has no grant for the "
+				"current epoch");
 }
 
 /* Fills the row as it was written after the promotion. The server has run since

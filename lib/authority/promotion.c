@@ -517,7 +517,7 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 	struct vouch_error own = { 0 };
 	enum vouch_decision decision;
 	struct vouch_promotion run;
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	run_begin(&run, context, deadline, result, error ? error : &own);
 	if (request_id_make(vouch__policy_prefix(context, result->request_id),
@@ -528,16 +528,12 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 		return rejected(&run, attempt);
 	if ((attempt->prepare &&
 	     attempt->prepare(context, deadline, run.error) != VOUCH_OK) ||
-	    claim_take(&run) != VOUCH_OK) {
-		decision = rejected(&run, attempt);
-		vouch__lock_release(lock);
-		return decision;
-	}
+	    claim_take(&run) != VOUCH_OK)
+		return rejected(&run, attempt);
 	context->is_promoting = 1;
 	decision = attempt_run(&run, attempt);
 	context->is_promoting = 0;
 	context->engine->claim_release(run.claim);
-	vouch__lock_release(lock);
 	return decision;
 }
 

@@ -110,7 +110,7 @@ was_asked_here(struct vouch_context *context,
 	       const struct vouch_cluster_grant *grant, int *asked,
 	       struct vouch_error *error)
 {
-	struct json_object *request = NULL;
+	VOUCH_OWNED_JSON(request) = NULL;
 	enum vouch_error_code code = VOUCH_OK;
 
 	*asked = 1;
@@ -118,7 +118,6 @@ was_asked_here(struct vouch_context *context,
 		code = vouch__journal_find(context->journal,
 					   VOUCH_RECORD_REQUEST, "request",
 					   grant->request_id, &request, error);
-	json_object_put(request);
 	if (code != VOUCH_E_NOT_FOUND)
 		return code;
 	*asked = 0;
@@ -515,12 +514,9 @@ enum vouch_error_code vouch__recover(struct vouch_context *context,
 				     struct vouch_deadline deadline,
 				     struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	VOUCH_TRY(vouch__lock_take(context->config, "recovery", &lock, error));
-	code = vouch__recover_locked(context, directory, incarnation, deadline,
+	return vouch__recover_locked(context, directory, incarnation, deadline,
 				     error);
-	vouch__lock_release(lock);
-	return code;
 }

@@ -240,7 +240,7 @@ enum vouch_answer vouch__call_is_managed(const struct vouch_call *call,
 	VOUCH_LOCAL(struct vouch_config, config);
 	const struct vouch_deadline deadline =
 		vouch__deadline_in(call->timeout_ms);
-	struct vouch_context context = { .progress = NULL };
+	VOUCH_OWNED_CONTEXT(context) = { 0 };
 	enum vouch_answer managed = VOUCH_UNKNOWN;
 
 	*config = call->config;
@@ -252,6 +252,5 @@ enum vouch_answer vouch__call_is_managed(const struct vouch_call *call,
 	    context.cluster_ops->managed_observe(context.cluster, deadline,
 						 &managed, error) != VOUCH_OK)
 		managed = VOUCH_UNKNOWN;
-	vouch__context_close(&context);
 	return managed;
 }

@@ -71,6 +71,9 @@ vouch__context_open_cluster(struct vouch_context *context,
 			    struct vouch_deadline deadline,
 			    struct vouch_error *error);
 void vouch__context_close(struct vouch_context *context);
+/* Declares a context that is closed at the end of the block. */
+#define VOUCH_OWNED_CONTEXT(name)                                              \
+	struct vouch_context name __attribute__((cleanup(vouch__context_close)))
 
 /* Until vouch__context_look_end(), all observers of the cluster report the
  * same moment. */

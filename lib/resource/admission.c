@@ -106,7 +106,8 @@ static int is_verified(struct json_object *known,
 /* Only a new walsender session needs to be verified. */
 uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 {
-	struct json_object *known = NULL, *now = json_object_new_object();
+	VOUCH_OWNED_JSON(now) = json_object_new_object();
+	VOUCH_OWNED_JSON(known) = NULL;
 	struct vouch_error error = { 0 };
 	int changed = 0;
 	uint32_t admitted = 0;
@@ -151,8 +152,6 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 	if (changed && vouch__state_write(&agent->config, VOUCH_FILE_ADMITTED,
 					  now, &error) != VOUCH_OK)
 		agent_log(error.text);
-	json_object_put(known);
-	json_object_put(now);
 	return admitted;
 }
 

@@ -302,13 +302,10 @@ static int records_prepare(struct agent *agent, struct vouch_context *context,
 
 int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
 {
-	struct vouch_context context = { .progress = agent_log };
-	int is_prepared = 0;
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
-	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)))
-		is_prepared = records_prepare(agent, &context, member);
-	vouch__context_close(&context);
-	return is_prepared;
+	return AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
+	       records_prepare(agent, &context, member);
 }
 
 static int is_return_planned(const struct agent *agent)
@@ -345,7 +342,7 @@ int agent_kept_score_take(const struct agent *agent)
  * primary demoted. A more recent record belongs to another crash. */
 enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 {
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
 	if (vouch__state_written_s(&agent->config, VOUCH_FILE_KEPT_SCORE) ==
 		    0 ||
@@ -356,7 +353,6 @@ enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 	if (AGENT_WARN(agent_context_open(agent, &context, &warning)) &&
 	    agent_kept_score_take(agent))
 		vouch__score_withdraw(&context, agent->deadline);
-	vouch__context_close(&context);
 	return PCMK_OCF_OK;
 }
 

@@ -231,7 +231,7 @@ static void ban_record(struct vouch_context *context, struct agent *agent)
 
 static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 {
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
 	agent->deadline = vouch__deadline_in(PATIENCE_MS);
 	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
@@ -244,7 +244,6 @@ static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 		vouch__peer_positions_tell(&context,
 					   vouch__deadline_in(PUBLISH_MS));
 	}
-	vouch__context_close(&context);
 	return PCMK_OCF_OK;
 }
 

@@ -76,14 +76,11 @@ static int standby_prepare(struct agent *agent, struct vouch_context *context)
 
 static int handover_prepare(struct agent *agent)
 {
-	struct vouch_context context = { .progress = agent_log };
-	const int is_prepared =
-		agent_contract_open(agent, &context, VOUCH_IGNORED) ==
-			VOUCH_OK &&
-		standby_prepare(agent, &context);
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
-	vouch__context_close(&context);
-	return is_prepared;
+	return agent_contract_open(agent, &context, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       standby_prepare(agent, &context);
 }
 
 static void candidate_follow(struct agent *agent)

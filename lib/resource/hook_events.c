@@ -63,10 +63,10 @@ static int result_publish(const struct agent *agent,
 			  struct vouch_hook_result *result)
 {
 	struct vouch_error error = { 0 };
-	struct vouch_context context = { .config = &agent->config,
-					 .cluster_ops = vouch__cluster_find(
-						 agent->config.manager,
-						 &error) };
+	VOUCH_OWNED_CONTEXT(
+		context) = { .config = &agent->config,
+			     .cluster_ops = vouch__cluster_find(
+				     agent->config.manager, &error) };
 	const int is_stored =
 		context.cluster_ops &&
 		context.cluster_ops->open(
@@ -79,7 +79,6 @@ static int result_publish(const struct agent *agent,
 		vouch__log(LOG_WARNING,
 			   "could not publish the result of the hooks: %s",
 			   error.text);
-	vouch__context_close(&context);
 	return is_stored;
 }
 

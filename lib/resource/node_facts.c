@@ -61,15 +61,14 @@ int agent_incarnation_is_own(struct agent *agent,
 int agent_was_adopted(const struct agent *agent)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	struct vouch_journal *journal = NULL;
-	struct vouch_error error = { 0 };
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	uint32_t count = VOUCH_GRANTS_MAX;
 	enum vouch_error_code code =
-		vouch__journal_open(&agent->config, 0, &journal, &error);
+		vouch__journal_open(&agent->config, 0, &journal, VOUCH_IGNORED);
 
 	if (code == VOUCH_OK)
-		code = vouch__records_grants(journal, grants, &count, &error);
-	vouch__journal_close(journal);
+		code = vouch__records_grants(journal, grants, &count,
+					     VOUCH_IGNORED);
 	return code == VOUCH_OK ? count > 0 : code != VOUCH_E_NOT_FOUND;
 }
 
@@ -77,11 +76,9 @@ enum vouch_error_code agent_lock_try(const struct agent *agent,
 				     const char *purpose,
 				     struct vouch_error *error)
 {
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
-	VOUCH_TRY(vouch__lock_take(&agent->config, purpose, &lock, error));
-	vouch__lock_release(lock);
-	return VOUCH_OK;
+	return vouch__lock_take(&agent->config, purpose, &lock, error);
 }
 
 int agent_has_database(const char *pgdata)

@@ -36,18 +36,15 @@ static enum vouch_error_code draft_remove(const struct agent *agent,
 					  struct vouch_error *error)
 {
 	const struct vouch_config *config = &agent->config;
-	struct vouch_error why = { 0 };
-	int lock = -1;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	if (!agent->engine->draft_exists(config) ||
 	    !agent->engine->file_exists(config, "global/pg_control"))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__lock_take(config, "start", &lock, error));
-	if (vouch__rejoin_was_cut_off(config) == VOUCH_NO &&
-	    agent->engine->draft_tidy(VOUCH_FILES(
-		    config, agent_share(agent, 1, 2), &why)) != VOUCH_OK)
-		agent_log(why.text);
-	vouch__lock_release(lock);
+	if (vouch__rejoin_was_cut_off(config) == VOUCH_NO)
+		AGENT_WARN(agent->engine->draft_tidy(VOUCH_FILES(
+			config, agent_share(agent, 1, 2), &warning)));
 	return VOUCH_OK;
 }
 

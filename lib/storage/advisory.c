@@ -80,13 +80,12 @@ static struct json_object *earlier_file_read(const struct vouch_config *config,
 {
 	struct json_object *content;
 	struct stat status;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (vouch__state_file_open(config, directory, name, O_RDONLY, &fd,
 				   VOUCH_IGNORED) != VOUCH_OK)
 		return NULL;
 	content = line_find(fd, name, &status);
-	(void)close(fd);
 	if (content)
 		*written = status.st_mtime;
 	return content;
@@ -98,7 +97,7 @@ static struct json_object *entry_read(const struct vouch_config *config,
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 	struct stat status;
-	int fd;
+	VOUCH_OWNED_LOCK(fd) = -1;
 
 	if (vouch__state_file_open(config, directory, RECORD_NAME, O_RDONLY,
 				   &fd, VOUCH_IGNORED) != VOUCH_OK)
@@ -107,7 +106,6 @@ static struct json_object *entry_read(const struct vouch_config *config,
 	 * the checksums still reject a half-written line. */
 	(void)vouch__syscalls_lock(fd, READER_WAIT_MS);
 	json = line_find(fd, name, &status);
-	vouch__lock_release(fd);
 	*written = (time_t)json_object_get_int64(
 		json_object_object_get(json, "at"));
 	return json_object_get(json_object_object_get(json, "content"));
@@ -286,12 +284,9 @@ enum vouch_error_code vouch__advisory_write(const struct vouch_config *config,
 					    struct json_object *content,
 					    struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int fd;
+	VOUCH_OWNED_LOCK(fd) = -1;
 
 	VOUCH_TRY(record_open(config, directory, &fd, error));
-	code = record_update(config, directory, fd,
+	return record_update(config, directory, fd,
 			     vouch__state_files[entry].name, content, error);
-	vouch__lock_release(fd);
-	return code;
 }

@@ -259,7 +259,7 @@ static enum vouch_error_code open_file(struct vouch_journal *journal,
 				       struct vouch_error *error)
 {
 	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
 					      error));
@@ -277,7 +277,6 @@ static enum vouch_error_code open_file(struct vouch_journal *journal,
 	if (code == VOUCH_OK && journal->writable &&
 	    vouch__syscalls->fsync(journal->fd) != 0)
 		code = failed(journal, "could not fsync", error);
-	(void)close(directory);
 	return code;
 }
 
@@ -401,7 +400,8 @@ static enum vouch_error_code line_append(struct vouch_journal *journal,
 					 struct json_object *record,
 					 struct vouch_error *error)
 {
-	char label[24], *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
+	char label[24];
 	enum vouch_error_code code = VOUCH_OK;
 	size_t length = 0;
 
@@ -414,7 +414,6 @@ static enum vouch_error_code line_append(struct vouch_journal *journal,
 		journal->checked += (off_t)length;
 		journal->sequence++;
 	}
-	free(text);
 	return code;
 }
 
@@ -483,7 +482,8 @@ static int summary_is_due(const struct vouch_journal *journal)
 static enum vouch_error_code summary_append(struct vouch_journal *journal,
 					    struct vouch_error *error)
 {
-	struct json_object *fields, *summary;
+	VOUCH_OWNED_JSON(fields) = NULL;
+	VOUCH_OWNED_JSON(summary) = NULL;
 	enum vouch_error_code code;
 	off_t begin;
 
@@ -491,7 +491,6 @@ static enum vouch_error_code summary_append(struct vouch_journal *journal,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__journal_summarise(journal, &fields, error));
 	summary = record_make(journal->config, VOUCH_RECORD_SUMMARY, fields);
-	json_object_put(fields);
 	if (!summary)
 		return VOUCH_NO_MEMORY(error);
 	begin = journal->checked;
@@ -503,7 +502,6 @@ static enum vouch_error_code summary_append(struct vouch_journal *journal,
 	if (code == VOUCH_OK &&
 	    journal->checked >= vouch__journal_limits.rotate_at)
 		code = rotate(journal, summary, error);
-	json_object_put(summary);
 	return code == VOUCH_E_LIMIT ? VOUCH_OK : code;
 }
 
@@ -620,7 +618,7 @@ enum vouch_error_code vouch__journal_append(struct vouch_journal *journal,
 					    struct vouch_error *error)
 {
 	enum vouch_error_code code;
-	struct json_object *record;
+	VOUCH_OWNED_JSON(record) = NULL;
 
 	VOUCH_TRY(may_append(journal, fields, error));
 	record = record_make(journal->config, type, fields);
@@ -633,7 +631,6 @@ enum vouch_error_code vouch__journal_append(struct vouch_journal *journal,
 		code = append_locked(journal, record, error);
 		(void)vouch__syscalls->flock(journal->fd, LOCK_UN);
 	}
-	json_object_put(record);
 	if (code == VOUCH_OK && sequence)
 		*sequence = journal->sequence;
 	return code;

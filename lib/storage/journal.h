@@ -67,6 +67,14 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_open(const struct vouch_config *config, int writable,
 		    struct vouch_journal **journal, struct vouch_error *error);
 void vouch__journal_close(struct vouch_journal *journal);
+/* Declares a journal, or NULL, that is closed at the end of the block. */
+#define VOUCH_OWNED_JOURNAL(name)                                              \
+	struct vouch_journal *name                                             \
+		__attribute__((cleanup(vouch__journal_release)))
+static inline void vouch__journal_release(struct vouch_journal **journal)
+{
+	vouch__journal_close(*journal);
+}
 /* Renames the file to journal.before-SECONDS, and goes on with an empty one. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_retire(struct vouch_journal *journal, struct vouch_error *error);

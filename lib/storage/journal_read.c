@@ -246,7 +246,7 @@ static int is_aside(const struct vouch_line *line)
 static void record_visit(struct walk *walk, const struct vouch_line *line,
 			 uint64_t sequence)
 {
-	struct json_object *record;
+	VOUCH_OWNED_JSON(record) = NULL;
 	enum vouch_error_code code;
 
 	if (!type_may_be(line, walk->types))
@@ -267,7 +267,6 @@ static void record_visit(struct walk *walk, const struct vouch_line *line,
 		return;
 	}
 	walk->stop = walk->visit(walk->context, sequence, record);
-	json_object_put(record);
 }
 
 static void line_visit(struct walk *walk, const char *text, size_t length)

@@ -209,7 +209,8 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 {
 	struct stat own, named;
 	enum vouch_error_code code;
-	int directory, fd = -1;
+	VOUCH_OWNED_FD(fd) = -1;
+	int directory;
 
 	*current = 0;
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
@@ -226,11 +227,8 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 		return code;
 	if (vouch__syscalls->fstat(journal->fd, &own) != 0 ||
 	    vouch__syscalls->fstat(fd, &named) != 0)
-		code = vouch__state_failed(journal->config, JOURNAL_NAME,
+		return vouch__state_failed(journal->config, JOURNAL_NAME,
 					   "could not stat", error);
-	else
-		*current = own.st_ino == named.st_ino &&
-			   own.st_dev == named.st_dev;
-	(void)close(fd);
-	return code;
+	*current = own.st_ino == named.st_ino && own.st_dev == named.st_dev;
+	return VOUCH_OK;
 }

@@ -47,19 +47,14 @@ int vouch__lock_file_create(const struct vouch_config *config,
 int vouch__lock_file_exists(const struct vouch_config *config,
 			    enum vouch_state_file file)
 {
-	enum vouch_error_code code;
-	int directory, fd = -1;
+	VOUCH_OWNED_FD(directory) = -1;
+	VOUCH_OWNED_FD(fd) = -1;
 
-	if (vouch__state_directory_open(config, &directory, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return 1;
-	code = vouch__state_file_open(config, directory,
+	return vouch__state_directory_open(config, &directory, VOUCH_IGNORED) !=
+		       VOUCH_OK ||
+	       vouch__state_file_open(config, directory,
 				      vouch__state_files[file].name, O_RDONLY,
-				      &fd, VOUCH_IGNORED);
-	if (code == VOUCH_OK)
-		(void)close(fd);
-	(void)close(directory);
-	return code != VOUCH_E_NOT_FOUND;
+				      &fd, VOUCH_IGNORED) != VOUCH_E_NOT_FOUND;
 }
 
 int vouch__lock_file_take(const struct vouch_config *config,

@@ -50,6 +50,13 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__lock_take(const struct vouch_config *config, const char *request_id,
 		 int *fd, struct vouch_error *error);
 void vouch__lock_release(int fd);
+/* Declares a lock, or -1, that is released at the end of the block. */
+#define VOUCH_OWNED_LOCK(name)                                                 \
+	int name __attribute__((cleanup(vouch__lock_end)))
+static inline void vouch__lock_end(const int *fd)
+{
+	vouch__lock_release(*fd);
+}
 /* Fails if /etc/fstab has an unmounted file system for the directory. Its files
  * may return, so this node must not pass for a reinstalled one. */
 VOUCH_MUST_CHECK enum vouch_error_code

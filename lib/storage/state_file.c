@@ -428,11 +428,10 @@ enum vouch_error_code vouch__state_remove(const struct vouch_config *config,
 enum vouch_answer vouch__state_is_there(const struct vouch_config *config,
 					enum vouch_state_file file)
 {
-	struct json_object *json = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	enum vouch_error_code code =
 		vouch__state_read(config, file, &json, VOUCH_IGNORED);
 
-	json_object_put(json);
 	if (code == VOUCH_OK)
 		return VOUCH_YES;
 	return code == VOUCH_E_NOT_FOUND ? VOUCH_NO : VOUCH_UNKNOWN;

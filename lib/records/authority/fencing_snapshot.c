@@ -367,7 +367,7 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					      struct vouch_snapshot *snapshot,
 					      struct vouch_error *error)
 {
-	struct json_object *record;
+	VOUCH_OWNED_JSON(record) = NULL;
 	enum vouch_error_code code;
 
 	memset(snapshot, 0, sizeof(*snapshot));
@@ -378,7 +378,6 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 	if (code != VOUCH_OK)
 		return code;
 	vouch__snapshot_parse(record, snapshot);
-	json_object_put(record);
 	return VOUCH_OK;
 }
 

@@ -164,14 +164,11 @@ static enum vouch_error_code life_journal(const struct vouch_config *config,
 					  const struct life *life, const char *why,
 					  struct vouch_error *error)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code = vouch__journal_open(config, 1, &journal, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
-	if (code == VOUCH_OK)
-		code = vouch__incarnation_journal(journal, life->incarnation, why,
-						  error);
-	vouch__journal_close(journal);
-	return code;
+	VOUCH_TRY(vouch__journal_open(config, 1, &journal, error));
+	return vouch__incarnation_journal(journal, life->incarnation, why,
+					  error);
 }
 
 /* --- the previous data directory --- */
@@ -181,19 +178,14 @@ static enum vouch_error_code record_fill(const struct vouch_config *config,
 					 struct vouch_directory_record *record,
 					 struct vouch_error *error)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code =
-		vouch__mark_read(config, &record->mark, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
 	memcpy(record->incarnation, life->incarnation, VOUCH_NAME_SIZE);
-	if (code == VOUCH_OK)
-		code = vouch__journal_open(config, 0, &journal, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__mark_read(config, &record->mark, error));
+	VOUCH_TRY(vouch__journal_open(config, 0, &journal, error));
 	if (vouch__records_seal(journal, &record->seal, error) != VOUCH_OK ||
 	    strcmp(record->seal.incarnation, life->incarnation) != 0)
 		memset(&record->seal, 0, sizeof(record->seal));
-	vouch__journal_close(journal);
 	return VOUCH_OK;
 }
 

@@ -9,7 +9,7 @@ static uint64_t epoch_find(const struct vouch_config *config)
 {
 	static const struct vouch_recall newest = { .limit = 1, .standing = 1 };
 	struct vouch_happenings list = { 0 };
-	struct vouch_journal *journal = NULL;
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	uint64_t epoch = 0;
 
 	if (vouch__journal_open(config, 0, &journal, NULL) == VOUCH_OK &&
@@ -17,7 +17,6 @@ static uint64_t epoch_find(const struct vouch_config *config)
 				     VOUCH_IGNORED) == VOUCH_OK)
 		VOUCH_EACH (one, list.items, list.count)
 			epoch = MAX(epoch, MAX(one->epoch, one->after));
-	vouch__journal_close(journal);
 	vouch__happenings_release(&list);
 	return epoch;
 }

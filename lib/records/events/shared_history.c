@@ -214,18 +214,14 @@ vouch__shared_history_add(const struct vouch_config *config,
 			  struct vouch_error *error)
 {
 	struct vouch_happening heard = *happening;
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code =
-		vouch__journal_open(config, 1, &journal, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
+	VOUCH_TRY(vouch__journal_open(config, 1, &journal, error));
 	if (heard.at[0] == '\0') {
 		vouch__clock_utc(heard.at);
 		heard.is_heard = 1;
 	}
-	if (code == VOUCH_OK)
-		code = record(journal, &heard, error);
-	vouch__journal_close(journal);
-	return code;
+	return record(journal, &heard, error);
 }
 
 static enum vouch_error_code one_keep(struct vouch_journal *journal,

@@ -153,7 +153,8 @@ static VOUCH_TABLE(writers_shape, vouch_writers,
 static void record_load(const struct vouch_config *config,
 			struct vouch_writers *writers)
 {
-	struct json_object *record = NULL, *known = NULL;
+	VOUCH_OWNED_JSON(record) = NULL;
+	struct json_object *known = NULL;
 
 	if (vouch__state_read(config, VOUCH_FILE_WRITERS, &record,
 			      VOUCH_IGNORED) == VOUCH_OK)
@@ -162,7 +163,6 @@ static void record_load(const struct vouch_config *config,
 				 ? json_object_get(known)
 				 : json_object_new_object();
 	VOUCH_PRINT(writers->complete_at, "%s", text_of(record, "complete_at"));
-	json_object_put(record);
 }
 
 /* Returns the number of new writers. One that returns keeps its first time. */

@@ -264,7 +264,7 @@ vouch__peer_positions_rebuild(const struct vouch_config *config,
 {
 	struct positions all;
 	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
 	code = notes_read_at(config, directory, &all, error);
@@ -278,7 +278,6 @@ vouch__peer_positions_rebuild(const struct vouch_config *config,
 		(void)utimensat(directory,
 				vouch__state_files[VOUCH_FILE_NOTED].name, NULL,
 				AT_SYMLINK_NOFOLLOW);
-	(void)close(directory);
 	return code;
 }
 

@@ -244,20 +244,17 @@ void agent_server_review(struct agent_run *run)
  * With two members, the announcing node's own disk is enough. */
 static int is_announced(struct agent_run *run)
 {
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 	char text[VOUCH_NAMED_SIZE];
-	const int exists =
-		run->config->member_count > 2 &&
-		agent_cluster_open(run->agent, &context, VOUCH_IGNORED) ==
-			VOUCH_OK &&
-		context.cluster_ops->named_observe(
-			context.cluster, agent_share(run->agent, 1, 4),
-			VOUCH_NAMED_ANNOUNCEMENT, text,
-			VOUCH_IGNORED) == VOUCH_OK &&
-		text[0] != '\0';
 
-	vouch__context_close(&context);
-	return exists;
+	return run->config->member_count > 2 &&
+	       agent_cluster_open(run->agent, &context, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       context.cluster_ops->named_observe(
+		       context.cluster, agent_share(run->agent, 1, 4),
+		       VOUCH_NAMED_ANNOUNCEMENT, text,
+		       VOUCH_IGNORED) == VOUCH_OK &&
+	       text[0] != '\0';
 }
 
 /* See authority/receipts.h. */

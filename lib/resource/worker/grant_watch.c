@@ -192,7 +192,7 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 
 static void absence_report(struct agent *agent)
 {
-	struct vouch_context context = { .config = &agent->config };
+	VOUCH_OWNED_CONTEXT(context) = { .config = &agent->config };
 
 	if (vouch__state_mount_check(&agent->config, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
@@ -200,7 +200,6 @@ static void absence_report(struct agent *agent)
 		AGENT_WARN(context.cluster_ops->report_set(
 			context.cluster, agent_within(agent, RETRY_MS),
 			VOUCH_JOURNAL_REPORT, VOUCH_NO_JOURNAL, &warning));
-	vouch__context_close(&context);
 }
 
 /* Two members gain nothing, because their majority is both of them. But the

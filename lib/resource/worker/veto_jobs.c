@@ -64,7 +64,7 @@ static enum ocf_exitcode job_run(struct agent *agent, enum agent_action action,
 				 agent_step *work)
 {
 	VOUCH_LOCAL(struct agent_run, run);
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
 	run->agent = agent;
 	run->config = &agent->config;
@@ -72,7 +72,6 @@ static enum ocf_exitcode job_run(struct agent *agent, enum agent_action action,
 	run->action = action;
 	if (agent_records_open(run))
 		work(run);
-	vouch__context_close(run->context);
 	return run->has_records == VOUCH_YES ? PCMK_OCF_OK
 					     : agent_code(&run->context_error);
 }
