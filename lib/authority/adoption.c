@@ -55,16 +55,12 @@ static enum vouch_error_code evidence_collect(struct adoption *it)
 						       VOUCH_ORIGIN_OPERATOR };
 	struct vouch_context *context = it->context;
 	struct vouch_context quiet = *context;
-	enum vouch_error_code code =
-		context->engine->version_check(it->config, it->error);
 
-	if (code == VOUCH_OK)
-		code = context->engine->cluster_names_check(it->config,
-							    it->error);
-	if (code == VOUCH_OK)
-		code = context->engine->local_observe(it->config, it->deadline,
-						      &it->local, it->error);
-	if (code == VOUCH_OK && context->cluster_ops && !context->cluster)
+	VOUCH_TRY(context->engine->version_check(it->config, it->error));
+	VOUCH_TRY(context->engine->cluster_names_check(it->config, it->error));
+	VOUCH_TRY(context->engine->local_observe(it->config, it->deadline,
+						 &it->local, it->error));
+	if (context->cluster_ops && !context->cluster)
 		return vouch__error_set(
 			it->error, VOUCH_E_CLUSTER,
 			"%s has no connection to Pacemaker (P6-A1). Run this "
@@ -74,13 +70,12 @@ static enum vouch_error_code evidence_collect(struct adoption *it)
 			it->config->node);
 	/* The collector would report that the schema vouch is missing. */
 	quiet.progress = NULL;
-	if (code == VOUCH_OK)
-		code = vouch__collect(&quiet, &request, NULL, 0, it->deadline,
-				      &it->evidence, it->error);
+	VOUCH_TRY(vouch__collect(&quiet, &request, NULL, 0, it->deadline,
+				 &it->evidence, it->error));
 	it->evidence.claim.kind = VOUCH_KIND_ADOPTION;
 	it->evidence.history.given_up =
 		vouch__history_other(&it->evidence.history);
-	return code == VOUCH_OK ? own_facts_collect(it) : code;
+	return own_facts_collect(it);
 }
 
 /* Returns NULL after an error or a veto. The caller frees the result. */
@@ -204,16 +199,15 @@ static enum vouch_error_code claim(struct adoption *it,
 {
 	struct vouch_context *context = it->context;
 	const struct vouch_cluster_grant *known = &it->granted.grants[0];
-	enum vouch_error_code code = VOUCH_OK;
 
 	if (it->granted.from_cluster == 0 ||
 	    !vouch__cluster_grant_happened(known) ||
 	    !has_same_contract(known, &it->grant))
-		code = vouch__gate_claim(context, permit, &it->grant,
-					 it->deadline, it->error);
+		VOUCH_TRY(vouch__gate_claim(context, permit, &it->grant,
+					    it->deadline, it->error));
 	it->grant.outcome = VOUCH_GRANT_DONE;
-	if (code != VOUCH_OK || !context->cluster)
-		return code;
+	if (!context->cluster)
+		return VOUCH_OK;
 	return context->cluster_ops->grant_close(
 		context->cluster, it->deadline, it->grant.epoch,
 		VOUCH_GRANT_DONE, 0, it->error);
@@ -245,16 +239,13 @@ static enum vouch_error_code marker_write(struct adoption *it,
 				       .from_timeline = it->local.timeline,
 				       .start_lsn = it->local.position,
 				       .k = it->config->k };
-	const enum vouch_error_code code =
-		vouch__mark_raise(it->config, mark, it->directory.history,
-				  it->directory.history_count, it->error);
 
+	VOUCH_TRY(vouch__mark_raise(it->config, mark, it->directory.history,
+				    it->directory.history_count, it->error));
 	memcpy(marker.cluster, it->config->name, VOUCH_NAME_SIZE);
 	memcpy(marker.node, it->config->node, VOUCH_NAME_SIZE);
 	memcpy(marker.incarnation, it->grant.incarnation, VOUCH_NAME_SIZE);
-	return code == VOUCH_OK
-		       ? vouch__marker_write(it->config, &marker, it->error)
-		       : code;
+	return vouch__marker_write(it->config, &marker, it->error);
 }
 
 /* The end of the WAL becomes a new incarnation's first mark, and a running
@@ -272,26 +263,22 @@ static enum vouch_error_code permit_get(struct adoption *it,
 					struct vouch_permit *permit)
 {
 	const struct vouch_cluster_grant *before;
-	enum vouch_error_code code = vouch__granted_read_all(
-		it->context, it->deadline, &it->granted, it->error);
 
-	if (code == VOUCH_OK)
-		code = it->granted.cluster;
+	VOUCH_TRY(vouch__granted_read_all(it->context, it->deadline,
+					  &it->granted, it->error));
+	VOUCH_TRY(it->granted.cluster);
 	before = interrupted(it);
-	if (code == VOUCH_OK && it->local.epoch != 0)
-		code = row_check(it);
-	else if (code == VOUCH_OK && !before && it->granted.count > 0)
-		code = vouch__history_set_aside(it->context, it->error);
-	if (code == VOUCH_OK)
-		code = vouch__incarnation_settle(it->config, &it->directory,
-						 it->grant.incarnation, NULL,
-						 it->error);
-	if (code == VOUCH_OK)
-		code = vouch__gate_pass(it->context, &it->evidence, permit,
-					it->error);
-	if (code == VOUCH_OK)
-		grant_fill(it, permit, before);
-	return code;
+	if (it->local.epoch != 0)
+		VOUCH_TRY(row_check(it));
+	else if (!before && it->granted.count > 0)
+		VOUCH_TRY(vouch__history_set_aside(it->context, it->error));
+	VOUCH_TRY(vouch__incarnation_settle(it->config, &it->directory,
+					    it->grant.incarnation, NULL,
+					    it->error));
+	VOUCH_TRY(vouch__gate_pass(it->context, &it->evidence, permit,
+				   it->error));
+	grant_fill(it, permit, before);
+	return VOUCH_OK;
 }
 
 /* A marker without a row would be a claim that no other node can see, so the

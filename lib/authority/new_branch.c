@@ -722,18 +722,15 @@ static enum vouch_error_code wal_write(struct vouch_branching *it)
 	struct vouch_context *context = it->context;
 	struct vouch_cluster_grant grant;
 	struct vouch_epoch epoch;
-	/* The other nodes have a record of where this WAL ends. */
-	enum vouch_error_code code =
-		vouch__stopped_end(context, vouch__branch_soon(), it->error);
 
+	/* The other nodes have a record of where this WAL ends. */
+	VOUCH_TRY(vouch__stopped_end(context, vouch__branch_soon(), it->error));
 	grant_fill(it, VOUCH_GRANT_OPEN, &grant);
 	vouch__epoch_of_grant(&grant, &epoch);
 	epoch.pinned = VOUCH_NO;
-	if (code == VOUCH_OK)
-		code = context->engine->history_begin(
-			it->config, it->progress.old_timeline, &epoch, it->work,
-			&it->end, it->error);
-	return code;
+	return context->engine->history_begin(it->config,
+					      it->progress.old_timeline, &epoch,
+					      it->work, &it->end, it->error);
 }
 
 /* Returns an error unless the claim is yet to be made, or still stands. */
@@ -792,10 +789,11 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 	struct vouch_context *context = it->context;
 	const struct vouch_mark mark = { it->end.timeline, it->end.record_lsn };
 	struct vouch_directory directory;
-	enum vouch_error_code code = context->engine->directory_observe(
-		it->config, &directory, it->error);
+	enum vouch_error_code code;
 
 	it->progress.history.timeline = it->end.timeline;
+	code = context->engine->directory_observe(it->config, &directory,
+						  it->error);
 	if (code == VOUCH_OK)
 		code = vouch__mark_raise(it->config, mark, directory.history,
 					 directory.history_count, it->error);

@@ -327,9 +327,9 @@ grant_resolve(struct vouch_context *context,
 		seen->unread = 1;
 		code = VOUCH_OK;
 	}
-	if (code == VOUCH_OK)
-		seen_merge(seen, grants, &count);
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
+	VOUCH_TRY(code);
+	seen_merge(seen, grants, &count);
+	for (uint32_t i = 0; i < count; i++) {
 		int open = grants[i].outcome == VOUCH_GRANT_OPEN, asked = 0;
 
 		if (strcmp(grants[i].holder, context->config->node) != 0)
@@ -339,25 +339,24 @@ grant_resolve(struct vouch_context *context,
 		if (open && strcmp(grants[i].incarnation, incarnation) != 0)
 			continue;
 		if (open)
-			code = was_asked_here(context, &grants[i], &asked,
-					      error);
-		if (code != VOUCH_OK || (open && !asked))
+			VOUCH_TRY(was_asked_here(context, &grants[i], &asked,
+						 error));
+		if (open && !asked)
 			continue;
 		if (open) {
 			VOUCH_TRY(outcome_find(context, &grants[i], directory,
 					       marker, error));
-			code = vouch__record_grant(context->journal, &grants[i],
-						   error);
+			VOUCH_TRY(vouch__record_grant(context->journal,
+						      &grants[i], error));
 		}
-		if (code == VOUCH_OK &&
-		    (open || is_news_for(seen, &grants[i]) ||
-		     is_disowned_last(grants, count, &grants[i])))
+		if (open || is_news_for(seen, &grants[i]) ||
+		    is_disowned_last(grants, count, &grants[i]))
 			grant_publish(context, deadline, grants[i].epoch,
 				      grants[i].outcome);
 	}
-	if (code == VOUCH_OK && !seen->unread)
+	if (!seen->unread)
 		own_newest_restore(context, deadline, grants, count, seen);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_answer vouch__grant_is_open(struct vouch_context *context,

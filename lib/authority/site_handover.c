@@ -157,14 +157,13 @@ enum vouch_error_code vouch__site_cede(struct vouch_context *context,
 {
 	CLAIM_BEGIN(it);
 	struct vouch_sites_facts own;
-	enum vouch_error_code code;
+	enum vouch_error_code code = VOUCH_OK;
 
 	vouch__context_look_end(context);
 	/* Another node may have removed the other site since the request. */
-	code = vouch__sites_share(context, error);
-	if (code == VOUCH_OK)
-		code = vouch__sites_read(context->config, &it->sites, error);
-	if (code == VOUCH_OK && !facts) {
+	VOUCH_TRY(vouch__sites_share(context, error));
+	VOUCH_TRY(vouch__sites_read(context->config, &it->sites, error));
+	if (!facts) {
 		code = vouch__site_standing(context, deadline, &it->standing,
 					    error);
 		vouch__site_facts_read(context->config, &it->standing, &own);

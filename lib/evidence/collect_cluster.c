@@ -421,7 +421,6 @@ vouch__collect_assertions(struct vouch_collection *collection,
 	uint64_t newest = vouch__collection_epoch(evidence, VOUCH_NO_NODE);
 
 	for (uint32_t i = 0; i < count; i++) {
-		enum vouch_error_code code;
 		uint64_t own;
 
 		if (!vouch__config_member(collection->config,
@@ -431,14 +430,13 @@ vouch__collect_assertions(struct vouch_collection *collection,
 						"cannot assert that '%s' is "
 						"down: it is not a member",
 						assertions[i].node);
-		code = assertion_add(collection, &assertions[i], newest);
+		VOUCH_TRY(assertion_add(collection, &assertions[i], newest));
 		own = vouch__collection_epoch(
 			evidence,
 			vouch__collection_node(evidence, assertions[i].node));
-		if (code == VOUCH_OK && own != 0 && own != newest)
-			code = assertion_add(collection, &assertions[i], own);
-		if (code != VOUCH_OK)
-			return code;
+		if (own != 0 && own != newest)
+			VOUCH_TRY(
+				assertion_add(collection, &assertions[i], own));
 		vouch__assertion_extend(evidence);
 	}
 	return VOUCH_OK;

@@ -22,15 +22,13 @@ vouch__collect_journal(struct vouch_collection *collection)
 	struct vouch_mark mark;
 	enum vouch_error_code code;
 
-	code = vouch__records_grants(collection->context->journal, grants,
-				     &count, collection->error);
+	VOUCH_TRY(vouch__records_grants(collection->context->journal, grants,
+					&count, collection->error));
 	count = vouch__collection_sift(collection, VOUCH_SOURCE_JOURNAL,
 				       collection->config->node, grants, count);
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++)
-		code = vouch__collection_grant(collection, VOUCH_SOURCE_JOURNAL,
-					       &grants[i]);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_EACH (grant, grants, count)
+		VOUCH_TRY(vouch__collection_grant(collection,
+						  VOUCH_SOURCE_JOURNAL, grant));
 	vouch__collection_last(collection, grants, count);
 	own->adopted = count > 0 ? VOUCH_YES : VOUCH_NO;
 	vouch__crashed_primary_read(collection->config, &ended);

@@ -66,9 +66,8 @@ static int records_repair(const struct agent *agent,
 			agent->config.database, damage, error.text);
 		return 1;
 	}
-	if (vouch__state_note_since(&agent->config, VOUCH_FILE_MENDED,
-				    &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__state_note_since(&agent->config, VOUCH_FILE_MENDED,
+					   &warning));
 	agent_log("P6-S1: the schema vouch in the database was damaged, and "
 		  "has been repaired");
 	agent_log(damage);
@@ -108,7 +107,6 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 {
 	VOUCH_OWNED_JSON(now) = json_object_new_object();
 	VOUCH_OWNED_JSON(known) = NULL;
-	struct vouch_error error = { 0 };
 	int changed = 0;
 	uint32_t admitted = 0;
 	int anew;
@@ -118,7 +116,7 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 	anew = records_repair(agent, local);
 	if (anew ||
 	    vouch__state_read(&agent->config, VOUCH_FILE_ADMITTED, &known,
-			      &error) != VOUCH_OK ||
+			      VOUCH_IGNORED) != VOUCH_OK ||
 	    !json_object_is_type(known, json_type_object)) {
 		json_object_put(known);
 		known = json_object_new_object();
@@ -133,13 +131,11 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 		memcpy(incarnation, stream->admitted, sizeof(incarnation));
 		if (!is_verified(known, stream)) {
 			/* The next monitor retries. */
-			if (agent->engine->admit(&agent->config, stream,
-						 agent_within(agent, 3000),
-						 incarnation,
-						 &error) != VOUCH_OK) {
-				agent_log(error.text);
+			if (!AGENT_WARN(agent->engine->admit(
+				    &agent->config, stream,
+				    agent_within(agent, 3000), incarnation,
+				    &warning)))
 				continue;
-			}
 			changed = 1;
 		}
 		admitted++;
@@ -149,9 +145,9 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 			&(struct verified){ stream->session, incarnation },
 			now);
 	}
-	if (changed && vouch__state_write(&agent->config, VOUCH_FILE_ADMITTED,
-					  now, &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (changed)
+		AGENT_WARN(vouch__state_write(
+			&agent->config, VOUCH_FILE_ADMITTED, now, &warning));
 	return admitted;
 }
 

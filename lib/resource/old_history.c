@@ -68,9 +68,8 @@ void agent_upgrade_answer(struct agent *agent, struct vouch_context *context)
 	memcpy(answer.question, upgrade.question, VOUCH_NAME_SIZE);
 	answer.is_good = asked_do(agent, context, &upgrade, &error) == VOUCH_OK;
 	VOUCH_PRINT(answer.why, "%.500s", answer.is_good ? "" : error.text);
-	if (vouch__upgrade_answer_write(context, node, &answer, &error) !=
-	    VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(
+		vouch__upgrade_answer_write(context, node, &answer, &warning));
 }
 
 /* If an upgrade began the new history, this action and this node's files take
@@ -85,31 +84,26 @@ static enum vouch_error_code upgrade_follow(struct agent *agent,
 	struct vouch_upgrade upgrade = { 0 };
 	const struct vouch_version_place *used;
 	char path[VOUCH_PATH_SIZE];
-	enum vouch_error_code code =
-		vouch__upgrade_read(context, &upgrade, error);
 
+	VOUCH_TRY(vouch__upgrade_read(context, &upgrade, error));
 	used = vouch__upgrade_used(&upgrade);
-	if (code != VOUCH_OK || upgrade.phase < VOUCH_UPGRADE_NEW ||
-	    used->system_id != system_id || upgrade.is_unconfirmed)
-		return code;
+	if (upgrade.phase < VOUCH_UPGRADE_NEW || used->system_id != system_id ||
+	    upgrade.is_unconfirmed)
+		return VOUCH_OK;
 	vouch__place_put(used, &agent->config);
 	if (setenv("OCF_RESKEY_pgdata", used->pgdata, 1) != 0 ||
 	    setenv("OCF_RESKEY_bindir", used->bindir, 1) != 0 ||
 	    setenv("OCF_RESKEY_config_file", used->config_file, 1) != 0)
 		return VOUCH_NO_MEMORY(error);
-	code = vouch__upgrade_copy(&agent->config, &upgrade, error);
-	if (code == VOUCH_OK)
-		code = agent_config_path(agent->config.name, path, error);
-	if (code == VOUCH_OK)
-		code = vouch__place_write(used, &agent->config, path, error);
-	if (code == VOUCH_OK)
-		code = agent_started_path(agent->config.name, path, error);
-	if (code == VOUCH_OK)
-		code = vouch__place_write(used, &agent->config, path, error);
+	VOUCH_TRY(vouch__upgrade_copy(&agent->config, &upgrade, error));
+	VOUCH_TRY(agent_config_path(agent->config.name, path, error));
+	VOUCH_TRY(vouch__place_write(used, &agent->config, path, error));
+	VOUCH_TRY(agent_started_path(agent->config.name, path, error));
+	VOUCH_TRY(vouch__place_write(used, &agent->config, path, error));
 	vouch__upgrade_job(&upgrade, &agent->config, agent->deadline, job);
-	if (code == VOUCH_OK && upgrade.phase == VOUCH_UPGRADE_NEW)
-		code = agent->engine->upgrade_place_make(job, error);
-	return code;
+	if (upgrade.phase != VOUCH_UPGRADE_NEW)
+		return VOUCH_OK;
+	return agent->engine->upgrade_place_make(job, error);
 }
 
 static void upgrade_advise(struct vouch_context *context,
@@ -173,11 +167,9 @@ static uint64_t joined_epoch(const struct agent *agent)
 static void joined_note(const struct agent *agent, uint64_t epoch)
 {
 	const struct joined joined = { epoch };
-	struct vouch_error error = { 0 };
 
-	if (vouch__state_store(&agent->config, VOUCH_FILE_HISTORY_JOINED,
-			       &shape, &joined, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__state_store(&agent->config, VOUCH_FILE_HISTORY_JOINED,
+				      &shape, &joined, &warning));
 }
 
 /* Returns true if the command was interrupted on this node after its claim.
@@ -191,9 +183,8 @@ static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 	enum vouch_new_history_claim claim;
 
 	if (vouch__new_history_progress_read(&agent->config, &progress,
-					     &error) != VOUCH_OK) {
+					     &error) != VOUCH_OK)
 		return error_describe(&error, down);
-	}
 	if (progress.step == VOUCH_NEW_HISTORY_NONE)
 		return 0;
 	claim = vouch__new_history_claim_check(context, &progress,
@@ -201,9 +192,8 @@ static int unfinished_settle(struct agent *agent, struct vouch_context *context,
 	if (claim == VOUCH_CLAIM_OVER ||
 	    (claim == VOUCH_CLAIM_NOT_MADE &&
 	     progress.step != VOUCH_NEW_HISTORY_CLAIMING)) {
-		if (vouch__state_forget(&agent->config, VOUCH_FILE_NEW_HISTORY,
-					&error) != VOUCH_OK)
-			agent_log(error.text);
+		AGENT_WARN(vouch__state_forget(
+			&agent->config, VOUCH_FILE_NEW_HISTORY, &warning));
 		return 0;
 	}
 	VOUCH_PRINT(down->why, VOUCH_DOWN_UNFINISHED);
@@ -451,12 +441,10 @@ static uint64_t beginning_read(struct agent *agent,
 			       struct vouch_context *context, uint64_t joined,
 			       struct vouch_new_history *history)
 {
-	struct vouch_error error = { 0 };
 	struct vouch_history own;
 
 	vouch__history_own(context, &own);
-	if (vouch__new_history_read(context, history, &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__new_history_read(context, history, &warning));
 	if (vouch__beginning_is_void(&own, joined, history->epoch,
 				     history->system_id) ||
 	    (history->epoch > joined && is_cib_of_another(agent, context)))

@@ -231,8 +231,7 @@ static enum ocf_exitcode degraded(const struct agent *agent)
 int agent_is_rejoining(const struct agent *agent)
 {
 	return vouch__rejoin_was_cut_off(&agent->config) != VOUCH_NO ||
-	       agent_lock_try(agent, "down", &(struct vouch_error){ 0 }) !=
-		       VOUCH_OK;
+	       agent_lock_try(agent, "down", VOUCH_IGNORED) != VOUCH_OK;
 }
 
 void step_rejoin_report(struct agent_run *run)

@@ -92,19 +92,19 @@ static enum vouch_error_code lines_accept(struct vouch_journal *journal,
 					  size_t *used,
 					  struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	const char *newline;
 
 	*used = 0;
-	while (code == VOUCH_OK && *used < length) {
+	while (*used < length) {
 		newline = memchr(buffer + *used, '\n', length - *used);
 		if (!newline)
 			break;
-		code = line_accept(journal, buffer + *used,
-				   (size_t)(newline - buffer) - *used, error);
+		VOUCH_TRY(line_accept(journal, buffer + *used,
+				      (size_t)(newline - buffer) - *used,
+				      error));
 		*used = (size_t)(newline - buffer) + 1;
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code tail_accept(struct vouch_journal *journal,
@@ -121,42 +121,35 @@ static enum vouch_error_code tail_accept(struct vouch_journal *journal,
 static enum vouch_error_code check_on(struct vouch_journal *journal, off_t size,
 				      struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	off_t at = journal->checked;
 	size_t have = 0, room = 0, used, more;
 	VOUCH_OWNED_TEXT(buffer) = NULL;
 
-	while (code == VOUCH_OK && at < size) {
+	while (at < size) {
 		if (room - have < BLOCK) {
 			char *larger = realloc(buffer, room * 2 + BLOCK);
 
-			if (!larger) {
-				code = VOUCH_NO_MEMORY(error);
-				break;
-			}
+			if (!larger)
+				return VOUCH_NO_MEMORY(error);
 			buffer = larger;
 			room = room * 2 + BLOCK;
 		}
 		more = room - have;
 		if ((off_t)more > size - at)
 			more = (size_t)(size - at);
-		if (vouch__syscalls_read(journal->fd, buffer + have, more, at) !=
-		    0) {
-			code = failed(journal, "could not read", error);
-			break;
-		}
+		if (vouch__syscalls_read(journal->fd, buffer + have, more,
+					 at) != 0)
+			return failed(journal, "could not read", error);
 		at += (off_t)more;
 		have += more;
-		code = lines_accept(journal, buffer, have, &used, error);
+		VOUCH_TRY(lines_accept(journal, buffer, have, &used, error));
 		have -= used;
 		memmove(buffer, buffer + used, have);
-		if (code == VOUCH_OK && have > VOUCH_LINE_MAX)
-			code = corrupt(journal, "a line is not terminated",
-						error);
+		if (have > VOUCH_LINE_MAX)
+			return corrupt(journal, "a line is not terminated",
+				       error);
 	}
-	if (code == VOUCH_OK && have > 0)
-		code = tail_accept(journal, buffer, have, error);
-	return code;
+	return tail_accept(journal, buffer, have, error);
 }
 
 /* One line of the way back from the end. `newer` is the number of the one after
@@ -572,10 +565,8 @@ static enum vouch_error_code lock_current(struct vouch_journal *journal,
 		if (code == VOUCH_OK && current)
 			return VOUCH_OK;
 		(void)vouch__syscalls->flock(journal->fd, LOCK_UN);
-		if (code == VOUCH_OK)
-			code = reopen(journal, error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(code);
+		VOUCH_TRY(reopen(journal, error));
 	}
 	return vouch__error_set(error, VOUCH_E_BUSY,
 				"%s/journal is repeatedly being replaced by "

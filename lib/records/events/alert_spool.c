@@ -341,15 +341,11 @@ enum vouch_error_code vouch__alerts_record(struct vouch_journal *journal,
 					   uint32_t *done,
 					   struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
-
-	for (*done = 0; code == VOUCH_OK && *done < list->count;) {
-		code = vouch__journal_store(journal, VOUCH_RECORD_ALERT,
-					    &journal_shape,
-					    &list->alerts[*done], error);
-		*done += code == VOUCH_OK;
-	}
-	return code;
+	for (*done = 0; *done < list->count; ++*done)
+		VOUCH_TRY(vouch__journal_store(journal, VOUCH_RECORD_ALERT,
+					       &journal_shape,
+					       &list->alerts[*done], error));
+	return VOUCH_OK;
 }
 
 void vouch__alerts_forget(int spool, const struct vouch_alert_list *list,

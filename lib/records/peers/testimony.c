@@ -122,12 +122,10 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	uint32_t count = VOUCH_GRANTS_MAX;
-	enum vouch_error_code code = vouch__records_grants(context->journal, grants,
-							   &count, error);
 
 	memset(testimony, 0, sizeof(*testimony));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(
+		vouch__records_grants(context->journal, grants, &count, error));
 	grants_choose(grants, count, testimony);
 	seen_load(context->config, seen);
 	seen_inherit(context, seen);

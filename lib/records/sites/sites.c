@@ -258,12 +258,10 @@ enum vouch_error_code vouch__site_standing(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	struct vouch_sites sites;
-	enum vouch_error_code code =
-		vouch__granted_read(context, deadline, granted, error);
 
 	memset(standing, 0, sizeof(*standing));
-	if (code != VOUCH_OK || granted->cluster != VOUCH_OK)
-		return code != VOUCH_OK ? code : granted->cluster;
+	VOUCH_TRY(vouch__granted_read(context, deadline, granted, error));
+	VOUCH_TRY(granted->cluster);
 	if (!copy_read(context->config, &sites))
 		memset(&sites, 0, sizeof(sites));
 	return vouch__site_standing_of(granted->grants, granted->count,
@@ -303,14 +301,12 @@ enum vouch_error_code vouch__site_grants_learn(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_grant_list list = { testimony->grants, 0, 0 };
-	enum vouch_error_code code = context->cluster_ops->notes_observe(
-		context->cluster, deadline, published, error);
 	uint64_t newest;
 
-	if (code == VOUCH_OK)
-		code = vouch__granted_read(context, deadline, own, error);
-	if (code != VOUCH_OK || own->cluster != VOUCH_OK)
-		return code != VOUCH_OK ? code : own->cluster;
+	VOUCH_TRY(context->cluster_ops->notes_observe(
+		context->cluster, deadline, published, error));
+	VOUCH_TRY(vouch__granted_read(context, deadline, own, error));
+	VOUCH_TRY(own->cluster);
 	vouch__testimony_of(published, member, testimony);
 	list.count = testimony->count;
 	/* A member that is in another history is no witness of this one. */
@@ -321,11 +317,12 @@ enum vouch_error_code vouch__site_grants_learn(struct vouch_context *context,
 		return VOUCH_OK;
 	newest = vouch__granted_epoch(own->grants, own->count,
 				      VOUCH_GRANTED_AT_ALL);
-	for (uint32_t i = list.count; code == VOUCH_OK && i-- > 0;)
+	for (uint32_t i = list.count; i-- > 0;)
 		if (testimony->grants[i].epoch > newest)
-			code = vouch__record_grant(
-				context->journal, &testimony->grants[i], error);
-	return code;
+			VOUCH_TRY(vouch__record_grant(context->journal,
+						      &testimony->grants[i],
+						      error));
+	return VOUCH_OK;
 }
 
 /* --- what was heard of the other site --- */
@@ -347,11 +344,10 @@ static enum vouch_error_code heard_read(const struct vouch_config *config,
 					struct vouch_error *error)
 {
 	struct vouch_sites sites;
-	enum vouch_error_code code = vouch__sites_read(config, &sites, error);
+	enum vouch_error_code code;
 
 	memset(heard, 0, sizeof(*heard));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__sites_read(config, &sites, error));
 	code = vouch__state_load(config, VOUCH_FILE_SITE_HEARD, &heard_shape,
 				 heard, error);
 	if (code != VOUCH_OK || heard->added != sites.added)
