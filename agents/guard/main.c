@@ -56,12 +56,10 @@ static enum vouch_error_code file_keep(void *config, struct vouch_error *error)
 static enum ocf_exitcode guard_start(struct agent *agent)
 {
 	enum ocf_exitcode ours = agent_start(agent);
-	struct vouch_error error = { 0 };
 
-	if (ours == PCMK_OCF_OK &&
-	    vouch__privilege_borrow(&agent->config, file_keep, &agent->config,
-				    &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (ours == PCMK_OCF_OK)
+		AGENT_WARN(vouch__privilege_borrow(&agent->config, file_keep,
+						   &agent->config, &warning));
 	guard_agent_note(&agent->config, &wrapped);
 	return both(agent, ours, "start");
 }
@@ -138,27 +136,19 @@ static enum ocf_exitcode guard_validate(struct agent *agent)
 static enum vouch_error_code notified_start_prepare(struct agent *agent,
 						    struct vouch_error *error)
 {
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 	struct vouch_local local = { 0 };
-	struct vouch_context context = { .progress = agent_log };
-	struct vouch_start start;
-	enum vouch_error_code code;
+	struct vouch_start start = { 0 };
 
-	code = agent_context_open(agent, &context, error);
-	if (code == VOUCH_OK)
-		code = agent->engine->local_observe(
-			&agent->config,
-			vouch__deadline_within(agent->deadline, CHECK_MS),
-			&local, error);
-	if (code == VOUCH_OK && (local.state == VOUCH_RUN_STOPPED ||
-				 local.state == VOUCH_RUN_CRASHED)) {
-		memset(&start, 0, sizeof(start));
-		code = agent_start_prepare(&context, agent, &start, error);
-		if (code == VOUCH_OK)
-			code = guard_start_prepare(&agent->config, &start,
-						   agent->deadline, error);
-	}
-	vouch__context_close(&context);
-	return code;
+	VOUCH_TRY(agent_context_open(agent, &context, error));
+	VOUCH_TRY(agent->engine->local_observe(
+		&agent->config, agent_within(agent, CHECK_MS), &local, error));
+	if (local.state != VOUCH_RUN_STOPPED &&
+	    local.state != VOUCH_RUN_CRASHED)
+		return VOUCH_OK;
+	VOUCH_TRY(agent_start_prepare(&context, agent, &start, error));
+	return guard_start_prepare(&agent->config, &start, agent->deadline,
+				   error);
 }
 
 static int may_start_crashed(const struct agent *agent)
@@ -381,13 +371,10 @@ static void agent_complete(struct agent *agent, const char *action)
 
 static int job_load(struct agent *agent, const char *job)
 {
-	struct vouch_error error = { 0 };
 	int only_here;
 
-	if (agent_load(agent, job, &only_here, &error) != VOUCH_OK) {
-		agent_log(error.text);
+	if (!AGENT_WARN(agent_load(agent, job, &only_here, &warning)))
 		return 0;
-	}
 	agent_complete(agent, job);
 	return 1;
 }

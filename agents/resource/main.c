@@ -76,17 +76,15 @@ static enum ocf_exitcode
 action_watched(struct agent *agent, const char *name,
 	       enum ocf_exitcode (*run)(struct agent *))
 {
-	struct vouch_error error = { 0 };
 	enum ocf_exitcode code;
 
 	if (strcmp(name, "promote") == 0 || strcmp(name, "demote") == 0)
 		vouch__log_blackbox(&agent->config);
 	code = run(agent);
 	agent_degraded_note(code);
-	if (code == PCMK_OCF_OK && is_begun_anew(agent, name) &&
-	    vouch__privilege_borrow(&agent->config, parameters_note, agent,
-				    &error) != VOUCH_OK)
-		agent_log(error.text);
+	if (code == PCMK_OCF_OK && is_begun_anew(agent, name))
+		AGENT_WARN(vouch__privilege_borrow(
+			&agent->config, parameters_note, agent, &warning));
 	if (code != PCMK_OCF_OK)
 		vouch__log_blackbox_write();
 	return code;

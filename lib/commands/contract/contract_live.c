@@ -360,7 +360,7 @@ contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
 {
 	struct vouch_policy_step step = { .kind = kind, .wanted = *wanted };
 	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	/* A lowering that stays pending would prevent a failover. */
 	VOUCH_TRY(vouch__receipts_await(
@@ -371,6 +371,5 @@ contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
 	it->live.policy = &step;
 	code = policy_steps_run(it);
 	it->live.policy = NULL;
-	vouch__lock_release(lock);
 	return code;
 }

@@ -151,23 +151,21 @@ static enum vouch_error_code standbys_await(struct contract_setting *it)
 	const struct vouch_deadline patience =
 		vouch__deadline_within(it->deadline, CONNECTS_MS);
 	const struct vouch_terms *wanted = &it->facts.wanted;
-	enum vouch_error_code code = VOUCH_OK;
 
-	for (int round = 0; code == VOUCH_OK; round++) {
+	for (int round = 0;; round++) {
 		const int64_t now = contract_streaming(&it->snapshot, wanted);
 
 		it->missing[0] = '\0';
 		if (now >= wanted->k || now + missing_find(it) < wanted->k ||
 		    !vouch__wait(patience, VOUCH_POLL_MS))
-			break;
+			return VOUCH_OK;
 		if (round == 0)
 			vouch__call_progress(
 				it->call,
 				"waiting for the standbys to reconnect");
-		code = snapshot_local_read(&it->context, it->deadline,
-					   &it->snapshot, &it->error);
+		VOUCH_TRY(snapshot_local_read(&it->context, it->deadline,
+					      &it->snapshot, &it->error));
 	}
-	return code;
 }
 
 /* An online node gives a receipt for the new grant. A node that is
@@ -212,7 +210,6 @@ static enum vouch_error_code cluster_observe(struct contract_setting *it)
 {
 	struct vouch_view view = { 0 };
 	struct vouch_context *context = &it->context;
-	enum vouch_error_code code;
 
 	if (!context->cluster_ops)
 		return vouch__error_set(
@@ -223,18 +220,15 @@ static enum vouch_error_code cluster_observe(struct contract_setting *it)
 			it->config->name);
 	if (!context->cluster)
 		return cluster_is_silent(it->config, &it->error);
-	code = context->cluster_ops->view_observe(
-		context->cluster, it->deadline, &view, &it->error);
-	if (code == VOUCH_OK)
-		code = context->cluster_ops->managed_observe(
-			context->cluster, it->deadline, &it->facts.managed,
-			&it->error);
-	if (code == VOUCH_OK)
-		code = context->cluster_ops->recovery_observe(
-			context->cluster, it->deadline, &it->recovery,
-			&it->error);
+	VOUCH_TRY(context->cluster_ops->view_observe(
+		context->cluster, it->deadline, &view, &it->error));
 	it->facts.quorate = view.quorate;
-	return code == VOUCH_OK ? unaware_find(it) : code;
+	VOUCH_TRY(context->cluster_ops->managed_observe(
+		context->cluster, it->deadline, &it->facts.managed,
+		&it->error));
+	VOUCH_TRY(context->cluster_ops->recovery_observe(
+		context->cluster, it->deadline, &it->recovery, &it->error));
+	return unaware_find(it);
 }
 
 enum vouch_error_code contract_facts_read(struct contract_setting *it)

@@ -319,6 +319,18 @@ static enum vouch_error_code finish(void *state)
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code live_prepare(void *state)
+{
+	struct contract_setting *it = state;
+
+	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
+	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
+					    &it->error));
+	return vouch__change_is_alone(&it->facts)
+		       ? vouch__announcement_check(&it->context, 0, &it->error)
+		       : VOUCH_OK;
+}
+
 static enum vouch_error_code prepare(void *state)
 {
 	struct contract_setting *it = state;
@@ -327,12 +339,7 @@ static enum vouch_error_code prepare(void *state)
 	/* The restart ends in a promotion of this node. */
 	VOUCH_TRY(authorized_check(&it->context, it->snapshot.probes,
 				   it->deadline, it->config->node, &it->error));
-	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
-	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
-					    &it->error));
-	if (vouch__change_is_alone(&it->facts))
-		VOUCH_TRY(
-			vouch__announcement_check(&it->context, 0, &it->error));
+	VOUCH_TRY(live_prepare(it));
 	VOUCH_TRY(record_await(it));
 	/* The restart is in place, so it destroys nothing. The inventory has a
 	 * deadline of its own. */
@@ -422,18 +429,6 @@ static const struct vouch_procedure change = {
 	.recheck = recheck,
 	.verify = verify,
 };
-
-static enum vouch_error_code live_prepare(void *state)
-{
-	struct contract_setting *it = state;
-
-	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
-	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
-					    &it->error));
-	return vouch__change_is_alone(&it->facts)
-		       ? vouch__announcement_check(&it->context, 0, &it->error)
-		       : VOUCH_OK;
-}
 
 static const struct vouch_procedure live_change = {
 	.command = "vouch contract set",

@@ -98,15 +98,13 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 static int is_standby_site(const struct vouch_config *config)
 {
 	VOUCH_LOCAL(struct vouch_site_standing, standing);
-	struct vouch_context context = { .progress = NULL };
-	const int is_known =
-		vouch__context_open(&context, config, 0, site_soon(),
-				    VOUCH_IGNORED) == VOUCH_OK &&
-		vouch__site_standing(&context, site_soon(), standing,
-				     VOUCH_IGNORED) == VOUCH_OK;
+	VOUCH_OWNED_CONTEXT(context) = { 0 };
 
-	vouch__context_close(&context);
-	return is_known && standing->role == VOUCH_SITE_FOLLOWS;
+	return vouch__context_open(&context, config, 0, site_soon(),
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__site_standing(&context, site_soon(), standing,
+				    VOUCH_IGNORED) == VOUCH_OK &&
+	       standing->role == VOUCH_SITE_FOLLOWS;
 }
 
 enum vouch_error_code vouch__primary_site_check(struct vouch_call *call,

@@ -504,7 +504,7 @@ enum vouch_error_code site_seal_write(struct site_run *it)
 	if (code != VOUCH_OK && file->fd >= 0 &&
 	    lseek(file->fd, 0, SEEK_END) == 0)
 		(void)!vouch__privilege_borrow(it->config, file_remove, file,
-					       &(struct vouch_error){ 0 });
+					       VOUCH_IGNORED);
 	if (file->fd >= 0)
 		(void)close(file->fd);
 	if (code != VOUCH_OK)

@@ -78,13 +78,9 @@ enum vouch_error_code site_file_lock(struct site_run *it,
 	return VOUCH_OK;
 }
 
-/* A process that asks the cluster may have inherited the descriptor. */
 void site_file_unlock(int *lock)
 {
-	if (*lock < 0)
-		return;
-	(void)flock(*lock, LOCK_UN);
-	(void)close(*lock);
+	vouch__lock_release(*lock);
 	*lock = -1;
 }
 
@@ -547,18 +543,14 @@ enum vouch_error_code site_tend(struct site_run *it)
 
 void site_tend_aside(const struct vouch_call *call)
 {
-	const char *const argv[] = { "vouch",
-				     "site",
-				     "tend",
-				     "--node",
-				     call->config.node,
-				     "--config",
-				     call->config_used,
-				     NULL };
-	const struct vouch_program program = { .path = "/proc/self/exe",
-					       .argv = argv,
-					       .as_root = 1,
-					       .has_session = 1 };
+	const struct vouch_program program = {
+		.path = "/proc/self/exe",
+		.argv = VOUCH_LIST("vouch", "site", "tend", "--node",
+				   call->config.node, "--config",
+				   call->config_used),
+		.as_root = 1,
+		.has_session = 1,
+	};
 	pid_t child;
 
 	/* If the program does not start, the next monitor starts it. */

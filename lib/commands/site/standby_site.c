@@ -164,20 +164,6 @@ static enum vouch_error_code findings_check(struct site_run *it,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code
-rules_check(struct site_run *it, struct trial *trial, int first, int last)
-{
-	const struct vouch_request request = { .id = "site",
-					       .origin = VOUCH_ORIGIN_OPERATOR,
-					       .reason = "vouch site" };
-
-	VOUCH_TRY(vouch__collect_whole(&it->context, &request, NULL, 0,
-				       site_soon(), &trial->evidence,
-				       &it->error));
-	vouch__decide(&trial->evidence, &trial->verdict);
-	return findings_check(it, trial, first, last);
-}
-
 /* A standby may apply the site's last live change only at its promotion. */
 static int next_k(const struct site_run *it)
 {
@@ -262,6 +248,9 @@ static enum vouch_error_code failures_check(struct site_run *it)
 /* Would this node be promoted with a seal, and its commits be acknowledged? */
 static enum vouch_error_code readiness_check(struct site_run *it)
 {
+	const struct vouch_request request = { .id = "site",
+					       .origin = VOUCH_ORIGIN_OPERATOR,
+					       .reason = "vouch site" };
 	const uint32_t primary = site_other_primary(&it->view);
 	VOUCH_LOCAL(struct trial, trial);
 	struct vouch_context both = it->context;
@@ -275,8 +264,12 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 				   it->view.sites.own);
 	VOUCH_TRY(cluster_is_acting(&it->context, site_soon(), &it->error));
 	VOUCH_TRY(role_check(it));
-	VOUCH_TRY(rules_check(it, trial, VOUCH_RULE_VIEW_SEEN,
-			      VOUCH_RULE_NONE_PROMOTING));
+	VOUCH_TRY(vouch__collect_whole(&it->context, &request, NULL, 0,
+				       site_soon(), &trial->evidence,
+				       &it->error));
+	vouch__decide(&trial->evidence, &trial->verdict);
+	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_VIEW_SEEN,
+				 VOUCH_RULE_NONE_PROMOTING));
 	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_OTHERS,
 				 VOUCH_RULE_OTHERS));
 	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_ENFORCED,

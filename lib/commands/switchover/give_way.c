@@ -134,7 +134,7 @@ void vouch__give_way(const struct vouch_config *config, vouch_tell *log)
 {
 	VOUCH_LOCAL(struct vouch_call, call);
 	VOUCH_LOCAL(struct look, snapshot);
-	struct vouch_context context = { .progress = log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = log };
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
 
@@ -147,5 +147,4 @@ void vouch__give_way(const struct vouch_config *config, vouch_tell *log)
 		code = replace(call, &context, snapshot, &error);
 	if (code != VOUCH_OK)
 		log(error.text);
-	vouch__context_close(&context);
 }

@@ -166,14 +166,12 @@ enum vouch_error_code vouch__reload(struct vouch_call *call, FILE *report,
 	call->result = json_object_new_object();
 	field_json(call->result, "nodes", it->nodes);
 	it->config = call->config;
-	if (code == VOUCH_OK && vouch__sites_are_known(&call->config)) {
-		code = vouch__sites_read(&call->config, sites, error);
-		if (code == VOUCH_OK)
-			code = vouch__sites_both(&call->config, sites,
-						 &it->config, error);
+	VOUCH_TRY(code);
+	if (vouch__sites_are_known(&call->config)) {
+		VOUCH_TRY(vouch__sites_read(&call->config, sites, error));
+		VOUCH_TRY(vouch__sites_both(&call->config, sites, &it->config,
+					    error));
 	}
-	if (code != VOUCH_OK)
-		return code;
 	function_offer(it);
 	vouch__call_unchanged(call, "no server was reloaded.");
 	VOUCH_TRY(lockout_refuse(call, &it->config, NULL, error));

@@ -580,16 +580,14 @@ static int standbys_are_due(void *state, char *text)
 static enum vouch_error_code standbys_restart(void *state)
 {
 	struct restart *it = state;
-	enum vouch_error_code code = VOUCH_OK;
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < it->config->member_count;
-	     i++) {
+	for (uint32_t i = 0; i < it->config->member_count; i++) {
 		if (!it->chosen[i] || i == it->first_primary)
 			continue;
-		code = standby_restart(it, i);
-		it->lowers |= code == VOUCH_OK && was_given_more(it, i);
+		VOUCH_TRY(standby_restart(it, i));
+		it->lowers |= was_given_more(it, i);
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 /* Afterwards, a standby that needed a higher setting can lower it too, and is

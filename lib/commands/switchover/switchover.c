@@ -74,15 +74,13 @@ static uint64_t behind(const struct switchover *it)
 
 static enum vouch_error_code target_find(struct switchover *it)
 {
-	const struct vouch_config *config = it->config;
+	const struct vouch_member *to =
+		vouch__config_member(it->config, it->to);
 
-	for (it->to_at = 0; it->to_at < config->member_count; it->to_at++) {
-		if (strcmp(config->members[it->to_at].name, it->to) == 0)
-			break;
-	}
-	if (it->to_at == config->member_count)
-		return member_unknown(config, it->to, &it->error);
-	it->to = config->members[it->to_at].name;
+	if (!to)
+		return member_unknown(it->config, it->to, &it->error);
+	it->to_at = (uint32_t)(to - it->config->members);
+	it->to = to->name;
 	return VOUCH_OK;
 }
 

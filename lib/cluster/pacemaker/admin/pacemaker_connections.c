@@ -43,10 +43,6 @@ static enum vouch_error_code resource_create(const struct request *it,
 					     struct vouch_error *error)
 {
 	char servers[VOUCH_VALUE_SIZE] = "", xml[XML_SIZE];
-	const char *const argv[] = {
-		VOUCH_CIBADMIN, "--create", "--scope=resources",
-		"--xml-text",	xml,	    NULL
-	};
 	const char *id = it->test->id;
 
 	for (size_t i = 0, used = 0; i < it->test->count;
@@ -68,8 +64,9 @@ static enum vouch_error_code resource_create(const struct request *it,
 		"</operations></primitive>",
 		id, it->node, id, id, servers, id, id, id));
 	return vouch__cluster_tool_run(
-		argv, "could not create the resource of the connection test",
-		error);
+		VOUCH_LIST(VOUCH_CIBADMIN, "--create", "--scope=resources",
+			   "--xml-text", xml),
+		"could not create the resource of the connection test", error);
 }
 
 /* A private attribute is not in the CIB. The tool prints one line for each
