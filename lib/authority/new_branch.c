@@ -557,8 +557,7 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 	enum vouch_error_code code = permit_get(it, &permit);
 
 	it->is_given_up = code != VOUCH_OK;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	vouch__decided_note(&it->evidence, &decided);
 	decided.disowned = permit.epoch; /* no contract is relied on */
 	grant_fill(it, VOUCH_GRANT_OPEN, &grant);
@@ -755,8 +754,7 @@ enum vouch_error_code vouch__branch_begin(struct vouch_branching *it)
 		code = state == VOUCH_CLAIM_NOT_MADE ? claim(it)
 						     : claim_resume(it, state);
 	vouch__context_look_end(it->context);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (it->report)
 		it->report("recording the new history");
 	code = wal_write(it);
@@ -789,37 +787,32 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 	struct vouch_context *context = it->context;
 	const struct vouch_mark mark = { it->end.timeline, it->end.record_lsn };
 	struct vouch_directory directory;
-	enum vouch_error_code code;
 
 	it->progress.history.timeline = it->end.timeline;
-	code = context->engine->directory_observe(it->config, &directory,
-						  it->error);
-	if (code == VOUCH_OK)
-		code = vouch__mark_raise(it->config, mark, directory.history,
-					 directory.history_count, it->error);
-	if (code == VOUCH_OK)
-		code = vouch__new_history_write(context, &it->progress.history,
-						it->error);
-	if (code == VOUCH_OK)
-		code = grant_close(it, VOUCH_GRANT_DISOWNED);
-	if (code == VOUCH_OK && !cib_has_claim(it))
-		code = grant_restore(it);
-	if (code == VOUCH_OK && !cib_has_claim(it))
-		code = vouch__error_set(
+	VOUCH_TRY(context->engine->directory_observe(it->config, &directory,
+						     it->error));
+	VOUCH_TRY(vouch__mark_raise(it->config, mark, directory.history,
+				    directory.history_count, it->error));
+	VOUCH_TRY(vouch__new_history_write(context, &it->progress.history,
+					   it->error));
+	VOUCH_TRY(grant_close(it, VOUCH_GRANT_DISOWNED));
+	if (!cib_has_claim(it))
+		VOUCH_TRY(grant_restore(it));
+	if (!cib_has_claim(it))
+		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
 			"the CIB has lost the grant of the new history, and "
 			"vouch could not restore it (P6-A1). Start all nodes");
 	/* The new history gives up what the peer may have committed alone. */
-	if (code == VOUCH_OK)
-		code = vouch__state_forget(it->config, VOUCH_FILE_SUSPENDED,
-					   it->error);
+	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_SUSPENDED,
+				      it->error));
 	/* A resumed command lacks the evidence of its claim. */
-	if (code == VOUCH_OK && is_loss_or_restore(it) &&
+	if (is_loss_or_restore(it) &&
 	    it->evidence.after.condition == VOUCH_PRESENT &&
 	    vouch__newest_epoch(&it->evidence) < it->progress.history.epoch)
-		code = vouch__accepted_ring_note(
-			it->config, &it->evidence.after, it->error);
-	return code == VOUCH_OK ? seal_put(it) : code;
+		VOUCH_TRY(vouch__accepted_ring_note(
+			it->config, &it->evidence.after, it->error));
+	return seal_put(it);
 }
 
 enum vouch_error_code vouch__branch_authorize(struct vouch_branching *it)

@@ -543,12 +543,11 @@ void vouch__request_reject(struct vouch_context *context,
 {
 	const struct vouch_deadline none = { 0 };
 	struct vouch_attempt_result result;
-	struct vouch_error ignored = { 0 };
 	struct vouch_promotion run;
 
 	run_begin(&run, context, none, &result, error);
 	if (context->journal &&
-	    request_id_make(result.request_id, &ignored) == VOUCH_OK)
+	    request_id_make(result.request_id, VOUCH_IGNORED) == VOUCH_OK)
 		(void)rejected(&run, attempt);
 }
 

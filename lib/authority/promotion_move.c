@@ -177,12 +177,10 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 					     &run->permit.majority, grant,
 					     run->deadline, run->error);
 	run->result->is_old = code != VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = vouch__words_use(run->context, run->result->request_id,
-					run->deadline, run->error);
-	if (code == VOUCH_OK)
-		code = marker_put(run, grant->epoch, 0, 0);
-	return code;
+	VOUCH_TRY(code);
+	VOUCH_TRY(vouch__words_use(run->context, run->result->request_id,
+				   run->deadline, run->error));
+	return marker_put(run, grant->epoch, 0, 0);
 }
 
 void vouch__promotion_grant_void(struct vouch_promotion *run,

@@ -312,8 +312,7 @@ vouch__attempt_recover(struct vouch_context *context,
 					    &ending.request, error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	code = vouch__json_get_text(ending.request, "request", ending.id,
 				    sizeof(ending.id), error);
 	if (code == VOUCH_OK)

@@ -346,17 +346,14 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 	if (is_vetoed_for(it, VOUCH_R_SITE_RECORD_MISSING) ||
 	    is_vetoed_for(it, VOUCH_R_SITE_UNSURE))
 		code = error->code = VOUCH_E_NOT_FOUND;
-	if (code == VOUCH_OK)
-		code = vouch__record_announce(context, NULL, error);
-	if (code == VOUCH_OK)
-		code = claim_pass(it);
-	if (code == VOUCH_OK)
-		code = grants_make(it, arrival);
-	if (code == VOUCH_OK)
-		code = seal_put(it);
-	if (code == VOUCH_OK && vouch__site_branch_after(&facts, 1).id != 0)
-		code = branch_keep(it, 1);
-	return code;
+	VOUCH_TRY(code);
+	VOUCH_TRY(vouch__record_announce(context, NULL, error));
+	VOUCH_TRY(claim_pass(it));
+	VOUCH_TRY(grants_make(it, arrival));
+	VOUCH_TRY(seal_put(it));
+	if (vouch__site_branch_after(&facts, 1).id != 0)
+		VOUCH_TRY(branch_keep(it, 1));
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__site_lose(struct vouch_context *context,

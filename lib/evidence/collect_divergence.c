@@ -103,7 +103,6 @@ static enum vouch_answer compare(struct vouch_collection *collection,
 	const struct vouch_probe *own = OWN_PROBE(evidence);
 	const struct vouch_probe *it = &evidence->nodes[node].probe;
 	struct vouch_stretch stretch = stretch_of(it, it->timeline);
-	struct vouch_error error = { 0 };
 
 	for (uint32_t i = it->history_count;
 	     i > 0 && stretch_of(own, stretch.timeline).end == 0; i--)
@@ -118,7 +117,7 @@ static enum vouch_answer compare(struct vouch_collection *collection,
 		collection->config, &collection->config->members[node],
 		&stretch,
 		vouch__deadline_within(collection->deadline, COMPARE_MS),
-		&error);
+		VOUCH_IGNORED);
 }
 
 enum vouch_answer

@@ -78,8 +78,7 @@ static enum vouch_error_code positions_share(struct agent *agent,
 			context.cluster, agent_within(agent, OWN_MS),
 			VOUCH_POSITIONS, text, error);
 	vouch__context_close(&context);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	return vouch__state_note(config, VOUCH_FILE_PUBLISHED, "checksum",
 				 checksum, error);
 }

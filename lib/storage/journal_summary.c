@@ -193,8 +193,7 @@ enum vouch_error_code vouch__journal_replace(struct vouch_journal *journal,
 		(void)close(fd);
 	}
 	(void)close(directory);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	(void)close(journal->fd);
 	journal->fd = fd;
 	journal->checked = journal->checked - keep + (off_t)length;
@@ -223,8 +222,7 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 					"%s/journal was removed while it was "
 					"open; repeat the operation",
 					journal->config->state_dir);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (vouch__syscalls->fstat(journal->fd, &own) != 0 ||
 	    vouch__syscalls->fstat(fd, &named) != 0)
 		return vouch__state_failed(journal->config, JOURNAL_NAME,

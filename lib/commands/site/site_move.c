@@ -507,8 +507,7 @@ enum vouch_error_code site_seal_write(struct site_run *it)
 					       VOUCH_IGNORED);
 	if (file->fd >= 0)
 		(void)close(file->fd);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	vouch__call_changed(it->call, "%s", "");
 	vouch__summary_say(done, "",
 			   "There is no primary: site %s has handed %s over, "

@@ -737,8 +737,7 @@ enum vouch_error_code site_hold(struct site_run *it)
 	code = site_notice_put(it);
 	standby_lead(it);
 	takeover_keep(it);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (step == VOUCH_MOVE_NOTHING) {
 		if (it->notice.is_primary && it->is_requested)
 			it->again_ms = REQUEST_MS;

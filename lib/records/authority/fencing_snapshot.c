@@ -375,8 +375,7 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					    NULL, NULL, &record, error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	vouch__snapshot_parse(record, snapshot);
 	return VOUCH_OK;
 }

@@ -395,8 +395,7 @@ vouch__incarnation_settle(const struct vouch_config *config,
 		code = vouch__state_store(config, VOUCH_FILE_INCARNATION,
 					  &life_shape, &life, error);
 	}
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	memcpy(incarnation, life.incarnation, VOUCH_NAME_SIZE);
 	if (why)
 		memcpy(why, reason, VOUCH_TEXT_SIZE);

@@ -183,8 +183,7 @@ enum vouch_error_code vouch__sites_share(struct vouch_context *context,
 		context, VOUCH_NAMED_SITES, &shape, &published, error);
 	const int has_own = copy_read(context->config, &own);
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	/* A damaged copy may be later than the record of a replaced CIB. */
 	if (!has_own &&
 	    (vouch__sites_are_known(context->config) ||
