@@ -208,9 +208,8 @@ enum vouch_error_code vouch__gate_create(struct vouch_context *context,
 			grants[i].history = permit->history;
 	VOUCH_TRY(context->cluster_ops->grants_create(
 		context->cluster, deadline, takeover, error));
-	for (uint32_t i = 0; i < count; i++)
-		VOUCH_TRY(vouch__record_grant(context->journal, &grants[i],
-					      error));
+	VOUCH_EACH (grant, grants, count)
+		VOUCH_TRY(vouch__record_grant(context->journal, grant, error));
 	/* A void grant proves nothing about this site's own promotions. */
 	if (vouch__cluster_grant_happened(&grants[0]))
 		vouch__testimony_claimed(context, permit->epoch, deadline);

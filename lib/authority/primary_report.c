@@ -134,11 +134,10 @@ void vouch__holding_tell(const struct vouch_config *config,
 
 static int streams(const struct vouch_local *local, const char *name)
 {
-	for (uint32_t i = 0; i < local->stream_count; i++) {
-		if (local->streams[i].streaming == VOUCH_YES &&
-		    strcmp(local->streams[i].name, name) == 0)
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		if (stream->streaming == VOUCH_YES &&
+		    strcmp(stream->name, name) == 0)
 			return 1;
-	}
 	return 0;
 }
 

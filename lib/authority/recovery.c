@@ -68,10 +68,9 @@ static void seen_merge(const struct vouch_grants_seen *seen,
 
 static int is_open_in(const struct vouch_grants_seen *seen, uint64_t epoch)
 {
-	for (uint32_t i = 0; i < seen->count; i++) {
-		if (seen->grants[i].epoch == epoch)
-			return seen->grants[i].outcome == VOUCH_GRANT_OPEN;
-	}
+	VOUCH_EACH (grant, seen->grants, seen->count)
+		if (grant->epoch == epoch)
+			return grant->outcome == VOUCH_GRANT_OPEN;
 	return 0;
 }
 
@@ -237,12 +236,11 @@ static void own_newest_restore(struct vouch_context *context,
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
 		seen->grants, seen->count, VOUCH_GRANTED_AT_ALL);
 
-	for (uint32_t i = 0; i < count; i++) {
-		if (strcmp(grants[i].holder, context->config->node) == 0 &&
-		    vouch__cluster_grant_happened(&grants[i]) &&
-		    (!own || grants[i].epoch > own->epoch))
-			own = &grants[i];
-	}
+	VOUCH_EACH (grant, grants, count)
+		if (strcmp(grant->holder, context->config->node) == 0 &&
+		    vouch__cluster_grant_happened(grant) &&
+		    (!own || grant->epoch > own->epoch))
+			own = grant;
 	if (!context->cluster || !own)
 		return;
 	if (!newest || newest->epoch < own->epoch)
@@ -409,15 +407,14 @@ enum vouch_error_code vouch__grant_settle(struct vouch_context *context,
 		vouch__records_grants(context->journal, grants, &count, error));
 	VOUCH_TRY(seen_read(context, deadline, &seen, error));
 	seen_merge(&seen, grants, &count);
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].outcome != VOUCH_GRANT_OPEN ||
-		    grants[i].epoch != marker->epoch ||
-		    strcmp(grants[i].holder, context->config->node) != 0)
+	VOUCH_EACH (grant, grants, count) {
+		if (grant->outcome != VOUCH_GRANT_OPEN ||
+		    grant->epoch != marker->epoch ||
+		    strcmp(grant->holder, context->config->node) != 0)
 			continue;
-		grants[i].outcome = VOUCH_GRANT_DONE;
-		VOUCH_TRY(vouch__record_grant(context->journal, &grants[i],
-					      error));
-		grant_publish(context, deadline, grants[i].epoch,
+		grant->outcome = VOUCH_GRANT_DONE;
+		VOUCH_TRY(vouch__record_grant(context->journal, grant, error));
+		grant_publish(context, deadline, grant->epoch,
 			      VOUCH_GRANT_DONE);
 	}
 	return VOUCH_OK;

@@ -182,10 +182,9 @@ int vouch__loss_is_signed(const struct vouch_loss *loss)
 
 int vouch__losses_have(const struct vouch_losses *list, const char *id)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (strcmp(list->items[i].id, id) == 0)
+	VOUCH_EACH (item, list->items, list->count)
+		if (strcmp(item->id, id) == 0)
 			return 1;
-	}
 	return 0;
 }
 

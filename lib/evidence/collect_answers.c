@@ -14,10 +14,9 @@
 
 static int is_named_holder(const struct vouch_evidence *evidence, uint8_t node)
 {
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (evidence->grants[i].holder == node)
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->holder == node)
 			return 1;
-	}
 	return 0;
 }
 

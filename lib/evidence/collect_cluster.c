@@ -328,19 +328,18 @@ void vouch__collect_down(struct vouch_collection *collection,
 {
 	struct vouch_down down;
 
-	for (uint32_t i = 0; i < published->count; i++) {
+	VOUCH_EACH (attribute, published->by, published->count) {
 		struct vouch_operations *operations;
 
-		vouch__down_parse(published->by[i].text, &down);
+		vouch__down_parse(attribute->text, &down);
 		if (down.condition != VOUCH_PRESENT ||
-		    !vouch__config_member(collection->config,
-					  published->by[i].node))
+		    !vouch__config_member(collection->config, attribute->node))
 			continue;
-		operations = &collection->evidence
-				      ->nodes[vouch__collection_node(
-					      collection->evidence,
-					      published->by[i].node)]
-				      .operations;
+		operations =
+			&collection->evidence
+				 ->nodes[vouch__collection_node(
+					 collection->evidence, attribute->node)]
+				 .operations;
 		if (is_said_to_run(operations)) {
 			operations->last = VOUCH_OP_MONITOR;
 			operations->last_result = VOUCH_RESULT_NOT_RUNNING;
@@ -353,11 +352,10 @@ static int is_any_stopped(const struct vouch_collection *collection,
 {
 	struct vouch_stopped stopped;
 
-	for (uint32_t i = 0; i < published->count; i++) {
-		vouch__stopped_told(published->by[i].text, &stopped);
+	VOUCH_EACH (attribute, published->by, published->count) {
+		vouch__stopped_told(attribute->text, &stopped);
 		if (stopped.condition != VOUCH_ABSENT &&
-		    vouch__config_member(collection->config,
-					 published->by[i].node))
+		    vouch__config_member(collection->config, attribute->node))
 			return 1;
 	}
 	return 0;
@@ -375,15 +373,14 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 		return;
 	/* When that fails, it is unknown as well what the members noted. */
 	vouch__collect_published(collection, published);
-	for (uint32_t i = 0; i < published->count; i++) {
+	VOUCH_EACH (attribute, published->by, published->count) {
 		uint8_t at;
 
-		if (!vouch__config_member(collection->config,
-					  published->by[i].node))
+		if (!vouch__config_member(collection->config, attribute->node))
 			continue;
 		at = vouch__collection_node(collection->evidence,
-					    published->by[i].node);
-		vouch__stopped_told(published->by[i].text,
+					    attribute->node);
+		vouch__stopped_told(attribute->text,
 				    &collection->evidence->nodes[at].stopped);
 		if (collection->evidence->nodes[at].stopped.condition !=
 		    VOUCH_ABSENT)
@@ -420,23 +417,21 @@ vouch__collect_assertions(struct vouch_collection *collection,
 	struct vouch_evidence *evidence = collection->evidence;
 	uint64_t newest = vouch__collection_epoch(evidence, VOUCH_NO_NODE);
 
-	for (uint32_t i = 0; i < count; i++) {
+	VOUCH_EACH (assertion, assertions, count) {
 		uint64_t own;
 
-		if (!vouch__config_member(collection->config,
-					  assertions[i].node))
+		if (!vouch__config_member(collection->config, assertion->node))
 			return vouch__error_set(collection->error,
 						VOUCH_E_ARGUMENT,
 						"cannot assert that '%s' is "
 						"down: it is not a member",
-						assertions[i].node);
-		VOUCH_TRY(assertion_add(collection, &assertions[i], newest));
+						assertion->node);
+		VOUCH_TRY(assertion_add(collection, assertion, newest));
 		own = vouch__collection_epoch(
 			evidence,
-			vouch__collection_node(evidence, assertions[i].node));
+			vouch__collection_node(evidence, assertion->node));
 		if (own != 0 && own != newest)
-			VOUCH_TRY(
-				assertion_add(collection, &assertions[i], own));
+			VOUCH_TRY(assertion_add(collection, assertion, own));
 		vouch__assertion_extend(evidence);
 	}
 	return VOUCH_OK;

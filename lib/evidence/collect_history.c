@@ -28,16 +28,15 @@ static void members_hear(struct vouch_collection *collection,
 	struct vouch_down down;
 	int is_former;
 
-	for (uint32_t i = 0; i < published->count; i++) {
+	VOUCH_EACH (attribute, published->by, published->count) {
 		const struct vouch_member *member =
-			vouch__config_member(config, published->by[i].node);
+			vouch__config_member(config, attribute->node);
 		struct vouch_grant_list list = { reading->testimony.grants, 0,
 						 0 };
 
 		if (!member || strcmp(member->name, config->node) == 0)
 			continue;
-		vouch__testimony_read(published->by[i].text,
-				      &reading->testimony);
+		vouch__testimony_read(attribute->text, &reading->testimony);
 		list.count = reading->testimony.count;
 		is_former = vouch__history_is_of_former_setup(
 			&reading->granted.journal, &list);
@@ -48,7 +47,7 @@ static void members_hear(struct vouch_collection *collection,
 		vouch__collection_amendments(collection, list.grants,
 					     list.count);
 		/* Grants without an id do not name their history. */
-		vouch__down_parse(published->by[i].text, &down);
+		vouch__down_parse(attribute->text, &down);
 		if (strcmp(down.why, VOUCH_DOWN_OTHER_HISTORY) == 0)
 			list.unnamed = VOUCH_HISTORY_UNNAMED;
 		collection->unnamed[member - config->members] =
@@ -178,13 +177,10 @@ static enum vouch_error_code
 testimony_add(struct vouch_collection *collection, const struct own_grants *own,
 	      const struct vouch_testimony *testimony)
 {
-	for (uint32_t i = 0; i < testimony->count; i++) {
-		if (is_unheard_of(collection->evidence, own,
-				  &testimony->grants[i]))
+	VOUCH_EACH (grant, testimony->grants, testimony->count)
+		if (is_unheard_of(collection->evidence, own, grant))
 			VOUCH_TRY(vouch__collection_grant(
-				collection, VOUCH_SOURCE_JOURNAL,
-				&testimony->grants[i]));
-	}
+				collection, VOUCH_SOURCE_JOURNAL, grant));
 	return VOUCH_OK;
 }
 

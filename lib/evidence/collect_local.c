@@ -79,10 +79,9 @@ enum vouch_error_code vouch__collect_log(struct vouch_collection *collection)
 					      collection->error->text);
 		return VOUCH_OK;
 	}
-	for (uint32_t i = 0; i < record->epoch_count; i++) {
-		if (record->epochs[i].epoch > collection->logged_epoch)
-			collection->logged_epoch = record->epochs[i].epoch;
-	}
+	VOUCH_EACH (row, record->epochs, record->epoch_count)
+		if (row->epoch > collection->logged_epoch)
+			collection->logged_epoch = row->epoch;
 	for (uint32_t i = 0; i < record->epoch_count; i++) {
 		if (record->epochs[i].epoch < collection->logged_epoch)
 			continue;
@@ -243,11 +242,10 @@ vouch__collect_other_rows(struct vouch_collection *collection,
 	struct vouch_error why = { 0 };
 	struct vouch_epoch row;
 
-	for (uint32_t i = 0; i < evidence->grant_count; i++)
-		if (evidence->grants[i].source == VOUCH_SOURCE_LOG &&
-		    evidence->grants[i].epoch ==
-			    evidence->nodes[self].probe.epoch)
-			own = &evidence->grants[i];
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->source == VOUCH_SOURCE_LOG &&
+		    grant->epoch == evidence->nodes[self].probe.epoch)
+			own = grant;
 	for (uint32_t i = 0;
 	     own && engine->epoch_observe && i < config->member_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;

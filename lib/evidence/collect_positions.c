@@ -89,13 +89,12 @@ void vouch__collect_notes(struct vouch_collection *collection,
 	     collection->notes_unread && i < config->member_count; i++)
 		collection->evidence->nodes[i].noted.condition =
 			VOUCH_MALFORMED;
-	for (uint32_t i = 0; i < published->count; i++) {
+	VOUCH_EACH (attribute, published->by, published->count) {
 		/* What this node noted is on its disk. */
-		if (strcmp(published->by[i].node, config->node) == 0 ||
-		    !vouch__config_member(config, published->by[i].node))
+		if (strcmp(attribute->node, config->node) == 0 ||
+		    !vouch__config_member(config, attribute->node))
 			continue;
-		if (vouch__peer_positions_told(config, published->by[i].text,
-					       noted,
+		if (vouch__peer_positions_told(config, attribute->text, noted,
 					       collection->error) != VOUCH_OK)
 			vouch__collection_say(collection,
 					      collection->error->text);

@@ -92,12 +92,11 @@ static int is_another_offered(const struct agent *agent,
 	    ops->resource_observe(context->cluster, agent->deadline, resource,
 				  VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	for (uint32_t i = 0; i < count; i++) {
-		if (strcmp(nodes[i].name, agent->config.node) != 0 &&
-		    nodes[i].online == VOUCH_YES && nodes[i].score > 0 &&
-		    !is_barred(resource, nodes[i].name))
+	VOUCH_EACH (node, nodes, count)
+		if (strcmp(node->name, agent->config.node) != 0 &&
+		    node->online == VOUCH_YES && node->score > 0 &&
+		    !is_barred(resource, node->name))
 			return 1;
-	}
 	return 0;
 }
 

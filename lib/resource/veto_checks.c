@@ -22,9 +22,7 @@ static uint8_t only_promotes(const struct vouch_evidence *evidence,
 {
 	uint8_t other = VOUCH_NO_NODE;
 
-	for (uint32_t i = 0; i < set->count; i++) {
-		const struct vouch_change *change = &set->changes[i];
-
+	VOUCH_EACH (change, set->changes, set->count) {
 		if (change->kind == VOUCH_CHANGE_PROMOTE)
 			other = change->node;
 		else if ((change->kind != VOUCH_CHANGE_ATTEMPT &&

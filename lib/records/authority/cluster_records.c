@@ -240,12 +240,11 @@ static int weight(enum vouch_grant_outcome outcome)
 static int is_overruled(const struct vouch_cluster_grant *grants,
 			uint32_t count, const struct vouch_cluster_grant *by)
 {
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == by->epoch &&
-		    strcmp(grants[i].holder, by->holder) == 0 &&
-		    weight(grants[i].outcome) > weight(by->outcome))
+	VOUCH_EACH (grant, grants, count)
+		if (grant->epoch == by->epoch &&
+		    strcmp(grant->holder, by->holder) == 0 &&
+		    weight(grant->outcome) > weight(by->outcome))
 			return 1;
-	}
 	return 0;
 }
 
@@ -272,12 +271,11 @@ vouch__granted_last(const struct vouch_cluster_grant *grants, uint32_t count,
 {
 	const struct vouch_cluster_grant *last = NULL;
 
-	for (uint32_t i = 0; i < count; i++) {
-		if ((!last || is_later(&grants[i], last)) &&
-		    is_wanted(&grants[i], which) &&
-		    !is_overruled(grants, count, &grants[i]))
-			last = &grants[i];
-	}
+	VOUCH_EACH (grant, grants, count)
+		if ((!last || is_later(grant, last)) &&
+		    is_wanted(grant, which) &&
+		    !is_overruled(grants, count, grant))
+			last = grant;
 	return last;
 }
 

@@ -442,10 +442,9 @@ enum vouch_answer
 vouch__devices_power(const struct vouch_config *config,
 		     const struct vouch_fence_devices *devices)
 {
-	for (size_t i = 0; i < devices->doubt_count; i++) {
-		if (!vouch__config_cuts_power(config, devices->doubts[i].agent))
+	VOUCH_EACH (doubt, devices->doubts, devices->doubt_count)
+		if (!vouch__config_cuts_power(config, doubt->agent))
 			return VOUCH_NO;
-	}
 	return VOUCH_YES;
 }
 

@@ -41,15 +41,14 @@ static int is_passed_over(const struct vouch_cluster_grant *known,
 {
 	int passed = 0;
 
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == known->epoch)
+	VOUCH_EACH (grant, grants, count) {
+		if (grant->epoch == known->epoch)
 			return 0;
-		passed |= grants[i].follows != 0 &&
-			  grants[i].follows < known->epoch &&
-			  known->epoch < grants[i].epoch &&
-			  (vouch__cluster_grant_happened(&grants[i]) ||
-			   strcmp(grants[i].incarnation, known->incarnation) ==
-				   0);
+		passed |= grant->follows != 0 &&
+			  grant->follows < known->epoch &&
+			  known->epoch < grant->epoch &&
+			  (vouch__cluster_grant_happened(grant) ||
+			   strcmp(grant->incarnation, known->incarnation) == 0);
 	}
 	return passed && known->outcome == VOUCH_GRANT_OPEN;
 }

@@ -154,11 +154,9 @@ static const struct vouch_word *
 override_find(const struct vouch_word_list *list, enum vouch_word_kind kind,
 	      const char *node)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->words[i].kind == kind &&
-		    strcmp(list->words[i].node, node) == 0)
-			return &list->words[i];
-	}
+	VOUCH_EACH (override, list->words, list->count)
+		if (override->kind == kind && strcmp(override->node, node) == 0)
+			return override;
 	return NULL;
 }
 
@@ -354,11 +352,9 @@ enum vouch_error_code vouch__losses_read(struct vouch_context *context,
 						 of_cluster,
 						 VOUCH_IGNORED) != VOUCH_OK)
 		return code;
-	for (uint32_t i = 0; i < of_cluster->count; i++) {
-		if (vouch__losses_add(list, &of_cluster->items[i], error) !=
-		    VOUCH_OK)
+	VOUCH_EACH (item, of_cluster->items, of_cluster->count)
+		if (vouch__losses_add(list, item, error) != VOUCH_OK)
 			return VOUCH_E_LIMIT;
-	}
 	return code;
 }
 
@@ -376,10 +372,9 @@ enum vouch_error_code vouch__losses_share(struct vouch_context *context,
 				      error));
 	VOUCH_TRY(losses_file_add(context->config, of_cluster->items,
 				  of_cluster->count, of_node, error));
-	for (uint32_t i = 0; i < of_node->count; i++) {
-		if (!vouch__losses_have(of_cluster, of_node->items[i].id))
+	VOUCH_EACH (item, of_node->items, of_node->count)
+		if (!vouch__losses_have(of_cluster, item->id))
 			VOUCH_TRY(ops->loss_record(context->cluster, deadline,
-						   &of_node->items[i], error));
-	}
+						   item, error));
 	return VOUCH_OK;
 }

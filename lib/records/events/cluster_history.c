@@ -411,9 +411,7 @@ void vouch__happenings_add_losses(struct vouch_happenings *list,
 	struct vouch_happening one;
 
 	pauses_forget(list);
-	for (uint32_t i = 0; i < losses->count; i++) {
-		const struct vouch_loss *loss = &losses->items[i];
-
+	VOUCH_EACH (loss, losses->items, losses->count) {
 		grants_remove(list, loss);
 		vouch__happening_begin(&one);
 		one.end = VOUCH_END_LOSS;

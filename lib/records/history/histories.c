@@ -188,9 +188,7 @@ int vouch__history_has(const struct vouch_history *present,
 static void record_add(struct vouch_history_facts *facts,
 		       const struct vouch_history_record *record)
 {
-	for (uint32_t i = 0; i < facts->record_count; i++) {
-		struct vouch_history_record *known = &facts->records[i];
-
+	VOUCH_EACH (known, facts->records, facts->record_count) {
 		if (known->history != record->history ||
 		    known->source != record->source ||
 		    known->used != record->used)

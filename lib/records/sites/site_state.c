@@ -304,9 +304,8 @@ static int may_have_claim(const struct vouch_sites_facts *facts,
 
 int vouch__site_has_claim(const struct vouch_sites_facts *facts)
 {
-	for (uint32_t i = 0; i < facts->peer_count; i++)
-		if (facts->sure != VOUCH_YES &&
-		    may_have_claim(facts, &facts->peers[i]))
+	VOUCH_EACH (peer, facts->peers, facts->peer_count)
+		if (facts->sure != VOUCH_YES && may_have_claim(facts, peer))
 			return 1;
 	return facts->other.role != VOUCH_SITE_UNKNOWN &&
 	       !vouch__site_supersedes(&facts->own, &facts->other);

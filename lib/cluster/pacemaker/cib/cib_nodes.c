@@ -212,10 +212,9 @@ static void condition_fill(const struct reading *reading,
 
 static int is_known(const struct reading *reading, const char *name)
 {
-	for (uint32_t i = 0; i < reading->count; i++) {
-		if (strcmp(reading->nodes[i].name, name) == 0)
+	VOUCH_EACH (node, reading->nodes, reading->count)
+		if (strcmp(node->name, name) == 0)
 			return 1;
-	}
 	return 0;
 }
 

@@ -284,11 +284,10 @@ vouch__cib_timer_read(const xmlNode *cib,
 {
 	if (devices->more)
 		return VOUCH_UNKNOWN;
-	for (uint32_t i = 0; i < devices->doubt_count; i++) {
-		if (devices->doubts[i].kind != VOUCH_FENCE_DOUBT_AGENT ||
-		    devices->doubts[i].agent[0] == '\0')
+	VOUCH_EACH (doubt, devices->doubts, devices->doubt_count)
+		if (doubt->kind != VOUCH_FENCE_DOUBT_AGENT ||
+		    doubt->agent[0] == '\0')
 			return VOUCH_UNKNOWN;
-	}
 	return devices->timer == VOUCH_YES ? VOUCH_YES
 					   : vouch__cib_watchdog_read(cib);
 }

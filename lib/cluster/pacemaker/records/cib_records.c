@@ -192,10 +192,9 @@ static void grant_insert(struct vouch_cluster_grant *grants, uint32_t count,
 static int has_epoch(const struct vouch_cluster_grant *grants, uint32_t count,
 		     uint64_t epoch)
 {
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == epoch)
+	VOUCH_EACH (grant, grants, count)
+		if (grant->epoch == epoch)
 			return 1;
-	}
 	return 0;
 }
 
@@ -419,8 +418,7 @@ void vouch__cib_run_read(const xmlNode *cib, const char *name,
 	if (vouch__cib_record_find(cib, beside.id, &text) != 1 || !text ||
 	    !vouch__pair_parse(text, &epoch, &run))
 		return;
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == epoch)
-			grants[i].run = run;
-	}
+	VOUCH_EACH (grant, grants, count)
+		if (grant->epoch == epoch)
+			grant->run = run;
 }

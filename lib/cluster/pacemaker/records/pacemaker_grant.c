@@ -121,10 +121,9 @@ static int grant_remove(const struct vouch_cluster *cluster,
 static const struct vouch_cluster_grant *epoch_of(const struct grant_list *list,
 						  uint64_t epoch)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->grants[i].epoch == epoch)
-			return &list->grants[i];
-	}
+	VOUCH_EACH (grant, list->grants, list->count)
+		if (grant->epoch == epoch)
+			return grant;
 	return NULL;
 }
 
@@ -303,13 +302,12 @@ static void passed_over_remove(const struct claim *claim,
 			   VOUCH_IGNORED) != VOUCH_OK ||
 	    !epoch_of(list, claim->grant.epoch))
 		return;
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->grants[i].outcome == VOUCH_GRANT_VOID &&
-		    list->grants[i].epoch > claim->grant.follows &&
-		    list->grants[i].epoch < claim->grant.epoch &&
-		    !grant_remove(claim->cluster, link, list->grants[i].epoch))
+	VOUCH_EACH (grant, list->grants, list->count)
+		if (grant->outcome == VOUCH_GRANT_VOID &&
+		    grant->epoch > claim->grant.follows &&
+		    grant->epoch < claim->grant.epoch &&
+		    !grant_remove(claim->cluster, link, grant->epoch))
 			return;
-	}
 }
 
 static enum vouch_error_code claim_work(const void *input, void *output,
