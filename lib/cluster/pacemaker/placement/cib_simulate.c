@@ -507,12 +507,11 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 		vouch__resource_whole(vouch__resource_find(cib, resource));
 	VOUCH_LOCAL(struct causes, causes);
 	struct foreseen foreseen;
-	const xmlNode *preference;
 	enum vouch_error_code code;
-
-	preference =
+	const xmlNode *preference =
 		clone ? preference_add(cib, vouch__xml_text(clone, "id"), node)
 		      : NULL;
+
 	if (!preference)
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
 					"the CIB has no resource '%s'",
