@@ -135,7 +135,9 @@ static void steps_read(struct vouch_story *story)
 	step_add(story, evidence->tail.order, "", "the last WAL record");
 	step_add(story, evidence->after.order, "",
 		 "the cluster state, second read");
-	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_node *node = &evidence->nodes[i];
+
 		step_add(story, node->operations.order, node->name,
 			 "resource operation history");
 		step_add(story, node->probe.order, node->name,
