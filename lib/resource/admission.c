@@ -81,11 +81,10 @@ enum { SETTLE_MS = 3000, PAUSE_MS = 200 };
 struct verified {
 	const char *session, *life;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, verified,
 	VOUCH_FIELD(verified, session, "", TEXT),
 	VOUCH_FIELD_MAY(verified, life, "/life", TEXT, VOUCH_MAY_FAIL),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(verified, fields);
+);
 
 /* Returns true if the session is the same as before, and the table still has
  * its row. Users may have restored an older row. An earlier release did not

@@ -76,10 +76,9 @@ enum ocf_exitcode agent_goes_on(const struct agent *agent,
 struct shown {
 	uint64_t causes;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, shown,
 	VOUCH_FIELD(shown, causes, "causes", U64),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(shown, fields);
+);
 
 static struct shown shown_read(const struct agent *agent)
 {

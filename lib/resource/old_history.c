@@ -140,10 +140,9 @@ enum { ASK_MS = 3000, KEEP_SIZE = 3 * VOUCH_PATH_SIZE };
 struct joined {
 	uint64_t epoch;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, joined,
 	VOUCH_FIELD(joined, epoch, "epoch", U64),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(joined, fields);
+);
 
 static int error_describe(const struct vouch_error *error,
 			  struct vouch_down *down)

@@ -20,11 +20,10 @@ struct alone {
 	char proof[VOUCH_CLOCK_SIZE];
 };
 
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, alone,
 	VOUCH_FIELD(alone, since_ms, "since_ms", U64),
 	VOUCH_FIELD(alone, proof, "proof", NAME),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(alone, fields);
+);
 
 /* The server has written nothing, so the records of its start still hold. The
  * restart needs no cluster, and a monitor without root can do it at once. */

@@ -10,7 +10,7 @@
 /* --- the vetoed node ------------------------------------------------------ */
 
 /* An earlier release did not write the last two. */
-static const struct vouch_field refusal_fields[] = {
+static VOUCH_TABLE(refusal_shape, vouch_refusal,
 	VOUCH_FIELD(vouch_refusal, request_id, "request", NAME),
 	VOUCH_FIELD(vouch_refusal, epoch, "epoch", WIDE),
 	VOUCH_FIELD(vouch_refusal, next, "next", NAME),
@@ -18,9 +18,7 @@ static const struct vouch_field refusal_fields[] = {
 			VOUCH_MAY_FAIL),
 	VOUCH_FIELD_MAY(vouch_refusal, stays_down, "stays_down", FLAG,
 			VOUCH_MAY_FAIL),
-};
-static const struct vouch_shape refusal_shape =
-	VOUCH_SHAPE(vouch_refusal, refusal_fields);
+);
 
 enum vouch_error_code vouch__refusal_write(const struct vouch_config *config,
 					   const struct vouch_refusal *refusal,
@@ -71,11 +69,10 @@ struct asked {
 	int is_spent;
 };
 
-static const struct vouch_field asked_fields[] = {
+static VOUCH_TABLE(asked_shape, asked,
 	VOUCH_FIELD(asked, epoch, "epoch", WIDE),
 	VOUCH_FIELD(asked, is_spent, "spent", FLAG),
-};
-static const struct vouch_shape asked_shape = VOUCH_SHAPE(asked, asked_fields);
+);
 
 enum vouch_error_code
 vouch__next_candidate_write(const struct vouch_config *config, uint64_t epoch,

@@ -40,7 +40,7 @@ struct stored {
 		ROW(pause_least_ms, "without_writes_min_ms", NUMBER),          \
 		ROW(is_whole, "nothing_missing", BOOL)
 static const struct vouch_field more_fields[] = { MORE_ROWS };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, stored,
 	ROW(is.at, "at", NAME),
 	ROW(is.is_heard, "heard", BOOL),
 	ROW(is.node, "node", NAME),
@@ -55,8 +55,7 @@ static const struct vouch_field fields[] = {
 	/* These two are only read, from an outcome's record. */
 	ROW(time, "time", NAME),
 	ROW(why, "why", TEXT),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(stored, fields);
+);
 static const struct vouch_shape more_shape = VOUCH_SHAPE(stored, more_fields);
 
 void vouch__happening_begin(struct vouch_happening *happening)
