@@ -29,18 +29,11 @@ static void held_describe(const char *name, const struct vouch_probe *probe,
 			  const struct vouch_cluster_grant *grant,
 			  struct vouch_holding *holding)
 {
-	if (is_adopted(name, probe, grant)) {
-		holding->kind = VOUCH_HOLDING_HELD;
-		(void)snprintf(holding->holder, VOUCH_NAME_SIZE, "%s", name);
-		holding->epoch = grant->epoch;
-		VOUCH_PRINT(holding->text,
-			    "%s was adopted, and accepts writes; the "
-			    "resource agent has yet to restart its server",
-			    name);
-		return;
-	}
-	if (strcmp(name, grant->holder) != 0 || probe->epoch > grant->epoch ||
-	    strcmp(probe->incarnation, grant->incarnation) != 0) {
+	const int was_adopted = is_adopted(name, probe, grant);
+
+	if (!was_adopted &&
+	    (strcmp(name, grant->holder) != 0 || probe->epoch > grant->epoch ||
+	     strcmp(probe->incarnation, grant->incarnation) != 0)) {
 		holding->kind = VOUCH_HOLDING_CONTRADICTED;
 		VOUCH_PRINT(holding->text,
 			    "contradiction (P6-A1): %s accepts writes in "
@@ -52,6 +45,13 @@ static void held_describe(const char *name, const struct vouch_probe *probe,
 	holding->kind = VOUCH_HOLDING_HELD;
 	(void)snprintf(holding->holder, VOUCH_NAME_SIZE, "%s", name);
 	holding->epoch = grant->epoch;
+	if (was_adopted) {
+		VOUCH_PRINT(holding->text,
+			    "%s was adopted, and accepts writes; the "
+			    "resource agent has yet to restart its server",
+			    name);
+		return;
+	}
 	VOUCH_PRINT(holding->text,
 		    "%s is the primary since epoch %" PRIu64 ", and accepts "
 		    "writes%s",

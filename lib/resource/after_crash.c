@@ -274,37 +274,31 @@ static int is_last_primary(const struct agent *agent,
 
 /* The last primary needs no other node's WAL, but this node's record of it may
  * still cause a veto (P6-S1). */
-static int records_prepare(struct agent *agent, struct vouch_context *context,
-			   const struct vouch_member *member)
+int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	struct vouch_probe *probe = &probes[member - agent->config.members];
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 	struct vouch_cluster_grant last;
 
-	vouch__pause_notice(context);
+	if (!AGENT_WARN(agent_contract_open(agent, &context, &warning)))
+		return 0;
+	vouch__pause_notice(&context);
 	/* This connects to the cluster while there is time for it. */
-	vouch__context_snapshot(context, agent->deadline);
-	if (!last_promotion(agent, context, &last) ||
+	vouch__context_snapshot(&context, agent->deadline);
+	if (!last_promotion(agent, &context, &last) ||
 	    !standby_await(agent, member, probe))
 		return 0;
-	vouch__context_snapshot(context, agent->deadline);
-	if (!is_last_primary(agent, context, member, probe) ||
-	    agent_attempt_is_open(context, agent))
+	vouch__context_snapshot(&context, agent->deadline);
+	if (!is_last_primary(agent, &context, member, probe) ||
+	    agent_attempt_is_open(&context, agent))
 		return 0;
-	vouch__holder_settle(context, agent->deadline);
-	vouch__follow_watchdog(context, agent->deadline);
-	vouch__peer_positions_tell_objection(context, probes, member,
+	vouch__holder_settle(&context, agent->deadline);
+	vouch__follow_watchdog(&context, agent->deadline);
+	vouch__peer_positions_tell_objection(&context, probes, member,
 					     agent->deadline);
-	vouch__candidate_foresee(context, member, agent->deadline);
+	vouch__candidate_foresee(&context, member, agent->deadline);
 	return prepared_note(agent, member->name);
-}
-
-int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
-{
-	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
-
-	return AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
-	       records_prepare(agent, &context, member);
 }
 
 static int is_return_planned(const struct agent *agent)

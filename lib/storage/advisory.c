@@ -259,12 +259,16 @@ static enum vouch_error_code record_open(const struct vouch_config *config,
 				      O_RDWR | O_CREAT, fd, error);
 }
 
-static enum vouch_error_code record_update(const struct vouch_config *config,
-					   int directory, int fd,
-					   const char *name,
-					   struct json_object *content,
-					   struct vouch_error *error)
+enum vouch_error_code vouch__advisory_write(const struct vouch_config *config,
+					    int directory,
+					    enum vouch_state_file entry,
+					    struct json_object *content,
+					    struct vouch_error *error)
 {
+	const char *name = vouch__state_files[entry].name;
+	VOUCH_OWNED_LOCK(fd) = -1;
+
+	VOUCH_TRY(record_open(config, directory, &fd, error));
 	if (vouch__syscalls_lock(fd, WRITER_WAIT_MS) != 0)
 		return vouch__state_failed(config, RECORD_NAME,
 					   "could not lock", error);
@@ -276,17 +280,4 @@ static enum vouch_error_code record_update(const struct vouch_config *config,
 		return vouch__state_failed(config, name, "could not remove",
 					   error);
 	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__advisory_write(const struct vouch_config *config,
-					    int directory,
-					    enum vouch_state_file entry,
-					    struct json_object *content,
-					    struct vouch_error *error)
-{
-	VOUCH_OWNED_LOCK(fd) = -1;
-
-	VOUCH_TRY(record_open(config, directory, &fd, error));
-	return record_update(config, directory, fd,
-			     vouch__state_files[entry].name, content, error);
 }

@@ -113,26 +113,6 @@ static enum vouch_error_code decode(const struct vouch_config *config,
 	return VOUCH_E_CORRUPT;
 }
 
-static enum vouch_error_code read_whole(const struct vouch_config *config,
-					enum vouch_state_file file, int fd,
-					char *text, size_t *length,
-					struct vouch_error *error)
-{
-	const char *name = vouch__state_files[file].name;
-	struct stat status;
-
-	if (vouch__syscalls->fstat(fd, &status) != 0)
-		return vouch__state_failed(config, name, "could not stat",
-					   error);
-	if (status.st_size > (off_t)size_max(file))
-		return corrupt(config, name, "the file is too large", error);
-	*length = (size_t)status.st_size;
-	if (vouch__syscalls_read(fd, text, *length, 0) != 0)
-		return vouch__state_failed(config, name, "could not read",
-					   error);
-	return VOUCH_OK;
-}
-
 static enum vouch_error_code advisory_read(const struct vouch_config *config,
 					   int directory,
 					   enum vouch_state_file entry,
@@ -169,7 +149,7 @@ static enum vouch_error_code file_read(const struct vouch_config *config,
 {
 	const char *name = vouch__state_files[file].name;
 	VOUCH_OWNED_TEXT(text) = NULL;
-	size_t length = 0;
+	struct stat status;
 	VOUCH_OWNED_FD(fd) = -1;
 
 	*content = NULL;
@@ -178,8 +158,16 @@ static enum vouch_error_code file_read(const struct vouch_config *config,
 	text = malloc(size_max(file));
 	if (!text)
 		return VOUCH_NO_MEMORY(error);
-	VOUCH_TRY(read_whole(config, file, fd, text, &length, error));
-	return decode(config, name, text, length, content, error);
+	if (vouch__syscalls->fstat(fd, &status) != 0)
+		return vouch__state_failed(config, name, "could not stat",
+					   error);
+	if (status.st_size > (off_t)size_max(file))
+		return corrupt(config, name, "the file is too large", error);
+	if (vouch__syscalls_read(fd, text, (size_t)status.st_size, 0) != 0)
+		return vouch__state_failed(config, name, "could not read",
+					   error);
+	return decode(config, name, text, (size_t)status.st_size, content,
+		      error);
 }
 
 /* The file `seen` has a flag with the name of each such file that has existed.

@@ -205,14 +205,6 @@ static enum vouch_error_code live_step_take(struct contract_setting *it,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code step_take(struct contract_setting *it,
-				       enum vouch_claim_kind kind,
-				       const struct vouch_contract *wanted)
-{
-	return contract_restart_cause(it) ? restart_step_take(it, kind, wanted)
-					  : live_step_take(it, kind, wanted);
-}
-
 static int is_amending(const struct contract_setting *it)
 {
 	return it->snapshot.local.module.status == VOUCH_MODULE_ACTIVE &&
@@ -398,8 +390,9 @@ static int round_run(struct contract_setting *it, struct vouch_contract *last,
 	else if (wanted->k >= k ? standbys.is_busy
 				: !is_overdue(it, &standbys, *grace))
 		return 1;
-	if (step_take(it, wanted->k < k ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE,
-		      wanted) == VOUCH_OK) {
+	if ((contract_restart_cause(it) ? restart_step_take : live_step_take)(
+		    it, wanted->k < k ? VOUCH_KIND_LOWER : VOUCH_KIND_RAISE,
+		    wanted) == VOUCH_OK) {
 		*grace = vouch__deadline_in(GRACE_MS);
 		return 1;
 	}

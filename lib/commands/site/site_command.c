@@ -16,22 +16,17 @@ static const struct verb {
 	const char *name;
 	enum vouch_error_code (*run)(struct site_run *);
 } verbs[] = {
-	{ "move", site_move },
-	{ "seal", site_seal_write },
-	{ "take", site_seal_take },
-	{ "lost", site_lost },
-	{ "remove", site_remove },
-	{ "forget", site_forget },
-	{ NULL, NULL },
+	{ "move", site_move },	    { "seal", site_seal_write },
+	{ "take", site_seal_take }, { "lost", site_lost },
+	{ "remove", site_remove },  { "forget", site_forget },
 };
 
 static const struct verb *verb_find(const char *name)
 {
-	const struct verb *verb = verbs;
-
-	while (verb->name && strcmp(verb->name, name) != 0)
-		verb++;
-	return verb->name ? verb : NULL;
+	VOUCH_EACH (verb, verbs, VOUCH_COUNT(verbs))
+		if (strcmp(verb->name, name) == 0)
+			return verb;
+	return NULL;
 }
 
 int vouch__site_has_verb(const char *name)

@@ -77,11 +77,9 @@ vouch__contract_change_read(const struct vouch_config *config,
 			    struct vouch_contract_change *change,
 			    struct vouch_error *error)
 {
-	enum vouch_error_code code;
+	enum vouch_error_code code = vouch__contract_file_read(
+		config, VOUCH_FILE_CONTRACT_CHANGE, &change->terms, error);
 
-	memset(change, 0, sizeof(*change));
-	code = vouch__contract_file_read(config, VOUCH_FILE_CONTRACT_CHANGE,
-					 &change->terms, error);
 	if (code == VOUCH_OK)
 		code = vouch__state_load(config, VOUCH_FILE_CONTRACT_CHANGE,
 					 &shape, change, error);
@@ -143,12 +141,11 @@ vouch__live_contract_read(const struct vouch_config *config,
 			  struct vouch_error *error)
 {
 	struct live_file file;
+	const enum vouch_error_code code = vouch__state_load(
+		config, VOUCH_FILE_CONTRACT, &live_shape, &file, error);
 
-	memset(live, 0, sizeof(*live));
-	VOUCH_TRY(vouch__state_load(config, VOUCH_FILE_CONTRACT, &live_shape,
-				    &file, error));
 	*live = file.live;
-	return VOUCH_OK;
+	return code;
 }
 
 enum vouch_error_code

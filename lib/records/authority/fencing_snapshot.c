@@ -600,34 +600,14 @@ static int is_of(struct json_object *json,
 	       strcmp(it.holder, grant->holder) == 0 && it.run == grant->run;
 }
 
-/* Journals the foreseen snapshot as that of the grant's epoch. */
-static enum vouch_error_code settle(struct vouch_context *context,
-				    const struct vouch_cluster_grant *grant,
-				    struct json_object *json,
-				    struct vouch_error *error)
-{
-	struct vouch_snapshot known;
-	enum vouch_error_code code;
-	VOUCH_OWNED_FD(lock) = -1;
-
-	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	code = vouch__records_snapshot(context->journal, &known, error);
-	if (code == VOUCH_OK && known.epoch < grant->epoch)
-		code = vouch__journal_keep(
-			context->journal, VOUCH_RECORD_SNAPSHOT,
-			json_object_get(json),
-			vouch__json_put_u64(json, "epoch", grant->epoch),
-			error);
-	vouch__snapshot_release(&known);
-	return code;
-}
-
 enum vouch_error_code
 vouch__candidate_fencings_settle(struct vouch_context *context,
 				 const struct vouch_cluster_grant *grant,
 				 struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
+	VOUCH_OWNED_FD(lock) = -1;
+	struct vouch_snapshot known;
 	enum vouch_error_code code;
 
 	if (grant->run == 0)
@@ -636,7 +616,17 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 				 error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
-	if (code == VOUCH_OK && is_of(json, grant))
-		code = settle(context, grant, json, error);
+	if (code != VOUCH_OK || !is_of(json, grant))
+		return code;
+	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
+	code = vouch__records_snapshot(context->journal, &known, error);
+	/* The foreseen snapshot becomes that of the grant's epoch. */
+	if (code == VOUCH_OK && known.epoch < grant->epoch)
+		code = vouch__journal_keep(
+			context->journal, VOUCH_RECORD_SNAPSHOT,
+			json_object_get(json),
+			vouch__json_put_u64(json, "epoch", grant->epoch),
+			error);
+	vouch__snapshot_release(&known);
 	return code;
 }

@@ -106,16 +106,15 @@ vouch__records_follow(struct vouch_journal *journal,
 {
 	struct vouch_cluster_grant known[VOUCH_GRANTS_MAX];
 	uint32_t known_count = VOUCH_GRANTS_MAX;
-	uint32_t j;
 
 	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
 	VOUCH_TRY(amendments_take(journal, known, known_count, grants, count,
 				  error));
 	for (uint32_t i = 0; i < count; i++) {
-		for (j = 0; j < known_count; j++) {
-			if (is_known(&known[j], &grants[i]))
-				break;
-		}
+		uint32_t j = 0;
+
+		while (j < known_count && !is_known(&known[j], &grants[i]))
+			j++;
 		if (j == known_count)
 			VOUCH_TRY(outcome_take(journal, known, known_count,
 					       &grants[i], error));

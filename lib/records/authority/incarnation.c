@@ -544,27 +544,6 @@ static enum vouch_error_code step_check(const struct vouch_config *config,
 				now->timeline);
 }
 
-static enum vouch_error_code mark_raise_locked(const struct vouch_config *config,
-					       int directory,
-					       const struct vouch_mark *mark,
-					       const struct vouch_switch *history,
-					       uint32_t count,
-					       struct vouch_error *error)
-{
-	struct vouch_mark now = { 0 };
-	enum vouch_error_code code;
-
-	code = vouch__mark_read(config, &now, error);
-	if (code == VOUCH_OK && !is_above(mark, &now))
-		return VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = step_check(config, &now, mark, history, count, error);
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
-		return code;
-	return vouch__state_store_at(config, directory, VOUCH_FILE_MARK,
-				     &mark_shape, mark, error);
-}
-
 enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 					struct vouch_mark mark,
 					const struct vouch_switch *history,
@@ -585,6 +564,13 @@ enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	return mark_raise_locked(config, directory, &mark, history, count,
-				 error);
+	code = vouch__mark_read(config, &now, error);
+	if (code == VOUCH_OK && !is_above(&mark, &now))
+		return VOUCH_OK;
+	if (code == VOUCH_OK)
+		code = step_check(config, &now, &mark, history, count, error);
+	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
+		return code;
+	return vouch__state_store_at(config, directory, VOUCH_FILE_MARK,
+				     &mark_shape, &mark, error);
 }

@@ -8,9 +8,7 @@
 #include "common/json.h"
 #include "storage/state_file.h"
 
-/* --- authorizations and overrides ----------------------------------------- */
-
-/* --- where they lie ------------------------------------------------------- */
+/* --- where authorizations and overrides are stored ------------------------ */
 
 static enum vouch_error_code file_observe(struct vouch_context *context,
 					  struct vouch_word_list *list,

@@ -207,13 +207,23 @@ static enum vouch_error_code file_write(int spool, const char *text,
 }
 
 /* Appends the alert to the queue. The reader deletes from the front. */
-static enum vouch_error_code place(int spool, const char *text,
-				   struct vouch_error *error)
+enum vouch_error_code vouch__alert_leave(int spool,
+					 const struct vouch_alert *alert,
+					 struct vouch_error *error)
 {
 	uint64_t numbers[VOUCH_ALERTS_WAITING];
-	uint32_t count = spool_list(spool, numbers);
-	char name[32];
+	char text[VOUCH_ALERT_FILE_MAX + 1], name[32];
+	uint32_t count;
 
+	if (vouch__shape_write(&spool_shape, alert, text, sizeof(text), NULL) !=
+	    VOUCH_OK)
+		return vouch__error_set(error, VOUCH_E_LIMIT,
+					"an alert is too large");
+	if (vouch__syscalls_lock(spool, VOUCH_ALERT_LOCK_MS) != 0)
+		return write_failed(error,
+				    "written, because the spool could not be "
+				    "locked");
+	count = spool_list(spool, numbers);
 	if (count == VOUCH_ALERTS_WAITING)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"%u alerts are already waiting for the "
@@ -226,23 +236,6 @@ static enum vouch_error_code place(int spool, const char *text,
 	if (renameat(spool, NEW_NAME, spool, name) != 0 || fsync(spool) != 0)
 		return write_failed(error, "moved into the spool");
 	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__alert_leave(int spool,
-					 const struct vouch_alert *alert,
-					 struct vouch_error *error)
-{
-	char text[VOUCH_ALERT_FILE_MAX + 1];
-
-	if (vouch__shape_write(&spool_shape, alert, text, sizeof(text), NULL) !=
-	    VOUCH_OK)
-		return vouch__error_set(error, VOUCH_E_LIMIT,
-					"an alert is too large");
-	if (vouch__syscalls_lock(spool, VOUCH_ALERT_LOCK_MS) != 0)
-		return write_failed(error,
-				    "written, because the spool could not be "
-				    "locked");
-	return place(spool, text, error);
 }
 
 /* --- moving alerts into the journal --------------------------------------- */

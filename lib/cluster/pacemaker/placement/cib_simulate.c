@@ -35,13 +35,13 @@ enum {
 
 static int scheduler_run(int question, int answer)
 {
-	static const char *const argv[] = { VOUCH_CRM_SIMULATE, "--run",
-					    "--xml-pipe", "--output-as=xml",
-					    NULL };
-	const struct vouch_program program = { .argv = argv,
-					       .input = question,
-					       .output = answer,
-					       .dies_by = SIGKILL };
+	const struct vouch_program program = {
+		.argv = VOUCH_LIST(VOUCH_CRM_SIMULATE, "--run", "--xml-pipe",
+				   "--output-as=xml"),
+		.input = question,
+		.output = answer,
+		.dies_by = SIGKILL,
+	};
 	pid_t child;
 
 	return vouch__program_start(&program, &child) == 0 &&
@@ -86,12 +86,11 @@ static xmlDoc *scheduler_ask(xmlNode *cib)
 {
 	VOUCH_OWNED_FD(question) = memfd_create("question", MFD_CLOEXEC);
 	VOUCH_OWNED_FD(answer) = memfd_create("answer", MFD_CLOEXEC);
-	xmlDoc *said = NULL;
 
 	if (question >= 0 && answer >= 0 && question_write(question, cib) &&
 	    scheduler_run(question, answer))
-		said = answer_read(answer);
-	return said;
+		return answer_read(answer);
+	return NULL;
 }
 
 /* --- its answer ----------------------------------------------------------- */
@@ -270,11 +269,10 @@ static void failures_find(struct causes *causes, const xmlNode *state,
 		if (!failure || !id)
 			continue;
 		cause = cause_new(causes);
-		(void)snprintf(cause->what, LINE_SIZE, "%s failed on %s", id,
-			       node);
-		(void)snprintf(cause->type, LINE_SIZE,
-			       "crm_resource --cleanup --resource %s --node %s",
-			       id, node);
+		VOUCH_PRINT(cause->what, "%s failed on %s", id, node);
+		VOUCH_PRINT(cause->type,
+			    "crm_resource --cleanup --resource %s --node %s",
+			    id, node);
 		operations_add(cause, entry, failure);
 		counts_add(cause, state, id);
 	}
@@ -302,13 +300,13 @@ static void constraints_find(struct causes *causes, const xmlNode *cib,
 		    strcmp(id, YIELD_ID) == 0 || is_setup_constraint(id))
 			continue;
 		cause = cause_new(causes);
-		(void)snprintf(cause->what, LINE_SIZE,
-			       "the constraint %s keeps %s on another node", id,
-			       resource ? resource : "its resources");
-		(void)snprintf(cause->type, LINE_SIZE,
-			       "cibadmin --delete --xpath "
-			       "\"//rsc_location[@id='%s']\"",
-			       id);
+		VOUCH_PRINT(cause->what,
+			    "the constraint %s keeps %s on another node", id,
+			    resource ? resource : "its resources");
+		VOUCH_PRINT(cause->type,
+			    "cibadmin --delete --xpath "
+			    "\"//rsc_location[@id='%s']\"",
+			    id);
 		part_add(cause, constraint);
 	}
 }
@@ -329,14 +327,14 @@ static void colocations_find(struct causes *causes, const xmlNode *cib,
 		    strcmp(follower, clone) != 0)
 			continue;
 		cause = cause_new(causes);
-		(void)snprintf(cause->what, LINE_SIZE,
-			       "the constraint %s colocates the database with "
-			       "%s, instead of the reverse",
-			       id, leader);
-		(void)snprintf(cause->type, LINE_SIZE,
-			       "cibadmin --delete --xpath "
-			       "\"//rsc_colocation[@id='%s']\"",
-			       id);
+		VOUCH_PRINT(cause->what,
+			    "the constraint %s colocates the database with "
+			    "%s, instead of the reverse",
+			    id, leader);
+		VOUCH_PRINT(cause->type,
+			    "cibadmin --delete --xpath "
+			    "\"//rsc_colocation[@id='%s']\"",
+			    id);
 		part_add(cause, constraint);
 	}
 }
@@ -354,10 +352,9 @@ static void standby_find(struct causes *causes, const xmlNode *cib,
 		if (!name || strcmp(name, "standby") != 0)
 			continue;
 		cause = cause_new(causes);
-		(void)snprintf(cause->what, LINE_SIZE, "%s is in standby mode",
-			       node);
-		(void)snprintf(cause->type, LINE_SIZE,
-			       "crm_standby --node %s --delete", node);
+		VOUCH_PRINT(cause->what, "%s is in standby mode", node);
+		VOUCH_PRINT(cause->type, "crm_standby --node %s --delete",
+			    node);
 		part_add(cause, pair);
 	}
 }
@@ -488,16 +485,6 @@ static void causes_narrow(xmlNode *cib, struct causes *causes,
 	}
 }
 
-static void causes_find(struct causes *causes, const xmlNode *cib,
-			const char *node, const xmlNode *preference)
-{
-	causes->count = 0;
-	failures_find(causes, vouch__node_state(cib, node), node);
-	standby_find(causes, cib, node);
-	constraints_find(causes, cib, preference);
-	colocations_find(causes, cib, vouch__xml_text(preference, "rsc"));
-}
-
 enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 						  const char *resource,
 						  const char *node,
@@ -525,7 +512,10 @@ enum vouch_error_code vouch__cib_primary_simulate(xmlNode *cib,
 			VOUCH_CRM_SIMULATE);
 	if (is_well(&foreseen))
 		return VOUCH_OK;
-	causes_find(causes, cib, node, preference);
+	failures_find(causes, vouch__node_state(cib, node), node);
+	standby_find(causes, cib, node);
+	constraints_find(causes, cib, preference);
+	colocations_find(causes, cib, vouch__xml_text(preference, "rsc"));
 	causes_narrow(cib, causes, resource, node);
 	code = refuse(causes, &foreseen, resource, node, error);
 	/* The document frees only the elements that are linked to it. */

@@ -44,11 +44,10 @@ struct change {
  * what changes, so the same value would never appear (P6-F3). */
 static void all_write(void)
 {
-	const char *const argv[] = { VOUCH_ATTRD_UPDATER, "--refresh", NULL };
-
 	/* The caller sees in the CIB whether this has helped. */
 	(void)!vouch__cluster_tool_run(
-		argv, "could not rewrite a node attribute", VOUCH_IGNORED);
+		VOUCH_LIST(VOUCH_ATTRD_UPDATER, "--refresh"),
+		"could not rewrite a node attribute", VOUCH_IGNORED);
 }
 
 /* After LOST_MS the value would have appeared, unless another program of this
@@ -253,16 +252,15 @@ static enum vouch_error_code notes_compare(const xmlNode *cib,
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct change *change = about;
 	struct shown *shown = answer;
-	const enum vouch_error_code code =
-		published_read(cib, change->cluster, published, error);
 	uint32_t i = 0;
 
+	VOUCH_TRY(published_read(cib, change->cluster, published, error));
 	while (i < published->count &&
 	       strcmp(published->by[i].node, change->cluster->node) != 0)
 		i++;
 	shown->is_wanted = i < published->count &&
 			   strcmp(published->by[i].text, change->notes) == 0;
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code

@@ -196,36 +196,28 @@ static enum vouch_error_code revived_remove(const struct request *it,
 	return vouch__record_send(link, VOUCH_CIB_REMOVE, id, NULL, error);
 }
 
-static enum vouch_error_code request_settle(struct request *it,
-					    struct vouch_cib_link *link,
-					    struct vouch_error *error)
-{
-	const struct vouch_raise raise = { .check = NULL };
-
-	for (int i = 0; i < UPDATES_MAX; i++) {
-		VOUCH_TRY(vouch__cib_ask(link, request_read,
-					 it->record.cluster->name, it, error));
-		if (!it->needs_raise && !it->revived.has_prompt)
-			return VOUCH_OK;
-		VOUCH_TRY(it->needs_raise
-				  ? vouch__generation_raise(link, &raise, error)
-				  : revived_remove(it, link, error));
-		it->needs_raise = 0;
-	}
-	return vouch__error_set(error, VOUCH_E_BUSY,
-				"the CIB is being replaced repeatedly");
-}
-
 static enum vouch_error_code settle_work(const void *input, void *output,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
+	const struct vouch_raise raise = { .check = NULL };
 	struct request it = *(const struct request *)input;
 	VOUCH_CIB_LINK(link);
 
 	it.text = output;
 	VOUCH_TRY(vouch__cib_connect(1, deadline, &link, error));
-	return request_settle(&it, link, error);
+	for (int i = 0; i < UPDATES_MAX; i++) {
+		VOUCH_TRY(vouch__cib_ask(link, request_read,
+					 it.record.cluster->name, &it, error));
+		if (!it.needs_raise && !it.revived.has_prompt)
+			return VOUCH_OK;
+		VOUCH_TRY(it.needs_raise
+				  ? vouch__generation_raise(link, &raise, error)
+				  : revived_remove(&it, link, error));
+		it.needs_raise = 0;
+	}
+	return vouch__error_set(error, VOUCH_E_BUSY,
+				"the CIB is being replaced repeatedly");
 }
 
 enum vouch_error_code vouch__pacemaker_site_request(

@@ -249,17 +249,6 @@ static enum vouch_error_code uncertain(const struct claim *claim,
 				   claim->grant.epoch);
 }
 
-static enum vouch_error_code claim_create(const struct claim *claim,
-					  struct vouch_cib_link *link,
-					  struct vouch_error *error)
-{
-	const enum vouch_error_code code = grant_send(
-		claim->cluster, link, VOUCH_CIB_CREATE, &claim->grant, error);
-
-	return code == VOUCH_E_CONFLICT ? conflict_report(claim, link, error)
-					: code;
-}
-
 /* From the first change on it is not certain what the others see. */
 static enum vouch_error_code claim_make(const struct claim *claim,
 					struct vouch_cib_link *link,
@@ -276,9 +265,13 @@ static enum vouch_error_code claim_make(const struct claim *claim,
 		.begins_history = claim->grant.amendment.number != 0,
 		.beside = claim->grant.run ? &run : NULL,
 	};
-	enum vouch_error_code code =
-		is_there ? VOUCH_OK : claim_create(claim, link, error);
+	enum vouch_error_code code = VOUCH_OK;
 
+	if (!is_there)
+		code = grant_send(claim->cluster, link, VOUCH_CIB_CREATE,
+				  &claim->grant, error);
+	if (code == VOUCH_E_CONFLICT)
+		return conflict_report(claim, link, error);
 	vouch__run_record(claim->cluster->name, &claim->grant, &run);
 	if (code == VOUCH_OK)
 		code = vouch__generation_raise(link, &raise, error);

@@ -150,8 +150,13 @@ enum vouch_error_code vouch__seal_decode(const char *text,
 
 /* --- escapes -------------------------------------------------------------- */
 
-static void ascii_write(const char *json, char *text)
+char *vouch__record_escape(const char *json)
 {
+	/* An escape is at most three times as long as its character. */
+	char *escaped = malloc(3 * strlen(json) + 1), *text = escaped;
+
+	if (!escaped)
+		return NULL;
 	while (*json != '\0') {
 		int length = (int)strnlen(json, 4);
 		int code = xmlGetUTF8Char((const xmlChar *)json, &length);
@@ -168,16 +173,7 @@ static void ascii_write(const char *json, char *text)
 			*text++ = (char)(code < 0 ? '?' : code);
 	}
 	*text = '\0';
-}
-
-char *vouch__record_escape(const char *json)
-{
-	/* An escape is at most three times as long as its character. */
-	char *text = malloc(3 * strlen(json) + 1);
-
-	if (text)
-		ascii_write(json, text);
-	return text;
+	return escaped;
 }
 
 void vouch__record_unescape(char *text)
