@@ -15,7 +15,6 @@
 #define VOUCH_AUTHORITY_CONTRACT_H
 
 #include "common/config.h"
-#include "engines/engine.h"
 #include "records/context.h"
 #include "records/authority/contract_file.h"
 

@@ -8,7 +8,6 @@
 #ifndef VOUCH_AUTHORITY_HELD_READS_H
 #define VOUCH_AUTHORITY_HELD_READS_H
 
-#include "engines/engine.h"
 #include "records/context.h"
 
 /* Before a promotion: records that this node's WAL will have its own commits.

@@ -11,7 +11,6 @@
 #include "authority/receipts.h"
 #include "authority/seal.h"
 #include "common/os/paths.h"
-#include "engines/postgresql/admin/upgrade.h"
 #include "explain/phrase.h"
 #include "explain/remedy.h"
 #include "explain/stop.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* What an attempt leaves behind: its records in the journal, and its events. */
 #include "authority/promotion_run.h"
-#include "common/json.h"
 #include "common/log_line.h"
 #include "log/log.h"
 #include "records/authority/cluster_records.h"

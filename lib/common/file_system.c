@@ -5,7 +5,6 @@
  */
 #include "common/file_system.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <libgen.h>
 #include <mntent.h>

@@ -8,7 +8,6 @@
 #include <json-c/json.h>
 
 #include "common/json.h"
-#include "common/shape.h"
 
 /* --- authorizations and overrides ----------------------------------------- */
 

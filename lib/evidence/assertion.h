@@ -6,7 +6,6 @@
 
 #include "common/base.h"
 #include "kernel/proof/proof_receipt.h"
-#include "kernel/parts.h"
 #include "kernel/scratch.h"
 
 /* A node that was lost while it was being promoted again may hold several

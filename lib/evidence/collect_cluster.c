@@ -4,14 +4,12 @@
 #include "evidence/collect.h"
 #include "evidence/assertion.h"
 #include "evidence/collection.h"
-#include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/operator_records.h"
 #include "records/history/histories.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/peer_snapshots.h"
 #include "records/peers/server_states.h"
-#include "records/sites/sites.h"
 
 void vouch__collect_view(struct vouch_collection *collection,
 			 struct vouch_view *view)

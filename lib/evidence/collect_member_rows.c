@@ -7,7 +7,6 @@
  */
 #include "evidence/collection.h"
 #include "evidence/rival_grants.h"
-#include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/file_report.h"
 #include "records/peers/peer_positions.h"

@@ -4,7 +4,6 @@
 
 #include "evidence/collection.h"
 #include "kernel/parts.h"
-#include "kernel/scratch.h"
 #include "records/peers/file_report.h"
 
 static int is_silent(const struct vouch_evidence *evidence, uint8_t node)

@@ -4,7 +4,6 @@
 #define VOUCH_EXPLAIN_PHRASE_H
 
 #include <stddef.h>
-#include "kernel/facts/facts.h"
 #include "kernel/verdict.h"
 
 enum { VOUCH_PHRASE_SIZE = 512 };

@@ -14,7 +14,6 @@
 #include "common/config.h"
 #include "engines/engine.h"
 #include "standby/standby.h"
-#include "storage/state_files.h"
 #include "summary/decision.h"
 
 struct vouch_attempt_result;

@@ -5,7 +5,6 @@
  */
 #include "resource/veto_checks.h"
 
-#include "resource/agent.h"
 #include "authority/promotion.h"
 #include "explain/remedy.h"
 #include "kernel/decide.h"

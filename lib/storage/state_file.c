@@ -11,7 +11,6 @@
 
 #include "storage/advisory.h"
 #include "storage/reserve.h"
-#include "storage/state_files.h"
 #include "storage/syscalls.h"
 
 const struct vouch_state_row vouch__state_files[VOUCH_FILE_COUNT] = {

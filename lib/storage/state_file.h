@@ -11,7 +11,6 @@
 #include <json-c/json.h>
 
 #include "common/config.h"
-#include "common/json.h"
 #include "common/shape.h"
 #include "storage/record_line.h"
 #include "storage/state_directory.h"

@@ -16,7 +16,6 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "common/descriptor.h"
-#include "common/json.h"
 #include "engines/engine_admin.h"
 #include "storage/state_file.h"
 

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/site/site.h"
 #include "common/privilege.h"

@@ -10,7 +10,6 @@
 #include "commands/site/site.h"
 #include "common/crc32c.h"
 #include "common/file_system.h"
-#include "common/json.h"
 #include "common/log_line.h"
 #include "common/program.h"
 #include "engines/postgresql/admin/setup.h"

@@ -6,7 +6,6 @@
 #include "kernel/proof/proof_interruption.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/peer_positions.h"
-#include "records/sites/site_state.h"
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
 

@@ -5,7 +5,6 @@
 
 #include "common/file_system.h"
 #include "records/peers/testimony.h"
-#include "records/sites/site_state.h"
 #include "storage/state_file.h"
 
 #define BOOT_ID "/proc/sys/kernel/random/boot_id"

@@ -9,7 +9,6 @@
 #include <libxml/tree.h>
 
 #include "cluster/administration.h"
-#include "cluster/cluster.h"
 
 /* --- cib_resource.c ------------------------------------------------------- */
 

@@ -7,8 +7,6 @@
 #include <sys/wait.h>
 
 #include "cluster/pacemaker/cib/cib_xml.h"
-#include "cluster/pacemaker/ipc/daemons.h"
-#include "cluster/pacemaker/ipc/worker.h"
 #include "common/program.h"
 
 enum vouch_error_code vouch__cib_ask(struct vouch_cib_link *link,

@@ -13,7 +13,6 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <syslog.h>
 
 #include "cluster/pacemaker/cib/cib_xml.h"
 #include "cluster/pacemaker/ipc/daemons.h"

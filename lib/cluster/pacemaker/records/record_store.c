@@ -9,7 +9,6 @@
 #include "cluster/pacemaker/cib/cib_xml.h"
 #include "cluster/pacemaker/ipc/daemons.h"
 #include "cluster/pacemaker/ipc/worker.h"
-#include "cluster/pacemaker/records/cib_records.h"
 
 enum { RAISES_MAX = 20 };
 
