@@ -46,11 +46,6 @@ static enum vouch_error_code too_many(const struct reader *reader, unsigned int 
 				what);
 }
 
-static enum vouch_error_code no_memory(const struct reader *reader)
-{
-	return VOUCH_NO_MEMORY(reader->error);
-}
-
 static void blanks_skip(struct reader *reader)
 {
 	while (reader->at < reader->end &&
@@ -189,7 +184,7 @@ static enum vouch_error_code string_room(struct reader *reader)
 		return VOUCH_OK;
 	larger = malloc(reader->room * 2);
 	if (!larger)
-		return no_memory(reader);
+		return VOUCH_NO_MEMORY(reader->error);
 	memcpy(larger, reader->string, reader->length);
 	if (reader->string != reader->small)
 		free(reader->string);
@@ -288,7 +283,7 @@ static int number_parse(const char *word, size_t length, int *negative,
 	return 1;
 }
 
-/* NULL with no_memory, or a number that is none of ours. */
+/* Leaves *json NULL without memory, or for a number that is none of ours. */
 static enum vouch_error_code number_make(const struct reader *reader,
 					 const char *word, size_t length,
 					 struct json_object **json)
@@ -306,7 +301,7 @@ static enum vouch_error_code number_make(const struct reader *reader,
 	else
 		*json = json_object_new_int64(negative ? -(int64_t)number :
 							 (int64_t)number);
-	return *json ? VOUCH_OK : no_memory(reader);
+	return *json ? VOUCH_OK : VOUCH_NO_MEMORY(reader->error);
 }
 
 static enum vouch_error_code word_read(struct reader *reader,
@@ -328,7 +323,7 @@ static enum vouch_error_code word_read(struct reader *reader,
 		*json = json_object_new_boolean(0);
 	else
 		return number_make(reader, word, length, json);
-	return *json ? VOUCH_OK : no_memory(reader);
+	return *json ? VOUCH_OK : VOUCH_NO_MEMORY(reader->error);
 }
 
 /* With so many fields an object of json-c's grows before it takes another one. */
@@ -395,7 +390,7 @@ static enum vouch_error_code field_read(struct reader *reader,
 	VOUCH_TRY(value_read(reader, &value));
 	if (!vouch__document_add(object, key, value)) {
 		json_object_put(value);
-		return no_memory(reader);
+		return VOUCH_NO_MEMORY(reader->error);
 	}
 	return VOUCH_OK;
 }
@@ -411,7 +406,7 @@ static enum vouch_error_code element_read(struct reader *reader,
 	VOUCH_TRY(value_read(reader, &value));
 	if (json_object_array_add(array, value) != 0) {
 		json_object_put(value);
-		return no_memory(reader);
+		return VOUCH_NO_MEMORY(reader->error);
 	}
 	return VOUCH_OK;
 }
@@ -450,7 +445,7 @@ static enum vouch_error_code container_read(struct reader *reader,
 	*json = closing == '}' ? json_object_new_object() :
 				 json_object_new_array();
 	if (!*json)
-		return no_memory(reader);
+		return VOUCH_NO_MEMORY(reader->error);
 	reader->depth++;
 	code = members_read(reader, *json, closing);
 	reader->depth--;
@@ -475,7 +470,7 @@ static enum vouch_error_code value_read(struct reader *reader,
 		VOUCH_TRY(string_read(reader, 0));
 		*json = json_object_new_string_len(reader->string,
 						   (int)reader->length);
-		return *json ? VOUCH_OK : no_memory(reader);
+		return *json ? VOUCH_OK : VOUCH_NO_MEMORY(reader->error);
 	default:
 		return word_read(reader, json);
 	}

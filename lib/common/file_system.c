@@ -18,11 +18,10 @@
 
 size_t vouch__short_read(const char *path, char *text, size_t size)
 {
-	int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	VOUCH_OWNED_FD(fd) =
+		open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	ssize_t length = fd < 0 ? 0 : read(fd, text, size - 1);
 
-	if (fd >= 0)
-		(void)close(fd);
 	text[length > 0 ? length : 0] = '\0';
 	return length > 0 ? (size_t)length : 0;
 }

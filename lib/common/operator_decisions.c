@@ -174,7 +174,7 @@ int vouch__loss_is_signed(const struct vouch_loss *loss)
 {
 	return vouch__text_is_plain(loss->lost) &&
 	       vouch__text_is_plain(loss->node) && loss->id[0] != '\0' &&
-	       loss->id[strspn(loss->id, "0123456789abcdef")] == '\0' &&
+	       vouch__consists_of(loss->id, "0123456789abcdef") &&
 	       loss->signed_by[0] != '\0' && loss->signed_at[0] != '\0' &&
 	       vouch__word_reason_is_valid(loss->reason);
 }

@@ -339,15 +339,12 @@ vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
 
 static int is_kept(const char *variable)
 {
-	static const char *const kept[] = {
-		"PGPASSWORD=", "PGPASSFILE=", "PGSSLROOTCERT=", "PGSSLCERT=",
-		"PGSSLKEY=",   "PGSSLCRL=",   "PGSSLCRLDIR=",
-	};
-
-	for (size_t i = 0; i < VOUCH_COUNT(kept); i++)
-		if (vouch__starts_with(variable, kept[i]))
-			return 1;
-	return !vouch__starts_with(variable, "PG");
+	return !vouch__starts_with(variable, "PG") ||
+	       vouch__starts_with_any(
+		       variable,
+		       VOUCH_LIST("PGPASSWORD=", "PGPASSFILE=",
+				  "PGSSLROOTCERT=", "PGSSLCERT=", "PGSSLKEY=",
+				  "PGSSLCRL=", "PGSSLCRLDIR="));
 }
 
 void vouch__environment_tidy(void)

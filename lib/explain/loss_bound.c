@@ -52,13 +52,13 @@ static int rules_hold(const struct vouch_verdict *verdict, uint16_t first,
  * known of who wrote last, and until when. */
 static int may_lack_grants(const struct vouch_verdict *verdict)
 {
-	for (int i = 0; i < verdict->finding_count; i++)
-		if (verdict->findings[i].outcome == VOUCH_UNPROVEN &&
-		    (verdict->findings[i].rule == VOUCH_RULE_GRANTS_AGREE ||
-		     verdict->findings[i].rule == VOUCH_RULE_SUSPENDED ||
-		     verdict->findings[i].rule == VOUCH_RULE_RAISE_KEPT ||
-		     (verdict->findings[i].rule > VOUCH_RULE_READY &&
-		      verdict->findings[i].rule < VOUCH_RULE_BRANCH_CLEAN)))
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->outcome == VOUCH_UNPROVEN &&
+		    (finding->rule == VOUCH_RULE_GRANTS_AGREE ||
+		     finding->rule == VOUCH_RULE_SUSPENDED ||
+		     finding->rule == VOUCH_RULE_RAISE_KEPT ||
+		     (finding->rule > VOUCH_RULE_READY &&
+		      finding->rule < VOUCH_RULE_BRANCH_CLEAN)))
 			return 1;
 	return 0;
 }

@@ -131,7 +131,14 @@ void vouch__phrase_unblock(const struct vouch_evidence *evidence,
 void vouch__phrase_value(const struct vouch_evidence *evidence,
 			 const struct vouch_used *used, char *text)
 {
-	const struct vouch_names *names = NULL;
+	static const struct vouch_names *const names[] = {
+		[VOUCH_VALUE_ANSWER] = &vouch__names_answer,
+		[VOUCH_VALUE_CONDITION] = &vouch__names_condition,
+		[VOUCH_VALUE_EXECUTOR] = &vouch__names_executor,
+		[VOUCH_VALUE_OUTCOME] = &vouch__names_outcome,
+		[VOUCH_VALUE_OPERATION] = &vouch__names_operation,
+		[VOUCH_VALUE_RESULT] = &vouch__names_result,
+	};
 
 	text[0] = '\0';
 	if (used->fact >= VOUCH_CITED_COUNT)
@@ -147,28 +154,11 @@ void vouch__phrase_value(const struct vouch_evidence *evidence,
 		(void)snprintf(text, VOUCH_PHRASE_SIZE, "%s",
 			       node_name(evidence, (uint64_t)used->value));
 		return;
-	case VOUCH_VALUE_ANSWER:
-		names = &vouch__names_answer;
-		break;
-	case VOUCH_VALUE_CONDITION:
-		names = &vouch__names_condition;
-		break;
-	case VOUCH_VALUE_EXECUTOR:
-		names = &vouch__names_executor;
-		break;
-	case VOUCH_VALUE_OUTCOME:
-		names = &vouch__names_outcome;
-		break;
-	case VOUCH_VALUE_OPERATION:
-		names = &vouch__names_operation;
-		break;
-	case VOUCH_VALUE_RESULT:
-		names = &vouch__names_result;
-		break;
-	}
-	if (names)
+	default:
 		(void)snprintf(text, VOUCH_PHRASE_SIZE, "%s",
-			       vouch__name_of(names, (uint64_t)used->value));
+			       vouch__name_of(names[facts[used->fact].kind],
+					      (uint64_t)used->value));
+	}
 }
 
 const char *vouch__phrase_code(uint16_t reason)

@@ -31,8 +31,9 @@ static enum vouch_error_code echo_request(const char *host,
 /* Returns 0 or an errno. */
 static int connection_try(const struct addrinfo *address)
 {
-	const int fd = socket(address->ai_family,
-			      SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	VOUCH_OWNED_FD(fd) =
+		socket(address->ai_family,
+		       SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	struct pollfd watched = { .fd = fd, .events = POLLOUT };
 	int failure = 0;
 	socklen_t size = sizeof(failure);
@@ -45,7 +46,6 @@ static int connection_try(const struct addrinfo *address)
 	    (poll(&watched, 1, CONNECT_MS) != 1 ||
 	     getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
 		failure = ETIMEDOUT;
-	(void)close(fd);
 	return failure;
 }
 

@@ -13,7 +13,7 @@
 
 static const char *text_of(const xmlNode *element, const char *attribute)
 {
-	const char *text = element ? vouch__xml_text(element, attribute) : NULL;
+	const char *text = vouch__xml_text(element, attribute);
 
 	return text ? text : "";
 }
@@ -27,11 +27,10 @@ static int has(const xmlNode *element, const char *attribute, const char *value)
 
 static int is_vouchs(const xmlNode *cib, const xmlNode *resource)
 {
-	const char *provider =
-		resource ? vouch__resource_attribute(cib, resource, "provider")
-			 : NULL;
-
-	return provider && strcmp(provider, "vouch") == 0;
+	return resource &&
+	       vouch__text_equals(
+		       vouch__resource_attribute(cib, resource, "provider"),
+		       "vouch");
 }
 
 /* Is that the id of the resource, or of its clone? */
@@ -48,7 +47,7 @@ static int is_resource(const xmlNode *cib, const char *id, const char *name)
 static int is_emptied(const xmlNode *cib, const xmlNode *element,
 		      const char *kind, const char *name)
 {
-	const xmlNode *first = element ? vouch__xml_first(element, kind) : NULL;
+	const xmlNode *first = vouch__xml_first(element, kind);
 
 	for (const xmlNode *at = first; at; at = vouch__xml_next(at, kind))
 		if (!vouch__cib_goes_with_resource(cib, at, name))
@@ -220,11 +219,10 @@ static int is_last_database(const xmlNode *cib, const xmlNode *generation,
 		if (is_vouchs(cib, at) && !has(at, "id", name))
 			return 0;
 	}
-	for (at = vouch__xml_first(generation->parent, NULL); at;
-	     at = vouch__xml_next(at, NULL))
-		if (!is_shared_record(at) &&
-		    vouch__text_behind(text_of(at, "id"), "vouch-") &&
-		    !is_own_record(at, name))
+	VOUCH_EACH_CHILD (set, generation->parent, NULL)
+		if (!is_shared_record(set) &&
+		    vouch__starts_with(text_of(set, "id"), "vouch-") &&
+		    !is_own_record(set, name))
 			return 0;
 	return 1;
 }

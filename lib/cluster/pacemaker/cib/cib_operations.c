@@ -140,17 +140,16 @@ static void entry_read(const xmlNode *entry, record_take *take, void *taker)
 		const char *task = vouch__xml_text(op, "operation");
 
 		/* The scheduler ignores them: they say nothing of the resource. */
-		if (task && (strcmp(task, "notify") == 0 ||
-			     strcmp(task, "meta-data") == 0))
+		if (task &&
+		    vouch__is_one_of(task, VOUCH_LIST("notify", "meta-data")))
 			continue;
 		take(taker, record_read(op, &record) ? &record : NULL);
 	}
 }
 
-static const xmlNode *entry_first(const xmlNode *node_state)
+static const xmlNode *entries_of(const xmlNode *node_state)
 {
-	return vouch__xml_descend(node_state, "lrm", "lrm_resources",
-				  "lrm_resource", NULL);
+	return vouch__xml_descend(node_state, "lrm", "lrm_resources", NULL);
 }
 
 /* "pgsql", and "pgsql:0" as instances of a unique clone are recorded. */
@@ -169,9 +168,7 @@ static int is_resource(const char *id, const char *name)
 static void resource_read(const xmlNode *node_state, const char *resource,
 			  record_take *take, void *taker)
 {
-	const xmlNode *entry = entry_first(node_state);
-
-	for (; entry; entry = vouch__xml_next(entry, "lrm_resource")) {
+	VOUCH_EACH_CHILD (entry, entries_of(node_state), "lrm_resource") {
 		if (is_resource(vouch__xml_text(entry, "id"), resource))
 			entry_read(entry, take, taker);
 	}
@@ -230,11 +227,12 @@ static int is_blank(const xmlNode *cib, const xmlNode *node_state,
 {
 	const char *expected = vouch__xml_text(node_state, "expected");
 
-	return (vouch__xml_descend(node_state, "lrm", "lrm_resources", NULL) ||
-		(!vouch__xml_first(node_state, "lrm") && expected &&
-		 strcmp(expected, "down") == 0)) &&
+	return (entries_of(node_state) ||
+		(!vouch__xml_first(node_state, "lrm") &&
+		 vouch__text_equals(expected, "down"))) &&
 	       !vouch__node_told(cib, node_state, "master-", resource).found &&
-	       !vouch__node_told(cib, node_state, VOUCH_NOTES_ATTRIBUTE, resource)
+	       !vouch__node_told(cib, node_state, VOUCH_NOTES_ATTRIBUTE,
+				 resource)
 			.found;
 }
 
@@ -379,9 +377,7 @@ static int is_inactive(const struct newest *newest)
 int vouch__cib_is_active_there(const xmlNode *cib, const xmlNode *node_state,
 			       const char *resource, const char *node)
 {
-	const xmlNode *entry = entry_first(node_state);
-
-	for (; entry; entry = vouch__xml_next(entry, "lrm_resource")) {
+	VOUCH_EACH_CHILD (entry, entries_of(node_state), "lrm_resource") {
 		struct newest newest = { .record = { .call_id = -1 } };
 		const char *id = vouch__xml_text(entry, "id");
 
@@ -448,8 +444,7 @@ void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 	const struct record *failed = &history.failed;
 	const char *reason;
 
-	for (const xmlNode *entry = entry_first(node_state); entry;
-	     entry = vouch__xml_next(entry, "lrm_resource")) {
+	VOUCH_EACH_CHILD (entry, entries_of(node_state), "lrm_resource") {
 		if (!is_resource(vouch__xml_text(entry, "id"), resource))
 			entry_read(entry, busy_take, node);
 	}

@@ -5,28 +5,21 @@
  */
 #include "cluster/pacemaker/cib/cib_xml.h"
 
-static int same(const xmlChar *a, const char *b)
-{
-	return a && strcmp((const char *)a, b) == 0;
-}
-
 int vouch__xml_is(const xmlNode *element, const char *name)
 {
 	return element && element->type == XML_ELEMENT_NODE &&
-	       (!name || same(element->name, name));
+	       (!name || vouch__text_equals((const char *)element->name, name));
 }
 
 const char *vouch__xml_text(const xmlNode *element, const char *name)
 {
-	const xmlAttr *attribute;
-
-	if (!element || element->type != XML_ELEMENT_NODE)
+	if (!vouch__xml_is(element, NULL))
 		return NULL;
-	for (attribute = element->properties; attribute;
+	for (const xmlAttr *attribute = element->properties; attribute;
 	     attribute = attribute->next) {
 		const xmlNode *value = attribute->children;
 
-		if (!same(attribute->name, name))
+		if (!vouch__text_equals((const char *)attribute->name, name))
 			continue;
 		if (!value)
 			return "";
@@ -96,9 +89,7 @@ const xmlNode *vouch__xml_by_id(const xmlNode *root, const char *name,
 
 static int attributes_copy(const xmlNode *from, xmlNode *to)
 {
-	const xmlAttr *attribute;
-
-	for (attribute = from->properties; attribute;
+	for (const xmlAttr *attribute = from->properties; attribute;
 	     attribute = attribute->next) {
 		const char *name = (const char *)attribute->name;
 		const char *value = vouch__xml_text(from, name);

@@ -189,9 +189,8 @@ const struct vouch_fence_agent *vouch__fence_agent_find(const char *name)
 	/* cluster-glue runs the agents of fence-agents under this name. */
 	if (strncmp(name, rhcs, sizeof(rhcs) - 1) == 0)
 		name += sizeof(rhcs) - 1;
-	for (size_t i = 0; i < VOUCH_COUNT(agents); i++) {
-		if (strcmp(agents[i].name, name) == 0)
-			return &agents[i];
-	}
+	VOUCH_EACH (agent, agents, VOUCH_COUNT(agents))
+		if (strcmp(agent->name, name) == 0)
+			return agent;
 	return NULL;
 }
