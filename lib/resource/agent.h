@@ -18,7 +18,6 @@
 
 struct vouch_attempt_result;
 struct vouch_down;
-struct vouch_mark;
 struct vouch_marker;
 
 /* The promotion itself lies above this layer, in lib/api. */

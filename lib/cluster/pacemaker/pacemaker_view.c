@@ -171,20 +171,17 @@ static enum vouch_error_code name_work(const void *input, void *output,
 				       struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct nodes_reply, reply);
-	uint32_t id = 0, i;
+	uint32_t id = 0;
 
 	VOUCH_TRY(vouch__corosync_self_read(&id, error));
 	VOUCH_TRY(nodes_work(input, reply, deadline, error));
-	for (i = 0; i < reply->count; i++) {
-		if (reply->nodes[i].cluster_id == id && id != 0)
-			break;
-	}
-	if (i == reply->count)
-		return vouch__error_set(
-			error, VOUCH_E_NOT_FOUND,
-			"the cluster has no name for this node");
-	memcpy(output, reply->nodes[i].name, VOUCH_NAME_SIZE);
-	return VOUCH_OK;
+	VOUCH_EACH (node, reply->nodes, reply->count)
+		if (node->cluster_id == id && id != 0) {
+			memcpy(output, node->name, VOUCH_NAME_SIZE);
+			return VOUCH_OK;
+		}
+	return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+				"the cluster has no name for this node");
 }
 
 enum vouch_error_code vouch__pacemaker_name(struct vouch_cluster *cluster,

@@ -76,14 +76,6 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__record_snapshot(
 	struct vouch_journal *journal, uint64_t epoch, const char *holder,
 	const struct vouch_fencing_list *history, struct vouch_error *error);
 
-/* The same snapshot, with what has become possible since and may stand for a
- * machine: a timer, a device that leaves it running, an agent that is not
- * known. Nothing takes it back. Locked as above. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
-		    const struct vouch_fence_devices *devices,
-		    struct vouch_error *error);
-
 struct vouch_snapshot {
 	uint64_t epoch; /* 0: none on record */
 	char holder[VOUCH_NAME_SIZE];

@@ -310,10 +310,13 @@ snapshot_foresee(const char *holder, const struct vouch_fencing_list *history)
 	return json;
 }
 
-enum vouch_error_code
-vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
-		    const struct vouch_fence_devices *devices,
-		    struct vouch_error *error)
+/* Adds to the snapshot what may by now stand for a machine: a timer, a device
+ * that leaves it running, an unknown agent. Nothing takes it back. The state
+ * directory must be locked. */
+static enum vouch_error_code
+doubt_record(struct vouch_journal *journal, enum vouch_answer watchdog,
+	     const struct vouch_fence_devices *devices,
+	     struct vouch_error *error)
 {
 	struct vouch_snapshot known;
 	enum vouch_error_code code =
@@ -518,9 +521,12 @@ vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
 
 	if (watchdog != VOUCH_YES && devices->doubt_count == 0)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__candidate_fencings_forget(context->config, error));
+	/* A timer or a device may stand for a machine by now, which the
+	 * candidate's note does not know. */
+	VOUCH_TRY(vouch__state_forget(context->config, VOUCH_FILE_FORESEEN,
+				      error));
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	return vouch__record_doubt(context->journal, watchdog, devices, error);
+	return doubt_record(context->journal, watchdog, devices, error);
 }
 
 int vouch__snapshot_is_due(const struct vouch_config *config)
@@ -540,13 +546,6 @@ enum vouch_error_code vouch__snapshot_asked(const struct vouch_config *config,
 
 enum { MOMENT_S = 30 };
 
-enum vouch_error_code
-vouch__candidate_fencings_forget(const struct vouch_config *config,
-				 struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_FORESEEN, error);
-}
-
 /* A fencer that was just started may have yet to hear of old entries from its
  * peers. */
 static int is_whole(const struct vouch_fencing_list *history)
@@ -565,7 +564,7 @@ enum vouch_error_code vouch__candidate_fencings_note(
 	struct vouch_run run;
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__candidate_fencings_forget(config, error));
+	VOUCH_TRY(vouch__state_forget(config, VOUCH_FILE_FORESEEN, error));
 	if (!is_whole(history) || !context->engine->run_observe)
 		return VOUCH_OK;
 	VOUCH_TRY(context->engine->run_observe(config, candidate, deadline,

@@ -85,10 +85,4 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 				 const struct vouch_cluster_grant *grant,
 				 struct vouch_error *error);
 
-/* A timer or a device may stand for a machine by now: the note does not know of
- * it. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__candidate_fencings_forget(const struct vouch_config *config,
-				 struct vouch_error *error);
-
 #endif

@@ -13,8 +13,9 @@ const struct vouch_announcement vouch__announcement_unknown = {
 	.epoch = INT64_MAX - 1
 };
 
-int vouch__announcement_covers(const struct vouch_announcement *announcement,
-			       const char *node, uint64_t epoch)
+/* Returns true if the node may make a change after that or a later epoch. */
+static int covers(const struct vouch_announcement *announcement,
+		  const char *node, uint64_t epoch)
 {
 	return announcement->epoch != 0 && announcement->epoch >= epoch &&
 	       (announcement->node[0] == '\0' ||
@@ -24,8 +25,7 @@ int vouch__announcement_covers(const struct vouch_announcement *announcement,
 int vouch__announcement_includes(const struct vouch_announcement *copy,
 				 const struct vouch_announcement *announcement)
 {
-	return vouch__announcement_covers(copy, announcement->node,
-					  announcement->epoch) &&
+	return covers(copy, announcement->node, announcement->epoch) &&
 	       (copy->amendment == 0 ||
 		(announcement->amendment != 0 &&
 		 announcement->amendment <= copy->amendment));
@@ -36,9 +36,8 @@ void vouch__announcement_add(const struct vouch_config *config,
 			     struct vouch_node_witness *members)
 {
 	for (uint32_t i = 0; i < config->member_count; i++)
-		if (vouch__announcement_covers(announcement,
-					       config->members[i].name,
-					       members[i].announced))
+		if (covers(announcement, config->members[i].name,
+			   members[i].announced))
 			members[i].announced = announcement->epoch;
 }
 

@@ -26,11 +26,6 @@ extern const struct vouch_shape vouch__announcement_shape;
 /* This value covers every member and epoch. */
 extern const struct vouch_announcement vouch__announcement_unknown;
 
-/* Returns true if the node may make a change after that epoch, or a later one.
- */
-int vouch__announcement_covers(const struct vouch_announcement *announcement,
-			       const char *node, uint64_t epoch);
-
 /* Returns true if a stored copy is a receipt for that announcement. */
 int vouch__announcement_includes(const struct vouch_announcement *copy,
 				 const struct vouch_announcement *announcement);

@@ -295,25 +295,20 @@ static void voters_read(cmap_handle_t map, struct vouch_view *view)
 	view->voters += few.device_votes > 0;
 }
 
-static enum vouch_error_code flags_read(struct vouch_view *view,
-					struct vouch_error *error)
+enum vouch_error_code vouch__corosync_view_read(struct vouch_view *view,
+						struct vouch_error *error)
 {
 	cmap_handle_t map;
-	cs_error_t rc = map_open(&map);
+	cs_error_t rc;
 
+	VOUCH_TRY(vouch__corosync_ring_read(view, error));
+	rc = map_open(&map);
 	if (rc != CS_OK)
 		return unreachable(error, "configuration", rc);
 	vouch__corosync_flags(map_lookup, &map, view);
 	voters_read(map, view);
 	map_close();
 	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__corosync_view_read(struct vouch_view *view,
-						struct vouch_error *error)
-{
-	VOUCH_TRY(vouch__corosync_ring_read(view, error));
-	return flags_read(view, error);
 }
 
 /* Corosync makes a member's entry when it first joins, and keeps it when it

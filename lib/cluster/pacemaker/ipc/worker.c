@@ -134,9 +134,7 @@ static int answer_wait(int line, struct vouch_deadline deadline)
 
 		if (rc > 0)
 			return 1;
-		if (rc == 0)
-			return 0;
-		if (errno != EINTR)
+		if (rc == 0 || errno != EINTR)
 			return 0;
 	}
 }
