@@ -10,9 +10,7 @@
 #include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
-#include "kernel/decide.h"
 #include "kernel/proof/proof_majority.h"
-#include "records/authority/cluster_records.h"
 #include "records/peers/journal_report.h"
 #include "records/peers/member_lists.h"
 #include "records/peers/peer_positions.h"
@@ -218,11 +216,6 @@ static enum vouch_durability durability_of(const struct waiting *it,
 static const char *name_of(const struct waiting *it, uint32_t member)
 {
 	return it->context->config->members[member].name;
-}
-
-static int is_self(const struct waiting *it, uint32_t member)
-{
-	return strcmp(name_of(it, member), it->context->config->node) == 0;
 }
 
 static void report_add(struct waiting *it, struct vouch_member_storage *member,
@@ -449,7 +442,7 @@ vouch__majority_await(struct vouch_context *context,
 	vouch__grant_identify(grant, &it->claim);
 	storage->count = context->config->member_count;
 	for (uint32_t i = 0; i < storage->count; i++)
-		if (is_self(it, i))
+		if (strcmp(name_of(it, i), context->config->node) == 0)
 			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
 	if (durability_of(it, storage) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;

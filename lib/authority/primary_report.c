@@ -29,18 +29,11 @@ static void held_describe(const char *name, const struct vouch_probe *probe,
 			  const struct vouch_cluster_grant *grant,
 			  struct vouch_holding *holding)
 {
-	if (is_adopted(name, probe, grant)) {
-		holding->kind = VOUCH_HOLDING_HELD;
-		(void)snprintf(holding->holder, VOUCH_NAME_SIZE, "%s", name);
-		holding->epoch = grant->epoch;
-		VOUCH_PRINT(holding->text,
-			    "%s was adopted, and accepts writes; the "
-			    "resource agent has yet to restart its server",
-			    name);
-		return;
-	}
-	if (strcmp(name, grant->holder) != 0 || probe->epoch > grant->epoch ||
-	    strcmp(probe->incarnation, grant->incarnation) != 0) {
+	const int was_adopted = is_adopted(name, probe, grant);
+
+	if (!was_adopted &&
+	    (strcmp(name, grant->holder) != 0 || probe->epoch > grant->epoch ||
+	     strcmp(probe->incarnation, grant->incarnation) != 0)) {
 		holding->kind = VOUCH_HOLDING_CONTRADICTED;
 		VOUCH_PRINT(holding->text,
 			    "contradiction (P6-A1): %s accepts writes in "
@@ -52,6 +45,13 @@ static void held_describe(const char *name, const struct vouch_probe *probe,
 	holding->kind = VOUCH_HOLDING_HELD;
 	(void)snprintf(holding->holder, VOUCH_NAME_SIZE, "%s", name);
 	holding->epoch = grant->epoch;
+	if (was_adopted) {
+		VOUCH_PRINT(holding->text,
+			    "%s was adopted, and accepts writes; the "
+			    "resource agent has yet to restart its server",
+			    name);
+		return;
+	}
 	VOUCH_PRINT(holding->text,
 		    "%s is the primary since epoch %" PRIu64 ", and accepts "
 		    "writes%s",
@@ -87,17 +87,6 @@ static void none_writable_describe(const struct vouch_cluster_grant *grant,
 		    grant->holder, how, grant->epoch);
 }
 
-static const struct vouch_probe *probe_of(const struct vouch_config *config,
-					  const struct vouch_probe *probes,
-					  const char *name)
-{
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (strcmp(config->members[i].name, name) == 0)
-			return &probes[i];
-	}
-	return NULL;
-}
-
 void vouch__holding_tell(const struct vouch_config *config,
 			 const struct vouch_cluster_grant *grants,
 			 uint32_t count, const struct vouch_probe *probes,
@@ -131,9 +120,13 @@ void vouch__holding_tell(const struct vouch_config *config,
 		held_describe(config->members[at].name, &probes[at], grant,
 			      holding);
 	} else {
-		none_writable_describe(grant,
-				       probe_of(config, probes, grant->holder),
-				       holding);
+		const struct vouch_member *holder =
+			vouch__config_member(config, grant->holder);
+
+		none_writable_describe(
+			grant,
+			holder ? &probes[holder - config->members] : NULL,
+			holding);
 	}
 }
 
@@ -141,11 +134,10 @@ void vouch__holding_tell(const struct vouch_config *config,
 
 static int streams(const struct vouch_local *local, const char *name)
 {
-	for (uint32_t i = 0; i < local->stream_count; i++) {
-		if (local->streams[i].streaming == VOUCH_YES &&
-		    strcmp(local->streams[i].name, name) == 0)
+	VOUCH_EACH (stream, local->streams, local->stream_count)
+		if (stream->streaming == VOUCH_YES &&
+		    strcmp(stream->name, name) == 0)
 			return 1;
-	}
 	return 0;
 }
 

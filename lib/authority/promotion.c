@@ -8,9 +8,7 @@
 #include "authority/policy.h"
 #include "authority/promotion_run.h"
 #include "common/os/processes.h"
-#include "kernel/decide.h"
 #include "kernel/rules.h"
-#include "kernel/scratch.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/operator_records.h"
@@ -144,17 +142,15 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 				 const struct vouch_attempt *attempt)
 {
 	struct vouch_evidence *evidence = malloc(sizeof(*evidence));
-	struct vouch_request request;
+	struct vouch_request request = { .origin = attempt->origin,
+					 .authorized = attempt->authorized };
 	enum vouch_decision decision = VOUCH_UNDECIDED;
 
 	if (!evidence) {
 		(void)VOUCH_NO_MEMORY(run->error);
 		return VOUCH_UNDECIDED;
 	}
-	memset(&request, 0, sizeof(request));
 	VOUCH_COPY(request.id, run->result->request_id);
-	request.origin = attempt->origin;
-	request.authorized = attempt->authorized;
 	VOUCH_PRINT(request.reason, "%s", attempt->reason);
 	if (vouch__collect_whole(run->context, &request, attempt->assertions,
 				 attempt->assertion_count, run->deadline,
@@ -519,7 +515,7 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 	struct vouch_error own = { 0 };
 	enum vouch_decision decision;
 	struct vouch_promotion run;
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	run_begin(&run, context, deadline, result, error ? error : &own);
 	if (request_id_make(vouch__policy_prefix(context, result->request_id),
@@ -530,16 +526,12 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 		return rejected(&run, attempt);
 	if ((attempt->prepare &&
 	     attempt->prepare(context, deadline, run.error) != VOUCH_OK) ||
-	    claim_take(&run) != VOUCH_OK) {
-		decision = rejected(&run, attempt);
-		vouch__lock_release(lock);
-		return decision;
-	}
+	    claim_take(&run) != VOUCH_OK)
+		return rejected(&run, attempt);
 	context->is_promoting = 1;
 	decision = attempt_run(&run, attempt);
 	context->is_promoting = 0;
 	context->engine->claim_release(run.claim);
-	vouch__lock_release(lock);
 	return decision;
 }
 
@@ -549,12 +541,11 @@ void vouch__request_reject(struct vouch_context *context,
 {
 	const struct vouch_deadline none = { 0 };
 	struct vouch_attempt_result result;
-	struct vouch_error ignored = { 0 };
 	struct vouch_promotion run;
 
 	run_begin(&run, context, none, &result, error);
 	if (context->journal &&
-	    request_id_make(result.request_id, &ignored) == VOUCH_OK)
+	    request_id_make(result.request_id, VOUCH_IGNORED) == VOUCH_OK)
 		(void)rejected(&run, attempt);
 }
 

@@ -68,10 +68,9 @@ static void seen_merge(const struct vouch_grants_seen *seen,
 
 static int is_open_in(const struct vouch_grants_seen *seen, uint64_t epoch)
 {
-	for (uint32_t i = 0; i < seen->count; i++) {
-		if (seen->grants[i].epoch == epoch)
-			return seen->grants[i].outcome == VOUCH_GRANT_OPEN;
-	}
+	VOUCH_EACH (grant, seen->grants, seen->count)
+		if (grant->epoch == epoch)
+			return grant->outcome == VOUCH_GRANT_OPEN;
 	return 0;
 }
 
@@ -110,7 +109,7 @@ was_asked_here(struct vouch_context *context,
 	       const struct vouch_cluster_grant *grant, int *asked,
 	       struct vouch_error *error)
 {
-	struct json_object *request = NULL;
+	VOUCH_OWNED_JSON(request) = NULL;
 	enum vouch_error_code code = VOUCH_OK;
 
 	*asked = 1;
@@ -118,7 +117,6 @@ was_asked_here(struct vouch_context *context,
 		code = vouch__journal_find(context->journal,
 					   VOUCH_RECORD_REQUEST, "request",
 					   grant->request_id, &request, error);
-	json_object_put(request);
 	if (code != VOUCH_E_NOT_FOUND)
 		return code;
 	*asked = 0;
@@ -238,12 +236,11 @@ static void own_newest_restore(struct vouch_context *context,
 	const struct vouch_cluster_grant *newest = vouch__granted_last(
 		seen->grants, seen->count, VOUCH_GRANTED_AT_ALL);
 
-	for (uint32_t i = 0; i < count; i++) {
-		if (strcmp(grants[i].holder, context->config->node) == 0 &&
-		    vouch__cluster_grant_happened(&grants[i]) &&
-		    (!own || grants[i].epoch > own->epoch))
-			own = &grants[i];
-	}
+	VOUCH_EACH (grant, grants, count)
+		if (strcmp(grant->holder, context->config->node) == 0 &&
+		    vouch__cluster_grant_happened(grant) &&
+		    (!own || grant->epoch > own->epoch))
+			own = grant;
 	if (!context->cluster || !own)
 		return;
 	if (!newest || newest->epoch < own->epoch)
@@ -328,9 +325,9 @@ grant_resolve(struct vouch_context *context,
 		seen->unread = 1;
 		code = VOUCH_OK;
 	}
-	if (code == VOUCH_OK)
-		seen_merge(seen, grants, &count);
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
+	VOUCH_TRY(code);
+	seen_merge(seen, grants, &count);
+	for (uint32_t i = 0; i < count; i++) {
 		int open = grants[i].outcome == VOUCH_GRANT_OPEN, asked = 0;
 
 		if (strcmp(grants[i].holder, context->config->node) != 0)
@@ -340,25 +337,24 @@ grant_resolve(struct vouch_context *context,
 		if (open && strcmp(grants[i].incarnation, incarnation) != 0)
 			continue;
 		if (open)
-			code = was_asked_here(context, &grants[i], &asked,
-					      error);
-		if (code != VOUCH_OK || (open && !asked))
+			VOUCH_TRY(was_asked_here(context, &grants[i], &asked,
+						 error));
+		if (open && !asked)
 			continue;
 		if (open) {
 			VOUCH_TRY(outcome_find(context, &grants[i], directory,
 					       marker, error));
-			code = vouch__record_grant(context->journal, &grants[i],
-						   error);
+			VOUCH_TRY(vouch__record_grant(context->journal,
+						      &grants[i], error));
 		}
-		if (code == VOUCH_OK &&
-		    (open || is_news_for(seen, &grants[i]) ||
-		     is_disowned_last(grants, count, &grants[i])))
+		if (open || is_news_for(seen, &grants[i]) ||
+		    is_disowned_last(grants, count, &grants[i]))
 			grant_publish(context, deadline, grants[i].epoch,
 				      grants[i].outcome);
 	}
-	if (code == VOUCH_OK && !seen->unread)
+	if (!seen->unread)
 		own_newest_restore(context, deadline, grants, count, seen);
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_answer vouch__grant_is_open(struct vouch_context *context,
@@ -411,15 +407,14 @@ enum vouch_error_code vouch__grant_settle(struct vouch_context *context,
 		vouch__records_grants(context->journal, grants, &count, error));
 	VOUCH_TRY(seen_read(context, deadline, &seen, error));
 	seen_merge(&seen, grants, &count);
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].outcome != VOUCH_GRANT_OPEN ||
-		    grants[i].epoch != marker->epoch ||
-		    strcmp(grants[i].holder, context->config->node) != 0)
+	VOUCH_EACH (grant, grants, count) {
+		if (grant->outcome != VOUCH_GRANT_OPEN ||
+		    grant->epoch != marker->epoch ||
+		    strcmp(grant->holder, context->config->node) != 0)
 			continue;
-		grants[i].outcome = VOUCH_GRANT_DONE;
-		VOUCH_TRY(vouch__record_grant(context->journal, &grants[i],
-					      error));
-		grant_publish(context, deadline, grants[i].epoch,
+		grant->outcome = VOUCH_GRANT_DONE;
+		VOUCH_TRY(vouch__record_grant(context->journal, grant, error));
+		grant_publish(context, deadline, grant->epoch,
 			      VOUCH_GRANT_DONE);
 	}
 	return VOUCH_OK;
@@ -515,12 +510,9 @@ enum vouch_error_code vouch__recover(struct vouch_context *context,
 				     struct vouch_deadline deadline,
 				     struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	int lock;
+	VOUCH_OWNED_LOCK(lock) = -1;
 
 	VOUCH_TRY(vouch__lock_take(context->config, "recovery", &lock, error));
-	code = vouch__recover_locked(context, directory, incarnation, deadline,
+	return vouch__recover_locked(context, directory, incarnation, deadline,
 				     error);
-	vouch__lock_release(lock);
-	return code;
 }

@@ -8,7 +8,6 @@
 #include <json-c/json.h>
 
 #include "common/json.h"
-#include "common/shape.h"
 
 /* --- authorizations and overrides ----------------------------------------- */
 
@@ -175,17 +174,16 @@ int vouch__loss_is_signed(const struct vouch_loss *loss)
 {
 	return vouch__text_is_plain(loss->lost) &&
 	       vouch__text_is_plain(loss->node) && loss->id[0] != '\0' &&
-	       loss->id[strspn(loss->id, "0123456789abcdef")] == '\0' &&
+	       vouch__consists_of(loss->id, "0123456789abcdef") &&
 	       loss->signed_by[0] != '\0' && loss->signed_at[0] != '\0' &&
 	       vouch__word_reason_is_valid(loss->reason);
 }
 
 int vouch__losses_have(const struct vouch_losses *list, const char *id)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (strcmp(list->items[i].id, id) == 0)
+	VOUCH_EACH (item, list->items, list->count)
+		if (strcmp(item->id, id) == 0)
 			return 1;
-	}
 	return 0;
 }
 

@@ -22,15 +22,13 @@ vouch__collect_journal(struct vouch_collection *collection)
 	struct vouch_mark mark;
 	enum vouch_error_code code;
 
-	code = vouch__records_grants(collection->context->journal, grants,
-				     &count, collection->error);
+	VOUCH_TRY(vouch__records_grants(collection->context->journal, grants,
+					&count, collection->error));
 	count = vouch__collection_sift(collection, VOUCH_SOURCE_JOURNAL,
 				       collection->config->node, grants, count);
-	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++)
-		code = vouch__collection_grant(collection, VOUCH_SOURCE_JOURNAL,
-					       &grants[i]);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_EACH (grant, grants, count)
+		VOUCH_TRY(vouch__collection_grant(collection,
+						  VOUCH_SOURCE_JOURNAL, grant));
 	vouch__collection_last(collection, grants, count);
 	own->adopted = count > 0 ? VOUCH_YES : VOUCH_NO;
 	vouch__crashed_primary_read(collection->config, &ended);
@@ -81,10 +79,9 @@ enum vouch_error_code vouch__collect_log(struct vouch_collection *collection)
 					      collection->error->text);
 		return VOUCH_OK;
 	}
-	for (uint32_t i = 0; i < record->epoch_count; i++) {
-		if (record->epochs[i].epoch > collection->logged_epoch)
-			collection->logged_epoch = record->epochs[i].epoch;
-	}
+	VOUCH_EACH (row, record->epochs, record->epoch_count)
+		if (row->epoch > collection->logged_epoch)
+			collection->logged_epoch = row->epoch;
 	for (uint32_t i = 0; i < record->epoch_count; i++) {
 		if (record->epochs[i].epoch < collection->logged_epoch)
 			continue;
@@ -245,11 +242,10 @@ vouch__collect_other_rows(struct vouch_collection *collection,
 	struct vouch_error why = { 0 };
 	struct vouch_epoch row;
 
-	for (uint32_t i = 0; i < evidence->grant_count; i++)
-		if (evidence->grants[i].source == VOUCH_SOURCE_LOG &&
-		    evidence->grants[i].epoch ==
-			    evidence->nodes[self].probe.epoch)
-			own = &evidence->grants[i];
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->source == VOUCH_SOURCE_LOG &&
+		    grant->epoch == evidence->nodes[self].probe.epoch)
+			own = grant;
 	for (uint32_t i = 0;
 	     own && engine->epoch_observe && i < config->member_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;

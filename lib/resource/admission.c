@@ -66,9 +66,8 @@ static int records_repair(const struct agent *agent,
 			agent->config.database, damage, error.text);
 		return 1;
 	}
-	if (vouch__state_note_since(&agent->config, VOUCH_FILE_MENDED,
-				    &error) != VOUCH_OK)
-		agent_log(error.text);
+	AGENT_WARN(vouch__state_note_since(&agent->config, VOUCH_FILE_MENDED,
+					   &warning));
 	agent_log("P6-S1: the schema vouch in the database was damaged, and "
 		  "has been repaired");
 	agent_log(damage);
@@ -82,11 +81,10 @@ enum { SETTLE_MS = 3000, PAUSE_MS = 200 };
 struct verified {
 	const char *session, *life;
 };
-static const struct vouch_field fields[] = {
+static VOUCH_TABLE(shape, verified,
 	VOUCH_FIELD(verified, session, "", TEXT),
 	VOUCH_FIELD_MAY(verified, life, "/life", TEXT, VOUCH_MAY_FAIL),
-};
-static const struct vouch_shape shape = VOUCH_SHAPE(verified, fields);
+);
 
 /* Returns true if the session is the same as before, and the table still has
  * its row. Users may have restored an older row. An earlier release did not
@@ -106,8 +104,8 @@ static int is_verified(struct json_object *known,
 /* Only a new walsender session needs to be verified. */
 uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 {
-	struct json_object *known = NULL, *now = json_object_new_object();
-	struct vouch_error error = { 0 };
+	VOUCH_OWNED_JSON(now) = json_object_new_object();
+	VOUCH_OWNED_JSON(known) = NULL;
 	int changed = 0;
 	uint32_t admitted = 0;
 	int anew;
@@ -117,7 +115,7 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 	anew = records_repair(agent, local);
 	if (anew ||
 	    vouch__state_read(&agent->config, VOUCH_FILE_ADMITTED, &known,
-			      &error) != VOUCH_OK ||
+			      VOUCH_IGNORED) != VOUCH_OK ||
 	    !json_object_is_type(known, json_type_object)) {
 		json_object_put(known);
 		known = json_object_new_object();
@@ -132,13 +130,11 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 		memcpy(incarnation, stream->admitted, sizeof(incarnation));
 		if (!is_verified(known, stream)) {
 			/* The next monitor retries. */
-			if (agent->engine->admit(&agent->config, stream,
-						 agent_within(agent, 3000),
-						 incarnation,
-						 &error) != VOUCH_OK) {
-				agent_log(error.text);
+			if (!AGENT_WARN(agent->engine->admit(
+				    &agent->config, stream,
+				    agent_within(agent, 3000), incarnation,
+				    &warning)))
 				continue;
-			}
 			changed = 1;
 		}
 		admitted++;
@@ -148,11 +144,9 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 			&(struct verified){ stream->session, incarnation },
 			now);
 	}
-	if (changed && vouch__state_write(&agent->config, VOUCH_FILE_ADMITTED,
-					  now, &error) != VOUCH_OK)
-		agent_log(error.text);
-	json_object_put(known);
-	json_object_put(now);
+	if (changed)
+		AGENT_WARN(vouch__state_write(
+			&agent->config, VOUCH_FILE_ADMITTED, now, &warning));
 	return admitted;
 }
 

@@ -92,12 +92,11 @@ static int is_another_offered(const struct agent *agent,
 	    ops->resource_observe(context->cluster, agent->deadline, resource,
 				  VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	for (uint32_t i = 0; i < count; i++) {
-		if (strcmp(nodes[i].name, agent->config.node) != 0 &&
-		    nodes[i].online == VOUCH_YES && nodes[i].score > 0 &&
-		    !is_barred(resource, nodes[i].name))
+	VOUCH_EACH (node, nodes, count)
+		if (strcmp(node->name, agent->config.node) != 0 &&
+		    node->online == VOUCH_YES && node->score > 0 &&
+		    !is_barred(resource, node->name))
 			return 1;
-	}
 	return 0;
 }
 
@@ -275,40 +274,31 @@ static int is_last_primary(const struct agent *agent,
 
 /* The last primary needs no other node's WAL, but this node's record of it may
  * still cause a veto (P6-S1). */
-static int records_prepare(struct agent *agent, struct vouch_context *context,
-			   const struct vouch_member *member)
+int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	struct vouch_probe *probe = &probes[member - agent->config.members];
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 	struct vouch_cluster_grant last;
 
-	vouch__pause_notice(context);
+	if (!AGENT_WARN(agent_contract_open(agent, &context, &warning)))
+		return 0;
+	vouch__pause_notice(&context);
 	/* This connects to the cluster while there is time for it. */
-	vouch__context_snapshot(context, agent->deadline);
-	if (!last_promotion(agent, context, &last) ||
+	vouch__context_snapshot(&context, agent->deadline);
+	if (!last_promotion(agent, &context, &last) ||
 	    !standby_await(agent, member, probe))
 		return 0;
-	vouch__context_snapshot(context, agent->deadline);
-	if (!is_last_primary(agent, context, member, probe) ||
-	    agent_attempt_is_open(context, agent))
+	vouch__context_snapshot(&context, agent->deadline);
+	if (!is_last_primary(agent, &context, member, probe) ||
+	    agent_attempt_is_open(&context, agent))
 		return 0;
-	vouch__holder_settle(context, agent->deadline);
-	vouch__follow_watchdog(context, agent->deadline);
-	vouch__peer_positions_tell_objection(context, probes, member,
+	vouch__holder_settle(&context, agent->deadline);
+	vouch__follow_watchdog(&context, agent->deadline);
+	vouch__peer_positions_tell_objection(&context, probes, member,
 					     agent->deadline);
-	vouch__candidate_foresee(context, member, agent->deadline);
+	vouch__candidate_foresee(&context, member, agent->deadline);
 	return prepared_note(agent, member->name);
-}
-
-int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
-{
-	struct vouch_context context = { .progress = agent_log };
-	int is_prepared = 0;
-
-	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)))
-		is_prepared = records_prepare(agent, &context, member);
-	vouch__context_close(&context);
-	return is_prepared;
 }
 
 static int is_return_planned(const struct agent *agent)
@@ -345,7 +335,7 @@ int agent_kept_score_take(const struct agent *agent)
  * primary demoted. A more recent record belongs to another crash. */
 enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 {
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
 	if (vouch__state_written_s(&agent->config, VOUCH_FILE_KEPT_SCORE) ==
 		    0 ||
@@ -356,7 +346,6 @@ enum ocf_exitcode agent_kept_score_expire(struct agent *agent)
 	if (AGENT_WARN(agent_context_open(agent, &context, &warning)) &&
 	    agent_kept_score_take(agent))
 		vouch__score_withdraw(&context, agent->deadline);
-	vouch__context_close(&context);
 	return PCMK_OCF_OK;
 }
 

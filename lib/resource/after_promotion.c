@@ -82,12 +82,11 @@ static int earlier_visit(void *context, uint64_t sequence,
  * earlier failure. */
 static int failed_before(struct vouch_context *context, const char *request_id)
 {
-	static const char *const types[] = { VOUCH_RECORD_OUTCOME, NULL };
 	struct earlier earlier = { request_id, 0 };
 
-	return vouch__journal_visit_types(context->journal, types, 1,
-					  earlier_visit, &earlier,
-					  VOUCH_IGNORED) != VOUCH_OK ||
+	return vouch__journal_visit_types(
+		       context->journal, VOUCH_LIST(VOUCH_RECORD_OUTCOME), 1,
+		       earlier_visit, &earlier, VOUCH_IGNORED) != VOUCH_OK ||
 	       earlier.has_failed;
 }
 
@@ -232,7 +231,7 @@ static void ban_record(struct vouch_context *context, struct agent *agent)
 
 static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 {
-	struct vouch_context context = { .progress = agent_log };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
 
 	agent->deadline = vouch__deadline_in(PATIENCE_MS);
 	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
@@ -245,7 +244,6 @@ static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 		vouch__peer_positions_tell(&context,
 					   vouch__deadline_in(PUBLISH_MS));
 	}
-	vouch__context_close(&context);
 	return PCMK_OCF_OK;
 }
 

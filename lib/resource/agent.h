@@ -14,12 +14,10 @@
 #include "common/config.h"
 #include "engines/engine.h"
 #include "standby/standby.h"
-#include "storage/state_files.h"
 #include "summary/decision.h"
 
 struct vouch_attempt_result;
 struct vouch_down;
-struct vouch_mark;
 struct vouch_marker;
 
 /* The promotion itself lies above this layer, in lib/api. */

@@ -92,19 +92,19 @@ static enum vouch_error_code lines_accept(struct vouch_journal *journal,
 					  size_t *used,
 					  struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	const char *newline;
 
 	*used = 0;
-	while (code == VOUCH_OK && *used < length) {
+	while (*used < length) {
 		newline = memchr(buffer + *used, '\n', length - *used);
 		if (!newline)
 			break;
-		code = line_accept(journal, buffer + *used,
-				   (size_t)(newline - buffer) - *used, error);
+		VOUCH_TRY(line_accept(journal, buffer + *used,
+				      (size_t)(newline - buffer) - *used,
+				      error));
 		*used = (size_t)(newline - buffer) + 1;
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code tail_accept(struct vouch_journal *journal,
@@ -121,42 +121,35 @@ static enum vouch_error_code tail_accept(struct vouch_journal *journal,
 static enum vouch_error_code check_on(struct vouch_journal *journal, off_t size,
 				      struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
 	off_t at = journal->checked;
 	size_t have = 0, room = 0, used, more;
 	VOUCH_OWNED_TEXT(buffer) = NULL;
 
-	while (code == VOUCH_OK && at < size) {
+	while (at < size) {
 		if (room - have < BLOCK) {
 			char *larger = realloc(buffer, room * 2 + BLOCK);
 
-			if (!larger) {
-				code = VOUCH_NO_MEMORY(error);
-				break;
-			}
+			if (!larger)
+				return VOUCH_NO_MEMORY(error);
 			buffer = larger;
 			room = room * 2 + BLOCK;
 		}
 		more = room - have;
 		if ((off_t)more > size - at)
 			more = (size_t)(size - at);
-		if (vouch__syscalls_read(journal->fd, buffer + have, more, at) !=
-		    0) {
-			code = failed(journal, "could not read", error);
-			break;
-		}
+		if (vouch__syscalls_read(journal->fd, buffer + have, more,
+					 at) != 0)
+			return failed(journal, "could not read", error);
 		at += (off_t)more;
 		have += more;
-		code = lines_accept(journal, buffer, have, &used, error);
+		VOUCH_TRY(lines_accept(journal, buffer, have, &used, error));
 		have -= used;
 		memmove(buffer, buffer + used, have);
-		if (code == VOUCH_OK && have > VOUCH_LINE_MAX)
-			code = corrupt(journal, "a line is not terminated",
-						error);
+		if (have > VOUCH_LINE_MAX)
+			return corrupt(journal, "a line is not terminated",
+				       error);
 	}
-	if (code == VOUCH_OK && have > 0)
-		code = tail_accept(journal, buffer, have, error);
-	return code;
+	return tail_accept(journal, buffer, have, error);
 }
 
 /* One line of the way back from the end. `newer` is the number of the one after
@@ -259,7 +252,7 @@ static enum vouch_error_code open_file(struct vouch_journal *journal,
 				       struct vouch_error *error)
 {
 	enum vouch_error_code code;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
 					      error));
@@ -277,7 +270,6 @@ static enum vouch_error_code open_file(struct vouch_journal *journal,
 	if (code == VOUCH_OK && journal->writable &&
 	    vouch__syscalls->fsync(journal->fd) != 0)
 		code = failed(journal, "could not fsync", error);
-	(void)close(directory);
 	return code;
 }
 
@@ -329,14 +321,10 @@ static enum vouch_error_code operator_put(const struct vouch_config *config,
  * way? */
 static int is_asked_for(const char *type, struct json_object *record)
 {
-	static const char *const types[] = { VOUCH_RECORD_REQUEST,
-					     VOUCH_RECORD_CONTRACT,
-					     VOUCH_RECORD_REJOIN };
-
-	for (size_t i = 0; i < VOUCH_COUNT(types); i++) {
-		if (strcmp(type, types[i]) == 0)
-			return 1;
-	}
+	if (vouch__is_one_of(type, VOUCH_LIST(VOUCH_RECORD_REQUEST,
+					      VOUCH_RECORD_CONTRACT,
+					      VOUCH_RECORD_REJOIN)))
+		return 1;
 	return strcmp(type, VOUCH_RECORD_GRANT) == 0 &&
 	       strcmp(vouch__json_text(record, "request"), "adoption") == 0;
 }
@@ -405,7 +393,8 @@ static enum vouch_error_code line_append(struct vouch_journal *journal,
 					 struct json_object *record,
 					 struct vouch_error *error)
 {
-	char label[24], *text;
+	VOUCH_OWNED_TEXT(text) = NULL;
+	char label[24];
 	enum vouch_error_code code = VOUCH_OK;
 	size_t length = 0;
 
@@ -418,7 +407,6 @@ static enum vouch_error_code line_append(struct vouch_journal *journal,
 		journal->checked += (off_t)length;
 		journal->sequence++;
 	}
-	free(text);
 	return code;
 }
 
@@ -487,7 +475,8 @@ static int summary_is_due(const struct vouch_journal *journal)
 static enum vouch_error_code summary_append(struct vouch_journal *journal,
 					    struct vouch_error *error)
 {
-	struct json_object *fields, *summary;
+	VOUCH_OWNED_JSON(fields) = NULL;
+	VOUCH_OWNED_JSON(summary) = NULL;
 	enum vouch_error_code code;
 	off_t begin;
 
@@ -495,7 +484,6 @@ static enum vouch_error_code summary_append(struct vouch_journal *journal,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__journal_summarise(journal, &fields, error));
 	summary = record_make(journal->config, VOUCH_RECORD_SUMMARY, fields);
-	json_object_put(fields);
 	if (!summary)
 		return VOUCH_NO_MEMORY(error);
 	begin = journal->checked;
@@ -507,7 +495,6 @@ static enum vouch_error_code summary_append(struct vouch_journal *journal,
 	if (code == VOUCH_OK &&
 	    journal->checked >= vouch__journal_limits.rotate_at)
 		code = rotate(journal, summary, error);
-	json_object_put(summary);
 	return code == VOUCH_E_LIMIT ? VOUCH_OK : code;
 }
 
@@ -578,10 +565,8 @@ static enum vouch_error_code lock_current(struct vouch_journal *journal,
 		if (code == VOUCH_OK && current)
 			return VOUCH_OK;
 		(void)vouch__syscalls->flock(journal->fd, LOCK_UN);
-		if (code == VOUCH_OK)
-			code = reopen(journal, error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(code);
+		VOUCH_TRY(reopen(journal, error));
 	}
 	return vouch__error_set(error, VOUCH_E_BUSY,
 				"%s/journal is repeatedly being replaced by "
@@ -624,7 +609,7 @@ enum vouch_error_code vouch__journal_append(struct vouch_journal *journal,
 					    struct vouch_error *error)
 {
 	enum vouch_error_code code;
-	struct json_object *record;
+	VOUCH_OWNED_JSON(record) = NULL;
 
 	VOUCH_TRY(may_append(journal, fields, error));
 	record = record_make(journal->config, type, fields);
@@ -637,7 +622,6 @@ enum vouch_error_code vouch__journal_append(struct vouch_journal *journal,
 		code = append_locked(journal, record, error);
 		(void)vouch__syscalls->flock(journal->fd, LOCK_UN);
 	}
-	json_object_put(record);
 	if (code == VOUCH_OK && sequence)
 		*sequence = journal->sequence;
 	return code;

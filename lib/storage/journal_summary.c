@@ -193,8 +193,7 @@ enum vouch_error_code vouch__journal_replace(struct vouch_journal *journal,
 		(void)close(fd);
 	}
 	(void)close(directory);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	(void)close(journal->fd);
 	journal->fd = fd;
 	journal->checked = journal->checked - keep + (off_t)length;
@@ -209,7 +208,8 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 {
 	struct stat own, named;
 	enum vouch_error_code code;
-	int directory, fd = -1;
+	VOUCH_OWNED_FD(fd) = -1;
+	int directory;
 
 	*current = 0;
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
@@ -222,15 +222,11 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 					"%s/journal was removed while it was "
 					"open; repeat the operation",
 					journal->config->state_dir);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (vouch__syscalls->fstat(journal->fd, &own) != 0 ||
 	    vouch__syscalls->fstat(fd, &named) != 0)
-		code = vouch__state_failed(journal->config, JOURNAL_NAME,
+		return vouch__state_failed(journal->config, JOURNAL_NAME,
 					   "could not stat", error);
-	else
-		*current = own.st_ino == named.st_ino &&
-			   own.st_dev == named.st_dev;
-	(void)close(fd);
-	return code;
+	*current = own.st_ino == named.st_ino && own.st_dev == named.st_dev;
+	return VOUCH_OK;
 }

@@ -16,22 +16,17 @@ static const struct verb {
 	const char *name;
 	enum vouch_error_code (*run)(struct site_run *);
 } verbs[] = {
-	{ "move", site_move },
-	{ "seal", site_seal_write },
-	{ "take", site_seal_take },
-	{ "lost", site_lost },
-	{ "remove", site_remove },
-	{ "forget", site_forget },
-	{ NULL, NULL },
+	{ "move", site_move },	    { "seal", site_seal_write },
+	{ "take", site_seal_take }, { "lost", site_lost },
+	{ "remove", site_remove },  { "forget", site_forget },
 };
 
 static const struct verb *verb_find(const char *name)
 {
-	const struct verb *verb = verbs;
-
-	while (verb->name && strcmp(verb->name, name) != 0)
-		verb++;
-	return verb->name ? verb : NULL;
+	VOUCH_EACH (verb, verbs, VOUCH_COUNT(verbs))
+		if (strcmp(verb->name, name) == 0)
+			return verb;
+	return NULL;
 }
 
 int vouch__site_has_verb(const char *name)
@@ -98,15 +93,13 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 static int is_standby_site(const struct vouch_config *config)
 {
 	VOUCH_LOCAL(struct vouch_site_standing, standing);
-	struct vouch_context context = { .progress = NULL };
-	const int is_known =
-		vouch__context_open(&context, config, 0, site_soon(),
-				    VOUCH_IGNORED) == VOUCH_OK &&
-		vouch__site_standing(&context, site_soon(), standing,
-				     VOUCH_IGNORED) == VOUCH_OK;
+	VOUCH_OWNED_CONTEXT(context) = { 0 };
 
-	vouch__context_close(&context);
-	return is_known && standing->role == VOUCH_SITE_FOLLOWS;
+	return vouch__context_open(&context, config, 0, site_soon(),
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__site_standing(&context, site_soon(), standing,
+				    VOUCH_IGNORED) == VOUCH_OK &&
+	       standing->role == VOUCH_SITE_FOLLOWS;
 }
 
 enum vouch_error_code vouch__primary_site_check(struct vouch_call *call,

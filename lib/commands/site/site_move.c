@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/site/site.h"
 #include "common/privilege.h"
@@ -504,11 +503,10 @@ enum vouch_error_code site_seal_write(struct site_run *it)
 	if (code != VOUCH_OK && file->fd >= 0 &&
 	    lseek(file->fd, 0, SEEK_END) == 0)
 		(void)!vouch__privilege_borrow(it->config, file_remove, file,
-					       &(struct vouch_error){ 0 });
+					       VOUCH_IGNORED);
 	if (file->fd >= 0)
 		(void)close(file->fd);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	vouch__call_changed(it->call, "%s", "");
 	vouch__summary_say(done, "",
 			   "There is no primary: site %s has handed %s over, "

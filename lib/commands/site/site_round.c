@@ -10,7 +10,6 @@
 #include "commands/site/site.h"
 #include "common/crc32c.h"
 #include "common/file_system.h"
-#include "common/json.h"
 #include "common/log_line.h"
 #include "common/program.h"
 #include "engines/postgresql/admin/setup.h"
@@ -78,13 +77,9 @@ enum vouch_error_code site_file_lock(struct site_run *it,
 	return VOUCH_OK;
 }
 
-/* A process that asks the cluster may have inherited the descriptor. */
 void site_file_unlock(int *lock)
 {
-	if (*lock < 0)
-		return;
-	(void)flock(*lock, LOCK_UN);
-	(void)close(*lock);
+	vouch__lock_release(*lock);
 	*lock = -1;
 }
 
@@ -547,18 +542,14 @@ enum vouch_error_code site_tend(struct site_run *it)
 
 void site_tend_aside(const struct vouch_call *call)
 {
-	const char *const argv[] = { "vouch",
-				     "site",
-				     "tend",
-				     "--node",
-				     call->config.node,
-				     "--config",
-				     call->config_used,
-				     NULL };
-	const struct vouch_program program = { .path = "/proc/self/exe",
-					       .argv = argv,
-					       .as_root = 1,
-					       .has_session = 1 };
+	const struct vouch_program program = {
+		.path = "/proc/self/exe",
+		.argv = VOUCH_LIST("vouch", "site", "tend", "--node",
+				   call->config.node, "--config",
+				   call->config_used),
+		.as_root = 1,
+		.has_session = 1,
+	};
 	pid_t child;
 
 	/* If the program does not start, the next monitor starts it. */
@@ -745,8 +736,7 @@ enum vouch_error_code site_hold(struct site_run *it)
 	code = site_notice_put(it);
 	standby_lead(it);
 	takeover_keep(it);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (step == VOUCH_MOVE_NOTHING) {
 		if (it->notice.is_primary && it->is_requested)
 			it->again_ms = REQUEST_MS;

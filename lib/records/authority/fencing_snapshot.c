@@ -180,12 +180,10 @@ static int ids_fill(const struct vouch_snapshot *known,
 					  history->ids[i].text) == VOUCH_OK;
 	/* A fencer that was just restarted has yet to hear of them from its
 	 * peers, and then they are as old as they were. */
-	for (size_t i = 0; ok && same && i < vouch__json_length(known->ids);
-	     i++) {
-		const char *id = json_object_get_string(
-			json_object_array_get_idx(known->ids, i));
+	VOUCH_EACH_ELEMENT (one, same ? known->ids : NULL) {
+		const char *id = json_object_get_string(one);
 
-		if (!has_text(snapshot->ids, id))
+		if (ok && !has_text(snapshot->ids, id))
 			ok = vouch__json_add_text(snapshot->before, id) ==
 			     VOUCH_OK;
 	}
@@ -312,23 +310,13 @@ snapshot_foresee(const char *holder, const struct vouch_fencing_list *history)
 	return json;
 }
 
-/* ... and from then on it is the snapshot of that epoch. Locked as above. */
-static enum vouch_error_code record_foreseen(struct vouch_journal *journal,
-					     uint64_t epoch,
-					     struct json_object *foreseen,
-					     struct vouch_error *error)
-{
-	enum vouch_error_code code =
-		vouch__json_put_u64(foreseen, "epoch", epoch);
-
-	return vouch__journal_keep(journal, VOUCH_RECORD_SNAPSHOT,
-				   json_object_get(foreseen), code, error);
-}
-
-enum vouch_error_code
-vouch__record_doubt(struct vouch_journal *journal, enum vouch_answer watchdog,
-		    const struct vouch_fence_devices *devices,
-		    struct vouch_error *error)
+/* Adds to the snapshot what may by now stand for a machine: a timer, a device
+ * that leaves it running, an unknown agent. Nothing takes it back. The state
+ * directory must be locked. */
+static enum vouch_error_code
+doubt_record(struct vouch_journal *journal, enum vouch_answer watchdog,
+	     const struct vouch_fence_devices *devices,
+	     struct vouch_error *error)
 {
 	struct vouch_snapshot known;
 	enum vouch_error_code code =
@@ -382,7 +370,7 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					      struct vouch_snapshot *snapshot,
 					      struct vouch_error *error)
 {
-	struct json_object *record;
+	VOUCH_OWNED_JSON(record) = NULL;
 	enum vouch_error_code code;
 
 	memset(snapshot, 0, sizeof(*snapshot));
@@ -390,10 +378,8 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 					    NULL, NULL, &record, error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	vouch__snapshot_parse(record, snapshot);
-	json_object_put(record);
 	return VOUCH_OK;
 }
 
@@ -459,10 +445,9 @@ enum vouch_answer
 vouch__devices_power(const struct vouch_config *config,
 		     const struct vouch_fence_devices *devices)
 {
-	for (size_t i = 0; i < devices->doubt_count; i++) {
-		if (!vouch__config_cuts_power(config, devices->doubts[i].agent))
+	VOUCH_EACH (doubt, devices->doubts, devices->doubt_count)
+		if (!vouch__config_cuts_power(config, doubt->agent))
 			return VOUCH_NO;
-	}
 	return VOUCH_YES;
 }
 
@@ -536,9 +521,12 @@ vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
 
 	if (watchdog != VOUCH_YES && devices->doubt_count == 0)
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__candidate_fencings_forget(context->config, error));
+	/* A timer or a device may stand for a machine by now, which the
+	 * candidate's note does not know. */
+	VOUCH_TRY(vouch__state_forget(context->config, VOUCH_FILE_FORESEEN,
+				      error));
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	return vouch__record_doubt(context->journal, watchdog, devices, error);
+	return doubt_record(context->journal, watchdog, devices, error);
 }
 
 int vouch__snapshot_is_due(const struct vouch_config *config)
@@ -558,13 +546,6 @@ enum vouch_error_code vouch__snapshot_asked(const struct vouch_config *config,
 
 enum { MOMENT_S = 30 };
 
-enum vouch_error_code
-vouch__candidate_fencings_forget(const struct vouch_config *config,
-				 struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_FORESEEN, error);
-}
-
 /* A fencer that was just started may have yet to hear of old entries from its
  * peers. */
 static int is_whole(const struct vouch_fencing_list *history)
@@ -583,7 +564,7 @@ enum vouch_error_code vouch__candidate_fencings_note(
 	struct vouch_run run;
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__candidate_fencings_forget(config, error));
+	VOUCH_TRY(vouch__state_forget(config, VOUCH_FILE_FORESEEN, error));
 	if (!is_whole(history) || !context->engine->run_observe)
 		return VOUCH_OK;
 	VOUCH_TRY(context->engine->run_observe(config, candidate, deadline,
@@ -618,30 +599,14 @@ static int is_of(struct json_object *json,
 	       strcmp(it.holder, grant->holder) == 0 && it.run == grant->run;
 }
 
-static enum vouch_error_code settle(struct vouch_context *context,
-				    const struct vouch_cluster_grant *grant,
-				    struct json_object *json,
-				    struct vouch_error *error)
-{
-	struct vouch_snapshot known;
-	enum vouch_error_code code;
-	VOUCH_OWNED_FD(lock) = -1;
-
-	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	code = vouch__records_snapshot(context->journal, &known, error);
-	if (code == VOUCH_OK && known.epoch < grant->epoch)
-		code = record_foreseen(context->journal, grant->epoch, json,
-				       error);
-	vouch__snapshot_release(&known);
-	return code;
-}
-
 enum vouch_error_code
 vouch__candidate_fencings_settle(struct vouch_context *context,
 				 const struct vouch_cluster_grant *grant,
 				 struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
+	VOUCH_OWNED_FD(lock) = -1;
+	struct vouch_snapshot known;
 	enum vouch_error_code code;
 
 	if (grant->run == 0)
@@ -650,7 +615,17 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 				 error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
-	if (code == VOUCH_OK && is_of(json, grant))
-		code = settle(context, grant, json, error);
+	if (code != VOUCH_OK || !is_of(json, grant))
+		return code;
+	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
+	code = vouch__records_snapshot(context->journal, &known, error);
+	/* The foreseen snapshot becomes that of the grant's epoch. */
+	if (code == VOUCH_OK && known.epoch < grant->epoch)
+		code = vouch__journal_keep(
+			context->journal, VOUCH_RECORD_SNAPSHOT,
+			json_object_get(json),
+			vouch__json_put_u64(json, "epoch", grant->epoch),
+			error);
+	vouch__snapshot_release(&known);
 	return code;
 }

@@ -41,15 +41,14 @@ static int is_passed_over(const struct vouch_cluster_grant *known,
 {
 	int passed = 0;
 
-	for (uint32_t i = 0; i < count; i++) {
-		if (grants[i].epoch == known->epoch)
+	VOUCH_EACH (grant, grants, count) {
+		if (grant->epoch == known->epoch)
 			return 0;
-		passed |= grants[i].follows != 0 &&
-			  grants[i].follows < known->epoch &&
-			  known->epoch < grants[i].epoch &&
-			  (vouch__cluster_grant_happened(&grants[i]) ||
-			   strcmp(grants[i].incarnation, known->incarnation) ==
-				   0);
+		passed |= grant->follows != 0 &&
+			  grant->follows < known->epoch &&
+			  known->epoch < grant->epoch &&
+			  (vouch__cluster_grant_happened(grant) ||
+			   strcmp(grant->incarnation, known->incarnation) == 0);
 	}
 	return passed && known->outcome == VOUCH_GRANT_OPEN;
 }
@@ -107,16 +106,15 @@ vouch__records_follow(struct vouch_journal *journal,
 {
 	struct vouch_cluster_grant known[VOUCH_GRANTS_MAX];
 	uint32_t known_count = VOUCH_GRANTS_MAX;
-	uint32_t j;
 
 	VOUCH_TRY(vouch__records_grants(journal, known, &known_count, error));
 	VOUCH_TRY(amendments_take(journal, known, known_count, grants, count,
 				  error));
 	for (uint32_t i = 0; i < count; i++) {
-		for (j = 0; j < known_count; j++) {
-			if (is_known(&known[j], &grants[i]))
-				break;
-		}
+		uint32_t j = 0;
+
+		while (j < known_count && !is_known(&known[j], &grants[i]))
+			j++;
 		if (j == known_count)
 			VOUCH_TRY(outcome_take(journal, known, known_count,
 					       &grants[i], error));

@@ -134,13 +134,11 @@ static enum vouch_error_code end_of_life(const struct vouch_config *config,
 							   "unreadable");
 	else if (!mark_is_reached(config, directory, &mark))
 		(void)snprintf(why, VOUCH_TEXT_SIZE,
-			       "the WAL ends at %" PRIX64 "/%" PRIX64 " of "
-			       "timeline %u, but had reached "
-			       "%" PRIX64 "/%" PRIX64 " of timeline %u",
-			       directory->log_end >> 32,
-			       directory->log_end & 0xffffffffu,
-			       directory->timeline, mark.lsn >> 32,
-			       mark.lsn & 0xffffffffu, mark.timeline);
+			       "the WAL ends at %X/%X of timeline %u, but had "
+			       "reached %X/%X of timeline %u",
+			       VOUCH_LSN(directory->log_end),
+			       directory->timeline, VOUCH_LSN(mark.lsn),
+			       mark.timeline);
 	return VOUCH_OK;
 }
 
@@ -166,14 +164,11 @@ static enum vouch_error_code life_journal(const struct vouch_config *config,
 					  const struct life *life, const char *why,
 					  struct vouch_error *error)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code = vouch__journal_open(config, 1, &journal, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
-	if (code == VOUCH_OK)
-		code = vouch__incarnation_journal(journal, life->incarnation, why,
-						  error);
-	vouch__journal_close(journal);
-	return code;
+	VOUCH_TRY(vouch__journal_open(config, 1, &journal, error));
+	return vouch__incarnation_journal(journal, life->incarnation, why,
+					  error);
 }
 
 /* --- the previous data directory --- */
@@ -183,19 +178,14 @@ static enum vouch_error_code record_fill(const struct vouch_config *config,
 					 struct vouch_directory_record *record,
 					 struct vouch_error *error)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code =
-		vouch__mark_read(config, &record->mark, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
 	memcpy(record->incarnation, life->incarnation, VOUCH_NAME_SIZE);
-	if (code == VOUCH_OK)
-		code = vouch__journal_open(config, 0, &journal, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__mark_read(config, &record->mark, error));
+	VOUCH_TRY(vouch__journal_open(config, 0, &journal, error));
 	if (vouch__records_seal(journal, &record->seal, error) != VOUCH_OK ||
 	    strcmp(record->seal.incarnation, life->incarnation) != 0)
 		memset(&record->seal, 0, sizeof(record->seal));
-	vouch__journal_close(journal);
 	return VOUCH_OK;
 }
 
@@ -221,37 +211,27 @@ static enum vouch_error_code previous_keep(const struct vouch_config *config,
 				  &previous_shape, &it, error);
 }
 
-static enum vouch_error_code
-previous_read(const struct vouch_config *config, struct life *life,
-	      struct vouch_directory_record *record, struct vouch_error *error)
-{
-	struct previous it;
-
-	VOUCH_TRY(vouch__state_load(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
-				    &previous_shape, &it, error));
-	*life = it.life;
-	*record = it.record;
-	memcpy(record->incarnation, life->incarnation, VOUCH_NAME_SIZE);
-	return VOUCH_OK;
-}
-
 enum vouch_answer vouch__directory_recall(const struct vouch_config *config,
 					  const struct vouch_directory *directory,
 					  struct vouch_directory_record *record)
 {
+	struct previous it;
 	enum vouch_error_code code;
-	struct life life;
 
 	if (vouch__incarnation_goes_on(config, directory) == VOUCH_YES) {
-		code = life_read(config, &life, VOUCH_IGNORED);
+		code = life_read(config, &it.life, VOUCH_IGNORED);
 		if (code == VOUCH_OK)
-			code = record_fill(config, &life, record,
+			code = record_fill(config, &it.life, record,
 					   VOUCH_IGNORED);
 	} else {
-		code = previous_read(config, &life, record, VOUCH_IGNORED);
+		code = vouch__state_load(config, VOUCH_FILE_PREVIOUS_DIRECTORY,
+					 &previous_shape, &it, VOUCH_IGNORED);
+		*record = it.record;
+		memcpy(record->incarnation, it.life.incarnation,
+		       VOUCH_NAME_SIZE);
 	}
-	if (code == VOUCH_OK && life.system_id == directory->system_id &&
-	    strcmp(life.directory, directory->identity) == 0 &&
+	if (code == VOUCH_OK && it.life.system_id == directory->system_id &&
+	    strcmp(it.life.directory, directory->identity) == 0 &&
 	    mark_is_reached(config, directory, &record->mark))
 		return VOUCH_YES;
 	memset(record, 0, sizeof(*record));
@@ -415,8 +395,7 @@ vouch__incarnation_settle(const struct vouch_config *config,
 		code = vouch__state_store(config, VOUCH_FILE_INCARNATION,
 					  &life_shape, &life, error);
 	}
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	memcpy(incarnation, life.incarnation, VOUCH_NAME_SIZE);
 	if (why)
 		memcpy(why, reason, VOUCH_TEXT_SIZE);
@@ -565,27 +544,6 @@ static enum vouch_error_code step_check(const struct vouch_config *config,
 				now->timeline);
 }
 
-static enum vouch_error_code mark_raise_locked(const struct vouch_config *config,
-					       int directory,
-					       const struct vouch_mark *mark,
-					       const struct vouch_switch *history,
-					       uint32_t count,
-					       struct vouch_error *error)
-{
-	struct vouch_mark now = { 0 };
-	enum vouch_error_code code;
-
-	code = vouch__mark_read(config, &now, error);
-	if (code == VOUCH_OK && !is_above(mark, &now))
-		return VOUCH_OK;
-	if (code == VOUCH_OK)
-		code = step_check(config, &now, mark, history, count, error);
-	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
-		return code;
-	return vouch__state_store_at(config, directory, VOUCH_FILE_MARK,
-				     &mark_shape, mark, error);
-}
-
 enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 					struct vouch_mark mark,
 					const struct vouch_switch *history,
@@ -606,6 +564,13 @@ enum vouch_error_code vouch__mark_raise(const struct vouch_config *config,
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
-	return mark_raise_locked(config, directory, &mark, history, count,
-				 error);
+	code = vouch__mark_read(config, &now, error);
+	if (code == VOUCH_OK && !is_above(&mark, &now))
+		return VOUCH_OK;
+	if (code == VOUCH_OK)
+		code = step_check(config, &now, &mark, history, count, error);
+	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
+		return code;
+	return vouch__state_store_at(config, directory, VOUCH_FILE_MARK,
+				     &mark_shape, &mark, error);
 }

@@ -8,9 +8,7 @@
 #include "common/json.h"
 #include "storage/state_file.h"
 
-/* --- authorizations and overrides ----------------------------------------- */
-
-/* --- where they lie ------------------------------------------------------- */
+/* --- where authorizations and overrides are stored ------------------------ */
 
 static enum vouch_error_code file_observe(struct vouch_context *context,
 					  struct vouch_word_list *list,
@@ -72,18 +70,6 @@ enum vouch_error_code vouch__words_observe(struct vouch_context *context,
 	if (!ops->words_observe)
 		return VOUCH_OK;
 	return ops->words_observe(context->cluster, deadline, list, error);
-}
-
-static enum vouch_error_code override_put(struct vouch_context *context,
-					  const struct vouch_word *override,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	const struct vouch_cluster_ops *ops = context->cluster_ops;
-
-	if (!ops)
-		return file_record(context, override, error);
-	return ops->word_record(context->cluster, deadline, override, error);
 }
 
 static enum vouch_error_code override_withdraw(struct vouch_context *context,
@@ -149,25 +135,26 @@ enum vouch_error_code vouch__word_say(struct vouch_context *context,
 				      struct vouch_deadline deadline,
 				      struct vouch_error *error)
 {
+	const struct vouch_cluster_ops *ops = context->cluster_ops;
 	char text[VOUCH_WORD_SIZE];
 
-	if (context->cluster_ops && !context->cluster)
+	if (ops && !context->cluster)
 		return no_cluster(error);
 	VOUCH_TRY(vouch__word_encode(override, text, error));
 	VOUCH_TRY(override_journal(context, "said", override, NULL, error));
 	return failed(context, override,
-		      override_put(context, override, deadline, error));
+		      ops ? ops->word_record(context->cluster, deadline,
+					     override, error)
+			  : file_record(context, override, error));
 }
 
 static const struct vouch_word *
 override_find(const struct vouch_word_list *list, enum vouch_word_kind kind,
 	      const char *node)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->words[i].kind == kind &&
-		    strcmp(list->words[i].node, node) == 0)
-			return &list->words[i];
-	}
+	VOUCH_EACH (override, list->words, list->count)
+		if (override->kind == kind && strcmp(override->node, node) == 0)
+			return override;
 	return NULL;
 }
 
@@ -363,11 +350,9 @@ enum vouch_error_code vouch__losses_read(struct vouch_context *context,
 						 of_cluster,
 						 VOUCH_IGNORED) != VOUCH_OK)
 		return code;
-	for (uint32_t i = 0; i < of_cluster->count; i++) {
-		if (vouch__losses_add(list, &of_cluster->items[i], error) !=
-		    VOUCH_OK)
+	VOUCH_EACH (item, of_cluster->items, of_cluster->count)
+		if (vouch__losses_add(list, item, error) != VOUCH_OK)
 			return VOUCH_E_LIMIT;
-	}
 	return code;
 }
 
@@ -385,10 +370,9 @@ enum vouch_error_code vouch__losses_share(struct vouch_context *context,
 				      error));
 	VOUCH_TRY(losses_file_add(context->config, of_cluster->items,
 				  of_cluster->count, of_node, error));
-	for (uint32_t i = 0; i < of_node->count; i++) {
-		if (!vouch__losses_have(of_cluster, of_node->items[i].id))
+	VOUCH_EACH (item, of_node->items, of_node->count)
+		if (!vouch__losses_have(of_cluster, item->id))
 			VOUCH_TRY(ops->loss_record(context->cluster, deadline,
-						   &of_node->items[i], error));
-	}
+						   item, error));
 	return VOUCH_OK;
 }

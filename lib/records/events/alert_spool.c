@@ -207,13 +207,23 @@ static enum vouch_error_code file_write(int spool, const char *text,
 }
 
 /* Appends the alert to the queue. The reader deletes from the front. */
-static enum vouch_error_code place(int spool, const char *text,
-				   struct vouch_error *error)
+enum vouch_error_code vouch__alert_leave(int spool,
+					 const struct vouch_alert *alert,
+					 struct vouch_error *error)
 {
 	uint64_t numbers[VOUCH_ALERTS_WAITING];
-	uint32_t count = spool_list(spool, numbers);
-	char name[32];
+	char text[VOUCH_ALERT_FILE_MAX + 1], name[32];
+	uint32_t count;
 
+	if (vouch__shape_write(&spool_shape, alert, text, sizeof(text), NULL) !=
+	    VOUCH_OK)
+		return vouch__error_set(error, VOUCH_E_LIMIT,
+					"an alert is too large");
+	if (vouch__syscalls_lock(spool, VOUCH_ALERT_LOCK_MS) != 0)
+		return write_failed(error,
+				    "written, because the spool could not be "
+				    "locked");
+	count = spool_list(spool, numbers);
 	if (count == VOUCH_ALERTS_WAITING)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"%u alerts are already waiting for the "
@@ -226,23 +236,6 @@ static enum vouch_error_code place(int spool, const char *text,
 	if (renameat(spool, NEW_NAME, spool, name) != 0 || fsync(spool) != 0)
 		return write_failed(error, "moved into the spool");
 	return VOUCH_OK;
-}
-
-enum vouch_error_code vouch__alert_leave(int spool,
-					 const struct vouch_alert *alert,
-					 struct vouch_error *error)
-{
-	char text[VOUCH_ALERT_FILE_MAX + 1];
-
-	if (vouch__shape_write(&spool_shape, alert, text, sizeof(text), NULL) !=
-	    VOUCH_OK)
-		return vouch__error_set(error, VOUCH_E_LIMIT,
-					"an alert is too large");
-	if (vouch__syscalls_lock(spool, VOUCH_ALERT_LOCK_MS) != 0)
-		return write_failed(error,
-				    "written, because the spool could not be "
-				    "locked");
-	return place(spool, text, error);
 }
 
 /* --- moving alerts into the journal --------------------------------------- */
@@ -271,11 +264,6 @@ static int file_open(int spool, const char *name, uid_t owner, size_t *size)
 	return -1;
 }
 
-static int is_kind(const char *kind)
-{
-	return strcmp(kind, "fencing") == 0 || strcmp(kind, "node") == 0;
-}
-
 /* Exactly its fields, each of its length; more would not come from there. */
 static int decode(const char *text, size_t length, struct vouch_alert *alert)
 {
@@ -286,7 +274,7 @@ static int decode(const char *text, size_t length, struct vouch_alert *alert)
 	       vouch__shape_get(&spool_shape, json, alert, &error) ==
 		       VOUCH_OK &&
 	       json_object_object_length(json) == (int)spool_shape.count &&
-	       is_kind(alert->kind);
+	       vouch__is_one_of(alert->kind, VOUCH_LIST("fencing", "node"));
 }
 
 static int file_read(int spool, uint64_t number, uid_t owner,
@@ -346,15 +334,11 @@ enum vouch_error_code vouch__alerts_record(struct vouch_journal *journal,
 					   uint32_t *done,
 					   struct vouch_error *error)
 {
-	enum vouch_error_code code = VOUCH_OK;
-
-	for (*done = 0; code == VOUCH_OK && *done < list->count;) {
-		code = vouch__journal_store(journal, VOUCH_RECORD_ALERT,
-					    &journal_shape,
-					    &list->alerts[*done], error);
-		*done += code == VOUCH_OK;
-	}
-	return code;
+	for (*done = 0; *done < list->count; ++*done)
+		VOUCH_TRY(vouch__journal_store(journal, VOUCH_RECORD_ALERT,
+					       &journal_shape,
+					       &list->alerts[*done], error));
+	return VOUCH_OK;
 }
 
 void vouch__alerts_forget(int spool, const struct vouch_alert_list *list,

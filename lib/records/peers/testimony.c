@@ -6,7 +6,6 @@
 #include "kernel/proof/proof_interruption.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/peer_positions.h"
-#include "records/sites/site_state.h"
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
 
@@ -122,12 +121,10 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	uint32_t count = VOUCH_GRANTS_MAX;
-	enum vouch_error_code code = vouch__records_grants(context->journal, grants,
-							   &count, error);
 
 	memset(testimony, 0, sizeof(*testimony));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(
+		vouch__records_grants(context->journal, grants, &count, error));
 	grants_choose(grants, count, testimony);
 	seen_load(context->config, seen);
 	seen_inherit(context, seen);

@@ -121,10 +121,9 @@ static int grant_remove(const struct vouch_cluster *cluster,
 static const struct vouch_cluster_grant *epoch_of(const struct grant_list *list,
 						  uint64_t epoch)
 {
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->grants[i].epoch == epoch)
-			return &list->grants[i];
-	}
+	VOUCH_EACH (grant, list->grants, list->count)
+		if (grant->epoch == epoch)
+			return grant;
 	return NULL;
 }
 
@@ -250,17 +249,6 @@ static enum vouch_error_code uncertain(const struct claim *claim,
 				   claim->grant.epoch);
 }
 
-static enum vouch_error_code claim_create(const struct claim *claim,
-					  struct vouch_cib_link *link,
-					  struct vouch_error *error)
-{
-	const enum vouch_error_code code = grant_send(
-		claim->cluster, link, VOUCH_CIB_CREATE, &claim->grant, error);
-
-	return code == VOUCH_E_CONFLICT ? conflict_report(claim, link, error)
-					: code;
-}
-
 /* From the first change on it is not certain what the others see. */
 static enum vouch_error_code claim_make(const struct claim *claim,
 					struct vouch_cib_link *link,
@@ -277,9 +265,13 @@ static enum vouch_error_code claim_make(const struct claim *claim,
 		.begins_history = claim->grant.amendment.number != 0,
 		.beside = claim->grant.run ? &run : NULL,
 	};
-	enum vouch_error_code code =
-		is_there ? VOUCH_OK : claim_create(claim, link, error);
+	enum vouch_error_code code = VOUCH_OK;
 
+	if (!is_there)
+		code = grant_send(claim->cluster, link, VOUCH_CIB_CREATE,
+				  &claim->grant, error);
+	if (code == VOUCH_E_CONFLICT)
+		return conflict_report(claim, link, error);
 	vouch__run_record(claim->cluster->name, &claim->grant, &run);
 	if (code == VOUCH_OK)
 		code = vouch__generation_raise(link, &raise, error);
@@ -303,13 +295,12 @@ static void passed_over_remove(const struct claim *claim,
 			   VOUCH_IGNORED) != VOUCH_OK ||
 	    !epoch_of(list, claim->grant.epoch))
 		return;
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (list->grants[i].outcome == VOUCH_GRANT_VOID &&
-		    list->grants[i].epoch > claim->grant.follows &&
-		    list->grants[i].epoch < claim->grant.epoch &&
-		    !grant_remove(claim->cluster, link, list->grants[i].epoch))
+	VOUCH_EACH (grant, list->grants, list->count)
+		if (grant->outcome == VOUCH_GRANT_VOID &&
+		    grant->epoch > claim->grant.follows &&
+		    grant->epoch < claim->grant.epoch &&
+		    !grant_remove(claim->cluster, link, grant->epoch))
 			return;
-	}
 }
 
 static enum vouch_error_code claim_work(const void *input, void *output,
