@@ -5,7 +5,8 @@ from reported import postgres_hands as pg
 from trial import Trial
 from weeks_cluster import Cluster
 
-SLOTS = "select string_agg(slot_name, ' ') from pg_replication_slots where slot_name like 'vouch%'"
+# A standby keeps the slot vouch__archive for as long as the cluster archives WAL.
+SLOTS = "select string_agg(slot_name, ' ') from pg_replication_slots where slot_name like 'vouch%' and slot_name <> 'vouch__archive'"
 
 
 def slot_dropped(c: Cluster) -> None:
