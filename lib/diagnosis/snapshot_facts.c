@@ -611,9 +611,12 @@ static void successors_find(struct vouch_context *context,
 			VOUCH_PRINT(facts->doubt, "%s %s.",
 				    vouch__facts_name(facts, i), doubt);
 	}
+	/* A primary in node maintenance is still replaced after its fencing. */
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
-		if (i != primary && !vouch__facts_blocks_failover(facts) &&
-		    is_hidden(facts, i))
+		if (i != primary && is_hidden(facts, i) &&
+		    (!vouch__facts_blocks_failover(facts) ||
+		     vouch__facts_obstacle(facts, primary)->kind ==
+			     VOUCH_OBSTACLE_NODE_MAINTENANCE))
 			facts->has_hidden_server = 1;
 	vouch__successors_find(facts, primary, &snapshot->asked,
 			       &snapshot->answer);

@@ -292,7 +292,7 @@ int detect_kept_standby(struct detection *it)
 
 int detect_idle_manager(struct detection *it)
 {
-	return is_without(it->facts) &&
+	return is_without(it->facts) && !detect_unreachable(it) &&
 	       it->facts->resource->maintenance == VOUCH_YES;
 }
 
@@ -309,7 +309,8 @@ int detect_stopped_by_default(struct detection *it)
 
 int detect_left_alone_without(struct detection *it)
 {
-	return is_without(it->facts) && vouch__facts_is_suspended(it->facts);
+	return is_without(it->facts) && !detect_unreachable(it) &&
+	       vouch__facts_is_suspended(it->facts);
 }
 
 /* This node's own verdict may end before rule 850, which is the same for every

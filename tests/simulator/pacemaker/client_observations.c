@@ -466,6 +466,7 @@ static void node_state_read(const struct cib *cib, int index,
 	VOUCH_COPY(node->name, sim_nodes[index].name);
 	if (node->maintenance == VOUCH_YES) {
 		node->obstacle.kind = VOUCH_OBSTACLE_NODE_MAINTENANCE;
+		VOUCH_PRINT(node->obstacle.place, "forever");
 	} else if ((it->banned | it->unpromotable) & NODE(index)) {
 		node->obstacle.kind = VOUCH_OBSTACLE_BAN;
 		VOUCH_PRINT(node->obstacle.name,
