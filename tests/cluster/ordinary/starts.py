@@ -3,6 +3,7 @@
 import typing
 
 from ordinary.dba import NAMED, PGDATA, alter_system, calmly, everywhere, in_turn, reset
+from reported.postgres_hands import answer
 from trial import Trial
 from weeks_cluster import Cluster
 
@@ -41,6 +42,17 @@ def on_primary(**settings: str) -> typing.Callable[[Cluster], object]:
     return lambda c: alter_system(c, [c.named("primary")], settings)
 
 
+def locks_reset(c: Cluster) -> None:
+    """The agent restarts a standby at the monitor after the higher value has stopped its replay."""
+    def has_replayed(node: str) -> bool:
+        return answer(c, node, "select pg_last_wal_replay_lsn() >= '%s'" % end) == "t"
+
+    primary = c.named("primary")
+    end = answer(c, primary, "select pg_current_wal_lsn()")
+    c.expect(c.until(lambda: all(has_replayed(node) for node in c.members if node != primary), 150), "a standby does not replay WAL")
+    reset("max_locks_per_transaction")(c)
+
+
 TRIALS = [
     mistake("wal-level-minimal", "`wal_level = minimal` is set for a bulk load.", "start", wal_level="minimal"),
     mistake("huge-pages-without-any", "`huge_pages = on` is set on machines that have none.", "start", huge_pages="on"),
@@ -57,7 +69,7 @@ TRIALS = [
                      cluster_name="main"),
           reset("port", "hot_standby", "recovery_target", "recovery_target_action", "cluster_name")),
     Trial("more-locks-on-the-primary-alone", "`max_locks_per_transaction` is raised by `ALTER SYSTEM`, which reaches no standby.",
-          on_primary(max_locks_per_transaction="128"), reset("max_locks_per_transaction")),
+          on_primary(max_locks_per_transaction="128"), locks_reset),
     Trial("preload-and-restart", "`pg_stat_statements` and `auto_explain` are preloaded, and `vouch restart` puts that in force.",
           in_turn(lambda c: alter_system(c, c.members, {"shared_preload_libraries": "pg_stat_statements, auto_explain",
                                                         "track_commit_timestamp": "on"}),
