@@ -336,14 +336,14 @@ static int snapshot_suppose(const struct vouch_facts *facts, uint8_t lost,
 }
 
 /* This node lacks the records of a promotion that it has missed, and those that
- * it has not replayed. */
+ * it has not received or replayed. */
 static int knows_less(const struct vouch_facts *facts, uint8_t node)
 {
 	const struct vouch_node *nodes = facts->evidence->nodes;
 
 	return vouch__facts_is_standby(facts, facts->here) &&
 	       (nodes[facts->here].probe.epoch < nodes[node].probe.epoch ||
-		facts->replay_stands[facts->here]);
+		facts->replay_stands[facts->here] || facts->receipt_stands);
 }
 
 /* Returns true if the veto may depend on what the candidate will not see. That

@@ -97,6 +97,7 @@ struct vouch_facts {
 	uint64_t wal_retained[VOUCH_NODES_MAX];
 	/* The standby has WAL to replay, but its position has not moved. */
 	uint8_t replay_stands[VOUCH_NODES_MAX];
+	int receipt_stands; /* this node is connected, but receives no WAL */
 	uint8_t is_no_member[VOUCH_NODES_MAX]; /* it is to run no server */
 	uint8_t parted[VOUCH_NODES_MAX];       /* the node has diverged */
 	/* It was last known to run a release that asks for no witnesses. */

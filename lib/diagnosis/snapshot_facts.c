@@ -504,8 +504,19 @@ static void reports_read(struct vouch_context *context,
 	}
 }
 
-/* Returns why a standby that responds may still fail in a failover, or NULL. A
- * standby stays connected while its WAL writes are blocked. */
+/* A standby stays connected while its WAL writes are blocked. */
+static int receipt_stands(struct vouch_context *context,
+			  struct vouch_deadline deadline,
+			  const struct look *snapshot, uint8_t primary,
+			  uint8_t i)
+{
+	return snapshot->scene.heard[i] == VOUCH_YES &&
+	       vouch__probe_end(&snapshot->probes[i]) <
+		       snapshot->probes[primary].received_lsn &&
+	       stands(context, deadline, snapshot, i, 0);
+}
+
+/* Returns why a standby that responds may still fail in a failover, or NULL. */
 static const char *doubt_of(struct vouch_context *context,
 			    struct vouch_deadline deadline,
 			    const struct look *snapshot, uint8_t primary,
@@ -524,10 +535,7 @@ static const char *doubt_of(struct vouch_context *context,
 		return "may have received WAL that this node lacks";
 	if (vouch__crashes_loop(&snapshot->crashes[i], facts->now_s))
 		return "has had repeated crashes of PostgreSQL";
-	if (facts->heard[i] == VOUCH_YES &&
-	    vouch__probe_end(&snapshot->probes[i]) <
-		    snapshot->probes[primary].received_lsn &&
-	    stands(context, deadline, snapshot, i, 0))
+	if (receipt_stands(context, deadline, snapshot, primary, i))
 		return "is connected, but its WAL position does not advance";
 	/* Its startup process may hang, and then it cannot disconnect. */
 	if (facts->heard[i] == VOUCH_NO && !facts->relayed_by[i][0] &&
@@ -611,6 +619,10 @@ static void successors_find(struct vouch_context *context,
 			VOUCH_PRINT(facts->doubt, "%s %s.",
 				    vouch__facts_name(facts, i), doubt);
 	}
+	facts->receipt_stands = doubt &&
+				vouch__facts_is_standby(facts, facts->here) &&
+				receipt_stands(context, deadline, snapshot,
+					       primary, facts->here);
 	/* A primary in node maintenance is still replaced after its fencing. */
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
 		if (i != primary && is_hidden(facts, i) &&
