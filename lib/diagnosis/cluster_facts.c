@@ -350,7 +350,7 @@ static int knows_less(const struct vouch_facts *facts, uint8_t node)
  * is the primary's own records, this node's settings, a server that rejects
  * this node, or records that a standby has not replayed. */
 static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
-			 const struct vouch_verdict *verdict)
+			 uint8_t node, const struct vouch_verdict *verdict)
 {
 	const struct vouch_node *nodes = facts->evidence->nodes;
 	const int is_behind = vouch__facts_is_standby(facts, facts->here) &&
@@ -367,6 +367,11 @@ static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
 		    vouch__facts_is_standby(facts, i) &&
 		    nodes[i].probe.epoch < nodes[lost].probe.epoch)
 			return 1;
+	/* A standby publishes only later that it has become a witness. */
+	if (verdict->deciding_rule == VOUCH_RULE_WITNESSED &&
+	    node != facts->here &&
+	    facts->evidence->witnesses.nodes[node].uninterrupted != VOUCH_YES)
+		return 1;
 	return facts->here == lost
 		       ? facts->evidence->witnesses.doubted != 0 &&
 				 verdict->deciding_rule == VOUCH_RULE_WITNESSED
@@ -514,7 +519,7 @@ static void successor_find(struct vouch_facts *facts, uint8_t lost,
 	}
 	successor->ready = knows_less(facts, node) ? VOUCH_UNKNOWN : VOUCH_NO;
 	successor->is_unconfirmed =
-		(uint8_t)may_not_recur(facts, lost, verdict);
+		(uint8_t)may_not_recur(facts, lost, node, verdict);
 	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&
