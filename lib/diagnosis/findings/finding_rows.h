@@ -577,9 +577,8 @@ ROW(detect_hidden_replaceable, ONCE, FIRST_LINE(217, "unreachable-primary"),
     .says = { "Pacemaker reports @l as the primary, but commits are blocked: "
 	      "its standbys cannot connect to it.",
 	      "If @l has just failed, Pacemaker detects that within seconds. "
-	      "Otherwise check the network between @h and @l. @o can take over "
-	      "without data loss.",
-	      "To switch over, run on @1:" },
+	      "Otherwise check the network between @h and @l.",
+	      "To request a switchover, which loses no data, run on @1:" },
     .command = "vouch switchover @1", .on = '1',
     .from = "cluster: promoted")
 ROW(detect_hidden_blocked, ONCE, FIRST_LINE(218, "unreachable-primary"),
