@@ -24,6 +24,7 @@ int vouch__rebuild_is_due(const struct vouch_config *config)
 {
 	return vouch__rebuild_is_urgent(config) ||
 	       vouch__state_is_damaged(config, VOUCH_FILE_INCARNATION) ||
+	       vouch__state_is_damaged(config, VOUCH_FILE_REFUSAL) ||
 	       vouch__peer_positions_are_damaged(config);
 }
 
@@ -81,6 +82,9 @@ static enum vouch_error_code files_rebuild(const struct vouch_config *config,
 	if (vouch__state_is_damaged(config, VOUCH_FILE_TEXT_ORDER))
 		VOUCH_TRY(vouch__state_remove(config, VOUCH_FILE_TEXT_ORDER,
 					      error));
+	if (vouch__state_is_damaged(config, VOUCH_FILE_REFUSAL))
+		VOUCH_TRY(
+			vouch__state_remove(config, VOUCH_FILE_REFUSAL, error));
 	if (vouch__state_is_damaged(config, VOUCH_FILE_MARK) &&
 	    vouch__has_caught_up(&probes[self], primary))
 		VOUCH_TRY(vouch__state_remove(config, VOUCH_FILE_MARK, error));

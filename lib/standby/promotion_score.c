@@ -8,6 +8,7 @@
 #include "records/peers/peer_positions.h"
 #include "records/sites/sites.h"
 #include "standby/standby.h"
+#include "storage/state_file.h"
 
 enum {
 	SCORE_PRIMARY = 2000, /* also in a constraint of the readers' address */
@@ -397,7 +398,12 @@ static int is_without_score(struct vouch_context *context,
 	const struct vouch_cluster_node own = vouch__peer_state(
 		context, context->config->node, deadline, NULL);
 
-	return own.online == VOUCH_YES && own.score == 0 &&
+	/* The score of a veto outlasts a record that was removed. */
+	return own.online == VOUCH_YES &&
+	       (own.score == 0 ||
+		(own.score == SCORE_REFUSED &&
+		 vouch__state_is_there(context->config, VOUCH_FILE_REFUSAL) ==
+			 VOUCH_NO)) &&
 	       own.operations.last_result == VOUCH_RESULT_OK;
 }
 
