@@ -47,6 +47,8 @@ enum vouch_error_code vouch__error_set(struct vouch_error *error,
 enum vouch_error_code vouch__error_prefix(struct vouch_error *error,
 					  const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+/* Removes such a prefix, if the text has it. */
+void vouch__error_unprefix(struct vouch_error *error, const char *prefix);
 
 #define VOUCH_NO_MEMORY(error)                                                 \
 	vouch__error_set(error, VOUCH_E_MEMORY, "out of memory")

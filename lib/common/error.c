@@ -86,3 +86,13 @@ enum vouch_error_code vouch__error_prefix(struct vouch_error *error,
 	return vouch__error_set(error, error->code, "%s: %s", prefix,
 				error->text);
 }
+
+void vouch__error_unprefix(struct vouch_error *error, const char *prefix)
+{
+	const size_t length = strlen(prefix) + strlen(": ");
+	char *text = error->text;
+
+	if (vouch__starts_with(text, prefix) &&
+	    vouch__starts_with(text + strlen(prefix), ": "))
+		memmove(text, text + length, strlen(text + length) + 1);
+}

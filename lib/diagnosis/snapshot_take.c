@@ -181,6 +181,9 @@ static void members_query(struct vouch_context *context,
 	for (uint32_t i = 0; i < count; i++) {
 		const struct vouch_down *down = &snapshot->down[i];
 
+		/* Each report names the member itself. */
+		vouch__error_unprefix(&snapshot->silences[i],
+				      snapshot->config->members[i].name);
 		if (asked[i] && !snapshot->is_evidence_known)
 			snapshot->probes[i] = answers[i];
 		else if (asked[i] && answers[i].condition == VOUCH_PRESENT)

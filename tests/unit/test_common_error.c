@@ -72,6 +72,11 @@ static void prefix_goes_before_its_own_text(void **state)
 	assert_string_equal(error.text, "n1: busy");
 	(void)vouch__error_set(&error, VOUCH_E_BUSY, "again: %s", error.text);
 	assert_string_equal(error.text, "again: n1: busy");
+	vouch__error_unprefix(&error, "n1");
+	vouch__error_unprefix(&error, "aga");
+	assert_string_equal(error.text, "again: n1: busy");
+	vouch__error_unprefix(&error, "again");
+	assert_string_equal(error.text, "n1: busy");
 }
 
 static void every_code_has_a_description(void **state)

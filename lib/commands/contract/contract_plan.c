@@ -93,13 +93,6 @@ int contract_receives(const struct look *snapshot, const char *name)
 static void missing_add(struct contract_setting *it, const char *name,
 			const char *why)
 {
-	const size_t length = strlen(name);
-
-	/* The engine's message may begin with the member's name. */
-	if (strncmp(why, name, length) == 0 &&
-	    vouch__starts_with(why + length, ": "))
-		why += length + 2;
-
 	vouch__append(it->missing, VOUCH_TEXT_SIZE, "; ", "%s: %s", name,
 		      why[0] != '\0' ? why : "no response");
 }
@@ -125,6 +118,7 @@ static uint32_t missing_find(struct contract_setting *it)
 		    contract_receives(&it->snapshot, name))
 			continue;
 		if (probes[i].condition != VOUCH_PRESENT) {
+			vouch__error_unprefix(&reasons[i], name);
 			missing_add(it, name, reasons[i].text);
 		} else if (divergence_find(probes, config->member_count, i,
 					   &parted)) {

@@ -77,6 +77,8 @@ static void *ask(void *data)
 					     &it->view->both.members[it->node],
 					     it->deadline, &it->response,
 					     &answer->why) == VOUCH_OK;
+	vouch__error_unprefix(&answer->why,
+			      it->view->both.members[it->node].name);
 	answer->reach = answer->answers		 ? VOUCH_REACH_ANSWERS
 			: it->response.is_silent ? VOUCH_REACH_SILENT
 						 : VOUCH_REACH_REFUSES;
