@@ -453,6 +453,11 @@ static void contract_answer(const struct look *snapshot, int losses,
 		unknown_say(&it);
 		return;
 	}
+	if (!snapshot->contract.in_force_known) {
+		vouch__summary_say(summary, "contract in force",
+				   "The contract in force is unknown.");
+		return;
+	}
 	commits_say(&it);
 	if (snapshot->view.quorate != VOUCH_NO)
 		losses_say(&it);
