@@ -235,10 +235,14 @@ int detect_reported_obstacle(struct detection *it)
 {
 	const struct vouch_readiness *report = &it->facts->reports[it->node];
 	const char *name = it->snapshot->config->members[it->node].name;
+	/* A report has only the start of an error, without its advice. */
+	const char *own = it->snapshot->unread.text;
 
 	if (report->obstacle[0]) {
 		say(it, "%s could not take part in a failover: %s", name,
-		    report->obstacle);
+		    vouch__starts_with(own, report->obstacle)
+			    ? own
+			    : report->obstacle);
 		fix(it,
 		    "Fix that error on %s. The node repeats its check once "
 		    "a minute.",
