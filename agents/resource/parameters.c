@@ -195,7 +195,7 @@ static int has_records(const struct agent *agent, const char *before,
 	(void)vouch__error_set(
 		error, VOUCH_E_CONFIG,
 		"parameter 'state_dir': %s has no records of this node. While "
-		"the resource is stopped, run: cp -a %s %s",
+		"the resource is stopped, run: cp -a %s/. %s",
 		agent->config.state_dir, before, agent->config.state_dir);
 	return 0;
 }

@@ -183,6 +183,7 @@ static void resource_take(struct vouch_call *call, int may_query)
 	VOUCH_OWNED_TEXT(copy) = NULL;
 	enum vouch_error_code code = VOUCH_E_CLUSTER;
 	char path[VOUCH_PATH_SIZE];
+	const char *problem;
 	int has_copy;
 
 	if (VOUCH_FITS(path, VOUCH_STATEDIR "/%s.started", call->config.name))
@@ -190,8 +191,12 @@ static void resource_take(struct vouch_call *call, int may_query)
 	has_copy = copy && strstr(copy, VOUCH_COPY_MARK) &&
 		   vouch__config_from_file(copied, path, call->config.node,
 					   VOUCH_IGNORED) == VOUCH_OK;
-	if (may_query && !(has_copy && strstr(copy, "\n" VOUCH_COPY_PROBLEM) &&
-			   agent_started_has_server(copied)))
+	problem = has_copy ? strstr(copy, "\n" VOUCH_COPY_PROBLEM) : NULL;
+	if (problem && agent_started_has_server(copied))
+		(void)vouch__error_set(&call->rejected, VOUCH_E_CONFIG, "%s",
+				       problem + 1 +
+					       strlen(VOUCH_COPY_PROBLEM));
+	else if (may_query)
 		code = cluster_query(&call->config, list, NULL);
 	if (code == VOUCH_OK)
 		code = vouch__parameters_config(list, call->config.node, config,

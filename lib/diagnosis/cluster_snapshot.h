@@ -146,6 +146,7 @@ struct look {
 	/* What only the doctor examines. */
 	/* The configuration file, and its keys that have no effect. */
 	const char *config_path, *unused;
+	const char *rejected; /* why this node's agent does not use a value */
 	/* "" when the cluster manager reported the view, the resource, and all
 	 * of the next six. */
 	char cluster_error[VOUCH_TEXT_SIZE];

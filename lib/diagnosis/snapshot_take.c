@@ -690,6 +690,7 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 	snapshot->k = config->k;
 	snapshot->config_path = call->config_used;
 	snapshot->unused = call->unused;
+	snapshot->rejected = call->rejected.text;
 	while (snapshot->here + 1 < config->member_count &&
 	       strcmp(config->members[snapshot->here].name, config->node) != 0)
 		snapshot->here++;

@@ -344,6 +344,19 @@ static void an_unwritten_cib_names_its_node(void **state)
 }
 
 /* Earlier releases passed these clusters, and programs read the exit code. */
+/* An exit reason has 127 bytes, so only the doctor can show this command. */
+static void a_rejected_value_is_explained(void **state)
+{
+	(void)facts_well(state);
+	facts.rejected = "";
+	assert_int_equal(trouble(), 0);
+	assert_false(warns("parameters"));
+	facts.rejected = "parameter 'state_dir': ... run: cp -a /old/. /new";
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("parameters"));
+	assert_true(tells("parameters", "cp -a /old/. /new"));
+}
+
 static void a_warning_fails_no_check(void **state)
 {
 	(void)facts_well(state);
@@ -1019,6 +1032,7 @@ int main(void)
 		cmocka_unit_test_setup(all_well_is_well, facts_well),
 		cmocka_unit_test_setup(a_silent_cluster_is_unknown, facts_well),
 		cmocka_unit_test(an_unwritten_cib_names_its_node),
+		cmocka_unit_test(a_rejected_value_is_explained),
 		cmocka_unit_test(a_warning_fails_no_check),
 		cmocka_unit_test(boards_and_clocks_are_only_warnings),
 		cmocka_unit_test(an_accepted_watchdog_needs_no_device),

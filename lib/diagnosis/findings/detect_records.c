@@ -33,6 +33,17 @@ int detect_unused_value(struct detection *it)
 	return FOUND;
 }
 
+/* Pacemaker shows only the beginning of this text, and refers to the doctor. */
+int detect_rejected_value(struct detection *it)
+{
+	if (!it->snapshot->rejected || !it->snapshot->rejected[0])
+		return NOT_FOUND;
+	say(it, "the resource agent on %s has rejected a new value: %s",
+	    it->snapshot->config->node, it->snapshot->rejected);
+	fix(it, "Fix the cause, or restore the parameter's previous value.");
+	return FOUND;
+}
+
 int detect_kept_member(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;

@@ -207,6 +207,7 @@ ROW(detect_diverged_and_open, EACH_NODE, CHECK("diverged", "P6-S2"),
     .from = "log: diverged", TRANSIENT)
 ROW(detect_unused_value, ONCE, CHECK("members-file", "P6-F1"), WARNING)
 ROW(detect_unused_value, ONCE, CHECK("parameters-file", "P6-F1"), WARNING)
+ROW(detect_rejected_value, ONCE, CHECK("parameters", "P6-F1"), WARNING)
 ROW(detect_kept_member, ONCE, CHECK("members-kept", "P6-S1"))
 ROW(detect_long_names, ONCE, CHECK("names", "P6-F1"))
 ROW(detect_bad_credentials, ONCE, CHECK("access", "P6-S1"))
