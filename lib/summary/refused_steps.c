@@ -447,12 +447,12 @@ void vouch__refused_step(struct vouch_refused *refused,
 			 const struct vouch_change *change, const char *from)
 {
 	/* Unlike a fenced node, a node in standby mode keeps its vote.
-	 * Pacemaker stops a vetoed server only after a cleanup. */
+	 * A veto blocks both the stop and a retry until a cleanup. */
 	static const struct step stop = {
 		"PostgreSQL must stay stopped on @n until there is a primary. "
 		"To stop that server,",
 		"crm_standby --node @n --update on && crm_resource --cleanup "
-		"--resource @r --node @n",
+		"--resource @r",
 		0, 0
 	};
 	const struct step *step =
