@@ -30,6 +30,7 @@ DOCTOR, STATUS = "vouch --output-as=json doctor", "vouch --output-as=json status
 STATE, FILE = "/var/lib/vouch/pgsql", "/etc/vouch/pgsql.conf"
 PROPERTY = "crm_attribute --type crm_config --name %s --update %s"
 META = "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s"
+TARGET = META % ("pgsql-clone", "target-role", "%s") + "; crm_resource --wait"
 MAINTENANCE = PROPERTY % ("maintenance-mode", "true")
 LIMIT_S = int(os.environ.get("VOUCH_PATIENCE", PATIENCE_S))
 Result = TypeVar("Result")

@@ -7,8 +7,9 @@ import sys
 sys.dont_write_bytecode = True
 import advising  # noqa: E402
 import advisory  # noqa: E402
-from advising import DOCTOR, FILE, MAINTENANCE, META, NODES, PROPERTY, STATE, STATUS  # noqa: E402
-from labtest import lab  # noqa: E402
+import hangs  # noqa: E402
+from advising import DOCTOR, FILE, MAINTENANCE, META, NODES, PROPERTY, STATE, STATUS, TARGET  # noqa: E402
+from labtest import PG_BIN, lab  # noqa: E402
 from witnessing import cib_writes_fail  # noqa: E402
 
 PGDATA = "/var/lib/postgresql/vouch"
@@ -252,9 +253,65 @@ def running_commands(c):
     c.fixes("eplication is asynchronous", "vouch contract set", STATUS, on="n1")
 
 
+def stuck_wal(c):
+    hangs.parameter_set(c.it, "commit_timeout", "3600")
+    c.it.run("workload", "start", "--clients", "2", "--rate", "4")
+    writer = hangs.log_write_hold(c.it, "n1")
+    try:
+        c.shows("a WAL write on n1 does not complete", "dmesg", r"\[ *\d+\.\d+\] ", STATUS, on="n1")
+    finally:
+        hangs.log_write_release(c.it, "n1", writer)
+        c.it.run("workload", "stop")
+        c.sh("n1", "crm_resource --resource pgsql --delete-parameter commit_timeout")
+
+
+def restored_primary(c):
+    """n1 returns from a backup, and cannot catch up, because the standbys no longer have the WAL that follows the backup."""
+    c.sh("n1", "install -d -o postgres -m 700 /run/backup; runuser -u postgres -- pg_basebackup -c fast -D /run/backup")
+    for query in ("CREATE TABLE recycled ()", "SELECT pg_switch_wal()", "CREATE TABLE kept ()", "CHECKPOINT"):
+        c.it.sql("n1", query)
+    segment = c.it.sql("n1", "SELECT pg_walfile_name(pg_current_wal_lsn())")
+    with c.spoiled("n1", TARGET % "Stopped", TARGET % "Started"):
+        for node in NODES[1:]:
+            c.sh(node, f"{PG_BIN}pg_archivecleanup {PGDATA}/pg_wal {segment}")
+        c.sh("n1", f"find {PGDATA} -mindepth 1 -delete; cp -a /run/backup/. {PGDATA}; runuser -u postgres -- touch {PGDATA}/standby.signal")
+    c.fixes("must stay stopped on n1", "crm_standby", STATUS, proof=c.it.promoted)
+    c.report.check("advised: the new primary has the last commit", c.it.sql(c.it.promoted(), "SELECT count(*) FROM kept") == "0")
+    c.sh("n1", "crm_standby --node n1 --delete; crm_resource --wait; vouch rejoin --yes --method=copy")
+
+
+def moved_records(c):
+    """The exit reason has no room for the command, and refers to the doctor. The operator has created the new directory on n2."""
+    words, new = "has no records of this node", STATE + "-new"
+    c.sh("n2", "mkdir " + new)
+    hangs.parameter_set(c.it, "state_dir", new)
+    c.advice("n2", "crm_mon -1", words, "vouch doctor")
+    lines = [c.advice(node, DOCTOR, words, "cp -a") for node in NODES]
+    with c.spoiled("n1", TARGET % "Stopped", TARGET % "Started"):
+        for node, line in zip(NODES, lines):
+            c.type(node, line)
+    c.settle()
+    for node in NODES:
+        c.gone(node, DOCTOR, words)
+        c.until(node + " does not use the new directory", lambda at=node: c.sh(at, f"grep state_dir=.{new} {STATE}.started", check=False).stdout)
+    c.note(lines[0], "fixed")
+
+
+def silent_server(c):
+    """The engine's error begins with the node's name, which the findings have already."""
+    c.it.run("drop", "n3", "--port", "5432", "--peer", "n2")
+    try:
+        for ask, words in ((STATUS, "does not respond on n3: "), (DOCTOR, "PostgreSQL on n3 does not respond")):
+            c.until("'%s' is not reported" % words, lambda: c.findings("n2", ask, words))
+            c.report.check("advised: '%s' does not repeat the name" % ask, ": n3: " not in str(c.last), c.last)
+    finally:
+        c.it.run("heal")
+
+
 CASES = (pointers, properties, meta_attributes, operations, alert, node_maintenance, stopped_standby, fail_count, constraints,
          scheduler, fence_devices, missing_device, failed_fencing, unwritten_cib, unprivileged, password_file, settings, slots,
-         files, other_directories, failing_start, banned_rejoin, running_commands, split_brain)
+         files, other_directories, failing_start, banned_rejoin, running_commands, split_brain, silent_server,
+         stuck_wal, restored_primary, moved_records)
 
 
 if __name__ == "__main__":

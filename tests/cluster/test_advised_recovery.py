@@ -6,10 +6,8 @@ import sys
 
 sys.dont_write_bytecode = True
 import advising  # noqa: E402
-from advising import META  # noqa: E402
+from advising import TARGET  # noqa: E402
 from machines import machines  # noqa: E402
-
-TARGET = META % ("pgsql-clone", "target-role", "%s") + "; crm_resource --wait"
 
 
 def hanging_server(c):

@@ -53,12 +53,16 @@ def move(c):
 
 
 def seal_file(c):
+    """The operator first copies a file that the other site has signed, but that is no seal."""
     primary = c.it.promoted()
-    line = c.advice(primary, "vouch site seal --yes " + SEAL, "Copy the seal file", "vouch site take")
+    c.it.put("n1", SEAL, c.sh(primary, "cat %s/site-notice" % STATE).stdout.encode())
+    seal = c.advice("n1", "vouch site take " + SEAL, "does not hand over the primary role", "vouch site seal")
+    take = next(line for line in advising.advised.lines(c.type(primary, seal, {"FILE": SEAL})) if "vouch site take " in line)
     c.it.put("n1", SEAL, c.sh(primary, "cat " + SEAL).stdout.encode())
-    c.type("n1", line)
+    c.type("n1", take)
     c.until("site a has no primary", lambda: primary_site(c) == "a")
-    c.note(line, "fixed")
+    c.note(seal, "fixed")
+    c.note(take, "fixed")
     sites.whole(c.it)
 
 
@@ -66,6 +70,8 @@ def lost_site(c):
     c.lost = "a"
     sites.power(c.it, "off", *SITES["a"])
     c.advice("n5", STATUS, "site a is unreachable", "vouch site lost")
+    refusal = c.findings("n5", "vouch site move b --dry-run", "is available for the move. n1: ")
+    c.report.check("advised: a refused move does not repeat the name", refusal and "n1: n1: " not in str(c.last), c.last)
     c.fixes("site a is unreachable", "vouch site lost", STATUS, "n5", on=sites.named(c.it), proof=lambda: primary_site(c) == "b")
 
 
