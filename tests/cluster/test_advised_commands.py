@@ -283,6 +283,7 @@ def restored_primary(c):
 def moved_records(c):
     """The exit reason has no room for the command, and refers to the doctor. The operator has created the new directory on n2."""
     words, new = "has no records of this node", STATE + "-new"
+    c.sh("n1", "vouch restart n2 n3 --yes")  # A changed parameter restarts no instance whose last action was a demotion.
     c.sh("n2", "mkdir " + new)
     hangs.parameter_set(c.it, "state_dir", new)
     c.advice("n2", "crm_mon -1", words, "vouch doctor")
