@@ -21,7 +21,7 @@ struct vouch_call {
 	/* The file's cluster manager, which --cluster may have overridden. */
 	char configured_manager[VOUCH_NAME_SIZE];
 	char unused[VOUCH_TEXT_SIZE]; /* the file's keys that have no effect */
-	struct vouch_error rejected; /* why the agent ignores a value */
+	struct vouch_error rejected;  /* why the agent ignores a value */
 	int stays_local; /* the command must not wait for the cluster */
 
 	const char *reason; /* never NULL */
