@@ -43,8 +43,6 @@ BuildRequires: pkgconfig(krb5-gssapi) pkgconfig(icu-i18n)
 # Generates the evidence documents for the tests.
 BuildRequires: python3
 Requires: diffutils findutils
-# A standby checks archived WAL with pg_waldump, which Fedora ships in postgresql-contrib.
-Requires: (postgresql-contrib if postgresql-server)
 Requires(post): (policycoreutils if selinux-policy)
 Requires(postun): findutils
 # The Pacemaker module works only with the library of its own build.
