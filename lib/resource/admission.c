@@ -156,10 +156,7 @@ uint32_t agent_admit(struct agent *agent, const struct vouch_local *local)
 	return admitted;
 }
 
-/* Counts the other members whose servers run, according to Pacemaker. A lost
- * member will not connect soon, and Pacemaker does nothing else until this
- * notification ends. */
-static uint32_t awaited_count(const struct agent *agent)
+uint32_t agent_remaining_count(const struct agent *agent)
 {
 	uint32_t count = 0;
 
@@ -182,7 +179,9 @@ void agent_admit_soon(struct agent *agent)
 {
 	struct vouch_local local = { 0 };
 	struct vouch_deadline deadline = agent_within(agent, SETTLE_MS);
-	const uint32_t awaited = awaited_count(agent);
+	/* A lost member will not connect soon, and Pacemaker does nothing else
+	 * until this notification ends. */
+	const uint32_t awaited = agent_remaining_count(agent);
 
 	vouch__questions_begin(agent->engine);
 	while (agent->engine->local_observe(&agent->config, deadline, &local,

@@ -129,6 +129,8 @@ const struct vouch_member *agent_planned_member(const struct agent *agent,
 /* Returns true if this node is demoted and another one is promoted next. There
  * is no primary to follow yet, and that promotion updates all standbys. */
 int agent_is_succeeded(const struct agent *agent);
+/* Counts the other members whose servers run after Pacemaker's plan. */
+uint32_t agent_remaining_count(const struct agent *agent);
 /* Returns true if Pacemaker stops this instance after its demotion. */
 int agent_stops_next(const struct agent *agent);
 /* These return the member that the plan promotes or demotes, or NULL if there

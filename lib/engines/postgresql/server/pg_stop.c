@@ -98,24 +98,16 @@ static enum vouch_error_code signal_send(pid_t postmaster, int number,
 	return VOUCH_OK;
 }
 
-/* A suspended server handles no signal, so all of its processes are
- * continued. */
-static enum vouch_error_code let_go_on(const struct vouch_config *config,
-				       struct vouch_error *error)
-{
-	struct vouch_pg_processes processes;
-
-	return vouch__pg_processes_signal(config, SIGCONT, &processes, error);
-}
-
-/* The workers that are suspended here must not be continued. That is possible
- * only if the server has answered, and so is not suspended itself. */
+/* A suspended server handles no signal, so all of its processes are continued.
+ * But the workers that are suspended here must not be. That is possible only if
+ * the server has answered, and so is not suspended itself. */
 static enum vouch_error_code fast_request(const struct vouch_config *config,
 					  pid_t postmaster, int has_answered,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
 	struct vouch_pg_control control;
+	struct vouch_pg_processes processes;
 	int suspended = 0;
 
 	if (has_answered &&
@@ -124,7 +116,9 @@ static enum vouch_error_code fast_request(const struct vouch_config *config,
 	    control.state == VOUCH_PG_IN_PRODUCTION)
 		suspended = vouch__pg_waiters_suspend(postmaster, deadline);
 	VOUCH_TRY(signal_send(postmaster, SIGINT, error));
-	return suspended > 0 ? VOUCH_OK : let_go_on(config, error);
+	if (suspended > 0)
+		return VOUCH_OK;
+	return vouch__pg_processes_signal(config, SIGCONT, &processes, error);
 }
 
 static enum vouch_error_code immediate_request(pid_t postmaster,
@@ -253,6 +247,17 @@ static enum vouch_error_code ending_read(const struct vouch_config *config,
 	return code;
 }
 
+static uint32_t unarchived_count(const struct vouch_config *config)
+{
+	char path[VOUCH_PATH_SIZE + 32];
+	uint32_t count = 0;
+
+	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal/archive_status");
+	VOUCH_EACH_ENTRY (entry, path)
+		count += vouch__ends_with(entry->d_name, ".ready") != 0;
+	return count;
+}
+
 enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
 				     struct vouch_deadline deadline,
 				     struct vouch_clean_end *end,
@@ -276,7 +281,8 @@ enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
 		memset(end, 0, sizeof(*end));
 		end->clean = VOUCH_UNKNOWN;
 	}
-	end->unarchived = vouch__pg_unarchived(config, &helped);
+	if (helped.asked_ms != 0 && end->clean == VOUCH_YES)
+		end->unarchived = unarchived_count(config);
 	return VOUCH_OK;
 }
 
@@ -286,7 +292,8 @@ enum {
 	ASK_MS = 500,
 	PATIENCE_MS = 3000, /* for each that the server waits for */
 	HANGS_MS = 5000, /* what runs for that long, and did before the stop */
-	AGAIN_MS = 1000, /* before a signal is repeated */
+	LAST_STOP_MS = 30000, /* for each file, if no promotion follows */
+	AGAIN_MS = 1000,      /* before a signal is repeated */
 };
 
 /* --- WAL receivers --- */
@@ -339,50 +346,23 @@ void vouch__pg_stop_helped_begin(const struct vouch_config *config,
 	helped->asked_ms = vouch__clock_steady_ms();
 }
 
-/* --- the archive
- * ----------------------------------------------------------------- */
+/* --- The archive, and the help --- */
 
-/* When a file was marked as archived, or as one to be archived, last: how long
- * ago. An archive that goes on is not cut off, however much there is to do. */
-static int archive_moved(const struct vouch_config *config)
+/* Returns true if a file was marked as archived, or as waiting, within that
+ * time. An archive that goes on is not cut off, however much there is to do. */
+static int archive_moved(const struct vouch_config *config, int within_ms)
 {
+	char path[VOUCH_PATH_SIZE + 32];
 	struct timespec now;
 	struct stat seen;
-	VOUCH_OWNED_FD(directory) = -1;
 
-	if (vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return 0;
-	if (fstatat(directory, "pg_wal/archive_status", &seen, 0) == 0 &&
-	    clock_gettime(CLOCK_REALTIME, &now) == 0)
-		return (now.tv_sec - seen.st_mtim.tv_sec) * 1000 +
-			       (now.tv_nsec - seen.st_mtim.tv_nsec) / 1000000 <
-		       PATIENCE_MS;
-	return 0;
-}
-
-uint32_t vouch__pg_unarchived(const struct vouch_config *config,
-			      const struct vouch_pg_stop_helped *helped)
-{
-	static const char ready[] = ".ready";
-	char path[VOUCH_PATH_SIZE + 32];
-	uint32_t count = 0;
-
-	if (!helped->archive_left)
-		return 0;
 	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal/archive_status");
-	VOUCH_EACH_ENTRY (entry, path) {
-		size_t length = strlen(entry->d_name);
-
-		count += length > strlen(ready) &&
-			 strcmp(entry->d_name + length - strlen(ready),
-				ready) == 0;
-	}
-	return count;
+	if (stat(path, &seen) != 0 || clock_gettime(CLOCK_REALTIME, &now) != 0)
+		return 0;
+	return (now.tv_sec - seen.st_mtim.tv_sec) * 1000 +
+		       (now.tv_nsec - seen.st_mtim.tv_nsec) / 1000000 <
+	       within_ms;
 }
-
-/* --- help
- * -------------------------------------------------------------------------- */
 
 static int has_passed(uint64_t since_ms, uint64_t now_ms, uint64_t wanted_ms)
 {
@@ -426,17 +406,19 @@ commands_in_the_way(const struct vouch_config *config, pid_t postmaster,
 {
 	const unsigned int others = VOUCH_PG_RESTORES | VOUCH_PG_CLEANS_UP;
 	const int is_late = has_passed(helped->asked_ms, now, PATIENCE_MS);
+	const int idle_ms =
+		config->awaits_archiver ? LAST_STOP_MS : PATIENCE_MS;
 
 	if (helped->final_ms != 0 &&
 	    vouch__pg_commands_age_ms(postmaster, VOUCH_PG_ARCHIVES) >=
-		    HANGS_MS)
+		    (config->awaits_archiver ? LAST_STOP_MS : HANGS_MS))
 		return VOUCH_PG_ARCHIVES | (is_late ? others : 0);
 	if (!is_late)
 		return 0;
 	if (state == VOUCH_PG_IN_ARCHIVE_RECOVERY ||
 	    state == VOUCH_PG_IN_CRASH_RECOVERY ||
 	    (has_passed(helped->final_ms, now, PATIENCE_MS) &&
-	     !archive_moved(config)))
+	     !archive_moved(config, idle_ms)))
 		return VOUCH_PG_ARCHIVES | others;
 	return others;
 }
@@ -468,8 +450,6 @@ void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 		signalled += vouch__pg_commands_tell(
 			postmaster, kinds,
 			helped->signalled_ms == 0 ? SIGTERM : SIGKILL);
-	helped->archive_left |=
-		helped->final_ms != 0 && (kinds & VOUCH_PG_ARCHIVES) != 0;
 	if (signalled > 0)
 		helped->signalled_ms = now;
 	else if (has_passed(helped->final_ms, now, PATIENCE_MS) &&

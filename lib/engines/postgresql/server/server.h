@@ -76,7 +76,8 @@ VOUCH_PG_IMPLEMENTS(stop_prepare) vouch__pg_stop_prepare;
  * terminated:
  * - A hanging archive_command, once pg_control shows "shut down". The
  *   archiver then exits, which PostgreSQL does not treat as a crash.
- *   Unarchived files stay marked in pg_wal/archive_status.
+ *   Unarchived files stay marked in pg_wal/archive_status. If no promotion
+ *   follows, nobody else would archive them, so each call gets more time.
  * - On a standby, also archive_cleanup_command and restore_command.
  * - A WAL receiver that is no member and does not read, such as a subscriber
  *   or pg_receivewal. Members are never disconnected, because they need all
@@ -91,7 +92,6 @@ struct vouch_pg_stop_helped {
 	uint64_t asked_ms;     /* when the shutdown was requested */
 	uint64_t final_ms;     /* when the WAL was seen to be complete, or 0 */
 	uint64_t signalled_ms; /* when a process was last terminated */
-	int archive_left;      /* what was to be archived still is */
 	int readers_known;     /* and that is all of them */
 	uint32_t reader_count;
 	struct {
@@ -110,9 +110,6 @@ void vouch__pg_stop_helped_begin(const struct vouch_config *config,
 /* Now and then while it stops. */
 void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 			 struct vouch_pg_stop_helped *helped);
-/* Afterwards, returns the number of WAL files that were not archived. */
-uint32_t vouch__pg_unarchived(const struct vouch_config *config,
-			      const struct vouch_pg_stop_helped *helped);
 
 /*
  * A server may have been started in a systemd service. When that server
