@@ -283,9 +283,9 @@ struct vouch_engine {
 					   int has_no_clients,
 					   struct vouch_deadline,
 					   struct vouch_error *);
-	/* Archives the history files of skipped timelines. */
-	void (*placeholders_archive)(const struct vouch_config *,
-				     struct vouch_deadline);
+	/* Keeps the files of skipped timelines from blocking the archiver. */
+	uint32_t (*placeholders_archive)(const struct vouch_config *,
+					 const char *, struct vouch_deadline);
 	/* Both keep the WAL archive free of gaps, and also apply to a standby.
 	 * They may be NULL. */
 	int (*backlog_is_due)(const struct vouch_config *);

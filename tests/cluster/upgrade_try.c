@@ -9,11 +9,13 @@
  * upgrade  checks, stops the server, and converts
  * back     resumes the stopped old cluster, above the new one's timeline
  * monitor  offers the placeholders to the archiver, as a monitor does
+ * timeline finds the first timeline that the archive does not use
  */
 #include "commands/new_history/upgrading.h"
 #include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/server.h"
+#include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/numbering.h"
 
 static struct vouch_error error;
@@ -85,9 +87,18 @@ static enum vouch_error_code run(char **argv)
 	if (strcmp(argv[6], "back") == 0)
 		return back();
 	if (strcmp(argv[6], "monitor") == 0) {
-		vouch__pg_placeholders_archive(config, job->deadline);
+		char command[VOUCH_PATH_SIZE] = "";
+
+		(void)vouch__pg_configured_text(config, "restore_command",
+						job->deadline, command,
+						sizeof(command));
+		(void)vouch__pg_placeholders_archive(config, command,
+						     job->deadline);
 		return VOUCH_OK;
 	}
+	if (strcmp(argv[6], "timeline") == 0)
+		return vouch__pg_archived_timeline(
+			config, job->deadline, &job->needs.timeline, &error);
 	VOUCH_TRY(vouch__pg_upgrade_plan(job, &error));
 	VOUCH_TRY(VOUCH_BUILD(job->to.bindir, &error, "%s", argv[4]));
 	return strcmp(argv[6], "try") == 0

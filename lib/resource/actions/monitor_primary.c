@@ -259,8 +259,8 @@ void agent_primary_maintain(struct agent_run *run)
 				    run->local.incarnation) == 0);
 	agent_server_review(run);
 	(void)agent_admit(run->agent, &run->local);
-	run->agent->engine->placeholders_archive(config,
-						 agent_share(run->agent, 1, 3));
+	(void)run->agent->engine->placeholders_archive(
+		config, NULL, agent_share(run->agent, 1, 3));
 	if (run->action != AGENT_PROBE)
 		agent_backlog_request(run);
 	if (run->action != AGENT_MONITOR)

@@ -169,11 +169,13 @@ static void history_files_prune(const struct vouch_config *config)
 	(void)pg_enter("engine.history_files_prune", config);
 }
 
-static void placeholders_archive(const struct vouch_config *config,
-				 struct vouch_deadline deadline)
+static uint32_t placeholders_archive(const struct vouch_config *config,
+				     const char *reader,
+				     struct vouch_deadline deadline)
 {
-	(void)deadline;
+	(void)reader, (void)deadline;
 	(void)pg_enter("engine.placeholders_archive", config);
+	return 0;
 }
 
 static void restore_pause(const struct vouch_config *config, int pauses)

@@ -5,7 +5,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/wal/wal.h"
 
-enum { ARCHIVE_MS = 10000, ARCHIVE_GAP = 4 };
+enum { ARCHIVE_MS = 40000, ARCHIVE_GAP = 4 };
 
 /* clang-format off */
 #define SUBSCRIPTIONS_HERE \
@@ -307,7 +307,8 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 {
 	static const char sql[] =
 		"SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), "
-		"8))::bit(32)::bigint, " VOUCH_PG_NEXT_RESTORE_COMMAND;
+		"8))::bit(32)::bigint, " VOUCH_PG_NEXT_RESTORE_COMMAND
+		", last_archived_wal FROM pg_stat_archiver";
 	VOUCH_PG_RESULT(result);
 	char file[32];
 
@@ -319,12 +320,20 @@ vouch__pg_archived_timeline(const struct vouch_config *config,
 	     PQgetlength(result, 0, 1) > 0 && next < last &&
 	     next <= *timeline + ARCHIVE_GAP;
 	     next++) {
+		enum vouch_answer has;
+
 		VOUCH_PRINT(file, "%08X.history", next);
-		if (vouch__pg_archive_ask(config, PQgetvalue(result, 0, 1),
-					  file,
-					  vouch__deadline_in(ARCHIVE_MS)) ==
-		    VOUCH_ARCHIVE_STRAY)
+		has = vouch__pg_archive_has(config, NULL, file, *timeline,
+					    PQgetvalue(result, 0, 2),
+					    vouch__deadline_in(ARCHIVE_MS));
+		if (has == VOUCH_YES)
 			*timeline = next;
+		/* A server that has archived nothing may have no archive. */
+		else if (has == VOUCH_UNKNOWN && !PQgetisnull(result, 0, 2))
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"could not find an unused timeline, because "
+				"restore_command cannot read the WAL archive");
 	}
 	++*timeline;
 	return VOUCH_OK;

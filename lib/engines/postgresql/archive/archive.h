@@ -37,7 +37,8 @@ vouch__pg_backlog_remove(const struct vouch_config *config,
 struct vouch_archive_gap {
 	uint64_t files;
 	char first[VOUCH_NAME_SIZE];
-	int is_refused; /* the primary has `first`, but cannot archive it */
+	int is_refused;	 /* the primary has `first`, but cannot archive it */
+	int is_withheld; /* `first` is a placeholder that may replace a file */
 	/* The segments that a node has, but that wait for no archiver. */
 	uint64_t set_aside;
 };

@@ -40,6 +40,7 @@ struct backlog {
 	uint64_t next;
 	uint32_t history; /* the history files up to this one are archived */
 	int is_history_refused; /* ... and the next one fails */
+	uint32_t withheld;	/* the last placeholder that stays unchecked */
 	uint64_t backup;	/* where the newest base backup starts */
 	uint64_t quiet_until;	/* the time from which a refusal is reported */
 	uint32_t count;

@@ -12,6 +12,7 @@
 #include "common/file_system.h"
 #include "common/log_line.h"
 #include "engines/postgresql/archive/backlog.h"
+#include "engines/postgresql/wal/numbering.h"
 #include "engines/postgresql/wal/reader.h"
 
 enum {
@@ -30,13 +31,16 @@ enum {
 
 /* clang-format off */
 /* Without a restore_command, "test ! -f PATH && ... PATH" shows where the files
- * are. A file that cannot be compared may be incomplete, and proves nothing. */
+ * are. A file that cannot be compared may be incomplete, and proves nothing.
+ * A plain call of cp or pgBackRest can be reversed too. */
 static const char reader_sql[] =
 	"SELECT coalesce(nullif(" VOUCH_PG_NEXT_RESTORE_COMMAND ", ''),"
 	" (SELECT CASE WHEN m[2] ~ '\\mcp ' THEN 'cp ' || m[1] || ' %p'"
 	"  WHEN m[2] ~ '\\mgzip ' THEN 'gunzip <' || m[1] || ' >%p' END"
-	"  FROM regexp_match(current_setting('archive_command'),"
-	"  '! -[ef] +(\\S*%f\\S*) (.*)') m WHERE strpos(m[2], m[1]) > 0))";
+	"  FROM regexp_match(c, '! -[ef] +(\\S*%f\\S*) (.*)') m WHERE strpos(m[2], m[1]) > 0),"
+	" 'cp ' || substring(c, '^cp \"?%p\"? (\\S*%f\\S*)$') || ' %p',"
+	" substring(c, '^([^;&|]* )archive-push \"?%p\"?$') || 'archive-get %f %p')"
+	" FROM current_setting('archive_command') c";
 /* clang-format on */
 
 enum vouch_error_code vouch__archive_reader_find(struct archiving *it)
@@ -380,6 +384,8 @@ enum vouch_error_code vouch__archiver_supervise(struct archiving *it)
 	int has_failed = 0;
 
 	hidden_show(it); /* the last round may have been killed */
+	it->backlog.withheld = vouch__pg_placeholders_archive(
+		it->config, it->restore_command, step_deadline(it, INT_MAX));
 	VOUCH_TRY(queue_unblock(it));
 	if (old.is_history_refused)
 		VOUCH_TRY(refused_retry(it, &history, &has_failed));

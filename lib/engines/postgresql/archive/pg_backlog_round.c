@@ -117,6 +117,9 @@ static enum vouch_error_code standby_process(struct archiving *it,
 			    : 0));
 	if (!has_archiver)
 		vouch__archived_wal_mark(it);
+	else if (vouch__archive_reader_find(it) == VOUCH_OK)
+		(void)vouch__pg_placeholders_archive(
+			it->config, it->restore_command, it->files.deadline);
 	return vouch__kept_wal_release(it, 0);
 }
 
@@ -256,4 +259,9 @@ void vouch__pg_gap_observe(const struct vouch_config *config,
 			 vouch__backlog_count(backlog, SEGMENT_ELSEWHERE);
 	if (backlog->is_history_refused && reports_refusals)
 		gap_add(gap, vouch__wal_history(backlog->history + 1), 1, 1);
+	gap->is_withheld = gap->files == 0 &&
+			   vouch__wal_segment(&it, backlog->backup).timeline <
+				   backlog->withheld;
+	if (gap->is_withheld)
+		gap_add(gap, vouch__wal_history(backlog->withheld), 1, 0);
 }

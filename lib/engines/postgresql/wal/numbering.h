@@ -28,9 +28,11 @@ vouch__pg_placeholder_write(const struct vouch_config *config,
  * take the last of them for its target timeline. */
 void vouch__pg_placeholders_trim(const struct vouch_config *config);
 /* Gets the placeholders into the archive, where a missing number would hide all
- * later timelines from a restore. Call this at each monitor of a primary. */
-void vouch__pg_placeholders_archive(const struct vouch_config *config,
-				    struct vouch_deadline deadline);
+ * later timelines from a restore. `reader` is a restore_command, or empty. With
+ * NULL, this only withdraws refused ones. Returns the last withheld number. */
+uint32_t vouch__pg_placeholders_archive(const struct vouch_config *config,
+					const char *reader,
+					struct vouch_deadline deadline);
 
 /* Copies the history files after timeline `own` from a member whose timeline
  * continues this node's WAL. The standby can then fetch the WAL of those

@@ -15,7 +15,8 @@ enum { FETCH_MS = 10000, FILE_SIZE = 48, RESTORE_SIZE = 8192 };
 static const char script[] =
 	"cd \"$1\" || exit; sh -c \"$2\" >/dev/null 2>&1; status=$?;"
 	"if [ $status = 0 ] && [ -e \"$3\" ]; then echo found;"
-	"cmp -s \"$3\" \"pg_wal/$4\"; [ $? != 1 ] || echo differs;"
+	"cmp -s \"$3\" \"pg_wal/$4\";"
+	"case $? in 1) echo differs;; 126|127) echo broken;; esac;"
 	"[ ${#4} != 24 ] || [ $(wc -c <\"$3\") = $5 ] || echo differs;"
 	"elif [ $status = 126 ] || [ $status = 127 ]; then echo broken; fi;"
 	"rm -f \"$3\"";
@@ -66,16 +67,22 @@ vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		      const char *file, struct vouch_deadline deadline)
 {
 	struct vouch_pg_control control;
-	char path[FILE_SIZE], size[16] = "0";
+	char path[FILE_SIZE], size[16] = "0", configured[RESTORE_SIZE];
 	const char *argv[] = { "/bin/sh", "-c", script, "sh", config->pgdata,
 			       NULL,	  path, file,	size, NULL };
 	enum vouch_archive_state heard = VOUCH_ARCHIVE_NOTHING;
 	VOUCH_OWNED_TEXT(filled) = NULL;
 
+	if (!command &&
+	    (!vouch__pg_is_configured(config, "restore_command") ||
+	     !vouch__pg_configured_text(config, "restore_command", deadline,
+					configured, sizeof(configured))))
+		return VOUCH_ARCHIVE_NOTHING;
 	if (vouch__pg_control_read(config, &control, VOUCH_IGNORED) == VOUCH_OK)
 		VOUCH_PRINT(size, "%u", control.segment_size);
 	VOUCH_PRINT(path, "pg_wal/vouch-asked.%ld", (long)getpid());
-	argv[5] = filled = command_fill(command, file, path);
+	argv[5] = filled =
+		command_fill(command ? command : configured, file, path);
 	if (filled != NULL &&
 	    vouch__pg_shell_listen(config, argv, deadline, hear, &heard,
 				   VOUCH_IGNORED) == VOUCH_E_TIMEOUT)
@@ -83,32 +90,50 @@ vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 	return heard;
 }
 
-enum vouch_archive_state
-vouch__pg_archive_request(const struct vouch_config *config, const char *file,
-			  struct vouch_deadline deadline)
+static int is_found(enum vouch_archive_state state)
 {
-	char command[RESTORE_SIZE];
+	return state == VOUCH_ARCHIVE_STRAY || state == VOUCH_ARCHIVE_COLLISION;
+}
 
-	if (!vouch__pg_is_configured(config, "restore_command") ||
-	    !vouch__pg_configured_text(config, "restore_command", deadline,
-				       command, sizeof(command)))
-		return VOUCH_ARCHIVE_NOTHING;
-	return vouch__pg_archive_ask(config, command, file, deadline);
+/* restore_command fails alike for a missing file and an unreadable archive. So
+ * a failure shows absence only between two fetches of a known file (P6-S2). The
+ * history file is much smaller than a segment, but a young archive lacks it. */
+enum vouch_answer vouch__pg_archive_has(const struct vouch_config *config,
+					const char *command, const char *file,
+					uint32_t timeline, const char *known,
+					struct vouch_deadline deadline)
+{
+	enum vouch_archive_state state;
+	char history[FILE_SIZE];
+
+	VOUCH_PRINT(history, "%08X.history", timeline);
+	if (is_found(vouch__pg_archive_ask(config, command, history, deadline)))
+		known = history;
+	else if (!is_found(vouch__pg_archive_ask(config, command, known,
+						 deadline)))
+		return VOUCH_UNKNOWN;
+	state = vouch__pg_archive_ask(config, command, file, deadline);
+	if (state != VOUCH_ARCHIVE_NOTHING)
+		return is_found(state) ? VOUCH_YES : VOUCH_UNKNOWN;
+	return is_found(vouch__pg_archive_ask(config, command, known, deadline))
+		       ? VOUCH_NO
+		       : VOUCH_UNKNOWN;
 }
 
 int vouch__pg_archive_may_continue(const struct vouch_config *config,
 				   uint32_t timeline, uint64_t lsn)
 {
-	char segment[VOUCH_PG_SEGMENT_NAME_SIZE];
+	char names[2][VOUCH_PG_SEGMENT_NAME_SIZE];
 	struct vouch_pg_control control;
 
-	if (vouch__pg_control_read(config, &control, VOUCH_IGNORED) != VOUCH_OK)
+	if (!vouch__pg_is_configured(config, "restore_command") ||
+	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	vouch__pg_segment_name(timeline, lsn / control.segment_size,
-			       control.segment_size, segment);
-	return vouch__pg_archive_request(config, segment,
-					 vouch__deadline_in(FETCH_MS)) !=
-	       VOUCH_ARCHIVE_NOTHING;
+	for (uint32_t i = 0; i < 2; i++)
+		vouch__pg_segment_name(timeline, lsn / control.segment_size - i,
+				       control.segment_size, names[i]);
+	return vouch__pg_archive_has(config, NULL, names[0], timeline, names[1],
+				     vouch__deadline_in(FETCH_MS)) != VOUCH_NO;
 }
 
 int vouch__pg_archive_fetch(const struct vouch_config *config,

@@ -74,8 +74,8 @@ vouch__pg_timeline_reserve(const struct vouch_config *config, uint32_t own,
 	for (*next = own + 1;; ++*next) {
 		if (vouch__pg_timeline_is_taken(config, *next))
 			continue;
-		if (*next > used && (state = vouch__pg_archive_request(
-					     config, names_of(*next).file,
+		if (*next > used && (state = vouch__pg_archive_ask(
+					     config, NULL, names_of(*next).file,
 					     deadline)) != VOUCH_ARCHIVE_STRAY)
 			break;
 		vouch__log(LOG_NOTICE,
@@ -151,37 +151,13 @@ static int attempt_find(const struct vouch_config *config, const char *status,
 	return -1;
 }
 
-static int is_found(enum vouch_archive_state state)
-{
-	return state == VOUCH_ARCHIVE_STRAY || state == VOUCH_ARCHIVE_COLLISION;
-}
-
-/* restore_command fails alike for a missing file and an unreadable archive. So
- * a failure shows absence only between two fetches of a known file (P6-S2).
- * Without that command, only archive_command can protect an archived file. */
-static enum vouch_answer is_archived(const struct vouch_config *config,
-				     const char *file, const char *known,
-				     struct vouch_deadline deadline)
-{
-	enum vouch_archive_state state;
-
-	if (!vouch__pg_is_configured(config, "restore_command"))
-		return VOUCH_NO;
-	if (!is_found(vouch__pg_archive_request(config, known, deadline)))
-		return VOUCH_UNKNOWN;
-	state = vouch__pg_archive_request(config, file, deadline);
-	if (state != VOUCH_ARCHIVE_NOTHING)
-		return is_found(state) ? VOUCH_YES : VOUCH_UNKNOWN;
-	return is_found(vouch__pg_archive_request(config, known, deadline))
-		       ? VOUCH_NO
-		       : VOUCH_UNKNOWN;
-}
-
 /* An archive_command may refuse to overwrite the real file of that number. That
  * refusal must not block the archiver, and must not be confused with an outage.
- * So a placeholder is offered only while the archiver works. */
+ * So a placeholder is offered only while the archiver works. VOUCH_E_STATE
+ * means that it is withheld. */
 static enum vouch_error_code
 placeholder_archive(const struct vouch_config *config, uint32_t timeline,
+		    uint32_t newest, const char *reader,
 		    struct vouch_deadline deadline, struct vouch_error *error)
 {
 	static const char sql[] =
@@ -191,16 +167,19 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 		" last_archived_wal FROM pg_stat_archiver";
 	const struct names it = names_of(timeline);
 	const int is_waiting = vouch__pg_file_exists(config, it.ready);
-	enum vouch_answer archived;
+	enum vouch_answer archived = VOUCH_UNKNOWN;
 	VOUCH_PG_RESULT(result);
-	int attempt;
+	int attempt = attempt_find(config, it.ready, offers);
 
-	if (attempt_find(config, it.done, offers) >= 0)
+	if (!is_waiting &&
+	    (!reader || attempt_find(config, it.done, offers) >= 0))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_ask_with(config, sql, VOUCH_LIST(it.file), 1,
 				     deadline, &result, error));
-	if (is_waiting && vouch__pg_value_answer(result, 0, 1) == VOUCH_YES) {
-		attempt = attempt_find(config, it.ready, offers);
+	/* With archive_mode=always, a WAL receiver queues the file unchecked.
+	 */
+	if (is_waiting && (attempt < 0 ||
+			   vouch__pg_value_answer(result, 0, 1) == VOUCH_YES)) {
 		VOUCH_TRY(vouch__pg_file_remove(config, it.ready, error));
 		VOUCH_TRY(vouch__pg_file_replace(
 			config, it.done, refusals[MAX(attempt, 0)], error));
@@ -214,10 +193,12 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 	}
 	if (is_waiting || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
 		return VOUCH_OK;
-	archived = is_archived(config, it.file, PQgetvalue(result, 0, 2),
-			       deadline);
+	if (reader[0] != '\0')
+		archived = vouch__pg_archive_has(
+			config, reader, it.file, newest,
+			PQgetvalue(result, 0, 2), deadline);
 	if (archived == VOUCH_UNKNOWN)
-		return vouch__error_set(error, VOUCH_E_IO,
+		return vouch__error_set(error, VOUCH_E_STATE,
 					"could not check with restore_command "
 					"whether the WAL archive has %s",
 					it.file);
@@ -228,20 +209,28 @@ placeholder_archive(const struct vouch_config *config, uint32_t timeline,
 		offers[MIN(attempt, ATTEMPTS - 1)], error);
 }
 
-void vouch__pg_placeholders_archive(const struct vouch_config *config,
-				    struct vouch_deadline deadline)
+uint32_t vouch__pg_placeholders_archive(const struct vouch_config *config,
+					const char *reader,
+					struct vouch_deadline deadline)
 {
 	struct vouch_pg_history_files files;
-	struct vouch_error error = { 0 };
+	uint32_t withheld = 0;
 
 	if (vouch__pg_history_files_list(config, &files, NULL) != VOUCH_OK)
 		files.count = 0;
-	for (size_t i = 0; i + 1 < files.count; i++)
+	for (size_t i = 0; i + 1 < files.count; i++) {
+		struct vouch_error error = { 0 };
+
 		if (is_placeholder(config, files.timelines[i]) &&
-		    placeholder_archive(config, files.timelines[i], deadline,
-					&error) != VOUCH_OK)
+		    placeholder_archive(config, files.timelines[i],
+					files.timelines[files.count - 1],
+					reader, deadline, &error) != VOUCH_OK)
 			vouch__log(LOG_WARNING, "%s", error.text);
+		if (error.code == VOUCH_E_STATE)
+			withheld = files.timelines[i];
+	}
 	free(files.timelines);
+	return withheld;
 }
 
 /* --- Missing history files --- */

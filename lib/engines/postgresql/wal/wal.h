@@ -142,16 +142,17 @@ void vouch__pg_archive_observe(const struct vouch_config *config,
 			       struct vouch_deadline deadline,
 			       struct vouch_archive *archive);
 
-/* Requests a file with the configured restore_command, and discards it. */
-enum vouch_archive_state
-vouch__pg_archive_request(const struct vouch_config *config, const char *file,
-			  struct vouch_deadline deadline);
-/* Returns true if the archive has WAL after that position, or fails to respond.
- */
+/* Returns NO only if the command has fetched the history of that timeline, or
+ * the `known` file, just before and just after it has failed for `file`. */
+enum vouch_answer vouch__pg_archive_has(const struct vouch_config *config,
+					const char *command, const char *file,
+					uint32_t timeline, const char *known,
+					struct vouch_deadline deadline);
+/* Returns true unless the archive is known to end before that position. */
 int vouch__pg_archive_may_continue(const struct vouch_config *config,
 				   uint32_t timeline, uint64_t lsn);
 
-/* Has that restore_command fetch the file, and throws it away. */
+/* Fetches a file and discards it. NULL means the configured restore_command. */
 enum vouch_archive_state
 vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		      const char *file, struct vouch_deadline deadline);
