@@ -56,6 +56,7 @@ struct vouch_branching {
 	const struct vouch_upgrade *upgrade; /* NULL: there is none yet */
 	struct vouch_deadline work; /* for steps that grow with the database */
 	vouch_tell *report;	    /* may be NULL */
+	struct vouch_stretch promised; /* the plan has a backup reach its end */
 
 	struct vouch_new_history_progress progress;
 	struct vouch_evidence evidence;

@@ -490,8 +490,8 @@ static enum vouch_error_code backup_recover(struct vouch_branching *it)
 	struct vouch_branch_directory found;
 
 	directory_read(it, &found);
-	VOUCH_TRY(it->context->engine->backup_recover(it->config, it->work,
-						      it->report, it->error));
+	VOUCH_TRY(it->context->engine->backup_recover(
+		it->config, &it->promised, it->work, it->report, it->error));
 	if (found.system_id != named->system_id ||
 	    (named->runs != VOUCH_YES && (found.timeline != named->timeline ||
 					  found.end_lsn != named->end_lsn)))

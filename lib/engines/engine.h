@@ -532,8 +532,10 @@ struct vouch_engine {
 
 	/* --- new histories and major upgrades ----------------------------- */
 
-	/* Recovers a backup as its tool configured it. */
+	/* Recovers a backup as its tool configured it. Without a recovery
+	 * target, it fails unless it reaches the end of that WAL, if any. */
 	enum vouch_error_code (*backup_recover)(const struct vouch_config *,
+						const struct vouch_stretch *,
 						struct vouch_deadline,
 						vouch_tell *,
 						struct vouch_error *);

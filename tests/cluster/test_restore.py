@@ -4,7 +4,9 @@
 database again on all nodes, on a timeline of its own, and the next failover is proven. The command is killed at each of its
 steps, and run again."""
 import os
+import re
 import sys
+import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -13,7 +15,7 @@ import manual  # noqa: E402
 import stops  # noqa: E402
 from anew import NODES, PGDATA, await_counted, refused, replays, succeeded  # noqa: E402
 from data_loss import ARCHIVE, COPY, back_up, put_back  # noqa: E402
-from labtest import PG_BIN, lab, main  # noqa: E402
+from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
 from leaving import SHELL  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -213,5 +215,119 @@ def interrupted(report):
         report.check("lost early: both standbys have that data", all_have(it, "1", ["n2", "n3"]))
 
 
+class Archiving:
+    """A cluster with a WAL archive that all nodes see, and a backup. The file `gate` runs before each file is archived."""
+
+    def __init__(self, it: Lab, archive: str) -> None:
+        self.it, self.archive = it, archive
+        os.chmod(archive, 0o777)
+        self.gate("true")
+        await_counted(it, "n1", ["n2", "n3"])
+        for node in NODES:
+            for setting in ("archive_mode = on", f"archive_command = 'sh {archive}/gate && cp --sparse=always %p {archive}/%f'",
+                            f"restore_command = 'cp {archive}/%f %p'"):
+                it.sql(node, "alter system set " + setting)
+        it.on("n1", "crm_resource", "--restart", "--resource", "pgsql-clone", timeout=300)
+        await_counted(it, "n1", ["n2", "n3"])
+        back_up(it)
+
+    def gate(self, command: str) -> None:
+        with open(self.archive + "/gate", "w", encoding="utf-8") as file:
+            file.write(command)
+
+    def insert(self, value: int) -> str:
+        """Returns the segment with that commit."""
+        self.it.sql("n1", "insert into dear values (%d)" % value)
+        return str(self.it.sql("n1", "select pg_walfile_name(pg_current_wal_lsn())"))
+
+    def put_back(self) -> None:
+        put_back(self.it)
+        self.it.on("n1", "install", "-o", "postgres", "/dev/null", PGDATA + "/recovery.signal")
+
+    def plan(self) -> str:
+        return " ".join(self.it.on("n1", *COMMAND.split(), "--dry-run").stdout.split())
+
+    def add(self, node: str, old: str) -> None:
+        """The lab has no SSH."""
+        pack, unpack = manual.commands("restore-from-backup.md", "Add the unarchived WAL")
+        for place, text in ((node, pack), ("n1", unpack)):
+            manual.typed(self.it, place, "old=%s dir=%s\n" % (old, PGDATA) + text.replace("/root", self.archive)).check_returncode()
+
+
+def unarchived(report: Report) -> None:
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as archive, lab("anewu") as it:
+        cluster = Archiving(it, archive)
+        cluster.gate("sleep 8")
+        before = it.sql("n1", "select now()")
+        cluster.insert(2)
+        after = it.sql("n1", "select now()")
+        anew.disable(it)
+        cluster.gate("true")
+        cluster.put_back()
+        plan = cluster.plan()
+        report.check("slow archive: the stop has left no WAL unarchived", "archived" not in plan.lower(), plan)
+        done = sign(it, "n1", COMMAND, "n1")
+        succeeded(report, "slow archive: the backup is restored", done)
+        report.check("slow archive: the restore has the last commit", all_have(it, "3"))
+        time = re.findall(r"restore has reached is (\S+Z)\.", " ".join(done.stdout.split()))
+        report.check("slow archive: the result has the time of that commit",
+                     time and it.sql("n1", f"select '{time[0]}'::timestamptz between '{before}' and '{after}'") == "t", done.stdout)
+
+        await_counted(it, "n1", ["n2", "n3"])
+        it.on("n1", "rm", "-r", COPY)
+        it.sql("n1", "drop table dear")
+        back_up(it)
+        cluster.gate("false")
+        first = cluster.insert(2)
+        it.sql("n1", "select pg_switch_wal()")
+        last = cluster.insert(4)
+        anew.disable(it)
+        it.on("n1", "cp", "-a", f"{PGDATA}/pg_wal/{last}", archive)
+        it.on("n1", "sh", "-c", f"mkdir {archive}/old; cp -a {PGDATA}/pg_wal {archive}/old")
+        cluster.put_back()
+        done = sign(it, "n1", COMMAND, "n1")
+        report.check("gap: a recovery that ends early discards nothing", done.returncode == 3 and all(
+            words in " ".join(done.stdout.split()) for words in ("has not reached the end", "no data was discarded")), done.stdout)
+        plan = cluster.plan()
+        report.check("gap: the command can be repeated, and then says what it omits", "no recovery.signal" in plan, plan)
+
+        os.remove(f"{archive}/{last}")
+        cluster.put_back()
+        plan = cluster.plan()
+        report.check("failing archive: the plan names the WAL", f"WAL of n1 ends in segment {last}, which is NOT ARCHIVED" in plan, plan)
+        cluster.gate("true")
+        cluster.add("n1", archive + "/old")
+        report.check("failing archive: the plan finds the added WAL", "archived" not in cluster.plan().lower())
+        succeeded(report, "failing archive: the backup is restored", sign(it, "n1", COMMAND, "n1"))
+        report.check("failing archive: the restore has the last commit", all_have(it, "7"))
+        report.check("failing archive: the new primary archives the added WAL",
+                     it.becomes(lambda: all(os.path.exists(f"{archive}/{name}") for name in (first, last))), os.listdir(archive))
+
+
+def crashed(report: Report) -> None:
+    """The primary is fenced, and its last segment is incomplete."""
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as archive, lab("anewc") as it:
+        cluster = Archiving(it, archive)
+        last = cluster.insert(2)
+        it.wait_for("both standbys have the row", lambda: all(it.sql(node, "select sum(it) from dear") == "3" for node in NODES))
+        for node in ("n2", "n3"):
+            it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", node)
+        it.run("power", "off", "n1")
+        it.wait_for("n1 was fenced", lambda: "OFFLINE: [ n1 ]" in it.on("n2", "crm_mon", "-1").stdout)
+        anew.disable(it, ["n2", "n3"])
+        it.on("n2", "crm_resource", "--clear", "--resource", "pgsql-clone")
+        it.run("power", "on", "n1")
+        it.wait_for("n1 is online", lambda: "Online: [ n1 n2 n3 ]" in it.on("n1", "crm_mon", "-1").stdout)
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        cluster.put_back()
+        plan = cluster.plan()
+        report.check("crash: the plan names the incomplete segment, and the primary",
+                     f"ends in segment {last}, which is NOT ARCHIVED" in plan and "No clean shutdown of the last primary n1" in plan, plan)
+        cluster.add("n2", PGDATA)
+        succeeded(report, "crash: the backup is restored", sign(it, "n1", COMMAND, "n1"))
+        report.check("crash: the restore has the last commit, from a standby's WAL", all_have(it, "3"))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted, "partial": partial}))
+    sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted, "partial": partial, "unarchived": unarchived,
+                   "crashed": crashed}))

@@ -5,6 +5,7 @@
 #include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "diagnosis/sites/site_view.h"
+#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/wal/wal.h"
 #include "records/authority/incarnation.h"
 #include "standby/rejoin.h"
@@ -240,12 +241,69 @@ static void other_site_compare(const struct new_history *it, FILE *plan)
 		      view->both.members[best].name, view->sites.own);
 }
 
+/* Names the nodes' WAL that a restore cannot reach, or promises to reach it. A
+ * clean shutdown of the last primary shows where all WAL ends. */
+static void unarchived_describe(struct new_history *it, FILE *plan)
+{
+	const struct vouch_evidence *evidence = &it->branch.evidence;
+	const struct vouch_loss *loss = &it->branch.progress.loss;
+	const struct vouch_seal *seal = &evidence->seal;
+	const int is_sealed = seal->condition == VOUCH_PRESENT &&
+			      seal->unbroken == VOUCH_YES &&
+			      seal->epoch == loss->epoch;
+	struct vouch_stretch wal = { 0 };
+	char segment[VOUCH_PG_SEGMENT_NAME_SIZE] = "";
+	const char *furthest = loss->lost;
+
+	if (is_sealed)
+		wal = (struct vouch_stretch){ seal->timeline, 0,
+					      seal->record_lsn };
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count) {
+		const struct vouch_stopped *at = &node->stopped;
+
+		if (is_sealed || at->condition != VOUCH_PRESENT ||
+		    at->timeline < wal.timeline ||
+		    (at->timeline == wal.timeline && at->end_lsn <= wal.end))
+			continue;
+		wal = (struct vouch_stretch){ at->timeline, 0, at->end_lsn };
+		furthest = node->name;
+	}
+	if (vouch__pg_file_is_missing(it->config, "recovery.signal"))
+		(void)fputs("The data directory has no recovery.signal, so NO "
+			    "WAL is fetched from the archive.\n",
+			    plan);
+	if (wal.end == 0 || vouch__pg_recovery_finds(it->config, &wal, segment))
+		it->branch.promised = wal;
+	else
+		(void)fprintf(
+			plan,
+			"The WAL of %s ends in segment %s, which is NOT "
+			"ARCHIVED, or which restore_command cannot fetch. "
+			"The restore would lack the last commits.\n",
+			furthest, segment);
+	if (!is_sealed)
+		(void)fprintf(plan,
+			      "No clean shutdown of the last primary %s is "
+			      "recorded, so that node may have unarchived WAL "
+			      "that no other node has.\n",
+			      loss->lost);
+	if (!is_sealed || it->branch.promised.end == 0)
+		(void)fprintf(
+			plan,
+			"To replay and archive that WAL, first copy it "
+			"into %s/pg_wal. See \"Add the unarchived WAL\" in "
+			"restore-from-backup.md.\n",
+			it->config->pgdata);
+}
+
 static void introduce(void *state, FILE *plan)
 {
-	const struct new_history *it = state;
+	struct new_history *it = state;
 	const struct vouch_loss *loss = &it->branch.progress.loss;
 
 	new_history_introduce(state, plan);
+	if (it->branch.progress.history.discards && !it->steps.is_confirmed)
+		unarchived_describe(it, plan);
 	if (it->branch.kind != VOUCH_KIND_ACCEPTED_LOSS ||
 	    it->steps.is_confirmed)
 		return;

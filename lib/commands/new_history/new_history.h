@@ -31,6 +31,7 @@ struct new_history {
 	int is_disabled; /* the resource, when the command began */
 	int is_recorded; /* an earlier run has recorded the new history */
 	int is_claiming; /* from the stop until the start */
+	char last_commit[VOUCH_NAME_SIZE]; /* the time that a restore reached */
 	struct vouch_error error;
 };
 

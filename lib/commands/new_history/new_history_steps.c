@@ -7,6 +7,7 @@
 #include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "commands/progress_wait.h"
+#include "engines/postgresql/wal/wal.h"
 #include "kernel/scratch.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -375,6 +376,11 @@ void new_history_done_say(struct new_history *it, struct vouch_summary *summary)
 {
 	char names[VOUCH_TEXT_SIZE];
 
+	if (it->last_commit[0] != '\0')
+		vouch__summary_say(summary, "",
+				   "The time of the last commit that the "
+				   "restore has reached is %s.",
+				   it->last_commit);
 	if (others_list(it, 1, names) && it->branch.progress.history.discards)
 		vouch__summary_say(summary, "",
 				   "Re-cloning has started for %s. 'vouch "
@@ -483,6 +489,11 @@ enum vouch_error_code new_history_start(void *state)
 		vouch__refusal_remove(it->config, &it->error);
 
 	it->is_claiming = 0;
+	/* The running server may remove this WAL. */
+	if (it->branch.kind == VOUCH_KIND_RESTORE)
+		vouch__pg_last_commit(
+			it->config, it->branch.progress.history.from_timeline,
+			it->branch.progress.history.from_lsn, it->last_commit);
 	if (code == VOUCH_OK)
 		code = vouch__state_forget(it->config, VOUCH_FILE_DIVERGED,
 					   &it->error);

@@ -7,11 +7,12 @@
 
 /* The model's backups need no recovery by a tool. */
 static enum vouch_error_code backup_recover(const struct vouch_config *config,
+					    const struct vouch_stretch *wanted,
 					    struct vouch_deadline deadline,
 					    vouch_tell *report,
 					    struct vouch_error *error)
 {
-	(void)deadline, (void)report;
+	(void)wanted, (void)deadline, (void)report;
 	return pg_writable_check(pg_enter("engine.backup_recover", config),
 				 error);
 }
@@ -71,6 +72,22 @@ SIM_REPLACE(int, vouch__pg_archive_may_continue)
 	(void)timeline, (void)lsn;
 	return pg_enter("engine.archive_may_continue", config)
 		->data.has_restore_command;
+}
+
+/* Both only add sentences to the plan and to the result of a restore. */
+SIM_REPLACE(int, vouch__pg_recovery_finds)
+(const struct vouch_config *config, struct vouch_stretch *wal, char *segment)
+{
+	(void)config, (void)wal;
+	segment[0] = '\0';
+	return 0;
+}
+
+SIM_REPLACE(void, vouch__pg_last_commit)
+(const struct vouch_config *config, uint32_t timeline, uint64_t lsn, char *time)
+{
+	(void)config, (void)timeline, (void)lsn;
+	memcpy(time, "unknown", sizeof("unknown"));
 }
 
 /* The agent keeps the directory of an old history if there is room for it. */

@@ -6,6 +6,7 @@
  */
 #include <sys/wait.h>
 
+#include "common/file_system.h"
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
@@ -146,8 +147,39 @@ enum vouch_error_code vouch__pg_isolated_run(
 	return code;
 }
 
+/* PostgreSQL takes a gap, or a failure of restore_command, for the end of the
+ * WAL. The new history file has the reason why the recovery has ended. */
+static enum vouch_error_code recovery_check(const struct vouch_config *config,
+					    const struct vouch_stretch *wanted,
+					    struct vouch_error *error)
+{
+	char path[PATH_MAX];
+	VOUCH_LOCAL(struct vouch_directory, directory);
+	VOUCH_OWNED_TEXT(text) = NULL;
+
+	VOUCH_TRY(vouch__pg_directory_observe(config, directory, error));
+	VOUCH_EACH (ancestor, directory->history, directory->history_count)
+		if (ancestor->timeline == wanted->timeline &&
+		    ancestor->end_lsn >= wanted->end)
+			return VOUCH_OK;
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/pg_wal/%08X.history",
+			      config->pgdata, directory->timeline));
+	text = vouch__whole_read(path);
+	if (wanted->end == 0 ||
+	    (text && !vouch__ends_with(text, "no recovery target specified\n")))
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"the recovery has not reached the end of the nodes' WAL. "
+		"Earlier WAL is not archived, or the recovery took another "
+		"timeline. Restore the files again, and see \"Add the "
+		"unarchived WAL\" in restore-from-backup.md. To give up the "
+		"later commits instead, repeat the command");
+}
+
 enum vouch_error_code
 vouch__pg_backup_recover(const struct vouch_config *config,
+			 const struct vouch_stretch *wanted,
 			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error)
 {
@@ -170,7 +202,8 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = server_open(config, as_configured, VOUCH_WAL_WAITS,
 				   deadline, error);
-	return server_close(config, code, &end, error);
+	VOUCH_TRY(server_close(config, code, &end, error));
+	return recovery_check(config, wanted, error);
 }
 
 #define RESERVED                                                               \

@@ -8,6 +8,7 @@
 #include "engines/postgresql/wal/wal.h"
 
 enum { FETCH_MS = 10000, FILE_SIZE = 48, RESTORE_SIZE = 8192 };
+enum { SLOW_MS = 30000, SEGMENT_HEADER = 40 };
 
 /* $1 is the data directory, $2 the command, and $3 the file that it writes.
  * $4 is the requested file, and $5 the size of a segment. The command's output
@@ -134,6 +135,27 @@ int vouch__pg_archive_may_continue(const struct vouch_config *config,
 				       control.segment_size, names[i]);
 	return vouch__pg_archive_has(config, NULL, names[0], timeline, names[1],
 				     vouch__deadline_in(FETCH_MS)) != VOUCH_NO;
+}
+
+/* With an archive, the checkpoint of a clean shutdown begins a new segment. */
+int vouch__pg_recovery_finds(const struct vouch_config *config,
+			     struct vouch_stretch *wal, char *segment)
+{
+	struct vouch_pg_control control;
+	char path[VOUCH_NAME_SIZE];
+
+	if (vouch__pg_control_read(config, &control, VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	if (wal->end % control.segment_size == SEGMENT_HEADER)
+		wal->end -= SEGMENT_HEADER;
+	vouch__pg_segment_name(wal->timeline,
+			       (wal->end - 1) / control.segment_size,
+			       control.segment_size, segment);
+	return (VOUCH_FITS(path, "pg_wal/%s", segment) &&
+		vouch__pg_file_exists(config, path)) ||
+	       vouch__pg_archive_ask(config, NULL, segment,
+				     vouch__deadline_in(SLOW_MS)) ==
+		       VOUCH_ARCHIVE_STRAY;
 }
 
 int vouch__pg_archive_fetch(const struct vouch_config *config,

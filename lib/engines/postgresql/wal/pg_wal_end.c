@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "engines/postgresql/rejoin/branch_parts.h"
 #include "engines/postgresql/wal/reader.h"
 #include "engines/postgresql/wal/wal.h"
 
@@ -425,6 +426,32 @@ enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *config,
 	*whole_timeline = last.timeline;
 	*whole_lsn = last.end;
 	return VOUCH_OK;
+}
+
+void vouch__pg_last_commit(const struct vouch_config *config, uint32_t timeline,
+			   uint64_t lsn, char *time)
+{
+	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
+	struct vouch_pg_decoded decoded = { 0 };
+	struct vouch_error ignored = { 0 };
+	struct vouch_pg_record at = { 0 };
+	int is_read =
+		vouch__pg_wal_begin(config, timeline, &wal, &ignored) ==
+			VOUCH_OK &&
+		vouch__pg_wal_before(&wal, lsn, &at, &ignored) == VOUCH_OK;
+
+	while (is_read && !vouch__pg_record_is_commit(&at))
+		is_read = at.previous < at.lsn &&
+			  vouch__pg_wal_record(&wal, at.previous, 0, &at,
+					       &ignored) == VOUCH_OK;
+	memcpy(time, "unknown", sizeof("unknown"));
+	if (is_read &&
+	    vouch__pg_decode(&wal, &at, &decoded, &ignored) == VOUCH_OK &&
+	    decoded.main.left >= sizeof(int64_t))
+		vouch__pg_commit_time((int64_t)vouch__pg_u64(decoded.main.at),
+				      time);
+	free(decoded.content);
+	vouch__pg_wal_close(&wal);
 }
 
 /* --- The WAL after a fork --- */

@@ -88,6 +88,10 @@ vouch__pg_fork_count(const struct vouch_config *config,
 		     const struct vouch_directory *directory, uint64_t lsn,
 		     struct vouch_fork_count *count, struct vouch_error *error);
 
+/* Writes the time of the last commit before that position, or "unknown". */
+void vouch__pg_last_commit(const struct vouch_config *config, uint32_t timeline,
+			   uint64_t lsn, char *time);
+
 /* These parts of the comparison of WAL need no server. */
 
 enum { VOUCH_PG_SAME_PIECE = 16384 };
@@ -151,6 +155,10 @@ enum vouch_answer vouch__pg_archive_has(const struct vouch_config *config,
 /* Returns true unless the archive is known to end before that position. */
 int vouch__pg_archive_may_continue(const struct vouch_config *config,
 				   uint32_t timeline, uint64_t lsn);
+/* Returns true if pg_wal or the archive has the segment in which that WAL ends.
+ * An end at a segment's first record moves back to the segment's start. */
+int vouch__pg_recovery_finds(const struct vouch_config *config,
+			     struct vouch_stretch *wal, char *segment);
 
 /* Fetches a file and discards it. NULL means the configured restore_command. */
 enum vouch_archive_state
