@@ -7,6 +7,7 @@ import os
 import re
 import sys
 import tempfile
+import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -269,9 +270,9 @@ def unarchived(report: Report) -> None:
         done = sign(it, "n1", COMMAND, "n1")
         succeeded(report, "slow archive: the backup is restored", done)
         report.check("slow archive: the restore has the last commit", all_have(it, "3"))
-        time = re.findall(r"restore has reached is (\S+Z)\.", " ".join(done.stdout.split()))
+        reached = re.findall(r"restore has reached is (\S+Z)\.", " ".join(done.stdout.split()))
         report.check("slow archive: the result has the time of that commit",
-                     time and it.sql("n1", f"select '{time[0]}'::timestamptz between '{before}' and '{after}'") == "t", done.stdout)
+                     reached and it.sql("n1", f"select '{reached[0]}'::timestamptz between '{before}' and '{after}'") == "t", done.stdout)
 
         await_counted(it, "n1", ["n2", "n3"])
         it.on("n1", "rm", "-r", COPY)
@@ -328,6 +329,23 @@ def crashed(report: Report) -> None:
         report.check("crash: the restore has the last commit, from a standby's WAL", all_have(it, "3"))
 
 
+def hanging(report: Report) -> None:
+    """Only the stop of the last server waits for the archiver."""
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as archive, lab("anewh") as it:
+        cluster = Archiving(it, archive)
+        cluster.gate("sleep 600")
+        began = time.monotonic()
+        it.on("n1", "crm_standby", "--node", "n1", "--update", "on")
+        it.wait_for("a standby is promoted", lambda: it.promoted() in ("n2", "n3"))
+        seconds = time.monotonic() - began
+        report.check("hanging archive: a stop that a promotion follows does not wait", seconds < 25, seconds)
+        it.on("n1", "crm_resource", "--wait", timeout=300)
+        began = time.monotonic()
+        anew.disable(it)
+        seconds, state = time.monotonic() - began, it.on("n1", "crm_mon", "-1").stdout
+        report.check("hanging archive: the last stop succeeds in time", seconds < 60 and "Failed" not in state, (seconds, state))
+
+
 if __name__ == "__main__":
     sys.exit(main({"restore": restore, "kills": kills, "interrupted": interrupted, "partial": partial, "unarchived": unarchived,
-                   "crashed": crashed}))
+                   "crashed": crashed, "hanging": hanging}))

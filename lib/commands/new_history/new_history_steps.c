@@ -492,7 +492,7 @@ enum vouch_error_code new_history_start(void *state)
 	/* The running server may remove this WAL. */
 	if (it->branch.kind == VOUCH_KIND_RESTORE)
 		vouch__pg_last_commit(
-			it->config, it->branch.progress.history.from_timeline,
+			it->config, it->branch.progress.history.timeline,
 			it->branch.progress.history.from_lsn, it->last_commit);
 	if (code == VOUCH_OK)
 		code = vouch__state_forget(it->config, VOUCH_FILE_DIVERGED,
