@@ -138,6 +138,11 @@ def asynchronous(report: Report) -> None:
         plan = it.on("n2", "vouch", "accept-loss", "--dry-run", check=False, timeout=120)
         report.check("asynchronous: accept-loss warns of the archive", "WAL archive may have MORE WAL" in " ".join(plan.stdout.split()), plan)
         report.check("asynchronous: accept-loss names the statistics", "statistics stay behind" in " ".join(plan.stdout.split()), plan)
+        for state, command, warns in (("is unreadable", "false", True), ("has only the history", "case %f in *.history) : >%p ;; esac", False)):
+            it.sql("n2", f"alter system set restore_command = '{command}'")
+            plan = it.on("n2", "vouch", "accept-loss", "--dry-run", check=False, timeout=120)
+            report.check(f"asynchronous: accept-loss {'warns' if warns else 'does not warn'} of an archive that {state}",
+                         plan.returncode == 0 and ("MORE WAL" in plan.stdout) == warns, plan)
 
 
 if __name__ == "__main__":

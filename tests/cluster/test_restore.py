@@ -304,6 +304,16 @@ def unarchived(report: Report) -> None:
         report.check("failing archive: the new primary archives the added WAL",
                      it.becomes(lambda: all(os.path.exists(f"{archive}/{name}") for name in (first, last))), os.listdir(archive))
 
+        await_counted(it, "n1", ["n2", "n3"])
+        lost = cluster.insert(8)
+        it.sql("n1", "select pg_switch_wal()")
+        cluster.insert(16)
+        anew.disable(it)
+        os.remove(f"{archive}/{lost}")
+        cluster.put_back()
+        codes = [sign(it, "n1", COMMAND, "n1").returncode for _ in range(2)]
+        report.check("gap: the repeated command gives up the later commits", codes == [3, 0] and all_have(it, "7"), codes)
+
 
 def crashed(report: Report) -> None:
     """The primary is fenced, and its last segment is incomplete."""
