@@ -88,6 +88,10 @@ vouch__pg_fork_count(const struct vouch_config *config,
 		     const struct vouch_directory *directory, uint64_t lsn,
 		     struct vouch_fork_count *count, struct vouch_error *error);
 
+/* Writes the time of the last commit before that position, or "unknown". */
+void vouch__pg_last_commit(const struct vouch_config *config, uint32_t timeline,
+			   uint64_t lsn, char *time);
+
 /* These parts of the comparison of WAL need no server. */
 
 enum { VOUCH_PG_SAME_PIECE = 16384 };
@@ -142,16 +146,21 @@ void vouch__pg_archive_observe(const struct vouch_config *config,
 			       struct vouch_deadline deadline,
 			       struct vouch_archive *archive);
 
-/* Requests a file with the configured restore_command, and discards it. */
-enum vouch_archive_state
-vouch__pg_archive_request(const struct vouch_config *config, const char *file,
-			  struct vouch_deadline deadline);
-/* Returns true if the archive has WAL after that position, or fails to respond.
- */
+/* Returns NO only if the command has fetched the history of that timeline, or
+ * the `known` file, just before and just after it has failed for `file`. */
+enum vouch_answer vouch__pg_archive_has(const struct vouch_config *config,
+					const char *command, const char *file,
+					uint32_t timeline, const char *known,
+					struct vouch_deadline deadline);
+/* Returns true unless the archive is known to end before that position. */
 int vouch__pg_archive_may_continue(const struct vouch_config *config,
 				   uint32_t timeline, uint64_t lsn);
+/* Returns true if pg_wal or the archive has the segment in which that WAL ends.
+ * An end at a segment's first record moves back to the segment's start. */
+int vouch__pg_recovery_finds(const struct vouch_config *config,
+			     struct vouch_stretch *wal, char *segment);
 
-/* Has that restore_command fetch the file, and throws it away. */
+/* Fetches a file and discards it. NULL means the configured restore_command. */
 enum vouch_archive_state
 vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		      const char *file, struct vouch_deadline deadline);
