@@ -81,10 +81,6 @@ static enum vouch_error_code node_check(const struct vouch_config *config,
 	VOUCH_LOCAL(struct vouch_config, in_force);
 	const enum vouch_reserve reserve = vouch__reserve_fill(config);
 
-	/* After this error, a later monitor still disconnects the standby. */
-	*in_force = *config;
-	if (vouch__contract_load(in_force, error) != VOUCH_OK)
-		VOUCH_PRINT(report->doubt, "%.200s", error->text);
 	report->uses_reserve = reserve != VOUCH_RESERVE_WHOLE;
 	VOUCH_TRY(vouch__state_store(config, VOUCH_FILE_READINESS, &shape,
 				     report, error));
@@ -92,7 +88,15 @@ static enum vouch_error_code node_check(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not allocate space in %s",
 					config->state_dir);
-	return journal_check(config, error);
+	VOUCH_TRY(journal_check(config, error));
+	*in_force = *config;
+	if (vouch__contract_load(in_force, error) == VOUCH_OK)
+		return VOUCH_OK;
+	if (!vouch__state_is_damaged(config, VOUCH_FILE_CONTRACT))
+		return error->code;
+	/* A later monitor still disconnects this standby for a failover. */
+	VOUCH_PRINT(report->doubt, "%.200s", error->text);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,

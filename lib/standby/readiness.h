@@ -14,9 +14,9 @@ enum { VOUCH_READINESS_FRESH_S = 120 };
 
 struct vouch_readiness {
 	uint64_t at_s; /* by that node's clock; 0: there is no report */
-	char obstacle[VOUCH_TEXT_SIZE]; /* the error of a write */
+	char obstacle[VOUCH_TEXT_SIZE]; /* of a parameter or a write */
 	int uses_reserve;		/* see storage/reserve.h */
-	/* The error of a local connection or of the contract's parameters. A
+	/* The error of a local connection or of a damaged contract record. A
 	 * failover may succeed in spite of it. */
 	char doubt[VOUCH_TEXT_SIZE];
 	/* The members that rejected this node's login, and those that did not
