@@ -256,6 +256,8 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	enum vouch_error_code code;
 
 	agent->deadline = vouch__deadline_in(RENEW_MS);
+	/* The readiness report uses the same logins. */
+	vouch__questions_begin(agent->engine);
 	code = agent_context_open(agent, &context, &error);
 	if (code == VOUCH_OK)
 		agent->engine->history_files_prune(&agent->config);
@@ -267,8 +269,8 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	if (code == VOUCH_OK && agent_has_marker(agent))
 		code = vouch__follow_grants(&context, agent->deadline, &error);
 	if (context.cluster) {
-		agent_score_keep(&context, agent);
-		veto_past_forget(&context, agent);
+		if (veto_past_forget(&context, agent))
+			agent_score_keep(&context, agent);
 		losses_update(&context, agent);
 		agent_upgrade_answer(agent, &context);
 		if (agent_site_hear(agent, &context))
@@ -276,6 +278,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	}
 	vouch__context_close(&context);
 	checks_publish(agent, 1);
+	vouch__questions_end(agent->engine);
 	if (code == VOUCH_OK) {
 		writers_record(agent);
 		return PCMK_OCF_OK;

@@ -186,7 +186,7 @@ static int is_over(const struct agent *agent,
 		       : node->score > 0;
 }
 
-void veto_past_forget(struct vouch_context *context, struct agent *agent)
+int veto_past_forget(struct vouch_context *context, struct agent *agent)
 {
 	struct vouch_cluster_node nodes[VOUCH_NODES_MAX] = { 0 };
 	char text[VOUCH_TEXT_SIZE];
@@ -194,8 +194,11 @@ void veto_past_forget(struct vouch_context *context, struct agent *agent)
 				 ? 0
 				 : vouch__peer_states(context, agent->deadline,
 						      nodes, agent_log);
+	int lacks_score = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
+		lacks_score |= nodes[i].score <= 0 &&
+			       strcmp(nodes[i].name, agent->config.node) == 0;
 		if (!is_over(agent, &nodes[i]))
 			continue;
 		VOUCH_PRINT(
@@ -207,6 +210,7 @@ void veto_past_forget(struct vouch_context *context, struct agent *agent)
 		agent_log(text);
 		veto_failure_forget(context, agent, nodes[i].name);
 	}
+	return lacks_score;
 }
 
 static enum vouch_decision promotion_check(struct vouch_context *context,

@@ -37,8 +37,9 @@ void veto_failure_forget(struct vouch_context *context, struct agent *agent,
 			 const char *node);
 /* The same of each node whose failure is answered by now. With on-fail=block
  * Pacemaker would neither monitor, demote nor promote there as long as that is
- * the newest operation, and again once the node was demoted the next time. */
-void veto_past_forget(struct vouch_context *context, struct agent *agent);
+ * the newest operation, and again once the node was demoted the next time.
+ * Returns true if this node has no positive score, which saves a CIB query. */
+int veto_past_forget(struct vouch_context *context, struct agent *agent);
 /* Collects evidence, and records since when the last primary cannot have
  * written, for the bound of a data loss. */
 void veto_end_record(struct vouch_context *context, struct agent *agent);
