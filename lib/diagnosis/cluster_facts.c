@@ -367,6 +367,10 @@ static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
 		    vouch__facts_is_standby(facts, i) &&
 		    nodes[i].probe.epoch < nodes[lost].probe.epoch)
 			return 1;
+	/* A standby that reports nothing may not have this node's CIB. */
+	if (node != facts->here &&
+	    facts->reported[node] == VOUCH_REPORT_MISSING)
+		return 1;
 	/* A standby publishes only later that it has become a witness. */
 	if (verdict->deciding_rule == VOUCH_RULE_WITNESSED &&
 	    node != facts->here &&
