@@ -21,6 +21,8 @@ enum vouch_error_code vouch__contract_load(struct vouch_config *config,
 	enum vouch_error_code code = vouch__contract_file_read(
 		config, VOUCH_FILE_CONTRACT, &terms, error);
 
+	config->contract_is_unknown =
+		code != VOUCH_OK && code != VOUCH_E_NOT_FOUND;
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
 	if (code == VOUCH_OK)

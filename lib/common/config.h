@@ -86,6 +86,7 @@ struct vouch_config {
 			    */
 	int has_slot_keep; /* the parameter was given, and overrides
 			      postgresql.conf */
+	int contract_is_unknown; /* no parameter: its record is unreadable */
 	int awaits_archiver; /* no parameter: no promotion follows this stop */
 	/* The operator who ran the command, for the records (P6-O1). These
 	 * are no parameters, and they are empty in an agent. */

@@ -408,7 +408,8 @@ struct vouch_engine {
 	void (*crash_explain)(const struct vouch_config *,
 			      char cause[VOUCH_TEXT_SIZE],
 			      char statement[VOUCH_TEXT_SIZE]);
-	/* Was the server started with the configuration's contract? */
+	/* Was the server started with the configuration's contract? If that is
+	 * unknown, NO means that it was started without any contract. */
 	enum vouch_answer (*contract_given)(const struct vouch_config *,
 					    struct vouch_error *);
 	/* Returns where the recovery of a crashed primary would begin, or 0. */

@@ -344,9 +344,9 @@ uint64_t agent_passed_seal(const struct agent *agent,
 void agent_contract_disown(struct agent *agent, const struct vouch_local *local,
 			   uint64_t epoch);
 /* Disowns the commits of a server that writes without a promotion (P6-A1,
- * P6-S1). `comparable` is true if the recorded contract is loaded. */
+ * P6-S1). */
 void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
-			     const struct vouch_local *local, int comparable);
+			     const struct vouch_local *local);
 /* Does either, if it is due, before a demotion or a stop. No monitor may have
  * run yet. */
 void agent_unenforced_disown(struct agent *agent,

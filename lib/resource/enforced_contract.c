@@ -107,12 +107,16 @@ static int is_given(const struct agent *agent)
 }
 
 /* Behind a guard the server may never have had the contract. The WAL then makes
- * no such claim. */
+ * no such claim. A damaged record must not hide a manual start (P6-S1). */
 int agent_lacks_contract(const struct agent *agent,
 			 const struct vouch_local *local)
 {
 	struct vouch_contract_state state = { 0 };
 
+	if (agent->config.contract_is_unknown)
+		return !agent->guards &&
+		       agent->engine->contract_given(&agent->config,
+						     VOUCH_IGNORED) == VOUCH_NO;
 	return local->contract_pinned == VOUCH_NO &&
 	       !vouch__contract_is_live(&agent->config, &local->module) &&
 	       !is_given(agent) &&
@@ -172,7 +176,7 @@ static int is_still_unheld(struct agent *agent,
  * timeline that no proof covers (P6-S1).
  * This node may not disown another node's epoch. */
 void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
-			     const struct vouch_local *local, int comparable)
+			     const struct vouch_local *local)
 {
 	int sealed;
 
@@ -182,7 +186,7 @@ void agent_unpromoted_disown(struct agent *agent, struct vouch_context *context,
 		return;
 	sealed = seal_give_up(agent, context, local->epoch);
 	if (!sealed && local->timeline == local->epoch_timeline &&
-	    (!comparable || !agent_lacks_contract(agent, local)))
+	    !agent_lacks_contract(agent, local))
 		return;
 	if (!sealed)
 		wal_disown(agent);
@@ -338,16 +342,15 @@ static void silent_disown(struct agent *agent, struct vouch_context *context,
 }
 
 static void writable_disown(struct agent *agent, struct vouch_context *context,
-			    const struct vouch_local *local, int comparable)
+			    const struct vouch_local *local)
 {
 	struct vouch_marker marker;
 
 	if (!is_held(agent, local, &marker)) {
-		agent_unpromoted_disown(agent, context, local, comparable);
+		agent_unpromoted_disown(agent, context, local);
 		return;
 	}
-	if (!comparable || marker.timeline == 0 ||
-	    !agent_lacks_contract(agent, local))
+	if (marker.timeline == 0 || !agent_lacks_contract(agent, local))
 		return;
 	wal_disown(agent);
 	agent_log("P6-S1: this server does not enforce the recorded contract, "
@@ -393,20 +396,19 @@ void agent_unenforced_disown(struct agent *agent, struct vouch_context *context)
 	VOUCH_LOCAL(struct agent, seen);
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
-	int comparable;
 
 	*seen = *agent;
-	comparable = vouch__contract_load(&seen->config, &error) == VOUCH_OK;
+	(void)!vouch__contract_load(&seen->config, &error);
 	code = seen->engine->local_observe(&seen->config,
 					   agent_query_deadline(seen, CHECK_MS),
 					   &local, &error);
 	if (local.state == VOUCH_RUN_WRITABLE && local.epoch == 0)
 		promoted_disown(seen, context, &local);
 	if (code == VOUCH_OK && local.state == VOUCH_RUN_WRITABLE)
-		writable_disown(seen, context, &local, comparable);
-	else if (comparable && code != VOUCH_OK)
+		writable_disown(seen, context, &local);
+	else if (code != VOUCH_OK)
 		silent_disown(seen, context, error.text);
-	else if (comparable && local.state == VOUCH_RUN_STARTING)
+	else if (local.state == VOUCH_RUN_STARTING)
 		silent_disown(seen, context,
 			      "the server does not accept "
 			      "connections");

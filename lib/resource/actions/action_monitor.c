@@ -128,9 +128,7 @@ void agent_monitor_observe(struct agent_run *run)
 	int has_cleaned;
 
 	vouch__members_settle(run->config);
-	run->is_comparable =
-		vouch__contract_load(run->config, &error) == VOUCH_OK;
-	if (!run->is_comparable)
+	if (vouch__contract_load(run->config, &error) != VOUCH_OK)
 		agent_reason("%s", error.text);
 	run->state = agent_state_observe(run);
 	if (run->state == AGENT_UNRESPONSIVE)
@@ -161,7 +159,6 @@ int fact_writes_unpromoted(const struct agent_run *run)
 int fact_writes_without_contract(const struct agent_run *run)
 {
 	return run->role == VOUCH_RUN_WRITABLE && !run->agent->guards &&
-	       run->is_comparable &&
 	       run->agent->engine->contract_given(run->config, VOUCH_IGNORED) ==
 		       VOUCH_NO &&
 	       vouch__state_is_there(run->config, VOUCH_FILE_INCARNATION) ==

@@ -163,8 +163,7 @@ void step_elsewhere_fail(struct agent_run *run)
 void step_unpromoted_fail(struct agent_run *run)
 {
 	if (agent_records_open(run))
-		agent_unpromoted_disown(run->agent, run->context, &run->local,
-					run->is_comparable);
+		agent_unpromoted_disown(run->agent, run->context, &run->local);
 	else
 		agent_reason("%s", run->context_error.text);
 	run->result = unpromoted_report(run);
@@ -208,8 +207,7 @@ void step_unverified_fail(struct agent_run *run)
 
 int fact_lacks_contract(const struct agent_run *run)
 {
-	return run->is_comparable &&
-	       agent_lacks_contract(run->agent, &run->local);
+	return agent_lacks_contract(run->agent, &run->local);
 }
 
 void step_contract_disown(struct agent_run *run)

@@ -62,7 +62,6 @@ struct agent_run {
 	enum vouch_decision decision;
 	enum ocf_exitcode old_history_result;
 	unsigned int absent_causes; /* of a degraded result */
-	int is_comparable;	    /* the recorded contract is loaded */
 	int has_just_lost, upstream_is_due, has_divergence;
 	int has_followed, has_adopted, has_restarted;
 	int has_kept_score, has_old_history, was_last_primary, start_can_wait;

@@ -322,6 +322,7 @@ static enum vouch_answer contract_given(const struct vouch_config *config,
 		pg_enter("engine.contract_given", config);
 
 	if (server->run.id &&
+	    !(config->contract_is_unknown && server->run.incarnation[0]) &&
 	    (!pg_has_module(&server->run) || server->run.phase == PG_STARTING))
 		return PG_ANSWER(has_contract(&server->run, config));
 	(void)vouch__error_set(error, VOUCH_E_NOT_FOUND,

@@ -136,6 +136,11 @@ enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 					 "synchronous_standby_names", names);
 	waits = vouch__pg_setting_given(processes.postmaster,
 					"synchronous_commit", "on");
+	if (waits != VOUCH_NO && config->contract_is_unknown) {
+		vouch__error_set(error, VOUCH_E_STATE,
+				 "the recorded contract is unreadable");
+		return VOUCH_UNKNOWN;
+	}
 	/* No request can have reached a server that has yet to open. */
 	if (waits != VOUCH_NO && vouch__pg_loads_module(processes.postmaster) &&
 	    vouch__pg_status_read(config) != VOUCH_PG_STATUS_STARTING) {
