@@ -367,10 +367,6 @@ static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
 		    vouch__facts_is_standby(facts, i) &&
 		    nodes[i].probe.epoch < nodes[lost].probe.epoch)
 			return 1;
-	/* A standby that reports nothing may not have this node's CIB. */
-	if (node != facts->here &&
-	    facts->reported[node] == VOUCH_REPORT_MISSING)
-		return 1;
 	/* A standby publishes only later that it has become a witness. */
 	if (verdict->deciding_rule == VOUCH_RULE_WITNESSED &&
 	    node != facts->here &&
@@ -523,7 +519,7 @@ static void successor_find(struct vouch_facts *facts, uint8_t lost,
 	}
 	successor->ready = knows_less(facts, node) ? VOUCH_UNKNOWN : VOUCH_NO;
 	successor->is_unconfirmed =
-		(uint8_t)may_not_recur(facts, lost, node, verdict);
+		facts->doubt[0] || may_not_recur(facts, lost, node, verdict);
 	vouch__refused_summarize(changed, verdict, NULL, &why);
 	memcpy(successor->why, why.sentences[0].text, sizeof(successor->why));
 	if (source != VOUCH_NO_NODE &&

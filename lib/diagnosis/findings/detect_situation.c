@@ -1190,7 +1190,7 @@ int detect_all_await_fix(struct detection *it)
 }
 
 /* Asynchronous replication and a missing resource have rows of their own. */
-int detect_unready(struct detection *it)
+static int vetoed_find(struct detection *it, int is_unconfirmed)
 {
 	const struct vouch_facts *facts = it->facts;
 
@@ -1199,10 +1199,21 @@ int detect_unready(struct detection *it)
 	for (uint8_t i = 0;
 	     i < facts->evidence->node_count && it->about->count == 0; i++) {
 		if (facts->successors[i].ready == VOUCH_NO &&
+		    facts->successors[i].is_unconfirmed == is_unconfirmed &&
 		    !facts->successors[i].is_obstructed && !facts->parted[i])
 			add(it->about, i);
 	}
 	return it->about->count > 0;
+}
+
+int detect_unready(struct detection *it)
+{
+	return vetoed_find(it, 0);
+}
+
+int detect_possible_veto(struct detection *it)
+{
+	return vetoed_find(it, 1);
 }
 
 int detect_missing_snapshot(struct detection *it)

@@ -932,6 +932,11 @@ ROW(detect_unready, ONCE, TROUBLE(240, "not-ready"),
     .also = "if @p failed now, a promotion of @1 would be vetoed. The reason "
 	    "would be: @q",
     .from = "what-if: the primary is fenced")
+ROW(detect_possible_veto, ONCE, TROUBLE(241, "not-ready"),
+    .says = { "A promotion of @1 may be vetoed. @q", "To see the fix, run:" },
+    .command = "vouch doctor", .on = '1',
+    .also = "a promotion of @1 may be vetoed. The reason would be: @q",
+    .from = "what-if: the primary is fenced")
 ROW(detect_obstructed, EACH_NODE, TROUBLE(242, "not-ready"),
     .says = { "A failover to @o would not succeed. @q",
 	      "To see the fix, run:" },
