@@ -322,10 +322,14 @@ static int snapshot_suppose(const struct vouch_facts *facts, uint8_t lost,
 	struct vouch_fencing_history *history = &changed->fencing;
 
 	if (!last || last->holder != lost || !vouch__facts_is_managed(facts) ||
-	    history->condition != VOUCH_PRESENT ||
-	    (history->snapshot == VOUCH_PRESENT &&
-	     history->snapshot_epoch >= last->epoch))
+	    history->condition != VOUCH_PRESENT)
 		return 0;
+	/* The primary's own snapshot is lost with the primary. */
+	if (history->snapshot == VOUCH_PRESENT &&
+	    history->snapshot_epoch >= last->epoch)
+		return facts->here == lost &&
+		       facts->snapshots[node].epoch != 0 &&
+		       !has_snapshot(facts, last, node);
 	history->snapshot = VOUCH_PRESENT;
 	history->snapshot_epoch = last->epoch;
 	history->snapshot_holder = lost;
