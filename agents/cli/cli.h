@@ -54,7 +54,7 @@ struct cli {
 	const char *address, *reader_address, *print;
 	const char *driver, *socket_timeout;
 	int readers;
-	int without_fencing;
+	int without_fencing, without_rewind;
 	int invite;
 	int until_crash;
 	const char *keep;	 /* --keep */

@@ -69,6 +69,7 @@ static enum cli_status setup_call(struct cli *cli, setup_command *command,
 		.this_site = cli->this_site,
 		.addresses = { cli->address, cli->reader_address },
 		.without_fencing = cli->without_fencing,
+		.without_rewind = cli->without_rewind,
 		.invite = cli->invite,
 		.secret_read = secret_read,
 	};

@@ -1027,6 +1027,13 @@ const struct cli_option cli_table[] = {
 		FLAG(without_fencing),
 	},
 	{
+		.name = "without-rewind",
+		.commands = "setup",
+		.help = "do not grant the privileges that pg_rewind needs",
+		.more = "A diverged node is then always re-cloned.",
+		FLAG(without_rewind),
+	},
+	{
 		.name = "invite",
 		.commands = "setup",
 		.help = "print a join token for a new machine, even if all "

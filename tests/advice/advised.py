@@ -26,7 +26,7 @@ HAS_SUBCOMMAND = (r"vouch( contract| member| site| upgrade-postgresql)?|pcs( \w+
                   r"systemctl|apt-get|dnf|zypper|ufw|nft|ip")
 # These are the starts of sentences or of other texts.
 PROSE = ("it", "vouch contract set", "systemctl does", "pcs", "stonith_admin", "printf")
-SQL = r"SELECT (?:pg_\w+|.*? FROM \w+)|ALTER SYSTEM \w+|(?:ALTER|CREATE|DROP|COMMIT|ROLLBACK) \w+|SHOW|TABLE|VACUUM|CHECKPOINT|SELECT"
+SQL = r"SELECT (?:pg_\w+|.*? FROM \w+)|ALTER SYSTEM \w+|(?:ALTER|CREATE|DROP|COMMIT|ROLLBACK) \w+|GRANT|SHOW|TABLE|VACUUM|CHECKPOINT|SELECT"
 
 
 def vouch_commands() -> set[str]:

@@ -42,6 +42,10 @@ def operations(c):
         c.fixes("[%s]" % check, program)
 
 
+def rewind_privileges(c):
+    c.fixes("privileges for pg_rewind", "runuser", on="n1")
+
+
 def alert(c):
     delete = "cibadmin --delete-all --xpath //alerts/alert --force"
     usage = "$(find /usr/lib* -path '*/vouch/vouch-alert' | head -n 1) --help"
@@ -252,7 +256,7 @@ def running_commands(c):
     c.fixes("eplication is asynchronous", "vouch contract set", STATUS, on="n1")
 
 
-CASES = (pointers, properties, meta_attributes, operations, alert, node_maintenance, stopped_standby, fail_count, constraints,
+CASES = (pointers, properties, meta_attributes, operations, rewind_privileges, alert, node_maintenance, stopped_standby, fail_count, constraints,
          scheduler, fence_devices, missing_device, failed_fencing, unwritten_cib, unprivileged, password_file, settings, slots,
          files, other_directories, failing_start, banned_rejoin, running_commands, split_brain)
 

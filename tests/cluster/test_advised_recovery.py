@@ -26,8 +26,6 @@ def hanging_server(c):
 
 def divergence(c):
     """Only n1 has the last WAL. The checkpoint after the promotion is slow, because it has many pages to write."""
-    c.it.sql("n1", "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
-             "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO vouch")  # for pg_rewind
     c.it.sql("n1", "CREATE TABLE large AS SELECT generate_series(1, 1000000)")
     c.it.run("stall")
     c.it.sql("n1", "SET synchronous_commit = local; CREATE TABLE unreplicated ()")

@@ -110,6 +110,20 @@ def before_a_join(report):
     with fresh_lab("lw", "--nodes", "2") as it:
         files = ("cat", ETC + "/pg_hba.conf", ETC + "/start.conf")
         before = it.on("n1", *files).stdout
+        may_rewind = "select has_function_privilege('vouch', 'pg_read_binary_file(text)', 'execute')"
+        scripted(it, "n1", "setup", "--without-rewind")
+        report.check("setup: --without-rewind grants nothing, nor does a later run",
+                     scripted(it, "n1", "setup") and it.sql("n1", may_rewind) == "f")
+        it.sql("n1", "comment on role vouch is null")  # the role is now the administrator's
+        leave(it, "n1", "--yes")
+        it.put("n1", "/run/password", b"secret")
+        it.sql("n1", "alter role vouch password 'secret'")
+        said = it.on("n1", "vouch", "setup", "--yes", "--password-file=/run/password").stderr
+        report.check("setup: the plan names what the privileges for pg_rewind expose",
+                     "exposes the log directory" in " ".join(said.split()) and it.sql("n1", may_rewind) == "t", said)
+        leave(it, "n1", "--yes")
+        report.check("leave: a role that stays loses those privileges", it.sql("n1", may_rewind) == "f")
+        it.sql("n1", "drop owned by vouch; drop role vouch")
         scripted(it, "n1", "setup")
         started = it.sql("n1", "select pg_postmaster_start_time()")
         leaves(report, it, "n1")

@@ -379,6 +379,14 @@ static void a_warning_fails_no_check(void **state)
 	assert_int_equal(trouble(), 0);
 	assert_true(warns("backup-tool"));
 
+	assert_false(warns("rewind"));
+	for (int i = 0; i < 3; i++) {
+		facts.servers[i].condition = VOUCH_PRESENT;
+		facts.servers[i].lacks_rewind = 1;
+	}
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("rewind"));
+
 	(void)facts_well(state);
 	facts.drift[1].setting_count = 1;
 	VOUCH_COPY(facts.drift[1].rule, "line 3");

@@ -438,8 +438,11 @@ static int database_is_due(void *state, char *text)
 
 	return it->is_primary &&
 	       vouch__step_due(
-		       text, "drop the schema vouch, vouch's replication "
-			     "slots, and the roles that 'vouch setup' created");
+		       text,
+		       "drop the schema vouch, vouch's replication slots, and "
+		       "the roles that 'vouch setup' created; revoke the "
+		       "privileges for pg_rewind from role %s",
+		       it->config->repl_user);
 }
 
 static enum vouch_error_code database_clean(void *state)

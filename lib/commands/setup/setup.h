@@ -26,7 +26,7 @@ struct vouch_setup_options {
 	const char *password_file, *token_file;
 	const char *this_site;
 	const char *addresses[VOUCH_CLIENT_KINDS];
-	int without_fencing;
+	int without_fencing, without_rewind;
 	int invite;
 	/* Reads the one line of a file. For the path "-" it reads what the
 	 * person enters, and does not show it. */

@@ -387,6 +387,30 @@ static enum vouch_error_code role_make(void *state)
 	return setup_access_await(it);
 }
 
+/* A later run must not overrule an administrator who has declined. */
+static int rewind_is_due(void *state, char *text)
+{
+	struct setup_run *it = state;
+
+	return !it->is_begun && !it->options.without_rewind &&
+	       !it->seen.may_rewind &&
+	       vouch__step_due(
+		       text,
+		       "let role %s read the server's files, as pg_rewind "
+		       "requires; beyond a base backup, this exposes the log "
+		       "directory and the targets of symbolic links (to "
+		       "decline, add --without-rewind)",
+		       it->config->repl_user);
+}
+
+static enum vouch_error_code rewind_allow(void *state)
+{
+	struct setup_run *it = state;
+
+	VOUCH_TRY(setup_access_await(it));
+	return vouch__pg_rewind_allow(it->config, setup_soon(), &it->error);
+}
+
 static int adopt_is_due(void *state, char *text)
 {
 	struct setup_run *it = state;
@@ -456,6 +480,7 @@ static const struct vouch_step steps[] = {
 	  .is_due = records_database_is_due,
 	  .run = records_database_make },
 	{ .name = "role", .is_due = role_is_due, .run = role_make },
+	{ .name = "rewind", .is_due = rewind_is_due, .run = rewind_allow },
 	{ .name = "adoption", .is_due = adopt_is_due, .run = adopt },
 	{ .name = "resource",
 	  .is_due = resource_is_due,

@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "diagnosis/sites/site_view.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "summary/obstacle_text.h"
 
 int detect_unknown_version(struct detection *it)
@@ -43,6 +44,26 @@ int detect_known_bug(struct detection *it)
 		    it->name, bug->major, bug->fixed_in);
 	}
 	return reported(it);
+}
+
+int detect_no_rewind(struct detection *it)
+{
+	const struct vouch_config *config = it->snapshot->config;
+	const struct vouch_member *primary = &config->members[it->primary];
+
+	if (!it->snapshot->servers[it->primary].lacks_rewind)
+		return NOT_FOUND;
+	say(it,
+	    "role %s lacks the privileges for pg_rewind, so a diverged node "
+	    "must copy the whole database. Beyond a base backup, they expose "
+	    "the log directory and the targets of symbolic links",
+	    config->repl_user);
+	fix(it,
+	    "On %s, run: runuser -u %s -- psql -h %s -p %u -d %s -c 'GRANT "
+	    "EXECUTE ON FUNCTION " VOUCH_PG_REWIND_FUNCTIONS " TO \"%s\"'",
+	    primary->name, config->system_user, config->socket_dir,
+	    primary->port, config->database, config->repl_user);
+	return FOUND;
 }
 
 /* If the node names the cause itself, the fix is for that cause. */

@@ -372,6 +372,7 @@ ROW(detect_missing_slots, EACH_SUCCESSOR, CHECK("slots", "P6-S1"),
     GROUPED, SWITCHOVER)
 
 /* Backup tools. */
+ROW(detect_no_rewind, PRIMARY, CHECK("rewind", "P6-F3"), WARNING)
 ROW(detect_barman, ONCE, CHECK("backup-tool", "P6-S1"), WARNING)
 ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
 

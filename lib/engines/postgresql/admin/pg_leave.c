@@ -10,6 +10,7 @@
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
@@ -139,6 +140,11 @@ static const char roles_sql[] =
 	" WHERE shobj_description(oid, 'pg_authid') = '" VOUCH_PG_ROLE_MARK "'"
 	" LOOP EXECUTE format('REASSIGN OWNED BY %1$I TO CURRENT_USER;"
 	" DROP OWNED BY %1$I; DROP ROLE %1$I', one); END LOOP; END$$";
+
+/* The members' role may be the administrator's, and then stays. */
+#define REVOKE_SQL                                                             \
+	"DO $$BEGIN REVOKE EXECUTE ON FUNCTION " VOUCH_PG_REWIND_FUNCTIONS     \
+	" FROM \"%s\"; EXCEPTION WHEN undefined_object THEN END$$"
 
 static const char waits_sql[] =
 	"SELECT s <> '' AND (SELECT count(*) FROM pg_stat_replication WHERE "
@@ -276,6 +282,7 @@ vouch__pg_leave_database(const struct vouch_config *config,
 			 struct vouch_deadline deadline, vouch_tell *report,
 			 struct vouch_error *error)
 {
+	char revoke[sizeof(REVOKE_SQL) + VOUCH_NAME_SIZE];
 	VOUCH_PG_CONNECTION(connection);
 
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
@@ -293,6 +300,8 @@ vouch__pg_leave_database(const struct vouch_config *config,
 	for (size_t i = 0; i < VOUCH_COUNT(statements); i++)
 		VOUCH_TRY(vouch__pg_ddl(connection, statements[i], deadline,
 					NULL, error));
+	VOUCH_TRY(VOUCH_BUILD(revoke, error, REVOKE_SQL, config->repl_user));
+	VOUCH_TRY(vouch__pg_ddl(connection, revoke, deadline, NULL, error));
 	return schema_drop(config, connection, &cleaning->confirmed, deadline,
 			   report, error);
 }

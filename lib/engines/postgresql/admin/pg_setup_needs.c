@@ -8,6 +8,7 @@
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
@@ -320,7 +321,8 @@ static const char question[] =
 	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_'),"
 	" EXISTS (SELECT FROM pg_authid WHERE rolname = $1"
 	"  AND starts_with(rolpassword, 'SCRAM')),"
-	" EXISTS (SELECT FROM pg_database WHERE datname = $2)";
+	" EXISTS (SELECT FROM pg_database WHERE datname = $2),"
+	" current_database() = $2 AND " VOUCH_PG_MAY_REWIND("$1");
 /* clang-format on */
 
 enum {
@@ -335,7 +337,8 @@ enum {
 	UNREADABLE,
 	SLOT,
 	HAS_SCRAM,
-	HAS_DATABASE
+	HAS_DATABASE,
+	MAY_REWIND
 };
 
 /* This node connects to its own name, and the others to its outside address. */
@@ -392,6 +395,7 @@ static void answer_take(const struct vouch_config *config,
 	seen->has_data = FLAG(HAS_DATA);
 	seen->role = role_of(result, MEMBER_ROLE);
 	seen->has_scram = FLAG(HAS_SCRAM);
+	seen->may_rewind = FLAG(MAY_REWIND);
 	seen->join_role = role_of(result, JOIN_ROLE);
 	seen->lacks_database = !FLAG(HAS_DATABASE);
 	seen->needs_restart |= !listens_to_members(config);

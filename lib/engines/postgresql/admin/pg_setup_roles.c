@@ -6,6 +6,7 @@
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 
 static void lines_write(const struct vouch_config *config, char *list,
 			FILE *out)
@@ -221,6 +222,24 @@ enum vouch_error_code vouch__pg_role_make(const struct vouch_config *config,
 			      config->repl_user));
 	return role_write(connection, config->repl_user, password, more,
 			  deadline, error);
+}
+
+enum vouch_error_code vouch__pg_rewind_allow(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	char sql[2 * VOUCH_TEXT_SIZE];
+	VOUCH_PG_CONNECTION(connection);
+
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
+	VOUCH_TRY(VOUCH_BUILD(
+		sql, error,
+		"SET LOCAL synchronous_commit = local;"
+		"GRANT EXECUTE ON FUNCTION " VOUCH_PG_REWIND_FUNCTIONS
+		" TO \"%s\"",
+		config->repl_user));
+	return vouch__pg_ddl(connection, sql, deadline, NULL, error);
 }
 
 /* Returns the rest of the statements for role_write(), or NULL. */

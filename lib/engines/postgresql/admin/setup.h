@@ -85,7 +85,8 @@ struct vouch_pg_seen {
 	int is_standby, receives;
 	int has_data; /* a database or a table that initdb did not make */
 	enum vouch_pg_role role, join_role;
-	int has_scram; /* the first has a password of that kind */
+	int has_scram;	/* the first has a password of that kind */
+	int may_rewind; /* ... and the privileges that pg_rewind needs */
 	char hba_file[VOUCH_PATH_SIZE], config_file[VOUCH_PATH_SIZE];
 	char lacking[VOUCH_PATH_SIZE];	  /* lines for postgresql.conf */
 	char overruled[VOUCH_NAME_SIZE];  /* one of them, by ALTER SYSTEM */
@@ -141,6 +142,11 @@ int vouch__pg_password_of(const char *text, const char *role,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_role_make(const struct vouch_config *config, const char *password,
 		    struct vouch_deadline deadline, struct vouch_error *error);
+/* Grants the members' role the privileges that pg_rewind needs. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_rewind_allow(const struct vouch_config *config,
+		       struct vouch_deadline deadline,
+		       struct vouch_error *error);
 
 /* Until then the server gives the first file to whoever has the password, and
  * the second file to the members' role. */
@@ -257,7 +263,7 @@ struct vouch_pg_cleaning {
 };
 
 /* On the running primary: drops vouch's schema, the members' slots, and the
- * roles that vouch setup made. */
+ * roles that vouch setup made. Revokes the privileges for pg_rewind. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_leave_database(const struct vouch_config *config,
 			 const struct vouch_pg_cleaning *cleaning,

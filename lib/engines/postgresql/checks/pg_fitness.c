@@ -10,6 +10,7 @@
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 
 /*
@@ -39,8 +40,8 @@ static const char question[] =
 	" END, CASE WHEN current_setting('archive_mode') <> 'off'"
 	" THEN " FILES_BEHIND " END,"
 	" current_setting('max_prepared_transactions') <> '0',"
-	" current_setting('summarize_wal', true) = 'on'"
-	" FROM pg_stat_get_archiver() a";
+	" current_setting('summarize_wal', true) = 'on'," VOUCH_PG_MAY_REWIND(
+		"current_user") " FROM pg_stat_get_archiver() a";
 
 /* Each column a list: what is decoded there alone, what goes with a promotion,
  * and what streams. On a standby the second are the copies. */
@@ -101,6 +102,7 @@ static int settings_ask(PGconn *connection, struct vouch_deadline deadline,
 		server->release.uses |= VOUCH_PG_USES_TWO_PHASE;
 	if (vouch__pg_value_answer(result, 0, 6) == VOUCH_YES)
 		server->release.uses |= VOUCH_PG_USES_SUMMARIES;
+	server->lacks_rewind = vouch__pg_value_answer(result, 0, 7) == VOUCH_NO;
 	return known;
 }
 

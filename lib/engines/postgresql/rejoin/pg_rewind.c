@@ -321,16 +321,8 @@ enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
 
 static const char privileges_sql[] =
 	"SELECT current_setting('data_checksums') = 'on'"
-	" OR current_setting('wal_log_hints') = 'on',"
-	" has_function_privilege('pg_catalog.pg_ls_dir(text, boolean, "
-	"boolean)',"
-	" 'execute') AND"
-	" has_function_privilege('pg_catalog.pg_stat_file(text, boolean)',"
-	" 'execute') AND"
-	" has_function_privilege('pg_catalog.pg_read_binary_file(text)',"
-	" 'execute') AND"
-	" has_function_privilege('pg_catalog.pg_read_binary_file(text, bigint,"
-	" bigint, boolean)', 'execute')";
+	" OR current_setting('wal_log_hints') = 'on'," VOUCH_PG_MAY_REWIND(
+		"current_user");
 
 /* Finds the primary's segment of a later timeline that contains the fork. A
  * position at the beginning of a segment is named after the previous one. A

@@ -27,6 +27,17 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_source_make(
 	" keepalives_idle=10 keepalives_interval=5 keepalives_count=4 "        \
 	"tcp_user_timeout=30000"
 
+/* pg_rewind calls these functions on the primary. */
+#define VOUCH_PG_REWIND_FUNCTIONS                                              \
+	"pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "     \
+	"pg_read_binary_file(text), "                                          \
+	"pg_read_binary_file(text, bigint, bigint, boolean)"
+/* The SQL for whether a role may call them all. NULL: the role is missing. */
+#define VOUCH_PG_MAY_REWIND(role)                                              \
+	"(SELECT bool_and(has_function_privilege(r.oid, f, 'EXECUTE'))"        \
+	" FROM pg_roles r, regexp_split_to_table('" VOUCH_PG_REWIND_FUNCTIONS  \
+	"', ', (?=pg_)') f WHERE rolname = " role ")"
+
 /* Never under a running server, whatever was seen a moment ago (P6-A1). */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_vacancy_check(const struct vouch_config *config,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
 
@@ -23,10 +24,8 @@ static const char open_question[] =
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog"
 	" RETURN pg_read_file(%L, 0, 16000, true);"
 	" REVOKE ALL ON FUNCTION vouch.site_notice() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.site_notice(),"
-	" pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
-	" pg_read_binary_file(text),"
-	" pg_read_binary_file(text, bigint, bigint, boolean) TO %I',"
+	" GRANT EXECUTE ON FUNCTION vouch.site_notice(), "
+	VOUCH_PG_REWIND_FUNCTIONS " TO %I',"
 	" $2::text, $1::text)"
 	" WHERE has_function_privilege($1::name,"
 	VOUCH_PG_OWN_FUNCTION("site_notice") ", 'EXECUTE') IS NOT TRUE"
