@@ -251,38 +251,6 @@ static enum vouch_error_code pending_work(const struct vouch_config *config,
 		       : items_work(config, &layout, work, error);
 }
 
-static enum vouch_error_code item_detach(const struct vouch_config *config,
-					 const struct vouch_item *item,
-					 const struct paths *paths,
-					 struct vouch_error *error)
-{
-	const int is_link = item->kind == VOUCH_ITEM_LINK;
-	const int is_file = S_ISREG(vouch__path_mode(paths->place));
-
-	if (layout_is_data(item->name) || (!is_link && !is_file) ||
-	    (!is_link && vouch__path_access(paths->place, W_OK) == 0))
-		return VOUCH_OK;
-	if (is_link && is_file)
-		VOUCH_TRY(vouch__admin_of(config)->tree_copy(
-			LAYOUT_FILES(config, error), paths->place, paths->copy,
-			VOUCH_FOLLOW_TOP));
-	VOUCH_TRY(vouch__admin_of(config)->tree_remove(
-		LAYOUT_FILES(config, error), paths->place));
-	if (!is_file || vouch__path_find(paths->copy) != 0)
-		return VOUCH_OK;
-	VOUCH_TRY(vouch__admin_of(config)->tree_copy(
-		LAYOUT_FILES(config, error), paths->copy, paths->place,
-		VOUCH_FOLLOW_TOP));
-	return vouch__admin_of(config)->tree_chmod(LAYOUT_FILES(config, error),
-						   paths->place, 0600);
-}
-
-enum vouch_error_code layout_detach(const struct vouch_config *config,
-				    struct vouch_error *error)
-{
-	return pending_work(config, item_detach, error);
-}
-
 static enum vouch_error_code mode_restore(const struct vouch_config *config,
 					  const struct vouch_item *item,
 					  const struct paths *paths,

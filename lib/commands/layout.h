@@ -43,10 +43,6 @@ layout_record(const struct vouch_config *config,
 void layout_read(const struct vouch_config *config,
 		 struct vouch_inventory *layout);
 int layout_is_pending(const struct vouch_config *config);
-/* pg_rewind fails on a read-only file, and writes through a link. This replaces
- * those of the pending layout with plain copies. */
-VOUCH_MUST_CHECK enum vouch_error_code
-layout_detach(const struct vouch_config *config, struct vouch_error *error);
 /* Applies the pending layout, if there is one. It can be repeated. */
 VOUCH_MUST_CHECK enum vouch_error_code
 layout_restore(const struct vouch_config *config, struct vouch_error *error);

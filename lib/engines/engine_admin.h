@@ -85,8 +85,7 @@ struct vouch_engine_admin {
 	__typeof__(vouch__pg_rewind_possible) *rewind_possible;
 	__typeof__(vouch__pg_mount_check) *mount_check;
 	__typeof__(vouch__pg_copy_check) *copy_check;
-	/* Rewinds the data directory itself. */
-	__typeof__(vouch__pg_rewind) *rewind;
+	__typeof__(vouch__pg_rewind_prepare) *rewind_prepare;
 	/* Both build a draft beside the data directory. */
 	__typeof__(vouch__pg_rewind_draft) *rewind_draft;
 	__typeof__(vouch__pg_copy_draft) *copy_draft;
@@ -97,7 +96,6 @@ struct vouch_engine_admin {
 	__typeof__(vouch__tree_copy) *tree_copy;
 	__typeof__(vouch__tree_remove) *tree_remove;
 	__typeof__(vouch__tree_link) *tree_link;
-	__typeof__(vouch__tree_chmod) *tree_chmod;
 	__typeof__(vouch__tree_sync) *tree_sync;
 	__typeof__(vouch__ownership_read) *ownership_read;
 	__typeof__(vouch__pg_ownership_set) *ownership_set;

@@ -19,6 +19,33 @@ uint32_t vouch__primaries_find(const struct vouch_probe *probes, uint32_t count,
 	return found;
 }
 
+/* A server that responds is consistent. */
+const struct vouch_member *
+vouch__complete_standby(const struct vouch_config *config,
+			const struct vouch_probe *probes,
+			const struct vouch_probe *primary, uint64_t lsn)
+{
+	const struct vouch_member *best = NULL;
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		const struct vouch_probe *probe =
+			&probes[member - config->members];
+
+		if (strcmp(member->name, config->node) != 0 &&
+		    probe->condition == VOUCH_PRESENT &&
+		    probe->in_recovery == VOUCH_YES &&
+		    probe->checksums_clean == VOUCH_YES &&
+		    probe->system_id == primary->system_id &&
+		    probe->timeline == primary->timeline &&
+		    probe->epoch == primary->epoch &&
+		    probe->replayed_lsn >= lsn) {
+			best = member;
+			lsn = probe->replayed_lsn;
+		}
+	}
+	return best;
+}
+
 /* The one member that takes writes. */
 static enum vouch_error_code
 primary_find(const struct vouch_rejoin_facts *facts, uint32_t *primary,

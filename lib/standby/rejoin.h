@@ -55,6 +55,14 @@ struct vouch_rejoin_plan {
 uint32_t vouch__primaries_find(const struct vouch_probe *probes, uint32_t count,
 			       uint32_t but, uint32_t *primary);
 
+/* Returns another standby that has replayed the beginning of the primary's
+ * epoch, and the WAL up to `lsn`, without a checksum failure. Of several, it is
+ * the one with the most WAL. Without one, the result is NULL. */
+const struct vouch_member *
+vouch__complete_standby(const struct vouch_config *config,
+			const struct vouch_probe *probes,
+			const struct vouch_probe *primary, uint64_t lsn);
+
 /* VOUCH_E_STATE: refused, *plan says so too. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__rejoin_check(const struct vouch_rejoin_facts *facts,

@@ -21,6 +21,7 @@
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
@@ -415,9 +416,13 @@ static int try_rewind(char **arguments)
 {
 	const struct vouch_member *member =
 		vouch__config_member(&config, arguments[0]);
+	const struct vouch_files files = { &config, vouch__deadline_in(60000), &error };
+	VOUCH_LOCAL(struct vouch_pg_places, places);
 
-	return (int)vouch__pg_rewind(&config, member, 0,
-				     vouch__deadline_in(60000), NULL, &error);
+	VOUCH_TRY(vouch__pg_copy_check(&config, member, files.deadline, places, &error));
+	VOUCH_TRY(vouch__pg_rewind_draft(&config, member, places, 1, 0, files.deadline, NULL, &error));
+	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
+	return (int)vouch__pg_draft_remove(&files, places);
 }
 
 static int try_copy(char **arguments)

@@ -25,7 +25,7 @@ def hanging_server(c):
 
 
 def divergence(c):
-    """Only n1 has the last WAL. The checkpoint after the promotion is slow, because it has many pages to write."""
+    """Only n1 has the last WAL. The checkpoint after the promotion has many pages to write, so the rejoin must hasten it."""
     c.it.sql("n1", "CREATE TABLE large AS SELECT generate_series(1, 1000000)")
     c.it.run("stall")
     c.it.sql("n1", "SET synchronous_commit = local; CREATE TABLE unreplicated ()")
@@ -35,8 +35,7 @@ def divergence(c):
     c.it.run("power", "on", "n1")
     c.until("n1 has not diverged", lambda: c.findings("n1", "vouch status", "n1 has diverged"))
     c.shows("", "vouch rejoin --dry-run", "unreplicated|discard", "vouch explain reads", "n1")
-    c.sh("n1", "(vouch rejoin --yes && echo rejoined) >/run/rejoin 2>&1 </dev/null &")
-    c.fixes("first checkpoint", "CHECKPOINT", "cat /run/rejoin", "n1", on=c.it.promoted(), proof=lambda: c.findings("n1", "cat /run/rejoin", "rejoined"))
+    c.sh("n1", "timeout 120 vouch rejoin --yes")
 
 
 def no_promotion(c):

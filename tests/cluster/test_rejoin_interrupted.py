@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1, P6-F2: wherever a rejoin is interrupted, the node has a complete data directory, which needs no other node."""
+"""P6-S1, P6-F2: wherever a rejoin is interrupted, the node has a complete data directory, or two other nodes have one."""
 import json
 import os
 import sys
@@ -171,6 +171,33 @@ def third_copy(report):
         report.check("beside two other copies, the policy re-clones a node without room", it.becomes(lambda: it.sql("n1", ROWS) == "100000"))
 
 
+def in_place_cut(report):
+    """The primary is lost while pg_rewind works in place, and then the rewinding node loses power too."""
+    with lab("ip", "--frugal", "--stonith-action", "off") as it:
+        three = Pair(it)
+        it.sql("n1", "grant execute on function %s to vouch" % ", ".join(FUNCTIONS))
+        it.sql("n1", "create table blocked (i int); create table ledger as select generate_series(1, 100000) i")
+        three.choose("rejoin", "automatic")
+        it.wait_for("a standby could take over", lambda: "can take over" in three.status("n2"))
+        three.diverge("n1")
+        it.wait_for("a standby follows the new primary", lambda: it.promoted() and it.streaming(it.promoted()) == 1)
+        new = it.promoted()
+        third = "n3" if new == "n2" else "n2"
+        it.sql(new, "insert into ledger values (0)")
+        it.on(new, "nft", "add table inet slow; add chain inet slow out { type filter hook output priority 0; }; add rule inet slow out "
+              "ip daddr 10.86.0.11 tcp sport 5432 limit rate over 300 kbytes/second burst 8 mbytes drop")
+        it.run("power", "on", "n1")
+        it.wait_for("pg_rewind runs", lambda: it.on("n1", "pgrep", "-x", "pg_rewind"))
+        report.check("the rewind is in place", it.on("n1", "test", "-e", PGDATA + "/global/pg_control", check=False).returncode == 1)
+        it.run("power", "off", "n1")
+        it.wait_for("n1 is fenced", lambda: "OFFLINE: [ n1 ]" in it.on(new, "crm_mon", "-1").stdout)
+        it.run("power", "on", "n1")
+        it.wait_for("the policy resumes", lambda: it.on("n1", "pgrep", "-x", "pg_basebackup"))
+        it.run("power", "off", new)
+        report.check("the third node is promoted beside the incomplete one, without an operator", it.becomes(lambda: it.promoted() == third))
+        report.check("the policy re-clones the node from that primary", it.becomes(lambda: it.sql("n1", ROWS) == "100001" and three.commits(third)))
+
+
 def underestimated(report):
     """Only the tablespace has grown on the primary."""
     with pair("iu") as two:
@@ -215,4 +242,5 @@ def no_room(report):
 
 if __name__ == "__main__":
     sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "tablespace-replaced": tablespace_replaced,
-                   "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated}))
+                   "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated,
+                   "in-place-cut": in_place_cut}))

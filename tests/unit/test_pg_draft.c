@@ -185,13 +185,15 @@ static void old_make(void)
 
 #define DRAFT "data/" VOUCH_PG_DRAFT
 
+static int in_place;
+
 /* Like pg_rewind, this changes the copy through its links. */
 static enum vouch_error_code draft_build(void)
 {
 	int left;
 
 	VOUCH_TRY(vouch__pg_draft_begin(&files, &places));
-	VOUCH_TRY(vouch__pg_draft_fill(&files, &places));
+	VOUCH_TRY(vouch__pg_draft_fill(&files, &places, in_place));
 	left = calls_left;
 	calls_left = 0;
 	assert_true(vouch__whole_is(DRAFT "/pg_wal/" SEGMENT, "old"));
@@ -289,6 +291,44 @@ static void a_swap_can_be_completed(void **state)
 		assert_int_equal(digest(0), new_digest);
 	}
 	is_mounted = 0;
+}
+
+static ino_t inode_of(const char *path)
+{
+	struct stat seen;
+
+	assert_int_equal(stat(path, &seen), 0);
+	return seen.st_ino;
+}
+
+static void a_draft_in_place_takes_the_old_files(void **state)
+{
+	enum vouch_error_code code = VOUCH_E_IO;
+	ino_t table, segment;
+
+	(void)state;
+	in_place = 1;
+	for (int call = 1; code != VOUCH_OK; call++) {
+		old_make();
+		calls_left = call;
+		code = draft_build();
+		calls_left = 0;
+		no_mixture_can_start();
+	}
+	assert_int_equal(access("data/global/pg_control", F_OK), -1);
+	assert_int_equal(swap(), VOUCH_OK);
+	assert_int_equal(draft_remove(), VOUCH_OK);
+	assert_int_equal(digest(0), new_digest);
+	in_place = 0;
+
+	old_make();
+	table = inode_of("data/base/1/old");
+	segment = inode_of("wal/" SEGMENT);
+	assert_int_equal(vouch__pg_draft_begin(&files, &places), VOUCH_OK);
+	assert_int_equal(vouch__pg_draft_fill(&files, &places, 1), VOUCH_OK);
+	assert_int_equal(inode_of(DRAFT "/base/1/old"), table);
+	assert_int_equal(inode_of(DRAFT "/pg_wal/" SEGMENT), segment);
+	assert_int_equal(access("space/PG_15_1/old", F_OK), -1);
 }
 
 static void an_incomplete_draft_replaces_nothing(void **state)
@@ -502,6 +542,7 @@ int main(void)
 		cmocka_unit_test(a_draft_never_changes_the_old_directory),
 		cmocka_unit_test(an_abandoned_draft_is_removed),
 		cmocka_unit_test(a_swap_can_be_completed),
+		cmocka_unit_test(a_draft_in_place_takes_the_old_files),
 		cmocka_unit_test(an_incomplete_draft_replaces_nothing),
 		cmocka_unit_test(a_link_to_the_old_files_is_refused),
 		cmocka_unit_test(the_parent_need_not_be_writable),

@@ -293,9 +293,39 @@ static void a_beginning_that_failed_is_none(void **state)
 	}
 }
 
+static void only_a_standby_with_all_shared_wal_is_a_complete_copy(void **state)
+{
+	static struct vouch_config three = { .node = "n1", .member_count = 3,
+		.members = { { .name = "n1" }, { .name = "n2" }, { .name = "n3" } } };
+	static const struct vouch_probe good = { .condition = VOUCH_PRESENT,
+		.in_recovery = VOUCH_YES, .checksums_clean = VOUCH_YES,
+		.system_id = 7, .timeline = 3, .epoch = 2, .replayed_lsn = 500 };
+	static struct vouch_probe seen[3], bad[7];
+
+	(void)state;
+	seen[0] = seen[1] = seen[2] = good;
+	seen[1].in_recovery = VOUCH_NO;
+	assert_ptr_equal(vouch__complete_standby(&three, seen, &seen[1], 500),
+			 &three.members[2]);
+	VOUCH_EACH (probe, bad, VOUCH_COUNT(bad))
+		*probe = good;
+	bad[0].condition = VOUCH_ABSENT;
+	bad[1].in_recovery = VOUCH_UNKNOWN;
+	bad[2].checksums_clean = VOUCH_NO;
+	bad[3].system_id = 8;
+	bad[4].timeline = 2;
+	bad[5].epoch = 1;
+	bad[6].replayed_lsn = 499;
+	VOUCH_EACH (probe, bad, VOUCH_COUNT(bad)) {
+		seen[2] = *probe;
+		assert_null(vouch__complete_standby(&three, seen, &seen[1], 500));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_a_standby_with_all_shared_wal_is_a_complete_copy),
 		cmocka_unit_test(a_forked_tail_is_named),
 		cmocka_unit_test(a_rogue_timeline_is_named),
 		cmocka_unit_test(what_only_lags_needs_no_rejoin),

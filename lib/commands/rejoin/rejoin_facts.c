@@ -276,6 +276,7 @@ static enum vouch_error_code other_site_add(struct rejoin_run *it)
 	VOUCH_TRY(vouch__sites_read(it->config, &sites, &it->error));
 	VOUCH_TRY(vouch__sites_both(it->config, &sites, both, &it->error));
 	*it->config = *both;
+	it->follows_site = 1;
 	/* A site that was replaced may have used any number. */
 	if (strcmp(standing->last.request_id, VOUCH_CEDED_REPLACED) == 0)
 		it->facts.newest_epoch = 0;

@@ -234,7 +234,7 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 				it->config, rejoin_primary(it), mount->name,
 				vouch__deadline_in(REJOIN_QUERY_MS),
 				&it->error));
-	if (rejoin_gives_up_copy(it))
+	if (rejoin_gives_up_copy(it) && it->lack[0] != '\0')
 		impact_warns(
 			&it->impact,
 			"There is no room for both the old and the new data "
@@ -243,6 +243,13 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 			it->lack, rejoin_primary(it)->name, it->config->node,
 			it->options->keep ? "only the copy that --keep makes"
 					  : "no usable copy of the database");
+	else if (rejoin_gives_up_copy(it))
+		impact_warns(
+			&it->impact,
+			"%s and %s have complete copies, so vouch works in "
+			"place. After an interruption, %s is re-cloned.",
+			rejoin_primary(it)->name, it->standby->name,
+			it->config->node);
 	layout_choose(it);
 	unlogged_name(it);
 	VOUCH_TRY(unarchived_name(it));

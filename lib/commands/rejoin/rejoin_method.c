@@ -126,6 +126,14 @@ static enum vouch_error_code room_find(struct rejoin_run *it)
 		&needs, it->lack);
 }
 
+/* A rewind in place that fails is followed by a re-clone. */
+static int can_be_recloned(struct rejoin_run *it)
+{
+	return it->admin->copy_check(it->config, rejoin_primary(it),
+				     vouch__deadline_in(REJOIN_QUERY_MS),
+				     &it->places, VOUCH_IGNORED) == VOUCH_OK;
+}
+
 enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 {
 	VOUCH_TRY(program_choose(it));
@@ -133,11 +141,14 @@ enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 	VOUCH_TRY(room_find(it));
 	if (rejoin_is_to_overwrite(it))
 		VOUCH_COPY(it->lack, "you have chosen --method=overwrite");
+	it->standby = rejoin_standby_find(it);
+	it->in_place = it->lack[0] != '\0' ||
+		       (it->standby && it->rewind && can_be_recloned(it));
 	return VOUCH_OK;
 }
 
 int rejoin_gives_up_copy(const struct rejoin_run *it)
 {
-	return it->lack[0] != '\0' && it->facts.cut_off == VOUCH_NO &&
+	return it->in_place && it->facts.cut_off == VOUCH_NO &&
 	       it->facts.directory_condition != VOUCH_ABSENT;
 }

@@ -5,49 +5,10 @@
  */
 #include "commands/policies.h"
 #include "commands/rejoin/rejoin_run.h"
-#include "records/events/attempts.h"
 #include "records/events/cluster_history.h"
 #include "standby/divergence.h"
 
 enum { FIRST_PAUSE_MS = 1000, REST_MS = 15000, LAST_PAUSE_MS = 3600000 };
-enum { OTHER_COPIES_NEEDED = 2 };
-
-static uint64_t timeline_begin(const struct vouch_directory *directory)
-{
-	const uint32_t count = directory->history_count;
-
-	return count > 0 ? directory->history[count - 1].end_lsn : 0;
-}
-
-static int outcome_visit(void *state, uint64_t sequence,
-			 struct json_object *json)
-{
-	const struct vouch_attempt_record record =
-		vouch__attempt_record_read(json);
-	struct rejoin_run *it = state;
-
-	(void)sequence;
-	if (record.timeline.value == it->directory.timeline &&
-	    record.start_lsn.value == timeline_begin(&it->directory))
-		it->permit.epoch = record.epoch;
-	return record.epoch != 0;
-}
-
-/* The diverged WAL must lie on one timeline. Either the primary's WAL has the
- * epoch of that timeline, or this node's last promotion began it. */
-static enum vouch_error_code epoch_find(struct rejoin_run *it)
-{
-	if (it->plan.kind != VOUCH_REJOIN_FORKED ||
-	    it->plan.fork_lsn < timeline_begin(&it->directory))
-		return VOUCH_OK;
-	if (it->plan.fork_timeline == it->directory.timeline)
-		return it->admin->timeline_epoch(
-			it->config, rejoin_primary(it), it->directory.timeline,
-			vouch__deadline_in(REJOIN_QUERY_MS), &it->permit.epoch,
-			&it->error);
-	return vouch__journal_visit(it->context.journal, VOUCH_RECORD_OUTCOME,
-				    outcome_visit, it, &it->error);
-}
 
 /* The rejoin ends with crm_resource --clear, which would remove such a ban. */
 static enum vouch_error_code ban_check(struct rejoin_run *it)
@@ -67,30 +28,9 @@ static enum vouch_error_code ban_check(struct rejoin_run *it)
 	return VOUCH_OK;
 }
 
-/* A server that responds is consistent. It counts if it has replayed the
- * beginning of the primary's epoch, on the primary's timeline. */
-static int other_copies_count(const struct rejoin_run *it)
-{
-	const struct vouch_probe *primary = &it->probes[it->plan.primary];
-	int count = 0;
-
-	for (uint32_t i = 0; i < it->config->member_count; i++) {
-		const struct vouch_probe *probe = &it->probes[i];
-
-		count += strcmp(it->config->members[i].name,
-				it->config->node) != 0 &&
-			 probe->condition == VOUCH_PRESENT &&
-			 probe->system_id == primary->system_id &&
-			 probe->timeline == primary->timeline &&
-			 probe->epoch == primary->epoch;
-	}
-	return count;
-}
-
 static enum vouch_error_code room_check(struct rejoin_run *it)
 {
-	if (!rejoin_gives_up_copy(it) ||
-	    other_copies_count(it) >= OTHER_COPIES_NEEDED)
+	if (!rejoin_gives_up_copy(it) || it->standby)
 		return VOUCH_OK;
 	return vouch__error_set(
 		&it->error, VOUCH_E_STATE,
@@ -114,7 +54,7 @@ enum vouch_error_code rejoin_policy_check(struct rejoin_run *it)
 	VOUCH_TRY(room_check(it));
 	it->permit.kind = VOUCH_KIND_REJOIN;
 	it->permit.system_id = it->directory.system_id;
-	VOUCH_TRY(epoch_find(it));
+	VOUCH_TRY(rejoin_epoch_find(it));
 	VOUCH_TRY(vouch__policy_request(&it->context, &it->permit,
 					it->call->dry_run, &it->error));
 	return it->call->dry_run ? ban_check(it) : VOUCH_OK;
@@ -142,7 +82,9 @@ void rejoin_policy_record(const struct rejoin_run *it)
 		vouch__call_warn(it->call, "%s", error.text);
 }
 
-static int succeeds(const struct vouch_call *given, int dry_run)
+/* `has_worked` is set if a step has begun. */
+static int succeeds(const struct vouch_call *given, int dry_run,
+		    int *has_worked)
 {
 	static const struct vouch_rejoin_options options = { .is_by_policy =
 								     1 };
@@ -157,6 +99,7 @@ static int succeeds(const struct vouch_call *given, int dry_run)
 		call->progress = NULL;
 	code = vouch__rejoin(call, &options, &result, &error);
 	json_object_put(call->result);
+	*has_worked = call->step_count > 0;
 	vouch__policy_refusal_note(&given->config,
 				   code == VOUCH_OK ? "" : error.text);
 	return code == VOUCH_OK;
@@ -178,16 +121,20 @@ static void rest(const struct vouch_config *config, uint64_t worked_ms)
 }
 
 /* The dry run keeps a refused rejoin from stopping the server. No monitor runs
- * while the directory is incomplete, so such a rejoin is repeated here. */
+ * while the directory is incomplete, so such a rejoin is repeated here. Waiting
+ * for a primary costs nothing, and has no limit. */
 void vouch__rejoin_by_policy(struct vouch_call *call)
 {
 	const struct vouch_config *config = &call->config;
 	const uint64_t began = vouch__clock_steady_ms();
+	int has_worked;
 
-	if (!vouch__rejoin_is_by_policy(config) && !succeeds(call, 1))
+	if (!vouch__rejoin_is_by_policy(config) &&
+	    !succeeds(call, 1, &has_worked))
 		return;
-	for (int ms = FIRST_PAUSE_MS; !succeeds(call, 0) && ms < LAST_PAUSE_MS;
-	     ms *= 2) {
+	for (int ms = FIRST_PAUSE_MS;
+	     !succeeds(call, 0, &has_worked) && ms < LAST_PAUSE_MS;
+	     ms *= has_worked || ms < REST_MS ? 2 : 1) {
 		const struct vouch_deadline again = vouch__deadline_in(ms);
 
 		while (vouch__rejoin_is_by_policy(config) &&

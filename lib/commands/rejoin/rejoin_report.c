@@ -452,8 +452,7 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 				   why ? why : "");
 	if (it->options->keep)
 		keep_say(it, summary);
-	else if (it->lack[0] == '\0' &&
-		 it->facts.directory_condition != VOUCH_ABSENT)
+	else if (!it->in_place && it->facts.directory_condition != VOUCH_ABSENT)
 		vouch__summary_say(summary, "",
 				   "The old data directory stays until the new "
 				   "one is complete. To keep it afterwards, "

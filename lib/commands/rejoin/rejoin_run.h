@@ -34,6 +34,11 @@ struct rejoin_run {
 	struct vouch_pg_places places;
 	/* Empty if there is room for both the old and the new directory. */
 	char lack[VOUCH_TEXT_SIZE];
+	/* Beside the primary, it has a complete copy; NULL: none has. */
+	const struct vouch_member *standby;
+	int in_place; /* the old directory goes before the new one is complete
+		       */
+	int follows_site;	       /* the primary is at the other site */
 	struct vouch_rejoin_swap swap; /* major is 0 until it is on record */
 	int is_resumed;	  /* an earlier run has completed the new directory */
 	int has_begun;	  /* the plan was confirmed */
@@ -89,9 +94,19 @@ VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_unarchived_save(struct rejoin_run *it);
 VOUCH_MUST_CHECK enum vouch_error_code rejoin_impact_verify(void *state);
 
+/* --- rejoin_in_place.c ---------------------------------------------------- */
+
+/* Queries the members again. Returns a standby that has all the WAL that this
+ * node shares with the primary, or NULL. */
+const struct vouch_member *rejoin_standby_find(struct rejoin_run *it);
+/* Sets permit.epoch to the epoch of the diverged WAL, if that is known. */
+VOUCH_MUST_CHECK enum vouch_error_code rejoin_epoch_find(struct rejoin_run *it);
+VOUCH_MUST_CHECK enum vouch_error_code
+rejoin_end_publish(struct rejoin_run *it);
+
 /* --- rejoin_method.c ------------------------------------------------------ */
 
-/* Fills `rewind`, `how`, `places` and `lack`. */
+/* Fills `rewind`, `how`, `places`, `lack`, `standby` and `in_place`. */
 VOUCH_MUST_CHECK enum vouch_error_code
 rejoin_method_choose(struct rejoin_run *it);
 /* Returns true if a database is given up before the new one is complete. */

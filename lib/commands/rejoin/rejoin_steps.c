@@ -2,7 +2,7 @@
 /*
  * The steps of vouch rejoin. The command saves what would be lost, and builds
  * the new data directory as a draft. Only then does it end the old directory's
- * incarnation, and swap the two. Without room for both, the incarnation ends
+ * incarnation, and swap the two. In place, the incarnation ends
  * first. From that end until the last step, no agent starts a server. If the
  * command is killed in between, only another vouch rejoin completes it.
  */
@@ -90,21 +90,17 @@ static enum vouch_error_code progress_record(struct rejoin_run *it,
 					&it->error);
 }
 
-static int has_room(const struct rejoin_run *it)
-{
-	return it->lack[0] == '\0';
-}
-
 static int early_retire_is_due(void *state, char *text)
 {
+	const struct rejoin_run *it = state;
+
 	(void)text;
-	return !has_room(state);
+	return it->in_place;
 }
 
 static int late_retire_is_due(void *state, char *text)
 {
-	(void)text;
-	return has_room(state);
+	return !early_retire_is_due(state, text);
 }
 
 /* The directory's incarnation ends before its files change (P6-S1). */
@@ -125,13 +121,26 @@ static enum vouch_error_code retire(void *state)
 	struct rejoin_run *it = state;
 
 	VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
-	if (it->facts.cut_off == VOUCH_NO && has_room(it))
+	/* The directory stays complete while the rejoin only waits. */
+	if (it->in_place && it->rewind)
+		VOUCH_TRY(it->admin->rewind_prepare(
+			it->config, rejoin_primary(it), it->work,
+			it->call->progress, &it->error));
+	if (it->facts.cut_off == VOUCH_NO) {
 		VOUCH_TRY(rejoin_layout_renew(it));
-	if (it->facts.cut_off == VOUCH_NO)
 		VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
+	}
 	VOUCH_TRY(past_settle(it));
+	if (rejoin_gives_up_copy(it) && it->standby && !rejoin_standby_find(it))
+		return vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"%s or %s no longer responds with a complete copy "
+			"(P6-S1). Run the same command again",
+			rejoin_primary(it)->name, it->standby->name);
+	if (rejoin_gives_up_copy(it))
+		VOUCH_TRY(rejoin_end_publish(it));
 	VOUCH_TRY(journal_put(it, "begin"));
-	VOUCH_TRY(progress_record(it, has_room(it)));
+	VOUCH_TRY(progress_record(it, !it->in_place));
 	return incarnation_end(it);
 }
 
@@ -149,12 +158,12 @@ static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
 	const enum vouch_error_code code = it->admin->copy_draft(
-		it->config, rejoin_primary(it), &it->places, !has_room(it),
+		it->config, rejoin_primary(it), &it->places, it->in_place,
 		it->work, it->call->progress, &it->error);
 
 	if (code == VOUCH_OK)
-		return has_room(it) ? VOUCH_OK : progress_record(it, 1);
-	if (!has_room(it) || !strstr(it->error.text, VOUCH_PG_NO_SPACE))
+		return it->in_place ? progress_record(it, 1) : VOUCH_OK;
+	if (it->in_place || !strstr(it->error.text, VOUCH_PG_NO_SPACE))
 		return code;
 	return vouch__error_set(
 		&it->error, code,
@@ -166,30 +175,21 @@ static enum vouch_error_code copy(void *state)
 
 static int rewind_is_due(void *state, char *text)
 {
-	if (has_room(state))
+	if (!early_retire_is_due(state, text))
 		(void)vouch__step_due(
 			text, "Copy the data directory, and rewind the copy.");
 	return !copy_is_due(state, text);
 }
 
-static enum vouch_error_code rewind_try(struct rejoin_run *it)
-{
-	if (has_room(it))
-		return it->admin->rewind_draft(it->config, rejoin_primary(it),
-					       &it->places, it->plan.fork_lsn,
-					       it->work, it->call->progress,
-					       &it->error);
-	VOUCH_TRY(layout_detach(it->config, &it->error));
-	return it->admin->rewind(it->config, rejoin_primary(it),
-				 it->plan.fork_lsn, it->work,
-				 it->call->progress, &it->error);
-}
-
 static enum vouch_error_code rewind_run(void *state)
 {
 	struct rejoin_run *it = state;
-	const enum vouch_error_code code = rewind_try(it);
+	const enum vouch_error_code code = it->admin->rewind_draft(
+		it->config, rejoin_primary(it), &it->places, it->in_place,
+		it->plan.fork_lsn, it->work, it->call->progress, &it->error);
 
+	if (code == VOUCH_OK && it->in_place)
+		return progress_record(it, 1);
 	if (code == VOUCH_OK || code == VOUCH_E_TIMEOUT || it->options->method)
 		return code;
 	/* A partly rewound directory is useless, and a base backup replaces it.
@@ -222,7 +222,7 @@ static enum vouch_error_code begin(void *state)
 	VOUCH_TRY(draft_work(it, it->admin->draft_remove, &it->error));
 	if (it->facts.cut_off == VOUCH_NO)
 		VOUCH_TRY(rejoin_unarchived_save(it));
-	if (it->facts.cut_off != VOUCH_NO || !has_room(it))
+	if (it->facts.cut_off != VOUCH_NO || it->in_place)
 		return VOUCH_OK;
 	/* Files that cannot be saved must not be found only after the copy. */
 	VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
@@ -233,10 +233,8 @@ static enum vouch_error_code finish(void *state)
 {
 	struct rejoin_run *it = state;
 
-	if (it->swap.major != 0) {
-		VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
-		VOUCH_TRY(draft_work(it, it->admin->draft_swap, &it->error));
-	}
+	VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
+	VOUCH_TRY(draft_work(it, it->admin->draft_swap, &it->error));
 	VOUCH_TRY(layout_restore(it->config, &it->error));
 	VOUCH_TRY(journal_put(it, "end"));
 	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));

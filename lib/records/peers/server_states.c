@@ -23,6 +23,7 @@ static VOUCH_TABLE(stopped_shape, vouch_stop_record,
 		       "epoch_incarnation", NAME),
 	VOUCH_OPTIONAL(vouch_stop_record, wal_from, "wal_from", WIDE),
 	VOUCH_OPTIONAL(vouch_stop_record, wal_crc, "wal_crc", U32),
+	VOUCH_OPTIONAL(vouch_stop_record, is_given_up, "given_up", FLAG),
 );
 
 /* Sets the record's condition from the result of reading it. */

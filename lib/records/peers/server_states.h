@@ -31,6 +31,8 @@ struct vouch_stop_record {
 	/* The checksum of the WAL from that position on; 0: there is none. */
 	uint64_t wal_from;
 	uint32_t wal_crc;
+	/* A rejoin has written the record, and then given up the directory. */
+	int is_given_up;
 };
 
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -205,31 +205,26 @@ copy_draft(const struct vouch_config *config, const struct vouch_member *member,
 static enum vouch_error_code rewind_draft(const struct vouch_config *config,
 					  const struct vouch_member *member,
 					  const struct vouch_pg_places *places,
-					  uint64_t fork_lsn,
+					  int in_place, uint64_t fork_lsn,
 					  struct vouch_deadline deadline,
 					  vouch_tell *report,
 					  struct vouch_error *error)
 {
 	(void)places, (void)fork_lsn, (void)report;
 	VOUCH_TRY(admin_vacancy_check(config, error));
+	if (in_place)
+		VOUCH_TRY(old_remove(config, error));
 	return draft_make(member, deadline, error);
 }
 
-/* A directory that is partly rewound is no database. */
-static enum vouch_error_code rewind_in_place(const struct vouch_config *config,
-					     const struct vouch_member *member,
-					     uint64_t fork_lsn,
-					     struct vouch_deadline deadline,
-					     vouch_tell *report,
-					     struct vouch_error *error)
+static enum vouch_error_code rewind_prepare(const struct vouch_config *config,
+					    const struct vouch_member *member,
+					    struct vouch_deadline deadline,
+					    vouch_tell *report,
+					    struct vouch_error *error)
 {
-	struct pg_directory copy;
-
-	(void)fork_lsn, (void)report;
-	VOUCH_TRY(old_remove(config, error));
-	VOUCH_TRY(transfer(member, deadline, &copy, error));
-	pg_directory_install(&pg_servers[sim_here()], &copy);
-	return pg_leave("engine.rewind done", VOUCH_OK);
+	(void)member, (void)deadline, (void)report;
+	return admin_vacancy_check(config, error);
 }
 
 static enum vouch_error_code draft_swap(const struct vouch_files *files,
@@ -321,7 +316,7 @@ void admin_rejoin_entries(struct vouch_engine_admin *admin)
 {
 	admin->vacancy_check = admin_vacancy_check;
 	admin->keep_draft = vouch__pg_keep_draft;
-	admin->rewind = rewind_in_place;
+	admin->rewind_prepare = rewind_prepare;
 	admin->vacant = vacant;
 	admin->fork_count = fork_count;
 	admin->branch_read = branch_read;

@@ -9,7 +9,8 @@
  *
  *   1. vouch__pg_draft_begin()
  *   2. pg_basebackup, or vouch__pg_draft_fill() and pg_rewind
- *   3. vouch__pg_draft_finish(); the old directory is still unchanged
+ *   3. vouch__pg_draft_finish(); the old directory is still unchanged, unless
+ *      the draft was filled in place
  *   4. The caller records durably that the swap is due, with the places.
  *   5. vouch__pg_draft_swap(), repeated until it succeeds
  *   6. The caller removes its record.
@@ -47,8 +48,12 @@ vouch_draft_step(const struct vouch_files *files,
 
 /* Creates an empty draft, in the place of an earlier one. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_begin;
-/* Copies the old database into the draft. No link leads out of that copy. */
-VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_fill;
+/* Copies the old database into the draft. No link leads out of that copy. With
+ * `in_place`, PostgreSQL's files are moved instead. That needs no space, and
+ * leaves the data directory without pg_control, so that no server can start. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_draft_fill(const struct vouch_files *files,
+		     const struct vouch_pg_places *places, int in_place);
 /* Fails if a link of the draft leads to the old WAL or an old tablespace. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_check;
 /* Gives the draft's links their final targets, and makes it durable. */

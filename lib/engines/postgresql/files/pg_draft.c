@@ -188,11 +188,32 @@ static int is_needed(const struct vouch_found *entry)
 	       faccessat(AT_FDCWD, entry->path, R_OK, AT_EACCESS) == 0;
 }
 
+struct filling {
+	const char *to;
+	const char *pattern; /* the database's entries */
+	int in_place;
+};
+
+/* A link, or a file of another user, would not be writable in the draft. */
+static enum vouch_error_code entry_bring(const struct vouch_found *entry,
+					 const char *to)
+{
+	const struct filling *filling = entry->data;
+
+	if (filling->in_place && matches(filling->pattern, entry->inner) &&
+	    !S_ISLNK(entry->status.stx_mode) &&
+	    entry->status.stx_uid == geteuid())
+		return vouch__tree_move(entry->files, entry->path, to);
+	return vouch__tree_copy(entry->files, entry->path, to,
+				VOUCH_FOLLOW_ALL);
+}
+
 /* pg_rewind fails on a read-only file, and writes through a link. */
-static enum vouch_error_code data_entry_copy(struct vouch_found *entry)
+static enum vouch_error_code data_entry_bring(struct vouch_found *entry)
 {
 	const struct vouch_files *files = entry->files;
-	VOUCH_TREE_PATH(to, files, (const char *)entry->data, entry->inner);
+	const struct filling *filling = entry->data;
+	VOUCH_TREE_PATH(to, files, filling->to, entry->inner);
 	mode_t mode;
 
 	entry->is_skipped = entry->depth > 0 && !is_needed(entry);
@@ -205,41 +226,69 @@ static enum vouch_error_code data_entry_copy(struct vouch_found *entry)
 	if (S_ISDIR(entry->status.stx_mode))
 		VOUCH_TRY(vouch__tree_make(files, to, 0700));
 	else
-		VOUCH_TRY(vouch__tree_copy(files, entry->path, to,
-					   VOUCH_FOLLOW_ALL));
+		VOUCH_TRY(entry_bring(entry, to));
 	return vouch__tree_chmod(files, to, mode | S_IWUSR);
 }
 
-static enum vouch_error_code part_entry_copy(struct vouch_found *entry)
+static enum vouch_error_code part_entry_bring(struct vouch_found *entry)
 {
-	const struct part *part = entry->data;
-	VOUCH_TREE_PATH(to, entry->files, part->staging, entry->inner);
+	const struct filling *filling = entry->data;
+	VOUCH_TREE_PATH(to, entry->files, filling->to, entry->inner);
 
 	entry->is_skipped = entry->depth > 0;
-	if (!matches(part->pattern, entry->inner))
-		return VOUCH_OK;
-	return vouch__tree_copy(entry->files, entry->path, to,
-				VOUCH_FOLLOW_ALL);
+	return matches(filling->pattern, entry->inner) ? entry_bring(entry, to)
+						       : VOUCH_OK;
 }
 
-static enum vouch_error_code part_fill(const struct part *part)
+static enum vouch_error_code part_fill(const struct part *part, int in_place)
 {
-	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, part_entry_copy,
-					 NULL, part };
+	const struct filling filling = { part->staging, part->pattern,
+					 in_place };
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, part_entry_bring,
+					 NULL, &filling };
 
 	VOUCH_TRY(vouch__tree_walk(part->files, part->place, &walk));
 	return vouch__tree_link(part->files, part->staging, part->link);
 }
 
+static enum vouch_error_code part_copy(const struct part *part)
+{
+	return part_fill(part, 0);
+}
+
+static enum vouch_error_code part_move(const struct part *part)
+{
+	return part_fill(part, 1);
+}
+
+/* pg_control is durably gone before any other file is. */
+static enum vouch_error_code control_move(const struct vouch_files *files,
+					  const char *draft)
+{
+	VOUCH_TREE_PATH(from, files, files->config->pgdata, CONTROL);
+	VOUCH_TREE_PATH(global, files, draft, "global");
+	VOUCH_TREE_PATH(to, files, draft, CONTROL);
+
+	VOUCH_TRY(vouch__tree_make(files, global, 0700));
+	VOUCH_TRY(vouch__tree_move(files, from, to));
+	return vouch__tree_sync(files, draft);
+}
+
 enum vouch_error_code vouch__pg_draft_fill(const struct vouch_files *files,
-					   const struct vouch_pg_places *places)
+					   const struct vouch_pg_places *places,
+					   int in_place)
 {
 	VOUCH_TREE_PATH(draft, files, files->config->pgdata, VOUCH_PG_DRAFT);
-	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, data_entry_copy,
-					 NULL, draft };
+	const struct filling filling = { draft,
+					 "@(" VOUCH_PG_SUBDIRECTORIES ")",
+					 in_place };
+	const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, data_entry_bring,
+					 NULL, &filling };
 
+	if (in_place)
+		VOUCH_TRY(control_move(files, draft));
 	VOUCH_TRY(vouch__tree_walk(files, files->config->pgdata, &walk));
-	return each_part(files, places, part_fill);
+	return each_part(files, places, in_place ? part_move : part_copy);
 }
 
 /* --- finishing a draft ---------------------------------------------------- */

@@ -22,6 +22,8 @@ struct survey {
 	struct disk *disk;   /* that is being measured */
 	const char *pattern; /* the entries that count as data there */
 	uint64_t data_bytes, wal_bytes;
+	uint64_t
+		mounted_bytes; /* on other file systems in the data directory */
 };
 
 /* A missing directory will be created on the file system of its parent. */
@@ -61,6 +63,10 @@ static enum vouch_error_code entry_measure(struct vouch_found *entry)
 	if (vouch__pg_is_draft_name(entry->name))
 		return vouch__tree_size(it->files, entry->path,
 					&it->disk->free_bytes);
+	if (entry->is_mount && fnmatch("@(" VOUCH_PG_SUBDIRECTORIES ")",
+				       entry->name, FNM_EXTMATCH) == 0)
+		VOUCH_TRY(vouch__tree_size(it->files, entry->path,
+					   &it->mounted_bytes));
 	if (fnmatch("@(pg_wal|" VOUCH_PG_WAL_ENTRIES ")", entry->name,
 		    FNM_EXTMATCH) == 0)
 		return vouch__tree_size(it->files, entry->path, &it->wal_bytes);
@@ -129,5 +135,14 @@ enum vouch_error_code vouch__pg_draft_room(
 				       disk->place, (needed >> 20) + 1,
 				       disk->free_bytes >> 20);
 	}
+	/* Even in place, these files are copied into the draft. */
+	if (needs->has_old_wal && it->mounted_bytes > it->disks->free_bytes)
+		return vouch__error_set(
+			files->error, VOUCH_E_STATE,
+			"%s needs %" PRIu64
+			" MB of free space for the files of "
+			"the mount point %s. Free some disk space",
+			files->config->pgdata, (it->mounted_bytes >> 20) + 1,
+			places->mounted);
 	return VOUCH_OK;
 }

@@ -74,6 +74,26 @@ static void place_write(FILE *out, struct place place)
 		(void)fprintf(out, "\"(%u,%u)\"", place.block, place.item);
 }
 
+static void row_note(struct walk *it, struct vouch_branch_table *table,
+		     struct place row)
+{
+	struct vouch_pg_tid *tids;
+
+	if (row.block < table->first_block)
+		table->first_block = row.block;
+	if (row.block > table->last_block)
+		table->last_block = row.block;
+	if (table->tid_count == VOUCH_PG_TIDS_MAX)
+		return;
+	tids = vouch__pg_list_grow(table->tids, table->tid_count,
+				   sizeof(*tids));
+	it->lacks_memory |= !tids;
+	if (!tids)
+		return;
+	tids[table->tid_count++] = (struct vouch_pg_tid){ row.block, row.item };
+	table->tids = tids;
+}
+
 static void change_note(struct walk *it, enum vouch_row_change change,
 			struct place before, struct place after)
 {
@@ -85,10 +105,8 @@ static void change_note(struct walk *it, enum vouch_row_change change,
 	} else if (!it->list) {
 		table->rows[change]++;
 		vouch__pg_times_widen(&table->times, it->time);
-		if (after.item != 0 && after.block < table->first_block)
-			table->first_block = after.block;
-		if (after.item != 0 && after.block > table->last_block)
-			table->last_block = after.block;
+		if (after.item != 0)
+			row_note(it, table, after);
 	} else if (!table->is_internal) {
 		(void)fprintf(it->list, "%s,%u,%s", it->time,
 			      it->commit->top_xid, words[change]);
@@ -334,6 +352,8 @@ void vouch__pg_branch_release(struct vouch_diverged *branch)
 		free(branch->log->commits);
 	}
 	free(branch->log);
+	VOUCH_EACH (table, branch->tables, branch->table_count)
+		free(table->tids);
 	free(branch->tables);
 	memset(branch, 0, sizeof(*branch));
 }

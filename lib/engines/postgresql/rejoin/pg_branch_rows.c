@@ -31,10 +31,9 @@ enum column { SCHEMA, NAME, IS_TOAST, CHANGED, WHOLE, HAS_CODE, OWNER };
 static const char table_sql[] =
 	"SELECT n.nspname, c.relname, c.relkind = 't',"
 	" format('COPY (SELECT ctid, * FROM ONLY %I.%I"
-	" WHERE ctid BETWEEN ''(%s,0)'' AND ''(%s,65535)''"
-	" AND xmin IN (SELECT unnest(%L::xid[])) ORDER BY 1)"
+	" WHERE %s AND xmin IN (SELECT unnest(%L::xid[])) ORDER BY 1)"
 	" TO STDOUT (FORMAT csv, HEADER)', n.nspname, c.relname,"
-	"  $4::bigint, $5::bigint, $6::text),"
+	"  $4::text, $5::text),"
 	" format('COPY %I.%I TO STDOUT (FORMAT csv, HEADER)',"
 	"  n.nspname, c.relname),"
 	" EXISTS (SELECT FROM ("
@@ -58,8 +57,32 @@ static const char table_sql[] =
 /* Constraint exclusion would simplify CHECK constraints and partition keys too.
  * A policy that hides rows from the owner is to be an error. */
 static const char settings_sql[] =
-	"SET constraint_exclusion = off; SET row_security = off";
+	"SET constraint_exclusion = off; SET row_security = off;"
+	"SET enable_seqscan = off; SET jit = off";
 /* clang-format on */
+
+/* Returns the condition for the places of the new rows; free() it. */
+static char *places_text(const struct vouch_branch_table *table)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (!out)
+		return NULL;
+	if (table->tid_count == VOUCH_PG_TIDS_MAX) {
+		(void)fprintf(out, "ctid BETWEEN '(%u,0)' AND '(%u,65535)'",
+			      table->first_block, table->last_block);
+	} else {
+		/* No row has the item number 0. */
+		(void)fputs("ctid = ANY ('{\"(0,0)\"", out);
+		VOUCH_EACH (tid, table->tids, table->tid_count)
+			(void)fprintf(out, ",\"(%u,%u)\"", tid->block,
+				      tid->item);
+		(void)fputs("}')", out);
+	}
+	return vouch__stream_finish(out, &text);
+}
 
 static enum vouch_error_code table_find(const struct vouch_pg_rows *job,
 					PGconn *connection, PGresult **result,
@@ -67,15 +90,17 @@ static enum vouch_error_code table_find(const struct vouch_pg_rows *job,
 {
 	struct vouch_branch_table *table = job->table;
 	const uint32_t numbers[] = { table->space_id, table->database_id,
-				     table->file_id, table->first_block,
-				     table->last_block };
-	char texts[5][16];
-	const char *const values[] = { texts[0], texts[1], texts[2],
-				       texts[3], texts[4], job->xids };
+				     table->file_id };
+	VOUCH_OWNED_TEXT(places) = places_text(table);
+	char texts[3][16];
+	const char *const values[] = { texts[0], texts[1], texts[2], places,
+				       job->xids };
 
-	for (size_t i = 0; i < 5; i++)
+	if (!places)
+		return VOUCH_NO_MEMORY(error);
+	for (size_t i = 0; i < 3; i++)
 		VOUCH_PRINT(texts[i], "%u", numbers[i]);
-	VOUCH_TRY(vouch__pg_query(connection, table_sql, values, 6,
+	VOUCH_TRY(vouch__pg_query(connection, table_sql, values, 5,
 				  job->deadline, result, NULL, error));
 	if (PQntuples(*result) != 1)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,

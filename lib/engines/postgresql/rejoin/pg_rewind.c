@@ -132,15 +132,17 @@ static const char checkpoint_sql[] =
 
 /* pg_rewind takes the primary's timeline from its last checkpoint, up to
  * version 15. Before the first one after a promotion that is the former
- * timeline, and the rewound server would not start. */
+ * timeline, and the rewound server would not start. That checkpoint is spread
+ * over minutes. The members' role can hasten it only by requesting a base
+ * backup, which ends when its connection is closed. */
 static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 					      const struct vouch_member *member,
 					      struct vouch_deadline deadline,
 					      vouch_tell *report,
 					      struct vouch_error *error)
 {
-	enum vouch_answer is_done = VOUCH_UNKNOWN;
 	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_CONNECTION(backup);
 
 	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
 					   &connection, error));
@@ -149,16 +151,21 @@ static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 
 		VOUCH_TRY(vouch__pg_select(connection, checkpoint_sql, deadline,
 					   &result, error));
-		if (is_done == VOUCH_UNKNOWN && report != NULL &&
-		    vouch__pg_value_answer(result, 0, 0) == VOUCH_NO)
-			report("waiting for the primary's first checkpoint "
-			       "since "
-			       "its promotion. To speed this up, run in psql "
-			       "on "
-			       "the primary: CHECKPOINT");
-		is_done = vouch__pg_value_answer(result, 0, 0);
-		if (is_done != VOUCH_NO)
+		if (vouch__pg_value_answer(result, 0, 0) != VOUCH_NO)
 			return VOUCH_OK;
+		if (!backup) {
+			if (report)
+				report("waiting for the primary's first "
+				       "checkpoint since its promotion");
+			VOUCH_TRY(vouch__pg_connect_member(
+				config, member, deadline, &backup, error));
+			/* After a failure, the checkpoint only takes longer. */
+			(void)PQsendQuery(
+				backup,
+				vouch__pg_major_is_at_least(config, 15)
+					? "BASE_BACKUP (CHECKPOINT 'fast')"
+					: "BASE_BACKUP FAST");
+		}
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
 }
@@ -236,6 +243,7 @@ static enum vouch_error_code program_run(const struct vouch_config *config,
 	const char *argv[] = { program,
 			       "--progress",
 			       "--no-ensure-shutdown",
+			       "--no-sync", /* the draft is synced as a whole */
 			       "-D",
 			       config->pgdata,
 			       "--source-server",
@@ -256,11 +264,11 @@ static enum vouch_error_code program_run(const struct vouch_config *config,
 					  error);
 }
 
-static enum vouch_error_code prepare(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct vouch_deadline deadline,
-				     vouch_tell *report,
-				     struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_rewind_prepare(const struct vouch_config *config,
+			 const struct vouch_member *member,
+			 struct vouch_deadline deadline, vouch_tell *report,
+			 struct vouch_error *error)
 {
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
 	VOUCH_TRY(vouch__pg_slot_reserve(config, member, deadline, report,
@@ -271,45 +279,24 @@ static enum vouch_error_code prepare(const struct vouch_config *config,
 enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
-		       const struct vouch_pg_places *places, uint64_t fork_lsn,
-		       struct vouch_deadline deadline, vouch_tell *report,
-		       struct vouch_error *error)
+		       const struct vouch_pg_places *places, int in_place,
+		       uint64_t fork_lsn, struct vouch_deadline deadline,
+		       vouch_tell *report, struct vouch_error *error)
 {
 	const struct vouch_files files = { config, deadline, error };
 	VOUCH_LOCAL(struct vouch_config, draft);
 
 	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
-	VOUCH_TRY(prepare(config, member, deadline, report, error));
+	VOUCH_TRY(vouch__pg_rewind_prepare(config, member, deadline, report,
+					   error));
 	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
-	VOUCH_TRY(vouch__pg_draft_fill(&files, places));
+	VOUCH_TRY(vouch__pg_draft_fill(&files, places, in_place));
 	VOUCH_TRY(recover_alone(draft, fork_lsn, deadline, error));
 	/* Replaying CREATE TABLESPACE points the link at the old files. */
 	VOUCH_TRY(vouch__pg_draft_check(&files, places));
 	VOUCH_TRY(program_run(draft, member, deadline, report, error));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
-}
-
-enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
-				       const struct vouch_member *member,
-				       uint64_t fork_lsn,
-				       struct vouch_deadline deadline,
-				       vouch_tell *report,
-				       struct vouch_error *error)
-{
-	enum vouch_error_code code =
-		prepare(config, member, deadline, report, error);
-
-	if (code == VOUCH_OK)
-		code = recover_alone(config, fork_lsn, deadline, error);
-	if (code == VOUCH_OK)
-		code = program_run(config, member, deadline, report, error);
-	/* Whatever the outcome, no start by anybody may be a primary's
-	 * (P6-A3). */
-	if (code == VOUCH_OK)
-		return vouch__pg_file_ensure(config, "standby.signal", error);
-	vouch__pg_standby_signal_try(config);
-	return code;
 }
 
 /* --- Whether a rewind is possible --- */

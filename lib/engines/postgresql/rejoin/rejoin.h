@@ -52,14 +52,22 @@ enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *why);
 
+/* Waits until the member can be the source of a rewind. It changes no file. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_rewind_prepare(const struct vouch_config *config,
+			 const struct vouch_member *member,
+			 struct vouch_deadline deadline, vouch_tell *report,
+			 struct vouch_error *error);
 /* Builds a complete draft (files/draft.h) by rewinding a copy of the data
- * directory, which itself stays unchanged. */
+ * directory, or with `in_place` the directory's own files. It fails if
+ * pg_rewind has done nothing, or if the server would lack WAL and has no
+ * restore_command. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
-		       const struct vouch_pg_places *places, uint64_t fork_lsn,
-		       struct vouch_deadline deadline, vouch_tell *report,
-		       struct vouch_error *error);
+		       const struct vouch_pg_places *places, int in_place,
+		       uint64_t fork_lsn, struct vouch_deadline deadline,
+		       vouch_tell *report, struct vouch_error *error);
 
 /* Queries the position up to which the primary has flushed its WAL. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -178,6 +186,9 @@ struct vouch_commit_times {
 	char last[VOUCH_COMMIT_TIME_SIZE];
 };
 
+/* With so many new rows, all blocks from the first to the last one are read. */
+enum { VOUCH_PG_TIDS_MAX = 1 << 20 };
+
 struct vouch_branch_table {
 	/* A name that cannot be read is a number: "file 16402". */
 	char database[VOUCH_NAME_SIZE];
@@ -194,6 +205,10 @@ struct vouch_branch_table {
 	/* For the engine: where the table is, and its new rows. */
 	uint32_t space_id, database_id, file_id;
 	uint32_t first_block, last_block;
+	struct vouch_pg_tid {
+		uint32_t block, item;
+	} * tids;
+	size_t tid_count; /* it stops growing at VOUCH_PG_TIDS_MAX */
 };
 
 struct vouch_branch_log;

@@ -47,17 +47,6 @@ void vouch__pg_crash_await(const struct vouch_config *config);
 enum vouch_answer vouch__pg_vacant(const struct vouch_config *config,
 				   struct vouch_error *error);
 
-/* Both leave a directory that starts as a standby of that member; one
- * that was cut off, a directory that must not be started. `fork_lsn` is the
- * point of divergence. The rewind fails if pg_rewind has done nothing, or if
- * the server would lack WAL and has no restore_command. */
-enum vouch_error_code vouch__pg_rewind(const struct vouch_config *config,
-				       const struct vouch_member *member,
-				       uint64_t fork_lsn,
-				       struct vouch_deadline deadline,
-				       vouch_tell *report,
-				       struct vouch_error *error);
-
 /* The server writes the progress of its start into postmaster.pid. Reading
  * that is free, while a connection costs the server a process. */
 

@@ -1,0 +1,58 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""How vouch rejoin gets its new data directory, on plain servers without a cluster manager (P6-S1, P6-F2)."""
+import glob
+import itertools
+import os
+import pathlib
+import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from diverging import data, diverged, follows, rejoin, state_of, table  # noqa: E402
+from labtest import main  # noqa: E402
+
+
+def in_place(report):
+    with diverged(3) as it:
+        it.agent("n3", "stop")
+        said = rejoin(it, "--dry-run")[1]
+        report.check("without a second other copy, the old directory stays", "stays until the new one" in said and "in place" not in said, said)
+        follows(it, "n3")
+        pathlib.Path(data(it), "mine").write_text("kept")
+        inode = os.stat(table(it)).st_ino
+        code, said = rejoin(it)
+        report.check("beside two other copies, the plan says that the rewind is in place", "n2 and n3 have complete copies" in said, said)
+        report.check("the table's file is not copied", code == 0 and "pg_rewind: Done!" in said and os.stat(table(it)).st_ino == inode, said)
+        rows = "".join(pathlib.Path(path).read_text() for path in glob.glob(it.path("n1") + ".state/discarded-*/rows-*.csv"))
+        report.check("the report has the discarded rows, and only those", ",-1\n" in rows and ",2\n" in rows and rows.count("\n") == 4, rows)
+        report.check("the node follows, with its own files", follows(it) and pathlib.Path(data(it), "mine").read_text() == "kept")
+
+
+def killed(report, count):
+    """Each step ends with a sync, and the moves into the draft and out of it are renames."""
+    with diverged(count) as it:
+        places, seen = (it.path("n1"), it.path("n1") + ".state"), set()
+        for place in places:
+            subprocess.run(["cp", "-a", place, place + ".saved"], check=True)
+        for call, numbers in (("syncfs", itertools.count(1)), ("rename", itertools.count(5, 450))):
+            for number in numbers:
+                for place in places:
+                    subprocess.run(["sh", "-c", 'rm -r "$0" && cp -a "$0.saved" "$0"', place], check=True)
+                code, said = rejoin(it, before=("strace", "-o/dev/null", "-etrace=" + call, "-einject=%s:signal=KILL:when=%d" % (call, number)))
+                if code == 0:
+                    break
+                state = state_of(it)
+                seen.add(state)
+                code, again = rejoin(it)
+                if not report.check("%d nodes: a kill at %s %d leaves the %s directory, and a second run completes it" % (count, call, number, state),
+                                    state != "wrong" and code == 0 and follows(it) and "uses pg_rewind" in said and
+                                    (count > 2 or "base backup" not in again), said + again):
+                    return
+                it.agent("n1", "stop")
+        report.check("%d nodes: the kills have met each state" % count, seen == {"old", "incomplete", "new"}, seen)
+
+
+if __name__ == "__main__":
+    sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3)}))
