@@ -89,7 +89,7 @@ struct vouch_engine_admin {
 	/* Both build a draft beside the data directory. */
 	__typeof__(vouch__pg_rewind_draft) *rewind_draft;
 	__typeof__(vouch__pg_copy_draft) *copy_draft;
-	vouch_draft_step *draft_swap, *draft_remove;
+	vouch_draft_step *old_check, *draft_swap, *draft_remove;
 
 	/* --- the node's own files in the data directory ------------------- */
 

@@ -15,7 +15,7 @@ import elsewhere  # noqa: E402
 from anew import PGDATA  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from secrets_watch import Watch  # noqa: E402
-from standbys import FUNCTIONS, ban, diverge, everybody_counts, incarnation, members, rejoin, stopped  # noqa: E402
+from standbys import FUNCTIONS, SWAP_FAILS, ban, diverge, everybody_counts, incarnation, members, rejoin, stopped  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 KEPT = "/var/lib/postgresql/copies/kept"
@@ -108,9 +108,12 @@ def cut_off(report, it):
     report.check("rejoin: by copy: the old data directory still has its commits (P6-S1)", plan.get("discarded_commits", 0) >= 6, plan)
     it.on("n1", "install", "-D", "/dev/null", PGDATA + "/of-root/file")
     done = rejoin(it, "--yes", "--keep=" + KEPT)
-    report.check("rejoin: by copy: it says how far the copy is", " kB (100%)" in done.stderr, done.stderr)
-    report.check("rejoin: by copy: a file that cannot be removed interrupts the swap", "of-root/file" in done.stderr, done.stderr)
+    report.check("rejoin: by copy: a file that cannot be removed is found first",
+                 "of-root" in done.stderr and "Nothing was changed" in done.stderr, done.stderr)
     it.on("n1", "rm", "-r", PGDATA + "/of-root")
+    done = it.on("n1", *SWAP_FAILS, "vouch", "--yes", "--keep=" + KEPT, "rejoin", check=False, timeout=150)
+    report.check("rejoin: by copy: it says how far the copy is", " kB (100%)" in done.stderr, done.stderr)
+    report.check("rejoin: by copy: an error interrupts the swap", "could not rename" in done.stderr.lower(), done.stderr)
     done = it.on("n1", "crm_resource", "--resource", "pgsql", "--force-start", check=False, timeout=120)
     report.check("rejoin: by copy: no server is started on what is left (P6-S1)", done.returncode != 0 and stopped(it, "n1"),
                  done.stdout + done.stderr)

@@ -11,7 +11,7 @@ from anew import PGDATA  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from policies import NODES, Pair, other, pair  # noqa: E402
 from signing import sign  # noqa: E402
-from standbys import FUNCTIONS, stopped  # noqa: E402
+from standbys import FUNCTIONS, SWAP_FAILS, stopped  # noqa: E402
 
 DISK = "/var/lib/postgresql/disk"
 SPACE = DISK + "/space"
@@ -118,7 +118,7 @@ def rewind_cut(two, report, old, new):
 
 
 def swap_cut(report):
-    """A directory that user postgres cannot remove interrupts the swap. The primary writes during the rewind."""
+    """An I/O error interrupts the swap. The primary writes during the rewind."""
     with pair("is") as two:
         it = two.it
         two.choose("rejoin", "manual")
@@ -128,11 +128,11 @@ def swap_cut(report):
         two.until("the node is known to have diverged", lambda: is_closed(it, old))
         it.on(old, "chown", "postgres", DISK)
         rewind_cut(two, report, old, new)
-        shell(it, old, "mkdir {0}/notes; echo mine >{0}/notes/today".format(PGDATA))
+        shell(it, old, "mkdir {0}/notes; echo mine >{0}/notes/today; chown -R postgres: {0}/notes".format(PGDATA))
         it.run("workload", "start", "--clients", "1", "--rate", "50")
-        code, said = vouch(it, old, "--yes", "rejoin", "--method=rewind", "--keep=%s/kept" % DISK)
+        done = it.on(old, *SWAP_FAILS, "vouch", "--yes", "rejoin", "--method=rewind", "--keep=%s/kept" % DISK, check=False, timeout=400)
         it.run("workload", "stop")
-        report.check("the same command gets as far as the swap", code != 0 and "notes/today" in said and "To resume" in said, said)
+        report.check("the same command gets as far as the swap", "Input/output error" in done.stderr and "To resume" in done.stderr, done)
         it.run("power", "off", new)
         two.fenced(new)
         print("# " + two.status(old), flush=True)
@@ -140,7 +140,6 @@ def swap_cut(report):
         report.check("vouch accept-loss advises finishing the rejoin", "vouch rejoin" in said, said)
         code, said = vouch(it, old, "--yes", "rejoin", "--keep=%s/late" % DISK)
         report.check("a new --keep is refused during the swap", code != 0 and "cannot save" in said, said)
-        it.on(old, "chown", "-R", "postgres:", PGDATA + "/notes")
         code, said = vouch(it, old, "--yes", "rejoin")
         report.check("the swap is completed without a primary", code == 0 and shell(it, old, "cat %s/notes/today" % PGDATA) == "mine", said)
         loss_accepted(two, report, old, "100001")

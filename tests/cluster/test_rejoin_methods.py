@@ -11,7 +11,7 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from diverging import data, diverged, follows, rejoin, state_of, table  # noqa: E402
-from labtest import main  # noqa: E402
+from labtest import PG_BIN, main  # noqa: E402
 
 
 def in_place(report):
@@ -54,5 +54,41 @@ def killed(report, count):
         report.check("%d nodes: the kills have met each state" % count, seen == {"old", "incomplete", "new"}, seen)
 
 
+def obstacles(report):
+    """Each of these would stop a re-clone after it has removed pg_control."""
+    with diverged(2) as it:
+        def refuses(what, words, spoil, repair):
+            subprocess.run(["sh", "-ec", spoil], cwd=data(it), check=True)
+            try:
+                code, said = rejoin(it, "--method=overwrite")
+                report.check("%s is found before anything is removed" % what, code != 0 and words in said and state_of(it) == "old", said)
+            finally:
+                subprocess.run(["sh", "-ec", repair], cwd=data(it), check=True)
+
+        refuses("a directory of root", "Permission denied", "mkdir certs; touch certs/ca.crt", "rm -r certs")
+        refuses("a file of root in a sticky directory", "sticky", "mkdir -m 1777 spool; touch spool/job", "rm -r spool")
+        refuses("a mounted file", "mount point", "mount --bind pg_ident.conf pg_ident.conf", "umount pg_ident.conf")
+        if subprocess.run(["sh", "-c", "chattr +i pg_hba.conf && chattr -i pg_hba.conf"], cwd=data(it), check=False).returncode == 0:
+            refuses("an immutable file", "immutable", "chattr +i pg_hba.conf", "chattr -i pg_hba.conf")
+        # The wrapper stands for an administrator who adds a directory during a long base backup.
+        os.mkdir(programs := it.path("programs"))
+        for program in glob.glob(PG_BIN + "*"):
+            os.symlink(program, os.path.join(programs, os.path.basename(program)))
+        os.unlink(programs + "/pg_basebackup")
+        pathlib.Path(programs, "pg_basebackup").write_text('#!/bin/sh\ninstall -D /dev/null {0}/late/file; chmod 500 {0}/late\n'
+                                                           'exec {1}pg_basebackup "$@"\n'.format(data(it), PG_BIN))
+        os.chmod(programs + "/pg_basebackup", 0o755)
+        file = pathlib.Path(it.path("n1") + ".conf")
+        file.write_text(file.read_text().replace(PG_BIN.rstrip("/"), programs))
+        code, said = rejoin(it, "--method=copy")
+        report.check("so is a directory that appears during the copy", code != 0 and "Permission denied" in said and state_of(it) == "old", said)
+        subprocess.run(["rm", "-r", data(it) + "/late"], check=True)
+        it.sql("n2", "set synchronous_commit = local; create table larger as select repeat('x', 1000) from generate_series(1, 100000)")
+        refuses("a lack of space", "room for only",
+                'cd ..; mv data old; mkdir data; mount -t tmpfs -o size=$(($(du -sm old | cut -f1) + 5))m none data; cp -aT old data',
+                "cd ..; umount -l data; rmdir data; mv old data")
+
+
 if __name__ == "__main__":
-    sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3)}))
+    sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3),
+                   "obstacles": obstacles}))

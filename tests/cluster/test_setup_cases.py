@@ -39,6 +39,9 @@ def wrong_joins(it, report, word):
     refused(it, report, "n2", ["join", "n9"], "not a node of this cluster")
     refused(it, report, "n2", ["join", "n1"], "--token-file")
     refused(it, report, "n2", JOIN, "The token is incorrect", "00000-00000-00000-00000")
+    it.on("n3", "sh", "-ec", "pg_ctlcluster $(ls /etc/postgresql) main stop || true; mv {0} {0}.own; mkdir {0}".format(PGDATA))
+    refused(it, report, "n3", JOIN, "must be owned by postgres", word)
+    it.on("n3", "sh", "-ec", "rmdir {0}; mv {0}.own {0}".format(PGDATA))
     it.sql("n2", "create table precious as select 'kept' as what")
     it.on("n2", "sh", "-c", refused(it, report, "n2", JOIN, "contains data", word))
     report.check("the word lasts an hour at most", it.sql(

@@ -261,6 +261,8 @@ enum vouch_error_code rejoin_layout_renew(struct rejoin_run *it)
 {
 	const size_t confirmed = impact_loss_count(&it->impact);
 
+	VOUCH_TRY(it->admin->old_check(
+		VOUCH_FILES(it->config, it->work, &it->error), &it->places));
 	vouch__inventory_free(&it->impact.before);
 	vouch__inventory_free(&it->layout);
 	VOUCH_TRY(it->admin->inventory_take_files(

@@ -239,6 +239,7 @@ enum vouch_error_code join_port_review(struct setup_run *it)
 enum vouch_error_code join_review(struct setup_run *it)
 {
 	const struct vouch_config *config = it->config;
+	struct stat seen;
 
 	if (!it->is_begun && !it->source.port)
 		return setup_refuse(it,
@@ -277,6 +278,13 @@ enum vouch_error_code join_review(struct setup_run *it)
 				    "Stop its server, and move the contents "
 				    "elsewhere",
 				    config->pgdata, config->system_user);
+	if (!join_must_keep(it) && stat(config->pgdata, &seen) == 0 &&
+	    seen.st_uid != config->uid)
+		return setup_refuse(it,
+				    "the data directory must be owned by %s. "
+				    "Run on this node: chown %s: %s",
+				    config->system_user, config->system_user,
+				    config->pgdata);
 	if (access(config->pgdata, F_OK) != 0 &&
 	    !vouch__path_is_replaceable(config->pgdata))
 		return setup_refuse(it,

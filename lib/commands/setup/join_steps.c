@@ -3,8 +3,6 @@
  * that vouch join or vouch rejoin left incomplete (P6-S1). */
 #include "commands/setup/setup_run.h"
 
-#include <sys/stat.h>
-
 #include "commands/members.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/rejoin/rejoin.h"
@@ -263,13 +261,8 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	known = join_is_half_copied(it) ? vouch__rejoin_places(it->config)
 					: join_places(it);
 	VOUCH_TRY(vouch__path_make(it->config->pgdata, 0700, &it->error));
-	if (chmod(it->config->pgdata, 0700) != 0)
-		return setup_refuse(it,
-				    "the data directory must be owned by %s. "
-				    "Run on this node: chown %s: %s",
-				    it->config->system_user,
-				    it->config->system_user,
-				    it->config->pgdata);
+	VOUCH_TRY(vouch__tree_chmod(LAYOUT_FILES(it->config, &it->error),
+				    it->config->pgdata, 0700));
 	VOUCH_TRY(vouch__pg_copy_possible(it->config, primary, setup_soon(),
 					  known, &places, &it->error));
 	VOUCH_TRY(vouch__rejoin_begin(it->config, "copy: vouch join", places,

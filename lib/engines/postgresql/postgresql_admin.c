@@ -51,6 +51,7 @@ const struct vouch_engine_admin vouch__pg_admin = {
 	.rewind_draft = vouch__pg_rewind_draft,
 	.last_copies = vouch__pg_last_copies,
 	.copy_draft = vouch__pg_copy_draft,
+	.old_check = vouch__pg_old_check,
 	.draft_swap = vouch__pg_draft_swap,
 	.draft_remove = vouch__pg_draft_remove,
 	.tree_copy = vouch__tree_copy,

@@ -134,6 +134,13 @@ static enum vouch_answer rewind_possible(const struct vouch_config *config,
 	return VOUCH_NO;
 }
 
+static enum vouch_error_code old_check(const struct vouch_files *files,
+				       const struct vouch_pg_places *places)
+{
+	(void)files, (void)places;
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code old_remove(const struct vouch_config *config,
 					struct vouch_error *error)
 {
@@ -328,6 +335,7 @@ void admin_rejoin_entries(struct vouch_engine_admin *admin)
 	admin->last_copies = last_copies;
 	admin->copy_draft = copy_draft;
 	admin->rewind_draft = rewind_draft;
+	admin->old_check = old_check;
 	admin->draft_swap = draft_swap;
 	admin->draft_remove = draft_remove;
 	admin->tree_remove = tree_remove;

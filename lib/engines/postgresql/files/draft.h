@@ -81,7 +81,7 @@ struct vouch_draft_needs {
 
 /* Estimates whether the draft fits beside the old directory. `lack` is empty if
  * it does, and otherwise names a file system that is too full. Fails if
- * vouch__pg_old_check() does. */
+ * vouch__pg_old_check() does, or if the draft cannot fit at all. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_draft_room(
 	const struct vouch_files *files, const struct vouch_pg_places *places,
 	const struct vouch_draft_needs *needs, char lack[VOUCH_TEXT_SIZE]);

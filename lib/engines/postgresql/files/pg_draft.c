@@ -353,13 +353,18 @@ vouch__pg_draft_finish(const struct vouch_files *files,
 
 /* --- removing the old files ----------------------------------------------- */
 
+static int is_mounted_directory(const struct vouch_found *entry)
+{
+	return entry->is_mount && S_ISDIR(entry->status.stx_mode);
+}
+
 /* Only a file system that has PostgreSQL's files is emptied. */
 static enum vouch_error_code old_entry_choose(struct vouch_found *entry)
 {
 	entry->is_skipped =
-		entry->depth > 0 &&
-		(vouch__pg_is_draft_name(entry->name) ||
-		 (entry->is_mount && !is_of_postgresql(entry->inner)));
+		entry->depth > 0 && (vouch__pg_is_draft_name(entry->name) ||
+				     (is_mounted_directory(entry) &&
+				      !is_of_postgresql(entry->inner)));
 	return VOUCH_OK;
 }
 
@@ -390,24 +395,43 @@ enum vouch_error_code vouch__pg_old_remove(const struct vouch_files *files,
 	return vouch__tree_walk(files, files->config->pgdata, &walk);
 }
 
+/* Returns why the entry cannot be removed, or NULL. */
+static const char *obstacle_of(const struct vouch_found *entry,
+			       const char *parent)
+{
+	struct stat seen;
+
+	if (faccessat(AT_FDCWD, parent, W_OK | X_OK, AT_EACCESS) != 0)
+		return strerror(errno);
+	if (entry->status.stx_attributes &
+	    (STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND))
+		return "it is immutable or append-only";
+	if (entry->status.stx_uid != geteuid() && stat(parent, &seen) == 0 &&
+	    (seen.st_mode & S_ISVTX) && seen.st_uid != geteuid())
+		return "its directory has the sticky bit";
+	return entry->is_mount ? "it is a mount point" : NULL;
+}
+
 /* A directory that the user cannot read ends the walk with an error. */
 static enum vouch_error_code old_entry_check(struct vouch_found *entry)
 {
 	char parent[PATH_MAX];
+	const char *obstacle;
 
-	if (entry->depth == 0 || entry->is_mount)
+	if (entry->depth == 0 || is_mounted_directory(entry))
 		return VOUCH_OK;
 	VOUCH_PRINT(parent, "%.*s",
 		    (int)(strlen(entry->path) - strlen(entry->name) - 1),
 		    entry->path);
-	if (faccessat(AT_FDCWD, parent, W_OK | X_OK, AT_EACCESS) == 0)
+	obstacle = obstacle_of(entry, parent);
+	if (!obstacle)
 		return VOUCH_OK;
 	return vouch__error_set(
 		entry->files->error, VOUCH_E_STATE,
-		"the user %s cannot remove the files in %.200s: %s. Make that "
-		"directory writable for %s, or move it away",
-		entry->files->config->system_user, parent, strerror(errno),
-		entry->files->config->system_user);
+		"the user %s cannot remove %.60s in %.200s: %s. Let that user "
+		"remove the file, or move the file away",
+		entry->files->config->system_user, entry->name, parent,
+		obstacle);
 }
 
 static enum vouch_error_code part_entry_choose(struct vouch_found *entry)

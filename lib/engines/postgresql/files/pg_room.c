@@ -115,6 +115,7 @@ enum vouch_error_code vouch__pg_draft_room(
 {
 	VOUCH_LOCAL(struct survey, it);
 	double growth = 1;
+	uint64_t free_bytes = 0;
 
 	it->files = files;
 	lack[0] = '\0';
@@ -128,6 +129,7 @@ enum vouch_error_code vouch__pg_draft_room(
 		const uint64_t needed =
 			data + data / MARGIN_DIVISOR + disk->other_bytes;
 
+		free_bytes += disk->data_bytes > 0 ? disk->free_bytes : 0;
 		if (needed > disk->free_bytes)
 			(void)snprintf(lack, VOUCH_TEXT_SIZE,
 				       "%.120s needs %" PRIu64 " MB of free "
@@ -135,6 +137,16 @@ enum vouch_error_code vouch__pg_draft_room(
 				       disk->place, (needed >> 20) + 1,
 				       disk->free_bytes >> 20);
 	}
+	/* Each share is an estimate, so only their sum is a reason to refuse.
+	 */
+	free_bytes += it->data_bytes + it->wal_bytes;
+	if (it->data_bytes > 0 && needs->primary_bytes > free_bytes)
+		return vouch__error_set(
+			files->error, VOUCH_E_STATE,
+			"the primary's databases have %" PRIu64 " MB, and even "
+			"without its old data directory, this node has room "
+			"for only %" PRIu64 " MB. Free some disk space",
+			needs->primary_bytes >> 20, free_bytes >> 20);
 	/* Even in place, these files are copied into the draft. */
 	if (needs->has_old_wal && it->mounted_bytes > it->disks->free_bytes)
 		return vouch__error_set(

@@ -80,6 +80,8 @@ enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
 	*places = NULL;
 	VOUCH_TRY(vouch__pg_places_decode(known, found, error));
 	VOUCH_TRY(vouch__pg_copy_check(config, member, deadline, found, error));
+	VOUCH_TRY(vouch__pg_old_check(VOUCH_FILES(config, deadline, error),
+				      found));
 	*places = vouch__pg_places_encode(found);
 	if (!*places)
 		return VOUCH_NO_MEMORY(error);
