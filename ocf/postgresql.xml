@@ -77,6 +77,16 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">Rejoin a diverged node automatically</shortdesc>
 <content type="string" default="manual"/>
 </parameter>
+<parameter name="clone_from" required="0" reloadable="1">
+<longdesc lang="en">The source of a base backup, when a node joins or is re-cloned: primary or standby. Without a suitable standby, or after a failure, vouch uses the primary.</longdesc>
+<shortdesc lang="en">Source of a base backup</shortdesc>
+<content type="string" default="primary"/>
+</parameter>
+<parameter name="clone_max_rate" required="0" reloadable="1">
+<longdesc lang="en">The most data that a base backup transfers in a second, from 1MB to 1024MB. By default there is no limit.</longdesc>
+<shortdesc lang="en">Rate limit of a base backup</shortdesc>
+<content type="string"/>
+</parameter>
 <parameter name="server_module" required="0" reloadable="1">
 <longdesc lang="en">With "on", PostgreSQL loads vouch's server module. Clients then see a commit only when it is replicated, and a contract change needs no restart. A commit that waits for a standby can no longer be cancelled. If the module is missing or incompatible, the server starts without it, and is degraded. A change applies at each server's next start: run 'vouch restart'.</longdesc>
 <shortdesc lang="en">Load the server module</shortdesc>

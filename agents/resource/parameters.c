@@ -42,6 +42,8 @@ static const struct at_reload {
 	{ "unreachable_primary", 0, "wait" },
 	{ "commit_timeout", 0, NULL },
 	{ "rejoin", 0, "manual" },
+	{ "clone_from", 0, NULL },
+	{ "clone_max_rate", 0, NULL },
 	/* These two wait for the next start, which `vouch restart` gives to one
 	 * server at a time. */
 	{ "server_module", 0, NULL },

@@ -29,6 +29,7 @@ enum value_type {
 	VALUE_TIME,
 	VALUE_SIZE,
 	VALUE_SSLMODE,
+	VALUE_RATE,
 };
 
 /* A parameter with two values stores one of two numbers in an int or enum. */
@@ -83,6 +84,8 @@ static const struct key {
 	  SWITCH(yields_when_unreachable, "wait", "switchover") },
 	{ "commit_timeout", .type = VALUE_COMMIT_TIMEOUT },
 	{ "rejoin", SWITCH(rejoins_itself, "manual", "automatic") },
+	{ "clone_from", SWITCH(clones_from_standby, "primary", "standby") },
+	{ "clone_max_rate", .type = VALUE_RATE },
 	{ "server_module", SWITCH(loads_module, "off", "on") },
 	{ "asynchronous_writers",
 	  SWITCH(forces_synchronous_commit, "allow", "wait") },
@@ -367,6 +370,21 @@ static enum vouch_error_code size_parse(struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* pg_basebackup takes no higher rate. */
+static enum vouch_error_code rate_parse(struct vouch_config *config,
+					const char *value,
+					struct vouch_error *error)
+{
+	const long number = strtol(value, NULL, 10);
+
+	if (strcmp(value + strspn(value, "0123456789"), "MB") != 0 ||
+	    number < 1 || number > 1024)
+		return bad(error, "clone_max_rate",
+			   "must be between 1MB and 1024MB, for each second");
+	config->clone_rate_mb = (int)number;
+	return VOUCH_OK;
+}
+
 /* "fence_new external/own", with one blank between two. */
 static enum vouch_error_code agents_parse(struct vouch_config *config,
 					  const char *value,
@@ -441,6 +459,8 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 		return size_parse(config, value, error);
 	case VALUE_SSLMODE:
 		return sslmode_parse(config, value, error);
+	case VALUE_RATE:
+		return rate_parse(config, value, error);
 	case VALUE_MEMBERS:
 		return vouch__config_members_set(config, value, error);
 	case VALUE_NAME:

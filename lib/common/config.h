@@ -60,6 +60,8 @@ struct vouch_config {
 	int forces_synchronous_commit; /* asynchronous_writers=wait */
 	int revokes_absent;	       /* absent_standby=revoke */
 	int yields_when_unreachable;   /* unreachable_primary=switchover */
+	int clones_from_standby;       /* clone_from=standby */
+	int clone_rate_mb;	       /* for each second; 0: no limit */
 	int commit_timeout_s;
 	char ping_addresses[VOUCH_TEXT_SIZE]; /* separated by spaces */
 	char pgdata[VOUCH_PATH_SIZE];

@@ -135,7 +135,9 @@ uint8_t vouch__facts_busy_node(const struct vouch_facts *facts, uint8_t about)
 {
 	for (uint8_t i = 0; i < VOUCH_NODES_MAX; i++)
 		if (facts->command[i][0] != '\0' &&
-		    (strcmp(facts->command[i], VOUCH_REJOIN_COMMAND) != 0 ||
+		    (!vouch__is_one_of(facts->command[i],
+				       VOUCH_LIST(VOUCH_REJOIN_COMMAND,
+						  VOUCH_JOIN_COMMAND)) ||
 		     about == i))
 			return i;
 	return VOUCH_NO_NODE;

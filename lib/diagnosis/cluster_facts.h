@@ -113,6 +113,7 @@ struct vouch_facts {
 	/* A command that begins a new history was interrupted on that node. */
 	uint8_t is_unfinished[VOUCH_NODES_MAX];
 	char command[VOUCH_NODES_MAX][VOUCH_NAME_SIZE]; /* that runs there */
+	char copy[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];	/* its progress */
 	char fix[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	struct vouch_link links[VOUCH_NODES_MAX]; /* only during a block */
 	struct vouch_snapshot_subject snapshots[VOUCH_NODES_MAX];

@@ -651,7 +651,8 @@ void snapshot_situation_find(struct vouch_context *context,
 		(snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
 		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, snapshot);
-	(void)vouch__commands_read(context, deadline, facts->command);
+	(void)vouch__commands_read(context, deadline, facts->command,
+				   facts->copy);
 	server_describe(snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
 	unfinished_describe(snapshot);

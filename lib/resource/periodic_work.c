@@ -224,7 +224,7 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	     context.cluster_ops->unwritten_publish(
 		     context.cluster, agent->deadline, &error) != VOUCH_OK))
 		agent_log(error.text);
-	if (vouch__commands_read(&context, agent->deadline, NULL))
+	if (vouch__commands_read(&context, agent->deadline, NULL, NULL))
 		vouch__command_publish(&agent->config, NULL);
 	vouch__context_close(&context);
 	vouch__members_resolve(&agent->config);

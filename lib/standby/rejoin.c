@@ -46,6 +46,14 @@ vouch__complete_standby(const struct vouch_config *config,
 	return best;
 }
 
+void vouch__clone_describe(const char *standby,
+			   const char *primary, char text[VOUCH_TEXT_SIZE])
+{
+	(void)snprintf(text, VOUCH_TEXT_SIZE, "a base backup from %s%s%s",
+		       standby ? standby : "", standby ? " or else from " : "",
+		       primary);
+}
+
 /* The one member that takes writes. */
 static enum vouch_error_code
 primary_find(const struct vouch_rejoin_facts *facts, uint32_t *primary,

@@ -63,6 +63,10 @@ vouch__complete_standby(const struct vouch_config *config,
 			const struct vouch_probe *probes,
 			const struct vouch_probe *primary, uint64_t lsn);
 
+/* Describes a clone for a plan. `standby` may be NULL. */
+void vouch__clone_describe(const char *standby,
+			   const char *primary, char text[VOUCH_TEXT_SIZE]);
+
 /* VOUCH_E_STATE: refused, *plan says so too. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__rejoin_check(const struct vouch_rejoin_facts *facts,

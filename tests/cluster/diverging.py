@@ -2,6 +2,7 @@
 """Plain servers of which n1 has diverged, and n2 is the primary."""
 import contextlib
 import os
+import pathlib
 import signal
 import time
 from typing import Callable, Iterator, Sequence
@@ -18,14 +19,14 @@ def data(it: Servers, node: str = "n1") -> str:
     return it.path(node) + "/data"
 
 
-def until(what: str, test: Callable[[], object]) -> bool:
+def until(what: str, test: Callable[[], object], details: Callable[[], str] = str) -> bool:
     end = time.monotonic() + 120
     while time.monotonic() < end:
         with contextlib.suppress(Failed):
             if test():
                 return True
         time.sleep(0.2)
-    raise Failed("still not so: " + what)
+    raise Failed("still not so: %s %s" % (what, details()))
 
 
 def rejoin(it: Servers, *words: str, before: Sequence[str] = ()) -> tuple[int, str]:
@@ -36,12 +37,14 @@ def rejoin(it: Servers, *words: str, before: Sequence[str] = ()) -> tuple[int, s
 def follows(it: Servers, node: str = "n1", query: str = ROWS, wanted: str = WANTED) -> bool:
     it.agent(node, "start")
     return until(node + " has the primary's rows", lambda: [it.agent(node, "monitor")] and it.sql(node, query) == wanted and it.sql(
-        node, "select status from pg_stat_wal_receiver") == "streaming")
+        node, "select status from pg_stat_wal_receiver") == "streaming", lambda: it.call(
+            ["sh", "-c", 'tail -qn 12 "$0"/data/log/*', it.path(node)]).stdout)
 
 
 def fill(it: Servers) -> None:
     it.sql("n1", "grant execute on function %s to vouch" % ", ".join(FUNCTIONS))
     it.sql("n1", "create table large as select generate_series(1, 200000) i")
+    it.sql("n1", "vacuum freeze large")  # otherwise the diverged update would fill WAL segments with hint bits
     it.sql("n1", "checkpoint")
     it.lead()
 
@@ -90,3 +93,9 @@ def state_of(it: Servers) -> str:
     if os.path.exists(data(it) + "/backup_label"):
         return "new" if os.path.exists(data(it) + "/standby.signal") and os.path.exists(table(it)) else "wrong"
     return "old" if os.path.exists(table(it)) and os.path.exists(data(it) + "/standby.signal") else "wrong"
+
+
+def configure(it: Servers, **parameters: str) -> None:
+    path = pathlib.Path(it.path("n1") + ".conf")
+    kept = [line for line in path.read_text().splitlines() if not line.startswith("clone_")]
+    path.write_text("\n".join([*kept, *("%s=%s" % one for one in parameters.items()), ""]))

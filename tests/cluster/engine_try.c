@@ -427,18 +427,14 @@ static int try_rewind(char **arguments)
 
 static int try_copy(char **arguments)
 {
-	const struct vouch_member *member =
-		vouch__config_member(&config, arguments[0]);
+	const struct vouch_pg_clone clone = {
+		.primary = vouch__config_member(&config, arguments[0]), .in_place = 1 };
+	const struct vouch_files files = { &config, vouch__deadline_in(60000), &error };
+	VOUCH_LOCAL(struct vouch_pg_places, places);
 
-	struct json_object *places;
-	enum vouch_error_code code = vouch__pg_copy_possible(
-		&config, member, vouch__deadline_in(10000), NULL, &places, &error);
-
-	if (code == VOUCH_OK)
-		code = vouch__pg_copy(&config, member, places,
-				    vouch__deadline_in(60000), NULL, &error);
-	json_object_put(places);
-	return (int)code;
+	VOUCH_TRY(vouch__pg_copy_draft(&files, &clone, places));
+	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
+	return (int)vouch__pg_draft_remove(&files, places);
 }
 
 /* MEMBER: does it hear this node's standby? */

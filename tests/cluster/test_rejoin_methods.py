@@ -1,17 +1,22 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""How vouch rejoin gets its new data directory, on plain servers without a cluster manager (P6-S1, P6-F2)."""
+"""How vouch rejoin gets its new data directory, mostly on plain servers without a cluster manager (P6-S1, P6-F2)."""
+import concurrent.futures
 import glob
 import itertools
 import os
 import pathlib
+import re
 import subprocess
 import sys
+import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from diverging import data, diverged, follows, rejoin, state_of, table  # noqa: E402
+import fresh  # noqa: E402
+from diverging import configure, data, diverged, follows, rejoin, state_of, table  # noqa: E402
 from labtest import PG_BIN, main  # noqa: E402
+from policies import Pair  # noqa: E402
 
 
 def in_place(report):
@@ -89,6 +94,49 @@ def obstacles(report):
                 "cd ..; umount -l data; rmdir data; mv old data")
 
 
+def from_standby(report):
+    with diverged(3) as it:
+        configure(it, clone_from="standby", clone_max_rate="4MB")
+        unreadable = pathlib.Path(data(it, "n2"), "unreadable")
+        unreadable.touch(0o600)
+        began = time.monotonic()
+        code, said = rejoin(it, "--method=copy")
+        report.check("a standby is the source, and the plan names the fallback",
+                     code == 0 and "base backup from n3 or else from n2" in said and follows(it), said)
+        report.check("the base backup keeps its rate, and shows the remaining time", time.monotonic() - began > 6 and " s remaining" in said, said)
+        it.agent("n1", "stop")
+        configure(it, clone_from="standby")
+        unreadable.rename(data(it, "n3") + "/unreadable")
+        code, said = rejoin(it, "--method=copy")
+        report.check("after a failure, the primary is the source", code == 0 and "could not clone from n3" in said and follows(it), said)
+
+
+def on_nodes(report):
+    """A join and the policy copy slowly from a standby."""
+    def progress_is_shown(command, node):
+        return all(it.becomes(lambda: re.search(r"'%s' on %s had copied \d+%% at .* remaining" % (command, node), Pair(it).status(asked)))
+                   for asked in fresh.NODES if command == "vouch rejoin" or asked != node)
+
+    def is_source(node):
+        return it.sql(node, "select count(*) from pg_stat_progress_basebackup") == "1"
+
+    with fresh.fresh_lab("rm", "--stonith-action", "off") as it, concurrent.futures.ThreadPoolExecutor() as pool:
+        token = fresh.scripted(it, "n1", "setup", "--without-rewind", "clone_from=standby", "clone_max_rate=1MB", "rejoin=automatic")["word"]
+        fresh.join(it, "n2", token)
+        joined = pool.submit(fresh.join, it, "n3", token)
+        report.check("the other nodes show the progress of a join from a standby", progress_is_shown("vouch join", "n3") and is_source("n2"))
+        report.check("that join completes, and its progress is gone", joined.result()["counts"] and "had copied" not in Pair(it).status("n1"))
+        it.sql("n1", "create table blocked (i int)")
+        it.wait_for("a standby could take over", lambda: "either can take over" in Pair(it).status("n2"))
+        Pair(it).diverge("n1")
+        it.wait_for("a standby follows the new primary", lambda: it.streaming("n2") + it.streaming("n3") == 1)
+        standby = "n3" if it.streaming("n2") else "n2"
+        it.run("power", "on", "n1")
+        report.check("every node shows the progress of the policy's re-clone from a standby",
+                     progress_is_shown("vouch rejoin", "n1") and is_source(standby))
+        report.check("that re-clone completes", it.becomes(lambda: "either can take over" in Pair(it).status("n2")))
+
+
 if __name__ == "__main__":
     sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3),
-                   "obstacles": obstacles}))
+                   "obstacles": obstacles, "from-standby": from_standby, "on-nodes": on_nodes}))

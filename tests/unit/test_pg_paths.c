@@ -84,16 +84,19 @@ static int teardown(void **state)
 static void a_long_data_directory_is_not_emptied(void **state)
 {
 	struct vouch_member primary = { .name = "n1", .port = 1 };
+	const struct vouch_pg_clone clone = { .primary = &primary,
+					      .in_place = 1 };
 	struct vouch_error error = { 0 };
+	const struct vouch_files files = { &config, vouch__deadline_in(10000),
+					   &error };
+	static struct vouch_pg_places places;
 	char file[PATH_MAX];
 
 	(void)state;
 	strcpy(primary.host, top);
 	deep_make(config.pgdata, VOUCH_PATH_SIZE - 10);
 	file_make(config.pgdata, file);
-	assert_int_equal(vouch__pg_copy(&config, &primary, NULL,
-					vouch__deadline_in(10000), NULL,
-					&error),
+	assert_int_equal(vouch__pg_copy_draft(&files, &clone, &places),
 			 VOUCH_E_LIMIT);
 	assert_int_equal(access(file, F_OK), 0);
 }

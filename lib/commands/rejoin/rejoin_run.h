@@ -21,6 +21,7 @@ struct rejoin_run {
 	const struct vouch_engine_admin *admin;
 	struct vouch_deadline deadline; /* for queries */
 	struct vouch_deadline work; /* for steps that grow with the database */
+	vouch_tell *progress;	    /* for the output of a long copy */
 	struct vouch_directory directory;
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	char clone[VOUCH_NAME_SIZE + 8]; /* the resource's name */

@@ -13,6 +13,7 @@
 #include "common/os/paths.h"
 #include "engines/postgresql/server/server.h"
 #include "records/authority/incarnation.h"
+#include "standby/running_command.h"
 #include "storage/state_file.h"
 
 enum { WORK_MS = 24 * 3600 * 1000 };
@@ -144,22 +145,32 @@ static enum vouch_error_code retire(void *state)
 	return incarnation_end(it);
 }
 
-#define COPY_LABEL "taking a base backup from the primary"
+#define COPY_LABEL "cloning the database"
+
+static const struct vouch_member *source_standby(const struct rejoin_run *it)
+{
+	return it->config->clones_from_standby ? it->standby : NULL;
+}
 
 static int copy_is_due(void *state, char *text)
 {
 	const struct rejoin_run *it = state;
+	char sources[VOUCH_TEXT_SIZE];
 
-	(void)text;
-	return !it->rewind;
+	vouch__clone_describe(source_standby(it) ? it->standby->name : NULL,
+			      rejoin_primary(it)->name, sources);
+	return !it->rewind && vouch__step_due(text, "Take %s.", sources);
 }
 
 static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
+	const struct vouch_pg_clone clone = { source_standby(it),
+					      rejoin_primary(it), it->in_place,
+					      it->progress, it->call->warn };
 	const enum vouch_error_code code = it->admin->copy_draft(
-		it->config, rejoin_primary(it), &it->places, it->in_place,
-		it->work, it->call->progress, &it->error);
+		VOUCH_FILES(it->config, it->work, &it->error), &clone,
+		&it->places);
 
 	if (code == VOUCH_OK)
 		return it->in_place ? progress_record(it, 1) : VOUCH_OK;
@@ -186,7 +197,7 @@ static enum vouch_error_code rewind_run(void *state)
 	struct rejoin_run *it = state;
 	const enum vouch_error_code code = it->admin->rewind_draft(
 		it->config, rejoin_primary(it), &it->places, it->in_place,
-		it->plan.fork_lsn, it->work, it->call->progress, &it->error);
+		it->plan.fork_lsn, it->work, it->progress, &it->error);
 
 	if (code == VOUCH_OK && it->in_place)
 		return progress_record(it, 1);
@@ -293,8 +304,7 @@ static const struct vouch_step steps[] = {
 	{ .name = "copy",
 	  .is_due = copy_is_due,
 	  .run = copy,
-	  .label = COPY_LABEL,
-	  .text = "Take a base backup." },
+	  .label = COPY_LABEL },
 	STEP_RETIRE(late_retire_is_due),
 	STEP_FINISH,
 	{ 0 },
@@ -374,8 +384,11 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		code = rejoin_policy_check(it);
 	if (code == VOUCH_OK)
 		code = rejoin_branch_read(it);
+	it->progress = vouch__progress_begin(it->config, VOUCH_REJOIN_COMMAND,
+					     it->call->progress);
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&run, &procedure, it);
+	vouch__progress_end(rejoin_is_away(it->config));
 	if (code != VOUCH_OK)
 		attempt_undo(it);
 	return code != VOUCH_OK && it->is_incomplete

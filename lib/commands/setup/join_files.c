@@ -342,3 +342,20 @@ enum vouch_error_code join_files_write(void *state)
 		return VOUCH_NO_MEMORY(&it->error);
 	return VOUCH_OK;
 }
+
+enum vouch_error_code join_files_renew(struct setup_run *it)
+{
+	char path[PATH_MAX];
+
+	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE) {
+		const struct vouch_whole_file whole = {
+			.path = file->name,
+			.text = text_of(it, file),
+			.mode = vouch__pg_ownership_mode(file->value) & 0777
+		};
+
+		if (whole.text && !join_place_of(it, file->name, path))
+			VOUCH_TRY(vouch__whole_write(&whole, &it->error));
+	}
+	return VOUCH_OK;
+}

@@ -5,12 +5,14 @@
 
 #include "commands/members.h"
 #include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/server/process.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/history/present_history.h"
 #include "standby/rejoin.h"
+#include "standby/running_command.h"
 #include "storage/state_file.h"
 
 enum { COPY_MINUTES = 7 * 24 * 60, STALL_MINUTES = 2, NEAR_BYTES = 16 << 20 };
@@ -228,13 +230,21 @@ int join_parameters_are_due(void *state, char *text)
 	return it->invitation && setup_parameters_are_due(it, text);
 }
 
+static int may_use_standby(const struct setup_run *it)
+{
+	return it->config->clones_from_standby && !it->source.port;
+}
+
 int join_copy_is_due(void *state, char *text)
 {
 	struct setup_run *it = state;
+	char sources[VOUCH_TEXT_SIZE];
 
+	vouch__clone_describe(may_use_standby(it) ? "a standby" : NULL,
+			      it->holder, sources);
 	return join_needs_copy(it) &&
 	       vouch__step_due(
-		       text, "take a base backup from %s%s", it->holder,
+		       text, "take %s%s", sources,
 		       join_is_half_copied(it)
 			       ? ", replacing the interrupted base backup"
 			       : "");
@@ -247,8 +257,22 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	const struct vouch_member *primary =
 		it->source.port ? &it->source
 				: &it->config->members[it->primary];
+	const struct vouch_pg_clone clone = {
+		may_use_standby(it)
+			? vouch__complete_standby(it->config, it->probes,
+						  &it->probes[it->primary], 0)
+			: NULL,
+		primary, 1,
+		vouch__progress_begin(it->config, VOUCH_JOIN_COMMAND,
+				      it->call->progress),
+		it->call->warn
+	};
 	VOUCH_OWNED_JSON(known) = NULL;
-	VOUCH_OWNED_JSON(places) = NULL;
+	VOUCH_OWNED_JSON(record) = NULL;
+	VOUCH_LOCAL(struct vouch_pg_places, places);
+	const struct vouch_files files = { it->config,
+					   setup_patience(it, COPY_MINUTES),
+					   &it->error };
 
 	if (!it->seen.is_empty && !join_is_half_copied(it))
 		return setup_refuse(it, "data directory %s is no longer empty",
@@ -261,16 +285,21 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	known = join_is_half_copied(it) ? vouch__rejoin_places(it->config)
 					: join_places(it);
 	VOUCH_TRY(vouch__path_make(it->config->pgdata, 0700, &it->error));
-	VOUCH_TRY(vouch__tree_chmod(LAYOUT_FILES(it->config, &it->error),
-				    it->config->pgdata, 0700));
-	VOUCH_TRY(vouch__pg_copy_possible(it->config, primary, setup_soon(),
-					  known, &places, &it->error));
-	VOUCH_TRY(vouch__rejoin_begin(it->config, "copy: vouch join", places,
+	VOUCH_TRY(vouch__tree_chmod(&files, it->config->pgdata, 0700));
+	VOUCH_TRY(vouch__pg_places_decode(known, places, &it->error));
+	VOUCH_TRY(vouch__pg_copy_check(it->config, primary, setup_soon(),
+				       places, &it->error));
+	VOUCH_TRY(vouch__pg_old_check(&files, places));
+	record = vouch__pg_places_encode(places);
+	if (!record)
+		return VOUCH_NO_MEMORY(&it->error);
+	VOUCH_TRY(vouch__rejoin_begin(it->config, "copy: vouch join", record,
 				      &it->error));
 	VOUCH_TRY(vouch__incarnation_end(it->config, &it->error));
-	VOUCH_TRY(vouch__pg_copy(it->config, primary, places,
-				 setup_patience(it, COPY_MINUTES),
-				 it->call->progress, &it->error));
+	VOUCH_TRY(vouch__pg_copy_draft(&files, &clone, places));
+	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
+	VOUCH_TRY(vouch__pg_draft_remove(&files, places));
+	VOUCH_TRY(join_files_renew(it));
 	VOUCH_TRY(layout_restore(it->config, &it->error));
 	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));
 	return layout_finish(it->config, &it->error);
@@ -286,6 +315,7 @@ enum vouch_error_code join_copy(void *state)
 	if (code == VOUCH_OK)
 		code = it->source.port ? copy_once(it)
 				       : with_primary(it, copy_once);
+	vouch__progress_end(0);
 	vouch__lock_release(lock);
 	return code;
 }

@@ -46,6 +46,22 @@ int detect_known_bug(struct detection *it)
 	return reported(it);
 }
 
+int detect_copy(struct detection *it)
+{
+	char text[VOUCH_TEXT_SIZE] = "";
+
+	for (uint8_t i = 0; i < it->snapshot->config->member_count; i++) {
+		if (it->facts->copy[i][0] == '\0')
+			continue;
+		VOUCH_PRINT(text, "'%s' on %s had copied %s.",
+			    it->facts->command[i],
+			    it->snapshot->config->members[i].name,
+			    it->facts->copy[i]);
+		remark(it, text);
+	}
+	return text[0] != '\0';
+}
+
 int detect_no_rewind(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;

@@ -192,6 +192,7 @@ ROW(detect_diverged_and_closed, EACH_NODE, CHECK("diverged", "P6-S3"),
     .also = "@n @has diverged. To discard the extra WAL, run on @1: vouch "
 	    "rejoin",
     .from = "log: diverged", TRANSIENT)
+ROW(detect_copy, ONCE, REMARK, NOTICE, .from = "cluster: running commands")
 ROW(detect_crash_loop, EACH_NODE, CHECK("crash-loop", "P6-F3"),
     REMARK, .from = "agent: crashes", .metric = "crash_loop",
     .help = "1 while PostgreSQL on this node is in a crash loop.")

@@ -197,16 +197,15 @@ static enum vouch_error_code draft_make(const struct vouch_member *member,
 	return pg_leave("engine.draft_make done", VOUCH_OK);
 }
 
-static enum vouch_error_code
-copy_draft(const struct vouch_config *config, const struct vouch_member *member,
-	   struct vouch_pg_places *places, int makes_room,
-	   struct vouch_deadline deadline, vouch_tell *report,
-	   struct vouch_error *error)
+static enum vouch_error_code copy_draft(const struct vouch_files *files,
+					const struct vouch_pg_clone *clone,
+					struct vouch_pg_places *places)
 {
-	(void)places, (void)report;
-	if (makes_room)
-		VOUCH_TRY(old_remove(config, error));
-	return draft_make(member, deadline, error);
+	(void)places;
+	if (clone->in_place)
+		VOUCH_TRY(old_remove(files->config, files->error));
+	return draft_make(clone->standby ? clone->standby : clone->primary,
+			  files->deadline, files->error);
 }
 
 static enum vouch_error_code rewind_draft(const struct vouch_config *config,

@@ -5,7 +5,6 @@
  * nothing in the data directory is needed, and that nobody starts a server on
  * it.
  */
-#include <json-c/json.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/archive/archive.h"
@@ -68,26 +67,6 @@ enum vouch_error_code vouch__pg_copy_check(const struct vouch_config *config,
 	return vouch__pg_places_check(config, places, deadline, error);
 }
 
-enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct json_object *known,
-					      struct json_object **places,
-					      struct vouch_error *error)
-{
-	VOUCH_LOCAL(struct vouch_pg_places, found);
-
-	*places = NULL;
-	VOUCH_TRY(vouch__pg_places_decode(known, found, error));
-	VOUCH_TRY(vouch__pg_copy_check(config, member, deadline, found, error));
-	VOUCH_TRY(vouch__pg_old_check(VOUCH_FILES(config, deadline, error),
-				      found));
-	*places = vouch__pg_places_encode(found);
-	if (!*places)
-		return VOUCH_NO_MEMORY(error);
-	return VOUCH_OK;
-}
-
 /* pg_basebackup would resolve ".." without regard to links. */
 static enum vouch_error_code staging_find(const struct vouch_files *files,
 					  const char *place,
@@ -115,33 +94,42 @@ static void mapping_make(const char *there, const char *here,
 	text[used] = '\0';
 }
 
-static enum vouch_error_code
-directory_fetch(const struct vouch_files *files, const char *source,
-		const struct vouch_pg_places *places, vouch_tell *report)
+static enum vouch_error_code directory_fetch(
+	const struct vouch_files *files, const struct vouch_pg_clone *clone,
+	const struct vouch_member *member, const struct vouch_pg_places *places)
 {
 	const struct vouch_config *config = files->config;
 	VOUCH_TREE_PATH(draft, files, config->pgdata, VOUCH_PG_DRAFT);
 	VOUCH_LOCAL(char[VOUCH_PG_SPACES_MAX][MAPPING_ROOM], mappings);
 	char program[PATH_ROOM], slot[VOUCH_NAME_SIZE];
-	char wal[PATH_MAX], here[PATH_MAX];
-	const char *argv[2 * VOUCH_PG_SPACES_MAX + 16] = {
+	char wal[PATH_MAX], here[PATH_MAX], rate[32];
+	char source[VOUCH_PG_SOURCE_ROOM + sizeof(VOUCH_PG_KEEPALIVES)];
+	const char *argv[2 * VOUCH_PG_SPACES_MAX + 20] = {
 		program,
 		"--progress",
 		"--checkpoint=fast",
 		"--wal-method=stream",
 		"--label",
 		VOUCH_PG_CLONE_LABEL,
-		"--slot",
-		slot,
 		"-D",
 		draft,
 		"-d",
 		source,
 	};
-	size_t count = 12;
+	size_t count = 10;
 
 	VOUCH_PG_JOIN(program, config->bindir, "/pg_basebackup");
+	VOUCH_TRY(vouch__pg_source_make(config, member, source, files->error));
+	strcat(source, VOUCH_PG_KEEPALIVES);
 	vouch__pg_slot_name(config, config->node, slot);
+	/* On a standby, pg_basebackup creates a temporary slot. */
+	if (member == clone->primary) {
+		argv[count++] = "--slot";
+		argv[count++] = slot;
+	}
+	VOUCH_PRINT(rate, "--max-rate=%dM", config->clone_rate_mb);
+	if (config->clone_rate_mb > 0)
+		argv[count++] = rate;
 	if (places->log[0] != '\0') {
 		VOUCH_TRY(staging_find(files, places->log, wal));
 		argv[count++] = "--waldir";
@@ -157,53 +145,62 @@ directory_fetch(const struct vouch_files *files, const char *source,
 		argv[count++] = "--tablespace-mapping";
 		argv[count++] = (*mappings)[i];
 	}
-	return vouch__pg_tool_run(config, argv, files->deadline, report,
+	return vouch__pg_tool_run(config, argv, files->deadline, clone->report,
 				  files->error);
 }
 
-enum vouch_error_code vouch__pg_copy_draft(const struct vouch_config *config,
-					   const struct vouch_member *member,
-					   struct vouch_pg_places *places,
-					   int makes_room,
-					   struct vouch_deadline deadline,
-					   vouch_tell *report,
-					   struct vouch_error *error)
+static enum vouch_error_code backup_draft(const struct vouch_files *files,
+					  const struct vouch_pg_clone *clone,
+					  const struct vouch_member *member,
+					  struct vouch_pg_places *places)
 {
-	const struct vouch_files files = { config, deadline, error };
-	char source[VOUCH_PG_SOURCE_ROOM + sizeof(VOUCH_PG_KEEPALIVES)];
 	VOUCH_LOCAL(struct vouch_config, draft);
 
-	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	VOUCH_TRY(
-		vouch__pg_copy_check(config, member, deadline, places, error));
-	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
-	VOUCH_TRY(vouch__pg_source_make(config, member, source, error));
-	strcat(source, VOUCH_PG_KEEPALIVES);
-	VOUCH_TRY(vouch__pg_slot_reserve(config, member, deadline, report,
-					 error));
-	if (makes_room)
-		VOUCH_TRY(vouch__pg_old_remove(&files, places));
-	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
-	VOUCH_TRY(directory_fetch(&files, source, places, report));
-	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
-	return vouch__pg_draft_finish(&files, places);
+	VOUCH_TRY(vouch__pg_draft_config(files->config, draft, files->error));
+	VOUCH_TRY(vouch__pg_places_ask(files->config, member, files->deadline,
+				       places, files->error));
+	if (clone->in_place)
+		VOUCH_TRY(vouch__pg_old_remove(files, places));
+	VOUCH_TRY(vouch__pg_draft_begin(files, places));
+	VOUCH_TRY(directory_fetch(files, clone, member, places));
+	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", files->error));
+	return vouch__pg_draft_finish(files, places);
 }
 
-enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct json_object *known,
-				     struct vouch_deadline deadline,
-				     vouch_tell *report,
-				     struct vouch_error *error)
+/* Returns false, after a warning, if the next source is to be tried. */
+static int is_final(enum vouch_error_code code, const struct vouch_files *files,
+		    const struct vouch_pg_clone *clone, const char *source)
 {
-	VOUCH_LOCAL(struct vouch_pg_places, places);
-	const struct vouch_files files = { config, deadline, error };
+	if (code == VOUCH_OK || vouch__deadline_left_ms(files->deadline) == 0)
+		return 1;
+	(void)vouch__error_prefix(files->error,
+				  "could not clone from %s, so vouch tries the "
+				  "next source",
+				  source);
+	if (clone->warn)
+		clone->warn(files->error->text);
+	return 0;
+}
 
-	VOUCH_TRY(vouch__pg_places_decode(known, places, error));
-	VOUCH_TRY(vouch__pg_copy_draft(config, member, places, 1, deadline,
-				       report, error));
-	VOUCH_TRY(vouch__pg_draft_swap(&files, places));
-	return vouch__pg_draft_remove(&files, places);
+enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
+					   const struct vouch_pg_clone *clone,
+					   struct vouch_pg_places *places)
+{
+	const struct vouch_config *config = files->config;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_vacancy_check(config, files->error));
+	VOUCH_TRY(vouch__pg_copy_check(config, clone->primary, files->deadline,
+				       places, files->error));
+	VOUCH_TRY(vouch__pg_slot_reserve(config, clone->primary,
+					 files->deadline, clone->report,
+					 files->error));
+	if (clone->standby) {
+		code = backup_draft(files, clone, clone->standby, places);
+		if (is_final(code, files, clone, clone->standby->name))
+			return code;
+	}
+	return backup_draft(files, clone, clone->primary, places);
 }
 
 /* --- what there was ---------------------------------------------------- */

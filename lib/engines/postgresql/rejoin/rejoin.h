@@ -8,7 +8,6 @@
 #include "engines/engine.h"
 #include "engines/postgresql/client/credentials.h"
 
-struct json_object;
 struct vouch_inventory;
 struct vouch_pg_places;
 
@@ -95,33 +94,21 @@ vouch__pg_copy_check(const struct vouch_config *config,
 		     const struct vouch_member *member,
 		     struct vouch_deadline deadline,
 		     struct vouch_pg_places *places, struct vouch_error *error);
-/* Builds a complete draft from a base backup. Updates the places first. With
- * `makes_room`, the old files are removed before the base backup begins. */
+
+/* The sources of a new data directory. Each is tried if the one before fails.
+ */
+struct vouch_pg_clone {
+	const struct vouch_member *standby; /* may be NULL */
+	const struct vouch_member *primary;
+	int in_place; /* the old files go first */
+	vouch_tell *report, *warn;
+};
+
+/* Builds a complete draft from these sources. Updates the places first. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_copy_draft(const struct vouch_config *config,
-		     const struct vouch_member *member,
-		     struct vouch_pg_places *places, int makes_room,
-		     struct vouch_deadline deadline, vouch_tell *report,
-		     struct vouch_error *error);
-
-/* Checks that vouch__pg_copy() can replace this data directory by a base
- * backup of that member. The caller owns *places (json_object_put). It lists
- * the WAL directory and the tablespaces, whose links an interrupted base
- * backup would lose. `known` is that list from an earlier attempt, or NULL. */
-enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct json_object *known,
-					      struct json_object **places,
-					      struct vouch_error *error);
-
-/* Fills a data directory that is empty, or has an incomplete base backup. */
-enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct json_object *known,
-				     struct vouch_deadline deadline,
-				     vouch_tell *report,
-				     struct vouch_error *error);
+vouch__pg_copy_draft(const struct vouch_files *files,
+		     const struct vouch_pg_clone *clone,
+		     struct vouch_pg_places *places);
 
 /* Writes the name that a copy to `path` has until it is complete. */
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
