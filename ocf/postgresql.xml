@@ -77,6 +77,11 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">Rejoin a diverged node automatically</shortdesc>
 <content type="string" default="manual"/>
 </parameter>
+<parameter name="clone_command" required="0" reloadable="1">
+<longdesc lang="en">A shell command that restores the latest backup into the directory %p, when a node joins or is re-cloned. %h is the node's address in members. The command runs as system_user, and must contain no double quotes and no secret. If the command fails, vouch takes a base backup.</longdesc>
+<shortdesc lang="en">Command that restores a backup</shortdesc>
+<content type="string"/>
+</parameter>
 <parameter name="clone_from" required="0" reloadable="1">
 <longdesc lang="en">The source of a base backup, when a node joins or is re-cloned: primary or standby. Without a suitable standby, or after a failure, vouch uses the primary.</longdesc>
 <shortdesc lang="en">Source of a base backup</shortdesc>

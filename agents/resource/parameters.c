@@ -42,6 +42,7 @@ static const struct at_reload {
 	{ "unreachable_primary", 0, "wait" },
 	{ "commit_timeout", 0, NULL },
 	{ "rejoin", 0, "manual" },
+	{ "clone_command", 0, NULL },
 	{ "clone_from", 0, NULL },
 	{ "clone_max_rate", 0, NULL },
 	/* These two wait for the next start, which `vouch restart` gives to one

@@ -29,6 +29,7 @@ enum value_type {
 	VALUE_TIME,
 	VALUE_SIZE,
 	VALUE_SSLMODE,
+	VALUE_COMMAND,
 	VALUE_RATE,
 };
 
@@ -84,6 +85,7 @@ static const struct key {
 	  SWITCH(yields_when_unreachable, "wait", "switchover") },
 	{ "commit_timeout", .type = VALUE_COMMIT_TIMEOUT },
 	{ "rejoin", SWITCH(rejoins_itself, "manual", "automatic") },
+	{ "clone_command", .type = VALUE_COMMAND },
 	{ "clone_from", SWITCH(clones_from_standby, "primary", "standby") },
 	{ "clone_max_rate", .type = VALUE_RATE },
 	{ "server_module", SWITCH(loads_module, "off", "on") },
@@ -385,6 +387,20 @@ static enum vouch_error_code rate_parse(struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* Without %p, the command would overwrite the data directory itself. A
+ * configuration file has no way to hold both kinds of quotes. */
+static enum vouch_error_code command_parse(struct vouch_config *config,
+					   const char *value,
+					   struct vouch_error *error)
+{
+	if (!strstr(value, "%p") || strchr(value, '"') ||
+	    !VOUCH_FITS(config->clone_command, "%s", value))
+		return bad(error, "clone_command",
+			   "must contain %p for the target directory, no "
+			   "double quotes, and at most 1023 bytes");
+	return VOUCH_OK;
+}
+
 /* "fence_new external/own", with one blank between two. */
 static enum vouch_error_code agents_parse(struct vouch_config *config,
 					  const char *value,
@@ -459,6 +475,8 @@ static enum vouch_error_code words_parse(struct vouch_config *config,
 		return size_parse(config, value, error);
 	case VALUE_SSLMODE:
 		return sslmode_parse(config, value, error);
+	case VALUE_COMMAND:
+		return command_parse(config, value, error);
 	case VALUE_RATE:
 		return rate_parse(config, value, error);
 	case VALUE_MEMBERS:

@@ -62,6 +62,8 @@ struct vouch_config {
 	int yields_when_unreachable;   /* unreachable_primary=switchover */
 	int clones_from_standby;       /* clone_from=standby */
 	int clone_rate_mb;	       /* for each second; 0: no limit */
+	char clone_command[VOUCH_PATH_SIZE]; /* restores a backup; may be empty
+					      */
 	int commit_timeout_s;
 	char ping_addresses[VOUCH_TEXT_SIZE]; /* separated by spaces */
 	char pgdata[VOUCH_PATH_SIZE];

@@ -46,12 +46,12 @@ vouch__complete_standby(const struct vouch_config *config,
 	return best;
 }
 
-void vouch__clone_describe(const char *standby,
+void vouch__clone_describe(int restores, const char *standby,
 			   const char *primary, char text[VOUCH_TEXT_SIZE])
 {
-	(void)snprintf(text, VOUCH_TEXT_SIZE, "a base backup from %s%s%s",
-		       standby ? standby : "", standby ? " or else from " : "",
-		       primary);
+	(void)snprintf(text, VOUCH_TEXT_SIZE, "%sa base backup from %s%s%s",
+		       restores ? "a backup from clone_command or, if that fails, " : "",
+		       standby ? standby : "", standby ? " or else from " : "", primary);
 }
 
 /* The one member that takes writes. */

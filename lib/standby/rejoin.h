@@ -64,7 +64,7 @@ vouch__complete_standby(const struct vouch_config *config,
 			const struct vouch_probe *primary, uint64_t lsn);
 
 /* Describes a clone for a plan. `standby` may be NULL. */
-void vouch__clone_describe(const char *standby,
+void vouch__clone_describe(int restores, const char *standby,
 			   const char *primary, char text[VOUCH_TEXT_SIZE]);
 
 /* VOUCH_E_STATE: refused, *plan says so too. */

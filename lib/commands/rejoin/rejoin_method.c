@@ -134,6 +134,27 @@ static int can_be_recloned(struct rejoin_run *it)
 				     &it->places, VOUCH_IGNORED) == VOUCH_OK;
 }
 
+/* A backup tool writes each tablespace to the primary's location for it. No
+ * backup of a new database exists yet. */
+static int may_restore(const struct rejoin_run *it)
+{
+	VOUCH_EACH (space, it->places.spaces, it->places.count)
+		if (space->there[0] && strcmp(space->here, space->there) != 0)
+			return 0;
+	return it->config->clone_command[0] != '\0' &&
+	       it->facts.directory_condition != VOUCH_STALE;
+}
+
+static int is_better_in_place(struct rejoin_run *it)
+{
+	if (it->rewind)
+		return it->standby && can_be_recloned(it);
+	return may_restore(it) &&
+	       (it->places.count > 0 || vouch__pg_restores_delta(it->config)) &&
+	       (it->standby || it->facts.cut_off != VOUCH_NO ||
+		it->facts.directory_condition == VOUCH_ABSENT);
+}
+
 enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 {
 	VOUCH_TRY(program_choose(it));
@@ -142,8 +163,9 @@ enum vouch_error_code rejoin_method_choose(struct rejoin_run *it)
 	if (rejoin_is_to_overwrite(it))
 		VOUCH_COPY(it->lack, "you have chosen --method=overwrite");
 	it->standby = rejoin_standby_find(it);
-	it->in_place = it->lack[0] != '\0' ||
-		       (it->standby && it->rewind && can_be_recloned(it));
+	it->in_place = it->lack[0] != '\0' || is_better_in_place(it);
+	it->restores =
+		may_restore(it) && (it->in_place || it->places.count == 0);
 	return VOUCH_OK;
 }
 

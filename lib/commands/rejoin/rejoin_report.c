@@ -446,10 +446,10 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 				   "vouch uses pg_rewind, which transfers only "
 				   "the changed data.");
 	else
-		vouch__summary_say(summary, "",
-				   "vouch re-clones the node from a base "
-				   "backup%s.",
-				   why ? why : "");
+		vouch__summary_say(
+			summary, "",
+			"vouch re-clones the node from a %sbackup%s.",
+			it->restores ? "" : "base ", why ? why : "");
 	if (it->options->keep)
 		keep_say(it, summary);
 	else if (!it->in_place && it->facts.directory_condition != VOUCH_ABSENT)

@@ -39,6 +39,7 @@ struct rejoin_run {
 	const struct vouch_member *standby;
 	int in_place; /* the old directory goes before the new one is complete
 		       */
+	int restores; /* a re-clone tries clone_command first */
 	int follows_site;	       /* the primary is at the other site */
 	struct vouch_rejoin_swap swap; /* major is 0 until it is on record */
 	int is_resumed;	  /* an earlier run has completed the new directory */

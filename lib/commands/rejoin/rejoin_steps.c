@@ -157,7 +157,8 @@ static int copy_is_due(void *state, char *text)
 	const struct rejoin_run *it = state;
 	char sources[VOUCH_TEXT_SIZE];
 
-	vouch__clone_describe(source_standby(it) ? it->standby->name : NULL,
+	vouch__clone_describe(it->restores,
+			      source_standby(it) ? it->standby->name : NULL,
 			      rejoin_primary(it)->name, sources);
 	return !it->rewind && vouch__step_due(text, "Take %s.", sources);
 }
@@ -165,9 +166,10 @@ static int copy_is_due(void *state, char *text)
 static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
-	const struct vouch_pg_clone clone = { source_standby(it),
-					      rejoin_primary(it), it->in_place,
-					      it->progress, it->call->warn };
+	const struct vouch_pg_clone clone = {
+		it->restores, source_standby(it), rejoin_primary(it),
+		it->in_place, it->progress,	  it->call->warn
+	};
 	const enum vouch_error_code code = it->admin->copy_draft(
 		VOUCH_FILES(it->config, it->work, &it->error), &clone,
 		&it->places);

@@ -122,7 +122,8 @@ static void content_add(const struct vouch_config *config,
 {
 	VOUCH_OWNED_TEXT(text) =
 		join_class_of(file) <= JOIN_PUBLIC &&
-				(config->clones_from_standby ||
+				(config->clone_command[0] ||
+				 config->clones_from_standby ||
 				 !is_in_data_directory(config, file->name))
 			? vouch__whole_read(file->name)
 			: NULL;

@@ -240,7 +240,8 @@ int join_copy_is_due(void *state, char *text)
 	struct setup_run *it = state;
 	char sources[VOUCH_TEXT_SIZE];
 
-	vouch__clone_describe(may_use_standby(it) ? "a standby" : NULL,
+	vouch__clone_describe(it->config->clone_command[0] != '\0',
+			      may_use_standby(it) ? "a standby" : NULL,
 			      it->holder, sources);
 	return join_needs_copy(it) &&
 	       vouch__step_due(
@@ -258,11 +259,13 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 		it->source.port ? &it->source
 				: &it->config->members[it->primary];
 	const struct vouch_pg_clone clone = {
+		it->config->clone_command[0] != '\0',
 		may_use_standby(it)
 			? vouch__complete_standby(it->config, it->probes,
 						  &it->probes[it->primary], 0)
 			: NULL,
-		primary, 1,
+		primary,
+		1,
 		vouch__progress_begin(it->config, VOUCH_JOIN_COMMAND,
 				      it->call->progress),
 		it->call->warn

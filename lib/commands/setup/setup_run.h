@@ -273,7 +273,7 @@ void join_files_name(struct setup_run *it, struct vouch_inventory *promised);
 
 setup_due join_files_are_due;
 vouch_step_work join_files_write;
-/* A standby may have brought other configuration files than the
+/* A backup or a standby may have brought other configuration files than the
  * primary's. This writes the primary's into the new data directory. */
 enum vouch_error_code join_files_renew(struct setup_run *it);
 

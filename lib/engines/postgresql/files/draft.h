@@ -54,6 +54,9 @@ VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_begin;
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_draft_fill(const struct vouch_files *files,
 		     const struct vouch_pg_places *places, int in_place);
+/* Moves the WAL and the tablespaces of a restored backup to the draft's parts.
+ */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_gather;
 /* Fails if a link of the draft leads to the old WAL or an old tablespace. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_check;
 /* Gives the draft's links their final targets, and makes it durable. */

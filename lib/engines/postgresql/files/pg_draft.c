@@ -496,6 +496,24 @@ static enum vouch_error_code part_move_up(const struct part *part)
 	return move_up(part->files, part->staging, part->place, part->pattern);
 }
 
+static enum vouch_error_code part_gather(const struct part *part)
+{
+	VOUCH_TREE_PATH(target, part->files, part->link, ".");
+
+	VOUCH_TRY(staging_make(part));
+	if (access(target, F_OK) != 0)
+		return VOUCH_OK;
+	VOUCH_TRY(move_up(part->files, target, part->staging, part->pattern));
+	return vouch__tree_link(part->files, part->staging, part->link);
+}
+
+enum vouch_error_code
+vouch__pg_draft_gather(const struct vouch_files *files,
+		       const struct vouch_pg_places *places)
+{
+	return each_part(files, places, part_gather);
+}
+
 static enum vouch_error_code staging_check(const struct part *part)
 {
 	return presence_check(part->files, part->place, VOUCH_PG_STAGING);

@@ -195,6 +195,11 @@ enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
 	VOUCH_TRY(vouch__pg_slot_reserve(config, clone->primary,
 					 files->deadline, clone->report,
 					 files->error));
+	if (clone->restores) {
+		code = vouch__pg_restore_draft(files, clone, places);
+		if (is_final(code, files, clone, "the backup"))
+			return code;
+	}
 	if (clone->standby) {
 		code = backup_draft(files, clone, clone->standby, places);
 		if (is_final(code, files, clone, clone->standby->name))

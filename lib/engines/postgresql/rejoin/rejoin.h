@@ -98,17 +98,30 @@ vouch__pg_copy_check(const struct vouch_config *config,
 /* The sources of a new data directory. Each is tried if the one before fails.
  */
 struct vouch_pg_clone {
+	int restores;			    /* with clone_command */
 	const struct vouch_member *standby; /* may be NULL */
 	const struct vouch_member *primary;
 	int in_place; /* the old files go first */
 	vouch_tell *report, *warn;
 };
 
+/* Returns true if clone_command reuses the files in its target directory. */
+static inline int vouch__pg_restores_delta(const struct vouch_config *config)
+{
+	return strstr(config->clone_command, "--delta") != NULL;
+}
+
 /* Builds a complete draft from these sources. Updates the places first. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_copy_draft(const struct vouch_files *files,
 		     const struct vouch_pg_clone *clone,
 		     struct vouch_pg_places *places);
+/* Does so with clone_command. That writes each tablespace to its location, so
+ * tablespaces need `in_place`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_restore_draft(const struct vouch_files *files,
+			const struct vouch_pg_clone *clone,
+			const struct vouch_pg_places *places);
 
 /* Writes the name that a copy to `path` has until it is complete. */
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,

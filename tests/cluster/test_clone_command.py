@@ -1,0 +1,156 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A node is re-cloned with clone_command, on plain servers and on real nodes. Only a backup that reaches the primary's
+position replaces a data directory (P6-S1)."""
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import fresh  # noqa: E402
+import manual  # noqa: E402
+from backup_tools import backup_site  # noqa: E402
+from diverging import configure, data, diverge, diverged, fill, follows, rejoin, state_of, until  # noqa: E402
+from labtest import PG_BIN, TOP, main  # noqa: E402
+from local_members import servers  # noqa: E402
+
+SPACE = "/var/lib/postgresql/space"
+COMMANDS = re.findall(r'clone_command="(.*)"', pathlib.Path(TOP, "contrib/doc/rejoin.md").read_text(encoding="utf-8"))
+
+
+def directory(it, name):
+    os.mkdir(it.path(name))
+    shutil.chown(it.path(name), "postgres")
+    return it.path(name)
+
+
+def back_up(it, node, name):
+    it.postgres(PG_BIN + "pg_basebackup", "-h", "127.0.0.1", "-p", str(it.ports[node]), "-U", "vouch", "-c", "fast", "--no-sync",
+                "-D", directory(it, name))
+    return "cp -aT %s %%p && chmod 700 %%p" % it.path(name)
+
+
+def forget_wal(it):
+    it.sql("n2", "alter system set wal_keep_size = 0")
+    it.sql("n2", "select pg_reload_conf(), pg_drop_replication_slot(slot_name) from pg_replication_slots where not active")
+    for _ in range(3):
+        it.sql("n2", "select pg_switch_wal() from pg_create_restore_point('switch')")
+        it.sql("n2", "checkpoint")
+
+
+def bad_backups(report):
+    with diverged(2) as it:
+        def falls_back(what, command, words):
+            configure(it, clone_command=command)
+            code, said = rejoin(it, "--method=copy")
+            report.check("%s: the old directory outlasts the failure of both sources" % what,
+                         code != 0 and "could not clone from the backup" in said and words in said and state_of(it) == "old", said)
+
+        good = back_up(it, "n2", "good")
+        it.postgres(PG_BIN + "initdb", "--no-sync", "-D", directory(it, "foreign"))
+        subprocess.run(["cp", "-a", data(it), it.path("abandoned")], check=True)
+        unreadable = pathlib.Path(data(it, "n2"), "unreadable")
+        unreadable.touch(0o600)
+        falls_back("a failing command", "echo $(id -un) at %h cannot write %p; false", "postgres at 127.0.0.1 cannot write " + data(it) + "/vouch.draft")
+        falls_back("a command that restores nothing", "true --delta %p", "pg_control")
+        falls_back("another database", "cp -aT %s %%p" % it.path("foreign"), "different database system")
+        falls_back("an abandoned timeline", "cp -aT %s %%p" % it.path("abandoned"), "replay")
+        it.sql("n2", "set synchronous_commit = local; create table later as select 1")
+        configure(it, clone_command=good)
+        code, said = rejoin(it, "--method=copy")
+        report.check("a good backup is used, and the plan names the fallback",
+                     code == 0 and "clone_command or, if that fails, a base backup from n2" in said, said)
+        report.check("the new directory has the later commits before its first start",
+                     os.path.exists(data(it) + "/" + it.sql("n2", "select pg_relation_filepath('later')")) and follows(it))
+        it.agent("n1", "stop")
+        forget_wal(it)
+        unreadable.unlink()
+        code, said = rejoin(it, "--method=copy")
+        report.check("after a gap in the WAL, a base backup is taken", code == 0 and "has already been removed" in said and follows(it), said)
+
+
+def archive(it, archive_command, restore_command):
+    for name in it.names:
+        with open(data(it, name) + "/postgresql.conf", "a", encoding="utf-8") as out:
+            out.write("logging_collector = on\narchive_mode = on\narchive_command = '%s'\nrestore_command = '%s'\n" % (archive_command, restore_command))
+        it.agent(name, "stop")
+    for name in it.names:
+        it.agent(name, "start")
+    until("n1 is promoted", lambda: it.promote("n1")[0] == 0)
+    it.lead()
+
+
+def wal_move(it):
+    subprocess.run(["sh", "-ec", 'mv "$0/pg_wal" "$0.wal"; ln -s "$0.wal" "$0/pg_wal"', data(it)], check=True)
+
+
+def pgbackrest(report):
+    with servers(3, 1, "--data-checksums", "--wal-segsize=1") as it:
+        home = directory(it, "repository")
+        pathlib.Path(home, "conf").write_text("[global]\nrepo1-path={0}\nlog-path={0}\nlock-path={0}\nspool-path={0}/spool\nstart-fast=y\n"
+                                              "compress-type=none\n".format(home))
+        program = "pgbackrest --config=%s/conf" % home
+        n1 = [*program.split(), "--stanza=main", "--pg1-path=" + data(it), "--pg1-port=%d" % it.ports["n1"], "--pg1-socket-path=" + it.path("n1")]
+        it.postgres(*n1, "stanza-create")
+        archive(it, program + " --stanza=main --pg1-path=$PWD archive-push %p", program + " --stanza=main --pg1-path=$PWD archive-get %f %p")
+        fill(it)
+        it.postgres(*n1, "backup")
+        table = data(it) + "/" + it.sql("n1", "select pg_relation_filepath('pg_proc')")
+        diverge(it)
+        forget_wal(it)
+        wal_move(it)
+        inode = os.stat(table).st_ino
+        configure(it, clone_command=COMMANDS[0].replace("pgbackrest", program))
+        code, said = rejoin(it, "--method=copy")
+        report.check("pgBackRest restores in place, and keeps an unchanged file",
+                     code == 0 and "could not clone" not in said and "works in place" in said and os.stat(table).st_ino == inode, said[-1800:])
+        report.check("the node follows, and its WAL directory is still a link", follows(it) and os.path.islink(data(it) + "/pg_wal"))
+
+
+def wipe_and_join(site):
+    it = site.it
+    it.on("n3", "crm_standby", "-v", "on")
+    it.on("n3", "crm_resource", "--wait", timeout=300)
+    it.on("n3", "sh", "-c", "rm -r /etc/vouch/* /var/lib/vouch/* %s %s/*" % (fresh.PGDATA, SPACE))
+    it.on("n3", "crm_standby", "-v", "off")
+    primary = site.primary()
+    token = fresh.scripted(it, primary, "setup", "--invite")["word"]
+    done = fresh.fed(it, "n3", "join", primary, "--yes", "--token-file=-", secret=token)
+    return done.returncode == 0 and "could not clone" not in done.stderr, done.stdout + done.stderr
+
+
+def on_nodes(report):
+    """The commands are those of the manual. The database has a tablespace."""
+    with backup_site("cc", ("Barman", "pgBackRest")) as site:
+        it, count = site.it, "select count(*) from spaced"
+        site.set_up()
+        site.configure()
+        if site.primary() == "n3":
+            site.run("n3", "vouch switchover n1")
+        for node in fresh.NODES:
+            it.on(node, "install", "-d", "-m700", "-opostgres", SPACE)
+        it.sql(site.primary(), "create tablespace space location '%s'" % SPACE)
+        it.sql(site.primary(), "create table spaced tablespace space as select generate_series(1, 1000) i")
+        for tool, line in zip(("pgBackRest", "Barman"), manual.commands("rejoin.md", "Restore a backup with clone_command")[0].splitlines()):
+            site.back_up(tool)
+            site.run("n1", line)
+            it.sql(site.primary(), "insert into spaced values (0)")
+            site.archive_await()
+            rows = it.sql(site.primary(), count)
+            done = it.on("n3", "vouch", "--yes", "rejoin", "--method=copy", check=False, timeout=600)
+            report.check(tool + ": vouch rejoin restores the backup", done.returncode == 0 and "replaying the WAL" in done.stderr and
+                         "could not clone" not in done.stderr and it.becomes(lambda: it.sql("n3", count) == rows), done.stderr[-1800:])
+            site.settle()
+            has_joined, said = wipe_and_join(site)
+            report.check(tool + ": vouch join restores the backup, and gets the primary's settings",
+                         has_joined and "replaying the WAL" in said and it.sql("n3", count) == rows and
+                         it.sql("n3", "show restore_command") == it.sql(site.primary(), "show restore_command"), said[-1800:])
+
+
+if __name__ == "__main__":
+    subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-backups"], check=True)
+    sys.exit(main({"bad-backups": bad_backups, "pgbackrest": pgbackrest, "on-nodes": on_nodes}))
