@@ -519,7 +519,9 @@ const struct cli_command cli_commands[] = {
 			"The command is refused while this node's server is "
 			"serving clients. It is also refused unless exactly "
 			"one other member is the current primary.\n\n"
-			"The old data directory stays until the new one is "
+			"While two other nodes have complete copies, pg_rewind "
+			"works in place. Otherwise "
+			"the old data directory stays until the new one is "
 			"complete. If there is no room for both, the plan "
 			"warns of that, and the old one is overwritten. After "
 			"an interruption, run the command again.\n\n"
@@ -1025,6 +1027,13 @@ const struct cli_option cli_table[] = {
 			"Pacemaker does not manage the database, and no "
 			"failover is possible.",
 		FLAG(without_fencing),
+	},
+	{
+		.name = "without-rewind",
+		.commands = "setup",
+		.help = "do not grant the privileges that pg_rewind needs",
+		.more = "A diverged node is then always re-cloned.",
+		FLAG(without_rewind),
 	},
 	{
 		.name = "invite",

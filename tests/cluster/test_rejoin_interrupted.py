@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1, P6-F2: wherever a rejoin is interrupted, the node has a complete data directory, which needs no other node."""
+"""P6-S1, P6-F2: wherever a rejoin is interrupted, the node has a complete data directory, or two other nodes have one."""
 import json
 import os
 import sys
@@ -11,7 +11,7 @@ from anew import PGDATA  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from policies import NODES, Pair, other, pair  # noqa: E402
 from signing import sign  # noqa: E402
-from standbys import FUNCTIONS, stopped  # noqa: E402
+from standbys import FUNCTIONS, SWAP_FAILS, stopped  # noqa: E402
 
 DISK = "/var/lib/postgresql/disk"
 SPACE = DISK + "/space"
@@ -118,7 +118,7 @@ def rewind_cut(two, report, old, new):
 
 
 def swap_cut(report):
-    """A directory that user postgres cannot remove interrupts the swap. The primary writes during the rewind."""
+    """An I/O error interrupts the swap. The primary writes during the rewind."""
     with pair("is") as two:
         it = two.it
         two.choose("rejoin", "manual")
@@ -128,11 +128,11 @@ def swap_cut(report):
         two.until("the node is known to have diverged", lambda: is_closed(it, old))
         it.on(old, "chown", "postgres", DISK)
         rewind_cut(two, report, old, new)
-        shell(it, old, "mkdir {0}/notes; echo mine >{0}/notes/today".format(PGDATA))
+        shell(it, old, "mkdir {0}/notes; echo mine >{0}/notes/today; chown -R postgres: {0}/notes".format(PGDATA))
         it.run("workload", "start", "--clients", "1", "--rate", "50")
-        code, said = vouch(it, old, "--yes", "rejoin", "--method=rewind", "--keep=%s/kept" % DISK)
+        done = it.on(old, *SWAP_FAILS, "vouch", "--yes", "rejoin", "--method=rewind", "--keep=%s/kept" % DISK, check=False, timeout=400)
         it.run("workload", "stop")
-        report.check("the same command gets as far as the swap", code != 0 and "notes/today" in said and "To resume" in said, said)
+        report.check("the same command gets as far as the swap", "Input/output error" in done.stderr and "To resume" in done.stderr, done)
         it.run("power", "off", new)
         two.fenced(new)
         print("# " + two.status(old), flush=True)
@@ -140,7 +140,6 @@ def swap_cut(report):
         report.check("vouch accept-loss advises finishing the rejoin", "vouch rejoin" in said, said)
         code, said = vouch(it, old, "--yes", "rejoin", "--keep=%s/late" % DISK)
         report.check("a new --keep is refused during the swap", code != 0 and "cannot save" in said, said)
-        it.on(old, "chown", "-R", "postgres:", PGDATA + "/notes")
         code, said = vouch(it, old, "--yes", "rejoin")
         report.check("the swap is completed without a primary", code == 0 and shell(it, old, "cat %s/notes/today" % PGDATA) == "mine", said)
         loss_accepted(two, report, old, "100001")
@@ -169,6 +168,33 @@ def third_copy(report):
         it.wait_for("the plan names the lack of space", lambda: "no room for both" in vouch(it, "n1", "--dry-run", "rejoin")[1])
         Pair(it).choose("rejoin", "automatic")
         report.check("beside two other copies, the policy re-clones a node without room", it.becomes(lambda: it.sql("n1", ROWS) == "100000"))
+
+
+def in_place_cut(report):
+    """The primary is lost while pg_rewind works in place, and then the rewinding node loses power too."""
+    with lab("ip", "--frugal", "--stonith-action", "off") as it:
+        three = Pair(it)
+        it.sql("n1", "grant execute on function %s to vouch" % ", ".join(FUNCTIONS))
+        it.sql("n1", "create table blocked (i int); create table ledger as select generate_series(1, 100000) i")
+        three.choose("rejoin", "automatic")
+        it.wait_for("a standby could take over", lambda: "can take over" in three.status("n2"))
+        three.diverge("n1")
+        it.wait_for("a standby follows the new primary", lambda: it.promoted() and it.streaming(it.promoted()) == 1)
+        new = it.promoted()
+        third = "n3" if new == "n2" else "n2"
+        it.sql(new, "insert into ledger values (0)")
+        it.on(new, "nft", "add table inet slow; add chain inet slow out { type filter hook output priority 0; }; add rule inet slow out "
+              "ip daddr 10.86.0.11 tcp sport 5432 limit rate over 300 kbytes/second burst 8 mbytes drop")
+        it.run("power", "on", "n1")
+        it.wait_for("pg_rewind runs", lambda: it.on("n1", "pgrep", "-x", "pg_rewind"))
+        report.check("the rewind is in place", it.on("n1", "test", "-e", PGDATA + "/global/pg_control", check=False).returncode == 1)
+        it.run("power", "off", "n1")
+        it.wait_for("n1 is fenced", lambda: "OFFLINE: [ n1 ]" in it.on(new, "crm_mon", "-1").stdout)
+        it.run("power", "on", "n1")
+        it.wait_for("the policy resumes", lambda: it.on("n1", "pgrep", "-x", "pg_basebackup"))
+        it.run("power", "off", new)
+        report.check("the third node is promoted beside the incomplete one, without an operator", it.becomes(lambda: it.promoted() == third))
+        report.check("the policy re-clones the node from that primary", it.becomes(lambda: it.sql("n1", ROWS) == "100001" and three.commits(third)))
 
 
 def underestimated(report):
@@ -215,4 +241,5 @@ def no_room(report):
 
 if __name__ == "__main__":
     sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "tablespace-replaced": tablespace_replaced,
-                   "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated}))
+                   "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated,
+                   "in-place-cut": in_place_cut}))

@@ -2,7 +2,7 @@
 /*
  * The steps of vouch rejoin. The command saves what would be lost, and builds
  * the new data directory as a draft. Only then does it end the old directory's
- * incarnation, and swap the two. Without room for both, the incarnation ends
+ * incarnation, and swap the two. In place, the incarnation ends
  * first. From that end until the last step, no agent starts a server. If the
  * command is killed in between, only another vouch rejoin completes it.
  */
@@ -13,6 +13,7 @@
 #include "common/os/paths.h"
 #include "engines/postgresql/server/server.h"
 #include "records/authority/incarnation.h"
+#include "standby/running_command.h"
 #include "storage/state_file.h"
 
 enum { WORK_MS = 24 * 3600 * 1000 };
@@ -90,21 +91,17 @@ static enum vouch_error_code progress_record(struct rejoin_run *it,
 					&it->error);
 }
 
-static int has_room(const struct rejoin_run *it)
-{
-	return it->lack[0] == '\0';
-}
-
 static int early_retire_is_due(void *state, char *text)
 {
+	const struct rejoin_run *it = state;
+
 	(void)text;
-	return !has_room(state);
+	return it->in_place;
 }
 
 static int late_retire_is_due(void *state, char *text)
 {
-	(void)text;
-	return has_room(state);
+	return !early_retire_is_due(state, text);
 }
 
 /* The directory's incarnation ends before its files change (P6-S1). */
@@ -125,36 +122,61 @@ static enum vouch_error_code retire(void *state)
 	struct rejoin_run *it = state;
 
 	VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
-	if (it->facts.cut_off == VOUCH_NO && has_room(it))
+	/* The directory stays complete while the rejoin only waits. */
+	if (it->in_place && it->rewind)
+		VOUCH_TRY(it->admin->rewind_prepare(
+			it->config, rejoin_primary(it), it->work,
+			it->call->progress, &it->error));
+	if (it->facts.cut_off == VOUCH_NO) {
 		VOUCH_TRY(rejoin_layout_renew(it));
-	if (it->facts.cut_off == VOUCH_NO)
 		VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
+	}
 	VOUCH_TRY(past_settle(it));
+	if (rejoin_gives_up_copy(it) && it->standby && !rejoin_standby_find(it))
+		return vouch__error_set(
+			&it->error, VOUCH_E_STATE,
+			"%s or %s no longer responds with a complete copy "
+			"(P6-S1). Run the same command again",
+			rejoin_primary(it)->name, it->standby->name);
+	if (rejoin_gives_up_copy(it))
+		VOUCH_TRY(rejoin_end_publish(it));
 	VOUCH_TRY(journal_put(it, "begin"));
-	VOUCH_TRY(progress_record(it, has_room(it)));
+	VOUCH_TRY(progress_record(it, !it->in_place));
 	return incarnation_end(it);
 }
 
-#define COPY_LABEL "taking a base backup from the primary"
+#define COPY_LABEL "cloning the database"
+
+static const struct vouch_member *source_standby(const struct rejoin_run *it)
+{
+	return it->config->clones_from_standby ? it->standby : NULL;
+}
 
 static int copy_is_due(void *state, char *text)
 {
 	const struct rejoin_run *it = state;
+	char sources[VOUCH_TEXT_SIZE];
 
-	(void)text;
-	return !it->rewind;
+	vouch__clone_describe(it->restores,
+			      source_standby(it) ? it->standby->name : NULL,
+			      rejoin_primary(it)->name, sources);
+	return !it->rewind && vouch__step_due(text, "Take %s.", sources);
 }
 
 static enum vouch_error_code copy(void *state)
 {
 	struct rejoin_run *it = state;
+	const struct vouch_pg_clone clone = {
+		it->restores, source_standby(it), rejoin_primary(it),
+		it->in_place, it->progress,	  it->call->warn
+	};
 	const enum vouch_error_code code = it->admin->copy_draft(
-		it->config, rejoin_primary(it), &it->places, !has_room(it),
-		it->work, it->call->progress, &it->error);
+		VOUCH_FILES(it->config, it->work, &it->error), &clone,
+		&it->places);
 
 	if (code == VOUCH_OK)
-		return has_room(it) ? VOUCH_OK : progress_record(it, 1);
-	if (!has_room(it) || !strstr(it->error.text, VOUCH_PG_NO_SPACE))
+		return it->in_place ? progress_record(it, 1) : VOUCH_OK;
+	if (it->in_place || !strstr(it->error.text, VOUCH_PG_NO_SPACE))
 		return code;
 	return vouch__error_set(
 		&it->error, code,
@@ -166,30 +188,21 @@ static enum vouch_error_code copy(void *state)
 
 static int rewind_is_due(void *state, char *text)
 {
-	if (has_room(state))
+	if (!early_retire_is_due(state, text))
 		(void)vouch__step_due(
 			text, "Copy the data directory, and rewind the copy.");
 	return !copy_is_due(state, text);
 }
 
-static enum vouch_error_code rewind_try(struct rejoin_run *it)
-{
-	if (has_room(it))
-		return it->admin->rewind_draft(it->config, rejoin_primary(it),
-					       &it->places, it->plan.fork_lsn,
-					       it->work, it->call->progress,
-					       &it->error);
-	VOUCH_TRY(layout_detach(it->config, &it->error));
-	return it->admin->rewind(it->config, rejoin_primary(it),
-				 it->plan.fork_lsn, it->work,
-				 it->call->progress, &it->error);
-}
-
 static enum vouch_error_code rewind_run(void *state)
 {
 	struct rejoin_run *it = state;
-	const enum vouch_error_code code = rewind_try(it);
+	const enum vouch_error_code code = it->admin->rewind_draft(
+		it->config, rejoin_primary(it), &it->places, it->in_place,
+		it->plan.fork_lsn, it->work, it->progress, &it->error);
 
+	if (code == VOUCH_OK && it->in_place)
+		return progress_record(it, 1);
 	if (code == VOUCH_OK || code == VOUCH_E_TIMEOUT || it->options->method)
 		return code;
 	/* A partly rewound directory is useless, and a base backup replaces it.
@@ -222,7 +235,7 @@ static enum vouch_error_code begin(void *state)
 	VOUCH_TRY(draft_work(it, it->admin->draft_remove, &it->error));
 	if (it->facts.cut_off == VOUCH_NO)
 		VOUCH_TRY(rejoin_unarchived_save(it));
-	if (it->facts.cut_off != VOUCH_NO || !has_room(it))
+	if (it->facts.cut_off != VOUCH_NO || it->in_place)
 		return VOUCH_OK;
 	/* Files that cannot be saved must not be found only after the copy. */
 	VOUCH_TRY(layout_save(it->config, &it->layout, &it->error));
@@ -233,10 +246,8 @@ static enum vouch_error_code finish(void *state)
 {
 	struct rejoin_run *it = state;
 
-	if (it->swap.major != 0) {
-		VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
-		VOUCH_TRY(draft_work(it, it->admin->draft_swap, &it->error));
-	}
+	VOUCH_TRY(it->admin->vacancy_check(it->config, &it->error));
+	VOUCH_TRY(draft_work(it, it->admin->draft_swap, &it->error));
 	VOUCH_TRY(layout_restore(it->config, &it->error));
 	VOUCH_TRY(journal_put(it, "end"));
 	VOUCH_TRY(vouch__rejoin_end(it->config, &it->error));
@@ -295,8 +306,7 @@ static const struct vouch_step steps[] = {
 	{ .name = "copy",
 	  .is_due = copy_is_due,
 	  .run = copy,
-	  .label = COPY_LABEL,
-	  .text = "Take a base backup." },
+	  .label = COPY_LABEL },
 	STEP_RETIRE(late_retire_is_due),
 	STEP_FINISH,
 	{ 0 },
@@ -376,8 +386,11 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		code = rejoin_policy_check(it);
 	if (code == VOUCH_OK)
 		code = rejoin_branch_read(it);
+	it->progress = vouch__progress_begin(it->config, VOUCH_REJOIN_COMMAND,
+					     it->call->progress);
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&run, &procedure, it);
+	vouch__progress_end(rejoin_is_away(it->config));
 	if (code != VOUCH_OK)
 		attempt_undo(it);
 	return code != VOUCH_OK && it->is_incomplete

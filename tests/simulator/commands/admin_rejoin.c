@@ -134,6 +134,13 @@ static enum vouch_answer rewind_possible(const struct vouch_config *config,
 	return VOUCH_NO;
 }
 
+static enum vouch_error_code old_check(const struct vouch_files *files,
+				       const struct vouch_pg_places *places)
+{
+	(void)files, (void)places;
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code old_remove(const struct vouch_config *config,
 					struct vouch_error *error)
 {
@@ -190,46 +197,40 @@ static enum vouch_error_code draft_make(const struct vouch_member *member,
 	return pg_leave("engine.draft_make done", VOUCH_OK);
 }
 
-static enum vouch_error_code
-copy_draft(const struct vouch_config *config, const struct vouch_member *member,
-	   struct vouch_pg_places *places, int makes_room,
-	   struct vouch_deadline deadline, vouch_tell *report,
-	   struct vouch_error *error)
+static enum vouch_error_code copy_draft(const struct vouch_files *files,
+					const struct vouch_pg_clone *clone,
+					struct vouch_pg_places *places)
 {
-	(void)places, (void)report;
-	if (makes_room)
-		VOUCH_TRY(old_remove(config, error));
-	return draft_make(member, deadline, error);
+	(void)places;
+	if (clone->in_place)
+		VOUCH_TRY(old_remove(files->config, files->error));
+	return draft_make(clone->standby ? clone->standby : clone->primary,
+			  files->deadline, files->error);
 }
 
 static enum vouch_error_code rewind_draft(const struct vouch_config *config,
 					  const struct vouch_member *member,
 					  const struct vouch_pg_places *places,
-					  uint64_t fork_lsn,
+					  int in_place, uint64_t fork_lsn,
 					  struct vouch_deadline deadline,
 					  vouch_tell *report,
 					  struct vouch_error *error)
 {
 	(void)places, (void)fork_lsn, (void)report;
 	VOUCH_TRY(admin_vacancy_check(config, error));
+	if (in_place)
+		VOUCH_TRY(old_remove(config, error));
 	return draft_make(member, deadline, error);
 }
 
-/* A directory that is partly rewound is no database. */
-static enum vouch_error_code rewind_in_place(const struct vouch_config *config,
-					     const struct vouch_member *member,
-					     uint64_t fork_lsn,
-					     struct vouch_deadline deadline,
-					     vouch_tell *report,
-					     struct vouch_error *error)
+static enum vouch_error_code rewind_prepare(const struct vouch_config *config,
+					    const struct vouch_member *member,
+					    struct vouch_deadline deadline,
+					    vouch_tell *report,
+					    struct vouch_error *error)
 {
-	struct pg_directory copy;
-
-	(void)fork_lsn, (void)report;
-	VOUCH_TRY(old_remove(config, error));
-	VOUCH_TRY(transfer(member, deadline, &copy, error));
-	pg_directory_install(&pg_servers[sim_here()], &copy);
-	return pg_leave("engine.rewind done", VOUCH_OK);
+	(void)member, (void)deadline, (void)report;
+	return admin_vacancy_check(config, error);
 }
 
 static enum vouch_error_code draft_swap(const struct vouch_files *files,
@@ -321,7 +322,7 @@ void admin_rejoin_entries(struct vouch_engine_admin *admin)
 {
 	admin->vacancy_check = admin_vacancy_check;
 	admin->keep_draft = vouch__pg_keep_draft;
-	admin->rewind = rewind_in_place;
+	admin->rewind_prepare = rewind_prepare;
 	admin->vacant = vacant;
 	admin->fork_count = fork_count;
 	admin->branch_read = branch_read;
@@ -333,6 +334,7 @@ void admin_rejoin_entries(struct vouch_engine_admin *admin)
 	admin->last_copies = last_copies;
 	admin->copy_draft = copy_draft;
 	admin->rewind_draft = rewind_draft;
+	admin->old_check = old_check;
 	admin->draft_swap = draft_swap;
 	admin->draft_remove = draft_remove;
 	admin->tree_remove = tree_remove;

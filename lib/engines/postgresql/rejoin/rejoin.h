@@ -8,7 +8,6 @@
 #include "engines/engine.h"
 #include "engines/postgresql/client/credentials.h"
 
-struct json_object;
 struct vouch_inventory;
 struct vouch_pg_places;
 
@@ -27,6 +26,17 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_source_make(
 	" keepalives_idle=10 keepalives_interval=5 keepalives_count=4 "        \
 	"tcp_user_timeout=30000"
 
+/* pg_rewind calls these functions on the primary. */
+#define VOUCH_PG_REWIND_FUNCTIONS                                              \
+	"pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "     \
+	"pg_read_binary_file(text), "                                          \
+	"pg_read_binary_file(text, bigint, bigint, boolean)"
+/* The SQL for whether a role may call them all. NULL: the role is missing. */
+#define VOUCH_PG_MAY_REWIND(role)                                              \
+	"(SELECT bool_and(has_function_privilege(r.oid, f, 'EXECUTE'))"        \
+	" FROM pg_roles r, regexp_split_to_table('" VOUCH_PG_REWIND_FUNCTIONS  \
+	"', ', (?=pg_)') f WHERE rolname = " role ")"
+
 /* Never under a running server, whatever was seen a moment ago (P6-A1). */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_vacancy_check(const struct vouch_config *config,
@@ -41,14 +51,22 @@ enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *why);
 
+/* Waits until the member can be the source of a rewind. It changes no file. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_rewind_prepare(const struct vouch_config *config,
+			 const struct vouch_member *member,
+			 struct vouch_deadline deadline, vouch_tell *report,
+			 struct vouch_error *error);
 /* Builds a complete draft (files/draft.h) by rewinding a copy of the data
- * directory, which itself stays unchanged. */
+ * directory, or with `in_place` the directory's own files. It fails if
+ * pg_rewind has done nothing, or if the server would lack WAL and has no
+ * restore_command. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
-		       const struct vouch_pg_places *places, uint64_t fork_lsn,
-		       struct vouch_deadline deadline, vouch_tell *report,
-		       struct vouch_error *error);
+		       const struct vouch_pg_places *places, int in_place,
+		       uint64_t fork_lsn, struct vouch_deadline deadline,
+		       vouch_tell *report, struct vouch_error *error);
 
 /* Queries the position up to which the primary has flushed its WAL. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -76,33 +94,34 @@ vouch__pg_copy_check(const struct vouch_config *config,
 		     const struct vouch_member *member,
 		     struct vouch_deadline deadline,
 		     struct vouch_pg_places *places, struct vouch_error *error);
-/* Builds a complete draft from a base backup. Updates the places first. With
- * `makes_room`, the old files are removed before the base backup begins. */
+
+/* The sources of a new data directory. Each is tried if the one before fails.
+ */
+struct vouch_pg_clone {
+	int restores;			    /* with clone_command */
+	const struct vouch_member *standby; /* may be NULL */
+	const struct vouch_member *primary;
+	int in_place; /* the old files go first */
+	vouch_tell *report, *warn;
+};
+
+/* Returns true if clone_command reuses the files in its target directory. */
+static inline int vouch__pg_restores_delta(const struct vouch_config *config)
+{
+	return strstr(config->clone_command, "--delta") != NULL;
+}
+
+/* Builds a complete draft from these sources. Updates the places first. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_copy_draft(const struct vouch_config *config,
-		     const struct vouch_member *member,
-		     struct vouch_pg_places *places, int makes_room,
-		     struct vouch_deadline deadline, vouch_tell *report,
-		     struct vouch_error *error);
-
-/* Checks that vouch__pg_copy() can replace this data directory by a base
- * backup of that member. The caller owns *places (json_object_put). It lists
- * the WAL directory and the tablespaces, whose links an interrupted base
- * backup would lose. `known` is that list from an earlier attempt, or NULL. */
-enum vouch_error_code vouch__pg_copy_possible(const struct vouch_config *config,
-					      const struct vouch_member *member,
-					      struct vouch_deadline deadline,
-					      struct json_object *known,
-					      struct json_object **places,
-					      struct vouch_error *error);
-
-/* Fills a data directory that is empty, or has an incomplete base backup. */
-enum vouch_error_code vouch__pg_copy(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct json_object *known,
-				     struct vouch_deadline deadline,
-				     vouch_tell *report,
-				     struct vouch_error *error);
+vouch__pg_copy_draft(const struct vouch_files *files,
+		     const struct vouch_pg_clone *clone,
+		     struct vouch_pg_places *places);
+/* Does so with clone_command. That writes each tablespace to its location, so
+ * tablespaces need `in_place`. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_restore_draft(const struct vouch_files *files,
+			const struct vouch_pg_clone *clone,
+			const struct vouch_pg_places *places);
 
 /* Writes the name that a copy to `path` has until it is complete. */
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
@@ -167,6 +186,9 @@ struct vouch_commit_times {
 	char last[VOUCH_COMMIT_TIME_SIZE];
 };
 
+/* With so many new rows, all blocks from the first to the last one are read. */
+enum { VOUCH_PG_TIDS_MAX = 1 << 20 };
+
 struct vouch_branch_table {
 	/* A name that cannot be read is a number: "file 16402". */
 	char database[VOUCH_NAME_SIZE];
@@ -183,6 +205,10 @@ struct vouch_branch_table {
 	/* For the engine: where the table is, and its new rows. */
 	uint32_t space_id, database_id, file_id;
 	uint32_t first_block, last_block;
+	struct vouch_pg_tid {
+		uint32_t block, item;
+	} * tids;
+	size_t tid_count; /* it stops growing at VOUCH_PG_TIDS_MAX */
 };
 
 struct vouch_branch_log;
