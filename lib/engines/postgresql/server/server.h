@@ -43,6 +43,10 @@ void vouch__pg_argument_add(struct vouch_pg_arguments *arguments,
 			    const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 void vouch__pg_arguments_release(struct vouch_pg_arguments *arguments);
+/* Declares arguments that are released at the end of the block. */
+#define VOUCH_PG_ARGUMENTS(name)                                               \
+	struct vouch_pg_arguments name __attribute__((                         \
+		cleanup(vouch__pg_arguments_release))) = { .count = 0 }
 /* Starts a server that terminates with its caller, and releases the arguments.
  * Returns 0 or an errno. */
 VOUCH_MUST_CHECK int

@@ -37,6 +37,10 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_settings_make(
 	const struct vouch_config *config, const char *incarnation,
 	struct vouch_pg_settings *settings, struct vouch_error *error);
 void vouch__pg_settings_release(struct vouch_pg_settings *settings);
+/* Declares settings that are released at the end of the block. */
+#define VOUCH_PG_SETTINGS(name)                                                \
+	struct vouch_pg_settings name __attribute__((                          \
+		cleanup(vouch__pg_settings_release))) = { .count = 0 }
 /* The text of the include file; free() it. NULL when out of memory. */
 VOUCH_MUST_CHECK char *
 vouch__pg_settings_file(const struct vouch_pg_settings *settings);

@@ -78,6 +78,11 @@ vouch__pg_wal_begin(const struct vouch_config *config, uint32_t timeline,
 void vouch__pg_wal_close(struct vouch_pg_wal *wal);
 /* A reader with this value may be closed without having been opened. */
 #define VOUCH_PG_WAL_CLOSED ((struct vouch_pg_wal){ .directory = -1, .fd = -1 })
+/* Declares a reader that is closed at the end of the block. */
+#define VOUCH_PG_WAL(name)                                                     \
+	struct vouch_pg_wal name                                               \
+		__attribute__((cleanup(vouch__pg_wal_close))) =                \
+			VOUCH_PG_WAL_CLOSED
 /* Reads the checkpoint record that pg_control names. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_checkpoint_read(const struct vouch_config *config,
