@@ -180,7 +180,8 @@ int vouch__pg_lacks(const struct vouch_config *config,
 
 struct vouch_conf_reader {
 	/* Called for each file and include_dir, whether it exists or not.
-	 * `named_by` is the directive. Returns false to skip a file. */
+	 * `named_by` is the directive. Returns false to skip a file. If it is
+	 * NULL, every file is read. */
 	int (*file_found)(void *data, const char *path, const char *named_by);
 	/* Called for each setting in order, with its name in lower case. */
 	void (*setting_found)(void *data, const char *name, const char *value);

@@ -55,21 +55,26 @@ static void continuations_join(char *text)
 	*to = '\0';
 }
 
+static int is_wanted(const struct vouch_conf_reader *reader, const char *path,
+		     const char *named_by)
+{
+	return !reader->file_found ||
+	       reader->file_found(reader->data, path, named_by);
+}
+
 static void file_read(const struct source *parent, const char *name,
 		      const char *named_by)
 {
 	struct source source = *parent;
 	char path[PATH_MAX], *text, *rest;
-	int is_wanted;
 
 	if (!vouch__path_resolve(parent->directory, name, path) ||
 	    !vouch__path_resolve(path, "..", source.directory)) {
 		parent->reader->is_incomplete = 1;
 		return;
 	}
-	is_wanted =
-		source.reader->file_found(source.reader->data, path, named_by);
-	if (!is_wanted || ++source.depth > DEPTH_MAX)
+	if (!is_wanted(source.reader, path, named_by) ||
+	    ++source.depth > DEPTH_MAX)
 		return;
 	source.is_list = named_by[0] == '@';
 	rest = text = vouch__whole_read(path);
@@ -82,10 +87,8 @@ static void file_read(const struct source *parent, const char *name,
 
 static int is_included(const struct dirent *entry)
 {
-	const size_t length = strlen(entry->d_name);
-
 	return entry->d_name[0] != '.' && entry->d_type != DT_DIR &&
-	       length > 5 && strcmp(entry->d_name + length - 5, ".conf") == 0;
+	       vouch__ends_with(entry->d_name, ".conf");
 }
 
 static int name_compare(const struct dirent **one, const struct dirent **other)
@@ -103,8 +106,7 @@ static void directory_read(const struct source *parent, const char *name)
 		parent->reader->is_incomplete = 1;
 		return;
 	}
-	source.reader->file_found(source.reader->data, source.directory,
-				  "include_dir");
+	(void)is_wanted(source.reader, source.directory, "include_dir");
 	count = scandir(source.directory, &entries, is_included, name_compare);
 	for (int i = 0; i < count; i++) {
 		file_read(&source, entries[i]->d_name, "include");

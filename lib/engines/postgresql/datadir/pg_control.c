@@ -77,11 +77,10 @@ enum vouch_error_code vouch__pg_control_decode(
 	const uint8_t *bytes, size_t length, const struct vouch_pg_major *major,
 	struct vouch_pg_control *control, struct vouch_error *error)
 {
-	enum vouch_error_code code = layout_check(bytes, length, major, error);
+	enum vouch_error_code code;
 
 	memset(control, 0, sizeof(*control));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(layout_check(bytes, length, major, error));
 	control->major = major;
 	control->system_id = vouch__pg_u64(bytes + AT_SYSTEM_ID);
 	control->state = vouch__pg_u32(bytes + AT_STATE);
@@ -190,21 +189,16 @@ int vouch__pg_major_has_setting(const struct vouch_pg_major *major,
 	return 1;
 }
 
-/* "14, 15 and 16" */
-static void majors_list(char *text, size_t size)
-{
-	text[0] = '\0';
-	for (size_t i = 0; i < MAJORS; i++)
-		vouch__append(text, size, i + 1 == MAJORS ? " and " : ", ",
-			      "%d", majors[i].number);
-}
-
 static enum vouch_error_code refuse(const char *found, const char *advice,
 				    struct vouch_error *error)
 {
-	char known[16 * MAJORS];
+	char known[16 * MAJORS] = "";
 
-	majors_list(known, sizeof(known));
+	/* "14, 15 and 16" */
+	for (size_t i = 0; i < MAJORS; i++)
+		vouch__append(known, sizeof(known),
+			      i + 1 == MAJORS ? " and " : ", ", "%d",
+			      majors[i].number);
 	return vouch__error_set(error, VOUCH_E_MALFORMED,
 				"P6-S1: the data directory belongs to "
 				"PostgreSQL %s, whose WAL this release cannot "
@@ -237,8 +231,7 @@ enum vouch_error_code vouch__pg_major_read(const struct vouch_config *config,
 	*major = NULL;
 	if (code == VOUCH_E_NOT_FOUND)
 		return absent(config, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	text[strcspn(text, "\n")] = '\0';
 	number = strtol(text, &end, 10);
 	/* Majors before 10 have a point, "9.6". */

@@ -316,17 +316,6 @@ int vouch__pg_init_forks_return(const struct vouch_config *config)
 	return databases_visit(config, &walk);
 }
 
-/* Calls `found` with the name of each held file, until it returns an errno. */
-static int holding_each(const struct vouch_config *config,
-			int (*found)(void *data, const char *name), void *data)
-{
-	struct walk walk = { .visit = database_report,
-			     .found = found,
-			     .data = data };
-
-	return databases_visit(config, &walk);
-}
-
 int vouch__pg_holding_renumber(const struct vouch_config *config,
 			       struct vouch_deadline deadline)
 {
@@ -393,6 +382,9 @@ int vouch__pg_prewarm_prune(const struct vouch_config *config)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(BLOCKS)], *text = NULL;
 	void *held = NULL;
+	struct walk walk = { .visit = database_report,
+			     .found = number_add,
+			     .data = &held };
 	FILE *in, *out;
 	size_t size;
 	int failure;
@@ -401,7 +393,7 @@ int vouch__pg_prewarm_prune(const struct vouch_config *config)
 	if (!in)
 		return errno == ENOENT ? 0 : errno;
 	out = open_memstream(&text, &size);
-	failure = out ? holding_each(config, number_add, &held) : ENOMEM;
+	failure = out ? databases_visit(config, &walk) : ENOMEM;
 	if (failure == 0)
 		failure = blocks_copy(in, out, &held);
 	if (out && fclose(out) != 0)

@@ -129,21 +129,18 @@ static int ahead_find(const struct vouch_config *config,
 		      char place[VOUCH_PATH_SIZE])
 {
 	struct vouch_directory directory;
-	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
+	VOUCH_PG_WAL(wal);
 	struct vouch_pg_control control;
-	/* The node that wrote the WAL had every directory that it names. */
-	const int found =
-		vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
-			VOUCH_OK &&
-		control.state != VOUCH_PG_IN_PRODUCTION &&
-		vouch__pg_directory_observe(config, &directory,
-					    VOUCH_IGNORED) == VOUCH_OK &&
-		vouch__pg_wal_open(config, &control, directory.timeline, &wal,
-				   VOUCH_IGNORED) == VOUCH_OK &&
-		walk(config, &wal, &control, deadline, place);
 
-	vouch__pg_wal_close(&wal);
-	return found;
+	/* The node that wrote the WAL had every directory that it names. */
+	return vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       control.state != VOUCH_PG_IN_PRODUCTION &&
+	       vouch__pg_directory_observe(config, &directory, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       vouch__pg_wal_open(config, &control, directory.timeline, &wal,
+				  VOUCH_IGNORED) == VOUCH_OK &&
+	       walk(config, &wal, &control, deadline, place);
 }
 
 /* What the data directory's own links lead to, which was there once. */

@@ -340,12 +340,11 @@ static enum vouch_error_code writable_check(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	char found[VOUCH_PATH_SIZE];
-	const char *argv[] = { "/usr/bin/test", "-w", found, NULL };
 
 	VOUCH_TRY(VOUCH_BUILD(found, error, "%s", path));
 	existing_find(found);
-	if (vouch__pg_tool_run(config, argv, deadline, NULL, VOUCH_IGNORED) ==
-	    VOUCH_OK)
+	if (vouch__pg_tool_run(config, VOUCH_LIST("/usr/bin/test", "-w", found),
+			       deadline, NULL, VOUCH_IGNORED) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
 				"user %s cannot write to %s, and the base "
@@ -356,14 +355,12 @@ static enum vouch_error_code writable_check(const struct vouch_config *config,
 }
 
 static enum vouch_error_code place_check(const struct vouch_config *config,
-					 const struct content *content,
+					 struct content *content,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
-	struct content it = *content;
-
-	VOUCH_TRY(writable_check(config, it.path, deadline, error));
-	return entries_visit(it.path, content_visit, &it, error);
+	VOUCH_TRY(writable_check(config, content->path, deadline, error));
+	return entries_visit(content->path, content_visit, content, error);
 }
 
 static int has_room_to_stage(const char *path)

@@ -67,8 +67,7 @@ static enum vouch_error_code owner_change(void *data, struct vouch_error *error)
 
 	return fchown(owner->file, owner->uid, owner->gid) == 0
 		       ? VOUCH_OK
-		       : vouch__error_set(error, VOUCH_E_IO, "%s",
-					  strerror(errno));
+		       : vouch__error_set(error, VOUCH_E_IO, "%m");
 }
 
 /* Root only gives away a file that the database's user has opened and owns. */
@@ -89,8 +88,7 @@ enum vouch_error_code vouch__pg_ownership_set(const struct vouch_config *config,
 	    mode != 0 && owner_find(ownership, &owner)) {
 		mode &= S_ISDIR(seen.st_mode) && owner.gid != 0 ? 07777 : 0777;
 		if (fchmod(owner.file, mode) != 0)
-			code = vouch__error_set(error, VOUCH_E_IO, "%s",
-						strerror(errno));
+			code = vouch__error_set(error, VOUCH_E_IO, "%m");
 		else if (owner_change(&owner, error) != VOUCH_OK)
 			code = vouch__privilege_borrow(config, owner_change,
 						       &owner, error);

@@ -17,8 +17,7 @@ enum vouch_error_code vouch__tree_fail(const struct vouch_files *files,
 				       const char *verb, const char *path)
 {
 	return vouch__error_set(files->error, VOUCH_E_IO,
-				"could not %s %.300s: %s", verb, path,
-				strerror(errno));
+				"could not %s %.300s: %m", verb, path);
 }
 
 static enum vouch_error_code time_check(const struct vouch_files *files,
@@ -290,13 +289,16 @@ static ssize_t chunk_copy(int from, int to)
 	return count;
 }
 
-static enum vouch_error_code content_copy(const struct vouch_found *entry,
-					  int from, const char *path)
+static enum vouch_error_code file_copy(const struct vouch_found *entry,
+				       const char *path)
 {
-	const VOUCH_OWNED_FD(to) =
-		open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	const VOUCH_OWNED_FD(from) = open(entry->path, O_RDONLY | O_CLOEXEC);
+	VOUCH_OWNED_FD(to) = -1;
 	ssize_t count;
 
+	if (from < 0)
+		return vouch__tree_fail(entry->files, "read", entry->path);
+	to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (to < 0)
 		return vouch__tree_fail(entry->files, "create", path);
 	while ((count = chunk_copy(from, to)) != 0) {
@@ -305,15 +307,6 @@ static enum vouch_error_code content_copy(const struct vouch_found *entry,
 		VOUCH_TRY(time_check(entry->files, path));
 	}
 	return VOUCH_OK;
-}
-
-static enum vouch_error_code file_copy(const struct vouch_found *entry,
-				       const char *to)
-{
-	const VOUCH_OWNED_FD(from) = open(entry->path, O_RDONLY | O_CLOEXEC);
-
-	return from < 0 ? vouch__tree_fail(entry->files, "read", entry->path)
-			: content_copy(entry, from, to);
 }
 
 static enum vouch_error_code link_copy(const struct vouch_found *entry,

@@ -51,30 +51,28 @@ enum vouch_error_code vouch__pg_mount_check(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
-	char *quoted = NULL, *sql = NULL;
+	VOUCH_OWNED_TEXT(quoted) = NULL;
+	VOUCH_OWNED_TEXT(sql) = NULL;
 	VOUCH_PG_CONNECTION(connection);
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_connect_member(
-		config, primary, deadline, &connection, error);
 
-	if (code == VOUCH_OK)
-		quoted = PQescapeLiteral(connection, name, strlen(name));
-	if (quoted && asprintf(&sql, "SELECT (pg_stat_file(%s, true)).isdir",
-			       quoted) >= 0) {
-		code = vouch__pg_select(connection, sql, deadline, &result,
-					error);
-		free(sql);
-	}
-	if (code == VOUCH_OK &&
-	    (!result || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES))
-		code = vouch__error_set(
+	VOUCH_TRY(vouch__pg_connect_member(config, primary, deadline,
+					   &connection, error));
+	quoted = PQescapeLiteral(connection, name, strlen(name));
+	if (quoted &&
+	    asprintf(&sql, "SELECT (pg_stat_file(%s, true)).isdir", quoted) < 0)
+		sql = NULL;
+	if (sql)
+		VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result,
+					   error));
+	if (!result || vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
+		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"%s/%s is a mount point, which pg_rewind would have to "
 			"remove. Unmount it, or create a directory of that "
 			"name on %s",
 			config->pgdata, name, primary->name);
-	PQfreemem(quoted);
-	return code;
+	return VOUCH_OK;
 }
 
 /* The beginning of pg_replslot/NAME/state, in PostgreSQL 14 and later. */
@@ -266,7 +264,6 @@ enum vouch_error_code vouch__pg_slot_restore(const struct vouch_config *config,
 	is_written = fd >= 0 && write(fd, file.bytes, size) == (ssize_t)size;
 	if (fd < 0 || close(fd) != 0 || !is_written)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not write %s: %s", path,
-					strerror(errno));
+					"could not write %s: %m", path);
 	return VOUCH_OK;
 }

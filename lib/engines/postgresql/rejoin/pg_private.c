@@ -64,20 +64,14 @@ static enum vouch_error_code spawn(struct vouch_pg_private *server,
 {
 	struct vouch_pg_arguments arguments = { .count = 0 };
 	const struct vouch_config *config = &server->config;
-	struct vouch_pg_settings settings;
-	enum vouch_error_code code =
-		vouch__pg_settings_make(config, NULL, &settings, error);
+	VOUCH_PG_SETTINGS(settings);
 	pid_t child;
 	int failure;
 
-	if (code == VOUCH_OK) {
-		vouch__pg_settings_keep_own(config, &settings);
-		(void)vouch__pg_settings_raise(config, deadline, &settings);
-		arguments_make(config, &settings, timeline, &arguments);
-	}
-	vouch__pg_settings_release(&settings);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_settings_make(config, NULL, &settings, error));
+	vouch__pg_settings_keep_own(config, &settings);
+	(void)vouch__pg_settings_raise(config, deadline, &settings);
+	arguments_make(config, &settings, timeline, &arguments);
 	failure = vouch__pg_spawn_attached(config, &arguments, log, &child);
 	if (failure != 0)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
@@ -143,8 +137,7 @@ static enum vouch_error_code hba_write(const struct vouch_config *server,
 		if (fclose(out) == 0 && is_written)
 			return VOUCH_OK;
 	}
-	return vouch__error_set(error, VOUCH_E_IO, "%s: %s", path,
-				strerror(errno));
+	return vouch__error_set(error, VOUCH_E_IO, "%s: %m", path);
 }
 
 enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
@@ -165,8 +158,7 @@ enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not create a "
 					"directory in /tmp: "
-					"%s",
-					strerror(errno));
+					"%m");
 	}
 	VOUCH_TRY(hba_write(&server->config, error));
 	VOUCH_TRY(vouch__pg_file_ensure(config, "standby.signal", error));

@@ -67,14 +67,13 @@ int vouch__pg_catalogs_load(const struct vouch_config *config, uint64_t run,
 			    struct vouch_pg_catalogs *copy)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(CACHE)];
-	const int fd = open(VOUCH_PG_JOIN(path, config->pgdata, "/" CACHE),
-			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const VOUCH_OWNED_FD(fd) =
+		open(VOUCH_PG_JOIN(path, config->pgdata, "/" CACHE),
+		     O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	int is_intact;
 
 	memset(copy, 0, sizeof(*copy));
 	is_intact = fd >= 0 && cache_read(fd, run, copy);
-	if (fd >= 0)
-		(void)close(fd);
 	if (!is_intact)
 		vouch__pg_catalogs_release(copy);
 	copy->head.run = run;
@@ -90,7 +89,7 @@ void vouch__pg_catalogs_save(const struct vouch_config *config,
 	struct stat pgdata;
 	uint32_t checksum = 0;
 	const ssize_t size = parts_list(&listed, &checksum, parts);
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	/* The server could not use a directory of another user. */
 	if (stat(config->pgdata, &pgdata) != 0 || pgdata.st_uid != geteuid())
@@ -104,5 +103,4 @@ void vouch__pg_catalogs_save(const struct vouch_config *config,
 	checksum = checksum_of(parts);
 	if (writev(fd, parts, PARTS) != size || rename(draft, path) != 0)
 		(void)unlink(draft);
-	(void)close(fd);
 }

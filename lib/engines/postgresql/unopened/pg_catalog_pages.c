@@ -230,31 +230,28 @@ static enum vouch_error_code catalog_read(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	uint8_t image[VOUCH_PG_PAGE_SIZE];
-	int fd, has_memory = 1;
+	VOUCH_OWNED_FD(fd) = -1;
 	uint32_t number = 0;
 	ssize_t got = -1;
 	char name[32];
 
 	VOUCH_PRINT(name, "global/%u", copy->head.files[catalog]);
 	fd = file_open(config, name);
-	while (fd >= 0 && has_memory &&
+	while (fd >= 0 &&
 	       (got = read(fd, image, sizeof(image))) == sizeof(image)) {
 		struct vouch_pg_page *page =
 			vouch__pg_page_of(copy, catalog, number++);
 
-		if (page)
-			vouch__pg_page_set(page, image);
-		has_memory = page && writers_add(config, copy, page);
+		if (!page)
+			return VOUCH_NO_MEMORY(error);
+		vouch__pg_page_set(page, image);
+		if (!writers_add(config, copy, page))
+			return VOUCH_NO_MEMORY(error);
 	}
 	if (got < 0)
-		(void)vouch__error_set(error, VOUCH_E_IO,
-				       "could not read %s: %s", name,
-				       strerror(errno));
-	if (fd >= 0)
-		(void)close(fd);
-	if (!has_memory)
-		return VOUCH_NO_MEMORY(error);
-	return got < 0 ? VOUCH_E_IO : VOUCH_OK;
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not read %s: %m", name);
+	return VOUCH_OK;
 }
 
 int vouch__pg_catalogs_map(struct vouch_pg_bytes map,

@@ -272,21 +272,18 @@ vouch__pg_catalogs_replay(const struct vouch_config *config, uint32_t timeline,
 {
 	struct vouch_pg_decoded record = { 0 };
 	struct vouch_pg_control control;
-	struct vouch_pg_wal wal;
+	VOUCH_PG_WAL(wal);
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
-	code = vouch__pg_wal_open(config, &control, timeline, &wal, error);
-	if (code == VOUCH_OK &&
-	    (copy->head.end < control.redo ||
-	     vouch__pg_history_at(&wal.history, copy->head.lsn) !=
-		     copy->head.timeline))
-		code = vouch__pg_catalogs_read(config, control.redo, copy,
-					       error);
-	if (code == VOUCH_OK)
-		code = records_replay(&wal, deadline, copy, &record, error);
+	VOUCH_TRY(vouch__pg_wal_open(config, &control, timeline, &wal, error));
+	if (copy->head.end < control.redo ||
+	    vouch__pg_history_at(&wal.history, copy->head.lsn) !=
+		    copy->head.timeline)
+		VOUCH_TRY(vouch__pg_catalogs_read(config, control.redo, copy,
+						  error));
+	code = records_replay(&wal, deadline, copy, &record, error);
 	free(record.content);
-	vouch__pg_wal_close(&wal);
 	if (code == VOUCH_OK && copy->head.is_rewritten)
 		return vouch__error_set(error, VOUCH_E_CONFLICT,
 					"a shared catalog was rewritten while "

@@ -102,21 +102,16 @@ static enum vouch_error_code end_flush(const struct vouch_config *config,
 				       struct vouch_error *error)
 {
 	struct vouch_pg_record last;
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code =
-		vouch__pg_wal_begin(config, directory->timeline, &wal, error);
+	VOUCH_PG_WAL(wal);
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_wal_before(&wal, directory->log_end, &last,
-					    error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_wal_record(&wal, last.lsn, 0, &last, error);
-	if (code == VOUCH_OK && fdatasync(wal.fd) != 0)
-		code = vouch__error_set(error, VOUCH_E_IO,
-					"could not flush the WAL: %s",
-					strerror(errno));
-	vouch__pg_wal_close(&wal);
-	return code;
+	VOUCH_TRY(
+		vouch__pg_wal_begin(config, directory->timeline, &wal, error));
+	VOUCH_TRY(vouch__pg_wal_before(&wal, directory->log_end, &last, error));
+	VOUCH_TRY(vouch__pg_wal_record(&wal, last.lsn, 0, &last, error));
+	if (fdatasync(wal.fd) != 0)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not flush the WAL: %m");
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code files_read(const struct vouch_config *config,
@@ -262,20 +257,18 @@ static int is_given(pid_t postmaster, const struct vouch_pg_setting *setting)
 static void pins_read(const struct vouch_config *config, pid_t postmaster,
 		      struct vouch_local *local)
 {
-	struct vouch_pg_settings settings;
+	VOUCH_PG_SETTINGS(settings);
 
-	if (vouch__pg_settings_make(config, NULL, &settings, VOUCH_IGNORED) ==
-	    VOUCH_OK) {
-		VOUCH_EACH (setting, settings.list, settings.count)
-			if (!is_given(postmaster, setting))
-				vouch__append(local->unpinned,
-					      sizeof(local->unpinned), ", ",
-					      "%s", setting->name);
-		local->pinned = local->unpinned[0] ? VOUCH_NO : VOUCH_YES;
-		local->contract_pinned =
-			vouch__pg_contract_given(config, VOUCH_IGNORED);
-	}
-	vouch__pg_settings_release(&settings);
+	if (vouch__pg_settings_make(config, NULL, &settings, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		return;
+	VOUCH_EACH (setting, settings.list, settings.count)
+		if (!is_given(postmaster, setting))
+			vouch__append(local->unpinned, sizeof(local->unpinned),
+				      ", ", "%s", setting->name);
+	local->pinned = local->unpinned[0] ? VOUCH_NO : VOUCH_YES;
+	local->contract_pinned =
+		vouch__pg_contract_given(config, VOUCH_IGNORED);
 }
 
 int vouch__pg_local_from_files(const struct vouch_config *config,

@@ -313,25 +313,19 @@ static int member_take(struct backup *it, const struct vouch_member *member,
 {
 	const struct vouch_deadline deadline = vouch__deadline_within(
 		it->deadline, it->config->probe_timeout_ms);
-	PGresult *result = NULL;
-	PGconn *connection;
+	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
 	char command[48];
-	int is_taken;
 
 	if (strcmp(member->name, it->config->node) == 0 ||
 	    vouch__pg_connect_member(it->config, member, deadline, &connection,
 				     VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	VOUCH_PRINT(command, "TIMELINE_HISTORY %u", timeline);
-	is_taken = is_same_system(it, connection, deadline) &&
-		   vouch__pg_select(connection, command, deadline, &result,
-				    VOUCH_IGNORED) == VOUCH_OK &&
-		   history_keep(it, timeline, result);
-	PQclear(result);
-	PQfinish(connection);
-	if (is_taken)
-		taken_report(it, member->name);
-	return is_taken;
+	return is_same_system(it, connection, deadline) &&
+	       vouch__pg_select(connection, command, deadline, &result,
+				VOUCH_IGNORED) == VOUCH_OK &&
+	       history_keep(it, timeline, result);
 }
 
 static enum vouch_error_code history_complete(struct backup *it,
@@ -346,8 +340,11 @@ static enum vouch_error_code history_complete(struct backup *it,
 		return code;
 	VOUCH_PRINT(it->file, "%08X.history", timeline);
 	is_taken = archive_take(it);
-	for (uint32_t i = 0; !is_taken && i < it->config->member_count; i++)
+	for (uint32_t i = 0; !is_taken && i < it->config->member_count; i++) {
 		is_taken = member_take(it, &it->config->members[i], timeline);
+		if (is_taken)
+			taken_report(it, it->config->members[i].name);
+	}
 	vouch__timelines_release(&it->history);
 	return vouch__pg_history_read(it->config, timeline, &it->history,
 				      error);

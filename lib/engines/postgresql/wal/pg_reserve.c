@@ -23,7 +23,7 @@ void vouch__pg_reserve_adjust(const struct vouch_config *config)
 	struct statvfs disk;
 	uint64_t free_segments;
 	struct stat wal;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal");
 	if (vouch__pg_control_read(config, &control, NULL) != VOUCH_OK ||
@@ -42,5 +42,4 @@ void vouch__pg_reserve_adjust(const struct vouch_config *config)
 	    fallocate(fd, FALLOC_FL_KEEP_SIZE, 0,
 		      (off_t)RESERVED_SEGMENTS * control.segment_size) != 0)
 		(void)unlink(path);
-	(void)close(fd);
 }

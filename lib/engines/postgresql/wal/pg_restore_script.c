@@ -168,17 +168,15 @@ static void pause_set(const struct vouch_config *config, int seconds)
 {
 	const struct timespec end = { .tv_sec = time(NULL) + seconds };
 	char path[VOUCH_PATH_SIZE + 32];
-	int fd = -1;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	(void)unlink(VOUCH_PG_JOIN(path, config->pgdata,
 				   "/pg_wal/vouch-asked.pause"));
 	if (seconds > 0 &&
 	    vouch__pg_file_exists(config, VOUCH_PG_RESTORE_SCRIPT))
 		fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
-	if (fd < 0)
-		return;
-	(void)futimens(fd, (struct timespec[]){ end, end });
-	(void)close(fd);
+	if (fd >= 0)
+		(void)futimens(fd, (struct timespec[]){ end, end });
 }
 
 void vouch__pg_restore_pause(const struct vouch_config *config, int pauses)

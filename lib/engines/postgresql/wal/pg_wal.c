@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <fcntl.h>
+#include <sys/param.h>
 
 #include "common/crc32c.h"
 #include "engines/postgresql/wal/reader.h"
@@ -23,7 +24,6 @@ enum vouch_error_code vouch__pg_wal_open(const struct vouch_config *config,
 					 struct vouch_error *error)
 {
 	VOUCH_OWNED_FD(directory) = -1;
-	enum vouch_error_code code = VOUCH_OK;
 
 	memset(wal, 0, sizeof(*wal));
 	wal->directory = -1;
@@ -34,14 +34,14 @@ enum vouch_error_code vouch__pg_wal_open(const struct vouch_config *config,
 	/* pg_wal is often a link to another disk. */
 	wal->directory = openat(directory, "pg_wal",
 				O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (wal->directory < 0)
-		code = vouch__error_set(error, VOUCH_E_IO,
-					"could not open %s/pg_wal: %s",
-					config->pgdata, strerror(errno));
 	wal->major = control->major;
 	wal->system_id = control->system_id;
 	wal->segment_size = control->segment_size;
-	return code;
+	if (wal->directory < 0)
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not open %s/pg_wal: %m",
+					config->pgdata);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__pg_wal_begin(const struct vouch_config *config,
@@ -50,13 +50,10 @@ enum vouch_error_code vouch__pg_wal_begin(const struct vouch_config *config,
 					  struct vouch_error *error)
 {
 	struct vouch_pg_control control;
-	const enum vouch_error_code code =
-		vouch__pg_control_read(config, &control, error);
 
 	*wal = VOUCH_PG_WAL_CLOSED;
-	return code == VOUCH_OK ? vouch__pg_wal_open(config, &control, timeline,
-						     wal, error)
-				: code;
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	return vouch__pg_wal_open(config, &control, timeline, wal, error);
 }
 
 void vouch__pg_wal_close(struct vouch_pg_wal *wal)
@@ -78,15 +75,6 @@ static enum vouch_error_code log_ends(uint64_t lsn, const char *why,
 				VOUCH_LSN(lsn), why);
 }
 
-static int segment_open_as(struct vouch_pg_wal *wal, uint64_t segment,
-			   uint32_t timeline)
-{
-	char name[VOUCH_PG_SEGMENT_NAME_SIZE];
-
-	vouch__pg_segment_name(timeline, segment, wal->segment_size, name);
-	return openat(wal->directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-}
-
 /* A segment may exist under several timelines where one branched off. As the
  * server does: the newest one of this history that can hold it. */
 static enum vouch_error_code segment_open(struct vouch_pg_wal *wal,
@@ -94,6 +82,7 @@ static enum vouch_error_code segment_open(struct vouch_pg_wal *wal,
 					  struct vouch_error *error)
 {
 	const struct vouch_switch *ancestors = wal->history.ancestors;
+	char name[VOUCH_PG_SEGMENT_NAME_SIZE];
 
 	if (wal->fd >= 0 && wal->segment == segment)
 		return VOUCH_OK;
@@ -112,12 +101,14 @@ static enum vouch_error_code segment_open(struct vouch_pg_wal *wal,
 		if (i > 0 &&
 		    segment < ancestors[i - 1].end_lsn / wal->segment_size)
 			continue;
-		wal->fd = segment_open_as(wal, segment, timeline);
+		vouch__pg_segment_name(timeline, segment, wal->segment_size,
+				       name);
+		wal->fd = openat(wal->directory, name,
+				 O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 		if (wal->fd < 0 && errno != ENOENT)
 			return vouch__error_set(error, VOUCH_E_IO,
 						"could not open a WAL segment: "
-						"%s",
-						strerror(errno));
+						"%m");
 		wal->file_timeline = timeline;
 	}
 	if (wal->fd < 0)
@@ -237,9 +228,7 @@ static void assembly_feed(struct assembly *assembly, const uint8_t *at,
 	uint32_t head = 0;
 
 	if (assembly->have < RECORD_HEADER) {
-		head = RECORD_HEADER - assembly->have;
-		if (head > length)
-			head = length;
+		head = MIN(RECORD_HEADER - assembly->have, length);
 		memcpy(assembly->header + assembly->have, at, head);
 	}
 	assembly->crc = vouch__crc32c(assembly->crc, at + head,
@@ -292,10 +281,9 @@ static const char *assembly_begin(const struct vouch_pg_wal *wal, uint64_t lsn,
 static uint64_t assembly_take(const struct vouch_pg_wal *wal,
 			      struct assembly *assembly, uint32_t offset)
 {
-	uint32_t take = VOUCH_PG_PAGE_SIZE - offset;
+	const uint32_t take = MIN(VOUCH_PG_PAGE_SIZE - offset,
+				  assembly->length - assembly->have);
 
-	if (take > assembly->length - assembly->have)
-		take = assembly->length - assembly->have;
 	assembly_feed(assembly, wal->page + offset, take);
 	return wal->page_lsn + offset + take;
 }
@@ -399,15 +387,11 @@ vouch__pg_checkpoint_read(const struct vouch_config *config,
 			  uint32_t timeline, struct vouch_pg_record *record,
 			  struct vouch_error *error)
 {
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code =
-		vouch__pg_wal_open(config, control, timeline, &wal, error);
+	VOUCH_PG_WAL(wal);
 
-	if (code == VOUCH_OK)
-		code = vouch__pg_wal_record(&wal, control->checkpoint, 0,
-					    record, error);
-	vouch__pg_wal_close(&wal);
-	return code;
+	VOUCH_TRY(vouch__pg_wal_open(config, control, timeline, &wal, error));
+	return vouch__pg_wal_record(&wal, control->checkpoint, 0, record,
+				    error);
 }
 
 uint32_t vouch__pg_wal_content(struct vouch_pg_wal *wal,
@@ -417,17 +401,15 @@ uint32_t vouch__pg_wal_content(struct vouch_pg_wal *wal,
 	uint32_t wanted = record->length < size ? record->length : size;
 	uint32_t offset = (uint32_t)(record->lsn % VOUCH_PG_PAGE_SIZE);
 	uint64_t page = record->lsn - offset;
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	uint32_t have = 0;
 
-	while (have < wanted && page_get(wal, page, &ignored) == VOUCH_OK) {
+	while (have < wanted &&
+	       page_get(wal, page, VOUCH_IGNORED) == VOUCH_OK) {
 		uint32_t take;
 
 		if (have > 0)
 			offset = page_header_size(wal);
-		take = VOUCH_PG_PAGE_SIZE - offset;
-		if (take > wanted - have)
-			take = wanted - have;
+		take = MIN(VOUCH_PG_PAGE_SIZE - offset, wanted - have);
 		memcpy(content + have, wal->page + offset, take);
 		have += take;
 		page += VOUCH_PG_PAGE_SIZE;
@@ -474,7 +456,6 @@ enum vouch_error_code vouch__pg_wal_last(struct vouch_pg_wal *wal, uint64_t lsn,
 static const char *part_take(struct vouch_pg_wal *wal, struct assembly *part,
 			     uint64_t received, uint64_t *end)
 {
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	uint64_t page = wal->page_lsn;
 
 	*end = assembly_take(wal, part, (uint32_t)(part->lsn - page));
@@ -483,7 +464,7 @@ static const char *part_take(struct vouch_pg_wal *wal, struct assembly *part,
 		const char *why;
 
 		page += VOUCH_PG_PAGE_SIZE;
-		if (page_get(wal, page, &ignored) != VOUCH_OK)
+		if (page_get(wal, page, VOUCH_IGNORED) != VOUCH_OK)
 			return "could not read the page";
 		why = continuation_check(wal, part);
 		if (why != NULL)
@@ -497,14 +478,13 @@ static const char *part_take(struct vouch_pg_wal *wal, struct assembly *part,
  * that could say otherwise: then the next record links back to this one. */
 static int is_linked_to(struct vouch_pg_wal *wal, uint64_t lsn, uint64_t received)
 {
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	uint64_t page = lsn - lsn % VOUCH_PG_PAGE_SIZE;
 	struct vouch_pg_record next;
 
 	for (uint64_t at = lsn + RECORD_HEADER;
 	     at + RECORD_HEADER <= received && at < page + VOUCH_PG_PAGE_SIZE;
 	     at += 8) {
-		if (vouch__pg_wal_record(wal, at, lsn, &next, &ignored) ==
+		if (vouch__pg_wal_record(wal, at, lsn, &next, VOUCH_IGNORED) ==
 			    VOUCH_OK &&
 		    next.end <= received)
 			return 1;
@@ -515,7 +495,6 @@ static int is_linked_to(struct vouch_pg_wal *wal, uint64_t lsn, uint64_t receive
 int vouch__pg_wal_is_part(struct vouch_pg_wal *wal,
 			  const struct vouch_pg_record *last, uint64_t received)
 {
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	uint64_t lsn = last->end, page = lsn - lsn % VOUCH_PG_PAGE_SIZE, end;
 	struct assembly part;
 
@@ -523,7 +502,7 @@ int vouch__pg_wal_is_part(struct vouch_pg_wal *wal,
 		return 0;
 	if (received - lsn < RECORD_HEADER)
 		return 1;
-	if (page_get(wal, page, &ignored) != VOUCH_OK)
+	if (page_get(wal, page, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	if (lsn == page)
 		lsn += page_header_size(wal);

@@ -9,6 +9,7 @@
  * timeline that has just begun all is compared, of any other the last of it.
  */
 #include <fcntl.h>
+#include <sys/param.h>
 
 #include "common/crc32c.h"
 #include "engines/postgresql/client/client.h"
@@ -64,10 +65,8 @@ static int segment_open(const struct own_log *own, uint64_t lsn)
 
 static int is_there(const struct own_log *own, uint64_t lsn)
 {
-	int fd = segment_open(own, lsn);
+	const VOUCH_OWNED_FD(fd) = segment_open(own, lsn);
 
-	if (fd >= 0)
-		close(fd);
 	return fd >= 0;
 }
 
@@ -85,15 +84,11 @@ static enum vouch_answer bytes_compare(const struct own_log *own, uint64_t lsn,
 
 	while (length > 0) {
 		uint64_t inside = lsn % own->segment_size;
-		size_t piece = length < sizeof(ours) ? length : sizeof(ours);
-		int fd = segment_open(own, lsn), whole;
+		size_t piece = MIN(length, sizeof(ours));
+		const VOUCH_OWNED_FD(fd) = segment_open(own, lsn);
 
-		if (piece > own->segment_size - inside)
-			piece = (size_t)(own->segment_size - inside);
-		whole = fd >= 0 && read_whole(fd, ours, piece, (off_t)inside);
-		if (fd >= 0)
-			close(fd);
-		if (!whole) {
+		piece = MIN(piece, own->segment_size - inside);
+		if (fd < 0 || !read_whole(fd, ours, piece, (off_t)inside)) {
 			(void)vouch__error_set(error, VOUCH_E_IO,
 					       "could not read this node's WAL "
 					       "at %X/%X",
@@ -134,8 +129,7 @@ static enum vouch_answer message_compare(const struct own_log *own,
 		return VOUCH_UNKNOWN;
 	}
 	length -= MESSAGE_HEADER;
-	if (length > to - *at)
-		length = (size_t)(to - *at);
+	length = MIN(length, to - *at);
 	same = bytes_compare(own, *at, message + MESSAGE_HEADER, length, error);
 	*at += length;
 	return same;
@@ -226,15 +220,13 @@ static uint64_t content_end(const struct own_log *own, uint64_t segment_end)
 {
 	uint8_t block[READ_BYTES];
 	uint64_t begin = segment_end - own->segment_size, end = segment_end;
-	int fd = segment_open(own, begin);
+	const VOUCH_OWNED_FD(fd) = segment_open(own, begin);
 
 	while (fd >= 0 && end > begin &&
 	       read_whole(fd, block, sizeof(block),
 			  (off_t)(end - begin - sizeof(block))) &&
 	       is_padding(block, end - sizeof(block)))
 		end -= sizeof(block);
-	if (fd >= 0)
-		close(fd);
 	return end > begin ? end : segment_end;
 }
 
@@ -303,8 +295,7 @@ static enum vouch_error_code own_open(const struct vouch_config *config,
 				O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (own->directory < 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not open pg_wal: %s",
-					strerror(errno));
+					"could not open pg_wal: %m");
 	return VOUCH_OK;
 }
 
@@ -354,15 +345,12 @@ vouch__pg_wal_checksum(const struct vouch_config *config,
 	*checksum = 0;
 	for (uint64_t at = *from; at < stretch->end && whole;) {
 		size_t piece = sizeof(bytes) - at % sizeof(bytes);
-		const int fd = segment_open(&own, at);
+		const VOUCH_OWNED_FD(fd) = segment_open(&own, at);
 
 		is_removed = fd < 0 && errno == ENOENT;
-		if (piece > stretch->end - at)
-			piece = (size_t)(stretch->end - at);
+		piece = MIN(piece, stretch->end - at);
 		whole = fd >= 0 && read_whole(fd, bytes, piece,
 					      (off_t)(at % own.segment_size));
-		if (fd >= 0)
-			close(fd);
 		if (whole && (at >= segment_begin(&own, stretch->end) ||
 			      piece < sizeof(bytes) || !is_padding(bytes, at)))
 			*checksum = vouch__crc32c(*checksum, bytes, piece);

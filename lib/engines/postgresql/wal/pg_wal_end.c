@@ -2,6 +2,7 @@
 /* This file finds where this node's WAL ends, and what it contains after a
  * given position. It only reads files. */
 #include <fcntl.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/rejoin/branch_parts.h"
@@ -93,9 +94,7 @@ static enum vouch_error_code walk(struct vouch_pg_wal *wal,
 				  uint64_t from, struct vouch_pg_record *last,
 				  struct vouch_error *error)
 {
-	const uint64_t reached = from > control->min_recovery_point
-					 ? from
-					 : control->min_recovery_point;
+	const uint64_t reached = MAX(from, control->min_recovery_point);
 	enum vouch_error_code code = VOUCH_E_NOT_FOUND;
 
 	if (reached > control->checkpoint)
@@ -121,9 +120,7 @@ beginning_check(struct vouch_pg_wal *wal,
 
 	VOUCH_TRY(vouch__pg_wal_record(wal, control->checkpoint, 0, &first,
 				       error));
-	if (first.previous == 0)
-		return VOUCH_E_NOT_FOUND;
-	return VOUCH_OK;
+	return first.previous == 0 ? VOUCH_E_NOT_FOUND : VOUCH_OK;
 }
 
 /* Finds the end of the WAL along one history. The LSN is 0 if there is no
@@ -133,7 +130,7 @@ static enum vouch_error_code end_find(const struct vouch_config *config,
 				      uint64_t from, struct end *end,
 				      struct vouch_error *error)
 {
-	struct vouch_pg_wal wal;
+	VOUCH_PG_WAL(wal);
 	struct vouch_pg_record last;
 	enum vouch_error_code code = vouch__pg_wal_open(
 		config, control, end->history.timeline, &wal, error);
@@ -148,7 +145,6 @@ static enum vouch_error_code end_find(const struct vouch_config *config,
 		end->lsn = last.end;
 		end->timeline = last.timeline;
 	}
-	vouch__pg_wal_close(&wal);
 	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
 }
 
@@ -240,10 +236,9 @@ vouch__pg_directory_glance(const struct vouch_config *config, uint64_t from,
 	enum vouch_error_code code;
 
 	memset(directory, 0, sizeof(*directory));
-	code = vouch__pg_control_read(config, &control, error);
-	if (code == VOUCH_OK)
-		code = identity_make(config, directory->identity,
-				     sizeof(directory->identity), error);
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	code = identity_make(config, directory->identity,
+			     sizeof(directory->identity), error);
 	if (code == VOUCH_OK)
 		code = log_end_find(config, &control, from, &end, error);
 	if (code == VOUCH_OK) {
@@ -326,20 +321,17 @@ enum vouch_error_code vouch__pg_tail_observe(const struct vouch_config *config,
 					     struct vouch_error *error)
 {
 	struct vouch_pg_record last;
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code = argument_check(timeline, replayed, error);
+	VOUCH_PG_WAL(wal);
+	enum vouch_error_code code;
 
 	memset(tail, 0, sizeof(*tail));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(argument_check(timeline, replayed, error));
 	code = vouch__pg_wal_begin(config, timeline, &wal, error);
 	if (code == VOUCH_OK)
 		code = last_find(&wal, replayed, &last, error);
-	vouch__pg_wal_close(&wal);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK; /* no record was found: absent */
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	tail_fill(tail, &last);
 	return VOUCH_OK;
 }
@@ -350,20 +342,17 @@ vouch__pg_record_observe(const struct vouch_config *config, uint32_t timeline,
 			 struct vouch_error *error)
 {
 	struct vouch_pg_record record;
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code = argument_check(timeline, lsn, error);
+	VOUCH_PG_WAL(wal);
+	enum vouch_error_code code;
 
 	memset(found, 0, sizeof(*found));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(argument_check(timeline, lsn, error));
 	code = vouch__pg_wal_begin(config, timeline, &wal, error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_wal_record(&wal, lsn, 0, &record, error);
-	vouch__pg_wal_close(&wal);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK; /* there is none: absent */
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (record.lsn != lsn || record.timeline != timeline)
 		return VOUCH_OK;
 	tail_fill(found, &record);
@@ -374,21 +363,17 @@ enum vouch_answer vouch__pg_breaks_off(const struct vouch_config *config,
 				       uint32_t timeline, uint64_t end,
 				       uint64_t received)
 {
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	struct vouch_pg_record last;
-	struct vouch_pg_wal wal;
-	enum vouch_answer answer = VOUCH_UNKNOWN;
+	VOUCH_PG_WAL(wal);
 
-	if (argument_check(timeline, end, &ignored) != VOUCH_OK)
+	if (argument_check(timeline, end, VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__pg_wal_begin(config, timeline, &wal, VOUCH_IGNORED) !=
+		    VOUCH_OK ||
+	    vouch__pg_wal_before(&wal, end, &last, VOUCH_IGNORED) != VOUCH_OK ||
+	    last.end != end)
 		return VOUCH_UNKNOWN;
-	if (vouch__pg_wal_begin(config, timeline, &wal, &ignored) == VOUCH_OK &&
-	    vouch__pg_wal_before(&wal, end, &last, &ignored) == VOUCH_OK &&
-	    last.end == end)
-		answer = vouch__pg_wal_is_part(&wal, &last, received)
-				 ? VOUCH_YES
-				 : VOUCH_NO;
-	vouch__pg_wal_close(&wal);
-	return answer;
+	return vouch__pg_wal_is_part(&wal, &last, received) ? VOUCH_YES
+							    : VOUCH_NO;
 }
 
 /* This node may lack the page of `lsn`, and the record may end in that page. So
@@ -411,18 +396,13 @@ enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	struct vouch_pg_record last;
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code;
+	VOUCH_PG_WAL(wal);
 
 	*whole_timeline = 0;
 	*whole_lsn = 0;
 	VOUCH_TRY(argument_check(timeline, lsn, error));
-	code = vouch__pg_wal_begin(config, timeline, &wal, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_wal_before(&wal, lsn, &last, error);
-	vouch__pg_wal_close(&wal);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_wal_begin(config, timeline, &wal, error));
+	VOUCH_TRY(vouch__pg_wal_before(&wal, lsn, &last, error));
 	*whole_timeline = last.timeline;
 	*whole_lsn = last.end;
 	return VOUCH_OK;
@@ -431,27 +411,25 @@ enum vouch_error_code vouch__pg_whole_observe(const struct vouch_config *config,
 void vouch__pg_last_commit(const struct vouch_config *config, uint32_t timeline,
 			   uint64_t lsn, char *time)
 {
-	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
+	VOUCH_PG_WAL(wal);
 	struct vouch_pg_decoded decoded = { 0 };
-	struct vouch_error ignored = { 0 };
 	struct vouch_pg_record at = { 0 };
 	int is_read =
-		vouch__pg_wal_begin(config, timeline, &wal, &ignored) ==
+		vouch__pg_wal_begin(config, timeline, &wal, VOUCH_IGNORED) ==
 			VOUCH_OK &&
-		vouch__pg_wal_before(&wal, lsn, &at, &ignored) == VOUCH_OK;
+		vouch__pg_wal_before(&wal, lsn, &at, VOUCH_IGNORED) == VOUCH_OK;
 
 	while (is_read && !vouch__pg_record_is_commit(&at))
 		is_read = at.previous < at.lsn &&
 			  vouch__pg_wal_record(&wal, at.previous, 0, &at,
-					       &ignored) == VOUCH_OK;
+					       VOUCH_IGNORED) == VOUCH_OK;
 	memcpy(time, "unknown", sizeof("unknown"));
 	if (is_read &&
-	    vouch__pg_decode(&wal, &at, &decoded, &ignored) == VOUCH_OK &&
+	    vouch__pg_decode(&wal, &at, &decoded, VOUCH_IGNORED) == VOUCH_OK &&
 	    decoded.main.left >= sizeof(int64_t))
 		vouch__pg_commit_time((int64_t)vouch__pg_u64(decoded.main.at),
 				      time);
 	free(decoded.content);
-	vouch__pg_wal_close(&wal);
 }
 
 /* --- The WAL after a fork --- */
@@ -459,23 +437,27 @@ void vouch__pg_last_commit(const struct vouch_config *config, uint32_t timeline,
 /* What would be discarded with a branch: its records, counted by reading them.
  */
 
-static enum vouch_error_code records_count(struct vouch_pg_wal *wal,
-					   uint64_t lsn,
-					   struct vouch_fork_count *count,
-					   struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_fork_count(const struct vouch_config *config,
+		     const struct vouch_directory *directory, uint64_t lsn,
+		     struct vouch_fork_count *count, struct vouch_error *error)
 {
+	VOUCH_PG_WAL(wal);
 	struct vouch_error end_of_log = { .code = VOUCH_OK };
 	struct vouch_pg_record record;
 	uint64_t previous = 0;
 
+	memset(count, 0, sizeof(*count));
+	VOUCH_TRY(
+		vouch__pg_wal_begin(config, directory->timeline, &wal, error));
 	/* A complete record after the end of the WAL may be an old one. Its
 	 * prev-link shows that, if the record before it still exists. */
-	if (vouch__pg_wal_before(wal, lsn, &record, &end_of_log) == VOUCH_OK &&
+	if (vouch__pg_wal_before(&wal, lsn, &record, &end_of_log) == VOUCH_OK &&
 	    record.end == lsn)
 		previous = record.lsn;
 	for (;;) {
 		enum vouch_error_code code = vouch__pg_wal_record(
-			wal, lsn, previous, &record, &end_of_log);
+			&wal, lsn, previous, &record, &end_of_log);
 
 		if (code == VOUCH_E_NOT_FOUND)
 			return VOUCH_OK;
@@ -490,20 +472,4 @@ static enum vouch_error_code records_count(struct vouch_pg_wal *wal,
 		previous = record.lsn;
 		lsn = record.end;
 	}
-}
-
-enum vouch_error_code
-vouch__pg_fork_count(const struct vouch_config *config,
-		     const struct vouch_directory *directory, uint64_t lsn,
-		     struct vouch_fork_count *count, struct vouch_error *error)
-{
-	struct vouch_pg_wal wal;
-	enum vouch_error_code code =
-		vouch__pg_wal_begin(config, directory->timeline, &wal, error);
-
-	memset(count, 0, sizeof(*count));
-	if (code == VOUCH_OK)
-		code = records_count(&wal, lsn, count, error);
-	vouch__pg_wal_close(&wal);
-	return code;
 }

@@ -113,45 +113,32 @@ static enum vouch_error_code read_back(const struct vouch_config *config,
 				VOUCH_LSN(stored.log_end));
 }
 
-static enum vouch_error_code tail_flush(const struct vouch_config *config,
-					const struct vouch_directory *directory,
-					struct vouch_pg_wal *wal,
-					uint64_t durable,
-					struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_wal_flush(const struct vouch_config *config,
+		    const struct vouch_directory *directory, uint64_t durable,
+		    struct vouch_error *error)
 {
+	VOUCH_PG_WAL(wal);
 	struct vouch_pg_control control;
 	struct vouch_pg_record last;
 	uint64_t begin, from;
 
+	if (directory->log_end <= durable)
+		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
-	VOUCH_TRY(vouch__pg_wal_open(config, &control, directory->timeline, wal,
-				     error));
-	VOUCH_TRY(vouch__pg_wal_before(wal, directory->log_end, &last, error));
+	VOUCH_TRY(vouch__pg_wal_open(config, &control, directory->timeline,
+				     &wal, error));
+	VOUCH_TRY(vouch__pg_wal_before(&wal, directory->log_end, &last, error));
 	/* A server flushes a checkpoint record before pg_control names it. That
 	 * proves nothing of a directory that may be a copy. */
 	if (durable != 0 && last.lsn == control.checkpoint &&
 	    last.end == directory->log_end)
 		return VOUCH_OK;
 	/* This opens the segment in which that record ends. */
-	VOUCH_TRY(vouch__pg_wal_record(wal, last.lsn, 0, &last, error));
-	begin = wal->segment * wal->segment_size;
+	VOUCH_TRY(vouch__pg_wal_record(&wal, last.lsn, 0, &last, error));
+	begin = wal.segment * wal.segment_size;
 	from = MIN(MAX(begin, durable), last.end);
-	VOUCH_TRY(segment_flush(wal, (off_t)(from - begin),
+	VOUCH_TRY(segment_flush(&wal, (off_t)(from - begin),
 				(off_t)(last.end - begin), error));
-	return read_back(config, directory, wal, from, error);
-}
-
-enum vouch_error_code
-vouch__pg_wal_flush(const struct vouch_config *config,
-		    const struct vouch_directory *directory, uint64_t durable,
-		    struct vouch_error *error)
-{
-	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
-	enum vouch_error_code code;
-
-	if (directory->log_end <= durable)
-		return VOUCH_OK;
-	code = tail_flush(config, directory, &wal, durable, error);
-	vouch__pg_wal_close(&wal);
-	return code;
+	return read_back(config, directory, &wal, from, error);
 }
