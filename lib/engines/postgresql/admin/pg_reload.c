@@ -84,26 +84,6 @@ int vouch__pg_reload_offer(const struct vouch_config *config,
 					deadline);
 }
 
-static enum vouch_error_code reload_call(PGconn *connection,
-					 struct vouch_deadline deadline,
-					 PGresult **result,
-					 struct vouch_error *error)
-{
-	const enum vouch_answer is_usable = vouch__pg_select_answer(
-		connection, usable_sql, deadline, error);
-
-	if (is_usable == VOUCH_NO)
-		return vouch__error_set(
-			error, VOUCH_E_NOT_FOUND,
-			"the function vouch.reload() is missing there. "
-			"To create it, run 'vouch reload' on the primary");
-	return is_usable == VOUCH_YES
-		       ? vouch__pg_select(connection,
-					  "SELECT * FROM vouch.reload()",
-					  deadline, result, error)
-		       : VOUCH_E_ENGINE;
-}
-
 enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 					      const struct vouch_member *member,
 					      struct vouch_deadline deadline,
@@ -112,6 +92,7 @@ enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 {
 	VOUCH_PG_RESULT(result);
 	VOUCH_PG_CONNECTION(connection);
+	enum vouch_answer is_usable;
 
 	/* The local socket also works after a mistake in the members' access.
 	 */
@@ -120,7 +101,17 @@ enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 						    &connection, NULL, error)
 			  : vouch__pg_connect_member(config, member, deadline,
 						     &connection, error));
-	VOUCH_TRY(reload_call(connection, deadline, &result, error));
+	is_usable = vouch__pg_select_answer(connection, usable_sql, deadline,
+					    error);
+	if (is_usable == VOUCH_NO)
+		return vouch__error_set(
+			error, VOUCH_E_NOT_FOUND,
+			"the function vouch.reload() is missing there. "
+			"To create it, run 'vouch reload' on the primary");
+	if (is_usable != VOUCH_YES)
+		return VOUCH_E_ENGINE;
+	VOUCH_TRY(vouch__pg_select(connection, "SELECT * FROM vouch.reload()",
+				   deadline, &result, error));
 	VOUCH_PRINT(reloaded->pending, "%s", PQgetvalue(result, 0, 0));
 	VOUCH_PRINT(reloaded->errors, "%s", PQgetvalue(result, 0, 1));
 	return VOUCH_OK;

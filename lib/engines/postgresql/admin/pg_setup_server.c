@@ -21,12 +21,6 @@ enum { ASK_MS = 20000, PATH_ROOM = VOUCH_PATH_SIZE + 64, DEFAULT_PORT = 5432 };
 /* The lines of postmaster.pid. */
 enum { PID_LINE = 0, DATA_LINE = 1, PORT_LINE = 3, SOCKET_LINE = 4, LINES = 5 };
 
-/* Returns false, and leaves `to` empty, if the path is too long. */
-static int path_set(char to[VOUCH_PATH_SIZE], const char *from)
-{
-	return vouch__build(to, VOUCH_PATH_SIZE, NULL, "%s", from) == VOUCH_OK;
-}
-
 static void server_add(struct vouch_pg_servers *servers,
 		       const struct vouch_pg_server *server)
 {
@@ -56,9 +50,9 @@ static int running_read(const struct vouch_config *user, const char *process,
 	if (!VOUCH_FITS(path, "%s/exe", process) || !lines[SOCKET_LINE] ||
 	    strcmp(lines[PID_LINE], strrchr(process, '/') + 1) != 0 ||
 	    readlink(path, program, sizeof(program) - 1) <= 0 ||
-	    !path_set(server->pgdata, lines[DATA_LINE]) ||
-	    !path_set(server->socket_dir, lines[SOCKET_LINE]) ||
-	    !path_set(server->bindir, dirname(program)))
+	    !VOUCH_FITS(server->pgdata, "%s", lines[DATA_LINE]) ||
+	    !VOUCH_FITS(server->socket_dir, "%s", lines[SOCKET_LINE]) ||
+	    !VOUCH_FITS(server->bindir, "%s", dirname(program)))
 		return 0;
 	server->port = (uint16_t)strtoul(lines[PORT_LINE], NULL, 10);
 	server->runs = 1;
@@ -108,7 +102,7 @@ static int stopped_read(const struct vouch_config *user,
 static int debian_read(const struct vouch_config *user, const char *file,
 		       struct vouch_pg_server *server)
 {
-	if (!path_set(server->config_file, file))
+	if (!VOUCH_FITS(server->config_file, "%s", file))
 		return 0;
 	VOUCH_PRINT(server->bindir, "/usr/lib/postgresql/%d/bin",
 		    atoi(file + strlen(VOUCH_PG_DEBIAN)));
@@ -126,7 +120,7 @@ static int debian_read(const struct vouch_config *user, const char *file,
 static int rpm_read(const struct vouch_config *user, const char *directory,
 		    struct vouch_pg_server *server)
 {
-	return path_set(server->pgdata, directory) &&
+	return VOUCH_FITS(server->pgdata, "%s", directory) &&
 	       stopped_read(user, server);
 }
 

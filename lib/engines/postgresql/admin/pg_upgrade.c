@@ -274,6 +274,7 @@ static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 					 int only_checks,
 					 struct vouch_error *error)
 {
+	const struct vouch_files *files = VOUCH_PG_JOB_FILES(job, error);
 	char program[ROOM], old[ROOM], new[ROOM], port[16];
 	enum vouch_error_code code;
 
@@ -297,10 +298,9 @@ static enum vouch_error_code upgrade_run(const struct vouch_upgrade_job *job,
 		return code;
 	/* Its reports stay until the next attempt, and the data does not. */
 	VOUCH_PG_JOIN(old, draft->pgdata, "/base");
-	if (vouch__tree_remove(VOUCH_PG_JOB_FILES(job, error), old) !=
-		    VOUCH_OK ||
-	    vouch__pg_upgrade_tablespaces_remove(job, draft->pgdata, error) !=
-		    VOUCH_OK)
+	if (vouch__tree_remove(files, old) != VOUCH_OK ||
+	    vouch__pg_upgrade_tablespaces_remove(
+		    files, draft->pgdata, job->needs.to_major) != VOUCH_OK)
 		return vouch__error_prefix(error, "pg_upgrade failed");
 	return vouch__error_set(error, only_checks ? VOUCH_E_STATE : code,
 				"pg_upgrade%s failed. Its reports are in "

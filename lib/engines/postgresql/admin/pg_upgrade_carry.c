@@ -273,16 +273,12 @@ void vouch__pg_carry_free(struct vouch_pg_carry *carry)
 static enum vouch_error_code database_amcheck(PGconn *connection,
 					      const struct visit *it)
 {
-	enum vouch_error_code code =
-		vouch__pg_command(connection, amcheck, it->deadline, it->error);
-
-	if (code == VOUCH_OK)
-		code = none_expect(connection, heaps, it);
-	if (code == VOUCH_OK)
-		code = vouch__pg_command(connection, indexes, it->deadline,
-					 it->error);
-	if (code == VOUCH_OK)
-		return code;
+	if (vouch__pg_command(connection, amcheck, it->deadline, it->error) ==
+		    VOUCH_OK &&
+	    none_expect(connection, heaps, it) == VOUCH_OK &&
+	    vouch__pg_command(connection, indexes, it->deadline, it->error) ==
+		    VOUCH_OK)
+		return VOUCH_OK;
 	return vouch__error_prefix(
 		it->error,
 		"the check by amcheck failed in database %s of the new cluster",

@@ -264,9 +264,9 @@ static enum vouch_error_code version_remove(struct vouch_found *entry)
 						     entry->data);
 }
 
-static enum vouch_error_code tablespaces_remove(const struct vouch_files *files,
-						const char *pgdata,
-						uint32_t major)
+enum vouch_error_code
+vouch__pg_upgrade_tablespaces_remove(const struct vouch_files *files,
+				     const char *pgdata, uint32_t major)
 {
 	VOUCH_TREE_PATH(links, files, pgdata, "pg_tblspc");
 	char pattern[32];
@@ -275,15 +275,6 @@ static enum vouch_error_code tablespaces_remove(const struct vouch_files *files,
 
 	VOUCH_PRINT(pattern, "PG_%u_*", major);
 	return vouch__tree_walk(files, links, &walk);
-}
-
-enum vouch_error_code
-vouch__pg_upgrade_tablespaces_remove(const struct vouch_upgrade_job *job,
-				     const char *pgdata,
-				     struct vouch_error *error)
-{
-	return tablespaces_remove(VOUCH_PG_JOB_FILES(job, error), pgdata,
-				  job->needs.to_major);
 }
 
 static enum vouch_error_code carried_choose(struct vouch_found *entry)
@@ -348,7 +339,7 @@ static enum vouch_error_code cluster_remove(const struct vouch_files *files,
 	VOUCH_TREE_PATH(wal, files, pgdata, "pg_wal");
 	VOUCH_TREE_PATH(global, files, pgdata, "global");
 
-	VOUCH_TRY(tablespaces_remove(files, pgdata, major));
+	VOUCH_TRY(vouch__pg_upgrade_tablespaces_remove(files, pgdata, major));
 	VOUCH_TRY(vouch__tree_remove_matching(files, wal,
 					      "@(" VOUCH_PG_WAL_ENTRIES
 					      "|" VOUCH_PG_STAGING ")"));
@@ -360,17 +351,6 @@ static enum vouch_error_code cluster_remove(const struct vouch_files *files,
 					   "@(PG_VERSION|global)");
 }
 
-/* An agent may begin a second removal while the first one runs. */
-static enum vouch_error_code lock_await(const struct vouch_files *files, int fd)
-{
-	while (flock(fd, LOCK_EX | LOCK_NB) != 0)
-		if (errno != EWOULDBLOCK ||
-		    !vouch__wait(files->deadline, PAUSE_MS))
-			return vouch__tree_fail(files, "lock",
-						files->config->pgdata);
-	return VOUCH_OK;
-}
-
 enum vouch_error_code vouch__pg_upgrade_cluster_remove(
 	const struct vouch_config *config, uint32_t major, const char *original,
 	struct vouch_deadline deadline, struct vouch_error *error)
@@ -379,6 +359,11 @@ enum vouch_error_code vouch__pg_upgrade_cluster_remove(
 	VOUCH_OWNED_FD(fd) = -1;
 
 	VOUCH_TRY(vouch__pg_directory_open(config, &fd, error));
-	VOUCH_TRY(lock_await(&files, fd));
+	/* An agent may begin a second removal while the first one runs. */
+	while (flock(fd, LOCK_EX | LOCK_NB) != 0)
+		if (errno != EWOULDBLOCK ||
+		    !vouch__wait(files.deadline, PAUSE_MS))
+			return vouch__tree_fail(&files, "lock",
+						files.config->pgdata);
 	return cluster_remove(&files, major, original);
 }

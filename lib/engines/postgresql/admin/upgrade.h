@@ -136,9 +136,8 @@ vouch__pg_upgrade_access_copy(const struct vouch_upgrade_job *job,
 			      struct vouch_error *error);
 /* Removes the new version's directory from each tablespace of `pgdata`. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_upgrade_tablespaces_remove(const struct vouch_upgrade_job *job,
-				     const char *pgdata,
-				     struct vouch_error *error);
+vouch__pg_upgrade_tablespaces_remove(const struct vouch_files *files,
+				     const char *pgdata, uint32_t major);
 /* The work of vouch__pg_upgrade_remove(), without its checks. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_upgrade_cluster_remove(
 	const struct vouch_config *config, uint32_t major, const char *original,

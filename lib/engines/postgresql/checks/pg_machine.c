@@ -137,7 +137,8 @@ static int server_ask(const struct vouch_config *config,
 		      struct vouch_machine *machine)
 {
 	VOUCH_PG_POOLED(connection, config, NULL);
-	PGresult *result;
+	VOUCH_PG_RESULT(result);
+	VOUCH_PG_RESULT(names);
 	int answered;
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
@@ -148,19 +149,16 @@ static int server_ask(const struct vouch_config *config,
 	if (answered) {
 		merge(machine->preloaded, PQgetvalue(result, 0, 0));
 		(void)vouch__pg_value_u64(result, 0, 1, &machine->log_mb);
-		PQclear(result);
 	}
 	if (vouch__pg_select(
 		    connection,
 		    "SELECT datname FROM pg_database WHERE datallowconn"
 		    " ORDER BY datname",
-		    deadline, &result, VOUCH_IGNORED) == VOUCH_OK) {
-		for (int i = 0; i < PQntuples(result) && i < DATABASES_ASKED;
+		    deadline, &names, VOUCH_IGNORED) == VOUCH_OK)
+		for (int i = 0; i < PQntuples(names) && i < DATABASES_ASKED;
 		     i++)
-			database_ask(config, PQgetvalue(result, i, 0), deadline,
+			database_ask(config, PQgetvalue(names, i, 0), deadline,
 				     machine);
-		PQclear(result);
-	}
 	vouch__pg_privileges_query(config, connection, deadline,
 				   &machine->rights);
 	return answered;

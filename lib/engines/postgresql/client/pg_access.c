@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <fcntl.h>
 #include <pwd.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "engines/postgresql/client/credentials.h"
@@ -192,9 +193,7 @@ add(struct vouch_error *error, const char *format, ...)
 	/* What to type is of more use than the end of a long complaint. */
 	VOUCH_PRINT(all, "%.*s; %s",
 		    (int)(sizeof(error->text) - 3 -
-			  (strlen(words) < sizeof(error->text) - 3
-				   ? strlen(words)
-				   : sizeof(error->text) - 3)),
+			  MIN(strlen(words), sizeof(error->text) - 3)),
 		    error->text, words);
 	(void)vouch__error_set(error, error->code, "%s", all);
 }

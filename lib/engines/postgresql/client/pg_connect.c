@@ -101,8 +101,7 @@ static enum vouch_error_code connect_poll(PGconn *connection,
 		if (code == VOUCH_E_TIMEOUT && is_on_its_way(connection) &&
 		    is_there_by_now(connection))
 			code = VOUCH_OK;
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(code);
 		wants = PQconnectPoll(connection);
 		if (wants == PGRES_POLLING_OK)
 			return VOUCH_OK;
@@ -119,12 +118,11 @@ static enum vouch_error_code connect_to(const struct pairs *pairs,
 					struct vouch_pg_refusal *refusal,
 					struct vouch_error *error)
 {
-	enum vouch_error_code code = environment_check(error);
+	enum vouch_error_code code;
 
 	*connection = NULL;
 	memset(refusal, 0, sizeof(*refusal));
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(environment_check(error));
 	*connection = PQconnectStartParams(pairs->keys, pairs->values, 0);
 	if (*connection == NULL)
 		return VOUCH_NO_MEMORY(error);
@@ -304,31 +302,15 @@ static int is_of_trigger(const char *state)
 							 "55000", "57P0"));
 }
 
-/* Repeats a refused connection with these options. If that fails too, the first refusal
- * is the one to report. */
-static enum vouch_error_code
-connect_again(struct pairs *pairs, const char *options,
-	      const struct vouch_pg_patience *patience, PGconn **connection,
-	      enum vouch_error_code before)
-{
-	struct vouch_pg_refusal refusal;
-
-	pairs->values[pairs->count - 1] = options;
-	return connect_to(pairs, patience, connection, &refusal,
-			  VOUCH_IGNORED) == VOUCH_OK
-		       ? VOUCH_OK
-		       : before;
-}
-
 enum { DATABASE_PAIR = 3 }; /* of those that member_connect() adds */
 
 /* A mistyped database, or one that was dropped, is no reason to lose sight of a
  * server: what vouch asks it stands in any database. */
 static enum vouch_error_code
-member_connect_as(const char *replication, const struct vouch_config *config,
-		  const struct vouch_member *member,
-		  const struct vouch_pg_patience *patience, PGconn **connection,
-		  struct vouch_pg_refusal *refusal, struct vouch_error *error)
+member_connect(const char *replication, const struct vouch_config *config,
+	       const struct vouch_member *member,
+	       const struct vouch_pg_patience *patience, PGconn **connection,
+	       struct vouch_pg_refusal *refusal, struct vouch_error *error)
 {
 	/* Login triggers are skipped. pg_epoch.c grants the privilege for that; before
 	 * the grant, and during a major upgrade, the other options are tried too. */
@@ -337,6 +319,7 @@ member_connect_as(const char *replication, const struct vouch_config *config,
 	struct pairs pairs = { .count = 0 };
 	struct vouch_pg_tls tls;
 	char port[8];
+	struct vouch_pg_refusal other;
 	enum vouch_error_code code;
 
 	VOUCH_PRINT(port, "%u", member->port);
@@ -360,20 +343,14 @@ member_connect_as(const char *replication, const struct vouch_config *config,
 		pairs.values[DATABASE_PAIR] = ANY_DATABASE;
 		code = connect_to(&pairs, patience, connection, refusal, error);
 	}
-	return code != VOUCH_OK && is_of_trigger(refusal->state) ?
-		       connect_again(&pairs, options[!skips], patience, connection,
-				     code) :
-		       code;
-}
-
-static enum vouch_error_code
-member_connect(const struct vouch_config *config,
-	       const struct vouch_member *member,
-	       const struct vouch_pg_patience *patience, PGconn **connection,
-	       struct vouch_pg_refusal *refusal, struct vouch_error *error)
-{
-	return member_connect_as("database", config, member, patience,
-				 connection, refusal, error);
+	if (code == VOUCH_OK || !is_of_trigger(refusal->state))
+		return code;
+	/* If the other options fail too, the first refusal is reported. */
+	pairs.values[pairs.count - 1] = options[!skips];
+	return connect_to(&pairs, patience, connection, &other,
+			  VOUCH_IGNORED) == VOUCH_OK
+		       ? VOUCH_OK
+		       : code;
 }
 
 enum vouch_error_code
@@ -384,7 +361,7 @@ vouch__pg_connect_ordinary(const struct vouch_config *config,
 {
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	struct vouch_pg_refusal refusal;
-	const enum vouch_error_code code = member_connect_as(
+	const enum vouch_error_code code = member_connect(
 		"false", config, member, &patience, connection, &refusal, error);
 
 	/* A server that rejects the login may be a running primary. */
@@ -402,12 +379,12 @@ int vouch__pg_stream_is_refused(const struct vouch_config *config,
 	struct vouch_pg_refusal refusal, other;
 	PGconn *connection;
 	int is_refused =
-		member_connect_as("true", config, member, patience, &connection,
-				  &refusal, why) != VOUCH_OK &&
+		member_connect("true", config, member, patience, &connection,
+			       &refusal, why) != VOUCH_OK &&
 		(refusal.password_missing ||
 		 vouch__starts_with(refusal.state, "28")) &&
-		member_connect(config, member, patience, &connection, &other,
-			       VOUCH_IGNORED) == VOUCH_OK;
+		member_connect("database", config, member, patience,
+			       &connection, &other, VOUCH_IGNORED) == VOUCH_OK;
 
 	PQfinish(connection);
 	if (is_refused)
@@ -424,8 +401,9 @@ vouch__pg_connect_patiently(const struct vouch_config *config,
 			    struct vouch_error *error)
 {
 	struct vouch_pg_refusal refusal;
-	enum vouch_error_code code = member_connect(
-		config, member, patience, connection, &refusal, error);
+	enum vouch_error_code code =
+		member_connect("database", config, member, patience,
+			       connection, &refusal, error);
 
 	*is_taken = !refusal.not_taken;
 	if (code == VOUCH_OK)
@@ -444,8 +422,9 @@ enum vouch_error_code vouch__pg_connect_site(const struct vouch_config *config,
 {
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	struct vouch_pg_refusal refusal = { .was_accepted = 0 };
-	enum vouch_error_code code = member_connect(
-		config, member, &patience, connection, &refusal, error);
+	enum vouch_error_code code =
+		member_connect("database", config, member, &patience,
+			       connection, &refusal, error);
 
 	*is_silent = (code == VOUCH_E_TIMEOUT || code == VOUCH_E_ENGINE) &&
 		     !refusal.was_accepted && refusal.state[0] == '\0';
@@ -496,8 +475,8 @@ enum vouch_server_refusal vouch__pg_refusal_observe(const struct vouch_config *c
 	struct vouch_error ignored = { 0 };
 	PGconn *connection;
 
-	if (member_connect(config, member, &patience, &connection, &refusal,
-			   &ignored) == VOUCH_OK) {
+	if (member_connect("database", config, member, &patience, &connection,
+			   &refusal, &ignored) == VOUCH_OK) {
 		PQfinish(connection);
 		return VOUCH_REFUSAL_NONE;
 	}

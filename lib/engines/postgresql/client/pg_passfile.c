@@ -221,10 +221,9 @@ enum vouch_error_code
 vouch__pg_passfile_check(const struct vouch_config *config,
 			 struct vouch_error *error)
 {
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (strcmp(config->members[i].name, config->node) != 0)
-			VOUCH_TRY(member_check(config, &config->members[i],
-					       error));
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0)
+			VOUCH_TRY(member_check(config, member, error));
 	return VOUCH_OK;
 }
 

@@ -55,8 +55,7 @@ void vouch__pg_questions_end(void)
 		return;
 	parents_forget();
 	for (size_t i = 0; i < KEPT_MAX; i++)
-		if (pool->connections[i])
-			PQfinish(pool->connections[i]);
+		vouch__pg_close(&pool->connections[i]);
 	free(pool);
 	pool = NULL;
 }

@@ -33,8 +33,7 @@ enum vouch_error_code vouch__pg_socket_wait(PGconn *connection, short events,
 		if (ready < 0 && errno != EINTR)
 			return vouch__error_set(error, VOUCH_E_IO,
 						"could not wait for "
-						"PostgreSQL: %s",
-						strerror(errno));
+						"PostgreSQL: %m");
 	}
 }
 

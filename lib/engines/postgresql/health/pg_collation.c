@@ -67,7 +67,7 @@ enum vouch_error_code vouch__pg_text_order_observe(
 {
 	const int is_local = strcmp(member->name, config->node) == 0;
 	VOUCH_PG_RESULT(result);
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config, is_local ? NULL : member);
 	enum vouch_error_code code;
 
 	memset(order, 0, sizeof(*order));
@@ -81,7 +81,6 @@ enum vouch_error_code vouch__pg_text_order_observe(
 					? question_of_14
 					: question,
 				deadline, &result, error);
-	vouch__pg_asked(config, is_local ? NULL : member, connection);
 	if (code == VOUCH_OK &&
 	    (!vouch__pg_value_text(result, 0, 0, order->libc,
 				   sizeof(order->libc)) ||

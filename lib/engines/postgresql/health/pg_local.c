@@ -143,62 +143,42 @@ static const char health_columns[] =
 	VOUCH_PG_STREAMS;
 /* clang-format on */
 
-static char *setting_names(const struct vouch_pg_settings *settings)
-{
-	const char *texts[VOUCH_PG_SETTINGS_MAX];
-
-	for (size_t i = 0; i < settings->count; i++)
-		texts[i] = settings->list[i].name;
-	return vouch__pg_array(texts, settings->count);
-}
-
-/* Those that may be anything are null. */
-static char *setting_values(const struct vouch_pg_settings *settings)
-{
-	const char *texts[VOUCH_PG_SETTINGS_MAX];
-
-	for (size_t i = 0; i < settings->count; i++)
-		texts[i] = settings->list[i].any_value
-				   ? NULL
-				   : settings->list[i].value;
-	return vouch__pg_array(texts, settings->count);
-}
-
 static enum vouch_error_code
 ask(const struct vouch_config *config, PGconn *connection, int with_health,
     struct vouch_deadline deadline, PGresult **result,
     char state[VOUCH_PG_STATE_SIZE], struct vouch_error *error)
 {
 	char question[sizeof(pins_question) + sizeof(health_columns)];
-	struct vouch_pg_settings settings;
-	char *parameters[5] = { NULL, NULL, NULL, NULL, NULL };
-	enum vouch_error_code code =
-		vouch__pg_settings_make(config, NULL, &settings, error);
+	const char *names[VOUCH_PG_SETTINGS_MAX],
+		*values[VOUCH_PG_SETTINGS_MAX];
+	VOUCH_OWNED_TEXT(name_array) = NULL;
+	VOUCH_OWNED_TEXT(value_array) = NULL;
+	VOUCH_OWNED_TEXT(members) = NULL;
+	VOUCH_OWNED_TEXT(stems) = NULL;
+	VOUCH_PG_SETTINGS(settings);
 
 	*result = NULL;
 	state[0] = '\0';
 	strcpy(stpcpy(question, pins_question),
 	       with_health ? health_columns : "");
-	if (code == VOUCH_OK) {
-		parameters[0] = setting_names(&settings);
-		parameters[1] = setting_values(&settings);
-		parameters[2] = vouch__pg_member_names(config);
-		parameters[3] = vouch__pg_member_stems(config);
-		parameters[4] = strdup(config->repl_user);
-		if (parameters[0] == NULL || parameters[1] == NULL ||
-		    parameters[2] == NULL || parameters[3] == NULL ||
-		    parameters[4] == NULL)
-			code = VOUCH_NO_MEMORY(error);
-		else
-			code = vouch__pg_query(connection, question,
-					       (const char *const *)parameters,
-					       with_health ? 5 : 2, deadline,
-					       result, state, error);
+	VOUCH_TRY(vouch__pg_settings_make(config, NULL, &settings, error));
+	for (size_t i = 0; i < settings.count; i++) {
+		names[i] = settings.list[i].name;
+		/* Those that may be anything are null. */
+		values[i] = settings.list[i].any_value ? NULL
+						       : settings.list[i].value;
 	}
-	for (int i = 0; i < 5; i++)
-		free(parameters[i]);
-	vouch__pg_settings_release(&settings);
-	return code;
+	name_array = vouch__pg_array(names, settings.count);
+	value_array = vouch__pg_array(values, settings.count);
+	members = vouch__pg_member_names(config);
+	stems = vouch__pg_member_stems(config);
+	if (!name_array || !value_array || !members || !stems)
+		return VOUCH_NO_MEMORY(error);
+	return vouch__pg_query(connection, question,
+			       VOUCH_LIST(name_array, value_array, members,
+					  stems, config->repl_user),
+			       with_health ? 5 : 2, deadline, result, state,
+			       error);
 }
 
 /* Adds a line for people; what does not fit is cut. Roles and files may have
@@ -248,21 +228,6 @@ static enum vouch_answer hidden_are_pinned(const struct vouch_config *config,
 					      value + 1);
 	}
 	return all;
-}
-
-/* Neither changes what is pinned: it is for people to know. */
-static void remarks_read(const PGresult *result, struct vouch_local *local)
-{
-	if (!PQgetisnull(result, 0, ATTEMPTED))
-		add(local->remarks, sizeof(local->remarks),
-		    "ignored, because the server's command line takes "
-		    "precedence: %s",
-		    PQgetvalue(result, 0, ATTEMPTED));
-	if (!PQgetisnull(result, 0, WEAKENED))
-		add(local->remarks, sizeof(local->remarks),
-		    "commits can be lost in a failover because of a weaker "
-		    "synchronous_commit: %s",
-		    PQgetvalue(result, 0, WEAKENED));
 }
 
 /* If the command line cannot be read, the result is UNKNOWN: the setting is
@@ -341,7 +306,17 @@ static int health_read(const PGresult *result, struct vouch_local *local)
 	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
 	local->waits_for_log =
 		vouch__pg_value_answer(result, 0, WAITS_FOR_LOG) == VOUCH_YES;
-	remarks_read(result, local);
+	/* Neither changes what is pinned: it is for people to know. */
+	if (!PQgetisnull(result, 0, ATTEMPTED))
+		add(local->remarks, sizeof(local->remarks),
+		    "ignored, because the server's command line takes "
+		    "precedence: %s",
+		    PQgetvalue(result, 0, ATTEMPTED));
+	if (!PQgetisnull(result, 0, WEAKENED))
+		add(local->remarks, sizeof(local->remarks),
+		    "commits can be lost in a failover because of a weaker "
+		    "synchronous_commit: %s",
+		    PQgetvalue(result, 0, WEAKENED));
 	return vouch__pg_value_u32(result, 0, WAITING, &local->waiting) &&
 	       vouch__pg_value_text(result, 0, WAITING_SINCE,
 				    local->waiting_since,
@@ -485,7 +460,7 @@ static void starved_find(const struct vouch_config *config, PGconn *connection,
 		return;
 	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++) {
 		const char *const names[] = { vouch__pg_required[i] };
-		PGresult *result;
+		VOUCH_PG_RESULT(result);
 		uint32_t has;
 
 		if (vouch__pg_query(connection, "SELECT current_setting($1)",
@@ -495,7 +470,6 @@ static void starved_find(const struct vouch_config *config, PGconn *connection,
 		if (vouch__pg_value_u32(result, 0, 0, &has) &&
 		    has < control.required[i])
 			VOUCH_PRINT(local->starved, "%s", names[0]);
-		PQclear(result);
 	}
 }
 
@@ -514,8 +488,7 @@ static enum vouch_error_code ending_inspect(const struct vouch_config *config,
 		local->state = VOUCH_RUN_STOPPED;
 		return VOUCH_OK;
 	}
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	local->system_id = control.system_id;
 	local->state = vouch__pg_is_shut_down(control.state)
 			       ? VOUCH_RUN_STOPPED
@@ -696,15 +669,16 @@ static int stream_parse(char *line, struct vouch_stream *stream)
 
 int vouch__pg_streams_parse(const char *text, struct vouch_local *local)
 {
-	char *rest = NULL, *copy = strdup(text), *line;
-	int valid = copy != NULL;
+	VOUCH_OWNED_TEXT(copy) = strdup(text);
+	char *rest = NULL;
 
 	local->stream_count = 0;
-	for (line = valid ? strtok_r(copy, "\n", &rest) : NULL;
-	     line != NULL && valid && local->stream_count < VOUCH_NODES_MAX;
+	if (!copy)
+		return 0;
+	for (char *line = strtok_r(copy, "\n", &rest);
+	     line != NULL && local->stream_count < VOUCH_NODES_MAX;
 	     line = strtok_r(NULL, "\n", &rest))
-		valid = stream_parse(line,
-				     &local->streams[local->stream_count++]);
-	free(copy);
-	return valid;
+		if (!stream_parse(line, &local->streams[local->stream_count++]))
+			return 0;
+	return 1;
 }

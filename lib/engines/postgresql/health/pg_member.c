@@ -77,13 +77,12 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 	const uint32_t room = *count;
 	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code;
 
 	*count = 0;
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
 	VOUCH_TRY(table_check(connection, deadline, error));
-	code = vouch__pg_select(
+	VOUCH_TRY(vouch__pg_select(
 		connection,
 		"SELECT epoch, holder, request_id,"
 		" to_char(at AT TIME ZONE 'UTC',"
@@ -91,10 +90,10 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 		/* The column exists only if an epoch has needed it. */
 		" to_json(e)->>'server_module'"
 		" FROM vouch.epoch e ORDER BY epoch DESC LIMIT 32",
-		deadline, &result, error);
+		deadline, &result, error));
 	for (int row = 0; row < PQntuples(result) && *count < room; row++)
 		*count += row_read(result, row, &promoted[*count]) != 0;
-	return code;
+	return VOUCH_OK;
 }
 
 /* A standby writes what it receives at once, so that the file's time is that of
@@ -107,7 +106,7 @@ static enum vouch_error_code file_time(const struct vouch_config *config,
 	struct vouch_pg_control control;
 	struct stat status;
 	char name[VOUCH_PG_SEGMENT_NAME_SIZE], path[64];
-	int directory, found;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
 	VOUCH_TRY(vouch__pg_directory_open(config, &directory, error));
@@ -116,9 +115,7 @@ static enum vouch_error_code file_time(const struct vouch_config *config,
 			       (lsn > 0 ? lsn - 1 : 0) / control.segment_size,
 			       control.segment_size, name);
 	VOUCH_PG_JOIN(path, "pg_wal/", name);
-	found = fstatat(directory, path, &status, 0) == 0;
-	(void)close(directory);
-	if (!found)
+	if (fstatat(directory, path, &status, 0) != 0)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"file %s/%s does not exist",
 					config->pgdata, path);
@@ -127,26 +124,19 @@ static enum vouch_error_code file_time(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* Returns the time of the last replayed commit by the primary's clock, or 0.
- * During a clean shutdown a server still writes WAL after its clients are
- * gone. */
-static int64_t commit_time(const struct vouch_config *config,
-			   struct vouch_deadline deadline)
-{
-	static const char sql[] =
-		"SELECT (extract(epoch FROM pg_last_xact_replay_timestamp()) * "
-		"1000)::bigint";
-
-	return (int64_t)number_ask(config, NULL, sql, deadline);
-}
-
 enum vouch_error_code vouch__pg_log_written(const struct vouch_config *config,
 					    uint32_t timeline, uint64_t lsn,
 					    struct vouch_deadline deadline,
 					    struct vouch_wal_times *times,
 					    struct vouch_error *error)
 {
-	times->committed_ms = commit_time(config, deadline);
+	static const char sql[] =
+		"SELECT (extract(epoch FROM pg_last_xact_replay_timestamp()) * "
+		"1000)::bigint";
+
+	/* The time of the last replayed commit by the primary's clock, or 0. In
+	 * a clean shutdown a server writes WAL after its clients are gone. */
+	times->committed_ms = (int64_t)number_ask(config, NULL, sql, deadline);
 	return file_time(config, timeline, lsn, &times->written_ms, error);
 }
 
@@ -191,14 +181,12 @@ enum vouch_error_code vouch__pg_run_observe(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	const enum vouch_error_code code = vouch__pg_ask(
-		config, member, run_sql,
-		vouch__deadline_within(deadline, config->probe_timeout_ms),
-		&result, error);
 
 	*run = (struct vouch_run){ .began = 0 };
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_ask(
+		config, member, run_sql,
+		vouch__deadline_within(deadline, config->probe_timeout_ms),
+		&result, error));
 	if (!vouch__pg_value_u64(result, 0, 0, &run->began))
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,

@@ -101,22 +101,6 @@ static enum vouch_error_code identity_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* A plain role's lock is no claim, whatever its key; but members of a release before
- * this one take it for one, and refuse to be promoted. */
-static void strangers_tell(const struct vouch_member *member,
-			   const PGresult *result)
-{
-	char who[VOUCH_PG_HOLDER_NAMES_SIZE];
-
-	if (vouch__pg_value_text(result, 0, STRANGERS, who, sizeof(who)) &&
-	    who[0] != '\0')
-		vouch__log(LOG_WARNING,
-			   "P6-A1: on %s, %s holds the advisory lock that "
-			   "marks a promotion. vouch ignores the lock, because "
-			   "the session is not a superuser's",
-			   member->name, who);
-}
-
 static enum vouch_error_code holders_ask(const struct vouch_member *member,
 					 PGconn *connection,
 					 struct vouch_deadline deadline,
@@ -124,13 +108,22 @@ static enum vouch_error_code holders_ask(const struct vouch_member *member,
 					 struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(
-		connection, holders_question, deadline, &result, error);
+	char who[VOUCH_PG_HOLDER_NAMES_SIZE];
 
-	if (code != VOUCH_OK)
+	if (vouch__pg_select(connection, holders_question, deadline, &result,
+			     error) != VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);
 	probe->promoting = vouch__pg_value_answer(result, 0, CLAIMED);
-	strangers_tell(member, result);
+	/* A plain role's lock is no claim, whatever its key; but members of a
+	 * release before this one take it for one, and refuse to be promoted.
+	 */
+	if (vouch__pg_value_text(result, 0, STRANGERS, who, sizeof(who)) &&
+	    who[0] != '\0')
+		vouch__log(LOG_WARNING,
+			   "P6-A1: on %s, %s holds the advisory lock that "
+			   "marks a promotion. vouch ignores the lock, because "
+			   "the session is not a superuser's",
+			   member->name, who);
 	return VOUCH_OK;
 }
 
@@ -150,11 +143,10 @@ static enum vouch_error_code state_ask(const struct vouch_config *config,
 				       struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(connection, question,
-						      deadline, &result, error);
 
 	memset(epoch, 0, sizeof(*epoch));
-	if (code != VOUCH_OK)
+	if (vouch__pg_select(connection, question, deadline, &result, error) !=
+	    VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);
 	probe->in_recovery = vouch__pg_value_answer(result, 0, IN_RECOVERY);
 	probe->log_exhausted = vouch__pg_value_answer(result, 0, EXHAUSTED);
@@ -188,19 +180,17 @@ static enum vouch_error_code epoch_ask(const struct vouch_member *member,
 				       struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_select(connection,
-				 "SELECT epoch, timeline FROM vouch.epoch "
-				 "ORDER BY epoch DESC LIMIT 1",
-				 deadline, &result, error);
 
-	if (code != VOUCH_OK)
+	if (vouch__pg_select(connection,
+			     "SELECT epoch, timeline FROM vouch.epoch "
+			     "ORDER BY epoch DESC LIMIT 1",
+			     deadline, &result, error) != VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);
 	if (PQntuples(result) > 0 &&
 	    (!vouch__pg_value_u64(result, 0, 0, &probe->epoch) ||
 	     !vouch__pg_value_u32(result, 0, 1, &probe->epoch_timeline)))
-		code = senseless(member, "epoch record", probe, error);
-	return code;
+		return senseless(member, "epoch record", probe, error);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code system_ask(const struct vouch_member *member,
@@ -211,24 +201,23 @@ static enum vouch_error_code system_ask(const struct vouch_member *member,
 {
 	uint64_t furthest = 0;
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(
-		connection, "IDENTIFY_SYSTEM", deadline, &result, error);
 
-	if (code != VOUCH_OK)
+	if (vouch__pg_select(connection, "IDENTIFY_SYSTEM", deadline, &result,
+			     error) != VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);
 	if (PQntuples(result) != 1 || PQnfields(result) < 3 ||
 	    !vouch__pg_value_u64(result, 0, 0, &probe->system_id) ||
 	    !vouch__pg_timeline_parse(PQgetvalue(result, 0, 1),
 				      &probe->timeline) ||
 	    !vouch__pg_lsn_parse(PQgetvalue(result, 0, 2), &furthest))
-		code = senseless(member, "result for IDENTIFY_SYSTEM",
-					 probe, error);
-	if (code == VOUCH_OK && (furthest < probe->received_lsn ||
-				 furthest < probe->replayed_lsn))
+		return senseless(member, "result for IDENTIFY_SYSTEM", probe,
+				 error);
+	if (furthest < probe->received_lsn || furthest < probe->replayed_lsn)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"%s is switching to a new timeline. "
-					"Try again", member->name);
-	return code;
+					"Try again",
+					member->name);
+	return VOUCH_OK;
 }
 
 /* VOUCH_E_MALFORMED: the server answered, and its answer makes no sense. */
@@ -275,8 +264,7 @@ static enum vouch_error_code history_ask(const struct vouch_member *member,
 			     &history, error);
 	if (code == VOUCH_E_MALFORMED)
 		probe->condition = VOUCH_MALFORMED;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	probe->history_count =
 		vouch__timelines_list(&history, probe->timeline, probe->history);
 	vouch__timelines_release(&history);
@@ -351,7 +339,7 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 				      struct vouch_error *error)
 {
 	enum vouch_condition condition;
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config, member);
 	enum vouch_error_code code;
 
 	memset(probe, 0, sizeof(*probe));
@@ -362,7 +350,6 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
 				       error));
 	code = ask(config, member, connection, deadline, probe, error);
-	vouch__pg_asked(config, member, connection);
 	if (code == VOUCH_OK) {
 		probe->condition = VOUCH_PRESENT;
 		return code;

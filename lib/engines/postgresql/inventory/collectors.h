@@ -30,8 +30,7 @@ vouch__list_rows(struct vouch_collection *collection, enum vouch_item_kind kind,
 		 const char *query);
 
 /* These are called once. */
-vouch_collector vouch__list_files;    /* FILE, DIRECTORY, LINK, MOUNT */
-vouch_collector vouch__list_managers; /* MANAGER */
+vouch_collector vouch__list_files; /* FILE, DIRECTORY, LINK, MOUNT */
 vouch_collector vouch__list_shared_catalogs;
 /* This is called with a connection to each database in turn. */
 vouch_collector vouch__list_database_catalogs;

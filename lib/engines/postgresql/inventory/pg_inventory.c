@@ -4,7 +4,6 @@
  * collectors for the server and for each database, and keeps the list of
  * items.
  */
-#include "engines/engine.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
@@ -156,17 +155,16 @@ static int is_member(const struct vouch_config *config, const char *client)
 static enum vouch_error_code clients_collect(struct vouch_collection *it)
 {
 	VOUCH_PG_RESULT(result);
-	const enum vouch_error_code code =
-		vouch__pg_select(it->connection, synchronous_clients,
-				 it->deadline, &result, it->error);
 
-	for (int row = 0; code == VOUCH_OK && row < PQntuples(result); row++)
+	VOUCH_TRY(vouch__pg_select(it->connection, synchronous_clients,
+				   it->deadline, &result, it->error));
+	for (int row = 0; row < PQntuples(result); row++)
 		if (!is_member(it->config, PQgetvalue(result, row, 0)))
 			vouch__inventory_add(
 				it->inventory, VOUCH_ITEM_SYNC_CLIENT,
 				PQgetvalue(result, row, 0), NULL, NULL);
-	it->inventory->is_listed[VOUCH_ITEM_SYNC_CLIENT] = code == VOUCH_OK;
-	return code;
+	it->inventory->is_listed[VOUCH_ITEM_SYNC_CLIENT] = 1;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code
@@ -249,21 +247,6 @@ static void database_collect(struct vouch_collection *server, const char *name)
 	PQfinish(database.connection);
 }
 
-/* A connection limit of -2 marks a database whose DROP was interrupted. */
-static enum vouch_error_code databases_collect(struct vouch_collection *server)
-{
-	VOUCH_PG_RESULT(result);
-
-	VOUCH_TRY(vouch__pg_select(
-		server->connection,
-		"SELECT datname FROM pg_database WHERE datallowconn"
-		" AND datconnlimit <> -2 ORDER BY 1",
-		server->deadline, &result, server->error));
-	for (int row = 0; row < PQntuples(result); row++)
-		database_collect(server, PQgetvalue(result, row, 0));
-	return VOUCH_OK;
-}
-
 enum vouch_error_code vouch__inventory_take(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_inventory *inventory,
@@ -272,6 +255,7 @@ enum vouch_error_code vouch__inventory_take(const struct vouch_config *config,
 	struct vouch_collection server = { config, NULL, deadline, inventory,
 					   error };
 	VOUCH_PG_CONNECTION(connection);
+	VOUCH_PG_RESULT(result);
 
 	vouch__inventory_free(inventory);
 	if (vouch__pg_runs(config) != VOUCH_NO) {
@@ -279,10 +263,18 @@ enum vouch_error_code vouch__inventory_take(const struct vouch_config *config,
 						  NULL, error));
 		server.connection = connection;
 		VOUCH_TRY(vouch__list_shared_catalogs(&server));
-		VOUCH_TRY(databases_collect(&server));
+		/* A connection limit of -2 marks a database whose DROP was
+		 * interrupted. */
+		VOUCH_TRY(vouch__pg_select(
+			server.connection,
+			"SELECT datname FROM pg_database WHERE datallowconn"
+			" AND datconnlimit <> -2 ORDER BY 1",
+			server.deadline, &result, server.error));
+		for (int row = 0; row < PQntuples(result); row++)
+			database_collect(&server, PQgetvalue(result, row, 0));
 	}
 	VOUCH_TRY(vouch__list_files(&server));
-	VOUCH_TRY(vouch__list_managers(&server));
+	vouch__managers_find(config, inventory);
 	return inventory->is_out_of_memory ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
 }
 

@@ -339,7 +339,7 @@ enum vouch_error_code vouch__list_files(struct vouch_collection *collection)
 	struct named named = { .config = collection->config,
 			       .inventory = collection->inventory,
 			       .reader = { file_add, setting_add, &named, 0 } };
-	struct vouch_inventory running = { 0 };
+	VOUCH_INVENTORY(running);
 	enum vouch_error_code code = VOUCH_OK;
 
 	if (collection->connection)
@@ -349,9 +349,7 @@ enum vouch_error_code vouch__list_files(struct vouch_collection *collection)
 	named.inventory->is_out_of_memory |=
 		named.settings.is_out_of_memory | running.is_out_of_memory;
 	vouch__inventory_free(&named.settings);
-	vouch__inventory_free(&running);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	if (named.reader.is_incomplete)
 		return vouch__error_set(collection->error, VOUCH_E_LIMIT,
 					"the PostgreSQL configuration contains "
@@ -373,9 +371,7 @@ vouch__inventory_take_files(const struct vouch_config *config,
 
 	vouch__inventory_free(inventory);
 	VOUCH_TRY(vouch__list_files(&collection));
-	if (inventory->is_out_of_memory)
-		return VOUCH_NO_MEMORY(error);
-	return VOUCH_OK;
+	return inventory->is_out_of_memory ? VOUCH_NO_MEMORY(error) : VOUCH_OK;
 }
 
 /* --- The layout of the data directory --- */

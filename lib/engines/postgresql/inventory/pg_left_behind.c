@@ -6,7 +6,6 @@
  * pg_rewind.
  */
 #include "engines/postgresql/inventory/collectors.h"
-#include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/replication/replication.h"
 
 struct listing {

@@ -440,9 +440,3 @@ enum vouch_error_code vouch__managers_check(const struct vouch_config *config,
 			config->node, vouch__manager_fix(&found.items[0]));
 	return VOUCH_OK;
 }
-
-enum vouch_error_code vouch__list_managers(struct vouch_collection *collection)
-{
-	vouch__managers_find(collection->config, collection->inventory);
-	return VOUCH_OK;
-}

@@ -49,32 +49,31 @@ static enum vouch_error_code session_check(const struct admission *admission,
 	char stem[VOUCH_PG_NAME_SIZE], session[VOUCH_NAME_SIZE];
 	const char *values[] = { stem };
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code;
 
 	vouch__pg_name_stem(admission->stream->name, stem);
-	code = vouch__pg_query(admission->connection, session_sql, values, 1,
-			       admission->deadline, &result, NULL, error);
 	*flushed = 0;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_query(admission->connection, session_sql, values, 1,
+				  admission->deadline, &result, NULL, error));
 	if (PQntuples(result) != 1)
-		code = not_yet(admission, PQntuples(result) == 0
+		return not_yet(
+			admission,
+			PQntuples(result) == 0
 				? "the standby is not streaming from this node"
 				: "several replication connections use the "
-				  "standby's name", error);
-	else if (!vouch__pg_value_text(result, 0, 0, session,
-				       sizeof(session)) ||
-		 strcmp(session, admission->stream->session) != 0)
-		code = not_yet(admission, "the standby has reconnected",
+				  "standby's name",
+			error);
+	if (!vouch__pg_value_text(result, 0, 0, session, sizeof(session)) ||
+	    strcmp(session, admission->stream->session) != 0)
+		return not_yet(admission, "the standby has reconnected", error);
+	if (vouch__pg_value_answer(result, 0, 2) != VOUCH_YES)
+		return not_yet(admission, "the standby is still catching up",
 			       error);
-	else if (vouch__pg_value_answer(result, 0, 2) != VOUCH_YES)
-		code = not_yet(admission, "the standby is still catching up",
-					  error);
-	else if (!vouch__pg_value_u64(result, 0, 1, flushed))
-		code = not_yet(admission, "the standby has not reported a "
-					  "flush position",
+	if (!vouch__pg_value_u64(result, 0, 1, flushed))
+		return not_yet(admission,
+			       "the standby has not reported a "
+			       "flush position",
 			       error);
-	return code;
+	return VOUCH_OK;
 }
 
 /* Sampled on the server itself; a writable one only. */
@@ -160,15 +159,15 @@ static enum vouch_error_code is_admitted(const struct admission *admission,
 {
 	const char *values[] = { admission->stream->name };
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_query(
+
+	VOUCH_TRY(vouch__pg_query(
 		admission->connection,
 		"SELECT incarnation FROM vouch.admission WHERE node = $1"
 		" ORDER BY serial DESC LIMIT 1",
-		values, 1, admission->deadline, &result, NULL, error);
-
-	*is = code == VOUCH_OK && PQntuples(result) == 1 &&
+		values, 1, admission->deadline, &result, NULL, error));
+	*is = PQntuples(result) == 1 &&
 	      strcmp(PQgetvalue(result, 0, 0), incarnation) == 0;
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code row_write(const struct admission *admission,
@@ -177,24 +176,19 @@ static enum vouch_error_code row_write(const struct admission *admission,
 {
 	const char *values[] = { admission->stream->name, incarnation,
 				 admission->barrier_text };
-	const struct {
-		const char *sql;
 
-		int count;
-	} steps[] = {
-		{ "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE", 0 },
-		{ "SET LOCAL synchronous_commit = local", 0 },
-		{ "INSERT INTO vouch.admission"
-		  " (node, incarnation, epoch, barrier)"
-		  " VALUES ($1, $2, (SELECT max(epoch) FROM vouch.epoch),"
-		  " $3::pg_lsn)", 3 },
-	};
-
-	for (size_t i = 0; i < VOUCH_COUNT(steps); i++)
-		VOUCH_TRY(vouch__pg_execute(admission->connection, steps[i].sql,
-					    steps[i].count > 0 ? values : NULL,
-					    steps[i].count, admission->deadline,
-					    error));
+	VOUCH_TRY(vouch__pg_commands(
+		admission->connection,
+		VOUCH_LIST("BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE",
+			   "SET LOCAL synchronous_commit = local"),
+		admission->deadline, error));
+	VOUCH_TRY(vouch__pg_execute(
+		admission->connection,
+		"INSERT INTO vouch.admission"
+		" (node, incarnation, epoch, barrier)"
+		" VALUES ($1, $2, (SELECT max(epoch) FROM vouch.epoch),"
+		" $3::pg_lsn)",
+		values, 3, admission->deadline, error));
 	VOUCH_TRY(vouch__pg_spare_write(admission->connection,
 					admission->deadline, error));
 	return vouch__pg_command(admission->connection, "COMMIT",

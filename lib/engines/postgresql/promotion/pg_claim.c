@@ -58,16 +58,15 @@ strangers_end(PGconn *connection, struct vouch_deadline deadline,
 		" AND NOT " VOUCH_PG_HOLDER_IS_SUPERUSER;
 	/* clang-format on */
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_select(connection, sql, deadline, &result, error);
 
 	who[0] = '\0';
-	if (code == VOUCH_OK &&
-	    !vouch__pg_value_text(result, 0, 0, who, VOUCH_PG_HOLDER_NAMES_SIZE))
-		code = vouch__error_set(error, VOUCH_E_MALFORMED,
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
+	if (!vouch__pg_value_text(result, 0, 0, who,
+				  VOUCH_PG_HOLDER_NAMES_SIZE))
+		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"could not list the sessions that hold "
 					"the promotion lock");
-	return code;
+	return VOUCH_OK;
 }
 
 static void strangers_tell(vouch_tell *tell, const char *who)
@@ -90,12 +89,14 @@ static enum vouch_error_code claim_take(PGconn *connection,
 					struct vouch_error *error)
 {
 	char who[VOUCH_PG_HOLDER_NAMES_SIZE] = "";
-	enum vouch_error_code code = vouch__pg_command(
-		connection, "SET lock_timeout = '" QUEUE_WAIT "'", deadline,
-		error);
 
-	while (code == VOUCH_OK) {
-		code = lock_take(connection, deadline, error);
+	VOUCH_TRY(vouch__pg_command(connection,
+				    "SET lock_timeout = '" QUEUE_WAIT "'",
+				    deadline, error));
+	for (;;) {
+		const enum vouch_error_code code =
+			lock_take(connection, deadline, error);
+
 		if (code == VOUCH_E_TIMEOUT && who[0] != '\0')
 			return vouch__error_set(error, VOUCH_E_BUSY,
 						"%s keeps taking the promotion "
@@ -103,16 +104,14 @@ static enum vouch_error_code claim_take(PGconn *connection,
 						"that application", who);
 		if (code != VOUCH_E_BUSY)
 			return code;
-		code = strangers_end(connection, deadline, who, error);
-		if (code == VOUCH_OK && who[0] == '\0')
+		VOUCH_TRY(strangers_end(connection, deadline, who, error));
+		if (who[0] == '\0')
 			return vouch__error_set(error, VOUCH_E_BUSY,
 						"another promotion attempt "
 						"holds the promotion lock of "
 						"this server");
-		if (code == VOUCH_OK)
-			strangers_tell(tell, who);
+		strangers_tell(tell, who);
 	}
-	return code;
 }
 
 enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,

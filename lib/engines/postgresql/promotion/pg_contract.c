@@ -52,14 +52,12 @@ static enum vouch_error_code row_touch(PGconn *connection, const char *how,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
-	const size_t count = VOUCH_COUNT(steps);
 	VOUCH_PG_RESULT(result);
 
 	VOUCH_TRY(vouch__pg_tables_check(connection, deadline, error));
-	for (size_t i = 0; i < count; i++)
-		VOUCH_TRY(vouch__pg_command(connection,
-					    steps[i] ? steps[i] : how, deadline,
-					    error));
+	VOUCH_EACH (step, steps, VOUCH_COUNT(steps))
+		VOUCH_TRY(vouch__pg_command(connection, *step ? *step : how,
+					    deadline, error));
 	VOUCH_TRY(vouch__pg_query(connection, statement->sql, values,
 				  statement->count, deadline, &result, NULL,
 				  error));
@@ -96,8 +94,7 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 	const char *names[VOUCH_NODES_MAX];
 	char number[24], k[16];
 	VOUCH_OWNED_TEXT(members) = NULL;
-	PGconn *connection;
-	enum vouch_error_code code;
+	VOUCH_PG_CONNECTION(connection);
 
 	VOUCH_TRY(vouch__terms_check(config, terms, error));
 	if (epoch == 0 || phase == VOUCH_PHASE_UNKNOWN)
@@ -111,26 +108,19 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_PRINT(number, "%llu", (unsigned long long)epoch);
 	VOUCH_PRINT(k, "%d", terms->k);
-	code = vouch__pg_connect_local(config, deadline, &connection, NULL,
-				       error);
-	if (code == VOUCH_OK) {
-		const char *const values[] = {
-			number,
-			phase == VOUCH_PHASE_ANNOUNCED ? "announced" :
-							 "in-force",
-			terms->method == VOUCH_METHOD_FIRST ? "FIRST" : "ANY",
-			k, members, pinned ? "t" : "f",
-		};
-
-		code = row_touch(connection, pinned ? waits : waits_not,
-				 &row_write_sql, values, deadline, error);
-		if (code == VOUCH_OK)
-			code = vouch__pg_spare_write(connection, deadline, error);
-		if (code == VOUCH_OK)
-			code = acknowledged_commit(connection, deadline, error);
-		PQfinish(connection);
-	}
-	return code;
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
+	VOUCH_TRY(row_touch(
+		connection, pinned ? waits : waits_not, &row_write_sql,
+		VOUCH_LIST(number,
+			   phase == VOUCH_PHASE_ANNOUNCED ? "announced"
+							  : "in-force",
+			   terms->method == VOUCH_METHOD_FIRST ? "FIRST"
+							       : "ANY",
+			   k, members, pinned ? "t" : "f"),
+		deadline, error));
+	VOUCH_TRY(vouch__pg_spare_write(connection, deadline, error));
+	return acknowledged_commit(connection, deadline, error);
 }
 
 enum vouch_error_code

@@ -64,35 +64,29 @@ static enum vouch_error_code grants_run(const struct vouch_config *config,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
 {
-	char *role = PQescapeIdentifier(connection, config->repl_user,
-					strlen(config->repl_user));
-	char *database = PQescapeIdentifier(connection, config->database,
-					    strlen(config->database));
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_OWNED_TEXT(role) = PQescapeIdentifier(
+		connection, config->repl_user, strlen(config->repl_user));
+	VOUCH_OWNED_TEXT(database) = PQescapeIdentifier(
+		connection, config->database, strlen(config->database));
 	char sql[3][512];
 
-	if (role == NULL || database == NULL) {
-		code = vouch__error_set(error, VOUCH_E_CONFIG,
+	if (role == NULL || database == NULL)
+		return vouch__error_set(error, VOUCH_E_CONFIG,
 					"the name of the replication role is "
 					"invalid");
-	}
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(sql[0], error,
-				   "GRANT CONNECT ON DATABASE %s TO %s",
-				   database, role);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(sql[1], error,
-				   "GRANT USAGE ON SCHEMA vouch TO %s", role);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(sql[2], error,
-				   "GRANT SELECT ON vouch.epoch, "
-				   "vouch.contract, vouch.admission TO %s",
-				   role);
-	for (size_t i = 0; i < 3 && code == VOUCH_OK; i++)
-		code = vouch__pg_ddl(connection, sql[i], deadline, NULL, error);
-	PQfreemem(role);
-	PQfreemem(database);
-	return code;
+	VOUCH_TRY(VOUCH_BUILD(sql[0], error,
+			      "GRANT CONNECT ON DATABASE %s TO %s", database,
+			      role));
+	VOUCH_TRY(VOUCH_BUILD(sql[1], error,
+			      "GRANT USAGE ON SCHEMA vouch TO %s", role));
+	VOUCH_TRY(VOUCH_BUILD(sql[2], error,
+			      "GRANT SELECT ON vouch.epoch, "
+			      "vouch.contract, vouch.admission TO %s",
+			      role));
+	VOUCH_EACH (grant, sql, VOUCH_COUNT(sql))
+		VOUCH_TRY(vouch__pg_ddl(connection, *grant, deadline, NULL,
+					error));
+	return VOUCH_OK;
 }
 
 /* The replication role skips login triggers (pg_connect.c). */
@@ -101,19 +95,16 @@ static enum vouch_error_code triggers_pass(const struct vouch_config *config,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	char *role = PQescapeIdentifier(connection, config->repl_user,
-					strlen(config->repl_user));
+	VOUCH_OWNED_TEXT(role) = PQescapeIdentifier(
+		connection, config->repl_user, strlen(config->repl_user));
 	char sql[256];
-	enum vouch_error_code code;
 
 	if (role == NULL)
 		return VOUCH_NO_MEMORY(error);
-	code = VOUCH_BUILD(sql, error,
-			   "GRANT SET ON PARAMETER event_triggers TO %s", role);
-	PQfreemem(role);
-	return code == VOUCH_OK
-		       ? vouch__pg_command(connection, sql, deadline, error)
-		       : code;
+	VOUCH_TRY(VOUCH_BUILD(sql, error,
+			      "GRANT SET ON PARAMETER event_triggers TO %s",
+			      role));
+	return vouch__pg_command(connection, sql, deadline, error);
 }
 
 /* Runs after the epoch is committed, so that no failure here can prevent it.
@@ -289,31 +280,6 @@ static enum vouch_error_code row_insert(PGconn *connection, FILE *script,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code rows_insert(PGconn *connection, FILE *script,
-					 const char *const *values,
-					 const char *const *contract,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
-{
-	VOUCH_TRY(row_insert(
-		connection, script,
-		"INSERT INTO vouch.epoch"
-		" (epoch, holder, incarnation, timeline, start_lsn, request_id)"
-		" VALUES ($1::bigint, $2, $3, $4::bigint, $5::pg_lsn, $6)",
-		values, 6, deadline, error));
-	VOUCH_TRY(row_insert(connection, script,
-			     "INSERT INTO vouch.contract"
-			     " (epoch, phase, pinned, method, k, members)"
-			     " VALUES ($1::bigint, 'in-force', $2::boolean, $3,"
-			     " $4::int, $5::text[])",
-			     contract, 5, deadline, error));
-	return row_insert(connection, script,
-			  "INSERT INTO vouch.admission"
-			  " (epoch, node, incarnation, barrier)"
-			  " VALUES ($1::bigint, $2, $3, pg_current_wal_lsn())",
-			  values, 3, deadline, error);
-}
-
 static enum vouch_error_code epoch_insert(PGconn *connection, FILE *script,
 					  const struct vouch_epoch *epoch,
 					  const char *members,
@@ -339,10 +305,25 @@ static enum vouch_error_code epoch_insert(PGconn *connection, FILE *script,
 	VOUCH_PRINT(lsn, "%X/%X", VOUCH_LSN(epoch->start_lsn));
 	VOUCH_PRINT(k, "%d", epoch->k);
 	VOUCH_TRY(precedence_check(connection, values, deadline, &same, error));
-	if (!same)
-		return rows_insert(connection, script, values, contract,
-				   deadline, error);
-	return VOUCH_OK;
+	if (same)
+		return VOUCH_OK;
+	VOUCH_TRY(row_insert(
+		connection, script,
+		"INSERT INTO vouch.epoch"
+		" (epoch, holder, incarnation, timeline, start_lsn, request_id)"
+		" VALUES ($1::bigint, $2, $3, $4::bigint, $5::pg_lsn, $6)",
+		values, 6, deadline, error));
+	VOUCH_TRY(row_insert(connection, script,
+			     "INSERT INTO vouch.contract"
+			     " (epoch, phase, pinned, method, k, members)"
+			     " VALUES ($1::bigint, 'in-force', $2::boolean, $3,"
+			     " $4::int, $5::text[])",
+			     contract, 5, deadline, error));
+	return row_insert(connection, script,
+			  "INSERT INTO vouch.admission"
+			  " (epoch, node, incarnation, barrier)"
+			  " VALUES ($1::bigint, $2, $3, pg_current_wal_lsn())",
+			  values, 3, deadline, error);
 }
 
 /* VOUCH_E_LIMIT means that no transaction ID is left. */
@@ -388,44 +369,34 @@ static enum vouch_error_code database_ensure(const struct vouch_config *config,
 					     struct vouch_deadline deadline,
 					     struct vouch_error *error)
 {
-	char *name = PQescapeIdentifier(connection, config->database,
-					strlen(config->database));
+	VOUCH_OWNED_TEXT(name) = PQescapeIdentifier(
+		connection, config->database, strlen(config->database));
 	const char *const values[] = { config->database };
 	char sql[256];
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = VOUCH_E_MEMORY;
-	int is_there = 0;
+	int is_there;
 
-	if (name != NULL)
-		code = vouch__pg_query(connection,
-				       "SELECT EXISTS (SELECT FROM pg_database "
-				       "WHERE datname = $1)",
-				       values, 1, deadline, &result, NULL,
-				       error);
-	if (code == VOUCH_OK) {
-		is_there = vouch__pg_value_answer(result, 0, 0) != VOUCH_NO;
-		code = VOUCH_BUILD(
-			sql, error,
-			is_there ? "ALTER DATABASE %s ALLOW_CONNECTIONS true"
-				 : "CREATE DATABASE %s TEMPLATE template0",
-			name);
-	}
-	if (code == VOUCH_OK) {
-		vouch__log(LOG_WARNING,
-			   "P6-S1: database %s, which contains vouch's tables, "
-			   "%s. vouch executes: %s",
-			   config->database,
-			   is_there ? "does not allow connections"
-				    : "does not exist",
-			   sql);
-		code = vouch__pg_command(connection,
-					 "SET synchronous_commit = local",
-					 deadline, error);
-	}
-	if (code == VOUCH_OK)
-		code = vouch__pg_command(connection, sql, deadline, error);
-	PQfreemem(name);
-	return code;
+	if (name == NULL)
+		return VOUCH_E_MEMORY;
+	VOUCH_TRY(vouch__pg_query(connection,
+				  "SELECT EXISTS (SELECT FROM pg_database "
+				  "WHERE datname = $1)",
+				  values, 1, deadline, &result, NULL, error));
+	is_there = vouch__pg_value_answer(result, 0, 0) != VOUCH_NO;
+	VOUCH_TRY(VOUCH_BUILD(
+		sql, error,
+		is_there ? "ALTER DATABASE %s ALLOW_CONNECTIONS true"
+			 : "CREATE DATABASE %s TEMPLATE template0",
+		name));
+	vouch__log(LOG_WARNING,
+		   "P6-S1: database %s, which contains vouch's tables, "
+		   "%s. vouch executes: %s",
+		   config->database,
+		   is_there ? "does not allow connections" : "does not exist",
+		   sql);
+	VOUCH_TRY(vouch__pg_command(
+		connection, "SET synchronous_commit = local", deadline, error));
+	return vouch__pg_command(connection, sql, deadline, error);
 }
 
 static enum vouch_error_code reach(const struct vouch_config *config,
@@ -566,41 +537,6 @@ single_user_write(const struct vouch_config *config, PGconn *connection,
 	return vouch__pg_single_user_run(config, sql, deadline, error);
 }
 
-static enum vouch_error_code
-write_or_recreate(const struct vouch_config *config, PGconn *connection,
-		  const struct vouch_epoch *epoch, const char *members,
-		  enum vouch_epoch_why why, struct vouch_deadline deadline,
-		  struct vouch_error *error)
-{
-	int is_new = 0;
-	enum vouch_error_code code;
-
-	if (why == VOUCH_EPOCH_AGAIN &&
-	    stands_whole(connection, epoch, deadline)) {
-		others_let_in(config, connection, 1, deadline);
-		vouch__pg_catalogs_grant(config, connection, deadline);
-		return VOUCH_OK;
-	}
-	code = rows_write(config, connection, epoch, members, why, deadline,
-			  &is_new, error);
-	if (code == VOUCH_E_LIMIT && why == VOUCH_EPOCH_PROMOTED)
-		return single_user_write(config, connection, epoch, members,
-					 deadline, error);
-	if (code != VOUCH_OK && why == VOUCH_EPOCH_PROMOTED && !is_new &&
-	    is_in_the_way(config, connection, epoch, code, deadline)) {
-		vouch__log(LOG_WARNING, "%s", error->text);
-		code = rows_write(config, connection, epoch, members,
-				  VOUCH_EPOCH_AGAIN, deadline, &is_new, error);
-	}
-	VOUCH_TRY(code);
-	others_let_in(config, connection, is_new, deadline);
-	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
-		old_rows_delete(connection, deadline);
-	vouch__pg_catalogs_grant(config, connection, deadline);
-	vouch__pg_module_record(connection, epoch->epoch, deadline);
-	return VOUCH_OK;
-}
-
 static enum vouch_error_code epoch_check(const struct vouch_epoch *epoch,
 					 struct vouch_error *error)
 {
@@ -626,6 +562,8 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	/* The end of the block rolls an open transaction back. */
 	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_OWNED_TEXT(members) = NULL;
+	int is_new = 0;
+	enum vouch_error_code code;
 
 	VOUCH_TRY(epoch_check(epoch, error));
 	for (uint32_t i = 0; i < epoch->member_count; i++)
@@ -634,8 +572,30 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	if (members == NULL)
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_TRY(reach(config, deadline, &connection, error));
-	return write_or_recreate(config, connection, epoch, members, why,
-				 deadline, error);
+	if (why == VOUCH_EPOCH_AGAIN &&
+	    stands_whole(connection, epoch, deadline)) {
+		others_let_in(config, connection, 1, deadline);
+		vouch__pg_catalogs_grant(config, connection, deadline);
+		return VOUCH_OK;
+	}
+	code = rows_write(config, connection, epoch, members, why, deadline,
+			  &is_new, error);
+	if (code == VOUCH_E_LIMIT && why == VOUCH_EPOCH_PROMOTED)
+		return single_user_write(config, connection, epoch, members,
+					 deadline, error);
+	if (code != VOUCH_OK && why == VOUCH_EPOCH_PROMOTED && !is_new &&
+	    is_in_the_way(config, connection, epoch, code, deadline)) {
+		vouch__log(LOG_WARNING, "%s", error->text);
+		code = rows_write(config, connection, epoch, members,
+				  VOUCH_EPOCH_AGAIN, deadline, &is_new, error);
+	}
+	VOUCH_TRY(code);
+	others_let_in(config, connection, is_new, deadline);
+	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
+		old_rows_delete(connection, deadline);
+	vouch__pg_catalogs_grant(config, connection, deadline);
+	vouch__pg_module_record(connection, epoch->epoch, deadline);
+	return VOUCH_OK;
 }
 
 /* --- Privileges on the system catalogs --- */

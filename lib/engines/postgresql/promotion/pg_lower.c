@@ -68,7 +68,8 @@ int vouch__pg_lower(const struct vouch_config *config,
 {
 	const struct vouch_deadline half = vouch__deadline_within(
 		deadline, vouch__deadline_left_ms(deadline) / 2);
-	struct vouch_pg_arguments before, lower = { .count = 0 };
+	VOUCH_PG_ARGUMENTS(before);
+	VOUCH_PG_ARGUMENTS(lower);
 	struct vouch_error error = { 0 };
 	int lowered = 0;
 
@@ -87,7 +88,5 @@ int vouch__pg_lower(const struct vouch_config *config,
 	if (!lowered)
 		vouch__log(LOG_NOTICE, "could not lower the settings: %s",
 			   error.text);
-	vouch__pg_arguments_release(&before);
-	vouch__pg_arguments_release(&lower);
 	return lowered;
 }

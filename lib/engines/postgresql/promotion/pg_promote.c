@@ -24,16 +24,15 @@ static enum vouch_error_code answer_ask(PGconn *connection, const char *sql,
 					struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_select(connection, sql, deadline, &result, error);
 
-	*answer = code == VOUCH_OK ? vouch__pg_value_answer(result, 0, 0)
-				   : VOUCH_UNKNOWN;
-	if (code == VOUCH_OK && *answer == VOUCH_UNKNOWN)
+	*answer = VOUCH_UNKNOWN;
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
+	*answer = vouch__pg_value_answer(result, 0, 0);
+	if (*answer == VOUCH_UNKNOWN)
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the local server returned an invalid "
 					"result");
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code recovery_ask(PGconn *connection,
@@ -307,8 +306,8 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 				     uint32_t *timeline, uint64_t *start_lsn,
 				     struct vouch_error *error)
 {
-	enum vouch_error_code code;
-	PGconn *connection;
+	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_PG_POOLED(connection, config, NULL);
 	off_t log_from = lseek(log, 0, SEEK_END);
 	int lowered = 0;
 
@@ -317,11 +316,7 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 	vouch__pg_slots_expect(config, connection, deadline);
 	vouch__pg_last_segment_keep(config, connection, from_timeline, deadline);
 	vouch__pg_summarizer_bypass(config, connection, deadline);
-	code = unlogged_prepare(config, connection, deadline, error);
-	if (code != VOUCH_OK) {
-		vouch__pg_asked(config, NULL, connection);
-		return code;
-	}
+	VOUCH_TRY(unlogged_prepare(config, connection, deadline, error));
 	/* A starting server would take a placeholder for its target timeline. */
 	if (!vouch__pg_timeline_is_taken(config, from_timeline + 1) &&
 	    vouch__pg_lower_is_due(config, connection, deadline)) {
@@ -341,7 +336,6 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 		vouch__pg_standby_signal_try(config);
 	if (code == VOUCH_E_ENGINE && PQstatus(connection) == CONNECTION_BAD)
 		code = ended_explain(config, log, log_from, error);
-	vouch__pg_asked(config, NULL, connection);
 	return code;
 }
 

@@ -55,10 +55,9 @@ static const struct source spare = {
 
 static uint8_t node_index(const struct vouch_config *config, const char *name)
 {
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (strcmp(config->members[i].name, name) == 0)
-			return (uint8_t)i;
-	return VOUCH_NO_NODE;
+	const struct vouch_member *member = vouch__config_member(config, name);
+
+	return member ? (uint8_t)(member - config->members) : VOUCH_NO_NODE;
 }
 
 enum vouch_method vouch__pg_method_parse(const char *text)
@@ -100,8 +99,8 @@ static int contract_parse(const struct vouch_config *config,
 			  const PGresult *result, int row, int column,
 			  struct vouch_contract *contract)
 {
-	char *names, *name, *rest = NULL;
-	int valid;
+	VOUCH_OWNED_TEXT(names) = NULL;
+	char *name, *rest = NULL;
 
 	memset(contract, 0, sizeof(*contract));
 	contract->method =
@@ -111,12 +110,13 @@ static int contract_parse(const struct vouch_config *config,
 	    PQgetisnull(result, row, column + 2))
 		return 0;
 	names = strdup(PQgetvalue(result, row, column + 2));
-	valid = names != NULL;
-	for (name = valid ? strtok_r(names, ",", &rest) : NULL;
-	     name != NULL && valid; name = strtok_r(NULL, ",", &rest))
-		valid = vouch__pg_contract_add(config, name, contract);
-	free(names);
-	return valid && contract->k <= contract->member_count;
+	if (!names)
+		return 0;
+	for (name = strtok_r(names, ",", &rest); name != NULL;
+	     name = strtok_r(NULL, ",", &rest))
+		if (!vouch__pg_contract_add(config, name, contract))
+			return 0;
+	return contract->k <= contract->member_count;
 }
 
 /* The first of these names, with commas in between, that is no member. */
@@ -196,26 +196,26 @@ epochs_read(const struct vouch_config *config, PGconn *connection,
 	    struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = members_query(
-		config, connection, from->epochs, deadline, &result, error);
-	int rows = PQntuples(result);
+	int rows;
 
 	*newest = 0;
-	if (code == VOUCH_OK && rows > 0 &&
-	    !vouch__pg_value_u64(result, rows - 1, 0, newest))
-		code = senseless(config, "epoch", "", "", error);
-	for (int row = 0; row < rows && code == VOUCH_OK; row++) {
+	VOUCH_TRY(members_query(config, connection, from->epochs, deadline,
+				&result, error));
+	rows = PQntuples(result);
+	if (rows > 0 && !vouch__pg_value_u64(result, rows - 1, 0, newest))
+		return senseless(config, "epoch", "", "", error);
+	for (int row = 0; row < rows; row++) {
 		struct vouch_grant grant;
 
 		if (epoch_parse(config, result, row, &grant) &&
 		    record->epoch_count < VOUCH_GRANTS_MAX)
 			record->epochs[record->epoch_count++] = grant;
 		else if (row == rows - 1)
-			code = senseless(config, "epoch",
+			return senseless(config, "epoch",
 					 PQgetvalue(result, row, 1),
 					 PQgetvalue(result, row, 5), error);
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static int contract_row_parse(const struct vouch_config *config,
@@ -250,11 +250,10 @@ contracts_read(const struct vouch_config *config, PGconn *connection,
 	       struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(
-		connection, from->contracts, deadline, &result, error);
-	int rows = PQntuples(result);
 
-	for (int row = 0; row < rows && code == VOUCH_OK; row++) {
+	VOUCH_TRY(vouch__pg_select(connection, from->contracts, deadline,
+				   &result, error));
+	for (int row = 0; row < PQntuples(result); row++) {
 		struct vouch_contract_row contract;
 		uint64_t epoch;
 
@@ -263,10 +262,10 @@ contracts_read(const struct vouch_config *config, PGconn *connection,
 			record->contracts[record->contract_count++] = contract;
 		else if (!vouch__pg_value_u64(result, row, 0, &epoch) ||
 			 (epoch >= newest && !is_replaced(result, row)))
-			code = senseless(config, "contract", "",
+			return senseless(config, "contract", "",
 					 PQgetvalue(result, row, 6), error);
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code
@@ -397,7 +396,7 @@ enum vouch_error_code vouch__pg_records_observe(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	struct vouch_log_record *record, struct vouch_error *error)
 {
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config, NULL);
 	uint64_t newest = 0;
 	enum vouch_error_code code;
 
@@ -419,7 +418,6 @@ enum vouch_error_code vouch__pg_records_observe(
 			     : code != VOUCH_E_MALFORMED || newest != 0)
 		code = damaged_read(config, connection, deadline, record,
 				    newest, code);
-	vouch__pg_asked(config, NULL, connection);
 	if (code != VOUCH_OK)
 		memset(record, 0, sizeof(*record));
 	return code;
@@ -450,12 +448,12 @@ static enum vouch_error_code setting_write(PGconn *connection, const char *rows,
 {
 	static const char command[] =
 		"ALTER DATABASE template1 SET " VOUCH_PG_SPARE_NAME " = ";
-	char *value = PQescapeLiteral(connection, rows, strlen(rows));
+	VOUCH_OWNED_TEXT(value) =
+		PQescapeLiteral(connection, rows, strlen(rows));
 	VOUCH_OWNED_TEXT(sql) = NULL;
 
 	if (value != NULL && asprintf(&sql, "%s%s", command, value) < 0)
 		sql = NULL;
-	PQfreemem(value);
 	if (sql == NULL)
 		return VOUCH_NO_MEMORY(error);
 	return vouch__pg_command(connection, sql, deadline, error);

@@ -29,10 +29,9 @@ static int names_ask(PGconn *connection, const char *sql,
 {
 	VOUCH_PG_RESULT(result);
 
-	if (vouch__pg_query(connection, sql, values, count, deadline, &result,
-			    NULL, VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	return vouch__pg_value_text(result, 0, 0, names, LIST_SIZE) &&
+	return vouch__pg_query(connection, sql, values, count, deadline,
+			       &result, NULL, VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__pg_value_text(result, 0, 0, names, LIST_SIZE) &&
 	       strcmp(names, "{}") != 0;
 }
 
@@ -51,10 +50,9 @@ static int left_ask(const struct vouch_config *config,
 {
 	VOUCH_PG_POOLED(own, config, NULL);
 
-	if (vouch__pg_ask_local(config, deadline, &own, NULL, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return 0;
-	return has_copies(own) &&
+	return vouch__pg_ask_local(config, deadline, &own, NULL,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       has_copies(own) &&
 	       names_ask(own, NAMES " FROM pg_replication_slots WHERE " LEFT,
 			 NULL, 0, deadline, names);
 }
@@ -65,10 +63,9 @@ static int primary_ask(const struct vouch_config *config,
 {
 	VOUCH_PG_POOLED(connection, config, primary);
 
-	if (vouch__pg_ask_member(config, primary, deadline, &connection,
-				 VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	return has_copies(connection) &&
+	return vouch__pg_ask_member(config, primary, deadline, &connection,
+				    VOUCH_IGNORED) == VOUCH_OK &&
+	       has_copies(connection) &&
 	       names_ask(connection,
 			 NAMES " FROM pg_replication_slots WHERE " USABLE
 			       " AND NOT pg_is_in_recovery()",
@@ -182,12 +179,10 @@ list_ask(const struct vouch_config *config, const struct vouch_member *member,
 {
 	VOUCH_PG_POOLED(connection, config, member);
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_ask_member(
-		config, member, deadline, &connection, error);
 
 	names[0] = '\0';
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
+				       error));
 	if (has_copies(connection)) {
 		VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result,
 					   error));
@@ -236,20 +231,18 @@ enum vouch_error_code vouch__pg_failover_slots_missing(
 		"BY slot_name) || ',' FROM pg_replication_slots "
 		"WHERE " USABLE;
 	char there[LIST_SIZE], here[LIST_SIZE] = "", off[LIST_SIZE] = "";
-	enum vouch_error_code code =
-		list_ask(config, primary, sql, deadline, there, error);
 
 	names[0] = '\0';
-	if (code == VOUCH_OK && there[0] != '\0')
-		code = list_ask(config, standby, sql, deadline, here, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(list_ask(config, primary, sql, deadline, there, error));
+	if (there[0] != '\0')
+		VOUCH_TRY(
+			list_ask(config, standby, sql, deadline, here, error));
 	difference_make(there, here, names);
 	if (names[0] != '\0')
-		code = list_ask(config, standby, switched_off_sql, deadline,
-				off, error);
-	if (code != VOUCH_OK || off[0] == '\0')
-		return code;
+		VOUCH_TRY(list_ask(config, standby, switched_off_sql, deadline,
+				   off, error));
+	if (off[0] == '\0')
+		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
 				"%s does not synchronize replication slots "
 				"until you turn on %s on that node",

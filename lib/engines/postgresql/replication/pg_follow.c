@@ -115,7 +115,7 @@ place_make(const struct vouch_config *config, struct vouch_member *member,
 	   struct vouch_deadline deadline, char name[VOUCH_PG_NAME_SIZE],
 	   int *is_primary, struct vouch_error *error)
 {
-	PGconn *connection;
+	VOUCH_PG_POOLED(connection, config, member);
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
@@ -129,7 +129,6 @@ place_make(const struct vouch_config *config, struct vouch_member *member,
 		code = vouch__pg_slot_ensure(config, connection, deadline,
 					     error);
 	*is_primary = !is_standby(connection);
-	vouch__pg_asked(config, member, connection);
 	return code == VOUCH_OK
 		       ? code
 		       : vouch__error_prefix(error, "%s", member->name);
@@ -147,8 +146,7 @@ enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
 
 	if (code == VOUCH_E_NOT_FOUND) /* the next start writes it */
 		return VOUCH_OK;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	out = open_memstream(&text, &size);
 	if (out == NULL)
 		return VOUCH_NO_MEMORY(error);
@@ -244,15 +242,24 @@ static enum vouch_answer is_connected_as(const struct vouch_config *config,
 	return vouch__pg_value_answer(result, 0, 0);
 }
 
-/* A role sees its own sessions' names; all members have the same role. */
-static enum vouch_answer has_sender(PGconn *connection, const char *name,
-				    struct vouch_deadline deadline,
-				    struct vouch_error *error)
+enum vouch_answer vouch__pg_hears(const struct vouch_config *config,
+				  const struct vouch_member *primary,
+				  const char *member,
+				  struct vouch_deadline deadline,
+				  struct vouch_error *error)
 {
+	char name[VOUCH_PG_NAME_SIZE];
+	VOUCH_PG_POOLED(connection, config, primary);
 	char seen[VOUCH_PG_NAME_SIZE];
-	enum vouch_answer there = VOUCH_NO;
 	VOUCH_PG_RESULT(result);
 
+	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
+	if (vouch__pg_ask_member(config, primary, deadline, &connection,
+				 error) != VOUCH_OK ||
+	    name_ask(primary, member, connection, deadline, name, error) !=
+		    VOUCH_OK)
+		return VOUCH_UNKNOWN;
+	/* A role sees its own sessions' names; all members share the role. */
 	if (vouch__pg_select(connection,
 			     "SELECT application_name FROM pg_stat_activity "
 			     "WHERE backend_type = 'walsender'",
@@ -261,28 +268,8 @@ static enum vouch_answer has_sender(PGconn *connection, const char *name,
 	for (int i = 0; i < PQntuples(result); i++)
 		if (vouch__pg_value_text(result, i, 0, seen, sizeof(seen)) &&
 		    strcmp(seen, name) == 0)
-			there = VOUCH_YES;
-	return there;
-}
-
-enum vouch_answer vouch__pg_hears(const struct vouch_config *config,
-				  const struct vouch_member *primary,
-				  const char *member,
-				  struct vouch_deadline deadline,
-				  struct vouch_error *error)
-{
-	enum vouch_answer hears = VOUCH_UNKNOWN;
-	char name[VOUCH_PG_NAME_SIZE];
-	VOUCH_PG_POOLED(connection, config, primary);
-
-	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
-	if (vouch__pg_ask_member(config, primary, deadline, &connection,
-				 error) != VOUCH_OK)
-		return VOUCH_UNKNOWN;
-	if (name_ask(primary, member, connection, deadline, name, error) ==
-	    VOUCH_OK)
-		hears = has_sender(connection, name, deadline, error);
-	return hears;
+			return VOUCH_YES;
+	return VOUCH_NO;
 }
 
 enum vouch_answer vouch__pg_receives(const struct vouch_config *config,
@@ -308,9 +295,8 @@ static void slots_leave(const struct vouch_config *config,
 	VOUCH_PG_POOLED(connection, config, NULL);
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
-				VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	vouch__pg_slots_leave(config, connection, deadline);
+				VOUCH_IGNORED) == VOUCH_OK)
+		vouch__pg_slots_leave(config, connection, deadline);
 }
 
 enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
@@ -322,10 +308,10 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 	enum vouch_answer heard;
 	PGconn *connection;
 	int unnamed;
-	enum vouch_error_code code = vouch__pg_ask_member(
-		config, member, deadline, &connection, error);
+	enum vouch_error_code code;
 
-	if (code != VOUCH_OK)
+	if (vouch__pg_ask_member(config, member, deadline, &connection,
+				 error) != VOUCH_OK)
 		return VOUCH_UNKNOWN;
 	code = name_ask(member, config->node, connection, deadline, name,
 			error);
@@ -524,19 +510,6 @@ enum vouch_error_code vouch__pg_disconnect(const struct vouch_config *config,
 	return receiver_end(found.receiver, deadline, error);
 }
 
-/* Has this node's standby connect to that server under that name: at once if
- * the standby `runs`, and otherwise from its start. */
-static enum vouch_error_code follow_as(const struct vouch_config *config,
-				       const struct vouch_member *member,
-				       const char *name, int runs,
-				       struct vouch_deadline deadline,
-				       struct vouch_error *error)
-{
-	VOUCH_TRY(service_write(config, member, name, error));
-	return runs ? receiver_renew(config, member, 1, deadline, NULL, error)
-		    : VOUCH_OK;
-}
-
 /* --- Waking the standby after a promotion --- */
 
 /*
@@ -557,16 +530,13 @@ static enum vouch_error_code primary_await(const struct vouch_member *member,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	enum vouch_answer recovery = VOUCH_UNKNOWN;
-	PGresult *result;
-
 	for (;;) {
+		VOUCH_PG_RESULT(result);
+
 		VOUCH_TRY(vouch__pg_select(candidate,
 					   "SELECT pg_is_in_recovery()",
 					   deadline, &result, error));
-		recovery = vouch__pg_value_answer(result, 0, 0);
-		PQclear(result);
-		if (recovery == VOUCH_NO)
+		if (vouch__pg_value_answer(result, 0, 0) == VOUCH_NO)
 			return VOUCH_OK;
 		if (vouch__deadline_left_ms(deadline) <= CHECK_MS)
 			return vouch__error_set(error, VOUCH_E_TIMEOUT,
@@ -664,9 +634,12 @@ static enum vouch_error_code lead(const struct vouch_config *config,
 	code = vouch__pg_slot_ensure(config, connection, deadline, error);
 	vouch__pg_asked(config, member, connection);
 	name_make(config->node, name);
-	return code == VOUCH_OK
-		       ? follow_as(config, member, name, runs, deadline, error)
-		       : code;
+	VOUCH_TRY(code);
+	/* The standby connects under that name: at once if it `runs`, and
+	 * otherwise from its start. */
+	VOUCH_TRY(service_write(config, member, name, error));
+	return runs ? receiver_renew(config, member, 1, deadline, NULL, error)
+		    : VOUCH_OK;
 }
 
 void vouch__pg_relay_prepare(const struct vouch_config *config,

@@ -24,13 +24,11 @@ static enum vouch_error_code value_ask(PGconn *connection, const char *sql,
 				       struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_select(connection, sql, deadline, &result, error);
 
 	value[0] = '\0';
-	if (code == VOUCH_OK)
-		(void)vouch__pg_value_text(result, 0, 0, value, VALUE_SIZE);
-	return code;
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
+	(void)vouch__pg_value_text(result, 0, 0, value, VALUE_SIZE);
+	return VOUCH_OK;
 }
 
 /* "": by that command nothing was set. Its form is the server's own, a number
@@ -159,14 +157,6 @@ static void delay_found(void *before, const char *name, const char *value)
 		(void)snprintf(before, VALUE_SIZE, "%s", value);
 }
 
-static int file_found(void *data, const char *path, const char *named_by)
-{
-	(void)data;
-	(void)path;
-	(void)named_by;
-	return 1;
-}
-
 /* Does what ALTER SYSTEM would do. No session can run that command meanwhile.
  */
 static enum vouch_error_code file_suspend(const struct vouch_config *config,
@@ -174,8 +164,7 @@ static enum vouch_error_code file_suspend(const struct vouch_config *config,
 {
 	static const char name[] = "postgresql.auto.conf";
 	char path[VOUCH_PATH_SIZE + sizeof(name)], before[VALUE_SIZE] = "";
-	struct vouch_conf_reader reader = { file_found, delay_found, before, 0,
-					    0 };
+	struct vouch_conf_reader reader = { NULL, delay_found, before, 0, 0 };
 	VOUCH_OWNED_TEXT(text) = vouch__whole_read(
 		VOUCH_PG_JOIN3(path, config->pgdata, "/", name));
 	enum vouch_error_code code;
@@ -183,8 +172,7 @@ static enum vouch_error_code file_suspend(const struct vouch_config *config,
 
 	if (!text && errno != ENOENT)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not read %s: %s", path,
-					strerror(errno));
+					"could not read %s: %m", path);
 	vouch__conf_settings_read(&reader, path, "config_file");
 	if (vouch__pg_file_is_missing(config, KEPT))
 		VOUCH_TRY(vouch__pg_file_replace(config, KEPT, before, error));
@@ -273,34 +261,25 @@ void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
 /* --- later -------------------------------------------------------------------
  */
 
-static enum vouch_error_code delay_restore(const struct vouch_config *config,
-					   PGconn *connection,
-					   struct vouch_deadline deadline,
-					   struct vouch_error *error)
-{
-	char before[VALUE_SIZE] = "";
-
-	if (!vouch__pg_file_exists(config, KEPT))
-		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_text_read(config, KEPT, before, sizeof(before),
-				      error));
-	VOUCH_TRY(setting_write(connection, before, deadline, error));
-	return vouch__pg_file_remove(config, KEPT, error);
-}
-
 enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
 					     struct vouch_deadline deadline,
 					     struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
 	VOUCH_OWNED_FD(lock) = -1;
+	char before[VALUE_SIZE] = "";
 
 	if (!vouch__pg_file_exists(config, KEPT))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
 	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
-	return delay_restore(config, connection, deadline, error);
+	if (!vouch__pg_file_exists(config, KEPT))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_text_read(config, KEPT, before, sizeof(before),
+				      error));
+	VOUCH_TRY(setting_write(connection, before, deadline, error));
+	return vouch__pg_file_remove(config, KEPT, error);
 }
 
 enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
@@ -312,14 +291,11 @@ enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
 		"SELECT CASE WHEN pg_is_in_recovery() THEN "
 		"nullif(current_setting('" DELAY "'), '0') END";
 	VOUCH_PG_RESULT(result);
-	const enum vouch_error_code code =
-		vouch__pg_ask(config, NULL, sql, deadline, &result, error);
 
 	delay[0] = '\0';
-	if (code == VOUCH_OK)
-		(void)vouch__pg_value_text(result, 0, 0, delay,
-					   VOUCH_NAME_SIZE);
-	return code;
+	VOUCH_TRY(vouch__pg_ask(config, NULL, sql, deadline, &result, error));
+	(void)vouch__pg_value_text(result, 0, 0, delay, VOUCH_NAME_SIZE);
+	return VOUCH_OK;
 }
 
 int vouch__pg_is_delayed(const struct vouch_config *config,
@@ -413,7 +389,8 @@ static enum vouch_error_code readers_end(PGconn *connection,
 	char who[VOUCH_PG_HOLDER_NAMES_SIZE] = "";
 	char text[VOUCH_PG_HOLDER_NAMES_SIZE + VOUCH_TEXT_SIZE];
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(
+
+	VOUCH_TRY(vouch__pg_select(
 		connection,
 		"WITH startup AS MATERIALIZED " STARTUP ","
 		/* pg_blocking_pids knows nothing of the startup process. */
@@ -435,10 +412,8 @@ static enum vouch_error_code readers_end(PGconn *connection,
 		", bool_or(pg_terminate_backend(a.pid)) FROM pg_stat_activity a"
 		" WHERE a.backend_type = 'client backend' AND a.pid IN"
 		" (SELECT pid FROM blocking UNION SELECT pid FROM oldest)",
-		deadline, &result, error);
-
-	if (code == VOUCH_OK)
-		(void)vouch__pg_value_text(result, 0, 0, who, sizeof(who));
+		deadline, &result, error));
+	(void)vouch__pg_value_text(result, 0, 0, who, sizeof(who));
 	VOUCH_PRINT(text,
 		    "P6-S3: the agent terminated the session of %s. The "
 		    "session blocked WAL replay, which this standby must "
@@ -447,22 +422,7 @@ static enum vouch_error_code readers_end(PGconn *connection,
 		    who);
 	if (who[0] != '\0' && report)
 		report(text);
-	return code;
-}
-
-/* Usually nothing is left to replay, which this cheap query shows. */
-static enum vouch_error_code is_behind(PGconn *connection,
-				       struct vouch_deadline deadline,
-				       int *behind, struct vouch_error *error)
-{
-	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_select(
-		connection,
-		"SELECT pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn()",
-		deadline, &result, error);
-
-	*behind = vouch__pg_value_answer(result, 0, 0) != VOUCH_YES;
-	return code;
+	return VOUCH_OK;
 }
 
 enum vouch_error_code
@@ -474,19 +434,24 @@ vouch__pg_replay_conflict_end(PGconn *connection,
 		deadline, vouch__deadline_left_ms(deadline) / 3);
 	struct polls polls = { 0 };
 	int goes_on;
-	enum vouch_error_code code =
-		is_behind(connection, deadline, &goes_on, error);
+	VOUCH_PG_RESULT(result);
 
-	while (code == VOUCH_OK && goes_on &&
-	       vouch__deadline_left_ms(end) > 0) {
-		code = replay_check(connection, deadline, &polls, &goes_on,
-				    error);
-		if (code == VOUCH_OK && polls.held_up >= GRACE_POLLS) {
-			code = readers_end(connection, deadline, report, error);
+	/* Usually nothing is left to replay, which this cheap query shows. */
+	VOUCH_TRY(vouch__pg_select(
+		connection,
+		"SELECT pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn()",
+		deadline, &result, error));
+	goes_on = vouch__pg_value_answer(result, 0, 0) != VOUCH_YES;
+	while (goes_on && vouch__deadline_left_ms(end) > 0) {
+		VOUCH_TRY(replay_check(connection, deadline, &polls, &goes_on,
+				       error));
+		if (polls.held_up >= GRACE_POLLS) {
+			VOUCH_TRY(readers_end(connection, deadline, report,
+					      error));
 			polls.held_up = 0;
 		}
-		if (code == VOUCH_OK && goes_on)
+		if (goes_on)
 			(void)vouch__wait(end, PAUSE_MS);
 	}
-	return code;
+	return VOUCH_OK;
 }

@@ -174,28 +174,24 @@ static enum vouch_error_code slot_await(const struct vouch_config *config,
 					struct vouch_error *error)
 {
 	char slot[VOUCH_NAME_SIZE], sql[VOUCH_NAME_SIZE + 80];
-	enum vouch_error_code code;
-	PGresult *result;
-	int is_reported = 0, is_free;
 
 	vouch__pg_slot_name(config, config->node, slot);
 	VOUCH_PG_JOIN3(
 		sql,
 		"SELECT active FROM pg_replication_slots WHERE slot_name = '",
 		slot, "'");
-	while ((code = vouch__pg_select(connection, sql, deadline, &result,
-					error)) == VOUCH_OK) {
-		is_free = vouch__pg_value_answer(result, 0, 0) != VOUCH_YES;
-		PQclear(result);
-		if (is_free)
-			break;
+	for (int is_reported = 0;; is_reported = 1) {
+		VOUCH_PG_RESULT(result);
+
+		VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result,
+					   error));
+		if (vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
+			return VOUCH_OK;
 		if (!is_reported && report != NULL)
 			report("waiting for the primary to close this node's "
 			       "previous replication connection");
-		is_reported = 1;
 		(void)vouch__wait(deadline, PAUSE_MS);
 	}
-	return code;
 }
 
 enum vouch_error_code vouch__pg_slot_reserve(const struct vouch_config *config,
@@ -218,7 +214,6 @@ static void slots_change(const struct vouch_config *config, PGconn *connection,
 {
 	char names[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	const char *texts[VOUCH_NODES_MAX];
-	const char *values[1];
 	uint32_t count = 0;
 	VOUCH_OWNED_TEXT(array) = NULL;
 
@@ -235,12 +230,11 @@ static void slots_change(const struct vouch_config *config, PGconn *connection,
 		count++;
 	}
 	array = vouch__pg_array(texts, count);
-	values[0] = array;
 	if (array != NULL)
 		/* Each member creates its own slot if it is missing, and a slot
 		 * that stays only retains WAL. */
-		(void)!vouch__pg_execute(connection, sql, values, 1, deadline,
-					 VOUCH_IGNORED);
+		(void)!vouch__pg_execute(connection, sql, VOUCH_LIST(array), 1,
+					 deadline, VOUCH_IGNORED);
 }
 
 void vouch__pg_slots_expect(const struct vouch_config *config,
@@ -394,19 +388,19 @@ static enum vouch_error_code lock_take(PGconn *connection,
 		" AND l.granted AND " VOUCH_PG_HOLDER_IS_MEMBER ")";
 	/* clang-format on */
 	VOUCH_PG_RESULT(result);
-	enum vouch_answer taken, member;
-	enum vouch_error_code code =
-		vouch__pg_select(connection, sql, deadline, &result, error);
+	enum vouch_answer taken;
 
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
 	taken = vouch__pg_value_answer(result, 0, 0);
-	member = vouch__pg_value_answer(result, 0, 1);
-	if (code != VOUCH_OK || taken == VOUCH_YES)
-		return code;
+	if (taken == VOUCH_YES)
+		return VOUCH_OK;
 	if (taken == VOUCH_UNKNOWN)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL returned an invalid result "
 					"for the restart lock");
-	return has_slot && member == VOUCH_NO ? VOUCH_OK : busy(error);
+	if (has_slot && vouch__pg_value_answer(result, 0, 1) == VOUCH_NO)
+		return VOUCH_OK;
+	return busy(error);
 }
 
 enum vouch_error_code vouch__pg_turn_take(const struct vouch_config *config,

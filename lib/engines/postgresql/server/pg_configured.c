@@ -202,16 +202,6 @@ static int put(struct vouch_pg_settings *settings,
 	return 1;
 }
 
-/* Reports to syslog that a start uses the required value. */
-static void shortage_log(const struct vouch_pg_shortage *shortage)
-{
-	vouch__log(LOG_NOTICE,
-		   "%s is set to %u, but this server needs %u. vouch starts "
-		   "the server with %u",
-		   shortage->name, shortage->configured, shortage->required,
-		   shortage->required);
-}
-
 size_t vouch__pg_settings_raise(const struct vouch_config *config,
 				struct vouch_deadline deadline,
 				struct vouch_pg_settings *settings)
@@ -224,7 +214,11 @@ size_t vouch__pg_settings_raise(const struct vouch_config *config,
 		if (!put(settings, &list[i]))
 			continue;
 		raised++;
-		shortage_log(&list[i]);
+		vouch__log(LOG_NOTICE,
+			   "%s is set to %u, but this server needs %u. vouch "
+			   "starts the server with %u",
+			   list[i].name, list[i].configured, list[i].required,
+			   list[i].required);
 	}
 	return raised;
 }
@@ -263,15 +257,14 @@ static enum vouch_error_code files_check(const struct vouch_config *config,
 {
 	struct vouch_error why = { 0 };
 	uint64_t unused;
-	enum vouch_error_code code = number_ask(config, vouch__pg_required[0],
-						deadline, &unused, &why);
 
-	return code == VOUCH_E_ENGINE
-		       ? vouch__error_set(error, VOUCH_E_CONFIG,
-					  "the PostgreSQL configuration has an "
-					  "error: %s",
-					  why.text)
-		       : VOUCH_OK;
+	if (number_ask(config, vouch__pg_required[0], deadline, &unused,
+		       &why) != VOUCH_E_ENGINE)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_CONFIG,
+				"the PostgreSQL configuration has an "
+				"error: %s",
+				why.text);
 }
 
 enum vouch_error_code vouch__pg_start_check(const struct vouch_config *config,
@@ -401,24 +394,20 @@ int vouch__pg_is_configured(const struct vouch_config *config, const char *name)
 static int has_unlimited_slot(const struct vouch_config *config)
 {
 	static const char key[] = VOUCH_PG_SLOT_LIMIT "=";
-	char path[PATH_MAX], *options;
+	char path[PATH_MAX];
+	VOUCH_OWNED_TEXT(options) = NULL;
 	const char *limit;
-	int has = 0, was_limited;
-	DIR *slots;
+	int has = 0;
 
 	VOUCH_PG_JOIN(path, config->pgdata, "/postmaster.opts");
 	options = vouch__whole_read(path);
 	limit = options ? strstr(options, key) : NULL;
-	was_limited = limit && isdigit((unsigned char)limit[strlen(key)]);
-	free(options);
-	VOUCH_PG_JOIN(path, config->pgdata, "/pg_replslot");
-	slots = was_limited ? NULL : opendir(path);
-	if (!slots)
+	if (limit && isdigit((unsigned char)limit[strlen(key)]))
 		return 0;
-	for (const struct dirent *entry; (entry = readdir(slots)) != NULL;)
+	VOUCH_PG_JOIN(path, config->pgdata, "/pg_replslot");
+	VOUCH_EACH_ENTRY (entry, path)
 		has |= entry->d_name[0] != '.' &&
 		       !vouch__starts_with(entry->d_name, "vouch");
-	(void)closedir(slots);
 	return has;
 }
 

@@ -28,12 +28,11 @@ enum vouch_error_code vouch__pg_auto_line_set(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(AUTO_CONF)], *at;
-	VOUCH_OWNED_TEXT(text) = NULL;
 	VOUCH_OWNED_TEXT(changed) = NULL;
 	size_t length;
-
-	text = vouch__whole_read(
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(
 		VOUCH_PG_JOIN(path, config->pgdata, "/" AUTO_CONF));
+
 	if (!text) /* PostgreSQL reports a file that cannot be read */
 		return VOUCH_OK;
 	at = strstr(text, line);
@@ -176,20 +175,17 @@ static enum vouch_error_code archiver_await(PGconn *connection,
 		" AND current_setting('archive_mode') <> 'off'";
 	const struct vouch_deadline patience =
 		vouch__deadline_within(deadline, ARCHIVE_MS);
-	enum vouch_error_code code;
-	uint64_t waiting = 0;
-	PGresult *result;
 
 	for (;;) {
-		code = vouch__pg_select(connection, sql, deadline, &result,
-					error);
-		if (code != VOUCH_OK ||
-		    !vouch__pg_value_u64(result, 0, 0, &waiting))
-			waiting = 0;
-		PQclear(result);
-		if (waiting <= UNARCHIVED ||
+		VOUCH_PG_RESULT(result);
+		uint64_t waiting;
+
+		VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result,
+					   error));
+		if (!vouch__pg_value_u64(result, 0, 0, &waiting) ||
+		    waiting <= UNARCHIVED ||
 		    vouch__deadline_left_ms(patience) <= PAUSE_MS)
-			return code;
+			return VOUCH_OK;
 		(void)vouch__wait(patience, PAUSE_MS);
 	}
 }

@@ -299,8 +299,7 @@ static enum vouch_error_code scan(const struct search *search, DIR *proc,
 	}
 	if (errno != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not read /proc: %s",
-					strerror(errno));
+					"could not read /proc: %m");
 	return VOUCH_OK;
 }
 

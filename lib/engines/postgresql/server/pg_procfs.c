@@ -88,16 +88,13 @@ static uint64_t age_ms(const struct process *process)
 {
 	const long ticks = sysconf(_SC_CLK_TCK);
 	struct timespec now;
-	uint64_t began;
+	uint64_t began, now_ms;
 
 	if (ticks <= 0 || clock_gettime(CLOCK_BOOTTIME, &now) != 0)
 		return 0;
 	began = process->began * 1000 / (uint64_t)ticks;
-	now.tv_nsec /= 1000000;
-	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec > began
-		       ? (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec -
-				 began
-		       : 0;
+	now_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+	return now_ms > began ? now_ms - began : 0;
 }
 
 static int commands_visit(pid_t postmaster, unsigned int kinds, int number,
@@ -255,19 +252,12 @@ static int segment_find(const char *title, uint32_t segment_size, uint64_t *lsn)
 	return 1;
 }
 
-/* Returns 0 if the process cannot be read. */
-static uint64_t seconds_since_start(long pid)
-{
-	struct process process;
-
-	return process_read(pid, &process) ? age_ms(&process) / 1000 : 0;
-}
-
 /* Of the server's processes one replays. */
 static int child_find(pid_t postmaster, uint32_t segment_size, uint64_t *lsn,
 		      uint64_t *for_s)
 {
 	char path[64], title[512];
+	struct process startup;
 	long process;
 	int found = 0;
 	FILE *list;
@@ -280,7 +270,9 @@ static int child_find(pid_t postmaster, uint32_t segment_size, uint64_t *lsn,
 					      sizeof(title));
 		found = segment_find(title, segment_size, lsn);
 		if (found)
-			*for_s = seconds_since_start(process);
+			*for_s = process_read(process, &startup)
+					 ? age_ms(&startup) / 1000
+					 : 0;
 	}
 	if (list != NULL)
 		(void)fclose(list);
@@ -293,25 +285,22 @@ vouch__pg_replay_observe(const struct vouch_config *config,
 {
 	struct vouch_pg_processes processes;
 	struct vouch_pg_control control;
-	enum vouch_error_code code =
-		vouch__pg_control_read(config, &control, error);
 	uint64_t for_s = 0;
 
 	memset(replay, 0, sizeof(*replay));
-	if (code == VOUCH_OK)
-		code = vouch__pg_processes_observe(config, &processes, error);
-	if (code == VOUCH_OK &&
-	    (processes.postmaster <= 0 ||
-	     !child_find(processes.postmaster, control.segment_size,
-			 &replay->lsn, &for_s)))
-		code = vouch__error_set(error, VOUCH_E_NOT_FOUND,
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	VOUCH_TRY(vouch__pg_processes_observe(config, &processes, error));
+	if (processes.postmaster <= 0 ||
+	    !child_find(processes.postmaster, control.segment_size,
+			&replay->lsn, &for_s))
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"no server process reports which WAL "
 					"segment is being replayed");
 	/* It began at the last checkpoint. */
-	if (code == VOUCH_OK && for_s > 0 && replay->lsn > control.checkpoint)
+	if (for_s > 0 && replay->lsn > control.checkpoint)
 		replay->bytes_per_s =
 			(replay->lsn - control.checkpoint) / for_s;
-	return code;
+	return VOUCH_OK;
 }
 
 /* --- The processes of a standby that answers no query --- */

@@ -177,7 +177,7 @@ static enum vouch_error_code single_run(const struct vouch_config *config,
 					struct vouch_deadline deadline,
 					struct vouch_error *error)
 {
-	struct vouch_pg_arguments single = { .count = 0 };
+	VOUCH_PG_ARGUMENTS(single);
 	struct vouch_clean_end end;
 	enum vouch_error_code code;
 	VOUCH_OWNED_FD(log) = -1;
@@ -191,7 +191,6 @@ static enum vouch_error_code single_run(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = backend_run(config, &single, sql, log, deadline, error);
 	vouch__pg_standby_signal_try(config);
-	vouch__pg_arguments_release(&single);
 	return code;
 }
 
@@ -200,19 +199,16 @@ vouch__pg_single_user_run(const struct vouch_config *config, const char *sql,
 			  struct vouch_deadline deadline,
 			  struct vouch_error *error)
 {
-	struct vouch_pg_arguments server;
+	VOUCH_PG_ARGUMENTS(server);
 	char name[VOUCH_TEXT_SIZE];
 	const int is_agents =
 		vouch__pg_setting_read(vouch__pg_pid_written(config),
 				       "cluster_name", name, sizeof(name));
-	enum vouch_error_code code =
-		vouch__pg_arguments_read(config, deadline, &server, error);
 
-	if (code == VOUCH_OK)
-		code = single_run(config, &server, sql, deadline, error);
-	if (code == VOUCH_OK && is_agents)
-		code = vouch__pg_restart(config, &server, VOUCH_PG_AS_PRIMARY,
+	VOUCH_TRY(vouch__pg_arguments_read(config, deadline, &server, error));
+	VOUCH_TRY(single_run(config, &server, sql, deadline, error));
+	if (is_agents)
+		return vouch__pg_restart(config, &server, VOUCH_PG_AS_PRIMARY,
 					 deadline, error);
-	vouch__pg_arguments_release(&server);
-	return code;
+	return VOUCH_OK;
 }

@@ -65,22 +65,12 @@ static void piece_read(int fd, off_t from, char *text, size_t size)
 	text[got > 0 ? got : 0] = '\0';
 }
 
-static int in_directory(const struct vouch_config *config, const char *name)
-{
-	VOUCH_OWNED_FD(directory) = -1;
-
-	if (vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return -1;
-	/* An absolute name is taken as it is. */
-	return openat(directory, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-}
-
 /* The collector publishes the name of its file: "stderr
  * log/postgresql-Mon.log". */
 static int collected_open(const struct vouch_config *config, const char *kind)
 {
 	char text[4 * VOUCH_PATH_SIZE], *name;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__pg_text_read(config, "current_logfiles", text, sizeof(text),
 				NULL) != VOUCH_OK)
@@ -90,7 +80,11 @@ static int collected_open(const struct vouch_config *config, const char *kind)
 		return -1;
 	name += strlen(kind);
 	name[strcspn(name, "\n")] = '\0';
-	return in_directory(config, name);
+	if (vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		return -1;
+	/* An absolute name is taken as it is. */
+	return openat(directory, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 }
 
 void vouch__pg_end_reason(const struct vouch_config *config, int log,
@@ -201,7 +195,7 @@ void vouch__pg_crash_explain(const struct vouch_config *config,
 {
 	static const char *const kinds[] = { "stderr ", "csvlog ", "jsonlog " };
 	VOUCH_OWNED_TEXT(text) = malloc(CRASH_PIECE);
-	int fd = -1;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	cause[0] = statement[0] = '\0';
 	for (size_t i = 0; fd < 0 && i < VOUCH_COUNT(kinds); i++)
@@ -213,8 +207,6 @@ void vouch__pg_crash_explain(const struct vouch_config *config,
 		piece_read(fd, 0, text, CRASH_PIECE);
 		(void)vouch__pg_crash_find(text, cause, statement);
 	}
-	if (fd >= 0)
-		close(fd);
 }
 
 /* --- The file of the server log --- */
@@ -223,22 +215,20 @@ void vouch__pg_crash_explain(const struct vouch_config *config,
 static int file_open(int directory, const char *name)
 {
 	struct stat seen;
-	int high, fd = openat(directory, name,
-			      O_RDWR | O_CREAT | O_APPEND | O_NOFOLLOW |
-				      O_NONBLOCK | O_NOCTTY | O_CLOEXEC,
-			      0600);
+	const VOUCH_OWNED_FD(fd) =
+		openat(directory, name,
+		       O_RDWR | O_CREAT | O_APPEND | O_NOFOLLOW | O_NONBLOCK |
+			       O_NOCTTY | O_CLOEXEC,
+		       0600);
 
 	if (fd < 0)
 		return -1;
 	if (fstat(fd, &seen) != 0 || !S_ISREG(seen.st_mode)) {
-		close(fd);
 		errno = EINVAL;
 		return -1;
 	}
 	/* The numbers below are for the server's own descriptors. */
-	high = fcntl(fd, F_DUPFD_CLOEXEC, 10);
-	close(fd);
-	return high;
+	return fcntl(fd, F_DUPFD_CLOEXEC, 10);
 }
 
 /* Uses Debian's name for the server log if Debian's tools created the cluster,
@@ -283,7 +273,8 @@ static int own_open(const struct vouch_config *config,
 		    struct vouch_error *error)
 {
 	struct stat seen;
-	int directory, fd;
+	VOUCH_OWNED_FD(directory) = -1;
+	int fd;
 
 	if (vouch__pg_directory_open(config, &directory, error) != VOUCH_OK)
 		return -1;
@@ -294,10 +285,8 @@ static int own_open(const struct vouch_config *config,
 	fd = file_open(directory, VOUCH_PG_LOG);
 	if (fd < 0)
 		vouch__error_set(error, VOUCH_E_IO,
-				 "could not open file "
-				 "%s/%s: %s",
-				 config->pgdata, VOUCH_PG_LOG, strerror(errno));
-	close(directory);
+				 "could not open file %s/%s: %m",
+				 config->pgdata, VOUCH_PG_LOG);
 	return fd;
 }
 

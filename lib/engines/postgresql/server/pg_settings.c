@@ -230,7 +230,6 @@ enum vouch_error_code vouch__pg_settings_name(const struct vouch_config *config,
  * database or the server. */
 static void put_sender_options(const struct vouch_config *config, FILE *out)
 {
-	struct vouch_error ignored = { .code = VOUCH_OK };
 	const struct vouch_pg_major *major;
 
 	/* The primary keeps the slot for a standby that is gone as long as this. */
@@ -239,7 +238,7 @@ static void put_sender_options(const struct vouch_config *config, FILE *out)
 	fputs(" -c default_transaction_read_only=off", out);
 	/* A sender that ended earlier would keep the last record, the seal, from its
 	 * standby (P6-S1). */
-	if (vouch__pg_major_read(config, &major, &ignored) == VOUCH_OK &&
+	if (vouch__pg_major_read(config, &major, VOUCH_IGNORED) == VOUCH_OK &&
 	    vouch__pg_major_has_setting(major, "wal_sender_shutdown_timeout"))
 		fputs(" -c wal_sender_shutdown_timeout=-1", out);
 	fputc('\n', out);
@@ -445,14 +444,13 @@ static enum vouch_error_code config_check(const struct vouch_config *config,
 					"k = %d synchronous standbys are not "
 					"possible with %u members", config->k,
 					config->member_count);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (config->members[i].host[0] == '\0' ||
-		    strchr(config->members[i].host, ',') != NULL ||
-		    config->members[i].port == 0)
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (member->host[0] == '\0' ||
+		    strchr(member->host, ',') != NULL || member->port == 0)
 			return vouch__error_set(error, VOUCH_E_CONFIG,
 						"member %s needs one host and "
 						"one port",
-						config->members[i].name);
+						member->name);
 	return VOUCH_OK;
 }
 
@@ -571,13 +569,12 @@ char *vouch__pg_settings_file(const struct vouch_pg_settings *settings)
 	      "# Such a server is not a synchronous standby, and is not\n"
 	      "# eligible for promotion, until the agent has restarted it.\n",
 	      out);
-	for (size_t i = 0; i < settings->count; i++) {
-		if (settings->list[i].only_start)
+	VOUCH_EACH (setting, settings->list, settings->count) {
+		if (setting->only_start)
 			continue;
-		fprintf(out, "%s = '", settings->list[i].name);
+		fprintf(out, "%s = '", setting->name);
 		/* In this file a quote is doubled and a backslash escapes. */
-		for (const char *at = file_value_of(&settings->list[i]); *at;
-		     at++) {
+		for (const char *at = file_value_of(setting); *at; at++) {
 			if (*at == '\'' || *at == '\\')
 				fputc(*at, out);
 			fputc(*at, out);

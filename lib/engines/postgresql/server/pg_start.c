@@ -67,10 +67,9 @@ static enum vouch_error_code vacancy_wait(const struct vouch_config *config,
 
 static const char *sockets_of(const struct vouch_pg_settings *settings)
 {
-	for (size_t i = 0; i < settings->count; i++)
-		if (strcmp(settings->list[i].name, "unix_socket_directories") ==
-		    0)
-			return settings->list[i].value;
+	VOUCH_EACH (setting, settings->list, settings->count)
+		if (strcmp(setting->name, "unix_socket_directories") == 0)
+			return setting->value;
 	return "";
 }
 
@@ -211,11 +210,10 @@ static void arguments_make(const struct vouch_config *config,
 		vouch__pg_argument_add(arguments,
 				       "recovery_init_sync_method=syncfs");
 	}
-	for (size_t i = 0; i < settings->count; i++) {
+	VOUCH_EACH (setting, settings->list, settings->count) {
 		vouch__pg_argument_add(arguments, "-c");
-		vouch__pg_argument_add(arguments, "%s=%s",
-				       settings->list[i].name,
-				       settings->list[i].value);
+		vouch__pg_argument_add(arguments, "%s=%s", setting->name,
+				       setting->value);
 	}
 }
 
@@ -251,36 +249,17 @@ static enum vouch_error_code spawn(const struct vouch_config *config,
 				   char *const *argv, int log, pid_t *child,
 				   struct vouch_error *error);
 
-static enum vouch_error_code
-server_spawn(const struct vouch_config *config, const struct vouch_start *start,
-	     const struct vouch_pg_settings *settings, int log,
-	     struct vouch_deadline deadline, pid_t *child,
-	     struct vouch_error *error)
-{
-	struct vouch_pg_arguments arguments;
-	enum vouch_error_code code;
-
-	arguments_make(config, settings, &arguments);
-	unlogged_keep(config, deadline, &arguments);
-	code = arguments.failed ? VOUCH_NO_MEMORY(error)
-				: spawn(config, start, arguments.list, log,
-					child, error);
-	vouch__pg_arguments_release(&arguments);
-	return code;
-}
-
 enum vouch_error_code vouch__pg_recovery_observe(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	enum vouch_answer *recovery, struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
-	const enum vouch_error_code code =
-		vouch__pg_run_once(config, "SELECT pg_is_in_recovery()", NULL,
-				   0, deadline, &result, error);
 
-	*recovery = code == VOUCH_OK ? vouch__pg_value_answer(result, 0, 0)
-				     : VOUCH_UNKNOWN;
-	return code;
+	*recovery = VOUCH_UNKNOWN;
+	VOUCH_TRY(vouch__pg_run_once(config, "SELECT pg_is_in_recovery()", NULL,
+				     0, deadline, &result, error));
+	*recovery = vouch__pg_value_answer(result, 0, 0);
+	return VOUCH_OK;
 }
 
 /* Each connection that comes too early costs the server a process. A server
@@ -387,35 +366,30 @@ enum vouch_error_code vouch__pg_start_prepare(
 	struct vouch_deadline deadline, struct vouch_start_by_other *other,
 	struct vouch_error *error)
 {
-	struct vouch_pg_settings settings;
-	enum vouch_error_code code = vouch__pg_settings_make(
-		config, start->incarnation, &settings, error);
+	VOUCH_PG_SETTINGS(settings);
 
 	other->options = NULL;
 	other->environment = NULL;
-	if (code == VOUCH_OK)
-		code = vouch__pg_settings_name(config, &settings, error);
-	if (code == VOUCH_OK && config->loads_module)
-		code = vouch__pg_module_add(config, start->holds_reads,
-					    deadline, &settings, error);
-	if (code == VOUCH_OK && other->module_obstacle)
+	VOUCH_TRY(vouch__pg_settings_make(config, start->incarnation, &settings,
+					  error));
+	VOUCH_TRY(vouch__pg_settings_name(config, &settings, error));
+	if (config->loads_module)
+		VOUCH_TRY(vouch__pg_module_add(config, start->holds_reads,
+					       deadline, &settings, error));
+	if (other->module_obstacle)
 		(void)vouch__pg_module_omit(&settings, other->module_obstacle);
-	if (code == VOUCH_OK)
-		code = directory_prepare(config, &settings, start->primary,
-					 deadline, error);
-	if (code == VOUCH_OK) {
-		vouch__pg_unlogged_cancel(config);
-		(void)vouch__pg_settings_raise(config, deadline, &settings);
-		other->options = vouch__pg_settings_options(&settings);
-		if (asprintf(&other->environment,
-			     "PGSERVICEFILE=%s/" VOUCH_PG_SERVICE_FILE,
-			     config->pgdata) < 0)
-			other->environment = NULL;
-		if (other->options == NULL || other->environment == NULL)
-			code = VOUCH_NO_MEMORY(error);
-	}
-	vouch__pg_settings_release(&settings);
-	return code;
+	VOUCH_TRY(directory_prepare(config, &settings, start->primary, deadline,
+				    error));
+	vouch__pg_unlogged_cancel(config);
+	(void)vouch__pg_settings_raise(config, deadline, &settings);
+	other->options = vouch__pg_settings_options(&settings);
+	if (asprintf(&other->environment,
+		     "PGSERVICEFILE=%s/" VOUCH_PG_SERVICE_FILE,
+		     config->pgdata) < 0)
+		other->environment = NULL;
+	if (other->options == NULL || other->environment == NULL)
+		return VOUCH_NO_MEMORY(error);
+	return VOUCH_OK;
 }
 
 /* One start, up to the first answer or to the server's end. */
@@ -429,12 +403,16 @@ server_try(const struct vouch_config *config,
 		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
 	pid_t child = -1;
 	off_t log_from;
+	VOUCH_PG_ARGUMENTS(arguments);
 
 	if (log < 0)
 		return VOUCH_E_IO;
 	log_from = lseek(log, 0, SEEK_END);
-	VOUCH_TRY(server_spawn(config, start, settings, log, deadline, &child,
-			       error));
+	arguments_make(config, settings, &arguments);
+	unlogged_keep(config, deadline, &arguments);
+	if (arguments.failed)
+		return VOUCH_NO_MEMORY(error);
+	VOUCH_TRY(spawn(config, start, arguments.list, log, &child, error));
 	return start->refuses_reads ? closed_wait(config, child, log, log_from,
 						  deadline, error)
 				    : standby_wait(config, child, log, log_from,
@@ -521,7 +499,7 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 				      struct vouch_deadline deadline,
 				      struct vouch_error *error)
 {
-	struct vouch_pg_settings settings;
+	VOUCH_PG_SETTINGS(settings);
 	enum vouch_error_code code = vouch__pg_settings_make(
 		config, start->incarnation, &settings, error);
 
@@ -551,7 +529,6 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 		refusal_set(config, 0);
 	vouch__pg_reserve_adjust(config); /* crash recovery has removed it */
 	vouch__pg_service_lock(config);
-	vouch__pg_settings_release(&settings);
 	return code;
 }
 
@@ -585,12 +562,6 @@ static void environment_make(const struct vouch_config *config,
 	environment[count] = NULL;
 }
 
-static void environment_release(char **environment)
-{
-	for (size_t i = 1; environment[i] != NULL; i++)
-		free(environment[i]);
-}
-
 static enum vouch_error_code spawn(const struct vouch_config *config,
 				   const struct vouch_start *start,
 				   char *const *argv, int log, pid_t *child,
@@ -612,7 +583,8 @@ static enum vouch_error_code spawn(const struct vouch_config *config,
 
 	environment_make(config, environment);
 	failure = vouch__program_start(&program, child);
-	environment_release(environment);
+	for (size_t i = 1; environment[i] != NULL; i++)
+		free(environment[i]);
 	return failure == 0 ? VOUCH_OK
 			    : vouch__error_set(error, VOUCH_E_ENGINE,
 					       "could not execute %s: %s",

@@ -128,20 +128,6 @@ static enum vouch_error_code immediate_request(pid_t postmaster,
 	return signal_send(postmaster, SIGCONT, error);
 }
 
-/* Kills the processes that ignore an immediate shutdown too, for example on
- * a hanging disk. The WAL then ends as after a crash. */
-static enum vouch_error_code kill_all(const struct vouch_config *config,
-				      struct vouch_deadline deadline,
-				      struct vouch_pg_stop_helped *helped,
-				      struct vouch_error *error)
-{
-	struct vouch_pg_processes processes;
-
-	VOUCH_TRY(
-		vouch__pg_processes_signal(config, SIGKILL, &processes, error));
-	return gone_wait(config, deadline, helped, error);
-}
-
 /* Time set aside for the immediate shutdown, which gives children 5 s. */
 static int reserve_ms(struct vouch_deadline deadline)
 {
@@ -161,12 +147,12 @@ static enum vouch_error_code bring_down(const struct vouch_config *config,
 		.at_ms = deadline.at_ms - reserve_ms(deadline),
 	};
 	struct vouch_pg_processes processes;
-	enum vouch_error_code code =
-		vouch__pg_processes_observe(config, &processes, error);
+	enum vouch_error_code code;
 
 	unit[0] = '\0';
-	if (code != VOUCH_OK || processes.count == 0)
-		return code;
+	VOUCH_TRY(vouch__pg_processes_observe(config, &processes, error));
+	if (processes.count == 0)
+		return VOUCH_OK;
 	if (processes.postmaster > 0) {
 		vouch__pg_unit_find(processes.postmaster, unit);
 		vouch__pg_stop_helped_begin(config, polite, helped);
@@ -176,43 +162,45 @@ static enum vouch_error_code bring_down(const struct vouch_config *config,
 			code = gone_wait(config, polite, helped, error);
 		if (code != VOUCH_E_TIMEOUT)
 			return code;
-		code = vouch__pg_processes_observe(config, &processes, error);
-		if (code != VOUCH_OK)
-			return code;
+		VOUCH_TRY(
+			vouch__pg_processes_observe(config, &processes, error));
 	}
 	if (processes.postmaster > 0)
-		code = immediate_request(processes.postmaster, error);
-	if (code == VOUCH_OK)
-		code = gone_wait(config,
-				 (struct vouch_deadline){
-					 .at_ms = deadline.at_ms - KILL_MS },
-				 helped, error);
-	return code == VOUCH_E_TIMEOUT
-		       ? kill_all(config, deadline, helped, error)
-		       : code;
+		VOUCH_TRY(immediate_request(processes.postmaster, error));
+	code = gone_wait(
+		config,
+		(struct vouch_deadline){ .at_ms = deadline.at_ms - KILL_MS },
+		helped, error);
+	if (code != VOUCH_E_TIMEOUT)
+		return code;
+	/* Kills the processes that ignore an immediate shutdown too, for
+	 * example on a hanging disk. The WAL then ends as after a crash. */
+	VOUCH_TRY(
+		vouch__pg_processes_signal(config, SIGKILL, &processes, error));
+	return gone_wait(config, deadline, helped, error);
 }
 
 /* The shutdown was clean only if the last WAL record is the shutdown
  * checkpoint that pg_control names. */
 static enum vouch_error_code seal_find(const struct vouch_config *config,
 				       const struct vouch_pg_control *control,
-				       struct vouch_pg_wal *wal,
 				       struct vouch_clean_end *end,
 				       struct vouch_error *error)
 {
 	struct vouch_pg_record record, next;
+	VOUCH_PG_WAL(wal);
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__pg_wal_open(config, control,
-				     control->checkpoint_timeline, wal, error));
-	VOUCH_TRY(vouch__pg_wal_record(wal, control->checkpoint, 0, &record,
+	VOUCH_TRY(vouch__pg_wal_open(
+		config, control, control->checkpoint_timeline, &wal, error));
+	VOUCH_TRY(vouch__pg_wal_record(&wal, control->checkpoint, 0, &record,
 				       error));
 	if (record.manager != VOUCH_PG_RMGR_XLOG ||
 	    record.info != VOUCH_PG_XLOG_SHUTDOWN ||
 	    record.timeline != control->checkpoint_timeline ||
 	    record.lsn != control->checkpoint)
 		return VOUCH_E_NOT_FOUND;
-	code = vouch__pg_wal_record(wal, record.end, record.lsn, &next, error);
+	code = vouch__pg_wal_record(&wal, record.end, record.lsn, &next, error);
 	if (code == VOUCH_OK)
 		return VOUCH_E_NOT_FOUND; /* something follows it */
 	if (code != VOUCH_E_NOT_FOUND)
@@ -230,7 +218,6 @@ static enum vouch_error_code ending_read(const struct vouch_config *config,
 					 struct vouch_error *error)
 {
 	struct vouch_pg_control control;
-	struct vouch_pg_wal wal;
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
@@ -238,8 +225,7 @@ static enum vouch_error_code ending_read(const struct vouch_config *config,
 	end->clean = VOUCH_NO;
 	if (control.state != VOUCH_PG_SHUT_DOWN)
 		return VOUCH_OK;
-	code = seal_find(config, &control, &wal, end, error);
-	vouch__pg_wal_close(&wal);
+	code = seal_find(config, &control, end, error);
 	/* No transaction was running before the shutdown, or began during it.
 	 */
 	if (visible_xid != 0 && visible_xid == control.next_xid)
@@ -328,7 +314,7 @@ void vouch__pg_stop_helped_begin(const struct vouch_config *config,
 		" = ANY ($1::text[]))::int FROM pg_stat_get_activity(NULL)"
 		" WHERE backend_type = 'walsender'";
 	/* clang-format on */
-	char *members = vouch__pg_member_stems(config);
+	VOUCH_OWNED_TEXT(members) = vouch__pg_member_stems(config);
 	const char *const parameters[] = { members };
 	VOUCH_PG_RESULT(result);
 
@@ -338,7 +324,6 @@ void vouch__pg_stop_helped_begin(const struct vouch_config *config,
 			       vouch__deadline_within(deadline, ASK_MS),
 			       &result, NULL) == VOUCH_OK)
 		helped->readers_known = readers_keep(result, helped);
-	free(members);
 	if (helped->readers_known &&
 	    vouch__pg_loads_module(vouch__pg_pid_written(config)))
 		helped->visible_xid = vouch__pg_visible_xid(
@@ -466,15 +451,18 @@ void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 
 enum { SHORT_MS = 1000 };
 
-/* Clients change more while a checkpoint takes its time. So another one follows
- * a long one, for as long as they get shorter. */
-static enum vouch_error_code checkpoints_make(PGconn *connection,
-					      struct vouch_deadline deadline,
-					      struct vouch_error *error)
+enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
 {
+	VOUCH_PG_POOLED(connection, config, NULL);
 	uint64_t took = UINT64_MAX, before;
 	enum vouch_error_code code;
 
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
+	/* Clients change more while a checkpoint takes its time. So another one
+	 * follows a long one, for as long as they get shorter. */
 	do {
 		const uint64_t began = vouch__clock_steady_ms();
 
@@ -484,17 +472,6 @@ static enum vouch_error_code checkpoints_make(PGconn *connection,
 		took = vouch__clock_steady_ms() - began;
 	} while (code == VOUCH_OK && took > SHORT_MS && took < before / 4 * 3);
 	return code;
-}
-
-enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error)
-{
-	VOUCH_PG_POOLED(connection, config, NULL);
-
-	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
-				      error));
-	return checkpoints_make(connection, deadline, error);
 }
 
 /* --- The systemd service --- */

@@ -227,8 +227,7 @@ tool_listen(const struct vouch_config *config, const char *const *argv,
 
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not create a pipe: %s",
-					strerror(errno));
+					"could not create a pipe: %m");
 	failure = tool_begin(config, argv, is_like_server, ends[1], &child);
 	close(ends[1]);
 	if (failure != 0) {

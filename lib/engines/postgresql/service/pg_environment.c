@@ -15,10 +15,9 @@ enum { VARIABLE_MAX = 128 * 1024 - 2 };
 
 static const char *mark_skip(const char *text)
 {
-	const size_t length = strlen(BYTE_ORDER_MARK);
-
-	return strncmp(text, BYTE_ORDER_MARK, length) == 0 ? text + length
-							   : text;
+	return vouch__starts_with(text, BYTE_ORDER_MARK)
+		       ? text + strlen(BYTE_ORDER_MARK)
+		       : text;
 }
 
 static void variable_set(void *data, const char *name, const char *value)
@@ -103,17 +102,10 @@ int vouch__environment_file_add(struct vouch_environment *environment,
 	return 1;
 }
 
-static int is_wanted(void *data, const char *path, const char *named_by)
-{
-	(void)data, (void)path, (void)named_by;
-	return 1;
-}
-
 void vouch__pg_environment_debian_add(const struct vouch_config *config,
 				      struct vouch_environment *environment)
 {
-	struct vouch_conf_reader reader = { .file_found = is_wanted,
-					    .setting_found = variable_set,
+	struct vouch_conf_reader reader = { .setting_found = variable_set,
 					    .data = environment,
 					    .keeps_case = 1 };
 	char path[PATH_MAX];

@@ -10,6 +10,7 @@
 #include <glob.h>
 #include <pwd.h>
 #include <sched.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 
@@ -136,9 +137,7 @@ static int limit_set(int resource, struct rlimit64 wanted)
 		return 1;
 	if (getrlimit64(resource, &present) != 0)
 		return 0;
-	present.rlim_cur = wanted.rlim_cur < present.rlim_max
-				   ? wanted.rlim_cur
-				   : present.rlim_max;
+	present.rlim_cur = MIN(wanted.rlim_cur, present.rlim_max);
 	return setrlimit64(resource, &present) == 0;
 }
 
