@@ -90,21 +90,10 @@ static enum vouch_error_code absence_check(struct override *it)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code ring_fill(struct override *it)
-{
-	struct vouch_context *context = &it->context;
-	struct vouch_view view = { 0 };
-	enum vouch_error_code code = context->cluster_ops->view_observe(
-		context->cluster, it->deadline, &view, &it->error);
-
-	it->override.ring_leader = view.ring_leader;
-	it->override.ring_seq = view.ring_seq;
-	return code;
-}
-
 static enum vouch_error_code down_check(struct override *it)
 {
 	struct vouch_context *context = &it->context;
+	struct vouch_view view = { 0 };
 
 	if (!context->cluster_ops)
 		return vouch__error_set(
@@ -118,7 +107,11 @@ static enum vouch_error_code down_check(struct override *it)
 		return cluster_is_silent(context->config, &it->error);
 	VOUCH_TRY(cluster_is_quorate(context, it->deadline, &it->error));
 	VOUCH_TRY(absence_check(it));
-	return ring_fill(it);
+	VOUCH_TRY(context->cluster_ops->view_observe(
+		context->cluster, it->deadline, &view, &it->error));
+	it->override.ring_leader = view.ring_leader;
+	it->override.ring_seq = view.ring_seq;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code record_write(struct override *it)

@@ -30,11 +30,9 @@ static struct vouch_cluster_grant grant_read(struct vouch_context *context)
 
 uint64_t hook_report_begin(const struct vouch_call *call)
 {
-	struct vouch_context context = { .config = &call->config };
-	const uint64_t epoch = grant_read(&context).epoch;
+	VOUCH_OWNED_CONTEXT(context) = { .config = &call->config };
 
-	vouch__context_close(&context);
-	return epoch;
+	return grant_read(&context).epoch;
 }
 
 /* Returns a node whose result is still expected, or NULL. If this node or the

@@ -316,10 +316,9 @@ enum vouch_error_code overrides_newest_epoch(struct vouch_context *context,
 	*newest = vouch__testified_epoch(context, deadline, granted);
 	if (code == VOUCH_OK)
 		code = granted->cluster;
-	for (uint32_t i = 0; i < context->config->member_count; i++) {
-		if (probes[i].condition == VOUCH_PRESENT &&
-		    probes[i].epoch > *newest)
-			*newest = probes[i].epoch;
+	VOUCH_EACH (probe, probes, context->config->member_count) {
+		if (probe->condition == VOUCH_PRESENT && probe->epoch > *newest)
+			*newest = probe->epoch;
 	}
 	return code;
 }

@@ -224,13 +224,12 @@ static void primary_write(FILE *out, const struct look *snapshot,
 
 	head(out, "current_primary", "gauge",
 	     "1 for the node that is the primary, as seen from this node.");
-	for (uint32_t i = 0; i < config->member_count; i++)
-		(void)fprintf(
-			out,
-			"replication_current_primary{cluster=\"%s\","
-			"node=\"%s\"} %d\n",
-			config->name, config->members[i].name,
-			strcmp(config->members[i].name, holding->holder) == 0);
+	VOUCH_EACH (member, config->members, config->member_count)
+		(void)fprintf(out,
+			      "replication_current_primary{cluster=\"%s\","
+			      "node=\"%s\"} %d\n",
+			      config->name, member->name,
+			      strcmp(member->name, holding->holder) == 0);
 }
 
 /* Only standbys that respond are listed, and an unknown lag is left out. */

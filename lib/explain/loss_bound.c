@@ -318,10 +318,9 @@ static int64_t ended_at(const struct vouch_evidence *evidence,
 	    vouch__grant_of(evidence, last->epoch).outcome ==
 		    VOUCH_GRANT_DISOWNED)
 		return earliest;
-	for (size_t i = 0; i < 2; i++) {
-		if (proofs[i] > (int64_t)seen->last.at_ms &&
-		    proofs[i] < earliest)
-			earliest = proofs[i];
+	VOUCH_EACH (proof, proofs, 2) {
+		if (*proof > (int64_t)seen->last.at_ms && *proof < earliest)
+			earliest = *proof;
 	}
 	return earliest;
 }

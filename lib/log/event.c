@@ -53,14 +53,13 @@ static void line_append(const struct vouch_config *config, const char *line)
 		{ .iov_base = (void *)(uintptr_t)line, .iov_len = strlen(line) },
 		{ .iov_base = (void *)(uintptr_t)"\n", .iov_len = 1 },
 	};
-	int fd = sink_open(config, O_WRONLY | O_APPEND | O_CREAT);
+	const VOUCH_OWNED_FD(fd) =
+		sink_open(config, O_WRONLY | O_APPEND | O_CREAT);
 
 	/* One write, so that lines of two programs do not mix. */
 	if (fd < 0 || writev(fd, parts, 2) != (ssize_t)(parts[0].iov_len + 1))
 		vouch__log(LOG_WARNING, "could not write an event to %s",
 			   config->state_dir);
-	if (fd >= 0)
-		(void)close(fd);
 }
 
 static struct json_object *event_json(const struct vouch_config *config,
@@ -95,7 +94,8 @@ static void log_write(const struct vouch_config *config,
 		      const struct vouch_event *event, const char *name)
 {
 	char epoch[24] = "", rule[16] = "";
-	char *safe = NULL, *line = NULL;
+	VOUCH_OWNED_TEXT(safe) = vouch__text_safe(event->reason);
+	VOUCH_OWNED_TEXT(line) = NULL;
 	const struct vouch_log_field fields[] = {
 		{ "VOUCH_EVENT", name },
 		{ "VOUCH_CLUSTER", config->name },
@@ -109,7 +109,6 @@ static void log_write(const struct vouch_config *config,
 		{ "VOUCH_EPOCH", epoch },
 	};
 
-	safe = vouch__text_safe(event->reason);
 	if (event->rule != 0)
 		VOUCH_PRINT(rule, "%u", event->rule);
 	if (event->epoch != 0)
@@ -120,8 +119,6 @@ static void log_write(const struct vouch_config *config,
 		     event->request_id ? event->request_id : "", event->rule,
 		     event->epoch, safe ? safe : "") >= 0)
 		vouch__log_fields(line, fields, VOUCH_COUNT(fields));
-	free(line);
-	free(safe);
 }
 
 void vouch__event_emit(const struct vouch_config *config,

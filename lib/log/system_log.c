@@ -51,8 +51,7 @@ static void field_write(FILE *out, const struct vouch_log_field *field)
 static int datagram_send(const char *path, const char *data, size_t size)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	ssize_t sent;
-	int fd;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (strlen(path) >= sizeof(address.sun_path))
 		return 0;
@@ -60,10 +59,9 @@ static int datagram_send(const char *path, const char *data, size_t size)
 	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd < 0)
 		return 0;
-	sent = sendto(fd, data, size, MSG_DONTWAIT | MSG_NOSIGNAL,
-		      (const struct sockaddr *)&address, sizeof(address));
-	(void)close(fd);
-	return sent == (ssize_t)size;
+	return sendto(fd, data, size, MSG_DONTWAIT | MSG_NOSIGNAL,
+		      (const struct sockaddr *)&address,
+		      sizeof(address)) == (ssize_t)size;
 }
 
 int vouch__systemd_send(const char *path, const struct vouch_log_field *fields,

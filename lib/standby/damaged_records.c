@@ -6,7 +6,6 @@
  */
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
-#include "records/history/present_history.h"
 #include "records/peers/peer_positions.h"
 #include "records/sites/sites.h"
 #include "standby/rejoin.h"

@@ -173,7 +173,7 @@ static struct vouch_cluster_grant journal_last(struct vouch_context *context)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	const struct vouch_cluster_grant *last = NULL;
-	struct vouch_journal *opened = NULL;
+	VOUCH_OWNED_JOURNAL(opened) = NULL;
 	uint32_t count = VOUCH_GRANTS_MAX;
 
 	if ((context->journal ||
@@ -183,7 +183,6 @@ static struct vouch_cluster_grant journal_last(struct vouch_context *context)
 				  &count, VOUCH_IGNORED) == VOUCH_OK)
 		last = vouch__granted_last(grants, count,
 					   VOUCH_GRANTED_STANDING);
-	vouch__journal_close(opened);
 	return last ? *last : (struct vouch_cluster_grant){ 0 };
 }
 

@@ -62,20 +62,6 @@ static int has_primary(struct vouch_context *context,
 	return 0;
 }
 
-/* The file keeps the standby from following, so it comes first. The position is
- * read when the last WAL receiver has terminated. */
-static enum vouch_error_code report_make(const struct vouch_config *config,
-					 uint64_t granted,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
-{
-	VOUCH_TRY(vouch__engine_of(config)->file_ensure(config, VOUCH_PG_REPORT,
-							error));
-	VOUCH_TRY(vouch__engine_of(config)->disconnect(config, 1, deadline,
-						       error));
-	return vouch__file_report_write(config, granted, deadline, error);
-}
-
 static int is_published(struct vouch_context *context,
 			struct vouch_deadline deadline, uint64_t granted,
 			const struct vouch_probe *own)
@@ -107,7 +93,13 @@ static enum vouch_error_code review(struct vouch_context *context,
 		return vouch__report_withdraw(context, deadline, error);
 	if (is_published(context, deadline, granted, &own->probe))
 		return VOUCH_OK;
-	VOUCH_TRY(report_make(config, granted, deadline, error));
+	/* The file keeps the standby from following, so it comes first. The
+	 * position is read when the last WAL receiver has terminated. */
+	VOUCH_TRY(vouch__engine_of(config)->file_ensure(config, VOUCH_PG_REPORT,
+							error));
+	VOUCH_TRY(vouch__engine_of(config)->disconnect(config, 1, deadline,
+						       error));
+	VOUCH_TRY(vouch__file_report_write(config, granted, deadline, error));
 	vouch__peer_positions_tell(context, deadline);
 	*is_new = 1;
 	return VOUCH_OK;

@@ -171,7 +171,7 @@ static int text_make(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
  * plan. */
 static void past_add(struct vouch_context *context, char text[VOUCH_NOTES_SIZE])
 {
-	struct json_object *json = NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	const char *made;
 
 	if (!context->journal ||
@@ -187,7 +187,6 @@ static void past_add(struct vouch_context *context, char text[VOUCH_NOTES_SIZE])
 	made = vouch__json_line_unescaped(json);
 	if (made && strlen(made) < VOUCH_NOTES_SIZE)
 		memcpy(text, made, strlen(made) + 1);
-	json_object_put(json);
 }
 
 /* Two programs of this node may tell at once, and the cluster shows only the
@@ -390,11 +389,10 @@ enum vouch_error_code vouch__stopped_end(struct vouch_context *context,
 				context->cluster, deadline, text, error);
 		while (is_to_repeat(code, deadline));
 	}
-	if (code == VOUCH_OK && is_reported)
-		code = context->engine->file_remove(context->config,
-						    VOUCH_PG_REPORT, error);
-	if (code == VOUCH_OK)
-		code = vouch__stopped_remove(context->config, error);
-	return code == VOUCH_OK ? vouch__down_remove(context->config, error)
-				: code;
+	VOUCH_TRY(code);
+	if (is_reported)
+		VOUCH_TRY(context->engine->file_remove(context->config,
+						       VOUCH_PG_REPORT, error));
+	VOUCH_TRY(vouch__stopped_remove(context->config, error));
+	return vouch__down_remove(context->config, error);
 }

@@ -169,8 +169,7 @@ static int is_newest(struct vouch_journal *journal,
 static int is_present_history(struct vouch_context *context,
 			      const struct vouch_probe *primary)
 {
-	struct vouch_journal *journal = NULL;
-	int newest;
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
 	if (primary->in_recovery != VOUCH_NO || primary->epoch == 0 ||
 	    primary->incarnation[0] == '\0' ||
@@ -178,11 +177,9 @@ static int is_present_history(struct vouch_context *context,
 		return 0;
 	if (context->journal)
 		return is_newest(context->journal, primary);
-	newest = vouch__journal_open(context->config, 0, &journal,
-				     VOUCH_IGNORED) == VOUCH_OK &&
-		 is_newest(journal, primary);
-	vouch__journal_close(journal);
-	return newest;
+	return vouch__journal_open(context->config, 0, &journal,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       is_newest(journal, primary);
 }
 
 /* Stores the result of the comparison. The agent makes the server refuse or
@@ -431,16 +428,6 @@ static enum vouch_answer compare(struct vouch_context *context,
 	}
 }
 
-static enum vouch_error_code
-divergence_report(const struct vouch_divergence *parted,
-		  struct vouch_error *error)
-{
-	char text[VOUCH_TEXT_SIZE];
-
-	vouch__divergence_text(parted, text);
-	return vouch__error_set(error, VOUCH_E_CONFLICT, "%s", text);
-}
-
 enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 					    const char *holder,
 					    struct vouch_deadline deadline,
@@ -452,6 +439,7 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 	struct vouch_divergence parted;
 	struct vouch_error why = { 0 };
 	enum vouch_answer common;
+	char text[VOUCH_TEXT_SIZE];
 
 	if (!member)
 		return vouch__error_set(error, VOUCH_E_STATE,
@@ -464,8 +452,10 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 		return VOUCH_OK;
 	/* A server that refuses reads also refuses its agent. Its next start
 	 * compares the WAL again. */
-	if (vouch__divergence_read(config, &parted, &why) == VOUCH_OK)
-		return divergence_report(&parted, error);
+	if (vouch__divergence_read(config, &parted, &why) == VOUCH_OK) {
+		vouch__divergence_text(&parted, text);
+		return vouch__error_set(error, VOUCH_E_CONFLICT, "%s", text);
+	}
 	if (vouch__cascade_follow(context, member, deadline))
 		return VOUCH_OK;
 	/* The WAL was compared when the standby began to follow this member. */

@@ -28,12 +28,11 @@ static enum vouch_error_code grant_read(struct leave *it)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_cluster_grant *last;
-	enum vouch_error_code code = vouch__granted_read_all(
-		&it->context, it->deadline, granted, &it->error);
 
 	memset(&it->grant, 0, sizeof(it->grant));
-	if (code != VOUCH_OK || granted->cluster != VOUCH_OK)
-		return code != VOUCH_OK ? code : granted->cluster;
+	VOUCH_TRY(vouch__granted_read_all(&it->context, it->deadline, granted,
+					  &it->error));
+	VOUCH_TRY(granted->cluster);
 	/* The command removes the setup that the CIB describes. */
 	last = vouch__granted_last(granted->grants,
 				   granted->has_others ? granted->from_cluster
@@ -328,12 +327,10 @@ static enum vouch_error_code role_find(struct leave *it)
 
 enum vouch_error_code leave_plan(struct leave *it)
 {
-	enum vouch_error_code code = name_check(it);
 	struct vouch_sites sites;
 
 	it->is_primary = it->restarts = 0;
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(name_check(it));
 	if (it->cluster.is_entangled ||
 	    (it->cluster.is_foreign && it->local.incarnation[0] != '\0'))
 		return REFUSE(it,

@@ -56,14 +56,13 @@ static int is_configured(const struct leave *it,
 
 static void settings_name(struct leave *it)
 {
-	struct vouch_pg_settings pinned;
+	VOUCH_PG_SETTINGS(pinned);
 
 	if (vouch__pg_settings_make(it->config, NULL, &pinned, VOUCH_IGNORED) ==
 	    VOUCH_OK)
 		VOUCH_EACH (pin, pinned.list, pinned.count)
 			if (!is_silent(pin->name) && !is_configured(it, pin))
 				pinned_name(&it->impact, pin->name, pin->value);
-	vouch__pg_settings_release(&pinned);
 	VOUCH_EACH (name, vouch__pg_required, VOUCH_PG_REQUIRED)
 		if (vouch__inventory_find(&it->impact.before,
 					  VOUCH_ITEM_SETTING, *name))

@@ -278,16 +278,11 @@ static enum vouch_error_code run(struct upgrading *it, const char *argument)
 	it->job.report = new_history->call->progress;
 	vouch__upgrade_job(&it->record, new_history->config,
 			   new_history->branch.work, &it->job);
-	if (code == VOUCH_OK)
-		code = VOUCH_BUILD(it->command, it->error, UPGRADE " %s",
-				   argument);
-	if (code == VOUCH_OK)
-		code = new_history_resource_observe(new_history);
-	if (code == VOUCH_OK &&
-	    (is_back || it->major == it->record.needs.to_major))
-		code = parameters_restore(it, it->goal);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
+	VOUCH_TRY(VOUCH_BUILD(it->command, it->error, UPGRADE " %s", argument));
+	VOUCH_TRY(new_history_resource_observe(new_history));
+	if (is_back || it->major == it->record.needs.to_major)
+		VOUCH_TRY(parameters_restore(it, it->goal));
 	if (is_accept)
 		return upgrade_accept(it);
 	return is_back ? upgrade_back(it) : upgrade_forward(it);

@@ -342,7 +342,6 @@ enum vouch_error_code setup_clean_up(void *state)
 	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, 1);
 	struct vouch_cluster_node node;
-	enum vouch_error_code code = VOUCH_OK;
 
 	/* Pacemaker's controller fails when a cleanup meets an action. */
 	do
@@ -351,14 +350,13 @@ enum vouch_error_code setup_clean_up(void *state)
 	       vouch__progress_wait(&wait, VOUCH_POLL_MS));
 	VOUCH_TRY(setup_change(it, VOUCH_SITE_CLEAN_UP, it->holder));
 	/* The step ends when Pacemaker has probed the primary again. */
-	while (code == VOUCH_OK && vouch__deadline_left_ms(wait.deadline) > 0) {
-		code = member_node(&it->context, setup_soon(), it->holder,
-				   &node, &it->error);
-		if (code == VOUCH_OK &&
-		    node.operations.last_result == VOUCH_RESULT_PROMOTED &&
+	while (vouch__deadline_left_ms(wait.deadline) > 0) {
+		VOUCH_TRY(member_node(&it->context, setup_soon(), it->holder,
+				      &node, &it->error));
+		if (node.operations.last_result == VOUCH_RESULT_PROMOTED &&
 		    !setup_is_due(it, setup_clean_up_is_due))
 			break;
 		(void)vouch__progress_wait(&wait, VOUCH_POLL_MS);
 	}
-	return code;
+	return VOUCH_OK;
 }

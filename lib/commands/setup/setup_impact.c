@@ -6,7 +6,6 @@
 #include "commands/setup/setup_run.h"
 
 #include "commands/members.h"
-#include "commands/setup/setup.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/server/process.h"

@@ -141,7 +141,7 @@ enum vouch_error_code overrides_name(struct impact *impact,
 				     struct vouch_error *error)
 {
 	const char *list = value_now(impact, SYNC_NAMES);
-	struct vouch_pg_settings settings;
+	VOUCH_PG_SETTINGS(settings);
 	const enum vouch_error_code code =
 		vouch__pg_settings_make(config, NULL, &settings, error);
 
@@ -166,7 +166,6 @@ enum vouch_error_code overrides_name(struct impact *impact,
 			continue;
 		pin_name(impact, config, setting);
 	}
-	vouch__pg_settings_release(&settings);
 	impact_changes(impact, VOUCH_ITEM_SETTING, "primary_conninfo",
 		       WHEN
 		       "the server's command line also sets primary_conninfo, "

@@ -287,10 +287,9 @@ enum vouch_error_code vouch__site_add(struct vouch_call *call,
 static void parameter_drop(struct vouch_parameter_list *parameters,
 			   const char *key)
 {
-	for (uint32_t i = 0; i < parameters->count; i++)
-		if (strcmp(parameters->list[i].key, key) == 0)
-			parameters->list[i] =
-				parameters->list[--parameters->count];
+	VOUCH_EACH (item, parameters->list, parameters->count)
+		if (strcmp(item->key, key) == 0)
+			*item = parameters->list[--parameters->count];
 }
 
 /* Removes from the parameters what concerns only the first site's nodes. */

@@ -460,10 +460,9 @@ static int is_fencing(const struct vouch_facts *facts, uint8_t node,
 {
 	const struct vouch_fencing_history *history = &facts->evidence->fencing;
 
-	for (uint32_t i = 0; i < history->count; i++) {
-		if (history->entries[i].node == node &&
-		    history->entries[i].in_snapshot != VOUCH_YES &&
-		    history->entries[i].state == state)
+	VOUCH_EACH (entry, history->entries, history->count) {
+		if (entry->node == node && entry->in_snapshot != VOUCH_YES &&
+		    entry->state == state)
 			return 1;
 	}
 	return 0;
@@ -531,9 +530,8 @@ int detect_fencing_is_awaited(struct detection *it)
 /* Returns true if the CIB has a failed promotion that nobody has cleaned up. */
 static int has_failed_promotion(const struct vouch_resource_state *resource)
 {
-	for (uint32_t i = 0; i < resource->count; i++) {
-		if (!resource->nodes[i].is_warning &&
-		    strcmp(resource->nodes[i].action, "promote") == 0)
+	VOUCH_EACH (node, resource->nodes, resource->count) {
+		if (!node->is_warning && strcmp(node->action, "promote") == 0)
 			return 1;
 	}
 	return 0;
@@ -559,10 +557,9 @@ int detect_at_work(struct detection *it)
 	if (has_failed_promotion(resource) && last != VOUCH_NO_NODE &&
 	    facts->evidence->nodes[last].online != VOUCH_YES)
 		return NOT_FOUND;
-	for (uint32_t i = 0; i < resource->count; i++) {
-		if (!resource->nodes[i].is_warning &&
-		    resource->nodes[i].when_s >= resource->done_s &&
-		    strcmp(resource->nodes[i].action, "promote") == 0)
+	VOUCH_EACH (node, resource->nodes, resource->count) {
+		if (!node->is_warning && node->when_s >= resource->done_s &&
+		    strcmp(node->action, "promote") == 0)
 			return NOT_FOUND;
 	}
 	return is_without_failed_fencing(facts) &&
@@ -618,10 +615,9 @@ static uint64_t last_event_s(const struct vouch_facts *facts)
 
 	if (facts->gone_s > 0 && facts->now_s - facts->gone_s > last)
 		last = facts->now_s - facts->gone_s;
-	for (uint32_t i = 0; i < history->count; i++) {
-		if (history->entries[i].completed_s > last &&
-		    history->entries[i].completed_s < limit)
-			last = history->entries[i].completed_s;
+	VOUCH_EACH (entry, history->entries, history->count) {
+		if (entry->completed_s > last && entry->completed_s < limit)
+			last = entry->completed_s;
 	}
 	return last;
 }

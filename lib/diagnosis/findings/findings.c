@@ -5,7 +5,6 @@
  */
 #include "diagnosis/findings/findings.h"
 
-#include "diagnosis/findings/detection.h"
 #include "kernel/decide.h"
 #include "summary/obstacle_text.h"
 

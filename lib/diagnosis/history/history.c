@@ -2,8 +2,6 @@
 /* This file gathers and filters the history of the cluster. */
 #include "diagnosis/history/history.h"
 
-#include <time.h>
-
 #include "common/json.h"
 #include "engines/postgresql/health/health.h"
 #include "kernel/rules.h"
@@ -444,7 +442,7 @@ enum vouch_error_code vouch__history_gather(struct vouch_call *call,
 		.is_wanted = is_wanted,
 		.context = filter,
 	};
-	struct vouch_context context = { .progress = NULL };
+	VOUCH_OWNED_CONTEXT(context) = { .progress = NULL };
 	enum vouch_error_code code =
 		vouch__context_open(&context, &call->config, 0,
 				    vouch__deadline_in(CLUSTER_MS), error);
@@ -461,7 +459,6 @@ enum vouch_error_code vouch__history_gather(struct vouch_call *call,
 			code = error->code;
 		filter_apply(filter, list);
 	}
-	vouch__context_close(&context);
 	return code;
 }
 

@@ -377,9 +377,8 @@ void site_situation_describe(const struct site_view *view,
 	} else {
 		between_describe(view, summary);
 	}
-	for (uint32_t i = 0; i < view->own_count; i++) {
-		if (!view->answers[i].is_recent ||
-		    !view->answers[i].notice.is_confirming)
+	VOUCH_EACH (answer, view->answers, view->own_count) {
+		if (!answer->is_recent || !answer->notice.is_confirming)
 			continue;
 		vouch__summary_also(summary, FROM,
 				    "'vouch site lost' is unfinished at this "

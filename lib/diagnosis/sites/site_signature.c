@@ -43,13 +43,12 @@ static const unsigned char *key_get(const struct vouch_config *config,
 				    struct vouch_error *error)
 {
 	char password[VOUCH_PG_PASSWORD_SIZE];
-	char *text = vouch__whole_read(config->passfile);
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(config->passfile);
 	const int is_known =
 		vouch__pg_password_of(text, config->repl_user, password) &&
 		key_derive(password);
 
 	explicit_bzero(password, sizeof(password));
-	free(text);
 	if (is_known)
 		return cache.key;
 	(void)vouch__error_set(error, VOUCH_E_CONFIG,
