@@ -184,15 +184,14 @@ static enum vouch_error_code listing_fill(struct listing *listing,
 					  struct vouch_journal *journal,
 					  struct vouch_error *error)
 {
-	const char *const types[] = {
-		VOUCH_RECORD_OUTCOME, VOUCH_RECORD_GRANT,
-		listing->filter.alerts ? VOUCH_RECORD_ALERT : NULL, NULL
-	};
 	int standing = !vouch__history_filter_is_set(&listing->filter) &&
 		       listing->filter.limit <= VOUCH_OUTCOMES_CARRIED;
 
-	return vouch__journal_visit_types(journal, types, standing,
-					  record_visit, listing, error);
+	return vouch__journal_visit_types(
+		journal,
+		VOUCH_LIST(VOUCH_RECORD_OUTCOME, VOUCH_RECORD_GRANT,
+			   listing->filter.alerts ? VOUCH_RECORD_ALERT : NULL),
+		standing, record_visit, listing, error);
 }
 
 static void nothing_print(const struct history_filter *filter)
@@ -245,16 +244,13 @@ static int alert_visit(void *context, uint64_t sequence,
 static enum vouch_error_code alerts_read(struct listing *listing,
 					 struct vouch_error *error)
 {
-	struct vouch_journal *journal = NULL;
-	enum vouch_error_code code = vouch__journal_open(
-		&listing->cli->call.config, 0, &journal, error);
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
 	listing->all = json_object_new_array();
-	if (code == VOUCH_OK)
-		code = vouch__journal_visit(journal, VOUCH_RECORD_ALERT,
-					    alert_visit, listing, error);
-	vouch__journal_close(journal);
-	return code;
+	VOUCH_TRY(vouch__journal_open(&listing->cli->call.config, 0, &journal,
+				      error));
+	return vouch__journal_visit(journal, VOUCH_RECORD_ALERT, alert_visit,
+				    listing, error);
 }
 
 static enum cli_status shared_show(struct cli *cli, struct listing *listing,

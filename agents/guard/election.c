@@ -46,9 +46,7 @@ static int says(const char *const argv[], const char *wanted,
 /* The daemon applies an update asynchronously. */
 static int is_known(const char *name, struct vouch_deadline deadline)
 {
-	const char *const argv[] = { TOOL, name, "--query", NULL };
-
-	return says(argv, "value=\"1\"", deadline);
+	return says(VOUCH_LIST(TOOL, name, "--query"), "value=\"1\"", deadline);
 }
 
 int guard_election_is_held(const struct wrapped *wrapped)
@@ -64,21 +62,16 @@ void guard_election_prefer(struct vouch_deadline deadline)
 {
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
 	char resource[VOUCH_NAME_SIZE * 2];
-	const char *const asked[] = { SCORE_TOOL,	    resource,
-				      "--lifetime=forever", "--quiet",
-				      "--get-value",	    NULL };
-	const char *const command[] = { SCORE_TOOL,
-					resource,
-					"--lifetime=forever",
-					"--quiet",
-					"--update=" SCORE_OF_PRIMARY,
-					NULL };
 
 	if (!VOUCH_FITS(resource, "--resource=%.*s",
 			instance ? (int)strcspn(instance, ":") : 0,
 			instance ? instance : "") ||
-	    (!says(asked, SCORE_OF_PRIMARY, deadline) &&
-	     !tool_run(command, 0, deadline)))
+	    (!says(VOUCH_LIST(SCORE_TOOL, resource, "--lifetime=forever",
+			      "--quiet", "--get-value"),
+		   SCORE_OF_PRIMARY, deadline) &&
+	     !tool_run(VOUCH_LIST(SCORE_TOOL, resource, "--lifetime=forever",
+				  "--quiet", "--update=" SCORE_OF_PRIMARY),
+		       0, deadline)))
 		agent_log("could not set the wrapped agent's promotion score "
 			  "for this node, which was the last primary. "
 			  "Pacemaker may try to promote another node first");
@@ -88,12 +81,11 @@ void guard_election_settle(struct vouch_deadline deadline)
 {
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
 	char name[VOUCH_NAME_SIZE * 2];
-	const char *const argv[] = { TOOL, "--private", name, "--update=1",
-				     NULL };
 
 	if (!VOUCH_FITS(name, "--name=" ATTRIBUTE "-%s",
 			instance ? instance : "") ||
-	    !tool_run(argv, 0, deadline)) {
+	    !tool_run(VOUCH_LIST(TOOL, "--private", name, "--update=1"), 0,
+		      deadline)) {
 		agent_log("could not disable the wrapped agent's election. The "
 			  "wrapped agent may refuse a promotion that vouch "
 			  "permits");

@@ -67,8 +67,7 @@ static enum vouch_error_code trust(const char *path, mode_t kind,
 
 	if (lstat(path, &seen) != 0)
 		return vouch__error_set(error, VOUCH_E_CONFIG,
-					"parameter 'agent': %s: %s", path,
-					strerror(errno));
+					"parameter 'agent': %s: %m", path);
 	if ((seen.st_mode & S_IFMT) != kind || seen.st_uid != 0 ||
 	    (seen.st_mode & 022) != 0 || (seen.st_mode & 0100) == 0)
 		return vouch__error_set(
@@ -165,8 +164,7 @@ enum vouch_error_code wrapped_begin(struct wrapped *wrapped, const char *action,
 	wrapped->reason[0] = '\0';
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not create pipe: %s",
-					strerror(errno));
+					"could not create pipe: %m");
 	(void)fflush(NULL);
 	failure = program_start(wrapped, action, output, ends[1], &run->child);
 	(void)close(ends[1]);

@@ -45,9 +45,8 @@ static int is_left_out(const struct agent *agent, const char *action)
 static int is_to_leave_alone(const struct agent *agent, const char *action,
 			     struct vouch_error *error)
 {
-	return (strcmp(action, "start") == 0 || strcmp(action, "stop") == 0 ||
-		strcmp(action, "demote") == 0 ||
-		strcmp(action, "notify") == 0 ||
+	return (vouch__is_one_of(action, VOUCH_LIST("start", "stop", "demote",
+						    "notify")) ||
 		(strcmp(action, "monitor") == 0 && agent_is_probe())) &&
 	       agent_is_left_alone(agent, error);
 }

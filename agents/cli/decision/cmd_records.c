@@ -174,33 +174,19 @@ static enum cli_status decision_find(struct cli *cli,
 enum cli_status record_of_decision(struct cli *cli, const char *id,
 				       struct json_object **record)
 {
-	struct vouch_journal *journal = NULL;
-	enum cli_status decision;
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 
 	CLI_TRY(record_journal_open(cli, &journal));
-	decision = decision_find(cli, journal, id, record);
-	vouch__journal_close(journal);
-	return decision;
+	return decision_find(cli, journal, id, record);
 }
 
-static enum cli_status
-decision_explain(struct cli *cli, struct vouch_journal *journal, const char *id,
-		 const struct vouch_summary *advice)
+static enum cli_status journal_explain(struct cli *cli, const char *id,
+				       const struct vouch_summary *advice)
 {
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	VOUCH_OWNED_JSON(record) = NULL;
 
-	CLI_TRY(decision_find(cli, journal, id, &record));
-	if (!decision_tell(cli, vouch__json_text(record, "verdict"),
-			   vouch__json_text(record, "evidence"),
-			   vouch__json_text(record, "time"), advice))
-		return CLI_FAILED;
-	return CLI_DONE;
-}
-
-static enum cli_status
-explain(struct cli *cli, struct vouch_journal *journal, const char *id,
-	const struct vouch_summary *advice)
-{
+	CLI_TRY(record_journal_open(cli, &journal));
 	if (id && strcmp(id, "reads") == 0) {
 		if (account_show(cli, account_of_reads(cli)))
 			return CLI_DONE;
@@ -220,19 +206,12 @@ explain(struct cli *cli, struct vouch_journal *journal, const char *id,
 	if ((cli->format == CLI_TEXT || (id && cli->format == CLI_JSON)) &&
 	    account_show(cli, account_of_recovery(journal, id)))
 		return CLI_DONE;
-	return decision_explain(cli, journal, id, advice);
-}
-
-static enum cli_status journal_explain(struct cli *cli, const char *id,
-					   const struct vouch_summary *advice)
-{
-	struct vouch_journal *journal = NULL;
-	enum cli_status decision;
-
-	CLI_TRY(record_journal_open(cli, &journal));
-	decision = explain(cli, journal, id, advice);
-	vouch__journal_close(journal);
-	return decision;
+	CLI_TRY(decision_find(cli, journal, id, &record));
+	if (!decision_tell(cli, vouch__json_text(record, "verdict"),
+			   vouch__json_text(record, "evidence"),
+			   vouch__json_text(record, "time"), advice))
+		return CLI_FAILED;
+	return CLI_DONE;
 }
 
 /* The newest thing goes first, also where another node decided it (P6-O2). A

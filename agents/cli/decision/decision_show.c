@@ -90,21 +90,13 @@ decision_story_write(const struct cli *cli, const struct vouch_story *story,
 	return VOUCH_OK;
 }
 
-/* Summarizes the evidence alone, without a promotion attempt. */
-static void summary_add(struct vouch_story *story)
-{
-	struct vouch_summary summary;
-
-	vouch__decision_summarize(story, 0, "", &summary);
-	story->summary = vouch__summary_json(&summary);
-}
-
 static enum vouch_error_code
 story_show(const struct cli *cli, const char *verdict, const char *evidence,
 	   struct json_object *supposed, struct vouch_error *error)
 {
 	struct vouch_story *story;
 	enum vouch_error_code code;
+	struct vouch_summary summary;
 
 	VOUCH_TRY(vouch__story_read(verdict, strlen(verdict), evidence,
 				    evidence ? strlen(evidence) : 0, &story,
@@ -112,7 +104,9 @@ story_show(const struct cli *cli, const char *verdict, const char *evidence,
 	story->supposed = supposed;
 	if (!supposed) { /* what was not decided was no attempt's */
 		vouch__attempt_steps_add(&cli->call, story);
-		summary_add(story);
+		/* The evidence alone, without a promotion attempt. */
+		vouch__decision_summarize(story, 0, "", &summary);
+		story->summary = vouch__summary_json(&summary);
 	}
 	code = decision_story_write(cli, story, error);
 	vouch__story_free(story);
