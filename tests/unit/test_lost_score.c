@@ -1,19 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* A standby notices that the cluster has lost its promotion score (P6-F3), and
  * takes none for lost that was lowered or withdrawn on purpose. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <string.h>
+#include "state_fixture.h"
 
-#include <cmocka.h>
-
+#include "records/authority/veto_records.h"
 #include "standby/standby.h"
 #include "tests/unit/engine_fixture.h"
 
 static struct vouch_cluster_node node;
 static struct vouch_local server;
+static struct vouch_config settings = { .node = "n1" };
 
 static enum vouch_error_code nodes_observe(struct vouch_cluster *cluster,
 					   struct vouch_deadline deadline,
@@ -45,9 +41,8 @@ static int is_lost(void)
 	static const struct vouch_engine engine = { ENGINE_REAL_ENTRIES,
 						    .local_observe =
 							    local_observe };
-	static struct vouch_config config = { .node = "n1" };
 	struct vouch_context context = {
-		.config = &config,
+		.config = &settings,
 		.engine = &engine,
 		.cluster_ops = &cluster_ops,
 		.cluster = (struct vouch_cluster *)&node, /* only handed on */
@@ -73,7 +68,20 @@ static void only_no_score_is_a_lost_one(void **state)
 	assert_true(is_lost());
 	node.score = VOUCH_SCORE_FIRST;
 	assert_false(is_lost());
+}
+
+static void the_score_of_a_veto_ends_with_its_record(void **state)
+{
+	const struct vouch_refusal refusal = { .request_id = "r1", .epoch = 3 };
+	struct fixture *it = *state;
+
+	(void)standby_without_score(state);
+	settings = it->config;
+	VOUCH_PRINT(settings.node, "n1");
 	node.score = VOUCH_SCORE_REFUSED;
+	assert_true(is_lost());
+	assert_int_equal(vouch__refusal_write(&settings, &refusal, &it->error),
+			 VOUCH_OK);
 	assert_false(is_lost());
 }
 
@@ -103,6 +111,9 @@ int main(void)
 				       standby_without_score),
 		cmocka_unit_test_setup(a_server_of_a_person_has_none,
 				       standby_without_score),
+		cmocka_unit_test_setup_teardown(
+			the_score_of_a_veto_ends_with_its_record, fixture_setup,
+			fixture_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
