@@ -42,6 +42,34 @@ def forget_wal(it):
         it.sql("n2", "checkpoint")
 
 
+def foreign_wal(it):
+    """A copy of the good backup archives more WAL than the primary has. Returns a command that makes a draft read that archive."""
+    copy, archived = it.path("copy"), directory(it, "archived")
+    subprocess.run(["cp", "-a", it.path("good"), copy], check=True)
+    os.chmod(copy, 0o700)
+    pathlib.Path(copy, "standby.signal").unlink(missing_ok=True)
+    it.postgres(PG_BIN + "pg_ctl", "-w", "-D", copy, "-l", copy + "/log", "start", "-o", "-k %s -c listen_addresses= -p 5432 "
+                "-c synchronous_standby_names= -c archive_mode=on -c 'archive_command=cp %%p %s/%%f'" % (copy, archived))
+    try:
+        it.postgres("psql", "-Xqd", "postgres", "-h", copy, "-p", "5432", "-c", "create table filler as select generate_series(1, 100000)")
+    finally:
+        it.postgres(PG_BIN + "pg_ctl", "-w", "-D", copy, "stop")
+    pathlib.Path(it.path("reader.conf")).write_text("restore_command = 'cp %s/%%f %%p'\n" % archived)
+    return "cat %s >>%%p/postgresql.conf" % it.path("reader.conf")
+
+
+def special_path(report):
+    with diverged(2) as it:
+        os.rename(data(it), data(it) + " 15")
+        neighbour = pathlib.Path(directory(it, os.path.relpath(data(it), it.path(""))), "kept")
+        neighbour.touch()
+        settings = pathlib.Path(it.path("n1") + ".conf")
+        settings.write_text(settings.read_text().replace("pgdata=" + data(it), "pgdata=" + data(it) + " 15"))
+        configure(it, clone_command="rm -rf %p")
+        code, said = rejoin(it, "--method=copy")
+        report.check("the command does not run for a path with a space", code == 0 and "without spaces" in said and neighbour.exists(), said)
+
+
 def bad_backups(report):
     with diverged(2) as it:
         def falls_back(what, command, words):
@@ -59,6 +87,8 @@ def bad_backups(report):
         falls_back("a command that restores nothing", "true --delta %p", "pg_control")
         falls_back("another database", "cp -aT %s %%p" % it.path("foreign"), "different database system")
         falls_back("an abandoned timeline", "cp -aT %s %%p" % it.path("abandoned"), "replay")
+        falls_back("a link to the old WAL", good + " && rm -r %%p/pg_wal && ln -s %s/pg_wal %%p" % data(it), "pg_wal is a symbolic link")
+        falls_back("the WAL of a test restore", good + " && " + foreign_wal(it), "replayed the primary's WAL")
         it.sql("n2", "set synchronous_commit = local; create table later as select 1")
         configure(it, clone_command=good)
         code, said = rejoin(it, "--method=copy")
@@ -153,4 +183,4 @@ def on_nodes(report):
 
 if __name__ == "__main__":
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-backups"], check=True)
-    sys.exit(main({"bad-backups": bad_backups, "pgbackrest": pgbackrest, "on-nodes": on_nodes}))
+    sys.exit(main({"bad-backups": bad_backups, "special-path": special_path, "pgbackrest": pgbackrest, "on-nodes": on_nodes}))

@@ -5,11 +5,17 @@
  * archive. So the draft counts only when a server has replayed it up to the
  * primary's present position. It is then as complete as a base backup (P6-S1).
  */
+#include <sys/stat.h>
+
+#include "common/os/paths.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/server/server.h"
+#include "engines/postgresql/wal/wal.h"
+
+enum { COMPARE_MS = 30000 };
 
 /* $1 is the draft, $2 this node's address, and $3 the command. */
 static const char restore_script[] =
@@ -35,9 +41,11 @@ static const char replay_script[] =
 	" while read -r line; do case $line in"
 	"  *'recovery stopping'*) reached=1;;"
 	"  *'restored log file'*) n=0;;"
-	"  *FATAL:*|*PANIC:*) last=$line;"
-	"   ((++n == 20)) && kill -QUIT $(head -n 1 postmaster.pid);;"
-	" esac; done; rm -f postmaster.opts;"
+	"  *FATAL:*|*PANIC:*) last=$line; ((++n));;"
+	"  *'LOG:  invalid '*|*'waiting for WAL'*) last=${last:-$line}; "
+	"((++n));;"
+	" esac; ((n == 60 && ++n)) && kill -QUIT $(head -n 1 postmaster.pid);"
+	" done; rm -f postmaster.opts;"
 	" [ $reached ] || { echo \"$last\"; exit 1; }; }";
 
 /* The old WAL may have diverged. Without pg_control, a command that restores
@@ -75,7 +83,7 @@ static const char target_sql[] =
 	"SELECT system_identifier::numeric + 18446744073709551616 *"
 	" (system_identifier < 0)::int, ('x' || left(pg_walfile_name(p), 8))"
 	"::bit(32)::bigint, '--recovery_target_lsn=' || p, "
-	"pg_current_xact_id(),"
+	"p - '0/0', pg_current_xact_id(),"
 	" set_config('synchronous_commit', 'local', true)"
 	" FROM pg_control_system(), pg_current_wal_insert_lsn() p";
 
@@ -88,9 +96,15 @@ static enum vouch_error_code replay(const struct vouch_files *files,
 		upstream[sizeof(source) + 32], target[48];
 	uint64_t system_id = 0, timeline = 0;
 	struct vouch_pg_control control;
+	struct vouch_stretch last = { 0 };
 	VOUCH_PG_CONNECTION(connection);
 	VOUCH_PG_RESULT(result);
 
+	/* Such a link may lead to the WAL of the old data directory. */
+	if (S_ISLNK(vouch__link_mode(
+		    VOUCH_PG_JOIN(program, draft->pgdata, "/pg_wal"))))
+		return vouch__error_set(files->error, VOUCH_E_STATE,
+					"its pg_wal is a symbolic link");
 	VOUCH_TRY(vouch__pg_control_read(draft, &control, files->error));
 	VOUCH_TRY(vouch__pg_connect_member(draft, clone->primary,
 					   files->deadline, &connection,
@@ -99,6 +113,7 @@ static enum vouch_error_code replay(const struct vouch_files *files,
 				   &result, files->error));
 	if (!vouch__pg_value_u64(result, 0, 0, &system_id) ||
 	    !vouch__pg_value_u64(result, 0, 1, &timeline) ||
+	    !vouch__pg_value_u64(result, 0, 3, &last.begin) ||
 	    system_id != control.system_id)
 		return vouch__error_set(files->error, VOUCH_E_STATE,
 					"the backup belongs to a different "
@@ -126,6 +141,15 @@ static enum vouch_error_code replay(const struct vouch_files *files,
 		return vouch__error_set(files->error, VOUCH_E_STATE,
 					"its replay did not end on the "
 					"primary's timeline (P6-S2)");
+	/* A restored copy may have archived other WAL on that timeline. */
+	last.timeline = (uint32_t)timeline;
+	last.end = control.min_recovery_point;
+	if (vouch__pg_same_log(draft, clone->primary, &last,
+			       vouch__deadline_in(COMPARE_MS),
+			       VOUCH_IGNORED) != VOUCH_YES)
+		return vouch__error_set(files->error, VOUCH_E_STATE,
+					"could not confirm that it has "
+					"replayed the primary's WAL (P6-S2)");
 	return VOUCH_OK;
 }
 
@@ -142,6 +166,11 @@ vouch__pg_restore_draft(const struct vouch_files *files,
 	const struct vouch_config *config = files->config;
 	VOUCH_LOCAL(struct vouch_config, draft);
 
+	/* No quoting of %p would suit every command, such as one with ssh. */
+	if (!vouch__consists_of(config->pgdata, VOUCH_ALPHANUMERIC "/._+-"))
+		return vouch__error_set(files->error, VOUCH_E_CONFIG,
+					"clone_command needs a pgdata without "
+					"spaces or special characters");
 	VOUCH_TRY(vouch__pg_draft_config(config, draft, files->error));
 	/* The old data directory may be gone by the time of the replay. */
 	if (vouch__path_below(draft->config_file, config->pgdata))
