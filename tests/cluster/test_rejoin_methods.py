@@ -17,6 +17,7 @@ import fresh  # noqa: E402
 from diverging import configure, data, diverged, follows, rejoin, state_of, table  # noqa: E402
 from labtest import PG_BIN, main  # noqa: E402
 from policies import Pair  # noqa: E402
+from test_clone_command import forget_wal  # noqa: E402
 
 
 def in_place(report):
@@ -53,7 +54,7 @@ def killed(report, count):
                 code, again = rejoin(it)
                 if not report.check("%d nodes: a kill at %s %d leaves the %s directory, and a second run completes it" % (count, call, number, state),
                                     state != "wrong" and code == 0 and follows(it) and "uses pg_rewind" in said and
-                                    (count > 2 or "base backup" not in again), said + again):
+                                    ("base backup" not in again or (count > 2 and "are not kept" in again)), said + again):
                     return
                 it.agent("n1", "stop")
         report.check("%d nodes: the kills have met each state" % count, seen == {"old", "incomplete", "new"}, seen)
@@ -109,6 +110,15 @@ def from_standby(report):
         unreadable.rename(data(it, "n3") + "/unreadable")
         code, said = rejoin(it, "--method=copy")
         report.check("after a failure, the primary is the source", code == 0 and "could not clone from n3" in said and follows(it), said)
+        it.agent("n1", "stop")
+        os.remove(data(it, "n3") + "/unreadable")
+        it.agent("n3", "stop")
+        for _ in range(2):
+            forget_wal(it)
+        it.agent("n3", "start")
+        it.agent("n3", "monitor")
+        code, said = rejoin(it, "--method=copy")
+        report.check("a standby whose next WAL the primary has removed is no source", code == 0 and follows(it), said)
 
 
 def on_nodes(report):

@@ -224,8 +224,13 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 	impact_free(&it->impact);
 	vouch__inventory_free(&it->layout);
 	/* The interrupted run has saved the layout, and named the losses. */
-	if (it->facts.cut_off != VOUCH_NO)
+	if (it->facts.cut_off != VOUCH_NO) {
+		impact_warns(&it->impact,
+			     "Files in %s that were added or edited since the "
+			     "interrupted run are not kept.",
+			     it->config->pgdata);
 		return VOUCH_OK;
+	}
 	VOUCH_TRY(it->admin->inventory_take_files(
 		it->config, &it->impact.before, &it->error));
 	VOUCH_EACH_ITEM (mount, &it->impact.before, VOUCH_ITEM_MOUNT)

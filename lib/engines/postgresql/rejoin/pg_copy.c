@@ -11,6 +11,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/draft.h"
+#include "engines/postgresql/health/health.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/server.h"
@@ -201,7 +202,15 @@ enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
 			return code;
 	}
 	if (clone->standby) {
-		code = backup_draft(files, clone, clone->standby, places);
+		/* The primary may have removed the WAL that this one needs. */
+		code = vouch__pg_hears(config, clone->primary,
+				       clone->standby->name, files->deadline,
+				       VOUCH_IGNORED) == VOUCH_YES
+			       ? backup_draft(files, clone, clone->standby,
+					      places)
+			       : vouch__error_set(files->error, VOUCH_E_STATE,
+						  "it is not streaming from "
+						  "the primary");
 		if (is_final(code, files, clone, clone->standby->name))
 			return code;
 	}
