@@ -398,6 +398,7 @@ void agent_unenforced_disown(struct agent *agent, struct vouch_context *context)
 	enum vouch_error_code code;
 
 	*seen = *agent;
+	/* After a failure, the copy says that the contract is unknown. */
 	(void)!vouch__contract_load(&seen->config, &error);
 	code = seen->engine->local_observe(&seen->config,
 					   agent_query_deadline(seen, CHECK_MS),

@@ -24,6 +24,7 @@
 /* These files have static parsers. */
 #include "engines/postgresql/promotion/pg_records.c"
 #include "engines/postgresql/server/pg_waiters.c"
+#include "standby/running_command.c"
 
 static const struct vouch_config two = {
 	.member_count = 2,
@@ -171,6 +172,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	attributes_read(text);
 	options_read(text);
 	files_read(text);
+	(void)share_parse(text);
 	(void)vouch__pg_crash_find(text, cause, statement);
 	(void)vouch__pg_end_reason_find(text, cause, sizeof(cause));
 	return 0;

@@ -189,16 +189,21 @@ int vouch__pg_major_has_setting(const struct vouch_pg_major *major,
 	return 1;
 }
 
+/* "14, 15 and 16" */
+static void majors_list(char *text, size_t size)
+{
+	text[0] = '\0';
+	for (size_t i = 0; i < MAJORS; i++)
+		vouch__append(text, size, i + 1 == MAJORS ? " and " : ", ",
+			      "%d", majors[i].number);
+}
+
 static enum vouch_error_code refuse(const char *found, const char *advice,
 				    struct vouch_error *error)
 {
-	char known[16 * MAJORS] = "";
+	char known[16 * MAJORS];
 
-	/* "14, 15 and 16" */
-	for (size_t i = 0; i < MAJORS; i++)
-		vouch__append(known, sizeof(known),
-			      i + 1 == MAJORS ? " and " : ", ", "%d",
-			      majors[i].number);
+	majors_list(known, sizeof(known));
 	return vouch__error_set(error, VOUCH_E_MALFORMED,
 				"P6-S1: the data directory belongs to "
 				"PostgreSQL %s, whose WAL this release cannot "
