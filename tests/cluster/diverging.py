@@ -99,3 +99,11 @@ def configure(it: Servers, **parameters: str) -> None:
     path = pathlib.Path(it.path("n1") + ".conf")
     kept = [line for line in path.read_text().splitlines() if not line.startswith("clone_")]
     path.write_text("\n".join([*kept, *("%s=%s" % one for one in parameters.items()), ""]))
+
+
+def forget_wal(it: Servers) -> None:
+    it.sql("n2", "alter system set wal_keep_size = 0")
+    it.sql("n2", "select pg_reload_conf(), pg_drop_replication_slot(slot_name) from pg_replication_slots where not active")
+    for _ in range(3):
+        it.sql("n2", "select pg_switch_wal() from pg_create_restore_point('switch')")
+        it.sql("n2", "checkpoint")

@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 import manual  # noqa: E402
 from backup_tools import backup_site  # noqa: E402
-from diverging import configure, data, diverge, diverged, fill, follows, rejoin, state_of, until  # noqa: E402
+from diverging import configure, data, diverge, diverged, fill, follows, forget_wal, rejoin, state_of, until  # noqa: E402
 from labtest import PG_BIN, TOP, main  # noqa: E402
 from local_members import servers  # noqa: E402
 
@@ -32,14 +32,6 @@ def back_up(it, node, name):
     it.postgres(PG_BIN + "pg_basebackup", "-h", "127.0.0.1", "-p", str(it.ports[node]), "-U", "vouch", "-c", "fast", "--no-sync",
                 "-D", directory(it, name))
     return "cp -aT %s %%p && chmod 700 %%p" % it.path(name)
-
-
-def forget_wal(it):
-    it.sql("n2", "alter system set wal_keep_size = 0")
-    it.sql("n2", "select pg_reload_conf(), pg_drop_replication_slot(slot_name) from pg_replication_slots where not active")
-    for _ in range(3):
-        it.sql("n2", "select pg_switch_wal() from pg_create_restore_point('switch')")
-        it.sql("n2", "checkpoint")
 
 
 def foreign_wal(it):

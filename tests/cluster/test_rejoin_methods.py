@@ -14,10 +14,9 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
-from diverging import configure, data, diverged, follows, rejoin, state_of, table  # noqa: E402
+from diverging import configure, data, diverged, follows, forget_wal, rejoin, state_of, table  # noqa: E402
 from labtest import PG_BIN, main  # noqa: E402
 from policies import Pair  # noqa: E402
-from test_clone_command import forget_wal  # noqa: E402
 
 
 def in_place(report):
