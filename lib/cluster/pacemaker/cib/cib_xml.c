@@ -154,6 +154,20 @@ xmlNode *vouch__cib_records_build(const xmlNode *found)
 	return NULL;
 }
 
+xmlNode *vouch__cib_attributes_build(const char *node, xmlNode *found)
+{
+	xmlDoc *document = xmlParseDoc(
+		BAD_CAST "<cib><status><node_state/></status></cib>");
+	xmlNode *cib = xmlDocGetRootElement(document);
+	xmlNode *state = cib ? cib->children->children : NULL;
+
+	if (state && xmlNewProp(state, BAD_CAST "uname", BAD_CAST node) &&
+	    xmlAddChild(state, xmlDocCopyNode(found, document, 1)))
+		return cib;
+	xmlFreeDoc(document);
+	return NULL;
+}
+
 /* --- values --------------------------------------------------------------- */
 
 /*

@@ -56,6 +56,8 @@ int vouch__text_equals(const char *a, const char *b);
 #define VOUCH_CIB_RECORDS_PATH                                                 \
 	"/cib|" VOUCH_CIB_RECORD_SETS "|" VOUCH_CIB_RECORD_SETS "/*"
 xmlNode *vouch__cib_records_build(const xmlNode *found);
+/* Makes a document of one node's transient attributes, or returns NULL. */
+xmlNode *vouch__cib_attributes_build(const char *node, xmlNode *found);
 
 /* --- one spelling for each setting ---------------------------------------- */
 

@@ -158,6 +158,26 @@ enum vouch_error_code vouch__cib_query_records(struct vouch_cib_link *link,
 	return *cib ? VOUCH_OK : vouch__cib_query(link, host, cib, error);
 }
 
+enum vouch_error_code vouch__cib_query_attributes(struct vouch_cib_link *link,
+						  const char *node,
+						  xmlNode **cib,
+						  struct vouch_error *error)
+{
+	char path[2 * VOUCH_NAME_SIZE];
+	VOUCH_CIB_COPY(found);
+
+	/* The whole CIB also shows a missing, repeated or renamed node. */
+	if (!VOUCH_FITS(path, "//node_state[@uname='%s']/transient_attributes",
+			node) ||
+	    link->cib->cmds->query(link->cib, path, &found,
+				   cib_sync_call | cib_xpath |
+					   cib_scope_local) != pcmk_ok ||
+	    !vouch__xml_is(found, "transient_attributes"))
+		return vouch__cib_query(link, NULL, cib, error);
+	*cib = vouch__cib_attributes_build(node, found);
+	return *cib ? VOUCH_OK : VOUCH_NO_MEMORY(error);
+}
+
 void vouch__cib_keep_records(struct vouch_cib_link *link)
 {
 	kept.wanted = 1;

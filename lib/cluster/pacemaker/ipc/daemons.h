@@ -32,6 +32,10 @@ vouch__cib_query(struct vouch_cib_link *link, const char *host, xmlNode **cib,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__cib_query_records(struct vouch_cib_link *link, const char *host,
 			 xmlNode **cib, struct vouch_error *error);
+/* Returns a document with at least that node's transient attributes. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__cib_query_attributes(struct vouch_cib_link *link, const char *node,
+			    xmlNode **cib, struct vouch_error *error);
 void vouch__cib_release(xmlNode *cib);
 
 /* These declare a connection and a document that end with the block. */

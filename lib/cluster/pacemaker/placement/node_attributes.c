@@ -50,6 +50,19 @@ static void all_write(void)
 		"could not rewrite a node attribute", VOUCH_IGNORED);
 }
 
+/* With many databases, reading the whole CIB costs more than the change. */
+static enum vouch_error_code shown_read(const struct change *change,
+					struct vouch_cib_link *link,
+					struct shown *shown,
+					struct vouch_error *error)
+{
+	VOUCH_CIB_COPY(cib);
+
+	VOUCH_TRY(vouch__cib_query_attributes(link, change->cluster->node, &cib,
+					      error));
+	return change->compare(cib, change, shown, error);
+}
+
 /* After LOST_MS the value would have appeared, unless another program of this
  * node has set another one. A score that is still the old one is awaited until
  * the deadline. */
@@ -64,8 +77,7 @@ static enum vouch_error_code shown_await(const struct change *change,
 	for (;;) {
 		struct shown seen = { 0 };
 
-		VOUCH_TRY(vouch__cib_ask(link, change->compare, change, &seen,
-					 error));
+		VOUCH_TRY(shown_read(change, link, &seen, error));
 		if (seen.is_wanted)
 			return VOUCH_OK;
 		if (waited_ms >= LOST_MS &&
@@ -102,8 +114,7 @@ static enum vouch_error_code change_work(const void *input, void *output,
 	(void)output;
 	VOUCH_TRY(VOUCH_BUILD(node, error, "--node=%s", change->cluster->node));
 	VOUCH_TRY(vouch__cib_connect(0, deadline, &link, error));
-	VOUCH_TRY(
-		vouch__cib_ask(link, change->compare, change, &before, error));
+	VOUCH_TRY(shown_read(change, link, &before, error));
 	if (before.is_wanted)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__cluster_tool_run(argv, change->failure, error));

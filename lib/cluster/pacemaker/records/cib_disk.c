@@ -14,7 +14,7 @@
 
 #define CIB_FILE CRM_CONFIG_DIR "/cib.xml"
 
-enum { WRITE_MS = 3000, POLL_MS = 100 };
+enum { WRITE_MS = 3000, POLL_MS = 100, QUERY_MS = 60000 };
 
 /* Pacemaker keeps both numbers in an int. Zero means that they are invalid. */
 static uint64_t version_of(const xmlNode *cib)
@@ -48,24 +48,30 @@ static int is_on_disk(const xmlNode *cib)
 	return is_stored;
 }
 
-static enum vouch_error_code disk_read(const xmlNode *cib, const void *about,
+/* The records have the CIB's version. Only an older file needs the whole CIB.
+ */
+static enum vouch_error_code disk_read(const xmlNode *cib, const void *is_whole,
 				       void *answer, struct vouch_error *error)
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(WRITE_MS);
 	struct vouch_cib_disk *disk = answer;
 
-	(void)about;
 	if (eaccess(CIB_FILE, R_OK) != 0 && errno == EACCES)
 		return vouch__error_set(error, VOUCH_E_PERMISSION,
 					"could not read " CIB_FILE);
 	VOUCH_PRINT(disk->version, "%" PRIu64, version_of(cib));
-	do
-		disk->is_written = is_on_disk(cib);
-	while (!disk->is_written && vouch__wait(deadline, POLL_MS));
+	while (!(disk->is_written = is_on_disk(cib))) {
+		if (!is_whole)
+			return vouch__cib_ask_once(disk_read, cib, disk,
+						   vouch__deadline_in(QUERY_MS),
+						   error);
+		if (!vouch__wait(deadline, POLL_MS))
+			break;
+	}
 	return VOUCH_OK;
 }
 
 const struct vouch_job vouch__cib_disk_check = {
 	"comparing the CIB with its file", sizeof(struct vouch_cib_disk),
-	.read = disk_read
+	.read = disk_read, .reads_only_records = 1
 };
