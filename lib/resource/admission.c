@@ -166,6 +166,24 @@ uint32_t agent_remaining_count(const struct agent *agent)
 	return count;
 }
 
+/* Counts the members that were just started and have diverged. They will not
+ * connect, and their rejoin waits for the end of this notification. */
+static uint32_t diverged_count(const struct agent *agent)
+{
+	const struct vouch_config *config = &agent->config;
+	VOUCH_LOCAL(struct vouch_probe, probe);
+	struct vouch_error why = { 0 };
+	uint32_t count = 0;
+
+	VOUCH_EACH (member, config->members, config->member_count)
+		count += agent_is_planned_on(member->name, "start") &&
+			 agent->engine->probe(config, member,
+					      agent_within(agent, PAUSE_MS),
+					      probe, &why) != VOUCH_OK &&
+			 strstr(why.text, VOUCH_SAYS_CLOSED);
+	return count;
+}
+
 /* After a promotion or a start the standbys connect within moments. A short
  * wait closes the window in which they are not yet admitted. A monitor admits
  * those that come later. */
@@ -176,13 +194,15 @@ void agent_admit_soon(struct agent *agent)
 	/* A lost member will not connect soon, and Pacemaker does nothing else
 	 * until this notification ends. */
 	const uint32_t awaited = agent_remaining_count(agent);
+	uint32_t admitted, rounds = 0;
 
 	vouch__questions_begin(agent->engine);
 	while (agent->engine->local_observe(&agent->config, deadline, &local,
 					    VOUCH_IGNORED) == VOUCH_OK &&
 	       local.state == VOUCH_RUN_WRITABLE &&
 	       vouch__holds_authority(&agent->config, &local) &&
-	       agent_admit(agent, &local) < awaited &&
+	       (admitted = agent_admit(agent, &local)) < awaited &&
+	       (rounds++ == 0 || admitted + diverged_count(agent) < awaited) &&
 	       vouch__wait(deadline, PAUSE_MS))
 		;
 	vouch__questions_end(agent->engine);
