@@ -27,7 +27,7 @@ static const char *const apart[][2] = {
 
 enum {
 	APART = sizeof(apart) / sizeof(apart[0]),
-	PAUSE_MS = 100,
+	PAUSE_MS = 50,
 };
 
 /* Any role may log in without a password. The only socket is in a directory
@@ -45,6 +45,7 @@ static void arguments_make(const struct vouch_config *config,
 	if (config->config_file[0] != '\0')
 		vouch__pg_argument_add(to, "--config_file=%s",
 				       config->config_file);
+	vouch__pg_sync_method_add(config, to);
 	VOUCH_EACH (setting, settings->list, settings->count)
 		vouch__pg_argument_add(to, "--%s=%s", setting->name,
 				       setting->value);

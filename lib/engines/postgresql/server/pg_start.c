@@ -166,6 +166,15 @@ static int syncs_file_systems(const struct vouch_config *config)
 	return count >= MANY;
 }
 
+void vouch__pg_sync_method_add(const struct vouch_config *config,
+			       struct vouch_pg_arguments *arguments)
+{
+	if (!syncs_file_systems(config))
+		return;
+	vouch__pg_argument_add(arguments, "-c");
+	vouch__pg_argument_add(arguments, "recovery_init_sync_method=syncfs");
+}
+
 /* --- Starting the server, and waiting for its first answer --- */
 
 _Static_assert(VOUCH_PG_ARGUMENTS_MAX >= 2 * VOUCH_PG_SETTINGS_MAX + 16,
@@ -205,11 +214,7 @@ static void arguments_make(const struct vouch_config *config,
 	vouch__pg_argument_add(arguments, "-c");
 	vouch__pg_argument_add(arguments, "restore_command=%s",
 			       VOUCH_PG_RESTORE_COMMAND);
-	if (syncs_file_systems(config)) {
-		vouch__pg_argument_add(arguments, "-c");
-		vouch__pg_argument_add(arguments,
-				       "recovery_init_sync_method=syncfs");
-	}
+	vouch__pg_sync_method_add(config, arguments);
 	VOUCH_EACH (setting, settings->list, settings->count) {
 		vouch__pg_argument_add(arguments, "-c");
 		vouch__pg_argument_add(arguments, "%s=%s", setting->name,

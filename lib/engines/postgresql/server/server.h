@@ -42,6 +42,9 @@ struct vouch_pg_arguments {
 void vouch__pg_argument_add(struct vouch_pg_arguments *arguments,
 			    const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+/* Makes a start after a crash sync file systems, if that is faster. */
+void vouch__pg_sync_method_add(const struct vouch_config *config,
+			       struct vouch_pg_arguments *arguments);
 void vouch__pg_arguments_release(struct vouch_pg_arguments *arguments);
 /* Declares arguments that are released at the end of the block. */
 #define VOUCH_PG_ARGUMENTS(name)                                               \
