@@ -64,7 +64,8 @@ def commits(it: Lab) -> list[float]:
 
 def switch_over(it: Lab, system: str, old: str) -> None:
     """Patroni accepts only its synchronous standby, so that node is the target for each system."""
-    to = it.sql(old, "select application_name from pg_stat_replication where sync_state <> 'async' order by replay_lsn desc limit 1")
+    to = it.sql(old, "select split_part(application_name, '/', 1) from pg_stat_replication where sync_state <> 'async' "
+                     "order by replay_lsn desc limit 1")
     if system == "vouch":
         it.on(to, "vouch", "--quiet", "--yes", "switchover", to, timeout=600)
     elif system == "patroni":

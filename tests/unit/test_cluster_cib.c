@@ -1046,7 +1046,21 @@ static int score_found(const char *text, int *score)
 	xmlDoc *document = parsed(text);
 	int found = vouch__cib_score_read(xmlDocGetRootElement(document), "pgsql",
 					  "n1", score);
+	const xmlNode *attributes = vouch__xml_first(
+		vouch__node_state(xmlDocGetRootElement(document), "n1"),
+		"transient_attributes");
 
+	/* The node's attributes alone give the same result. */
+	if (attributes) {
+		xmlNode *part = vouch__cib_attributes_build(
+			"n1", (xmlNode *)attributes);
+		int same = 0;
+
+		assert_int_equal(
+			vouch__cib_score_read(part, "pgsql", "n1", &same), found);
+		assert_true(found != 1 || same == *score);
+		xmlFreeDoc(part->doc);
+	}
 	xmlFreeDoc(document);
 	return found;
 }

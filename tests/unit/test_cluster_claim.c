@@ -261,6 +261,15 @@ enum vouch_error_code vouch__cib_query_records(struct vouch_cib_link *link,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code vouch__cib_query_attributes(struct vouch_cib_link *link,
+						  const char *node,
+						  xmlNode **document,
+						  struct vouch_error *error)
+{
+	(void)node;
+	return vouch__cib_query(link, NULL, document, error);
+}
+
 void vouch__cib_keep_records(struct vouch_cib_link *link)
 {
 	assert_true(link->is_open > 0);
